@@ -76,5 +76,6 @@ func checkFor(c feedback.Class) string {
 		feedback.OldImage: CheckPlatform, feedback.NodeStore: CheckDisk, feedback.Storage: CheckUnreachable, feedback.Retired: CheckBadTag, feedback.ShortName: CheckBadTag, feedback.NoLogin: CheckAuth,
 		feedback.Full: CheckMirror, feedback.Payment: CheckMirror, feedback.NodeNetwork: CheckUnreachable, feedback.Blocked: CheckUnreachable,
 		feedback.NotAnImage: CheckPlatform, feedback.Localhost: CheckMirror, feedback.Upstream: CheckMirror, feedback.PlainHTTP: CheckTLS,
+		feedback.NodeConfig: CheckUnreachable, feedback.Incomplete: CheckBadTag,
 	}[c], CheckUnclassified)
 }

@@ -74,14 +74,16 @@ func (b *breakers) blame(now time.Time, p *pod, f PullFailed) {
 	if g := p.group.get(); g != nil && b.blameRevision(now, g.revision, p, f, fault, cause) {
 		return
 	}
+	// A rate tells whether one node has lost its way to the registry, or all have. Such failures also pass by themselves.
+	lostItsWay := fault.Part == feedback.AtNode && f.Class.OfRoute() && !f.Mirrored
 	switch {
-	case fault.AvoidsNode() && !f.Class.OfRoute(): // of those a rate tells: they also pass by themselves
+	case fault.AvoidsNode() && !lostItsWay:
 		b.blameNode(p.node.get(), f, cause)
-	case a == nil, !fault.PausesAccount() && !f.Class.OfRoute():
+	case a == nil, !fault.PausesAccount() && !lostItsWay:
 	case !a.breaker.Closed():
 		a.trial.fails(&a.breaker, f, cause, b.backOff(a, f.RetryAfter))
 	case f.Class == feedback.Throttled && f.Kind != feedback.KindUpstream && f.Kind != feedback.KindForeign:
-		b.openAccount(a, f.At, cause, f.RetryAfter) // the account is refused, not a mirror or somebody else
+		b.openAccount(a, f.At, cause, f.RetryAfter) // the account is refused, not a cache or somebody else
 	default:
 		b.countFailure(now, a, p, f, cause)
 	}

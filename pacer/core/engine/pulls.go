@@ -210,7 +210,7 @@ func (r *reservations) observeFailed(now time.Time, f PullFailed) {
 		delete(a.excused, f.Pod)
 		return
 	}
-	if a != nil && f.Class == feedback.Throttled {
+	if a != nil && f.Class == feedback.Throttled && !f.Mirrored {
 		if slices.ContainsFunc(p.pulls, func(running *pull) bool { return running.image == f.Image && running.fromPeer }) {
 			a.ledger.Missed(f.At)
 		}

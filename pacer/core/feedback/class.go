@@ -35,6 +35,8 @@ const (
 	Blocked       Class = "Blocked"
 	Disk          Class = "Disk"
 	Mirror        Class = "Mirror"
+	NodeConfig    Class = "NodeConfig"
+	Incomplete    Class = "Incomplete"
 	Policy        Class = "Policy"
 	Unknown       Class = "Unknown"
 )
@@ -100,19 +102,21 @@ var infos = []ClassInfo{
 	{Upstream, "the registry is a cache that does not reach its source. Images that it has still come", pauseNothing, "ask the owner of {host} to look at that source. Caches ask it again by themselves, and the message may say when. Your images and logins are fine", AtRegistry},
 	{OldImage, "the image has a format that this node's runtime no longer reads", pauseRevision, "build the image again and push it; nodes with containerd 1 still run it, and lose it when they are upgraded", AtImage},
 	{WrongPlatform, "the image is not made for the platform of the node", pauseRevision, "push the image for that platform, or keep the pods off those nodes by nodeSelector", AtImage},
-	{NotAnImage, "the node has downloaded it and cannot unpack it: it is no image for containers, or a broken one", pauseRevision, "build the image again and push it. Charts, models and WebAssembly are no images: they need a volume, or a runtime of their own", AtImage},
+	{NotAnImage, "the node has downloaded it and cannot unpack it: it is no image for containers, or a broken one", pauseRevision, "build the image again and push it, or upgrade a very old runtime. Charts, models and WebAssembly are no images: they need a volume, or a runtime of their own", AtImage},
 	{Disk, "the node's disk is full, or fails", pauseNode, "free the disk of the node, or let the kubelet collect images earlier; replace a node whose disk fails", AtNode},
 	{NodeStore, "the node's own store lacks a part of the image, or cannot unpack it", pauseNode, "remove the image on that node (`crictl rmi`), or replace the node; with imagePullPolicy Never nothing is pulled", AtNode},
 	{Localhost, "the node asked itself for the image: its own registry, proxy or runtime fails", pauseNode, "whoever runs {node} must look at that. If the image's name begins with localhost, name a registry that all nodes reach", AtNode},
 	{Storage, "the node got no layers from the storage that the registry or a cache sent it to", pauseAccount, "let the nodes reach the host in the message, or have the cache keep the layers itself", AtRegistry},
 	{DNS, "the name of {who} could not be resolved", pauseAccount, "look at DNS on the nodes that are named: resolv.conf, the DNS service, a firewall", AtRegistry},
 	{PlainHTTP, "{who} speaks http and the nodes ask by https, or the reverse. No certificate is at fault", pauseNothing, "whoever runs the nodes must configure http for the very host and port that the image names, or give the registry a certificate", AtNode},
-	{TLS, "the node does not trust {who}: its certificate is not known, has expired or is for another name", pauseAccount, "give the nodes its certificate authority, and check the clocks of the nodes", AtRegistry},
-	{NodeNetwork, "the node has no way to the registry's address: mostly it has no IPv6, and the name leads there", pauseNode, "whoever runs the node must give it that network, or have it resolve names to IPv4 first", AtNode},
+	{TLS, "the node does not trust {who}, or the reverse: a certificate is not known, has expired or is for another name", pauseAccount, "give the nodes its certificate authority, or the client certificate that it asks for, and check the clocks of the nodes", AtRegistry},
+	{NodeNetwork, "the node has no way to the registry's address: it has no IPv6 and the name leads there, or its system refuses the connection", pauseNode, "whoever runs the node must give it that network, look at its firewall and its limits, or have it resolve names to IPv4 first", AtNode},
 	{Timeout, "{who} did not answer in time", pauseAccount, "check the way from the nodes to the registry: proxy, firewall, NAT; then the registry itself", AtRegistry},
 	{Reset, "{who} is not there, or broke the answer off", pauseAccount, "check the registry's own status page and the way to it; it resumes by itself", AtRegistry},
 	{ShortName, "the image's name has no registry, or two, or is no name", pauseRevision, "write the registry into the name once, as in quay.io/acme/api:1. Without one, nodes ask Docker Hub", AtImage},
 	{Mirror, "a mirror or proxy on the way failed, or gave what it should not", pauseAccount, "whoever runs it must look at it; nodes that fall back to the registry draw on the account", AtRegistry},
+	{NodeConfig, "the configuration of the node's runtime forbids the registry, or names a file that cannot be read", pauseNode, "whoever runs {node} must look at the file in the message. Images and logins are fine", AtNode},
+	{Incomplete, "{who} knows the image and accepts the login, and then lacks or refuses a part of the image", pauseNothing, "if a part is not found, push the image again: a clean-up may have removed it. Otherwise ask the owner of {host} to look at its storage, cache or firewall", AtRegistry},
 	{Retired, "the registry is shut down and no longer serves the image", pauseRevision, "take the image from its new registry; until then it runs only on nodes that have it", AtImage},
 	{NoLogin, "the registry wants a login, and the node sent none", pauseNothing, "give the pods a pull secret for that very host, in their own namespace", Unclear},
 	{Auth, "the registry refuses the login, or the image is private", pauseNothing, "rotate or add the pull secret, and check that the pods use it; then it resumes by itself", Unclear},

@@ -92,19 +92,25 @@ func readTry(text, host string) try {
 	words := withoutNames(text)
 	status := httpStatus(words)
 	known := rule{class: Unknown}
-	requesting := asked != request{host: asked.host} // so nothing is unpacked yet
 	if i := slices.IndexFunc(rules, func(r rule) bool {
-		return !(requesting && r.reached == unpacking) && (says(words, r.words...) || slices.Contains(r.statuses, status))
+		return !(asked.sent() && r.reached == unpacking) && (says(words, r.words...) || slices.Contains(r.statuses, status))
 	}); i >= 0 {
 		known = rules[i]
 	}
 	t := try{Failure{Class: known.class, Host: asked.host}, known.reached}
+	if status != "" {
+		t.reached = max(t.reached, login)
+	}
+	if asked.blob || asked.storage || atLayers.MatchString(text) {
+		t.reached = max(t.reached, layers)
+	}
 	elsewhere := asked.host != "" && host != "" && !sameHost(asked.host, host)
-	t.Mirrored = asked.mirrored || asked.registry && elsewhere
-	t.Class = answered(t.Failure, asked, elsewhere, status, text, host)
+	// The large registries have their token services at home. Others may have theirs anywhere.
+	t.Mirrored = asked.mirrored || elsewhere && (asked.registry || asked.token && slices.Contains(origins, host))
+	t.Class = answered(t, asked, elsewhere, status, text, host)
 	switch t.Class {
 	case Throttled:
-		t.Kind = kindOf(text, host, asked, t.Mirrored)
+		t.Kind = kindOf(text, host, asked, t.Mirrored || strings.HasPrefix(status, "5")) // a cache fails, and quotes its source
 		t.RetryAfter = quota.RetryAfterFromBody(text)
 		if t.Kind == KindBytes {
 			t.RetryAfter = quota.MaxRetryAfter // a month is not over in a few minutes
@@ -112,21 +118,16 @@ func readTry(text, host string) try {
 	case Auth:
 		t.LoginRefused = asked.token && status == "401" || says(text, loginRefused...)
 	}
+	t.Fetched = !t.Mirrored && t.reached >= layers
 	if t.Class == Mirror || t.Class == Localhost {
 		t.reached = nowhere
-	} else if status != "" {
-		t.reached = max(t.reached, login)
 	}
-	if asked.blob || asked.storage || says(text, "layer-sha256:", "reading blob", "writing blob", "copying blob", "storing blob") {
-		t.reached = max(t.reached, layers)
-	}
-	t.Fetched = !t.Mirrored && t.reached >= layers
 	return t
 }
 
 // answered returns the class of a failure by who answered: the same words mean something else from a mirror, from the
 // storage of layers, or from the node itself.
-func answered(f Failure, asked request, elsewhere bool, status, text, host string) Class {
+func answered(f try, asked request, elsewhere bool, status, text, host string) Class {
 	refusal := f.Class == Auth || f.Class == NotFound
 	vague := refusal || f.Class == Mirror || f.Class == Unknown
 	ofRegistry := f.Mirrored && refusal || f.Class.info().Pauses == pauseAccount
@@ -135,10 +136,16 @@ func answered(f Failure, asked request, elsewhere bool, status, text, host strin
 		return ShortName
 	case ofRegistry && local.MatchString(text+" ://"+host):
 		return Localhost
+	case vague && !asked.sent() && nodeConfig.MatchString(text):
+		return NodeConfig
+	case vague && !asked.sent() && nodeStore.MatchString(text):
+		return NodeStore
 	case f.Mirrored && vague:
 		return Mirror
 	case asked.storage && (refusal || f.Class == Unknown || elsewhere && f.Class.OfRoute()): // it knows no logins, and a cache may send nodes there
 		return Storage
+	case refusal && f.reached >= layers, f.Class == NotFound && strings.Contains(text, "failed to copy: "): // containerd copies what it has resolved
+		return Incomplete
 	case f.Class == Unknown && status == "400" && strings.Contains(text, "request to http://"):
 		return PlainHTTP
 	case f.Class == Unknown && strings.HasPrefix(status, "5"):
@@ -159,7 +166,7 @@ var loginRefused = []string{"incorrect username or password", "invalid username/
 // would block its account. A throttled login is not free, since it may end at once for everybody who waits for it.
 func (f Failure) Free() bool { return !f.Suspect && !f.Fetched && slices.Contains(uncharged, f.Class) }
 
-var uncharged = []Class{Auth, NotFound, KubeletQPS, DNS, TLS, Timeout, OldImage, NodeStore, Retired, ShortName, NoLogin, Full, Payment, NodeNetwork, PlainHTTP, Upstream, Localhost}
+var uncharged = []Class{Auth, NotFound, KubeletQPS, DNS, TLS, Timeout, OldImage, NodeStore, Retired, ShortName, NoLogin, Full, Payment, NodeNetwork, PlainHTTP, Upstream, Localhost, NodeConfig, Incomplete}
 
 // OfWorkload reports whether the words say that the image, its name, its platform or its login may be wrong, so that
 // somebody may have to act. It is false while the answer may be a throttle. Only [Evidence] shows who is at fault.
@@ -196,30 +203,31 @@ var rules = []rule{
 	{Throttled, manifest, []string{"429 too many", "toomanyrequests", "too many requests", "rate exceeded", "quota exceeded for quota metric", "pull rate limit", "rate limit exceeded", "data limit exceeded", "reduce your request rate"}, []string{"429"}},
 	// Quay, Harbor, Artifactory and GitLab refuse so if they have no room for an image, also if they fetch it for a pull.
 	{Full, manifest, []string{"quota exceeded", "quota has been exceeded", "exceeded the quota", "exceed the configured upper limit", "storage limit", "storage quota", "insufficient storage"}, []string{"507"}},
-	{Payment, manifest, []string{"payment required", "billing", "spending limit", "subscription has expired", "subscription expired", "or it is disabled", "has been disabled", "namespace is disabled", "is suspended"}, []string{"402"}},
+	{Payment, manifest, []string{"payment required", "billing", "spending limit", "pricing plan", "subscription has expired", "subscription expired", "or it is disabled", "has been disabled", "namespace is disabled", "is suspended"}, []string{"402"}},
 	// Azure's firewall, Google's service perimeters, Docker Hub's list of countries, and RFC 7725.
 	{Blocked, login, []string{"is not allowed access", "prohibited by organization's policy", "export control", "unavailable for legal reasons"}, []string{"451"}},
 	{Policy, manifest, []string{"source image rejected", "rejected by policy", "signature was required", "signature validation", "is not signed", "due to configured policy", "policyviolation", "blocking policy", "curation", "quarantined", "access management"}, []string{"412"}},
-	{Upstream, manifest, []string{"auto blocked", "manually blocked", "blocked and unavailable", "is offline", "repository offline", "blacked out", "from upstream", "from source registry", "from remote registry"}, nil},
+	{Upstream, manifest, []string{"auto blocked", "manually blocked", "blocked and unavailable", "is offline", "repository offline", "blacked out", "from upstream", "upstream registry", "from source registry", "from remote registry"}, nil},
 	{OldImage, manifest, []string{"no longer supported since containerd", "schema 1 image", "image format v1"}, nil}, // containerd: client/pull.go
 	{WrongPlatform, manifest, []string{"no match for platform", "no matching manifest for", "in manifest list for architecture", "in image index for architecture", "cannot be used on this platform", "is incompatible with a", "does not match the host operating system"}, nil},
 	{Disk, layers, []string{"no space left", "read-only file system", "input/output error", "not enough space on the disk"}, nil},
 	// What should be an image, or an answer, is the page of a proxy or a firewall.
-	{Mirror, nowhere, []string{"media type text/html", "invalid character '<'", "proxyconnect", "socks connect", "proxy authentication required", "_\": forbidden", "_\": service unavailable", "_\": bad gateway", "unexpected commit digest", "failed size validation", "digest did not match", "content size of zero"}, []string{"407"}},
-	{NotAnImage, unpacking, []string{"unexpected media type", "mismatched image rootfs", "no processor for media-type", "image-specific operation on artifact", "unsupported media type", "invalid tar header", "wrong diff id", "invalid header"}, nil},
-	{NodeStore, manifest, []string{"content digest ", "missing parent ", "parent snapshot ", "layer not known", "image not known"}, nil}, // containerd: core/metadata
-	{NodeStore, unpacking, []string{"failed to unpack image on", "failed to extract layer", "failed to prepare extraction", "failed to register layer", "applylayer", "applying layer", "adding layer with blob", "snapshotter not loaded"}, nil},
+	{Mirror, nowhere, []string{"media type text/html", "invalid character '<'", "proxyconnect", "socks connect", "proxy authentication required", "_\": forbidden", "_\": service unavailable", "_\": bad gateway", "unexpected commit digest", "unexpected commit size", "failed size validation", "verification failed for digest", "digest did not match", "content size of zero"}, []string{"407"}},
+	{NotAnImage, unpacking, []string{"unexpected media type", "mismatched image rootfs", "invalid rootfs", "missing signature key", "mediatype in manifest should be", "v2s2 media type", "unsupported manifest", "unsupported schema version", "no processor for media-type", "image-specific operation on artifact", "unsupported media type", "invalid tar header", "wrong diff id", "invalid header"}, nil},
+	{NodeStore, manifest, []string{"content digest ", "lease does not exist", "failed to commit snapshot", "missing parent ", "parent snapshot ", "layer not known", "image not known"}, nil}, // containerd: core/metadata
+	{NodeStore, unpacking, []string{"failed to unpack image on", "failed to extract layer", "failed to prepare extraction", "failed to register layer", "applylayer", "applying layer", "adding layer with blob", "snapshotter not loaded", "hcsshim::", "processing tar file"}, nil},
 	{DNS, connecting, []string{"lookup ", "no such host", "name resolution"}, nil},
-	{PlainHTTP, connecting, []string{"server gave http response to https client", "does not look like a tls handshake", "http request to an https server", "http request was sent to https port"}, nil},
+	{PlainHTTP, connecting, []string{"server gave http response to https client", "does not look like a tls handshake", "http request to an https server", "http request was sent to https port", "malformed http response"}, nil},
+	{Reset, connecting, []string{"tls: bad record mac", "tls: handshake failure", "tls: internal error"}, nil}, // no certificate was refused
 	{TLS, connecting, []string{"x509:", "tls: ", "certificate signed by unknown"}, nil},
-	{NodeNetwork, connecting, []string{"cannot assign requested address", "network is unreachable", "address family not supported"}, nil},
+	{NodeNetwork, connecting, []string{"cannot assign requested address", "network is unreachable", "address family not supported", " socket: ", "connect: permission denied", "connect: operation not permitted", "no buffer space"}, nil},
 	{Reset, connecting, []string{"connection reset", "connection refused", "broken pipe", "unexpected eof", ": eof", "no route to host", "forcibly closed", "actively refused", "sent goaway", "stream error"}, nil},
 	{Timeout, connecting, []string{"timeout", "timed out", "context canceled", "deadline exceeded", "awaiting headers", "did not properly respond"}, nil},
 	{Retired, manifest, []string{"deprecated and shutting down", "has been shut down"}, []string{"410"}},
 	{ShortName, nowhere, []string{"short name mode is enforcing", "short-name ", "unqualified-search registries"}, nil}, // containers/image: pkg/shortnames
-	{Auth, login, []string{"401 unauthorized", "403 forbidden", "unauthorized", "authorization failed", "authentication required", "no basic auth credentials", "not authorized", "permission_denied", "access denied", "access forbidden", "access to the resource is denied", "denied:", "insufficient_scope", "incorrect username or password"}, []string{"401", "403"}},
+	{Auth, login, []string{"401 unauthorized", "403 forbidden", ": forbidden", "unauthorized", "authorization failed", "authentication required", "no basic auth credentials", "not authorized", "permission_denied", "access denied", "access forbidden", "access to the resource is denied", "denied:", "insufficient_scope", "incorrect username or password"}, []string{"401", "403"}},
 	{ShortName, nowhere, []string{"invalid reference format", "couldn't parse image", "object required", "must be lowercase"}, nil},
-	{NotFound, manifest, []string{"not found", "manifest unknown", "name unknown", "manifest_unknown", "name_unknown", "blob unknown", "does not exist", "no such image"}, []string{"404"}},
+	{NotFound, manifest, []string{"not found", "manifest unknown", "name unknown", "manifest_unknown", "name_unknown", "blob unknown", "unknown blob", "was deleted or has expired", "does not exist", "no such image"}, []string{"404"}},
 }
 
 // kindOf tells which limit was met, by the words of registries. docs/registries.md lists them with their sources.
@@ -241,7 +249,7 @@ func kindOf(text, host string, asked request, mirrored bool) Kind {
 		return KindUpstream
 	case says(text, "pull rate limit"):
 		return KindPull
-	case asked.blob, says(text, "rate exceeded", "allowed: ", "aka.ms/acr"):
+	case asked.blob, says(text, "rate exceeded", "allowed: ", " requests in ", "aka.ms/acr"):
 		return KindRequest
 	}
 	return KindUnsaid

@@ -26,7 +26,7 @@ func TestNoAnswerOfTheNodeItselfPausesAnAccount(t *testing.T) {
 	for _, host := range []string{"127.0.0.1:6443", "localhost:5000", "[::1]:30020", "LOCALHOST", "127.0.0.53"} {
 		for _, request := range []string{
 			"unexpected status from HEAD request to https://%s: %s", `failed to do request: Head "http://%s": %s`, "unexpected status code https://%s: %s",
-			`pinging container registry: Get "https://%s": %s`, "failed to copy: httpReadSeeker: failed open: unexpected status from GET request to http://%s: %s",
+			`pinging container registry: Get "https://%s": %s`, "reading manifest 1 in %s: received unexpected HTTP status: %s", "failed to copy: httpReadSeeker: failed open: unexpected status from GET request to http://%s: %s",
 		} {
 			for _, end := range ends {
 				for _, address := range []string{host + path + "?ns=docker.io", host + path, host + "/v2/acme/api/blobs/sha256:1?ns=docker.io", host + "/token?scope=x"} {
@@ -37,6 +37,58 @@ func TestNoAnswerOfTheNodeItselfPausesAnAccount(t *testing.T) {
 						}
 					}
 				}
+			}
+		}
+	}
+}
+
+// An account is the registry's. What a mirror answers, or does not, says nothing about it, in the words of any runtime.
+func TestNoAnswerOfAMirrorPausesAnAccount(t *testing.T) {
+	t.Parallel()
+	for _, request := range []string{
+		"unexpected status from HEAD request to https://HOST/v2/acme/api/manifests/1?ns=docker.io: ",
+		`failed to copy: httpReadSeeker: failed open: failed to do request: Get "https://HOST/v2/hub/acme/api/blobs/sha256:1": `,
+		"failed to authorize: failed to fetch anonymous token: unexpected status from GET request to https://HOST/service/token?scope=x: ",
+		"pulling from host HOST failed with status code [manifests 1]: ",
+		"initializing source docker://docker.io/acme/api:1: reading manifest 1 in HOST/acme/api: received unexpected HTTP status: ",
+	} {
+		for _, end := range []string{"429 Too Many Requests", "502 Bad Gateway", "403 Forbidden", "404 Not Found", "451 Unavailable For Legal Reasons", "what", "EOF", "i/o timeout", "no such host", "x509: certificate has expired"} {
+			for _, host := range []string{"cache.example.com", "127.0.0.1:30020"} {
+				message := strings.Replace(request, "HOST", host, 1) + end
+				if f, fault := judge("docker.io/acme/api:1", message); fault.PausesAccount() || !f.Mirrored || f.Host != host {
+					t.Errorf("%s of %q pauses %s, want nothing, and the mirror named: %s", f.Class, f.Host, fault.Pauses, message)
+				}
+			}
+		}
+	}
+}
+
+// Who was given the manifest has a good login and a good name, whatever a layer is refused with. The pull was charged.
+func TestWhatGotToTheLayersHasNoWrongLogin(t *testing.T) {
+	t.Parallel()
+	for _, step := range []string{
+		"failed to copy: httpReadSeeker: failed open: unexpected status code https://hub.example.com/v2/acme/api/blobs/sha256:1: ",
+		"failed to copy: httpReadSeeker: failed open: could not fetch content descriptor sha256:1 (application/vnd.oci.image.layer.v1.tar+gzip) from remote: ",
+		"error pulling image configuration: download failed after attempts=1: ", "copying system image from manifest list: reading blob sha256:1: ",
+	} {
+		for _, end := range []string{"401 Unauthorized", "403 Forbidden", "denied: Access denied.", "not found", "unknown blob"} {
+			if f, fault := judge("hub.example.com/acme/api:1", step+end); f.Class != Incomplete || !f.Fetched || fault.Pauses != pauseNothing {
+				t.Errorf("%s pauses %s, charged: %v, want a part that lacks, no pause, and charged: %s", f.Class, fault.Pauses, f.Fetched, step+end)
+			}
+		}
+	}
+}
+
+// A runtime that fails at a file of its node has asked nobody, whatever the system says.
+func TestAFileOfTheNodeIsItsFault(t *testing.T) {
+	t.Parallel()
+	for step, want := range map[string]Class{
+		"mkdir /var/lib/containerd/io.containerd.content.v1.content/ingest/1: ": NodeStore, "blob sha256:1 expected at /srv/io.containerd.content.v1.content/blobs/sha256/1: ": NodeStore,
+		"creating a temporary directory: mkdir /var/tmp/storage1: ": NodeStore, `unable to read CA cert "/etc/cri/conf.d/hosts/a/ca.crt": `: NodeConfig,
+	} {
+		for _, end := range []string{"no such file or directory", "permission denied", "not found", "file exists"} {
+			if f, fault := judge("docker.io/acme/api:1", step+end); f.Class != want || !fault.AvoidsNode() {
+				t.Errorf("%s pauses %s, want %s and the node: %s", f.Class, fault.Pauses, want, step+end)
 			}
 		}
 	}
@@ -111,12 +163,22 @@ func TestWhoAnsweredAndWhoCanAct(t *testing.T) {
 		"a source that is offline":   {"jfrog.example.com/hub/api:1", "unknown: The repository 'hub-remote' is offline", Upstream, AtRegistry, nil},
 		"the quota of a project": {"europe-docker.pkg.dev/acme/images/api:1", "429 Too Many Requests: toomanyrequests: Quota exceeded for quota metric 'Requests per project per user' and limit 'Requests per project per user per minute per user' of service 'artifactregistry.googleapis.com' for consumer 'project_number:123'.",
 			Throttled, AtLimit, []string{"the project that has the image", "raise the quota"}},
-		"the quota of everybody":    {"registry.k8s.io/pause:3", "toomanyrequests: Quota exceeded for quota metric 'Requests per project per region'", Throttled, AtLimit, []string{"everybody"}},
-		"a proxy that is down":      {"docker.io/acme/api:1", `Head "https://registry-1.docker.io/v2/acme/api/manifests/1": proxyconnect tcp: dial tcp 192.0.2.7:3128: connect: connection refused`, Mirror, AtRegistry, []string{"proxy"}},
-		"a proxy that refuses":      {"docker.io/acme/api:1", `Head "https://registry-1.docker.io/v2/acme/api/manifests/1": Forbidden`, Mirror, AtRegistry, []string{"proxy"}},
-		"the name of a Service":     {"registry.kube-system.svc.cluster.local:5000/api:1", `Head "https://registry.kube-system.svc.cluster.local:5000/v2/api/manifests/1": dial tcp: lookup registry.kube-system.svc.cluster.local on 192.0.2.1:53: no such host`, DNS, AtImage, []string{"Service"}},
-		"no login for Google":       {"europe-docker.pkg.dev/acme/images/api:1", `denied: Unauthenticated request. Unauthenticated requests do not have permission "artifactregistry.repositories.downloadArtifacts"`, NoLogin, Unclear, nil},
-		"a token without the right": {"ghcr.io/acme/api:1", "denied: permission_denied: The token provided does not match expected scopes.", Auth, AtLogin, []string{"renew"}},
+		"the quota of everybody":             {"registry.k8s.io/pause:3", "toomanyrequests: Quota exceeded for quota metric 'Requests per project per region'", Throttled, AtLimit, []string{"everybody"}},
+		"a proxy that is down":               {"docker.io/acme/api:1", `Head "https://registry-1.docker.io/v2/acme/api/manifests/1": proxyconnect tcp: dial tcp 192.0.2.7:3128: connect: connection refused`, Mirror, AtRegistry, []string{"proxy"}},
+		"a proxy that refuses":               {"docker.io/acme/api:1", `Head "https://registry-1.docker.io/v2/acme/api/manifests/1": Forbidden`, Mirror, AtRegistry, []string{"proxy"}},
+		"the name of a Service":              {"registry.kube-system.svc.cluster.local:5000/api:1", `Head "https://registry.kube-system.svc.cluster.local:5000/v2/api/manifests/1": dial tcp: lookup registry.kube-system.svc.cluster.local on 192.0.2.1:53: no such host`, DNS, AtImage, []string{"Service"}},
+		"no login for Google":                {"europe-docker.pkg.dev/acme/images/api:1", `denied: Unauthenticated request. Unauthenticated requests do not have permission "artifactregistry.repositories.downloadArtifacts"`, NoLogin, Unclear, nil},
+		"a platform that a clean-up removed": {"ghcr.io/acme/api:1", "failed to copy: httpReadSeeker: failed open: content at https://ghcr.io/v2/acme/api/manifests/sha256:34ae not found: not found", Incomplete, AtRegistry, []string{"push the image again"}},
+		"a registry that nodes may not ask":  {"docker.io/acme/api:1", "initializing source docker://acme/api:1: registry docker.io is blocked in /etc/containers/registries.conf", NodeConfig, AtNode, []string{"forbids"}},
+		"and a mirror that lacks the image": {"quay.io/acme/api:1", "(Mirrors also failed: [cache.example.com:5000/acme/api:1: reading manifest 1 in cache.example.com:5000/acme/api: manifest unknown]): quay.io/acme/api:1: registry quay.io/acme is blocked in /etc/containers/registries.conf",
+			Mirror, AtRegistry, []string{"mend the mirror cache.example.com:5000"}},
+		"no client certificate":       {"hub.example.com/api:1", `Head "https://hub.example.com/v2/api/manifests/1": remote error: tls: certificate required`, TLS, AtRegistry, []string{"client certificate"}},
+		"bytes that were changed":     {"docker.io/acme/api:1", "failed to copy: local error: tls: bad record MAC", Reset, AtRegistry, nil},
+		"a format that is too new":    {"ghcr.io/acme/api:1", `initializing image from source docker://ghcr.io/acme/api:1: unsupported docker v2s2 media type: "application/vnd.docker.image.rootfs.diff.tar.zstd"`, NotAnImage, AtImage, []string{"upgrade"}},
+		"a node without sockets":      {"docker.io/acme/api:1", `Head "https://registry-1.docker.io/v2/acme/api/manifests/1": dial tcp 192.0.2.1:443: socket: too many open files`, NodeNetwork, AtNode, nil},
+		"a cache without a login":     {"1.dkr.ecr.eu-west-1.amazonaws.com/hub/acme/api:1", "pull access denied: denied: The authentication to the upstream registry failed.", Upstream, AtRegistry, nil},
+		"a cache that quotes a limit": {"harbor.example.com/hub/acme/api:1", "unexpected status code https://harbor.example.com/v2/hub/acme/api/manifests/1: 500 Internal Server Error - Server message: unknown: You have reached your pull rate limit", Throttled, AtLimit, []string{"behind"}},
+		"a token without the right":   {"ghcr.io/acme/api:1", "denied: permission_denied: The token provided does not match expected scopes.", Auth, AtLogin, []string{"renew"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

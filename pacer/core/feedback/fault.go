@@ -121,8 +121,8 @@ var (
 	misnamed = []Class{ShortName}
 	made     = []Class{WrongPlatform, OldImage, NotAnImage, Policy, Retired}
 	onTheWay = []Class{Blocked, Storage, DNS, TLS, Timeout, Reset, Mirror}
-	byNode   = []Class{Disk, NodeStore, NodeNetwork, Localhost}
-	certain  = []Class{KubeletQPS, Throttled, Disk, NodeStore, NodeNetwork, Localhost} // whatever happens beside them
+	byNode   = []Class{Disk, NodeStore, NodeNetwork, NodeConfig, Localhost}
+	certain  = append([]Class{KubeletQPS, Throttled}, byNode...) // whatever happens beside them
 )
 
 // The commands that tell what the evidence does not.
@@ -143,8 +143,10 @@ var faults = map[Class]Fault{
 //
 // A revision is held only where the evidence leaves no other explanation. The words "denied" and "not found" never
 // suffice: a full cache, a cache that is throttled, a wrong login and a private image all say them. Nor do they pause an
-// account: a refusal costs nothing, and a cache that refuses new images still serves those that it has.
+// account: a refusal costs nothing, and a cache that refuses new images still serves those that it has. Nor does
+// what a mirror answers: the account is the registry's, and nodes that reach the registry would wait for nothing.
 var verdicts = []verdict{
+	{[]Class{Throttled}, mirrored, 0, Fault{AtLimit, pauseNothing, "{who} limits pulls, or {host} limits those of the mirror", ""}},
 	{[]Class{Throttled}, Public, 0, Fault{AtLimit, pauseAccount, "the registry limits requests, of everybody alike", "wait, it resumes by itself. No login gets more; a cache of your own does"}},
 	{refused, OtherLoginHas, Disguised, Fault{AtLogin, pauseNothing, "others get this image with another login: {login} may not read it", "let {login} read the image, or give the pods a login that may"}},
 	{onTheWay, NodeFails, 0, Fault{AtNode, pauseNode, "{what}: only {node} has that", ""}},
@@ -157,8 +159,9 @@ var verdicts = []verdict{
 	{misnamed, TwoRegistries, 0, Fault{AtImage, pauseRevision, "the image's name has two registries, so it can never be pulled", ""}},
 	{misnamed, NoRegistry, 0, Fault{AtImage, pauseRevision, "the image's name has no registry: nodes then ask Docker Hub, which has no such image, or refuse to guess", ""}},
 	{[]Class{Localhost}, mirrored, 0, Fault{AtNode, pauseNode, "the node asked its own mirror, which failed. K3s, RKE2 and Spegel run one on each node", "whoever runs {node} must look at that mirror, and at its way to {host}. The image is fine"}},
+	{[]Class{NodeStore}, Settled, OneNode | OthersFail | ImageServed | Runs, Fault{AtImage, pauseNothing, "several nodes cannot unpack this image, and no other: something in it is the likely cause", "read the kubelet's words, build the image again and push it"}},
 	{[]Class{DNS}, clusterName, 0, Fault{AtImage, pauseNothing, "the name of {who} is that of a Service: pods know it, and nodes do not", "name the registry as nodes know it, such as by an Ingress or a NodePort"}},
-	{onTheWay, mirrored, 0, Fault{AtRegistry, pauseAccount, "", "mend {who}, correct it in the configuration of the nodes, or let them fall back to {host}. The image is fine"}},
+	{onTheWay, mirrored, 0, Fault{AtRegistry, pauseNothing, "", "mend {who}, correct it in the configuration of the nodes, or let them fall back to {host}. The image is fine"}},
 
 	{missing, Shown, 0, faults[NotFound]},
 	{denied, Shown, 0, faults[Auth]},

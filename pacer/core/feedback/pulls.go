@@ -50,19 +50,12 @@ type registryPulls struct {
 	// projects are when images were served that no node had, by the first part of their names: a host may have a cache
 	// under one and images of its own under another.
 	projects map[string]time.Time
-	// newest are the newest pulls that succeeded on two nodes.
-	newest *[2]servedNode
 }
 
 // reader is a login that was served an image.
 type reader struct {
 	image core.Image
 	login string
-}
-
-type servedNode struct {
-	node  core.NodeID
-	began time.Time
 }
 
 // failingImage is an image that cannot be pulled, with the pods that want it.
@@ -81,7 +74,7 @@ func (p *Pulls) registry(image core.Image) registryPulls {
 		if p.registries == nil {
 			p.registries = map[string]registryPulls{}
 		}
-		r = registryPulls{newest: &[2]servedNode{}, failing: map[core.Image]*failingImage{}, images: map[core.Image]time.Time{}, nodes: map[core.NodeID]time.Time{}, logins: map[string]time.Time{}, readers: map[reader]time.Time{}, projects: map[string]time.Time{}}
+		r = registryPulls{failing: map[core.Image]*failingImage{}, images: map[core.Image]time.Time{}, nodes: map[core.NodeID]time.Time{}, logins: map[string]time.Time{}, readers: map[reader]time.Time{}, projects: map[string]time.Time{}}
 		p.registries[image.Host()] = r
 	}
 	return r
@@ -122,14 +115,6 @@ func (p *Pulls) Succeeded(began time.Time, a Attempt, isNew bool) {
 	r.nodes[a.Node] = quota.Later(r.nodes[a.Node], began)
 	r.logins[a.Login] = quota.Later(r.logins[a.Login], began)
 	r.readers[reader{a.Image, a.Login}] = quota.Later(r.readers[reader{a.Image, a.Login}], began)
-	switch newest := r.newest; {
-	case a.Node == newest[0].node:
-		newest[0].began = r.nodes[a.Node]
-	case began.After(newest[0].began):
-		newest[1], newest[0] = newest[0], servedNode{a.Node, began}
-	case began.After(newest[1].began):
-		newest[1] = servedNode{a.Node, began}
-	}
 	p.Forget(a.Pod, a.Image)
 	p.expire(began)
 }
@@ -195,8 +180,7 @@ func (p *Pulls) Beside(now time.Time, a Attempt) Beside {
 		return Beside{}
 	}
 	b := Beside{Since: own.since}
-	logins := map[string]bool{}
-	otherWorkload, failsElsewhere, elsewhereServed := false, false, false
+	otherWorkload, otherLoginFails, failsElsewhere, elsewhereServed := false, false, false, false
 	for image, f := range r.failing {
 		if !alike(f.class, own.class) || f.since.Sub(own.since).Abs() > company {
 			continue
@@ -204,36 +188,31 @@ func (p *Pulls) Beside(now time.Time, a Attempt) Beside {
 		b.Images++
 		b.Since = quota.Earlier(b.Since, f.since)
 		otherWorkload = otherWorkload || f.workload != own.workload
-		for login := range f.logins {
-			logins[login] = true
-		}
+		otherLoginFails = otherLoginFails || f.logins[a.Login] < len(f.attempts)
 		onlyHere := len(f.nodes) == 1 && f.nodes[a.Node] > 0
 		failsElsewhere = failsElsewhere || !onlyHere
 		elsewhereServed = elsewhereServed || onlyHere && !r.images[image].Before(f.since)
 	}
 	served := func(t time.Time) bool { return !t.IsZero() && !t.Before(own.since) }
-	otherNode := r.newest[0]
-	if otherNode.node == a.Node {
-		otherNode = r.newest[1]
-	}
 	otherLogin := false
 	for login, began := range r.logins {
 		otherLogin = otherLogin || login != a.Login && served(began)
 	}
+	othersServed := otherLogin || served(r.logins[a.Login])
 	b.add(Settled, now.Sub(own.since) >= settled)
 	b.add(OthersFail, b.Images > 1 && otherWorkload)
 	b.add(OneNode, !failsElsewhere)
-	b.add(OneLogin, len(logins) == 1)
+	b.add(OneLogin, !otherLoginFails)
 	b.add(ImageServed, served(r.images[a.Image]))
 	b.add(OtherLoginHas, served(r.images[a.Image]) && len(own.logins) == 1 && !served(r.readers[reader{a.Image, a.Login}]))
-	b.add(OthersServed, served(r.newest[0].began))
+	b.add(OthersServed, othersServed)
 	b.add(NewServed, served(r.projects[project(a.Image)]))
 	for node := range own.nodes {
 		b.add(NodeServed, served(r.nodes[node]))
 	}
 	b.add(LoginServed, served(r.logins[a.Login]))
 	b.add(OtherLoginsServed, otherLogin)
-	b.add(NodeFails, elsewhereServed && served(otherNode.began) && !served(r.nodes[a.Node]))
+	b.add(NodeFails, elsewhereServed && othersServed && !served(r.nodes[a.Node]))
 	return b
 }
 

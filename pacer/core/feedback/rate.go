@@ -148,14 +148,6 @@ func (r *Rate) expire(now time.Time, window time.Duration) {
 	maps.DeleteFunc(r.failing, func(_ core.PodID, f failed) bool { return !f.seenAt.Add(window).After(now) })
 }
 
-func (r *Rate) passed() int {
-	sum := 0
-	for _, n := range r.succeeded {
-		sum += n
-	}
-	return sum
-}
-
 // Judge says whether enough pods fail, and what is to blame. nodes is how many nodes there are. succeededAt counts
 // the pods that succeeded on a node, for a revision or from an egress group.
 //
@@ -163,9 +155,8 @@ func (r *Rate) passed() int {
 // An example: 6 pods of revision a fail and 7 of other revisions succeed, so a is to blame.
 func (r *Rate) Judge(now time.Time, t Threshold, nodes int, succeededAt func(Where) int) Verdict {
 	t = t.WithDefaults()
-	r.slide(now, t.Window)
 	r.expire(now, t.Window)
-	succeeded, failing := r.passed(), len(r.failing)
+	succeeded, failing := r.Passed(now, t), len(r.failing)
 	if !t.reached(failing, failing+succeeded) {
 		return Verdict{}
 	}
@@ -209,7 +200,11 @@ func (r *Rate) Fails(now time.Time, t Threshold) bool {
 // Passed returns how many pods succeeded within the window.
 func (r *Rate) Passed(now time.Time, t Threshold) int {
 	r.slide(now, t.WithDefaults().Window)
-	return r.passed()
+	sum := 0
+	for _, n := range r.succeeded {
+		sum += n
+	}
+	return sum
 }
 
 // Several reports whether the failing pods are on several nodes, or of several revisions or egress groups.

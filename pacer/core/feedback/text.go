@@ -72,10 +72,19 @@ var (
 	// tokenRequest is what only a token service is asked.
 	tokenRequest = regexp.MustCompile(`post (?:request to |"?)https?://|/token\b|[?&](?:scope|service)=`)
 	// local matches the address of whoever was asked, if that is the node itself.
-	local = regexp.MustCompile(`(?:://|dial tcp |(?:read|write) tcp \S+->)(?:localhost\b|127\.|0\.0\.0\.0|\[::1?\])`)
-	// hostOfManifest is how CRI-O names the host that it asks for a manifest.
-	hostOfManifest = regexp.MustCompile(`reading manifest .*? in ([^/` + ends + `]*)/`)
+	local = regexp.MustCompile(`(?:://| in |from host |dial tcp |(?:read|write) tcp \S+->)(?:localhost\b|127\.|0\.0\.0\.0|\[::1?\])`)
+	// hostInWords is how CRI-O and containerd 1.6 name the host that they ask for a manifest.
+	hostInWords = regexp.MustCompile(`(?:reading manifest .*? in|pulling from host) ([^/` + ends + `]*)(?:/| failed)`)
+	// atLayers is how runtimes say that they had the manifest, and were at the layers or the image's configuration.
+	atLayers = regexp.MustCompile(`(?:layer|config)-sha256:|(?:reading|writing|copying|storing|unknown) blob|blob unknown|copying config|pulling image config|download failed after|layer verification|` +
+		`short read|failed to copy: (?:read|local error|stream|unexpected eof)|descriptor \S+ \(\S+(?:layer|rootfs|config|container\.image)`)
+	// nodeConfig and nodeStore match files of the node. A runtime names them only if it fails at them.
+	nodeConfig = regexp.MustCompile(`[ "](?:/usr/local)?/etc/|/certs\.d/|hosts\.toml`)
+	nodeStore  = regexp.MustCompile(`[ "]/(?:var|run|tmp|mnt|data)/|io\.containerd\.`)
 )
+
+// sent reports whether the message tells of a request that failed. Then nothing is unpacked yet.
+func (r request) sent() bool { return r != request{host: r.host} }
 
 // requested returns the last request that a message names. Addresses of pages to read are no requests.
 func requested(text string) request {
@@ -86,7 +95,7 @@ func requested(text string) request {
 			asked = r
 		}
 	}
-	if found := hostOfManifest.FindStringSubmatch(text); asked.host == "" && found != nil {
+	if found := hostInWords.FindStringSubmatch(text); !asked.sent() && found != nil {
 		asked = request{host: found[1], registry: true}
 	}
 	asked.mirrored = asked.mirrored || strings.Contains(text, "(mirrors also failed")
@@ -98,8 +107,8 @@ func requestOf(before, scheme, address string) (request, bool) {
 	whole := before[max(0, len(before)-len("post request to ")):] + scheme + "://" + address
 	address, query, _ := strings.Cut(address, "?")
 	host, path, _ := strings.Cut(address, "/")
-	if scheme == "docker" { // CRI-O names what it copies from
-		return request{host: host}, host != ""
+	if scheme == "docker" { // CRI-O names what it copies from, also by a name without a registry
+		return request{host: host}, path != "" && strings.ContainsAny(host, ".:")
 	}
 	if scheme != "http" && scheme != "https" || host == "" {
 		return request{}, false

@@ -1,0 +1,38 @@
+package engine
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// Eight pods fail on eight nodes, more than a failure rate needs. The same words pause the account if they are the
+// registry's, and keep no pod waiting if they are a mirror's.
+func TestAMirrorThatFailsPausesNoAccount(t *testing.T) {
+	t.Parallel()
+	const nodes = 8
+	for _, end := range []string{"no such host", "i/o timeout", "connection refused", "x509: certificate has expired", "502 Bad Gateway", "429 Too Many Requests"} {
+		for host, pauses := range map[string]bool{"registry-1.docker.io": true, "cache.example.com": false} {
+			f := newFailer(nodes, quota.Settings{Fixed: &quota.Fixed{Pulls: 1000, Window: time.Hour}})
+			failure := feedback.Classify("", `Head "https://`+host+`/v2/acme/api/manifests/1": `+end, "docker.io")
+			var pods []core.PodID
+			for i := range nodes {
+				pods = append(pods, f.create(fmt.Sprint("g", i%2)))
+			}
+			f.carryOut(f.engine.Decide(f.now))
+			for i, id := range pods {
+				f.bind(id, core.NodeID(fmt.Sprint("n", i)))
+				f.fails(id, failure, f.now)
+			}
+			f.create("g0")
+			d := f.engine.Decide(f.now)
+			if state := d.Accounts[0].Breaker.State; (state != feedback.OK) != pauses || (len(d.Holds) > 0) != pauses {
+				t.Errorf("%s of %s: the account is %s and %d groups wait, want a pause: %t", end, host, state, len(d.Holds), pauses)
+			}
+		}
+	}
+}
