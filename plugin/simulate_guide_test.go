@@ -75,6 +75,15 @@ func refreshed(shown, printed string) string {
 	})
 }
 
+// shortened returns as many of the first lines that were printed as the guide shows before its dots.
+func shortened(shown, printed string) string {
+	lines := strings.SplitAfter(printed, "\n")
+	if count := strings.Count(shown, "\n") - 1; strings.HasSuffix(shown, "\n...\n") && strings.Count(shown, "\n...") == 1 && count < len(lines) {
+		return strings.Join(lines[:count], "") + "...\n"
+	}
+	return printed
+}
+
 // The test runs every command that a guide shows, on the first scenario of that page.
 func TestTheGuideShowsWhatIsPrinted(t *testing.T) {
 	t.Parallel()
@@ -111,7 +120,7 @@ func showsWhatIsPrinted(t *testing.T, guide string) {
 			continue
 		}
 		if *updateGuide {
-			page = strings.Replace(page, c.said, h.out.String(), 1)
+			page = strings.Replace(page, c.said, shortened(c.said, h.out.String()), 1)
 			continue
 		}
 		t.Errorf("%s prints something else (-guide +printed); go test ./plugin -run Guide -update-guide rewrites it\n%s",

@@ -29,7 +29,7 @@ spec:
   - {name: new, registry: hub, layers: [{digest: new, size: 1Mi}]}
   workloads:
   - {name: web, image: app, replicas: 250, class: batch, cold: true, nodePools: [wide]}
-  - {name: api, image: old, replicas: 15, nodePools: [narrow], strategy: {maxSurge: 100%%, maxUnavailable: 0}}
+  - {name: api, image: old, replicas: 15, nodePools: [narrow], startup: {constant: 0s}, strategy: {maxSurge: 100%%, maxUnavailable: 0}}
   timeline:
   - {at: 0s, setImage: {workload: api, image: new}}
 %s

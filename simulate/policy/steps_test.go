@@ -28,7 +28,7 @@ spec:
   - {name: v1, registry: hub, layers: [{digest: a, size: 1kB}]}
   - {name: v2, registry: hub, layers: [{digest: b, size: 1kB}]}
   nodePools:
-  - {name: general, nodes: 40, podsPerNode: 2, runtime: {unpack: 0bps}}
+  - {name: general, nodes: 40, podsPerNode: 2, nic: 0bps, runtime: {unpack: 0bps}}
   workloads:
   - {name: web, kind: Rollout, image: v1, replicas: 40, startup: {constant: 10s}, steps: %s}
   timeline:

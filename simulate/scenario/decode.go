@@ -74,13 +74,14 @@ func Syntax(err error) Error {
 }
 
 func decode(root *yaml.Node) (*Scenario, error) {
-	s := &Scenario{}
+	s, spec := &Scenario{}, fieldOf(root, "spec")
 	d := &decoder{
 		Spec: &s.Spec, names: map[string]*names{}, hosts: map[string]string{}, sizes: map[string]Size{}, running: map[string]int{},
 		wrong: map[string]bool{}, broken: map[string]bool{}, lines: map[string]int{}, fields: map[reflect.Type][]structField{}, defaults: parsedDefaults(),
-		copies: map[string]copyOf{}, start: textOf(fieldOf(root, "spec"), "start"),
+		copies: map[string]copyOf{}, start: textOf(spec, "start"), timesStart: anyHas(fieldOf(spec, "nodePools"), "runtime", "start"),
+		limitsNetwork: anyHas(fieldOf(spec, "registries"), "bandwidth") || anyHas(fieldOf(spec, "egress"), "bandwidth") || anyHas(fieldOf(spec, "nodePools"), "nic"),
 	}
-	if d.expand(fieldOf(root, "spec")); d.nodes <= maxNodes {
+	if d.expand(spec); d.nodes <= maxNodes {
 		d.value("", root, reflect.ValueOf(s).Elem())
 	}
 	if d.nodes > maxNodes || len(d.errs) > maxErrors {

@@ -203,8 +203,36 @@ func TestEveryDefaultIsReadAndShown(t *testing.T) {
 		if strings.Contains(path, "steps") {
 			path = strings.Replace(path, "workloads[0]", "workloads[1]", 1)
 		}
-		if got := shown[path]; got != d.Value {
+		if got := shown[path]; got != d.Value && d.If != "a node pool has runtime.start" { // the next test has such a pool
 			t.Errorf("%s is shown as %q, want %q", path, got, d.Value)
+		}
+	}
+}
+
+// No application starts at once and no network is unlimited, unless the file says so. What it says is never added to.
+func TestOrdinaryDefaultsFillOnlyWhatAFileIsSilentOn(t *testing.T) {
+	t.Parallel()
+	type assumed struct {
+		NIC, Egress scenario.Bandwidth
+		Startup     time.Duration
+	}
+	const file = `{apiVersion: pullpace.dev/v1alpha1, kind: Scenario, metadata: {name: a}, spec: {nodePools: [{name: p, nodes: 1}], workloads: [{name: w}]}}`
+	for edit, want := range map[scenario.Edit]assumed{
+		{Path: "seed", Value: "1"}:                                                      {5e9, 10e9, 5 * time.Second},
+		{Path: "egress", Value: "[{name: default}]"}:                                    {5e9, 10e9, 5 * time.Second},
+		{Path: "egress", Value: "[{name: default, ips: 2}]"}:                            {5e9, 0, 5 * time.Second},
+		{Path: "egress", Value: "[{name: default, bandwidth: 40Gbps}]"}:                 {0, 40e9, 5 * time.Second},
+		{Path: "nodePools[p].nic", Value: "0bps"}:                                       {0, 0, 5 * time.Second},
+		{Path: "registries", Value: "[{name: hub, host: docker.io, bandwidth: 1Gbps}]"}: {0, 0, 5 * time.Second},
+		{Path: "nodePools[p].runtime", Value: "{start: {constant: 1s}}"}:                {5e9, 10e9, 0},
+		{Path: "workloads[w].startup", Value: "{constant: 0s}"}:                         {5e9, 10e9, 0},
+	} {
+		s, err := scenario.With([]byte(file), edit)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := (assumed{s.Spec.NodePools[0].NIC, s.Spec.Egress[0].Bandwidth, *s.Spec.Workloads[0].Startup.Constant}); got != want {
+			t.Errorf("with %v: %+v, want %+v", edit, got, want)
 		}
 	}
 }

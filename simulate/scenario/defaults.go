@@ -23,7 +23,7 @@ type Default struct {
 	Value string
 	// Source says where the value comes from.
 	Source string
-	// If names the value that another field must have, in words. Empty: the default always applies.
+	// If says in words what other fields must be. Empty: the default always applies.
 	If string
 
 	node yaml.Node // Value as YAML, set by parsedDefaults
@@ -38,6 +38,14 @@ const (
 	sourceDeployment = "Deployment, apps/v1; Rollout, argoproj.io/v1alpha1"
 	sourceScenario   = "scenario"
 	sourceAssumed    = "assumed, not measured: set what your nodes do"
+)
+
+// A file that limits the network or times the start in another place has said it, and gets no default on top.
+const (
+	ifNoBandwidth = "no registry, egress group or node pool has a bandwidth"
+	ifOneAddress  = ifNoBandwidth + ", and the group has one address"
+	ifNoStart     = "no node pool has runtime.start"
+	ifStart       = "a node pool has runtime.start"
 )
 
 // Defaults returns the defaults of a scenario. Fields without a default are zero, empty or absent. The defaults of
@@ -58,9 +66,11 @@ func Defaults() []Default {
 		{Field: "registries[].limiters[].headers", Value: "true", Source: "Docker Hub"},
 		{Field: "registries[].limiters[].headWhenEmpty", Value: "Allow", Source: "Docker Hub"},
 		{Field: "egress[].ips", Value: "1", Source: sourceScenario},
+		{Field: "egress[].bandwidth", Value: "10Gbps", Source: sourceAssumed, If: ifOneAddress},
 		{Field: "mirrors[].rtt", Value: "{constant: 0s}", Source: sourceScenario},
 		{Field: "mirrors[].egress", Value: DefaultEgress, Source: sourceScenario},
-		{Field: "nodePools[].egress", Value: DefaultEgress, Source: "scenario: one address without a bound of bandwidth"},
+		{Field: "nodePools[].egress", Value: DefaultEgress, Source: "scenario: one address"},
+		{Field: "nodePools[].nic", Value: "5Gbps", Source: sourceAssumed, If: ifNoBandwidth},
 		{Field: "nodePools[].podsPerNode", Value: "110", Source: sourceKubelet + ", maxPods"},
 		{Field: "nodePools[].kubelet.serializeImagePulls", Value: "true", Source: sourceKubelet, If: "maxParallelImagePulls is not above 1"},
 		{Field: "nodePools[].kubelet.registryPullQPS", Value: "5", Source: sourceKubelet},
@@ -81,7 +91,8 @@ func Defaults() []Default {
 		{Field: "workloads[].imagePullPolicy", Value: string(IfNotPresent), Source: "Pod, v1"},
 		{Field: "workloads[].class", Value: "rollout", Source: "PacePolicy, defaultClass"},
 		{Field: "workloads[].namespace", Value: "default", Source: sourceScenario},
-		{Field: "workloads[].startup", Value: "{constant: 0s}", Source: sourceScenario},
+		{Field: "workloads[].startup", Value: "{constant: 5s}", Source: sourceAssumed, If: ifNoStart},
+		{Field: "workloads[].startup", Value: "{constant: 0s}", Source: sourceScenario, If: ifStart},
 		{Field: "workloads[].strategy.maxSurge", Value: "25%", Source: sourceDeployment},
 		{Field: "workloads[].strategy.maxUnavailable", Value: "25%", Source: sourceDeployment},
 		{Field: "timeline[].replaceNodes.step", Value: "1", Source: sourceAssumed},
@@ -94,13 +105,30 @@ func Defaults() []Default {
 }
 
 // applies reports whether the other fields have the values that a default needs.
-func (def Default) applies(given map[string]string) bool {
+func (d *decoder) applies(def Default, given map[string]string) bool {
 	field, want, _ := strings.Cut(def.If, " is ")
-	if want == "not above 1" {
+	switch {
+	case def.If == ifNoBandwidth:
+		return !d.limitsNetwork
+	case def.If == ifOneAddress:
+		return !d.limitsNetwork && cmp.Or(given["ips"], "1") == "1"
+	case def.If == ifStart || def.If == ifNoStart:
+		return d.timesStart == (def.If == ifStart)
+	case want == "not above 1":
 		n, _ := strconv.Atoi(given[field])
 		return n <= 1
 	}
 	return given[field] == want
+}
+
+// anyHas reports whether an entry of a list has a value at a path of fields.
+func anyHas(list *yaml.Node, path ...string) bool {
+	return slices.ContainsFunc(itemsOf(list), func(n *yaml.Node) bool {
+		for _, name := range path {
+			n = fieldOf(n, name)
+		}
+		return n != nil && !isNull(n)
+	})
 }
 
 // parsedDefaults returns the defaults by field. A test makes sure that all values can be parsed.
@@ -121,7 +149,7 @@ var listIndices = regexp.MustCompile(`\[[^]]*\]`)
 // defaults of its own fields. It returns false if there is no default.
 func (d *decoder) fillDefault(path string, given map[string]string, f structField, v reflect.Value) bool {
 	for _, def := range d.defaults[listIndices.ReplaceAllString(strings.TrimPrefix(path, "spec."), "[]")] {
-		if def.applies(given) {
+		if d.applies(def, given) {
 			d.fillingDefault = true
 			d.value(path, def.node.Content[0], v)
 			d.fillingDefault = false
@@ -164,7 +192,9 @@ func (d *decoder) fillImplied() {
 		slices.ContainsFunc(d.Mirrors, func(m Mirror) bool { return m.Egress == DefaultEgress })
 	there := slices.ContainsFunc(d.Egress, func(e Egress) bool { return e.Name == DefaultEgress })
 	if used && !there && !d.isWrong("spec.egress") {
-		d.Egress = append(d.Egress, Egress{Name: DefaultEgress, IPs: 1})
+		path, group := itemPath("spec.egress", len(d.Egress)), Egress{Name: DefaultEgress, IPs: 1}
+		d.fillDefault(path+".bandwidth", nil, structField{}, reflect.ValueOf(&group.Bandwidth).Elem())
+		d.Egress = append(d.Egress, group)
 	}
 	if !d.given("spec.images") {
 		d.noteDefault("spec.images", fmt.Sprintf("one layer of %dMB each", defaultLayer/1e6), sourceAssumed)

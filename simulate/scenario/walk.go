@@ -32,6 +32,8 @@ type decoder struct {
 	defaults map[string][]Default
 	start    string            // spec.start
 	copies   map[string]copyOf // by the path of an entry that a count has made or moved
+	// Some defaults depend on whether the file has a bandwidth between registries and nodes, or a runtime.start.
+	limitsNetwork, timesStart bool
 	// rows has the defaults that were used. fillingDefault is set while one is being read.
 	rows           []Row
 	fillingDefault bool

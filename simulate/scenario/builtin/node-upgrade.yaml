@@ -3,7 +3,7 @@ apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: node-upgrade, story: "60 nodes are replaced within an hour, and what a login, a mirror or nodes that serve each other would change"}
 spec:
-  nodePools: [{name: nodes, nodes: 60, daemonSets: [cni, logs, metrics]}]
+  nodePools: [{name: nodes, nodes: 60, nic: 5Gbps, daemonSets: [cni, logs, metrics]}]
   workloads:
   - {name: service, count: 15, replicas: 8}             # from Docker Hub
   - {name: quay.io/team/other, count: 10, replicas: 8}  # from a registry without a limit
