@@ -73,7 +73,7 @@ func (o *costOptions) complete(cmd *cobra.Command, args []string) error {
 	case !inFiles:
 		return o.target.Paced()
 	}
-	return o.manifests.readAll(o.s, o.images)
+	return o.manifests.readAll(o.s, o.images, o.s.podsOfOperators(cmd.Context()))
 }
 
 func (o *costOptions) run(ctx context.Context, c *cluster.Cluster) error {
@@ -93,7 +93,7 @@ func (o *costOptions) run(ctx context.Context, c *cluster.Cluster) error {
 		workloads = []workload{w}
 	}
 	var deployments []*appsv1.Deployment
-	for i, w := range workloads {
+	for _, w := range workloads {
 		w.Namespace = cmp.Or(w.Namespace, c.Namespace)
 		if w.argo != nil && len(w.Spec.Template.Spec.Containers) == 0 {
 			// The pods of this Rollout are described by a Deployment in the cluster, not in the files.
@@ -102,9 +102,6 @@ func (o *costOptions) run(ctx context.Context, c *cluster.Cluster) error {
 				return err
 			}
 			w.Spec.Template = source.Spec.Template
-		}
-		if w.chosenBy != "" {
-			addChosenImages(ctx, c.Client, &workloads[i])
 		}
 		deployments = append(deployments, w.Deployment)
 	}

@@ -35,11 +35,11 @@ func (o *costOptions) priceFiles() error {
 	if err := o.setImages(view.Each(workloads, func(w workload) *appsv1.Deployment { return w.Deployment })...); err != nil {
 		return err
 	}
-	byRegistry, images, unknown, more := map[string]*view.FilesRegistry{}, 0, []string(nil), false
+	byRegistry, images, unknown, more := map[string]*view.FilesRegistry{}, 0, []string(nil), len(o.manifests.errs) > 0
 	objects := map[string]bool{}
 	for _, w := range workloads {
 		objects[w.Namespace+"/"+cluster.WorkloadOf(w.Deployment).String()] = true // whose pods may run several images
-		more = more || w.open || w.chosenBy != ""
+		more = more || w.chosenBy != "" || kube.KindOf(w.Kind).Short == ""        // operators add pods and images of their own
 		for _, text := range w.unknown() {
 			if !slices.Contains(unknown, text) {
 				unknown = append(unknown, text)

@@ -84,3 +84,54 @@ func TestCostLooksAtPodsOfOperators(t *testing.T) {
 	h.env.In = strings.NewReader("apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: new}\nspec: {replicas: 2}\n")
 	h.expect(h.run("cost", "-f", "-"), ExitOK, "an image of 2 pods", "what such pods run now: nats:2")
 }
+
+// An object that says nothing of its pods has as many as run for it.
+func TestCostCountsPodsOfOperators(t *testing.T) {
+	t.Parallel()
+	objects := []client.Object{budget(90), node("a", 0), node("b", 0)}
+	for _, name := range []string{"db-0", "db-1", "db-2"} {
+		objects = append(objects, &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "db", Image: "mariadb:11"}}}, ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name,
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: "k8s.mariadb.com/v1alpha1", Kind: "MariaDB", Name: "db", Controller: new(true)}}}})
+	}
+	for spec, want := range map[string]int32{"{}": 3, `{image: "mariadb:12"}`: 3, "{replicas: 2}": 2} {
+		h := newHarness(t, interceptor.Funcs{}, pacedCluster(objects...)...)
+		h.env.In = strings.NewReader("apiVersion: k8s.mariadb.com/v1alpha1\nkind: MariaDB\nmetadata: {name: db}\nspec: " + spec)
+		h.expect(h.run("cost", "-f", "-", "-o", "json"), ExitOK)
+		if got := h.pricedPods()["mariadb/db"]; got != want {
+			t.Errorf("with %s, %d pods are priced, want %d", spec, got, want)
+		}
+	}
+}
+
+// The image of an operator's pods may stand far from their number, and from its tag. Operators add images of their own, so
+// no such sum is the most.
+func TestCostFindsImagesBesideTemplatesAndVersions(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		spec   string
+		pulls  int64
+		images []string
+	}{
+		"a tag above":            {"{version: v8, pd: {baseImage: acme/pd, replicas: 3}, kv: {baseImage: acme/kv, version: v9, replicas: 5}}", 3 + 5, []string{"acme/kv:v9", "acme/pd:v8"}},
+		"a tag of its own":       {`{version: v8, image: "acme/db:7", nodeCount: 4}`, 4, []string{"acme/db:7"}},
+		"a section for all pods": {`{cephVersion: {image: "acme/ceph:19"}, mon: {count: 3}, mgr: {count: 2}}`, 3 + 2, []string{"acme/ceph:19"}},
+		"a template with a sidecar": {`{image: "acme/flink:2", workers: {replicas: 4, podTemplate: {spec: {containers: [{name: main}, {name: logs, image: "acme/logs:1"}]}}}}`,
+			2 * 4, []string{"acme/logs:1", "acme/flink:2"}},
+		"an exporter inside": {`{image: "acme/db:7", sets: [{size: 3, exporter: {image: "acme/exporter:1"}}]}`, 2 * 3, []string{"acme/db:7", "acme/exporter:1"}},
+	} {
+		h := newHarness(t, listing())
+		h.env.Connect = func(*genericclioptions.ConfigFlags, cluster.Options) (*cluster.Cluster, error) {
+			return nil, cluster.ErrNoKubeconfig
+		}
+		h.env.In = strings.NewReader("apiVersion: example.com/v1\nkind: Any\nmetadata: {name: any}\nspec: " + tc.spec)
+		h.expect(h.run("cost", "-f", "-", "-o", "json"), ExitOK)
+		var got view.FilesCost
+		if err := json.Unmarshal(h.out.Bytes(), &got); err != nil || len(got.Registries) != 1 {
+			t.Fatalf("%s: %v: %s", name, err, h.out.String())
+		}
+		want := view.Each(tc.images, func(image string) string { return "docker.io/" + image })
+		if r := got.Registries[0]; r.Pulls != tc.pulls || !cmp.Equal(r.Images, want) || !got.More {
+			t.Errorf("%s: %d pulls of %v, and maybe more: %t; want %d of %v, and maybe more", name, r.Pulls, r.Images, got.More, tc.pulls, want)
+		}
+	}
+}

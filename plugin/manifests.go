@@ -35,6 +35,7 @@ type manifestReader struct {
 	command    string // what is typed to read files, such as "kubectl pace cost"
 	s          *session
 	images     map[string]string // new images, by container: what the files say of these need not be right
+	owned      ownedPods
 	workloads  []workload
 	scalers    []scaler
 	unrendered []unrendered
@@ -57,8 +58,8 @@ func (m *manifestReader) flags(cmd *cobra.Command, purpose string) {
 func (m *manifestReader) given() bool { return len(m.files) > 0 || m.kustomize != "" }
 
 // readAll reads all files. It returns an error if there is no workload in them.
-func (m *manifestReader) readAll(s *session, images map[string]string) error {
-	m.s, m.images, m.sources = s, images, map[string]string{}
+func (m *manifestReader) readAll(s *session, images map[string]string, owned ownedPods) error {
+	m.s, m.images, m.owned, m.sources = s, images, owned, map[string]string{}
 	m.command = s.env.program() + " " + m.command
 	for _, name := range m.files {
 		m.read(name)
@@ -218,7 +219,7 @@ func (m *manifestReader) addObject(n *yaml.Node, value any) {
 	} else if url := u.text("spec", "url"); url != "" {
 		m.sources[u.GetKind()+" "+u.GetName()] = url
 	}
-	found, err := parseWorkloads(u)
+	found, err := parseWorkloads(u, m.owned)
 	if len(found) == 0 && err == nil {
 		m.skipped = append(m.skipped, name)
 		return
@@ -295,7 +296,7 @@ var jsonKinds = map[string]string{"!!str": "string", "!!int": "number", "!!float
 
 // parseWorkloads describes what an object of any kind starts, as Deployments. There are none if it starts no pods, and
 // several if its pods run different images.
-func parseWorkloads(u *unstructured.Unstructured) (all []workload, err error) {
+func parseWorkloads(u *unstructured.Unstructured, owned ownedPods) (all []workload, err error) {
 	spec, _ := u.Object["spec"].(map[string]any)
 	if job, ok, _ := unstructured.NestedMap(spec, "jobTemplate", "spec"); ok { // a CronJob
 		spec = job
@@ -315,7 +316,7 @@ func parseWorkloads(u *unstructured.Unstructured) (all []workload, err error) {
 		return nil, nil
 	}
 	if containers, _, _ := unstructured.NestedSlice(spec, "template", "spec", "containers"); unknown != nil || len(containers) == 0 {
-		return anyWorkloads(u), nil
+		return anyWorkloads(u, owned), nil
 	}
 	if t.Kind != cluster.Deployment { // other kinds may have other types in fields of the same name
 		spec = map[string]any{"replicas": cmp.Or(spec["parallelism"], spec["replicas"]), "template": spec["template"]}
@@ -374,7 +375,6 @@ func (m *manifestReader) scaledWorkloads() []workload {
 			minimum, maximum := scaler.Spec.MinReplicas+scaler.Spec.MinReplicaCount, scaler.Spec.MaxReplicas+scaler.Spec.MaxReplicaCount
 			if maximum > 0 && scaler.scales(*w) {
 				w.Spec.Replicas = new(maximum * max(w.perReplica, 1))
-				w.open = false
 				w.countedBy = fmt.Sprintf("how many pods there will be: %s %s keeps %d to %d, the price is of %d", scaler.Kind, scaler.Metadata.Name, max(minimum, 1), maximum, maximum)
 			}
 		}

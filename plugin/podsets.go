@@ -41,7 +41,7 @@ var (
 	// containerFields are those of Kubernetes, of Argo's Workflows (script), and of Tekton's Tasks (steps).
 	containerFields = regexp.MustCompile(`(?i)(containers?|sidecars|steps|script)$`)
 	imageFields     = regexp.MustCompile(`(?i)image(name)?$`)
-	countFields     = regexp.MustCompile(`(?i)^((num(ber)?(of)?|cluster)?(replicas?|instances|members|servers|workers|executors)(count)?|clustersize|numnodes)$`)
+	countFields     = regexp.MustCompile(`(?i)^((num(ber)?(of)?|cluster)?(replicas?|instances|members|servers|workers|executors)(count)?|clustersize|numnodes|(node|pod)count)$`)
 	fewestFields    = regexp.MustCompile(`(?i)^(.*/)?min-?(replicas|replicacount|runners|executors|workers|scale)$`)
 	mostFields      = regexp.MustCompile(`(?i)^(.*/)?max-?(replicas|replicacount|runners|executors|workers|scale)$`)
 	// These are numbers of pods only beside a template, or beside an image or a version.
@@ -51,34 +51,38 @@ var (
 	// withoutPods are parts that tell of pods that are there already, of requests, and of storage with a size.
 	withoutPods   = regexp.MustCompile(`(?i)^(status|metadata|requests|limits)$|storage|persist|claim`)
 	versionFields = regexp.MustCompile(`^version$|[a-z]Version$`)
+	// forAllPods are parts whose image is that of the pods beside them.
+	forAllPods = regexp.MustCompile(`^(general|common|global|defaults?|kubernetesConfig|.*Version)$`)
 )
 
-// search returns the pods in a part of an object. images are those that the parts around it name.
-func (s *podSets) search(part map[string]any, images []string) (found []podSet) {
+// search returns the pods in a part of an object. images are those that the parts around it name, and tag is for images
+// without one.
+func (s *podSets) search(part map[string]any, images []string, tag string) (found []podSet) {
 	if part["enabled"] == false || part["enable"] == false {
 		return nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(part)) {
-		if version, _ := part[name].(string); versionFields.MatchString(name) && name != "apiVersion" {
-			s.version = cmp.Or(s.version, version)
+		if versionFields.MatchString(name) && name != "apiVersion" && name != "resourceVersion" {
+			s.version = cmp.Or(s.version, textIn(part, name))
 		}
 	}
-	own := imagesIn(part)
+	tag = cmp.Or(textIn(part, "imageTag"), textIn(part, "tag"), textIn(part, "version"), tag)
+	own := imagesIn(part, tag)
 	if len(own) > 0 {
 		images = own
 	}
 	pods := s.podsIn(part, len(images) > 0 || s.version != "")
 	if containers, whole := containersIn(part); len(containers) > 0 {
 		// Containers beside a number of pods are additions to those of an operator.
-		half := !whole || pods > 0 && len(own) == 0
-		found = []podSet{{spec: podSpec(part, slices.Concat(containers, containersOf(own))), pods: 1, templated: true, half: half}}
+		half := (!whole || pods > 0) && len(images) == 0
+		found = []podSet{{spec: podSpec(part, slices.Concat(containers, containersOf(images))), pods: 1, templated: true, half: half}}
 	} else {
 		for _, name := range slices.Sorted(maps.Keys(part)) {
-			if withoutPods.MatchString(name) {
+			if withoutPods.MatchString(name) || len(own) > 0 && forAllPods.MatchString(name) {
 				continue
 			}
 			for _, inner := range mapsIn(part[name]) {
-				found = append(found, s.search(inner, images)...)
+				found = append(found, s.search(inner, images, tag)...)
 			}
 		}
 	}
@@ -89,20 +93,19 @@ func (s *podSets) search(part map[string]any, images []string) (found []podSet) 
 	if pods == 0 && (len(found) > 0 || len(own) == 0 && !(sized && len(images) > 0)) {
 		return found
 	}
-	// Images inside that have no number of their own run in the same pods.
+	// Images inside that have no number of their own run in the same pods, as exporters do.
+	set := podSet{pods: max(pods, 1), counted: pods > 0, half: len(images) == 0}
 	for _, inner := range found {
 		if !inner.counted {
-			own = append(own, containerImages(inner.spec)...)
+			images = slices.Concat(images, containerImages(inner.spec))
 		}
 	}
-	found = slices.DeleteFunc(found, func(inner podSet) bool { return !inner.counted })
-	if len(own) == 0 {
-		own = images
-	}
-	return append(found, podSet{spec: corev1.PodSpec{Containers: containersOf(own)}, pods: max(pods, 1), counted: pods > 0, half: len(own) == 0})
+	set.spec.Containers = containersOf(images)
+	return append(slices.DeleteFunc(found, func(inner podSet) bool { return !inner.counted }), set)
 }
 
 func (p podSet) isTemplated() bool { return p.templated }
+func (p podSet) isWhole() bool     { return !p.half }
 
 // multiplied returns templates as often as the object runs them. Without a number of copies there may be the size of a
 // group: 4 pods with two templates are 1 leader and 3 workers. With one template they are 4 workers.
@@ -161,35 +164,51 @@ func (s *podSets) podsIn(part map[string]any, named bool) int64 {
 // notPods are kinds whose replicas are machines or copies of data, and kinds that only name images.
 var notPods = regexp.MustCompile(`(?i)^(image(repository|policy)|.*(topic|volume|blockpool|autoscaler))\.|\.(cluster\.x-k8s|machine\.openshift|karpenter)\.`)
 
-// anyWorkloads describes the pods of a kind that Pace does not know.
-func anyWorkloads(u *unstructured.Unstructured) (all []workload) {
+// anyWorkloads describes the pods of a kind that Pace does not know. What the object leaves open is taken from the pods
+// that it has, or else that others of its kind have.
+func anyWorkloads(u *unstructured.Unstructured, owned ownedPods) (all []workload) {
 	var sets podSets
-	found, name := sets.search(u.Object, nil), cmp.Or(u.GetName(), u.GetGenerateName())
+	found, name := sets.search(u.Object, nil, ""), cmp.Or(u.GetName(), u.GetGenerateName())
 	templated := slices.ContainsFunc(found, podSet.isTemplated)
 	onlyTemplates := notPods.MatchString(u.GroupVersionKind().GroupKind().String()) || kube.KindOf(u.GetKind()).Short != ""
 	found = slices.DeleteFunc(found, func(p podSet) bool { return !p.templated && (onlyTemplates || templated && !p.counted) })
-	subject, left := u.GetKind()+" "+name, int64(0)
-	for _, set := range found {
-		if set.half {
-			left += set.pods
+	subject, self := u.GetKind()+" "+name, ownerKey{u.GetKind(), u.GetNamespace(), name}
+	countedBy := sets.countedBy(subject)
+	if open := len(found) == 0 || !sets.counted && sets.highest == 0; open && !onlyTemplates && strings.Contains(u.GroupVersionKind().Group, ".") {
+		if running, _ := owned(self); running > podsOf(found) {
+			found = append(found, podSet{pods: running - podsOf(found), half: true})
+			countedBy = fmt.Sprintf("how many pods there will be: %s has %d now. So many are priced", subject, running)
 		}
 	}
-	chosenBy := fmt.Sprintf("an image of %s: the operator of %s chooses it", view.Noun(left, "pod"), subject)
+	chosenBy := fmt.Sprintf("an image of %s: the operator of %s chooses it", view.Noun(podsOf(slices.DeleteFunc(slices.Clone(found), podSet.isWhole)), "pod"), subject)
 	if sets.version != "" {
 		chosenBy += ", by version " + sets.version
 	}
 	spec, _ := u.Object["spec"].(map[string]any)
 	for _, set := range merged(found) {
-		d := &appsv1.Deployment{}
-		d.Kind, d.Namespace, d.Name = u.GetKind(), u.GetNamespace(), name
-		d.Spec.Template.Spec, d.Spec.Replicas = set.spec, new(int32(min(set.pods, math.MaxInt32)))
-		w := workload{Deployment: d, countedBy: sets.countedBy(subject), open: !sets.counted && sets.highest == 0, perReplica: int32(max(set.pods/max(number(spec["replicas"]), 1), 1))}
+		w := workload{Deployment: &appsv1.Deployment{}, countedBy: countedBy, perReplica: int32(max(set.pods/max(number(spec["replicas"]), 1), 1))}
 		if set.half {
-			w.chosenBy = chosenBy
+			_, images := owned(self)
+			if len(images) == 0 {
+				_, images = owned(ownerKey{kind: self.kind})
+			}
+			if w.chosenBy = chosenBy; len(images) > 0 {
+				set.spec.Containers = append(set.spec.Containers, containersOf(images)...)
+				w.chosenBy += ". Priced is what such pods run now: " + view.Few(images, 3)
+			}
 		}
+		w.Kind, w.Namespace, w.Name = self.kind, self.namespace, name
+		w.Spec.Template.Spec, w.Spec.Replicas = set.spec, new(int32(min(set.pods, math.MaxInt32)))
 		all = append(all, w)
 	}
 	return all
+}
+
+func podsOf(sets []podSet) (pods int64) {
+	for _, set := range sets {
+		pods += set.pods
+	}
+	return pods
 }
 
 // countedBy says what the number of pods depends on. Empty: the object sets it.
@@ -247,17 +266,25 @@ func mapsIn(value any) (all []map[string]any) {
 	return all
 }
 
-// imagesIn returns the images that a part of an object names outside of containers, whole or as charts do: by repository
-// and tag.
-func imagesIn(part map[string]any) (images []string) {
+func textIn(part map[string]any, field string) string {
+	text, _ := part[field].(string)
+	return text
+}
+
+// imagesIn returns the images that a part of an object names outside of containers: whole, without their tag, or as charts
+// do, by repository and tag.
+func imagesIn(part map[string]any, tag string) (images []string) {
 	for _, field := range slices.Sorted(maps.Keys(part)) {
-		image, _ := part[field].(string)
+		image, ownTag := textIn(part, field), tag
 		for _, names := range mapsIn(part[field]) {
-			text := func(name string) string { value, _ := names[name].(string); return value }
-			image = strings.TrimPrefix(text("registry")+"/"+cmp.Or(text("repository"), text("name")), "/")
-			if tag := text("tag"); tag != "" {
-				image += ":" + tag
+			if forAllPods.MatchString(field) {
+				images = append(images, imagesIn(names, tag)...)
 			}
+			image = strings.TrimPrefix(textIn(names, "registry")+"/"+cmp.Or(textIn(names, "repository"), textIn(names, "name"), textIn(names, "application")), "/")
+			ownTag = cmp.Or(textIn(names, "tag"), tag)
+		}
+		if _, _, ok := kube.NormalImage(image + ":" + ownTag); ok { // it had none
+			image += ":" + ownTag
 		}
 		if _, _, ok := kube.NormalImage(image); ok && imageFields.MatchString(field) {
 			images = append(images, image)
@@ -282,13 +309,12 @@ func containersIn(part map[string]any) (all []corev1.Container, whole bool) {
 			continue
 		}
 		for _, c := range mapsIn(part[field]) {
-			image, _ := c["image"].(string)
+			image := textIn(c, "image")
 			unnamed = unnamed || image == ""
 			if image == "" || strings.ContainsAny(image, "*?") { // as in the patterns of a policy
 				continue
 			}
-			name, _ := c["name"].(string)
-			all = append(all, corev1.Container{Name: cmp.Or(name, fmt.Sprintf("container-%d", len(all)+1)), Image: image})
+			all = append(all, corev1.Container{Name: cmp.Or(textIn(c, "name"), fmt.Sprintf("container-%d", len(all)+1)), Image: image})
 			whole = whole || !strings.HasPrefix(field, "init") && field != "sidecars"
 		}
 	}

@@ -123,7 +123,7 @@ func (o *prePullOptions) complete(cmd *cobra.Command, args []string) error {
 		}
 	}
 	if inFiles {
-		return o.manifests.readAll(o.s, o.images)
+		return o.manifests.readAll(o.s, o.images, noOwnedPods)
 	}
 	return nil
 }
@@ -387,7 +387,7 @@ func runningContainers(ctx context.Context, c client.Reader, d *appsv1.Deploymen
 	} else if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", t, err)
 	}
-	found, err := parseWorkloads(current)
+	found, err := parseWorkloads(current, noOwnedPods)
 	for _, w := range found {
 		containers = append(containers, view.Each(slices.Concat(w.Spec.Template.Spec.InitContainers, w.Spec.Template.Spec.Containers), func(c corev1.Container) string { return c.Name })...)
 	}

@@ -77,7 +77,6 @@ type workload struct {
 	*appsv1.Deployment
 	argo       *cluster.Argo // set if it is an Argo Rollout
 	countedBy  string        // says what the number of pods depends on; empty if the object sets it
-	open       bool          // there may be more pods than that
 	chosenBy   string        // says who chooses an image that the object does not name; empty if it names all
 	perReplica int32         // how many pods each replica is, such as 4 of a LeaderWorkerSet in groups of 4; 0: one
 }
