@@ -106,7 +106,8 @@ func readTry(text, host string) try {
 	}
 	elsewhere := asked.host != "" && host != "" && !sameHost(asked.host, host)
 	// The large registries have their token services at home. Others may have theirs anywhere.
-	t.Mirrored = asked.mirrored || elsewhere && (asked.registry || asked.token && slices.Contains(origins, host))
+	expectedAtHome := asked.registry || asked.token && slices.Contains(origins, host)
+	t.Mirrored = asked.mirrored || elsewhere && expectedAtHome
 	t.Class = answered(t, asked, elsewhere, status, text, host)
 	switch t.Class {
 	case Throttled:

@@ -122,7 +122,7 @@ var (
 	made     = []Class{WrongPlatform, OldImage, NotAnImage, Policy, Retired}
 	onTheWay = []Class{Blocked, Storage, DNS, TLS, Timeout, Reset, Mirror}
 	byNode   = []Class{Disk, NodeStore, NodeNetwork, NodeConfig, Localhost}
-	certain  = append([]Class{KubeletQPS, Throttled}, byNode...) // whatever happens beside them
+	certain  = []Class{KubeletQPS, Throttled, Disk, NodeStore, NodeNetwork, NodeConfig, Localhost} // whatever happens beside them
 )
 
 // The commands that tell what the evidence does not.
