@@ -63,7 +63,7 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) {
 			h.excess = append(h.excess, kube.NodeRelease{Node: next.Node, Reason: core.Excluded})
 			continue
 		}
-		h.engines.observe(now, tracker.PassNode(now, next.Node, core.Excluded)...)
+		h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.Excluded)...)
 	}
 	// 32 nodes are written at the same time, and 8 releases: in the time of 100 releases we can hold 400 nodes.
 	limit := holdsInFlight / patchesInFlight * h.writes.Bound(engine.MostWrites)
@@ -91,7 +91,7 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) {
 		default:
 			h.metrics.Count("node_hold_errors_total")
 			log.FromContext(ctx).Error(err, "node not held", "node", next.Node.Name)
-			h.engines.observe(now, tracker.PassNode(now, next.Node, core.ReleaseRefused)...)
+			h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.ReleaseRefused)...)
 		}
 	}
 }

@@ -57,13 +57,13 @@ func passedPod(event engine.Event, tracker *kube.Tracker) *shadow.Pass {
 	if event.Pod == nil {
 		return nil
 	}
-	passed, ok := tracker.Passed(event.Pod.ID)
+	hold, ok := tracker.ShadowHold(event.Pod.ID)
 	if !ok {
 		return nil
 	}
 	group, _ := tracker.Group(event.Pod.Group)
-	return &shadow.Pass{Policy: passed.Policy, Namespace: group.Namespace, Workload: group.Workload, Rollout: group.Workload + "@" + group.Revision,
-		HoldUntil: passed.HoldUntil, ForeignGate: passed.ForeignGate}
+	return &shadow.Pass{Policy: hold.Policy, Namespace: group.Namespace, Workload: group.Workload, Rollout: group.Workload + "@" + group.Revision,
+		HoldUntil: hold.HoldUntil, ForeignGate: hold.ForeignGate}
 }
 
 func (s *shadowMode) decide(now time.Time, acting *engine.Engine, tracker *kube.Tracker) {

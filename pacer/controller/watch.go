@@ -54,7 +54,7 @@ func karpenterKinds() []client.Object {
 // follow calls see for every object of some kinds, and then for each change. synced reports whether see knows
 // all objects that were there, and stop ends it.
 func follow(ctx context.Context, from cache.Informers, see func(before, after client.Object), kinds ...client.Object) (synced toolscache.InformerSynced, stop func(), err error) {
-	return kube.Follow(ctx, from, func(_ int, before, after client.Object) { see(before, after) }, kinds...)
+	return kube.Watch(ctx, from, func(_ int, before, after client.Object) { see(before, after) }, kinds...)
 }
 
 const (

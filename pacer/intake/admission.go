@@ -1,35 +1,149 @@
 package intake
 
-import "github.com/pullpace/pace/pacer/core"
+import (
+	"slices"
+	"time"
 
-// Admission is what decides whether pods that a policy selects are held as they are created.
-type Admission struct {
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// Situation is what decides whether pods that a policy selects are held as they are created.
+type Situation struct {
 	// Enforced and Watched are the policy's modes Enforce and Shadow. With neither nothing is held.
 	Enforced, Watched bool
 	// Exempt pods are never held, whatever the limit says.
 	Exempt bool
 	// Full says that as many pods of the namespace are held as the policy allows.
 	Full bool
-	// Hopeless reports whether waiting would not help. It is asked late, as it may be costly.
-	Hopeless func() bool
-	// Passes returns why the pods start without a turn, or nothing. It is asked last: then they do start. nil: they
-	// need one.
-	Passes func() core.Reason
+	// Hopeless says that waiting would not help.
+	Hopeless bool
+}
+
+// Judge returns why the pods are not held, or nothing if they are. Then they may still pass: see [Passes].
+func (s Situation) Judge() core.Reason {
+	switch {
+	case !s.Enforced && !s.Watched:
+		return core.NotOptedIn
+	case s.Exempt, s.Full:
+		return core.Excluded
+	case s.Hopeless:
+		return core.Hopeless
+	case s.Watched:
+		return core.Shadow
+	}
+	return ""
+}
+
+// Admission is a [Situation] with functions for what is costly to know. Passes may be nil.
+type Admission struct {
+	Enforced, Watched, Exempt, Full bool
+	Hopeless                        func() bool
+	Passes                          func() core.Reason
 }
 
 // Judge returns why the pods are not held, or nothing if they are.
 func (a Admission) Judge() core.Reason {
-	switch {
-	case !a.Enforced && !a.Watched:
-		return core.NotOptedIn
-	case a.Exempt, a.Full:
-		return core.Excluded
-	case a.Hopeless():
-		return core.Hopeless
-	case a.Watched:
-		return core.Shadow
-	case a.Passes == nil:
-		return ""
+	reason := Situation{a.Enforced, a.Watched, a.Exempt, a.Full, a.Hopeless != nil && a.Hopeless()}.Judge()
+	if reason == "" && a.Passes != nil {
+		return a.Passes()
 	}
-	return a.Passes()
+	return reason
+}
+
+// Hopeless reports whether waiting would not help a pod, because all accounts that its pulls draw on are hopeless.
+// accounts has those of each image.
+func Hopeless[A any](accounts [][]A, hopeless func(A) bool) bool {
+	found := false
+	for _, ofImage := range accounts {
+		if slices.ContainsFunc(ofImage, func(a A) bool { return !hopeless(a) }) {
+			return false
+		}
+		found = found || len(ofImage) > 0
+	}
+	return found
+}
+
+// Passes tells which new pods start without a gate: those whose accounts stay far from their limits, even if each pod of
+// the workload pulls. The last decision said how much room there is, and pods that started since count until the books
+// have them. P is what pays for pulls.
+//
+// Example: 1000 of 1000 pulls are left, so 100 may go until the limit is near. Each replica of the controller lets pods
+// with 100 pulls pass, and needs newer books for more. Nine replicas at once cannot overspend.
+type Passes[P comparable] struct{ payers map[P]*passedUnits }
+
+// BookedWithin is how long before a sign of life of the controller a pod must have started so that the books have it.
+// The controller writes them every 2 s at most, a turn takes up to a second, and both arrive a moment later.
+const BookedWithin = 10 * time.Second
+
+// Need is what one pod may cost a payer.
+type Need[P comparable] struct {
+	Payer P
+	Units core.Units
+}
+
+// passedUnits is how much may pass, and what passed that the books do not have.
+type passedUnits struct {
+	headroom, unbooked core.Units
+	starts             []passedPod // the oldest first
+}
+
+type passedPod struct {
+	units     core.Units
+	startedAt time.Time
+}
+
+// Offer takes in how many units of a payer new pods may cost, by the newest books.
+func (p *Passes[P]) Offer(payer P, headroom core.Units) {
+	if p.payers == nil {
+		p.payers = map[P]*passedUnits{}
+	}
+	if p.payers[payer] == nil {
+		p.payers[payer] = &passedUnits{}
+	}
+	p.payers[payer].headroom = headroom
+}
+
+// Gone forgets a payer.
+func (p *Passes[P]) Gone(payer P) { delete(p.payers, payer) }
+
+// Booked notes that the books have every pod that started until then.
+func (p *Passes[P]) Booked(until time.Time) {
+	for _, payer := range p.payers {
+		booked := 0
+		for ; booked < len(payer.starts) && !payer.starts[booked].startedAt.After(until); booked++ {
+			payer.unbooked -= payer.starts[booked].units
+		}
+		payer.starts = slices.Delete(payer.starts, 0, booked)
+	}
+}
+
+// Allows reports whether so many pods may start without a gate.
+func (p *Passes[P]) Allows(pods int, needs []Need[P]) bool {
+	return len(needs) > 0 && !slices.ContainsFunc(needs, func(n Need[P]) bool {
+		payer := p.payers[n.Payer]
+		return payer == nil || payer.unbooked+core.Units(pods)*n.Units > payer.headroom
+	})
+}
+
+// Start starts a pod without a gate if so many like it may start. It reports whether it did.
+func (p *Passes[P]) Start(now time.Time, pods int, needs []Need[P]) bool {
+	if !p.Allows(pods, needs) {
+		return false
+	}
+	for _, n := range needs {
+		payer := p.payers[n.Payer]
+		payer.unbooked += n.Units
+		payer.starts = append(payer.starts, passedPod{n.Units, now})
+	}
+	return true
+}
+
+// AddNeed adds what one more pull may cost to a list with each payer once.
+func AddNeed[P comparable](needs []Need[P], payer P, units core.Units) []Need[P] {
+	i := slices.IndexFunc(needs, func(n Need[P]) bool { return n.Payer == payer })
+	if i < 0 {
+		return append(needs, Need[P]{payer, units})
+	}
+	needs[i].Units += units
+	return needs
 }

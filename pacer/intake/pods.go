@@ -38,19 +38,6 @@ func Back(current, earlier []engine.ImageUse) []engine.ImageUse {
 	return pulled
 }
 
-// Hopeless reports whether waiting would not help a pod, because all accounts that its pulls draw on are hopeless.
-// accounts has those of each image.
-func Hopeless[A any](accounts [][]A, hopeless func(A) bool) bool {
-	found := false
-	for _, ofImage := range accounts {
-		if slices.ContainsFunc(ofImage, func(a A) bool { return !hopeless(a) }) {
-			return false
-		}
-		found = found || len(ofImage) > 0
-	}
-	return found
-}
-
 // Growth returns the node that an autoscaler may add for pods, which is of one of some kinds. Nil: nothing is added.
 // If there is no node that the pods may use, somebody must add one before they can pull.
 func Growth(kinds []engine.Growth, noNodes bool) *engine.Growth {

@@ -157,7 +157,7 @@ func (s *scaleUps) turn() {
 			let[w.Node.Name] = core.Excluded
 			continue
 		}
-		s.observe(s.tr.PassNode(s.now, w.Node, core.Excluded))
+		s.observe(s.tr.ExemptNode(s.now, w.Node, core.Excluded))
 	}
 	for _, loose := range s.tr.LooseNodes(s.now) {
 		let[loose.Node.Name] = loose.Reason

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,8 +13,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/intake"
 )
 
 // budget is a PullBudget, ready for matching.
@@ -48,12 +45,13 @@ func newBudget(b *v1alpha1.PullBudget) (*budget, error) {
 	}
 	out := &budget{name: b.Name, egressName: b.Name, created: b.CreationTimestamp.Time, identity: identity(b)}
 	for _, host := range append([]string{b.Spec.Registry}, b.Spec.UpstreamOf...) {
-		out.hosts = append(out.hosts, Host(host))
+		out.hosts = append(out.hosts, core.RegistryHost(host))
 	}
 	out.peersNever, out.accountTemplate = !b.Spec.ServesPeers(true), engine.Account{
-		Host: out.hosts[0], Credentials: b.Spec.Identity == v1alpha1.Credentials, Settings: b.Spec.Settings(), Breaker: b.Spec.BreakerSettings(),
+		Credentials: b.Spec.Identity == v1alpha1.Credentials, Settings: b.Spec.Settings(), Breaker: b.Spec.BreakerSettings(),
 		Paused: b.Annotations[v1alpha1.AnnotationPaused] != "", Resumed: resumedAt(b), Generation: b.Generation,
 	}
+	out.accountTemplate.Host = out.hosts[0]
 	if b.Found() {
 		out.created = out.created.AddDate(1000, 0, 0) // those that people write come first
 	}
@@ -111,29 +109,6 @@ func (b *budget) specificity() int {
 		}
 	}
 	return n
-}
-
-// covers reports whether a pull from the host may draw on the budget, as far as the pod tells. The
-// node decides the rest.
-func (b *budget) covers(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
-	if !slices.Contains(b.hosts, host) || !b.selectsPod(spec, namespaceLabels) {
-		return false
-	}
-	return len(b.pullSecrets) == 0 || b.hasPullSecret(spec)
-}
-
-// selectsPod reports whether the budget is for the pod's namespace and ServiceAccount.
-func (b *budget) selectsPod(spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
-	if b.namespaces != nil && !b.namespaces.Matches(labels.Set(namespaceLabels)) {
-		return false
-	}
-	return len(b.serviceAccounts) == 0 || slices.Contains(b.serviceAccounts, spec.ServiceAccountName)
-}
-
-func (b *budget) hasPullSecret(spec *corev1.PodSpec) bool {
-	return slices.ContainsFunc(spec.ImagePullSecrets, func(r corev1.LocalObjectReference) bool {
-		return slices.Contains(b.pullSecrets, r.Name)
-	})
 }
 
 // egress returns the egress group of a node. It is false if the budget does not cover the node.
@@ -211,40 +186,6 @@ func budgetOnNode(budgets []*budget, n *corev1.Node) (*budget, string) {
 	return nil, ""
 }
 
-// budgetsFor returns the budgets that a pull from the host may draw on, in order of preference. The
-// list ends at the first one that covers all nodes.
-func (r *Rules) budgetsFor(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) []*budget {
-	var budgets []*budget
-	for _, b := range r.budgets {
-		if !b.covers(host, spec, namespaceLabels) {
-			continue
-		}
-		budgets = append(budgets, b)
-		if b.coversAllNodes() {
-			break
-		}
-	}
-	return budgets
-}
-
-// budgetsPerImage returns for each image of a pod the budgets that its pull may draw on.
-func (r *Rules) budgetsPerImage(spec *corev1.PodSpec, namespaceLabels map[string]string) (all [][]*budget) {
-	for _, image := range Pulls(spec) {
-		all = append(all, r.budgetsFor(image.Host, spec, namespaceLabels))
-	}
-	return all
-}
-
-// Needs returns what a pod may cost each PullBudget that may pay for it.
-func (r *Rules) Needs(spec *corev1.PodSpec, namespaceLabels map[string]string) (needs []intake.Need[string]) {
-	for _, budgets := range r.budgetsPerImage(spec, namespaceLabels) {
-		for _, b := range budgets {
-			needs = intake.AddNeed(needs, b.name, quota.MaxPerPull)
-		}
-	}
-	return needs
-}
-
 // accountIDs returns the accounts of budgets in order, each once. groups has the egress groups of
 // each budget.
 func accountIDs(budgets []*budget, groups map[string][]string) []core.AccountID {
@@ -261,43 +202,17 @@ func accountIDs(budgets []*budget, groups map[string][]string) []core.AccountID 
 	return ids
 }
 
-// Budgeted is an image and the PullBudget that paces it.
-type Budgeted struct {
-	Image  core.Image
-	Budget string
-	// Login says that the pod has pull secrets, so the registry may tell it more than others.
-	Login bool
-}
-
-// Budgeted returns the images of a pod that a PullBudget paces, each with the first one that covers
-// it, whatever the node.
-func (r *Rules) Budgeted(spec *corev1.PodSpec, namespaceLabels map[string]string) []Budgeted {
-	var out []Budgeted
-	for _, image := range Pulls(spec) {
-		if budgets := r.budgetsFor(image.Host, spec, namespaceLabels); len(budgets) > 0 {
-			out = append(out, Budgeted{Image: image.Image, Budget: budgets[0].name, Login: len(spec.ImagePullSecrets) > 0})
-		}
+// selector reads a label selector. It returns nil if the selector selects everything.
+func selector(s *metav1.LabelSelector) (labels.Selector, error) {
+	if s == nil || (len(s.MatchLabels) == 0 && len(s.MatchExpressions) == 0) {
+		return nil, nil
 	}
-	return out
+	return metav1.LabelSelectorAsSelector(s)
 }
 
-// EgressOf returns the egress group of a node. Empty: no budget gives it one. ownAddress says that
-// no other node has the same address.
-func (r *Rules) EgressOf(n *corev1.Node) (group string, ownAddress bool) {
-	group = nodeEgress(r.budgets, n)
-	return group, strings.HasPrefix(group, "node/")
-}
-
-// budgetOf returns the name of the PullBudget that declares an account, or nothing.
-func (r *Rules) budgetOf(id core.AccountID) string {
-	for _, b := range r.budgets {
-		if b.accountID(b.egressName) == id || b.accountID("") == id {
-			return b.name
-		}
-	}
-	return ""
-}
-
-func (r *Rules) budgetNamed(name string) *budget {
-	return r.budgets[slices.IndexFunc(r.budgets, func(b *budget) bool { return b.name == name })]
+// resumedAt returns when a person last resumed an object. Zero: nobody did, or the order does not
+// tell when.
+func resumedAt(o metav1.Object) time.Time {
+	order, _ := v1alpha1.ParseOrder(o.GetAnnotations()[v1alpha1.AnnotationResumed]) // zero if it cannot be read
+	return order.At
 }

@@ -3,8 +3,7 @@
 //
 // A [Tracker] turns changes of nodes, pods, workloads, namespaces, PullBudgets and PacePolicies
 // into engine events, one object at a time, so that a turn never reads the whole cluster. It also
-// answers what the core cannot know: which pods of a group to release ([Tracker.Choose]), and which
-// workload a pod belongs to.
+// answers what the core cannot know, such as which pods of a group to release.
 //
 // [Rules] are all PullBudgets and PacePolicies. They decide which pods are held at admission.
 //
@@ -12,6 +11,6 @@
 // whether they would wait. The controller answers dry runs with it, and the plugin uses it if no
 // controller answers.
 //
-// The package talks to no API server, apart from [ReadAdditions] and [Follow], and never decides
-// when a pod is released.
+// A file uses only files below it: docs/architecture.md has the floors. The package talks to no API
+// server, apart from [ReadAdditions] and [Watch], and never decides when a pod is released.
 package kube

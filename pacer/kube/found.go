@@ -15,8 +15,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // RegistryUse is what pulls from one registry.
@@ -139,63 +137,6 @@ func uniqueName(taken sets.Set[string], name string) string {
 			return try
 		}
 	}
-}
-
-// Registries returns what pods pull from the registries that answered a node: a pull succeeded
-// there, or was refused for its rate. Whoever may make pods may name any address, and Pace must not
-// ask there. It leaves out the registry of Pace's own image, and returns nothing until a namespace
-// is opted in.
-func (t *Tracker) Registries() map[string]*RegistryUse {
-	uses := map[string]*RegistryUse{}
-	if !slices.ContainsFunc(slices.Collect(maps.Values(t.namespaces)), func(ns *namespace) bool { return ns.paced }) {
-		return uses
-	}
-	var own []string
-	for _, g := range t.groups {
-		for _, use := range g.announced.Images {
-			host := use.Image.Host()
-			if g.announced.Namespace == v1alpha1.Namespace {
-				own = append(own, host)
-			}
-			p := g.answered(use.Image)
-			if p == nil {
-				continue
-			}
-			if uses[host] == nil {
-				uses[host] = &RegistryUse{}
-			}
-			uses[host].Add(len(g.pods), p.object.Spec.ImagePullSecrets)
-		}
-	}
-	maps.DeleteFunc(uses, func(host string, _ *RegistryUse) bool { return slices.Contains(own, host) })
-	return uses
-}
-
-// answered returns a pod to which a registry answered when it pulled the image, or nil.
-func (g *trackedGroup) answered(image core.Image) *trackedPod {
-	for _, p := range g.pods {
-		if p.announced.Phase == engine.PodPulled || slices.Contains(p.announced.Started, image) {
-			return p
-		}
-		for _, f := range p.failures {
-			if f.Image == image && f.Class == feedback.Throttled {
-				return p
-			}
-		}
-	}
-	return nil
-}
-
-// Unpaced counts the pods of opted-in namespaces whose pulls a registry refuses for its rate while
-// no PullBudget paces them, by registry.
-func (t *Tracker) Unpaced() map[string]int {
-	refused := map[string]int{}
-	for _, f := range t.FailingPulls() {
-		if f.Class == feedback.Throttled && f.Account == "" && t.namespace(f.Pod.Namespace).paced {
-			refused[f.Host]++
-		}
-	}
-	return refused
 }
 
 // PaceIt returns the command that has Pace pace a registry.

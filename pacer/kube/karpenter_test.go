@@ -196,7 +196,7 @@ func TestAnArrivalEnds(t *testing.T) {
 			if got := sums(step(tr)); !slices.Contains(got, "left /n7/n7") {
 				t.Errorf("events %v, want that it left", got)
 			}
-			if n := tr.nodes["n7"]; n != nil && n.arrival == nil && len(tr.bundles)+len(tr.arrivals) > 0 {
+			if tr.nodes["n7"] != nil && tr.arrivals["n7"] == nil && len(tr.bundles)+len(tr.arrivals) > 0 {
 				t.Errorf("left behind: bundles %v, arrivals %v", tr.bundles, tr.arrivals)
 			}
 		})
@@ -238,7 +238,7 @@ func TestANodeWaitsForNoImageThatNeverComes(t *testing.T) {
 				t.Errorf("the node left: %v, want %v", got, tc.left)
 			}
 			tr.Node(start.Add(time.Second), makeNode("n7", joining))
-			if got := tr.nodes["n7"].arrival == nil; got != tc.left {
+			if got := tr.arrivals["n7"] == nil; got != tc.left {
 				t.Errorf("the node is gone after another sight of it: %v, want %v", got, tc.left)
 			}
 		})

@@ -1,8 +1,6 @@
 package kube
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,7 +9,18 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
+)
+
+// NodePodID returns the ID of the pod that stands for a new node in the engine.
+func NodePodID(n *corev1.Node) core.PodID { return core.PodID("/" + n.Name + "/" + string(n.UID)) }
+
+// Karpenter's labels and taints. We read its objects without its Go module.
+const (
+	// LabelNodePool is on every node that Karpenter made.
+	LabelNodePool = "karpenter.sh/nodepool"
+	// taintUnregistered is on a node until Karpenter has registered it.
+	taintUnregistered = "karpenter.sh/unregistered"
 )
 
 // ListedImages is how many images a kubelet lists by default (nodeStatusMaxImages). A list of that
@@ -47,34 +56,6 @@ func AttemptsOn429(runtime string) int {
 
 // crioRuntime is the prefix of CRI-O's version. CRI-O sends a GET even for images that it has.
 const crioRuntime = "cri-o://"
-
-// engineNode returns a node as the engine sees it.
-func engineNode(n *corev1.Node, egress string) engine.Node {
-	return engine.Node{
-		ID:           core.NodeID(n.Name),
-		Egress:       egress,
-		Zone:         n.Labels[corev1.LabelTopologyZone],
-		BootID:       n.Status.NodeInfo.BootID,
-		Images:       nodeImages(n),
-		Truncated:    len(n.Status.Images) >= ListedImages,
-		DiskPressure: hasCondition(n, corev1.NodeDiskPressure),
-		AlwaysCosts:  strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, crioRuntime),
-		Created:      n.CreationTimestamp.Time,
-	}
-}
-
-func nodeImages(n *corev1.Node) []core.Image {
-	var images []core.Image
-	for _, listed := range n.Status.Images {
-		for _, name := range listed.Names {
-			if image, _, ok := NormalImage(name); ok {
-				images = append(images, image)
-			}
-		}
-	}
-	slices.Sort(images)
-	return slices.Compact(images)
-}
 
 func hasCondition(n *corev1.Node, t corev1.NodeConditionType) bool {
 	return slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
@@ -141,9 +122,26 @@ func PoolName(labels map[string]string) string {
 	return "nodes"
 }
 
-// Digest returns a short name for a value. Equal values have equal names, as encoding/json sorts
-// the keys of maps.
-func Digest(v any) string {
-	sum := sha256.Sum256([]byte(v1alpha1.Mark(v)))
-	return hex.EncodeToString(sum[:8])
+// isOpen reports whether a new pod may go to a node now: we do not hold it, and nobody drains it.
+func isOpen(n *corev1.Node) bool {
+	leaving := n.Spec.Unschedulable || n.DeletionTimestamp != nil
+	return TakesPods(n) && !gate.NodeHeld(n) && !leaving
+}
+
+// unregistered reports whether Karpenter has yet to register a node, and to put the taints of its
+// NodePool there.
+func unregistered(n *corev1.Node) bool {
+	return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == taintUnregistered })
+}
+
+// hasHoldMarks reports whether a node has all that we write to hold it: label, taint and end.
+func hasHoldMarks(n *corev1.Node) bool {
+	_, labelled := n.Labels[v1alpha1.LabelHeld]
+	return labelled && gate.NodeHeld(n) && !gate.HoldUntil(n).IsZero()
+}
+
+// HasEmbeddedMirror reports whether k3s or RKE2 runs its registry mirror on a node. Source:
+// pkg/spegel of k3s, which RKE2 uses too.
+func HasEmbeddedMirror(n *corev1.Node) bool {
+	return n.Labels["p2p.k3s.cattle.io/enabled"] == "true" || n.Labels["p2p.rke2.cattle.io/enabled"] == "true"
 }

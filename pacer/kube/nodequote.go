@@ -3,7 +3,6 @@ package kube
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -145,7 +144,7 @@ func (q *nodesQuoting) askAboutNodes() {
 		q.addAccount(b, group, image.Host)
 		use := engine.ImageUse{Image: image.Image, Always: image.Always, Accounts: []core.AccountID{image.Account}}
 		switch q.preloadOf(image.Pull) {
-		case preloaded:
+		case preloadSure:
 			node.Images = append(node.Images, use.Image)
 		case preloadUnknown:
 			node.Truncated = true
@@ -219,9 +218,9 @@ func (q *nodesQuoting) addRow(i int, answer engine.Answer) {
 	}
 	row := PriceRow{Image: image.Image}
 	switch q.preloadOf(image.Pull) {
-	case preloaded:
+	case preloadSure:
 		row.Warm, row.Why = n, WhyBornWith
-	case notPreloaded:
+	case preloadNone:
 		row.Cold = n
 	default:
 		row.Unknown, row.Why = n, WhyMaybeBorn
@@ -233,7 +232,9 @@ func (q *nodesQuoting) addRow(i int, answer engine.Answer) {
 		row.Why = WhyOwnAccount
 	default:
 		row.Account, row.Budget = image.Account, image.Budget
-		row.charge(answer, i < q.daemonImages)
+		if pulling, answered := pullingOf(answer, row); answered {
+			row.charge(q.perPull(pulling), i < q.daemonImages)
+		}
 	}
 	q.add(row)
 	for i := range q.quote.Accounts {
@@ -242,12 +243,7 @@ func (q *nodesQuoting) addRow(i int, answer engine.Answer) {
 }
 
 // charge fills in the units of a row. eachNode says that every new node pulls the image.
-func (row *PriceRow) charge(answer engine.Answer, eachNode bool) {
-	i := slices.IndexFunc(answer.Pulls, func(p engine.Pulling) bool { return p.Image == row.Image && p.Account == row.Account })
-	if i < 0 {
-		return
-	}
-	perPull := priceOf(answer.Pulls[i])
+func (row *PriceRow) charge(perPull plan.Span, eachNode bool) {
 	least := perPull.Min * core.Units(row.Cold)
 	if !eachNode {
 		least = min(least, perPull.Min) // all pods may go to one node
@@ -267,8 +263,8 @@ type preload int
 
 const (
 	preloadUnknown preload = iota
-	preloaded
-	notPreloaded
+	preloadSure
+	preloadNone
 )
 
 // preloadOf judges by the nodes that are present. If one of them lacks an image, no new node has
@@ -277,18 +273,18 @@ const (
 func (q *nodesQuoting) preloadOf(pull Pull) preload {
 	known := preloadUnknown
 	if q.nodes.Replaced {
-		known = notPreloaded
+		known = preloadNone
 	}
 	for i := range q.nodes.Present {
 		n := q.fleet.nodes[q.nodes.Present[i].Name]
 		switch {
 		case n == nil || len(n.images) == 0 || !samePlatform(n.object.Labels, q.nodes.Node.Labels):
 		case pull.Always && n.alwaysCosts:
-			return notPreloaded // the runtime asks the registry even if the image is there
+			return preloadNone // the runtime asks the registry even if the image is there
 		case !n.has(pull.Image) && !n.truncated:
-			return notPreloaded
+			return preloadNone
 		case n.has(pull.Image) && n.started[pull.Image] == 0 && q.nodes.Now.Sub(n.object.CreationTimestamp.Time) < youngNode:
-			known = preloaded
+			known = preloadSure
 		}
 	}
 	return known

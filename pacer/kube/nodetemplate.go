@@ -14,6 +14,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 )
 
 // NodeTemplate describes a node, existing or to come, as far as it decides what runs there and what
@@ -65,14 +66,6 @@ func (t NodeTemplate) DeclaresHold() bool {
 	})
 }
 
-// Karpenter's labels and taints. We read its objects without its Go module.
-const (
-	// LabelNodePool is on every node that Karpenter made.
-	LabelNodePool = "karpenter.sh/nodepool"
-	// taintUnregistered is on a node until Karpenter has registered it.
-	taintUnregistered = "karpenter.sh/unregistered"
-)
-
 // NodePoolKind is the kind of a group of nodes that Karpenter makes.
 func NodePoolKind() schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: "karpenter.sh", Version: "v1", Kind: "NodePool"}
@@ -101,7 +94,7 @@ type claimSpec struct {
 func NodePoolTemplate(pool *unstructured.Unstructured) (NodeTemplate, error) {
 	var o struct {
 		Spec struct {
-			Template struct {
+			Nodes struct {
 				Metadata struct {
 					Labels map[string]string `json:"labels"`
 				} `json:"metadata"`
@@ -112,7 +105,7 @@ func NodePoolTemplate(pool *unstructured.Unstructured) (NodeTemplate, error) {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(pool.Object, &o); err != nil {
 		return NodeTemplate{}, fmt.Errorf("reading NodePool %q: %w", pool.GetName(), err)
 	}
-	t := o.Spec.Template.Spec.template(o.Spec.Template.Metadata.Labels)
+	t := o.Spec.Nodes.Spec.template(o.Spec.Nodes.Metadata.Labels)
 	t.Labels[LabelNodePool] = pool.GetName()
 	return t, nil
 }
@@ -147,8 +140,17 @@ func (s claimSpec) template(labels map[string]string) NodeTemplate {
 	return t
 }
 
-// unregistered reports whether Karpenter has yet to register a node, and to put the taints of its
-// NodePool there.
-func unregistered(n *corev1.Node) bool {
-	return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == taintUnregistered })
+// engineNode returns a node as the engine sees it.
+func engineNode(n *corev1.Node, egress string) engine.Node {
+	return engine.Node{
+		ID:           core.NodeID(n.Name),
+		Egress:       egress,
+		Zone:         n.Labels[corev1.LabelTopologyZone],
+		BootID:       n.Status.NodeInfo.BootID,
+		Images:       nodeImages(n),
+		Truncated:    len(n.Status.Images) >= ListedImages,
+		DiskPressure: hasCondition(n, corev1.NodeDiskPressure),
+		AlwaysCosts:  strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, crioRuntime),
+		Created:      n.CreationTimestamp.Time,
+	}
 }

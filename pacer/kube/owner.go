@@ -7,11 +7,43 @@ import (
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
+
+var kinds = [...]Kind{
+	{Name: daemonKind, Short: "ds", Group: "apps", Object: &appsv1.DaemonSet{}, Watched: true, EachNode: true, Replaces: true},
+	{Name: deploymentKind, Short: "deploy", Group: "apps", Object: &appsv1.Deployment{}, Watched: true,
+		HashLabel: appsv1.DefaultDeploymentUniqueLabelKey, Hold: HeldSingly, Eventful: true, Serves: true},
+	{Name: replicaSetKind, Short: "rs", Group: "apps", Object: &appsv1.ReplicaSet{}, Watched: true, Replaces: true},
+	{Name: jobKind, Short: "job", Group: "batch", Object: &batchv1.Job{}, Watched: true, Hold: HeldSingly, Eventful: true},
+	{Name: cronJobKind, Short: "cronjob", Also: "cj", Group: "batch"},
+	{Name: statefulKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Hold: Led, Serves: true, Replaces: true},
+	// OpenShift's DeploymentConfigs run their pods by these, and give a release up after a deadline: so no pod waits.
+	{Name: "ReplicationController", Short: "rc", Hold: Led, Replaces: true},
+	{Name: rollouts.Kind, Short: "rollout", Group: "argoproj.io", Object: rollouts.New(rollouts.Kind), HashLabel: rollouts.PodHashLabel, Eventful: true, Serves: true},
+	// A pod without an owner is its own workload. CI runners make such pods.
+	{Name: podKind, Short: "pod", Also: "po", Object: &corev1.Pod{}, Hold: HeldSingly},
+}
+
+// Kinds returns the table of workload kinds. The controller takes in changes of watched kinds in
+// this order. A new kind begins with a line here.
+func Kinds() []Kind { return slices.Clone(kinds[:]) }
+
+// KindOf returns the kind with that name. Of a kind that is not in the table only the name is known.
+func KindOf(name string) Kind {
+	for i := range kinds {
+		if kinds[i].Name == name {
+			return kinds[i]
+		}
+	}
+	return Kind{Name: name}
+}
 
 // Owner is a workload, as people know it.
 type Owner struct {
@@ -75,7 +107,7 @@ func PodsIn(object client.Object) *corev1.PodSpec {
 	case *corev1.Pod:
 		return &o.Spec
 	case *unstructured.Unstructured:
-		if r, err := ReadRollout(o); err == nil {
+		if r, err := rollouts.ReadRollout(o); err == nil {
 			return &r.Template.Spec // empty if the Rollout refers to a Deployment
 		}
 	}
@@ -84,11 +116,36 @@ func PodsIn(object client.Object) *corev1.PodSpec {
 
 // revisionOf returns the hash that tells the revisions of a workload apart.
 func revisionOf(p *corev1.Pod) string {
-	return cmp.Or(p.Labels[appsv1.DefaultDeploymentUniqueLabelKey], p.Labels[RolloutHash], p.Labels[appsv1.ControllerRevisionHashLabelKey])
+	return cmp.Or(p.Labels[appsv1.DefaultDeploymentUniqueLabelKey], p.Labels[rollouts.PodHashLabel], p.Labels[appsv1.ControllerRevisionHashLabelKey])
 }
 
 func sortedOwners[V any](owners map[Owner]V) []Owner {
 	return slices.SortedFunc(maps.Keys(owners), func(a, b Owner) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 	})
+}
+
+// stepOwner returns the Rollout of a step.
+func stepOwner(s rollouts.Step) Owner {
+	return Owner{Kind: rollouts.Kind, Namespace: s.Namespace, Name: s.Rollout}
+}
+
+// setOfStep returns the ReplicaSet that the pods of a step belong to.
+func setOfStep(s rollouts.Step) Owner {
+	return Owner{Kind: replicaSetKind, Namespace: s.Namespace, Name: s.Rollout + "-" + s.Hash}
+}
+
+// isMadeAgain reports whether the owner of a pod surely makes another one once this is evicted.
+func isMadeAgain(p *corev1.Pod) bool {
+	owner := metav1.GetControllerOf(p)
+	return owner != nil && KindOf(owner.Kind).Replaces
+}
+
+// Moves reports whether a pod is to run on another node once its own is drained. Pods of DaemonSets,
+// static pods and those that only bring images belong to their node.
+func Moves(p *corev1.Pod) bool {
+	_, static := p.Annotations[corev1.MirrorPodAnnotationKey]
+	owner := metav1.GetControllerOf(p)
+	eachNode := owner != nil && owner.Kind == daemonKind
+	return !static && !eachNode && !OnlyPulls(p) && !Finished(p)
 }

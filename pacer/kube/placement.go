@@ -7,7 +7,7 @@ import (
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
+	resourcehelper "k8s.io/component-helpers/resource"
 	schedcorev1 "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
@@ -61,6 +61,13 @@ func targetNode(s *corev1.NodeSelector) core.NodeID {
 	return core.NodeID(target)
 }
 
+// TargetOf returns the node that a pod is on, or the only one that it may go to. Empty: it may go
+// to several.
+func TargetOf(p *corev1.Pod) string {
+	_, target := podConstraints(&p.Spec)
+	return cmp.Or(p.Spec.NodeName, string(target))
+}
+
 // fits reports whether the scheduler may put a pod on the node. Taints that go when the node is
 // ready do not count.
 func (c constraints) fits(n *corev1.Node) bool { return c.matcher()(n) }
@@ -86,122 +93,30 @@ func repels(t *corev1.Taint) bool {
 	return t.Effect != corev1.TaintEffectPreferNoSchedule && !isStartupTaint(t.Key)
 }
 
-// spreadRules is what a pod's own spec says of how pods like it spread over nodes.
-type spreadRules struct {
-	oncePerNode   bool // no two of them share a node
-	maxSkew       int  // how many more of them one node may have than another. Zero: any number
-	eachZone      bool // they spread evenly over zones
-	hasPreference bool // their own preferences would outweigh ours, so the scheduler must be told where they go
-	unpredictable bool // where they can go depends on more than nodes, room and each other
+// addSpare returns a plus times b. A Spare without a node is an amount: what a node has, or what pods request.
+func addSpare(a, b engine.Spare, times int) engine.Spare {
+	a.Pods += times * b.Pods
+	a.MilliCPU += int64(times) * b.MilliCPU
+	a.Memory += int64(times) * b.Memory
+	return a
 }
 
-// spreadRulesOf reads the rules of a pod. affinity is the pod's own, without what a release added.
-func spreadRulesOf(p *corev1.Pod, affinity *corev1.Affinity, namespaceLabels map[string]string) spreadRules {
-	r := spreadRules{unpredictable: len(p.Spec.ResourceClaims) > 0 || slices.ContainsFunc(p.Spec.Volumes, limitsNodes)}
-	eachContainer(p, func(c *corev1.Container, _ *corev1.ContainerStatus) {
-		r.oncePerNode = r.oncePerNode || slices.ContainsFunc(c.Ports, usesHostPort)
-		for name := range c.Resources.Requests {
-			r.unpredictable = r.unpredictable || isDevice(name)
-		}
-	})
-	for _, c := range p.Spec.TopologySpreadConstraints {
-		if c.WhenUnsatisfiable != corev1.DoNotSchedule || c.LabelSelector == nil {
-			continue
-		}
-		switch itself := selects(c.LabelSelector, p.Labels); {
-		case itself && c.TopologyKey == corev1.LabelHostname:
-			r.maxSkew = min(cmp.Or(r.maxSkew, int(c.MaxSkew)), int(c.MaxSkew))
-		case itself && c.TopologyKey == corev1.LabelTopologyZone:
-			r.eachZone = true
-		default:
-			r.unpredictable = true
-		}
-	}
-	if affinity == nil {
-		return r
-	}
-	r.hasPreference = affinity.NodeAffinity != nil && len(affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution) > 0
-	if a := affinity.PodAffinity; a != nil {
-		r.unpredictable = r.unpredictable || len(a.RequiredDuringSchedulingIgnoredDuringExecution)+len(a.PreferredDuringSchedulingIgnoredDuringExecution) > 0
-	}
-	if a := affinity.PodAntiAffinity; a != nil {
-		for _, term := range a.RequiredDuringSchedulingIgnoredDuringExecution {
-			if term.TopologyKey == corev1.LabelHostname && termSelects(term, p, namespaceLabels) {
-				r.oncePerNode = true
-			} else {
-				r.unpredictable = true
-			}
-		}
-		for _, w := range a.PreferredDuringSchedulingIgnoredDuringExecution {
-			r.hasPreference = true
-			r.unpredictable = r.unpredictable || !termSelects(w.PodAffinityTerm, p, namespaceLabels)
-			r.eachZone = r.eachZone || w.PodAffinityTerm.TopologyKey == corev1.LabelTopologyZone
-		}
-	}
-	return r
+// capacity returns a list of resources as an amount.
+func capacity(list corev1.ResourceList) engine.Spare {
+	return engine.Spare{Pods: int(list.Pods().Value()), Size: engine.Size{MilliCPU: list.Cpu().MilliValue(), Memory: list.Memory().Value()}}
 }
 
-// isDevice reports whether a resource is more than CPU, memory and disk.
-func isDevice(name corev1.ResourceName) bool {
-	return !slices.Contains([]corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage}, name)
+// podTakes returns what a pod requests.
+func podTakes(p *corev1.Pod) engine.Spare {
+	return engine.Spare{Pods: 1, Size: capacity(resourcehelper.PodRequests(p, resourcehelper.PodResourcesOptions{})).Size}
 }
 
-// onePerNode reports whether no two of the pods can share a node.
-func onePerNode(t *corev1.PodTemplateSpec, replicas, nodes int) bool {
-	rules := spreadRulesOf(&corev1.Pod{ObjectMeta: t.ObjectMeta, Spec: t.Spec}, t.Spec.Affinity, nil)
-	return rules.oncePerNode || replicas <= nodes && rules.maxSkew == 1
-}
-
-// termSelects reports whether a term is about pods like this one.
-func termSelects(term corev1.PodAffinityTerm, p *corev1.Pod, namespaceLabels map[string]string) bool {
-	return termCovers(term, p.Namespace, namespaceLabels) && selects(term.LabelSelector, p.Labels)
-}
-
-// termCovers reports whether a term is about pods of the namespace. An empty name is that of a
-// template, whose pods are in the same namespace as the term.
-func termCovers(term corev1.PodAffinityTerm, namespace string, namespaceLabels map[string]string) bool {
-	onlyItsOwn := len(term.Namespaces) == 0 && term.NamespaceSelector == nil
-	if namespace == "" || onlyItsOwn || slices.Contains(term.Namespaces, namespace) {
-		return true
+// spareOf returns what a node gives to further pods now, if left is free there. It is nothing while
+// the scheduler puts no pods on the node.
+func spareOf(n *corev1.Node, left engine.Spare) engine.Spare {
+	spare := engine.Spare{Node: core.NodeID(n.Name)}
+	if left.Pods > 0 && isOpen(n) {
+		spare.Pods, spare.MilliCPU, spare.Memory = left.Pods, max(0, left.MilliCPU), max(0, left.Memory)
 	}
-	return term.NamespaceSelector != nil && selects(term.NamespaceSelector, namespaceLabels)
-}
-
-func selects(s *metav1.LabelSelector, set map[string]string) bool {
-	parsed, err := metav1.LabelSelectorAsSelector(s)
-	return err == nil && parsed.Matches(labels.Set(set))
-}
-
-func usesHostPort(p corev1.ContainerPort) bool { return p.HostPort != 0 }
-
-// limitsNodes reports whether a volume may be available on some nodes only. We may not read claims,
-// so each one counts.
-func limitsNodes(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil }
-
-// followWishes returns how pods with these rules go to nodes that have their image, as their policy
-// wishes. nil: they do not.
-//
-// Only pods of a Deployment go there against preferences of their own. Others have better reasons
-// to be apart: copies of a database, for one.
-func (r spreadRules) followWishes(wished *engine.Follow, kind string) *engine.Follow {
-	deployed := kind == deploymentKind
-	if wished == nil || r.unpredictable || r.hasPreference && !deployed {
-		return nil
-	}
-	wished.PerNode, wished.EachZone, wished.Stray, wished.Firm = r.maxSkew, r.eachZone, r.hasPreference, deployed
-	wished.Spare, wished.Rebalance = wished.Spare && KindOf(kind).Serves, wished.Rebalance && deployed
-	if r.oncePerNode {
-		wished.PerNode = 1
-	}
-	return wished
-}
-
-// followFor returns how a pod and others like it go to nodes that have their image. nil: they do
-// not.
-func (t *Tracker) followFor(p *trackedPod, policy *policy, affinity *corev1.Affinity) *engine.Follow {
-	ns := t.namespace(p.object.Namespace)
-	if !ns.paced || neverHeld(p.object) || KindOf(p.owner.Kind).Hold == NeverHeld {
-		return nil
-	}
-	return spreadRulesOf(p.object, affinity, ns.labels).followWishes(policy.spec.EngineFollow(), p.owner.Kind)
+	return spare
 }

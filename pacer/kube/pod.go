@@ -1,8 +1,9 @@
 package kube
 
 import (
-	"cmp"
+	"path"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,43 +19,6 @@ func PodID(p *corev1.Pod) core.PodID {
 	return core.PodID(p.Namespace + "/" + p.Name + "/" + string(p.UID))
 }
 
-// Pull is one image that a pod pulls.
-type Pull struct {
-	Image core.Image `json:"image"`
-	Host  string     `json:"-"`
-	// Always says that every start asks the registry, even if the node has the image.
-	Always bool `json:"always,omitempty"`
-}
-
-// Pulls returns the images that a pod pulls, each once: those of init containers, of containers,
-// then of image volumes. It leaves out images that are never pulled, and invalid references.
-func Pulls(spec *corev1.PodSpec) []Pull {
-	var images []Pull
-	add := func(ref string, policy corev1.PullPolicy) {
-		image, host, ok := NormalImage(ref)
-		if !ok || policy == corev1.PullNever {
-			return
-		}
-		i := slices.IndexFunc(images, func(p Pull) bool { return p.Image == image })
-		if i < 0 {
-			i, images = len(images), append(images, Pull{Image: image, Host: host})
-		}
-		images[i].Always = images[i].Always || policy == corev1.PullAlways
-	}
-	for _, c := range spec.InitContainers {
-		add(c.Image, c.ImagePullPolicy)
-	}
-	for _, c := range spec.Containers {
-		add(c.Image, c.ImagePullPolicy)
-	}
-	for _, v := range spec.Volumes {
-		if v.Image != nil && v.Image.Reference != "" {
-			add(v.Image.Reference, v.Image.PullPolicy)
-		}
-	}
-	return images
-}
-
 // PrePullKind is the kind of the owner of pods that only bring images to nodes.
 const PrePullKind = "PrePull"
 
@@ -62,22 +26,6 @@ const PrePullKind = "PrePull"
 func OnlyPulls(p *corev1.Pod) bool {
 	owner := metav1.GetControllerOf(p)
 	return owner != nil && owner.Kind == PrePullKind && owner.APIVersion == v1alpha1.GroupVersion().String()
-}
-
-// Moves reports whether a pod is to run on another node once its own is drained. Pods of DaemonSets,
-// static pods and those that only bring images belong to their node.
-func Moves(p *corev1.Pod) bool {
-	_, static := p.Annotations[corev1.MirrorPodAnnotationKey]
-	owner := metav1.GetControllerOf(p)
-	eachNode := owner != nil && owner.Kind == daemonKind
-	return !static && !eachNode && !OnlyPulls(p) && !Finished(p)
-}
-
-// TargetOf returns the node that a pod is on, or the only one that it may go to. Empty: it may go
-// to several.
-func TargetOf(p *corev1.Pod) string {
-	_, target := podConstraints(&p.Spec)
-	return cmp.Or(p.Spec.NodeName, string(target))
 }
 
 // Finished reports whether a pod has ended.
@@ -150,14 +98,31 @@ func Started(p *corev1.Pod) bool {
 	return all
 }
 
-// startedImages returns the images that containers of a pod started from, sorted.
-func startedImages(p *corev1.Pod) []core.Image {
-	var images []core.Image
-	eachContainer(p, func(c *corev1.Container, s *corev1.ContainerStatus) {
-		if image, _, ok := NormalImage(c.Image); ok && hasStarted(s) {
-			images = append(images, image)
-		}
+// LoginOf names the pull secrets of a pod, such as shop/hub. It is empty if there are none.
+func LoginOf(p *corev1.Pod) string {
+	var names []string
+	for _, secret := range p.Spec.ImagePullSecrets {
+		names = append(names, p.Namespace+"/"+secret.Name)
+	}
+	slices.Sort(names)
+	return strings.Join(names, ", ")
+}
+
+// RunsSpegel reports whether pods like this are those of Spegel.
+func RunsSpegel(spec *corev1.PodSpec) bool {
+	return slices.ContainsFunc(spec.Containers, func(c corev1.Container) bool {
+		name, _, _ := strings.Cut(path.Base(c.Image), "@")
+		name, _, _ = strings.Cut(name, ":")
+		return name == "spegel"
 	})
-	slices.Sort(images)
-	return slices.Compact(images)
+}
+
+// releaseOrder is what was announced of a person's orders to release a pod.
+type releaseOrder struct{ given, atOnce bool }
+
+// add adds an order, and reports whether it asks for more than the earlier ones.
+func (o *releaseOrder) add(atOnce bool) bool {
+	more := !o.given || atOnce && !o.atOnce
+	o.given, o.atOnce = true, o.atOnce || atOnce
+	return more
 }

@@ -4,12 +4,61 @@ import (
 	"cmp"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/plan"
 )
+
+// Template describes pods of a workload that do not exist yet.
+type Template struct {
+	Namespace *corev1.Namespace
+	// Owner is the workload. Zero: the pods have no owner.
+	Owner Owner
+	Pods  *corev1.PodTemplateSpec
+	// EachNode says that one pod runs on each node.
+	EachNode bool
+	// Deployment tells how the pods are replaced. nil: not known, or another kind of workload.
+	Deployment *appsv1.Deployment
+}
+
+// Terms is how Pace treats the pods of a template.
+type Terms struct {
+	Verdict
+	Class core.Class
+	// MaxGated is how many pods of the namespace may be held at once. Zero: none.
+	MaxGated int
+	// Follow says how they go to nodes that have their images. nil: the scheduler alone chooses.
+	Follow *engine.Follow
+	// DeleteFirst says how the policy treats Deployments that delete old pods first.
+	DeleteFirst v1alpha1.DeleteFirst
+}
+
+// Terms returns what admission would do with pods of a template if no other pods were held.
+func (r *Rules) Terms(t Template) Terms {
+	pod := podOf(t.Owner, t.Pods)
+	terms := Terms{Verdict: r.Judge(Case{
+		Pod: pod, Namespace: t.Namespace, Deployment: t.Deployment,
+		Job: &batchv1.Job{},
+	}), Class: core.ClassRollout}
+	if t.Namespace == nil {
+		return terms
+	}
+	policy := policyFor(r.policies, t.Namespace.Labels, pod.Labels)
+	terms.Class = policy.classOf(pod)
+	if policy == nil {
+		return terms
+	}
+	terms.MaxGated, terms.DeleteFirst = int(*policy.spec.MaxGatedPerNamespace), policy.spec.DeleteFirst
+	if terms.Hold || terms.Lead {
+		terms.Follow = spreadRulesOf(pod, pod.Spec.Affinity, t.Namespace.Labels).followWishes(policy.spec.EngineFollow(), t.Owner.Kind)
+	}
+	return terms
+}
 
 // ToPrice is what is to be priced, and what is known around it. Price only reads the objects. What
 // is missing makes the price less certain.
@@ -59,89 +108,60 @@ const (
 	WhyNewNodes  = "nodes may be added for these pods, and pull it"
 )
 
-// Price returns what it costs to start pods, by the nodes that they may use: a row for each image
-// and account, in the order of the images in the pod. The same input always gives the same rows.
-func Price(in ToPrice) []PriceRow {
-	rows, _, _ := in.price()
-	return rows
-}
-
-// price also returns how many pulls each row stands for, and which nodes the pods may use.
-func (in ToPrice) price() (rows []PriceRow, pulls []plan.Span, nodes []*fleetNode) {
-	rules := cmp.Or(in.Rules, &Rules{})
-	in.Fleet.mu.RLock()
-	defer in.Fleet.mu.RUnlock()
-	nodes = in.Fleet.fittingNodes(&in.Template.Spec)
-	if in.EachNode {
-		in.Replicas = len(nodes)
-	}
+// takeCensus counts the nodes that the pods may use: for each image and account, in the order of the images in the pod.
+func (in ToPrice) takeCensus(nodes []*fleetNode) (all []census) {
+	spec := &in.Template.Spec
 	onePerNode := in.EachNode || onePerNode(in.Template, in.Replicas, len(nodes))
-	for _, image := range Pulls(&in.Template.Spec) {
-		census := countNodes(image, len(in.Template.Spec.ImagePullSecrets) > 0, nodes, rules.budgetsFor(image.Host, &in.Template.Spec, in.namespaceLabels()))
+	for _, image := range Pulls(spec) {
+		counts := countNodes(image, len(spec.ImagePullSecrets) > 0, nodes, in.Rules.budgetsFor(image.Host, spec, in.namespaceLabels()))
 		order := plan.Order{Pods: in.Replicas, OnePerNode: onePerNode, PerPull: plan.Span{Min: 1, Max: 1}}
-		for _, c := range census {
-			order.Nodes = append(order.Nodes, c.NodeCount)
+		for _, c := range counts {
+			order.Nodes = append(order.Nodes, plan.NodeCount{Account: c.Account, Cold: c.Cold, Unknown: c.Unknown, Warm: c.Warm})
 		}
-		for i, span := range plan.Price(order) {
-			if c := census[i]; c.Account != "" || len(census) == 1 { // nodes without an account matter only if there are no others
-				rows, pulls = append(rows, in.row(image, c, span)), append(pulls, span)
+		for i, pulls := range plan.Price(order) {
+			if counts[i].pulls = pulls; counts[i].Account != "" || len(counts) == 1 { // nodes without an account matter only if there are no others
+				all = append(all, counts[i])
 			}
 		}
 	}
-	return rows, pulls, nodes
+	return all
 }
 
 func (in ToPrice) namespaceLabels() map[string]string {
 	return cmp.Or(in.Namespace, &corev1.Namespace{}).Labels
 }
 
-func (in ToPrice) row(image Pull, c census, pulls plan.Span) PriceRow {
-	row := PriceRow{Image: image.Image, Account: c.Account, Budget: c.budget, Cold: c.Cold, Unknown: c.Unknown, Warm: c.Warm}
-	if c.Account == "" {
-		row.Why = WhyNoBudget
-		return row
-	}
-	perPull := in.perPull(image.Image, c.Account)
-	row.Units = plan.Span{Min: pulls.Min * perPull.Min, Max: pulls.Max * perPull.Max}
-	if row.Why = reasonFor(row, pulls); row.Why == WhyTruncated && c.secretChecked {
-		row.Why = WhySecret
-	}
-	return row
-}
-
-// perPull returns what one pull is charged. If nothing is known, it is one or two units: the image
-// may be an index, and the registry may charge for that too.
-func (in ToPrice) perPull(image core.Image, account core.AccountID) plan.Span {
-	if in.PerPull != nil {
-		if each, known := in.PerPull(image, account); known {
-			return each
-		}
-	}
-	return plan.Span{Min: 1, Max: 2}
-}
-
-// reasonFor explains a row: why its units are a range, or zero.
-func reasonFor(r PriceRow, pulls plan.Span) string {
+// row returns what some pulls cost, and why that is a range or zero.
+func (c census) row(pulls, perPull plan.Span) PriceRow {
+	r := c.PriceRow
+	r.Units = plan.Span{Min: pulls.Min * perPull.Min, Max: pulls.Max * perPull.Max}
 	switch {
+	case r.Account == "":
+		r.Units, r.Why = plan.Span{}, WhyNoBudget
+	case pulls.Max > core.Units(r.Cold+r.Unknown):
+		r.Why = WhyNewNodes
 	case r.Cold+r.Unknown == 0:
-		return WhyWarm
+		r.Why = WhyWarm
 	case pulls.Max > 0 && r.Units.Max == 0:
-		return WhyMirror
+		r.Why = WhyMirror
 	case r.Units.Exact():
-		return ""
+	case c.rechecking > 0:
+		r.Why = WhySecret
 	case r.Unknown > 0:
-		return WhyTruncated
+		r.Why = WhyTruncated
 	case pulls.Exact():
-		return WhyManifests
+		r.Why = WhyManifests
+	default:
+		r.Why = WhyPlacement
 	}
-	return WhyPlacement
+	return r
 }
 
-// census counts the nodes of one account.
+// census is a row without its units: the nodes of one account, by whether they have one image.
 type census struct {
-	plan.NodeCount
-	budget        string
-	secretChecked bool // some nodes may ask the registry although they have the image
+	PriceRow
+	pulls      plan.Span // how many of them pull it if the scheduler alone chooses
+	rechecking int       // how many have it, and may ask the registry for the sake of a pull secret
 }
 
 // countNodes counts nodes by account, and by whether they have the image. budgets are those that
@@ -150,9 +170,9 @@ func countNodes(image Pull, secret bool, nodes []*fleetNode, budgets []*budget) 
 	var out []census
 	index := map[core.AccountID]int{}
 	for _, n := range nodes {
-		var entry census
+		entry := census{PriceRow: PriceRow{Image: image.Image}}
 		if b, group := budgetOnNode(budgets, n.object); b != nil {
-			entry.Account, entry.budget = b.accountID(group), b.name
+			entry.Account, entry.Budget = b.accountID(group), b.name
 		}
 		i, known := index[entry.Account]
 		if !known {
@@ -166,7 +186,7 @@ func countNodes(image Pull, secret bool, nodes []*fleetNode, budgets []*budget) 
 			out[i].Unknown++
 		case pullForSecret:
 			out[i].Unknown++
-			out[i].secretChecked = true
+			out[i].rechecking++
 		default:
 			out[i].Warm++
 		}

@@ -104,6 +104,16 @@ func TestPrice(t *testing.T) {
 			if diff := cmp.Diff(tc.want, Price(tc.in)); diff != "" {
 				t.Errorf("price (-want +got):\n%s", diff)
 			}
+			var quoted []PriceRow
+			for _, i := range Quote(ToQuote{ToPrice: tc.in, Now: start}).Images {
+				quoted = append(quoted, PriceRow{
+					Image: core.Image(i.Image), Account: core.AccountID(i.Account), Budget: i.Budget, Cold: int(i.Cold), Unknown: int(i.Unsure), Warm: int(i.Warm),
+					Units: plan.Span{Min: core.Units(i.Units.Min), Max: core.Units(i.Units.Max)}, Why: i.Why,
+				})
+			}
+			if diff := cmp.Diff(tc.want, quoted); diff != "" {
+				t.Errorf("quote (-want +got):\n%s", diff)
+			}
 		})
 	}
 }

@@ -37,26 +37,41 @@ type ToQuote struct {
 // the scarcest matter.
 const maxQuoted = 32
 
+// Price returns what it costs to start pods, by the nodes that they may use: a row for each image
+// and account, in the order of the images in the pod. These are the rows of a [Quote] that knows no limits.
+func Price(in ToPrice) []PriceRow {
+	_, rows, _ := quotePods(ToQuote{ToPrice: in})
+	return rows
+}
+
 // Quote returns what it costs to start pods, and whether they would wait. It asks the engine, which
 // later releases them. The controller and the plugin both use it.
 func Quote(in ToQuote) v1alpha1.PodQuote {
-	in.Rules = cmp.Or(in.Rules, &Rules{})
-	rows, pulls, nodes := in.price()
-	if in.EachNode {
-		in.Replicas = len(nodes)
-	}
-	q := newQuoting(in, in.Replicas, len(nodes))
-	if len(rows) == 0 {
-		q.noteUnknown("where the pods go: no node fits them now")
-	}
-	q.askAboutPods(nodes)
-	answer := engine.Quote(in.Now, q.question)
-	for _, row := range q.withAnswer(rows, pulls, answer) {
+	q, rows, answer := quotePods(in)
+	for _, row := range rows {
 		q.add(row)
 	}
 	q.decide(answer)
 	q.shorten()
 	return q.quote
+}
+
+// quotePods counts the nodes and asks the engine.
+func quotePods(in ToQuote) (*quoting, []PriceRow, engine.Answer) {
+	in.Rules = cmp.Or(in.Rules, &Rules{})
+	in.Fleet.mu.RLock()
+	nodes := in.Fleet.fittingNodes(&in.Template.Spec)
+	if in.EachNode {
+		in.Replicas = len(nodes)
+	}
+	q, counts := newQuoting(in, in.Replicas, len(nodes)), in.takeCensus(nodes)
+	q.askAboutPods(nodes)
+	in.Fleet.mu.RUnlock()
+	if len(counts) == 0 {
+		q.noteUnknown("where the pods go: no node fits them now")
+	}
+	answer := engine.Quote(in.Now, q.question)
+	return &q, q.rows(counts, answer), answer
 }
 
 // quoting is a quote in the making, with the question for the engine.
@@ -88,7 +103,7 @@ func (q *quoting) add(row PriceRow) {
 	image := v1alpha1.QuotedImage{
 		Image: string(row.Image), Account: string(row.Account), Budget: row.Budget,
 		Cold: int32(row.Cold), Unsure: int32(row.Unknown), Warm: int32(row.Warm),
-		Units: v1alpha1.Range{Min: int64(row.Units.Min), Max: int64(row.Units.Max)}, Why: row.Why,
+		Units: rangeOf(row.Units), Why: row.Why,
 	}
 	if q.in.Manifests != nil {
 		image.Manifests = q.in.Manifests(row.Image)
@@ -149,44 +164,57 @@ func statusOfAccount(budgets []v1alpha1.PullBudget, id core.AccountID) *v1alpha1
 	return nil
 }
 
-// withAnswer replaces the units of the rows with what the engine answered. The engine knows what a
-// pull costs, that pods go to nodes with their images near a limit, and that new nodes pull for
-// themselves.
-func (q *quoting) withAnswer(rows []PriceRow, priced []plan.Span, answer engine.Answer) []PriceRow {
+// rows puts a price on each census. The engine knows what a pull costs, that pods go to nodes with their images near a
+// limit, and that new nodes pull for themselves.
+func (q *quoting) rows(counts []census, answer engine.Answer) (rows []PriceRow) {
 	var following, scattered plan.Span
 	for _, a := range answer.Pulls {
 		following.Min, following.Max = following.Min+core.Units(a.Least), following.Max+core.Units(a.Most)
 		scattered.Max += core.Units(a.Alone)
+		if a.Alone > 0 && !slices.ContainsFunc(counts, func(c census) bool { return c.Image == a.Image && c.Account == a.Account }) {
+			counts = append(counts, census{PriceRow: PriceRow{Image: a.Image, Account: a.Account, Budget: q.in.Rules.budgetOf(a.Account)}})
+		}
 	}
 	follows := following.Max < scattered.Max
-	for _, a := range answer.Pulls {
-		i := slices.IndexFunc(rows, func(r PriceRow) bool { return r.Image == a.Image && r.Account == a.Account })
-		pulls := plan.Span{Max: core.Units(a.Alone)}
-		switch {
-		case i < 0 && a.Alone == 0:
-			continue
-		case i < 0:
-			i, rows = len(rows), append(rows, PriceRow{Image: a.Image, Account: a.Account, Budget: q.in.Rules.budgetOf(a.Account)})
-		case follows:
-			pulls = plan.Span{Min: core.Units(a.Least), Max: core.Units(a.Most)}
-		default:
-			pulls.Min = min(priced[i].Min, pulls.Max)
-		}
-		row, perPull := &rows[i], priceOf(a)
-		row.Units = plan.Span{Min: pulls.Min * perPull.Min, Max: pulls.Max * perPull.Max}
-		if row.Why = reasonFor(*row, pulls); pulls.Max > core.Units(row.Cold+row.Unknown) {
-			row.Why = WhyNewNodes
-		}
-	}
 	if follows {
-		q.quote.Pulls, q.quote.Alone = v1alpha1.Range{Min: int64(following.Min), Max: int64(following.Max)}, v1alpha1.Range{Min: int64(scattered.Min), Max: int64(scattered.Max)}
+		q.quote.Pulls, q.quote.Alone = rangeOf(following), rangeOf(scattered)
 		q.quote.Placement = placement(following, scattered, answer.Joining)
+	}
+	for _, c := range counts {
+		a, answered := pullingOf(answer, c.PriceRow)
+		pulls := plan.Span{Min: min(c.pulls.Min, core.Units(a.Alone)), Max: core.Units(a.Alone)}
+		if !answered {
+			pulls = c.pulls
+		} else if follows {
+			pulls = plan.Span{Min: core.Units(a.Least), Max: core.Units(a.Most)}
+		}
+		// The engine holds no pod for a pull secret that may be checked. 3 such nodes, 2 pods, no other pull: 0 to 2.
+		pulls.Max = max(pulls.Max, min(pulls.Max+core.Units(c.rechecking), c.pulls.Max))
+		rows = append(rows, c.row(pulls, q.perPull(a)))
 	}
 	return rows
 }
 
-// priceOf returns what one pull costs.
-func priceOf(p engine.Pulling) plan.Span {
+func rangeOf(s plan.Span) v1alpha1.Range { return v1alpha1.Range{Min: int64(s.Min), Max: int64(s.Max)} }
+
+// pullingOf returns what the engine says of the pulls of a row. If it says nothing, a pull costs up to two units: the
+// image may be an index, and the registry may charge for that too.
+func pullingOf(answer engine.Answer, row PriceRow) (p engine.Pulling, answered bool) {
+	for _, p := range answer.Pulls {
+		if p.Image == row.Image && p.Account == row.Account {
+			return p, true
+		}
+	}
+	return engine.Pulling{Image: row.Image, Account: row.Account, Price: 2}, false
+}
+
+// perPull returns what one pull costs.
+func (q *quoting) perPull(p engine.Pulling) plan.Span {
+	if q.in.PerPull != nil {
+		if each, known := q.in.PerPull(p.Image, p.Account); known {
+			return each
+		}
+	}
 	if p.Sure {
 		return plan.Span{Min: p.Price, Max: p.Price}
 	}
@@ -305,8 +333,6 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 	for _, pull := range Pulls(spec) {
 		group.Images = append(group.Images, q.imageUse(pull, spec, in.namespaceLabels()))
 	}
-	in.Fleet.mu.RLock()
-	defer in.Fleet.mu.RUnlock()
 	pool := engine.Pool{ID: askedName}
 	if !in.EachNode {
 		c, _ := podConstraints(spec)

@@ -236,9 +236,9 @@ func TestFleetKeepsUp(t *testing.T) {
 			f.Node(makeNode("b"))
 			f.Node(makeNode("c"))
 			tc.change(f)
-			rows, _, fitting := ToPrice{Namespace: makeNamespace("shop"), Template: makeTemplate(), Replicas: 1, Fleet: f,
-				Rules: mustRules(t, []v1alpha1.PullBudget{makeBudget("hub", "docker.io")})}.price()
-			warm, nodes := 0, len(fitting)
+			rows := Price(ToPrice{Namespace: makeNamespace("shop"), Template: makeTemplate(), Replicas: 1, Fleet: f,
+				Rules: mustRules(t, []v1alpha1.PullBudget{makeBudget("hub", "docker.io")})})
+			warm, nodes := 0, len(f.fittingNodes(&makeTemplate().Spec))
 			for _, r := range rows {
 				warm += r.Warm
 			}
@@ -293,5 +293,29 @@ func BenchmarkQuote(b *testing.B) {
 		if q := Quote(in); q.Nodes != nodes {
 			b.Fatalf("%d nodes", q.Nodes)
 		}
+	}
+}
+
+// CRI-O gets the manifest when a kubelet of 1.35 checks a pull secret again. A quote must not promise that this is
+// free, and no pod waits for a pull that may never come.
+func TestQuoteCountsPullSecretsThatMayBeChecked(t *testing.T) {
+	t.Parallel()
+	fleet := NewFleet()
+	for _, name := range []string{"n1", "n2", "n3"} {
+		fleet.Node(makeNode(name, lists("docker.io/acme/web:1"), func(n *corev1.Node) {
+			n.Status.NodeInfo.ContainerRuntimeVersion, n.Status.NodeInfo.KubeletVersion = "cri-o://1.35.0", "v1.35.0"
+		}))
+	}
+	budgets := []v1alpha1.PullBudget{readBudget(0)}
+	template := makeTemplate(func(p *corev1.PodTemplateSpec) {
+		p.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "hub"}}
+	})
+	q := Quote(ToQuote{
+		ToPrice: ToPrice{Namespace: makeNamespace("shop"), Template: template, Replicas: 2, Rules: mustRules(t, budgets), Fleet: fleet},
+		Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: start, Turning: true,
+	})
+	// Two pods go to two of the three nodes at most, and each asks for one manifest or none.
+	if want := (v1alpha1.Range{Max: 2}); q.Needs != want || q.Images[0].Why != WhySecret || q.Verdict != v1alpha1.QuoteAllow {
+		t.Errorf("needs %v (%s), %s; want %v for the pull secret, and no wait", q.Needs, q.Images[0].Why, q.Verdict, want)
 	}
 }

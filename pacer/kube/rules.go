@@ -9,17 +9,13 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/intake"
 )
 
@@ -82,243 +78,184 @@ func (e *InvalidError) Error() string { return fmt.Sprintf("reading %s %q: %v", 
 // Unwrap returns the cause.
 func (e *InvalidError) Unwrap() error { return e.Err }
 
-// selector reads a label selector. It returns nil if the selector selects everything.
-func selector(s *metav1.LabelSelector) (labels.Selector, error) {
-	if s == nil || (len(s.MatchLabels) == 0 && len(s.MatchExpressions) == 0) {
-		return nil, nil
+// policy is a PacePolicy, ready for matching.
+type policy struct {
+	name    string
+	created time.Time
+	// namespaces and pods select the pods that it applies to. nil: all.
+	namespaces, pods labels.Selector
+	spec             v1alpha1.PacePolicySpec // with defaults
+}
+
+func newPolicy(p *v1alpha1.PacePolicy) (*policy, error) {
+	if err := p.Spec.Validate().ToAggregate(); err != nil {
+		return nil, err
 	}
-	return metav1.LabelSelectorAsSelector(s)
+	out := &policy{name: p.Name, created: p.CreationTimestamp.Time, spec: *p.Spec.DeepCopy()}
+	out.spec.Default()
+	var err error
+	if out.namespaces, err = selector(p.Spec.NamespaceSelector); err != nil {
+		return nil, err
+	}
+	out.pods, err = selector(p.Spec.PodSelector)
+	return out, err
 }
 
-// Case is a pod at admission, with what is known around it.
-type Case struct {
-	Pod       *corev1.Pod
-	Namespace *corev1.Namespace
-	// Deployment owns the pod's ReplicaSet, Job owns the pod. nil: not known.
-	Deployment *appsv1.Deployment
-	Job        *batchv1.Job
-	// Unguarded says that its Deployment may delete old pods before this one is ready, and that
-	// nothing keeps them while this one is held.
-	Unguarded bool
-	// Gated is how many pods of the namespace are held already.
-	Gated int
-	// Passes returns why the pod starts without a turn, or nothing. nil: it never does.
-	Passes func() core.Reason
-	// Hopeless has the names of PullBudgets whose demand exceeds their supply.
-	Hopeless map[string]bool
+// policyFor returns the oldest policy that selects the pod, or nil.
+func policyFor(policies []*policy, namespaceLabels, podLabels map[string]string) *policy {
+	for _, p := range policies {
+		if p.namespaces != nil && !p.namespaces.Matches(labels.Set(namespaceLabels)) {
+			continue
+		}
+		if p.pods != nil && !p.pods.Matches(labels.Set(podLabels)) {
+			continue
+		}
+		return p
+	}
+	return nil
 }
 
-// Verdict is what admission does with a pod.
-type Verdict struct {
-	// Hold says that the pod gets our gate, for at most MaxHold. In mode Shadow it does not, Reason
-	// is Shadow, and MaxHold is how long it would have it.
-	Hold    bool
-	MaxHold time.Duration
-	// Lead says that the pod gets our gate although it does not wait. The next turn removes the
-	// gate and sends the pod to nodes that have its image. If no turn comes, the gate goes after
-	// MaxHold.
-	Lead bool
-	// Pause says that the rollout of its Deployment must be paused before its first pod.
-	Pause bool
-	// Reason says why the pod is not held. Empty: it is held.
-	Reason core.Reason
+// includes reports whether a policy selects all that another one selects, as far as the selectors
+// alone tell.
+func (p *policy) includes(other *policy) bool {
+	return selectsAllOf(p.namespaces, other.namespaces) && selectsAllOf(p.pods, other.pods)
 }
 
-// Passes reports whether the pod starts without a turn, as it would have been released at once.
-func (v Verdict) Passes() bool { return v.Reason == core.Budget || v.Reason == core.Warm }
+// selectsAllOf reports whether a selects everything, or the same as b.
+func selectsAllOf(a, b labels.Selector) bool { return a == nil || b != nil && a.String() == b.String() }
 
-// leadWithin is how long a pod that does not wait has our gate at most. A turn takes less than a
-// second.
-const leadWithin = 15 * time.Second
-
-// Judge decides whether a pod is held at admission. In doubt it is not.
-func (r *Rules) Judge(c Case) Verdict { return r.judge(c, c.heldSingly()) }
-
-// JudgeStep decides whether a step of a Rollout is held. The pod of the case stands for all pods of
-// the step, which go together.
-func (r *Rules) JudgeStep(c Case) Verdict {
-	ungated := *c.Pod
-	ungated.Spec.SchedulingGates = nil
-	c.Pod = &ungated
-	return r.judge(c, true)
+// classOf returns the class of a pod. A pod that only pulls images has the class of pre-pulls.
+// Otherwise the policy's class for its PriorityClass counts, then ci for a pod of CI, then the
+// policy's default. Without a policy it is rollout.
+func (p *policy) classOf(pod *corev1.Pod) core.Class {
+	if OnlyPulls(pod) {
+		return core.ClassBatch
+	}
+	if p == nil {
+		return core.ClassRollout
+	}
+	if ofCI(metav1.GetControllerOf(pod)) && !p.spec.Maps(pod.Spec.PriorityClassName) {
+		return core.ClassCI
+	}
+	return p.spec.ClassOf(pod.Spec.PriorityClassName)
 }
 
-// JudgeRollout decides whether pods of a Deployment, as its user wrote it, would be held. If so,
-// the Deployment must keep its old pods meanwhile. In doubt they are not held.
-func (r *Rules) JudgeRollout(d *appsv1.Deployment, namespace *corev1.Namespace) Verdict {
-	return r.JudgeDeployment(Case{Namespace: namespace, Deployment: d})
+// ofCI reports whether pods of such an owner run CI jobs. Pods without an owner do: GitLab Runner
+// and Jenkins make such pods.
+func ofCI(owner *metav1.OwnerReference) bool {
+	if owner == nil {
+		return true
+	}
+	group, _, _ := strings.Cut(owner.APIVersion, "/")
+	return slices.Contains([]string{
+		"actions.github.com/EphemeralRunner", // of GitHub's actions-runner-controller
+		"actions.summerwind.dev/Runner",      // of the same before runner scale sets
+		"tekton.dev/TaskRun", "argoproj.io/Workflow",
+	}, group+"/"+owner.Kind)
 }
 
-// JudgeDeployment is JudgeRollout for the case's Deployment, with what else is known.
-func (r *Rules) JudgeDeployment(c Case) Verdict {
-	c.Pod = podOf(Owner{Kind: deploymentKind, Namespace: c.Deployment.Namespace, Name: c.Deployment.Name}, &c.Deployment.Spec.Template)
-	return r.Judge(c)
-}
-
-// JudgeJob decides whether pods of the case's Job are held, by the template of the Job.
-func (r *Rules) JudgeJob(c Case) Verdict {
-	c.Pod = podOf(Owner{Kind: jobKind, Namespace: c.Job.Namespace, Name: c.Job.Name}, &c.Job.Spec.Template)
-	return r.Judge(c)
-}
-
-// heldSingly reports whether a pod can be held by itself: pods of Deployments, pods of Jobs that
-// only Kubernetes manages, and pods without an owner, which CI runners make.
-func (c Case) heldSingly() bool {
-	kind := KindOf(OwnerOf(c.Pod).Kind)
-	if kind.Name == jobKind && (c.Job == nil || !holdable(c.Job)) {
+// abortsBadImages reports whether a Rollout is aborted if one of its images cannot be pulled.
+func (p *policy) abortsBadImages() bool {
+	if p == nil || p.spec.Mode != v1alpha1.Enforce {
 		return false
 	}
-	return kind.Hold == HeldSingly
+	return p.spec.Rollouts != nil && p.spec.Rollouts.AbortBadImage
 }
 
-// isPaused reports whether a person paused the workload of the pod.
-func (c Case) isPaused() bool {
-	if c.Deployment != nil {
-		return c.Deployment.Annotations[v1alpha1.AnnotationPaused] != ""
-	}
-	return c.Job != nil && c.Job.Annotations[v1alpha1.AnnotationPaused] != ""
-}
-
-// PodsToStart returns how many pods the workload of the pod has at once. 1: not known.
-func (c Case) PodsToStart() int {
-	switch {
-	case c.Deployment != nil:
-		return int(ptr.Deref(c.Deployment.Spec.Replicas, 1))
-	case c.Job != nil:
-		return int(ptr.Deref(c.Job.Spec.Parallelism, 1))
-	}
-	return 1
-}
-
-// judge decides about a pod. holdable says that pods of its kind can be held.
-func (r *Rules) judge(c Case, holdable bool) Verdict {
-	if OnlyPulls(c.Pod) { // a PrePull always waits, whatever is paced here
-		return Verdict{Hold: true, MaxHold: v1alpha1.DefaultMaxHold}
-	}
-	if c.Pod.Spec.NodeName != "" || gate.Gated(c.Pod) || neverHeld(c.Pod) {
-		return Verdict{Reason: core.Excluded}
-	}
-	if c.Namespace == nil || !optedIn(c.Namespace) || switchedOff(c.Namespace) {
-		return Verdict{Reason: core.NotOptedIn}
-	}
-	policy := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels)
-	switch {
-	case policy == nil:
-		return Verdict{Reason: core.NotOptedIn}
-	case !holdable && !policy.sendsToImage(c):
-		return Verdict{Reason: core.Excluded}
-	case len(r.Budgeted(&c.Pod.Spec, c.Namespace.Labels)) == 0:
-		return Verdict{Reason: core.NoBudget}
-	}
-	passes := func() core.Reason { return policy.passes(c) }
-	if !holdable {
-		reason := passes()
-		return Verdict{Reason: cmp.Or(reason, core.Excluded), Lead: reason == "", MaxHold: leadWithin}
-	}
-	if reason := policy.refuses(c.Deployment); reason != "" {
-		return Verdict{Reason: reason}
-	}
-	enforced := policy.spec.Mode == v1alpha1.Enforce
-	reason := intake.Admission{
-		Enforced: enforced, Watched: policy.spec.Mode == v1alpha1.Shadow, Exempt: c.Unguarded && enforced,
-		Full: c.Gated >= int(*policy.spec.MaxGatedPerNamespace), Passes: passes,
-		Hopeless: func() bool {
-			return intake.Hopeless(r.budgetsPerImage(&c.Pod.Spec, c.Namespace.Labels), func(b *budget) bool { return c.Hopeless[b.name] })
-		},
-	}.Judge()
-	if reason != "" && reason != core.Shadow {
-		return Verdict{Reason: reason}
-	}
-	v := Verdict{Hold: reason == "", Reason: reason, MaxHold: policy.spec.HoldFor(policy.classOf(c.Pod))}
-	v.Pause = v.Hold && policy.spec.DeleteFirst == v1alpha1.PauseRollout && c.Deployment != nil && DeletesFirst(c.Deployment)
-	return v
-}
-
-// neverHeld reports whether a pod is never held, whatever the policies say: it keeps the cluster
-// alive, belongs to Pace, or waits for somebody else.
-func neverHeld(p *corev1.Pod) bool {
-	_, mirror := p.Annotations[corev1.MirrorPodAnnotationKey]
-	inSystemNamespace := p.Namespace == metav1.NamespaceSystem || p.Namespace == v1alpha1.Namespace
-	critical := mirror || strings.HasPrefix(p.Spec.PriorityClassName, "system-")
-	return critical || inSystemNamespace || ofKueue(p)
-}
-
-// ofKueue reports whether Kueue decides when pods start. Then they, or their Job, have one of its
-// labels: a person chose a queue, or Kueue added the label.
-func ofKueue(o metav1.Object) bool {
-	for label := range o.GetLabels() {
-		if strings.HasPrefix(label, "kueue.x-k8s.io/") {
-			return true
+// budgetsFor returns the budgets that a pull from the host may draw on, in order of preference. The
+// list ends at the first one that covers all nodes.
+func (r *Rules) budgetsFor(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) []*budget {
+	var budgets []*budget
+	for _, b := range r.budgets {
+		if !b.covers(host, spec, namespaceLabels) {
+			continue
+		}
+		budgets = append(budgets, b)
+		if b.coversAllNodes() {
+			break
 		}
 	}
-	return false
+	return budgets
 }
 
-// Template describes pods of a workload that do not exist yet.
-type Template struct {
-	Namespace *corev1.Namespace
-	// Owner is the workload. Zero: the pods have no owner.
-	Owner Owner
-	Pods  *corev1.PodTemplateSpec
-	// EachNode says that one pod runs on each node.
-	EachNode bool
-	// Deployment tells how the pods are replaced. nil: not known, or another kind of workload.
-	Deployment *appsv1.Deployment
+// covers reports whether a pull from the host may draw on the budget, as far as the pod tells. The
+// node decides the rest.
+func (b *budget) covers(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
+	if !slices.Contains(b.hosts, host) || !b.selectsPod(spec, namespaceLabels) {
+		return false
+	}
+	return len(b.pullSecrets) == 0 || b.hasPullSecret(spec)
 }
 
-// Terms is how Pace treats the pods of a template.
-type Terms struct {
-	Verdict
-	Class core.Class
-	// MaxGated is how many pods of the namespace may be held at once. Zero: none.
-	MaxGated int
-	// Follow says how they go to nodes that have their images. nil: the scheduler alone chooses.
-	Follow *engine.Follow
-	// DeleteFirst says how the policy treats Deployments that delete old pods first.
-	DeleteFirst v1alpha1.DeleteFirst
+// selectsPod reports whether the budget is for the pod's namespace and ServiceAccount.
+func (b *budget) selectsPod(spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
+	if b.namespaces != nil && !b.namespaces.Matches(labels.Set(namespaceLabels)) {
+		return false
+	}
+	return len(b.serviceAccounts) == 0 || slices.Contains(b.serviceAccounts, spec.ServiceAccountName)
 }
 
-// quoteHash stands for the hash of a revision that does not exist yet.
-const quoteHash = "quote"
-
-// podOf returns a pod as the controllers of its workload will make it from the template.
-func podOf(owner Owner, template *corev1.PodTemplateSpec) *corev1.Pod {
-	pod := &corev1.Pod{ObjectMeta: *template.ObjectMeta.DeepCopy(), Spec: template.Spec}
-	pod.Namespace, pod.Name, pod.OwnerReferences = owner.Namespace, owner.Name, nil
-	ref := metav1.OwnerReference{Kind: owner.Kind, Name: owner.Name, Controller: new(true)}
-	switch hashLabel := KindOf(owner.Kind).HashLabel; {
-	case owner.Kind == "":
-		return pod
-	case owner.Kind == cronJobKind:
-		ref.Kind = jobKind
-	case owner.Kind == PrePullKind:
-		ref.APIVersion = v1alpha1.GroupVersion().String()
-	case hashLabel != "": // a ReplicaSet owns its pods
-		ref.Kind, ref.Name = replicaSetKind, owner.Name+"-"+quoteHash
-		metav1.SetMetaDataLabel(&pod.ObjectMeta, hashLabel, quoteHash)
-	}
-	pod.OwnerReferences = []metav1.OwnerReference{ref}
-	return pod
+func (b *budget) hasPullSecret(spec *corev1.PodSpec) bool {
+	return slices.ContainsFunc(spec.ImagePullSecrets, func(r corev1.LocalObjectReference) bool {
+		return slices.Contains(b.pullSecrets, r.Name)
+	})
 }
 
-// Terms returns what admission would do with pods of a template if no other pods were held.
-func (r *Rules) Terms(t Template) Terms {
-	pod := podOf(t.Owner, t.Pods)
-	terms := Terms{Verdict: r.Judge(Case{
-		Pod: pod, Namespace: t.Namespace, Deployment: t.Deployment,
-		Job: &batchv1.Job{},
-	}), Class: core.ClassRollout}
-	if t.Namespace == nil {
-		return terms
+// budgetsPerImage returns for each image of a pod the budgets that its pull may draw on.
+func (r *Rules) budgetsPerImage(spec *corev1.PodSpec, namespaceLabels map[string]string) (all [][]*budget) {
+	for _, image := range Pulls(spec) {
+		all = append(all, r.budgetsFor(image.Host, spec, namespaceLabels))
 	}
-	policy := policyFor(r.policies, t.Namespace.Labels, pod.Labels)
-	terms.Class = policy.classOf(pod)
-	if policy == nil {
-		return terms
+	return all
+}
+
+// Needs returns what a pod may cost each PullBudget that may pay for it.
+func (r *Rules) Needs(spec *corev1.PodSpec, namespaceLabels map[string]string) (needs []intake.Need[string]) {
+	for _, budgets := range r.budgetsPerImage(spec, namespaceLabels) {
+		for _, b := range budgets {
+			needs = intake.AddNeed(needs, b.name, quota.MaxPerPull)
+		}
 	}
-	terms.MaxGated, terms.DeleteFirst = int(*policy.spec.MaxGatedPerNamespace), policy.spec.DeleteFirst
-	if terms.Hold || terms.Lead {
-		terms.Follow = spreadRulesOf(pod, pod.Spec.Affinity, t.Namespace.Labels).followWishes(policy.spec.EngineFollow(), t.Owner.Kind)
+	return needs
+}
+
+// Budgeted is an image and the PullBudget that paces it.
+type Budgeted struct {
+	Image  core.Image
+	Budget string
+	// Login says that the pod has pull secrets, so the registry may tell it more than others.
+	Login bool
+}
+
+// Budgeted returns the images of a pod that a PullBudget paces, each with the first one that covers
+// it, whatever the node.
+func (r *Rules) Budgeted(spec *corev1.PodSpec, namespaceLabels map[string]string) []Budgeted {
+	var out []Budgeted
+	for _, image := range Pulls(spec) {
+		if budgets := r.budgetsFor(image.Host, spec, namespaceLabels); len(budgets) > 0 {
+			out = append(out, Budgeted{Image: image.Image, Budget: budgets[0].name, Login: len(spec.ImagePullSecrets) > 0})
+		}
 	}
-	return terms
+	return out
+}
+
+// EgressOf returns the egress group of a node. Empty: no budget gives it one. ownAddress says that
+// no other node has the same address.
+func (r *Rules) EgressOf(n *corev1.Node) (group string, ownAddress bool) {
+	group = nodeEgress(r.budgets, n)
+	return group, strings.HasPrefix(group, "node/")
+}
+
+// budgetOf returns the name of the PullBudget that declares an account, or nothing.
+func (r *Rules) budgetOf(id core.AccountID) string {
+	for _, b := range r.budgets {
+		if b.accountID(b.egressName) == id || b.accountID("") == id {
+			return b.name
+		}
+	}
+	return ""
+}
+
+func (r *Rules) budgetNamed(name string) *budget {
+	return r.budgets[slices.IndexFunc(r.budgets, func(b *budget) bool { return b.name == name })]
 }

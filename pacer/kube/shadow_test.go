@@ -91,11 +91,11 @@ func TestPassed(t *testing.T) {
 			if tc.after != nil {
 				tc.after(t, tr)
 			}
-			got, ok := tr.Passed(PodID(pod))
+			got, ok := tr.ShadowHold(PodID(pod))
 			if ok != tc.want {
 				t.Fatalf("passed %v, want %v", ok, tc.want)
 			}
-			want := Passed{Policy: "watching", HoldUntil: pod.CreationTimestamp.Add(v1alpha1.DefaultMaxHold)}
+			want := ShadowHold{Policy: "watching", HoldUntil: pod.CreationTimestamp.Add(v1alpha1.DefaultMaxHold)}
 			if diff := cmp.Diff(want, got); ok && diff != "" {
 				t.Errorf("passed (-want +got):\n%s", diff)
 			}

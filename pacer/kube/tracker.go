@@ -1,17 +1,13 @@
 package kube
 
 import (
-	"cmp"
-	"iter"
-	"maps"
-	"reflect"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
 // Tracker turns changes of cluster objects into engine events.
@@ -20,25 +16,32 @@ import (
 // the engine must observe them. A Tracker keeps the objects and never writes to them, so they may
 // belong to an informer's cache. It is not safe for concurrent use.
 //
-// It is one type because each change reaches far: a new node changes pools, accounts and the prices
-// of groups. Its fields are grouped by subject, and the file of a subject declares its group.
+// It is put together from parts, each in the file of its name. A state knows one subject. A type of facts answers
+// questions. A tracker takes changes in, and embeds the trackers below it that a change reaches.
 type Tracker struct {
-	rules  *Rules
-	events []engine.Event // emitted, and not yet returned by any method
-	seenAt time.Time      // when something was last seen, for changes that come without a time
+	*facts
+	holdFacts
+	pullFacts
+	workloadFacts
+	nodeFacts
 
-	accountState
-	nodeState
-	arrivalState
-	podState
-	workloadState
-	failureState
-	steps steps
+	*changes
+	accountTracker
+	poolTracker
+	failureTracker
+	evictionTracker
+	ungatedTracker
+	groupTracker
+	arrivalTracker
+	podTracker
+	nodeTracker
+	workloadTracker
+	stepTracker
 }
 
 // NewTracker returns a tracker that knows nothing.
 func NewTracker() *Tracker {
-	t := &Tracker{
+	f := &facts{
 		rules: &Rules{},
 		accountState: accountState{
 			accounts: map[core.AccountID]engine.Account{}, budgetOf: map[core.AccountID]string{}, egress: map[string][]string{},
@@ -49,70 +52,31 @@ func NewTracker() *Tracker {
 			podsTake: map[core.NodeID]engine.Spare{}, sparesDirty: map[core.NodeID]bool{},
 		},
 		arrivalState: arrivalState{
-			arrivals: map[core.NodeID]*trackedNode{}, bundles: map[core.GroupID]*trackedBundle{}, daemonSets: map[string]*appsv1.DaemonSet{},
+			arrivals: map[core.NodeID]*arrival{}, bundles: map[core.GroupID]*trackedBundle{}, daemonSets: map[string]*appsv1.DaemonSet{},
 			nodePools: map[string]NodeTemplate{}, claims: map[string]*trackedClaim{}, preloaded: map[string][]core.Image{},
 		},
 		podState: podState{
-			namespaces: map[string]*namespace{}, pods: map[core.PodID]*trackedPod{}, groups: map[core.GroupID]*trackedGroup{},
+			namespaces: map[string]*trackedNamespace{}, pods: map[core.PodID]*trackedPod{}, groups: map[core.GroupID]*trackedGroup{},
 			byOwner: Index[Owner, core.GroupID, *trackedGroup]{}, stuck: map[core.PodID]time.Time{}, slipped: map[core.PodID]string{},
 		},
 		workloadState: workloadState{
-			workloads: map[Owner]*workload{}, sets: map[Owner]*replicaSet{}, altered: map[Owner]bool{},
+			workloads: map[Owner]*trackedWorkload{}, sets: map[Owner]*replicaSet{}, altered: map[Owner]bool{},
 			copies: map[Owner]*appsv1.ReplicaSet{}, timedJobs: map[Owner]bool{},
+			rollouts: map[Owner]*trackedRollout{}, runs: map[[2]string]bool{}, unsure: map[rollouts.Step]rollouts.Run{},
 		},
-		failureState: failureState{failing: Index[core.NodeID, core.PodID, *trackedPod]{}},
-		steps:        steps{rollouts: map[Owner]*trackedRollout{}, runs: map[[2]string]bool{}, unsure: map[Step]Run{}},
+		failureState: failureState{failing: Index[core.NodeID, core.PodID, podFailures]{}},
 	}
-	t.steps.Progress, t.steps.Stand = t.stepProgress, t.updateStandIn
+	c := &changes{facts: f}
+	accounts, pools, failures, evictions, ungated := accountTracker{c}, poolTracker{c}, failureTracker{c}, evictionTracker{c}, ungatedTracker{c}
+	groups, arrivals := groupTracker{c, accounts, pools, ungated}, arrivalTracker{c, accounts, pools}
+	t := &Tracker{
+		f, holdFacts{f}, pullFacts{f}, workloadFacts{f}, nodeFacts{f},
+		c, accounts, pools, failures, evictions, ungated, groups, arrivals,
+		podTracker{c, accounts, pools, failures, evictions, ungated, groups, arrivals},
+		nodeTracker{c, pools, failures, arrivals}, workloadTracker{c, groups}, stepTracker{c, groups},
+	}
+	f.asked, c.steps.Progress, c.steps.Stand = &c.steps, f.stepProgress, t.updateStandIn
 	return t
-}
-
-// takeEvents returns the events that were emitted since the last call.
-func (t *Tracker) takeEvents() []engine.Event {
-	events := t.events
-	t.events = nil
-	return events
-}
-
-// emit keeps an event for the method that returns next.
-func (t *Tracker) emit(ev engine.Event) { t.events = append(t.events, ev) }
-
-// update stores next in *last and reports whether that changed it.
-func update[T any](last *T, next T) bool {
-	if reflect.DeepEqual(*last, next) {
-		return false
-	}
-	*last = next
-	return true
-}
-
-// inOrder iterates over a map in the order of its keys, so that events always come in the same
-// order.
-func inOrder[K cmp.Ordered, V any](m map[K]V) iter.Seq2[K, V] {
-	return func(yield func(K, V) bool) {
-		for _, key := range slices.Sorted(maps.Keys(m)) {
-			if !yield(key, m[key]) {
-				return
-			}
-		}
-	}
-}
-
-// Index groups values by a key, and by an ID under that key. It has no empty groups.
-type Index[K, ID comparable, V any] map[K]map[ID]V
-
-// Note adds the value under its key, or removes it if it is not there any more.
-func (x Index[K, ID, V]) Note(key K, id ID, v V, exists bool) {
-	switch {
-	case !exists:
-		if delete(x[key], id); len(x[key]) == 0 {
-			delete(x, key)
-		}
-	case x[key] == nil:
-		x[key] = map[ID]V{id: v}
-	default:
-		x[key][id] = v
-	}
 }
 
 // Rules takes in all PullBudgets and PacePolicies. If they select other pods or nodes than before,
@@ -134,13 +98,6 @@ func (t *Tracker) Rules(r *Rules) []engine.Event {
 	return t.takeEvents()
 }
 
-func (t *Tracker) translateAll() {
-	t.egressDirty = false
-	for _, p := range inOrder(t.pods) {
-		t.translate(p)
-	}
-}
-
 // Advance updates what depends on time alone, and what is computed once a turn and not at each
 // change.
 func (t *Tracker) Advance(now time.Time) []engine.Event {
@@ -149,9 +106,9 @@ func (t *Tracker) Advance(now time.Time) []engine.Event {
 	if t.egressDirty {
 		t.translateAll()
 	}
-	for _, n := range inOrder(t.arrivals) {
-		if s := t.stageOf(now, n); s == stageOver || s == stagePulling && n.arrival.standIn.Phase == engine.PodGated {
-			t.updateArrival(now, n)
+	for id, a := range inOrder(t.arrivals) {
+		if s := t.stageOf(now, t.nodes[id]); s == stageOver || s == stagePulling && a.standIn.Phase == engine.PodGated {
+			t.updateArrival(now, t.nodes[id])
 		}
 	}
 	t.learnPreloaded()
@@ -188,8 +145,8 @@ func (t *Tracker) World() engine.World {
 	for _, b := range inOrder(t.bundles) {
 		t.emit(engine.Event{Group: new(b.announced)})
 	}
-	for _, n := range inOrder(t.arrivals) {
-		standIns = append(standIns, n.arrival.standIn)
+	for _, a := range inOrder(t.arrivals) {
+		standIns = append(standIns, a.standIn)
 	}
 	for _, p := range standIns {
 		if p.ID != "" {

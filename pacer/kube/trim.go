@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -128,4 +129,26 @@ func shareEqual[T any](value *T, other T) {
 	if reflect.DeepEqual(*value, other) {
 		*value = other
 	}
+}
+
+// TrimNamespace removes from a namespace what an informer need not keep: all managed fields but
+// those that tell since when it is opted in. It leaves other objects alone.
+func TrimNamespace(object any) (any, error) {
+	if n, ok := object.(*corev1.Namespace); ok {
+		n.ManagedFields = slices.DeleteFunc(n.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return !ownsOptIn(e.FieldsV1) })
+	}
+	return object, nil
+}
+
+// TrimArgo removes from Rollouts and AnalysisRuns what an informer need not keep. Managed fields
+// stay only if somebody ended a run, to tell who did.
+func TrimArgo(object any) (any, error) {
+	u, ok := object.(*unstructured.Unstructured)
+	if !ok {
+		return object, nil
+	}
+	if ended, _, err := unstructured.NestedBool(u.Object, "spec", "terminate"); err != nil || !ended {
+		u.SetManagedFields(nil)
+	}
+	return u, nil
 }

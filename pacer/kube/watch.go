@@ -23,10 +23,10 @@ func Repeat(ctx context.Context, every time.Duration, failed string, look func(c
 	return nil
 }
 
-// Follow calls see for every object of some kinds that is added (before is nil), changed or deleted
+// Watch calls see for every object of some kinds that is added (before is nil), changed or deleted
 // (after is nil). seen reports whether see was called for all objects that existed at first. stop
 // ends the calls.
-func Follow(ctx context.Context, c informers.Informers, see func(kind int, before, after client.Object), kinds ...client.Object) (seen toolscache.InformerSynced, stop func(), err error) {
+func Watch(ctx context.Context, c informers.Informers, see func(kind int, before, after client.Object), objects ...client.Object) (seen toolscache.InformerSynced, stop func(), err error) {
 	var undo []func()
 	stop = func() {
 		for _, u := range undo {
@@ -34,7 +34,7 @@ func Follow(ctx context.Context, c informers.Informers, see func(kind int, befor
 		}
 	}
 	var all []toolscache.InformerSynced
-	for i, kind := range kinds {
+	for i, kind := range objects {
 		handler := toolscache.ResourceEventHandlerFuncs{
 			AddFunc: func(o any) { see(i, nil, o.(client.Object)) },
 			UpdateFunc: func(before, after any) {
@@ -69,4 +69,9 @@ func Follow(ctx context.Context, c informers.Informers, see func(kind int, befor
 	return func() bool {
 		return !slices.ContainsFunc(all, func(synced toolscache.InformerSynced) bool { return !synced() })
 	}, stop, nil
+}
+
+// Follow is another name for Watch.
+func Follow(ctx context.Context, c informers.Informers, see func(kind int, before, after client.Object), objects ...client.Object) (seen toolscache.InformerSynced, stop func(), err error) {
+	return Watch(ctx, c, see, objects...)
 }

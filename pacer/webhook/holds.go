@@ -123,7 +123,7 @@ func (w *Webhook) quote(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 	pod.Annotations[v1alpha1.AnnotationQuote] = quote.String()
 }
 
-// judge decides whether a new pod waits.
+// judge decides whether a new pod waits: what is known of it, one rule, one answer.
 func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace) kube.Verdict {
 	switch {
 	case w.Ready(nil) != nil:
@@ -131,6 +131,24 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 	case ns == nil:
 		return kube.Verdict{Reason: core.NotOptedIn}
 	}
+	c, rules := w.caseOf(ctx, pod, ns), w.rules.Load()
+	verdict := rules.Judge(c)
+	if w.Beat == nil || !rules.MayPass(c, verdict) {
+		return verdict
+	}
+	now, needs := w.Clock.Now(), rules.Needs(&pod.Spec, ns.Labels)
+	switch {
+	case w.passes.needsTurn(now, pod):
+	case w.passes.startFar(now, w.Beat(), c, needs):
+		return kube.Verdict{Reason: core.Budget}
+	case w.passes.startWarm(now, w.warmRoom(pod)):
+		return kube.Verdict{Reason: core.Warm}
+	}
+	return verdict
+}
+
+// caseOf returns what is known of a new pod.
+func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace) kube.Case {
 	c := kube.Case{Pod: pod, Namespace: ns, Gated: w.held.in(pod.Namespace), Hopeless: map[string]bool{}}
 	c.Deployment = w.deploymentOf(ctx, pod)
 	var budgets v1alpha1.PullBudgetList
@@ -150,14 +168,10 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 			c.Unguarded = kube.Unguarded(d, metav1.GetControllerOf(pod).Name, sets.Items) && kube.Returned(metav1.GetControllerOf(pod).Name, sets.Items)
 		}
 	}
-	rules := w.rules.Load()
-	if w.Beat != nil {
-		c.Passes = func() core.Reason { return w.passes.start(w.Clock.Now(), w.Beat(), c, rules, w.warmRoom) }
-	}
-	return rules.Judge(c)
+	return c
 }
 
-// warmRoom returns how many pods like this one may start without a turn because their images are wherever they go. If
+// warmRoom returns how many pods like this one may start without a gate because their images are wherever they go. If
 // nodes may be added, each replica fills only a tenth of the room: a new node would have to pull.
 func (w *Webhook) warmRoom(pod *corev1.Pod) int {
 	room, adds := w.fleet.WarmRoom(pod), w.adds.Load()

@@ -17,7 +17,7 @@ import (
 	"github.com/pullpace/pace/pacer/kube"
 )
 
-// passes knows which new pods need no turn. It is safe for concurrent use.
+// passes knows which new pods start without a gate. It is safe for concurrent use.
 type passes struct {
 	mu sync.Mutex
 	// starts are those of the last seconds, by PullBudget. The payer without a name counts pods, for the room on nodes that
@@ -80,43 +80,36 @@ func (p *passes) moves(now time.Time, pod *corev1.Pod) bool {
 	return !p.moving[ownerUID(pod)].IsZero()
 }
 
-// start returns why a pod starts without a turn, or nothing. It does if all PullBudgets that may pay for it stay far from
-// their limits whatever its workload costs, or if it finds room where its images are. It never does while another pod of
-// the same controller fails to pull. beat is when the controller last completed a turn.
-func (p *passes) start(now, beat time.Time, c kube.Case, rules *kube.Rules, warmRoom func(*corev1.Pod) int) core.Reason {
-	if p.moves(now, c.Pod) {
-		return ""
-	}
-	needs, owner := rules.Needs(&c.Pod.Spec, c.Namespace.Labels), ownerUID(c.Pod)
+// needsTurn reports whether a pod is to be sent to its image, or another pod of its controller fails to pull.
+func (p *passes) needsTurn(now time.Time, pod *corev1.Pod) bool {
+	moves := p.moves(now, pod)
 	p.mu.Lock()
+	defer p.mu.Unlock()
+	return moves || p.failing[ownerUID(pod)] > 0
+}
+
+// startFar starts a pod if all PullBudgets that may pay for it stay far from their limits, whatever its workload costs.
+// beat is when the controller last completed a turn.
+func (p *passes) startFar(now, beat time.Time, c kube.Case, needs []intake.Need[string]) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.starts.Booked(beat.Add(-intake.BookedWithin))
-	coming, fails := max(1, c.PodsToStart()-p.bound[owner]), p.failing[owner] > 0
-	far := !fails && p.starts.Start(now, coming, needs)
-	p.mu.Unlock()
-	switch {
-	case far:
-		return core.Budget
-	case fails:
-		return ""
-	}
-	room := warmRoom(c.Pod)
+	return p.starts.Start(now, max(1, c.PodsToStart()-p.bound[ownerUID(c.Pod)]), needs)
+}
+
+// startWarm starts a pod if it finds room where its images are.
+func (p *passes) startWarm(now time.Time, room int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.starts.Offer("", core.Units(room))
-	if p.starts.Start(now, 1, []intake.Need[string]{{Units: 1}}) {
-		return core.Warm
-	}
-	return ""
+	return p.starts.Start(now, 1, []intake.Need[string]{{Units: 1}})
 }
 
-// fits returns why no pod of a Deployment would wait if all were made now, or nothing.
-func (p *passes) fits(c kube.Case, rules *kube.Rules) core.Reason {
+// allows reports whether so many pods would pass if all were made now.
+func (p *passes) allows(pods int, needs []intake.Need[string]) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.starts.Allows(c.PodsToStart(), rules.Needs(&c.Deployment.Spec.Template.Spec, c.Namespace.Labels)) {
-		return core.Budget
-	}
-	return ""
+	return p.starts.Allows(pods, needs)
 }
 
 func ownerUID(pod *corev1.Pod) types.UID {

@@ -149,6 +149,8 @@ func outlook(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote, notHeld core.Reason)
 		return left + ". Pace only watches, so some pulls may be refused. In mode Enforce the last pod would start " + when(q) + "."
 	case notHeld != "":
 		return left + ". These pods never wait, so some pulls may be refused."
+	case q.Verdict == v1alpha1.QuoteAllow: // a pull secret may be checked again, and nobody waits for that
+		return left + ". Its pods start now, but some pulls may be refused."
 	case strings.Contains(a.Account, "/anonymous"):
 		return left + ", so the last pod starts " + when(q) + ". To start sooner, use a pull secret."
 	}

@@ -192,3 +192,13 @@ func TestAWarningSaysWherePodsGo(t *testing.T) {
 		}
 	}
 }
+
+func TestNoWarningTellsOfAWaitThatDoesNotCome(t *testing.T) {
+	t.Parallel()
+	quote := v1alpha1.PodQuote{Verdict: v1alpha1.QuoteAllow, Accounts: []v1alpha1.QuotedAccount{
+		{Account: "docker.io/hub", Free: new(int64(0)), Needs: v1alpha1.Range{Max: 2}},
+	}}
+	if got := warnings("deploy/web", quote); len(got) != 1 || !strings.HasSuffix(got[0], "Its pods start now, but some pulls may be refused.") {
+		t.Errorf("pods that start now and may need more than is left get %q", got)
+	}
+}

@@ -24,7 +24,7 @@ func (w *Webhook) NeedLeaderElection() bool { return false }
 
 // Start keeps what the webhook knows up to date until ctx ends. It implements manager.Runnable.
 func (w *Webhook) Start(ctx context.Context) error {
-	seen, stop, err := kube.Follow(ctx, w.Cache, func(_ int, before, after client.Object) { w.see(ctx, before, after) },
+	seen, stop, err := kube.Watch(ctx, w.Cache, func(_ int, before, after client.Object) { w.see(ctx, before, after) },
 		&v1alpha1.PullBudget{}, &v1alpha1.PacePolicy{}, &corev1.Node{}, &corev1.Pod{})
 	if err != nil {
 		return err

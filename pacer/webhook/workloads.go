@@ -92,11 +92,12 @@ func (w *Webhook) judgeRollout(ctx context.Context, d *appsv1.Deployment) kube.V
 	if rules == nil || ns == nil {
 		return kube.Verdict{Reason: core.NotOptedIn}
 	}
-	c := kube.Case{Namespace: ns, Deployment: d}
-	if w.Beat != nil {
-		c.Passes = func() core.Reason { return w.passes.fits(c, rules) }
+	c := kube.DeploymentCase(d, ns)
+	verdict := rules.Judge(c)
+	if w.Beat != nil && rules.MayPass(c, verdict) && w.passes.allows(c.PodsToStart(), rules.Needs(&c.Pod.Spec, ns.Labels)) {
+		return kube.Verdict{Reason: core.Budget}
 	}
-	return rules.JudgeDeployment(c)
+	return verdict
 }
 
 // pauseEnd returns until when Pace pauses a Deployment. Zero: it does not, or next ends the pause: a person sets

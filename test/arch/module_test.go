@@ -21,6 +21,7 @@ const module = "github.com/pullpace/pace"
 // goPackage is what go list prints about a package.
 type goPackage struct {
 	ImportPath, Dir, Name, Doc string
+	Export                     string // the compiled package, if asked for
 	Standard                   bool
 	GoFiles                    []string
 	Imports                    []string
@@ -52,7 +53,7 @@ func load(t *testing.T) []goPackage {
 
 // list runs go list in the root of the module.
 func list(args ...string) ([]goPackage, error) {
-	const fields = "-json=ImportPath,Dir,Name,Doc,Standard,GoFiles,Imports,TestImports,XTestImports"
+	const fields = "-json=ImportPath,Export,Dir,Name,Doc,Standard,GoFiles,Imports,TestImports,XTestImports"
 	cmd := exec.Command("go", append([]string{"list", fields}, args...)...)
 	cmd.Dir = root()
 	var stderr bytes.Buffer

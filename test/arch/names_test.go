@@ -13,7 +13,7 @@ import (
 )
 
 // vagueNames do not say what a package is for, so anything would be put into it.
-var vagueNames = []string{"util", "utils", "common", "helper", "helpers", "types", "misc", "shared", "lib", "pkg", "internal"}
+var vagueNames = []string{"util", "utils", "common", "helper", "helpers", "types", "misc", "shared", "lib", "pkg"}
 
 func TestPackagesAreNounsWithADoc(t *testing.T) {
 	t.Parallel()

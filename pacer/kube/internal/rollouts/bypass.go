@@ -1,4 +1,4 @@
-package kube
+package rollouts
 
 import (
 	"maps"
@@ -23,11 +23,6 @@ const (
 	BypassRestart Bypass = "restart"
 	BypassScale   Bypass = "scale"
 )
-
-// BypassKinds returns every way.
-func BypassKinds() []Bypass {
-	return []Bypass{BypassPromote, BypassFull, BypassTerminate, BypassRollback, BypassRestart, BypassScale}
-}
 
 // Bypasses finds out from changes of Rollouts and their runs that a gate was bypassed. It must see
 // every change, in order for each kind. Rollouts and runs are watched apart, so either may be seen

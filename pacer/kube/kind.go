@@ -1,8 +1,6 @@
 package kube
 
 import (
-	"slices"
-
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -58,35 +56,6 @@ const (
 	replicaSetKind = "ReplicaSet"
 	statefulKind   = "StatefulSet"
 )
-
-var kinds = [...]Kind{
-	{Name: daemonKind, Short: "ds", Group: "apps", Object: &appsv1.DaemonSet{}, Watched: true, EachNode: true, Replaces: true},
-	{Name: deploymentKind, Short: "deploy", Group: "apps", Object: &appsv1.Deployment{}, Watched: true,
-		HashLabel: appsv1.DefaultDeploymentUniqueLabelKey, Hold: HeldSingly, Eventful: true, Serves: true},
-	{Name: replicaSetKind, Short: "rs", Group: "apps", Object: &appsv1.ReplicaSet{}, Watched: true, Replaces: true},
-	{Name: jobKind, Short: "job", Group: "batch", Object: &batchv1.Job{}, Watched: true, Hold: HeldSingly, Eventful: true},
-	{Name: cronJobKind, Short: "cronjob", Also: "cj", Group: "batch"},
-	{Name: statefulKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Hold: Led, Serves: true, Replaces: true},
-	// OpenShift's DeploymentConfigs run their pods by these, and give a release up after a deadline: so no pod waits.
-	{Name: "ReplicationController", Short: "rc", Hold: Led, Replaces: true},
-	{Name: RolloutKind, Short: "rollout", Group: "argoproj.io", Object: NewRollout(), HashLabel: RolloutHash, Eventful: true, Serves: true},
-	// A pod without an owner is its own workload. CI runners make such pods.
-	{Name: podKind, Short: "pod", Also: "po", Object: &corev1.Pod{}, Hold: HeldSingly},
-}
-
-// Kinds returns the table of workload kinds. The controller takes in changes of watched kinds in
-// this order. A new kind begins with a line here.
-func Kinds() []Kind { return slices.Clone(kinds[:]) }
-
-// KindOf returns the kind with that name. Of a kind that is not in the table only the name is known.
-func KindOf(name string) Kind {
-	for i := range kinds {
-		if kinds[i].Name == name {
-			return kinds[i]
-		}
-	}
-	return Kind{Name: name}
-}
 
 // TemplateOf returns the pod template of a workload and how many pods it wants: 1 if each node
 // gets one. nil: the object describes no pods.

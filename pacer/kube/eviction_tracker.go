@@ -4,7 +4,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -13,8 +12,11 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 )
 
+// evictionTracker finds pods that start sooner if their owners make others.
+type evictionTracker struct{ *changes }
+
 // MayEvict notes whether the API server lets us evict pods.
-func (t *Tracker) MayEvict(allowed bool) []engine.Event {
+func (t *evictionTracker) MayEvict(allowed bool) []engine.Event {
 	t.mayEvict = allowed
 	return t.takeEvents()
 }
@@ -23,7 +25,7 @@ func (t *Tracker) MayEvict(allowed bool) []engine.Event {
 const stuckFor = 10 * time.Second
 
 // noteStuck notes since when a pod finds no room on those nodes.
-func (t *Tracker) noteStuck(now time.Time, p *trackedPod) {
+func (t *evictionTracker) noteStuck(now time.Time, p *trackedPod) {
 	lacksRoom := p.announced.Phase == engine.PodUnschedulable && gate.Only(p.object) && len(p.object.Spec.SchedulingGates) == 0
 	if !lacksRoom || p.object.DeletionTimestamp != nil {
 		delete(t.stuck, p.id)
@@ -34,7 +36,7 @@ func (t *Tracker) noteStuck(now time.Time, p *trackedPod) {
 
 // Stuck returns pods that found no room for too long on the nodes that an earlier version bound them to, sorted, at
 // most limit of them. Nobody can take that off a pod, so their owners must make others.
-func (t *Tracker) Stuck(now time.Time, limit int) ([]*corev1.Pod, []engine.Event) {
+func (t *evictionTracker) Stuck(now time.Time, limit int) ([]*corev1.Pod, []engine.Event) {
 	var out []*corev1.Pod
 	for id, since := range inOrder(t.stuck) {
 		p := t.pods[id]
@@ -49,7 +51,7 @@ func (t *Tracker) Stuck(now time.Time, limit int) ([]*corev1.Pod, []engine.Event
 
 // Renewable returns pods in back-off that can be evicted, since a decision says that units are
 // free. Their owners make others, which pull at once.
-func (t *Tracker) Renewable(d engine.Decision, price func(core.Image, core.AccountID) core.Units) []*corev1.Pod {
+func (t *evictionTracker) Renewable(d engine.Decision, price func(core.Image, core.AccountID) core.Units) []*corev1.Pod {
 	var out []*corev1.Pod
 	for _, p := range t.renewals.Choose(d, t.refusedPods, price) {
 		out = append(out, t.pods[p.Pod].object)
@@ -59,7 +61,7 @@ func (t *Tracker) Renewable(d engine.Decision, price func(core.Image, core.Accou
 
 // Movable returns pods in back-off that can be evicted, since another node has their images and
 // room.
-func (t *Tracker) Movable(now time.Time, e *engine.Engine) []*corev1.Pod {
+func (t *evictionTracker) Movable(now time.Time, e *engine.Engine) []*corev1.Pod {
 	var out []*corev1.Pod
 	for _, p := range e.Move(now, &t.moves, t.refusedPods) {
 		out = append(out, t.pods[p.Pod].object)
@@ -67,18 +69,11 @@ func (t *Tracker) Movable(now time.Time, e *engine.Engine) []*corev1.Pod {
 	return out
 }
 
-// RunningPod returns a pod if its owner surely makes another once it is evicted, or nil.
-func (t *Tracker) RunningPod(id core.PodID) *corev1.Pod {
-	if p := t.pods[id]; p != nil && isMadeAgain(p.object) && p.object.DeletionTimestamp == nil {
-		return p.object
-	}
-	return nil
-}
-
 // refusedPods iterates over the pods that wait after a refused pull and can be replaced, by node.
-func (t *Tracker) refusedPods(yield func(engine.Refused) bool) {
+func (t *evictionTracker) refusedPods(yield func(engine.Refused) bool) {
 	for _, pods := range inOrder(t.failing) {
-		for _, p := range inOrder(pods) {
+		for id := range inOrder(pods) {
+			p := t.pods[id]
 			refusal := t.refusalOf(p)
 			if refusal.Image == "" || !t.replaceable(p) || t.moves.Moving(p.id) {
 				continue
@@ -92,10 +87,10 @@ func (t *Tracker) refusedPods(yield func(engine.Refused) bool) {
 
 // refusalOf returns the last refused pull of a pod. It has no image if a pull failed for another
 // reason too, or is being tried.
-func (t *Tracker) refusalOf(p *trackedPod) engine.Refused {
+func (t *evictionTracker) refusalOf(p *trackedPod) engine.Refused {
 	refusal := engine.Refused{Pod: p.id, Node: core.NodeID(p.object.Spec.NodeName), Held: KindOf(p.owner.Kind).Hold != NeverHeld && t.freeReason(p.object) == ""}
 	refusal.Repair = refusal.Held && t.leavesRepair(p)
-	for _, f := range p.failures {
+	for _, f := range t.failuresIn(p) {
 		if f.Class != feedback.Throttled || f.Attempt {
 			return engine.Refused{}
 		}
@@ -107,20 +102,14 @@ func (t *Tracker) refusalOf(p *trackedPod) engine.Refused {
 }
 
 // leavesRepair reports whether the pod that replaces this one would be a repair.
-func (t *Tracker) leavesRepair(p *trackedPod) bool {
+func (t *evictionTracker) leavesRepair(p *trackedPod) bool {
 	r := t.sets[p.set]
 	return KindOf(p.owner.Kind).Hold == Led || r != nil && t.knownWorkload(p.owner).laneOf(r, r.Live) == engine.LaneRepair
 }
 
-// isMadeAgain reports whether the owner of a pod surely makes another one once this is evicted.
-func isMadeAgain(p *corev1.Pod) bool {
-	owner := metav1.GetControllerOf(p)
-	return owner != nil && KindOf(owner.Kind).Replaces
-}
-
 // replaceable reports whether a pod can be evicted without harm: it never ran, its owner surely
 // makes another, and we may hold such pods. Jobs and pipelines would count it as a failure.
-func (t *Tracker) replaceable(p *trackedPod) bool {
+func (t *evictionTracker) replaceable(p *trackedPod) bool {
 	pod := p.object
 	if !isMadeAgain(pod) || pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodPending || len(startedImages(pod)) > 0 {
 		return false

@@ -13,6 +13,18 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
+// startedImages returns the images that containers of a pod started from, sorted.
+func startedImages(p *corev1.Pod) []core.Image {
+	var images []core.Image
+	eachContainer(p, func(c *corev1.Container, s *corev1.ContainerStatus) {
+		if image, _, ok := NormalImage(c.Image); ok && hasStarted(s) {
+			images = append(images, image)
+		}
+	})
+	slices.Sort(images)
+	return slices.Compact(images)
+}
+
 // PullFailure is a container that waits because a pull failed.
 type PullFailure struct {
 	Container string

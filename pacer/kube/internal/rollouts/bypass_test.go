@@ -1,4 +1,4 @@
-package kube
+package rollouts
 
 import (
 	"testing"
@@ -12,6 +12,7 @@ import (
 // TestBypasses: each case is what an API server showed in turn, a Rollout at a step or its run.
 func TestBypasses(t *testing.T) {
 	t.Parallel()
+	start := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	step := Step{Namespace: "shop", Rollout: "web", UID: "r1", Hash: "v2", Index: "0"}
 	atStep := func(index int, edit ...func(*Rollout)) *Rollout {
 		r := &Rollout{Namespace: "shop", Name: "web", UID: "r1", Hash: "v2", Stable: "v1", Index: index, Replicas: 20, canary: plan.Canary{Steps: make([]plan.CanaryStep, 5)}}

@@ -1,25 +1,24 @@
 package kube
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/gate"
 )
+
+// ungatedTracker notes pods that would be held and have no gate: the webhook never saw them, or their policy only watches.
+type ungatedTracker struct{ *changes }
 
 // slipMargin is how long after a namespace was opted in, or its rules were made, a pod may still
 // miss the webhook. Times are whole seconds, and the API server learns of a label a moment later.
 const slipMargin = 2 * time.Second
 
-// newestSlipped is how many slipped pods are named.
-const newestSlipped = 5
-
 // noteSlipped updates the list of slipped pods: those that the webhook should have held, and never
 // saw.
-func (t *Tracker) noteSlipped(p *trackedPod) {
+func (t *ungatedTracker) noteSlipped(p *trackedPod) {
 	if policy := t.slippedBy(p); policy != "" {
 		t.slipped[p.id] = policy
 	} else {
@@ -27,9 +26,19 @@ func (t *Tracker) noteSlipped(p *trackedPod) {
 	}
 }
 
+// recheckSlipped checks the pods of a workload again after we learned how it replaces them. That
+// decides whether they would have been held.
+func (t *ungatedTracker) recheckSlipped(owner Owner) {
+	for _, g := range t.byOwner[owner] {
+		for _, p := range g.pods {
+			t.noteSlipped(p)
+		}
+	}
+}
+
 // slippedBy returns the PacePolicy that would have held a pod that the webhook never saw. Empty:
 // the webhook saw it, or no policy would have held it.
-func (t *Tracker) slippedBy(p *trackedPod) string {
+func (t *ungatedTracker) slippedBy(p *trackedPod) string {
 	a := p.object.Annotations
 	if a[v1alpha1.AnnotationSeen] != "" || a[v1alpha1.AnnotationRelease] != "" || p.object.DeletionTimestamp != nil {
 		return ""
@@ -51,7 +60,7 @@ func (t *Tracker) slippedBy(p *trackedPod) string {
 // caseAsCreated returns a pod as admission saw it, before the scheduler chose a node. It returns
 // false if we cannot tell who chose the node: the webhook does not see pods that are created with
 // one, and only the template of a Job or a Deployment tells.
-func (t *Tracker) caseAsCreated(p *trackedPod) (Case, bool) {
+func (t *ungatedTracker) caseAsCreated(p *trackedPod) (Case, bool) {
 	created, w, set := *p.object, t.knownWorkload(p.owner), t.sets[p.set]
 	switch created.Spec.NodeName = ""; {
 	case w.job != nil:
@@ -80,32 +89,23 @@ func (r *Rules) slippedBy(c Case, created time.Time) string {
 	return ""
 }
 
-// SlippedPods counts the slipped pods that still exist.
-func (t *Tracker) SlippedPods() int { return len(t.slipped) }
-
-// Slipped counts the slipped pods that still exist, by PacePolicy.
-func (t *Tracker) Slipped() map[string]int {
-	n := map[string]int{}
-	for _, policy := range t.slipped {
-		n[policy]++
+// wouldHold returns until when mode Enforce would hold a pod that mode Shadow let pass. Zero: it
+// would not, or admission never saw the pod. It is asked when the pod is first seen, and judges the
+// pod as it was created.
+func (t *ungatedTracker) wouldHold(known *trackedPod) (until time.Time) {
+	p, ns := known.object, t.namespace(known.object.Namespace)
+	wasHeld := gate.Gated(p) || gate.ReleasedAt(p) != (time.Time{})
+	if ns.object == nil || p.Annotations[v1alpha1.AnnotationSeen] == "" || wasHeld {
+		return until
 	}
-	return n
+	c, _ := t.caseAsCreated(known)
+	c.Gated = t.inShadow[p.Namespace]
+	if v := t.rules.Judge(c); v.Reason == core.Shadow {
+		until = p.CreationTimestamp.Add(v.MaxHold)
+	}
+	return until
 }
 
-// NewestSlipped returns the newest slipped pods of a PacePolicy, as namespace/name.
-func (t *Tracker) NewestSlipped(policy string) []string {
-	var all []*corev1.Pod
-	for id, policyName := range t.slipped {
-		if policyName == policy {
-			all = append(all, t.pods[id].object)
-		}
-	}
-	slices.SortFunc(all, func(a, b *corev1.Pod) int {
-		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-	})
-	var names []string
-	for _, p := range all[:min(len(all), newestSlipped)] {
-		names = append(names, p.Namespace+"/"+p.Name)
-	}
-	return names
-}
+// InShadow notes how many pods of each namespace are held in the books of mode Shadow. They count
+// against the number of pods that may be held there.
+func (t *ungatedTracker) InShadow(byNamespace map[string]int) { t.inShadow = byNamespace }

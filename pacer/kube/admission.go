@@ -1,0 +1,300 @@
+package kube
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/intake"
+)
+
+// Case is a pod at admission, with what is known around it.
+type Case struct {
+	Pod       *corev1.Pod
+	Namespace *corev1.Namespace
+	// Deployment owns the pod's ReplicaSet, Job owns the pod. nil: not known.
+	Deployment *appsv1.Deployment
+	Job        *batchv1.Job
+	// Unguarded says that its Deployment may delete old pods before this one is ready, and that
+	// nothing keeps them while this one is held.
+	Unguarded bool
+	// Gated is how many pods of the namespace are held already.
+	Gated int
+	// Hopeless has the names of PullBudgets whose demand exceeds their supply.
+	Hopeless map[string]bool
+	// Passes returns why the pod starts without a gate, or nothing.
+	//
+	// Deprecated: ask [Rules.MayPass] after the verdict.
+	Passes func() core.Reason
+}
+
+// Verdict is what admission does with a pod.
+type Verdict struct {
+	// Hold says that the pod gets our gate, for at most MaxHold. In mode Shadow it does not, Reason
+	// is Shadow, and MaxHold is how long it would have it.
+	Hold    bool
+	MaxHold time.Duration
+	// Lead says that the pod gets our gate although it does not wait. The next turn removes the
+	// gate and sends the pod to nodes that have its image. If no turn comes, the gate goes after
+	// MaxHold.
+	Lead bool
+	// Pause says that the rollout of its Deployment must be paused before its first pod.
+	Pause bool
+	// Reason says why the pod is not held. Empty: it is held.
+	Reason core.Reason
+}
+
+// Passes reports whether the pod starts without a gate, as it would have been released at once.
+func (v Verdict) Passes() bool { return v.Reason == core.Budget || v.Reason == core.Warm }
+
+// leadWithin is how long a pod that does not wait has our gate at most. A turn takes less than a
+// second.
+const leadWithin = 15 * time.Second
+
+// Judge decides whether a pod is held at admission. In doubt it is not.
+func (r *Rules) Judge(c Case) Verdict { return r.judge(c, c.heldSingly()) }
+
+// JudgeStep decides whether a step of a Rollout is held. The pod of the case stands for all pods of
+// the step, which go together.
+func (r *Rules) JudgeStep(c Case) Verdict {
+	ungated := *c.Pod
+	ungated.Spec.SchedulingGates = nil
+	c.Pod = &ungated
+	return r.judge(c, true)
+}
+
+// JudgeRollout decides whether pods of a Deployment, as its user wrote it, would be held. If so,
+// the Deployment must keep its old pods meanwhile. In doubt they are not held.
+func (r *Rules) JudgeRollout(d *appsv1.Deployment, namespace *corev1.Namespace) Verdict {
+	return r.Judge(DeploymentCase(d, namespace))
+}
+
+// JudgeDeployment is JudgeRollout for the case's Deployment, with what else is known.
+func (r *Rules) JudgeDeployment(c Case) Verdict {
+	c.Pod = DeploymentCase(c.Deployment, c.Namespace).Pod
+	return r.Judge(c)
+}
+
+// JudgeJob decides whether pods of the case's Job are held, by the template of the Job.
+func (r *Rules) JudgeJob(c Case) Verdict {
+	c.Pod = podOf(Owner{Kind: jobKind, Namespace: c.Job.Namespace, Name: c.Job.Name}, &c.Job.Spec.Template)
+	return r.Judge(c)
+}
+
+// judge decides about a pod. holdable says that pods of its kind can be held.
+func (r *Rules) judge(c Case, holdable bool) Verdict {
+	if OnlyPulls(c.Pod) { // a PrePull always waits, whatever is paced here
+		return Verdict{Hold: true, MaxHold: v1alpha1.DefaultMaxHold}
+	}
+	if c.Pod.Spec.NodeName != "" || gate.Gated(c.Pod) || neverHeld(c.Pod) {
+		return Verdict{Reason: core.Excluded}
+	}
+	if c.Namespace == nil || !optedIn(c.Namespace) || switchedOff(c.Namespace) {
+		return Verdict{Reason: core.NotOptedIn}
+	}
+	policy := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels)
+	switch {
+	case policy == nil:
+		return Verdict{Reason: core.NotOptedIn}
+	case !holdable && !policy.sendsToImage(c):
+		return Verdict{Reason: core.Excluded}
+	case len(r.Budgeted(&c.Pod.Spec, c.Namespace.Labels)) == 0:
+		return Verdict{Reason: core.NoBudget}
+	}
+	v := Verdict{Reason: core.Excluded, Lead: true, MaxHold: leadWithin}
+	if holdable {
+		v = r.judgeHold(c, policy)
+	}
+	if c.Passes != nil && r.MayPass(c, v) {
+		if reason := c.Passes(); reason != "" {
+			return Verdict{Reason: reason}
+		}
+	}
+	return v
+}
+
+// judgeHold decides about a pod that can be held, and that the policy selects.
+func (r *Rules) judgeHold(c Case, policy *policy) Verdict {
+	enforced := policy.spec.Mode == v1alpha1.Enforce
+	reason := cmp.Or(policy.refuses(c.Deployment), intake.Situation{
+		Enforced: enforced, Watched: policy.spec.Mode == v1alpha1.Shadow, Exempt: c.Unguarded && enforced,
+		Full:     c.Gated >= int(*policy.spec.MaxGatedPerNamespace),
+		Hopeless: intake.Hopeless(r.budgetsPerImage(&c.Pod.Spec, c.Namespace.Labels), func(b *budget) bool { return c.Hopeless[b.name] }),
+	}.Judge())
+	if reason != "" && reason != core.Shadow {
+		return Verdict{Reason: reason}
+	}
+	v := Verdict{Hold: reason == "", Reason: reason, MaxHold: policy.spec.HoldFor(policy.classOf(c.Pod))}
+	v.Pause = v.Hold && policy.spec.DeleteFirst == v1alpha1.PauseRollout && c.Deployment != nil && DeletesFirst(c.Deployment)
+	return v
+}
+
+// MayPass reports whether a pod with this verdict starts without a gate after all if its limits are far, or its images
+// are on every node. Waves, a person's pause and a PrePull need turns.
+func (r *Rules) MayPass(c Case, v Verdict) bool {
+	if !v.Hold && !v.Lead || OnlyPulls(c.Pod) || c.isPaused() {
+		return false
+	}
+	waves := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels).spec.EngineWaves()
+	return waves.Size+waves.Canary == 0
+}
+
+// heldSingly reports whether a pod can be held by itself: pods of Deployments, pods of Jobs that
+// only Kubernetes manages, and pods without an owner, which CI runners make.
+func (c Case) heldSingly() bool {
+	kind := KindOf(OwnerOf(c.Pod).Kind)
+	if kind.Name == jobKind && (c.Job == nil || !holdable(c.Job)) {
+		return false
+	}
+	return kind.Hold == HeldSingly
+}
+
+// isPaused reports whether a person paused the workload of the pod.
+func (c Case) isPaused() bool {
+	if c.Deployment != nil {
+		return c.Deployment.Annotations[v1alpha1.AnnotationPaused] != ""
+	}
+	return c.Job != nil && c.Job.Annotations[v1alpha1.AnnotationPaused] != ""
+}
+
+// PodsToStart returns how many pods the workload of the pod has at once. 1: not known.
+func (c Case) PodsToStart() int {
+	switch {
+	case c.Deployment != nil:
+		return int(ptr.Deref(c.Deployment.Spec.Replicas, 1))
+	case c.Job != nil:
+		return int(ptr.Deref(c.Job.Spec.Parallelism, 1))
+	}
+	return 1
+}
+
+// sendsToImage reports whether a pod that never waits for the limit is still sent to nodes that
+// have its image.
+func (p *policy) sendsToImage(c Case) bool {
+	if KindOf(OwnerOf(c.Pod).Kind).Hold != Led || p.spec.Mode != v1alpha1.Enforce {
+		return false
+	}
+	return p.spec.EngineFollow() != nil && c.Gated < int(*p.spec.MaxGatedPerNamespace)
+}
+
+// refuses returns why pods of a Deployment are not held because of how it replaces them, or
+// nothing. Pace keeps the old pods while new ones wait, which takes an extra pod. A Deployment that
+// never makes an extra pod may not tolerate one.
+func (p *policy) refuses(d *appsv1.Deployment) core.Reason {
+	if d == nil {
+		return ""
+	}
+	if d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
+		return core.Recreate
+	}
+	r := d.Spec.Strategy.RollingUpdate
+	replacesInPlace := p.spec.DeleteFirst != v1alpha1.PauseRollout && r != nil && gate.IsZero(r.MaxSurge)
+	if replacesInPlace || p.spec.DeleteFirst == v1alpha1.NeverHold && DeletesFirst(d) {
+		return core.Excluded
+	}
+	return ""
+}
+
+// neverHeld reports whether a pod is never held, whatever the policies say: it keeps the cluster
+// alive, belongs to Pace, or waits for somebody else.
+func neverHeld(p *corev1.Pod) bool {
+	_, mirror := p.Annotations[corev1.MirrorPodAnnotationKey]
+	inSystemNamespace := p.Namespace == metav1.NamespaceSystem || p.Namespace == v1alpha1.Namespace
+	critical := mirror || strings.HasPrefix(p.Spec.PriorityClassName, "system-")
+	return critical || inSystemNamespace || ofKueue(p)
+}
+
+// ofKueue reports whether Kueue decides when pods start. Then they, or their Job, have one of its
+// labels: a person chose a queue, or Kueue added the label.
+func ofKueue(o metav1.Object) bool {
+	for label := range o.GetLabels() {
+		if strings.HasPrefix(label, "kueue.x-k8s.io/") {
+			return true
+		}
+	}
+	return false
+}
+
+// jobController manages the Jobs that no other controller does.
+const jobController = "kubernetes.io/job-controller"
+
+// holdable reports whether pods of a Job may be held. Kueue must not decide when they start. And if
+// the Job has a deadline, no other controller may manage it, since we lengthen the deadline.
+func holdable(j *batchv1.Job) bool {
+	if ofKueue(j) {
+		return false
+	}
+	if !HasDeadline(j) {
+		return true
+	}
+	ref := metav1.GetControllerOf(j)
+	ownController := j.Spec.ManagedBy == nil || *j.Spec.ManagedBy == jobController
+	return ownController && (ref == nil || ref.Kind == cronJobKind)
+}
+
+// Unguarded reports whether a rollout to the newest ReplicaSet deletes old pods before new ones are
+// ready, and Pace did not prevent it. That happens if the limit was far when the rollout began, if
+// the webhook was away, or if the rollout goes back. In doubt it is false: the Deployment may be
+// older than the write that made the ReplicaSet.
+func Unguarded(d *appsv1.Deployment, newest string, sets []appsv1.ReplicaSet) bool {
+	if !DeletesFirst(d) || isAltered(d) {
+		return false
+	}
+	known, oldPods := false, false
+	for i := range sets {
+		rs := &sets[i]
+		switch owner := metav1.GetControllerOf(rs); {
+		case owner == nil || owner.UID != d.UID:
+		case rs.Name == newest:
+			known = SameTemplate(d, &rs.Spec.Template)
+		case ptr.Deref(rs.Spec.Replicas, 1) > 0:
+			oldPods = true
+		}
+	}
+	return known && oldPods
+}
+
+// Returned reports whether a ReplicaSet was the newest before: its Deployment went back to it. Source:
+// SetNewReplicaSetAnnotations in pkg/controller/deployment/util of Kubernetes 1.37.
+func Returned(name string, sets []appsv1.ReplicaSet) bool {
+	i := slices.IndexFunc(sets, func(rs appsv1.ReplicaSet) bool { return rs.Name == name })
+	return i >= 0 && sets[i].Annotations[historyAnnotation] != ""
+}
+
+// quoteHash stands for the hash of a revision that does not exist yet.
+const quoteHash = "quote"
+
+// podOf returns a pod as the controllers of its workload will make it from the template.
+func podOf(owner Owner, template *corev1.PodTemplateSpec) *corev1.Pod {
+	pod := &corev1.Pod{ObjectMeta: *template.ObjectMeta.DeepCopy(), Spec: template.Spec}
+	pod.Namespace, pod.Name, pod.OwnerReferences = owner.Namespace, owner.Name, nil
+	ref := metav1.OwnerReference{Kind: owner.Kind, Name: owner.Name, Controller: new(true)}
+	switch hashLabel := KindOf(owner.Kind).HashLabel; {
+	case owner.Kind == "":
+		return pod
+	case owner.Kind == cronJobKind:
+		ref.Kind = jobKind
+	case owner.Kind == PrePullKind:
+		ref.APIVersion = v1alpha1.GroupVersion().String()
+	case hashLabel != "": // a ReplicaSet owns its pods
+		ref.Kind, ref.Name = replicaSetKind, owner.Name+"-"+quoteHash
+		metav1.SetMetaDataLabel(&pod.ObjectMeta, hashLabel, quoteHash)
+	}
+	pod.OwnerReferences = []metav1.OwnerReference{ref}
+	return pod
+}
+
+// DeploymentCase returns the case of a new pod of a Deployment.
+func DeploymentCase(d *appsv1.Deployment, namespace *corev1.Namespace) Case {
+	return Case{Pod: podOf(Owner{Kind: deploymentKind, Namespace: d.Namespace, Name: d.Name}, &d.Spec.Template), Namespace: namespace, Deployment: d}
+}

@@ -1,0 +1,128 @@
+package kube
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
+)
+
+// arrivalState is what is known of new nodes, and of nodes that are coming.
+type arrivalState struct {
+	arrivals      map[core.NodeID]*arrival        // the nodes that are new
+	bundles       map[core.GroupID]*trackedBundle // new nodes, grouped by what they pull for themselves
+	daemonSets    map[string]*appsv1.DaemonSet    // by namespace/name
+	nodePools     map[string]NodeTemplate         // Karpenter's NodePools, by name
+	claims        map[string]*trackedClaim        // Karpenter's NodeClaims that have no node yet, by name
+	nodesHoldable bool                            // the API server lets us hold nodes
+
+	preloaded  map[string][]core.Image // the images that nodes of a NodePool have from the start
+	firstLists []*corev1.Node          // new nodes when they first listed images, since the last Advance
+}
+
+// maxPullTime is how long a released node may take to pull for itself. Later its pods tell of their pulls.
+const maxPullTime = 15 * time.Minute
+
+// arrival is a new node that may still pull images for itself. The engine sees it as a pod, whose
+// group is all nodes that pull the same.
+type arrival struct {
+	node        *corev1.Node
+	standIn     engine.Pod   // as last announced
+	notHeldFor  core.Reason  // why nobody holds it although we could. It stays, since the pulls begin then
+	hadTaint    bool         // it had our taint
+	releasing   bool         // its release is under way, and not in the cache yet
+	order       releaseOrder // a person's order to release it
+	daemonsTake engine.Spare // what its DaemonSet pods will request
+}
+
+// arrivalStage is how far a new node is.
+type arrivalStage int
+
+const (
+	stageOver     arrivalStage = iota // it does not concern us any more, or never did
+	stageHoldable                     // it is new and has no taint of ours, but may still get it
+	stageHeld                         // it has our taint
+	stageFreed                        // somebody else released it, and our marks must go
+	stagePulling                      // it was released, or nobody holds it, and it may still pull for itself
+)
+
+// trackedBundle is a group of new or coming nodes that pull the same images for themselves.
+type trackedBundle struct {
+	announced engine.Group
+	nodes     int
+}
+
+// trackedClaim is a NodeClaim whose node does not exist yet.
+type trackedClaim struct {
+	object        *unstructured.Unstructured
+	template      NodeTemplate
+	provider      string       // the provider ID that the node will have. Empty: not known yet
+	capacity      engine.Spare // what the node will have
+	daemonsTake   engine.Spare // what its DaemonSet pods will request
+	future        *corev1.Node // the node as it will be
+	announcedNode engine.Node
+	standIn       engine.Pod // stands for what the node will pull for itself
+}
+
+// claimNode returns the ID of the node that a NodeClaim will become. No real node has such a name.
+func claimNode(claim string) core.NodeID { return core.NodeID("claim/" + claim) }
+
+// isFor reports whether a node is the one that the claim asked for.
+func (c *trackedClaim) isFor(n *corev1.Node) bool {
+	return c.template.Name == n.Name || c.provider != "" && c.provider == n.Spec.ProviderID
+}
+
+// ChooseNodes returns the nodes that a release means. For a release of pods it returns none.
+func (s *arrivalState) ChooseNodes(r engine.Release) []*corev1.Node {
+	out := s.waitingNodes(func(a *arrival) bool {
+		return a.standIn.Group == r.Group && (len(r.Pods) == 0 || slices.Contains(r.Pods, a.standIn.ID))
+	})
+	return out[:min(len(out), r.Count)]
+}
+
+// waitingNodes returns the selected nodes among those that are held or can still be held, oldest
+// first. It leaves out those whose release is under way.
+func (s *arrivalState) waitingNodes(selected func(*arrival) bool) (out []*corev1.Node) {
+	for _, a := range s.arrivals {
+		if a.standIn.Phase == engine.PodGated && !a.releasing && selected(a) {
+			out = append(out, a.node)
+		}
+	}
+	slices.SortFunc(out, func(a, b *corev1.Node) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	return out
+}
+
+// HeldNodes returns the nodes of a group that have our taint, oldest first.
+func (s *arrivalState) HeldNodes(id core.GroupID) []*corev1.Node {
+	return s.waitingNodes(func(a *arrival) bool { return a.standIn.Group == id && gate.NodeHeld(a.node) })
+}
+
+// WornNodes counts the nodes that have our taint.
+func (s *arrivalState) WornNodes() int {
+	worn := 0
+	for _, a := range s.arrivals {
+		if gate.NodeHeld(a.node) {
+			worn++
+		}
+	}
+	return worn
+}
+
+// IsNodeGroup reports whether a group consists of new nodes.
+func (s *arrivalState) IsNodeGroup(id core.GroupID) bool { return s.bundles[id] != nil }
+
+// Undeclared returns the names of NodePools that do not declare our taint, sorted. Their nodes are
+// never held.
+func (s *arrivalState) Undeclared() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.nodePools)), func(name string) bool { return s.nodePools[name].DeclaresHold() })
+}

@@ -1,0 +1,168 @@
+// Package rollouts reads the objects of Argo Rollouts without Argo's module: how far a Rollout is, what its AnalysisRuns
+// were told, and whether somebody bypassed our gate. It knows nothing else of a cluster, and changes nothing.
+package rollouts
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/pullpace/pace/pacer/core/plan"
+)
+
+// Names that Argo Rollouts uses. Source: pkg/apis/rollouts/v1alpha1/types.go and utils/annotations
+// of v1.10.1.
+const (
+	ArgoGroup, ArgoVersion = "argoproj.io", "v1alpha1"
+	Kind, RunKind          = "Rollout", "AnalysisRun"
+	PodHashLabel           = "rollouts-pod-template-hash"
+	runStepLabel           = "step-index"
+	runTypeLabel           = "rollout-type"
+	runTypeBackground      = "Background"
+	runTypePrePromotion    = "PrePromotion"
+)
+
+// These steps of a Rollout have no number.
+const (
+	// StepHealth asks during the whole rollout whether the pulls of the revision succeed.
+	StepHealth = "health"
+	// StepPrePromotion is the rest of a blue-green rollout after its preview.
+	StepPrePromotion = "prePromotion"
+)
+
+// New returns an empty object of one of Argo's kinds, to read one into.
+func New(kind string) *unstructured.Unstructured {
+	return &unstructured.Unstructured{Object: map[string]any{"apiVersion": ArgoGroup + "/" + ArgoVersion, "kind": kind}}
+}
+
+// Step is a step of a Rollout's revision, where a caller of our gate waits.
+type Step struct {
+	Namespace, Rollout string
+	UID                types.UID
+	Hash               string
+	// Index is the number of the step, StepHealth or StepPrePromotion.
+	Index string
+}
+
+// String returns the step for people and logs.
+func (s Step) String() string {
+	return s.Namespace + "/" + s.Rollout + "@" + s.Hash + " step " + s.Index
+}
+
+// Rollout is an Argo Rollout: its steps, and how far it is.
+type Rollout struct {
+	Namespace, Name string
+	UID             types.UID
+	// Replicas is how many pods it wants. Template is what they run, as far as the Rollout says.
+	Replicas int
+	Template corev1.PodTemplateSpec
+	// Hash is its newest revision, and Stable the one that serves.
+	Hash, Stable string
+	// Index is the number of its current step, -1 before the first.
+	Index int
+	// Aborted says that it goes back. Full says that it skips its remaining steps.
+	Aborted, Full bool
+	RestartAt     time.Time
+	// Inconclusive says that it is paused only because an analysis had no clear result.
+	Inconclusive bool
+
+	canary    plan.Canary // how many pods its steps make
+	blueGreen bool
+}
+
+type rolloutObject struct {
+	Spec struct {
+		Replicas  *int32                 `json:"replicas"`
+		Template  corev1.PodTemplateSpec `json:"template"`
+		RestartAt *metav1.Time           `json:"restartAt"`
+		Strategy  struct {
+			Canary *struct {
+				Steps          []plan.CanaryStep `json:"steps"`
+				TrafficRouting *struct {
+					MaxTrafficWeight *int32 `json:"maxTrafficWeight"`
+				} `json:"trafficRouting"`
+				MinPodsPerReplicaSet *int32 `json:"minPodsPerReplicaSet"`
+			} `json:"canary"`
+			BlueGreen *struct{} `json:"blueGreen"`
+		} `json:"strategy"`
+	} `json:"spec"`
+	Status struct {
+		Abort            bool   `json:"abort"`
+		PromoteFull      bool   `json:"promoteFull"`
+		CurrentPodHash   string `json:"currentPodHash"`
+		StableRS         string `json:"stableRS"`
+		CurrentStepIndex *int32 `json:"currentStepIndex"`
+		ControllerPause  bool   `json:"controllerPause"`
+		PauseConditions  []struct {
+			Reason string `json:"reason"`
+		} `json:"pauseConditions"`
+	} `json:"status"`
+}
+
+// ReadRollout reads a Rollout. It returns an error if the object does not have the form of one.
+func ReadRollout(u *unstructured.Unstructured) (*Rollout, error) {
+	var o rolloutObject
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &o); err != nil {
+		return nil, fmt.Errorf("reading rollout %s/%s: %w", u.GetNamespace(), u.GetName(), err)
+	}
+	r := &Rollout{
+		Namespace: u.GetNamespace(), Name: u.GetName(), UID: u.GetUID(), Replicas: int(ptr.Deref(o.Spec.Replicas, 1)), Template: o.Spec.Template,
+		Hash: o.Status.CurrentPodHash, Stable: o.Status.StableRS, Index: int(ptr.Deref(o.Status.CurrentStepIndex, -1)), Aborted: o.Status.Abort, Full: o.Status.PromoteFull,
+		blueGreen:    o.Spec.Strategy.BlueGreen != nil,
+		Inconclusive: o.Status.ControllerPause && len(o.Status.PauseConditions) > 0,
+	}
+	for _, c := range o.Status.PauseConditions {
+		r.Inconclusive = r.Inconclusive && c.Reason == "InconclusiveAnalysisRun"
+	}
+	if o.Spec.RestartAt != nil {
+		r.RestartAt = o.Spec.RestartAt.Time
+	}
+	if c := o.Spec.Strategy.Canary; c != nil {
+		r.canary.Steps, r.canary.Routed = c.Steps, c.TrafficRouting != nil
+		if r.canary.Routed {
+			r.canary.MaxWeight = max(0, int(ptr.Deref(c.TrafficRouting.MaxTrafficWeight, 0)))
+			r.canary.MinPods = int(ptr.Deref(c.MinPodsPerReplicaSet, 0))
+		}
+	}
+	r.canary.Replicas = r.Replicas
+	return r, nil
+}
+
+// Settled reports whether its newest revision serves.
+func (r *Rollout) Settled() bool { return r.Hash == "" || r.Hash == r.Stable }
+
+// HasRevisionOf reports whether the newest revision is still that of the step.
+func (r *Rollout) HasRevisionOf(s Step) bool { return r.UID == s.UID && r.Hash == s.Hash }
+
+// RollsOut reports whether the revision of the step is being rolled out.
+func (r *Rollout) RollsOut(s Step) bool {
+	return r.HasRevisionOf(s) && !r.Aborted && !r.Settled()
+}
+
+// IsAt reports whether the Rollout is at that step now.
+func (r *Rollout) IsAt(s Step) bool {
+	if !r.RollsOut(s) || r.Full {
+		return false
+	}
+	return s.Index == StepPrePromotion && r.blueGreen || strconv.Itoa(r.Index) == s.Index
+}
+
+// Opens returns how many pods of the new revision may exist once a step is passed, and the number
+// of the step that makes them (see plan.Canary). It is false if the Rollout has no such step.
+func (r *Rollout) Opens(step string) (pods, makingStep int, ok bool) {
+	if step == StepPrePromotion {
+		return r.Replicas, len(r.canary.Steps), r.blueGreen
+	}
+	index, err := strconv.Atoi(step)
+	if err != nil {
+		return 0, 0, false
+	}
+	return r.canary.Opens(index)
+}

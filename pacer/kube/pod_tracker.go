@@ -1,0 +1,164 @@
+package kube
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
+)
+
+// podTracker takes in pods.
+type podTracker struct {
+	*changes
+	accountTracker
+	poolTracker
+	failureTracker
+	evictionTracker
+	ungatedTracker
+	groupTracker
+	arrivalTracker
+}
+
+// Pod takes in a pod that was seen at now.
+func (t *podTracker) Pod(now time.Time, p *corev1.Pod) []engine.Event {
+	t.updatePod(now, p, nil)
+	return t.takeEvents()
+}
+
+// updatePod takes in a pod. With a step it is one that stands in for a pod of that step.
+func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step) {
+	t.refreshAccounts()
+	id := PodID(p)
+	if Finished(p) {
+		if known := t.pods[id]; known != nil && Started(p) { // it may have pulled since we last saw it
+			known.object = p
+			t.translate(known)
+		}
+		t.removePod(id)
+		return
+	}
+	known := t.pods[id]
+	if known == nil {
+		known = &trackedPod{id: id, object: p, owner: OwnerOf(p), set: replicaSetOf(p), step: step}
+		t.pods[id] = known
+		t.keepNamespace(p.Namespace).pods[id] = known
+		known.shadowUntil = t.wouldHold(known)
+		known.requests = podTakes(p)
+		if step == nil {
+			known.stepReleasedAt = t.stepReleasedAt(known)
+		}
+	}
+	t.noteRestarts(known.object, p)
+	known.object = p
+	t.countLive(known, p.DeletionTimestamp == nil)
+	if !gate.Gated(p) {
+		known.releasing = false
+	}
+	t.decideLane(known)
+	t.translate(known)
+	t.noteFailures(now, known)
+	t.noteOverride(known)
+	t.countOnNode(known, core.NodeID(p.Spec.NodeName))
+	t.noteStuck(now, known)
+	t.noteDaemonPod(now, known, true)
+	if known.owner.Kind == rollouts.Kind && step == nil {
+		t.checkSteps(now, known.owner)
+	}
+}
+
+// PodGone takes in the end of a pod.
+func (t *podTracker) PodGone(id core.PodID) []engine.Event {
+	t.removePod(id)
+	return t.takeEvents()
+}
+
+func (t *podTracker) removePod(id core.PodID) {
+	p := t.pods[id]
+	if p == nil {
+		return
+	}
+	delete(t.pods, id)
+	delete(t.namespace(p.object.Namespace).pods, id)
+	delete(t.slipped, id)
+	delete(t.stuck, id)
+	t.countLive(p, false)
+	t.countOnNode(p, "")
+	t.noteDaemonPod(time.Time{}, p, false)
+	t.failing.Note(core.NodeID(p.object.Spec.NodeName), id, nil, false)
+	t.emit(engine.Event{PodGone: id})
+	t.leaveGroup(p.group, id)
+}
+
+// countLive counts a pod among the live pods of its ReplicaSet, or no longer. A pod that is being
+// deleted is not live, since its ReplicaSet has already replaced it.
+func (t *podTracker) countLive(p *trackedPod, live bool) {
+	if p.countedLive == live || p.set == (Owner{}) || p.step != nil {
+		return
+	}
+	p.countedLive = live
+	r := t.sets[p.set]
+	if r == nil {
+		r = &replicaSet{owner: p.owner}
+		t.sets[p.set] = r
+	}
+	if live {
+		r.Live++
+	} else {
+		r.Live--
+	}
+	if r.deleted && r.Live <= 0 {
+		delete(t.sets, p.set)
+	}
+	if slices.Contains(t.knownWorkload(p.owner).Revisions, &r.setRevision) {
+		t.updateGroups(p.owner)
+	}
+}
+
+// decideLane decides once what a pod is for: a rollout, a rollback or a repair.
+func (t *podTracker) decideLane(p *trackedPod) {
+	if KindOf(p.owner.Kind).Hold == Led && gate.Gated(p.object) {
+		p.lane = engine.LaneRepair // such pods never wait, whatever they are for
+	}
+	if p.laneKnown || p.set == (Owner{}) {
+		return
+	}
+	p.laneKnown = true
+	switch r := t.sets[p.set]; {
+	case r == nil, podPhase(p.object) == engine.PodPulled: // it may have served before we saw it
+	case p.step != nil: // it is never a repair, however few pods live
+		p.lane = t.knownWorkload(p.owner).laneOf(r, math.MaxInt)
+	case gate.Gated(p.object) || !p.shadowUntil.IsZero():
+		p.lane = t.knownWorkload(p.owner).laneOf(r, r.Live)
+	}
+}
+
+// Leaving notes that the release of a pod is under way, or failed.
+func (t *podTracker) Leaving(id core.PodID, leaving bool) {
+	if p := t.pods[id]; p != nil {
+		p.releasing = leaving
+	}
+}
+
+// updateStandIn updates the pod that stands for pod i of a step, or removes it.
+func (t *podTracker) updateStandIn(now time.Time, c *intake.Claim[rollouts.Step], i int, _, exists bool) {
+	if exists {
+		t.updatePod(now, t.stepPod(c, i), &c.Step)
+	} else {
+		t.removePod(PodID(standInPod(c.Step, i)))
+	}
+}
+
+// stepReleasedAt returns when the step that a pod belongs to was released. Zero: it belongs to
+// none.
+func (t *podTracker) stepReleasedAt(p *trackedPod) time.Time {
+	// Creation times are whole seconds, so the pod may have been made up to a second later.
+	created := p.object.CreationTimestamp.Add(time.Second - 1)
+	return t.steps.ReleaseOf(created, func(s rollouts.Step) bool { return setOfStep(s) == p.set })
+}

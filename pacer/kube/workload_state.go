@@ -1,0 +1,191 @@
+package kube
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"strconv"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
+)
+
+// workloadState is what is known of the owners of pods.
+type workloadState struct {
+	workloads map[Owner]*trackedWorkload
+	sets      map[Owner]*replicaSet
+	altered   map[Owner]bool               // Deployments with fields that Pace changed
+	copies    map[Owner]*appsv1.ReplicaSet // ReplicaSets with a copy of the annotation that remembers these fields
+	timedJobs map[Owner]bool               // Jobs whose deadline runs, or that Pace changed
+
+	rollouts map[Owner]*trackedRollout
+	runs     map[[2]string]bool             // the AnalysisRuns that were seen, by namespace and name
+	unsure   map[rollouts.Step]rollouts.Run // runs that ended without a result because we held the step. Argo pauses the Rollout then
+}
+
+// trackedWorkload is what is known of a Deployment, a Rollout or a Job.
+type trackedWorkload struct {
+	intake.Workload[*corev1.PodTemplateSpec]
+	deployment    *appsv1.Deployment // nil: it is none, or was not seen yet
+	job           *batchv1.Job       // nil: it is none, or was not seen yet
+	deadlineFixed bool               // the API server does not let us lengthen the deadline of the Job
+	paused        bool
+	resumedAt     time.Time // when a person last resumed it
+	override      string    // a person's order to release its pods, as written
+	judged        judged
+}
+
+// judged is the last answer of mayHold, and what it was for.
+type judged struct {
+	deployment *appsv1.Deployment
+	namespace  *corev1.Namespace
+	rules      *Rules
+	mayHold    bool
+}
+
+// replicaSet is what is known of a ReplicaSet, to tell what its pods are for.
+type replicaSet struct {
+	setRevision
+	owner        Owner
+	reportedPods int  // how many pods its status reports
+	deleted      bool // it was deleted, but its pods still exist
+}
+
+// setRevision is a revision of a workload that makes ReplicaSets.
+type setRevision = intake.Revision[*corev1.PodTemplateSpec]
+
+type trackedRollout struct {
+	*rollouts.Rollout
+	object *unstructured.Unstructured
+}
+
+// observe takes in what a ReplicaSet says.
+func (r *replicaSet) observe(rs *appsv1.ReplicaSet) {
+	r.Number = Revision(rs)
+	r.Created = rs.CreationTimestamp.Time
+	r.Template = &rs.Spec.Template
+	r.Returned = wasEarlier(r.Number, cmp.Or(rs.Annotations[historyAnnotation], rs.Annotations[rolloutHistory]))
+	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
+	r.Served, r.reportedPods = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted), int(rs.Status.Replicas)
+}
+
+// laneOf returns what a pod of the ReplicaSet is for. live counts the pods that we saw, including
+// this one. The ReplicaSet may report more, as the two are watched apart. In doubt the answer is a
+// normal rollout: after a restart we know only of pods that serve now.
+func (w *trackedWorkload) laneOf(r *replicaSet, live int) engine.Lane {
+	return engine.LaneOf(w.GoesBack(&r.setRevision), max(live, r.reportedPods), r.Served)
+}
+
+// newest returns the ReplicaSet of a Deployment's newest template, or nil while it is not known.
+func (w *trackedWorkload) newest() *setRevision {
+	d := w.deployment
+	if d == nil || d.Status.ObservedGeneration < d.Generation {
+		return nil
+	}
+	for _, r := range w.Revisions {
+		numbered := strconv.Itoa(r.Number) == d.Annotations[revisionAnnotation] && w.Current(r)
+		if numbered && r.Template != nil && SameTemplate(d, r.Template) {
+			return r
+		}
+	}
+	return nil
+}
+
+// knownWorkload returns what is known of a workload, to read it only. It is never nil.
+func (s *workloadState) knownWorkload(owner Owner) *trackedWorkload {
+	if w := s.workloads[owner]; w != nil {
+		return w
+	}
+	return &trackedWorkload{}
+}
+
+// OwnerResumedSince reports whether a person resumed a workload at that time or later.
+func (s *workloadState) OwnerResumedSince(owner Owner, since time.Time) bool {
+	resumedAt := s.knownWorkload(owner).resumedAt
+	return !resumedAt.IsZero() && !resumedAt.Before(since)
+}
+
+// RolloutOf returns a Rollout as last seen, or nil.
+func (s *workloadState) RolloutOf(owner Owner) *unstructured.Unstructured {
+	if known := s.rollouts[owner]; known != nil {
+		return known.object
+	}
+	return nil
+}
+
+// Copies returns ReplicaSets that still have a copy of the annotation, although their Deployment
+// has none any more, sorted. `kubectl rollout undo` would copy it back.
+func (s *workloadState) Copies() []*appsv1.ReplicaSet {
+	var out []*appsv1.ReplicaSet
+	for _, id := range sortedOwners(s.copies) {
+		if r := s.sets[id]; r == nil || !s.altered[r.owner] {
+			out = append(out, s.copies[id])
+		}
+	}
+	return out
+}
+
+// stepProgress returns how far the Rollout is with a step. A Rollout that goes back no longer needs
+// the step.
+func (s *workloadState) stepProgress(step rollouts.Step) intake.Progress {
+	r := s.rollouts[stepOwner(step)]
+	if r == nil {
+		return intake.Progress{}
+	}
+	pods, makingStep, ok := r.Opens(step.Index)
+	p := intake.Progress{
+		Underway: ok && r.RollsOut(step), Waits: r.IsAt(step), Behind: !r.Full && r.Index > makingStep, Opens: pods,
+	}
+	if set := s.sets[setOfStep(step)]; set != nil {
+		p.Live = set.Live
+	}
+	return p
+}
+
+// stepPod returns the pod that stands for pod i of a step, as far as it is known. It is held while
+// the step is. Afterwards it is a pod on its way to a node.
+func (s *workloadState) stepPod(c *intake.Claim[rollouts.Step], i int) *corev1.Pod {
+	template := &s.rollouts[stepOwner(c.Step)].Template
+	if r := s.sets[setOfStep(c.Step)]; r != nil && r.Template != nil {
+		template = r.Template // the Rollout may only refer to a Deployment
+	}
+	p := standInPod(c.Step, i)
+	p.CreationTimestamp, p.Spec = metav1.NewTime(c.Since), template.Spec
+	p.OwnerReferences = []metav1.OwnerReference{{APIVersion: appsv1.SchemeGroupVersion.String(), Kind: replicaSetKind, Name: setOfStep(c.Step).Name, Controller: new(true)}}
+	p.Labels = map[string]string{}
+	maps.Copy(p.Labels, template.Labels)
+	p.Labels[rollouts.PodHashLabel] = c.Step.Hash
+	p.Spec.ServiceAccountName = cmp.Or(p.Spec.ServiceAccountName, "default")
+	p.Spec.SchedulingGates = nil
+	if c.Held() {
+		p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: v1alpha1.Gate}}
+		if !c.Until.IsZero() {
+			p.Annotations = map[string]string{v1alpha1.AnnotationHoldUntil: c.Until.UTC().Format(time.RFC3339)}
+		}
+		return p
+	}
+	p.Annotations = map[string]string{v1alpha1.AnnotationRelease: v1alpha1.ReleaseMark{Time: c.Released, Reason: string(c.Reason)}.String()}
+	if c.Idle {
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}
+	}
+	return p
+}
+
+// standInPod returns the name and UID of the pod that stands for pod i of a step.
+func standInPod(s rollouts.Step, i int) *corev1.Pod {
+	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		Namespace: s.Namespace, Name: fmt.Sprintf("%s-%s-step-%s-%d", s.Rollout, s.Hash, s.Index, i),
+		UID: types.UID(fmt.Sprintf("%s/%s/%s/%d", s.UID, s.Hash, s.Index, i)),
+	}}
+}
