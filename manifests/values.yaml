@@ -1,3 +1,7 @@
+# Shadow or Enforce: the chart makes the PacePolicy "default" in this mode, if there is none. From then on
+# it is yours. Empty: you write the policy.
+mode: ""
+
 # The controller's image: a whole reference, or the registry and path to take it from. It must not come
 # from an account that Pace paces: the controller would wait for itself.
 image: ""

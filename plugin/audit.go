@@ -43,7 +43,9 @@ func newAudit(s *session) *cobra.Command {
 				c.Namespace = ""
 			}
 			audit := newAuditor(budgets)
-			if err := audit.readNodes(ctx, c.Client); err != nil {
+			// Not everybody may read nodes. The pods then tell what runs their containers, without the version.
+			err = cluster.Each(ctx, c.Client, &corev1.NodeList{}, func(n *corev1.Node) { audit.nodes[n.Name] = n.DeepCopy() })
+			if err != nil && !apierrors.IsForbidden(err) {
 				return err
 			}
 			if err := cluster.Each(ctx, c.Client, &corev1.PodList{}, audit.addPod, client.InNamespace(c.Namespace)); err != nil {
@@ -64,14 +66,14 @@ type auditor struct {
 	budgets []v1alpha1.PullBudget
 	lost    map[string]v1alpha1.LostImage // by image, as the controller found them
 	unsure  map[string]string             // by image: why the controller could not find out
-	nodes   map[string]*corev1.Node       // by name; nil if they may not be read
+	nodes   map[string]*corev1.Node       // by name; empty if they may not be read
 	found   map[string]*view.LostImage    // by image
 	open    map[string]string             // by image: why nobody knows whether it can be pulled again
 	result  view.Audit
 }
 
 func newAuditor(budgets []v1alpha1.PullBudget) *auditor {
-	a := &auditor{budgets: budgets, lost: map[string]v1alpha1.LostImage{}, unsure: map[string]string{}, found: map[string]*view.LostImage{}, open: map[string]string{}}
+	a := &auditor{budgets: budgets, lost: map[string]v1alpha1.LostImage{}, unsure: map[string]string{}, nodes: map[string]*corev1.Node{}, found: map[string]*view.LostImage{}, open: map[string]string{}}
 	for _, b := range budgets {
 		if images := b.Status.Images; images != nil {
 			a.result.Running += images.Running
@@ -88,19 +90,6 @@ func newAuditor(budgets []v1alpha1.PullBudget) *auditor {
 		}
 	}
 	return a
-}
-
-// readNodes reads what runs containers on each node. Not everybody may: then the pods tell it, without the version.
-func (a *auditor) readNodes(ctx context.Context, c client.Reader) error {
-	nodes := map[string]*corev1.Node{}
-	err := cluster.Each(ctx, c, &corev1.NodeList{}, func(n *corev1.Node) { nodes[n.Name] = n.DeepCopy() })
-	if err == nil {
-		a.nodes = nodes
-	}
-	if apierrors.IsForbidden(err) {
-		return nil
-	}
-	return err
 }
 
 // runtimeOf returns what runs the containers of a pod, such as "cri-o://1.34.2". Without its node the version is left out.

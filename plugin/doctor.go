@@ -158,7 +158,7 @@ func (o *doctorOptions) addReplay(ctx, replayCtx context.Context, snapshot *doct
 			return nil
 		}
 		policy := result.Policies[0]
-		figures := &view.Replayed{Throttled: policy.Throttled, HalfReadySeconds: policy.HalfReadySeconds, AllReadySeconds: policy.MakespanSeconds, HorizonSeconds: result.HorizonSeconds}
+		figures := &view.Replayed{Pulls: policy.UnitsCharged, Throttled: policy.Throttled, HalfReadySeconds: policy.HalfReadySeconds, AllReadySeconds: policy.MakespanSeconds, HorizonSeconds: result.HorizonSeconds}
 		switch {
 		case run.Fix > 0:
 			diagnosis.Fixes[run.Fix-1].Replay = figures

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -51,6 +52,7 @@ type installOptions struct {
 	budgetsGiven   bool                         // --budgets is on the command line
 	objects        []*unstructured.Unstructured // all to apply but the default policy
 	mode           v1alpha1.Mode                // of the default policy
+	existingMode   v1alpha1.Mode                // of the default policy in the cluster; empty: there is none
 	policySpec     v1alpha1.PacePolicySpec      // the rest of the default policy
 }
 
@@ -77,12 +79,8 @@ func newInstall(s *session) *cobra.Command {
 			switch {
 			case o.explain:
 				return o.explainRBAC()
-			case o.dry == "client" && o.out == "yaml":
-				return setup.Print(s.env.Out, append(o.objects, defaultPolicyObject(o.mode, v1alpha1.PacePolicySpec{})))
 			case o.dry == "client":
-				model := o.model("not asked")
-				model.Objects = view.Each(append(o.objects, defaultPolicyObject(o.mode, v1alpha1.PacePolicySpec{})), func(obj *unstructured.Unstructured) view.Applied { return setup.Applied(obj, "would apply") })
-				return show(s, o.out, model, view.InstallPage)
+				return o.preview(cmd.Context())
 			}
 			return s.withCluster(o.run)(cmd, args)
 		},
@@ -102,7 +100,7 @@ func newInstall(s *session) *cobra.Command {
 	flags.BoolVar(&o.shadow, "shadow", false, "make the default policy watch only (the default)")
 	flags.BoolVar(&o.enforce, "enforce", false, "make the default policy hold")
 	flags.BoolVar(&o.explain, "explain-rbac", false, "list every permission and stop")
-	flags.StringVar(&o.budgets, "budgets", "write", "PullBudgets for the registries that pods pull from: write, print or none; an upgrade changes it only if you give it")
+	flags.StringVar(&o.budgets, "budgets", "write", "PullBudgets for the registries that pods pull from: write, print or none; after print or none Pace makes none until you give write")
 	flags.BoolVar(&o.wait, "wait", true, "wait until the controller is ready and a dry-run pod comes back gated")
 	flags.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long to wait")
 	return cmd
@@ -158,8 +156,9 @@ func defaultPolicyObject(mode v1alpha1.Mode, spec v1alpha1.PacePolicySpec) *unst
 	return setup.Object("PacePolicy", "", defaultPolicyName, fields)
 }
 
-// decideExtras decides whether Pace holds new nodes, makes spare copies of images and finds registries. A new
-// installation does it all, and an existing one stays as it is, unless the user says otherwise.
+// decideExtras decides whether Pace holds new nodes and makes spare copies of images. A new installation does both, and
+// an existing one stays as it is, unless the user says otherwise. Pace finds registries unless the user says no, now or
+// at an earlier install.
 //
 // It does not hold nodes where the cluster-autoscaler runs. If that does not know Pace's taint, it takes a held node for
 // full and adds another one.
@@ -170,19 +169,25 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 	if err != nil && !fresh {
 		return fmt.Errorf("reading PacePolicy %s: %w", defaultPolicyName, err)
 	}
-	o.policySpec.Nodes, o.policySpec.Placement = existing.Spec.Nodes, existing.Spec.Placement
-	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: manifests.Registries}}
-	if o.budgetsGiven && o.override.WithoutRegistries && !o.dry.on() { // an earlier installation may have had it
-		if err := client.IgnoreNotFound(c.Client.Delete(ctx, role)); err != nil {
-			return fmt.Errorf("taking back the right to make PullBudgets: %w", err)
-		}
-	} else if !fresh && !o.budgetsGiven {
-		o.override.WithoutRegistries = c.Client.Get(ctx, client.ObjectKeyFromObject(role), role) != nil
+	var controller appsv1.Deployment
+	installed := c.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}, &controller) == nil
+	if !o.budgetsGiven && controller.Annotations[setup.AnnotationBudgets] == "none" {
+		o.budgets, o.override.WithoutRegistries = "none", true
 	}
+	if o.override.WithoutRegistries {
+		right := metav1.ObjectMeta{Name: manifests.Registries} // an earlier install may have given it
+		for _, obj := range []client.Object{&rbacv1.ClusterRoleBinding{ObjectMeta: right}, &rbacv1.ClusterRole{ObjectMeta: right}} {
+			if err := o.dry.client(c.Client).Delete(ctx, obj); client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("taking back the right to make PullBudgets: %w", err)
+			}
+		}
+	}
+	o.policySpec.Nodes, o.policySpec.Placement = existing.Spec.Nodes, existing.Spec.Placement
 	switch {
 	case o.nodeWavesGiven:
-	case !fresh: // keep the role if it is there
-		o.override.NodeWaves = c.Client.Get(ctx, client.ObjectKey{Name: nodeWavesRole}, &rbacv1.ClusterRole{}) == nil
+	case !fresh: // keep the role if it is there; uninstall took it, and left the policy that needs it
+		_, holds := existing.Spec.HoldsNodes()
+		o.override.NodeWaves = holds && !installed || c.Client.Get(ctx, client.ObjectKey{Name: nodeWavesRole}, &rbacv1.ClusterRole{}) == nil
 	default:
 		additions, err := kube.ReadAdditions(ctx, c.Client)
 		if err != nil {
@@ -194,6 +199,8 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 	}
 	if fresh {
 		o.policySpec.Placement = v1alpha1.InstalledPlacement()
+	} else {
+		o.existingMode = cmp.Or(existing.Spec.Mode, v1alpha1.Enforce)
 	}
 	if fresh && o.override.NodeWaves {
 		o.policySpec.Nodes = v1alpha1.InstalledNodes()
@@ -219,7 +226,29 @@ func (o *installOptions) explainRBAC() error {
 }
 
 func (o *installOptions) model(server string) view.Install {
-	return view.Install{Image: setup.ImageOf(o.objects, cluster.ControllerName), Mode: string(o.mode), DryRun: o.dry.on(), Server: server}
+	return view.Install{Image: setup.ImageOf(o.objects, cluster.ControllerName), Mode: string(o.mode), DryRun: o.dry.on(), Server: server, FindsNone: o.override.WithoutRegistries}
+}
+
+// preview lists what would be applied. With --dry-run=client it asks no cluster. With --dry-run alone it also shows the
+// PullBudgets, if a cluster answers.
+func (o *installOptions) preview(ctx context.Context) error {
+	model, objects := o.model("not asked"), append(o.objects, defaultPolicyObject(o.mode, v1alpha1.PacePolicySpec{}))
+	if o.out == "yaml" {
+		return setup.Print(o.s.env.Out, objects)
+	}
+	if slices.Contains(o.s.env.Args, "--dry-run") {
+		c, err := o.s.connect()
+		if err == nil {
+			err = o.proposeBudgets(ctx, c, &model)
+		}
+		if err != nil {
+			model.Notes = append(model.Notes, fmt.Sprintf("which registries pods pull from is not known: %v", o.s.explainError(err)))
+		} else if namespaces, err := optedInNamespaces(ctx, c.Client); err == nil {
+			model.Server, model.Namespaces = c.Context, len(namespaces)
+		}
+	}
+	model.Objects = view.Each(objects, func(obj *unstructured.Unstructured) view.Applied { return setup.Applied(obj, "would apply") })
+	return show(o.s, o.out, model, view.InstallPage)
 }
 
 func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
@@ -235,13 +264,10 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if note := supportNote(info.GitVersion); note != "" {
 		model.Notes = append(model.Notes, fmt.Sprintf("cluster %s %s: supported are %s - %s", info.GitVersion, note, oldestTestedCluster, newestTestedCluster))
 	}
-	for _, check := range []func(context.Context, *cluster.Cluster, *view.Install) error{o.bringImage, o.findImage, o.checkImage} {
+	for _, check := range []func(context.Context, *cluster.Cluster, *view.Install) error{o.bringImage, o.findImage, o.checkImage, o.decideExtras} {
 		if err := check(ctx, c, &model); err != nil {
 			return err
 		}
-	}
-	if err := o.decideExtras(ctx, c, &model); err != nil {
-		return err
 	}
 	steps := []func(context.Context, *cluster.Cluster, *view.Install) error{o.awaitRemoval, o.apply, o.applyPolicy, o.proposeBudgets}
 	if o.wait && !o.dry.on() {
@@ -254,11 +280,16 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 			return err
 		}
 	}
+	for i, done := range model.Objects {
+		if would := map[string]string{"created": "would create", "configured": "would change"}[done.Change]; would != "" && o.dry.on() {
+			model.Objects[i].Change = would
+		}
+	}
 	namespaces, err := optedInNamespaces(ctx, c.Client)
 	if err != nil {
 		return err
 	}
-	model.Namespaces = len(namespaces)
+	model.Namespaces, model.FindsNone = len(namespaces), o.override.WithoutRegistries
 	return show(o.s, o.out, model, view.InstallPage)
 }
 
@@ -284,9 +315,7 @@ func (o *installOptions) apply(ctx context.Context, c *cluster.Cluster, model *v
 		if err != nil {
 			return fmt.Errorf("%w; %d objects were applied before it, run the command again", err, len(model.Objects))
 		}
-		if o.dry.on() {
-			done.Change = wouldChange(done.Change)
-		} else if obj.GetKind() == "CustomResourceDefinition" {
+		if !o.dry.on() && obj.GetKind() == "CustomResourceDefinition" {
 			if err := setup.Established(ctx, c.Client, obj); err != nil {
 				return err
 			}
@@ -296,41 +325,28 @@ func (o *installOptions) apply(ctx context.Context, c *cluster.Cluster, model *v
 	return nil
 }
 
-// wouldChange turns what happened to an object into what would happen: a dry run says that.
-func wouldChange(change string) string {
-	return cmp.Or(map[string]string{"created": "would create", "configured": "would change"}[change], change)
-}
-
 // applyPolicy applies the default policy. An existing one stays as it is, unless the user names a mode.
-func (o *installOptions) applyPolicy(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
-	var existing v1alpha1.PacePolicy
-	done := view.Applied{Kind: "PacePolicy", Name: defaultPolicyName, Change: "kept"}
-	err := c.Client.Get(ctx, client.ObjectKey{Name: defaultPolicyName}, &existing)
+func (o *installOptions) applyPolicy(ctx context.Context, c *cluster.Cluster, model *view.Install) (err error) {
+	done := view.Applied{Kind: "PacePolicy", Name: defaultPolicyName, Change: "created"}
 	switch {
-	case err == nil && !o.shadow && !o.enforce:
-		model.Mode = string(existing.Spec.Mode)
-	case err != nil && o.dry.on(): // the CRD may not be installed yet
-		done.Change = wouldChange("created")
-	default:
-		if done, err = setup.Apply(ctx, o.dry.client(c.Client), defaultPolicyObject(o.mode, o.policySpec)); err != nil {
-			return err
-		}
+	case o.existingMode != "" && !o.shadow && !o.enforce:
+		done.Change, model.Mode = "kept", string(o.existingMode)
+	case o.existingMode != "" || !o.dry.on(): // a dry run has not installed the CRD
+		done, err = setup.Apply(ctx, o.dry.client(c.Client), defaultPolicyObject(o.mode, o.policySpec))
 	}
 	model.Objects = append(model.Objects, done)
-	return nil
+	return err
 }
 
-func (o *installOptions) awaitReady(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
-	await := func(name string, replicas *view.Replicas) (err error) {
-		if *replicas, err = setup.AwaitReady(ctx, c.Client, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: name}, o.s.progressf); err != nil {
-			err = fmt.Errorf("%w; everything is applied: kubectl describe pods -n %s", err, v1alpha1.Namespace)
-		}
-		return err
+func (o *installOptions) awaitReady(ctx context.Context, c *cluster.Cluster, model *view.Install) (err error) {
+	model.Controller, err = setup.AwaitReady(ctx, c.Client, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}, o.s.progressf)
+	if err == nil {
+		model.Failsafe, err = setup.AwaitReady(ctx, c.Client, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: cluster.FailsafeName}, o.s.progressf)
 	}
-	if err := await(cluster.ControllerName, &model.Controller); err != nil {
-		return err
+	if err != nil {
+		return fmt.Errorf("%w; everything is applied: kubectl describe pods -n %s", err, v1alpha1.Namespace)
 	}
-	return await(cluster.FailsafeName, &model.Failsafe)
+	return nil
 }
 
 // proveGate creates pods as a dry run until one comes back with Pace's gate: then the webhook works. It also notes
@@ -392,16 +408,11 @@ func (o *installOptions) checkImage(ctx context.Context, c *cluster.Cluster, mod
 	if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) { // without the CRD nothing is paced yet
 		return cluster.Unseen(err, &model.Notes, fmt.Sprintf("whether the image comes from an account that is paced is not known: %v", o.s.explainError(err)))
 	}
-	rules, _ := kube.NewRules(budgets, nil) // a PullBudget with a mistake paces nothing
-	deployments, err := setup.Typed[appsv1.Deployment](o.objects, "Deployment")
-	if err != nil {
-		return err
-	}
-	for _, d := range deployments {
-		if paced := rules.Budgeted(&d.Spec.Template.Spec, setup.LabelsOf(o.objects, v1alpha1.Namespace)); len(paced) > 0 {
-			return fmt.Errorf("image %s comes from a registry that PullBudget %q paces: Pace could not start when its limit is used up. Copy the image to another registry and give --image-registry; nothing was changed",
-				paced[0].Image, paced[0].Budget)
-		}
+	rules, _ := kube.NewRules(budgets, nil)                                          // a PullBudget with a mistake paces nothing
+	ownPods := &corev1.PodSpec{Containers: []corev1.Container{{Image: model.Image}}} // controller and failsafe have one image
+	if paced := rules.Budgeted(ownPods, setup.LabelsOf(o.objects, v1alpha1.Namespace)); len(paced) > 0 {
+		return fmt.Errorf("image %s comes from a registry that PullBudget %q paces: Pace could not start when its limit is used up. Copy the image to another registry and give --image-registry; nothing was changed",
+			paced[0].Image, paced[0].Budget)
 	}
 	model.ImageApart = true
 	return nil
@@ -430,7 +441,7 @@ func (o *installOptions) proposeBudgets(ctx context.Context, c *cluster.Cluster,
 	for _, p := range proposals {
 		budget := view.FoundBudget{Name: p.Budget.Name, Registry: p.Budget.Spec.Registry, Identity: string(p.Budget.Spec.Identity), Pods: p.Pods, Change: "created", Why: p.Why}
 		if o.budgets == "print" || o.dry.on() {
-			budget.Change = wouldChange("created")
+			budget.Change = "would create"
 			if budget.Manifest, err = setup.Manifest(&p.Budget); err != nil {
 				return err
 			}

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -383,4 +384,73 @@ func TestInstallWaitsForTheLastRemoval(t *testing.T) {
 		})
 		h.expect(h.run("install"), ExitOK, "waiting until the namespace pullpace-system of an earlier installation is gone", "Installed.")
 	})
+}
+
+func findsRegistries(h *harness) bool {
+	name := client.ObjectKey{Name: manifests.Registries}
+	role, binding := h.client.Get(h.t.Context(), name, &rbacv1.ClusterRole{}) == nil, h.client.Get(h.t.Context(), name, &rbacv1.ClusterRoleBinding{}) == nil
+	if role != binding {
+		h.t.Errorf("the role is there: %t, its binding: %t", role, binding)
+	}
+	return role
+}
+
+func TestInstallRemembersWhetherToFindRegistries(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, readyDeployments(), runningPods()...)
+	for i, step := range []struct {
+		args    []string
+		finds   bool
+		budgets int
+	}{
+		{[]string{"install", "--budgets=none"}, false, 0},
+		{[]string{"install", "--enforce"}, false, 0},
+		{[]string{"install", "--budgets=write"}, true, 2}, // the third registry has Pace's own image
+		{[]string{"install", "--budgets=none", "--dry-run=server"}, true, 2},
+		{[]string{"uninstall", "--now"}, false, 0},
+		{[]string{"install"}, true, 2},
+		{[]string{"install", "--budgets=none"}, false, 2},
+	} {
+		h.expect(h.run(step.args...), ExitOK)
+		if finds, budgets := findsRegistries(h), budgetNames(h); finds != step.finds || len(budgets) != step.budgets {
+			t.Errorf("step %d, %v: finds registries: %t, PullBudgets %v, want %t and %d", i+1, step.args, finds, budgets, step.finds, step.budgets)
+		}
+	}
+	// uninstall kept the policy, which holds nodes.
+	read(h, &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: nodeWavesRole}})
+}
+
+func TestAnUpgradeBeginsToFindRegistries(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, readyDeployments(), &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: defaultPolicyName}},
+		&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}})
+	if h.expect(h.run("install"), ExitOK); !findsRegistries(h) {
+		t.Error("Pace may make no PullBudgets")
+	}
+}
+
+func TestInstallAsksOnlyRegistriesThatAnsweredANode(t *testing.T) {
+	t.Parallel()
+	var pods []client.Object
+	for host, message := range map[string]string{
+		"unscheduled.example": "",
+		"silent.example":      "dial tcp: i/o timeout",
+		"refusing.example":    "429 Too Many Requests - Server message: toomanyrequests: You have reached your pull rate limit",
+	} {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: host}, Status: corev1.PodStatus{Phase: corev1.PodPending},
+			Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: host + "/app:1"}}}}
+		if message != "" {
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "c", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: message}}}}
+		}
+		pods = append(pods, pod)
+	}
+	h := newHarness(t, readyDeployments(), pods...)
+	h.expect(h.run("install", "--dry-run"), ExitOK, "would write 1 PullBudget", "pullbudget/refusing.example")
+	if names := budgetNames(h); len(names) > 0 {
+		t.Errorf("a dry run made %v", names)
+	}
+	h.expect(h.run("install"), ExitOK)
+	if diff := cmp.Diff([]string{"refusing.example"}, budgetNames(h)); diff != "" {
+		t.Errorf("PullBudgets (-want +got):\n%s", diff)
+	}
 }

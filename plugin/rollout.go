@@ -106,15 +106,9 @@ func (o *rolloutOptions) run(ctx context.Context, c *cluster.Cluster) error {
 
 // start prices the change and writes it. It returns false if it would take too long, and on a dry run.
 func (o *rolloutOptions) start(ctx context.Context, c *cluster.Cluster, w workload) (started bool, err error) {
-	if err := o.editable(ctx, c, w); err != nil {
-		return false, err
-	}
 	changed := w.Deployment.DeepCopy()
-	if err := o.setImages(changed); err != nil {
+	if err := o.edit(ctx, c, changed); err != nil {
 		return false, err
-	}
-	if o.restart {
-		metav1.SetMetaDataAnnotation(&changed.Spec.Template.ObjectMeta, restartedAt, o.s.env.Now().Format(time.RFC3339))
 	}
 	before, after, err := w.edited(changed, o.restart, o.s.env.Now())
 	if err != nil {
@@ -126,9 +120,7 @@ func (o *rolloutOptions) start(ctx context.Context, c *cluster.Cluster, w worklo
 	if w.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
 		o.s.notef("Warning: strategy Recreate deletes every pod first; the rollout is priced but never held")
 	}
-	if !o.dry.on() {
-		o.findRegistries(ctx, c.Client, changed)
-	}
+	o.findRegistries(ctx, c.Client, changed)
 	cost, err := o.s.price(ctx, c, workload{Deployment: changed, argo: w.argo})
 	if apierrors.IsForbidden(err) { // a user who may not list nodes can still start a rollout
 		cost.Unknown = append(cost.Unknown, fmt.Sprintf("the price: %v", o.s.explainError(err)))
@@ -162,7 +154,7 @@ func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d 
 	census.Add(&corev1.Pod{Spec: d.Spec.Template.Spec})
 	budgets, err := cluster.Budgets(ctx, c)
 	controller, controllerErr := cluster.ControllerOf(ctx, c)
-	if err != nil || controllerErr != nil {
+	if err != nil || controllerErr != nil || o.dry.on() {
 		return // the price says what is not known
 	}
 	proposals, _ := census.Propose(kube.Known{Budgets: budgets, Image: controller.Image})
@@ -184,24 +176,28 @@ func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d 
 	}
 }
 
-// editable returns an error if somebody would undo the change, if the workload is paused, or if Pace would not pace it.
-func (o *rolloutOptions) editable(ctx context.Context, c *cluster.Cluster, w workload) error {
-	if m := cluster.ManagedBy(w.Deployment); m.Tool != "" {
+// edit sets the images of d, or restarts it, and writes nothing. It returns an error if somebody would undo the change, if
+// the workload is paused, or if Pace would not pace it.
+func (o *rolloutOptions) edit(ctx context.Context, c *cluster.Cluster, d *appsv1.Deployment) error {
+	if m := cluster.ManagedBy(d); m.Tool != "" {
 		return fmt.Errorf("%s belongs to %s (%s), which would undo the change: change it there, then `%s rollout %s -n %s --follow`; nothing was changed",
-			o.target, m.Tool, m.Object, o.s.env.program(), o.target, w.Namespace)
+			o.target, m.Tool, m.Object, o.s.env.program(), o.target, d.Namespace)
 	}
-	if why := cluster.PausedBy(w.Deployment); why != "" {
+	if why := cluster.PausedBy(d); why != "" {
 		return &exitError{ExitPaused, fmt.Errorf("%s is paused: %s; `%s resume %s -n %s --reason ...` first; nothing was changed",
-			o.target, why, o.s.env.program(), o.target, w.Namespace)}
+			o.target, why, o.s.env.program(), o.target, d.Namespace)}
 	}
-	if w.Spec.Paused {
-		return &exitError{ExitPaused, fmt.Errorf("%s has spec.paused set: `kubectl rollout resume %s -n %s` first; nothing was changed", o.target, o.target, w.Namespace)}
+	if d.Spec.Paused {
+		return &exitError{ExitPaused, fmt.Errorf("%s has spec.paused set: `kubectl rollout resume %s -n %s` first; nothing was changed", o.target, o.target, d.Namespace)}
 	}
-	if err := cluster.OptedIn(ctx, c.Client, w.Namespace); err != nil {
+	if err := cluster.OptedIn(ctx, c.Client, d.Namespace); err != nil {
 		return err
 	}
+	if o.restart {
+		metav1.SetMetaDataAnnotation(&d.Spec.Template.ObjectMeta, restartedAt, o.s.env.Now().Format(time.RFC3339))
+	}
 	controller, err := cluster.ControllerOf(ctx, c.Client)
-	return cmp.Or(err, o.s.checkController(controller))
+	return cmp.Or(err, o.s.checkController(controller), o.setImages(d))
 }
 
 // announce prints the price, and whether the rollout starts.
@@ -263,13 +259,12 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 		asDeployment.ObjectMeta, template = w.ObjectMeta, &w.Spec.Template
 		onDelete = w.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType
 	}
-	asDeployment.Spec.Template = *template // shares its containers with obj: setImages changes both
-	if err := o.editable(ctx, c, workload{Deployment: asDeployment}); err != nil {
+	asDeployment.Spec.Template = *template
+	if err := o.edit(ctx, c, asDeployment); err != nil {
 		return err
 	}
-	if err := o.setImages(asDeployment); err != nil {
-		return err
-	}
+	*template = asDeployment.Spec.Template
+	o.findRegistries(ctx, c.Client, asDeployment)
 	if len(o.images) > 0 && !o.allowMissing {
 		prePull := &prePullOptions{workloadArgs: o.workloadArgs, s: o.s, out: "table", dry: o.dry, wait: true, timeout: o.maxWait}
 		if err := prePull.run(ctx, c); err != nil || ctx.Err() != nil {
@@ -279,9 +274,6 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 	}
 	if o.dry.on() {
 		return nil
-	}
-	if o.restart {
-		metav1.SetMetaDataAnnotation(&template.ObjectMeta, restartedAt, o.s.env.Now().Format(time.RFC3339))
 	}
 	if err := cluster.PatchLocked(ctx, c.Client, before, obj); err != nil {
 		return fmt.Errorf("starting the rollout: %w", err)

@@ -102,18 +102,6 @@ func (o *uninstallOptions) run(ctx context.Context, c *cluster.Cluster) (err err
 	if err != nil && !meta.IsNoMatchError(err) {
 		return err
 	}
-	if err == nil && !o.crds {
-		policies, err := cluster.Policies(ctx, o.c)
-		if err != nil {
-			return err
-		}
-		o.model.Kept.CRDs, o.model.Kept.Budgets, o.model.Kept.Policies = 3, len(budgets), len(policies)
-		for _, b := range budgets {
-			if b.Found() {
-				o.objects, o.model.Kept.Budgets = append(o.objects, setup.Object("PullBudget", "", b.Name, b.Spec)), o.model.Kept.Budgets-1
-			}
-		}
-	}
 	if o.dry.on() {
 		return o.preview(ctx)
 	}
@@ -121,6 +109,25 @@ func (o *uninstallOptions) run(ctx context.Context, c *cluster.Cluster) (err err
 		return fmt.Errorf("%w; run the command again to go on", err)
 	}
 	return exitIf(show(o.s, o.out, o.model, view.UninstallPage), o.model.Left.Total() > 0, ExitError)
+}
+
+// addFoundBudgets adds the PullBudgets that Pace made to what is deleted, and counts what stays. The controller makes
+// them for as long as it runs.
+func (o *uninstallOptions) addFoundBudgets(ctx context.Context) error {
+	budgets, err := cluster.Budgets(ctx, o.c)
+	policies, policiesErr := cluster.Policies(ctx, o.c)
+	if o.crds || meta.IsNoMatchError(err) {
+		return nil
+	}
+	o.model.Kept.CRDs, o.model.Kept.Policies = 3, len(policies)
+	for _, b := range budgets {
+		if b.Found() {
+			o.objects = append(o.objects, setup.Object("PullBudget", "", b.Name, nil))
+		} else {
+			o.model.Kept.Budgets++
+		}
+	}
+	return cmp.Or(err, policiesErr)
 }
 
 // keepFailsafe keeps the failsafe in the cluster. It frees new nodes that come with Pace's taint, so whatever adds that
@@ -143,7 +150,7 @@ func (o *uninstallOptions) keepFailsafe(ctx context.Context) error {
 // preview shows what a removal would change.
 func (o *uninstallOptions) preview(ctx context.Context) error {
 	found, err := setup.Search(ctx, o.c)
-	if err != nil {
+	if err := cmp.Or(err, o.addFoundBudgets(ctx)); err != nil {
 		return err
 	}
 	o.model.Released, o.model.Untainted, o.model.Restored = found.Left.Gates, found.Left.Taints, found.Left.Pauses
@@ -177,6 +184,7 @@ func (o *uninstallOptions) remove(ctx context.Context, budgets []v1alpha1.PullBu
 			o.model.Resumed, err = setup.ResumeDisruption(ctx, o.c)
 			return err
 		},
+		func() error { return o.addFoundBudgets(ctx) },
 		func() error { return o.delete(ctx, setup.StageRest) },
 		func() error { return o.delete(ctx, setup.StageCRD) },
 	} {

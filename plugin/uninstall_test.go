@@ -283,3 +283,24 @@ func TestUninstallLeavesHeldPodsToAControllerThatWorks(t *testing.T) {
 		t.Errorf("pods were let go from here: %s", h.err.String())
 	}
 }
+
+// The controller may find a registry until it has stopped.
+func TestUninstallTakesAPullBudgetThatCameMeanwhile(t *testing.T) {
+	t.Parallel()
+	hooks := readyDeployments()
+	hooks.Delete = func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
+		if obj.GetObjectKind().GroupVersionKind().Kind == "Deployment" && obj.GetName() == cluster.ControllerName {
+			late := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "late", Labels: map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedByPace}}}
+			if err := c.Create(ctx, late); err != nil {
+				return err
+			}
+		}
+		return c.Delete(ctx, obj, opts...)
+	}
+	h := newHarness(t, hooks, budget(1))
+	h.expect(h.run("install"), ExitOK)
+	h.expect(h.run("uninstall", "--now"), ExitOK, "pullbudget/late", "3 CRDs, 1 PullBudget")
+	if names := budgetNames(h); len(names) != 1 || names[0] != budget(1).Name {
+		t.Errorf("PullBudgets %v are left, want the one that people wrote", names)
+	}
+}

@@ -185,16 +185,12 @@ type Commit struct {
 // Commit returns the current commit. Without git it only has the version v0.0.0-dev.
 func (t Tree) Commit(ctx context.Context) Commit {
 	c := Commit{Version: "v0.0.0-dev", At: time.Unix(0, 0).UTC()}
-	revision, err := t.git(ctx, "rev-parse", "HEAD")
-	if err != nil {
+	head, err := t.git(ctx, "show", "-s", "--no-show-signature", "--format=%H %ct", "HEAD")
+	var seconds int64
+	if _, scanErr := fmt.Sscan(head, &c.Revision, &seconds); err != nil || scanErr != nil {
 		return c
 	}
-	c.Revision, c.Version = revision, "v0.0.0-dev."+revision[:12]
-	if text, err := t.git(ctx, "show", "-s", "--format=%cI", "HEAD"); err == nil {
-		if committedAt, err := time.Parse(time.RFC3339, text); err == nil {
-			c.At = committedAt.UTC()
-		}
-	}
+	c.Version, c.At = "v0.0.0-dev."+c.Revision[:12], time.Unix(seconds, 0).UTC()
 	changes, err := t.git(ctx, "status", "--porcelain")
 	dirty := err != nil || changes != ""
 	if tag, err := t.git(ctx, "describe", "--tags", "--exact-match", "--match", "v[0-9]*"); err == nil && !dirty {

@@ -6,6 +6,13 @@ where Helm 3 does so itself for the release, which fails on another. NOTES.txt s
 {{- if ternary (eq .Release.Name (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $there)) (not $helm3) (not (empty $there)) }}yes{{ end }}
 {{- end -}}
 
+{{- /* The mode of the PacePolicy "default", or nothing if the cluster has none. */ -}}
+{{- define "pace.mode" }}
+{{- if .Capabilities.APIVersions.Has "pullpace.dev/v1alpha1/PacePolicy" }}
+{{- dig "spec" "mode" "" (lookup "pullpace.dev/v1alpha1" "PacePolicy" "" "default") }}
+{{- end }}
+{{- end -}}
+
 {{- /* The manifests, which kustomization.yaml lists, with what the values change of them. */ -}}
 {{- $v := .Values }}
 {{- $base := .Files.Get "kustomization.yaml" | fromYaml }}
@@ -55,6 +62,9 @@ where Helm 3 does so itself for the release, which fails on another. NOTES.txt s
 {{- if and $controller $egress }}
 {{- $_ := set $pod.metadata "annotations" (dict "pullpace.dev/egress" (printf "%s\n%s\n%s" $v.egress.httpsProxy $v.egress.noProxy $v.egress.authorities | sha256sum | trunc 12)) }}
 {{- end }}
+{{- if and $controller (has "pacer-registries" $left) }}
+{{- $_ := set $o.metadata "annotations" (dict "pullpace.dev/budgets" "none") }}
+{{- end }}
 {{- if and $controller $v.trace }}
 {{- $_ := set $container "args" (append $container.args (printf "--trace=%s" $v.trace)) }}
 {{- end }}
@@ -80,4 +90,21 @@ where Helm 3 does so itself for the release, which fails on another. NOTES.txt s
 {{- $_ := set $egress.metadata "labels" $labels }}
 ---
 {{ toYaml $egress }}
+{{- end }}
+{{- /* A hook, since Helm knows the kind only after it has applied the CRD. It never replaces a policy that is there. */ -}}
+{{- if and $v.mode (not (include "pace.mode" .)) }}
+---
+apiVersion: pullpace.dev/v1alpha1
+kind: PacePolicy
+metadata:
+  name: default
+  annotations:
+    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook-delete-policy: hook-failed
+spec:
+  mode: {{ $v.mode }}
+  placement: {spareCopies: true, rebalance: true}
+  {{- if $v.nodeWaves }}
+  nodes: {hold: true}
+  {{- end }}
 {{- end }}

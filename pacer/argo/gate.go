@@ -68,15 +68,7 @@ const (
 
 // ServeHTTP answers a question. It implements http.Handler.
 func (g *Gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	answer := Hold(core.Unverified, retryUnverified)
-	func() {
-		defer func() {
-			if failed := recover(); failed != nil {
-				log.FromContext(r.Context()).Error(fmt.Errorf("answering the gate: %v", failed), "a question was not answered")
-			}
-		}()
-		answer = g.answer(r)
-	}()
+	answer := g.answer(r)
 	g.count(answer.Decision)
 	body := encode(answer)
 	w.Header().Set("Content-Type", "application/json")
@@ -107,7 +99,13 @@ func encode(answer Answer) []byte {
 	return body
 }
 
-func (g *Gate) answer(r *http.Request) Answer {
+func (g *Gate) answer(r *http.Request) (answer Answer) {
+	defer func() {
+		if failed := recover(); failed != nil {
+			log.FromContext(r.Context()).Error(fmt.Errorf("answering the gate: %v", failed), "a question was not answered")
+			answer = Hold(core.Unverified, retryUnverified)
+		}
+	}()
 	if !g.questions.leads() {
 		return Hold(core.NotLeader, RetryLeader)
 	}

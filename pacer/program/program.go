@@ -41,11 +41,8 @@ const Name = "pacer"
 func Main(stamp string) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	hostname, err := os.Hostname()
-	if err != nil {
-		hostname = Name
-	}
-	env := environment{stdout: os.Stdout, stderr: os.Stderr, lookup: os.LookupEnv, hostname: hostname, version: version(stamp)}
+	hostname, _ := os.Hostname()
+	env := environment{stdout: os.Stdout, stderr: os.Stderr, lookup: os.LookupEnv, hostname: cmp.Or(hostname, Name), version: version(stamp)}
 	root := newRoot(env)
 	root.SetArgs(os.Args[1:])
 	if err := root.ExecuteContext(ctx); err != nil {
@@ -65,10 +62,8 @@ type environment struct {
 
 // get returns an environment variable, or fallback if it is empty.
 func (e environment) get(name, fallback string) string {
-	if value, ok := e.lookup(name); ok && value != "" {
-		return value
-	}
-	return fallback
+	value, _ := e.lookup(name)
+	return cmp.Or(value, fallback)
 }
 
 func newRoot(env environment) *cobra.Command {

@@ -28,16 +28,6 @@ var _ Asker = (*registry.Client)(nil)
 // Open returns the asker for a PullBudget. In production it is [Clients.Open].
 type Open func(ctx context.Context, budget *v1alpha1.PullBudget) (Asker, error)
 
-// manifests asks how many manifests an image is made of. It returns v1alpha1.NoImage if the registry has no such
-// image, and 0 if nobody can tell.
-func (open Open) manifests(ctx context.Context, image core.Image, budget *v1alpha1.PullBudget) int {
-	n, err := open.shape(ctx, image, budget)
-	if errors.Is(err, registry.ErrNoImage) {
-		return v1alpha1.NoImage
-	}
-	return n
-}
-
 // shape asks how many manifests an image is made of.
 func (open Open) shape(ctx context.Context, image core.Image, budget *v1alpha1.PullBudget) (int, error) {
 	client, err := open(ctx, budget)

@@ -2,6 +2,7 @@ package readings
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/registry"
 )
 
 // Whoever may create pods may make up images, so we bound what is remembered and asked.
@@ -84,11 +86,11 @@ func (q *Images) look(ctx context.Context, image kube.Budgeted, s *shape) {
 	if q.reader.Get(ctx, client.ObjectKey{Name: image.Budget}, &budget) != nil || budget.ProbesCharged() {
 		return
 	}
-	n, lasts := q.open.manifests(ctx, image.Image, &budget), shapeLasts
-	if n == v1alpha1.NoImage {
-		lasts = missingLasts
-	}
-	if n == 0 || n == v1alpha1.NoImage && !believed(image, &budget) {
+	n, err := q.open.shape(ctx, image.Image, &budget)
+	lasts := shapeLasts
+	if errors.Is(err, registry.ErrNoImage) && believed(image, &budget) {
+		n, lasts = v1alpha1.NoImage, missingLasts
+	} else if err != nil {
 		return
 	}
 	q.mu.Lock()

@@ -88,26 +88,22 @@ func rank(f view.Finding) int {
 
 // verdict returns the verdict and a sentence about the most important finding.
 func (e *exam) verdict() (word, text string) {
-	summary := func(matches func(f view.Finding) bool) string {
-		for _, f := range e.findings {
-			if matches(f) {
-				return fmt.Sprintf("%s (%s, %s, %s)", f.Text, view.Noun(f.Pods, "pod"), view.Noun(f.Nodes, "node"), view.Noun(f.Workloads, "workload"))
-			}
-		}
-		return ""
-	}
 	inScope := ""
 	if !e.scope.wholeCluster() {
 		inScope = " of " + e.scope.Name
 	}
-	if text := summary(func(f view.Finding) bool { return f.Check == CheckThrottled && f.Now }); text != "" {
-		return RateLimited, text
-	}
-	if text := summary(func(f view.Finding) bool { return f.Class != "" && f.Now }); text != "" {
-		return NotRateLimiting, "pulls" + inScope + " fail, but not because of a registry's limit: " + text
-	}
-	if text := summary(func(f view.Finding) bool { return f.Check == CheckThrottled }); text != "" {
-		return WasRateLimited, "no pull" + inScope + " fails now; " + text
+	for _, verdict := range []struct {
+		word, begins string
+		matches      func(f view.Finding) bool
+	}{
+		{RateLimited, "", func(f view.Finding) bool { return f.Check == CheckThrottled && f.Now }},
+		{NotRateLimiting, "pulls" + inScope + " fail, but not because of a registry's limit: ", func(f view.Finding) bool { return f.Class != "" && f.Now }},
+		{WasRateLimited, "no pull" + inScope + " fails now; ", func(f view.Finding) bool { return f.Check == CheckThrottled }},
+	} {
+		if i := slices.IndexFunc(e.findings, verdict.matches); i >= 0 {
+			f := e.findings[i]
+			return verdict.word, fmt.Sprintf("%s%s (%s, %s, %s)", verdict.begins, f.Text, view.Noun(f.Pods, "pod"), view.Noun(f.Nodes, "node"), view.Noun(f.Workloads, "workload"))
+		}
 	}
 	if len(e.findings) == 0 {
 		return Healthy, "no pull" + inScope + " fails, and nothing was found that would make one fail"

@@ -28,14 +28,14 @@ type exam struct {
 	nodes map[string]*corev1.Node
 	pods  map[podKey]*corev1.Pod
 
-	activePods        []*corev1.Pod              // pods in scope that may still pull
-	scopeNodes        sets.Set[string]           // the nodes of all pods in scope
-	failures          []failure                  // those in scope
-	allFailures       []failure                  // those of the whole cluster
-	beside            feedback.Pulls             // what happens beside each failure
-	running           map[string]map[string]bool // the nodes where each image runs
-	heldForImage      sets.Set[kube.Owner]       // workloads that Pace holds because of their image
-	takenForAnonymous []failure                  // pulls refused as anonymous although the pods name a pull secret
+	activePods        []*corev1.Pod        // pods in scope that may still pull
+	scopeNodes        sets.Set[string]     // the nodes of all pods in scope
+	failures          []failure            // those in scope
+	allFailures       []failure            // those of the whole cluster
+	beside            feedback.Pulls       // what happens beside each failure
+	running           map[string][]string  // the nodes where each image runs
+	heldForImage      sets.Set[kube.Owner] // workloads that Pace holds because of their image
+	takenForAnonymous []failure            // pulls refused as anonymous although the pods name a pull secret
 	findings          []view.Finding
 
 	// Both remember their answers: a cluster has thousands of pods with the same images.
@@ -44,7 +44,7 @@ type exam struct {
 }
 
 func newExam(s *Snapshot, scope Scope) *exam {
-	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, pods: map[podKey]*corev1.Pod{}, scopeNodes: sets.New[string](), running: map[string]map[string]bool{}, heldForImage: sets.New[kube.Owner]()}
+	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, pods: map[podKey]*corev1.Pod{}, scopeNodes: sets.New[string](), running: map[string][]string{}, heldForImage: sets.New[kube.Owner]()}
 	e.pullsOf = remembering(func(p *corev1.Pod) []kube.Pull { return kube.Pulls(&p.Spec) })
 	e.imageOf = remembering(func(ref string) imageName {
 		image, host, ok := kube.NormalImage(ref)

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,14 +23,12 @@ func (e *exam) peerCommands(host string) (title string, change []string) {
 	if slices.ContainsFunc(e.Nodes, func(n corev1.Node) bool { return kube.HasEmbeddedMirror(&n) }) || slices.ContainsFunc(e.Pods, func(p corev1.Pod) bool { return kube.RunsSpegel(&p.Spec) }) {
 		return "", nil
 	}
-	embedded, spegel := len(e.Nodes) > 1, len(e.Nodes) > 1
-	distribution := ""
+	embedded, spegel, distribution := len(e.Nodes) > 1, len(e.Nodes) > 1, ""
 	for i := range e.Nodes {
 		info := e.Nodes[i].Status.NodeInfo
-		name := distributionOf(info)
-		embedded = embedded && name != "" && offersMirror(info.KubeletVersion)
+		distribution = distributions.FindString(info.KubeletVersion)
+		embedded = embedded && distribution != "" && offersMirror(info.KubeletVersion)
 		spegel = spegel && takesSpegel(info)
-		distribution = name
 	}
 	switch {
 	case embedded:
@@ -48,15 +47,8 @@ func (e *exam) peerCommands(host string) (title string, change []string) {
 	return "", nil
 }
 
-// distributionOf returns k3s or rke2, or nothing for others.
-func distributionOf(info corev1.NodeSystemInfo) string {
-	for _, name := range []string{"k3s", "rke2"} {
-		if strings.Contains(info.KubeletVersion, "+"+name) {
-			return name
-		}
-	}
-	return ""
-}
+// distributions finds k3s or rke2 in the version of a kubelet, as v1.34.2+k3s1.
+var distributions = regexp.MustCompile(`k3s|rke2`)
 
 func offersMirror(kubelet string) bool {
 	v, err := version.ParseGeneric(kubelet)

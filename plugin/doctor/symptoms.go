@@ -56,8 +56,7 @@ var traits = []func(*corev1.Node) string{
 
 // compareNodes looks for a trait that all failing nodes share, and that no node with a successful pull has.
 func (e *exam) compareNodes(host string, failures []failure) {
-	images := sets.New(view.Each(failures, func(f failure) string { return f.image })...)
-	failing, fine := nodesOf(failures), e.nodesThatPulled(host, failures, func(n imageName) bool { return images.Has(n.image) })
+	failing, fine := nodesOf(failures), e.nodesThatPulled(host, failures)
 	if min(len(failing), len(fine)) < 2 || len(failing)+len(fine) < 7 {
 		return // too few nodes: a trait separates 2 from 5 by chance in 1 of 21 cases
 	}
@@ -76,12 +75,13 @@ func (e *exam) compareNodes(host string, failures []failure) {
 	}
 }
 
-// nodesThatPulled returns the nodes that pulled a matching image at the time of the failures, and have no failure
+// nodesThatPulled returns the nodes that pulled an image of the failures at their time, and have no failure
 // themselves. Nodes that already had the image prove nothing.
-func (e *exam) nodesThatPulled(host string, failures []failure, matches func(imageName) bool) sets.Set[string] {
+func (e *exam) nodesThatPulled(host string, failures []failure) sets.Set[string] {
+	images := sets.New(view.Each(failures, func(f failure) string { return f.image })...)
 	hadImage, fine := e.podsWithoutPull(), sets.New[string]()
 	for _, p := range e.waveOf(host, failures).pods {
-		if !hadImage.Has(podKey{p.Namespace, p.Name}) && e.hasImage(p, matches) {
+		if !hadImage.Has(podKey{p.Namespace, p.Name}) && images.HasAny(e.imagesServed(p)...) {
 			fine.Insert(p.Spec.NodeName)
 		}
 	}
@@ -99,15 +99,16 @@ func (e *exam) podsWithoutPull() sets.Set[podKey] {
 	return pods
 }
 
-// hasImage reports whether a container of the pod got a matching image.
-func (e *exam) hasImage(p *corev1.Pod, matches func(imageName) bool) bool {
-	containers := slices.Concat(p.Spec.InitContainers, p.Spec.Containers)
+// imagesServed returns the images that containers of the pod got, and that a node may pull.
+func (e *exam) imagesServed(p *corev1.Pod) (images []string) {
 	statuses := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
-	return slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool {
-		return s.ImageID != "" && slices.ContainsFunc(containers, func(c corev1.Container) bool {
-			return c.Name == s.Name && matches(e.imageOf(c.Image))
-		})
-	})
+	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
+		served := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.ImageID != "" })
+		if name := e.imageOf(c.Image); served && name.ok && c.ImagePullPolicy != corev1.PullNever && !slices.Contains(images, name.image) {
+			images = append(images, name.image)
+		}
+	}
+	return images
 }
 
 // describe makes the finding for all failures with a symptom.

@@ -3,10 +3,7 @@ package doctor
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -41,30 +38,22 @@ func (e *exam) findPulls() {
 	}
 	cached := e.podsWithoutPull()
 	firstSeen := map[string]time.Time{}
-	eachServed := func(do func(p *corev1.Pod, image string)) {
-		for i := range e.Pods {
-			p := &e.Pods[i]
-			for _, pull := range e.pullsOf(p) {
-				if image := string(pull.Image); e.hasImage(p, func(n imageName) bool { return n.image == image }) {
-					do(p, image)
-				}
-			}
+	for i := range e.Pods {
+		for _, image := range e.imagesServed(&e.Pods[i]) {
+			firstSeen[image] = quota.Earlier(firstSeen[image], e.Pods[i].CreationTimestamp.Time)
+			e.running[image] = append(e.running[image], e.Pods[i].Spec.NodeName)
 		}
 	}
-	eachServed(func(p *corev1.Pod, image string) {
-		firstSeen[image] = quota.Earlier(firstSeen[image], p.CreationTimestamp.Time)
-	})
-	eachServed(func(p *corev1.Pod, image string) {
-		if e.running[image] == nil {
-			e.running[image] = map[string]bool{}
+	for i := range e.Pods {
+		p, began := &e.Pods[i], e.Pods[i].CreationTimestamp.Time
+		if cached.Has(podKey{p.Namespace, p.Name}) || e.Now.Sub(began) >= time.Hour { // events of older pods are gone
+			continue
 		}
-		e.running[image][p.Spec.NodeName] = true
-		began := p.CreationTimestamp.Time
-		if !cached.Has(podKey{p.Namespace, p.Name}) && e.Now.Sub(began) < time.Hour { // events of older pods are gone
+		for _, image := range e.imagesServed(p) {
 			served := feedback.Attempt{Pod: core.PodID(p.Namespace + "/" + p.Name), Image: core.Image(image), Workload: kube.OwnerOf(p).String(), Node: core.NodeID(p.Spec.NodeName), Login: kube.LoginOf(p)}
 			e.beside.Succeeded(began, served, !firstSeen[image].Before(began))
 		}
-	})
+	}
 }
 
 // failingSince returns when a pull first failed, as far as known.
@@ -76,22 +65,19 @@ func (e *exam) failingSince(f failure) time.Time {
 }
 
 func (e *exam) attempt(f failure) feedback.Attempt {
-	secrets, _ := e.secretsOf(f)
-	for i := range secrets {
-		secrets[i] = f.namespace + "/" + secrets[i]
+	login := ""
+	if p := e.pods[podKey{f.namespace, f.pod}]; p != nil {
+		login = kube.LoginOf(p)
 	}
-	slices.Sort(secrets)
-	return feedback.Attempt{Pod: core.PodID(f.namespace + "/" + f.pod), Image: core.Image(f.image), Workload: f.owner.String(), Node: core.NodeID(f.node), Login: strings.Join(secrets, ", "), Failure: f.Failure}
+	return feedback.Attempt{Pod: core.PodID(f.namespace + "/" + f.pod), Image: core.Image(f.image), Workload: f.owner.String(), Node: core.NodeID(f.node), Login: login, Failure: f.Failure}
 }
 
 // evidenceOf returns all that is known of a failure.
 func (e *exam) evidenceOf(f failure) feedback.Evidence {
 	pull := e.attempt(f)
 	evidence := feedback.Evidence{Failure: f.Failure, Beside: e.beside.Beside(e.Now, pull), Image: pull.Image, Host: f.host, Node: pull.Node, Login: pull.Login}
-	for node := range e.running[f.image] {
-		if node != f.node {
-			evidence.Facts |= feedback.Runs
-		}
+	if slices.ContainsFunc(e.running[f.image], func(node string) bool { return node != f.node }) {
+		evidence.Facts |= feedback.Runs
 	}
 	if e.heldForImage.Has(f.owner) {
 		evidence.Facts |= feedback.Shown

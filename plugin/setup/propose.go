@@ -7,15 +7,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
-	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/view"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/view"
 )
 
 // Census counts how many pods pull from which registry. Its zero value is ready to use.
@@ -28,6 +30,7 @@ type Census struct {
 type hostCount struct {
 	kube.RegistryUse
 	images, nodes sets.Set[string]
+	answered      bool // a node had an answer from there
 }
 
 // Add counts a pod. It skips pods that have finished, since those never pull again.
@@ -51,8 +54,20 @@ func (c *Census) Add(pod *corev1.Pod) {
 			count.Add(1, pod.Spec.ImagePullSecrets)
 		}
 		counted.Insert(pull.Host)
+		count.answered = count.answered || answered(pod, pull.Host)
 		c.hosts[pull.Host] = count
 	}
+}
+
+// answered reports whether a registry served a pod, or refused it for its rate. Whoever may make pods may name any other
+// address, and Pace must not ask there.
+func answered(pod *corev1.Pod, host string) bool {
+	for _, f := range kube.Failing(pod) {
+		if f.Host == host {
+			return f.Class == feedback.Throttled
+		}
+	}
+	return pod.Status.Phase != corev1.PodPending
 }
 
 // Unread returns the counts of all registries, for a cluster without Pace: nobody reads their limits there.
@@ -71,11 +86,13 @@ type (
 	Proposal = kube.Proposal
 )
 
-// Propose returns a PullBudget for each registry that has none.
+// Propose returns a PullBudget for each registry that has none and that answered a node.
 func (c *Census) Propose(known kube.Known) (proposals []kube.Proposal, notes []string) {
 	uses := map[string]*kube.RegistryUse{}
 	for host, count := range c.hosts {
-		uses[host] = &count.RegistryUse
+		if count.answered {
+			uses[host] = &count.RegistryUse
+		}
 	}
 	return kube.Propose(uses, known)
 }

@@ -35,6 +35,10 @@ import (
 // versionLabel is on every object of an installation.
 const versionLabel = "app.kubernetes.io/version"
 
+// AnnotationBudgets with the value "none" on the controller's Deployment says that Pace is to find no registries. The
+// missing role does not tell: an installation of an earlier version lacks it too.
+const AnnotationBudgets = v1alpha1.Group + "/budgets"
+
 // Source says where the manifests are, and the names in them.
 type Source struct {
 	Files      fs.FS
@@ -98,6 +102,9 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 			pods := &unstructured.Unstructured{Object: obj.Object["spec"].(map[string]any)["template"].(map[string]any)}
 			label(pods, versionLabel, version)
 			o.changePods(pods, image, obj.GetName() == src.Controller)
+			if o.WithoutRegistries && obj.GetName() == src.Controller {
+				obj.SetAnnotations(map[string]string{AnnotationBudgets: "none"})
+			}
 		}
 	}
 	return objects, nil

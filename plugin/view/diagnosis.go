@@ -140,6 +140,7 @@ type DiagnosisReplay struct {
 
 // Replayed are figures of one run.
 type Replayed struct {
+	Pulls     int64 `json:"pulls"`     // Pulls counts those that the registry charged.
 	Throttled int64 `json:"throttled"` // Throttled counts answers of 429.
 	// HalfReadySeconds and AllReadySeconds are from the start; nothing where it was not reached within HorizonSeconds.
 	HalfReadySeconds *float64 `json:"halfReadySeconds"`
@@ -260,15 +261,15 @@ func (p *page) replay(d Diagnosis) {
 	}
 	p.line("%s", painted{fmt.Sprintf("Cheapest first (%s on %s replayed by the simulator, %s at %d in %s, seed %d)",
 		Noun(r.Pods, "pod"), Noun(r.Nodes, "node"), r.Registry, r.Limit, seconds(r.WindowSeconds), r.Seed), bold})
-	t := table{heads: []string{"", "", ">429s", ">HALF READY", ">ALL READY"}}
-	t.row("", "as it is", r.AsItIs.Throttled, r.AsItIs.readyAfter(r.AsItIs.HalfReadySeconds), r.AsItIs.readyAfter(r.AsItIs.AllReadySeconds))
+	t := table{heads: []string{"", "", ">PULLS", ">429s", ">HALF READY", ">ALL READY"}}
+	t.row("", "as it is", r.AsItIs.Pulls, r.AsItIs.Throttled, r.AsItIs.readyAfter(r.AsItIs.HalfReadySeconds), r.AsItIs.readyAfter(r.AsItIs.AllReadySeconds))
 	pacingIsNoFaster := false
 	for _, f := range d.Fixes {
 		if f.Replay == nil {
-			t.row(f.Number, f.Title, "-", "-", "-")
+			t.row(f.Number, f.Title, "-", "-", "-", "-")
 			continue
 		}
-		t.row(f.Number, f.Title, f.Replay.Throttled, f.Replay.readyAfter(f.Replay.HalfReadySeconds), f.Replay.readyAfter(f.Replay.AllReadySeconds))
+		t.row(f.Number, f.Title, f.Replay.Pulls, f.Replay.Throttled, f.Replay.readyAfter(f.Replay.HalfReadySeconds), f.Replay.readyAfter(f.Replay.AllReadySeconds))
 		if f.Kind == "Pace" && !f.Replay.fasterThan(*r.AsItIs) {
 			pacingIsNoFaster = true
 		}

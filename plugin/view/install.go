@@ -21,7 +21,8 @@ type Install struct {
 	Apart      Apart     `json:"apart,omitzero"` // on how many nodes and zones the controller's replicas are
 	Proof      Proof     `json:"proof,omitzero"` // the dry-run pod that got a gate
 	Namespaces int       `json:"namespaces"`
-	Found      *Found    `json:"found,omitempty"` // the registries in use; nil if nobody looked
+	Found      *Found    `json:"found,omitempty"`     // the registries in use; nil if nobody looked
+	FindsNone  bool      `json:"findsNone,omitempty"` // Pace makes no PullBudgets for registries that come later
 	Notes      []string  `json:"notes,omitempty"`
 }
 
@@ -104,14 +105,9 @@ func InstallPage(w io.Writer, i Install, st Style) error {
 	p.field("mode", "%s, %s opted in. %s", i.Mode, Noun(i.Namespaces, "namespace"), meaning)
 	p.repeated("note", i.Notes, warn)
 	p.field("monitoring", "kubectl apply -k https://github.com/pullpace/pace//manifests/monitoring (alerts, dashboard; needs the Prometheus operator)")
-	label := "kubectl label namespace NAME pullpace.dev/pace=enabled"
-	switch {
-	case i.Found == nil:
-		label = "write a PullBudget for each registry to pace; " + label
-	case i.Mode == "Shadow":
-		label += "; after a day " + st.command("status", "--shadow")
-	}
-	p.nextCommand("%s", label)
+	p.nextCommand("%s", joined("; ", when(i.FindsNone, "write a PullBudget for each registry to pace"),
+		when(i.Namespaces == 0, "kubectl label namespace NAME pullpace.dev/pace=enabled"),
+		when(i.Mode == "Shadow", "after a day "+st.command("status", "--shadow")), when(i.Mode != "Shadow", st.command("status"))))
 	p.field("undo", "%s", st.command("uninstall"))
 	for _, b := range cmp.Or(i.Found, &Found{}).Budgets {
 		if b.Manifest != "" {

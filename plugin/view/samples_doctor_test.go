@@ -35,13 +35,13 @@ func sampleDiagnosis() Diagnosis {
 		Clear: []string{"dns", "tls"}, Unknown: []UnknownCheck{{"mirror-in-use", "node files are not in the API"}},
 		Replay: &DiagnosisReplay{
 			Registry: "docker.io", Limit: 100, WindowSeconds: 3600, Pods: 120, Nodes: 40, Seed: 42, Assumed: []string{"the account is full"},
-			AsItIs: &Replayed{Throttled: 1604, HalfReadySeconds: ptr(300.0), AllReadySeconds: ptr(3780.0), HorizonSeconds: 86400},
+			AsItIs: &Replayed{Pulls: 120, Throttled: 1604, HalfReadySeconds: ptr(300.0), AllReadySeconds: ptr(3780.0), HorizonSeconds: 86400},
 		},
 		Upgrade: &Upgrade{Nodes: 40, Alone: &UpgradeRun{Refused: 900, HorizonSeconds: 86400}, Paced: &UpgradeRun{AllReadySeconds: ptr(9000.0), HorizonSeconds: 86400}},
 		Fixes: []Fix{
-			{Number: 1, Kind: "UseSecret", Title: "use the pull secret you have (1 patch)", Change: "kubectl patch serviceaccount default -n shop\n", Replay: &Replayed{HalfReadySeconds: ptr(60.0), AllReadySeconds: ptr(180.0), HorizonSeconds: 86400}},
+			{Number: 1, Kind: "UseSecret", Title: "use the pull secret you have (1 patch)", Change: "kubectl patch serviceaccount default -n shop\n", Replay: &Replayed{Pulls: 120, HalfReadySeconds: ptr(60.0), AllReadySeconds: ptr(180.0), HorizonSeconds: 86400}},
 			{Number: 2, Kind: "Pin", Title: "ask only for images that are not there (IfNotPresent)", Change: "kubectl patch\n"},
-			{Number: 3, Kind: "Pace", Title: "pace docker.io, nothing else", Change: "kind: PullBudget\n", Replay: &Replayed{HalfReadySeconds: ptr(300.0), HorizonSeconds: 86400}},
+			{Number: 3, Kind: "Pace", Title: "pace docker.io, nothing else", Change: "kind: PullBudget\n", Replay: &Replayed{Pulls: 100, HalfReadySeconds: ptr(300.0), HorizonSeconds: 86400}},
 		},
 	}
 }

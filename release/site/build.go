@@ -124,26 +124,22 @@ func render(files fs.FS, name string, names []string) (page, error) {
 	md := goldmark.New(goldmark.WithExtensions(extension.GFM), goldmark.WithParserOptions(parser.WithAutoHeadingID()))
 	root := md.Parser().Parse(text.NewReader(markdown))
 	p := page{Path: pagePath(name), Title: name}
-	err = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
+	_ = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) { // only the function could fail
+		if !entering {
+			return ast.WalkContinue, nil
+		}
 		switch n := n.(type) {
 		case *ast.Heading:
-			if entering && n.Level == 1 && p.Title == name {
+			if n.Level == 1 && p.Title == name {
 				p.Title = string(n.Lines().Value(markdown))
 			}
 		case *ast.Link:
-			if entering {
-				n.Destination = []byte(linkTarget(name, string(n.Destination), names))
-			}
+			n.Destination = []byte(linkTarget(name, string(n.Destination), names))
 		case *ast.Image:
-			if entering {
-				n.Destination = []byte(strings.TrimPrefix(string(n.Destination), "docs/"))
-			}
+			n.Destination = []byte(strings.TrimPrefix(string(n.Destination), "docs/"))
 		}
 		return ast.WalkContinue, nil
 	})
-	if err != nil {
-		return p, err
-	}
 	var out bytes.Buffer
 	err = md.Renderer().Render(&out, markdown, root)
 	p.body = template.HTML(out.String()) // it is safe: goldmark leaves out HTML in Markdown files
@@ -155,10 +151,8 @@ func linkTarget(from, link string, names []string) string {
 	if strings.Contains(link, "://") || strings.HasPrefix(link, "#") || strings.HasPrefix(link, "mailto:") {
 		return link
 	}
-	file, anchor, anchored := strings.Cut(link, "#")
-	if anchored {
-		anchor = "#" + anchor
-	}
+	file, _, _ := strings.Cut(link, "#")
+	anchor := link[len(file):]
 	file = path.Join(path.Dir(from), file)
 	switch {
 	case slices.Contains(names, file):

@@ -45,7 +45,7 @@ func (g *Ground) Earlier(ctx context.Context, commit string) (e Earlier, err err
 	return e, errors.Join(err, os.WriteFile(e.Plugin, plugin, 0o755))
 }
 
-// Install installs the earlier version with its own plugin.
+// Install installs the earlier version with its own plugin. It writes no PullBudgets unless the flags say so.
 func (e Earlier) Install(ctx context.Context, g *Ground, flags ...string) error {
 	args := append([]string{"install", "--image", e.Image, "--budgets", "none"}, flags...)
 	cmd := exec.CommandContext(ctx, e.Plugin, args...)

@@ -204,6 +204,9 @@ func (g *Ground) publish(ctx context.Context, tree release.Tree, version string)
 // machine returns the platform of this machine.
 func machine() release.Platform { return release.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH} }
 
+// Image returns the image of the controller, once Install has published it.
+func (g *Ground) Image() string { return g.image }
+
 // installWithin is enough for a cluster of thousands of nodes on a busy machine.
 const installWithin = 5 * time.Minute
 

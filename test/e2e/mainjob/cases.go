@@ -120,6 +120,9 @@ func (b *builder) cases() []suite.Case {
 		withPatience(alone(b.newCase("from-a-clone", stage.Options{NotPaced: true, NoBudget: true}, fromAClone)), 15*time.Minute), // it builds the programs
 		withPatience(alone(b.newCase("charted", used, charted)), 6*time.Minute),
 		withPatience(alone(b.newCase("incident", anIncident, incident)), 8*time.Minute),
+		withPatience(alone(b.newCase("incident-with-helm", anIncident, incidentWithHelm)), 8*time.Minute),
+		withPatience(alone(b.newCase("from-3a1f254", anIncident, upgradedFrom("3a1f254"))), 15*time.Minute), // both build another version
+		withPatience(alone(b.newCase("from-7be8266b", anIncident, upgradedFrom("7be8266b"))), 15*time.Minute),
 		alone(b.newCase("saved-in-a-hold", used, savedManifests)),
 		alone(b.newCase("uninstall", stage.Options{}, uninstall)),
 	}

@@ -26,21 +26,14 @@ var labelCommand = regexp.MustCompile("kubectl label namespace " + v1alpha1.Name
 // charted installs, upgrades and uninstalls Pace with Helm while pods wait. Then the plugin
 // installs it again.
 func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
-	image := s.Kubectl(ctx, "get", "deploy/pacer", "-n", v1alpha1.Namespace, "-o", "jsonpath={.spec.template.spec.containers[0].image}")
-	if out := s.Kubectl(ctx, "pace", "uninstall", "--now", "--crds"); image.Code != 0 || out.Code != 0 {
-		return fmt.Errorf("uninstalling: %s\n%s", image, out)
-	}
 	defer func() { err = errors.Join(err, s.Install(ctx, stage.Enforcing()...)) }()
-	if out := s.Kubectl(ctx, "wait", "--for=delete", "namespace/"+v1alpha1.Namespace, "crd/pullbudgets.pullpace.dev", "--timeout=2m"); out.Code != 0 {
-		return errors.New(out.String())
+	if err := removeWithCRDs(ctx, s); err != nil {
+		return err
 	}
-	chart, err := os.MkdirTemp("", "pace-chart-")
-	if err != nil {
-		return fmt.Errorf("making a folder for the chart: %w", err)
-	}
+	chart, err := writeChart()
 	defer os.RemoveAll(chart)
-	if err := os.CopyFS(chart, manifests.Files()); err != nil {
-		return fmt.Errorf("writing the chart: %w", err)
+	if err != nil {
+		return err
 	}
 	// The first version of the chart has another name for a column.
 	kind := filepath.Join(chart, "crd", "pullpace.dev_pullbudgets.yaml")
@@ -59,7 +52,7 @@ func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 		if err := os.WriteFile(kind, []byte(step.text), 0o644); err != nil {
 			return fmt.Errorf("writing the chart: %w", err)
 		}
-		args := append(step.args, "pace", chart, "--namespace", v1alpha1.Namespace, "--set", "image="+image.Stdout, "--wait", "--timeout", "3m")
+		args := append(step.args, "pace", chart, "--namespace", v1alpha1.Namespace, "--set", "image="+s.Ground.Image(), "--wait", "--timeout", "3m")
 		out := s.Helm(ctx, args...)
 		if out.Code != 0 {
 			return errors.New(out.String())
@@ -77,7 +70,7 @@ func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 			return err
 		}
 		app := step.args[0]
-		if app == "install" { // the chart creates no policy and no PullBudget
+		if app == "install" { // without a mode the chart creates no policy
 			policy := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce}}
 			if err := errors.Join(s.Client.Create(ctx, policy), s.Client.Create(ctx, s.Budget())); err != nil {
 				return fmt.Errorf("saying what to pace: %w", err)
@@ -101,4 +94,24 @@ func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 		return fmt.Errorf("%w after %s", err, out)
 	}
 	return nil
+}
+
+// removeWithCRDs leaves a cluster that has never seen Pace.
+func removeWithCRDs(ctx context.Context, s *stage.Stage) error {
+	if err := s.Kubectl(ctx, "pace", "uninstall", "--now", "--crds").Tells(0); err != nil {
+		return err
+	}
+	return s.Kubectl(ctx, "wait", "--for=delete", "namespace/"+v1alpha1.Namespace, "crd/pullbudgets.pullpace.dev", "crd/pacepolicies.pullpace.dev", "--timeout=2m").Tells(0)
+}
+
+// writeChart writes the chart into a new folder, which the caller removes.
+func writeChart() (string, error) {
+	chart, err := os.MkdirTemp("", "pace-chart-")
+	if err == nil {
+		err = os.CopyFS(chart, manifests.Files())
+	}
+	if err != nil {
+		return chart, fmt.Errorf("writing the chart: %w", err)
+	}
+	return chart, nil
 }

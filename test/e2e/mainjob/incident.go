@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
@@ -29,86 +31,200 @@ const servicePods = 2 * stage.Nodes
 // anIncident is a stage where two nodes can pull each image of three services, and no further node.
 var anIncident = stage.Options{NoBudget: true, Limit: 6, Window: anHour}
 
-// incident installs Pace with one command while a registry refuses half of all pods. Nobody writes
-// a PullBudget. All pods must start, and a rollout from a registry that is new to the cluster must
-// be paced from its first pod.
-func incident(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
-	image := s.Kubectl(ctx, "get", "deploy/pacer", "-n", "pullpace-system", "-o", "jsonpath={.spec.template.spec.containers[0].image}")
-	if err := errors.Join(image.Tells(0), s.Kubectl(ctx, "pace", "uninstall", "--now").Tells(0)); err != nil {
-		return err
+// newcomer is somebody who meets Pace for the first time, and writes no PullBudget.
+type newcomer struct {
+	*stage.Stage
+	report *suite.Report
+	// authority is a file with the certificate authority of all registries.
+	authority string
+}
+
+// asNewcomer lets a newcomer play on a cluster without Pace. Then it removes Pace, and fails if more is left than the
+// CRDs, the policy and the PullBudgets that kept names.
+func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(n newcomer) error, kept ...string) (err error) {
+	n := newcomer{s, r, filepath.Join(s.Cluster.LogsDir(), s.Name+".pem")}
+	if err := os.WriteFile(n.authority, s.Registry.CA().PEM(), 0o600); err != nil {
+		return fmt.Errorf("writing the registry's authority: %w", err)
 	}
 	defer func() { err = errors.Join(err, s.Install(ctx, stage.Enforcing()...)) }()
-	services, err := refuseHalf(ctx, s)
+	if err := removeWithCRDs(ctx, s); err != nil {
+		return err
+	}
+	if err := play(n); err != nil {
+		return fmt.Errorf("%w\n%s\n%s", err, s.Kubectl(ctx, "pace", "status", "-A"), s.Kubectl(ctx, "pace", "budget"))
+	}
+	later := "pullbudget/" + s.Name + "-later.hub.test"
+	for _, flag := range []string{"--dry-run", "--now"} {
+		if err := s.Kubectl(ctx, "pace", "uninstall", flag).Tells(0, later); err != nil {
+			return err
+		}
+	}
+	err = s.NothingLeft(ctx, func(f stage.Finding) bool {
+		return stage.KeptCRDs(f) && (f.Kind != "PullBudget" || slices.Contains(kept, f.Name))
+	})
+	return errors.Join(err, s.Kubectl(ctx, "delete", "pullbudgets", "--all").Tells(0))
+}
+
+// install installs or upgrades Pace with today's plugin.
+func (n newcomer) install(ctx context.Context, flags []string, words ...string) error {
+	return n.Kubectl(ctx, append([]string{"pace", "install", "--image", n.Ground.Image(), "--ca-bundle", n.authority}, flags...)...).Tells(0, words...)
+}
+
+// incident installs Pace with one command while a registry refuses half of all pods. All pods must start, also those of
+// a registry that comes later. A rollout from a registry that is new to the cluster must be paced from its first pod.
+func incident(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	return asNewcomer(ctx, s, r, func(n newcomer) error {
+		err := n.endIncident(ctx, func() error {
+			budget := "pullbudget/" + s.Host.Name()
+			if err := n.install(ctx, []string{"--enforce", "--dry-run"}, "would create", budget); err != nil {
+				return err
+			}
+			return n.install(ctx, []string{"--enforce"}, budget)
+		})
+		if err != nil {
+			return err
+		}
+		return errors.Join(n.rollOutFromNewRegistry(ctx, "shop"), n.useLaterRegistry(ctx))
+	})
+}
+
+// incidentWithHelm is the same incident, with one command of Helm.
+func incidentWithHelm(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	chart, err := writeChart()
+	defer os.RemoveAll(chart)
 	if err != nil {
 		return err
 	}
-	authority := filepath.Join(os.TempDir(), s.Name+".pem")
-	if err := os.WriteFile(authority, s.Registry.CA().PEM(), 0o600); err != nil {
-		return fmt.Errorf("writing the registry's authority: %w", err)
+	return asNewcomer(ctx, s, r, func(n newcomer) error {
+		helm := func(verb, mode string, words ...string) error {
+			return s.Helm(ctx, verb, "pace", chart, "--namespace", v1alpha1.Namespace, "--create-namespace", "--wait", "--timeout", "3m",
+				"--set", "mode="+mode, "--set", "image="+s.Ground.Image(), "--set-file", "egress.authorities="+n.authority).Tells(0, words...)
+		}
+		if err := n.endIncident(ctx, func() error { return helm("install", "Enforce", "in mode Enforce") }); err != nil {
+			return err
+		}
+		// The policy is the user's by now. If the chart replaced it, the later registry would not be paced.
+		if err := helm("upgrade", "Shadow", "in mode Enforce", "kubectl patch pacepolicy"); err != nil {
+			return err
+		}
+		return n.useLaterRegistry(ctx)
+	})
+}
+
+// upgradedFrom upgrades from a version that found no registries by itself, while pods wait for the PullBudget that its
+// install wrote. They must go on waiting, and start without a refusal. A registry that comes later must be found.
+func upgradedFrom(commit string) stage.Play {
+	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+		earlier, err := s.Earlier(ctx, commit)
+		if err != nil {
+			return err
+		}
+		return asNewcomer(ctx, s, r, func(n newcomer) error {
+			if err := errors.Join(s.Deploy(ctx, "runs", 1), s.Await(ctx, "runs")); err != nil {
+				return err
+			}
+			s.Host.Spend(s.Identity(), s.Options.Limit-1)
+			if err := earlier.Install(ctx, s.Ground, "--enforce", "--budgets", "write", "--ca-bundle", n.authority); err != nil {
+				return err
+			}
+			if err := s.Says(ctx, 0, []string{"OK"}, "get", "pullbudget", s.Host.Name(), "-o", "jsonpath={.status.accounts[0].grade}"); err != nil {
+				return err
+			}
+			if err := errors.Join(s.Deploy(ctx, "waits", stage.Nodes), awaitHeld(ctx, s, "waits", stage.Nodes)); err != nil {
+				return err
+			}
+			if err := errors.Join(n.install(ctx, nil, "wrote 0 PullBudgets"), awaitVersion(ctx, s, "dev"), n.useLaterRegistry(ctx)); err != nil {
+				return err
+			}
+			pods, err := s.Pods(ctx, "waits")
+			if held := stage.Count(pods, stage.Held); err != nil || held != stage.Nodes {
+				return errors.Join(err, fmt.Errorf("%d of %d pods still wait after the upgrade", held, stage.Nodes))
+			}
+			s.Host.SetLimit(0, 10*stage.Limit)
+			return errors.Join(s.Await(ctx, "waits"), s.CheckNoneRefused())
+		}, s.Host.Name()) // nothing tells that PullBudget from one that people wrote
 	}
-	defer os.Remove(authority)
-	if err := s.Kubectl(ctx, "pace", "install", "--enforce", "--image", image.Stdout, "--ca-bundle", authority).Tells(0, "pullbudget/"+s.Host.Name()); err != nil {
+}
+
+// endIncident has half of all pods refused, and then installs Pace. All pods must start in time.
+func (n newcomer) endIncident(ctx context.Context, install func() error) error {
+	services := []string{"shop", "cart", "mail"}
+	for _, app := range services {
+		if err := errors.Join(deployAnywhere(ctx, n.Stage, app, stage.Nodes/2), n.Await(ctx, app)); err != nil {
+			return err
+		}
+	}
+	if err := n.Kubectl(ctx, "scale", "deploy", "--all", "-n", n.Name, fmt.Sprint("--replicas=", servicePods)).Tells(0); err != nil {
 		return err
 	}
+	// The scheduler spreads pods about evenly, so a third at least lands on the nodes without the image.
+	pods, err := n.AwaitPods(ctx, "", "about half of all pods to be refused", func(pods []corev1.Pod) bool {
+		refused := stage.Count(pods, kube.PullFails)
+		return refused+stage.Count(pods, stage.Ready) == len(services)*servicePods && refused >= len(pods)/3
+	})
+	if err != nil {
+		return err
+	}
+	n.report.Note("refused", stage.Count(pods, kube.PullFails))
+	began := time.Now()
+	if err := install(); err != nil {
+		return err
+	}
+	n.report.Note("install", time.Since(began).Round(time.Second))
+	return n.awaitInTime(ctx, n.Stage, "then", services...)
+}
+
+// awaitInTime waits for Deployments as long as an incident may take, and notes how long that was.
+func (n newcomer) awaitInTime(ctx context.Context, s *stage.Stage, note string, apps ...string) error {
 	began := time.Now()
 	soon, cancel := context.WithTimeout(ctx, incidentEndsWithin)
 	defer cancel()
-	if err := s.Await(soon, services...); err != nil {
-		return fmt.Errorf("%w\n%s", err, s.Kubectl(ctx, "pace", "status"))
-	}
-	r.Note("ended after", time.Since(began).Round(time.Second))
-	if err := rolloutFromNewRegistry(ctx, s, services[0]); err != nil {
-		return err
-	}
-	if err := s.Kubectl(ctx, "pace", "uninstall", "--now").Tells(0); err != nil {
-		return err
-	}
-	if left := s.Kubectl(ctx, "get", "pullbudgets", "-l", "app.kubernetes.io/managed-by=pace", "-o", "name"); left.Stdout != "" {
-		return fmt.Errorf("PullBudgets that Pace made are left: %s", left)
-	}
-	return nil
+	err := s.Await(soon, apps...)
+	n.report.Note(note, time.Since(began).Round(time.Second))
+	return err
 }
 
-// refuseHalf starts three services on two nodes each, and then on all. The registry refuses the
-// further nodes. It returns the names of the services.
-func refuseHalf(ctx context.Context, s *stage.Stage) (services []string, err error) {
-	services = []string{"shop", "cart", "mail"}
-	for _, app := range services {
-		d, err := s.Deployment(ctx, app, stage.Nodes/2)
-		if err != nil {
-			return nil, err
-		}
-		d.Spec.Template.Spec.TopologySpreadConstraints[0].WhenUnsatisfiable = corev1.ScheduleAnyway
-		if err := errors.Join(s.Create(ctx, d), s.Await(ctx, app)); err != nil {
-			return nil, err
-		}
+// deployAnywhere creates a Deployment whose pods prefer different nodes, and may share one.
+func deployAnywhere(ctx context.Context, s *stage.Stage, app string, replicas int32) error {
+	d, err := s.Deployment(ctx, app, replicas)
+	if err != nil {
+		return err
 	}
-	for _, app := range services {
-		if err := s.Kubectl(ctx, "scale", "deploy/"+app, "-n", s.Name, fmt.Sprint("--replicas=", servicePods)).Tells(0); err != nil {
-			return nil, err
-		}
-	}
-	_, err = s.AwaitPods(ctx, "", "half of all pods to be refused", func(pods []corev1.Pod) bool {
-		return len(pods) == 3*servicePods && stage.Count(pods, kube.PullFails) == len(pods)/2
-	})
-	return services, err
+	d.Spec.Template.Spec.TopologySpreadConstraints[0].WhenUnsatisfiable = corev1.ScheduleAnyway
+	return s.Create(ctx, d)
 }
 
-// rolloutFromNewRegistry rolls a service out from a registry that allows two pulls and that no pod
-// has used before. None may be refused.
-func rolloutFromNewRegistry(ctx context.Context, s *stage.Stage, app string) error {
-	const host = "new.hub.test"
-	if _, err := s.AddHost(registry.HostConfig{Name: host, Dialect: dialect.DockerHub, Denial: registry.HubDenial(), Limiters: []registry.Limiter{{
+// useLaterRegistry starts 24 pods at once in a new namespace, from a new registry that allows two pulls. Nobody has had
+// an answer from there, so the first pods start unpaced and some are refused. All must start in time.
+func (n newcomer) useLaterRegistry(ctx context.Context) error {
+	later, err := n.New(ctx, n.Name+"-later", stage.Options{NoBudget: true, Limit: 2, Window: anHour})
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(deployAnywhere(ctx, later, "late", 3*servicePods), n.awaitInTime(ctx, later, "later", "late")); err != nil {
+		return fmt.Errorf("%w\n%s", err, n.Kubectl(ctx, "get", "pods", "-n", later.Name, "-o", "wide"))
+	}
+	n.report.Note("later_429", later.Throttled(time.Time{}))
+	return later.Clear(ctx)
+}
+
+// rollOutFromNewRegistry rolls a service out from a registry that allows two pulls and that no pod has used before. None
+// may be refused.
+func (n newcomer) rollOutFromNewRegistry(ctx context.Context, app string) error {
+	host := n.Name + "-new.hub.test"
+	if _, err := n.AddHost(registry.HostConfig{Name: host, Dialect: dialect.DockerHub, Denial: registry.HubDenial(), Limiters: []registry.Limiter{{
 		Spec: limit.Spec{Kind: limit.RollingLog, Limit: 2, Window: anHour}, Per: registry.PerEgressIP, Counts: registry.CountsManifestGET,
 	}}}); err != nil {
 		return err
 	}
 	image := host + "/" + app + ":2"
-	if err := errors.Join(s.Push(ctx, image), s.Kubectl(ctx, "pace", "rollout", "deploy/"+app, "-n", s.Name, "--image", "app="+image).Tells(0)); err != nil {
+	if err := n.Push(ctx, image); err != nil {
 		return err
 	}
-	if refused := s.Registry.Log().Throttled(registry.Filter{Host: host, UserAgent: stage.Runtime}); refused > 0 {
-		return fmt.Errorf("%s refused %d pulls of the first rollout, want none", host, refused)
+	out := n.Kubectl(ctx, "pace", "rollout", "deploy/"+app, "-n", n.Name, "--image", "app="+image, "--max-wait", "2m")
+	n.report.Note("rollout", out.Took.Round(time.Second))
+	if refused := n.Registry.Log().Throttled(registry.Filter{Host: host, UserAgent: stage.Runtime}); refused > 0 {
+		return fmt.Errorf("%s refused %d pulls of the first rollout, want none: %s", host, refused, out)
 	}
-	return nil
+	return out.Tells(0)
 }
