@@ -15,10 +15,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin"
 	"github.com/pullpace/pace/release"
 	"github.com/pullpace/pace/test/cluster/binaries"
@@ -60,7 +62,7 @@ func TestChartIsWhatInstallApplies(t *testing.T) {
 		"without-evictions": {[]string{"--without-evictions"}, []string{"evictions=false"}},
 		"budgets":           {[]string{"--budgets=none"}, []string{"registries=false"}},
 	}
-	// These flags change no object that the chart has. It has no PacePolicy.
+	// These flags change no object that the chart has. The PacePolicy has a test of its own.
 	others := []string{"allow-missing-template-keys", "budgets", "dry-run", "enforce", "explain-rbac", "load", "output", "program", "push", "shadow", "show-managed-fields", "template", "timeout", "wait"}
 	install, _, err := plugin.New(plugin.System()).Find([]string{"install"})
 	if err != nil {
@@ -212,4 +214,19 @@ func objects(t *testing.T, text []byte) map[string]any {
 		t.Fatalf("%d objects: the test proves nothing", len(out))
 	}
 	return out
+}
+
+// With a mode the chart has the policy of a new installation. It is a hook, since its CRD must be there first.
+func TestChartMakesThePolicyOfANewInstallation(t *testing.T) {
+	t.Parallel()
+	want := v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: v1alpha1.InstalledPlacement(), Nodes: v1alpha1.InstalledNodes()}
+	var got v1alpha1.PacePolicy
+	all := objects(t, run(t, helms(t)["v4"], "template", "pace", "../manifests", "--set", "mode=Enforce,nodeWaves=true"))
+	policy, _ := all["PacePolicy default"].(map[string]any)
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(policy, &got); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, got.Spec); diff != "" || !strings.Contains(got.Annotations["helm.sh/hook"], "post-install") {
+		t.Errorf("annotations %v, policy (-want +got):\n%s", got.Annotations, diff)
+	}
 }
