@@ -139,6 +139,16 @@ func TestImagesComeFromTheirHosts(t *testing.T) {
 }
 
 // A file in the encoding of an old editor is refused, with advice.
+func TestABudgetGetsTheHostOfARegistryThatIsOnlyNamed(t *testing.T) {
+	t.Parallel()
+	withoutOptions, _, _ := strings.Cut(smallest, "options:")
+	s := decoded(t, []byte(withoutOptions+"policies: [{name: pace, pace: {budgets: {hub: {}, quay.io: {}}}}]\n"))
+	budgets := s.Spec.Policies[0].Pace.Budgets
+	if hub, quay := budgets["hub"].Registry, budgets["quay.io"].Registry; hub != "docker.io" || quay != "quay.io" {
+		t.Errorf("the budgets are for %q and %q, want docker.io and quay.io", hub, quay)
+	}
+}
+
 func TestOtherEncodingsAreNamed(t *testing.T) {
 	t.Parallel()
 	if _, err := scenario.Decode([]byte(strings.Replace(smallest, "a login", "f\xfcr alle", 1))); err == nil || !strings.Contains(err.Error(), "save the file as UTF-8") {

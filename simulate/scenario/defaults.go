@@ -186,7 +186,7 @@ func Explain(s *Scenario) []Row {
 const DefaultEgress = "default"
 
 // fillImplied fills in what follows from other parts of the file: the default egress group, the registries of images,
-// the images of workloads, and the hosts of budgets.
+// and the images of workloads.
 func (d *decoder) fillImplied() {
 	used := slices.ContainsFunc(d.NodePools, func(p NodePool) bool { return p.Egress == DefaultEgress }) ||
 		slices.ContainsFunc(d.Mirrors, func(m Mirror) bool { return m.Egress == DefaultEgress })
@@ -209,19 +209,6 @@ func (d *decoder) fillImplied() {
 		if w := &d.Workloads[i]; w.Image == "" && len(w.Images) == 0 {
 			w.Image = w.Name
 			d.noteDefault(itemPath("spec.workloads", i)+".image", w.Name, "the workload's name")
-		}
-	}
-	hosts := map[string]string{}
-	for _, r := range d.Registries {
-		hosts[r.Name] = r.Host
-	}
-	for _, p := range d.Policies {
-		if p.Pace == nil {
-			continue
-		}
-		for name, budget := range p.Pace.Budgets {
-			budget.Registry = cmp.Or(budget.Registry, hosts[name])
-			p.Pace.Budgets[name] = budget
 		}
 	}
 }

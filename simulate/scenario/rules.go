@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -175,7 +176,7 @@ func (d *decoder) roomOf(cluster string, pools []string) int {
 	return room
 }
 
-// check applies the rules of the API to the policy and the budgets.
+// check applies the rules of the API to the policy and the budgets. A budget without a host gets that of its registry.
 func (p *Pace) check(d *decoder, path string) {
 	adopt := func(path string, errs field.ErrorList) {
 		for _, e := range errs {
@@ -187,6 +188,8 @@ func (p *Pace) check(d *decoder, path string) {
 		full, budget := path+".budgets["+n+"]", p.Budgets[n]
 		if r, ok := d.resolve(full, n, "registries"); ok {
 			host := d.Registries[r].Host
+			budget.Registry = cmp.Or(budget.Registry, host)
+			p.Budgets[n] = budget
 			d.require(core.RegistryHost(budget.Registry) == core.RegistryHost(host), full+".registry", "is %q, but the registry %s is %q", budget.Registry, n, host)
 			adopt(full, budget.Validate())
 		}
