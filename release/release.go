@@ -191,12 +191,10 @@ func (t Tree) Commit(ctx context.Context) Commit {
 		return c
 	}
 	c.Version, c.At = "v0.0.0-dev."+c.Revision[:12], time.Unix(seconds, 0).UTC()
-	changes, err := t.git(ctx, "status", "--porcelain")
-	dirty := err != nil || changes != ""
-	if tag, err := t.git(ctx, "describe", "--tags", "--exact-match", "--match", "v[0-9]*"); err == nil && !dirty {
-		c.Version = tag
-	} else if dirty {
+	if changes, err := t.git(ctx, "status", "--porcelain"); err != nil || changes != "" {
 		c.Version += ".dirty"
+	} else if tag, err := t.git(ctx, "describe", "--tags", "--exact-match", "--match", "v[0-9]*"); err == nil {
+		c.Version = tag
 	}
 	return c
 }

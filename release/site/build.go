@@ -86,10 +86,7 @@ func build(files fs.FS) ([]page, error) {
 		}
 		pages = append(pages, p)
 	}
-	layoutTemplate, err := template.New("page").Parse(layout)
-	if err != nil {
-		return nil, err
-	}
+	layoutTemplate := template.Must(template.New("page").Parse(layout))
 	readme, err := fs.ReadFile(files, "README.md")
 	if err != nil {
 		return nil, err
@@ -177,12 +174,10 @@ func sections(pages []page, readme string) []section {
 	pages = slices.SortedStableFunc(slices.Values(pages), func(a, b page) int { return named(a) - named(b) })
 	out := []section{{Name: "Guide"}}
 	for _, p := range pages {
-		folder := path.Dir(p.Path)
-		if folder == "." {
-			out[0].Pages = append(out[0].Pages, p)
-			continue
+		name := out[0].Name
+		if folder := path.Dir(p.Path); folder != "." {
+			name = strings.ToUpper(folder[:1]) + folder[1:]
 		}
-		name := strings.ToUpper(folder[:1]) + folder[1:]
 		i := slices.IndexFunc(out, func(s section) bool { return s.Name == name })
 		if i < 0 {
 			i, out = len(out), append(out, section{Name: name})

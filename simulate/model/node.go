@@ -1,6 +1,8 @@
 package model
 
 import (
+	"slices"
+
 	"github.com/pullpace/pace/simulate/kernel"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -55,6 +57,11 @@ type node struct {
 	pulls []*pull // under way, the latest first
 	rtt   kernel.Stream
 	cache cache
+}
+
+// nodes returns the nodes that the pool has now, the oldest first.
+func (p *pool) nodes(w *World) []*node {
+	return slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return n.pool != p || n.gone })
 }
 
 // addNode creates a node. It has only the images that come with the pool's nodes.
@@ -138,15 +145,7 @@ func (n *node) unhold(w *World) {
 func (n *node) takesPods(w *World) {
 	n.startDaemonSets(w)
 	n.offerRoom(w)
-	n.succeed(w, true)
-}
-
-// succeed tells the replacement that this node belongs to that it takes pods, or is gone before it did.
-func (n *node) succeed(w *World, taken bool) {
-	if s := n.replaces; s != nil {
-		n.replaces = nil
-		s.settle(w, taken)
-	}
+	n.succeed(w)
 }
 
 // offerRoom tells the scheduler that a node has room again.
@@ -202,7 +201,7 @@ func (n *node) leave(w *World) {
 	}
 	w.record(recGone, int32(n.id), 0)
 	w.observe(Event{Kind: NodeGone, Node: n.id})
-	n.succeed(w, false)
+	n.succeed(w)
 }
 
 // stopIdle ends the idle time of a node that was added during the run.

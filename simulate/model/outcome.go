@@ -309,7 +309,6 @@ func (w *World) outcome() *Outcome {
 	o.Series = w.series.out
 	o.Series.Step = time.Duration(w.series.step)
 	slices.Sort(o.ReadyAfter)
-	o.Events = w.events
 	o.Digest = w.digest.Sum()
 	return o
 }

@@ -196,9 +196,8 @@ func (w *World) Probe(cluster int, registry RegistryID, address AddressID, ref i
 		wait = dialTimeout
 	}
 	if p.Status == 200 || p.Status == 429 {
-		if h, known := r.headers(w, address); known {
-			p.Known, p.Limit, p.Remaining, p.Window = true, h.Limit, h.Remaining, h.Window
-		}
+		h, known := r.headers(w, address)
+		p.Known, p.Limit, p.Remaining, p.Window = known, h.Limit, h.Remaining, h.Window
 	}
 	p.At = time.Duration(w.after(wait))
 	w.record(recProbe, int32(registry), p.Remaining)

@@ -152,7 +152,7 @@ func (p *pull) send(w *World) time.Duration {
 			p.requests += int64(more)
 			w.out.Throttled += int64(more)
 			n.pool.plane.out.Throttled += int64(more)
-			w.events += int64(more)
+			w.out.Events += int64(more)
 		}
 	}
 	return wait

@@ -34,11 +34,11 @@ type registry struct {
 	// each request at the beginning of a pull an event of its own.
 	countsRequests, headsRefused, countsDenied bool
 
-	outage      scenario.OutageMode // empty: none
-	slow        float64             // factor for answers and downloads; 1: normal speed
-	lie         scenario.LieMode    // empty: headers are true
-	cluster     int64
-	lastHeaders map[AddressID]said // for headers that are stuck
+	outage      scenario.OutageMode          // empty: none
+	slow        float64                      // factor for answers and downloads; 1: normal speed
+	lie         scenario.LieMode             // empty: headers are true
+	offset      int64                        // that a lie adds to what remains
+	lastHeaders map[AddressID]limiter.Header // for headers that are stuck
 }
 
 type limits struct {
@@ -49,13 +49,8 @@ type limits struct {
 	due      []Demand // by account
 }
 
-type said struct {
-	header limiter.Header
-	known  bool
-}
-
 func addRegistry(w *World, s *scenario.Registry) {
-	r := &registry{rtt: delay(s.RTT), link: newLink(w, s.Bandwidth.BytesPerSecond()), slow: 1, lastHeaders: map[AddressID]said{}}
+	r := &registry{rtt: delay(s.RTT), link: newLink(w, s.Bandwidth.BytesPerSecond()), slow: 1, lastHeaders: map[AddressID]limiter.Header{}}
 	for i, spec := range s.Limiters {
 		l := limits{config: spec.Config(), units: [4]int64{reqFirst: 1}, due: make([]Demand, 1)}
 		switch spec.Counts {
@@ -210,10 +205,10 @@ func (r *registry) headers(w *World, address AddressID) (limiter.Header, bool) {
 	}
 	switch last, kept := r.lastHeaders[address]; {
 	case r.lie == scenario.LieStuck && kept:
-		return last.header, last.known
+		return last, last != limiter.Header{}
 	case r.lie == scenario.LieOffset && known:
-		header.Remaining = max(0, header.Remaining+r.cluster)
+		header.Remaining = max(0, header.Remaining+r.offset)
 	}
-	r.lastHeaders[address] = said{header, known}
+	r.lastHeaders[address] = header
 	return header, known
 }

@@ -22,14 +22,12 @@ type canary struct {
 
 // stepState is the state of the current step.
 type stepState struct {
-	began   bool
-	beganAt kernel.Time
 	// done means that a pause or a gate is over.
 	done   bool
 	timer  kernel.Ticket
-	asked  bool    // a question of the gate has no answer yet
-	answer *Answer // arrived, but not handled yet
-	record *StepOutcome
+	asked  bool         // a question of the gate has no answer yet
+	answer *Answer      // arrived, but not handled yet
+	record *StepOutcome // nil until the step begins
 }
 
 // underway reports whether a Rollout is replacing its stable revision.
@@ -137,8 +135,7 @@ func (l *workload) takeStep(w *World) bool {
 		return l.promote(w)
 	}
 	s := &l.spec.Steps[r.step]
-	if !r.current.began {
-		r.current = stepState{began: true, beganAt: w.now}
+	if r.current.record == nil {
 		l.noteStep(w)
 		if s.Pause != nil {
 			r.current.timer = w.queue.Push(w.after(s.Pause.Duration), dueStep, int(l.id))
@@ -196,7 +193,7 @@ func (l *workload) promote(w *World) bool {
 func (l *workload) noteStep(w *World) {
 	r := l.canary
 	w.record(recStep, int32(l.id), int64(r.step))
-	r.current.record = &StepOutcome{Step: l.step(), Image: l.current.images[0].id, Began: time.Duration(r.current.beganAt), Ended: -1}
+	r.current.record = &StepOutcome{Step: l.step(), Image: l.current.images[0].id, Began: w.Now(), Ended: -1}
 	if l.spec.Steps[r.step].Gate != nil {
 		r.current.record.Opens, _, _ = r.shape.Opens(r.step)
 	}

@@ -2,7 +2,9 @@ package model
 
 import (
 	"slices"
+	"time"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/simulate/kernel"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -36,12 +38,9 @@ func (w *World) applyEntry(i int) {
 	case e.ReplaceNodes != nil:
 		w.replaceNodes(e.ReplaceNodes)
 	case e.RemoveNodes != nil:
-		p, left := w.names.pool[e.RemoveNodes.Pool], e.RemoveNodes.Count
-		for _, n := range w.nodes { // the oldest go first
-			if left > 0 && n.pool == p && !n.gone {
-				left--
-				n.leave(w)
-			}
+		nodes := w.names.pool[e.RemoveNodes.Pool].nodes(w)
+		for _, n := range nodes[:min(e.RemoveNodes.Count, len(nodes))] {
+			n.leave(w)
 		}
 	}
 }
@@ -119,7 +118,7 @@ func (w *World) applyFault(f *scenario.Fault, begins bool) {
 		}
 	case f.HeaderLies != nil:
 		r := w.names.registry[f.HeaderLies.Registry]
-		r.lie, r.cluster = "", f.HeaderLies.By
+		r.lie, r.offset = "", f.HeaderLies.By
 		if begins {
 			r.lie = f.HeaderLies.Mode
 		}
@@ -133,13 +132,9 @@ func (w *World) applyFault(f *scenario.Fault, begins bool) {
 
 // purge empties the caches of a fraction of a pool's nodes, spread evenly. Pods keep running.
 func (p *pool) purge(w *World, fraction float64) {
-	seen, done := 0, 0
-	for _, n := range w.nodes {
-		if n.pool != p || n.gone {
-			continue
-		}
-		seen++
-		if int(float64(float64(seen)*fraction)+1e-9) > done {
+	done := 0
+	for seen, n := range p.nodes(w) {
+		if int(float64(float64(seen+1)*fraction)+1e-9) > done {
 			done++
 			n.forgetImages(w)
 			for i := range n.cache {
@@ -148,4 +143,44 @@ func (p *pool) purge(w *World, fraction float64) {
 			w.observe(Event{Kind: NodePurged, Node: n.id, Pod: None})
 		}
 	}
+}
+
+// loseController begins the time without a controller. If it lasts, the failsafe lets everything go.
+func (w *World) loseController() {
+	w.observe(Event{Kind: ControllerLost}) // if it was away already, nobody hears this
+	w.controllerAway, w.awaySince, w.checkedPods = true, w.now, 0
+	w.queue.Push(w.after(v1alpha1.FailsafeAfter), dueFailsafe, 0)
+}
+
+// letGoAnyway lets go of one held node or pod, as the failsafe does, and of the next so much later that the last one
+// goes in time. Example: 60 pods and 180 s left make one pod every 3 s.
+func (w *World) letGoAnyway() {
+	away := w.now.Sub(w.awaySince)
+	if !w.controllerAway || away < v1alpha1.FailsafeAfter {
+		return // the controller came back
+	}
+	held := w.held
+	for _, p := range w.pools {
+		held += int64(p.held)
+	}
+	if w.letOneGo() {
+		w.queue.Push(w.after(max(v1alpha1.FailsafeWithin-away, 0)/time.Duration(held)), dueFailsafe, 0)
+	}
+}
+
+// letOneGo lets go of the next held node, or else the next held pod. It reports whether there was one.
+func (w *World) letOneGo() bool {
+	for _, n := range w.nodes {
+		if n.held {
+			n.unhold(w)
+			return true
+		}
+	}
+	for ; int(w.checkedPods) < len(w.pods); w.checkedPods++ {
+		if w.pods[w.checkedPods].phase == PodGated {
+			w.checkedPods.ungate(w)
+			return true
+		}
+	}
+	return false
 }

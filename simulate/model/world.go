@@ -55,15 +55,13 @@ type World struct {
 	horizon   kernel.Time
 	queue     *kernel.Queue
 	digest    *kernel.Digest
-	events    int64
 	check     *checker // nil except in tests
 
 	names      names
 	registries []*registry
 	egresses   []*egress
 	addresses  []AddressID // by address: the one that registries see, which differs when a NAT has collapsed
-	mirrors    []*mirror
-	peersServe bool // nodes serve each other
+	peersServe bool        // nodes serve each other
 	links      []*link
 	nicsOnly   *link // for downloads that only the nodes' cards limit
 	foreigns   []foreign
@@ -252,7 +250,7 @@ func (w *World) settle() {
 }
 
 func (w *World) record(kind uint8, index int32, value int64) {
-	w.events++
+	w.out.Events++
 	w.digest.Add(w.now, kind, int(index), value)
 }
 

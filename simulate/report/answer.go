@@ -12,12 +12,7 @@ import (
 // Answer returns the main results in sentences. The first three lines say how long it takes with Pace and without, what
 // comes first and what is worse, and what limits it. Other policies and the options follow.
 func (r Result) Answer() []string {
-	var plain []Policy
-	for _, p := range r.Policies {
-		if p.Option == "" {
-			plain = append(plain, p)
-		}
-	}
+	plain := slices.DeleteFunc(slices.Clone(r.Policies), func(p Policy) bool { return p.Option != "" })
 	if len(plain) == 0 {
 		return nil
 	}
@@ -164,15 +159,12 @@ func asSoon(a, b float64) bool { return math.Abs(a-b) < max(1, b/100) }
 
 // compare says how a policy ended, and how it ends without any pacing.
 func (r Result) compare(p Policy, alone *Policy) string {
-	if alone == nil || p.Alone {
-		who := "With " + r.displayName(p) + " "
-		if p.Alone {
-			who = "Left alone "
-		}
-		return who + p.ending(r.HorizonSeconds) + ". " + countOf(p.Pulls, "pull") + ", " + Grouped(p.ThrottledAttempts) + " refused."
-	}
 	text := "With " + r.displayName(p) + " " + p.ending(r.HorizonSeconds)
 	switch {
+	case p.Alone:
+		text, alone = "Left alone "+p.ending(r.HorizonSeconds), &p
+	case alone == nil:
+		alone = &p // no figure differs
 	case p.bringsOnly() && alone.Pulls == 0:
 		text += "; without it nobody brings them"
 	case p.MakespanSeconds == nil || alone.MakespanSeconds == nil:
@@ -235,7 +227,7 @@ func (p Policy) Nodes() string {
 // Waited says which pod of a policy waited longest, and why.
 func (p Policy) Waited() string {
 	w := p.LongestWait
-	if w == nil || w.WaitedSeconds < 10 {
+	if w == nil || w.WaitedSeconds < noticeable {
 		return ""
 	}
 	text := fmt.Sprintf("A pod of %s waited longest: %s", w.Workload, Lasting(w.WaitedSeconds))
@@ -251,4 +243,79 @@ func (p Policy) Waited() string {
 		text += ". Nothing held it: the time went into its node, its images and its start."
 	}
 	return text
+}
+
+// Cause is what a pod waits for.
+type Cause int
+
+// The causes.
+const (
+	ForLimit Cause = iota // held, or refused by a registry
+	ForKubelet
+	ForNode
+	ForImages
+	ForStart
+)
+
+// causes has the words for each cause.
+var causes = [...]string{
+	ForLimit:   "",
+	ForKubelet: "each kubelet's own rate of pulls (registryPullQPS)",
+	ForNode:    "nodes: pods wait for room or for new ones to boot",
+	ForImages:  "how fast images reach nodes (network, disks, and how many a node pulls at a time)",
+	ForStart:   "how long the applications take to start",
+}
+
+// Waits has how many seconds all pods waited for each cause.
+type Waits [len(causes)]float64
+
+// limits says what holds pods up: the limit of a registry, and what they wait for longest. Options are named if they meet
+// another limit.
+func (r Result) limits(p Policy) string {
+	limit := map[string]string{} // by option
+	for _, p := range r.Policies {
+		if p.held() {
+			limit[p.Option] = cmp.Or(limit[p.Option], p.Bound.Limit)
+		}
+	}
+	var all []string
+	if limit[""] != "" {
+		all = append(all, limit[""])
+	}
+	waited := p.MakespanSeconds == nil || *p.MakespanSeconds-p.BeganSeconds >= noticeable
+	if longest := slices.Index(p.Waits[:], slices.Max(p.Waits[:])); waited && Cause(longest) != ForLimit {
+		all = append(all, causes[longest])
+	}
+	text := "No registry's limit holds you up."
+	if len(all) > 0 {
+		text = "What limits you: " + strings.Join(all, "; then ") + "."
+	}
+	if p.Capped != "" && p.Throttled > 0 {
+		text += " " + p.Capped + "."
+	}
+	for i, p := range r.Policies {
+		known := i > 0 && p.Option == r.Policies[i-1].Option
+		if other := limit[p.Option]; !known && other != "" && other != limit[""] {
+			text += " With " + p.Option + ": " + other + "."
+		}
+	}
+	return text + r.whyNoGain(p)
+}
+
+// whyNoGain says why Pace changes nothing, if it does not.
+func (r Result) whyNoGain(p Policy) string {
+	alone := r.alone("")
+	switch {
+	case alone == nil || !p.Paced:
+		return ""
+	case p.Idle != "":
+		return " Pace changes nothing: " + p.Idle + "."
+	case alone.MakespanSeconds == nil || p.MakespanSeconds == nil || !asSoon(*alone.MakespanSeconds, *p.MakespanSeconds) || p.bringsOnly():
+		return ""
+	case !alone.held() && r.price(strings.TrimSuffix(p.Name, ", "+p.Option)) == "":
+		return " So Pace has nothing to do."
+	case alone.held() && p.Pulls >= alone.Pulls:
+		return " It gives these pulls no sooner, with Pace or without."
+	}
+	return ""
 }

@@ -145,10 +145,8 @@ func (pn *panel) valuesAt(end float64) []column {
 func lastTime(r Result) float64 {
 	end := 0.0
 	for _, p := range r.Policies {
-		if p.MakespanSeconds == nil {
-			end = max(end, r.HorizonSeconds)
-		}
-		for _, t := range []*float64{p.MakespanSeconds, p.LastPullStartSeconds, p.Bound.Seconds, p.Bound.WithReserveSeconds} {
+		ready := r.orHorizon(p.MakespanSeconds)
+		for _, t := range []*float64{&ready, p.LastPullStartSeconds, p.Bound.Seconds, p.Bound.WithReserveSeconds} {
 			if t != nil {
 				end = max(end, *t)
 			}

@@ -39,25 +39,18 @@ func Metrics() []Metric {
 		{"podReadySeconds.max", "s", func(p Policy) *float64 { return p.PodReadySeconds.Max }},
 		{"podReadySeconds.mean", "s", func(p Policy) *float64 { return p.PodReadySeconds.Mean }},
 		{"halfReadySeconds", "s", func(p Policy) *float64 { return p.HalfReadySeconds }},
-		{"pulls", "pulls", count(func(p Policy) int64 { return p.Pulls })},
-		{"unitsCharged", "units", count(func(p Policy) int64 { return p.UnitsCharged })},
-		{"throttled", "answers", count(func(p Policy) int64 { return p.Throttled })},
-		{"throttledAttempts", "attempts", count(func(p Policy) int64 { return p.ThrottledAttempts })},
-		{"foreignThrottled", "units", count(func(p Policy) int64 { return p.ForeignThrottled })},
-		{"unfinishedPods", "pods", count(func(p Policy) int64 { return p.UnfinishedPods })},
-		{"heldNeverCharged", "pods", count(func(p Policy) int64 { return p.HeldNeverCharged })},
+		{"pulls", "pulls", func(p Policy) *float64 { return new(float64(p.Pulls)) }},
+		{"unitsCharged", "units", func(p Policy) *float64 { return new(float64(p.UnitsCharged)) }},
+		{"throttled", "answers", func(p Policy) *float64 { return new(float64(p.Throttled)) }},
+		{"throttledAttempts", "attempts", func(p Policy) *float64 { return new(float64(p.ThrottledAttempts)) }},
+		{"foreignThrottled", "units", func(p Policy) *float64 { return new(float64(p.ForeignThrottled)) }},
+		{"unfinishedPods", "pods", func(p Policy) *float64 { return new(float64(p.UnfinishedPods)) }},
+		{"heldNeverCharged", "pods", func(p Policy) *float64 { return new(float64(p.HeldNeverCharged)) }},
 		{"idleNodeHours", "node hours", func(p Policy) *float64 { return &p.IdleNodeHours }},
 		{"bound.seconds", "s", func(p Policy) *float64 { return p.Bound.Seconds }},
 		{"bound.withReserveSeconds", "s", func(p Policy) *float64 { return p.Bound.WithReserveSeconds }},
 		{"ratioToBound", "", func(p Policy) *float64 { return p.RatioToBound }},
-		{"events", "events", count(func(p Policy) int64 { return p.Events })},
-	}
-}
-
-func count(figure func(Policy) int64) func(Policy) *float64 {
-	return func(p Policy) *float64 {
-		n := float64(figure(p))
-		return &n
+		{"events", "events", func(p Policy) *float64 { return new(float64(p.Events)) }},
 	}
 }
 
@@ -256,8 +249,7 @@ func NewPolicy(name string, raw Raw, bound Bound) Policy {
 		IdleNodeHours: raw.IdleNode.Hours(), Bound: bound, Events: raw.Events,
 	}
 	if b := bound.Seconds; b != nil && *b > 0 && p.LastPullStartSeconds != nil {
-		ratio := *p.LastPullStartSeconds / *b
-		p.RatioToBound = &ratio
+		p.RatioToBound = new(*p.LastPullStartSeconds / *b)
 	}
 	return p
 }
@@ -288,8 +280,7 @@ func (s times) mean() *float64 {
 	for _, d := range s.reached {
 		sum += d.Seconds()
 	}
-	sum /= max(float64(len(s.reached)), 1)
-	return &sum
+	return new(sum / max(float64(len(s.reached)), 1))
 }
 
 // rank returns the index of quantile q among n sorted values. Because 0.95*20 is a little more than 19 in binary, it
@@ -303,6 +294,39 @@ func Seconds(d time.Duration) *float64 {
 	if d == Never || d < 0 {
 		return nil
 	}
-	s := d.Seconds()
-	return &s
+	return new(d.Seconds())
 }
+
+// Breakdown is a table with a row for each workload: its name, and a figure for each policy.
+type Breakdown struct {
+	Title, Meaning string
+	Rows           [][]string
+}
+
+// Breakdowns says of each workload when it was complete, where it stands, and how often it restarted.
+func (r Result) Breakdowns() []Breakdown {
+	tables := []Breakdown{
+		{Title: "READY", Meaning: "When each workload was complete. 0s: nothing was missing."},
+		{Title: "NODES", Meaning: "How many nodes run each workload at the end, and which share of its pods the fullest one has."},
+		{Title: "RESTARTS", Meaning: "How many of its ready pods were lost with their node or evicted, and had to start again."},
+	}
+	if len(r.Policies) == 0 || len(r.Policies[0].Workloads) == 0 {
+		return nil
+	}
+	for n, w := range r.Policies[0].Workloads {
+		ready, nodes, restarts := []string{w.Name}, []string{w.Name}, []string{w.Name}
+		for _, p := range r.Policies {
+			w := p.Workloads[n]
+			ready = append(ready, p.clock(w.ReadySeconds))
+			nodes = append(nodes, fmt.Sprintf("%d (%.0f%%)", p.NodesPerWorkload[w.Name], 100*p.FullestNode[w.Name]))
+			restarts = append(restarts, Grouped(w.Restarts))
+		}
+		for i, row := range [][]string{ready, nodes, restarts} {
+			tables[i].Rows = append(tables[i].Rows, row)
+		}
+	}
+	return tables
+}
+
+// Columns says what the columns of the policies mean.
+const Columns = "Refused: pulls that a node tried and got a 429 for. Ready: since the start; pod p95: from a pod's creation. Bound: when the last pull can start at the earliest."

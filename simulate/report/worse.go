@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -75,12 +76,7 @@ func (p Policy) closer(alone Policy) (out []string) {
 }
 
 // orHorizon returns a time, or the horizon if it was not reached.
-func (r Result) orHorizon(seconds *float64) float64 {
-	if seconds == nil {
-		return r.HorizonSeconds
-	}
-	return *seconds
-}
+func (r Result) orHorizon(seconds *float64) float64 { return *cmp.Or(seconds, &r.HorizonSeconds) }
 
 // first says when the most urgent workloads are complete, if others are less urgent.
 func (r Result) first(p Policy, alone *Policy) string {

@@ -154,10 +154,7 @@ func (d *decoder) list(path string, n *yaml.Node, v reflect.Value) {
 
 // mapping reads a map. Its values have paths such as budgets[hub].
 func (d *decoder) mapping(path string, n *yaml.Node, v reflect.Value) {
-	entries, ok := d.entries(path, n)
-	if !ok {
-		return
-	}
+	entries, _ := d.entries(path, n)
 	out := reflect.MakeMapWithSize(v.Type(), len(entries))
 	for _, e := range entries {
 		item := reflect.New(v.Type().Elem()).Elem()
@@ -169,9 +166,9 @@ func (d *decoder) mapping(path string, n *yaml.Node, v reflect.Value) {
 
 type entry struct{ key, value *yaml.Node }
 
-// entries returns the fields of a mapping. It reports fields that occur twice.
+// entries returns the fields of a mapping, or none for a field without a value. It reports fields that occur twice.
 func (d *decoder) entries(path string, n *yaml.Node) ([]entry, bool) {
-	if n.Kind != yaml.MappingNode {
+	if n.Kind != yaml.MappingNode && !isNull(n) {
 		d.fail(path, "is a %s, want a mapping of fields", kindOf(n))
 		return nil, false
 	}
@@ -195,12 +192,9 @@ func (d *decoder) entries(path string, n *yaml.Node) ([]entry, bool) {
 // structure reads the fields of a struct. Missing fields get their defaults, or an error if they have none and are
 // required.
 func (d *decoder) structure(path string, n *yaml.Node, v reflect.Value) {
-	var entries []entry
-	if !isNull(n) {
-		var ok bool
-		if entries, ok = d.entries(path, n); !ok {
-			return
-		}
+	entries, ok := d.entries(path, n)
+	if !ok {
+		return
 	}
 	fields := d.fieldsOf(v.Type())
 	given, empty := map[string]string{}, map[string]bool{}

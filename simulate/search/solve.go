@@ -108,11 +108,8 @@ func Around(now string, step float64) (Space, error) {
 
 // value writes a number of steps as in a scenario.
 func (s Space) value(steps int64) string {
-	digits := 0
-	if _, fraction, ok := strings.Cut(strconv.FormatFloat(s.step, 'f', -1, 64), "."); ok {
-		digits = len(fraction)
-	}
-	return strconv.FormatFloat(float64(steps)*s.step, 'f', digits, 64) + s.unit
+	_, decimals, _ := strings.Cut(strconv.FormatFloat(s.step, 'f', -1, 64), ".")
+	return strconv.FormatFloat(float64(steps)*s.step, 'f', len(decimals), 64) + s.unit
 }
 
 // Solve finds the smallest value that meets a goal. It assumes that small values miss the goal and large ones meet it.
@@ -258,11 +255,9 @@ func Values(text string) ([]string, error) {
 		if r.log {
 			v = r.from * math.Pow(r.to/r.from, part)
 		}
-		if s := r.print(v); len(out) == 0 || out[len(out)-1] != s {
-			out = append(out, s)
-		}
+		out = append(out, r.print(v))
 	}
-	return out, nil
+	return slices.Compact(out), nil
 }
 
 type span struct {
@@ -314,20 +309,18 @@ func (r span) print(v float64) string {
 
 // Grid returns all combinations of the values on some axes. The last axis changes first.
 func Grid(axes [][]string) ([][]string, error) {
-	total := 1
+	points := [][]string{{}}
 	for _, values := range axes {
-		if total *= len(values); total > maxPoints {
+		if len(points)*len(values) > maxPoints {
 			return nil, fmt.Errorf("the grid has more than %d points", maxPoints)
 		}
-	}
-	points := make([][]string, total)
-	for i := range points {
-		points[i] = make([]string, len(axes))
-		rest := i
-		for axis := len(axes) - 1; axis >= 0; axis-- {
-			points[i][axis] = axes[axis][rest%len(axes[axis])]
-			rest /= len(axes[axis])
+		var longer [][]string
+		for _, point := range points {
+			for _, value := range values {
+				longer = append(longer, append(slices.Clone(point), value))
+			}
 		}
+		points = longer
 	}
 	return points, nil
 }

@@ -226,18 +226,16 @@ func (r Run) Actual() (figures report.Policy, registryTold bool) {
 				raw.Pulls++
 			}
 		}
-		if p.Ready.IsZero() {
-			if p.Gone.IsZero() {
-				raw.Unfinished++
-			}
-			continue
+		if !p.Ready.IsZero() {
+			raw.Took = append(raw.Took, p.Ready.Sub(p.Created))
+			raw.ReadyAt = append(raw.ReadyAt, p.Ready.Sub(firstCreated))
+		} else if p.Gone.IsZero() {
+			raw.Unfinished++
 		}
-		raw.Took = append(raw.Took, p.Ready.Sub(p.Created))
-		raw.ReadyAt = append(raw.ReadyAt, p.Ready.Sub(firstCreated))
 	}
-	for _, registryTold := range r.Registry {
-		raw.UnitsCharged += registryTold.Units
-		raw.Throttled += registryTold.Throttled
+	for _, registry := range r.Registry {
+		raw.UnitsCharged += registry.Units
+		raw.Throttled += registry.Throttled
 	}
 	slices.Sort(raw.Took)
 	slices.Sort(raw.ReadyAt)

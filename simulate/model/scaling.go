@@ -7,6 +7,67 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
+// scaler adds nodes to a pool for pods that find no room. Like a real autoscaler it does not see gated pods.
+type scaler struct {
+	spec      *scenario.Autoscaler
+	bootTimes kernel.Stream
+	timer     kernel.Ticket
+	firstAt   kernel.Time // when the batch began
+	latestAt  kernel.Time // when the latest pod joined the batch
+}
+
+// askForNodes tells the autoscalers that a pod of a workload found no room. Karpenter waits until no more pods come for
+// a moment. The cluster autoscaler looks at its next scan.
+func (l *workload) askForNodes(w *World) {
+	for i, p := range w.pools {
+		s := p.scaler
+		if s == nil || !l.allows(p) {
+			continue
+		}
+		s.latestAt = w.now
+		if s.timer != kernel.NoTicket {
+			continue
+		}
+		s.firstAt = w.now
+		due := w.after(s.spec.BatchIdle)
+		if s.spec.Type != scenario.Karpenter {
+			scan := kernel.Time(max(s.spec.ScanInterval, time.Second))
+			due = (w.now + scan - 1) / scan * scan
+		}
+		s.timer = w.queue.Push(due, dueBatch, i)
+	}
+}
+
+// endBatch adds nodes for a batch of pods. It waits longer if a pod came meanwhile.
+func (p *pool) endBatch(w *World) {
+	s := p.scaler
+	if end := min(s.latestAt.Add(s.spec.BatchIdle), s.firstAt.Add(s.spec.BatchMax)); s.spec.Type == scenario.Karpenter && end > w.now {
+		s.timer = w.queue.Push(end, dueBatch, int(p.id))
+		return
+	}
+	for need := p.shortage(w); need > 0 && p.size+p.booting < int32(s.spec.Max); need -= p.room {
+		p.booting++
+		w.observe(Event{Kind: NodeComing, Pool: p.id, Pod: None, Node: None})
+		w.queue.Push(w.after(delay(s.spec.Boot).Draw(&s.bootTimes)), dueNode, int(p.id))
+	}
+}
+
+// shortage returns how many waiting pods the pool could take, less the room that is under way in the cluster. Held nodes
+// count as under way, because autoscalers are told that their taint goes away.
+func (p *pool) shortage(w *World) (pods int32) {
+	for _, l := range p.plane.crowdedOut {
+		if l.allows(p) {
+			pods += int32(len(l.waiting))
+		}
+	}
+	for _, other := range w.pools {
+		if other.plane == p.plane {
+			pods -= (other.booting + other.held) * other.room
+		}
+	}
+	return pods
+}
+
 // NodeReplacer is a Pacer that may slow down how nodes of a pool are replaced.
 type NodeReplacer interface {
 	// MayReplace returns how many nodes of a pool may be replaced at once now.
@@ -35,11 +96,7 @@ type successor struct {
 func (w *World) replaceNodes(spec *scenario.ReplaceNodes) {
 	r := &replacement{id: len(w.replacements), spec: spec, pool: w.names.pool[spec.Pool]}
 	w.replacements = append(w.replacements, r)
-	for _, n := range w.nodes { // the oldest first
-		if n.pool == r.pool && !n.gone {
-			r.old = append(r.old, n)
-		}
-	}
+	r.old = r.pool.nodes(w)
 	r.old = r.old[:spec.Count(len(r.old))]
 	w.entriesLeft++
 	r.step(w)
@@ -86,10 +143,15 @@ func (r *replacement) ask(w *World, s *successor) {
 	w.queue.Push(w.after(delay(r.pool.scaler.spec.Boot).Draw(&r.pool.scaler.bootTimes)), dueSuccessor, len(w.successors)-1)
 }
 
-// settle ends the life of the old node once its successor takes pods, or lets it live if that one is gone. After the
-// last node of a step the next step may begin.
-func (s *successor) settle(w *World, taken bool) {
-	if taken && !s.old.gone {
+// succeed ends the life of the node that this one replaces once this one takes pods, or lets it live if this one is gone
+// before. After the last node of a step the next step may begin.
+func (n *node) succeed(w *World) {
+	s := n.replaces
+	if s == nil {
+		return
+	}
+	n.replaces = nil
+	if !n.gone && !s.old.gone {
 		s.old.leave(w)
 	}
 	r := s.replacement
