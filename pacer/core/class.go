@@ -23,11 +23,7 @@ var classNames = [...]string{"node-critical", "rollback", "serving", "rollout", 
 
 // Classes lists every class, most urgent first.
 func Classes() []Class {
-	all := make([]Class, len(classNames))
-	for i := range all {
-		all[i] = Class(i)
-	}
-	return all
+	return []Class{ClassNodeCritical, ClassRollback, ClassServing, ClassRollout, ClassBatch, ClassCI}
 }
 
 // String returns the name used in policies, metrics and output.

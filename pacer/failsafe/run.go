@@ -11,9 +11,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -51,13 +49,9 @@ func Run(ctx context.Context, config *rest.Config, o Options) error {
 	config.UserAgent = "pacer-failsafe/" + o.Version
 	// In a large cluster thousands of objects must go within minutes.
 	config.QPS, config.Burst = 100, 200
-	scheme := runtime.NewScheme()
-	if err := clientgoscheme.AddToScheme(scheme); err != nil {
-		return fmt.Errorf("building the scheme: %w", err)
-	}
 	f := &Failsafe{clock: clock.RealClock{}, lease: client.ObjectKey{Namespace: o.Namespace, Name: v1alpha1.Heartbeat}, metrics: NewMetrics(metrics.Registry)}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if err := f.run(ctx, config, scheme, o); ctx.Err() == nil {
+		if err := f.run(ctx, config, o); ctx.Err() == nil {
 			log.FromContext(ctx).Error(err, "connecting again")
 		}
 	}, 2*time.Second) // if the program ended instead, the kubelet would wait longer before each restart
@@ -66,16 +60,14 @@ func Run(ctx context.Context, config *rest.Config, o Options) error {
 
 // slim drops the status of a node, which says nothing about holds. The list of images would take most of the memory.
 func slim(object any) (any, error) {
-	n, ok := object.(*corev1.Node)
-	if !ok {
-		return object, nil
+	if n, ok := object.(*corev1.Node); ok {
+		n.ManagedFields, n.Status = nil, corev1.NodeStatus{}
 	}
-	n.ManagedFields, n.Status = nil, corev1.NodeStatus{}
-	return n, nil
+	return object, nil
 }
 
 // run connects to the cluster and watches until ctx ends or the connection fails.
-func (f *Failsafe) run(ctx context.Context, config *rest.Config, scheme *runtime.Scheme, o Options) error {
+func (f *Failsafe) run(ctx context.Context, config *rest.Config, o Options) error {
 	held, err := labels.Parse(v1alpha1.LabelHeld)
 	if err != nil {
 		return fmt.Errorf("selecting what is held: %w", err)
@@ -87,7 +79,7 @@ func (f *Failsafe) run(ctx context.Context, config *rest.Config, scheme *runtime
 		&corev1.Node{}: {Transform: slim},
 	}
 	mgr, err := manager.New(config, manager.Options{
-		Scheme: scheme, HealthProbeBindAddress: o.HealthAddress, Metrics: metricsserver.Options{BindAddress: o.MetricsAddress},
+		HealthProbeBindAddress: o.HealthAddress, Metrics: metricsserver.Options{BindAddress: o.MetricsAddress},
 		Cache: cache.Options{DefaultTransform: cache.TransformStripManagedFields(), ByObject: watched},
 	})
 	if err != nil {

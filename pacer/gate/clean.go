@@ -1,6 +1,8 @@
 package gate
 
 import (
+	"cmp"
+	"maps"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -41,14 +43,9 @@ func Clean(obj client.Object) Taken {
 }
 
 func strip(marks map[string]string) int {
-	took := 0
-	for key := range marks {
-		if strings.HasPrefix(key, v1alpha1.Group+"/") {
-			delete(marks, key)
-			took++
-		}
-	}
-	return took
+	before := len(marks)
+	maps.DeleteFunc(marks, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.Group+"/") })
+	return before - len(marks)
 }
 
 // Lift ends the hold of an object: it takes off the gate or the taint, puts changed fields back, and marks the object
@@ -75,4 +72,21 @@ func Lift(obj client.Object, mark v1alpha1.ReleaseMark) bool {
 	}
 	delete(obj.GetLabels(), v1alpha1.LabelHeld)
 	return lifted
+}
+
+// Restore puts the saved fields of an object back, and leaves the annotation. It returns false if there was nothing
+// to put back.
+func Restore(obj client.Object) bool {
+	saved, ok := SavedOf(obj) // zero if there are none
+	switch o := obj.(type) {
+	case *appsv1.Deployment:
+		saved.restore(o)
+		return ok
+	case *batchv1.Job:
+		// A longer deadline stays. How much of it the holds used up is not known here, and a Job must not end because
+		// of them.
+		o.Spec.Suspend = cmp.Or(saved.Suspend, o.Spec.Suspend)
+		return saved.Suspend != nil
+	}
+	return false
 }

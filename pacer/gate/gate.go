@@ -7,10 +7,15 @@
 package gate
 
 import (
+	"encoding/json"
+	"math"
 	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
@@ -23,9 +28,11 @@ func MarkHeld(o metav1.Object, until time.Time) {
 }
 
 // HoldUntil returns when the hold of an object must end. Zero: it has no such time, or junk.
-func HoldUntil(o metav1.Object) time.Time {
-	until, _ := time.Parse(time.RFC3339Nano, o.GetAnnotations()[v1alpha1.AnnotationHoldUntil]) // zero with an error
-	return until
+func HoldUntil(o metav1.Object) time.Time { return timeMark(o, v1alpha1.AnnotationHoldUntil) }
+
+func timeMark(o metav1.Object, key string) time.Time {
+	marked, _ := time.Parse(time.RFC3339, o.GetAnnotations()[key]) // zero with an error
+	return marked
 }
 
 // unmark takes off all marks of a hold: how it is found, why it is there, and what it changed.
@@ -62,4 +69,38 @@ func drop[T any](list *[]T, isOurs func(T) bool) int {
 	before := len(*list)
 	*list = slices.DeleteFunc(slices.Clone(*list), isOurs)
 	return before - len(*list)
+}
+
+// Saved is the value of v1alpha1.AnnotationSaved. It has the fields of a Deployment or a Job that Pace changed, as
+// they were before.
+type Saved struct {
+	MaxUnavailable          *intstr.IntOrString `json:"maxUnavailable,omitempty"`
+	MaxSurge                *intstr.IntOrString `json:"maxSurge,omitempty"`
+	ProgressDeadlineSeconds *int32              `json:"progressDeadlineSeconds,omitempty"`
+	Paused                  *bool               `json:"paused,omitempty"`
+	Suspend                 *bool               `json:"suspend,omitempty"`
+	ActiveDeadlineSeconds   *int32              `json:"activeDeadlineSeconds,omitempty"`
+	Deadline                *int32              `json:"deadline,omitempty"` // the deadline that Pace set; nil: Lifted
+	HeldSince               time.Time           `json:"heldSince,omitzero"` // when the first held pod of a Job began to wait
+	Over                    Over                `json:"over,omitempty"`     // which fields Follow puts back
+	Begin                   bool                `json:"begin,omitempty"`    // Follow changes the fields
+}
+
+func (s Saved) String() string { return v1alpha1.Mark(s) }
+
+// SavedOf returns the fields that are saved on an object. It returns false if there are none, or if the API server
+// would reject them.
+func SavedOf(obj client.Object) (Saved, bool) {
+	var saved Saved
+	err := json.Unmarshal([]byte(obj.GetAnnotations()[v1alpha1.AnnotationSaved]), &saved)
+	if err != nil || !saved.isValid() {
+		return Saved{}, false
+	}
+	return saved, true
+}
+
+func (s Saved) isValid() bool {
+	areBounds := isBound(s.MaxUnavailable, 100) && isBound(s.MaxSurge, math.MaxInt32)
+	arePositive := ptr.Deref(s.ProgressDeadlineSeconds, 1) > 0 && ptr.Deref(s.Deadline, 1) > 0
+	return areBounds && arePositive && ptr.Deref(s.ActiveDeadlineSeconds, 0) >= 0
 }

@@ -51,16 +51,10 @@ func MarkMoving(p *corev1.Pod, now time.Time) {
 }
 
 // MovingSince returns when a pod got that mark; zero: it has none.
-func MovingSince(p *corev1.Pod) time.Time {
-	since, _ := time.Parse(time.RFC3339, p.Annotations[v1alpha1.AnnotationMoving])
-	return since
-}
+func MovingSince(p *corev1.Pod) time.Time { return timeMark(p, v1alpha1.AnnotationMoving) }
 
 // Placed reports whether a release chose nodes for a pod.
-func Placed(p *corev1.Pod) bool {
-	mark := releaseMark(p)
-	return mark.Preferred > 0 || mark.Only
-}
+func Placed(p *corev1.Pod) bool { return releaseMark(p).Placed() }
 
 // Letting is what a release writes on a pod.
 type Letting struct {

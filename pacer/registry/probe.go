@@ -66,12 +66,6 @@ var (
 	ErrOldImage = errors.New("the image is of schema 1")
 )
 
-// refusal is an error that is ErrRefused too, and says only what it says.
-type refusal struct{ error }
-
-func (r refusal) Is(target error) bool { return target == ErrRefused }
-func (r refusal) Unwrap() error        { return r.error }
-
 // Shape asks what an image is made of. It returns 2 manifests for an index, because a node also fetches the manifest
 // of its platform, and otherwise 1. digest is that of ref, or "" if the registry does not say. If the registry has no
 // such image, the error is ErrNoImage.
@@ -95,7 +89,7 @@ func (c *Client) Shape(ctx context.Context, ref string) (manifests int, digest s
 		manifests, digest, err = c.shape(r, a.header)
 	}
 	if refused := a.status == http.StatusUnauthorized || a.status == http.StatusForbidden; err != nil && refused {
-		err = refusal{err}
+		err = &causedError{err.Error(), errors.Join(err, ErrRefused)}
 	}
 	if err != nil {
 		return 0, "", fmt.Errorf("asking %s for the manifest of %s: %w", c.host, r.repository, err)
@@ -280,22 +274,23 @@ func (c *Client) foreign(s string, secrets ...string) string {
 	return printable(s)
 }
 
-// transportError is a request that was ended by its context. It keeps that cause; other errors may contain text from
-// the server, so only their cleaned text is kept.
-type transportError struct {
+// causedError has a cause for errors.Is, and says only its own text.
+type causedError struct {
 	text  string
 	cause error
 }
 
-func (e *transportError) Error() string { return e.text }
-func (e *transportError) Unwrap() error { return e.cause }
+func (e *causedError) Error() string { return e.text }
+func (e *causedError) Unwrap() error { return e.cause }
 
+// failed returns the error of a request. If its context ended it, it keeps that cause; other errors may contain text from
+// the server, so only their cleaned text is kept.
 func (c *Client) failed(err error, secrets ...string) error {
 	switch text := c.foreign(err.Error(), secrets...); {
 	case errors.Is(err, context.DeadlineExceeded):
-		return &transportError{"no answer within " + c.timeout.String(), context.DeadlineExceeded}
+		return &causedError{"no answer within " + c.timeout.String(), context.DeadlineExceeded}
 	case errors.Is(err, context.Canceled):
-		return &transportError{text, context.Canceled}
+		return &causedError{text, context.Canceled}
 	default:
 		return errors.New(text)
 	}

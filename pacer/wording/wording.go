@@ -60,22 +60,15 @@ func NodeReason(r core.Reason) string {
 }
 
 // Grade says what the readings of a limit are worth, in a few words.
-func Grade(g quota.Grade) string {
-	switch g {
-	case quota.GradeNone:
-		return "waiting for a first reading"
-	case quota.GradeOK:
-		return "ok"
-	case quota.GradeNever:
-		return "the registry reports no limit"
-	case quota.GradeLost:
-		return "the registry no longer reports its limit"
-	case quota.GradeStale:
-		return "the registry does not answer"
-	case quota.GradeMismatch:
-		return Reason(core.IdentityMismatch)
-	}
-	return string(g)
+func Grade(g quota.Grade) string { return cmp.Or(grades[g], string(g)) }
+
+var grades = map[quota.Grade]string{
+	quota.GradeNone:     "waiting for a first reading",
+	quota.GradeOK:       "ok",
+	quota.GradeNever:    "the registry reports no limit",
+	quota.GradeLost:     "the registry no longer reports its limit",
+	quota.GradeStale:    "the registry does not answer",
+	quota.GradeMismatch: Reason(core.IdentityMismatch),
 }
 
 // Plural writes a number of things: "1 pod", "2 pods", "2 registries".

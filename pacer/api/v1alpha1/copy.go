@@ -25,31 +25,28 @@ func copyInto[T any](in, out *T) {
 
 // unshare copies the memory that a value shares with the one that it was assigned from.
 func unshare(v reflect.Value) {
+	if v.IsZero() { // it has no memory, and nil stays nil
+		return
+	}
 	switch v.Kind() {
 	case reflect.Pointer:
-		if !v.IsNil() {
-			copied := reflect.New(v.Type().Elem())
-			copied.Elem().Set(v.Elem())
-			unshare(copied.Elem())
-			v.Set(copied)
-		}
+		copied := reflect.New(v.Type().Elem())
+		copied.Elem().Set(v.Elem())
+		unshare(copied.Elem())
+		v.Set(copied)
 	case reflect.Slice:
-		if !v.IsNil() {
-			copied := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
-			reflect.Copy(copied, v)
-			for i := range copied.Len() {
-				unshare(copied.Index(i))
-			}
-			v.Set(copied)
+		copied := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
+		reflect.Copy(copied, v)
+		for i := range copied.Len() {
+			unshare(copied.Index(i))
 		}
+		v.Set(copied)
 	case reflect.Map: // labels and annotations, so only text
-		if !v.IsNil() {
-			copied := reflect.MakeMapWithSize(v.Type(), v.Len())
-			for entries := v.MapRange(); entries.Next(); {
-				copied.SetMapIndex(entries.Key(), entries.Value())
-			}
-			v.Set(copied)
+		copied := reflect.MakeMapWithSize(v.Type(), v.Len())
+		for entries := v.MapRange(); entries.Next(); {
+			copied.SetMapIndex(entries.Key(), entries.Value())
 		}
+		v.Set(copied)
 	case reflect.Struct:
 		switch value := v.Addr().Interface().(type) {
 		case *time.Time: // its memory never changes

@@ -84,8 +84,7 @@ func (s *PacePolicySpec) withDefaults() *PacePolicySpec {
 
 // EnginePauseOn returns when failing pulls pause a revision. A failure rate of 0 % means any failure in a sample.
 func (s *PacePolicySpec) EnginePauseOn() feedback.Threshold {
-	spec := s.withDefaults()
-	p := spec.PauseOn
+	p := s.withDefaults().PauseOn
 	failure, _ := percent(p.FailureRate, DefaultFailurePercent)
 	resume, _ := percent(p.ResumeBelow, DefaultResumePercent)
 	return feedback.Threshold{FailurePercent: max(failure, 1), MinPods: int(*p.MinPods), Window: p.Window.Duration, ResumeBelow: resume}

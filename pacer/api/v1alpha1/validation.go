@@ -3,7 +3,6 @@ package v1alpha1
 import (
 	"crypto/x509"
 	"fmt"
-	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -85,21 +84,12 @@ func (l Limit) validate(c check) {
 	c.field("rate").want(l.Rate == nil || isPositiveUpTo(l.Rate, maxUnits), l.Rate.String(), "must be above 0 and at most 1000000000")
 	c.field("pulls").want(l.Pulls >= 0 && l.Pulls <= maxUnits, l.Pulls, "must be from 1 to 1000000000") // 0 means not set
 	c.field("burst").want(l.Burst >= 0 && l.Burst <= maxUnits, l.Burst, "must be from 1 to 1000000000")
-	windowFields, rateFields := countTrue(l.Pulls != 0, l.Window != nil), countTrue(l.Rate != nil, l.Burst != 0)
-	isWindow, isRate := windowFields == 2 && rateFields == 0, rateFields == 2 && windowFields == 0
+	namesWindow, namesRate := l.Pulls != 0 || l.Window != nil, l.Rate != nil || l.Burst != 0
+	isWindow, isRate := l.Pulls != 0 && l.Window != nil && !namesRate, l.Rate != nil && l.Burst != 0 && !namesWindow
 	c.require(l.Source != Fixed || isWindow || isRate,
 		"source Fixed needs either pulls and window, or rate and burst")
-	c.forbid(l.Source != Fixed && windowFields+rateFields > 0,
+	c.forbid(l.Source != Fixed && (namesWindow || namesRate),
 		"pulls, window, rate and burst are only for source Fixed: an observed limit is read from the registry")
-}
-
-func countTrue(values ...bool) (n int) {
-	for _, v := range values {
-		if v {
-			n++
-		}
-	}
-	return n
 }
 
 func (p Probe) validate(c check) {
@@ -115,11 +105,8 @@ func (p Probe) validate(c check) {
 }
 
 func isHTTPSHost(endpoint string) bool {
-	u, err := url.Parse(endpoint)
-	if err != nil || u.Scheme != "https" {
-		return false
-	}
-	return endpoint == "https://"+u.Host && hostPattern.MatchString(u.Host)
+	host, isHTTPS := strings.CutPrefix(endpoint, "https://")
+	return isHTTPS && hostPattern.MatchString(host)
 }
 
 // check collects the errors of a spec. path is the field that it checks.
@@ -217,19 +204,14 @@ func (s *PacePolicySpec) Validate() field.ErrorList {
 	oneOf(spec.field("deleteFirst"), s.DeleteFirst, SurgeOnly, PauseRollout, NeverHold)
 	spec.field("maxHold").between(s.MaxHold, 10*time.Second, 7*24*time.Hour)
 	spec.field("maxGatedPerNamespace").atLeastOne(s.MaxGatedPerNamespace)
-	if p := s.Placement; p != nil {
-		oneOf(spec.field("placement").field("follow"), p.Follow, FollowAuto, FollowNever)
-		spec.field("placement").field("minNodes").atLeastOne(p.MinNodes)
-	}
-	if w := s.Waves; w != nil {
-		oneOf(spec.field("waves").field("by"), w.By, "Node", "Zone", "Egress")
-		spec.field("waves").field("size").notNegative(int64(w.Size))
-		spec.field("waves").field("canary").notNegative(int64(w.Canary))
-	}
-	if n := s.Nodes; n != nil {
-		spec.field("nodes").field("size").notNegative(int64(n.Size))
-		spec.field("nodes").field("maxHold").between(n.MaxHold, time.Nanosecond, 24*time.Hour)
-	}
+	placement, waves, nodes := ptr.Deref(s.Placement, Placement{}), ptr.Deref(s.Waves, Waves{}), ptr.Deref(s.Nodes, Nodes{})
+	oneOf(spec.field("placement").field("follow"), placement.Follow, FollowAuto, FollowNever)
+	spec.field("placement").field("minNodes").atLeastOne(placement.MinNodes)
+	oneOf(spec.field("waves").field("by"), waves.By, "Node", "Zone", "Egress")
+	spec.field("waves").field("size").notNegative(int64(waves.Size))
+	spec.field("waves").field("canary").notNegative(int64(waves.Canary))
+	spec.field("nodes").field("size").notNegative(int64(nodes.Size))
+	spec.field("nodes").field("maxHold").between(nodes.MaxHold, time.Nanosecond, 24*time.Hour)
 	pause, p := spec.field("pauseOn"), ptr.Deref(s.PauseOn, PauseOn{})
 	pause.field("window").between(p.Window, time.Nanosecond, 24*time.Hour)
 	pause.field("minPods").atLeastOne(p.MinPods)

@@ -173,10 +173,8 @@ func (t *turn) probeAt(a *account, waiting bool) time.Time {
 	draw := float64(hashWord(a.nameHash, uint64(ledger.LastAttempt().UnixNano()))>>11) / (1 << 53)
 	next := ledger.NextProbe(waiting, (draw-0.5)/5)
 	afterBackOff := a.tally.breaker.WantsHead()
-	if next.IsZero() || !afterBackOff.After(ledger.LastAttempt()) {
-		return next
-	}
-	if afterBackOff.Before(next) && !ledger.Refused(afterBackOff) {
+	dueSooner := afterBackOff.After(ledger.LastAttempt()) && afterBackOff.Before(next)
+	if dueSooner && !ledger.Refused(afterBackOff) {
 		return afterBackOff
 	}
 	return next

@@ -172,24 +172,18 @@ func (t *turn) releaseWarmNodes(c *candidate) {
 	}
 }
 
-// dripNodes releases held nodes without units, as far as their accounts let another one go now.
-func (t *turn) dripNodes(c *candidate, due []*pod, reason core.Reason) {
-	for _, p := range due {
-		if t.releasable(c) <= 0 {
+// dripNode releases a held node without units, if its accounts let another one go now.
+func (t *turn) dripNode(c *candidate, p *pod) {
+	pulls := t.engine.newPulls(c.group, p.node.get())
+	for _, pull := range pulls {
+		if a := t.engine.accounts[pull.Account]; !a.tally.unlimited && !t.mayDrip(a, pull.Units) {
 			return
 		}
-		pulls := t.engine.newPulls(c.group, p.node.get())
-		if slices.ContainsFunc(pulls, func(pull Pull) bool {
-			a := t.engine.accounts[pull.Account]
-			return !a.tally.unlimited && !t.mayDrip(a, pull.Units)
-		}) {
-			continue
-		}
-		for _, pull := range pulls {
-			t.engine.accounts[pull.Account].tally.dripped = true
-		}
-		t.releaseThese(c, []*pod{p}, reason)
 	}
+	for _, pull := range pulls {
+		t.engine.accounts[pull.Account].tally.dripped = true
+	}
+	t.releaseThese(c, []*pod{p}, core.Hopeless)
 }
 
 // releaseHopelessNodes releases a held node whose units will not come before its hold ends: waiting would only cost
@@ -218,7 +212,7 @@ func (t *turn) releaseHopelessNodes(c *candidate) {
 				continue
 			}
 			if paidAt := a.tally.ledger.Expected(t.now, short).From; stampOf(paidAt) > p.holdUntil {
-				t.dripNodes(c, []*pod{p}, core.Hopeless)
+				t.dripNode(c, p)
 				return
 			}
 		}

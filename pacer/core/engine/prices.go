@@ -58,14 +58,10 @@ func (p *prices) addCharges(out []charge, uses []use, nodes bitset, pods int) []
 // addGrowth adds what new nodes pull that pods of a group may bring: the group's images, and those of the node's
 // DaemonSets.
 func (p *prices) addGrowth(g *group, charges []charge) []charge {
-	pool := p.pools[g.Pool]
-	if pool == nil || pool.Growth == nil {
+	if g.Pinned || !p.addsNodes(g) {
 		return charges
 	}
-	if g.Room == nil || g.Pinned {
-		return charges
-	}
-	growth, room := pool.Growth, p.roomFor(g)
+	growth, room := p.pools[g.Pool].Growth, p.roomFor(g)
 	for i := range charges {
 		c := &charges[i]
 		c.Cold, c.Room = min(c.Cold, g.Room.Nodes), room

@@ -58,15 +58,13 @@ func EncodeRecord(r Record) ([]byte, error) {
 // names the line.
 func DecodeTrace(trace []byte) ([]Record, error) {
 	var records []Record
-	for number := 1; len(trace) > 0; number++ {
-		line, rest, _ := bytes.Cut(trace, []byte{'\n'})
-		trace = rest
+	for i, line := range bytes.Split(trace, []byte{'\n'}) {
 		if len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
 		r, err := decodeRecord(line)
 		if err != nil {
-			return nil, fmt.Errorf("decoding trace line %d: %w", number, err)
+			return nil, fmt.Errorf("decoding trace line %d: %w", i+1, err)
 		}
 		records = append(records, r)
 	}
@@ -130,8 +128,7 @@ func (e *Engine) call(r Record) *Decision {
 		e.estimate(e.now)
 		e.bookEstimate(e.now)
 	case r.Decide:
-		d := e.Decide(r.At)
-		return &d
+		return new(e.Decide(r.At))
 	}
 	return nil
 }
@@ -181,7 +178,6 @@ func Check(records []Record) (Checked, error) {
 		}
 		d := e.call(r)
 		if reading := r.limitReading(); reading != nil {
-
 			if a := e.accounts[reading.Account]; a != nil {
 				spent, open := a.ledger.Spent()
 				c.Readings = append(c.Readings, CheckedReading{Account: reading.Account, Observation: reading.Observation, Spent: spent, Open: open})

@@ -174,8 +174,7 @@ func (b *Breaker) Before(t time.Time) bool { return b.failedAt.Before(t) }
 // Close closes the breaker, because pulls succeed or a person says so.
 func (b *Breaker) Close(now time.Time) {
 	if !b.Closed() {
-		b.Kept = Kept{State: OK, Since: now, Opened: b.Opened}
-		b.failedAt, b.answeredAt, b.notBefore, b.explained = time.Time{}, time.Time{}, time.Time{}, false
+		*b = Breaker{Kept: Kept{State: OK, Since: now, Opened: b.Opened}}
 	}
 }
 

@@ -142,13 +142,12 @@ func readStructured(field string, policies []policy, now time.Time) Header {
 
 // readState reads `"default";r=50;t=30`, and the policy with the same name.
 func readState(state listMember, policies []policy) Header {
-	var h Header
-	h.setRemaining(number(state.params["r"]))
-	if !h.HasRemaining {
+	remaining, ok := number(state.params["r"])
+	if !ok {
 		return Header{}
 	}
 	t, _ := number(state.params["t"])
-	h.Reset = seconds(t)
+	h := Header{Remaining: clampUnits(remaining), HasRemaining: true, Reset: seconds(t)}
 	if i := slices.IndexFunc(policies, func(p policy) bool { return p.name == state.value }); i >= 0 {
 		if policies[i].notRequests {
 			return Header{}
@@ -168,8 +167,7 @@ func refusesBefore(a, b Header) bool {
 		return true
 	case a.HasLimit != b.HasLimit:
 		return a.HasLimit
-	}
-	if partRemaining(a) == partRemaining(b) {
+	case partRemaining(a) == partRemaining(b):
 		return a.Window > b.Window
 	}
 	return partRemaining(a) < partRemaining(b)
@@ -209,11 +207,8 @@ func pairByWindow(limits, remainders []policy) Header {
 	var best Header
 	for _, r := range remainders {
 		for _, l := range limits {
-			if r.window == 0 || r.window != l.window {
-				continue
-			}
 			h := Header{Limit: l.limit, HasLimit: true, Remaining: r.limit, HasRemaining: true, Window: l.window}
-			if refusesBefore(h, best) {
+			if sameWindow := r.window != 0 && r.window == l.window; sameWindow && refusesBefore(h, best) {
 				best = h
 			}
 		}
@@ -241,18 +236,10 @@ func pairFirst(limits, remainders []policy) Header {
 
 // readPerSecond reads what Azure's registry says: the calls left in this second, with a fraction, and no limit.
 func readPerSecond(field string) Header {
-	var h Header
-	h.setRemaining(number(field))
-	if h.HasRemaining {
-		h.Window = time.Second
+	if n, ok := number(field); ok {
+		return Header{Remaining: clampUnits(n), HasRemaining: true, Window: time.Second}
 	}
-	return h
-}
-
-func (h *Header) setRemaining(n int64, ok bool) {
-	if ok {
-		h.Remaining, h.HasRemaining = clampUnits(n), true
-	}
+	return Header{}
 }
 
 func clampUnits(n int64) core.Units { return core.Units(min(max(n, -maxUnits), maxUnits)) }

@@ -111,12 +111,7 @@ func (r *readings) Excuse(now time.Time) {
 }
 
 // Lag returns how long after a pull a reading surely contains it.
-func (r *readings) Lag() time.Duration {
-	if w := r.Window(); w > 0 {
-		return min(maxLag, w/12)
-	}
-	return maxLag
-}
+func (r *readings) Lag() time.Duration { return min(maxLag, r.logWindow()/12) }
 
 // Window returns the account's window, zero when unknown. With a declared rate it is the time that fills the burst.
 func (r *readings) Window() time.Duration {

@@ -75,9 +75,7 @@ func (s *spending) spend(now time.Time, workload string, units core.Units) {
 	s.spent.add(end, units)
 	if over := len(s.spent) - logBuckets; over > 0 {
 		// Merging old buckets into a newer one keeps the sum and can only delay when units leave the log.
-		for _, old := range s.spent[:over] {
-			s.spent[over].Units += old.Units
-		}
+		s.spent[over].Units += s.spent[:over].sum()
 		s.spent = slices.Delete(s.spent, 0, over)
 	}
 }

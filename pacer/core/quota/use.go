@@ -85,11 +85,13 @@ func (w byWorkload) makeRoom(edge time.Time) {
 	if len(w) < maxWorkloads {
 		return
 	}
-	named, others := w.largest(edge, maxWorkloads)
-	if least := named[len(named)-1]; len(others) < 2 {
-		w[""] = w[""].merged(least.spent)
-		delete(w, least.workload)
+	all := w.largestFirst(edge)
+	least := all[len(all)-1]
+	if least.workload == "" {
+		least = all[len(all)-2]
 	}
+	w[""] = w[""].merged(least.spent)
+	delete(w, least.workload)
 }
 
 func (w byWorkload) takeBack(workload string, units core.Units) {
@@ -115,9 +117,8 @@ type workloadUse struct {
 	spent    buckets
 }
 
-// largest returns up to n workloads that spent most after edge, and apart from them the others. The others include
-// those without a name.
-func (w byWorkload) largest(edge time.Time, n int) (named, others []workloadUse) {
+// largestFirst returns the workloads that spent something after edge. The one without a name comes last.
+func (w byWorkload) largestFirst(edge time.Time) []workloadUse {
 	all := make([]workloadUse, 0, len(w))
 	for workload, spent := range w {
 		if spent = spent.after(edge); len(spent) > 0 {
@@ -128,11 +129,7 @@ func (w byWorkload) largest(edge time.Time, n int) (named, others []workloadUse)
 		namedFirst := cmp.Compare(min(len(b.workload), 1), min(len(a.workload), 1))
 		return cmp.Or(namedFirst, cmp.Compare(b.units, a.units), cmp.Compare(a.workload, b.workload))
 	})
-	n = min(n, len(all))
-	if n > 0 && all[n-1].workload == "" {
-		n--
-	}
-	return all[:n], all[n:]
+	return all
 }
 
 // Use returns who spent what in the window that ends now, the largest first. If there are many, the last is the sum
@@ -140,22 +137,16 @@ func (w byWorkload) largest(edge time.Time, n int) (named, others []workloadUse)
 func (s *spending) Use(now time.Time) []Use {
 	edge := now.Add(-s.logWindow())
 	var all []Use
-	add := func(sum *Use, w workloadUse) {
+	for i, w := range s.used.window.largestFirst(edge) {
+		if i < maxNamed {
+			all = append(all, Use{Workload: w.workload})
+		} else if i == maxNamed {
+			all = append(all, Use{})
+		}
+		sum := &all[len(all)-1]
 		sum.Units += w.units
 		sum.Again += min(w.units, s.repeated.window[w.workload].after(edge).sum())
 		sum.Last = Later(sum.Last, w.spent[len(w.spent)-1].End)
-	}
-	named, others := s.used.window.largest(edge, maxNamed)
-	for _, w := range named {
-		all = append(all, Use{Workload: w.workload})
-		add(&all[len(all)-1], w)
-	}
-	rest := Use{}
-	for _, w := range others {
-		add(&rest, w)
-	}
-	if rest.Units > 0 {
-		all = append(all, rest)
 	}
 	return all
 }
@@ -164,21 +155,15 @@ func (s *spending) Use(now time.Time) []Use {
 func (s *spending) Day(now time.Time) Day {
 	edge, end := dayBefore(now), hourEnd(now)
 	day := Day{Others: addHours(nil, end, s.others.hourly.after(edge))}
-	add := func(sum *DayUse, w workloadUse) {
+	for i, w := range s.used.day.largestFirst(edge) {
+		if i < maxNamedOfDay {
+			day.Users = append(day.Users, DayUse{Workload: w.workload})
+		} else if i == maxNamedOfDay {
+			day.Users = append(day.Users, DayUse{})
+		}
+		sum := &day.Users[len(day.Users)-1]
 		sum.Hours = addHours(sum.Hours, end, w.spent)
 		sum.Again = addHours(sum.Again, end, s.repeated.day[w.workload].after(edge))
-	}
-	named, others := s.used.day.largest(edge, maxNamedOfDay)
-	for _, w := range named {
-		day.Users = append(day.Users, DayUse{Workload: w.workload})
-		add(&day.Users[len(day.Users)-1], w)
-	}
-	rest := DayUse{}
-	for _, w := range others {
-		add(&rest, w)
-	}
-	if len(rest.Hours) > 0 {
-		day.Users = append(day.Users, rest)
 	}
 	if len(day.Others)+len(day.Users) > 0 {
 		day.End = end
