@@ -109,7 +109,7 @@ plugins:
       - {scopeName: PriorityClass, operator: In, values: [system-node-critical, system-cluster-critical]}
 `
 
-func (c *Cluster) admissionArgs() ([]string, error) {
+func (c *site) admissionArgs() ([]string, error) {
 	config := c.path("admission.yaml")
 	if err := os.WriteFile(config, []byte(admissionConfig), 0o600); err != nil {
 		return nil, fmt.Errorf("writing the configuration of admission: %w", err)
@@ -136,7 +136,7 @@ rules:
 `
 
 // auditArgs returns the arguments that make the API server log writes.
-func (c *Cluster) auditArgs() ([]string, error) {
+func (c *site) auditArgs() ([]string, error) {
 	policy := c.path("audit-policy.yaml")
 	if err := os.WriteFile(policy, []byte(auditPolicy), 0o600); err != nil {
 		return nil, fmt.Errorf("writing the audit policy: %w", err)

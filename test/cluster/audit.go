@@ -28,7 +28,7 @@ type AuditEntry struct {
 }
 
 // Audit returns the writes that the API server has logged, oldest first.
-func (c *Cluster) Audit() ([]AuditEntry, error) {
+func (c *site) Audit() ([]AuditEntry, error) {
 	if err := c.checkControl(); err != nil {
 		return nil, err
 	}

@@ -27,6 +27,14 @@ var ErrNoControl = errors.New("this is an existing cluster; its nodes and networ
 
 // Cluster is one cluster. Its methods may be called from several goroutines.
 type Cluster struct {
+	site
+	api            *process
+	otherProcesses []*process
+	nodes          []*Node
+}
+
+// site is where a cluster stands: its folders, network and keys.
+type site struct {
 	log           io.Writer
 	logs          string
 	temporaryLogs bool // Stop removes the logs
@@ -35,22 +43,19 @@ type Cluster struct {
 	client        kubernetes.Interface
 
 	// The fields below are not set for an existing cluster.
-	slot           *slot.Slot
-	plan           plan
-	built          string // folder of the programs
-	bin            string // the same folder as the world sees it
-	builder        *binaries.Builder
-	world          *cell.Root
-	janitor        *janitor
-	dns            *nameServer
-	ca             *authority
-	options        Options
-	api            *process
-	otherProcesses []*process
+	slot    *slot.Slot
+	plan    plan
+	built   string // folder of the programs
+	bin     string // the same folder as the world sees it
+	builder *binaries.Builder
+	world   *cell.Root
+	janitor *janitor
+	dns     *nameServer
+	ca      *authority
+	options Options
 
-	mu       sync.Mutex
+	mu       sync.Mutex // also guards the nodes and processes of the cluster
 	egress   map[string]netip.Addr
-	nodes    []*Node
 	keepLogs bool
 }
 
@@ -76,10 +81,10 @@ func Prepare(ctx context.Context, config Config) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{
+	c := &Cluster{site: site{
 		log: config.Log, logs: config.LogsDir, slot: place, plan: plan{slot: place.Index},
 		built: built, builder: builder, egress: map[string]netip.Addr{},
-	}
+	}}
 	if err := c.prepare(ctx); err != nil {
 		return nil, errors.Join(c.fail(err), c.Stop())
 	}
@@ -141,12 +146,12 @@ func (c *Cluster) prepare(ctx context.Context) (err error) {
 }
 
 // path returns a path in the cluster's folder.
-func (c *Cluster) path(elements ...string) string {
+func (c *site) path(elements ...string) string {
 	return filepath.Join(append([]string{c.slot.Dir()}, elements...)...)
 }
 
 // fail keeps the logs and adds to the error where they are. A cancelled context is no failure.
-func (c *Cluster) fail(err error) error {
+func (c *site) fail(err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
@@ -155,14 +160,14 @@ func (c *Cluster) fail(err error) error {
 }
 
 // KeepLogs makes Stop leave the logs.
-func (c *Cluster) KeepLogs() {
+func (c *site) KeepLogs() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.keepLogs = true
 }
 
 // LogsDir returns the folder with the logs of all processes.
-func (c *Cluster) LogsDir() string { return c.logs }
+func (c *site) LogsDir() string { return c.logs }
 
 // Stop ends the cluster and removes everything from the machine. It may be called more than once,
 // and does nothing to an existing cluster.
@@ -216,14 +221,14 @@ func (c *Cluster) Failed() error {
 	return errors.Join(errs...)
 }
 
-func (c *Cluster) checkControl() error {
+func (c *site) checkControl() error {
 	if c.slot == nil {
 		return ErrNoControl
 	}
 	return nil
 }
 
-func (c *Cluster) logf(format string, args ...any) { fmt.Fprintf(c.log, format+"\n", args...) }
+func (c *site) logf(format string, args ...any) { fmt.Fprintf(c.log, format+"\n", args...) }
 
 // waitFor calls check until it succeeds, a process of the cluster ends, or ctx ends.
 func (c *Cluster) waitFor(ctx context.Context, goal string, check func(context.Context) error) error {
@@ -246,7 +251,7 @@ func (c *Cluster) waitFor(ctx context.Context, goal string, check func(context.C
 // Existing returns the cluster of a kubeconfig. It controls neither nodes nor network: methods that
 // need them return ErrNoControl, and Stop does nothing.
 func Existing(kubeconfig string) (*Cluster, error) {
-	c := &Cluster{log: io.Discard, kubeconfig: kubeconfig}
+	c := &Cluster{site: site{log: io.Discard, kubeconfig: kubeconfig}}
 	if err := c.loadKubeconfig(); err != nil {
 		return nil, err
 	}

@@ -102,7 +102,7 @@ const (
 )
 
 // writeKeys writes certificates, keys and the administrator's kubeconfig.
-func (c *Cluster) writeKeys() error {
+func (c *site) writeKeys() error {
 	holders := map[string]identity{
 		"admin": {user: "admin", groups: []string{"system:masters"}},
 		"api": {user: "kube-apiserver", hosts: []string{
@@ -133,7 +133,7 @@ func (c *Cluster) writeKeys() error {
 }
 
 // writeKubeconfig writes a kubeconfig for a client that reaches the API server at that address.
-func (c *Cluster) writeKubeconfig(file string, server netip.Addr, client certificatePair) error {
+func (c *site) writeKubeconfig(file string, server netip.Addr, client certificatePair) error {
 	config := clientcmdapi.Config{
 		Clusters: map[string]*clientcmdapi.Cluster{"pace": {
 			Server: "https://" + server.String(), CertificateAuthorityData: c.ca.pem,
@@ -148,7 +148,7 @@ func (c *Cluster) writeKubeconfig(file string, server netip.Addr, client certifi
 	return nil
 }
 
-func (c *Cluster) loadKubeconfig() (err error) {
+func (c *site) loadKubeconfig() (err error) {
 	if c.rest, err = clientcmd.BuildConfigFromFlags("", c.kubeconfig); err != nil {
 		return fmt.Errorf("reading kubeconfig: %w", err)
 	}
@@ -171,17 +171,17 @@ func (c *Cluster) awaitAccount(ctx context.Context) error {
 }
 
 // Kubeconfig returns the path of a kubeconfig with all rights.
-func (c *Cluster) Kubeconfig() string { return c.kubeconfig }
+func (c *site) Kubeconfig() string { return c.kubeconfig }
 
 // RESTConfig returns a client configuration with all rights.
-func (c *Cluster) RESTConfig() *rest.Config { return rest.CopyConfig(c.rest) }
+func (c *site) RESTConfig() *rest.Config { return rest.CopyConfig(c.rest) }
 
 // Client returns a client with all rights.
-func (c *Cluster) Client() kubernetes.Interface { return c.client }
+func (c *site) Client() kubernetes.Interface { return c.client }
 
 // ServerCertificate issues a certificate that all nodes trust, for a registry
 // or token service with these names or addresses.
-func (c *Cluster) ServerCertificate(hosts ...string) (tls.Certificate, error) {
+func (c *site) ServerCertificate(hosts ...string) (tls.Certificate, error) {
 	if err := c.checkControl(); err != nil {
 		return tls.Certificate{}, err
 	}

@@ -281,7 +281,7 @@ const serviceTimeout = 5 * time.Second
 
 // serviceAddress returns the address of a ready pod of a Service. There is no kube-proxy, so
 // clients must use the pod's port. An error means that nobody knows whether there is such a pod.
-func (c *Cluster) serviceAddress(namespace, name string) (address netip.Addr, found bool, err error) {
+func (c *site) serviceAddress(namespace, name string) (address netip.Addr, found bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), serviceTimeout)
 	defer cancel()
 	slices, err := c.client.DiscoveryV1().EndpointSlices(namespace).List(ctx, metav1.ListOptions{

@@ -11,13 +11,13 @@ import (
 )
 
 // script runs a shell script in the world and stops at the first error.
-func (c *Cluster) script(ctx context.Context, lines ...string) error {
+func (c *site) script(ctx context.Context, lines ...string) error {
 	_, err := c.world.Run(ctx, "sh", "-ec", strings.Join(lines, "\n"))
 	return err
 }
 
 // connect links the world to the machine and sets up its network.
-func (c *Cluster) connect(ctx context.Context) error {
+func (c *site) connect(ctx context.Context) error {
 	link := c.slot.Link()
 	for _, args := range []string{
 		fmt.Sprintf("link add %s type veth peer name uplink netns %d", link, c.world.PID()),
@@ -67,7 +67,7 @@ add rule ip pace out oifname "uplink" snat to ip saddr map @egress`
 
 // EgressAddress returns the source address that registries see for a group. The first call for a
 // group creates it.
-func (c *Cluster) EgressAddress(ctx context.Context, group string) (netip.Addr, error) {
+func (c *site) EgressAddress(ctx context.Context, group string) (netip.Addr, error) {
 	if err := c.checkControl(); err != nil {
 		return netip.Addr{}, err
 	}
@@ -162,7 +162,7 @@ func (n *Node) SetNameBroken(name string, broken bool) {
 // DropPodPort drops everything that the API server's machine sends to a port of any pod, as a
 // firewall may do: there is no answer and no refusal. drop=false ends that. Nodes still reach their
 // own pods.
-func (c *Cluster) DropPodPort(ctx context.Context, port int, drop bool) error {
+func (c *site) DropPodPort(ctx context.Context, port int, drop bool) error {
 	if err := c.checkControl(); err != nil {
 		return err
 	}

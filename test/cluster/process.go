@@ -27,7 +27,7 @@ type process struct {
 }
 
 // launch starts a program in a cell. Its output goes to a log with that name.
-func (c *Cluster) launch(ctx context.Context, host *cell.Cell, name string, args, env []string) (*process, error) {
+func (c *site) launch(ctx context.Context, host *cell.Cell, name string, args, env []string) (*process, error) {
 	p := &process{name: name, log: filepath.Join(c.logs, name+".log"), cell: host, done: make(chan struct{})}
 	pid, err := host.Start(ctx, cell.Process{Args: args, Env: append(c.environment(), env...), Log: p.log})
 	if err != nil {
@@ -40,7 +40,7 @@ func (c *Cluster) launch(ctx context.Context, host *cell.Cell, name string, args
 
 // environment returns the environment of every process. It has nothing of the caller's, whose
 // proxies and tokens are not for the cluster.
-func (c *Cluster) environment() []string {
+func (c *site) environment() []string {
 	return []string{"PATH=" + c.bin + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root"}
 }
 

@@ -167,7 +167,7 @@ func (c *Cluster) Build(ctx context.Context, pkg string) ([]byte, error) {
 
 // HostAddress returns the address on which a service of this process must listen for nodes and
 // pods.
-func (c *Cluster) HostAddress() netip.Addr {
+func (c *site) HostAddress() netip.Addr {
 	if c.slot == nil {
 		return netip.Addr{}
 	}
@@ -176,7 +176,7 @@ func (c *Cluster) HostAddress() netip.Addr {
 
 // SetHost makes a name resolve to an address on all nodes and in pods. The zero address removes the
 // name.
-func (c *Cluster) SetHost(name string, to netip.Addr) error {
+func (c *site) SetHost(name string, to netip.Addr) error {
 	if err := c.checkControl(); err != nil {
 		return err
 	}
@@ -186,7 +186,7 @@ func (c *Cluster) SetHost(name string, to netip.Addr) error {
 
 // Transport returns a transport that resolves names as SetHost says and trusts the cluster's CA. It
 // is for pushing images. For an existing cluster it is an ordinary transport.
-func (c *Cluster) Transport() *http.Transport {
+func (c *site) Transport() *http.Transport {
 	if c.slot == nil {
 		return new(http.Transport)
 	}

@@ -3,6 +3,7 @@ package engineworld
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -290,7 +291,7 @@ func (w *World) snapshot() engine.World {
 		account := r.account
 		add(engine.Event{Account: &account})
 	}
-	for _, i := range w.imageList() {
+	for _, i := range slices.SortedFunc(maps.Values(w.images), func(a, b *image) int { return cmp.Compare(a.name, b.name) }) {
 		if !i.unshaped {
 			add(engine.Event{Shape: &engine.ImageShape{Image: i.name, Manifests: i.manifests}})
 		}
@@ -322,15 +323,6 @@ func (w *World) accounts() []*registry {
 		out = append(out, r)
 	}
 	slices.SortFunc(out, func(a, b *registry) int { return cmp.Compare(a.account.ID, b.account.ID) })
-	return out
-}
-
-func (w *World) imageList() []*image {
-	out := make([]*image, 0, len(w.images))
-	for _, i := range w.images {
-		out = append(out, i)
-	}
-	slices.SortFunc(out, func(a, b *image) int { return cmp.Compare(a.name, b.name) })
 	return out
 }
 

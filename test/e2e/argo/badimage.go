@@ -29,7 +29,7 @@ func badImage(ctx context.Context, a argoStage, r *suite.Report) error {
 		return err
 	}
 	err = inOrder(ctx, a.creates(options{steps: gated, health: true}, 1),
-		a.says(1, []string{"state=failed", ": not found"}, "rollout", rolloutArg, "--allow-missing", "--image", "c0="+a.missingImage()))
+		a.says(1, []string{"state=failed", ": not found"}, "rollout", rolloutArg, "--allow-missing", "--image", "c0="+missingImage(a)))
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func badImageByPolicy(ctx context.Context, a argoStage, r *suite.Report) error {
 	if err != nil {
 		return err
 	}
-	if err := inOrder(ctx, a.creates(options{steps: notGated}, 1), a.updates(a.missingImage())); err != nil {
+	if err := inOrder(ctx, a.creates(options{steps: notGated}, 1), a.updates(missingImage(a))); err != nil {
 		return err
 	}
 	f, err := a.awaitAborted(ctx, w, r)
@@ -87,7 +87,7 @@ func badImageByPolicy(ctx context.Context, a argoStage, r *suite.Report) error {
 }
 
 // missingImage returns an image that does not exist.
-func (a argoStage) missingImage() string { return a.Host.Name() + "/web:typo" }
+func missingImage(a argoStage) string { return a.Host.Name() + "/web:typo" }
 
 // failure is the message of a failed pull, and when a pod first showed it.
 type failure struct {
@@ -134,7 +134,7 @@ func (a argoStage) firstFailure(ctx context.Context, w *stage.Witness) (failure,
 		var list corev1.EventList
 		err := a.Client.List(ctx, &list, client.InNamespace(a.Name))
 		for _, e := range list.Items {
-			_, words, failed := strings.Cut(e.Message, `Failed to pull image "`+a.missingImage()+`": `)
+			_, words, failed := strings.Cut(e.Message, `Failed to pull image "`+missingImage(a)+`": `)
 			if failed && strings.Contains(words, notFound) {
 				first.message = strings.TrimSpace(words)
 				return true, "", nil
