@@ -84,7 +84,7 @@ func (r *releaser) choose(d engine.Decision) []*start {
 		sharing := s.release.Count
 		s.ids = []core.PodID{id}
 		if step, ids, ok := tracker.StepOf(id); ok {
-			s.object, s.step, s.ids, sharing = tracker.RolloutOf(rolloutOf(step)), step, ids, 1
+			s.object, s.step, s.ids, sharing = tracker.RolloutOf(kube.OwnerOfStep(step)), step, ids, 1
 		}
 		for _, id := range s.ids {
 			chosen[id] = true
@@ -103,7 +103,10 @@ func (r *releaser) choose(d engine.Decision) []*start {
 	for _, freed := range tracker.Freed() {
 		add(kube.PodID(freed.Pod), start{object: freed.Pod, release: engine.Release{Reason: freed.Reason}})
 	}
-	together := podsTogether(d.Releases)
+	together := map[groupReason]int{} // a group may have several releases, one for each node that its pods go to
+	for _, release := range d.Releases {
+		together[groupReason{release.Group, release.Reason}] += release.Count
+	}
 	podsOf := tracker.Choosing(d, chosen)
 	for _, release := range d.Releases {
 		if len(starts) >= limit {
@@ -120,16 +123,6 @@ func (r *releaser) choose(d engine.Decision) []*start {
 type groupReason struct {
 	group  core.GroupID
 	reason core.Reason
-}
-
-// podsTogether counts the pods that start for the same reason. A group may have several releases, one for
-// each node that its pods go to.
-func podsTogether(releases []engine.Release) map[groupReason]int {
-	pods := map[groupReason]int{}
-	for _, release := range releases {
-		pods[groupReason{release.Group, release.Reason}] += release.Count
-	}
-	return pods
 }
 
 // destination returns where the pods of a release go.

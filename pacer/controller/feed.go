@@ -44,7 +44,7 @@ type change struct {
 func newFeed() *feed {
 	place := map[string]int{}
 	for i, kind := range changeOrder() {
-		place[kind] = i
+		place[kindOf(kind)] = i
 	}
 	return &feed{place: place, changes: map[changeKey]change{}, signal: make(chan struct{}, 1)}
 }

@@ -83,15 +83,8 @@ func update[T client.Object](known map[string]T, object T, gone bool) bool {
 
 // mayRuleAnew reports whether somebody changed what a PullBudget or PacePolicy says, or ordered it to pause or to resume.
 func mayRuleAnew(before, after client.Object) bool {
-	if before.GetGeneration() != after.GetGeneration() {
-		return true
-	}
-	for _, annotation := range []string{v1alpha1.AnnotationPaused, v1alpha1.AnnotationResumed} {
-		if before.GetAnnotations()[annotation] != after.GetAnnotations()[annotation] {
-			return true
-		}
-	}
-	return false
+	changed := func(order string) bool { return before.GetAnnotations()[order] != after.GetAnnotations()[order] }
+	return before.GetGeneration() != after.GetGeneration() || changed(v1alpha1.AnnotationPaused) || changed(v1alpha1.AnnotationResumed)
 }
 
 func invalidObjects(err error) (invalid []*kube.InvalidError) {

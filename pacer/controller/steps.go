@@ -38,10 +38,6 @@ type rolloutSteps struct {
 	patchedAt map[rolloutPatch]time.Time
 }
 
-func rolloutOf(step kube.Step) kube.Owner {
-	return kube.Owner{Kind: kube.RolloutKind, Namespace: step.Namespace, Name: step.Rollout}
-}
-
 // analysisRun returns the changed AnalysisRun. It returns false for other objects, and for runs that belong to no step
 // of a Rollout.
 func analysisRun(c change) (kube.Run, bool) {
@@ -98,7 +94,7 @@ func (s *rolloutSteps) observe(now time.Time, changes []change) {
 // asksAgain reports whether Argo will repeat a completed run: it ended without a result because we held its step, and
 // Argo paused the Rollout.
 func asksAgain(run kube.Run) bool {
-	return run.Unsure && run.Ours && run.Decision == kube.Wait
+	return run.Unsure && run.Told(kube.Wait)
 }
 
 // answer answers the steps that wait, from a decision.
@@ -149,7 +145,7 @@ func (s *rolloutSteps) pausedBy(step kube.Step, hold engine.Hold) string {
 	var annotations map[string]string
 	if budget := s.objects.budgetOf(hold.Account); budget != nil {
 		annotations = budget.Annotations
-	} else if rollout := s.objects.tracker.RolloutOf(rolloutOf(step)); rollout != nil {
+	} else if rollout := s.objects.tracker.RolloutOf(kube.OwnerOfStep(step)); rollout != nil {
 		annotations = rollout.GetAnnotations()
 	}
 	if annotations[v1alpha1.AnnotationPaused] == "" {
@@ -161,7 +157,7 @@ func (s *rolloutSteps) pausedBy(step kube.Step, hold engine.Hold) string {
 
 // badImage reports whether an image of a step cannot be pulled however long it waits, and what the kubelet says.
 func (s *rolloutSteps) badImage(step kube.Step, d engine.Decision) (string, bool) {
-	owner := rolloutOf(step)
+	owner := kube.OwnerOfStep(step)
 	for _, failing := range d.Failing {
 		if failing.Workload != owner.String() || failing.Revision != step.Hash || failing.State == feedback.OK {
 			continue
@@ -177,7 +173,7 @@ func (s *rolloutSteps) badImage(step kube.Step, d engine.Decision) (string, bool
 // health answers how the pulls of a revision do: abort if one of its images cannot be pulled, wait while a registry
 // throttles it, and allow otherwise.
 func (s *rolloutSteps) health(step kube.Step, d engine.Decision) argo.Answer {
-	tracker, owner := s.objects.tracker, rolloutOf(step)
+	tracker, owner := s.objects.tracker, kube.OwnerOfStep(step)
 	if rollout := tracker.RolloutOf(owner); rollout == nil || rollout.GetUID() != step.UID {
 		return argo.Hold(core.Unverified, argo.RetryLeader).Saying("no such rollout is known yet")
 	}

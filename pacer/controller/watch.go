@@ -24,11 +24,8 @@ import (
 // changeOrder returns the kinds whose changes a turn observes, in that order. An object is understood through
 // those before it: a node through its NodePool, a pod through its rules, its owner and its node, and a Rollout
 // through its pods.
-func changeOrder() (kinds []string) {
-	for _, object := range slices.Concat(karpenterKinds(), watchedKinds(), argoKinds()) {
-		kinds = append(kinds, kindOf(object))
-	}
-	return kinds
+func changeOrder() []client.Object {
+	return slices.Concat(karpenterKinds(), watchedKinds(), argoKinds())
 }
 
 // watchedKinds returns an empty object of each kind that every cluster has and that the turn watches.

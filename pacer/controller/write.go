@@ -37,7 +37,7 @@ func (w *writer) releasePod(ctx context.Context, pod *corev1.Pod, letting gate.L
 		pod = w.nominate(ctx, pod, letting.Node)
 	}
 	err := w.tryReleasePod(ctx, pod, letting)
-	saysWhere := len(letting.Hostnames) > 0 || letting.Wave != ""
+	saysWhere := len(letting.Hostnames) > 0
 	if !isRefusal(err) || errors.Is(err, errForeignGate) || !saysWhere {
 		return err
 	}

@@ -8,16 +8,12 @@ import (
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
+// These are an Argo Rollout, a step of it, the AnalysisRun of a step, a way around our gate, and what notices that.
 type (
-	// Rollout is an Argo Rollout: its steps, and how far it is.
-	Rollout = rollouts.Rollout
-	// Step is a step of a Rollout's revision, where a caller of our gate waits.
-	Step = rollouts.Step
-	// Run is an AnalysisRun of a step of a Rollout.
-	Run = rollouts.Run
-	// Bypass is a way to make pods of a Rollout without permission of our gate.
-	Bypass = rollouts.Bypass
-	// Bypasses finds out from changes of Rollouts and their runs that a gate was bypassed.
+	Rollout  = rollouts.Rollout
+	Step     = rollouts.Step
+	Run      = rollouts.Run
+	Bypass   = rollouts.Bypass
 	Bypasses = rollouts.Bypasses
 )
 

@@ -289,5 +289,5 @@ func (t *groupTracker) announceOverride(p *trackedPod, atOnce bool) {
 
 // checkSteps updates the steps of a Rollout after the Rollout or its pods changed.
 func (t *groupTracker) checkSteps(now time.Time, owner Owner) {
-	t.steps.Check(now, func(s rollouts.Step) bool { return stepOwner(s) == owner })
+	t.steps.Check(now, func(s rollouts.Step) bool { return OwnerOfStep(s) == owner })
 }

@@ -125,8 +125,8 @@ func sortedOwners[V any](owners map[Owner]V) []Owner {
 	})
 }
 
-// stepOwner returns the Rollout of a step.
-func stepOwner(s rollouts.Step) Owner {
+// OwnerOfStep returns the Rollout of a step.
+func OwnerOfStep(s rollouts.Step) Owner {
 	return Owner{Kind: rollouts.Kind, Namespace: s.Namespace, Name: s.Rollout}
 }
 

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -43,8 +44,7 @@ func (s Station) Covers(n *corev1.Node) bool {
 // Stations returns where probes must run, sorted by name. Only accounts that the registry counts by
 // address need one: a declared limit is not read, and a limit by user is the same from everywhere.
 func Stations(budgets []v1alpha1.PullBudget) []Station {
-	seen := map[string]bool{}
-	var out []Station
+	stations := map[string]Station{}
 	for i := range budgets {
 		spec := &budgets[i].Spec
 		b, err := newBudget(&budgets[i])
@@ -58,11 +58,9 @@ func Stations(budgets []v1alpha1.PullBudget) []Station {
 		for _, r := range b.onNodes {
 			s.Nodes = append(s.Nodes, corev1.NodeSelectorRequirement{Key: r.Key, Operator: corev1.NodeSelectorOperator(r.Operator), Values: r.Values})
 		}
-		if name := s.Name(); !seen[name] {
-			seen[name] = true
-			out = append(out, s)
+		if _, known := stations[s.Name()]; !known {
+			stations[s.Name()] = s
 		}
 	}
-	slices.SortFunc(out, func(a, b Station) int { return cmp.Compare(a.Name(), b.Name()) })
-	return out
+	return slices.SortedFunc(maps.Values(stations), func(a, b Station) int { return cmp.Compare(a.Name(), b.Name()) })
 }

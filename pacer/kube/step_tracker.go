@@ -107,12 +107,12 @@ func (t *stepTracker) Run(now time.Time, r rollouts.Run, gone bool) []engine.Eve
 func (t *stepTracker) Paused() map[Owner][]rollouts.Run {
 	out := map[Owner][]rollouts.Run{}
 	for s, run := range t.unsure {
-		r := t.rollouts[stepOwner(s)]
+		r := t.rollouts[OwnerOfStep(s)]
 		switch {
 		case r == nil || !r.HasRevisionOf(s) || r.Aborted:
 			delete(t.unsure, s)
 		case r.Inconclusive && (s.Index == rollouts.StepHealth || r.IsAt(s)):
-			out[stepOwner(s)] = append(out[stepOwner(s)], run)
+			out[OwnerOfStep(s)] = append(out[OwnerOfStep(s)], run)
 		}
 	}
 	return out

@@ -49,13 +49,13 @@ func (f *workloadFacts) Unprepared() []*appsv1.Deployment {
 		if len(g.held) == 0 || w.deployment == nil || w.Settled || f.altered[g.owner] || g.announced.Lane != engine.LaneNormal {
 			continue
 		}
-		held[g.owner] = held[g.owner] || len(f.HeldPods(id)) > 0 && f.mayHold(w)
+		if !held[g.owner] && len(f.HeldPods(id)) > 0 && f.mayHold(w) {
+			held[g.owner] = true
+		}
 	}
 	var out []*appsv1.Deployment
 	for _, owner := range sortedOwners(held) {
-		if held[owner] {
-			out = append(out, f.workloads[owner].deployment)
-		}
+		out = append(out, f.workloads[owner].deployment)
 	}
 	return out
 }

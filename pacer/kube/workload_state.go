@@ -139,7 +139,7 @@ func (s *workloadState) Copies() []*appsv1.ReplicaSet {
 // stepProgress returns how far the Rollout is with a step. A Rollout that goes back no longer needs
 // the step.
 func (s *workloadState) stepProgress(step rollouts.Step) intake.Progress {
-	r := s.rollouts[stepOwner(step)]
+	r := s.rollouts[OwnerOfStep(step)]
 	if r == nil {
 		return intake.Progress{}
 	}
@@ -156,7 +156,7 @@ func (s *workloadState) stepProgress(step rollouts.Step) intake.Progress {
 // stepPod returns the pod that stands for pod i of a step, as far as it is known. It is held while
 // the step is. Afterwards it is a pod on its way to a node.
 func (s *workloadState) stepPod(c *intake.Claim[rollouts.Step], i int) *corev1.Pod {
-	template := &s.rollouts[stepOwner(c.Step)].Template
+	template := &s.rollouts[OwnerOfStep(c.Step)].Template
 	if r := s.sets[setOfStep(c.Step)]; r != nil && r.Template != nil {
 		template = r.Template // the Rollout may only refer to a Deployment
 	}

@@ -1,6 +1,7 @@
 package prepull
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -47,11 +48,7 @@ type outcome struct {
 
 func (o *outcome) finished() bool { return o.Nodes > 0 && o.Ready == o.Nodes }
 
-func (o *outcome) noteRefusal(err error) {
-	if o.refused == nil {
-		o.refused = err
-	}
-}
+func (o *outcome) noteRefusal(err error) { o.refused = cmp.Or(o.refused, err) }
 
 const (
 	// maxFailures is how many failures a status lists.

@@ -3,15 +3,14 @@ package prepull
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -42,6 +41,7 @@ type causeError struct {
 }
 
 func (e *causeError) Error() string { return e.err.Error() }
+
 func (e *causeError) Unwrap() error { return e.err }
 
 func cause(reason, format string, args ...any) error {
@@ -176,13 +176,10 @@ func (p *plan) apply(spec *v1alpha1.PrePullSpec) error {
 	}
 	p.pods.Tolerations = append(p.pods.Tolerations, spec.Tolerations...)
 	p.pods.ImagePullSecrets = append(p.pods.ImagePullSecrets, spec.ImagePullSecrets...)
-	if p.pods.NodeSelector == nil {
-		p.pods.NodeSelector = map[string]string{}
-	}
-	maps.Copy(p.pods.NodeSelector, spec.NodeSelector)
+	p.pods.NodeSelector = labels.Merge(p.pods.NodeSelector, spec.NodeSelector)
 	p.images = imagesOf(&p.pods)
 	if len(p.images) == 0 {
-		return &causeError{reasonInvalid, errors.New("there is no image to pull")}
+		return cause(reasonInvalid, "there is no image to pull")
 	}
 	return nil
 }

@@ -134,11 +134,7 @@ func (p *Prober) begin(id core.AccountID, budget *v1alpha1.PullBudget, now time.
 // probe asks once, or twice in a row, and delivers all answers together.
 func (p *Prober) probe(ctx context.Context, due engine.Probe, egress string, budget *v1alpha1.PullBudget, repository string) {
 	var readings []engine.Event
-	asks := 1
-	if due.Twice {
-		asks = 2
-	}
-	for range asks {
+	for len(readings) == 0 || due.Twice && len(readings) == 1 {
 		answer, err := p.send(ctx, due.Account, egress, budget, repository)
 		p.logProblem(ctx, due.Account, budget, answer, err)
 		if answer == nil || ctx.Err() != nil {

@@ -3,10 +3,13 @@ package kube
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -113,4 +116,46 @@ func withoutHash(labels map[string]string) map[string]string {
 	out := maps.Clone(labels)
 	delete(out, appsv1.DefaultDeploymentUniqueLabelKey)
 	return out
+}
+
+// HasDeadline reports whether a Job must end within some time after its start. That time runs while
+// its pods are held.
+func HasDeadline(j *batchv1.Job) bool { return j.Spec.ActiveDeadlineSeconds != nil }
+
+// JobPods returns how many pods a Job runs at once, at most.
+func JobPods(j *batchv1.Job) int {
+	wanted := int(ptr.Deref(j.Spec.Parallelism, 1))
+	if j.Spec.Completions != nil {
+		wanted = min(wanted, int(*j.Spec.Completions-j.Status.Succeeded))
+	}
+	return max(wanted, 0)
+}
+
+// jobEnded reports whether a Job is complete or has failed.
+func jobEnded(j *batchv1.Job) bool {
+	return slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool {
+		return (c.Type == batchv1.JobComplete || c.Type == batchv1.JobFailed) && c.Status == corev1.ConditionTrue
+	})
+}
+
+// DueJob is a Job that must be changed, since its pods are held or no longer are.
+type DueJob struct {
+	*batchv1.Job
+	// Since is when the first held pod was created. Until is when the last hold ends, as far as is
+	// known. Zero: no pod is held.
+	Since, Until time.Time
+}
+
+// Settle changes a Job to what it must be at now.
+func (d DueJob) Settle(next *batchv1.Job, now time.Time) {
+	switch {
+	case gate.Unsuspend(next): // the Job makes its pods, and each is held by itself
+	case d.Since.IsZero():
+		gate.EndHolds(next, now)
+	default:
+		gate.Lengthen(next, d.Since, d.Until)
+	}
+	if jobEnded(next) {
+		delete(next.Annotations, v1alpha1.AnnotationSaved)
+	}
 }
