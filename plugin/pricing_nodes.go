@@ -139,21 +139,9 @@ func upgradeSteps(in kube.ToQuoteNodes) (steps []view.UpgradeStep) {
 	if !in.Turning {
 		return nil
 	}
-	all := in.Present[:min(in.Count, len(in.Present))]
-	size := max(1, (len(all)+shownSteps-1)/shownSteps)
-	pods := map[string][]corev1.Pod{} // by node; those on other nodes would only take time
-	for i := range in.Pods {
-		pods[in.Pods[i].Spec.NodeName] = append(pods[in.Pods[i].Spec.NodeName], in.Pods[i])
-	}
-	in.Pods = pods[""]
-	for count := size; count < len(all)+size; count += size {
-		for _, n := range all[count-size : min(count, len(all))] {
-			in.Pods = append(in.Pods, pods[n.Name]...)
-		}
-		in.Count = min(count, len(all))
-		in.Present = all[:in.Count]
-		q := kube.QuoteNodes(in)
-		step := view.UpgradeStep{Nodes: in.Count, Verdict: q.Verdict, Ready: cluster.Window(&q.Finish)}
+	size := max(1, (min(in.Count, len(in.Present))+shownSteps-1)/shownSteps)
+	for _, q := range kube.QuoteFirstNodes(in, size) {
+		step := view.UpgradeStep{Nodes: int(q.Nodes), Verdict: q.Verdict, Ready: cluster.Window(&q.Finish)}
 		if last := len(steps) - 1; last >= 0 && steps[last].Verdict == step.Verdict && steps[last].Ready == step.Ready {
 			steps[last] = step
 		} else {

@@ -68,22 +68,54 @@ const youngNode = 10 * time.Minute
 // for them, without those that they have from the start. Pulls of new nodes go before those of
 // pods, so all free units count.
 func QuoteNodes(in ToQuoteNodes) NodesQuote {
-	in.Rules = cmp.Or(in.Rules, &Rules{})
-	q := nodesQuoting{
-		quoting:     newQuoting(ToQuote{Budgets: in.Budgets, Class: core.ClassNodeCritical, Now: in.Now, Turning: in.Turning}, 0, in.Count),
-		nodes:       in,
-		node:        in.Node.ready(),
-		fleet:       FleetOf(in.Present, in.Pods),
-		podsWanting: map[core.Image]int{},
+	q := newNodesQuoting(in)
+	for i := range in.Pods {
+		q.addPod(&in.Pods[i])
 	}
+	return q.price(in.Count, in.Present)
+}
+
+// QuoteFirstNodes returns what it costs to replace the first step of the present nodes, the first two steps, and so on up
+// to Count. It reads each pod once.
+func QuoteFirstNodes(in ToQuoteNodes, step int) (quotes []NodesQuote) {
+	q, podsOn := newNodesQuoting(in), map[string][]*corev1.Pod{}
+	for i := range in.Pods {
+		podsOn[in.Pods[i].Spec.NodeName] = append(podsOn[in.Pods[i].Spec.NodeName], &in.Pods[i])
+	}
+	for _, p := range podsOn[""] {
+		q.addPod(p)
+	}
+	replaced := in.Present[:min(in.Count, len(in.Present))]
+	for i := range replaced {
+		for _, p := range podsOn[replaced[i].Name] {
+			q.addPod(p)
+		}
+		if count := i + 1; count%step == 0 || count == len(replaced) {
+			quotes = append(quotes, q.price(count, replaced[:count]))
+		}
+	}
+	return quotes
+}
+
+// newNodesQuoting begins a quote with the images of DaemonSets.
+func newNodesQuoting(in ToQuoteNodes) *nodesQuoting {
+	in.Rules = cmp.Or(in.Rules, &Rules{})
+	q := &nodesQuoting{nodes: in, node: in.Node.ready(), fleet: FleetOf(in.Present, in.Pods), podsWanting: map[core.Image]int{}}
 	labels := map[string]map[string]string{}
 	for i := range in.Namespaces {
 		labels[in.Namespaces[i].Name] = in.Namespaces[i].Labels
 	}
-	bundle := ToBundle{Node: in.Node, DaemonSets: in.DaemonSets, Rules: in.Rules, NamespaceLabels: func(namespace string) map[string]string { return labels[namespace] }}
-	q.bundle = BundleOf(bundle)
+	q.toBundle = ToBundle{Node: in.Node, DaemonSets: in.DaemonSets, Rules: in.Rules, NamespaceLabels: func(namespace string) map[string]string { return labels[namespace] }}
+	q.bundle = BundleOf(q.toBundle)
 	q.daemonImages = len(q.bundle.Images)
-	q.addPods(bundle)
+	return q
+}
+
+// price returns the quote for so many new nodes, with the pods that were added so far.
+func (q *nodesQuoting) price(count int, present []corev1.Node) NodesQuote {
+	q.nodes.Count, q.nodes.Present, q.workloads = count, present, nil
+	in := q.nodes
+	q.quoting = newQuoting(ToQuote{Budgets: in.Budgets, Class: core.ClassNodeCritical, Now: in.Now, Turning: in.Turning}, 0, count)
 	q.askAboutNodes()
 	answer := engine.Quote(in.Now, q.question)
 	for i := range q.bundle.Images {
@@ -122,6 +154,7 @@ type nodesQuoting struct {
 	// bundle has first the images that every new node pulls for its DaemonSets, then those of pods
 	// that come to it.
 	bundle       Bundle
+	toBundle     ToBundle
 	daemonImages int                // how many of the images are those of DaemonSets
 	podsWanting  map[core.Image]int // how many pods pull an image
 
@@ -180,28 +213,24 @@ func (q *nodesQuoting) movesToNew(p *corev1.Pod) bool {
 	return q.nodes.Replaced && n != nil && n.object != nil
 }
 
-// addPods adds the images of pods that come to the new nodes: those that find no room now, and
-// those of replaced nodes.
-func (q *nodesQuoting) addPods(in ToBundle) {
-	for i := range q.nodes.Pods {
-		p := &q.nodes.Pods[i]
-		moves := q.movesToNew(p)
-		comes := moves || podPhase(p) == engine.PodUnschedulable
-		if !Moves(p) || p.DeletionTimestamp != nil || !comes || len(p.Spec.SchedulingGates) > 0 {
-			continue
-		}
-		if c, target := podConstraints(&p.Spec); target != "" || !c.fits(q.node) {
-			continue
-		}
-		if moves {
-			q.moving++
-		} else {
-			q.waiting++
-		}
-		for _, pull := range Pulls(&p.Spec) {
-			q.bundle.add(in.image(pull, &p.Spec, p.Namespace, q.node), OwnerOf(p))
-			q.podsWanting[pull.Image]++
-		}
+// addPod adds the images of a pod if it comes to the new nodes: it finds no room now, or its node is replaced.
+func (q *nodesQuoting) addPod(p *corev1.Pod) {
+	moves := q.movesToNew(p)
+	comes := moves || podPhase(p) == engine.PodUnschedulable
+	if !Moves(p) || p.DeletionTimestamp != nil || !comes || len(p.Spec.SchedulingGates) > 0 {
+		return
+	}
+	if c, target := podConstraints(&p.Spec); target != "" || !c.fits(q.node) {
+		return
+	}
+	if moves {
+		q.moving++
+	} else {
+		q.waiting++
+	}
+	for _, pull := range Pulls(&p.Spec) {
+		q.bundle.add(q.toBundle.image(pull, &p.Spec, p.Namespace, q.node), OwnerOf(p))
+		q.podsWanting[pull.Image]++
 	}
 }
 

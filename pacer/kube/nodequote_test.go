@@ -203,3 +203,25 @@ func TestNodesAtOnce(t *testing.T) {
 		}
 	}
 }
+
+// TestQuoteFirstNodes: each step costs what those nodes cost alone, with their pods and those that wait for room.
+func TestQuoteFirstNodes(t *testing.T) {
+	t.Parallel()
+	in := ToQuoteNodes{Budgets: []v1alpha1.PullBudget{nodeBudget(8)}, Now: start, Turning: true, Replaced: true, Count: 7,
+		DaemonSets: []*appsv1.DaemonSet{agentOf("net", "acme/net:1")}, Pods: []corev1.Pod{roomless(99)}}
+	in.Rules = mustRules(t, in.Budgets)
+	for i := range 9 {
+		name := fmt.Sprint("old-", i)
+		in.Present = append(in.Present, *makeNode(name, lists("registry.k8s.io/pause:3.10")))
+		in.Pods = append(in.Pods, *makePod("1", i, running(name), func(p *corev1.Pod) { p.Spec.Containers[0].Image = fmt.Sprint("acme/app:", i/2) }))
+	}
+	var want []NodesQuote
+	for _, count := range []int{3, 6, 7} {
+		first := in
+		first.Count, first.Present, first.Pods = count, in.Present[:count], in.Pods[:1+count]
+		want = append(want, QuoteNodes(first))
+	}
+	if diff := cmp.Diff(want, QuoteFirstNodes(in, 3)); diff != "" {
+		t.Errorf("(-alone +in steps):\n%s", diff)
+	}
+}
