@@ -3,6 +3,7 @@ package simulate_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -11,7 +12,7 @@ import (
 )
 
 // morning returns a cluster whose services grow at once or in steps, while an autoscaler adds nodes. On every fourth one a
-// mirror keeps the limit away.
+// mirror keeps the limit away. On those before it nodes have room and Pace may use 20 pulls an hour in waves, so that pods are later.
 func morning(seed uint64) string {
 	draw := rand.New(rand.NewPCG(seed, 1))
 	between := func(low, high int) int { return low + draw.IntN(high-low+1) }
@@ -28,6 +29,10 @@ func morning(seed uint64) string {
 		option = "  mirrors: [{name: cache, for: [hub], singleFlight: true}]\n"
 	}
 	few := pods/room*5/4 + 3
+	if seed%4 == 3 {
+		few += pods * growth / room
+		option = "  policies: [{name: none, unpaced: {}}, {name: pace, pace: {policy: {waves: {size: 1}}, budgets: {hub: {share: {maxPerWindow: 20}}}}}]\n"
+	}
 	return fmt.Sprintf(`
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
@@ -45,25 +50,26 @@ spec:
 // are compared after 30 s more on both sides. The first three lines must speak of each.
 func TestTheFirstLinesSayWhatIsWorse(t *testing.T) {
 	t.Parallel()
-	found := 0
+	found := map[string]bool{}
 	for seed := range uint64(12) {
 		r := run(t, decoded(t, morning(seed)), simulate.Options{})
 		alone, pace := r.Policies[0], r.Policies[1]
 		first := strings.Join(r.Answer()[:min(3, len(r.Answer()))], "\n")
 		expect := func(worse bool, words, what string) {
-			if worse {
-				found++
+			if !worse {
+				return
 			}
-			if worse && !strings.Contains(first, words) {
+			if found[words] = true; !regexp.MustCompile(words).MatchString(first) {
 				t.Errorf("morning %d: %s, and nobody learns of it:\n%s", seed, what, first)
 			}
 		}
 		a, b := alone.PodReadySeconds, pace.PodReadySeconds
 		for name, waits := range map[string][2]*float64{"mean": {a.Mean, b.Mean}, "p90": {a.P90, b.P90}, "longest": {a.Max, b.Max}} {
 			if waits[0] != nil && waits[1] != nil {
-				expect((*waits[1]+30)/(*waits[0]+30) > 1.05, " wait", fmt.Sprintf("the %s wait is %s instead of %s", name, report.Span(waits[1]), report.Span(waits[0])))
+				expect((*waits[1]+30)/(*waits[0]+30) > 1.05, "Worse with Pace: [^;\n]*wait", fmt.Sprintf("the %s wait is %s instead of %s", name, report.Span(waits[1]), report.Span(waits[0])))
 			}
 		}
+		expect(pace.ThrottledAttempts > alone.ThrottledAttempts, "refused instead of", "more pulls are refused")
 		restarts, before := int64(0), int64(0)
 		for i, w := range pace.Workloads {
 			restarts, before = restarts+w.Restarts, before+alone.Workloads[i].Restarts
@@ -71,7 +77,7 @@ func TestTheFirstLinesSayWhatIsWorse(t *testing.T) {
 		}
 		expect(float64(restarts) > 1.05*float64(before), "restarts", fmt.Sprintf("%d restarts instead of %d", restarts, before))
 	}
-	if found == 0 {
-		t.Error("nothing is worse on any morning: this test shows nothing")
+	if len(found) < 3 {
+		t.Errorf("only this is worse on any morning, so the test shows too little: %v", found)
 	}
 }

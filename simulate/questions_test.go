@@ -123,3 +123,29 @@ func TestARunGoesOnUntilImagesAreThere(t *testing.T) {
 		t.Errorf("%d pulls in half an hour, want those of one window", p.Pulls)
 	}
 }
+
+// TestTheAnswerNamesWhatLimits: each file is short of one thing only.
+func TestTheAnswerNamesWhatLimits(t *testing.T) {
+	t.Parallel()
+	const nodes, cold = "nodePools: [{name: p, nodes: 5}], ", "workloads: [{name: app, count: 10, replicas: 1, cold: true}]"
+	const images = "workloads: [{name: app, count: 30}], timeline: [{at: 1h, prePull: {workload: app, nodes: 100%}}], "
+	for spec, want := range map[string]string{
+		"nodePools: [{name: p, nodes: 1}], workloads: [{name: job, kind: Job, replicas: 50, imagePullPolicy: Always, cold: true}]":       "What limits you: each kubelet's own rate",
+		"nodePools: [{name: p, nodes: 5, nic: 10Mbps}], " + cold:                                                                         "What limits you: how fast images reach nodes (network",
+		"nodePools: [{name: p, nodes: 1, podsPerNode: 4, warm: [app]}], workloads: [{name: app, replicas: 9, cold: true}]":               "What limits you: nodes",
+		"nodePools: [{name: p, nodes: 20, warm: [app]}], workloads: [{name: app, replicas: 2000, cold: true}]":                           "What limits you: how fast the control plane",
+		nodes + "workloads: [{name: app}], timeline: [{at: 0s, scale: {workload: app, replicas: 500}}]":                                  "What limits you: how fast the control plane",
+		nodes + "workloads: [{name: app, replicas: 5, cold: true, startup: {constant: 3m}}]":                                             "What limits you: how long the applications take",
+		nodes + cold + ", faults: [{at: 0s, for: 30m, outage: {registry: hub, mode: Timeout}}]":                                          "What limits you: a registry that does not answer",
+		nodes + cold + ", horizon: 1h, registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 0, window: 1h}]}]": "What limits you: a registry that refuses",
+		nodes + cold + ", policies: [{name: none, unpaced: {}}, {name: pace, pace: {budgets: {hub: {share: {maxPerWindow: 4}}}}}]":       "What limits you: Pace itself",
+		// 150 pulls at 100 an hour: the last one begins an hour after the first.
+		nodes + images + "horizon: 90m":     "images are still missing after 1 hour 30 minutes",
+		nodes + images + "options: [peers]": "the last image is there after 1 hour",
+	} {
+		answer := run(t, decoded(t, "{apiVersion: pullpace.dev/v1alpha1, kind: Scenario, metadata: {name: short}, spec: {"+spec+"}}"), simulate.Options{}).Answer()
+		if all := strings.Join(answer, "\n"); !strings.Contains(strings.Join(answer[:min(3, len(answer))], "\n"), want) || strings.Contains(all, "less than a second") {
+			t.Errorf("%s\nwant %q in\n%s", spec, want, all)
+		}
+	}
+}

@@ -23,7 +23,7 @@ func figuresOf(spec *scenario.Spec, p scenario.Policy, out *model.Outcome) repor
 	}, bound(spec, p, out.Due))
 	figures.BeganSeconds, figures.LongestHoldSeconds = out.Began.Seconds(), out.LongestHold.Seconds()
 	figures.Alone, figures.Paced = p.Unpaced != nil, p.Pace != nil
-	figures.Start, figures.Waits = spec.Start, out.Waits
+	figures.Start, figures.Waits, figures.BroughtSeconds = spec.Start, out.Waits, report.Seconds(out.Brought)
 	if out.Longest.WaitedSeconds > 0 {
 		figures.LongestWait = &out.Longest
 	}

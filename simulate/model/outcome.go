@@ -22,6 +22,8 @@ type Outcome struct {
 	// NodesReady is when the last node that joined in the run had all pods of its DaemonSets. It is zero if no node
 	// joined, and negative if one still lacks some.
 	NodesReady time.Duration
+	// Brought is when the last image that came ahead was on its node. It is negative if the pacer was not done.
+	Brought time.Duration
 	// LongestHold is how long the pacer held a pod or a node at most.
 	LongestHold time.Duration
 	// Pulls counts successful cold pulls.
@@ -77,13 +79,26 @@ func (p *pod) waited(w *World, cause report.Cause, d time.Duration) {
 
 // endBackOff counts how long a pod was in back-off after its last failed pull.
 func (p *pod) endBackOff(w *World) {
-	cause := report.ForLimit
-	if p.failed == QPSExceeded {
-		cause = report.ForKubelet
-	}
 	if p.backoffLevel > 0 {
-		p.waited(w, cause, w.now.Sub(p.failedAt))
+		p.waited(w, p.waitsOn(), w.now.Sub(p.failedAt))
 	}
+}
+
+// waitsOn returns what a pod that is not Ready waits for now.
+func (p *pod) waitsOn() report.Cause {
+	switch {
+	case p.phase == PodPending:
+		return report.ForNode
+	case p.phase == PodPulled:
+		return report.ForStart
+	case p.phase == PodBinding && p.backoffLevel == 0:
+		return report.ForImages
+	case p.phase == PodGated || p.failed == Throttled:
+		return report.ForLimit
+	case p.failed == QPSExceeded:
+		return report.ForKubelet
+	}
+	return report.ForRegistry
 }
 
 // noteWait remembers the pod if it waited longer than any before.
@@ -251,7 +266,11 @@ func (w *World) outcome() *Outcome {
 		if p.counted() && p.phase != PodRunning && p.phase != PodDeleted {
 			p.noteWait(w)
 			p.plane(w).out.Unfinished++
+			o.Waits[p.waitsOn()] += w.horizon.Sub(p.created).Seconds()
 		}
+	}
+	if w.pacerWants() {
+		o.Brought = -1
 	}
 	if len(o.ReadyAt)+o.Unfinished == 0 && len(w.spec.Timeline) > 0 {
 		o.Began = w.spec.Timeline[0].At // no pod was wanted, but perhaps images

@@ -76,7 +76,11 @@ func (c *plane) schedule(w *World) {
 		*queue = (*queue)[1:]
 		delete(c.preferred, id)
 		c.binder.take(w.now)
-		w.pods[id].waited(w, report.ForNode, w.now.Sub(w.pods[id].created)-w.pods[id].heldFor)
+		cause := report.ForNode
+		if queue == &c.queue { // it found room at its first turn
+			cause = report.ForControlPlane
+		}
+		w.pods[id].waited(w, cause, w.now.Sub(w.pods[id].created)-w.pods[id].heldFor)
 		l.add(w, n, 1)
 		n.makeRoom(-1)
 		id.startOn(w, n)

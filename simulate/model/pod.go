@@ -161,6 +161,8 @@ func (id PodID) becomeReady(w *World) {
 		p.noteWait(w)
 	}
 	switch n := w.nodes[p.node]; {
+	case p.flags&podAhead != 0:
+		w.out.Brought = time.Duration(w.now)
 	case p.flags&podDaemon == 0:
 		n.stopIdle(w)
 	case p.counted() && n.missing > 0:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/simulate/kernel"
+	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -23,7 +24,8 @@ type workload struct {
 	made      int32       // pods so far
 	changedAt kernel.Time // by the timeline
 	dirty     bool
-	queued    bool    // in plane.creating
+	queued    bool // in plane.creating
+	queuedAt  kernel.Time
 	canary    *canary // only for Argo Rollouts
 	spread
 	crowding
@@ -112,7 +114,7 @@ func (l *workload) sync(w *World) {
 		l.retireOldSets(w)
 	}
 	if _, lack := l.missing(); !l.queued && lack > 0 {
-		l.queued = true
+		l.queued, l.queuedAt = true, w.now
 		l.plane.creating = append(l.plane.creating, l)
 	}
 }
@@ -193,6 +195,7 @@ func (c *plane) create(w *World) {
 			return
 		}
 		c.creator.take(w.now)
+		w.out.Waits[report.ForControlPlane] += w.now.Sub(l.queuedAt).Seconds()
 		if l.canary != nil {
 			l.markDirty(w) // a step may be done now
 		}

@@ -142,10 +142,14 @@ func (w *World) run() {
 // on until it wants nothing, or until the horizon.
 type Wanter interface{ Wants() bool }
 
+func (w *World) pacerWants() bool {
+	wanter, ok := w.pacer.(Wanter)
+	return ok && wanter.Wants()
+}
+
 // isOver reports whether nothing can change any more.
 func (w *World) isOver() bool {
-	wanter, ok := w.pacer.(Wanter)
-	return w.notReady == 0 && w.entriesLeft == 0 && !(ok && wanter.Wants()) &&
+	return w.notReady == 0 && w.entriesLeft == 0 && !w.pacerWants() &&
 		!slices.ContainsFunc(w.planes, func(c *plane) bool { return len(c.creating) > 0 }) &&
 		!slices.ContainsFunc(w.pools, func(p *pool) bool { return p.booting > 0 || p.held > 0 }) &&
 		!slices.ContainsFunc(w.workloads, (*workload).underway)

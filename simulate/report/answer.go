@@ -60,6 +60,7 @@ func (r Result) options() (out []string) {
 		for _, same := range r.Policies[i:] {
 			switch {
 			case same.Option != p.Option || !same.Alone && !same.Paced:
+			case same.Alone && slices.ContainsFunc(r.Policies, Policy.bringsOnly): // it brings none
 			case first == nil:
 				first, text = &same, "With "+p.Option+": "+same.briefly()
 			case !same.endsAs(*first):
@@ -102,8 +103,10 @@ func (p Policy) ending(horizon float64) string {
 		return "1 pod still waits after " + Lasting(horizon)
 	case p.MakespanSeconds == nil:
 		return countOf(p.UnfinishedPods, "pod") + " still wait after " + Lasting(horizon)
+	case p.bringsOnly() && p.BroughtSeconds == nil:
+		return "images are still missing after " + Lasting(horizon)
 	case p.bringsOnly():
-		return "the last image is pulled after " + p.after(*p.LastPullStartSeconds)
+		return "the last image is there after " + p.after(*p.BroughtSeconds)
 	}
 	return "the last pod is ready after " + p.after(*p.MakespanSeconds)
 }
@@ -111,6 +114,14 @@ func (p Policy) ending(horizon float64) string {
 // bringsOnly reports whether images came to nodes, and no pod waited for any.
 func (p Policy) bringsOnly() bool {
 	return p.LastPullStartSeconds != nil && p.MakespanSeconds != nil && *p.MakespanSeconds == 0
+}
+
+// end returns when the last pod was ready or, without pods, when the last image was there. It is nil if that was never.
+func (p Policy) end() *float64 {
+	if p.bringsOnly() {
+		return p.BroughtSeconds
+	}
+	return p.MakespanSeconds
 }
 
 // after says how long something took since the first pod was wanted, and at what time it was over. Without a time of day
@@ -140,10 +151,13 @@ func (p Policy) clock(seconds *float64) string {
 // briefly is ending and refusals in a few words.
 func (p Policy) briefly() string {
 	refused := ", " + Grouped(p.ThrottledAttempts) + " refused"
-	if p.MakespanSeconds == nil {
+	switch {
+	case p.MakespanSeconds == nil:
 		return countOf(p.UnfinishedPods, "pod") + " never ready" + refused
+	case p.end() == nil:
+		return "images still missing" + refused
 	}
-	return p.after(*p.MakespanSeconds) + refused
+	return p.after(*p.end()) + refused
 }
 
 // endsAs reports whether two policies are the same for a reader: as soon, and with as many refusals.
@@ -169,8 +183,6 @@ func (r Result) compare(p Policy, alone *Policy) string {
 		text += "; without it nobody brings them"
 	case p.MakespanSeconds == nil || alone.MakespanSeconds == nil:
 		text += "; without it " + alone.ending(r.HorizonSeconds)
-	case asSoon(*alone.MakespanSeconds, *p.MakespanSeconds):
-		text += ", as soon as without"
 	default:
 		text += ", without after " + alone.after(*alone.MakespanSeconds)
 	}
@@ -255,19 +267,25 @@ const (
 	ForNode
 	ForImages
 	ForStart
+	ForControlPlane
+	ForRegistry // it fails, but not by its limit
 )
 
 // causes has the words for each cause.
 var causes = [...]string{
-	ForLimit:   "",
-	ForKubelet: "each kubelet's own rate of pulls (registryPullQPS)",
-	ForNode:    "nodes: pods wait for room or for new ones to boot",
-	ForImages:  "how fast images reach nodes (network, disks, and how many a node pulls at a time)",
-	ForStart:   "how long the applications take to start",
+	ForLimit:        "a registry that refuses pulls",
+	ForKubelet:      "each kubelet's own rate of pulls (registryPullQPS)",
+	ForNode:         "nodes: pods wait for room or for new ones to boot",
+	ForImages:       "how fast images reach nodes (network, disks, and how many a node pulls at a time)",
+	ForStart:        "how long the applications take to start",
+	ForControlPlane: "how fast the control plane makes and schedules pods (createQPS, bindQPS)",
+	ForRegistry:     "a registry that does not answer, or fails",
 }
 
 // Waits has how many seconds all pods waited for each cause.
 type Waits [len(causes)]float64
+
+func (w Waits) longest() Cause { return Cause(slices.Index(w[:], slices.Max(w[:]))) }
 
 // limits says what holds pods up: the limit of a registry, and what they wait for longest. Options are named if they meet
 // another limit.
@@ -282,9 +300,8 @@ func (r Result) limits(p Policy) string {
 	if limit[""] != "" {
 		all = append(all, limit[""])
 	}
-	waited := p.MakespanSeconds == nil || *p.MakespanSeconds-p.BeganSeconds >= noticeable
-	if longest := slices.Index(p.Waits[:], slices.Max(p.Waits[:])); waited && Cause(longest) != ForLimit {
-		all = append(all, causes[longest])
+	if cause := r.otherCause(p, limit[""] != ""); cause != "" {
+		all = append(all, cause)
 	}
 	text := "No registry's limit holds you up."
 	if len(all) > 0 {
@@ -293,13 +310,35 @@ func (r Result) limits(p Policy) string {
 	if p.Capped != "" && p.Throttled > 0 {
 		text += " " + p.Capped + "."
 	}
+	text += r.whyNoGain(p)
 	for i, p := range r.Policies {
 		known := i > 0 && p.Option == r.Policies[i-1].Option
 		if other := limit[p.Option]; !known && other != "" && other != limit[""] {
 			text += " With " + p.Option + ": " + other + "."
 		}
 	}
-	return text + r.whyNoGain(p)
+	return text
+}
+
+// otherCause says what pods wait for longest, unless that is a limit which is named already, or too short to notice.
+func (r Result) otherCause(p Policy, limitNamed bool) string {
+	longest, alone := p.Waits.longest(), r.alone("")
+	took := r.orHorizon(p.end()) - p.BeganSeconds
+	switch {
+	case took < noticeable:
+		return ""
+	case p.bringsOnly() && !limitNamed:
+		return causes[ForImages]
+	case longest != ForLimit:
+		return causes[longest]
+	case alone != nil && alone.Waits.longest() == ForRegistry: // the policy holds pods while their pulls fail
+		return causes[ForRegistry]
+	case alone != nil && !p.bringsOnly() && p.Waits[ForLimit] > 0 && isWorse(took, r.orHorizon(alone.end())-alone.BeganSeconds):
+		return r.displayName(p) + " itself, which holds pods longer than a limit asks"
+	case !limitNamed && cmp.Or(alone, &p).Throttled+p.Throttled > 0:
+		return causes[ForLimit]
+	}
+	return ""
 }
 
 // whyNoGain says why Pace changes nothing, if it does not.

@@ -50,8 +50,8 @@ func TestAnswer(t *testing.T) {
 			"Left alone the last pod is ready after 25 hours 46 minutes (at 11:16 on day 2). 212 pulls, 4 refused.", limits}},
 		"something else": {Result{Policies: []Policy{policy("none", 97, 0, func(p *Policy) { p.Waits[ForKubelet], p.Waits[ForStart] = 900, 90 })}}, []string{
 			"Left alone the last pod is ready after 1 minute 37 seconds. 212 pulls, 0 refused.", "What limits you: each kubelet's own rate of pulls (registryPullQPS)."}},
-		"images alone": {Result{Policies: []Policy{policy("none", 0, 0, func(p *Policy) { p.Pulls = 0 }), policy("pace", 0, 0, func(p *Policy) { p.LastPullStartSeconds = new(32400.0) })}}, []string{
-			"With Pace the last image is pulled after 9 hours; without it nobody brings them. 212 pulls instead of 0, 0 refused.", limits}},
+		"images alone": {Result{Policies: []Policy{policy("none", 0, 0, func(p *Policy) { p.Pulls = 0 }), policy("pace", 0, 0, func(p *Policy) { p.LastPullStartSeconds, p.BroughtSeconds = new(32000.0), new(32400.0) })}}, []string{
+			"With Pace the last image is there after 9 hours; without it nobody brings them. 212 pulls instead of 0, 0 refused.", limits}},
 		"a price": {Result{Policies: []Policy{
 			policy("none", 7200, 9, stands(Workload{Name: "db"}, Workload{Name: "web", MeanFullestNode: 0.2, Restarts: 20}, 600)),
 			policy("pace", 3600, 0, stands(Workload{Name: "db"}, Workload{Name: "web", MeanFullestNode: 0.5, Restarts: 30}, 1200)),
@@ -69,12 +69,12 @@ func TestAnswer(t *testing.T) {
 		"later in the day": {Result{Policies: []Policy{policy("none", 10800, 4, func(p *Policy) { p.BeganSeconds = 7200 })}}, []string{
 			"Left alone the last pod is ready after 1 hour (at 3h00m). 212 pulls, 4 refused.", limits}},
 		"far from a limit": {Result{Policies: []Policy{policy("none", 60, 0, nil), policy("pace", 60, 0, nil)}}, []string{
-			"With Pace the last pod is ready after 1 minute, as soon as without. 212 pulls, 0 refused.", "No registry's limit holds you up. So Pace has nothing to do."}},
+			"With Pace the last pod is ready after 1 minute, without after 1 minute. 212 pulls, 0 refused.", "No registry's limit holds you up. So Pace has nothing to do."}},
 		"no gain": {Result{Policies: []Policy{none, policy("pace", 43400, 0, nil)}}, []string{
-			"With Pace the last pod is ready after 12 hours 3 minutes, as soon as without. 212 pulls, 0 refused instead of 1,300.",
+			"With Pace the last pod is ready after 12 hours 3 minutes, without after 12 hours 4 minutes. 212 pulls, 0 refused instead of 1,300.",
 			limits + " It gives these pulls no sooner, with Pace or without."}},
 		"not paced": {Result{Policies: []Policy{none, policy("pace", 43440, 1300, func(p *Policy) { p.Idle = "the mode of its policy is Shadow" })}}, []string{
-			"With Pace the last pod is ready after 12 hours 4 minutes, as soon as without. 212 pulls, 1,300 refused.",
+			"With Pace the last pod is ready after 12 hours 4 minutes, without after 12 hours 4 minutes. 212 pulls, 1,300 refused.",
 			limits + " Pace changes nothing: the mode of its policy is Shadow."}},
 	} {
 		t.Run(name, func(t *testing.T) {

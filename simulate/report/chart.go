@@ -31,6 +31,7 @@ type panel struct {
 	name   string
 	option string // in a page of many policies each option has panels of its own
 	top    float64
+	end    float64 // of the time axis
 }
 
 // curve is one policy in a panel.
@@ -58,20 +59,19 @@ type bar struct {
 	Wide              float64
 }
 
-// bars compares when all pods were ready. A policy that did not finish gets a full bar.
+// bars compares how long it took until all pods were ready. A policy that did not finish gets a full bar.
 func bars(r Result) []bar {
-	longest := 0.0
-	for _, p := range r.Policies {
-		if p.MakespanSeconds != nil {
-			longest = max(longest, *p.MakespanSeconds)
-		}
-	}
+	longest := 1e-9
 	out := make([]bar, len(r.Policies))
 	for i, p := range r.Policies {
-		out[i] = bar{Name: p.Name, Class: class(i), Text: p.Told("makespanSeconds"), Wide: 100}
-		if p.MakespanSeconds != nil {
-			out[i].Wide = max(100**p.MakespanSeconds/max(longest, 1e-9), 0.5)
+		out[i] = bar{Name: p.Name, Class: class(i), Text: "never", Wide: math.Inf(1)}
+		if end := p.end(); end != nil {
+			out[i].Text, out[i].Wide = p.after(*end), *end-p.BeganSeconds
+			longest = max(longest, out[i].Wide)
 		}
+	}
+	for i := range out {
+		out[i].Wide = min(max(100*out[i].Wide/longest, 0.5), 100)
 	}
 	return out
 }
@@ -85,22 +85,22 @@ type mark struct {
 }
 
 func panels(r Result) []panel {
-	end := lastTime(r)
 	titles := map[Kind]string{
 		Ready: "Pods ready", Remaining: "Budget remaining", Throttled: "Answers of 429 so far", InFlight: "Pulls in flight",
 	}
 	var out []panel
 	for policy, p := range r.Policies {
-		option := p.Option
-		if len(r.Policies) <= 4 {
-			option = ""
+		option, shown := "", r
+		if len(r.Policies) > 4 {
+			option, shown.Policies = p.Option, slices.DeleteFunc(slices.Clone(r.Policies), func(o Policy) bool { return o.Option != p.Option })
 		}
+		end := lastTime(shown)
 		for _, s := range p.Series {
 			i := slices.IndexFunc(out, func(pn panel) bool { return pn.kind == s.Kind && pn.name == s.Name && pn.option == option })
 			if i < 0 {
 				i = len(out)
 				title := Named(strings.TrimSuffix(titles[s.Kind]+": "+s.Name, ": "), option)
-				out = append(out, panel{Title: title, X: timeTicks(end), Bounds: bounds(r, end), kind: s.Kind, name: s.Name, option: option})
+				out = append(out, panel{Title: title, X: timeTicks(end, p), Bounds: bounds(shown, end), end: end, kind: s.Kind, name: s.Name, option: option})
 			}
 			out[i].Curves = append(out[i].Curves, curve{Policy: p.Name, Class: class(policy), points: s.Points})
 			for _, pt := range s.Points {
@@ -113,20 +113,20 @@ func panels(r Result) []panel {
 		pn := &out[i]
 		pn.Y = valueTicks(&pn.top)
 		for j := range pn.Curves {
-			pn.Curves[j].draw(end, pn.top)
+			pn.Curves[j].draw(pn.end, pn.top)
 		}
-		pn.Values = pn.valuesAt(end)
+		pn.Values = pn.valuesAt(pn.end, r.Policies[0])
 	}
 	return out
 }
 
 // valuesAt returns the values of all curves at evenly spaced times. A curve has values only until its run ends.
-func (pn *panel) valuesAt(end float64) []column {
+func (pn *panel) valuesAt(end float64, p Policy) []column {
 	out := make([]column, columns)
 	for i := range out {
 		t, wide := end*(float64(i)+0.5)/columns, float64(plotRight-plotLeft)/columns
 		x := xOf(t, end)
-		c := column{From: x - wide/2, At: x, Wide: wide, Text: x + 6, Left: i >= columns/2, Time: Span(&t)}
+		c := column{From: x - wide/2, At: x, Wide: wide, Text: x + 6, Left: i >= columns/2, Time: p.clock(&t)}
 		if c.Left {
 			c.Text = x - 6
 		}
@@ -141,16 +141,12 @@ func (pn *panel) valuesAt(end float64) []column {
 	return out
 }
 
-// lastTime returns the end of the time axis: when the slowest policy was done, or the horizon.
+// lastTime returns the end of the time axis: when the slowest policy was done, or the horizon. Images that come to more
+// nodes hours later would squeeze what matters into a corner.
 func lastTime(r Result) float64 {
 	end := 0.0
 	for _, p := range r.Policies {
-		ready := r.orHorizon(p.MakespanSeconds)
-		for _, t := range []*float64{&ready, p.LastPullStartSeconds, p.Bound.Seconds, p.Bound.WithReserveSeconds} {
-			if t != nil {
-				end = max(end, *t)
-			}
-		}
+		end = max(end, r.orHorizon(p.end()))
 	}
 	return max(cmp.Or(end, r.HorizonSeconds)*1.03, 1e-3)
 }
@@ -163,10 +159,10 @@ func bounds(r Result, end float64) []mark {
 			seconds *float64
 			text    string
 		}{{p.Bound.Seconds, "bound"}, {p.Bound.WithReserveSeconds, "with reserve"}} {
-			if b.seconds == nil || *b.seconds <= 0 {
+			if b.seconds == nil || *b.seconds <= 0 || *b.seconds > end {
 				continue
 			}
-			m := mark{At: xOf(*b.seconds, end), Y: plotTop + 12 + 14*float64(len(marks)%8), Text: b.text + " " + Span(b.seconds)}
+			m := mark{At: xOf(*b.seconds, end), Y: plotTop + 12 + 14*float64(len(marks)%8), Text: b.text + " " + p.clock(b.seconds)}
 			if !slices.ContainsFunc(marks, func(o mark) bool { return math.Abs(o.At-m.At) < 1 }) {
 				marks = append(marks, m)
 			}
@@ -203,8 +199,8 @@ func (c *curve) draw(end, top float64) {
 	c.Points = strings.TrimSpace(line.String())
 }
 
-// timeTicks returns up to seven round times.
-func timeTicks(end float64) []mark {
+// timeTicks returns up to seven round times, as times of day if the scenario has one.
+func timeTicks(end float64, p Policy) []mark {
 	steps := []float64{0.001, 0.01, 0.1, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10800, 21600, 43200, 86400, 172800, 432000, 864000}
 	step := steps[0]
 	for i := 1; end/step > 6; i++ {
@@ -215,7 +211,11 @@ func timeTicks(end float64) []mark {
 	var ticks []mark
 	for i := 0; float64(i)*step <= end; i++ {
 		t := float64(i) * step
-		ticks = append(ticks, mark{At: xOf(t, end), Text: moment(t)})
+		tick := mark{At: xOf(t, end), Text: moment(t)}
+		if p.Start != "" && step >= 60 && end < 86400 {
+			tick.Text, _, _ = strings.Cut(p.clock(&t), " ")
+		}
+		ticks = append(ticks, tick)
 	}
 	return ticks
 }

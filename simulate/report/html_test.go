@@ -260,7 +260,7 @@ func TestTicks(t *testing.T) {
 		0.004:   "0s 1ms 2ms 3ms 4ms",
 	} {
 		var got []string
-		for _, tk := range timeTicks(end) {
+		for _, tk := range timeTicks(end, Policy{}) {
 			got = append(got, tk.Text)
 		}
 		if diff := cmp.Diff(want, strings.Join(got, " ")); diff != "" {
@@ -292,5 +292,27 @@ func TestSpan(t *testing.T) {
 		if got := Grouped(n); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
+	}
+}
+
+// TestEachOptionHasItsOwnAxis: with eight policies a picture has two curves, and ends with the slower of them, in times of
+// day. Pulls that come after the last pod do not stretch it.
+func TestEachOptionHasItsOwnAxis(t *testing.T) {
+	t.Parallel()
+	r := Result{HorizonSeconds: 86400}
+	for i, option := range []string{"", "a login", "a mirror", "peers"} {
+		for _, name := range []string{"none", "pace"} {
+			p := Policy{Name: name, Start: "07:30", MakespanSeconds: ptr(7200 / float64(i+1)), LastPullStartSeconds: ptr(80000), Series: []Series{{Kind: Ready}}}
+			r.Policies = append(r.Policies, p.With(option))
+		}
+	}
+	var ends []string
+	for _, pn := range panels(r) {
+		if ends = append(ends, pn.X[len(pn.X)-1].Text); len(pn.Curves) != 2 {
+			t.Errorf("%s has %d curves", pn.Title, len(pn.Curves))
+		}
+	}
+	if diff := cmp.Diff([]string{"09:30", "08:30", "08:10", "08:00"}, ends); diff != "" { // after 120, 60, 40 and 30 min
+		t.Errorf("last ticks (-want +got)\n%s", diff)
 	}
 }

@@ -52,6 +52,8 @@ type Policy struct {
 	Capped string `json:"-"`
 	// Start is the time of day at which the run starts, or empty.
 	Start string `json:"-"`
+	// BroughtSeconds is when the last image that came ahead was on its node, or nil if some are still to come.
+	BroughtSeconds *float64 `json:"-"`
 	// Waits has how long all pods together waited for each cause.
 	Waits Waits `json:"-"`
 	// MakespanSeconds is when the last pod was Ready, those of DaemonSets included. Pods from before the start do not

@@ -29,12 +29,14 @@ func (r Result) price(name string) string {
 	return strings.Join(all, " ")
 }
 
-// later says which pods wait longer than without the policy by more than a twentieth, by the figure that is worst. Half a
-// minute is forgiven.
+// isWorse reports whether a wait is longer than another by more than a twentieth. Half a minute is forgiven.
+func isWorse(now, before float64) bool { return now+30 > 1.05*(before+30) }
+
+// later says which pods wait longer than without the policy, by the figure that is worst.
 func (r Result) later(p, alone Policy) (text string) {
-	worst := 1.05
+	worst := 0.0
 	compare := func(sentence string, now, before float64) {
-		if ratio := (now + 30) / (before + 30); ratio > worst {
+		if ratio := (now + 30) / (before + 30); isWorse(now, before) && ratio > worst {
 			text, worst = fmt.Sprintf(sentence, Lasting(now))+" instead of "+Lasting(before), ratio
 		}
 	}
@@ -42,7 +44,7 @@ func (r Result) later(p, alone Policy) (text string) {
 	compare("one pod in ten waits %s or longer", r.orHorizon(now.P90), r.orHorizon(before.P90))
 	compare("a pod waits up to %s", r.orHorizon(now.Max), r.orHorizon(before.Max))
 	compare("pods wait %s on average", r.orHorizon(now.Mean), r.orHorizon(before.Mean))
-	if p.Option != "" { // the first line says it of the file as it is
+	if p.Option != "" && !p.bringsOnly() { // the first line says it of the file as it is
 		compare("the last pod is ready after %s", r.orHorizon(p.MakespanSeconds)-p.BeganSeconds, r.orHorizon(alone.MakespanSeconds)-alone.BeganSeconds)
 	}
 	return text
@@ -67,7 +69,7 @@ func (p Policy) closer(alone Policy) (out []string) {
 		if now, nodes := p.NodesPerWorkload[worst.Name], alone.NodesPerWorkload[worst.Name]; now < nodes {
 			where = fmt.Sprintf(", %s on %d instead of %d", worst.Name, now, nodes)
 		}
-		out = append(out, fmt.Sprintf("%d of %d workloads on fewer nodes", count, len(p.Workloads))+where)
+		out = append(out, fmt.Sprintf("%d of %s on fewer nodes", count, countOf(int64(len(p.Workloads)), "workload"))+where)
 	}
 	if 20*restarts > 21*before {
 		out = append(out, fmt.Sprintf("%s instead of %s", countOf(restarts, "restart"), Grouped(before)))
