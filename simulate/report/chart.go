@@ -148,6 +148,14 @@ func lastTime(r Result) float64 {
 	for _, p := range r.Policies {
 		end = max(end, r.orHorizon(p.end()))
 	}
+	near := 1.5 * end // a bound that is not much later is shown too
+	for _, p := range r.Policies {
+		for _, bound := range []*float64{p.Bound.Seconds, p.Bound.WithReserveSeconds} {
+			if bound != nil && *bound <= near {
+				end = max(end, *bound)
+			}
+		}
+	}
 	return max(cmp.Or(end, r.HorizonSeconds)*1.03, 1e-3)
 }
 
