@@ -109,14 +109,6 @@ func (o *replayOptions) recordedScenario(file string, run trace.Run) (*scenario.
 	if err != nil {
 		return nil, usagef("the scenario of %s: %w", from, err)
 	}
-	// A recording does not know the limits of registries. Older recordings leave them out, and then the simulator would
-	// use its defaults: simulate those without a limit.
-	for i := range sc.Spec.Registries {
-		path := fmt.Sprintf("spec.registries[%d].limiters", i)
-		if o.scenario == "" && slices.ContainsFunc(scenario.Explain(sc), func(r scenario.Row) bool { return r.Path == path }) {
-			sc.Spec.Registries[i].Limiters = nil
-		}
-	}
 	sc.Spec.Goals, sc.Spec.Options = nil, nil
 	return sc, nil
 }

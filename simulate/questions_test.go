@@ -139,6 +139,8 @@ func TestTheAnswerNamesWhatLimits(t *testing.T) {
 		nodes + cold + ", faults: [{at: 0s, for: 30m, outage: {registry: hub, mode: Timeout}}]":                                          "What limits you: a registry that does not answer",
 		nodes + cold + ", horizon: 1h, registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 0, window: 1h}]}]": "What limits you: a registry that refuses",
 		nodes + cold + ", policies: [{name: none, unpaced: {}}, {name: pace, pace: {budgets: {hub: {share: {maxPerWindow: 4}}}}}]":       "What limits you: Pace itself",
+		"clusters: [a, b], nodePools: [{name: a, cluster: a, nodes: 1}, {name: b, cluster: b, nodes: 120}], workloads: [{name: app, cluster: b, replicas: 120, cold: true}], " +
+			"policies: [{name: pace, pace: {policy: {maxGatedPerNamespace: 5}}}]": "others started without in cluster b",
 		// 150 pulls at 100 an hour: the last one begins an hour after the first.
 		nodes + images + "horizon: 90m":     "images are still missing after 1 hour 30 minutes",
 		nodes + images + "options: [peers]": "the last image is there after 1 hour",

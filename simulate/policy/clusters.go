@@ -102,14 +102,23 @@ func (c *clusters) Wants() bool {
 }
 
 // Notes returns those of all clusters, each with the name of its cluster.
-func (c *clusters) Notes() []string {
-	var out []string
+func (c *clusters) Notes() (notes []string) {
 	for i, m := range c.members {
-		if n, ok := m.(interface{ Notes() []string }); ok {
-			for _, note := range n.Notes() {
-				out = append(out, fmt.Sprintf("cluster %s: %s", c.spec.Clusters[i], note))
+		if pace, ok := m.(*controller); ok {
+			for _, note := range pace.Notes() {
+				notes = append(notes, fmt.Sprintf("cluster %s: %s", c.spec.Clusters[i], note))
 			}
 		}
 	}
-	return out
+	return notes
+}
+
+// Capped is that of the first cluster in which more pods had to wait than may.
+func (c *clusters) Capped() string {
+	for i, m := range c.members {
+		if pace, ok := m.(*controller); ok && pace.Capped() != "" {
+			return pace.Capped() + " in cluster " + c.spec.Clusters[i]
+		}
+	}
+	return ""
 }
