@@ -49,7 +49,7 @@ func newCheckRollout(s *session) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := args.setImages(d.Deployment); err != nil {
+			if err := args.setImages(d); err != nil {
 				return err
 			}
 			model, code := view.Check{Namespace: d.Namespace, Workload: args.target.String()}, ExitHold

@@ -141,7 +141,7 @@ func (e *explainer) explainPod(pod *corev1.Pod) {
 		default:
 			e.Placement = "It goes to nodes that have its image or are pulling it."
 		}
-		if unschedulable(pod) && e.s.env.Now().Sub(release.Time) >= engine.ParkAfter {
+		if kube.Unschedulable(pod) && e.s.env.Now().Sub(release.Time) >= engine.ParkAfter {
 			e.Message = "parked: the scheduler has found no node for it. Others may use its units until it is bound"
 		}
 	case pod.Annotations[v1alpha1.AnnotationSeen] != "":
@@ -149,12 +149,6 @@ func (e *explainer) explainPod(pod *corev1.Pod) {
 	default:
 		e.Answer, e.Reason, e.Message = answerNotHeld, string(core.NotOptedIn), "the webhook did not see the pod: its namespace is not opted in, or Pace was not working when it was created"
 	}
-}
-
-func unschedulable(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable
-	})
 }
 
 func (e *explainer) explainNode(node *corev1.Node) {

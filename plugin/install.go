@@ -70,11 +70,8 @@ func newInstall(s *session) *cobra.Command {
 			"--budgets=none there are only your own. No limit is guessed.",
 		Example: s.examples("install --explain-rbac", "install --shadow --dry-run=client -o yaml > pace.yaml", "install --image-registry registry.corp.example/pace",
 			"install --https-proxy http://proxy.corp.example:3128 --no-proxy .corp.example --ca-bundle corp.pem"),
-		Args: argCount(0, 0),
-		PreRunE: func(cmd *cobra.Command, args []string) error {
-			o.nodeWavesGiven, o.budgetsGiven = cmd.Flags().Changed("node-waves"), cmd.Flags().Changed("budgets")
-			return o.complete(cmd, args)
-		},
+		Args:    argCount(0, 0),
+		PreRunE: o.complete,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case o.explain:
@@ -106,7 +103,8 @@ func newInstall(s *session) *cobra.Command {
 	return cmd
 }
 
-func (o *installOptions) complete(*cobra.Command, []string) (err error) {
+func (o *installOptions) complete(cmd *cobra.Command, _ []string) (err error) {
+	o.nodeWavesGiven, o.budgetsGiven = cmd.Flags().Changed("node-waves"), cmd.Flags().Changed("budgets")
 	if err := oneOf("--budgets", o.budgets, "write", "print", "none"); err != nil {
 		return err
 	}

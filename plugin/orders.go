@@ -27,7 +27,6 @@ type orderOptions struct {
 
 	// Set by connect.
 	cluster    *cluster.Cluster
-	client     client.Client // for writes; it respects --dry-run=server
 	controller view.Controller
 	result     view.Order
 }
@@ -49,7 +48,6 @@ func (o *orderOptions) connect(ctx context.Context) (err error) {
 	if o.cluster, err = o.s.connect(); err != nil {
 		return err
 	}
-	o.client = o.dry.client(o.cluster.Client)
 	o.controller, err = cluster.ControllerOf(ctx, o.cluster.Client)
 	o.result = view.Order{Verb: o.verb, Reason: o.reason, By: cluster.WhoAmI(ctx, o.cluster.Client), DryRun: o.dry.on(), Objects: []view.Ordered{}}
 	return err
@@ -76,7 +74,7 @@ func (o *orderOptions) patch(ctx context.Context, t cluster.Target, obj client.O
 	if !changed {
 		entry.Change = "unchanged"
 	} else if o.dry != "client" {
-		if err := cluster.PatchLocked(ctx, o.client, before, obj); err != nil {
+		if err := cluster.PatchLocked(ctx, o.dry.client(o.cluster.Client), before, obj); err != nil {
 			return fmt.Errorf("writing %s: %w", t, err)
 		}
 	}
@@ -172,7 +170,7 @@ func (o *orderOptions) resume(ctx context.Context, t cluster.Target, obj client.
 		if !cluster.ClearOrder(&sets[i], v1alpha1.AnnotationPaused) {
 			continue
 		}
-		if err := o.client.Patch(ctx, &sets[i], client.MergeFrom(before), client.FieldOwner(cluster.FieldManager)); err != nil {
+		if err := o.cluster.Client.Patch(ctx, &sets[i], client.MergeFrom(before), client.FieldOwner(cluster.FieldManager)); err != nil {
 			o.s.notef("resumed; an undo to %s may bring the pause back: %v", sets[i].Name, o.s.explainError(err))
 		}
 	}

@@ -348,20 +348,20 @@ func withStatus(m view.PrePull, s *v1alpha1.PrePullStatus) view.PrePull {
 
 // fromManifests returns a PrePull for each workload in the files, with its images.
 func (o *prePullOptions) fromManifests(ctx context.Context, c *cluster.Cluster) (all []*v1alpha1.PrePull, err error) {
-	deployments := view.Each(o.manifests.scaledWorkloads(), func(w workload) *appsv1.Deployment { return w.Deployment })
-	if err := o.setImages(deployments...); err != nil {
+	workloads := o.manifests.scaledWorkloads()
+	if err := o.setImages(workloads...); err != nil {
 		return nil, err
 	}
-	for _, d := range deployments {
+	for _, d := range workloads {
 		if len(d.Spec.Template.Spec.Containers) == 0 {
 			continue // an Argo Rollout that runs the pods of a Deployment: if that changes, the files have it too
 		}
 		d.Namespace = cmp.Or(d.Namespace, c.Namespace)
-		containers, err := runningContainers(ctx, c.Client, d)
+		containers, err := runningContainers(ctx, c.Client, d.Deployment)
 		if err != nil {
 			return nil, err
 		}
-		p := o.forWorkload(d, containers)
+		p := o.forWorkload(d.Deployment, containers)
 		sameName := func(other *v1alpha1.PrePull) bool { return other.Namespace == p.Namespace && other.Name == p.Name }
 		if slices.ContainsFunc(all, sameName) { // pods of one object that run other images
 			p.Name += fmt.Sprintf("-%d", len(all)+1)

@@ -197,7 +197,7 @@ func (o *rolloutOptions) edit(ctx context.Context, c *cluster.Cluster, d *appsv1
 		metav1.SetMetaDataAnnotation(&d.Spec.Template.ObjectMeta, restartedAt, o.s.env.Now().Format(time.RFC3339))
 	}
 	controller, err := cluster.ControllerOf(ctx, c.Client)
-	return cmp.Or(err, o.s.checkController(controller), o.setImages(d))
+	return cmp.Or(err, o.s.checkController(controller), o.setImages(workload{Deployment: d}))
 }
 
 // announce prints the price, and whether the rollout starts.

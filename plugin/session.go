@@ -101,14 +101,12 @@ func (s *session) every(ctx context.Context, interval time.Duration, f func() (d
 func (s *session) runWithWatch(cmd *cobra.Command, run func(context.Context, *cluster.Cluster) error) {
 	watch := cmd.Flags().BoolP("watch", "w", false, "show it again every 5s until interrupted")
 	cmd.RunE = s.withCluster(func(ctx context.Context, c *cluster.Cluster) error {
-		first := true
-		err := s.every(ctx, 5*time.Second, func() (done bool, err error) {
-			if !first && s.env.Terminal {
-				_, err = io.WriteString(s.env.Out, "\x1b[H\x1b[2J") // clear the screen
-			} else if !first {
-				_, err = fmt.Fprintln(s.env.Out)
+		between := ""
+		err := s.every(ctx, 5*time.Second, func() (bool, error) {
+			_, err := io.WriteString(s.env.Out, between)
+			if between = "\n"; s.env.Terminal {
+				between = "\x1b[H\x1b[2J" // clear the screen
 			}
-			first = false
 			if err == nil {
 				err = run(ctx, c)
 			}

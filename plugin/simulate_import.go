@@ -5,6 +5,8 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 	appsv1 "k8s.io/api/apps/v1"
@@ -15,6 +17,9 @@ import (
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate"
+	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -83,4 +88,36 @@ func readCluster(ctx context.Context, c client.Client, pods []corev1.Pod) (read 
 	}
 	read.Policies, err = cluster.Policies(ctx, c)
 	return read, err
+}
+
+// simulateWithin bounds a simulation for which somebody waits, with all that is read before it.
+const simulateWithin = 4 * time.Second
+
+// simulateUpgrade simulates that nodes are replaced, without Pace and with it. It returns nil if no limit is known.
+// The caller bounds ctx by simulateWithin.
+func (s *session) simulateUpgrade(ctx context.Context, read capture.Cluster, replaced func(*corev1.Node) bool, count int) *view.Upgrade {
+	upgrade, err := capture.Upgrade(read, replaced, count)
+	if err != nil {
+		return &view.Upgrade{Not: err.Error()}
+	}
+	if !slices.ContainsFunc(upgrade.Spec.Registries, func(r scenario.Registry) bool { return len(r.Limiters) > 0 }) {
+		return nil
+	}
+	out := &view.Upgrade{}
+	for _, e := range upgrade.Spec.Timeline {
+		out.Nodes += e.ReplaceNodes.Nodes.Number
+	}
+	r, err := simulate.Run(ctx, upgrade, simulate.Options{Version: s.env.Version, Now: s.env.Now})
+	switch {
+	case ctx.Err() != nil:
+		out.Not = "the simulator needs longer than " + simulateWithin.String() + ": " + s.env.program() + " simulate import"
+	case err != nil:
+		out.Not = err.Error()
+	default:
+		figures := view.Each(r.Policies, func(p report.Policy) *view.UpgradeRun {
+			return &view.UpgradeRun{Refused: p.ThrottledAttempts, AllReadySeconds: p.MakespanSeconds, HorizonSeconds: r.HorizonSeconds}
+		})
+		out.Alone, out.Paced = figures[0], figures[1]
+	}
+	return out
 }

@@ -50,11 +50,11 @@ func (w *workloadArgs) parse(args []string) (err error) {
 }
 
 // setImages sets the images of --image. It returns an error if no workload has such a container.
-func (w *workloadArgs) setImages(workloads ...*appsv1.Deployment) error {
+func (w *workloadArgs) setImages(workloads ...workload) error {
 	unused := maps.Clone(w.images)
 	var names, known []string
 	for _, d := range workloads {
-		names = append(names, cluster.WorkloadOf(d).String())
+		names = append(names, cluster.WorkloadOf(d.Deployment).String())
 		for _, containers := range [][]corev1.Container{d.Spec.Template.Spec.Containers, d.Spec.Template.Spec.InitContainers} {
 			for i, c := range containers {
 				known = append(known, c.Name)

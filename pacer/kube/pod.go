@@ -46,12 +46,17 @@ func podPhase(p *corev1.Pod) engine.PodPhase {
 		// Somebody else holds it, for as long as they like. Its pulls must not block others
 		// meanwhile.
 		return engine.PodUnschedulable
-	case slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable
-	}):
+	case Unschedulable(p):
 		return engine.PodUnschedulable
 	}
 	return engine.PodUnbound
+}
+
+// Unschedulable reports whether the scheduler has found no node for a pod.
+func Unschedulable(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable
+	})
 }
 
 // statusOf returns the status of a container, or nil.

@@ -59,12 +59,8 @@ func (s *capture) policy(original v1alpha1.PacePolicySpec) v1alpha1.PacePolicySp
 		spec.DeleteFirst = ""
 	}
 	// Without these fields a scenario gets the settings of a new installation, which this cluster does not have.
-	if spec.Nodes == nil {
-		spec.Nodes = &v1alpha1.Nodes{}
-	}
-	if spec.Placement == nil {
-		spec.Placement = &v1alpha1.Placement{}
-	}
+	spec.Nodes = cmp.Or(spec.Nodes, &v1alpha1.Nodes{})
+	spec.Placement = cmp.Or(spec.Placement, &v1alpha1.Placement{})
 	for i := range spec.Weights {
 		spec.Weights[i].Namespace = s.names.called("namespace", spec.Weights[i].Namespace)
 	}

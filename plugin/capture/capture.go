@@ -5,6 +5,8 @@ package capture
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -18,6 +20,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // Cluster is what was read from a cluster.
@@ -87,4 +90,29 @@ func (s *capture) hosts() []string {
 		seen.Insert(i.host)
 	}
 	return slices.SortedFunc(maps.Keys(seen), func(a, b string) int { return cmp.Compare(s.names.host(a), s.names.host(b)) })
+}
+
+// upgradeSteps is how many steps an upgrade takes. A step begins every 5 min, the default of replaceNodes, so all nodes
+// are replaced within an hour if nothing waits.
+const upgradeSteps = 12
+
+// Upgrade returns a scenario in which nodes of a cluster are replaced within an hour: those that replaced reports, but
+// at most count.
+func Upgrade(c Cluster, replaced func(*corev1.Node) bool, count int) (*scenario.Scenario, error) {
+	s := read(c, Plain())
+	for _, p := range s.pools {
+		nodes := 0
+		for _, n := range p.nodes {
+			if replaced(n) && count > 0 {
+				nodes, count = nodes+1, count-1
+			}
+		}
+		if nodes > 0 {
+			s.timeline = append(s.timeline, fmt.Sprintf("{at: 0s, replaceNodes: {pool: %s, nodes: %d, step: %d}}", quote(p.name), nodes, (nodes+upgradeSteps-1)/upgradeSteps))
+		}
+	}
+	if len(s.timeline) == 0 {
+		return nil, errors.New("ordinary pods may use none of these nodes")
+	}
+	return scenario.Decode(s.write("upgrade"))
 }

@@ -69,11 +69,7 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	}
 	e.findFailures()
 	e.findPulls()
-	for _, f := range e.failures {
-		if e.lostItsLogin(f) {
-			e.takenForAnonymous = append(e.takenForAnonymous, f)
-		}
-	}
+	e.takenForAnonymous = matching(e.failures, e.lostItsLogin)
 	return e
 }
 
@@ -174,6 +170,11 @@ func optionalFact(name, text string, source Part) []view.Fact {
 		return nil
 	}
 	return []view.Fact{{Name: name, Text: text, Source: string(source)}}
+}
+
+// matching returns the items that match, in a list of their own.
+func matching[T any](list []T, matches func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(item T) bool { return !matches(item) })
 }
 
 func firstThree(names []string) string { return view.Few(names, 3) }

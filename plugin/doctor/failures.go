@@ -63,11 +63,7 @@ func (e *exam) findFailures() {
 	slices.SortFunc(e.allFailures, func(a, b failure) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.pod, b.pod), cmp.Compare(a.image, b.image), a.to.Compare(b.to), cmp.Compare(a.message, b.message))
 	})
-	for _, f := range e.allFailures {
-		if e.failureInScope(f) {
-			e.failures = append(e.failures, f)
-		}
-	}
+	e.failures = matching(e.allFailures, e.failureInScope)
 }
 
 // addFailuresOf adds the pulls of a pod that fail now, and takes them out of fromEvents.

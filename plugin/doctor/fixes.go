@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -42,10 +44,8 @@ func (e *exam) fixes() []view.Fix {
 	has := func(check string) bool {
 		return slices.ContainsFunc(e.findings, func(f view.Finding) bool { return f.Check == check })
 	}
-	if has(CheckAnonymous) {
-		change := e.useSecretCommands()
-		add(UseSecret, fmt.Sprintf("use the pull secret you have (%s)", view.Noun(len(change), "patch")), change...)
-	}
+	patches := e.useSecretCommands()
+	add(UseSecret, fmt.Sprintf("use the pull secret you have (%s)", view.Noun(len(patches), "patch")), patches...)
 	add(Undo, "go back to the revision before", e.undoCommands()...)
 	add(MakeSecret, "renew, or make, the pull secret that the pods name", e.makeSecretCommands()...)
 	if has(CheckAlways) {
@@ -144,13 +144,11 @@ func (e *exam) undoCommands() []string {
 // makeSecretCommands renew the pull secrets that a registry refuses, and create those that are missing.
 func (e *exam) makeSecretCommands() []string {
 	hosts := map[Secret]string{}
-	if e.wasRead(Secrets) {
-		for s := range e.missingSecrets() {
-			hosts[s] = "REGISTRY"
-		}
+	for s := range e.missingSecrets() {
+		hosts[s] = "REGISTRY"
 	}
-	refused := slices.DeleteFunc(slices.Clone(e.failures), func(f failure) bool {
-		return f.Class != feedback.Auth || !f.ongoing || e.evidenceOf(f).Judge().Part != feedback.AtLogin
+	refused := matching(e.failures, func(f failure) bool {
+		return f.Class == feedback.Auth && f.ongoing && e.evidenceOf(f).Judge().Part == feedback.AtLogin
 	})
 	for _, f := range append(refused, e.takenForAnonymous...) {
 		names, _ := e.secretsOf(f)
@@ -220,3 +218,61 @@ func (e *exam) paceManifests(host string) []string {
 }
 
 var budgetName = regexp.MustCompile(`[^a-z0-9]+`)
+
+// embeddedSince has the first release of each minor version in which the mirror of k3s and RKE2 is stable. Spegel needs
+// containerd from spegelRuntime on. Their sources are in docs/one-pull.md.
+var embeddedSince = []string{"1.29.12", "1.30.8", "1.31.4"}
+
+const spegelRuntime = "2.2.0"
+
+// peerCommands returns how nodes can serve each other the images of a registry. It returns nothing if some node is not
+// able to, or if they do already.
+func (e *exam) peerCommands(host string) (title string, change []string) {
+	if slices.ContainsFunc(e.Nodes, func(n corev1.Node) bool { return kube.HasEmbeddedMirror(&n) }) || slices.ContainsFunc(e.Pods, func(p corev1.Pod) bool { return kube.RunsSpegel(&p.Spec) }) {
+		return "", nil
+	}
+	embedded, spegel, distribution := len(e.Nodes) > 1, len(e.Nodes) > 1, ""
+	for i := range e.Nodes {
+		info := e.Nodes[i].Status.NodeInfo
+		distribution = distributions.FindString(info.KubeletVersion)
+		embedded = embedded && distribution != "" && offersMirror(info.KubeletVersion)
+		spegel = spegel && takesSpegel(info)
+	}
+	switch {
+	case embedded:
+		folder := "/etc/rancher/" + distribution
+		return "let nodes serve each other what one of them has (the mirror in " + distribution + ")", []string{
+			"# On every server, in " + folder + "/config.yaml; then restart it:", "embedded-registry: true",
+			"# On every node, in " + folder + "/registries.yaml; then restart it. Nodes must reach each other on TCP 5001:", "mirrors:", "  " + host + ":",
+		}
+	case spegel:
+		return "let nodes serve each other what one of them has (Spegel)", []string{
+			"helm install spegel oci://ghcr.io/spegel-org/helm-charts/spegel --namespace spegel --create-namespace --set 'spegel.mirroredRegistries={https://" + host + "}'",
+			"# In the configuration of containerd on every node, as docs/one-pull.md says:", `[plugins."io.containerd.cri.v1.images"]`, "  discard_unpacked_layers = false",
+			`[plugins."io.containerd.cri.v1.images".registry]`, `  config_path = "/etc/containerd/certs.d"`,
+		}
+	}
+	return "", nil
+}
+
+// distributions finds k3s or rke2 in the version of a kubelet, as v1.34.2+k3s1.
+var distributions = regexp.MustCompile(`k3s|rke2`)
+
+func offersMirror(kubelet string) bool {
+	v, err := version.ParseGeneric(kubelet)
+	if err != nil {
+		return false
+	}
+	for _, since := range embeddedSince {
+		if first := version.MustParseGeneric(since); v.Major() == first.Major() && v.Minor() == first.Minor() {
+			return v.AtLeast(first)
+		}
+	}
+	return v.AtLeast(version.MustParseGeneric(embeddedSince[len(embeddedSince)-1]))
+}
+
+func takesSpegel(info corev1.NodeSystemInfo) bool {
+	number, isContainerd := strings.CutPrefix(info.ContainerRuntimeVersion, "containerd://")
+	v, err := version.ParseGeneric(number)
+	return isContainerd && err == nil && v.AtLeast(version.MustParseGeneric(spegelRuntime))
+}

@@ -34,10 +34,7 @@ func (e *exam) overdue(n *corev1.Node) bool {
 
 // checkHeldNodes finds nodes with Pace's taint. It is a failure only if nobody freed them in time.
 func (e *exam) checkHeldNodes() {
-	held := e.nodesInScope(func(n *corev1.Node) bool {
-		_, held := cluster.HeldNode(n)
-		return held
-	})
+	held := e.nodesInScope(gate.NodeHeld)
 	if len(held) == 0 {
 		return
 	}
@@ -115,8 +112,7 @@ func (e *exam) checkToleratedTaint() {
 		return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return kube.Covers(b, pull.Host) })
 	}
 	var names []string
-	for i := range e.DaemonSets {
-		d := &e.DaemonSets[i]
+	for _, d := range e.DaemonSets {
 		if spec := &d.Spec.Template.Spec; kube.ToleratesHold(spec) && slices.ContainsFunc(kube.Pulls(spec), paced) {
 			names = append(names, d.Namespace+"/"+d.Name)
 		}

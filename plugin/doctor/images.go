@@ -89,7 +89,7 @@ func (e *exam) checkStuckPods() {
 // checkMovedTags finds tags that stand for different images on nodes of the same platform.
 func (e *exam) checkMovedTags() {
 	type tagged struct{ image, platform string }
-	digests, owners := map[tagged]string{}, map[string]sets.Set[kube.Owner]{}
+	digests, owners := map[tagged]string{}, map[string][]kube.Owner{}
 	images, all := sets.New[string](), sets.New[kube.Owner]()
 	for _, p := range e.activePods {
 		platform := ""
@@ -107,10 +107,7 @@ func (e *exam) checkMovedTags() {
 			if !n.ok || strings.Contains(n.image, "@") {
 				continue
 			}
-			if owners[n.image] == nil {
-				owners[n.image] = sets.New[kube.Owner]()
-			}
-			owners[n.image].Insert(kube.OwnerOf(p))
+			owners[n.image] = append(owners[n.image], kube.OwnerOf(p))
 			k := tagged{n.image, platform}
 			if digests[k] = cmp.Or(digests[k], digest); digests[k] != digest {
 				images.Insert(n.image)
@@ -119,7 +116,7 @@ func (e *exam) checkMovedTags() {
 	}
 	names := sets.List(images)
 	for _, image := range names {
-		all = all.Union(owners[image])
+		all.Insert(owners[image]...)
 	}
 	if len(names) > 0 {
 		e.addWarning(view.Finding{Check: CheckMoved, Workloads: len(all), Objects: names, Facts: optionalFact("workloads", firstThree(workloadNames(all)), Pods),

@@ -14,10 +14,8 @@ import (
 
 // checkLogins finds pulls that go out anonymously although there is a login for them.
 func (e *exam) checkLogins() {
-	if e.wasRead(Secrets) {
-		e.checkUnusedSecrets()
-		e.checkMissingSecrets()
-	}
+	e.checkUnusedSecrets()
+	e.checkMissingSecrets()
 	if list := e.takenForAnonymous; len(list) > 0 {
 		f := view.Finding{Check: CheckAnonymous, Severity: fail, Registry: list[0].host, Facts: e.secretFacts(list),
 			// The login is not just wrong: then the registry would answer 401. The kubelet sent none, which it does only if
@@ -99,7 +97,7 @@ func namedBy(namespace string, refs []corev1.LocalObjectReference) []Secret {
 func (e *exam) missingSecrets() map[Secret]int {
 	existing, missing := sets.New(e.Secrets...), map[Secret]int{}
 	for _, p := range e.activePods {
-		if e.Only != "" && e.Only != p.Namespace {
+		if !e.wasRead(Secrets) || e.Only != "" && e.Only != p.Namespace {
 			continue // nobody read the secrets there
 		}
 		for _, s := range namedBy(p.Namespace, p.Spec.ImagePullSecrets) {

@@ -57,7 +57,7 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 		return r, nil
 	}
 	r.Limit, r.WindowSeconds = limit.Pulls, limit.Window.Seconds()
-	r.Assumed = append(append(r.Assumed, assumed...), "the pods are created at once, their images have 100 MiB, the account is full, nobody else uses it")
+	r.Assumed = append(r.Assumed, assumed, "the pods are created at once, their images have 100 MiB, the account is full, nobody else uses it")
 	world := e.newWorld(r.Registry, w, limit)
 	var runs []Run
 	add := func(fix int, m map[string]any) {
@@ -89,13 +89,13 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 
 // limitOf returns the limit that the reader declared, or that the controller read. Else it takes the number of pulls
 // that succeeded. It also says what it assumed.
-func (e *exam) limitOf(host string, w wave, declared *Limit) (Limit, []string) {
+func (e *exam) limitOf(host string, w wave, declared *Limit) (Limit, string) {
 	if declared != nil {
-		return *declared, []string{"the limit, as it was stated"}
+		return *declared, "the limit, as it was stated"
 	}
 	for _, a := range e.accounts(host) {
 		if a.Limit > 0 && a.Window.Duration > 0 {
-			return Limit{a.Limit, a.Window.Duration}, []string{"which kind of window it is, no registry says: rolling"}
+			return Limit{a.Limit, a.Window.Duration}, "which kind of window it is, no registry says: rolling"
 		}
 	}
 	granted := int64(0)
@@ -106,10 +106,7 @@ func (e *exam) limitOf(host string, w wave, declared *Limit) (Limit, []string) {
 		}
 	}
 	granted = max(granted, int64(w.withImage))
-	if granted == 0 {
-		return Limit{}, nil
-	}
-	return Limit{granted, time.Hour}, []string{fmt.Sprintf("nobody has read the limit: %d pulls were granted, so it is taken to be %d in 1h; --limit corrects that", granted, granted)}
+	return Limit{granted, time.Hour}, fmt.Sprintf("nobody has read the limit: %d pulls were granted, so it is taken to be %d in 1h; --limit corrects that", granted, granted)
 }
 
 // world is what the scenarios of a replay have in common.

@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -67,9 +66,9 @@ func (s *Snapshot) wasRead(p Part) bool { return s.Unread[p] == "" }
 func (s *Snapshot) HoldsNodes() bool { return len(s.policiesThatHoldNodes()) > 0 }
 
 func (s *Snapshot) policiesThatHoldNodes() []v1alpha1.PacePolicy {
-	return slices.DeleteFunc(slices.Clone(s.Policies), func(p v1alpha1.PacePolicy) bool {
+	return matching(s.Policies, func(p v1alpha1.PacePolicy) bool {
 		_, holds := p.Spec.HoldsNodes()
-		return !holds
+		return holds
 	})
 }
 

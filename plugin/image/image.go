@@ -135,8 +135,7 @@ func (r Registry) Find(ctx context.Context, ref string) (status int, err error) 
 	}
 	never := remote.WithRetryPredicate(func(error) bool { return false }) // somebody waits for the answer
 	_, err = remote.Head(parsed, append(r.options(ctx), never)...)
-	var refused *transport.Error
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*transport.Error](err); ok {
 		status = refused.StatusCode
 	}
 	return status, err

@@ -37,26 +37,21 @@ with NO_COLOR. With ` + "`-o json`" + ` and ` + "`-o yaml`" + ` the field names 
 func Write(w io.Writer, root *cobra.Command) error {
 	var page strings.Builder
 	fmt.Fprintf(&page, heading, "`"+root.CommandPath()+"`")
-	for _, cmd := range commands(root) {
-		command(&page, cmd)
-	}
+	commands(&page, root)
 	page.WriteString("## Flags of every command\n\n")
 	flags(&page, root.PersistentFlags())
 	_, err := io.WriteString(w, strings.TrimRight(page.String(), "\n")+"\n")
 	return err
 }
 
-// commands returns all visible commands below root, sorted by name.
-func commands(root *cobra.Command) []*cobra.Command {
-	var list []*cobra.Command
-	for _, cmd := range root.Commands() {
-		if cmd.Hidden || cmd.Name() == "help" {
-			continue
+// commands writes all visible commands below parent, sorted by name.
+func commands(page *strings.Builder, parent *cobra.Command) {
+	for _, cmd := range parent.Commands() {
+		if cmd.IsAvailableCommand() {
+			command(page, cmd)
+			commands(page, cmd)
 		}
-		list = append(list, cmd)
-		list = append(list, commands(cmd)...)
 	}
-	return list
 }
 
 func command(page *strings.Builder, cmd *cobra.Command) {

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -23,6 +22,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/cli-runtime/pkg/printers"
 	"sigs.k8s.io/yaml"
@@ -130,9 +130,7 @@ func (s Source) read(files []string) (objects []*unstructured.Unstructured, err 
 
 func label(obj *unstructured.Unstructured, key, value string) {
 	if value != "" {
-		labels := map[string]string{key: value}
-		maps.Copy(labels, obj.GetLabels())
-		obj.SetLabels(labels)
+		obj.SetLabels(labels.Merge(labels.Set{key: value}, obj.GetLabels()))
 	}
 }
 

@@ -5,38 +5,35 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/view"
 )
 
 // room is where pods of old nodes can go. Each pod that got a place takes room from the next ones.
 type room struct {
-	fleet *kube.Fleet
-	nodes map[string]*corev1.Node // that are not old
-	zones map[string]string       // of all nodes
-	pool  func(*corev1.Node) bool
+	fleet     *kube.Fleet
+	nodes     map[string]*corev1.Node // that are not old
+	hostnames sets.Set[string]        // of those nodes
+	zones     map[string]string       // of all nodes
+	pool      func(*corev1.Node) bool
 }
 
 func newRoom(c *Cluster) *room {
-	r := &room{fleet: kube.FleetOf(c.Nodes, c.Pods), nodes: map[string]*corev1.Node{}, zones: map[string]string{}, pool: c.Pool}
+	r := &room{fleet: kube.FleetOf(c.Nodes, c.Pods), nodes: map[string]*corev1.Node{}, hostnames: sets.New[string](), zones: map[string]string{}, pool: c.Pool}
 	for i := range c.Nodes {
 		n := &c.Nodes[i]
 		r.zones[n.Name] = n.Labels[corev1.LabelTopologyZone]
 		if !gate.IsOld(n) {
 			r.nodes[n.Name] = n
+			r.hostnames.Insert(n.Labels[corev1.LabelHostname])
 		}
 	}
 	return r
-}
-
-// has reports whether there are nodes with all of these hostnames.
-func (r *room) has(hostnames []string) bool {
-	there := map[string]bool{}
-	for _, n := range r.nodes {
-		there[n.Labels[corev1.LabelHostname]] = true
-	}
-	return !slices.ContainsFunc(hostnames, func(name string) bool { return !there[name] })
 }
 
 // lack is a pod, and the hostname of the node where it will go. The node lacks images of the pod.
@@ -93,4 +90,65 @@ func (r *room) place(pod *corev1.Pod, preferred []string) (best *kube.Place, mov
 	moved.Spec.NodeName = first.Node
 	r.fleet.Pod(moved)
 	return &first, moved
+}
+
+// maxImages is how many images one PrePull may have.
+const maxImages = 20
+
+// prePullsOf returns what brings images to new nodes before an old one is drained. The old node owns the PrePulls: they
+// tell the next run how far it is, and go with the node.
+func prePullsOf(node *corev1.Node, missing []lack) (out []*v1alpha1.PrePull) {
+	type target struct{ namespace, hostname string }
+	images, secrets := map[target][]string{}, map[target][]corev1.LocalObjectReference{}
+	var order []target
+	for _, l := range missing {
+		to := target{l.pod.Namespace, l.hostname}
+		if !slices.Contains(order, to) {
+			order = append(order, to)
+		}
+		for _, pull := range kube.Pulls(&l.pod.Spec) {
+			if !slices.Contains(images[to], string(pull.Image)) {
+				images[to] = append(images[to], string(pull.Image))
+			}
+		}
+		for _, secret := range l.pod.Spec.ImagePullSecrets {
+			if !slices.Contains(secrets[to], secret) {
+				secrets[to] = append(secrets[to], secret)
+			}
+		}
+	}
+	for _, to := range order {
+		for some := range slices.Chunk(images[to], maxImages) {
+			p := &v1alpha1.PrePull{}
+			p.SetGroupVersionKind(v1alpha1.GroupVersion().WithKind(kube.PrePullKind))
+			p.Namespace, p.Name = to.namespace, "upgrade-"+kube.Digest([]any{node.UID, to.hostname, some})
+			p.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: node.Name, UID: node.UID}}
+			p.Spec.NodeSelector = map[string]string{corev1.LabelHostname: to.hostname}
+			p.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
+			p.Spec.ImagePullSecrets = secrets[to][:min(len(secrets[to]), maxImages)]
+			p.Spec.Images = view.Each(some, func(image string) v1alpha1.PrePullImage { return v1alpha1.PrePullImage{Image: image} })
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// PrePullsFor returns the PrePulls that an old node owns.
+func PrePullsFor(node *corev1.Node, all []v1alpha1.PrePull) (out []*v1alpha1.PrePull) {
+	for i := range all {
+		if slices.ContainsFunc(all[i].OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == node.UID }) {
+			out = append(out, &all[i])
+		}
+	}
+	return out
+}
+
+// isStranded reports whether the node that is to get the images takes none.
+func isStranded(p *v1alpha1.PrePull) bool {
+	return p.Status.ObservedGeneration > 0 && p.Status.Nodes == 0 && p.Status.FinishedAt == nil
+}
+
+// targets returns the hostnames of the nodes that get the images.
+func targets(prePulls []*v1alpha1.PrePull) []string {
+	return view.Each(prePulls, func(p *v1alpha1.PrePull) string { return p.Spec.NodeSelector[corev1.LabelHostname] })
 }

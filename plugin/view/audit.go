@@ -41,16 +41,12 @@ const maxUnsure = 20
 // AuditPage lists the images that could not be pulled again, and how to save them.
 func AuditPage(w io.Writer, a Audit, st Style) error {
 	p := page{style: st}
-	switch {
-	case len(a.Images) == 0 && len(a.Unsure) == 0 && len(a.Unknown) > 0:
-		p.line("%s", painted{"No image is known to be lost, but not all could be looked up.", warn})
-	case len(a.Images) == 0 && len(a.Unsure) > 0:
-		p.line("%s", painted{"No image is known to be lost, but of " + Noun(len(a.Unsure), "image") + " nobody knows.", warn})
-	case len(a.Images) == 0:
-		p.line("%s", painted{"All images that run could be pulled again.", good})
-	default:
-		p.line("%s", painted{Noun(len(a.Images), "image") + " could not be pulled again. Pods keep running on the nodes that have them, and cannot start on others.", bad})
-	}
+	p.line("%s", choose([]phrase{
+		{len(a.Images) > 0, Noun(len(a.Images), "image") + " could not be pulled again. Pods keep running on the nodes that have them, and cannot start on others.", bad},
+		{len(a.Unsure) > 0, "No image is known to be lost, but of " + Noun(len(a.Unsure), "image") + " nobody knows.", warn},
+		{len(a.Unknown) > 0, "No image is known to be lost, but not all could be looked up.", warn},
+		{true, "All images that run could be pulled again.", good},
+	}))
 	for _, image := range a.Images {
 		p.blank()
 		p.line("%s", image.Image)
@@ -67,16 +63,10 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 			p.field("  or save it", "on node %s: `%s`, then push the file to a registry of yours", image.Nodes[0], image.Save)
 		}
 	}
-	if len(a.Unsure) > 0 {
-		p.blank()
-		t := table{heads: []string{"NOT KNOWN", "WHY"}}
-		for _, image := range a.Unsure[:min(len(a.Unsure), maxUnsure)] {
-			t.row(image.Image, image.Why)
-		}
-		p.table(t)
-		if more := len(a.Unsure) - maxUnsure; more > 0 {
-			p.line("and %d more: see -o json", more)
-		}
+	shown := a.Unsure[:min(len(a.Unsure), maxUnsure)]
+	p.section(rows([]string{"NOT KNOWN", "WHY"}, shown, func(i UnsureImage) []any { return []any{i.Image, i.Why} }))
+	if more := len(a.Unsure) - maxUnsure; more > 0 {
+		p.line("and %d more: see -o json", more)
 	}
 	if len(a.Images)+len(a.Unsure) > 0 {
 		p.blank()

@@ -12,6 +12,8 @@ import (
 	"unicode"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // JSON prints a model indented. Control characters are escaped because a terminal would obey them. They can only
@@ -81,11 +83,7 @@ func scriptRange(text string) string { return strings.ReplaceAll(text, " - ", ".
 
 // scriptWindow returns what is left of a window, as "14:35:07..14:52:33".
 func (s Style) scriptWindow(w Window) string {
-	from := w.From
-	if from.Before(s.Now) {
-		from = s.Now
-	}
-	return s.clock(from) + ".." + s.clock(w.To)
+	return s.clock(quota.Later(w.From, s.Now)) + ".." + s.clock(w.To)
 }
 
 // The Names of an answer are what `-o name` prints.

@@ -29,16 +29,9 @@ type PrePull struct {
 }
 
 // Same reports whether next has no news for a reader of lines.
-func (p PrePull) Same(next PrePull) bool { return p.news() == next.news() }
-
-// prePullNews is what a reader of lines must be told if it changes.
-type prePullNews struct {
-	state                                   string
-	nodes, ready, waiting, pulling, failing int32
-}
-
-func (p PrePull) news() prePullNews {
-	return prePullNews{p.State, p.Nodes, p.Ready, p.Waiting, p.Pulling, p.Failing}
+func (p PrePull) Same(next PrePull) bool {
+	counts := func(m PrePull) [5]int32 { return [5]int32{m.Nodes, m.Ready, m.Waiting, m.Pulling, m.Failing} }
+	return p.State == next.State && counts(p) == counts(next)
 }
 
 // PrePullPlan says before a pre-pull begins what it costs and when it will be done.

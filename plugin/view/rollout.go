@@ -65,24 +65,13 @@ type Failures struct {
 	Words     string `json:"words,omitempty"` // one of the kubelets' messages
 }
 
-// Same reports whether next has no news for a reader of rollout lines.
-func (r Rollout) Same(next Rollout) bool { return r.news() == next.news() }
-
-// rolloutNews is what a reader of rollout lines must be told if it changes. Messages of kubelets are not part of it:
-// they differ at every try.
-type rolloutNews struct {
-	state, reason      string
-	replicas, oldReady int32
-	progress           Progress
-	throttled, pull    int
-	steps              stepNews
-}
-
-func (r Rollout) news() rolloutNews {
-	return rolloutNews{
-		state: r.State, reason: r.Reason, replicas: r.Replicas, oldReady: r.OldReady, progress: r.New,
-		throttled: r.Errors.Throttled, pull: r.Errors.Pull, steps: r.Steps.news(),
-	}
+// Same reports whether next has no news for a reader of rollout lines. Messages of kubelets are no news: they differ at
+// every try.
+func (r Rollout) Same(next Rollout) bool {
+	sameState := r.State == next.State && r.Reason == next.Reason && r.Steps.same(next.Steps)
+	samePods := r.Replicas == next.Replicas && r.OldReady == next.OldReady && r.New == next.New
+	sameErrors := r.Errors.Throttled == next.Errors.Throttled && r.Errors.Pull == next.Errors.Pull
+	return sameState && samePods && sameErrors
 }
 
 // RolloutLine writes the time of day and then key=value pairs.

@@ -62,17 +62,12 @@ func (s *Steps) BadImage() *StepGate {
 	return nil
 }
 
-// stepNews is what a reader of rollout lines must be told if it changes.
-type stepNews struct {
-	present, held, frozen bool
-	number                int
-}
-
-func (s *Steps) news() stepNews {
-	if s == nil {
-		return stepNews{}
+// same reports whether next has no news for a reader of rollout lines.
+func (s *Steps) same(next *Steps) bool {
+	if s == nil || next == nil {
+		return s == next
 	}
-	return stepNews{present: true, held: s.Held(), frozen: s.Frozen(), number: s.Number}
+	return s.Number == next.Number && s.Held() == next.Held() && s.Frozen() == next.Frozen()
 }
 
 // steps shows where a Rollout is, why it waits there, and what is wrong with its pulls.
@@ -92,16 +87,13 @@ func (p *page) steps(s *Steps) {
 		p.field("pulls", "%s: %s", painted{"frozen " + dash(h.Reason), warn}, dash(h.Message))
 		p.field("", "asked %s ago; Pace lets it go on at the same step when pulls succeed again", p.style.age(h.AskedAt))
 	}
-	g := s.Gate
-	if g == nil {
-		return
-	}
-	switch g.Decision {
-	case "hold":
+	switch g := s.Gate; {
+	case g == nil:
+	case s.Held():
 		p.field("gate", "%s: %s", painted{"hold " + dash(g.Reason), warn}, dash(g.Message))
 		p.field("", "%sasked %s ago, waits for %s%s", when(g.Need > 0, fmt.Sprintf("needs %d, %d free, ", g.Need, g.Free)),
 			p.style.age(g.AskedAt), p.style.age(g.Since), when(!g.Expected.IsZero(), "; more "+p.style.expected(g.Expected)))
-	case "abort":
+	case g.Decision == "abort":
 		p.field("gate", "%s: %s", painted{"abort " + dash(g.Reason), bad}, dash(g.Message))
 	default:
 		p.field("gate", "%s", cmp.Or(g.Decision, "not answered yet"))

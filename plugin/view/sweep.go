@@ -63,10 +63,7 @@ func SweepTable(w io.Writer, s Sweep, st Style) error {
 	t := table{heads: slices.Concat(Each(s.Paths, right), []string{"POLICY"}, Each(s.Metrics, right), []string{"GOALS"})}
 	for _, point := range s.Points {
 		for _, policy := range point.Policies {
-			var cells []any
-			for _, v := range point.Values {
-				cells = append(cells, v)
-			}
+			cells := Each(point.Values, func(value string) any { return value })
 			t.row(append(withFigures(append(cells, policy.Name), policy, s.Metrics...), goalsMet(point.Goals, policy.Name))...)
 		}
 	}
