@@ -51,9 +51,8 @@ type installOptions struct {
 	nodeWavesGiven bool                         // --node-waves is on the command line, as true or false
 	budgetsGiven   bool                         // --budgets is on the command line
 	objects        []*unstructured.Unstructured // all to apply but the default policy
-	mode           v1alpha1.Mode                // of the default policy
 	existingMode   v1alpha1.Mode                // of the default policy in the cluster; empty: there is none
-	policySpec     v1alpha1.PacePolicySpec      // the rest of the default policy
+	policySpec     v1alpha1.PacePolicySpec      // of the default policy to apply
 }
 
 func newInstall(s *session) *cobra.Command {
@@ -108,8 +107,8 @@ func (o *installOptions) complete(cmd *cobra.Command, _ []string) (err error) {
 	if err := oneOf("--budgets", o.budgets, "write", "print", "none"); err != nil {
 		return err
 	}
-	if o.mode = v1alpha1.Shadow; o.enforce {
-		o.mode = v1alpha1.Enforce
+	if o.policySpec.Mode = v1alpha1.Shadow; o.enforce {
+		o.policySpec.Mode = v1alpha1.Enforce
 	}
 	if o.shadow && o.enforce {
 		return usagef("--shadow and --enforce exclude each other")
@@ -140,7 +139,7 @@ func WriteManifests(w io.Writer, version, digest string) error {
 	if err != nil {
 		return err
 	}
-	return setup.Print(w, append(objects, defaultPolicyObject(v1alpha1.Shadow, v1alpha1.PacePolicySpec{})))
+	return setup.Print(w, append(objects, defaultPolicyObject(v1alpha1.PacePolicySpec{Mode: v1alpha1.Shadow})))
 }
 
 func manifestSource() setup.Source {
@@ -148,8 +147,7 @@ func manifestSource() setup.Source {
 		NodeWaves: manifests.NodeWaves, Evictions: manifests.Evictions, Registries: manifests.Registries}
 }
 
-func defaultPolicyObject(mode v1alpha1.Mode, spec v1alpha1.PacePolicySpec) *unstructured.Unstructured {
-	spec.Mode = mode
+func defaultPolicyObject(spec v1alpha1.PacePolicySpec) *unstructured.Unstructured {
 	fields, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec) // cannot fail for our own types
 	return setup.Object("PacePolicy", "", defaultPolicyName, fields)
 }
@@ -224,13 +222,13 @@ func (o *installOptions) explainRBAC() error {
 }
 
 func (o *installOptions) model(server string) view.Install {
-	return view.Install{Image: setup.ImageOf(o.objects, cluster.ControllerName), Mode: string(o.mode), DryRun: o.dry.on(), Server: server, FindsNone: o.override.WithoutRegistries}
+	return view.Install{Image: setup.ImageOf(o.objects, cluster.ControllerName), Mode: string(o.policySpec.Mode), DryRun: o.dry.on(), Server: server, FindsNone: o.override.WithoutRegistries}
 }
 
 // preview lists what would be applied. With --dry-run=client it asks no cluster. With --dry-run alone it also shows the
 // PullBudgets, if a cluster answers.
 func (o *installOptions) preview(ctx context.Context) error {
-	model, objects := o.model("not asked"), append(o.objects, defaultPolicyObject(o.mode, v1alpha1.PacePolicySpec{}))
+	model, objects := o.model("not asked"), append(o.objects, defaultPolicyObject(o.policySpec))
 	if o.out == "yaml" {
 		return setup.Print(o.s.env.Out, objects)
 	}
@@ -330,7 +328,7 @@ func (o *installOptions) applyPolicy(ctx context.Context, c *cluster.Cluster, mo
 	case o.existingMode != "" && !o.shadow && !o.enforce:
 		done.Change, model.Mode = "kept", string(o.existingMode)
 	case o.existingMode != "" || !o.dry.on(): // a dry run has not installed the CRD
-		done, err = setup.Apply(ctx, o.dry.client(c.Client), defaultPolicyObject(o.mode, o.policySpec))
+		done, err = setup.Apply(ctx, o.dry.client(c.Client), defaultPolicyObject(o.policySpec))
 	}
 	model.Objects = append(model.Objects, done)
 	return err

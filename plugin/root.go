@@ -70,16 +70,15 @@ func Main(ctx context.Context, env Env) int {
 	if err == nil {
 		return ExitOK
 	}
-	exit, ok := errors.AsType[*exitError](err)
-	if !ok || exit.err != nil {
+	if !isVerdict(err) {
 		for line := range strings.SplitSeq(cluster.Explain(err, env.program()).Error(), "\n") {
 			fmt.Fprintf(env.Err, "error: %s\n", view.Clean(line))
 		}
 	}
-	if !ok {
-		return ExitError
+	if exit, ok := errors.AsType[*exitError](err); ok {
+		return exit.code
 	}
-	return exit.code
+	return ExitError
 }
 
 // New builds the root command with all its subcommands.

@@ -161,12 +161,12 @@ func (r *Recorder) Run(now time.Time) trace.Run {
 	slices.SortFunc(run.Pods, func(a, b trace.Pod) int {
 		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
-	run.Scenario = draftScenario(run)
+	run.Scenario = draftScenario(run, r.sizes)
 	return run
 }
 
 // draftScenario returns a scenario with what the run shows. The user has to add the limits of registries.
-func draftScenario(run trace.Run) string {
+func draftScenario(run trace.Run, sizes map[string]int64) string {
 	var text strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&text, format+"\n", args...) }
 	line("# Written from a recorded run. What it does not show is marked: write it before you believe a prediction.")
@@ -174,10 +174,7 @@ func draftScenario(run trace.Run) string {
 	line("  replications: 200")
 	line("  horizon: %s", max(2*run.Begin.Until.Sub(run.Begin.At).Round(time.Minute), 10*time.Minute))
 
-	sizes, used, hosts, pods := map[string]int64{}, sets.New[string](), sets.New[string](), map[string][]trace.Pod{}
-	for _, image := range run.Images {
-		sizes[image.Name] = image.Bytes
-	}
+	used, hosts, pods := sets.New[string](), sets.New[string](), map[string][]trace.Pod{}
 	for _, p := range run.Pods {
 		if len(p.Images) > 0 {
 			key := p.Namespace + "/" + cmp.Or(p.Workload, "Pod/"+p.Name)
