@@ -41,13 +41,7 @@ func (r Rate) PerSecond() float64 {
 type Class string
 
 // Core returns the class as the engine knows it. An unknown class is a rollout.
-func (c Class) Core() core.Class {
-	parsed, err := core.ParseClass(string(c))
-	if err != nil {
-		return core.ClassRollout
-	}
-	return parsed
-}
+func (c Class) Core() core.Class { return v1alpha1.Class(c).Core() }
 
 // Names is a list of names; a single one may stand for itself.
 type Names []string

@@ -135,10 +135,10 @@ func InstalledPlacement() *Placement { return &Placement{SpareCopies: true, Reba
 func (s *PacePolicySpec) ClassOf(priorityClass string) core.Class {
 	for _, m := range s.Classes {
 		if m.PriorityClass == priorityClass {
-			return m.Class.core()
+			return m.Class.Core()
 		}
 	}
-	return s.DefaultClass.core()
+	return s.DefaultClass.Core()
 }
 
 // Maps reports whether the spec names a class for this PriorityClass.
@@ -146,8 +146,8 @@ func (s *PacePolicySpec) Maps(priorityClass string) bool {
 	return slices.ContainsFunc(s.Classes, func(m ClassMapping) bool { return m.PriorityClass == priorityClass })
 }
 
-// core returns the class of the decision code. An unknown class becomes rollout.
-func (c Class) core() core.Class {
+// Core returns the class of the decision code. An unknown class becomes rollout.
+func (c Class) Core() core.Class {
 	parsed, err := core.ParseClass(string(c))
 	if err != nil {
 		return core.ClassRollout

@@ -127,10 +127,7 @@ func (c *cluster) rebuildPools() {
 
 // everyPull calls do for every pull. do may forget the pull.
 func (c *cluster) everyPull(do func(*pull)) {
-	for _, n := range c.fleet.byIndex {
-		if n == nil {
-			continue
-		}
+	for n := range c.fleet.each(c.fleet.alive) {
 		for _, running := range slices.Clone(n.pulls) {
 			do(running)
 		}

@@ -278,14 +278,12 @@ func (t *turn) tellHolds() {
 				a.tally.forecast = h.Expected
 			}
 		}
-		for _, a := range c.accounts {
-			a.tally.podsAhead += c.stillHeld
-		}
 		// Some holds end without an event.
 		if c.firstHoldEnd != noTime {
 			t.wakeAt(c.firstHoldEnd.time())
 		}
 		for _, a := range c.accounts {
+			a.tally.podsAhead += c.stillHeld
 			if a.nextDrip.After(t.now) && t.mayGoWithoutUnits(c, a) {
 				t.wakeAt(a.nextDrip)
 			}

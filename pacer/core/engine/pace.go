@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -44,9 +45,7 @@ type Writes struct{ Most int }
 
 // Bound returns how many of n writes the turn may do.
 func (w *Writes) Bound(n int) int {
-	if w.Most == 0 {
-		w.Most = initialWrites
-	}
+	w.Most = cmp.Or(w.Most, initialWrites)
 	return min(n, w.Most)
 }
 

@@ -65,7 +65,7 @@ func (t *turn) findSeeds(c *candidate) {
 		if !a.ledger.Shares() {
 			continue
 		}
-		if from := t.engine.othersServeFrom(charge.Image, a); from > stampOf(t.now) {
+		if from := t.engine.othersServeFrom(charge.Image, a); from != notYet && from > stampOf(t.now) {
 			t.moreAt = quota.Earlier(t.moreAt, from.time()) // pulls are cheaper from then on
 		}
 		if c.Whole || a.tally.unlimited || !charge.Pulls() {

@@ -316,27 +316,24 @@ const mirrorKeepsAfter = 3 * time.Second
 
 // othersServe reports whether other nodes or a mirror serve an image at pricedAt.
 func (p *prices) othersServe(image core.Image, a *account) bool {
-	from := p.othersServeFrom(image, a)
-	return from != noTime && from <= stampOf(p.pricedAt)
+	return p.othersServeFrom(image, a) <= stampOf(p.pricedAt)
 }
 
-// othersServeFrom returns when they begin to; noTime: nothing has the image or pulls it.
+// othersServeFrom returns when they begin to; notYet: nothing has the image or pulls it.
 func (p *prices) othersServeFrom(image core.Image, a *account) stamp {
 	if since, arrived := p.fleet.firstSeen[image]; arrived {
 		return since + stamp(ServedAfter)
 	}
-	first, set := noTime, p.pullingNodes[imageAccount{image, a}]
+	first, set := notYet, p.pullingNodes[imageAccount{image, a}]
 	if set == nil || a.Settings.Peers || !a.ledger.Shares() {
-		return noTime
+		return notYet
 	}
 	for n := range p.fleet.each(*set) {
 		running := pullKey{imageAccount{image, a}, n}.find()
 		if slices.ContainsFunc(running.pods, func(pod *pod) bool { return pod.failureOf(image) != nil }) {
 			continue
 		}
-		if from := running.startedAt + stamp(mirrorKeepsAfter); first == noTime || from < first {
-			first = from
-		}
+		first = min(first, running.startedAt+stamp(mirrorKeepsAfter))
 		if first <= stampOf(p.pricedAt) {
 			break
 		}

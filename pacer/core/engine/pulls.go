@@ -187,9 +187,8 @@ type failure struct {
 
 // failureOf returns the last failed attempt at an image, or nil.
 func (p *pod) failureOf(image core.Image) *failure {
-	failures := p.failures
-	if i := slices.IndexFunc(failures, func(f failure) bool { return f.image == image }); i >= 0 {
-		return &failures[i]
+	if i := slices.IndexFunc(p.failures, func(f failure) bool { return f.image == image }); i >= 0 {
+		return &p.failures[i]
 	}
 	return nil
 }

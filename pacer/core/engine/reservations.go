@@ -270,9 +270,7 @@ func (r *reservations) bookRelease(now time.Time, b Booking) {
 		r.startTrials(now, g, p)
 	}
 	p.booked, p.released = true, true
-	if n := r.fleet.find(b.Node); n != nil {
-		p.promisedNode = n
-	}
+	p.promisedNode = r.fleet.find(b.Node)
 	r.place(now, p)
 	r.noteServed(now, p, b)
 }
@@ -302,17 +300,15 @@ func (r *reservations) noteServed(now time.Time, p *pod, b Booking) {
 	if served == nil {
 		served = r.findRelease(g, b)
 	}
+	var units core.Units
 	for _, c := range served.Cost {
+		units += c.Units
 		if a := r.accounts[c.Account]; a != nil {
 			a.ledger.Granted(now)
 		}
 	}
 	switch served.Reason {
 	case core.Budget:
-		var units core.Units
-		for _, c := range served.Cost {
-			units += c.Units
-		}
 		r.fair.Serve(g.Class, g.Namespace, float64(units)/float64(max(served.Of, 1)), g.Weight)
 	case core.FailOpen, core.Hopeless, core.HoldExpired, core.Override:
 		if !p.goNow {
