@@ -124,7 +124,7 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	for i := range budgets {
 		model.Accounts = append(model.Accounts, cluster.BudgetRows(&budgets[i])...)
 	}
-	model.AtRisk = workloadsAtRisk(budgets)
+	model.AtRisk, model.Crowded = workloadsAtRisk(budgets), crowdedWorkloads(budgets)
 	for i := range policies {
 		addPolicy(&model, &policies[i])
 	}
@@ -169,6 +169,22 @@ func workloadsAtRisk(budgets []v1alpha1.PullBudget) view.AtRisk {
 		}
 	}
 	slices.SortStableFunc(out.Worst, func(a, b view.Risk) int { return cmp.Compare(b.Waiting, a.Waiting) })
+	return out
+}
+
+// crowdedWorkloads returns the workloads that stand on fewer nodes than without Pace, the fullest first.
+func crowdedWorkloads(budgets []v1alpha1.PullBudget) view.Crowded {
+	out := view.Crowded{Worst: []view.Crowd{}}
+	for _, b := range budgets {
+		known := ptr.Deref(b.Status.Crowded, v1alpha1.CrowdedStatus{})
+		out.Workloads += int(known.Workloads)
+		for _, w := range known.Worst {
+			namespace, name := shortOwner(w.Workload)
+			out.Worst = append(out.Worst, view.Crowd{Namespace: namespace, Workload: name, Pods: w.Pods, Fullest: w.Fullest, Nodes: w.Nodes,
+				Spread: w.Spread, Stays: w.Stays, RestsUntil: ptr.Deref(w.RestsUntil, metav1.Time{}).Time})
+		}
+	}
+	slices.SortStableFunc(out.Worst, func(a, b view.Crowd) int { return cmp.Compare(b.Fullest*a.Pods, a.Fullest*b.Pods) })
 	return out
 }
 

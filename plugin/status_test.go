@@ -52,6 +52,27 @@ func TestStatusSaysWhatIsAtRisk(t *testing.T) {
 	}
 }
 
+func TestStatusSaysWhatIsCrowded(t *testing.T) {
+	t.Parallel()
+	hub, quay := budget(0), budget(0)
+	quay.Name = "quay"
+	hub.Status.Crowded = &v1alpha1.CrowdedStatus{Workloads: 4, Worst: []v1alpha1.CrowdedWorkload{
+		{Workload: "Deployment/shop/web", Pods: 8, Fullest: 4, Nodes: 2, Spread: 6},
+		{Workload: "Deployment/shop/api", Pods: 8, Fullest: 3, Nodes: 6, Spread: 6, RestsUntil: new(metav1.NewTime(now.Add(25 * time.Minute)))},
+	}}
+	quay.Status.Crowded = &v1alpha1.CrowdedStatus{Workloads: 1, Worst: []v1alpha1.CrowdedWorkload{
+		{Workload: "StatefulSet/shop/db", Pods: 3, Fullest: 3, Nodes: 1, Spread: 3, Stays: true},
+	}}
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(hub, quay)...)
+	h.env.Location = time.FixedZone("", 3600)
+	h.expect(h.run("status"), ExitOK,
+		"crowded      shop/sts/db: a limit was near, so 3 pods stand on 1 node instead of 3, 3 on one. They stay there: Pace moves only pods of Deployments, with placement.rebalance: true.\n"+
+			"crowded      shop/deploy/web: a limit was near, so 8 pods stand on 2 nodes instead of 6, 4 on one. Pace spreads them when half of the limit is free.\n"+
+			"crowded      shop/deploy/api: a limit was near, so 8 pods stand on 6 nodes, 3 on one. They have just been restarted: Pace spreads them after 15:35.\n"+
+			"             and 2 more\n")
+	h.expect(h.run("status", "-o", "json"), ExitOK, `"workloads": 5`, `"spread": 6`)
+}
+
 func TestStatusSaysWhetherTheGateWorksAndWhatSlippedBy(t *testing.T) {
 	t.Parallel()
 	asked := metav1.NewTime(now.Add(-40 * time.Second))

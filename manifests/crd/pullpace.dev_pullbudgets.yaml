@@ -1082,6 +1082,63 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              crowded:
+                description: Crowded lists workloads that stand on fewer nodes than
+                  without Pace, since the limit was near.
+                properties:
+                  workloads:
+                    description: Workloads is how many there are.
+                    format: int32
+                    type: integer
+                  worst:
+                    description: Worst are those with the largest share of their pods
+                      on one node.
+                    items:
+                      description: CrowdedWorkload is a workload that stands on fewer
+                        nodes than without Pace.
+                      properties:
+                        fullest:
+                          description: Fullest is how many of them share a node.
+                          format: int32
+                          type: integer
+                        nodes:
+                          description: Nodes is on how many nodes they stand.
+                          format: int32
+                          type: integer
+                        pods:
+                          description: Pods is how many pods run.
+                          format: int32
+                          type: integer
+                        restsUntil:
+                          description: RestsUntil is when they may move, if they have
+                            just replaced pods of a node that is gone.
+                          format: date-time
+                          type: string
+                        spread:
+                          description: Spread is on how many nodes the scheduler would
+                            put them.
+                          format: int32
+                          type: integer
+                        stays:
+                          description: Stays says that Pace does not move these pods.
+                          type: boolean
+                        workload:
+                          description: Workload is "Kind/namespace/name".
+                          maxLength: 600
+                          type: string
+                      required:
+                      - fullest
+                      - nodes
+                      - pods
+                      - spread
+                      - workload
+                      type: object
+                    maxItems: 10
+                    type: array
+                required:
+                - workloads
+                - worst
+                type: object
               images:
                 description: Images says whether the images that run in this cluster
                   can still be pulled.

@@ -148,7 +148,7 @@ func newTurn(c turnConfig) *Turn {
 	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[kube.Owner]time.Time{}}
 	restorer := newRestorer(c.client, c.events, c.price)
 	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics, tidyAgainAt: map[types.UID]time.Time{}}
-	evictions, spares := &evictions{client: c.client, events: c.events, engines: engines, rights: rights}, &spares{client: c.client}
+	evictions := &evictions{client: c.client, events: c.events, engines: engines, rights: rights}
 	return &Turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		cache: c.cache, feed: feed, objects: objects, rights: rights, autoscaler: c.autoscaler,
@@ -156,7 +156,7 @@ func newTurn(c turnConfig) *Turn {
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, nodes: nodes, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics},
 		nodes: nodes, restorer: restorer,
-		evictions: evictions, disruption: newDisruption(c.client, c.events), spares: spares, rebalancer: &rebalancer{evictions: evictions, spares: spares},
+		evictions: evictions, disruption: newDisruption(c.client, c.events), rebalancer: &rebalancer{evictions: evictions},
 		registries: &registries{client: c.client, logins: c.logins},
 		steps: &rolloutSteps{client: c.client, events: c.events, questions: argo.NewQuestions(c.clock, feed.wake), objects: objects,
 			engines: engines, explainer: explainer, patchedAt: map[rolloutPatch]time.Time{}},

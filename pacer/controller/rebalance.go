@@ -7,39 +7,65 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube"
 )
 
-// rebalancer spreads workloads again that stand closer together than without Pace. Only the turn uses it.
+// rebalancer brings images to more nodes, and moves pods of crowded workloads there. Only the turn uses it.
 type rebalancer struct {
 	evictions *evictions
-	spares    *spares
-	lookedAt  time.Time
-	crowded   int // how many workloads the last look found
+	nextLook  time.Time
+	crowded   []engine.Crowded // as of the last look
 }
 
-// look brings images to more nodes, or moves one pod of a workload to a node that has them.
+// look does what the engine says.
 func (r *rebalancer) look(ctx context.Context, now time.Time) {
-	if now.Sub(r.lookedAt) < engine.RebalanceEvery || !r.evictions.rights.evictPods {
+	if now.Before(r.nextLook) {
 		return
 	}
-	r.lookedAt = now
-	crowded := r.evictions.engines.acting.Rebalance(now)
-	r.crowded = len(crowded)
-	for _, c := range crowded {
-		switch {
-		case c.Copies > 0:
-			r.spares.bring(ctx, engine.Copies{Workload: c.Workload, Revision: c.Revision, Nodes: c.Copies}, strconv.Itoa(c.Copies))
-		case c.Move != "":
-			r.move(ctx, now, r.evictions.engines.tracker.RunningPod(c.Move))
+	var copies []engine.Copies
+	copies, r.crowded = r.evictions.engines.acting.Rebalance(now)
+	for _, c := range copies {
+		r.bring(ctx, c)
+	}
+	r.nextLook = now.Add(engine.CopiesEvery)
+	for i := range r.crowded {
+		c := &r.crowded[i]
+		if c.Stays = c.Stays || !r.evictions.rights.evictPods; c.Stays || !c.RestsUntil.IsZero() {
+			continue
 		}
+		r.nextLook = now.Add(engine.MovesEvery)
+		r.move(ctx, now, r.evictions.engines.tracker.RunningPod(c.Move))
+	}
+}
+
+// bring creates the PrePull for some copies. It has the same name each time, so that it is made once.
+func (r *rebalancer) bring(ctx context.Context, copies engine.Copies) {
+	owner, _ := kube.ParseOwner(copies.Workload)
+	name := kube.Digest([]string{copies.Workload, copies.Revision, strconv.Itoa(copies.Nodes)})
+	err := r.evictions.client.Create(ctx, &v1alpha1.PrePull{
+		ObjectMeta: metav1.ObjectMeta{Namespace: owner.Namespace, Name: "spare-" + name},
+		Spec: v1alpha1.PrePullSpec{
+			Workload: &v1alpha1.PrePullWorkload{Kind: owner.Kind, Name: owner.Name}, Nodes: new(intstr.FromInt(copies.Nodes)),
+			TTLSecondsAfterFinished: new(int32(engine.CopiesLast / time.Second)),
+		},
+	}, client.FieldOwner(v1alpha1.FieldManager))
+	switch {
+	case err == nil, apierrors.IsAlreadyExists(err):
+	case apierrors.IsForbidden(err), meta.IsNoMatchError(err), apierrors.IsNotFound(err): // PrePulls are not installed, or not allowed
+	default:
+		log.FromContext(ctx).Error(err, "no spare nodes for images", "workload", copies.Workload)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -57,12 +58,14 @@ func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 			if said := strings.Join(b.newEvents(), "\n"); strings.Contains(said, "stands on few nodes") != (tc.left < 4) {
 				t.Errorf("said %q, want why a pod moves if one does", said)
 			}
-			crowded := 0.0
-			if tc.rebalance {
-				crowded = 1
+			if shown := shop.Scrape(b.metrics)["pullpace_crowded_workloads{}"]; shown != 1 {
+				t.Errorf("the metric is %v, want 1", shown)
 			}
-			if shown := shop.Scrape(b.metrics)["pullpace_crowded_workloads{}"]; shown != crowded {
-				t.Errorf("the metric is %v, want %v", shown, crowded)
+			want := &v1alpha1.CrowdedStatus{Workloads: 1, Worst: []v1alpha1.CrowdedWorkload{
+				{Workload: "Deployment/shop/web", Pods: 4, Fullest: 4, Nodes: 1, Spread: 2, Stays: !tc.rebalance},
+			}}
+			if diff := cmp.Diff(want, b.list(&v1alpha1.PullBudget{})[0].(*v1alpha1.PullBudget).Status.Crowded); diff != "" {
+				t.Errorf("the status (-want +got):\n%s", diff)
 			}
 		})
 	}

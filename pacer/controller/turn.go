@@ -6,7 +6,7 @@
 // each account has left is in the status of PullBudgets, and releases are marks on pods.
 //
 // What it does not do: it decides no hold and no release itself, except that it ends holds that nobody may
-// keep any more. It never touches a pod that has run.
+// keep any more. It evicts a pod that runs only to spread its workload again.
 package controller
 
 import (
@@ -57,7 +57,6 @@ type Turn struct {
 	evictions  *evictions
 	restorer   *restorer
 	disruption *disruption
-	spares     *spares
 	rebalancer *rebalancer
 	registries *registries
 	steps      *rolloutSteps
@@ -190,7 +189,6 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	t.prober.LookAt(ctx, t.objects.tracker.NewImages(), t.objects.budgetOf)
 	t.engines.observe(now, t.restorer.settle(ctx, now, t.objects.tracker, d.Failing)...)
 	t.disruption.settle(ctx, now, t.objects, d, t.engines.acting.Price)
-	t.spares.create(ctx, now, t.engines.acting.Engine)
 	t.rebalancer.look(ctx, now)
 	t.registries.find(ctx, now, t.objects)
 	if err := errors.Join(actErr, t.report(ctx, now, d)); err != nil {
@@ -263,7 +261,7 @@ func (t *Turn) report(ctx context.Context, now time.Time, d engine.Decision) err
 	t.steps.resumePaused(ctx, now)
 	t.steps.abortFailing(ctx, now, d)
 	shadow := &t.engines.shadow
-	t.metrics.Show(metrics.Turn{Decision: d, State: summary.State, Tracker: tracker, Shadows: shadow.record, WouldHold: shadow.held(), Risks: t.risks.byBudget, Crowded: t.rebalancer.crowded})
+	t.metrics.Show(metrics.Turn{Decision: d, State: summary.State, Tracker: tracker, Shadows: shadow.record, WouldHold: shadow.held(), Risks: t.risks.byBudget, Crowded: len(t.rebalancer.crowded)})
 	return t.books.Write(ctx, now, summary, false)
 }
 
@@ -273,5 +271,6 @@ func (t *Turn) summary(d engine.Decision) *status.Turn {
 		Decision: d, State: t.engines.acting.Export(), Tracker: t.objects.tracker,
 		Budgets: t.objects.budgets, Policies: t.objects.policies, Invalid: t.objects.invalid, Rules: t.objects.rules,
 		Self: t.self, NodesBarred: t.rights.barred(), Shadows: t.engines.shadow.statuses(t.clock.Now(), t.objects.tracker), Risks: t.risks.byBudget,
+		Crowded: t.rebalancer.crowded,
 	}
 }

@@ -60,6 +60,11 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 	for _, s := range t.State.Accounts {
 		states[s.Account] = s
 	}
+	crowded := map[string][]engine.Crowded{}
+	for _, c := range t.Crowded {
+		name := t.Tracker.BudgetOf(c.Account)
+		crowded[name] = append(crowded[name], c)
+	}
 	ownImages := ownImagesOf(ctx, b.client, t)
 	var group errgroup.Group
 	group.SetLimit(8) // a write may take long on a busy API server
@@ -73,7 +78,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 			continue
 		}
 		next := v1alpha1.PullBudgetStatus{ObservedGeneration: budget.Generation, Conditions: slices.Clone(last.status.Conditions), Overrides: b.orders.overrides[name],
-			AtRisk: v1alpha1.AtRiskOf(t.Risks[name])}
+			AtRisk: v1alpha1.AtRiskOf(t.Risks[name]), Crowded: v1alpha1.NewCrowdedStatus(crowded[name])}
 		for _, id := range t.Tracker.Accounts(name) {
 			view := views[id]
 			view.Account = id

@@ -33,6 +33,8 @@ type Turn struct {
 	Shadows map[string]*v1alpha1.ShadowStatus
 	// Risks has, by PullBudget, the workloads that would wait if a node were lost.
 	Risks map[string][]engine.Risk
+	// Crowded are the workloads that stand on fewer nodes than without Pace, the fullest first.
+	Crowded []engine.Crowded
 }
 
 // budgetOf returns the PullBudget that declares an account. It returns nil if that is gone.

@@ -133,6 +133,7 @@ func sampleStatus() Status {
 		Problems:  []Condition{{Type: "Ready", Reason: "Invalid", Message: "reading PacePolicy \"old\": spec.mode"}},
 		Unknown:   []string{"nodes: may not list"},
 		AtRisk:    AtRisk{Workloads: 1, Worst: riskyStatus().AtRisk.Worst[:1]},
+		Crowded:   Crowded{Workloads: 1, Worst: []Crowd{{Namespace: "shop", Workload: "deploy/web", Pods: 8, Fullest: 4, Nodes: 2, Spread: 6}}},
 	}
 }
 

@@ -41,7 +41,8 @@ type Status struct {
 	Held       []HeldGroup `json:"held"`
 	HeldNodes  []HeldNode  `json:"heldNodes"`
 	Accounts   []Budget    `json:"accounts"`
-	AtRisk     AtRisk      `json:"atRisk"` // workloads that would wait for pulls if one node were lost
+	AtRisk     AtRisk      `json:"atRisk"`  // workloads that would wait for pulls if one node were lost
+	Crowded    Crowded     `json:"crowded"` // workloads that stand on fewer nodes than without Pace
 	Problems   []Condition `json:"problems,omitempty"`
 	Unknown    []string    `json:"unknown,omitempty"` // parts that could not be read, each with the reason
 }
@@ -154,15 +155,45 @@ func (r Risk) sentence(s Style) string {
 	return fmt.Sprintf("%s/%s: %s, and %s has %s. If %s is lost, %s%s.", r.Namespace, r.Workload, images, wording.Registry(r.Account), left, r.Node, pods, until)
 }
 
-// maxAtRisk is how many workloads at risk the page describes. It only counts the others.
-const maxAtRisk = 3
+// Crowded counts the workloads that stand on fewer nodes than without Pace, and describes the worst.
+type Crowded struct {
+	Workloads int     `json:"workloads"`
+	Worst     []Crowd `json:"worst"`
+}
 
-func (p *page) atRisk(r AtRisk) {
-	shown := r.Worst[:min(len(r.Worst), maxAtRisk)]
-	for _, one := range shown {
-		p.field("at risk", "%s", painted{one.sentence(p.style), warn})
+// Crowd describes such a workload. Example: 8 Pods stand on 3 Nodes instead of 6 (Spread), 4 of them on one (Fullest).
+type Crowd struct {
+	Namespace  string    `json:"namespace"`
+	Workload   string    `json:"workload"`
+	Pods       int32     `json:"pods"`
+	Fullest    int32     `json:"fullest"`
+	Nodes      int32     `json:"nodes"`
+	Spread     int32     `json:"spread"`
+	Stays      bool      `json:"stays,omitempty"`     // Pace does not move its pods
+	RestsUntil time.Time `json:"restsUntil,omitzero"` // none moves before that
+}
+
+func (c Crowd) sentence(s Style) string {
+	end := "Pace spreads them when half of the limit is free."
+	switch {
+	case c.Stays:
+		end = "They stay there: Pace moves only pods of Deployments, with placement.rebalance: true."
+	case c.RestsUntil.After(s.Now):
+		end = "They have just been restarted: Pace spreads them after " + wording.Clock(s.Now, c.RestsUntil, s.zone(), "15:04") + "."
 	}
-	if more := r.Workloads - len(shown); more > 0 {
+	return fmt.Sprintf("%s/%s: a limit was near, so %d pods stand on %s%s, %d on one. %s", c.Namespace, c.Workload, c.Pods,
+		Noun(c.Nodes, "node"), when(c.Spread > c.Nodes, fmt.Sprintf(" instead of %d", c.Spread)), c.Fullest, end)
+}
+
+// maxDescribed is how many workloads at risk the page describes, and how many crowded ones. It only counts the others.
+const maxDescribed = 3
+
+func describeWorst[T interface{ sentence(Style) string }](p *page, field string, worst []T, all int) {
+	shown := worst[:min(len(worst), maxDescribed)]
+	for _, one := range shown {
+		p.field(field, "%s", painted{one.sentence(p.style), warn})
+	}
+	if more := all - len(shown); more > 0 {
 		p.field("", "and %d more", more)
 	}
 }
@@ -228,7 +259,8 @@ func StatusPage(w io.Writer, s Status, st Style) error {
 	for _, c := range s.Problems {
 		p.field("problem", "%s: %s", painted{c.Reason, warn}, c.Message)
 	}
-	p.atRisk(s.AtRisk)
+	describeWorst(&p, "at risk", s.AtRisk.Worst, s.AtRisk.Workloads)
+	describeWorst(&p, "crowded", s.Crowded.Worst, s.Crowded.Workloads)
 	p.repeated("unknown", s.Unknown, warn)
 	p.section(rows([]string{"NAMESPACE", "WORKLOAD", ">HELD", "REASON", ">FOR", "STARTS", "WHY"}, s.Held, func(g HeldGroup) []any {
 		name, pods := g.nameAndPods()

@@ -39,8 +39,7 @@ type decider interface {
 	Brief(now time.Time) (engine.Decision, bool)
 	Decide(now time.Time) engine.Decision
 	Price(core.Image, core.AccountID) core.Units
-	Copies(now time.Time) []engine.Copies
-	Rebalance(now time.Time) []engine.Crowded
+	Rebalance(now time.Time) ([]engine.Copies, []engine.Crowded)
 	Move(now time.Time, m *engine.Moves, refused iter.Seq[engine.Refused]) []engine.Refused
 	Replace(now time.Time, w engine.World)
 	Export() engine.State
@@ -84,7 +83,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.prePulls = newPrePulls(f, c.registries, c.nodes, c.errands, c.workloads)
 	c.steps = newSteps(f, c.workloads, c.pods, c.admission)
 	c.refusals = newRefusals(f, c.registries, c.nodes, c.pods)
-	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Crowded]bool{}}
+	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
 }
 
@@ -194,7 +193,7 @@ func (c *controller) watch(e model.Event) {
 }
 
 // Wants reports whether there is anything left to do when all pods are Ready.
-func (c *controller) Wants() bool { return c.prePulls.underway() || c.rebalancer.unsettled }
+func (c *controller) Wants() bool { return c.prePulls.underway() || c.rebalancer.wants() }
 
 // Idle says why nothing was paced, or is empty.
 func (c *controller) Idle() string {

@@ -3,7 +3,6 @@ package policy
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -22,11 +21,6 @@ type prePulls struct {
 	workloads  *workloads
 	all        []*prePull
 	read       int // how many of the scenario's are in all
-
-	// Spare copies are looked for each minute, until nothing has changed for some minutes.
-	copied     map[string]bool // revisions that have them or will, as workload/revision
-	searchedAt time.Duration
-	changedAt  time.Duration // the last turn that took in a change
 }
 
 // prePull is the images of a workload on their way to some nodes.
@@ -41,7 +35,7 @@ type prePull struct {
 }
 
 func newPrePulls(f *feed, r *registries, n *nodes, e *errands, w *workloads) *prePulls {
-	return &prePulls{feed: f, registries: r, nodes: n, errands: e, workloads: w, copied: map[string]bool{}}
+	return &prePulls{feed: f, registries: r, nodes: n, errands: e, workloads: w}
 }
 
 // start begins errands for the next nodes that lack images, some at a time as the controller does.
@@ -50,7 +44,6 @@ func (p *prePulls) start() {
 		p.add(spec)
 		p.read++
 	}
-	p.addCopies()
 	for _, pull := range p.all {
 		if pull.workload != nil && !pull.chosen {
 			p.chooseNodes(pull)
@@ -67,7 +60,7 @@ func (p *prePulls) start() {
 	}
 }
 
-func (p *prePulls) add(spec *scenario.PrePull) {
+func (p *prePulls) add(spec *scenario.PrePull) *prePull {
 	i := slices.IndexFunc(p.spec.Workloads, func(w scenario.Workload) bool { return w.Name == spec.Workload })
 	pull := &prePull{spec: spec, workload: p.workloads.all[i]}
 	if w := pull.workload; w != nil {
@@ -80,6 +73,7 @@ func (p *prePulls) add(spec *scenario.PrePull) {
 			Pinned: true, Pool: w.pool.id, Waves: p.policy.EngineWaves(), PauseOn: p.policy.EnginePauseOn()}
 	}
 	p.all = append(p.all, pull)
+	return pull
 }
 
 // underway reports whether nodes still lack images that the scenario brings ahead. Spare copies are no reason for a run to go
@@ -89,31 +83,6 @@ func (p *prePulls) underway() bool {
 		waiting, underWay := p.errands.count(pull.group.ID)
 		return pull.workload != nil && !pull.copies && (!pull.chosen || len(pull.nodes)+waiting+underWay > 0)
 	})
-}
-
-// addCopies brings images to spare nodes, so that any one node can be lost.
-func (p *prePulls) addCopies() {
-	now := p.world.Now()
-	if next, due := p.nextSearch(); !due || now < next {
-		return
-	}
-	p.searchedAt = now
-	for _, copies := range p.engine.Copies(clock(now)) {
-		i := slices.IndexFunc(p.workloads.all, func(w *workload) bool { return w != nil && w.name == copies.Workload })
-		if revision := copies.Workload + "/" + copies.Revision; i >= 0 && !p.copied[revision] {
-			p.copied[revision] = true
-			p.add(&scenario.PrePull{Workload: p.workloads.all[i].spec.Name, Nodes: scenario.Portion{Number: copies.Nodes}})
-			p.all[len(p.all)-1].copies = true
-		}
-	}
-}
-
-// nextSearch returns when to look again which images lack spare copies, and whether that is needed. It is not after
-// a search in which accounts had been quiet for long enough: last change at 10:00, quiet for 10 min, so a search
-// after 10:11 is the last one until something changes.
-func (p *prePulls) nextSearch() (next time.Duration, due bool) {
-	quietAt := p.changedAt + engine.QuietFor + engine.CopiesEvery
-	return p.searchedAt + engine.CopiesEvery, p.policy.Placement.SpareCopies && p.searchedAt < quietAt
 }
 
 // nodesChanged chooses again the nodes of PrePulls that are to reach later nodes too.

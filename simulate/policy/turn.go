@@ -15,7 +15,7 @@ import (
 func (c *controller) turn() {
 	now := c.world.Now()
 	if c.signalled {
-		c.prePulls.changedAt = now
+		c.rebalancer.changedAt = now
 	}
 	c.signalled, c.turnAt = false, never
 	c.tellChanges()
@@ -78,6 +78,7 @@ func (c *controller) release(d engine.Decision) (released bool) {
 			g.workload.ownBoundsAt = now + engine.SparedAfter
 		}
 		prefer := preferredNodes(r)
+		c.rebalancer.narrowed = c.rebalancer.narrowed || len(prefer) > 0
 		for _, id := range c.pods.choose(g, r, limit-written) {
 			c.pods.unhold(id)
 			c.pods.states[id].released, c.pods.states[id].placed = now, len(prefer) > 0
@@ -125,12 +126,7 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	if due := d.NextTurn(clock(now), released, probing); !due.IsZero() {
 		next = min(next, sinceStart(due))
 	}
-	if search, due := c.prePulls.nextSearch(); due {
-		next = min(next, search)
-	}
-	if c.rebalancer.unsettled {
-		next = min(next, c.rebalancer.next)
-	}
+	next = min(next, c.rebalancer.nextLook())
 	if c.admission.holdsPods() || len(c.errands.byNode) > 0 {
 		next = min(next, now+engine.TurnIdle)
 	}

@@ -18,6 +18,8 @@ type PullBudgetStatus struct {
 	Images *ImagesStatus `json:"images,omitempty"`
 	// AtRisk lists workloads whose pods would wait for pulls if one node were lost.
 	AtRisk *AtRiskStatus `json:"atRisk,omitempty"`
+	// Crowded lists workloads that stand on fewer nodes than without Pace, since the limit was near.
+	Crowded *CrowdedStatus `json:"crowded,omitempty"`
 	// Conditions are Ready, Reading, Flowing, OwnImageApart and Sufficient.
 	// +listType=map
 	// +listMapKey=type
@@ -99,7 +101,35 @@ type WorkloadAtRisk struct {
 	Expected *Forecast `json:"expected,omitempty"`
 }
 
-// MostAtRisk is how many workloads at risk a status lists.
+// CrowdedStatus says which workloads stand closer together than the scheduler would have put them.
+type CrowdedStatus struct {
+	// Workloads is how many there are.
+	Workloads int32 `json:"workloads"`
+	// Worst are those with the largest share of their pods on one node.
+	// +kubebuilder:validation:MaxItems=10
+	Worst []CrowdedWorkload `json:"worst"`
+}
+
+// CrowdedWorkload is a workload that stands on fewer nodes than without Pace.
+type CrowdedWorkload struct {
+	// Workload is "Kind/namespace/name".
+	// +kubebuilder:validation:MaxLength=600
+	Workload string `json:"workload"`
+	// Pods is how many pods run.
+	Pods int32 `json:"pods"`
+	// Fullest is how many of them share a node.
+	Fullest int32 `json:"fullest"`
+	// Nodes is on how many nodes they stand.
+	Nodes int32 `json:"nodes"`
+	// Spread is on how many nodes the scheduler would put them.
+	Spread int32 `json:"spread"`
+	// Stays says that Pace does not move these pods.
+	Stays bool `json:"stays,omitempty"`
+	// RestsUntil is when they may move, if they have just replaced pods of a node that is gone.
+	RestsUntil *metav1.Time `json:"restsUntil,omitempty"`
+}
+
+// MostAtRisk is how many workloads at risk a status lists, and how many crowded ones.
 const MostAtRisk = 10
 
 // AccountStatus is what Pace knows of one account.

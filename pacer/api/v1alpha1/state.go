@@ -108,6 +108,16 @@ func AtRiskOf(risks []engine.Risk) *AtRiskStatus {
 	return s
 }
 
+// NewCrowdedStatus returns the number of crowded workloads and the first of them.
+func NewCrowdedStatus(crowded []engine.Crowded) *CrowdedStatus {
+	s := &CrowdedStatus{Workloads: int32(len(crowded)), Worst: []CrowdedWorkload{}}
+	for _, c := range crowded[:min(len(crowded), MostAtRisk)] {
+		s.Worst = append(s.Worst, CrowdedWorkload{Workload: c.Workload, Pods: int32(c.Pods), Fullest: int32(c.Fullest),
+			Nodes: int32(c.Nodes), Spread: int32(c.Spread), Stays: c.Stays, RestsUntil: orNil(c.RestsUntil, metav1.NewTime)})
+	}
+	return s
+}
+
 // States returns what the engine needs to go on after a restart. If the spec has changed, Pace may ask the registry
 // in another way, so States leaves out what Pace learned about asking. With a declared limit it asks nobody, and that
 // stays.

@@ -16,7 +16,7 @@
 //	Engine        takes events and answers                                engine.go, world.go
 //
 // A decision is made in a turn: order.go says who comes first, grant.go who gets units, follow.go and seats.go on which
-// node. The turn writes into a draft, which keeps what is left of each account (turn.go).
+// node. turn.go keeps what is left of each account meanwhile.
 //
 // The engine plans groups, not pods: the caller chooses which pod of a group goes.
 //
@@ -55,8 +55,8 @@ type Config struct {
 // Engine decides. Make one with New.
 type Engine struct {
 	reservations
-	events   uint64 // how many were observed
-	turn     turn
+	events   uint64   // how many were observed
+	turn     turn     // the last one
 	affected affected // which groups may get another answer than in the last turn
 	// ahead is what others wait for and get first. Only Quote sets it: there the others are no pods of this engine.
 	ahead map[core.AccountID]core.Units
@@ -65,7 +65,6 @@ type Engine struct {
 // New returns an engine that knows nothing.
 func New(cfg Config) *Engine {
 	e := &Engine{}
-	e.turn.engine, e.turn.triedRevisions, e.turn.firstPulls = e, map[string]bool{}, map[core.Image]*firstPulls{}
 	cfg.ParkAfter = cmp.Or(max(cfg.ParkAfter, 0), ParkAfter)
 	cfg.RefusedPause = cmp.Or(max(cfg.RefusedPause, 0), 10*time.Second)
 	cfg.Aged = cmp.Or(max(cfg.Aged, 0), 10*time.Minute)
@@ -211,7 +210,7 @@ func (e *Engine) decide(now time.Time, brief bool) Decision {
 	return t.decision
 }
 
-// newTurn clears the notes of the last turn and looks at each account anew.
+// newTurn replaces the last turn, and looks at each account anew.
 func (e *Engine) newTurn(now time.Time) *turn {
 	opened := false
 	for _, a := range e.listAccounts() {
@@ -233,21 +232,17 @@ func (e *Engine) newTurn(now time.Time) *turn {
 			a.tally.ceiling = a.tally.ledger.Ceiling()
 		}
 	}
-	t := &e.turn
-	for _, n := range t.promisedNodes {
+	for _, n := range e.turn.promisedNodes {
 		n.promised = Spare{}
 	}
-	t.promisedNodes = t.promisedNodes[:0]
-	clear(t.triedRevisions)
-	clear(t.firstPulls)
-	clear(t.candidates)
-	clear(t.ordered)
-	t.skipped = t.skipped[:0]
 	e.updateBreakers(now)
 	e.fleet.findLeaving(now)
-	t.now, t.moreAt, t.breakerOpen, t.candidates, t.ordered, t.decision = now, time.Time{}, opened, t.candidates[:0], t.ordered[:0], Decision{ID: e.decisionID(now), At: now}
-	t.fair, e.affected = maps.Clone(e.fair), affectsNobody
-	return t
+	e.affected = affectsNobody
+	e.turn = turn{
+		engine: e, now: now, breakerOpen: opened, fullTurnBy: e.turn.fullTurnBy, fair: maps.Clone(e.fair), decision: Decision{ID: e.decisionID(now), At: now},
+		candidates: make([]*candidate, 0, len(e.turn.candidates)), triedRevisions: map[string]bool{}, firstPulls: map[core.Image]*firstPulls{},
+	}
+	return &e.turn
 }
 
 // decisionID identifies a decision by its time and its events. It is short because people read it out.

@@ -173,7 +173,7 @@ type Follow struct {
 	Stray bool `json:"stray,omitempty"`
 	// Firm says that such a rule is safe: a pod that finds no room under it is replaced by another.
 	Firm bool `json:"firm,omitempty"`
-	// Spare says that their images may come to more nodes, so that any one node can be lost; see [Engine.Copies].
+	// Spare says that their images may come to more nodes, so that any one node can be lost; see [Engine.Rebalance].
 	Spare bool `json:"spare,omitempty"`
 	// Rebalance says that they spread again once the limit is far; see [Engine.Rebalance].
 	Rebalance bool `json:"rebalance,omitempty"`

@@ -34,7 +34,6 @@ func (t *turn) planSeats() {
 		t.addDemand(c, 1)
 	}
 	t.widen(following)
-	clear(t.neededNodes)
 	for _, g := range t.engine.sortedGroups() {
 		if g.lacksRoom() {
 			t.neededNodes.addAll(t.engine.poolNodes(g.Pool))
@@ -76,7 +75,8 @@ func (t *turn) foresee() {
 		for i := range t.engine.uses(g) {
 			use := &t.engine.uses(g)[i]
 			for _, a := range use.accounts {
-				a.tally.foreseen += core.Units(pods) * t.engine.price(use.image, a) / core.Units(len(use.accounts))
+				price := min(float64(t.engine.price(use.image, a)), a.ledger.MeanPerPull(use.image.Host(), t.engine.manifests(use.image)))
+				a.tally.foreseen += core.Units(float64(pods)*price) / core.Units(len(use.accounts))
 			}
 		}
 	}
@@ -371,7 +371,7 @@ func (t *turn) repairTakesNewNode(c *candidate) bool {
 	if c.seats.nodesUsed >= c.seats.targetNodes {
 		return false
 	}
-	return t.affordsPull(c) || c.seats.nodesUsed+c.seats.nodesLeaving < fewestNodes && t.mayPull(c)
+	return t.affordsPull(c) || c.seats.nodesUsed < fewestNodes && t.mayPull(c)
 }
 
 // mayPull reports whether the registry may serve a pull, going by the last readings alone. Reservations do not count

@@ -137,6 +137,19 @@ func (f *fleet) findLeaving(now time.Time) {
 // leaves reports whether a node will probably be replaced soon. A pod there would have to move again.
 func (f *fleet) leaves(n *node) bool { return n.Created.Before(f.leavesBefore) }
 
+// hasSuccessor reports whether nodes are being replaced, and one of a set stays. Else its old nodes are as good as any.
+func (f *fleet) hasSuccessor(set bitset) bool {
+	if f.leavesBefore.IsZero() {
+		return false
+	}
+	for n := range f.each(set) {
+		if !f.leaves(n) {
+			return true
+		}
+	}
+	return false
+}
+
 // observe takes in what a node says. wholeWorld says that all nodes are told at once.
 func (f *fleet) observe(now time.Time, n Node, wholeWorld bool) {
 	if f.seenAt = stampOf(now); wholeWorld {

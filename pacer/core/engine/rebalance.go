@@ -2,7 +2,7 @@ package engine
 
 import (
 	"cmp"
-	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -10,140 +10,271 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// RebalanceEvery is how often to look for crowded workloads. At most one pod of each moves at a time.
-const RebalanceEvery = time.Minute
+// [Engine.Rebalance] looks at every pod. Call it every CopiesEvery, and every MovesEvery while pods move or images come.
+const (
+	CopiesEvery = time.Minute
+	MovesEvery  = 15 * time.Second
+)
 
-// maxRebalanced is how many workloads move a pod at once.
-const maxRebalanced = 16
+// CopiesLast is how long the same copies are not asked for again. Kubelets delete unused images first, and pulls would
+// be wasted on bringing them back each time.
+const CopiesLast = 24 * time.Hour
+
+const maxMoves = 16 // how many workloads move a pod at once
+
+const crowdedFrom = 100 // a node with less than one of so many pods of a workload is not worth a restart
+
+// QuietFor is how long an account must rest before its units pay for copies: releases often follow each other. Where
+// units come back sooner, a sixth of the window is enough.
+const QuietFor = 10 * time.Minute
+
+// Copies take at most one of so many parts of a limit. The rest stays for releases: one that needs the whole limit
+// would else wait a window for the last unit.
+const (
+	partsForSpare   core.Units = 10
+	partsForCrowded core.Units = 2
+)
+
+// leastToSpare is how much an account must be able to give away at least, or it gives nothing: a release that lacks one of
+// a few units waits for long.
+const leastToSpare core.Units = 5
+
+// restsFor is how long a pod stays that came in place of one whose node is gone. Its workload has just been restarted,
+// and its next release may spread it without a restart more.
+const restsFor = 24 * time.Hour
+
+// Copies says on how many nodes the images of a workload should be.
+type Copies struct {
+	Workload string
+	Revision string
+	Nodes    int
+}
 
 // Crowded is a workload that stands closer together than without Pace, because a limit was near.
 type Crowded struct {
 	Workload string
-	Revision string
-	Pods     int // how many of its pods run
-	Nodes    int // on how many nodes
-	Spread   int // on how many the scheduler would put them now
+	Account  core.AccountID // pays for its pulls
+	Pods     int            // how many of its pods run
+	Fullest  int            // how many of them share a node
+	Nodes    int            // on how many nodes they stand
+	Spread   int            // on how many the scheduler would put them now
+	// Stays says that Pace does not move its pods; see [Follow.Rebalance]. Else none moves before RestsUntil.
+	Stays      bool
+	RestsUntil time.Time
 	// Move is a pod whose successor starts at once on a node with fewer of them; empty: none moves now.
 	Move core.PodID
-	// Copies is on how many nodes the images should be, so that more pods can move; 0: nobody has pulls to spare.
-	Copies int
 }
 
-// Rebalance lists the crowded workloads, and what would spread them again: first their images come to more nodes, from
-// pulls that nobody waits for, then one pod after the other moves. It waits while nodes are being replaced.
-func (e *Engine) Rebalance(now time.Time) []Crowded {
+// wish asks for the images of a workload on more nodes.
+type wish struct {
+	Copies             // on how many nodes they are
+	least, more int    // on how many more they are of use, and wanted
+	costs       []Cost // for each node
+	parts       core.Units
+	waiting     int // how many pods would wait without them if a node were lost
+}
+
+// Copies returns the copies of [Engine.Rebalance].
+func (e *Engine) Copies(now time.Time) []Copies {
+	copies, _ := e.Rebalance(now)
+	return copies
+}
+
+// Rebalance says what gives spread back, from units that nobody waits for. Images come to more nodes: first so that any
+// one node can be lost, then for crowded workloads. One pod after the other of these moves there. The fullest come first.
+func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
 	e.pricedAt = quota.Later(now, e.now)
 	e.fleet.findLeaving(e.pricedAt)
-	revisions := slices.SortedFunc(maps.Values(e.revisions), func(a, b *revision) int {
-		return cmp.Or(cmp.Compare(a.workload, b.workload), cmp.Compare(a.revision, b.revision))
-	})
-	spare, v, moves := e.spareUnits(2), e.vacancies(), 0
-	var crowded []Crowded
-	for _, r := range revisions {
-		g := r.mainGroup()
-		if g == nil || g.Follow == nil || !g.Follow.Rebalance {
+	var wishes []wish
+	spare, movable := e.spareUnits(), []int{}
+	for w := range e.standings() {
+		if w.Follow == nil {
 			continue
 		}
-		from := r.fullestPlaced()
+		if w.Follow.Spare && len(spare) > 0 {
+			wishes = append(wishes, w.wishForSpare())
+		}
+		from := w.fullestPlaced()
 		if from == nil {
 			continue
 		}
-		ready, empty := e.betterNodes(g, from.node.get(), v)
-		if ready+empty == 0 {
+		c, ready := w.crowding(from)
+		switch {
+		case c.Spread == 0:
 			continue
-		}
-		c := Crowded{Workload: r.workload, Revision: r.revision}
-		for _, pods := range r.runningPods() {
-			c.Pods, c.Nodes = c.Pods+pods, c.Nodes+1
-		}
-		c.Spread = min(c.Pods, c.Nodes+empty)
-		rests := from.rests(e.pricedAt, r.runningPods()[from.node.get().index], c.Pods)
-		switch quiet := e.fleet.leavesBefore.IsZero() && !e.isWanted(g) && r.allRun(); {
-		case !quiet || rests:
-		case ready > 0 && moves < maxRebalanced:
-			c.Move, moves = from.ID, moves+1
-		case ready == 0:
-			images := e.nodesWithImages(nil, g, e.uses(g), true)
-			if more := e.affordable(g, from.node.get(), spare, c.Spread-c.Nodes); more > 0 {
-				c.Copies = images.count(images) + more
-			}
+		case c.Stays || !c.RestsUntil.IsZero() || !w.atRest():
+		case ready:
+			c.Move, movable = from.ID, append(movable, len(crowded))
+		default:
+			wishes = append(wishes, w.wishForSpread(from.node.get(), c.Spread-c.Nodes))
 		}
 		crowded = append(crowded, c)
 	}
-	return crowded
+	// Workloads take turns, or those whose evictions are refused would keep all others from moving.
+	first := int(e.jitter("moves", int(e.pricedAt.Unix())) * float64(len(movable)))
+	for i := maxMoves; i < len(movable); i++ {
+		crowded[movable[(first+i)%len(movable)]].Move = ""
+	}
+	slices.SortStableFunc(crowded, func(a, b Crowded) int { return cmp.Compare(b.Fullest*a.Pods, a.Fullest*b.Pods) })
+	return spare.grant(wishes), crowded
 }
 
-// restsFor is how long a pod stays that replaced a lost one: its workload has just been restarted. It moves all the same if
-// its node has more than half of the workload.
-const restsFor = 24 * time.Hour
+// wishForSpare asks for so many nodes that any one can be lost.
+func (w standing) wishForSpare() wish {
+	have := w.engine.nodesWithImages(nil, w.group, w.engine.uses(w.group), true)
+	lost, waiting := w.worstLoss(have)
+	if waiting == 0 {
+		return wish{}
+	}
+	costs, nodes := w.elsewhere(have, lost, waiting)
+	return wish{Copies{w.Workload, w.Revision, have.count(have)}, nodes, nodes, costs, partsForSpare, waiting}
+}
 
-// rests reports whether a running pod stays for now, with so many of its workload beside it.
-func (p *pod) rests(now time.Time, beside, all int) bool {
-	return p.group.get().Lane == LaneRepair && now.Sub(p.created.time()) < restsFor && 2*beside <= all
+// wishForSpread asks for so many nodes without pods of the workload, less those that still pull its images.
+func (w standing) wishForSpread(from *node, nodes int) wish {
+	have := w.engine.nodesWithImages(nil, w.group, w.engine.uses(w.group), true)
+	for i := range w.withRoom(have) {
+		if w.running[i] == 0 && w.mayMove(from, i) {
+			nodes--
+		}
+	}
+	costs, _ := w.elsewhere(have, from, 1)
+	return wish{Copies{w.Workload, w.Revision, have.count(have)}, 1, nodes, costs, partsForCrowded, 0}
 }
 
 // fullestPlaced returns a running pod whose node Pace chose, from the node with most pods of the revision, or nil if no
-// such node has two.
-func (r *revision) fullestPlaced() *pod {
-	var best *pod
-	running, fullest := r.runningPods(), 1
-	for _, g := range r.groups {
+// such node is crowded.
+func (w standing) fullestPlaced() (best *pod) {
+	fullest := max(2, w.pods/crowdedFrom)
+	if w.fullest < fullest {
+		return nil
+	}
+	for _, g := range w.revision.groups {
 		for _, p := range g.pulled.pods {
-			n := p.node.get()
-			if !p.placed || n == nil || running[n.index] < max(fullest, 2) {
+			if !p.placed || p.node.get() == nil {
 				continue
 			}
-			if best == nil || running[n.index] > fullest || olderFirst(p, best) < 0 {
-				best, fullest = p, running[n.index]
+			beside := w.running[p.node.get().index]
+			if beside < fullest {
+				continue
+			}
+			if best == nil || beside > fullest || olderFirst(p, best) < 0 {
+				best, fullest = p, beside
 			}
 		}
 	}
 	return best
 }
 
-// betterNodes counts the nodes where a pod from a node would stand with fewer others of its workload: those that have its
-// images, and those without any of its pods.
-func (e *Engine) betterNodes(g *group, from *node, v vacancies) (ready, empty int) {
-	running := g.revision.runningPods()
-	images := e.nodesWithImages(nil, g, e.uses(g), false)
-	for i := range v.withRoom(e.poolNodes(g.Pool), g, running) {
-		n := e.fleet.byIndex[i]
-		if running[i] > running[from.index]-2 || g.Follow.EachZone && n.zoneNumber != from.zoneNumber {
+// crowding describes the workload, with a Spread of 0 if the pod has no better node. ready says that a node has its
+// images where it can stay: on one with more pods than another, it would have to move twice. More than half of a workload
+// on one node waits for nothing.
+func (w standing) crowding(p *pod) (c Crowded, ready bool) {
+	e, from := w.engine, p.node.get()
+	have := e.nodesWithImages(nil, w.group, e.uses(w.group), false)
+	empty, fewest, fewestReady := 0, math.MaxInt, math.MaxInt
+	for i := range w.withRoom(e.poolNodes(w.Pool)) {
+		if !w.mayMove(from, i) {
 			continue
 		}
-		if images.has(i) {
-			ready++
+		if fewest = min(fewest, w.running[i]); have.has(i) {
+			fewestReady = min(fewestReady, w.running[i])
 		}
-		if running[i] == 0 {
+		if w.running[i] == 0 {
 			empty++
 		}
 	}
-	return ready, empty
-}
-
-// allRun reports whether no pod of a revision waits, starts or pulls.
-func (r *revision) allRun() bool {
-	return !slices.ContainsFunc(r.groups, func(g *group) bool { return len(g.held.pods)+len(g.unbound.pods)+len(g.bound.pods) > 0 })
-}
-
-// isWanted reports whether something waits for an account of a group, or its pulls fail.
-func (e *Engine) isWanted(g *group) bool {
-	return slices.ContainsFunc(e.uses(g), func(u use) bool {
-		return slices.ContainsFunc(u.accounts, func(a *account) bool { return a.Paused || a.tally.wanted || !a.breaker.Closed() })
-	})
-}
-
-// affordable returns to how many more nodes the spare units bring the images of a group, and takes these units.
-func (e *Engine) affordable(g *group, like *node, spare map[core.AccountID]core.Units, nodes int) int {
-	empty := &node{Node: Node{Egress: like.Egress}, index: len(e.fleet.byIndex)}
-	pulls := e.newPulls(g, empty)
-	for _, pull := range pulls {
-		if pull.Units > 0 {
-			nodes = min(nodes, int(max(0, spare[pull.Account])/pull.Units))
+	if fewest == math.MaxInt {
+		return Crowded{}, false
+	}
+	c = Crowded{Workload: w.Workload, Pods: w.pods, Fullest: w.running[from.index], Nodes: w.nodes,
+		Spread: min(w.pods, w.nodes+empty), Stays: !w.Follow.Rebalance}
+	for _, u := range w.Images {
+		if c.Account == "" && len(u.Accounts) > 0 {
+			c.Account = u.Accounts[0]
 		}
 	}
-	for _, pull := range pulls {
-		spare[pull.Account] -= core.Units(nodes) * pull.Units
+	if 2*c.Fullest > c.Pods {
+		return c, fewestReady < math.MaxInt
 	}
-	return nodes
+	if until := p.created.time().Add(restsFor); e.replacesGoneNode(p) && until.After(e.pricedAt) {
+		c.RestsUntil = until
+	}
+	return c, fewestReady == fewest
+}
+
+// replacesGoneNode reports whether a pod came for a lost one while nodes went. After a drain the node is still there.
+func (e *Engine) replacesGoneNode(p *pod) bool {
+	return p.group.get().Lane == LaneRepair && !p.moved && p.created.time().Before(e.fleet.lastGone.Add(replacingFor))
+}
+
+// mayMove reports whether a pod would stand beside fewer others on the node with that index, and zones stay even.
+func (w standing) mayMove(from *node, to int) bool {
+	sameZone := w.engine.fleet.byIndex[to].zoneNumber == from.zoneNumber
+	return w.running[to] <= w.running[from.index]-2 && (sameZone || !w.Follow.EachZone)
+}
+
+// atRest reports whether all pods of the revision run, nothing waits for its accounts, and no nodes are being replaced.
+func (w standing) atRest() bool {
+	starts := func(g *group) bool { return len(g.held.pods)+len(g.unbound.pods)+len(g.bound.pods) > 0 }
+	busy := func(u use) bool { return slices.ContainsFunc(u.accounts, (*account).isBusy) }
+	return w.engine.fleet.leavesBefore.IsZero() && !slices.ContainsFunc(w.revision.groups, starts) && !slices.ContainsFunc(w.engine.uses(w.group), busy)
+}
+
+// isBusy reports whether something waits for an account, or its pulls fail.
+func (a *account) isBusy() bool { return a.Paused || a.tally.wanted || !a.breaker.Closed() }
+
+// spareUnits is what quiet accounts have free, and their limits.
+type spareUnits map[core.AccountID]*struct{ free, limit core.Units }
+
+func (e *Engine) spareUnits() spareUnits {
+	spare := spareUnits{}
+	for _, a := range e.listAccounts() {
+		if a.ledger.Shares() || a.isBusy() { // nodes that get images from each other or from a mirror need no copies
+			continue
+		}
+		ledger := a.currentLedger()
+		quiet := e.pricedAt.Sub(ledger.GrantedAt()) >= min(QuietFor, cmp.Or(ledger.Window()/6, QuietFor))
+		if quiet && ledger.Usable(e.pricedAt) {
+			account := ensure(spare, a.ID)
+			account.free, account.limit = ledger.Available(e.pricedAt, core.ClassCI, quota.Demand{}), ledger.Limit()
+		}
+	}
+	return spare
+}
+
+// grant pays for wishes as far as the units go, those first that save most pods from waiting. A workload gets one.
+func (s spareUnits) grant(wishes []wish) (copies []Copies) {
+	slices.SortStableFunc(wishes, func(a, b wish) int { return cmp.Compare(b.waiting, a.waiting) })
+	for _, w := range wishes {
+		nodes := w.more
+		for _, cost := range w.costs {
+			nodes = min(nodes, s.pulls(cost, w.parts))
+		}
+		if nodes < max(w.least, 1) || slices.ContainsFunc(copies, func(c Copies) bool { return c.Workload == w.Workload }) {
+			continue
+		}
+		for _, cost := range w.costs {
+			if cost.Units > 0 {
+				s[cost.Account].free -= core.Units(nodes) * cost.Units
+			}
+		}
+		w.Nodes += nodes
+		copies = append(copies, w.Copies)
+	}
+	return copies
+}
+
+// pulls returns how often one of so many parts of a limit pays a cost.
+//
+// Example: 56 of 100 are left, and a pull costs 2. A half pays for 3 pulls, a tenth for none.
+func (s spareUnits) pulls(cost Cost, parts core.Units) int {
+	switch a := s[cost.Account]; {
+	case cost.Units == 0:
+		return math.MaxInt
+	case a == nil || a.limit/parts < leastToSpare:
+		return 0
+	default:
+		return int((a.free - (a.limit - a.limit/parts)) / cost.Units)
+	}
 }

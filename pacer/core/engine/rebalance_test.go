@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -31,46 +32,157 @@ func crowded(limit, left core.Units, onFirst int, edit func(i int, p *Pod)) *mac
 }
 
 // Eight pods stand on two of six nodes. Their images come to the others first, from pulls that nobody needs. A pod moves as
-// soon as a node has the images and fewer pods, one at a time, and only if Pace chose its node.
+// soon as a node has the images where it can stay, one at a time, and only if Pace chose its node.
 func TestCrowdedWorkloadsSpreadAgain(t *testing.T) {
 	t.Parallel()
 	same := func(int, *Pod) {}
 	for name, tc := range map[string]struct {
-		limit, left core.Units
-		onFirst     int
-		edit        func(i int, p *Pod)
-		moves       bool
-		copies      int // on how many nodes the images should be
-		none        bool
+		left    core.Units
+		onFirst int
+		edit    func(i int, p *Pod)
+		moves   bool
+		copies  int // on how many nodes the images should be
+		nodes   int // on how many it is said to stand; 0: it is not crowded
 	}{
-		"four on each: images first":            {100, 100, 4, same, false, 6, false},
-		"units for two more nodes":              {100, 52, 4, same, false, 4, false},
-		"half of the limit is used":             {100, 50, 4, same, false, 0, false},
-		"six and two: one moves beside the two": {100, 50, 6, same, true, 0, false},
-		"the scheduler chose":                   {100, 100, 6, func(_ int, p *Pod) { p.Placed = false }, false, 0, true},
-		"one is still starting": {100, 100, 6, func(i int, p *Pod) {
+		"four on each: images first":            {100, 4, same, false, 6, 2},
+		"units for two more nodes":              {52, 4, same, false, 4, 2},
+		"half of the limit is used":             {50, 4, same, false, 0, 2},
+		"six and two: one moves beside the two": {50, 6, same, true, 0, 2},
+		"the scheduler chose":                   {100, 6, func(_ int, p *Pod) { p.Placed = false }, false, 0, 0},
+		"one is still starting": {100, 6, func(i int, p *Pod) {
 			if i == 7 {
 				p.Phase = PodBound
 			}
-		}, false, 0, false},
+		}, false, 0, 2},
+		"four, three and one: none moves twice": {100, 4, func(i int, p *Pod) {
+			if i == 7 {
+				p.Node = "n2"
+			}
+		}, false, 6, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := crowded(tc.limit, tc.left, tc.onFirst, tc.edit)
-			got := m.engine.Rebalance(m.now)
-			if tc.none {
-				if len(got) != 0 {
-					t.Errorf("crowded: %+v, want none", got)
+			m := crowded(100, tc.left, tc.onFirst, tc.edit)
+			copies, got := m.engine.Rebalance(m.now)
+			if want := []Copies{{"Deployment/shop/web", "1", tc.copies}}; !slices.Equal(copies, want[:min(tc.copies, 1)]) {
+				t.Errorf("copies: %+v, want them on %d nodes", copies, tc.copies)
+			}
+			if len(got) != min(tc.nodes, 1) {
+				t.Fatalf("crowded: %+v, want %d", got, min(tc.nodes, 1))
+			}
+			for _, c := range got {
+				if (c.Move != "") != tc.moves || c.Nodes != tc.nodes || c.Spread != 6 {
+					t.Errorf("crowded: %+v, want it on %d of 6 nodes, and a pod to move: %t", c, tc.nodes, tc.moves)
 				}
-				return
-			}
-			if len(got) != 1 || (got[0].Move != "") != tc.moves || got[0].Copies != tc.copies {
-				t.Fatalf("crowded: %+v, want one that moves a pod: %t, with images on %d nodes", got, tc.moves, tc.copies)
-			}
-			if got[0].Nodes != 2 || got[0].Spread != 6 {
-				t.Errorf("it stands on %d nodes and could on %d, want 2 and 6", got[0].Nodes, got[0].Spread)
 			}
 		})
+	}
+}
+
+// Pods that a drain restarted spread at once. Those that came for a node that is gone stay for a day, unless their node has
+// more than half.
+func TestOnlyPodsOfGoneNodesRest(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		gone    bool
+		onFirst int
+		after   time.Duration
+		moves   bool
+	}{
+		"drained":                 {false, 4, time.Minute, true},
+		"gone":                    {true, 4, 23 * time.Hour, false},
+		"gone, a day later":       {true, 4, 24 * time.Hour, true},
+		"gone, and five of eight": {true, 5, time.Minute, true},
+	} {
+		m := crowded(100, 100, tc.onFirst, func(int, *Pod) {})
+		repairs := m.engine.groups["web"].Group
+		repairs.Lane = LaneRepair
+		m.observe(Event{Group: &repairs})
+		m.observe(Event{Node: &Node{ID: "n2", Images: []core.Image{"web"}}})
+		if tc.gone {
+			m.observe(Event{NodeGone: "n5"})
+		}
+		m.advance(tc.after)
+		_, got := m.engine.Rebalance(m.now)
+		if len(got) != 1 || (got[0].Move != "") != tc.moves || got[0].RestsUntil.IsZero() != tc.moves {
+			t.Errorf("%s: %+v, want a pod to move: %t, else until when it rests", name, got, tc.moves)
+		}
+	}
+}
+
+// Forty workloads could move a pod, and no eviction succeeds. Each gets its turn all the same.
+func TestCrowdedWorkloadsTakeTurns(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 100, 2, 30)
+	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
+	for i := range 40 {
+		g := m.rebalanced(fmt.Sprint("w", i))
+		for k := range 2 {
+			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint(g, "-", k)), Group: g, Phase: PodPulled, Node: "n0", Placed: true}})
+		}
+	}
+	moved := map[string]bool{}
+	for range 40 {
+		m.advance(MovesEvery)
+		_, got := m.engine.Rebalance(m.now)
+		got = slices.DeleteFunc(got, func(c Crowded) bool { return c.Move == "" })
+		if len(got) != maxMoves {
+			t.Fatalf("%d pods move at once, want %d", len(got), maxMoves)
+		}
+		for _, c := range got {
+			moved[c.Workload] = true
+		}
+	}
+	if len(moved) != 40 {
+		t.Errorf("only %v got a turn", moved)
+	}
+}
+
+// Two pods that share a node are a tenth of 20, and next to nothing of 300.
+func TestALargeWorkloadMayHavePairs(t *testing.T) {
+	t.Parallel()
+	for pods, want := range map[int]int{20: 1, 300: 0} {
+		m := followed(100, 100, pods, 30)
+		g := m.rebalanced("web")
+		for i := range pods {
+			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("p", i)), Group: g, Phase: PodPulled, Node: core.NodeID(fmt.Sprint("n", i/2)), Placed: true}})
+		}
+		if _, got := m.engine.Rebalance(m.now); len(got) != want {
+			t.Errorf("%d pods in pairs: %d workloads are crowded, want %d", pods, len(got), want)
+		}
+	}
+}
+
+// rebalanced adds a Deployment of the image web whose pods may move.
+func (m *machine) rebalanced(name string) core.GroupID {
+	m.groupAs(Group{ID: "web", Workload: "Deployment/shop/" + name, Class: core.ClassRollout, Follow: &Follow{MinNodes: 3, Rebalance: true}}, 0)
+	g := m.engine.groups["web"].Group
+	g.ID = core.GroupID(name)
+	m.observe(Event{Group: &g})
+	return g.ID
+}
+
+// Half of the pods run on n0, and the others are leaving n2. That counts for nothing if it is cordoned, or old while nodes are
+// replaced. So the last unit that the registry has brings the image to a second node, and no node gets more than half.
+func TestNodesThatGoAreNoSpread(t *testing.T) {
+	t.Parallel()
+	for name, going := range map[string]Event{
+		"cordoned": {Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1"}}},
+		"old":      {NodeGone: "n4"},
+	} {
+		m := followed(100, 1, 5, 30)
+		m.observe(Event{Node: &Node{ID: "n0", Created: m.now, Images: []core.Image{"web"}}})
+		m.observe(Event{Node: &Node{ID: "n1", Created: m.now}})
+		m.observe(going)
+		m.observe(Event{Group: &Group{ID: "other", Pool: "all", Images: []ImageUse{{Image: "other", Accounts: []core.AccountID{hub}}}}})
+		m.observe(Event{Pod: &Pod{ID: "reserves-the-unit", Group: "other", Phase: PodBound, Node: "n3"}})
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 2)
+		for i, node := range []core.NodeID{"n0", "n0", "n0", "n0", "n2", "n2"} {
+			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("runs-", i)), Group: "web", Phase: PodPulled, Node: node}})
+		}
+		if pods, _ := sentTo(m.decide(), "web"); pods["n1"] != 2 {
+			t.Errorf("%s: they go to %v, want both to n1", name, pods)
+		}
 	}
 }
 

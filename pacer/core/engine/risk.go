@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -41,29 +42,30 @@ func (e *Engine) Risks(now time.Time) []Risk {
 		return nil
 	}
 	var risks []Risk
-	for x := range e.exposed(false, func(*group) bool { return true }) {
-		risk := Risk{Workload: x.revision.workload, Revision: x.revision.revision, Node: x.lost.ID, Waiting: x.waiting}
-		for _, cost := range x.costs {
-			risk.noteLack(e.pricedAt, cost, ledgers[cost.Account])
+	for w := range e.standings() {
+		have := e.nodesWithImages(nil, w.group, e.uses(w.group), false)
+		lost, waiting := w.worstLoss(have)
+		if waiting == 0 {
+			continue
+		}
+		risk := Risk{Workload: w.Workload, Revision: w.Revision, Node: lost.ID, Waiting: waiting, Pods: w.pods}
+		costs, nodes := w.elsewhere(have, lost, waiting)
+		for _, cost := range costs {
+			risk.noteLack(e.pricedAt, Cost{cost.Account, cost.Units * core.Units(max(nodes, 1))}, ledgers[cost.Account])
 		}
 		if risk.Account == "" {
 			continue
 		}
-		for _, pods := range x.revision.runningPods() {
-			risk.Pods += pods
-		}
-		x.have.add(x.lost.index) // a cordoned node is in no pool
-		risk.ImageNodes = x.have.count(x.have)
-		for n := range e.fleet.each(x.have) {
+		have.add(lost.index) // a cordoned node is in no pool
+		risk.ImageNodes = have.count(have)
+		for n := range e.fleet.each(have) {
 			if risk.ImageOn = append(risk.ImageOn, n.ID); len(risk.ImageOn) == maxImageOn {
 				break
 			}
 		}
 		risks = append(risks, risk)
 	}
-	slices.SortFunc(risks, func(a, b Risk) int {
-		return cmp.Or(cmp.Compare(b.Waiting, a.Waiting), cmp.Compare(a.Pods, b.Pods), cmp.Compare(a.Workload, b.Workload), cmp.Compare(a.Revision, b.Revision))
-	})
+	slices.SortStableFunc(risks, func(a, b Risk) int { return cmp.Or(cmp.Compare(b.Waiting, a.Waiting), cmp.Compare(a.Pods, b.Pods)) })
 	return risks[:min(len(risks), maxRisks)]
 }
 
@@ -82,39 +84,6 @@ func (e *Engine) limitedLedgers() map[core.AccountID]*quota.Ledger {
 	return ledgers
 }
 
-// exposure is a workload whose pods would wait if one node were lost.
-type exposure struct {
-	revision *revision
-	have     bitset // the nodes with its images; the next exposure overwrites it
-	lost     *node  // the node whose loss is worst
-	waiting  int    // how many pods find no place on the other nodes with their images then
-	costs    []Cost // what it costs to pull the images elsewhere
-	newNodes int    // to how many nodes
-}
-
-// exposed yields the exposed workloads whose main group is wanted. If pulling is set, nodes that still pull an image
-// count as nodes that have it.
-func (e *Engine) exposed(pulling bool, wanted func(*group) bool) iter.Seq[*exposure] {
-	return func(yield func(*exposure) bool) {
-		var x exposure
-		v := e.vacancies()
-		for _, r := range e.revisions {
-			g := r.mainGroup()
-			if g == nil || !wanted(g) {
-				continue
-			}
-			x.revision, x.have = r, e.nodesWithImages(x.have[:0], g, e.uses(g), pulling)
-			if x.lost, x.waiting = e.worstLoss(g, x.have, v); x.waiting == 0 {
-				continue
-			}
-			x.costs, x.newNodes = e.cheapestElsewhere(g, x.have, v, x.lost, x.waiting)
-			if !yield(&x) {
-				return
-			}
-		}
-	}
-}
-
 // noteLack notes an account that has not the units for a cost. Of several, the one counts that gets them last.
 func (r *Risk) noteLack(now time.Time, cost Cost, ledger *quota.Ledger) {
 	if ledger == nil {
@@ -130,111 +99,53 @@ func (r *Risk) noteLack(now time.Time, cost Cost, ledger *quota.Ledger) {
 	}
 }
 
-// CopiesEvery is how often to look for images that lack a spare node.
-const CopiesEvery = time.Minute
-
-// QuietFor is how long an account must rest before its units pay for spare copies: releases often follow each other.
-const QuietFor = 10 * time.Minute
-
-// leastToSpare is how much an account must be able to give away at least, or it gives nothing: a release that lacks one of
-// a few units waits for long.
-const leastToSpare core.Units = 5
-
-// Copies says on how many nodes the images of a workload should be, so that any one of them can be lost.
-type Copies struct {
-	Workload string
-	Revision string
-	Nodes    int
+// standing is how the running pods of a revision stand on nodes. The group is the one with most of them.
+type standing struct {
+	*group
+	vacancies
+	engine  *Engine
+	running []int // pods by node index; the next standing overwrites it
+	nodes   int
+	pods    int
+	fullest int // the most on one node
 }
 
-// Copies lists the workloads whose images should come to more nodes, those first that would lose most pods. It spends
-// units that nobody waits for, and leaves nine tenths of each limit: else a release that needs the whole limit would
-// wait a window for the last unit. It looks at every pod, so call it once a minute and not each turn.
-func (e *Engine) Copies(now time.Time) []Copies {
-	e.pricedAt = quota.Later(now, e.now)
-	spare := e.spareUnits(10)
-	if len(spare) == 0 {
-		return nil
-	}
-	type copiesWanted struct {
-		Copies
-		costs   []Cost
-		waiting int
-	}
-	var wants []copiesWanted
-	for x := range e.exposed(true, (*group).wantsCopies) {
-		if x.newNodes > 0 {
-			nodes := x.have.count(x.have) + x.newNodes
-			wants = append(wants, copiesWanted{Copies{x.revision.workload, x.revision.revision, nodes}, x.costs, x.waiting})
+// standings yields the revisions whose pods would come back on another node, sorted by name.
+func (e *Engine) standings() iter.Seq[standing] {
+	return func(yield func(standing) bool) {
+		v, running := e.vacancies(), make([]int, len(e.fleet.byIndex))
+		for _, name := range slices.Sorted(maps.Keys(e.revisions)) {
+			g := e.revisions[name].mainGroup()
+			if g == nil {
+				continue
+			}
+			clear(running)
+			w := standing{group: g, vacancies: v, engine: e, running: running}
+			for i, pods := range g.revision.runningPods() {
+				running[i], w.nodes, w.pods, w.fullest = pods, w.nodes+1, w.pods+pods, max(w.fullest, pods)
+			}
+			if !yield(w) {
+				return
+			}
 		}
 	}
-	slices.SortFunc(wants, func(a, b copiesWanted) int {
-		return cmp.Or(cmp.Compare(b.waiting, a.waiting), cmp.Compare(a.Workload, b.Workload), cmp.Compare(a.Revision, b.Revision))
-	})
-	var out []Copies
-	for _, w := range wants {
-		if slices.ContainsFunc(w.costs, func(c Cost) bool { return spare[c.Account] < c.Units }) {
-			continue
-		}
-		for _, c := range w.costs {
-			spare[c.Account] -= c.Units
-		}
-		out = append(out, w.Copies)
-	}
-	return out
 }
 
-// spareUnits returns what quiet accounts may give away of a part of their limit: the rest stays for releases.
-func (e *Engine) spareUnits(part core.Units) map[core.AccountID]core.Units {
-	spare := map[core.AccountID]core.Units{}
-	for _, a := range e.listAccounts() {
-		if a.ledger.Shares() {
-			continue // nodes get images from each other or from a mirror
-		}
-		ledger := a.currentLedger()
-		if ledger.Limit()/part < leastToSpare || !ledger.Usable(e.pricedAt) || !a.isQuiet(e.pricedAt, &ledger) {
-			continue
-		}
-		if units := ledger.Available(e.pricedAt, core.ClassCI, quota.Demand{}) - (ledger.Limit() - ledger.Limit()/part); units > 0 {
-			spare[a.ID] = units
-		}
-	}
-	return spare
-}
-
-// isQuiet reports whether nothing waits for an account and nothing was granted lately.
-func (a *account) isQuiet(now time.Time, ledger *quota.Ledger) bool {
-	if a.Paused || a.tally.wanted || !a.breaker.Closed() {
-		return false
-	}
-	return now.Sub(ledger.GrantedAt()) >= QuietFor
-}
-
-// wantsCopies reports whether the images of a group may come to nodes ahead of the need.
-func (g *group) wantsCopies() bool {
-	return g.Follow != nil && g.Follow.Spare
-}
-
-// worstLoss finds the node whose loss leaves most pods of a group's revision without a place on the other nodes that
-// have their images, and counts these pods.
+// worstLoss finds the node whose loss leaves most pods without a place on the other nodes that have their images, and
+// counts these pods.
 //
 // Example: 5 pods run on a, 3 on b, and b has room for 1 more. The worst loss is a, and 4 pods would wait.
-func (e *Engine) worstLoss(g *group, have bitset, v vacancies) (lost *node, pods int) {
-	running := g.revision.runningPods()
-	mostOnNode := 0
-	for _, there := range running {
-		mostOnNode = max(mostOnNode, there)
-	}
+func (w standing) worstLoss(have bitset) (lost *node, pods int) {
 	places, largest, roomOn := 0, 0, map[int]int{}
-	for i, room := range v.withRoom(have, g, running) {
+	for i, room := range w.withRoom(have) {
 		places, largest = places+room, max(largest, room)
-		if places-largest >= mostOnNode {
+		if places-largest >= w.fullest {
 			return nil, 0 // whichever node is lost, the others take its pods
 		}
 		roomOn[i] = room
 	}
-	for i, there := range running {
-		left, n := there-(places-roomOn[i]), e.fleet.byIndex[i]
+	for i, there := range w.revision.runningPods() {
+		left, n := there-(places-roomOn[i]), w.engine.fleet.byIndex[i]
 		tie := left == pods && lost != nil
 		if left > pods || tie && n.ID < lost.ID {
 			lost, pods = n, left
@@ -243,12 +154,13 @@ func (e *Engine) worstLoss(g *group, have bitset, v vacancies) (lost *node, pods
 	return lost, pods
 }
 
-// cheapestElsewhere returns the least that the pods cost on nodes without their images, and how many nodes that
-// takes. If no node has room, a new one like the lost one counts.
-func (e *Engine) cheapestElsewhere(g *group, have bitset, v vacancies, lost *node, pods int) (costs []Cost, nodes int) {
-	target, largest := &node{Node: Node{Egress: lost.Egress}, index: len(e.fleet.byIndex)}, 0
-	for i, room := range v.withRoom(e.poolNodes(g.Pool), g, nil) {
-		if room > largest && i != lost.index && !have.has(i) {
+// elsewhere returns what the images cost on the roomiest node that lacks them, and how many such nodes the pods need. If
+// no node has room, that is none, and the costs are those of a new node like the one that the pods leave.
+func (w standing) elsewhere(have bitset, from *node, pods int) (costs []Cost, nodes int) {
+	e := w.engine
+	target, largest := &node{Node: Node{Egress: from.Egress}, index: len(e.fleet.byIndex)}, 0
+	for i, room := range w.withRoom(e.poolNodes(w.Pool)) {
+		if room > largest && i != from.index && !have.has(i) {
 			target, largest = e.fleet.byIndex[i], room
 		}
 		if largest >= pods {
@@ -258,8 +170,8 @@ func (e *Engine) cheapestElsewhere(g *group, have bitset, v vacancies, lost *nod
 	if largest > 0 {
 		nodes = (pods + largest - 1) / largest
 	}
-	for _, pull := range e.newPulls(g, target) {
-		costs = addCost(costs, Cost{pull.Account, pull.Units * core.Units(max(nodes, 1))})
+	for _, pull := range e.newPulls(w.group, target) {
+		costs = addCost(costs, Cost{pull.Account, pull.Units})
 	}
 	return costs, nodes
 }

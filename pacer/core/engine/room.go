@@ -148,9 +148,9 @@ func (c *cluster) vacancies() vacancies {
 	return v
 }
 
-// withRoom yields those of a set of nodes that take more pods of a group, and how many. running is how many pods of
-// its revision run on each.
-func (v vacancies) withRoom(nodes bitset, g *group, running map[int]int) iter.Seq2[int, int] {
+// withRoom yields those of a set of nodes that take more pods of the workload, and how many.
+func (w standing) withRoom(nodes bitset) iter.Seq2[int, int] {
+	v, g := w.vacancies, w.group
 	open, known := v.nodesFor[g.Size]
 	if !known {
 		for i := range v.spare {
@@ -161,16 +161,13 @@ func (v vacancies) withRoom(nodes bitset, g *group, running map[int]int) iter.Se
 		v.nodesFor[g.Size] = open
 	}
 	return func(yield func(int, int) bool) {
-		for w := range nodes {
-			for word := nodes[w] & open.word(w); word != 0; word &= word - 1 {
-				i := w*64 + bits.TrailingZeros64(word)
-				room := v.spare[i].Takes(g.Size)
-				if g.Follow != nil && g.Follow.PerNode > 0 {
-					room = min(room, g.Follow.PerNode-running[i])
-				}
-				if room > 0 && !yield(i, room) {
-					return
-				}
+		for n := range w.engine.fleet.each(open.and(nodes)) {
+			room := v.spare[n.index].Takes(g.Size)
+			if g.Follow != nil && g.Follow.PerNode > 0 {
+				room = min(room, g.Follow.PerNode-w.running[n.index])
+			}
+			if room > 0 && !yield(n.index, room) {
+				return
 			}
 		}
 	}

@@ -42,12 +42,11 @@ type seats struct {
 	warmNodes     bitset     // the same, and full ones
 	nodesWithRoom *roomIndex // all nodes with room
 
-	toPlace      int    // how many pods still need a node
-	placed       int    // how many have one
-	usedNodes    bitset // the nodes where these are
-	nodesUsed    int    // how many these are, without those that will be replaced soon
-	nodesLeaving int    // how many of them will be
-	podsInZone   []int  // how many pods are in each zone, by its number
+	toPlace    int    // how many pods still need a node
+	placed     int    // how many have one
+	usedNodes  bitset // the nodes where these are
+	nodesUsed  int    // how many these are, without those that are cordoned or will be replaced soon
+	podsInZone []int  // how many pods are in each zone, by its number
 	nodeGoal
 	maxPerNode int           // no node carries more than half of a workload, so that the rest serves if it fails
 	preferred  []core.NodeID // see preferredNodes
@@ -85,10 +84,9 @@ func (t *turn) seatsFor(g *group, pods int) *seats {
 	for n := range g.inbound { // the pods on their way will pull there
 		s.warmNodes.add(n.index)
 	}
+	pool, replaced := t.engine.poolNodes(g.Pool), fleet.hasSuccessor(s.nodesWithRoom.all)
 	for n := range fleet.each(s.usedNodes) {
-		if s.podsInZone[n.zoneNumber] += g.revision.podsOn(n); fleet.leaves(n) {
-			s.nodesLeaving++
-		} else {
+		if s.podsInZone[n.zoneNumber] += g.revision.podsOn(n); pool.has(n.index) && !(replaced && fleet.leaves(n)) {
 			s.nodesUsed++
 		}
 	}
@@ -289,15 +287,15 @@ func (s *seats) pullsForEnough(seat *seat) bool {
 }
 
 // isSafer reports whether a pod that must start now is better off on a than on b. Nodes that stay come first, then those
-// that have the images, those below their share of the workload, and those with fewer pods.
+// below their share of the workload, and those that have the images.
 func (s *seats) isSafer(a, b *seat) bool {
 	switch {
 	case s.fleet.leaves(a.node) != s.fleet.leaves(b.node):
 		return s.fleet.leaves(b.node)
-	case (a.pullingSince == noTime) != (b.pullingSince == noTime):
-		return a.pullingSince == noTime
 	case (a.pods >= s.maxPerNode) != (b.pods >= s.maxPerNode):
 		return a.pods < s.maxPerNode
+	case (a.pullingSince == noTime) != (b.pullingSince == noTime):
+		return a.pullingSince == noTime
 	}
 	return a.pods < b.pods
 }

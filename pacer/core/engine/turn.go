@@ -11,16 +11,8 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// turn makes one decision. It reuses the memory of the last one.
+// turn makes one decision: who waits, who goes, and what is left of each account. Each is made anew.
 type turn struct {
-	draft
-	fair plan.Fair // how much each namespace got, this turn included
-	// firstNodesOnly is set while each workload gets the nodes that it needs, before any spreads over more.
-	firstNodesOnly bool
-}
-
-// draft is the decision as it is written: who waits, who goes, and what is left of each account.
-type draft struct {
 	engine         *Engine
 	now            time.Time
 	moreAt         time.Time       // when more pods may go without an event; zero: not known
@@ -35,6 +27,8 @@ type draft struct {
 	promisedNodes  []*node         // the nodes on which releases of this turn keep places
 	firstPulls     map[core.Image]*firstPulls
 	decision       Decision
+	fair           plan.Fair // how much each namespace got, this turn included
+	firstNodesOnly bool      // each workload gets the nodes that it needs now, before any spreads over more
 }
 
 // tally is what a turn notes about an account.
@@ -180,18 +174,18 @@ func (t *turn) newCandidate(g *group) *candidate {
 
 // releasable returns how many pods may go at all. Pods with another owner's gate may not, and none may right after a
 // refused release.
-func (d *draft) releasable(c *candidate) int {
-	if d.now.Before(c.refusedUntil) {
+func (t *turn) releasable(c *candidate) int {
+	if t.now.Before(c.refusedUntil) {
 		return 0
 	}
 	return c.stillHeld - c.foreignGated
 }
 
 // mayGo is releasable within the wave.
-func (d *draft) mayGo(c *candidate) int { return min(d.releasable(c), c.wave.room-c.granted) }
+func (t *turn) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.room-c.granted) }
 
 // addDemand adds the cost of a candidate to the demand of its accounts, or takes it off again if times is -1.
-func (d *draft) addDemand(c *candidate, times core.Units) {
+func (t *turn) addDemand(c *candidate, times core.Units) {
 	for i := range c.charges {
 		charge := &c.charges[i]
 		charge.account.tally.demand.Held += times * c.need(charge, c.stillHeld+max(c.More, 0))
@@ -199,7 +193,7 @@ func (d *draft) addDemand(c *candidate, times core.Units) {
 }
 
 // allowed returns what a class could spend when the turn began.
-func (d *draft) allowed(a *account, class core.Class) allowance {
+func (t *turn) allowed(a *account, class core.Class) allowance {
 	tally := &a.tally
 	for _, known := range tally.allowances {
 		if known.class == class {
@@ -207,33 +201,33 @@ func (d *draft) allowed(a *account, class core.Class) allowance {
 		}
 	}
 	tally.allowances = append(tally.allowances, allowance{
-		class: class, units: a.tally.ledger.Available(d.now, class, tally.demand), ceiling: a.tally.ledger.Most(class, tally.demand),
+		class: class, units: a.tally.ledger.Available(t.now, class, tally.demand), ceiling: a.tally.ledger.Most(class, tally.demand),
 	})
 	return tally.allowances[len(tally.allowances)-1]
 }
 
 // free returns what a class may still spend in this turn.
-func (d *draft) free(a *account, class core.Class) core.Units {
-	return d.allowed(a, class).units - a.tally.used
+func (t *turn) free(a *account, class core.Class) core.Units {
+	return t.allowed(a, class).units - a.tally.used
 }
 
 // freeFor is free for a pull of that price. A pull that could never fit beside the reserve may use the reserve.
-func (d *draft) freeFor(a *account, class core.Class, units core.Units) core.Units {
-	if a.tally.usable && units > d.allowed(a, class).ceiling {
+func (t *turn) freeFor(a *account, class core.Class, units core.Units) core.Units {
+	if a.tally.usable && units > t.allowed(a, class).ceiling {
 		class = core.ClassNodeCritical
 	}
-	return d.free(a, class)
+	return t.free(a, class)
 }
 
 // release notes that n pods of a candidate go, and what they may cost.
-func (d *draft) release(c *candidate, n int, reason core.Reason) {
+func (t *turn) release(c *candidate, n int, reason core.Reason) {
 	if n <= 0 {
 		return
 	}
-	index := d.releaseIndex(c, reason)
-	r := &d.decision.Releases[index]
+	index := t.releaseIndex(c, reason)
+	r := &t.decision.Releases[index]
 	for _, cost := range c.costOf(n) {
-		d.engine.accounts[cost.Account].tally.used += cost.Units
+		t.engine.accounts[cost.Account].tally.used += cost.Units
 		r.Cost = addCost(r.Cost, cost)
 	}
 	r.Count += n
@@ -249,7 +243,7 @@ func (d *draft) release(c *candidate, n int, reason core.Reason) {
 	switch {
 	case c.nextSeat != nil:
 		c.nextSeat.release = index
-		d.promisedNodes = append(d.promisedNodes, c.nextSeat.node)
+		t.promisedNodes = append(t.promisedNodes, c.nextSeat.node)
 		c.nextSeat.node.promised.add(1, c.Size)
 		c.seated++
 		c.seats.take(c.nextSeat)
@@ -262,7 +256,7 @@ func (d *draft) release(c *candidate, n int, reason core.Reason) {
 // releaseIndex returns the index of the Release that the next pods of a candidate belong to, and adds one if needed.
 // Pods that go for the same Reason share a Release, unless they are named or have a place on another node. Held nodes
 // are always named.
-func (d *draft) releaseIndex(c *candidate, reason core.Reason) int {
+func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 	if len(c.firstInLine) > 0 {
 		reason = core.Override
 	}
@@ -270,7 +264,7 @@ func (d *draft) releaseIndex(c *candidate, reason core.Reason) int {
 	next, index := Release{Group: c.ID, Reason: reason, Nodes: c.wave.nodes}, -1
 	if c.nextSeat != nil {
 		next.Node, next.Only, index = c.nextSeat.node.ID, c.Follow.Stray || c.mustGoThere(), c.nextSeat.release
-		if index >= 0 && (!sameNaming(&d.decision.Releases[index]) || d.decision.Releases[index].Only != next.Only) {
+		if index >= 0 && (!sameNaming(&t.decision.Releases[index]) || t.decision.Releases[index].Only != next.Only) {
 			index = -1
 		}
 		switch c.Lane {
@@ -280,25 +274,25 @@ func (d *draft) releaseIndex(c *candidate, reason core.Reason) int {
 			next.Reason = core.Repair
 		}
 	} else if i := slices.IndexFunc(c.releases, func(i int) bool {
-		r := &d.decision.Releases[i]
+		r := &t.decision.Releases[i]
 		sameReason := r.Reason == reason && r.Node == ""
 		return sameReason && (c.Pinned || sameNaming(r))
 	}); i >= 0 {
 		index = c.releases[i]
 	}
 	if index < 0 {
-		index = len(d.decision.Releases)
-		c.releases, d.decision.Releases = append(c.releases, index), append(d.decision.Releases, next)
+		index = len(t.decision.Releases)
+		c.releases, t.decision.Releases = append(c.releases, index), append(t.decision.Releases, next)
 	}
 	return index
 }
 
 // updateRoom takes the pods that this turn released off the room that is left for a candidate.
-func (d *draft) updateRoom(c *candidate) {
-	if !d.engine.growing || !c.grows() {
+func (t *turn) updateRoom(c *candidate) {
+	if !t.engine.growing || !c.grows() {
 		return
 	}
-	room := d.engine.roomFor(c.group)
+	room := t.engine.roomFor(c.group)
 	for i := range c.charges {
 		c.charges[i].Room = room
 	}
@@ -312,14 +306,14 @@ const (
 )
 
 // wakeAt asks for a decision at a time when more pods may go.
-func (d *draft) wakeAt(when time.Time) {
-	d.moreAt = quota.Earlier(d.moreAt, when)
-	d.lookAgain(when)
+func (t *turn) wakeAt(when time.Time) {
+	t.moreAt = quota.Earlier(t.moreAt, when)
+	t.lookAgain(when)
 }
 
 // lookAgain asks for a decision at a time when more may be known.
-func (d *draft) lookAgain(when time.Time) {
-	d.decision.Wake = quota.Earlier(d.decision.Wake, quota.Later(d.now.Add(minSleep), when))
+func (t *turn) lookAgain(when time.Time) {
+	t.decision.Wake = quota.Earlier(t.decision.Wake, quota.Later(t.now.Add(minSleep), when))
 }
 
 // costOf returns the most that n more pods may cost, sorted by account. The next call overwrites the result.

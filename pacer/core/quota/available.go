@@ -58,7 +58,7 @@ func (s Settings) Reserve(class core.Class, limit core.Units) core.Units {
 
 // free returns what may be spent now if a reserve is kept.
 func (l *Ledger) free(now time.Time, reserve core.Units) core.Units {
-	reserved, ungated, open := l.outstanding()
+	reserved, ungated, open := l.sums.reserved, l.sums.ungated, l.sums.open
 	var free core.Units
 	switch f := l.settings.Fixed; {
 	case !l.readable(now) && !l.readingLost(now):

@@ -126,8 +126,7 @@ func (l *Ledger) Watch(now time.Time, held core.Units) {
 		*f = flow{}
 		return
 	}
-	_, _, open := l.outstanding()
-	wanted, took := held+open, now.Sub(f.stepBegan)
+	wanted, took := held+l.sums.open, now.Sub(f.stepBegan)
 	switch {
 	case f.stepBegan.IsZero(), took >= 2*length: // nothing was asked for in between
 		*f = flow{hopelessSince: f.hopelessSince}

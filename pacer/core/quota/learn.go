@@ -133,11 +133,10 @@ func (l *Ledger) countOthers(obs Observation) {
 	gone := obs.Header.Limit - obs.Header.Remaining
 	others := gone - l.surelyCharged(obs.SentAt)
 	l.others.taken = max(0, others)
-	_, _, open := l.outstanding()
 	log := l.spentWithin(obs.SentAt)
 	// A pull that is about to leave our log may have left the registry's already.
 	lasting := l.spentWithin(obs.SentAt.Add(l.Lag() + obs.Header.Window/logBuckets))
-	l.others.countHours(obs.SentAt, l.bucketEnd(obs.SentAt), obs.Header.Window, gone-log-open, gone-lasting)
+	l.others.countHours(obs.SentAt, l.bucketEnd(obs.SentAt), obs.Header.Window, gone-log-l.sums.open, gone-lasting)
 	if obs.SentAt.Sub(l.since) < obs.Header.Window {
 		l.others.surelyTaken = 0 // it may have been taken before we watched, at any pace or by us
 		return
@@ -149,7 +148,7 @@ func (l *Ledger) countOthers(obs Observation) {
 	expiring := log - l.spentWithin(obs.SentAt.Add(l.Lag()))
 	// While our own units come back, a reading proves little for a moment, just when there is most to grant. So what
 	// an earlier reading proved still counts, as far as this one does not contradict it.
-	l.others.surelyTaken = max(0, gone-log-open-blur, min(l.others.surelyTaken, others+expiring-blur))
+	l.others.surelyTaken = max(0, gone-log-l.sums.open-blur, min(l.others.surelyTaken, others+expiring-blur))
 }
 
 // surelyCharged returns how many of our own units a reading sent at a time must contain: all that were spent by then,
@@ -173,8 +172,8 @@ func (l *Ledger) cover(sentAt time.Time) {
 		}
 		l.addToBatch(c)
 		l.drop(id, c)
-		if c.outcome != Pulled || c.Parent != "" {
-			continue // perhaps it was not charged, or its parent explains the fall
+		if c.outcome != Pulled {
+			continue // perhaps it was not charged
 		}
 		unexplained += c.unexplained
 		if c.closed.Equal(c.opened) {

@@ -154,10 +154,9 @@ type Books struct {
 
 // Books returns the state of the ledger for people and for status.
 func (l *Ledger) Books(now time.Time, d Demand) Books {
-	reserved, ungated, _ := l.outstanding()
 	b := Books{
 		Grade: l.Grade(now), Limit: l.Limit(), Window: l.Window(),
-		Reserved: reserved, Ungated: ungated, Foreign: l.margin(now),
+		Reserved: l.sums.reserved, Ungated: l.sums.ungated, Foreign: l.margin(now),
 		ForeignPerHour: hundredths(l.others.perSecond(l.Window()) * 3600),
 		Unlimited:      l.Unlimited(now),
 		Opened:         l.Opened(now),

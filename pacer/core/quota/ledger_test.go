@@ -73,30 +73,6 @@ func TestPresentFreesAtOnceAndOthersDoNot(t *testing.T) {
 	}
 }
 
-func TestClaimTreeReservesNothingTwice(t *testing.T) {
-	t.Parallel()
-	tests := map[string]struct {
-		claims map[string]Claim
-		want   core.Units // reserved
-	}{
-		"a step alone":                   {map[string]Claim{"step": {Units: 8}}, 8},
-		"pods draw on the step":          {map[string]Claim{"step": {Units: 8}, "p": {Units: 3, Parent: "step"}}, 8},
-		"pods need more than the step":   {map[string]Claim{"step": {Units: 8}, "p": {Units: 5, Parent: "step"}, "q": {Units: 5, Parent: "step"}}, 10},
-		"step, node bundle, pod":         {map[string]Claim{"step": {Units: 8}, "node": {Units: 4, Parent: "step"}, "p": {Units: 6, Parent: "node"}}, 8},
-		"a parent that is gone":          {map[string]Claim{"p": {Units: 3, Parent: "step"}}, 3},
-		"a node bundle deeper than step": {map[string]Claim{"step": {Units: 2}, "node": {Units: 4, Parent: "step"}, "p": {Units: 1, Parent: "node"}}, 4},
-	}
-	for name, tc := range tests {
-		l := New(epoch, Settings{}, false)
-		for id, c := range tc.claims {
-			l.Set(epoch, id, c)
-		}
-		if got := l.Books(epoch, Demand{}).Reserved; got != tc.want {
-			t.Errorf("%s: reserved %d, want %d", name, got, tc.want)
-		}
-	}
-}
-
 // The limit is 100, the reserve 5 percent, and a rollback needs 7. Classes batch and ci leave 15 and 7. The others
 // leave nothing.
 func TestReserveByClass(t *testing.T) {

@@ -94,6 +94,17 @@ func (p *prices) PerPull(host string, manifests int) core.Units {
 	return p.priceOf(pullKind{host: host, manifests: manifests})
 }
 
+// MeanPerPull returns what such pulls were charged on average. It is far below PerPull where a mirror answers all but
+// the first pull of each image.
+func (p *prices) MeanPerPull(host string, manifests int) float64 {
+	if known := p.learned[pullKind{host: host, manifests: manifests}]; known != nil {
+		if pulls := known.proved.pulls + known.cheaper.pulls; pulls >= minPulls {
+			return float64(known.proved.units+known.cheaper.units) / float64(pulls)
+		}
+	}
+	return float64(p.PerPull(host, manifests))
+}
+
 // PerSharedPull is PerPull for an image that another node has. Such a pull costs nothing as long as nodes or a mirror
 // serve it.
 func (p *prices) PerSharedPull(host string, manifests int) core.Units {

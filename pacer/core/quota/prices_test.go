@@ -245,7 +245,7 @@ func TestAFreePullIsChargedAgainAtOnce(t *testing.T) {
 		for i := range 3 {
 			l.Set(clock(l.now), fmt.Sprint("under way ", i), Claim{Units: l.PerPull("hub", 1), Manifests: 1, Host: "hub"})
 		}
-		if reserved, _, _ := l.outstanding(); reserved != 0 {
+		if reserved := l.sums.reserved; reserved != 0 {
 			t.Fatalf("%s: %d units set aside for pulls that cost nothing", name, reserved)
 		}
 		if got, want := l.NextProbe(false, 0), l.LastAttempt().Add(probeWaiting); !got.Equal(want) {
@@ -255,7 +255,7 @@ func TestAFreePullIsChargedAgainAtOnce(t *testing.T) {
 		if got := l.PerPull("hub", 1); got != tc.want {
 			t.Errorf("%s: price %d, want %d", name, got, tc.want)
 		}
-		if reserved, _, _ := l.outstanding(); reserved != 3*tc.want {
+		if reserved := l.sums.reserved; reserved != 3*tc.want {
 			t.Errorf("%s: %d units set aside for three pulls under way, want %d", name, reserved, 3*tc.want)
 		}
 		if got := l.Books(clock(l.now+1), Demand{}).ForeignPerHour; got != 0 {
@@ -450,5 +450,21 @@ func TestPriceIsLearnedInAWindowOfAMinute(t *testing.T) {
 				t.Errorf("price %d, want %d: %+v", got, tc.want, l.Charges())
 			}
 		})
+	}
+}
+
+// A mirror answers all pulls but the first of each image. The price stays what the dearest pull cost; the mean tells what
+// many pulls will cost: 20 of 50 were charged.
+func TestTheMeanPriceShowsAMirror(t *testing.T) {
+	t.Parallel()
+	l := &inMinute{Ledger: New(epoch, Settings{}, false), now: 1, remaining: 100}
+	l.reads(1, 0)
+	if got := l.MeanPerPull("", 2); got != 2 {
+		t.Errorf("before any pull the mean is %v, want the 2 manifests", got)
+	}
+	l.pulls(50, 0.4)
+	l.reads(7, 0)
+	if got := l.MeanPerPull("", 2); got != 0.4 || l.PerPull("", 2) < 1 {
+		t.Errorf("the mean is %v and the price %d, want 0.4 and a whole unit at least", got, l.PerPull("", 2))
 	}
 }

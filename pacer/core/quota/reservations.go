@@ -14,7 +14,7 @@ import (
 type Claim struct {
 	Units   core.Units
 	Ungated bool // the pod was not held by us
-	// Parent is the id of a claim whose units this one uses first, so that nothing is reserved twice. Empty: none.
+	// Deprecated: Parent has no effect. Each claim counts with its own units.
 	Parent string
 	// Manifests is how many manifests the pull asks for, 0 if the claim is not for one pull. Host is the registry
 	// host of the image.
@@ -61,7 +61,6 @@ type sums struct {
 	reserved, ungated, open core.Units
 	spentAtStart            core.Units // the part of open that was spent when pulls began
 	closedClaims            int        // claims that wait for a reading
-	children                int        // claims that use the units of a parent
 	freePulls               int        // pulls that are believed to cost nothing
 	sharedPulls             int        // those of freePulls that other nodes should serve
 }
@@ -85,9 +84,6 @@ func (s *sums) count(c *claim, sign int) {
 		if c.Shared {
 			s.sharedPulls += sign
 		}
-	}
-	if c.Parent != "" {
-		s.children += sign
 	}
 }
 
@@ -187,49 +183,7 @@ func (r *reservations) closed() iter.Seq2[string, *claim] {
 
 // Spent returns what was spent since this ledger began, and whether a claim is open that may have been charged too.
 func (r *reservations) Spent() (units core.Units, open bool) {
-	_, _, openUnits := r.outstanding()
-	return r.spentTotal, openUnits > 0
-}
-
-// outstanding returns the units that no reading covers yet: reserved by us, ungated, and how many of both are still
-// open. An example: a step has 8 units, and its pods 5 and 5. That is 10 and not 18, since a parent and its children
-// count only once, with whichever is more.
-func (r *reservations) outstanding() (reserved, ungated, open core.Units) {
-	if r.sums.children == 0 {
-		return r.sums.reserved, r.sums.ungated, r.sums.open
-	}
-	for id, c := range r.claims {
-		if r.claims[c.Parent] != nil {
-			continue // counted in its parent
-		}
-		units := r.weight(id, maxDepth)
-		if c.Ungated {
-			ungated += units
-		} else {
-			reserved += units
-		}
-		if c.closed.IsZero() {
-			open += units
-		}
-	}
-	return reserved, ungated, open
-}
-
-// maxDepth bounds a tree of claims: step, node bundle, pods, and one to spare. It also ends a loop, which a forged
-// status could contain.
-const maxDepth = 4
-
-// weight returns the units of a claim, or those of its children if they are more.
-func (r *reservations) weight(id string, depth int) core.Units {
-	var children core.Units
-	if depth > 0 && r.sums.children > 0 {
-		for child, c := range r.claims {
-			if c.Parent == id && child != id {
-				children += r.weight(child, depth-1)
-			}
-		}
-	}
-	return max(r.claims[id].Units, children)
+	return r.spentTotal, r.sums.open > 0
 }
 
 // claimsByAge lists the claims, oldest first, and those of the same age by id.

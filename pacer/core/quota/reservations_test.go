@@ -26,9 +26,6 @@ func TestSumsAreThoseOfTheClaims(t *testing.T) {
 			switch rapid.IntRange(0, 9).Draw(t, "step") {
 			case 0, 1, 2, 3:
 				c := Claim{Units: core.Units(rapid.IntRange(0, 3).Draw(t, "units")), Ungated: rapid.Bool().Draw(t, "ungated"), Manifests: rapid.IntRange(0, 2).Draw(t, "manifests")}
-				if rapid.IntRange(0, 9).Draw(t, "child") == 0 {
-					c.Parent = id()
-				}
 				l.Set(now, id(), c)
 			case 4, 5:
 				l.Close(now, id(), rapid.SampledFrom([]Outcome{Pulled, Present, Gone}).Draw(t, "outcome"))
@@ -59,11 +56,5 @@ func checkSums(t *rapid.T, l *Ledger) {
 	}
 	if l.sums != want {
 		t.Fatalf("sums are %+v, want %+v", l.sums, want)
-	}
-	a, b, c := l.outstanding()
-	l.sums.children++ // makes outstanding count all claims
-	defer func() { l.sums.children-- }()
-	if d, e, f := l.outstanding(); a != d || b != e || c != f {
-		t.Fatalf("outstanding are %d, %d, %d, want %d, %d, %d", a, b, c, d, e, f)
 	}
 }

@@ -51,13 +51,12 @@ type Charge struct {
 
 // Export returns what must survive a restart. What is open counts as spent until it is seen again on its pod.
 func (l *Ledger) Export(now time.Time) State {
-	_, _, open := l.outstanding()
 	s := State{
 		Never:          l.last == nil && l.Unlimited(now),
 		Spent:          slices.Clone(l.spent),
 		Use:            l.Use(now),
 		Day:            l.Day(now),
-		Open:           open,
+		Open:           l.sums.open,
 		Charges:        l.Charges(),
 		Hopeless:       l.flow.hopelessSince,
 		HeadsCharged:   l.heads.chargedSince,
@@ -164,10 +163,9 @@ func (l *Ledger) Reset() {
 // may be new, and say nothing about claims that ended.
 func (l *Ledger) Reopened(now time.Time) {
 	var open core.Units
-	for id, c := range l.claims {
-		reserved := !c.Ungated && c.closed.IsZero()
-		if reserved && l.claims[c.Parent] == nil {
-			open += l.weight(id, maxDepth)
+	for _, c := range l.claims {
+		if !c.Ungated && c.closed.IsZero() {
+			open += c.Units
 		}
 	}
 	l.spend(now, "", l.restored-open)

@@ -35,7 +35,8 @@ spec:
   - {at: 0s, setImage: {workload: search, image: search}}
   policies:
   - {name: none, unpaced: {}}
-  - {name: pace, pace: {}}
+  # The real cluster is measured right after the release, before the services spread again.
+  - {name: pace, pace: {policy: {placement: {rebalance: false}}}}
   goals:
   - {policy: pace, metric: throttled, op: "==", value: 0}
   - {policy: pace, metric: unfinishedPods, op: "==", value: 0}

@@ -18,12 +18,39 @@ const nodes = 6
 
 // Plan returns the suite. Each case removes a node, so they run one after the other.
 func Plan(lab *stage.Lab) stage.Plan {
-	newCase := func(name string, play stage.Play) suite.Case {
-		c := stage.Case(name, stage.Options{Limit: 10, Window: 3 * time.Minute}, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
+	newCase := func(name string, window time.Duration, play stage.Play) suite.Case {
+		c := stage.Case(name, stage.Options{Limit: 10, Window: window}, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
 		c.Alone = true
 		return c
 	}
-	return stage.Plan{Machines: nodes, Cases: []suite.Case{newCase("drained", drainDeployment), newCase("drained-set", drainStatefulSet), newCase("killed", killNode)}}
+	inTurn := newCase("drained-in-turn", 90*time.Second, drainInTurn)
+	inTurn.Patience = 6 * time.Minute // two windows, after a release and six drains
+	return stage.Plan{Machines: nodes, Cases: []suite.Case{
+		newCase("drained", 3*time.Minute, drainDeployment), newCase("drained-set", 3*time.Minute, drainStatefulSet), inTurn,
+		newCase("killed", 3*time.Minute, killNode),
+	}}
+}
+
+// drainInTurn drains and uncordons each node, as for a kernel update, right after a release took the last pulls.
+func drainInTurn(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	d, err := deployment(ctx, s)
+	if err != nil {
+		return err
+	}
+	w, err := releaseLastPulls(ctx, s, r, d, 3)
+	if err != nil {
+		return err
+	}
+	for _, node := range s.Cluster.Nodes() {
+		drained := s.Kubectl(ctx, "drain", node.Name(), "--ignore-daemonsets", "--delete-emptydir-data").Tells(0)
+		if drained == nil {
+			drained = w.findFullestNode(ctx, "after_"+node.Name())
+		}
+		if err := errors.Join(drained, s.Kubectl(context.WithoutCancel(ctx), "uncordon", node.Name()).Tells(0)); err != nil {
+			return err
+		}
+	}
+	return errors.Join(w.earlierErr, w.checkSpreadAgain(ctx))
 }
 
 // drainDeployment drains the node with most pods of a Deployment.

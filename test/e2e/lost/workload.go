@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -80,32 +81,71 @@ func releaseLastPulls(ctx context.Context, s *stage.Stage, r *suite.Report, obje
 		return nil, err
 	}
 	r.Note("released_after", time.Since(began).Round(time.Second))
-	return w, w.findFullestNode(ctx)
+	return w, w.findFullestNode(ctx, "pods")
 }
 
-// findFullestNode waits until all pods are ready and finds the node with most of them.
-func (w *workload) findFullestNode(ctx context.Context) error {
+// findFullestNode waits until all pods are ready and finds the node with most of them. It notes how they
+// stand under that key.
+func (w *workload) findFullestNode(ctx context.Context, key string) error {
 	pods, err := w.AwaitPods(ctx, app, "all pods to be ready", func(pods []corev1.Pod) bool {
 		return len(pods) == replicas && stage.Count(pods, ready) == replicas
 	})
 	if err != nil {
 		return err
 	}
-	standing := map[string]int{}
-	for i := range pods {
-		node := pods[i].Spec.NodeName
-		if standing[node]++; standing[node] > standing[w.fullestNode] {
+	standing := podsByNode(pods)
+	for _, node := range slices.Sorted(maps.Keys(standing)) {
+		if standing[node] > standing[w.fullestNode] {
 			w.fullestNode = node
 		}
 	}
-	w.report.Note("pods", standing)
+	w.report.Note(key, standing)
 	if standing[w.fullestNode] > replicas/2 {
-		w.earlierErr = fmt.Errorf("%s has %d of %d pods, want half at most", w.fullestNode, standing[w.fullestNode], replicas)
+		w.earlierErr = errors.Join(w.earlierErr, fmt.Errorf("%s has %d of %d pods, want half at most", w.fullestNode, standing[w.fullestNode], replicas))
 	}
 	if n := w.Throttled(time.Time{}); n > 0 {
-		w.earlierErr = errors.Join(w.earlierErr, fmt.Errorf("the registry refused %d requests for the release, want none", n))
+		w.earlierErr = errors.Join(w.earlierErr, fmt.Errorf("the registry refused %d requests, want none", n))
 	}
 	return nil
+}
+
+// podsByNode counts the ready pods of each node.
+func podsByNode(pods []corev1.Pod) map[string]int {
+	standing := map[string]int{}
+	for i := range pods {
+		if ready(&pods[i]) {
+			standing[pods[i].Spec.NodeName]++
+		}
+	}
+	return standing
+}
+
+// checkSpreadAgain returns an error unless `status` names the crowded workload, and its pods stand as wide as without Pace
+// within two windows. The scheduler alone leaves the node empty that was drained last: 8 pods then stand on 5 nodes at
+// best, 2 on the fullest. They move one at a time.
+func (w *workload) checkSpreadAgain(ctx context.Context) error {
+	began := time.Now()
+	soon, cancel := context.WithTimeout(ctx, 2*w.Options.Window)
+	defer cancel()
+	err := stage.Poll(soon, "status to name the crowded workload", func(ctx context.Context) (bool, string, error) {
+		out := w.Kubectl(ctx, "pace", "status")
+		return strings.Contains(out.Stdout, w.Name+"/deploy/"+app+": a limit was near"), out.String(), nil
+	})
+	if err != nil {
+		return err
+	}
+	var standing map[string]int
+	fewestReady := replicas
+	_, err = w.AwaitPods(soon, app, "the pods to stand as wide as without Pace", func(pods []corev1.Pod) bool {
+		standing, fewestReady = podsByNode(pods), min(fewestReady, stage.Count(pods, ready))
+		return stage.Count(pods, ready) == replicas && len(standing) >= nodes-1 && slices.Max(slices.Collect(maps.Values(standing))) <= 2
+	})
+	w.report.Note("spread", standing)
+	w.report.Note("spread_after", time.Since(began).Round(time.Second))
+	if n := w.Throttled(began); fewestReady < replicas-1 || n > 0 {
+		err = errors.Join(err, fmt.Errorf("%d pods were ready at the worst and %d requests refused, want %d and none", fewestReady, n, replicas-1))
+	}
+	return err
 }
 
 func (w *workload) drain(ctx context.Context) (err error) {
