@@ -35,7 +35,10 @@ func Settle(spec *scenario.Spec, atATime int) (restore func()) {
 	}
 	limit := debug.SetMemoryLimit(-1)
 	if limit == math.MaxInt64 {
-		debug.SetMemoryLimit(max(minLimit, Kept(spec)*int64(max(atATime, 1))*3/2))
+		need := Kept(spec) * int64(max(atATime, 1)) * 7 / 4
+		if debug.SetMemoryLimit(max(minLimit, need)); need > minLimit {
+			debug.SetGCPercent(-1) // a run keeps most of what it allocates, so earlier collections would find little
+		}
 	}
 	return func() {
 		debug.SetMemoryLimit(limit)

@@ -81,7 +81,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 	for _, count := range spec.Pods() {
 		pods += count
 	}
-	w.pods = make([]pod, 0, pods)
+	w.pods, w.out.ReadyAfter, w.out.ReadyAt = make([]pod, 0, pods), make([]time.Duration, 0, pods), make([]time.Duration, 0, pods)
 	addPools(w)
 	addWorkloads(w)
 	return w

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/simulate/model"
 )
@@ -67,5 +68,30 @@ func TestABriefDecisionLetsGoWhomAWholeOneWould(t *testing.T) {
 	model.Run(&s.Spec, 0, pacer)
 	if both.brief == 0 {
 		t.Error("no brief decision let anything go")
+	}
+}
+
+// byName is an engine that finds all pods in its map.
+type byName struct{ *engine.Engine }
+
+func (byName) NumberPods(func(core.PodID) int) {}
+
+// Numbers of pods save time and change nothing, also where pods are deleted.
+func TestNumberedPodsAreDecidedAsNamedOnes(t *testing.T) {
+	t.Parallel()
+	s := decode(t, services(12, 20, 40))
+	play := func(edit func(*controller)) *model.Outcome {
+		pacer, err := New(&s.Spec, s.Spec.Policies[1])
+		if err != nil {
+			t.Fatal(err)
+		}
+		edit(pacer.(*controller))
+		return model.Run(&s.Spec, 0, pacer)
+	}
+	named := play(func(c *controller) {
+		c.newEngine = func(seed uint64) decider { return byName{engine.New(engine.Config{Seed: seed})} }
+	})
+	if numbered := play(func(*controller) {}); named.Digest != numbered.Digest || named.LongestHold == 0 {
+		t.Errorf("%d events by name and %d by number, and the longest hold is %v; want the same events and a hold", named.Events, numbered.Events, named.LongestHold)
 	}
 }

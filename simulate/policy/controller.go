@@ -42,6 +42,7 @@ type decider interface {
 	Rebalance(now time.Time) ([]engine.Copies, []engine.Crowded)
 	Move(now time.Time, m *engine.Moves, refused iter.Seq[engine.Refused]) []engine.Refused
 	Replace(now time.Time, w engine.World)
+	NumberPods(number func(core.PodID) int)
 	Export() engine.State
 	Restore(now time.Time, s engine.State)
 }

@@ -3,7 +3,6 @@ package policy
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -24,9 +23,15 @@ const (
 	nodePrefix = "node-"
 )
 
-// numberIn returns the number in a name that we made: 12 for node-000012.
-func numberIn(name, prefix string) int {
-	n, _ := strconv.Atoi(name[len(prefix):])
+// numberIn returns the number in a name that we made: 12 for node-000012, and None for another prefix.
+func numberIn(name, prefix string) (n int) {
+	digits, ours := strings.CutPrefix(name, prefix)
+	if !ours {
+		return model.None
+	}
+	for i := range len(digits) {
+		n = 10*n + int(digits[i]-'0')
+	}
 	return n
 }
 
@@ -189,13 +194,9 @@ func (n *nodes) tellReports() {
 
 // tellRoom tells how many more pods the nodes take where some came or went. A held node stays in the list until it takes pods.
 func (n *nodes) tellRoom() {
-	told := map[model.NodeID]bool{}
-	n.filled = slices.DeleteFunc(n.filled, func(id model.NodeID) bool {
+	slices.Sort(n.filled)
+	n.filled = slices.DeleteFunc(slices.Compact(n.filled), func(id model.NodeID) bool {
 		node := n.world.Node(id)
-		if told[id] {
-			return true
-		}
-		told[id] = true
 		if !node.Held && !node.Gone && n.owns(node) {
 			n.tell(engine.Event{Spare: &engine.Spare{Node: n.names[id], Pods: node.Room}}) // pods of a scenario ask for no CPU or memory
 		}

@@ -17,8 +17,8 @@ type pods struct {
 	nodes     *nodes
 	workloads *workloads
 	admission *admission
-	names     []core.PodID // by pod, made when first used
-	states    []podState   // by pod
+	names     []string   // of namesInBlock pods each, made when first used
+	states    []podState // by pod
 	changed   []model.PodID
 }
 
@@ -41,12 +41,21 @@ func (p *pods) reset() {
 	p.states, p.changed = make([]podState, 0, room), make([]model.PodID, 0, room)
 }
 
+// Names share blocks of text. There may be millions, and the garbage collector would visit each.
+const (
+	namesInBlock = 256
+	nameLength   = len(podPrefix) + 8
+)
+
 func (p *pods) name(id model.PodID) core.PodID {
-	for len(p.names) <= int(id) {
-		// There may be millions, so this does without Sprintf.
-		p.names = append(p.names, core.PodID(podPrefix+strconv.Itoa(100_000_000 + len(p.names))[1:]))
+	for len(p.names) <= int(id)/namesInBlock {
+		block, digits := make([]byte, 0, namesInBlock*nameLength), make([]byte, 0, 9)
+		for i := range namesInBlock {
+			block = append(append(block, podPrefix...), strconv.AppendInt(digits, int64(100_000_000+len(p.names)*namesInBlock+i), 10)[1:]...)
+		}
+		p.names = append(p.names, string(block))
 	}
-	return p.names[id]
+	return core.PodID(p.names[id/namesInBlock][int(id)%namesInBlock*nameLength:][:nameLength])
 }
 
 func (p *pods) group(id model.PodID) *group { return p.workloads.groups[p.states[id].group] }

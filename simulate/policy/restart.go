@@ -1,8 +1,10 @@
 package policy
 
 import (
+	"slices"
 	"time"
 
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/simulate/model"
 )
@@ -48,6 +50,7 @@ func (c *controller) start() engine.World {
 	c.pods.reset()
 	c.steps.reset()
 	c.engine = c.newEngine(c.world.Seed(c.index))
+	c.engine.NumberPods(func(name core.PodID) int { return numberIn(string(name), podPrefix) })
 
 	c.nodes.meet()
 	for i, pool := range c.spec.NodePools {
@@ -63,6 +66,7 @@ func (c *controller) start() engine.World {
 		c.tell(engine.Event{Account: &a.Account})
 	}
 	asked := c.steps.claimAgain()
+	c.nodeNews = slices.Grow(c.nodeNews, len(c.nodes.names))
 	for id := range model.NodeID(len(c.nodes.names)) {
 		node := c.world.Node(id)
 		if node.Gone {

@@ -77,12 +77,13 @@ func (c *controller) release(d engine.Decision) (released bool) {
 		if r.Rest && g.workload.ownBoundsAt == 0 {
 			g.workload.ownBoundsAt = now + engine.SparedAfter
 		}
-		prefer := preferredNodes(r)
+		prefer, booking := preferredNodes(r), r.Booking("", d.ID) // the engine keeps no part of a booking
 		c.rebalancer.narrowed = c.rebalancer.narrowed || len(prefer) > 0
 		for _, id := range c.pods.choose(g, r, limit-written) {
 			c.pods.unhold(id)
 			c.pods.states[id].released, c.pods.states[id].placed = now, len(prefer) > 0
-			c.tell(engine.Event{Released: new(r.Booking(c.pods.name(id), d.ID))})
+			booking.Pod = c.pods.name(id)
+			c.tell(engine.Event{Released: &booking})
 			wrote(c.world.Release(id, prefer))
 		}
 	}

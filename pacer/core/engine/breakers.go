@@ -93,7 +93,7 @@ func (b *breakers) blame(now time.Time, p *pod, f PullFailed) {
 func (b *breakers) hearImage(now time.Time, image core.Image, told answer) {
 	b.answers[image] = told
 	for _, pull := range b.beside.Failing(image) {
-		p := b.pods[pull.Pod]
+		p := b.pods.find(pull.Pod)
 		if p == nil || p.failureOf(image) == nil || p.group.get() == nil || !p.group.get().revision.breaker.Closed() {
 			continue
 		}
@@ -383,7 +383,9 @@ func (b *breakers) revisionNamed(workload, revision string) *revision {
 func (r *revision) podsOn(n *node) int {
 	pods := 0
 	for _, g := range r.groups {
-		pods += g.inbound[n]
+		if n.inbound.Pods > 0 {
+			pods += g.inbound[n]
+		}
 		if g.occupiedNodes().has(n.index) {
 			pods += int(g.podCounts.perNode[n.index])
 		}
@@ -430,7 +432,7 @@ type trial struct {
 
 // trialRuns reports whether a pod is being tried. No other may go until it has pulled or failed.
 func (b *breakers) trialRuns(now time.Time, t trial) bool {
-	p := b.pods[t.pod]
+	p := b.pods.find(t.pod)
 	if p == nil || p.isHeld() || p.phase == PodPulled {
 		return false
 	}
@@ -440,7 +442,7 @@ func (b *breakers) trialRuns(now time.Time, t trial) bool {
 // trialServedAt returns when the running trial of an account will show that the registry serves it, so that others
 // need not wait for the end of a large image. Zero: there is no such pull.
 func (b *breakers) trialServedAt(a *account) time.Time {
-	p := b.pods[a.trial.pod]
+	p := b.pods.find(a.trial.pod)
 	if a.breaker.Closed() || p == nil || len(p.failures) > 0 {
 		return time.Time{}
 	}

@@ -26,11 +26,52 @@ type cluster struct {
 	groups         map[core.GroupID]*group
 	groupRefs      refs[core.GroupID, group]
 	groupList      []*group // sorted by id; nil: has to be sorted again
-	pods           map[core.PodID]*pod
+	pods           podTable
 	pullingNodes   map[imageAccount]*bitset // the nodes that pull an image on an account
 	manifestCounts map[core.Image]int
 	roomIndexes    map[podKind]*roomIndex // see nodesWithRoom
 	growing        bool                   // an autoscaler adds nodes to a pool
+}
+
+// podTable finds pods by name.
+type podTable struct {
+	named    map[core.PodID]*pod
+	numbered []*pod
+	number   func(core.PodID) int // see Engine.NumberPods; nil: no pod has a number
+}
+
+// NumberPods lets the engine find pods in a list, for callers that number them from 0. With a million pods, a map takes a
+// quarter of the time. number is negative for a pod without one. Call it before the first pod is observed.
+func (e *Engine) NumberPods(number func(core.PodID) int) { e.pods.number = number }
+
+func (t *podTable) numberOf(id core.PodID) int {
+	if t.number == nil {
+		return -1
+	}
+	return t.number(id)
+}
+
+func (t *podTable) find(id core.PodID) *pod {
+	switch n := t.numberOf(id); {
+	case n < 0:
+		return t.named[id]
+	case n < len(t.numbered):
+		return t.numbered[n]
+	}
+	return nil
+}
+
+// set says which pod has the name; nil: none has.
+func (t *podTable) set(id core.PodID, p *pod) {
+	switch n := t.numberOf(id); {
+	case n >= 0:
+		t.numbered = append(t.numbered, make([]*pod, max(0, n+1-len(t.numbered)))...)
+		t.numbered[n] = p
+	case p == nil:
+		delete(t.named, id)
+	default:
+		t.named[id] = p
+	}
 }
 
 // account is an Account with its ledger, and what failed and waits there.
@@ -159,11 +200,12 @@ func (c *cluster) parked(p *pod, now time.Time) bool {
 // than all the rest.
 type use struct {
 	image    core.Image
-	always   bool       // every start asks the registry
-	paced    bool       // it names accounts, known or not
-	accounts []*account // the known ones, in order of preference
-	pulling  []*bitset  // for each of these accounts, the nodes that pull the image
-	nodes    *bitset    // the nodes that have the image; nil: none
+	alone    []core.Image // a list of that image, which pods share
+	always   bool         // every start asks the registry
+	paced    bool         // it names accounts, known or not
+	accounts []*account   // the known ones, in order of preference
+	pulling  []*bitset    // for each of these accounts, the nodes that pull the image
+	nodes    *bitset      // the nodes that have the image; nil: none
 }
 
 // useVersion tells whether uses are up to date. It counts how often an account came or went, and how often an image
@@ -181,7 +223,7 @@ func (c *cluster) resolveUses(images []ImageUse) []use {
 	out := make([]use, len(images))
 	for i := range images {
 		used := &images[i]
-		u := use{image: used.Image, always: used.Always, paced: len(used.Accounts) > 0, nodes: c.fleet.imageNodes[used.Image]}
+		u := use{image: used.Image, alone: []core.Image{used.Image}, always: used.Always, paced: len(used.Accounts) > 0, nodes: c.fleet.imageNodes[used.Image]}
 		for _, id := range used.Accounts {
 			if a := c.accounts[id]; a != nil {
 				u.accounts, u.pulling = append(u.accounts, a), append(u.pulling, ensure(c.pullingNodes, imageAccount{used.Image, a}))

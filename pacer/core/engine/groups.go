@@ -192,9 +192,11 @@ func (g *group) count(p *pod, delta int) {
 	default:
 		if n := p.node.get(); n != nil {
 			g.podCounts.add(n, int32(delta))
-		}
-		if p.set == inPulled {
-			g.revision.running = nil
+			if running := g.revision.running; running != nil && p.set == inPulled {
+				if running[n.index] += delta; running[n.index] == 0 {
+					delete(running, n.index)
+				}
+			}
 		}
 	}
 }

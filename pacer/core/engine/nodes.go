@@ -17,11 +17,16 @@ const statusLag = 40 * time.Second
 
 // node is a Node, and what we believe of its image cache.
 type node struct {
-	Node
+	// Each turn reads these of all nodes, so they share cache lines.
 	index      int
 	zoneNumber int
-	listed     []core.Image // what the node says it has, sorted
-	believed   []sight      // what was seen to start or arrive there since it booted
+	inbound    Spare // what pods take of the room that are on their way
+	promised   Spare // what pods take of it that this turn released
+	spare      Spare // the room that the node has for pods
+
+	Node
+	listed   []core.Image // what the node says it has, sorted
+	believed []sight      // what was seen to start or arrive there since it booted
 	// unexplained are images that came into the list without a pull that we saw. A pod may have pulled them that we
 	// have not seen there yet.
 	unexplained []sight
@@ -31,10 +36,6 @@ type node struct {
 
 	breaker *feedback.Breaker // set while the node is to blame for failures
 	avoided bool              // the breaker is open at the time of the turn
-
-	spare    Spare // the room that the node has for pods
-	inbound  Spare // what pods take of it that are on their way
-	promised Spare // what pods take of it that this turn released
 }
 
 // sight is an image that was seen on a node.
@@ -117,6 +118,7 @@ type fleet struct {
 	egressSets  map[string]*bitset
 	zoneNumbers map[string]int
 	earlySpare  map[core.NodeID]Spare // for nodes that were not seen yet
+	cold        coldList
 }
 
 func (f *fleet) find(id core.NodeID) *node { return f.refs[id].get() }
@@ -135,7 +137,9 @@ func (f *fleet) findLeaving(now time.Time) {
 }
 
 // leaves reports whether a node will probably be replaced soon. A pod there would have to move again.
-func (f *fleet) leaves(n *node) bool { return n.Created.Before(f.leavesBefore) }
+func (f *fleet) leaves(n *node) bool {
+	return !f.leavesBefore.IsZero() && n.Created.Before(f.leavesBefore)
+}
 
 // hasSuccessor reports whether nodes are being replaced, and one of a set stays. Else its old nodes are as good as any.
 func (f *fleet) hasSuccessor(set bitset) bool {

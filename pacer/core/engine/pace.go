@@ -217,7 +217,7 @@ func (e *Engine) affects(ev Event) affected {
 		}
 		return affectsEverybody
 	case ev.Pod != nil:
-		g, known := e.groups[ev.Pod.Group], e.pods[ev.Pod.ID]
+		g, known := e.groups[ev.Pod.Group], e.pods.find(ev.Pod.ID)
 		if known != nil {
 			known.markGroup()
 		}
@@ -232,9 +232,9 @@ func (e *Engine) affects(ev Event) affected {
 		}
 		g.affected = true
 	case ev.PodGone != "":
-		e.pods[ev.PodGone].markGroup()
+		e.pods.find(ev.PodGone).markGroup()
 	case ev.Released != nil:
-		e.pods[ev.Released.Pod].markGroup()
+		e.pods.find(ev.Released.Pod).markGroup()
 	case ev.Shape != nil:
 		e.fleet.changedImages[ev.Shape.Image] = true
 	case ev.Spare != nil, ev.GroupGone != "":

@@ -148,7 +148,7 @@ func (r *reservations) observeShape(now time.Time, s ImageShape) {
 
 // observeAgain books what restarted containers ask for. Their pod waits for no pull.
 func (r *reservations) observeAgain(now time.Time, a AskedAgain) {
-	p := r.pods[a.Pod]
+	p := r.pods.find(a.Pod)
 	if p == nil || p.group.get() == nil || p.node.get() == nil {
 		return
 	}
@@ -197,7 +197,7 @@ func (r *reservations) observeFailed(now time.Time, f PullFailed) {
 	if f.At.After(now) {
 		f.At = now // another clock is ahead of ours
 	}
-	p := r.pods[f.Pod]
+	p := r.pods.find(f.Pod)
 	switch {
 	case p == nil:
 		p = &pod{} // the failure still counts for its account

@@ -161,7 +161,7 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 		if len(out) == maxRenewals {
 			break
 		}
-		p := e.pods[r.Pod]
+		p := e.pods.find(r.Pod)
 		if p == nil || !r.Held && !r.Repair || !m.mayMove(r.Pod) {
 			continue
 		}
@@ -194,7 +194,7 @@ func (m *Moves) Moving(id core.PodID) bool {
 // settle ends the moves whose next pod was seen: from then on the engine keeps the place.
 func (m *Moves) settle(now time.Time, e *Engine) {
 	for id := range m.successors {
-		if e.pods[id] == nil {
+		if e.pods.find(id) == nil {
 			delete(m.successors, id)
 		}
 	}

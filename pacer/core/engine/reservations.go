@@ -123,8 +123,11 @@ func (r *reservations) dropGroup(now time.Time, id core.GroupID) {
 }
 
 func (r *reservations) observePod(now time.Time, seen *Pod) {
-	p := ensure(r.pods, seen.ID)
-	p.ID = seen.ID
+	p := r.pods.find(seen.ID)
+	if p == nil {
+		p = &pod{ID: seen.ID}
+		r.pods.set(seen.ID, p)
+	}
 	p.group.get().remove(p)
 	if p.group != nil && p.group.id != seen.Group {
 		r.leavePulls(now, p, (*node).abandoned)
@@ -136,7 +139,7 @@ func (r *reservations) observePod(now time.Time, seen *Pod) {
 }
 
 func (r *reservations) dropPod(now time.Time, id core.PodID) {
-	p := r.pods[id]
+	p := r.pods.find(id)
 	if p == nil {
 		return
 	}
@@ -146,7 +149,7 @@ func (r *reservations) dropPod(now time.Time, id core.PodID) {
 	delete(r.strays, id)
 	r.groupRefs.unuse(p.group)
 	r.fleet.refs.unuse(p.node)
-	delete(r.pods, id)
+	r.pods.set(id, nil)
 }
 
 // place puts a pod into the right set of its group, and begins or ends its pulls.
@@ -220,7 +223,11 @@ func (r *reservations) startUnseen(now time.Time, key pullKey, use *use, p *pod)
 	if slices.Contains(p.notedStarts, use.image) {
 		return
 	}
-	p.notedStarts = append(p.notedStarts, use.image)
+	if p.notedStarts == nil {
+		p.notedStarts = use.alone // most pods have one image
+	} else {
+		p.notedStarts = append(p.notedStarts, use.image)
+	}
 	if r.replacing || key.account == nil || key.find() != nil {
 		return
 	}
@@ -233,7 +240,7 @@ func (r *reservations) startUnseen(now time.Time, key pullKey, use *use, p *pod)
 
 func (r *reservations) placeStrays(now time.Time) {
 	for _, id := range slices.Sorted(maps.Keys(r.strays)) {
-		if p := r.pods[id]; p != nil {
+		if p := r.pods.find(id); p != nil {
 			r.place(now, p)
 		}
 	}
@@ -241,7 +248,7 @@ func (r *reservations) placeStrays(now time.Time) {
 
 func (r *reservations) override(o Override) {
 	var pods []*pod
-	if p := r.pods[o.Pod]; p != nil {
+	if p := r.pods.find(o.Pod); p != nil {
 		pods = append(pods, p)
 	}
 	if g := r.groups[o.Group]; g != nil {
@@ -261,7 +268,7 @@ func (r *reservations) override(o Override) {
 }
 
 func (r *reservations) bookRelease(now time.Time, b Booking) {
-	p := r.pods[b.Pod]
+	p := r.pods.find(b.Pod)
 	if p == nil || !p.isHeld() {
 		return
 	}
@@ -277,7 +284,7 @@ func (r *reservations) bookRelease(now time.Time, b Booking) {
 
 // withdraw takes a booking back. It returns the pod, or nil if it was not booked.
 func (r *reservations) withdraw(now time.Time, id core.PodID) *pod {
-	p := r.pods[id]
+	p := r.pods.find(id)
 	if p == nil || !p.booked {
 		return nil
 	}

@@ -102,25 +102,27 @@ func (r *Risk) noteLack(now time.Time, cost Cost, ledger *quota.Ledger) {
 // standing is how the running pods of a revision stand on nodes. The group is the one with most of them.
 type standing struct {
 	*group
-	vacancies
-	engine  *Engine
-	running []int // pods by node index; the next standing overwrites it
-	nodes   int
-	pods    int
-	fullest int // the most on one node
+	// nodesFor has the nodes that take a pod of each size. Most workloads request few sizes, so full nodes are looked at
+	// once and not for each workload.
+	nodesFor map[Size]bitset
+	engine   *Engine
+	running  []int // pods by node index; the next standing overwrites it
+	nodes    int
+	pods     int
+	fullest  int // the most on one node
 }
 
 // standings yields the revisions whose pods would come back on another node, sorted by name.
 func (e *Engine) standings() iter.Seq[standing] {
 	return func(yield func(standing) bool) {
-		v, running := e.vacancies(), make([]int, len(e.fleet.byIndex))
+		nodesFor, running := map[Size]bitset{}, make([]int, len(e.fleet.byIndex))
 		for _, name := range slices.Sorted(maps.Keys(e.revisions)) {
 			g := e.revisions[name].mainGroup()
 			if g == nil {
 				continue
 			}
 			clear(running)
-			w := standing{group: g, vacancies: v, engine: e, running: running}
+			w := standing{group: g, nodesFor: nodesFor, engine: e, running: running}
 			for i, pods := range g.revision.runningPods() {
 				running[i], w.nodes, w.pods, w.fullest = pods, w.nodes+1, w.pods+pods, max(w.fullest, pods)
 			}

@@ -131,38 +131,21 @@ func (s *Spare) add(pods int, size Size) {
 	s.Memory += int64(pods) * size.Memory
 }
 
-// vacancies is the room on all nodes, by index, and for each size the nodes that take such a pod. Most workloads
-// request few sizes, so that full nodes are looked at once and not for each workload.
-type vacancies struct {
-	spare    []Spare
-	nodesFor map[Size]bitset
-}
-
-func (c *cluster) vacancies() vacancies {
-	v := vacancies{make([]Spare, len(c.fleet.byIndex)), map[Size]bitset{}}
-	for i, n := range c.fleet.byIndex {
-		if n != nil && n.usable() {
-			v.spare[i] = n.spareLeft()
-		}
-	}
-	return v
-}
-
 // withRoom yields those of a set of nodes that take more pods of the workload, and how many.
 func (w standing) withRoom(nodes bitset) iter.Seq2[int, int] {
-	v, g := w.vacancies, w.group
-	open, known := v.nodesFor[g.Size]
+	g, fleet := w.group, &w.engine.fleet
+	open, known := w.nodesFor[g.Size]
 	if !known {
-		for i := range v.spare {
-			if v.spare[i].Takes(g.Size) > 0 {
-				open.add(i)
+		for n := range fleet.each(fleet.alive) {
+			if n.takes(g.Size) > 0 && n.usable() {
+				open.add(n.index)
 			}
 		}
-		v.nodesFor[g.Size] = open
+		w.nodesFor[g.Size] = open
 	}
 	return func(yield func(int, int) bool) {
-		for n := range w.engine.fleet.each(open.and(nodes)) {
-			room := v.spare[n.index].Takes(g.Size)
+		for n := range fleet.each(open.and(nodes)) {
+			room := n.takes(g.Size)
 			if g.Follow != nil && g.Follow.PerNode > 0 {
 				room = min(room, g.Follow.PerNode-w.running[n.index])
 			}

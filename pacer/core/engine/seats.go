@@ -67,6 +67,7 @@ func (t *turn) seatsFor(g *group, pods int) *seats {
 		g.seats = &seats{}
 	}
 	s, fleet := g.seats, &t.engine.fleet
+	fleet.cold.owner = nil
 	*s = seats{
 		group: g, fleet: fleet, toPlace: pods,
 		warm: s.warm[:0], warmNodes: t.engine.nodesWithImages(s.warmNodes[:0], g, t.engine.uses(g), true),
@@ -197,36 +198,24 @@ const maxCompared = 200 // how many nodes coldSeat compares, those with most roo
 func (s *seats) coldSeat() *seat {
 	nodes := max(s.minNodes-s.nodesUsed, 1)
 	share, limit, compared := (s.toPlace+nodes-1)/nodes, s.zoneLimit(), 0
-	var best *node
-	var bestHash uint64
-	bestRank := [5]int{math.MaxInt}
-	for n := range s.fleet.roomiest(s.nodesWithRoom, s.warmNodes) {
-		zone := s.podsInZone[n.zoneNumber]
-		if zone > limit || !n.usable() {
+	best, bestZone := coldNode{leaves: math.MaxInt32}, 0
+	for i, cold := 0, s.coldNodes(); compared < maxCompared && (i < len(cold.nodes) || cold.listMore(s)); i++ {
+		n := &cold.nodes[i]
+		zone := s.podsInZone[n.zone]
+		if zone > limit {
 			continue
 		}
-		room := s.coldRoom(n)
-		if room <= 0 {
-			continue
-		}
-		leaves := 0
-		if s.fleet.leaves(n) {
-			leaves = 1
-		}
-		rank := [5]int{leaves, -min(room, share), zone, len(n.pulls) + n.inbound.Pods + n.promised.Pods, -room}
-		if order := slices.Compare(rank[:], bestRank[:]); order <= 0 {
-			if hash := hashWord(s.group.nameHash, uint64(n.index)); order < 0 || hash < bestHash {
-				best, bestRank, bestHash = n, rank, hash
-			}
-		}
-		if compared++; compared == maxCompared {
-			break
+		compared++
+		order := either(int(n.leaves-best.leaves), min(int(best.room), share)-min(int(n.room), share))
+		order = either(order, either(zone-bestZone, either(int(n.busy-best.busy), int(best.room-n.room))))
+		if order < 0 || order == 0 && n.hash < best.hash {
+			best, bestZone = *n, zone
 		}
 	}
-	if best == nil {
+	if best.node == nil {
 		return nil
 	}
-	return &seat{node: best, pods: s.group.revision.podsOn(best), release: -1, pullingSince: notYet}
+	return &seat{node: best.node, pods: s.group.revision.podsOn(best.node), release: -1, pullingSince: notYet}
 }
 
 // take notes that one more pod goes to a node. From then on the node counts as warm.
@@ -237,6 +226,7 @@ func (s *seats) take(seat *seat) {
 	seat.pods++
 	s.toPlace--
 	s.podsInZone[seat.node.zoneNumber]++
+	s.fleet.cold.noteTaken(s, seat.node)
 	if !s.warmNodes.has(seat.node.index) {
 		s.warmNodes.add(seat.node.index)
 		s.newPulls = max(0, s.newPulls-1)

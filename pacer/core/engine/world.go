@@ -68,7 +68,7 @@ func (e *Engine) forgetCluster() {
 		imageNodes: map[core.Image]*bitset{}, firstSeen: map[core.Image]stamp{}, unexplained: map[core.Image]map[*node]bool{}, egressSets: map[string]*bitset{}, changedImages: map[core.Image]bool{}}
 	e.pools, e.roomIndexes = map[core.PoolID]*pool{}, map[podKind]*roomIndex{}
 	e.groups, e.groupRefs, e.groupList = map[core.GroupID]*group{}, refs[core.GroupID, group]{}, nil
-	e.pods, e.strays = map[core.PodID]*pod{}, map[core.PodID]bool{}
+	e.pods.named, e.pods.numbered, e.strays = map[core.PodID]*pod{}, nil, map[core.PodID]bool{}
 	e.pullingNodes = map[imageAccount]*bitset{}
 	e.failingNodes, e.egressRates, e.revisions, e.beside = nil, map[string]*feedback.Rate{}, map[string]*revision{}, feedback.Pulls{}
 	for _, r := range e.openRevisions {
