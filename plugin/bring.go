@@ -13,7 +13,7 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/spf13/pflag"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/plugin/cluster"
@@ -54,7 +54,11 @@ func (o *installOptions) bringImage(ctx context.Context, c *cluster.Cluster, mod
 	if !o.bring.on() || o.dry.on() {
 		return nil
 	}
-	images, err := o.ownImages(ctx, c)
+	nodes, err := cluster.List[corev1.Node](ctx, c.Client, "nodes", &corev1.NodeList{}, nil)
+	if err != nil && (o.bring.load || !apierrors.IsForbidden(err)) { // --push does without them
+		return err
+	}
+	images, err := o.ownImages(nodes)
 	if err != nil {
 		return fmt.Errorf("making the controller's image: %w; nothing was changed", err)
 	}
@@ -69,7 +73,7 @@ func (o *installOptions) bringImage(ctx context.Context, c *cluster.Cluster, mod
 	tag := digest.Hex[:12] // another program gets another name, so that its pods are new
 	if o.bring.load {
 		o.override.Image = "pace.local/pacer:" + tag
-		err = o.loadImage(ctx, c, o.override.Image, images)
+		err = o.loadImage(ctx, c, nodes, images)
 	} else {
 		ref := strings.TrimSuffix(o.bring.registry, "/") + "/pacer:" + tag
 		o.s.progressf("storing %s", ref)
@@ -83,65 +87,43 @@ func (o *installOptions) bringImage(ctx context.Context, c *cluster.Cluster, mod
 	return err
 }
 
-// ownImages makes an image for each platform that the nodes have.
-func (o *installOptions) ownImages(ctx context.Context, c *cluster.Cluster) (images []v1.Image, err error) {
-	missing, err := nodeArchitectures(ctx, c)
-	if err != nil {
-		return nil, err
+// ownImages makes an image of each program. There must be one for each node with Linux that pods may use.
+func (o *installOptions) ownImages(nodes []corev1.Node) (images []v1.Image, err error) {
+	names, read := o.bring.programs, o.s.env.ReadFile
+	if len(names) == 0 {
+		names, read = []string{"this program"}, func(string) ([]byte, error) { return o.s.env.Program() }
 	}
-	add := func(name string, program []byte) error {
+	var architectures []string
+	for _, name := range names {
+		program, err := read(name)
+		if err != nil {
+			return nil, err
+		}
 		platform, err := image.PlatformOf(program)
 		if errors.Is(err, image.ErrNotStatic) {
-			return fmt.Errorf("%s cannot run in an image: %w. Build it with CGO_ENABLED=0, as `make build` does", name, err)
+			return nil, fmt.Errorf("%s cannot run in an image: %w. Build it with CGO_ENABLED=0, as `make build` does", name, err)
 		} else if err != nil {
-			return fmt.Errorf("%s: %w. Build the controller and name its file: GOOS=linux CGO_ENABLED=0 go build ./cmd/pacer, then --program pacer", name, err)
+			return nil, fmt.Errorf("%s: %w. Build the controller and name its file: GOOS=linux CGO_ENABLED=0 go build ./cmd/pacer, then --program pacer", name, err)
 		}
-		missing.Delete(platform.Architecture)
 		img, err := image.Make(image.Content{Program: program, Platform: platform, Created: time.Unix(0, 0).UTC(),
 			Labels: map[string]string{"org.opencontainers.image.title": "pacer", "org.opencontainers.image.version": o.s.env.Version}})
-		images = append(images, img)
-		return err
-	}
-	for _, file := range o.bring.programs {
-		program, err := o.s.env.ReadFile(file)
-		if err == nil {
-			err = add(file, program)
-		}
 		if err != nil {
 			return nil, err
 		}
+		images, architectures = append(images, img), append(architectures, platform.Architecture)
 	}
-	if len(o.bring.programs) == 0 {
-		program, err := o.s.env.Program()
-		if err == nil {
-			err = add("this program", program)
+	for i := range nodes {
+		if info := nodes[i].Status.NodeInfo; !nodes[i].Spec.Unschedulable && info.OperatingSystem == "linux" && !slices.Contains(architectures, info.Architecture) {
+			return nil, fmt.Errorf("some nodes are %s, and no program is for them: build one with GOOS=linux GOARCH=%[1]s CGO_ENABLED=0 go build ./cmd/pacer, and name one for each platform with --program", info.Architecture)
 		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	if len(missing) > 0 {
-		return nil, fmt.Errorf("some nodes are %s, and no program is for them: build one with GOOS=linux GOARCH=%[1]s CGO_ENABLED=0 go build ./cmd/pacer, and name one for each platform with --program", sets.List(missing)[0])
 	}
 	return images, nil
 }
 
-// nodeArchitectures returns those of the nodes with Linux that pods may use. It is empty if nodes may not be listed.
-func nodeArchitectures(ctx context.Context, c *cluster.Cluster) (sets.Set[string], error) {
-	var unseen []string
-	nodes, err := cluster.List[corev1.Node](ctx, c.Client, "nodes", &corev1.NodeList{}, nil)
-	out := sets.New[string]()
-	for i := range nodes {
-		if info := nodes[i].Status.NodeInfo; !nodes[i].Spec.Unschedulable && info.OperatingSystem == "linux" {
-			out.Insert(info.Architecture)
-		}
-	}
-	return out.Delete(""), cluster.Unseen(err, &unseen, "")
-}
-
 // loadImage loads an image into the nodes of a cluster on this machine, with the tool that made the cluster.
-func (o *installOptions) loadImage(ctx context.Context, c *cluster.Cluster, ref string, images []v1.Image) error {
-	command, err := loader(ctx, c)
+func (o *installOptions) loadImage(ctx context.Context, c *cluster.Cluster, nodes []corev1.Node, images []v1.Image) error {
+	ref := o.override.Image
+	command, err := loader(c, nodes)
 	if err != nil {
 		return err
 	}
@@ -158,14 +140,14 @@ func (o *installOptions) loadImage(ctx context.Context, c *cluster.Cluster, ref 
 	if err != nil {
 		return fmt.Errorf("%s: %w: %s", tool, err, strings.TrimSpace(string(printed)))
 	}
-	if lacking := o.nodesWithout(ctx, c, ref); len(lacking) > 0 {
+	if lacking := o.nodesWithout(ctx, c, nodes, ref); len(lacking) > 0 {
 		return fmt.Errorf("%s did not bring the image to %s: %s. Store it where all nodes can pull it, with --push", tool, view.Few(lacking, 10), cmp.Or(strings.TrimSpace(string(printed)), "it does not say why"))
 	}
 	return nil
 }
 
 // loader returns the command that loads an image into the nodes of a cluster. Its tool names the context.
-func loader(ctx context.Context, c *cluster.Cluster) ([]string, error) {
+func loader(c *cluster.Cluster, nodes []corev1.Node) ([]string, error) {
 	if name, ok := strings.CutPrefix(c.Context, "kind-"); ok {
 		return []string{"kind", "load", "image-archive", toolFile, "--name", name}, nil
 	}
@@ -173,10 +155,6 @@ func loader(ctx context.Context, c *cluster.Cluster) ([]string, error) {
 		return []string{"k3d", "image", "import", toolFile, "--cluster", name}, nil
 	}
 	info, err := c.Version()
-	if err != nil {
-		return nil, err
-	}
-	nodes, err := cluster.List[corev1.Node](ctx, c.Client, "nodes", &corev1.NodeList{}, nil)
 	if err != nil {
 		return nil, err
 	}

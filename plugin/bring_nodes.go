@@ -24,14 +24,15 @@ const nodesAnswerWithin = 10 * time.Second
 // knows at once. A node lists a new image only after half a minute, and tools hide what failed: `minikube image load`
 // ends with 0 all the same (minikube: pkg/minikube/machine/cache_images.go, 2026-08), k3d only logs it (k3d:
 // pkg/client/tools.go, 2026-06), and k3s loads into one machine.
-func (o *installOptions) nodesWithout(ctx context.Context, c *cluster.Cluster, ref string) (lacking []string) {
-	nodes, err := cluster.List[corev1.Node](ctx, c.Client, "nodes", &corev1.NodeList{}, kube.TakesPods)
+func (o *installOptions) nodesWithout(ctx context.Context, c *cluster.Cluster, nodes []corev1.Node, ref string) (lacking []string) {
+	var err error
 	var asked []*corev1.Pod
-	for i := range nodes {
+	for _, node := range slices.DeleteFunc(nodes, func(n corev1.Node) bool { return !kube.TakesPods(&n) }) {
 		pod := proof.Pod(metav1.NamespaceDefault, ref)
 		pod.GenerateName, pod.Annotations = "pace-has-image-", nil
-		pod.Spec.NodeName, pod.Spec.RestartPolicy, pod.Spec.Tolerations = nodes[i].Name, corev1.RestartPolicyNever, []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
+		pod.Spec.NodeName, pod.Spec.RestartPolicy, pod.Spec.Tolerations = node.Name, corev1.RestartPolicyNever, []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
 		pod.Spec.Containers[0].ImagePullPolicy, pod.Spec.Containers[0].Command = corev1.PullNever, []string{"/not-run"}
+		pod.Spec.Containers[0].Resources = corev1.ResourceRequirements{} // a full node refuses requests, and no sandbox starts within tiny limits
 		if err = c.Client.Create(ctx, pod, client.FieldOwner(cluster.FieldManager)); err != nil {
 			break
 		}
@@ -62,5 +63,6 @@ func (o *installOptions) nodesWithout(ctx context.Context, c *cluster.Cluster, r
 	if err != nil {
 		o.s.notef("Whether all nodes have the image is not known: %v", err)
 	}
+	slices.Sort(lacking)
 	return lacking
 }

@@ -161,6 +161,9 @@ func TestInstallAsksNodesForTheImageThatItLoaded(t *testing.T) {
 					if tc.refused != nil {
 						return tc.refused
 					}
+					if r := pod.Spec.Containers[0].Resources; len(r.Requests)+len(r.Limits) > 0 {
+						t.Errorf("the pod has resources %v, which may keep it from starting", r)
+					}
 					pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: tc.says[pod.Spec.NodeName]}}
 				}
 				return c.Create(ctx, obj, opts...)

@@ -159,15 +159,11 @@ func (u *poolUpgrade) step(ctx context.Context) error {
 
 // noteDrained takes in the nodes whose drain has ended.
 func (u *poolUpgrade) noteDrained() {
-	for {
-		select {
-		case d := <-u.drained:
-			delete(u.draining, d.node)
-			if delete(u.refused, d.node); d.err != nil {
-				u.refused[d.node] = d.err.Error()
-			}
-		default:
-			return
+	for len(u.drained) > 0 {
+		d := <-u.drained
+		delete(u.draining, d.node)
+		if delete(u.refused, d.node); d.err != nil {
+			u.refused[d.node] = d.err.Error()
 		}
 	}
 }
@@ -218,17 +214,11 @@ func (u *poolUpgrade) change(ctx context.Context, n *corev1.Node, edit func(*cor
 
 // affordable asks for the price of the nodes that are left. It returns how many of them the limits pay for now.
 func (u *poolUpgrade) affordable(ctx context.Context, now *upgrade.Cluster) (nodes int, wait string) {
-	pool := u.pool
-	pool.Nodes = nil
-	busy := map[string]bool{}
+	pool, busy := u.pool, map[string]bool{}
 	for i := range now.Pods {
 		busy[now.Pods[i].Spec.NodeName] = busy[now.Pods[i].Spec.NodeName] || kube.Moves(&now.Pods[i])
 	}
-	for _, n := range now.Nodes {
-		if now.Pool(&n) && gate.IsOld(&n) && busy[n.Name] {
-			pool.Nodes = append(pool.Nodes, n)
-		}
-	}
+	pool.Nodes = slices.DeleteFunc(slices.Clone(now.Nodes), func(n corev1.Node) bool { return !now.Pool(&n) || !gate.IsOld(&n) || !busy[n.Name] })
 	in, _, err := u.s.toQuoteNodes(ctx, u.cluster.Client, pool, nodeFlags{nodes: len(pool.Nodes), upgrade: true})
 	if err != nil {
 		return 0, err.Error()

@@ -5,6 +5,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 )
@@ -48,6 +49,15 @@ func (n *Node) EvictImages(ctx context.Context) error {
 		return nil
 	}
 	_, err = n.ctr(ctx, remove...)
+	return err
+}
+
+// Import loads an archive of images into the node's runtime, as the tools of local clusters do.
+func (n *Node) Import(ctx context.Context, archive []byte) error {
+	if err := os.WriteFile(n.Disk("import.tar"), archive, 0o600); err != nil {
+		return fmt.Errorf("bringing an archive to %s: %w", n.options.Name, err)
+	}
+	_, err := n.ctr(ctx, "images", "import", "/var/lib/import.tar")
 	return err
 }
 

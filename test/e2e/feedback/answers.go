@@ -24,7 +24,8 @@ func answerCases(b builder) []suite.Case {
 	return []suite.Case{
 		b.newCase("speaks-http", stage.Options{}, explains(speakHTTP, feedback.PlainHTTP, "speaks http")),
 		b.newCase("not-an-image", stage.Options{}, explains(pushArtifact, feedback.NotAnImage, "cannot unpack")),
-		b.newCase(stage.MirrorLost, stage.Options{}, explains(nothingPlanted, feedback.DNS, "the name of the mirror")),
+		b.newCase(stage.MirrorLost, stage.Options{}, mirrorLost),
+		b.newCase("not-loaded", stage.Options{}, notLoaded),
 	}
 }
 
@@ -87,7 +88,19 @@ func pushArtifact(ctx context.Context, s *stage.Stage) (string, func(), error) {
 	return name, func() {}, images.Push(ctx, name, artifact, s.Registry.PushTransport())
 }
 
-// nothingPlanted: the nodes were told from the start to ask a mirror that has no name.
-func nothingPlanted(_ context.Context, s *stage.Stage) (string, func(), error) {
-	return s.Image("app"), func() {}, nil
+// mirrorLost lets more pods fail than a failure rate needs. Their nodes were told from the start to ask a mirror that has no
+// name. That is no fault of the registry, so the next pod must not wait.
+func mirrorLost(ctx context.Context, s *scene, _ *suite.Report) error {
+	const failing = feedback.DefaultMinPods + 1
+	d, err := s.Deployment(ctx, "app", failing)
+	if err != nil {
+		return err
+	}
+	fail := func(want int) error {
+		_, err := s.AwaitPods(ctx, "app", fmt.Sprintf("%d pulls to fail", want), func(pods []corev1.Pod) bool { return stage.Count(pods, inBackOff) == want })
+		return err
+	}
+	return errors.Join(s.Create(ctx, d), fail(failing), s.Kubectl(ctx, "scale", "deploy/app", "--replicas", fmt.Sprint(failing+1), "-n", s.Name).Tells(0), fail(failing+1),
+		s.Says(ctx, 0, []string{"the name of the mirror", string(feedback.DNS)}, "pace", "explain", "deploy/app", "-n", s.Name),
+		checkClass(s, feedback.DNS), checkNeverHeldFor(s.witness, []string{"app"}, core.BreakerOpen), s.Clear(ctx))
 }

@@ -168,6 +168,7 @@ func (b *builder) cases() []suite.Case {
 		withPatience(b.poolCase("replaced", stage.Options{Limit: replacing * eachNode, Window: time.Minute}, replaced)),
 		withPatience(b.poolCase("replaced-unpaced", stage.Options{Limit: replacing * eachNode, Window: time.Minute, NotPaced: true, NoBudget: true}, replacedAlone)),
 		withPatience(b.poolCase("removable", stage.Options{Limit: sharedNodes + 1, Window: 10 * time.Minute}, removable)),
+		withPatience(b.poolCase("outgrown", stage.Options{Limit: sharedNodes + 1, Window: 10 * time.Minute}, outgrown)),
 		withPatience(b.fleetCase("upgraded", stage.Options{Limit: 100, Window: 30 * time.Second}, upgraded)),
 		b.fleetCase("node-waves", stage.Options{}, nodeWaves),
 		b.fleetCase("kubelet-held", full, kubeletHeld),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
@@ -26,39 +27,18 @@ const (
 	twoANode = "1800m"
 	// largeLimit is far above what this case needs.
 	largeLimit = 1000
+	// grown pods need one node more than the pool has.
+	grown = 2*replacing + 2
+	// nearLimit pays for a pull on each old node, and for a new node for each pod.
+	nearLimit = replacing + grown
 )
 
 // removable starts pods that prefer separate nodes. Near a limit they share nodes, which they fill.
 // All but one end. Then Karpenter moves that one to a node which Pace did not choose, and removes
 // the others. After that it replaces this node, too.
 func removable(ctx context.Context, s *scene, r *suite.Report) error {
-	if err := errors.Join(s.replaceAtOnce(ctx), s.addSpareNodes(ctx)); err != nil {
-		return err
-	}
-	d, err := s.workload(ctx, "app", replacing, twoANode)
+	pods, err := s.shareNodes(ctx)
 	if err != nil {
-		return err
-	}
-	d.Spec.Template.Spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
-		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{
-			TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "app"}}}}}}}
-	// Pace must decide on all of them at once, after it has seen that the nodes are ready.
-	if err := errors.Join(s.Pause(ctx), s.Create(ctx, d)); err != nil {
-		return err
-	}
-	if _, err := s.AwaitPods(ctx, "app", "all pods to be held", func(pods []corev1.Pod) bool {
-		return stage.Count(pods, stage.HeldFor(core.Paused)) == replacing
-	}); err != nil {
-		return err
-	}
-	if err := errors.Join(s.Resume(ctx), s.awaitReady(ctx, replacing)); err != nil {
-		return err
-	}
-	pods, err := s.Pods(ctx, "app")
-	if err != nil {
-		return err
-	}
-	if err := s.CheckCharged(sharedNodes); err != nil {
 		return err
 	}
 	s.Host.SetLimit(0, largeLimit)
@@ -75,6 +55,68 @@ func removable(ctx context.Context, s *scene, r *suite.Report) error {
 	r.Note("consolidated_after", time.Since(began).Round(time.Second))
 	return errors.Join(s.Kubectl(ctx, "delete", "pod/anchor", "-n", s.Name).Tells(0), s.changeMachine(ctx),
 		s.awaitOneNode(ctx, "the last node to be replaced", "new"), s.CheckNoneRefused())
+}
+
+// outgrown replaces all nodes under such pods while the limit stays near, and lets the workload grow beyond its nodes.
+// Karpenter must add a node for each pod that finds no room, whichever node Pace chose for it.
+func outgrown(ctx context.Context, s *scene, r *suite.Report) error {
+	if _, err := s.shareNodes(ctx); err != nil {
+		return err
+	}
+	s.Host.SetLimit(0, nearLimit)
+	if err := s.AwaitAccount(ctx, "the larger limit to be read", func(a v1alpha1.AccountStatus) bool { return a.Limit == nearLimit }); err != nil {
+		return err
+	}
+	began := time.Now()
+	if err := errors.Join(s.Kubectl(ctx, "delete", "deploy/base", "-n", s.Name).Tells(0), s.changeMachine(ctx),
+		s.Kubectl(ctx, "scale", "deploy/app", "--replicas", fmt.Sprint(grown), "-n", s.Name).Tells(0)); err != nil {
+		return err
+	}
+	if err := stage.Poll(ctx, "all nodes to be replaced", func(ctx context.Context) (bool, string, error) {
+		nodes, err := s.nodes(ctx)
+		old := slices.DeleteFunc(nodes, func(n corev1.Node) bool { return n.Labels["pace.test/machine"] == "new" })
+		return len(old) == 0, fmt.Sprintf("%d are old", len(old)), err
+	}); err != nil {
+		return err
+	}
+	if err := s.awaitReady(ctx, grown); err != nil {
+		return err
+	}
+	r.Note("ready_after", time.Since(began).Round(time.Second))
+	pods, err := s.Pods(ctx, "app")
+	placed := stage.Count(pods, gate.Placed)
+	if r.Note("placed", placed); placed == 0 {
+		err = errors.Join(err, errors.New("no pod got a node from Pace, so nothing is shown"))
+	}
+	return errors.Join(err, s.CheckNoneRefused())
+}
+
+// shareNodes starts pods that prefer separate nodes, and has Pace bring them together on half of the pool's nodes.
+func (s *scene) shareNodes(ctx context.Context) ([]corev1.Pod, error) {
+	if err := errors.Join(s.replaceAtOnce(ctx), s.addSpareNodes(ctx)); err != nil {
+		return nil, err
+	}
+	d, err := s.workload(ctx, "app", replacing, twoANode)
+	if err != nil {
+		return nil, err
+	}
+	d.Spec.Template.Spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
+		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{
+			TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "app"}}}}}}}
+	// Pace must decide on all of them at once, after it has seen that the nodes are ready.
+	if err := errors.Join(s.Pause(ctx), s.Create(ctx, d)); err != nil {
+		return nil, err
+	}
+	if _, err := s.AwaitPods(ctx, "app", "all pods to be held", func(pods []corev1.Pod) bool {
+		return stage.Count(pods, stage.HeldFor(core.Paused)) == replacing
+	}); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(s.Resume(ctx), s.awaitReady(ctx, replacing)); err != nil {
+		return nil, err
+	}
+	pods, err := s.Pods(ctx, "app")
+	return pods, errors.Join(err, s.CheckCharged(sharedNodes))
 }
 
 // anchor keeps a node on which no pod of the app runs.
