@@ -152,6 +152,8 @@ func TestWhoAnsweredAndWhoCanAct(t *testing.T) {
 			WrongPlatform, AtImage, []string{"platform"}},
 		"an artifact": {"docker.io/example/wasm:1", `failed to pull and unpack image "docker.io/example/wasm:1": failed to unpack image on snapshotter overlayfs: mismatched image rootfs and manifest layers`,
 			NotAnImage, AtImage, []string{"downloaded", "no image for containers"}},
+		"an artifact, containerd 2.4": {"docker.io/example/wasm:1", `failed to pull and unpack image "docker.io/example/wasm:1": number of layers and diffIDs don't match: 2 != 0`,
+			NotAnImage, AtImage, nil},
 		"a chart, CRI-O": {"ghcr.io/example/chart:1", `unable to pull image or OCI artifact: pull image err: parsing image configuration: unsupported image-specific operation on artifact with type "application/vnd.cncf.helm.config.v1+json"; artifact err: what`, NotAnImage, AtImage, nil},
 		"a mirror without a name": {"docker.io/coredns/coredns:1", `failed to copy: httpReadSeeker: failed open: failed to do request: Get "http://cache.example.com/v2/coredns/coredns/manifests/sha256:9b91?ns=docker.io": dial tcp: lookup cache.example.com on 192.0.2.1:53: no such host`,
 			DNS, AtRegistry, []string{"the name of the mirror cache.example.com", "fall back to docker.io", "image is fine"}},

@@ -101,6 +101,6 @@ func mirrorLost(ctx context.Context, s *scene, _ *suite.Report) error {
 		return err
 	}
 	return errors.Join(s.Create(ctx, d), fail(failing), s.Kubectl(ctx, "scale", "deploy/app", "--replicas", fmt.Sprint(failing+1), "-n", s.Name).Tells(0), fail(failing+1),
-		s.Says(ctx, 0, []string{"the name of the mirror", string(feedback.DNS)}, "pace", "explain", "deploy/app", "-n", s.Name),
+		s.Says(ctx, 0, []string{"name of the mirror", "pauses nothing", string(feedback.DNS)}, "pace", "explain", "deploy/app", "-n", s.Name),
 		checkClass(s, feedback.DNS), checkNeverHeldFor(s.witness, []string{"app"}, core.BreakerOpen), s.Clear(ctx))
 }
