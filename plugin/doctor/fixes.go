@@ -35,10 +35,10 @@ const (
 
 // fixes returns what a person can do about the findings. The same snapshot always gives the same numbers.
 func (e *exam) fixes() []view.Fix {
-	out := []view.Fix{}
+	out, registry := []view.Fix{}, ""
 	add := func(kind, title string, change ...string) {
 		if len(change) > 0 {
-			out = append(out, view.Fix{Number: len(out) + 1, Kind: kind, Title: title, Change: strings.Join(change, "\n") + "\n"})
+			out = append(out, view.Fix{Number: len(out) + 1, Kind: kind, Registry: registry, Title: title, Change: strings.Join(change, "\n") + "\n"})
 		}
 	}
 	has := func(check string) bool {
@@ -71,6 +71,7 @@ func (e *exam) fixes() []view.Fix {
 		if f.Check != CheckThrottled || f.Limiter == "foreign" || !safeHost.MatchString(f.Registry) {
 			continue
 		}
+		registry = f.Registry
 		title, change := e.peerCommands(f.Registry)
 		add(Peers, title, change...)
 		add(Mirror, "put a mirror in front of "+f.Registry+" that fetches once what many miss",

@@ -56,3 +56,19 @@ func TestPeersAreOfferedWhereNodesCanBePeers(t *testing.T) {
 		}
 	}
 }
+
+// A replay is of one registry, and its figures say nothing of the fixes for another.
+func TestOnlyFixesOfTheReplayedRegistryAreTried(t *testing.T) {
+	t.Parallel()
+	b := healthy()
+	b.roll("docker.io/acme/web:2.0", "toomanyrequests: You have reached your unauthenticated pull rate limit.")
+	d := Diagnose(b.Snapshot, Scope{})
+	other := view.Fix{Number: len(d.Fixes) + 1, Kind: Mirror, Registry: "quay.io"}
+	own := slices.IndexFunc(d.Fixes, func(f view.Fix) bool { return f.Kind == Mirror && f.Registry == "docker.io" }) + 1
+	d.Fixes = append(d.Fixes, other)
+	_, runs := Replay(b.Snapshot, Scope{}, d, &Limit{Pulls: 1, Window: 3600e9})
+	tried := view.Each(runs, func(r Run) int { return r.Fix })
+	if own == 0 || !slices.Contains(tried, own) || slices.Contains(tried, other.Number) {
+		t.Errorf("fixes %v are tried, want %d and not %d", tried, own, other.Number)
+	}
+}

@@ -71,6 +71,9 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 	}
 	add(0, world.scenario("unpaced", nil, ""))
 	for _, f := range d.Fixes {
+		if f.Registry != "" && f.Registry != r.Registry {
+			continue
+		}
 		switch f.Kind {
 		case UseSecret:
 			secrets, _ := e.unusedSecrets()

@@ -118,11 +118,12 @@ type UnknownCheck struct {
 
 // Fix is something to do about it.
 type Fix struct {
-	Number int       `json:"number"`           // Number is what --fix takes.
-	Kind   string    `json:"kind"`             // Kind is UseSecret, MakeSecret, NameSecret, Undo, Pin, Mirror, Pace, KubeletQPS or Egress.
-	Title  string    `json:"title"`            // Title says it in a line.
-	Change string    `json:"change"`           // Change is what --fix N --dry-run prints: commands, or manifests.
-	Replay *Replayed `json:"replay,omitempty"` // Replay is what the simulator made of it, nothing where it cannot tell.
+	Number   int       `json:"number"`             // Number is what --fix takes.
+	Kind     string    `json:"kind"`               // Kind is UseSecret, MakeSecret, NameSecret, Undo, Pin, Mirror, Pace, KubeletQPS or Egress.
+	Registry string    `json:"registry,omitempty"` // Registry is the host, if the fix is for one.
+	Title    string    `json:"title"`              // Title says it in a line.
+	Change   string    `json:"change"`             // Change is what --fix N --dry-run prints: commands, or manifests.
+	Replay   *Replayed `json:"replay,omitempty"`   // Replay is what the simulator made of it, nothing where it cannot tell.
 }
 
 // DiagnosisReplay is what was replayed by the simulator.

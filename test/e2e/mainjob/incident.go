@@ -51,7 +51,7 @@ func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(
 		return err
 	}
 	if err := play(n); err != nil {
-		return fmt.Errorf("%w\n%s\n%s", err, s.Kubectl(ctx, "pace", "status", "-A"), s.Kubectl(ctx, "pace", "budget"))
+		return fmt.Errorf("%w\n%s\n%s", err, s.Kubectl(ctx, "pace", "status", "-n", s.Name), s.Kubectl(ctx, "pace", "budget"))
 	}
 	later := "pullbudget/" + s.Name + "-later.hub.test"
 	for _, flag := range []string{"--dry-run", "--now"} {
