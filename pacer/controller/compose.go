@@ -55,6 +55,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	turn := newTurn(turnConfig{Options: o, client: c, live: live, cache: mgr.GetCache(), clock: clock, events: events, metrics: metrics,
 		engine:     tape.NewEngine(engine.Config{Seed: rand.Uint64()}, o.Version, trace),
 		registries: clients.Open, logins: clients.Logins, prover: prover, price: admit.Price, autoscaler: admit.Autoscaler})
+	turn.evictions.mayGate = prover.MayGate
 	turn.prober.AskFrom(c, o.Namespace, turn.objects.tracker.EgressOf)
 	questions := turn.steps.questions
 	rollouts := argo.NewWatch(questions.Allowed, metrics.Bypassed)

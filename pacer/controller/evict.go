@@ -27,6 +27,8 @@ type evictions struct {
 	events  recorder.EventRecorder
 	engines *engines
 	rights  *rights
+	// mayGate reports whether new pods get the gate; nil: they do. A pod without it would be refused on the same node again.
+	mayGate func() bool
 }
 
 // replaceStuck evicts pods that found no room on the nodes that we sent them to. Nobody can change the
@@ -45,7 +47,9 @@ func (e *evictions) replaceRefused(ctx context.Context, d engine.Decision) {
 		return
 	}
 	tracker, acting := e.engines.tracker, e.engines.acting
-	e.evict(ctx, tracker.Movable(d.At, acting.Engine), core.Repair, "Another node has the image, and room. A new pod starts there now: this one would have waited for the registry.", "")
+	if e.mayGate == nil || e.mayGate() {
+		e.evict(ctx, tracker.Movable(d.At, acting.Engine), core.Repair, "Another node has the image, and room. A new pod starts there now: this one would have waited for the registry.", "")
+	}
 	e.evict(ctx, tracker.Renewable(d, acting.Price), core.Budget, "The registry has pulls left again. Another pod takes its place now: this one would have waited for up to 5 minutes more.", "")
 }
 

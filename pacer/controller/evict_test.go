@@ -131,6 +131,11 @@ func TestARefusedPodMovesToANodeThatHasItsImage(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.see()
+	gates := false
+	b.turn.evictions.mayGate = func() bool { return gates }
+	pass()
+	b.pod(1) // the next one would start without a gate, and could be refused on n1 again
+	gates = true
 	pass()
 	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(refused), &corev1.Pod{}); !apierrors.IsNotFound(err) {
 		t.Errorf("reading the pod: %v, want that it is gone", err)

@@ -98,6 +98,13 @@ func (p *Prover) image(ctx context.Context) string {
 	return self.Spec.Containers[0].Image
 }
 
+// MayGate reports whether a new pod can be expected to get the gate. Right after an installation it cannot: the leader
+// takes turns before the API server calls the webhook. A dry run that was refused, or not made, tells nothing against it.
+func (p *Prover) MayGate() bool {
+	last := p.last.Load()
+	return last != nil && last.Reason != proof.NotCalled && last.Reason != proof.NotGating
+}
+
 // fill writes the last answer into a status. Before the first one it changes nothing.
 func (p *Prover) fill(generation int64, status *v1alpha1.PacePolicyStatus) {
 	if p == nil || p.last.Load() == nil {

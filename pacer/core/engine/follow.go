@@ -93,10 +93,24 @@ func (t *turn) followsImage(c *candidate) bool {
 	if c.Follow == nil || c.Pinned || c.Whole {
 		return false
 	}
-	if len(c.seedImages) > 0 || c.Waves.Size > 0 || c.allPullsFree() {
+	if len(c.seedImages) > 0 || c.Waves.Size > 0 {
 		return false
 	}
+	if c.allPullsFree() {
+		return t.engine.avoidsRefusals(c.group)
+	}
 	return c.moved > 0 || t.limitNear(c)
+}
+
+// avoidsRefusals reports whether pods of a group follow their image although none would cause a pull. That is so if every
+// node without the image pulls it already, and is refused: a pod that joins such a pull waits with it.
+func (e *Engine) avoidsRefusals(g *group) bool {
+	for _, member := range g.revision.groups {
+		if slices.ContainsFunc(member.bound.pods, func(p *pod) bool { return len(p.failures) > 0 }) {
+			return e.followsNow(g)
+		}
+	}
+	return false
 }
 
 // lacksRoom reports whether pods of the group find no node with room.

@@ -109,3 +109,18 @@ func TestNoPodIsReplacedInALoop(t *testing.T) {
 		}
 	}
 }
+
+// Of two nodes one has the image, and the other is refused it. So no pod causes another pull, wherever it goes. It must
+// go to the first all the same.
+func TestANewPodDoesNotJoinARefusedPull(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 0, 2, 9)
+	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
+	m.follower("web", Follow{MinNodes: 2}, 0)
+	m.refusedOn("n0", "web", 1)
+	next := m.create("web")
+	m.advance(time.Second)
+	if m.carryOut(m.decide()); m.pods[next].to != "n1" {
+		t.Errorf("the pod goes to %q, want n1", m.pods[next].to)
+	}
+}
