@@ -49,7 +49,7 @@ func TestAnUpgradeIsAnsweredInThreeLines(t *testing.T) {
 	r := run(t, story(t, "node-upgrade"), simulate.Options{})
 	answer := r.Answer()
 	first, all := strings.Join(answer[:3], "\n"), strings.Join(answer, "\n")
-	for _, text := range []string{"With Pace", ", without after", "refused instead of", "What limits you: Docker Hub, 100 an hour"} {
+	for _, text := range []string{"With Pace", ", without after", "refused instead of", "What limits you: Docker Hub, 100 an hour for each address. "} {
 		if !strings.Contains(first, text) {
 			t.Errorf("the first three lines do not say %q:\n%s", text, first)
 		}

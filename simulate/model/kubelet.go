@@ -157,6 +157,7 @@ func (n *node) renew(w *World, im *image) {
 		id.deletePod(w)
 		return
 	}
+	p.endBackOff(w)
 	p.backoffLevel = 0 // a DaemonSet's next pod takes 4 s to ask, measured on a real kubelet
 	p.timer = w.queue.Push(w.after(4*time.Second), duePod, int(id))
 }

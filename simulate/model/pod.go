@@ -156,6 +156,7 @@ func (id PodID) becomeReady(w *World) {
 		}
 		waited := w.now.Sub(p.missingSince(w))
 		w.out.Waits[report.ForImages] += waited.Seconds()
+		p.waited(w, report.ForLimit, p.created.Sub(p.missingSince(w))) // while its node was held
 		w.out.ReadyAfter = append(w.out.ReadyAfter, waited)
 		w.out.ReadyAt = append(w.out.ReadyAt, time.Duration(w.now))
 		p.noteWait(w)
