@@ -20,20 +20,13 @@ type admission struct {
 	waves  bool // pods go in waves, which need turns
 }
 
-func newAdmission(f *feed, r *registries) *admission {
-	waves := f.policy.EngineWaves()
-	return &admission{feed: f, registries: r, maxHeld: int(*f.policy.MaxGatedPerNamespace), waves: waves.Size+waves.Canary > 0}
-}
-
 func (a *admission) reset() { a.held = map[string]int{} }
 
-// judge returns why pods of a workload are not held, or nothing if they are.
-func (a *admission) judge(w *workload, revision int32, pods int, passes func() core.Reason) core.Reason {
-	full := a.held[w.spec.Namespace] >= a.maxHeld
-	reason := intake.Admission{
-		Enforced: a.enforce, Watched: !a.enforce, Exempt: w.neverHeld, Full: full,
-		Hopeless: func() bool { return a.registries.hopeless(w.id, revision) },
-		Passes:   passes,
+// judge returns why pods of a workload are not held, or nothing if they are. Then they may still pass.
+func (a *admission) judge(w *workload, revision int32, pods int) core.Reason {
+	reason := intake.Situation{
+		Enforced: a.enforce, Watched: !a.enforce, Exempt: w.neverHeld, Full: a.held[w.spec.Namespace] >= a.maxHeld,
+		Hopeless: a.registries.hopeless(w.id, revision),
 	}.Judge()
 	switch {
 	case reason == core.Excluded && !w.neverHeld:
@@ -44,13 +37,10 @@ func (a *admission) judge(w *workload, revision int32, pods int, passes func() c
 	return reason
 }
 
-// pass returns why a new pod starts without a turn, or nothing. held is how many pods like it wait already.
-func (a *admission) pass(w *workload, revision int32, held int) core.Reason {
+// pass reports whether a new pod starts without a turn, and counts it if so. held is how many pods like it wait already.
+func (a *admission) pass(w *workload, revision int32, held int) bool {
 	coming := max(0, w.Replicas-w.revision(revision).Live) + held + 1
-	if a.mayPass() && a.passes.Start(a.now(), coming, a.registries.needs(w.id, revision)) {
-		return core.Budget
-	}
-	return ""
+	return a.mayPass() && a.passes.Start(a.now(), coming, a.registries.needs(w.id, revision))
 }
 
 // fits reports whether no pod of a workload would wait if all were made now.

@@ -3,12 +3,14 @@ package policy
 import (
 	"fmt"
 	"iter"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -64,96 +66,75 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 		policy.Placement = v1alpha1.InstalledPlacement()
 	}
 	policy.Default()
-	s := &setup{spec: spec, index: index, policy: policy, enforce: policy.Mode == v1alpha1.Enforce}
+	f := &feed{spec: spec, index: index, policy: policy, enforce: policy.Mode == v1alpha1.Enforce}
 	if len(spec.Clusters) > 0 {
-		s.cluster = spec.Clusters[index]
+		f.cluster = spec.Clusters[index]
 	}
 
-	f := newFeed(s)
 	c := &controller{feed: f, newEngine: func(seed uint64) decider { return engine.New(engine.Config{Seed: seed}) }}
-	var err error
-	if c.registries, err = newRegistries(f, p.Budgets); err != nil {
+	c.registries = &registries{feed: f}
+	if err := c.registries.readBudgets(p.Budgets); err != nil {
 		return nil, err
 	}
-	c.nodes = newNodes(f, c.registries, defaultNodes)
-	c.errands = newErrands(f, c.registries, c.nodes)
-	c.workloads = newWorkloads(f, c.registries, c.nodes)
-	c.admission = newAdmission(f, c.registries)
-	c.workloads.fits = c.admission.fits
-	c.pods = newPods(f, c.nodes, c.workloads, c.admission)
-	c.prePulls = newPrePulls(f, c.registries, c.nodes, c.errands, c.workloads)
-	c.steps = newSteps(f, c.workloads, c.pods, c.admission)
-	c.refusals = newRefusals(f, c.registries, c.nodes, c.pods)
+	c.nodes = &nodes{feed: f, registries: c.registries, byDefault: defaultNodes}
+	if maxHold, holds := policy.HoldsNodes(); holds {
+		c.nodes.maxHold = maxHold
+	}
+	c.errands = &errands{feed: f, registries: c.registries, nodes: c.nodes, byNode: map[model.NodeID][]*errand{}}
+	waves := policy.EngineWaves()
+	c.admission = &admission{feed: f, registries: c.registries, maxHeld: int(*policy.MaxGatedPerNamespace), waves: waves.Size+waves.Canary > 0}
+	c.workloads = &workloads{feed: f, registries: c.registries, nodes: c.nodes, admission: c.admission}
+	c.pods = &pods{feed: f, nodes: c.nodes, workloads: c.workloads, admission: c.admission}
+	c.prePulls = &prePulls{feed: f, registries: c.registries, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
+	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
+	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, waiting: map[pull]engine.Refused{}}
 	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
 }
 
 // Gate is admission: it holds pods that the policy rules and a budget paces.
 func (c *controller) Gate(id model.PodID) bool {
-	w := c.pods.meet(id)
-	if w.spec.Kind == scenario.Rollout { // its steps were held
+	w, revision := c.pods.meet(id), c.world.Pod(id).Revision
+	switch {
+	case w.spec.Kind == scenario.Rollout: // its steps were held
 		c.steps.markPod(id)
-		c.pods.markChanged(id)
-		return false
-	}
-	revision := c.world.Pod(id).Revision
-	if w.moves > 0 && c.enforce {
+	case w.moves > 0 && c.enforce:
 		w.moves--
 		c.pods.states[id].moved = true
 		c.pods.hold(id)
-		c.pods.markChanged(id)
-		return true
-	}
-	reason := c.admission.judge(w, revision, 1, func() core.Reason { return c.admission.pass(w, revision, c.pods.group(id).held) })
-	switch reason {
-	case "":
+	case c.admission.judge(w, revision, 1) != "":
+	case c.admission.pass(w, revision, c.pods.group(id).held):
+		c.pods.states[id].released = max(1, c.world.Now())
+	default:
 		c.pods.hold(id)
 		if !w.Settled {
 			c.workloads.keepOldPods(w)
 		}
-	case core.Budget:
-		c.pods.states[id].released = max(1, c.world.Now())
 	}
 	c.pods.markChanged(id)
-	return reason == ""
+	return c.pods.states[id].held
 }
 
 // GateNode decides whether a node that joins is held.
-func (c *controller) GateNode(id model.NodeID) bool { return !c.away() && c.nodes.mayHold(id) }
+func (c *controller) GateNode(id model.NodeID) bool { return c.nodes.mayHold(id) }
 
 // AskStep answers the gate of a Rollout, now or later.
-func (c *controller) AskStep(s model.Step) {
-	if !c.away() {
-		c.steps.ask(s)
-	}
-}
+func (c *controller) AskStep(s model.Step) { c.steps.ask(s) }
 
 // Answer takes in what a registry answered.
-func (c *controller) Answer(r model.Reading) {
-	if !c.away() {
-		c.registries.answered(r)
-	}
-}
+func (c *controller) Answer(r model.Reading) { c.registries.answered(r) }
 
-// Observe takes in what a watch would show.
+// Observe takes in what a watch would show. While the controller is away, the world tells and asks it nothing.
 func (c *controller) Observe(e model.Event) {
-	switch {
-	case e.Kind == model.ControllerBack:
+	switch e.Kind {
+	case model.ControllerBack:
 		c.restart()
-	case c.away():
-	case e.Kind == model.ControllerLost:
+	case model.ControllerLost:
 		c.saved, c.engine = c.engine.Export(), nil
-	case e.Kind == model.TimerFired:
+	case model.TimerFired:
 		if e.Timer == c.timer {
 			c.turn()
 		}
-	default:
-		c.watch(e)
-	}
-}
-
-func (c *controller) watch(e model.Event) {
-	switch e.Kind {
 	case model.NodeAdded:
 		c.prePulls.nodesChanged()
 		c.nodes.join(e.Node)
@@ -234,4 +215,54 @@ func (c *controller) Notes() (notes []string) {
 	}
 	note(!c.enforce, "nothing was held: the policy's mode is %s", c.policy.Mode)
 	return notes
+}
+
+// MayReplace returns how many nodes of a pool Karpenter may replace at once, by what the accounts have after the last
+// decision. Nobody asks Pace about pools of others.
+func (c *controller) MayReplace(id model.PoolID) int {
+	if scaler := c.spec.NodePools[id].Autoscaler; !c.policy.PausesDisruption() || scaler == nil || scaler.Type != scenario.Karpenter {
+		return math.MaxInt
+	}
+	c.signal() // a turn asks for new readings, if the last ones are old
+	if c.away() {
+		return 0 // what it wrote last still holds
+	}
+	nodes := c.world.Pool(id).Nodes
+	daemonImages := c.nodes.daemonImages(id)
+	needs := map[*account]core.Units{}
+	for image, pulls := range c.pullsOfNodes(id) {
+		payers := c.registries.payers[image] // of nodes behind several addresses, each pays its part
+		for _, a := range payers {
+			needs[a] += core.Units((pulls+len(payers)-1)/len(payers)) * c.engine.Price(c.registries.images[image], a.ID)
+		}
+	}
+	var purses []intake.Purse
+	for a, need := range needs {
+		purse := a.purse
+		purse.Need = need
+		paysForNodes := slices.ContainsFunc(daemonImages, func(image model.ImageID) bool { return slices.Contains(c.registries.payers[image], a) })
+		if paysForNodes && purse.Short() {
+			return 0
+		}
+		purses = append(purses, purse)
+	}
+	return intake.NodesAtOnce(nodes, purses)
+}
+
+// pullsOfNodes returns how often each image is pulled if all nodes of a pool are replaced.
+func (c *controller) pullsOfNodes(id model.PoolID) map[model.ImageID]int {
+	nodes, pulls := c.world.Pool(id).Nodes, map[model.ImageID]int{}
+	for pod := range model.PodID(c.world.Pods()) {
+		p := c.world.Pod(pod)
+		if p.Daemon || p.Node == model.None || p.Phase == model.PodDeleted || c.world.Node(p.Node).Pool != id {
+			continue
+		}
+		for _, image := range c.world.Images(p.Workload, p.Revision) {
+			pulls[image] = min(pulls[image]+1, nodes)
+		}
+	}
+	for _, image := range c.nodes.daemonImages(id) {
+		pulls[image] = nodes
+	}
+	return pulls
 }

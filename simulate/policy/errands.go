@@ -27,10 +27,6 @@ type errand struct {
 	images []model.ImageID
 }
 
-func newErrands(f *feed, r *registries, n *nodes) *errands {
-	return &errands{feed: f, registries: r, nodes: n, byNode: map[model.NodeID][]*errand{}}
-}
-
 // isNewNode reports whether a group stands for what new nodes pull for themselves.
 func isNewNode(group core.GroupID) bool { return strings.HasPrefix(string(group), bundlePrefix) }
 

@@ -21,22 +21,16 @@ func clock(sinceStart time.Duration) time.Time {
 // sinceStart turns a time of the engine back into one of the run.
 func sinceStart(t time.Time) time.Duration { return t.Sub(clock(0)) }
 
-// setup is what never changes for a controller: the cluster that it runs in and its policy.
-type setup struct {
+// feed brings events to the engine. The parts of a controller queue what they see, and the next turn tells it.
+type feed struct {
+	// These never change for a controller: the cluster that it runs in and its policy.
 	spec    *scenario.Spec
 	world   *model.World // set when the run begins
 	cluster string       // empty if the scenario names no clusters
 	index   int          // of the cluster
 	policy  v1alpha1.PacePolicySpec
 	enforce bool // the policy holds pods; otherwise it only watches
-}
 
-// owns reports whether a node belongs to this cluster.
-func (s *setup) owns(n model.Node) bool { return s.spec.NodePools[n.Pool].Cluster == s.cluster }
-
-// feed brings events to the engine. The parts of a controller queue what they see, and the next turn tells it.
-type feed struct {
-	*setup
 	engine decider // nil while the controller is away
 
 	nodeNews []engine.Event // nodes and errands: told first in a turn
@@ -51,7 +45,8 @@ type feed struct {
 	pod       engine.Pod    // reused for each pod that the engine hears of
 }
 
-func newFeed(s *setup) *feed { return &feed{setup: s} }
+// owns reports whether a node belongs to this cluster.
+func (f *feed) owns(n model.Node) bool { return f.spec.NodePools[n.Pool].Cluster == f.cluster }
 
 // reset forgets what a controller has only in memory.
 func (f *feed) reset() { f.nodeNews, f.pullNews, f.signalled, f.turnAt = nil, nil, false, never }

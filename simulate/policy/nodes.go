@@ -74,14 +74,6 @@ type report struct {
 	due  time.Duration
 }
 
-func newNodes(f *feed, r *registries, byDefault bool) *nodes {
-	n := &nodes{feed: f, registries: r, byDefault: byDefault}
-	if maxHold, holds := f.policy.HoldsNodes(); holds {
-		n.maxHold = maxHold
-	}
-	return n
-}
-
 func (n *nodes) reset() {
 	n.names, n.coming = nil, map[model.PoolID]coming{}
 	n.reports, n.reporting, n.filled = nil, nil, nil

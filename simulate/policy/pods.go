@@ -32,10 +32,6 @@ type podState struct {
 	moved    bool // it replaces a pod that moved away from others
 }
 
-func newPods(f *feed, n *nodes, w *workloads, a *admission) *pods {
-	return &pods{feed: f, nodes: n, workloads: w, admission: a}
-}
-
 func (p *pods) reset() {
 	room := p.world.Room()
 	p.states, p.changed = make([]podState, 0, room), make([]model.PodID, 0, room)

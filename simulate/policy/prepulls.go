@@ -34,10 +34,6 @@ type prePull struct {
 	nodes    []model.NodeID // still to get the images, in this order
 }
 
-func newPrePulls(f *feed, r *registries, n *nodes, e *errands, w *workloads) *prePulls {
-	return &prePulls{feed: f, registries: r, nodes: n, errands: e, workloads: w}
-}
-
 // start begins errands for the next nodes that lack images, some at a time as the controller does.
 func (p *prePulls) start() {
 	for _, spec := range p.world.PrePulls()[p.read:] {

@@ -31,10 +31,6 @@ type pull struct {
 	image model.ImageID
 }
 
-func newRefusals(f *feed, r *registries, n *nodes, p *pods) *refusals {
-	return &refusals{feed: f, registries: r, nodes: n, pods: p, waiting: map[pull]engine.Refused{}}
-}
-
 // classes is what the controller would read out of the kubelet's message. A registry that answers 5xx counts as a
 // failure on the way.
 var classes = [...]feedback.Class{

@@ -54,15 +54,8 @@ type account struct {
 	answers   []engine.Event // to the probes under way
 
 	// These are as of the last turn.
-	hopeless    bool // demand exceeds supply
-	unlimited   bool // no limit is known
-	waiting     int  // how many pods wait for it
-	free, limit core.Units
-}
-
-func newRegistries(f *feed, budgets map[string]v1alpha1.PullBudgetSpec) (*registries, error) {
-	r := &registries{feed: f}
-	return r, r.readBudgets(budgets)
+	hopeless bool // demand exceeds supply
+	purse    intake.Purse
 }
 
 func (r *registries) reset() {
@@ -231,7 +224,7 @@ func (r *registries) needs(workload model.WorkloadID, revision int32) (needs []i
 // limitUnknown returns the host of a registry with a limit that nothing told us.
 func (r *registries) limitUnknown() string {
 	for _, a := range r.accounts {
-		if registry := &r.spec.Registries[a.registry]; a.unlimited && len(registry.Limiters) > 0 {
+		if registry := &r.spec.Registries[a.registry]; a.purse.Unlimited && len(registry.Limiters) > 0 {
 			return registry.Host
 		}
 	}
@@ -304,8 +297,8 @@ func (r *registries) fullReading(a *account, sentAt time.Duration) model.Reading
 
 // note keeps what a decision says of the account.
 func (a *account) note(view *engine.View) {
-	a.hopeless, a.unlimited, a.waiting = !view.Flow.Hopeless.IsZero(), view.Unlimited, view.Held
-	a.free, a.limit = view.Available[core.ClassRollout], view.Limit
+	a.hopeless = !view.Flow.Hopeless.IsZero()
+	a.purse = intake.Purse{Unlimited: view.Unlimited, Waiting: view.Held, Free: view.Available[core.ClassRollout], Limit: view.Limit}
 }
 
 // nextAddress returns the address that the next probe leaves from.

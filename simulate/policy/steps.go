@@ -27,10 +27,6 @@ type steps struct {
 
 type stepClaim = intake.Claim[model.Step]
 
-func newSteps(f *feed, w *workloads, p *pods, a *admission) *steps {
-	return &steps{feed: f, workloads: w, pods: p, admission: a}
-}
-
 func (s *steps) reset() {
 	s.Steps = intake.Steps[model.Step]{Progress: s.progress, Stand: s.standIn}
 	s.groups, s.asked = map[model.Step]*group{}, nil
@@ -76,7 +72,7 @@ func (s *steps) claim(now time.Time, step model.Step) {
 	}
 	w := s.workloads.all[step.Workload]
 	s.workloads.observe(w)
-	allowedBy := s.admission.judge(w, step.Revision, plan.StandIns(progress.Opens, progress.Live), nil)
+	allowedBy := s.admission.judge(w, step.Revision, plan.StandIns(progress.Opens, progress.Live))
 	if allowedBy == "" {
 		rollout, _ := s.world.Rollout(step.Workload)
 		c := s.newClaim(*rollout.Waits)

@@ -19,10 +19,10 @@ type workloads struct {
 	*feed
 	registries *registries
 	nodes      *nodes
+	admission  *admission
 	all        []*workload // by number in the world; nil: another cluster has it
 	groups     []*group
-	changed    []model.WorkloadID                     // since the last turn
-	fits       func(w *workload, revision int32) bool // no pod of it would wait if all were made now
+	changed    []model.WorkloadID // since the last turn
 }
 
 // workload is what the controller knows of a workload. Its revisions have the numbers of the world.
@@ -64,10 +64,6 @@ type group struct {
 	line      line         // of held pods
 	held      int          // how many of them
 	pods      int
-}
-
-func newWorkloads(f *feed, r *registries, n *nodes) *workloads {
-	return &workloads{feed: f, registries: r, nodes: n}
 }
 
 func (l *workloads) reset() { l.groups, l.changed = nil, nil }
@@ -118,7 +114,7 @@ func (l *workloads) observe(w *workload) {
 			r.Number = max(r.Number, other.Number+1)
 		}
 		w.prepared = !w.surgeOnly || r.Returned // a rollback waits for nothing
-		if w.surgeOnly && (r.Returned || l.fits(w, r.Template)) {
+		if w.surgeOnly && (r.Returned || l.admission.fits(w, r.Template)) {
 			l.world.OwnBounds(w.id)
 		} else {
 			l.keepOldPods(w)
