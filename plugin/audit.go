@@ -170,7 +170,8 @@ func saveCommand(runtime string, n *corev1.Node, image string) string {
 // namedWithoutRegistry reports whether the pod names the image without its registry, as "acme/api:1".
 func namedWithoutRegistry(spec *corev1.PodSpec, pull kube.Pull) bool {
 	return slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
-		return strings.HasSuffix(string(pull.Image), c.Image) && !startsWithRegistry(c.Image)
+		image, _, _ := kube.NormalImage(c.Image)
+		return image == pull.Image && !startsWithRegistry(c.Image)
 	})
 }
 
