@@ -151,3 +151,13 @@ func TestTheAnswerNamesWhatLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestKarpenterIsSlowedDownInOneOfSeveralClustersToo(t *testing.T) {
+	t.Parallel()
+	text := strings.NewReplacer("spec:\n", "spec:\n  clusters: [east, west]\n", "[{name: nodes,", "[{name: idle, cluster: west, nodes: 1}, {name: nodes, cluster: east,",
+		"name: service,", "name: service, cluster: east,").Replace(paused)
+	r := run(t, decoded(t, text), simulate.Options{})
+	if alone, pace := r.Policies[0], r.Policies[1]; alone.Throttled == 0 || pace.Throttled != 0 {
+		t.Errorf("left alone %d pulls are refused, paused %d; want some, none", alone.Throttled, pace.Throttled)
+	}
+}

@@ -138,7 +138,7 @@ func addPools(w *World) {
 				zone = int32(len(w.names.zones))
 				w.names.zones[name] = zone
 			}
-			g := &group{id: int32(len(w.groups)), pool: p, zone: zone}
+			g := &group{id: int32(len(w.groups)), pool: p, zone: zone, zoneName: name}
 			p.groups, w.groups = append(p.groups, g), append(w.groups, g)
 		}
 		w.pools = append(w.pools, p)

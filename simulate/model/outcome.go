@@ -272,9 +272,6 @@ func (w *World) outcome() *Outcome {
 	if w.pacerWants() {
 		o.Brought = -1
 	}
-	if len(o.ReadyAt)+o.Unfinished == 0 && len(w.spec.Timeline) > 0 {
-		o.Began = w.spec.Timeline[0].At // no pod was wanted, but perhaps images
-	}
 	w.countMissing()
 	for _, l := range w.workloads { // pods that rollouts under way have not created yet
 		wanted := int32(0)
@@ -290,6 +287,9 @@ func (w *World) outcome() *Outcome {
 		o.Pulls += c.Pulls
 		o.Unfinished += c.Unfinished
 		o.LastPullStart = max(o.LastPullStart, c.LastPullStart)
+	}
+	if len(o.ReadyAt)+o.Unfinished == 0 && len(w.spec.Timeline) > 0 {
+		o.Began = w.spec.Timeline[0].At // no pod was wanted, but perhaps images
 	}
 	if len(w.spec.Clusters) == 0 {
 		o.Clusters = nil

@@ -165,8 +165,9 @@ type Pod struct {
 type Node struct {
 	Pool PoolID
 	// Zone is a number. Zones of the same name have the same number in all pools.
-	Zone   int32
-	Egress EgressID
+	Zone     int32
+	ZoneName string
+	Egress   EgressID
 	// Address is the public address that its pulls should come from. It does not show that a NAT collapsed.
 	Address AddressID
 	// Joined is negative for nodes from before the start.

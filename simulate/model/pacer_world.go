@@ -28,7 +28,7 @@ func (w *World) Nodes() int { return len(w.nodes) }
 // Node returns the state of a node.
 func (w *World) Node(id NodeID) Node {
 	n := w.nodes[id]
-	return Node{Pool: n.pool.id, Zone: n.group.zone, Egress: n.pool.egress.id, Address: n.address, Joined: time.Duration(n.joined), Held: n.held, Gone: n.gone, Room: int(n.room)}
+	return Node{Pool: n.pool.id, Zone: n.group.zone, ZoneName: n.group.zoneName, Egress: n.pool.egress.id, Address: n.address, Joined: time.Duration(n.joined), Held: n.held, Gone: n.gone, Room: int(n.room)}
 }
 
 // Pool returns the state of a node pool.

@@ -317,3 +317,13 @@ func TestNewRefusesWhatAScenarioCannotShow(t *testing.T) {
 		})
 	}
 }
+
+func TestARunBeginsWithItsFirstPodAlsoIfNoneGetsReady(t *testing.T) {
+	t.Parallel()
+	out := played(t, scenarioOf(t, `{apiVersion: pullpace.dev/v1alpha1, kind: Scenario, metadata: {name: never}, spec: {
+  horizon: 10m, nodePools: [{name: nodes, nodes: 2}], workloads: [{name: web, replicas: 1, cold: true, startup: {constant: 1h}}],
+  timeline: [{at: 5m, scale: {workload: web, replicas: 2}}], policies: [{name: none, unpaced: {}}]}}`), 0)
+	if out.Unfinished != 2 || out.Began != 0 {
+		t.Errorf("%d pods are unfinished in a run that began at %s, want 2 and the start", out.Unfinished, out.Began)
+	}
+}

@@ -145,12 +145,9 @@ func (n *nodes) gone(id model.NodeID) {
 func (n *nodes) status(id model.NodeID) engine.Event {
 	node := n.world.Node(id)
 	pool := &n.spec.NodePools[node.Pool]
-	out := &engine.Node{ID: n.names[id], Egress: n.registries.exit(node.Address), AlwaysCosts: pool.Runtime.Type == scenario.CRIO}
+	out := &engine.Node{ID: n.names[id], Zone: node.ZoneName, Egress: n.registries.exit(node.Address), AlwaysCosts: pool.Runtime.Type == scenario.CRIO}
 	if node.Joined >= 0 {
 		out.Created = clock(node.Joined)
-	}
-	if len(pool.Zones) > 0 {
-		out.Zone = pool.Zones[int(node.Zone)%len(pool.Zones)]
 	}
 	for image, name := range n.registries.images {
 		if n.world.Holds(id, model.ImageID(image)) {

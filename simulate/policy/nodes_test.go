@@ -123,3 +123,17 @@ func arrivalChecked(t *testing.T, spec *scenario.Spec) (*model.Outcome, error) {
 	}
 	return model.RunChecked(spec, 0, pacer)
 }
+
+func TestPoolsThatShareAZoneTellItByItsName(t *testing.T) {
+	t.Parallel()
+	_, _, c := listen(t, scenarioOf(t, `{apiVersion: pullpace.dev/v1alpha1, kind: Scenario, metadata: {name: zones}, spec: {
+  nodePools: [{name: one, nodes: 2, zones: [a, b]}, {name: two, nodes: 2, zones: [b, c]}],
+  workloads: [{name: web, replicas: 1, cold: true}], policies: [{name: pace, pace: {}}]}}`))
+	zones := ""
+	for id := range c.world.Nodes() {
+		zones += c.nodes.status(model.NodeID(id)).Node.Zone
+	}
+	if zones != "abbc" {
+		t.Errorf("the engine is told of nodes in zones %q, want abbc", zones)
+	}
+}

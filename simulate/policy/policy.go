@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/pullpace/pace/simulate/model"
@@ -79,6 +80,14 @@ func (c *clusters) Gate(pod model.PodID) bool { return c.ofPod(pod).Gate(pod) }
 func (c *clusters) GateNode(node model.NodeID) bool {
 	g, ok := c.ofPool(c.world.Node(node).Pool).(model.NodeGate)
 	return ok && g.GateNode(node)
+}
+
+// MayReplace asks the pacer of the pool's cluster, if that one slows replacements down at all.
+func (c *clusters) MayReplace(pool model.PoolID) int {
+	if r, ok := c.ofPool(pool).(model.NodeReplacer); ok {
+		return r.MayReplace(pool)
+	}
+	return math.MaxInt
 }
 
 // AskStep asks the pacer of the Rollout's cluster. If that one has no gates, the step goes on.
