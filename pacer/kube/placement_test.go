@@ -62,7 +62,7 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		"a Job":                             {[]func(*corev1.Pod){ofJob}, &engine.Follow{MinNodes: 3}},
 		"even over nodes and zones": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 2, corev1.DoNotSchedule), spreadOver(corev1.LabelTopologyZone, 1, corev1.DoNotSchedule)},
 			&engine.Follow{MinNodes: 3, PerNode: 2, EachZone: true}},
-		"even over nodes if it can be": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 1, corev1.ScheduleAnyway)}, &engine.Follow{MinNodes: 3}},
+		"even over nodes if it can be": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 1, corev1.ScheduleAnyway)}, &engine.Follow{MinNodes: 3, Stray: true}},
 		"even over racks":              {[]func(*corev1.Pod){spreadOver("rack", 1, corev1.DoNotSchedule)}, nil},
 		"a port of the node": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.Containers[0].Ports = []corev1.ContainerPort{{HostPort: 80}} }},
 			&engine.Follow{MinNodes: 3, PerNode: 1}},

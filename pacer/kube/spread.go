@@ -17,6 +17,7 @@ type spreadRules struct {
 	maxSkew       int  // how many more of them one node may have than another. Zero: any number
 	eachZone      bool // they spread evenly over zones
 	hasPreference bool // their own preferences would outweigh ours, so the scheduler must be told where they go
+	ratherSpread  bool // a soft spread constraint weighs as much as our preference
 	unpredictable bool // where they can go depends on more than nodes, room and each other
 }
 
@@ -30,6 +31,7 @@ func spreadRulesOf(p *corev1.Pod, affinity *corev1.Affinity, namespaceLabels map
 		}
 	})
 	for _, c := range p.Spec.TopologySpreadConstraints {
+		r.ratherSpread = r.ratherSpread || c.WhenUnsatisfiable == corev1.ScheduleAnyway
 		if c.WhenUnsatisfiable != corev1.DoNotSchedule || c.LabelSelector == nil {
 			continue
 		}
@@ -113,7 +115,7 @@ func (r spreadRules) followWishes(wished *engine.Follow, kind string) *engine.Fo
 	if wished == nil || r.unpredictable || r.hasPreference && !deployed {
 		return nil
 	}
-	wished.PerNode, wished.EachZone, wished.Stray, wished.Firm = r.maxSkew, r.eachZone, r.hasPreference, deployed
+	wished.PerNode, wished.EachZone, wished.Stray, wished.Firm = r.maxSkew, r.eachZone, r.hasPreference || r.ratherSpread && deployed, deployed
 	wished.Spare, wished.Rebalance = wished.Spare && KindOf(kind).Serves, wished.Rebalance && deployed
 	if r.oncePerNode {
 		wished.PerNode = 1
