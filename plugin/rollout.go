@@ -34,7 +34,7 @@ type rolloutOptions struct {
 	workloadArgs
 	s            *session
 	restart      bool
-	follow       bool
+	onlyWatch    bool
 	maxWait      time.Duration
 	allowMissing bool // start it even if a registry lacks an image
 	dry          dryRun
@@ -62,7 +62,7 @@ func newRollout(s *session) *cobra.Command {
 			if err := o.parse(args); err != nil {
 				return err
 			}
-			ways := slices.DeleteFunc([]bool{len(o.images) > 0, o.restart, o.follow}, func(way bool) bool { return !way })
+			ways := slices.DeleteFunc([]bool{len(o.images) > 0, o.restart, o.onlyWatch}, func(way bool) bool { return !way })
 			if len(ways) != 1 {
 				return usagef("say one of --image, --restart and --follow; usage: %s", cmd.UseLine())
 			}
@@ -78,7 +78,7 @@ func newRollout(s *session) *cobra.Command {
 	}
 	cmd.Flags().StringArrayVar(&o.imageFlags, "image", nil, "CONTAINER=IMAGE to set; may be repeated")
 	cmd.Flags().BoolVar(&o.restart, "restart", false, "start every pod anew")
-	cmd.Flags().BoolVar(&o.follow, "follow", false, "only watch; change nothing")
+	cmd.Flags().BoolVar(&o.onlyWatch, "follow", false, "only watch; change nothing")
 	cmd.Flags().DurationVar(&o.maxWait, "max-wait", defaultMaxWait, "do not start what would take longer, and stop watching after it")
 	cmd.Flags().BoolVar(&o.allowMissing, "allow-missing", false, "start it also where a registry says that it does not have an image")
 	o.dry.add(cmd)
@@ -93,7 +93,7 @@ func (o *rolloutOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if err != nil {
 		return err
 	}
-	if !o.follow {
+	if !o.onlyWatch {
 		if started, err := o.start(ctx, c, w); err != nil || !started {
 			return err
 		}
@@ -244,7 +244,7 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 	switch {
 	case err != nil:
 		return err
-	case o.follow:
+	case o.onlyWatch:
 		return o.watchInPlace(ctx, c, obj)
 	}
 	before := obj.DeepCopyObject().(client.Object)

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/pullpace/pace/plugin/cluster"
-	"github.com/pullpace/pace/plugin/follow"
+	"github.com/pullpace/pace/plugin/progress"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -21,7 +21,7 @@ import (
 type liveRollout struct {
 	*rolloutOptions
 	cluster     *cluster.Cluster
-	watch       *follow.Watch
+	watch       *progress.Watch
 	started     time.Time
 	readAt      time.Time    // when the accounts were read last
 	heldSince   time.Time    // since when something of it waits; zero: nothing does
@@ -34,9 +34,9 @@ func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w worklo
 	defer cancel()
 	l := &liveRollout{rolloutOptions: o, cluster: c, started: o.s.env.Now()}
 	if w.argo != nil {
-		l.watch, err = follow.StartArgo(ctx, c.Client, w.argo)
+		l.watch, err = progress.StartArgo(ctx, c.Client, w.argo)
 	} else {
-		l.watch, err = follow.Start(ctx, c.Client, w.Deployment)
+		l.watch, err = progress.Start(ctx, c.Client, w.Deployment)
 	}
 	if err != nil {
 		return o.s.stoppedWatching(ctx, o.stillRunning(), err)

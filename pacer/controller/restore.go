@@ -170,7 +170,7 @@ func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered 
 			return false, err
 		}
 	}
-	if left, err := r.follow(ctx, next); left {
+	if left, err := r.obey(ctx, next); left {
 		return false, err
 	}
 	// The others may need a write as time goes on, without any change.
@@ -184,14 +184,14 @@ func (r *restorer) prepare(ctx context.Context, deployment *appsv1.Deployment) e
 	if err := r.patch(ctx, deployment, next); err != nil {
 		return err
 	}
-	_, err := r.follow(ctx, next)
+	_, err := r.obey(ctx, next)
 	return err
 }
 
-// follow does what our webhook should have done in the last write, and reports whether that was left to do.
-func (r *restorer) follow(ctx context.Context, written *appsv1.Deployment) (left bool, err error) {
+// obey does what our webhook should have done in the last write, and reports whether that was left to do.
+func (r *restorer) obey(ctx context.Context, written *appsv1.Deployment) (left bool, err error) {
 	next := written.DeepCopy()
-	if !gate.Follow(next) {
+	if !gate.Obey(next) {
 		return false, nil
 	}
 	return true, r.patch(ctx, written, next)

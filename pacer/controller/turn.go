@@ -93,7 +93,7 @@ func (t *Turn) NeedLeaderElection() bool { return true }
 
 // Start takes turns until ctx ends. It implements manager.Runnable.
 func (t *Turn) Start(ctx context.Context) error {
-	synced, stop, err := follow(ctx, t.cache, t.feed.see, watchedKinds()...)
+	synced, stop, err := watchKinds(ctx, t.cache, t.feed.see, watchedKinds()...)
 	if err != nil {
 		return err
 	}

@@ -48,9 +48,9 @@ func karpenterKinds() []client.Object {
 	return []client.Object{pool, claim}
 }
 
-// follow calls see for every object of some kinds, and then for each change. synced reports whether see knows
+// watchKinds calls see for every object of some kinds, and then for each change. synced reports whether see knows
 // all objects that were there, and stop ends it.
-func follow(ctx context.Context, from cache.Informers, see func(before, after client.Object), kinds ...client.Object) (synced toolscache.InformerSynced, stop func(), err error) {
+func watchKinds(ctx context.Context, from cache.Informers, see func(before, after client.Object), kinds ...client.Object) (synced toolscache.InformerSynced, stop func(), err error) {
 	return kube.Watch(ctx, from, func(_ int, before, after client.Object) { see(before, after) }, kinds...)
 }
 
@@ -124,7 +124,7 @@ func (o optionalKinds) fill(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	synced, _, err := follow(ctx, own, o.see, o.kinds...)
+	synced, _, err := watchKinds(ctx, own, o.see, o.kinds...)
 	if err != nil {
 		return err
 	}

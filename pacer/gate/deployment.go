@@ -237,8 +237,8 @@ func Ask(d *appsv1.Deployment, over Over, deadline *int32) {
 // Impose does.
 func AskToImpose(d *appsv1.Deployment) { Saved{Begin: true}.write(d) }
 
-// Follow does what Ask or AskToImpose wrote on a Deployment. It reports whether anything changed.
-func Follow(d *appsv1.Deployment) bool {
+// Obey does what Ask or AskToImpose wrote on a Deployment. It reports whether anything changed.
+func Obey(d *appsv1.Deployment) bool {
 	saved, ok := SavedOf(d)
 	if !ok {
 		return false
@@ -266,6 +266,9 @@ func Follow(d *appsv1.Deployment) bool {
 	saved.write(d)
 	return !apiequality.Semantic.DeepEqual(before, d)
 }
+
+// Follow is another name for Obey.
+func Follow(d *appsv1.Deployment) bool { return Obey(d) }
 
 // Heal repairs a Deployment that has our marks but no saved fields that can be read. It takes them from a ReplicaSet,
 // which has a copy of the annotation. Without one the Deployment gets the default deadline. Heal returns false if

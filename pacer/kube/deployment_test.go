@@ -33,7 +33,7 @@ func imposedOn(edit ...func(*appsv1.Deployment)) *appsv1.Deployment {
 func asked(over gate.Over, deadline int32) func(*appsv1.Deployment) {
 	return func(d *appsv1.Deployment) {
 		gate.Ask(d, over, &deadline)
-		gate.Follow(d)
+		gate.Obey(d)
 	}
 }
 

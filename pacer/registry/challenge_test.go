@@ -72,7 +72,7 @@ func FuzzPrintable(f *testing.F) {
 	for _, seed := range []string{"plain", "\x1b[31m", "\u202e\u009b", "\xff\xfe", "éééé"} {
 		f.Add(seed, "secret")
 	}
-	c := &Client{user: "robot", pass: "hunter2"}
+	c := &Client{user: "robot", password: "hunter2"}
 	f.Fuzz(func(t *testing.T, s, secret string) {
 		got := c.foreign(s, secret)
 		if len(got) > maxText || printable(got) != got {

@@ -44,16 +44,16 @@ type Config struct {
 
 // A Client asks one registry as one identity, on a new connection each time. It is safe for concurrent use.
 type Client struct {
-	host       string   // as in image references
-	base       *url.URL // where requests go
-	user, pass string   // empty if another endpoint is asked
-	realms     []string // host:port of allowed token services
-	override   bool     // another endpoint is asked
-	anonymous  bool     // the Config has no login
-	agent      string
-	timeout    time.Duration
-	now        func() time.Time
-	transport  http.RoundTripper
+	host           string   // as in image references
+	base           *url.URL // where requests go
+	user, password string   // empty if another endpoint is asked
+	realms         []string // host:port of allowed token services
+	override       bool     // another endpoint is asked
+	anonymous      bool     // the Config has no login
+	agent          string
+	timeout        time.Duration
+	now            func() time.Time
+	transport      http.RoundTripper
 
 	mu           sync.Mutex
 	tokens       map[string]token // by repository
@@ -82,12 +82,12 @@ func New(cfg Config) (*Client, error) {
 	}
 	c := &Client{
 		host: host, base: base, realms: realms, override: cfg.Endpoint != "", anonymous: cfg.Username == "",
-		user: cfg.Username, pass: cfg.Password,
+		user: cfg.Username, password: cfg.Password,
 		agent: cmp.Or(cfg.UserAgent, "pace"), timeout: cmp.Or(cfg.Timeout, 10*time.Second), now: cfg.Clock,
 		transport: tr, tokens: map[string]token{},
 	}
 	if c.override {
-		c.user, c.pass = "", ""
+		c.user, c.password = "", ""
 	}
 	if c.now == nil {
 		c.now = time.Now

@@ -180,7 +180,7 @@ func (c *Client) logIn(ctx context.Context, repository string, fields []string) 
 		return "", errors.New("the endpoint wants a password (status 401); credentials are not sent to an endpoint override")
 	}
 	req := &http.Request{Header: http.Header{}}
-	req.SetBasicAuth(c.user, c.pass)
+	req.SetBasicAuth(c.user, c.password)
 	return req.Header.Get("Authorization"), nil
 }
 
@@ -263,8 +263,8 @@ func hasControl(s string) bool {
 
 // foreign makes a text from a server printable, and removes secrets that the server may have repeated.
 func (c *Client) foreign(s string, secrets ...string) string {
-	if c.pass != "" {
-		secrets = append(secrets, c.pass, base64.StdEncoding.EncodeToString([]byte(c.user+":"+c.pass)))
+	if c.password != "" {
+		secrets = append(secrets, c.password, base64.StdEncoding.EncodeToString([]byte(c.user+":"+c.password)))
 	}
 	for _, secret := range secrets {
 		if secret != "" {

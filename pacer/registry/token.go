@@ -114,7 +114,7 @@ func (c *Client) fetch(ctx context.Context, ch challenge, repository string) (st
 		return "", c.failed(err)
 	}
 	if c.user != "" {
-		req.SetBasicAuth(c.user, c.pass)
+		req.SetBasicAuth(c.user, c.password)
 	}
 	askedAt := c.now()
 	resp, err := c.send(req)

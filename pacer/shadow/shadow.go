@@ -173,7 +173,7 @@ func (s *Shadow) observeFailure(now time.Time, ev engine.Event) {
 // Decide returns the decision that Enforce would have made, and counts what it means for pods. acts is the engine
 // that acts; the shadow takes over what that knows of accounts.
 func (s *Shadow) Decide(now time.Time, acts *engine.Engine) engine.Decision {
-	s.engine.Follow(now, acts, s.shiftedUnits(now))
+	s.engine.CatchUp(now, acts, s.shiftedUnits(now))
 	d := s.engine.Decide(now)
 	for _, r := range d.Releases {
 		for _, p := range s.choose(r) {

@@ -138,7 +138,7 @@ func TestAWriteIsAdmittedWithTheFieldsOfAHold(t *testing.T) {
 func followed(over gate.Over, deadline int32) func(*appsv1.Deployment) {
 	return func(d *appsv1.Deployment) {
 		gate.Ask(d, over, &deadline)
-		gate.Follow(d)
+		gate.Obey(d)
 	}
 }
 

@@ -33,7 +33,7 @@ func (w *Webhook) deployment(ctx context.Context, req admission.Request) admissi
 	var warnings []string
 	if w.own(req) {
 		// The controller only asks, and the webhook changes the fields. So they still belong to whoever wrote them.
-		gate.Follow(next)
+		gate.Obey(next)
 	} else {
 		var old *appsv1.Deployment // nil: it is being created
 		if len(req.OldObject.Raw) > 0 {

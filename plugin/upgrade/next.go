@@ -55,7 +55,7 @@ type Step struct {
 
 // Next returns the next step for each old node, by name.
 func Next(c Cluster) []Step {
-	r := &round{Cluster: c, room: newRoom(&c), moving: map[string][]*corev1.Pod{}, draining: map[string]bool{}}
+	r := &round{Cluster: c, placer: newPlacer(&c), moving: map[string][]*corev1.Pod{}, draining: map[string]bool{}}
 	for i := range c.Pods {
 		if pod := &c.Pods[i]; kube.Moves(pod) && pod.DeletionTimestamp == nil {
 			r.moving[pod.Spec.NodeName] = append(r.moving[pod.Spec.NodeName], pod)
@@ -63,7 +63,7 @@ func Next(c Cluster) []Step {
 	}
 	maps.Copy(r.draining, c.Draining)
 	for _, pod := range r.moving[""] {
-		r.room.place(pod, nil) // it takes its room first
+		r.placer.place(pod, nil) // it takes its room first
 	}
 	var old []*corev1.Node
 	for i := range c.Nodes {
@@ -91,7 +91,7 @@ func Next(c Cluster) []Step {
 // round decides about all old nodes at one moment.
 type round struct {
 	Cluster
-	room     *room
+	placer   *placer
 	moving   map[string][]*corev1.Pod // the pods that move when their node is drained, by node
 	draining map[string]bool
 	// bringing says that images of some nodes are on their way, and full that no more nodes can begin. started counts those
@@ -113,12 +113,12 @@ func (r *round) goOn(node *corev1.Node, step *Step) {
 		}
 	case r.draining[node.Name]:
 		step.State, step.Why = view.NodeDraining, r.blockedBy(pods)
-		r.room.placeAll(pods, targets(prePulls))
+		r.placer.placeAll(pods, targets(prePulls))
 	case len(prePulls) == 0:
-	case !r.room.hostnames.HasAll(targets(prePulls)...) || slices.ContainsFunc(prePulls, isStranded): // choose another new node
+	case !r.placer.hostnames.HasAll(targets(prePulls)...) || slices.ContainsFunc(prePulls, isStranded): // choose another new node
 		step.Drop = prePulls
 	default:
-		r.room.placeAll(pods, targets(prePulls))
+		r.placer.placeAll(pods, targets(prePulls))
 		r.awaitImages(node, prePulls, step)
 	}
 }
@@ -169,7 +169,7 @@ func (r *round) begin(node *corev1.Node, step *Step) {
 	if r.bringing || r.full {
 		return
 	}
-	missing, homeless := r.room.placeAll(r.moving[node.Name], nil)
+	missing, homeless := r.placer.placeAll(r.moving[node.Name], nil)
 	if homeless == nil && len(missing) == 0 {
 		r.drain(node, step)
 		return

@@ -64,7 +64,7 @@ func (l *workload) stepDue(w *World) {
 	switch {
 	case gate == nil || answer != nil && answer.Allow:
 		if gate != nil {
-			r.passed = append(r.passed, Gate{Step: l.step(), Since: state.record.Began, Through: time.Duration(w.now)})
+			r.opened = append(r.opened, Gate{Step: l.step(), Since: state.record.Began, Through: time.Duration(w.now)})
 		}
 		state.done = true
 		l.markDirty(w)
@@ -125,7 +125,7 @@ func (w *World) Rollout(id WorkloadID) (Rollout, bool) {
 	if r == nil {
 		return Rollout{}, false
 	}
-	out := Rollout{Step: r.step, Passed: r.passed, Underway: l.underway(), Shape: r.shape}
+	out := Rollout{Step: r.step, Passed: r.opened, Underway: l.underway(), Shape: r.shape}
 	out.Shape.Replicas = int(l.replicas)
 	if r.current.record != nil && !r.current.done && l.spec.Steps[r.step].Gate != nil {
 		out.Waits = &Gate{Step: l.step(), Since: r.current.record.Began}

@@ -61,8 +61,11 @@ func (w *World) Holds(node NodeID, image ImageID) bool {
 // Pods returns how many pods were ever created. They keep their numbers.
 func (w *World) Pods() int { return len(w.pods) }
 
-// Room returns a lower limit for how many pods there will be.
-func (w *World) Room() int { return cap(w.pods) }
+// PodCapacity returns a lower limit for how many pods there will be.
+func (w *World) PodCapacity() int { return cap(w.pods) }
+
+// Room is another name for PodCapacity.
+func (w *World) Room() int { return w.PodCapacity() }
 
 // Pod returns the state of a pod.
 func (w *World) Pod(id PodID) Pod {

@@ -17,7 +17,7 @@ type canary struct {
 	step    int  // index of the current step; after the last one all pods have the new revision
 	current stepState
 	// passed has the gates that this revision has passed.
-	passed []Gate
+	opened []Gate
 }
 
 // stepState is the state of the current step.
@@ -39,7 +39,7 @@ func (l *workload) underway() bool {
 // there are no steps.
 func (l *workload) startRevision() {
 	r := l.canary
-	r.current, r.step, r.passed = stepState{}, 0, nil
+	r.current, r.step, r.opened = stepState{}, 0, nil
 	if !l.underway() {
 		r.step = len(l.spec.Steps)
 	}

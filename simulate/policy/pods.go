@@ -33,7 +33,7 @@ type podState struct {
 }
 
 func (p *pods) reset() {
-	room := p.world.Room()
+	room := p.world.PodCapacity()
 	p.states, p.changed = make([]podState, 0, room), make([]model.PodID, 0, room)
 }
 

@@ -97,7 +97,7 @@ func (p *NodePool) check(d *decoder, path string) {
 		d.require(a.Max >= p.Nodes, path+".autoscaler.max", "is %d, want %d at least, as many as there are", a.Max, p.Nodes)
 		d.nodesAtMost += max(a.Max-p.Nodes, 0)
 	}
-	d.require(d.nodesAtMost <= maxFleet || d.broken[path], path, "makes %d nodes in all, want %d at most", d.nodesAtMost, maxFleet)
+	d.require(d.nodesAtMost <= maxNodesInAll || d.broken[path], path, "makes %d nodes in all, want %d at most", d.nodesAtMost, maxNodesInAll)
 }
 
 func (k *Kubelet) check(d *decoder, path string) {

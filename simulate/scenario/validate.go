@@ -12,15 +12,15 @@ import (
 // Limits for a whole scenario. Those for single fields are in their tags. Both keep runs within memory, and find typing
 // mistakes before anything runs.
 const (
-	maxUnits     = 1_000_000_000
-	maxBandwidth = Bandwidth(1e15)
-	maxFleet     = 500_000
-	maxPods      = 10_000_000
-	maxForeign   = 10_000_000
-	maxLayer     = Size(1 << 40)
-	defaultLayer = Size(100e6) // of images that are named but not described
-	maxCached    = 1 << 32     // bits for the images on all nodes
-	maxName      = 253
+	maxUnits      = 1_000_000_000
+	maxBandwidth  = Bandwidth(1e15)
+	maxNodesInAll = 500_000
+	maxPods       = 10_000_000
+	maxForeign    = 10_000_000
+	maxLayer      = Size(1 << 40)
+	defaultLayer  = Size(100e6) // of images that are named but not described
+	maxCached     = 1 << 32     // bits for the images on all nodes
+	maxName       = 253
 )
 
 // namePattern matches the names of a scenario. It allows image references.
@@ -233,6 +233,6 @@ func (d *decoder) validateCaches() {
 			layers[l.Digest] = true
 		}
 	}
-	fleet, held := d.nodesAtMost+d.NewNodes(), 4*len(d.Images)+len(layers)
-	d.require(int64(fleet)*int64(held) <= maxCached, "spec.images", "are %d with %d layers, which is too much to remember for %d nodes", len(d.Images), len(layers), fleet)
+	nodes, held := d.nodesAtMost+d.NewNodes(), 4*len(d.Images)+len(layers)
+	d.require(int64(nodes)*int64(held) <= maxCached, "spec.images", "are %d with %d layers, which is too much to remember for %d nodes", len(d.Images), len(layers), nodes)
 }

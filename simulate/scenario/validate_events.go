@@ -9,7 +9,7 @@ import (
 // timelineState is the scenario after some entries of the timeline.
 type timelineState struct {
 	replicas, revisions, nodes map[string]int
-	created, fleet             int
+	created, nodesInAll        int
 	replaced                   int // nodes
 }
 
@@ -21,7 +21,7 @@ func (d *decoder) validateTimeline() {
 	}
 	for _, p := range d.NodePools {
 		state.nodes[p.Name] = p.Nodes
-		state.fleet += p.Nodes
+		state.nodesInAll += p.Nodes
 	}
 	if d.isWrong("spec.timeline") {
 		return
@@ -91,8 +91,8 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 	if a := e.AddNodes; a != nil {
 		if _, ok := state.nodes[a.Pool]; ok {
 			state.nodes[a.Pool] += a.Count
-			state.fleet += a.Count
-			d.require(state.fleet <= maxFleet, path+".addNodes.count", "makes %d nodes in all, want %d at most", state.fleet, maxFleet)
+			state.nodesInAll += a.Count
+			d.require(state.nodesInAll <= maxNodesInAll, path+".addNodes.count", "makes %d nodes in all, want %d at most", state.nodesInAll, maxNodesInAll)
 		}
 	}
 	if r := e.ReplaceNodes; r != nil {
@@ -101,8 +101,8 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 			replaced := r.Count(state.nodes[r.Pool])
 			state.created += replaced * d.NodePools[p].PodsPerNode
 			state.replaced += replaced
-			all := state.fleet + state.replaced
-			d.require(all <= maxFleet, path+".replaceNodes", "makes %d nodes in all, want %d at most", all, maxFleet)
+			all := state.nodesInAll + state.replaced
+			d.require(all <= maxNodesInAll, path+".replaceNodes", "makes %d nodes in all, want %d at most", all, maxNodesInAll)
 		}
 	}
 	if r := e.RemoveNodes; r != nil {
@@ -112,7 +112,7 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 			state.created += r.Count * pool.PodsPerNode
 			gone := min(has, r.Count)
 			state.nodes[r.Pool] -= gone
-			state.fleet -= gone
+			state.nodesInAll -= gone
 		}
 	}
 }

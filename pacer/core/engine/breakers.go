@@ -40,10 +40,10 @@ func (b *breakers) evidence(now time.Time, p *pod, f PullFailed) feedback.Eviden
 	pull.Failure = f.Failure
 	b.beside.Failed(f.At, pull)
 	e.Beside = b.beside.Beside(now, pull)
-	if nodes := b.fleet.imageNodes[f.Image]; nodes != nil {
+	if nodes := b.nodes.imageNodes[f.Image]; nodes != nil {
 		var here bitset
 		here.add(n.index)
-		if nodes.countUpTo(1, b.fleet.alive, here) > 0 {
+		if nodes.countUpTo(1, b.nodes.alive, here) > 0 {
 			e.Facts |= feedback.Runs
 		}
 	}
@@ -140,16 +140,16 @@ func (b *breakers) countFailure(now time.Time, a *account, p *pod, f PullFailed,
 		where.Revision = g.revision.name
 	}
 	a.failureRate.Fail(f.At, f.Pod, where, f.Class)
-	passed := func(w feedback.Where) int {
+	succeeded := func(w feedback.Where) int {
 		switch r := b.revisions[w.Revision]; {
 		case r != nil:
-			return r.rate.Passed(now, r.pauseOn)
+			return r.rate.Succeeded(now, r.pauseOn)
 		case w.Egress != "":
-			return ensure(b.egressRates, w.Egress).Passed(now, feedback.Threshold{})
+			return ensure(b.egressRates, w.Egress).Succeeded(now, feedback.Threshold{})
 		}
 		return 0
 	}
-	switch v := a.failureRate.Judge(now, a.threshold(), b.nodesChargedTo(a), passed); v.Blame {
+	switch v := a.failureRate.Judge(now, a.threshold(), b.nodesChargedTo(a), succeeded); v.Blame {
 	case feedback.BlameAll:
 		cause = cause.Counted(v.Cause)
 		b.openAccount(a, f.At, cause, 0)
@@ -159,7 +159,7 @@ func (b *breakers) countFailure(now time.Time, a *account, p *pod, f PullFailed,
 			}
 		}
 	case feedback.BlameNode:
-		b.blameNode(b.fleet.find(v.Of.Node), f, cause.Counted(v.Cause))
+		b.blameNode(b.nodes.find(v.Of.Node), f, cause.Counted(v.Cause))
 	}
 	if f.Class.OfRoute() {
 		b.countEgressFailure(now, a, n, f)
@@ -177,7 +177,7 @@ func (a *account) failsToo(now time.Time) bool {
 }
 
 func (b *breakers) nodesChargedTo(a *account) int {
-	return b.fleet.egressSet(a.Egress).count(b.fleet.alive)
+	return b.nodes.egressSet(a.Egress).count(b.nodes.alive)
 }
 
 // countEgressFailure counts a failure on the way to a registry for its egress group. If several registries fail from
@@ -189,7 +189,7 @@ func (b *breakers) countEgressFailure(now time.Time, a *account, n *node, f Pull
 		sum := 0
 		for _, other := range b.accounts {
 			if other.Host == w.Revision && (other.Egress == "" || other.Egress == n.Egress) {
-				sum += other.failureRate.Passed(now, feedback.Threshold{})
+				sum += other.failureRate.Succeeded(now, feedback.Threshold{})
 			}
 		}
 		return sum
@@ -240,7 +240,7 @@ func (b *breakers) pullSucceeded(now time.Time, running *pull) {
 		running.node.breaker.Close(now)
 	}
 	retried := false
-	firstSeen, seen := b.fleet.firstSeen[running.image]
+	firstSeen, seen := b.nodes.firstSeen[running.image]
 	isNew := !seen || firstSeen >= running.startedAt
 	for _, p := range running.pods {
 		failed := p.failureOf(running.image) != nil
@@ -249,16 +249,16 @@ func (b *breakers) pullSucceeded(now time.Time, running *pull) {
 			b.beside.Succeeded(running.startedAt.time(), attempt(p, g, running.node, running.image), isNew)
 		}
 		if a.breaker.Closed() {
-			a.failureRate.Pass(now, p.ID, feedback.DefaultWindow)
-			ensure(b.egressRates, running.node.Egress).Pass(now, p.ID, feedback.DefaultWindow)
+			a.failureRate.Succeed(now, p.ID, feedback.DefaultWindow)
+			ensure(b.egressRates, running.node.Egress).Succeed(now, p.ID, feedback.DefaultWindow)
 		}
 		if g := p.group.get(); g != nil && (failed || p.phase == PodPulled) {
-			g.revision.rate.Pass(now, p.ID, g.PauseOn.WithDefaults().Window)
-			g.revision.breaker.Passes(now)
+			g.revision.rate.Succeed(now, p.ID, g.PauseOn.WithDefaults().Window)
+			g.revision.breaker.Succeed(now)
 		}
 	}
 	if !a.breaker.Closed() && (retried || a.breaker.Before(running.startedAt.time())) {
-		if a.breaker.Passes(now); a.breaker.Closed() {
+		if a.breaker.Succeed(now); a.breaker.Closed() {
 			a.trial = trial{}
 		}
 	}
@@ -294,7 +294,7 @@ func (b *breakers) updateBreakers(now time.Time) {
 		}
 	}
 	for _, n := range b.failingNodes {
-		n.avoided = !n.breaker.Closed() && now.Before(n.breaker.Until) && b.fleet.find(n.ID) == n
+		n.avoided = !n.breaker.Closed() && now.Before(n.breaker.Until) && b.nodes.find(n.ID) == n
 	}
 }
 

@@ -18,7 +18,7 @@ type cluster struct {
 	pricedAt  time.Time // the time that prices are for: now, or a later one that somebody asks about
 	replacing bool      // a whole world is being taken in
 
-	fleet          fleet
+	nodes          nodeTable
 	accounts       map[core.AccountID]*account
 	accountList    []*account // sorted by id; nil: has to be sorted again
 	accountChanges int        // how often an account came or went
@@ -29,8 +29,8 @@ type cluster struct {
 	pods           podTable
 	pullingNodes   map[imageAccount]*bitset // the nodes that pull an image on an account
 	manifestCounts map[core.Image]int
-	roomIndexes    map[podKind]*roomIndex // see nodesWithRoom
-	growing        bool                   // an autoscaler adds nodes to a pool
+	spareIndexes   map[podKind]*spareIndex // see nodesWithRoom
+	growing        bool                    // an autoscaler adds nodes to a pool
 }
 
 // podTable finds pods by name.
@@ -133,7 +133,7 @@ func (c *cluster) sortedGroups() []*group {
 
 // setPool replaces a pool, or removes it if p is nil.
 func (c *cluster) setPool(id core.PoolID, p *Pool) {
-	clear(c.roomIndexes)
+	clear(c.spareIndexes)
 	if delete(c.pools, id); p != nil {
 		c.pools[id] = &pool{Pool: *p}
 	}
@@ -145,9 +145,9 @@ func (c *cluster) poolNodes(id core.PoolID) bitset {
 		return nil
 	}
 	if p.nodeSet == nil {
-		p.nodeSet = make(bitset, len(c.fleet.alive))
+		p.nodeSet = make(bitset, len(c.nodes.alive))
 		for _, name := range p.Nodes {
-			if n := c.fleet.find(name); n != nil {
+			if n := c.nodes.find(name); n != nil {
 				p.nodeSet.add(n.index)
 			}
 		}
@@ -157,7 +157,7 @@ func (c *cluster) poolNodes(id core.PoolID) bitset {
 
 // rebuildPools forgets where nodes are in pools and groups. Both are found again when needed.
 func (c *cluster) rebuildPools() {
-	clear(c.roomIndexes)
+	clear(c.spareIndexes)
 	for _, p := range c.pools {
 		p.nodeSet = nil
 	}
@@ -168,7 +168,7 @@ func (c *cluster) rebuildPools() {
 
 // everyPull calls do for every pull. do may forget the pull.
 func (c *cluster) everyPull(do func(*pull)) {
-	for n := range c.fleet.each(c.fleet.alive) {
+	for n := range c.nodes.each(c.nodes.alive) {
 		for _, running := range slices.Clone(n.pulls) {
 			do(running)
 		}
@@ -213,7 +213,7 @@ type use struct {
 type useVersion struct{ accounts, images int }
 
 func (c *cluster) uses(g *group) []use {
-	if version := (useVersion{c.accountChanges, c.fleet.imageChanges}); g.uses == nil || g.usesVersion != version {
+	if version := (useVersion{c.accountChanges, c.nodes.imageChanges}); g.uses == nil || g.usesVersion != version {
 		g.uses, g.usesVersion = c.resolveUses(g.Images), version
 	}
 	return g.uses
@@ -223,7 +223,7 @@ func (c *cluster) resolveUses(images []ImageUse) []use {
 	out := make([]use, len(images))
 	for i := range images {
 		used := &images[i]
-		u := use{image: used.Image, alone: []core.Image{used.Image}, always: used.Always, paced: len(used.Accounts) > 0, nodes: c.fleet.imageNodes[used.Image]}
+		u := use{image: used.Image, alone: []core.Image{used.Image}, always: used.Always, paced: len(used.Accounts) > 0, nodes: c.nodes.imageNodes[used.Image]}
 		for _, id := range used.Accounts {
 			if a := c.accounts[id]; a != nil {
 				u.accounts, u.pulling = append(u.accounts, a), append(u.pulling, ensure(c.pullingNodes, imageAccount{used.Image, a}))

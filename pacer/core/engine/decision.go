@@ -215,7 +215,7 @@ func (t *turn) paysForRest(c *candidate) bool {
 	if reason, _ := t.stoppedBy(c); reason != "" || c.stillHeld > 0 {
 		return false
 	}
-	if len(c.seedImages) > 0 || c.wave.room-c.granted < c.More {
+	if len(c.seedImages) > 0 || c.wave.places-c.granted < c.More {
 		return false
 	}
 	var more []Cost

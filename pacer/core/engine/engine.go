@@ -224,7 +224,7 @@ func (e *Engine) newTurn(now time.Time) *turn {
 		}
 		a.tally.trialServedAt = e.trialServedAt(a)
 		if a.tally.trialServed = !a.tally.trialServedAt.IsZero() && !now.Before(a.tally.trialServedAt); a.tally.trialServed {
-			a.tally.breaker.Passes(now)
+			a.tally.breaker.Succeed(now)
 		}
 		a.tally.breaker.Turn(now, e.headTells(a, now))
 		opened = opened || !a.tally.breaker.Closed()
@@ -236,7 +236,7 @@ func (e *Engine) newTurn(now time.Time) *turn {
 		n.promised = Spare{}
 	}
 	e.updateBreakers(now)
-	e.fleet.findLeaving(now)
+	e.nodes.findLeaving(now)
 	e.affected = affectsNobody
 	e.turn = turn{
 		engine: e, now: now, breakerOpen: opened, fullTurnBy: e.turn.fullTurnBy, fair: maps.Clone(e.fair), decision: Decision{ID: e.decisionID(now), At: now},
@@ -253,7 +253,7 @@ func (e *Engine) decisionID(now time.Time) string {
 
 // Pulls lists the pulls that a pod of the group would wait for on a node.
 func (e *Engine) Pulls(group core.GroupID, id core.NodeID) []Pull {
-	return e.pullsOn(e.groups[group], e.fleet.find(id))
+	return e.pullsOn(e.groups[group], e.nodes.find(id))
 }
 
 // Price returns the most that one cold pull of an image may cost on an account, as far as we know now.

@@ -58,7 +58,7 @@ func (t *turn) compareDemand(a *account) {
 // foresee adds up what pods will cost that still stand on nodes which are being replaced, if each goes to a node of its
 // own.
 func (t *turn) foresee() {
-	fleet := &t.engine.fleet
+	fleet := &t.engine.nodes
 	if fleet.leavesBefore.IsZero() {
 		return
 	}
@@ -295,7 +295,7 @@ func (t *turn) mayWaitForAnother(c *candidate) bool {
 		if !c.uses[i].paced {
 			continue
 		}
-		arrivedAt, arrived := t.engine.fleet.firstSeen[c.uses[i].image]
+		arrivedAt, arrived := t.engine.nodes.firstSeen[c.uses[i].image]
 		if !arrived {
 			return true
 		}

@@ -13,14 +13,14 @@ import (
 // grant releases one pod of a candidate, or all pods of a group that must go together. If it cannot, it notes the
 // Reason, and the units that candidates behind this one must leave.
 func (t *turn) grant(c *candidate) (core.Units, bool) {
-	if reason, account := t.stoppedBy(c); reason != "" && !c.passesBreaker(reason) {
+	if reason, account := t.stoppedBy(c); reason != "" && !c.ignoresBreaker(reason) {
 		if reason == core.BreakerOpen && t.grantWarmSeat(c) {
 			return 0, true
 		}
 		c.reason, c.blockedOn = reason, account
 		return 0, false
 	}
-	if c.wave.room-c.granted <= 0 {
+	if c.wave.places-c.granted <= 0 {
 		c.reason = c.wave.reason
 		return 0, false
 	}
@@ -44,9 +44,9 @@ func (t *turn) grant(c *candidate) (core.Units, bool) {
 	return t.pay(c, t.podsAtOnce(c))
 }
 
-// passesBreaker reports whether a candidate goes although a breaker stops others. A rollback does. So does a pod that
+// ignoresBreaker reports whether a candidate goes although a breaker stops others. A rollback does. So does a pod that
 // a person put first, if only its own revision is paused.
-func (c *candidate) passesBreaker(reason core.Reason) bool {
+func (c *candidate) ignoresBreaker(reason core.Reason) bool {
 	return c.Lane == LaneRollback || len(c.firstInLine) > 0 && reason == core.ImageFailing
 }
 

@@ -94,8 +94,8 @@ func (n *node) unexplainedSince(image core.Image, since stamp) bool {
 	return slices.ContainsFunc(n.unexplained, func(s sight) bool { return s.image == image && stampOf(s.seenAt) > since })
 }
 
-// fleet is all nodes, and where each image is. Sets of nodes hold node indices.
-type fleet struct {
+// nodeTable is all nodes, and where each image is. Sets of nodes hold node indices.
+type nodeTable struct {
 	refs        refs[core.NodeID, node]
 	byIndex     []*node // nil: the index is free
 	freeIndexes []int
@@ -121,7 +121,7 @@ type fleet struct {
 	cold        coldList
 }
 
-func (f *fleet) find(id core.NodeID) *node { return f.refs[id].get() }
+func (f *nodeTable) find(id core.NodeID) *node { return f.refs[id].get() }
 
 const (
 	// newFor is how long a node counts as new, and replacingFor how long after the last node left others may follow.
@@ -130,19 +130,19 @@ const (
 )
 
 // findLeaving finds out whether old nodes are being replaced by new ones, one after the other.
-func (f *fleet) findLeaving(now time.Time) {
+func (f *nodeTable) findLeaving(now time.Time) {
 	if f.leavesBefore = (time.Time{}); now.Sub(f.lastGone) < replacingFor && now.Sub(f.newestMade) < newFor {
 		f.leavesBefore = now.Add(-newFor)
 	}
 }
 
 // leaves reports whether a node will probably be replaced soon. A pod there would have to move again.
-func (f *fleet) leaves(n *node) bool {
+func (f *nodeTable) leaves(n *node) bool {
 	return !f.leavesBefore.IsZero() && n.Created.Before(f.leavesBefore)
 }
 
 // hasSuccessor reports whether nodes are being replaced, and one of a set stays. Else its old nodes are as good as any.
-func (f *fleet) hasSuccessor(set bitset) bool {
+func (f *nodeTable) hasSuccessor(set bitset) bool {
 	if f.leavesBefore.IsZero() {
 		return false
 	}
@@ -155,7 +155,7 @@ func (f *fleet) hasSuccessor(set bitset) bool {
 }
 
 // observe takes in what a node says. wholeWorld says that all nodes are told at once.
-func (f *fleet) observe(now time.Time, n Node, wholeWorld bool) {
+func (f *nodeTable) observe(now time.Time, n Node, wholeWorld bool) {
 	if f.seenAt = stampOf(now); wholeWorld {
 		f.seenAt = noTime // it has its images since an unknown time
 	}
@@ -194,7 +194,7 @@ func (f *fleet) observe(now time.Time, n Node, wholeWorld bool) {
 	}
 }
 
-func (f *fleet) add(n Node) *node {
+func (f *nodeTable) add(n Node) *node {
 	index := len(f.byIndex)
 	if last := len(f.freeIndexes) - 1; last >= 0 {
 		index = f.freeIndexes[last]
@@ -212,7 +212,7 @@ func (f *fleet) add(n Node) *node {
 	return known
 }
 
-func (f *fleet) drop(n *node) {
+func (f *nodeTable) drop(n *node) {
 	f.forgetBeliefs(n, time.Time{}, 0)
 	f.setListed(n, nil)
 	f.alive.remove(n.index)
@@ -226,7 +226,7 @@ func (f *fleet) drop(n *node) {
 }
 
 // forgetBeliefs drops what was believed of a node and is older than age.
-func (f *fleet) forgetBeliefs(n *node, now time.Time, age time.Duration) {
+func (f *nodeTable) forgetBeliefs(n *node, now time.Time, age time.Duration) {
 	var gone []core.Image
 	n.believed = slices.DeleteFunc(n.believed, func(s sight) bool {
 		old := age <= 0 || now.Sub(s.seenAt) >= age
@@ -240,7 +240,7 @@ func (f *fleet) forgetBeliefs(n *node, now time.Time, age time.Duration) {
 	}
 }
 
-func (f *fleet) setListed(n *node, images []core.Image) {
+func (f *nodeTable) setListed(n *node, images []core.Image) {
 	previous := n.listed
 	n.listed = slices.Clone(images)
 	slices.Sort(n.listed)
@@ -251,7 +251,7 @@ func (f *fleet) setListed(n *node, images []core.Image) {
 }
 
 // noteUnexplained notes the images that are new in the node's list and did not come by a pull that we saw.
-func (f *fleet) noteUnexplained(now time.Time, n *node, before []core.Image) {
+func (f *nodeTable) noteUnexplained(now time.Time, n *node, before []core.Image) {
 	f.forgetUnexplained(now)
 	n.unexplained = slices.DeleteFunc(n.unexplained, func(s sight) bool { return !n.lists(s.image) })
 	for _, image := range n.listed {
@@ -273,7 +273,7 @@ func (f *fleet) noteUnexplained(now time.Time, n *node, before []core.Image) {
 const podUnseenFor = statusLag
 
 // forgetUnexplained drops images that came so long ago that their pods were seen.
-func (f *fleet) forgetUnexplained(now time.Time) {
+func (f *nodeTable) forgetUnexplained(now time.Time) {
 	if now.Sub(f.sweptAt) < podUnseenFor {
 		return
 	}
@@ -286,7 +286,7 @@ func (f *fleet) forgetUnexplained(now time.Time) {
 	}
 }
 
-func (f *fleet) believe(now time.Time, n *node, image core.Image) {
+func (f *nodeTable) believe(now time.Time, n *node, image core.Image) {
 	f.seenAt = stampOf(now)
 	n.explained(image)
 	if i := n.believedIndex(image); i >= 0 {
@@ -298,7 +298,7 @@ func (f *fleet) believe(now time.Time, n *node, image core.Image) {
 }
 
 // updateImage brings the nodes of an image up to date with one node.
-func (f *fleet) updateImage(n *node, image core.Image) {
+func (f *nodeTable) updateImage(n *node, image core.Image) {
 	set := f.imageNodes[image]
 	if n.lists(image) || n.believedIndex(image) >= 0 {
 		if set == nil {
@@ -323,10 +323,10 @@ func (f *fleet) updateImage(n *node, image core.Image) {
 }
 
 // egressSet returns the nodes of an egress group, or all nodes for "".
-func (f *fleet) egressSet(egress string) *bitset { return ensure(f.egressSets, egress) }
+func (f *nodeTable) egressSet(egress string) *bitset { return ensure(f.egressSets, egress) }
 
 // nodesHaving returns the nodes that need not ask a registry for the image.
-func (f *fleet) nodesHaving(use *use) bitset {
+func (f *nodeTable) nodesHaving(use *use) bitset {
 	if use.nodes == nil {
 		return nil
 	}

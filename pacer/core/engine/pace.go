@@ -186,7 +186,7 @@ func (t *turn) hasWarmSeat(c *candidate) bool {
 	if c.seats == nil {
 		return false
 	}
-	for n := range t.engine.fleet.each(c.seats.warmNodes.and(c.seats.nodesWithRoom.all)) {
+	for n := range t.engine.nodes.each(c.seats.warmNodes.and(c.seats.nodesWithRoom.all)) {
 		if n.usable() && c.seats.roomOn(n, c.revision.podsOn(n)) > 0 {
 			return true
 		}
@@ -236,7 +236,7 @@ func (e *Engine) affects(ev Event) affected {
 	case ev.Released != nil:
 		e.pods.find(ev.Released.Pod).markGroup()
 	case ev.Shape != nil:
-		e.fleet.changedImages[ev.Shape.Image] = true
+		e.nodes.changedImages[ev.Shape.Image] = true
 	case ev.Spare != nil, ev.GroupGone != "":
 	default:
 		return affectsEverybody

@@ -34,7 +34,7 @@ func (t *turn) firstPullsOf(image core.Image) *firstPulls {
 		if set == nil {
 			continue
 		}
-		for n := range t.engine.fleet.each(*set) {
+		for n := range t.engine.nodes.each(*set) {
 			running := pullKey{imageAccount{image, a}, n}.find()
 			if !slices.ContainsFunc(running.pods, func(p *pod) bool { return p.failureOf(image) != nil }) {
 				s.nodes++
@@ -94,7 +94,7 @@ func (t *turn) waitsForSeeds(c *candidate) bool {
 		return false
 	}
 	for _, image := range c.seedImages {
-		if since, arrived := t.engine.fleet.firstSeen[image]; arrived {
+		if since, arrived := t.engine.nodes.firstSeen[image]; arrived {
 			t.wakeAt((since + stamp(ServedAfter)).time())
 			continue
 		}
@@ -124,7 +124,7 @@ func (t *turn) podsFromPeers(c *candidate) int {
 		if !a.Settings.Peers || !slices.Contains(c.peerImages, image) { // a mirror can serve all at once
 			continue
 		}
-		have := t.engine.fleet.imageNodes[image].count(t.engine.fleet.alive)
+		have := t.engine.nodes.imageNodes[image].count(t.engine.nodes.alive)
 		room = min(room, pullsPerSource*have-t.firstPullsOf(image).nodes)
 		if !a.tally.peersProven {
 			room = min(room, max(unprovenPulls, int(a.tally.freeAtStart))-a.tally.fromPeers)

@@ -41,10 +41,10 @@ func (p *prices) chargesOf(g *group) []charge {
 func (p *prices) addCharges(out []charge, uses []use, nodes bitset, pods int) []charge {
 	for i := range uses {
 		use := &uses[i]
-		has := p.fleet.nodesHaving(use)
+		has := p.nodes.nodesHaving(use)
 		var earlier bitset
 		for i, a := range use.accounts {
-			charged := *p.fleet.egressSet(a.Egress)
+			charged := *p.nodes.egressSet(a.Egress)
 			cold := nodes.countUpTo(pods, charged, has, *use.pulling[i], earlier)
 			out = append(out, charge{plan.Ask{Account: a.ID, Image: use.image, Price: p.price(use.image, a), Cold: cold}, a})
 			if len(use.accounts) > 1 {
@@ -194,13 +194,13 @@ func (p *prices) rollbackNeed() map[core.AccountID]core.Units {
 func (p *prices) rollbackNodes(g *group, pods int) int {
 	warm := p.nodesWithImages(nil, g, p.resolveUses(g.Back), true)
 	following := plan.Following{Pods: pods, MinNodes: g.Follow.MinNodes}
-	for n := range p.fleet.each(warm) {
+	for n := range p.nodes.each(warm) {
 		if room := n.takes(g.Size) + g.revision.podsOn(n); room > 0 {
 			following.Room, following.Fresh = following.Room+room, following.Fresh+1
 		}
 	}
 	return following.Seeds(func(yield func(int) bool) {
-		for n := range p.fleet.roomiest(p.nodesWithRoom(g.Pool, g.Size), warm) {
+		for n := range p.nodes.roomiest(p.nodesWithRoom(g.Pool, g.Size), warm) {
 			if !yield(n.takes(g.Size)) {
 				return
 			}
@@ -273,9 +273,9 @@ func (p *prices) unseenCharges(now time.Time, g *group, c charge) core.Units {
 		since = max(since, stampOf(read.Add(-c.account.ledger.Lag())))
 	}
 	var units core.Units
-	nodes, charged := p.poolNodes(g.Pool), p.fleet.egressSet(c.account.Egress)
-	for n := range p.fleet.unexplained[c.Image] {
-		if p.fleet.byIndex[n.index] != n || !nodes.has(n.index) || !charged.has(n.index) {
+	nodes, charged := p.poolNodes(g.Pool), p.nodes.egressSet(c.account.Egress)
+	for n := range p.nodes.unexplained[c.Image] {
+		if p.nodes.byIndex[n.index] != n || !nodes.has(n.index) || !charged.has(n.index) {
 			continue
 		}
 		if n.unexplainedSince(c.Image, since) {
@@ -321,14 +321,14 @@ func (p *prices) othersServe(image core.Image, a *account) bool {
 
 // othersServeFrom returns when they begin to; notYet: nothing has the image or pulls it.
 func (p *prices) othersServeFrom(image core.Image, a *account) stamp {
-	if since, arrived := p.fleet.firstSeen[image]; arrived {
+	if since, arrived := p.nodes.firstSeen[image]; arrived {
 		return since + stamp(ServedAfter)
 	}
 	first, set := notYet, p.pullingNodes[imageAccount{image, a}]
 	if set == nil || a.Settings.Peers || !a.ledger.Shares() {
 		return notYet
 	}
-	for n := range p.fleet.each(*set) {
+	for n := range p.nodes.each(*set) {
 		running := pullKey{imageAccount{image, a}, n}.find()
 		if slices.ContainsFunc(running.pods, func(pod *pod) bool { return pod.failureOf(image) != nil }) {
 			continue
@@ -382,11 +382,11 @@ func (p *prices) mayCharge(g *group, use *use, a *account) bool {
 	if p.comesFromPeers(use.image, a) {
 		return false
 	}
-	except := []bitset{p.fleet.nodesHaving(use)}
+	except := []bitset{p.nodes.nodesHaving(use)}
 	for _, preferred := range use.accounts[:slices.Index(use.accounts, a)] {
-		except = append(except, *p.fleet.egressSet(preferred.Egress))
+		except = append(except, *p.nodes.egressSet(preferred.Egress))
 	}
-	return p.poolNodes(g.Pool).count(*p.fleet.egressSet(a.Egress), except...) > 0
+	return p.poolNodes(g.Pool).count(*p.nodes.egressSet(a.Egress), except...) > 0
 }
 
 // nodesWithImages appends to an empty set the nodes of the group's pool that have all the images. If pulling is set,
@@ -398,9 +398,9 @@ func (p *prices) nodesWithImages(nodes bitset, g *group, uses []use, pulling boo
 		if !use.paced {
 			continue
 		}
-		has := p.fleet.nodesHaving(use)
+		has := p.nodes.nodesHaving(use)
 		pulls := use.pulling
-		if !pulling || use.always && len(p.fleet.asksByGet) > 0 {
+		if !pulling || use.always && len(p.nodes.asksByGet) > 0 {
 			pulls = nil
 		}
 		if len(has) == 0 && !slices.ContainsFunc(pulls, func(set *bitset) bool { return len(*set) > 0 }) {
@@ -421,8 +421,8 @@ func (p *prices) nodesWithImages(nodes bitset, g *group, uses []use, pulling boo
 func (p *prices) warmNodes(g *group) []core.NodeID {
 	var out []core.NodeID
 	taken := g.occupiedNodes()
-	for n := range p.fleet.eachBut(p.nodesWithImages(nil, g, p.uses(g), false), taken) {
-		if n.usable() && !p.fleet.leaves(n) && len(out) < maxPreferred {
+	for n := range p.nodes.eachBut(p.nodesWithImages(nil, g, p.uses(g), false), taken) {
+		if n.usable() && !p.nodes.leaves(n) && len(out) < maxPreferred {
 			out = append(out, n.ID)
 		}
 	}

@@ -49,12 +49,12 @@ func (r *reservations) joinPull(now time.Time, key pullKey, p *pod) {
 	running := key.find()
 	if running == nil {
 		running = &pull{pullKey: key, claimID: r.newClaimID(key), startedAt: stampOf(now), fromPeer: r.othersServe(key.image, key.account)}
-		nodes := r.fleet.imageNodes[key.image]
+		nodes := r.nodes.imageNodes[key.image]
 		running.wasPresent = nodes != nil && nodes.has(key.node.index) && !key.node.unexplainedSince(key.image, p.boundSince())
 		running.pods = running.firstPod[:0]
 		key.node.pulls = append(key.node.pulls, running)
 		ensure(r.pullingNodes, key.imageAccount).add(key.node.index)
-		r.fleet.changedImages[key.image] = true
+		r.nodes.changedImages[key.image] = true
 	}
 	if !slices.Contains(p.pulls, running) {
 		running.pods = append(running.pods, p)

@@ -72,7 +72,7 @@ func (e *Engine) answer(now time.Time, q Question, d Decision) Answer {
 	var out Answer
 	for _, r := range d.Releases {
 		out.Now += r.Count
-		n := e.fleet.find(r.Node)
+		n := e.nodes.find(r.Node)
 		if n == nil {
 			continue
 		}

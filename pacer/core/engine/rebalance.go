@@ -84,7 +84,7 @@ func (e *Engine) Copies(now time.Time) []Copies {
 // one node can be lost, then for crowded workloads. One pod after the other of these moves there. The fullest come first.
 func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
 	e.pricedAt = quota.Later(now, e.now)
-	e.fleet.findLeaving(e.pricedAt)
+	e.nodes.findLeaving(e.pricedAt)
 	var wishes []wish
 	spare, movable := e.spareUnits(), []int{}
 	for w := range e.standings() {
@@ -205,12 +205,12 @@ func (w standing) crowding(p *pod) (c Crowded, ready bool) {
 
 // replacesGoneNode reports whether a pod came for a lost one while nodes went. After a drain the node is still there.
 func (e *Engine) replacesGoneNode(p *pod) bool {
-	return p.group.get().Lane == LaneRepair && !p.moved && p.created.time().Before(e.fleet.lastGone.Add(replacingFor))
+	return p.group.get().Lane == LaneRepair && !p.moved && p.created.time().Before(e.nodes.lastGone.Add(replacingFor))
 }
 
 // mayMove reports whether a pod would stand beside fewer others on the node with that index, and zones stay even.
 func (w standing) mayMove(from *node, to int) bool {
-	sameZone := w.engine.fleet.byIndex[to].zoneNumber == from.zoneNumber
+	sameZone := w.engine.nodes.byIndex[to].zoneNumber == from.zoneNumber
 	return w.running[to] <= w.running[from.index]-2 && (sameZone || !w.Follow.EachZone)
 }
 
@@ -218,7 +218,7 @@ func (w standing) mayMove(from *node, to int) bool {
 func (w standing) atRest() bool {
 	starts := func(g *group) bool { return len(g.held.pods)+len(g.unbound.pods)+len(g.bound.pods) > 0 }
 	busy := func(u use) bool { return slices.ContainsFunc(u.accounts, (*account).isBusy) }
-	return w.engine.fleet.leavesBefore.IsZero() && !slices.ContainsFunc(w.revision.groups, starts) && !slices.ContainsFunc(w.engine.uses(w.group), busy)
+	return w.engine.nodes.leavesBefore.IsZero() && !slices.ContainsFunc(w.revision.groups, starts) && !slices.ContainsFunc(w.engine.uses(w.group), busy)
 }
 
 // isBusy reports whether something waits for an account, or its pulls fail.

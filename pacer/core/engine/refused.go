@@ -245,7 +245,7 @@ func (m *Moves) findPlace(g *group, from *node, e *Engine, repair bool) *node {
 	if half := g.revision.half(); !repair && g.Follow.MinNodes >= fewestNodes && (limit == 0 || half < limit) {
 		limit = half
 	}
-	for n := range e.fleet.each(e.nodesWithImages(nil, g, e.uses(g), false)) {
+	for n := range e.nodes.each(e.nodesWithImages(nil, g, e.uses(g), false)) {
 		wrongZone := g.Follow.EachZone && n.zoneNumber != from.zoneNumber
 		if n == from || !n.usable() || wrongZone {
 			continue

@@ -59,8 +59,8 @@ func (r *reservations) dropAccount(id core.AccountID) {
 }
 
 func (r *reservations) observeNode(now time.Time, n Node) {
-	known := r.fleet.find(n.ID) != nil
-	r.fleet.observe(now, n, r.replacing)
+	known := r.nodes.find(n.ID) != nil
+	r.nodes.observe(now, n, r.replacing)
 	if !known {
 		r.rebuildPools()
 		r.placeStrays(now)
@@ -68,12 +68,12 @@ func (r *reservations) observeNode(now time.Time, n Node) {
 }
 
 func (r *reservations) dropNode(now time.Time, id core.NodeID) {
-	if n := r.fleet.find(id); n != nil {
+	if n := r.nodes.find(id); n != nil {
 		for _, running := range slices.Clone(n.pulls) {
 			r.endPull(now, running, n.abandoned())
 		}
-		if r.fleet.drop(n); !n.Coming {
-			r.fleet.lastGone = now
+		if r.nodes.drop(n); !n.Coming {
+			r.nodes.lastGone = now
 		}
 		r.rebuildPools()
 	}
@@ -133,7 +133,7 @@ func (r *reservations) observePod(now time.Time, seen *Pod) {
 		r.leavePulls(now, p, (*node).abandoned)
 		r.forgetFailures(now, p, "")
 	}
-	p.group, p.node = r.groupRefs.change(p.group, seen.Group), r.fleet.refs.change(p.node, seen.Node)
+	p.group, p.node = r.groupRefs.change(p.group, seen.Group), r.nodes.refs.change(p.node, seen.Node)
 	p.observe(now, seen)
 	r.place(now, p)
 }
@@ -148,7 +148,7 @@ func (r *reservations) dropPod(now time.Time, id core.PodID) {
 	r.leavePulls(now, p, (*node).abandoned)
 	delete(r.strays, id)
 	r.groupRefs.unuse(p.group)
-	r.fleet.refs.unuse(p.node)
+	r.nodes.refs.unuse(p.node)
 	r.pods.set(id, nil)
 }
 
@@ -196,7 +196,7 @@ func (r *reservations) placeOnNode(now time.Time, g *group, p *pod) {
 			r.startUnseen(now, key, use, p)
 			r.endPull(now, key.find(), quota.Pulled)
 			r.forgetFailures(now, p, use.image)
-			r.fleet.believe(now, n, use.image)
+			r.nodes.believe(now, n, use.image)
 		case p.needsPull(key, use):
 			r.joinPull(now, key, p)
 		default:
@@ -277,7 +277,7 @@ func (r *reservations) bookRelease(now time.Time, b Booking) {
 		r.startTrials(now, g, p)
 	}
 	p.booked, p.released = true, true
-	p.promisedNode = r.fleet.find(b.Node)
+	p.promisedNode = r.nodes.find(b.Node)
 	r.place(now, p)
 	r.noteServed(now, p, b)
 }

@@ -58,7 +58,7 @@ func (e *Engine) Risks(now time.Time) []Risk {
 		}
 		have.add(lost.index) // a cordoned node is in no pool
 		risk.ImageNodes = have.count(have)
-		for n := range e.fleet.each(have) {
+		for n := range e.nodes.each(have) {
 			if risk.ImageOn = append(risk.ImageOn, n.ID); len(risk.ImageOn) == maxImageOn {
 				break
 			}
@@ -115,7 +115,7 @@ type standing struct {
 // standings yields the revisions whose pods would come back on another node, sorted by name.
 func (e *Engine) standings() iter.Seq[standing] {
 	return func(yield func(standing) bool) {
-		nodesFor, running := map[Size]bitset{}, make([]int, len(e.fleet.byIndex))
+		nodesFor, running := map[Size]bitset{}, make([]int, len(e.nodes.byIndex))
 		for _, name := range slices.Sorted(maps.Keys(e.revisions)) {
 			g := e.revisions[name].mainGroup()
 			if g == nil {
@@ -147,7 +147,7 @@ func (w standing) worstLoss(have bitset) (lost *node, pods int) {
 		roomOn[i] = room
 	}
 	for i, there := range w.revision.runningPods() {
-		left, n := there-(places-roomOn[i]), w.engine.fleet.byIndex[i]
+		left, n := there-(places-roomOn[i]), w.engine.nodes.byIndex[i]
 		tie := left == pods && lost != nil
 		if left > pods || tie && n.ID < lost.ID {
 			lost, pods = n, left
@@ -160,10 +160,10 @@ func (w standing) worstLoss(have bitset) (lost *node, pods int) {
 // no node has room, that is none, and the costs are those of a new node like the one that the pods leave.
 func (w standing) elsewhere(have bitset, from *node, pods int) (costs []Cost, nodes int) {
 	e := w.engine
-	target, largest := &node{Node: Node{Egress: from.Egress}, index: len(e.fleet.byIndex)}, 0
+	target, largest := &node{Node: Node{Egress: from.Egress}, index: len(e.nodes.byIndex)}, 0
 	for i, room := range w.withRoom(e.poolNodes(w.Pool)) {
 		if room > largest && i != from.index && !have.has(i) {
-			target, largest = e.fleet.byIndex[i], room
+			target, largest = e.nodes.byIndex[i], room
 		}
 		if largest >= pods {
 			break

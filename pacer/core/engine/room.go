@@ -14,18 +14,18 @@ type podKind struct {
 	size Size
 }
 
-// roomIndex finds nodes with room for pods of one kind, by what the nodes last said. Pods on their way there are not
+// spareIndex finds nodes with room for pods of one kind, by what the nodes last said. Pods on their way there are not
 // subtracted.
-type roomIndex struct {
+type spareIndex struct {
 	byRoom []bitset // the nodes by how many pods they take
 	all    bitset   // the nodes that take any
 	nodes  int      // how many these are
 }
 
-const maxToldApart = 1 << 10 // roomIndex does not tell nodes apart that take more pods than this
+const maxToldApart = 1 << 10 // spareIndex does not tell nodes apart that take more pods than this
 
 // move notes that a node takes a different number of pods now.
-func (r *roomIndex) move(n *node, from, to int) {
+func (r *spareIndex) move(n *node, from, to int) {
 	from, to = min(from, maxToldApart), min(to, maxToldApart)
 	if from > 0 {
 		r.byRoom[from].remove(n.index)
@@ -41,7 +41,7 @@ func (r *roomIndex) move(n *node, from, to int) {
 }
 
 // roomiest yields the nodes of an index that are not in except, those with most room first.
-func (f *fleet) roomiest(index *roomIndex, except bitset) iter.Seq[*node] {
+func (f *nodeTable) roomiest(index *spareIndex, except bitset) iter.Seq[*node] {
 	return func(yield func(*node) bool) {
 		for _, set := range slices.Backward(index.byRoom) {
 			for n := range f.eachBut(set, except) {
@@ -54,26 +54,26 @@ func (f *fleet) roomiest(index *roomIndex, except bitset) iter.Seq[*node] {
 }
 
 // nodesWithRoom returns the index for pods of a size in a pool.
-func (c *cluster) nodesWithRoom(pool core.PoolID, size Size) *roomIndex {
+func (c *cluster) nodesWithRoom(pool core.PoolID, size Size) *spareIndex {
 	key := podKind{pool, size}
-	known := c.roomIndexes[key]
+	known := c.spareIndexes[key]
 	if known == nil {
-		known = &roomIndex{}
-		for n := range c.fleet.each(c.poolNodes(pool)) {
+		known = &spareIndex{}
+		for n := range c.nodes.each(c.poolNodes(pool)) {
 			known.move(n, 0, n.spare.Takes(size))
 		}
-		c.roomIndexes[key] = known
+		c.spareIndexes[key] = known
 	}
 	return known
 }
 
 func (c *cluster) observeSpare(s Spare) {
-	n := c.fleet.find(s.Node)
+	n := c.nodes.find(s.Node)
 	if n == nil {
-		c.fleet.earlySpare[s.Node] = s
+		c.nodes.earlySpare[s.Node] = s
 		return
 	}
-	for key, nodes := range c.roomIndexes {
+	for key, nodes := range c.spareIndexes {
 		if c.poolNodes(key.pool).has(n.index) {
 			nodes.move(n, n.spare.Takes(key.size), s.Takes(key.size))
 		}
@@ -82,10 +82,10 @@ func (c *cluster) observeSpare(s Spare) {
 }
 
 // each yields the nodes of a set, sorted by index.
-func (f *fleet) each(set bitset) iter.Seq[*node] { return f.eachBut(set, nil) }
+func (f *nodeTable) each(set bitset) iter.Seq[*node] { return f.eachBut(set, nil) }
 
 // eachBut yields the nodes of a set that are not in except, sorted by index.
-func (f *fleet) eachBut(set, except bitset) iter.Seq[*node] {
+func (f *nodeTable) eachBut(set, except bitset) iter.Seq[*node] {
 	return func(yield func(*node) bool) {
 		for w, word := range set {
 			for word &^= except.word(w); word != 0; word &= word - 1 {
@@ -133,7 +133,7 @@ func (s *Spare) add(pods int, size Size) {
 
 // withRoom yields those of a set of nodes that take more pods of the workload, and how many.
 func (w standing) withRoom(nodes bitset) iter.Seq2[int, int] {
-	g, fleet := w.group, &w.engine.fleet
+	g, fleet := w.group, &w.engine.nodes
 	open, known := w.nodesFor[g.Size]
 	if !known {
 		for n := range fleet.each(fleet.alive) {

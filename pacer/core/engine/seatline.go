@@ -96,7 +96,7 @@ type coldNode struct {
 }
 
 func (s *seats) coldNodes() *coldList {
-	l := &s.fleet.cold
+	l := &s.nodes.cold
 	if l.owner != s {
 		*l = coldList{owner: s, nodes: l.nodes[:0], seen: append(l.seen[:0], s.warmNodes...)}
 	}
@@ -106,13 +106,13 @@ func (s *seats) coldNodes() *coldList {
 // listMore adds the next nodes with room. It returns false if there are none.
 func (l *coldList) listMore(s *seats) bool {
 	before := len(l.nodes)
-	for n := range s.fleet.roomiest(s.nodesWithRoom, l.seen) {
+	for n := range s.nodes.roomiest(s.nodesWithRoom, l.seen) {
 		l.seen.add(n.index)
 		next := coldNode{node: n, zone: int32(n.zoneNumber), room: int32(min(s.coldRoom(n), math.MaxInt32)), busy: int32(len(n.pulls) + n.inbound.Pods + n.promised.Pods)}
 		if next.room <= 0 || !n.usable() {
 			continue
 		}
-		if next.hash = hashWord(s.group.nameHash, uint64(n.index)); s.fleet.leaves(n) {
+		if next.hash = hashWord(s.group.nameHash, uint64(n.index)); s.nodes.leaves(n) {
 			next.leaves = 1
 		}
 		if l.nodes = append(l.nodes, next); len(l.nodes) == before+maxCompared {

@@ -36,11 +36,11 @@ func (s *seat) opensAt(now stamp) stamp {
 // seats are the nodes for the pods of a group that follow their image.
 type seats struct {
 	group *group
-	fleet *fleet
+	nodes *nodeTable
 
-	warm          []seat     // the nodes where a pod causes no pull: they have the images or pull them
-	warmNodes     bitset     // the same, and full ones
-	nodesWithRoom *roomIndex // all nodes with room
+	warm          []seat      // the nodes where a pod causes no pull: they have the images or pull them
+	warmNodes     bitset      // the same, and full ones
+	nodesWithRoom *spareIndex // all nodes with room
 
 	toPlace    int    // how many pods still need a node
 	placed     int    // how many have one
@@ -66,10 +66,10 @@ func (t *turn) seatsFor(g *group, pods int) *seats {
 	if g.seats == nil {
 		g.seats = &seats{}
 	}
-	s, fleet := g.seats, &t.engine.fleet
+	s, fleet := g.seats, &t.engine.nodes
 	fleet.cold.owner = nil
 	*s = seats{
-		group: g, fleet: fleet, toPlace: pods,
+		group: g, nodes: fleet, toPlace: pods,
 		warm: s.warm[:0], warmNodes: t.engine.nodesWithImages(s.warmNodes[:0], g, t.engine.uses(g), true),
 		nodesWithRoom: t.engine.nodesWithRoom(g.Pool, g.Size), usedNodes: s.usedNodes[:0],
 		podsInZone: append(s.podsInZone[:0], make([]int, len(fleet.zoneNumbers))...),
@@ -122,7 +122,7 @@ func (s *seats) useFewestNodes() {
 		}
 	}
 	s.newPulls = following.Seeds(func(yield func(int) bool) {
-		for n := range s.fleet.roomiest(s.nodesWithRoom, s.warmNodes) {
+		for n := range s.nodes.roomiest(s.nodesWithRoom, s.warmNodes) {
 			if room := s.coldRoom(n); room > 0 && !yield(room) {
 				return
 			}
@@ -156,7 +156,7 @@ func (s *seats) coldRoom(n *node) int {
 func (s *seats) zoneLimit() int {
 	limit := math.MaxInt
 	if s.group.Follow.EachZone {
-		for n := range s.fleet.each(s.nodesWithRoom.all) {
+		for n := range s.nodes.each(s.nodesWithRoom.all) {
 			limit = min(limit, s.podsInZone[n.zoneNumber])
 		}
 	}
@@ -226,7 +226,7 @@ func (s *seats) take(seat *seat) {
 	seat.pods++
 	s.toPlace--
 	s.podsInZone[seat.node.zoneNumber]++
-	s.fleet.cold.noteTaken(s, seat.node)
+	s.nodes.cold.noteTaken(s, seat.node)
 	if !s.warmNodes.has(seat.node.index) {
 		s.warmNodes.add(seat.node.index)
 		s.newPulls = max(0, s.newPulls-1)
@@ -263,7 +263,7 @@ func (s *seats) repairSeat(newNode bool) *seat {
 		}
 	}
 	another := best == nil || s.pullsForEnough(best)
-	if another || newNode && (best.pods > 0 || s.fleet.leaves(best.node)) {
+	if another || newNode && (best.pods > 0 || s.nodes.leaves(best.node)) {
 		if cold := s.coldSeat(); cold != nil {
 			return cold
 		}
@@ -280,8 +280,8 @@ func (s *seats) pullsForEnough(seat *seat) bool {
 // below their share of the workload, and those that have the images.
 func (s *seats) isSafer(a, b *seat) bool {
 	switch {
-	case s.fleet.leaves(a.node) != s.fleet.leaves(b.node):
-		return s.fleet.leaves(b.node)
+	case s.nodes.leaves(a.node) != s.nodes.leaves(b.node):
+		return s.nodes.leaves(b.node)
 	case (a.pods >= s.maxPerNode) != (b.pods >= s.maxPerNode):
 		return a.pods < s.maxPerNode
 	case (a.pullingSince == noTime) != (b.pullingSince == noTime):

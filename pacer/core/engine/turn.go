@@ -129,7 +129,7 @@ func (t *turn) queue() {
 			t.candidates = append(t.candidates, t.newCandidate(g))
 		}
 	}
-	clear(t.engine.fleet.changedImages)
+	clear(t.engine.nodes.changedImages)
 	var need map[core.AccountID]core.Units
 	if slices.ContainsFunc(t.engine.listAccounts(), func(a *account) bool { return a.Settings.RollbackReserve }) {
 		need = t.engine.rollbackNeed()
@@ -145,7 +145,7 @@ func (t *turn) queue() {
 }
 
 func (t *turn) imagesChanged(g *group) bool {
-	changed := t.engine.fleet.changedImages
+	changed := t.engine.nodes.changedImages
 	return len(changed) > 0 && slices.ContainsFunc(g.Images, func(u ImageUse) bool { return changed[u.Image] })
 }
 
@@ -182,7 +182,7 @@ func (t *turn) releasable(c *candidate) int {
 }
 
 // mayGo is releasable within the wave.
-func (t *turn) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.room-c.granted) }
+func (t *turn) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.places-c.granted) }
 
 // addDemand adds the cost of a candidate to the demand of its accounts, or takes it off again if times is -1.
 func (t *turn) addDemand(c *candidate, times core.Units) {

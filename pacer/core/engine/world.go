@@ -64,9 +64,9 @@ func (e *Engine) Replace(now time.Time, w World) {
 
 // forgetCluster forgets everything but the accounts and the revisions that fail.
 func (e *Engine) forgetCluster() {
-	e.fleet = fleet{refs: refs[core.NodeID, node]{}, zoneNumbers: map[string]int{}, earlySpare: map[core.NodeID]Spare{},
+	e.nodes = nodeTable{refs: refs[core.NodeID, node]{}, zoneNumbers: map[string]int{}, earlySpare: map[core.NodeID]Spare{},
 		imageNodes: map[core.Image]*bitset{}, firstSeen: map[core.Image]stamp{}, unexplained: map[core.Image]map[*node]bool{}, egressSets: map[string]*bitset{}, changedImages: map[core.Image]bool{}}
-	e.pools, e.roomIndexes = map[core.PoolID]*pool{}, map[podKind]*roomIndex{}
+	e.pools, e.spareIndexes = map[core.PoolID]*pool{}, map[podKind]*spareIndex{}
 	e.groups, e.groupRefs, e.groupList = map[core.GroupID]*group{}, refs[core.GroupID, group]{}, nil
 	e.pods.named, e.pods.numbered, e.strays = map[core.PodID]*pod{}, nil, map[core.PodID]bool{}
 	e.pullingNodes = map[imageAccount]*bitset{}
@@ -154,9 +154,9 @@ type Readings struct {
 	Lag, Window time.Duration
 }
 
-// Follow takes over what another engine knows of the accounts that both have; see [quota.Ledger.Follow]. moved
+// CatchUp takes over what another engine knows of the accounts that both have; see [quota.Ledger.Follow]. moved
 // returns the units for each account.
-func (e *Engine) Follow(now time.Time, from *Engine, moved func(core.AccountID, Readings) core.Units) {
+func (e *Engine) CatchUp(now time.Time, from *Engine, moved func(core.AccountID, Readings) core.Units) {
 	e.clock(now)
 	for _, a := range e.listAccounts() {
 		other := from.accounts[a.ID]
@@ -164,8 +164,13 @@ func (e *Engine) Follow(now time.Time, from *Engine, moved func(core.AccountID, 
 			continue
 		}
 		l := other.ledger
-		a.ledger.Follow(l, moved(a.ID, Readings{SentAt: l.LastSent(), Lag: l.Lag(), Window: l.Window()}))
+		a.ledger.CatchUp(l, moved(a.ID, Readings{SentAt: l.LastSent(), Lag: l.Lag(), Window: l.Window()}))
 	}
+}
+
+// Follow is another name for CatchUp.
+func (e *Engine) Follow(now time.Time, from *Engine, moved func(core.AccountID, Readings) core.Units) {
+	e.CatchUp(now, from, moved)
 }
 
 // eventsInOrder sorts the events of a world, so that the order in which it is listed does not matter. Each event

@@ -150,8 +150,8 @@ func (b *Breaker) ready(now time.Time, headsSent bool) bool {
 
 func (b *Breaker) answeredSinceFailure() bool { return b.answeredAt.After(b.failedAt) }
 
-// Passes takes in a pull that succeeded. It must have begun after the breaker opened, or have failed before.
-func (b *Breaker) Passes(now time.Time) {
+// Succeed takes in a pull that succeeded. It must have begun after the breaker opened, or have failed before.
+func (b *Breaker) Succeed(now time.Time) {
 	if b.Closed() {
 		return
 	}
@@ -159,6 +159,9 @@ func (b *Breaker) Passes(now time.Time) {
 		b.Close(now)
 	}
 }
+
+// Passes is another name for Succeed.
+func (b *Breaker) Passes(now time.Time) { b.Succeed(now) }
 
 // WantsHead returns when a HEAD should be sent at the latest. Zero: none is needed.
 func (b *Breaker) WantsHead() time.Time {

@@ -30,7 +30,7 @@ func TestBreaker(t *testing.T) {
 	tryFails := func(c Cause, w Wait) func(*Breaker, time.Time) {
 		return func(b *Breaker, now time.Time) { b.TryFailed(now, c, w) }
 	}
-	passes := func(b *Breaker, now time.Time) { b.Passes(now) }
+	passes := func(b *Breaker, now time.Time) { b.Succeed(now) }
 	heard := func(good, empty bool) func(*Breaker, time.Time) {
 		return func(b *Breaker, now time.Time) { b.Heard(now, good, empty) }
 	}

@@ -107,12 +107,15 @@ func (r *Rate) Fail(now time.Time, pod core.PodID, where Where, class Class) {
 	r.failing[pod] = failed{now, where, class}
 }
 
-// Pass counts a pod whose pulls succeeded.
-func (r *Rate) Pass(now time.Time, pod core.PodID, window time.Duration) {
+// Succeed counts a pod whose pulls succeeded.
+func (r *Rate) Succeed(now time.Time, pod core.PodID, window time.Duration) {
 	r.Forget(pod)
 	r.slide(now, window)
 	r.succeeded[r.latest%(windowParts+1)]++
 }
+
+// Pass is another name for Succeed.
+func (r *Rate) Pass(now time.Time, pod core.PodID, window time.Duration) { r.Succeed(now, pod, window) }
 
 // Forget drops the failure of a pod that is gone.
 func (r *Rate) Forget(pod core.PodID) { delete(r.failing, pod) }
@@ -156,7 +159,7 @@ func (r *Rate) expire(now time.Time, window time.Duration) {
 func (r *Rate) Judge(now time.Time, t Threshold, nodes int, succeededAt func(Where) int) Verdict {
 	t = t.WithDefaults()
 	r.expire(now, t.Window)
-	succeeded, failing := r.Passed(now, t), len(r.failing)
+	succeeded, failing := r.Succeeded(now, t), len(r.failing)
 	if !t.reached(failing, failing+succeeded) {
 		return Verdict{}
 	}
@@ -185,7 +188,7 @@ func (r *Rate) Judge(now time.Time, t Threshold, nodes int, succeededAt func(Whe
 // Works reports whether what was paused may go on: enough pods pulled, and few of them failed.
 func (r *Rate) Works(now time.Time, t Threshold) bool {
 	t = t.WithDefaults()
-	succeeded := r.Passed(now, t)
+	succeeded := r.Succeeded(now, t)
 	r.expire(now, t.Window)
 	failing := len(r.failing)
 	return failing+succeeded >= t.MinPods && failing*100 <= t.ResumeBelow*(failing+succeeded)
@@ -197,8 +200,8 @@ func (r *Rate) Fails(now time.Time, t Threshold) bool {
 	return len(r.failing) > 0
 }
 
-// Passed returns how many pods succeeded within the window.
-func (r *Rate) Passed(now time.Time, t Threshold) int {
+// Succeeded returns how many pods succeeded within the window.
+func (r *Rate) Succeeded(now time.Time, t Threshold) int {
 	r.slide(now, t.WithDefaults().Window)
 	sum := 0
 	for _, n := range r.succeeded {
@@ -206,6 +209,9 @@ func (r *Rate) Passed(now time.Time, t Threshold) int {
 	}
 	return sum
 }
+
+// Passed is another name for Succeeded.
+func (r *Rate) Passed(now time.Time, t Threshold) int { return r.Succeeded(now, t) }
 
 // Several reports whether the failing pods are on several nodes, or of several revisions or egress groups.
 func (r *Rate) Several(blame Blame) bool { return len(r.failingBy(blame)) > 1 }

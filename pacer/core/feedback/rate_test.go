@@ -52,7 +52,7 @@ func TestRate(t *testing.T) {
 			}
 			for range tc.good {
 				n++
-				r.Pass(start, core.PodID(fmt.Sprint(n)), 2*time.Minute)
+				r.Succeed(start, core.PodID(fmt.Sprint(n)), 2*time.Minute)
 			}
 			own := func(w Where) int {
 				switch {
@@ -89,7 +89,7 @@ func TestRateForgets(t *testing.T) {
 		"a later attempt counts anew": {func(r *Rate) { fail(r, time.Minute) }, 2*time.Minute + 30*time.Second, BlameAll},
 		"pods that succeeded since": {func(r *Rate) {
 			for i := range 5 {
-				r.Pass(start.Add(time.Second), core.PodID(fmt.Sprint(i)), 2*time.Minute)
+				r.Succeed(start.Add(time.Second), core.PodID(fmt.Sprint(i)), 2*time.Minute)
 			}
 		}, time.Minute, NoBlame},
 		"pods that are gone": {func(r *Rate) {

@@ -118,9 +118,9 @@ func (o *others) mayHaveReturned(from, to time.Time, window time.Duration) core.
 func (o *others) decay(now time.Time, window time.Duration) {
 	if now.After(o.decayedAt) {
 		slow, fast := memories(window)
-		passed := now.Sub(o.decayedAt).Seconds()
-		o.slow *= math.Exp(-passed / slow.Seconds())
-		o.fast *= math.Exp(-passed / fast.Seconds())
+		elapsed := now.Sub(o.decayedAt).Seconds()
+		o.slow *= math.Exp(-elapsed / slow.Seconds())
+		o.fast *= math.Exp(-elapsed / fast.Seconds())
 		o.decayedAt = now
 	}
 }

@@ -37,7 +37,7 @@ func TestSumsAreThoseOfTheClaims(t *testing.T) {
 			case 9:
 				other := l.Fork()
 				if rapid.Bool().Draw(t, "follow") {
-					other.Follow(l, 1)
+					other.CatchUp(l, 1)
 				}
 				l = other
 			}

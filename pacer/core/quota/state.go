@@ -202,12 +202,12 @@ func (l *Ledger) With(reserved, ungated core.Units) Ledger {
 	return copied
 }
 
-// Follow takes over what another ledger knows about the same account: readings with their grade, prices, and the pace
+// CatchUp takes over what another ledger knows about the same account: readings with their grade, prices, and the pace
 // of others. What is set aside and spent stays this ledger's own, and so do the 429s that count for it.
 //
 // moved corrects the reading for pulls that this ledger would have made at another time: it is how many units more
 // would remain.
-func (l *Ledger) Follow(from *Ledger, moved core.Units) {
+func (l *Ledger) CatchUp(from *Ledger, moved core.Units) {
 	own := *l
 	*l = *from
 	l.claims, l.sums, l.spent, l.lastSpent, l.used, l.repeated, l.tokens = own.claims, own.sums, own.spent, own.lastSpent, own.used, own.repeated, own.tokens
@@ -225,3 +225,6 @@ func (l *Ledger) Follow(from *Ledger, moved core.Units) {
 	l.last = &last
 	l.usable = from.lostAt.IsZero() && !last.SentAt.Before(l.notBefore)
 }
+
+// Follow is another name for CatchUp.
+func (l *Ledger) Follow(from *Ledger, moved core.Units) { l.CatchUp(from, moved) }

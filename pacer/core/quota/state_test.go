@@ -41,12 +41,12 @@ func TestAFollowerTakesBackNothingOfOthers(t *testing.T) {
 	read(from, says(1, 100))
 	f := from.Fork()
 	read(from, says(30, 97))
-	f.Follow(from, 0)
+	f.CatchUp(from, 0)
 	f.Set(clock(32), "late", Claim{Units: 3})
 	f.Close(clock(32), "late", Pulled)
 	read(from, says(40, 97))
 	want := foreignPerHour(from, 40)
-	f.Follow(from, 0)
+	f.CatchUp(from, 0)
 	if got := foreignPerHour(from, 40); got != want {
 		t.Errorf("foreign use in the first books is %v an hour, want %v as before", got, want)
 	}
@@ -93,7 +93,7 @@ func TestFollow(t *testing.T) {
 			if tc.before != nil {
 				tc.before(from, l)
 			}
-			l.Follow(from, tc.moved)
+			l.CatchUp(from, tc.moved)
 			if got := l.Available(readAt.Add(2*time.Second), core.ClassNodeCritical, Demand{Held: -1}); got != tc.want {
 				t.Errorf("free %d, want %d", got, tc.want)
 			}

@@ -68,15 +68,15 @@ type byWorkload map[string]buckets
 
 func (w byWorkload) add(end, edge time.Time, workload string, units core.Units) {
 	if _, known := w[workload]; !known && len(w) >= maxWorkloads {
-		w.makeRoom(edge)
+		w.forgetSome(edge)
 	}
 	spent := w[workload].after(edge)
 	spent.add(end, units)
 	w[workload] = spent
 }
 
-// makeRoom forgets workloads that spent nothing after edge. If all did, the one that spent least loses its name.
-func (w byWorkload) makeRoom(edge time.Time) {
+// forgetSome forgets workloads that spent nothing after edge. If all did, the one that spent least loses its name.
+func (w byWorkload) forgetSome(edge time.Time) {
 	for workload, spent := range w {
 		if w[workload] = spent.after(edge); len(w[workload]) == 0 {
 			delete(w, workload)

@@ -115,7 +115,7 @@ func TestAForkCountsItsOwnUse(t *testing.T) {
 	l.spend(start, "Deployment/shop/web", 1)
 	f := l.Fork()
 	f.spend(start, "Job/ci/build", 2)
-	f.Follow(l, 0)
+	f.CatchUp(l, 0)
 	if diff := cmp.Diff(map[string]core.Units{"Deployment/shop/web": 1}, spentBy(l.Use(start))); diff != "" {
 		t.Errorf("the first (-want +got)\n%s", diff)
 	}

@@ -1,7 +1,7 @@
-// Package follow watches the rollout of a Deployment or Argo Rollout, and returns how far it is as a model of plugin/view.
+// Package progress watches the rollout of a Deployment or Argo Rollout, and returns how far it is as a model of plugin/view.
 //
 // It prints nothing and decides nothing. The state only depends on what is in the API server.
-package follow
+package progress
 
 import (
 	"cmp"

@@ -14,8 +14,8 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// room is where pods of old nodes can go. Each pod that got a place takes room from the next ones.
-type room struct {
+// placer finds where pods of old nodes can go. Each pod that got a place takes room from the next ones.
+type placer struct {
 	fleet     *kube.Fleet
 	nodes     map[string]*corev1.Node // that are not old
 	hostnames sets.Set[string]        // of those nodes
@@ -23,8 +23,8 @@ type room struct {
 	pool      func(*corev1.Node) bool
 }
 
-func newRoom(c *Cluster) *room {
-	r := &room{fleet: kube.FleetOf(c.Nodes, c.Pods), nodes: map[string]*corev1.Node{}, hostnames: sets.New[string](), zones: map[string]string{}, pool: c.Pool}
+func newPlacer(c *Cluster) *placer {
+	r := &placer{fleet: kube.FleetOf(c.Nodes, c.Pods), nodes: map[string]*corev1.Node{}, hostnames: sets.New[string](), zones: map[string]string{}, pool: c.Pool}
 	for i := range c.Nodes {
 		n := &c.Nodes[i]
 		r.zones[n.Name] = n.Labels[corev1.LabelTopologyZone]
@@ -45,7 +45,7 @@ type lack struct {
 // placeAll finds places for all pods of a node, on the same new node if they fit there: so each new node pulls what one
 // old node had, and services stand on as many nodes as before. It returns the images that are missing there, or the first
 // pod without a place. Then it takes no room.
-func (r *room) placeAll(pods []*corev1.Pod, preferred []string) (missing []lack, homeless *corev1.Pod) {
+func (r *placer) placeAll(pods []*corev1.Pod, preferred []string) (missing []lack, homeless *corev1.Pod) {
 	var placed []*corev1.Pod
 	for _, pod := range pods {
 		place, moved := r.place(pod, preferred)
@@ -65,7 +65,7 @@ func (r *room) placeAll(pods []*corev1.Pod, preferred []string) (missing []lack,
 
 // place finds a place for a pod, and takes its room there. It prefers some hostnames, then the zone of the pod's node,
 // where its volumes are, then the pool, then the emptiest node. moved is the pod at its new place.
-func (r *room) place(pod *corev1.Pod, preferred []string) (best *kube.Place, moved *corev1.Pod) {
+func (r *placer) place(pod *corev1.Pod, preferred []string) (best *kube.Place, moved *corev1.Pod) {
 	moved = pod.DeepCopy()
 	moved.UID += "-moved"
 	moved.Spec.NodeName, moved.Spec.Affinity = "", gate.Affinity(pod)
