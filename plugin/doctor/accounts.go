@@ -18,7 +18,7 @@ import (
 )
 
 // checkAccounts finds accounts whose demand exceeds supply, that others use too, or that are really several accounts.
-func (e *exam) checkAccounts() {
+func (e checks) checkAccounts() {
 	for _, b := range e.Budgets {
 		for _, a := range b.Status.Accounts {
 			if flow := a.Flow; flow != nil && flow.HopelessSince != nil {
@@ -52,7 +52,7 @@ func takeATenth(othersPerHour float64, a v1alpha1.AccountStatus) bool {
 }
 
 // describeThrottling completes a finding about a registry that refuses pulls: whose account is used up, and by what.
-func (e *exam) describeThrottling(f *view.Finding, s symptom, failures []failure) {
+func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failure) {
 	f.Severity, f.Limiter, f.Text = fail, strings.ToLower(string(s.kind)), s.host+strings.TrimPrefix(s.cause, "the registry")
 	accounts, source := e.accounts(s.host), Pods
 	if len(accounts) > 0 {
@@ -82,7 +82,7 @@ func unauthenticated(message string) bool {
 }
 
 // whoseAccount says whose account is used up, as far as messages, pods and readings tell.
-func (e *exam) whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStatus) string {
+func (e checks) whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStatus) string {
 	switch s.kind {
 	case feedback.KindForeign:
 		return "not this cluster's: everybody's pulls count for the owner of " + s.host

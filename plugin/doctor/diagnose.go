@@ -52,18 +52,18 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 		d.Verdict, d.Summary = Unknown, "pods could not be read, and without them nothing can be told: "+s.Unread[Pods]
 		return d
 	}
-	e.runChecks()
+	checks{e}.runChecks()
 	d.Findings, d.Unknown = append(d.Findings, e.findings...), e.unknown()
 	notClear := sets.New(neverClear...).Insert(view.Each(d.Findings, func(f view.Finding) string { return f.Check })...).
 		Insert(view.Each(d.Unknown, func(u view.UnknownCheck) string { return u.Check })...)
 	d.Clear = slices.DeleteFunc(Checks(), notClear.Has)
 	d.Verdict, d.Summary = e.verdict()
-	d.Fixes = e.fixes()
+	d.Fixes = remedies{e}.fixes()
 	return d
 }
 
 // runChecks fills e.findings, the worst first.
-func (e *exam) runChecks() {
+func (e checks) runChecks() {
 	for _, check := range []func(){
 		e.checkFailures, e.checkStuckPods, e.checkLogins, e.checkAccounts, e.checkAlwaysAsking, e.checkMovedTags,
 		e.checkPrunedCaches, e.checkShortImageLists, e.checkCostlyRuntimes,

@@ -43,6 +43,12 @@ type exam struct {
 	imageOf func(ref string) imageName
 }
 
+// checks adds findings to an exam.
+type checks struct{ *exam }
+
+// remedies writes the commands that help with the findings of an exam.
+type remedies struct{ *exam }
+
 func newExam(s *Snapshot, scope Scope) *exam {
 	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, pods: map[podKey]*corev1.Pod{}, scopeNodes: sets.New[string](), running: map[string][]string{}, heldForImage: sets.New[kube.Owner]()}
 	e.pullsOf = remembering(func(p *corev1.Pod) []kube.Pull { return kube.Pulls(&p.Spec) })

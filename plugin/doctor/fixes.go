@@ -34,7 +34,7 @@ const (
 )
 
 // fixes returns what a person can do about the findings. The same snapshot always gives the same numbers.
-func (e *exam) fixes() []view.Fix {
+func (e remedies) fixes() []view.Fix {
 	out, registry := []view.Fix{}, ""
 	add := func(kind, title string, change ...string) {
 		if len(change) > 0 {
@@ -111,7 +111,7 @@ func commandsFor[T any](objects []T, commands func(T) (name string, change []str
 }
 
 // useSecretCommands make ServiceAccounts name the pull secrets that exist but that nobody uses.
-func (e *exam) useSecretCommands() []string {
+func (e remedies) useSecretCommands() []string {
 	var out []string
 	secrets, _ := e.unusedSecrets()
 	for _, s := range secrets {
@@ -131,7 +131,7 @@ func (e *exam) useSecretCommands() []string {
 }
 
 // undoCommands roll Deployments back whose new image does not exist or is for another platform.
-func (e *exam) undoCommands() []string {
+func (e remedies) undoCommands() []string {
 	out := sets.New[string]()
 	for _, f := range e.failures {
 		wrongImage := f.ongoing && slices.Contains([]feedback.Class{feedback.NotFound, feedback.WrongPlatform}, f.Class) && e.evidenceOf(f).Judge().Part == feedback.AtImage
@@ -143,7 +143,7 @@ func (e *exam) undoCommands() []string {
 }
 
 // makeSecretCommands renew the pull secrets that a registry refuses, and create those that are missing.
-func (e *exam) makeSecretCommands() []string {
+func (e remedies) makeSecretCommands() []string {
 	hosts := map[Secret]string{}
 	for s := range e.missingSecrets() {
 		hosts[s] = "REGISTRY"
@@ -168,7 +168,7 @@ func (e *exam) makeSecretCommands() []string {
 }
 
 // pinCommands set imagePullPolicy IfNotPresent for Deployments that name a version but ask at every start.
-func (e *exam) pinCommands() []string {
+func (e remedies) pinCommands() []string {
 	out := []string{"# Each of these is a rollout: the pods start anew."}
 	for i := range e.Deployments {
 		d := &e.Deployments[i]
@@ -200,7 +200,7 @@ func namesVersion(ref string) bool {
 }
 
 // paceManifests returns a PullBudget for the registry, and the commands that make Pace use it.
-func (e *exam) paceManifests(host string) []string {
+func (e remedies) paceManifests(host string) []string {
 	var out []string
 	if !e.Controller.Installed {
 		out = append(out, "# First: kubectl pace install --shadow --dry-run=client")
@@ -228,7 +228,7 @@ const spegelRuntime = "2.2.0"
 
 // peerCommands returns how nodes can serve each other the images of a registry. It returns nothing if some node is not
 // able to, or if they do already.
-func (e *exam) peerCommands(host string) (title string, change []string) {
+func (e remedies) peerCommands(host string) (title string, change []string) {
 	if slices.ContainsFunc(e.Nodes, func(n corev1.Node) bool { return kube.HasEmbeddedMirror(&n) }) || slices.ContainsFunc(e.Pods, func(p corev1.Pod) bool { return kube.RunsSpegel(&p.Spec) }) {
 		return "", nil
 	}

@@ -33,7 +33,7 @@ func (e *exam) overdue(n *corev1.Node) bool {
 }
 
 // checkHeldNodes finds nodes with Pace's taint. It is a failure only if nobody freed them in time.
-func (e *exam) checkHeldNodes() {
+func (e checks) checkHeldNodes() {
 	held := e.nodesInScope(gate.NodeHeld)
 	if len(held) == 0 {
 		return
@@ -66,7 +66,7 @@ func (e *exam) poolsLeftPaused() []cluster.KarpenterPool {
 }
 
 // checkPausedDisruption finds NodePools with a disruption budget that Pace left behind.
-func (e *exam) checkPausedDisruption() {
+func (e checks) checkPausedDisruption() {
 	pools := e.poolsLeftPaused()
 	if !e.scope.wholeCluster() || len(pools) == 0 {
 		return
@@ -86,7 +86,7 @@ func (e *exam) undeclaredPools() []cluster.KarpenterPool {
 
 // checkUndeclaredTaint finds NodePools of Karpenter that do not declare Pace's taint, although a policy holds nodes.
 // Karpenter would think that a tainted node is full and create another. So Pace holds pods there instead of nodes.
-func (e *exam) checkUndeclaredTaint() {
+func (e checks) checkUndeclaredTaint() {
 	pools := e.undeclaredPools()
 	if !e.HoldsNodes() || !e.scope.wholeCluster() || len(pools) == 0 {
 		return
@@ -104,7 +104,7 @@ func (e *exam) checkUndeclaredTaint() {
 }
 
 // checkToleratedTaint finds DaemonSets with paced images that start even on held nodes.
-func (e *exam) checkToleratedTaint() {
+func (e checks) checkToleratedTaint() {
 	if !e.HoldsNodes() || !e.scope.wholeCluster() {
 		return
 	}
@@ -126,7 +126,7 @@ func (e *exam) checkToleratedTaint() {
 }
 
 // checkLongNodeHolds finds policies that may hold a node for longer than cluster-autoscaler waits for it.
-func (e *exam) checkLongNodeHolds() {
+func (e checks) checkLongNodeHolds() {
 	others := e.nodesInScope(func(n *corev1.Node) bool { return n.Labels[kube.LabelNodePool] == "" })
 	if len(others) == 0 || !e.scope.wholeCluster() {
 		return
@@ -146,7 +146,7 @@ const NotInstalled = "Pace is not installed"
 
 // checkHoldsLeft finds Deployments and pods with marks of a hold that nobody will end. That happens if somebody saves a
 // manifest during a hold, and applies it in a cluster without Pace or without the annotation that Pace needs to undo it.
-func (e *exam) checkHoldsLeft() {
+func (e checks) checkHoldsLeft() {
 	withoutPace := !e.Controller.Installed && (e.wasRead(Budgets) || e.Unread[Budgets] == NotInstalled)
 	f := view.Finding{Check: CheckHoldLeft, Fix: "apply them without annotations " + v1alpha1.Group + "/*, and with the values that they should have; where Pace is not installed `kubectl pace uninstall` does it"}
 	for i := range e.Deployments {

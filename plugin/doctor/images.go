@@ -16,7 +16,7 @@ import (
 
 // checkAlwaysAsking finds workloads that ask the registry at every start, because of their imagePullPolicy or because
 // of the tag latest.
-func (e *exam) checkAlwaysAsking() {
+func (e checks) checkAlwaysAsking() {
 	var asking []affectedPod
 	policy, latest, crio := 0, 0, sets.New[string]()
 	for _, p := range e.activePods {
@@ -57,7 +57,7 @@ func neverStarted(s corev1.ContainerStatus) bool {
 }
 
 // checkStuckPods finds pods that cannot start for another reason than their images, and ask for these all the time.
-func (e *exam) checkStuckPods() {
+func (e checks) checkStuckPods() {
 	var stuck []affectedPod
 	var messages []kubeletMessage
 	units, hosts := view.Units{}, sets.New[string]()
@@ -87,7 +87,7 @@ func (e *exam) checkStuckPods() {
 }
 
 // checkMovedTags finds tags that stand for different images on nodes of the same platform.
-func (e *exam) checkMovedTags() {
+func (e checks) checkMovedTags() {
 	type tagged struct{ image, platform string }
 	digests, owners := map[tagged]string{}, map[string][]kube.Owner{}
 	images, all := sets.New[string](), sets.New[kube.Owner]()

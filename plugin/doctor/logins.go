@@ -13,7 +13,7 @@ import (
 )
 
 // checkLogins finds pulls that go out anonymously although there is a login for them.
-func (e *exam) checkLogins() {
+func (e checks) checkLogins() {
 	e.checkUnusedSecrets()
 	e.checkMissingSecrets()
 	if list := e.takenForAnonymous; len(list) > 0 {
@@ -42,7 +42,7 @@ func (e *exam) checkLogins() {
 }
 
 // checkUnusedSecrets finds pull secrets that nobody uses, while pods beside them pull without a login.
-func (e *exam) checkUnusedSecrets() {
+func (e checks) checkUnusedSecrets() {
 	secrets, pods := e.unusedSecrets()
 	if len(secrets) == 0 {
 		return
@@ -110,7 +110,7 @@ func (e *exam) missingSecrets() map[Secret]int {
 }
 
 // checkMissingSecrets finds pull secrets that do not exist. Kubelets ignore that silently.
-func (e *exam) checkMissingSecrets() {
+func (e checks) checkMissingSecrets() {
 	names, spaces := sets.New[string](), sets.New[string]()
 	f := view.Finding{Check: CheckAnonymous,
 		Fix: "create it: kubectl create secret docker-registry NAME -n NAMESPACE --docker-server=... --docker-username=... --docker-password=..."}
@@ -126,7 +126,7 @@ func (e *exam) checkMissingSecrets() {
 	}
 }
 
-func (e *exam) secretFacts(failures []failure) []view.Fact {
+func (e checks) secretFacts(failures []failure) []view.Fact {
 	named := map[string]int{}
 	for _, f := range failures {
 		names, known := e.secretsOf(f)

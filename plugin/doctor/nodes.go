@@ -18,7 +18,7 @@ import (
 var pruningReasons = []string{"FreeDiskSpaceFailed", "ImageGCFailed", "EvictionThresholdMet", "NodeHasDiskPressure"}
 
 // checkPrunedCaches finds nodes that delete images to make room. These images are pulled again.
-func (e *exam) checkPrunedCaches() {
+func (e checks) checkPrunedCaches() {
 	full := e.nodesInScope(func(n *corev1.Node) bool {
 		return slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
 			return c.Type == corev1.NodeDiskPressure && c.Status == corev1.ConditionTrue
@@ -51,7 +51,7 @@ func tellsOfPruning(ev *corev1.Event) bool {
 }
 
 // checkShortImageLists finds nodes that list only their largest images. They may have others too.
-func (e *exam) checkShortImageLists() {
+func (e checks) checkShortImageLists() {
 	if nodes := e.nodesInScope(func(n *corev1.Node) bool { return len(n.Status.Images) == kube.ListedImages }); len(nodes) > 0 {
 		e.addWarning(view.Finding{Check: CheckCacheUnknown, Nodes: len(nodes), Objects: nodes,
 			Text: fmt.Sprintf("the list of images is cut after %d on %s: smaller images may be there too, so prices are ranges", kube.ListedImages, view.Noun(len(nodes), "node")),
@@ -60,7 +60,7 @@ func (e *exam) checkShortImageLists() {
 }
 
 // checkCostlyRuntimes finds versions of CRI-O that need more requests for a pull than others.
-func (e *exam) checkCostlyRuntimes() {
+func (e checks) checkCostlyRuntimes() {
 	nodes := e.nodesInScope(func(n *corev1.Node) bool { return asksTwice(parseRuntime(n.Status.NodeInfo.ContainerRuntimeVersion)) })
 	versions := e.countNodes(sets.New(nodes...), func(n *corev1.Node) string { return n.Status.NodeInfo.ContainerRuntimeVersion })
 	if len(nodes) > 0 {

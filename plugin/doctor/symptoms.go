@@ -25,7 +25,7 @@ type symptom struct {
 }
 
 // checkFailures reports the pulls that fail or failed.
-func (e *exam) checkFailures() {
+func (e checks) checkFailures() {
 	bySymptom := map[symptom][]failure{}
 	for _, f := range e.failures {
 		fault := e.evidenceOf(f).Judge()
@@ -55,7 +55,7 @@ var traits = []func(*corev1.Node) string{
 }
 
 // compareNodes looks for a trait that all failing nodes share, and that no node with a successful pull has.
-func (e *exam) compareNodes(host string, failures []failure) {
+func (e checks) compareNodes(host string, failures []failure) {
 	failing, fine := nodesOf(failures), e.nodesThatPulled(host, failures)
 	if min(len(failing), len(fine)) < 2 || len(failing)+len(fine) < 7 {
 		return // too few nodes: a trait separates 2 from 5 by chance in 1 of 21 cases
@@ -77,7 +77,7 @@ func (e *exam) compareNodes(host string, failures []failure) {
 
 // nodesThatPulled returns the nodes that pulled an image of the failures at their time, and have no failure
 // themselves. Nodes that already had the image prove nothing.
-func (e *exam) nodesThatPulled(host string, failures []failure) sets.Set[string] {
+func (e checks) nodesThatPulled(host string, failures []failure) sets.Set[string] {
 	images := sets.New(view.Each(failures, func(f failure) string { return f.image })...)
 	hadImage, fine := e.podsWithoutPull(), sets.New[string]()
 	for _, p := range e.waveOf(host, failures).pods {
@@ -112,7 +112,7 @@ func (e *exam) imagesServed(p *corev1.Pod) (images []string) {
 }
 
 // describe makes the finding for all failures with a symptom.
-func (e *exam) describe(s symptom, failures []failure) view.Finding {
+func (e checks) describe(s symptom, failures []failure) view.Finding {
 	evidence := e.evidenceOf(failures[0])
 	fault := evidence.Judge()
 	f := view.Finding{Check: checkFor(s.class), Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy, Text: cmp.Or(s.host, "no registry") + ": " + fault.Cause, Facts: kubeletSays(view.Each(failures, func(f failure) kubeletMessage { return f.kubeletMessage }))}
@@ -163,7 +163,7 @@ func kubeletSays(messages []kubeletMessage) []view.Fact {
 }
 
 // kubeletLimits returns the limit in the configuration of a failing node's kubelet. It is empty if none was read.
-func (e *exam) kubeletLimits(failures []failure) string {
+func (e checks) kubeletLimits(failures []failure) string {
 	for _, f := range failures {
 		if k := e.Kubelets[f.node]; k.RegistryPullQPS != nil { // kubelet 1.37 has a burst of 10 by default
 			return fmt.Sprintf("registryPullQPS %d, registryBurst %d on %s", *k.RegistryPullQPS, ptr.Deref(k.RegistryBurst, 10), f.node)

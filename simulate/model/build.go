@@ -46,14 +46,14 @@ func all[T any](index map[string]*T, names []string) []*T {
 }
 
 func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
-	w := &World{
+	w := &World{parts{
 		names: names{map[string]*registry{}, map[string]*egress{}, map[string]*mirror{}, map[string]*pool{}, map[string]*image{}, map[string]*workload{}, map[string]int32{}},
 		spec:  spec, pacer: pacer, horizon: kernel.Time(spec.Horizon),
 		streams: kernel.Streams{Seed: spec.Seed, Replication: replication},
 		queue:   kernel.NewQueue(1024), digest: kernel.NewDigest(), firstGrantedAt: map[imageOnNode]kernel.Time{},
 		series: recorder{step: kernel.Time(time.Second), next: kernel.Time(time.Second)},
 		now:    -1, // before the start
-	}
+	}}
 	seed := w.streams.Stream(0, "kubelets")
 	w.lookSeed = seed.Uint64()
 	w.out.FirstPullStart, w.out.LastPullStart = -1, -1

@@ -119,7 +119,7 @@ type Rollout struct {
 }
 
 // Rollout returns the state of a workload, or false if that is no Rollout.
-func (w *World) Rollout(id WorkloadID) (Rollout, bool) {
+func (w *parts) Rollout(id WorkloadID) (Rollout, bool) {
 	l := w.workloads[id]
 	r := l.canary
 	if r == nil {
@@ -135,7 +135,7 @@ func (w *World) Rollout(id WorkloadID) (Rollout, bool) {
 
 // Opens returns how many pods of its revision a Rollout may have after the gate at a step, and the index of the step
 // that creates them. It returns false if there is no such step.
-func (w *World) Opens(s Step) (pods, lastStep int, ok bool) {
+func (w *parts) Opens(s Step) (pods, lastStep int, ok bool) {
 	r, _ := w.Rollout(s.Workload)
 	return r.Shape.Opens(s.Step)
 }

@@ -11,28 +11,28 @@ import (
 // The methods in this file are for the Pacer, and for others who look at a World.
 
 // Spec returns the scenario. Nobody may change it.
-func (w *World) Spec() *scenario.Spec { return w.spec }
+func (w *parts) Spec() *scenario.Spec { return w.spec }
 
 // Seed returns a seed for the pacer of a cluster. Each replication has its own.
-func (w *World) Seed(cluster int) uint64 {
+func (w *parts) Seed(cluster int) uint64 {
 	s := w.streams.Stream(uint64(cluster), "pacer")
 	return s.Uint64()
 }
 
 // Now returns the time since the start.
-func (w *World) Now() time.Duration { return time.Duration(w.now) }
+func (w *parts) Now() time.Duration { return time.Duration(w.now) }
 
 // Nodes returns how many nodes there have ever been. They keep their numbers.
-func (w *World) Nodes() int { return len(w.nodes) }
+func (w *parts) Nodes() int { return len(w.nodes) }
 
 // Node returns the state of a node.
-func (w *World) Node(id NodeID) Node {
+func (w *parts) Node(id NodeID) Node {
 	n := w.nodes[id]
 	return Node{Pool: n.pool.id, Zone: n.group.zone, ZoneName: n.group.zoneName, Egress: n.pool.egress.id, Address: n.address, Joined: time.Duration(n.joined), Held: n.held, Gone: n.gone, Room: int(n.room)}
 }
 
 // Pool returns the state of a node pool.
-func (w *World) Pool(id PoolID) Pool {
+func (w *parts) Pool(id PoolID) Pool {
 	p := w.pools[id]
 	out := Pool{Nodes: int(p.size), Coming: int(p.booting), Held: int(p.held), Places: int(p.free)}
 	for _, g := range p.groups {
@@ -45,30 +45,30 @@ func (w *World) Pool(id PoolID) Pool {
 }
 
 // AddressOfNext returns the address that a node of a pool will have which joins after so many others.
-func (w *World) AddressOfNext(id PoolID, others int) AddressID {
+func (w *parts) AddressOfNext(id PoolID, others int) AddressID {
 	p := w.pools[id]
 	return p.egress.address(p.made + int32(others))
 }
 
 // Addresses returns how many public addresses all egress groups have.
-func (w *World) Addresses() int { return len(w.addresses) }
+func (w *parts) Addresses() int { return len(w.addresses) }
 
 // Holds reports whether a node has a whole image.
-func (w *World) Holds(node NodeID, image ImageID) bool {
+func (w *parts) Holds(node NodeID, image ImageID) bool {
 	return w.nodes[node].cache.has(w.images[image].number + cacheWhole)
 }
 
 // Pods returns how many pods were ever created. They keep their numbers.
-func (w *World) Pods() int { return len(w.pods) }
+func (w *parts) Pods() int { return len(w.pods) }
 
 // PodCapacity returns a lower limit for how many pods there will be.
-func (w *World) PodCapacity() int { return cap(w.pods) }
+func (w *parts) PodCapacity() int { return cap(w.pods) }
 
 // Room is another name for PodCapacity.
-func (w *World) Room() int { return w.PodCapacity() }
+func (w *parts) Room() int { return w.PodCapacity() }
 
 // Pod returns the state of a pod.
-func (w *World) Pod(id PodID) Pod {
+func (w *parts) Pod(id PodID) Pod {
 	p := &w.pods[id]
 	out := Pod{Workload: None, Node: p.node, Created: time.Duration(p.created), Phase: p.phase, Daemon: p.flags&podDaemon != 0, Pulled: int(p.step)}
 	if p.set != None {
@@ -79,7 +79,7 @@ func (w *World) Pod(id PodID) Pod {
 }
 
 // Images returns the images of a workload's revision, in the order in which pods pull them.
-func (w *World) Images(id WorkloadID, revision int32) []ImageID {
+func (w *parts) Images(id WorkloadID, revision int32) []ImageID {
 	images := w.workloads[id].sets[revision].images
 	out := make([]ImageID, len(images))
 	for i, im := range images {
@@ -89,12 +89,12 @@ func (w *World) Images(id WorkloadID, revision int32) []ImageID {
 }
 
 // Ready returns how many pods of a workload's revision are Ready.
-func (w *World) Ready(id WorkloadID, revision int32) int {
+func (w *parts) Ready(id WorkloadID, revision int32) int {
 	return int(w.workloads[id].sets[revision].ready.count)
 }
 
 // Workload returns the state of a workload.
-func (w *World) Workload(id WorkloadID) Workload {
+func (w *parts) Workload(id WorkloadID) Workload {
 	l := w.workloads[id]
 	all, _ := l.existing()
 	current := l.current.total()
@@ -138,7 +138,7 @@ func (w *World) LetGo(node NodeID) time.Duration {
 }
 
 // PrePulls returns the pre-pulls that the timeline has asked for so far. The caller must not change them.
-func (w *World) PrePulls() []*scenario.PrePull { return w.prePulls }
+func (w *parts) PrePulls() []*scenario.PrePull { return w.prePulls }
 
 // Bring creates a pod that only pulls an image to a node, as one write, and returns when that is done.
 func (w *World) Bring(node NodeID, image ImageID) time.Duration {

@@ -40,8 +40,11 @@ const (
 	dueTimer   // a timer of the pacer
 )
 
-// World is the state of a run.
-type World struct {
+// World is the state of a run, and all that may happen to it.
+type World struct{ parts }
+
+// parts is what a world is made of. Its methods show that to a pacer, and change nothing.
+type parts struct {
 	spec           *scenario.Spec
 	streams        kernel.Streams
 	pacer          Pacer

@@ -238,7 +238,7 @@ func (e *Engine) newTurn(now time.Time) *turn {
 	e.updateBreakers(now)
 	e.nodes.findLeaving(now)
 	e.affected = affectsNobody
-	e.turn = turn{
+	e.turn.draft = draft{
 		engine: e, now: now, breakerOpen: opened, fullTurnBy: e.turn.fullTurnBy, fair: maps.Clone(e.fair), decision: Decision{ID: e.decisionID(now), At: now},
 		candidates: make([]*candidate, 0, len(e.turn.candidates)), triedRevisions: map[string]bool{}, firstPulls: map[core.Image]*firstPulls{},
 	}

@@ -14,7 +14,7 @@ const fewestNodes = 2
 
 // planSeats finds nodes for the pods that follow their image. Then we know how many pulls they need, which is less
 // than what they might need on any node.
-func (t *turn) planSeats() {
+func (t *placements) planSeats() {
 	for _, a := range t.engine.listAccounts() {
 		t.compareDemand(a)
 	}
@@ -45,7 +45,7 @@ func (t *turn) planSeats() {
 }
 
 // compareDemand notes whether the limit of an account is near, and whether it is short of units for all that is held.
-func (t *turn) compareDemand(a *account) {
+func (t *placements) compareDemand(a *account) {
 	a.tally.freeAtStart = a.tally.ledger.Available(t.now, core.ClassNodeCritical, a.tally.demand)
 	if a.tally.unlimited {
 		return
@@ -57,7 +57,7 @@ func (t *turn) compareDemand(a *account) {
 
 // foresee adds up what pods will cost that still stand on nodes which are being replaced, if each goes to a node of its
 // own.
-func (t *turn) foresee() {
+func (t *placements) foresee() {
 	fleet := &t.engine.nodes
 	if fleet.leavesBefore.IsZero() {
 		return
@@ -82,14 +82,9 @@ func (t *turn) foresee() {
 	}
 }
 
-// comeSoon reports whether an account gets that many more units soon.
-func (t *turn) comeSoon(a *account, units core.Units) bool {
-	return !a.tally.ledger.Expected(t.now, units).To.After(t.now.Add(soonEnough))
-}
-
 // followsImage reports whether the pods of a candidate go where their image is: near a limit, and where an image was
 // brought ahead for a pod that moves.
-func (t *turn) followsImage(c *candidate) bool {
+func (t *placements) followsImage(c *candidate) bool {
 	if c.Follow == nil || c.Pinned || c.Whole {
 		return false
 	}
@@ -130,7 +125,7 @@ const scarceRefill = 5 * time.Minute
 const soonEnough = time.Minute
 
 // narrow puts workloads on fewer nodes if an account cannot soon pay for more.
-func (t *turn) narrow(following []*candidate) {
+func (t *placements) narrow(following []*candidate) {
 	for _, a := range t.engine.listAccounts() {
 		if !a.tally.near || !a.tally.usable {
 			continue
@@ -161,7 +156,7 @@ func unitsForEnoughNodes(a *account, line []*candidate) (units core.Units) {
 }
 
 // widen spreads workloads over more nodes until a limit would come near. Those on the fewest nodes go first.
-func (t *turn) widen(line []*candidate) {
+func (t *placements) widen(line []*candidate) {
 	for len(line) > 0 {
 		fewest := math.MaxInt
 		for _, c := range line {
@@ -179,7 +174,7 @@ func (t *turn) widen(line []*candidate) {
 
 // widenOne gives a workload one more node. It returns false if there are no more pods or nodes, or if a limit would
 // come near.
-func (t *turn) widenOne(c *candidate) bool {
+func (t *placements) widenOne(c *candidate) bool {
 	s := c.seats
 	if s.targetNodes >= min(s.placed+s.toPlace, s.nodesUsed+s.nodesWithRoom.nodes) || t.limitNear(c) {
 		return false
@@ -199,7 +194,7 @@ func (t *turn) widenOne(c *candidate) bool {
 }
 
 // limitNear reports whether a limit of the candidate is near with the present demand.
-func (t *turn) limitNear(c *candidate) bool {
+func (t *placements) limitNear(c *candidate) bool {
 	return slices.ContainsFunc(c.accounts, func(a *account) bool {
 		free, limit := a.tally.freeAtStart, a.tally.ledger.Limit()
 		switch {
@@ -214,7 +209,7 @@ func (t *turn) limitNear(c *candidate) bool {
 
 // rollbackFollows reports whether pods of a rollback follow their image. They do not if an account has no usable
 // reading: then nobody knows whether a pull would be served, and a refused one waits longer.
-func (t *turn) rollbackFollows(c *candidate) bool {
+func (t *placements) rollbackFollows(c *candidate) bool {
 	return c.seats != nil && !slices.ContainsFunc(c.accounts, func(a *account) bool {
 		return a.tally.near && !a.tally.usable && !a.tally.ledger.Refused(t.now)
 	})
@@ -225,7 +220,7 @@ func (t *turn) rollbackFollows(c *candidate) bool {
 //
 // Example: 10 pods, 2 nodes wanted, one node has the image and room for all. 5 pods go there, and 5 wait until the
 // units pay for a second node, ten minutes at most.
-func (t *turn) grantSeat(c *candidate) (core.Units, bool) {
+func (t *placements) grantSeat(c *candidate) (core.Units, bool) {
 	s := c.seats
 	missingNodes := s.minNodes - s.nodesUsed
 	if s.full {
@@ -281,7 +276,7 @@ func (t *turn) grantSeat(c *candidate) (core.Units, bool) {
 }
 
 // paysForSpread reports whether units are left to put a workload on more nodes than it needs.
-func (t *turn) paysForSpread(c *candidate) bool {
+func (t *placements) paysForSpread(c *candidate) bool {
 	return c.seats.nodesUsed < c.seats.targetNodes && !c.seats.full && t.affordsPull(c)
 }
 
@@ -289,7 +284,7 @@ func (t *turn) paysForSpread(c *candidate) bool {
 const secondNodeWithin = 10 * time.Minute
 
 // mayWaitForAnother reports whether the workload may still wait for its second node.
-func (t *turn) mayWaitForAnother(c *candidate) bool {
+func (t *placements) mayWaitForAnother(c *candidate) bool {
 	since := noTime
 	for i := range c.uses {
 		if !c.uses[i].paced {
@@ -310,7 +305,7 @@ func (t *turn) mayWaitForAnother(c *candidate) bool {
 }
 
 // releaseTo releases one pod to a node where it causes no pull. It returns false if there is no such node.
-func (t *turn) releaseTo(c *candidate, seat *seat) bool {
+func (t *placements) releaseTo(c *candidate, seat *seat) bool {
 	if seat == nil {
 		return false
 	}
@@ -321,7 +316,7 @@ func (t *turn) releaseTo(c *candidate, seat *seat) bool {
 }
 
 // grantPullingSeat releases one pod to a node that will pull its images, if there are units for that.
-func (t *turn) grantPullingSeat(c *candidate) (core.Units, bool) {
+func (t *placements) grantPullingSeat(c *candidate) (core.Units, bool) {
 	if len(c.accounts) == 1 && c.accounts[0].tally.blocked { // no node would change that
 		c.blockedOn, c.reason = c.accounts[0].ID, t.whyShort(c, c.accounts[0], 1)
 		return 0, false
@@ -339,7 +334,7 @@ func (t *turn) grantPullingSeat(c *candidate) (core.Units, bool) {
 
 // grantWarmSeat releases one pod to a node that has its images, even while pulls fail. It returns false if no such
 // node has room.
-func (t *turn) grantWarmSeat(c *candidate) bool {
+func (t *placements) grantWarmSeat(c *candidate) bool {
 	s := c.seats
 	if s == nil || t.mayGo(c) <= 0 {
 		return false
@@ -364,7 +359,7 @@ func (t *turn) grantWarmSeat(c *candidate) bool {
 
 // repair releases all pods of a candidate, which replace lost ones. Near a limit they go where their image is. If no
 // such node has room, a few nodes pull for all: 8 pods then need 2 pulls instead of 8.
-func (t *turn) repair(c *candidate) {
+func (t *placements) repair(c *candidate) {
 	for c.seats != nil && t.releasable(c) > 0 {
 		next := c.seats.repairSeat(t.repairTakesNewNode(c))
 		if next == nil {
@@ -381,7 +376,7 @@ func (t *turn) repair(c *candidate) {
 
 // repairTakesNewNode reports whether the next repair should go to a node without pods of its workload. A second node
 // is worth a pull that may be refused, more nodes only if there are units.
-func (t *turn) repairTakesNewNode(c *candidate) bool {
+func (t *placements) repairTakesNewNode(c *candidate) bool {
 	if c.seats.nodesUsed >= c.seats.targetNodes {
 		return false
 	}
@@ -390,7 +385,7 @@ func (t *turn) repairTakesNewNode(c *candidate) bool {
 
 // mayPull reports whether the registry may serve a pull, going by the last readings alone. Reservations do not count
 // here: they may be more than the registry charges.
-func (t *turn) mayPull(c *candidate) bool {
+func (t *placements) mayPull(c *candidate) bool {
 	return !slices.ContainsFunc(c.accounts, func(a *account) bool {
 		account := a.tally.ledger.Books(t.now, a.tally.demand)
 		return !account.Unlimited && account.Remaining <= 0
@@ -398,7 +393,7 @@ func (t *turn) mayPull(c *candidate) bool {
 }
 
 // priceSeat sets the node that the next pod goes to, and what its pulls cost there.
-func (t *turn) priceSeat(c *candidate, seat *seat) {
+func (t *placements) priceSeat(c *candidate, seat *seat) {
 	c.nextSeat, c.seatCost = seat, c.seatCost[:0]
 	for _, pull := range t.engine.newPulls(c.group, seat.node) {
 		if pull.Units > 0 {

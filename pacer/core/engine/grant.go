@@ -10,40 +10,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// grant releases one pod of a candidate, or all pods of a group that must go together. If it cannot, it notes the
-// Reason, and the units that candidates behind this one must leave.
-func (t *turn) grant(c *candidate) (core.Units, bool) {
-	if reason, account := t.stoppedBy(c); reason != "" && !c.ignoresBreaker(reason) {
-		if reason == core.BreakerOpen && t.grantWarmSeat(c) {
-			return 0, true
-		}
-		c.reason, c.blockedOn = reason, account
-		return 0, false
-	}
-	if c.wave.places-c.granted <= 0 {
-		c.reason = c.wave.reason
-		return 0, false
-	}
-	if t.waitsForSeeds(c) || len(c.peerImages) > 0 && t.podsFromPeers(c) == 0 {
-		c.reason = core.Seeding
-		return 0, false
-	}
-	t.updateRoom(c)
-	if i := slices.IndexFunc(c.accounts, func(a *account) bool { return a.Paused }); i >= 0 && c.hasFreePull() {
-		c.blockedOn, c.reason = c.accounts[i].ID, core.Paused
-		return 0, false
-	}
-	switch {
-	case c.Pinned:
-		return t.grantNode(c)
-	case c.Whole:
-		return t.pay(c, t.releasable(c))
-	case c.seats != nil && !c.noSeats:
-		return t.grantSeat(c)
-	}
-	return t.pay(c, t.podsAtOnce(c))
-}
-
 // ignoresBreaker reports whether a candidate goes although a breaker stops others. A rollback does. So does a pod that
 // a person put first, if only its own revision is paused.
 func (c *candidate) ignoresBreaker(reason core.Reason) bool {
@@ -51,7 +17,7 @@ func (c *candidate) ignoresBreaker(reason core.Reason) bool {
 }
 
 // pay releases n pods if all their accounts have the units.
-func (t *turn) pay(c *candidate, n int) (core.Units, bool) {
+func (t *payments) pay(c *candidate, n int) (core.Units, bool) {
 	var sum core.Units
 	short := false
 	reason, class := core.Budget, t.unitClass(c)
@@ -87,7 +53,7 @@ func (t *turn) pay(c *candidate, n int) (core.Units, bool) {
 }
 
 // payFrom reports whether one account lets a candidate go for that many units, and the Reason for it.
-func (t *turn) payFrom(c *candidate, a *account, class core.Class, units core.Units) (core.Reason, bool) {
+func (t *payments) payFrom(c *candidate, a *account, class core.Class, units core.Units) (core.Reason, bool) {
 	switch {
 	case a.Paused:
 		return "", false
@@ -108,12 +74,12 @@ func (t *turn) payFrom(c *candidate, a *account, class core.Class, units core.Un
 }
 
 // triesWithoutUnits reports whether a pod goes to an account where only trying tells whether there is a unit.
-func (t *turn) triesWithoutUnits(a *account, class core.Class, units core.Units) bool {
+func (t *payments) triesWithoutUnits(a *account, class core.Class, units core.Units) bool {
 	return a.tally.used == 0 && t.freeFor(a, class, units) < units && t.mayDrip(a, units)
 }
 
 // whyShort is the Reason of a hold on an account without enough units.
-func (t *turn) whyShort(c *candidate, a *account, units core.Units) core.Reason {
+func (t *payments) whyShort(c *candidate, a *account, units core.Units) core.Reason {
 	grade := a.tally.ledger.Grade(t.now)
 	switch {
 	case a.Paused:
@@ -133,7 +99,7 @@ func (t *turn) whyShort(c *candidate, a *account, units core.Units) core.Reason 
 }
 
 // podsAtOnce returns how many pods to release together: all if they cost nothing, else one.
-func (t *turn) podsAtOnce(c *candidate) int {
+func (t *payments) podsAtOnce(c *candidate) int {
 	n := t.mayGo(c)
 	if len(c.peerImages) > 0 {
 		n = min(n, t.podsFromPeers(c))
@@ -151,7 +117,7 @@ func (t *turn) podsAtOnce(c *candidate) int {
 //
 // Example: an image may cost 1 or 2 units, and others take each unit as soon as it comes back. There are never 2 at
 // once. Once 2 are overdue, 1 is enough.
-func (t *turn) leastFree(c *candidate, a *account, units core.Units) core.Units {
+func (t *payments) leastFree(c *candidate, a *account, units core.Units) core.Units {
 	var least core.Units
 	for _, charge := range c.charges {
 		switch {
@@ -176,14 +142,14 @@ func (t *turn) leastFree(c *candidate, a *account, units core.Units) core.Units 
 }
 
 // affordsPull reports whether a candidate may have one more pull without taking units from others.
-func (t *turn) affordsPull(c *candidate) bool {
+func (t *payments) affordsPull(c *candidate) bool {
 	return !slices.ContainsFunc(c.charges, func(a charge) bool {
 		return a.account.tally.blocked || !a.account.tally.unlimited && t.free(a.account, t.unitClass(c)) < a.Price
 	})
 }
 
 // releaseThese releases the given pods, and names them in the decision.
-func (t *turn) releaseThese(c *candidate, pods []*pod, reason core.Reason) {
+func (t *payments) releaseThese(c *candidate, pods []*pod, reason core.Reason) {
 	if c.Pinned {
 		t.priceNodes(c, pods)
 	}
@@ -203,7 +169,7 @@ func ids(pods []*pod) []core.PodID {
 
 // stoppedBy returns why a breaker stops a candidate, and the account that the breaker belongs to. An empty Reason
 // means that none does. A breaker that tries one pod lets a single release pass.
-func (t *turn) stoppedBy(c *candidate) (core.Reason, core.AccountID) {
+func (t *payments) stoppedBy(c *candidate) (core.Reason, core.AccountID) {
 	if t.revisionStops(c.revision) {
 		return core.ImageFailing, ""
 	}
@@ -222,7 +188,7 @@ func (t *turn) stoppedBy(c *candidate) (core.Reason, core.AccountID) {
 }
 
 // revisionStops reports whether the breaker of a revision lets no pod of it go now.
-func (t *turn) revisionStops(r *revision) bool {
+func (t *payments) revisionStops(r *revision) bool {
 	if r.breakerNow.Closed() {
 		return false
 	}
@@ -234,7 +200,7 @@ func (t *turn) revisionStops(r *revision) bool {
 
 // accountStops reports whether the breaker of an account lets no pod go now. On a contested account throttling is
 // normal, and stops nobody.
-func (t *turn) accountStops(a *account) bool {
+func (t *payments) accountStops(a *account) bool {
 	breaker := &a.tally.breaker
 	if breaker.Closed() || a.tally.contested && breaker.Cause.Class == feedback.Throttled {
 		return false
@@ -246,7 +212,7 @@ func (t *turn) accountStops(a *account) bool {
 }
 
 // noteTrial notes that the released pod is the one that open breakers try.
-func (t *turn) noteTrial(c *candidate) {
+func (t *payments) noteTrial(c *candidate) {
 	if !c.revision.breakerNow.Closed() {
 		t.triedRevisions[c.revision.name] = true
 	}
@@ -265,14 +231,14 @@ func (t *turn) noteTrial(c *candidate) {
 
 // outOfReach reports whether a breaker stops a candidate for another reason than the limit. Then even pods that
 // cannot wait for units must wait.
-func (t *turn) outOfReach(c *candidate) bool {
+func (t *payments) outOfReach(c *candidate) bool {
 	reason, account := t.stoppedBy(c)
 	return reason == core.ImageFailing || reason != "" && t.engine.accounts[account].tally.breaker.Cause.Class != feedback.Throttled
 }
 
 // releaseExpired releases what is held for too long: all such nodes, and as many such pods as may go without units. A
 // node may run other things than what the limit keeps from it.
-func (t *turn) releaseExpired(c *candidate) {
+func (t *payments) releaseExpired(c *candidate) {
 	if !c.holdsEnded(t.now) || t.releasable(c) <= 0 {
 		return
 	}
@@ -301,7 +267,7 @@ func (t *turn) releaseExpired(c *candidate) {
 
 // releaseHopeless releases pods that wait for hopeless accounts, which never catch up with demand. They go one by
 // one, as units refill.
-func (t *turn) releaseHopeless(c *candidate) {
+func (t *payments) releaseHopeless(c *candidate) {
 	if !t.waitsInVain(c) {
 		return
 	}
@@ -322,7 +288,7 @@ func (t *turn) releaseHopeless(c *candidate) {
 }
 
 // waitsInVain reports whether all accounts of a candidate are hopeless, and each may let one more pod go.
-func (t *turn) waitsInVain(c *candidate) bool {
+func (t *payments) waitsInVain(c *candidate) bool {
 	if c.Paused || c.Pinned || len(c.accounts) == 0 {
 		return false
 	}
@@ -336,7 +302,7 @@ func (t *turn) waitsInVain(c *candidate) bool {
 
 // mayDrip reports whether a pod may go without units. If the registry refused the last one that did, the next waits
 // until there are units, or for a whole window. On a contested account it does not wait for that.
-func (t *turn) mayDrip(a *account, units core.Units) bool {
+func (t *payments) mayDrip(a *account, units core.Units) bool {
 	if a.tally.dripped || t.now.Before(a.nextDrip) {
 		return false
 	}
@@ -350,7 +316,7 @@ func (t *turn) mayDrip(a *account, units core.Units) bool {
 
 // dripOne marks the accounts of one more pod as dripped. It returns false if one of them cannot let a pod go without
 // units now.
-func (t *turn) dripOne(c *candidate) bool {
+func (t *payments) dripOne(c *candidate) bool {
 	var accounts []*account
 	for _, charge := range c.charges {
 		a := charge.account
@@ -366,4 +332,40 @@ func (t *turn) dripOne(c *candidate) bool {
 		a.tally.dripped = true
 	}
 	return true
+}
+
+// unitClass returns the class in which a candidate gets its units.
+func (t *payments) unitClass(c *candidate) core.Class {
+	switch {
+	case len(c.firstInLine) > 0:
+		return core.ClassNodeCritical
+	case c.Pinned && !slices.ContainsFunc(c.held.pods, t.onNeededNode):
+		return classIdle
+	case c.Lane == LaneRollback:
+		return min(c.Class, core.ClassRollback)
+	}
+	return c.Class
+}
+
+// onNeededNode reports whether pods wait for room in the pool of a held node.
+func (t *payments) onNeededNode(p *pod) bool {
+	n := p.node.get()
+	return n != nil && t.neededNodes.has(n.index)
+}
+
+// comeSoon reports whether an account gets that many more units soon.
+func (t *payments) comeSoon(a *account, units core.Units) bool {
+	return !a.tally.ledger.Expected(t.now, units).To.After(t.now.Add(soonEnough))
+}
+
+// priceNodes sets the held nodes that go next, and what they may cost.
+func (t *payments) priceNodes(c *candidate, nodes []*pod) {
+	c.heldNodes.next, c.heldNodes.cost = nodes, nil
+	for _, p := range nodes {
+		for _, pull := range t.engine.newPulls(c.group, p.node.get()) {
+			if pull.Units > 0 {
+				c.heldNodes.cost = addCost(c.heldNodes.cost, Cost{pull.Account, pull.Units})
+			}
+		}
+	}
 }

@@ -23,7 +23,7 @@ type firstPulls struct {
 }
 
 // firstPullsOf finds out how far an image is.
-func (t *turn) firstPullsOf(image core.Image) *firstPulls {
+func (t *payments) firstPullsOf(image core.Image) *firstPulls {
 	if s := t.firstPulls[image]; s != nil {
 		return s
 	}
@@ -58,7 +58,7 @@ func (t *turn) firstPullsOf(image core.Image) *firstPulls {
 
 // findSeeds finds the images that one node should pull first, so that it serves them to the others. That saves pulls if
 // an account has not the units for all nodes. Images that nodes serve already go to some nodes at a time.
-func (t *turn) findSeeds(c *candidate) {
+func (t *payments) findSeeds(c *candidate) {
 	var seeds []core.Image
 	for i := range c.charges {
 		charge, a := &c.charges[i], c.charges[i].account
@@ -89,7 +89,7 @@ func (t *turn) findSeeds(c *candidate) {
 }
 
 // waitsForSeeds reports whether the images that a candidate lacks are on their way to a node that will serve them.
-func (t *turn) waitsForSeeds(c *candidate) bool {
+func (t *payments) waitsForSeeds(c *candidate) bool {
 	if len(c.seedImages) == 0 {
 		return false
 	}
@@ -117,7 +117,7 @@ const pullsPerSource = 8
 const unprovenPulls = 2 * pullsPerSource
 
 // podsFromPeers returns how many more pods of a candidate may get its images from other nodes now.
-func (t *turn) podsFromPeers(c *candidate) int {
+func (t *payments) podsFromPeers(c *candidate) int {
 	room := math.MaxInt
 	for i := range c.charges {
 		image, a := c.charges[i].Image, c.charges[i].account
@@ -135,7 +135,7 @@ func (t *turn) podsFromPeers(c *candidate) int {
 
 // neededAtOnce returns the held nodes that pods wait for, and that lack an image which nobody pulls yet and the registry
 // will not give soon. Let them go: the pods there get their own images mostly from other nodes, and would wait with them.
-func (t *turn) neededAtOnce(c *candidate) []*pod {
+func (t *payments) neededAtOnce(c *candidate) []*pod {
 	return slices.DeleteFunc(c.heldNodes.oldestFirst(), func(p *pod) bool {
 		n := p.node.get()
 		return !t.neededNodes.has(n.index) || !slices.ContainsFunc(t.engine.newPulls(c.group, n), func(pull Pull) bool { return t.pullsInVain(c, pull) })
@@ -143,7 +143,7 @@ func (t *turn) neededAtOnce(c *candidate) []*pod {
 }
 
 // pullsInVain reports whether no node pulls an image yet that others would serve, and the account cannot soon pay for it.
-func (t *turn) pullsInVain(c *candidate, pull Pull) bool {
+func (t *payments) pullsInVain(c *candidate, pull Pull) bool {
 	a := t.engine.accounts[pull.Account]
 	if !a.ledger.Shares() || a.Paused || a.tally.unlimited {
 		return false
@@ -156,7 +156,7 @@ func (t *turn) pullsInVain(c *candidate, pull Pull) bool {
 }
 
 // notePulls counts released pods that pull an image which other nodes will get from theirs.
-func (t *turn) notePulls(c *candidate, pods int) {
+func (t *payments) notePulls(c *candidate, pods int) {
 	for i := range c.charges {
 		image := c.charges[i].Image
 		if spreads := slices.Contains(c.peerImages, image); spreads || slices.Contains(c.seedImages, image) {

@@ -72,7 +72,7 @@ func (l *heldNodes) oldestFirst() []*pod {
 
 // grantNode releases the next held node whose accounts have the units. A node that waits for one egress group does not
 // stop those of another.
-func (t *turn) grantNode(c *candidate) (core.Units, bool) {
+func (t *placements) grantNode(c *candidate) (core.Units, bool) {
 	if len(c.firstInLine) > 0 {
 		t.priceNodes(c, c.firstInLine[:1])
 		units, ok := t.pay(c, 1)
@@ -99,7 +99,7 @@ func (t *turn) grantNode(c *candidate) (core.Units, bool) {
 
 // mayPullAhead reports whether images may go to nodes before pods need them. Each workload first gets one such node,
 // since a release needs that.
-func (t *turn) mayPullAhead(c *candidate) bool {
+func (t *placements) mayPullAhead(c *candidate) bool {
 	if t.firstNodesOnly && t.onSomeNode(c) {
 		return false
 	}
@@ -107,14 +107,14 @@ func (t *turn) mayPullAhead(c *candidate) bool {
 }
 
 // onSomeNode reports whether a node has the images of a candidate or gets them.
-func (t *turn) onSomeNode(c *candidate) bool {
+func (t *placements) onSomeNode(c *candidate) bool {
 	has := t.engine.nodesWithImages(nil, c.group, t.engine.uses(c.group), true)
 	return c.granted > 0 || slices.ContainsFunc(has, func(w uint64) bool { return w != 0 })
 }
 
 // leavesEnough reports whether the accounts keep enough for rollouts and scale-ups under way, whose pods are still to
 // be created.
-func (t *turn) leavesEnough(c *candidate) bool {
+func (t *placements) leavesEnough(c *candidate) bool {
 	for _, a := range c.accounts {
 		if !a.tally.unlimited && t.free(a, c.Class) <= t.unitsToCome(a) {
 			c.blockedOn, c.reason = a.ID, core.WaitingForBudget
@@ -126,7 +126,7 @@ func (t *turn) leavesEnough(c *candidate) bool {
 
 // unitsToCome returns what these pods may need of an account. It is counted once a turn, when all others had their
 // units.
-func (t *turn) unitsToCome(a *account) core.Units {
+func (t *placements) unitsToCome(a *account) core.Units {
 	if a.tally.toComeKnown {
 		return a.tally.unitsToCome
 	}
@@ -152,20 +152,8 @@ func (t *turn) unitsToCome(a *account) core.Units {
 	return a.tally.unitsToCome
 }
 
-// priceNodes sets the held nodes that go next, and what they may cost.
-func (t *turn) priceNodes(c *candidate, nodes []*pod) {
-	c.heldNodes.next, c.heldNodes.cost = nodes, nil
-	for _, p := range nodes {
-		for _, pull := range t.engine.newPulls(c.group, p.node.get()) {
-			if pull.Units > 0 {
-				c.heldNodes.cost = addCost(c.heldNodes.cost, Cost{pull.Account, pull.Units})
-			}
-		}
-	}
-}
-
 // releaseWarmNodes releases the held nodes that need no pull.
-func (t *turn) releaseWarmNodes(c *candidate) {
+func (t *placements) releaseWarmNodes(c *candidate) {
 	warm := slices.DeleteFunc(c.heldNodes.oldestFirst(), func(p *pod) bool { return len(t.engine.newPulls(c.group, p.node.get())) > 0 })
 	if len(warm) > 0 && t.releasable(c) >= len(warm) {
 		t.releaseThese(c, warm, c.freeReason())
@@ -173,7 +161,7 @@ func (t *turn) releaseWarmNodes(c *candidate) {
 }
 
 // dripNode releases a held node without units, if its accounts let another one go now.
-func (t *turn) dripNode(c *candidate, p *pod) {
+func (t *placements) dripNode(c *candidate, p *pod) {
 	pulls := t.engine.newPulls(c.group, p.node.get())
 	for _, pull := range pulls {
 		if a := t.engine.accounts[pull.Account]; !a.tally.unlimited && !t.mayDrip(a, pull.Units) {
@@ -188,7 +176,7 @@ func (t *turn) dripNode(c *candidate, p *pod) {
 
 // releaseHopelessNodes releases a held node whose units will not come before its hold ends: waiting would only cost
 // time. Such nodes go one at each refill from the start, and not all at once when their holds end.
-func (t *turn) releaseHopelessNodes(c *candidate) {
+func (t *placements) releaseHopelessNodes(c *candidate) {
 	if !c.Pinned || c.Paused {
 		return
 	}

@@ -62,7 +62,7 @@ type nodeGoal struct {
 }
 
 // seatsFor finds the seats of a group for that many more pods. The next call for the group overwrites the result.
-func (t *turn) seatsFor(g *group, pods int) *seats {
+func (t *placements) seatsFor(g *group, pods int) *seats {
 	if g.seats == nil {
 		g.seats = &seats{}
 	}

@@ -11,8 +11,17 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// turn makes one decision: who waits, who goes, and what is left of each account. Each is made anew.
-type turn struct {
+// turn makes one decision: who comes first, and why the others wait. Each is made anew.
+type turn struct{ placements }
+
+// placements is the part of a turn that chooses nodes for pods, and releases new nodes.
+type placements struct{ payments }
+
+// payments is the part of a turn that gives units out, or says why there are none.
+type payments struct{ draft }
+
+// draft is the decision as it is written: who waits, who goes, and what is left of each account.
+type draft struct {
 	engine         *Engine
 	now            time.Time
 	moreAt         time.Time       // when more pods may go without an event; zero: not known
@@ -174,7 +183,7 @@ func (t *turn) newCandidate(g *group) *candidate {
 
 // releasable returns how many pods may go at all. Pods with another owner's gate may not, and none may right after a
 // refused release.
-func (t *turn) releasable(c *candidate) int {
+func (t *draft) releasable(c *candidate) int {
 	if t.now.Before(c.refusedUntil) {
 		return 0
 	}
@@ -182,10 +191,10 @@ func (t *turn) releasable(c *candidate) int {
 }
 
 // mayGo is releasable within the wave.
-func (t *turn) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.places-c.granted) }
+func (t *draft) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.places-c.granted) }
 
 // addDemand adds the cost of a candidate to the demand of its accounts, or takes it off again if times is -1.
-func (t *turn) addDemand(c *candidate, times core.Units) {
+func (t *draft) addDemand(c *candidate, times core.Units) {
 	for i := range c.charges {
 		charge := &c.charges[i]
 		charge.account.tally.demand.Held += times * c.need(charge, c.stillHeld+max(c.More, 0))
@@ -193,7 +202,7 @@ func (t *turn) addDemand(c *candidate, times core.Units) {
 }
 
 // allowed returns what a class could spend when the turn began.
-func (t *turn) allowed(a *account, class core.Class) allowance {
+func (t *draft) allowed(a *account, class core.Class) allowance {
 	tally := &a.tally
 	for _, known := range tally.allowances {
 		if known.class == class {
@@ -207,12 +216,12 @@ func (t *turn) allowed(a *account, class core.Class) allowance {
 }
 
 // free returns what a class may still spend in this turn.
-func (t *turn) free(a *account, class core.Class) core.Units {
+func (t *draft) free(a *account, class core.Class) core.Units {
 	return t.allowed(a, class).units - a.tally.used
 }
 
 // freeFor is free for a pull of that price. A pull that could never fit beside the reserve may use the reserve.
-func (t *turn) freeFor(a *account, class core.Class, units core.Units) core.Units {
+func (t *draft) freeFor(a *account, class core.Class, units core.Units) core.Units {
 	if a.tally.usable && units > t.allowed(a, class).ceiling {
 		class = core.ClassNodeCritical
 	}
@@ -220,7 +229,7 @@ func (t *turn) freeFor(a *account, class core.Class, units core.Units) core.Unit
 }
 
 // release notes that n pods of a candidate go, and what they may cost.
-func (t *turn) release(c *candidate, n int, reason core.Reason) {
+func (t *draft) release(c *candidate, n int, reason core.Reason) {
 	if n <= 0 {
 		return
 	}
@@ -256,7 +265,7 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 // releaseIndex returns the index of the Release that the next pods of a candidate belong to, and adds one if needed.
 // Pods that go for the same Reason share a Release, unless they are named or have a place on another node. Held nodes
 // are always named.
-func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
+func (t *draft) releaseIndex(c *candidate, reason core.Reason) int {
 	if len(c.firstInLine) > 0 {
 		reason = core.Override
 	}
@@ -288,7 +297,7 @@ func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 }
 
 // updateRoom takes the pods that this turn released off the room that is left for a candidate.
-func (t *turn) updateRoom(c *candidate) {
+func (t *draft) updateRoom(c *candidate) {
 	if !t.engine.growing || !c.grows() {
 		return
 	}
@@ -306,13 +315,13 @@ const (
 )
 
 // wakeAt asks for a decision at a time when more pods may go.
-func (t *turn) wakeAt(when time.Time) {
+func (t *draft) wakeAt(when time.Time) {
 	t.moreAt = quota.Earlier(t.moreAt, when)
 	t.lookAgain(when)
 }
 
 // lookAgain asks for a decision at a time when more may be known.
-func (t *turn) lookAgain(when time.Time) {
+func (t *draft) lookAgain(when time.Time) {
 	t.decision.Wake = quota.Earlier(t.decision.Wake, quota.Later(t.now.Add(minSleep), when))
 }
 

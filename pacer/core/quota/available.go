@@ -17,7 +17,7 @@ type Demand struct {
 
 // Available returns what a class may spend now: [math.MaxInt64]/2 on an unlimited account, zero or less where nothing
 // may be granted.
-func (l *Ledger) Available(now time.Time, class core.Class, d Demand) core.Units {
+func (l *supply) Available(now time.Time, class core.Class, d Demand) core.Units {
 	if !l.Unlimited(now) && !l.readingLost(now) && l.outlived(now) {
 		return 0
 	}
@@ -25,7 +25,7 @@ func (l *Ledger) Available(now time.Time, class core.Class, d Demand) core.Units
 }
 
 // freeByLastReading returns what a class could spend if the last reading still held, however old it is.
-func (l *Ledger) freeByLastReading(now time.Time, class core.Class, d Demand) core.Units {
+func (l *supply) freeByLastReading(now time.Time, class core.Class, d Demand) core.Units {
 	if l.Unlimited(now) {
 		return math.MaxInt64 / 2
 	}
@@ -41,7 +41,7 @@ func (l *Ledger) freeByLastReading(now time.Time, class core.Class, d Demand) co
 func leavesReserve(class core.Class) bool { return class > core.ClassRollout }
 
 // rollbackReserve returns what a class leaves for rollbacks: at most half of the limit, so that the class can go on.
-func (l *Ledger) rollbackReserve(class core.Class, d Demand) core.Units {
+func (l *supply) rollbackReserve(class core.Class, d Demand) core.Units {
 	if !l.settings.RollbackReserve || !leavesReserve(class) {
 		return 0
 	}
@@ -57,7 +57,7 @@ func (s Settings) Reserve(class core.Class, limit core.Units) core.Units {
 }
 
 // free returns what may be spent now if a reserve is kept.
-func (l *Ledger) free(now time.Time, reserve core.Units) core.Units {
+func (l *supply) free(now time.Time, reserve core.Units) core.Units {
 	reserved, ungated, open := l.sums.reserved, l.sums.ungated, l.sums.open
 	var free core.Units
 	switch f := l.settings.Fixed; {
@@ -81,7 +81,7 @@ func (l *Ledger) free(now time.Time, reserve core.Units) core.Units {
 // freeOfReading returns what the last reading leaves to this cluster, before the reserve is subtracted. An example:
 // 60 remain, 12 are reserved and 3 ungated, so 45 are free. The reserve comes off before our share is taken, so that
 // each cluster that shares the account keeps as much of it.
-func (l *Ledger) freeOfReading(now time.Time, reserve, reserved, ungated core.Units) core.Units {
+func (l *supply) freeOfReading(now time.Time, reserve, reserved, ungated core.Units) core.Units {
 	var forOthers core.Units
 	if l.patient(now) {
 		forOthers = l.margin(now)
@@ -95,17 +95,17 @@ func (l *Ledger) freeOfReading(now time.Time, reserve, reserved, ungated core.Un
 }
 
 // fractional reports whether this cluster may take only a part of the account.
-func (l *Ledger) fractional() bool { return l.settings.Fraction > 0 && l.settings.Fraction < 1 }
+func (l *supply) fractional() bool { return l.settings.Fraction > 0 && l.settings.Fraction < 1 }
 
 // countedHere reports whether the limit is counted here and not read. Our fraction is then one of the limit, because
 // nobody says what remains.
-func (l *Ledger) countedHere(now time.Time) bool {
+func (l *supply) countedHere(now time.Time) bool {
 	return l.settings.Fixed != nil || l.readingLost(now)
 }
 
 // share returns the part of the remaining units that this cluster may take at a reading. What the other clusters do
 // not take of theirs is there again at the next reading.
-func (l *Ledger) share(remaining core.Units) core.Units {
+func (l *supply) share(remaining core.Units) core.Units {
 	remaining -= l.settings.Guard
 	if l.fractional() && remaining > 0 {
 		return fraction(l.settings.Fraction, remaining)
@@ -114,14 +114,14 @@ func (l *Ledger) share(remaining core.Units) core.Units {
 }
 
 // Ceiling returns the most that this cluster can ever be given at once.
-func (l *Ledger) Ceiling() core.Units { return max(1, l.ceiling(0)) }
+func (l *supply) Ceiling() core.Units { return max(1, l.ceiling(0)) }
 
 // Most returns the most that a class can ever be given at once: the ceiling less the reserves that it leaves.
-func (l *Ledger) Most(class core.Class, d Demand) core.Units {
+func (l *supply) Most(class core.Class, d Demand) core.Units {
 	return l.ceiling(l.rollbackReserve(class, d) + l.settings.Reserve(class, l.Limit()))
 }
 
-func (l *Ledger) ceiling(reserve core.Units) core.Units {
+func (l *supply) ceiling(reserve core.Units) core.Units {
 	if l.settings.Fixed != nil {
 		return l.perWindow(true) - reserve
 	}
@@ -129,7 +129,7 @@ func (l *Ledger) ceiling(reserve core.Units) core.Units {
 }
 
 // perWindow returns what this cluster can be given in a window.
-func (l *Ledger) perWindow(countedHere bool) core.Units {
+func (l *supply) perWindow(countedHere bool) core.Units {
 	units := l.Limit()
 	if l.fractional() && countedHere {
 		units = fraction(l.settings.Fraction, units)
@@ -143,7 +143,7 @@ func (l *Ledger) perWindow(countedHere bool) core.Units {
 // capped bounds the free units by what this cluster may take in a window. Clusters that share an account do not see
 // each other's grants, and may grant on old readings. If their caps add up to the limit they stay within it all the
 // same, because none takes more than its cap in any window.
-func (l *Ledger) capped(now time.Time, free, open core.Units) core.Units {
+func (l *supply) capped(now time.Time, free, open core.Units) core.Units {
 	countedHere := l.countedHere(now)
 	if l.settings.MaxPerWindow <= 0 && !(l.fractional() && countedHere) {
 		return free
@@ -175,7 +175,7 @@ func (r Range) IsZero() bool { return r.From.IsZero() && r.To.IsZero() }
 // Expected returns when so many more units than now may be free. It is a range because we do not know how the
 // registry counts, nor when others took their units. It depends on readings and pulls only, so the answer stands
 // until one of them brings something new. Zero: nothing is missing, or nothing is known.
-func (l *Ledger) Expected(now time.Time, missing core.Units) Range {
+func (l *supply) Expected(now time.Time, missing core.Units) Range {
 	window, limit := l.Window(), l.Limit()
 	if missing <= 0 || window <= 0 || l.notLimited(now) {
 		return Range{}
@@ -196,11 +196,11 @@ func (l *Ledger) Expected(now time.Time, missing core.Units) Range {
 	return Range{From: Later(from, now), To: Later(to, now)}
 }
 
-func (l *Ledger) notLimited(now time.Time) bool { return l.Limit() <= 0 || l.Unlimited(now) }
+func (l *supply) notLimited(now time.Time) bool { return l.Limit() <= 0 || l.Unlimited(now) }
 
 // whenReturned returns when a rolling window will have given back so many units. Our own leave it one by one, as the
 // log says. All others do so within one window.
-func (l *Ledger) whenReturned(now time.Time, units core.Units) time.Time {
+func (l *supply) whenReturned(now time.Time, units core.Units) time.Time {
 	window, countedAt := l.Window(), now
 	if !l.countedHere(now) {
 		countedAt = l.last.SentAt // what came back since is still missing, until it is read

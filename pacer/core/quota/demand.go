@@ -25,7 +25,7 @@ type wait struct {
 }
 
 // Asked notes whether anything waits for the account now. It is called before anything is granted.
-func (l *Ledger) Asked(now time.Time, waiting bool) {
+func (l *supply) Asked(now time.Time, waiting bool) {
 	w := &l.wait
 	unitsLeft := l.last != nil && l.last.Header.Remaining > l.margin(now)
 	switch {
@@ -39,28 +39,28 @@ func (l *Ledger) Asked(now time.Time, waiting bool) {
 }
 
 // Granted notes that something that had waited was released.
-func (l *Ledger) Granted(now time.Time) { l.wait.grantedAt = now }
+func (l *supply) Granted(now time.Time) { l.wait.grantedAt = now }
 
 // GrantedAt returns when something that had waited was last released. Zero: never.
-func (l *Ledger) GrantedAt() time.Time { return l.wait.grantedAt }
+func (l *supply) GrantedAt() time.Time { return l.wait.grantedAt }
 
 // stuckSince returns since when something waits and nothing was released.
 func (w wait) stuckSince() time.Time { return Later(w.since, w.grantedAt) }
 
 // patient reports whether the margin for others is kept, because nobody has waited for long.
-func (l *Ledger) patient(now time.Time) bool {
+func (l *supply) patient(now time.Time) bool {
 	return l.wait.since.IsZero() || now.Sub(l.wait.stuckSince()) < firstRefusal
 }
 
 // waitedForLong reports whether one pod may start with units that are kept for ungated pulls. Some of those may be in
 // back-off, and that takes hours if there are many. Without Pace the waiting pod would have asked by now.
-func (l *Ledger) waitedForLong(now time.Time) bool {
+func (l *supply) waitedForLong(now time.Time) bool {
 	return !l.wait.since.IsZero() && now.Sub(l.wait.stuckSince()) >= longestBackOff
 }
 
 // Overdue returns when so many units should have come back for the pod that waits. Zero: nothing waits, or others
 // take less than half of what comes back.
-func (l *Ledger) Overdue(units core.Units) time.Time {
+func (l *supply) Overdue(units core.Units) time.Time {
 	if l.wait.since.IsZero() || l.others.perSecond(l.Window())*l.Refill().Seconds() < 0.5 {
 		return time.Time{}
 	}
@@ -69,7 +69,7 @@ func (l *Ledger) Overdue(units core.Units) time.Time {
 
 // Contested reports whether others have taken every unit as soon as it came back, for more than a window. No reading
 // shows such units, so only a pod that tries may get one.
-func (l *Ledger) Contested(now time.Time) bool {
+func (l *supply) Contested(now time.Time) bool {
 	readingOK := l.settings.Fixed == nil && l.usable && l.Grade(now) == GradeOK
 	if !readingOK || l.Window() <= 0 || l.wait.emptyFrom.IsZero() {
 		return false
@@ -120,7 +120,7 @@ type Flow struct {
 
 // Watch takes in what all held pods may cost. It is called at least every few seconds while something waits for the
 // account.
-func (l *Ledger) Watch(now time.Time, held core.Units) {
+func (l *supply) Watch(now time.Time, held core.Units) {
 	f, length := &l.flow, max(l.Window(), minFlowStep)
 	if l.Window() <= 0 || l.Unlimited(now) || l.Opened(now) {
 		*f = flow{}
@@ -146,7 +146,7 @@ func (l *Ledger) Watch(now time.Time, held core.Units) {
 }
 
 // given returns what the account gives us in a span of time: what others leave of the limit, and at most our share.
-func (l *Ledger) given(now time.Time, span time.Duration) float64 {
+func (l *supply) given(now time.Time, span time.Duration) float64 {
 	windows := span.Seconds() / l.Window().Seconds()
 	leftByOthers := float64(l.Limit())*windows - l.others.perSecond(l.Window())*span.Seconds()
 	return max(0, min(leftByOthers, float64(l.perWindow(l.countedHere(now)))*windows))
@@ -178,10 +178,10 @@ func (f *flow) calm() bool {
 }
 
 // Hopeless reports whether more is asked of the account than waiting can bring.
-func (l *Ledger) Hopeless() bool { return !l.flow.hopelessSince.IsZero() }
+func (l *supply) Hopeless() bool { return !l.flow.hopelessSince.IsZero() }
 
 // Flow returns what is asked of the account and what it gives.
-func (l *Ledger) Flow() Flow {
+func (l *supply) Flow() Flow {
 	sum := Flow{Hopeless: l.flow.hopelessSince}
 	var asked, given float64
 	for _, s := range l.flow.steps {
@@ -193,3 +193,6 @@ func (l *Ledger) Flow() Flow {
 	}
 	return sum
 }
+
+// longGap returns how long a gap between two readings must be for units to come back and be taken again unseen.
+func (l *supply) longGap() time.Duration { return max(l.Window()/4, maxLag) }

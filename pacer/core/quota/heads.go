@@ -65,7 +65,7 @@ func (h *heads) mayCost() core.Units {
 }
 
 // WantsPair reports whether the next probe should be two HEADs in a row.
-func (l *Ledger) WantsPair() bool {
+func (l *learner) WantsPair() bool {
 	switch {
 	case l.settings.Fixed != nil || l.withoutLimit > 0:
 		return false
@@ -78,7 +78,7 @@ func (l *Ledger) WantsPair() bool {
 }
 
 // testHead takes in how far a reading fell below the last one, and how much of that nothing here explains.
-func (l *Ledger) testHead(obs Observation, fall, unexplained core.Units) {
+func (l *learner) testHead(obs Observation, fall, unexplained core.Units) {
 	h, apart := &l.heads, obs.SentAt.Sub(l.last.SentAt)
 	if apart > pairWithin || obs.Header.Source != l.last.Header.Source {
 		h.gap, h.gapFall = apart, unexplained
@@ -96,7 +96,7 @@ func (l *Ledger) testHead(obs Observation, fall, unexplained core.Units) {
 }
 
 // pairFell takes in a pair whose second HEAD showed less left.
-func (l *Ledger) pairFell(obs Observation, apart time.Duration, fall core.Units) {
+func (l *learner) pairFell(obs Observation, apart time.Duration, fall core.Units) {
 	h := &l.heads
 	h.pairs++
 	if fall > 0 && (h.cost == 0 || fall < h.cost) {
@@ -120,4 +120,4 @@ func (l *Ledger) pairFell(obs Observation, apart time.Duration, fall core.Units)
 }
 
 // Anew forgets what was found out about HEADs, because they are now sent in another way.
-func (l *Ledger) Anew() { l.heads = heads{} }
+func (l *learner) Anew() { l.heads = heads{} }

@@ -22,7 +22,7 @@ const (
 
 // checkIdentity finds readings that are not about our pulls: the registry names an address although we log in, or the
 // account stays full while we pull, or is empty all the time and the pulls succeed.
-func (l *Ledger) checkIdentity(obs Observation) {
+func (l *learner) checkIdentity(obs Observation) {
 	remaining := obs.Header.Remaining
 	striking := remaining == obs.Header.Limit || remaining == 0 && l.emptiedAtOnce(obs.SentAt)
 	switch {
@@ -40,7 +40,7 @@ func (l *Ledger) checkIdentity(obs Observation) {
 }
 
 // believeEmpty ends the doubt in an empty account: the registry has refused a pull.
-func (l *Ledger) believeEmpty() {
+func (l *learner) believeEmpty() {
 	if l.unmoved.remaining == 0 && l.mismatch == DoubtUnseen {
 		l.mismatch, l.unmoved = DoubtNone, unmoved{}
 	}
@@ -48,7 +48,7 @@ func (l *Ledger) believeEmpty() {
 
 // emptiedAtOnce reports whether more than half of the account was gone at once within the last window, and most of what
 // is gone was not spent here.
-func (l *Ledger) emptiedAtOnce(now time.Time) bool {
+func (l *learner) emptiedAtOnce(now time.Time) bool {
 	if shared := l.fractional() || l.settings.MaxPerWindow > 0; shared || l.others.leaptAt.IsZero() {
 		return false
 	}
@@ -57,7 +57,7 @@ func (l *Ledger) emptiedAtOnce(now time.Time) bool {
 
 // Unexplained reports whether pods wait because an account is said to be empty that was emptied at once. Others may have
 // taken it, or the registry is wrong. A pod that tries finds out.
-func (l *Ledger) Unexplained(now time.Time) bool {
+func (l *learner) Unexplained(now time.Time) bool {
 	readingOK := l.settings.Fixed == nil && l.usable && l.Grade(now) == GradeOK
 	if !readingOK || l.last.Header.Remaining > 0 || !l.emptiedAtOnce(now) {
 		return false
@@ -69,7 +69,7 @@ func (l *Ledger) Unexplained(now time.Time) bool {
 }
 
 // newlyCovered returns the units of pulls that this reading is the first to contain.
-func (l *Ledger) newlyCovered(obs Observation) core.Units {
+func (l *learner) newlyCovered(obs Observation) core.Units {
 	var units core.Units
 	for _, c := range l.closed() {
 		covered := !c.opened.Before(l.unmoved.since) && !obs.SentAt.Before(c.closed.Add(l.Lag()))
@@ -82,7 +82,7 @@ func (l *Ledger) newlyCovered(obs Observation) core.Units {
 
 // doubt returns why the readings may not be about our pulls. Besides a mismatch there is one more sign: pulls with a
 // login cost nothing, and no mirror was declared that would explain it.
-func (l *Ledger) doubt() Doubt {
+func (l *learner) doubt() Doubt {
 	explained := !l.credentials || l.settings.Mirrored || l.settings.Fixed != nil
 	if l.mismatch != DoubtNone || explained {
 		return l.mismatch

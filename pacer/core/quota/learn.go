@@ -9,13 +9,13 @@ import (
 
 // Repeats reports whether an answer tells nothing new: it says what the last one said, and no pull waits to be seen
 // in it.
-func (l *Ledger) Repeats(obs Observation) bool {
+func (l *learner) Repeats(obs Observation) bool {
 	sameAnswer := l.usable && obs.Header == l.last.Header && obs.Status == l.last.Status
 	return sameAnswer && l.sums.closedClaims == 0
 }
 
 // Read takes in the outcome of one probe.
-func (l *Ledger) Read(now time.Time, obs Observation) {
+func (l *learner) Read(now time.Time, obs Observation) {
 	if obs.SentAt.After(now) {
 		obs.SentAt = now // a clock that runs ahead must not cover pulls of the future
 	}
@@ -43,7 +43,7 @@ func (l *Ledger) Read(now time.Time, obs Observation) {
 // tellsNothing reports whether an answer says nothing about the account: there was none, or the server failed, or it
 // refused our login. One refusal does say something: a registry that never stated a limit and refuses a probe without
 // a login is private, and we will never know more.
-func (l *Ledger) tellsNothing(obs Observation) bool {
+func (l *learner) tellsNothing(obs Observation) bool {
 	if obs.Status == 0 || obs.Status >= 500 {
 		return true
 	}
@@ -51,7 +51,7 @@ func (l *Ledger) tellsNothing(obs Observation) bool {
 	return refused && (l.credentials || l.last != nil)
 }
 
-func (l *Ledger) readWithoutLimit(obs Observation) {
+func (l *learner) readWithoutLimit(obs Observation) {
 	l.lastAnswer = Later(l.lastAnswer, obs.SentAt)
 	l.withoutLimit++
 	if l.last != nil && l.lostAt.IsZero() {
@@ -62,7 +62,7 @@ func (l *Ledger) readWithoutLimit(obs Observation) {
 	l.beginBatch(Observation{})
 }
 
-func (l *Ledger) readLimit(obs Observation) {
+func (l *learner) readLimit(obs Observation) {
 	if l.last != nil && obs.SentAt.Before(l.last.SentAt) {
 		return // a newer answer came first
 	}
@@ -91,15 +91,12 @@ func (l *Ledger) readLimit(obs Observation) {
 	}
 }
 
-// longGap returns how long a gap between two readings must be for units to come back and be taken again unseen.
-func (l *Ledger) longGap() time.Duration { return max(l.Window()/4, maxLag) }
-
 // explainFall compares a reading with the last one. What is missing now and nobody here can have spent, others took.
 // An example: 60 remained, we have 3 pulls under way, now 55 remain, so others took 2.
 //
 // Pulls that were believed to be free may explain a fall too: if it is larger than what others usually take, those
 // pulls cost their full price again.
-func (l *Ledger) explainFall(obs Observation) {
+func (l *learner) explainFall(obs Observation) {
 	window := obs.Header.Window
 	if l.last == nil || l.last.Header.Limit != obs.Header.Limit {
 		l.others.decay(obs.SentAt, window)
@@ -129,7 +126,7 @@ func (l *Ledger) explainFall(obs Observation) {
 
 // countOthers splits what is gone from the limit into our part and that of others. An example: the limit is 100, 70
 // remain, our log has 20 pulls of this window, so others took 10.
-func (l *Ledger) countOthers(obs Observation) {
+func (l *learner) countOthers(obs Observation) {
 	gone := obs.Header.Limit - obs.Header.Remaining
 	others := gone - l.surelyCharged(obs.SentAt)
 	l.others.taken = max(0, others)
@@ -153,7 +150,7 @@ func (l *Ledger) countOthers(obs Observation) {
 
 // surelyCharged returns how many of our own units a reading sent at a time must contain: all that were spent by then,
 // except for pulls that ended less than a lag before.
-func (l *Ledger) surelyCharged(sentAt time.Time) core.Units {
+func (l *learner) surelyCharged(sentAt time.Time) core.Units {
 	units := l.spentWithin(sentAt)
 	for _, c := range l.closed() {
 		if sentAt.Before(c.closed.Add(l.Lag())) {
@@ -164,7 +161,7 @@ func (l *Ledger) surelyCharged(sentAt time.Time) core.Units {
 }
 
 // cover drops every closed claim that a reading contains, because it was sent long enough after the pull.
-func (l *Ledger) cover(sentAt time.Time) {
+func (l *learner) cover(sentAt time.Time) {
 	var unexplained, late core.Units // late: of pulls that were booked only when they ended
 	for id, c := range l.closed() {
 		if sentAt.Before(c.closed.Add(l.Lag())) {

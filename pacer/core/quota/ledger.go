@@ -7,7 +7,9 @@
 //   - spending: what was spent, by this cluster's workloads and by others on the account
 //   - reservations: units set aside for pulls that no reading shows yet
 //   - prices: what a pull costs, learned from readings
-//   - Ledger: what all of this means for the pods that wait
+//   - supply: what all of this means for the pods that wait
+//   - learner: what a new reading changes
+//   - Ledger: when to ask again, and what survives a restart
 //
 // The package does not model the registry's limiter. What is free is the last reading less everything that the
 // reading may not show yet. Refills count only when they are read. That is safe with any limiter whose `remaining` is
@@ -59,7 +61,13 @@ type Fixed struct {
 }
 
 // Ledger tells what may be spent on one account. It is not safe for concurrent use.
-type Ledger struct {
+type Ledger struct{ learner }
+
+// learner takes readings in, and finds out whose they are and what asking costs.
+type learner struct{ supply }
+
+// supply tells what is free now, and whether it keeps up with demand.
+type supply struct {
 	prices
 	flow flow
 	wait wait
