@@ -45,7 +45,7 @@ func newCheckRollout(s *session) *cobra.Command {
 			return args.target.Paced()
 		},
 		RunE: s.withCluster(func(ctx context.Context, c *cluster.Cluster) error {
-			d, err := s.workload(ctx, c, args.target)
+			d, err := readWorkload(ctx, c, args.target)
 			if err != nil {
 				return err
 			}

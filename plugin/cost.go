@@ -91,7 +91,7 @@ func (o *costOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	}
 	workloads := o.manifests.scaledWorkloads()
 	if len(workloads) == 0 {
-		w, err := o.s.workload(ctx, c, o.target)
+		w, err := readWorkload(ctx, c, o.target)
 		if err != nil {
 			return err
 		}

@@ -89,7 +89,7 @@ func (o *rolloutOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if deletesFirst(o.target.Kind) {
 		return o.runInPlace(ctx, c)
 	}
-	w, err := o.s.workload(ctx, c, o.target)
+	w, err := readWorkload(ctx, c, o.target)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (o *rolloutOptions) run(ctx context.Context, c *cluster.Cluster) error {
 		if started, err := o.start(ctx, c, w); err != nil || !started {
 			return err
 		}
-		if w, err = o.s.workload(ctx, c, o.target); err != nil { // read it again, with the change
+		if w, err = readWorkload(ctx, c, o.target); err != nil { // read it again, with the change
 			return err
 		}
 	}

@@ -86,8 +86,8 @@ func (w workload) unknown() []string {
 	return slices.DeleteFunc([]string{w.countedBy, w.chosenBy}, func(text string) bool { return text == "" })
 }
 
-// workload reads a Deployment or an Argo Rollout.
-func (s *session) workload(ctx context.Context, c *cluster.Cluster, t cluster.Target) (workload, error) {
+// readWorkload reads a Deployment or an Argo Rollout.
+func readWorkload(ctx context.Context, c *cluster.Cluster, t cluster.Target) (workload, error) {
 	if t.Kind != cluster.Rollout {
 		d, err := cluster.DeploymentOf(ctx, c.Client, c.Namespace, t.Name)
 		return workload{Deployment: d}, err

@@ -75,7 +75,7 @@ func TestTheFirstLinesSayWhatIsWorse(t *testing.T) {
 			restarts, before = restarts+w.Restarts, before+alone.Workloads[i].Restarts
 			expect(pace.FullestNode[w.Name] > 1.05*alone.FullestNode[w.Name] && w.MeanFullestNode > 1.05*alone.Workloads[i].MeanFullestNode, "on fewer nodes", w.Name+" stands closer together")
 		}
-		expect(float64(restarts) > 1.05*float64(before), "restarts", fmt.Sprintf("%d restarts instead of %d", restarts, before))
+		expect(float64(restarts) > 1.05*float64(before), "Worse with Pace: [^\n]*restarts? instead", fmt.Sprintf("%d restarts instead of %d", restarts, before))
 	}
 	if len(found) < 3 {
 		t.Errorf("only this is worse on any morning, so the test shows too little: %v", found)
