@@ -237,7 +237,7 @@ func (e *Engine) spareUnits() spareUnits {
 		quiet := e.pricedAt.Sub(ledger.GrantedAt()) >= min(QuietFor, cmp.Or(ledger.Window()/6, QuietFor))
 		if quiet && ledger.Usable(e.pricedAt) {
 			account := ensure(spare, a.ID)
-			account.free, account.limit = ledger.Available(e.pricedAt, core.ClassCI, quota.Demand{}), ledger.Limit()
+			account.free, account.limit = ledger.AvailableAfterWait(e.pricedAt, core.ClassCI), ledger.Limit()
 		}
 	}
 	return spare

@@ -223,3 +223,19 @@ func TestLostPodsGoToNodesThatStay(t *testing.T) {
 		t.Errorf("it goes to %v, want new0", pods)
 	}
 }
+
+// Others took 40 pulls in a minute. The margin for them grows with the age of a reading, and nobody asks for a new one
+// while nothing waits. Copies wait at their gate for as long as that margin lasts, so it must not keep them from coming.
+func TestTheMarginForOthersKeepsNoWorkloadCrowded(t *testing.T) {
+	t.Parallel()
+	m := crowded(100, 100, 4, func(int, *Pod) {})
+	m.charged = append(m.charged, slices.Repeat([]time.Time{m.now}, 40)...)
+	m.advance(time.Minute)
+	m.probe()
+	m.decide()
+	m.advance(5 * time.Minute)
+	// 10 units are above half of the limit, and the four empty nodes need one each.
+	if copies, _ := m.engine.Rebalance(m.now); len(copies) != 1 || copies[0].Nodes != 6 {
+		t.Errorf("copies: %+v, want them on all 6 nodes", copies)
+	}
+}

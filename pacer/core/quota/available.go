@@ -24,6 +24,13 @@ func (l *supply) Available(now time.Time, class core.Class, d Demand) core.Units
 	return l.freeByLastReading(now, class, d)
 }
 
+// AvailableAfterWait returns what a class may spend once it has waited. The margin for others is gone by then.
+func (l *supply) AvailableAfterWait(now time.Time, class core.Class) core.Units {
+	waited := *l
+	waited.wait = wait{since: now.Add(-firstRefusal)}
+	return waited.Available(now, class, Demand{})
+}
+
 // freeByLastReading returns what a class could spend if the last reading still held, however old it is.
 func (l *supply) freeByLastReading(now time.Time, class core.Class, d Demand) core.Units {
 	if l.Unlimited(now) {
