@@ -124,3 +124,22 @@ func TestANewPodDoesNotJoinARefusedPull(t *testing.T) {
 		t.Errorf("the pod goes to %q, want n1", m.pods[next].to)
 	}
 }
+
+// A PullBudget that comes after the refusals moves all pods to another group. The node is refused as before.
+func TestARefusalOutlivesTheGroupOfItsPod(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 0, 2, 9)
+	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
+	m.follower("web", Follow{MinNodes: 2}, 0)
+	refused := m.pods[m.refusedOn("n0", "web", 1)[0].Pod]
+	again := m.engine.groups["web"].Group
+	again.ID = "web-again"
+	m.observe(Event{Group: &again})
+	refused.Group = again.ID
+	m.see(refused)
+	next := m.create("web-again")
+	m.advance(time.Second)
+	if m.carryOut(m.decide()); m.pods[next].to != "n1" {
+		t.Errorf("the pod goes to %q, want n1", m.pods[next].to)
+	}
+}

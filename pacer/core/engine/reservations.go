@@ -131,11 +131,21 @@ func (r *reservations) observePod(now time.Time, seen *Pod) {
 	p.group.get().remove(p)
 	if p.group != nil && p.group.id != seen.Group {
 		r.leavePulls(now, p, (*node).abandoned)
-		r.forgetFailures(now, p, "")
+		// A new PullBudget or policy changes the group too. The pod fails as before, and nobody tells that again.
+		if !p.failsAlikeIn(r.groups[seen.Group]) {
+			r.forgetFailures(now, p, "")
+		}
 	}
 	p.group, p.node = r.groupRefs.change(p.group, seen.Group), r.nodes.refs.change(p.node, seen.Node)
 	p.observe(now, seen)
 	r.place(now, p)
+}
+
+// failsAlikeIn reports whether another group has the revision of the pod and all images that it fails to pull.
+func (p *pod) failsAlikeIn(next *group) bool {
+	before := p.group.get()
+	return before != nil && next != nil && before.revision == next.revision &&
+		!slices.ContainsFunc(p.failures, func(f failure) bool { return next.use(f.image) == nil })
 }
 
 func (r *reservations) dropPod(now time.Time, id core.PodID) {
