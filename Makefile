@@ -5,6 +5,8 @@ GO ?= go
 SUITE ?= all
 # As the programs of the test cluster are built, so that what both need is compiled once.
 export CGO_ENABLED := 0
+# Property tests draw the same cases in every run. RAPID_SEED=0 draws new ones.
+export RAPID_SEED ?= 1
 
 .PHONY: help
 help: ## list the targets

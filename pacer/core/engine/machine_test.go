@@ -28,6 +28,9 @@ type machine struct {
 	nextID int
 	denied int
 	probed time.Time
+	// fullTurnsOnly leaves out the brief turn before each decision, as the controller does. A trace has no record of
+	// brief turns, though they note demand too.
+	fullTurnsOnly bool
 	// cached are images that arrived on a node, by both names.
 	cached map[string]bool
 	// peers says that nodes serve each other; arrived is when each image came to its first node.
@@ -93,7 +96,10 @@ func (m *machine) observe(ev Event) {
 }
 
 func (m *machine) decide() Decision {
-	brief, enough := m.engine.Brief(m.now)
+	brief, enough := Decision{}, false
+	if !m.fullTurnsOnly {
+		brief, enough = m.engine.Brief(m.now)
+	}
 	d := m.engine.Decide(m.now)
 	if enough && !reflect.DeepEqual(brief.Releases, d.Releases) {
 		panic(fmt.Sprintf("a brief decision lets go\n%+v\nand a whole one\n%+v", brief.Releases, d.Releases))

@@ -28,6 +28,7 @@ func TestNeverThrottledWhateverHappens(t *testing.T) {
 		for i, class := range []core.Class{core.ClassServing, core.ClassRollout, core.ClassRollout, core.ClassCI} {
 			m.group(fmt.Sprintf("g%d", i), fmt.Sprintf("ns%d", i%3), class)
 		}
+		m.fullTurnsOnly = rapid.Bool().Draw(t, "full turns only")
 		decisions := 0
 		t.Repeat(map[string]func(*rapid.T){
 			"wait": func(t *rapid.T) {
@@ -80,7 +81,9 @@ func TestNeverThrottledWhateverHappens(t *testing.T) {
 				}
 			},
 		})
-		checkReplay(t, m.trace, decisions)
+		if m.fullTurnsOnly {
+			checkReplay(t, m.trace, decisions)
+		}
 	})
 }
 
