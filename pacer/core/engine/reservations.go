@@ -144,8 +144,8 @@ func (r *reservations) observePod(now time.Time, seen *Pod) {
 // failsAlikeIn reports whether another group has the revision of the pod and all images that it fails to pull.
 func (p *pod) failsAlikeIn(next *group) bool {
 	before := p.group.get()
-	return before != nil && next != nil && before.revision == next.revision &&
-		!slices.ContainsFunc(p.failures, func(f failure) bool { return next.use(f.image) == nil })
+	sameRevision := before != nil && next != nil && before.revision == next.revision
+	return sameRevision && !slices.ContainsFunc(p.failures, func(f failure) bool { return next.use(f.image) == nil })
 }
 
 func (r *reservations) dropPod(now time.Time, id core.PodID) {
