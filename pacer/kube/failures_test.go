@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -72,6 +73,26 @@ func TestEachFailedAttemptIsToldOnce(t *testing.T) {
 	tr.Pod(start, makePod("v1", 1, running("n1")))
 	if len(tr.FailingPulls()) != 0 || len(tr.failing) != 0 {
 		t.Error("a pod that runs is still among those whose pulls fail")
+	}
+}
+
+// A kubelet marks the containers of a deleted pod as ended, also those that it never made. Only one that ran shows that
+// its node has the image.
+func TestAPodThatEndsWithoutItsImageHasNotPulled(t *testing.T) {
+	t.Parallel()
+	for reason, wantPulled := range map[string]bool{"ContainerStatusUnknown": false, "Error": true} {
+		for _, phase := range []corev1.PodPhase{corev1.PodPending, corev1.PodFailed} {
+			tr := makeTracker(t)
+			tr.Pod(start, makePod("v1", 1, bound("n1"), waiting("ErrImagePull", refused)))
+			deleted := makePod("v1", 1, bound("n1"), ended(reason))
+			deleted.Status.Phase = phase
+			pulled := slices.ContainsFunc(tr.Pod(start, deleted), func(ev engine.Event) bool {
+				return ev.Pod != nil && (ev.Pod.Phase == engine.PodPulled || len(ev.Pod.Started) > 0)
+			})
+			if pulled != wantPulled {
+				t.Errorf("%s in phase %s: pulled is %t, want %t", reason, phase, pulled, wantPulled)
+			}
+		}
 	}
 }
 

@@ -107,6 +107,13 @@ func waiting(reason, message string) func(*corev1.Pod) {
 	}
 }
 
+func ended(reason string) func(*corev1.Pod) {
+	return func(p *corev1.Pod) {
+		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "app",
+			State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: reason, ExitCode: 137}}}}
+	}
+}
+
 func makeSet(hash string, revision, replicas, ready int, created time.Duration) *appsv1.ReplicaSet {
 	rs := &appsv1.ReplicaSet{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "shop", Name: "web-" + hash, CreationTimestamp: metav1.NewTime(start.Add(created)),

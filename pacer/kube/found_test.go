@@ -32,6 +32,7 @@ func TestRegistriesAreFoundOnceTheyAnsweredANode(t *testing.T) {
 		"a pull was refused":      {makePod("v1", 1, bound("n1"), from("hub.corp/web:1"), waiting("ErrImagePull", refused)), []string{"hub.corp"}},
 		"nothing answered":        {makePod("v1", 1, bound("n1"), from("10.0.0.1:8080/web:1"), waiting("ErrImagePull", "dial tcp 10.0.0.1:8080: connect: connection refused")), nil},
 		"something else answered": {makePod("v1", 1, bound("n1"), from("10.0.0.1:8080/web:1"), waiting("ErrImagePull", missing)), nil},
+		"it was deleted first":    {makePod("v1", 1, bound("n1"), from("10.0.0.1:8080/web:1"), ended("ContainerStatusUnknown")), nil},
 		"it pulls":                {makePod("v1", 1, bound("n1"), from("hub.corp/web:1")), nil},
 		"it waits":                {makePod("v1", 1, from("hub.corp/web:1")), nil},
 		"of Pace itself": {makePod("v1", 1, running("n1"), from("hub.corp/pacer:1"), func(p *corev1.Pod) {

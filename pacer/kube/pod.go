@@ -72,14 +72,20 @@ func statusOf(statuses []corev1.ContainerStatus, name string) *corev1.ContainerS
 // before all else. Source: pkg/kubelet/kuberuntime/kuberuntime_container.go of kubelet 1.37.
 var afterPull = []string{"CreateContainerConfigError", "PreCreateHookError", "CreateContainerError", "PreStartHookError", "RunContainerError", "PostStartHookError"}
 
+// neverFound is the reason that a kubelet gives to the waiting containers of a pod that ends, also in the middle of a
+// refused pull. Source: TerminatePod in pkg/kubelet/status/status_manager.go of kubelet 1.37.
+const neverFound = "ContainerStatusUnknown"
+
 // hasStarted reports whether a container has its image: the runtime names the image, or the
 // container ran, or failed to.
 func hasStarted(s *corev1.ContainerStatus) bool {
 	switch {
 	case s == nil:
 		return false
-	case s.ImageID != "", s.State.Running != nil, s.State.Terminated != nil:
+	case s.ImageID != "", s.State.Running != nil:
 		return true
+	case s.State.Terminated != nil:
+		return s.State.Terminated.Reason != neverFound
 	}
 	return s.State.Waiting != nil && slices.Contains(afterPull, s.State.Waiting.Reason)
 }

@@ -46,7 +46,9 @@ func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(
 	if err := os.WriteFile(n.authority, s.Registry.CA().PEM(), 0o600); err != nil {
 		return fmt.Errorf("writing the registry's authority: %w", err)
 	}
-	defer func() { err = errors.Join(err, s.Install(ctx, stage.Enforcing()...)) }()
+	defer func() { // the next case finds no PullBudget of this one, whatever failed
+		err = errors.Join(err, s.Kubectl(ctx, "delete", "pullbudgets", "--all").Tells(0), s.Install(ctx, stage.Enforcing()...))
+	}()
 	if err := removeWithCRDs(ctx, s); err != nil {
 		return err
 	}
@@ -59,10 +61,9 @@ func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(
 			return err
 		}
 	}
-	err = s.NothingLeft(ctx, func(f stage.Finding) bool {
+	return s.NothingLeft(ctx, func(f stage.Finding) bool {
 		return stage.KeptCRDs(f) && (f.Kind != "PullBudget" || slices.Contains(kept, f.Name))
 	})
-	return errors.Join(err, s.Kubectl(ctx, "delete", "pullbudgets", "--all").Tells(0))
 }
 
 // install installs or upgrades Pace with today's plugin.
