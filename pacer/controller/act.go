@@ -25,11 +25,12 @@ import (
 // patchesInFlight is how many objects a turn patches at the same time.
 const patchesInFlight = 8
 
-// act carries out the releases of a decision and returns how many pods started. It writes the books before
-// it releases anything: after a crash in between, pods wait longer, and the limit is not overspent.
+// act carries out a decision and returns how many pods started. It writes the books before it releases
+// anything: after a crash in between, pods wait longer, and the limit is not overspent.
 func (t *Turn) act(ctx context.Context, d engine.Decision) (int, error) {
+	excess := t.nodes.hold(ctx, d)
 	t.nodes.tidy(ctx, d)
-	starts := t.releaser.choose(d)
+	starts := t.releaser.choose(d, excess)
 	if len(starts) == 0 {
 		return 0, nil
 	}
@@ -49,7 +50,6 @@ type releaser struct {
 	writer    *writer
 	writes    *engine.Writes // how many releases a turn can write in time
 	engines   *engines
-	nodes     *nodeHolds
 	restorer  *restorer
 	explainer *status.Explainer
 	announcer *announcer
@@ -71,9 +71,9 @@ type start struct {
 	err      error
 }
 
-// choose returns what starts in this turn: everything that nobody may hold any more, and what the decision
-// releases. If that is more than the API server can take in time, the rest starts in the next turns.
-func (r *releaser) choose(d engine.Decision) []*start {
+// choose returns what starts in this turn: everything that nobody may hold any more, excess nodes, and what the
+// decision releases. If that is more than the API server can take in time, the rest starts in the next turns.
+func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start {
 	tracker, limit := r.engines.tracker, r.writes.Bound(math.MaxInt)
 	var starts []*start
 	chosen := map[core.PodID]bool{}
@@ -92,7 +92,7 @@ func (r *releaser) choose(d engine.Decision) []*start {
 		s.letting.Mark = releaseMark(d, s.release, sharing)
 		starts = append(starts, &s)
 	}
-	for _, freed := range append(tracker.FreedNodes(), r.nodes.takeExcess()...) {
+	for _, freed := range append(tracker.FreedNodes(), excess...) {
 		add(kube.NodePodID(freed.Node), start{object: freed.Node, release: engine.Release{Reason: freed.Reason}})
 	}
 	for _, release := range d.Releases {

@@ -154,7 +154,7 @@ func newTurn(c turnConfig) *Turn {
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		cache: c.cache, feed: feed, objects: objects, rights: rights, autoscaler: c.autoscaler,
 		prober: readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
-		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, nodes: nodes, restorer: restorer,
+		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics},
 		nodes: nodes, restorer: restorer,
 		evictions: evictions, disruption: newDisruption(c.client, c.events), rebalancer: &rebalancer{evictions: evictions},

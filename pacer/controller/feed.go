@@ -37,6 +37,7 @@ type changeKey struct {
 }
 
 type change struct {
+	changeKey
 	object client.Object
 	gone   bool
 }
@@ -84,7 +85,7 @@ func (f *feed) put(object client.Object, gone bool) {
 	if !gone && status.Ordered(object) {
 		f.ordered = append(f.ordered, object)
 	}
-	f.changes[key] = change{object: object, gone: gone}
+	f.changes[key] = change{changeKey: key, object: object, gone: gone}
 }
 
 // takeOrders returns the objects that people gave orders on since the last call, oldest first. An order is told
@@ -103,15 +104,10 @@ func (f *feed) take() []change {
 	changes := f.changes
 	f.changes = map[changeKey]change{}
 	f.mu.Unlock()
-	keys := slices.SortedFunc(maps.Keys(changes), func(a, b changeKey) int {
-		return cmp.Or(cmp.Compare(f.place[a.kind], f.place[b.kind]), comparePods(changes[a], changes[b]),
+	return slices.SortedFunc(maps.Values(changes), func(a, b change) int {
+		return cmp.Or(cmp.Compare(f.place[a.kind], f.place[b.kind]), comparePods(a, b),
 			cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name), cmp.Compare(a.uid, b.uid))
 	})
-	sorted := make([]change, len(keys))
-	for i, key := range keys {
-		sorted[i] = changes[key]
-	}
-	return sorted
 }
 
 // comparePods puts deleted pods first, then those that run or start, then held ones, each by age: whether a held

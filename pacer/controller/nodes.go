@@ -40,27 +40,18 @@ type nodeHolds struct {
 	engines   *engines
 	announcer *announcer
 	metrics   *Metrics
-	// excess are held nodes that the cluster cannot spare. The turn releases them next.
-	excess []kube.NodeRelease
 	// tidyAgainAt is when a node may be cleaned again.
 	tidyAgainAt map[types.UID]time.Time
 }
 
-// takeExcess returns the held nodes that the cluster cannot spare, and forgets them.
-func (h *nodeHolds) takeExcess() []kube.NodeRelease {
-	excess := h.excess
-	h.excess = nil
-	return excess
-}
-
 // hold holds the new nodes that a decision does not release. Those that there is no time for are looked at
-// again in the next turn.
-func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) {
+// again in the next turn. excess are held nodes that the cluster cannot spare: they must be released.
+func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []kube.NodeRelease) {
 	tracker, now := h.engines.tracker, h.clock.Now()
 	waiting, needed := tracker.Waiting(d)
 	for _, next := range needed {
 		if gate.NodeHeld(next.Node) {
-			h.excess = append(h.excess, kube.NodeRelease{Node: next.Node, Reason: core.Excluded})
+			excess = append(excess, kube.NodeRelease{Node: next.Node, Reason: core.Excluded})
 			continue
 		}
 		h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.Excluded)...)
@@ -69,7 +60,7 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) {
 	limit := holdsInFlight / patchesInFlight * h.writes.Bound(engine.MostWrites)
 	waiting = waiting[:min(len(waiting), limit)]
 	if len(waiting) == 0 {
-		return
+		return excess
 	}
 	holds := map[core.GroupID]engine.Hold{}
 	for _, hold := range d.Holds {
@@ -94,6 +85,7 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) {
 			h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.ReleaseRefused)...)
 		}
 	}
+	return excess
 }
 
 // tidy takes our marks off nodes that somebody else released, and takes our taint off again where it came back

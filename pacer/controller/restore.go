@@ -10,7 +10,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
@@ -152,8 +151,6 @@ func (r *restorer) noteError(ctx context.Context, now time.Time, object client.O
 }
 
 // settleDeployment writes what a Deployment needs now, and reports whether it needs nothing more until it changes.
-// It asks our webhook by an annotation to put the fields back in the same write, so that they stay the property of
-// whoever wrote them. If the webhook does not answer, it writes the fields itself.
 func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered kube.Altered) (rests bool, err error) {
 	next := altered.Deployment.DeepCopy()
 	if gate.Heal(next, altered.Sets) {
@@ -165,12 +162,7 @@ func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered 
 	altered.Payable = altered.Paused() && r.firstPodsStart(ctx, altered)
 	over, deadline := altered.Next(now)
 	gate.Ask(next, over, deadline)
-	if !apiequality.Semantic.DeepEqual(altered.Deployment.Annotations, next.Annotations) {
-		if err := r.patch(ctx, altered.Deployment, next); err != nil {
-			return false, err
-		}
-	}
-	if left, err := r.obey(ctx, next); left {
+	if left, err := r.ask(ctx, altered.Deployment, next); left {
 		return false, err
 	}
 	// The others may need a write as time goes on, without any change.
@@ -181,15 +173,19 @@ func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered 
 func (r *restorer) prepare(ctx context.Context, deployment *appsv1.Deployment) error {
 	next := deployment.DeepCopy()
 	gate.AskToImpose(next)
-	if err := r.patch(ctx, deployment, next); err != nil {
-		return err
-	}
-	_, err := r.obey(ctx, next)
+	_, err := r.ask(ctx, deployment, next)
 	return err
 }
 
-// obey does what our webhook should have done in the last write, and reports whether that was left to do.
-func (r *restorer) obey(ctx context.Context, written *appsv1.Deployment) (left bool, err error) {
+// ask writes the annotation that asks our webhook to change fields in the same write, so that they stay the property
+// of whoever wrote them. If the webhook does not answer, ask writes the fields itself. left is false if the first write
+// did it all.
+func (r *restorer) ask(ctx context.Context, before, written *appsv1.Deployment) (left bool, err error) {
+	if !maps.Equal(before.Annotations, written.Annotations) {
+		if err := r.patch(ctx, before, written); err != nil {
+			return true, err
+		}
+	}
 	next := written.DeepCopy()
 	if !gate.Obey(next) {
 		return false, nil

@@ -25,9 +25,9 @@ func (e *engines) decideShadow(now time.Time, d engine.Decision, policies map[st
 // shadowMode runs a second engine while any policy is in mode Shadow. That takes as much memory again as the
 // engine that acts. Its zero value is ready.
 type shadowMode struct {
-	shadow *shadow.Shadow // nil while no policy is in mode Shadow
-	record shadow.Record  // what was counted for each policy
-	last   engine.Decision
+	shadow *shadow.Shadow  // nil while no policy is in mode Shadow
+	record shadow.Record   // what was counted for each policy
+	last   engine.Decision // of the shadow; empty while there is none
 }
 
 // restore takes back what the last leader counted.
@@ -46,10 +46,9 @@ func (s *shadowMode) observe(now time.Time, event engine.Event, tracker *kube.Tr
 			s.record.Throttled(now, policy)
 		}
 	}
-	if s.shadow == nil {
-		return
+	if s.shadow != nil {
+		s.shadow.Observe(now, event, passedPod(event, tracker))
 	}
-	s.shadow.Observe(now, event, passedPod(event, tracker))
 }
 
 // passedPod returns how the pod of an event passed admission in mode Shadow, or nil if it did not.
@@ -88,9 +87,6 @@ func (s *shadowMode) decide(now time.Time, acting *engine.Engine, tracker *kube.
 // make Pace ask more often, and only such readings show what Enforce would have done. An account that d does not
 // probe at all is not probed for the shadow either.
 func (s *shadowMode) hurryProbes(d engine.Decision) engine.Decision {
-	if s.shadow == nil {
-		return d
-	}
 	podsWait := map[core.AccountID]bool{}
 	for _, account := range s.last.Accounts {
 		podsWait[account.Account] = account.Held > 0
@@ -116,7 +112,7 @@ func (s *shadowMode) hurryProbes(d engine.Decision) engine.Decision {
 func (s *shadowMode) held() map[core.Reason]int {
 	held := map[core.Reason]int{}
 	for _, hold := range s.last.Holds {
-		if s.shadow != nil && s.shadow.Holds(hold.Group) {
+		if s.shadow.Holds(hold.Group) {
 			held[hold.Reason] += hold.Count
 		}
 	}
@@ -131,9 +127,6 @@ func (s *shadowMode) statuses(now time.Time, tracker *kube.Tracker) map[string]*
 	statuses := map[string]*v1alpha1.ShadowStatus{}
 	for policy, tally := range s.record {
 		statuses[policy] = status.ShadowOf(tally)
-	}
-	if s.shadow == nil {
-		return statuses
 	}
 	for _, hold := range s.last.Holds {
 		since, policy := s.shadow.Oldest(hold.Group)

@@ -26,6 +26,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
@@ -175,7 +176,6 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	now := began
 	t.observe(ctx, now)
 	d := t.engines.acting.Decide(now)
-	t.nodes.hold(ctx, d)
 	released, actErr := t.act(ctx, d)
 	t.evictions.replaceStuck(ctx, t.clock.Now())
 	t.evictions.replaceRefused(ctx, d)
@@ -200,10 +200,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 		return now.Add(time.Second), err
 	}
 	next := d.NextTurn(now, released > 0, func(p engine.Probe) bool { return t.prober.Busy(p.Account, now) })
-	if idle := now.Add(engine.TurnIdle); next.IsZero() || next.After(idle) {
-		next = idle
-	}
-	return next, nil
+	return quota.Earlier(next, now.Add(engine.TurnIdle)), nil
 }
 
 // observe tells the engines everything that became known since the last turn.
