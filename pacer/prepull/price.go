@@ -85,14 +85,13 @@ func (p *Puller) Handle(ctx context.Context, req admission.Request) admission.Re
 	quote, err := p.quote(ctx, &prePull)
 	switch {
 	case err != nil:
-		return admission.Allowed("").WithWarnings(wording.Cut("pace: "+err.Error(), maxWarning))
+		return admission.Allowed("").WithWarnings(wording.Warning("pace: " + err.Error()))
 	case !quoteWanted:
 		return admission.Allowed("").WithWarnings(warning(quote))
 	case req.DryRun == nil || !*req.DryRun:
 		return admission.Allowed("")
 	}
-	return admission.Response{AdmissionResponse: admission.Allowed("").AdmissionResponse, Patches: []jsonpatch.Operation{
-		{Operation: "replace", Path: "/metadata/annotations/pullpace.dev~1quote", Value: quote.String()}}}
+	return admission.Patched("", jsonpatch.NewOperation("replace", "/metadata/annotations/pullpace.dev~1quote", quote.String()))
 }
 
 func (p *Puller) quote(ctx context.Context, prePull *v1alpha1.PrePull) (v1alpha1.PodQuote, error) {
@@ -111,12 +110,9 @@ func (p *Puller) quote(ctx context.Context, prePull *v1alpha1.PrePull) (v1alpha1
 	return quote, nil
 }
 
-// maxWarning is how long our Warnings are: the API server cuts them at 256 bytes.
-const maxWarning = 250
-
 func warning(q v1alpha1.PodQuote) string {
 	if missing := q.Missing(); len(missing) > 0 {
-		return wording.Cut("pace: "+missing[0]+", so no node can pull it. Push the image, or correct its name.", maxWarning)
+		return wording.Warning("pace: " + missing[0] + ", so no node can pull it. Push the image, or correct its name.")
 	}
 	text := fmt.Sprintf("pace: %d of %s lack the images", q.Pods, wording.Plural(q.Nodes, "node"))
 	if q.Pods == 0 {
@@ -129,5 +125,5 @@ func warning(q v1alpha1.PodQuote) string {
 	if !q.Finish.To.IsZero() {
 		when = ". The last has them " + wording.When(q.At, quota.Range{From: q.Finish.From.Time, To: q.Finish.To.Time}, nil) + "."
 	}
-	return wording.Cut(text+when, maxWarning)
+	return wording.Warning(text + when)
 }

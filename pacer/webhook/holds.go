@@ -25,7 +25,7 @@ import (
 
 // pod puts the gate on a new pod if it has to wait. A dry run gets the same answer.
 func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Response {
-	pod := read[corev1.Pod](ctx, w, req)
+	_, pod := read[corev1.Pod](ctx, w, req)
 	if pod == nil {
 		return admission.Allowed("")
 	}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -49,15 +50,16 @@ func (p *passes) seeBudget(b *v1alpha1.PullBudget, gone bool) {
 }
 
 // seePod counts the pods of each controller.
-func (p *passes) seePod(before, after *corev1.Pod) {
+func (p *passes) seePod(before, after client.Object) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.count(before, -1)
 	p.count(after, 1)
 }
 
-func (p *passes) count(pod *corev1.Pod, change int) {
-	if pod == nil || ownerUID(pod) == "" {
+func (p *passes) count(object client.Object, change int) {
+	pod, exists := object.(*corev1.Pod)
+	if !exists || ownerUID(pod) == "" {
 		return
 	}
 	owner := ownerUID(pod)

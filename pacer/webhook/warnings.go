@@ -21,11 +21,7 @@ import (
 	"github.com/pullpace/pace/pacer/wording"
 )
 
-// The API server cuts a warning at 256 bytes.
-const (
-	maxWarning  = 250
-	maxWarnings = 3
-)
+const maxWarnings = 3
 
 // warn tells whoever writes a workload how many pulls its pods need, whether they wait, and until when. People
 // without the plugin see nothing else of Pace. It changes nothing.
@@ -85,7 +81,7 @@ func (w *Webhook) readTemplate(req admission.Request, raw runtime.RawExtension) 
 // warnings says what a quote means: one line for each account that is charged, the scarcest first.
 func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 	for _, missing := range q.Missing() {
-		out = append(out, wording.Cut(fmt.Sprintf("pace: %s. Pods of %s can't start.", missing, workload), maxWarning))
+		out = append(out, wording.Warning(fmt.Sprintf("pace: %s. Pods of %s can't start.", missing, workload)))
 	}
 	if len(out) > 0 || !isPriced(q) {
 		return out[:min(len(out), maxWarnings)]
@@ -103,10 +99,10 @@ func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 			return append(out, fmt.Sprintf("pace: Other limits count too. See all: kubectl pace cost %s", workload))
 		}
 		text := fmt.Sprintf("pace: %s needs %s. %s", workload, pullsNeeded(a, q), outlook(a, q, notHeld))
-		out = append(out, wording.Cut(text, maxWarning))
+		out = append(out, wording.Warning(text))
 	}
 	if room := q.MaxGated - q.Gated; notHeld == "" && q.Verdict == v1alpha1.QuoteHold && q.Pods > room {
-		out = append(out, wording.Cut(fmt.Sprintf("pace: At most %s in a namespace can wait. %d do, so the rest of %s starts now.", wording.Plural(int(q.MaxGated), "pod"), q.Gated, workload), maxWarning))
+		out = append(out, wording.Warning(fmt.Sprintf("pace: At most %s in a namespace can wait. %d do, so the rest of %s starts now.", wording.Plural(int(q.MaxGated), "pod"), q.Gated, workload)))
 	}
 	return out
 }

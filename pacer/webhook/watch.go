@@ -58,7 +58,7 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 			w.fleet.Pod(o)
 		}
 		w.held.count(o, gone)
-		w.passes.seePod(podIn(before), podIn(after))
+		w.passes.seePod(before, after)
 	default: // a PullBudget or a PacePolicy; a change of the status alone changes no rule
 		if budget, ok := o.(*v1alpha1.PullBudget); ok {
 			w.passes.seeBudget(budget, gone)
@@ -69,12 +69,6 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 			}
 		}
 	}
-}
-
-// podIn returns the pod of an object, or nil.
-func podIn(o client.Object) *corev1.Pod {
-	pod, _ := o.(*corev1.Pod)
-	return pod
 }
 
 // ReadRules reads all PullBudgets and PacePolicies, and skips those that cannot be used.

@@ -111,17 +111,23 @@ type object[T any] interface {
 	client.Object
 }
 
-// read returns the object of a request, or nil if it cannot be decoded. Such a request is let through.
-func read[T any, P object[T]](ctx context.Context, w *Webhook, req admission.Request) *T {
-	o := P(new(T))
-	if err := w.decoder.Decode(req, o); err != nil {
+// read returns the object of a request, and the one that it replaces: old is nil if the object is being created. next
+// is nil if one of them cannot be decoded. Such a request is let through.
+func read[T any, P object[T]](ctx context.Context, w *Webhook, req admission.Request) (old, next P) {
+	next = new(T)
+	err := w.decoder.Decode(req, next)
+	if len(req.OldObject.Raw) > 0 {
+		old = new(T)
+		err = errors.Join(err, w.decoder.DecodeRaw(req.OldObject, old))
+	}
+	if err != nil {
 		log.FromContext(ctx).Error(err, "object not understood, let through", "kind", req.Kind.Kind)
-		return nil
+		return nil, nil
 	}
-	if o.GetNamespace() == "" {
-		o.SetNamespace(req.Namespace)
+	if next.GetNamespace() == "" {
+		next.SetNamespace(req.Namespace)
 	}
-	return o
+	return old, next
 }
 
 // find returns the object with this name and UID, or nil. An empty UID matches any. It asks the API server if the

@@ -12,7 +12,6 @@ import (
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -25,7 +24,7 @@ import (
 // template, and in all later writes, until the controller puts the fields back. A dry run gets the same answer, so
 // that tools which compare the two see no difference.
 func (w *Webhook) deployment(ctx context.Context, req admission.Request) admission.Response {
-	next := read[appsv1.Deployment](ctx, w, req)
+	old, next := read[appsv1.Deployment](ctx, w, req)
 	if next == nil {
 		return admission.Allowed("")
 	}
@@ -35,14 +34,6 @@ func (w *Webhook) deployment(ctx context.Context, req admission.Request) admissi
 		// The controller only asks, and the webhook changes the fields. So they still belong to whoever wrote them.
 		gate.Obey(next)
 	} else {
-		var old *appsv1.Deployment // nil: it is being created
-		if len(req.OldObject.Raw) > 0 {
-			old = &appsv1.Deployment{}
-			if err := w.decoder.DecodeRaw(req.OldObject, old); err != nil {
-				log.FromContext(ctx).Error(err, "deployment not understood, let through")
-				return admission.Allowed("")
-			}
-		}
 		warnings = w.guard(ctx, old, next)
 	}
 	return patched("", before, next).WithWarnings(warnings...)
@@ -129,16 +120,12 @@ func (w *Webhook) goesBack(ctx context.Context, d *appsv1.Deployment) bool {
 // job keeps the time that Pace added to the deadline of a Job when somebody else writes the Job. It does not hold a
 // new Job, as each of its pods waits by itself.
 func (w *Webhook) job(ctx context.Context, req admission.Request) admission.Response {
-	next, old := read[batchv1.Job](ctx, w, req), &batchv1.Job{}
-	created := len(req.OldObject.Raw) == 0
+	old, next := read[batchv1.Job](ctx, w, req)
 	if next == nil || w.own(req) {
 		return admission.Allowed("")
 	}
-	if !created && w.decoder.DecodeRaw(req.OldObject, old) != nil {
-		return admission.Allowed("")
-	}
 	before := next.DeepCopy()
-	if created {
+	if old == nil {
 		gate.AnewJob(next)
 	} else {
 		gate.KeepTime(old, next)

@@ -42,6 +42,9 @@ func Cut(s string, n int) string {
 // Event returns a text that fits into an Event. The API allows 1024 bytes.
 func Event(s string) string { return Cut(s, 800) }
 
+// Warning returns a text that fits into a Warning. The API server cuts it at 256 bytes.
+func Warning(s string) string { return Cut(s, 250) }
+
 // Reason explains a Reason of a pod in a few words.
 func Reason(r core.Reason) string {
 	info, _ := r.Info()
