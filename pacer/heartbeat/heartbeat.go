@@ -35,8 +35,7 @@ const watchFirst = 20 * time.Second
 // reading, as those of time.Now have. It is safe for concurrent use.
 type Watch struct {
 	mu       sync.Mutex
-	renewed  time.Time // the time in the Lease
-	known    bool      // there is such a time
+	renewed  time.Time // the time in the Lease; zero: there is none
 	since    time.Time // when we saw it first
 	lookedAt time.Time // when we last looked at the Lease
 	// sawChange: the Lease has changed while we watched it.
@@ -49,18 +48,17 @@ func (w *Watch) See(lease *coordinationv1.Lease, now time.Time) {
 	defer w.mu.Unlock()
 	watching := !w.since.IsZero() && now.Sub(w.lookedAt) < watchFirst
 	w.lookedAt = now
-	known := lease != nil && lease.Spec.RenewTime != nil
 	var renewed time.Time
-	if known {
+	if lease != nil && lease.Spec.RenewTime != nil {
 		renewed = lease.Spec.RenewTime.Time
 	}
-	if watching && known == w.known && renewed.Equal(w.renewed) {
+	if watching && renewed.Equal(w.renewed) {
 		return
 	}
 	// If we paused, we cannot tell when the Lease changed. If it did not, the writer may have been cut off as we
 	// were.
-	w.sawChange = watching && known
-	w.renewed, w.known, w.since = renewed, known, now
+	w.sawChange = watching && !renewed.IsZero()
+	w.renewed, w.since = renewed, now
 }
 
 // Read reads the Lease and takes it in.
@@ -82,7 +80,7 @@ func (w *Watch) Read(ctx context.Context, from client.Reader, name client.Object
 func (w *Watch) Fresh(now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.known {
+	if w.renewed.IsZero() {
 		return false
 	}
 	age := now.Sub(w.since)
@@ -111,7 +109,7 @@ func (w *Watch) Gone(now time.Time) (since time.Time, gone bool) {
 	}
 	watched := now.Sub(w.since)
 	silent := watched
-	if w.known && !w.sawChange && watched >= watchFirst {
+	if !w.renewed.IsZero() && !w.sawChange && watched >= watchFirst {
 		silent = max(silent, now.Sub(w.renewed))
 	}
 	return now.Add(-silent), silent >= Gone

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -35,17 +34,12 @@ type plan struct {
 }
 
 // causeError says why a PrePull has no plan. Its reason is that of the condition Ready.
-type causeError struct {
-	reason string
-	err    error
-}
+type causeError struct{ reason, message string }
 
-func (e *causeError) Error() string { return e.err.Error() }
-
-func (e *causeError) Unwrap() error { return e.err }
+func (e *causeError) Error() string { return e.message }
 
 func cause(reason, format string, args ...any) error {
-	return &causeError{reason, fmt.Errorf(format, args...)}
+	return &causeError{reason, fmt.Sprintf(format, args...)}
 }
 
 // workload has the fields that we read of any kind with a pod template.
@@ -64,7 +58,7 @@ type workload struct {
 // plan: images are on their way to them.
 func (p *Puller) plan(ctx context.Context, prePull *v1alpha1.PrePull, chosen map[string]bool) (*plan, error) {
 	if errs := prePull.Spec.Validate(); len(errs) > 0 {
-		return nil, &causeError{reasonInvalid, errs.ToAggregate()}
+		return nil, &causeError{reasonInvalid, errs.ToAggregate().Error()}
 	}
 	out := &plan{}
 	count := 0 // of nodes that get the images; 0: all
@@ -86,10 +80,8 @@ func (p *Puller) plan(ctx context.Context, prePull *v1alpha1.PrePull, chosen map
 	if err := out.apply(&prePull.Spec); err != nil {
 		return nil, err
 	}
-	if wanted := prePull.Spec.Nodes; wanted != nil && wanted.Type == intstr.Int {
-		count = wanted.IntValue()
-	} else if wanted != nil {
-		count = 0
+	if wanted := prePull.Spec.Nodes; wanted != nil {
+		count = wanted.IntValue() // 0 for All
 	}
 	out.choose(p.Fleet.Places(&out.pods), running, chosen, count)
 	switch {
@@ -113,14 +105,14 @@ func (p *Puller) readWorkload(ctx context.Context, namespace, kind, name string)
 		return nil, cause(reasonNoWorkload, "there is no %s %q in this namespace: check spec.workload", kind, name)
 	}
 	if apierrors.IsForbidden(err) {
-		return nil, cause(reasonNoWorkload, "Pace may not read it: %w", err)
+		return nil, cause(reasonNoWorkload, "Pace may not read it: %v", err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("reading %s %s/%s: %w", kind, namespace, name, err)
 	}
 	var read workload
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &read); err != nil {
-		return nil, cause(reasonNoWorkload, "%s %q can't be read: %w", kind, name, err)
+		return nil, cause(reasonNoWorkload, "%s %q can't be read: %v", kind, name, err)
 	}
 	if ref := read.Spec.WorkloadRef; ref != nil && kind == kube.RolloutKind {
 		referenced, err := p.readWorkload(ctx, namespace, ref.Kind, ref.Name)

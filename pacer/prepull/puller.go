@@ -244,12 +244,8 @@ func (p *Puller) roomIn(ctx context.Context, namespace string) int {
 
 // create creates a pod. If that is refused, it tries once more without the fields that some clusters refuse.
 func (p *Puller) create(ctx context.Context, pod *corev1.Pod) error {
-	try := func(pod *corev1.Pod) error {
-		err := p.Client.Create(ctx, pod, client.FieldOwner(v1alpha1.FieldManager))
-		if apierrors.IsAlreadyExists(err) { // the cache does not know it yet
-			return nil
-		}
-		return err
+	try := func(pod *corev1.Pod) error { // the pod may exist, and the cache not know it yet
+		return client.IgnoreAlreadyExists(p.Client.Create(ctx, pod, client.FieldOwner(v1alpha1.FieldManager)))
 	}
 	err := try(pod.DeepCopy())
 	if (apierrors.IsForbidden(err) || apierrors.IsInvalid(err)) && try(withoutLimits(pod)) == nil {

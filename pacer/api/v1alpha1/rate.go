@@ -57,11 +57,9 @@ func (l *Limit) UnmarshalJSON(data []byte) error {
 	if len(in.Rate) == 0 || string(in.Rate) == "null" {
 		return nil
 	}
-	text := string(in.Rate) // a number
-	if in.Rate[0] == '"' {
-		if err := json.Unmarshal(in.Rate, &text); err != nil {
-			return fmt.Errorf("reading a rate: %w", err)
-		}
+	var text string
+	if json.Unmarshal(in.Rate, &text) != nil {
+		text = string(in.Rate) // a number
 	}
 	rate, err := ParseRate(text)
 	l.Rate = &rate
