@@ -10,20 +10,25 @@ import (
 // MaxHostnames is how many nodes one affinity term lists at most: the API server limits the size of an object.
 const MaxHostnames = 50
 
+// MaxExcluded is how many nodes one affinity term avoids at most: up to 13 KiB, as a label's value has up to 63 characters.
+const MaxExcluded = 200
+
 // place adds the nodes of a release to a pod's node affinity, and returns how many terms it added. None of them is a
 // required one: that would stay on the running pod, and keep autoscalers from replacing its node.
 func place(p *corev1.Pod, l Letting) int {
 	// The pod gets a list of its own: a client reads the API server's answer into it.
 	names := slices.Clone(l.Hostnames[:min(len(l.Hostnames), MaxHostnames)])
-	if len(names) == 0 {
+	if len(names)+len(l.Excluded) == 0 {
 		return 0
 	}
 	p.Spec.Affinity = cmp.Or(p.Spec.Affinity, &corev1.Affinity{})
 	affinity := cmp.Or(p.Spec.Affinity.NodeAffinity, &corev1.NodeAffinity{})
 	p.Spec.Affinity.NodeAffinity = affinity
-	ours := []corev1.PreferredSchedulingTerm{prefer(names)}
-	if l.First && len(names) > 1 {
-		ours = append(ours, prefer(names[:1:1])) // the scheduler adds up both terms: 200 for the first, 100 for the others
+	ours := []corev1.PreferredSchedulingTerm{prefer(corev1.NodeSelectorOpIn, names)}
+	if len(l.Excluded) > 0 {
+		ours[0] = prefer(corev1.NodeSelectorOpNotIn, slices.Clone(l.Excluded))
+	} else if l.First && len(names) > 1 {
+		ours = append(ours, prefer(corev1.NodeSelectorOpIn, names[:1:1])) // the scheduler adds up both terms: 200 for the first, 100 for the others
 	}
 	affinity.PreferredDuringSchedulingIgnoredDuringExecution = append(slices.Clone(affinity.PreferredDuringSchedulingIgnoredDuringExecution), ours...)
 	return len(ours)
@@ -40,9 +45,9 @@ func Nominate(p *corev1.Pod, node string) bool {
 	return true
 }
 
-func prefer(names []string) corev1.PreferredSchedulingTerm {
+func prefer(operator corev1.NodeSelectorOperator, names []string) corev1.PreferredSchedulingTerm {
 	return corev1.PreferredSchedulingTerm{Weight: 100, Preference: corev1.NodeSelectorTerm{
-		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: names}}}}
+		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: operator, Values: names}}}}
 }
 
 // widened takes off, in place, what an earlier version added to each required term. It returns nil if there was no

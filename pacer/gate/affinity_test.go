@@ -57,6 +57,16 @@ func TestTheNodeWithAPlaceIsBestAndTheOthersBetterThanAnyThird(t *testing.T) {
 	}
 }
 
+func TestExcludedNodesAreAvoidedAndNotForbidden(t *testing.T) {
+	t.Parallel()
+	p := held()
+	Release(p, Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a"}, Excluded: []string{"b", "c"}})
+	want := &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{{Weight: 100, Preference: term(off("b", "c"))}}}
+	if diff := cmp.Diff(want, p.Spec.Affinity.NodeAffinity); diff != "" {
+		t.Errorf("the node affinity (-want +got):\n%s", diff)
+	}
+}
+
 // A required term would stay on the running pod, and keep autoscalers from replacing its node.
 func TestAPodThatNoPreferenceBringsToANodeIsNominatedThere(t *testing.T) {
 	t.Parallel()

@@ -65,6 +65,8 @@ type Letting struct {
 	Node string
 	// First gives the first hostname more weight.
 	First, Only bool
+	// Excluded are labels of the nodes that the pod avoids. Hostnames do not count then.
+	Excluded []string
 	// Wave is the name of the pod's wave, or empty.
 	Wave string
 }

@@ -27,6 +27,21 @@ func (f *holdFacts) Group(id core.GroupID) (engine.Group, bool) {
 	return engine.Group{}, false
 }
 
+// OtherHostnames returns the hostname labels of the nodes that pods of a group may use, sorted, without the given ones.
+// It returns false if they are more than a term can avoid.
+func (f *holdFacts) OtherHostnames(id core.GroupID, given []core.NodeID) (names []string, all bool) {
+	g := f.groups[id]
+	if g == nil {
+		return nil, false
+	}
+	for node := range inOrder(f.pools[g.announced.Pool].nodes) {
+		if !slices.Contains(given, node) {
+			names = append(names, f.Hostnames([]core.NodeID{node})...)
+		}
+	}
+	return names, len(names) <= gate.MaxExcluded
+}
+
 // Freed is a held pod that must be released at once, and why.
 type Freed struct {
 	Pod    *corev1.Pod

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 )
@@ -123,5 +125,16 @@ func TestAPodStaysInItsGroupWhenItIsLetGo(t *testing.T) {
 		if len(before) != 1 || len(after) != 1 || before[0].Group != after[0].Group {
 			t.Errorf("%s: groups of %+v and %+v, want the same", name, before, after)
 		}
+	}
+}
+
+func TestOtherHostnamesAreThoseOfThePool(t *testing.T) {
+	t.Parallel()
+	tr := makeTracker(t)
+	pod := makePod("v1", 1)
+	tr.Pod(start, pod)
+	names, all := tr.OtherHostnames(tr.pods[PodID(pod)].group, []core.NodeID{"n2"})
+	if want := tr.Hostnames([]core.NodeID{"n1", "n3"}); len(names) != 2 || !slices.Equal(names, want) || !all {
+		t.Errorf("got %v, %t; want %v, true", names, all, want)
 	}
 }

@@ -158,6 +158,13 @@ func NewNodes(pool string, nodes int) string {
 	return fmt.Sprintf("Add %s with the new version. If nodepool/%s still makes old ones, as managed node groups do, add another group for them.", Noun(nodes, "node"), pool)
 }
 
+// HowToGrow says how to give a pool so many nodes.
+//
+// Deprecated: an upgrade needs nodes of the new version; see [NewNodes].
+func HowToGrow(_, pool string, nodes int) string {
+	return fmt.Sprintf("Add new nodes to nodepool/%s, so that it has %d.", pool, nodes)
+}
+
 // UpgradePlan says what an upgrade costs and when its nodes may be replaced.
 func UpgradePlan(w io.Writer, c NodeCost, st Style) error {
 	p := page{style: st}

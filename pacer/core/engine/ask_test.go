@@ -125,6 +125,15 @@ func anyEvent(t *rapid.T, now time.Time) Event {
 	return Event{Pod: &p}
 }
 
+// Unknown fields are errors in a trace, so none may go that a controller once wrote.
+func TestAnOlderTraceWithAStatefulSetOpens(t *testing.T) {
+	t.Parallel()
+	const line = `{"at":"2026-12-22T10:00:00Z","event":{"group":{"id":"db","follow":{"minNodes":3,"spare":true,"wide":true}}}}`
+	if records, err := DecodeTrace([]byte(line)); err != nil || records[0].Event.Group.Follow.MinNodes != 3 {
+		t.Errorf("got %+v, %v", records, err)
+	}
+}
+
 // TestReplayOfAnOlderTrace replays a trace whose bookings name only their decision, and that records calls of Export.
 func TestReplayOfAnOlderTrace(t *testing.T) {
 	t.Parallel()

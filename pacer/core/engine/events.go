@@ -177,6 +177,8 @@ type Follow struct {
 	Spare bool `json:"spare,omitempty"`
 	// Rebalance says that they spread again once the limit is far; see [Engine.Rebalance].
 	Rebalance bool `json:"rebalance,omitempty"`
+	// Wide is in older traces. It changes nothing: all repairs spread as long as units last.
+	Wide bool `json:"wide,omitempty"`
 }
 
 // Group is what pods alike share. Pods that we never held belong to groups too: their pulls count.

@@ -26,7 +26,6 @@ const (
 	NodeServed                         // a node that fails was served another image
 	LoginServed                        // another image was served to the same login
 	OtherLoginsServed                  // another image was served to another login
-	OtherLoginHas                      // this image was served, only to other logins than the one that fails
 	Runs                               // the image is on other nodes
 	Has                                // the registry told Pace that it has the image
 	Lacks                              // it told Pace that it has no such image
@@ -40,6 +39,7 @@ const (
 	LoggedIn                           // its pods have a pull secret
 	Shown                              // Pace holds the revision: its controller had the evidence
 	LoginRefused                       // the token service refuses the login itself
+	OtherLoginHas                      // this image was served, only to other logins than the one that fails
 
 	// These follow from the others.
 	exists      // somebody has the image
