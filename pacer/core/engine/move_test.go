@@ -70,6 +70,25 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 	}
 }
 
+// A cluster that grows may have hundreds of refused pods for hours, and each of their attempts brings a turn.
+func TestRefusedPodsAreNotListedWhileNoNodeHasAPlace(t *testing.T) {
+	t.Parallel()
+	for room, want := range []bool{false, true} {
+		m := followed(100, 0, 3, 0)
+		m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
+		m.spare("n1", room)
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
+		m.refusedOn("n0", "web", 4)
+		m.advance(time.Second)
+		m.engine.Ask(m.now)
+		listed := false
+		m.engine.Move(m.now, &Moves{}, func(func(Refused) bool) { listed = true })
+		if listed != want {
+			t.Errorf("room for %d: listed is %t, want %t", room, listed, want)
+		}
+	}
+}
+
 // A place is kept until the next pod is seen, and then by the release of that pod. A pod that came in place of
 // another is not replaced, even if it is refused again.
 func TestNoPodIsReplacedInALoop(t *testing.T) {

@@ -151,6 +151,13 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 		m.successors = map[core.PodID]bool{}
 	}
 	m.settle(now, e)
+	// Hundreds of pods may be refused for hours. Groups are few, and tell sooner that none of them has a place.
+	hasPlace := func(g *group) bool {
+		return len(g.bound.pods) > 0 && e.followsNow(g) && m.findPlace(g, nil, e, true) != nil
+	}
+	if !slices.ContainsFunc(e.sortedGroups(), hasPlace) {
+		return nil
+	}
 	var out []Refused
 	type target struct { // all pods of a group from one zone can go to the same nodes
 		group *group
@@ -239,14 +246,14 @@ func (e *Engine) followsNow(g *group) bool {
 }
 
 // findPlace returns another node that has the images of a group and room for one more pod, or nil. Only repairs may
-// bring more than half of a workload there: others would wait at their gate.
+// bring more than half of a workload there: others would wait at their gate. If from is nil, any zone will do.
 func (m *Moves) findPlace(g *group, from *node, e *Engine, repair bool) *node {
 	limit := g.Follow.PerNode
 	if half := g.revision.half(); !repair && g.Follow.MinNodes >= fewestNodes && (limit == 0 || half < limit) {
 		limit = half
 	}
 	for n := range e.nodes.each(e.nodesWithImages(nil, g, e.uses(g), false)) {
-		wrongZone := g.Follow.EachZone && n.zoneNumber != from.zoneNumber
+		wrongZone := g.Follow.EachZone && from != nil && n.zoneNumber != from.zoneNumber
 		if n == from || !n.usable() || wrongZone {
 			continue
 		}
