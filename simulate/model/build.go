@@ -215,7 +215,7 @@ func (w *World) begin() {
 		}
 		for j, e := range w.egresses {
 			if units, every := w.spec.Egress[j].Foreign.On(limiters[0]); units > 0 && every > 0 {
-				f := foreign{limits: &r.limiters[0], egress: e, step: float64(every) / float64(units)}
+				f := foreign{limits: r.limiters[0], egress: e, step: float64(every) / float64(units)}
 				w.foreigns = append(w.foreigns, f)
 				w.queue.Push(f.next(), dueForeign, len(w.foreigns)-1)
 			}
@@ -257,7 +257,6 @@ func (id PodID) runsAlready(w *World, n *node) {
 	w.notReady--
 	s.pending.remove(w, id)
 	s.ready.add(w, id)
-	n.idle = false
 	if !n.pool.spec.Cold {
 		n.preload(w, s.images)
 	}

@@ -68,10 +68,6 @@ func (c *checker) look(w *World) {
 		if p.phase != PodDeleted && p.set != None {
 			counted.there++
 		}
-		waits, pulls := p.phase == PodBinding || p.phase == PodPulled, p.flags&(podQueued|podPulling) != 0
-		if waits && !pulls && p.timer == kernel.NoTicket {
-			c.fail(w, "pod %d in phase %d waits for nothing", i, p.phase)
-		}
 		if (p.node == None) != (p.phase < PodBinding) && p.phase != PodDeleted {
 			c.fail(w, "pod %d is in phase %d on node %d", i, p.phase, p.node)
 		}
@@ -91,6 +87,10 @@ func (c *checker) node(w *World, n *node) {
 		}
 		if p.node != n.id || p.phase < PodBinding || p.phase == PodDeleted {
 			c.fail(w, "pod %d in phase %d of node %d is listed on node %d", id, p.phase, p.node, n.id)
+		}
+		pulls := slices.Contains(n.queue, id) || slices.ContainsFunc(n.pulls, func(p *pull) bool { return p.pod == id })
+		if p.phase != PodRunning && !pulls && p.timer == kernel.NoTicket {
+			c.fail(w, "pod %d in phase %d waits for nothing", id, p.phase)
 		}
 	}
 	closed := n.gone || n.held && taken+n.room == 0
@@ -114,14 +114,14 @@ func (c *checker) node(w *World, n *node) {
 // moves reports whether a pull is waiting for something that will happen.
 func (p *pull) moves() bool {
 	working := p.loading > 0 || p.unpacking
-	if working || p.timer != kernel.NoTicket || p.slotTurn > 0 {
+	if working || p.timer != kernel.NoTicket || slices.Contains(p.node.slotQueue, p) {
 		return true
 	}
 	if slices.ContainsFunc(p.node.pulls, func(other *pull) bool { return slices.Contains(other.joined, p) }) {
 		return true
 	}
 	// another pull of this node downloads the next layer
-	if p.stage != stageLayers || p.nextToUnpack == len(p.layers) {
+	if p.nextToUnpack == len(p.layers) {
 		return false
 	}
 	return p.layers[p.nextToUnpack] == layerElsewhere && p.node.stateOnNode(p.image.layers[p.nextToUnpack]) == layerElsewhere

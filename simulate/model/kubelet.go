@@ -36,7 +36,6 @@ func (id PodID) ensure(w *World) {
 			return
 		default:
 			p.endBackOff(w)
-			p.flags |= podQueued
 			n.queue = append(n.queue, id)
 			n.serveQueue(w)
 			return
@@ -171,7 +170,6 @@ func (n *node) serveQueue(w *World) {
 	for len(n.queue) > 0 && (n.pool.pulls == 0 || len(n.pulls) < int(n.pool.pulls)) {
 		id := n.queue[0]
 		n.queue = slices.Delete(n.queue, 0, 1)
-		w.pods[id].flags &^= podQueued
 		if w.pods[id].phase == PodDeleted {
 			continue
 		}

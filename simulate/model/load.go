@@ -33,7 +33,7 @@ func (p *pull) openLayers(w *World) {
 		p.unpackNext(w)
 		return
 	}
-	p.queueForSlots(w)
+	p.queueForSlots()
 	p.node.fillSlots(w) // this may end the pull
 }
 
@@ -56,10 +56,9 @@ func (n *node) stateOnNode(layer *layer) layerState {
 	return layerWanted
 }
 
-func (p *pull) queueForSlots(w *World) {
-	if p.slotTurn == 0 {
-		w.lastTurn++
-		p.slotTurn = w.lastTurn
+func (p *pull) queueForSlots() {
+	if n := p.node; !slices.Contains(n.slotQueue, p) {
+		n.slotQueue = append(n.slotQueue, p)
 	}
 }
 
@@ -69,28 +68,18 @@ func (n *node) fillSlots(w *World) {
 		return
 	}
 	n.fillingSlots = true
-	for slots := int32(n.pool.spec.Runtime.MaxConcurrentDownloads); slots == 0 || n.slots < slots; {
-		var p *pull // the next in the queue
-		for _, other := range n.pulls {
-			if other.slotTurn > 0 && (p == nil || other.slotTurn < p.slotTurn) {
-				p = other
-			}
-		}
-		if p == nil {
-			break
-		}
-		for p.nextToAsk < len(p.layers) && p.layers[p.nextToAsk] != layerWanted {
-			p.nextToAsk++
-		}
-		if p.failed != NoCause || p.nextToAsk == len(p.layers) {
-			p.slotTurn = 0
+	for slots := int32(n.pool.spec.Runtime.MaxConcurrentDownloads); len(n.slotQueue) > 0 && (slots == 0 || n.slots < slots); {
+		p := n.slotQueue[0]
+		next := slices.Index(p.layers, layerWanted)
+		if p.failed != NoCause || next < 0 {
+			n.slotQueue = slices.Delete(n.slotQueue, 0, 1)
 			continue
 		}
 		n.slots++
 		p.loading++
-		p.layers[p.nextToAsk] = layerLoading
+		p.layers[next] = layerLoading
 		id, l := reuseOrNew(&w.loads, &w.freeLoads)
-		*l = load{id: id, pull: p, index: p.nextToAsk}
+		*l = load{id: id, pull: p, index: next}
 		l.send(w)
 	}
 	n.fillingSlots = false
@@ -105,9 +94,8 @@ func (l *load) send(w *World) {
 		wait := r.answerTime(n)
 		switch {
 		case p.mirror == nil:
-			p.account = n.address
 			p.requests++
-			l.reply = r.ask(w, p.account, reqBlob, n.pool.plane.out)
+			l.reply = r.ask(w, n.address, reqBlob, n.pool.plane.out)
 			l.source = r.narrowestLink(n.pool.egress)
 		case p.mirror.lost:
 			l.reply, wait = unavailable, 0
@@ -128,7 +116,7 @@ func (l *load) send(w *World) {
 func (l *load) replied(w *World) bool {
 	p := l.pull
 	if p.mirror == nil && l.reply == accepted {
-		p.image.registry.release(w, p.account, reqBlob, false)
+		p.image.registry.release(w, p.node.address, reqBlob, false)
 	}
 	switch {
 	case l.reply == accepted:
@@ -208,7 +196,7 @@ func (p *pull) giveUp(w *World) {
 	}
 	p.finish(w)
 	for _, other := range n.pulls {
-		if other.stage != stageLayers || other.failed != NoCause {
+		if other.failed != NoCause {
 			continue
 		}
 		for j, state := range other.layers {
@@ -218,8 +206,7 @@ func (p *pull) giveUp(w *World) {
 				other.layers[j] = layerThere
 			case n.stateOnNode(layer) == layerWanted:
 				other.layers[j] = layerWanted
-				other.nextToAsk = 0
-				other.queueForSlots(w)
+				other.queueForSlots()
 			}
 		}
 	}
@@ -275,10 +262,7 @@ func (n *node) unpackReady(w *World) {
 
 // canUnpack reports whether the next layer of a pull has been downloaded and nobody unpacks it yet.
 func (p *pull) canUnpack() bool {
-	if p.stage != stageLayers || p.failed != NoCause || p.unpacking {
-		return false
-	}
-	if p.nextToUnpack == len(p.layers) {
+	if p.failed != NoCause || p.unpacking || p.nextToUnpack == len(p.layers) {
 		return false
 	}
 	state := p.layers[p.nextToUnpack]

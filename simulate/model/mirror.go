@@ -19,7 +19,6 @@ type mirror struct {
 	lost     bool
 	rttDraws kernel.Stream
 	parts    []part // by number in a cache: the requests for an image, and its layers
-	counted  map[*image]bool
 }
 
 type part struct {
@@ -32,7 +31,7 @@ type part struct {
 func addMirror(w *World, s *scenario.Mirror) {
 	i := len(w.names.mirror)
 	m := &mirror{spec: s, egress: w.names.egress[s.Egress], rtt: delay(s.RTT), rttDraws: w.streams.Stream(uint64(i), "mirror rtt"),
-		parts: make([]part, w.cacheSize), counted: map[*image]bool{}}
+		parts: make([]part, w.cacheSize)}
 	for i := range m.parts {
 		m.parts[i].availableAt = kernel.Never
 	}
@@ -42,7 +41,6 @@ func addMirror(w *World, s *scenario.Mirror) {
 		m.link, m.address = newLink(w, s.Bandwidth.BytesPerSecond()), m.egress.address(int32(i))
 	}
 	for _, im := range all(w.names.image, s.Warm) {
-		m.counted[im] = true
 		for kind := range cacheBits {
 			m.parts[im.number+kind].availableAt = 0
 		}
@@ -87,11 +85,10 @@ func (p *pull) askThrough(w *World, kind request) (verdict, time.Duration) {
 	}
 	v, wait := p.upstream(w, kind)
 	if v == accepted {
-		cached.availableAt = min(cached.availableAt, w.after(wait)+1)
-		if kind == reqFirst && !m.counted[im] {
-			m.counted[im] = true
+		if kind == reqFirst && cached.availableAt == kernel.Never {
 			p.countForBound(w, m.address, int64(im.manifests)+1+int64(len(im.layers)))
 		}
+		cached.availableAt = min(cached.availableAt, w.after(wait)+1)
 	}
 	cached.busyUntil, cached.verdict = w.after(wait)+1, v
 	return v, wait

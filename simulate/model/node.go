@@ -38,7 +38,7 @@ type node struct {
 	place   int32 // index in its group
 	address AddressID
 	room    int32 // how many more pods of workloads it takes
-	// joined is negative for nodes from before the start. An idle node has had no Ready pod of a workload yet.
+	// joined is negative for nodes from before the start. An idle node came later, and has had no Ready pod of a workload yet.
 	joined  kernel.Time
 	letGo   kernel.Time // when a held node was let go; negative: it never was held
 	missing int32       // how many pods of its DaemonSets a node that joined has not had yet
@@ -52,11 +52,12 @@ type node struct {
 
 	replaces *successor // set until the node takes pods, if it replaces another
 
-	pods  []PodID // the oldest first
-	queue []PodID // waiting for the kubelet to start their pull
-	pulls []*pull // under way, the latest first
-	rtt   kernel.Stream
-	cache cache
+	pods      []PodID // the oldest first
+	queue     []PodID // waiting for the kubelet to start their pull
+	pulls     []*pull // under way, the latest first
+	slotQueue []*pull // with layers to download, in the order in which they get slots
+	rtt       kernel.Stream
+	cache     cache
 }
 
 // nodes returns the nodes that the pool has now, the oldest first.
@@ -69,7 +70,7 @@ func (p *pool) addNode(w *World) *node {
 	g := p.groups[int(p.made)%len(p.groups)]
 	n := &node{
 		id: NodeID(len(w.nodes)), pool: p, group: g, place: int32(len(g.nodes)), address: p.egress.address(p.made),
-		joined: w.now, letGo: -1, idle: true, qps: p.qps, rtt: w.streams.Stream(uint64(len(w.nodes)), "rtt"), cache: make(cache, len(w.purgeMask)),
+		joined: w.now, letGo: -1, idle: w.now >= 0, qps: p.qps, rtt: w.streams.Stream(uint64(len(w.nodes)), "rtt"), cache: make(cache, len(w.purgeMask)),
 	}
 	w.nodes, g.nodes = append(w.nodes, n), append(g.nodes, n)
 	n.makeRoom(p.room)
@@ -206,7 +207,7 @@ func (n *node) leave(w *World) {
 
 // stopIdle ends the idle time of a node that was added during the run.
 func (n *node) stopIdle(w *World) {
-	if n.idle && n.joined >= 0 {
+	if n.idle {
 		w.out.IdleNode += w.now.Sub(n.joined)
 	}
 	n.idle = false

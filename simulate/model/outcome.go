@@ -300,17 +300,17 @@ func (w *World) outcome() *Outcome {
 	for _, n := range w.nodes {
 		n.stopIdle(w)
 	}
-	o.Nodes, o.FullestNode = footprints(w), map[string]float64{}
+	o.Nodes, o.FullestNode = map[string]int{}, map[string]float64{}
 	for _, l := range w.workloads {
 		if l.spec.Kind != scenario.DaemonSet {
 			pods, fullest := l.fullest()
+			o.Nodes[l.spec.Name] = l.footprint(w)
 			o.FullestNode[l.spec.Name] = float64(fullest) / float64(max(pods, 1))
 		}
 		o.Workloads = append(o.Workloads, l.outcome(w.horizon))
 	}
 	for i, r := range w.registries {
-		for j := range r.limiters {
-			l := &r.limiters[j]
+		for j, l := range r.limiters {
 			due := Due{Registry: RegistryID(i), Limiter: j, Units: make([]int64, len(l.due)), Accounts: l.due}
 			for account, d := range l.due {
 				for _, wave := range d.Waves {
@@ -318,9 +318,6 @@ func (w *World) outcome() *Outcome {
 				}
 			}
 			o.Due = append(o.Due, due)
-			if j == 0 {
-				o.UnitsCharged += l.charged
-			}
 		}
 	}
 	w.series.sampleUntil(w, w.now)
@@ -347,23 +344,15 @@ func (w *World) countMissing() {
 	}
 }
 
-// footprints returns on how many nodes each workload has Ready pods.
-func footprints(w *World) map[string]int {
-	nodes := map[string]int{}
-	seen := make([]*workload, len(w.nodes)) // by node: the last workload that was counted there
-	for _, l := range w.workloads {
-		if l.spec.Kind == scenario.DaemonSet {
-			continue
-		}
-		nodes[l.spec.Name] = 0
-		for _, s := range l.sets {
-			for id := s.ready.first; id != None; id = w.pods[id].neighbours.after {
-				if last := &seen[w.pods[id].node]; *last != l {
-					*last = l
-					nodes[l.spec.Name]++
-				}
+// footprint returns on how many nodes a workload has Ready pods.
+func (l *workload) footprint(w *World) int {
+	var nodes nodeSet
+	for _, s := range l.sets {
+		for id := s.ready.first; id != None; id = w.pods[id].neighbours.after {
+			if n := int32(w.pods[id].node); !nodes.has(n) {
+				nodes.add(n)
 			}
 		}
 	}
-	return nodes
+	return int(nodes.count)
 }

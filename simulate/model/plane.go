@@ -20,9 +20,9 @@ type plane struct {
 	releases pace          // rate of writes by the pacer's client
 	probes   kernel.Stream // how long answers to the pacer take
 
-	queue      []PodID // pods to bind
-	crowdedOut []*workload
-	roomGained bool // some node has room again
+	queue      []PodID     // pods to bind
+	crowdedOut []*workload // with pods that wait for room
+	roomGained bool        // some node has room again
 	binder     pace
 	binding    kernel.Ticket
 	preferred  map[PodID][]NodeID // nodes that a release named, by pod, until the pod is bound
@@ -64,11 +64,10 @@ func (c *plane) schedule(w *World) {
 				continue // it waits already
 			}
 			c.queue = c.queue[1:]
-			l.waiting = append(l.waiting, id)
-			if !l.waits {
-				l.waits = true
+			if len(l.waiting) == 0 {
 				c.crowdedOut = append(c.crowdedOut, l)
 			}
+			l.waiting = append(l.waiting, id)
 			id.tell(w, Event{Kind: PodUnschedulable})
 			l.askForNodes(w)
 			continue
@@ -103,7 +102,7 @@ func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
 		for len(l.waiting) > 0 && w.pods[l.waiting[0]].phase != PodPending {
 			l.waiting = l.waiting[1:]
 		}
-		if l.waits = len(l.waiting) > 0; !l.waits {
+		if len(l.waiting) == 0 {
 			continue
 		}
 		still = append(still, l)

@@ -36,8 +36,6 @@ const (
 	podAhead                          // only brings an image before pods need it; counts in no figure
 	podReleasing                      // its gate is about to come off
 	podBegan                          // has tried to pull
-	podPulling                        // has a pull under way
-	podQueued                         // waits in the kubelet's queue
 	podMoved                          // takes the place of an evicted one, which nobody waited for
 )
 

@@ -35,16 +35,13 @@ type pull struct {
 	sends        uint8 // attempts at the current request
 	verdict      verdict
 	failed       Cause
-	account      AddressID
 	holdsUnit    bool // it uses a unit of a concurrency limit until it ends
 	grantedAt    kernel.Time
 	timer        kernel.Ticket
-	layers       []layerState
-	nextToAsk    int // first layer that was not looked at for a download
-	nextToUnpack int // first layer that is not unpacked
+	layers       []layerState // empty before stageLayers
+	nextToUnpack int          // first layer that is not unpacked
 	unpacking    bool
 	loading      int32 // downloads under way
-	slotTurn     int64 // place in the node's queue for download slots; 0: not queued
 	requests     int64
 }
 
@@ -78,7 +75,7 @@ func reuseOrNew[T any](list *[]*T, free *[]int32) (int32, *T) {
 func (id PodID) pull(w *World, n *node) {
 	i, p := reuseOrNew(&w.pulls, &w.freePulls)
 	im := w.pods[id].wanted(w)
-	w.pods[id].flags |= podBegan | podPulling
+	w.pods[id].flags |= podBegan
 	*p = pull{id: i, pod: id, imageOnNode: imageOnNode{n, im}, grantedAt: -1, layers: p.layers[:0]}
 	if mirrors := im.registry.mirrors; len(mirrors) > 0 {
 		p.mirror = mirrors[int(n.id)%len(mirrors)] // this spreads the nodes over the mirrors
@@ -101,7 +98,7 @@ func (p *pull) firstRequest() {
 }
 
 // mayRefuseHead reports whether even the first requests of a pull can fail or cost something.
-func (r *registry) mayRefuseHead() bool { return r.countsRequests || r.headsRefused || r.outage != "" }
+func (r *registry) mayRefuseHead() bool { return r.limitsHeads || r.outage != "" }
 
 // advance sends the next request of a pull, and more as long as answers take no time.
 func (p *pull) advance(w *World) {
@@ -129,7 +126,6 @@ func (p *pull) send(w *World) time.Duration {
 		return p.sendToMirror(w)
 	}
 	n, r := p.node, p.image.registry
-	p.account = n.address
 	wait := r.answerTime(n)
 	switch p.stage {
 	case stageResolve:
@@ -144,7 +140,7 @@ func (p *pull) send(w *World) time.Duration {
 		wait = r.rtt.Draw(&n.rtt)
 	default:
 		p.requests++
-		p.verdict = r.ask(w, p.account, p.stage.request(), n.pool.plane.out)
+		p.verdict = r.ask(w, n.address, p.stage.request(), n.pool.plane.out)
 		p.accept(w)
 		if p.verdict == throttled && wait == 0 && !r.countsDenied {
 			more := n.pool.sends - p.sends // further attempts at this very moment are refused too
@@ -178,7 +174,7 @@ func (s stage) request() request {
 func (p *pull) step(w *World) bool {
 	metered := p.stage != stageResolve && p.stage != stageToken
 	if metered && p.mirror == nil && p.verdict == accepted {
-		p.image.registry.release(w, p.account, p.stage.request(), false)
+		p.image.registry.release(w, p.node.address, p.stage.request(), false)
 	}
 	switch {
 	case p.verdict == accepted:
@@ -265,7 +261,7 @@ func (n *node) crio() bool { return n.pool.spec.Runtime.Type == scenario.CRIO }
 func (p *pull) finish(w *World) {
 	n, im, cause, id := p.node, p.image, p.failed, p.pod
 	if p.holdsUnit && p.mirror == nil {
-		im.registry.release(w, p.account, reqFirst, true)
+		im.registry.release(w, n.address, reqFirst, true)
 	}
 	if cause == NoCause && p.stage == stageLayers {
 		p.succeed(w)
@@ -282,22 +278,22 @@ func (p *pull) finish(w *World) {
 	joined := p.joined
 	p.timer = kernel.NoTicket
 	w.series.inFlight--
-	n.pulls = slices.DeleteFunc(n.pulls, func(other *pull) bool { return other == p })
+	ended := func(other *pull) bool { return other == p }
+	n.pulls, n.slotQueue = slices.DeleteFunc(n.pulls, ended), slices.DeleteFunc(n.slotQueue, ended)
 	w.freePulls = append(w.freePulls, p.id)
 	if cause == NoCause {
 		w.record(recFinished, int32(id), int64(n.id))
 	}
-	if pod := &w.pods[id]; pod.phase != PodDeleted {
-		pod.flags &^= podPulling
-		if cause == NoCause {
-			id.gotImage(w, im)
-			id.ensure(w)
-		} else {
-			if cause == Throttled {
-				w.out.ThrottledAttempts++
-			}
-			id.fail(w, cause, fetched)
+	switch {
+	case w.pods[id].phase == PodDeleted:
+	case cause == NoCause:
+		id.gotImage(w, im)
+		id.ensure(w)
+	default:
+		if cause == Throttled {
+			w.out.ThrottledAttempts++
 		}
+		id.fail(w, cause, fetched)
 	}
 	n.serveQueue(w)
 	for _, next := range joined {
@@ -325,7 +321,7 @@ func (p *pull) succeed(w *World) {
 		own.LastPullStart = max(own.LastPullStart, time.Duration(started))
 	}
 	if p.node.cache.put(p.image.number+cachePulled) && p.mirror == nil {
-		p.countForBound(w, p.account, p.requests)
+		p.countForBound(w, p.node.address, p.requests)
 	}
 	p.node.wake(w, p.image)
 }
@@ -333,8 +329,7 @@ func (p *pull) succeed(w *World) {
 // countForBound adds a pull from an address to what the bound is computed from.
 func (p *pull) countForBound(w *World, address AddressID, requests int64) {
 	r, since := p.image.registry, w.pods[p.pod].wantedSince(w)
-	for j := range r.limiters {
-		l := &r.limiters[j]
+	for _, l := range r.limiters {
 		units := l.units[reqFirst] + int64(p.image.manifests-1)*l.units[reqMore]
 		if l.units[reqBlob] > 0 {
 			units = requests

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -26,13 +27,13 @@ const (
 )
 
 type registry struct {
-	limiters []limits
+	limiters []*limits
 	rtt      kernel.Delay
 	link     *link // nil: unlimited
 	mirrors  []*mirror
-	// countsRequests means that a limiter charges every request, headsRefused that one may refuse HEAD. Only then is
-	// each request at the beginning of a pull an event of its own.
-	countsRequests, headsRefused, countsDenied bool
+	// limitsHeads means that a limiter charges or may refuse HEAD. Only then is each request at the beginning of a pull
+	// an event of its own.
+	limitsHeads, countsDenied bool
 
 	outage      scenario.OutageMode          // empty: none
 	slow        float64                      // factor for answers and downloads; 1: normal speed
@@ -45,20 +46,18 @@ type limits struct {
 	config   limiter.Config
 	units    [4]int64 // by kind of request
 	accounts []*limiter.Limiter
-	charged  int64    // by this scenario's clusters
 	due      []Demand // by account
 }
 
 func addRegistry(w *World, s *scenario.Registry) {
 	r := &registry{rtt: delay(s.RTT), link: newLink(w, s.Bandwidth.BytesPerSecond()), slow: 1, lastHeaders: map[AddressID]limiter.Header{}}
 	for i, spec := range s.Limiters {
-		l := limits{config: spec.Config(), units: [4]int64{reqFirst: 1}, due: make([]Demand, 1)}
+		l := &limits{config: spec.Config(), units: [4]int64{reqFirst: 1}, due: make([]Demand, 1)}
 		switch spec.Counts {
 		case scenario.CountManifestGET:
 			l.units[reqMore] = 1
 		case scenario.CountRequest:
 			l.units = [4]int64{1, 1, 1, 1}
-			r.countsRequests = true
 		}
 		if spec.Per == scenario.PerEgressIP || spec.Per == "" {
 			l.due = make([]Demand, len(w.addresses))
@@ -70,7 +69,7 @@ func addRegistry(w *World, s *scenario.Registry) {
 			}
 			l.accounts = append(l.accounts, account)
 		}
-		r.headsRefused = r.headsRefused || spec.HeadWhenEmpty == scenario.HeadDeny
+		r.limitsHeads = r.limitsHeads || l.units[reqHead] > 0 || spec.HeadWhenEmpty == scenario.HeadDeny
 		r.countsDenied = r.countsDenied || spec.CountsDenied
 		r.limiters = append(r.limiters, l)
 		w.series.out.Remaining = append(w.series.out.Remaining, RemainingSeries{Registry: RegistryID(len(w.registries)), Limiter: i})
@@ -108,38 +107,31 @@ func (r *registry) ask(w *World, address AddressID, kind request, cluster *Clust
 		}
 	}
 	address = w.addresses[address]
-	v := accepted
-	for i := range r.limiters {
-		if !r.limiters[i].allows(w, address, kind) {
-			v = throttled
-			break
-		}
-	}
-	for i := range r.limiters {
-		l := &r.limiters[i]
+	refused := slices.ContainsFunc(r.limiters, func(l *limits) bool { return !l.allows(w, address, kind) })
+	for i, l := range r.limiters {
 		account, units := l.account(address), l.units[kind]
 		switch {
 		case units == 0:
-		case v == throttled:
+		case refused:
 			account.Deny(w.now, units)
 		default:
 			account.Charge(w.now, units)
-			l.charged += units
 			if d := l.demand(address); kind == reqFirst {
 				d.Others = d.Taken
 			}
 			if i == 0 {
+				w.out.UnitsCharged += units
 				cluster.UnitsCharged += units
 			}
 		}
 	}
-	if v == throttled {
+	if refused {
 		return throttle(w, address, kind, cluster)
 	}
 	if kind == reqFirst || kind == reqMore {
 		w.record(recAccepted, int32(address), int64(kind))
 	}
-	return v
+	return accepted
 }
 
 func throttle(w *World, address AddressID, kind request, cluster *ClusterOutcome) verdict {
@@ -152,8 +144,7 @@ func throttle(w *World, address AddressID, kind request, cluster *ClusterOutcome
 // release gives back concurrency units of a request. A limiter that counts pulls gets them when the pull has ended, any
 // other one with the answer.
 func (r *registry) release(w *World, address AddressID, kind request, ended bool) {
-	for i := range r.limiters {
-		l := &r.limiters[i]
+	for _, l := range r.limiters {
 		pulls := l.units[reqMore] == 0
 		if units := l.units[kind]; units > 0 && l.config.Type == limiter.Concurrency && pulls == ended {
 			l.account(w.addresses[address]).Release(w.now, units)
@@ -198,8 +189,8 @@ func (r *registry) headers(w *World, address AddressID) (limiter.Header, bool) {
 	address = w.addresses[address]
 	var header limiter.Header
 	known := false
-	for i := range r.limiters {
-		if header, known = r.limiters[i].account(address).Header(w.now); known {
+	for _, l := range r.limiters {
+		if header, known = l.account(address).Header(w.now); known {
 			break
 		}
 	}

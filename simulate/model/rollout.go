@@ -16,7 +16,7 @@ type canary struct {
 	stable  *set // the revision that serves; nil before there is one
 	step    int  // index of the current step; after the last one all pods have the new revision
 	current stepState
-	// passed has the gates that this revision has passed.
+	// opened has the gates that this revision has passed.
 	opened []Gate
 }
 
@@ -74,9 +74,9 @@ func (l *workload) scaleSets(w *World) bool {
 	fresh.want = want.fresh
 	if stable != nil {
 		stable.want = want.stable
-		stable.trim(w, stable.total()-stable.want, true)
+		stable.trim(w, stable.total()-stable.want)
 	}
-	fresh.trim(w, fresh.total()-fresh.want, true)
+	fresh.trim(w, fresh.total()-fresh.want)
 	return changed
 }
 
@@ -116,10 +116,8 @@ func (l *workload) retireSets(w *World) bool {
 		if s == l.current || s == l.oldStable() || s.keepUntil > w.now {
 			continue
 		}
-		deleted += s.trim(w, s.pending.count, false)
-		if _, ready := l.existing(); ready > lower {
-			deleted += s.trim(w, ready-lower, true)
-		}
+		_, ready := l.existing()
+		deleted += s.trim(w, s.pending.count+max(0, ready-lower))
 	}
 	return deleted > 0
 }

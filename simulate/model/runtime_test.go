@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -20,23 +21,19 @@ func counting() []scenario.Limiter {
 	return out
 }
 
-// charged returns what each limiter of the first registry has charged.
+// charged returns what each limiter of the first registry charges. An outcome tells that of the first limiter, so each
+// one comes first in a run of its own.
 func charged(t *testing.T, s *scenario.Spec) []int64 {
 	t.Helper()
-	w := newWorld(s, 0, nil)
-	w.begin()
-	w.check = &checker{every: 1}
-	w.run()
-	w.check.look(w)
-	if w.check.err != nil {
-		t.Fatal(w.check.err)
-	}
 	var out []int64
-	for _, l := range w.registries[0].limiters {
-		out = append(out, l.charged)
-	}
-	if o := w.outcome(); o.Unfinished != 0 {
-		t.Errorf("%d pods are not ready", o.Unfinished)
+	limiters := s.Registries[0].Limiters
+	for i := range limiters {
+		s.Registries[0].Limiters = slices.Concat(limiters[i:], limiters[:i])
+		o := play(t, s, nil)
+		if o.Unfinished != 0 {
+			t.Errorf("%d pods are not ready", o.Unfinished)
+		}
+		out = append(out, o.UnitsCharged)
 	}
 	return out
 }

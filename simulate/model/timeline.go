@@ -91,7 +91,7 @@ func (w *World) switchFault(i int, begins bool) {
 func (w *World) applyFault(f *scenario.Fault, begins bool) {
 	switch {
 	case f.Quota != nil:
-		l := &w.names.registry[f.Quota.Registry].limiters[f.Quota.Limiter]
+		l := w.names.registry[f.Quota.Registry].limiters[f.Quota.Limiter]
 		limit := l.config.Limit
 		if begins {
 			limit = f.Quota.Limit

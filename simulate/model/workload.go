@@ -110,7 +110,7 @@ func (l *workload) sync(w *World) {
 	case l.canary != nil:
 		l.syncRollout(w)
 	default:
-		l.current.trim(w, l.current.total()-l.replicas, true)
+		l.current.trim(w, l.current.total()-l.replicas)
 		l.retireOldSets(w)
 	}
 	if _, lack := l.missing(); !l.queued && lack > 0 {
@@ -130,33 +130,30 @@ func (l *workload) retireOldSets(w *World) {
 	down := all - lower - l.current.pending.count
 	for _, s := range l.sets {
 		if s != l.current {
-			down -= s.trim(w, min(down, s.pending.count), false)
+			down -= s.trim(w, min(down, s.pending.count))
 		}
 	}
 	_, ready := l.existing()
 	down = ready - lower
 	for _, s := range l.sets {
 		if s != l.current {
-			down -= s.trim(w, down, true)
+			down -= s.trim(w, down)
 		}
 	}
 }
 
 // trim deletes up to n pods of a set, those that are not Ready first, the youngest first. It returns how many it
 // deleted.
-func (s *set) trim(w *World, n int32, readyToo bool) int32 {
-	deleted := int32(0)
-	for ; deleted < n; deleted++ {
+func (s *set) trim(w *World, n int32) int32 {
+	n = max(0, min(n, s.total()))
+	for range n {
 		victim := s.pending.last
-		if victim == None && readyToo {
-			victim = s.ready.last
-		}
 		if victim == None {
-			break
+			victim = s.ready.last
 		}
 		victim.deletePod(w)
 	}
-	return deleted
+	return n
 }
 
 // syncDaemonSet replaces the pods of older sets one by one. It waits until each new one is Ready.

@@ -76,7 +76,6 @@ type parts struct {
 	nodes      []*node
 	pulls      []*pull
 	freePulls  []int32
-	lastTurn   int64 // given to a pull that queued for download slots
 	// firstGrantedAt is when a failed pull got its first manifest. The next attempt counts from there.
 	firstGrantedAt map[imageOnNode]kernel.Time
 	loads          []*load
