@@ -116,23 +116,16 @@ func (p *pods) unhold(id model.PodID) {
 	}
 }
 
-// replacedByRepair reports whether the pod that replaces this one would be a repair, and so wait for nothing.
-func (p *pods) replacedByRepair(id model.PodID) bool {
-	if !p.replacedByHeld(id) {
-		return false
+// replacement reports whether the pod that replaces this one would be held until it is sent somewhere, and whether it
+// would be a repair, and so wait for nothing.
+func (p *pods) replacement(id model.PodID) (held, repair bool) {
+	if id == model.None || !p.enforce {
+		return false, false
 	}
 	pod := p.world.Pod(id)
 	w := p.workloads.all[pod.Workload]
-	return w.lane(w.revision(pod.Revision)) == engine.LaneRepair
-}
-
-// replacedByHeld reports whether the pod that replaces this one would be held until it is sent somewhere.
-func (p *pods) replacedByHeld(id model.PodID) bool {
-	if id == model.None || !p.enforce {
-		return false
-	}
-	w := p.workloads.all[p.world.Pod(id).Workload]
-	return w != nil && !w.neverHeld && w.spec.Kind == scenario.Deployment
+	held = w != nil && !w.neverHeld && w.spec.Kind == scenario.Deployment
+	return held, held && w.lane(w.revision(pod.Revision)) == engine.LaneRepair
 }
 
 // observe takes in what happened to a pod.

@@ -95,7 +95,7 @@ func (r *refusals) all(yield func(engine.Refused) bool) {
 			}
 		}
 		refused := r.waiting[p]
-		refused.Repair, refused.Held = r.pods.replacedByRepair(p.pod), r.pods.replacedByHeld(p.pod)
+		refused.Held, refused.Repair = r.pods.replacement(p.pod)
 		if !r.moves.Moving(refused.Pod) && !yield(refused) {
 			return
 		}

@@ -21,11 +21,8 @@ func (r Result) Answer() []string {
 	if main < 0 {
 		main = max(slices.IndexFunc(plain, func(p Policy) bool { return !p.Alone }), 0)
 	}
-	out := []string{r.compare(plain[main], alone)}
-	if text := strings.TrimSpace(r.first(plain[main], alone) + r.price(plain[main].Name)); text != "" {
-		out = append(out, text)
-	}
-	out = append(out, r.limits(plain[main]))
+	firstAndWorse := strings.TrimSpace(r.first(plain[main], alone) + r.price(plain[main].Name))
+	out := nonEmpty(r.compare(plain[main], alone), firstAndWorse, r.limits(plain[main]))
 	for i, p := range plain {
 		if i != main && !p.Alone {
 			out = append(out, strings.TrimSpace(r.compare(p, alone)+" "+r.price(p.Name)))
@@ -35,6 +32,10 @@ func (r Result) Answer() []string {
 		out = append(out, strings.Join(line, " "))
 	}
 	return out
+}
+
+func nonEmpty(texts ...string) []string {
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
 // alone returns the policy that leaves pods alone with an option, or nil. An empty option is the file as it is.
@@ -296,15 +297,8 @@ func (r Result) limits(p Policy) string {
 			limit[p.Option] = cmp.Or(limit[p.Option], p.Bound.Limit)
 		}
 	}
-	var all []string
-	if limit[""] != "" {
-		all = append(all, limit[""])
-	}
-	if cause := r.otherCause(p, limit[""] != ""); cause != "" {
-		all = append(all, cause)
-	}
 	text := "No registry's limit holds you up."
-	if len(all) > 0 {
+	if all := nonEmpty(limit[""], r.otherCause(p, limit[""] != "")); len(all) > 0 {
 		text = "What limits you: " + strings.Join(all, "; then ") + "."
 	}
 	if p.Capped != "" && p.Throttled > 0 {
@@ -351,7 +345,7 @@ func (r Result) whyNoGain(p Policy) string {
 		return " Pace changes nothing: " + p.Idle + "."
 	case alone.MakespanSeconds == nil || p.MakespanSeconds == nil || !asSoon(*alone.MakespanSeconds, *p.MakespanSeconds) || p.bringsOnly():
 		return ""
-	case !alone.held() && r.price(strings.TrimSuffix(p.Name, ", "+p.Option)) == "":
+	case !alone.held() && r.price(p.Name) == "":
 		return " So Pace has nothing to do."
 	case alone.held() && p.Pulls >= alone.Pulls:
 		return " It gives these pulls no sooner, with Pace or without."

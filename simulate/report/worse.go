@@ -15,10 +15,7 @@ func (r Result) price(name string) string {
 		if p.Name != Named(name, p.Option) || p.Alone || alone == nil {
 			continue
 		}
-		var losses []string
-		if text := r.later(p, *alone); text != "" {
-			losses = append(losses, text)
-		}
+		losses := nonEmpty(r.later(p, *alone))
 		if closer := p.closer(*alone); !said {
 			losses, said = append(losses, closer...), p.Option == "" && len(closer) > 0
 		}

@@ -326,10 +326,7 @@ func (d *decoder) sinceStart(clock time.Time) (time.Duration, error) {
 }
 
 func parseDuration(text string) (time.Duration, error) {
-	if text == "0" {
-		return 0, nil
-	}
-	if _, err := strconv.ParseFloat(text, 64); err == nil {
+	if _, err := strconv.ParseFloat(text, 64); err == nil && text != "0" {
 		return 0, fmt.Errorf("%q has no unit: write a duration such as 90s, 25m or 6h", text)
 	}
 	read, err := duration(text)

@@ -166,12 +166,11 @@ func (r *Run) take(text []byte, first bool) error {
 	if l.Scenario != nil {
 		set++
 	}
-	want := 1
-	if first {
-		want = 0
+	if l.Run != nil {
+		set++
 	}
 	switch {
-	case first != (l.Run != nil) || set != want:
+	case first != (l.Run != nil) || set != 1:
 		return fmt.Errorf("want the run first, and then one of node, image, pod, registry, scenario in a line")
 	case first && (l.Run.At.IsZero() || l.Run.Until.Before(l.Run.At)):
 		return fmt.Errorf("the run is from %s until %s", l.Run.At, l.Run.Until)
