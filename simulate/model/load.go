@@ -13,6 +13,7 @@ type load struct {
 	index  int // of the layer in the image
 	sends  uint8
 	reply  verdict
+	direct bool  // it asked the registry; its pull may leave the mirror while an answer is on its way
 	source *link // nil: it takes no time
 	mirror *part // of the mirror, if that fetches the layer for it
 }
@@ -90,10 +91,10 @@ func (l *load) send(w *World) {
 	n, r := p.node, p.image.registry
 	for {
 		l.sends++
-		l.mirror = nil
+		l.mirror, l.direct = nil, p.mirror == nil
 		wait := r.answerTime(n)
 		switch {
-		case p.mirror == nil:
+		case l.direct:
 			p.requests++
 			l.reply = r.ask(w, n.address, reqBlob, n.pool.plane.out)
 			l.source = r.narrowestLink(n.pool.egress)
@@ -115,7 +116,7 @@ func (l *load) send(w *World) {
 // replied handles the answer to the request for a layer. It returns true if the request must be sent again.
 func (l *load) replied(w *World) bool {
 	p := l.pull
-	if p.mirror == nil && l.reply == accepted {
+	if l.direct && l.reply == accepted {
 		p.image.registry.release(w, p.node.address, reqBlob, false)
 	}
 	switch {

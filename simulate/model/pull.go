@@ -162,7 +162,7 @@ func (p *pull) accept(w *World) {
 	if p.grantedAt < 0 {
 		p.grantedAt = w.now
 	}
-	p.holdsUnit = p.holdsUnit || p.stage == stageFirst
+	p.holdsUnit = p.holdsUnit || p.stage == stageFirst && p.mirror == nil
 }
 
 // request returns what a stage asks for. Stages that are not listed send HEAD.
@@ -260,7 +260,7 @@ func (n *node) crio() bool { return n.pool.spec.Runtime.Type == scenario.CRIO }
 // finish ends a pull. Pulls that waited for it have the image now, or the next one tries.
 func (p *pull) finish(w *World) {
 	n, im, cause, id := p.node, p.image, p.failed, p.pod
-	if p.holdsUnit && p.mirror == nil {
+	if p.holdsUnit {
 		im.registry.release(w, n.address, reqFirst, true)
 	}
 	if cause == NoCause && p.stage == stageLayers {

@@ -182,3 +182,33 @@ func TestConcurrency(t *testing.T) {
 		})
 	}
 }
+
+// TestAMirrorsAnswerFreesNoUnit loses a mirror in the middle of a pull, which goes on at the registry. The registry gets
+// back only the units that it gave. Each request to the mirror takes a second: the first manifest comes after 2 s, and
+// the third layer is asked for after 6 s.
+func TestAMirrorsAnswerFreesNoUnit(t *testing.T) {
+	t.Parallel()
+	tests := map[string]struct {
+		counts scenario.Counting
+		lostAt time.Duration
+	}{
+		"a manifest": {scenario.CountPull, 1500 * time.Millisecond},
+		"a layer":    {scenario.CountRequest, 6250 * time.Millisecond},
+	}
+	for name, tc := range tests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			pacer := &watcher{}
+			o := play(t, spec(func(s *scenario.Spec) {
+				s.Registries[0].Limiters = []scenario.Limiter{{Type: scenario.Concurrency, Per: scenario.PerRegistry, Counts: tc.counts, Limit: 2}}
+				s.Mirrors = []scenario.Mirror{{Name: "zot", For: []string{"hub"}, Warm: []string{"app"}, Egress: "nat", RTT: scenario.Distribution{Constant: new(time.Second)}}}
+				s.NodePools[0].NIC, s.NodePools[0].Runtime.MaxConcurrentDownloads = 80, 2
+				s.Images[0].Layers = []scenario.Layer{{Digest: "a", Size: 5}, {Digest: "b", Size: 10}, {Digest: "c", Size: 1}, {Digest: "d", Size: 1}}
+				s.Faults = []scenario.Fault{{At: tc.lostAt, MirrorLoss: &scenario.MirrorLoss{Mirror: "zot"}}}
+			}), pacer)
+			if left := pacer.world.registries[0].limiters[0].accounts[0].Remaining(pacer.world.now); left != 2 || o.Pulls != 1 {
+				t.Errorf("%d units are left after %d pulls, want 2 after one", left, o.Pulls)
+			}
+		})
+	}
+}
