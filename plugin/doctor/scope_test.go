@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -108,6 +109,38 @@ func TestWhatIsOverIsTold(t *testing.T) {
 	f := d.Findings[0]
 	if f.Now || !f.From.Equal(now.Add(-40*time.Minute)) || !f.To.Equal(now.Add(-20*time.Minute)) {
 		t.Errorf("now %v from %v to %v, want over, from 40 to 20 minutes ago", f.Now, f.From, f.To)
+	}
+}
+
+// Only events know pods that were deleted, and events name no owner.
+func TestDeletedPodsCountWithTheirWorkload(t *testing.T) {
+	t.Parallel()
+	long := strings.Repeat("a", 60)
+	for name, tc := range map[string]struct {
+		deleted, want []string
+	}{
+		"of a revision with pods":    {[]string{"web-one-x2lqp", "web-one-24567"}, []string{"shop/web"}},
+		"of a revision without pods": {[]string{"web-old-x2lqp", "web-old-b7kkz", "web-one-x2lqp"}, []string{"shop/web"}},
+		"with names that were cut":   {[]string{long[:58] + "x2lqp", long[:58] + "b7kkz"}, []string{"shop/" + long}},
+		"of a StatefulSet":           {[]string{"db-1", "db-13"}, []string{"shop/statefulset/db"}},
+		"of an owner that is gone":   {[]string{"web-seed-x2lqp", "web-seed-b7kkz"}, []string{"shop/pod/web-seed-"}},
+		"made by hand":               {[]string{"web-debug", "web-shell"}, []string{"shop/pod/web-debug", "shop/pod/web-shell"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := healthy()
+			b.set("shop", "web", "old", time.Hour)
+			b.set("shop", long, "old", time.Hour)
+			db := b.runs("shop", "data", "docker.io/acme/db:1", "node-1")
+			db.Name, db.OwnerReferences[0].Kind, db.OwnerReferences[0].Name = "db-0", "StatefulSet", "db"
+			for _, pod := range tc.deleted {
+				b.event("Pod", "shop", pod, "Failed", `Failed to pull image "docker.io/acme/web:2.0": `+hubLimit, 10*time.Minute)
+			}
+			f := Diagnose(b.Snapshot, Scope{}).Findings[0]
+			if f.Pods != len(tc.deleted) || f.Workloads != len(tc.want) || !slices.Equal(f.Objects, tc.want) {
+				t.Errorf("%d pods of %d workloads %v, want %d of %v", f.Pods, f.Workloads, f.Objects, len(tc.deleted), tc.want)
+			}
+		})
 	}
 }
 
