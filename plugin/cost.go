@@ -144,25 +144,16 @@ func (o *costOptions) priceFiles() error {
 	if err := o.setImages(workloads...); err != nil {
 		return err
 	}
-	byRegistry, images, unknown, more := map[string]*view.FilesRegistry{}, 0, []string(nil), len(o.manifests.errs) > 0
-	objects := map[string]bool{}
+	out := view.FilesCost{Registries: []view.FilesRegistry{}, More: len(o.manifests.errs) > 0}
+	byRegistry, objects := map[string]*view.FilesRegistry{}, map[string]bool{}
 	for _, w := range workloads {
-		objects[w.Namespace+"/"+cluster.WorkloadOf(w.Deployment).String()] = true // whose pods may run several images
-		more = more || w.chosenBy != "" || kube.KindOf(w.Kind).Short == ""        // operators add pods and images of their own
-		for _, text := range w.unknown() {
-			if !slices.Contains(unknown, text) {
-				unknown = append(unknown, text)
-			}
-		}
+		objects[w.Namespace+"/"+cluster.WorkloadOf(w.Deployment).String()] = true  // whose pods may run several images
+		out.More = out.More || w.chosenBy != "" || kube.KindOf(w.Kind).Short == "" // operators add pods and images of their own
+		out.Unknown = view.AppendNew(out.Unknown, w.unknown()...)
 		for _, pull := range kube.Pulls(&w.Spec.Template.Spec) {
-			r := byRegistry[pull.Host]
-			if r == nil {
-				r = &view.FilesRegistry{Registry: pull.Host}
-				byRegistry[pull.Host] = r
-			}
-			if name := string(pull.Image); !slices.Contains(r.Images, name) {
-				r.Images, images = append(r.Images, name), images+1
-			}
+			r := cmp.Or(byRegistry[pull.Host], &view.FilesRegistry{Registry: pull.Host})
+			byRegistry[pull.Host] = r
+			r.Images = view.AppendNew(r.Images, string(pull.Image))
 			if cluster.Kind(w.Kind) == cluster.DaemonSet {
 				r.EachNode++
 			} else {
@@ -170,7 +161,6 @@ func (o *costOptions) priceFiles() error {
 			}
 		}
 	}
-	out := view.FilesCost{Workloads: len(objects), Images: images, Registries: []view.FilesRegistry{}, Unknown: unknown, More: more}
 	for _, host := range slices.Sorted(maps.Keys(byRegistry)) {
 		r := byRegistry[host]
 		if host == core.DockerHub {
@@ -178,6 +168,7 @@ func (o *costOptions) priceFiles() error {
 		}
 		out.Registries = append(out.Registries, *r)
 	}
+	out.Workloads, out.Images = len(objects), view.Sum(out.Registries, func(r view.FilesRegistry) int { return len(r.Images) })
 	return exitIf(show(o.s, o.out, out, view.FilesCostPage), len(o.manifests.errs) > 0, ExitError)
 }
 

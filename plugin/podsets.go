@@ -110,7 +110,7 @@ func (s *podSets) search(part map[string]any, images []string, tag string) (foun
 }
 
 func (p podSet) isTemplated() bool { return p.templated }
-func (p podSet) isWhole() bool     { return !p.half }
+func (p podSet) isHalf() bool      { return p.half }
 
 // multiplied returns templates as often as the object runs them. Without a number of copies there may be the size of a
 // group: 4 pods with two templates are 1 leader and 3 workers. With one template they are 4 workers.
@@ -185,7 +185,7 @@ func anyWorkloads(u *unstructured.Unstructured, owned ownedPods) (all []workload
 			countedBy = fmt.Sprintf("how many pods there will be: %s has %d now. So many are priced", subject, running)
 		}
 	}
-	chosenBy := fmt.Sprintf("an image of %s: the operator of %s chooses it", view.Noun(podsOf(slices.DeleteFunc(slices.Clone(found), podSet.isWhole)), "pod"), subject)
+	chosenBy := fmt.Sprintf("an image of %s: the operator of %s chooses it", view.Noun(podsOf(view.Where(found, podSet.isHalf)), "pod"), subject)
 	if sets.version != "" {
 		chosenBy += ", by version " + sets.version
 	}
@@ -209,12 +209,7 @@ func anyWorkloads(u *unstructured.Unstructured, owned ownedPods) (all []workload
 	return all
 }
 
-func podsOf(sets []podSet) (pods int64) {
-	for _, set := range sets {
-		pods += set.pods
-	}
-	return pods
-}
+func podsOf(sets []podSet) int64 { return view.Sum(sets, func(p podSet) int64 { return p.pods }) }
 
 // countedBy says what the number of pods depends on. Empty: the object sets it.
 func (s *podSets) countedBy(subject string) string {

@@ -103,10 +103,7 @@ func (s *session) simulateUpgrade(ctx context.Context, read capture.Cluster, rep
 	if !slices.ContainsFunc(upgrade.Spec.Registries, func(r scenario.Registry) bool { return len(r.Limiters) > 0 }) {
 		return nil
 	}
-	out := &view.Upgrade{}
-	for _, e := range upgrade.Spec.Timeline {
-		out.Nodes += e.ReplaceNodes.Nodes.Number
-	}
+	out := &view.Upgrade{Nodes: view.Sum(upgrade.Spec.Timeline, func(e scenario.Entry) int { return e.ReplaceNodes.Nodes.Number })}
 	r, err := simulate.Run(ctx, upgrade, simulate.Options{Version: s.env.Version, Now: s.env.Now})
 	switch {
 	case ctx.Err() != nil:

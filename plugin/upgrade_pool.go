@@ -218,7 +218,7 @@ func (u *poolUpgrade) affordable(ctx context.Context, now *upgrade.Cluster) (nod
 	for i := range now.Pods {
 		busy[now.Pods[i].Spec.NodeName] = busy[now.Pods[i].Spec.NodeName] || kube.Moves(&now.Pods[i])
 	}
-	pool.Nodes = slices.DeleteFunc(slices.Clone(now.Nodes), func(n corev1.Node) bool { return !now.Pool(&n) || !gate.IsOld(&n) || !busy[n.Name] })
+	pool.Nodes = view.Where(now.Nodes, func(n corev1.Node) bool { return now.Pool(&n) && gate.IsOld(&n) && busy[n.Name] })
 	in, _, err := u.s.toQuoteNodes(ctx, u.cluster.Client, pool, nodeFlags{nodes: len(pool.Nodes), upgrade: true})
 	if err != nil {
 		return 0, err.Error()

@@ -101,13 +101,8 @@ const upgradeSteps = 12
 func Upgrade(c Cluster, replaced func(*corev1.Node) bool, count int) (*scenario.Scenario, error) {
 	s := read(c, Plain())
 	for _, p := range s.pools {
-		nodes := 0
-		for _, n := range p.nodes {
-			if replaced(n) && count > 0 {
-				nodes, count = nodes+1, count-1
-			}
-		}
-		if nodes > 0 {
+		if nodes := min(len(view.Where(p.nodes, replaced)), count); nodes > 0 {
+			count -= nodes
 			s.timeline = append(s.timeline, fmt.Sprintf("{at: 0s, replaceNodes: {pool: %s, nodes: %d, step: %d}}", quote(p.name), nodes, (nodes+upgradeSteps-1)/upgradeSteps))
 		}
 	}

@@ -165,12 +165,7 @@ func usagesOf(a *v1alpha1.AccountStatus) (window, day *view.Usage) {
 	return window, day
 }
 
-func sum(hours []int64) (units int64) {
-	for _, n := range hours {
-		units += n
-	}
-	return units
-}
+func sum(hours []int64) int64 { return view.Sum(hours, func(units int64) int64 { return units }) }
 
 // usage adds up uses by namespace. An entry without a workload stands for all workloads that are not listed.
 func usage(a *v1alpha1.AccountStatus, uses []v1alpha1.UseStatus, others int64) *view.Usage {

@@ -89,7 +89,7 @@ func PoolOf(ctx context.Context, c client.Reader, name, label string) (Pool, err
 }
 
 func withLabel(nodes []corev1.Node, key, value string) []corev1.Node {
-	return slices.DeleteFunc(slices.Clone(nodes), func(n corev1.Node) bool { return n.Labels[key] != value })
+	return view.Where(nodes, func(n corev1.Node) bool { return n.Labels[key] == value })
 }
 
 func unknownPool(name string, keys []string, nodes []corev1.Node, declared []KarpenterPool) error {

@@ -75,7 +75,7 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	}
 	e.findFailures()
 	e.findPulls()
-	e.takenForAnonymous = matching(e.failures, e.lostItsLogin)
+	e.takenForAnonymous = view.Where(e.failures, e.lostItsLogin)
 	return e
 }
 
@@ -176,11 +176,6 @@ func optionalFact(name, text string, source Part) []view.Fact {
 		return nil
 	}
 	return []view.Fact{{Name: name, Text: text, Source: string(source)}}
-}
-
-// matching returns the items that match, in a list of their own.
-func matching[T any](list []T, matches func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(list), func(item T) bool { return !matches(item) })
 }
 
 func firstThree(names []string) string { return view.Few(names, 3) }

@@ -15,6 +15,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/view"
 )
 
 // affectedPod is a pod that a finding is about.
@@ -66,7 +67,7 @@ func (e *exam) findFailures() {
 	slices.SortFunc(e.allFailures, func(a, b failure) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.pod, b.pod), cmp.Compare(a.image, b.image), a.to.Compare(b.to), cmp.Compare(a.message, b.message))
 	})
-	e.failures = matching(e.allFailures, e.failureInScope)
+	e.failures = view.Where(e.allFailures, e.failureInScope)
 }
 
 // addFailuresOf adds the pulls of a pod that fail now, and takes them out of fromEvents.
@@ -186,9 +187,8 @@ func (e *exam) ownersByStem() map[podKey]kube.Owner {
 func OwnLimits(s *Snapshot) []string {
 	var nodes []string
 	for _, f := range newExam(s, Scope{}).failures {
-		refusesItself := f.Class == feedback.KubeletQPS && f.node != ""
-		if refusesItself && !slices.Contains(nodes, f.node) {
-			nodes = append(nodes, f.node)
+		if f.Class == feedback.KubeletQPS && f.node != "" {
+			nodes = view.AppendNew(nodes, f.node)
 		}
 	}
 	return nodes[:min(len(nodes), 2)]

@@ -148,7 +148,7 @@ func (e remedies) makeSecretCommands() []string {
 	for s := range e.missingSecrets() {
 		hosts[s] = "REGISTRY"
 	}
-	refused := matching(e.failures, func(f failure) bool {
+	refused := view.Where(e.failures, func(f failure) bool {
 		return f.Class == feedback.Auth && f.ongoing && e.evidenceOf(f).Judge().Part == feedback.AtLogin
 	})
 	for _, f := range append(refused, e.takenForAnonymous...) {
@@ -210,9 +210,8 @@ func (e remedies) paceManifests(host string) []string {
 			"metadata: {name: "+budgetName.ReplaceAllString(host, "-")+"}", "spec: {registry: "+fmt.Sprintf("%q", host)+"}")
 	}
 	for _, f := range e.failures {
-		label := "# kubectl label namespace " + f.namespace + " " + v1alpha1.LabelPace + "=" + v1alpha1.LabelPaceEnabled
-		if f.host == host && safe(f.namespace) && !slices.Contains(out, label) {
-			out = append(out, label)
+		if f.host == host && safe(f.namespace) {
+			out = view.AppendNew(out, "# kubectl label namespace "+f.namespace+" "+v1alpha1.LabelPace+"="+v1alpha1.LabelPaceEnabled)
 		}
 	}
 	return out

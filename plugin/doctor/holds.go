@@ -62,7 +62,7 @@ func (e checks) checkHeldNodes() {
 // more or no controller would end it.
 func (e *exam) poolsLeftPaused() []cluster.KarpenterPool {
 	asked := e.Controller.Alive(e.Now) && slices.ContainsFunc(e.Policies, func(p v1alpha1.PacePolicy) bool { return p.Spec.PausesDisruption() })
-	return slices.DeleteFunc(slices.Clone(e.NodePools), func(p cluster.KarpenterPool) bool { return !p.Paused || asked })
+	return view.Where(e.NodePools, func(p cluster.KarpenterPool) bool { return p.Paused && !asked })
 }
 
 // checkPausedDisruption finds NodePools with a disruption budget that Pace left behind.

@@ -66,7 +66,7 @@ func (s *Snapshot) wasRead(p Part) bool { return s.Unread[p] == "" }
 func (s *Snapshot) HoldsNodes() bool { return len(s.policiesThatHoldNodes()) > 0 }
 
 func (s *Snapshot) policiesThatHoldNodes() []v1alpha1.PacePolicy {
-	return matching(s.Policies, func(p v1alpha1.PacePolicy) bool {
+	return view.Where(s.Policies, func(p v1alpha1.PacePolicy) bool {
 		_, holds := p.Spec.HoldsNodes()
 		return holds
 	})

@@ -103,18 +103,10 @@ func prePullsOf(node *corev1.Node, missing []lack) (out []*v1alpha1.PrePull) {
 	var order []target
 	for _, l := range missing {
 		to := target{l.pod.Namespace, l.hostname}
-		if !slices.Contains(order, to) {
-			order = append(order, to)
-		}
+		order = view.AppendNew(order, to)
+		secrets[to] = view.AppendNew(secrets[to], l.pod.Spec.ImagePullSecrets...)
 		for _, pull := range kube.Pulls(&l.pod.Spec) {
-			if !slices.Contains(images[to], string(pull.Image)) {
-				images[to] = append(images[to], string(pull.Image))
-			}
-		}
-		for _, secret := range l.pod.Spec.ImagePullSecrets {
-			if !slices.Contains(secrets[to], secret) {
-				secrets[to] = append(secrets[to], secret)
-			}
+			images[to] = view.AppendNew(images[to], string(pull.Image))
 		}
 	}
 	for _, to := range order {

@@ -307,10 +307,7 @@ func (p *page) spent(b Budget, c Controller) {
 	for _, s := range b.WouldSave {
 		p.field("would save", "%s%d in %s: %s", when(s.By == SavedByMirror, "up to "), s.Units, cmp.Or(when(b.Day != nil, "24h"), "this window"), s.advice())
 	}
-	total, used := int64(0), ""
-	for _, s := range b.Spent {
-		total += s.Units
-	}
+	total, used := Sum(b.Spent, func(s Spent) int64 { return s.Units }), ""
 	if b.Limit != nil && b.Remaining != nil {
 		used = fmt.Sprintf("; the registry counts %d of %s used (read %s ago)", max(*b.Limit-*b.Remaining, 0), b.limit(), p.style.age(b.ReadAt))
 	}

@@ -264,16 +264,12 @@ func (p *page) replay(d Diagnosis) {
 		Noun(r.Pods, "pod"), Noun(r.Nodes, "node"), r.Registry, r.Limit, seconds(r.WindowSeconds), r.Seed), bold})
 	t := table{heads: []string{"", "", ">PULLS", ">429s", ">HALF READY", ">ALL READY"}}
 	t.row("", "as it is", r.AsItIs.Pulls, r.AsItIs.Throttled, r.AsItIs.readyAfter(r.AsItIs.HalfReadySeconds), r.AsItIs.readyAfter(r.AsItIs.AllReadySeconds))
-	pacingIsNoFaster := false
 	for _, f := range d.Fixes {
 		if f.Replay == nil {
 			t.row(f.Number, f.Title, "-", "-", "-", "-")
 			continue
 		}
 		t.row(f.Number, f.Title, f.Replay.Pulls, f.Replay.Throttled, f.Replay.readyAfter(f.Replay.HalfReadySeconds), f.Replay.readyAfter(f.Replay.AllReadySeconds))
-		if f.Kind == "Pace" && !f.Replay.fasterThan(*r.AsItIs) {
-			pacingIsNoFaster = true
-		}
 	}
 	p.table(t)
 	for _, f := range d.Fixes {
@@ -281,7 +277,7 @@ func (p *page) replay(d Diagnosis) {
 			p.line("Fix %d alone is enough: nodes that serve each other have no pull refused.", f.Number)
 		}
 	}
-	if pacingIsNoFaster {
+	if slices.ContainsFunc(d.Fixes, func(f Fix) bool { return f.Kind == "Pace" && f.Replay != nil && !f.Replay.fasterThan(*r.AsItIs) }) {
 		p.line("Pacing alone does not finish sooner here; it stops the 429s and lets what is urgent go first.")
 	}
 	for _, a := range r.Assumed {

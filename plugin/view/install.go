@@ -122,14 +122,9 @@ func InstallPage(w io.Writer, i Install, st Style) error {
 
 // found lists the registries in use, and the PullBudgets for them.
 func (p *page) found(f *Found) {
-	verb, made := "wrote", 0
-	for _, b := range f.Budgets {
-		if b.Manifest != "" { // either all budgets have a manifest or none
-			verb = "would write"
-		}
-		if b.Change != "kept" {
-			made++
-		}
+	verb, made := "wrote", len(Where(f.Budgets, func(b FoundBudget) bool { return b.Change != "kept" }))
+	if len(f.Budgets) > 0 && f.Budgets[0].Manifest != "" { // either all budgets have a manifest or none
+		verb = "would write"
 	}
 	p.field("found", "%s in %s: %s %s (%s)", Noun(f.Registries, "registry"), Noun(f.Pods, "pod"), verb, Noun(made, "PullBudget"), p.style.command("budget"))
 	for _, b := range f.Budgets {

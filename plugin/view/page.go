@@ -12,6 +12,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -121,4 +122,27 @@ func Each[From, To any](list []From, convert func(From) To) []To {
 		out = append(out, convert(item))
 	}
 	return out
+}
+
+// Where returns the items that match, in a list of their own.
+func Where[T any](list []T, matches func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(item T) bool { return !matches(item) })
+}
+
+// Sum adds up a figure of every item of a list.
+func Sum[T any, N int | int64](list []T, figure func(T) N) (sum N) {
+	for _, item := range list {
+		sum += figure(item)
+	}
+	return sum
+}
+
+// AppendNew appends the items that a list does not have yet.
+func AppendNew[T comparable](list []T, items ...T) []T {
+	for _, item := range items {
+		if !slices.Contains(list, item) {
+			list = append(list, item)
+		}
+	}
+	return list
 }

@@ -228,11 +228,7 @@ func (c Controller) verdict(s Style) painted {
 
 // HeldPods returns how many pods wait.
 func (s Status) HeldPods() int {
-	sum := 0
-	for _, g := range s.Held {
-		sum += g.Pods
-	}
-	return sum
+	return Sum(s.Held, func(g HeldGroup) int { return g.Pods })
 }
 
 // StatusPage shows whether Pace works and what it holds.
@@ -301,12 +297,8 @@ func (s Status) hidden(part string) bool {
 }
 
 func (s Status) verdict(st Style) painted {
-	pods, steps, hidden := Noun(s.HeldPods(), "pod"), 0, s.hidden("controller") || s.hidden("held pods")
-	for _, g := range s.Held {
-		if g.Step != "" {
-			steps++
-		}
-	}
+	pods, hidden := Noun(s.HeldPods(), "pod"), s.hidden("controller") || s.hidden("held pods")
+	steps := len(Where(s.Held, func(g HeldGroup) bool { return g.Step != "" }))
 	rest := "let go by `kubectl pace release --now` or `uninstall` only"
 	if s.Failsafe.Alive(st.Now) {
 		rest = "let go by the failsafe within 5m of the last turn"

@@ -44,11 +44,7 @@ type Solution struct {
 
 // Missed returns at how many points a goal is missed.
 func (s Sweep) Missed() int {
-	missed := 0
-	for _, p := range s.Points {
-		missed += min((report.Result{Goals: p.Goals}).Missed(), 1)
-	}
-	return missed
+	return len(Where(s.Points, func(p SweepPoint) bool { return report.Result{Goals: p.Goals}.Missed() > 0 }))
 }
 
 // SweepTable shows one row for each point and policy.
@@ -72,7 +68,7 @@ func SweepTable(w io.Writer, s Sweep, st Style) error {
 }
 
 func goalsMet(goals []report.Goal, policy string) painted {
-	mine := slices.DeleteFunc(slices.Clone(goals), func(g report.Goal) bool { return g.Policy != policy })
+	mine := Where(goals, func(g report.Goal) bool { return g.Policy == policy })
 	missed := report.Result{Goals: mine}.Missed()
 	return choose([]phrase{{len(mine) == 0, "-", ""}, {missed > 0, fmt.Sprintf("%d of %d missed", missed, len(mine)), bad}, {true, "met", good}})
 }

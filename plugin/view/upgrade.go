@@ -81,13 +81,8 @@ type NodesUpgrade struct {
 }
 
 // Left counts the nodes that are not empty yet.
-func (u NodesUpgrade) Left() (left int) {
-	for _, n := range u.Nodes {
-		if n.State != NodeEmpty && n.State != NodeGone {
-			left++
-		}
-	}
-	return left
+func (u NodesUpgrade) Left() int {
+	return len(Where(u.Nodes, func(n OldNode) bool { return n.State != NodeEmpty && n.State != NodeGone }))
 }
 
 // LacksRoom returns why no node can go on before there are more new ones. It is empty if one goes on.
@@ -132,12 +127,6 @@ func NodesUpgradeLine(w io.Writer, u NodesUpgrade, st Style) error {
 // NodesUpgradePage says how it ended.
 func NodesUpgradePage(w io.Writer, u NodesUpgrade, st Style) error {
 	p := page{style: st}
-	var empty []string
-	for _, n := range u.Nodes {
-		if n.State == NodeEmpty {
-			empty = append(empty, n.Name)
-		}
-	}
 	switch {
 	case u.Left() > 0:
 		p.line("%d of %s of nodepool/%s are still to be replaced.", u.Left(), Noun(len(u.Nodes), "old node"), u.NodePool)
@@ -146,8 +135,8 @@ func NodesUpgradePage(w io.Writer, u NodesUpgrade, st Style) error {
 	default:
 		p.line("All old nodes of nodepool/%s are empty.", u.NodePool)
 	}
-	if len(empty) > 0 {
-		p.line("These machines may go: %s", strings.Join(empty, " "))
+	if empty := Where(u.Nodes, func(n OldNode) bool { return n.State == NodeEmpty }); len(empty) > 0 {
+		p.line("These machines may go: %s", strings.Join(Each(empty, func(n OldNode) string { return n.Name }), " "))
 	}
 	return p.flush(w)
 }
