@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -171,15 +172,9 @@ func saveCommand(runtime string, n *corev1.Node, image string) string {
 func namedWithoutRegistry(spec *corev1.PodSpec, pull kube.Pull) bool {
 	return slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
 		image, _, _ := kube.NormalImage(c.Image)
-		return image == pull.Image && !startsWithRegistry(c.Image)
+		ref, err := name.ParseReference(c.Image, name.WithDefaultRegistry(""))
+		return image == pull.Image && err == nil && ref.Context().RegistryStr() == ""
 	})
-}
-
-// startsWithRegistry is the rule of image references: "quay.io/a", "hub:5000/a" and "localhost/a" name a registry,
-// "acme/api" and "nginx" do not.
-func startsWithRegistry(image string) bool {
-	first, _, hasSlash := strings.Cut(image, "/")
-	return hasSlash && (strings.ContainsAny(first, ".:") || first == "localhost")
 }
 
 // sorted returns what was found, the worst first: images that the next restart of a container pulls, then images

@@ -186,7 +186,7 @@ func (e *explainer) explainPods(ctx context.Context, owner client.Object) error 
 	e.setHeld(slices.MaxFunc(e.Groups, func(a, b view.HeldGroup) int { return cmp.Compare(a.Pods, b.Pods) }))
 	e.Pods = len(pods)
 	if why := cluster.PausedBy(owner); why != "" {
-		e.Answer, e.Reason, e.Message, e.Expected = answerHeld, string(core.Paused), why, view.Window{}
+		e.Reason, e.Message, e.Expected = string(core.Paused), why, view.Window{}
 	}
 	return nil
 }
@@ -228,7 +228,7 @@ func (e *explainer) addAccounts(ctx context.Context, obj client.Object) error {
 	if e.Answer != answerHeld && len(e.Failing) == 0 {
 		return nil
 	}
-	rows, err := accountsFor(ctx, e.c, registriesOf(obj))
+	rows, err := accountsFor(ctx, e.c, obj)
 	for _, row := range rows {
 		account := cluster.Account(row)
 		paused := account.Breaker.State != "" && slices.ContainsFunc(e.Failing, func(f view.FailingPull) bool { return strings.HasPrefix(f.Image, row.Registry+"/") })
@@ -239,16 +239,10 @@ func (e *explainer) addAccounts(ctx context.Context, obj client.Object) error {
 	return err
 }
 
-// registriesOf returns the registries of the images that the object runs. A node has none.
-func registriesOf(obj client.Object) []string {
-	if pods := kube.PodsIn(obj); pods != nil {
-		return view.Each(kube.Pulls(pods), func(pull kube.Pull) string { return pull.Host })
-	}
-	return nil
-}
-
-// accountsFor returns the accounts that pulls from these registries count for, or all accounts if registries is empty.
-func accountsFor(ctx context.Context, c client.Reader, registries []string) (rows []view.Budget, err error) {
+// accountsFor returns the accounts that pulls of an object count for. If it names no image, as a node, that is all of them.
+func accountsFor(ctx context.Context, c client.Reader, obj client.Object) (rows []view.Budget, err error) {
+	pods := cmp.Or(kube.PodsIn(obj), &corev1.PodSpec{})
+	registries := view.Each(kube.Pulls(pods), func(pull kube.Pull) string { return pull.Host })
 	budgets, err := cluster.Budgets(ctx, c)
 	for _, b := range budgets {
 		if len(registries) == 0 || kube.Covers(b, registries...) {

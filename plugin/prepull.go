@@ -224,11 +224,11 @@ func (o *prePullOptions) run(ctx context.Context, c *cluster.Cluster) (err error
 		models[i].Name, models[i].Started = p.Name, o.s.env.Now()
 	}
 	var verdict error // the first one that is not nil
-	for _, m := range models {
+	for i, m := range models {
 		if o.dry.on() || !o.wait {
 			err = o.finish(m, nil)
 		} else {
-			err = o.watch(ctx, c, m)
+			err = o.watch(ctx, c, all[i], m)
 		}
 		verdict = cmp.Or(verdict, err)
 	}
@@ -254,7 +254,7 @@ func (o *prePullOptions) runForNewNodes(ctx context.Context, c *cluster.Cluster)
 
 // showStep prints how far it is, if the output is for people. Programs get one answer at the end, from finish.
 func (o *prePullOptions) showStep(m view.PrePull, page func(io.Writer, view.PrePull, view.Style) error) error {
-	if o.out != "table" && o.out != "wide" {
+	if !o.out.forPeople() {
 		return nil
 	}
 	return showProgress(o.s, m, page, view.PrePullLine)
@@ -265,7 +265,7 @@ func (o *prePullOptions) finish(m view.PrePull, verdict error) error {
 	if !m.Started.IsZero() && !o.wait {
 		o.s.notef("started: kubectl get prepull %s -n %s", m.Name, m.Namespace)
 	}
-	if o.out == "table" || o.out == "wide" {
+	if o.out.forPeople() {
 		return verdict
 	}
 	return cmp.Or(show(o.s, o.out, m, view.PrePullPage), verdict)
@@ -298,15 +298,11 @@ func (o *prePullOptions) price(ctx context.Context, c client.Client, p *v1alpha1
 }
 
 // watch shows every change until all nodes have the images.
-func (o *prePullOptions) watch(ctx context.Context, c *cluster.Cluster, m view.PrePull) error {
+func (o *prePullOptions) watch(ctx context.Context, c *cluster.Cluster, p *v1alpha1.PrePull, m view.PrePull) error {
 	var shown view.PrePull
 	wait := patience{started: m.Started, timeout: o.timeout, flag: "--timeout",
 		remark: fmt.Sprintf("the pulls go on: kubectl get prepull %s -n %s", m.Name, m.Namespace)}
-	err := o.s.waitUntilDone(ctx, wait, func() (string, error) {
-		var p v1alpha1.PrePull
-		if err := c.Client.Get(ctx, client.ObjectKey{Namespace: m.Namespace, Name: m.Name}, &p); err != nil {
-			return "", fmt.Errorf("looking how far it is: %w", err)
-		}
+	err := o.s.waitUntilDone(ctx, c.Client, p, wait, func() (string, error) {
 		m.At = o.s.env.Now()
 		if p.Status.ObservedGeneration == 0 { // the controller has not seen it yet
 			return m.State, nil
@@ -378,20 +374,17 @@ func runningContainers(ctx context.Context, c client.Reader, d *appsv1.Deploymen
 	if !slices.Contains(prePullKinds(), t.Kind) {
 		return nil, nil
 	}
-	current := &unstructured.Unstructured{}
-	if current.SetGroupVersionKind(t.Kind.Metadata().GroupVersionKind()); t.Kind == cluster.Rollout {
-		current = kube.NewRollout()
-	}
+	current, _ := cluster.Empty(t) // it knows all these kinds
 	if err := c.Get(ctx, client.ObjectKeyFromObject(d), current); apierrors.IsNotFound(err) {
 		return nil, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", t, err)
 	}
-	found, err := parseWorkloads(current, noOwnedPods)
-	for _, w := range found {
-		containers = append(containers, view.Each(slices.Concat(w.Spec.Template.Spec.InitContainers, w.Spec.Template.Spec.Containers), func(c corev1.Container) string { return c.Name })...)
+	pods := cmp.Or(kube.PodsIn(current), &corev1.PodSpec{})
+	for _, container := range slices.Concat(pods.InitContainers, pods.Containers) {
+		containers = append(containers, container.Name)
 	}
-	return containers, err
+	return containers, nil
 }
 
 // forWorkload returns the PrePull for a workload in a file. running are the containers that it has in the cluster.

@@ -95,10 +95,7 @@ func addQuote(cost *view.Cost, q v1alpha1.PodQuote) {
 	cost.Missing = q.Missing()
 	cost.Nodes, cost.Unknown, cost.Finish, cost.HoldUntil = q.Nodes, q.Unknown, cluster.Window(&q.Finish), q.HoldUntil
 	cost.Gated, cost.MaxGated, cost.Placement = q.Gated, q.MaxGated, q.Placement
-	for _, i := range q.Images {
-		cost.Images = append(cost.Images, view.Image{Image: i.Image, Account: i.Account, Units: view.Units(i.Units), Why: i.Why, ColdNodes: coldNodes(i)})
-	}
-	cost.Accounts = accountViews(q.Accounts)
+	cost.Images, cost.Accounts = view.Each(q.Images, imageView), accountViews(q.Accounts)
 	if q.Placement != "" {
 		cost.Pulls, cost.Alone = new(view.Units(q.Pulls)), new(view.Units(q.Alone))
 	}
@@ -317,9 +314,10 @@ func extraPods(ctx context.Context, c client.Reader, d *appsv1.Deployment, delet
 	return surge
 }
 
-// coldNodes returns how many nodes must pull the image. It is a range if we cannot tell which nodes have it.
-func coldNodes(i v1alpha1.QuotedImage) view.Units {
-	return view.Units{Min: int64(i.Cold), Max: int64(i.Cold) + int64(i.Unsure)}
+// imageView returns the price of an image. The nodes that must pull it are a range if we cannot tell which have it.
+func imageView(i v1alpha1.QuotedImage) view.Image {
+	cold := view.Units{Min: int64(i.Cold), Max: int64(i.Cold) + int64(i.Unsure)}
+	return view.Image{Image: i.Image, Account: i.Account, Units: view.Units(i.Units), Why: i.Why, ColdNodes: cold}
 }
 
 func accountViews(accounts []v1alpha1.QuotedAccount) []view.Account {

@@ -87,10 +87,10 @@ func (s *session) priceNodes(ctx context.Context, c client.Client, name string, 
 	if q.Allowed != nil {
 		cost.Now = new(int32(*q.Allowed))
 	}
-	for n, i := range q.Images {
-		cost.Images = append(cost.Images, view.NodeImage{Image: i.Image, Account: i.Account, Units: view.Units(i.Units), Why: i.Why, ColdNodes: coldNodes(i), Workloads: q.Workloads[n]})
+	cost.Images, cost.Accounts = view.Each(q.Images, imageView), accountViews(q.Accounts)
+	for i := range cost.Images {
+		cost.Images[i].Workloads = q.Workloads[i]
 	}
-	cost.Accounts = accountViews(q.Accounts)
 	if flags.upgrade {
 		read, err := readCluster(ctx, c, in.Pods)
 		if err = cluster.Unseen(err, &cost.Unknown, "how long the upgrade takes: pods or Deployments may not be listed"); err != nil {

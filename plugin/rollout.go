@@ -289,10 +289,7 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, obj client.Object) error {
 	model, shown := view.InPlace{Workload: o.target.String(), Started: o.s.env.Now(), State: view.Progressing}, view.InPlace{}
 	wait := patience{started: model.Started, timeout: o.maxWait, flag: "--max-wait", remark: "the rollout goes on"}
-	return o.s.waitUntilDone(ctx, wait, func() (string, error) {
-		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(obj), obj); err != nil {
-			return "", fmt.Errorf("looking how far it is: %w", err)
-		}
+	return o.s.waitUntilDone(ctx, c.Client, obj, wait, func() (string, error) {
 		current := false
 		model.New, model.Ready, model.Wanted, current = podCounts(obj)
 		model.At = o.s.env.Now()

@@ -130,9 +130,12 @@ type patience struct {
 	remark  string // what goes on in the cluster after the command ended
 }
 
-// waitUntilDone calls look until the state that it returns is final, or the time is over.
-func (s *session) waitUntilDone(ctx context.Context, p patience, look func() (state string, err error)) error {
+// waitUntilDone reads obj again and calls look, until the state that it returns is final or the time is over.
+func (s *session) waitUntilDone(ctx context.Context, c client.Reader, obj client.Object, p patience, look func() (state string, err error)) error {
 	err := s.every(ctx, pollInterval, func() (bool, error) {
+		if err := c.Get(ctx, client.ObjectKeyFromObject(obj), obj); err != nil {
+			return true, fmt.Errorf("looking how far it is: %w", err)
+		}
 		state, err := look()
 		if err != nil {
 			return true, err
@@ -183,6 +186,8 @@ func (o *output) add(cmd *cobra.Command, byDefault string) {
 		return oneOf("output format", cmp.Or(string(*o), "table"), "table", "wide", "json", "yaml", "name")
 	})
 }
+
+func (o output) forPeople() bool { return o == "table" || o == "wide" }
 
 // show prints a model in the format that the user chose. render prints the formats for people.
 func show[M interface{ Names() []string }](s *session, o output, model M, render func(io.Writer, M, view.Style) error) error {

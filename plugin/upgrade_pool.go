@@ -36,7 +36,7 @@ type poolUpgrade struct {
 	drains   sync.WaitGroup
 	drained  chan drained
 	draining map[string]bool
-	refused  map[string]string // why a node could not be drained
+	refused  map[string]error // why a node could not be drained; nil if it could
 
 	shown view.NodesUpgrade
 	more  int    // how many new nodes the limits pay for now, at least one
@@ -90,13 +90,11 @@ func (u *poolUpgrade) run(parent context.Context) error {
 	if err != nil {
 		u.shown.State = view.PausedState
 	}
-	if u.forPeople() {
+	if u.out.forPeople() {
 		return cmp.Or(showProgress(u.s, u.shown, view.NodesUpgradePage, view.NodesUpgradeLine), err)
 	}
 	return cmp.Or(show(u.s, u.out, u.shown, view.NodesUpgradePage), err)
 }
-
-func (u *poolUpgrade) forPeople() bool { return u.out == "table" || u.out == "wide" }
 
 func (u *poolUpgrade) howToGoOn() string {
 	command := fmt.Sprintf("%s upgrade nodepool/%s", u.s.env.program(), u.name)
@@ -162,9 +160,7 @@ func (u *poolUpgrade) noteDrained() {
 	for len(u.drained) > 0 {
 		d := <-u.drained
 		delete(u.draining, d.node)
-		if delete(u.refused, d.node); d.err != nil {
-			u.refused[d.node] = d.err.Error()
-		}
+		u.refused[d.node] = d.err
 	}
 }
 
@@ -270,8 +266,8 @@ func (u *poolUpgrade) carryOut(ctx context.Context, step *upgrade.Step) error {
 // show tells what has changed on the old nodes since the last step.
 func (u *poolUpgrade) show(steps []upgrade.Step) error {
 	for i := range steps {
-		if why := u.refused[steps[i].Name]; why != "" && steps[i].State != view.NodeEmpty {
-			steps[i].State, steps[i].Why = view.NodeWaiting, why
+		if err := u.refused[steps[i].Name]; err != nil && steps[i].State != view.NodeEmpty {
+			steps[i].State, steps[i].Why = view.NodeWaiting, err.Error()
 		}
 	}
 	last := u.shown.Nodes
@@ -289,7 +285,7 @@ func (u *poolUpgrade) show(steps []upgrade.Step) error {
 	for _, n := range u.shown.Nodes {
 		i := slices.IndexFunc(last, func(o view.OldNode) bool { return o.Name == n.Name })
 		waitsItsTurn := n.State == view.NodeWaiting && (n.Why == "" || n.NoRoom)
-		if i >= 0 && last[i] == n || waitsItsTurn || !u.forPeople() {
+		if i >= 0 && last[i] == n || waitsItsTurn || !u.out.forPeople() {
 			continue
 		}
 		if err := showProgress(u.s, n, view.OldNodePage, view.OldNodeLine); err != nil {

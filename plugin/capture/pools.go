@@ -35,12 +35,7 @@ type pool struct {
 	zones        sets.Set[string]
 	pods         map[string]int // how many pods of workloads each node runs
 	fullestNode  int            // how many the fullest node runs
-	daemons      map[kube.Owner]*daemon
-}
-
-type daemon struct {
-	sample *corev1.Pod
-	nodes  int
+	daemons      map[kube.Owner][]*corev1.Pod
 }
 
 func (s *capture) readNodes() {
@@ -67,7 +62,7 @@ func (s *capture) readNodes() {
 		}
 		p := byKey[key]
 		if p == nil {
-			p = &pool{poolKey: key, egressName: egressName, ownAddresses: ownAddress, zones: sets.New[string](), pods: map[string]int{}, daemons: map[kube.Owner]*daemon{}}
+			p = &pool{poolKey: key, egressName: egressName, ownAddresses: ownAddress, zones: sets.New[string](), pods: map[string]int{}, daemons: map[kube.Owner][]*corev1.Pod{}}
 			byKey[key] = p
 			s.pools = append(s.pools, p)
 		}
@@ -113,9 +108,9 @@ func (s *capture) writePools(p *page) {
 		kind := map[bool]scenario.RuntimeType{true: scenario.CRIO, false: scenario.Containerd}[strings.HasPrefix(pool.runtime, "cri-o://")]
 		p.linef("    runtime: {type: %s, attemptsOn429: %d}   # How fast do its disks unpack, and how fast is its network (nic)?", kind, cmp.Or(kube.AttemptsOn429(pool.runtime), 5))
 		daemons := sets.New[string]()
-		for _, d := range pool.daemons {
-			if 2*d.nodes > len(pool.nodes) {
-				daemons.Insert(s.imageNames(d.sample)...)
+		for _, pods := range pool.daemons {
+			if 2*len(pods) > len(pool.nodes) {
+				daemons.Insert(s.imageNames(pods[0])...)
 			}
 		}
 		p.linef("    daemonSets: %s", quoteAll(sets.List(daemons)))

@@ -1,7 +1,6 @@
 package capture
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,9 +48,7 @@ func (s *capture) readPods() {
 		}
 		owner := kube.OwnerOf(p)
 		if owner.Kind == "DaemonSet" {
-			d := cmp.Or(pool.daemons[owner], &daemon{sample: p})
-			d.nodes++
-			pool.daemons[owner] = d
+			pool.daemons[owner] = append(pool.daemons[owner], p)
 			continue
 		}
 		pool.pods[p.Spec.NodeName]++
@@ -82,8 +79,8 @@ func (s *capture) readPods() {
 		addImages(w.sample)
 	}
 	for _, p := range s.pools {
-		for _, d := range p.daemons {
-			addImages(d.sample)
+		for _, pods := range p.daemons {
+			addImages(pods[0])
 		}
 	}
 }

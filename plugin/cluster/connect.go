@@ -20,7 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/version"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
-	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/kubernetes"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -81,14 +80,13 @@ func Connect(flags *genericclioptions.ConfigFlags, o Options) (*Cluster, error) 
 	config.WarningHandler = warnings(o.Warn)
 	scheme, noScheme := Scheme()
 	c, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
-	disco, noDiscovery := discovery.NewDiscoveryClientForConfig(config)
 	clientset, noClientset := kubernetes.NewForConfig(config)
-	if err := cmp.Or(noScheme, err, noDiscovery, noClientset); err != nil {
+	if err := cmp.Or(noScheme, err, noClientset); err != nil {
 		return nil, fmt.Errorf("connecting to %s: %w", config.Host, err)
 	}
 	return &Cluster{
 		Client: streaming{c, clientset.CoreV1().RESTClient()}, Namespace: namespace, Context: cmp.Or(*flags.Context, raw.CurrentContext),
-		Kubernetes: clientset, Version: disco.ServerVersion, Ask: askPods(config), Kubelet: askKubelets(disco.RESTClient()),
+		Kubernetes: clientset, Version: clientset.ServerVersion, Ask: askPods(config), Kubelet: askKubelets(clientset.RESTClient()),
 	}, nil
 }
 

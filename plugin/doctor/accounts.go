@@ -61,7 +61,7 @@ func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failur
 	f.Facts = append(f.Facts, optionalFact("whose bucket", e.whoseAccount(s, failures, accounts), source)...)
 	if w := e.waveOf(s.host, failures); len(w.pods) > 0 {
 		text := fmt.Sprintf("%s on %s since %s: %d have their images, %d are refused",
-			view.Noun(len(w.pods), "pod"), view.Noun(len(w.nodes), "node"), w.from.UTC().Format("15:04Z"), w.withImage, w.refused)
+			view.Noun(len(w.pods), "pod"), view.Noun(len(nodesUnder(w.pods)), "node"), w.from.UTC().Format("15:04Z"), w.withImage, w.refused)
 		for _, c := range e.causes(w.pods) {
 			if text += "; " + c.Text; len(text) > 300 {
 				break
@@ -95,8 +95,8 @@ func (e checks) whoseAccount(s symptom, failures []failure, accounts []v1alpha1.
 		if m := meteredAs.FindStringSubmatch(f.message); m != nil {
 			users.Insert(m[1])
 		}
-		names, known := e.secretsOf(f)
-		withSecret, pods = withSecret+oneIf(len(names) > 0), pods+oneIf(known)
+		secrets, known := e.secretsOf(f)
+		withSecret, pods = withSecret+oneIf(len(secrets) > 0), pods+oneIf(known)
 	}
 	text := fmt.Sprintf("%d of %d failing pulls name a pull secret", withSecret, pods)
 	if len(users) > 0 {

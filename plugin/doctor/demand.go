@@ -19,14 +19,13 @@ import (
 type wave struct {
 	from               time.Time
 	pods               []*corev1.Pod
-	nodes              sets.Set[string]
 	withImage, refused int
 }
 
 // waveOf returns the refused pods, and all others that pull from the registry and were created at most 15 minutes
 // before the first failure.
 func (e *exam) waveOf(host string, failures []failure) wave {
-	w, refused := wave{nodes: sets.New[string]()}, sets.New[podKey]()
+	w, refused := wave{}, sets.New[podKey]()
 	var first time.Time
 	for _, f := range failures {
 		key := podKey{f.namespace, f.pod}
@@ -47,7 +46,6 @@ func (e *exam) waveOf(host string, failures []failure) wave {
 			continue
 		}
 		w.pods = append(w.pods, p)
-		w.nodes.Insert(p.Spec.NodeName)
 		w.from = quota.Earlier(w.from, p.CreationTimestamp.Time)
 		if kube.Started(p) {
 			w.withImage++
@@ -60,15 +58,12 @@ func (e *exam) waveOf(host string, failures []failure) wave {
 
 // pulling counts the pods that pull now, and says why.
 func (e *exam) pulling() view.Pulling {
-	var pods []*corev1.Pod
-	nodes := sets.New[string]()
-	for _, p := range e.activePods {
-		if p.Spec.NodeName != "" && !kube.Started(p) {
-			pods = append(pods, p)
-			nodes.Insert(p.Spec.NodeName)
-		}
-	}
-	return view.Pulling{Pods: len(pods), Nodes: len(nodes), Causes: e.causes(pods)}
+	pods := view.Where(e.activePods, func(p *corev1.Pod) bool { return p.Spec.NodeName != "" && !kube.Started(p) })
+	return view.Pulling{Pods: len(pods), Nodes: len(nodesUnder(pods)), Causes: e.causes(pods)}
+}
+
+func nodesUnder(pods []*corev1.Pod) sets.Set[string] {
+	return sets.New(view.Each(pods, func(p *corev1.Pod) string { return p.Spec.NodeName })...)
 }
 
 var causeText = map[string]string{
@@ -94,7 +89,7 @@ func (e *exam) causes(pods []*corev1.Pod) []view.Cause {
 		kind  string
 		owner kube.Owner
 	}
-	found, nodes := map[key]*view.Cause{}, map[key]sets.Set[string]{}
+	found, began := map[key][]*corev1.Pod{}, map[key]time.Time{}
 	for _, p := range pods {
 		owner, ref, created := kube.OwnerOf(p), metav1.GetControllerOf(p), p.CreationTimestamp.Time
 		k, since := key{"Recreated", owner}, created
@@ -115,18 +110,14 @@ func (e *exam) causes(pods []*corev1.Pod) []view.Cause {
 		default:
 			k.kind, since = "NewWorkload", setBegan
 		}
-		if found[k] == nil {
-			found[k], nodes[k] = &view.Cause{Kind: k.kind, Workload: workloadName(owner)}, sets.New[string]()
-		}
-		found[k].Pods++
-		found[k].Since = quota.Earlier(found[k].Since, since)
-		nodes[k].Insert(p.Spec.NodeName)
+		found[k] = append(found[k], p)
+		began[k] = quota.Earlier(began[k], since)
 	}
 	out := make([]view.Cause, 0, len(found))
-	for k, c := range found {
-		c.Nodes = len(nodes[k])
+	for k, pods := range found {
+		c := view.Cause{Kind: k.kind, Workload: workloadName(k.owner), Pods: len(pods), Nodes: len(nodesUnder(pods)), Since: began[k]}
 		c.Text = fmt.Sprintf("%s: %s on %s%s", c.Workload, view.Noun(c.Pods, "pod"), view.Noun(c.Nodes, "node"), causeText[c.Kind])
-		out = append(out, *c)
+		out = append(out, c)
 	}
 	slices.SortFunc(out, func(a, b view.Cause) int {
 		return cmp.Or(cmp.Compare(b.Pods, a.Pods), cmp.Compare(a.Workload, b.Workload), cmp.Compare(a.Kind, b.Kind))

@@ -128,12 +128,12 @@ func (e *exam) nodeInScope(name string) bool {
 }
 
 // secretsOf returns the pull secrets that the pod of a failure names. known is false if the pod is gone.
-func (e *exam) secretsOf(f failure) (names []string, known bool) {
+func (e *exam) secretsOf(f failure) (secrets []Secret, known bool) {
 	p := e.pods[podKey{f.namespace, f.pod}]
 	if p == nil {
 		return nil, false
 	}
-	return view.Each(p.Spec.ImagePullSecrets, func(ref corev1.LocalObjectReference) string { return ref.Name }), true
+	return namedBy(p.Namespace, p.Spec.ImagePullSecrets), true
 }
 
 // accounts returns the accounts of all budgets for a registry.

@@ -152,9 +152,9 @@ func (e remedies) makeSecretCommands() []string {
 		return f.Class == feedback.Auth && f.ongoing && e.evidenceOf(f).Judge().Part == feedback.AtLogin
 	})
 	for _, f := range append(refused, e.takenForAnonymous...) {
-		names, _ := e.secretsOf(f)
-		for _, name := range names {
-			hosts[Secret{f.namespace, name}] = f.host
+		secrets, _ := e.secretsOf(f)
+		for _, s := range secrets {
+			hosts[s] = f.host
 		}
 	}
 	var out []string

@@ -54,9 +54,7 @@ func (e checks) checkUnusedSecrets() {
 		f.Objects = append(f.Objects, s.Namespace+"/"+s.Name)
 		spaces.Insert(s.Namespace)
 	}
-	for space := range spaces {
-		f.Pods += pods[space]
-	}
+	f.Pods = view.Sum(sets.List(spaces), func(space string) int { return pods[space] })
 	f.Namespaces, f.Text = len(spaces), fmt.Sprintf("no pod or ServiceAccount uses pull secret %s, and %s there pull without any", firstThree(f.Objects), view.Noun(f.Pods, "pod"))
 	if i := slices.IndexFunc(e.failures, func(x failure) bool { return x.Class == feedback.Throttled && spaces.Has(x.namespace) }); i >= 0 {
 		f.Severity, f.Registry = fail, e.failures[i].host
@@ -129,12 +127,12 @@ func (e checks) checkMissingSecrets() {
 func (e checks) secretFacts(failures []failure) []view.Fact {
 	named := map[string]int{}
 	for _, f := range failures {
-		names, known := e.secretsOf(f)
-		if known && len(names) == 0 {
+		secrets, known := e.secretsOf(f)
+		if known && len(secrets) == 0 {
 			named["none"]++
 		}
-		for _, name := range names {
-			named[f.namespace+"/"+name]++
+		for _, s := range secrets {
+			named[s.Namespace+"/"+s.Name]++
 		}
 	}
 	return optionalFact("pull secrets", frequencies(named), Pods)

@@ -50,7 +50,7 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 		r.Not = "the pods that were refused are gone"
 		return r, nil
 	}
-	r.Pods, r.Nodes = len(w.pods), len(w.nodes)
+	r.Pods, r.Nodes = len(w.pods), len(nodesUnder(w.pods))
 	limit, assumed := e.limitOf(r.Registry, w, declared)
 	if limit.Pulls <= 0 {
 		r.Not = "nothing tells the limit: say it by --limit, as --limit 100/1h"
@@ -132,8 +132,8 @@ type podGroup struct {
 }
 
 func (e *exam) newWorld(host string, w wave, limit Limit) *world {
-	out := &world{host: host, limit: limit, nodes: len(w.nodes), room: len(w.pods), groups: map[podGroup]int{}}
-	for name := range w.nodes {
+	out := &world{host: host, limit: limit, nodes: len(nodesUnder(w.pods)), room: len(w.pods), groups: map[podGroup]int{}}
+	for name := range nodesUnder(w.pods) {
 		if n := e.nodes[name]; n != nil && !n.Status.Allocatable.Pods().IsZero() {
 			out.room = min(out.room, int(n.Status.Allocatable.Pods().Value()))
 		}

@@ -284,12 +284,7 @@ func Extras(ctx context.Context, c client.Reader, known []*unstructured.Unstruct
 // madeByPace lists the objects of a kind that come from Pace's manifests.
 func madeByPace(ctx context.Context, c client.Reader, kind schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
 	list, err := cluster.Objects(ctx, c, kind, client.MatchingLabels{partOf: "pullpace"})
-	var out []*unstructured.Unstructured
-	for i := range list {
-		list[i].SetGroupVersionKind(kind)
-		out = append(out, &list[i])
-	}
-	return out, err
+	return view.Each(list, func(obj unstructured.Unstructured) *unstructured.Unstructured { return &obj }), err
 }
 
 // ResumeDisruption lets Karpenter replace nodes again. It returns the number of NodePools in which Pace had stopped that.

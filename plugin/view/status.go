@@ -318,15 +318,10 @@ func (s Status) verdict(st Style) painted {
 
 // gate says whether new pods get their gate. What a policy says of it is over once Pace is gone.
 func (s Status) gate(st Style) painted {
-	if !s.Controller.Installed && !s.hidden("controller") {
-		return painted{"off: Pace is not installed", warn}
-	}
-	return s.Gate.verdict(st)
-}
-
-func (g Gate) verdict(st Style) painted {
+	g := s.Gate
 	asked, late := st.age(g.AskedAt)+" ago", st.Now.Sub(g.AskedAt) > 3*time.Minute // the controller asks every minute
 	return choose([]phrase{
+		{!s.Controller.Installed && !s.hidden("controller"), "off: Pace is not installed", warn},
 		{g.State != "" && late, "not known, last asked " + asked + "; then: " + g.Message, warn},
 		{g.State == GateActive, "active: " + g.Message + " (asked " + asked + ")", good},
 		{g.State == GateBroken, "NOT active: " + g.Message + " (asked " + asked + ")", bad},
