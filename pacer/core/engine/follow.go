@@ -200,10 +200,18 @@ func (t *placements) limitNear(c *candidate) bool {
 		switch {
 		case !a.tally.near || !a.tally.usable:
 			return a.tally.near
-		case c.Lane == LaneRepair:
+		case c.Lane == LaneRepair || t.seldomCharged(c, a):
 			return plan.NearForRepairs(free, a.tally.demand.Held+a.tally.foreseen, limit)
 		}
 		return plan.Near(free, a.tally.demand.Held, limit)
+	})
+}
+
+// seldomCharged reports whether readings show that an account is not charged for every pull of a candidate's images, as
+// behind a mirror. Its reservations then say more than is spent.
+func (t *placements) seldomCharged(c *candidate, a *account) bool {
+	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
+		return charge.account == a && a.ledger.MeanPerPull(charge.Image.Host(), t.engine.manifests(charge.Image)) >= 1
 	})
 }
 

@@ -25,7 +25,7 @@ func Headroom(free, limit core.Units) core.Units { return free - (limit - limit/
 func Near(free, spread, limit core.Units) bool { return Headroom(free, limit) < spread }
 
 // NearForRepairs is Near for pods that replace lost ones: less than half of the limit would be left. They come a few at
-// a time, and would stand closer together for pulls that nobody needs.
+// a time, and would stand closer together for pulls that nobody needs. It also fits pulls that are seldom charged.
 func NearForRepairs(free, spread, limit core.Units) bool { return free-limit/2 < spread }
 
 // Following describes pods of one kind that go to nodes which have their images, or are pulling them.
