@@ -81,3 +81,31 @@ func TestTheFirstLinesSayWhatIsWorse(t *testing.T) {
 		t.Errorf("only this is worse on any morning, so the test shows too little: %v", found)
 	}
 }
+
+// Three services grow at once and lack room, far from the limit. Their pods pass a gate, so each is later by one turn
+// (engine.TurnDebounce). The same pods must wait for new nodes as without Pace: else their startups of 2 to 60 s show.
+func TestWhereNothingIsShortTheSamePodsWaitForNodes(t *testing.T) {
+	t.Parallel()
+	r := run(t, decoded(t, `
+apiVersion: pullpace.dev/v1alpha1
+kind: Scenario
+metadata: {name: far}
+spec:
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, counts: Pull, limit: 150, window: 1h}]}]
+  nodePools: [{name: p, nodes: 1, podsPerNode: 14, autoscaler: {type: Karpenter, max: 4}}]
+  workloads:
+  - {name: web, replicas: 2, startup: {constant: 60s}}
+  - {name: mail, replicas: 2, startup: {constant: 20s}}
+  - {name: api, replicas: 2, startup: {constant: 2s}}
+  timeline:
+  - {at: 1m, scale: {workload: web, replicas: 10}}
+  - {at: 1m, scale: {workload: mail, replicas: 10}}
+  - {at: 1m, scale: {workload: api, replicas: 10}}
+`), simulate.Options{})
+	alone, pace := r.Policies[0].PodReadySeconds, r.Policies[1].PodReadySeconds
+	for name, later := range map[string]float64{"median": *pace.P50 - *alone.P50, "mean": *pace.Mean - *alone.Mean, "p90": *pace.P90 - *alone.P90, "longest": *pace.Max - *alone.Max} {
+		if later <= 0 || later > 0.5 {
+			t.Errorf("the %s wait is %.2f s longer with Pace, want one turn", name, later)
+		}
+	}
+}

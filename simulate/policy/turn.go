@@ -51,6 +51,8 @@ func (c *controller) release(d engine.Decision) (released bool) {
 		total += r.Count
 	}
 	limit, written := max(c.writes.Bound(engine.MostWrites), total/2), 0
+	placing := slices.ContainsFunc(d.Releases, func(r engine.Release) bool { return r.Node != "" || len(r.Nodes) > 0 })
+	var anywhere []model.PodID // the pods of a turn that chooses no node
 	wrote := func(done time.Duration) {
 		c.writtenAt = max(c.writtenAt, done)
 		written++
@@ -84,8 +86,18 @@ func (c *controller) release(d engine.Decision) (released bool) {
 			c.pods.states[id].released, c.pods.states[id].placed = now, len(prefer) > 0
 			booking.Pod = c.pods.name(id)
 			c.tell(engine.Event{Released: &booking})
-			wrote(c.world.Release(id, prefer))
+			if placing {
+				wrote(c.world.Release(id, prefer))
+			} else {
+				anywhere, written = append(anywhere, id), written+1
+			}
 		}
+	}
+	// The controller writes side by side, so chance decides which pod finds room first. Here the oldest does, as in the run
+	// without Pace: else the two runs would differ by chance where Pace changes nothing.
+	slices.Sort(anywhere)
+	for _, id := range anywhere {
+		c.writtenAt = max(c.writtenAt, c.world.Release(id, nil))
 	}
 	if written > 0 {
 		c.writes.Took(written, max(0, c.writtenAt-now))
