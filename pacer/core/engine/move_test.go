@@ -162,3 +162,22 @@ func TestARefusalOutlivesTheGroupOfItsPod(t *testing.T) {
 		t.Errorf("the pod goes to %q, want n1", m.pods[next].to)
 	}
 }
+
+// A refusal from before the PullBudget pauses no account. A pod that joins it would cost nothing, and never start.
+func TestNoPodJoinsAPullThatWasRefusedBeforeItsAccountExisted(t *testing.T) {
+	t.Parallel()
+	for room, want := range []core.NodeID{"", "n1"} { // without room beside its image, the scheduler chooses
+		m := followed(100, 0, 2, 9)
+		m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
+		m.spare("n1", room)
+		m.follower("web", Follow{MinNodes: 2}, 0)
+		refused := m.create("web")
+		m.bind(refused, "n0")
+		m.observe(Event{Failed: &PullFailed{Pod: refused, Image: "web", At: m.now, Failure: throttled}})
+		m.create("web")
+		m.advance(time.Second)
+		if d := m.decide(); len(d.Releases) != 1 || d.Releases[0].Node != want {
+			t.Errorf("room for %d: %+v go and %+v wait, want the pod sent to %q", room, d.Releases, d.Holds, want)
+		}
+	}
+}
