@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -61,8 +62,12 @@ func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(
 			return err
 		}
 	}
-	return s.NothingLeft(ctx, func(f stage.Finding) bool {
-		return stage.KeptCRDs(f) && (f.Kind != "PullBudget" || slices.Contains(kept, f.Name))
+	soon, cancel := context.WithTimeout(ctx, 2*time.Minute) // the patience of a case is for its builds
+	defer cancel()
+	return s.NothingLeft(soon, func(f stage.Finding) bool {
+		// An earlier version also writes PullBudgets for the pods that a failed case left.
+		ofAnotherCase := len(kept) > 0 && !strings.HasPrefix(f.Name, s.Name)
+		return stage.KeptCRDs(f) && (f.Kind != "PullBudget" || slices.Contains(kept, f.Name) || ofAnotherCase)
 	})
 }
 
