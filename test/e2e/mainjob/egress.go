@@ -27,7 +27,7 @@ const egressLabel = "example.com/egress"
 // then has two accounts. The far one is used up, so only the pods there wait. Pace must read each
 // account from its own nodes.
 func egressGroups(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
-	nodes := s.Cluster.Nodes()
+	nodes := s.Cluster.Nodes()[:stage.Nodes] // others came for a case, and went
 	addresses := map[string]string{"near": s.Address}
 	for i, node := range nodes {
 		group := "near"
@@ -92,7 +92,7 @@ func egressGroups(ctx context.Context, s *stage.Stage, _ *suite.Report) (err err
 // only the pod on that node waits.
 func egressPerNode(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 	addresses := map[string]string{}
-	for _, node := range s.Cluster.Nodes() {
+	for _, node := range s.Cluster.Nodes()[:stage.Nodes] {
 		if err := node.SetEgressGroup(ctx, node.Name()); err != nil {
 			return err
 		}

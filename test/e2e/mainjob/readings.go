@@ -135,7 +135,7 @@ func downgraded(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		return err
 	}
 	for _, rel := range releases {
-		if rel.Reason != string(core.FailOpen) {
+		if gated := rel.Decision != ""; gated && rel.Reason != string(core.FailOpen) { // the others started without a turn
 			err = errors.Join(err, fmt.Errorf("%s was released as %s, want FailOpen: nothing is known of its account", rel.Pod, rel.Reason))
 		}
 	}
