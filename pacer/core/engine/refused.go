@@ -63,16 +63,20 @@ func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core
 		return nil
 	}
 	var out []Refused
-	for _, p := range longestRefused(refused) {
+	for _, w := range mostPodsFirst(refused) {
 		if len(out) == maxRenewals {
 			break
 		}
+		p := w.Refused
 		pull, units := refusedPull{p.Node, p.Image}, max(1, price(p.Image, p.Account))
 		earlier := r.recent[pull]
-		if free[p.Account] < units || d.At.Sub(p.At) < renewAfter || d.At.Sub(earlier.renewedAt) < earlier.wait {
+		rests := d.At.Sub(p.At) < renewAfter || d.At.Sub(earlier.renewedAt) < earlier.wait
+		if free[p.Account] < units || rests && w.pods == 1 {
 			continue
 		}
-		free[p.Account] -= units
+		if free[p.Account] -= units; rests {
+			continue // its kubelet asks soon, and the unit starts more pods there than further down the list
+		}
 		if len(out) == 0 {
 			r.noteReadings(d)
 		}
@@ -85,6 +89,27 @@ func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core
 // longestRefused sorts pods by how long ago they were refused, the longest first.
 func longestRefused(refused iter.Seq[Refused]) []Refused {
 	return slices.SortedStableFunc(refused, func(a, b Refused) int { return a.At.Compare(b.At) })
+}
+
+// waitingPull is the pod that has waited longest for a refused pull, and how many wait for it.
+type waitingPull struct {
+	Refused
+	pods int
+}
+
+// mostPodsFirst lists refused pulls by how many pods each would start, then by how long ago they were refused.
+func mostPodsFirst(refused iter.Seq[Refused]) (pulls []waitingPull) {
+	index := map[refusedPull]int{}
+	for _, p := range longestRefused(refused) {
+		i, known := index[refusedPull{p.Node, p.Image}]
+		if !known {
+			i, pulls = len(pulls), append(pulls, waitingPull{Refused: p})
+			index[refusedPull{p.Node, p.Image}] = i
+		}
+		pulls[i].pods++
+	}
+	slices.SortStableFunc(pulls, func(a, b waitingPull) int { return b.pods - a.pods })
+	return pulls
 }
 
 // freeUnits returns the free units of accounts with a new reading, less what held pods may take of them now. Held

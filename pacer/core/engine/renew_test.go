@@ -65,3 +65,25 @@ func TestPodsAreReplacedNoMoreOftenThanTheyLearnFrom(t *testing.T) {
 		t.Error("a pod is replaced while its account is paused")
 	}
 }
+
+// A node's agent waits alone for its pull, and longest. Three pods of a service wait for another. One unit comes back.
+func TestTheUnitGoesToThePullThatStartsMostPods(t *testing.T) {
+	t.Parallel()
+	const hub = core.AccountID("hub")
+	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	d := engine.Decision{At: now, Accounts: []engine.View{{Account: hub, Breaker: feedback.View{State: feedback.OK}, Books: quota.Books{Remaining: 1, SentAt: now}}}}
+	// A pod that was refused a second ago is not replaced: its kubelet asks sooner. The unit is left for that.
+	for ago, want := range map[time.Duration][]core.PodID{time.Minute: {"web-1"}, time.Second: nil} {
+		refused := []engine.Refused{{Pod: "agent", Node: "n", Image: "agent", Account: hub, At: now.Add(-time.Hour)}}
+		for _, id := range []core.PodID{"web-1", "web-2", "web-3"} {
+			refused = append(refused, engine.Refused{Pod: id, Node: "n", Image: "web", Account: hub, At: now.Add(-ago)})
+		}
+		var got []core.PodID
+		for _, p := range new(engine.Renewals).Choose(d, slices.Values(refused), func(core.Image, core.AccountID) core.Units { return 1 }) {
+			got = append(got, p.Pod)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("refused %v ago: %v are replaced, want %v", ago, got, want)
+		}
+	}
+}
