@@ -209,29 +209,32 @@ const deployment = "pacer-failsafe"
 // after the pod was deleted: see pkg/serviceaccount/claims.go of Kubernetes 1.37.
 const leaveFor = 15 * time.Second
 
-// leave frees everything if no other process comes after this one.
+// leave frees everything if no other process comes after this one. It stops if Pace is installed again meanwhile.
 func (f *Failsafe) leave(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveFor)
 	defer cancel()
-	if !f.isRemoved(ctx) {
+	if removed, _ := f.isRemoved(ctx); !removed {
 		return
 	}
 	log.FromContext(ctx).Info("Pace is being removed: letting go")
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if _, err := f.freeNow(ctx); err != nil {
+		if removed, known := f.isRemoved(ctx); known && !removed {
+			cancel()
+		} else if _, err := f.freeNow(ctx); err != nil {
 			log.FromContext(ctx).Error(err, "not looked after holds")
 		}
 	}, lookEvery)
 }
 
-// isRemoved reports whether somebody deleted the failsafe's Deployment or scaled it to 0.
-func (f *Failsafe) isRemoved(ctx context.Context) bool {
+// isRemoved reports whether somebody deleted the failsafe's Deployment or scaled it to 0, and whether the API server
+// answered.
+func (f *Failsafe) isRemoved(ctx context.Context) (removed, known bool) {
 	var own appsv1.Deployment
 	err := f.live.Get(ctx, client.ObjectKey{Namespace: f.lease.Namespace, Name: deployment}, &own)
 	if err != nil {
-		return apierrors.IsNotFound(err)
+		return apierrors.IsNotFound(err), apierrors.IsNotFound(err)
 	}
-	return own.DeletionTimestamp != nil || own.Spec.Replicas != nil && *own.Spec.Replicas <= 0
+	return own.DeletionTimestamp != nil || own.Spec.Replicas != nil && *own.Spec.Replicas <= 0, true
 }
 
 // freeNow frees everything that is held at this moment, and returns how many objects that were.

@@ -393,6 +393,30 @@ func TestWhoeverRemovesPaceLeavesNobodyHeld(t *testing.T) {
 	}
 }
 
+// An installation takes seconds, and the old failsafe goes on for longer.
+func TestALeavingFailsafeFreesNoPodOfTheNextInstallation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		all := pods(2)
+		b := makeBench(t, all[0])
+		left := make(chan struct{})
+		go func() {
+			b.f.leave(t.Context())
+			close(left)
+		}()
+		synctest.Wait()
+		for _, o := range []client.Object{&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: deployment}}, all[1]} {
+			if err := b.client.Create(t.Context(), o); err != nil {
+				t.Fatal(err)
+			}
+		}
+		<-left
+		if got := b.marked(); len(got) != 1 {
+			t.Errorf("let go %v, want only the pod of the first installation", got)
+		}
+	})
+}
+
 func TestFreeAllEndsWhenNothingIsHeld(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, pods(5)...)
