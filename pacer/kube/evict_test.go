@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -72,6 +73,24 @@ func TestPodsInBackOffAreRenewedWhenUnitsAreFree(t *testing.T) {
 	tr.Pod(start, waits(1, "n1"))
 	if got := tr.Renewable(shows(start.Add(time.Hour), 10), one); len(got) != 0 {
 		t.Error("a pod is replaced although its policy only watches")
+	}
+}
+
+// A kubelet reports a refused attempt at once, and the back-off after it only with its next sync of the pod.
+func TestARefusedPodMovesBeforeItsStatusSaysBackOff(t *testing.T) {
+	t.Parallel()
+	tr, e := makeTracker(t), engine.New(engine.Config{})
+	tr.Pod(start, makePod("v1", 1, running("n2")))
+	tr.Node(start, makeNode("n2", func(n *corev1.Node) {
+		n.Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse("10")}
+	}, ready))
+	tr.Pod(start, makePod("v1", 2, running("n3")))
+	tr.Pod(start, makePod("v1", 3, bound("n1"), waiting("ErrImagePull", refused), func(p *corev1.Pod) { p.Status.Phase = corev1.PodPending }))
+	tr.Advance(start)
+	e.Replace(start, tr.World())
+	e.Decide(start) // without a reading the limit counts as near
+	if got := tr.Movable(start, e); len(got) != 1 || got[0].Name != "web-v1-3" {
+		t.Errorf("%d pods move, want the refused one", len(got))
 	}
 }
 

@@ -53,20 +53,33 @@ func (t *evictionTracker) Stuck(now time.Time, limit int) ([]*corev1.Pod, []engi
 // free. Their owners make others, which pull at once.
 func (t *evictionTracker) Renewable(d engine.Decision, price func(core.Image, core.AccountID) core.Units) []*corev1.Pod {
 	var out []*corev1.Pod
-	for _, p := range t.renewals.Choose(d, t.refusedPods, price) {
+	for _, p := range t.renewals.Choose(d, t.podsInBackOff, price) {
 		out = append(out, t.pods[p.Pod].object)
 	}
 	return out
 }
 
-// Movable returns pods in back-off that can be evicted, since another node has their images and
-// room.
+// Movable returns refused pods that can be evicted, since another node has their images and room. It does not wait
+// until their status says back-off: that takes a kubelet up to 15 s.
 func (t *evictionTracker) Movable(now time.Time, e *engine.Engine) []*corev1.Pod {
 	var out []*corev1.Pod
 	for _, p := range e.Move(now, &t.moves, t.refusedPods) {
 		out = append(out, t.pods[p.Pod].object)
 	}
 	return out
+}
+
+// podsInBackOff iterates over the refused pods whose kubelet says that it waits.
+func (t *evictionTracker) podsInBackOff(yield func(engine.Refused) bool) {
+	for refusal := range t.refusedPods {
+		tries := false
+		for _, f := range t.failuresIn(t.pods[refusal.Pod]) {
+			tries = tries || f.Attempt
+		}
+		if !tries && !yield(refusal) {
+			return
+		}
+	}
 }
 
 // refusedPods iterates over the pods that wait after a refused pull and can be replaced, by node.
@@ -86,12 +99,12 @@ func (t *evictionTracker) refusedPods(yield func(engine.Refused) bool) {
 }
 
 // refusalOf returns the last refused pull of a pod. It has no image if a pull failed for another
-// reason too, or is being tried.
+// reason too.
 func (t *evictionTracker) refusalOf(p *trackedPod) engine.Refused {
 	refusal := engine.Refused{Pod: p.id, Node: core.NodeID(p.object.Spec.NodeName), Held: KindOf(p.owner.Kind).Hold != NeverHeld && t.freeReason(p.object) == ""}
 	refusal.Repair = refusal.Held && t.leavesRepair(p)
 	for _, f := range t.failuresIn(p) {
-		if f.Class != feedback.Throttled || f.Attempt {
+		if f.Class != feedback.Throttled {
 			return engine.Refused{}
 		}
 		if refusal.Image == "" || f.Last.After(refusal.At) {

@@ -26,8 +26,8 @@ func Plan(lab *stage.Lab) stage.Plan {
 	inTurn := newCase("drained-in-turn", 90*time.Second, drainInTurn)
 	inTurn.Patience = 6 * time.Minute // two windows, after a release and six drains
 	return stage.Plan{Machines: nodes, Cases: []suite.Case{
-		newCase("drained", 3*time.Minute, drainDeployment), newCase("drained-set", 3*time.Minute, drainStatefulSet), inTurn,
-		newCase("killed", 3*time.Minute, killNode),
+		newCase("drained", 3*time.Minute, drainDeployment(false)), newCase("drained-unaware", 3*time.Minute, drainDeployment(true)),
+		newCase("drained-set", 3*time.Minute, drainStatefulSet), inTurn, newCase("killed", 3*time.Minute, killNode),
 	}}
 }
 
@@ -53,17 +53,21 @@ func drainInTurn(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	return errors.Join(w.earlierErr, w.checkSpreadAgain(ctx))
 }
 
-// drainDeployment drains the node with most pods of a Deployment.
-func drainDeployment(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-	d, err := deployment(ctx, s)
-	if err != nil {
-		return err
+// drainDeployment drains the node with most pods of a Deployment. If Pace is unaware, others take the last pulls a moment
+// before.
+func drainDeployment(unaware bool) stage.Play {
+	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+		d, err := deployment(ctx, s)
+		if err != nil {
+			return err
+		}
+		w, err := releaseLastPulls(ctx, s, r, d, 1)
+		if err != nil {
+			return err
+		}
+		w.unaware = unaware
+		return w.drain(ctx)
 	}
-	w, err := releaseLastPulls(ctx, s, r, d, 1)
-	if err != nil {
-		return err
-	}
-	return w.drain(ctx)
 }
 
 // drainStatefulSet drains the node with most pods of a StatefulSet.

@@ -37,6 +37,8 @@ type workload struct {
 	fullestNode string
 	// earlierErr is what was wrong before that node was lost.
 	earlierErr error
+	// unaware says that Pace has not read yet that the limit is used up. Pods may then be refused once, and must move.
+	unaware bool
 }
 
 // deployment returns a Deployment with default settings.
@@ -149,7 +151,9 @@ func (w *workload) checkSpreadAgain(ctx context.Context) error {
 }
 
 func (w *workload) drain(ctx context.Context) (err error) {
-	w.useUpLimit()
+	if err := w.loseLimit(ctx); err != nil {
+		return err
+	}
 	began := time.Now()
 	defer func() {
 		err = errors.Join(err, w.Kubectl(context.WithoutCancel(ctx), "uncordon", w.fullestNode).Tells(0))
@@ -173,11 +177,22 @@ func (w *workload) checkReadyElsewhere(ctx context.Context, lost time.Time) erro
 	w.report.Note("back_after", time.Since(lost).Round(time.Second/10))
 	asked := w.Own()
 	asked.Kind, asked.NotBefore = registry.ManifestGET, lost
-	if n := w.Registry.Log().Count(asked); n > 0 {
+	if n := w.Registry.Log().Count(asked); n > 0 && !w.unaware {
 		refused, missed := w.witness.Sights(func(seen stage.Sight) bool { return seen.Waiting == "ErrImagePull" && seen.At.After(lost) })
 		err = errors.Join(err, missed, fmt.Errorf("nodes without the image asked the registry %d times for it, want never; refused: %s", n, podsWithNodes(refused)))
 	}
 	return errors.Join(w.earlierErr, err)
+}
+
+// loseLimit uses the limit up, and waits until Pace has read that, unless it is to be unaware.
+func (w *workload) loseLimit(ctx context.Context) error {
+	if w.useUpLimit(); w.unaware {
+		return nil
+	}
+	return w.AwaitAccount(ctx, "Pace to know that nothing is left", func(a v1alpha1.AccountStatus) bool {
+		w.useUpLimit()
+		return a.Remaining == 0
+	})
 }
 
 // useUpLimit lets somebody else use all pulls that are left.
