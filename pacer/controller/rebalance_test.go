@@ -23,10 +23,12 @@ func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 		rebalance bool
 		ready     int32
 		left      int // how many of the pods stay
+		rollsOut  bool
 	}{
-		"all are ready":            {true, 4, 3},
-		"one is not ready":         {true, 3, 4},
-		"the policy does not want": {false, 4, 4},
+		"all are ready":            {true, 4, 3, false},
+		"one is not ready":         {true, 3, 4, false},
+		"the policy does not want": {false, 4, 4, false},
+		"a rollout replaces them":  {true, 4, 4, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -34,6 +36,9 @@ func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 			policy.Spec.Placement = &v1alpha1.Placement{Rebalance: tc.rebalance}
 			set.Spec.Replicas, set.Status.ReadyReplicas = new(int32(4)), tc.ready
 			objects := []client.Object{shop.Namespace(nil), policy, shop.Budget(100), set}
+			if tc.rollsOut {
+				objects = append(objects, shop.Deployment(shop.Tag("2")))
+			}
 			for i := range 4 {
 				objects = append(objects, shop.Pod(i, func(p *corev1.Pod) {
 					gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: shop.Start}, Hostnames: []string{"n1"}})

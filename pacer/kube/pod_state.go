@@ -91,14 +91,6 @@ func (s *podState) namespace(name string) *trackedNamespace {
 // Known reports whether a pod exists and has not finished.
 func (s *podState) Known(id core.PodID) bool { return s.pods[id] != nil }
 
-// RunningPod returns a pod if its owner surely makes another once it is evicted, or nil.
-func (s *podState) RunningPod(id core.PodID) *corev1.Pod {
-	if p := s.pods[id]; p != nil && isMadeAgain(p.object) && p.object.DeletionTimestamp == nil {
-		return p.object
-	}
-	return nil
-}
-
 // onePodPerGroup iterates over the groups, with one pod of each and its namespace. All pods of a
 // group are alike for every rule.
 func (s *podState) onePodPerGroup(yield func(*trackedPod, *trackedNamespace) bool) {

@@ -7,6 +7,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -126,6 +127,16 @@ func (f *workloadFacts) JobOf(core.PodID) (*batchv1.Job, []core.PodID) { return 
 
 // Resumed returns nothing. DueJobs has the Jobs whose marks must go.
 func (f *workloadFacts) Resumed() []*batchv1.Job { return nil }
+
+// RunningPod returns a pod if its owner surely makes another once it is evicted, and no rollout replaces it anyway. Else
+// it returns nil.
+func (f *workloadFacts) RunningPod(id core.PodID) *corev1.Pod {
+	p := f.pods[id]
+	if p == nil || !isMadeAgain(p.object) || p.object.DeletionTimestamp != nil || !f.knownWorkload(p.owner).Settled {
+		return nil
+	}
+	return p.object
+}
 
 // Claim is the state of a step that asked our gate.
 type Claim struct {
