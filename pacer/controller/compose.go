@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -64,7 +65,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 
 	parts := []manager.Runnable{
 		&readings.EgressProbes{Client: c, Live: live, Namespace: o.Namespace, Identity: o.Identity},
-		certificate, watchdog, turn, turn.explainer, prover, admit, puller, readings.NewAudit(c, clients.Open, clock.Now, metrics.Lost),
+		certificate, watchdog, turn, turn.standby, turn.explainer, prover, admit, puller, readings.NewAudit(c, clients.Open, clock.Now, metrics.Lost),
 	}
 	if o.GateAddress != "0" {
 		parts = append(parts, stepGate.Server(o.GateAddress))
@@ -152,7 +153,8 @@ func newTurn(c turnConfig) *Turn {
 	evictions := &evictions{client: c.client, events: c.events, engines: engines, rights: rights}
 	return &Turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
-		cache: c.cache, feed: feed, objects: objects, rights: rights, autoscaler: c.autoscaler,
+		standby: &standby{cache: c.cache, fullest: map[types.UID]*appsv1.ReplicaSet{}},
+		cache:   c.cache, feed: feed, objects: objects, rights: rights, autoscaler: c.autoscaler,
 		prober: readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics},

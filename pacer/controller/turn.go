@@ -46,6 +46,7 @@ type Turn struct {
 	cache      cache.Cache
 	optional   []optionalKinds
 	feed       *feed
+	standby    *standby
 	objects    *objects
 	prober     *readings.Prober
 	hinter     *hinter
@@ -160,6 +161,7 @@ func (t *Turn) begin(ctx context.Context) error {
 	t.rights.check(ctx, now)
 	t.objects.tracker.NodesHoldable(now, t.rights.holdNodes)
 	changes := t.feed.take()
+	t.standby.handOver(t.objects.tracker, changes)
 	t.engines.acting.Replace(now, engine.World{Events: t.objects.observe(now, changes)})
 	t.orders.Restore(budgets.Items)
 	t.alarms.Restore(budgets.Items)
