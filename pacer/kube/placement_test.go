@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -136,5 +137,31 @@ func TestOtherHostnamesAreThoseOfThePool(t *testing.T) {
 	names, all := tr.OtherHostnames(tr.pods[PodID(pod)].group, []core.NodeID{"n2"})
 	if want := tr.Hostnames([]core.NodeID{"n1", "n3"}); len(names) != 2 || !slices.Equal(names, want) || !all {
 		t.Errorf("got %v, %t; want %v, true", names, all, want)
+	}
+}
+
+// A pod on n1 was told of three nodes. n2 was drained since, and n3 still pulls. No node lists the image yet.
+func TestANewLeaderPresumesImagesUntilNodesListThem(t *testing.T) {
+	t.Parallel()
+	withImages := func(events []engine.Event) (nodes []core.NodeID) {
+		for _, ev := range events {
+			if ev.Node != nil && len(ev.Node.Images) > 0 {
+				nodes = append(nodes, ev.Node.ID)
+			}
+		}
+		return nodes
+	}
+	for age, want := range map[time.Duration][]core.NodeID{time.Second: {"n1", "n2"}, time.Hour: nil} {
+		tr, now := makeTracker(t), start.Add(age)
+		letting := gate.Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: tr.Hostnames([]core.NodeID{"n1", "n2", "n3"}), First: true}
+		tr.Pod(now, makePod("v1", 1, func(p *corev1.Pod) { gate.Release(p, letting) }, running("n1")))
+		tr.Pod(now, makePod("v1", 2, bound("n3")))
+		if got := withImages(tr.PresumeImages(now)); !slices.Equal(got, want) {
+			t.Errorf("released %v ago: %v have the image, want %v", age, got, want)
+		}
+		tr.Advance(now.Add(listedWithin))
+		if got := withImages(tr.World().Events); got != nil {
+			t.Errorf("released %v ago: %v still have an image that they never listed", age, got)
+		}
 	}
 }
