@@ -153,7 +153,7 @@ func newTurn(c turnConfig) *Turn {
 	evictions := &evictions{client: c.client, events: c.events, engines: engines, rights: rights}
 	return &Turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
-		standby: &standby{cache: c.cache, fullest: map[types.UID]*appsv1.ReplicaSet{}},
+		standby: &standby{cache: c.cache, served: map[types.UID]*appsv1.ReplicaSet{}},
 		cache:   c.cache, feed: feed, objects: objects, rights: rights, autoscaler: c.autoscaler,
 		prober: readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,

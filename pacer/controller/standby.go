@@ -16,9 +16,9 @@ import (
 // standby remembers each ReplicaSet as it was when most of its pods served, while this replica does not lead. A drain
 // may evict the leader together with other pods, and the next leader must know that their successors are repairs.
 type standby struct {
-	cache   cache.Informers
-	mu      sync.Mutex
-	fullest map[types.UID]*appsv1.ReplicaSet // nil: this replica leads
+	cache  cache.Informers
+	mu     sync.Mutex
+	served map[types.UID]*appsv1.ReplicaSet // nil: this replica leads
 }
 
 // NeedLeaderElection returns false: it watches for the time when this replica leads.
@@ -36,11 +36,11 @@ func (s *standby) see(before, after client.Object) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch set, _ := after.(*appsv1.ReplicaSet); {
-	case s.fullest == nil:
+	case s.served == nil:
 	case set == nil:
-		delete(s.fullest, before.GetUID())
-	case s.fullest[set.UID] == nil, set.Status.ReadyReplicas >= min(s.fullest[set.UID].Status.ReadyReplicas, ptr.Deref(set.Spec.Replicas, 1)):
-		s.fullest[set.UID] = set
+		delete(s.served, before.GetUID())
+	case s.served[set.UID] == nil, set.Status.ReadyReplicas >= min(s.served[set.UID].Status.ReadyReplicas, ptr.Deref(set.Spec.Replicas, 1)):
+		s.served[set.UID] = set
 	}
 }
 
@@ -49,9 +49,9 @@ func (s *standby) handOver(tracker *kube.Tracker, cluster []change) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, c := range cluster {
-		if set := s.fullest[c.object.GetUID()]; set != nil {
+		if set := s.served[c.object.GetUID()]; set != nil {
 			tracker.ReplicaSet(set) // no event follows while no pod is known
 		}
 	}
-	s.fullest = nil
+	s.served = nil
 }

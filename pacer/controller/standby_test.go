@@ -28,7 +28,7 @@ func TestTheNextLeaderKnowsWhichPodsAreRepairs(t *testing.T) {
 		"they never served":       {[]*appsv1.ReplicaSet{set(4, 0)}, engine.LaneNormal},
 		"it was scaled to 0 once": {[]*appsv1.ReplicaSet{set(4, 4), set(0, 0), set(4, 0)}, engine.LaneNormal},
 	} {
-		waiting, feed, objects := &standby{fullest: map[types.UID]*appsv1.ReplicaSet{}}, newFeed(), newObjects()
+		waiting, feed, objects := &standby{served: map[types.UID]*appsv1.ReplicaSet{}}, newFeed(), newObjects()
 		for _, rs := range tc.seen {
 			waiting.see(nil, rs)
 		}

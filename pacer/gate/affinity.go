@@ -83,7 +83,8 @@ func namesHosts(r corev1.NodeSelectorRequirement) bool {
 	return r.Key == corev1.LabelHostname && (r.Operator == corev1.NodeSelectorOpIn || r.Operator == corev1.NodeSelectorOpNotIn)
 }
 
-// Preferred returns the hostnames that a release added to a pod: they had its images then, or pulled them.
+// Preferred returns the hostnames that a release added to a pod. Those nodes had its images then or pulled them, unless
+// the pod went in a wave by zone or egress group: such a wave names nodes that lack them.
 func Preferred(p *corev1.Pod) []string {
 	if p.Spec.Affinity == nil || p.Spec.Affinity.NodeAffinity == nil {
 		return nil

@@ -201,7 +201,7 @@ func (t *placements) limitNear(c *candidate) bool {
 		case !a.tally.near || !a.tally.usable:
 			return a.tally.near
 		case c.Lane == LaneRepair || t.seldomCharged(c, a):
-			return plan.NearForRepairs(free, a.tally.demand.Held+a.tally.foreseen, limit)
+			return plan.PastHalf(free, a.tally.demand.Held+a.tally.foreseen, limit)
 		}
 		return plan.Near(free, a.tally.demand.Held, limit)
 	})

@@ -56,7 +56,7 @@ type lastRenewal struct {
 
 // Choose returns the refused pods to replace now, at most one for each node and image, as far as the decision shows free
 // units. The price of a whole pull must be free: a pull that gets only some of its units still pays for these, and
-// begins again.
+// begins again. Pulls that start most pods come first.
 func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core.Image, core.AccountID) core.Units) []Refused {
 	free := r.freeUnits(d)
 	if len(free) == 0 {
@@ -75,7 +75,7 @@ func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core
 			continue
 		}
 		if free[p.Account] -= units; rests {
-			continue // its kubelet asks soon, and the unit starts more pods there than further down the list
+			continue // the unit is left for its kubelet's next attempt: it starts several pods there
 		}
 		if len(out) == 0 {
 			r.noteReadings(d)

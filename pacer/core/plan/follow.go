@@ -24,9 +24,9 @@ func Headroom(free, limit core.Units) core.Units { return free - (limit - limit/
 // cost if only the scheduler chose their nodes.
 func Near(free, spread, limit core.Units) bool { return Headroom(free, limit) < spread }
 
-// NearForRepairs is Near for pods that replace lost ones: less than half of the limit would be left. They come a few at
-// a time, and would stand closer together for pulls that nobody needs. It also fits pulls that are seldom charged.
-func NearForRepairs(free, spread, limit core.Units) bool { return free-limit/2 < spread }
+// PastHalf reports whether less than half of the limit would be left. It takes the place of Near for pods that replace lost
+// ones, and for pulls that are seldom charged. Those pods would stand closer together to save units that nobody needs.
+func PastHalf(free, spread, limit core.Units) bool { return free-limit/2 < spread }
 
 // Following describes pods of one kind that go to nodes which have their images, or are pulling them.
 type Following struct {
