@@ -875,6 +875,26 @@ spec:
                     unlimited:
                       description: Unlimited says that no pod waits for the account.
                       type: boolean
+                    unlisted:
+                      description: Unlisted are images that nodes pulled in the last
+                        minute and do not list yet.
+                      items:
+                        description: PulledImage says when an image came to a node.
+                        properties:
+                          image:
+                            type: string
+                          node:
+                            type: string
+                          time:
+                            format: date-time
+                            type: string
+                        required:
+                        - image
+                        - node
+                        - time
+                        type: object
+                      maxItems: 32
+                      type: array
                     usedBy:
                       description: |-
                         UsedBy lists the workloads of this cluster whose pulls used most of the window. The entry

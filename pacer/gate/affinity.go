@@ -83,23 +83,6 @@ func namesHosts(r corev1.NodeSelectorRequirement) bool {
 	return r.Key == corev1.LabelHostname && (r.Operator == corev1.NodeSelectorOpIn || r.Operator == corev1.NodeSelectorOpNotIn)
 }
 
-// Preferred returns the hostnames that a release added to a pod. Those nodes had its images then or pulled them, unless
-// the pod went in a wave by zone or egress group: such a wave names nodes that lack them.
-func Preferred(p *corev1.Pod) []string {
-	if p.Spec.Affinity == nil || p.Spec.Affinity.NodeAffinity == nil {
-		return nil
-	}
-	terms := p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
-	first := len(terms) - releaseMark(p).Preferred
-	if first < 0 || first >= len(terms) {
-		return nil
-	}
-	if ours := terms[first].Preference.MatchExpressions; len(ours) == 1 && ours[0].Operator == corev1.NodeSelectorOpIn {
-		return ours[0].Values
-	}
-	return nil
-}
-
 // Only reports whether a release of an earlier version forbids a pod some nodes that its user allows.
 func Only(p *corev1.Pod) bool { return releaseMark(p).Only }
 

@@ -146,7 +146,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 	next := engine.Pod{
 		ID: p.id, Group: p.group, Phase: podPhase(p.object), Created: p.object.CreationTimestamp.Time,
 		Node: cmp.Or(core.NodeID(p.object.Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object), p.stepReleasedAt),
-		Placed: gate.Placed(p.object), Moved: !gate.MovingSince(p.object).IsZero(),
+		Placed: gate.Placed(p.object), Moved: !gate.MovingSince(p.object).IsZero(), Terminating: p.object.DeletionTimestamp != nil,
 	}
 	held := t.groups[p.group].held
 	switch next.Phase {

@@ -19,9 +19,6 @@ type nodeState struct {
 	podsTake   map[core.NodeID]engine.Spare // the requests of the pods on each node
 	autoscaler bool                         // a cluster-autoscaler runs
 
-	presumed      map[core.NodeID][]core.Image // images that nodes probably have and do not list yet; see PresumeImages
-	presumedUntil time.Time
-
 	roomsDirty  bool                 // the room of groups may have changed since it was announced
 	sparesDirty map[core.NodeID]bool // nodes whose spare room may have changed since it was announced
 }

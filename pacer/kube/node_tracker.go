@@ -15,7 +15,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
 )
 
 // nodeTracker takes in nodes, and what tells of those to come: DaemonSets, and Karpenter's NodePools and NodeClaims.
@@ -40,7 +39,7 @@ func (t *nodeTracker) Node(now time.Time, n *corev1.Node) []engine.Event {
 	relabelled := last == nil || !maps.Equal(last.Labels, n.Labels)
 	t.nodesDirty = t.nodesDirty || relabelled
 	t.roomsDirty = t.roomsDirty || last == nil || !sameRoom(last, n)
-	t.describeNode(known)
+	t.announceNode(known, engineNode(n, nodeEgress(t.rules.budgets, n)))
 	if t.untold[id] = true; hasCondition(n, v1alpha1.ConditionPullBudgetGranted) {
 		delete(t.untold, id)
 	}
@@ -81,63 +80,6 @@ func (t *nodeTracker) NodeGone(name string) []engine.Event {
 	t.refitPools(id, nil)
 	t.emit(engine.Event{NodeGone: id})
 	return t.takeEvents()
-}
-
-// describeNode announces a node as its object is now.
-func (t *nodeTracker) describeNode(n *trackedNode) {
-	next := engineNode(n.object, nodeEgress(t.rules.budgets, n.object))
-	if presumed := t.presumed[next.ID]; len(presumed) > 0 {
-		next.Images = slices.Compact(slices.Sorted(slices.Values(slices.Concat(next.Images, presumed))))
-	}
-	t.announceNode(n, next)
-}
-
-// listedWithin is how long after its release the nodes of a pod may not list its images yet: the pull takes a while, and
-// a kubelet reports up to 40 s late.
-const listedWithin = time.Minute
-
-// PresumeImages is for a new tracker that has seen the whole cluster. A drained node keeps its images, but no pod shows
-// that any more. Pods that were released lately name the nodes that had them, and that counts until lists are up to date.
-func (t *nodeTracker) PresumeImages(now time.Time) []engine.Event {
-	byHostname := map[string]core.NodeID{}
-	for id, n := range t.nodes {
-		byHostname[n.object.Labels[corev1.LabelHostname]] = id
-	}
-	t.presumed, t.presumedUntil = map[core.NodeID][]core.Image{}, now.Add(listedWithin)
-	for _, p := range t.pods {
-		if p.announced.Phase != engine.PodPulled || now.Sub(p.announced.ReleasedAt) > listedWithin {
-			continue
-		}
-		images := startedImages(p.object)
-		for _, hostname := range gate.Preferred(p.object) {
-			if id := byHostname[hostname]; id != "" {
-				t.presumed[id] = append(t.presumed[id], images...)
-			}
-		}
-	}
-	for _, p := range t.pods {
-		if id := p.announced.Node; p.announced.Phase == engine.PodBound && t.presumed[id] != nil { // its pull may run, or be refused
-			t.presumed[id] = slices.DeleteFunc(t.presumed[id], func(image core.Image) bool {
-				return slices.ContainsFunc(Pulls(&p.object.Spec), func(pull Pull) bool { return pull.Image == image })
-			})
-		}
-	}
-	for id := range inOrder(t.presumed) {
-		t.describeNode(t.nodes[id])
-	}
-	return t.takeEvents()
-}
-
-// endPresuming leaves nodes with the images that they list, once these lists are up to date.
-func (t *nodeTracker) endPresuming(now time.Time) {
-	if now.Before(t.presumedUntil) {
-		return
-	}
-	for id := range inOrder(t.presumed) {
-		if delete(t.presumed, id); t.nodes[id] != nil {
-			t.describeNode(t.nodes[id])
-		}
-	}
 }
 
 func (t *nodeTracker) announceNode(known *trackedNode, next engine.Node) {

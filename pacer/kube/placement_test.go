@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -140,28 +139,12 @@ func TestOtherHostnamesAreThoseOfThePool(t *testing.T) {
 	}
 }
 
-// A pod on n1 was told of three nodes. n2 was drained since, and n3 still pulls. No node lists the image yet.
-func TestANewLeaderPresumesImagesUntilNodesListThem(t *testing.T) {
+func TestTheEngineLearnsThatAPodIsBeingDeleted(t *testing.T) {
 	t.Parallel()
-	withImages := func(events []engine.Event) (nodes []core.NodeID) {
-		for _, ev := range events {
-			if ev.Node != nil && len(ev.Node.Images) > 0 {
-				nodes = append(nodes, ev.Node.ID)
-			}
-		}
-		return nodes
-	}
-	for age, want := range map[time.Duration][]core.NodeID{time.Second: {"n1", "n2"}, time.Hour: nil} {
-		tr, now := makeTracker(t), start.Add(age)
-		letting := gate.Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: tr.Hostnames([]core.NodeID{"n1", "n2", "n3"}), First: true}
-		tr.Pod(now, makePod("v1", 1, func(p *corev1.Pod) { gate.Release(p, letting) }, running("n1")))
-		tr.Pod(now, makePod("v1", 2, bound("n3")))
-		if got := withImages(tr.PresumeImages(now)); !slices.Equal(got, want) {
-			t.Errorf("released %v ago: %v have the image, want %v", age, got, want)
-		}
-		tr.Advance(now.Add(listedWithin))
-		if got := withImages(tr.World().Events); got != nil {
-			t.Errorf("released %v ago: %v still have an image that they never listed", age, got)
-		}
+	tr := makeTracker(t)
+	tr.Pod(start, makePod("v1", 1, running("n1")))
+	events := tr.Pod(start, makePod("v1", 1, running("n1"), func(p *corev1.Pod) { p.DeletionTimestamp = &p.CreationTimestamp }))
+	if !slices.ContainsFunc(events, func(ev engine.Event) bool { return ev.Pod != nil && ev.Pod.Terminating }) {
+		t.Errorf("no event tells it: %+v", events)
 	}
 }

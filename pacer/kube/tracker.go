@@ -111,7 +111,6 @@ func (t *Tracker) Advance(now time.Time) []engine.Event {
 			t.updateArrival(now, t.nodes[id])
 		}
 	}
-	t.endPresuming(now)
 	t.learnPreloaded()
 	t.announceRooms()
 	t.announceSpares()

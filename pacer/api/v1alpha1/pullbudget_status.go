@@ -216,6 +216,16 @@ type AccountStatus struct {
 	Peers bool `json:"peers,omitempty"`
 	// Flow compares demand with supply.
 	Flow *FlowStatus `json:"flow,omitempty"`
+	// Unlisted are images that nodes pulled in the last minute and do not list yet.
+	// +kubebuilder:validation:MaxItems=32
+	Unlisted []PulledImage `json:"unlisted,omitempty"`
+}
+
+// PulledImage says when an image came to a node.
+type PulledImage struct {
+	Node  string      `json:"node"`
+	Image string      `json:"image"`
+	Time  metav1.Time `json:"time"`
 }
 
 // FlowStatus compares what pods need from an account with what it allows.

@@ -36,6 +36,9 @@ func AccountStatusOf(v engine.View, state engine.AccountState) AccountStatus {
 		return UseStatus{u.Workload, int64(u.Units), int64(u.Again), metav1.NewMicroTime(u.Last)}
 	})
 	s.Day = dayOf(state.Day)
+	s.Unlisted = convertAll(state.Unlisted, func(p engine.Pulled) PulledImage {
+		return PulledImage{string(p.Node), string(p.Image), metav1.NewTime(p.Time)}
+	})
 	s.ChargePerPull = convertAll(state.Charges, func(c quota.Charge) ChargePerPull {
 		return ChargePerPull{c.Host, int32(c.Manifests), formatFloat(c.Mean), int32(c.Samples), int32(c.Batches), int64(c.Most), c.Shared}
 	})
@@ -134,7 +137,7 @@ func (b *PullBudget) States() []engine.AccountState {
 }
 
 // State returns what the engine needs to go on after a restart. Somebody else may have edited the status. That can
-// make the engine more careful, but gives nobody more pulls once a reading has told the limit.
+// make the engine more careful or misplace a few pods, but frees no units once a reading has told the limit.
 func (a AccountStatus) State() engine.AccountState {
 	out := engine.AccountState{Account: core.AccountID(a.Account)}
 	out.Open, out.Never = core.Units(max(a.Open, 0)), a.Unlimited && a.Limit == 0
@@ -153,6 +156,9 @@ func (a AccountStatus) State() engine.AccountState {
 	}
 	out.Spent = convertAll(a.Spent, func(b SpentBucket) quota.Spent {
 		return quota.Spent{End: b.End.Time, Units: core.Units(max(b.Units, 0))}
+	})
+	out.Unlisted = convertAll(a.Unlisted, func(p PulledImage) engine.Pulled {
+		return engine.Pulled{Node: core.NodeID(p.Node), Image: core.Image(p.Image), Time: p.Time.Time}
 	})
 	out.Use = convertAll(a.UsedBy, func(u UseStatus) quota.Use {
 		return quota.Use{Workload: u.Workload, Units: core.Units(max(u.Units, 0)), Again: core.Units(max(u.Again, 0)), Last: u.Last.Time}

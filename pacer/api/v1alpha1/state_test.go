@@ -37,7 +37,7 @@ func busy() (engine.View, engine.AccountState) {
 	}}
 	kept := &feedback.Kept{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.Throttled, Kind: feedback.KindPull, Failed: 3, Pods: 9, Head: true},
 		Since: now, Until: now.Add(30*time.Second + time.Microsecond), Opened: 4, Failed: 2, Passed: 1}
-	return view, engine.AccountState{Account: view.Account, State: state, Breaker: kept}
+	return view, engine.AccountState{Account: view.Account, State: state, Breaker: kept, Unlisted: []engine.Pulled{{Node: "n1", Image: "docker.io/library/nginx:1", Time: since}}}
 }
 
 func TestBooksSurviveTheStatus(t *testing.T) {
@@ -72,6 +72,7 @@ func TestBooksOfTheFirstVersionAreRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, want := busy()
+	want.Unlisted = nil // that version did not write them
 	want.Changed = time.Time{} // the first version did not write it
 	if diff := cmp.Diff(want, stored.State()); diff != "" {
 		t.Errorf("state after an upgrade (-want +got):\n%s", diff)

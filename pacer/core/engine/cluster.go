@@ -89,6 +89,7 @@ type account struct {
 	lastDrip, nextDrip time.Time
 	tally              tally // what the current turn found
 	lastOffer          offer
+	lastPulled         []Pulled // the oldest first
 	// booked is what the ledger holds for pods without a node, estimated the newest estimate of that.
 	booked, estimated unboundUnits
 	fromPeers         int    // how many pods without a node will get an image from other nodes

@@ -247,6 +247,7 @@ type Pod struct {
 	ForeignGate bool         `json:"foreignGate,omitempty"` // another owner's gate is on it
 	Placed      bool         `json:"placed,omitempty"`      // Pace chose its node
 	Moved       bool         `json:"moved,omitempty"`       // it replaces a pod that [Engine.Rebalance] named
+	Terminating bool         `json:"terminating,omitempty"` // it is being deleted, and its owner no longer counts it
 }
 
 // ImageShape is what a free HEAD tells about an image.

@@ -21,6 +21,7 @@ type group struct {
 	released, ungated int
 	unschedulable     []*pod
 
+	terminating  int // how many of the pods on nodes are being deleted
 	roomTakers   int // how many pods will take room on nodes, with those that this turn released
 	pastPulls    int // the most pods that had pulled everything at once
 	oldestHeld   stamp
@@ -190,6 +191,9 @@ func (g *group) count(p *pod, delta int) {
 			g.unschedulable = slices.DeleteFunc(g.unschedulable, func(q *pod) bool { return q == p })
 		}
 	default:
+		if p.terminating {
+			g.terminating += delta
+		}
 		if n := p.node.get(); n != nil {
 			g.podCounts.add(n, int32(delta))
 			if running := g.revision.running; running != nil && p.set == inPulled {
@@ -211,6 +215,9 @@ func (g *group) addInbound(n *node, pods int) {
 		delete(g.inbound, n)
 	}
 }
+
+// podsOnNodes returns how many pods have a node and stay there. Those that are being deleted have successors already.
+func (g *group) podsOnNodes() int { return len(g.bound.pods) + len(g.pulled.pods) - g.terminating }
 
 // inboundPods returns how many pods are on their way to a node that keeps a place for them.
 func (g *group) inboundPods() int {
@@ -286,6 +293,7 @@ type pod struct {
 	goFirst     bool // a person put it first in line
 	placed      bool // Pace chose its node
 	moved       bool // it replaces a pod that moved away from others
+	terminating bool
 	ForeignGate bool
 }
 
@@ -317,7 +325,7 @@ func (p *pod) letGo() bool { return p.booked || p.released }
 // observe takes in what is seen of a pod. A release mark stays, once seen.
 func (p *pod) observe(now time.Time, seen *Pod) {
 	p.holdUntil, p.created = stampOf(seen.HoldUntil), stampOf(seen.Created)
-	p.phase, p.ForeignGate, p.placed, p.moved = seen.Phase, seen.ForeignGate, seen.Placed, seen.Moved
+	p.phase, p.ForeignGate, p.placed, p.moved, p.terminating = seen.Phase, seen.ForeignGate, seen.Placed, seen.Moved, seen.Terminating
 	p.released = p.released || !seen.ReleasedAt.IsZero()
 	if p.phase != PodGated && !seen.ReleasedAt.IsZero() {
 		p.holdUntil = stampOf(seen.ReleasedAt)

@@ -15,6 +15,8 @@ import (
 // statusLag is how late a node's own list of images may be. The kubelet renews it every 30 s and reports every 10 s.
 const statusLag = 40 * time.Second
 
+const listedWithin = statusLag + 20*time.Second // a busy kubelet reports later
+
 // node is a Node, and what we believe of its image cache.
 type node struct {
 	// Each turn reads these of all nodes, so they share cache lines.

@@ -103,6 +103,8 @@ func (r *reservations) endPull(now time.Time, running *pull, outcome quota.Outco
 	}
 	running.account.ledger.Close(now, running.claimID, outcome)
 	if outcome == quota.Pulled {
+		a := running.account
+		a.lastPulled = append(a.lastPulled[max(0, len(a.lastPulled)+1-maxUnlisted):], Pulled{running.node.ID, running.image, now})
 		r.pullSucceeded(now, running)
 		for _, p := range running.pods {
 			r.forgetFailures(now, p, running.image)

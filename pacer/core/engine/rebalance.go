@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -221,8 +222,13 @@ func (w standing) atRest() bool {
 	return w.engine.nodes.leavesBefore.IsZero() && !slices.ContainsFunc(w.revision.groups, starts) && !slices.ContainsFunc(w.engine.uses(w.group), busy)
 }
 
-// isBusy reports whether something waits for an account, or its pulls fail.
-func (a *account) isBusy() bool { return a.Paused || a.tally.wanted || !a.breaker.Closed() }
+// isBusy reports whether something waits for an account, or its pulls fail. After a refusal a copy may be the pull that the
+// breaker tries, since nobody else may want one.
+func (a *account) isBusy() bool {
+	triesAgain := a.breaker.State == feedback.Trying && a.breaker.Cause.Class == feedback.Throttled
+	fails := !a.breaker.Closed() && !triesAgain
+	return a.Paused || a.tally.wanted || fails
+}
 
 // spareUnits is what quiet accounts have free, and their limits.
 type spareUnits map[core.AccountID]*struct{ free, limit core.Units }

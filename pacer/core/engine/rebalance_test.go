@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -237,5 +238,76 @@ func TestTheMarginForOthersKeepsNoWorkloadCrowded(t *testing.T) {
 	// 10 units are above half of the limit, and the four empty nodes need one each.
 	if copies, _ := m.engine.Rebalance(m.now); len(copies) != 1 || copies[0].Nodes != 6 {
 		t.Errorf("copies: %+v, want them on all 6 nodes", copies)
+	}
+}
+
+// A pull failed, and nobody wants another. After a refusal copies come as soon as a reading shows units. After a timeout a
+// reading proves nothing.
+func TestARefusalKeepsNoWorkloadCrowded(t *testing.T) {
+	t.Parallel()
+	for class, want := range map[feedback.Class]int{feedback.Throttled: 1, feedback.Timeout: 0} {
+		m := crowded(100, 100, 4, func(int, *Pod) {})
+		m.engine.openAccount(m.engine.accounts[hub], m.now, feedback.Cause{Class: class}, 0)
+		m.advance(time.Minute)
+		m.probe()
+		if state := m.decide().Accounts[0].Breaker.State; state != feedback.Trying {
+			t.Fatalf("%s: the breaker is %q", class, state)
+		}
+		if copies, _ := m.engine.Rebalance(m.now); len(copies) != want {
+			t.Errorf("%s: copies are %+v, want %d", class, copies, want)
+		}
+	}
+}
+
+// drained is a machine with eight pods of web, four on n0 and four that a drain takes from n1. Their successors are held.
+func drained(left core.Units, evicted func(m *machine, p Pod)) *machine {
+	m := followed(100, left+2, 4, 30)
+	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
+	for i := range 8 {
+		p := Pod{ID: core.PodID(fmt.Sprint("runs-", i)), Group: "web", Phase: PodPulled, Node: core.NodeID(fmt.Sprint("n", i/4))}
+		if m.observe(Event{Pod: &p}); i >= 4 {
+			evicted(m, p)
+			m.observe(Event{Pod: &Pod{ID: "next-" + p.ID, Group: "web", Phase: PodGated, Created: m.now}})
+		}
+	}
+	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n2", "n3"}}})
+	return m
+}
+
+// Evicted pods take their grace period to end. Half of the workload is 4 pods meanwhile, and not 6 of 12.
+func TestPodsThatEndMakeNoHalfLarger(t *testing.T) {
+	t.Parallel()
+	m := drained(1, func(m *machine, p Pod) {
+		p.Terminating = true
+		m.observe(Event{Pod: &p})
+	})
+	if pods, _ := sentTo(m.decide(), "web"); pods["n0"] > 0 || pods["n2"]+pods["n3"] != 4 {
+		t.Errorf("they go to %v, want none beside the four on n0", pods)
+	}
+}
+
+// n1 pulled the image, was drained and takes pods again. Its kubelet does not list the image yet, and the leader changes.
+func TestTheNextEngineKnowsImagesThatNodesDoNotListYet(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		after time.Duration
+		anew  bool // another node has the name now
+		warm  bool
+	}{
+		"at once":                     {5 * time.Second, false, true},
+		"it would be listed by now":   {2 * time.Minute, false, false},
+		"a new node of the same name": {5 * time.Second, true, false},
+	} {
+		m := drained(0, func(m *machine, p Pod) { m.observe(Event{PodGone: p.ID}) })
+		now, n1 := m.now.Add(tc.after), &Node{ID: "n1"}
+		if tc.anew {
+			n1.Created = now
+		}
+		next := New(Config{})
+		next.Restore(now, m.engine.Export())
+		next.Replace(now, World{Events: []Event{m.world.Events[0], {Node: n1}, {Group: &m.engine.groups["web"].Group}}})
+		if pulls := next.Pulls("web", "n1"); (len(pulls) == 0) != tc.warm {
+			t.Errorf("%s: a pod on n1 needs the pulls %v, want none: %t", name, pulls, tc.warm)
+		}
 	}
 }

@@ -303,7 +303,7 @@ func (m *Moves) findPlace(g *group, from *node, e *Engine, repair bool) *node {
 func (r *revision) half() int {
 	pods := 0
 	for _, g := range r.groups {
-		pods += len(g.held.pods) + len(g.unbound.pods) + len(g.bound.pods) + len(g.pulled.pods)
+		pods += len(g.held.pods) + len(g.unbound.pods) + g.podsOnNodes()
 	}
 	return (pods + 1) / 2
 }

@@ -77,7 +77,7 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 	}
 	for _, member := range g.revision.groups {
 		s.usedNodes.addAll(member.occupiedNodes())
-		s.placed += len(member.bound.pods) + len(member.pulled.pods) + member.inboundPods()
+		s.placed += member.podsOnNodes() + member.inboundPods()
 		for n := range member.inbound {
 			s.usedNodes.add(n.index)
 		}

@@ -30,6 +30,30 @@ type AccountState struct {
 	Account core.AccountID `json:"account"`
 	quota.State
 	Breaker *feedback.Kept `json:"breaker,omitempty"` // nil if it is closed and has nothing to remember
+	// Unlisted are the newest pulls whose nodes do not list the image yet. A drained node keeps its images, but no pod
+	// shows that to the next engine.
+	Unlisted []Pulled `json:"unlisted,omitempty"`
+}
+
+// Pulled is an image that came to a node.
+type Pulled struct {
+	Node  core.NodeID `json:"node"`
+	Image core.Image  `json:"image"`
+	Time  time.Time   `json:"time"`
+}
+
+const maxUnlisted = 32 // with more new nodes that have an image, those that are forgotten are hardly missed
+
+// unlisted returns the last pulls of an account that their nodes cannot be expected to list by now, and do not.
+func (c *cluster) unlisted(a *account) (out []Pulled) {
+	for _, p := range a.lastPulled {
+		n := c.nodes.find(p.Node)
+		sameNode := n != nil && !n.Created.After(p.Time)
+		if c.now.Sub(p.Time).Abs() <= listedWithin && sameNode && !n.lists(p.Image) {
+			out = append(out, p)
+		}
+	}
+	return out
 }
 
 // RevisionState is what survives of a workload revision whose pulls fail.
@@ -59,6 +83,9 @@ func (e *Engine) Replace(now time.Time, w World) {
 	for _, a := range e.listAccounts() {
 		a.ledger.Reopened(now)
 		a.ledger.Distrust(now)
+		for _, p := range e.unlisted(a) {
+			e.nodes.believe(p.Time, e.nodes.find(p.Node), p.Image)
+		}
 	}
 }
 
@@ -93,7 +120,7 @@ func (e *Engine) Export() State {
 	var s State
 	for _, a := range e.listAccounts() {
 		ledger := a.currentLedger()
-		s.Accounts = append(s.Accounts, AccountState{Account: a.ID, State: ledger.Export(e.now), Breaker: a.breaker.Export()})
+		s.Accounts = append(s.Accounts, AccountState{Account: a.ID, State: ledger.Export(e.now), Breaker: a.breaker.Export(), Unlisted: e.unlisted(a)})
 	}
 	for _, r := range e.openRevisions {
 		s.Revisions = append(s.Revisions, RevisionState{Workload: r.workload, Revision: r.revision, Breaker: *r.breaker.Export()})
@@ -111,6 +138,7 @@ func (e *Engine) Restore(now time.Time, s State) {
 			e.addAccount(known)
 		}
 		known.ledger.Restore(now, a.State)
+		known.lastPulled = slices.Clone(a.Unlisted)
 		if a.Breaker != nil {
 			known.breaker.Restore(now, *a.Breaker)
 			if a.Last != nil && a.Last.Header.Empty() {

@@ -37,6 +37,9 @@ func drainInTurn(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if err != nil {
 		return err
 	}
+	// Evicted pods are still there when their successors get a node, as those of most services are.
+	d.Spec.Template.Spec.TerminationGracePeriodSeconds = new(int64(5))
+	d.Spec.Template.Spec.Containers[0].Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: 2}}}
 	w, err := releaseLastPulls(ctx, s, r, d, 3)
 	if err != nil {
 		return err
