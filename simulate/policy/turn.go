@@ -20,7 +20,7 @@ func (c *controller) turn() {
 	c.signalled, c.turnAt = false, never
 	c.tellChanges()
 	d, brief := c.engine.Brief(clock(now))
-	if !brief || len(c.steps.Claims) > 0 { // steps are told why they wait, and a brief decision does not say it
+	if !brief || len(c.steps.Claims) > 0 { // steps are told until when they wait, which a brief decision does not find out anew
 		d = c.engine.Decide(clock(now))
 	}
 	c.refusals.renew(d)

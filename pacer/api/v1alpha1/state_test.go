@@ -72,7 +72,7 @@ func TestBooksOfTheFirstVersionAreRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, want := busy()
-	want.Unlisted = nil // that version did not write them
+	want.Unlisted = nil        // that version did not write them
 	want.Changed = time.Time{} // the first version did not write it
 	if diff := cmp.Diff(want, stored.State()); diff != "" {
 		t.Errorf("state after an upgrade (-want +got):\n%s", diff)

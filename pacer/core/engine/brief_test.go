@@ -52,7 +52,8 @@ func TestADecisionIsBriefWhileThereAreNoUnits(t *testing.T) {
 	m.decide()
 	brief(true, "made anew")
 	m.create("app")
-	brief(true, "with one more that nobody expected")
+	brief(false, "with one more that nobody expected")
+	m.decide()
 	m.probe()
 	brief(true, "after a reading that says the same")
 	m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200,
@@ -82,30 +83,5 @@ func TestADecisionIsBriefUntilNodesServeAnImage(t *testing.T) {
 	}
 	if d := m.decide(); len(d.Releases) != 1 {
 		t.Errorf("releases %+v, want those that wait", d.Releases)
-	}
-}
-
-// The first pod of app took the last unit. Its node has room for the next one, while pods of other groups wait for
-// units.
-func TestABriefDecisionAsksWhoNeedsNoUnits(t *testing.T) {
-	t.Parallel()
-	m := followed(10, 1, 4, 10)
-	m.follower("app", Follow{MinNodes: 1}, 1)
-	m.carryOut(m.decide())
-	m.leap("p0001", "n0")
-	m.follower("b", Follow{MinNodes: 1}, 1)
-	m.follower("c", Follow{MinNodes: 1}, 1)
-	m.advance(10 * time.Second)
-	m.probe()
-	if d := m.decide(); len(d.Releases) > 0 {
-		t.Fatalf("%+v go without units", d.Releases)
-	}
-	m.create("app")
-	d, brief := m.engine.Brief(m.now)
-	if !brief || len(d.Releases) != 1 || d.Releases[0].Group != "app" {
-		t.Errorf("brief %t, releases %+v, want that of app", brief, d.Releases)
-	}
-	if asked := len(m.engine.turn.candidates); asked != 1 {
-		t.Errorf("%d groups were asked, want that whose pod needs no unit", asked)
 	}
 }

@@ -87,8 +87,7 @@ type account struct {
 	excusedUntil time.Time
 	// lastDrip is when a pod last went without units, nextDrip when the next may.
 	lastDrip, nextDrip time.Time
-	tally              tally // what the current turn found
-	lastOffer          offer
+	tally              tally    // what the current turn found
 	lastPulled         []Pulled // the oldest first
 	// booked is what the ledger holds for pods without a node, estimated the newest estimate of that.
 	booked, estimated unboundUnits

@@ -155,15 +155,15 @@ func (t *turn) tellAccounts() {
 
 // headroom returns how many units of an account new pods may cost that start without a turn.
 func (t *turn) headroom(a *account) core.Units {
-	switch {
+	switch free := t.free(a, core.ClassNodeCritical); {
 	case a.Paused || a.tally.podsAhead > 0 || !a.tally.breaker.Closed() || a.tally.opened:
 		return 0
 	case a.tally.unlimited:
-		return t.free(a, core.ClassNodeCritical)
-	case !a.tally.usable:
-		return 0
+		return free
+	case a.tally.usable:
+		return max(0, plan.Headroom(free, a.tally.ledger.Limit()))
 	}
-	return max(0, plan.Headroom(t.free(a, core.ClassNodeCritical), a.tally.ledger.Limit()))
+	return 0
 }
 
 // probeAt returns when to probe an account next; zero: never. Accounts and clusters differ by up to a tenth of the
@@ -250,11 +250,6 @@ func (t *turn) canSpare(a *account, class core.Class, units core.Units) bool {
 
 // tellHolds explains what is still held, in the order of release.
 func (t *turn) tellHolds() {
-	for _, c := range t.skipped {
-		for _, a := range c.accounts {
-			a.tally.podsAhead += c.stillHeld
-		}
-	}
 	line := t.releaseOrder()
 	for i, c := range line {
 		if c.stillHeld <= 0 {
@@ -292,7 +287,6 @@ func (t *turn) tellHolds() {
 			t.wakeAt(c.refusedUntil)
 		}
 		t.decision.Holds = append(slices.Grow(t.decision.Holds, len(line)-i), h)
-		c.onlyNeedsUnits = c.waitsForUnitsOnly()
 	}
 }
 

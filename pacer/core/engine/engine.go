@@ -55,9 +55,9 @@ type Config struct {
 // Engine decides. Make one with New.
 type Engine struct {
 	reservations
-	events   uint64   // how many were observed
-	turn     turn     // the last one
-	affected affected // which groups may get another answer than in the last turn
+	events  uint64 // how many were observed
+	turn    turn   // the last one
+	changed bool   // pods may get another answer than in the last turn
 	// ahead is what others wait for and get first. Only Quote sets it: there the others are no pods of this engine.
 	ahead map[core.AccountID]core.Units
 }
@@ -75,16 +75,16 @@ func New(cfg Config) *Engine {
 
 // clock sets the time of the engine and returns it. It never runs backwards.
 func (e *Engine) clock(now time.Time) time.Time {
-	e.now, e.affected = quota.Later(now, e.now), affectsEverybody
+	e.now, e.changed = quota.Later(now, e.now), true
 	e.pricedAt = e.now
 	return e.now
 }
 
 // Observe takes in one event.
 func (e *Engine) Observe(now time.Time, ev Event) {
-	groups := max(e.affected, e.affects(ev))
+	changed := e.changed || !e.changesNothing(ev)
 	now = e.clock(now)
-	e.affected = groups
+	e.changed = changed
 	e.events++
 	switch {
 	case ev.Pod != nil:
@@ -140,7 +140,7 @@ func (e *Engine) Observe(now time.Time, ev Event) {
 func (e *Engine) Decide(now time.Time) Decision {
 	d, t := e.Ask(now), &e.turn
 	now = e.clock(now)
-	e.affected = affectsNobody
+	e.changed = false
 	e.noteDemand(now)
 	for _, a := range e.listAccounts() {
 		if a.breaker = a.tally.breaker; a.tally.trialServed {
@@ -174,14 +174,11 @@ func (e *Engine) noteDemand(now time.Time) {
 }
 
 // Ask decides on everything that is held, and changes nothing. Use it to find out what would happen.
-func (e *Engine) Ask(now time.Time) Decision { return e.decide(quota.Later(now, e.now), false) }
-
-// decide is Ask. A brief turn leaves out the groups that only wait for units.
-func (e *Engine) decide(now time.Time, brief bool) Decision {
+func (e *Engine) Ask(now time.Time) Decision {
+	now = quota.Later(now, e.now)
 	e.pricedAt = now
 	e.estimate(now)
 	t := e.newTurn(now)
-	t.brief = brief
 	t.queue()
 	for _, a := range e.listAccounts() {
 		a.tally.wanted = a.tally.demand.Held != 0
@@ -195,18 +192,7 @@ func (e *Engine) decide(now time.Time, brief bool) Decision {
 	}
 	t.serve()
 	t.preferWarm()
-	for _, c := range t.skipped {
-		e.accounts[c.blockedOn].tally.blocked = true
-	}
 	t.explain()
-	if brief {
-		t.wakeAt(t.fullTurnBy)
-		return t.decision
-	}
-	t.fullTurnBy = t.moreAt
-	for _, a := range e.listAccounts() {
-		t.noteOffer(a)
-	}
 	return t.decision
 }
 
@@ -237,9 +223,9 @@ func (e *Engine) newTurn(now time.Time) *turn {
 	}
 	e.updateBreakers(now)
 	e.nodes.findLeaving(now)
-	e.affected = affectsNobody
+	e.changed = false
 	e.turn.draft = draft{
-		engine: e, now: now, breakerOpen: opened, fullTurnBy: e.turn.fullTurnBy, fair: maps.Clone(e.fair), decision: Decision{ID: e.decisionID(now), At: now},
+		engine: e, now: now, breakerOpen: opened, fair: maps.Clone(e.fair), decision: Decision{ID: e.decisionID(now), At: now},
 		candidates: make([]*candidate, 0, len(e.turn.candidates)), triedRevisions: map[string]bool{}, firstPulls: map[core.Image]*firstPulls{},
 	}
 	return &e.turn

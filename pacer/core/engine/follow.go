@@ -130,7 +130,7 @@ func (t *placements) narrow(following []*candidate) {
 		if !a.tally.near || !a.tally.usable {
 			continue
 		}
-		short := unitsForEnoughNodes(a, following) + unitsForEnoughNodes(a, t.skipped) - a.tally.freeAtStart
+		short := unitsForEnoughNodes(a, following) - a.tally.freeAtStart
 		if a.tally.ledger.Refill() < scarceRefill && (short <= 0 || t.comeSoon(a, short)) {
 			continue
 		}
@@ -147,7 +147,7 @@ func (t *placements) narrow(following []*candidate) {
 func unitsForEnoughNodes(a *account, line []*candidate) (units core.Units) {
 	for _, c := range line {
 		for i := range c.charges {
-			if charge := &c.charges[i]; c.seats != nil && charge.account == a && charge.Pulls() {
+			if charge := &c.charges[i]; charge.account == a && charge.Pulls() {
 				units += core.Units(max(0, c.seats.nodesByPolicy()-c.seats.nodesUsed)) * charge.Price
 			}
 		}

@@ -34,14 +34,10 @@ type group struct {
 	uses        []use // of Images, as of usesVersion
 	usesVersion useVersion
 
-	// candidate is what the last turn noted that looked at the group; a brief turn goes on from there. charges and seats
-	// are written anew each time, into the same memory: a simulation takes millions of turns.
+	// Each turn writes these anew, into the same memory: a simulation takes millions of turns.
 	candidate candidate
 	charges   []charge
 	seats     *seats
-
-	affected bool   // something changed since the last turn
-	lastJSON []byte // the last Group as JSON, without More
 
 	nameHash uint64 // decides between equal nodes, so that not all workloads choose the same
 }

@@ -103,11 +103,10 @@ type nodeTable struct {
 	freeIndexes []int
 	alive       bitset
 
-	imageNodes    map[core.Image]*bitset // the nodes that have an image
-	imageChanges  int                    // how often an image came to its first node or left its last
-	firstSeen     map[core.Image]stamp   // when an image came to its first node, or was first seen there
-	seenAt        stamp                  // the time to put into firstSeen
-	changedImages map[core.Image]bool    // images that came to a node since the last turn, will come, or changed price
+	imageNodes   map[core.Image]*bitset // the nodes that have an image
+	imageChanges int                    // how often an image came to its first node or left its last
+	firstSeen    map[core.Image]stamp   // when an image came to its first node, or was first seen there
+	seenAt       stamp                  // the time to put into firstSeen
 
 	unexplained map[core.Image]map[*node]bool // see node.unexplained
 	sweptAt     time.Time                     // when forgetUnexplained ran last
@@ -307,9 +306,6 @@ func (f *nodeTable) updateImage(n *node, image core.Image) {
 			set = &bitset{}
 			f.imageNodes[image], f.firstSeen[image] = set, f.seenAt
 			f.imageChanges++
-		}
-		if !set.has(n.index) {
-			f.changedImages[image] = true
 		}
 		set.add(n.index)
 		return

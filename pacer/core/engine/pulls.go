@@ -54,7 +54,6 @@ func (r *reservations) joinPull(now time.Time, key pullKey, p *pod) {
 		running.pods = running.firstPod[:0]
 		key.node.pulls = append(key.node.pulls, running)
 		ensure(r.pullingNodes, key.imageAccount).add(key.node.index)
-		r.nodes.changedImages[key.image] = true
 	}
 	if !slices.Contains(p.pulls, running) {
 		running.pods = append(running.pods, p)

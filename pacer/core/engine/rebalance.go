@@ -174,15 +174,20 @@ func (w standing) crowding(p *pod) (c Crowded, ready bool) {
 	e, from := w.engine, p.node.get()
 	have := e.nodesWithImages(nil, w.group, e.uses(w.group), false)
 	empty, fewest, fewestReady := 0, math.MaxInt, math.MaxInt
+	for i := range w.withRoom(have) {
+		if w.mayMove(from, i) {
+			fewestReady = min(fewestReady, w.running[i])
+		}
+	}
 	for i := range w.withRoom(e.poolNodes(w.Pool)) {
 		if !w.mayMove(from, i) {
 			continue
 		}
-		if fewest = min(fewest, w.running[i]); have.has(i) {
-			fewestReady = min(fewestReady, w.running[i])
-		}
-		if w.running[i] == 0 {
+		if fewest = min(fewest, w.running[i]); w.running[i] == 0 {
 			empty++
+		}
+		if w.nodes+empty >= w.pods { // each pod could have a node of its own
+			break
 		}
 	}
 	if fewest == math.MaxInt {

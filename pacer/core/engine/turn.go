@@ -27,9 +27,6 @@ type draft struct {
 	moreAt         time.Time       // when more pods may go without an event; zero: not known
 	candidates     []*candidate    // the groups with held pods, sorted by id
 	ordered        []*candidate    // the same, as releaseOrder sorted them last
-	skipped        []*candidate    // the groups that a brief turn leaves out, sorted by id
-	fullTurnBy     time.Time       // when these must be looked at again
-	brief          bool            // this turn leaves them out
 	breakerOpen    bool            // at least one account's breaker is open
 	triedRevisions map[string]bool // the paused revisions that this turn lets one pod of go
 	neededNodes    bitset          // the nodes of pools where pods find no room
@@ -117,28 +114,14 @@ type candidate struct {
 	seedImages []core.Image // the images that one node pulls first, for the others
 	peerImages []core.Image // the images that other nodes serve, to some nodes at a time
 
-	costs          []Cost // see costOf
-	reason         core.Reason
-	blockedOn      core.AccountID
-	onlyNeedsUnits bool // see waitsForUnitsOnly
+	costs     []Cost // see costOf
+	reason    core.Reason
+	blockedOn core.AccountID
 }
 
 // queue collects the groups with held pods and sums up what they may cost. From the sum the ledger sees whether
 // everything fits into the current window.
 func (t *turn) queue() {
-	for _, g := range t.engine.sortedGroups() {
-		changed := g.affected || t.imagesChanged(g)
-		g.affected = false
-		switch {
-		case len(g.held.pods) == 0:
-		case t.brief && !changed && t.canSkip(&g.candidate):
-			g.candidate.stillHeld = len(g.held.pods)
-			t.skipped = append(t.skipped, &g.candidate)
-		default:
-			t.candidates = append(t.candidates, t.newCandidate(g))
-		}
-	}
-	clear(t.engine.nodes.changedImages)
 	var need map[core.AccountID]core.Units
 	if slices.ContainsFunc(t.engine.listAccounts(), func(a *account) bool { return a.Settings.RollbackReserve }) {
 		need = t.engine.rollbackNeed()
@@ -146,20 +129,13 @@ func (t *turn) queue() {
 	for _, a := range t.engine.listAccounts() {
 		a.tally.demand = quota.Demand{Rollback: a.RollbackNeed + need[a.ID], Held: t.engine.ahead[a.ID]}
 	}
-	for _, candidates := range [][]*candidate{t.candidates, t.skipped} {
-		for _, c := range candidates {
-			t.addDemand(c, 1)
+	for _, g := range t.engine.sortedGroups() {
+		if len(g.held.pods) > 0 {
+			t.candidates = append(t.candidates, t.newCandidate(g))
+			t.addDemand(&g.candidate, 1)
 		}
 	}
 }
-
-func (t *turn) imagesChanged(g *group) bool {
-	changed := t.engine.nodes.changedImages
-	return len(changed) > 0 && slices.ContainsFunc(g.Images, func(u ImageUse) bool { return changed[u.Image] })
-}
-
-// canSkip reports whether a brief turn may leave out a candidate of the last turn.
-func (t *turn) canSkip(c *candidate) bool { return c.onlyNeedsUnits && !t.hasWarmSeat(c) }
 
 // newCandidate prepares a group for the turn. It reuses the memory of its last candidate.
 func (t *turn) newCandidate(g *group) *candidate {

@@ -92,7 +92,7 @@ func (e *Engine) Replace(now time.Time, w World) {
 // forgetCluster forgets everything but the accounts and the revisions that fail.
 func (e *Engine) forgetCluster() {
 	e.nodes = nodeTable{refs: refs[core.NodeID, node]{}, zoneNumbers: map[string]int{}, earlySpare: map[core.NodeID]Spare{},
-		imageNodes: map[core.Image]*bitset{}, firstSeen: map[core.Image]stamp{}, unexplained: map[core.Image]map[*node]bool{}, egressSets: map[string]*bitset{}, changedImages: map[core.Image]bool{}}
+		imageNodes: map[core.Image]*bitset{}, firstSeen: map[core.Image]stamp{}, unexplained: map[core.Image]map[*node]bool{}, egressSets: map[string]*bitset{}}
 	e.pools, e.spareIndexes = map[core.PoolID]*pool{}, map[podKind]*spareIndex{}
 	e.groups, e.groupRefs, e.groupList = map[core.GroupID]*group{}, refs[core.GroupID, group]{}, nil
 	e.pods.named, e.pods.numbered, e.strays = map[core.PodID]*pod{}, nil, map[core.PodID]bool{}
