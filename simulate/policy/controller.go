@@ -85,7 +85,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.admission = &admission{feed: f, registries: c.registries, maxHeld: int(*policy.MaxGatedPerNamespace), waves: waves.Size+waves.Canary > 0}
 	c.workloads = &workloads{feed: f, registries: c.registries, nodes: c.nodes, admission: c.admission}
 	c.pods = &pods{feed: f, nodes: c.nodes, workloads: c.workloads, admission: c.admission}
-	c.prePulls = &prePulls{feed: f, registries: c.registries, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
+	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, waiting: map[pull]engine.Refused{}}
 	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Copies]time.Duration{}}

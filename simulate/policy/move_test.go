@@ -31,3 +31,22 @@ spec:
 		t.Errorf("after %d answers of 429 the last pod is ready after %v, want one that was refused within 2m", pace.Throttled, last(pace))
 	}
 }
+
+// A release of 20 pods meets a limit of 12 pulls, so its pods share nodes. The marks on them outlast the controller, and the
+// next one spreads them as the first would have.
+func TestARestartForgetsNoCrowdedWorkload(t *testing.T) {
+	t.Parallel()
+	nodesAfter := func(faults string) int {
+		s := decode(t, `
+  horizon: 24h
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 12, window: 1h}]}]
+  nodePools: [{name: general, nodes: 20, podsPerNode: 30}]
+  workloads: [{name: web, replicas: 20, cold: true}]
+  faults: `+faults)
+		_, pace := bothOf(t, &s.Spec)
+		return pace.Nodes["web"]
+	}
+	if without, with := nodesAfter("[]"), nodesAfter("[{at: 5m, for: 40s, controllerRestart: {}}]"); without != 20 || with != 20 {
+		t.Errorf("the pods end on %d nodes, and on %d after a restart; want each on a node of its own", without, with)
+	}
+}

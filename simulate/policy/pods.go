@@ -78,14 +78,15 @@ func (p *pods) meet(id model.PodID) *workload {
 	return w
 }
 
-// meetAgain has a new controller look at all pods. Marks on pods show it which were released or found no room.
+// meetAgain has a new controller look at all pods. Marks on pods show it which were released, placed or found no room.
 func (p *pods) meetAgain(marks []podState) {
 	for id := range model.PodID(p.world.Pods()) {
 		if p.meet(id) == nil {
 			continue
 		}
 		if int(id) < len(marks) {
-			p.states[id].released, p.states[id].noRoom = marks[id].released, marks[id].noRoom
+			marks[id].group, marks[id].held = p.states[id].group, false
+			p.states[id] = marks[id]
 		}
 		if p.world.Pod(id).Phase == model.PodGated {
 			p.hold(id)

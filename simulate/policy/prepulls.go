@@ -15,12 +15,11 @@ import (
 // prePulls brings images to nodes before pods need them: those that the scenario asks for, and spare copies.
 type prePulls struct {
 	*feed
-	registries *registries
-	nodes      *nodes
-	errands    *errands
-	workloads  *workloads
-	all        []*prePull
-	read       int // how many of the scenario's are in all
+	nodes     *nodes
+	errands   *errands
+	workloads *workloads
+	all       []*prePull
+	read      int // how many of the scenario's are in all
 }
 
 // prePull is the images of a workload on their way to some nodes.
