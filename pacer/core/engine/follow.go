@@ -402,12 +402,7 @@ func (t *placements) mayPull(c *candidate) bool {
 
 // priceSeat sets the node that the next pod goes to, and what its pulls cost there.
 func (t *placements) priceSeat(c *candidate, seat *seat) {
-	c.nextSeat, c.seatCost = seat, c.seatCost[:0]
-	for _, pull := range t.engine.newPulls(c.group, seat.node) {
-		if pull.Units > 0 {
-			c.seatCost = addCost(c.seatCost, Cost{pull.Account, pull.Units})
-		}
-	}
+	c.nextSeat, c.seatCost = seat, t.engine.addPulls(c.seatCost[:0], c.group, seat.node)
 }
 
 // crowdedNode is how many pods of a workload a node may have before a preference no longer brings more there. With 7

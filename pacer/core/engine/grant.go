@@ -252,8 +252,14 @@ func (t *payments) releaseExpired(c *candidate) {
 		}
 		return
 	}
+	var pulls []Pull
+	for _, charge := range c.charges {
+		if charge.Pulls() {
+			pulls = append(pulls, Pull{Account: charge.Account, Units: charge.Price})
+		}
+	}
 	n := 0
-	for n < min(len(ended), t.releasable(c)) && t.dripOne(c) {
+	for n < min(len(ended), t.releasable(c)) && t.drip(pulls) {
 		n++
 	}
 	if c.Whole && n > 0 {
@@ -314,22 +320,16 @@ func (t *payments) mayDrip(a *account, units core.Units) bool {
 	return t.free(a, core.ClassNodeCritical) >= units || t.now.Sub(refused) >= window
 }
 
-// dripOne marks the accounts of one more pod as dripped. It returns false if one of them cannot let a pod go without
+// drip marks the accounts of some pulls as dripped. It returns false if one of them cannot let a pod or node go without
 // units now.
-func (t *payments) dripOne(c *candidate) bool {
-	var accounts []*account
-	for _, charge := range c.charges {
-		a := charge.account
-		if a.tally.unlimited || !charge.Pulls() {
-			continue
-		}
-		if !t.mayDrip(a, charge.Price) {
+func (t *payments) drip(pulls []Pull) bool {
+	for _, pull := range pulls {
+		if a := t.engine.accounts[pull.Account]; !a.tally.unlimited && !t.mayDrip(a, pull.Units) {
 			return false
 		}
-		accounts = append(accounts, a)
 	}
-	for _, a := range accounts {
-		a.tally.dripped = true
+	for _, pull := range pulls {
+		t.engine.accounts[pull.Account].tally.dripped = true
 	}
 	return true
 }
@@ -362,10 +362,6 @@ func (t *payments) comeSoon(a *account, units core.Units) bool {
 func (t *payments) priceNodes(c *candidate, nodes []*pod) {
 	c.heldNodes.next, c.heldNodes.cost = nodes, nil
 	for _, p := range nodes {
-		for _, pull := range t.engine.newPulls(c.group, p.node.get()) {
-			if pull.Units > 0 {
-				c.heldNodes.cost = addCost(c.heldNodes.cost, Cost{pull.Account, pull.Units})
-			}
-		}
+		c.heldNodes.cost = t.engine.addPulls(c.heldNodes.cost, c.group, p.node.get())
 	}
 }

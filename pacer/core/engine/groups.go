@@ -42,22 +42,9 @@ type group struct {
 	nameHash uint64 // decides between equal nodes, so that not all workloads choose the same
 }
 
-type setName uint8
-
-const (
-	inNone setName = iota
-	inHeld
-	inUnbound
-	inBound
-	inPulled
-)
-
 // podSet is a set of pods of a group. A pod knows its place in it, so that adding and removing cost the same in a set
 // of any size. The order means nothing.
-type podSet struct {
-	pods []*pod
-	name setName
-}
+type podSet struct{ pods []*pod }
 
 // notForeignGated returns the held pods without another owner's gate, sorted by name.
 func (g *group) notForeignGated() []*pod {
@@ -105,18 +92,6 @@ func (s *podSet) matching(match func(*pod) bool) []*pod {
 	return out
 }
 
-func (g *group) setNamed(name setName) *podSet {
-	switch name {
-	case inHeld:
-		return &g.held
-	case inUnbound:
-		return &g.unbound
-	case inBound:
-		return &g.bound
-	}
-	return &g.pulled
-}
-
 func (g *group) addHeld(p *pod) {
 	g.add(&g.held, p)
 	if g.oldestHeld == noTime || p.created < g.oldestHeld {
@@ -128,7 +103,7 @@ func (g *group) addHeld(p *pod) {
 }
 
 func (g *group) add(s *podSet, p *pod) {
-	p.set, p.setIndex = s.name, int32(len(s.pods))
+	p.set, p.setIndex = s, int32(len(s.pods))
 	if len(s.pods) == cap(s.pods) { // doubles, which leaves less garbage than append
 		s.pods = slices.Grow(s.pods, len(s.pods)+1)
 	}
@@ -138,16 +113,15 @@ func (g *group) add(s *podSet, p *pod) {
 
 // remove takes a pod out of its set. Call it before the pod changes: the counters go by what it was.
 func (g *group) remove(p *pod) {
-	if g == nil || p.set == inNone {
+	if g == nil || p.set == nil {
 		return
 	}
 	g.count(p, -1)
-	s := g.setNamed(p.set)
-	last := len(s.pods) - 1
+	s, last := p.set, len(p.set.pods)-1
 	s.pods[p.setIndex], s.pods[last].setIndex = s.pods[last], p.setIndex
 	s.pods[last] = nil
 	s.pods = s.pods[:last]
-	p.set = inNone
+	p.set = nil
 	if space := cap(s.pods); space >= 1<<12 && last <= space/4 { // many pods came at once and went
 		s.pods = append(make([]*pod, 0, space/2), s.pods...)
 	}
@@ -159,7 +133,7 @@ func (g *group) remove(p *pod) {
 // count adds a pod to the counters of its set, or takes it off if delta is -1.
 func (g *group) count(p *pod, delta int) {
 	switch p.set {
-	case inHeld:
+	case &g.held:
 		if p.ForeignGate {
 			g.foreignGated += delta
 		}
@@ -172,7 +146,7 @@ func (g *group) count(p *pod, delta int) {
 		if p.goFirst {
 			g.goFirst += delta
 		}
-	case inUnbound:
+	case &g.unbound:
 		if p.letGo() {
 			g.released += delta
 		} else {
@@ -192,7 +166,7 @@ func (g *group) count(p *pod, delta int) {
 		}
 		if n := p.node.get(); n != nil {
 			g.podCounts.add(n, int32(delta))
-			if running := g.revision.running; running != nil && p.set == inPulled {
+			if running := g.revision.running; running != nil && p.set == &g.pulled {
 				if running[n.index] += delta; running[n.index] == 0 {
 					delete(running, n.index)
 				}
@@ -280,8 +254,8 @@ type pod struct {
 	unschedulableSince stamp     // 0: the scheduler may find a node
 
 	// set is the set of its group that holds it, and setIndex its place there.
+	set      *podSet
 	setIndex int32
-	set      setName
 
 	booked      bool // a release was decided, and is being written
 	released    bool // it was released

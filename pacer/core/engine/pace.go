@@ -1,8 +1,9 @@
 package engine
 
 import (
+	"bytes"
 	"cmp"
-	"reflect"
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -129,7 +130,9 @@ func (e *Engine) changesNothing(ev Event) bool {
 		g, same := e.groups[ev.Group.ID], *ev.Group
 		same.More = g.More
 		g.candidate.createdUnseen += g.More - ev.Group.More
-		return ev.Group.More <= g.More && reflect.DeepEqual(&same, &g.Group)
+		before, _ := json.Marshal(&g.Group) // compares every field, also those that are added later
+		after, _ := json.Marshal(&same)
+		return ev.Group.More <= g.More && bytes.Equal(before, after)
 	case ev.Pod != nil && e.groups[ev.Pod.Group] != nil:
 		g := e.groups[ev.Pod.Group]
 		if e.Knows(ev.Pod.ID) || !g.announced(ev.Pod) {

@@ -160,20 +160,6 @@ func (t *placements) releaseWarmNodes(c *candidate) {
 	}
 }
 
-// dripNode releases a held node without units, if its accounts let another one go now.
-func (t *placements) dripNode(c *candidate, p *pod) {
-	pulls := t.engine.newPulls(c.group, p.node.get())
-	for _, pull := range pulls {
-		if a := t.engine.accounts[pull.Account]; !a.tally.unlimited && !t.mayDrip(a, pull.Units) {
-			return
-		}
-	}
-	for _, pull := range pulls {
-		t.engine.accounts[pull.Account].tally.dripped = true
-	}
-	t.releaseThese(c, []*pod{p}, core.Hopeless)
-}
-
 // releaseHopelessNodes releases a held node whose units will not come before its hold ends: waiting would only cost
 // time. Such nodes go one at each refill from the start, and not all at once when their holds end.
 func (t *placements) releaseHopelessNodes(c *candidate) {
@@ -192,7 +178,8 @@ func (t *placements) releaseHopelessNodes(c *candidate) {
 		if p.holdUntil == noTime {
 			continue
 		}
-		for _, pull := range t.engine.newPulls(c.group, p.node.get()) {
+		pulls := t.engine.newPulls(c.group, p.node.get())
+		for _, pull := range pulls {
 			need[pull.Account] += pull.Units
 			a := t.engine.accounts[pull.Account]
 			short := need[pull.Account] - max(0, t.free(a, c.Class))
@@ -200,7 +187,9 @@ func (t *placements) releaseHopelessNodes(c *candidate) {
 				continue
 			}
 			if paidAt := a.tally.ledger.Expected(t.now, short).From; stampOf(paidAt) > p.holdUntil {
-				t.dripNode(c, p)
+				if t.drip(pulls) {
+					t.releaseThese(c, []*pod{p}, core.Hopeless)
+				}
 				return
 			}
 		}

@@ -376,6 +376,16 @@ func (p *prices) newPulls(g *group, n *node) []Pull {
 	return slices.DeleteFunc(p.pullsOn(g, n), func(pull Pull) bool { return pull.Running })
 }
 
+// addPulls adds to some costs those of the pulls that a pod of the group would begin on a node.
+func (p *prices) addPulls(costs []Cost, g *group, n *node) []Cost {
+	for _, pull := range p.newPulls(g, n) {
+		if pull.Units > 0 {
+			costs = addCost(costs, Cost{pull.Account, pull.Units})
+		}
+	}
+	return costs
+}
+
 // mayCharge reports whether a pull of the image for a pod of the group may be charged to an account: a node that may
 // take the pod lacks the image, and no other node serves it.
 func (p *prices) mayCharge(g *group, use *use, a *account) bool {

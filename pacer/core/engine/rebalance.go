@@ -266,9 +266,7 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 			continue
 		}
 		for _, cost := range w.costs {
-			if cost.Units > 0 {
-				s[cost.Account].free -= core.Units(nodes) * cost.Units
-			}
+			s[cost.Account].free -= core.Units(nodes) * cost.Units
 		}
 		w.Nodes += nodes
 		copies = append(copies, w.Copies)
@@ -280,12 +278,9 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 //
 // Example: 56 of 100 are left, and a pull costs 2. A half pays for 3 pulls, a tenth for none.
 func (s spareUnits) pulls(cost Cost, parts core.Units) int {
-	switch a := s[cost.Account]; {
-	case cost.Units == 0:
-		return math.MaxInt
-	case a == nil || a.limit/parts < leastToSpare:
+	a := s[cost.Account]
+	if a == nil || a.limit/parts < leastToSpare {
 		return 0
-	default:
-		return int((a.free - (a.limit - a.limit/parts)) / cost.Units)
 	}
+	return int((a.free - (a.limit - a.limit/parts)) / cost.Units)
 }

@@ -83,7 +83,6 @@ func (r *reservations) observeGroup(now time.Time, g Group) {
 	known := r.groups[g.ID]
 	if known == nil {
 		fresh := &group{Group: g, oldestHeld: noTime, firstHoldEnd: noTime, nameHash: r.hashName(string(g.ID))}
-		fresh.held.name, fresh.unbound.name, fresh.bound.name, fresh.pulled.name = inHeld, inUnbound, inBound, inPulled
 		r.joinRevision(fresh)
 		r.groups[g.ID] = fresh
 		r.groupRefs.set(g.ID, fresh)
@@ -116,7 +115,7 @@ func (r *reservations) dropGroup(now time.Time, id core.GroupID) {
 	r.groupList = nil
 	for _, set := range []*podSet{&g.held, &g.unbound, &g.bound, &g.pulled} {
 		for _, p := range set.pods {
-			p.set = inNone
+			p.set = nil
 			r.strays[p.ID] = true
 		}
 	}
@@ -266,7 +265,7 @@ func (r *reservations) override(o Override) {
 	}
 	for _, p := range pods {
 		g := p.group.get()
-		held := g != nil && p.set == inHeld
+		held := g != nil && p.set == &g.held
 		if held {
 			g.count(p, -1)
 		}

@@ -172,10 +172,7 @@ func (w standing) elsewhere(have bitset, from *node, pods int) (costs []Cost, no
 	if largest > 0 {
 		nodes = (pods + largest - 1) / largest
 	}
-	for _, pull := range e.newPulls(w.group, target) {
-		costs = addCost(costs, Cost{pull.Account, pull.Units})
-	}
-	return costs, nodes
+	return e.addPulls(nil, w.group, target), nodes
 }
 
 // runningPods counts the pods of a revision that have pulled everything, by node index. Callers must not change the map.
