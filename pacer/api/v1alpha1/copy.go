@@ -1,6 +1,7 @@
 package v1alpha1
 
 import (
+	"maps"
 	"reflect"
 	"time"
 
@@ -9,18 +10,9 @@ import (
 )
 
 // copyOf returns a copy that shares no memory with the original.
-func copyOf[T any](in *T) *T {
-	if in == nil {
-		return nil
-	}
-	out := new(T)
-	copyInto(in, out)
-	return out
-}
-
-func copyInto[T any](in, out *T) {
-	*out = *in
-	unshare(reflect.ValueOf(out).Elem())
+func copyOf[T any](in T) T {
+	unshare(reflect.ValueOf(&in).Elem())
+	return in
 }
 
 // unshare copies the memory that a value shares with the one that it was assigned from.
@@ -42,11 +34,7 @@ func unshare(v reflect.Value) {
 		}
 		v.Set(copied)
 	case reflect.Map: // labels and annotations, so only text
-		copied := reflect.MakeMapWithSize(v.Type(), v.Len())
-		for entries := v.MapRange(); entries.Next(); {
-			copied.SetMapIndex(entries.Key(), entries.Value())
-		}
-		v.Set(copied)
+		v.Set(reflect.ValueOf(maps.Clone(v.Interface().(map[string]string))))
 	case reflect.Struct:
 		switch value := v.Addr().Interface().(type) {
 		case *time.Time: // its memory never changes
@@ -111,40 +99,40 @@ func (in *SpentBucket) DeepCopy() *SpentBucket             { return copyOf(in) }
 func (in *UseStatus) DeepCopy() *UseStatus                 { return copyOf(in) }
 func (in *Waves) DeepCopy() *Waves                         { return copyOf(in) }
 
-func (in *AccountStatus) DeepCopyInto(out *AccountStatus)         { copyInto(in, out) }
-func (in *Breaker) DeepCopyInto(out *Breaker)                     { copyInto(in, out) }
-func (in *BreakerKept) DeepCopyInto(out *BreakerKept)             { copyInto(in, out) }
-func (in *BreakerStatus) DeepCopyInto(out *BreakerStatus)         { copyInto(in, out) }
-func (in *BudgetCredentials) DeepCopyInto(out *BudgetCredentials) { copyInto(in, out) }
-func (in *BudgetMatch) DeepCopyInto(out *BudgetMatch)             { copyInto(in, out) }
-func (in *ChargePerPull) DeepCopyInto(out *ChargePerPull)         { copyInto(in, out) }
-func (in *ClassMapping) DeepCopyInto(out *ClassMapping)           { copyInto(in, out) }
-func (in *ClassUnits) DeepCopyInto(out *ClassUnits)               { copyInto(in, out) }
-func (in *Egress) DeepCopyInto(out *Egress)                       { copyInto(in, out) }
-func (in *FlowStatus) DeepCopyInto(out *FlowStatus)               { copyInto(in, out) }
-func (in *Forecast) DeepCopyInto(out *Forecast)                   { copyInto(in, out) }
-func (in *Limit) DeepCopyInto(out *Limit)                         { copyInto(in, out) }
-func (in *NamespaceWeight) DeepCopyInto(out *NamespaceWeight)     { copyInto(in, out) }
-func (in *Nodes) DeepCopyInto(out *Nodes)                         { copyInto(in, out) }
-func (in *OverrideRecord) DeepCopyInto(out *OverrideRecord)       { copyInto(in, out) }
-func (in *PacePolicy) DeepCopyInto(out *PacePolicy)               { copyInto(in, out) }
-func (in *PacePolicyList) DeepCopyInto(out *PacePolicyList)       { copyInto(in, out) }
-func (in *PacePolicySpec) DeepCopyInto(out *PacePolicySpec)       { copyInto(in, out) }
-func (in *PacePolicyStatus) DeepCopyInto(out *PacePolicyStatus)   { copyInto(in, out) }
-func (in *PauseOn) DeepCopyInto(out *PauseOn)                     { copyInto(in, out) }
-func (in *Probe) DeepCopyInto(out *Probe)                         { copyInto(in, out) }
-func (in *PullBudget) DeepCopyInto(out *PullBudget)               { copyInto(in, out) }
-func (in *PullBudgetList) DeepCopyInto(out *PullBudgetList)       { copyInto(in, out) }
-func (in *PullBudgetSpec) DeepCopyInto(out *PullBudgetSpec)       { copyInto(in, out) }
-func (in *PullBudgetStatus) DeepCopyInto(out *PullBudgetStatus)   { copyInto(in, out) }
-func (in *Reserve) DeepCopyInto(out *Reserve)                     { copyInto(in, out) }
-func (in *Rollouts) DeepCopyInto(out *Rollouts)                   { copyInto(in, out) }
-func (in *ShadowCounts) DeepCopyInto(out *ShadowCounts)           { copyInto(in, out) }
-func (in *ShadowHold) DeepCopyInto(out *ShadowHold)               { copyInto(in, out) }
-func (in *ShadowHour) DeepCopyInto(out *ShadowHour)               { copyInto(in, out) }
-func (in *ShadowStatus) DeepCopyInto(out *ShadowStatus)           { copyInto(in, out) }
-func (in *ShadowWorkload) DeepCopyInto(out *ShadowWorkload)       { copyInto(in, out) }
-func (in *Share) DeepCopyInto(out *Share)                         { copyInto(in, out) }
-func (in *SpentBucket) DeepCopyInto(out *SpentBucket)             { copyInto(in, out) }
-func (in *UseStatus) DeepCopyInto(out *UseStatus)                 { copyInto(in, out) }
-func (in *Waves) DeepCopyInto(out *Waves)                         { copyInto(in, out) }
+func (in *AccountStatus) DeepCopyInto(out *AccountStatus)         { *out = copyOf(*in) }
+func (in *Breaker) DeepCopyInto(out *Breaker)                     { *out = copyOf(*in) }
+func (in *BreakerKept) DeepCopyInto(out *BreakerKept)             { *out = copyOf(*in) }
+func (in *BreakerStatus) DeepCopyInto(out *BreakerStatus)         { *out = copyOf(*in) }
+func (in *BudgetCredentials) DeepCopyInto(out *BudgetCredentials) { *out = copyOf(*in) }
+func (in *BudgetMatch) DeepCopyInto(out *BudgetMatch)             { *out = copyOf(*in) }
+func (in *ChargePerPull) DeepCopyInto(out *ChargePerPull)         { *out = copyOf(*in) }
+func (in *ClassMapping) DeepCopyInto(out *ClassMapping)           { *out = copyOf(*in) }
+func (in *ClassUnits) DeepCopyInto(out *ClassUnits)               { *out = copyOf(*in) }
+func (in *Egress) DeepCopyInto(out *Egress)                       { *out = copyOf(*in) }
+func (in *FlowStatus) DeepCopyInto(out *FlowStatus)               { *out = copyOf(*in) }
+func (in *Forecast) DeepCopyInto(out *Forecast)                   { *out = copyOf(*in) }
+func (in *Limit) DeepCopyInto(out *Limit)                         { *out = copyOf(*in) }
+func (in *NamespaceWeight) DeepCopyInto(out *NamespaceWeight)     { *out = copyOf(*in) }
+func (in *Nodes) DeepCopyInto(out *Nodes)                         { *out = copyOf(*in) }
+func (in *OverrideRecord) DeepCopyInto(out *OverrideRecord)       { *out = copyOf(*in) }
+func (in *PacePolicy) DeepCopyInto(out *PacePolicy)               { *out = copyOf(*in) }
+func (in *PacePolicyList) DeepCopyInto(out *PacePolicyList)       { *out = copyOf(*in) }
+func (in *PacePolicySpec) DeepCopyInto(out *PacePolicySpec)       { *out = copyOf(*in) }
+func (in *PacePolicyStatus) DeepCopyInto(out *PacePolicyStatus)   { *out = copyOf(*in) }
+func (in *PauseOn) DeepCopyInto(out *PauseOn)                     { *out = copyOf(*in) }
+func (in *Probe) DeepCopyInto(out *Probe)                         { *out = copyOf(*in) }
+func (in *PullBudget) DeepCopyInto(out *PullBudget)               { *out = copyOf(*in) }
+func (in *PullBudgetList) DeepCopyInto(out *PullBudgetList)       { *out = copyOf(*in) }
+func (in *PullBudgetSpec) DeepCopyInto(out *PullBudgetSpec)       { *out = copyOf(*in) }
+func (in *PullBudgetStatus) DeepCopyInto(out *PullBudgetStatus)   { *out = copyOf(*in) }
+func (in *Reserve) DeepCopyInto(out *Reserve)                     { *out = copyOf(*in) }
+func (in *Rollouts) DeepCopyInto(out *Rollouts)                   { *out = copyOf(*in) }
+func (in *ShadowCounts) DeepCopyInto(out *ShadowCounts)           { *out = copyOf(*in) }
+func (in *ShadowHold) DeepCopyInto(out *ShadowHold)               { *out = copyOf(*in) }
+func (in *ShadowHour) DeepCopyInto(out *ShadowHour)               { *out = copyOf(*in) }
+func (in *ShadowStatus) DeepCopyInto(out *ShadowStatus)           { *out = copyOf(*in) }
+func (in *ShadowWorkload) DeepCopyInto(out *ShadowWorkload)       { *out = copyOf(*in) }
+func (in *Share) DeepCopyInto(out *Share)                         { *out = copyOf(*in) }
+func (in *SpentBucket) DeepCopyInto(out *SpentBucket)             { *out = copyOf(*in) }
+func (in *UseStatus) DeepCopyInto(out *UseStatus)                 { *out = copyOf(*in) }
+func (in *Waves) DeepCopyInto(out *Waves)                         { *out = copyOf(*in) }

@@ -85,8 +85,8 @@ func (s *PacePolicySpec) withDefaults() *PacePolicySpec {
 // EnginePauseOn returns when failing pulls pause a revision. A failure rate of 0 % means any failure in a sample.
 func (s *PacePolicySpec) EnginePauseOn() feedback.Threshold {
 	p := s.withDefaults().PauseOn
-	failure, _ := percent(p.FailureRate, DefaultFailurePercent)
-	resume, _ := percent(p.ResumeBelow, DefaultResumePercent)
+	failure, _ := percent(p.FailureRate)
+	resume, _ := percent(p.ResumeBelow)
 	return feedback.Threshold{FailurePercent: max(failure, 1), MinPods: int(*p.MinPods), Window: p.Window.Duration, ResumeBelow: resume}
 }
 

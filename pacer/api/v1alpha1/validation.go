@@ -171,6 +171,8 @@ func (c check) inRange(n, lowest, highest int32) {
 
 func (c check) notNegative(n int64) { c.want(n >= 0, n, "must not be negative") }
 
+func (c check) atLeastOne(n int32) { c.want(n >= 1, n, "must be 1 at least") }
+
 func (c check) positive(d *metav1.Duration) {
 	if d != nil {
 		c.want(d.Duration > 0, d.Duration.String(), "must be above zero")
@@ -197,27 +199,27 @@ func isPositiveUpTo(q *resource.Quantity, limit int64) bool {
 // Validate returns all errors of the spec. The spec may come from a file and not from an API server. Fields that are
 // not set are no errors.
 func (s *PacePolicySpec) Validate() field.ErrorList {
+	s = s.withDefaults()
 	spec := checkSpec()
 	spec.field("namespaceSelector").selector(s.NamespaceSelector)
 	spec.field("podSelector").selector(s.PodSelector)
 	oneOf(spec.field("mode"), s.Mode, Shadow, Enforce, Off)
 	oneOf(spec.field("deleteFirst"), s.DeleteFirst, SurgeOnly, PauseRollout, NeverHold)
 	spec.field("maxHold").between(s.MaxHold, 10*time.Second, 7*24*time.Hour)
-	spec.field("maxGatedPerNamespace").atLeastOne(s.MaxGatedPerNamespace)
-	placement, waves, nodes := ptr.Deref(s.Placement, Placement{}), ptr.Deref(s.Waves, Waves{}), ptr.Deref(s.Nodes, Nodes{})
-	oneOf(spec.field("placement").field("follow"), placement.Follow, FollowAuto, FollowNever)
-	spec.field("placement").field("minNodes").atLeastOne(placement.MinNodes)
-	oneOf(spec.field("waves").field("by"), waves.By, "Node", "Zone", "Egress")
-	spec.field("waves").field("size").notNegative(int64(waves.Size))
-	spec.field("waves").field("canary").notNegative(int64(waves.Canary))
-	spec.field("nodes").field("size").notNegative(int64(nodes.Size))
-	spec.field("nodes").field("maxHold").between(nodes.MaxHold, time.Nanosecond, 24*time.Hour)
-	pause, p := spec.field("pauseOn"), ptr.Deref(s.PauseOn, PauseOn{})
+	spec.field("maxGatedPerNamespace").atLeastOne(*s.MaxGatedPerNamespace)
+	oneOf(spec.field("placement").field("follow"), s.Placement.Follow, FollowAuto, FollowNever)
+	spec.field("placement").field("minNodes").atLeastOne(*s.Placement.MinNodes)
+	oneOf(spec.field("waves").field("by"), s.Waves.By, "Node", "Zone", "Egress")
+	spec.field("waves").field("size").notNegative(int64(s.Waves.Size))
+	spec.field("waves").field("canary").notNegative(int64(s.Waves.Canary))
+	spec.field("nodes").field("size").notNegative(int64(s.Nodes.Size))
+	spec.field("nodes").field("maxHold").between(s.Nodes.MaxHold, time.Nanosecond, 24*time.Hour)
+	pause, p := spec.field("pauseOn"), s.PauseOn
 	pause.field("window").between(p.Window, time.Nanosecond, 24*time.Hour)
-	pause.field("minPods").atLeastOne(p.MinPods)
-	failure, ok := percent(p.FailureRate, DefaultFailurePercent)
+	pause.field("minPods").atLeastOne(*p.MinPods)
+	failure, ok := percent(p.FailureRate)
 	pause.field("failureRate").want(ok, p.FailureRate.String(), "must be a percentage such as 20%")
-	resume, resumeOK := percent(p.ResumeBelow, DefaultResumePercent)
+	resume, resumeOK := percent(p.ResumeBelow)
 	pause.field("resumeBelow").want(resumeOK, p.ResumeBelow.String(), "must be a percentage such as 5%")
 	pause.field("resumeBelow").want(!ok || !resumeOK || resume <= failure, resume, "must not be above failureRate, which is "+strconv.Itoa(failure)+"%")
 	spec.field("defaultClass").class(s.DefaultClass)
@@ -237,11 +239,6 @@ func (s *PacePolicySpec) Validate() field.ErrorList {
 	return *spec.errs
 }
 
-// atLeastOne refuses a number below 1. Nil stands for the default.
-func (c check) atLeastOne(n *int32) {
-	c.want(n == nil || *n >= 1, ptr.Deref(n, 1), "must be 1 at least")
-}
-
 func (c check) uniqueName(name string, seen map[string]bool) {
 	c.require(name != "", "must not be empty")
 	if seen[name] {
@@ -257,10 +254,7 @@ func (c check) class(class Class) {
 }
 
 // percent reads a percentage such as "20%" or 20. It returns false for anything else.
-func percent(v *intstr.IntOrString, defaultPercent int32) (int, bool) {
-	if v == nil {
-		return int(defaultPercent), true
-	}
+func percent(v *intstr.IntOrString) (int, bool) {
 	n, err := intstr.GetScaledValueFromIntOrPercent(v, 100, false)
 	if err != nil || v.Type == intstr.String && v.StrVal != strconv.Itoa(n)+"%" {
 		return 0, false
