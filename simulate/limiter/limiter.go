@@ -19,7 +19,7 @@ import (
 //		b.Deny(now, 1)
 //	}
 type Limiter struct {
-	config Config
+	config Config        // the meter reads the current limit here
 	window time.Duration // as headers show it; 0: they show none
 	meter
 }
@@ -30,8 +30,6 @@ type meter interface {
 	Remaining(t kernel.Time) int64
 	// Charge takes units, even if there are not enough.
 	Charge(now kernel.Time, units int64)
-	// set changes the limit and keeps what was charged.
-	set(now kernel.Time, limit int64)
 }
 
 // New returns a full limiter.
@@ -43,16 +41,16 @@ func New(c Config) (*Limiter, error) {
 	_, l.window, _ = c.Says()
 	switch c.Type {
 	case RollingLog:
-		l.meter = &rollingLog{limit: c.Limit, window: kernel.Time(c.Window)}
+		l.meter = &rollingLog{config: &l.config}
 	case TokenBucket:
 		b := &tokenBucket{unlimited: c.unlimited(), level: maxLevel} // set cuts the level to the burst
 		b.unit, b.refillPerUnit = c.parts()
 		b.set(0, c.Limit)
 		l.meter = b
 	case FixedWindow, SlidingCounter:
-		l.meter = &counter{config: c, windowEnd: c.NextEdge(0)}
+		l.meter = &counter{config: &l.config, windowEnd: c.NextEdge(0)}
 	case Concurrency:
-		l.meter = &concurrency{limit: c.Limit}
+		l.meter = &concurrency{config: &l.config}
 	}
 	return l, nil
 }
@@ -117,7 +115,9 @@ func (l *Limiter) Limit() int64 { return l.config.Limit }
 // half the burst comes half as fast.
 func (l *Limiter) SetLimit(now kernel.Time, limit int64) {
 	l.config.Limit = limit
-	l.set(now, limit)
+	if b, ok := l.meter.(*tokenBucket); ok {
+		b.set(now, limit)
+	}
 }
 
 // maxLevel limits levels and debts, so that sums and differences do not overflow.
@@ -155,17 +155,9 @@ func gcd(a, b int64) int64 {
 }
 
 func (b *tokenBucket) fill(now kernel.Time) {
-	since := int64(now - b.filledAt)
-	if since <= 0 {
-		return
-	}
-	b.filledAt = now
-	switch missing := b.full - b.level; {
-	case b.refill == 0:
-	case since > missing/b.refill:
-		b.level = b.full
-	default:
-		b.level += since * b.refill
+	if since := int64(now - b.filledAt); since > 0 {
+		b.level += min(muldiv(since, b.refill, 0, 1), b.full-b.level)
+		b.filledAt = now
 	}
 }
 
@@ -182,9 +174,6 @@ func (b tokenBucket) Remaining(t kernel.Time) int64 {
 }
 
 func (b *tokenBucket) Charge(now kernel.Time, units int64) {
-	if b.unlimited {
-		return
-	}
 	b.fill(now)
 	b.level = max(b.level-min(units, maxLevel/b.unit)*b.unit, -maxLevel)
 }
@@ -198,15 +187,16 @@ func (b *tokenBucket) set(now kernel.Time, limit int64) {
 }
 
 // concurrency counts units that were charged and not given back.
-type concurrency struct{ limit, count int64 }
+type concurrency struct {
+	config *Config
+	count  int64
+}
 
-func (c *concurrency) Remaining(kernel.Time) int64       { return c.limit - c.count }
+func (c *concurrency) Remaining(kernel.Time) int64       { return c.config.Limit - c.count }
 func (c *concurrency) Charge(_ kernel.Time, units int64) { c.count += units }
-func (c *concurrency) set(_ kernel.Time, limit int64)    { c.limit = limit }
 
 type rollingLog struct {
-	limit  int64
-	window kernel.Time
+	config *Config
 	log    []charge
 	sum    int64
 }
@@ -218,15 +208,15 @@ type charge struct {
 
 // Remaining ignores charges that are a window old. Charge removes them.
 func (r *rollingLog) Remaining(t kernel.Time) int64 {
-	left := r.limit - r.sum
-	for i := 0; i < len(r.log) && r.log[i].chargedAt <= t-r.window; i++ {
+	left := r.config.Limit - r.sum
+	for i := 0; i < len(r.log) && r.log[i].chargedAt <= t-kernel.Time(r.config.Window); i++ {
 		left += r.log[i].units
 	}
 	return left
 }
 
 func (r *rollingLog) Charge(now kernel.Time, units int64) {
-	for len(r.log) > 0 && r.log[0].chargedAt <= now-r.window {
+	for len(r.log) > 0 && r.log[0].chargedAt <= now-kernel.Time(r.config.Window) {
 		r.sum -= r.log[0].units
 		r.log = r.log[1:]
 	}
@@ -238,11 +228,9 @@ func (r *rollingLog) Charge(now kernel.Time, units int64) {
 	r.log = append(r.log, charge{now, units})
 }
 
-func (r *rollingLog) set(_ kernel.Time, limit int64) { r.limit = limit }
-
 // counter counts until the window ends. A sliding counter also keeps the count of the window before.
 type counter struct {
-	config          Config
+	config          *Config
 	windowEnd       kernel.Time
 	previous, count int64
 }
@@ -251,13 +239,11 @@ func (c *counter) roll(now kernel.Time) {
 	if now < c.windowEnd {
 		return
 	}
-	c.previous, c.count = c.count, 0
-	if c.windowEnd += kernel.Time(c.config.Window); now >= c.windowEnd || c.config.Type == FixedWindow {
-		c.previous = 0
+	c.previous = 0
+	if c.config.Type == SlidingCounter && now < c.windowEnd+kernel.Time(c.config.Window) {
+		c.previous = c.count
 	}
-	if now >= c.windowEnd {
-		c.windowEnd = c.config.NextEdge(now)
-	}
+	c.count, c.windowEnd = 0, c.config.NextEdge(now)
 }
 
 // Remaining rounds the part of the window before up, because there are no parts of a unit.
@@ -270,5 +256,3 @@ func (c *counter) Charge(now kernel.Time, units int64) {
 	c.roll(now)
 	c.count += units
 }
-
-func (c *counter) set(_ kernel.Time, limit int64) { c.config.Limit = limit }
