@@ -71,14 +71,11 @@ func stepsOf(spec *scenario.Spec, out *model.Outcome) []report.Step {
 	var all []report.Step
 	for _, s := range out.Steps {
 		w := &spec.Workloads[s.Workload]
-		step := report.Step{
+		all = append(all, report.Step{
 			Workload: w.Name, Image: spec.Images[s.Image].Name, Step: s.Step.Step, Does: action(w.Steps[s.Step.Step]),
 			StartedSeconds: s.Began.Seconds(), WentOnSeconds: report.Seconds(s.Ended), Opens: s.Opens, Asked: s.Asked, Held: s.Held, Went: s.Went,
-		}
-		if s.Ended >= 0 {
-			step.WaitedSeconds = report.Seconds(s.Ended - s.Began)
-		}
-		all = append(all, step)
+			WaitedSeconds: report.Seconds(s.Ended - s.Began), // negative, and so nil, if the step was not done
+		})
 	}
 	return all
 }

@@ -250,9 +250,7 @@ func Short(d time.Duration) string {
 
 // valueTicks returns about four round values from 0 on. It raises top to the highest of them.
 func valueTicks(top *float64) []mark {
-	if *top <= 0 {
-		*top = 1
-	}
+	*top = max(*top, 1)
 	step := math.Pow(10, math.Floor(math.Log10(*top/4)))
 	for _, m := range []float64{1, 2, 2.5, 5, 10} {
 		if *top/(step*m) <= 4 {

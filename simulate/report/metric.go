@@ -88,12 +88,9 @@ func (g Goal) Check(replications []Policy) (Goal, error) {
 	if !slices.Contains(Ops(), g.Op) {
 		return g, fmt.Errorf("unknown comparison %q: want one of %s", g.Op, strings.Join(Ops(), " "))
 	}
-	for i, p := range replications {
-		actual := m.Of(p)
-		if i == 0 {
-			g.Actual = actual
-		}
-		if !Holds(actual, g.Op, g.Value) {
+	for _, p := range slices.Backward(replications) { // so that the figure of replication 0 stays
+		g.Actual = m.Of(p)
+		if !Holds(g.Actual, g.Op, g.Value) {
 			g.MissedIn++
 		}
 	}

@@ -198,12 +198,7 @@ type Step struct {
 func (s Step) Gate() bool { return s.Does == GateStep }
 
 // Why returns the Reasons to wait at a gate and to go on.
-func (s Step) Why() string {
-	if s.Held != "" && s.Went != "" {
-		return s.Held + ", then " + s.Went
-	}
-	return s.Held + s.Went
-}
+func (s Step) Why() string { return strings.Join(nonEmpty(s.Held, s.Went), ", then ") }
 
 // GateStep is what Step.Does says for a gate.
 const GateStep = "gate"

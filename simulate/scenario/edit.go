@@ -73,7 +73,7 @@ const maxCopies = 10_000
 func set(node, value *yaml.Node, line int) error {
 	count, err := strconv.Atoi(value.Value)
 	isNumber := err == nil && value.Tag == "!!int"
-	if !isNumber || !isNamedList(node) {
+	if !isNumber || !allHave(node, "name") {
 		*node = *copied(value, line)
 		return nil
 	}
@@ -88,11 +88,6 @@ func set(node, value *yaml.Node, line int) error {
 		node.Content = append(node.Content, entry)
 	}
 	return nil
-}
-
-func isNamedList(n *yaml.Node) bool {
-	nameless := func(item *yaml.Node) bool { return fieldOf(item, "name") == nil }
-	return len(itemsOf(n)) > 0 && !slices.ContainsFunc(n.Content, nameless)
 }
 
 // At returns the value at a path, or the length of a list there. It is empty if the file leaves the field to its

@@ -68,7 +68,7 @@ func decodeOption(root, option *yaml.Node) (Spec, Errors) {
 		case path == "options":
 			err = errors.New("is of the file: an option has none")
 		case err != nil:
-		case path == "timeline" && node.Kind == yaml.SequenceNode && onlyPrePulls(value):
+		case path == "timeline" && node.Kind == yaml.SequenceNode && allHave(value, "prePull"): // pre-pulls alone are added to the timeline of the file
 			node.Content = append(node.Content, value.Content...)
 		case strings.ContainsAny(path, ".["):
 			err = set(node, value, 0)
@@ -87,11 +87,6 @@ func decodeOption(root, option *yaml.Node) (Spec, Errors) {
 	return s.Spec, nil
 }
 
-// onlyPrePulls reports whether a timeline has nothing but pre-pulls. Such a timeline is added to that of the file.
-func onlyPrePulls(timeline *yaml.Node) bool {
-	return len(timeline.Content) > 0 && !slices.ContainsFunc(timeline.Content, func(e *yaml.Node) bool { return fieldOf(e, "prePull") == nil })
-}
-
 // patch changes the fields that a change names, and list entries by name. Anything else, such as times, is replaced as a
 // whole.
 func patch(n, change *yaml.Node) error {
@@ -99,11 +94,8 @@ func patch(n, change *yaml.Node) error {
 	case n.Kind != change.Kind || len(change.Content) == 0 || isTime(change):
 	case change.Kind == yaml.MappingNode:
 		for i := 0; i+1 < len(change.Content); i += 2 {
-			field, err := descend(n, change.Content[i].Value)
-			if err == nil {
-				err = patch(field, change.Content[i+1])
-			}
-			if err != nil {
+			field, _ := descend(n, change.Content[i].Value) // this cannot fail in a mapping
+			if err := patch(field, change.Content[i+1]); err != nil {
 				return err
 			}
 		}
@@ -167,8 +159,6 @@ func (s *Spec) remedy(word string) (Option, error) {
 // addMirror adds a mirror that asks registries from where the nodes do.
 func (s *Spec) addMirror(m Mirror) {
 	m.RTT.Constant = new(time.Duration)
-	if len(s.NodePools) > 0 {
-		m.Egress = s.NodePools[0].Egress
-	}
+	m.Egress = s.NodePools[0].Egress // a scenario has one pool at least
 	s.Mirrors = append(slices.Clip(s.Mirrors), m)
 }

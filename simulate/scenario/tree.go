@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -44,6 +45,11 @@ func itemsOf(list *yaml.Node) []*yaml.Node {
 		return nil
 	}
 	return list.Content
+}
+
+// allHave reports whether a list has entries, and each of them has a field.
+func allHave(list *yaml.Node, name string) bool {
+	return len(itemsOf(list)) > 0 && !slices.ContainsFunc(list.Content, func(n *yaml.Node) bool { return fieldOf(n, name) == nil })
 }
 
 // unfold replaces aliases by what they stand for, and merge keys (<<) by the fields that they add. The result is a plain

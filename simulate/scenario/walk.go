@@ -119,7 +119,6 @@ func (d *decoder) value(path string, n *yaml.Node, v reflect.Value) {
 		if d.isScalar(path, n) {
 			v.Set(reflect.ValueOf(Names{n.Value}))
 		}
-	case isNull(n) && (t.Kind() == reflect.Slice || t.Kind() == reflect.Map): // an empty list or mapping
 	case t.Kind() == reflect.Struct:
 		d.structure(path, n, v)
 	case t.Kind() == reflect.Slice:

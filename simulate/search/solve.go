@@ -29,8 +29,6 @@ type Try struct {
 	Actual *float64 `json:"actual"`
 	// Met means that every replication met the goal.
 	Met bool `json:"met"`
-
-	steps int64
 }
 
 // Solution is the result of a search.
@@ -154,7 +152,7 @@ func (s *solver) meets(steps int64) bool {
 		s.err = fmt.Errorf("trying %s: %w", value, err)
 		return true
 	}
-	t.Value, t.steps = value, steps
+	t.Value = value
 	s.seen[steps] = t
 	return t.Met
 }
@@ -196,15 +194,15 @@ func (s *solver) checkMonotone(best int64) {
 
 // solution returns the result of all tries. The answer is the first value from which on all tries met the goal.
 func (s *solver) solution() Solution {
-	out := Solution{Monotone: true, Most: s.space.value(s.space.to),
-		Tried: slices.SortedFunc(maps.Values(s.seen), func(a, b Try) int { return cmp.Compare(a.steps, b.steps) })}
-	for i := len(out.Tried) - 1; i >= 0 && out.Tried[i].Met; i-- {
-		out.Answer = out.Tried[i].Value
-	}
-	for i, t := range out.Tried[1:] {
-		if before := out.Tried[i]; before.Met && !t.Met {
-			out.Monotone, out.Odd = false, []string{before.Value, t.Value}
+	out := Solution{Monotone: true, Most: s.space.value(s.space.to)}
+	for i, steps := range slices.Sorted(maps.Keys(s.seen)) {
+		t := s.seen[steps]
+		if t.Met {
+			out.Answer = cmp.Or(out.Answer, t.Value)
+		} else if out.Answer != "" {
+			out.Answer, out.Monotone, out.Odd = "", false, []string{out.Tried[i-1].Value, t.Value}
 		}
+		out.Tried = append(out.Tried, t)
 	}
 	return out
 }

@@ -111,25 +111,22 @@ func Is(text []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(text), []byte
 // Encode writes a recording.
 func Encode(r Run) []byte {
 	var out bytes.Buffer
-	to := json.NewEncoder(&out)
-	put := func(l line) { _ = to.Encode(l) } // only a time beyond the year 9999 could fail
-	put(line{Run: &r.Begin})
-	for i := range r.Nodes {
-		put(line{Node: &r.Nodes[i]})
-	}
-	for i := range r.Images {
-		put(line{Image: &r.Images[i]})
-	}
-	for i := range r.Pods {
-		put(line{Pod: &r.Pods[i]})
-	}
-	for i := range r.Registry {
-		put(line{Registry: &r.Registry[i]})
-	}
+	writeLines(&out, "run", r.Begin)
+	writeLines(&out, "node", r.Nodes...)
+	writeLines(&out, "image", r.Images...)
+	writeLines(&out, "pod", r.Pods...)
+	writeLines(&out, "registry", r.Registry...)
 	if r.Scenario != "" {
-		put(line{Scenario: &r.Scenario})
+		writeLines(&out, "scenario", r.Scenario)
 	}
 	return out.Bytes()
+}
+
+// writeLines writes a line for each value, with the value in a field.
+func writeLines[T any](out *bytes.Buffer, field string, values ...T) {
+	for _, v := range values {
+		_ = json.NewEncoder(out).Encode(map[string]T{field: v}) // only a time beyond the year 9999 could fail
+	}
 }
 
 // Decode reads a recording. Its error names the line.
