@@ -130,6 +130,7 @@ func TestBadObjectsAreRefused(t *testing.T) {
 		"no registry":                     {"PullBudget", `{}`, "spec.registry"},
 		"a URL as registry":               {"PullBudget", `{registry: "https://docker.io"}`, "spec.registry"},
 		"an unknown identity":             {"PullBudget", `{registry: docker.io, identity: Somebody}`, "spec.identity"},
+		"peers that serve sometimes":      {"PullBudget", `{registry: docker.io, peers: Sometimes}`, "spec.peers"},
 		"credentials without a secret":    {"PullBudget", `{registry: docker.io, identity: Credentials}`, "needs spec.credentials.secretName"},
 		"a secret without credentials":    {"PullBudget", `{registry: docker.io, credentials: {secretName: hub}}`, "only for identity Credentials"},
 		"credentials for another host":    {"PullBudget", `{registry: docker.io, identity: Credentials, credentials: {secretName: hub}, probe: {endpoint: "https://evil.example"}}`, "carries no credentials"},

@@ -33,6 +33,7 @@ func (s *PullBudgetSpec) Validate() field.ErrorList {
 	spec.field("registry").host(s.Registry)
 	spec.field("upstreamOf").hosts(s.UpstreamOf)
 	spec.field("mirrors").hosts(s.Mirrors)
+	oneOf(spec.field("peers"), s.Peers, PeersAuto, PeersAlways, PeersNever)
 	match, m := spec.field("match"), ptr.Deref(s.Match, BudgetMatch{})
 	match.field("namespaceSelector").selector(m.NamespaceSelector)
 	match.field("nodeSelector").selector(m.NodeSelector)
