@@ -290,6 +290,25 @@ func TestOptionsRunAsFilesOfTheirOwn(t *testing.T) {
 	}
 }
 
+// TestOptionsMayHaveOtherWorkloads: each cell is about the workload of its row, and has a dash where an option lacks it.
+func TestOptionsMayHaveOtherWorkloads(t *testing.T) {
+	t.Parallel()
+	r := run(t, decoded(t, `
+apiVersion: pullpace.dev/v1alpha1
+kind: Scenario
+metadata: {name: fewer}
+spec:
+  nodePools: [{name: nodes, nodes: 4}]
+  workloads: [{name: web, count: 2, replicas: 1}, {name: db, replicas: 4}]
+  policies: [{name: none, unpaced: {}}]
+  options: [{name: one site, workloads: [{name: web, count: 1}]}]
+`), simulate.Options{})
+	want := [][]string{{"web-1", "1 (100%)", "1 (100%)"}, {"web-2", "1 (100%)", "-"}, {"db", "4 (25%)", "4 (25%)"}}
+	if diff := cmp.Diff(want, r.Breakdowns()[1].Rows); diff != "" {
+		t.Errorf("nodes (-want +got):\n%s", diff)
+	}
+}
+
 // TestTheBoundMindsWhenDemandBeginsAndWhatOthersTook: 250 pulls at 100 an hour take two hours from when they are wanted.
 // If others share the account, no policy is faster than the bound.
 func TestTheBoundMindsWhenDemandBeginsAndWhatOthersTook(t *testing.T) {

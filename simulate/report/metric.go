@@ -310,16 +310,20 @@ func (r Result) Breakdowns() []Breakdown {
 	if len(r.Policies) == 0 || len(r.Policies[0].Workloads) == 0 {
 		return nil
 	}
-	for n, w := range r.Policies[0].Workloads {
-		ready, nodes, restarts := []string{w.Name}, []string{w.Name}, []string{w.Name}
-		for _, p := range r.Policies {
-			w := p.Workloads[n]
-			ready = append(ready, p.clock(w.ReadySeconds))
-			nodes = append(nodes, fmt.Sprintf("%d (%.0f%%)", p.NodesPerWorkload[w.Name], 100*p.FullestNode[w.Name]))
-			restarts = append(restarts, Grouped(w.Restarts))
+	rowOf := map[string]int{} // by name, because an option may have other workloads
+	for row, w := range r.Policies[0].Workloads {
+		rowOf[w.Name] = row
+		for t := range tables {
+			tables[t].Rows = append(tables[t].Rows, append([]string{w.Name}, slices.Repeat([]string{"-"}, len(r.Policies))...))
 		}
-		for i, row := range [][]string{ready, nodes, restarts} {
-			tables[i].Rows = append(tables[i].Rows, row)
+	}
+	for i, p := range r.Policies {
+		for _, w := range p.Workloads {
+			if row, ok := rowOf[w.Name]; ok {
+				tables[0].Rows[row][1+i] = p.clock(w.ReadySeconds)
+				tables[1].Rows[row][1+i] = fmt.Sprintf("%d (%.0f%%)", p.NodesPerWorkload[w.Name], 100*p.FullestNode[w.Name])
+				tables[2].Rows[row][1+i] = Grouped(w.Restarts)
+			}
 		}
 	}
 	return tables
