@@ -50,7 +50,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 		names: names{map[string]*registry{}, map[string]*egress{}, map[string]*mirror{}, map[string]*pool{}, map[string]*image{}, map[string]*workload{}, map[string]int32{}},
 		spec:  spec, pacer: pacer, horizon: kernel.Time(spec.Horizon),
 		streams: kernel.Streams{Seed: spec.Seed, Replication: replication},
-		queue:   kernel.NewQueue(1024), digest: kernel.NewDigest(), firstGrantedAt: map[imageOnNode]kernel.Time{},
+		queue:   kernel.NewQueue(1024), actions: map[kernel.Ticket]func(){}, digest: kernel.NewDigest(), firstGrantedAt: map[imageOnNode]kernel.Time{},
 		series: recorder{step: kernel.Time(time.Second), next: kernel.Time(time.Second)},
 		now:    -1, // before the start
 	}}
@@ -200,13 +200,12 @@ func (w *World) begin() {
 	if w.pacer != nil {
 		w.pacer.Begin(w)
 	}
-	w.entriesLeft = len(w.spec.Faults) + 1 + len(w.spec.Timeline)
 	for i := range w.spec.Faults {
-		w.queue.Push(kernel.Time(w.spec.Faults[i].At), dueFault, i)
+		w.expect(kernel.Time(w.spec.Faults[i].At), func() { w.beginFault(i) })
 	}
-	w.queue.Push(0, dueStart, 0)
+	w.expect(0, w.start)
 	for i := range w.spec.Timeline {
-		w.queue.Push(kernel.Time(w.spec.Timeline[i].At), dueTimeline, i)
+		w.expect(kernel.Time(w.spec.Timeline[i].At), func() { w.applyEntry(i) })
 	}
 	for i, r := range w.registries {
 		limiters := w.spec.Registries[i].Limiters
@@ -239,7 +238,7 @@ func (l *workload) settleIn(w *World) {
 	for range l.replicas {
 		n := l.place(w, nil)
 		if n == nil {
-			return // dueStart creates the rest
+			return // World.start creates the rest
 		}
 		l.add(w, n, 1)
 		n.makeRoom(-1)

@@ -114,18 +114,18 @@ func (w *World) Release(pod PodID, prefer []NodeID) time.Duration {
 	if len(prefer) > 0 {
 		c.preferred[pod] = prefer
 	}
-	return c.write(w, dueRelease, int(pod))
+	return c.write(w, func() { pod.ungate(w) })
 }
 
 // Renew replaces a pod that is in back-off for an image on a node, as one write.
 func (w *World) Renew(node NodeID, image ImageID) {
-	w.nodes[node].errand(w, dueRenew, image)
+	n := w.nodes[node]
+	n.pool.plane.write(w, func() { n.renew(w, w.images[image]) })
 }
 
 // Evict evicts a pod, as one write. Its workload makes another.
 func (w *World) Evict(pod PodID) {
-	p := &w.pods[pod]
-	w.sets[p.set].workload.plane.write(w, dueEvict, int(pod))
+	w.pods[pod].plane(w).write(w, func() { pod.deletePod(w) })
 }
 
 // LetGo lets a held node take pods, as one write, and returns when that is done.
@@ -134,7 +134,7 @@ func (w *World) LetGo(node NodeID) time.Duration {
 	if !n.held || w.controllerAway {
 		return w.Now()
 	}
-	return n.pool.plane.write(w, dueLetGo, int(node))
+	return n.pool.plane.write(w, func() { n.unhold(w) })
 }
 
 // PrePulls returns the pre-pulls that the timeline has asked for so far. The caller must not change them.
@@ -142,19 +142,15 @@ func (w *parts) PrePulls() []*scenario.PrePull { return w.prePulls }
 
 // Bring creates a pod that only pulls an image to a node, as one write, and returns when that is done.
 func (w *World) Bring(node NodeID, image ImageID) time.Duration {
-	return w.nodes[node].errand(w, dueBring, image)
-}
-
-func (n *node) errand(w *World, kind uint8, image ImageID) time.Duration {
-	w.errands = append(w.errands, imageOnNode{n, w.images[image]})
-	return n.pool.plane.write(w, kind, len(w.errands)-1)
+	n := w.nodes[node]
+	return n.pool.plane.write(w, func() { n.bring(w, w.images[image], podDaemon|podAhead) })
 }
 
 // write queues one write of the cluster's controller, and returns when its client may send it.
-func (c *plane) write(w *World, kind uint8, index int) time.Duration {
+func (c *plane) write(w *World, do func()) time.Duration {
 	due := c.releases.next(w.now)
 	c.releases.take(w.now)
-	w.queue.Push(due, kind, index)
+	w.queueAction(due, do)
 	return time.Duration(due)
 }
 
@@ -204,15 +200,11 @@ func (w *World) Probe(cluster int, registry RegistryID, address AddressID, ref i
 	}
 	p.At = time.Duration(w.after(wait))
 	w.record(recProbe, int32(registry), p.Remaining)
-	i, kept := reuseOrNew(&w.probes, &w.freeProbes)
-	*kept = p
-	w.queue.Push(w.after(wait), dueProbe, int(i))
+	w.actions[w.queue.Push(w.after(wait), dueProbe, 0)] = func() { probed(w, p) }
 }
 
-// probed gives the pacer the answer to probe i.
-func probed(w *World, i int) {
-	p := *w.probes[i]
-	w.freeProbes = append(w.freeProbes, int32(i))
+// probed gives the pacer the answer to a probe.
+func probed(w *World, p Reading) {
 	if p.Status == 200 {
 		w.registries[p.Registry].release(w, p.Address, reqHead, false)
 	}

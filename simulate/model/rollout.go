@@ -181,7 +181,7 @@ func (l *workload) promote(w *World) bool {
 	}
 	if r.stable != nil && r.shape.Routed {
 		r.stable.keepUntil = w.after(drainAfter)
-		w.queue.Push(w.after(drainAfter), dueDrain, int(l.id))
+		w.queueAction(r.stable.keepUntil, func() { l.markDirty(w) })
 	}
 	r.stable = l.current
 	w.observe(Event{Kind: StepTaken, Workload: l.id, Pod: None, Node: None})

@@ -11,7 +11,7 @@ import (
 type scaler struct {
 	spec      *scenario.Autoscaler
 	bootTimes kernel.Stream
-	timer     kernel.Ticket
+	batching  bool        // a batch has begun, and its end is queued
 	firstAt   kernel.Time // when the batch began
 	latestAt  kernel.Time // when the latest pod joined the batch
 }
@@ -19,22 +19,22 @@ type scaler struct {
 // askForNodes tells the autoscalers that a pod of a workload found no room. Karpenter waits until no more pods come for
 // a moment. The cluster autoscaler looks at its next scan.
 func (l *workload) askForNodes(w *World) {
-	for i, p := range w.pools {
+	for _, p := range w.pools {
 		s := p.scaler
 		if s == nil || !l.allows(p) {
 			continue
 		}
 		s.latestAt = w.now
-		if s.timer != kernel.NoTicket {
+		if s.batching {
 			continue
 		}
-		s.firstAt = w.now
+		s.batching, s.firstAt = true, w.now
 		due := w.after(s.spec.BatchIdle)
 		if s.spec.Type != scenario.Karpenter {
 			scan := kernel.Time(max(s.spec.ScanInterval, time.Second))
 			due = (w.now + scan - 1) / scan * scan
 		}
-		s.timer = w.queue.Push(due, dueBatch, i)
+		w.queueAction(due, func() { p.endBatch(w) })
 	}
 }
 
@@ -42,14 +42,27 @@ func (l *workload) askForNodes(w *World) {
 func (p *pool) endBatch(w *World) {
 	s := p.scaler
 	if end := min(s.latestAt.Add(s.spec.BatchIdle), s.firstAt.Add(s.spec.BatchMax)); s.spec.Type == scenario.Karpenter && end > w.now {
-		s.timer = w.queue.Push(end, dueBatch, int(p.id))
+		w.queueAction(end, func() { p.endBatch(w) })
 		return
 	}
+	s.batching = false
 	for need := p.shortage(w); need > 0 && p.size+p.booting < int32(s.spec.Max); need -= p.room {
-		p.booting++
-		w.observe(Event{Kind: NodeComing, Pool: p.id, Pod: None, Node: None})
-		w.queue.Push(w.after(delay(s.spec.Boot).Draw(&s.bootTimes)), dueNode, int(p.id))
+		p.request(w, nil)
 	}
+}
+
+// request has a new node join. A pool with an autoscaler has to boot it first.
+func (p *pool) request(w *World, replaces *successor) {
+	if p.scaler == nil {
+		p.join(w, replaces)
+		return
+	}
+	p.booting++
+	w.observe(Event{Kind: NodeComing, Pool: p.id, Pod: None, Node: None})
+	w.queueAction(w.after(delay(p.scaler.spec.Boot).Draw(&p.scaler.bootTimes)), func() {
+		p.booting--
+		p.join(w, replaces)
+	})
 }
 
 // shortage returns how many waiting pods the pool could take, less the room that is under way in the cluster. Held nodes
@@ -79,7 +92,6 @@ const askAgainAfter = time.Minute
 
 // replacement is nodes of a pool that are replaced by new ones, some at a time.
 type replacement struct {
-	id     int
 	spec   *scenario.ReplaceNodes
 	pool   *pool
 	old    []*node     // still to be replaced, the oldest first
@@ -94,8 +106,7 @@ type successor struct {
 }
 
 func (w *World) replaceNodes(spec *scenario.ReplaceNodes) {
-	r := &replacement{id: len(w.replacements), spec: spec, pool: w.names.pool[spec.Pool]}
-	w.replacements = append(w.replacements, r)
+	r := &replacement{spec: spec, pool: w.names.pool[spec.Pool]}
 	r.old = r.pool.nodes(w)
 	r.old = r.old[:spec.Count(len(r.old))]
 	w.entriesLeft++
@@ -116,7 +127,7 @@ func (r *replacement) step(w *World) {
 		count = min(count, pacer.MayReplace(r.pool.id))
 	}
 	if count <= 0 {
-		w.queue.Push(w.after(askAgainAfter), dueReplace, r.id)
+		w.queueAction(w.after(askAgainAfter), func() { r.step(w) })
 		return
 	}
 	w.changedAt = w.now
@@ -127,20 +138,8 @@ func (r *replacement) step(w *World) {
 		if r.spec.LostFirst {
 			old.leave(w)
 		}
-		r.ask(w, &successor{r, old})
+		r.pool.request(w, &successor{r, old})
 	}
-}
-
-// ask has a new node join. A pool with an autoscaler has to boot it first.
-func (r *replacement) ask(w *World, s *successor) {
-	if r.pool.scaler == nil {
-		r.pool.join(w, s)
-		return
-	}
-	r.pool.booting++
-	w.observe(Event{Kind: NodeComing, Pool: r.pool.id, Pod: None, Node: None})
-	w.successors = append(w.successors, s)
-	w.queue.Push(w.after(delay(r.pool.scaler.spec.Boot).Draw(&r.pool.scaler.bootTimes)), dueSuccessor, len(w.successors)-1)
 }
 
 // succeed ends the life of the node that this one replaces once this one takes pods, or lets it live if this one is gone
@@ -156,6 +155,6 @@ func (n *node) succeed(w *World) {
 	}
 	r := s.replacement
 	if r.left--; r.left == 0 {
-		w.queue.Push(max(r.nextAt, w.now), dueReplace, r.id)
+		w.queueAction(max(r.nextAt, w.now), func() { r.step(w) })
 	}
 }

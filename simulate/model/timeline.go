@@ -62,19 +62,8 @@ func (l *workload) noteChange(w *World) {
 	w.observe(Event{Kind: WorkloadChanged, Workload: l.id, Pod: None, Node: None})
 }
 
-// switchFault begins or ends a fault. When one ends, the others under way are applied again, so that the latest one
-// counts.
-func (w *World) switchFault(i int, begins bool) {
+func (w *World) beginFault(i int) {
 	f := &w.spec.Faults[i]
-	if !begins {
-		w.record(recFault, int32(i), 0)
-		w.faults = slices.DeleteFunc(w.faults, func(other *scenario.Fault) bool { return other == f })
-		w.applyFault(f, false)
-		for _, other := range w.faults {
-			w.applyFault(other, true)
-		}
-		return
-	}
 	w.record(recFault, int32(i), 1)
 	w.applyFault(f, true)
 	if f.CachePurge != nil {
@@ -82,8 +71,18 @@ func (w *World) switchFault(i int, begins bool) {
 	}
 	w.faults = append(w.faults, f)
 	if f.For > 0 {
-		w.entriesLeft++
-		w.queue.Push(kernel.Time(f.At).Add(f.For), dueRepair, i)
+		w.expect(kernel.Time(f.At).Add(f.For), func() { w.endFault(i) })
+	}
+}
+
+// endFault undoes a fault. The others under way are applied again, so that the latest one counts.
+func (w *World) endFault(i int) {
+	f := &w.spec.Faults[i]
+	w.record(recFault, int32(i), 0)
+	w.faults = slices.DeleteFunc(w.faults, func(other *scenario.Fault) bool { return other == f })
+	w.applyFault(f, false)
+	for _, other := range w.faults {
+		w.applyFault(other, true)
 	}
 }
 
@@ -149,7 +148,7 @@ func (p *pool) purge(w *World, fraction float64) {
 func (w *World) loseController() {
 	w.observe(Event{Kind: ControllerLost}) // if it was away already, nobody hears this
 	w.controllerAway, w.awaySince, w.checkedPods = true, w.now, 0
-	w.queue.Push(w.after(v1alpha1.FailsafeAfter), dueFailsafe, 0)
+	w.queueAction(w.after(v1alpha1.FailsafeAfter), w.letGoAnyway)
 }
 
 // letGoAnyway lets go of one held node or pod, as the failsafe does, and of the next so much later that the last one
@@ -164,7 +163,7 @@ func (w *World) letGoAnyway() {
 		held += int64(p.held)
 	}
 	if w.letOneGo() {
-		w.queue.Push(w.after(max(v1alpha1.FailsafeWithin-away, 0)/time.Duration(held)), dueFailsafe, 0)
+		w.queueAction(w.after(max(v1alpha1.FailsafeWithin-away, 0)/time.Duration(held)), w.letGoAnyway)
 	}
 }
 

@@ -8,31 +8,18 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// The kinds of queued events.
+// The kinds of queued events. A function costs an allocation, so what happens in every pull has its own kind. So has a
+// timer that a later one may replace.
 const (
-	dueStart     uint8 = iota // create the pods that are pending at zero
-	dueCreate                 // the controllers' client may create the next pod
-	dueSchedule               // the scheduler's client may bind the next pod
-	dueRelease                // a pod's gate comes off
-	duePod                    // a pod has its sandbox, looks for its image again, or is ready
-	duePull                   // the answer to a request of a pull
-	dueLayer                  // the answer to a request for a layer
-	dueUnpack                 // a layer is unpacked
-	dueLink                   // a download ends
-	dueBatch                  // an autoscaler looks at pods without room
-	dueNode                   // a node joins
-	dueSuccessor              // a node joins that replaces another
-	dueReplace                // the next nodes of a pool are replaced
-	dueRenew                  // a pod that waits for its image is replaced
-	dueEvict                  // a pod is evicted
-	dueLetGo                  // a held node may take pods
-	dueBring                  // an image is pulled ahead to a node
-	dueStep                   // a Rollout's pause ends, or its gate asks again or gets an answer
-	dueDrain                  // a Rollout's old stable set may go
-	dueTimeline               // an entry of the timeline
-	dueFault                  // a fault begins
-	dueRepair                 // a fault ends
-	dueFailsafe               // the failsafe lets go of something
+	dueAction   uint8 = iota // a function that was given to World.queueAction
+	dueCreate                // the controllers' client may create the next pod
+	dueSchedule              // the scheduler's client may bind the next pod
+	duePod                   // a pod has its sandbox, looks for its image again, or is ready
+	duePull                  // the answer to a request of a pull
+	dueLayer                 // the answer to a request for a layer
+	dueUnpack                // a layer is unpacked
+	dueLink                  // a download ends
+	dueStep                  // a Rollout's pause ends, or its gate asks again or gets an answer
 
 	// The rest goes on for ever and moves no pod by itself. A run ends when nothing else is left.
 	dueForeign // others draw on an account
@@ -57,6 +44,7 @@ type parts struct {
 	changedAt kernel.Time // last, by the timeline
 	horizon   kernel.Time
 	queue     *kernel.Queue
+	actions   map[kernel.Ticket]func() // of queued dueAction and dueProbe events
 	digest    *kernel.Digest
 	check     *checker // nil except in tests
 
@@ -86,20 +74,15 @@ type parts struct {
 	pods      []pod
 	dirty     []*workload
 	prePulls  []*scenario.PrePull // that the timeline has asked for
-	errands   []imageOnNode       // of queued dueBring and dueRenew events
 
-	replacements []*replacement
-	successors   []*successor // that boot or have booted
-	planes       []*plane     // by cluster
-	probes       []*Reading
-	freeProbes   []int32
-	held         int64             // pods
-	entriesLeft  int               // of the timeline and of faults, still to come
-	faults       []*scenario.Fault // under way, the latest last
-	notReady     int               // pods, those of DaemonSets included
-	steps        []*StepOutcome
-	out          Outcome
-	series       recorder
+	planes      []*plane          // by cluster
+	held        int64             // pods
+	entriesLeft int               // of the timeline and of faults, still to come
+	faults      []*scenario.Fault // under way, the latest last
+	notReady    int               // pods, those of DaemonSets included
+	steps       []*StepOutcome
+	out         Outcome
+	series      recorder
 }
 
 // Run plays one replication of a scenario. With a nil pacer nothing is paced.
@@ -166,18 +149,30 @@ func isCurrent(timer *kernel.Ticket, e kernel.Event) bool {
 	return true
 }
 
+// queueAction has something done at a time.
+func (w *World) queueAction(due kernel.Time, do func()) {
+	w.actions[w.queue.Push(due, dueAction, 0)] = do
+}
+
+// expect is queueAction for what the scenario announces. The run does not end before that is done.
+func (w *World) expect(due kernel.Time, do func()) {
+	w.entriesLeft++
+	w.queueAction(due, func() {
+		w.entriesLeft--
+		do()
+	})
+}
+
 func (w *World) handle(e kernel.Event) {
 	i := e.Index()
 	switch e.Kind() {
-	case dueStart:
-		w.entriesLeft--
-		w.start()
+	case dueAction, dueProbe:
+		w.actions[e.Ticket()]()
+		delete(w.actions, e.Ticket())
 	case dueCreate:
 		isCurrent(&w.planes[i].creation, e)
 	case dueSchedule:
 		isCurrent(&w.planes[i].binding, e)
-	case dueRelease:
-		PodID(i).ungate(w)
 	case duePod:
 		if isCurrent(&w.pods[i].timer, e) {
 			PodID(i).continueAfter(w, 0)
@@ -196,45 +191,12 @@ func (w *World) handle(e kernel.Event) {
 		if isCurrent(&w.links[i].timer, e) {
 			w.links[i].due(w)
 		}
-	case dueBatch:
-		if isCurrent(&w.pools[i].scaler.timer, e) {
-			w.pools[i].endBatch(w)
-		}
-	case dueNode:
-		w.pools[i].booting--
-		w.pools[i].join(w, nil)
-	case dueSuccessor:
-		s := w.successors[i]
-		s.replacement.pool.booting--
-		s.replacement.pool.join(w, s)
-	case dueReplace:
-		w.replacements[i].step(w)
-	case dueRenew:
-		w.errands[i].node.renew(w, w.errands[i].image)
-	case dueEvict:
-		PodID(i).deletePod(w)
-	case dueLetGo:
-		w.nodes[i].unhold(w)
-	case dueBring:
-		w.errands[i].node.bring(w, w.errands[i].image, podDaemon|podAhead)
 	case dueStep:
 		if isCurrent(&w.workloads[i].canary.current.timer, e) {
 			w.workloads[i].stepDue(w)
 		}
-	case dueDrain:
-		w.workloads[i].markDirty(w)
-	case dueTimeline:
-		w.entriesLeft--
-		w.applyEntry(i)
-	case dueFault, dueRepair:
-		w.entriesLeft--
-		w.switchFault(i, e.Kind() == dueFault)
-	case dueFailsafe:
-		w.letGoAnyway()
 	case dueForeign:
 		w.foreigns[i].due(w, i)
-	case dueProbe:
-		probed(w, i)
 	case dueTimer:
 		w.observe(Event{Kind: TimerFired, Timer: int32(i)})
 	}
