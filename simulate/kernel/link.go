@@ -227,7 +227,7 @@ func (l *Link) leave(n *linkNode) {
 		c.placeInHeap(n.heapIndex, moved)
 	}
 	if last == 0 {
-		i, _ := l.find(c.maxRate)
+		i := slices.Index(l.classes, c)
 		l.classes = slices.Delete(l.classes, i, i+1)
 		l.spare = append(l.spare, c)
 	}
@@ -235,7 +235,7 @@ func (l *Link) leave(n *linkNode) {
 
 // classOf returns the class for a rate, and adds it if need be. Classes are sorted by rate.
 func (l *Link) classOf(maxRate float64) *class {
-	i, found := l.find(maxRate)
+	i, found := slices.BinarySearchFunc(l.classes, maxRate, func(c *class, maxRate float64) int { return cmp.Compare(c.maxRate, maxRate) })
 	if found {
 		return l.classes[i]
 	}
@@ -248,10 +248,6 @@ func (l *Link) classOf(maxRate float64) *class {
 	}
 	l.classes = slices.Insert(l.classes, i, c)
 	return c
-}
-
-func (l *Link) find(maxRate float64) (int, bool) {
-	return slices.BinarySearchFunc(l.classes, maxRate, func(c *class, maxRate float64) int { return cmp.Compare(c.maxRate, maxRate) })
 }
 
 // placeInHeap puts an ending into the heap, starting from a free place.

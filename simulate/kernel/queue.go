@@ -129,7 +129,6 @@ func (q *Queue) Pop() (Event, bool) {
 	}
 	last := len(q.heap) - 1
 	e, i := q.heap[last], 0
-	q.heap = q.heap[:last]
 	for child := 1; child < last; child = 2*i + 1 {
 		if child+1 < last {
 			child += int(before(&q.heap[child+1], &q.heap[child]))
@@ -140,9 +139,8 @@ func (q *Queue) Pop() (Event, bool) {
 		q.heap[i] = q.heap[child]
 		i = child
 	}
-	if last > 0 {
-		q.heap[i] = e
-	}
+	q.heap[i] = e
+	q.heap = q.heap[:last]
 	return first, true
 }
 

@@ -35,9 +35,7 @@ func addMirror(w *World, s *scenario.Mirror) {
 	for i := range m.parts {
 		m.parts[i].availableAt = kernel.Never
 	}
-	if s.Peers {
-		w.peersServe = true
-	} else {
+	if !s.Peers {
 		m.link, m.address = newLink(w, s.Bandwidth.BytesPerSecond()), m.egress.address(int32(i))
 	}
 	for _, im := range all(w.names.image, s.Warm) {
@@ -139,7 +137,7 @@ func (p *pull) upstream(w *World, kind request) (v verdict, wait time.Duration) 
 	return v, wait
 }
 
-// copies counts the nodes that have an image or a layer, and when others can find it there. It is only counted where
+// copies counts the nodes that have an image or a layer, and when others can find it there. It matters only where
 // nodes serve each other.
 type copies struct {
 	nodes     int32
@@ -148,9 +146,6 @@ type copies struct {
 
 // countCopy notes that one more node has an image, or one less.
 func (im *image) countCopy(w *World, nodes int32) {
-	if !w.peersServe {
-		return
-	}
 	visibleAt := kernel.Time(0)
 	if w.now >= 0 {
 		visibleAt = w.after(time.Second) // Spegel announces images a moment after the pull

@@ -52,7 +52,6 @@ type parts struct {
 	registries []*registry
 	egresses   []*egress
 	addresses  []AddressID // by address: the one that registries see, which differs when a NAT has collapsed
-	peersServe bool        // nodes serve each other
 	links      []*link
 	nicsOnly   *link // for downloads that only the nodes' cards limit
 	foreigns   []foreign
