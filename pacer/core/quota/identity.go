@@ -71,7 +71,7 @@ func (l *learner) Unexplained(now time.Time) bool {
 // newlyCovered returns the units of pulls that this reading is the first to contain.
 func (l *learner) newlyCovered(obs Observation) core.Units {
 	var units core.Units
-	for _, c := range l.closed() {
+	for c := range l.closed() {
 		covered := !c.opened.Before(l.unmoved.since) && !obs.SentAt.Before(c.closed.Add(l.Lag()))
 		if c.outcome == Pulled && covered {
 			units += c.Units

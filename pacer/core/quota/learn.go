@@ -152,7 +152,7 @@ func (l *learner) countOthers(obs Observation) {
 // except for pulls that ended less than a lag before.
 func (l *learner) surelyCharged(sentAt time.Time) core.Units {
 	units := l.spentWithin(sentAt)
-	for _, c := range l.closed() {
+	for c := range l.closed() {
 		if sentAt.Before(c.closed.Add(l.Lag())) {
 			units -= c.Units
 		}
@@ -163,12 +163,12 @@ func (l *learner) surelyCharged(sentAt time.Time) core.Units {
 // cover drops every closed claim that a reading contains, because it was sent long enough after the pull.
 func (l *learner) cover(sentAt time.Time) {
 	var unexplained, late core.Units // late: of pulls that were booked only when they ended
-	for id, c := range l.closed() {
+	for c := range l.closed() {
 		if sentAt.Before(c.closed.Add(l.Lag())) {
 			continue
 		}
 		l.addToBatch(c)
-		l.drop(id, c)
+		l.drop(c)
 		if c.outcome != Pulled {
 			continue // perhaps it was not charged
 		}

@@ -79,7 +79,7 @@ type supply struct {
 func New(now time.Time, s Settings, credentials bool) *Ledger {
 	l := &Ledger{}
 	l.settings, l.credentials, l.since, l.notBefore = s, credentials, now, now
-	l.claims, l.learned, l.used, l.repeated = map[string]*claim{}, map[pullKind]*price{}, newRecord(), newRecord()
+	l.claims, l.learned, l.used, l.repeated = map[string]*claim{}, map[pullKind]price{}, newRecord(), newRecord()
 	l.beginBatch(Observation{})
 	return l
 }

@@ -74,17 +74,8 @@ func Certain(batches, pulls int) bool { return batches >= minBatches && pulls >=
 // prices is the fourth layer of a Ledger: what pulls cost.
 type prices struct {
 	reservations
-	learned map[pullKind]*price
+	learned map[pullKind]price
 	batch   batch
-}
-
-// clonePrices copies what was learned, so that two ledgers can go on from it.
-func clonePrices(learned map[pullKind]*price) map[pullKind]*price {
-	clone := maps.Clone(learned)
-	for kind, known := range clone {
-		clone[kind] = new(*known)
-	}
-	return clone
 }
 
 // PerPull returns what one cold pull is charged at most. Until readings tell the price, that is one unit for each
@@ -97,10 +88,9 @@ func (p *prices) PerPull(host string, manifests int) core.Units {
 // MeanPerPull returns what such pulls were charged on average. It is far below PerPull where a mirror answers all but
 // the first pull of each image.
 func (p *prices) MeanPerPull(host string, manifests int) float64 {
-	if known := p.learned[pullKind{host: host, manifests: manifests}]; known != nil {
-		if pulls := known.proved.pulls + known.cheaper.pulls; pulls >= minPulls {
-			return float64(known.proved.units+known.cheaper.units) / float64(pulls)
-		}
+	known := p.learned[pullKind{host: host, manifests: manifests}]
+	if pulls := known.proved.pulls + known.cheaper.pulls; pulls >= minPulls {
+		return float64(known.proved.units+known.cheaper.units) / float64(pulls)
 	}
 	return float64(p.PerPull(host, manifests))
 }
@@ -123,15 +113,16 @@ func (p *prices) Shares() bool {
 func (p *prices) neverReadAgain() bool { return p.settings.Fixed != nil || p.HeadsCharged() }
 
 func (p *prices) priceOf(kind pullKind) core.Units {
-	known, manifests := p.learned[kind], core.Units(kind.manifests)
+	known, seen := p.learned[kind]
+	manifests := core.Units(kind.manifests)
 	switch {
-	case kind.shared && (known == nil || known.isFree()):
+	case kind.shared && (!seen || known.isFree()):
 		return 0
 	case kind.shared:
 		return p.PerPull(kind.host, kind.manifests)
 	case p.settings.Fixed != nil:
 		return min(manifests, 1)
-	case known != nil && known.believed:
+	case known.believed:
 		return min(known.proved.dearest, manifests)
 	case p.HeadsCharged():
 		return manifests + 1
@@ -142,8 +133,7 @@ func (p *prices) priceOf(kind pullKind) core.Units {
 // Sure reports whether a pull is charged exactly PerPull, and not perhaps less.
 func (p *prices) Sure(host string, manifests int) bool {
 	known := p.learned[pullKind{host: host, manifests: manifests}]
-	believed := known != nil && known.believed
-	return p.settings.Fixed != nil || manifests <= 1 || believed
+	return p.settings.Fixed != nil || manifests <= 1 || known.believed
 }
 
 // Sharing returns how many pulls are under way that other nodes should serve. proven: readings showed that nodes do
@@ -254,10 +244,7 @@ func (p *prices) audit(obs Observation) (over bool) {
 		// Wait for the pulls that are under way, unless a refill may hide even the larger batch.
 		return p.refillPossible(obs, max(minPulls, b.pulls+p.pullsUnderWay()), maxRefillShare)
 	}
-	if hidden {
-		return true
-	}
-	return p.learnFrom(b, fall, alone, obs)
+	return hidden || p.learnFrom(b, fall, alone, obs)
 }
 
 // comparable reports whether the difference of two readings tells what was charged between them.
@@ -334,10 +321,9 @@ func perPullOf(units core.Units, pulls int) core.Units {
 // learn takes in what a number of pulls of one kind were charged together. A higher price is believed at once, a
 // lower one only after several batches in a row.
 func (p *prices) learn(kind pullKind, pulls int, charged core.Units, obs Observation) {
-	known := p.learned[kind]
-	if known == nil {
-		known = &price{believed: kind.shared}
-		p.learned[kind] = known
+	known, seen := p.learned[kind]
+	if !seen {
+		known.believed = kind.shared
 	}
 	perPull := min(perPullOf(charged, pulls), core.Units(kind.manifests))
 	if kind.shared && charged <= tolerableMisses(pulls) {
@@ -354,6 +340,7 @@ func (p *prices) learn(kind pullKind, pulls int, charged core.Units, obs Observa
 	default:
 		known.addCheaper(pulls, charged, perPull, obs)
 	}
+	p.learned[kind] = known
 }
 
 // addCheaper takes in a batch that cost less than the price. Each earlier mistake doubles the batches that it takes
@@ -374,7 +361,7 @@ func (p *price) addCheaper(pulls int, charged, perPull core.Units, obs Observati
 func (p *prices) disbelieve(now time.Time, shared bool) {
 	for kind, known := range p.learned {
 		if kind.shared == shared && known.isFree() {
-			p.learned[kind] = &price{doubts: known.doubts + 1, proved: p.provedByRefusals(kind)}
+			p.learned[kind] = price{doubts: known.doubts + 1, proved: p.provedByRefusals(kind)}
 		}
 	}
 	if p.sums.freePulls == 0 { // the usual case in a storm of 429s
@@ -382,8 +369,8 @@ func (p *prices) disbelieve(now time.Time, shared bool) {
 	}
 	for _, c := range p.claims {
 		if c.isFree() && c.Shared == shared {
-			if shared && p.learned[c.kind()] == nil {
-				p.learned[c.kind()] = &price{doubts: 1, proved: p.provedByRefusals(c.kind())}
+			if _, seen := p.learned[c.kind()]; shared && !seen {
+				p.learned[c.kind()] = price{doubts: 1, proved: p.provedByRefusals(c.kind())}
 			}
 			p.change(c, func() { c.Units = p.priceOf(c.kind()) })
 			c.unexplained = c.Units
@@ -409,15 +396,14 @@ func (p *prices) provedByRefusals(kind pullKind) (e evidence) {
 func (p *prices) trustSharingAgain(now time.Time) {
 	if p.neverReadAgain() && now.Sub(p.throttledAt) >= MaxRetryAfter {
 		p.batch.refused = 0
-		maps.DeleteFunc(p.learned, func(kind pullKind, _ *price) bool { return kind.shared })
+		maps.DeleteFunc(p.learned, func(kind pullKind, _ price) bool { return kind.shared })
 	}
 }
 
 // priceToLearn reports whether a pull waits for its reading whose price is not proved yet.
 func (p *prices) priceToLearn() bool {
-	for _, c := range p.closed() {
-		known := p.learned[c.kind()]
-		if c.Manifests > 0 && (known == nil || !known.proved.enough()) {
+	for c := range p.closed() {
+		if c.Manifests > 0 && !p.learned[c.kind()].proved.enough() {
 			return true
 		}
 	}

@@ -95,7 +95,7 @@ func (l *Ledger) afterNextReturn(next time.Time) time.Time {
 // that.
 func (l *Ledger) nextCovered(soon time.Time) time.Time {
 	var first time.Time
-	for _, c := range l.closed() {
+	for c := range l.closed() {
 		if coveredAt := c.closed.Add(l.Lag()); coveredAt.After(l.lastAttempt) {
 			first = Earlier(first, Later(coveredAt, soon))
 		}

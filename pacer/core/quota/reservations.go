@@ -39,6 +39,7 @@ const (
 
 type claim struct {
 	Claim
+	id           string
 	opened       time.Time
 	closed       time.Time // when it was known to need no more pulls; zero while it is open
 	outcome      Outcome
@@ -98,7 +99,7 @@ func (r *reservations) Set(now time.Time, id string, c Claim) {
 	}
 	old := r.claims[id]
 	if old == nil {
-		opened := &claim{Claim: c, opened: now, unexplained: c.Units}
+		opened := &claim{Claim: c, id: id, opened: now, unexplained: c.Units}
 		r.spendAtStart(now, opened)
 		r.claims[id] = opened
 		r.sums.count(opened, 1)
@@ -143,9 +144,9 @@ func (r *reservations) change(c *claim, do func()) {
 	r.sums.count(c, 1)
 }
 
-func (r *reservations) drop(id string, c *claim) {
+func (r *reservations) drop(c *claim) {
 	r.sums.count(c, -1)
-	delete(r.claims, id)
+	delete(r.claims, c.id)
 }
 
 // end closes a claim. Units that may have been charged stay subtracted until a reading covers them. Only the outcome
@@ -157,24 +158,24 @@ func (r *reservations) end(now time.Time, id string, outcome Outcome) {
 	}
 	if outcome == Present {
 		r.unspend(now, c.By, c.spentAtStart)
-		r.drop(id, c)
+		r.drop(c)
 		return
 	}
 	r.change(c, func() { c.closed, c.outcome = now, outcome })
 	r.spendOn(now, c, c.Units-c.spentAtStart)
 	if r.settings.Fixed != nil {
-		r.drop(id, c) // it is in our log, and no reading will ever cover it
+		r.drop(c) // it is in our log, and no reading will ever cover it
 	}
 }
 
 // closed lists the claims that wait for a reading to cover them.
-func (r *reservations) closed() iter.Seq2[string, *claim] {
-	return func(yield func(string, *claim) bool) {
+func (r *reservations) closed() iter.Seq[*claim] {
+	return func(yield func(*claim) bool) {
 		if r.sums.closedClaims == 0 {
 			return
 		}
-		for id, c := range r.claims {
-			if !c.closed.IsZero() && !yield(id, c) {
+		for _, c := range r.claims {
+			if !c.closed.IsZero() && !yield(c) {
 				return
 			}
 		}
@@ -188,13 +189,9 @@ func (r *reservations) Spent() (units core.Units, open bool) {
 
 // claimsByAge lists the claims, oldest first, and those of the same age by id.
 func (r *reservations) claimsByAge() []*claim {
-	sorted := make([]*claim, 0, len(r.claims))
-	for _, id := range slices.SortedFunc(maps.Keys(r.claims), func(a, b string) int {
-		return cmp.Or(r.claims[a].opened.Compare(r.claims[b].opened), cmp.Compare(a, b))
-	}) {
-		sorted = append(sorted, r.claims[id])
-	}
-	return sorted
+	return slices.SortedFunc(maps.Values(r.claims), func(a, b *claim) int {
+		return cmp.Or(a.opened.Compare(b.opened), cmp.Compare(a.id, b.id))
+	})
 }
 
 // explain attributes a fall of `remaining` to the claims, oldest first, and returns the part that no claim explains.

@@ -2,6 +2,7 @@ package quota
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -131,7 +132,7 @@ func (l *Ledger) restorePrice(c Charge) {
 	if c.Manifests < 1 || c.Most < 0 || !isFinite(c.Mean) {
 		return
 	}
-	l.learned[pullKind{c.Host, c.Manifests, c.Shared}] = &price{believed: true, proved: evidence{
+	l.learned[pullKind{c.Host, c.Manifests, c.Shared}] = price{believed: true, proved: evidence{
 		batches: c.Batches, pulls: c.Samples, units: core.Units(math.Round(c.Mean * float64(c.Samples))), dearest: c.Most,
 	}}
 }
@@ -179,16 +180,13 @@ func (l *Ledger) Fork() *Ledger {
 	f := *l
 	f.spent, f.lastSpent, f.used, f.repeated = slices.Clone(l.spent), slices.Clone(l.lastSpent), newRecord(), newRecord()
 	f.claims, f.sums = map[string]*claim{}, sums{}
-	for id, c := range l.claims {
-		if !c.closed.IsZero() {
-			copied := *c
-			f.claims[id] = &copied
-			f.sums.count(&copied, 1)
-		}
+	for c := range l.closed() {
+		f.claims[c.id] = new(*c)
+		f.sums.count(c, 1)
 	}
 	f.beginBatch(Observation{})
 	f.flow.steps = slices.Clone(l.flow.steps)
-	f.learned, f.others = clonePrices(l.learned), l.others.clone()
+	f.learned, f.others = maps.Clone(l.learned), l.others.clone()
 	return &f
 }
 
@@ -212,7 +210,7 @@ func (l *Ledger) CatchUp(from *Ledger, moved core.Units) {
 	*l = *from
 	l.claims, l.sums, l.spent, l.lastSpent, l.used, l.repeated, l.tokens = own.claims, own.sums, own.spent, own.lastSpent, own.used, own.repeated, own.tokens
 	l.spentTotal, l.flow, l.others = own.spentTotal, own.flow, own.others
-	l.learned = clonePrices(from.learned)
+	l.learned = maps.Clone(from.learned)
 	l.beginBatch(Observation{}) // prices are learned only from pulls that happened
 	l.restored, l.throttledAt, l.notBefore = own.restored, own.throttledAt, own.notBefore
 	l.cover(from.lastAnswer)
