@@ -203,18 +203,14 @@ func (b *Breaker) Export() *Kept {
 // may be forged, so it can cause a pause of a day at most.
 func (b *Breaker) Restore(now time.Time, k Kept) {
 	*b = Breaker{}
-	if k.Since.After(now) {
-		k.Since = now
-	}
+	k.Since = quota.NoLaterThan(k.Since, now)
 	k.Opened = max(k.Opened, 0)
 	switch k.State {
 	case OK:
 		b.Kept = Kept{State: OK, Since: k.Since, Opened: k.Opened}
 	case Paused, Trying:
 		k.State, k.Failed, k.Passed = Paused, max(k.Failed, 0), min(max(k.Passed, 0), okAfter-1)
-		if latest := now.Add(maxPause); k.Until.After(latest) {
-			k.Until = latest
-		}
+		k.Until = quota.NoLaterThan(k.Until, now.Add(maxPause))
 		b.Kept, b.failedAt = k, now // answers from before the restart do not count
 	}
 }

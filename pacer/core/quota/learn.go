@@ -16,9 +16,7 @@ func (l *learner) Repeats(obs Observation) bool {
 
 // Read takes in the outcome of one probe.
 func (l *learner) Read(now time.Time, obs Observation) {
-	if obs.SentAt.After(now) {
-		obs.SentAt = now // a clock that runs ahead must not cover pulls of the future
-	}
+	obs.SentAt = NoLaterThan(obs.SentAt, now) // a clock that runs ahead must not cover pulls of the future
 	refused, secondOfPair := obs.Status == statusTooManyRequests, obs.SentAt.Sub(l.lastAttempt) <= pairWithin
 	l.lastAttempt = Later(l.lastAttempt, obs.SentAt)
 	l.heads.refused = refused && secondOfPair

@@ -198,6 +198,14 @@ func Later(a, b time.Time) time.Time {
 	return b
 }
 
+// NoLaterThan returns a time, or the limit if the time is after it. A zero time stays zero.
+func NoLaterThan(t, limit time.Time) time.Time {
+	if t.After(limit) {
+		return limit
+	}
+	return t
+}
+
 // Earlier returns the earlier of two times. A zero time stands for none.
 func Earlier(a, b time.Time) time.Time {
 	if b.IsZero() || (!a.IsZero() && a.Before(b)) {

@@ -79,16 +79,10 @@ func (l *Ledger) Restore(now time.Time, s State) {
 	for _, c := range s.Charges {
 		l.restorePrice(c)
 	}
-	l.flow = flow{}
-	if !s.Hopeless.IsZero() {
-		l.flow.hopelessSince = Earlier(s.Hopeless, now)
-	}
+	l.flow = flow{hopelessSince: NoLaterThan(s.Hopeless, now)}
 	l.restoreOthers(now, s)
 	l.restoreDay(now, s.Day)
-	l.heads = heads{}
-	if !s.HeadsCharged.IsZero() {
-		l.heads.chargedSince = Earlier(s.HeadsCharged, now)
-	}
+	l.heads = heads{chargedSince: NoLaterThan(s.HeadsCharged, now)}
 	l.Distrust(now)
 }
 
