@@ -65,7 +65,7 @@ func (s Settings) Reserve(class core.Class, limit core.Units) core.Units {
 
 // free returns what may be spent now if a reserve is kept.
 func (l *supply) free(now time.Time, reserve core.Units) core.Units {
-	reserved, ungated, open := l.sums.reserved, l.sums.ungated, l.sums.open
+	open := l.sums.open
 	var free core.Units
 	switch f := l.settings.Fixed; {
 	case !l.readable(now) && !l.readingLost(now):
@@ -80,7 +80,7 @@ func (l *supply) free(now time.Time, reserve core.Units) core.Units {
 			free -= l.others.taken // the registry may still count it
 		}
 	default:
-		free = l.freeOfReading(now, reserve, reserved, ungated)
+		free = l.freeOfReading(now, reserve)
 	}
 	return l.capped(now, free, open) - reserve
 }
@@ -88,13 +88,13 @@ func (l *supply) free(now time.Time, reserve core.Units) core.Units {
 // freeOfReading returns what the last reading leaves to this cluster, before the reserve is subtracted. An example:
 // 60 remain, 12 are reserved and 3 ungated, so 45 are free. The reserve comes off before our share is taken, so that
 // each cluster that shares the account keeps as much of it.
-func (l *supply) freeOfReading(now time.Time, reserve, reserved, ungated core.Units) core.Units {
+func (l *supply) freeOfReading(now time.Time, reserve core.Units) core.Units {
 	var forOthers core.Units
 	if l.patient(now) {
 		forOthers = l.margin(now)
 	}
-	beforeUngated := l.share(l.last.Header.Remaining-forOthers-reserve) + reserve - reserved - l.heads.mayCost()
-	free := beforeUngated - ungated
+	beforeUngated := l.share(l.last.Header.Remaining-forOthers-reserve) + reserve - l.sums.reserved - l.heads.mayCost()
+	free := beforeUngated - l.sums.ungated
 	if l.waitedForLong(now) {
 		free = max(free, min(beforeUngated, MaxPerPull))
 	}

@@ -133,13 +133,11 @@ func (l *supply) Watch(now time.Time, held core.Units) {
 	case took < length:
 		return
 	default:
-		f.steps = append(slices.Clip(f.steps), flowStep{
+		f.steps = append(slices.Clip(f.steps), flowStep{ // copies of a ledger share the steps
 			took: took, wanted: f.wantedThen, given: l.given(now, took),
 			asked: float64(wanted - f.wantedThen + l.spentTotal - f.spentThen),
 		})
-		if over := len(f.steps) - flowSteps; over > 0 {
-			f.steps = f.steps[over:]
-		}
+		f.steps = f.steps[max(0, len(f.steps)-flowSteps):]
 		f.judge(now, wanted, l.perWindow(l.countedHere(now)))
 	}
 	f.stepBegan, f.wantedThen, f.spentThen = now, wanted, l.spentTotal

@@ -56,13 +56,8 @@ type heads struct {
 	chargedSince time.Time
 }
 
-// mayCost returns what the HEADs of the current test may still cost.
-func (h *heads) mayCost() core.Units {
-	if h.pairs == 0 {
-		return 0
-	}
-	return 2 * h.cost * core.Units(maxPairs-h.pairs)
-}
+// mayCost returns what the HEADs of the current test may still cost. It is zero until a pair has fallen.
+func (h *heads) mayCost() core.Units { return 2 * h.cost * core.Units(maxPairs-h.pairs) }
 
 // WantsPair reports whether the next probe should be two HEADs in a row.
 func (l *learner) WantsPair() bool {

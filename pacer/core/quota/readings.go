@@ -189,13 +189,10 @@ func (r *readings) staleAt() time.Time {
 // Unlimited reports whether nothing is held for the account now: the registry states no limit, or the one that it
 // states is not ours.
 func (r *readings) Unlimited(now time.Time) bool {
-	switch r.Grade(now) {
-	case GradeNever, GradeMismatch:
+	if g := r.Grade(now); g == GradeNever || g == GradeMismatch {
 		return true
-	case GradeLost, GradeStale:
-		return r.Limit() <= 0 && r.lostForAWindow(now)
 	}
-	return false
+	return r.Limit() <= 0 && r.lostForAWindow(now)
 }
 
 // Opened reports whether a known limit has been missing for a whole window. Pods then start without a reading, one at

@@ -97,22 +97,17 @@ func (r *reservations) Set(now time.Time, id string, c Claim) {
 		r.end(now, id, Present)
 		return
 	}
-	old := r.claims[id]
-	if old == nil {
-		opened := &claim{Claim: c, id: id, opened: now, unexplained: c.Units}
-		r.spendAtStart(now, opened)
-		r.claims[id] = opened
-		r.sums.count(opened, 1)
-		return
+	own := r.claims[id]
+	if own == nil {
+		own = &claim{id: id, opened: now} // it adds nothing to the sums yet
+		r.claims[id] = own
 	}
-	if c.By == "" {
-		c.By = old.By // it is still the same pull
-	}
-	r.change(old, func() {
-		old.unexplained = max(0, old.unexplained+c.Units-old.Units)
-		old.Claim = c
-		old.closed = time.Time{}
-		r.spendAtStart(now, old)
+	c.By = cmp.Or(c.By, own.By) // it is still the same pull
+	r.change(own, func() {
+		own.unexplained = max(0, own.unexplained+c.Units-own.Units)
+		own.Claim = c
+		own.closed = time.Time{}
+		r.spendAtStart(now, own)
 	})
 }
 

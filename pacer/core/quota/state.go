@@ -179,7 +179,6 @@ func (l *Ledger) Fork() *Ledger {
 		f.sums.count(c, 1)
 	}
 	f.beginBatch(Observation{})
-	f.flow.steps = slices.Clone(l.flow.steps)
 	f.learned, f.others = maps.Clone(l.learned), l.others.clone()
 	return &f
 }
