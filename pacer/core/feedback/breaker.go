@@ -183,11 +183,8 @@ func (b *Breaker) Close(now time.Time) {
 
 // View returns the breaker as people see it.
 func (b *Breaker) View() View {
-	if b.Closed() {
-		return View{State: OK, Since: b.Since, Opened: b.Opened}
-	}
 	view := b.Kept
-	view.Passed = 0
+	view.State, view.Passed = cmp.Or(view.State, OK), 0
 	return view
 }
 
