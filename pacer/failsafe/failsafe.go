@@ -150,22 +150,16 @@ func (f *Failsafe) FreeDue(ctx context.Context) (client.Object, error) {
 // another service account, which may be allowed to.
 func (f *Failsafe) freeExpired(ctx context.Context, now time.Time, held []client.Object) client.Object {
 	controllerActs := f.watch.Fresh(now)
-	for _, o := range held {
-		if !isExpired(o, now) {
-			continue
-		}
-		if controllerActs && !isRefused(o) && !isOverdue(o, now) {
-			continue
-		}
-		if pod, ok := o.(*corev1.Pod); ok && gate.ForeignGate(pod) {
-			continue
-		}
-		if f.free(ctx, now, o, reasonHoldExpired) {
-			return o
-		}
+	i := slices.IndexFunc(held, func(o client.Object) bool {
+		pod, isPod := o.(*corev1.Pod)
+		leftToController := controllerActs && !isRefused(o) && !isOverdue(o, now)
+		gatedByOthers := isPod && gate.ForeignGate(pod)
+		return isExpired(o, now) && !leftToController && !gatedByOthers
+	})
+	if i < 0 || !f.free(ctx, now, held[i], reasonHoldExpired) {
 		return nil
 	}
-	return nil
+	return held[i]
 }
 
 // free ends the hold of one object, unless somebody changed the object since it was read: a controller that came back

@@ -18,6 +18,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -110,7 +111,12 @@ func (b *bench) marked() (out []string) {
 		if err := b.client.List(b.t.Context(), list); err != nil {
 			b.t.Fatal(err)
 		}
-		for _, o := range items(list) {
+		items, err := meta.ExtractList(list)
+		if err != nil {
+			b.t.Fatal(err)
+		}
+		for _, item := range items {
+			o := item.(client.Object)
 			if text := o.GetAnnotations()[v1alpha1.AnnotationRelease]; text != "" {
 				mark, err := v1alpha1.ParseReleaseMark(text)
 				if err != nil {

@@ -12,7 +12,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -33,25 +32,19 @@ func (f *Failsafe) held(ctx context.Context, now time.Time, options ...client.Li
 		if err := f.client.List(ctx, list, append(options, client.UnsafeDisableDeepCopy)...); err != nil {
 			return nil, fmt.Errorf("listing what is held: %w", err)
 		}
-		all = append(all, items(list)...)
+		items, _ := meta.ExtractList(list) // fails only if list is no list
+		for _, item := range items {
+			o := item.(client.Object)
+			if _, rests := f.resting[o.GetUID()]; !rests && isHeld(o) && o.GetDeletionTimestamp() == nil {
+				all = append(all, o)
+			}
+		}
 	}
-	all = slices.DeleteFunc(all, func(o client.Object) bool {
-		_, rests := f.resting[o.GetUID()]
-		return rests || !isHeld(o) || o.GetDeletionTimestamp() != nil
-	})
 	slices.SortFunc(all, func(a, b client.Object) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), holdEnd(a).Compare(holdEnd(b)),
 			a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), cmp.Compare(a.GetNamespace(), b.GetNamespace()), cmp.Compare(a.GetName(), b.GetName()))
 	})
 	return all, nil
-}
-
-func items(list client.ObjectList) (out []client.Object) {
-	_ = meta.EachListItem(list, func(o runtime.Object) error { // fails only if list is no list
-		out = append(out, o.(client.Object))
-		return nil
-	})
-	return out
 }
 
 // Nodes go first, as pods need them. Deployments go last: their changed fields keep old pods serving until new ones

@@ -68,10 +68,7 @@ func slim(object any) (any, error) {
 
 // run connects to the cluster and watches until ctx ends or the connection fails.
 func (f *Failsafe) run(ctx context.Context, config *rest.Config, o Options) error {
-	held, err := labels.Parse(v1alpha1.LabelHeld)
-	if err != nil {
-		return fmt.Errorf("selecting what is held: %w", err)
-	}
+	held, _ := labels.Parse(v1alpha1.LabelHeld) // cannot fail: the key is a constant
 	onlyHeld := cache.ByObject{Label: held}
 	watched := map[client.Object]cache.ByObject{
 		&corev1.Pod{}: onlyHeld, &appsv1.Deployment{}: onlyHeld, &batchv1.Job{}: onlyHeld,

@@ -64,15 +64,10 @@ func (w *Watch) See(lease *coordinationv1.Lease, now time.Time) {
 // Read reads the Lease and takes it in.
 func (w *Watch) Read(ctx context.Context, from client.Reader, name client.ObjectKey, now time.Time) error {
 	var lease coordinationv1.Lease
-	err := from.Get(ctx, name, &lease)
-	switch {
-	case err == nil:
-		w.See(&lease, now)
-	case apierrors.IsNotFound(err):
-		w.See(nil, now)
-	default:
+	if err := from.Get(ctx, name, &lease); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("reading the heartbeat: %w", err)
 	}
+	w.See(&lease, now) // a Lease that is not there was never renewed
 	return nil
 }
 
