@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -37,11 +38,10 @@ type newNode struct {
 	served    bool // images are on their way, or chosen to come next
 }
 
-// usage counts the pods of a workload that run in a pool of nodes.
+// usage is a workload whose pods run in a pool of nodes.
 type usage struct {
 	workload kube.Owner
 	pool     string
-	pods     int
 }
 
 // fillNewNodes brings new nodes the images that run in their pool, the most used first.
@@ -166,13 +166,8 @@ func (p *Puller) findNewNodes(ctx context.Context, namespace string, now time.Ti
 			counts[usage{workload: owner, pool: poolOf[pod.Spec.NodeName]}]++
 		}
 	}
-	var usages []usage
-	for used, count := range counts {
-		used.pods = count
-		usages = append(usages, used)
-	}
-	slices.SortFunc(usages, func(a, b usage) int {
-		return cmp.Or(cmp.Compare(b.pods, a.pods), strings.Compare(a.workload.Name, b.workload.Name), strings.Compare(a.pool, b.pool))
+	usages := slices.SortedFunc(maps.Keys(counts), func(a, b usage) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), strings.Compare(a.workload.Name, b.workload.Name), strings.Compare(a.pool, b.pool))
 	})
 	return nodes, usages[:min(len(usages), maxWorkloads)], nil
 }

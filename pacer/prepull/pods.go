@@ -141,12 +141,9 @@ const noticedAfter = 11 * time.Minute
 
 // noticed reports whether a kubelet has counted the containers of a pod as a use of their images.
 func noticed(pod *corev1.Pod, now time.Time) bool {
-	for _, c := range pod.Status.ContainerStatuses {
-		if ended := c.State.Terminated; ended != nil && now.Sub(ended.FinishedAt.Time) < noticedAfter {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+		return c.State.Terminated != nil && now.Sub(c.State.Terminated.FinishedAt.Time) < noticedAfter
+	})
 }
 
 const (

@@ -116,39 +116,32 @@ func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map
 	for i := range namespaces.Items {
 		labels[namespaces.Items[i].Name] = namespaces.Items[i].Labels
 	}
-	logins, byBudget := map[kube.Budgeted]bool{}, map[string][]kube.Budgeted{}
+	running := map[kube.Budgeted]bool{}
 	for i := range pods.Items {
 		p := &pods.Items[i]
 		if p.Status.Phase != corev1.PodRunning {
 			continue
 		}
 		for _, image := range rules.Budgeted(&p.Spec, labels[p.Namespace]) {
-			login := image.Login
-			image.Login = false
-			others, seen := logins[image]
-			logins[image] = login && (others || !seen)
+			running[image] = true
 		}
 	}
-	for image, login := range logins {
-		image.Login = login
-		byBudget[image.Budget] = append(byBudget[image.Budget], image)
-	}
-	for _, images := range byBudget {
-		slices.SortFunc(images, func(a, b kube.Budgeted) int { return cmp.Compare(a.Image, b.Image) })
+	byBudget := map[string][]kube.Budgeted{}
+	for _, image := range slices.SortedFunc(maps.Keys(running), func(a, b kube.Budgeted) int { return cmp.Compare(a.Image, b.Image) }) {
+		if withoutLogin := (kube.Budgeted{Image: image.Image, Budget: image.Budget}); image == withoutLogin || !running[withoutLogin] {
+			byBudget[image.Budget] = append(byBudget[image.Budget], image)
+		}
 	}
 	return byBudget, nil
 }
 
 // ask asks for an image if it is due. If nobody can tell, what was known stays.
 func (a *Audit) ask(ctx context.Context, image kube.Budgeted, b *v1alpha1.PullBudget) {
-	f, now := a.known[image], a.now()
-	if f != nil && now.Before(f.due()) || a.pace.Wait(ctx) != nil {
+	f, now := cmp.Or(a.known[image], &finding{}), a.now()
+	if now.Before(f.due()) || a.pace.Wait(ctx) != nil {
 		return
 	}
-	if f == nil {
-		f = &finding{}
-		a.known[image] = f
-	}
+	a.known[image] = f
 	f.askedAt = now
 	asker, err := a.open(ctx, b)
 	if err != nil {
@@ -188,10 +181,8 @@ func whyUnsure(err error) string {
 func (a *Audit) write(ctx context.Context, b *v1alpha1.PullBudget, running []kube.Budgeted, schema1, schema1Next bool) error {
 	status := &v1alpha1.ImagesStatus{Running: int32(len(running)), Lost: []v1alpha1.LostImage{}}
 	previous := map[core.Image]v1alpha1.LostImage{}
-	if b.Status.Images != nil {
-		for _, l := range b.Status.Images.Lost {
-			previous[core.Image(l.Image)] = l
-		}
+	for _, l := range cmp.Or(b.Status.Images, &v1alpha1.ImagesStatus{}).Lost {
+		previous[core.Image(l.Image)] = l
 	}
 	for _, image := range running {
 		lost, known := previous[image.Image], a.known[image]

@@ -46,11 +46,7 @@ func (open Open) shape(ctx context.Context, image core.Image, budget *v1alpha1.P
 type Clients struct {
 	reader    client.Reader
 	namespace string
-	agent     string
-	// proxy and authorities are those of the cluster's network.
-	proxy       registry.Proxy
-	authorities string
-	now         func() time.Time // nil: the clock of the machine
+	common    registry.Config // what all clients share: the user agent, the cluster's network and the clock
 
 	mu   sync.Mutex
 	kept map[string]keptClient
@@ -66,7 +62,8 @@ func NewClients(c client.Reader, namespace, version string, n Network, now func(
 	if err != nil {
 		return nil, fmt.Errorf("reading the proxy of probes: %w", err)
 	}
-	return &Clients{reader: c, namespace: namespace, agent: "pace/" + version, proxy: proxy, authorities: n.Authorities, now: now, kept: map[string]keptClient{}}, nil
+	common := registry.Config{UserAgent: "pace/" + version, Proxy: proxy, CABundle: []byte(n.Authorities), Clock: now}
+	return &Clients{reader: c, namespace: namespace, common: common, kept: map[string]keptClient{}}, nil
 }
 
 // keptClient is a client with the version of the PullBudget and the Secret that it was made for.
@@ -111,11 +108,12 @@ func (c *Clients) Logins(ctx context.Context, host string) (names []string, err 
 
 // config returns how to ask the registry of a PullBudget, and the version of its Secret.
 func (c *Clients) config(ctx context.Context, budget *v1alpha1.PullBudget) (registry.Config, string, error) {
-	cfg := registry.Config{Host: budget.Spec.Registry, UserAgent: c.agent, Proxy: c.proxy, CABundle: []byte(c.authorities), Clock: c.now}
+	cfg := c.common
+	cfg.Host = budget.Spec.Registry
 	if probe := budget.Spec.Probe; probe != nil {
 		cfg.Endpoint, cfg.RealmHosts = probe.Endpoint, probe.TokenRealmHosts
 		if probe.CABundle != "" {
-			cfg.CABundle = []byte(c.authorities + "\n" + probe.CABundle)
+			cfg.CABundle = []byte(string(c.common.CABundle) + "\n" + probe.CABundle)
 		}
 	}
 	if budget.Spec.Credentials == nil {

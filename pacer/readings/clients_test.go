@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/registry"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -16,7 +17,7 @@ func TestCredentialsComeFromTheSecretAndAreReadAgainWhenItChanges(t *testing.T) 
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: "hub-login"}, Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{
 		corev1.DockerConfigJsonKey: []byte(`{"auths":{"docker.io":{"username":"u","password":"p"}}}`)}}
 	c := shop.Cluster(secret).Build()
-	made := &Clients{reader: c, namespace: v1alpha1.Namespace, agent: "test", kept: map[string]keptClient{}}
+	made := &Clients{reader: c, namespace: v1alpha1.Namespace, common: registry.Config{UserAgent: "test"}, kept: map[string]keptClient{}}
 	budget := shop.Budget(1)
 	budget.Spec.Identity, budget.Spec.Credentials = v1alpha1.Credentials, &v1alpha1.BudgetCredentials{SecretName: "hub-login"}
 	cfg, _, err := made.config(t.Context(), budget)

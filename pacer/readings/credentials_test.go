@@ -157,7 +157,7 @@ func TestWhoWritesPullBudgetsGetsNoCredential(t *testing.T) {
 			if tc.edit != nil {
 				tc.edit(&budget.Spec)
 			}
-			said := n.probe(t, &Clients{reader: reader, namespace: v1alpha1.Namespace, agent: "test", kept: map[string]keptClient{}}, budget)
+			said := n.probe(t, &Clients{reader: reader, namespace: v1alpha1.Namespace, common: registry.Config{UserAgent: "test"}, kept: map[string]keptClient{}}, budget)
 			if strings.Contains(said, prize) {
 				t.Errorf("the password is in the error %q", said)
 			}

@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -101,10 +100,7 @@ func (e *egress) await(ctx context.Context, name, id string) (probe.Answer, erro
 
 // Questions selects the ConfigMaps that carry questions to probes.
 func Questions() labels.Selector {
-	selector, err := labels.Parse(probe.LabelEgress)
-	if err != nil {
-		return labels.Nothing() // cannot happen: the key is a constant
-	}
+	selector, _ := labels.Parse(probe.LabelEgress) // cannot fail: the key is a constant
 	return selector
 }
 
@@ -141,10 +137,10 @@ func (s *EgressProbes) look(ctx context.Context) error {
 		if err := s.Live.List(ctx, list, client.InNamespace(s.Namespace), client.MatchingLabels{labelApp: probeApp}); err != nil {
 			return fmt.Errorf("listing probes: %w", err)
 		}
-		_ = meta.EachListItem(list, func(o runtime.Object) error { // cannot fail: it is a list
+		items, _ := meta.ExtractList(list) // cannot fail: it is a list
+		for _, o := range items {
 			existing[o.(client.Object).GetName()] = o.(client.Object)
-			return nil
-		})
+		}
 	}
 	wanted := kube.Stations(budgets.Items)
 	if len(wanted) > 0 {

@@ -185,10 +185,7 @@ func (p *Prober) send(ctx context.Context, id core.AccountID, egress string, bud
 	}
 	sent := p.now()
 	o, err := client.Probe(ctx, repository)
-	if o.SentAt.IsZero() {
-		// That no answer came is an observation too.
-		o.SentAt = sent
-	}
+	o.SentAt = cmp.Or(o.SentAt, sent) // that no answer came is an observation too
 	return &o, err
 }
 
