@@ -106,7 +106,7 @@ func (g *Gate) answer(r *http.Request) (answer Answer) {
 			answer = Hold(core.Unverified, retryUnverified)
 		}
 	}()
-	if !g.questions.leads() {
+	if !g.questions.leading.Load() {
 		return Hold(core.NotLeader, RetryLeader)
 	}
 	if r.Method != http.MethodPost {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -20,12 +21,12 @@ const QuestionTTL = intake.QuestionTTL
 // Questions are the steps that callers asked about. The gate adds them, and the turn answers them. Questions are safe
 // for concurrent use.
 type Questions struct {
-	clock clock.PassiveClock
-	wake  func() // tells the turn that there is a new question
+	clock   clock.PassiveClock
+	wake    func()      // tells the turn that there is a new question
+	leading atomic.Bool // this replica takes turns
 
-	mu      sync.Mutex
-	leading bool
-	byStep  map[kube.Step]*question
+	mu     sync.Mutex
+	byStep map[kube.Step]*question
 }
 
 type question struct {
@@ -33,6 +34,7 @@ type question struct {
 	askedAt      time.Time // the last time
 	answer       Answer
 	answered     chan struct{} // closed once there is an answer
+	first        sync.Once
 }
 
 // NewQuestions returns no questions. They call wake when a new one comes.
@@ -40,17 +42,11 @@ func NewQuestions(clk clock.PassiveClock, wake func()) *Questions {
 	return &Questions{clock: clk, wake: wake, byStep: map[kube.Step]*question{}}
 }
 
-func (q *Questions) leads() bool {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return q.leading
-}
-
 // Lead notes whether this replica takes turns, and forgets all questions: only the leader can answer them.
 func (q *Questions) Lead(leading bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.leading = leading
+	q.leading.Store(leading)
 	for _, asked := range q.byStep {
 		asked.settle(Hold(core.NotLeader, RetryLeader))
 	}
@@ -60,11 +56,7 @@ func (q *Questions) Lead(leading bool) {
 // settle sets the answer, and wakes callers that wait for the first one.
 func (asked *question) settle(answer Answer) {
 	asked.answer = answer
-	select {
-	case <-asked.answered:
-	default:
-		close(asked.answered)
-	}
+	asked.first.Do(func() { close(asked.answered) })
 }
 
 // ask returns the answer for a step. It waits a moment for the first one, so a step with budget goes on at once.

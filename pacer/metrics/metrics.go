@@ -8,11 +8,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -202,9 +203,7 @@ var boardSeries = [][]string{
 type board struct {
 	descs map[string]*prometheus.Desc
 	next  []prometheus.Metric // what it will show when the turn ends
-
-	mu    sync.Mutex
-	shown []prometheus.Metric
+	shown atomic.Pointer[[]prometheus.Metric]
 }
 
 // Describe implements prometheus.Collector.
@@ -216,9 +215,7 @@ func (b *board) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (b *board) Collect(out chan<- prometheus.Metric) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for _, m := range b.shown {
+	for _, m := range ptr.Deref(b.shown.Load(), nil) {
 		out <- m
 	}
 }
@@ -277,9 +274,8 @@ func (m *Metrics) Show(t Turn) {
 	for budget, risks := range t.Risks {
 		b.add("workloads_at_risk", float64(len(risks)), budget)
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.shown, b.next = b.next, nil
+	b.shown.Store(new(b.next))
+	b.next = nil
 }
 
 // account shows the ledger of an account, how good its reading is, and whether and when demand can be met.

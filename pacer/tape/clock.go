@@ -2,6 +2,7 @@ package tape
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -16,11 +17,11 @@ const maxOff = 500 * time.Millisecond
 type Clock struct {
 	wall    func() time.Time
 	elapsed func() time.Duration // the monotonic time since the start
+	sets    atomic.Int64
 
 	mu     sync.Mutex
 	base   time.Time // the wall time at elapsed time baseAt
 	baseAt time.Duration
-	sets   int
 }
 
 // NewClock returns the clock of the machine.
@@ -38,7 +39,7 @@ func (c *Clock) Now() time.Time {
 	if off := wall.Round(0).Sub(now.Round(0)); off.Abs() > maxOff {
 		// Somebody has set the clock. Earlier times cannot be compared with later ones.
 		c.base, c.baseAt, now = wall, elapsed, wall
-		c.sets++
+		c.sets.Add(1)
 	}
 	return now
 }
@@ -47,8 +48,4 @@ func (c *Clock) Now() time.Time {
 func (c *Clock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
 
 // Sets returns how often somebody has set the wall clock since the start.
-func (c *Clock) Sets() int {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.sets
-}
+func (c *Clock) Sets() int { return int(c.sets.Load()) }
