@@ -6,11 +6,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"log/slog"
 	"math"
 	"net/http"
-	"net/url"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -42,10 +40,8 @@ func Main(stamp string) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	hostname, _ := os.Hostname()
-	env := environment{stdout: os.Stdout, stderr: os.Stderr, lookup: os.LookupEnv, hostname: cmp.Or(hostname, Name), version: version(stamp)}
-	root := newRoot(env)
-	root.SetArgs(os.Args[1:])
-	if err := root.ExecuteContext(ctx); err != nil {
+	env := environment{identity: cmp.Or(os.Getenv("POD_NAME"), hostname, Name), version: version(stamp)}
+	if err := newRoot(env).ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, Name+":", err)
 		return 1
 	}
@@ -54,16 +50,8 @@ func Main(stamp string) int {
 
 // environment is what the commands know of their process.
 type environment struct {
-	stdout, stderr io.Writer
-	lookup         func(name string) (string, bool)
-	hostname       string
-	version        string
-}
-
-// get returns an environment variable, or fallback if it is empty.
-func (e environment) get(name, fallback string) string {
-	value, _ := e.lookup(name)
-	return cmp.Or(value, fallback)
+	identity string // the name of its pod, or else of its host
+	version  string
 }
 
 func newRoot(env environment) *cobra.Command {
@@ -71,8 +59,7 @@ func newRoot(env environment) *cobra.Command {
 		Use: Name, Short: "Lets pods go as the registries' limits allow",
 		SilenceUsage: true, SilenceErrors: true,
 	}
-	root.SetOut(env.stdout)
-	root.SetErr(env.stderr)
+	root.SetOut(os.Stdout)
 	root.AddCommand(newController(env), newFailsafe(env), newProbe(env), &cobra.Command{
 		Use: "version", Short: "Print the version", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -84,12 +71,12 @@ func newRoot(env environment) *cobra.Command {
 }
 
 // clusterCommand returns a command that connects to a cluster and then calls run.
-func (e environment) clusterCommand(name, short string, namespace *string, run func(cmd *cobra.Command, config *rest.Config) error) *cobra.Command {
+func clusterCommand(name, short string, namespace *string, run func(cmd *cobra.Command, config *rest.Config) error) *cobra.Command {
 	var kubeconfig string
 	var verbosity int
 	cmd := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 		// Log one JSON object a line.
-		logger := logr.FromSlogHandler(slog.NewJSONHandler(e.stderr, &slog.HandlerOptions{Level: slog.Level(-verbosity)}))
+		logger := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: slog.Level(-verbosity)}))
 		log.SetLogger(logger)
 		klog.SetLogger(logger)
 		config, err := rest.InClusterConfig()
@@ -105,7 +92,7 @@ func (e environment) clusterCommand(name, short string, namespace *string, run f
 		return run(cmd, config)
 	}}
 	cmd.Flags().StringVar(&kubeconfig, "kubeconfig", "", "file that names the cluster; default: the cluster that this pod runs in")
-	cmd.Flags().StringVar(namespace, "namespace", e.get("POD_NAMESPACE", *namespace), "namespace that Pace runs in")
+	cmd.Flags().StringVar(namespace, "namespace", cmp.Or(os.Getenv("POD_NAMESPACE"), *namespace), "namespace that Pace runs in")
 	cmd.Flags().IntVarP(&verbosity, "verbosity", "v", 0, "0: what changed, 1: for debugging")
 	return cmd
 }
@@ -121,11 +108,11 @@ func version(stamp string) string {
 func newFailsafe(env environment) *cobra.Command {
 	o := failsafe.Defaults()
 	o.Version = env.version
-	cmd := env.clusterCommand("failsafe", "Let go of what is held when the controller is gone", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
+	cmd := clusterCommand("failsafe", "Let go of what is held when the controller is gone", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
 		return failsafe.Run(cmd.Context(), config, o)
 	})
 	flags := cmd.Flags()
-	flags.StringVar(&o.Identity, "identity", env.get("POD_NAME", env.hostname), "name of this process in its heartbeat")
+	flags.StringVar(&o.Identity, "identity", env.identity, "name of this process in its heartbeat")
 	flags.StringVar(&o.HealthAddress, "health-address", o.HealthAddress, "address of /healthz and /readyz; 0: none")
 	flags.StringVar(&o.MetricsAddress, "metrics-address", o.MetricsAddress, "address of /metrics; 0: none")
 	return cmd
@@ -135,7 +122,7 @@ func newController(env environment) *cobra.Command {
 	o := controller.Defaults()
 	o.Version = env.version
 	var trace string
-	cmd := env.clusterCommand("controller", "Hold pods back and let them go as the budget allows", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
+	cmd := clusterCommand("controller", "Hold pods back and let them go as the budget allows", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
 		size, err := resource.ParseQuantity(trace)
 		if err != nil {
 			return fmt.Errorf("reading --trace: %w", err)
@@ -144,7 +131,7 @@ func newController(env environment) *cobra.Command {
 		return controller.Run(cmd.Context(), config, o)
 	})
 	flags := cmd.Flags()
-	flags.StringVar(&o.Identity, "identity", env.get("POD_NAME", env.hostname), "name of this replica")
+	flags.StringVar(&o.Identity, "identity", env.identity, "name of this replica")
 	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "let one of several replicas decide")
 	flags.IntVar(&o.WebhookPort, "webhook-port", o.WebhookPort, "port of admission and of /v1/budgets")
 	flags.StringVar(&o.WebhookConfig, "webhook-config", o.WebhookConfig, "MutatingWebhookConfiguration that is to trust the certificate")
@@ -153,9 +140,9 @@ func newController(env environment) *cobra.Command {
 	flags.StringVar(&o.MetricsAddress, "metrics-address", o.MetricsAddress, "address of /metrics; 0: none")
 	flags.StringVar(&o.HealthAddress, "health-address", o.HealthAddress, "address of /healthz and /readyz; 0: none")
 	flags.StringVar(&o.GateAddress, "gate-address", o.GateAddress, "address of /v1/gate, which steps of Argo Rollouts ask; 0: none")
-	flags.StringVar(&o.ProbeProxy, "probe-proxy", env.get("HTTPS_PROXY", ""), "proxy that registries are asked through; never the API server")
-	flags.StringVar(&o.ProbeNoProxy, "probe-no-proxy", env.get("NO_PROXY", ""), "registries that are asked without the proxy")
-	flags.StringVar(&o.ProbeAuthorities, "probe-authorities", env.get("PROBE_AUTHORITIES", ""), "certificate authorities of registries, in PEM, besides the system's")
+	flags.StringVar(&o.ProbeProxy, "probe-proxy", os.Getenv("HTTPS_PROXY"), "proxy that registries are asked through; never the API server")
+	flags.StringVar(&o.ProbeNoProxy, "probe-no-proxy", os.Getenv("NO_PROXY"), "registries that are asked without the proxy")
+	flags.StringVar(&o.ProbeAuthorities, "probe-authorities", os.Getenv("PROBE_AUTHORITIES"), "certificate authorities of registries, in PEM, besides the system's")
 	flags.StringVar(&trace, "trace", "0", "how much of what was seen and decided to keep in memory, compressed, as 64Mi, for `kubectl pace simulate record --decisions`; 0: nothing")
 	return cmd
 }
@@ -163,7 +150,7 @@ func newController(env environment) *cobra.Command {
 func newProbe(env environment) *cobra.Command {
 	o := probe.Options{Agent: "pace/" + env.version, Namespace: controller.Defaults().Namespace}
 	var node, proxy, noProxy string
-	cmd := env.clusterCommand("probe", "Ask registries from where the nodes of an egress group leave the network", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
+	cmd := clusterCommand("probe", "Ask registries from where the nodes of an egress group leave the network", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
 		if node != "" {
 			o.Egress = probe.NodeGroup(node)
 		}
@@ -172,7 +159,7 @@ func newProbe(env environment) *cobra.Command {
 			return fmt.Errorf("reading the proxy: %w", err)
 		}
 		// The proxy is for registries, never for the API server.
-		config.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }
+		config.Proxy = http.ProxyURL(nil)
 		client, err := kubernetes.NewForConfig(config)
 		if err != nil {
 			return fmt.Errorf("making a client: %w", err)
@@ -183,8 +170,8 @@ func newProbe(env environment) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&o.Egress, "egress", "", "egress group to ask for")
 	flags.StringVar(&node, "node", "", "node to ask for, where each is a group of its own")
-	flags.StringVar(&proxy, "proxy", env.get("HTTPS_PROXY", ""), "proxy that registries are asked through; never the API server")
-	flags.StringVar(&noProxy, "no-proxy", env.get("NO_PROXY", ""), "registries that are asked without the proxy")
-	flags.StringVar(&o.Authorities, "authorities", env.get("PROBE_AUTHORITIES", ""), "certificate authorities of registries, in PEM, besides the system's")
+	flags.StringVar(&proxy, "proxy", os.Getenv("HTTPS_PROXY"), "proxy that registries are asked through; never the API server")
+	flags.StringVar(&noProxy, "no-proxy", os.Getenv("NO_PROXY"), "registries that are asked without the proxy")
+	flags.StringVar(&o.Authorities, "authorities", os.Getenv("PROBE_AUTHORITIES"), "certificate authorities of registries, in PEM, besides the system's")
 	return cmd
 }
