@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/url"
 	"strconv"
 	"time"
 
@@ -88,13 +87,12 @@ func Run(ctx context.Context, config *rest.Config, o Options) error {
 // that the kubeconfig names stays.
 func bypassProxy(config *rest.Config) {
 	if config.Proxy == nil {
-		config.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }
+		config.Proxy = http.ProxyURL(nil)
 	}
 }
 
 func managerOptions(o Options, scheme *runtime.Scheme, certificate *webhook.Certificate) manager.Options {
 	ownNamespace := map[string]cache.Config{o.Namespace: {}}
-	shutdown := 8 * time.Second // less than the grace period of the pod
 	return manager.Options{
 		Scheme: scheme,
 		Cache: cache.Options{
@@ -113,7 +111,7 @@ func managerOptions(o Options, scheme *runtime.Scheme, certificate *webhook.Cert
 		LeaderElectionReleaseOnCancel: true,
 		Metrics:                       metricsserver.Options{BindAddress: o.MetricsAddress},
 		HealthProbeBindAddress:        o.HealthAddress,
-		GracefulShutdownTimeout:       &shutdown,
+		GracefulShutdownTimeout:       new(8 * time.Second), // less than the grace period of the pod
 		WebhookServer: ctrlwebhook.NewServer(ctrlwebhook.Options{
 			Port:    o.WebhookPort,
 			TLSOpts: []func(*tls.Config){func(c *tls.Config) { c.GetCertificate = certificate.Get; c.MinVersion = tls.VersionTLS12 }},

@@ -130,10 +130,7 @@ func (s *shadowMode) statuses(now time.Time, tracker *kube.Tracker) map[string]*
 	}
 	for _, hold := range s.last.Holds {
 		since, policy := s.shadow.Oldest(hold.Group)
-		if policy == "" {
-			continue // a policy in mode Enforce really holds it
-		}
-		shown := statuses[policy]
+		shown := statuses[policy] // nil if a policy in mode Enforce really holds it
 		group, known := tracker.Group(hold.Group)
 		if shown == nil || !known {
 			continue

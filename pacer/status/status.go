@@ -57,12 +57,10 @@ func Find(ctx context.Context, reader client.Reader, t *kube.Tracker, owner kube
 		return nil, true
 	}
 	switch kind := kube.KindOf(owner.Kind); {
-	case kind.Watched && !kind.EachNode: // DaemonSets get no Events, as their pods never wait
+	case owner.Kind == "Pod", kind.Watched && !kind.EachNode: // DaemonSets get no Events, as their pods never wait
 		object = kind.Object.DeepCopyObject().(client.Object)
 	case owner.Kind == "Node":
 		object = &corev1.Node{}
-	case owner.Kind == "Pod":
-		object = &corev1.Pod{}
 	case owner.Kind == "PullBudget":
 		object = &v1alpha1.PullBudget{}
 	default:

@@ -10,7 +10,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -194,6 +193,5 @@ func (w *Webhook) deploymentOf(ctx context.Context, pod *corev1.Pod) *appsv1.Dep
 	}
 	var set appsv1.ReplicaSet
 	_ = w.Client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: metav1.GetControllerOf(pod).Name}, &set)
-	ref := ptr.Deref(metav1.GetControllerOf(&set), metav1.OwnerReference{})
-	return find[appsv1.Deployment](ctx, w, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, ref.UID)
+	return find[appsv1.Deployment](ctx, w, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, ownerUID(&set))
 }

@@ -114,8 +114,8 @@ func (p *passes) allows(pods int, needs []intake.Need[string]) bool {
 	return p.starts.Allows(pods, needs)
 }
 
-func ownerUID(pod *corev1.Pod) types.UID {
-	return ptr.Deref(metav1.GetControllerOf(pod), metav1.OwnerReference{}).UID
+func ownerUID(o metav1.Object) types.UID {
+	return ptr.Deref(metav1.GetControllerOf(o), metav1.OwnerReference{}).UID
 }
 
 func add(counts map[types.UID]int, owner types.UID, change int) {

@@ -112,8 +112,7 @@ func (w *Webhook) goesBack(ctx context.Context, d *appsv1.Deployment) bool {
 		return false
 	}
 	return slices.ContainsFunc(sets.Items, func(rs appsv1.ReplicaSet) bool {
-		owner := metav1.GetControllerOf(&rs)
-		return owner != nil && owner.UID == d.UID && kube.SameTemplate(d, &rs.Spec.Template)
+		return metav1.IsControlledBy(&rs, d) && kube.SameTemplate(d, &rs.Spec.Template)
 	})
 }
 
