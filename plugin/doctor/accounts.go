@@ -58,7 +58,7 @@ func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failur
 	if len(accounts) > 0 {
 		source += ", " + Budgets
 	}
-	f.Facts = append(f.Facts, optionalFact("whose bucket", e.whoseAccount(s, failures, accounts), source)...)
+	f.Facts = append(f.Facts, optionalFact("whose bucket", whoseAccount(s, failures, accounts), source)...)
 	if w := e.waveOf(s.host, failures); len(w.pods) > 0 {
 		text := fmt.Sprintf("%s on %s since %s: %d have their images, %d are refused",
 			view.Noun(len(w.pods), "pod"), view.Noun(len(nodesUnder(w.pods)), "node"), w.from.UTC().Format("15:04Z"), w.withImage, w.refused)
@@ -82,7 +82,7 @@ func unauthenticated(message string) bool {
 }
 
 // whoseAccount says whose account is used up, as far as messages, pods and readings tell.
-func (e checks) whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStatus) string {
+func whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStatus) string {
 	switch s.kind {
 	case feedback.KindForeign:
 		return "not this cluster's: everybody's pulls count for the owner of " + s.host
@@ -95,8 +95,7 @@ func (e checks) whoseAccount(s symptom, failures []failure, accounts []v1alpha1.
 		if m := meteredAs.FindStringSubmatch(f.message); m != nil {
 			users.Insert(m[1])
 		}
-		secrets, known := e.secretsOf(f)
-		withSecret, pods = withSecret+oneIf(len(secrets) > 0), pods+oneIf(known)
+		withSecret, pods = withSecret+oneIf(len(f.secrets()) > 0), pods+oneIf(f.named != nil)
 	}
 	text := fmt.Sprintf("%d of %d failing pulls name a pull secret", withSecret, pods)
 	if len(users) > 0 {

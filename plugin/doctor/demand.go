@@ -28,10 +28,9 @@ func (e *exam) waveOf(host string, failures []failure) wave {
 	w, refused := wave{}, sets.New[podKey]()
 	var first time.Time
 	for _, f := range failures {
-		key := podKey{f.namespace, f.pod}
-		refused.Insert(key)
-		if p := e.pods[key]; p != nil {
-			first = quota.Earlier(first, p.CreationTimestamp.Time)
+		refused.Insert(podKey{f.namespace, f.pod})
+		if f.named != nil {
+			first = quota.Earlier(first, f.named.CreationTimestamp.Time)
 		}
 		first = quota.Earlier(first, f.from)
 	}

@@ -17,9 +17,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
-	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
-	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -38,16 +36,9 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 	e := newExam(s, scope)
 	d := view.Diagnosis{
 		Scope: cmp.Or(scope.Name, "cluster"), Namespace: scope.Namespace, At: s.Now,
-		Cluster: e.cluster(), Evidence: e.evidence(), Pulling: e.pulling(),
+		Cluster: e.cluster(), Evidence: e.evidence(), Pulling: e.pulling(), Held: byFrequency(e.held),
 		Findings: []view.Finding{}, Clear: []string{}, Unknown: []view.UnknownCheck{}, Fixes: []view.Fix{},
 	}
-	held := map[string]int{}
-	for i := range e.Pods {
-		if p := &e.Pods[i]; gate.Gated(p) && e.scope.contains(p) {
-			held[cmp.Or(cluster.HoldOf(p).Reason, "unknown")]++
-		}
-	}
-	d.Held = byFrequency(held)
 	if !s.wasRead(Pods) {
 		d.Verdict, d.Summary = Unknown, "pods could not be read, and without them nothing can be told: "+s.Unread[Pods]
 		return d

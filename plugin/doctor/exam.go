@@ -26,21 +26,20 @@ type exam struct {
 	*Snapshot
 	scope Scope
 	nodes map[string]*corev1.Node
-	pods  map[podKey]*corev1.Pod
 
-	activePods        []*corev1.Pod        // pods in scope that may still pull
-	scopeNodes        sets.Set[string]     // the nodes of all pods in scope
-	failures          []failure            // those in scope
-	allFailures       []failure            // those of the whole cluster
-	beside            feedback.Pulls       // what happens beside each failure
-	running           map[string][]string  // the nodes where each image runs
-	heldForImage      sets.Set[kube.Owner] // workloads that Pace holds because of their image
-	takenForAnonymous []failure            // pulls refused as anonymous although the pods name a pull secret
-	findings          []view.Finding
+	activePods   []*corev1.Pod           // pods in scope that may still pull
+	scopeNodes   sets.Set[string]        // the node of the scope, or the nodes of all pods in it
+	failures     []failure               // those in scope
+	allFailures  []failure               // those of the whole cluster
+	beside       feedback.Pulls          // what happens beside each failure
+	running      map[core.Image][]string // the nodes where each image runs
+	held         map[string]int          // how many pods in scope Pace holds, by Reason
+	heldForImage sets.Set[kube.Owner]    // workloads that Pace holds because of their image
+	findings     []view.Finding
 
 	// Both remember their answers: a cluster has thousands of pods with the same images.
 	pullsOf func(*corev1.Pod) []kube.Pull
-	imageOf func(ref string) imageName
+	imageOf func(ref string) kube.Pull // empty if the reference is not valid
 }
 
 // checks adds findings to an exam.
@@ -50,15 +49,14 @@ type checks struct{ *exam }
 type remedies struct{ *exam }
 
 func newExam(s *Snapshot, scope Scope) *exam {
-	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, pods: map[podKey]*corev1.Pod{}, scopeNodes: sets.New[string](), running: map[string][]string{}, heldForImage: sets.New[kube.Owner]()}
+	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, scopeNodes: sets.New(scope.Node), running: map[core.Image][]string{}, held: map[string]int{}, heldForImage: sets.New[kube.Owner]()}
 	e.pullsOf = remembering(func(p *corev1.Pod) []kube.Pull { return kube.Pulls(&p.Spec) })
-	e.imageOf = remembering(func(ref string) imageName {
-		image, host, ok := kube.NormalImage(ref)
-		return imageName{string(image), host, ok}
+	e.imageOf = remembering(func(ref string) kube.Pull {
+		image, host, _ := kube.NormalImage(ref)
+		return kube.Pull{Image: image, Host: host}
 	})
 	for i := range s.Pods {
 		p := &s.Pods[i]
-		e.pods[podKey{p.Namespace, p.Name}] = p
 		if gate.Gated(p) && cluster.HoldOf(p).Reason == string(core.ImageFailing) {
 			e.heldForImage.Insert(kube.OwnerOf(p))
 		}
@@ -66,6 +64,9 @@ func newExam(s *Snapshot, scope Scope) *exam {
 			continue
 		}
 		e.scopeNodes.Insert(p.Spec.NodeName)
+		if gate.Gated(p) {
+			e.held[cmp.Or(cluster.HoldOf(p).Reason, "unknown")]++
+		}
 		if !finished(p) {
 			e.activePods = append(e.activePods, p)
 		}
@@ -75,21 +76,7 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	}
 	e.findFailures()
 	e.findPulls()
-	e.takenForAnonymous = view.Where(e.failures, e.lostItsLogin)
 	return e
-}
-
-// lostItsLogin reports whether a registry refuses a pull as anonymous although the pod names a pull secret.
-func (e *exam) lostItsLogin(f failure) bool {
-	throttled := f.ongoing && f.Class == feedback.Throttled
-	secrets, _ := e.secretsOf(f)
-	return throttled && len(secrets) > 0 && unauthenticated(f.message)
-}
-
-// imageName is the full name of an image, and its registry.
-type imageName struct {
-	image, host string
-	ok          bool // false if the reference is not valid
 }
 
 // remembering returns a function that calls read only once for each key.
@@ -118,22 +105,7 @@ func (e *exam) nodesInScope(matches func(n *corev1.Node) bool) []string {
 }
 
 func (e *exam) nodeInScope(name string) bool {
-	switch {
-	case e.scope.wholeCluster():
-		return true
-	case e.scope.Node != "":
-		return name == e.scope.Node
-	}
-	return e.scopeNodes.Has(name)
-}
-
-// secretsOf returns the pull secrets that the pod of a failure names. known is false if the pod is gone.
-func (e *exam) secretsOf(f failure) (secrets []Secret, known bool) {
-	p := e.pods[podKey{f.namespace, f.pod}]
-	if p == nil {
-		return nil, false
-	}
-	return namedBy(p.Namespace, p.Spec.ImagePullSecrets), true
+	return e.scope.wholeCluster() || e.scopeNodes.Has(name)
 }
 
 // accounts returns the accounts of all budgets for a registry.

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -35,9 +36,25 @@ type failure struct {
 	feedback.Failure
 	affectedPod
 	kubeletMessage
-	image, host string    // the full name of the image and its registry; empty if the name is not valid
-	from, to    time.Time // when the failure was first and last seen; zero if no event tells
-	ongoing     bool      // a container still waits for this pull
+	named    *corev1.Pod // the pod that has that name now; nil if there is none
+	image    core.Image  // the full name; empty if the name is not valid
+	host     string      // the registry of the image
+	from, to time.Time   // when the failure was first and last seen; zero if no event tells
+	ongoing  bool        // a container still waits for this pull
+}
+
+// secrets returns the pull secrets that the pod names, or none if it is gone.
+func (f failure) secrets() []Secret {
+	if f.named == nil {
+		return nil
+	}
+	return namedBy(f.namespace, f.named.Spec.ImagePullSecrets)
+}
+
+// lostItsLogin reports whether a registry refuses a pull as anonymous although the pod names a pull secret.
+func (f failure) lostItsLogin() bool {
+	throttled := f.ongoing && f.Class == feedback.Throttled
+	return throttled && len(f.secrets()) > 0 && unauthenticated(f.message)
 }
 
 func affected(p *corev1.Pod) affectedPod {
@@ -47,7 +64,7 @@ func affected(p *corev1.Pod) affectedPod {
 // pullKey tells the pulls of a pod apart. Pods of the same name have different UIDs.
 type pullKey struct {
 	pod   types.UID
-	image string
+	image core.Image
 }
 
 // findFailures collects the pulls that fail now and those that failed. Statuses of containers tell what fails now.
@@ -59,10 +76,7 @@ func (e *exam) findFailures() {
 			e.addFailuresOf(p, fromEvents)
 		}
 	}
-	for key, f := range fromEvents {
-		f.ongoing = e.stillTries(key, f)
-		e.allFailures = append(e.allFailures, *f)
-	}
+	e.allFailures = slices.AppendSeq(e.allFailures, maps.Values(fromEvents))
 	e.markSuspects()
 	slices.SortFunc(e.allFailures, func(a, b failure) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.pod, b.pod), cmp.Compare(a.image, b.image), a.to.Compare(b.to), cmp.Compare(a.message, b.message))
@@ -71,11 +85,11 @@ func (e *exam) findFailures() {
 }
 
 // addFailuresOf adds the pulls of a pod that fail now, and takes them out of fromEvents.
-func (e *exam) addFailuresOf(p *corev1.Pod, fromEvents map[pullKey]*failure) {
+func (e *exam) addFailuresOf(p *corev1.Pod, fromEvents map[pullKey]failure) {
 	for _, w := range kube.Failing(p) {
 		f := failure{
 			Failure: w.Failure, affectedPod: affected(p), kubeletMessage: kubeletMessage{w.Message, Pods},
-			image: string(w.Image), host: w.Host, ongoing: true,
+			named: p, image: w.Image, host: w.Host, ongoing: true,
 		}
 		key := pullKey{p.UID, f.image}
 		if event, ok := fromEvents[key]; ok {
@@ -90,13 +104,9 @@ func (e *exam) addFailuresOf(p *corev1.Pod, fromEvents map[pullKey]*failure) {
 }
 
 // stillTries reports whether the kubelet of a pod will try a pull again that only events know.
-func (e *exam) stillTries(key pullKey, f *failure) bool {
-	p := e.pods[podKey{f.namespace, f.pod}]
-	if p == nil || p.UID != key.pod {
-		return false // the pod is gone, or another has its name
-	}
+func (e *exam) stillTries(p *corev1.Pod, failed time.Time) bool {
 	// A kubelet tries again within 5 minutes. Source: kubelet 1.37, MaxImageBackOff.
-	recent := e.Now.Sub(f.to) <= 6*time.Minute
+	recent := e.Now.Sub(failed) <= 6*time.Minute
 	return recent && !kube.Started(p) && !finished(p)
 }
 
@@ -122,13 +132,16 @@ func (e *exam) failureInScope(f failure) bool {
 	if e.scope.wholeCluster() || e.scope.Node != "" && f.node == e.scope.Node {
 		return true
 	}
-	p := e.pods[podKey{f.namespace, f.pod}]
-	return p != nil && e.scope.contains(p)
+	return f.named != nil && e.scope.contains(f.named)
 }
 
 // failuresFromEvents returns the newest failure of each pull that events know. The pull may have succeeded since.
-func (e *exam) failuresFromEvents() map[pullKey]*failure {
-	latest, owners := map[pullKey]*failure{}, e.ownersByStem()
+func (e *exam) failuresFromEvents() map[pullKey]failure {
+	pods := map[podKey]*corev1.Pod{}
+	for i := range e.Pods {
+		pods[podKey{e.Pods[i].Namespace, e.Pods[i].Name}] = &e.Pods[i]
+	}
+	latest, owners := map[pullKey]failure{}, e.ownersByStem()
 	for i := range e.Events {
 		ev := &e.Events[i]
 		image, failed := kube.FailedPull(ev.Reason, ev.Message)
@@ -137,17 +150,18 @@ func (e *exam) failuresFromEvents() map[pullKey]*failure {
 		}
 		name, pod := e.imageOf(image), ev.InvolvedObject
 		stem := podKey{pod.Namespace, stemOf(pod.Name)} // an event names no owner, and the pod may be gone
-		f := &failure{
-			Failure:        feedback.Classify("", ev.Message, name.host),
+		f := failure{
+			Failure:        feedback.Classify("", ev.Message, name.Host),
 			affectedPod:    affectedPod{pod.Namespace, pod.Name, ev.Source.Host, cmp.Or(owners[stem], kube.Owner{Kind: "Pod", Namespace: pod.Namespace, Name: stem.name})},
-			kubeletMessage: kubeletMessage{ev.Message, Events}, image: name.image, host: name.host,
+			kubeletMessage: kubeletMessage{ev.Message, Events}, named: pods[podKey{pod.Namespace, pod.Name}], image: name.Image, host: name.Host,
 		}
 		f.from, f.to = kube.EventTimes(ev)
-		if p := e.pods[podKey{f.namespace, f.pod}]; p != nil && p.UID == pod.UID {
+		if p := f.named; p != nil && p.UID == pod.UID { // else the pod is gone, or another has its name
 			f.owner, f.node = kube.OwnerOf(p), cmp.Or(p.Spec.NodeName, f.node)
+			f.ongoing = e.stillTries(p, f.to)
 		}
-		key := pullKey{pod.UID, name.image}
-		if earlier := latest[key]; earlier != nil {
+		key := pullKey{pod.UID, name.Image}
+		if earlier, ok := latest[key]; ok {
 			from := quota.Earlier(earlier.from, f.from)
 			if f.to.Before(earlier.to) || f.to.Equal(earlier.to) && earlier.Class != feedback.Unknown {
 				f = earlier
@@ -223,7 +237,7 @@ func Verdicts(s *Snapshot) []Verdict {
 	for _, f := range e.failures {
 		if f.ongoing {
 			evidence := e.evidenceOf(f)
-			out = append(out, Verdict{f.namespace, f.image, evidence, evidence.Judge()})
+			out = append(out, Verdict{f.namespace, string(f.image), evidence, evidence.Judge()})
 		}
 	}
 	return out
@@ -232,10 +246,10 @@ func Verdicts(s *Snapshot) []Verdict {
 // findPulls collects what failed and what succeeded, so that each failure can be judged by what happens beside it.
 func (e *exam) findPulls() {
 	for _, f := range e.allFailures {
-		e.beside.Failed(e.failingSince(f), e.attempt(f))
+		e.beside.Failed(e.failingSince(f), f.attempt())
 	}
 	cached := e.podsWithoutPull()
-	firstSeen := map[string]time.Time{}
+	firstSeen := map[core.Image]time.Time{}
 	for i := range e.Pods {
 		for _, image := range e.imagesServed(&e.Pods[i]) {
 			firstSeen[image] = quota.Earlier(firstSeen[image], e.Pods[i].CreationTimestamp.Time)
@@ -248,7 +262,7 @@ func (e *exam) findPulls() {
 			continue
 		}
 		for _, image := range e.imagesServed(p) {
-			served := feedback.Attempt{Pod: core.PodID(p.Namespace + "/" + p.Name), Image: core.Image(image), Workload: kube.OwnerOf(p).String(), Node: core.NodeID(p.Spec.NodeName), Login: kube.LoginOf(p)}
+			served := feedback.Attempt{Pod: core.PodID(p.Namespace + "/" + p.Name), Image: image, Workload: kube.OwnerOf(p).String(), Node: core.NodeID(p.Spec.NodeName), Login: kube.LoginOf(p)}
 			e.beside.Succeeded(began, served, !firstSeen[image].Before(began))
 		}
 	}
@@ -256,23 +270,23 @@ func (e *exam) findPulls() {
 
 // failingSince returns when a pull first failed, as far as known.
 func (e *exam) failingSince(f failure) time.Time {
-	if p := e.pods[podKey{f.namespace, f.pod}]; f.from.IsZero() && p != nil {
-		return p.CreationTimestamp.Time
+	if f.from.IsZero() && f.named != nil {
+		return f.named.CreationTimestamp.Time
 	}
 	return cmp.Or(f.from, e.Now)
 }
 
-func (e *exam) attempt(f failure) feedback.Attempt {
+func (f failure) attempt() feedback.Attempt {
 	login := ""
-	if p := e.pods[podKey{f.namespace, f.pod}]; p != nil {
-		login = kube.LoginOf(p)
+	if f.named != nil {
+		login = kube.LoginOf(f.named)
 	}
-	return feedback.Attempt{Pod: core.PodID(f.namespace + "/" + f.pod), Image: core.Image(f.image), Workload: f.owner.String(), Node: core.NodeID(f.node), Login: login, Failure: f.Failure}
+	return feedback.Attempt{Pod: core.PodID(f.namespace + "/" + f.pod), Image: f.image, Workload: f.owner.String(), Node: core.NodeID(f.node), Login: login, Failure: f.Failure}
 }
 
 // evidenceOf returns all that is known of a failure.
 func (e *exam) evidenceOf(f failure) feedback.Evidence {
-	pull := e.attempt(f)
+	pull := f.attempt()
 	evidence := feedback.Evidence{Failure: f.Failure, Beside: e.beside.Beside(e.Now, pull), Image: pull.Image, Host: f.host, Node: pull.Node, Login: pull.Login}
 	if slices.ContainsFunc(e.running[f.image], func(node string) bool { return node != f.node }) {
 		evidence.Facts |= feedback.Runs

@@ -113,15 +113,10 @@ func commandsFor[T any](objects []T, commands func(T) (name string, change []str
 // useSecretCommands make ServiceAccounts name the pull secrets that exist but that nobody uses.
 func (e remedies) useSecretCommands() []string {
 	var out []string
-	secrets, _ := e.unusedSecrets()
+	secrets, bare := e.unusedSecrets()
 	for _, s := range secrets {
-		accounts := sets.New[string]()
-		for _, p := range e.activePods {
-			if p.Namespace == s.Namespace && len(p.Spec.ImagePullSecrets) == 0 {
-				accounts.Insert(cmp.Or(p.Spec.ServiceAccountName, "default"))
-			}
-		}
-		for _, account := range sets.List(accounts) {
+		accounts := view.Each(bare[s.Namespace], func(p *corev1.Pod) string { return cmp.Or(p.Spec.ServiceAccountName, "default") })
+		for _, account := range sets.List(sets.New(accounts...)) {
 			if safe(s.Namespace, s.Name, account) {
 				out = append(out, fmt.Sprintf(`kubectl patch serviceaccount %s -n %s -p '{"imagePullSecrets":[{"name":%q}]}'`, account, s.Namespace, s.Name))
 			}
@@ -151,9 +146,8 @@ func (e remedies) makeSecretCommands() []string {
 	refused := view.Where(e.failures, func(f failure) bool {
 		return f.Class == feedback.Auth && f.ongoing && e.evidenceOf(f).Judge().Part == feedback.AtLogin
 	})
-	for _, f := range append(refused, e.takenForAnonymous...) {
-		secrets, _ := e.secretsOf(f)
-		for _, s := range secrets {
+	for _, f := range append(refused, view.Where(e.failures, failure.lostItsLogin)...) {
+		for _, s := range f.secrets() {
 			hosts[s] = f.host
 		}
 	}
@@ -221,7 +215,7 @@ var budgetName = regexp.MustCompile(`[^a-z0-9]+`)
 
 // embeddedSince has the first release of each minor version in which the mirror of k3s and RKE2 is stable. Spegel needs
 // containerd from spegelRuntime on. Their sources are in docs/one-pull.md.
-var embeddedSince = []string{"1.29.12", "1.30.8", "1.31.4"}
+var embeddedSince = map[uint]string{29: "1.29.12", 30: "1.30.8", 31: "1.31.4"}
 
 const spegelRuntime = "2.2.0"
 
@@ -263,12 +257,8 @@ func offersMirror(kubelet string) bool {
 	if err != nil {
 		return false
 	}
-	for _, since := range embeddedSince {
-		if first := version.MustParseGeneric(since); v.Major() == first.Major() && v.Minor() == first.Minor() {
-			return v.AtLeast(first)
-		}
-	}
-	return v.AtLeast(version.MustParseGeneric(embeddedSince[len(embeddedSince)-1]))
+	since := cmp.Or(embeddedSince[v.Minor()], embeddedSince[31]) // all later versions have it, and no earlier one
+	return v.AtLeast(version.MustParseGeneric(since))
 }
 
 func takesSpegel(info corev1.NodeSystemInfo) bool {

@@ -63,7 +63,7 @@ func (e checks) checkStuckPods() {
 	units, hosts := view.Units{}, sets.New[string]()
 	for _, p := range e.activePods {
 		for _, s := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
-			i := slices.IndexFunc(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Always && string(pull.Image) == e.imageOf(s.Image).image })
+			i := slices.IndexFunc(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Always && pull.Image == e.imageOf(s.Image).Image })
 			if i < 0 || !neverStarted(s) {
 				continue
 			}
@@ -103,14 +103,14 @@ func (e checks) checkMovedTags() {
 			if !ok || i < 0 {
 				continue
 			}
-			n := e.imageOf(p.Spec.Containers[i].Image)
-			if !n.ok || strings.Contains(n.image, "@") {
+			image := string(e.imageOf(p.Spec.Containers[i].Image).Image)
+			if image == "" || strings.Contains(image, "@") {
 				continue
 			}
-			owners[n.image] = append(owners[n.image], kube.OwnerOf(p))
-			k := tagged{n.image, platform}
+			owners[image] = append(owners[image], kube.OwnerOf(p))
+			k := tagged{image, platform}
 			if digests[k] = cmp.Or(digests[k], digest); digests[k] != digest {
-				images.Insert(n.image)
+				images.Insert(image)
 			}
 		}
 	}

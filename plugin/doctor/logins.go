@@ -16,8 +16,8 @@ import (
 func (e checks) checkLogins() {
 	e.checkUnusedSecrets()
 	e.checkMissingSecrets()
-	if list := e.takenForAnonymous; len(list) > 0 {
-		f := view.Finding{Check: CheckAnonymous, Severity: fail, Registry: list[0].host, Facts: e.secretFacts(list),
+	if list := view.Where(e.failures, failure.lostItsLogin); len(list) > 0 {
+		f := view.Finding{Check: CheckAnonymous, Severity: fail, Registry: list[0].host, Facts: secretFacts(list),
 			// The login is not just wrong: then the registry would answer 401. The kubelet sent none, which it does only if
 			// no secret is for the registry. Source: kubelet 1.37, PullImage in pkg/kubelet/kuberuntime.
 			Text: fmt.Sprintf("pods name a pull secret, and %s takes them for anonymous: the secret is missing, or for another registry", list[0].host),
@@ -43,7 +43,7 @@ func (e checks) checkLogins() {
 
 // checkUnusedSecrets finds pull secrets that nobody uses, while pods beside them pull without a login.
 func (e checks) checkUnusedSecrets() {
-	secrets, pods := e.unusedSecrets()
+	secrets, bare := e.unusedSecrets()
 	if len(secrets) == 0 {
 		return
 	}
@@ -54,7 +54,7 @@ func (e checks) checkUnusedSecrets() {
 		f.Objects = append(f.Objects, s.Namespace+"/"+s.Name)
 		spaces.Insert(s.Namespace)
 	}
-	f.Pods = view.Sum(sets.List(spaces), func(space string) int { return pods[space] })
+	f.Pods = view.Sum(sets.List(spaces), func(space string) int { return len(bare[space]) })
 	f.Namespaces, f.Text = len(spaces), fmt.Sprintf("no pod or ServiceAccount uses pull secret %s, and %s there pull without any", firstThree(f.Objects), view.Noun(f.Pods, "pod"))
 	if i := slices.IndexFunc(e.failures, func(x failure) bool { return x.Class == feedback.Throttled && spaces.Has(x.namespace) }); i >= 0 {
 		f.Severity, f.Registry = fail, e.failures[i].host
@@ -63,8 +63,8 @@ func (e checks) checkUnusedSecrets() {
 }
 
 // unusedSecrets returns the pull secrets that nobody names, in namespaces with pods that name none. It also returns
-// how many such pods each namespace has.
-func (e *exam) unusedSecrets() (secrets []Secret, pods map[string]int) {
+// these pods, by namespace.
+func (e *exam) unusedSecrets() (secrets []Secret, bare map[string][]*corev1.Pod) {
 	if !e.wasRead(Secrets) || !e.wasRead(ServiceAccounts) {
 		return nil, nil
 	}
@@ -78,13 +78,15 @@ func (e *exam) unusedSecrets() (secrets []Secret, pods map[string]int) {
 	for _, d := range e.Deployments {
 		named.Insert(namedBy(d.Namespace, d.Spec.Template.Spec.ImagePullSecrets)...)
 	}
-	pods = map[string]int{}
+	bare = map[string][]*corev1.Pod{}
 	for _, p := range e.activePods {
-		pods[p.Namespace] += oneIf(len(p.Spec.ImagePullSecrets) == 0)
+		if len(p.Spec.ImagePullSecrets) == 0 {
+			bare[p.Namespace] = append(bare[p.Namespace], p)
+		}
 	}
 	return slices.DeleteFunc(slices.Clone(e.Secrets), func(s Secret) bool {
-		return s.Namespace == v1alpha1.Namespace || named.Has(s) || pods[s.Namespace] == 0
-	}), pods
+		return s.Namespace == v1alpha1.Namespace || named.Has(s) || len(bare[s.Namespace]) == 0
+	}), bare
 }
 
 func namedBy(namespace string, refs []corev1.LocalObjectReference) []Secret {
@@ -124,11 +126,11 @@ func (e checks) checkMissingSecrets() {
 	}
 }
 
-func (e checks) secretFacts(failures []failure) []view.Fact {
+func secretFacts(failures []failure) []view.Fact {
 	named := map[string]int{}
 	for _, f := range failures {
-		secrets, known := e.secretsOf(f)
-		if known && len(secrets) == 0 {
+		secrets := f.secrets()
+		if f.named != nil && len(secrets) == 0 {
 			named["none"]++
 		}
 		for _, s := range secrets {

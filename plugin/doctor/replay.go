@@ -104,7 +104,7 @@ func (e *exam) limitOf(host string, w wave, declared *Limit) (Limit, string) {
 	granted := int64(0)
 	for i := range e.Events {
 		const pulled = `Successfully pulled image "`
-		if ev := &e.Events[i]; ev.Reason == "Pulled" && strings.HasPrefix(ev.Message, pulled) && e.imageOf(kube.Quoted(ev.Message, pulled)).host == host {
+		if ev := &e.Events[i]; ev.Reason == "Pulled" && strings.HasPrefix(ev.Message, pulled) && e.imageOf(kube.Quoted(ev.Message, pulled)).Host == host {
 			granted += int64(max(ev.Count, 1))
 		}
 	}

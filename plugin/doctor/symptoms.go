@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -78,7 +79,7 @@ func (e checks) compareNodes(host string, failures []failure) {
 // nodesThatPulled returns the nodes that pulled an image of the failures at their time, and have no failure
 // themselves. Nodes that already had the image prove nothing.
 func (e checks) nodesThatPulled(host string, failures []failure) sets.Set[string] {
-	images := sets.New(view.Each(failures, func(f failure) string { return f.image })...)
+	images := sets.New(view.Each(failures, func(f failure) core.Image { return f.image })...)
 	hadImage, fine := e.podsWithoutPull(), sets.New[string]()
 	for _, p := range e.waveOf(host, failures).pods {
 		if !hadImage.Has(podKey{p.Namespace, p.Name}) && images.HasAny(e.imagesServed(p)...) {
@@ -100,12 +101,12 @@ func (e *exam) podsWithoutPull() sets.Set[podKey] {
 }
 
 // imagesServed returns the images that containers of the pod got, and that a node may pull.
-func (e *exam) imagesServed(p *corev1.Pod) (images []string) {
+func (e *exam) imagesServed(p *corev1.Pod) (images []core.Image) {
 	statuses := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
 	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 		served := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.ImageID != "" })
-		if name := e.imageOf(c.Image); served && name.ok && c.ImagePullPolicy != corev1.PullNever && !slices.Contains(images, name.image) {
-			images = append(images, name.image)
+		if image := e.imageOf(c.Image).Image; served && image != "" && c.ImagePullPolicy != corev1.PullNever {
+			images = view.AppendNew(images, image)
 		}
 	}
 	return images
@@ -139,7 +140,7 @@ func (e checks) describe(s symptom, failures []failure) view.Finding {
 		})
 		f.Facts = append(f.Facts, optionalFact("nodes", frequencies(platforms), Nodes)...)
 	case feedback.Auth, feedback.NoLogin, feedback.NotFound:
-		f.Facts = append(f.Facts, e.secretFacts(failures)...)
+		f.Facts = append(f.Facts, secretFacts(failures)...)
 	}
 	if nodes := nodesOf(failures); len(nodes) > 0 && s.part == feedback.AtNode {
 		f.Facts = append(f.Facts, optionalFact("where", "on "+firstThree(sets.List(nodes)), Pods)...)
