@@ -52,18 +52,14 @@ func Make(c Content) (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	img, err := mutate.Append(Empty(), mutate.Addendum{Layer: layer, History: v1.History{Created: v1.Time{Time: c.Created}, CreatedBy: "release"}})
+	base, err := mutate.ConfigFile(Empty(), &v1.ConfigFile{
+		OS: c.Platform.OS, Architecture: c.Platform.Architecture, Created: v1.Time{Time: c.Created}, RootFS: v1.RootFS{Type: "layers"},
+		Config: v1.Config{Entrypoint: []string{"/pacer"}, User: nonRoot, WorkingDir: "/", Labels: c.Labels},
+	})
 	if err != nil {
 		return nil, err
 	}
-	config, err := img.ConfigFile()
-	if err != nil {
-		return nil, err
-	}
-	config = config.DeepCopy()
-	config.OS, config.Architecture, config.Created = c.Platform.OS, c.Platform.Architecture, v1.Time{Time: c.Created}
-	config.Config = v1.Config{Entrypoint: []string{"/pacer"}, User: nonRoot, WorkingDir: "/", Labels: c.Labels}
-	return mutate.ConfigFile(img, config)
+	return mutate.Append(base, mutate.Addendum{Layer: layer, History: v1.History{Created: v1.Time{Time: c.Created}, CreatedBy: "release"}})
 }
 
 // Empty returns an OCI image without layers.
