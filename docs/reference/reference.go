@@ -5,24 +5,16 @@
 package reference
 
 import (
-	_ "embed"
-
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
 	"github.com/pullpace/pace/test/pages"
 )
 
-//go:embed reasons.md
-var reasons string
-
 // Reasons returns the page that lists every Reason.
-func Reasons() string { return reasons }
-
-//go:embed metrics.md
-var metrics string
+func Reasons() string { return pages.Reasons() }
 
 // Metrics returns the page that lists every metric.
-func Metrics() string { return metrics }
+func Metrics() string { return pages.Metrics() }
 
 // The other pages are written by test/pages. These are other names for its types and functions.
 type (
