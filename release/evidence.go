@@ -12,11 +12,9 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -25,24 +23,23 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/static"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/plugin/image"
 )
 
 // materials returns a bill of materials in CycloneDX: all modules in the programs, on any platform.
 func (t Tree) materials(ctx context.Context, c Commit) ([]byte, error) {
-	modules := map[string]bool{"std@" + runtime.Version(): true}
+	modules := sets.New("std@" + runtime.Version())
 	for _, p := range PluginPlatforms() { // they include those of the image
 		out, err := t.goCommand(ctx, p, "list", "-deps", "-f", "{{with .Module}}{{if .Version}}{{.Path}}@{{.Version}}{{end}}{{end}}", "./cmd/...").Output()
 		if err != nil {
 			return nil, fmt.Errorf("listing the modules for %s: %w", p, err)
 		}
-		for module := range strings.FieldsSeq(string(out)) {
-			modules[module] = true
-		}
+		modules.Insert(strings.Fields(string(out))...)
 	}
 	var parts []cdx.Component
-	for _, module := range slices.Sorted(maps.Keys(modules)) {
+	for _, module := range sets.List(modules) {
 		name, version, _ := strings.Cut(module, "@")
 		url := "pkg:golang/" + module
 		parts = append(parts, cdx.Component{BOMRef: url, Type: cdx.ComponentTypeLibrary, Name: name, Version: version, PackageURL: url})

@@ -306,12 +306,3 @@ func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
 	p.field("exact", "with a kubeconfig the same command asks which nodes have these images, and what is left of the limits")
 	return p.flush(w)
 }
-
-// Names implements what `-o name` prints.
-func (c FilesCost) Names() []string {
-	var out []string
-	for _, r := range c.Registries {
-		out = append(out, r.Images...)
-	}
-	return out
-}

@@ -108,6 +108,10 @@ func (d Diagnosis) Names() []string {
 
 func (e Explanation) Names() []string { return []string{e.Object} }
 
+func (c FilesCost) Names() []string {
+	return slices.Concat(Each(c.Registries, func(r FilesRegistry) []string { return r.Images })...)
+}
+
 func (f Fix) Names() []string { return []string{fmt.Sprintf("%d/%s", f.Number, f.Kind)} }
 
 func (i Install) Names() []string { return Each(i.Objects, Applied.name) }
