@@ -74,13 +74,15 @@ var grades = map[quota.Grade]string{
 	quota.GradeMismatch: Reason(core.IdentityMismatch),
 }
 
-// Plural writes a number of things: "1 pod", "2 pods", "2 registries".
+// Plural writes a number of things: "1 pod", "2 pods", "2 registries", "2 patches".
 func Plural[N ~int | ~int32 | ~int64](n N, thing string) string {
 	if n == 1 {
 		return "1 " + thing
 	}
 	if stem, ok := strings.CutSuffix(thing, "y"); ok {
 		thing = stem + "ie"
+	} else if strings.HasSuffix(thing, "ch") {
+		thing += "e"
 	}
 	return fmt.Sprintf("%d %ss", n, thing)
 }

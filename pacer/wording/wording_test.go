@@ -97,3 +97,12 @@ func TestUntimedLeavesOtherTexts(t *testing.T) {
 		}
 	}
 }
+
+func TestPluralsAreEnglish(t *testing.T) {
+	t.Parallel()
+	for thing, want := range map[string]string{"pod": "2 pods", "registry": "2 registries", "patch": "2 patches"} {
+		if got := Plural(2, thing); got != want {
+			t.Errorf("two of %q are %q, want %q", thing, got, want)
+		}
+	}
+}
