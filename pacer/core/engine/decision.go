@@ -166,12 +166,13 @@ func (t *turn) headroom(a *account) core.Units {
 	return 0
 }
 
-// probeAt returns when to probe an account next; zero: never. Accounts and clusters differ by up to a tenth of the
-// interval, so that they do not all ask at once. The same reading always gives the same time.
+const probeJitter = 0.1 // accounts and clusters differ by so much of the interval, so that they do not all ask at once
+
+// probeAt returns when to probe an account next; zero: never. The same reading always gives the same time.
 func (t *turn) probeAt(a *account, waiting bool) time.Time {
 	ledger := &a.tally.ledger
 	draw := float64(hashWord(a.nameHash, uint64(ledger.LastAttempt().UnixNano()))>>11) / (1 << 53)
-	next := ledger.NextProbe(waiting, (draw-0.5)/5)
+	next := ledger.NextProbe(waiting, (2*draw-1)*probeJitter)
 	afterBackOff := a.tally.breaker.WantsHead()
 	dueSooner := afterBackOff.After(ledger.LastAttempt()) && afterBackOff.Before(next)
 	if dueSooner && !ledger.Refused(afterBackOff) {

@@ -373,6 +373,10 @@ func (t *placements) repair(c *candidate) {
 		if next == nil {
 			break
 		}
+		if next.pullingSince == notYet && t.awaitsReading(c) {
+			c.reason, c.blockedOn, c.awaitsReading = core.WaitingForReading, c.accounts[0].ID, true
+			return
+		}
 		if t.priceSeat(c, next); c.seats.warmNodes.has(next.node.index) {
 			c.seatCost = c.seatCost[:0] // the first pod there has paid
 		}
@@ -380,6 +384,24 @@ func (t *placements) repair(c *candidate) {
 		c.nextSeat = nil
 	}
 	t.release(c, t.releasable(c), core.Repair)
+}
+
+// readingWithin is how long a repair waits for a reading at most. A pull takes longer than that.
+const readingWithin = time.Second
+
+// awaitsReading reports whether a repair that could join its image waits for a new reading before it goes to a node that
+// pulls. An idle account is read every 5 minutes, and others may have taken the last units since.
+func (t *placements) awaitsReading(c *candidate) bool {
+	until := c.heldSince.Add(readingWithin)
+	outdated := func(a *account) bool {
+		due := a.tally.ledger.NextProbe(true, probeJitter)
+		return !due.IsZero() && !due.After(t.now)
+	}
+	if len(c.seats.warm) == 0 || !t.now.Before(until) || !slices.ContainsFunc(c.accounts, outdated) {
+		return false
+	}
+	t.wakeAt(until)
+	return true
 }
 
 // repairTakesNewNode reports whether the next repair should go to a node without pods of its workload. A second node
@@ -391,12 +413,12 @@ func (t *placements) repairTakesNewNode(c *candidate) bool {
 	return t.affordsPull(c) || c.seats.nodesUsed < fewestNodes && t.mayPull(c)
 }
 
-// mayPull reports whether the registry may serve a pull, going by the last readings alone. Reservations do not count
+// mayPull reports whether the registry may serve a pull, going by its last answers alone. Reservations do not count
 // here: they may be more than the registry charges.
 func (t *placements) mayPull(c *candidate) bool {
 	return !slices.ContainsFunc(c.accounts, func(a *account) bool {
 		account := a.tally.ledger.Books(t.now, a.tally.demand)
-		return !account.Unlimited && account.Remaining <= 0
+		return !account.Unlimited && (account.Remaining <= 0 || a.tally.ledger.Refused(t.now))
 	})
 }
 

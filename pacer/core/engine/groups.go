@@ -21,9 +21,10 @@ type group struct {
 	released, ungated int
 	unschedulable     []*pod
 
-	terminating  int // how many of the pods on nodes are being deleted
-	roomTakers   int // how many pods will take room on nodes, with those that this turn released
-	pastPulls    int // the most pods that had pulled everything at once
+	terminating  int       // how many of the pods on nodes are being deleted
+	roomTakers   int       // how many pods will take room on nodes, with those that this turn released
+	pastPulls    int       // the most pods that had pulled everything at once
+	heldSince    time.Time // since when it has held pods, by our own clock
 	oldestHeld   stamp
 	firstHoldEnd stamp
 	refusedUntil time.Time     // when the next pod may go after a refused release
@@ -92,7 +93,10 @@ func (s *podSet) matching(match func(*pod) bool) []*pod {
 	return out
 }
 
-func (g *group) addHeld(p *pod) {
+func (g *group) addHeld(now time.Time, p *pod) {
+	if len(g.held.pods) == 0 {
+		g.heldSince = now
+	}
 	g.add(&g.held, p)
 	if g.oldestHeld == noTime || p.created < g.oldestHeld {
 		g.oldestHeld = p.created

@@ -311,3 +311,38 @@ func TestTheNextEngineKnowsImagesThatNodesDoNotListYet(t *testing.T) {
 		}
 	}
 }
+
+// The last reading is a minute old and shows units. The successors of drained pods wait for the next one, a second at most,
+// and then go where they can start: builds may have taken all units meanwhile.
+func TestRepairsGoByANewReading(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		then   func(m *machine)
+		onWarm int
+	}{
+		"units are left": {(*machine).probe, 0},
+		"builds took them": {func(m *machine) {
+			m.charged = append(m.charged, slices.Repeat([]time.Time{m.now}, int(m.remaining()))...)
+			m.probe()
+		}, 4},
+		"no answer comes": {func(m *machine) { m.now = m.now.Add(readingWithin) }, 0},
+		"a pull is refused": {func(m *machine) {
+			m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
+		}, 4},
+	} {
+		m := drained(20, func(m *machine, p Pod) {
+			m.observe(Event{PodGone: p.ID})
+			if p.ID == "runs-4" {
+				m.now = m.now.Add(time.Minute)
+			}
+		})
+		d := m.decide()
+		if len(d.Releases) > 0 || d.Holds[0].Reason != core.WaitingForReading || d.Probes[0].At.After(m.now) || d.Wake.After(m.now.Add(readingWithin)) {
+			t.Fatalf("%s: %+v, want a probe now, and a look at the pods in a second", name, d)
+		}
+		tc.then(m)
+		if pods, _ := sentTo(m.decide(), "web"); pods["n0"] != tc.onWarm || pods["n0"]+pods["n2"]+pods["n3"] != 4 {
+			t.Errorf("%s: they go to %v, want all 4, and %d of them to n0", name, pods, tc.onWarm)
+		}
+	}
+}

@@ -173,7 +173,7 @@ func (r *reservations) place(now time.Time, p *pod) {
 	switch {
 	case p.isHeld():
 		r.leavePulls(now, p, (*node).abandoned)
-		g.addHeld(p)
+		g.addHeld(now, p)
 	case p.isUnbound() && !g.Pinned:
 		g.add(&g.unbound, p)
 	case p.phase == PodBound || p.isUnbound():

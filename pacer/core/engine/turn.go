@@ -105,11 +105,12 @@ type candidate struct {
 	heldNodes *heldNodes // set if the group is pinned
 
 	// seats are the nodes for pods that follow their image; nil: the scheduler chooses.
-	seats    *seats
-	noSeats  bool   // no seat has room: the scheduler may find a node
-	seated   int    // how many pods got a seat
-	nextSeat *seat  // the seat that the next pod takes
-	seatCost []Cost // what it costs there
+	seats         *seats
+	noSeats       bool   // no seat has room: the scheduler may find a node
+	seated        int    // how many pods got a seat
+	nextSeat      *seat  // the seat that the next pod takes
+	seatCost      []Cost // what it costs there
+	awaitsReading bool   // a new reading is to tell where these repairs go
 
 	seedImages []core.Image // the images that one node pulls first, for the others
 	peerImages []core.Image // the images that other nodes serve, to some nodes at a time
@@ -160,7 +161,7 @@ func (t *turn) newCandidate(g *group) *candidate {
 // releasable returns how many pods may go at all. Pods with another owner's gate may not, and none may right after a
 // refused release.
 func (t *draft) releasable(c *candidate) int {
-	if t.now.Before(c.refusedUntil) {
+	if t.now.Before(c.refusedUntil) || c.awaitsReading {
 		return 0
 	}
 	return c.stillHeld - c.foreignGated
