@@ -13,6 +13,10 @@ const MaxHostnames = 50
 // MaxExcluded is how many nodes one affinity term avoids at most: up to 13 KiB, as a label's value has up to 63 characters.
 const MaxExcluded = 200
 
+// secondChoice is the weight of the nodes that a pod goes to if it does not fit on the first. The scheduler compares only
+// nodes where it fits, so any weight does that. With 100, an empty one would take the third pod away from the first.
+const secondChoice = 5
+
 // place adds the nodes of a release to a pod's node affinity, and returns how many terms it added. None of them is a
 // required one: that would stay on the running pod, and keep autoscalers from replacing its node.
 func place(p *corev1.Pod, l Letting) int {
@@ -28,7 +32,8 @@ func place(p *corev1.Pod, l Letting) int {
 	if len(l.Excluded) > 0 {
 		ours[0] = prefer(corev1.NodeSelectorOpNotIn, slices.Clone(l.Excluded))
 	} else if l.First && len(names) > 1 {
-		ours = append(ours, prefer(corev1.NodeSelectorOpIn, names[:1:1])) // the scheduler adds up both terms: 200 for the first, 100 for the others
+		ours[0].Weight = secondChoice
+		ours = append(ours, prefer(corev1.NodeSelectorOpIn, names[:1:1]))
 	}
 	affinity.PreferredDuringSchedulingIgnoredDuringExecution = append(slices.Clone(affinity.PreferredDuringSchedulingIgnoredDuringExecution), ours...)
 	return len(ours)

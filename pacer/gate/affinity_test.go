@@ -41,7 +41,7 @@ func TestTheNodeWithAPlaceIsBestAndTheOthersBetterThanAnyThird(t *testing.T) {
 		letting Letting
 		want    map[string]int32
 	}{
-		"one with a place":           {Letting{Hostnames: []string{"a", "b", "c"}, First: true}, map[string]int32{"a": 200, "b": 100, "c": 100}},
+		"one with a place":           {Letting{Hostnames: []string{"a", "b", "c"}, First: true}, map[string]int32{"a": 105, "b": 5, "c": 5}},
 		"one with a place, no other": {Letting{Hostnames: []string{"a"}, First: true}, map[string]int32{"a": 100}},
 		"none with a place":          {Letting{Hostnames: []string{"a", "b"}}, map[string]int32{"a": 100, "b": 100}},
 	} {

@@ -49,7 +49,7 @@ type Release struct {
 	Node core.NodeID `json:"node,omitempty"`
 	// Nodes are preferred after Node, best first.
 	Nodes []core.NodeID `json:"nodes,omitempty"`
-	// Only says that the pods must go to these nodes: a preference would not bring them there.
+	// Only says that the scheduler must be told Node: a preference would not bring the pods there.
 	Only bool `json:"only,omitempty"`
 	// Cost is the most that the release may cost, sorted by account.
 	Cost []Cost `json:"cost,omitempty"`

@@ -169,9 +169,9 @@ type Follow struct {
 	// PerNode is how many of them may share a node by their own rules; 0: any number.
 	PerNode  int  `json:"perNode,omitempty"`
 	EachZone bool `json:"eachZone,omitempty"` // their own rules keep the zones even
-	// Stray says that their own preferences beat ours, so that they need a rule that names the nodes.
+	// Stray says that their own preferences beat ours, so that the scheduler must be told their node.
 	Stray bool `json:"stray,omitempty"`
-	// Firm says that such a rule is safe: a pod that finds no room under it is replaced by another.
+	// Firm says that the scheduler may be told so too where many of them share a node.
 	Firm bool `json:"firm,omitempty"`
 	// Spare says that their images may come to more nodes, so that any one node can be lost; see [Engine.Rebalance].
 	Spare bool `json:"spare,omitempty"`

@@ -427,14 +427,11 @@ func (t *placements) priceSeat(c *candidate, seat *seat) {
 	c.nextSeat, c.seatCost = seat, t.engine.addPulls(c.seatCost[:0], c.group, seat.node)
 }
 
-// crowdedNode is how many pods of a workload a node may have before a preference no longer brings more there. With 7
-// on it, the scheduler was seen to send the eighth to an empty node.
+// crowdedNode is how many pods of a workload a node may have before a preference no longer surely brings more there. The
+// scheduler then likes an empty node as much, where the pod would pull, or take the place of others.
 const crowdedNode = 3
 
-// mustGoThere reports whether the next pod must be bound to its node by a rule. Elsewhere its pull would be refused.
+// mustGoThere reports whether the scheduler must be told the node of the next pod.
 func (c *candidate) mustGoThere() bool {
-	if c.Lane != LaneRepair || !c.Follow.Firm {
-		return false
-	}
-	return c.nextSeat.pullingSince == noTime && c.nextSeat.pods >= crowdedNode
+	return c.Follow.Stray || c.Follow.Firm && c.nextSeat.pods >= crowdedNode
 }

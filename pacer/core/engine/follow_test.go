@@ -161,6 +161,22 @@ func TestNoNodeCarriesMoreThanHalf(t *testing.T) {
 	}
 }
 
+// The scheduler follows a preference for the first three pods of a node. For the fourth it is told the node.
+func TestTheSchedulerIsToldWhereAPreferenceIsTooWeak(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 2, 15, 30)
+	m.follower("web", Follow{MinNodes: 3, Firm: true}, 8)
+	told := map[core.NodeID]int{}
+	for _, r := range m.decide().Releases {
+		if r.Only {
+			told[r.Node] += r.Count
+		}
+	}
+	if got := slices.Collect(maps.Values(told)); !slices.Equal(got, []int{1, 1}) {
+		t.Errorf("it is told %v, want the last of 4 pods on each of two nodes", told)
+	}
+}
+
 // A pod that replaces a lost one is never held. It goes to the node with its image, even if that carries half of the
 // workload by then. If no such node has room, a few nodes pull for all.
 func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {

@@ -70,13 +70,17 @@ func (e *Engine) answer(now time.Time, q Question, d Decision) Answer {
 	g := e.groups[q.Group.ID]
 	c := &g.candidate
 	var out Answer
+	var pulling bitset
 	for _, r := range d.Releases {
 		out.Now += r.Count
 		n := e.nodes.find(r.Node)
 		if n == nil {
 			continue
 		}
-		out.Joining += r.Count
+		if out.Joining += r.Count; pulling.has(n.index) { // a node may get several releases, and pulls once
+			continue
+		}
+		pulling.add(n.index)
 		for i, pull := range e.newPulls(g, n) {
 			if i == 0 {
 				out.Joining--

@@ -249,7 +249,7 @@ func (t *draft) releaseIndex(c *candidate, reason core.Reason) int {
 	sameNaming := func(r *Release) bool { return (len(r.Pods) > 0) == (len(c.firstInLine) > 0) }
 	next, index := Release{Group: c.ID, Reason: reason, Nodes: c.wave.nodes}, -1
 	if c.nextSeat != nil {
-		next.Node, next.Only, index = c.nextSeat.node.ID, c.Follow.Stray || c.mustGoThere(), c.nextSeat.release
+		next.Node, next.Only, index = c.nextSeat.node.ID, c.mustGoThere(), c.nextSeat.release
 		if index >= 0 && (!sameNaming(&t.decision.Releases[index]) || t.decision.Releases[index].Only != next.Only) {
 			index = -1
 		}

@@ -22,9 +22,9 @@ import (
 const coresOfNode = 4
 
 // rather returns a pod that asks for a core, and would rather share no node with others of its workload.
-func rather(name, node string) *corev1.Pod {
+func rather(name string) *corev1.Pod {
 	p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: types.UID(name), Labels: map[string]string{"app": "web"}}}
-	p.Spec.NodeName, p.Spec.SchedulerName = node, corev1.DefaultSchedulerName
+	p.Spec.SchedulerName = corev1.DefaultSchedulerName
 	p.Spec.Containers = []corev1.Container{{Name: "app", Image: "acme/web:2", Resources: corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1")}}}}
 	p.Spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
@@ -37,12 +37,17 @@ func rather(name, node string) *corev1.Pod {
 func schedule(t *testing.T, running []int, next *corev1.Pod) string {
 	t.Helper()
 	objects := []runtime.Object{next}
+	if next.Spec.Affinity.PodAntiAffinity == nil { // the scheduler spreads the pods of a Service by itself
+		objects = append(objects, &corev1.Service{ObjectMeta: next.ObjectMeta, Spec: corev1.ServiceSpec{Selector: next.Labels}})
+	}
 	for i, pods := range running {
 		n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("node-", i), Labels: map[string]string{corev1.LabelHostname: fmt.Sprint("node-", i)}}}
 		n.Status.Allocatable = corev1.ResourceList{corev1.ResourceCPU: *resource.NewQuantity(coresOfNode, resource.DecimalSI), corev1.ResourcePods: resource.MustParse("110")}
 		objects = append(objects, n)
 		for j := range pods {
-			objects = append(objects, rather(fmt.Sprint("running-", i, "-", j), n.Name))
+			p := next.DeepCopy()
+			p.Name, p.UID, p.Spec.NodeName, p.Status = fmt.Sprint("running-", i, "-", j), types.UID(fmt.Sprint(i, "-", j)), n.Name, corev1.PodStatus{}
+			objects = append(objects, p)
 		}
 	}
 	said := make(chan string, 1)
@@ -82,7 +87,7 @@ func TestANominationBringsAPodToItsImageAndForbidsNothing(t *testing.T) {
 	const warm, full = "node-0", coresOfNode
 	prefers := func(p *corev1.Pod) {
 		p.Spec.Affinity.NodeAffinity = &corev1.NodeAffinity{}
-		for range 2 { // as a release does: once for the best node, once for all that have the image
+		for range 2 { // more than a release does
 			p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution = append(p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution,
 				corev1.PreferredSchedulingTerm{Weight: 100, Preference: corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{
 					{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{warm}}}}})
@@ -100,9 +105,35 @@ func TestANominationBringsAPodToItsImageAndForbidsNothing(t *testing.T) {
 		"nominated, and gone":       {[]int{full, 2}, func(p *corev1.Pod) { p.Status.NominatedNodeName = "gone" }, "node-1"},
 		"nominated, no room at all": {[]int{full, full}, nominated, `"nominatedNodeName":null`}, // else no autoscaler would care for it
 	} {
-		next := rather("next", "")
+		next := rather("next")
 		tc.edit(next)
 		if got := schedule(t, tc.running, next); got != tc.want && !strings.Contains(got, tc.want) {
+			t.Errorf("%s: %s, want %s", name, got, tc.want)
+		}
+	}
+}
+
+// A pod without wishes of its own prefers node-0 by 100, and node-0 and node-1 by a second weight. Pace counts on it going to
+// node-0 for up to three pods there, and to node-1 rather than any other if it does not fit.
+func TestASecondChoiceTakesNoPodFromTheFirst(t *testing.T) {
+	t.Parallel()
+	prefer := func(weight int32, nodes ...string) corev1.PreferredSchedulingTerm {
+		return corev1.PreferredSchedulingTerm{Weight: weight, Preference: corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{
+			{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: nodes}}}}
+	}
+	for name, tc := range map[string]struct {
+		running []int
+		second  int32
+		want    string
+	}{
+		"the third pod":                {[]int{2, 0, 0}, 5, "node-0"},
+		"the third pod, equal weights": {[]int{2, 0, 0}, 100, "node-1"},
+		"the first is full":            {[]int{coresOfNode, 2, 0}, 5, "node-1"},
+	} {
+		next := rather("next")
+		next.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{
+			prefer(tc.second, "node-0", "node-1"), prefer(100, "node-0")}}}
+		if got := schedule(t, tc.running, next); got != tc.want {
 			t.Errorf("%s: %s, want %s", name, got, tc.want)
 		}
 	}
