@@ -36,8 +36,5 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 func (m *Metrics) looked(now time.Time, gone bool, held int) {
 	m.looks.Set(float64(now.UnixMilli()) / 1000)
 	m.held.Set(float64(held))
-	m.acting.Set(0)
-	if gone {
-		m.acting.Set(1)
-	}
+	m.acting.Set(map[bool]float64{true: 1}[gone])
 }
