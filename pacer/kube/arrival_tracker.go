@@ -1,7 +1,6 @@
 package kube
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -71,8 +70,8 @@ func (t *arrivalTracker) updateArrival(now time.Time, n *trackedNode) {
 		t.endArrival(id)
 		return
 	}
-	a := cmp.Or(t.arrivals[id], &arrival{})
-	t.arrivals[id], a.node = a, n.object
+	a := keep(t.arrivals, id, arrival{})
+	a.node = n.object
 	a.hadTaint = a.hadTaint || stage == stageHeld
 	a.releasing = a.releasing && (stage == stageHeld || stage == stageHoldable)
 	var group engine.Group

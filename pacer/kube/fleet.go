@@ -153,11 +153,7 @@ func (f *Fleet) replace(id core.PodID, next startedPod) {
 	}
 	f.count(last, -1)
 	f.count(next, 1)
-	if next.node == "" {
-		delete(f.pods, id)
-	} else {
-		f.pods[id] = next
-	}
+	note(f.pods, id, next, next.node != "")
 }
 
 // count adds a pod to its node, or removes it if times is -1.

@@ -148,16 +148,12 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		Node: cmp.Or(core.NodeID(p.object.Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object), p.stepReleasedAt),
 		Placed: gate.Placed(p.object), Moved: !gate.MovingSince(p.object).IsZero(), Terminating: p.object.DeletionTimestamp != nil,
 	}
-	held := t.groups[p.group].held
+	note(t.groups[p.group].held, p.id, p, next.Phase == engine.PodGated)
 	switch next.Phase {
 	case engine.PodGated:
 		next.HoldUntil, next.ForeignGate = t.holdEnd(p), gate.ForeignGate(p.object)
-		held[p.id] = p
 	case engine.PodBound:
 		next.Started = startedImages(p.object)
-	}
-	if next.Phase != engine.PodGated {
-		delete(held, p.id)
 	}
 	if update(&p.announced, next) {
 		t.emit(engine.Event{Pod: &next})
@@ -235,13 +231,7 @@ func (t *groupTracker) findRollback(owner Owner) {
 
 // keepWorkload returns what is known of a workload, and keeps it from now on.
 func (t *groupTracker) keepWorkload(owner Owner) *trackedWorkload {
-	w := t.workloads[owner]
-	if w == nil {
-		w = &trackedWorkload{}
-		w.Settled = true
-		t.workloads[owner] = w
-	}
-	return w
+	return keep(t.workloads, owner, trackedWorkload{Workload: intake.Workload[*corev1.PodTemplateSpec]{Settled: true}})
 }
 
 // takeOrders takes in a person's orders for a workload, which are annotations of its object.

@@ -1,7 +1,6 @@
 package kube
 
 import (
-	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -28,11 +27,7 @@ type nodeTracker struct {
 // Node takes in a node that was seen at now.
 func (t *nodeTracker) Node(now time.Time, n *corev1.Node) []engine.Event {
 	id := core.NodeID(n.Name)
-	known := t.nodes[id]
-	if known == nil {
-		known = &trackedNode{}
-		t.nodes[id] = known
-	}
+	known := keep(t.nodes, id, trackedNode{})
 	last := known.object
 	known.object = n
 	known.noteBoot(last)
@@ -40,9 +35,7 @@ func (t *nodeTracker) Node(now time.Time, n *corev1.Node) []engine.Event {
 	t.nodesDirty = t.nodesDirty || relabelled
 	t.roomsDirty = t.roomsDirty || last == nil || !sameRoom(last, n)
 	t.announceNode(known, engineNode(n, nodeEgress(t.rules.budgets, n)))
-	if t.untold[id] = true; hasCondition(n, v1alpha1.ConditionPullBudgetGranted) {
-		delete(t.untold, id)
-	}
+	note(t.untold, id, true, !hasCondition(n, v1alpha1.ConditionPullBudgetGranted))
 	if relabelled || last.Spec.Unschedulable != n.Spec.Unschedulable || !reflect.DeepEqual(last.Spec.Taints, n.Spec.Taints) {
 		t.refitPools(id, n)
 	}
@@ -192,8 +185,7 @@ func (t *nodeTracker) NodeClaim(now time.Time, u *unstructured.Unstructured) []e
 	if known := t.claims[name]; known != nil && known.object.GetUID() != u.GetUID() {
 		t.removeClaim(name)
 	}
-	c := cmp.Or(t.claims[name], &trackedClaim{})
-	t.claims[name] = c
+	c := keep(t.claims, name, trackedClaim{})
 	c.object, c.template, c.capacity = u, template, claimCapacity(u)
 	c.provider, _, _ = unstructured.NestedString(u.Object, "status", "providerID") // empty if it is no text
 	t.updateClaim(name)

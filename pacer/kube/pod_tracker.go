@@ -103,11 +103,7 @@ func (t *podTracker) countLive(p *trackedPod, live bool) {
 		return
 	}
 	p.countedLive = live
-	r := t.sets[p.set]
-	if r == nil {
-		r = &replicaSet{owner: p.owner}
-		t.sets[p.set] = r
-	}
+	r := keep(t.sets, p.set, replicaSet{owner: p.owner})
 	if live {
 		r.Live++
 	} else {

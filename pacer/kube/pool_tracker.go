@@ -24,11 +24,7 @@ func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
 			continue
 		}
 		empty := len(p.nodes) == 0
-		if fits {
-			p.nodes[id] = true
-		} else {
-			delete(p.nodes, id)
-		}
+		note(p.nodes, id, true, fits)
 		if empty != (len(p.nodes) == 0) {
 			t.updateGrowth(p)
 		}

@@ -126,10 +126,7 @@ func (f *pullFacts) Registries() map[string]*RegistryUse {
 			if p == nil {
 				continue
 			}
-			if uses[host] == nil {
-				uses[host] = &RegistryUse{}
-			}
-			uses[host].Add(len(g.pods), p.object.Spec.ImagePullSecrets)
+			keep(uses, host, RegistryUse{}).Add(len(g.pods), p.object.Spec.ImagePullSecrets)
 		}
 	}
 	maps.DeleteFunc(uses, func(host string, _ *RegistryUse) bool { return slices.Contains(own, host) })

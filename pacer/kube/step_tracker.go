@@ -82,9 +82,7 @@ func (t *stepTracker) RestoreStep(now time.Time, s rollouts.Step, since, release
 func (t *stepTracker) Run(now time.Time, r rollouts.Run, gone bool) []engine.Event {
 	key := [2]string{r.Step.Namespace, r.Name}
 	seen := t.runs[key]
-	if t.runs[key] = true; gone {
-		delete(t.runs, key)
-	}
+	note(t.runs, key, true, !gone)
 	c := t.steps.Of(r.Step)
 	delete(t.unsure, r.Step)
 	firstSeen := !seen && !gone

@@ -19,11 +19,8 @@ const slipMargin = 2 * time.Second
 // noteSlipped updates the list of slipped pods: those that the webhook should have held, and never
 // saw.
 func (t *ungatedTracker) noteSlipped(p *trackedPod) {
-	if policy := t.slippedBy(p); policy != "" {
-		t.slipped[p.id] = policy
-	} else {
-		delete(t.slipped, p.id)
-	}
+	policy := t.slippedBy(p)
+	note(t.slipped, p.id, policy, policy != "")
 }
 
 // recheckSlipped checks the pods of a workload again after we learned how it replaces them. That

@@ -23,20 +23,14 @@ type workloadTracker struct {
 // ReplicaSet takes in a ReplicaSet.
 func (t *workloadTracker) ReplicaSet(rs *appsv1.ReplicaSet) []engine.Event {
 	id := Owner{Kind: replicaSetKind, Namespace: rs.Namespace, Name: rs.Name}
-	r := t.sets[id]
-	if r == nil {
-		r = &replicaSet{}
-		t.sets[id] = r
-	}
+	r := keep(t.sets, id, replicaSet{})
 	r.owner = id
 	if ref := metav1.GetControllerOf(rs); ref != nil {
 		r.owner = Owner{Kind: ref.Kind, Namespace: rs.Namespace, Name: ref.Name}
 	}
 	r.observe(rs)
-	delete(t.copies, id)
-	if _, copied := rs.Annotations[v1alpha1.AnnotationSaved]; copied {
-		t.copies[id] = rs
-	}
+	_, copied := rs.Annotations[v1alpha1.AnnotationSaved]
+	note(t.copies, id, rs, copied)
 	if w := t.keepWorkload(r.owner); !slices.Contains(w.Revisions, &r.setRevision) {
 		w.Revisions = append(w.Revisions, &r.setRevision)
 	}
@@ -68,10 +62,7 @@ func (t *workloadTracker) Deployment(d *appsv1.Deployment) []engine.Event {
 	w := t.keepWorkload(owner)
 	replaced := w.deployment == nil || !reflect.DeepEqual(w.deployment.Spec.Strategy, d.Spec.Strategy)
 	w.deployment, w.Settled, w.Replicas = d, isSettled(d), int(ptr.Deref(d.Spec.Replicas, 1))
-	delete(t.altered, owner)
-	if isAltered(d) {
-		t.altered[owner] = true
-	}
+	note(t.altered, owner, true, isAltered(d))
 	if replaced {
 		t.recheckSlipped(owner)
 	}
@@ -98,9 +89,7 @@ func (t *workloadTracker) Job(_ time.Time, j *batchv1.Job) []engine.Event {
 	}
 	w.job = j
 	_, marked := j.Annotations[v1alpha1.AnnotationSaved]
-	if delete(t.timedJobs, owner); marked || HasDeadline(j) && !jobEnded(j) {
-		t.timedJobs[owner] = true
-	}
+	note(t.timedJobs, owner, true, marked || HasDeadline(j) && !jobEnded(j))
 	t.takeOrders(owner, j)
 	return t.takeEvents()
 }
