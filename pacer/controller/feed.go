@@ -3,18 +3,17 @@ package controller
 import (
 	"cmp"
 	"maps"
-	"reflect"
 	"slices"
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 )
 
@@ -45,18 +44,9 @@ type change struct {
 func newFeed() *feed {
 	place := map[string]int{}
 	for i, kind := range changeOrder() {
-		place[kindOf(kind)] = i
+		place[kube.KindName(kind)] = i
 	}
 	return &feed{place: place, changes: map[changeKey]change{}, signal: make(chan struct{}, 1)}
-}
-
-// kindOf returns the kind of an object, as Kubernetes writes it. Typed objects do not carry it, but their Go
-// type has the same name.
-func kindOf(object client.Object) string {
-	if untyped, ok := object.(*unstructured.Unstructured); ok {
-		return untyped.GetKind()
-	}
-	return reflect.TypeOf(object).Elem().Name()
 }
 
 // wake makes the next turn begin soon.
@@ -76,7 +66,7 @@ func (f *feed) see(before, after client.Object) {
 }
 
 func (f *feed) put(object client.Object, gone bool) {
-	key := changeKey{kind: kindOf(object), namespace: object.GetNamespace(), name: object.GetName()}
+	key := changeKey{kind: kube.KindName(object), namespace: object.GetNamespace(), name: object.GetName()}
 	if _, isPod := object.(*corev1.Pod); isPod {
 		key.uid = string(object.GetUID())
 	}

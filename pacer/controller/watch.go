@@ -112,7 +112,7 @@ func (o optionalKinds) known() bool {
 
 func (o optionalKinds) watch(ctx context.Context) {
 	if err := o.fill(ctx); err != nil && ctx.Err() == nil {
-		log.FromContext(ctx).Error(err, "not watched: "+o.unwatched, "kind", kindOf(o.kinds[0]))
+		log.FromContext(ctx).Error(err, "not watched: "+o.unwatched, "kind", kube.KindName(o.kinds[0]))
 	}
 }
 
@@ -130,7 +130,7 @@ func (o optionalKinds) fill(ctx context.Context) error {
 	}
 	go func() {
 		if err := own.Start(ctx); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "watch ended", "kind", kindOf(o.kinds[0]))
+			log.FromContext(ctx).Error(err, "watch ended", "kind", kube.KindName(o.kinds[0]))
 		}
 	}()
 	soon, cancel := context.WithTimeout(ctx, readKindsWithin)

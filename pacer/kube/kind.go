@@ -1,9 +1,12 @@
 package kube
 
 import (
+	"reflect"
+
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -56,6 +59,15 @@ const (
 	replicaSetKind = "ReplicaSet"
 	statefulKind   = "StatefulSet"
 )
+
+// KindName returns the kind of an object, as Kubernetes writes it. Typed objects do not carry it, but their Go
+// type has the same name.
+func KindName(object client.Object) string {
+	if untyped, ok := object.(*unstructured.Unstructured); ok {
+		return untyped.GetKind()
+	}
+	return reflect.TypeOf(object).Elem().Name()
+}
 
 // TemplateOf returns the pod template of a workload and how many pods it wants: 1 if each node
 // gets one. nil: the object describes no pods.

@@ -9,11 +9,8 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
@@ -61,7 +58,7 @@ func normalized(r v1alpha1.OverrideRecord) v1alpha1.OverrideRecord {
 // Ordered reports whether an object has an order on it.
 func Ordered(object client.Object) bool {
 	marks := object.GetAnnotations()
-	return shortKind(object) != "" && marks[v1alpha1.AnnotationOverride]+marks[v1alpha1.AnnotationPaused]+marks[v1alpha1.AnnotationResumed] != ""
+	return shortKinds[kube.KindName(object)] != "" && marks[v1alpha1.AnnotationOverride]+marks[v1alpha1.AnnotationPaused]+marks[v1alpha1.AnnotationResumed] != ""
 }
 
 // Observe records the orders on an object, each of them once.
@@ -75,30 +72,12 @@ func (o *Orders) Observe(now time.Time, object client.Object) {
 	}
 }
 
-// shortKind returns the kind of an object, or nothing if it takes no orders.
-func shortKind(object client.Object) string {
-	switch x := object.(type) {
-	case *appsv1.Deployment:
-		return "deploy"
-	case *batchv1.Job:
-		return "job"
-	case *corev1.Pod:
-		return "pod"
-	case *corev1.Node:
-		return "node"
-	case *v1alpha1.PullBudget:
-		return "budget"
-	case *unstructured.Unstructured:
-		if x.GetKind() == kube.RolloutKind {
-			return "rollout"
-		}
-	}
-	return ""
-}
+// shortKinds has the kinds that take orders, with their names in a record.
+var shortKinds = map[string]string{"Deployment": "deploy", "Job": "job", "Pod": "pod", "Node": "node", "PullBudget": "budget", kube.RolloutKind: "rollout"}
 
 // budgetsOf returns the PullBudgets that an order on this object affects: those for the images of its pods.
 func (o *Orders) budgetsOf(object client.Object) []string {
-	if shortKind(object) == "budget" {
+	if kube.KindName(object) == "PullBudget" {
 		return []string{object.GetName()}
 	}
 	if pods := kube.PodsIn(object); pods != nil {
@@ -108,7 +87,7 @@ func (o *Orders) budgetsOf(object client.Object) []string {
 }
 
 func (o *Orders) record(now time.Time, object client.Object, order v1alpha1.Order, action, event string) {
-	record := v1alpha1.OverrideRecord{At: metav1.NewTime(order.At), By: order.By, Action: action, Object: shortKind(object) + "/" + object.GetName(), Reason: order.Reason}
+	record := v1alpha1.OverrideRecord{At: metav1.NewTime(order.At), By: order.By, Action: action, Object: shortKinds[kube.KindName(object)] + "/" + object.GetName(), Reason: order.Reason}
 	if object.GetNamespace() != "" {
 		record.Object += " -n " + object.GetNamespace()
 	}
