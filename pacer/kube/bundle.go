@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
@@ -68,9 +67,7 @@ type BundleImage struct {
 // it is ready, each once. They come in the order of the DaemonSets by namespace and name, init
 // containers first.
 func BundleOf(in ToBundle) Bundle {
-	if in.Rules == nil {
-		in.Rules = &Rules{}
-	}
+	in.Rules = cmp.Or(in.Rules, &Rules{})
 	if in.NamespaceLabels == nil {
 		in.NamespaceLabels = func(string) map[string]string { return nil }
 	}
@@ -141,37 +138,12 @@ func runsOn(set *appsv1.DaemonSet, node *corev1.Node) bool {
 		return false
 	}
 	c, target := podConstraints(spec)
-	c.Tolerations = append(slices.Clone(c.Tolerations), daemonTolerations(spec)...)
+	// The DaemonSet controller adds these to its pods. Its other tolerations are for taints that do not count here: those
+	// of a node that starts.
+	for _, key := range []string{corev1.TaintNodeDiskPressure, corev1.TaintNodeMemoryPressure, corev1.TaintNodePIDPressure, corev1.TaintNodeUnschedulable} {
+		c.Tolerations = append(c.Tolerations, corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule})
+	}
 	return (target == "" || string(target) == node.Name) && c.fits(node)
-}
-
-// daemonTolerations returns the tolerations that the DaemonSet controller adds to its pods.
-func daemonTolerations(spec *corev1.PodSpec) []corev1.Toleration {
-	var added []corev1.Toleration
-	tolerate := func(effect corev1.TaintEffect, keys ...string) {
-		for _, key := range keys {
-			added = append(added, corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists, Effect: effect})
-		}
-	}
-	tolerate(corev1.TaintEffectNoExecute, corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable)
-	tolerate(corev1.TaintEffectNoSchedule, corev1.TaintNodeDiskPressure, corev1.TaintNodeMemoryPressure, corev1.TaintNodePIDPressure, corev1.TaintNodeUnschedulable)
-	if spec.HostNetwork {
-		tolerate(corev1.TaintEffectNoSchedule, corev1.TaintNodeNetworkUnavailable)
-	}
-	return added
-}
-
-// ToleratesHold reports whether pods go to nodes that we hold, as those do that tolerate every
-// taint.
-func ToleratesHold(spec *corev1.PodSpec) bool {
-	return slices.ContainsFunc(spec.Tolerations, func(t corev1.Toleration) bool {
-		otherKey := t.Key != "" && t.Key != v1alpha1.Taint
-		otherEffect := t.Effect != "" && t.Effect != corev1.TaintEffectNoSchedule
-		if otherKey || otherEffect {
-			return false
-		}
-		return t.Operator == corev1.TolerationOpExists || t.Key == v1alpha1.Taint && t.Value == ""
-	})
 }
 
 // Additions is what autoscalers add to a cluster when pods find no room, as far as is known.

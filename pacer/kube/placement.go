@@ -12,6 +12,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
@@ -91,6 +92,13 @@ func (c constraints) matcher() func(*corev1.Node) bool {
 
 func repels(t *corev1.Taint) bool {
 	return t.Effect != corev1.TaintEffectPreferNoSchedule && !isStartupTaint(t.Key)
+}
+
+// ToleratesHold reports whether pods go to nodes that we hold, as those do that tolerate every
+// taint.
+func ToleratesHold(spec *corev1.PodSpec) bool {
+	hold := corev1.Taint{Key: v1alpha1.Taint, Effect: corev1.TaintEffectNoSchedule}
+	return schedcorev1.TolerationsTolerateTaint(logr.Discard(), spec.Tolerations, &hold, true)
 }
 
 // addSpare returns a plus times b. A Spare without a node is an amount: what a node has, or what pods request.
