@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -78,9 +77,9 @@ func (f *Fleet) Node(n *corev1.Node) {
 		slices.Sort(known.images)
 	}
 	known.object = n
-	known.truncated = len(n.Status.Images) >= ListedImages
+	known.truncated = mayHaveMoreImages(n)
 	known.checksSecrets = checksSecrets.MatchString(n.Status.NodeInfo.KubeletVersion)
-	known.alwaysCosts = strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, crioRuntime)
+	known.alwaysCosts = runsCRIO(n)
 }
 
 // normalImage returns the image that a reference means, or nothing.
@@ -253,7 +252,7 @@ type pullChance int
 
 const (
 	pullNever     pullChance = iota
-	pullPossible             // the node lists only some of its images
+	pullPossible             // the node lists only some of its images, or does not exist yet
 	pullForSecret            // the node has the image, and may check the pull secret again
 	pullSure
 )

@@ -27,6 +27,8 @@ const (
 // length may be incomplete: it has the largest images.
 const ListedImages = 50
 
+func mayHaveMoreImages(n *corev1.Node) bool { return len(n.Status.Images) >= ListedImages }
+
 // checksSecrets matches kubelets that check pull secrets even for images that the node has. That is
 // the default since 1.35 (KubeletEnsureSecretPulledImages in pkg/features/kube_features.go).
 var checksSecrets = regexp.MustCompile(`^v1\.(?:3[5-9]|[4-9]\d|\d{3})\.`)
@@ -54,8 +56,10 @@ func AttemptsOn429(runtime string) int {
 	return 0
 }
 
-// crioRuntime is the prefix of CRI-O's version. CRI-O sends a GET even for images that it has.
-const crioRuntime = "cri-o://"
+// runsCRIO reports whether the runtime of a node is CRI-O, which sends a GET even for images that it has.
+func runsCRIO(n *corev1.Node) bool {
+	return strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, "cri-o://")
+}
 
 func hasCondition(n *corev1.Node, t corev1.NodeConditionType) bool {
 	return slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
@@ -95,9 +99,7 @@ func isStartupTaint(key string) bool {
 // version can. containerd dropped them in version 2 (client/pull.go), CRI-O reads them
 // (storage/storage_dest.go of go.podman.io/image).
 func ReadsSchema1(n *corev1.Node) (now, next bool) {
-	runtime := n.Status.NodeInfo.ContainerRuntimeVersion
-	isCRIO := strings.HasPrefix(runtime, "cri-o://")
-	return isCRIO || strings.HasPrefix(runtime, "containerd://1."), isCRIO
+	return runsCRIO(n) || strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, "containerd://1."), runsCRIO(n)
 }
 
 // PoolLabels returns the labels that name the pool of a node, one for each provider. The first one

@@ -176,10 +176,10 @@ func (q *nodesQuoting) askAboutNodes() {
 		group, _ := b.egress(q.node)
 		q.addAccount(b, group, image.Host)
 		use := engine.ImageUse{Image: image.Image, Always: image.Always, Accounts: []core.AccountID{image.Account}}
-		switch q.preloadOf(image.Pull) {
-		case preloadSure:
+		switch q.pullOf(image.Pull) {
+		case pullNever:
 			node.Images = append(node.Images, use.Image)
-		case preloadUnknown:
+		case pullPossible:
 			node.Truncated = true
 		}
 		if i < q.daemonImages {
@@ -246,10 +246,10 @@ func (q *nodesQuoting) addRow(i int, answer engine.Answer) {
 		n = min(n, q.podsWanting[image.Image])
 	}
 	row := PriceRow{Image: image.Image}
-	switch q.preloadOf(image.Pull) {
-	case preloadSure:
+	switch q.pullOf(image.Pull) {
+	case pullNever:
 		row.Warm, row.Why = n, WhyBornWith
-	case preloadNone:
+	case pullSure:
 		row.Cold = n
 	default:
 		row.Unknown, row.Why = n, WhyMaybeBorn
@@ -287,33 +287,24 @@ func (row *PriceRow) charge(perPull plan.Span, eachNode bool) {
 	}
 }
 
-// preload tells whether nodes of a pool have an image from the start.
-type preload int
-
-const (
-	preloadUnknown preload = iota
-	preloadSure
-	preloadNone
-)
-
-// preloadOf judges by the nodes that are present. If one of them lacks an image, no new node has
+// pullOf tells whether a new node pulls an image, by those that are present. If one lacks it, no new node has
 // it. If a young one has it and no container started from it, new nodes have it too. Nodes that are
 // replaced run the same images as the new ones. They pulled them, so in doubt new nodes lack them.
-func (q *nodesQuoting) preloadOf(pull Pull) preload {
-	known := preloadUnknown
+func (q *nodesQuoting) pullOf(pull Pull) pullChance {
+	known := pullPossible
 	if q.nodes.Replaced {
-		known = preloadNone
+		known = pullSure
 	}
 	for i := range q.nodes.Present {
 		n := q.fleet.nodes[q.nodes.Present[i].Name]
 		switch {
 		case n == nil || len(n.images) == 0 || !samePlatform(n.object.Labels, q.nodes.Node.Labels):
 		case pull.Always && n.alwaysCosts:
-			return preloadNone // the runtime asks the registry even if the image is there
+			return pullSure // the runtime asks the registry even if the image is there
 		case !n.has(pull.Image) && !n.truncated:
-			return preloadNone
+			return pullSure
 		case n.has(pull.Image) && n.started[pull.Image] == 0 && q.nodes.Now.Sub(n.object.CreationTimestamp.Time) < youngNode:
-			known = preloadSure
+			known = pullNever
 		}
 	}
 	return known

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -36,8 +35,8 @@ type NodeTemplate struct {
 
 // TemplateOfNode describes an existing node.
 func TemplateOfNode(n *corev1.Node) NodeTemplate {
-	t := NodeTemplate{Name: n.Name, Labels: n.Labels, Images: nodeImages(n), Truncated: len(n.Status.Images) >= ListedImages,
-		AlwaysCosts: strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, crioRuntime)}
+	t := NodeTemplate{Name: n.Name, Labels: n.Labels, Images: nodeImages(n), Truncated: mayHaveMoreImages(n),
+		AlwaysCosts: runsCRIO(n)}
 	for _, taint := range n.Spec.Taints {
 		if isStartupTaint(taint.Key) {
 			t.StartupTaints = append(t.StartupTaints, taint)
@@ -148,9 +147,9 @@ func engineNode(n *corev1.Node, egress string) engine.Node {
 		Zone:         n.Labels[corev1.LabelTopologyZone],
 		BootID:       n.Status.NodeInfo.BootID,
 		Images:       nodeImages(n),
-		Truncated:    len(n.Status.Images) >= ListedImages,
+		Truncated:    mayHaveMoreImages(n),
 		DiskPressure: hasCondition(n, corev1.NodeDiskPressure),
-		AlwaysCosts:  strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, crioRuntime),
+		AlwaysCosts:  runsCRIO(n),
 		Created:      n.CreationTimestamp.Time,
 	}
 }
