@@ -114,7 +114,7 @@ func (b *budget) specificity() int {
 // egress returns the egress group of a node. It is false if the budget does not cover the node.
 func (b *budget) egress(n *corev1.Node) (group string, ok bool) {
 	switch {
-	case b.nodes != nil && !b.nodes.Matches(labels.Set(n.Labels)):
+	case !matches(b.nodes, n.Labels):
 		return "", false
 	case b.perNode:
 		return perNodeGroup(n.Name), true
@@ -209,6 +209,8 @@ func selector(s *metav1.LabelSelector) (labels.Selector, error) {
 	}
 	return metav1.LabelSelectorAsSelector(s)
 }
+
+func matches(s labels.Selector, set labels.Set) bool { return s == nil || s.Matches(set) }
 
 // resumedAt returns when a person last resumed an object. Zero: nobody did, or the order does not
 // tell when.

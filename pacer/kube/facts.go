@@ -59,12 +59,7 @@ func (f *facts) podPolicy(p *corev1.Pod) *policy {
 }
 
 // groupPolicy returns the policy that applies to a group, or nil. All its pods have the same one.
-func (f *facts) groupPolicy(g *trackedGroup) *policy {
-	for _, p := range g.pods {
-		return f.podPolicy(p.object)
-	}
-	return nil
-}
+func (f *facts) groupPolicy(g *trackedGroup) *policy { return f.podPolicy(g.anyPod().object) }
 
 // nodePolicy returns the oldest policy that holds nodes, or nil.
 func (f *facts) nodePolicy() *policy {
@@ -82,11 +77,8 @@ func (f *facts) freeReason(p *corev1.Pod) core.Reason {
 	if ns.object == nil || OnlyPulls(p) {
 		return "" // the namespace was not seen yet, or nobody waits for the pod
 	}
-	if !ns.paced {
-		return core.NotOptedIn
-	}
 	policy := f.podPolicy(p)
-	if policy == nil {
+	if !ns.paced || policy == nil {
 		return core.NotOptedIn
 	}
 	if policy.spec.Mode != v1alpha1.Enforce {
@@ -174,15 +166,9 @@ func (f *facts) withSecrets(set *appsv1.DaemonSet) *appsv1.DaemonSet {
 		return set
 	}
 	for _, g := range f.byOwner[Owner{Kind: daemonKind, Namespace: set.Namespace, Name: set.Name}] {
-		for _, p := range g.pods {
-			secrets := p.object.Spec.ImagePullSecrets
-			if len(secrets) == 0 {
-				return set
-			}
-			complete := *set
-			complete.Spec.Template.Spec.ImagePullSecrets = secrets
-			return &complete
-		}
+		complete := *set
+		complete.Spec.Template.Spec.ImagePullSecrets = g.anyPod().object.Spec.ImagePullSecrets
+		return &complete
 	}
 	return set
 }

@@ -115,7 +115,7 @@ func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c constraints,
 	known := t.groups[id]
 	if known == nil {
 		g.ID, g.Pool = id, t.usePool(c)
-		known = &trackedGroup{owner: p.owner, set: p.set, announced: g, follow: g.Follow, pods: map[core.PodID]*trackedPod{},
+		known = &trackedGroup{owner: p.owner, set: p.set, announced: g, pods: map[core.PodID]*trackedPod{},
 			held: map[core.PodID]*trackedPod{}}
 		t.groups[id] = known
 		t.roomsDirty = true
@@ -194,7 +194,7 @@ func (t *groupTracker) updateGroups(owner Owner) {
 // currentGroup returns a group with everything that can change while it exists.
 func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next := g.announced
-	next.More, next.Back, next.Follow = 0, nil, g.follow
+	next.More, next.Back = 0, nil
 	w := t.knownWorkload(g.owner)
 	next.Paused, next.Resumed = w.paused, w.resumedAt
 	if r := t.sets[g.set]; r != nil {

@@ -42,11 +42,9 @@ func podPhase(p *corev1.Pod) engine.PodPhase {
 		return engine.PodPulled
 	case p.Spec.NodeName != "":
 		return engine.PodBound
-	case len(p.Spec.SchedulingGates) > 0:
-		// Somebody else holds it, for as long as they like. Its pulls must not block others
+	case Unschedulable(p), len(p.Spec.SchedulingGates) > 0:
+		// Somebody else may hold it, for as long as they like. Its pulls must not block others
 		// meanwhile.
-		return engine.PodUnschedulable
-	case Unschedulable(p):
 		return engine.PodUnschedulable
 	}
 	return engine.PodUnbound

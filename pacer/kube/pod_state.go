@@ -63,11 +63,18 @@ type trackedPod struct {
 // trackedGroup is pods that are alike for the engine.
 type trackedGroup struct {
 	announced engine.Group
-	follow    *engine.Follow // how its pods keep to nodes that have their image, by their own rules and the policy
 	owner     Owner
 	set       Owner
 	pods      map[core.PodID]*trackedPod
 	held      map[core.PodID]*trackedPod
+}
+
+// anyPod returns a pod of the group. All are alike for every rule, and a group without pods is gone.
+func (g *trackedGroup) anyPod() *trackedPod {
+	for _, p := range g.pods {
+		return p
+	}
+	return nil
 }
 
 // hasUnplaced reports whether a pod of the group has no node yet.
@@ -91,15 +98,11 @@ func (s *podState) namespace(name string) *trackedNamespace {
 // Known reports whether a pod exists and has not finished.
 func (s *podState) Known(id core.PodID) bool { return s.pods[id] != nil }
 
-// onePodPerGroup iterates over the groups, with one pod of each and its namespace. All pods of a
-// group are alike for every rule.
+// onePodPerGroup iterates over the groups, with one pod of each and its namespace.
 func (s *podState) onePodPerGroup(yield func(*trackedPod, *trackedNamespace) bool) {
 	for _, g := range s.groups {
-		for _, p := range g.pods {
-			if ns := s.namespace(p.object.Namespace); ns.object != nil && !yield(p, ns) {
-				return
-			}
-			break
+		if ns := s.namespace(g.announced.Namespace); ns.object != nil && !yield(g.anyPod(), ns) {
+			return
 		}
 	}
 }

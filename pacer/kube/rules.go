@@ -104,13 +104,9 @@ func newPolicy(p *v1alpha1.PacePolicy) (*policy, error) {
 // policyFor returns the oldest policy that selects the pod, or nil.
 func policyFor(policies []*policy, namespaceLabels, podLabels map[string]string) *policy {
 	for _, p := range policies {
-		if p.namespaces != nil && !p.namespaces.Matches(labels.Set(namespaceLabels)) {
-			continue
+		if matches(p.namespaces, namespaceLabels) && matches(p.pods, podLabels) {
+			return p
 		}
-		if p.pods != nil && !p.pods.Matches(labels.Set(podLabels)) {
-			continue
-		}
-		return p
 	}
 	return nil
 }
@@ -189,7 +185,7 @@ func (b *budget) covers(host string, spec *corev1.PodSpec, namespaceLabels map[s
 
 // selectsPod reports whether the budget is for the pod's namespace and ServiceAccount.
 func (b *budget) selectsPod(spec *corev1.PodSpec, namespaceLabels map[string]string) bool {
-	if b.namespaces != nil && !b.namespaces.Matches(labels.Set(namespaceLabels)) {
+	if !matches(b.namespaces, namespaceLabels) {
 		return false
 	}
 	return len(b.serviceAccounts) == 0 || slices.Contains(b.serviceAccounts, spec.ServiceAccountName)
