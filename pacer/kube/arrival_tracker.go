@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -90,8 +91,7 @@ func (t *arrivalTracker) updateArrival(now time.Time, n *trackedNode) {
 	} else {
 		next.Phase, next.ReleasedAt = engine.PodBound, a.releasedAt()
 	}
-	present := t.imagesOn(n)
-	t.putStandIn(&a.standIn, group, intake.Brings(next, group.Images, func(image core.Image) bool { return present[image] }))
+	t.putStandIn(&a.standIn, group, intake.Brings(next, group.Images, t.imagesOn(n).Has))
 	if text := n.object.Annotations[v1alpha1.AnnotationOverride]; text != "" && next.Phase == engine.PodGated {
 		if o, _ := v1alpha1.ParseOrder(text); a.order.add(o.Now) {
 			t.emit(engine.Event{Override: &engine.Override{Pod: next.ID, Now: o.Now}})
@@ -199,15 +199,10 @@ func (t *arrivalTracker) noteDaemonPod(now time.Time, p *trackedPod, running boo
 
 // imagesOn returns the images that a node has: those that it lists, and those that its DaemonSet
 // pods started from.
-func (t *arrivalTracker) imagesOn(n *trackedNode) map[core.Image]bool {
-	images := map[core.Image]bool{}
-	for _, image := range n.announced.Images {
-		images[image] = true
-	}
+func (t *arrivalTracker) imagesOn(n *trackedNode) sets.Set[core.Image] {
+	images := sets.New(n.announced.Images...)
 	for id := range n.daemonPods {
-		for _, image := range startedImages(t.pods[id].object) {
-			images[image] = true
-		}
+		images.Insert(startedImages(t.pods[id].object)...)
 	}
 	return images
 }

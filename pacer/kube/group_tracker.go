@@ -11,6 +11,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
@@ -172,14 +173,8 @@ func (t *groupTracker) holdEnd(p *trackedPod) time.Time {
 	if !w.deadlineFixed || !HasDeadline(job) {
 		return until
 	}
-	started := job.CreationTimestamp.Time
-	if job.Status.StartTime != nil {
-		started = job.Status.StartTime.Time
-	}
-	if half := started.Add(time.Duration(*job.Spec.ActiveDeadlineSeconds) * time.Second / 2); half.Before(until) {
-		return half
-	}
-	return until
+	started := cmp.Or(job.Status.StartTime, &job.CreationTimestamp)
+	return quota.NoLaterThan(until, started.Add(time.Duration(*job.Spec.ActiveDeadlineSeconds)*time.Second/2))
 }
 
 // updateGroups announces the groups of a workload that changed.

@@ -77,14 +77,10 @@ func NodeClaimKind() schema.GroupVersionKind {
 
 // claimSpec is what NodePools and NodeClaims say of their nodes in the same form.
 type claimSpec struct {
-	Requirements []struct {
-		Key      string   `json:"key"`
-		Operator string   `json:"operator"`
-		Values   []string `json:"values"`
-	} `json:"requirements"`
-	Taints        []corev1.Taint `json:"taints"`
-	StartupTaints []corev1.Taint `json:"startupTaints"`
-	ExpireAfter   string         `json:"expireAfter"`
+	Requirements  []corev1.NodeSelectorRequirement `json:"requirements"`
+	Taints        []corev1.Taint                   `json:"taints"`
+	StartupTaints []corev1.Taint                   `json:"startupTaints"`
+	ExpireAfter   string                           `json:"expireAfter"`
 }
 
 // NodePoolTemplate describes the nodes that a NodePool makes. It includes labels that can have one
@@ -131,7 +127,7 @@ func (s claimSpec) template(labels map[string]string) NodeTemplate {
 		Labels: map[string]string{corev1.LabelOSStable: "linux", corev1.LabelArchStable: "amd64"}}
 	t.Lasts, _ = time.ParseDuration(s.ExpireAfter) // zero for "Never"
 	for _, r := range s.Requirements {
-		if r.Operator == "In" && len(r.Values) == 1 {
+		if r.Operator == corev1.NodeSelectorOpIn && len(r.Values) == 1 {
 			t.Labels[r.Key] = r.Values[0]
 		}
 	}

@@ -257,9 +257,7 @@ func (q *quoting) decide(answer engine.Answer) {
 	}
 	q.quote.Verdict, q.quote.Reason = v1alpha1.QuoteHold, string(hold.Reason)
 	if expected := hold.Expected; !expected.IsZero() {
-		if latest := q.in.Now.Add(maxWait); expected.To.After(latest) {
-			expected.To = latest
-		}
+		expected.To = quota.NoLaterThan(expected.To, q.in.Now.Add(maxWait))
 		q.quote.Finish = *v1alpha1.ForecastOf(expected)
 	} else if hold.Reason == core.WaitingForBudget {
 		q.noteUnknown("when " + string(hold.Account) + " has more: its limit or window is not known")

@@ -3,7 +3,6 @@ package kube
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"strconv"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -163,9 +163,7 @@ func (s *workloadState) stepPod(c *intake.Claim[rollouts.Step], i int) *corev1.P
 	p := standInPod(c.Step, i)
 	p.CreationTimestamp, p.Spec = metav1.NewTime(c.Since), template.Spec
 	p.OwnerReferences = []metav1.OwnerReference{{APIVersion: appsv1.SchemeGroupVersion.String(), Kind: replicaSetKind, Name: setOfStep(c.Step).Name, Controller: new(true)}}
-	p.Labels = map[string]string{}
-	maps.Copy(p.Labels, template.Labels)
-	p.Labels[rollouts.PodHashLabel] = c.Step.Hash
+	p.Labels = labels.Merge(template.Labels, labels.Set{rollouts.PodHashLabel: c.Step.Hash})
 	p.Spec.ServiceAccountName = cmp.Or(p.Spec.ServiceAccountName, "default")
 	p.Spec.SchedulingGates = nil
 	if c.Held() {

@@ -81,7 +81,7 @@ type rolloutObject struct {
 	Spec struct {
 		Replicas  *int32                 `json:"replicas"`
 		Template  corev1.PodTemplateSpec `json:"template"`
-		RestartAt *metav1.Time           `json:"restartAt"`
+		RestartAt metav1.Time            `json:"restartAt"`
 		Strategy  struct {
 			Canary *struct {
 				Steps          []plan.CanaryStep `json:"steps"`
@@ -115,14 +115,12 @@ func ReadRollout(u *unstructured.Unstructured) (*Rollout, error) {
 	r := &Rollout{
 		Namespace: u.GetNamespace(), Name: u.GetName(), UID: u.GetUID(), Replicas: int(ptr.Deref(o.Spec.Replicas, 1)), Template: o.Spec.Template,
 		Hash: o.Status.CurrentPodHash, Stable: o.Status.StableRS, Index: int(ptr.Deref(o.Status.CurrentStepIndex, -1)), Aborted: o.Status.Abort, Full: o.Status.PromoteFull,
+		RestartAt:    o.Spec.RestartAt.Time,
 		blueGreen:    o.Spec.Strategy.BlueGreen != nil,
 		Inconclusive: o.Status.ControllerPause && len(o.Status.PauseConditions) > 0,
 	}
 	for _, c := range o.Status.PauseConditions {
 		r.Inconclusive = r.Inconclusive && c.Reason == "InconclusiveAnalysisRun"
-	}
-	if o.Spec.RestartAt != nil {
-		r.RestartAt = o.Spec.RestartAt.Time
 	}
 	if c := o.Spec.Strategy.Canary; c != nil {
 		r.canary.Steps, r.canary.Routed = c.Steps, c.TrafficRouting != nil
