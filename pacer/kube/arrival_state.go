@@ -21,7 +21,7 @@ type arrivalState struct {
 	bundles       map[core.GroupID]*trackedBundle // new nodes, grouped by what they pull for themselves
 	daemonSets    map[string]*appsv1.DaemonSet    // by namespace/name
 	nodePools     map[string]NodeTemplate         // Karpenter's NodePools, by name
-	claims        map[string]*trackedClaim        // Karpenter's NodeClaims that have no node yet, by name
+	claims        map[core.NodeID]*trackedClaim   // Karpenter's NodeClaims that have no node yet, by claimNode
 	nodesHoldable bool                            // the API server lets us hold nodes
 
 	preloaded  map[string][]core.Image // the images that nodes of a NodePool have from the start

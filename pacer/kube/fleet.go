@@ -31,8 +31,6 @@ const maxNames = 1 << 16
 type fleetNode struct {
 	object        *corev1.Node // nil: only pods of it were seen yet
 	images        []core.Image // those that it lists, sorted
-	truncated     bool         // it may have more images than it lists
-	alwaysCosts   bool         // its runtime sends a GET even for images that it has
 	checksSecrets bool         // its kubelet checks a pull secret that was not used for the image before
 	started       map[core.Image]int
 	podsTake      engine.Spare // the requests of its pods
@@ -77,9 +75,7 @@ func (f *Fleet) Node(n *corev1.Node) {
 		slices.Sort(known.images)
 	}
 	known.object = n
-	known.truncated = mayHaveMoreImages(n)
 	known.checksSecrets = checksSecrets.MatchString(n.Status.NodeInfo.KubeletVersion)
-	known.alwaysCosts = runsCRIO(n)
 }
 
 // normalImage returns the image that a reference means, or nothing.
@@ -218,7 +214,7 @@ func (f *Fleet) Places(spec *corev1.PodSpec) []Place {
 	for _, n := range f.fittingNodes(spec) {
 		left := addSpare(capacity(n.object.Status.Allocatable), n.podsTake, -1)
 		out = append(out, Place{
-			Node: n.object.Name, Hostname: n.object.Labels[corev1.LabelHostname], Unsure: n.truncated,
+			Node: n.object.Name, Hostname: n.object.Labels[corev1.LabelHostname], Unsure: mayHaveMoreImages(n.object),
 			Has:   !slices.ContainsFunc(pulls, func(p Pull) bool { return !n.has(p.Image) }),
 			Takes: left.Takes(size), Barred: isBarred(n.object, left),
 		})
@@ -264,11 +260,11 @@ const (
 // KubeletEnsureSecretPulledImages, pkg/kubelet/images/pullmanager.
 func (n *fleetNode) pullOf(image Pull, secret bool) pullChance {
 	switch present := n.has(image.Image); {
-	case !present && n.truncated:
+	case !present && mayHaveMoreImages(n.object):
 		return pullPossible
-	case !present, image.Always && n.alwaysCosts:
+	case !present, image.Always && runsCRIO(n.object):
 		return pullSure
-	case secret && n.alwaysCosts && n.checksSecrets:
+	case secret && runsCRIO(n.object) && n.checksSecrets:
 		return pullForSecret
 	}
 	return pullNever

@@ -47,9 +47,9 @@ func (t *nodeTracker) Node(now time.Time, n *corev1.Node) []engine.Event {
 	t.seenAt = now
 	t.notePreloaded(now, known, last)
 	t.updateArrival(now, known)
-	for name, c := range inOrder(t.claims) {
+	for claim, c := range inOrder(t.claims) {
 		if c.isFor(n) { // the node stands for itself now
-			t.removeClaim(name)
+			t.removeClaim(claim)
 		}
 	}
 	return t.takeEvents()
@@ -109,8 +109,8 @@ func (t *nodeTracker) DaemonSetGone(now time.Time, namespace, name string) []eng
 func (t *nodeTracker) updateNewNodes(now time.Time) {
 	t.roomsDirty, t.nodesDirty = true, true
 	t.updateArrivals(now)
-	for name := range inOrder(t.claims) {
-		t.updateClaim(name)
+	for id := range inOrder(t.claims) {
+		t.updateClaim(id)
 	}
 	t.updateAllGrowth()
 }
@@ -176,36 +176,36 @@ func (t *nodeTracker) learnPreloaded() {
 // NodeClaim takes in a NodeClaim. Until its node exists, the claim counts as demand.
 func (t *nodeTracker) NodeClaim(now time.Time, u *unstructured.Unstructured) []engine.Event {
 	t.seenAt = now
-	name := u.GetName()
+	id := claimNode(u.GetName())
 	template, err := NodeClaimTemplate(u)
 	if err != nil || u.GetDeletionTimestamp() != nil {
-		t.removeClaim(name)
+		t.removeClaim(id)
 		return t.takeEvents()
 	}
-	if known := t.claims[name]; known != nil && known.object.GetUID() != u.GetUID() {
-		t.removeClaim(name)
+	if known := t.claims[id]; known != nil && known.object.GetUID() != u.GetUID() {
+		t.removeClaim(id)
 	}
-	c := keep(t.claims, name, trackedClaim{})
+	c := keep(t.claims, id, trackedClaim{})
 	c.object, c.template, c.capacity = u, template, claimCapacity(u)
 	c.provider, _, _ = unstructured.NestedString(u.Object, "status", "providerID") // empty if it is no text
-	t.updateClaim(name)
+	t.updateClaim(id)
 	return t.takeEvents()
 }
 
 // NodeClaimGone takes in the end of a NodeClaim.
 func (t *nodeTracker) NodeClaimGone(name string) []engine.Event {
-	t.removeClaim(name)
+	t.removeClaim(claimNode(name))
 	return t.takeEvents()
 }
 
 // updateClaim brings what the engine knows of a coming node up to date. Its pulls are demand from
 // now on, whether it will be held or not. Somebody released the pods that it comes for, and that
 // paid for its pulls too. So it can be released as it arrives.
-func (t *nodeTracker) updateClaim(name string) {
-	c, id := t.claims[name], claimNode(name)
+func (t *nodeTracker) updateClaim(id core.NodeID) {
+	c := t.claims[id]
 	for _, n := range t.nodes {
 		if c.isFor(n.object) {
-			t.removeClaim(name)
+			t.removeClaim(id)
 			return
 		}
 	}
@@ -226,16 +226,16 @@ func (t *nodeTracker) updateClaim(name string) {
 }
 
 // removeClaim forgets a NodeClaim and the node that it stood for.
-func (t *nodeTracker) removeClaim(name string) {
-	c := t.claims[name]
+func (t *nodeTracker) removeClaim(id core.NodeID) {
+	c := t.claims[id]
 	if c == nil {
 		return
 	}
 	t.removeStandIn(&c.standIn)
-	delete(t.claims, name)
+	delete(t.claims, id)
 	if c.future != nil {
-		t.refitPools(claimNode(name), nil)
-		t.emit(engine.Event{NodeGone: claimNode(name)})
+		t.refitPools(id, nil)
+		t.emit(engine.Event{NodeGone: id})
 		t.roomsDirty = true
 	}
 }

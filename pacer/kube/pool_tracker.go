@@ -3,7 +3,6 @@ package kube
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,9 +46,9 @@ func (t *poolTracker) usePool(c constraints) core.PoolID {
 				p.nodes[nodeID] = true
 			}
 		}
-		for name, claim := range t.claims {
+		for nodeID, claim := range t.claims {
 			if c.fits(claim.future) {
-				p.nodes[claimNode(name)] = true
+				p.nodes[nodeID] = true
 			}
 		}
 		p.growth = t.growthFor(p)
@@ -191,8 +190,7 @@ func (t *poolTracker) spareOn(id core.NodeID) engine.Spare {
 		}
 		return left
 	}
-	_, claim, _ := strings.Cut(string(id), "claim/") // no real node has a slash in its name
-	if c := t.claims[claim]; c != nil {
+	if c := t.claims[id]; c != nil {
 		return addSpare(c.capacity, c.daemonsTake, -1)
 	}
 	return engine.Spare{}

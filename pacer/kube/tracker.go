@@ -53,7 +53,7 @@ func NewTracker() *Tracker {
 		},
 		arrivalState: arrivalState{
 			arrivals: map[core.NodeID]*arrival{}, bundles: map[core.GroupID]*trackedBundle{}, daemonSets: map[string]*appsv1.DaemonSet{},
-			nodePools: map[string]NodeTemplate{}, claims: map[string]*trackedClaim{}, preloaded: map[string][]core.Image{},
+			nodePools: map[string]NodeTemplate{}, claims: map[core.NodeID]*trackedClaim{}, preloaded: map[string][]core.Image{},
 		},
 		podState: podState{
 			namespaces: map[string]*trackedNamespace{}, pods: map[core.PodID]*trackedPod{}, groups: map[core.GroupID]*trackedGroup{},
