@@ -186,7 +186,7 @@ func (f *workloadFacts) QuietSteps(now time.Time, after time.Duration) []rollout
 }
 
 // ToAbort reports whether a Rollout must be aborted if an image of this revision is bad: the
-// setRevision is not stable yet, and a policy in mode Enforce says so.
+// revision is not stable yet, and a policy in mode Enforce says so.
 func (f *workloadFacts) ToAbort(owner Owner, revision string) bool {
 	r := f.rollouts[owner]
 	if r == nil || r.Hash != revision || r.Stable == "" {
