@@ -62,6 +62,9 @@ func (p Played) Verdict() error {
 	if p.Alone.Refused > 0 && p.Faster() < Promised {
 		errs = append(errs, fmt.Errorf("with Pace all pods were ready %.1f times as fast, want %d at least", p.Faster(), Promised))
 	}
+	if share := p.Paced.share(); share > max(0.5, p.Alone.share()) {
+		errs = append(errs, fmt.Errorf("with Pace one node had %s of a service, want half at most", percent(share)))
+	}
 	return errors.Join(errs...)
 }
 
