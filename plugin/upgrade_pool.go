@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
@@ -105,9 +106,9 @@ func (u *poolUpgrade) howToGoOn() string {
 // changes nothing if one of them could not be drained.
 func (u *poolUpgrade) begin(ctx context.Context) error {
 	u.adopt(u.pool.Nodes)
-	for i := range u.pool.Nodes {
-		if created := u.pool.Nodes[i].CreationTimestamp.Time; (u.again || u.until.IsZero()) && created.After(u.until) {
-			u.until = created
+	if u.again || u.until.IsZero() {
+		for i := range u.pool.Nodes {
+			u.until = quota.Later(u.until, u.pool.Nodes[i].CreationTimestamp.Time)
 		}
 	}
 	var errs []error

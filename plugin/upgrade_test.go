@@ -265,6 +265,15 @@ func TestUpgradeGoesOn(t *testing.T) {
 	})
 }
 
+// The nodes of a pool are of different ages, and the first by name need not be the youngest.
+func TestUpgradeReplacesNodesOfAnyAge(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, machine("a", now.Add(-3*time.Hour)), machine("b", now.Add(-time.Hour)), machine("c", now.Add(-2*time.Hour)))
+		w.expect(w.run("upgrade", "nodepool/general"), ExitOK, "state=done nodes=3 left=0")
+	})
+}
+
 // Two people start the same upgrade. Each pod moves once, and both learn that it is done.
 func TestTwoMayUpgradeAtOnce(t *testing.T) {
 	t.Parallel()
