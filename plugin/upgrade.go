@@ -85,7 +85,7 @@ func (o *upgradeOptions) run(ctx context.Context, c *cluster.Cluster) error {
 		return fmt.Errorf("the nodes of this pool are replaced by Karpenter: `%s cost upgrade nodepool/%s` says how Pace slows it down; nothing was changed", o.s.env.program(), o.name)
 	}
 	controller, err := cluster.ControllerOf(ctx, c.Client)
-	u := &poolUpgrade{upgradeOptions: o, cluster: c, pool: pool, draining: map[string]bool{}, refused: map[string]error{}, drained: make(chan drained, len(pool.Nodes))}
+	u := &poolUpgrade{upgradeOptions: o, cluster: c, pool: pool, draining: map[string]chan error{}, refused: map[string]error{}}
 	if o.cancel {
 		return cmp.Or(err, u.giveUp(ctx))
 	}

@@ -35,19 +35,12 @@ type poolUpgrade struct {
 	until   time.Time // nodes that were created until then are replaced
 
 	drains   sync.WaitGroup
-	drained  chan drained
-	draining map[string]bool
-	refused  map[string]error // why a node could not be drained; nil if it could
+	draining map[string]chan error // by node; each gets the result when its drain ends
+	refused  map[string]error      // why a node could not be drained; nil if it could
 
 	shown view.NodesUpgrade
 	more  int    // how many new nodes the limits pay for now, at least one
 	stuck string // why nothing goes on without more nodes
-}
-
-// drained is a node that is empty, or the reason why not.
-type drained struct {
-	node string
-	err  error
 }
 
 // upgradeInterval is the time between two looks at the cluster. Each lists all pods.
@@ -126,15 +119,14 @@ func (u *poolUpgrade) begin(ctx context.Context) error {
 // adopt takes over what the nodes say of the upgrade. If two people began it at the same moment, the later one counts.
 func (u *poolUpgrade) adopt(nodes []corev1.Node) {
 	for i := range nodes {
-		if until := gate.ReplacedUntil(&nodes[i]); u.pool.Has(&nodes[i]) && until.After(u.until) {
-			u.until = until
+		if u.pool.Has(&nodes[i]) {
+			u.until = quota.Later(u.until, gate.ReplacedUntil(&nodes[i]))
 		}
 	}
 }
 
 // step looks at the cluster and does what is next.
 func (u *poolUpgrade) step(ctx context.Context) error {
-	u.noteDrained()
 	now, err := u.read(ctx)
 	if err != nil {
 		return err
@@ -156,19 +148,24 @@ func (u *poolUpgrade) step(ctx context.Context) error {
 	return u.show(steps)
 }
 
-// noteDrained takes in the nodes whose drain has ended.
-func (u *poolUpgrade) noteDrained() {
-	for len(u.drained) > 0 {
-		d := <-u.drained
-		delete(u.draining, d.node)
-		u.refused[d.node] = d.err
+// stillDraining takes in the drains that have ended, and returns the nodes of the others.
+func (u *poolUpgrade) stillDraining() map[string]bool {
+	nodes := map[string]bool{}
+	for node, ended := range u.draining {
+		select {
+		case u.refused[node] = <-ended:
+			delete(u.draining, node)
+		default:
+			nodes[node] = true
+		}
 	}
+	return nodes
 }
 
 // read reads the cluster, and marks nodes of the pool that have no mark yet.
 func (u *poolUpgrade) read(ctx context.Context) (upgrade.Cluster, error) {
 	c := u.cluster.Client
-	now := upgrade.Cluster{Now: u.s.env.Now(), Draining: u.draining, Pool: u.pool.Has}
+	now := upgrade.Cluster{Now: u.s.env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has}
 	var noNodes, noPods, noBudgets, noPrePulls error
 	now.Nodes, noNodes = cluster.List[corev1.Node](ctx, c, "nodes", &corev1.NodeList{}, nil)
 	now.Pods, noPods = cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
@@ -249,18 +246,11 @@ func (u *poolUpgrade) carryOut(ctx context.Context, step *upgrade.Step) error {
 			return fmt.Errorf("having images brought to a new node: %w", err)
 		}
 	}
-	if !step.Drain {
-		return nil
+	if step.Drain {
+		ended := make(chan error, 1)
+		u.draining[step.Name] = ended
+		u.drains.Go(func() { ended <- u.cluster.Drain(ctx, step.Name, u.drain) })
 	}
-	name := step.Name
-	u.draining[name] = true
-	u.drains.Go(func() {
-		err := u.cluster.Drain(ctx, name, u.drain)
-		select {
-		case u.drained <- drained{name, err}:
-		case <-ctx.Done():
-		}
-	})
 	return nil
 }
 

@@ -65,25 +65,23 @@ func Next(c Cluster) []Step {
 	for _, pod := range r.moving[""] {
 		r.placer.place(pod, nil) // it takes its room first
 	}
-	var old []*corev1.Node
+	steps := []Step{}
 	for i := range c.Nodes {
-		if gate.IsOld(&c.Nodes[i]) && c.Pool(&c.Nodes[i]) {
-			old = append(old, &c.Nodes[i])
+		if node := &c.Nodes[i]; gate.IsOld(node) && c.Pool(node) {
+			steps = append(steps, Step{OldNode: view.OldNode{Name: node.Name}, Node: node})
 		}
 	}
-	slices.SortFunc(old, func(a, b *corev1.Node) int { return cmp.Compare(a.Name, b.Name) })
-	steps := make([]Step, len(old))
-	for i, node := range old {
-		steps[i].Name, steps[i].Node = node.Name, node
-		r.goOn(node, &steps[i])
+	slices.SortFunc(steps, func(a, b Step) int { return cmp.Compare(a.Name, b.Name) })
+	for i := range steps {
+		r.goOn(&steps[i])
 	}
-	for i, node := range old {
+	for i := range steps {
 		if steps[i].State == "" {
-			r.begin(node, &steps[i])
+			r.begin(&steps[i])
 		}
 	}
-	for i, node := range old { // once pods move, they must not go to old nodes
-		steps[i].Cordon = r.started > 0 || len(r.draining) > 0 || len(r.moving[node.Name]) == 0
+	for i := range steps { // once pods move, they must not go to old nodes
+		steps[i].Cordon = r.started > 0 || len(r.draining) > 0 || len(r.moving[steps[i].Name]) == 0
 	}
 	return steps
 }
@@ -101,17 +99,17 @@ type round struct {
 }
 
 // goOn decides about a node that is empty or drained already, or whose images are on their way.
-func (r *round) goOn(node *corev1.Node, step *Step) {
-	pods, prePulls := r.moving[node.Name], PrePullsFor(node, r.PrePulls)
+func (r *round) goOn(step *Step) {
+	pods, prePulls := r.moving[step.Name], PrePullsFor(step.Node, r.PrePulls)
 	switch {
-	case len(pods) == 0 && !node.Spec.Unschedulable:
+	case len(pods) == 0 && !step.Node.Spec.Unschedulable:
 		step.State = view.NodeDraining
 	case len(pods) == 0:
 		step.State, step.Drop = view.NodeEmpty, prePulls
-		if slices.ContainsFunc(r.Pods, func(p corev1.Pod) bool { return p.Spec.NodeName == node.Name && kube.Moves(&p) }) {
+		if slices.ContainsFunc(r.Pods, func(p corev1.Pod) bool { return p.Spec.NodeName == step.Name && kube.Moves(&p) }) {
 			step.State, step.Why = view.NodeDraining, "its last pods end"
 		}
-	case r.draining[node.Name]:
+	case r.draining[step.Name]:
 		step.State, step.Why = view.NodeDraining, r.blockedBy(pods)
 		r.placer.placeAll(pods, targets(prePulls))
 	case len(prePulls) == 0:
@@ -119,13 +117,13 @@ func (r *round) goOn(node *corev1.Node, step *Step) {
 		step.Drop = prePulls
 	default:
 		r.placer.placeAll(pods, targets(prePulls))
-		r.awaitImages(node, prePulls, step)
+		r.awaitImages(prePulls, step)
 	}
 }
 
 // awaitImages drains a node once the images of its pods are on new nodes. If a registry does not have one of them any
 // more, the pod would not start there, so the node stays.
-func (r *round) awaitImages(node *corev1.Node, prePulls []*v1alpha1.PrePull, step *Step) {
+func (r *round) awaitImages(prePulls []*v1alpha1.PrePull, step *Step) {
 	for _, prePull := range prePulls {
 		for _, f := range prePull.Status.Failures {
 			if (feedback.Failure{Class: feedback.Class(f.Class)}).OfWorkload() {
@@ -139,23 +137,23 @@ func (r *round) awaitImages(node *corev1.Node, prePulls []*v1alpha1.PrePull, ste
 		step.State, step.Why = view.NodeBringing, imagesFirst
 		return
 	}
-	r.drain(node, step)
+	r.drain(step)
 }
 
 // drain drains a node, unless a service would lose pods of two nodes at a time and has no budget for that. Pods that run
 // to an end may do so: a Job counts an eviction as a failure, and a step of a pipeline fails.
-func (r *round) drain(node *corev1.Node, step *Step) {
-	for _, pod := range r.moving[node.Name] {
+func (r *round) drain(step *Step) {
+	for _, pod := range r.moving[step.Name] {
 		if policy := pod.Spec.RestartPolicy; policy == corev1.RestartPolicyNever || policy == corev1.RestartPolicyOnFailure {
 			step.State, step.Why = view.NodeWaiting, fmt.Sprintf("pod %s/%s runs to its end first. Delete it if you cannot wait", pod.Namespace, pod.Name)
 			return
 		}
 	}
-	if owner := r.unprotected(node.Name); owner != "" {
+	if owner := r.unprotected(step.Name); owner != "" {
 		step.State, step.Why = view.NodeWaiting, owner+" has no PodDisruptionBudget, so it loses one node at a time"
 		return
 	}
-	r.draining[node.Name] = true
+	r.draining[step.Name] = true
 	step.State, step.Drain = view.NodeDraining, true
 }
 
@@ -164,14 +162,14 @@ const groupSize = 20
 
 // begin decides about a node that still serves. Nodes begin in groups, as many at a time as the limits pay for. The others
 // have no reason to wait but that.
-func (r *round) begin(node *corev1.Node, step *Step) {
+func (r *round) begin(step *Step) {
 	step.State = view.NodeWaiting
 	if r.bringing || r.full {
 		return
 	}
-	missing, homeless := r.placer.placeAll(r.moving[node.Name], nil)
+	missing, homeless := r.placer.placeAll(r.moving[step.Name], nil)
 	if homeless == nil && len(missing) == 0 {
-		r.drain(node, step)
+		r.drain(step)
 		return
 	}
 	affordable, wait := r.Affordable()
@@ -181,10 +179,10 @@ func (r *round) begin(node *corev1.Node, step *Step) {
 	case homeless == nil:
 		r.started++
 		step.State, step.Why = view.NodeBringing, imagesFirst
-		step.Bring = prePullsOf(node, missing)
+		step.Bring = prePullsOf(step.Node, missing)
 	case r.Autoscaler && r.started == 0 && len(r.moving[""]) == 0: // it adds a node once pods wait for one
 		r.full = true
-		r.drain(node, step)
+		r.drain(step)
 	default:
 		step.NoRoom = true
 		step.Why = fmt.Sprintf("no new node has room for pod %s/%s", homeless.Namespace, homeless.Name)
