@@ -240,16 +240,12 @@ func (e *explainer) addAccounts(ctx context.Context, obj client.Object) error {
 }
 
 // accountsFor returns the accounts that pulls of an object count for. If it names no image, as a node, that is all of them.
-func accountsFor(ctx context.Context, c client.Reader, obj client.Object) (rows []view.Budget, err error) {
+func accountsFor(ctx context.Context, c client.Reader, obj client.Object) ([]view.Budget, error) {
 	pods := cmp.Or(kube.PodsIn(obj), &corev1.PodSpec{})
 	registries := view.Each(kube.Pulls(pods), func(pull kube.Pull) string { return pull.Host })
 	budgets, err := cluster.Budgets(ctx, c)
-	for _, b := range budgets {
-		if len(registries) == 0 || kube.Covers(b, registries...) {
-			rows = append(rows, cluster.BudgetRows(&b)...)
-		}
-	}
-	return rows, err
+	counts := func(b v1alpha1.PullBudget) bool { return len(registries) == 0 || kube.Covers(b, registries...) }
+	return cluster.Rows(view.Where(budgets, counts)), err
 }
 
 // addHistory adds the last 10 Events that Pace wrote about the object, the oldest first. Events of others may say why a

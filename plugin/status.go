@@ -120,10 +120,7 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	model.Held = append([]view.HeldGroup{}, cluster.Groups(pods)...)
 	model.Held = append(model.Held, view.Each(jobs, func(j batchv1.Job) view.HeldGroup { return cluster.JobGroup(&j) })...)
 	model.Held = append(model.Held, steps...)
-	model.Namespaces, model.HeldNodes, model.Accounts = append([]string{}, model.Namespaces...), append([]view.HeldNode{}, model.HeldNodes...), []view.Budget{}
-	for i := range budgets {
-		model.Accounts = append(model.Accounts, cluster.BudgetRows(&budgets[i])...)
-	}
+	model.Namespaces, model.HeldNodes, model.Accounts = append([]string{}, model.Namespaces...), append([]view.HeldNode{}, model.HeldNodes...), cluster.Rows(budgets)
 	model.AtRisk, model.Crowded = workloadsAtRisk(budgets), crowdedWorkloads(budgets)
 	for i := range policies {
 		addPolicy(&model, &policies[i])

@@ -39,16 +39,16 @@ type Cluster struct {
 // capture collects what the file will say about a cluster.
 type capture struct {
 	Cluster
-	names            Names
-	rules            *kube.Rules
-	pools            []*pool // pools of the nodes that ordinary pods may use
-	nodes            map[string]*pool
-	unusableNodes    int // how many nodes have taints or are cordoned
-	nodesWithAddress int // how many nodes have a public address of their own
-	images           map[core.Image]*image
-	workloads        map[kube.Owner]*workload
-	pending          int
-	timeline         []string // entries; without any it is empty, to be edited
+	names         Names
+	rules         *kube.Rules
+	pools         []*pool // pools of the nodes that ordinary pods may use
+	nodes         map[string]*pool
+	unusableNodes int            // how many nodes have taints or are cordoned
+	addresses     map[string]int // how many public addresses each egress has, by its name in the file
+	images        map[core.Image]*image
+	workloads     map[kube.Owner]*workload
+	pending       int
+	timeline      []string // entries; without any it is empty, to be edited
 }
 
 type image struct {
@@ -57,7 +57,7 @@ type image struct {
 }
 
 func newCapture(c Cluster, names Names) *capture {
-	s := &capture{Cluster: c, names: names, nodes: map[string]*pool{}, images: map[core.Image]*image{}, workloads: map[kube.Owner]*workload{}}
+	s := &capture{Cluster: c, names: names, nodes: map[string]*pool{}, addresses: map[string]int{}, images: map[core.Image]*image{}, workloads: map[kube.Owner]*workload{}}
 	// Invalid budgets and policies are skipped, as the controller does.
 	s.rules, _ = kube.NewRules(c.Budgets, c.Policies)
 	s.readNodes()

@@ -28,14 +28,13 @@ type poolKey struct {
 // pool is a group of similar nodes.
 type pool struct {
 	poolKey
-	name         string
-	egressName   string // how the file calls its egress
-	ownAddresses bool   // each node has a public address of its own
-	nodes        []*corev1.Node
-	zones        sets.Set[string]
-	pods         map[string]int // how many pods of workloads each node runs
-	fullestNode  int            // how many the fullest node runs
-	daemons      map[kube.Owner][]*corev1.Pod
+	name        string
+	egressName  string // how the file calls its egress
+	nodes       []*corev1.Node
+	zones       sets.Set[string]
+	pods        map[string]int // how many pods of workloads each node runs
+	fullestNode int            // how many the fullest node runs
+	daemons     map[kube.Owner][]*corev1.Pod
 }
 
 func (s *capture) readNodes() {
@@ -51,10 +50,11 @@ func (s *capture) readNodes() {
 		switch {
 		case ownAddress:
 			egress, egressName = "node", "node"
-			s.nodesWithAddress++
+			s.addresses[egressName]++
 		case egress != "":
 			egressName = s.names.called("egress", egress)
 		}
+		s.addresses[egressName] = max(s.addresses[egressName], 1) // the others share one
 		_, label, _ := strings.Cut(cluster.PoolOfNode(n), "=")
 		key := poolKey{
 			label: label, machine: n.Labels[corev1.LabelInstanceTypeStable], egress: egress,
@@ -62,7 +62,7 @@ func (s *capture) readNodes() {
 		}
 		p := byKey[key]
 		if p == nil {
-			p = &pool{poolKey: key, egressName: egressName, ownAddresses: ownAddress, zones: sets.New[string](), pods: map[string]int{}, daemons: map[kube.Owner][]*corev1.Pod{}}
+			p = &pool{poolKey: key, egressName: egressName, zones: sets.New[string](), pods: map[string]int{}, daemons: map[kube.Owner][]*corev1.Pod{}}
 			byKey[key] = p
 			s.pools = append(s.pools, p)
 		}

@@ -58,17 +58,11 @@ func (s *capture) write(name string) []byte {
 		if len(budgets) > 1 {
 			p.linef("    # %d PullBudgets are for this host; the first is shown. Do pods pull on different accounts?", len(budgets))
 		}
-		p.limiter(budgets[0])
+		p.limiter(&budgets[0])
 	}
 	p.linef("  egress:                    # How much bandwidth, and who else pulls behind the same addresses?")
-	ips := map[string]int{}
-	for _, pool := range s.pools {
-		if ips[pool.egressName] = 1; pool.ownAddresses {
-			ips[pool.egressName] = s.nodesWithAddress
-		}
-	}
-	for _, exit := range slices.Sorted(maps.Keys(ips)) {
-		p.linef("  - {name: %s, ips: %d}", quote(exit), ips[exit])
+	for _, exit := range slices.Sorted(maps.Keys(s.addresses)) {
+		p.linef("  - {name: %s, ips: %d}", quote(exit), s.addresses[exit])
 	}
 	s.writePools(p)
 	p.linef("  images:                    # Nodes tell sizes but no layers: each image is one layer of its own here. Several platforms are assumed.")
@@ -145,18 +139,13 @@ func (n Names) hash(kind, name string) string {
 }
 
 // budgetsOf returns the valid PullBudgets of a registry, those for all pods first.
-func (s *capture) budgetsOf(host string) []*v1alpha1.PullBudget {
-	var forAllPods, forSomePods []*v1alpha1.PullBudget
-	for i := range s.Budgets {
-		switch b := &s.Budgets[i]; {
-		case kube.Host(b.Spec.Registry) != host || len(b.Spec.Validate()) > 0:
-		case b.Spec.Match == nil:
-			forAllPods = append(forAllPods, b)
-		default:
-			forSomePods = append(forSomePods, b)
-		}
-	}
-	return append(forAllPods, forSomePods...)
+func (s *capture) budgetsOf(host string) []v1alpha1.PullBudget {
+	valid := view.Where(s.Budgets, func(b v1alpha1.PullBudget) bool {
+		return kube.Host(b.Spec.Registry) == host && len(b.Spec.Validate()) == 0
+	})
+	forAllPods := func(b v1alpha1.PullBudget) bool { return b.Spec.Match == nil }
+	first := view.Where(valid, forAllPods)
+	return append(first, slices.DeleteFunc(valid, forAllPods)...)
 }
 
 // limiter writes the limit that a budget declares, or else the one that the controller read.

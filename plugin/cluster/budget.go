@@ -26,6 +26,15 @@ func Budgets(ctx context.Context, c client.Reader) ([]v1alpha1.PullBudget, error
 	return list, err
 }
 
+// Rows returns the rows of all budgets. The result is never nil, so JSON prints [] and not null.
+func Rows(budgets []v1alpha1.PullBudget) []view.Budget {
+	rows := []view.Budget{}
+	for i := range budgets {
+		rows = append(rows, BudgetRows(&budgets[i])...)
+	}
+	return rows
+}
+
 // BudgetRows returns one row for each account of a budget, or one if nothing was read yet.
 func BudgetRows(b *v1alpha1.PullBudget) []view.Budget {
 	accounts := b.Status.Accounts
@@ -135,10 +144,7 @@ func RefillEvery(budgets []v1alpha1.PullBudget) time.Duration {
 
 // LeastFree returns what the scarcest account has free for a rollout. It returns 0 if nothing is known.
 func LeastFree(budgets []v1alpha1.PullBudget) int64 {
-	var all view.Cost
-	for _, b := range budgets {
-		all.Accounts = append(all.Accounts, view.Each(BudgetRows(&b), Account)...)
-	}
+	all := view.Cost{Accounts: view.Each(Rows(budgets), Account)}
 	return max(ptr.Deref(all.Least(), 0), 0)
 }
 
