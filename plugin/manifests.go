@@ -131,7 +131,7 @@ func (m *manifestReader) addFile(file, text string) {
 		from = next[0]
 	}
 	if n := len(m.skipped); n > 0 {
-		m.s.notef("%s: %s skipped: no container with an image in there", file, view.Few(m.skipped, 10)+[]string{" is", " are"}[min(n-1, 1)])
+		m.s.notef("%s: %s skipped: no container with an image in there", file, view.Few(m.skipped, 10)+view.ByCount(n, " is", " are"))
 	}
 }
 

@@ -34,6 +34,10 @@ func (p PrePull) Same(next PrePull) bool {
 	return p.State == next.State && counts(p) == counts(next)
 }
 
+func (p PrePull) allHave() string {
+	return ByCount(p.Nodes, "The node has", fmt.Sprintf("All %d nodes have", p.Nodes))
+}
+
 // PrePullPlan says before a pre-pull begins what it costs and when it will be done.
 func PrePullPlan(w io.Writer, m PrePull, st Style) error {
 	p := page{style: st}
@@ -45,9 +49,9 @@ func PrePullPlan(w io.Writer, m PrePull, st Style) error {
 	case m.Nodes == 0:
 		p.line("Nobody knows yet which nodes lack the images.")
 	case lack == 0:
-		p.line("All %s have the images. A release of them starts at once.", Noun(m.Nodes, "node"))
+		p.line("%s the images. A release of them starts at once.", m.allHave())
 	default:
-		p.line("%d of %s lack the images. Bringing them there takes %s that nobody else waits for.", lack, Noun(m.Nodes, "node"), unitsText(m.Needs))
+		p.line("%d of %s %s the images. Bringing them there takes %s that nobody else waits for.", lack, Noun(m.Nodes, "node"), ByCount(m.Nodes, "lacks", "lack"), unitsText(m.Needs))
 		p.line("%s", when(m.Expected.IsZero(), "They pull now.")+when(!m.Expected.IsZero(), "The last node has them "+st.expected(m.Expected)+"."))
 	}
 	if lack > 0 {
@@ -67,11 +71,11 @@ func PrePullPage(w io.Writer, m PrePull, st Style) error {
 func (p PrePull) summary(st Style) string {
 	switch {
 	case p.State == Done:
-		return fmt.Sprintf("All %s have the images, after %s. A release of them starts at once.", Noun(p.Nodes, "node"), duration(p.At.Sub(p.Started)))
+		return fmt.Sprintf("%s the images, after %s. A release of them starts at once.", p.allHave(), duration(p.At.Sub(p.Started)))
 	case p.State == Failed || p.Nodes == 0:
 		return p.Message
 	}
-	text := fmt.Sprintf("%d of %s have the images, %d pull, %d wait.", p.Ready, Noun(p.Nodes, "node"), p.Pulling, p.Waiting)
+	text := fmt.Sprintf("%d of %s %s the images, %d pull, %d wait.", p.Ready, Noun(p.Nodes, "node"), ByCount(p.Nodes, "has", "have"), p.Pulling, p.Waiting)
 	return text + when(!p.Expected.IsZero(), " The last has them "+st.expected(p.Expected)+".")
 }
 

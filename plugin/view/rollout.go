@@ -211,7 +211,8 @@ func InPlacePage(w io.Writer, m InPlace, st Style) error {
 	p := page{style: st}
 	text := painted{fmt.Sprintf("%d of %s of %s are new, %d are ready.", m.New, Noun(m.Wanted, "pod"), m.Workload, m.Ready), ""}
 	if m.State == Done {
-		text = painted{fmt.Sprintf("All %s of %s are new, after %s.", Noun(m.Wanted, "pod"), m.Workload, duration(m.At.Sub(m.Started))), good}
+		all := ByCount(m.Wanted, "The pod of "+m.Workload+" is", fmt.Sprintf("All %d pods of %s are", m.Wanted, m.Workload))
+		text = painted{fmt.Sprintf("%s new, after %s.", all, duration(m.At.Sub(m.Started))), good}
 	}
 	p.line("%s  %s", st.clock(m.At), text)
 	return p.flush(w)
