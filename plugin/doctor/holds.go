@@ -98,8 +98,8 @@ func (e checks) checkUndeclaredTaint() {
 		f.Nodes, f.Objects = f.Nodes+n, append(f.Objects, p.Name)
 		f.Facts = append(f.Facts, optionalFact(p.Name, view.Noun(n, "node")+" would drift", NodePools)...)
 	}
-	f.Text = fmt.Sprintf("policy %s holds new nodes, but %s of Karpenter does not declare the startup taint %s, so Pace holds pods instead. Declaring the taint makes %s drift",
-		e.policiesThatHoldNodes()[0].Name, view.Noun(len(pools), "NodePool"), v1alpha1.Taint, view.Noun(f.Nodes, "node"))
+	f.Text = fmt.Sprintf("policy %s holds new nodes, but %s of Karpenter %s not declare the startup taint %s, so Pace holds pods instead. Declaring the taint makes %s drift",
+		e.policiesThatHoldNodes()[0].Name, view.Noun(len(pools), "NodePool"), view.ByCount(len(pools), "does", "do"), v1alpha1.Taint, view.Noun(f.Nodes, "node"))
 	e.addWarning(f)
 }
 

@@ -39,7 +39,7 @@ type DiagnosedCluster struct {
 	Nodes         int           `json:"nodes"`             // Nodes, or those of the scope.
 	Architectures []Counted     `json:"architectures"`     // Architectures of the nodes, the most frequent first.
 	Runtimes      []RuntimeCost `json:"runtimes"`          // Runtimes of the nodes, the most frequent first.
-	Controller    string        `json:"controller"`        // Controller says whether Pace works there: installed, silent or absent.
+	Controller    string        `json:"controller"`        // Controller says whether Pace works there: working, silent or absent.
 }
 
 // Counted is a word and how often it is there.
@@ -119,7 +119,7 @@ type UnknownCheck struct {
 // Fix is something to do about it.
 type Fix struct {
 	Number   int       `json:"number"`             // Number is what --fix takes.
-	Kind     string    `json:"kind"`               // Kind is UseSecret, MakeSecret, NameSecret, Undo, Pin, Mirror, Pace, KubeletQPS or Egress.
+	Kind     string    `json:"kind"`               // Kind is UseSecret, Undo, MakeSecret, Pin, KubeletQPS, FreeNodes, DeclareTaint, ResumeDisruption, Peers, Mirror or Pace.
 	Registry string    `json:"registry,omitempty"` // Registry is the host, if the fix is for one.
 	Title    string    `json:"title"`              // Title says it in a line.
 	Change   string    `json:"change"`             // Change is what --fix N --dry-run prints: commands, or manifests.
