@@ -53,14 +53,8 @@ func (a Admission) Judge() core.Reason {
 // Hopeless reports whether waiting would not help a pod, because all accounts that its pulls draw on are hopeless.
 // accounts has those of each image.
 func Hopeless[A any](accounts [][]A, hopeless func(A) bool) bool {
-	found := false
-	for _, ofImage := range accounts {
-		if slices.ContainsFunc(ofImage, func(a A) bool { return !hopeless(a) }) {
-			return false
-		}
-		found = found || len(ofImage) > 0
-	}
-	return found
+	all := slices.Concat(accounts...)
+	return len(all) > 0 && !slices.ContainsFunc(all, func(a A) bool { return !hopeless(a) })
 }
 
 // Passes tells which new pods start without a gate: those whose accounts stay far from their limits, even if each pod of

@@ -9,7 +9,7 @@ import (
 type admission struct {
 	*feed
 	registries *registries
-	held       map[string]int // pods, by namespace
+	held       map[string]int // pods, by namespace; none has 0
 	mostHeld   int            // in a namespace at once
 	maxHeld    int            // in a namespace
 	overCap    int            // pods that were not held because of maxHeld
@@ -55,13 +55,9 @@ func (a *admission) mayPass() bool { return !a.away() && !a.waves }
 func (a *admission) count(w *workload, change int) {
 	a.held[w.spec.Namespace] += change
 	a.mostHeld = max(a.mostHeld, a.held[w.spec.Namespace])
+	if a.held[w.spec.Namespace] == 0 {
+		delete(a.held, w.spec.Namespace)
+	}
 }
 
-func (a *admission) holdsPods() bool {
-	for _, pods := range a.held {
-		if pods > 0 {
-			return true
-		}
-	}
-	return false
-}
+func (a *admission) holdsPods() bool { return len(a.held) > 0 }

@@ -30,21 +30,8 @@ type errand struct {
 // isNewNode reports whether a group stands for what new nodes pull for themselves.
 func isNewNode(group core.GroupID) bool { return strings.HasPrefix(string(group), bundlePrefix) }
 
-// hold begins an errand that waits for its release. Without until, it waits as long as it takes.
-func (e *errands) hold(group engine.Group, node model.NodeID, images []model.ImageID, until time.Duration) {
-	pod := engine.Pod{Phase: engine.PodGated}
-	if until > 0 {
-		pod.HoldUntil = clock(until)
-	}
-	e.add(pod, group, node, images)
-}
-
-// start begins an errand that nobody holds.
-func (e *errands) start(group engine.Group, node model.NodeID, images []model.ImageID) {
-	e.add(engine.Pod{Phase: engine.PodBound}, group, node, images)
-}
-
-func (e *errands) add(pod engine.Pod, group engine.Group, node model.NodeID, images []model.ImageID) {
+// begin adds an errand. pod says whether it waits for its release, and until when.
+func (e *errands) begin(pod engine.Pod, group engine.Group, node model.NodeID, images []model.ImageID) {
 	name := e.nodes.names[node]
 	pod.ID, pod.Group, pod.Created, pod.Node = core.PodID(string(group.ID)+"/"+string(name)), group.ID, e.now(), name
 	added := &errand{Pod: pod, group: group, images: images}
@@ -58,9 +45,9 @@ func (e *errands) nodeJoined(id model.NodeID) {
 	images := e.nodes.daemonImages(node.Pool)
 	switch {
 	case node.Held:
-		e.hold(e.nodes.bundle(node.Pool), id, images, e.world.Now()+e.nodes.maxHold)
+		e.begin(engine.Pod{Phase: engine.PodGated, HoldUntil: e.now().Add(e.nodes.maxHold)}, e.nodes.bundle(node.Pool), id, images)
 	case len(images) > 0:
-		e.start(e.nodes.bundle(node.Pool), id, images)
+		e.begin(engine.Pod{Phase: engine.PodBound}, e.nodes.bundle(node.Pool), id, images)
 	}
 }
 
@@ -103,7 +90,7 @@ func (e *errands) daemonPulls(node model.NodeID, image model.ImageID) {
 	}
 	name := "DaemonSet/kube-system/" + e.spec.Images[image].Name
 	group := engine.Group{ID: core.GroupID(name), Namespace: "kube-system", Workload: name, Class: core.ClassNodeCritical, Pool: e.nodes.pool(nil).id}
-	e.start(group, node, []model.ImageID{image})
+	e.begin(engine.Pod{Phase: engine.PodBound}, group, node, []model.ImageID{image})
 }
 
 // pulled takes in that a node has an image which no pod of a workload pulled.

@@ -49,7 +49,7 @@ func (p *prePulls) start() {
 		waiting, underWay := p.errands.count(pull.group.ID)
 		count := intake.MoreAhead(len(pull.nodes), waiting, underWay)
 		for _, node := range pull.nodes[:count] {
-			p.errands.hold(pull.group, node, pull.images, 0)
+			p.errands.begin(engine.Pod{Phase: engine.PodGated}, pull.group, node, pull.images) // it waits as long as it takes
 		}
 		pull.nodes = pull.nodes[count:]
 	}

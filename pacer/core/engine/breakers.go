@@ -459,13 +459,8 @@ func (b *breakers) startTrials(now time.Time, g *group, p *pod) {
 	if !g.revision.breaker.Closed() && !b.trialRuns(now, g.revision.trial) {
 		g.revision.trial = trial{p.ID, now}
 	}
-	uses := b.uses(g)
-	for i := range uses {
-		for _, a := range uses[i].accounts {
-			if !a.breaker.Closed() && !b.trialRuns(now, a.trial) && b.mayCharge(g, &uses[i], a) {
-				a.trial = trial{p.ID, now}
-			}
-		}
+	for a := range b.payers(g, func(a *account) bool { return !a.breaker.Closed() && !b.trialRuns(now, a.trial) }) {
+		a.trial = trial{p.ID, now}
 	}
 }
 

@@ -208,12 +208,9 @@ type use struct {
 	nodes    *bitset      // the nodes that have the image; nil: none
 }
 
-// useVersion tells whether uses are up to date. It counts how often an account came or went, and how often an image
-// came to its first node or left its last.
-type useVersion struct{ accounts, images int }
-
+// uses looks the names up anew after an account came or went, or an image came to its first node or left its last.
 func (c *cluster) uses(g *group) []use {
-	if version := (useVersion{c.accountChanges, c.nodes.imageChanges}); g.uses == nil || g.usesVersion != version {
+	if version := c.accountChanges + c.nodes.imageChanges; g.uses == nil || g.usesVersion != version {
 		g.uses, g.usesVersion = c.resolveUses(g.Images), version
 	}
 	return g.uses

@@ -158,10 +158,7 @@ func unitsForEnoughNodes(a *account, line []*candidate) (units core.Units) {
 // widen spreads workloads over more nodes until a limit would come near. Those on the fewest nodes go first.
 func (t *placements) widen(line []*candidate) {
 	for len(line) > 0 {
-		fewest := math.MaxInt
-		for _, c := range line {
-			fewest = min(fewest, c.seats.targetNodes)
-		}
+		fewest := slices.MinFunc(line, func(a, b *candidate) int { return a.seats.targetNodes - b.seats.targetNodes }).seats.targetNodes
 		more := line[:0]
 		for _, c := range line {
 			if c.seats.targetNodes > fewest || t.widenOne(c) {
@@ -317,7 +314,7 @@ func (t *placements) releaseTo(c *candidate, seat *seat) bool {
 	if seat == nil {
 		return false
 	}
-	c.nextSeat, c.seatCost = seat, c.seatCost[:0]
+	c.nextSeat, c.nextCost = seat, c.nextCost[:0]
 	t.release(c, 1, c.freeReason())
 	c.nextSeat = nil
 	return true
@@ -378,7 +375,7 @@ func (t *placements) repair(c *candidate) {
 			return
 		}
 		if t.priceSeat(c, next); c.seats.warmNodes.has(next.node.index) {
-			c.seatCost = c.seatCost[:0] // the first pod there has paid
+			c.nextCost = c.nextCost[:0] // the first pod there has paid
 		}
 		t.release(c, 1, core.Repair)
 		c.nextSeat = nil
@@ -424,7 +421,7 @@ func (t *placements) mayPull(c *candidate) bool {
 
 // priceSeat sets the node that the next pod goes to, and what its pulls cost there.
 func (t *placements) priceSeat(c *candidate, seat *seat) {
-	c.nextSeat, c.seatCost = seat, t.engine.addPulls(c.seatCost[:0], c.group, seat.node)
+	c.nextSeat, c.nextCost = seat, t.engine.addPulls(c.nextCost[:0], c.group, seat.node)
 }
 
 // crowdedNode is how many pods of a workload a node may have before a preference no longer surely brings more there. The

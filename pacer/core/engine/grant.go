@@ -100,10 +100,7 @@ func (t *payments) whyShort(c *candidate, a *account, units core.Units) core.Rea
 
 // podsAtOnce returns how many pods to release together: all if they cost nothing, else one.
 func (t *payments) podsAtOnce(c *candidate) int {
-	n := t.mayGo(c)
-	if len(c.peerImages) > 0 {
-		n = min(n, t.podsFromPeers(c))
-	}
+	n := min(t.mayGo(c), t.podsFromPeers(c))
 	if t.breakerOpen || !c.revision.breakerNow.Closed() || c.grows() {
 		return 1
 	}
@@ -150,6 +147,9 @@ func (t *payments) affordsPull(c *candidate) bool {
 
 // releaseThese releases the given pods, and names them in the decision.
 func (t *payments) releaseThese(c *candidate, pods []*pod, reason core.Reason) {
+	if len(pods) == 0 {
+		return
+	}
 	if c.Pinned {
 		t.priceNodes(c, pods)
 	}
@@ -176,13 +176,8 @@ func (t *payments) stoppedBy(c *candidate) (core.Reason, core.AccountID) {
 	if !t.breakerOpen {
 		return "", ""
 	}
-	uses := t.engine.uses(c.group)
-	for i := range uses {
-		for _, a := range uses[i].accounts {
-			if t.accountStops(a) && t.engine.mayCharge(c.group, &uses[i], a) {
-				return core.BreakerOpen, a.ID
-			}
-		}
+	for a := range t.engine.payers(c.group, t.accountStops) {
+		return core.BreakerOpen, a.ID
 	}
 	return "", ""
 }
@@ -216,16 +211,8 @@ func (t *payments) noteTrial(c *candidate) {
 	if !c.revision.breakerNow.Closed() {
 		t.triedRevisions[c.revision.name] = true
 	}
-	if !t.breakerOpen {
-		return
-	}
-	uses := t.engine.uses(c.group)
-	for i := range uses {
-		for _, a := range uses[i].accounts {
-			if !a.tally.breaker.Closed() && t.engine.mayCharge(c.group, &uses[i], a) {
-				a.tally.trialGoes = true
-			}
-		}
+	for a := range t.engine.payers(c.group, func(a *account) bool { return !a.tally.breaker.Closed() }) {
+		a.tally.trialGoes = true
 	}
 }
 
@@ -247,9 +234,7 @@ func (t *payments) releaseExpired(c *candidate) {
 		return cmp.Or(cmp.Compare(p.holdUntil, q.holdUntil), cmp.Compare(p.created, q.created))
 	})
 	if c.Pinned { // an autoscaler gives up on a node that has not started after 15 min
-		if len(ended) > 0 {
-			t.releaseThese(c, ended, core.HoldExpired)
-		}
+		t.releaseThese(c, ended, core.HoldExpired)
 		return
 	}
 	var pulls []Pull
@@ -262,13 +247,7 @@ func (t *payments) releaseExpired(c *candidate) {
 	for n < min(len(ended), t.releasable(c)) && t.drip(pulls) {
 		n++
 	}
-	if c.Whole && n > 0 {
-		ended = c.notForeignGated()
-		n = len(ended)
-	}
-	if n > 0 {
-		t.releaseThese(c, ended[:n], core.HoldExpired)
-	}
+	t.releaseThese(c, c.together(ended[:n]), core.HoldExpired)
 }
 
 // releaseHopeless releases pods that wait for hopeless accounts, which never catch up with demand. They go one by
@@ -360,8 +339,8 @@ func (t *payments) comeSoon(a *account, units core.Units) bool {
 
 // priceNodes sets the held nodes that go next, and what they may cost.
 func (t *payments) priceNodes(c *candidate, nodes []*pod) {
-	c.heldNodes.next, c.heldNodes.cost = nodes, nil
+	c.heldNodes.next, c.nextCost = nodes, c.nextCost[:0]
 	for _, p := range nodes {
-		c.heldNodes.cost = t.engine.addPulls(c.heldNodes.cost, c.group, p.node.get())
+		c.nextCost = t.engine.addPulls(c.nextCost, c.group, p.node.get())
 	}
 }

@@ -33,7 +33,7 @@ type group struct {
 	revision     *revision
 
 	uses        []use // of Images, as of usesVersion
-	usesVersion useVersion
+	usesVersion int
 
 	// Each turn writes these anew, into the same memory: a simulation takes millions of turns.
 	candidate candidate
@@ -47,9 +47,13 @@ type group struct {
 // of any size. The order means nothing.
 type podSet struct{ pods []*pod }
 
-// notForeignGated returns the held pods without another owner's gate, sorted by name.
-func (g *group) notForeignGated() []*pod {
-	return g.held.matching(func(p *pod) bool { return !p.ForeignGate })
+// together returns the pods that go if these held ones do. In a Whole group they take along all pods without another
+// owner's gate, sorted by name.
+func (g *group) together(pods []*pod) []*pod {
+	if g.Whole && len(pods) > 0 {
+		return g.held.matching(func(p *pod) bool { return !p.ForeignGate })
+	}
+	return pods
 }
 
 // holdsEnded reports whether the hold of a pod may have ended.
@@ -182,9 +186,6 @@ func (g *group) count(p *pod, delta int) {
 // addInbound notes that pods of a group are on their way to a node, or fewer than before.
 func (g *group) addInbound(n *node, pods int) {
 	n.inbound.add(pods, g.Size)
-	if g.inbound == nil {
-		g.inbound = map[*node]int{}
-	}
 	if g.inbound[n] += pods; g.inbound[n] == 0 {
 		delete(g.inbound, n)
 	}

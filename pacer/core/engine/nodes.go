@@ -27,11 +27,11 @@ type node struct {
 	spare      Spare // the room that the node has for pods
 
 	Node
-	listed   []core.Image // what the node says it has, sorted
-	believed []sight      // what was seen to start or arrive there since it booted
+	listed   []core.Image             // what the node says it has, sorted
+	believed map[core.Image]time.Time // what was seen to start or arrive there since it booted, and when last
 	// unexplained are images that came into the list without a pull that we saw. A pod may have pulled them that we
 	// have not seen there yet.
-	unexplained []sight
+	unexplained map[core.Image]stamp
 
 	pulls     []*pull
 	firstPull [1]*pull // room for pulls: most nodes have one at a time
@@ -40,20 +40,9 @@ type node struct {
 	avoided bool              // the breaker is open at the time of the turn
 }
 
-// sight is an image that was seen on a node.
-type sight struct {
-	image  core.Image
-	seenAt time.Time // the last time
-}
-
 func (n *node) lists(image core.Image) bool {
 	_, found := slices.BinarySearch(n.listed, image)
 	return found
-}
-
-// believedIndex returns the index of an image in believed, or -1.
-func (n *node) believedIndex(image core.Image) int {
-	return slices.IndexFunc(n.believed, func(s sight) bool { return s.image == image })
 }
 
 // usable reports whether pods may be sent to the node.
@@ -87,13 +76,12 @@ func (n *node) wasRefused(g *group) bool {
 }
 
 // explained notes that we know how an image came to the node.
-func (n *node) explained(image core.Image) {
-	n.unexplained = slices.DeleteFunc(n.unexplained, func(s sight) bool { return s.image == image })
-}
+func (n *node) explained(image core.Image) { delete(n.unexplained, image) }
 
 // unexplainedSince reports whether the image came after a time without a pull that we saw.
 func (n *node) unexplainedSince(image core.Image, since stamp) bool {
-	return slices.ContainsFunc(n.unexplained, func(s sight) bool { return s.image == image && stampOf(s.seenAt) > since })
+	cameAt, came := n.unexplained[image]
+	return came && cameAt > since
 }
 
 // nodeTable is all nodes, and where each image is. Sets of nodes hold node indices.
@@ -203,7 +191,8 @@ func (f *nodeTable) add(n Node) *node {
 	} else {
 		f.byIndex = append(f.byIndex, nil)
 	}
-	known := &node{Node: Node{ID: n.ID, BootID: n.BootID}, index: index, spare: f.earlySpare[n.ID]}
+	known := &node{Node: Node{ID: n.ID, BootID: n.BootID}, index: index, spare: f.earlySpare[n.ID],
+		believed: map[core.Image]time.Time{}, unexplained: map[core.Image]stamp{}}
 	delete(f.earlySpare, n.ID)
 	known.pulls = known.firstPull[:0]
 	f.byIndex[index] = known
@@ -228,16 +217,11 @@ func (f *nodeTable) drop(n *node) {
 
 // forgetBeliefs drops what was believed of a node and is older than age.
 func (f *nodeTable) forgetBeliefs(n *node, now time.Time, age time.Duration) {
-	var gone []core.Image
-	n.believed = slices.DeleteFunc(n.believed, func(s sight) bool {
-		old := age <= 0 || now.Sub(s.seenAt) >= age
-		if old {
-			gone = append(gone, s.image)
+	for image, seenAt := range n.believed {
+		if age <= 0 || now.Sub(seenAt) >= age {
+			delete(n.believed, image)
+			f.updateImage(n, image)
 		}
-		return old
-	})
-	for _, image := range gone {
-		f.updateImage(n, image)
 	}
 }
 
@@ -254,13 +238,12 @@ func (f *nodeTable) setListed(n *node, images []core.Image) {
 // noteUnexplained notes the images that are new in the node's list and did not come by a pull that we saw.
 func (f *nodeTable) noteUnexplained(now time.Time, n *node, before []core.Image) {
 	f.forgetUnexplained(now)
-	n.unexplained = slices.DeleteFunc(n.unexplained, func(s sight) bool { return !n.lists(s.image) })
+	maps.DeleteFunc(n.unexplained, func(image core.Image, _ stamp) bool { return !n.lists(image) })
 	for _, image := range n.listed {
 		_, known := slices.BinarySearch(before, image)
 		pulled := slices.ContainsFunc(n.pulls, func(p *pull) bool { return p.image == image })
-		if !known && !pulled && n.believedIndex(image) < 0 {
-			n.explained(image)
-			n.unexplained = append(n.unexplained, sight{image, now})
+		if _, believed := n.believed[image]; !known && !pulled && !believed {
+			n.unexplained[image] = stampOf(now)
 			if f.unexplained[image] == nil {
 				f.unexplained[image] = map[*node]bool{}
 			}
@@ -290,18 +273,17 @@ func (f *nodeTable) forgetUnexplained(now time.Time) {
 func (f *nodeTable) believe(now time.Time, n *node, image core.Image) {
 	f.seenAt = stampOf(now)
 	n.explained(image)
-	if i := n.believedIndex(image); i >= 0 {
-		n.believed[i].seenAt = now
-		return
+	_, known := n.believed[image]
+	n.believed[image] = now
+	if !known {
+		f.updateImage(n, image)
 	}
-	n.believed = append(n.believed, sight{image, now})
-	f.updateImage(n, image)
 }
 
 // updateImage brings the nodes of an image up to date with one node.
 func (f *nodeTable) updateImage(n *node, image core.Image) {
 	set := f.imageNodes[image]
-	if n.lists(image) || n.believedIndex(image) >= 0 {
+	if _, believed := n.believed[image]; believed || n.lists(image) {
 		if set == nil {
 			set = &bitset{}
 			f.imageNodes[image], f.firstSeen[image] = set, f.seenAt

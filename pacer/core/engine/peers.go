@@ -90,9 +90,6 @@ func (t *payments) findSeeds(c *candidate) {
 
 // waitsForSeeds reports whether the images that a candidate lacks are on their way to a node that will serve them.
 func (t *payments) waitsForSeeds(c *candidate) bool {
-	if len(c.seedImages) == 0 {
-		return false
-	}
 	for _, image := range c.seedImages {
 		if since, arrived := t.engine.nodes.firstSeen[image]; arrived {
 			t.wakeAt((since + stamp(ServedAfter)).time())
@@ -105,7 +102,7 @@ func (t *payments) waitsForSeeds(c *candidate) bool {
 		}
 		t.wakeAt((s.since + stamp(s.nodes)*stamp(seedPatience)).time())
 	}
-	return true
+	return len(c.seedImages) > 0
 }
 
 // pullsPerSource is how many nodes may get an image at once from each node that has it. If all did, they would share

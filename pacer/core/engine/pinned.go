@@ -14,7 +14,6 @@ type heldNodes struct {
 	egressPulls map[string]int
 	zonePulls   map[egressZone]int
 	next        []*pod // the nodes that go next
-	cost        []Cost // what these may cost
 }
 
 // egressZone is a zone within an egress group.
@@ -22,16 +21,17 @@ type egressZone struct{ egress, name string }
 
 func (p *pod) zone() egressZone { return egressZone{p.node.get().Egress, p.node.get().Zone} }
 
+func (p *pod) nodeExists() bool { return p.node.get() != nil && !p.node.get().Coming }
+
 // heldNodesOf collects the held nodes of a group. It leaves out nodes that are not there: nobody can say what they
 // would pull.
 func heldNodesOf(g *group) *heldNodes {
 	l := &heldNodes{egressPulls: map[string]int{}, zonePulls: map[egressZone]int{}}
-	there := func(p *pod) bool { return p.node.get() != nil && !p.node.get().Coming }
-	l.pods = g.held.matching(func(p *pod) bool { return there(p) && !p.ForeignGate })
+	l.pods = g.held.matching(func(p *pod) bool { return p.nodeExists() && !p.ForeignGate })
 	slices.SortFunc(l.pods, func(p, q *pod) int {
 		return cmp.Or(cmp.Compare(p.zone().egress, q.zone().egress), cmp.Compare(p.zone().name, q.zone().name), olderFirst(p, q))
 	})
-	l.notePulling(g.bound.matching(there))
+	l.notePulling(g.bound.matching((*pod).nodeExists))
 	return l
 }
 
@@ -73,16 +73,14 @@ func (l *heldNodes) oldestFirst() []*pod {
 // grantNode releases the next held node whose accounts have the units. A node that waits for one egress group does not
 // stop those of another.
 func (t *placements) grantNode(c *candidate) (core.Units, bool) {
-	if len(c.firstInLine) > 0 {
-		t.priceNodes(c, c.firstInLine[:1])
-		units, ok := t.pay(c, 1)
-		c.heldNodes.next = nil
-		return units, ok
+	nodes := c.firstInLine[:min(len(c.firstInLine), 1)]
+	if len(nodes) == 0 {
+		if c.Class >= core.ClassBatch && !t.mayPullAhead(c) {
+			return 0, false
+		}
+		nodes = c.heldNodes.firstOfEachZone()
 	}
-	if c.Class >= core.ClassBatch && !t.mayPullAhead(c) {
-		return 0, false
-	}
-	for i, p := range c.heldNodes.firstOfEachZone() {
+	for i, p := range nodes {
 		account, reason := c.blockedOn, c.reason
 		t.priceNodes(c, []*pod{p})
 		units, ok := t.pay(c, 1)
@@ -155,7 +153,7 @@ func (t *placements) unitsToCome(a *account) core.Units {
 // releaseWarmNodes releases the held nodes that need no pull.
 func (t *placements) releaseWarmNodes(c *candidate) {
 	warm := slices.DeleteFunc(c.heldNodes.oldestFirst(), func(p *pod) bool { return len(t.engine.newPulls(c.group, p.node.get())) > 0 })
-	if len(warm) > 0 && t.releasable(c) >= len(warm) {
+	if t.releasable(c) >= len(warm) {
 		t.releaseThese(c, warm, c.freeReason())
 	}
 }

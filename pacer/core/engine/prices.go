@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
@@ -219,9 +220,6 @@ func (p *prices) estimate(now time.Time) {
 	}
 	p.countRoomTakers(now)
 	for _, g := range p.sortedGroups() {
-		if len(g.unbound.pods) == 0 {
-			continue
-		}
 		pods, ungatedPods := p.unbound(g, now)
 		if pods+ungatedPods == 0 {
 			continue
@@ -268,10 +266,8 @@ func (p *prices) unseenCharges(now time.Time, g *group, c charge) core.Units {
 	if g.Pinned || g.use(c.Image) == nil {
 		return 0
 	}
-	since := stampOf(now.Add(-podUnseenFor))
-	if read := c.account.ledger.LastSent(); !read.IsZero() {
-		since = max(since, stampOf(read.Add(-c.account.ledger.Lag())))
-	}
+	ledger := c.account.ledger
+	since := max(stampOf(now.Add(-podUnseenFor)), stampOf(ledger.LastSent().Add(-ledger.Lag())))
 	var units core.Units
 	nodes, charged := p.poolNodes(g.Pool), p.nodes.egressSet(c.account.Egress)
 	for n := range p.nodes.unexplained[c.Image] {
@@ -386,17 +382,25 @@ func (p *prices) addPulls(costs []Cost, g *group, n *node) []Cost {
 	return costs
 }
 
-// mayCharge reports whether a pull of the image for a pod of the group may be charged to an account: a node that may
-// take the pod lacks the image, and no other node serves it.
-func (p *prices) mayCharge(g *group, use *use, a *account) bool {
-	if p.comesFromPeers(use.image, a) {
-		return false
+// payers yields the matching accounts that a pull for a pod of the group may be charged to: a node that may take the
+// pod lacks the image, and no other node serves it.
+func (p *prices) payers(g *group, match func(*account) bool) iter.Seq[*account] {
+	return func(yield func(*account) bool) {
+		for _, use := range p.uses(g) {
+			for i, a := range use.accounts {
+				if !match(a) || p.comesFromPeers(use.image, a) {
+					continue
+				}
+				except := []bitset{p.nodes.nodesHaving(&use)}
+				for _, preferred := range use.accounts[:i] {
+					except = append(except, *p.nodes.egressSet(preferred.Egress))
+				}
+				if p.poolNodes(g.Pool).count(*p.nodes.egressSet(a.Egress), except...) > 0 && !yield(a) {
+					return
+				}
+			}
+		}
 	}
-	except := []bitset{p.nodes.nodesHaving(use)}
-	for _, preferred := range use.accounts[:slices.Index(use.accounts, a)] {
-		except = append(except, *p.nodes.egressSet(preferred.Egress))
-	}
-	return p.poolNodes(g.Pool).count(*p.nodes.egressSet(a.Egress), except...) > 0
 }
 
 // nodesWithImages appends to an empty set the nodes of the group's pool that have all the images. If pulling is set,

@@ -115,9 +115,7 @@ func (r *reservations) endPull(now time.Time, running *pull, outcome quota.Outco
 // leavePulls takes a pod from its pulls. A pull without pods ends with the outcome that end returns.
 func (r *reservations) leavePulls(now time.Time, p *pod, end func(*node) quota.Outcome) {
 	for _, running := range slices.Clone(p.pulls) {
-		if i := slices.Index(running.pods, p); i >= 0 {
-			running.pods = slices.Delete(running.pods, i, i+1)
-		}
+		running.pods = slices.DeleteFunc(running.pods, func(q *pod) bool { return q == p })
 		if len(running.pods) == 0 {
 			r.endPull(now, running, end(running.node))
 		}

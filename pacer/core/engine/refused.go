@@ -2,6 +2,7 @@ package engine
 
 import (
 	"iter"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -141,13 +142,10 @@ func (r *Renewals) noteReadings(d Decision) {
 	for i := range d.Accounts {
 		r.spentReadings[d.Accounts[i].Account] = d.Accounts[i].SentAt
 	}
-	lately := map[refusedPull]lastRenewal{}
-	for pull, earlier := range r.recent {
-		if d.At.Sub(earlier.renewedAt) < 2*earlier.wait {
-			lately[pull] = earlier
-		}
+	if r.recent == nil {
+		r.recent = map[refusedPull]lastRenewal{}
 	}
-	r.recent = lately
+	maps.DeleteFunc(r.recent, func(_ refusedPull, last lastRenewal) bool { return d.At.Sub(last.renewedAt) >= 2*last.wait })
 }
 
 // Moves replaces refused pods if another node has their images and room: the next pod starts there at once, without
@@ -225,11 +223,7 @@ func (m *Moves) Moving(id core.PodID) bool {
 
 // settle ends the moves whose next pod was seen: from then on the engine keeps the place.
 func (m *Moves) settle(now time.Time, e *Engine) {
-	for id := range m.successors {
-		if e.pods.find(id) == nil {
-			delete(m.successors, id)
-		}
-	}
+	maps.DeleteFunc(m.successors, func(id core.PodID, _ bool) bool { return !e.Knows(id) })
 	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool {
 		next := m.successor(u, e)
 		if next != nil {

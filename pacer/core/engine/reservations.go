@@ -82,7 +82,7 @@ func (r *reservations) dropNode(now time.Time, id core.NodeID) {
 func (r *reservations) observeGroup(now time.Time, g Group) {
 	known := r.groups[g.ID]
 	if known == nil {
-		fresh := &group{Group: g, oldestHeld: noTime, firstHoldEnd: noTime, nameHash: r.hashName(string(g.ID))}
+		fresh := &group{Group: g, oldestHeld: noTime, firstHoldEnd: noTime, inbound: map[*node]int{}, nameHash: r.hashName(string(g.ID))}
 		r.joinRevision(fresh)
 		r.groups[g.ID] = fresh
 		r.groupRefs.set(g.ID, fresh)
@@ -249,9 +249,7 @@ func (r *reservations) startUnseen(now time.Time, key pullKey, use *use, p *pod)
 
 func (r *reservations) placeStrays(now time.Time) {
 	for _, id := range slices.Sorted(maps.Keys(r.strays)) {
-		if p := r.pods.find(id); p != nil {
-			r.place(now, p)
-		}
+		r.place(now, r.pods.find(id))
 	}
 }
 

@@ -145,10 +145,7 @@ func (w standing) withRoom(nodes bitset) iter.Seq2[int, int] {
 	}
 	return func(yield func(int, int) bool) {
 		for n := range fleet.each(open.and(nodes)) {
-			room := n.takes(g.Size)
-			if g.Follow != nil && g.Follow.PerNode > 0 {
-				room = min(room, g.Follow.PerNode-w.running[n.index])
-			}
+			room := g.roomOn(n, w.running[n.index])
 			if room > 0 && !yield(n.index, room) {
 				return
 			}

@@ -93,7 +93,7 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 	}
 	for n := range fleet.each(s.warmNodes.and(s.nodesWithRoom.all)) {
 		seat := seat{node: n, pods: g.revision.podsOn(n), release: -1, pullingSince: noTime}
-		if !n.usable() || s.roomOn(n, seat.pods) <= 0 || n.wasRefused(g) {
+		if !n.usable() || s.group.roomOn(n, seat.pods) <= 0 || n.wasRefused(g) {
 			continue
 		}
 		if slices.ContainsFunc(g.uses, func(u use) bool { return u.paced && !u.presentOn(n) }) {
@@ -131,13 +131,14 @@ func (s *seats) useFewestNodes() {
 }
 
 func (s *seats) room(seat *seat) int {
-	return max(0, min(s.roomOn(seat.node, seat.pods), s.maxPerNode-seat.pods))
+	return max(0, min(s.group.roomOn(seat.node, seat.pods), s.maxPerNode-seat.pods))
 }
 
-func (s *seats) roomOn(n *node, pods int) int {
-	room := n.takes(s.group.Size)
-	if limit := s.group.Follow.PerNode; limit > 0 {
-		room = min(room, limit-pods)
+// roomOn returns how many more pods of the group fit on a node that has that many of its workload.
+func (g *group) roomOn(n *node, pods int) int {
+	room := n.takes(g.Size)
+	if g.Follow != nil && g.Follow.PerNode > 0 {
+		room = min(room, g.Follow.PerNode-pods)
 	}
 	return room
 }
@@ -148,7 +149,7 @@ func (s *seats) coldRoom(n *node) int {
 	if s.group.Follow.PerNode > 0 {
 		pods = s.group.revision.podsOn(n)
 	}
-	return s.roomOn(n, pods)
+	return s.group.roomOn(n, pods)
 }
 
 // zoneLimit returns how many pods a zone may have and still get another. Zones differ by one pod at most where the
@@ -255,7 +256,7 @@ func (s *seats) repairSeat(newNode bool) *seat {
 	limit := s.zoneLimit()
 	for i := range s.warm {
 		next := &s.warm[i]
-		if s.roomOn(next.node, next.pods) <= 0 || s.podsInZone[next.node.zoneNumber] > limit {
+		if s.group.roomOn(next.node, next.pods) <= 0 || s.podsInZone[next.node.zoneNumber] > limit {
 			continue
 		}
 		if best == nil || s.isSafer(next, best) {

@@ -106,15 +106,15 @@ type candidate struct {
 
 	// seats are the nodes for pods that follow their image; nil: the scheduler chooses.
 	seats         *seats
-	noSeats       bool   // no seat has room: the scheduler may find a node
-	seated        int    // how many pods got a seat
-	nextSeat      *seat  // the seat that the next pod takes
-	seatCost      []Cost // what it costs there
-	awaitsReading bool   // a new reading is to tell where these repairs go
+	noSeats       bool  // no seat has room: the scheduler may find a node
+	seated        int   // how many pods got a seat
+	nextSeat      *seat // the seat that the next pod takes
+	awaitsReading bool  // a new reading is to tell where these repairs go
 
 	seedImages []core.Image // the images that one node pulls first, for the others
 	peerImages []core.Image // the images that other nodes serve, to some nodes at a time
 
+	nextCost  []Cost // what the pod on nextSeat costs, or the held nodes that go next
 	costs     []Cost // see costOf
 	reason    core.Reason
 	blockedOn core.AccountID
@@ -145,7 +145,7 @@ func (t *turn) newCandidate(g *group) *candidate {
 	c := &g.candidate
 	*c = candidate{
 		group: g, unboundPods: released + ungated - g.inboundPods(), stillHeld: len(g.held.pods), wave: t.waveOf(g, released+ungated),
-		accounts: c.accounts[:0], releases: c.releases[:0], costs: c.costs[:0], seatCost: c.seatCost[:0],
+		accounts: c.accounts[:0], releases: c.releases[:0], costs: c.costs[:0], nextCost: c.nextCost[:0],
 	}
 	for _, charge := range c.charges {
 		if charge.Pulls() && !slices.Contains(c.accounts, charge.account) {
@@ -306,10 +306,8 @@ func (t *draft) lookAgain(when time.Time) {
 func (c *candidate) costOf(n int) []Cost {
 	c.costs = c.costs[:0]
 	switch {
-	case c.nextSeat != nil:
-		c.costs = append(c.costs, c.seatCost...)
-	case c.heldNodes != nil && c.heldNodes.next != nil:
-		c.costs = append(c.costs, c.heldNodes.cost...)
+	case c.nextSeat != nil, c.heldNodes != nil && c.heldNodes.next != nil:
+		c.costs = append(c.costs, c.nextCost...)
 	default:
 		for i := range c.charges {
 			if units := c.charges[i].More(c.unboundPods+c.granted-c.seated, n); units > 0 {
