@@ -125,3 +125,31 @@ func TestControllersOfClustersRestart(t *testing.T) {
 		t.Errorf("%d refused, %d unfinished at %v; want none", out.Throttled, out.Unfinished, out.End)
 	}
 }
+
+// The result says that Pace changes nothing only if that is so in every cluster.
+func TestClustersAreIdleIfEachIs(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		replace []string
+		want    string
+	}{
+		"both pace":           {nil, ""},
+		"both only watch":     {[]string{"pace: {}", "pace: {policy: {mode: Shadow}}"}, "the mode of its policy is Shadow"},
+		"only one is told":    {[]string{"limit: 20,", "limit: 20, headers: false,"}, ""},
+		"none is told limits": {[]string{"window: 1h", "window: 1h, headers: false", ", cold: true", ""}, "docker.io does not tell its limit, and no budget declares it"},
+	} {
+		spec := scenarioOf(t, strings.NewReplacer(tc.replace...).Replace(apart))
+		pacer, err := New(spec, spec.Policies[3])
+		if err != nil {
+			t.Fatal(err)
+		}
+		model.Run(spec, 0, pacer)
+		got := ""
+		if p, ok := pacer.(interface{ Idle() string }); ok {
+			got = p.Idle()
+		}
+		if got != tc.want {
+			t.Errorf("%s: idle because %q, want %q", name, got, tc.want)
+		}
+	}
+}

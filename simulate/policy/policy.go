@@ -142,6 +142,16 @@ func (c *clusters) Notes() (notes []string) {
 	return notes
 }
 
+// Idle says why nothing was paced in the first cluster. It is empty if another one paced.
+func (c *clusters) Idle() string {
+	for _, m := range c.members {
+		if pace, ok := m.(*controller); !ok || pace.Idle() == "" {
+			return ""
+		}
+	}
+	return c.members[0].(*controller).Idle()
+}
+
 // Capped is that of the first cluster in which more pods had to wait than may.
 func (c *clusters) Capped() string {
 	for i, m := range c.members {
