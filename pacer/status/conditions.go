@@ -63,7 +63,7 @@ func nodesCondition(policy string, t *Turn) metav1.Condition {
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", "Forbidden", "nodes never wait: "+t.NodesBarred)
 	case len(undeclared) > 0:
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", "TaintNotDeclared",
-			fmt.Sprintf("new nodes of NodePool %s never wait, only pods do. To change that, add %s:NoSchedule to its startupTaints: without it Karpenter makes another node for each that waits",
+			fmt.Sprintf("new nodes of NodePool %s never wait, so their pulls may be refused. To change that, add %s:NoSchedule to its startupTaints: without it Karpenter makes another node for each that waits",
 				strings.Join(undeclared[:min(len(undeclared), maxNamed)], ", "), v1alpha1.Taint))
 	}
 	return newCondition(v1alpha1.ConditionNodesHeld, "True", "Holding", "new nodes wait while the limit does not allow their pulls")

@@ -59,7 +59,7 @@ func (e remedies) fixes() []view.Fix {
 		return name, []string{"kubectl taint node " + name + " " + v1alpha1.Taint + "-"}
 	})...)
 	if has(CheckTaint) {
-		add(Declare, "have Karpenter know the taint, so that its nodes are held and not its pods", commandsFor(e.undeclaredPools(), func(p cluster.KarpenterPool) (string, []string) {
+		add(Declare, "have Karpenter know the taint, so that its nodes come in waves", commandsFor(e.undeclaredPools(), func(p cluster.KarpenterPool) (string, []string) {
 			return p.Name, []string{fmt.Sprintf("# NodePool %s: %s would drift. Nothing is replaced while the budget is there; take it out when they may be.", p.Name, view.Noun(len(p.Among(e.Nodes)), "node")),
 				p.StopDrift(), p.Declare()}
 		})...)

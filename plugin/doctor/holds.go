@@ -85,7 +85,7 @@ func (e *exam) undeclaredPools() []cluster.KarpenterPool {
 }
 
 // checkUndeclaredTaint finds NodePools of Karpenter that do not declare Pace's taint, although a policy holds nodes.
-// Karpenter would think that a tainted node is full and create another. So Pace holds pods there instead of nodes.
+// Karpenter would think that a tainted node is full and create another. So Pace holds no node there.
 func (e checks) checkUndeclaredTaint() {
 	pools := e.undeclaredPools()
 	if !e.HoldsNodes() || !e.scope.wholeCluster() || len(pools) == 0 {
@@ -98,7 +98,7 @@ func (e checks) checkUndeclaredTaint() {
 		f.Nodes, f.Objects = f.Nodes+n, append(f.Objects, p.Name)
 		f.Facts = append(f.Facts, optionalFact(p.Name, view.Noun(n, "node")+" would drift", NodePools)...)
 	}
-	f.Text = fmt.Sprintf("policy %s holds new nodes, but %s of Karpenter %s not declare the startup taint %s, so Pace holds pods instead. Declaring the taint makes %s drift",
+	f.Text = fmt.Sprintf("policy %s holds new nodes, but %s of Karpenter %s not declare the startup taint %s, so new nodes pull at once there. Declaring the taint makes %s drift",
 		e.policiesThatHoldNodes()[0].Name, view.Noun(len(pools), "NodePool"), view.ByCount(len(pools), "does", "do"), v1alpha1.Taint, view.Noun(f.Nodes, "node"))
 	e.addWarning(f)
 }

@@ -159,10 +159,11 @@ func (b *builder) cases() []suite.Case {
 	// have to wait for longer than allowed joins at once.
 	full := stage.Options{Limit: 100, Taken: 100, Window: 10 * time.Minute}
 	return []suite.Case{
-		inLane(b.poolCase("scale-up", stage.Options{Window: window}, scaledUp)),
+		inLane(b.poolCase("scale-up", stage.Options{Window: window}, scaledUp, v1alpha1.Taint)),
 		inLane(b.fleetCase("many-nodes", stage.Options{Limit: 100}, manyNodes)),
-		b.poolCase("waves", stage.Options{Window: 20 * time.Second}, waves),
-		b.poolCase("packed", stage.Options{Limit: 4, Window: 20 * time.Second}, packed),
+		b.poolCase("waves", stage.Options{Window: 20 * time.Second}, waves, v1alpha1.Taint),
+		b.poolCase("packed", stage.Options{Limit: 4, Window: 20 * time.Second}, packed, v1alpha1.Taint),
+		withPatience(b.poolCase("scale-up-at-once", stage.Options{Window: controlWindow}, askedAtOnce)),
 		withPatience(b.poolCase("scale-up-unheld", stage.Options{Window: controlWindow, NotPaced: true, NoBudget: true}, leftAlone)),
 		b.poolCase("pool-waves", stage.Options{Limit: nodesAtOnce / 2}, poolInWaves, v1alpha1.Taint),
 		withPatience(b.poolCase("replaced", stage.Options{Limit: replacing * eachNode, Window: time.Minute}, replaced)),

@@ -23,9 +23,9 @@ const window = 2 * time.Minute
 // that nodes need to boot is extra.
 const nearBound = 1.10
 
-// scaledUp adds a workload of three times the limit to an empty pool. No pull may be refused, every
-// pod must bring exactly one node, and the last pull must come almost as early as registry and
-// nodes allow.
+// scaledUp adds a workload of three times the limit to an empty pool that declares Pace's taint, so
+// that its nodes come in waves. No pull may be refused, every pod must bring exactly one node, and
+// the last pull must come almost as early as registry and nodes allow.
 func scaledUp(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.deploy(ctx, "app", pulls, oneANode); err != nil {
 		return err
@@ -87,11 +87,30 @@ func leftAlone(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.awaitReady(ctx, pulls); err != nil {
 		return err
 	}
+	r.Note("spread", s.Spread().Round(time.Second))
 	return s.checkGrownBy(ctx, pulls)
 }
 
+// askedAtOnce adds the same workload to a pool that does not declare the taint. The autoscaler must
+// see all pods although the limit pays for a third: every NodeClaim is there before the first pull
+// has come back. Pulls are refused then, as they are without Pace.
+func askedAtOnce(ctx context.Context, s *scene, r *suite.Report) error {
+	if err := leftAlone(ctx, s, r); err != nil {
+		return err
+	}
+	made, err := s.claimsMadeAt(ctx)
+	if err != nil {
+		return err
+	}
+	first, _ := s.Registry.Log().FirstCharged(s.Own())
+	if last, refill := made[len(made)-1], first.Time.Add(s.Options.Window); !last.Before(refill) {
+		return fmt.Errorf("the last NodeClaim was made at %s, want it before the limit refills at %s", last.Format(time.TimeOnly), refill.Format(time.TimeOnly))
+	}
+	return s.CheckCharged(pulls)
+}
+
 // waves makes pods wait for a paused account. The autoscaler does not see them, so it must add
-// nothing. Then pods and nodes must come in waves.
+// nothing. Then pods and nodes must come in waves, as the pool declares Pace's taint.
 func waves(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.Pause(ctx); err != nil {
 		return err
