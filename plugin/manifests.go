@@ -262,13 +262,7 @@ func (m *manifestReader) checkImages(n *yaml.Node, name string, w workload) bool
 	if left && len(pod.InitContainers)+len(pod.Containers) == 0 {
 		return false
 	}
-	named := slices.Concat(pod.InitContainers, pod.Containers)
-	for _, v := range pod.Volumes {
-		if v.Image != nil && v.Image.Reference != "" {
-			named = append(named, corev1.Container{Name: v.Name, Image: v.Image.Reference})
-		}
-	}
-	for _, c := range named {
+	for _, c := range kube.ImageUsers(pod) {
 		if _, _, ok := kube.NormalImage(c.Image); !ok && m.images[c.Name] == "" {
 			image := findField(n, func(_ string, value *yaml.Node) bool { return value.Value == c.Image })
 			m.fail(cmp.Or(image, n).Line, "%s: container %s: no image reference%s", name, c.Name, m.remedy("", c.Image))

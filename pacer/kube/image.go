@@ -41,31 +41,31 @@ type Pull struct {
 	Always bool `json:"always,omitempty"`
 }
 
-// Pulls returns the images that a pod pulls, each once: those of init containers, of containers,
-// then of image volumes. It leaves out images that are never pulled, and invalid references.
+// ImageUsers returns all that names an image in a pod: init containers, containers, then image volumes as containers.
+func ImageUsers(spec *corev1.PodSpec) []corev1.Container {
+	all := slices.Concat(spec.InitContainers, spec.Containers)
+	for _, v := range spec.Volumes {
+		if v.Image != nil && v.Image.Reference != "" {
+			all = append(all, corev1.Container{Name: v.Name, Image: v.Image.Reference, ImagePullPolicy: v.Image.PullPolicy})
+		}
+	}
+	return all
+}
+
+// Pulls returns the images that a pod pulls, each once, in the order of [ImageUsers]. It leaves out images that are never
+// pulled, and invalid references.
 func Pulls(spec *corev1.PodSpec) []Pull {
 	var images []Pull
-	add := func(ref string, pullPolicy corev1.PullPolicy) {
-		image, host, ok := NormalImage(ref)
-		if !ok || pullPolicy == corev1.PullNever {
-			return
+	for _, c := range ImageUsers(spec) {
+		image, host, ok := NormalImage(c.Image)
+		if !ok || c.ImagePullPolicy == corev1.PullNever {
+			continue
 		}
 		i := slices.IndexFunc(images, func(p Pull) bool { return p.Image == image })
 		if i < 0 {
 			i, images = len(images), append(images, Pull{Image: image, Host: host})
 		}
-		images[i].Always = images[i].Always || pullPolicy == corev1.PullAlways
-	}
-	for _, c := range spec.InitContainers {
-		add(c.Image, c.ImagePullPolicy)
-	}
-	for _, c := range spec.Containers {
-		add(c.Image, c.ImagePullPolicy)
-	}
-	for _, v := range spec.Volumes {
-		if v.Image != nil && v.Image.Reference != "" {
-			add(v.Image.Reference, v.Image.PullPolicy)
-		}
+		images[i].Always = images[i].Always || c.ImagePullPolicy == corev1.PullAlways
 	}
 	return images
 }

@@ -31,17 +31,9 @@ const nobody = 65534
 
 // imagesOf returns the images that pods pull, as the pods name them, each once.
 func imagesOf(spec *corev1.PodSpec) (images []string) {
-	add := func(image string, policy corev1.PullPolicy) {
-		if image != "" && policy != corev1.PullNever && !slices.Contains(images, image) {
-			images = append(images, image)
-		}
-	}
-	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		add(c.Image, c.ImagePullPolicy)
-	}
-	for _, v := range spec.Volumes {
-		if v.Image != nil {
-			add(v.Image.Reference, v.Image.PullPolicy)
+	for _, c := range kube.ImageUsers(spec) {
+		if c.Image != "" && c.ImagePullPolicy != corev1.PullNever && !slices.Contains(images, c.Image) {
+			images = append(images, c.Image)
 		}
 	}
 	return images
