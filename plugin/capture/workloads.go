@@ -10,7 +10,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
@@ -178,13 +177,13 @@ func (s *capture) rolloutFields(owner kube.Owner) (fields, leftOut []string) {
 	if i < 0 {
 		return fields, []string{"its steps, which were not readable"}
 	}
-	var r rollouts.Rollout
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(s.Rollouts[i].Object, &r); err != nil {
+	r, err := kube.ReadRollout(&s.Rollouts[i])
+	if err != nil {
 		return fields, []string{"its steps, which were not understood"}
 	}
-	c := r.Spec.Strategy.Canary
+	c := r.Typed.Spec.Strategy.Canary
 	switch {
-	case r.Spec.Strategy.BlueGreen != nil:
+	case r.Typed.Spec.Strategy.BlueGreen != nil:
 		return append(fields, `strategy: {maxSurge: "100%", maxUnavailable: 0}`), []string{"what makes it blue-green: it replaces all pods at once here"}
 	case c == nil:
 		return fields, nil

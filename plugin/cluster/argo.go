@@ -33,8 +33,6 @@ type Argo struct {
 	Promotion      string   // the analysis before the promotion of a blue-green rollout; empty if there is none
 	Gated          bool     // a step or the promotion asks Pace's gate
 	Source         string   // the Deployment that has the pod template; empty if the Rollout has its own
-
-	typed rollouts.Rollout // Object, decoded
 }
 
 // AsksGate reports whether an analysis uses the template with which Pace makes a rollout wait.
@@ -84,7 +82,7 @@ func ArgoOf(ctx context.Context, c client.Reader, namespace, name string) (*Argo
 		return nil, fmt.Errorf("rollout/%s runs the pods of another: %w", name, err)
 	}
 	a.Template = d.Spec.Template
-	a.typed.Spec.Selector = cmp.Or(a.typed.Spec.Selector, d.Spec.Selector)
+	a.Typed.Spec.Selector = cmp.Or(a.Typed.Spec.Selector, d.Spec.Selector)
 	return a, nil
 }
 
@@ -95,23 +93,20 @@ func ReadArgo(u *unstructured.Unstructured) (*Argo, error) {
 		return nil, err
 	}
 	a := &Argo{Rollout: r, Object: u}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &a.typed); err != nil {
-		return nil, fmt.Errorf("reading rollout %s/%s: %w", u.GetNamespace(), u.GetName(), err)
-	}
 	if a.Observed() {
-		a.Phase, a.Message = string(a.typed.Status.Phase), a.typed.Status.Message
+		a.Phase, a.Message = string(a.Typed.Status.Phase), a.Typed.Status.Message
 	}
-	a.Paused = view.Each(a.typed.Status.PauseConditions, func(p rollouts.PauseCondition) string { return string(p.Reason) })
-	if canary := a.typed.Spec.Strategy.Canary; canary != nil {
+	a.Paused = view.Each(a.Typed.Status.PauseConditions, func(p rollouts.PauseCondition) string { return string(p.Reason) })
+	if canary := a.Typed.Spec.Strategy.Canary; canary != nil {
 		for _, s := range canary.Steps {
 			a.Steps = append(a.Steps, stepText(s))
 			a.Gated = a.Gated || AsksGate(s.Analysis)
 		}
 	}
-	if bg := a.typed.Spec.Strategy.BlueGreen; bg != nil && len(templateNames(bg.PrePromotionAnalysis)) > 0 {
+	if bg := a.Typed.Spec.Strategy.BlueGreen; bg != nil && len(templateNames(bg.PrePromotionAnalysis)) > 0 {
 		a.Promotion, a.Gated = "analysis "+strings.Join(templateNames(bg.PrePromotionAnalysis), ", "), AsksGate(bg.PrePromotionAnalysis)
 	}
-	if ref := a.typed.Spec.WorkloadRef; ref != nil && ref.Kind == string(Deployment) {
+	if ref := a.Typed.Spec.WorkloadRef; ref != nil && ref.Kind == string(Deployment) {
 		a.Source = ref.Name
 	}
 	return a, nil
@@ -124,7 +119,7 @@ func (a *Argo) Later(u *unstructured.Unstructured) (*Argo, error) {
 		return next, err
 	}
 	next.Template = a.Template
-	next.typed.Spec.Selector = cmp.Or(next.typed.Spec.Selector, a.Selector())
+	next.Typed.Spec.Selector = cmp.Or(next.Typed.Spec.Selector, a.Selector())
 	return next, nil
 }
 
@@ -132,15 +127,15 @@ func (a *Argo) Later(u *unstructured.Unstructured) (*Argo, error) {
 func (a *Argo) Observed() bool { return a.observed() == a.Object.GetGeneration() }
 
 func (a *Argo) observed() int64 {
-	n, _ := strconv.ParseInt(a.typed.Status.ObservedGeneration, 10, 64) // 0 if Argo has written no number yet
+	n, _ := strconv.ParseInt(a.Typed.Status.ObservedGeneration, 10, 64) // 0 if Argo has written no number yet
 	return n
 }
 
-func (a *Argo) Selector() *metav1.LabelSelector { return a.typed.Spec.Selector }
+func (a *Argo) Selector() *metav1.LabelSelector { return a.Typed.Spec.Selector }
 
 // AsDeployment returns the Rollout as a Deployment, so that one code prices and watches both. Its kind stays Rollout.
 func (a *Argo) AsDeployment() *appsv1.Deployment {
-	none, status := intstr.FromInt32(0), a.typed.Status
+	none, status := intstr.FromInt32(0), a.Typed.Status
 	return &appsv1.Deployment{
 		TypeMeta: metav1.TypeMeta{Kind: string(Rollout)},
 		ObjectMeta: metav1.ObjectMeta{

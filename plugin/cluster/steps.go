@@ -8,11 +8,9 @@ import (
 	"slices"
 	"strconv"
 
-	rollouts "github.com/argoproj/argo-rollouts/pkg/apis/rollouts/v1alpha1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -67,16 +65,7 @@ func lastAnswer(runs []unstructured.Unstructured, step kube.Step) (g *view.StepG
 			continue
 		}
 		g = &view.StepGate{}
-		var kept rollouts.AnalysisRun
-		_ = runtime.DefaultUnstructuredConverter.FromUnstructured(runs[i].Object, &kept) // an object that is no run has no results
-		for _, result := range kept.Status.MetricResults {
-			for _, m := range result.Measurements {
-				var answer view.StepGate
-				if json.Unmarshal([]byte(m.Value), &answer) == nil {
-					*g = answer
-				}
-			}
-		}
+		_ = json.Unmarshal([]byte(run.Answer), g) // empty before the first answer
 		g.Decision, g.AskedAt, g.Since = run.Decision, run.At, run.Created
 	}
 	return g

@@ -1,4 +1,4 @@
-// Package rollouts reads the objects of Argo Rollouts without Argo's module: how far a Rollout is, what its AnalysisRuns
+// Package rollouts reads the objects of Argo Rollouts: how far a Rollout is, what its AnalysisRuns
 // were told, and whether somebody bypassed our gate. It knows nothing else of a cluster, and changes nothing.
 package rollouts
 
@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	argo "github.com/argoproj/argo-rollouts/pkg/apis/rollouts/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -17,16 +18,11 @@ import (
 	"github.com/pullpace/pace/pacer/core/plan"
 )
 
-// Names that Argo Rollouts uses. Source: pkg/apis/rollouts/v1alpha1/types.go and utils/annotations
-// of v1.10.1.
+// Names that Argo Rollouts uses.
 const (
 	ArgoGroup, ArgoVersion = "argoproj.io", "v1alpha1"
 	Kind, RunKind          = "Rollout", "AnalysisRun"
-	PodHashLabel           = "rollouts-pod-template-hash"
-	runStepLabel           = "step-index"
-	runTypeLabel           = "rollout-type"
-	runTypeBackground      = "Background"
-	runTypePrePromotion    = "PrePromotion"
+	PodHashLabel           = argo.DefaultRolloutUniqueLabelKey
 )
 
 // These steps of a Rollout have no number.
@@ -72,65 +68,48 @@ type Rollout struct {
 	RestartAt     time.Time
 	// Inconclusive says that it is paused only because an analysis had no clear result.
 	Inconclusive bool
+	// Typed is the whole object.
+	Typed *argo.Rollout
 
 	canary    plan.Canary // how many pods its steps make
 	blueGreen bool
 }
 
-type rolloutObject struct {
-	Spec struct {
-		Replicas  *int32                 `json:"replicas"`
-		Template  corev1.PodTemplateSpec `json:"template"`
-		RestartAt metav1.Time            `json:"restartAt"`
-		Strategy  struct {
-			Canary *struct {
-				Steps          []plan.CanaryStep `json:"steps"`
-				TrafficRouting *struct {
-					MaxTrafficWeight *int32 `json:"maxTrafficWeight"`
-				} `json:"trafficRouting"`
-				MinPodsPerReplicaSet *int32 `json:"minPodsPerReplicaSet"`
-			} `json:"canary"`
-			BlueGreen *struct{} `json:"blueGreen"`
-		} `json:"strategy"`
-	} `json:"spec"`
-	Status struct {
-		Abort            bool   `json:"abort"`
-		PromoteFull      bool   `json:"promoteFull"`
-		CurrentPodHash   string `json:"currentPodHash"`
-		StableRS         string `json:"stableRS"`
-		CurrentStepIndex *int32 `json:"currentStepIndex"`
-		ControllerPause  bool   `json:"controllerPause"`
-		PauseConditions  []struct {
-			Reason string `json:"reason"`
-		} `json:"pauseConditions"`
-	} `json:"status"`
-}
-
 // ReadRollout reads a Rollout. It returns an error if the object does not have the form of one.
 func ReadRollout(u *unstructured.Unstructured) (*Rollout, error) {
-	var o rolloutObject
+	var o argo.Rollout
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &o); err != nil {
 		return nil, fmt.Errorf("reading rollout %s/%s: %w", u.GetNamespace(), u.GetName(), err)
 	}
 	r := &Rollout{
 		Namespace: u.GetNamespace(), Name: u.GetName(), UID: u.GetUID(), Replicas: int(ptr.Deref(o.Spec.Replicas, 1)), Template: o.Spec.Template,
 		Hash: o.Status.CurrentPodHash, Stable: o.Status.StableRS, Index: int(ptr.Deref(o.Status.CurrentStepIndex, -1)), Aborted: o.Status.Abort, Full: o.Status.PromoteFull,
-		RestartAt:    o.Spec.RestartAt.Time,
+		RestartAt: ptr.Deref(o.Spec.RestartAt, metav1.Time{}).Time, Typed: &o,
 		blueGreen:    o.Spec.Strategy.BlueGreen != nil,
 		Inconclusive: o.Status.ControllerPause && len(o.Status.PauseConditions) > 0,
 	}
 	for _, c := range o.Status.PauseConditions {
-		r.Inconclusive = r.Inconclusive && c.Reason == "InconclusiveAnalysisRun"
+		r.Inconclusive = r.Inconclusive && c.Reason == argo.PauseReasonInconclusiveAnalysis
 	}
 	if c := o.Spec.Strategy.Canary; c != nil {
-		r.canary.Steps, r.canary.Routed = c.Steps, c.TrafficRouting != nil
-		if r.canary.Routed {
+		for _, s := range c.Steps {
+			r.canary.Steps = append(r.canary.Steps, canaryStep(s))
+		}
+		if r.canary.Routed = c.TrafficRouting != nil; r.canary.Routed {
 			r.canary.MaxWeight = max(0, int(ptr.Deref(c.TrafficRouting.MaxTrafficWeight, 0)))
 			r.canary.MinPods = int(ptr.Deref(c.MinPodsPerReplicaSet, 0))
 		}
 	}
 	r.canary.Replicas = r.Replicas
 	return r, nil
+}
+
+func canaryStep(s argo.CanaryStep) plan.CanaryStep {
+	step := plan.CanaryStep{SetWeight: s.SetWeight}
+	if scale := s.SetCanaryScale; scale != nil {
+		step.SetCanaryScale = &plan.CanaryScale{Replicas: scale.Replicas, Weight: scale.Weight, MatchTrafficWeight: scale.MatchTrafficWeight}
+	}
+	return step
 }
 
 // Settled reports whether its newest revision serves.

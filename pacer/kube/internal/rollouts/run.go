@@ -7,10 +7,12 @@ import (
 	"strings"
 	"time"
 
+	argo "github.com/argoproj/argo-rollouts/pkg/apis/rollouts/v1alpha1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 )
 
 // GatePath is the path of our gate, on any host.
@@ -37,37 +39,13 @@ type Run struct {
 	// Terminated says that somebody ended the run. ByHand says that it was not Argo, as far as
 	// managed fields tell.
 	Terminated, ByHand bool
-	// Decision is our last answer, as the run has it, and At is when we gave it.
-	Decision string
-	At       time.Time
+	// Answer is our last answer in JSON, as the run has it. Decision is its decision, and At is when we gave it.
+	Answer, Decision string
+	At               time.Time
 }
 
 // Told reports whether the last answer of our gate was this one.
 func (r Run) Told(decision string) bool { return r.Ours && r.Decision == decision }
-
-type runObject struct {
-	Spec struct {
-		Terminate bool `json:"terminate"`
-		Metrics   []struct {
-			Name     string `json:"name"`
-			Provider struct {
-				Web struct {
-					URL string `json:"url"`
-				} `json:"web"`
-			} `json:"provider"`
-		} `json:"metrics"`
-	} `json:"spec"`
-	Status struct {
-		Phase         string `json:"phase"`
-		MetricResults []struct {
-			Name         string `json:"name"`
-			Measurements []struct {
-				Value      string       `json:"value"`
-				FinishedAt *metav1.Time `json:"finishedAt"`
-			} `json:"measurements"`
-		} `json:"metricResults"`
-	} `json:"status"`
-}
 
 // ReadRun reads an AnalysisRun. It is false if the run does not belong to a step of a Rollout.
 func ReadRun(u *unstructured.Unstructured) (Run, bool) {
@@ -77,34 +55,33 @@ func ReadRun(u *unstructured.Unstructured) (Run, bool) {
 		return Run{}, false
 	}
 	r := Run{Name: u.GetName(), Created: u.GetCreationTimestamp().Time}
-	r.Step = Step{Namespace: u.GetNamespace(), Rollout: owner.Name, UID: owner.UID, Hash: labels[PodHashLabel], Index: labels[runStepLabel]}
-	switch labels[runTypeLabel] {
-	case runTypeBackground:
+	r.Step = Step{Namespace: u.GetNamespace(), Rollout: owner.Name, UID: owner.UID, Hash: labels[PodHashLabel], Index: labels[argo.RolloutCanaryStepIndexLabel]}
+	switch labels[argo.RolloutTypeLabel] {
+	case argo.RolloutTypeBackgroundRunLabel:
 		r.Step.Index = StepHealth
-	case runTypePrePromotion:
+	case argo.RolloutTypePrePromotionLabel:
 		r.Step.Index = StepPrePromotion
 	}
 	if r.Step.Index == "" {
 		return Run{}, false
 	}
-	var o runObject
+	var o argo.AnalysisRun
 	if runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &o) != nil {
 		return Run{}, false
 	}
 	phase := o.Status.Phase
-	r.Passed, r.Unsure = phase == "Successful", phase == "Inconclusive"
-	ended := slices.Contains([]string{"Successful", "Inconclusive", "Failed", "Error"}, phase)
-	r.Completed = ended || u.GetDeletionTimestamp() != nil
+	r.Passed, r.Unsure = phase == argo.AnalysisPhaseSuccessful, phase == argo.AnalysisPhaseInconclusive
+	r.Completed = phase.Completed() || u.GetDeletionTimestamp() != nil
 	r.Terminated = o.Spec.Terminate
 	r.ByHand = o.Spec.Terminate && endedByHand(u.GetManagedFields())
 	for _, m := range o.Spec.Metrics {
-		if asked, err := url.Parse(m.Provider.Web.URL); err != nil || strings.TrimSuffix(asked.Path, "/") != GatePath {
+		if asked, err := url.Parse(ptr.Deref(m.Provider.Web, argo.WebMetric{}).URL); err != nil || strings.TrimSuffix(asked.Path, "/") != GatePath {
 			continue
 		}
 		r.Ours = true
 		for _, result := range o.Status.MetricResults {
 			if n := len(result.Measurements); n > 0 && result.Name == m.Name {
-				r.readAnswer(result.Measurements[n-1].Value, result.Measurements[n-1].FinishedAt)
+				r.readAnswer(result.Measurements[n-1])
 			}
 		}
 	}
@@ -140,16 +117,14 @@ func endedByHand(entries []metav1.ManagedFieldsEntry) bool {
 }
 
 // readAnswer reads our answer from a measurement.
-func (r *Run) readAnswer(value string, finishedAt *metav1.Time) {
+func (r *Run) readAnswer(m argo.Measurement) {
 	var answer struct {
 		Decision string `json:"decision"`
 	}
-	if json.Unmarshal([]byte(value), &answer) != nil || !slices.Contains([]string{Allow, Wait, Abort}, answer.Decision) {
+	if json.Unmarshal([]byte(m.Value), &answer) != nil || !slices.Contains([]string{Allow, Wait, Abort}, answer.Decision) {
 		return
 	}
-	if r.Decision = answer.Decision; finishedAt != nil {
-		r.At = finishedAt.Time
-	}
+	r.Decision, r.Answer, r.At = answer.Decision, m.Value, ptr.Deref(m.FinishedAt, metav1.Time{}).Time
 }
 
 // RunsOf returns a selector for the AnalysisRuns that may belong to a step.
@@ -157,11 +132,11 @@ func RunsOf(s Step) (labels.Selector, error) {
 	set := map[string]string{PodHashLabel: s.Hash}
 	switch s.Index {
 	case StepHealth:
-		set[runTypeLabel] = runTypeBackground
+		set[argo.RolloutTypeLabel] = argo.RolloutTypeBackgroundRunLabel
 	case StepPrePromotion:
-		set[runTypeLabel] = runTypePrePromotion
+		set[argo.RolloutTypeLabel] = argo.RolloutTypePrePromotionLabel
 	default:
-		set[runStepLabel] = s.Index
+		set[argo.RolloutCanaryStepIndexLabel] = s.Index
 	}
 	return labels.ValidatedSelectorFromSet(set)
 }
