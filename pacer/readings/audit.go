@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -218,9 +217,9 @@ func (a *Audit) write(ctx context.Context, b *v1alpha1.PullBudget, running []kub
 	if equality.Semantic.DeepEqual(b.Status.Images, status) {
 		return nil
 	}
-	patch := client.RawPatch(types.MergePatchType, []byte(v1alpha1.Mark(map[string]any{"status": map[string]any{"images": status}})))
-	target := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: b.Name}}
-	err := a.client.Status().Patch(ctx, target, patch, client.FieldOwner(v1alpha1.FieldManager))
+	next := b.DeepCopy()
+	next.Status.Images = status
+	err := a.client.Status().Patch(ctx, next, client.MergeFrom(b), client.FieldOwner(v1alpha1.FieldManager))
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("writing the images of PullBudget %q: %w", b.Name, err)
 	}

@@ -115,3 +115,27 @@ func TestImagesThatRunAreAskedFor(t *testing.T) {
 		t.Errorf("after a restart (-want +got):\n%s", diff)
 	}
 }
+
+// `kubectl pace audit` ends with 5 for as long as the status lists an image as unsure.
+func TestAnImageIsUnsureOnlyUntilTheRegistryAnswers(t *testing.T) {
+	t.Parallel()
+	budget := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "hub"}, Spec: v1alpha1.PullBudgetSpec{Registry: "docker.io"}}
+	pod := shop.Pod(1, func(p *corev1.Pod) {
+		p.Spec.Containers, p.Spec.ImagePullSecrets = []corev1.Container{{Name: "app", Image: "acme/api:1"}}, nil
+		p.Status.Phase = corev1.PodRunning
+	})
+	c := shop.Cluster(budget, shop.Namespace(nil), pod).WithStatusSubresource(budget).Build()
+	from, now := shelf{asked: map[string]int{}, lost: map[string]error{"docker.io/acme/api:1": context.DeadlineExceeded}}, shop.Start
+	a := NewAudit(c, func(context.Context, *v1alpha1.PullBudget) (Asker, error) { return from, nil }, func() time.Time { return now }, func(string, int) {})
+	for _, want := range []int{1, 0} {
+		var stored v1alpha1.PullBudget
+		if err := errors.Join(a.look(t.Context()), c.Get(t.Context(), client.ObjectKeyFromObject(budget), &stored)); err != nil {
+			t.Fatal(err)
+		}
+		if got := stored.Status.Images.Unsure; len(got) != want {
+			t.Errorf("after %s: unsure are %+v, want %d", now.Sub(shop.Start), got, want)
+		}
+		clear(from.lost)
+		now = now.Add(lostEvery)
+	}
+}
