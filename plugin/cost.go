@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -164,20 +163,10 @@ func (o *costOptions) priceFiles() error {
 	for _, host := range slices.Sorted(maps.Keys(byRegistry)) {
 		r := byRegistry[host]
 		if host == core.DockerHub {
-			r.Limit, r.WindowSeconds = hubLimit()
+			r.Limit, r.WindowSeconds = scenario.HubLimit, scenario.HubWindow.Seconds()
 		}
 		out.Registries = append(out.Registries, *r)
 	}
 	out.Workloads, out.Images = len(objects), view.Sum(out.Registries, func(r view.FilesRegistry) int { return len(r.Images) })
 	return exitIf(show(o.s, o.out, out, view.FilesCostPage), len(o.manifests.errs) > 0, ExitError)
-}
-
-// hubLimit returns what Docker Hub allows without a login. The simulator knows it too, as its default.
-func hubLimit() (pulls int64, windowSeconds float64) {
-	s, err := scenario.Decode(fmt.Appendf(nil, "apiVersion: %s\nkind: %s\nmetadata: {name: any}\nspec: {nodePools: [{name: any, nodes: 1}], workloads: [{name: any, replicas: 1}]}", v1alpha1.GroupVersion(), scenario.Kind))
-	if err != nil {
-		return 0, 0
-	}
-	l := s.Spec.Registries[0].Limiters[0]
-	return l.Limit, l.Window.Seconds()
 }

@@ -64,7 +64,7 @@ func krewManifest(version string, archives []pluginArchive) ([]byte, error) {
 			"bin":      a.platform.binary(),
 		})
 	}
-	text, err := yaml.Marshal(object{
+	return yaml.Marshal(object{
 		"apiVersion": "krew.googlecontainertools.github.com/v1alpha2", "kind": "Plugin", "metadata": object{"name": "pace"},
 		"spec": object{
 			"version": version, "homepage": "https://" + modulePath, "platforms": platforms,
@@ -77,10 +77,6 @@ func krewManifest(version string, archives []pluginArchive) ([]byte, error) {
 				"            chmod +x ~/.krew/bin/kubectl_complete-pace\n",
 		},
 	})
-	if err != nil {
-		return nil, fmt.Errorf("writing the krew manifest: %w", err)
-	}
-	return text, nil
 }
 
 // Plugin builds the plugin's archive for a platform.

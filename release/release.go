@@ -85,10 +85,7 @@ func (t Tree) writePlugin(ctx context.Context, dir string, c Commit, digest stri
 }
 
 func writeFile(dir, name string, content []byte) error {
-	if err := os.WriteFile(filepath.Join(dir, name), content, 0o644); err != nil {
-		return fmt.Errorf("writing a release: %w", err)
-	}
-	return nil
+	return os.WriteFile(filepath.Join(dir, name), content, 0o644)
 }
 
 // writeSums writes SHA256SUMS. It returns the names of all files in dir, and the content of SHA256SUMS.

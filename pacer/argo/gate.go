@@ -77,7 +77,6 @@ func (g *Gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		// Argo keeps its connections open. A new one may reach the leader.
 		w.Header().Set("Connection", "close")
 	}
-	w.WriteHeader(http.StatusOK)
 	if _, err := w.Write(append(body, '\n')); err != nil {
 		log.FromContext(r.Context()).V(1).Info("answer of the gate not sent", "cause", err.Error())
 	}

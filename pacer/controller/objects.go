@@ -22,13 +22,12 @@ type objects struct {
 	budgets   map[string]*v1alpha1.PullBudget
 	policies  map[string]*v1alpha1.PacePolicy
 	nodePools map[string]*unstructured.Unstructured // Karpenter's
-	// rules are made of all valid budgets and policies, invalid has the others.
-	rules   *kube.Rules
-	invalid []*kube.InvalidError
+	// rules are made of budgets and policies.
+	rules *kube.Rules
 }
 
 func newObjects() *objects {
-	return &objects{tracker: kube.NewTracker(), budgets: map[string]*v1alpha1.PullBudget{}, policies: map[string]*v1alpha1.PacePolicy{}, nodePools: map[string]*unstructured.Unstructured{}}
+	return &objects{tracker: kube.NewTracker(), rules: &kube.Rules{}, budgets: map[string]*v1alpha1.PullBudget{}, policies: map[string]*v1alpha1.PacePolicy{}, nodePools: map[string]*unstructured.Unstructured{}}
 }
 
 // budgetOf returns the PullBudget that declares an account, or nil if that is gone.
@@ -44,9 +43,8 @@ func (o *objects) observe(now time.Time, changes []change) (events []engine.Even
 		if !rulesChanged {
 			return
 		}
-		rules, err := kube.NewRules(values(o.budgets), values(o.policies))
-		o.rules, o.invalid, rulesChanged = rules, invalidObjects(err), false
-		events = append(events, o.tracker.Rules(rules)...)
+		o.rules, _ = kube.NewRules(values(o.budgets), values(o.policies)) // their status tells what is invalid
+		events, rulesChanged = append(events, o.tracker.Rules(o.rules)...), false
 	}
 	for _, c := range changes {
 		switch object := c.object.(type) {
@@ -85,17 +83,6 @@ func update[T client.Object](known map[string]T, object T, gone bool) bool {
 func mayRuleAnew(before, after client.Object) bool {
 	changed := func(order string) bool { return before.GetAnnotations()[order] != after.GetAnnotations()[order] }
 	return before.GetGeneration() != after.GetGeneration() || changed(v1alpha1.AnnotationPaused) || changed(v1alpha1.AnnotationResumed)
-}
-
-func invalidObjects(err error) (invalid []*kube.InvalidError) {
-	if joined, ok := err.(interface{ Unwrap() []error }); ok {
-		for _, part := range joined.Unwrap() {
-			if object, ok := part.(*kube.InvalidError); ok {
-				invalid = append(invalid, object)
-			}
-		}
-	}
-	return invalid
 }
 
 func (o *objects) observeObject(now time.Time, c change) []engine.Event {

@@ -2,7 +2,6 @@ package controller
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -88,14 +87,14 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 		add(replicaSet, func() error {
 			next := replicaSet.DeepCopy()
 			delete(next.Annotations, v1alpha1.AnnotationSaved)
-			return r.patch(ctx, replicaSet, next)
+			return patch(ctx, r.client, replicaSet, next)
 		})
 	}
 	for _, job := range tracker.DueJobs(now) {
 		add(job.Job, func() error {
 			next := job.DeepCopy()
 			job.Settle(next, now)
-			return r.patch(ctx, job.Job, next)
+			return patch(ctx, r.client, job.Job, next)
 		})
 	}
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), patchesInFlight, len(writes), func(i int) { writes[i].err = writes[i].write() })
@@ -157,7 +156,7 @@ func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered 
 		r.events.Eventf(altered.Deployment, nil, corev1.EventTypeWarning, string(core.FailOpen), "Restore",
 			"what annotation %s remembers is lost or cannot be read: maxUnavailable %s, progressDeadlineSeconds %d now; check them",
 			v1alpha1.AnnotationSaved, ptr.Deref(next.Spec.Strategy.RollingUpdate, appsv1.RollingUpdateDeployment{}).MaxUnavailable, ptr.Deref(next.Spec.ProgressDeadlineSeconds, 0))
-		return false, r.patch(ctx, altered.Deployment, next)
+		return false, patch(ctx, r.client, altered.Deployment, next)
 	}
 	altered.Payable = altered.Paused() && r.firstPodsStart(ctx, altered)
 	over, deadline := altered.Next(now)
@@ -182,7 +181,7 @@ func (r *restorer) prepare(ctx context.Context, deployment *appsv1.Deployment) e
 // did it all.
 func (r *restorer) ask(ctx context.Context, before, written *appsv1.Deployment) (left bool, err error) {
 	if !maps.Equal(before.Annotations, written.Annotations) {
-		if err := r.patch(ctx, before, written); err != nil {
+		if err := patch(ctx, r.client, before, written); err != nil {
 			return true, err
 		}
 	}
@@ -190,7 +189,7 @@ func (r *restorer) ask(ctx context.Context, before, written *appsv1.Deployment) 
 	if !gate.Obey(next) {
 		return false, nil
 	}
-	return true, r.patch(ctx, written, next)
+	return true, patch(ctx, r.client, written, next)
 }
 
 // firstPodsStart reports whether the first pods of a paused rollout could start now.
@@ -205,11 +204,4 @@ func (r *restorer) firstPodsStart(ctx context.Context, altered kube.Altered) boo
 	template := kube.Template{Namespace: &namespace, Owner: altered.Owner(), Pods: &deployment.Spec.Template, Deployment: deployment}
 	quote, err := r.price(ctx, template, altered.First())
 	return err == nil && quote.Verdict == v1alpha1.QuoteAllow
-}
-
-func (r *restorer) patch(ctx context.Context, before, next client.Object) error {
-	if err := patch(ctx, r.client, before, next); err != nil {
-		return fmt.Errorf("changing fields of %s/%s: %w", before.GetNamespace(), before.GetName(), err)
-	}
-	return nil
 }

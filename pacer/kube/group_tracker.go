@@ -50,10 +50,7 @@ func (t *groupTracker) NamespaceGone(name string) []engine.Event {
 
 // keepNamespace returns what is known of a namespace, and keeps it from now on.
 func (t *groupTracker) keepNamespace(name string) *trackedNamespace {
-	if t.namespaces[name] == nil {
-		t.namespaces[name] = &trackedNamespace{pods: map[core.PodID]*trackedPod{}}
-	}
-	return t.namespaces[name]
+	return keep(t.namespaces, name, trackedNamespace{pods: map[core.PodID]*trackedPod{}})
 }
 
 func (t *groupTracker) translateAll() {

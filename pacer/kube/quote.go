@@ -231,17 +231,8 @@ func placement(pulls, scattered plan.Span, joining int) string {
 	if joining == 1 {
 		join = "pod joins"
 	}
-	return fmt.Sprintf("%s%s instead of %d: %d %s nodes that have the image", bound, counted(pulls.Max, "pull"), scattered.Max, joining, join)
-}
-
-func counted(n core.Units, noun string) string {
-	switch n {
-	case 0:
-		return "no " + noun
-	case 1:
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	count := cmp.Or(map[core.Units]string{0: "no pull", 1: "1 pull"}[pulls.Max], fmt.Sprintf("%d pulls", pulls.Max))
+	return fmt.Sprintf("%s%s instead of %d: %d %s nodes that have the image", bound, count, scattered.Max, joining, join)
 }
 
 // decide fills in whether the pods would wait, why, and until when.

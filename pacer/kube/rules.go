@@ -24,6 +24,7 @@ import (
 type Rules struct {
 	budgets  []*budget
 	policies []*policy
+	Invalid  []*InvalidError // those that are left out
 }
 
 // NewRules reads PullBudgets and PacePolicies. It leaves out those that are invalid, and returns an
@@ -31,18 +32,19 @@ type Rules struct {
 func NewRules(budgets []v1alpha1.PullBudget, policies []v1alpha1.PacePolicy) (*Rules, error) {
 	r := &Rules{}
 	var errs []error
+	refuse := func(invalid *InvalidError) { r.Invalid, errs = append(r.Invalid, invalid), append(errs, invalid) }
 	for i := range budgets {
 		if b, err := newBudget(&budgets[i]); err == nil {
 			r.budgets = append(r.budgets, b)
 		} else {
-			errs = append(errs, &InvalidError{Kind: "PullBudget", Name: budgets[i].Name, Err: err})
+			refuse(&InvalidError{Kind: "PullBudget", Name: budgets[i].Name, Err: err})
 		}
 	}
 	for i := range policies {
 		if p, err := newPolicy(&policies[i]); err == nil {
 			r.policies = append(r.policies, p)
 		} else {
-			errs = append(errs, &InvalidError{Kind: "PacePolicy", Name: policies[i].Name, Err: err})
+			refuse(&InvalidError{Kind: "PacePolicy", Name: policies[i].Name, Err: err})
 		}
 	}
 	// The more specific PullBudget comes first, then the older one. Of PacePolicies the oldest

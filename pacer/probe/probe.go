@@ -91,11 +91,8 @@ func (p *Probe) answer(ctx context.Context, question *corev1.ConfigMap) error {
 	if err != nil {
 		answer.Failed = wording.Cut(err.Error(), maxFailed)
 	}
-	text, errText := json.Marshal(answer)
-	patch, err := json.Marshal(map[string]any{"data": map[string]string{answerKey: string(text)}})
-	if err := errors.Join(errText, err); err != nil {
-		return fmt.Errorf("encoding an answer: %w", err)
-	}
+	text, _ := json.Marshal(answer) // cannot fail: it is text, numbers and the present time
+	patch, _ := json.Marshal(map[string]any{"data": map[string]string{answerKey: string(text)}})
 	_, err = p.Client.CoreV1().ConfigMaps(question.Namespace).Patch(ctx, question.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "pullpace"})
 	if err != nil {
 		return fmt.Errorf("writing an answer: %w", err)
@@ -160,10 +157,7 @@ func digest(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(
 
 // SetAsk puts a question into the data of a ConfigMap, and removes the answer to the previous one.
 func SetAsk(data map[string]string, ask Ask) (map[string]string, error) {
-	text, err := json.Marshal(ask)
-	if err != nil {
-		return nil, fmt.Errorf("encoding a question: %w", err)
-	}
+	text, _ := json.Marshal(ask) // cannot fail: it is only text
 	if len(text) > maxAsk {
 		return nil, fmt.Errorf("encoding a question: %d bytes, want %d at most", len(text), maxAsk)
 	}

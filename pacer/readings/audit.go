@@ -70,16 +70,13 @@ func (a *Audit) Start(ctx context.Context) error {
 // look asks for the images that are due, and writes what is known into the status.
 func (a *Audit) look(ctx context.Context) error {
 	var budgets v1alpha1.PullBudgetList
-	if err := a.client.List(ctx, &budgets); err != nil {
-		return fmt.Errorf("listing PullBudgets: %w", err)
+	var nodes corev1.NodeList
+	if err := errors.Join(a.client.List(ctx, &budgets), a.client.List(ctx, &nodes, client.UnsafeDisableDeepCopy)); err != nil {
+		return fmt.Errorf("listing PullBudgets and nodes: %w", err)
 	}
 	running, err := a.running(ctx, budgets.Items)
 	if err != nil {
 		return err
-	}
-	var nodes corev1.NodeList
-	if err := a.client.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
-		return fmt.Errorf("listing nodes: %w", err)
 	}
 	schema1, schema1Next := true, true // all nodes read it, now and after an upgrade
 	for i := range nodes.Items {

@@ -3,7 +3,6 @@ package setup
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -99,11 +98,7 @@ func (b *blockerSearch) eachMention(ctx context.Context, kind schema.GroupVersio
 	list, err := cluster.Objects(ctx, b.cluster.Client, kind)
 	err = cluster.Unseen(err, &b.blockers.Unknown, "whether a "+kind.Kind+" waits for Pace: they may not be listed")
 	for i := range list {
-		spec, err := json.Marshal(list[i].Object["spec"])
-		if err != nil {
-			return fmt.Errorf("reading %s %s: %w", kind.Kind, list[i].GetName(), err)
-		}
-		if strings.Contains(string(spec), text) {
+		if strings.Contains(v1alpha1.Mark(list[i].Object["spec"]), text) {
 			found(&list[i])
 		}
 	}

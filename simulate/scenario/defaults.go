@@ -59,7 +59,7 @@ func Defaults() []Default {
 		{Field: "cluster.createBurst", Value: "30", Source: sourceController},
 		{Field: "cluster.bindQPS", Value: "50", Source: sourceScheduler},
 		{Field: "cluster.bindBurst", Value: "100", Source: sourceScheduler},
-		{Field: "registries", Value: "[{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 100, window: 1h}]}]", Source: "Docker Hub without a login, docs/registries.md"},
+		{Field: "registries", Value: fmt.Sprintf("[{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: %d, window: %gh}]}]", HubLimit, HubWindow.Hours()), Source: "Docker Hub without a login, docs/registries.md"},
 		{Field: "registries[].rtt", Value: "{constant: 0s}", Source: sourceScenario},
 		{Field: "registries[].limiters[].per", Value: "EgressIP", Source: "Docker Hub, anonymous pulls"},
 		{Field: "registries[].limiters[].counts", Value: "Pull", Source: "Docker Hub"},

@@ -119,10 +119,11 @@ func isTime(n *yaml.Node) bool {
 	return slices.ContainsFunc([]string{"constant", "lognormal", "uniform", "exponential"}, func(way string) bool { return fieldOf(n, way) != nil })
 }
 
-// What a login to Docker Hub allows, see docs/registries.md.
+// What Docker Hub allows in a window without a login, and with one; see docs/registries.md.
 const (
-	loginLimit  = 200
-	loginWindow = time.Hour
+	HubLimit   = 100
+	loginLimit = 200
+	HubWindow  = time.Hour
 )
 
 // remedy returns the option that a word alone stands for: a login, a mirror or peers.
@@ -143,7 +144,7 @@ func (s *Spec) remedy(word string) (Option, error) {
 		}
 		out.Registries = slices.Clone(s.Registries)
 		out.Registries[i].Limiters = []Limiter{{
-			Type: RollingLog, Per: PerAccount, Counts: CountPull, Limit: loginLimit, Window: loginWindow, Headers: true, HeadWhenEmpty: HeadAllow,
+			Type: RollingLog, Per: PerAccount, Counts: CountPull, Limit: loginLimit, Window: HubWindow, Headers: true, HeadWhenEmpty: HeadAllow,
 		}}
 		return Option{Name: "a login", Spec: out}, nil
 	case "mirror":

@@ -8,6 +8,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -48,9 +49,7 @@ func run(ctx context.Context, out, version, key string, image bool) error {
 		return err
 	}
 	commit := tree.Commit(ctx)
-	if version != "" {
-		commit.Version = version
-	}
+	commit.Version = cmp.Or(version, commit.Version)
 	made, err := tree.Write(ctx, out, commit, image)
 	if err != nil {
 		return err
