@@ -149,14 +149,12 @@ func (j *job) play() {
 	if j.replication == 0 {
 		j.figures.Series = series(j.spec, out)
 		j.figures.Steps = stepsOf(j.spec, out)
-		if n, ok := pacer.(interface{ Notes() []string }); ok {
-			j.figures.Notes = n.Notes()
-		}
-		if n, ok := pacer.(interface{ Idle() string }); ok {
-			j.figures.Idle = n.Idle()
-		}
-		if n, ok := pacer.(interface{ Capped() string }); ok {
-			j.figures.Capped = n.Capped()
+		if pace, ok := pacer.(interface {
+			Notes() []string
+			Idle() string
+			Capped() string
+		}); ok {
+			j.figures.Notes, j.figures.Idle, j.figures.Capped = pace.Notes(), pace.Idle(), pace.Capped()
 		}
 		if out.StepsLeftOut > 0 {
 			j.figures.Notes = append(j.figures.Notes, fmt.Sprintf("%d more steps of Rollouts began than are told", out.StepsLeftOut))

@@ -268,7 +268,7 @@ func (t *Turn) report(ctx context.Context, now time.Time, d engine.Decision) err
 func (t *Turn) summary(d engine.Decision) *status.Turn {
 	return &status.Turn{
 		Decision: d, State: t.engines.acting.Export(), Tracker: t.objects.tracker,
-		Budgets: t.objects.budgets, Policies: t.objects.policies, Invalid: t.objects.rules.Invalid, Rules: t.objects.rules,
+		Budgets: t.objects.budgets, Policies: t.objects.policies, Invalid: t.objects.rules.Invalid(), Rules: t.objects.rules,
 		Self: t.self, NodesBarred: t.rights.barred(), Shadows: t.engines.shadow.statuses(t.clock.Now(), t.objects.tracker), Risks: t.risks.byBudget,
 		Crowded: t.rebalancer.crowded,
 	}

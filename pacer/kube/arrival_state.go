@@ -64,8 +64,6 @@ type trackedBundle struct {
 type trackedClaim struct {
 	object        *unstructured.Unstructured
 	template      NodeTemplate
-	provider      string       // the provider ID that the node will have. Empty: not known yet
-	capacity      engine.Spare // what the node will have
 	daemonsTake   engine.Spare // what its DaemonSet pods will request
 	future        *corev1.Node // the node as it will be
 	announcedNode engine.Node
@@ -77,7 +75,7 @@ func claimNode(claim string) core.NodeID { return core.NodeID("claim/" + claim) 
 
 // isFor reports whether a node is the one that the claim asked for.
 func (c *trackedClaim) isFor(n *corev1.Node) bool {
-	return c.template.Name == n.Name || c.provider != "" && c.provider == n.Spec.ProviderID
+	return c.template.Name == n.Name || c.template.Provider != "" && c.template.Provider == n.Spec.ProviderID
 }
 
 // ChooseNodes returns the nodes that a release means. For a release of pods it returns none.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 )
 
 // makeDaemonSet returns DaemonSet kube-system/NAME, which runs acme/NAME:1 on every node.
@@ -244,10 +245,11 @@ func TestNodeClaimTemplate(t *testing.T) {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"metadata": map[string]any{"name": "general-x7", "labels": map[string]any{LabelNodePool: "general"}},
 		"spec":     map[string]any{"startupTaints": []any{map[string]any{"key": v1alpha1.Taint, "effect": "NoSchedule"}}},
-		"status":   map[string]any{"nodeName": "n7"},
+		"status":   map[string]any{"nodeName": "n7", "providerID": "aws:///i-7", "allocatable": map[string]any{"pods": "58", "cpu": "1930m"}},
 	}}
 	got, err := NodeClaimTemplate(u)
 	want := NodeTemplate{Name: "n7", StartupTaints: []corev1.Taint{noSchedule(v1alpha1.Taint)},
+		Provider: "aws:///i-7", Capacity: engine.Spare{Pods: 58, Size: engine.Size{MilliCPU: 1930}},
 		Labels: map[string]string{LabelNodePool: "general", corev1.LabelOSStable: "linux", corev1.LabelArchStable: "amd64"}}
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
 		t.Errorf("template (-want +got):\n%serror: %v", diff, err)

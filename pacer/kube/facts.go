@@ -178,7 +178,7 @@ func (f *facts) withSecrets(set *appsv1.DaemonSet) *appsv1.DaemonSet {
 func (f *facts) nodeGroup(template NodeTemplate) (nodes engine.Group, daemonsTake engine.Spare) {
 	bundle := f.additions().bundle(template, f.rules, f.accountsFor)
 	for _, set := range bundle.DaemonSets {
-		daemonsTake = addSpare(daemonsTake, podTakes(&corev1.Pod{Spec: f.daemonSets[set.Namespace+"/"+set.Name].Spec.Template.Spec}), 1)
+		daemonsTake = daemonsTake.Plus(podTakes(&corev1.Pod{Spec: f.daemonSets[set.Namespace+"/"+set.Name].Spec.Template.Spec}), 1)
 	}
 	uses := bundle.growth("", nil).Bundle
 	nodes = engine.Group{

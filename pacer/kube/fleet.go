@@ -162,7 +162,7 @@ func (f *Fleet) count(p startedPod, times int) {
 			delete(n.started, image)
 		}
 	}
-	n.podsTake = addSpare(n.podsTake, p.requests, times)
+	n.podsTake = n.podsTake.Plus(p.requests, times)
 	if n.object == nil && n.podsTake.Pods == 0 {
 		f.drop(p.node)
 	}
@@ -212,7 +212,7 @@ func (f *Fleet) Places(spec *corev1.PodSpec) []Place {
 	size := podTakes(&corev1.Pod{Spec: *spec}).Size
 	var out []Place
 	for _, n := range f.fittingNodes(spec) {
-		left := addSpare(capacity(n.object.Status.Allocatable), n.podsTake, -1)
+		left := capacity(n.object.Status.Allocatable).Plus(n.podsTake, -1)
 		out = append(out, Place{
 			Node: n.object.Name, Hostname: n.object.Labels[corev1.LabelHostname], Unsure: mayHaveMoreImages(n.object),
 			Has:   !slices.ContainsFunc(pulls, func(p Pull) bool { return !n.has(p.Image) }),
@@ -287,7 +287,7 @@ func (f *Fleet) WarmRoom(p *corev1.Pod) (pods int) {
 		if slices.ContainsFunc(images, func(image Pull) bool { return n.pullOf(image, secret) != pullNever }) {
 			return 0
 		}
-		pods += spareOf(n.object, addSpare(capacity(n.object.Status.Allocatable), n.podsTake, -1)).Takes(size)
+		pods += spareOf(n.object, capacity(n.object.Status.Allocatable).Plus(n.podsTake, -1)).Takes(size)
 	}
 	return pods
 }

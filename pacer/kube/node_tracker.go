@@ -9,7 +9,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -186,8 +185,7 @@ func (t *nodeTracker) NodeClaim(now time.Time, u *unstructured.Unstructured) []e
 		t.removeClaim(id)
 	}
 	c := keep(t.claims, id, trackedClaim{})
-	c.object, c.template, c.capacity = u, template, claimCapacity(u)
-	c.provider, _, _ = unstructured.NestedString(u.Object, "status", "providerID") // empty if it is no text
+	c.object, c.template = u, template
 	t.updateClaim(id)
 	return t.takeEvents()
 }
@@ -238,15 +236,4 @@ func (t *nodeTracker) removeClaim(id core.NodeID) {
 		t.emit(engine.Event{NodeGone: id})
 		t.roomsDirty = true
 	}
-}
-
-// claimCapacity returns what the node of a NodeClaim will have.
-func claimCapacity(u *unstructured.Unstructured) engine.Spare {
-	var o struct {
-		Status struct {
-			Allocatable corev1.ResourceList `json:"allocatable"`
-		} `json:"status"`
-	}
-	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &o) // empty until the machine is launched
-	return capacity(o.Status.Allocatable)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -31,6 +32,9 @@ type NodeTemplate struct {
 	AlwaysCosts bool
 	// Lasts is the time after which Karpenter replaces it. Zero: never.
 	Lasts time.Duration
+	// Provider is the provider ID of a NodeClaim's node, and Capacity what it will have. Both are empty until its launch.
+	Provider string
+	Capacity engine.Spare
 }
 
 // TemplateOfNode describes an existing node.
@@ -90,10 +94,8 @@ func NodePoolTemplate(pool *unstructured.Unstructured) (NodeTemplate, error) {
 	var o struct {
 		Spec struct {
 			Nodes struct {
-				Metadata struct {
-					Labels map[string]string `json:"labels"`
-				} `json:"metadata"`
-				Spec claimSpec `json:"spec"`
+				Metadata metav1.ObjectMeta `json:"metadata"`
+				Spec     claimSpec         `json:"spec"`
 			} `json:"template"`
 		} `json:"spec"`
 	}
@@ -111,14 +113,16 @@ func NodeClaimTemplate(claim *unstructured.Unstructured) (NodeTemplate, error) {
 	var o struct {
 		Spec   claimSpec `json:"spec"`
 		Status struct {
-			NodeName string `json:"nodeName"`
+			NodeName    string              `json:"nodeName"`
+			ProviderID  string              `json:"providerID"`
+			Allocatable corev1.ResourceList `json:"allocatable"`
 		} `json:"status"`
 	}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(claim.Object, &o); err != nil {
 		return NodeTemplate{}, fmt.Errorf("reading NodeClaim %q: %w", claim.GetName(), err)
 	}
 	t := o.Spec.template(claim.GetLabels())
-	t.Name = o.Status.NodeName
+	t.Name, t.Provider, t.Capacity = o.Status.NodeName, o.Status.ProviderID, capacity(o.Status.Allocatable)
 	return t, nil
 }
 

@@ -101,14 +101,6 @@ func ToleratesHold(spec *corev1.PodSpec) bool {
 	return schedcorev1.TolerationsTolerateTaint(logr.Discard(), spec.Tolerations, &hold, true)
 }
 
-// addSpare returns a plus times b. A Spare without a node is an amount: what a node has, or what pods request.
-func addSpare(a, b engine.Spare, times int) engine.Spare {
-	a.Pods += times * b.Pods
-	a.MilliCPU += int64(times) * b.MilliCPU
-	a.Memory += int64(times) * b.Memory
-	return a
-}
-
 // capacity returns a list of resources as an amount.
 func capacity(list corev1.ResourceList) engine.Spare {
 	return engine.Spare{Pods: int(list.Pods().Value()), Size: engine.Size{MilliCPU: list.Cpu().MilliValue(), Memory: list.Memory().Value()}}

@@ -42,14 +42,10 @@ func (t *poolTracker) usePool(c constraints) core.PoolID {
 	if p == nil {
 		p = &trackedPool{id: id, constraints: c, nodes: map[core.NodeID]bool{}}
 		for nodeID, n := range t.nodes {
-			if c.fits(n.object) {
-				p.nodes[nodeID] = true
-			}
+			note(p.nodes, nodeID, true, c.fits(n.object))
 		}
 		for nodeID, claim := range t.claims {
-			if c.fits(claim.future) {
-				p.nodes[nodeID] = true
-			}
+			note(p.nodes, nodeID, true, c.fits(claim.future))
 		}
 		p.growth = t.growthFor(p)
 		t.roomsDirty = true
@@ -121,7 +117,7 @@ func (t *poolTracker) countOnNode(p *trackedPod, node core.NodeID) {
 	}
 	for id, times := range map[core.NodeID]int{p.countedOn: -1, node: 1} {
 		t.sparesDirty[id] = true
-		if t.podsTake[id] = addSpare(t.podsTake[id], p.requests, times); t.podsTake[id].Pods == 0 || id == "" {
+		if t.podsTake[id] = t.podsTake[id].Plus(p.requests, times); t.podsTake[id].Pods == 0 || id == "" {
 			delete(t.podsTake, id)
 		}
 	}
@@ -184,14 +180,14 @@ func (t *poolTracker) spareOn(id core.NodeID) engine.Spare {
 		if !TakesPods(n.object) && a == nil {
 			return engine.Spare{}
 		}
-		left := addSpare(capacity(n.object.Status.Allocatable), t.podsTake[id], -1)
+		left := capacity(n.object.Status.Allocatable).Plus(t.podsTake[id], -1)
 		if a != nil && len(n.daemonPods) == 0 { // DaemonSet pods all come at once
-			left = addSpare(left, a.daemonsTake, -1)
+			left = left.Plus(a.daemonsTake, -1)
 		}
 		return left
 	}
 	if c := t.claims[id]; c != nil {
-		return addSpare(c.capacity, c.daemonsTake, -1)
+		return c.template.Capacity.Plus(c.daemonsTake, -1)
 	}
 	return engine.Spare{}
 }

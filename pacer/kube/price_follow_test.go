@@ -116,7 +116,7 @@ func TestFleetKnowsWhatIsTaken(t *testing.T) {
 		{func() {}, 4}, {func() { fleet.Pod(p) }, 2}, {func() { fleet.Pod(p) }, 2}, {func() { fleet.PodGone(PodID(p)) }, 4},
 	} {
 		step.do()
-		if got := addSpare(capacity(fleet.nodes["a"].object.Status.Allocatable), fleet.nodes["a"].podsTake, -1).Takes(size); got != step.want {
+		if got := capacity(fleet.nodes["a"].object.Status.Allocatable).Plus(fleet.nodes["a"].podsTake, -1).Takes(size); got != step.want {
 			t.Errorf("room for %d pods, want %d", got, step.want)
 		}
 	}

@@ -122,11 +122,9 @@ func (f *pullFacts) Registries() map[string]*RegistryUse {
 			if g.announced.Namespace == v1alpha1.Namespace {
 				own = append(own, host)
 			}
-			p := f.answered(g, use.Image)
-			if p == nil {
-				continue
+			if p := f.answered(g, use.Image); p != nil {
+				keep(uses, host, RegistryUse{}).Add(len(g.pods), p.object.Spec.ImagePullSecrets)
 			}
-			keep(uses, host, RegistryUse{}).Add(len(g.pods), p.object.Spec.ImagePullSecrets)
 		}
 	}
 	maps.DeleteFunc(uses, func(host string, _ *RegistryUse) bool { return slices.Contains(own, host) })

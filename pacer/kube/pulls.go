@@ -87,12 +87,9 @@ func failedReference(p *corev1.Pod, message, containerImage string) string {
 	if strings.Contains(message, `"`+containerImage+`"`) {
 		return containerImage
 	}
-	for _, v := range p.Spec.Volumes {
-		if v.Image == nil || v.Image.Reference == "" {
-			continue
-		}
-		if strings.Contains(message, `"`+v.Image.Reference+`"`) {
-			return v.Image.Reference
+	for _, volume := range ImageUsers(&corev1.PodSpec{Volumes: p.Spec.Volumes}) {
+		if strings.Contains(message, `"`+volume.Image+`"`) {
+			return volume.Image
 		}
 	}
 	return containerImage

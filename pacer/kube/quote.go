@@ -343,7 +343,7 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 				node.Images = append(node.Images, use.Image)
 			}
 		}
-		free := addSpare(capacity(n.object.Status.Allocatable), n.podsTake, -1)
+		free := capacity(n.object.Status.Allocatable).Plus(n.podsTake, -1)
 		spare := spareOf(n.object, free)
 		left = append(left, free)
 		q.addEvent(engine.Event{Node: &node})

@@ -162,7 +162,9 @@ func TestReadRun(t *testing.T) {
 		"without last": {status: `{phase: Running, metricResults: [{name: pull-budget}]}`, want: base},
 		"held": {
 			status: `{phase: Running, metricResults: [{name: latency, measurements: [{value: "[1]"}]}, {name: pull-budget, measurements: [{value: "{\"decision\":\"allow\"}"}, {value: "{\"decision\":\"hold\",\"need\":3}", finishedAt: "2026-03-01T12:01:00Z"}]}]}`,
-			want:   edited(func(r *Run) { r.Decision, r.At = Wait, created.Add(time.Minute) }),
+			want: edited(func(r *Run) {
+				r.Decision, r.Answer, r.At = Wait, `{"decision":"hold","need":3}`, created.Add(time.Minute)
+			}),
 		},
 		"an answer that is not ours": {status: `{phase: Running, metricResults: [{name: pull-budget, measurements: [{value: "{\"decision\":\"rm -rf\"}"}]}]}`, want: base},
 		"ended well":                 {status: `{phase: Successful}`, want: edited(func(r *Run) { r.Completed, r.Passed = true, true })},

@@ -24,15 +24,18 @@ import (
 type Rules struct {
 	budgets  []*budget
 	policies []*policy
-	Invalid  []*InvalidError // those that are left out
+	invalid  []*InvalidError
 }
+
+// Invalid returns why PullBudgets and PacePolicies are left out.
+func (r *Rules) Invalid() []*InvalidError { return r.invalid }
 
 // NewRules reads PullBudgets and PacePolicies. It leaves out those that are invalid, and returns an
 // *InvalidError for each of them, joined.
 func NewRules(budgets []v1alpha1.PullBudget, policies []v1alpha1.PacePolicy) (*Rules, error) {
 	r := &Rules{}
 	var errs []error
-	refuse := func(invalid *InvalidError) { r.Invalid, errs = append(r.Invalid, invalid), append(errs, invalid) }
+	refuse := func(invalid *InvalidError) { r.invalid, errs = append(r.invalid, invalid), append(errs, invalid) }
 	for i := range budgets {
 		if b, err := newBudget(&budgets[i]); err == nil {
 			r.budgets = append(r.budgets, b)

@@ -1,7 +1,6 @@
 package kube
 
 import (
-	"maps"
 	"reflect"
 	"slices"
 	"sync"
@@ -109,9 +108,7 @@ func (t *Trimmer) share(p *corev1.Pod) {
 		return
 	}
 	p.Namespace = other.Namespace
-	if maps.Equal(p.Labels, other.Labels) {
-		p.Labels = other.Labels
-	}
+	shareEqual(&p.Labels, other.Labels)
 	shareEqual(&p.OwnerReferences, other.OwnerReferences)
 	shareEqual(&p.Spec.InitContainers, other.Spec.InitContainers)
 	shareEqual(&p.Spec.Containers, other.Spec.Containers)

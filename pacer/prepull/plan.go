@@ -100,14 +100,12 @@ func (p *Puller) readWorkload(ctx context.Context, namespace, kind, name string)
 	if kind == kube.RolloutKind {
 		object = kube.NewRollout()
 	}
-	err := p.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, object)
-	if apierrors.IsNotFound(err) || meta.IsNoMatchError(err) {
+	switch err := p.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, object); {
+	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
 		return nil, cause(reasonNoWorkload, "there is no %s %q in this namespace: check spec.workload", kind, name)
-	}
-	if apierrors.IsForbidden(err) {
+	case apierrors.IsForbidden(err):
 		return nil, cause(reasonNoWorkload, "Pace may not read it: %v", err)
-	}
-	if err != nil {
+	case err != nil:
 		return nil, fmt.Errorf("reading %s %s/%s: %w", kind, namespace, name, err)
 	}
 	var read workload

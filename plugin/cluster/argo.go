@@ -164,9 +164,6 @@ func (a *Argo) SetTemplate(template *corev1.PodTemplateSpec) (*unstructured.Unst
 		return nil, false
 	}
 	text, err := runtime.DefaultUnstructuredConverter.ToUnstructured(template)
-	if err != nil {
-		return nil, false
-	}
 	changed := a.Object.DeepCopy()
-	return changed, unstructured.SetNestedMap(changed.Object, text, "spec", "template") == nil
+	return changed, err == nil && unstructured.SetNestedMap(changed.Object, text, "spec", "template") == nil
 }

@@ -93,10 +93,7 @@ func (s Scope) contains(p *corev1.Pod) bool {
 		return p.Namespace == s.Namespace && p.Name == s.Pod
 	case s.Owner.Kind == "ReplicaSet":
 		ref := metav1.GetControllerOf(p)
-		if ref == nil || ref.Kind != "ReplicaSet" {
-			return false
-		}
-		return p.Namespace == s.Namespace && ref.Name == s.Owner.Name
+		return ref != nil && kube.Owner{Kind: ref.Kind, Namespace: p.Namespace, Name: ref.Name} == s.Owner
 	}
 	return kube.OwnerOf(p) == s.Owner
 }

@@ -65,9 +65,7 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 	}
 	shown := a.Unsure[:min(len(a.Unsure), maxUnsure)]
 	p.section(rows([]string{"NOT KNOWN", "WHY"}, shown, func(i UnsureImage) []any { return []any{i.Image, i.Why} }))
-	if more := len(a.Unsure) - maxUnsure; more > 0 {
-		p.line("and %d more: see -o json", more)
-	}
+	p.moreRows(len(a.Unsure) - maxUnsure)
 	if len(a.Images)+len(a.Unsure) > 0 {
 		p.blank()
 	}

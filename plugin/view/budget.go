@@ -315,9 +315,7 @@ func (p *page) spent(b Budget, c Controller) {
 	p.field("open", "%d reserved for releases that no reading covers yet, %d for pods that Pace did not hold", b.Reserved, b.UngatedDemand)
 	p.field("others", "%s an hour, estimated", dash(b.OthersPerHour))
 	p.field("free", "%s", b.byClass())
-	if b.Peers {
-		p.field("peers", "nodes serve each other images, so that the first pull of each is enough%s", b.servedByPeers())
-	}
+	p.optional("peers", when(b.Peers, "nodes serve each other images, so that the first pull of each is enough"+b.servedByPeers()))
 	for _, c := range b.PerPull {
 		if !c.Shared {
 			p.field("per pull", "%s (%d seen) through %s, %s", c.Mean, c.Samples, dash(c.Host), Noun(c.Manifests, "manifest"))

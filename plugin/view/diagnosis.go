@@ -287,10 +287,7 @@ func (p *page) replay(d Diagnosis) {
 
 // fasterThan reports whether the last pod was ready sooner than in another run.
 func (r Replayed) fasterThan(other Replayed) bool {
-	if r.AllReadySeconds == nil {
-		return false
-	}
-	return other.AllReadySeconds == nil || *r.AllReadySeconds < *other.AllReadySeconds
+	return *cmp.Or(r.AllReadySeconds, &r.HorizonSeconds) < *cmp.Or(other.AllReadySeconds, &other.HorizonSeconds)
 }
 
 // readyAfter returns "+3m", or "over 24h" if that was not reached in the simulated time.

@@ -2,6 +2,7 @@ package limiter
 
 import (
 	"math"
+	"math/big"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -148,10 +149,7 @@ func (c Config) parts() (unit, each int64) {
 }
 
 func gcd(a, b int64) int64 {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
+	return new(big.Int).GCD(nil, nil, big.NewInt(a), big.NewInt(b)).Int64()
 }
 
 func (b *tokenBucket) fill(now kernel.Time) {

@@ -346,13 +346,11 @@ func (w *World) countMissing() {
 
 // footprint returns on how many nodes a workload has Ready pods.
 func (l *workload) footprint(w *World) int {
-	var nodes nodeSet
+	nodes := map[NodeID]bool{}
 	for _, s := range l.sets {
 		for id := s.ready.first; id != None; id = w.pods[id].neighbours.after {
-			if n := int32(w.pods[id].node); !nodes.has(n) {
-				nodes.add(n)
-			}
+			nodes[w.pods[id].node] = true
 		}
 	}
-	return int(nodes.count)
+	return len(nodes)
 }

@@ -200,16 +200,13 @@ func (w *World) Probe(cluster int, registry RegistryID, address AddressID, ref i
 	}
 	p.At = time.Duration(w.after(wait))
 	w.record(recProbe, int32(registry), p.Remaining)
-	w.actions[w.queue.Push(w.after(wait), dueProbe, 0)] = func() { probed(w, p) }
-}
-
-// probed gives the pacer the answer to a probe.
-func probed(w *World, p Reading) {
-	if p.Status == 200 {
-		w.registries[p.Registry].release(w, p.Address, reqHead, false)
-	}
-	if w.pacer != nil && !w.controllerAway {
-		w.pacer.Answer(p)
+	w.actions[w.queue.Push(w.after(wait), dueProbe, 0)] = func() {
+		if p.Status == 200 {
+			r.release(w, address, reqHead, false)
+		}
+		if w.pacer != nil && !w.controllerAway {
+			w.pacer.Answer(p)
+		}
 	}
 }
 

@@ -68,12 +68,10 @@ func NewSpace(within string, step float64) (Space, error) {
 	if r.n != 0 {
 		return Space{}, fmt.Errorf("range %q is searched by halving: leave out how many", within)
 	}
-	if step == 0 {
-		step = 1
-		if !r.whole {
-			step = 0.01
-		}
+	if r.whole {
+		step = cmp.Or(step, 1)
 	}
+	step = cmp.Or(step, 0.01)
 	s := Space{step: step, unit: r.unit}
 	if !(step > 0) || r.to/step > maxSteps {
 		return s, fmt.Errorf("range %q has more steps of %v than can be searched", within, step)

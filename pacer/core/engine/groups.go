@@ -185,7 +185,7 @@ func (g *group) count(p *pod, delta int) {
 
 // addInbound notes that pods of a group are on their way to a node, or fewer than before.
 func (g *group) addInbound(n *node, pods int) {
-	n.inbound.add(pods, g.Size)
+	n.inbound = n.inbound.Plus(Spare{Pods: 1, Size: g.Size}, pods)
 	if g.inbound[n] += pods; g.inbound[n] == 0 {
 		delete(g.inbound, n)
 	}

@@ -176,10 +176,9 @@ func (f *nodeTable) observe(now time.Time, n Node, wholeWorld bool) {
 			f.noteUnexplained(now, known, before)
 		}
 	}
+	f.asksByGet.remove(known.index)
 	if n.AlwaysCosts {
 		f.asksByGet.add(known.index)
-	} else {
-		f.asksByGet.remove(known.index)
 	}
 }
 

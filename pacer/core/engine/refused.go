@@ -281,7 +281,7 @@ func (m *Moves) findPlace(g *group, from *node, e *Engine, repair bool) *node {
 			if u.node != n.ID {
 				continue
 			}
-			left.add(-1, u.size)
+			left = left.Plus(Spare{Pods: 1, Size: u.size}, -1)
 			if u.revision == g.revision.name {
 				pods++
 			}

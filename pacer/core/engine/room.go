@@ -107,11 +107,7 @@ func (n *node) takes(s Size) int {
 }
 
 // spareLeft returns the room on a node, after the pods on their way there.
-func (n *node) spareLeft() Spare {
-	return Spare{Pods: n.spare.Pods - n.inbound.Pods - n.promised.Pods, Size: Size{
-		MilliCPU: n.spare.MilliCPU - n.inbound.MilliCPU - n.promised.MilliCPU, Memory: n.spare.Memory - n.inbound.Memory - n.promised.Memory,
-	}}
-}
+func (n *node) spareLeft() Spare { return n.spare.Plus(n.inbound, -1).Plus(n.promised, -1) }
 
 // Takes returns how many pods of a size fit.
 func (s Spare) Takes(size Size) int {
@@ -125,10 +121,13 @@ func (s Spare) Takes(size Size) int {
 	return max(0, pods)
 }
 
-func (s *Spare) add(pods int, size Size) {
-	s.Pods += pods
-	s.MilliCPU += int64(pods) * size.MilliCPU
-	s.Memory += int64(pods) * size.Memory
+// Plus returns s with another amount added so many times. A Spare without a node is an amount: what a node has, or what
+// pods request.
+func (s Spare) Plus(other Spare, times int) Spare {
+	s.Pods += times * other.Pods
+	s.MilliCPU += int64(times) * other.MilliCPU
+	s.Memory += int64(times) * other.Memory
+	return s
 }
 
 // withRoom yields those of a set of nodes that take more pods of the workload, and how many.

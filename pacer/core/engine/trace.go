@@ -26,17 +26,6 @@ type Record struct {
 	Export bool `json:"export,omitempty"`
 }
 
-// limitReading returns the reading of the record if it states a limit, or nil.
-func (r *Record) limitReading() *Reading {
-	if r.Event == nil || r.Event.Reading == nil {
-		return nil
-	}
-	if header := r.Event.Reading.Header; !header.HasLimit || !header.HasRemaining {
-		return nil
-	}
-	return r.Event.Reading
-}
-
 // Begin is how the engine of a trace was made.
 type Begin struct {
 	Version string `json:"version"` // of the program that decided
@@ -177,8 +166,9 @@ func Check(records []Record) (Checked, error) {
 			c.Restarts++
 		}
 		d := e.call(r)
-		if reading := r.limitReading(); reading != nil {
-			if a := e.accounts[reading.Account]; a != nil {
+		if r.Event != nil && r.Event.Reading != nil {
+			reading := r.Event.Reading
+			if a := e.accounts[reading.Account]; a != nil && reading.Header.HasLimit && reading.Header.HasRemaining {
 				spent, open := a.ledger.Spent()
 				c.Readings = append(c.Readings, CheckedReading{Account: reading.Account, Observation: reading.Observation, Spent: spent, Open: open})
 			}

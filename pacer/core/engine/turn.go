@@ -230,7 +230,7 @@ func (t *draft) release(c *candidate, n int, reason core.Reason) {
 	case c.nextSeat != nil:
 		c.nextSeat.release = index
 		t.promisedNodes = append(t.promisedNodes, c.nextSeat.node)
-		c.nextSeat.node.promised.add(1, c.Size)
+		c.nextSeat.node.promised = c.nextSeat.node.promised.Plus(Spare{Pods: 1, Size: c.Size}, 1)
 		c.seated++
 		c.seats.take(c.nextSeat)
 	case c.Pinned:

@@ -4,6 +4,7 @@ package rollouts
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -22,7 +23,7 @@ import (
 const (
 	ArgoGroup, ArgoVersion = "argoproj.io", "v1alpha1"
 	Kind, RunKind          = "Rollout", "AnalysisRun"
-	PodHashLabel           = argo.DefaultRolloutUniqueLabelKey
+	PodHashLabel           = "rollouts-pod-template-hash"
 )
 
 // These steps of a Rollout have no number.
@@ -81,15 +82,13 @@ func ReadRollout(u *unstructured.Unstructured) (*Rollout, error) {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &o); err != nil {
 		return nil, fmt.Errorf("reading rollout %s/%s: %w", u.GetNamespace(), u.GetName(), err)
 	}
+	otherPause := func(c argo.PauseCondition) bool { return c.Reason != argo.PauseReasonInconclusiveAnalysis }
 	r := &Rollout{
 		Namespace: u.GetNamespace(), Name: u.GetName(), UID: u.GetUID(), Replicas: int(ptr.Deref(o.Spec.Replicas, 1)), Template: o.Spec.Template,
 		Hash: o.Status.CurrentPodHash, Stable: o.Status.StableRS, Index: int(ptr.Deref(o.Status.CurrentStepIndex, -1)), Aborted: o.Status.Abort, Full: o.Status.PromoteFull,
 		RestartAt: ptr.Deref(o.Spec.RestartAt, metav1.Time{}).Time, Typed: &o,
 		blueGreen:    o.Spec.Strategy.BlueGreen != nil,
-		Inconclusive: o.Status.ControllerPause && len(o.Status.PauseConditions) > 0,
-	}
-	for _, c := range o.Status.PauseConditions {
-		r.Inconclusive = r.Inconclusive && c.Reason == argo.PauseReasonInconclusiveAnalysis
+		Inconclusive: o.Status.ControllerPause && len(o.Status.PauseConditions) > 0 && !slices.ContainsFunc(o.Status.PauseConditions, otherPause),
 	}
 	if c := o.Spec.Strategy.Canary; c != nil {
 		for _, s := range c.Steps {
