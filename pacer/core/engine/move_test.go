@@ -129,6 +129,32 @@ func TestNoPodIsReplacedInALoop(t *testing.T) {
 	}
 }
 
+// The API server refuses to evict a pod that changed meanwhile. Such a pod is chosen again after an idle turn. One that is
+// being deleted keeps its place for its successor.
+func TestAPodThatWasNotEvictedIsChosenAgain(t *testing.T) {
+	t.Parallel()
+	for terminating, want := range map[bool]int{false: 1, true: 0} {
+		m := followed(100, 0, 3, 0)
+		m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
+		m.spare("n1", 1)
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
+		refused, created := m.refusedOn("n0", "web", 1), m.now
+		var moves Moves
+		moveAfter := func(d time.Duration) int {
+			m.advance(d)
+			m.decide()
+			return len(m.engine.Move(m.now, &moves, slices.Values(refused)))
+		}
+		if first, second := moveAfter(time.Second), moveAfter(time.Second); first != 1 || second != 0 {
+			t.Fatalf("%d pods are replaced and a second later %d, want 1 and 0", first, second)
+		}
+		m.observe(Event{Pod: &Pod{ID: refused[0].Pod, Group: "web", Phase: PodBound, Node: "n0", Created: created, Terminating: terminating}})
+		if got := moveAfter(TurnIdle); got != want {
+			t.Errorf("terminating %t: %d pods are replaced after an idle turn, want %d", terminating, got, want)
+		}
+	}
+}
+
 // Of two nodes one has the image, and the other is refused it. So no pod causes another pull, wherever it goes. It must
 // go to the first all the same.
 func TestANewPodDoesNotJoinARefusedPull(t *testing.T) {

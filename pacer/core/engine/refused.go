@@ -229,7 +229,10 @@ func (m *Moves) settle(now time.Time, e *Engine) {
 		if next != nil {
 			m.successors[next.ID] = true
 		}
-		return next != nil || now.Sub(u.since) >= movePlaceFor
+		// An eviction fails if the pod has changed since we saw it, as when its kubelet reports the back-off.
+		p := e.pods.find(u.pod)
+		notEvicted := p != nil && !p.terminating && now.Sub(u.since) >= TurnIdle
+		return next != nil || notEvicted || now.Sub(u.since) >= movePlaceFor
 	})
 }
 
