@@ -101,11 +101,6 @@ func ToleratesHold(spec *corev1.PodSpec) bool {
 	return schedcorev1.TolerationsTolerateTaint(logr.Discard(), spec.Tolerations, &hold, true)
 }
 
-// capacity returns a list of resources as an amount.
-func capacity(list corev1.ResourceList) engine.Spare {
-	return engine.Spare{Pods: int(list.Pods().Value()), Size: engine.Size{MilliCPU: list.Cpu().MilliValue(), Memory: list.Memory().Value()}}
-}
-
 // podTakes returns what a pod requests.
 func podTakes(p *corev1.Pod) engine.Spare {
 	return engine.Spare{Pods: 1, Size: capacity(resourcehelper.PodRequests(p, resourcehelper.PodResourcesOptions{})).Size}

@@ -57,6 +57,11 @@ func Unschedulable(p *corev1.Pod) bool {
 	})
 }
 
+// capacity returns a list of resources as an amount.
+func capacity(list corev1.ResourceList) engine.Spare {
+	return engine.Spare{Pods: int(list.Pods().Value()), Size: engine.Size{MilliCPU: list.Cpu().MilliValue(), Memory: list.Memory().Value()}}
+}
+
 // statusOf returns the status of a container, or nil.
 func statusOf(statuses []corev1.ContainerStatus, name string) *corev1.ContainerStatus {
 	i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == name })

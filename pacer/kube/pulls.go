@@ -84,12 +84,9 @@ func Failing(p *corev1.Pod) []PullFailure {
 // failedReference returns the image that a message is about: that of the container, or of an image
 // volume that it mounts. Kubelets report the pull of a volume in the status of the container.
 func failedReference(p *corev1.Pod, message, containerImage string) string {
-	if strings.Contains(message, `"`+containerImage+`"`) {
-		return containerImage
-	}
-	for _, volume := range ImageUsers(&corev1.PodSpec{Volumes: p.Spec.Volumes}) {
-		if strings.Contains(message, `"`+volume.Image+`"`) {
-			return volume.Image
+	for _, user := range ImageUsers(&corev1.PodSpec{Containers: []corev1.Container{{Image: containerImage}}, Volumes: p.Spec.Volumes}) {
+		if strings.Contains(message, `"`+user.Image+`"`) {
+			return user.Image
 		}
 	}
 	return containerImage

@@ -2,7 +2,6 @@ package limiter
 
 import (
 	"math"
-	"math/big"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -149,7 +148,10 @@ func (c Config) parts() (unit, each int64) {
 }
 
 func gcd(a, b int64) int64 {
-	return new(big.Int).GCD(nil, nil, big.NewInt(a), big.NewInt(b)).Int64()
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
 }
 
 func (b *tokenBucket) fill(now kernel.Time) {

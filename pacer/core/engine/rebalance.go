@@ -195,11 +195,8 @@ func (w standing) crowding(p *pod) (c Crowded, ready bool) {
 	}
 	c = Crowded{Workload: w.Workload, Pods: w.pods, Fullest: w.running[from.index], Nodes: w.nodes,
 		Spread: min(w.pods, w.nodes+empty), Stays: !w.Follow.Rebalance}
-	for _, u := range w.Images {
-		if c.Account == "" && len(u.Accounts) > 0 {
-			c.Account = u.Accounts[0]
-		}
-	}
+	paced := slices.IndexFunc(w.Images, func(u ImageUse) bool { return len(u.Accounts) > 0 }) // mainGroup has such an image
+	c.Account = w.Images[paced].Accounts[0]
 	if 2*c.Fullest > c.Pods {
 		return c, fewestReady < math.MaxInt
 	}
