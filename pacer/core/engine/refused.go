@@ -221,7 +221,7 @@ func (m *Moves) Moving(id core.PodID) bool {
 	return slices.ContainsFunc(m.underWay, func(u move) bool { return u.pod == id })
 }
 
-// settle ends the moves whose next pod was seen: from then on the engine keeps the place.
+// settle ends the moves that failed or took too long, and those whose next pod was seen: the engine keeps its place then.
 func (m *Moves) settle(now time.Time, e *Engine) {
 	maps.DeleteFunc(m.successors, func(id core.PodID, _ bool) bool { return !e.Knows(id) })
 	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool {
