@@ -34,8 +34,10 @@ func Plan(lab *stage.Lab) stage.Plan {
 		newCase("commands", stage.Options{Window: longWindow}, commands),
 		newCase("routed", stage.Options{}, routed),
 		newCase("blue-green", stage.Options{}, blueGreen),
-		newCase("bad-image", stage.Options{}, badImage),
-		newCase("bad-image-by-policy", stage.Options{Policy: aborting()}, badImageByPolicy),
+		newCase("bad-image", stage.Options{}, mistyped().abortedByAnalysis),
+		newCase("bad-image-by-policy", stage.Options{Policy: aborting()}, mistyped().abortedByPolicy),
+		newCase("other-platform", stage.Options{}, otherPlatform().abortedByAnalysis),
+		newCase("other-platform-by-policy", stage.Options{Policy: aborting()}, otherPlatform().abortedByPolicy),
 		newCase("neighbour", stage.Options{}, neighbour),
 		bypasses,
 		restarted, // its counters start from zero
