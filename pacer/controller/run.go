@@ -68,7 +68,7 @@ func Run(ctx context.Context, config *rest.Config, o Options) error {
 	config = rest.CopyConfig(config)
 	config.QPS, config.Burst = 300, 500 // each pod that starts takes a request of its own
 	config.UserAgent = "pacer/" + o.Version
-	bypassProxy(config)
+	BypassProxy(config)
 	certificate := webhook.NewCertificate(o.Namespace, o.WebhookService, o.WebhookConfig, o.WebhookHosts)
 	mgr, err := manager.New(config, managerOptions(o, scheme, certificate))
 	if err != nil {
@@ -83,9 +83,9 @@ func Run(ctx context.Context, config *rest.Config, o Options) error {
 	return nil
 }
 
-// bypassProxy makes requests to the API server ignore the proxy in the environment, which is for registries. A proxy
+// BypassProxy makes requests to the API server ignore the proxy in the environment, which is for registries. A proxy
 // that the kubeconfig names stays.
-func bypassProxy(config *rest.Config) {
+func BypassProxy(config *rest.Config) {
 	if config.Proxy == nil {
 		config.Proxy = http.ProxyURL(nil)
 	}

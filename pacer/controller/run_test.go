@@ -34,14 +34,14 @@ import (
 func TestTheAPIServerIsAskedDirectly(t *testing.T) {
 	t.Setenv("HTTPS_PROXY", "http://proxy.test:3128")
 	config := &rest.Config{Host: "https://10.96.0.1"}
-	bypassProxy(config)
+	BypassProxy(config)
 	request := httptest.NewRequest(http.MethodGet, "https://10.96.0.1/api", nil)
 	if through, err := config.Proxy(request); err != nil || through != nil {
 		t.Errorf("the API server is asked through %v, %v", through, err)
 	}
 	named := func(*http.Request) (*url.URL, error) { return &url.URL{Host: "named"}, nil }
 	config.Proxy = named
-	bypassProxy(config)
+	BypassProxy(config)
 	if through, _ := config.Proxy(request); through == nil {
 		t.Error("the proxy that a kubeconfig names was dropped")
 	}

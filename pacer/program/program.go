@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
-	"net/http"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -158,8 +157,7 @@ func newProbe(env environment) *cobra.Command {
 		if o.Proxy, err = registry.ParseProxy(proxy, noProxy); err != nil {
 			return fmt.Errorf("reading the proxy: %w", err)
 		}
-		// The proxy is for registries, never for the API server.
-		config.Proxy = http.ProxyURL(nil)
+		controller.BypassProxy(config)
 		client, err := kubernetes.NewForConfig(config)
 		if err != nil {
 			return fmt.Errorf("making a client: %w", err)
