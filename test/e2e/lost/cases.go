@@ -12,6 +12,7 @@ import (
 
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/registry"
 )
 
 const nodes = 6
@@ -26,7 +27,7 @@ func Plan(lab *stage.Lab) stage.Plan {
 	inTurn := newCase("drained-in-turn", 90*time.Second, drainInTurn)
 	inTurn.Patience = 6 * time.Minute // two windows, after a release and six drains
 	return stage.Plan{Machines: nodes, Cases: []suite.Case{
-		newCase("drained", 3*time.Minute, drainDeployment(false)), newCase("drained-unaware", 3*time.Minute, drainDeployment(true)),
+		newCase("drained", 3*time.Minute, drainDeployment), newCase("drained-unaware", 3*time.Minute, drainUnaware),
 		newCase("drained-set", 3*time.Minute, drainStatefulSet), inTurn, newCase("killed", 3*time.Minute, killNode),
 	}}
 }
@@ -56,21 +57,46 @@ func drainInTurn(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	return errors.Join(w.earlierErr, w.checkSpreadAgain(ctx))
 }
 
-// drainDeployment drains the node with most pods of a Deployment. If Pace is unaware, others take the last pulls a moment
-// before.
-func drainDeployment(unaware bool) stage.Play {
-	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-		d, err := deployment(ctx, s)
-		if err != nil {
-			return err
-		}
-		w, err := releaseLastPulls(ctx, s, r, d, 1)
-		if err != nil {
-			return err
-		}
-		w.unaware = unaware
-		return w.drain(ctx)
+// drainDeployment drains the node with most pods of a Deployment.
+func drainDeployment(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	d, err := deployment(ctx, s)
+	if err != nil {
+		return err
 	}
+	w, err := releaseLastPulls(ctx, s, r, d, 1)
+	if err != nil {
+		return err
+	}
+	return w.drain(ctx)
+}
+
+// drainUnaware drains a node while the registry refuses pulls, although its headers say that some are left. Half of the
+// nodes lack the image and are empty, so pods go there and are refused. They must move to nodes that have it.
+func drainUnaware(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	d, err := deployment(ctx, s)
+	if err != nil {
+		return err
+	}
+	var empty []string
+	for _, node := range s.Cluster.Nodes()[nodes/2:] {
+		empty = append(empty, node.Name())
+	}
+	if err := s.Kubectl(ctx, append([]string{"cordon"}, empty...)...).Tells(0); err != nil {
+		return err
+	}
+	w, err := releaseLastPulls(ctx, s, r, d, s.Options.Limit-nodes/2) // all that the first image leaves
+	if err := errors.Join(err, s.Kubectl(context.WithoutCancel(ctx), append([]string{"uncordon"}, empty...)...).Tells(0)); err != nil {
+		return err
+	}
+	w.unaware = true
+	defer s.Host.Inject(registry.Refusing(registry.HubDenial(), registry.ManifestGET))()
+	if err := w.drain(ctx); err != nil {
+		return err
+	}
+	if s.Throttled(time.Time{}) == 0 {
+		return errors.New("the registry refused no pull, so no pod had to move")
+	}
+	return nil
 }
 
 // drainStatefulSet drains the node with most pods of a StatefulSet.

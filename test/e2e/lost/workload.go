@@ -37,7 +37,7 @@ type workload struct {
 	fullestNode string
 	// earlierErr is what was wrong before that node was lost.
 	earlierErr error
-	// unaware says that Pace has not read yet that the limit is used up. Pods may then be refused once, and must move.
+	// unaware says that Pace cannot read that pulls are refused. Pods may then be refused once, and must move.
 	unaware bool
 }
 
@@ -186,17 +186,22 @@ func (w *workload) checkReadyElsewhere(ctx context.Context, lost time.Time) erro
 
 // loseLimit uses the limit up, and waits until Pace has read that, unless it is to be unaware.
 func (w *workload) loseLimit(ctx context.Context) error {
-	if w.useUpLimit(); w.unaware {
+	if w.unaware {
 		return nil
 	}
+	w.useUpLimit()
 	return w.AwaitAccount(ctx, "Pace to know that nothing is left", func(a v1alpha1.AccountStatus) bool {
 		w.useUpLimit()
 		return a.Remaining == 0
 	})
 }
 
-// useUpLimit lets somebody else use all pulls that are left.
-func (w *workload) useUpLimit() { w.Host.Spend(w.Identity(), w.Options.Limit) }
+// useUpLimit lets somebody else use all pulls that are left, unless Pace is to be unaware.
+func (w *workload) useUpLimit() {
+	if !w.unaware {
+		w.Host.Spend(w.Identity(), w.Options.Limit)
+	}
+}
 
 // podsWithNodes names each pod once, with its node.
 func podsWithNodes(seen []stage.Sight) string {
