@@ -376,7 +376,7 @@ func (e *explainer) addShadowHold(ctx context.Context, _ client.Object) error {
 		for _, hold := range shadowHolds(p) {
 			if hold.Namespace == e.Namespace && hold.Workload == e.Workload {
 				e.Reason, e.WouldBe = string(core.Shadow), hold.Expected
-				e.Message = fmt.Sprintf("%d pods of it would be held now (%s): %s", hold.Pods, hold.Reason, hold.Message)
+				e.Message = fmt.Sprintf("%s of it would be held now (%s): %s", view.Noun(hold.Pods, "pod"), hold.Reason, hold.Message)
 				return nil
 			}
 		}

@@ -229,7 +229,7 @@ func (o *uninstallOptions) releaseSlowly(ctx context.Context, budgets []v1alpha1
 		return err
 	}
 	drip := setup.Drip{Client: o.c, Free: cluster.LeastFree(budgets)}
-	o.s.notef("letting %d pods go: %d now, then one per %s; --now lets all go at once", len(held), min(drip.Free, int64(len(held))), every)
+	o.s.notef("letting %s go: %d now, then one per %s; --now lets all go at once", view.Noun(len(held), "pod"), min(drip.Free, int64(len(held))), every)
 	left, next := len(held), o.s.env.Now()
 	return o.s.every(ctx, min(every, pollInterval), func() (bool, error) {
 		now := o.s.env.Now()
@@ -242,7 +242,7 @@ func (o *uninstallOptions) releaseSlowly(ctx context.Context, budgets []v1alpha1
 		var err error
 		left, err = drip.Step(ctx, &o.model)
 		if err == nil && left > 0 && late {
-			o.s.notef("%d pods are still held after --timeout %s: they are let go at once", left, o.timeout)
+			o.s.notef("%d %s still held after --timeout %s: %s let go at once", left, view.ByCount(left, "pod is", "pods are"), o.timeout, view.ByCount(left, "it is", "they are"))
 		}
 		return left == 0 || late, err
 	})
@@ -274,7 +274,7 @@ func (o *uninstallOptions) leaveToController(ctx context.Context, deadline time.
 		controller, err := cluster.ControllerOf(ctx, o.c)
 		works := controller.Alive(o.s.env.Now())
 		if err == nil && left > 0 && !works {
-			o.s.notef("the controller stopped working, so the plugin starts the last %d pods", left)
+			o.s.notef("the controller stopped working, so the plugin starts the last %s", view.Noun(left, "pod"))
 		}
 		return left == 0 || !works || o.s.env.Now().After(deadline), err
 	})

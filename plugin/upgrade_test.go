@@ -330,7 +330,7 @@ func TestUpgradeNamesWhatIsInTheWay(t *testing.T) {
 			fresh = nil
 			return w.ticks == 10
 		}, "upgrade", "nodepool/general")
-		w.expect(code, ExitPaused, `node=old-1 state=draining why="PodDisruptionBudget shop/db lets no pod go: 1 are healthy, and it wants 1. It never lets one go`,
+		w.expect(code, ExitPaused, `node=old-1 state=draining why="PodDisruptionBudget shop/db lets no pod go: 1 is healthy, and it wants 1. It never lets one go`,
 			`node=old-2 state=waiting why="its pods would not start elsewhere: docker.io/acme/lost:1 cannot be pulled (NotFound)`, "node=old-3 state=empty", "left=2")
 		if !slices.Equal(w.evicted, []string{"old-3"}) {
 			t.Errorf("pods were evicted from %v, want old-3", w.evicted)

@@ -91,10 +91,10 @@ func (o *waitOptions) check(ctx context.Context, c *cluster.Cluster) (bool, erro
 	case o.pulls > limit:
 		return true, fmt.Errorf("%s never allows %d pulls at once: its limit is %d. Use a login or a mirror, or pull less at a time", registry, o.pulls, limit)
 	case !now.Before(o.deadline):
-		o.s.notef("%s allows %s, and %d are needed. No more came back within %s.", registry, wording.Plural(free, "pull"), o.pulls, o.timeout)
+		o.s.notef("%s allows %s, and %d %s needed. No more came back within %s.", registry, wording.Plural(free, "pull"), o.pulls, wording.ByCount(o.pulls, "is", "are"), o.timeout)
 		return true, &exitError{code: ExitPaused}
 	}
-	text := fmt.Sprintf("%s allows %s, and %d are needed.", registry, wording.Plural(free, "pull"), o.pulls)
+	text := fmt.Sprintf("%s allows %s, and %d %s needed.", registry, wording.Plural(free, "pull"), o.pulls, wording.ByCount(o.pulls, "is", "are"))
 	if expected := expectedPulls(budget, best, now, o.pulls-free); !expected.IsZero() {
 		text += " More come back " + wording.When(now, expected, o.s.env.Location) + "."
 	}

@@ -87,7 +87,7 @@ func (o *outcome) condition(now time.Time) metav1.Condition {
 	if o.reason != "" {
 		return c
 	}
-	text := fmt.Sprintf("%d of %d nodes have the images.", o.Ready, o.Nodes)
+	text := fmt.Sprintf("%d of %d %s the images.", o.Ready, o.Nodes, wording.ByCount(o.Nodes, "node has", "nodes have"))
 	switch {
 	case o.finished():
 		c.Status, c.Reason = metav1.ConditionTrue, reasonDone
@@ -106,7 +106,7 @@ func (o *outcome) condition(now time.Time) metav1.Condition {
 		if o.registry != "" {
 			pulls += " that " + wording.Registry(o.registry) + " allows"
 		}
-		text += fmt.Sprintf(" %d wait until nobody else needs %s.", o.Waiting, pulls)
+		text += fmt.Sprintf(" %d %s until nobody else needs %s.", o.Waiting, wording.ByCount(o.Waiting, "waits", "wait"), pulls)
 	default:
 		c.Reason = reasonPulling
 	}

@@ -114,9 +114,9 @@ func warning(q v1alpha1.PodQuote) string {
 	if missing := q.Missing(); len(missing) > 0 {
 		return wording.Warning("pace: " + missing[0] + ", so no node can pull it. Push the image, or correct its name.")
 	}
-	text := fmt.Sprintf("pace: %d of %s lack the images", q.Pods, wording.Plural(q.Nodes, "node"))
+	text := fmt.Sprintf("pace: %d of %d %s the images", q.Pods, q.Nodes, wording.ByCount(q.Nodes, "node lacks", "nodes lack"))
 	if q.Pods == 0 {
-		return fmt.Sprintf("pace: %s: all have the images", wording.Plural(q.Nodes, "node"))
+		return wording.ByCount(q.Nodes, "pace: the node has the images", fmt.Sprintf("pace: %d nodes: all have the images", q.Nodes))
 	}
 	if len(q.Accounts) > 0 && q.Needs.Max > 0 {
 		text += fmt.Sprintf(", which takes %s of %s", wording.Plural(q.Needs.Max, "pull"), wording.Registry(q.Accounts[0].Account))

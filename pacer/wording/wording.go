@@ -87,6 +87,14 @@ func Plural[N ~int | ~int32 | ~int64](n N, thing string) string {
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
+// ByCount returns the words that go with a count: "has" for 1, else "have".
+func ByCount[N ~int | ~int32 | ~int64](n N, one, several string) string {
+	if n == 1 {
+		return one
+	}
+	return several
+}
+
 // Few lists up to n things, and says how many more there are.
 func Few(all []string, n int) string {
 	if len(all) > n {

@@ -39,8 +39,8 @@ func quoteAll(words []string) string {
 
 func (s *capture) write(name string) []byte {
 	p := &page{}
-	p.linef("# A cluster as it was at %s: %d nodes in %d pools, %d workloads, %d images.", s.Now.UTC().Format("2006-01-02T15:04Z"),
-		len(s.nodes), len(s.pools), len(s.workloads), len(s.images))
+	p.linef("# A cluster as it was at %s: %s in %s, %s, %s.", s.Now.UTC().Format("2006-01-02T15:04Z"),
+		view.Noun(len(s.nodes), "node"), view.Noun(len(s.pools), "pool"), view.Noun(len(s.workloads), "workload"), view.Noun(len(s.images), "image"))
 	p.linef("# Edit it: the timeline is empty, and what a cluster does not tell is marked with a question.")
 	for _, unread := range s.Unread {
 		p.linef("# Not read: %s", unread)

@@ -210,7 +210,7 @@ func (c *Cluster) blockedBy(pods []*corev1.Pod) string {
 		if b == nil || b.Status.DisruptionsAllowed > 0 || letsUnreadyGo(b, pod) {
 			continue
 		}
-		text := fmt.Sprintf("PodDisruptionBudget %s/%s lets no pod go: %d are healthy, and it wants %d", b.Namespace, b.Name, b.Status.CurrentHealthy, b.Status.DesiredHealthy)
+		text := fmt.Sprintf("PodDisruptionBudget %s/%s lets no pod go: %d %s healthy, and it wants %d", b.Namespace, b.Name, b.Status.CurrentHealthy, view.ByCount(b.Status.CurrentHealthy, "is", "are"), b.Status.DesiredHealthy)
 		if b.Status.DesiredHealthy >= b.Status.ExpectedPods {
 			text += ". It never lets one go: change it, or delete the pod yourself"
 		}

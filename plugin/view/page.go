@@ -113,12 +113,7 @@ func (p *page) section(t table) {
 func Noun[N int | int32 | int64](n N, one string) string { return wording.Plural(n, one) }
 
 // ByCount returns the words that go with a count: "has" for 1, else "have".
-func ByCount[N int | int32](n N, one, several string) string {
-	if n == 1 {
-		return one
-	}
-	return several
-}
+func ByCount[N int | int32](n N, one, several string) string { return wording.ByCount(n, one, several) }
 
 // Few returns the first names up to the limit, and says how many more there are.
 func Few(names []string, limit int) string { return wording.Few(names, limit) }

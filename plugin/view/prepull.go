@@ -75,7 +75,8 @@ func (p PrePull) summary(st Style) string {
 	case p.State == Failed || p.Nodes == 0:
 		return p.Message
 	}
-	text := fmt.Sprintf("%d of %s %s the images, %d pull, %d wait.", p.Ready, Noun(p.Nodes, "node"), ByCount(p.Nodes, "has", "have"), p.Pulling, p.Waiting)
+	text := fmt.Sprintf("%d of %s %s the images, %d %s, %d %s.", p.Ready, Noun(p.Nodes, "node"), ByCount(p.Nodes, "has", "have"),
+		p.Pulling, ByCount(p.Pulling, "pulls", "pull"), p.Waiting, ByCount(p.Waiting, "waits", "wait"))
 	return text + when(!p.Expected.IsZero(), " The last has them "+st.expected(p.Expected)+".")
 }
 

@@ -209,7 +209,7 @@ func InPlaceLine(w io.Writer, m InPlace, st Style) error {
 // InPlacePage writes one sentence.
 func InPlacePage(w io.Writer, m InPlace, st Style) error {
 	p := page{style: st}
-	text := painted{fmt.Sprintf("%d of %s of %s are new, %d are ready.", m.New, Noun(m.Wanted, "pod"), m.Workload, m.Ready), ""}
+	text := painted{fmt.Sprintf("%d of %s of %s %s new, %d %s ready.", m.New, Noun(m.Wanted, "pod"), m.Workload, ByCount(m.New, "is", "are"), m.Ready, ByCount(m.Ready, "is", "are")), ""}
 	if m.State == Done {
 		all := ByCount(m.Wanted, "The pod of "+m.Workload+" is", fmt.Sprintf("All %d pods of %s are", m.Wanted, m.Workload))
 		text = painted{fmt.Sprintf("%s new, after %s.", all, duration(m.At.Sub(m.Started))), good}

@@ -139,14 +139,12 @@ func (r Risk) sentence(s Style) string {
 	if r.Free > 0 {
 		left = fmt.Sprintf("%s left of the %d it needs", Noun(r.Free, "pull"), r.Need)
 	}
-	pods := fmt.Sprintf("%d of %d pods wait", r.Waiting, r.Pods)
+	pods := fmt.Sprintf("%d of %d pods %s", r.Waiting, r.Pods, ByCount(r.Waiting, "waits", "wait"))
 	switch {
 	case r.Pods == 1:
 		pods = "its only pod waits"
 	case r.Waiting == r.Pods:
 		pods = fmt.Sprintf("all %d pods wait", r.Pods)
-	case r.Waiting == 1:
-		pods += "s"
 	}
 	until := " for more pulls"
 	if expected := r.Expected.Minutes(); expected.To.After(s.Now) {
