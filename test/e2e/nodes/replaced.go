@@ -24,7 +24,9 @@ const (
 // replaced lets Karpenter replace all nodes of a pool, which its owner allows at once. Pace must
 // make it go in the steps that `pace cost upgrade` names, and no pull may be refused.
 func replaced(ctx context.Context, s *scene, r *suite.Report) error {
-	if err := s.fillPool(ctx); err != nil {
+	// A first run that failed has left the policy as it is further down.
+	reset := s.Kubectl(ctx, "patch", "pacepolicy", "default", "--type", "merge", "-p", `{"spec":{"nodes":{"pauseDisruption":null}}}`)
+	if err := errors.Join(reset.Tells(0), s.fillPool(ctx)); err != nil {
 		return err
 	}
 	if err := s.AwaitAccount(ctx, "the smaller limit to be read, and none of it to be used", func(a v1alpha1.AccountStatus) bool {
