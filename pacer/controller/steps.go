@@ -159,7 +159,7 @@ func (s *rolloutSteps) pausedBy(step kube.Step, hold engine.Hold) string {
 func (s *rolloutSteps) badImage(step kube.Step, d engine.Decision) (string, bool) {
 	owner := kube.OwnerOfStep(step)
 	for _, failing := range d.Failing {
-		if failing.Workload != owner.String() || failing.Revision != step.Hash || failing.State == feedback.OK {
+		if failing.Workload != owner.String() || failing.Revision != step.Hash {
 			continue
 		}
 		if !(feedback.Failure{Class: failing.Cause.Class}).OfWorkload() {

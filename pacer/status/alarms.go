@@ -108,9 +108,6 @@ func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
 			continue // none of its pods wait
 		}
 		key := culprit{owner, f.Revision}
-		if f.State == feedback.OK {
-			continue
-		}
 		before, known := a.failing[key]
 		isTold := known && before.Cause.Class == f.Cause.Class
 		// If the object is not in the cache yet, a later turn records the Event.
