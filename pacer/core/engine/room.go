@@ -106,8 +106,12 @@ func (n *node) takes(s Size) int {
 	return n.spareLeft().Takes(s)
 }
 
-// spareLeft returns the room on a node, after the pods on their way there.
-func (n *node) spareLeft() Spare { return n.spare.Plus(n.inbound, -1).Plus(n.promised, -1) }
+// spareLeft returns the room on a node, after the pods on their way there. Turns ask it of all nodes, and Plus is slower.
+func (n *node) spareLeft() Spare {
+	return Spare{Pods: n.spare.Pods - n.inbound.Pods - n.promised.Pods, Size: Size{
+		MilliCPU: n.spare.MilliCPU - n.inbound.MilliCPU - n.promised.MilliCPU, Memory: n.spare.Memory - n.inbound.Memory - n.promised.Memory,
+	}}
+}
 
 // Takes returns how many pods of a size fit.
 func (s Spare) Takes(size Size) int {
