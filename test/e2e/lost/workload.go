@@ -171,7 +171,9 @@ func (w *workload) checkReadyElsewhere(ctx context.Context, lost time.Time) erro
 	soon, cancel := context.WithDeadline(ctx, lost.Add(readyWithin))
 	defer cancel()
 	_, err := w.AwaitPods(soon, app, fmt.Sprintf("all pods to be ready again %s after %s went", readyWithin, w.fullestNode), func(pods []corev1.Pod) bool {
-		w.useUpLimit() // also pulls that came back meanwhile
+		if !w.unaware {
+			w.useUpLimit() // also pulls that came back meanwhile
+		}
 		return stage.Count(pods, func(p *corev1.Pod) bool { return ready(p) && p.Spec.NodeName != w.fullestNode }) == replicas
 	})
 	w.report.Note("back_after", time.Since(lost).Round(time.Second/10))
@@ -196,12 +198,8 @@ func (w *workload) loseLimit(ctx context.Context) error {
 	})
 }
 
-// useUpLimit lets somebody else use all pulls that are left, unless Pace is to be unaware.
-func (w *workload) useUpLimit() {
-	if !w.unaware {
-		w.Host.Spend(w.Identity(), w.Options.Limit)
-	}
-}
+// useUpLimit lets somebody else use all pulls that are left.
+func (w *workload) useUpLimit() { w.Host.Spend(w.Identity(), w.Options.Limit) }
 
 // podsWithNodes names each pod once, with its node.
 func podsWithNodes(seen []stage.Sight) string {

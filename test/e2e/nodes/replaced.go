@@ -24,7 +24,7 @@ const (
 // replaced lets Karpenter replace all nodes of a pool, which its owner allows at once. Pace must
 // make it go in the steps that `pace cost upgrade` names, and no pull may be refused.
 func replaced(ctx context.Context, s *scene, r *suite.Report) error {
-	// A first run that failed has left the policy as it is further down.
+	// A second run finds pauseDisruption on, and the price would not advise it.
 	reset := s.Kubectl(ctx, "patch", "pacepolicy", "default", "--type", "merge", "-p", `{"spec":{"nodes":{"pauseDisruption":null}}}`)
 	if err := errors.Join(reset.Tells(0), s.fillPool(ctx)); err != nil {
 		return err
