@@ -362,63 +362,6 @@ func (t *placements) grantWarmSeat(c *candidate) bool {
 	return t.releaseTo(c, best)
 }
 
-// repair releases all pods of a candidate, which replace lost ones. Near a limit they go where their image is. If no
-// such node has room, a few nodes pull for all: 8 pods then need 2 pulls instead of 8.
-func (t *placements) repair(c *candidate) {
-	for c.seats != nil && t.releasable(c) > 0 {
-		next := c.seats.repairSeat(t.repairTakesNewNode(c))
-		if next == nil {
-			break
-		}
-		if next.pullingSince == notYet && t.awaitsReading(c) {
-			c.reason, c.blockedOn, c.awaitsReading = core.WaitingForReading, c.accounts[0].ID, true
-			return
-		}
-		if t.priceSeat(c, next); c.seats.warmNodes.has(next.node.index) {
-			c.nextCost = c.nextCost[:0] // the first pod there has paid
-		}
-		t.release(c, 1, core.Repair)
-		c.nextSeat = nil
-	}
-	t.release(c, t.releasable(c), core.Repair)
-}
-
-// readingWithin is how long a repair waits for a reading at most. A pull takes longer than that.
-const readingWithin = time.Second
-
-// awaitsReading reports whether a repair that could join its image waits for a new reading before it goes to a node that
-// pulls. An idle account is read every 5 minutes, and others may have taken the last units since.
-func (t *placements) awaitsReading(c *candidate) bool {
-	until := c.heldSince.Add(readingWithin)
-	outdated := func(a *account) bool {
-		due := a.tally.ledger.NextProbe(true, probeJitter)
-		return !due.IsZero() && !due.After(t.now)
-	}
-	if len(c.seats.warm) == 0 || !t.now.Before(until) || !slices.ContainsFunc(c.accounts, outdated) {
-		return false
-	}
-	t.wakeAt(until)
-	return true
-}
-
-// repairTakesNewNode reports whether the next repair should go to a node without pods of its workload. A second node
-// is worth a pull that may be refused, more nodes only if there are units.
-func (t *placements) repairTakesNewNode(c *candidate) bool {
-	if c.seats.nodesUsed >= c.seats.targetNodes {
-		return false
-	}
-	return t.affordsPull(c) || c.seats.nodesUsed < fewestNodes && t.mayPull(c)
-}
-
-// mayPull reports whether the registry may serve a pull, going by its last answers alone. Reservations do not count
-// here: they may be more than the registry charges.
-func (t *placements) mayPull(c *candidate) bool {
-	return !slices.ContainsFunc(c.accounts, func(a *account) bool {
-		account := a.tally.ledger.Books(t.now, a.tally.demand)
-		return !account.Unlimited && (account.Remaining <= 0 || a.tally.ledger.Refused(t.now))
-	})
-}
-
 // priceSeat sets the node that the next pod goes to, and what its pulls cost there.
 func (t *placements) priceSeat(c *candidate, seat *seat) {
 	c.nextSeat, c.nextCost = seat, t.engine.addPulls(c.nextCost[:0], c.group, seat.node)

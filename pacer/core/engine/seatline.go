@@ -3,8 +3,6 @@ package engine
 import (
 	"cmp"
 	"container/heap"
-	"math"
-	"slices"
 )
 
 // seatLine has the warm seats of a group in the order of warmSeat, so that the next one is found without a look at all of
@@ -78,64 +76,4 @@ func (l *seatLine) look(s *seats, index int, now stamp) (waitingSeat, bool) {
 		return seen, false
 	}
 	return seen, true
-}
-
-// coldList has the first nodes that coldSeat compares for one group. A large group asks for thousands of seats in a row,
-// and only the node that it takes changes in between.
-type coldList struct {
-	owner *seats // nil: the list is out of date
-	nodes []coldNode
-	seen  bitset // the nodes that were looked at, and the warm ones
-}
-
-// coldNode is a node with what coldSeat ranks it by.
-type coldNode struct {
-	node                     *node
-	zone, room, leaves, busy int32
-	hash                     uint64
-}
-
-func (s *seats) coldNodes() *coldList {
-	l := &s.nodes.cold
-	if l.owner != s {
-		*l = coldList{owner: s, nodes: l.nodes[:0], seen: append(l.seen[:0], s.warmNodes...)}
-	}
-	return l
-}
-
-// listMore adds the next nodes with room. It returns false if there are none.
-func (l *coldList) listMore(s *seats) bool {
-	before := len(l.nodes)
-	for n := range s.nodes.roomiest(s.nodesWithRoom, l.seen) {
-		l.seen.add(n.index)
-		next := coldNode{node: n, zone: int32(n.zoneNumber), room: int32(min(s.coldRoom(n), math.MaxInt32)), busy: int32(len(n.pulls) + n.inbound.Pods + n.promised.Pods)}
-		if next.room <= 0 || !n.usable() {
-			continue
-		}
-		if next.hash = hashWord(s.group.nameHash, uint64(n.index)); s.nodes.leaves(n) {
-			next.leaves = 1
-		}
-		if l.nodes = append(l.nodes, next); len(l.nodes) == before+maxCompared {
-			break
-		}
-	}
-	return len(l.nodes) > before
-}
-
-// noteTaken notes that a pod goes to a node, before that counts as warm. A pod of another group changes its room.
-func (l *coldList) noteTaken(s *seats, n *node) {
-	if l.owner != s {
-		l.owner = nil
-	} else if !s.warmNodes.has(n.index) {
-		i := slices.IndexFunc(l.nodes, func(c coldNode) bool { return c.node == n })
-		l.nodes = slices.Delete(l.nodes, i, i+1)
-	}
-}
-
-// either is cmp.Or for two numbers, without a loop.
-func either(a, b int) int {
-	if a != 0 {
-		return a
-	}
-	return b
 }

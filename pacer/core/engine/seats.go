@@ -191,34 +191,6 @@ func (s *seats) warmSeat(fresh bool, now stamp) (best *seat, opensAt stamp) {
 	return best, opensAt
 }
 
-const maxCompared = 200 // how many nodes coldSeat compares, those with most room first
-
-// coldSeat returns the best node to pull the images to, or nil if none has room. It ranks nodes by: those that stay,
-// room for their share of the pods, fewest pods in the zone, fewest pulls under way (a kubelet pulls one image after
-// the other), most room. The hash comes last, so that not all workloads choose the same node.
-func (s *seats) coldSeat() *seat {
-	nodes := max(s.minNodes-s.nodesUsed, 1)
-	share, limit, compared := (s.toPlace+nodes-1)/nodes, s.zoneLimit(), 0
-	best, bestZone := coldNode{leaves: math.MaxInt32}, 0
-	for i, cold := 0, s.coldNodes(); compared < maxCompared && (i < len(cold.nodes) || cold.listMore(s)); i++ {
-		n := &cold.nodes[i]
-		zone := s.podsInZone[n.zone]
-		if zone > limit {
-			continue
-		}
-		compared++
-		order := either(int(n.leaves-best.leaves), min(int(best.room), share)-min(int(n.room), share))
-		order = either(order, either(zone-bestZone, either(int(n.busy-best.busy), int(best.room-n.room))))
-		if order < 0 || order == 0 && n.hash < best.hash {
-			best, bestZone = *n, zone
-		}
-	}
-	if best.node == nil {
-		return nil
-	}
-	return &seat{node: best.node, pods: s.group.revision.podsOn(best.node), release: -1, pullingSince: notYet}
-}
-
 // take notes that one more pod goes to a node. From then on the node counts as warm.
 func (s *seats) take(seat *seat) {
 	if seat.pods == 0 {
@@ -247,46 +219,4 @@ func (s *seats) preferredNodes() []core.NodeID {
 		s.preferred[i] = warm[i].node.ID
 	}
 	return s.preferred
-}
-
-// repairSeat returns the node for a pod that must start now, or nil if none has room: one that has the image, else one
-// that pulls it, else one that will. If newNode is set, a node without pods of the workload comes first.
-func (s *seats) repairSeat(newNode bool) *seat {
-	var best *seat
-	limit := s.zoneLimit()
-	for i := range s.warm {
-		next := &s.warm[i]
-		if s.group.roomOn(next.node, next.pods) <= 0 || s.podsInZone[next.node.zoneNumber] > limit {
-			continue
-		}
-		if best == nil || s.isSafer(next, best) {
-			best = next
-		}
-	}
-	another := best == nil || s.pullsForEnough(best)
-	if another || newNode && (best.pods > 0 || s.nodes.leaves(best.node)) {
-		if cold := s.coldSeat(); cold != nil {
-			return cold
-		}
-	}
-	return best
-}
-
-// pullsForEnough reports whether a node still pulls, and for its full share of the workload.
-func (s *seats) pullsForEnough(seat *seat) bool {
-	return seat.pullingSince != noTime && seat.pods >= s.maxPerNode
-}
-
-// isSafer reports whether a pod that must start now is better off on a than on b. Nodes that stay come first, then those
-// below their share of the workload, and those that have the images.
-func (s *seats) isSafer(a, b *seat) bool {
-	switch {
-	case s.nodes.leaves(a.node) != s.nodes.leaves(b.node):
-		return s.nodes.leaves(b.node)
-	case (a.pods >= s.maxPerNode) != (b.pods >= s.maxPerNode):
-		return a.pods < s.maxPerNode
-	case (a.pullingSince == noTime) != (b.pullingSince == noTime):
-		return a.pullingSince == noTime
-	}
-	return a.pods < b.pods
 }
