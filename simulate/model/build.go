@@ -62,7 +62,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 		w.out.Clusters[i].LastPullStart = -1
 		w.planes = append(w.planes, &plane{
 			index: i, creator: newPace(spec.Cluster.CreateQPS, spec.Cluster.CreateBurst), binder: newPace(spec.Cluster.BindQPS, spec.Cluster.BindBurst),
-			releases: newPace(300, 500), probes: w.streams.Stream(uint64(i), "probes"), preferred: map[PodID][]NodeID{}, out: &w.out.Clusters[i],
+			releases: newPace(300, 500), probes: w.streams.Stream(uint64(i), "probes"), destinations: map[PodID]destination{}, out: &w.out.Clusters[i],
 		})
 	}
 	for i := range spec.Egress {
@@ -236,7 +236,7 @@ func (l *workload) settleIn(w *World) {
 		return
 	}
 	for range l.replicas {
-		n := l.place(w, nil)
+		n := l.place(w, nil, sample{})
 		if n == nil {
 			return // World.start creates the rest
 		}

@@ -103,16 +103,29 @@ func (w *parts) Workload(id WorkloadID) Workload {
 }
 
 // Release takes the gate off a pod, as one write, and returns when that is done. The scheduler then prefers the given
-// nodes, if they have room. The caller must not change the slice afterwards.
+// nodes, if they have room and are among those that it scores. The caller must not change the slice afterwards.
 func (w *World) Release(pod PodID, prefer []NodeID) time.Duration {
+	return w.release(pod, destination{prefer: prefer})
+}
+
+// ReleaseTo nominates a pod for a node and takes its gate off, as two writes, and returns when that is done. The scheduler
+// binds the pod to that node if it has room, however large the cluster is.
+func (w *World) ReleaseTo(pod PodID, node NodeID) time.Duration {
+	return w.release(pod, destination{prefer: []NodeID{node}, nominated: true})
+}
+
+func (w *World) release(pod PodID, to destination) time.Duration {
 	p := &w.pods[pod]
 	if p.phase != PodGated || p.flags&podReleasing != 0 || w.controllerAway {
 		return w.Now()
 	}
 	p.flags |= podReleasing
 	c := w.sets[p.set].workload.plane
-	if len(prefer) > 0 {
-		c.preferred[pod] = prefer
+	if len(to.prefer) > 0 {
+		c.destinations[pod] = to
+	}
+	if to.nominated {
+		c.releases.take(w.now)
 	}
 	return c.write(w, func() { pod.ungate(w) })
 }

@@ -55,7 +55,7 @@ func TestPlacementIsTheRule(t *testing.T) {
 						prefer = append(prefer, NodeID(n))
 					}
 				}
-				got, want := l.place(w, prefer), byTheRule(w, l, prefer)
+				got, want := l.place(w, prefer, sample{}), byTheRule(w, l, prefer)
 				if got != want {
 					t.Fatalf("a pod of workload %d goes to node %+v, the rule says %+v", l.id, got, want)
 				}

@@ -20,13 +20,14 @@ type plane struct {
 	releases pace          // rate of writes by the pacer's client
 	probes   kernel.Stream // how long answers to the pacer take
 
-	queue      []PodID     // pods to bind
-	crowdedOut []*workload // with pods that wait for room
-	roomGained bool        // some node has room again
-	binder     pace
-	binding    kernel.Ticket
-	preferred  map[PodID][]NodeID // nodes that a release named, by pod, until the pod is bound
-	out        *ClusterOutcome
+	queue        []PodID     // pods to bind
+	crowdedOut   []*workload // with pods that wait for room
+	roomGained   bool        // some node has room again
+	binder       pace
+	binding      kernel.Ticket
+	destinations map[PodID]destination // where a release sent a pod, until it is bound
+	searchFrom   float64               // where in its list of nodes the scheduler begins to search; see sample
+	out          *ClusterOutcome
 }
 
 // act creates or binds pods if that is due. It returns false if nothing was to do.
@@ -57,7 +58,7 @@ func (c *plane) schedule(w *World) {
 			return
 		}
 		l := w.sets[w.pods[id].set].workload
-		n := l.place(w, c.preferred[id])
+		n := l.schedule(w, c.destinations[id])
 		if n == nil {
 			l.full = true
 			if queue != &c.queue {
@@ -73,7 +74,7 @@ func (c *plane) schedule(w *World) {
 			continue
 		}
 		*queue = (*queue)[1:]
-		delete(c.preferred, id)
+		delete(c.destinations, id)
 		c.binder.take(w.now)
 		cause := report.ForNode
 		if queue == &c.queue { // it found room at its first turn

@@ -1,0 +1,44 @@
+package model
+
+import (
+	"testing"
+
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// The sizes are those of numFeasibleNodesToFind in Kubernetes 1.37: 50 % less 1 % for each 125 nodes, but 5 % and 100 nodes
+// at least.
+func TestSampleSize(t *testing.T) {
+	t.Parallel()
+	for nodes, want := range map[int]int{8: 8, 100: 100, 200: 100, 600: 276, 1000: 420, 5000: 500, 10_000: 500} {
+		if got := sampleSize(nodes); got != want {
+			t.Errorf("of %d nodes %d are scored, want %d", nodes, got, want)
+		}
+	}
+}
+
+// The scheduler sees one preferred node in as many of 100 searches as its sample has percent of the cluster. It always sees
+// a nominated node.
+func TestOnlyANominationReachesANodeOfALargeCluster(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		nodes     int
+		nominated bool
+		want      int
+	}{{100, false, 100}, {1000, false, 42}, {5000, false, 10}, {5000, true, 100}} {
+		w := newWorld(spec(func(s *scenario.Spec) {
+			s.NodePools[0].Nodes = tc.nodes
+			s.Workloads[0].Replicas = 0
+		}), 0, nil)
+		w.begin()
+		chosen, reached := NodeID(tc.nodes/3), 0
+		for range 100 {
+			if w.workloads[0].schedule(w, destination{prefer: []NodeID{chosen}, nominated: tc.nominated}).id == chosen {
+				reached++
+			}
+		}
+		if reached != tc.want {
+			t.Errorf("%d nodes, nominated %t: %d of 100 pods reach their node, want %d", tc.nodes, tc.nominated, reached, tc.want)
+		}
+	}
+}
