@@ -15,7 +15,7 @@ const Image = "ghcr.io/pullpace/pacer"
 // NodeWaves is the file in Files with the permission to hold new nodes. It is not part of the base.
 const NodeWaves = "rbac/nodes.yaml"
 
-// Evictions is the name of the role and its binding that let the controller evict pods that find no room.
+// Evictions is the name of the role and its binding that let the controller evict pods.
 const Evictions = "pacer-evictions"
 
 // Registries is the name of the role and its binding that let the controller make PullBudgets for registries that it finds.

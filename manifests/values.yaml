@@ -15,7 +15,8 @@ egress:
   noProxy: ""
   authorities: ""
 
-# The right to replace a pod that finds no room on the nodes with its image.
+# The permission to evict pods. Pace replaces pods whose pull was throttled, and restarts running pods
+# to rebalance a Deployment unless its PacePolicy has placement.rebalance: false.
 evictions: true
 # The right to make a PullBudget for each registry that pods pull from and that has none; null: a new
 # installation has it, and an upgrade leaves it as it is.

@@ -92,7 +92,7 @@ func newInstall(s *session) *cobra.Command {
 	flags.StringVar(&o.caBundleFile, "ca-bundle", "", "file with the certificate authorities of registries, in PEM")
 	flags.StringVar(&o.override.Trace, "trace", "", "how much of what it sees and decides the controller keeps in memory, as 64Mi, for simulate record --decisions; by default nothing")
 	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "allow the controller to hold new nodes; it does where a PacePolicy says nodes.hold: true, as that of a new installation does")
-	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "leave out the right to replace a pod whose pull was refused")
+	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "leave out the permission to evict pods: Pace then neither replaces throttled pods nor restarts pods to rebalance")
 	flags.BoolVar(&o.shadow, "shadow", false, "make the default policy watch only (the default)")
 	flags.BoolVar(&o.enforce, "enforce", false, "make the default policy hold")
 	flags.BoolVar(&o.explain, "explain-rbac", false, "list every permission and stop")

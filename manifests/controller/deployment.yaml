@@ -14,7 +14,7 @@ spec:
     spec:
       serviceAccountName: pacer
       priorityClassName: system-cluster-critical
-      terminationGracePeriodSeconds: 10
+      terminationGracePeriodSeconds: 15
       nodeSelector: {kubernetes.io/os: linux}
       # A name is looked up as it is before the search domains of the cluster: whoever
       # may make a namespace "io" with a Service "docker" must not answer for a registry.
@@ -61,6 +61,11 @@ spec:
         - {name: metrics, containerPort: 8080}
         - {name: health, containerPort: 8081}
         - {name: gate, containerPort: 8083}
+        # API servers call the webhook of a terminating replica until they learn of its end. In a
+        # drain, the pods that replace the others of its node are created at just that moment.
+        lifecycle:
+          preStop:
+            sleep: {seconds: 5}
         livenessProbe:
           httpGet: {path: /healthz, port: health}
           initialDelaySeconds: 10

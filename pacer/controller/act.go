@@ -20,6 +20,7 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
+	"github.com/pullpace/pace/pacer/wording"
 )
 
 // patchesInFlight is how many objects a turn patches at the same time.
@@ -54,6 +55,7 @@ type releaser struct {
 	explainer *status.Explainer
 	announcer *announcer
 	metrics   *Metrics
+	wake      func() // asks for another turn soon
 }
 
 // start is one pod, node or step of a Rollout that starts in this turn.
@@ -198,8 +200,16 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 	started := 0
 	crowds := r.announcer.announceCrowds(ctx, r.clock.Now(), starts)
 	refused := map[core.GroupID]int{}
+	notPlaced := map[core.GroupID]bool{}
 	for _, s := range starts {
+		placement, placementRefused := errors.AsType[*placementRefusedError](s.err)
 		switch {
+		case placementRefused:
+			r.takeBack(s, false)
+			if !notPlaced[s.release.Group] {
+				notPlaced[s.release.Group] = true
+				r.notePlacementRefused(ctx, s, placement)
+			}
 		case s.err == nil:
 			started += len(s.ids)
 			r.noteStarted(s)
@@ -250,6 +260,21 @@ func (r *releaser) noteRefused(ctx context.Context, s *start, refusedInGroup int
 	if refusedInGroup <= status.EachAtOnce {
 		r.announcer.say(s.object, corev1.EventTypeWarning, core.ReleaseRefused, refusedText(s.err))
 	}
+}
+
+// reasonPlacementRefused is the reason of the Event that says that Pace may not choose the node of a pod.
+const reasonPlacementRefused core.Reason = "PlacementRefused"
+
+// notePlacementRefused has the next turn decide on a group again, without the means that the API server refused.
+func (r *releaser) notePlacementRefused(ctx context.Context, s *start, refusal *placementRefusedError) {
+	r.engines.observe(r.clock.Now(), r.engines.tracker.PlacementRefused(s.release.Group, refusal.nomination)...)
+	r.wake()
+	log.FromContext(ctx).Error(refusal, "placement refused", "pod", client.ObjectKeyFromObject(s.object), "node", s.release.Node)
+	text := "The API server refused the node affinity, so each pod of this workload counts as a pull: "
+	if refusal.nomination {
+		text = "The API server refused the nomination, so with more than 100 nodes each pod of this workload counts as a pull: "
+	}
+	r.announcer.say(s.object, corev1.EventTypeWarning, reasonPlacementRefused, wording.Event(text+refusal.Error()))
 }
 
 // takeBack returns the units of a release that was not written: refused, or not tried for want of time.

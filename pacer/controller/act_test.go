@@ -97,14 +97,15 @@ func TestPodsFollowTheirImageNearALimit(t *testing.T) {
 		nodes     int
 		nominated bool
 	}{
-		"nothing said": {func(*corev1.Pod) {}, 3, false},
+		"nothing said":   {func(*corev1.Pod) {}, 3, true},
+		"never preempts": {func(p *corev1.Pod) { p.Spec.PreemptionPolicy = new(corev1.PreemptNever) }, 3, false},
 		"rather apart": {func(p *corev1.Pod) {
 			p.Spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{
 				{Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: like}}}}}
 		}, 3, true},
 		"even over nodes": {func(p *corev1.Pod) {
 			p.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule, LabelSelector: like}}
-		}, 8, false},
+		}, 8, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

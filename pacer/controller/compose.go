@@ -150,16 +150,17 @@ func newTurn(c turnConfig) *Turn {
 	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[kube.Owner]time.Time{}}
 	restorer := newRestorer(c.client, c.events, c.price)
 	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics, tidyAgainAt: map[types.UID]time.Time{}}
-	evictions := &evictions{client: c.client, events: c.events, engines: engines, rights: rights}
+	evictor := newEvictor(c.client, c.events, c.metrics, feed.wake)
+	evictions := &evictions{evictor: evictor, engines: engines, rights: rights}
 	return &Turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		standby: &standby{cache: c.cache, served: map[types.UID]*appsv1.ReplicaSet{}},
 		cache:   c.cache, feed: feed, objects: objects, rights: rights, autoscaler: c.autoscaler,
 		prober: readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
-			explainer: explainer, announcer: announcer, metrics: c.metrics},
+			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake},
 		nodes: nodes, restorer: restorer,
-		evictions: evictions, disruption: newDisruption(c.client, c.events), rebalancer: &rebalancer{evictions: evictions},
+		evictor: evictor, evictions: evictions, disruption: newDisruption(c.client, c.events), rebalancer: &rebalancer{client: c.client, evictor: evictor, engines: engines, rights: rights},
 		registries: &registries{client: c.client, logins: c.logins},
 		steps: &rolloutSteps{client: c.client, events: c.events, questions: argo.NewQuestions(c.clock, feed.wake), objects: objects,
 			engines: engines, explainer: explainer, patchedAt: map[rolloutPatch]time.Time{}},

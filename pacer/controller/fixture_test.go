@@ -161,6 +161,7 @@ func (b *bench) take(d time.Duration) error {
 	_, err := b.turn.take(b.t.Context())
 	b.turn.prober.Wait()
 	b.turn.hinter.running.Wait()
+	b.turn.evictor.running.Wait()
 	b.see()
 	return err
 }

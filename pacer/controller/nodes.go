@@ -127,15 +127,18 @@ func (r *rights) check(ctx context.Context, now time.Time) {
 		return
 	}
 	r.checkedAt, r.err = now, nil
-	allowed := func(verb, resource, subresource string) bool {
+	// A question that fails leaves the last answer: a busy API server takes no permission away.
+	allowed := func(before bool, verb, resource, subresource string) bool {
 		review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
 			ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: verb, Resource: resource, Subresource: subresource}}}
-		err := r.client.Create(ctx, review)
-		r.err = cmp.Or(r.err, err)
-		return err == nil && review.Status.Allowed
+		if err := r.client.Create(ctx, review); err != nil {
+			r.err = cmp.Or(r.err, err)
+			return before
+		}
+		return review.Status.Allowed
 	}
-	r.holdNodes = allowed("patch", "nodes", "") && allowed("patch", "nodes", "status")
-	r.evictPods = allowed("create", "pods", "eviction")
+	r.holdNodes = allowed(r.holdNodes, "patch", "nodes", "") && allowed(r.holdNodes, "patch", "nodes", "status")
+	r.evictPods = allowed(r.evictPods, "create", "pods", "eviction")
 }
 
 // barred returns why no node can be held. It is empty if nodes can be held.

@@ -16,17 +16,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
 // rebalancer brings images to more nodes, and moves pods of crowded workloads there. Only the turn uses it.
 type rebalancer struct {
-	evictions *evictions
-	nextLook  time.Time
-	crowded   []engine.Crowded // as of the last look
+	client   client.Client
+	evictor  *evictor
+	engines  *engines
+	rights   *rights
+	nextLook time.Time
+	crowded  []engine.Crowded // as of the last look
 }
 
 // look does what the engine says.
@@ -35,18 +36,18 @@ func (r *rebalancer) look(ctx context.Context, now time.Time) {
 		return
 	}
 	var copies []engine.Copies
-	copies, r.crowded = r.evictions.engines.acting.Rebalance(now)
+	copies, r.crowded = r.engines.acting.Rebalance(now)
 	for _, c := range copies {
 		r.bring(ctx, c)
 	}
 	r.nextLook = now.Add(engine.CopiesEvery)
 	for i := range r.crowded {
 		c := &r.crowded[i]
-		if c.Stays = c.Stays || !r.evictions.rights.evictPods; c.Stays || !c.RestsUntil.IsZero() {
+		if c.Stays = c.Stays || !r.rights.evictPods; c.Stays || !c.RestsUntil.IsZero() {
 			continue
 		}
 		r.nextLook = now.Add(engine.MovesEvery)
-		r.move(ctx, now, r.evictions.engines.tracker.RunningPod(c.Move))
+		r.move(ctx, now, r.engines.tracker.RunningPod(c.Move))
 	}
 }
 
@@ -54,7 +55,7 @@ func (r *rebalancer) look(ctx context.Context, now time.Time) {
 func (r *rebalancer) bring(ctx context.Context, copies engine.Copies) {
 	owner, _ := kube.ParseOwner(copies.Workload)
 	name := kube.Digest([]string{copies.Workload, copies.Revision, strconv.Itoa(copies.Nodes)})
-	err := r.evictions.client.Create(ctx, &v1alpha1.PrePull{
+	err := r.client.Create(ctx, &v1alpha1.PrePull{
 		ObjectMeta: metav1.ObjectMeta{Namespace: owner.Namespace, Name: "spare-" + name},
 		Spec: v1alpha1.PrePullSpec{
 			Workload: &v1alpha1.PrePullWorkload{Kind: owner.Kind, Name: owner.Name}, Nodes: new(intstr.FromInt(copies.Nodes)),
@@ -77,15 +78,16 @@ func (r *rebalancer) move(ctx context.Context, now time.Time, pod *corev1.Pod) {
 	}
 	var set appsv1.ReplicaSet
 	owner := metav1.GetControllerOf(pod)
-	if owner == nil || r.evictions.client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: owner.Name}, &set) != nil {
+	if owner == nil || r.client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: owner.Name}, &set) != nil {
 		return
 	}
 	if wanted := ptr.Deref(set.Spec.Replicas, 1); wanted < 2 || set.Status.ReadyReplicas < wanted {
 		return
 	}
-	marked := pod.DeepCopy()
-	gate.MarkMoving(marked, now)
-	if r.evictions.client.Patch(ctx, marked, client.MergeFrom(pod), client.FieldOwner(v1alpha1.FieldManager)) == nil {
-		r.evictions.evict(ctx, []*corev1.Pod{marked}, core.Warm, "Its workload stands on few nodes since a limit was near. Another node has the image now, and a new pod starts there.", "")
-	}
+	r.evictor.start(ctx, eviction{
+		pod:         pod,
+		reason:      v1alpha1.EvictedToRebalance,
+		note:        "Pace restarts this pod to rebalance its workload, which was concentrated on few nodes to save pulls. A new pod starts on another node that has the image. To turn this off, set placement.rebalance: false in the PacePolicy.",
+		movingSince: now,
+	})
 }

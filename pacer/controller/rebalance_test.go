@@ -1,12 +1,14 @@
 package controller
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -15,7 +17,28 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
-// Pace put four pods on one node near a limit, and another node has their image. Once the limit is far one pod moves, if
+// crowdedWeb returns a cluster where Pace put four pods on one node near a limit, and another node has their image.
+func crowdedWeb(rebalance bool, ready int32, edit func(*corev1.Pod)) []client.Object {
+	policy, set := shop.Policy(), shop.ReplicaSet("v1", 4)
+	policy.Spec.Placement = &v1alpha1.Placement{Rebalance: rebalance}
+	set.Spec.Replicas, set.Status.ReadyReplicas = new(int32(4)), ready
+	objects := []client.Object{shop.Namespace(nil), policy, shop.Budget(100), set}
+	for i := range 4 {
+		objects = append(objects, shop.Pod(i, func(p *corev1.Pod) {
+			gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: shop.Start}, Hostnames: []string{"n1"}})
+			p.Spec.NodeName, p.Status.Phase = "n1", corev1.PodRunning
+			p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "app", ImageID: "sha256:1", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+		}, edit))
+	}
+	for _, name := range []string{"n1", "n2"} {
+		n := readyNode(name)
+		n.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/acme/web:1"}}}
+		objects = append(objects, n)
+	}
+	return objects
+}
+
+// Once the limit is far one pod moves, if
 // all are ready and the policy says so.
 func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 	t.Parallel()
@@ -32,24 +55,9 @@ func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			policy, set := shop.Policy(), shop.ReplicaSet("v1", 4)
-			policy.Spec.Placement = &v1alpha1.Placement{Rebalance: tc.rebalance}
-			set.Spec.Replicas, set.Status.ReadyReplicas = new(int32(4)), tc.ready
-			objects := []client.Object{shop.Namespace(nil), policy, shop.Budget(100), set}
+			objects := crowdedWeb(tc.rebalance, tc.ready, func(*corev1.Pod) {})
 			if tc.rollsOut {
 				objects = append(objects, shop.Deployment(shop.Tag("2")))
-			}
-			for i := range 4 {
-				objects = append(objects, shop.Pod(i, func(p *corev1.Pod) {
-					gate.Release(p, gate.Letting{Mark: v1alpha1.ReleaseMark{Time: shop.Start}, Hostnames: []string{"n1"}})
-					p.Spec.NodeName, p.Status.Phase = "n1", corev1.PodRunning
-					p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "app", ImageID: "sha256:1", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
-				}))
-			}
-			for _, name := range []string{"n1", "n2"} {
-				n := readyNode(name)
-				n.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/acme/web:1"}}}
-				objects = append(objects, n)
 			}
 			b := makeBench(t, interceptor.Funcs{}, objects...)
 			b.mustTake(settled)
@@ -60,11 +68,14 @@ func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 			if len(pods.Items) != tc.left {
 				t.Errorf("%d pods are left, want %d", len(pods.Items), tc.left)
 			}
-			if said := strings.Join(b.newEvents(), "\n"); strings.Contains(said, "stands on few nodes") != (tc.left < 4) {
+			if said := strings.Join(b.newEvents(), "\n"); strings.Contains(said, "Normal EvictedToRebalance ") != (tc.left < 4) {
 				t.Errorf("said %q, want why a pod moves if one does", said)
 			}
 			if shown := shop.Scrape(b.metrics)["pullpace_crowded_workloads{}"]; shown != 1 {
 				t.Errorf("the metric is %v, want 1", shown)
+			}
+			if shown := shop.Scrape(b.metrics)["pullpace_evictions_total{reason=EvictedToRebalance}"]; int(shown) != 4-tc.left {
+				t.Errorf("%v evictions are counted, want %d", shown, 4-tc.left)
 			}
 			want := &v1alpha1.CrowdedStatus{Workloads: 1, Worst: []v1alpha1.CrowdedWorkload{
 				{Workload: "Deployment/shop/web", Pods: 4, Fullest: 4, Nodes: 1, Spread: 2, Stays: !tc.rebalance},
@@ -73,6 +84,71 @@ func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 				t.Errorf("the status (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestProtectedPodsStayAndTheStatusSaysWhy(t *testing.T) {
+	t.Parallel()
+	b := makeBench(t, interceptor.Funcs{}, crowdedWeb(true, 4, func(p *corev1.Pod) {
+		p.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
+	})...)
+	b.mustTake(settled)
+	// Even if somebody chose such a pod, the evictor would spare it.
+	b.turn.evictor.start(t.Context(), eviction{pod: b.pod(0), reason: v1alpha1.EvictedToRebalance})
+	b.turn.evictor.running.Wait()
+	if pods := b.list(&corev1.Pod{}); len(pods) != 4 {
+		t.Errorf("%d pods are left, want all 4", len(pods))
+	}
+	crowded := b.list(&v1alpha1.PullBudget{})[0].(*v1alpha1.PullBudget).Status.Crowded
+	if len(crowded.Worst) != 1 || !crowded.Worst[0].Protected || !crowded.Worst[0].Stays {
+		t.Errorf("the status has %+v, want that the workload stays because it is protected", crowded)
+	}
+}
+
+// The owner protects the pods after the controller's cache has seen them.
+func TestAPodThatGetsProtectedAtTheLastMomentStays(t *testing.T) {
+	t.Parallel()
+	b := makeBench(t, interceptor.Funcs{}, crowdedWeb(true, 4, func(*corev1.Pod) {})...)
+	for i := range 4 {
+		p := b.pod(i)
+		p.Annotations["karpenter.sh/do-not-disrupt"] = "true"
+		if err := b.client.Update(t.Context(), p); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b.mustTake(settled)
+	if pods := b.list(&corev1.Pod{}); len(pods) != 4 {
+		t.Errorf("%d pods are left, want all 4", len(pods))
+	}
+}
+
+// The API server does not answer an eviction until the turn is over, as while client-go retries a 429.
+func TestASlowEvictionDoesNotDelayTheTurn(t *testing.T) {
+	t.Parallel()
+	turnDone := make(chan struct{})
+	var turnCameFirst, hasDeadline bool
+	slow := interceptor.Funcs{SubResourceCreate: func(ctx context.Context, _ client.Client, _ string, _, _ client.Object, _ ...client.SubResourceCreateOption) error {
+		_, hasDeadline = ctx.Deadline()
+		select {
+		case <-turnDone:
+			turnCameFirst = true
+		case <-time.After(time.Minute): // only ends the test if the turn waits for the eviction
+		}
+		return apierrors.NewTooManyRequests("the disruption budget is still being processed", 10)
+	}}
+	b := makeBench(t, slow, crowdedWeb(true, 4, func(*corev1.Pod) {})...)
+	b.clock.Step(settled)
+	if _, err := b.turn.take(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	close(turnDone)
+	b.turn.evictor.running.Wait()
+	b.turn.prober.Wait()
+	if !turnCameFirst || !hasDeadline {
+		t.Errorf("the turn ended before the eviction: %t; the eviction has a deadline: %t; want both", turnCameFirst, hasDeadline)
+	}
+	if failed := shop.Scrape(b.metrics)["pullpace_eviction_errors_total{}"]; failed != 1 {
+		t.Errorf("%v failed evictions are counted, want 1", failed)
 	}
 }
 

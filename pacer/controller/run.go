@@ -111,7 +111,7 @@ func managerOptions(o Options, scheme *runtime.Scheme, certificate *webhook.Cert
 		LeaderElectionReleaseOnCancel: true,
 		Metrics:                       metricsserver.Options{BindAddress: o.MetricsAddress},
 		HealthProbeBindAddress:        o.HealthAddress,
-		GracefulShutdownTimeout:       new(8 * time.Second), // less than the grace period of the pod
+		GracefulShutdownTimeout:       new(8 * time.Second), // less than what the preStop hook leaves of the grace period
 		WebhookServer: ctrlwebhook.NewServer(ctrlwebhook.Options{
 			Port:    o.WebhookPort,
 			TLSOpts: []func(*tls.Config){func(c *tls.Config) { c.GetCertificate = certificate.Get; c.MinVersion = tls.VersionTLS12 }},

@@ -6,7 +6,7 @@
 // each account has left is in the status of PullBudgets, and releases are marks on pods.
 //
 // What it does not do: it decides no hold and no release itself, except that it ends holds that nobody may
-// keep any more. It evicts a pod that runs only to spread its workload again.
+// keep any more. It evicts a running pod only to rebalance its workload, and never one that [kube.Protection] protects.
 package controller
 
 import (
@@ -56,6 +56,7 @@ type Turn struct {
 	// These act.
 	releaser   *releaser
 	nodes      *nodeHolds
+	evictor    *evictor
 	evictions  *evictions
 	restorer   *restorer
 	disruption *disruption
@@ -112,6 +113,7 @@ func (t *Turn) Start(ctx context.Context) error {
 	}
 	defer t.prober.Wait()
 	defer t.hinter.running.Wait()
+	defer t.evictor.running.Wait()
 	for {
 		next, err := t.take(ctx)
 		if err != nil {

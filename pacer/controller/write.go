@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -29,45 +30,94 @@ type writer struct {
 	live   client.Reader // reads past the cache, which may lag behind a conflict
 }
 
-// releasePod takes our hold off a pod. If the API server refuses that, releasePod tries once more without
-// saying where the pod should go: a policy may deny the affinity, and preferred nodes are not worth a hold.
-// After errors other than errGone the pod is still held, as far as we know.
+// placementRefusedError says that the API server does not let us choose the node of a pod. The pod is still held, because its
+// price was computed for that node.
+type placementRefusedError struct {
+	nomination bool // the nomination was refused. Otherwise it was the node affinity
+	err        error
+}
+
+func (e *placementRefusedError) Error() string { return e.err.Error() }
+
+func (e *placementRefusedError) Unwrap() error { return e.err }
+
+// releasePod takes our hold off a pod, and sends it to its node if the release names one. After errors other than errGone
+// the pod is still held, as far as we know.
 func (w *writer) releasePod(ctx context.Context, pod *corev1.Pod, letting gate.Letting) error {
-	if letting.Only {
-		pod = w.nominate(ctx, pod, letting.Node)
+	if !letting.Only {
+		return w.ungate(ctx, pod, letting, false)
 	}
-	err := w.tryReleasePod(ctx, pod, letting)
+	nominated, err := w.nominate(ctx, pod, letting.Node)
+	switch {
+	case errors.Is(err, errGone):
+		return err
+	case isRefusal(err):
+		return &placementRefusedError{nomination: true, err: err}
+	case err != nil: // a timeout is not worth a hold: the pod still prefers its node
+		log.FromContext(ctx).Error(err, "pod not nominated", "pod", client.ObjectKeyFromObject(pod), "node", letting.Node)
+		return w.ungate(ctx, pod, letting, false)
+	}
+	err = w.ungate(ctx, nominated, letting, true)
+	if err != nil && !errors.Is(err, errGone) {
+		// The scheduler and autoscalers would reserve capacity on that node for as long as the pod is held.
+		if _, err := w.nominate(ctx, nominated, ""); err != nil && !errors.Is(err, errGone) {
+			log.FromContext(ctx).Error(err, "nomination not removed", "pod", client.ObjectKeyFromObject(pod))
+		}
+	}
+	return err
+}
+
+// ungate takes our gate off a pod and adds its preferred nodes. If a policy denies the node affinity, the pod starts without
+// it, unless its price depends on it.
+func (w *writer) ungate(ctx context.Context, pod *corev1.Pod, letting gate.Letting, nominated bool) error {
+	err := w.tryUngate(ctx, w.client, pod, letting)
 	saysWhere := len(letting.Hostnames) > 0
 	if !isRefusal(err) || errors.Is(err, errForeignGate) || !saysWhere {
 		return err
 	}
-	if w.tryReleasePod(ctx, pod, gate.Letting{Mark: letting.Mark}) == nil {
+	plain := gate.Letting{Mark: letting.Mark}
+	plain.Mark.Nominated = nominated
+	if letting.Node != "" && !nominated {
+		// A dry run tells whether only the node affinity is refused, or every write.
+		if w.tryUngate(ctx, client.NewDryRunClient(w.client), pod, plain) == nil {
+			return &placementRefusedError{err: err}
+		}
+		return err
+	}
+	if w.tryUngate(ctx, w.client, pod, plain) == nil {
 		return nil
 	}
 	return err
 }
 
-func (w *writer) tryReleasePod(ctx context.Context, pod *corev1.Pod, letting gate.Letting) error {
-	return edit(ctx, w, fmt.Sprintf("releasing pod %s/%s", pod.Namespace, pod.Name), pod, func(next *corev1.Pod, reread bool) error {
-		foreign := reread && gate.ForeignGate(next)
+func (w *writer) tryUngate(ctx context.Context, c client.Client, pod *corev1.Pod, letting gate.Letting) error {
+	return retryOnConflict(ctx, w.live, fmt.Sprintf("releasing pod %s/%s", pod.Namespace, pod.Name), pod, func(current *corev1.Pod, reread bool) error {
+		next := current.DeepCopy()
 		switch {
 		case !gate.Release(next, letting):
 			return errGone
-		case foreign:
+		case reread && gate.ForeignGate(current):
 			return errForeignGate
 		}
-		return nil
+		return patch(ctx, c, current, next)
 	})
 }
 
-// nominate has the scheduler try a node first, and returns the pod as it is then. If that fails, the pod still prefers
-// the node.
-func (w *writer) nominate(ctx context.Context, pod *corev1.Pod, node string) *corev1.Pod {
-	next := pod.DeepCopy()
-	if !gate.Nominate(next, node) || w.client.Status().Patch(ctx, next, client.MergeFrom(pod), client.FieldOwner(v1alpha1.FieldManager)) != nil {
-		return pod
-	}
-	return next
+// nominate has the scheduler try a node first for a held pod, and returns the pod as it is then. An empty name removes the
+// nomination.
+func (w *writer) nominate(ctx context.Context, pod *corev1.Pod, node string) (next *corev1.Pod, err error) {
+	err = retryOnConflict(ctx, w.live, fmt.Sprintf("nominating pod %s/%s", pod.Namespace, pod.Name), pod, func(current *corev1.Pod, _ bool) error {
+		if !gate.Gated(current) {
+			return errGone
+		}
+		next = current.DeepCopy()
+		if !gate.Nominate(next, node) {
+			return nil
+		}
+		unchanged := client.MergeFromWithOptions(current, client.MergeFromWithOptimisticLock{})
+		return w.client.Status().Patch(ctx, next, unchanged, client.FieldOwner(v1alpha1.FieldManager))
+	})
+	return next, err
 }
 
 // holdNode holds a node. It leaves a node alone that took pods while we tried.
@@ -94,30 +144,40 @@ func (w *writer) releaseNode(ctx context.Context, node *corev1.Node, mark v1alph
 	})
 }
 
-// edit patches an object as change says. If somebody else changed the object meanwhile, edit reads it again
-// and calls change with the new state and reread set. It returns errGone if there is nothing left to do.
-func edit[T any, P interface {
+// objectPointer is a pointer to an API type.
+type objectPointer[T any] interface {
 	*T
 	client.Object
-}](ctx context.Context, w *writer, doing string, object P, change func(next P, reread bool) error) error {
-	reread := false
-	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		if reread {
-			current := P(new(T))
-			if err := w.live.Get(ctx, client.ObjectKeyFromObject(object), current); err != nil {
-				return err
-			}
-			if current.GetUID() != object.GetUID() {
-				return errGone
-			}
-			object = current
-		}
-		next := object.DeepCopyObject().(P)
+}
+
+// edit patches an object as change says; see retryOnConflict.
+func edit[T any, P objectPointer[T]](ctx context.Context, w *writer, doing string, object P, change func(next P, reread bool) error) error {
+	return retryOnConflict(ctx, w.live, doing, object, func(current P, reread bool) error {
+		next := current.DeepCopyObject().(P)
 		if err := change(next, reread); err != nil {
 			return err
 		}
-		reread = true
-		return patch(ctx, w.client, object, next)
+		return patch(ctx, w.client, current, next)
+	})
+}
+
+// retryOnConflict calls write with an object. If somebody else changed the object meanwhile, it reads the object again and
+// calls write with the new state and reread set. It returns errGone if there is nothing left to do.
+func retryOnConflict[T any, P objectPointer[T]](ctx context.Context, live client.Reader, doing string, object P, write func(current P, reread bool) error) error {
+	attempts := 0
+	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		attempts++
+		if attempts == 1 {
+			return write(object, false)
+		}
+		current := P(new(T))
+		if err := live.Get(ctx, client.ObjectKeyFromObject(object), current); err != nil {
+			return err
+		}
+		if current.GetUID() != object.GetUID() {
+			return errGone
+		}
+		return write(current, true)
 	})
 	if apierrors.IsNotFound(err) {
 		return errGone

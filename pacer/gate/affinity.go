@@ -39,11 +39,16 @@ func place(p *corev1.Pod, l Letting) int {
 	return len(ours)
 }
 
-// Nominate names the node that the scheduler tries first, whatever a pod prefers. If the pod does not fit there, it may
-// go to any other. Nominate returns false for a pod that never preempts others: if no node has room for it, the
-// scheduler leaves the nomination, and Karpenter then adds no node.
+// MayNominate reports whether a pod can be nominated for a node without harm. A pod that never preempts others cannot: if no
+// node has capacity for it, the scheduler leaves the nomination, and Karpenter then adds no node.
+func MayNominate(p *corev1.Pod) bool {
+	return p.Spec.PreemptionPolicy == nil || *p.Spec.PreemptionPolicy != corev1.PreemptNever
+}
+
+// Nominate names the node that the scheduler tries first, whatever a pod prefers and however large the cluster is. If the
+// pod does not fit there, it may go to any other. Nominate returns false unless [MayNominate] allows it.
 func Nominate(p *corev1.Pod, node string) bool {
-	if policy := p.Spec.PreemptionPolicy; policy != nil && *policy == corev1.PreemptNever {
+	if !MayNominate(p) {
 		return false
 	}
 	p.Status.NominatedNodeName = node

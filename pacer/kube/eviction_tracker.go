@@ -69,6 +69,9 @@ func (t *evictionTracker) Movable(now time.Time, e *engine.Engine) []*corev1.Pod
 	return out
 }
 
+// NotEvicted notes that the eviction of a pod failed because the pod had changed. It may be chosen again at once.
+func (t *evictionTracker) NotEvicted(id core.PodID) { t.moves.Cancel(id) }
+
 // podsInBackOff iterates over the refused pods whose kubelet says that it waits.
 func (t *evictionTracker) podsInBackOff(yield func(engine.Refused) bool) {
 	for refusal := range t.refusedPods {
@@ -124,7 +127,7 @@ func (t *evictionTracker) leavesRepair(p *trackedPod) bool {
 // makes another, and we may hold such pods. Jobs and pipelines would count it as a failure.
 func (t *evictionTracker) replaceable(p *trackedPod) bool {
 	pod := p.object
-	if !isMadeAgain(pod) || pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodPending || len(startedImages(pod)) > 0 {
+	if !isMadeAgain(pod) || pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodPending || everRan(pod) {
 		return false
 	}
 	if !t.namespace(pod.Namespace).paced || neverHeld(pod) {

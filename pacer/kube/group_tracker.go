@@ -87,7 +87,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	ns, policy := t.namespace(p.object.Namespace), t.podPolicy(p.object)
 	g = engine.Group{
 		Namespace: p.object.Namespace, Workload: p.owner.String(), Revision: revisionOf(p.object),
-		Class: policy.classOf(p.object), Lane: p.lane, Whole: p.owner.Kind == rollouts.Kind, Pinned: OnlyPulls(p.object), Size: p.requests.Size,
+		Class: policy.classOf(p.object), Lane: p.lane, Whole: p.belongsToStep(), Pinned: OnlyPulls(p.object), Size: p.requests.Size,
 	}
 	if policy != nil {
 		g.Waves, g.Weight, g.PauseOn = policy.spec.EngineWaves(), policy.spec.WeightOf(p.object.Namespace), policy.spec.EnginePauseOn()
@@ -145,6 +145,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		ID: p.id, Group: p.group, Phase: podPhase(p.object), Created: p.object.CreationTimestamp.Time,
 		Node: cmp.Or(core.NodeID(p.object.Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object), p.stepReleasedAt),
 		Placed: gate.Placed(p.object), Moved: !gate.MovingSince(p.object).IsZero(), Terminating: p.object.DeletionTimestamp != nil,
+		Protected: Protection(p.object) != "",
 	}
 	note(t.groups[p.group].held, p.id, p, next.Phase == engine.PodGated)
 	switch next.Phase {
@@ -197,6 +198,26 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 		}
 	}
 	return next
+}
+
+// PlacementRefused notes that the API server refuses the way in which pods of a group are sent to their node. After a refused
+// nomination they only prefer the node. After a refused node affinity the scheduler alone chooses, and each pod is priced
+// as if it pulled. That lasts as long as the group does.
+func (t *groupTracker) PlacementRefused(id core.GroupID, nomination bool) []engine.Event {
+	g := t.groups[id]
+	if g == nil || g.announced.Follow == nil {
+		return nil
+	}
+	g.placementRefused = true
+	if nomination && !spreadRulesOf(g.anyPod().object, gate.Affinity(g.anyPod().object), nil).hasPreference {
+		follow := *g.announced.Follow
+		follow.Nominate = false
+		g.announced.Follow = &follow
+	} else {
+		g.announced.Follow = nil
+	}
+	t.emit(engine.Event{Group: new(g.announced)})
+	return t.takeEvents()
 }
 
 // findRollback moves waiting pods to the lane of rollbacks if their revision turns out to go back.

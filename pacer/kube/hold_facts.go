@@ -42,6 +42,27 @@ func (f *holdFacts) OtherHostnames(id core.GroupID, given []core.NodeID) (names 
 	return names, len(names) <= gate.MaxExcluded
 }
 
+// WhyNotPlaced returns why the pods of a hold are not sent to nodes that have their image, although their policy asks for
+// it. It is empty if they are, or if their own scheduling constraints are the reason.
+func (f *holdFacts) WhyNotPlaced(h engine.Hold) string {
+	g := f.groups[h.Group]
+	if g == nil || !h.NotPlaced {
+		return ""
+	}
+	if policy := f.groupPolicy(g); policy == nil || policy.spec.EngineFollow() == nil {
+		return ""
+	}
+	switch pod := g.anyPod().object; {
+	case g.placementRefused:
+		return "the API server does not let Pace choose their nodes"
+	case hasOtherScheduler(pod):
+		return "Pace cannot choose nodes for the scheduler " + pod.Spec.SchedulerName
+	case g.announced.Follow != nil:
+		return "Pace cannot choose among more than 100 nodes for pods with preemptionPolicy Never"
+	}
+	return ""
+}
+
 // Freed is a held pod that must be released at once, and why.
 type Freed struct {
 	Pod    *corev1.Pod

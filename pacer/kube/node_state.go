@@ -41,7 +41,8 @@ type trackedPool struct {
 	constraints constraints
 	groups      int // how many groups use it
 	nodes       map[core.NodeID]bool
-	growth      *engine.Growth // what an autoscaler would add; nil: nothing
+	discouraged map[core.NodeID]bool // those of nodes with a PreferNoSchedule taint that the pods do not tolerate
+	growth      *engine.Growth       // what an autoscaler would add; nil: nothing
 }
 
 // noteBoot remembers what the object of the node will not tell later.

@@ -90,6 +90,13 @@ func (c constraints) matcher() func(*corev1.Node) bool {
 	}
 }
 
+// discourages reports whether a node has a PreferNoSchedule taint that the pods do not tolerate.
+func (c constraints) discourages(n *corev1.Node) bool {
+	soft := func(t *corev1.Taint) bool { return t.Effect == corev1.TaintEffectPreferNoSchedule }
+	_, found := schedcorev1.FindMatchingUntoleratedTaint(logr.Discard(), n.Spec.Taints, c.Tolerations, soft, true)
+	return found
+}
+
 func repels(t *corev1.Taint) bool {
 	return t.Effect != corev1.TaintEffectPreferNoSchedule && !isStartupTaint(t.Key)
 }
@@ -101,9 +108,22 @@ func ToleratesHold(spec *corev1.PodSpec) bool {
 	return schedcorev1.TolerationsTolerateTaint(logr.Discard(), spec.Tolerations, &hold, true)
 }
 
-// podTakes returns what a pod requests.
+// podTakes returns what the scheduler counts for a pod. While the pod is resized in place, that is the larger of what its
+// spec and its status request.
 func podTakes(p *corev1.Pod) engine.Spare {
-	return engine.Spare{Pods: 1, Size: capacity(resourcehelper.PodRequests(p, resourcehelper.PodResourcesOptions{})).Size}
+	requests := resourcehelper.PodRequests(p, resourcehelper.PodResourcesOptions{UseStatusResources: true})
+	return engine.Spare{Pods: 1, Size: capacity(requests).Size}
+}
+
+// isResizing reports whether a container has other requests than its spec asks for.
+func isResizing(p *corev1.Pod) bool {
+	differs := false
+	eachContainer(p, func(c *corev1.Container, s *corev1.ContainerStatus) {
+		if s != nil && s.Resources != nil && capacity(s.Resources.Requests) != capacity(c.Resources.Requests) {
+			differs = true
+		}
+	})
+	return differs
 }
 
 // spareOf returns what a node gives to further pods now, if left is free there. It is nothing while

@@ -58,19 +58,19 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		"never two on a node":               {[]func(*corev1.Pod){mustNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3, PerNode: 1}},
 		"never in a zone with another":      {[]func(*corev1.Pod){mustNot(apart(corev1.LabelTopologyZone, likeIt()))}, nil},
 		"never beside others":               {[]func(*corev1.Pod){mustNot(apart(corev1.LabelHostname, others))}, nil},
-		"rather not two on a node":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3, Stray: true}},
-		"rather not two in a zone":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelTopologyZone, likeIt()))}, &engine.Follow{MinNodes: 3, Stray: true, EachZone: true}},
+		"rather not two on a node":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3}},
+		"rather not two in a zone":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelTopologyZone, likeIt()))}, &engine.Follow{MinNodes: 3, EachZone: true}},
 		"a Job that would rather be spread": {[]func(*corev1.Pod){ofJob, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},
 		"a Job":                             {[]func(*corev1.Pod){ofJob}, &engine.Follow{MinNodes: 3}},
 		"even over nodes and zones": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 2, corev1.DoNotSchedule), spreadOver(corev1.LabelTopologyZone, 1, corev1.DoNotSchedule)},
 			&engine.Follow{MinNodes: 3, PerNode: 2, EachZone: true}},
-		"even over nodes if it can be": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 1, corev1.ScheduleAnyway)}, &engine.Follow{MinNodes: 3, Stray: true}},
+		"even over nodes if it can be": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 1, corev1.ScheduleAnyway)}, &engine.Follow{MinNodes: 3}},
 		"even over racks":              {[]func(*corev1.Pod){spreadOver("rack", 1, corev1.DoNotSchedule)}, nil},
 		"a port of the node": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.Containers[0].Ports = []corev1.ContainerPort{{HostPort: 80}} }},
 			&engine.Follow{MinNodes: 3, PerNode: 1}},
 		"rather some nodes": {[]func(*corev1.Pod){func(p *corev1.Pod) {
 			p.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{{Weight: 1}}}}
-		}}, &engine.Follow{MinNodes: 3, Stray: true}},
+		}}, &engine.Follow{MinNodes: 3}},
 		"beside others": {[]func(*corev1.Pod){func(p *corev1.Pod) {
 			p.Spec.Affinity = &corev1.Affinity{PodAffinity: &corev1.PodAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{apart(corev1.LabelHostname, others)}}}
 		}}, nil},
@@ -80,6 +80,9 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		"a volume": {[]func(*corev1.Pod){func(p *corev1.Pod) {
 			p.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}}}
 		}}, nil},
+		"another scheduler": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.SchedulerName = "volcano" }}, nil},
+		"never preempts":    {[]func(*corev1.Pod){neverPreempts}, &engine.Follow{MinNodes: 3}},
+		"never preempts, and would rather be spread": {[]func(*corev1.Pod){neverPreempts, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},
 		"a StatefulSet": {[]func(*corev1.Pod){ofStatefulSet}, &engine.Follow{MinNodes: 3}},
 		"a StatefulSet that would rather be spread": {[]func(*corev1.Pod){ofStatefulSet, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},
 	} {
@@ -89,7 +92,7 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 			t.Fatalf("%s: groups %+v, want one", name, groups)
 		}
 		if tc.want != nil {
-			tc.want.Firm = strings.HasPrefix(groups[0].Workload, "Deployment/")
+			tc.want.Nominate = !strings.Contains(name, "never preempts")
 		}
 		if diff := cmp.Diff(tc.want, groups[0].Follow); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
@@ -146,5 +149,62 @@ func TestTheEngineLearnsThatAPodIsBeingDeleted(t *testing.T) {
 	events := tr.Pod(start, makePod("v1", 1, running("n1"), func(p *corev1.Pod) { p.DeletionTimestamp = &p.CreationTimestamp }))
 	if !slices.ContainsFunc(events, func(ev engine.Event) bool { return ev.Pod != nil && ev.Pod.Terminating }) {
 		t.Errorf("no event tells it: %+v", events)
+	}
+}
+
+func neverPreempts(p *corev1.Pod) { p.Spec.PreemptionPolicy = new(corev1.PreemptNever) }
+
+func TestAPoolNamesItsDiscouragedNodes(t *testing.T) {
+	t.Parallel()
+	const key = "DeletionCandidateOfClusterAutoscaler"
+	unneeded := func(n *corev1.Node) {
+		n.Spec.Taints = []corev1.Taint{{Key: key, Effect: corev1.TaintEffectPreferNoSchedule}}
+	}
+	discouraged := func(events []engine.Event) (nodes []core.NodeID, told bool) {
+		for _, ev := range events {
+			if ev.Pool != nil {
+				nodes, told = ev.Pool.Discouraged, true
+			}
+		}
+		return nodes, told
+	}
+	tr := makeTracker(t)
+	tr.Node(start, makeNode("spare", unneeded))
+	if got, _ := discouraged(tr.Pod(start, makePod("v1", 1))); !slices.Equal(got, []core.NodeID{"spare"}) {
+		t.Errorf("discouraged nodes %v, want spare", got)
+	}
+	tolerant := makePod("v2", 1, func(p *corev1.Pod) {
+		p.Spec.Tolerations = []corev1.Toleration{{Key: key, Operator: corev1.TolerationOpExists}}
+	})
+	if got, told := discouraged(tr.Pod(start, tolerant)); !told || got != nil {
+		t.Errorf("for a pod that tolerates the taint: %v, want a pool without any", got)
+	}
+	if got, told := discouraged(tr.Node(start, makeNode("spare"))); !told || got != nil {
+		t.Errorf("after the taint is gone: %v, want a pool without any", got)
+	}
+}
+
+// A pod shrinks from 2 CPUs to 1. The scheduler counts 2 until the kubelet has carried that out.
+func TestAResizedPodTakesTheLargerOfSpecAndStatus(t *testing.T) {
+	t.Parallel()
+	tr := makeTracker(t)
+	for _, step := range []struct {
+		generation, spec, status, want int64
+	}{{1, 2, 2, 2}, {2, 1, 2, 2}, {2, 1, 1, 1}, {3, 4, 1, 4}} {
+		cpus := func(n int64) corev1.ResourceList {
+			return corev1.ResourceList{corev1.ResourceCPU: *resource.NewQuantity(n, resource.DecimalSI)}
+		}
+		p := makePod("v1", 1)
+		p.Generation = step.generation
+		p.Spec.NodeName = "a"
+		p.Spec.Containers[0].Resources.Requests = cpus(step.spec)
+		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: p.Spec.Containers[0].Name, Resources: &corev1.ResourceRequirements{Requests: cpus(step.status)}}}
+		if _, err := NewTrimmer().Pod(p); err != nil {
+			t.Fatal(err)
+		}
+		tr.Pod(start, p)
+		if got := tr.podsTake["a"].MilliCPU; got != step.want*1000 {
+			t.Errorf("spec %d and status %d CPUs: the pod takes %dm, want %d", step.spec, step.status, got, step.want)
+		}
 	}
 }

@@ -60,6 +60,9 @@ type trackedPod struct {
 	countedOn   core.NodeID  // the node where its requests are counted
 }
 
+// belongsToStep reports whether a step of a Rollout pays for the pod's pulls, wherever the scheduler puts it.
+func (p *trackedPod) belongsToStep() bool { return p.step != nil || !p.stepReleasedAt.IsZero() }
+
 // trackedGroup is pods that are alike for the engine.
 type trackedGroup struct {
 	announced engine.Group
@@ -67,6 +70,8 @@ type trackedGroup struct {
 	set       Owner
 	pods      map[core.PodID]*trackedPod
 	held      map[core.PodID]*trackedPod
+
+	placementRefused bool // the API server refused to nominate its pods, or to change their node affinity
 }
 
 // anyPod returns a pod of the group. All are alike for every rule, and a group without pods is gone.

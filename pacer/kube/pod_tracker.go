@@ -55,6 +55,7 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 			known.stepReleasedAt = t.stepReleasedAt(known)
 		}
 	}
+	t.noteResize(known, p)
 	t.noteRestarts(known.object, p)
 	known.object = p
 	t.countLive(known, p.DeletionTimestamp == nil)
@@ -70,6 +71,17 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	t.noteDaemonPod(now, known, true)
 	if known.owner.Kind == rollouts.Kind && step == nil {
 		t.checkSteps(now, known.owner)
+	}
+}
+
+// noteResize counts the requests of a pod anew if it was resized in place.
+func (t *podTracker) noteResize(known *trackedPod, next *corev1.Pod) {
+	if known.object.Generation == next.Generation && !isResizing(known.object) && !isResizing(next) {
+		return
+	}
+	if requests := podTakes(next); requests != known.requests {
+		t.countOnNode(known, "")
+		known.requests = requests
 	}
 }
 
@@ -119,8 +131,9 @@ func (t *podTracker) countLive(p *trackedPod, live bool) {
 
 // decideLane decides once what a pod is for: a rollout, a rollback or a repair.
 func (t *podTracker) decideLane(p *trackedPod) {
-	if KindOf(p.owner.Kind).Hold == Led && gate.Gated(p.object) {
+	if KindOf(p.owner.Kind).Hold == Led && p.step == nil && gate.Gated(p.object) {
 		p.lane = engine.LaneRepair // such pods never wait, whatever they are for
+		p.laneKnown = true
 	}
 	if p.laneKnown || p.set == (Owner{}) {
 		return

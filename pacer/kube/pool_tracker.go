@@ -19,9 +19,11 @@ type poolTracker struct{ *changes }
 func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
 	for _, p := range inOrder(t.pools) {
 		fits := n != nil && p.constraints.fits(n)
-		if fits == p.nodes[id] {
+		discouraged := fits && p.constraints.discourages(n)
+		if fits == p.nodes[id] && discouraged == p.discouraged[id] {
 			continue
 		}
+		note(p.discouraged, id, true, discouraged)
 		empty := len(p.nodes) == 0
 		note(p.nodes, id, true, fits)
 		if empty != (len(p.nodes) == 0) {
@@ -32,7 +34,9 @@ func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
 }
 
 func (t *poolTracker) announcePool(p *trackedPool) {
-	t.emit(engine.Event{Pool: &engine.Pool{ID: p.id, Nodes: slices.Sorted(maps.Keys(p.nodes)), Growth: p.growth}})
+	t.emit(engine.Event{Pool: &engine.Pool{
+		ID: p.id, Nodes: slices.Sorted(maps.Keys(p.nodes)), Discouraged: slices.Sorted(maps.Keys(p.discouraged)), Growth: p.growth,
+	}})
 }
 
 // usePool returns the pool of some constraints, and counts one more group that uses it.
@@ -40,9 +44,11 @@ func (t *poolTracker) usePool(c constraints) core.PoolID {
 	id := core.PoolID(Digest(c))
 	p := t.pools[id]
 	if p == nil {
-		p = &trackedPool{id: id, constraints: c, nodes: map[core.NodeID]bool{}}
+		p = &trackedPool{id: id, constraints: c, nodes: map[core.NodeID]bool{}, discouraged: map[core.NodeID]bool{}}
 		for nodeID, n := range t.nodes {
-			note(p.nodes, nodeID, true, c.fits(n.object))
+			fits := c.fits(n.object)
+			note(p.nodes, nodeID, true, fits)
+			note(p.discouraged, nodeID, true, fits && c.discourages(n.object))
 		}
 		for nodeID, claim := range t.claims {
 			note(p.nodes, nodeID, true, c.fits(claim.future))

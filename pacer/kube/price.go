@@ -12,6 +12,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/plan"
+	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
 // Template describes pods of a workload that do not exist yet.
@@ -54,7 +55,8 @@ func (r *Rules) Terms(t Template) Terms {
 		return terms
 	}
 	terms.MaxGated, terms.DeleteFirst = int(*policy.spec.MaxGatedPerNamespace), policy.spec.DeleteFirst
-	if terms.Hold || terms.Lead {
+	// The steps of a Rollout are priced before their pods exist, as if each pod pulled.
+	if terms.Hold || (terms.Lead && t.Owner.Kind != rollouts.Kind) {
 		terms.Follow = spreadRulesOf(pod, pod.Spec.Affinity, t.Namespace.Labels).followWishes(policy.spec.EngineFollow(), t.Owner.Kind)
 	}
 	return terms

@@ -34,7 +34,7 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 		want answer
 	}{
 		"the limit is near":     {free: 50, want: few},
-		"of a Deployment":       {free: 50, edit: func(q *ToQuote) { q.Follow.Firm = true }, want: few},
+		"of a Deployment":       {free: 50, edit: func(q *ToQuote) { q.Follow.Nominate = true }, want: few},
 		"the limit is far":      {free: 912, want: spreadOut("allow")},
 		"it just is not":        {free: 910, want: pullsOf(10)}, // 900 are left then
 		"others wait already":   {free: 912, edit: func(q *ToQuote) { q.Budgets[0].Status.Accounts[0].Demand = 2 }, want: pullsOf(10)},

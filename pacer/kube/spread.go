@@ -9,21 +9,25 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
 )
 
 // spreadRules is what a pod's own spec says of how pods like it spread over nodes.
 type spreadRules struct {
-	oncePerNode   bool // no two of them share a node
-	maxSkew       int  // how many more of them one node may have than another. Zero: any number
-	eachZone      bool // they spread evenly over zones
-	hasPreference bool // their own preferences would outweigh ours, so the scheduler must be told where they go
-	ratherSpread  bool // a soft spread constraint weighs as much as our preference
-	unpredictable bool // where they can go depends on more than nodes, room and each other
+	oncePerNode    bool // no two of them share a node
+	maxSkew        int  // how many more of them one node may have than another. Zero: any number
+	eachZone       bool // they spread evenly over zones
+	hasPreference  bool // their own preferences would outweigh ours, so the scheduler must be told where they go
+	unpredictable  bool // where they can go depends on more than nodes, room and each other
+	otherScheduler bool // their scheduler may ignore both nominations and preferences
+	nominable      bool // they may be nominated for a node; see [gate.MayNominate]
 }
 
 // spreadRulesOf reads the rules of a pod. affinity is the pod's own, without what a release added.
 func spreadRulesOf(p *corev1.Pod, affinity *corev1.Affinity, namespaceLabels map[string]string) spreadRules {
 	r := spreadRules{unpredictable: len(p.Spec.ResourceClaims) > 0 || slices.ContainsFunc(p.Spec.Volumes, limitsNodes)}
+	r.otherScheduler = hasOtherScheduler(p)
+	r.nominable = gate.MayNominate(p)
 	eachContainer(p, func(c *corev1.Container, _ *corev1.ContainerStatus) {
 		r.oncePerNode = r.oncePerNode || slices.ContainsFunc(c.Ports, usesHostPort)
 		for name := range c.Resources.Requests {
@@ -31,7 +35,6 @@ func spreadRulesOf(p *corev1.Pod, affinity *corev1.Affinity, namespaceLabels map
 		}
 	})
 	for _, c := range p.Spec.TopologySpreadConstraints {
-		r.ratherSpread = r.ratherSpread || c.WhenUnsatisfiable == corev1.ScheduleAnyway
 		if c.WhenUnsatisfiable != corev1.DoNotSchedule || c.LabelSelector == nil {
 			continue
 		}
@@ -66,6 +69,10 @@ func spreadRulesOf(p *corev1.Pod, affinity *corev1.Affinity, namespaceLabels map
 		}
 	}
 	return r
+}
+
+func hasOtherScheduler(p *corev1.Pod) bool {
+	return p.Spec.SchedulerName != "" && p.Spec.SchedulerName != corev1.DefaultSchedulerName
 }
 
 // isDevice reports whether a resource is more than CPU, memory and disk.
@@ -112,11 +119,17 @@ func limitsNodes(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil |
 // to be apart: copies of a database, for one.
 func (r spreadRules) followWishes(wished *engine.Follow, kind string) *engine.Follow {
 	deployed := kind == deploymentKind
-	if wished == nil || r.unpredictable || r.hasPreference && !deployed {
+	if wished == nil || r.unpredictable || r.otherScheduler {
 		return nil
 	}
-	wished.PerNode, wished.EachZone, wished.Stray, wished.Firm = r.maxSkew, r.eachZone, r.hasPreference || r.ratherSpread && deployed, deployed
-	wished.Spare, wished.Rebalance = wished.Spare && KindOf(kind).Serves, wished.Rebalance && deployed
+	if r.hasPreference && !(deployed && r.nominable) { // only a nomination overrides their preferences
+		return nil
+	}
+	wished.PerNode = r.maxSkew
+	wished.EachZone = r.eachZone
+	wished.Nominate = r.nominable
+	wished.Spare = wished.Spare && KindOf(kind).Serves
+	wished.Rebalance = wished.Rebalance && deployed
 	if r.oncePerNode {
 		wished.PerNode = 1
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // Trimmer makes pods small for an informer's cache. It keeps what we read: images, constraints,
-// requests, marks and state. Pods of one owner share what is equal. A trimmed pod may be patched
+// local volumes, requests, marks and state. Pods of one owner share what is equal. A trimmed pod may be patched
 // with the difference between two versions of it, but never written as a whole. A Trimmer is safe
 // for concurrent use.
 type Trimmer struct {
@@ -37,7 +37,7 @@ func (t *Trimmer) Pod(object any) (any, error) {
 	p.ManagedFields = nil
 	delete(p.Annotations, corev1.LastAppliedConfigAnnotation)
 	trimSpec(&p.Spec)
-	trimStatus(&p.Status)
+	trimStatus(&p.Status, isResizing(p))
 	t.share(p)
 	return p, nil
 }
@@ -51,7 +51,7 @@ func trimSpec(spec *corev1.PodSpec) {
 	var volumes []corev1.Volume
 	for _, v := range spec.Volumes {
 		switch {
-		case v.Image != nil:
+		case v.Image != nil, isLocal(v):
 			volumes = append(volumes, v)
 		case limitsNodes(v): // the name of the claim does not matter, and differs for each pod
 			volumes = append(volumes, corev1.Volume{Name: v.Name, VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}})
@@ -75,10 +75,11 @@ func trimContainers(containers []corev1.Container) []corev1.Container {
 	return slices.Clip(out)
 }
 
-func trimStatus(status *corev1.PodStatus) {
+// trimStatus keeps the resources in the status only while the pod is resized in place. Otherwise they repeat the spec.
+func trimStatus(status *corev1.PodStatus, resizing bool) {
 	var conditions []corev1.PodCondition
 	for _, c := range status.Conditions {
-		if c.Type == corev1.PodScheduled || c.Type == v1alpha1.ConditionHeld {
+		if c.Type == corev1.PodScheduled || c.Type == corev1.PodResizePending || c.Type == v1alpha1.ConditionHeld {
 			conditions = append(conditions, c)
 		}
 	}
@@ -86,7 +87,10 @@ func trimStatus(status *corev1.PodStatus) {
 	for _, statuses := range [][]corev1.ContainerStatus{status.InitContainerStatuses, status.ContainerStatuses, status.EphemeralContainerStatuses} {
 		for i := range statuses {
 			s := &statuses[i]
-			s.AllocatedResources, s.AllocatedResourcesStatus, s.Resources, s.VolumeMounts, s.User = nil, nil, nil, nil, nil
+			s.AllocatedResourcesStatus, s.VolumeMounts, s.User = nil, nil, nil
+			if !resizing {
+				s.AllocatedResources, s.Resources = nil, nil
+			}
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -48,6 +49,8 @@ var series = [][]string{
 	{"gate_answers_total", "Answers to steps of Rollouts.", "decision"},
 	{"release_errors_total", "Releases that were not written."},
 	{"release_refused_total", "Releases that the API server or a policy engine refused; alert on it."},
+	{"evictions_total", "Pods that Pace evicted, by the reason of their Event. Only EvictedToRebalance restarts a running pod.", "reason"},
+	{"eviction_errors_total", "Evictions that failed, or that the API server refused, for example because of a PodDisruptionBudget."},
 	{"turn_errors_total", "Turns that were not completed."},
 	{"node_holds_total", "New nodes that were held."},
 	{"node_hold_errors_total", "New nodes that could not be held; they went as if Pace were not there."},
@@ -73,6 +76,9 @@ func New(r prometheus.Registerer) *Metrics {
 	}
 	for _, kind := range kube.BypassKinds() {
 		m.counters["gate_bypasses_total"].WithLabelValues(string(kind)) // for the same reason
+	}
+	for _, reason := range v1alpha1.EvictionReasons() {
+		m.counters["evictions_total"].WithLabelValues(string(reason))
 	}
 	m.set("held_nodes", 0)
 	m.set("last_turn_timestamp_seconds", 0)

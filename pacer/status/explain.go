@@ -118,7 +118,7 @@ func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []
 	}
 	whys := make([]explanation, len(holds))
 	for i, h := range holds {
-		why := wording.Cut(wording.Hold(thing, h, causes[i]), maxMessage)
+		why := wording.Cut(holdText(t, thing, h, causes[i]), maxMessage)
 		whys[i] = explanation{reason: h.Reason, message: wording.Timed(why, h.Expected), note: e.note(why, h), held: true,
 			essence: fmt.Sprint(h.Reason, h.Account, h.First, h.Expected.Minutes(), kinds)}
 	}
@@ -144,6 +144,15 @@ func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []
 			e.tell(kube.PodID(pod), pod, whys[i])
 		}
 	}
+}
+
+// holdText says why pods or nodes wait, and why they need a pull each if Pace cannot choose their nodes.
+func holdText(t *kube.Tracker, thing string, h engine.Hold, cause string) string {
+	text := wording.Hold(thing, h, cause)
+	if why := t.WhyNotPlaced(h); why != "" && h.Account != "" {
+		text += "; each pod counts as a pull, because " + why
+	}
+	return text
 }
 
 // Refused records why the API server refused a release. The whole group waits then.
@@ -177,7 +186,7 @@ func (e *Explainer) sayOnWorkload(ctx context.Context, t *kube.Tracker, owner ku
 		if object == nil {
 			return // a later turn records it
 		}
-		e.events.Eventf(object, nil, corev1.EventTypeNormal, string(h.Reason), "Hold", "%s", e.note(wording.Hold("pod", h, cause), h))
+		e.events.Eventf(object, nil, corev1.EventTypeNormal, string(h.Reason), "Hold", "%s", e.note(holdText(t, "pod", h, cause), h))
 	}
 	e.workloads[owner] = h.Reason
 }

@@ -168,12 +168,15 @@ type Crowd struct {
 	Nodes      int32     `json:"nodes"`
 	Spread     int32     `json:"spread"`
 	Stays      bool      `json:"stays,omitempty"`     // Pace does not move its pods
+	Protected  bool      `json:"protected,omitempty"` // they stay because they must not be evicted
 	RestsUntil time.Time `json:"restsUntil,omitzero"` // none moves before that
 }
 
 func (c Crowd) sentence(s Style) string {
 	end := "Pace spreads them when half of the limit is free."
 	switch {
+	case c.Protected:
+		end = "They stay there until the next rollout: Pace does not evict pods that have a do-not-evict annotation or local storage."
 	case c.Stays:
 		end = "They stay there: Pace moves only pods of Deployments, with placement.rebalance: true."
 	case c.RestsUntil.After(s.Now):

@@ -37,6 +37,11 @@ func (a *admission) judge(w *workload, revision int32, pods int) core.Reason {
 	return reason
 }
 
+// leads reports whether pods of a workload that never wait for the limit are sent to nodes that have their image.
+func (a *admission) leads(w *workload) bool {
+	return !w.neverHeld && a.policy.EngineFollow() != nil && a.held[w.spec.Namespace] < a.maxHeld
+}
+
 // pass reports whether a new pod starts without a turn, and counts it if so. held is how many pods like it wait already.
 func (a *admission) pass(w *workload, revision int32, held int) bool {
 	coming := max(0, w.Replicas-w.revision(revision).Live) + held + 1

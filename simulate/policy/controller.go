@@ -87,6 +87,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.pods = &pods{feed: f, nodes: c.nodes, workloads: c.workloads, admission: c.admission}
 	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
+	c.pods.stepReleasedAt = c.steps.releasedAt
 	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, waiting: map[pull]engine.Refused{}}
 	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
@@ -96,8 +97,12 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 func (c *controller) Gate(id model.PodID) bool {
 	w, revision := c.pods.meet(id), c.world.Pod(id).Revision
 	switch {
-	case w.spec.Kind == scenario.Rollout: // its steps were held
+	case w.spec.Kind == scenario.Rollout && c.pods.group(id).lane != engine.LaneRepair: // its step was held, and pays
 		c.steps.markPod(id)
+	case w.spec.Kind == scenario.Rollout: // it is held only until a turn has chosen its node
+		if c.admission.leads(w) && !c.admission.pass(w, revision, c.pods.group(id).held) {
+			c.pods.hold(id)
+		}
 	case w.moves > 0 && c.enforce:
 		w.moves--
 		c.pods.states[id].moved = true

@@ -20,6 +20,8 @@ type pods struct {
 	names     []string   // of namesInBlock pods each, made when first used
 	states    []podState // by pod
 	changed   []model.PodID
+	// stepReleasedAt returns when the step of a Rollout was released that pays for a pod. Zero: none does.
+	stepReleasedAt func(model.PodID) time.Time
 }
 
 // podState is what the controller knows of a pod besides what the world shows.
@@ -69,9 +71,13 @@ func (p *pods) meet(id model.PodID) *workload {
 	w := p.workloads.all[pod.Workload]
 	lane := engine.LaneNormal
 	isNew := pod.Created >= 0 && pod.Phase < model.PodBinding
-	if isNew && p.enforce && w.spec.Kind != scenario.Rollout {
+	switch {
+	case !isNew || !p.enforce:
+	case w.spec.Kind != scenario.Rollout:
 		p.workloads.observe(w)
 		lane = w.lane(w.revision(pod.Revision))
+	case p.stepReleasedAt(id).IsZero():
+		lane = engine.LaneRepair // a pod of a Rollout never waits
 	}
 	p.states[id].group = int32(p.workloads.group(w, pod.Revision, lane))
 	p.group(id).pods++
@@ -125,6 +131,10 @@ func (p *pods) replacement(id model.PodID) (held, repair bool) {
 	}
 	pod := p.world.Pod(id)
 	w := p.workloads.all[pod.Workload]
+	if w != nil && w.spec.Kind == scenario.Rollout {
+		led := !w.neverHeld && p.group(id).lane == engine.LaneRepair
+		return led, led
+	}
 	held = w != nil && !w.neverHeld && w.spec.Kind == scenario.Deployment
 	return held, held && w.lane(w.revision(pod.Revision)) == engine.LaneRepair
 }

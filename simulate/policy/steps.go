@@ -162,11 +162,16 @@ func (s *steps) release(c *stepClaim, r engine.Release, decision string) {
 
 // markPod notes on a pod of a Rollout when its step was released.
 func (s *steps) markPod(id model.PodID) {
-	pod := s.world.Pod(id)
-	sameRollout := func(step model.Step) bool { return step.Workload == pod.Workload && step.Revision == pod.Revision }
-	if released := s.ReleaseOf(clock(pod.Created), sameRollout); !released.IsZero() {
+	if released := s.releasedAt(id); !released.IsZero() {
 		s.pods.states[id].released = sinceStart(released)
 	}
+}
+
+// releasedAt returns when the step was released that pays for a pod. Zero: none does.
+func (s *steps) releasedAt(id model.PodID) time.Time {
+	pod := s.world.Pod(id)
+	sameRollout := func(step model.Step) bool { return step.Workload == pod.Workload && step.Revision == pod.Revision }
+	return s.ReleaseOf(clock(pod.Created), sameRollout)
 }
 
 // answerAsked answers the questions of the last turn, and keeps why other steps wait. It returns when the first released

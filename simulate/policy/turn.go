@@ -86,9 +86,12 @@ func (c *controller) release(d engine.Decision) (released bool) {
 			c.pods.states[id].released, c.pods.states[id].placed = now, len(prefer) > 0
 			booking.Pod = c.pods.name(id)
 			c.tell(engine.Event{Released: &booking})
-			if placing {
+			switch {
+			case r.Only:
+				wrote(c.world.ReleaseTo(id, nodeNumber(r.Node)))
+			case placing:
 				wrote(c.world.Release(id, prefer))
-			} else {
+			default:
 				anywhere, written = append(anywhere, id), written+1
 			}
 		}

@@ -161,14 +161,15 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	g.announced = engine.Group{
 		ID: core.GroupID(fmt.Sprintf("%s/%d%s", w.name, revision, lane)), Namespace: w.spec.Namespace, Workload: w.name,
 		Revision: strconv.Itoa(int(revision)), Class: w.class, Weight: l.policy.WeightOf(w.spec.Namespace), Lane: lane,
-		Whole: w.spec.Kind == scenario.Rollout, Pool: w.pool.id, Waves: l.policy.EngineWaves(), PauseOn: l.policy.EnginePauseOn(),
+		Whole: w.spec.Kind == scenario.Rollout && lane != engine.LaneRepair, Pool: w.pool.id, Waves: l.policy.EngineWaves(), PauseOn: l.policy.EnginePauseOn(),
 	}
 	if w.spec.Kind != scenario.DaemonSet {
 		g.announced.Follow = l.policy.EngineFollow()
 	}
 	if follow := g.announced.Follow; follow != nil {
 		deployed := w.spec.Kind == scenario.Deployment
-		follow.Spare, follow.Rebalance = follow.Spare && deployed, follow.Rebalance && deployed
+		follow.Spare = follow.Spare && (deployed || w.spec.Kind == scenario.Rollout)
+		follow.Rebalance = follow.Rebalance && deployed
 	}
 	g.announced.Images = l.uses(w, revision)
 	l.groups = append(l.groups, g)

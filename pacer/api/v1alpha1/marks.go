@@ -23,10 +23,12 @@ type ReleaseMark struct {
 	Preferred int `json:"preferred,omitempty"`
 	// Only says that the release added an expression to each required term of node affinity. It is the last one.
 	Only bool `json:"only,omitempty"`
+	// Nominated says that the release nominated the pod for a node, because the API server refused the node affinity.
+	Nominated bool `json:"nominated,omitempty"`
 }
 
 // Placed reports whether the release chose nodes for the pod.
-func (m ReleaseMark) Placed() bool { return m.Preferred > 0 || m.Only }
+func (m ReleaseMark) Placed() bool { return m.Preferred > 0 || m.Only || m.Nominated }
 
 // MarkCost is the price on one account.
 type MarkCost struct {

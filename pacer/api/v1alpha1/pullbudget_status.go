@@ -125,6 +125,9 @@ type CrowdedWorkload struct {
 	Spread int32 `json:"spread"`
 	// Stays says that Pace does not move these pods.
 	Stays bool `json:"stays,omitempty"`
+	// Protected says that the pods stay because they must not be evicted: they have an annotation
+	// against disruption, or local storage.
+	Protected bool `json:"protected,omitempty"`
 	// RestsUntil is when they may move, if they have just replaced pods of a node that is gone.
 	RestsUntil *metav1.Time `json:"restsUntil,omitempty"`
 }

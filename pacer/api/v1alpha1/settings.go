@@ -97,7 +97,7 @@ func (s *PacePolicySpec) EngineFollow() *engine.Follow {
 		return nil
 	}
 	enforced := spec.Mode == Enforce
-	return &engine.Follow{MinNodes: int(*spec.Placement.MinNodes), Spare: spec.Placement.SpareCopies && enforced, Rebalance: spec.Placement.Rebalance && enforced}
+	return &engine.Follow{MinNodes: int(*spec.Placement.MinNodes), Nominate: true, Spare: spec.Placement.SpareCopies && enforced, Rebalance: spec.Placement.Rebalance && enforced}
 }
 
 // EngineWaves returns how many nodes pull at once for a workload.

@@ -93,8 +93,8 @@ func TestPodsFollowTheirImageUnlessToldNot(t *testing.T) {
 		placement *v1alpha1.Placement
 		want      *engine.Follow
 	}{
-		"nothing said":     {nil, &engine.Follow{MinNodes: 3}},
-		"one node will do": {&v1alpha1.Placement{MinNodes: new(int32(1))}, &engine.Follow{MinNodes: 1}},
+		"nothing said":     {nil, &engine.Follow{MinNodes: 3, Nominate: true}},
+		"one node will do": {&v1alpha1.Placement{MinNodes: new(int32(1))}, &engine.Follow{MinNodes: 1, Nominate: true}},
 		"never":            {&v1alpha1.Placement{Follow: v1alpha1.FollowNever, MinNodes: new(int32(5))}, nil},
 	}
 	for name, tc := range tests {

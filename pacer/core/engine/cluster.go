@@ -107,7 +107,8 @@ func (a *account) threshold() feedback.Threshold {
 // pool is a Pool with its nodes as a set, built when needed.
 type pool struct {
 	Pool
-	nodeSet bitset
+	nodeSet        bitset
+	discouragedSet bitset // built with nodeSet
 }
 
 func (c *cluster) addAccount(a *account) {
@@ -145,11 +146,10 @@ func (c *cluster) poolNodes(id core.PoolID) bitset {
 		return nil
 	}
 	if p.nodeSet == nil {
-		p.nodeSet = make(bitset, len(c.nodes.alive))
-		for _, name := range p.Nodes {
-			if n := c.nodes.find(name); n != nil {
-				p.nodeSet.add(n.index)
-			}
+		p.nodeSet = c.nodes.setOf(p.Nodes)
+		p.discouragedSet = nil
+		if len(p.Discouraged) > 0 {
+			p.discouragedSet = c.nodes.setOf(p.Discouraged)
 		}
 	}
 	return p.nodeSet

@@ -38,7 +38,7 @@ func (s *seats) coldSeat() *seat {
 type coldList struct {
 	owner *seats // nil: the list is out of date
 	nodes []coldNode
-	seen  bitset // the nodes that were looked at, and the warm ones
+	seen  bitset // the nodes that were looked at, and the warm and discouraged ones
 }
 
 // coldNode is a node with what coldSeat ranks it by.
@@ -52,6 +52,7 @@ func (s *seats) coldNodes() *coldList {
 	l := &s.nodes.cold
 	if l.owner != s {
 		*l = coldList{owner: s, nodes: l.nodes[:0], seen: append(l.seen[:0], s.warmNodes...)}
+		l.seen.addAll(s.discouraged)
 	}
 	return l
 }

@@ -49,7 +49,7 @@ type Release struct {
 	Node core.NodeID `json:"node,omitempty"`
 	// Nodes are preferred after Node, best first.
 	Nodes []core.NodeID `json:"nodes,omitempty"`
-	// Only says that the scheduler must be told Node: a preference would not bring the pods there.
+	// Only says that the pods are nominated for Node: a preference alone may not bring them there.
 	Only bool `json:"only,omitempty"`
 	// Cost is the most that the release may cost, sorted by account.
 	Cost []Cost `json:"cost,omitempty"`
@@ -83,6 +83,9 @@ type Hold struct {
 	First bool       `json:"first,omitempty"` // a person put it first in line
 	// Expected is when the last of them may go, with those that are still to be created. Zero: not known.
 	Expected quota.Range `json:"expected,omitzero"`
+	// NotPlaced says that the scheduler alone chooses the nodes of the pods, so that each is priced as if it pulled. It is
+	// in no trace.
+	NotPlaced bool `json:"-"`
 }
 
 // Probe asks for a reading of an account, not before At.
@@ -188,6 +191,8 @@ func (t *turn) preferWarm() {
 		c := &t.engine.groups[r.Group].candidate
 		switch {
 		case len(r.Nodes) > 0, c.Pinned:
+		case r.Node != "" && c.seats == nil: // see rescue
+			r.Nodes = []core.NodeID{r.Node}
 		case r.Node != "":
 			r.Nodes = c.seats.preferredNodes()
 		case slices.ContainsFunc(c.accounts, func(a *account) bool { return a.tally.near }):
@@ -259,6 +264,7 @@ func (t *turn) tellHolds() {
 		t.settleReason(c)
 		t.updateRoom(c)
 		h := Hold{Group: c.ID, Count: c.stillHeld, Reason: c.reason, Account: c.blockedOn, First: c.goFirst > 0}
+		h.NotPlaced = !c.Pinned && !t.engine.canPlace(c.group)
 		for i := range c.charges {
 			charge := &c.charges[i]
 			charge.account.tally.unitsAhead += c.need(charge, c.stillHeld+max(c.More, 0))

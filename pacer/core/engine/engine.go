@@ -16,7 +16,7 @@
 //	Engine        takes events and answers                                engine.go, world.go
 //
 // A decision is made in a turn: order.go says who comes first, grant.go who gets units, follow.go and seats.go on which
-// node. turn.go keeps what is left of each account meanwhile.
+// node. repair.go and rescue.go place the pods that never wait. turn.go keeps what is left of each account meanwhile.
 //
 // The engine plans groups, not pods: the caller chooses which pod of a group goes.
 //

@@ -93,6 +93,9 @@ type Spare struct {
 type Pool struct {
 	ID    core.PoolID   `json:"id"`
 	Nodes []core.NodeID `json:"nodes"`
+	// Discouraged are those of Nodes with a PreferNoSchedule taint that the pods do not tolerate. cluster-autoscaler puts
+	// such a taint on the nodes that it is about to remove.
+	Discouraged []core.NodeID `json:"discouraged,omitempty"`
 	// Growth describes the nodes that an autoscaler adds when pods find no room; nil: it adds none.
 	Growth *Growth `json:"growth,omitempty"`
 }
@@ -169,10 +172,13 @@ type Follow struct {
 	// PerNode is how many of them may share a node by their own rules; 0: any number.
 	PerNode  int  `json:"perNode,omitempty"`
 	EachZone bool `json:"eachZone,omitempty"` // their own rules keep the zones even
-	// Stray says that their own preferences beat ours, so that the scheduler must be told their node.
+	// Nominate says that the scheduler is told the node of each pod, and tries that node first. Without it the pods only
+	// prefer their node, which fails on large clusters and on discouraged nodes.
+	Nominate bool `json:"nominate,omitempty"`
+	// Stray and Firm are in older traces, whose pods were nominated only if they had preferences of their own (Stray), or
+	// if many of them shared a node (Firm).
 	Stray bool `json:"stray,omitempty"`
-	// Firm says that the scheduler may be told so too where many of them share a node.
-	Firm bool `json:"firm,omitempty"`
+	Firm  bool `json:"firm,omitempty"`
 	// Spare says that their images may come to more nodes, so that any one node can be lost; see [Engine.Rebalance].
 	Spare bool `json:"spare,omitempty"`
 	// Rebalance says that they spread again once the limit is far; see [Engine.Rebalance].
@@ -248,6 +254,7 @@ type Pod struct {
 	Placed      bool         `json:"placed,omitempty"`      // Pace chose its node
 	Moved       bool         `json:"moved,omitempty"`       // it replaces a pod that [Engine.Rebalance] named
 	Terminating bool         `json:"terminating,omitempty"` // it is being deleted, and its owner no longer counts it
+	Protected   bool         `json:"protected,omitempty"`   // it must not be evicted: its owner says so, or it would lose data
 }
 
 // ImageShape is what a free HEAD tells about an image.

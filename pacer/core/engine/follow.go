@@ -31,6 +31,10 @@ func (t *placements) planSeats() {
 	t.narrow(following)
 	for _, c := range following {
 		c.seats.useFewestNodes()
+		// An autoscaler may want to remove a discouraged node, so pods go there only if they would wait otherwise.
+		if len(c.seats.lastResort) > 0 && !t.affordsNewPulls(c) && c.seats.useLastResort() {
+			c.seats.useFewestNodes()
+		}
 		t.addDemand(c, 1)
 	}
 	t.widen(following)
@@ -42,6 +46,14 @@ func (t *placements) planSeats() {
 			t.moreAt = t.now // such pods are parked after a while, without an event
 		}
 	}
+}
+
+// affordsNewPulls reports whether the accounts of a candidate can pay now for all nodes that have to pull its images.
+func (t *placements) affordsNewPulls(c *candidate) bool {
+	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
+		tally := &charge.account.tally
+		return !tally.unlimited && tally.ledger.Available(t.now, c.Class, tally.demand) < core.Units(c.seats.newPulls)*charge.Price
+	})
 }
 
 // compareDemand notes whether the limit of an account is near, and whether it is short of units for all that is held.
@@ -85,7 +97,7 @@ func (t *placements) foresee() {
 // followsImage reports whether the pods of a candidate go where their image is: near a limit, and where an image was
 // brought ahead for a pod that moves.
 func (t *placements) followsImage(c *candidate) bool {
-	if c.Follow == nil || c.Pinned || c.Whole {
+	if !t.engine.canPlace(c.group) || c.Whole {
 		return false
 	}
 	if len(c.seedImages) > 0 || c.Waves.Size > 0 {
@@ -97,6 +109,21 @@ func (t *placements) followsImage(c *candidate) bool {
 	return c.moved > 0 || t.limitNear(c)
 }
 
+// allScoredUpTo is the number of feasible nodes up to which the scheduler scores all of them. Beyond that it scores a
+// rotating sample, and may never see a preferred node. Source: minFeasibleNodesToFind in pkg/scheduler/schedule_one.go of
+// Kubernetes 1.37.
+const allScoredUpTo = 100
+
+// canPlace reports whether the scheduler binds pods of a group to the nodes that a release names. If it may not, each pod is
+// priced as if it pulled.
+func (c *cluster) canPlace(g *group) bool {
+	if g.Follow == nil || g.Pinned {
+		return false
+	}
+	pool := c.pools[g.Pool]
+	return g.Follow.Nominate || pool == nil || len(pool.Nodes) <= allScoredUpTo
+}
+
 // avoidsRefusals reports whether pods of a group follow their image although none would cause a pull. That is so if every
 // node without the image pulls it already, and is refused: a pod that joins such a pull waits with it.
 func (e *Engine) avoidsRefusals(g *group) bool {
@@ -106,6 +133,14 @@ func (e *Engine) avoidsRefusals(g *group) bool {
 		}
 	}
 	return false
+}
+
+// followsNow reports whether pods of a group are sent to nodes with their images now: near a limit, unless waves send
+// them.
+func (e *Engine) followsNow(g *group) bool {
+	return e.canPlace(g) && g.Waves.Size == 0 && slices.ContainsFunc(e.uses(g), func(u use) bool {
+		return slices.ContainsFunc(u.accounts, func(a *account) bool { return a.tally.near })
+	})
 }
 
 // lacksRoom reports whether pods of the group find no node with room.
@@ -367,11 +402,10 @@ func (t *placements) priceSeat(c *candidate, seat *seat) {
 	c.nextSeat, c.nextCost = seat, t.engine.addPulls(c.nextCost[:0], c.group, seat.node)
 }
 
-// crowdedNode is how many pods of a workload a node may have before a preference no longer surely brings more there. The
-// scheduler then likes an empty node as much, where the pod would pull, or take the place of others.
+// crowdedNode is the number of pods of a workload on a node from which older traces nominated; see [Follow.Firm].
 const crowdedNode = 3
 
-// mustGoThere reports whether the scheduler must be told the node of the next pod.
-func (c *candidate) mustGoThere() bool {
-	return c.Follow.Stray || c.Follow.Firm && c.nextSeat.pods >= crowdedNode
+// nominatesNext reports whether the scheduler is told the node of the next pod.
+func (c *candidate) nominatesNext() bool {
+	return c.Follow.Nominate || c.Follow.Stray || (c.Follow.Firm && c.nextSeat.pods >= crowdedNode)
 }

@@ -161,7 +161,7 @@ func TestNoNodeCarriesMoreThanHalf(t *testing.T) {
 	}
 }
 
-// The scheduler follows a preference for the first three pods of a node. For the fourth it is told the node.
+// In older traces, the first three pods of a node only prefer it. For the fourth the scheduler is told the node.
 func TestTheSchedulerIsToldWhereAPreferenceIsTooWeak(t *testing.T) {
 	t.Parallel()
 	m := followed(100, 2, 15, 30)

@@ -268,6 +268,7 @@ type pod struct {
 	goFirst     bool // a person put it first in line
 	placed      bool // Pace chose its node
 	moved       bool // it replaces a pod that moved away from others
+	protected   bool // it must not be evicted
 	terminating bool
 	ForeignGate bool
 }
@@ -301,6 +302,7 @@ func (p *pod) letGo() bool { return p.booked || p.released }
 func (p *pod) observe(now time.Time, seen *Pod) {
 	p.holdUntil, p.created = stampOf(seen.HoldUntil), stampOf(seen.Created)
 	p.phase, p.ForeignGate, p.placed, p.moved, p.terminating = seen.Phase, seen.ForeignGate, seen.Placed, seen.Moved, seen.Terminating
+	p.protected = seen.Protected
 	p.released = p.released || !seen.ReleasedAt.IsZero()
 	if p.phase != PodGated && !seen.ReleasedAt.IsZero() {
 		p.holdUntil = stampOf(seen.ReleasedAt)

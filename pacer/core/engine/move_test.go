@@ -20,6 +20,12 @@ func (m *machine) refusedOn(node core.NodeID, group string, pods int) []Refused 
 	return out
 }
 
+// discourageN1 gives n1 a PreferNoSchedule taint, and another node capacity.
+func discourageN1(m *machine, _ []Refused) {
+	m.spare("n2", 9)
+	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "n2"}, Discouraged: []core.NodeID{"n1"}}})
+}
+
 // Four pods were refused, and no unit is left. As many are replaced as find room where their image is.
 func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 	t.Parallel()
@@ -36,12 +42,26 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 		"zones alike, it is another": {room: 9, follow: &Follow{MinNodes: 3, EachZone: true}},
 		"nobody sends them":          {room: 9},
 		"nobody leads the next":      {room: 9, follow: &Follow{MinNodes: 3}, edit: func(_ *machine, r []Refused) { r[0].Repair = false }, want: 3},
-		// Of four pods of a release a node may have two: more would wait for a second node.
+		// All four, although that is more than half of the workload on one node.
 		"a release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(_ *machine, r []Refused) {
 			for i := range r {
 				r[i].Repair, r[i].Held = false, true
 			}
-		}, want: 2},
+		}, want: 4},
+		"a paused release": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, r []Refused) {
+			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}, Paused: true}, 0)
+			for i := range r {
+				r[i].Repair, r[i].Held = false, true
+			}
+		}},
+		"the node is discouraged, and pods are nominated":  {room: 9, follow: &Follow{MinNodes: 3, Nominate: true}, edit: discourageN1, want: 4},
+		"the node is discouraged, and pods only prefer it": {room: 9, follow: &Follow{MinNodes: 3}, edit: discourageN1},
+		"their own node has the image, and asks at each start": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []Refused) {
+			always := m.engine.groups["web"].Group
+			always.Images = []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}, Always: true}}
+			m.observe(Event{Group: &always})
+			m.observe(Event{Node: &Node{ID: "n0", Images: []core.Image{"web"}}})
+		}},
 		"the node only pulls it": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []Refused) { m.observe(Event{Node: &Node{ID: "n1", Zone: "b"}}) }},
 		"others are on their way there": {room: 2, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []Refused) {
 			m.observe(Event{Released: &Booking{Pod: m.create("web"), Node: "n1"}})
@@ -89,9 +109,8 @@ func TestRefusedPodsAreNotListedWhileNoNodeHasAPlace(t *testing.T) {
 	}
 }
 
-// A place is kept until the next pod is seen, and then by the release of that pod. A pod that came in place of
-// another is not replaced, even if it is refused again.
-func TestNoPodIsReplacedInALoop(t *testing.T) {
+// A place is kept until the next pod is seen, and then by the release of that pod.
+func TestAPlaceIsKeptForTheSuccessorOfAMovedPod(t *testing.T) {
 	t.Parallel()
 	m := followed(100, 0, 3, 0)
 	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
@@ -115,17 +134,31 @@ func TestNoPodIsReplacedInALoop(t *testing.T) {
 	if got := move(); len(got) != 0 || m.pods[next].to != "n1" {
 		t.Fatalf("%v are replaced and the next goes to %q, want it on n1 and nobody replaced for that place", got, m.pods[next].to)
 	}
-	// It was bound elsewhere, and refused.
-	m.bind(next, "n2")
-	refused[0] = Refused{Pod: next, Node: "n2", Image: "web", Account: hub, At: m.now, Repair: true}
+}
+
+// Every successor misses the webhook, and is throttled at once. Moves come after 0, 0, 5, 10, 20, 40, 80 and 160 s, which
+// is 315 s and a second for each, and then every 5 minutes: 8 + 10 in an hour. A kubelet would have asked 16 times.
+func TestSuccessorsThatAreThrottledAgainMoveWithABackOff(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 0, 3, 0)
+	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
 	m.spare("n1", 9)
-	if got := move(); len(got) != 1 || got[0] != refused[1] {
-		t.Errorf("%v are replaced, want the one that was not yet", got)
-	}
-	for range 120 { // no pod comes for the place: the workload needs fewer
-		if got := move(); slices.Contains(got, refused[0]) {
-			t.Fatal("a pod that came in place of another is replaced")
+	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
+	refused := m.refusedOn("n0", "web", 1)
+	var moves Moves
+	evictions := 0
+	for range 3600 {
+		m.advance(time.Second)
+		if len(m.engine.Move(m.now, &moves, slices.Values(refused))) == 0 {
+			continue
 		}
+		evictions++
+		m.observe(Event{PodGone: refused[0].Pod})
+		delete(m.pods, refused[0].Pod)
+		refused = m.refusedOn("n0", "web", 1)
+	}
+	if evictions != 18 {
+		t.Errorf("%d evictions in an hour, want 18", evictions)
 	}
 }
 

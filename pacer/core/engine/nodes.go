@@ -112,6 +112,17 @@ type nodeTable struct {
 
 func (f *nodeTable) find(id core.NodeID) *node { return f.refs[id].get() }
 
+// setOf returns the known nodes among ids.
+func (f *nodeTable) setOf(ids []core.NodeID) bitset {
+	set := make(bitset, len(f.alive))
+	for _, id := range ids {
+		if n := f.find(id); n != nil {
+			set.add(n.index)
+		}
+	}
+	return set
+}
+
 const (
 	// newFor is how long a node counts as new, and replacingFor how long after the last node left others may follow.
 	newFor       = 24 * time.Hour

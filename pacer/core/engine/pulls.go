@@ -178,10 +178,11 @@ func (r *reservations) bookAskedAgain(now time.Time, key pullKey, g *group, time
 
 // failure is the last failed attempt of a pod to pull an image.
 type failure struct {
-	image    core.Image
-	account  core.AccountID
-	failedAt stamp
-	free     bool // the attempt cannot have cost anything
+	image     core.Image
+	account   core.AccountID
+	failedAt  stamp
+	free      bool // the attempt cannot have cost anything
+	throttled bool // the registry refused it because of a rate limit
 }
 
 // failureOf returns the last failed attempt at an image, or nil.
@@ -227,7 +228,7 @@ func (r *reservations) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 	if p.phase == PodPulled || slices.Contains(p.started, f.Image) {
 		return false
 	}
-	next := failure{image: f.Image, account: f.Account, failedAt: stampOf(f.At), free: f.Free()}
+	next := failure{image: f.Image, account: f.Account, failedAt: stampOf(f.At), free: f.Free(), throttled: f.Class == feedback.Throttled}
 	if known := p.failureOf(f.Image); known != nil {
 		if known.failedAt >= next.failedAt {
 			return false

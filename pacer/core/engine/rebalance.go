@@ -62,6 +62,8 @@ type Crowded struct {
 	// Stays says that Pace does not move its pods; see [Follow.Rebalance]. Else none moves before RestsUntil.
 	Stays      bool
 	RestsUntil time.Time
+	// Protected says that the pods stay because they must not be evicted; see [Pod.Protected].
+	Protected bool
 	// Move is a pod whose successor starts at once on a node with fewer of them; empty: none moves now.
 	Move core.PodID
 }
@@ -144,27 +146,32 @@ func (w standing) wishForSpread(from *node, nodes int) wish {
 }
 
 // fullestPlaced returns a running pod whose node Pace chose, from the node with most pods of the revision, or nil if no
-// such node is crowded.
+// such node is crowded. It returns a protected pod only if there is no other.
 func (w standing) fullestPlaced() (best *pod) {
-	fullest := max(2, w.pods/crowdedFrom)
-	if w.fullest < fullest {
+	crowded := max(2, w.pods/crowdedFrom)
+	if w.fullest < crowded {
 		return nil
 	}
 	for _, g := range w.revision.groups {
 		for _, p := range g.pulled.pods {
-			if !p.placed || p.node.get() == nil {
+			if !p.placed || p.node.get() == nil || w.running[p.node.get().index] < crowded {
 				continue
 			}
-			beside := w.running[p.node.get().index]
-			if beside < fullest {
-				continue
-			}
-			if best == nil || beside > fullest || olderFirst(p, best) < 0 {
-				best, fullest = p, beside
+			if best == nil || w.movesBefore(p, best) {
+				best = p
 			}
 		}
 	}
 	return best
+}
+
+// movesBefore reports whether p is the better pod to move: one that may be evicted, then the one on the fuller node, then
+// the older.
+func (w standing) movesBefore(p, other *pod) bool {
+	if p.protected != other.protected {
+		return other.protected
+	}
+	return cmp.Or(w.running[other.node.get().index]-w.running[p.node.get().index], olderFirst(p, other)) < 0
 }
 
 // crowding describes the workload, with a Spread of 0 if the pod has no better node. ready says that a node has its
@@ -194,7 +201,7 @@ func (w standing) crowding(p *pod) (c Crowded, ready bool) {
 		return Crowded{}, false
 	}
 	c = Crowded{Workload: w.Workload, Pods: w.pods, Fullest: w.running[from.index], Nodes: w.nodes,
-		Spread: min(w.pods, w.nodes+empty), Stays: !w.Follow.Rebalance}
+		Spread: min(w.pods, w.nodes+empty), Stays: !w.Follow.Rebalance || !e.canPlace(w.group) || p.protected, Protected: w.Follow.Rebalance && p.protected}
 	paced := slices.IndexFunc(w.Images, func(u ImageUse) bool { return len(u.Accounts) > 0 }) // mainGroup has such an image
 	c.Account = w.Images[paced].Accounts[0]
 	if 2*c.Fullest > c.Pods {

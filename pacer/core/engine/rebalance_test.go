@@ -80,6 +80,25 @@ func TestCrowdedWorkloadsSpreadAgain(t *testing.T) {
 	}
 }
 
+// Six of eight pods are on one node, and another node has their image.
+func TestProtectedPodsAreNotMoved(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		unprotected int // the only pod that may be evicted; -1: none
+		want        core.PodID
+	}{
+		"all are protected":       {unprotected: -1},
+		"the youngest one is not": {unprotected: 5, want: "web-5"},
+	} {
+		m := crowded(100, 100, 6, func(i int, p *Pod) { p.Protected = i != tc.unprotected })
+		copies, got := m.engine.Rebalance(m.now)
+		stays := tc.want == ""
+		if len(got) != 1 || got[0].Move != tc.want || got[0].Protected != stays || got[0].Stays != stays || len(copies) > 0 {
+			t.Errorf("%s: crowded %+v and copies %+v, want %q to move and no copies", name, got, copies, tc.want)
+		}
+	}
+}
+
 // Pods that a drain restarted spread at once. Those that came for a node that is gone stay for a day, unless their node has
 // more than half.
 func TestOnlyPodsOfGoneNodesRest(t *testing.T) {
@@ -312,7 +331,7 @@ func TestTheNextEngineKnowsImagesThatNodesDoNotListYet(t *testing.T) {
 	}
 }
 
-// The last reading is a minute old and shows units. The successors of drained pods wait for the next one, a second at most,
+// The last reading is a minute old and shows units. The successors of drained pods wait for the next one, 2 s at most,
 // and then go where they can start: builds may have taken all units meanwhile.
 func TestRepairsGoByANewReading(t *testing.T) {
 	t.Parallel()
@@ -325,7 +344,7 @@ func TestRepairsGoByANewReading(t *testing.T) {
 			m.charged = append(m.charged, slices.Repeat([]time.Time{m.now}, int(m.remaining()))...)
 			m.probe()
 		}, 4},
-		"no answer comes": {func(m *machine) { m.now = m.now.Add(readingWithin) }, 0},
+		"no answer comes": {func(m *machine) { m.now = m.now.Add(readingWithin) }, 4},
 		"a pull is refused": {func(m *machine) {
 			m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
 		}, 4},
@@ -338,7 +357,7 @@ func TestRepairsGoByANewReading(t *testing.T) {
 		})
 		d := m.decide()
 		if len(d.Releases) > 0 || d.Holds[0].Reason != core.WaitingForReading || d.Probes[0].At.After(m.now) || d.Wake.After(m.now.Add(readingWithin)) {
-			t.Fatalf("%s: %+v, want a probe now, and a look at the pods in a second", name, d)
+			t.Fatalf("%s: %+v, want a probe now, and a look at the pods within 2 s", name, d)
 		}
 		tc.then(m)
 		if pods, _ := sentTo(m.decide(), "web"); pods["n0"] != tc.onWarm || pods["n0"]+pods["n2"]+pods["n3"] != 4 {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,9 +16,13 @@ func (t *placements) repair(c *candidate) {
 		if next == nil {
 			break
 		}
-		if next.pullingSince == notYet && t.awaitsReading(c) {
-			c.reason, c.blockedOn, c.awaitsReading = core.WaitingForReading, c.accounts[0].ID, true
-			return
+		if next.pullingSince == notYet && len(c.seats.warm) > 0 && t.lacksReading(c) {
+			if until := c.heldSince.Add(readingWithin); t.now.Before(until) {
+				t.wakeAt(until)
+				c.reason, c.blockedOn, c.awaitsReading = core.WaitingForReading, c.accounts[0].ID, true
+				return
+			}
+			next = cmp.Or(c.seats.rescueSeat(), next) // no answer in time: another node is not worth a pull that may be refused
 		}
 		if t.priceSeat(c, next); c.seats.warmNodes.has(next.node.index) {
 			c.nextCost = c.nextCost[:0] // the first pod there has paid
@@ -29,21 +34,22 @@ func (t *placements) repair(c *candidate) {
 }
 
 // readingWithin is how long a repair waits for a reading at most. A pull takes longer than that.
-const readingWithin = time.Second
+const readingWithin = 2 * time.Second
 
-// awaitsReading reports whether a repair that could join its image waits for a new reading before it goes to a node that
-// pulls. An idle account is read every 5 minutes, and others may have taken the last units since.
-func (t *placements) awaitsReading(c *candidate) bool {
-	until := c.heldSince.Add(readingWithin)
-	outdated := func(a *account) bool {
+// lacksReading reports whether a repair should see a new reading before it goes to a node that pulls: none was asked for
+// since its pods were created, and one is due within readingWithin. An idle account is read every 5 minutes, and others may
+// have taken the last units since.
+func (t *placements) lacksReading(c *candidate) bool {
+	return slices.ContainsFunc(c.accounts, func(a *account) bool {
 		due := a.tally.ledger.NextProbe(true, probeJitter)
-		return !due.IsZero() && !due.After(t.now)
-	}
-	if len(c.seats.warm) == 0 || !t.now.Before(until) || !slices.ContainsFunc(c.accounts, outdated) {
-		return false
-	}
-	t.wakeAt(until)
-	return true
+		switch {
+		case due.IsZero(): // the limit is declared
+			return false
+		case !due.After(t.now):
+			return true
+		}
+		return a.tally.ledger.LastAttempt().Before(c.heldSince) && due.Before(c.heldSince.Add(readingWithin))
+	})
 }
 
 // repairTakesNewNode reports whether the next repair should go to a node without pods of its workload. A second node
@@ -56,11 +62,12 @@ func (t *placements) repairTakesNewNode(c *candidate) bool {
 }
 
 // mayPull reports whether the registry may serve a pull, going by its last answers alone. Reservations do not count
-// here: they may be more than the registry charges.
+// here: they may be more than the registry charges. An answer that is no longer usable does not count either, such as
+// the one that a new leader inherits, or one from before a refused pull.
 func (t *placements) mayPull(c *candidate) bool {
 	return !slices.ContainsFunc(c.accounts, func(a *account) bool {
 		account := a.tally.ledger.Books(t.now, a.tally.demand)
-		return !account.Unlimited && (account.Remaining <= 0 || a.tally.ledger.Refused(t.now))
+		return !account.Unlimited && (!a.tally.usable || account.Remaining <= 0 || a.tally.ledger.Refused(t.now))
 	})
 }
 

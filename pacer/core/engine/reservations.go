@@ -17,6 +17,7 @@ type reservations struct {
 	lastPullID   uint64
 	strays       map[core.PodID]bool // pods whose group or node has not been seen yet
 	fair         plan.Fair           // how much each namespace got, per class
+	displaced    displacedPods       // the throttled pods that left, and whose successors are still to be placed
 	lastDecision Decision            // the last one from Decide
 }
 
@@ -127,6 +128,9 @@ func (r *reservations) observePod(now time.Time, seen *Pod) {
 		p = &pod{ID: seen.ID}
 		r.pods.set(seen.ID, p)
 	}
+	if seen.Terminating {
+		r.displaced.noteLeaving(now, p)
+	}
 	p.group.get().remove(p)
 	if p.group != nil && p.group.id != seen.Group {
 		r.leavePulls(now, p, (*node).abandoned)
@@ -152,6 +156,7 @@ func (r *reservations) dropPod(now time.Time, id core.PodID) {
 	if p == nil {
 		return
 	}
+	r.displaced.noteLeaving(now, p)
 	p.group.get().remove(p)
 	r.forgetFailures(now, p, "")
 	r.leavePulls(now, p, (*node).abandoned)
@@ -282,6 +287,7 @@ func (r *reservations) bookRelease(now time.Time, b Booking) {
 	if g := p.group.get(); g != nil {
 		g.remove(p)
 		r.startTrials(now, g, p)
+		r.displaced.noteReplaced(now, g.revision)
 	}
 	p.booked, p.released = true, true
 	p.promisedNode = r.nodes.find(b.Node)

@@ -67,6 +67,20 @@ func (c *cluster) nodesWithRoom(pool core.PoolID, size Size) *spareIndex {
 	return known
 }
 
+// discouragedNodes returns the nodes that the scheduler avoids for pods of a group because of a PreferNoSchedule taint.
+// It returns none if no other node has capacity: the taint then makes no difference.
+func (c *cluster) discouragedNodes(g *group) bitset {
+	nodes := c.poolNodes(g.Pool)
+	if len(nodes) == 0 || c.pools[g.Pool].discouragedSet == nil {
+		return nil
+	}
+	discouraged := c.pools[g.Pool].discouragedSet
+	if nodes.countUpTo(1, c.nodesWithRoom(g.Pool, g.Size).all, discouraged) == 0 {
+		return nil
+	}
+	return discouraged
+}
+
 func (c *cluster) observeSpare(s Spare) {
 	n := c.nodes.find(s.Node)
 	if n == nil {
@@ -134,7 +148,8 @@ func (s Spare) Plus(other Spare, times int) Spare {
 	return s
 }
 
-// withRoom yields those of a set of nodes that take more pods of the workload, and how many.
+// withRoom yields those of a set of nodes that take more pods of the workload, and how many. Discouraged nodes are left out:
+// they may be about to be removed.
 func (w standing) withRoom(nodes bitset) iter.Seq2[int, int] {
 	g, fleet := w.group, &w.engine.nodes
 	open, known := w.nodesFor[g.Size]
@@ -147,7 +162,7 @@ func (w standing) withRoom(nodes bitset) iter.Seq2[int, int] {
 		w.nodesFor[g.Size] = open
 	}
 	return func(yield func(int, int) bool) {
-		for n := range fleet.each(open.and(nodes)) {
+		for n := range fleet.eachBut(open.and(nodes), w.engine.discouragedNodes(g)) {
 			room := g.roomOn(n, w.running[n.index])
 			if room > 0 && !yield(n.index, room) {
 				return

@@ -41,6 +41,9 @@ type seats struct {
 	warm          []seat      // the nodes where a pod causes no pull: they have the images or pull them
 	warmNodes     bitset      // the same, and full ones
 	nodesWithRoom *spareIndex // all nodes with room
+	// No pod is sent to a discouraged node to pull there. The warm ones among them are in lastResort, and not in warm.
+	discouraged bitset
+	lastResort  []seat
 
 	toPlace    int    // how many pods still need a node
 	placed     int    // how many have one
@@ -72,8 +75,9 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 		group: g, nodes: fleet, toPlace: pods,
 		warm: s.warm[:0], warmNodes: t.engine.nodesWithImages(s.warmNodes[:0], g, t.engine.uses(g), true),
 		nodesWithRoom: t.engine.nodesWithRoom(g.Pool, g.Size), usedNodes: s.usedNodes[:0],
-		podsInZone: append(s.podsInZone[:0], make([]int, len(fleet.zoneNumbers))...),
-		line:       seatLine{waiting: s.line.waiting[:0]},
+		podsInZone:  append(s.podsInZone[:0], make([]int, len(fleet.zoneNumbers))...),
+		line:        seatLine{waiting: s.line.waiting[:0]},
+		discouraged: t.engine.discouragedNodes(g),
 	}
 	for _, member := range g.revision.groups {
 		s.usedNodes.addAll(member.occupiedNodes())
@@ -99,6 +103,10 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 		if slices.ContainsFunc(g.uses, func(u use) bool { return u.paced && !u.presentOn(n) }) {
 			seat.pullingSince = n.pullingSince(g)
 		}
+		if s.discouraged.has(n.index) {
+			s.lastResort = append(s.lastResort, seat)
+			continue
+		}
 		s.warm = append(s.warm, seat)
 	}
 	s.minNodes, s.maxPerNode = s.nodesByPolicy(), math.MaxInt
@@ -106,6 +114,17 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 		s.maxPerNode = (s.placed + s.toPlace + 1) / 2
 	}
 	return s
+}
+
+// useLastResort adds the discouraged nodes that have the images to the warm seats, and reports whether there are any. Only
+// a nomination brings a pod there: the scheduler weighs the taint higher than a preference.
+func (s *seats) useLastResort() bool {
+	if len(s.lastResort) == 0 || !s.group.Follow.Nominate {
+		return false
+	}
+	s.warm = append(s.warm, s.lastResort...)
+	s.lastResort = nil
+	return true
 }
 
 // nodesByPolicy returns how many nodes the policy asks for, with one pod each at least.
@@ -123,6 +142,9 @@ func (s *seats) useFewestNodes() {
 	}
 	s.newPulls = following.Seeds(func(yield func(int) bool) {
 		for n := range s.nodes.roomiest(s.nodesWithRoom, s.warmNodes) {
+			if s.discouraged.has(n.index) {
+				continue
+			}
 			if room := s.coldRoom(n); room > 0 && !yield(room) {
 				return
 			}

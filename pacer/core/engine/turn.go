@@ -32,6 +32,7 @@ type draft struct {
 	neededNodes    bitset          // the nodes of pools where pods find no room
 	promisedNodes  []*node         // the nodes on which releases of this turn keep places
 	firstPulls     map[core.Image]*firstPulls
+	rescued        map[*revision]int // how many successors of throttled pods this turn placed
 	decision       Decision
 	fair           plan.Fair // how much each namespace got, this turn included
 	firstNodesOnly bool      // each workload gets the nodes that it needs now, before any spreads over more
@@ -249,7 +250,7 @@ func (t *draft) releaseIndex(c *candidate, reason core.Reason) int {
 	sameNaming := func(r *Release) bool { return (len(r.Pods) > 0) == (len(c.firstInLine) > 0) }
 	next, index := Release{Group: c.ID, Reason: reason, Nodes: c.wave.nodes}, -1
 	if c.nextSeat != nil {
-		next.Node, next.Only, index = c.nextSeat.node.ID, c.mustGoThere(), c.nextSeat.release
+		next.Node, next.Only, index = c.nextSeat.node.ID, c.nominatesNext(), c.nextSeat.release
 		if index >= 0 && (!sameNaming(&t.decision.Releases[index]) || t.decision.Releases[index].Only != next.Only) {
 			index = -1
 		}

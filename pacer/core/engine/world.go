@@ -80,6 +80,7 @@ func (e *Engine) Replace(now time.Time, w World) {
 	e.estimate(now)
 	e.bookEstimate(now)
 	e.findTrials(now)
+	e.assumeDisplaced(now)
 	for _, a := range e.listAccounts() {
 		a.ledger.Reopened(now)
 		a.ledger.Distrust(now)
@@ -97,6 +98,7 @@ func (e *Engine) forgetCluster() {
 	e.groups, e.groupRefs, e.groupList = map[core.GroupID]*group{}, refs[core.GroupID, group]{}, nil
 	e.pods.named, e.pods.numbered, e.strays = map[core.PodID]*pod{}, nil, map[core.PodID]bool{}
 	e.pullingNodes = map[imageAccount]*bitset{}
+	e.displaced = displacedPods{}
 	e.failingNodes, e.egressRates, e.revisions, e.beside = nil, map[string]*feedback.Rate{}, map[string]*revision{}, feedback.Pulls{}
 	for _, r := range e.openRevisions {
 		r.failingPods, r.groups, r.running = 0, nil, nil

@@ -1,0 +1,21 @@
+package v1alpha1
+
+// EvictionReason says why Pace evicted a pod. It is the reason of the Event on the pod, and the label of the metric
+// pullpace_evictions_total.
+type EvictionReason string
+
+const (
+	// EvictedToRebalance is the only reason for which a running pod is evicted: its workload was concentrated on few nodes.
+	EvictedToRebalance EvictionReason = "EvictedToRebalance"
+	// EvictedToCachedImage says that the pod's pull was throttled, and that another node has the image.
+	EvictedToCachedImage EvictionReason = "EvictedToCachedImage"
+	// EvictedToRetryPull says that the pod was in back-off, and that the registry has quota again.
+	EvictedToRetryPull EvictionReason = "EvictedToRetryPull"
+	// EvictedUnschedulable says that an earlier version of Pace restricted the pod to nodes that have no capacity.
+	EvictedUnschedulable EvictionReason = "EvictedUnschedulable"
+)
+
+// EvictionReasons returns all reasons for which Pace evicts pods.
+func EvictionReasons() []EvictionReason {
+	return []EvictionReason{EvictedToRebalance, EvictedToCachedImage, EvictedToRetryPull, EvictedUnschedulable}
+}

@@ -1,0 +1,97 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/test/shop"
+)
+
+// refusing returns an API server with a policy against the writes to pods that match.
+func refusing(spec, status func(*corev1.Pod) bool) interceptor.Funcs {
+	denied := apierrors.NewForbidden(podResource(), "web", errors.New("a policy denies it"))
+	return interceptor.Funcs{
+		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			if pod, isPod := o.(*corev1.Pod); isPod && spec(pod) {
+				return denied
+			}
+			return c.Patch(ctx, o, p, opts...)
+		},
+		SubResourcePatch: func(ctx context.Context, c client.Client, name string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
+			if pod, isPod := o.(*corev1.Pod); isPod && status(pod) {
+				return denied
+			}
+			return c.SubResource(name).Patch(ctx, o, p, opts...)
+		},
+	}
+}
+
+// Three pulls are left for 8 pods. If Pace can choose their nodes, all start. If it cannot, three start, and the others say
+// why they wait.
+func TestPodsThatCannotBePlacedArePricedOneByOne(t *testing.T) {
+	t.Parallel()
+	never := func(*corev1.Pod) bool { return false }
+	always := func(*corev1.Pod) bool { return true }
+	affinity := func(p *corev1.Pod) bool { return p.Spec.Affinity != nil }
+	nomination := func(p *corev1.Pod) bool { return p.Status.NominatedNodeName != "" }
+	same := func(*corev1.Pod) {}
+	const notAllowed = "because the API server does not let Pace choose their nodes"
+	for name, tc := range map[string]struct {
+		nodes            int
+		server           interceptor.Funcs
+		edit             func(*corev1.Pod)
+		released, placed int
+		why              string
+	}{
+		"only the affinity is refused":        {101, refusing(affinity, never), same, 8, 8, ""},
+		"no nomination on a small cluster":    {8, refusing(never, nomination), same, 8, 8, ""},
+		"no nomination on a large cluster":    {101, refusing(never, nomination), same, 3, 0, notAllowed},
+		"neither nomination nor affinity":     {8, refusing(affinity, nomination), same, 3, 0, notAllowed},
+		"another scheduler":                   {8, interceptor.Funcs{}, func(p *corev1.Pod) { p.Spec.SchedulerName = "volcano" }, 3, 0, "for the scheduler volcano"},
+		"never preempts on a large cluster":   {101, interceptor.Funcs{}, func(p *corev1.Pod) { p.Spec.PreemptionPolicy = new(corev1.PreemptNever) }, 3, 0, "preemptionPolicy Never"},
+		"the gate cannot be taken off at all": {8, refusing(always, never), same, 0, 0, "a policy denies it"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			objects := []client.Object{shop.Budget(3), shop.Policy(), shop.Namespace(nil)}
+			for i := range tc.nodes {
+				objects = append(objects, readyNode(fmt.Sprint("n", i)))
+			}
+			for i := range 8 {
+				objects = append(objects, shop.Pod(i, tc.edit))
+			}
+			b := makeBench(t, tc.server, objects...)
+			for range 5 {
+				b.mustTake(settled)
+			}
+			b.mustTake(time.Second) // a group whose release was refused rests, and says so
+			released, placed, conditions := 0, 0, b.heldConditions()
+			for i := range 8 {
+				p := b.pod(i)
+				if gate.Placed(p) {
+					placed++
+				}
+				if !gate.Gated(p) {
+					released++
+					continue
+				}
+				if message := conditions[p.Name].Message; !strings.Contains(message, tc.why) || p.Status.NominatedNodeName != "" {
+					t.Errorf("held pod %d says %q and is nominated for %q, want %q and no node", i, message, p.Status.NominatedNodeName, tc.why)
+				}
+			}
+			if released != tc.released || placed != tc.placed {
+				t.Errorf("%d pods are released, %d of them to a node; want %d and %d", released, placed, tc.released, tc.placed)
+			}
+		})
+	}
+}

@@ -1,0 +1,206 @@
+package engine
+
+import (
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// Moves replaces throttled pods if another node has their images and capacity: the next pod starts there at once, without
+// a pull. That does not depend on the quota, the circuit breaker or how the workload is spread. The zero value is ready to
+// use.
+type Moves struct {
+	underWay []move
+	// movesBefore has the pods that replace moved ones, and how many moves in a row led to each.
+	movesBefore map[core.PodID]int
+}
+
+// move is a pod that was evicted, and the place that is kept for the next one.
+type move struct {
+	pod      core.PodID
+	revision string
+	node     core.NodeID
+	size     Size
+	since    time.Time
+	inARow   int // 1, and more if the pod itself replaces a moved one
+}
+
+// movePlaceFor is how long a place is kept. If no pod comes, its workload may need fewer by now.
+const movePlaceFor = time.Minute
+
+// A successor can be throttled too, for example if the admission webhook was unavailable when it was created. It is moved
+// again, but with a back-off like the kubelet's, so that a lasting fault causes no eviction loop.
+const (
+	firstMoveBackOff   = 5 * time.Second
+	longestMoveBackOff = 5 * time.Minute
+)
+
+// moveBackOff returns how old a pod must be before it is moved, after so many moves in a row: 0 s after none or one, then
+// 5 s, 10 s, 20 s and so on.
+func moveBackOff(movesBefore int) time.Duration {
+	if movesBefore <= 1 {
+		return 0
+	}
+	const enoughDoublings = 10
+	return min(firstMoveBackOff<<min(movesBefore-2, enoughDoublings), longestMoveBackOff)
+}
+
+// Move returns the throttled pods to replace because the next one has a place where their images are. It changes only m.
+func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refused {
+	if m.movesBefore == nil {
+		m.movesBefore = map[core.PodID]int{}
+	}
+	m.settle(now, e)
+	// Hundreds of pods may be refused for hours. Groups are few, and tell sooner that none of them has a place.
+	hasPlace := func(g *group) bool {
+		return slices.ContainsFunc(g.bound.pods, (*pod).isThrottled) && e.canPlace(g) && m.findPlace(g, nil, e) != nil
+	}
+	if !slices.ContainsFunc(e.sortedGroups(), hasPlace) {
+		return nil
+	}
+	var out []Refused
+	type target struct { // all pods of a group from one zone can go to the same nodes
+		group *group
+		zone  int
+	}
+	full := map[target]bool{}
+	for _, r := range longestRefused(refused) {
+		if len(out) == maxRenewals {
+			break
+		}
+		p := e.pods.find(r.Pod)
+		if p == nil || !m.mayMove(now, p) || !e.startsElsewhere(p, r) {
+			continue
+		}
+		g, from := p.group.get(), p.node.get()
+		to := target{g, from.zoneNumber}
+		if full[to] {
+			continue
+		}
+		n := m.findPlace(g, from, e)
+		if n == nil {
+			full[to] = true
+			continue
+		}
+		m.underWay = append(m.underWay, move{
+			pod: r.Pod, revision: g.revision.name, node: n.ID, size: g.Size, since: now, inARow: m.movesBefore[p.ID] + 1,
+		})
+		out = append(out, r)
+	}
+	return out
+}
+
+// startsElsewhere reports whether the successor of a throttled pod would be sent to a node with its images, and start there.
+func (e *Engine) startsElsewhere(p *pod, r Refused) bool {
+	g, from := p.group.get(), p.node.get()
+	if g == nil || from == nil || !e.canPlace(g) {
+		return false
+	}
+	if !r.Repair && (!r.Held || g.Paused) {
+		return false
+	}
+	use := g.use(r.Image)
+	if use == nil || len(use.Accounts) == 0 {
+		return false // we do not track which nodes have an image that no budget paces
+	}
+	// With imagePullPolicy Always, a pod that is throttled on a node that has its image is throttled on any node.
+	hasImage := e.nodes.imageNodes[r.Image]
+	return !use.Always || hasImage == nil || !hasImage.has(from.index)
+}
+
+func (m *Moves) mayMove(now time.Time, p *pod) bool {
+	backOff := moveBackOff(m.movesBefore[p.ID])
+	return !m.Moving(p.ID) && (backOff == 0 || now.Sub(p.created.time()) >= backOff)
+}
+
+// Moving reports whether a pod was chosen and the next one has not been seen yet.
+func (m *Moves) Moving(id core.PodID) bool {
+	return slices.ContainsFunc(m.underWay, func(u move) bool { return u.pod == id })
+}
+
+// Cancel notes that a chosen pod was not evicted. It may be chosen again at once.
+func (m *Moves) Cancel(id core.PodID) {
+	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool { return u.pod == id })
+}
+
+// settle ends the moves that failed or took too long, and those whose next pod was seen: the engine keeps its place then.
+func (m *Moves) settle(now time.Time, e *Engine) {
+	maps.DeleteFunc(m.movesBefore, func(id core.PodID, _ int) bool { return !e.Knows(id) })
+	moving := map[core.PodID]bool{}
+	for _, u := range m.underWay {
+		moving[u.pod] = true
+	}
+	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool {
+		if p := e.pods.find(u.pod); p != nil && !p.terminating {
+			return now.Sub(u.since) >= TurnIdle // the API server has probably refused the eviction
+		}
+		next := m.successor(u, e, moving)
+		if next != nil {
+			m.movesBefore[next.ID] = u.inARow
+		}
+		return next != nil || now.Sub(u.since) >= movePlaceFor
+	})
+}
+
+// successor returns the first pod of the revision that was created after the eviction, or nil. Creation times have whole
+// seconds, so pods that were moved in the same second must be left out.
+func (m *Moves) successor(u move, e *Engine, moving map[core.PodID]bool) *pod {
+	r := e.revisions[u.revision]
+	if r == nil {
+		return nil
+	}
+	var first *pod
+	since := stampOf(u.since.Truncate(time.Second))
+	for _, g := range r.groups {
+		for _, set := range []*podSet{&g.held, &g.unbound, &g.bound, &g.pulled} {
+			for _, p := range set.pods {
+				if p.created < since || p.terminating || moving[p.ID] || m.movesBefore[p.ID] > 0 {
+					continue
+				}
+				if first == nil || olderFirst(p, first) < 0 {
+					first = p
+				}
+			}
+		}
+	}
+	return first
+}
+
+// findPlace returns another node that has the images of a group and capacity for one more pod, or nil. Discouraged nodes
+// come last. If from is nil, any zone will do.
+func (m *Moves) findPlace(g *group, from *node, e *Engine) *node {
+	var lastResort *node
+	discouraged := e.discouragedNodes(g)
+	for n := range e.nodes.each(e.nodesWithImages(nil, g, e.uses(g), false)) {
+		wrongZone := g.Follow.EachZone && from != nil && n.zoneNumber != from.zoneNumber
+		if n == from || wrongZone || !n.usable() || !m.fits(g, n) || n.wasRefused(g) {
+			continue
+		}
+		if !discouraged.has(n.index) {
+			return n
+		}
+		if g.Follow.Nominate {
+			lastResort = n
+		}
+	}
+	return lastResort
+}
+
+// fits reports whether a node takes one more pod of a group, after the moves that are under way.
+func (m *Moves) fits(g *group, n *node) bool {
+	left := n.spareLeft()
+	pods := g.revision.podsOn(n)
+	for _, u := range m.underWay {
+		if u.node != n.ID {
+			continue
+		}
+		left = left.Plus(Spare{Pods: 1, Size: u.size}, -1)
+		if u.revision == g.revision.name {
+			pods++
+		}
+	}
+	return left.Takes(g.Size) > 0 && (g.Follow.PerNode == 0 || pods < g.Follow.PerNode)
+}

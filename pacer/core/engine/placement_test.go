@@ -1,0 +1,129 @@
+package engine
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// Two pulls are left for 8 pods. Above 100 nodes the scheduler may not see a preferred node, so pods that cannot be
+// nominated are priced one by one.
+func TestPodsAreOnlyPlacedWhereTheSchedulerFollows(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		nodes    int
+		nominate bool
+		released int
+		placed   bool
+	}{
+		"nominated, small cluster": {nodes: 15, nominate: true, released: 8, placed: true},
+		"nominated, large cluster": {nodes: 1000, nominate: true, released: 8, placed: true},
+		"preferred, 100 nodes":     {nodes: 100, released: 8, placed: true},
+		"preferred, 101 nodes":     {nodes: 101, released: 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := followed(100, 2, tc.nodes, 30)
+			m.follower("web", Follow{MinNodes: 3, Nominate: tc.nominate}, 8)
+			d := m.decide()
+			released := 0
+			for _, r := range d.Releases {
+				released += r.Count
+				if (r.Node != "") != tc.placed || r.Only != tc.nominate {
+					t.Errorf("release %+v, want a node: %t, and a nomination: %t", r, tc.placed, tc.nominate)
+				}
+			}
+			if _, units := sentTo(d, "web"); released != tc.released || units != 2 {
+				t.Errorf("%d pods are released for %d pulls, want %d for 2", released, units, tc.released)
+			}
+			for _, h := range d.Holds {
+				if !h.NotPlaced {
+					t.Errorf("hold %+v does not say that the pods are not placed", h)
+				}
+			}
+		})
+	}
+}
+
+// n0 and n1 have the most capacity and a PreferNoSchedule taint, as nodes that cluster-autoscaler is about to remove.
+func TestDiscouragedNodesAreALastResort(t *testing.T) {
+	t.Parallel()
+	all := []core.NodeID{"n0", "n1", "n2", "n3"}
+	for name, tc := range map[string]struct {
+		left        core.Units
+		haveImage   bool // n0 and n1 do
+		preferOnly  bool
+		discouraged []core.NodeID
+		want        []core.NodeID
+	}{
+		"they lack the image":                     {left: 2, discouraged: all[:2], want: all[2:]},
+		"they have it, and others can pull":       {left: 2, haveImage: true, discouraged: all[:2], want: all[2:]},
+		"they have it, and nobody can pull":       {haveImage: true, discouraged: all[:2], want: all[:2]},
+		"a preference would not bring pods there": {haveImage: true, preferOnly: true, discouraged: all[:2]},
+		"all nodes have the taint":                {left: 2, discouraged: all, want: all[:2]},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := followed(100, tc.left, len(all), 10)
+			for _, id := range all[:2] {
+				m.spare(id, 30)
+				if tc.haveImage {
+					m.observe(Event{Node: &Node{ID: id, Images: []core.Image{"web"}}})
+				}
+			}
+			m.observe(Event{Pool: &Pool{ID: "all", Nodes: all, Discouraged: tc.discouraged}})
+			m.follower("web", Follow{MinNodes: 2, Nominate: !tc.preferOnly}, 8)
+			pods, _ := sentTo(m.decide(), "web")
+			if got := slices.Sorted(maps.Keys(pods)); !slices.Equal(got, tc.want) {
+				t.Errorf("pods go to %v, want %v", pods, tc.want)
+			}
+		})
+	}
+}
+
+// Four of 8 pods run on n1, and the node of the other four is lost. The last reading said that 5 pulls are left, but others
+// have taken them. All four must go to n1, unless a new reading says that a second node can pull.
+func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		then  func(*machine)
+		pulls core.Units
+	}{
+		"a new leader inherits the reading": {then: func(m *machine) {
+			m.engine.accounts[hub].ledger.Distrust(m.now)
+		}},
+		"a pull was refused since": {then: func(m *machine) {
+			m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
+		}},
+		"the next probe gets no answer in time": {then: func(m *machine) { m.advance(time.Minute) }},
+		"a new reading confirms it":             {then: func(m *machine) { m.probe() }, pulls: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := followed(12, 5, 8, 30)
+			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 2, Nominate: true}}, 0)
+			for i := range 4 {
+				m.engine.replacing = true // these pods ran before, and are charged nothing
+				m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("running-", i)), Group: "web", Phase: PodPulled, Node: "n1"}})
+				m.engine.replacing = false
+			}
+			m.advance(time.Second)
+			tc.then(m)
+			for range 4 {
+				m.create("web")
+			}
+			d := m.decide()
+			if len(d.Releases) == 0 {
+				m.advance(readingWithin)
+				d = m.decide()
+			}
+			if pods, pulls := sentTo(d, "web"); len(d.Holds) > 0 || pulls != tc.pulls || (pulls == 0 && pods["n1"] != 4) {
+				t.Errorf("pods go to %v for %d pulls and %+v is held, want all released for %d", pods, pulls, d.Holds, tc.pulls)
+			}
+		})
+	}
+}
