@@ -39,9 +39,10 @@ const patience = 20 * time.Minute
 
 type demo struct {
 	*scene.Scene
-	out    *progress.Output
-	ground *ground.Ground
-	hub    *registry.Host
+	out       *progress.Output
+	ground    *ground.Ground
+	hub       *registry.Host
+	installed bool // Pace was installed
 }
 
 // prepare starts the cluster, the registry with all images, and the workloads of both teams. Their
@@ -59,7 +60,7 @@ func prepare(ctx context.Context, s *scene.Scene, out *progress.Output, logs str
 		return nil, err
 	}
 	if err := d.addTeams(ctx); err != nil {
-		return nil, fmt.Errorf("%w\n%v", d.failed(err), d.ground.Stop())
+		return nil, fmt.Errorf("%w\n%v", d.failed(ctx, err), d.ground.Stop())
 	}
 	return d, nil
 }
@@ -241,9 +242,10 @@ func (d *demo) paced(ctx context.Context) (scene.Outcome, error) {
 		return scene.Outcome{}, fmt.Errorf("account %q is not fresh: %d requests", accountPaced, used)
 	}
 	err := d.out.While(func() string { return "installing Pace" }, func() error {
-		if err := d.ground.Install(ctx, "--enforce"); err != nil {
+		if err := d.ground.Install(ctx, "--enforce", "--trace", "64Mi"); err != nil {
 			return err
 		}
+		d.installed = true
 		if err := d.pullSecret(ctx, "pullpace-system", accountPaced); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"github.com/pullpace/pace/test/demo/progress"
 	"github.com/pullpace/pace/test/demo/scene"
@@ -40,40 +41,57 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	out := progress.New(os.Stdout)
-	played, err := play(ctx, s, out, *logs)
+	d, err := prepare(ctx, s, out, *logs)
 	if err != nil {
 		return err
 	}
-	out.Say("\n%d nodes, %d pods, %d pulls in any %s\n", s.Nodes, s.Pods(), s.Limit, s.Window)
-	if err := scene.Table(out, scene.Column{Name: "SIMULATED", Played: simulated}, scene.Column{Name: "REAL", Played: played}); err != nil {
+	if err := d.play(ctx, simulated); err != nil {
+		return errors.Join(d.failed(ctx, err), d.ground.Stop())
+	}
+	return d.ground.Stop()
+}
+
+// play rolls out without Pace and then with it, loses a node, and prints the results. It returns an error if they are not
+// what Pace promises.
+func (d *demo) play(ctx context.Context, simulated scene.Played) (err error) {
+	var played scene.Played
+	if played.Alone, err = d.leftAlone(ctx); err != nil {
 		return err
 	}
-	out.Say("\n%s", s.Line(simulated, played))
+	if played.Paced, err = d.paced(ctx); err != nil {
+		return err
+	}
+	if err := d.loseNode(ctx, &played); err != nil {
+		return err
+	}
+	d.out.Say("\n%d nodes, %d pods, %d pulls in any %s\n", d.Nodes, d.Pods(), d.Limit, d.Window)
+	if err := scene.Table(d.out, scene.Column{Name: "SIMULATED", Played: simulated}, scene.Column{Name: "REAL", Played: played}); err != nil {
+		return err
+	}
+	d.out.Say("\n%s", d.Line(simulated, played))
 	return played.Verdict()
 }
 
-// play starts a cluster, rolls out without Pace and then with it, loses a node, and stops the
-// cluster.
-func play(ctx context.Context, s *scene.Scene, out *progress.Output, logs string) (played scene.Played, err error) {
-	d, err := prepare(ctx, s, out, logs)
-	if err != nil {
-		return played, err
-	}
-	defer func() { err = errors.Join(err, d.ground.Stop()) }()
-	if played.Alone, err = d.leftAlone(ctx); err != nil {
-		return played, d.failed(err)
-	}
-	if played.Paced, err = d.paced(ctx); err != nil {
-		return played, d.failed(err)
-	}
-	if err := d.loseNode(ctx, &played); err != nil {
-		return played, d.failed(err)
-	}
-	return played, nil
-}
-
-// failed keeps the logs and adds to the error where they are.
-func (d *demo) failed(err error) error {
+// failed keeps the logs, the state of the cluster and the trace of decisions, and adds to the error where they are.
+func (d *demo) failed(ctx context.Context, err error) error {
 	d.ground.Cluster.KeepLogs()
-	return fmt.Errorf("%w\nlogs are kept in %s", err, d.ground.Cluster.LogsDir())
+	err = fmt.Errorf("%w\nlogs are kept in %s", err, d.ground.Cluster.LogsDir())
+	if ctx.Err() != nil {
+		return err // somebody pressed Ctrl-C, and does not want to wait
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	if file, keepErr := d.ground.KeepState(ctx); keepErr != nil {
+		err = errors.Join(err, keepErr)
+	} else {
+		err = fmt.Errorf("%w\npods, Events and the controller's log: %s", err, file)
+	}
+	if !d.installed {
+		return err
+	}
+	file, keepErr := d.ground.KeepDecisions(ctx, "demo")
+	if keepErr != nil {
+		return errors.Join(err, keepErr)
+	}
+	return fmt.Errorf("%w\nthe leader's decisions, for `kubectl pace simulate replay`: %s", err, file)
 }

@@ -17,7 +17,7 @@ import (
 
 const nodes = 6
 
-// Plan returns the suite. Each case removes a node, so they run one after the other.
+// Plan returns the suite. Each case removes a node or needs all of them, so they run one after the other.
 func Plan(lab *stage.Lab) stage.Plan {
 	newCase := func(name string, window time.Duration, play stage.Play) suite.Case {
 		c := stage.Case(name, stage.Options{Limit: 10, Window: window}, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
@@ -26,9 +26,12 @@ func Plan(lab *stage.Lab) stage.Plan {
 	}
 	inTurn := newCase("drained-in-turn", 90*time.Second, drainInTurn)
 	inTurn.Patience = 6 * time.Minute // two windows, after a release and six drains
+	protected := stage.Case("protected", stage.Options{Limit: 100, Window: 90 * time.Second}, protectedStay, func(context.Context) (*stage.Lab, error) { return lab, nil })
+	protected.Alone = true
+	protected.Patience = 8 * time.Minute // a window, then a minute until the next look, and 15 s for each move
 	return stage.Plan{Machines: nodes, Cases: []suite.Case{
 		newCase("drained", 3*time.Minute, drainDeployment), newCase("drained-unaware", 3*time.Minute, drainUnaware),
-		newCase("drained-set", 3*time.Minute, drainStatefulSet), inTurn, newCase("killed", 3*time.Minute, killNode),
+		newCase("drained-set", 3*time.Minute, drainStatefulSet), inTurn, protected, repeatedLoss(lab), newCase("killed", 3*time.Minute, killNode),
 	}}
 }
 

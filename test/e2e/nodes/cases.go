@@ -100,7 +100,7 @@ func (b *builder) poolCase(name string, o stage.Options, p play, startupTaints .
 		for _, kind := range []string{"nodeclaims", "nodes"} {
 			evidence += fmt.Sprintln(b.lab.Kubectl(ctx, "get", kind, "-l", labelPool+"="+called, "-o", "wide"))
 		}
-		return evidence + inspect(ctx, called, err) + b.lab.Recorded(ctx, called)
+		return evidence + inspect(ctx, called, err)
 	}
 	return c
 }
@@ -115,7 +115,7 @@ func (b *builder) fleetCase(name string, o stage.Options, p stage.Play) suite.Ca
 	}, func(context.Context) (*stage.Lab, error) { return b.lab, nil })
 	inspect := c.Inspect
 	c.Inspect = func(ctx context.Context, called string, err error) string {
-		return fmt.Sprintln(b.lab.Kubectl(ctx, "get", "nodes", "-l", labelGroup+"="+called, "-o", nodeColumns)) + inspect(ctx, called, err) + b.lab.Recorded(ctx, called)
+		return fmt.Sprintln(b.lab.Kubectl(ctx, "get", "nodes", "-l", labelGroup+"="+called, "-o", nodeColumns)) + inspect(ctx, called, err)
 	}
 	return c
 }

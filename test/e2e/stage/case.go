@@ -16,6 +16,8 @@ type Plan struct {
 	Helm bool
 	// Machines is the number of nodes. 0 means Nodes.
 	Machines int
+	// ControllerManagerArgs are added to the arguments of kube-controller-manager.
+	ControllerManagerArgs []string
 	// Peers makes the nodes serve images to each other.
 	Peers bool
 	// Ready, if set, starts what the cases need beside Pace, before Pace is installed. What it
@@ -69,7 +71,7 @@ func Case(name string, o Options, p Play, lab func(context.Context) (*Lab, error
 			if err != nil {
 				return ""
 			}
-			return l.Evidence(ctx, called)
+			return l.Evidence(ctx, called) + l.Recorded(ctx, called)
 		},
 	}
 }

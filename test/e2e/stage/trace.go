@@ -49,11 +49,7 @@ func (l *Lab) Replayed(ctx context.Context) (view.Replay, error) {
 
 // Recorded saves the controller's decisions beside the logs and returns where, or why it could not.
 func (l *Lab) Recorded(ctx context.Context, name string) string {
-	trace := l.Kubectl(ctx, "pace", "simulate", "record", "--decisions")
-	if trace.Code != 0 {
-		return fmt.Sprintf("recording: %s\n", trace)
-	}
-	file, err := keepTrace(l.Cluster.LogsDir(), name, trace.Stdout)
+	file, err := l.KeepDecisions(ctx, name)
 	if err != nil {
 		return err.Error() + "\n"
 	}

@@ -37,6 +37,7 @@ import (
 	"github.com/pullpace/pace/test/e2e/argo"
 	"github.com/pullpace/pace/test/e2e/feedback"
 	"github.com/pullpace/pace/test/e2e/fidelity"
+	"github.com/pullpace/pace/test/e2e/large"
 	"github.com/pullpace/pace/test/e2e/lost"
 	"github.com/pullpace/pace/test/e2e/mainjob"
 	"github.com/pullpace/pace/test/e2e/nodes"
@@ -81,7 +82,7 @@ func main() {
 func suites() map[string]func(*stage.Lab) stage.Plan {
 	return map[string]func(*stage.Lab) stage.Plan{
 		"promises": mainjob.Promises, "main": mainjob.Plan, "feedback": stage.Plain(feedback.Cases), "nodes": nodes.Plan, "argo": argo.Plan,
-		"peers": peers.Plan, "lost": lost.Plan,
+		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan,
 		"fidelity": func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
 	}
 }
@@ -91,7 +92,7 @@ const allSuites = "all"
 
 // suitesOfAll returns their names. The promises are left out: the main suite has them too.
 func suitesOfAll() []string {
-	return []string{"main", "feedback", "nodes", "lost", "argo", "peers", "fidelity"}
+	return []string{"main", "feedback", "nodes", "lost", "large", "argo", "peers", "fidelity"}
 }
 
 // sideBySide is how many cases run at once. With a fourth the API server, kubelets and controller
@@ -202,7 +203,7 @@ func buildPrograms(ctx context.Context, name string) error {
 		sets = append(sets, builder.Helm)
 	case "nodes":
 		sets = append(sets, builder.Autoscaler)
-	case "argo":
+	case "argo", "large":
 		sets = append(sets, builder.Argo)
 	case "peers":
 		sets = append(sets, builder.Spegel)
@@ -217,7 +218,7 @@ func buildPrograms(ctx context.Context, name string) error {
 
 // startLab starts cluster and registry, fills in the lab, and installs Pace.
 func startLab(ctx context.Context, s settings, plan stage.Plan, lab *stage.Lab) error {
-	options := ground.Options{Helm: plan.Helm, Peers: plan.Peers, LogsDir: s.logs}
+	options := ground.Options{Helm: plan.Helm, Peers: plan.Peers, ControllerManagerArgs: plan.ControllerManagerArgs, LogsDir: s.logs}
 	if s.verbose {
 		options.Log = os.Stderr
 	}

@@ -1,0 +1,164 @@
+//go:build linux
+
+package lost
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/test/e2e/stage"
+	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/registry"
+)
+
+// losses is how often the loss is played. A fault that shows in one loss of ten is missed in 4 % of the runs.
+const losses = 30
+
+// lossKind is one way to lose a node. Six kinds take turns.
+type lossKind struct {
+	// replica is what runs on the lost node beside the pods: the leader, the standby, or no replica.
+	replica string
+	// headersLie says that the registry refuses pulls although its headers show quota. Otherwise somebody else uses the
+	// quota up right before the loss.
+	headersLie bool
+}
+
+func kindOfLoss(i int) lossKind {
+	return lossKind{replica: []string{"leader", "standby", "none"}[i%3], headersLie: i%2 == 1}
+}
+
+// repeatedLoss returns the case that drains one of the two nodes of a service again and again. Each loss has a registry host
+// of its own, so that nothing that Pace has learned helps it.
+func repeatedLoss(lab *stage.Lab) suite.Case {
+	var current string
+	return suite.Case{
+		Name: "two-nodes", Alone: true, Patience: losses * time.Minute,
+		Run: func(ctx context.Context, r *suite.Report) error {
+			var times []time.Duration
+			var refused []int
+			defer func() {
+				r.Note("passed", fmt.Sprintf("%d/%d", len(times), losses))
+				r.Note("back_after", times)
+				r.Note("429", refused)
+			}()
+			for i := range losses {
+				current = fmt.Sprintf("%s-loss-%d", r.Called, i+1)
+				s, err := lab.New(ctx, current, stage.Options{Limit: 12, Window: 90 * time.Second})
+				if err != nil {
+					return err
+				}
+				took, err := loseOneOfTwo(ctx, s, kindOfLoss(i))
+				if err != nil {
+					return fmt.Errorf("loss %d, %+v: %w", i+1, kindOfLoss(i), err)
+				}
+				times = append(times, took.Round(time.Second/10))
+				refused = append(refused, s.Throttled(time.Time{}))
+				if err := s.Clear(ctx); err != nil {
+					return err
+				}
+			}
+			return nil
+		},
+		Inspect: func(ctx context.Context, _ string, _ error) string {
+			return lab.Evidence(ctx, current) + lab.Recorded(ctx, current)
+		},
+	}
+}
+
+// loseOneOfTwo runs a service on two nodes and drains one of them while no pull is served. It returns how long it took until
+// all pods were ready again.
+func loseOneOfTwo(ctx context.Context, s *stage.Stage, kind lossKind) (took time.Duration, err error) {
+	lost, kept, err := chooseNodes(ctx, s, kind)
+	if err != nil {
+		return 0, err
+	}
+	if err := runOn(ctx, s, lost, kept); err != nil {
+		return 0, err
+	}
+	if kind.headersLie {
+		defer s.Host.Inject(registry.Refusing(registry.HubDenial(), registry.ManifestGET))()
+	} else {
+		s.Host.Spend(s.Identity(), s.Options.Limit)
+	}
+	began := time.Now()
+	drained := make(chan error)
+	go func() {
+		drained <- s.Kubectl(ctx, "drain", lost, "--ignore-daemonsets", "--delete-emptydir-data").Tells(0)
+	}()
+	soon, cancel := context.WithTimeout(ctx, readyWithin)
+	defer cancel()
+	_, err = s.AwaitPods(soon, app, fmt.Sprintf("all pods to be ready on %s within %s", kept, readyWithin), func(pods []corev1.Pod) bool {
+		return podsByNode(pods)[kept] == replicas
+	})
+	took = time.Since(began)
+	return took, errors.Join(err, <-drained, s.Kubectl(context.WithoutCancel(ctx), "uncordon", lost).Tells(0))
+}
+
+// runOn starts the service with half of its pods on each of two nodes. No other node gets the image.
+func runOn(ctx context.Context, s *stage.Stage, first, second string) (err error) {
+	d, err := deployment(ctx, s)
+	if err != nil {
+		return err
+	}
+	others := slices.DeleteFunc(nodeNames(s), func(name string) bool { return name == first || name == second })
+	if err := s.Kubectl(ctx, append([]string{"cordon"}, others...)...).Tells(0); err != nil {
+		return err
+	}
+	defer func() {
+		err = errors.Join(err, s.Kubectl(context.WithoutCancel(ctx), append([]string{"uncordon"}, others...)...).Tells(0))
+	}()
+	if err := s.Client.Create(ctx, d); err != nil {
+		return err
+	}
+	_, err = s.AwaitPods(ctx, app, "half of the pods to be ready on each of two nodes", func(pods []corev1.Pod) bool {
+		standing := podsByNode(pods)
+		return standing[first] == replicas/2 && standing[second] == replicas/2
+	})
+	return err
+}
+
+// chooseNodes waits until both replicas of the controller are ready. It returns the node to lose, and another one.
+func chooseNodes(ctx context.Context, s *stage.Stage, kind lossKind) (lost, kept string, err error) {
+	nodeOf := map[string]string{}
+	err = stage.Poll(ctx, "a leader and a standby", func(ctx context.Context) (bool, string, error) {
+		clear(nodeOf)
+		lease, err := s.Cluster.Client().CoordinationV1().Leases(v1alpha1.Namespace).Get(ctx, "pullpace-leader", metav1.GetOptions{})
+		if err != nil {
+			return false, "", err
+		}
+		pods, err := s.Controllers(ctx)
+		for i := range pods {
+			role := "standby"
+			if strings.HasPrefix(ptr.Deref(lease.Spec.HolderIdentity, ""), pods[i].Name+"_") {
+				role = "leader"
+			}
+			if ready(&pods[i]) {
+				nodeOf[role] = pods[i].Spec.NodeName
+			}
+		}
+		return len(pods) == 2 && len(nodeOf) == 2, fmt.Sprint(nodeOf), err
+	})
+	if err != nil {
+		return "", "", err
+	}
+	s.FavourControllers(ctx)
+	others := slices.DeleteFunc(nodeNames(s), func(name string) bool { return name == nodeOf["leader"] || name == nodeOf["standby"] })
+	nodeOf["none"] = others[1]
+	return nodeOf[kind.replica], others[0], nil
+}
+
+func nodeNames(s *stage.Stage) (names []string) {
+	for _, node := range s.Cluster.Nodes() {
+		names = append(names, node.Name())
+	}
+	return names
+}
