@@ -781,6 +781,12 @@ spec:
                         Grade says what the last reading is worth: OK, Never, Lost, Stale or Mismatch. Empty: there
                         is none yet.
                       type: string
+                    headWhenEmpty:
+                      description: |-
+                        HeadWhenEmpty is how the registry answered a HEAD request while no quota remained: Allow or
+                        Deny. With Deny, pods with imagePullPolicy Always wait then, even for nodes that have their
+                        image. Absent: the account has not been seen empty.
+                      type: string
                     headroom:
                       description: |-
                         Headroom is what new pods may cost while the limit is far. So much starts without waiting for a

@@ -276,6 +276,9 @@ const maxSearched = 1000
 
 // WarmRoom returns how many pods like this one find room, if none of them can cause a pull: every
 // node that they may use has their images. Otherwise, and in large clusters, it returns 0.
+//
+// It also returns 0 for imagePullPolicy Always. The HEAD request of such a pod may be throttled
+// while its account is empty, and only the engine knows whether it is.
 func (f *Fleet) WarmRoom(p *corev1.Pod) (pods int) {
 	if f.large.Load() { // without the lock: others may hold it for milliseconds
 		return 0
@@ -283,6 +286,9 @@ func (f *Fleet) WarmRoom(p *corev1.Pod) (pods int) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	images, size, secret := Pulls(&p.Spec), podTakes(p).Size, len(p.Spec.ImagePullSecrets) > 0
+	if slices.ContainsFunc(images, func(image Pull) bool { return image.Always }) {
+		return 0
+	}
 	for n := range f.eachFitting(&p.Spec) {
 		if slices.ContainsFunc(images, func(image Pull) bool { return n.pullOf(image, secret) != pullNever }) {
 			return 0

@@ -397,6 +397,7 @@ func (q *quoting) addAccount(b *budget, group, host string) {
 	if status != nil {
 		known := status.State()
 		state.Charges, state.Breaker = append(state.Charges, known.Charges...), known.Breaker
+		state.HeadWhenEmpty = known.HeadWhenEmpty
 		books.Configure(settings, false)
 		books.Restore(in.Now, known.State)
 		if in.Class != core.ClassNodeCritical {
@@ -412,7 +413,11 @@ func (q *quoting) addAccount(b *budget, group, host string) {
 		if i := slices.IndexFunc(status.Available, func(units v1alpha1.ClassUnits) bool { return units.Class == in.Class.String() }); i >= 0 {
 			left = core.Units(status.Available[i].Units)
 		}
-		ask.Readings = append(ask.Readings, engine.Reading{Account: a.ID, Observation: quota.Observation{SentAt: in.Now, Status: 200, Header: quota.Header{
+		answer := 200
+		if quota.HeadWhenEmpty(status.HeadWhenEmpty) == quota.HeadDenied && left <= 0 && status.Remaining <= 0 {
+			answer = 429 // as the last probe got
+		}
+		ask.Readings = append(ask.Readings, engine.Reading{Account: a.ID, Observation: quota.Observation{SentAt: in.Now, Status: answer, Header: quota.Header{
 			Limit: core.Units(status.Limit), HasLimit: true, Remaining: left, HasRemaining: true, Window: status.Window.Duration}}})
 	}
 	ask.State.Accounts = append(ask.State.Accounts, state)

@@ -212,6 +212,10 @@ type AccountStatus struct {
 	// ProbesChargedSince is since when Pace knows that the registry charges for HEAD requests. It
 	// has not read the limit since. Absent: Pace knows of no charge.
 	ProbesChargedSince *metav1.Time `json:"probesChargedSince,omitempty"`
+	// HeadWhenEmpty is how the registry answered a HEAD request while no quota remained: Allow or
+	// Deny. With Deny, pods with imagePullPolicy Always wait then, even for nodes that have their
+	// image. Absent: the account has not been seen empty.
+	HeadWhenEmpty string `json:"headWhenEmpty,omitempty"`
 	// Peers says that nodes serve each other images, so one pull of each image is enough.
 	Peers bool `json:"peers,omitempty"`
 	// Flow compares demand with supply.

@@ -27,6 +27,7 @@ func AccountStatusOf(v engine.View, state engine.AccountState) AccountStatus {
 		Held: int32(min(v.Held, math.MaxInt32)), Demand: int64(v.Demand), Unlimited: v.Unlimited,
 		Breaker: breakerOf(v, state.Breaker), Opened: v.Opened, Flow: flowOf(v.Flow), ProbesChargedSince: orNil(v.HeadsCharged, metav1.NewTime),
 		Forecast: ForecastOf(v.Forecast), Peers: v.Peers, Headroom: int64(min(v.Headroom, maxUnits)),
+		HeadWhenEmpty: string(state.HeadWhenEmpty),
 	}
 	for i, units := range v.Available {
 		s.Available = append(s.Available, ClassUnits{Class: core.Class(i).String(), Units: int64(units)})
@@ -143,6 +144,7 @@ func (a AccountStatus) State() engine.AccountState {
 	out.Open, out.Never = core.Units(max(a.Open, 0)), a.Unlimited && a.Limit == 0
 	out.ForeignPerHour, out.ForeignTaken = parseFloat(a.ForeignPerHour), core.Units(max(a.ForeignTaken, 0))
 	out.HeadsCharged = ptr.Deref(a.ProbesChargedSince, metav1.Time{}).Time
+	out.HeadWhenEmpty = quota.HeadWhenEmpty(a.HeadWhenEmpty)
 	out.Hopeless = ptr.Deref(ptr.Deref(a.Flow, FlowStatus{}).HopelessSince, metav1.Time{}).Time
 	if a.SentAt != nil && a.Limit > 0 {
 		out.Last = &quota.Observation{SentAt: a.SentAt.Time, Status: 200, Header: quota.Header{

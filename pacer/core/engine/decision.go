@@ -267,6 +267,9 @@ func (t *turn) tellHolds() {
 			}
 		}
 		if a := t.engine.accounts[c.blockedOn]; a != nil {
+			if h.Need == 0 && len(c.throttledNodes) > 0 {
+				h.Need = 1 // it must be there for their HEAD requests, although they do not spend it
+			}
 			h.Free = max(0, t.free(a, c.Class))
 			h.Ahead = a.tally.podsAhead
 			h.Expected = a.expected(t.now, c.reason, a.tally.unitsAhead-h.Free)

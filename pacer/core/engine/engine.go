@@ -16,7 +16,7 @@
 //	Engine        takes events and answers                                engine.go, world.go
 //
 // A decision is made in a turn: order.go says who comes first, grant.go who gets units, follow.go and seats.go on which
-// node. turn.go keeps what is left of each account meanwhile.
+// node, heads.go who waits for an empty account without needing units. turn.go keeps what is left of each account meanwhile.
 //
 // The engine plans groups, not pods: the caller chooses which pod of a group goes.
 //
@@ -181,7 +181,7 @@ func (e *Engine) Ask(now time.Time) Decision {
 	t := e.newTurn(now)
 	t.queue()
 	for _, a := range e.listAccounts() {
-		a.tally.wanted = a.tally.demand.Held != 0
+		a.tally.wanted = a.tally.demand.Held != 0 || a.tally.headsAwaited
 		a.tally.ledger.Asked(now, a.tally.wanted)
 		a.tally.contested = a.tally.ledger.Contested(now)
 		a.tally.unexplained = a.tally.ledger.Unexplained(now)

@@ -91,6 +91,9 @@ func (t *placements) followsImage(c *candidate) bool {
 	if len(c.seedImages) > 0 || c.Waves.Size > 0 {
 		return false
 	}
+	if len(c.throttledNodes) > 0 && !t.engine.coversPool(c.group, c.throttledNodes) {
+		return true // only some accounts answer its HEAD
+	}
 	if c.allPullsFree() {
 		return t.engine.avoidsRefusals(c.group)
 	}
@@ -311,7 +314,7 @@ func (t *placements) mayWaitForAnother(c *candidate) bool {
 
 // releaseTo releases one pod to a node where it causes no pull. It returns false if there is no such node.
 func (t *placements) releaseTo(c *candidate, seat *seat) bool {
-	if seat == nil {
+	if seat == nil || t.waitsForHeadOn(c, seat) {
 		return false
 	}
 	c.nextSeat, c.nextCost = seat, c.nextCost[:0]

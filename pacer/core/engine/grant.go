@@ -18,6 +18,9 @@ func (c *candidate) ignoresBreaker(reason core.Reason) bool {
 
 // pay releases n pods if all their accounts have the units.
 func (t *payments) pay(c *candidate, n int) (core.Units, bool) {
+	if t.waitsForHead(c, n) {
+		return 0, false
+	}
 	var sum core.Units
 	short := false
 	reason, class := core.Budget, t.unitClass(c)
@@ -46,6 +49,9 @@ func (t *payments) pay(c *candidate, n int) (core.Units, bool) {
 			a.tally.dripped = true
 		}
 	}
+	if sum > 0 {
+		c.paid += n
+	}
 	t.noteTrial(c)
 	t.notePulls(c, n)
 	t.release(c, n, reason)
@@ -70,7 +76,8 @@ func (t *payments) payFrom(c *candidate, a *account, class core.Class, units cor
 	case (a.tally.contested || a.tally.unexplained) && t.triesWithoutUnits(a, class, units):
 		return core.Hopeless, true
 	}
-	return core.Budget, t.freeFor(a, class, units) >= min(t.leastFree(c, a, units), a.tally.ceiling)
+	enough := t.freeFor(a, class, units) >= min(t.leastFree(c, a, units), a.tally.ceiling)
+	return core.Budget, enough && !t.keepsLastUnit(a, units)
 }
 
 // triesWithoutUnits reports whether a pod goes to an account where only trying tells whether there is a unit.
@@ -92,7 +99,7 @@ func (t *payments) whyShort(c *candidate, a *account, units core.Units) core.Rea
 		return core.WaitingForReading
 	case a.tally.blockedByNode && !c.Pinned:
 		return core.NodeHeld
-	case t.free(a, core.ClassNodeCritical) >= units:
+	case t.free(a, core.ClassNodeCritical) >= units && !t.keepsLastUnit(a, units):
 		return core.Reserve
 	}
 	return core.WaitingForBudget

@@ -345,6 +345,15 @@ func (b bitset) and(other bitset) bitset {
 	return out
 }
 
+// without returns what is in b and not in the other set.
+func (b bitset) without(other bitset) bitset {
+	out := slices.Clone(b)
+	for w := range out {
+		out[w] &^= other.word(w)
+	}
+	return out
+}
+
 func (b bitset) remove(i int) {
 	if i/64 < len(b) {
 		b[i/64] &^= 1 << (i % 64)

@@ -106,7 +106,7 @@ func (t *placements) mayPullAhead(c *candidate) bool {
 
 // onSomeNode reports whether a node has the images of a candidate or gets them.
 func (t *placements) onSomeNode(c *candidate) bool {
-	has := t.engine.nodesWithImages(nil, c.group, t.engine.uses(c.group), true)
+	has := t.engine.nodesHavingImages(nil, c.group, t.engine.uses(c.group), true)
 	return c.granted > 0 || slices.ContainsFunc(has, func(w uint64) bool { return w != 0 })
 }
 

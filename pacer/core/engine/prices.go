@@ -193,7 +193,7 @@ func (p *prices) rollbackNeed() map[core.AccountID]core.Units {
 // rollbackNodes returns how many nodes would pull if that many pods of a group went back. Nodes with the old images
 // come first, and the new pods make room on them.
 func (p *prices) rollbackNodes(g *group, pods int) int {
-	warm := p.nodesWithImages(nil, g, p.resolveUses(g.Back), true)
+	warm := p.nodesHavingImages(nil, g, p.resolveUses(g.Back), true)
 	following := plan.Following{Pods: pods, MinNodes: g.Follow.MinNodes}
 	for n := range p.nodes.each(warm) {
 		if room := n.takes(g.Size) + g.revision.podsOn(n); room > 0 {
@@ -403,9 +403,19 @@ func (p *prices) payers(g *group, match func(*account) bool) iter.Seq[*account] 
 	}
 }
 
-// nodesWithImages appends to an empty set the nodes of the group's pool that have all the images. If pulling is set,
-// nodes that still pull them count too.
+// nodesWithImages appends to an empty set the nodes where a pod of the group can start now without a pull: those of
+// nodesHavingImages where its HEAD would not be throttled.
 func (p *prices) nodesWithImages(nodes bitset, g *group, uses []use, pulling bool) bitset {
+	nodes = p.nodesHavingImages(nodes, g, uses, pulling)
+	if throttled, _ := p.throttledNodes(g, uses); len(throttled) > 0 {
+		return nodes.without(throttled)
+	}
+	return nodes
+}
+
+// nodesHavingImages appends to an empty set the nodes of the group's pool that have all the images. If pulling is set,
+// nodes that still pull them count too.
+func (p *prices) nodesHavingImages(nodes bitset, g *group, uses []use, pulling bool) bitset {
 	nodes = append(nodes, p.poolNodes(g.Pool)...)
 	for i := range uses {
 		use := &uses[i]

@@ -212,6 +212,9 @@ func (r *reservations) observeFailed(now time.Time, f PullFailed) {
 		if slices.ContainsFunc(p.pulls, func(running *pull) bool { return running.image == f.Image && running.fromPeer }) {
 			a.ledger.Missed(f.At)
 		}
+		if r.sentOnlyHead(p, f.Image) {
+			a.ledger.HeadThrottled()
+		}
 		a.ledger.Throttled(f.At, f.RetryAfter)
 	}
 	r.blame(now, p, f)

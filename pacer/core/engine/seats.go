@@ -70,7 +70,7 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 	fleet.cold.owner = nil
 	*s = seats{
 		group: g, nodes: fleet, toPlace: pods,
-		warm: s.warm[:0], warmNodes: t.engine.nodesWithImages(s.warmNodes[:0], g, t.engine.uses(g), true),
+		warm: s.warm[:0], warmNodes: t.engine.nodesHavingImages(s.warmNodes[:0], g, t.engine.uses(g), true),
 		nodesWithRoom: t.engine.nodesWithRoom(g.Pool, g.Size), usedNodes: s.usedNodes[:0],
 		podsInZone: append(s.podsInZone[:0], make([]int, len(fleet.zoneNumbers))...),
 		line:       seatLine{waiting: s.line.waiting[:0]},
@@ -85,6 +85,12 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 	for n := range g.inbound { // the pods on their way will pull there
 		s.warmNodes.add(n.index)
 	}
+	// Nodes where a HEAD would be throttled count as full. If all are such, the seats are those for later.
+	var throttled bitset
+	if all := g.candidate.throttledNodes; len(all) > 0 && !t.engine.coversPool(g, all) {
+		throttled = all
+		s.warmNodes.addAll(throttled)
+	}
 	pool, replaced := t.engine.poolNodes(g.Pool), fleet.hasSuccessor(s.nodesWithRoom.all)
 	for n := range fleet.each(s.usedNodes) {
 		if s.podsInZone[n.zoneNumber] += g.revision.podsOn(n); pool.has(n.index) && !(replaced && fleet.leaves(n)) {
@@ -93,7 +99,7 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 	}
 	for n := range fleet.each(s.warmNodes.and(s.nodesWithRoom.all)) {
 		seat := seat{node: n, pods: g.revision.podsOn(n), release: -1, pullingSince: noTime}
-		if !n.usable() || s.group.roomOn(n, seat.pods) <= 0 || n.wasRefused(g) {
+		if !n.usable() || s.group.roomOn(n, seat.pods) <= 0 || n.wasRefused(g) || throttled.has(n.index) {
 			continue
 		}
 		if slices.ContainsFunc(g.uses, func(u use) bool { return u.paced && !u.presentOn(n) }) {

@@ -54,6 +54,10 @@ type tally struct {
 	contested   bool       // others take each unit as it comes back: only trying gets one
 	unexplained bool       // the account is said to be empty, and only trying tells whether it is
 
+	heads        quota.HeadOutlook // see headOutlook
+	headsKnown   bool
+	headsAwaited bool // held pods would have their HEAD throttled
+
 	freeAtStart core.Units  // what the most urgent class could spend when the turn began
 	allowances  []allowance // what each class could spend then, as far as it was asked
 	used        core.Units  // what this turn gave away
@@ -95,12 +99,15 @@ type candidate struct {
 
 	stillHeld     int   // how many pods this turn has not released
 	granted       int   // how many it has
+	paid          int   // how many of those needed units
 	releases      []int // where these are in the decision
 	createdUnseen int   // how many pods were created since the last turn and not seen yet
 
 	// aged and unitsPerPod order the candidates; see rank.
 	aged        bool
 	unitsPerPod float64
+
+	throttledNodes bitset // where the HEAD of its pods would be throttled when the turn began
 
 	heldNodes *heldNodes // set if the group is pinned
 
@@ -154,6 +161,12 @@ func (t *turn) newCandidate(g *group) *candidate {
 	}
 	if g.Pinned {
 		c.heldNodes = heldNodesOf(g)
+		return c
+	}
+	throttled, accounts := t.engine.throttledNodes(g, t.engine.uses(g))
+	c.throttledNodes = throttled
+	for _, a := range accounts {
+		a.tally.headsAwaited = true
 	}
 	return c
 }

@@ -30,6 +30,7 @@ func (l *learner) Read(now time.Time, obs Observation) {
 		return
 	}
 	l.unanswered = 0
+	l.learnHeadWhenEmpty(obs)
 	switch {
 	case obs.Header.HasRemaining && obs.Header.HasLimit:
 		l.readLimit(obs)

@@ -8,6 +8,7 @@ import (
 
 // HTTP statuses; the core does not import net/http.
 const (
+	statusOK              = 200
 	statusUnauthorized    = 401
 	statusForbidden       = 403
 	statusTooManyRequests = 429
@@ -75,6 +76,9 @@ type readings struct {
 	lostAt       time.Time // when a known limit went missing
 	retryAt      time.Time // when a probe may be sent again after one was refused with 429
 	throttledAt  time.Time // when a pull was last refused with 429
+
+	headWhenEmpty  HeadWhenEmpty
+	probeThrottled bool // the last answer to a probe was 429
 
 	unmoved  unmoved
 	heads    heads

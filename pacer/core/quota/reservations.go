@@ -41,6 +41,7 @@ type claim struct {
 	Claim
 	id           string
 	opened       time.Time
+	raised       time.Time // when its units last rose
 	closed       time.Time // when it was known to need no more pulls; zero while it is open
 	outcome      Outcome
 	unexplained  core.Units // how much of a falling `remaining` it can still explain
@@ -103,6 +104,9 @@ func (r *reservations) Set(now time.Time, id string, c Claim) {
 		r.claims[id] = own
 	}
 	c.By = cmp.Or(c.By, own.By) // it is still the same pull
+	if c.Units > own.Units {
+		own.raised = now
+	}
 	r.change(own, func() {
 		own.unexplained = max(0, own.unexplained+c.Units-own.Units)
 		own.Claim = c

@@ -29,6 +29,8 @@ type State struct {
 	Hopeless time.Time `json:"hopeless,omitzero"`
 	// HeadsCharged is since when we know that the registry charges for a HEAD. Zero: it does not.
 	HeadsCharged time.Time `json:"headsCharged,omitzero"`
+	// HeadWhenEmpty is how the registry was seen to answer a HEAD while the account was empty.
+	HeadWhenEmpty HeadWhenEmpty `json:"headWhenEmpty,omitempty"`
 }
 
 // Spent is units spent in the span of time that ends at End.
@@ -61,6 +63,7 @@ func (l *Ledger) Export(now time.Time) State {
 		Charges:        l.Charges(),
 		Hopeless:       l.flow.hopelessSince,
 		HeadsCharged:   l.heads.chargedSince,
+		HeadWhenEmpty:  l.headWhenEmpty,
 		ForeignTaken:   l.others.taken,
 		ForeignPerHour: hundredths(l.others.perSecond(l.Window()) * 3600),
 	}
@@ -83,6 +86,7 @@ func (l *Ledger) Restore(now time.Time, s State) {
 	l.restoreOthers(now, s)
 	l.restoreDay(now, s.Day)
 	l.heads = heads{chargedSince: NoLaterThan(s.HeadsCharged, now)}
+	l.headWhenEmpty = s.HeadWhenEmpty
 	l.Distrust(now)
 }
 
