@@ -105,6 +105,7 @@ const (
 	WhyPlacement = "depends on where the scheduler puts the pods"
 	WhyManifests = "not known whether a pull is charged once or for each of its manifests"
 	WhyMirror    = "pulls of it are charged nothing, as where a mirror answers"
+	WhyEachPod   = "CRI-O requests the manifests for each pod that starts before the node has the image, or always pulls"
 	WhyNewNodes  = "nodes may be added for these pods, and pull it"
 )
 
@@ -138,6 +139,8 @@ func (c census) row(pulls, perPull plan.Span) PriceRow {
 	switch {
 	case r.Account == "":
 		r.Units, r.Why = plan.Span{}, WhyNoBudget
+	case pulls.Max > core.Units(r.Cold+r.Unknown) && c.eachPod:
+		r.Why = WhyEachPod
 	case pulls.Max > core.Units(r.Cold+r.Unknown):
 		r.Why = WhyNewNodes
 	case r.Cold+r.Unknown == 0:
@@ -162,6 +165,7 @@ type census struct {
 	PriceRow
 	pulls      plan.Span // how many of them pull it if the scheduler alone chooses
 	rechecking int       // how many have it, and may ask the registry for the sake of a pull secret
+	eachPod    bool      // a node that may pull it runs CRI-O
 }
 
 // countNodes counts nodes by account, and by whether they have the image. budgets are those that
@@ -179,7 +183,11 @@ func countNodes(image Pull, secret bool, nodes []*fleetNode, budgets []*budget) 
 			i, out = len(out), append(out, entry)
 			index[entry.Account] = i
 		}
-		switch n.pullOf(image, secret) {
+		chance := n.pullOf(image, secret)
+		if runsCRIO(n.object) && (chance == pullSure || chance == pullPossible) {
+			out[i].eachPod = true
+		}
+		switch chance {
 		case pullSure:
 			out[i].Cold++
 		case pullPossible:

@@ -9,7 +9,7 @@ import (
 )
 
 // stage is the answer that a pull waits for. Containerd sends HEAD, gets a 401, gets a token, sends HEAD again, and then
-// gets what it lacks. CRI-O gets the first manifest instead of the second HEAD, even if it has the image.
+// gets what it lacks. CRI-O gets the manifests instead of the second HEAD, even if it has the image or is pulling it.
 type stage uint8
 
 const (
@@ -220,38 +220,62 @@ func (p *pull) proceed(w *World) bool {
 
 // joinOrStart lets only one pull per node and image get the content. Others wait for it. It returns true if there is a
 // request to send.
+//
+// CRI-O merges only the calls of one pod (server/image_pull.go), so each pull gets the manifests before it waits.
 func (p *pull) joinOrStart(w *World) bool {
-	for _, other := range p.node.pulls {
-		started := other.stage >= stageFirst && other.stage < stageJoined
-		if started && other != p && other.image == p.image {
-			p.stage = stageJoined
-			other.joined = append(other.joined, p)
-			return false
-		}
-	}
-	if p.node.crio() {
-		p.stage = stageFirst // CRI-O compares manifests even if it has the image
+	switch {
+	case p.node.crio() && p.stage == stageJoined:
+		return p.content(w)
+	case p.node.crio():
+		p.stage = stageFirst
 		return true
+	case p.join(stageFirst):
+		return false
 	}
 	return p.manifests(w)
 }
 
+// join makes a pull wait for another one of the same image that has reached a stage. It returns false if there is none.
+func (p *pull) join(reached stage) bool {
+	for _, other := range p.node.pulls {
+		started := other.stage >= reached && other.stage < stageJoined
+		if started && other != p && other.image == p.image {
+			p.stage = stageJoined
+			other.joined = append(other.joined, p)
+			return true
+		}
+	}
+	return false
+}
+
 // manifests chooses the next manifest that is not stored, then the config. CRI-O stores no manifests. It returns false
-// if the whole image is there.
+// if there is no request to send.
 func (p *pull) manifests(w *World) bool {
 	crio, cache, number := p.node.crio(), p.node.cache, p.image.number
 	lacksSecond := p.stage != stageMore && (crio || !cache.has(number+cacheManifest))
 	switch {
-	case cache.has(number + cacheWhole):
-		p.finish(w)
-		return false
+	case !crio && cache.has(number+cacheWhole):
+		return p.content(w)
 	case !crio && !cache.has(number+cacheIndex):
 		p.stage = stageFirst
 	case p.image.manifests > 1 && lacksSecond:
 		p.stage = stageMore
 	default:
-		p.stage = stageConfig
+		return p.content(w)
 	}
+	return true
+}
+
+// content goes on after the manifests. It returns false if the whole image is there, or another pull is getting it.
+func (p *pull) content(w *World) bool {
+	switch {
+	case p.node.cache.has(p.image.number + cacheWhole):
+		p.finish(w)
+		return false
+	case p.node.crio() && p.join(stageConfig):
+		return false
+	}
+	p.stage = stageConfig
 	return true
 }
 

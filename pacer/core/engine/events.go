@@ -72,7 +72,8 @@ type Node struct {
 	Truncated bool         `json:"truncated,omitempty"` // the list was cut: an image may be there and not in it
 	// DiskPressure means that only Images are still believed to be there.
 	DiskPressure bool `json:"diskPressure,omitempty"`
-	// AlwaysCosts says that its runtime requests the manifest with GET even if the image is there (CRI-O).
+	// AlwaysCosts says that its runtime requests the manifest with GET even if the image is there, and for each pod
+	// that joins a running pull (CRI-O).
 	AlwaysCosts bool `json:"alwaysCosts,omitempty"`
 	// Coming says that the node was requested and does not exist yet. It has no image, and has sent no request.
 	// When it is gone, its units are free again, also if a real node takes its place.

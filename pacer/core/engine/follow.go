@@ -91,6 +91,9 @@ func (t *placements) followsImage(c *candidate) bool {
 	if len(c.seedImages) > 0 || c.Waves.Size > 0 {
 		return false
 	}
+	if t.paysEverywhere(c) {
+		return false
+	}
 	if len(c.throttledNodes) > 0 && !t.engine.coversPool(c.group, c.throttledNodes) {
 		return true // only some accounts answer its HEAD
 	}
@@ -98,6 +101,16 @@ func (t *placements) followsImage(c *candidate) bool {
 		return t.engine.avoidsRefusals(c.group)
 	}
 	return c.moved > 0 || t.limitNear(c)
+}
+
+// paysEverywhere reports whether each pod of a candidate is charged on any node, as with imagePullPolicy Always on CRI-O.
+// Sharing nodes then saves nothing.
+func (t *placements) paysEverywhere(c *candidate) bool {
+	always := slices.ContainsFunc(c.charges, func(charge charge) bool {
+		use := c.use(charge.Image)
+		return charge.EachPod && charge.Price > 0 && use != nil && use.Always
+	})
+	return always && t.engine.coversPool(c.group, t.engine.nodes.asksByGet)
 }
 
 // avoidsRefusals reports whether pods of a group follow their image although none would cause a pull. That is so if every
@@ -368,6 +381,7 @@ func (t *placements) grantWarmSeat(c *candidate) bool {
 // priceSeat sets the node that the next pod goes to, and what its pulls cost there.
 func (t *placements) priceSeat(c *candidate, seat *seat) {
 	c.nextSeat, c.nextCost = seat, t.engine.addPulls(c.nextCost[:0], c.group, seat.node)
+	seat.joinCosts = t.engine.joinCosts(c.group, seat.node)
 }
 
 // crowdedNode is how many pods of a workload a node may have before a preference no longer surely brings more there. The

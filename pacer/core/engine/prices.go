@@ -47,7 +47,12 @@ func (p *prices) addCharges(out []charge, uses []use, nodes bitset, pods int) []
 		for i, a := range use.accounts {
 			charged := *p.nodes.egressSet(a.Egress)
 			cold := nodes.countUpTo(pods, charged, has, *use.pulling[i], earlier)
-			out = append(out, charge{plan.Ask{Account: a.ID, Image: use.image, Price: p.price(use.image, a), Cold: cold}, a})
+			ask := plan.Ask{Account: a.ID, Image: use.image, Price: p.price(use.image, a), Cold: cold}
+			if len(p.nodes.asksByGet) > 0 && nodes.and(p.nodes.asksByGet).countUpTo(1, charged, has, earlier) > 0 {
+				ask.EachPod = true
+				ask.Cold = max(cold, 1) // also if all those nodes are pulling already
+			}
+			out = append(out, charge{ask, a})
 			if len(use.accounts) > 1 {
 				earlier.addAll(charged)
 			}
@@ -250,10 +255,13 @@ func (p *prices) bookEstimate(now time.Time) {
 // nowhere else.
 func (p *prices) inboundCharges(g *group, a charge) core.Units {
 	var units core.Units
-	for n := range g.inbound {
+	for n, pods := range g.inbound {
+		if !n.AlwaysCosts {
+			pods = 1 // they share one pull
+		}
 		for _, pull := range p.newPulls(g, n) {
 			if pull.Image == a.Image && pull.Account == a.Account {
-				units += pull.Units
+				units += core.Units(pods) * pull.Units
 			}
 		}
 	}
@@ -367,9 +375,9 @@ func (p *prices) pullsOn(g *group, n *node) []Pull {
 	return out
 }
 
-// newPulls lists the pulls that a pod of the group would begin on a node.
+// newPulls lists the pulls that a pod of the group would begin on a node. CRI-O begins one for each pod.
 func (p *prices) newPulls(g *group, n *node) []Pull {
-	return slices.DeleteFunc(p.pullsOn(g, n), func(pull Pull) bool { return pull.Running })
+	return slices.DeleteFunc(p.pullsOn(g, n), func(pull Pull) bool { return pull.Running && !n.AlwaysCosts })
 }
 
 // addPulls adds to some costs those of the pulls that a pod of the group would begin on a node.

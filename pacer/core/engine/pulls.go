@@ -14,8 +14,9 @@ import (
 type pull struct {
 	pullKey
 	claimID    string
-	fromPeer   bool // another node served the image when the pull began
-	wasPresent bool // the node had the image already, and asks all the same
+	joinersID  string // the claim for the pods after the first, on nodes where each is charged; empty: there is none
+	fromPeer   bool   // another node served the image when the pull began
+	wasPresent bool   // the node had the image already, and asks all the same
 	startedAt  stamp
 	pods       []*pod
 	firstPod   [1]*pod // room for pods: most pulls have one
@@ -43,8 +44,8 @@ func (k pullKey) find() *pull {
 	return nil
 }
 
-// joinPull makes a pod wait for a pull, and reserves units if the pull is new. A kubelet asks once for an image,
-// however many of its pods wait.
+// joinPull makes a pod wait for a pull, and reserves units if the pull is new. containerd fetches an image once,
+// however many pods wait for it. For CRI-O see bookJoiners.
 func (r *reservations) joinPull(now time.Time, key pullKey, p *pod) {
 	running := key.find()
 	if running == nil {
@@ -89,6 +90,48 @@ func (r *reservations) bookPull(now time.Time, running *pull, succeeded bool) {
 		}
 	}
 	running.account.ledger.Set(now, running.claimID, claim)
+	r.bookJoiners(now, running, claim)
+}
+
+// bookJoiners reserves the units of the pods that joined a pull on CRI-O. The kubelet calls the runtime for each pod, and
+// CRI-O requests the manifests each time. A pod in back-off does not count: it finds the image at its next attempt.
+func (r *reservations) bookJoiners(now time.Time, running *pull, first quota.Claim) {
+	if !running.node.AlwaysCosts || len(running.pods) <= 1 && running.joinersID == "" {
+		return
+	}
+	if running.joinersID == "" {
+		running.joinersID = r.newClaimID(running.pullKey)
+	}
+	claim := quota.Claim{Ungated: first.Ungated, By: first.By, Again: first.Again}
+	for i, p := range running.pods {
+		if i > 0 && p.failureOf(running.image) == nil {
+			claim.Units += first.Units
+		}
+	}
+	running.account.ledger.Set(now, running.joinersID, claim)
+}
+
+// endPullOf closes the pull of an image that has started in a pod. With imagePullPolicy Always on CRI-O that was only this
+// pod's request: the others that wait still have to send theirs.
+func (r *reservations) endPullOf(now time.Time, key pullKey, use *use, started *pod) {
+	running := key.find()
+	if running == nil || !use.always || !key.node.AlwaysCosts {
+		r.endPull(now, running, quota.Pulled)
+		return
+	}
+	if !slices.Contains(running.pods, started) {
+		return
+	}
+	others := slices.DeleteFunc(slices.Clone(running.pods), func(p *pod) bool { return p == started })
+	for _, p := range others {
+		p.pulls = slices.DeleteFunc(p.pulls, func(q *pull) bool { return q == running })
+	}
+	running.pods = append(running.pods[:0], started)
+	r.endPull(now, running, quota.Pulled)
+	r.nodes.believe(now, key.node, use.image)
+	for _, p := range others {
+		r.joinPull(now, key, p)
+	}
 }
 
 // endPull closes a pull for all pods that wait for it. running may be nil.
@@ -101,6 +144,7 @@ func (r *reservations) endPull(now time.Time, running *pull, outcome quota.Outco
 		r.bookPull(now, running, true)
 	}
 	running.account.ledger.Close(now, running.claimID, outcome)
+	running.account.ledger.Close(now, running.joinersID, outcome)
 	if outcome == quota.Pulled {
 		a := running.account
 		a.lastPulled = append(a.lastPulled[max(0, len(a.lastPulled)+1-maxUnlisted):], Pulled{running.node.ID, running.image, now})

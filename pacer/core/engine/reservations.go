@@ -203,7 +203,7 @@ func (r *reservations) placeOnNode(now time.Time, g *group, p *pod) {
 		switch {
 		case started:
 			r.startUnseen(now, key, use, p)
-			r.endPull(now, key.find(), quota.Pulled)
+			r.endPullOf(now, key, use, p)
 			r.forgetFailures(now, p, use.image)
 			r.nodes.believe(now, n, use.image)
 		case p.needsPull(key, use):
@@ -237,7 +237,10 @@ func (r *reservations) startUnseen(now time.Time, key pullKey, use *use, p *pod)
 	} else {
 		p.notedStarts = append(p.notedStarts, use.image)
 	}
-	if r.replacing || key.account == nil || key.find() != nil {
+	if r.replacing || key.account == nil {
+		return
+	}
+	if eachPays := use.always && key.node.AlwaysCosts; key.find() != nil && !eachPays {
 		return
 	}
 	if !use.presentOn(key.node) || key.node.unexplainedSince(use.image, p.boundSince()) {

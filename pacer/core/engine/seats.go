@@ -16,6 +16,7 @@ type seat struct {
 	release int // which Release of this turn goes there; -1: none
 	// pullingSince is when the node began to pull the images; noTime: it has them, notYet: it will begin.
 	pullingSince stamp
+	joinCosts    bool // a pod that joins the pull is charged too
 }
 
 // A kubelet begins 10 pulls at once, and 5 a second after that. Further pods fail and wait for ten seconds, even if
@@ -25,8 +26,18 @@ const (
 	pullsASecond = 5
 )
 
-// opensAt returns when the kubelet will look for the image of one more pod; noTime: at any time.
+// joinAfter is how long pods wait at most for the end of a pull that they would have to pay for too. The first pod may be
+// stuck, for example in an init container that waits for the others.
+const joinAfter = 10 * time.Minute
+
+// opensAt returns when the node takes one more pod; noTime: at any time. A kubelet must have time to look for its image.
+//
+// CRI-O requests the manifests for every pod that comes during a pull. 12 pods on 3 nodes cost 12 pulls if they go at
+// once, and 3 if 9 of them go when the image is there. They could not have started earlier anyway.
 func (s *seat) opensAt(now stamp) stamp {
+	if s.pullingSince != noTime && s.joinCosts {
+		return min(s.pullingSince, now) + stamp(joinAfter)
+	}
 	if s.pullingSince == noTime || s.pods < pullsAtOnce {
 		return noTime
 	}
@@ -104,6 +115,7 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 		}
 		if slices.ContainsFunc(g.uses, func(u use) bool { return u.paced && !u.presentOn(n) }) {
 			seat.pullingSince = n.pullingSince(g)
+			seat.joinCosts = t.engine.joinCosts(g, n)
 		}
 		s.warm = append(s.warm, seat)
 	}
@@ -112,6 +124,11 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 		s.maxPerNode = (s.placed + s.toPlace + 1) / 2
 	}
 	return s
+}
+
+// joinCosts reports whether a pod of the group is charged on a node although another one pulls its images there.
+func (p *prices) joinCosts(g *group, n *node) bool {
+	return n.AlwaysCosts && len(p.addPulls(nil, g, n)) > 0
 }
 
 // nodesByPolicy returns how many nodes the policy asks for, with one pod each at least.

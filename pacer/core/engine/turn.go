@@ -346,7 +346,9 @@ func (c *candidate) need(charge *charge, pods int) core.Units {
 	if c.seats == nil || c.noSeats {
 		charge := charge.Ask
 		if slices.Contains(c.seedImages, charge.Image) { // one node pulls for all
-			charge.Cold, charge.Grows = 1, false
+			charge.Cold = 1
+			charge.Grows = false
+			charge.EachPod = false
 		}
 		return charge.More(c.unboundPods+c.granted-c.seated, pods)
 	}

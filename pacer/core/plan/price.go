@@ -68,12 +68,18 @@ type Ask struct {
 	// of the pods fit on the nodes that are there.
 	Grows bool
 	Room  int
+	// EachPod: a pod that joins a running pull is charged too, as on CRI-O. Cold then only tells whether any node lacks
+	// the image.
+	EachPod bool
 }
 
 // UpTo returns what n pods may be charged at most, wherever they go. Each cold node pulls the image once, and each
 // pod that finds no room may bring a cold node of its own. An example: 20 pods, room for 15 and 4 cold nodes cost at
 // most 4 and 5 pulls.
 func (a Ask) UpTo(n int) core.Units {
+	if a.EachPod && a.Cold > 0 {
+		return core.Units(n) * a.Price
+	}
 	withoutRoom := 0
 	if a.Grows {
 		withoutRoom = max(0, n-a.Room)
