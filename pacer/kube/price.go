@@ -105,6 +105,7 @@ const (
 	WhyPlacement = "depends on where the scheduler puts the pods"
 	WhyManifests = "not known whether a pull is charged once or for each of its manifests"
 	WhyMirror    = "pulls of it are charged nothing, as where a mirror answers"
+	WhyExempt    = "the image is exempt from the rate limit"
 	WhyEachPod   = "CRI-O requests the manifests for each pod that starts before the node has the image, or always pulls"
 	WhyNewNodes  = "nodes may be added for these pods, and pull it"
 )
@@ -139,6 +140,8 @@ func (c census) row(pulls, perPull plan.Span) PriceRow {
 	switch {
 	case r.Account == "":
 		r.Units, r.Why = plan.Span{}, WhyNoBudget
+	case c.exempt:
+		r.Why = WhyExempt
 	case pulls.Max > core.Units(r.Cold+r.Unknown) && c.eachPod:
 		r.Why = WhyEachPod
 	case pulls.Max > core.Units(r.Cold+r.Unknown):
@@ -166,6 +169,7 @@ type census struct {
 	pulls      plan.Span // how many of them pull it if the scheduler alone chooses
 	rechecking int       // how many have it, and may ask the registry for the sake of a pull secret
 	eachPod    bool      // a node that may pull it runs CRI-O
+	exempt     bool      // the rate limit does not apply to the image
 }
 
 // countNodes counts nodes by account, and by whether they have the image. budgets are those that

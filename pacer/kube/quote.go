@@ -26,6 +26,8 @@ type ToQuote struct {
 	Budgets []v1alpha1.PullBudget
 	// Manifests returns how many manifests a pull of an image asks for. nil, or zero: not known.
 	Manifests func(core.Image) int
+	// Exempt reports whether an image is exempt from the rate limit. nil: none is known to be.
+	Exempt func(core.Image) bool
 	// Class is the class of the pods.
 	Class core.Class
 	Now   time.Time
@@ -190,6 +192,7 @@ func (q *quoting) rows(counts []census, answer engine.Answer) (rows []PriceRow) 
 		}
 		// The engine holds no pod for a pull secret that may be checked. 3 such nodes, 2 pods, no other pull: 0 to 2.
 		pulls.Max = max(pulls.Max, min(pulls.Max+core.Units(c.rechecking), c.pulls.Max))
+		c.exempt = a.Exempt
 		rows = append(rows, c.row(pulls, q.perPull(a)))
 	}
 	return rows
@@ -368,11 +371,13 @@ func (q *quoting) imageUse(pull Pull, spec *corev1.PodSpec, labels map[string]st
 	return engine.ImageUse{Image: pull.Image, Always: pull.Always, Accounts: accountIDs(budgets, q.groups)}
 }
 
-// addManifests adds to the question how many manifests the images have.
+// addManifests adds to the question how many manifests the images have, and which are exempt.
 func (q *quoting) addManifests(images []engine.ImageUse) {
 	for _, use := range images {
 		if q.in.Manifests != nil && q.in.Manifests(use.Image) > 0 {
-			q.addEvent(engine.Event{Shape: &engine.ImageShape{Image: use.Image, Manifests: q.in.Manifests(use.Image)}})
+			shape := engine.ImageShape{Image: use.Image, Manifests: q.in.Manifests(use.Image)}
+			shape.Exempt = q.in.Exempt != nil && q.in.Exempt(use.Image)
+			q.addEvent(engine.Event{Shape: &shape})
 		}
 	}
 }

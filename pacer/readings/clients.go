@@ -1,18 +1,22 @@
 package readings
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/registry"
 )
@@ -28,17 +32,59 @@ var _ Asker = (*registry.Client)(nil)
 // Open returns the asker for a PullBudget. In production it is [Clients.Open].
 type Open func(ctx context.Context, budget *v1alpha1.PullBudget) (Asker, error)
 
-// shape asks how many manifests an image is made of.
-func (open Open) shape(ctx context.Context, image core.Image, budget *v1alpha1.PullBudget) (int, error) {
+// inspector is an Asker that also tells whether an answer had rate limit headers.
+type inspector interface {
+	Inspect(ctx context.Context, ref string) (registry.Image, error)
+}
+
+var _ inspector = (*registry.Client)(nil)
+
+// shape asks how many manifests an image is made of, and whether it is exempt from the rate limit.
+func (open Open) shape(ctx context.Context, image core.Image, budget *v1alpha1.PullBudget) (engine.ImageShape, error) {
+	var answer registry.Image
 	client, err := open(ctx, budget)
-	manifests := 0
 	if err == nil {
-		manifests, _, err = client.Shape(ctx, string(image))
+		answer, err = inspect(ctx, client, image)
 	}
 	if err != nil && !errors.Is(err, registry.ErrNoImage) {
 		log.FromContext(ctx).V(1).Info("image not looked at", "image", image, "cause", err.Error())
 	}
-	return manifests, err
+	shape := engine.ImageShape{Image: image, Manifests: answer.Manifests}
+	shape.Exempt = answer.NoLimit && reportsLimit(ctx, client, budget)
+	return shape, err
+}
+
+func inspect(ctx context.Context, client Asker, image core.Image) (registry.Image, error) {
+	if i, ok := client.(inspector); ok {
+		return i.Inspect(ctx, string(image))
+	}
+	manifests, digest, err := client.Shape(ctx, string(image))
+	return registry.Image{Manifests: manifests, Digest: digest}, err
+}
+
+// reportsLimit reports whether the same client gets rate limit headers for the probe repository right now. Only then
+// does their absence say something about an image. An earlier probe would not do: it may have left from another node, or
+// before a proxy began to strip headers.
+func reportsLimit(ctx context.Context, client Asker, budget *v1alpha1.PullBudget) bool {
+	repository := probeRepository(budget)
+	if repository == "" || budget.Spec.Settings().Fixed != nil || hasNoLimit(budget) {
+		return false
+	}
+	answer, err := client.Probe(ctx, repository)
+	return err == nil && answer.Header.HasLimit && answer.Header.HasRemaining
+}
+
+// hasNoLimit reports whether all accounts of a PullBudget are known to be unlimited. Then no answer has the headers, and a
+// second HEAD for each image would be wasted.
+func hasNoLimit(budget *v1alpha1.PullBudget) bool {
+	limited := func(a v1alpha1.AccountStatus) bool { return !a.Unlimited }
+	return len(budget.Status.Accounts) > 0 && !slices.ContainsFunc(budget.Status.Accounts, limited)
+}
+
+// probeRepository returns the repository that probes of a PullBudget ask for, or "" if any image has to do.
+func probeRepository(budget *v1alpha1.PullBudget) string {
+	named := ptr.Deref(budget.Spec.Probe, v1alpha1.Probe{}).Repository
+	return cmp.Or(named, registry.DefaultRepository(budget.Spec.Registry))
 }
 
 // Clients makes an asker for each PullBudget, and keeps it with its tokens until the PullBudget or its Secret

@@ -45,6 +45,7 @@ type Images struct {
 // shape is what an image is made of.
 type shape struct {
 	manifests int
+	exempt    bool          // the rate limit does not apply to it
 	until     time.Time     // how long that counts
 	looked    chan struct{} // is closed when the registry was asked
 }
@@ -80,14 +81,22 @@ func (q *Images) Manifests(ctx context.Context, image kube.Budgeted) int {
 	}
 }
 
+// Exempt reports whether an image is known to be exempt from the rate limit. It asks nobody: call Manifests first.
+func (q *Images) Exempt(image kube.Budgeted) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	s := q.known[image]
+	return s != nil && s.exempt
+}
+
 func (q *Images) look(ctx context.Context, image kube.Budgeted, s *shape) {
 	defer close(s.looked)
 	var budget v1alpha1.PullBudget
 	if q.reader.Get(ctx, client.ObjectKey{Name: image.Budget}, &budget) != nil || budget.ProbesCharged() {
 		return
 	}
-	n, err := q.open.shape(ctx, image.Image, &budget)
-	lasts := shapeLasts
+	answer, err := q.open.shape(ctx, image.Image, &budget)
+	n, lasts := answer.Manifests, shapeLasts
 	if errors.Is(err, registry.ErrNoImage) && believed(image, &budget) {
 		n, lasts = v1alpha1.NoImage, missingLasts
 	} else if err != nil {
@@ -96,6 +105,7 @@ func (q *Images) look(ctx context.Context, image kube.Budgeted, s *shape) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	s.manifests, s.until = n, q.now().Add(lasts)
+	s.exempt = answer.Exempt
 }
 
 // believed reports whether a kubelet would also be told that there is no such image. That is so if it asks the same

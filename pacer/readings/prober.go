@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -121,8 +120,7 @@ func (p *Prober) Ask(ctx context.Context, now time.Time, probes []engine.Probe, 
 func (p *Prober) begin(id core.AccountID, budget *v1alpha1.PullBudget, now time.Time) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	named := ptr.Deref(budget.Spec.Probe, v1alpha1.Probe{}).Repository
-	repository := cmp.Or(named, registry.DefaultRepository(budget.Spec.Registry), string(p.sample[id]))
+	repository := cmp.Or(probeRepository(budget), string(p.sample[id]))
 	if repository == "" {
 		p.retryAt[id] = now.Add(probeRetry)
 	} else {
@@ -221,8 +219,9 @@ func (p *Prober) LookAt(ctx context.Context, images []kube.PacedImage, budgetOf 
 				if p.shapes.Wait(ctx) != nil {
 					return
 				}
-				n, err := p.open.shape(ctx, image.Image, budget)
-				shape := engine.ImageShape{Image: image.Image, Manifests: n, Missing: errors.Is(err, registry.ErrNoImage), Denied: errors.Is(err, registry.ErrRefused)}
+				shape, err := p.open.shape(ctx, image.Image, budget)
+				shape.Missing = errors.Is(err, registry.ErrNoImage)
+				shape.Denied = errors.Is(err, registry.ErrRefused)
 				refused := (shape.Missing || shape.Denied) && believed(kube.Budgeted{Image: image.Image, Budget: budget.Name, Login: image.Login}, budget)
 				if err == nil || refused {
 					p.deliver(engine.Event{Shape: &shape})

@@ -70,10 +70,27 @@ var (
 // of its platform, and otherwise 1. digest is that of ref, or "" if the registry does not say. If the registry has no
 // such image, the error is ErrNoImage.
 func (c *Client) Shape(ctx context.Context, ref string) (manifests int, digest string, err error) {
+	image, err := c.Inspect(ctx, ref)
+	return image.Manifests, image.Digest, err
+}
+
+// Image is what a HEAD tells about an image that the registry serves.
+type Image struct {
+	// Manifests and Digest are as in [Client.Shape].
+	Manifests int
+	Digest    string
+	// NoLimit says that the answer had no rate limit header. That alone proves no exemption: the registry may have no
+	// limit, or a proxy may strip the headers.
+	NoLimit bool
+}
+
+// Inspect is [Client.Shape] with all that the answer tells.
+func (c *Client) Inspect(ctx context.Context, ref string) (Image, error) {
 	r, err := c.parse(ref)
 	if err != nil {
-		return 0, "", err
+		return Image{}, err
 	}
+	var image Image
 	a, err := c.head(ctx, r)
 	switch {
 	case err != nil:
@@ -86,15 +103,28 @@ func (c *Client) Shape(ctx context.Context, ref string) (manifests int, digest s
 	case a.status != http.StatusOK:
 		err = fmt.Errorf("the registry answered with status %d", a.status)
 	default:
-		manifests, digest, err = c.shape(r, a.header)
+		image.Manifests, image.Digest, err = c.shape(r, a.header)
+		image.NoLimit = !mentionsLimit(a.header)
 	}
 	if refused := a.status == http.StatusUnauthorized || a.status == http.StatusForbidden; err != nil && refused {
 		err = &causedError{err.Error(), errors.Join(err, ErrRefused)}
 	}
 	if err != nil {
-		return 0, "", fmt.Errorf("asking %s for the manifest of %s: %w", c.host, r.repository, err)
+		return Image{}, fmt.Errorf("asking %s for the manifest of %s: %w", c.host, r.repository, err)
 	}
-	return manifests, digest, nil
+	return image, nil
+}
+
+// mentionsLimit reports whether an answer has a header about a rate limit, even one that cannot be parsed.
+// Docker-RateLimit-Source only names the client, and does not count.
+func mentionsLimit(h http.Header) bool {
+	for name := range h {
+		name = strings.ReplaceAll(strings.ToLower(name), "-", "")
+		if strings.Contains(name, "ratelimit") && name != "dockerratelimitsource" {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *Client) shape(r manifest, h http.Header) (manifests int, digest string, err error) {

@@ -13,6 +13,7 @@ type image struct {
 	id        ImageID
 	registry  *registry
 	manifests int32
+	exempt    bool // the limiters of its registry do not count it
 	layers    []*layer
 	number    int32 // its first bit in a cache
 	copies
@@ -92,6 +93,7 @@ func addImages(w *World) {
 	for i := range w.spec.Images {
 		s := &w.spec.Images[i]
 		im := &image{id: ImageID(i), number: int32(i) * cacheBits, registry: w.names.registry[s.Registry], manifests: 1}
+		im.exempt = s.Exempt
 		if s.MultiArch {
 			im.manifests = 2
 		}

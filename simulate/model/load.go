@@ -96,7 +96,7 @@ func (l *load) send(w *World) {
 		switch {
 		case l.direct:
 			p.requests++
-			l.reply = r.ask(w, n.address, reqBlob, n.pool.plane.out)
+			l.reply = r.askFor(w, p.image, n.address, reqBlob, n.pool.plane.out)
 			l.source = r.narrowestLink(n.pool.egress)
 		case p.mirror.lost:
 			l.reply, wait = unavailable, 0
@@ -117,7 +117,7 @@ func (l *load) send(w *World) {
 func (l *load) replied(w *World) bool {
 	p := l.pull
 	if l.direct && l.reply == accepted {
-		p.image.registry.release(w, p.node.address, reqBlob, false)
+		p.image.registry.releaseFor(w, p.image, p.node.address, reqBlob, false)
 	}
 	switch {
 	case l.reply == accepted:

@@ -125,14 +125,14 @@ func (l *load) askMirror(w *World) (wait time.Duration) {
 // mirrors keep requests open is not modelled.
 func (p *pull) upstream(w *World, kind request) (v verdict, wait time.Duration) {
 	m, r := p.mirror, p.image.registry
-	v = r.ask(w, m.address, kind, p.node.pool.plane.out)
+	v = r.askFor(w, p.image, m.address, kind, p.node.pool.plane.out)
 	wait = r.rtt.Draw(&m.rttDraws)
 	if r.outage == scenario.OutageTimeout {
 		wait = dialTimeout
 	}
 	if v == accepted {
-		r.release(w, m.address, kind, true)
-		r.release(w, m.address, kind, false)
+		r.releaseFor(w, p.image, m.address, kind, true)
+		r.releaseFor(w, p.image, m.address, kind, false)
 	}
 	return v, wait
 }

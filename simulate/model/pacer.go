@@ -129,6 +129,8 @@ type Reading struct {
 	Known            bool
 	Limit, Remaining int64
 	Window           time.Duration
+	// Exempt means that the image of World.ProbeImage is exempt, and that the headers for other images show this.
+	Exempt bool
 }
 
 // PodPhase is how far a pod has come.

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -180,8 +181,18 @@ func (id PodID) ungate(w *World) {
 
 // Probe sends one HEAD to a registry from an address, for the pacer of a cluster. Answer brings the reading.
 func (w *World) Probe(cluster int, registry RegistryID, address AddressID, ref int32) {
+	w.probe(cluster, registry, nil, address, ref)
+}
+
+// ProbeImage is Probe with a HEAD for an image, which the limiters may exempt.
+func (w *World) ProbeImage(cluster int, id ImageID, address AddressID, ref int32) {
+	im := w.images[id]
+	w.probe(cluster, RegistryID(slices.Index(w.registries, im.registry)), im, address, ref)
+}
+
+func (w *World) probe(cluster int, registry RegistryID, im *image, address AddressID, ref int32) {
 	r := w.registries[registry]
-	v := r.ask(w, address, reqHead, &ClusterOutcome{}) // a cluster's figures count only requests of its nodes
+	v := r.askFor(w, im, address, reqHead, &ClusterOutcome{}) // a cluster's figures count only requests of its nodes
 	wait := r.stretch(r.rtt.Draw(&w.planes[cluster].probes))
 	p := Reading{Cluster: cluster, Registry: registry, Address: address, Ref: ref, SentAt: w.Now()}
 	switch {
@@ -197,12 +208,13 @@ func (w *World) Probe(cluster int, registry RegistryID, address AddressID, ref i
 	if p.Status == 200 || p.Status == 429 {
 		h, known := r.headers(w, address)
 		p.Known, p.Limit, p.Remaining, p.Window = known, h.Limit, h.Remaining, h.Window
+		p.Exempt = known && im != nil && im.exempt
 	}
 	p.At = time.Duration(w.after(wait))
 	w.record(recProbe, int32(registry), p.Remaining)
 	w.actions[w.queue.Push(w.after(wait), dueProbe, 0)] = func() {
 		if p.Status == 200 {
-			r.release(w, address, reqHead, false)
+			r.releaseFor(w, im, address, reqHead, false)
 		}
 		if w.pacer != nil && !w.controllerAway {
 			w.pacer.Answer(p)

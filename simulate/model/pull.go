@@ -140,7 +140,7 @@ func (p *pull) send(w *World) time.Duration {
 		wait = r.rtt.Draw(&n.rtt)
 	default:
 		p.requests++
-		p.verdict = r.ask(w, n.address, p.stage.request(), n.pool.plane.out)
+		p.verdict = r.askFor(w, p.image, n.address, p.stage.request(), n.pool.plane.out)
 		p.accept(w)
 		if p.verdict == throttled && wait == 0 && !r.countsDenied {
 			more := n.pool.sends - p.sends // further attempts at this very moment are refused too
@@ -174,7 +174,7 @@ func (s stage) request() request {
 func (p *pull) step(w *World) bool {
 	metered := p.stage != stageResolve && p.stage != stageToken
 	if metered && p.mirror == nil && p.verdict == accepted {
-		p.image.registry.release(w, p.node.address, p.stage.request(), false)
+		p.image.registry.releaseFor(w, p.image, p.node.address, p.stage.request(), false)
 	}
 	switch {
 	case p.verdict == accepted:
@@ -254,7 +254,7 @@ func (p *pull) manifests(w *World) bool {
 	crio, cache, number := p.node.crio(), p.node.cache, p.image.number
 	lacksSecond := p.stage != stageMore && (crio || !cache.has(number+cacheManifest))
 	switch {
-	case !crio && cache.has(number+cacheWhole):
+	case cache.has(number + cacheWhole):
 		return p.content(w)
 	case !crio && !cache.has(number+cacheIndex):
 		p.stage = stageFirst
@@ -285,7 +285,7 @@ func (n *node) crio() bool { return n.pool.spec.Runtime.Type == scenario.CRIO }
 func (p *pull) finish(w *World) {
 	n, im, cause, id := p.node, p.image, p.failed, p.pod
 	if p.holdsUnit {
-		im.registry.release(w, n.address, reqFirst, true)
+		im.registry.releaseFor(w, im, n.address, reqFirst, true)
 	}
 	if cause == NoCause && p.stage == stageLayers {
 		p.succeed(w)
@@ -352,6 +352,9 @@ func (p *pull) succeed(w *World) {
 
 // countForBound adds a pull from an address to what the bound is computed from.
 func (p *pull) countForBound(w *World, address AddressID, requests int64) {
+	if p.image.exempt {
+		return
+	}
 	r, since := p.image.registry, w.pods[p.pod].wantedSince(w)
 	for _, l := range r.limiters {
 		units := l.units[reqFirst] + int64(p.image.manifests-1)*l.units[reqMore]

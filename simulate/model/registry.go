@@ -134,6 +134,22 @@ func (r *registry) ask(w *World, address AddressID, kind request, cluster *Clust
 	return accepted
 }
 
+// askFor is ask for a request about an image. The limiters do not see those about an exempt image.
+func (r *registry) askFor(w *World, im *image, address AddressID, kind request, cluster *ClusterOutcome) verdict {
+	if im == nil || !im.exempt {
+		return r.ask(w, address, kind, cluster)
+	}
+	unlimited := registry{outage: r.outage}
+	return unlimited.ask(w, address, kind, cluster)
+}
+
+// releaseFor is release for a request about an image.
+func (r *registry) releaseFor(w *World, im *image, address AddressID, kind request, ended bool) {
+	if im == nil || !im.exempt {
+		r.release(w, address, kind, ended)
+	}
+}
+
 func throttle(w *World, address AddressID, kind request, cluster *ClusterOutcome) verdict {
 	w.out.Throttled++
 	cluster.Throttled++

@@ -246,7 +246,7 @@ func (r *registries) askManifests() (next time.Duration) {
 		image := r.toAsk[0]
 		r.toAsk = r.toAsk[1:]
 		a := r.payers[image][0]
-		r.world.Probe(r.index, a.registry, a.addresses[0], ^int32(image)) // negative, other than those of accounts
+		r.world.ProbeImage(r.index, image, a.addresses[0], ^int32(image)) // negative, other than those of accounts
 	}
 	if len(r.toAsk) > 0 {
 		return r.second + time.Second
@@ -258,7 +258,9 @@ func (r *registries) askManifests() (next time.Duration) {
 func (r *registries) answered(reading model.Reading) {
 	if reading.Ref < 0 { // to askManifests
 		if reading.Status == 200 {
-			r.pullNews = append(r.pullNews, r.manifests(model.ImageID(^reading.Ref)))
+			news := r.manifests(model.ImageID(^reading.Ref))
+			news.Shape.Exempt = reading.Exempt
+			r.pullNews = append(r.pullNews, news)
 		}
 		r.signal()
 		return
@@ -281,7 +283,7 @@ func (r *registries) manifests(image model.ImageID) engine.Event {
 	if r.spec.Images[image].MultiArch {
 		count = 2
 	}
-	return engine.Event{Shape: &engine.ImageShape{Image: r.images[image], Manifests: count}}
+	return engine.Event{Shape: &engine.ImageShape{Image: r.images[image], Manifests: count, Exempt: r.spec.Images[image].Exempt}}
 }
 
 // fullReading returns the answer to a probe from before the run, when nothing had been pulled.

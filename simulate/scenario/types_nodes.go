@@ -107,6 +107,8 @@ type Image struct {
 	Registry string `json:"registry,omitempty" of:"registries"`
 	// MultiArch is an index and a manifest for each platform: two manifest GETs.
 	MultiArch bool `json:"multiArch,omitempty"`
+	// Exempt from the limiters of its registry, as images of verified publishers are on Docker Hub.
+	Exempt bool `json:"exempt,omitempty"`
 	// Layers in order. The same digest is the same layer, in every image.
 	Layers []Layer `json:"layers,omitempty" want:"0..1000"`
 }

@@ -127,7 +127,7 @@ func (f *front) endedByFault(x *exchange, challenged bool) bool {
 		return false
 	}
 	f.mu.Lock()
-	req := meteredRequest{id: x.id, kind: x.call.kind, challenged: challenged}
+	req := meteredRequest{id: x.id, kind: x.call.kind, repo: x.call.repo, challenged: challenged}
 	if fault.Charge {
 		x.verdict = f.meter.charge(x.now, req)
 	} else {

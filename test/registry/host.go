@@ -126,7 +126,7 @@ func (h *Host) serve(x *exchange) {
 	case x.r.Method != http.MethodGet && x.r.Method != http.MethodHead:
 		res := &answer{status: http.StatusMethodNotAllowed, header: http.Header{}}
 		res.protocolError("UNSUPPORTED", "images are pushed through the store of the test registry")
-		h.judge(x, meteredRequest{id: id, kind: x.call.kind, challenged: true}, res)
+		h.judge(x, meteredRequest{id: id, kind: x.call.kind, repo: x.call.repo, challenged: true}, res)
 	case x.call.kind == ManifestGET || x.call.kind == ManifestHEAD:
 		h.manifest(x)
 	case x.call.kind == Blob && h.config.Storage != "":
@@ -159,20 +159,20 @@ func (h *Host) sendAway(x *exchange) {
 	digest := strings.TrimPrefix(x.call.reference, "sha256:")
 	res := &answer{status: http.StatusTemporaryRedirect, header: http.Header{}}
 	res.header.Set("Location", "https://"+h.config.Storage+fmt.Sprintf(bucketPath, digest, digest)+"?Expires=1786708800&Signature=x")
-	h.judge(x, meteredRequest{id: x.id, kind: x.call.kind}, res)
+	h.judge(x, meteredRequest{id: x.id, kind: x.call.kind, repo: x.call.repo}, res)
 }
 
 func (h *Host) challenge(x *exchange, res *answer) {
 	h.mu.Lock()
 	h.dialect.WriteSource(res.header, x.id.String())
 	h.mu.Unlock()
-	h.judge(x, meteredRequest{id: x.id, kind: x.call.kind, challenged: true}, res)
+	h.judge(x, meteredRequest{id: x.id, kind: x.call.kind, repo: x.call.repo, challenged: true}, res)
 }
 
 // manifest answers from the store, if the limiters allow it.
 func (h *Host) manifest(x *exchange) {
 	res := h.config.Store.fetch(x.r)
-	req := meteredRequest{id: x.id, kind: x.call.kind, notFound: res.status != http.StatusOK}
+	req := meteredRequest{id: x.id, kind: x.call.kind, repo: x.call.repo, notFound: res.status != http.StatusOK}
 	h.mu.Lock()
 	until, ok := h.children[child{x.id.String(), x.call.repo, x.call.reference}]
 	h.mu.Unlock()
@@ -205,7 +205,7 @@ func (h *Host) judge(x *exchange, req meteredRequest, res *answer) {
 // stream answers straight from the store, without a copy in memory. It is for everything but manifests.
 func (h *Host) stream(x *exchange) {
 	h.mu.Lock()
-	x.verdict = h.meter.judge(x.now, meteredRequest{id: x.id, kind: x.call.kind})
+	x.verdict = h.meter.judge(x.now, meteredRequest{id: x.id, kind: x.call.kind, repo: x.call.repo})
 	if x.verdict.denied {
 		h.refused(x)
 		return

@@ -53,6 +53,8 @@ type Limiter struct {
 	For Who
 	// Exempt are accounts that the limiter does not judge. It sends them no headers.
 	Exempt []string
+	// ExemptRepositories are repositories that the limiter does not judge. Their answers have no headers.
+	ExemptRepositories []string
 	// CountsDenied charges refused requests too.
 	CountsDenied bool
 	// NoHeaders keeps the limiter out of the headers.
@@ -66,6 +68,7 @@ type Limiter struct {
 type meteredRequest struct {
 	id   Identity
 	kind Kind
+	repo string
 	// freeChild: the manifest is in an index that the identity has just pulled.
 	freeChild bool
 	// notFound: the store does not have the manifest.
@@ -143,6 +146,11 @@ func (m *meter) countFor(i int, id Identity) *limit.Limiter {
 	return l
 }
 
+// judges reports whether the limiter applies to a request.
+func (l Limiter) judges(req meteredRequest) bool {
+	return l.appliesTo(req.id) && !slices.Contains(l.ExemptRepositories, req.repo)
+}
+
 // verdict is what the limiters decided about a request.
 type verdict struct {
 	denied bool
@@ -161,7 +169,7 @@ type verdict struct {
 // peek returns what the headers would say, and charges nothing.
 func (m *meter) peek(now time.Time, req meteredRequest) verdict {
 	v := verdict{charges: make([]int64, len(m.limiters)), release: func() {}}
-	m.finish(now, req.id, &v)
+	m.finish(now, req, &v)
 	return v
 }
 
@@ -169,13 +177,13 @@ func (m *meter) peek(now time.Time, req meteredRequest) verdict {
 func (m *meter) judge(now time.Time, req meteredRequest) verdict {
 	v := verdict{charges: make([]int64, len(m.limiters)), release: func() {}}
 	for i, l := range m.limiters {
-		if l.appliesTo(req.id) && !m.allows(i, now, req) {
+		if l.judges(req) && !m.allows(i, now, req) {
 			v.denied = true
 		}
 	}
 	for i, l := range m.limiters {
 		chargesDenied := l.CountsDenied && l.Kind != limit.Concurrency // a refused request does not run
-		if l.appliesTo(req.id) && (!v.denied || chargesDenied) {
+		if l.judges(req) && (!v.denied || chargesDenied) {
 			v.charges[i] = l.units(req)
 			m.countFor(i, req.id).Charge(now, v.charges[i])
 		}
@@ -183,7 +191,7 @@ func (m *meter) judge(now time.Time, req meteredRequest) verdict {
 	if !v.denied {
 		v.release = func() { m.release(req.id, v.charges) }
 	}
-	m.finish(now, req.id, &v)
+	m.finish(now, req, &v)
 	return v
 }
 
@@ -202,19 +210,20 @@ func (m *meter) allows(i int, now time.Time, req meteredRequest) bool {
 func (m *meter) charge(now time.Time, req meteredRequest) verdict {
 	v := verdict{charges: make([]int64, len(m.limiters)), release: func() {}}
 	for i, l := range m.limiters {
-		if l.appliesTo(req.id) && l.Kind != limit.Concurrency {
+		if l.judges(req) && l.Kind != limit.Concurrency {
 			v.charges[i] = l.units(req)
 			m.countFor(i, req.id).Charge(now, v.charges[i])
 		}
 	}
-	m.finish(now, req.id, &v)
+	m.finish(now, req, &v)
 	return v
 }
 
 // finish completes the verdict with what the log and the headers say.
-func (m *meter) finish(now time.Time, id Identity, v *verdict) {
+func (m *meter) finish(now time.Time, req meteredRequest, v *verdict) {
+	id := req.id
 	for i, l := range m.limiters {
-		if !l.appliesTo(id) {
+		if !l.judges(req) {
 			continue
 		}
 		count := m.countFor(i, id)

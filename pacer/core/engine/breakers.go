@@ -257,6 +257,9 @@ func (b *breakers) pullSucceeded(now time.Time, running *pull) {
 			g.revision.breaker.Succeed(now)
 		}
 	}
+	if b.passesThrottle(running.image, a) {
+		return
+	}
 	if !a.breaker.Closed() && (retried || a.breaker.Before(running.startedAt.time())) {
 		if a.breaker.Succeed(now); a.breaker.Closed() {
 			a.trial = trial{}

@@ -29,6 +29,7 @@ type cluster struct {
 	pods           podTable
 	pullingNodes   map[imageAccount]*bitset // the nodes that pull an image on an account
 	manifestCounts map[core.Image]int
+	exemptions     map[core.Image]exemption
 	spareIndexes   map[podKind]*spareIndex // see nodesWithRoom
 	growing        bool                    // an autoscaler adds nodes to a pool
 }

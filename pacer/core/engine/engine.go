@@ -69,6 +69,7 @@ func New(cfg Config) *Engine {
 	cfg.RefusedPause = cmp.Or(max(cfg.RefusedPause, 0), 10*time.Second)
 	cfg.Aged = cmp.Or(max(cfg.Aged, 0), 10*time.Minute)
 	e.cfg, e.accounts, e.fair, e.manifestCounts, e.answers = cfg, map[core.AccountID]*account{}, plan.Fair{}, map[core.Image]int{}, map[core.Image]answer{}
+	e.exemptions = map[core.Image]exemption{}
 	e.forgetCluster()
 	return e
 }

@@ -261,6 +261,9 @@ type ImageShape struct {
 	Missing bool `json:"missing,omitempty"`
 	// Denied says that the registry refuses the image to Pace, which has the same login as the pods.
 	Denied bool `json:"denied,omitempty"`
+	// Exempt says that the rate limit does not apply to the image: the registry served it without rate limit headers, and
+	// sent them for another image on the same connection path.
+	Exempt bool `json:"exempt,omitempty"`
 }
 
 // Reading is the result of one probe of an account.

@@ -62,7 +62,7 @@ func (t *payments) findSeeds(c *candidate) {
 	var seeds []core.Image
 	for i := range c.charges {
 		charge, a := &c.charges[i], c.charges[i].account
-		if !a.ledger.Shares() {
+		if !a.ledger.Shares() || t.engine.isExempt(charge.Image, a) {
 			continue
 		}
 		if from := t.engine.othersServeFrom(charge.Image, a); from != notYet && from > stampOf(t.now) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -291,6 +292,9 @@ func (p *prices) unseenCharges(now time.Time, g *group, c charge) core.Units {
 
 // price returns what a pull costs that begins at pricedAt.
 func (p *prices) price(image core.Image, a *account) core.Units {
+	if p.isExempt(image, a) {
+		return 0
+	}
 	if p.othersServe(image, a) {
 		return p.sharedPrice(image, a)
 	}
@@ -350,6 +354,12 @@ func (p *prices) comesFromPeers(image core.Image, a *account) bool {
 	return a.ledger.Shares() && p.othersServe(image, a) && p.sharedPrice(image, a) == 0
 }
 
+// passesThrottle reports whether an image is exempt from what has opened the circuit breaker of an account. Its pulls then
+// need not wait, and prove nothing about the account. An outage stops them like all others.
+func (p *prices) passesThrottle(image core.Image, a *account) bool {
+	return p.isExempt(image, a) && a.breaker.Cause.Class == feedback.Throttled
+}
+
 // Pull is the pull of one image to one node, and what it costs.
 type Pull struct {
 	Image   core.Image
@@ -396,7 +406,7 @@ func (p *prices) payers(g *group, match func(*account) bool) iter.Seq[*account] 
 	return func(yield func(*account) bool) {
 		for _, use := range p.uses(g) {
 			for i, a := range use.accounts {
-				if !match(a) || p.comesFromPeers(use.image, a) {
+				if !match(a) || p.comesFromPeers(use.image, a) || p.passesThrottle(use.image, a) {
 					continue
 				}
 				except := []bitset{p.nodes.nodesHaving(&use)}

@@ -81,7 +81,7 @@ func (r *reservations) bookPull(now time.Time, running *pull, succeeded bool) {
 		}
 	}
 	claim := quota.Claim{Ungated: ungated, Again: running.wasPresent}
-	if !notCharged {
+	if !notCharged && !r.isExempt(running.image, running.account) {
 		claim.Manifests, claim.Host, claim.By = r.manifests(running.image), running.image.Host(), workload
 		claim.Guessed = r.manifestCounts[running.image] == 0
 		claim.Shared = running.fromPeer && running.account.ledger.Shares()
@@ -182,8 +182,14 @@ func (r *reservations) observeShape(now time.Time, s ImageShape) {
 		return
 	}
 	r.manifestCounts[s.Image] = min(max(s.Manifests, 1), maxManifests)
+	r.hearExemption(now, s.Image, s.Exempt)
+	r.bookPullsOf(now, s.Image)
+}
+
+// bookPullsOf books the running pulls of an image again, because its price may have changed.
+func (r *reservations) bookPullsOf(now time.Time, image core.Image) {
 	r.everyPull(func(running *pull) {
-		if running.image == s.Image {
+		if running.image == image {
 			r.bookPull(now, running, false)
 		}
 	})
@@ -208,6 +214,7 @@ func (r *reservations) observeAgain(now time.Time, a AskedAgain) {
 func (r *reservations) bookAskedAgain(now time.Time, key pullKey, g *group, times int) {
 	claim := quota.Claim{Ungated: true, By: g.Workload, Again: true}
 	switch ledger := key.account.ledger; {
+	case r.isExempt(key.image, key.account):
 	case key.node.AlwaysCosts:
 		claim.Units = ledger.PerPull(key.image.Host(), r.manifests(key.image))
 	case ledger.HeadsCharged():
@@ -256,6 +263,7 @@ func (r *reservations) observeFailed(now time.Time, f PullFailed) {
 		if slices.ContainsFunc(p.pulls, func(running *pull) bool { return running.image == f.Image && running.fromPeer }) {
 			a.ledger.Missed(f.At)
 		}
+		r.revokeExemption(now, f.Image)
 		if r.sentOnlyHead(p, f.Image) {
 			a.ledger.HeadThrottled()
 		}

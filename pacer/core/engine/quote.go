@@ -39,6 +39,7 @@ type Pulling struct {
 	Alone       int        // how many there might be if the scheduler alone chose the nodes
 	Price       core.Units // the most that one of them costs
 	Sure        bool       // it costs no less
+	Exempt      bool       // the rate limit does not apply to the image
 }
 
 // Quote answers a question. It makes an engine of its own, and changes nothing.
@@ -110,6 +111,7 @@ func (e *Engine) answer(now time.Time, q Question, d Decision) Answer {
 		for _, charge := range e.chargesOf(other) {
 			p := out.pulling(charge.Image, charge.Account)
 			p.Price, p.Sure = charge.Price, charge.account.ledger.Sure(charge.Image.Host(), e.manifests(charge.Image))
+			p.Exempt = e.isExempt(charge.Image, charge.account)
 		}
 	}
 	if i := slices.IndexFunc(d.Holds, func(h Hold) bool { return h.Group == g.ID }); i >= 0 {

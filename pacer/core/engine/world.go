@@ -161,6 +161,7 @@ func (e *Engine) Fork(now time.Time, w World) *Engine {
 	f := New(e.cfg)
 	f.now, f.lastPullID, f.events = now, e.lastPullID, e.events
 	f.manifestCounts = maps.Clone(e.manifestCounts)
+	f.exemptions = maps.Clone(e.exemptions)
 	f.fair = e.fair.Clone()
 	for _, a := range e.accounts {
 		f.addAccount(&account{Account: a.Account, ledger: a.ledger.Fork(), breaker: a.breaker, trial: a.trial,
