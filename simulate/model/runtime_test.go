@@ -72,6 +72,13 @@ func TestWhatAPullAsksFor(t *testing.T) {
 		}, []int64{2, 3, 8 + 4}},
 		"CRI-O, multi-arch":  {crio, []int64{1, 2, 1 + 2 + 1 + 3}},
 		"CRI-O, single-arch": {func(s *scenario.Spec) { crio(s); s.Images[0].MultiArch = false }, []int64{1, 1, 1 + 1 + 1 + 3}},
+		// Each pod sends a ping and gets both manifests. Only the first gets the config and the 3 layers.
+		"CRI-O, two pods at once": {func(s *scenario.Spec) {
+			crio(s)
+			s.Registries[0].RTT.Constant = new(time.Second)
+			s.Workloads[0].Replicas = 2
+		}, []int64{2, 4, 2*(1+2) + 1 + 3}},
+		"exempt": {func(s *scenario.Spec) { s.Images[0].Exempt = true }, []int64{0, 0, 0}},
 		"CRI-O, there and asked always": {func(s *scenario.Spec) {
 			crio(s)
 			s.NodePools[0].Warm = []string{"app"}

@@ -64,7 +64,7 @@ func Defaults() []Default {
 		{Field: "registries[].limiters[].per", Value: "EgressIP", Source: "Docker Hub, anonymous pulls"},
 		{Field: "registries[].limiters[].counts", Value: "Pull", Source: "Docker Hub"},
 		{Field: "registries[].limiters[].headers", Value: "true", Source: "Docker Hub"},
-		{Field: "registries[].limiters[].headWhenEmpty", Value: "Allow", Source: "Docker Hub as documented; users report Deny since 2026-09"},
+		{Field: "registries[].limiters[].headWhenEmpty", Value: "Allow", Source: "Docker Hub until 2025; users have reported Deny since"},
 		{Field: "egress[].ips", Value: "1", Source: sourceScenario},
 		{Field: "egress[].bandwidth", Value: "10Gbps", Source: sourceAssumed, If: ifOneAddress},
 		{Field: "mirrors[].rtt", Value: "{constant: 0s}", Source: sourceScenario},

@@ -35,6 +35,11 @@ func (p *prices) chargesOf(g *group) []charge {
 	}
 	pods := len(g.held.pods) + len(g.unbound.pods) + max(g.More, 0)
 	g.charges = p.addGrowth(g, p.addCharges(g.charges[:0], p.uses(g), nodes, pods))
+	if g.Pinned {
+		for i := range g.charges {
+			g.charges[i].EachPod = false // each has a node of its own
+		}
+	}
 	return g.charges
 }
 

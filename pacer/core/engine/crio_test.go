@@ -1,0 +1,76 @@
+package engine
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// onCRIO is a machine with three CRI-O nodes, and that many of 100 units left.
+func onCRIO(left core.Units) *machine {
+	m := followed(100, left, 3, 20)
+	for i := range 3 {
+		m.observe(Event{Node: &Node{ID: core.NodeID(fmt.Sprintf("n%d", i)), AlwaysCosts: true}})
+	}
+	return m
+}
+
+// 12 pods on 3 nodes: one pod pulls on each node, and the other 9 go when the images are there.
+func TestOnCRIOPodsJoinAfterThePull(t *testing.T) {
+	t.Parallel()
+	m := onCRIO(20)
+	m.follower("web", Follow{MinNodes: 3}, 12)
+	d := m.decide()
+	if _, units := sentTo(d, "web"); releasedOf(d, "web") != 3 || units != 3 {
+		t.Fatalf("%d pods go for %d units, want 3 for 3", releasedOf(d, "web"), units)
+	}
+	m.carryOut(d)
+	first := m.phase(PodUnbound, every)
+	for _, id := range first {
+		m.bind(id, m.pods[id].to)
+	}
+	if d = m.decide(); len(d.Releases) > 0 || d.Holds[0].Reason != core.Seeding {
+		t.Fatalf("during the pulls: %+v go and %+v wait, want that all wait as Seeding", d.Releases, d.Holds)
+	}
+	for _, id := range first {
+		m.finish(id)
+	}
+	d = m.decide()
+	if _, units := sentTo(d, "web"); releasedOf(d, "web") != 9 || units != 0 {
+		t.Errorf("after the pulls %d pods go for %d units, want 9 for 0", releasedOf(d, "web"), units)
+	}
+}
+
+// The scheduler may put all pods on one node at once, so 5 units pay for 5 pods although there are only 3 nodes.
+func TestOnCRIOEachPodWithoutAPlaceIsPriced(t *testing.T) {
+	t.Parallel()
+	m := onCRIO(5)
+	m.groupAs(Group{ID: "web", Class: core.ClassRollout}, 12)
+	if got := releasedOf(m.decide(), "web"); got != 5 {
+		t.Errorf("%d pods go, want 5", got)
+	}
+}
+
+// Four pods come to one node at once. Each sends a GET for the one manifest, whatever its pull policy.
+func TestOnCRIOEachPodThatJoinsIsBookedOnce(t *testing.T) {
+	t.Parallel()
+	for _, always := range []bool{false, true} {
+		m := onCRIO(100)
+		m.observe(Event{Shape: &ImageShape{Image: "web", Manifests: 1}})
+		use := ImageUse{Image: "web", Accounts: []core.AccountID{hub}, Always: always}
+		m.observe(Event{Group: &Group{ID: "web", Pool: "all", Images: []ImageUse{use}}})
+		for range 4 {
+			m.bind(m.create("web"), "n0")
+		}
+		for started, id := range m.phase(PodBound, every) {
+			if got := m.decide().Accounts[0].Ungated; got != 4 {
+				t.Errorf("always %t: %d units are booked after %d starts, want 4", always, got, started)
+			}
+			m.finish(id)
+		}
+		if spent, open := m.engine.accounts[hub].ledger.Spent(); spent != 4 || open {
+			t.Errorf("always %t: %d units are spent, more open: %t; want 4 and none", always, spent, open)
+		}
+	}
+}
