@@ -38,7 +38,8 @@ spec:
 }
 
 // TestAlwaysIsNotThrottledOnAnEmptyAccount needs more pulls than the limit has, on a registry that throttles HEAD requests
-// while the account is empty. With Pace no request is throttled, and the last pod is ready no later than without.
+// while the account is empty. With Pace no pull is throttled, only Pace's own probes, and the last pod is ready no later
+// than without.
 func TestAlwaysIsNotThrottledOnAnEmptyAccount(t *testing.T) {
 	t.Parallel()
 	const services = "{name: service, count: 55, replicas: 8, imagePullPolicy: Always}"
@@ -59,8 +60,8 @@ func TestAlwaysIsNotThrottledOnAnEmptyAccount(t *testing.T) {
 			t.Parallel()
 			day.heads = "Deny"
 			alone, paced := day.play(t)
-			if paced.Throttled > 0 || alone.Throttled == 0 {
-				t.Errorf("%d requests are throttled, and %d without Pace; want none, and some", paced.Throttled, alone.Throttled)
+			if paced.ThrottledAttempts > 0 || alone.ThrottledAttempts == 0 {
+				t.Errorf("%d pulls are throttled, and %d without Pace; want none, and some", paced.ThrottledAttempts, alone.ThrottledAttempts)
 			}
 			if *paced.MakespanSeconds > *alone.MakespanSeconds {
 				t.Errorf("the last pod is ready after %.0f s, without Pace after %.0f s", *paced.MakespanSeconds, *alone.MakespanSeconds)

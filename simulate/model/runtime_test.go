@@ -75,6 +75,7 @@ func TestWhatAPullAsksFor(t *testing.T) {
 		// Each pod sends a ping and gets both manifests. Only the first gets the config and the 3 layers.
 		"CRI-O, two pods at once": {func(s *scenario.Spec) {
 			crio(s)
+			s.NodePools[0].Kubelet.SerializeImagePulls = false
 			s.Registries[0].RTT.Constant = new(time.Second)
 			s.Workloads[0].Replicas = 2
 		}, []int64{2, 4, 2*(1+2) + 1 + 3}},
