@@ -85,10 +85,12 @@ func TestARefusedPodMovesBeforeItsStatusSaysBackOff(t *testing.T) {
 		n.Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse("10")}
 	}, ready))
 	tr.Pod(start, makePod("v1", 2, running("n3")))
-	tr.Pod(start, makePod("v1", 3, bound("n1"), waiting("ErrImagePull", refused), func(p *corev1.Pod) { p.Status.Phase = corev1.PodPending }))
+	failure := tr.Pod(start, makePod("v1", 3, bound("n1"), waiting("ErrImagePull", refused), func(p *corev1.Pod) { p.Status.Phase = corev1.PodPending }))
 	tr.Advance(start)
 	e.Replace(start, tr.World())
-	e.Decide(start) // without a reading the limit counts as near
+	for _, ev := range failure { // a world has no failures
+		e.Observe(start, ev)
+	}
 	if got := tr.Movable(start, e); len(got) != 1 || got[0].Name != "web-v1-3" {
 		t.Errorf("%d pods move, want the refused one", len(got))
 	}

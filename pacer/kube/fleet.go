@@ -210,13 +210,18 @@ func (f *Fleet) Places(spec *corev1.PodSpec) []Place {
 	defer f.mu.RUnlock()
 	pulls := Pulls(spec)
 	size := podTakes(&corev1.Pod{Spec: *spec}).Size
+	c, _ := podConstraints(spec)
 	var out []Place
 	for _, n := range f.fittingNodes(spec) {
 		left := capacity(n.object.Status.Allocatable).Plus(n.podsTake, -1)
+		takes := left.Takes(size)
+		if c.discourages(n.object) {
+			takes = 0 // the scheduler avoids the node, and an autoscaler may be about to remove it
+		}
 		out = append(out, Place{
 			Node: n.object.Name, Hostname: n.object.Labels[corev1.LabelHostname], Unsure: mayHaveMoreImages(n.object),
 			Has:   !slices.ContainsFunc(pulls, func(p Pull) bool { return !n.has(p.Image) }),
-			Takes: left.Takes(size), Barred: isBarred(n.object, left),
+			Takes: takes, Barred: isBarred(n.object, left),
 		})
 	}
 	return out
@@ -276,6 +281,9 @@ const maxSearched = 1000
 
 // WarmRoom returns how many pods like this one find room, if none of them can cause a pull: every
 // node that they may use has their images. Otherwise, and in large clusters, it returns 0.
+//
+// It also returns 0 for imagePullPolicy Always. The HEAD request of such a pod may be throttled
+// while its account is empty, and only the engine knows whether it is.
 func (f *Fleet) WarmRoom(p *corev1.Pod) (pods int) {
 	if f.large.Load() { // without the lock: others may hold it for milliseconds
 		return 0
@@ -283,6 +291,9 @@ func (f *Fleet) WarmRoom(p *corev1.Pod) (pods int) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	images, size, secret := Pulls(&p.Spec), podTakes(p).Size, len(p.Spec.ImagePullSecrets) > 0
+	if slices.ContainsFunc(images, func(image Pull) bool { return image.Always }) {
+		return 0
+	}
 	for n := range f.eachFitting(&p.Spec) {
 		if slices.ContainsFunc(images, func(image Pull) bool { return n.pullOf(image, secret) != pullNever }) {
 			return 0

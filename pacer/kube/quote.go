@@ -26,6 +26,8 @@ type ToQuote struct {
 	Budgets []v1alpha1.PullBudget
 	// Manifests returns how many manifests a pull of an image asks for. nil, or zero: not known.
 	Manifests func(core.Image) int
+	// Exempt reports whether an image is exempt from the rate limit. nil: none is known to be.
+	Exempt func(core.Image) bool
 	// Class is the class of the pods.
 	Class core.Class
 	Now   time.Time
@@ -190,6 +192,7 @@ func (q *quoting) rows(counts []census, answer engine.Answer) (rows []PriceRow) 
 		}
 		// The engine holds no pod for a pull secret that may be checked. 3 such nodes, 2 pods, no other pull: 0 to 2.
 		pulls.Max = max(pulls.Max, min(pulls.Max+core.Units(c.rechecking), c.pulls.Max))
+		c.exempt = a.Exempt
 		rows = append(rows, c.row(pulls, q.perPull(a)))
 	}
 	return rows
@@ -368,11 +371,13 @@ func (q *quoting) imageUse(pull Pull, spec *corev1.PodSpec, labels map[string]st
 	return engine.ImageUse{Image: pull.Image, Always: pull.Always, Accounts: accountIDs(budgets, q.groups)}
 }
 
-// addManifests adds to the question how many manifests the images have.
+// addManifests adds to the question how many manifests the images have, and which are exempt.
 func (q *quoting) addManifests(images []engine.ImageUse) {
 	for _, use := range images {
 		if q.in.Manifests != nil && q.in.Manifests(use.Image) > 0 {
-			q.addEvent(engine.Event{Shape: &engine.ImageShape{Image: use.Image, Manifests: q.in.Manifests(use.Image)}})
+			shape := engine.ImageShape{Image: use.Image, Manifests: q.in.Manifests(use.Image)}
+			shape.Exempt = q.in.Exempt != nil && q.in.Exempt(use.Image)
+			q.addEvent(engine.Event{Shape: &shape})
 		}
 	}
 }
@@ -397,6 +402,7 @@ func (q *quoting) addAccount(b *budget, group, host string) {
 	if status != nil {
 		known := status.State()
 		state.Charges, state.Breaker = append(state.Charges, known.Charges...), known.Breaker
+		state.HeadWhenEmpty = known.HeadWhenEmpty
 		books.Configure(settings, false)
 		books.Restore(in.Now, known.State)
 		if in.Class != core.ClassNodeCritical {
@@ -412,7 +418,11 @@ func (q *quoting) addAccount(b *budget, group, host string) {
 		if i := slices.IndexFunc(status.Available, func(units v1alpha1.ClassUnits) bool { return units.Class == in.Class.String() }); i >= 0 {
 			left = core.Units(status.Available[i].Units)
 		}
-		ask.Readings = append(ask.Readings, engine.Reading{Account: a.ID, Observation: quota.Observation{SentAt: in.Now, Status: 200, Header: quota.Header{
+		answer := 200
+		if quota.HeadWhenEmpty(status.HeadWhenEmpty) == quota.HeadDenied && left <= 0 && status.Remaining <= 0 {
+			answer = 429 // as the last probe got
+		}
+		ask.Readings = append(ask.Readings, engine.Reading{Account: a.ID, Observation: quota.Observation{SentAt: in.Now, Status: answer, Header: quota.Header{
 			Limit: core.Units(status.Limit), HasLimit: true, Remaining: left, HasRemaining: true, Window: status.Window.Duration}}})
 	}
 	ask.State.Accounts = append(ask.State.Accounts, state)

@@ -16,7 +16,8 @@
 //	Engine        takes events and answers                                engine.go, world.go
 //
 // A decision is made in a turn: order.go says who comes first, grant.go who gets units, follow.go and seats.go on which
-// node. repair.go and rescue.go place the pods that never wait. turn.go keeps what is left of each account meanwhile.
+// node, heads.go who waits for an empty account without needing units. repair.go and rescue.go place the pods that never
+// wait. turn.go keeps what is left of each account meanwhile.
 //
 // The engine plans groups, not pods: the caller chooses which pod of a group goes.
 //
@@ -69,6 +70,7 @@ func New(cfg Config) *Engine {
 	cfg.RefusedPause = cmp.Or(max(cfg.RefusedPause, 0), 10*time.Second)
 	cfg.Aged = cmp.Or(max(cfg.Aged, 0), 10*time.Minute)
 	e.cfg, e.accounts, e.fair, e.manifestCounts, e.answers = cfg, map[core.AccountID]*account{}, plan.Fair{}, map[core.Image]int{}, map[core.Image]answer{}
+	e.exemptions = map[core.Image]exemption{}
 	e.forgetCluster()
 	return e
 }
@@ -181,7 +183,7 @@ func (e *Engine) Ask(now time.Time) Decision {
 	t := e.newTurn(now)
 	t.queue()
 	for _, a := range e.listAccounts() {
-		a.tally.wanted = a.tally.demand.Held != 0
+		a.tally.wanted = a.tally.demand.Held != 0 || a.tally.headsAwaited
 		a.tally.ledger.Asked(now, a.tally.wanted)
 		a.tally.contested = a.tally.ledger.Contested(now)
 		a.tally.unexplained = a.tally.ledger.Unexplained(now)

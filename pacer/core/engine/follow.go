@@ -103,6 +103,12 @@ func (t *placements) followsImage(c *candidate) bool {
 	if len(c.seedImages) > 0 || c.Waves.Size > 0 {
 		return false
 	}
+	if t.paysEverywhere(c) {
+		return false
+	}
+	if len(c.throttledNodes) > 0 && !t.engine.coversPool(c.group, c.throttledNodes) {
+		return true // only some accounts answer its HEAD
+	}
 	if c.allPullsFree() {
 		return t.engine.avoidsRefusals(c.group)
 	}
@@ -122,6 +128,16 @@ func (c *cluster) canPlace(g *group) bool {
 	}
 	pool := c.pools[g.Pool]
 	return g.Follow.Nominate || pool == nil || len(pool.Nodes) <= allScoredUpTo
+}
+
+// paysEverywhere reports whether each pod of a candidate is charged on any node, as with imagePullPolicy Always on CRI-O.
+// Sharing nodes then saves nothing.
+func (t *placements) paysEverywhere(c *candidate) bool {
+	always := slices.ContainsFunc(c.charges, func(charge charge) bool {
+		use := c.use(charge.Image)
+		return charge.EachPod && charge.Price > 0 && use != nil && use.Always
+	})
+	return always && t.engine.coversPool(c.group, t.engine.nodes.asksByGet)
 }
 
 // avoidsRefusals reports whether pods of a group follow their image although none would cause a pull. That is so if every
@@ -346,7 +362,7 @@ func (t *placements) mayWaitForAnother(c *candidate) bool {
 
 // releaseTo releases one pod to a node where it causes no pull. It returns false if there is no such node.
 func (t *placements) releaseTo(c *candidate, seat *seat) bool {
-	if seat == nil {
+	if seat == nil || t.waitsForHeadOn(c, seat) {
 		return false
 	}
 	c.nextSeat, c.nextCost = seat, c.nextCost[:0]
@@ -400,6 +416,7 @@ func (t *placements) grantWarmSeat(c *candidate) bool {
 // priceSeat sets the node that the next pod goes to, and what its pulls cost there.
 func (t *placements) priceSeat(c *candidate, seat *seat) {
 	c.nextSeat, c.nextCost = seat, t.engine.addPulls(c.nextCost[:0], c.group, seat.node)
+	seat.joinCosts = t.engine.joinCosts(c.group, seat.node)
 }
 
 // crowdedNode is the number of pods of a workload on a node from which older traces nominated; see [Follow.Firm].

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -34,6 +35,11 @@ func (p *prices) chargesOf(g *group) []charge {
 	}
 	pods := len(g.held.pods) + len(g.unbound.pods) + max(g.More, 0)
 	g.charges = p.addGrowth(g, p.addCharges(g.charges[:0], p.uses(g), nodes, pods))
+	if g.Pinned {
+		for i := range g.charges {
+			g.charges[i].EachPod = false // each has a node of its own
+		}
+	}
 	return g.charges
 }
 
@@ -47,7 +53,12 @@ func (p *prices) addCharges(out []charge, uses []use, nodes bitset, pods int) []
 		for i, a := range use.accounts {
 			charged := *p.nodes.egressSet(a.Egress)
 			cold := nodes.countUpTo(pods, charged, has, *use.pulling[i], earlier)
-			out = append(out, charge{plan.Ask{Account: a.ID, Image: use.image, Price: p.price(use.image, a), Cold: cold}, a})
+			ask := plan.Ask{Account: a.ID, Image: use.image, Price: p.price(use.image, a), Cold: cold}
+			if len(p.nodes.asksByGet) > 0 && nodes.and(p.nodes.asksByGet).countUpTo(1, charged, has, earlier) > 0 {
+				ask.EachPod = true
+				ask.Cold = max(cold, 1) // also if all those nodes are pulling already
+			}
+			out = append(out, charge{ask, a})
 			if len(use.accounts) > 1 {
 				earlier.addAll(charged)
 			}
@@ -193,7 +204,7 @@ func (p *prices) rollbackNeed() map[core.AccountID]core.Units {
 // rollbackNodes returns how many nodes would pull if that many pods of a group went back. Nodes with the old images
 // come first, and the new pods make room on them.
 func (p *prices) rollbackNodes(g *group, pods int) int {
-	warm := p.nodesWithImages(nil, g, p.resolveUses(g.Back), true)
+	warm := p.nodesHavingImages(nil, g, p.resolveUses(g.Back), true)
 	following := plan.Following{Pods: pods, MinNodes: g.Follow.MinNodes}
 	for n := range p.nodes.each(warm) {
 		if room := n.takes(g.Size) + g.revision.podsOn(n); room > 0 {
@@ -250,10 +261,13 @@ func (p *prices) bookEstimate(now time.Time) {
 // nowhere else.
 func (p *prices) inboundCharges(g *group, a charge) core.Units {
 	var units core.Units
-	for n := range g.inbound {
+	for n, pods := range g.inbound {
+		if !n.AlwaysCosts {
+			pods = 1 // they share one pull
+		}
 		for _, pull := range p.newPulls(g, n) {
 			if pull.Image == a.Image && pull.Account == a.Account {
-				units += pull.Units
+				units += core.Units(pods) * pull.Units
 			}
 		}
 	}
@@ -283,6 +297,9 @@ func (p *prices) unseenCharges(now time.Time, g *group, c charge) core.Units {
 
 // price returns what a pull costs that begins at pricedAt.
 func (p *prices) price(image core.Image, a *account) core.Units {
+	if p.isExempt(image, a) {
+		return 0
+	}
 	if p.othersServe(image, a) {
 		return p.sharedPrice(image, a)
 	}
@@ -342,6 +359,12 @@ func (p *prices) comesFromPeers(image core.Image, a *account) bool {
 	return a.ledger.Shares() && p.othersServe(image, a) && p.sharedPrice(image, a) == 0
 }
 
+// passesThrottle reports whether an image is exempt from what has opened the circuit breaker of an account. Its pulls then
+// need not wait, and prove nothing about the account. An outage stops them like all others.
+func (p *prices) passesThrottle(image core.Image, a *account) bool {
+	return p.isExempt(image, a) && a.breaker.Cause.Class == feedback.Throttled
+}
+
 // Pull is the pull of one image to one node, and what it costs.
 type Pull struct {
 	Image   core.Image
@@ -367,9 +390,9 @@ func (p *prices) pullsOn(g *group, n *node) []Pull {
 	return out
 }
 
-// newPulls lists the pulls that a pod of the group would begin on a node.
+// newPulls lists the pulls that a pod of the group would begin on a node. CRI-O begins one for each pod.
 func (p *prices) newPulls(g *group, n *node) []Pull {
-	return slices.DeleteFunc(p.pullsOn(g, n), func(pull Pull) bool { return pull.Running })
+	return slices.DeleteFunc(p.pullsOn(g, n), func(pull Pull) bool { return pull.Running && !n.AlwaysCosts })
 }
 
 // addPulls adds to some costs those of the pulls that a pod of the group would begin on a node.
@@ -388,7 +411,7 @@ func (p *prices) payers(g *group, match func(*account) bool) iter.Seq[*account] 
 	return func(yield func(*account) bool) {
 		for _, use := range p.uses(g) {
 			for i, a := range use.accounts {
-				if !match(a) || p.comesFromPeers(use.image, a) {
+				if !match(a) || p.comesFromPeers(use.image, a) || p.passesThrottle(use.image, a) {
 					continue
 				}
 				except := []bitset{p.nodes.nodesHaving(&use)}
@@ -403,9 +426,19 @@ func (p *prices) payers(g *group, match func(*account) bool) iter.Seq[*account] 
 	}
 }
 
-// nodesWithImages appends to an empty set the nodes of the group's pool that have all the images. If pulling is set,
-// nodes that still pull them count too.
+// nodesWithImages appends to an empty set the nodes where a pod of the group can start now without a pull: those of
+// nodesHavingImages where its HEAD would not be throttled.
 func (p *prices) nodesWithImages(nodes bitset, g *group, uses []use, pulling bool) bitset {
+	nodes = p.nodesHavingImages(nodes, g, uses, pulling)
+	if throttled, _ := p.throttledNodes(g, uses); len(throttled) > 0 {
+		return nodes.without(throttled)
+	}
+	return nodes
+}
+
+// nodesHavingImages appends to an empty set the nodes of the group's pool that have all the images. If pulling is set,
+// nodes that still pull them count too.
+func (p *prices) nodesHavingImages(nodes bitset, g *group, uses []use, pulling bool) bitset {
 	nodes = append(nodes, p.poolNodes(g.Pool)...)
 	for i := range uses {
 		use := &uses[i]

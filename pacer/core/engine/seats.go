@@ -16,6 +16,7 @@ type seat struct {
 	release int // which Release of this turn goes there; -1: none
 	// pullingSince is when the node began to pull the images; noTime: it has them, notYet: it will begin.
 	pullingSince stamp
+	joinCosts    bool // a pod that joins the pull is charged too
 }
 
 // A kubelet begins 10 pulls at once, and 5 a second after that. Further pods fail and wait for ten seconds, even if
@@ -25,8 +26,18 @@ const (
 	pullsASecond = 5
 )
 
-// opensAt returns when the kubelet will look for the image of one more pod; noTime: at any time.
+// joinAfter is how long pods wait at most for the end of a pull that they would have to pay for too. The first pod may be
+// stuck, for example in an init container that waits for the others.
+const joinAfter = 10 * time.Minute
+
+// opensAt returns when the node takes one more pod; noTime: at any time. A kubelet must have time to look for its image.
+//
+// CRI-O requests the manifests for every pod that comes during a pull. 12 pods on 3 nodes cost 12 pulls if they go at
+// once, and 3 if 9 of them go when the image is there. They could not have started earlier anyway.
 func (s *seat) opensAt(now stamp) stamp {
+	if s.pullingSince != noTime && s.joinCosts {
+		return min(s.pullingSince, now) + stamp(joinAfter)
+	}
 	if s.pullingSince == noTime || s.pods < pullsAtOnce {
 		return noTime
 	}
@@ -73,7 +84,7 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 	fleet.cold.owner = nil
 	*s = seats{
 		group: g, nodes: fleet, toPlace: pods,
-		warm: s.warm[:0], warmNodes: t.engine.nodesWithImages(s.warmNodes[:0], g, t.engine.uses(g), true),
+		warm: s.warm[:0], warmNodes: t.engine.nodesHavingImages(s.warmNodes[:0], g, t.engine.uses(g), true),
 		nodesWithRoom: t.engine.nodesWithRoom(g.Pool, g.Size), usedNodes: s.usedNodes[:0],
 		podsInZone:  append(s.podsInZone[:0], make([]int, len(fleet.zoneNumbers))...),
 		line:        seatLine{waiting: s.line.waiting[:0]},
@@ -89,6 +100,12 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 	for n := range g.inbound { // the pods on their way will pull there
 		s.warmNodes.add(n.index)
 	}
+	// Nodes where a HEAD would be throttled count as full. If all are such, the seats are those for later.
+	var throttled bitset
+	if all := g.candidate.throttledNodes; len(all) > 0 && !t.engine.coversPool(g, all) {
+		throttled = all
+		s.warmNodes.addAll(throttled)
+	}
 	pool, replaced := t.engine.poolNodes(g.Pool), fleet.hasSuccessor(s.nodesWithRoom.all)
 	for n := range fleet.each(s.usedNodes) {
 		if s.podsInZone[n.zoneNumber] += g.revision.podsOn(n); pool.has(n.index) && !(replaced && fleet.leaves(n)) {
@@ -97,11 +114,12 @@ func (t *placements) seatsFor(g *group, pods int) *seats {
 	}
 	for n := range fleet.each(s.warmNodes.and(s.nodesWithRoom.all)) {
 		seat := seat{node: n, pods: g.revision.podsOn(n), release: -1, pullingSince: noTime}
-		if !n.usable() || s.group.roomOn(n, seat.pods) <= 0 || n.wasRefused(g) {
+		if !n.usable() || s.group.roomOn(n, seat.pods) <= 0 || n.wasRefused(g) || throttled.has(n.index) {
 			continue
 		}
 		if slices.ContainsFunc(g.uses, func(u use) bool { return u.paced && !u.presentOn(n) }) {
 			seat.pullingSince = n.pullingSince(g)
+			seat.joinCosts = t.engine.joinCosts(g, n)
 		}
 		if s.discouraged.has(n.index) {
 			s.lastResort = append(s.lastResort, seat)
@@ -125,6 +143,11 @@ func (s *seats) useLastResort() bool {
 	s.warm = append(s.warm, s.lastResort...)
 	s.lastResort = nil
 	return true
+}
+
+// joinCosts reports whether a pod of the group is charged on a node although another one pulls its images there.
+func (p *prices) joinCosts(g *group, n *node) bool {
+	return n.AlwaysCosts && len(p.addPulls(nil, g, n)) > 0
 }
 
 // nodesByPolicy returns how many nodes the policy asks for, with one pod each at least.
