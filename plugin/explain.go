@@ -242,9 +242,9 @@ func (e *explainer) addAccounts(ctx context.Context, obj client.Object) error {
 // accountsFor returns the accounts that pulls of an object count for. If it names no image, as a node, that is all of them.
 func accountsFor(ctx context.Context, c client.Reader, obj client.Object) ([]view.Budget, error) {
 	pods := cmp.Or(kube.PodsIn(obj), &corev1.PodSpec{})
-	registries := view.Each(kube.Pulls(pods), func(pull kube.Pull) string { return pull.Host })
+	namesNoImage := len(kube.Pulls(pods)) == 0
 	budgets, err := cluster.Budgets(ctx, c)
-	counts := func(b v1alpha1.PullBudget) bool { return len(registries) == 0 || kube.Covers(b, registries...) }
+	counts := func(b v1alpha1.PullBudget) bool { return namesNoImage || kube.CoversPod(&b, obj.GetNamespace(), pods) }
 	return cluster.Rows(view.Where(budgets, counts)), err
 }
 

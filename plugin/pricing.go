@@ -86,8 +86,41 @@ func (s *session) price(ctx context.Context, c *cluster.Cluster, w workload) (vi
 		cost.NotHeld = string(core.Excluded)
 		cost.Unknown = append(cost.Unknown, "whether a step waits: none of its steps is \""+gateStep+"\"")
 	}
+	cost.Unknown = append(cost.Unknown, unpacedByPullSecrets(ctx, c.Client, d, quote)...)
 	cost.Unknown = append(cost.Unknown, w.unknown()...)
 	return cost, nil
+}
+
+// withServiceAccountSecrets returns the pod template of a workload, with the pull secrets that admission will add from
+// the ServiceAccount. If the user may not read the ServiceAccount, it returns the template as it is.
+func withServiceAccountSecrets(ctx context.Context, c client.Reader, d *appsv1.Deployment) *corev1.PodTemplateSpec {
+	template := d.Spec.Template.DeepCopy()
+	var account corev1.ServiceAccount
+	key := client.ObjectKey{Namespace: d.Namespace, Name: kube.ServiceAccountOf(&template.Spec)}
+	if len(template.Spec.ImagePullSecrets) == 0 && c.Get(ctx, key, &account) == nil {
+		template.Spec.ImagePullSecrets = account.ImagePullSecrets
+	}
+	return template
+}
+
+// unpacedByPullSecrets explains why pulls from Docker Hub have no price although there is a PullBudget for it. It
+// returns nothing if pull secrets are not the cause.
+func unpacedByPullSecrets(ctx context.Context, c client.Reader, d *appsv1.Deployment, quote v1alpha1.PodQuote) []string {
+	unpaced := slices.ContainsFunc(quote.Images, func(i v1alpha1.QuotedImage) bool {
+		return i.Account == "" && core.Image(i.Image).Host() == core.DockerHub
+	})
+	if !unpaced {
+		return nil
+	}
+	budgets, _ := cluster.Budgets(ctx, c) // without them the price still says that nothing paces the image
+	template := withServiceAccountSecrets(ctx, c, d)
+	for i := range budgets {
+		if secrets := kube.ExcludingSecrets(&budgets[i], core.DockerHub, d.Namespace, &template.Spec); len(secrets) > 0 {
+			return []string{fmt.Sprintf("the rate limit of pull secret %s, so these pulls from Docker Hub are not paced. %s",
+				strings.Join(secrets, ", "), kube.HowToPacePullSecrets(budgets[i].Name))}
+		}
+	}
+	return nil
 }
 
 func addQuote(cost *view.Cost, q v1alpha1.PodQuote) {
@@ -143,7 +176,7 @@ func (s *session) quote(ctx context.Context, c client.Client, d *appsv1.Deployme
 	}
 	local, source, err := s.quoteLocally(ctx, c, d, true)
 	switch {
-	case failed == nil && (err != nil || len(local.Accounts) == 0):
+	case failed == nil && (err != nil || len(local.Accounts) == 0 || source == byBoth): // the controller saw the same PullBudgets
 		return quote, byController, nil
 	case failed == nil: // without any PullBudget only the plugin can name a price
 		local.NotHeld = quote.NotHeld
@@ -180,7 +213,7 @@ func (s *session) askController(ctx context.Context, c client.Client, newObject 
 // exact. Without any PullBudget nothing waits, and it uses those that `install` would propose.
 func (s *session) quoteLocally(ctx context.Context, c client.Reader, d *appsv1.Deployment, controllerWorks bool) (quote v1alpha1.PodQuote, source string, err error) {
 	in := kube.ToQuote{Class: core.ClassRollout, Now: s.env.Now(), Turning: controllerWorks}
-	in.Template, in.Replicas, in.EachNode = &d.Spec.Template, int(cluster.Replicas(d)), cluster.Kind(d.Kind) == cluster.DaemonSet
+	in.Template, in.Replicas, in.EachNode = withServiceAccountSecrets(ctx, c, d), int(cluster.Replicas(d)), cluster.Kind(d.Kind) == cluster.DaemonSet
 	var unknown []string
 	if in.Budgets, in.Rules, unknown, err = readRules(ctx, c); err != nil {
 		return quote, "", err
@@ -188,11 +221,17 @@ func (s *session) quoteLocally(ctx context.Context, c client.Reader, d *appsv1.D
 	if len(in.Budgets) == 0 {
 		in.Turning = false // there are no free units that the controller could know
 		var census setup.Census
-		census.Add(&corev1.Pod{Spec: d.Spec.Template.Spec})
-		proposals, _ := census.Propose(kube.Known{})
+		census.Add(&corev1.Pod{Spec: in.Template.Spec})
+		// Pulls with a pull secret are priced as if Pace had a copy of it. Otherwise they would have no price.
+		secrets := view.Each(in.Template.Spec.ImagePullSecrets, func(ref corev1.LocalObjectReference) string { return ref.Name })
+		proposals, _ := census.Propose(kube.Known{Secrets: view.Where(secrets, func(name string) bool { return name != "" })})
 		for _, p := range proposals {
 			in.Budgets = append(in.Budgets, p.Budget)
-			unknown = append(unknown, fmt.Sprintf("a PullBudget: none is there. The price is with %s for %s, which `%s install` proposes", p.Budget.Name, p.Budget.Spec.Registry, s.env.program()))
+			note := fmt.Sprintf("a PullBudget: none is there. The price is with %s for %s, which `%s install` proposes", p.Budget.Name, p.Budget.Spec.Registry, s.env.program())
+			if p.Budget.Spec.Credentials != nil {
+				note += " once the pull secret is copied to " + v1alpha1.Namespace
+			}
+			unknown = append(unknown, note)
 		}
 		in.Rules, _ = kube.NewRules(in.Budgets, nil)
 	}
@@ -203,6 +242,8 @@ func (s *session) quoteLocally(ctx context.Context, c client.Reader, d *appsv1.D
 	var ns corev1.Namespace
 	if c.Get(ctx, client.ObjectKey{Name: d.Namespace}, &ns) == nil {
 		in.Namespace = &ns
+	} else { // the name alone tells which pull secrets are known to be anonymous
+		in.Namespace = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: d.Namespace, Labels: map[string]string{corev1.LabelMetadataName: d.Namespace}}}
 	}
 	pods, _ := cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
 	in.Fleet = kube.FleetOf(nodes, pods)

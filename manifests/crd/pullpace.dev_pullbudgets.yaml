@@ -37,6 +37,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].status
       name: Ready
       type: string
+    - jsonPath: .status.accounts[0].sentAt
+      name: Read
+      type: date
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -948,6 +951,29 @@ spec:
                 x-kubernetes-list-map-keys:
                 - account
                 x-kubernetes-list-type: map
+              anonymousPullSecrets:
+                description: |-
+                  AnonymousPullSecrets are pull secrets without credentials for Docker Hub: it throttled one of their pods as
+                  anonymous. The PullBudget that Pace made for Docker Hub covers pods that have only such pull secrets, or none.
+                items:
+                  description: AnonymousPullSecret is a pull secret whose pods pull
+                    from Docker Hub anonymously.
+                  properties:
+                    secret:
+                      description: Secret is "namespace/name".
+                      maxLength: 317
+                      type: string
+                    until:
+                      description: Until is when Pace stops assuming so, unless Docker
+                        Hub throttles another of these pods as anonymous.
+                      format: date-time
+                      type: string
+                  required:
+                  - secret
+                  - until
+                  type: object
+                maxItems: 256
+                type: array
               atRisk:
                 description: AtRisk lists workloads whose pods would wait for pulls
                   if one node were lost.
@@ -1042,8 +1068,8 @@ spec:
                 - worst
                 type: object
               conditions:
-                description: Conditions are Ready, Reading, Flowing, OwnImageApart
-                  and Sufficient.
+                description: Conditions are Ready, Reading, Flowing, OwnImageApart,
+                  Sufficient and PullSecretsPaced.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

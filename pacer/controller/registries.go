@@ -64,6 +64,7 @@ func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, 
 			found++
 		}
 	}
+	// The notes are for `install`. The controller says the same in the condition PullSecretsPaced, which follows the pods.
 	proposals, _ := kube.Propose(uses, known)
 	for _, p := range proposals[:min(len(proposals), max(maxFound-found, 0))] {
 		err := r.client.Create(ctx, &p.Budget, client.FieldOwner(v1alpha1.FieldManager))

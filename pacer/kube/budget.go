@@ -25,6 +25,7 @@ type budget struct {
 	// These select pods. Empty or nil selects all.
 	pullSecrets, serviceAccounts []string
 	namespaces                   labels.Selector
+	anonymousOnly                *anonymousOnly
 
 	nodes      labels.Selector                   // nil: all nodes
 	onNodes    []metav1.LabelSelectorRequirement // nodes, as the PullBudget has it
@@ -52,6 +53,7 @@ func newBudget(b *v1alpha1.PullBudget) (*budget, error) {
 		Paused: b.Annotations[v1alpha1.AnnotationPaused] != "", Resumed: resumedAt(b), Generation: b.Generation,
 	}
 	out.accountTemplate.Host = out.hosts[0]
+	out.anonymousOnly = anonymousOnlyOf(b)
 	if b.Found() {
 		out.created = out.created.AddDate(1000, 0, 0) // those that people write come first
 	}

@@ -89,7 +89,7 @@ func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, n
 			switch {
 			case paced:
 			case !slices.Contains(known.Secrets, secret): // Pace only uses Secrets in its own namespace
-				notes = append(notes, fmt.Sprintf("%s: %d pods name pull secret %s, whose account has a limit of its own. To read it: kubectl create secret docker-registry %s -n %s --docker-username=... --docker-password=...",
+				notes = append(notes, fmt.Sprintf("%s: %d pods name pull secret %s, whose account has a limit of its own. They do not wait for the anonymous limit. To pace them: kubectl create secret docker-registry %s -n %s --docker-username=... --docker-password=...",
 					host, use.Secrets[secret], secret, secret, v1alpha1.Namespace))
 			default:
 				propose(name+"-"+secret, "", v1alpha1.PullBudgetSpec{

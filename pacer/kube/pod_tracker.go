@@ -145,10 +145,22 @@ func (t *podTracker) Leaving(id core.PodID, leaving bool) {
 // updateStandIn updates the pod that stands for pod i of a step, or removes it.
 func (t *podTracker) updateStandIn(now time.Time, c *intake.Claim[rollouts.Step], i int, _, exists bool) {
 	if exists {
-		t.updatePod(now, t.stepPod(c, i), &c.Step)
+		t.updatePod(now, t.withServiceAccountSecrets(t.stepPod(c, i)), &c.Step)
 	} else {
 		t.removePod(PodID(standInPod(c.Step, i)))
 	}
+}
+
+// withServiceAccountSecrets adds to a stand-in the pull secrets that the real pod will get from its ServiceAccount.
+// They decide which account the step waits for.
+func (t *podTracker) withServiceAccountSecrets(standIn *corev1.Pod) *corev1.Pod {
+	for _, g := range inOrder(t.byOwner[OwnerOf(standIn)]) {
+		sibling := g.anyPod()
+		if secrets := ServiceAccountSecrets(&standIn.Spec, sibling.object); sibling.step == nil && len(secrets) > 0 {
+			standIn.Spec.ImagePullSecrets = secrets
+		}
+	}
+	return standIn
 }
 
 // stepReleasedAt returns when the step that a pod belongs to was released. Zero: it belongs to

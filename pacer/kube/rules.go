@@ -185,6 +185,10 @@ func (b *budget) covers(host string, spec *corev1.PodSpec, namespaceLabels map[s
 	if !slices.Contains(b.hosts, host) || !b.selectsPod(spec, namespaceLabels) {
 		return false
 	}
+	namespace := namespaceLabels[corev1.LabelMetadataName] // the API server puts this label on every namespace
+	if len(b.anonymousOnly.excludedBy(host, namespace, spec)) > 0 {
+		return false
+	}
 	return len(b.pullSecrets) == 0 || b.hasPullSecret(spec)
 }
 

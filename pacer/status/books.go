@@ -86,6 +86,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		}
 		setConditions(&next.Conditions, budget.Generation, now, readyCondition("PullBudget", name, t), readingCondition(next.Accounts, budget, t.Tracker.Anonymous(name)),
 			flowingCondition(next.Accounts), sufficientCondition(next.Accounts), ownImageCondition(ownImages[name]))
+		setPullSecrets(&next, last.status.AnonymousPullSecrets, budget, now, t)
 		group.Go(func() error { return b.writeBudget(ctx, now, name, last, next) })
 	}
 	err := group.Wait()
@@ -125,9 +126,10 @@ func (b *Books) writeBudget(ctx context.Context, now time.Time, name string, las
 	}
 	patch := client.RawPatch(types.MergePatchType, []byte(v1alpha1.Mark(map[string]any{"status": struct {
 		v1alpha1.PullBudgetStatus
-		// A merge patch leaves what it does not name. So this names the list even if it is empty.
-		Accounts []v1alpha1.AccountStatus `json:"accounts"`
-	}{next, next.Accounts}})))
+		// A merge patch leaves what it does not name. So this names the lists even if they are empty.
+		Accounts             []v1alpha1.AccountStatus       `json:"accounts"`
+		AnonymousPullSecrets []v1alpha1.AnonymousPullSecret `json:"anonymousPullSecrets"`
+	}{next, next.Accounts, next.AnonymousPullSecrets}})))
 	target := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	err := b.client.Status().Patch(ctx, target, patch, client.FieldOwner(v1alpha1.FieldManager))
 	switch {
@@ -166,7 +168,7 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 		setIf(holds, nodesCondition(name, t))
 		setIf(older[name] != "", newCondition("Overlapped", "True", "OlderRules",
 			fmt.Sprintf("PacePolicy %q is older and rules pods that this one selects too: narrow one of them", older[name])))
-		setIf(len(unpaced) > 0, unpacedCondition(unpaced))
+		setIf(len(unpaced) > 0, unpacedCondition(unpaced, t.Budgets))
 		b.prover.fill(policy.Generation, s)
 		if equality.Semantic.DeepEqual(policy.Status, next.Status) {
 			continue

@@ -43,11 +43,11 @@ func slippedCondition(s v1alpha1.PacePolicyStatus) metav1.Condition {
 }
 
 // unpacedCondition names the registry that refuses most pods of those that nothing paces.
-func unpacedCondition(refused map[string]int) metav1.Condition {
+func unpacedCondition(refused map[string]int, budgets map[string]*v1alpha1.PullBudget) metav1.Condition {
 	hosts := append(slices.Sorted(maps.Keys(refused)), "") // there may be none
 	worst := slices.MaxFunc(hosts, func(a, b string) int { return cmp.Compare(refused[a], refused[b]) })
 	return newCondition(v1alpha1.ConditionUnpaced, "True", core.NoBudget,
-		fmt.Sprintf("%s refuses pulls of %s, and nothing paces it. Run: %s", worst, wording.Plural(refused[worst], "pod"), kube.PaceIt(worst)))
+		fmt.Sprintf("%s refuses pulls of %s, and nothing paces it. %s", worst, wording.Plural(refused[worst], "pod"), unpacedAdvice(worst, budgets)))
 }
 
 func nodesCondition(policy string, t *Turn) metav1.Condition {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -41,6 +42,9 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 	}
 	ctx, cancel := context.WithTimeout(ctx, 400*time.Millisecond) // the writer waits for it
 	defer cancel()
+	if old.Pods != nil && len(old.Pods.Spec.ImagePullSecrets) == 0 { // so those of its pods are from the ServiceAccount
+		w.addServiceAccountSecrets(ctx, next)
+	}
 	quote, err := w.Price(ctx, next, pods)
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("not warned", "workload", next.Owner.String(), "cause", err.Error())
@@ -51,6 +55,28 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 		texts = append(texts, helmGivesUp(quote)...)
 	}
 	return admission.Allowed("").WithWarnings(texts...)
+}
+
+// addServiceAccountSecrets adds to a template the pull secrets that the newest pod of its workload got from the
+// ServiceAccount. They decide which rate limit counts.
+func (w *Webhook) addServiceAccountSecrets(ctx context.Context, t kube.Template) {
+	if len(t.Pods.Spec.ImagePullSecrets) > 0 {
+		return
+	}
+	var pods corev1.PodList
+	if err := w.Client.List(ctx, &pods, client.InNamespace(t.Owner.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return // the template is priced as it is written
+	}
+	var newest *corev1.Pod
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		if kube.OwnerOf(pod) == t.Owner && (newest == nil || pod.CreationTimestamp.After(newest.CreationTimestamp.Time)) {
+			newest = pod
+		}
+	}
+	if newest != nil {
+		t.Pods.Spec.ImagePullSecrets = kube.ServiceAccountSecrets(&t.Pods.Spec, newest)
+	}
 }
 
 // helmGivesUp warns that Helm's default timeout ends before the last pod starts. No object says which timeout Helm

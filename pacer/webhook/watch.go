@@ -59,11 +59,11 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 		}
 		w.held.count(o, gone)
 		w.passes.seePod(before, after)
-	default: // a PullBudget or a PacePolicy; a change of the status alone changes no rule
+	default: // a PullBudget or a PacePolicy; most changes are of the status, and change no rule
 		if budget, ok := o.(*v1alpha1.PullBudget); ok {
 			w.passes.seeBudget(budget, gone)
 		}
-		if gone || before == nil || before.GetGeneration() != after.GetGeneration() {
+		if gone || before == nil || before.GetGeneration() != after.GetGeneration() || kube.SelectsOtherPods(before, after) {
 			if err := w.ReadRules(ctx); err != nil && ctx.Err() == nil {
 				log.FromContext(ctx).Error(err, "rules not read")
 			}

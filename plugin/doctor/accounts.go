@@ -9,10 +9,13 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
 )
@@ -54,7 +57,8 @@ func takeATenth(othersPerHour float64, a v1alpha1.AccountStatus) bool {
 // describeThrottling completes a finding about a registry that refuses pulls: whose account is used up, and by what.
 func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failure) {
 	f.Severity, f.Limiter, f.Text = fail, strings.ToLower(string(s.kind)), s.host+strings.TrimPrefix(s.cause, "the registry")
-	accounts, source := e.accounts(s.host), Pods
+	accounts, unpaced := e.accountsOf(s.host, failures)
+	source := Pods
 	if len(accounts) > 0 {
 		source += ", " + Budgets
 	}
@@ -72,14 +76,33 @@ func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failur
 	for _, a := range accounts {
 		f.Facts = append(f.Facts, accountFacts(a, e.Now)...)
 	}
+	f.Facts = append(f.Facts, unpaced...)
+}
+
+// accountsOf returns the accounts of a registry that the failed pulls may count for. It omits the anonymous account if
+// the pull secrets of all pods keep them out of its PullBudget, and then returns what the controller says about that.
+func (e checks) accountsOf(host string, failures []failure) (accounts []v1alpha1.AccountStatus, unpaced []view.Fact) {
+	for i := range e.Budgets {
+		b := &e.Budgets[i]
+		if kube.Host(b.Spec.Registry) != host {
+			continue
+		}
+		mayCount := func(f failure) bool {
+			return f.named == nil || kube.RefusedAsAnonymous(f.message) || len(kube.ExcludingSecrets(b, host, f.namespace, &f.named.Spec)) == 0
+		}
+		if len(failures) == 0 || slices.ContainsFunc(failures, mayCount) {
+			accounts = append(accounts, b.Status.Accounts...)
+			continue
+		}
+		if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionPullSecretsPaced); c != nil && c.Status == metav1.ConditionFalse {
+			unpaced = optionalFact("not paced", c.Message, Budgets)
+		}
+	}
+	return accounts, unpaced
 }
 
 // meteredAs finds the login that a registry counted a refused pull for. Source: answers of Docker Hub.
 var meteredAs = regexp.MustCompile(`pull rate limit as '([^']{1,100})'`)
-
-func unauthenticated(message string) bool {
-	return strings.Contains(strings.ToLower(message), "unauthenticated pull rate limit")
-}
 
 // whoseAccount says whose account is used up, as far as messages, pods and readings tell.
 func whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStatus) string {
@@ -101,7 +124,7 @@ func whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStat
 	if len(users) > 0 {
 		return "the account of " + firstThree(sets.List(users)) + ", as the registry says; " + text
 	}
-	if slices.ContainsFunc(failures, func(f failure) bool { return unauthenticated(f.message) }) {
+	if slices.ContainsFunc(failures, func(f failure) bool { return kube.RefusedAsAnonymous(f.message) }) {
 		text = "anonymous, as the registry says; " + text
 	}
 	for _, a := range accounts {

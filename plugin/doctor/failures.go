@@ -54,7 +54,7 @@ func (f failure) secrets() []Secret {
 // lostItsLogin reports whether a registry refuses a pull as anonymous although the pod names a pull secret.
 func (f failure) lostItsLogin() bool {
 	throttled := f.ongoing && f.Class == feedback.Throttled
-	return throttled && len(f.secrets()) > 0 && unauthenticated(f.message)
+	return throttled && len(f.secrets()) > 0 && kube.RefusedAsAnonymous(f.message)
 }
 
 func affected(p *corev1.Pod) affectedPod {

@@ -108,12 +108,12 @@ func (e checks) checkToleratedTaint() {
 	if !e.HoldsNodes() || !e.scope.wholeCluster() {
 		return
 	}
-	paced := func(pull kube.Pull) bool {
-		return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return kube.Covers(b, pull.Host) })
+	paced := func(namespace string, spec *corev1.PodSpec) bool {
+		return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return kube.CoversPod(&b, namespace, spec) })
 	}
 	var names []string
 	for _, d := range e.DaemonSets {
-		if spec := &d.Spec.Template.Spec; kube.ToleratesHold(spec) && slices.ContainsFunc(kube.Pulls(spec), paced) {
+		if spec := &d.Spec.Template.Spec; kube.ToleratesHold(spec) && paced(d.Namespace, spec) {
 			names = append(names, d.Namespace+"/"+d.Name)
 		}
 	}

@@ -136,3 +136,6 @@ func (in *Share) DeepCopyInto(out *Share)                         { *out = copyO
 func (in *SpentBucket) DeepCopyInto(out *SpentBucket)             { *out = copyOf(*in) }
 func (in *UseStatus) DeepCopyInto(out *UseStatus)                 { *out = copyOf(*in) }
 func (in *Waves) DeepCopyInto(out *Waves)                         { *out = copyOf(*in) }
+
+func (in *AnonymousPullSecret) DeepCopy() *AnonymousPullSecret        { return copyOf(in) }
+func (in *AnonymousPullSecret) DeepCopyInto(out *AnonymousPullSecret) { *out = copyOf(*in) }

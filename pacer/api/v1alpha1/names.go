@@ -93,6 +93,9 @@ const (
 	ConditionNoneSlipped = "NoneSlipped"
 	// ConditionUnpaced of a PacePolicy says that a registry refuses pulls and that no PullBudget paces it.
 	ConditionUnpaced = "Unpaced"
+	// ConditionPullSecretsPaced of the PullBudget that Pace made for Docker Hub is false if pods pull from there with
+	// pull secrets that no PullBudget covers.
+	ConditionPullSecretsPaced = "PullSecretsPaced"
 	// ConditionOwnImageApart of a PullBudget says whether Pace's own image comes from another registry.
 	ConditionOwnImageApart = "OwnImageApart"
 	// ConditionReady is a condition of PullBudgets, PacePolicies and PrePulls. ReasonWaiting is its Reason while a

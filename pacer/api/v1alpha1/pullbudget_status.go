@@ -20,13 +20,33 @@ type PullBudgetStatus struct {
 	AtRisk *AtRiskStatus `json:"atRisk,omitempty"`
 	// Crowded lists workloads that stand on fewer nodes than without Pace, since the limit was near.
 	Crowded *CrowdedStatus `json:"crowded,omitempty"`
-	// Conditions are Ready, Reading, Flowing, OwnImageApart and Sufficient.
+	// AnonymousPullSecrets are pull secrets without credentials for Docker Hub: it throttled one of their pods as
+	// anonymous. The PullBudget that Pace made for Docker Hub covers pods that have only such pull secrets, or none.
+	// +kubebuilder:validation:MaxItems=256
+	AnonymousPullSecrets []AnonymousPullSecret `json:"anonymousPullSecrets,omitempty"`
+	// Conditions are Ready, Reading, Flowing, OwnImageApart, Sufficient and PullSecretsPaced.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 	// ObservedGeneration is the generation of the spec that this status is about.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 }
+
+// AnonymousPullSecret is a pull secret whose pods pull from Docker Hub anonymously.
+type AnonymousPullSecret struct {
+	// Secret is "namespace/name".
+	// +kubebuilder:validation:MaxLength=317
+	Secret string `json:"secret"`
+	// Until is when Pace stops assuming so, unless Docker Hub throttles another of these pods as anonymous.
+	Until metav1.Time `json:"until"`
+}
+
+const (
+	// MostAnonymousPullSecrets is how many anonymous pull secrets a status lists.
+	MostAnonymousPullSecrets = 256
+	// MaxPullSecretName is the length of the longest "namespace/name" of a Secret.
+	MaxPullSecretName = 63 + 1 + 253
+)
 
 // ImagesStatus says whether running images can still be pulled. Pace asks the registry for each of
 // them once a day, with a free HEAD request.

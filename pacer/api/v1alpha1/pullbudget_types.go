@@ -16,6 +16,7 @@ import (
 // +kubebuilder:printcolumn:name="Reserved",type=integer,JSONPath=`.status.accounts[0].reserved`
 // +kubebuilder:printcolumn:name="Grade",type=string,JSONPath=`.status.accounts[0].grade`
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
+// +kubebuilder:printcolumn:name="Read",type=date,JSONPath=`.status.accounts[0].sentAt`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type PullBudget struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -52,6 +52,16 @@ func (b *PullBudget) Found() bool {
 	return b.Labels[LabelManagedBy] == ManagedByPace && b.Generation <= 1
 }
 
+// AnonymousOnly reports whether the PullBudget is the one that Pace made for anonymous pulls from Docker Hub. It does
+// not cover pods with pull secrets, except for those in status.anonymousPullSecrets. That stays so if somebody tunes
+// it, for example with a reserve. It ends if they say which pods or which limit it is for, or remove Pace's label.
+func (b *PullBudget) AnonymousOnly() bool {
+	madeByPace := b.Labels[LabelManagedBy] == ManagedByPace
+	anonymous := b.Spec.Identity == "" || b.Spec.Identity == Anonymous
+	redefined := b.Spec.Match != nil || b.Spec.Limit.fixed() != nil
+	return madeByPace && anonymous && !redefined && core.RegistryHost(b.Spec.Registry) == core.DockerHub
+}
+
 // ServesPeers reports whether nodes serve each other images of the registry. found says whether Pace found that they
 // do.
 func (s *PullBudgetSpec) ServesPeers(found bool) bool {

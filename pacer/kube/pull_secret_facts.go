@@ -1,0 +1,72 @@
+package kube
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
+)
+
+// anonymousFor is how long a 429 proves that a pull secret has no credentials for Docker Hub. The proof must expire:
+// Pace does not see when somebody corrects the Secret.
+const anonymousFor = 24 * time.Hour
+
+// AnonymousPullSecrets returns the pull secrets whose pods pull from Docker Hub anonymously, for the status of an
+// anonymous-only PullBudget: those of known that have not expired, and those of pods that are throttled as anonymous now.
+func (f *pullFacts) AnonymousPullSecrets(now time.Time, budget string, known []v1alpha1.AnonymousPullSecret) []v1alpha1.AnonymousPullSecret {
+	until := map[string]time.Time{}
+	note := func(secret string, end time.Time) {
+		if end.After(now) && end.After(until[secret]) && len(secret) <= v1alpha1.MaxPullSecretName {
+			until[secret] = end
+		}
+	}
+	for _, secret := range known {
+		note(secret.Secret, secret.Until.Time)
+	}
+	for _, pull := range f.FailingPulls() {
+		anonymous := pull.Host == core.DockerHub && pull.Class == feedback.Throttled && RefusedAsAnonymous(pull.Message)
+		ofAnotherBudget := pull.Account != "" && f.budgetOf[pull.Account] != budget
+		if !anonymous || ofAnotherBudget {
+			continue
+		}
+		for _, secret := range pullSecretsOf(pull.Pod.Namespace, &pull.Pod.Spec) {
+			note(secret, pull.Last.Truncate(time.Minute).Add(anonymousFor))
+		}
+	}
+	newestFirst := slices.SortedFunc(maps.Keys(until), func(a, b string) int {
+		return cmp.Or(until[b].Compare(until[a]), cmp.Compare(a, b))
+	})
+	var secrets []v1alpha1.AnonymousPullSecret
+	for _, secret := range newestFirst[:min(len(newestFirst), v1alpha1.MostAnonymousPullSecrets)] {
+		secrets = append(secrets, v1alpha1.AnonymousPullSecret{Secret: secret, Until: metav1.NewTime(until[secret])})
+	}
+	return secrets
+}
+
+// UnpacedPullSecrets returns the pull secrets that keep pods of opted-in namespaces out of an anonymous-only
+// PullBudget, if no other PullBudget paces their pulls from Docker Hub. They are sorted, as "namespace/name".
+func (f *pullFacts) UnpacedPullSecrets(name string) []string {
+	i := slices.IndexFunc(f.rules.budgets, func(b *budget) bool { return b.name == name })
+	if i < 0 {
+		return nil
+	}
+	only := f.rules.budgets[i].anonymousOnly
+	secrets := sets.New[string]()
+	for p, ns := range f.onePodPerGroup {
+		spec := &p.object.Spec
+		if !ns.paced || len(spec.ImagePullSecrets) == 0 || len(f.rules.budgetsFor(core.DockerHub, spec, ns.labels)) > 0 {
+			continue
+		}
+		for _, use := range f.groups[p.group].announced.Images {
+			secrets.Insert(only.excludedBy(use.Image.Host(), p.object.Namespace, spec)...)
+		}
+	}
+	return sets.List(secrets)
+}
