@@ -68,7 +68,7 @@ func values[T any](pointers map[string]*T) (out []T) {
 	return out
 }
 
-// update takes in a PullBudget or a PacePolicy, and reports whether it may rule anew. A new status changes no rule.
+// update takes in a PullBudget or a PacePolicy, and reports whether it may rule anew.
 func update[T client.Object](known map[string]T, object T, gone bool) bool {
 	before, existed := known[object.GetName()]
 	if gone {
@@ -79,10 +79,12 @@ func update[T client.Object](known map[string]T, object T, gone bool) bool {
 	return !existed || before.GetUID() != object.GetUID() || mayRuleAnew(before, object)
 }
 
-// mayRuleAnew reports whether somebody changed what a PullBudget or PacePolicy says, or ordered it to pause or to resume.
+// mayRuleAnew reports whether somebody changed what a PullBudget or PacePolicy says, or ordered it to pause or to resume,
+// or whether Pace learned something about pull secrets.
 func mayRuleAnew(before, after client.Object) bool {
 	changed := func(order string) bool { return before.GetAnnotations()[order] != after.GetAnnotations()[order] }
-	return before.GetGeneration() != after.GetGeneration() || changed(v1alpha1.AnnotationPaused) || changed(v1alpha1.AnnotationResumed)
+	return before.GetGeneration() != after.GetGeneration() || changed(v1alpha1.AnnotationPaused) || changed(v1alpha1.AnnotationResumed) ||
+		kube.SelectsOtherPods(before, after)
 }
 
 func (o *objects) observeObject(now time.Time, c change) []engine.Event {

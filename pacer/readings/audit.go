@@ -118,7 +118,7 @@ func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map
 		if p.Status.Phase != corev1.PodRunning {
 			continue
 		}
-		for _, image := range rules.Budgeted(&p.Spec, labels[p.Namespace]) {
+		for _, image := range rules.Auditable(&p.Spec, labels[p.Namespace]) {
 			running[image] = true
 		}
 	}
