@@ -130,6 +130,7 @@ func (q *quoting) account(row PriceRow) *v1alpha1.QuotedAccount {
 	account := v1alpha1.QuotedAccount{Account: string(row.Account), Budget: row.Budget}
 	if status := statusOfAccount(q.in.Budgets, row.Account); status != nil {
 		q.fillFrom(&account, status)
+		q.markOldReading(&account, status)
 	} else if q.in.Turning {
 		q.noteUnknown("what is free of " + account.Account + ": PullBudget " + row.Budget + " has no reading of it yet")
 	}
@@ -247,6 +248,9 @@ func (q *quoting) decide(answer engine.Answer) {
 		return
 	}
 	q.quote.Verdict, q.quote.Reason = v1alpha1.QuoteHold, string(hold.Reason)
+	if q.holdForProbe(hold) {
+		return
+	}
 	if expected := hold.Expected; !expected.IsZero() {
 		expected.To = quota.NoLaterThan(expected.To, q.in.Now.Add(maxWait))
 		q.quote.Finish = *v1alpha1.ForecastOf(expected)

@@ -138,6 +138,8 @@ type QuotedAccount struct {
 	Window *metav1.Duration `json:"window,omitempty"`
 	SeenAs string           `json:"seenAs,omitempty"`
 	ReadAt time.Time        `json:"readAt,omitzero"`
+	// ReadingTooOld says that ReadAt is more than a window ago. Free is then what was free at that time.
+	ReadingTooOld bool `json:"readingTooOld,omitempty"`
 	// More is when more pulls may be free.
 	More Forecast `json:"more,omitzero"`
 }

@@ -300,6 +300,9 @@ func (a *account) expected(now time.Time, reason core.Reason, short core.Units) 
 	case core.Seeding:
 		return quota.Range{From: now.Add(ServedAfter), To: now.Add(seedPatience)}
 	}
+	if reason == core.WaitingForReading && a.tally.ledger.TooOld(now) {
+		return quota.Range{} // the next probe may find the whole quota free
+	}
 	r := a.tally.ledger.Expected(now, max(1, short))
 	if until := a.tally.breaker.Until; reason == core.BreakerOpen && until.After(r.From) {
 		r.From, r.To = until, quota.Later(until, r.To)

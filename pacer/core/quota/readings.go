@@ -233,10 +233,7 @@ func (r *readings) readable(now time.Time) bool {
 // outlived reports whether the last reading is older than its window. All that it counted has come back since, and
 // may have been taken again. So it is good enough to show, but not to grant on.
 func (r *readings) outlived(now time.Time) bool {
-	if r.settings.Fixed != nil || r.last == nil || r.Window() <= 0 {
-		return false
-	}
-	return now.Sub(r.last.SentAt) > max(r.Window(), staleIntervals*probeFloor)
+	return r.settings.Fixed == nil && r.last != nil && TooOld(now, r.last.SentAt, r.Window())
 }
 
 // Refused reports whether a 429 keeps the account from being granted on.
