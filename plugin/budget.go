@@ -50,7 +50,7 @@ func (s *session) showBudgets(ctx context.Context, c client.Reader, name string,
 	case err != nil:
 		return err
 	}
-	model := view.Budgets{Items: view.Where(cluster.Rows(budgets), func(row view.Budget) bool { return name == "" || row.Name == name })}
+	model := view.Budgets{Items: view.Where(cluster.RowsAt(budgets, s.env.Now()), func(row view.Budget) bool { return name == "" || row.Name == name })}
 	if name != "" && len(model.Items) == 0 {
 		return fmt.Errorf("there is no PullBudget %q: %d others exist", name, len(budgets))
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	batchv1 "k8s.io/api/batch/v1"
@@ -228,7 +229,7 @@ func (e *explainer) addAccounts(ctx context.Context, obj client.Object) error {
 	if e.Answer != answerHeld && len(e.Failing) == 0 {
 		return nil
 	}
-	rows, err := accountsFor(ctx, e.c, obj)
+	rows, err := accountsFor(ctx, e.c, obj, e.s.env.Now())
 	for _, row := range rows {
 		account := cluster.Account(row)
 		paused := account.Breaker.State != "" && slices.ContainsFunc(e.Failing, func(f view.FailingPull) bool { return strings.HasPrefix(f.Image, row.Registry+"/") })
@@ -240,12 +241,12 @@ func (e *explainer) addAccounts(ctx context.Context, obj client.Object) error {
 }
 
 // accountsFor returns the accounts that pulls of an object count for. If it names no image, as a node, that is all of them.
-func accountsFor(ctx context.Context, c client.Reader, obj client.Object) ([]view.Budget, error) {
+func accountsFor(ctx context.Context, c client.Reader, obj client.Object, now time.Time) ([]view.Budget, error) {
 	pods := cmp.Or(kube.PodsIn(obj), &corev1.PodSpec{})
 	namesNoImage := len(kube.Pulls(pods)) == 0
 	budgets, err := cluster.Budgets(ctx, c)
 	counts := func(b v1alpha1.PullBudget) bool { return namesNoImage || kube.CoversPod(&b, obj.GetNamespace(), pods) }
-	return cluster.Rows(view.Where(budgets, counts)), err
+	return cluster.RowsAt(view.Where(budgets, counts), now), err
 }
 
 // addHistory adds the last 10 Events that Pace wrote about the object, the oldest first. Events of others may say why a

@@ -364,7 +364,7 @@ func imageView(i v1alpha1.QuotedImage) view.Image {
 func accountViews(accounts []v1alpha1.QuotedAccount) []view.Account {
 	return view.Each(accounts, func(a v1alpha1.QuotedAccount) view.Account {
 		return view.Account{
-			Name: a.Account, Needs: view.Units(a.Needs), Free: a.Free, ReadAt: a.ReadAt, Unlimited: a.Unlimited, SeenAs: a.SeenAs,
+			Name: a.Account, Needs: view.Units(a.Needs), Free: a.Free, ReadAt: a.ReadAt, ReadingTooOld: a.ReadingTooOld, Unlimited: a.Unlimited, SeenAs: a.SeenAs,
 			Limit: a.Limit, WindowSeconds: int64(ptr.Deref(a.Window, metav1.Duration{}).Seconds()), More: cluster.Window(&a.More),
 		}
 	})

@@ -93,7 +93,7 @@ func (l *liveRollout) update(ctx context.Context) (bool, error) {
 	if now.Sub(l.readAt) >= 10*time.Second {
 		l.readAt = now
 		// A user who may not read PullBudgets sees no accounts.
-		if rows, err := accountsFor(ctx, l.cluster.Client, world.Deployment); err == nil {
+		if rows, err := accountsFor(ctx, l.cluster.Client, world.Deployment, now); err == nil {
 			world.Accounts = view.Each(rows, cluster.Account)
 		}
 	}

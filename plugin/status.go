@@ -120,7 +120,7 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	model.Held = append([]view.HeldGroup{}, cluster.Groups(pods)...)
 	model.Held = append(model.Held, view.Each(jobs, func(j batchv1.Job) view.HeldGroup { return cluster.JobGroup(&j) })...)
 	model.Held = append(model.Held, steps...)
-	model.Namespaces, model.HeldNodes, model.Accounts = append([]string{}, model.Namespaces...), append([]view.HeldNode{}, model.HeldNodes...), cluster.Rows(budgets)
+	model.Namespaces, model.HeldNodes, model.Accounts = append([]string{}, model.Namespaces...), append([]view.HeldNode{}, model.HeldNodes...), cluster.RowsAt(budgets, s.env.Now())
 	model.AtRisk, model.Crowded = workloadsAtRisk(budgets), crowdedWorkloads(budgets)
 	for i := range policies {
 		addPolicy(&model, &policies[i])
@@ -128,8 +128,23 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	for _, row := range model.Accounts {
 		model.Problems = append(model.Problems, row.Problems...)
 	}
+	model.AtRisk = withoutOldRisks(model.AtRisk, model.Accounts)
 	model.Problems = append(model.Problems, fullNamespaces(model)...)
 	return model, nil
+}
+
+// withoutOldRisks removes the risks that depend on a probe result that has become too old. The controller removes them
+// too, but only once a minute, and only while it runs.
+func withoutOldRisks(risks view.AtRisk, accounts []view.Budget) view.AtRisk {
+	listed := len(risks.Worst)
+	risks.Worst = slices.DeleteFunc(risks.Worst, func(r view.Risk) bool {
+		return slices.ContainsFunc(accounts, func(a view.Budget) bool { return a.Account == r.Account && a.ReadingTooOld })
+	})
+	risks.Workloads -= listed - len(risks.Worst)
+	if listed > 0 && len(risks.Worst) == 0 {
+		risks.Workloads = 0 // those that are only counted belong to the same PullBudgets
+	}
+	return risks
 }
 
 // fullNamespaces names the namespaces in which no more pods can wait. It takes the smallest maxGatedPerNamespace of all

@@ -71,7 +71,7 @@ func (o *waitOptions) check(ctx context.Context, c *cluster.Cluster) (bool, erro
 		return true, err
 	}
 	// The job can only use one account: take the one that allows most.
-	rows := cluster.BudgetRows(budget)
+	rows := cluster.RowsAt([]v1alpha1.PullBudget{*budget}, now)
 	free, limit, best := int64(-1), int64(0), rows[0]
 	for _, row := range rows {
 		if row.Unlimited || row.Limit == nil {
@@ -84,18 +84,30 @@ func (o *waitOptions) check(ctx context.Context, c *cluster.Cluster) (bool, erro
 		}
 	}
 	registry := wording.Registry(best.Registry)
+	text := fmt.Sprintf("%s allows %s, and %d %s needed.", registry, wording.Plural(free, "pull"), o.pulls, wording.ByCount(o.pulls, "is", "are"))
+	if best.ReadingTooOld {
+		text = fmt.Sprintf("%s's remaining quota is not known: Pace last probed it at %s, more than a window ago.",
+			registry, wording.Clock(now, best.ReadAt, cmp.Or(o.s.env.Location, time.UTC), "15:04"))
+	}
 	switch {
+	case free >= o.pulls && best.ReadingTooOld:
+		o.s.notef("%s allowed %s when Pace probed it %s ago: go ahead.", registry, wording.Plural(free, "pull"), wording.Age(now, best.ReadAt))
+		return true, nil
 	case free >= o.pulls:
 		o.s.notef("%s allows %s now: go ahead.", registry, wording.Plural(free, "pull"))
 		return true, nil
 	case o.pulls > limit:
 		return true, fmt.Errorf("%s never allows %d pulls at once: its limit is %d. Use a login or a mirror, or pull less at a time", registry, o.pulls, limit)
+	case !now.Before(o.deadline) && best.ReadingTooOld:
+		o.s.notef("%s No newer result arrived within %s.", text, o.timeout)
+		return true, &exitError{code: ExitPaused}
 	case !now.Before(o.deadline):
-		o.s.notef("%s allows %s, and %d %s needed. No more came back within %s.", registry, wording.Plural(free, "pull"), o.pulls, wording.ByCount(o.pulls, "is", "are"), o.timeout)
+		o.s.notef("%s No more came back within %s.", text, o.timeout)
 		return true, &exitError{code: ExitPaused}
 	}
-	text := fmt.Sprintf("%s allows %s, and %d %s needed.", registry, wording.Plural(free, "pull"), o.pulls, wording.ByCount(o.pulls, "is", "are"))
-	if expected := expectedPulls(budget, best, now, o.pulls-free); !expected.IsZero() {
+	if best.ReadingTooOld {
+		text += " Waiting for the next probe."
+	} else if expected := expectedPulls(budget, best, now, o.pulls-free); !expected.IsZero() {
 		text += " More come back " + wording.When(now, expected, o.s.env.Location) + "."
 	}
 	if text != o.lastNote {

@@ -122,6 +122,9 @@ func warning(q v1alpha1.PodQuote) string {
 		text += fmt.Sprintf(", which takes %s of %s", wording.Plural(q.Needs.Max, "pull"), wording.Registry(q.Accounts[0].Account))
 	}
 	when := ". They pull now."
+	if q.Verdict == v1alpha1.QuoteHold {
+		when = ". They pull as the rate limit allows."
+	}
 	if !q.Finish.To.IsZero() {
 		when = ". The last has them " + wording.When(q.At, quota.Range{From: q.Finish.From.Time, To: q.Finish.To.Time}, nil) + "."
 	}

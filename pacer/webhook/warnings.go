@@ -118,6 +118,9 @@ func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 			continue
 		}
 		short := a.Free == nil || *a.Free < a.Needs.Max
+		if a.ReadingTooOld {
+			short = a.Limit < a.Needs.Max // only that much is still known
+		}
 		if notHeld != "" && !short {
 			continue // the pods start now in any case, so there is no news
 		}
@@ -153,18 +156,12 @@ func pullsNeeded(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote) string {
 
 // outlook says how many pulls an account has left, and when the pods start or why some may be refused.
 func outlook(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote, notHeld core.Reason) string {
-	name := wording.Registry(a.Account)
-	left := fmt.Sprintf("%s's limit is not read yet", name)
-	switch {
-	case a.Free == nil:
-	case *a.Free > 0:
-		left = fmt.Sprintf("%s has %d left", name, *a.Free)
-	default:
-		left = fmt.Sprintf("%s's limit is used up", name)
-	}
+	left := remaining(a, q.At)
 	switch {
 	case a.Free != nil && *a.Free >= a.Needs.Max:
 		return left + ", so all its pods start now."
+	case a.ReadingTooOld && notHeld == "" && q.Verdict == v1alpha1.QuoteHold:
+		return left + ", so Pace probes again before it starts the pods."
 	case notHeld == core.Recreate:
 		return left + ". With strategy Recreate pods can't wait, so some pulls may be refused."
 	case notHeld == core.Shadow:
@@ -177,6 +174,29 @@ func outlook(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote, notHeld core.Reason)
 		return left + ", so the last pod starts " + when(q) + ". To start sooner, use a pull secret."
 	}
 	return left + ", so the last pod starts " + when(q) + "."
+}
+
+// ageShownAfter is the age from which a warning says how old a number is. While pods wait, probes are more frequent.
+const ageShownAfter = 30 * time.Second
+
+// remaining says how many pulls an account has left, and how old that number is.
+func remaining(a v1alpha1.QuotedAccount, now time.Time) string {
+	name := wording.Registry(a.Account)
+	age := ""
+	if a.ReadingTooOld || !a.ReadAt.IsZero() && now.Sub(a.ReadAt) >= ageShownAfter {
+		age = fmt.Sprintf(" (probed %s ago)", wording.Age(now, a.ReadAt))
+	}
+	switch {
+	case a.Free == nil:
+		return fmt.Sprintf("%s's limit is not read yet", name)
+	case a.ReadingTooOld && *a.Free >= a.Needs.Max:
+		return fmt.Sprintf("%s had %d left%s", name, *a.Free, age)
+	case a.ReadingTooOld:
+		return fmt.Sprintf("%s's remaining quota is not known%s", name, age)
+	case *a.Free > 0:
+		return fmt.Sprintf("%s has %d left%s", name, *a.Free, age)
+	}
+	return fmt.Sprintf("%s's limit is used up%s", name, age)
 }
 
 func when(q v1alpha1.PodQuote) string {

@@ -202,3 +202,44 @@ func TestNoWarningTellsOfAWaitThatDoesNotCome(t *testing.T) {
 		t.Errorf("pods that start now and may need more than is left get %q", got)
 	}
 }
+
+// A probe found no pulls left five minutes ago. That is still news if the window is an hour, but not if it is 90 s.
+func TestWarningsFromAnOldProbeResult(t *testing.T) {
+	t.Parallel()
+	probed := func(window time.Duration, edit ...func(*v1alpha1.PullBudget)) *v1alpha1.PullBudget {
+		b := readBudget(0)
+		b.Status.Accounts[0].SentAt = new(metav1.NewMicroTime(shop.Start.Add(-5 * time.Minute)))
+		b.Status.Accounts[0].Window.Duration = window
+		for _, e := range edit {
+			e(b)
+		}
+		return b
+	}
+	plenty := func(b *v1alpha1.PullBudget) { b.Status.Accounts[0].Available[0].Units = 12 }
+	declared := func(b *v1alpha1.PullBudget) {
+		b.Spec.Limit = &v1alpha1.Limit{Source: v1alpha1.Fixed, Pulls: 100, Window: &b.Status.Accounts[0].Window}
+	}
+	recreate := func(d *appsv1.Deployment) { d.Spec.Strategy.Type = appsv1.RecreateDeploymentStrategyType }
+	const needs = "pace: deploy/web needs 1-2 pulls. "
+	for name, tc := range map[string]struct {
+		budget *v1alpha1.PullBudget
+		next   *appsv1.Deployment
+		want   []string
+	}{
+		"within its window": {probed(time.Hour), makeWeb("acme/web:1"), []string{
+			needs + "Docker Hub's limit is used up (probed 5m ago), so the last pod starts by 12:55 UTC. To start sooner, use a pull secret."}},
+		"older than its window": {probed(90 * time.Second), makeWeb("acme/web:1", byHelm), []string{
+			needs + "Docker Hub's remaining quota is not known (probed 5m ago), so Pace probes again before it starts the pods."}},
+		"older than its window, and enough was left": {probed(90*time.Second, plenty), makeWeb("acme/web:1"), []string{
+			needs + "Docker Hub had 12 left (probed 5m ago), so all its pods start now."}},
+		"older than its window, pods that never wait": {probed(90 * time.Second), makeWeb("acme/web:1", recreate), nil},
+		"the limit has been declared since": {probed(90*time.Second, declared), makeWeb("acme/web:1"), []string{
+			needs + "Docker Hub's limit is used up, so the last pod starts by 12:02 UTC. To start sooner, use a pull secret."}},
+	} {
+		w := makeWebhook(t, shop.Namespace(nil), tc.budget)
+		w.rule(t, tc.budget, shop.Policy())
+		if diff := cmp.Diff(tc.want, warned(t, w, "Deployment", tc.next, nil)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}

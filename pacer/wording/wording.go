@@ -120,10 +120,7 @@ func Hold(thing string, h engine.Hold, cause string) string {
 	case cause != "":
 		text = cause
 	case h.Account != "":
-		text = fmt.Sprintf("%s's limit is used up", Registry(string(h.Account)))
-		if h.Free > 0 {
-			text = fmt.Sprintf("%s has %s left", Registry(string(h.Account)), Plural(h.Free, "pull"))
-		}
+		text = remaining(h)
 		text += fmt.Sprintf("; needed: up to %s for %s", Plural(h.Need, "pull"), Plural(h.Count, thing))
 		if h.Ahead > 0 {
 			text += fmt.Sprintf("; ahead: %s", Plural(h.Ahead, thing))
@@ -133,6 +130,37 @@ func Hold(thing string, h engine.Hold, cause string) string {
 		text += First
 	}
 	return text
+}
+
+// remaining says what is left of the account that a hold waits for. The engine also reports 0 free pulls if it has no
+// probe result to rely on, so the Reason decides whether that number is stated.
+func remaining(h engine.Hold) string {
+	name := Registry(string(h.Account))
+	left := fmt.Sprintf("%s's limit is used up", name)
+	if h.Free > 0 {
+		left = fmt.Sprintf("%s has %s left", name, Plural(h.Free, "pull"))
+	}
+	switch h.Reason {
+	case core.WaitingForReading:
+		return fmt.Sprintf("Pace is probing %s for its remaining quota", name)
+	case core.Paused, core.BreakerOpen:
+		return name + ": " + Reason(h.Reason)
+	case core.ReadingLost:
+		return left + " by Pace's own count"
+	}
+	return left
+}
+
+// Age returns how long ago something happened, in its largest unit: "45s", "5m", "3h".
+func Age(now, then time.Time) string {
+	switch age := max(now.Sub(then), 0); {
+	case age < time.Minute:
+		return fmt.Sprintf("%ds", age/time.Second)
+	case age < time.Hour:
+		return fmt.Sprintf("%dm", age/time.Minute)
+	default:
+		return fmt.Sprintf("%dh", age/time.Hour)
+	}
 }
 
 // First is added to the text of a hold if nothing goes before it.

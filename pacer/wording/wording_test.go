@@ -10,6 +10,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -103,6 +105,23 @@ func TestPluralsAreEnglish(t *testing.T) {
 	for thing, want := range map[string]string{"pod": "2 pods", "registry": "2 registries", "patch": "2 patches"} {
 		if got := Plural(2, thing); got != want {
 			t.Errorf("two of %q are %q, want %q", thing, got, want)
+		}
+	}
+}
+
+// The engine reports 0 free pulls also if it does not know how many there are.
+func TestOnlyAKnownQuotaIsCalledUsedUp(t *testing.T) {
+	t.Parallel()
+	for reason, want := range map[core.Reason]string{
+		core.WaitingForBudget:  "Docker Hub's limit is used up; needed",
+		core.ReadingLost:       "Docker Hub's limit is used up by Pace's own count; needed",
+		core.WaitingForReading: "Pace is probing Docker Hub for its remaining quota; needed",
+		core.Paused:            "Docker Hub: " + Reason(core.Paused),
+		core.BreakerOpen:       "Docker Hub: " + Reason(core.BreakerOpen),
+	} {
+		hold := engine.Hold{Reason: reason, Account: "docker.io/anonymous", Need: 2, Count: 2}
+		if got := Hold("pod", hold, ""); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: %q, want it to begin with %q", reason, got, want)
 		}
 	}
 }

@@ -35,6 +35,32 @@ func Rows(budgets []v1alpha1.PullBudget) []view.Budget {
 	return rows
 }
 
+// RowsAt is [Rows] for showing at that time. It marks the rows whose probe result is too old, and removes their
+// forecasts. What was left at the last probe stays, with the time of that probe.
+func RowsAt(budgets []v1alpha1.PullBudget, now time.Time) []view.Budget {
+	all := []view.Budget{}
+	for i := range budgets {
+		b := &budgets[i]
+		rows := BudgetRows(b)
+		for j := range b.Status.Accounts {
+			if b.ReadingTooOld(&b.Status.Accounts[j], now) {
+				forgetOldReading(&rows[j])
+			}
+		}
+		all = append(all, rows...)
+	}
+	return all
+}
+
+func forgetOldReading(row *view.Budget) {
+	row.ReadingTooOld = true
+	row.Forecast = view.Window{}
+	if w := row.Window; w != nil && w.NotThisCluster != nil { // others used that in an earlier window
+		w.Used -= *w.NotThisCluster
+		w.NotThisCluster = nil
+	}
+}
+
 // BudgetRows returns one row for each account of a budget, or one if nothing was read yet.
 func BudgetRows(b *v1alpha1.PullBudget) []view.Budget {
 	accounts := b.Status.Accounts
@@ -115,7 +141,7 @@ func share(s *v1alpha1.Share, declared bool) string {
 
 // Account returns the part of a row that says what is free.
 func Account(row view.Budget) view.Account {
-	a := view.Account{Name: cmp.Or(row.Account, row.Name), ReadAt: row.ReadAt, More: row.Forecast, Unlimited: row.Unlimited, Paused: row.PausedReason}
+	a := view.Account{Name: cmp.Or(row.Account, row.Name), ReadAt: row.ReadAt, ReadingTooOld: row.ReadingTooOld, More: row.Forecast, Unlimited: row.Unlimited, Paused: row.PausedReason}
 	if free, ok := row.Available["rollout"]; ok {
 		a.Free = &free
 	}

@@ -40,6 +40,7 @@ type Budget struct {
 	Forecast           Window           `json:"forecast,omitzero"`
 	PerPull            []Charge         `json:"perPull,omitempty"`
 	ReadAt             time.Time        `json:"readAt,omitzero"`
+	ReadingTooOld      bool             `json:"readingTooOld,omitempty"` // ReadAt is more than a window ago, so Remaining and Available say nothing about now
 	Grade              string           `json:"grade,omitempty"`
 	Unlimited          bool             `json:"unlimited,omitempty"`         // nothing waits for the account
 	Doubt              string           `json:"doubt,omitempty"`             // why the readings may be of another account than the one that pays
@@ -191,7 +192,7 @@ func (b Budget) limit() string {
 
 // left returns what the last reading left, less the pulls that it does not cover.
 func (b Budget) left() string {
-	if b.Remaining == nil {
+	if b.Remaining == nil || b.ReadingTooOld {
 		return "-"
 	}
 	return fmt.Sprint(max(0, *b.Remaining-b.Reserved-b.UngatedDemand))
@@ -199,7 +200,7 @@ func (b Budget) left() string {
 
 func (b Budget) free() string {
 	free, ok := b.Available["rollout"]
-	return dash(when(ok, fmt.Sprint(free)))
+	return dash(when(ok && !b.ReadingTooOld, fmt.Sprint(free)))
 }
 
 func (b Budget) nextUnits(st Style) string {
@@ -246,7 +247,7 @@ func (b Budget) servedByPeers() string {
 func (b Budget) byClass() string {
 	var parts []string
 	for _, class := range core.Classes() {
-		if units, ok := b.Available[class.String()]; ok {
+		if units, ok := b.Available[class.String()]; ok && !b.ReadingTooOld {
 			parts = append(parts, fmt.Sprintf("%s=%d", class, units))
 		}
 	}
@@ -263,6 +264,7 @@ func (b Budget) state(c Controller, st Style) painted {
 		{!c.Installed, "no controller", warn},
 		{grade == quota.GradeOK && !b.Flow.HopelessSince.IsZero(), "hopeless since " + st.clock(b.Flow.HopelessSince) + ": not held", bad},
 		{grade == quota.GradeOK && b.Doubt != "", "pulls do not show on it", bad},
+		{b.ReadingTooOld, said + ", not probed in this window", ""},
 		{grade == quota.GradeOK, said, good},
 		{grade == quota.GradeNever, "not held: " + said, ""},
 		{grade == quota.GradeStale && !b.ProbesChargedSince.IsZero(), "not read: the registry charges for it", bad},
@@ -309,7 +311,8 @@ func (p *page) spent(b Budget, c Controller) {
 	}
 	total, used := Sum(b.Spent, func(s Spent) int64 { return s.Units }), ""
 	if b.Limit != nil && b.Remaining != nil {
-		used = fmt.Sprintf("; the registry counts %d of %s used (read %s ago)", max(*b.Limit-*b.Remaining, 0), b.limit(), p.style.age(b.ReadAt))
+		used = fmt.Sprintf("; the registry %s %d of %s used (read %s ago)", cmp.Or(when(b.ReadingTooOld, "counted"), "counts"),
+			max(*b.Limit-*b.Remaining, 0), b.limit(), p.style.age(b.ReadAt))
 	}
 	p.field("spent", "%d counted by Pace in this window%s", total, used)
 	p.field("open", "%d reserved for releases that no reading covers yet, %d for pods that Pace did not hold", b.Reserved, b.UngatedDemand)

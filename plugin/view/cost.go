@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core"
 )
 
 // Cost is the answer of `cost`: the price of starting a workload's pods.
@@ -53,6 +55,7 @@ type Account struct {
 	Needs         Units     `json:"needs"`
 	Free          *int64    `json:"free,omitempty"` // what the class of the pods may use now; nil: not known
 	ReadAt        time.Time `json:"readAt,omitzero"`
+	ReadingTooOld bool      `json:"readingTooOld,omitempty"` // ReadAt is more than a window ago, so Free says nothing about now
 	Limit         int64     `json:"limit,omitempty"`
 	WindowSeconds int64     `json:"windowSeconds,omitempty"`
 	SeenAs        string    `json:"seenAs,omitempty"`    // the login or address that the registry counts for
@@ -97,7 +100,7 @@ func (c Cost) Total() Units {
 func (c Cost) Least() *int64 {
 	var least *int64
 	for _, a := range c.Accounts {
-		if a.Free != nil && (least == nil || *a.Free < *least) {
+		if a.Free != nil && !a.ReadingTooOld && (least == nil || *a.Free < *least) {
 			least = a.Free
 		}
 	}
@@ -163,6 +166,8 @@ func (p *page) accounts(all []Account) {
 		switch {
 		case a.Unlimited:
 			free = "no limit known, nothing is held for it"
+		case a.Free != nil && a.ReadingTooOld:
+			free += fmt.Sprintf(" (it was %d when read %s ago)", *a.Free, p.style.age(a.ReadAt))
 		case a.Free != nil:
 			seen := when(a.SeenAs != "", ", as "+a.SeenAs) + when(a.Limit > 0 && a.WindowSeconds > 0, fmt.Sprintf(", limit %d/%s", a.Limit, seconds(a.WindowSeconds)))
 			free = fmt.Sprintf("%d%s (read %s ago%s)", *a.Free, when(a.Needs.Max > 0, ", needed "+a.Needs.String()), p.style.age(a.ReadAt), seen)
@@ -189,6 +194,7 @@ func (c Cost) summary(st Style) string {
 	return choose([]phrase{
 		{c.Verdict == "allow", "All pods of " + c.Workload + " start now.", ""},
 		{c.Verdict != "hold", "Nobody knows whether pods of " + c.Workload + " wait.", ""},
+		{c.NotHeld == "" && c.Reason == string(core.WaitingForReading) && c.Finish.IsZero(), "Pods of " + c.Workload + " wait for Pace to probe the remaining quota.", ""},
 		{c.NotHeld != "", "Pods of " + c.Workload + " don't wait, so some pulls may be refused.", ""},
 		{c.Finish.IsZero(), "Pods of " + c.Workload + " wait until more is known.", ""},
 		{true, "The last pod of " + c.Workload + " starts " + st.expected(c.Finish) + ".", ""},

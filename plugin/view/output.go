@@ -68,7 +68,7 @@ func (l *line) add(pairs ...any) {
 
 // free adds what the first account with known figures has free.
 func (l *line) free(accounts []Account) {
-	if i := slices.IndexFunc(accounts, func(a Account) bool { return a.Free != nil }); i >= 0 {
+	if i := slices.IndexFunc(accounts, func(a Account) bool { return a.Free != nil && !a.ReadingTooOld }); i >= 0 {
 		l.add("free", *accounts[i].Free)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core"
 )
 
 // Steps says at which step an Argo Rollout is, or that it waits to be promoted.
@@ -91,7 +93,8 @@ func (p *page) steps(s *Steps) {
 	case g == nil:
 	case s.Held():
 		p.field("gate", "%s: %s", painted{"hold " + dash(g.Reason), warn}, dash(g.Message))
-		p.field("", "%sasked %s ago, waits for %s%s", when(g.Need > 0, fmt.Sprintf("needs %d, %d free, ", g.Need, g.Free)),
+		free := when(g.Reason != string(core.WaitingForReading), fmt.Sprintf("%d free, ", g.Free))
+		p.field("", "%sasked %s ago, waits for %s%s", when(g.Need > 0, fmt.Sprintf("needs %d, %s", g.Need, free)),
 			p.style.age(g.AskedAt), p.style.age(g.Since), when(!g.Expected.IsZero(), "; more "+p.style.expected(g.Expected)))
 	case g.Decision == "abort":
 		p.field("gate", "%s: %s", painted{"abort " + dash(g.Reason), bad}, dash(g.Message))

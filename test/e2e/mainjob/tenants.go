@@ -121,7 +121,7 @@ func tenants(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 // checkWarning returns an error unless kubectl, without the plugin, printed what the change costs
 // and when the last pod starts.
 func checkWarning(s *stage.Stage, out ground.Result) error {
-	want := regexp.MustCompile(`(?m)^Warning: pace: deploy/app needs [^.]+\. ` + regexp.QuoteMeta(s.Host.Name()) + `'s limit is used up, so the last pod starts (?:by|between|about) .+ UTC\.`)
+	want := regexp.MustCompile(`(?m)^Warning: pace: deploy/app needs [^.]+\. ` + regexp.QuoteMeta(s.Host.Name()) + `'s limit is used up(?: \(probed \w+ ago\))?, so the last pod starts (?:by|between|about) .+ UTC\.`)
 	if !want.MatchString(out.Stderr) {
 		return fmt.Errorf("want a warning like %s:\n%s", want, out)
 	}
