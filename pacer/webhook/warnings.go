@@ -8,6 +8,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -41,6 +42,9 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 	}
 	ctx, cancel := context.WithTimeout(ctx, 400*time.Millisecond) // the writer waits for it
 	defer cancel()
+	if old.Pods != nil && len(old.Pods.Spec.ImagePullSecrets) == 0 { // so those of its pods are from the ServiceAccount
+		w.addServiceAccountSecrets(ctx, next)
+	}
 	quote, err := w.Price(ctx, next, pods)
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("not warned", "workload", next.Owner.String(), "cause", err.Error())
@@ -51,6 +55,28 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 		texts = append(texts, helmGivesUp(quote)...)
 	}
 	return admission.Allowed("").WithWarnings(texts...)
+}
+
+// addServiceAccountSecrets adds to a template the pull secrets that the newest pod of its workload got from the
+// ServiceAccount. They decide which rate limit counts.
+func (w *Webhook) addServiceAccountSecrets(ctx context.Context, t kube.Template) {
+	if len(t.Pods.Spec.ImagePullSecrets) > 0 {
+		return
+	}
+	var pods corev1.PodList
+	if err := w.Client.List(ctx, &pods, client.InNamespace(t.Owner.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return // the template is priced as it is written
+	}
+	var newest *corev1.Pod
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		if kube.OwnerOf(pod) == t.Owner && (newest == nil || pod.CreationTimestamp.After(newest.CreationTimestamp.Time)) {
+			newest = pod
+		}
+	}
+	if newest != nil {
+		t.Pods.Spec.ImagePullSecrets = kube.ServiceAccountSecrets(&t.Pods.Spec, newest)
+	}
 }
 
 // helmGivesUp warns that Helm's default timeout ends before the last pod starts. No object says which timeout Helm
@@ -92,6 +118,9 @@ func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 			continue
 		}
 		short := a.Free == nil || *a.Free < a.Needs.Max
+		if a.ReadingTooOld {
+			short = a.Limit < a.Needs.Max // only that much is still known
+		}
 		if notHeld != "" && !short {
 			continue // the pods start now in any case, so there is no news
 		}
@@ -127,18 +156,12 @@ func pullsNeeded(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote) string {
 
 // outlook says how many pulls an account has left, and when the pods start or why some may be refused.
 func outlook(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote, notHeld core.Reason) string {
-	name := wording.Registry(a.Account)
-	left := fmt.Sprintf("%s's limit is not read yet", name)
-	switch {
-	case a.Free == nil:
-	case *a.Free > 0:
-		left = fmt.Sprintf("%s has %d left", name, *a.Free)
-	default:
-		left = fmt.Sprintf("%s's limit is used up", name)
-	}
+	left := remaining(a, q.At)
 	switch {
 	case a.Free != nil && *a.Free >= a.Needs.Max:
 		return left + ", so all its pods start now."
+	case a.ReadingTooOld && notHeld == "" && q.Verdict == v1alpha1.QuoteHold:
+		return left + ", so Pace probes again before it starts the pods."
 	case notHeld == core.Recreate:
 		return left + ". With strategy Recreate pods can't wait, so some pulls may be refused."
 	case notHeld == core.Shadow:
@@ -151,6 +174,29 @@ func outlook(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote, notHeld core.Reason)
 		return left + ", so the last pod starts " + when(q) + ". To start sooner, use a pull secret."
 	}
 	return left + ", so the last pod starts " + when(q) + "."
+}
+
+// ageShownAfter is the age from which a warning says how old a number is. While pods wait, probes are more frequent.
+const ageShownAfter = 30 * time.Second
+
+// remaining says how many pulls an account has left, and how old that number is.
+func remaining(a v1alpha1.QuotedAccount, now time.Time) string {
+	name := wording.Registry(a.Account)
+	age := ""
+	if a.ReadingTooOld || !a.ReadAt.IsZero() && now.Sub(a.ReadAt) >= ageShownAfter {
+		age = fmt.Sprintf(" (probed %s ago)", wording.Age(now, a.ReadAt))
+	}
+	switch {
+	case a.Free == nil:
+		return fmt.Sprintf("%s's limit is not read yet", name)
+	case a.ReadingTooOld && *a.Free >= a.Needs.Max:
+		return fmt.Sprintf("%s had %d left%s", name, *a.Free, age)
+	case a.ReadingTooOld:
+		return fmt.Sprintf("%s's remaining quota is not known%s", name, age)
+	case *a.Free > 0:
+		return fmt.Sprintf("%s has %d left%s", name, *a.Free, age)
+	}
+	return fmt.Sprintf("%s's limit is used up%s", name, age)
 }
 
 func when(q v1alpha1.PodQuote) string {
