@@ -44,10 +44,11 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	}
 	watchdog := &watchdog{client: c, clock: clock, namespace: o.Namespace, failsafe: failsafe.Beside(c, events, clock), metrics: metrics}
 	removal := &removal{client: c, events: events, namespace: o.Namespace}
+	images := readings.NewImages(clients.Open, c, clock.Now)
 	admit := webhook.New(webhook.Options{Client: c, Live: live, Cache: mgr.GetCache(), Scheme: mgr.GetScheme(), Clock: clock, Namespace: o.Namespace,
 		Beating:   func() bool { return !removal.underWay(ctx) && watchdog.turnsComplete() },
 		Beat:      watchdog.heartbeat.Renewed,
-		Manifests: readings.NewImages(clients.Open, c, clock.Now).Manifests, Admitted: metrics.Admitted})
+		Manifests: images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted})
 	puller := prepull.New(prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price})
 	prover := status.NewProver(c, live, o.Namespace, o.Identity, o.WebhookConfig, metrics, clock)

@@ -33,7 +33,12 @@ func (w *Webhook) Price(ctx context.Context, t kube.Template, pods int) (v1alpha
 	if n := len(t.Pods.Spec.Containers) + len(t.Pods.Spec.InitContainers); n > maxImages {
 		return v1alpha1.PodQuote{}, fmt.Errorf("pricing %s: %d containers, want %d at most", t.Owner, n, maxImages)
 	}
-	manifests := w.countManifests(ctx, rules.Budgeted(&t.Pods.Spec, t.Namespace.Labels))
+	images := rules.Budgeted(&t.Pods.Spec, t.Namespace.Labels)
+	manifests := w.countManifests(ctx, images)
+	exempt := map[core.Image]bool{}
+	for _, image := range images {
+		exempt[image.Image] = w.Exempt != nil && w.Exempt(image)
+	}
 	select {
 	case w.prices <- struct{}{}:
 		defer func() { <-w.prices }()
@@ -52,7 +57,8 @@ func (w *Webhook) Price(ctx context.Context, t kube.Template, pods int) (v1alpha
 	quote := kube.Quote(kube.ToQuote{
 		ToPrice: kube.ToPrice{Namespace: t.Namespace, Template: t.Pods, Replicas: pods, EachNode: t.EachNode, Follow: terms.Follow, Fleet: w.fleet, Rules: rules, Adds: adds},
 		Budgets: budgets.Items, Manifests: func(image core.Image) int { return manifests[image] },
-		Class: terms.Class, Now: now, Turning: w.Beating(),
+		Exempt: func(image core.Image) bool { return exempt[image] },
+		Class:  terms.Class, Now: now, Turning: w.Beating(),
 	})
 	quote.DeleteFirst = string(terms.DeleteFirst)
 	quote.NotHeld, quote.Gated, quote.MaxGated = string(terms.Reason), int32(w.held.in(t.Namespace.Name)), int32(terms.MaxGated)

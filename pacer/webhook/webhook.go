@@ -47,6 +47,8 @@ type Options struct {
 	// Manifests returns how many manifests an image has. v1alpha1.NoImage: the registry does not have it. 0: not
 	// known in time.
 	Manifests func(context.Context, kube.Budgeted) int
+	// Exempt reports whether an image that Manifests has looked at is exempt from the rate limit. It may be nil.
+	Exempt func(kube.Budgeted) bool
 	// Admitted is called for each new pod.
 	Admitted func(kube.Verdict)
 }
