@@ -293,7 +293,8 @@ spec:
                     description: |-
                       Rebalance spreads workloads again that Pace put on few nodes near a limit. When pulls are left
                       that nobody waits for, their images come to more nodes, and then one pod after the other moves
-                      there. Pace evicts it, so PodDisruptionBudgets hold.
+                      there. Each move restarts a running pod. Pace uses the Eviction API, so PodDisruptionBudgets
+                      hold, and it never evicts a pod that has an annotation against disruption, or local storage.
                     type: boolean
                   spareCopies:
                     description: |-

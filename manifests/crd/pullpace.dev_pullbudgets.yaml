@@ -1161,6 +1161,11 @@ spec:
                           description: Pods is how many pods run.
                           format: int32
                           type: integer
+                        protected:
+                          description: |-
+                            Protected says that the pods stay because they must not be evicted: they have an annotation
+                            against disruption, or local storage.
+                          type: boolean
                         restsUntil:
                           description: RestsUntil is when they may move, if they have
                             just replaced pods of a node that is gone.

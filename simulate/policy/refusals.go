@@ -68,6 +68,9 @@ func (r *refusals) nodeGone(id model.NodeID) {
 
 // renew replaces refused pods, so that the next ones ask at once or start where their image is.
 func (r *refusals) renew(d engine.Decision) {
+	if len(r.waiting) == 0 {
+		return
+	}
 	var moved []engine.Refused
 	// A run with thousands of refused pods would not end if each turn sorted them.
 	if now := r.world.Now(); len(r.waiting) <= 500 || now >= r.movedAt+10*time.Second {
