@@ -71,23 +71,6 @@ func CoversPod(b *v1alpha1.PullBudget, namespace string, spec *corev1.PodSpec) b
 	})
 }
 
-// Auditable returns the images of a pod that Pace can look up in their registry, each with the PullBudget to ask through.
-// These are the images of [Rules.Budgeted], and those that only a pull secret keeps out of a PullBudget: a public image
-// can be looked up without credentials.
-func (r *Rules) Auditable(spec *corev1.PodSpec, namespaceLabels map[string]string) []Budgeted {
-	images := r.Budgeted(spec, namespaceLabels)
-	i := slices.IndexFunc(r.budgets, func(b *budget) bool { return b.anonymousOnly != nil })
-	if i < 0 {
-		return images
-	}
-	for _, pull := range Pulls(spec) {
-		if pull.Host == core.DockerHub && len(r.budgetsFor(pull.Host, spec, namespaceLabels)) == 0 {
-			images = append(images, Budgeted{Image: pull.Image, Budget: r.budgets[i].name, Login: true})
-		}
-	}
-	return images
-}
-
 // SelectsOtherPods reports whether an update of a PullBudget changed which pods with pull secrets it covers. That
 // depends on a label and on the status, so the generation does not show it. It is false for other kinds.
 func SelectsOtherPods(before, after client.Object) bool {

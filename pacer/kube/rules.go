@@ -244,6 +244,23 @@ func (r *Rules) Budgeted(spec *corev1.PodSpec, namespaceLabels map[string]string
 	return out
 }
 
+// Auditable returns the images of a pod that Pace can look up in their registry, each with the PullBudget to ask through.
+// These are the images of [Rules.Budgeted], and those that only a pull secret keeps out of a PullBudget: a public image
+// can be looked up without credentials.
+func (r *Rules) Auditable(spec *corev1.PodSpec, namespaceLabels map[string]string) []Budgeted {
+	images := r.Budgeted(spec, namespaceLabels)
+	i := slices.IndexFunc(r.budgets, func(b *budget) bool { return b.anonymousOnly != nil })
+	if i < 0 {
+		return images
+	}
+	for _, pull := range Pulls(spec) {
+		if pull.Host == core.DockerHub && len(r.budgetsFor(pull.Host, spec, namespaceLabels)) == 0 {
+			images = append(images, Budgeted{Image: pull.Image, Budget: r.budgets[i].name, Login: true})
+		}
+	}
+	return images
+}
+
 // EgressOf returns the egress group of a node. Empty: no budget gives it one. ownAddress says that
 // no other node has the same address.
 func (r *Rules) EgressOf(n *corev1.Node) (group string, ownAddress bool) {
