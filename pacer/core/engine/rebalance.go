@@ -94,7 +94,7 @@ func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
 		if w.Follow == nil {
 			continue
 		}
-		if w.Follow.Spare && len(spare) > 0 {
+		if w.Follow.Spare && spare.hasKnownLimit() {
 			wishes = append(wishes, w.wishForSpare())
 		}
 		from := w.fullestPlaced()
@@ -239,8 +239,26 @@ func (a *account) isBusy() bool {
 	return a.Paused || a.tally.wanted || fails
 }
 
-// spareUnits is what quiet accounts have free, and their limits.
-type spareUnits map[core.AccountID]*struct{ free, limit core.Units }
+// spareUnits is what quiet accounts have free.
+type spareUnits map[core.AccountID]*spareAccount
+
+type spareAccount struct {
+	free  core.Units
+	limit core.Units // 0: the registry reports none
+}
+
+// copiesWithoutLimit is how many units one look spends on a registry that reports no limit. Workloads are concentrated there
+// only if it has throttled their pods, so it does have a limit, and copies must not come as a burst.
+const copiesWithoutLimit core.Units = 4
+
+func (s spareUnits) hasKnownLimit() bool {
+	for _, a := range s {
+		if a.limit > 0 {
+			return true
+		}
+	}
+	return false
+}
 
 func (e *Engine) spareUnits() spareUnits {
 	spare := spareUnits{}
@@ -249,6 +267,12 @@ func (e *Engine) spareUnits() spareUnits {
 			continue
 		}
 		ledger := a.currentLedger()
+		if ledger.Unlimited(e.pricedAt) {
+			if e.pricedAt.Sub(ledger.ThrottledAt()) >= QuietFor {
+				spare[a.ID] = &spareAccount{free: copiesWithoutLimit}
+			}
+			continue
+		}
 		quiet := e.pricedAt.Sub(ledger.GrantedAt()) >= min(QuietFor, cmp.Or(ledger.Window()/6, QuietFor))
 		if quiet && ledger.Usable(e.pricedAt) {
 			account := ensure(spare, a.ID)
@@ -283,6 +307,9 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 // Example: 56 of 100 are left, and a pull costs 2. A half pays for 3 pulls, a tenth for none.
 func (s spareUnits) pulls(cost Cost, parts core.Units) int {
 	a := s[cost.Account]
+	if a != nil && a.limit == 0 && parts == partsForCrowded {
+		return int(a.free / cost.Units)
+	}
 	if a == nil || a.limit/parts < leastToSpare {
 		return 0
 	}
