@@ -488,3 +488,8 @@ func (t *trial) fails(breaker *feedback.Breaker, f PullFailed, cause feedback.Ca
 	*t = trial{}
 	breaker.TryFailed(f.At, cause, wait)
 }
+
+// openForThrottling reports whether a circuit breaker is open or half-open because the registry answered 429.
+func openForThrottling(b *feedback.Breaker) bool {
+	return !b.Closed() && b.Cause.Class == feedback.Throttled
+}

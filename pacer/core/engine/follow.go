@@ -94,8 +94,8 @@ func (t *placements) foresee() {
 	}
 }
 
-// followsImage reports whether the pods of a candidate go where their image is: near a limit, and where an image was
-// brought ahead for a pod that moves.
+// followsImage reports whether the pods of a candidate go where their image is: near a limit, while the registry
+// throttles, and where an image was brought ahead for a pod that moves.
 func (t *placements) followsImage(c *candidate) bool {
 	if !t.engine.canPlace(c.group) || c.Whole {
 		return false
@@ -112,7 +112,10 @@ func (t *placements) followsImage(c *candidate) bool {
 	if c.allPullsFree() {
 		return t.engine.avoidsRefusals(c.group)
 	}
-	return c.moved > 0 || t.limitNear(c)
+	// A registry that reports no limit never shows one as near. Pods still need not wait for its circuit breaker if a node
+	// has their image.
+	throttled := slices.ContainsFunc(c.accounts, func(a *account) bool { return openForThrottling(&a.tally.breaker) })
+	return c.moved > 0 || throttled || t.limitNear(c)
 }
 
 // allScoredUpTo is the number of feasible nodes up to which the scheduler scores all of them. Beyond that it scores a

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // Two pulls are left for 8 pods. Above 100 nodes the scheduler may not see a preferred node, so pods that cannot be
@@ -125,5 +126,35 @@ func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 				t.Errorf("pods go to %v for %d pulls and %+v is held, want all released for %d", pods, pulls, d.Holds, tc.pulls)
 			}
 		})
+	}
+}
+
+// The registry reports no limit, and has just throttled a pull. New pods go to the two nodes that have their image.
+func TestPodsPassAnOpenCircuitBreakerToNodesWithTheirImage(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 100, 6, 30)
+	m.reportNoLimit()
+	for _, id := range []core.NodeID{"n0", "n1"} {
+		m.observe(Event{Node: &Node{ID: id, Images: []core.Image{"web"}}})
+	}
+	m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
+	m.follower("web", Follow{MinNodes: 2, Nominate: true}, 8)
+	if pods, pulls := sentTo(m.decide(), "web"); pods["n0"] != 4 || pods["n1"] != 4 || pulls != 0 {
+		t.Errorf("pods go to %v for %d pulls, want 4 to each of n0 and n1 for none", pods, pulls)
+	}
+}
+
+// reportNoLimit replaces the account by one whose registry has sent no rate limit headers for five minutes.
+func (m *machine) reportNoLimit() {
+	m.observe(Event{AccountGone: hub})
+	m.observe(Event{Account: &Account{ID: hub, Host: "docker.io"}})
+	m.passWithoutLimit(5 * time.Minute)
+}
+
+func (m *machine) passWithoutLimit(d time.Duration) {
+	for range d / time.Minute {
+		m.now = m.now.Add(time.Minute)
+		m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200}}})
+		m.decide()
 	}
 }

@@ -85,22 +85,13 @@ func TestCrowdedWorkloadsSpreadAgain(t *testing.T) {
 func TestWorkloadsSpreadAgainOnARegistryThatReportsNoLimit(t *testing.T) {
 	t.Parallel()
 	m := crowded(100, 100, 4, func(int, *Pod) {})
-	m.observe(Event{AccountGone: hub})
-	m.observe(Event{Account: &Account{ID: hub, Host: "docker.io"}})
-	pass := func(d time.Duration) {
-		for range d / time.Minute {
-			m.now = m.now.Add(time.Minute)
-			m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200}}})
-			m.decide()
-		}
-	}
-	pass(5 * time.Minute)
+	m.reportNoLimit()
 	m.observe(Event{Failed: &PullFailed{Image: "web", Account: hub, At: m.now, Failure: throttled}})
-	pass(QuietFor - time.Minute)
+	m.passWithoutLimit(QuietFor - time.Minute)
 	if copies := m.engine.Copies(m.now); len(copies) > 0 {
 		t.Errorf("copies %+v right after a 429, want none", copies)
 	}
-	pass(time.Minute)
+	m.passWithoutLimit(time.Minute)
 	if copies := m.engine.Copies(m.now); len(copies) != 1 || copies[0].Nodes != 6 {
 		t.Errorf("copies %+v, want them on all 6 nodes", copies)
 	}

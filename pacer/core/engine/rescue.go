@@ -4,8 +4,6 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // displacedPods has, by the name of a revision, when its throttled pods began to leave. Each entry entitles one new pod to a
@@ -47,9 +45,7 @@ func (d displacedPods) recent(now time.Time, revision string) []time.Time {
 // It assumes that of all pods that were just created and whose account is throttled.
 func (e *Engine) assumeDisplaced(now time.Time) {
 	isThrottled := func(u use) bool {
-		return slices.ContainsFunc(u.accounts, func(a *account) bool {
-			return !a.breaker.Closed() && a.breaker.Cause.Class == feedback.Throttled
-		})
+		return slices.ContainsFunc(u.accounts, func(a *account) bool { return openForThrottling(&a.breaker) })
 	}
 	for _, g := range e.sortedGroups() {
 		if g.Follow == nil || !slices.ContainsFunc(e.uses(g), isThrottled) {
