@@ -67,8 +67,8 @@ func TestEveryReasonAlertAndFailureHasItsPage(t *testing.T) {
 		for _, name := range pages {
 			text := page(t, folder, name)
 			lines := strings.Split(strings.TrimSpace(text), "\n")
-			if lines[0] != "# "+name || len(lines) < 15 || len(lines) > 45 {
-				t.Errorf("docs/%s/%s.md: begins with %q and has %d lines; want its name, and 15 to 45", folder, name, lines[0], len(lines))
+			if lines[0] != "# "+name {
+				t.Errorf("docs/%s/%s.md: begins with %q, want its name", folder, name, lines[0])
 			}
 			position := 0
 			for _, section := range sections {

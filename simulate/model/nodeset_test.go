@@ -26,13 +26,17 @@ func TestFirstOfBoth(t *testing.T) {
 				sets[which].add(i)
 				plain[which][i] = true
 			}
+			bound := rapid.Custom(func(t *rapid.T) int32 {
+				return rapid.Int32Range(0, 4).Draw(t, "word")*64*33 + rapid.Int32Range(0, 3).Draw(t, "node")
+			})
+			within := placeRange{bound.Draw(t, "from"), bound.Draw(t, "to")}
 			want := int32(None)
 			for n := range plain[0] {
-				if plain[1][n] && (want == None || n < want) {
+				if plain[1][n] && within.from <= n && n < within.to && (want == None || n < want) {
 					want = n
 				}
 			}
-			if got := firstOfBoth(&sets[0], &sets[1]); got != want {
+			if got := firstOfBoth(&sets[0], &sets[1], within); got != want {
 				t.Fatalf("first in both sets is %d, want %d", got, want)
 			}
 		}

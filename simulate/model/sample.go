@@ -58,14 +58,14 @@ func (c *plane) nextSample(w *World, l *workload) sample {
 // placeRange is the nodes of a group from one place up to another, without that one.
 type placeRange struct{ from, to int32 }
 
-// ranges returns the places of a group that are in the sample, the lowest first.
+// ranges returns the places of a group that are in the sample, in the order of the search.
 func (s sample) ranges(g *group) [2]placeRange {
 	all := int32(len(g.nodes))
 	from, to := int32(s.from*float64(all)), int32(s.to*float64(all))
 	if s.from < s.to {
 		return [2]placeRange{{from, to}}
 	}
-	return [2]placeRange{{0, to}, {from, all}}
+	return [2]placeRange{{from, all}, {0, to}}
 }
 
 func (s sample) has(n *node) bool {

@@ -130,13 +130,13 @@ func TestWhenGatesAreOpen(t *testing.T) {
 	}
 }
 
-// TestPodsOfARolloutAreNotHeldTwice: no pod of a Rollout is held. Those that a gate has released are marked with the
-// time of that.
+// TestPodsOfARolloutAreNotHeldTwice: no pod of a Rollout waits for the limit. Those that a step pays for get no gate, and
+// are marked with the time of its release. The others have the gate only for the turn that chooses their node.
 func TestPodsOfARolloutAreNotHeldTwice(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		steps string
-		went  int
+		paid  int
 	}{"gated": {gatedSteps, 40}, "without gates": {"[{setWeight: 10}]", 0}, "without steps": {"[]", 0}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -146,18 +146,21 @@ func TestPodsOfARolloutAreNotHeldTwice(t *testing.T) {
 				t.Fatal(err)
 			}
 			held := &holding{controller: pacer.(*controller)}
-			model.Run(spec, 0, held)
-			if held.asked < 40 || held.held != 0 {
-				t.Errorf("of %d pods %d were held, want none of forty at least", held.asked, held.held)
+			out := model.Run(spec, 0, held)
+			if held.asked < 40 || (held.held == 0) != (tc.paid > 0) {
+				t.Errorf("of %d pods %d had the gate, want none of forty if steps pay, and some otherwise", held.asked, held.held)
 			}
-			went := 0
-			for _, p := range held.pods.states {
-				if p.released > 0 {
-					went++
+			if out.LongestHold > time.Second {
+				t.Errorf("a pod had the gate for %s, want less than a turn takes", out.LongestHold)
+			}
+			paid := 0
+			for id, p := range held.pods.states {
+				if p.released > 0 && held.pods.group(model.PodID(id)).announced.Whole {
+					paid++
 				}
 			}
-			if went != tc.went {
-				t.Errorf("%d pods are known to have been let go with their step, want %d", went, tc.went)
+			if paid != tc.paid {
+				t.Errorf("%d pods are known to have been let go with their step, want %d", paid, tc.paid)
 			}
 		})
 	}
