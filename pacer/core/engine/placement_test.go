@@ -158,3 +158,16 @@ func (m *machine) passWithoutLimit(d time.Duration) {
 		m.decide()
 	}
 }
+
+// Four repairs go to the only node, which lacks the image. containerd pulls once for all of them, and CRI-O once for each.
+func TestRepairsThatJoinAPullArePricedByTheRuntime(t *testing.T) {
+	t.Parallel()
+	for crio, want := range map[bool]core.Units{false: 1, true: 4} {
+		m := followed(100, 10, 1, 30)
+		m.observe(Event{Node: &Node{ID: "n0", AlwaysCosts: crio}})
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 1, Nominate: true}}, 4)
+		if pods, pulls := sentTo(m.decide(), "web"); pods["n0"] != 4 || pulls != want {
+			t.Errorf("CRI-O %t: pods go to %v for %d pulls, want all to n0 for %d", crio, pods, pulls, want)
+		}
+	}
+}

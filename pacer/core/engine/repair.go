@@ -24,7 +24,8 @@ func (t *placements) repair(c *candidate) {
 			}
 			next = cmp.Or(c.seats.rescueSeat(), next) // no answer in time: another node is not worth a pull that may be refused
 		}
-		if t.priceSeat(c, next); c.seats.warmNodes.has(next.node.index) {
+		t.priceSeat(c, next)
+		if c.seats.warmNodes.has(next.node.index) && !next.joinCosts {
 			c.nextCost = c.nextCost[:0] // the first pod there has paid
 		}
 		t.release(c, 1, core.Repair)
