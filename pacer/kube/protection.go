@@ -26,14 +26,20 @@ const (
 // A pod is protected if Karpenter, cluster-autoscaler or the descheduler would spare it. A pod that never ran has no work
 // and no data to lose, and is not protected.
 func Protection(p *corev1.Pod) string {
-	if !everRan(p) {
-		return ""
+	if protection := ProtectionFromDrain(p); protection != "" {
+		return protection
 	}
-	if name := protectingAnnotation(p.Annotations); name != "" {
-		return "the annotation " + name
-	}
-	if name := protectingVolume(p); name != "" {
+	if name := protectingVolume(p); name != "" && everRan(p) {
 		return "the local volume " + name
+	}
+	return ""
+}
+
+// ProtectionFromDrain is the part of [Protection] that also holds when a person has Pace drain a node. Local storage does
+// not count then: it goes with the node, and --delete-emptydir-data decides about it.
+func ProtectionFromDrain(p *corev1.Pod) string {
+	if name := protectingAnnotation(p.Annotations); name != "" && everRan(p) {
+		return "the annotation " + name
 	}
 	return ""
 }

@@ -148,6 +148,11 @@ func (r *round) drain(step *Step) {
 			step.State, step.Why = view.NodeWaiting, fmt.Sprintf("pod %s/%s runs to its end first. Delete it if you cannot wait", pod.Namespace, pod.Name)
 			return
 		}
+		if protection := kube.ProtectionFromDrain(pod); protection != "" {
+			step.State = view.NodeWaiting
+			step.Why = fmt.Sprintf("pod %s/%s is protected by %s. Delete the pod or remove the annotation to go on", pod.Namespace, pod.Name, protection)
+			return
+		}
 	}
 	if owner := r.unprotected(step.Name); owner != "" {
 		step.State, step.Why = view.NodeWaiting, owner+" has no PodDisruptionBudget, so it loses one node at a time"

@@ -119,6 +119,9 @@ func TestNext(t *testing.T) {
 			[]string{"waiting: one node at a time"}},
 		"a step of a pipeline": {Cluster{Nodes: []corev1.Node{node("old-1"), node("new-1", having("build"))}, Pods: []corev1.Pod{pod("build", "old-1", runsOnce)}}, 1,
 			[]string{"waiting: pod shop/build-old-1 runs to its end first"}},
+		"a pod that its owner protects": {Cluster{Nodes: []corev1.Node{node("old-1"), node("new-1", having("web"))}, Pods: []corev1.Pod{pod("web", "old-1", func(p *corev1.Pod) {
+			p.Annotations = map[string]string{"karpenter.sh/do-not-disrupt": "true"}
+		})}}, 1, []string{"waiting: pod shop/web-old-1 is protected by the annotation karpenter.sh/do-not-disrupt"}},
 		"nothing runs there": {Cluster{Nodes: []corev1.Node{node("old-1")}}, 0, []string{"draining"}},
 		"only its own pods are left": {Cluster{Nodes: []corev1.Node{node("old-1", gate.Cordon), node("new-1")}, Pods: []corev1.Pod{pod("agent", "old-1", ofDaemonSet)}, PrePulls: []v1alpha1.PrePull{ahead("web", "old-1", "new-1", finished)}}, 0,
 			[]string{"empty, drop"}},
