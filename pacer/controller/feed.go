@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,6 +40,9 @@ type change struct {
 	changeKey
 	object client.Object
 	gone   bool
+	// mostServed is the state of a ReplicaSet in which most of its pods were ready, among those since the last turn. Without
+	// it, a drain right after a rollout would hide that all pods had served, and their successors would wait as new pods do.
+	mostServed *appsv1.ReplicaSet
 }
 
 func newFeed() *feed {
@@ -75,7 +79,11 @@ func (f *feed) put(object client.Object, gone bool) {
 	if !gone && status.Ordered(object) {
 		f.ordered = append(f.ordered, object)
 	}
-	f.changes[key] = change{changeKey: key, object: object, gone: gone}
+	next := change{changeKey: key, object: object, gone: gone}
+	if set, isSet := object.(*appsv1.ReplicaSet); isSet && !gone {
+		next.mostServed = mostServed(f.changes[key].mostServed, set)
+	}
+	f.changes[key] = next
 }
 
 // takeOrders returns the objects that people gave orders on since the last call, oldest first. An order is told

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -120,7 +121,11 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 	case *appsv1.Deployment:
 		return tracker.Deployment(object)
 	case *appsv1.ReplicaSet:
-		return tracker.ReplicaSet(object)
+		var events []engine.Event
+		if c.mostServed != nil && c.mostServed != object {
+			events = slices.Clone(tracker.ReplicaSet(c.mostServed))
+		}
+		return append(events, tracker.ReplicaSet(object)...)
 	case *batchv1.Job:
 		return tracker.Job(now, object)
 	case *corev1.Pod:

@@ -30,8 +30,18 @@ func (s *standby) Start(ctx context.Context) error {
 	return err
 }
 
-// see keeps a ReplicaSet unless it lost pods that it still wants. 8 served and now 4 do: the new state counts only if no
-// more than 4 are wanted.
+// mostServed returns the newer state of a ReplicaSet, unless it lost pods that it still wants. 8 served and now 4 do: the
+// new state counts only if no more than 4 are wanted. earlier may be nil.
+func mostServed(earlier, newer *appsv1.ReplicaSet) *appsv1.ReplicaSet {
+	if earlier == nil || earlier.UID != newer.UID {
+		return newer
+	}
+	if newer.Status.ReadyReplicas >= min(earlier.Status.ReadyReplicas, ptr.Deref(newer.Spec.Replicas, 1)) {
+		return newer
+	}
+	return earlier
+}
+
 func (s *standby) see(before, after client.Object) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,8 +49,8 @@ func (s *standby) see(before, after client.Object) {
 	case s.served == nil:
 	case set == nil:
 		delete(s.served, before.GetUID())
-	case s.served[set.UID] == nil, set.Status.ReadyReplicas >= min(s.served[set.UID].Status.ReadyReplicas, ptr.Deref(set.Spec.Replicas, 1)):
-		s.served[set.UID] = set
+	default:
+		s.served[set.UID] = mostServed(s.served[set.UID], set)
 	}
 }
 

@@ -47,3 +47,33 @@ func TestTheNextLeaderKnowsWhichPodsAreRepairs(t *testing.T) {
 		}
 	}
 }
+
+// The last pod of a rollout gets ready, and a drain takes half of the pods, all between two turns.
+func TestADrainRightAfterARolloutLeavesRepairs(t *testing.T) {
+	t.Parallel()
+	feed, objects := newFeed(), newObjects()
+	putSet := func(ready int32) {
+		rs := shop.ReplicaSet("v1", 1)
+		rs.Spec.Replicas = new(int32(8))
+		rs.Status = appsv1.ReplicaSetStatus{Replicas: 8, ReadyReplicas: ready}
+		feed.put(rs, false)
+	}
+	for _, object := range []client.Object{shop.Namespace(nil), shop.Policy(), shop.Budget(5)} {
+		feed.put(object, false)
+	}
+	putSet(7)
+	objects.observe(shop.Start, feed.take())
+
+	putSet(8)
+	putSet(4)
+	feed.put(shop.Pod(1), false)
+	got := engine.Lane("no group")
+	for _, event := range objects.observe(shop.Start, feed.take()) {
+		if event.Group != nil {
+			got = event.Group.Lane
+		}
+	}
+	if got != engine.LaneRepair {
+		t.Errorf("the lane is %q, want %q", got, engine.LaneRepair)
+	}
+}
