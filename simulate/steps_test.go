@@ -11,7 +11,8 @@ import (
 
 // TestStepsAreTold: the result has each step of a Rollout, when it started, how long it waited, and when the Rollout
 // went on. One of ten pods comes by scale, then five, and a pod takes ten seconds. The gate asks every 15 s and gets no
-// permission before the run ends, because the first five pods took all five units.
+// permission before the run ends, because the first five pods took all five units. Pace chooses no nodes here, so that no
+// turn adds its 50 ms to the times.
 func TestStepsAreTold(t *testing.T) {
 	t.Parallel()
 	s := decoded(t, `apiVersion: pullpace.dev/v1alpha1
@@ -32,7 +33,7 @@ spec:
     trafficRouting: {}
     steps: [{setCanaryScale: {replicas: 1}}, {pause: {duration: 20s}}, {setCanaryScale: {weight: 50}}, {setWeight: 50}, {setCanaryScale: {matchTrafficWeight: true}}, {gate: {interval: 15s}}]
   timeline: [{at: 60s, setImage: {workload: web, image: v2}}]
-  policies: [{name: pace, pace: {}}]
+  policies: [{name: pace, pace: {policy: {placement: {follow: Never}}}}]
 `)
 	seconds := func(v float64) *float64 { return &v }
 	r := run(t, s, simulate.Options{})
