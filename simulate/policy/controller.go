@@ -41,7 +41,7 @@ type decider interface {
 	Brief(now time.Time) (engine.Decision, bool)
 	Decide(now time.Time) engine.Decision
 	Price(core.Image, core.AccountID) core.Units
-	Rebalance(now time.Time) ([]engine.Copies, []engine.Crowded)
+	RebalanceNext(now time.Time) ([]engine.Copies, []engine.Crowded)
 	Move(now time.Time, m *engine.Moves, refused iter.Seq[engine.Refused]) []engine.Refused
 	Replace(now time.Time, w engine.World)
 	NumberPods(number func(core.PodID) int)

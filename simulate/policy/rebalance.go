@@ -48,7 +48,7 @@ func (r *rebalancer) look() {
 	if now < r.nextLook() {
 		return
 	}
-	copies, crowded := r.engine.Rebalance(clock(now))
+	copies, crowded := r.engine.RebalanceNext(clock(now))
 	r.lookedAt, r.moving = now, false
 	r.unsettled = slices.ContainsFunc(crowded, func(c engine.Crowded) bool { return !c.Stays })
 	for _, c := range copies {

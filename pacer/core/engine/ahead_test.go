@@ -16,12 +16,12 @@ func TestImagesAheadLeaveUnitsToPodsThatAreStillToCome(t *testing.T) {
 	for _, c := range []struct{ limit, ahead int }{{3, 0}, {5, 2}, {6, 3}} {
 		m := newMachine(core.Units(c.limit), time.Hour, 6, quota.Settings{})
 		m.group("web", "shop", core.ClassRollout)
-		g := m.engine.groups["web"].Group
+		g := m.engine.cluster.groups["web"].Group
 		g.More = 2
 		m.observe(Event{Group: &g})
 		m.create("web")
 		m.group("api", "shop", core.ClassBatch)
-		g = m.engine.groups["api"].Group
+		g = m.engine.cluster.groups["api"].Group
 		g.Pinned = true
 		m.observe(Event{Group: &g})
 		for i := range 3 {
@@ -46,7 +46,7 @@ func TestImagesOfEachServiceGoAheadBeforeMoreOfOne(t *testing.T) {
 	m := newMachine(4, time.Hour, 3, quota.Settings{})
 	for _, name := range []string{"api", "web"} {
 		m.group(name, "shop", core.ClassBatch)
-		g := m.engine.groups[core.GroupID(name)].Group
+		g := m.engine.cluster.groups[core.GroupID(name)].Group
 		g.Pinned = true
 		m.observe(Event{Group: &g})
 		for i := range 3 {

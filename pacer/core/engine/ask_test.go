@@ -45,7 +45,7 @@ func TestAskingChangesNothing(t *testing.T) {
 				t.Fatalf("at %v survives, without and with questions:\n%s\n%s", now.Sub(epoch), a, b)
 			}
 			for _, r := range d.Releases {
-				for _, id := range ids(quiet.groups[r.Group].held.matching(func(p *pod) bool { return !p.ForeignGate })[:r.Count]) {
+				for _, id := range ids(quiet.cluster.groups[r.Group].held.matching(func(p *pod) bool { return !p.foreignGate })[:r.Count]) {
 					observe(Event{Released: new(r.Booking(id, d.ID))})
 				}
 			}

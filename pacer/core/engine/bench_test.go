@@ -50,11 +50,11 @@ func BenchmarkObservePod(b *testing.B) {
 func BenchmarkDecideGrowing(b *testing.B) {
 	const nodes, groups = 5000, 500
 	e, now := large(nodes, groups)
-	p := e.pools["all"].Pool
+	p := e.cluster.pools["all"].Pool
 	p.Growth = &Growth{Bundle: []ImageUse{hubUse("cni"), hubUse("logs")}}
 	e.Observe(now, Event{Pool: &p})
-	for _, id := range slices.Sorted(maps.Keys(e.groups)) {
-		g := e.groups[id].Group
+	for _, id := range slices.Sorted(maps.Keys(e.cluster.groups)) {
+		g := e.cluster.groups[id].Group
 		g.Room = &Room{Pods: 100, Nodes: 50}
 		e.Observe(now, Event{Group: &g})
 		for i := range 5 {

@@ -14,7 +14,7 @@ func TestADecisionIsBriefWhileThereAreNoUnits(t *testing.T) {
 	t.Parallel()
 	m := newMachine(1, time.Hour, 4, quota.Settings{})
 	m.group("app", "shop", core.ClassRollout)
-	g := m.engine.groups["app"].Group
+	g := m.engine.cluster.groups["app"].Group
 	more := func(n int) {
 		next := g
 		next.More = n

@@ -4,144 +4,200 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
+	"github.com/pullpace/pace/pacer/core/engine/internal/ref"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
-// cluster is what there is: accounts, nodes, pools, and groups with their pods. It is the lowest layer.
+// cluster is what there is: accounts, nodes, pools, and groups with their pods.
 type cluster struct {
 	cfg       Config
-	now       time.Time // the latest time seen; it never runs backwards
-	pricedAt  time.Time // the time that prices are for: now, or a later one that somebody asks about
-	replacing bool      // a whole world is being taken in
+	replacing bool // a whole world is being taken in
 
-	nodes          nodeTable
 	accounts       map[core.AccountID]*account
-	accountList    []*account // sorted by id; nil: has to be sorted again
+	accountList    []*account // sorted by id
 	accountChanges int        // how often an account came or went
-	pools          map[core.PoolID]*pool
-	groups         map[core.GroupID]*group
-	groupRefs      refs[core.GroupID, group]
-	groupList      []*group // sorted by id; nil: has to be sorted again
-	pods           podTable
-	pullingNodes   map[imageAccount]*bitset // the nodes that pull an image on an account
-	manifestCounts map[core.Image]int
-	exemptions     map[core.Image]exemption
-	spareIndexes   map[podKind]*spareIndex // see nodesWithRoom
-	growing        bool                    // an autoscaler adds nodes to a pool
+	images         imageFacts
+
+	nodes        nodeTable
+	pools        map[core.PoolID]*pool
+	groups       map[core.GroupID]*group
+	groupRefs    ref.Table[core.GroupID, group]
+	revisions    map[string]*revision // those with groups, and those that fail
+	pods         podTable
+	pullingNodes map[imageAccount]*bitset.Set // the nodes that pull an image on an account
+
+	// These are caches.
+	groupList    []*group    // sorted by id; nil: has to be sorted again
+	revisionList []*revision // sorted by name; nil: has to be sorted again
+	spareIndexes map[podKind]*spareIndex
 }
 
-// podTable finds pods by name.
-type podTable struct {
-	named    map[core.PodID]*pod
-	numbered []*pod
-	number   func(core.PodID) int // see Engine.NumberPods; nil: no pod has a number
+func newCluster(cfg Config) *cluster {
+	c := &cluster{cfg: cfg, accounts: map[core.AccountID]*account{}, images: newImageFacts()}
+	c.reset()
+	return c
 }
 
-// NumberPods lets the engine find pods in a list, for callers that number them from 0. With a million pods, a map takes a
-// quarter of the time. number is negative for a pod without one. Call it before the first pod is observed.
-func (e *Engine) NumberPods(number func(core.PodID) int) { e.pods.number = number }
-
-func (t *podTable) numberOf(id core.PodID) int {
-	if t.number == nil {
-		return -1
+// reset forgets everything but the accounts and what is known of images.
+func (c *cluster) reset() {
+	c.nodes = newNodeTable()
+	c.pools = map[core.PoolID]*pool{}
+	c.groups = map[core.GroupID]*group{}
+	c.groupRefs = ref.Table[core.GroupID, group]{}
+	c.revisions = map[string]*revision{}
+	c.pods = podTable{named: map[core.PodID]*pod{}, number: c.pods.number}
+	c.pullingNodes = map[imageAccount]*bitset.Set{}
+	c.groupList = nil
+	c.revisionList = nil
+	c.spareIndexes = map[podKind]*spareIndex{}
+	for _, a := range c.accountList {
+		a.pulls = nil
 	}
-	return t.number(id)
-}
-
-func (t *podTable) find(id core.PodID) *pod {
-	switch n := t.numberOf(id); {
-	case n < 0:
-		return t.named[id]
-	case n < len(t.numbered):
-		return t.numbered[n]
-	}
-	return nil
-}
-
-// set says which pod has the name; nil: none has.
-func (t *podTable) set(id core.PodID, p *pod) {
-	switch n := t.numberOf(id); {
-	case n >= 0:
-		t.numbered = append(t.numbered, make([]*pod, max(0, n+1-len(t.numbered)))...)
-		t.numbered[n] = p
-	case p == nil:
-		delete(t.named, id)
-	default:
-		t.named[id] = p
-	}
-}
-
-// account is an Account with its ledger, and what failed and waits there.
-type account struct {
-	Account
-	ledger      *quota.Ledger
-	breaker     feedback.Breaker // pauses the account while its pulls fail
-	trial       trial            // the pod that the breaker tries
-	failureRate feedback.Rate
-	// excused are the pods that were pulling when a person resumed the account. The next failure of each of
-	// them does not count until excusedUntil: it began before.
-	excused      map[core.PodID]bool
-	excusedUntil time.Time
-	// lastDrip is when a pod last went without units, nextDrip when the next may.
-	lastDrip, nextDrip time.Time
-	tally              tally    // what the current turn found
-	lastPulled         []Pulled // the oldest first
-	// booked is what the ledger holds for pods without a node, estimated the newest estimate of that.
-	booked, estimated unboundUnits
-	fromPeers         int    // how many pods without a node will get an image from other nodes
-	nameHash          uint64 // spreads the probes of accounts
-}
-
-// currentLedger returns the ledger with the newest estimate in it.
-func (a *account) currentLedger() quota.Ledger {
-	return a.ledger.With(a.estimated.released-a.booked.released, a.estimated.ungated-a.booked.ungated)
-}
-
-func (a *account) threshold() feedback.Threshold {
-	return feedback.Threshold{FailurePercent: a.Breaker.WithDefaults().FailurePercent, ResumeBelow: feedback.DefaultResumeBelow}
-}
-
-// pool is a Pool with its nodes as a set, built when needed.
-type pool struct {
-	Pool
-	nodeSet        bitset
-	discouragedSet bitset // built with nodeSet
 }
 
 func (c *cluster) addAccount(a *account) {
-	c.accounts[a.ID], c.accountList = a, nil
-	c.accountChanges++
-	a.nameHash = c.hashName(string(a.ID))
+	a.nameHash = hash.Name(c.cfg.Seed, string(a.ID))
+	c.accounts[a.ID] = a
+	c.sortAccounts()
 }
 
-// listAccounts returns the accounts sorted by id. Callers must not change the slice.
-func (c *cluster) listAccounts() []*account {
-	if c.accountList == nil {
-		c.accountList = slices.SortedFunc(maps.Values(c.accounts), func(a, b *account) int { return cmp.Compare(a.ID, b.ID) })
+// removeAccount forgets an account. Pulls that it paid for cost nothing any more.
+func (c *cluster) removeAccount(id core.AccountID) {
+	gone := c.accounts[id]
+	if gone == nil {
+		return
 	}
-	return c.accountList
+	delete(c.accounts, id)
+	c.sortAccounts()
+	for _, running := range slices.Clone(gone.pulls) {
+		running.unlink()
+	}
+	maps.DeleteFunc(c.pullingNodes, func(key imageAccount, _ *bitset.Set) bool { return key.account == gone })
 }
 
+func (c *cluster) sortAccounts() {
+	c.accountChanges++
+	c.accountList = slices.SortedFunc(maps.Values(c.accounts), func(a, b *account) int { return cmp.Compare(a.ID, b.ID) })
+	for i, a := range c.accountList {
+		a.index = i
+	}
+}
+
+func (c *cluster) addGroup(spec Group) *group {
+	g := &group{
+		Group:        spec,
+		oldestHeld:   stamp.None,
+		firstHoldEnd: stamp.None,
+		inbound:      map[*node]int{},
+		nameHash:     hash.Name(c.cfg.Seed, string(spec.ID)),
+	}
+	c.joinRevision(g)
+	c.groups[g.ID] = g
+	c.groupRefs.Set(g.ID, g)
+	if c.groupList != nil {
+		i, _ := slices.BinarySearchFunc(c.groupList, g, byGroupID)
+		c.groupList = slices.Insert(c.groupList, i, g)
+	}
+	return g
+}
+
+func (c *cluster) removeGroup(g *group) {
+	c.leaveRevision(g)
+	delete(c.groups, g.ID)
+	c.groupRefs.Set(g.ID, nil)
+	if i, found := slices.BinarySearchFunc(c.groupList, g, byGroupID); found {
+		c.groupList = slices.Delete(c.groupList, i, i+1)
+	}
+}
+
+func byGroupID(a, b *group) int { return cmp.Compare(a.ID, b.ID) }
+
+// sortedGroups returns the groups sorted by id. Callers must not change the slice.
 func (c *cluster) sortedGroups() []*group {
 	if c.groupList == nil {
-		c.groupList = slices.SortedFunc(maps.Values(c.groups), func(a, b *group) int { return cmp.Compare(a.ID, b.ID) })
+		c.groupList = slices.SortedFunc(maps.Values(c.groups), byGroupID)
 	}
 	return c.groupList
+}
+
+func (c *cluster) joinRevision(g *group) {
+	r := c.revisionNamed(g.Workload, g.Revision)
+	r.pauseOn = g.PauseOn
+	r.groups = append(r.groups, g)
+	r.running = nil
+	g.revision = r
+}
+
+// leaveRevision takes a group out of its revision. The revision is forgotten unless it fails.
+func (c *cluster) leaveRevision(g *group) {
+	r := g.revision
+	r.groups = slices.DeleteFunc(r.groups, func(member *group) bool { return member == g })
+	r.running = nil
+	c.forgetIfUnused(r)
+}
+
+// forgetIfUnused forgets a revision that has no groups and does not fail.
+func (c *cluster) forgetIfUnused(r *revision) {
+	if len(r.groups) > 0 || !r.breaker.Closed() {
+		return
+	}
+	delete(c.revisions, r.name)
+	if i, found := slices.BinarySearchFunc(c.revisionList, r, byRevisionName); found {
+		c.revisionList = slices.Delete(c.revisionList, i, i+1)
+	}
+}
+
+// revisionNamed returns a revision, and adds it if it is new.
+func (c *cluster) revisionNamed(workload, name string) *revision {
+	if r := c.revisions[workload+"@"+name]; r != nil {
+		return r
+	}
+	kind, _, _ := strings.Cut(workload, "/")
+	r := &revision{
+		workload:    workload,
+		revision:    name,
+		name:        workload + "@" + name,
+		reschedules: !slices.Contains([]string{"DaemonSet", "Job", "Node", "Pod"}, kind), // a Job starts again anyway
+	}
+	c.addRevision(r)
+	return r
+}
+
+func (c *cluster) addRevision(r *revision) {
+	c.revisions[r.name] = r
+	if c.revisionList != nil {
+		i, _ := slices.BinarySearchFunc(c.revisionList, r, byRevisionName)
+		c.revisionList = slices.Insert(c.revisionList, i, r)
+	}
+}
+
+func byRevisionName(a, b *revision) int { return cmp.Compare(a.name, b.name) }
+
+// sortedRevisions returns the revisions sorted by name. Callers must not change the slice.
+func (c *cluster) sortedRevisions() []*revision {
+	if c.revisionList == nil {
+		c.revisionList = slices.SortedFunc(maps.Values(c.revisions), byRevisionName)
+	}
+	return c.revisionList
 }
 
 // setPool replaces a pool, or removes it if p is nil.
 func (c *cluster) setPool(id core.PoolID, p *Pool) {
 	clear(c.spareIndexes)
-	if delete(c.pools, id); p != nil {
+	delete(c.pools, id)
+	if p != nil {
 		c.pools[id] = &pool{Pool: *p}
 	}
 }
 
-func (c *cluster) poolNodes(id core.PoolID) bitset {
+// poolNodes returns the known nodes of a pool. Callers must not change the set.
+func (c *cluster) poolNodes(id core.PoolID) bitset.Set {
 	p := c.pools[id]
 	if p == nil {
 		return nil
@@ -156,18 +212,93 @@ func (c *cluster) poolNodes(id core.PoolID) bitset {
 	return p.nodeSet
 }
 
-// rebuildPools forgets where nodes are in pools and groups. Both are found again when needed.
-func (c *cluster) rebuildPools() {
+// coversPool reports whether a set has every node of the group's pool.
+func (c *cluster) coversPool(g *group, nodes bitset.Set) bool {
+	return c.poolNodes(g.Pool).CountUpTo(1, c.nodes.alive, nodes) == 0
+}
+
+// forgetNodeIndexes drops the caches that hold node indices, because a node came or went.
+func (c *cluster) forgetNodeIndexes() {
 	clear(c.spareIndexes)
 	for _, p := range c.pools {
 		p.nodeSet = nil
 	}
 	for _, g := range c.groups {
-		g.podCounts, g.revision.running = podCounts{}, nil
+		g.podCounts = podCounts{}
+		g.revision.running = nil
 	}
 }
 
-// everyPull calls do for every pull. do may forget the pull.
+// nodesWithRoom returns the index of the nodes that have capacity for pods of a size in a pool.
+func (c *cluster) nodesWithRoom(pool core.PoolID, size Size) *spareIndex {
+	key := podKind{pool, size}
+	known := c.spareIndexes[key]
+	if known == nil {
+		known = &spareIndex{}
+		for n := range c.nodes.each(c.poolNodes(pool)) {
+			known.move(n, 0, n.spare.Takes(size))
+		}
+		c.spareIndexes[key] = known
+	}
+	return known
+}
+
+func (c *cluster) observeSpare(s Spare) {
+	n := c.nodes.find(s.Node)
+	if n == nil {
+		c.nodes.earlySpare[s.Node] = s
+		return
+	}
+	for key, nodes := range c.spareIndexes {
+		if c.poolNodes(key.pool).Has(n.index) {
+			nodes.move(n, n.spare.Takes(key.size), s.Takes(key.size))
+		}
+	}
+	n.spare = s
+}
+
+// discouragedNodes returns the nodes that the scheduler avoids for pods of a group because of a PreferNoSchedule taint.
+// It returns none if no other node has capacity: the taint then makes no difference.
+func (c *cluster) discouragedNodes(g *group) bitset.Set {
+	p := c.pools[g.Pool]
+	if p == nil || len(p.Discouraged) == 0 {
+		return nil
+	}
+	nodes := c.poolNodes(g.Pool)
+	if nodes.CountUpTo(1, c.nodesWithRoom(g.Pool, g.Size).all, p.discouragedSet) == 0 {
+		return nil
+	}
+	return p.discouragedSet
+}
+
+// addsNodes reports whether an autoscaler adds nodes for pods of a group.
+func (c *cluster) addsNodes(g *group) bool {
+	if g.Room == nil {
+		return false
+	}
+	p := c.pools[g.Pool]
+	return p != nil && p.Growth != nil
+}
+
+// allScoredUpTo is the number of feasible nodes up to which the scheduler scores all of them. Beyond that it scores a
+// rotating sample, and may never see a preferred node. Source: minFeasibleNodesToFind in pkg/scheduler/schedule_one.go of
+// Kubernetes 1.37.
+const allScoredUpTo = 100
+
+// canPlace reports whether the scheduler binds pods of a group to the nodes that a release names. If it may not, each pod is
+// priced as if it pulled.
+func (c *cluster) canPlace(g *group) bool {
+	if g.Follow == nil || g.Pinned {
+		return false
+	}
+	if g.Follow.Nominate {
+		return true
+	}
+	p := c.pools[g.Pool]
+	return p == nil || len(p.Nodes) <= allScoredUpTo
+}
+
+// everyPull calls do for every pull, in the order of their nodes. do may end the pull.
 func (c *cluster) everyPull(do func(*pull)) {
 	for n := range c.nodes.each(c.nodes.alive) {
 		for _, running := range slices.Clone(n.pulls) {
@@ -179,11 +310,12 @@ func (c *cluster) everyPull(do func(*pull)) {
 // unbound counts the pods of a group that may go to any node, without the parked ones: those that we released, and
 // those that we never held.
 func (c *cluster) unbound(g *group, now time.Time) (released, ungated int) {
-	released, ungated = g.released, g.ungated
+	released = g.released
+	ungated = g.ungated
 	for _, p := range g.unschedulable {
 		switch {
 		case !c.parked(p, now):
-		case p.letGo():
+		case p.wasReleased():
 			released--
 		default:
 			ungated--
@@ -194,25 +326,16 @@ func (c *cluster) unbound(g *group, now time.Time) (released, ungated int) {
 
 // parked reports whether a pod has found no node for so long that its cost no longer blocks others.
 func (c *cluster) parked(p *pod, now time.Time) bool {
-	return p.unschedulableSince != 0 && stampOf(now)-p.unschedulableSince >= stamp(c.cfg.ParkAfter)
+	return p.unschedulableSince != 0 && stamp.Of(now).Sub(p.unschedulableSince) >= c.cfg.ParkAfter
 }
 
-// use is an ImageUse with its names looked up. Every pod asks for it, and a lookup each time would take longer
-// than all the rest.
-type use struct {
-	image    core.Image
-	alone    []core.Image // a list of that image, which pods share
-	always   bool         // every start asks the registry
-	paced    bool         // it names accounts, known or not
-	accounts []*account   // the known ones, in order of preference
-	pulling  []*bitset    // for each of these accounts, the nodes that pull the image
-	nodes    *bitset      // the nodes that have the image; nil: none
-}
-
-// uses looks the names up anew after an account came or went, or an image came to its first node or left its last.
+// uses returns the images of a group. It looks their names up again after an account came or went, or an image came to its
+// first node or left its last.
 func (c *cluster) uses(g *group) []use {
-	if version := c.accountChanges + c.nodes.imageChanges; g.uses == nil || g.usesVersion != version {
-		g.uses, g.usesVersion = c.resolveUses(g.Images), version
+	version := c.accountChanges + c.nodes.imageChanges
+	if g.uses == nil || g.usesVersion != version {
+		g.uses = c.resolveUses(g.Images)
+		g.usesVersion = version
 	}
 	return g.uses
 }
@@ -221,10 +344,17 @@ func (c *cluster) resolveUses(images []ImageUse) []use {
 	out := make([]use, len(images))
 	for i := range images {
 		used := &images[i]
-		u := use{image: used.Image, alone: []core.Image{used.Image}, always: used.Always, paced: len(used.Accounts) > 0, nodes: c.nodes.imageNodes[used.Image]}
+		u := use{
+			image:  used.Image,
+			alone:  []core.Image{used.Image},
+			always: used.Always,
+			paced:  len(used.Accounts) > 0,
+			nodes:  c.nodes.imageNodes[used.Image],
+		}
 		for _, id := range used.Accounts {
 			if a := c.accounts[id]; a != nil {
-				u.accounts, u.pulling = append(u.accounts, a), append(u.pulling, ensure(c.pullingNodes, imageAccount{used.Image, a}))
+				u.accounts = append(u.accounts, a)
+				u.pulling = append(u.pulling, ensure(c.pullingNodes, imageAccount{used.Image, a}))
 			}
 		}
 		out[i] = u
@@ -232,104 +362,30 @@ func (c *cluster) resolveUses(images []ImageUse) []use {
 	return out
 }
 
-// accountOn returns the account that a pull to the node is charged to, or nil.
-func (u *use) accountOn(n *node) *account {
-	for _, a := range u.accounts {
-		if a.Egress == "" || a.Egress == n.Egress {
-			return a
+// nodesHavingImages appends to an empty set the nodes of the group's pool that have all the images. If pulling is set,
+// nodes that still pull them count too.
+func (c *cluster) nodesHavingImages(nodes bitset.Set, g *group, uses []use, pulling bool) bitset.Set {
+	nodes = append(nodes, c.poolNodes(g.Pool)...)
+	for i := range uses {
+		u := &uses[i]
+		if !u.paced {
+			continue
+		}
+		has := c.nodes.having(u)
+		pulls := u.pulling
+		if !pulling || (u.always && len(c.nodes.asksByGet) > 0) {
+			pulls = nil
+		}
+		if len(has) == 0 && !slices.ContainsFunc(pulls, func(set *bitset.Set) bool { return len(*set) > 0 }) {
+			return nodes[:0]
+		}
+		for w := range nodes {
+			word := has.Word(w)
+			for _, set := range pulls {
+				word |= set.Word(w)
+			}
+			nodes[w] &= word
 		}
 	}
-	return nil
-}
-
-// presentOn reports whether the node can start the image without asking the registry.
-func (u *use) presentOn(n *node) bool {
-	if u.nodes == nil || !u.nodes.has(n.index) {
-		return false
-	}
-	return !u.always || !n.AlwaysCosts
-}
-
-// jitter returns a number in [0, 1), always the same for the same arguments.
-func (c *cluster) jitter(name string, numbers ...int) float64 {
-	h := c.hashName(name)
-	for _, n := range numbers {
-		h = hashWord(h, uint64(n))
-	}
-	return float64((h^h>>29)>>11) / (1 << 53)
-}
-
-func (c *cluster) hashName(name string) uint64 {
-	h := hashWord(hashStart, c.cfg.Seed)
-	for _, b := range []byte(name) {
-		h = hashWord(h, uint64(b))
-	}
-	return h
-}
-
-// hashStart and hashWord are the 64-bit FNV-1a hash over words.
-const hashStart uint64 = 14695981039346656037
-
-func hashWord(h, word uint64) uint64 {
-	for range 8 {
-		h = (h ^ word&0xff) * 1099511628211
-		word >>= 8
-	}
-	return h
-}
-
-// ref is how pods refer to their group or node. It leads there without a lookup, and works before the group or
-// node is seen and after it is gone.
-type ref[K ~string, T any] struct {
-	id     K
-	target *T // nil: not seen yet, or gone
-	users  int
-}
-
-// get returns the object that has this name now, or nil.
-func (n *ref[K, T]) get() *T {
-	if n == nil {
-		return nil
-	}
-	return n.target
-}
-
-// refs holds a ref for each name that is in use or has an object.
-type refs[K ~string, T any] map[K]*ref[K, T]
-
-// set says which object has the name; nil: none has.
-func (n refs[K, T]) set(id K, target *T) {
-	x := n.entry(id)
-	x.target = target
-	n.forgetUnused(x)
-}
-
-func (n refs[K, T]) entry(id K) *ref[K, T] {
-	known := ensure(n, id)
-	known.id = id
-	return known
-}
-
-// change returns the ref of id for a pod that had the old one until now.
-func (n refs[K, T]) change(old *ref[K, T], id K) *ref[K, T] {
-	if old != nil && old.id == id {
-		return old
-	}
-	next := n.entry(id)
-	next.users++
-	n.unuse(old)
-	return next
-}
-
-func (n refs[K, T]) unuse(old *ref[K, T]) {
-	if old != nil {
-		old.users--
-		n.forgetUnused(old)
-	}
-}
-
-func (n refs[K, T]) forgetUnused(x *ref[K, T]) {
-	if x.users == 0 && x.target == nil {
-		delete(n, x.id)
-	}
+	return nodes
 }

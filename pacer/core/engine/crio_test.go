@@ -69,7 +69,7 @@ func TestOnCRIOEachPodThatJoinsIsBookedOnce(t *testing.T) {
 			}
 			m.finish(id)
 		}
-		if spent, open := m.engine.accounts[hub].ledger.Spent(); spent != 4 || open {
+		if spent, open := m.engine.cluster.accounts[hub].ledger.Spent(); spent != 4 || open {
 			t.Errorf("always %t: %d units are spent, more open: %t; want 4 and none", always, spent, open)
 		}
 	}

@@ -30,7 +30,7 @@ func TestAnExemptImageWaitsForNoQuota(t *testing.T) {
 	for i, id := range m.phase(PodUnbound, every) {
 		m.leap(id, core.NodeID(fmt.Sprintf("n%d", i)))
 	}
-	if m.engine.accounts[hub].breaker.Closed() {
+	if m.engine.cluster.accounts[hub].breaker.Closed() {
 		t.Error("pulls that the limit does not apply to have closed the circuit breaker")
 	}
 }

@@ -382,7 +382,7 @@ func TestGoingBackCostsWhatItPulls(t *testing.T) {
 		}
 		m.observe(Event{Shape: &ImageShape{Image: "old", Manifests: 1}})
 		m.groupAs(Group{ID: "new", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}, Back: []ImageUse{{Image: "old", Accounts: []core.AccountID{hub}}}}, 12)
-		if got := m.engine.rollbackNeed()[hub]; got != want {
+		if got := m.engine.snapshotAt(m.now).rollbackNeed()[0]; got != want {
 			t.Errorf("the old image on %d nodes: going back is priced %d units, want %d", old, got, want)
 		}
 	}

@@ -92,7 +92,7 @@ func TestNewNodesDrawOnTheAccountsOfTheirEgress(t *testing.T) {
 			e.Observe(epoch, Event{Account: &Account{ID: id, Egress: egress}})
 		}
 		use := &ImageUse{Image: "app", Accounts: []core.AccountID{"a", "gone", "b", "rest"}}
-		if diff := cmp.Diff(tc.want, e.accountsOfNewNode(&Growth{Egress: tc.egress}, use)); diff != "" {
+		if diff := cmp.Diff(tc.want, e.cluster.accountsOfNewNode(&Growth{Egress: tc.egress}, use)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
@@ -114,7 +114,7 @@ func TestRoomIsNotGivenTwice(t *testing.T) {
 	}
 	for name, tc := range tests {
 		m := growing(4, &Growth{}, &Room{Pods: tc.room, Nodes: 4})
-		web := m.engine.groups["web"].Group
+		web := m.engine.cluster.groups["web"].Group
 		web.Size = Size{MilliCPU: 100, Memory: 1000}
 		api := web
 		api.ID, api.Workload, api.Size = "api", "api", tc.size
@@ -153,7 +153,7 @@ func TestAComingNodeHandsOnWhatIsSetAsideForIt(t *testing.T) {
 	m.carryOut(m.decide())
 	want("four pods may bring four nodes, each with the image and the bundle", 8)
 
-	web := m.engine.groups["web"].Group
+	web := m.engine.cluster.groups["web"].Group
 	m.observe(Event{Group: &Group{ID: "nodes", Workload: "NodePool/general", Class: core.ClassNodeCritical, Pinned: true, Pool: "all", Images: growth.Bundle}})
 	m.observe(Event{Node: &Node{ID: "claim/1", Coming: true}})
 	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "claim/1"}, Growth: growth}})
@@ -205,7 +205,7 @@ func TestGrowthLeavesNothingBooked(t *testing.T) {
 		m := growing(2, &Growth{Bundle: []ImageUse{hubUse("agent")}}, &Room{})
 		m.carryOut(m.decide())
 		for range rapid.IntRange(1, 12).Draw(t, "steps") {
-			g := m.engine.groups["web"].Group
+			g := m.engine.cluster.groups["web"].Group
 			switch rapid.SampledFrom([]string{"growth", "room", "pool", "gone", "decide"}).Draw(t, "what") {
 			case "growth":
 				p := Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1"}}

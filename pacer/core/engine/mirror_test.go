@@ -44,7 +44,7 @@ func TestBehindAMirrorALimitIsNearOnlyAtItsHalf(t *testing.T) {
 	for charged, wantPlaced := range map[float64]bool{1: true, 0.2: false} {
 		m := followed(100, 85, 6, 10)
 		learned := quota.Charge{Host: core.Image("web").Host(), Manifests: 1, Mean: charged, Samples: 10, Batches: 3, Most: 1}
-		m.engine.accounts[hub].ledger.Restore(m.now, quota.State{Charges: []quota.Charge{learned}})
+		m.engine.cluster.accounts[hub].ledger.Restore(m.now, quota.State{Charges: []quota.Charge{learned}})
 		m.advance(time.Minute)
 		m.probe()
 		m.follower("web", Follow{MinNodes: 3}, 6)

@@ -57,7 +57,7 @@ func TestRefusedPodsMoveToNodesThatHaveTheirImage(t *testing.T) {
 		"the node is discouraged, and pods are nominated":  {room: 9, follow: &Follow{MinNodes: 3, Nominate: true}, edit: discourageN1, want: 4},
 		"the node is discouraged, and pods only prefer it": {room: 9, follow: &Follow{MinNodes: 3}, edit: discourageN1},
 		"their own node has the image, and asks at each start": {room: 9, follow: &Follow{MinNodes: 3}, edit: func(m *machine, _ []Refused) {
-			always := m.engine.groups["web"].Group
+			always := m.engine.cluster.groups["web"].Group
 			always.Images = []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}, Always: true}}
 			m.observe(Event{Group: &always})
 			m.observe(Event{Node: &Node{ID: "n0", Images: []core.Image{"web"}}})
@@ -210,7 +210,7 @@ func TestARefusalOutlivesTheGroupOfItsPod(t *testing.T) {
 	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
 	m.follower("web", Follow{MinNodes: 2}, 0)
 	refused := m.pods[m.refusedOn("n0", "web", 1)[0].Pod]
-	again := m.engine.groups["web"].Group
+	again := m.engine.cluster.groups["web"].Group
 	again.ID = "web-again"
 	m.observe(Event{Group: &again})
 	refused.Group = again.ID

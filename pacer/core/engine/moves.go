@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
 // Moves replaces throttled pods if another node has their images and capacity: the next pod starts there at once, without
@@ -27,9 +28,6 @@ type move struct {
 	since    time.Time
 	inARow   int // 1, and more if the pod itself replaces a moved one
 }
-
-// movePlaceFor is how long a place is kept. If no pod comes, its workload may need fewer by now.
-const movePlaceFor = time.Minute
 
 // A successor can be throttled too, for example if the admission webhook was unavailable when it was created. It is moved
 // again, but with a back-off like the kubelet's, so that a lasting fault causes no eviction loop.
@@ -53,12 +51,14 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 	if m.movesBefore == nil {
 		m.movesBefore = map[core.PodID]int{}
 	}
-	m.settle(now, e)
+	c := e.cluster
+	m.settle(now, c)
+	s := e.snapshotAt(now)
 	// Hundreds of pods may be refused for hours. Groups are few, and tell sooner that none of them has a place.
 	hasPlace := func(g *group) bool {
-		return slices.ContainsFunc(g.bound.pods, (*pod).isThrottled) && e.canPlace(g) && m.findPlace(g, nil, e) != nil
+		return slices.ContainsFunc(g.bound.pods, (*pod).isThrottled) && c.canPlace(g) && m.findPlace(s, g, nil) != nil
 	}
-	if !slices.ContainsFunc(e.sortedGroups(), hasPlace) {
+	if !slices.ContainsFunc(c.sortedGroups(), hasPlace) {
 		return nil
 	}
 	var out []Refused
@@ -71,22 +71,23 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 		if len(out) == maxRenewals {
 			break
 		}
-		p := e.pods.find(r.Pod)
-		if p == nil || !m.mayMove(now, p) || !e.startsElsewhere(p, r) {
+		p := c.pods.find(r.Pod)
+		if p == nil || !m.mayMove(now, p) || !startsElsewhere(c, p, r) {
 			continue
 		}
-		g, from := p.group.get(), p.node.get()
+		g := p.group.Get()
+		from := p.node.Get()
 		to := target{g, from.zoneNumber}
 		if full[to] {
 			continue
 		}
-		n := m.findPlace(g, from, e)
+		n := m.findPlace(s, g, from)
 		if n == nil {
 			full[to] = true
 			continue
 		}
 		m.underWay = append(m.underWay, move{
-			pod: r.Pod, revision: g.revision.name, node: n.ID, size: g.Size, since: now, inARow: m.movesBefore[p.ID] + 1,
+			pod: r.Pod, revision: g.revision.name, node: n.ID, size: g.Size, since: now, inARow: m.movesBefore[p.id] + 1,
 		})
 		out = append(out, r)
 	}
@@ -94,9 +95,10 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 }
 
 // startsElsewhere reports whether the successor of a throttled pod would be sent to a node with its images, and start there.
-func (e *Engine) startsElsewhere(p *pod, r Refused) bool {
-	g, from := p.group.get(), p.node.get()
-	if g == nil || from == nil || !e.canPlace(g) {
+func startsElsewhere(c *cluster, p *pod, r Refused) bool {
+	g := p.group.Get()
+	from := p.node.Get()
+	if g == nil || from == nil || !c.canPlace(g) {
 		return false
 	}
 	if !r.Repair && (!r.Held || g.Paused) {
@@ -107,13 +109,13 @@ func (e *Engine) startsElsewhere(p *pod, r Refused) bool {
 		return false // we do not track which nodes have an image that no budget paces
 	}
 	// With imagePullPolicy Always, a pod that is throttled on a node that has its image is throttled on any node.
-	hasImage := e.nodes.imageNodes[r.Image]
-	return !use.Always || hasImage == nil || !hasImage.has(from.index)
+	hasImage := c.nodes.imageNodes[r.Image]
+	return !use.Always || hasImage == nil || !hasImage.Has(from.index)
 }
 
 func (m *Moves) mayMove(now time.Time, p *pod) bool {
-	backOff := moveBackOff(m.movesBefore[p.ID])
-	return !m.Moving(p.ID) && (backOff == 0 || now.Sub(p.created.time()) >= backOff)
+	backOff := moveBackOff(m.movesBefore[p.id])
+	return !m.Moving(p.id) && (backOff == 0 || now.Sub(p.created.Time()) >= backOff)
 }
 
 // Moving reports whether a pod was chosen and the next one has not been seen yet.
@@ -127,19 +129,19 @@ func (m *Moves) Cancel(id core.PodID) {
 }
 
 // settle ends the moves that failed or took too long, and those whose next pod was seen: the engine keeps its place then.
-func (m *Moves) settle(now time.Time, e *Engine) {
-	maps.DeleteFunc(m.movesBefore, func(id core.PodID, _ int) bool { return !e.Knows(id) })
+func (m *Moves) settle(now time.Time, c *cluster) {
+	maps.DeleteFunc(m.movesBefore, func(id core.PodID, _ int) bool { return c.pods.find(id) == nil })
 	moving := map[core.PodID]bool{}
 	for _, u := range m.underWay {
 		moving[u.pod] = true
 	}
 	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool {
-		if p := e.pods.find(u.pod); p != nil && !p.terminating {
+		if p := c.pods.find(u.pod); p != nil && !p.terminating {
 			return now.Sub(u.since) >= TurnIdle // the API server has probably refused the eviction
 		}
-		next := m.successor(u, e, moving)
+		next := m.successor(u, c, moving)
 		if next != nil {
-			m.movesBefore[next.ID] = u.inARow
+			m.movesBefore[next.id] = u.inARow
 		}
 		return next != nil || now.Sub(u.since) >= movePlaceFor
 	})
@@ -147,17 +149,17 @@ func (m *Moves) settle(now time.Time, e *Engine) {
 
 // successor returns the first pod of the revision that was created after the eviction, or nil. Creation times have whole
 // seconds, so pods that were moved in the same second must be left out.
-func (m *Moves) successor(u move, e *Engine, moving map[core.PodID]bool) *pod {
-	r := e.revisions[u.revision]
+func (m *Moves) successor(u move, c *cluster, moving map[core.PodID]bool) *pod {
+	r := c.revisions[u.revision]
 	if r == nil {
 		return nil
 	}
 	var first *pod
-	since := stampOf(u.since.Truncate(time.Second))
+	since := stamp.Of(u.since.Truncate(time.Second))
 	for _, g := range r.groups {
 		for _, set := range []*podSet{&g.held, &g.unbound, &g.bound, &g.pulled} {
 			for _, p := range set.pods {
-				if p.created < since || p.terminating || moving[p.ID] || m.movesBefore[p.ID] > 0 {
+				if p.created < since || p.terminating || moving[p.id] || m.movesBefore[p.id] > 0 {
 					continue
 				}
 				if first == nil || olderFirst(p, first) < 0 {
@@ -171,15 +173,15 @@ func (m *Moves) successor(u move, e *Engine, moving map[core.PodID]bool) *pod {
 
 // findPlace returns another node that has the images of a group and capacity for one more pod, or nil. Discouraged nodes
 // come last. If from is nil, any zone will do.
-func (m *Moves) findPlace(g *group, from *node, e *Engine) *node {
+func (m *Moves) findPlace(s *snapshot, g *group, from *node) *node {
 	var lastResort *node
-	discouraged := e.discouragedNodes(g)
-	for n := range e.nodes.each(e.nodesWithImages(nil, g, e.uses(g), false)) {
+	discouraged := s.cluster.discouragedNodes(g)
+	for n := range s.cluster.nodes.each(s.nodesWithImages(nil, g, false)) {
 		wrongZone := g.Follow.EachZone && from != nil && n.zoneNumber != from.zoneNumber
-		if n == from || wrongZone || !n.usable() || !m.fits(g, n) || n.wasRefused(g) {
+		if n == from || wrongZone || !s.usable(n) || !m.fits(s, g, n) || n.failsToPull(g) {
 			continue
 		}
-		if !discouraged.has(n.index) {
+		if !discouraged.Has(n.index) {
 			return n
 		}
 		if g.Follow.Nominate {
@@ -190,8 +192,8 @@ func (m *Moves) findPlace(g *group, from *node, e *Engine) *node {
 }
 
 // fits reports whether a node takes one more pod of a group, after the moves that are under way.
-func (m *Moves) fits(g *group, n *node) bool {
-	left := n.spareLeft()
+func (m *Moves) fits(s *snapshot, g *group, n *node) bool {
+	left := s.spareOn(n)
 	pods := g.revision.podsOn(n)
 	for _, u := range m.underWay {
 		if u.node != n.ID {

@@ -1,10 +1,7 @@
 package engine
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -79,78 +76,4 @@ func (d *Decision) NextTurn(now time.Time, released bool, asked func(Probe) bool
 		return wake
 	}
 	return quota.Later(now.Add(TurnDebounce), wake) // a time in the past would repeat at once
-}
-
-// fullTurnEvery is how long Brief repeats a decision at most.
-const fullTurnEvery = 5 * time.Minute
-
-// Brief repeats the last decision with the accounts as they are now, if Decide would release no pod either. Its cost does
-// not depend on how many pods wait. If it returns false, call Decide.
-func (e *Engine) Brief(now time.Time) (Decision, bool) {
-	now = quota.Later(now, e.now)
-	t := &e.turn
-	if e.changed || len(t.decision.Releases) > 0 || !now.Before(t.moreAt) {
-		return Decision{}, false
-	}
-	pullsFail := t.breakerOpen || len(e.openRevisions)+len(e.failingNodes) > 0
-	if pullsFail || slices.ContainsFunc(e.listAccounts(), func(a *account) bool { return a.givesMore(now) }) {
-		e.changed = true
-		return Decision{}, false
-	}
-	e.noteDemand(now)
-	t.now = now
-	t.tellAccounts()
-	d := t.decision
-	d.Wake = t.moreAt
-	return d, true
-}
-
-// givesMore reports whether the account may let more pods go than in the last turn. It brings the ledger of the turn up to
-// now.
-func (a *account) givesMore(now time.Time) bool {
-	tally, ledger := &a.tally, &a.tally.ledger
-	before := [...]bool{tally.opened, tally.contested, tally.unexplained, ledger.Hopeless()} // these let pods go without units
-	*ledger = a.currentLedger()
-	ledger.Asked(now, tally.wanted)
-	ledger.Watch(now, tally.demand.Held)
-	if before != [...]bool{ledger.Opened(now), ledger.Contested(now), ledger.Unexplained(now), ledger.Hopeless()} {
-		return true
-	}
-	return slices.ContainsFunc(tally.allowances, func(last allowance) bool { return ledger.Available(now, last.class, tally.demand) > last.units })
-}
-
-// changesNothing reports whether an event leaves the last decision as it is. One more waiting pod does, if its group
-// announced it and there are no units.
-func (e *Engine) changesNothing(ev Event) bool {
-	switch {
-	case ev.Reading != nil:
-		a := e.accounts[ev.Reading.Account]
-		return a == nil || a.ledger.Repeats(ev.Reading.Observation)
-	case ev.Group != nil && e.groups[ev.Group.ID] != nil:
-		g, same := e.groups[ev.Group.ID], *ev.Group
-		same.More = g.More
-		g.candidate.createdUnseen += g.More - ev.Group.More
-		before, _ := json.Marshal(&g.Group) // compares every field, also those that are added later
-		after, _ := json.Marshal(&same)
-		return ev.Group.More <= g.More && bytes.Equal(before, after)
-	case ev.Pod != nil && e.groups[ev.Pod.Group] != nil:
-		g := e.groups[ev.Pod.Group]
-		if e.Knows(ev.Pod.ID) || !g.announced(ev.Pod) {
-			return false
-		}
-		g.candidate.createdUnseen--
-		return !slices.ContainsFunc(g.candidate.accounts, func(a *account) bool { return a.tally.freeAtStart > 0 })
-	}
-	return false
-}
-
-// announced reports whether a new pod waits like those of its group, which had announced it in More.
-func (g *group) announced(p *Pod) bool {
-	if p.Phase != PodGated || p.ForeignGate {
-		return false
-	}
-	if g.Pinned || g.Whole || g.foreignGated > 0 {
-		return false
-	}
-	return len(g.held.pods) > 0 && g.candidate.createdUnseen > 0
 }

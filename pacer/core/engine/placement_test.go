@@ -95,7 +95,7 @@ func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 		pulls core.Units
 	}{
 		"a new leader inherits the reading": {then: func(m *machine) {
-			m.engine.accounts[hub].ledger.Distrust(m.now)
+			m.engine.cluster.accounts[hub].ledger.Distrust(m.now)
 		}},
 		"a pull was refused since": {then: func(m *machine) {
 			m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
@@ -108,9 +108,9 @@ func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 			m := followed(12, 5, 8, 30)
 			m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 2, Nominate: true}}, 0)
 			for i := range 4 {
-				m.engine.replacing = true // these pods ran before, and are charged nothing
+				m.engine.cluster.replacing = true // these pods ran before, and are charged nothing
 				m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("running-", i)), Group: "web", Phase: PodPulled, Node: "n1"}})
-				m.engine.replacing = false
+				m.engine.cluster.replacing = false
 			}
 			m.advance(time.Second)
 			tc.then(m)

@@ -92,7 +92,7 @@ func checkDecision(t *rapid.T, m *machine, d Decision) {
 	for _, r := range d.Releases {
 		for _, c := range r.Cost {
 			if r.Reason == core.Budget {
-				spent[m.engine.groups[r.Group].Class] += c.Units
+				spent[m.engine.cluster.groups[r.Group].Class] += c.Units
 			}
 		}
 	}
@@ -237,7 +237,7 @@ func TestWholeGroupsGoTogether(t *testing.T) {
 		for j := range jobs {
 			name := fmt.Sprintf("job%d", j)
 			m.group(name, fmt.Sprintf("ns%d", j%2), rapid.SampledFrom([]core.Class{core.ClassRollout, core.ClassBatch}).Draw(t, "class"))
-			g := m.engine.groups[core.GroupID(name)].Group
+			g := m.engine.cluster.groups[core.GroupID(name)].Group
 			g.Whole = true
 			m.observe(Event{Group: &g})
 			for range rapid.IntRange(1, int(limit)).Draw(t, "pods") {
@@ -312,7 +312,7 @@ func TestRollbackOfALiveRolloutIsKeptFree(t *testing.T) {
 	}
 	m.observe(Event{Shape: &ImageShape{Image: "old", Manifests: 1}})
 	m.group("app", "shop", core.ClassBatch)
-	g := m.engine.groups["app"].Group
+	g := m.engine.cluster.groups["app"].Group
 	g.Back = []ImageUse{{Image: "old", Accounts: []core.AccountID{hub}}}
 	m.observe(Event{Group: &g})
 	for range 10 {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -20,6 +21,8 @@ type Question struct {
 	Group Group
 	Pods  int
 	To    []core.NodeID
+	// Constraints are those that the caller adds to its engines; see [Engine.AddConstraint].
+	Constraints []Constraint
 }
 
 // Answer is what an engine decides on the pods of a Question.
@@ -46,6 +49,9 @@ type Pulling struct {
 func Quote(now time.Time, q Question) Answer {
 	e := New(Config{})
 	e.ahead = q.Ahead
+	for _, c := range q.Constraints {
+		e.AddConstraint(c)
+	}
 	e.Restore(now.Add(-time.Minute), q.State) // the readings must be newer
 	events := slices.Clone(q.World.Events)
 	for i := range q.Readings {
@@ -63,72 +69,87 @@ func Quote(now time.Time, q Question) Answer {
 	if q.Pods == 0 {
 		return Answer{}
 	}
-	return e.answer(now, q, e.Decide(now))
+	var t turn
+	e.decide(&t, e.now)
+	return answerOf(&t, q)
 }
 
-// answer reads from a decision what happens to the pods of a question.
-func (e *Engine) answer(now time.Time, q Question, d Decision) Answer {
-	g := e.groups[q.Group.ID]
-	c := &g.candidate
+// answerOf reads from a turn what happens to the pods of a question.
+func answerOf(t *turn, q Question) Answer {
+	c := t.candidateOf(q.Group.ID)
 	var out Answer
-	var pulling bitset
-	for _, r := range d.Releases {
-		out.Now += r.Count
-		n := e.nodes.find(r.Node)
+	out.addReleases(t, c.group)
+	out.addRest(t, c, q.Pods)
+	prices := t.snapshot.prices
+	for _, g := range t.cluster.sortedGroups() {
+		for _, charge := range prices.appendCharges(nil, g, &t.unbound.pending) {
+			p := out.pulling(charge.ask.Image, charge.ask.Account)
+			p.Price = charge.ask.Price
+			p.Sure = prices.isSure(p.Image, charge.account)
+			p.Exempt = t.cluster.images.isExempt(p.Image, charge.account)
+		}
+	}
+	holds := t.decision.Holds
+	if i := slices.IndexFunc(holds, func(h Hold) bool { return h.Group == q.Group.ID }); i >= 0 {
+		h := &holds[i]
+		if ledger := q.Books[h.Account]; ledger != nil {
+			h.Expected = expectedStart(t.now, ledger, &t.snapshot.named(h.Account).breaker, h.Reason, q.Ahead[h.Account]+h.Need-h.Free)
+		}
+		out.Hold = h
+	}
+	return out
+}
+
+// addReleases counts the pods that start at once, and the pulls of those that have a node.
+func (a *Answer) addReleases(t *turn, g *group) {
+	var pulling bitset.Set
+	for _, r := range t.decision.Releases {
+		a.Now += r.Count
+		n := t.cluster.nodes.find(r.Node)
 		if n == nil {
 			continue
 		}
-		if out.Joining += r.Count; pulling.has(n.index) { // a node may get several releases, and pulls once
+		a.Joining += r.Count
+		if pulling.Has(n.index) { // a node may get several releases, and pulls once
 			continue
 		}
-		pulling.add(n.index)
-		for i, pull := range e.newPulls(g, n) {
+		pulling.Add(n.index)
+		for i, pull := range t.snapshot.prices.newPulls(g, n) {
 			if i == 0 {
-				out.Joining--
+				a.Joining--
 			}
-			p := out.pulling(pull.Image, pull.Account)
+			p := a.pulling(pull.Image, pull.Account)
 			p.Most++
 			if !n.Truncated {
 				p.Least++
 			}
 		}
 	}
+}
+
+// addRest counts the pulls of the pods that wait, and of those whose node the scheduler chooses.
+func (a *Answer) addRest(t *turn, c *candidate, pods int) {
 	follows := c.seats != nil && !c.noSeats
 	if follows {
-		out.Joining += max(0, c.stillHeld-c.seats.newPulls)
+		a.Joining += max(0, c.stillHeld-c.seats.goal.newPulls)
 	}
-	for _, charge := range e.chargesOf(g) {
-		p := out.pulling(charge.Image, charge.Account)
-		charge.Price = 1 // this counts pulls, not units
-		p.Alone = int(charge.UpTo(q.Pods))
+	for _, charge := range t.snapshot.prices.appendCharges(nil, c.group, &t.unbound.pending) {
+		p := a.pulling(charge.ask.Image, charge.ask.Account)
+		charge.ask.Price = 1 // this counts pulls, not units
+		p.Alone = int(charge.ask.UpTo(pods))
 		rest := int(c.need(&charge, c.stillHeld))
-		p.Most += int(charge.UpTo(out.Now-c.seated)) + rest // the first term is for pods that the scheduler places
+		p.Most += int(charge.ask.UpTo(a.Now-c.seated)) + rest
 		if follows {
 			p.Least += rest
 		}
 	}
-	for _, other := range e.sortedGroups() {
-		for _, charge := range e.chargesOf(other) {
-			p := out.pulling(charge.Image, charge.Account)
-			p.Price, p.Sure = charge.Price, charge.account.ledger.Sure(charge.Image.Host(), e.manifests(charge.Image))
-			p.Exempt = e.isExempt(charge.Image, charge.account)
-		}
-	}
-	if i := slices.IndexFunc(d.Holds, func(h Hold) bool { return h.Group == g.ID }); i >= 0 {
-		out.Hold = &d.Holds[i]
-		if ledger := q.Books[out.Hold.Account]; ledger != nil {
-			a := e.accounts[out.Hold.Account]
-			a.tally.ledger = *ledger
-			out.Hold.Expected = a.expected(now, out.Hold.Reason, q.Ahead[a.ID]+out.Hold.Need-out.Hold.Free)
-		}
-	}
-	return out
 }
 
 func (a *Answer) pulling(image core.Image, account core.AccountID) *Pulling {
 	i := slices.IndexFunc(a.Pulls, func(p Pulling) bool { return p.Image == image && p.Account == account })
 	if i < 0 {
-		i, a.Pulls = len(a.Pulls), append(a.Pulls, Pulling{Image: image, Account: account})
+		i = len(a.Pulls)
+		a.Pulls = append(a.Pulls, Pulling{Image: image, Account: account})
 	}
 	return &a.Pulls[i]
 }

@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // [Engine.Rebalance] looks at every pod. Call it every CopiesEvery, and every MovesEvery while pods move or images come.
@@ -70,51 +71,71 @@ type Crowded struct {
 
 // wish asks for the images of a workload on more nodes.
 type wish struct {
-	Copies             // on how many nodes they are
+	copies      Copies // on how many nodes they are
 	least, more int    // on how many more they are of use, and wanted
 	costs       []Cost // for each node
 	parts       core.Units
 	waiting     int // how many pods would wait without them if a node were lost
 }
 
-// Copies returns the copies of [Engine.Rebalance].
-func (e *Engine) Copies(now time.Time) []Copies {
-	copies, _ := e.Rebalance(now)
-	return copies
+// Rebalance says how to spread workloads again, with quota that nobody waits for. Images are pre-pulled to more nodes: first so
+// that any one node can be lost, then for concentrated workloads. One pod after the other of these moves there. The most
+// concentrated come first.
+func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
+	return rebalance(e.snapshotAt(now), true)
 }
 
-// Rebalance says what gives spread back, from units that nobody waits for. Images come to more nodes: first so that any
-// one node can be lost, then for crowded workloads. One pod after the other of these moves there. The fullest come first.
-func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
-	e.pricedAt = quota.Later(now, e.now)
-	e.nodes.findLeaving(e.pricedAt)
+// RebalanceNext is Rebalance for callers that do not report the concentrated workloads. Of those that can do nothing now, it
+// returns only the first that does not stay. That is much faster while the accounts have no quota to spare.
+func (e *Engine) RebalanceNext(now time.Time) (copies []Copies, crowded []Crowded) {
+	return rebalance(e.snapshotAt(now), false)
+}
+
+func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 	var wishes []wish
-	spare, movable := e.spareUnits(), []int{}
-	for w := range e.standings() {
-		if w.Follow == nil {
+	var movable []int
+	spare := spareUnitsOf(s)
+	wantsSpare := spare.hasKnownLimit()
+	unsettled := false
+	d := newDistribution(s)
+	for g := range s.cluster.reschedulingGroups() {
+		if g.Follow == nil {
 			continue
 		}
-		if w.Follow.Spare && spare.hasKnownLimit() {
-			wishes = append(wishes, w.wishForSpare())
+		if g.Follow.Spare && wantsSpare && spare.mayPay(s, g, partsForSpare) {
+			d.count(g)
+			wishes = append(wishes, d.wishForSpare())
 		}
-		from := w.fullestPlaced()
+		mayAct := atRest(s, g)
+		if !listAll && unsettled && !mayAct {
+			continue
+		}
+		d.count(g)
+		from := d.fullestPlaced()
 		if from == nil {
 			continue
 		}
-		c, ready := w.crowding(from)
+		mayPay := mayAct && spare.mayPay(s, g, partsForCrowded)
+		fewestReady := d.fewestOnReadyNode(from.node.Get())
+		if !listAll && unsettled && !mayPay && fewestReady == math.MaxInt {
+			continue
+		}
+		c, ready := d.crowding(from, fewestReady)
 		switch {
 		case c.Spread == 0:
 			continue
-		case c.Stays || !c.RestsUntil.IsZero() || !w.atRest():
+		case c.Stays || !c.RestsUntil.IsZero() || !mayAct:
 		case ready:
-			c.Move, movable = from.ID, append(movable, len(crowded))
-		default:
-			wishes = append(wishes, w.wishForSpread(from.node.get(), c.Spread-c.Nodes))
+			c.Move = from.id
+			movable = append(movable, len(crowded))
+		case mayPay:
+			wishes = append(wishes, d.wishForSpread(from.node.Get(), c.Spread-c.Nodes))
 		}
+		unsettled = unsettled || !c.Stays
 		crowded = append(crowded, c)
 	}
 	// Workloads take turns, or those whose evictions are refused would keep all others from moving.
-	first := int(e.jitter("moves", int(e.pricedAt.Unix())) * float64(len(movable)))
+	first := int(hash.Jitter(s.cluster.cfg.Seed, "moves", int(s.now.Unix())) * float64(len(movable)))
 	for i := maxMoves; i < len(movable); i++ {
 		crowded[movable[(first+i)%len(movable)]].Move = ""
 	}
@@ -123,41 +144,45 @@ func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
 }
 
 // wishForSpare asks for so many nodes that any one can be lost.
-func (w standing) wishForSpare() wish {
-	have := w.engine.nodesWithImages(nil, w.group, w.engine.uses(w.group), true)
-	lost, waiting := w.worstLoss(have)
+func (d *distribution) wishForSpare() wish {
+	have := d.nodesWithImages(true)
+	lost, waiting := d.worstLoss(have)
 	if waiting == 0 {
 		return wish{}
 	}
-	costs, nodes := w.elsewhere(have, lost, waiting)
-	return wish{Copies{w.Workload, w.Revision, have.count(have)}, nodes, nodes, costs, partsForSpare, waiting}
+	costs, nodes := d.elsewhere(have, lost, waiting)
+	return wish{copies: d.copiesOn(have), least: nodes, more: nodes, costs: costs, parts: partsForSpare, waiting: waiting}
 }
 
 // wishForSpread asks for so many nodes without pods of the workload, less those that still pull its images.
-func (w standing) wishForSpread(from *node, nodes int) wish {
-	have := w.engine.nodesWithImages(nil, w.group, w.engine.uses(w.group), true)
-	for i := range w.withRoom(have) {
-		if w.running[i] == 0 && w.mayMove(from, i) {
+func (d *distribution) wishForSpread(from *node, nodes int) wish {
+	have := d.nodesWithImages(true)
+	for i := range d.withRoom(have) {
+		if d.running[i] == 0 && d.mayMove(from, i) {
 			nodes--
 		}
 	}
-	costs, _ := w.elsewhere(have, from, 1)
-	return wish{Copies{w.Workload, w.Revision, have.count(have)}, 1, nodes, costs, partsForCrowded, 0}
+	costs, _ := d.elsewhere(have, from, 1)
+	return wish{copies: d.copiesOn(have), least: 1, more: nodes, costs: costs, parts: partsForCrowded}
+}
+
+func (d *distribution) copiesOn(nodes bitset.Set) Copies {
+	return Copies{Workload: d.group.Workload, Revision: d.group.Revision, Nodes: nodes.Count(nodes)}
 }
 
 // fullestPlaced returns a running pod whose node Pace chose, from the node with most pods of the revision, or nil if no
-// such node is crowded. It returns a protected pod only if there is no other.
-func (w standing) fullestPlaced() (best *pod) {
-	crowded := max(2, w.pods/crowdedFrom)
-	if w.fullest < crowded {
+// such node has too many. It returns a protected pod only if there is no other.
+func (d *distribution) fullestPlaced() (best *pod) {
+	crowded := max(2, d.pods/crowdedFrom)
+	if d.fullest < crowded {
 		return nil
 	}
-	for _, g := range w.revision.groups {
+	for _, g := range d.group.revision.groups {
 		for _, p := range g.pulled.pods {
-			if !p.placed || p.node.get() == nil || w.running[p.node.get().index] < crowded {
+			if !p.placed || p.node.Get() == nil || d.running[p.node.Get().index] < crowded {
 				continue
 			}
-			if best == nil || w.movesBefore(p, best) {
+			if best == nil || d.movesBefore(p, best) {
 				best = p
 			}
 		}
@@ -167,76 +192,96 @@ func (w standing) fullestPlaced() (best *pod) {
 
 // movesBefore reports whether p is the better pod to move: one that may be evicted, then the one on the fuller node, then
 // the older.
-func (w standing) movesBefore(p, other *pod) bool {
+func (d *distribution) movesBefore(p, other *pod) bool {
 	if p.protected != other.protected {
 		return other.protected
 	}
-	return cmp.Or(w.running[other.node.get().index]-w.running[p.node.get().index], olderFirst(p, other)) < 0
+	if fuller := d.running[p.node.Get().index] - d.running[other.node.Get().index]; fuller != 0 {
+		return fuller > 0
+	}
+	return olderFirst(p, other) < 0
+}
+
+// fewestOnReadyNode returns the fewest pods of the workload on a node that has its images and to which a pod may move, or
+// [math.MaxInt] if there is no such node.
+func (d *distribution) fewestOnReadyNode(from *node) int {
+	fewest := math.MaxInt
+	for i := range d.withRoom(d.nodesWithImages(false)) {
+		if d.mayMove(from, i) {
+			fewest = min(fewest, d.running[i])
+		}
+	}
+	return fewest
 }
 
 // crowding describes the workload, with a Spread of 0 if the pod has no better node. ready says that a node has its
 // images where it can stay: on one with more pods than another, it would have to move twice. More than half of a workload
 // on one node waits for nothing.
-func (w standing) crowding(p *pod) (c Crowded, ready bool) {
-	e, from := w.engine, p.node.get()
-	have := e.nodesWithImages(nil, w.group, e.uses(w.group), false)
-	empty, fewest, fewestReady := 0, math.MaxInt, math.MaxInt
-	for i := range w.withRoom(have) {
-		if w.mayMove(from, i) {
-			fewestReady = min(fewestReady, w.running[i])
-		}
-	}
-	for i := range w.withRoom(e.poolNodes(w.Pool)) {
-		if !w.mayMove(from, i) {
+func (d *distribution) crowding(p *pod, fewestReady int) (c Crowded, ready bool) {
+	g := d.group
+	from := p.node.Get()
+	empty := 0
+	fewest := math.MaxInt
+	for i := range d.withRoom(d.pool()) {
+		if !d.mayMove(from, i) {
 			continue
 		}
-		if fewest = min(fewest, w.running[i]); w.running[i] == 0 {
+		fewest = min(fewest, d.running[i])
+		if d.running[i] == 0 {
 			empty++
 		}
-		if w.nodes+empty >= w.pods { // each pod could have a node of its own
+		if d.nodes+empty >= d.pods { // each pod could have a node of its own
 			break
 		}
 	}
 	if fewest == math.MaxInt {
 		return Crowded{}, false
 	}
-	c = Crowded{Workload: w.Workload, Pods: w.pods, Fullest: w.running[from.index], Nodes: w.nodes,
-		Spread: min(w.pods, w.nodes+empty), Stays: !w.Follow.Rebalance || !e.canPlace(w.group) || p.protected, Protected: w.Follow.Rebalance && p.protected}
-	paced := slices.IndexFunc(w.Images, func(u ImageUse) bool { return len(u.Accounts) > 0 }) // mainGroup has such an image
-	c.Account = w.Images[paced].Accounts[0]
+	paced := slices.IndexFunc(g.Images, func(u ImageUse) bool { return len(u.Accounts) > 0 }) // a main group has such an image
+	c = Crowded{
+		Workload:  g.Workload,
+		Account:   g.Images[paced].Accounts[0],
+		Pods:      d.pods,
+		Fullest:   d.running[from.index],
+		Nodes:     d.nodes,
+		Spread:    min(d.pods, d.nodes+empty),
+		Stays:     !g.Follow.Rebalance || !d.snapshot.cluster.canPlace(g) || p.protected,
+		Protected: g.Follow.Rebalance && p.protected,
+	}
 	if 2*c.Fullest > c.Pods {
 		return c, fewestReady < math.MaxInt
 	}
-	if until := p.created.time().Add(restsFor); e.replacesGoneNode(p) && until.After(e.pricedAt) {
+	if until := p.created.Time().Add(restsFor); d.replacesGoneNode(p) && until.After(d.snapshot.now) {
 		c.RestsUntil = until
 	}
 	return c, fewestReady == fewest
 }
 
 // replacesGoneNode reports whether a pod came for a lost one while nodes went. After a drain the node is still there.
-func (e *Engine) replacesGoneNode(p *pod) bool {
-	return p.group.get().Lane == LaneRepair && !p.moved && p.created.time().Before(e.nodes.lastGone.Add(replacingFor))
+func (d *distribution) replacesGoneNode(p *pod) bool {
+	lastGone := d.snapshot.cluster.nodes.lastGone
+	return p.group.Get().Lane == LaneRepair && !p.moved && p.created.Time().Before(lastGone.Add(replacingFor))
 }
 
-// mayMove reports whether a pod would stand beside fewer others on the node with that index, and zones stay even.
-func (w standing) mayMove(from *node, to int) bool {
-	sameZone := w.engine.nodes.byIndex[to].zoneNumber == from.zoneNumber
-	return w.running[to] <= w.running[from.index]-2 && (sameZone || !w.Follow.EachZone)
+// mayMove reports whether a pod would run beside fewer others on the node with that index, and zones stay even.
+func (d *distribution) mayMove(from *node, to int) bool {
+	sameZone := d.snapshot.cluster.nodes.byIndex[to].zoneNumber == from.zoneNumber
+	return d.running[to] <= d.running[from.index]-2 && (sameZone || !d.group.Follow.EachZone)
 }
 
-// atRest reports whether all pods of the revision run, nothing waits for its accounts, and no nodes are being replaced.
-func (w standing) atRest() bool {
-	starts := func(g *group) bool { return len(g.held.pods)+len(g.unbound.pods)+len(g.bound.pods) > 0 }
-	busy := func(u use) bool { return slices.ContainsFunc(u.accounts, (*account).isBusy) }
-	return w.engine.nodes.leavesBefore.IsZero() && !slices.ContainsFunc(w.revision.groups, starts) && !slices.ContainsFunc(w.engine.uses(w.group), busy)
+// atRest reports whether all pods of a group's revision run, nothing waits for its accounts, and no nodes are being replaced.
+func atRest(s *snapshot, g *group) bool {
+	starts := func(member *group) bool { return member.startingPods() > 0 }
+	busy := func(u use) bool { return slices.ContainsFunc(u.accounts, isBusy) }
+	return s.leavesBefore.IsZero() && !slices.ContainsFunc(g.revision.groups, starts) && !slices.ContainsFunc(s.cluster.uses(g), busy)
 }
 
 // isBusy reports whether something waits for an account, or its pulls fail. After a refusal a copy may be the pull that the
 // breaker tries, since nobody else may want one.
-func (a *account) isBusy() bool {
+func isBusy(a *account) bool {
 	triesAgain := a.breaker.State == feedback.Trying && a.breaker.Cause.Class == feedback.Throttled
 	fails := !a.breaker.Closed() && !triesAgain
-	return a.Paused || a.tally.wanted || fails
+	return a.Paused || a.awaited || fails
 }
 
 // spareUnits is what quiet accounts have free.
@@ -260,26 +305,43 @@ func (s spareUnits) hasKnownLimit() bool {
 	return false
 }
 
-func (e *Engine) spareUnits() spareUnits {
+func spareUnitsOf(s *snapshot) spareUnits {
 	spare := spareUnits{}
-	for _, a := range e.listAccounts() {
-		if a.ledger.Shares() || a.isBusy() { // nodes that get images from each other or from a mirror need no copies
+	for _, a := range s.cluster.accountList {
+		if a.ledger.Shares() || isBusy(a) { // nodes that get images from each other or from a mirror need no copies
 			continue
 		}
-		ledger := a.currentLedger()
-		if ledger.Unlimited(e.pricedAt) {
-			if e.pricedAt.Sub(ledger.ThrottledAt()) >= QuietFor {
+		if a.ledger.Unlimited(s.now) {
+			if s.now.Sub(a.ledger.ThrottledAt()) >= QuietFor {
 				spare[a.ID] = &spareAccount{free: copiesWithoutLimit}
 			}
 			continue
 		}
-		quiet := e.pricedAt.Sub(ledger.GrantedAt()) >= min(QuietFor, cmp.Or(ledger.Window()/6, QuietFor))
-		if quiet && ledger.Usable(e.pricedAt) {
-			account := ensure(spare, a.ID)
-			account.free, account.limit = ledger.AvailableAfterWait(e.pricedAt, core.ClassCI), ledger.Limit()
+		quiet := s.now.Sub(a.ledger.GrantedAt()) >= min(QuietFor, cmp.Or(a.ledger.Window()/6, QuietFor))
+		if quiet && a.ledger.Usable(s.now) {
+			spare[a.ID] = &spareAccount{free: a.ledger.AvailableAfterWait(s.now, core.ClassCI), limit: a.ledger.Limit()}
 		}
 	}
 	return spare
+}
+
+// mayPay reports whether a copy of a group's images may be paid for. It returns false only if no node could get one, so that
+// the search for a node is needless.
+func (s spareUnits) mayPay(snap *snapshot, g *group, parts core.Units) bool {
+	for _, u := range snap.cluster.uses(g) {
+		if !u.paced {
+			continue
+		}
+		chargedEverywhere := slices.ContainsFunc(u.accounts, func(a *account) bool { return a.Egress == "" })
+		affordable := slices.ContainsFunc(u.accounts, func(a *account) bool {
+			price := snap.prices.price(u.image, a)
+			return price == 0 || s.pulls(Cost{a.ID, price}, parts) > 0
+		})
+		if u.always || !chargedEverywhere || affordable {
+			return true
+		}
+	}
+	return false
 }
 
 // grant pays for wishes as far as the units go, those first that save most pods from waiting. A workload gets one.
@@ -290,14 +352,14 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 		for _, cost := range w.costs {
 			nodes = min(nodes, s.pulls(cost, w.parts))
 		}
-		if nodes < max(w.least, 1) || slices.ContainsFunc(copies, func(c Copies) bool { return c.Workload == w.Workload }) {
+		if nodes < max(w.least, 1) || slices.ContainsFunc(copies, func(c Copies) bool { return c.Workload == w.copies.Workload }) {
 			continue
 		}
 		for _, cost := range w.costs {
 			s[cost.Account].free -= core.Units(nodes) * cost.Units
 		}
-		w.Nodes += nodes
-		copies = append(copies, w.Copies)
+		w.copies.Nodes += nodes
+		copies = append(copies, w.copies)
 	}
 	return copies
 }

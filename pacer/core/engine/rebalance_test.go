@@ -88,11 +88,11 @@ func TestWorkloadsSpreadAgainOnARegistryThatReportsNoLimit(t *testing.T) {
 	m.reportNoLimit()
 	m.observe(Event{Failed: &PullFailed{Image: "web", Account: hub, At: m.now, Failure: throttled}})
 	m.passWithoutLimit(QuietFor - time.Minute)
-	if copies := m.engine.Copies(m.now); len(copies) > 0 {
+	if copies, _ := m.engine.Rebalance(m.now); len(copies) > 0 {
 		t.Errorf("copies %+v right after a 429, want none", copies)
 	}
 	m.passWithoutLimit(time.Minute)
-	if copies := m.engine.Copies(m.now); len(copies) != 1 || copies[0].Nodes != 6 {
+	if copies, _ := m.engine.Rebalance(m.now); len(copies) != 1 || copies[0].Nodes != 6 {
 		t.Errorf("copies %+v, want them on all 6 nodes", copies)
 	}
 }
@@ -132,7 +132,7 @@ func TestOnlyPodsOfGoneNodesRest(t *testing.T) {
 		"gone, and five of eight": {true, 5, time.Minute, true},
 	} {
 		m := crowded(100, 100, tc.onFirst, func(int, *Pod) {})
-		repairs := m.engine.groups["web"].Group
+		repairs := m.engine.cluster.groups["web"].Group
 		repairs.Lane = LaneRepair
 		m.observe(Event{Group: &repairs})
 		m.observe(Event{Node: &Node{ID: "n2", Images: []core.Image{"web"}}})
@@ -193,7 +193,7 @@ func TestALargeWorkloadMayHavePairs(t *testing.T) {
 // rebalanced adds a Deployment of the image web whose pods may move.
 func (m *machine) rebalanced(name string) core.GroupID {
 	m.groupAs(Group{ID: "web", Workload: "Deployment/shop/" + name, Class: core.ClassRollout, Follow: &Follow{MinNodes: 3, Rebalance: true}}, 0)
-	g := m.engine.groups["web"].Group
+	g := m.engine.cluster.groups["web"].Group
 	g.ID = core.GroupID(name)
 	m.observe(Event{Group: &g})
 	return g.ID
@@ -283,7 +283,7 @@ func TestARefusalKeepsNoWorkloadCrowded(t *testing.T) {
 	t.Parallel()
 	for class, want := range map[feedback.Class]int{feedback.Throttled: 1, feedback.Timeout: 0} {
 		m := crowded(100, 100, 4, func(int, *Pod) {})
-		m.engine.openAccount(m.engine.accounts[hub], m.now, feedback.Cause{Class: class}, 0)
+		m.engine.breakers.openAccount(m.now, m.engine.cluster.accounts[hub], m.now, feedback.Cause{Class: class}, 0)
 		m.advance(time.Minute)
 		m.probe()
 		if state := m.decide().Accounts[0].Breaker.State; state != feedback.Trying {
@@ -341,7 +341,7 @@ func TestTheNextEngineKnowsImagesThatNodesDoNotListYet(t *testing.T) {
 		}
 		next := New(Config{})
 		next.Restore(now, m.engine.Export())
-		next.Replace(now, World{Events: []Event{m.world.Events[0], {Node: n1}, {Group: &m.engine.groups["web"].Group}}})
+		next.Replace(now, World{Events: []Event{m.world.Events[0], {Node: n1}, {Group: &m.engine.cluster.groups["web"].Group}}})
 		if pulls := next.Pulls("web", "n1"); (len(pulls) == 0) != tc.warm {
 			t.Errorf("%s: a pod on n1 needs the pulls %v, want none: %t", name, pulls, tc.warm)
 		}

@@ -68,7 +68,7 @@ func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core
 		if len(out) == maxRenewals {
 			break
 		}
-		p := w.Refused
+		p := w.first
 		pull, units := refusedPull{p.Node, p.Image}, max(1, price(p.Image, p.Account))
 		earlier := r.recent[pull]
 		rests := d.At.Sub(p.At) < renewAfter || d.At.Sub(earlier.renewedAt) < earlier.wait
@@ -94,8 +94,8 @@ func longestRefused(refused iter.Seq[Refused]) []Refused {
 
 // waitingPull is the pod that has waited longest for a refused pull, and how many wait for it.
 type waitingPull struct {
-	Refused
-	pods int
+	first Refused
+	pods  int
 }
 
 // mostPodsFirst lists refused pulls by how many pods each would start, then by how long ago they were refused.
@@ -104,7 +104,8 @@ func mostPodsFirst(refused iter.Seq[Refused]) (pulls []waitingPull) {
 	for _, p := range longestRefused(refused) {
 		i, known := index[refusedPull{p.Node, p.Image}]
 		if !known {
-			i, pulls = len(pulls), append(pulls, waitingPull{Refused: p})
+			i = len(pulls)
+			pulls = append(pulls, waitingPull{first: p})
 			index[refusedPull{p.Node, p.Image}] = i
 		}
 		pulls[i].pods++

@@ -1,23 +1,34 @@
 package engine
 
 import (
+	"cmp"
+	"container/heap"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/plan"
 )
+
+// fewestNodes is how many nodes a workload gets when units are scarce: if one fails, the other still serves.
+const fewestNodes = 2
+
+const maxPreferred = 50 // how many nodes one preferred affinity term names
 
 // seat is a node where pods of a workload may go.
 type seat struct {
 	node    *node
 	pods    int // how many pods of the workload are there or on their way
 	release int // which Release of this turn goes there; -1: none
-	// pullingSince is when the node began to pull the images; noTime: it has them, notYet: it will begin.
-	pullingSince stamp
+	// pullingSince is when the node began to pull the images; stamp.None: it has them, stamp.Never: it will begin.
+	pullingSince stamp.Time
 	joinCosts    bool // a pod that joins the pull is charged too
 }
+
+func (s *seat) hasImages() bool { return s.pullingSince == stamp.None }
 
 // A kubelet begins 10 pulls at once, and 5 a second after that. Further pods fail and wait for ten seconds, even if
 // all want the same image. These are the defaults of registryBurst and registryPullQPS.
@@ -30,108 +41,129 @@ const (
 // stuck, for example in an init container that waits for the others.
 const joinAfter = 10 * time.Minute
 
-// opensAt returns when the node takes one more pod; noTime: at any time. A kubelet must have time to look for its image.
+// opensAt returns when the node takes one more pod; [stamp.None]: at any time. A kubelet must have time to look for its image.
 //
 // CRI-O requests the manifests for every pod that comes during a pull. 12 pods on 3 nodes cost 12 pulls if they go at
 // once, and 3 if 9 of them go when the image is there. They could not have started earlier anyway.
-func (s *seat) opensAt(now stamp) stamp {
-	if s.pullingSince != noTime && s.joinCosts {
-		return min(s.pullingSince, now) + stamp(joinAfter)
+func (s *seat) opensAt(now stamp.Time) stamp.Time {
+	switch {
+	case s.hasImages():
+		return stamp.None
+	case s.joinCosts:
+		return min(s.pullingSince, now).Add(joinAfter)
+	case s.pods < pullsAtOnce:
+		return stamp.None
 	}
-	if s.pullingSince == noTime || s.pods < pullsAtOnce {
-		return noTime
-	}
-	return min(s.pullingSince, now) + stamp((s.pods-pullsAtOnce)/pullsASecond+1)*stamp(time.Second)
+	return min(s.pullingSince, now).Add(time.Duration((s.pods-pullsAtOnce)/pullsASecond+1) * time.Second)
 }
 
 // seats are the nodes for the pods of a group that follow their image.
 type seats struct {
-	group *group
-	nodes *nodeTable
+	snapshot *snapshot
+	group    *group
 
 	warm          []seat      // the nodes where a pod causes no pull: they have the images or pull them
-	warmNodes     bitset      // the same, and full ones
-	nodesWithRoom *spareIndex // all nodes with room
+	warmNodes     bitset.Set  // the same, and full ones
+	nodesWithRoom *spareIndex // all nodes with capacity
 	// No pod is sent to a discouraged node to pull there. The warm ones among them are in lastResort, and not in warm.
-	discouraged bitset
+	discouraged bitset.Set
 	lastResort  []seat
 
-	toPlace    int    // how many pods still need a node
-	placed     int    // how many have one
-	usedNodes  bitset // the nodes where these are
-	nodesUsed  int    // how many these are, without those that are cordoned or will be replaced soon
-	podsInZone []int  // how many pods are in each zone, by its number
-	nodeGoal
+	toPlace    int        // how many pods still need a node
+	placed     int        // how many have one
+	usedNodes  bitset.Set // the nodes where these are
+	nodesUsed  int        // how many these are, without those that are cordoned or will be replaced soon
+	podsInZone []int      // how many pods are in each zone, by its number
+	goal       nodeGoal
 	maxPerNode int           // no node carries more than half of a workload, so that the rest serves if it fails
 	preferred  []core.NodeID // see preferredNodes
 	line       seatLine      // the warm seats, in the order in which they are taken
 }
 
-// nodeGoal is on how many nodes the pods of a workload should stand.
+// nodeGoal is on how many nodes the pods of a workload should run.
 type nodeGoal struct {
 	minNodes    int
 	targetNodes int  // at least minNodes, and more if there are units for it
 	newPulls    int  // how many nodes must pull the images for that
-	full        bool // no further node has room
+	full        bool // no further node has capacity
 }
 
-// seatsFor finds the seats of a group for that many more pods. The next call for the group overwrites the result.
-func (t *placements) seatsFor(g *group, pods int) *seats {
-	if g.seats == nil {
-		g.seats = &seats{}
-	}
-	s, fleet := g.seats, &t.engine.nodes
-	fleet.cold.owner = nil
+// find makes s the seats of a group for that many more pods, and reuses its memory. throttled are the nodes where the HEAD
+// of a pod would be throttled.
+func (s *seats) find(snap *snapshot, g *group, pods int, throttled bitset.Set) {
+	c := snap.cluster
 	*s = seats{
-		group: g, nodes: fleet, toPlace: pods,
-		warm: s.warm[:0], warmNodes: t.engine.nodesHavingImages(s.warmNodes[:0], g, t.engine.uses(g), true),
-		nodesWithRoom: t.engine.nodesWithRoom(g.Pool, g.Size), usedNodes: s.usedNodes[:0],
-		podsInZone:  append(s.podsInZone[:0], make([]int, len(fleet.zoneNumbers))...),
-		line:        seatLine{waiting: s.line.waiting[:0]},
-		discouraged: t.engine.discouragedNodes(g),
+		snapshot:      snap,
+		group:         g,
+		toPlace:       pods,
+		warm:          s.warm[:0],
+		warmNodes:     c.nodesHavingImages(s.warmNodes[:0], g, c.uses(g), true),
+		nodesWithRoom: c.nodesWithRoom(g.Pool, g.Size),
+		discouraged:   c.discouragedNodes(g),
+		usedNodes:     s.usedNodes[:0],
+		podsInZone:    append(s.podsInZone[:0], make([]int, len(c.nodes.zoneNumbers))...),
+		line:          seatLine{waiting: s.line.waiting[:0]},
 	}
-	for _, member := range g.revision.groups {
-		s.usedNodes.addAll(member.occupiedNodes())
-		s.placed += member.podsOnNodes() + member.inboundPods()
-		for n := range member.inbound {
-			s.usedNodes.add(n.index)
+	s.countPlaced()
+	// Nodes where a HEAD would be throttled count as full. If all are such, the seats are those for later.
+	if len(throttled) > 0 && c.coversPool(g, throttled) {
+		throttled = nil
+	}
+	s.warmNodes.AddAll(throttled)
+	s.findWarm(throttled)
+	s.goal.minNodes = s.nodesByPolicy()
+	s.maxPerNode = math.MaxInt
+	if s.goal.minNodes >= fewestNodes {
+		s.maxPerNode = (s.placed + s.toPlace + 1) / 2
+	}
+}
+
+// countPlaced finds the pods of the revision that have a node or are on their way to one.
+func (s *seats) countPlaced() {
+	for _, member := range s.group.revision.groups {
+		s.usedNodes.AddAll(member.occupiedNodes())
+		s.placed += member.podsOnNodes()
+		if len(member.inbound) == 0 {
+			continue
+		}
+		for n, pods := range member.inbound {
+			s.placed += pods
+			s.usedNodes.Add(n.index)
+			if member == s.group {
+				s.warmNodes.Add(n.index) // the pods on their way will pull there
+			}
 		}
 	}
-	for n := range g.inbound { // the pods on their way will pull there
-		s.warmNodes.add(n.index)
+	if len(s.usedNodes) == 0 {
+		return
 	}
-	// Nodes where a HEAD would be throttled count as full. If all are such, the seats are those for later.
-	var throttled bitset
-	if all := g.candidate.throttledNodes; len(all) > 0 && !t.engine.coversPool(g, all) {
-		throttled = all
-		s.warmNodes.addAll(throttled)
-	}
-	pool, replaced := t.engine.poolNodes(g.Pool), fleet.hasSuccessor(s.nodesWithRoom.all)
-	for n := range fleet.each(s.usedNodes) {
-		if s.podsInZone[n.zoneNumber] += g.revision.podsOn(n); pool.has(n.index) && !(replaced && fleet.leaves(n)) {
+	pool := s.snapshot.cluster.poolNodes(s.group.Pool)
+	replaced := s.snapshot.hasSuccessor(s.nodesWithRoom.all)
+	for n := range s.snapshot.cluster.nodes.each(s.usedNodes) {
+		s.podsInZone[n.zoneNumber] += s.group.revision.podsOn(n)
+		if pool.Has(n.index) && !(replaced && s.snapshot.leaves(n)) {
 			s.nodesUsed++
 		}
 	}
-	for n := range fleet.each(s.warmNodes.and(s.nodesWithRoom.all)) {
-		seat := seat{node: n, pods: g.revision.podsOn(n), release: -1, pullingSince: noTime}
-		if !n.usable() || s.group.roomOn(n, seat.pods) <= 0 || n.wasRefused(g) || throttled.has(n.index) {
+}
+
+func (s *seats) findWarm(except bitset.Set) {
+	g := s.group
+	for n := range s.snapshot.cluster.nodes.eachOf(s.warmNodes, s.nodesWithRoom.all, except) {
+		found := seat{node: n, pods: g.revision.podsOn(n), release: -1, pullingSince: stamp.None}
+		if !s.snapshot.usable(n) || !s.fits(&found) || n.failsToPull(g) {
 			continue
 		}
-		if slices.ContainsFunc(g.uses, func(u use) bool { return u.paced && !u.presentOn(n) }) {
-			seat.pullingSince = n.pullingSince(g)
-			seat.joinCosts = t.engine.joinCosts(g, n)
+		if missingOn(n, s.snapshot.cluster.uses(g)) {
+			found.pullingSince = n.pullingSince(g)
+			found.joinCosts = s.snapshot.prices.joinCosts(g, n)
 		}
-		if s.discouraged.has(n.index) {
-			s.lastResort = append(s.lastResort, seat)
-			continue
+		if s.discouraged.Has(n.index) {
+			s.lastResort = append(s.lastResort, found)
+		} else {
+			s.warm = append(s.warm, found)
 		}
-		s.warm = append(s.warm, seat)
 	}
-	s.minNodes, s.maxPerNode = s.nodesByPolicy(), math.MaxInt
-	if s.minNodes >= fewestNodes {
-		s.maxPerNode = (s.placed + s.toPlace + 1) / 2
-	}
-	return s
 }
 
 // useLastResort adds the discouraged nodes that have the images to the warm seats, and reports whether there are any. Only
@@ -145,27 +177,25 @@ func (s *seats) useLastResort() bool {
 	return true
 }
 
-// joinCosts reports whether a pod of the group is charged on a node although another one pulls its images there.
-func (p *prices) joinCosts(g *group, n *node) bool {
-	return n.AlwaysCosts && len(p.addPulls(nil, g, n)) > 0
-}
-
 // nodesByPolicy returns how many nodes the policy asks for, with one pod each at least.
 func (s *seats) nodesByPolicy() int { return min(s.group.Follow.MinNodes, s.placed+s.toPlace) }
 
+// missingNodes returns on how many more nodes the workload must run.
+func (s *seats) missingNodes() int { return s.goal.minNodes - s.nodesUsed }
+
 // useFewestNodes aims for minNodes and counts the pulls for that.
 func (s *seats) useFewestNodes() {
-	s.nodeGoal = nodeGoal{minNodes: s.minNodes, targetNodes: s.minNodes}
-	following := plan.Following{Pods: s.toPlace, Standing: s.placed, On: s.nodesUsed, MinNodes: s.minNodes}
+	s.goal = nodeGoal{minNodes: s.goal.minNodes, targetNodes: s.goal.minNodes}
+	following := plan.Following{Pods: s.toPlace, Standing: s.placed, On: s.nodesUsed, MinNodes: s.goal.minNodes}
 	for i := range s.warm {
 		following.Room += s.room(&s.warm[i])
 		if s.warm[i].pods == 0 {
 			following.Fresh++
 		}
 	}
-	s.newPulls = following.Seeds(func(yield func(int) bool) {
-		for n := range s.nodes.roomiest(s.nodesWithRoom, s.warmNodes) {
-			if s.discouraged.has(n.index) {
+	s.goal.newPulls = following.Seeds(func(yield func(int) bool) {
+		for n := range s.snapshot.cluster.nodes.roomiest(s.nodesWithRoom, s.warmNodes) {
+			if s.discouraged.Has(n.index) {
 				continue
 			}
 			if room := s.coldRoom(n); room > 0 && !yield(room) {
@@ -175,26 +205,21 @@ func (s *seats) useFewestNodes() {
 	})
 }
 
+// fits reports whether the node of a seat has capacity for one more pod, however many of the workload it has.
+func (s *seats) fits(seat *seat) bool { return s.snapshot.roomOn(s.group, seat.node, seat.pods) > 0 }
+
+// room returns how many more pods a seat takes.
 func (s *seats) room(seat *seat) int {
-	return max(0, min(s.group.roomOn(seat.node, seat.pods), s.maxPerNode-seat.pods))
+	return max(0, min(s.snapshot.roomOn(s.group, seat.node, seat.pods), s.maxPerNode-seat.pods))
 }
 
-// roomOn returns how many more pods of the group fit on a node that has that many of its workload.
-func (g *group) roomOn(n *node, pods int) int {
-	room := n.takes(g.Size)
-	if g.Follow != nil && g.Follow.PerNode > 0 {
-		room = min(room, g.Follow.PerNode-pods)
-	}
-	return room
-}
-
-// coldRoom is roomOn for a node whose pods of the workload are not counted yet. Most workloads need no count.
+// coldRoom returns the capacity of a node whose pods of the workload are not counted yet. Most workloads need no count.
 func (s *seats) coldRoom(n *node) int {
 	pods := 0
 	if s.group.Follow.PerNode > 0 {
 		pods = s.group.revision.podsOn(n)
 	}
-	return s.group.roomOn(n, pods)
+	return s.snapshot.roomOn(s.group, n, pods)
 }
 
 // zoneLimit returns how many pods a zone may have and still get another. Zones differ by one pod at most where the
@@ -202,57 +227,30 @@ func (s *seats) coldRoom(n *node) int {
 func (s *seats) zoneLimit() int {
 	limit := math.MaxInt
 	if s.group.Follow.EachZone {
-		for n := range s.nodes.each(s.nodesWithRoom.all) {
+		for n := range s.snapshot.cluster.nodes.each(s.nodesWithRoom.all) {
 			limit = min(limit, s.podsInZone[n.zoneNumber])
 		}
 	}
 	return limit
 }
 
-// warmSeat returns the node for one more pod that causes no pull: the one with the fewest pods, then with most room.
-// If fresh is set it has none yet. If there is none now, opensAt says when one will take a pod; notYet: not known.
-func (s *seats) warmSeat(fresh bool, now stamp) (best *seat, opensAt stamp) {
-	if !s.group.Follow.EachZone {
-		return s.line.first(s, fresh, now)
-	}
-	bestRoom, limit := 0, s.zoneLimit()
-	opensAt = notYet
-	for i := range s.warm {
-		seat := &s.warm[i]
-		if fresh && seat.pods > 0 || s.podsInZone[seat.node.zoneNumber] > limit {
-			continue
-		}
-		if best != nil && seat.pods > best.pods {
-			continue
-		}
-		switch room := s.room(seat); {
-		case room <= 0:
-		case seat.opensAt(now) > now:
-			opensAt = min(opensAt, seat.opensAt(now))
-		case best == nil || seat.pods < best.pods || room > bestRoom:
-			best, bestRoom = seat, room
-		}
-	}
-	return best, opensAt
-}
-
 // take notes that one more pod goes to a node. From then on the node counts as warm.
 func (s *seats) take(seat *seat) {
+	s.snapshot.promise(seat.node, s.group.Size)
 	if seat.pods == 0 {
 		s.nodesUsed++
 	}
 	seat.pods++
 	s.toPlace--
 	s.podsInZone[seat.node.zoneNumber]++
-	s.nodes.cold.noteTaken(s, seat.node)
-	if !s.warmNodes.has(seat.node.index) {
-		s.warmNodes.add(seat.node.index)
-		s.newPulls = max(0, s.newPulls-1)
+	if !s.warmNodes.Has(seat.node.index) {
+		s.warmNodes.Add(seat.node.index)
+		s.goal.newPulls = max(0, s.goal.newPulls-1)
 		s.warm = append(s.warm, *seat)
 	}
 }
 
-// preferredNodes lists the warm nodes, those with most room first, as many as one affinity term may name.
+// preferredNodes lists the warm nodes, those with most capacity first, as many as one affinity term may name.
 func (s *seats) preferredNodes() []core.NodeID {
 	if s.preferred != nil {
 		return s.preferred
@@ -264,4 +262,107 @@ func (s *seats) preferredNodes() []core.NodeID {
 		s.preferred[i] = warm[i].node.ID
 	}
 	return s.preferred
+}
+
+// warmSeat returns the node for one more pod that causes no pull: the one with the fewest pods, then with most capacity.
+// If fresh is set it has none yet. If there is none now, opensAt says when one will take a pod; [stamp.Never]: not known.
+func (s *seats) warmSeat(fresh bool, now stamp.Time) (best *seat, opensAt stamp.Time) {
+	if !s.group.Follow.EachZone {
+		return s.firstInLine(fresh, now)
+	}
+	bestRoom := 0
+	limit := s.zoneLimit()
+	opensAt = stamp.Never
+	for i := range s.warm {
+		seat := &s.warm[i]
+		if (fresh && seat.pods > 0) || s.podsInZone[seat.node.zoneNumber] > limit {
+			continue
+		}
+		if best != nil && seat.pods > best.pods {
+			continue
+		}
+		switch room := s.room(seat); {
+		case room <= 0:
+		case seat.opensAt(now) > now:
+			opensAt = min(opensAt, seat.opensAt(now))
+		case best == nil || seat.pods < best.pods || room > bestRoom:
+			best = seat
+			bestRoom = room
+		}
+	}
+	return best, opensAt
+}
+
+// firstInLine is warmSeat for groups that need no even zones.
+func (s *seats) firstInLine(fresh bool, now stamp.Time) (best *seat, opensAt stamp.Time) {
+	l := &s.line
+	if l.known == 0 || l.maxPerNode != s.maxPerNode {
+		*l = seatLine{waiting: l.waiting[:0], maxPerNode: s.maxPerNode, opensAt: stamp.Never}
+	}
+	for ; l.known < len(s.warm); l.known++ {
+		if seen, open := s.lookAt(l.known, now); open {
+			heap.Push(l, seen)
+		}
+	}
+	for len(l.waiting) > 0 {
+		next := l.waiting[0]
+		switch seen, open := s.lookAt(next.index, now); {
+		case !open:
+			heap.Pop(l)
+		case seen != next:
+			l.waiting[0] = seen
+			heap.Fix(l, 0)
+		case fresh && next.pods > 0:
+			return nil, l.opensAt
+		default:
+			return &s.warm[next.index], stamp.Never
+		}
+	}
+	return nil, l.opensAt
+}
+
+// lookAt returns a warm seat as it is now, and false if it takes no pod in this turn.
+func (s *seats) lookAt(index int, now stamp.Time) (waitingSeat, bool) {
+	seat := &s.warm[index]
+	seen := waitingSeat{index, seat.pods, s.room(seat)}
+	if seen.room <= 0 {
+		return seen, false
+	}
+	if opensAt := seat.opensAt(now); opensAt > now {
+		s.line.opensAt = min(s.line.opensAt, opensAt)
+		return seen, false
+	}
+	return seen, true
+}
+
+// seatLine is a heap of the warm seats of a group, so that the next one is found without a look at all of them. Within a turn
+// a seat only gets more pods and less capacity. So the first is looked at again, and goes back if it has changed.
+type seatLine struct {
+	waiting    []waitingSeat
+	known      int        // how many of the seats were put in line
+	maxPerNode int        // as the seats were looked at
+	opensAt    stamp.Time // when the first of the seats opens that take no pod yet
+}
+
+// waitingSeat is a seat as it was last looked at.
+type waitingSeat struct{ index, pods, room int }
+
+func (l *seatLine) Len() int { return len(l.waiting) }
+
+func (l *seatLine) Less(i, j int) bool {
+	a := l.waiting[i]
+	b := l.waiting[j]
+	return cmp.Or(cmp.Compare(a.pods, b.pods), cmp.Compare(b.room, a.room), cmp.Compare(a.index, b.index)) < 0
+}
+
+func (l *seatLine) Swap(i, j int) { l.waiting[i], l.waiting[j] = l.waiting[j], l.waiting[i] }
+
+// Push implements heap.Interface.
+func (l *seatLine) Push(x any) { l.waiting = append(l.waiting, x.(waitingSeat)) }
+
+// Pop implements heap.Interface.
+func (l *seatLine) Pop() any {
+	last := l.waiting[len(l.waiting)-1]
+	l.waiting = l.waiting[:len(l.waiting)-1]
+	return last
 }

@@ -34,7 +34,7 @@ func TestNodesWithRoomStayInOrder(t *testing.T) {
 			for _, size := range sizes {
 				listed = append(listed, idsOf(e, size))
 			}
-			clear(e.spareIndexes)
+			clear(e.cluster.spareIndexes)
 			for _, size := range sizes {
 				found = append(found, idsOf(e, size))
 			}
@@ -47,7 +47,7 @@ func TestNodesWithRoomStayInOrder(t *testing.T) {
 
 func idsOf(e *Engine, size Size) []core.NodeID {
 	var out []core.NodeID
-	for n := range e.nodes.roomiest(e.nodesWithRoom("all", size), nil) {
+	for n := range e.cluster.nodes.roomiest(e.cluster.nodesWithRoom("all", size), nil) {
 		out = append(out, n.ID)
 	}
 	return out

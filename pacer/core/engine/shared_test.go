@@ -284,7 +284,7 @@ func TestABurstIsNeverHopeless(t *testing.T) {
 				m.create(fmt.Sprintf("g%d", step%2))
 			}
 			m.stepRollout()
-			if m.engine.accounts[hub].ledger.Hopeless() {
+			if m.engine.cluster.accounts[hub].ledger.Hopeless() {
 				t.Fatalf("step %d: hopeless after bursts %v on %d a window", step, arrivals, limit)
 			}
 		}

@@ -114,7 +114,6 @@ func (e *Engine) call(r Record) *Decision {
 	case r.Restore != nil:
 		e.Restore(r.At, *r.Restore)
 	case r.Export:
-		e.estimate(e.now)
 		e.bookEstimate(e.now)
 	case r.Decide:
 		return new(e.Decide(r.At))
@@ -168,7 +167,7 @@ func Check(records []Record) (Checked, error) {
 		d := e.call(r)
 		if r.Event != nil && r.Event.Reading != nil {
 			reading := r.Event.Reading
-			if a := e.accounts[reading.Account]; a != nil && reading.Header.HasLimit && reading.Header.HasRemaining {
+			if a := e.cluster.accounts[reading.Account]; a != nil && reading.Header.HasLimit && reading.Header.HasRemaining {
 				spent, open := a.ledger.Spent()
 				c.Readings = append(c.Readings, CheckedReading{Account: reading.Account, Observation: reading.Observation, Spent: spent, Open: open})
 			}

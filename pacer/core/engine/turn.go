@@ -6,295 +6,283 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// turn makes one decision: who comes first, and why the others wait. Each is made anew.
-type turn struct{ placements }
+// turn is everything that one decision works on: a snapshot of the engine, the groups that wait, and the decision as it is
+// written. Nothing in it is shared with the engine or with another turn.
+type turn struct {
+	now      time.Time
+	cluster  *cluster // only read
+	snapshot snapshot
+	unbound  estimate
 
-// placements is the part of a turn that chooses nodes for pods, and releases new nodes.
-type placements struct{ payments }
+	candidates []*candidate // the groups with held pods, sorted by id
+	ordered    []*candidate // the same, as releaseOrder sorted them last
+	fair       plan.Fair    // how much each namespace got, this turn included
 
-// payments is the part of a turn that gives units out, or says why there are none.
-type payments struct{ draft }
-
-// draft is the decision as it is written: who waits, who goes, and what is left of each account.
-type draft struct {
-	engine         *Engine
-	now            time.Time
-	moreAt         time.Time       // when more pods may go without an event; zero: not known
-	candidates     []*candidate    // the groups with held pods, sorted by id
-	ordered        []*candidate    // the same, as releaseOrder sorted them last
-	breakerOpen    bool            // at least one account's breaker is open
-	triedRevisions map[string]bool // the paused revisions that this turn lets one pod of go
-	neededNodes    bitset          // the nodes of pools where pods find no room
-	promisedNodes  []*node         // the nodes on which releases of this turn keep places
+	triedRevisions map[*revision]bool // the paused revisions of which this turn released one pod
+	rescued        map[*revision]int  // how many successors of throttled pods this turn placed
 	firstPulls     map[core.Image]*firstPulls
-	rescued        map[*revision]int // how many successors of throttled pods this turn placed
-	decision       Decision
-	fair           plan.Fair // how much each namespace got, this turn included
-	firstNodesOnly bool      // each workload gets the nodes that it needs now, before any spreads over more
+	neededNodes    bitset.Set // the nodes of pools where pods find no capacity
+	cold           coldList
+	firstNodesOnly bool // each workload gets the nodes that it needs now, before any spreads over more
+
+	decision Decision
+	moreAt   time.Time // when more pods may be released without an event; zero: not known
 }
 
-// tally is what a turn notes about an account.
-type tally struct {
-	// ledger and breaker are copies, brought up to now.
-	ledger  quota.Ledger
-	breaker feedback.Breaker
-
-	unlimited   bool       // nothing is held for it
-	opened      bool       // its limit cannot be read any more: pods go one by one
-	usable      bool       // there is a reading to decide by
-	ceiling     core.Units // the most that the account can ever have
-	near        bool       // its limit is near, so that pods follow their image
-	short       bool       // it will not soon have the units for all that is held
-	foreseen    core.Units // what pods will cost that have to leave their nodes soon; see foresee
-	wanted      bool       // something waits for it
-	contested   bool       // others take each unit as it comes back: only trying gets one
-	unexplained bool       // the account is said to be empty, and only trying tells whether it is
-
-	heads        quota.HeadOutlook // see headOutlook
-	headsKnown   bool
-	headsAwaited bool // held pods would have their HEAD throttled
-
-	freeAtStart core.Units  // what the most urgent class could spend when the turn began
-	allowances  []allowance // what each class could spend then, as far as it was asked
-	used        core.Units  // what this turn gave away
-	demand      quota.Demand
-	keptForRest core.Units // what Release.Rest has promised to pods that are still to come
-
-	podsAhead  int         // how many of the pods looked at so far wait for it
-	unitsAhead core.Units  // what they may cost, with the pods that are still to come with them
-	forecast   quota.Range // when the last of them goes
-
-	blocked       bool // a group waits for its units: those behind it must leave them
-	blockedByNode bool // that group is held nodes
-
-	unitsToCome core.Units // what pods may cost that are still to be created
-	toComeKnown bool
-
-	fromPeers   int  // how many pulls other nodes will serve
-	peersProven bool // other nodes were seen to serve some
-
-	dripped       bool      // a pod went without units
-	trialGoes     bool      // the pod goes that the breaker tries
-	trialServed   bool      // the registry serves the pod that was tried last
-	trialServedAt time.Time // since when
+// firstPulls is how far an image is that nodes will serve each other.
+type firstPulls struct {
+	nodes int        // how many pull it or will, and were not refused
+	since stamp.Time // when the first of them began
 }
 
-// allowance is what a class may spend now, and the most that it ever may.
-type allowance struct {
-	class          core.Class
-	units, ceiling core.Units
-}
-
-// candidate is a group with held pods, as a turn sees it.
-type candidate struct {
-	*group
-	accounts    []*account // the accounts that it needs units from
-	unboundPods int        // how many of its pods were released and have no node yet
-	wave        wave
-	firstInLine []*pod // the pods that a person put first, while these are served
-
-	stillHeld     int   // how many pods this turn has not released
-	granted       int   // how many it has
-	paid          int   // how many of those needed units
-	releases      []int // where these are in the decision
-	createdUnseen int   // how many pods were created since the last turn and not seen yet
-
-	// aged and unitsPerPod order the candidates; see rank.
-	aged        bool
-	unitsPerPod float64
-
-	throttledNodes bitset // where the HEAD of its pods would be throttled when the turn began
-
-	heldNodes *heldNodes // set if the group is pinned
-
-	// seats are the nodes for pods that follow their image; nil: the scheduler chooses.
-	seats         *seats
-	noSeats       bool  // no seat has room: the scheduler may find a node
-	seated        int   // how many pods got a seat
-	nextSeat      *seat // the seat that the next pod takes
-	awaitsReading bool  // a new reading is to tell where these repairs go
-
-	seedImages []core.Image // the images that one node pulls first, for the others
-	peerImages []core.Image // the images that other nodes serve, to some nodes at a time
-
-	nextCost  []Cost // what the pod on nextSeat costs, or the held nodes that go next
-	costs     []Cost // see costOf
-	reason    core.Reason
-	blockedOn core.AccountID
-}
-
-// queue collects the groups with held pods and sums up what they may cost. From the sum the ledger sees whether
-// everything fits into the current window.
-func (t *turn) queue() {
-	var need map[core.AccountID]core.Units
-	if slices.ContainsFunc(t.engine.listAccounts(), func(a *account) bool { return a.Settings.RollbackReserve }) {
-		need = t.engine.rollbackNeed()
+// begin makes t a new turn. It reuses the memory of the turn that t was: a simulation takes millions of them.
+func (t *turn) begin(c *cluster, b *breakers, now time.Time) {
+	*t = turn{
+		now:        now,
+		cluster:    c,
+		snapshot:   t.snapshot,
+		unbound:    t.unbound,
+		candidates: t.candidates[:0],
+		ordered:    t.ordered[:0],
+		cold:       coldList{nodes: t.cold.nodes, seen: t.cold.seen},
 	}
-	for _, a := range t.engine.listAccounts() {
-		a.tally.demand = quota.Demand{Rollback: a.RollbackNeed + need[a.ID], Held: t.engine.ahead[a.ID]}
-	}
-	for _, g := range t.engine.sortedGroups() {
-		if len(g.held.pods) > 0 {
-			t.candidates = append(t.candidates, t.newCandidate(g))
-			t.addDemand(&g.candidate, 1)
-		}
-	}
+	t.unbound.update(c, now)
+	t.snapshot.take(c, b, now, &t.unbound)
 }
 
-// newCandidate prepares a group for the turn. It reuses the memory of its last candidate.
-func (t *turn) newCandidate(g *group) *candidate {
-	released, ungated := t.engine.unbound(g, t.now)
-	t.engine.chargesOf(g)
-	c := &g.candidate
+// addCandidate adds a group with held pods. Call it in the order of the groups' ids.
+func (t *turn) addCandidate(g *group) *candidate {
+	index := len(t.candidates)
+	t.candidates = slices.Grow(t.candidates, 1)[:index+1]
+	if t.candidates[index] == nil {
+		t.candidates[index] = &candidate{}
+	}
+	c := t.candidates[index]
+	released, ungated := t.cluster.unbound(g, t.now)
 	*c = candidate{
-		group: g, unboundPods: released + ungated - g.inboundPods(), stillHeld: len(g.held.pods), wave: t.waveOf(g, released+ungated),
-		accounts: c.accounts[:0], releases: c.releases[:0], costs: c.costs[:0], nextCost: c.nextCost[:0],
+		group:       g,
+		index:       index,
+		charges:     t.snapshot.prices.appendCharges(c.charges[:0], g, &t.unbound.pending),
+		unboundPods: released + ungated - g.inboundPods(),
+		stillHeld:   len(g.held.pods),
+		accounts:    c.accounts[:0],
+		releases:    c.releases[:0],
+		costs:       c.costs[:0],
+		seatMemory:  c.seatMemory,
 	}
-	for _, charge := range c.charges {
-		if charge.Pulls() && !slices.Contains(c.accounts, charge.account) {
-			c.accounts = append(c.accounts, charge.account)
+	for i := range c.charges {
+		a := t.snapshot.of(c.charges[i].account)
+		if c.charges[i].ask.Pulls() && !slices.Contains(c.accounts, a) {
+			c.accounts = append(c.accounts, a)
 		}
 	}
 	if g.Pinned {
 		c.heldNodes = heldNodesOf(g)
 		return c
 	}
-	throttled, accounts := t.engine.throttledNodes(g, t.engine.uses(g))
+	throttled, accounts := t.snapshot.throttledNodes(g)
 	c.throttledNodes = throttled
 	for _, a := range accounts {
-		a.tally.headsAwaited = true
+		a.awaited = true
 	}
 	return c
 }
 
-// releasable returns how many pods may go at all. Pods with another owner's gate may not, and none may right after a
-// refused release.
-func (t *draft) releasable(c *candidate) int {
-	if t.now.Before(c.refusedUntil) || c.awaitsReading {
+// candidateOf returns the candidate of a group, or nil if the group had no held pods when the turn began.
+func (t *turn) candidateOf(id core.GroupID) *candidate {
+	i, found := slices.BinarySearchFunc(t.candidates, id, func(c *candidate, id core.GroupID) int { return cmp.Compare(c.group.ID, id) })
+	if !found {
+		return nil
+	}
+	return t.candidates[i]
+}
+
+// findSeats gives a candidate its seats for that many pods.
+func (t *turn) findSeats(c *candidate, pods int) {
+	if c.seatMemory == nil {
+		c.seatMemory = &seats{}
+	}
+	c.seats = c.seatMemory
+	c.seats.find(&t.snapshot, c.group, pods, c.throttledNodes)
+	t.cold.owner = nil
+}
+
+// releasable returns how many pods may be released at all. Pods with another owner's gate may not, and none may right after
+// the API server refused a release.
+func (t *turn) releasable(c *candidate) int {
+	if c.awaitsReading || t.now.Before(c.group.refusedUntil) {
 		return 0
 	}
-	return c.stillHeld - c.foreignGated
+	return c.stillHeld - c.group.foreignGated
 }
 
 // mayGo is releasable within the wave.
-func (t *draft) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.places-c.granted) }
+func (t *turn) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.places-c.granted) }
 
 // addDemand adds the cost of a candidate to the demand of its accounts, or takes it off again if times is -1.
-func (t *draft) addDemand(c *candidate, times core.Units) {
+func (t *turn) addDemand(c *candidate, times core.Units) {
 	for i := range c.charges {
 		charge := &c.charges[i]
-		charge.account.tally.demand.Held += times * c.need(charge, c.stillHeld+max(c.More, 0))
+		t.snapshot.of(charge.account).demand.Held += times * c.need(charge, c.podsWanted())
 	}
 }
 
-// allowed returns what a class could spend when the turn began.
-func (t *draft) allowed(a *account, class core.Class) allowance {
-	tally := &a.tally
-	for _, known := range tally.allowances {
-		if known.class == class {
-			return known
+// classIdle is the class of new nodes that no pod needs yet. It comes last: their pulls start no pod sooner.
+const classIdle = core.ClassCI + 1
+
+// unitClass returns the class in which a candidate gets its units.
+func (t *turn) unitClass(c *candidate) core.Class {
+	g := c.group
+	switch {
+	case len(c.firstInLine) > 0:
+		return core.ClassNodeCritical
+	case g.Pinned && !slices.ContainsFunc(g.held.pods, t.onNeededNode):
+		return classIdle
+	case g.Lane == LaneRollback:
+		return min(g.Class, core.ClassRollback)
+	}
+	return g.Class
+}
+
+// onNeededNode reports whether pods wait for capacity in the pool of a held node.
+func (t *turn) onNeededNode(p *pod) bool {
+	n := p.node.Get()
+	return n != nil && t.neededNodes.Has(n.index)
+}
+
+// eachPullOf tells how many pulls n more pods of a candidate may begin on which account. An account may come several times.
+func (t *turn) eachPullOf(c *candidate, n int, do func(a *accountState, pulls int)) {
+	if c.hasNextNodes() {
+		for _, next := range c.nextPulls {
+			do(t.snapshot.named(next.Account), 1)
+		}
+		return
+	}
+	for i := range c.charges {
+		if pulls := c.charges[i].pullsFor(c.podsAnywhere(), n); pulls > 0 {
+			do(t.snapshot.of(c.charges[i].account), pulls)
 		}
 	}
-	tally.allowances = append(tally.allowances, allowance{
-		class: class, units: a.tally.ledger.Available(t.now, class, tally.demand), ceiling: a.tally.ledger.Most(class, tally.demand),
-	})
-	return tally.allowances[len(tally.allowances)-1]
 }
 
-// free returns what a class may still spend in this turn.
-func (t *draft) free(a *account, class core.Class) core.Units {
-	return t.allowed(a, class).units - a.tally.used
-}
-
-// freeFor is free for a pull of that price. A pull that could never fit beside the reserve may use the reserve.
-func (t *draft) freeFor(a *account, class core.Class, units core.Units) core.Units {
-	if a.tally.usable && units > t.allowed(a, class).ceiling {
-		class = core.ClassNodeCritical
-	}
-	return t.free(a, class)
-}
-
-// release notes that n pods of a candidate go, and what they may cost.
-func (t *draft) release(c *candidate, n int, reason core.Reason) {
+// release writes into the decision that n pods of a candidate start, and what they may cost. It asks no constraint.
+func (t *turn) release(c *candidate, n int, reason core.Reason) {
 	if n <= 0 {
 		return
 	}
 	index := t.releaseIndex(c, reason)
 	r := &t.decision.Releases[index]
 	for _, cost := range c.costOf(n) {
-		t.engine.accounts[cost.Account].tally.used += cost.Units
+		t.snapshot.named(cost.Account).used += cost.Units
 		r.Cost = addCost(r.Cost, cost)
 	}
+	t.eachPullOf(c, n, func(a *accountState, pulls int) { a.pullsToStart += pulls })
 	r.Count += n
 	if named := min(n, len(c.firstInLine)); named > 0 {
-		if !c.Pinned {
+		if !c.group.Pinned {
 			r.Pods = append(r.Pods, ids(c.firstInLine[:named])...)
 		}
 		c.firstInLine = c.firstInLine[named:]
 	}
-	c.roomTakers += n
+	t.unbound.pending.add(c.group, n)
 	c.granted += n
 	c.stillHeld -= n
 	switch {
 	case c.nextSeat != nil:
 		c.nextSeat.release = index
-		t.promisedNodes = append(t.promisedNodes, c.nextSeat.node)
-		c.nextSeat.node.promised = c.nextSeat.node.promised.Plus(Spare{Pods: 1, Size: c.Size}, 1)
 		c.seated++
+		t.cold.noteTaken(c.seats, c.nextSeat.node)
 		c.seats.take(c.nextSeat)
-	case c.Pinned:
+	case c.group.Pinned:
 		r.Pods = append(r.Pods, ids(c.heldNodes.next)...)
 		c.heldNodes.removeNext()
 	}
 }
 
+// releaseThese releases the given pods, and names them in the decision.
+func (t *turn) releaseThese(c *candidate, pods []*pod, reason core.Reason) {
+	if len(pods) == 0 {
+		return
+	}
+	if c.group.Pinned {
+		t.chooseNodes(c, pods)
+	}
+	t.release(c, len(pods), reason)
+	if !c.group.Pinned {
+		t.decision.Releases[len(t.decision.Releases)-1].Pods = ids(pods)
+	}
+}
+
+// chooseNodes sets the held nodes that are released next, and what they pull.
+func (t *turn) chooseNodes(c *candidate, nodes []*pod) {
+	c.heldNodes.next = nodes
+	c.nextPulls = nil
+	for _, p := range nodes {
+		c.nextPulls = append(c.nextPulls, t.snapshot.prices.newPulls(c.group, p.node.Get())...)
+	}
+}
+
+// chooseSeat sets the node that the next pod goes to, and what it pulls there.
+func (t *turn) chooseSeat(c *candidate, seat *seat) {
+	c.nextSeat = seat
+	c.nextPulls = t.snapshot.prices.newPulls(c.group, seat.node)
+	seat.joinCosts = t.snapshot.prices.joinCosts(c.group, seat.node)
+}
+
 // releaseIndex returns the index of the Release that the next pods of a candidate belong to, and adds one if needed.
-// Pods that go for the same Reason share a Release, unless they are named or have a place on another node. Held nodes
+// Pods with the same Reason share a Release, unless they are named or have a place on another node. Held nodes
 // are always named.
-func (t *draft) releaseIndex(c *candidate, reason core.Reason) int {
-	if len(c.firstInLine) > 0 {
+func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
+	named := len(c.firstInLine) > 0
+	if named {
 		reason = core.Override
 	}
-	sameNaming := func(r *Release) bool { return (len(r.Pods) > 0) == (len(c.firstInLine) > 0) }
-	next, index := Release{Group: c.ID, Reason: reason, Nodes: c.wave.nodes}, -1
-	if c.nextSeat != nil {
-		next.Node, next.Only, index = c.nextSeat.node.ID, c.nominatesNext(), c.nextSeat.release
-		if index >= 0 && (!sameNaming(&t.decision.Releases[index]) || t.decision.Releases[index].Only != next.Only) {
-			index = -1
+	sameNaming := func(r *Release) bool { return (len(r.Pods) > 0) == named }
+	next := Release{Group: c.group.ID, Reason: reason, Nodes: c.wave.nodes}
+	if c.nextSeat == nil {
+		for _, i := range c.releases {
+			r := &t.decision.Releases[i]
+			if r.Reason == reason && r.Node == "" && (c.group.Pinned || sameNaming(r)) {
+				return i
+			}
 		}
-		switch c.Lane {
-		case LaneRollback:
-			next.Reason = core.Rollback
-		case LaneRepair:
-			next.Reason = core.Repair
-		}
-	} else if i := slices.IndexFunc(c.releases, func(i int) bool {
-		r := &t.decision.Releases[i]
-		sameReason := r.Reason == reason && r.Node == ""
-		return sameReason && (c.Pinned || sameNaming(r))
-	}); i >= 0 {
-		index = c.releases[i]
+		return t.addRelease(c, next)
 	}
-	if index < 0 {
-		index = len(t.decision.Releases)
-		c.releases, t.decision.Releases = append(c.releases, index), append(t.decision.Releases, next)
+	next.Node = c.nextSeat.node.ID
+	next.Only = c.nominatesNext()
+	if i := c.nextSeat.release; i >= 0 && sameNaming(&t.decision.Releases[i]) && t.decision.Releases[i].Only == next.Only {
+		return i
 	}
+	switch c.group.Lane {
+	case LaneRollback:
+		next.Reason = core.Rollback
+	case LaneRepair:
+		next.Reason = core.Repair
+	}
+	return t.addRelease(c, next)
+}
+
+func (t *turn) addRelease(c *candidate, r Release) int {
+	index := len(t.decision.Releases)
+	c.releases = append(c.releases, index)
+	t.decision.Releases = append(t.decision.Releases, r)
 	return index
 }
 
-// updateRoom takes the pods that this turn released off the room that is left for a candidate.
-func (t *draft) updateRoom(c *candidate) {
-	if !t.engine.growing || !c.grows() {
+// updateRoom takes the pods that this turn released off the capacity that is left for a candidate.
+func (t *turn) updateRoom(c *candidate) {
+	if !t.unbound.pending.growing || !c.grows() {
 		return
 	}
-	room := t.engine.roomFor(c.group)
+	room := t.unbound.pending.roomFor(c.group)
 	for i := range c.charges {
-		c.charges[i].Room = room
+		c.charges[i].ask.Room = room
 	}
 }
 
@@ -305,84 +293,13 @@ const (
 	minSleep = time.Second
 )
 
-// wakeAt asks for a decision at a time when more pods may go.
-func (t *draft) wakeAt(when time.Time) {
+// wakeAt asks for a decision at a time when more pods may be released.
+func (t *turn) wakeAt(when time.Time) {
 	t.moreAt = quota.Earlier(t.moreAt, when)
 	t.lookAgain(when)
 }
 
 // lookAgain asks for a decision at a time when more may be known.
-func (t *draft) lookAgain(when time.Time) {
+func (t *turn) lookAgain(when time.Time) {
 	t.decision.Wake = quota.Earlier(t.decision.Wake, quota.Later(t.now.Add(minSleep), when))
-}
-
-// costOf returns the most that n more pods may cost, sorted by account. The next call overwrites the result.
-func (c *candidate) costOf(n int) []Cost {
-	c.costs = c.costs[:0]
-	switch {
-	case c.nextSeat != nil, c.heldNodes != nil && c.heldNodes.next != nil:
-		c.costs = append(c.costs, c.nextCost...)
-	default:
-		for i := range c.charges {
-			if units := c.charges[i].More(c.unboundPods+c.granted-c.seated, n); units > 0 {
-				c.costs = addCost(c.costs, Cost{c.charges[i].Account, units})
-			}
-		}
-	}
-	return c.costs
-}
-
-// addCost adds a cost to a list that is sorted by account.
-func addCost(costs []Cost, c Cost) []Cost {
-	i, found := slices.BinarySearchFunc(costs, c.Account, func(k Cost, id core.AccountID) int { return cmp.Compare(k.Account, id) })
-	if found {
-		costs[i].Units += c.Units
-		return costs
-	}
-	return slices.Insert(costs, i, c)
-}
-
-// need returns what that many more pods may cost for one image.
-func (c *candidate) need(charge *charge, pods int) core.Units {
-	if c.seats == nil || c.noSeats {
-		charge := charge.Ask
-		if slices.Contains(c.seedImages, charge.Image) { // one node pulls for all
-			charge.Cold = 1
-			charge.Grows = false
-			charge.EachPod = false
-		}
-		return charge.More(c.unboundPods+c.granted-c.seated, pods)
-	}
-	if !charge.Pulls() {
-		return 0
-	}
-	return core.Units(min(c.seats.newPulls, pods)) * charge.Price
-}
-
-func (c *candidate) grows() bool {
-	return slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.Grows })
-}
-
-// costsNothing reports whether n more pods need no pull, or none that an account charges.
-func (c *candidate) costsNothing(n int) bool {
-	return len(c.seedImages) == 0 && !c.hasFreePull() && len(c.costOf(n)) == 0
-}
-
-// freeReason is the Reason for pods that cost nothing.
-func (c *candidate) freeReason() core.Reason {
-	if !c.isPaced() {
-		return core.NoBudget
-	}
-	return core.Warm
-}
-
-// hasFreePull reports whether a pull should cost nothing because a mirror answers it. It still counts as a pull: a
-// wave bounds it, and a person may have paused its account.
-func (c *candidate) hasFreePull() bool {
-	return slices.ContainsFunc(c.charges, func(a charge) bool { return a.Pulls() && a.Price == 0 })
-}
-
-// allPullsFree reports whether no pull costs anything. The pods may then go anywhere.
-func (c *candidate) allPullsFree() bool {
-	return !slices.ContainsFunc(c.charges, func(a charge) bool { return a.Pulls() && a.Price > 0 })
 }

@@ -146,7 +146,7 @@ func TestANodeRemembersNoMoreThanItLists(t *testing.T) {
 		m.advance(time.Second)
 		m.observe(Event{Node: &Node{ID: "n0", Images: []core.Image{core.Image(fmt.Sprint("job", i)), core.Image(fmt.Sprint("job", i+1))}}})
 	}
-	if got := len(m.engine.nodes.find("n0").unexplained); got != 2 {
+	if got := len(m.engine.cluster.nodes.find("n0").unexplained); got != 2 {
 		t.Errorf("%d images are remembered of two that are listed", got)
 	}
 }

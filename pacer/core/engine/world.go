@@ -42,14 +42,12 @@ type Pulled struct {
 	Time  time.Time   `json:"time"`
 }
 
-const maxUnlisted = 32 // with more new nodes that have an image, those that are forgotten are hardly missed
-
 // unlisted returns the last pulls of an account that their nodes cannot be expected to list by now, and do not.
-func (c *cluster) unlisted(a *account) (out []Pulled) {
+func (e *Engine) unlisted(a *account) (out []Pulled) {
 	for _, p := range a.lastPulled {
-		n := c.nodes.find(p.Node)
+		n := e.cluster.nodes.find(p.Node)
 		sameNode := n != nil && !n.Created.After(p.Time)
-		if c.now.Sub(p.Time).Abs() <= listedWithin && sameNode && !n.lists(p.Image) {
+		if e.now.Sub(p.Time).Abs() <= listedWithin && sameNode && !n.lists(p.Image) {
 			out = append(out, p)
 		}
 	}
@@ -63,68 +61,54 @@ type RevisionState struct {
 	Breaker  feedback.Kept `json:"breaker"`
 }
 
-// Replace makes w everything that is known. Nothing is granted before a reading that was sent after now plus its lag.
+// Replace makes w everything that is known. Nothing is granted before a probe result that was sent after now plus its lag.
 func (e *Engine) Replace(now time.Time, w World) {
-	now = e.clock(now)
-	e.forgetCluster()
-	for _, a := range e.listAccounts() {
+	now = e.advance(now)
+	c := e.cluster
+	c.reset()
+	e.breakers.reset()
+	e.observer.reset()
+	for _, a := range c.accountList {
 		a.ledger.Reset()
 	}
 	events := eventsInOrder(w.Events)
 	e.takeIn(now, events)
-	for _, a := range e.listAccounts() {
+	for _, a := range c.accountList {
 		if !slices.ContainsFunc(events, func(ev Event) bool { return ev.Account != nil && ev.Account.ID == a.ID }) {
-			e.dropAccount(a.ID)
+			c.removeAccount(a.ID)
 		}
 	}
-	e.estimate(now)
 	e.bookEstimate(now)
-	e.findTrials(now)
-	e.assumeDisplaced(now)
-	for _, a := range e.listAccounts() {
+	c.findTrials(now)
+	e.observer.displaced.assume(c, now)
+	for _, a := range c.accountList {
 		a.ledger.Reopened(now)
 		a.ledger.Distrust(now)
 		for _, p := range e.unlisted(a) {
-			e.nodes.believe(p.Time, e.nodes.find(p.Node), p.Image)
+			c.nodes.believe(p.Time, c.nodes.find(p.Node), p.Image)
 		}
-	}
-}
-
-// forgetCluster forgets everything but the accounts and the revisions that fail.
-func (e *Engine) forgetCluster() {
-	e.nodes = nodeTable{refs: refs[core.NodeID, node]{}, zoneNumbers: map[string]int{}, earlySpare: map[core.NodeID]Spare{},
-		imageNodes: map[core.Image]*bitset{}, firstSeen: map[core.Image]stamp{}, unexplained: map[core.Image]map[*node]bool{}, egressSets: map[string]*bitset{}}
-	e.pools, e.spareIndexes = map[core.PoolID]*pool{}, map[podKind]*spareIndex{}
-	e.groups, e.groupRefs, e.groupList = map[core.GroupID]*group{}, refs[core.GroupID, group]{}, nil
-	e.pods.named, e.pods.numbered, e.strays = map[core.PodID]*pod{}, nil, map[core.PodID]bool{}
-	e.pullingNodes = map[imageAccount]*bitset{}
-	e.displaced = displacedPods{}
-	e.failingNodes, e.egressRates, e.revisions, e.beside = nil, map[string]*feedback.Rate{}, map[string]*revision{}, feedback.Pulls{}
-	for _, r := range e.openRevisions {
-		r.failingPods, r.groups, r.running = 0, nil, nil
-		r.rate.Clear()
-		e.revisions[r.name] = r
 	}
 }
 
 // takeIn observes events that are all known at once.
 func (e *Engine) takeIn(now time.Time, events []Event) {
-	e.replacing = true
+	e.cluster.replacing = true
 	for i := range events {
 		e.Observe(now, events[i])
 	}
-	e.replacing = false
+	e.cluster.replacing = false
 }
 
 // Export returns what must survive a restart, with everything that was booked so far. It changes nothing.
 func (e *Engine) Export() State {
-	e.estimate(e.now)
+	var unbound estimate
+	unbound.update(e.cluster, e.now)
 	var s State
-	for _, a := range e.listAccounts() {
-		ledger := a.currentLedger()
+	for _, a := range e.cluster.accountList {
+		ledger := a.ledgerWith(unbound.accounts[a.index].units)
 		s.Accounts = append(s.Accounts, AccountState{Account: a.ID, State: ledger.Export(e.now), Breaker: a.breaker.Export(), Unlisted: e.unlisted(a)})
 	}
-	for _, r := range e.openRevisions {
+	for _, r := range e.breakers.openRevisions {
 		s.Revisions = append(s.Revisions, RevisionState{Workload: r.workload, Revision: r.revision, Breaker: *r.breaker.Export()})
 	}
 	return s
@@ -132,12 +116,12 @@ func (e *Engine) Export() State {
 
 // Restore takes an exported state back. Call it before Replace.
 func (e *Engine) Restore(now time.Time, s State) {
-	now = e.clock(now)
+	now = e.advance(now)
 	for _, a := range s.Accounts {
-		known := e.accounts[a.Account]
+		known := e.cluster.accounts[a.Account]
 		if known == nil {
 			known = &account{Account: Account{ID: a.Account}, ledger: quota.New(now, quota.Settings{}, false)}
-			e.addAccount(known)
+			e.cluster.addAccount(known)
 		}
 		known.ledger.Restore(now, a.State)
 		known.lastPulled = slices.Clone(a.Unlisted)
@@ -149,9 +133,10 @@ func (e *Engine) Restore(now time.Time, s State) {
 		}
 	}
 	for _, r := range s.Revisions {
-		known := e.revisionNamed(r.Workload, r.Revision)
-		if known.breaker.Restore(now, r.Breaker); !known.breaker.Closed() {
-			e.listOpen(known)
+		known := e.cluster.revisionNamed(r.Workload, r.Revision)
+		known.breaker.Restore(now, r.Breaker)
+		if !known.breaker.Closed() {
+			e.breakers.listOpen(known)
 		}
 	}
 }
@@ -159,22 +144,32 @@ func (e *Engine) Restore(now time.Time, s State) {
 // Fork returns another engine for a world, which starts with what this one knows of the accounts. After that neither
 // changes the other.
 func (e *Engine) Fork(now time.Time, w World) *Engine {
-	now = quota.Later(now, e.now)
-	f := New(e.cfg)
-	f.now, f.lastPullID, f.events = now, e.lastPullID, e.events
-	f.manifestCounts = maps.Clone(e.manifestCounts)
-	f.exemptions = maps.Clone(e.exemptions)
-	f.fair = e.fair.Clone()
-	for _, a := range e.accounts {
-		f.addAccount(&account{Account: a.Account, ledger: a.ledger.Fork(), breaker: a.breaker, trial: a.trial,
-			lastDrip: a.lastDrip, nextDrip: a.nextDrip, excused: maps.Clone(a.excused), excusedUntil: a.excusedUntil})
+	f := New(e.cluster.cfg)
+	f.now = quota.Later(now, e.now)
+	f.events = e.events
+	f.constraints = slices.Clone(e.constraints)
+	f.pulls.lastID = e.pulls.lastID
+	f.cluster.images = e.cluster.images.clone()
+	f.bookings.fair = e.bookings.fair.Clone()
+	for _, a := range e.cluster.accountList {
+		f.cluster.addAccount(&account{
+			Account:      a.Account,
+			ledger:       a.ledger.Fork(),
+			breaker:      a.breaker,
+			trial:        a.trial,
+			lastDrip:     a.lastDrip,
+			nextDrip:     a.nextDrip,
+			excused:      maps.Clone(a.excused),
+			excusedUntil: a.excusedUntil,
+		})
 	}
-	for _, r := range e.openRevisions {
-		known := f.revisionNamed(r.workload, r.revision)
-		known.breaker, known.trial = r.breaker, r.trial
-		f.listOpen(known)
+	for _, r := range e.breakers.openRevisions {
+		known := f.cluster.revisionNamed(r.workload, r.revision)
+		known.breaker = r.breaker
+		known.trial = r.trial
+		f.breakers.listOpen(known)
 	}
-	f.takeIn(now, eventsInOrder(w.Events))
+	f.takeIn(f.now, eventsInOrder(w.Events))
 	return f
 }
 
@@ -185,23 +180,18 @@ type Readings struct {
 	Lag, Window time.Duration
 }
 
-// CatchUp takes over what another engine knows of the accounts that both have; see [quota.Ledger.Follow]. moved
+// CatchUp takes over what another engine knows of the accounts that both have; see [quota.Ledger.CatchUp]. moved
 // returns the units for each account.
 func (e *Engine) CatchUp(now time.Time, from *Engine, moved func(core.AccountID, Readings) core.Units) {
-	e.clock(now)
-	for _, a := range e.listAccounts() {
-		other := from.accounts[a.ID]
+	e.advance(now)
+	for _, a := range e.cluster.accountList {
+		other := from.cluster.accounts[a.ID]
 		if other == nil {
 			continue
 		}
 		l := other.ledger
 		a.ledger.CatchUp(l, moved(a.ID, Readings{SentAt: l.LastSent(), Lag: l.Lag(), Window: l.Window()}))
 	}
-}
-
-// Follow is another name for CatchUp.
-func (e *Engine) Follow(now time.Time, from *Engine, moved func(core.AccountID, Readings) core.Units) {
-	e.CatchUp(now, from, moved)
 }
 
 // eventsInOrder sorts the events of a world, so that the order in which it is listed does not matter. Each event

@@ -1,0 +1,135 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/plan"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// bookings takes in which releases of a decision the caller carries out.
+type bookings struct {
+	cluster      *cluster
+	observer     *observer
+	fair         plan.Fair // how much each namespace got, per class
+	lastDecision Decision  // the last one from Decide
+}
+
+func (b *bookings) book(now time.Time, booking Booking) {
+	p := b.cluster.pods.find(booking.Pod)
+	if p == nil || !p.isHeld() {
+		return
+	}
+	g := p.group.Get()
+	if g != nil {
+		g.remove(p)
+		b.cluster.startTrials(now, g, p)
+		b.observer.displaced.noteReplaced(now, g.revision)
+	}
+	p.booked = true
+	p.released = true
+	p.promisedNode = b.cluster.nodes.find(booking.Node)
+	b.observer.file(now, p)
+	if g != nil {
+		b.noteServed(now, g, p, booking)
+	}
+}
+
+// withdraw takes a booking back. It returns the pod, or nil if it was not booked.
+func (b *bookings) withdraw(now time.Time, id core.PodID) *pod {
+	p := b.cluster.pods.find(id)
+	if p == nil || !p.booked {
+		return nil
+	}
+	p.group.Get().remove(p)
+	p.booked = false
+	p.released = false
+	p.promisedNode = nil
+	b.observer.pulls.leave(now, p, func(*node) quota.Outcome { return quota.Present }) // held nodes have pulls: nothing was sent
+	b.observer.file(now, p)
+	return p
+}
+
+// refuse takes back a booking whose write the API server refused, and lets its group wait for a while.
+func (b *bookings) refuse(now time.Time, id core.PodID) {
+	if p := b.withdraw(now, id); p != nil && p.group.Get() != nil {
+		p.group.Get().refusedUntil = now.Add(b.cluster.cfg.RefusedPause)
+	}
+}
+
+// noteServed counts the units of a released pod for its namespace. If it was released without quota, the next such pod has
+// to wait.
+func (b *bookings) noteServed(now time.Time, g *group, p *pod, booking Booking) {
+	served := booking.Served
+	if served == nil {
+		served = b.findRelease(g, booking)
+	}
+	var units core.Units
+	for _, c := range served.Cost {
+		units += c.Units
+		if a := b.cluster.accounts[c.Account]; a != nil {
+			a.ledger.Granted(now)
+		}
+	}
+	switch served.Reason {
+	case core.Budget:
+		b.fair.Serve(g.Class, g.Namespace, float64(units)/float64(max(served.Of, 1)), g.Weight)
+	case core.FailOpen, core.Hopeless, core.HoldExpired, core.Override:
+		if !p.goNow {
+			b.delayDrips(now, g, served)
+		}
+	}
+}
+
+// delayDrips notes that a pod was released without quota. The next one may follow when a unit has refilled, or for a held
+// node when all its units have.
+func (b *bookings) delayDrips(now time.Time, g *group, served *Served) {
+	for _, c := range served.Cost {
+		a := b.cluster.accounts[c.Account]
+		if a == nil || !dripsFor(now, a, served.Reason, g.Pinned) {
+			continue
+		}
+		units := 1
+		if g.Pinned {
+			units = (int(c.Units) + served.Of - 1) / max(served.Of, 1)
+		}
+		a.lastDrip = now
+		a.nextDrip = quota.Later(now, a.nextDrip).Add(time.Duration(units) * a.ledger.Refill())
+	}
+}
+
+// dripsFor reports whether an account let a pod start without quota, given the Reason of the release. The Reason may also
+// be that of another account.
+func dripsFor(now time.Time, a *account, reason core.Reason, pinned bool) bool {
+	switch {
+	case a.ledger.Limit() <= 0:
+		return false
+	case reason == core.FailOpen || reason == core.Override:
+		return a.ledger.Opened(now)
+	case reason == core.Hopeless && !pinned:
+		return a.ledger.Hopeless() || a.ledger.Contested(now)
+	}
+	return true
+}
+
+// findRelease finds the release of a booking that names only its decision, as in older traces.
+func (b *bookings) findRelease(g *group, booking Booking) *Served {
+	if booking.Decision != b.lastDecision.ID {
+		return &Served{}
+	}
+	for _, release := range b.lastDecision.Releases {
+		if release.Group != g.ID || release.Node != booking.Node {
+			continue
+		}
+		named := slices.Contains(release.Pods, booking.Pod)
+		switch {
+		case g.Pinned && !named:
+		case g.Pinned, release.Reason == core.Budget, release.Reason == core.FailOpen, release.Reason == core.Hopeless,
+			named && (release.Reason == core.HoldExpired || release.Reason == core.Override):
+			return &Served{release.Reason, release.Count, release.Cost}
+		}
+	}
+	return &Served{}
+}

@@ -1,0 +1,37 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// Brief repeats the last decision with the accounts as they are now, if Decide would release no pod either. Its cost does
+// not depend on how many pods wait. If it returns false, call Decide.
+func (e *Engine) Brief(now time.Time) (Decision, bool) {
+	now = quota.Later(now, e.now)
+	t := &e.last.turn
+	if !e.last.repeats || len(t.decision.Releases) > 0 || !now.Before(t.moreAt) {
+		return Decision{}, false
+	}
+	mayChange := t.snapshot.breakerOpen || len(e.breakers.openRevisions)+len(e.breakers.failingNodes) > 0
+	for i := range t.snapshot.accounts {
+		mayChange = mayChange || t.snapshot.accounts[i].givesMore(now)
+	}
+	e.last.current = false
+	if mayChange {
+		e.last.repeats = false
+		return Decision{}, false
+	}
+	for i := range t.snapshot.accounts {
+		a := &t.snapshot.accounts[i]
+		a.account.ledger.Asked(now, a.awaited)
+		a.account.ledger.Watch(now, a.demand.Held)
+	}
+	t.now = now
+	t.snapshot.now = now
+	explainer{turn: t, constraints: e.constraints}.tellAccounts()
+	d := t.decision
+	d.Wake = t.moreAt
+	return d, true
+}

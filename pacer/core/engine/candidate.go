@@ -1,0 +1,146 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+)
+
+// candidate is a group with held pods, as a turn sees it.
+type candidate struct {
+	group       *group
+	index       int             // its place among the candidates, sorted by id
+	charges     []charge        // what its pods may cost, wherever they land
+	accounts    []*accountState // the accounts that it needs units from
+	unboundPods int             // how many of its pods were released and may land on any node
+	wave        wave
+	firstInLine []*pod // the pods that a person put first, while these are served
+
+	stillHeld     int   // how many pods this turn has not released
+	granted       int   // how many it has
+	paid          int   // how many of those needed units
+	allowed       int   // how many more the constraints allowed when they were last asked
+	releases      []int // where the released ones are in the decision
+	createdUnseen int   // how many pods were created since the turn and not seen yet; see Engine.Brief
+
+	// aged and unitsPerPod order the candidates; see rank.
+	aged        bool
+	unitsPerPod float64
+
+	throttledNodes bitset.Set // where the HEAD of its pods would be throttled when the turn began
+
+	heldNodes *heldNodes // set if the group is pinned
+
+	// seats are the nodes for pods that follow their image; nil: the scheduler chooses.
+	seats         *seats
+	seatMemory    *seats
+	noSeats       bool  // no seat has capacity: the scheduler may find a node
+	seated        int   // how many pods got a seat
+	nextSeat      *seat // the seat that the next pod takes
+	awaitsReading bool  // a new probe result is to tell where these repairs go
+
+	seedImages []core.Image // the images that one node pulls first, for the others
+	peerImages []core.Image // the images that other nodes serve, to some nodes at a time
+
+	nextPulls []Pull // what the pod on nextSeat pulls, or the held nodes that are released next
+	costs     []Cost // see costOf
+
+	// reason and blockedOn say why the rest is held.
+	reason    core.Reason
+	blockedOn core.AccountID
+}
+
+// wave is how many more pods of a group may be released now, why not more, and to which nodes.
+type wave struct {
+	places int
+	reason core.Reason
+	nodes  []core.NodeID
+}
+
+// hasNextNodes reports whether the nodes are chosen on which the next pods start.
+func (c *candidate) hasNextNodes() bool {
+	return c.nextSeat != nil || (c.heldNodes != nil && c.heldNodes.next != nil)
+}
+
+// podsAnywhere returns how many pods were released that the scheduler may bind to any node.
+func (c *candidate) podsAnywhere() int { return c.unboundPods + c.granted - c.seated }
+
+// costOf returns the most that n more pods may cost, sorted by account. The next call overwrites the result.
+func (c *candidate) costOf(n int) []Cost {
+	c.costs = c.costs[:0]
+	if c.hasNextNodes() {
+		c.costs = addCosts(c.costs, c.nextPulls)
+		return c.costs
+	}
+	for i := range c.charges {
+		ask := &c.charges[i].ask
+		if units := ask.More(c.podsAnywhere(), n); units > 0 {
+			c.costs = addCost(c.costs, Cost{ask.Account, units})
+		}
+	}
+	return c.costs
+}
+
+// need returns what that many more pods may cost for one image.
+func (c *candidate) need(charge *charge, pods int) core.Units {
+	if c.seats != nil && !c.noSeats {
+		if !charge.ask.Pulls() {
+			return 0
+		}
+		return core.Units(min(c.seats.goal.newPulls, pods)) * charge.ask.Price
+	}
+	ask := charge.ask
+	if slices.Contains(c.seedImages, ask.Image) { // one node pulls for all
+		ask.Cold = 1
+		ask.Grows = false
+		ask.EachPod = false
+	}
+	return ask.More(c.podsAnywhere(), pods)
+}
+
+// podsWanted returns how many pods are held or still to be created.
+func (c *candidate) podsWanted() int { return c.stillHeld + c.group.podsToCome() }
+
+func (c *candidate) grows() bool {
+	return slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.ask.Grows })
+}
+
+// costsNothing reports whether n more pods need no pull, or none that an account charges.
+func (c *candidate) costsNothing(n int) bool {
+	return len(c.seedImages) == 0 && !c.hasFreePull() && len(c.costOf(n)) == 0
+}
+
+// freeReason is the Reason for pods that cost nothing.
+func (c *candidate) freeReason() core.Reason {
+	if !c.group.isPaced() {
+		return core.NoBudget
+	}
+	return core.Warm
+}
+
+// hasFreePull reports whether a pull should cost nothing because a mirror answers it. It still counts as a pull: a
+// wave bounds it, and a person may have paused its account.
+func (c *candidate) hasFreePull() bool {
+	return slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.ask.Pulls() && charge.ask.Price == 0 })
+}
+
+// allPullsFree reports whether no pull costs anything. The pods may then go anywhere.
+func (c *candidate) allPullsFree() bool {
+	return !slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.ask.Pulls() && charge.ask.Price > 0 })
+}
+
+// hold notes why the remaining pods wait.
+func (c *candidate) hold(reason core.Reason, account core.AccountID) {
+	c.reason = reason
+	c.blockedOn = account
+}
+
+// crowdedNode is the number of pods of a workload on a node from which older traces nominated; see [Follow.Firm].
+const crowdedNode = 3
+
+// nominatesNext reports whether the scheduler is told the node of the next pod.
+func (c *candidate) nominatesNext() bool {
+	follow := c.group.Follow
+	return follow.Nominate || follow.Stray || (follow.Firm && c.nextSeat.pods >= crowdedNode)
+}

@@ -1,0 +1,125 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/plan"
+)
+
+// charge is what pods of a group may cost for one image, and the account that pays.
+type charge struct {
+	ask     plan.Ask
+	account *account
+}
+
+// pullsFor returns how many pulls that many pods may begin, after those of some earlier pods.
+func (c *charge) pullsFor(earlier, pods int) int {
+	ask := c.ask
+	ask.Price = 1
+	return int(ask.More(earlier, pods))
+}
+
+// appendCharges appends to an empty list what the pods of a group without a node may cost, wherever they land.
+func (p prices) appendCharges(out []charge, g *group, pending *pendingPods) []charge {
+	pods := len(g.held.pods) + len(g.unbound.pods) + g.podsToCome()
+	if !g.Pinned {
+		out = p.appendImageCharges(out, p.cluster.uses(g), p.cluster.poolNodes(g.Pool), pods)
+		return p.appendGrowth(out, g, pending)
+	}
+	var nodes bitset.Set
+	for _, held := range g.held.pods {
+		if n := held.node.Get(); n != nil {
+			nodes.Add(n.index)
+		}
+	}
+	out = p.appendImageCharges(out, p.cluster.uses(g), nodes, pods)
+	for i := range out {
+		out[i].ask.EachPod = false // each has a node of its own
+	}
+	return out
+}
+
+// appendImageCharges appends the charges of that many pods for some images. It stops counting cold nodes when there is one
+// for each pod.
+func (p prices) appendImageCharges(out []charge, uses []use, nodes bitset.Set, pods int) []charge {
+	table := &p.cluster.nodes
+	for i := range uses {
+		u := &uses[i]
+		has := table.having(u)
+		var earlier bitset.Set
+		for k, a := range u.accounts {
+			charged := table.behind(a.Egress)
+			cold := nodes.CountUpTo(pods, charged, has, *u.pulling[k], earlier)
+			ask := plan.Ask{Account: a.ID, Image: u.image, Price: p.price(u.image, a), Cold: cold}
+			if len(table.asksByGet) > 0 && nodes.And(table.asksByGet).CountUpTo(1, charged, has, earlier) > 0 {
+				ask.EachPod = true
+				ask.Cold = max(cold, 1) // also if all those nodes are pulling already
+			}
+			out = append(out, charge{ask, a})
+			if len(u.accounts) > 1 {
+				earlier.AddAll(charged)
+			}
+		}
+	}
+	return out
+}
+
+// appendGrowth adds what the new nodes pull that an autoscaler may add for pods of a group: the group's images, and those of
+// the node's DaemonSets.
+func (p prices) appendGrowth(charges []charge, g *group, pending *pendingPods) []charge {
+	if !p.cluster.addsNodes(g) {
+		return charges
+	}
+	growth := p.cluster.pools[g.Pool].Growth
+	room := pending.roomFor(g)
+	for i := range charges {
+		ask := &charges[i].ask
+		ask.Cold = min(ask.Cold, g.Room.Nodes)
+		ask.Room = room
+		ask.Grows = slices.Contains(p.cluster.accountsOfNewNode(growth, g.use(ask.Image)), ask.Account)
+	}
+	for i := range growth.Bundle {
+		u := &growth.Bundle[i]
+		if g.use(u.Image) != nil {
+			continue // the same pull
+		}
+		charged := p.cluster.accountsOfNewNode(growth, u)
+		for _, id := range u.Accounts {
+			if a := p.cluster.accounts[id]; a != nil {
+				ask := plan.Ask{Account: id, Image: u.Image, Price: p.price(u.Image, a), Grows: slices.Contains(charged, id), Room: room}
+				charges = append(charges, charge{ask, a})
+			}
+		}
+	}
+	return charges
+}
+
+// accountsOfNewNode lists the accounts that a pull to a new node may be charged to.
+func (c *cluster) accountsOfNewNode(growth *Growth, u *ImageUse) []core.AccountID {
+	if slices.Contains(growth.Images, u.Image) && !u.Always {
+		return nil
+	}
+	var out []core.AccountID
+	left := slices.Clone(growth.Egress)
+	for _, id := range u.Accounts {
+		a := c.accounts[id]
+		switch {
+		case a == nil:
+		case a.Egress == "":
+			return append(out, id)
+		case len(growth.Egress) == 0:
+			out = append(out, id)
+		default:
+			if i := slices.Index(left, a.Egress); i >= 0 {
+				out = append(out, id)
+				left = slices.Delete(left, i, i+1)
+			}
+			if len(left) == 0 {
+				return out
+			}
+		}
+	}
+	return out
+}

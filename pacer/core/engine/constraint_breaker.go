@@ -1,0 +1,109 @@
+package engine
+
+import (
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
+)
+
+// breakerConstraint holds pods while the circuit breaker of their revision or of an account is open. A half-open breaker
+// lets one pod try.
+type breakerConstraint struct{}
+
+func (breakerConstraint) Allow(r Request) Verdict {
+	t := r.turn
+	c := r.candidate
+	if !t.snapshot.breakerOpen && t.snapshot.openBreakerOf(c.group.revision) == nil {
+		return Verdict{Pods: Unbounded}
+	}
+	if reason, account := t.stoppedBy(c); reason != "" && !ignoresBreaker(c, reason) {
+		return Verdict{Reason: reason, Account: account}
+	}
+	return Verdict{Pods: 1}
+}
+
+// Reserve notes that the released pod is the one that half-open breakers try.
+func (breakerConstraint) Reserve(r Request) {
+	t := r.turn
+	g := r.candidate.group
+	if t.snapshot.openBreakerOf(g.revision) != nil {
+		if t.triedRevisions == nil {
+			t.triedRevisions = map[*revision]bool{}
+		}
+		t.triedRevisions[g.revision] = true
+	}
+	if !t.snapshot.breakerOpen {
+		return
+	}
+	for a := range t.snapshot.prices.payers(g, func(a *account) bool { return !t.snapshot.of(a).breaker.Closed() }) {
+		t.snapshot.of(a).trialGoes = true
+	}
+}
+
+func (breakerConstraint) Headroom(u Usage) core.Units {
+	if u.state.breaker.Closed() {
+		return Unbounded
+	}
+	return 0
+}
+
+func (breakerConstraint) Gates(*Group) bool { return false }
+
+// ignoresBreaker reports whether a candidate starts although a breaker stops others. A rollback does. So does a pod that
+// a person put first, if only its own revision is paused.
+func ignoresBreaker(c *candidate, reason core.Reason) bool {
+	return c.group.Lane == LaneRollback || (len(c.firstInLine) > 0 && reason == core.ImageFailing)
+}
+
+// stoppedBy returns why a circuit breaker stops a candidate, and the account that the breaker belongs to. An empty Reason
+// means that none does.
+func (t *turn) stoppedBy(c *candidate) (core.Reason, core.AccountID) {
+	if t.revisionStops(c.group.revision) {
+		return core.ImageFailing, ""
+	}
+	if !t.snapshot.breakerOpen {
+		return "", ""
+	}
+	for a := range t.snapshot.prices.payers(c.group, t.accountStops) {
+		return core.BreakerOpen, a.ID
+	}
+	return "", ""
+}
+
+// revisionStops reports whether the breaker of a revision lets no pod of it start now.
+func (t *turn) revisionStops(r *revision) bool {
+	breaker := t.snapshot.openBreakerOf(r)
+	if breaker == nil {
+		return false
+	}
+	if !breaker.MayTry(t.now, false) || r.failingPods > 0 {
+		return true
+	}
+	return t.triedRevisions[r] || t.cluster.trialRuns(t.now, r.trial)
+}
+
+// accountStops reports whether the breaker of an account lets no pod start now. On a contested account throttling is
+// normal, and stops nobody.
+func (t *turn) accountStops(a *account) bool {
+	state := t.snapshot.of(a)
+	breaker := &state.breaker
+	if breaker.Closed() || (state.contested && breaker.Cause.Class == feedback.Throttled) {
+		return false
+	}
+	if state.trialGoes || breaker.State == feedback.Paused || !breaker.MayTry(t.now, a.headTells(t.now)) {
+		return true
+	}
+	return !state.trialServed && t.cluster.trialRuns(t.now, a.trial)
+}
+
+// outOfReach reports whether a breaker stops a candidate for another reason than the rate limit. Then even pods that
+// cannot wait for quota must wait.
+func (t *turn) outOfReach(c *candidate) bool {
+	switch reason, account := t.stoppedBy(c); reason {
+	case "":
+		return false
+	case core.ImageFailing:
+		return true
+	default:
+		return t.snapshot.named(account).breaker.Cause.Class != feedback.Throttled
+	}
+}

@@ -1,0 +1,167 @@
+package engine
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+)
+
+// distribution is how the running pods of one revision are spread over nodes. One value is used for revision after revision.
+type distribution struct {
+	snapshot *snapshot
+	group    *group // the one with most of the pods
+	running  []int  // pods by node index
+	nodes    int
+	pods     int
+	fullest  int // the most on one node
+
+	// nodesFor has the nodes that take a pod of each size. Most workloads request few sizes, so full nodes are looked at
+	// once and not for each workload.
+	nodesFor map[Size]bitset.Set
+	have     bitset.Set // memory for nodesWithImages
+}
+
+func newDistribution(s *snapshot) *distribution {
+	return &distribution{snapshot: s, running: make([]int, len(s.cluster.nodes.byIndex)), nodesFor: map[Size]bitset.Set{}}
+}
+
+// reschedulingGroups yields the main group of each revision whose pods would come back on another node, sorted by revision.
+func (c *cluster) reschedulingGroups() iter.Seq[*group] {
+	return func(yield func(*group) bool) {
+		for _, r := range c.sortedRevisions() {
+			if g := mainGroup(r); g != nil && !yield(g) {
+				return
+			}
+		}
+	}
+}
+
+// mainGroup returns the group with most running pods of a revision. It returns nil if none is paced, or if its pods
+// would not come back on another node.
+func mainGroup(r *revision) *group {
+	if !r.reschedules {
+		return nil
+	}
+	var best *group
+	for _, g := range r.groups {
+		running := len(g.pulled.pods)
+		if running == 0 || g.Pinned || !g.isPaced() {
+			continue
+		}
+		if best == nil || running > len(best.pulled.pods) {
+			best = g
+		}
+	}
+	return best
+}
+
+// count makes d the distribution of a group's revision.
+func (d *distribution) count(g *group) {
+	if d.group != nil {
+		for _, on := range d.group.revision.runningPods() {
+			d.running[on.node] = 0
+		}
+	}
+	d.group = g
+	d.nodes = len(g.revision.runningPods())
+	d.pods = 0
+	d.fullest = 0
+	for _, on := range g.revision.runningPods() {
+		d.running[on.node] = on.pods
+		d.pods += on.pods
+		d.fullest = max(d.fullest, on.pods)
+	}
+}
+
+// nodesWithImages is that of the snapshot. The next call overwrites the result.
+func (d *distribution) nodesWithImages(pulling bool) bitset.Set {
+	d.have = d.snapshot.nodesWithImages(d.have, d.group, pulling)
+	return d.have
+}
+
+func (d *distribution) pool() bitset.Set { return d.snapshot.cluster.poolNodes(d.group.Pool) }
+
+// withRoom yields those of a set of nodes that take more pods of the workload, and how many. Discouraged nodes are left out:
+// they may be about to be removed.
+func (d *distribution) withRoom(nodes bitset.Set) iter.Seq2[int, int] {
+	return func(yield func(int, int) bool) {
+		s := d.snapshot
+		for n := range s.cluster.nodes.eachOf(nodes, d.openNodes(), s.cluster.discouragedNodes(d.group)) {
+			room := s.roomOn(d.group, n, d.running[n.index])
+			if room > 0 && !yield(n.index, room) {
+				return
+			}
+		}
+	}
+}
+
+// openNodes returns the nodes that take a pod of the group's size.
+func (d *distribution) openNodes() bitset.Set {
+	s := d.snapshot
+	size := d.group.Size
+	open, known := d.nodesFor[size]
+	if !known {
+		for n := range s.cluster.nodes.each(s.cluster.nodes.alive) {
+			if s.takes(n, size) > 0 && s.usable(n) {
+				open.Add(n.index)
+			}
+		}
+		d.nodesFor[size] = open
+	}
+	return open
+}
+
+// worstLoss finds the node whose loss leaves most pods without a place on the other nodes that have their images, and
+// counts these pods.
+//
+// Example: 5 pods run on a, 3 on b, and b has capacity for 1 more. The worst loss is a, and 4 pods would wait.
+func (d *distribution) worstLoss(have bitset.Set) (lost *node, pods int) {
+	places := 0
+	largest := 0
+	var rooms []podsOnNode // sorted by node
+	for i, room := range d.withRoom(have) {
+		places += room
+		largest = max(largest, room)
+		if places-largest >= d.fullest {
+			return nil, 0 // whichever node is lost, the others take its pods
+		}
+		rooms = append(rooms, podsOnNode{i, room})
+	}
+	for _, on := range d.group.revision.runningPods() {
+		left := on.pods - places
+		if i, found := slices.BinarySearchFunc(rooms, on.node, func(r podsOnNode, node int) int { return r.node - node }); found {
+			left += rooms[i].pods // its own capacity is lost with it
+		}
+		n := d.snapshot.cluster.nodes.byIndex[on.node]
+		tie := left == pods && lost != nil
+		if left > pods || (tie && n.ID < lost.ID) {
+			lost = n
+			pods = left
+		}
+	}
+	return lost, pods
+}
+
+// elsewhere returns what the images cost on the roomiest node that lacks them, and how many such nodes the pods need. If
+// no node has capacity, that is none, and the costs are those of a new node like the one that the pods leave.
+func (d *distribution) elsewhere(have bitset.Set, from *node, pods int) (costs []Cost, nodes int) {
+	byIndex := d.snapshot.cluster.nodes.byIndex
+	var target *node
+	largest := 0
+	for i, room := range d.withRoom(d.pool()) {
+		if room > largest && i != from.index && !have.Has(i) {
+			target = byIndex[i]
+			largest = room
+		}
+		if largest >= pods {
+			break
+		}
+	}
+	if target == nil {
+		target = &node{Node: Node{Egress: from.Egress}, index: len(byIndex)}
+	} else {
+		nodes = (pods + largest - 1) / largest
+	}
+	return addCosts(nil, d.snapshot.prices.newPulls(d.group, target)), nodes
+}

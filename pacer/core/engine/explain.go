@@ -1,0 +1,272 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// fullTurnEvery is how long [Engine.Brief] repeats a decision at most.
+const fullTurnEvery = 5 * time.Minute
+
+// explainer completes the decision of a turn: why pods are held, how the accounts are, and when to decide again.
+type explainer struct {
+	turn        *turn
+	constraints constraints
+}
+
+func (x explainer) explain(b *breakers) {
+	t := x.turn
+	x.markRest()
+	x.tellHolds()
+	x.tellAccounts()
+	x.tellFailing(b)
+	if len(t.decision.Holds) > 0 {
+		t.lookAgain(t.now.Add(maxSleep))
+	}
+	t.moreAt = quota.Earlier(t.now.Add(fullTurnEvery), t.moreAt)
+}
+
+// tellAccounts describes the accounts and says when to probe each next.
+func (x explainer) tellAccounts() {
+	t := x.turn
+	t.decision.Accounts = make([]View, 0, len(t.snapshot.accounts))
+	t.decision.Probes = make([]Probe, 0, len(t.snapshot.accounts))
+	for i := range t.snapshot.accounts {
+		a := &t.snapshot.accounts[i]
+		view := View{
+			Account:  a.account.ID,
+			Books:    a.ledger.Books(t.now, a.demand),
+			Held:     a.podsAhead,
+			Demand:   a.demand.Held,
+			Paused:   a.account.Paused,
+			Headroom: x.constraints.headroom(Usage{t, a}),
+		}
+		view.Forecast = a.forecast
+		// Throttled pods wait too, although nothing holds them: their kubelets ask ever less often.
+		throttled := !a.breaker.Closed() && view.Ungated+view.Reserved > 0
+		waiting := a.podsAhead > 0 || throttled
+		if nextUnit := a.ledger.NextUnit(t.now); waiting && !nextUnit.IsZero() {
+			t.wakeAt(nextUnit)
+		}
+		next := a.ledger.NotBefore()
+		if probeAt := probeTime(a, waiting); !probeAt.IsZero() {
+			t.decision.Probes = append(t.decision.Probes, Probe{Account: a.account.ID, At: probeAt, Twice: a.ledger.WantsPair()})
+			if waiting {
+				t.lookAgain(probeAt)
+			}
+			next = probeAt
+		}
+		if a.trialServedAt.After(t.now) {
+			t.wakeAt(a.trialServedAt)
+		}
+		view.Breaker = breakerView(t.now, a, next)
+		if waiting && a.breaker.Until.After(t.now) {
+			t.wakeAt(a.breaker.Until)
+		}
+		t.decision.Accounts = append(t.decision.Accounts, view)
+	}
+	slices.SortStableFunc(t.decision.Probes, func(a, b Probe) int { return a.At.Compare(b.At) })
+}
+
+// probeTime returns when to probe an account next; zero: never. The same probe result always gives the same time.
+func probeTime(a *accountState, waiting bool) time.Time {
+	draw := hash.Fraction(hash.Word(a.account.nameHash, uint64(a.ledger.LastAttempt().UnixNano())))
+	next := a.ledger.NextProbe(waiting, (2*draw-1)*probeJitter)
+	afterBackOff := a.breaker.WantsHead()
+	dueSooner := afterBackOff.After(a.ledger.LastAttempt()) && afterBackOff.Before(next)
+	if dueSooner && !a.ledger.Refused(afterBackOff) {
+		return afterBackOff
+	}
+	return next
+}
+
+// breakerView returns the circuit breaker of an account as people see it. A throttled HEAD pauses the account too, until the
+// next one is answered. next is when that is due.
+func breakerView(now time.Time, a *accountState, next time.Time) feedback.View {
+	v := a.breaker.View()
+	if a.breaker.Closed() && !a.unlimited && a.ledger.Refused(now) {
+		cause := feedback.Cause{Class: feedback.Throttled, Head: true}
+		v = feedback.View{State: feedback.Paused, Cause: cause, Since: a.ledger.ThrottledAt(), Opened: v.Opened}
+	}
+	if v.State == feedback.Paused && !v.Until.After(now) {
+		v.Until = next
+	}
+	return v
+}
+
+// markRest sets Rest on releases whose group could send its remaining pods now too.
+func (x explainer) markRest() {
+	t := x.turn
+	for _, c := range t.candidates {
+		if len(c.releases) == 0 || c.group.Pinned || !x.paysForRest(c) {
+			continue
+		}
+		for _, i := range c.releases {
+			t.decision.Releases[i].Rest = true
+		}
+	}
+}
+
+// paysForRest reports whether all pods of a candidate start and its accounts can pay for those that are still to come.
+// It keeps these units from other groups that ask the same.
+func (x explainer) paysForRest(c *candidate) bool {
+	t := x.turn
+	if reason, _ := t.stoppedBy(c); reason != "" || c.stillHeld > 0 {
+		return false
+	}
+	if len(c.seedImages) > 0 || c.wave.places-c.granted < c.group.More {
+		return false
+	}
+	var more []Cost
+	for i := range c.charges {
+		if need := c.need(&c.charges[i], c.group.podsToCome()); need > 0 {
+			more = addCost(more, Cost{c.charges[i].ask.Account, need})
+		}
+	}
+	for _, cost := range more {
+		if !x.canSpare(t.snapshot.named(cost.Account), t.unitClass(c), cost.Units) {
+			return false
+		}
+	}
+	for _, cost := range more {
+		t.snapshot.named(cost.Account).keptForRest += cost.Units
+	}
+	return true
+}
+
+// canSpare reports whether an account has that many units for pods that are still to come.
+func (x explainer) canSpare(a *accountState, class core.Class, units core.Units) bool {
+	switch {
+	case a.account.Paused:
+		return false
+	case a.unlimited:
+		return true
+	case !a.usable || a.blocked:
+		return false
+	}
+	return x.turn.snapshot.free(a, class) >= a.keptForRest+units
+}
+
+// tellHolds explains what is still held, in the order of release.
+func (x explainer) tellHolds() {
+	t := x.turn
+	line := t.releaseOrder()
+	firstHoldEnd := stamp.Never
+	for i, c := range line {
+		if c.stillHeld <= 0 {
+			continue
+		}
+		t.decision.Holds = append(slices.Grow(t.decision.Holds, len(line)-i), x.holdOf(c))
+		// Some holds end without an event.
+		if c.group.firstHoldEnd != stamp.None {
+			firstHoldEnd = min(firstHoldEnd, c.group.firstHoldEnd)
+		}
+		for _, a := range c.accounts {
+			a.podsAhead += c.stillHeld
+			mayDrip := a.needsTrying() || c.group.Pinned || c.group.holdsEnded(t.now)
+			if mayDrip && a.account.nextDrip.After(t.now) {
+				t.wakeAt(a.account.nextDrip)
+			}
+		}
+		if t.now.Before(c.group.refusedUntil) {
+			t.wakeAt(c.group.refusedUntil)
+		}
+	}
+	if firstHoldEnd != stamp.Never {
+		t.wakeAt(firstHoldEnd.Time())
+	}
+}
+
+// holdOf explains why the pods of a candidate wait, and counts them as ahead of those that follow.
+func (x explainer) holdOf(c *candidate) Hold {
+	t := x.turn
+	g := c.group
+	x.settleReason(c)
+	t.updateRoom(c)
+	h := Hold{
+		Group:     g.ID,
+		Count:     c.stillHeld,
+		Reason:    c.reason,
+		Account:   c.blockedOn,
+		First:     g.goFirst > 0,
+		NotPlaced: !g.Pinned && !t.cluster.canPlace(g),
+	}
+	for i := range c.charges {
+		charge := &c.charges[i]
+		t.snapshot.of(charge.account).unitsAhead += c.need(charge, c.podsWanted())
+		if charge.ask.Account == c.blockedOn {
+			h.Need += c.need(charge, c.stillHeld)
+		}
+	}
+	a := t.snapshot.named(c.blockedOn)
+	if a == nil {
+		return h
+	}
+	if h.Need == 0 && len(c.throttledNodes) > 0 {
+		h.Need = 1 // it must be there for their HEAD requests, although they do not spend it
+	}
+	h.Free = max(0, t.snapshot.free(a, g.Class))
+	h.Ahead = a.podsAhead
+	h.Expected = expectedStart(t.now, &a.ledger, &a.breaker, c.reason, a.unitsAhead-h.Free)
+	if h.Expected.To.After(a.forecast.To) {
+		a.forecast = h.Expected
+	}
+	return h
+}
+
+// expectedStart returns when pods that are held for a reason may start, if that many units are missing. It is not before the
+// circuit breaker's back-off ends. For a pause by a person nobody knows.
+func expectedStart(now time.Time, ledger *quota.Ledger, breaker *feedback.Breaker, reason core.Reason, missing core.Units) quota.Range {
+	switch {
+	case reason == core.Paused:
+		return quota.Range{}
+	case reason == core.Seeding:
+		return quota.Range{From: now.Add(ServedAfter), To: now.Add(seedPatience)}
+	case reason == core.WaitingForReading && ledger.TooOld(now):
+		return quota.Range{} // the next probe may find the whole quota free
+	}
+	r := ledger.Expected(now, max(1, missing))
+	if reason == core.BreakerOpen && breaker.Until.After(r.From) {
+		r.From = breaker.Until
+		r.To = quota.Later(breaker.Until, r.To)
+	}
+	return r
+}
+
+// settleReason finds the Reason of a hold that no constraint gave.
+func (x explainer) settleReason(c *candidate) {
+	g := c.group
+	switch {
+	case x.turn.now.Before(g.refusedUntil):
+		c.hold(core.ReleaseRefused, "")
+	case g.foreignGated == c.stillHeld:
+		c.hold(core.ForeignGate, "")
+	case g.Paused && g.goFirst == 0:
+		c.hold(core.Paused, "")
+	case c.reason == "":
+		reason, account := x.turn.stoppedBy(c)
+		c.hold(cmp.Or(reason, core.WaitingForBudget), cmp.Or(account, c.blockedOn))
+	}
+}
+
+// tellFailing lists the revisions and nodes whose pulls fail.
+func (x explainer) tellFailing(b *breakers) {
+	t := x.turn
+	for _, r := range b.openRevisions {
+		if breaker := t.snapshot.openBreakerOf(r); breaker != nil {
+			t.decision.Failing = append(t.decision.Failing, Failing{Workload: r.workload, Revision: r.revision, View: breaker.View()})
+		}
+	}
+	for _, n := range b.failingNodes {
+		if t.snapshot.avoids(n) {
+			t.decision.Failing = append(t.decision.Failing, Failing{Node: n.ID, View: n.breaker.View()})
+		}
+	}
+}

@@ -1,0 +1,104 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// These pods start although a constraint would hold them, because waiting would leave them worse off than without Pace.
+
+// releaseExpired releases what is held for too long: all such nodes, and as many such pods as may start without quota. A
+// node may run other things than what the limit keeps from it.
+func (t *turn) releaseExpired(c *candidate) {
+	g := c.group
+	if !g.holdsEnded(t.now) || t.releasable(c) <= 0 {
+		return
+	}
+	ended := g.held.matching(func(p *pod) bool { return p.holdEnded(t.now) && !p.foreignGate && !p.goNow })
+	slices.SortStableFunc(ended, func(p, q *pod) int {
+		return cmp.Or(cmp.Compare(p.holdUntil, q.holdUntil), cmp.Compare(p.created, q.created))
+	})
+	if g.Pinned { // an autoscaler gives up on a node that has not started after 15 min
+		t.releaseThese(c, ended, core.HoldExpired)
+		return
+	}
+	var pulls []Pull
+	for _, charge := range c.charges {
+		if charge.ask.Pulls() {
+			pulls = append(pulls, Pull{Account: charge.ask.Account, Units: charge.ask.Price})
+		}
+	}
+	n := 0
+	for n < min(len(ended), t.releasable(c)) && t.drip(pulls) {
+		n++
+	}
+	t.releaseThese(c, g.together(ended[:n]), core.HoldExpired)
+}
+
+// releaseHopeless releases pods that wait for hopeless accounts, which never catch up with demand. They start one by
+// one, as units refill.
+func (t *turn) releaseHopeless(c *candidate) {
+	if !t.waitsInVain(c) {
+		return
+	}
+	for _, a := range c.accounts {
+		if t.now.Before(a.account.nextDrip) {
+			t.wakeAt(a.account.nextDrip)
+			return
+		}
+	}
+	n := 1
+	if c.group.Whole {
+		n = t.releasable(c)
+	}
+	for _, a := range c.accounts {
+		a.dripped = true
+	}
+	t.release(c, n, core.Hopeless)
+}
+
+// waitsInVain reports whether all accounts of a candidate are hopeless, and each may let one more pod start.
+func (t *turn) waitsInVain(c *candidate) bool {
+	if c.group.Paused || c.group.Pinned || len(c.accounts) == 0 {
+		return false
+	}
+	mayWait := func(a *accountState) bool { return !a.ledger.Hopeless() || a.account.Paused || a.dripped }
+	return !slices.ContainsFunc(c.accounts, mayWait) && t.releasable(c) > 0 && !t.outOfReach(c)
+}
+
+// askForNodes releases all pods of a pool if its nodes lack capacity for some. An autoscaler does not see held pods, and would
+// add nodes for them later than without Pace.
+func (t *turn) askForNodes() {
+	if !t.unbound.pending.growing {
+		return
+	}
+	taking := t.unbound.pending.takingRoom(t.cluster)
+	var waiting []*candidate
+	for _, c := range t.candidates {
+		if t.mayAskForNodes(c) {
+			taking = append(taking, groupPods{c.group, c.stillHeld})
+			waiting = append(waiting, c)
+		}
+	}
+	for _, c := range waiting {
+		if roomAfter(c.group, c.group.Room.Pods, taking) < 0 {
+			t.release(c, t.mayGo(c), core.Budget)
+		}
+	}
+}
+
+// mayAskForNodes reports whether pods of a candidate are released if they find no capacity: not while a person or a failing
+// image stops them, nor where nodes are to come in waves.
+func (t *turn) mayAskForNodes(c *candidate) bool {
+	g := c.group
+	if g.Pinned || g.Whole || t.releasable(c) <= 0 || !t.cluster.addsNodes(g) {
+		return false
+	}
+	if t.cluster.pools[g.Pool].Growth.Held {
+		return false
+	}
+	paused := g.Paused || slices.ContainsFunc(c.accounts, func(a *accountState) bool { return a.account.Paused })
+	return !paused && !t.outOfReach(c)
+}

@@ -1,0 +1,235 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+// together returns the pods that are released if these held ones are. In a Whole group they take along all pods without
+// another owner's gate, sorted by name.
+func (g *group) together(pods []*pod) []*pod {
+	if g.Whole && len(pods) > 0 {
+		return g.held.matching(func(p *pod) bool { return !p.foreignGate })
+	}
+	return pods
+}
+
+// holdsEnded reports whether the hold of a pod may have ended.
+func (g *group) holdsEnded(now time.Time) bool {
+	return g.firstHoldEnd != stamp.None && g.firstHoldEnd <= stamp.Of(now)
+}
+
+func (g *group) use(image core.Image) *ImageUse {
+	for i := range g.Images {
+		if g.Images[i].Image == image {
+			return &g.Images[i]
+		}
+	}
+	return nil
+}
+
+// isPaced reports whether a budget paces an image of the group.
+func (g *group) isPaced() bool {
+	return slices.ContainsFunc(g.Images, func(u ImageUse) bool { return len(u.Accounts) > 0 })
+}
+
+// startingPods returns how many pods of the group exist and have not pulled everything.
+func (g *group) startingPods() int { return len(g.held.pods) + len(g.unbound.pods) + len(g.bound.pods) }
+
+// podsToCome returns how many pods of the group are still to be created.
+func (g *group) podsToCome() int { return max(g.More, 0) }
+
+func (g *group) addHeld(now time.Time, p *pod) {
+	if len(g.held.pods) == 0 {
+		g.heldSince = now
+	}
+	g.add(&g.held, p)
+	if g.oldestHeld == stamp.None || p.created < g.oldestHeld {
+		g.oldestHeld = p.created
+	}
+	if p.holdUntil != stamp.None && (g.firstHoldEnd == stamp.None || p.holdUntil < g.firstHoldEnd) {
+		g.firstHoldEnd = p.holdUntil
+	}
+}
+
+func (g *group) add(s *podSet, p *pod) {
+	p.set = s
+	p.setIndex = int32(len(s.pods))
+	if len(s.pods) == cap(s.pods) { // doubles, which leaves less garbage than append
+		s.pods = slices.Grow(s.pods, len(s.pods)+1)
+	}
+	s.pods = append(s.pods, p)
+	g.count(p, 1)
+}
+
+// remove takes a pod out of its set. Call it before the pod changes: the counters go by what it was. g may be nil.
+func (g *group) remove(p *pod) {
+	if g == nil || p.set == nil {
+		return
+	}
+	g.count(p, -1)
+	s := p.set
+	last := len(s.pods) - 1
+	s.pods[last].setIndex = p.setIndex
+	s.pods[p.setIndex] = s.pods[last]
+	s.pods[last] = nil
+	s.pods = s.pods[:last]
+	p.set = nil
+	if space := cap(s.pods); space >= 1<<12 && last <= space/4 { // many pods came at once and went
+		s.pods = append(make([]*pod, 0, space/2), s.pods...)
+	}
+	if len(g.held.pods) == 0 {
+		g.oldestHeld = stamp.None
+		g.firstHoldEnd = stamp.None
+	}
+}
+
+// count adds a pod to the counters of its set, or takes it off if delta is -1.
+func (g *group) count(p *pod, delta int) {
+	switch p.set {
+	case &g.held:
+		g.countHeld(p, delta)
+	case &g.unbound:
+		g.countUnbound(p, delta)
+	default:
+		g.countOnNode(p, delta)
+	}
+}
+
+func (g *group) countHeld(p *pod, delta int) {
+	if p.foreignGate {
+		g.foreignGated += delta
+	}
+	if p.goNow {
+		g.goNow += delta
+	}
+	if p.moved {
+		g.moved += delta
+	}
+	if p.goFirst {
+		g.goFirst += delta
+	}
+}
+
+func (g *group) countUnbound(p *pod, delta int) {
+	if p.wasReleased() {
+		g.released += delta
+	} else {
+		g.ungated += delta
+	}
+	if n := p.promisedNode; n != nil {
+		n.inbound = n.inbound.Plus(Spare{Pods: 1, Size: g.Size}, delta)
+		g.inbound[n] += delta
+		if g.inbound[n] == 0 {
+			delete(g.inbound, n)
+		}
+	}
+	switch {
+	case p.unschedulableSince == 0:
+	case delta > 0:
+		g.unschedulable = append(g.unschedulable, p)
+	default:
+		g.unschedulable = slices.DeleteFunc(g.unschedulable, func(q *pod) bool { return q == p })
+	}
+}
+
+func (g *group) countOnNode(p *pod, delta int) {
+	if p.terminating {
+		g.terminating += delta
+	}
+	if n := p.node.Get(); n != nil {
+		g.podCounts.add(n, int32(delta))
+		if p.set == &g.pulled {
+			g.revision.running = nil
+		}
+	}
+}
+
+// podsOnNodes returns how many pods have a node and stay there. Those that are being deleted have successors already.
+func (g *group) podsOnNodes() int { return len(g.bound.pods) + len(g.pulled.pods) - g.terminating }
+
+// inboundPods returns how many pods are on their way to a node that keeps a place for them.
+func (g *group) inboundPods() int {
+	if len(g.inbound) == 0 {
+		return 0 // much faster than a loop over an empty map
+	}
+	pods := 0
+	for _, n := range g.inbound {
+		pods += n
+	}
+	return pods
+}
+
+func (p *podCounts) add(n *node, pods int32) {
+	if !p.counted {
+		return
+	}
+	for len(p.perNode) <= n.index {
+		p.perNode = append(p.perNode, 0)
+	}
+	p.perNode[n.index] += pods
+	if p.perNode[n.index] > 0 {
+		p.nodes.Add(n.index)
+	} else {
+		p.nodes.Remove(n.index)
+	}
+}
+
+// occupiedNodes returns the nodes that have a pod of the group. Callers must not change the set.
+func (g *group) occupiedNodes() bitset.Set {
+	if g.podCounts.counted {
+		return g.podCounts.nodes
+	}
+	g.podCounts = podCounts{counted: true}
+	for _, set := range []*podSet{&g.bound, &g.pulled} {
+		for _, p := range set.pods {
+			if n := p.node.Get(); n != nil {
+				g.podCounts.add(n, 1)
+			}
+		}
+	}
+	return g.podCounts.nodes
+}
+
+// podsOn returns how many pods of the revision are on a node or on their way there.
+func (r *revision) podsOn(n *node) int {
+	pods := 0
+	for _, g := range r.groups {
+		if n.inbound.Pods > 0 {
+			pods += g.inbound[n]
+		}
+		if g.occupiedNodes().Has(n.index) {
+			pods += int(g.podCounts.perNode[n.index])
+		}
+	}
+	return pods
+}
+
+// runningPods counts the pods of a revision that have pulled everything, sorted by node index. Callers must not change the
+// slice.
+func (r *revision) runningPods() []podsOnNode {
+	if r.running != nil {
+		return r.running
+	}
+	var indexes []int
+	for _, g := range r.groups {
+		for _, p := range g.pulled.pods {
+			if n := p.node.Get(); n != nil {
+				indexes = append(indexes, n.index)
+			}
+		}
+	}
+	slices.Sort(indexes)
+	r.running = []podsOnNode{}
+	for i, index := range indexes {
+		if i == 0 || index != indexes[i-1] {
+			r.running = append(r.running, podsOnNode{node: index})
+		}
+		r.running[len(r.running)-1].pods++
+	}
+	return r.running
+}

@@ -1,0 +1,105 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+// Where an empty account throttles HEAD requests (see heads.go), its last unit is spent last: after the pods that only need
+// the account not to be empty.
+//
+// Example: 55 workloads of 8 pods roll out on 100 pulls. 99 pulls start all 392 pods of 49 workloads, and half of the
+// next. If the 100th went at once, only the 100 pods that pull would start.
+
+// nextPodsWithin is how long the last unit is kept for the next pods of a rollout or of the scheduler. A rollout that is
+// stuck must not keep it for ever.
+const nextPodsWithin = 5 * time.Minute
+
+// keepsLastUnit reports whether spending that many units would empty an account while pods still have to send a HEAD.
+func (t *turn) keepsLastUnit(a *accountState, units core.Units) bool {
+	if units >= a.ceiling {
+		return false // no wait would leave a unit beside these
+	}
+	outlook := t.snapshot.headOutlook(a)
+	if !outlook.NeedsQuota || outlook.Finally-a.used > units {
+		return false
+	}
+	return slices.ContainsFunc(t.cluster.sortedGroups(), func(g *group) bool { return t.awaitsHeads(g, a) })
+}
+
+// awaitsHeads reports whether pods of a group are about to send a HEAD to an account without a pull of their own.
+func (t *turn) awaitsHeads(g *group, a *accountState) bool {
+	if g.Pinned || g.startingPods()+g.podsToCome() == 0 {
+		return false
+	}
+	always := false
+	joins := false
+	for _, u := range t.cluster.uses(g) {
+		if slices.Contains(u.accounts, a.account) && t.snapshot.headNeedsQuota(u.image, a) {
+			always = always || u.always
+			joins = t.snapshot.headOutlook(a).Proven
+		}
+	}
+	switch {
+	case (always || joins) && joinsPulls(g):
+		return true
+	case !always:
+		return false
+	case len(g.held.pods) > 0 && t.goesWithoutPull(t.candidateOf(g.ID)):
+		return true
+	}
+	return t.startsOnWarmNodes(g)
+}
+
+// joinsPulls reports whether a pod of the group waits for the pull of another, or is on its way to do so. A kubelet that
+// pulls one image at a time sends its HEAD only after that pull.
+func joinsPulls(g *group) bool {
+	for n, pods := range g.inbound {
+		if pods > 1 || n.pullingSince(g) != stamp.Never {
+			return true
+		}
+	}
+	return slices.ContainsFunc(g.bound.pods, func(p *pod) bool {
+		return len(p.failures) == 0 && slices.ContainsFunc(p.pulls, func(running *pull) bool { return running.pods[0] != p })
+	})
+}
+
+// goesWithoutPull reports whether this turn has released pods of a candidate that cause no pull, or can still do so.
+func (t *turn) goesWithoutPull(c *candidate) bool {
+	if c.granted > c.paid {
+		return true
+	}
+	s := c.seats
+	if s == nil || c.group.Paused || t.mayGo(c) <= 0 || s.toPlace <= s.missingNodes() {
+		return false
+	}
+	if t.revisionStops(c.group.revision) {
+		return false
+	}
+	return slices.ContainsFunc(s.warm, func(warm seat) bool { return s.room(&warm) > 0 })
+}
+
+// startsOnWarmNodes reports whether pods of a group are starting on nodes that have its images, or soon will: they are on
+// their way, or the rollout creates them as soon as earlier ones are ready.
+func (t *turn) startsOnWarmNodes(g *group) bool {
+	until := g.heldSince.Add(nextPodsWithin)
+	if !t.now.Before(until) {
+		return false
+	}
+	starts := slices.ContainsFunc(g.bound.pods, func(p *pod) bool { return len(p.pulls) == 0 && len(p.failures) == 0 })
+	unplaced := len(g.unbound.pods) > len(g.unschedulable)+g.inboundPods()
+	more := g.More > 0 && len(g.held.pods) == 0
+	for n := range t.cluster.nodes.each(t.cluster.nodesHavingImages(nil, g, t.cluster.uses(g), true)) {
+		if starts {
+			break
+		}
+		starts = g.inbound[n] > 0 || ((unplaced || more) && t.snapshot.roomOn(g, n, g.revision.podsOn(n)) > 0)
+	}
+	if starts {
+		t.wakeAt(until)
+	}
+	return starts
+}

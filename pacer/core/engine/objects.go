@@ -1,0 +1,217 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/ref"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// These are the objects that the engine remembers. They refer to each other, so they are declared together; their methods
+// are in the files named after them. Only events and [Engine.Decide] change them. A field marked as a cache may be filled at
+// any time, and changes no answer.
+
+// account is an Account with its ledger, its circuit breaker and its running pulls.
+type account struct {
+	Account
+	index    int    // its place among the accounts, sorted by id
+	nameHash uint64 // spreads the probes of accounts
+
+	ledger *quota.Ledger
+	booked unboundUnits // what the ledger holds for pods without a node
+	// awaited says that pods waited for the account in the last decision.
+	awaited bool
+	// lastDrip is when a pod was last released although there was no quota for it, nextDrip when the next may be.
+	lastDrip, nextDrip time.Time
+
+	pulls      []*pull  // in no order
+	lastPulled []Pulled // the oldest first
+
+	breaker     feedback.Breaker // pauses the account while its pulls fail
+	trial       trial            // the pod that the breaker tries
+	failureRate feedback.Rate
+	// excused are the pods that were pulling when a person resumed the account. The next failure of each of
+	// them does not count until excusedUntil: it began before.
+	excused      map[core.PodID]bool
+	excusedUntil time.Time
+}
+
+// unboundUnits is what pods without a node may cost: those that we released, and those that we never held.
+type unboundUnits struct{ released, ungated core.Units }
+
+// trial is the one pod that is released while a circuit breaker is half-open.
+type trial struct {
+	pod       core.PodID
+	startedAt time.Time
+}
+
+// node is a Node, and what we believe of its image cache.
+type node struct {
+	// Each turn reads these of all nodes, so they share a cache line.
+	index      int
+	zoneNumber int
+	inbound    Spare // the capacity that pods on their way to the node will take
+	spare      Spare // the capacity that the node has for more pods
+
+	Node
+	listed   []core.Image             // what the node says it has, sorted
+	believed map[core.Image]time.Time // what was seen to start or arrive there since it booted, and when last
+	// unexplained are images that came into the list without a pull that we saw. A pod may have pulled them that we
+	// have not seen there yet.
+	unexplained map[core.Image]stamp.Time
+
+	pulls     []*pull
+	firstPull [1]*pull // memory for pulls: most nodes have one at a time
+
+	breaker *feedback.Breaker // set while the node is to blame for failures
+}
+
+// pool is a Pool with its nodes as sets.
+type pool struct {
+	Pool
+	nodeSet        bitset.Set // cache
+	discouragedSet bitset.Set // cache, filled with nodeSet
+}
+
+// revision is what the groups of one revision of a workload share. It outlives its pods while it fails, so that new
+// pods do not fail all over again.
+type revision struct {
+	workload, revision string
+	name               string // both
+	reschedules        bool   // a pod that is lost comes back on another node
+	groups             []*group
+	running            []podsOnNode // cache; see runningPods
+
+	breaker     feedback.Breaker
+	rate        feedback.Rate
+	pauseOn     feedback.Threshold
+	heldFor     core.Image // the image that is at fault; empty after a restart
+	trial       trial
+	failingPods int // how many of its pods failed to pull last
+}
+
+// podsOnNode is a number of pods on the node with an index.
+type podsOnNode struct{ node, pods int }
+
+// group is a Group with its pods. It counts them as they come and go, so that a turn looks at groups and not at pods.
+type group struct {
+	Group
+	held, unbound, bound, pulled podSet
+
+	// Among the held pods: those with another owner's gate too, those that a person released or put first, and those
+	// that replace a pod which was evicted to rebalance.
+	foreignGated, goNow, goFirst, moved int
+	// Among the unbound pods: those that we released, those that we never held, and those without a node to go to.
+	released, ungated int
+	unschedulable     []*pod
+
+	terminating  int       // how many of the pods on nodes are being deleted
+	pastPulls    int       // the most pods that had pulled everything at once
+	heldSince    time.Time // since when it has held pods, by our own clock
+	oldestHeld   stamp.Time
+	firstHoldEnd stamp.Time
+	refusedUntil time.Time     // when the next pod may be released after the API server refused one
+	inbound      map[*node]int // pods on their way to nodes that keep a place for them
+	revision     *revision
+	nameHash     uint64 // decides between equal nodes, so that not all workloads choose the same
+
+	podCounts   podCounts // cache
+	uses        []use     // cache of Images, as of usesVersion
+	usesVersion int
+}
+
+// podSet is a set of pods of a group. A pod knows its place in it, so that adding and removing cost the same in a set
+// of any size. The order means nothing.
+type podSet struct{ pods []*pod }
+
+// podCounts is how many pods of a group are on each node, by node index. They are counted at the first use after the
+// nodes of the cluster change.
+type podCounts struct {
+	counted bool
+	perNode []int32
+	nodes   bitset.Set
+}
+
+// use is an ImageUse with its names looked up. Every pod asks for it, and a lookup each time would take longer
+// than all the rest.
+type use struct {
+	image    core.Image
+	alone    []core.Image  // a list of that image, which pods share
+	always   bool          // every start asks the registry
+	paced    bool          // it names accounts, known or not
+	accounts []*account    // the known ones, in order of preference
+	pulling  []*bitset.Set // for each of these accounts, the nodes that pull the image
+	nodes    *bitset.Set   // the nodes that have the image; nil: none
+}
+
+// pod is what is remembered of a Pod.
+type pod struct {
+	id        core.PodID
+	group     *ref.Ref[core.GroupID, group]
+	node      *ref.Ref[core.NodeID, node]
+	created   stamp.Time
+	holdUntil stamp.Time // when its hold ends; once it is released: when that was
+	phase     PodPhase
+
+	started      []core.Image // images that have started on its node
+	notedStarts  []core.Image // the same, as far as startUnseen looked at them
+	pulls        []*pull      // the pulls that it waits for
+	failures     []failure
+	promisedNode *node // the node that keeps a place for it
+
+	failingRevision    *revision  // the revision that counts it as failing
+	unschedulableSince stamp.Time // 0: the scheduler may find a node
+
+	// set is the set of its group that holds it, and setIndex its place there.
+	set      *podSet
+	setIndex int32
+
+	booked      bool // a release was decided, and is being written
+	released    bool // it was released
+	goNow       bool // a person released it at once
+	goFirst     bool // a person put it first in line
+	placed      bool // Pace chose its node
+	moved       bool // it replaces a pod that was evicted to rebalance
+	protected   bool // it must not be evicted
+	terminating bool
+	foreignGate bool
+}
+
+// failure is the last failed attempt of a pod to pull an image.
+type failure struct {
+	image     core.Image
+	account   core.AccountID
+	failedAt  stamp.Time
+	free      bool // the attempt cannot have cost anything
+	throttled bool // the registry refused it because of a rate limit
+}
+
+// pull is one expected or running pull, and the pods that wait for it.
+type pull struct {
+	key        pullKey
+	claimID    string
+	joinersID  string // the claim for the pods after the first, on nodes where each is charged; empty: there is none
+	index      int32  // its place among the pulls of its account
+	fromPeer   bool   // another node served the image when the pull began
+	wasPresent bool   // the node had the image already, and asks all the same
+	startedAt  stamp.Time
+	pods       []*pod
+	firstPod   [1]*pod // memory for pods: most pulls have one
+}
+
+// pullKey identifies the pull of an image to a node.
+type pullKey struct {
+	image   core.Image
+	account *account // pays for it
+	node    *node
+}
+
+// imageAccount is an image on the account that pays for it.
+type imageAccount struct {
+	image   core.Image
+	account *account
+}

@@ -1,0 +1,276 @@
+package engine
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// observer takes in the events about accounts, nodes, groups and pods. Each of them may begin or end pulls.
+type observer struct {
+	cluster   *cluster
+	breakers  *breakers
+	pulls     *pullTracker
+	strays    map[core.PodID]bool // pods whose group or node has not been seen yet
+	displaced displacedPods       // the throttled pods that left, and whose successors are still to be placed
+}
+
+func (o *observer) reset() {
+	o.strays = map[core.PodID]bool{}
+	o.displaced = displacedPods{}
+}
+
+func (o *observer) observeAccount(now time.Time, a Account) {
+	known := o.cluster.accounts[a.ID]
+	if known == nil {
+		o.addAccount(now, a)
+		return
+	}
+	known.ledger.Configure(a.Settings, a.Credentials)
+	if a.Resumed.After(known.Resumed) && (known.Host != "" || a.Resumed.After(known.breaker.Since)) {
+		o.breakers.resume(now, known)
+	}
+	if known.Generation != 0 && known.Generation != a.Generation && a.Settings.Fixed == nil {
+		known.ledger.Anew()
+	}
+	known.Account = a
+}
+
+// addAccount takes in a new account. Pods may have been bound before it was known: their pulls count from now on.
+func (o *observer) addAccount(now time.Time, a Account) {
+	o.cluster.addAccount(&account{Account: a, ledger: quota.New(now, a.Settings, a.Credentials)})
+	for _, g := range o.cluster.sortedGroups() {
+		if !slices.ContainsFunc(g.Images, func(u ImageUse) bool { return slices.Contains(u.Accounts, a.ID) }) {
+			continue
+		}
+		for _, p := range g.bound.matching(func(*pod) bool { return true }) {
+			o.trackPulls(now, g, p)
+		}
+	}
+}
+
+func (o *observer) observeNode(now time.Time, n Node) {
+	known := o.cluster.nodes.find(n.ID) != nil
+	o.cluster.nodes.observe(now, n, o.cluster.replacing)
+	if !known {
+		o.cluster.forgetNodeIndexes()
+		o.fileStrays(now)
+	}
+}
+
+func (o *observer) dropNode(now time.Time, id core.NodeID) {
+	n := o.cluster.nodes.find(id)
+	if n == nil {
+		return
+	}
+	for _, running := range slices.Clone(n.pulls) {
+		o.pulls.end(now, running, n.abandoned())
+	}
+	o.cluster.nodes.drop(n)
+	if !n.Coming {
+		o.cluster.nodes.lastGone = now
+	}
+	o.cluster.forgetNodeIndexes()
+}
+
+func (o *observer) observeGroup(now time.Time, g Group) {
+	known := o.cluster.groups[g.ID]
+	if known == nil {
+		o.cluster.addGroup(g)
+		o.fileStrays(now)
+		return
+	}
+	if g.Resumed.After(known.Resumed) {
+		known.revision.breaker.Close(now)
+	}
+	moved := known.Workload != g.Workload || known.Revision != g.Revision
+	if moved {
+		o.cluster.leaveRevision(known)
+	}
+	known.Group = g
+	known.uses = nil
+	if moved {
+		o.cluster.joinRevision(known)
+	}
+}
+
+// dropGroup forgets a group. Its pods become strays until another group has that name.
+func (o *observer) dropGroup(id core.GroupID) {
+	g := o.cluster.groups[id]
+	if g == nil {
+		return
+	}
+	o.cluster.removeGroup(g)
+	for _, set := range []*podSet{&g.held, &g.unbound, &g.bound, &g.pulled} {
+		for _, p := range set.pods {
+			p.set = nil
+			o.strays[p.id] = true
+		}
+	}
+}
+
+func (o *observer) observePod(now time.Time, seen *Pod) {
+	c := o.cluster
+	p := c.pods.find(seen.ID)
+	if p == nil {
+		p = &pod{id: seen.ID}
+		c.pods.set(seen.ID, p)
+	}
+	if seen.Terminating {
+		o.displaced.noteLeaving(now, p)
+	}
+	p.group.Get().remove(p)
+	if p.group != nil && p.group.Name() != seen.Group {
+		o.pulls.leave(now, p, (*node).abandoned)
+		// A new PullBudget or policy changes the group too. The pod fails as before, and nobody tells that again.
+		if !failsAlikeIn(p, c.groups[seen.Group]) {
+			o.breakers.forgetFailures(now, p, "")
+		}
+	}
+	p.group = c.groupRefs.Change(p.group, seen.Group)
+	p.node = c.nodes.refs.Change(p.node, seen.Node)
+	p.observe(now, seen)
+	o.file(now, p)
+}
+
+// failsAlikeIn reports whether another group has the revision of a pod and all images that it fails to pull.
+func failsAlikeIn(p *pod, next *group) bool {
+	before := p.group.Get()
+	sameRevision := before != nil && next != nil && before.revision == next.revision
+	return sameRevision && !slices.ContainsFunc(p.failures, func(f failure) bool { return next.use(f.image) == nil })
+}
+
+func (o *observer) dropPod(now time.Time, id core.PodID) {
+	p := o.cluster.pods.find(id)
+	if p == nil {
+		return
+	}
+	o.displaced.noteLeaving(now, p)
+	p.group.Get().remove(p)
+	o.breakers.forgetFailures(now, p, "")
+	o.pulls.leave(now, p, (*node).abandoned)
+	delete(o.strays, id)
+	o.cluster.groupRefs.Release(p.group)
+	o.cluster.nodes.refs.Release(p.node)
+	o.cluster.pods.set(id, nil)
+}
+
+// file puts a pod into the right set of its group, and begins or ends its pulls.
+func (o *observer) file(now time.Time, p *pod) {
+	delete(o.strays, p.id)
+	g := p.group.Get()
+	if g == nil {
+		o.strays[p.id] = true
+		return
+	}
+	g.remove(p) // it may be a stray that has a group
+	switch {
+	case p.isHeld():
+		o.pulls.leave(now, p, (*node).abandoned)
+		g.addHeld(now, p)
+	case p.isUnbound() && !g.Pinned:
+		g.add(&g.unbound, p)
+	case p.phase == PodBound || p.isUnbound():
+		g.add(&g.bound, p)
+		o.trackPulls(now, g, p)
+	case p.phase == PodPulled:
+		g.add(&g.pulled, p)
+		g.pastPulls = max(g.pastPulls, len(g.pulled.pods))
+		o.trackPulls(now, g, p)
+	}
+}
+
+func (o *observer) fileStrays(now time.Time) {
+	for _, id := range slices.Sorted(maps.Keys(o.strays)) {
+		o.file(now, o.cluster.pods.find(id))
+	}
+}
+
+// trackPulls ends the pulls of images that have started in a pod on a node, and begins those that the pod still needs.
+func (o *observer) trackPulls(now time.Time, g *group, p *pod) {
+	n := p.node.Get()
+	if n == nil {
+		o.strays[p.id] = true
+		return
+	}
+	if len(p.pulls) > 0 && p.pulls[0].key.node != n {
+		o.pulls.leave(now, p, (*node).abandoned)
+	}
+	for i := range g.Images {
+		u := &o.cluster.uses(g)[i]
+		key := u.keyOn(n)
+		switch {
+		case p.phase == PodPulled || slices.Contains(p.started, u.image):
+			o.startUnseen(now, key, u, p)
+			o.pulls.endFor(now, key, u, p)
+			o.breakers.forgetFailures(now, p, u.image)
+			o.cluster.nodes.believe(now, n, u.image)
+		case needsPull(p, key, u):
+			o.pulls.join(now, key, p)
+		default:
+			n.explained(u.image) // it was there before the pod
+		}
+	}
+}
+
+// needsPull reports whether a pod needs the pull of an image. It does if the node lacks the image or pulls it. It also
+// does if the image came after the pod could be bound, without a pull that we saw: it was probably this one.
+func needsPull(p *pod, key pullKey, u *use) bool {
+	if key.account == nil {
+		return false
+	}
+	if key.find() != nil || !u.presentOn(key.node) {
+		return true
+	}
+	return p.wasReleased() && key.node.unexplainedSince(u.image, p.boundSince())
+}
+
+// startUnseen begins the pull of an image that had started before we saw the pod wait for it: of changes that come
+// together, informers show only the last. While a whole world is taken in, we cannot tell when its pods pulled.
+func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
+	if slices.Contains(p.notedStarts, u.image) {
+		return
+	}
+	if p.notedStarts == nil {
+		p.notedStarts = u.alone // most pods have one image
+	} else {
+		p.notedStarts = append(p.notedStarts, u.image)
+	}
+	if o.cluster.replacing || key.account == nil {
+		return
+	}
+	if eachPays := u.always && key.node.AlwaysCosts; key.find() != nil && !eachPays {
+		return
+	}
+	if !u.presentOn(key.node) || key.node.unexplainedSince(u.image, p.boundSince()) {
+		o.pulls.join(now, key, p)
+	} else if u.always {
+		o.pulls.bookAskedAgain(now, key, p.group.Get(), 1)
+	}
+}
+
+// override carries out a person's order to release pods.
+func (o *observer) override(order Override) {
+	var pods []*pod
+	if p := o.cluster.pods.find(order.Pod); p != nil {
+		pods = append(pods, p)
+	}
+	if g := o.cluster.groups[order.Group]; g != nil {
+		pods = append(pods, g.held.pods...)
+	}
+	for _, p := range pods {
+		g := p.group.Get()
+		held := g != nil && p.set == &g.held
+		if held {
+			g.count(p, -1)
+		}
+		p.goNow = p.goNow || order.Now
+		p.goFirst = true
+		if held {
+			g.count(p, 1)
+		}
+	}
+}

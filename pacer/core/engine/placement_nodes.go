@@ -1,0 +1,168 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+// The pods of a pinned group stand for held nodes or for pre-pulls. Each has its node, so only their order is chosen.
+
+// grantNode releases the next held node that the constraints allow. A node that waits for one egress group does not
+// stop those of another.
+func (p *placement) grantNode(c *candidate) (core.Units, bool) {
+	nodes := c.firstInLine[:min(len(c.firstInLine), 1)]
+	if len(nodes) == 0 {
+		if c.group.Class >= core.ClassBatch && !p.mayPrePull(c) {
+			return 0, false
+		}
+		nodes = c.heldNodes.firstOfEachZone()
+	}
+	for i := range nodes {
+		reason := c.reason
+		account := c.blockedOn
+		p.turn.chooseNodes(c, nodes[i:i+1])
+		if units, ok := p.constraints.release(p.turn, c, 1); ok {
+			return units, true
+		}
+		if i > 0 { // people see what the first one waits for
+			c.hold(reason, account)
+		}
+	}
+	c.heldNodes.next = nil
+	return 0, false
+}
+
+// mayPrePull reports whether images may go to nodes before pods need them. Each workload first gets one such node,
+// since a release needs that.
+func (p *placement) mayPrePull(c *candidate) bool {
+	if p.turn.firstNodesOnly && p.onSomeNode(c) {
+		return false
+	}
+	return p.leavesEnough(c)
+}
+
+// onSomeNode reports whether a node has the images of a candidate or gets them.
+func (p *placement) onSomeNode(c *candidate) bool {
+	cluster := p.turn.cluster
+	return c.granted > 0 || !cluster.nodesHavingImages(nil, c.group, cluster.uses(c.group), true).IsEmpty()
+}
+
+// leavesEnough reports whether the accounts keep enough for rollouts and scale-ups under way, whose pods are still to
+// be created.
+func (p *placement) leavesEnough(c *candidate) bool {
+	for _, a := range c.accounts {
+		if !a.unlimited && p.turn.snapshot.free(a, c.group.Class) <= p.unitsToCome(a) {
+			c.hold(core.WaitingForBudget, a.account.ID)
+			return false
+		}
+	}
+	return true
+}
+
+// unitsToCome returns what these pods may need of an account. It is counted once a turn, when all others had their
+// units.
+func (p *placement) unitsToCome(a *accountState) core.Units {
+	if a.toComeKnown {
+		return a.unitsToCome
+	}
+	a.toComeKnown = true
+	t := p.turn
+	for _, c := range t.candidates {
+		if c.group.More <= 0 || c.group.Pinned {
+			continue
+		}
+		for i := range c.charges {
+			if charge := &c.charges[i]; charge.account == a.account && charge.ask.Pulls() {
+				a.unitsToCome += c.need(charge, c.podsWanted())
+			}
+		}
+	}
+	var charges []charge
+	for _, g := range t.cluster.sortedGroups() {
+		if g.More <= 0 || g.Pinned || len(g.held.pods) > 0 {
+			continue
+		}
+		charges = t.snapshot.prices.appendCharges(charges[:0], g, &t.unbound.pending)
+		for _, charge := range charges {
+			if charge.account == a.account && charge.ask.Pulls() {
+				a.unitsToCome += charge.ask.UpTo(g.More)
+			}
+		}
+	}
+	return a.unitsToCome
+}
+
+// releaseWarmNodes releases the held nodes that need no pull.
+func (p *placement) releaseWarmNodes(c *candidate) {
+	t := p.turn
+	warm := slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool { return len(p.pullsOf(c, held)) > 0 })
+	if t.releasable(c) >= len(warm) {
+		t.releaseThese(c, warm, c.freeReason())
+	}
+}
+
+// pullsOf lists the pulls that a held node will begin.
+func (p *placement) pullsOf(c *candidate, held *pod) []Pull {
+	return p.turn.snapshot.prices.newPulls(c.group, held.node.Get())
+}
+
+// releaseHopelessNodes releases a held node whose units will not come before its hold ends: waiting would only cost
+// time. Such nodes start one at each refill from the beginning, and not all at once when their holds end.
+func (p *placement) releaseHopelessNodes(c *candidate) {
+	t := p.turn
+	if !c.group.Pinned || c.group.Paused {
+		return
+	}
+	if t.releasable(c) <= 0 || t.outOfReach(c) {
+		return
+	}
+	if needed := p.neededAtOnce(c); len(needed) > 0 {
+		t.releaseThese(c, needed, core.Hopeless)
+		return
+	}
+	need := map[core.AccountID]core.Units{}
+	for _, held := range c.heldNodes.oldestFirst() {
+		if held.holdUntil == stamp.None {
+			continue
+		}
+		pulls := p.pullsOf(c, held)
+		for _, pull := range pulls {
+			need[pull.Account] += pull.Units
+			a := t.snapshot.named(pull.Account)
+			short := need[pull.Account] - max(0, t.snapshot.free(a, c.group.Class))
+			if short <= 0 || !a.usable || a.account.Paused {
+				continue
+			}
+			if paidAt := a.ledger.Expected(t.now, short).From; stamp.Of(paidAt) > held.holdUntil {
+				if t.drip(pulls) {
+					t.releaseThese(c, []*pod{held}, core.Hopeless)
+				}
+				return
+			}
+		}
+	}
+}
+
+// neededAtOnce returns the held nodes that pods wait for, and that lack an image which nobody pulls yet and the registry
+// will not give soon. They should start: the pods there get their own images mostly from other nodes, and would wait with them.
+func (p *placement) neededAtOnce(c *candidate) []*pod {
+	return slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool {
+		return !p.turn.onNeededNode(held) || !slices.ContainsFunc(p.pullsOf(c, held), func(pull Pull) bool { return p.pullsInVain(c, pull) })
+	})
+}
+
+// pullsInVain reports whether no node pulls an image yet that others would serve, and the account cannot soon pay for it.
+func (p *placement) pullsInVain(c *candidate, pull Pull) bool {
+	t := p.turn
+	a := t.snapshot.named(pull.Account)
+	if !a.ledger.Shares() || a.account.Paused || a.unlimited {
+		return false
+	}
+	short := pull.Units - t.snapshot.free(a, c.group.Class)
+	if short <= 0 || t.firstPullsOf(pull.Image).nodes > 0 {
+		return false
+	}
+	return a.ledger.Refused(t.now) || (a.usable && !t.snapshot.comeSoon(a, short))
+}

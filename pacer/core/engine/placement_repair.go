@@ -1,0 +1,175 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+const probeJitter = 0.1 // accounts and clusters differ by so much of the interval, so that they do not all ask at once
+
+// readingWithin is how long a repair waits for a probe result at most. A pull takes longer than that.
+const readingWithin = 2 * time.Second
+
+// repair releases all pods of a candidate, which replace lost ones. Near a limit they go where their image is. If no
+// such node has capacity, a few nodes pull for all: 8 pods then need 2 pulls instead of 8.
+func (p *placement) repair(c *candidate) {
+	t := p.turn
+	for c.seats != nil && t.releasable(c) > 0 {
+		next := p.repairSeat(c.seats, p.repairTakesNewNode(c))
+		if next == nil {
+			break
+		}
+		if next.pullingSince == stamp.Never && len(c.seats.warm) > 0 && p.lacksReading(c) {
+			if until := c.group.heldSince.Add(readingWithin); t.now.Before(until) {
+				t.wakeAt(until)
+				c.hold(core.WaitingForReading, c.accounts[0].account.ID)
+				c.awaitsReading = true
+				return
+			}
+			next = cmp.Or(c.seats.rescueSeat(), next) // no answer in time: another node is not worth a pull that may be throttled
+		}
+		t.chooseSeat(c, next)
+		if c.seats.warmNodes.Has(next.node.index) && !next.joinCosts {
+			c.nextPulls = nil // the first pod there has paid
+		}
+		t.release(c, 1, core.Repair)
+		c.nextSeat = nil
+	}
+	t.release(c, t.releasable(c), core.Repair)
+}
+
+// lacksReading reports whether a repair should see a new probe result before it goes to a node that pulls: none was asked for
+// since its pods were created, and one is due within readingWithin. An idle account is probed every 5 minutes, and others may
+// have taken the last units since.
+func (p *placement) lacksReading(c *candidate) bool {
+	heldSince := c.group.heldSince
+	return slices.ContainsFunc(c.accounts, func(a *accountState) bool {
+		due := a.ledger.NextProbe(true, probeJitter)
+		switch {
+		case due.IsZero(): // the limit is declared
+			return false
+		case !due.After(p.turn.now):
+			return true
+		}
+		return a.ledger.LastAttempt().Before(heldSince) && due.Before(heldSince.Add(readingWithin))
+	})
+}
+
+// repairTakesNewNode reports whether the next repair should go to a node without pods of its workload. A second node
+// is worth a pull that may be throttled, more nodes only if there are units.
+func (p *placement) repairTakesNewNode(c *candidate) bool {
+	if c.seats.nodesUsed >= c.seats.goal.targetNodes {
+		return false
+	}
+	return p.turn.affordsPull(c) || (c.seats.nodesUsed < fewestNodes && p.mayPull(c))
+}
+
+// mayPull reports whether the registry may serve a pull, going by its last answers alone. Reservations do not count
+// here: they may be more than the registry charges. An answer that is no longer usable does not count either, such as
+// the one that a new leader inherits, or one from before a throttled pull.
+func (p *placement) mayPull(c *candidate) bool {
+	now := p.turn.now
+	return !slices.ContainsFunc(c.accounts, func(a *accountState) bool {
+		books := a.ledger.Books(now, a.demand)
+		return !books.Unlimited && (!a.usable || books.Remaining <= 0 || a.ledger.Refused(now))
+	})
+}
+
+// repairSeat returns the node for a pod that must start now, or nil if none has capacity: one that has the image, else one
+// that pulls it, else one that will. If newNode is set, a node without pods of the workload comes first.
+func (p *placement) repairSeat(s *seats, newNode bool) *seat {
+	var best *seat
+	limit := s.zoneLimit()
+	for i := range s.warm {
+		next := &s.warm[i]
+		if !s.fits(next) || s.podsInZone[next.node.zoneNumber] > limit {
+			continue
+		}
+		if best == nil || s.isSafer(next, best) {
+			best = next
+		}
+	}
+	// A node that still pulls takes no more than its share of the workload.
+	another := best == nil || (!best.hasImages() && best.pods >= s.maxPerNode)
+	if another || (newNode && (best.pods > 0 || s.snapshot.leaves(best.node))) {
+		if cold := p.turn.cold.best(s); cold != nil {
+			return cold
+		}
+	}
+	return best
+}
+
+// isSafer reports whether a pod that must start now is better off on a than on b. Nodes that stay come first, then those
+// below their share of the workload, and those that have the images.
+func (s *seats) isSafer(a, b *seat) bool {
+	switch {
+	case s.snapshot.leaves(a.node) != s.snapshot.leaves(b.node):
+		return s.snapshot.leaves(b.node)
+	case (a.pods >= s.maxPerNode) != (b.pods >= s.maxPerNode):
+		return a.pods < s.maxPerNode
+	case a.hasImages() != b.hasImages():
+		return a.hasImages()
+	}
+	return a.pods < b.pods
+}
+
+// rescue releases the successors of throttled pods to nodes that have their images. They need no pull there, so no
+// constraint holds them. They may also put more than half of a workload on one node.
+//
+// Example: 4 of 8 pods run on a, and 4 are throttled on other nodes. All 8 on a serve better than 4 that run and 4 that wait
+// for the window to pass. [Engine.Rebalance] spreads them later.
+func (p *placement) rescue(c *candidate) {
+	if len(p.displaced) == 0 {
+		return
+	}
+	t := p.turn
+	g := c.group
+	pods := min(len(p.displaced.recent(t.now, g.revision.name))-t.rescued[g.revision], t.releasable(c))
+	paused := g.Paused && g.Lane != LaneRepair
+	isStep := g.Whole && g.Lane != LaneRepair // its pods do not exist yet
+	if pods <= 0 || paused || isStep || !t.cluster.canPlace(g) {
+		return
+	}
+	if c.seats == nil {
+		t.findSeats(c, pods)
+		defer func() { c.seats = nil }() // the scheduler chooses for the other pods of the group
+	}
+	if t.rescued == nil {
+		t.rescued = map[*revision]int{}
+	}
+	for range pods {
+		next := c.seats.rescueSeat()
+		if next == nil && c.seats.useLastResort() {
+			next = c.seats.rescueSeat()
+		}
+		if !p.releaseTo(c, next) {
+			return
+		}
+		t.rescued[g.revision]++
+	}
+}
+
+// rescueSeat returns the node with the fewest pods of the workload among those that have its images and capacity, or nil.
+func (s *seats) rescueSeat() *seat {
+	// The scheduler does not count terminating pods when it keeps zones even, and podsInZone does.
+	terminating := 0
+	for _, member := range s.group.revision.groups {
+		terminating += member.terminating
+	}
+	var best *seat
+	limit := s.zoneLimit()
+	for i := range s.warm {
+		next := &s.warm[i]
+		if !next.hasImages() || !s.fits(next) || s.podsInZone[next.node.zoneNumber]-terminating > limit {
+			continue
+		}
+		if best == nil || s.isSafer(next, best) {
+			best = next
+		}
+	}
+	return best
+}

@@ -1,0 +1,142 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+// observe takes in what is seen of a pod. A release mark stays, once seen.
+func (p *pod) observe(now time.Time, seen *Pod) {
+	p.holdUntil = stamp.Of(seen.HoldUntil)
+	p.created = stamp.Of(seen.Created)
+	p.phase = seen.Phase
+	p.foreignGate = seen.ForeignGate
+	p.placed = seen.Placed
+	p.moved = seen.Moved
+	p.terminating = seen.Terminating
+	p.protected = seen.Protected
+	p.started = seen.Started
+	p.released = p.released || !seen.ReleasedAt.IsZero()
+	if p.phase != PodGated && !seen.ReleasedAt.IsZero() {
+		p.holdUntil = stamp.Of(seen.ReleasedAt)
+	}
+	if p.phase != PodGated {
+		p.booked = false
+	}
+	if p.phase != PodUnbound && !p.booked {
+		p.promisedNode = nil
+	}
+	if p.phase != PodUnschedulable {
+		p.unschedulableSince = 0
+	} else if p.unschedulableSince == 0 {
+		p.unschedulableSince = stamp.Of(now)
+	}
+}
+
+// boundSince returns the earliest time at which the pod could be bound, and so pull.
+func (p *pod) boundSince() stamp.Time {
+	if p.released && p.phase != PodGated {
+		return max(p.created, p.holdUntil)
+	}
+	return p.created
+}
+
+func (p *pod) isHeld() bool { return p.phase == PodGated && !p.booked }
+
+func (p *pod) holdEnded(now time.Time) bool {
+	return p.holdUntil != stamp.None && p.holdUntil <= stamp.Of(now)
+}
+
+// isUnbound reports whether the pod may be scheduled and has no node yet.
+func (p *pod) isUnbound() bool {
+	if p.phase == PodGated {
+		return p.booked
+	}
+	return p.phase == PodUnbound || p.phase == PodUnschedulable
+}
+
+// wasReleased reports whether we released the pod. If not, it is held or we never held it.
+func (p *pod) wasReleased() bool { return p.booked || p.released }
+
+func (p *pod) nodeExists() bool {
+	n := p.node.Get()
+	return n != nil && !n.Coming
+}
+
+// failureOf returns the last failed attempt at an image, or nil.
+func (p *pod) failureOf(image core.Image) *failure {
+	if i := slices.IndexFunc(p.failures, func(f failure) bool { return f.image == image }); i >= 0 {
+		return &p.failures[i]
+	}
+	return nil
+}
+
+// isThrottled reports whether the last attempt to pull one of the pod's images was refused because of a rate limit.
+func (p *pod) isThrottled() bool {
+	return slices.ContainsFunc(p.failures, func(f failure) bool { return f.throttled })
+}
+
+func olderFirst(p, q *pod) int {
+	return cmp.Or(cmp.Compare(p.created, q.created), cmp.Compare(p.id, q.id))
+}
+
+func ids(pods []*pod) []core.PodID {
+	out := make([]core.PodID, len(pods))
+	for i, p := range pods {
+		out[i] = p.id
+	}
+	return out
+}
+
+// matching returns the pods for which match is true, sorted by name.
+func (s *podSet) matching(match func(*pod) bool) []*pod {
+	var out []*pod
+	for _, p := range s.pods {
+		if match(p) {
+			out = append(out, p)
+		}
+	}
+	slices.SortFunc(out, func(p, q *pod) int { return cmp.Compare(p.id, q.id) })
+	return out
+}
+
+// podTable finds pods by name.
+type podTable struct {
+	named    map[core.PodID]*pod
+	numbered []*pod
+	number   func(core.PodID) int // see Engine.NumberPods; nil: no pod has a number
+}
+
+func (t *podTable) numberOf(id core.PodID) int {
+	if t.number == nil {
+		return -1
+	}
+	return t.number(id)
+}
+
+func (t *podTable) find(id core.PodID) *pod {
+	switch n := t.numberOf(id); {
+	case n < 0:
+		return t.named[id]
+	case n < len(t.numbered):
+		return t.numbered[n]
+	}
+	return nil
+}
+
+// set says which pod has the name; nil: none has.
+func (t *podTable) set(id core.PodID, p *pod) {
+	switch n := t.numberOf(id); {
+	case n >= 0:
+		t.numbered = append(t.numbered, make([]*pod, max(0, n+1-len(t.numbered)))...)
+		t.numbered[n] = p
+	case p == nil:
+		delete(t.named, id)
+	default:
+		t.named[id] = p
+	}
+}

@@ -1,0 +1,289 @@
+package engine
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+const maxUnlisted = 32 // with more new nodes that have an image, those that are forgotten are hardly missed
+
+// pullTracker begins and ends pulls, and keeps their claims in the ledgers.
+type pullTracker struct {
+	cluster  *cluster
+	breakers *breakers
+	lastID   uint64
+}
+
+// join makes a pod wait for a pull, and reserves units if the pull is new. containerd fetches an image once, however many
+// pods wait for it. For CRI-O see bookJoiners.
+func (t *pullTracker) join(now time.Time, key pullKey, p *pod) {
+	running := key.find()
+	if running == nil {
+		running = t.begin(now, key, p)
+	}
+	if !slices.Contains(p.pulls, running) {
+		running.pods = append(running.pods, p)
+		p.pulls = append(p.pulls, running)
+	}
+	t.book(now, running, false)
+}
+
+func (t *pullTracker) begin(now time.Time, key pullKey, first *pod) *pull {
+	having := t.cluster.nodes.imageNodes[key.image]
+	running := &pull{
+		key:        key,
+		claimID:    t.newClaimID(key),
+		startedAt:  stamp.Of(now),
+		fromPeer:   t.cluster.pricesAt(now).othersServe(key.image, key.account),
+		wasPresent: having != nil && having.Has(key.node.index) && !key.node.unexplainedSince(key.image, first.boundSince()),
+	}
+	running.pods = running.firstPod[:0]
+	running.link()
+	ensure(t.cluster.pullingNodes, imageAccount{key.image, key.account}).Add(key.node.index)
+	return running
+}
+
+func (t *pullTracker) newClaimID(key pullKey) string {
+	t.lastID++
+	return "pull/" + string(key.node.ID) + "/" + string(key.image) + "/" + strconv.FormatUint(t.lastID, 10)
+}
+
+// book reserves the units of a pull, or none while no attempt can have been charged. succeeded says that an attempt got
+// through. The workload of the first pod pays.
+func (t *pullTracker) book(now time.Time, running *pull, succeeded bool) {
+	image := running.key.image
+	a := running.key.account
+	claim := quota.Claim{Ungated: true, Again: running.wasPresent}
+	notCharged := !succeeded
+	for _, p := range running.pods {
+		f := p.failureOf(image)
+		notCharged = notCharged && f != nil && f.free
+		claim.Ungated = claim.Ungated && !p.wasReleased()
+	}
+	if !notCharged && !t.cluster.images.isExempt(image, a) {
+		claim.Manifests = t.cluster.images.manifests(image)
+		claim.Guessed = t.cluster.images.manifestCounts[image] == 0
+		claim.Host = image.Host()
+		claim.Shared = running.fromPeer && a.ledger.Shares()
+		claim.Units = a.ledger.PerPull(claim.Host, claim.Manifests)
+		if claim.Shared {
+			claim.Units = a.ledger.PerSharedPull(claim.Host, claim.Manifests)
+		}
+		if len(running.pods) > 0 && running.pods[0].group.Get() != nil {
+			claim.By = running.pods[0].group.Get().Workload
+		}
+	}
+	a.ledger.Set(now, running.claimID, claim)
+	t.bookJoiners(now, running, claim)
+}
+
+// bookJoiners reserves the units of the pods that joined a pull on CRI-O. The kubelet calls the runtime for each pod, and
+// CRI-O requests the manifests each time. A pod in back-off does not count: it finds the image at its next attempt.
+func (t *pullTracker) bookJoiners(now time.Time, running *pull, first quota.Claim) {
+	if !running.key.node.AlwaysCosts || (len(running.pods) <= 1 && running.joinersID == "") {
+		return
+	}
+	if running.joinersID == "" {
+		running.joinersID = t.newClaimID(running.key)
+	}
+	claim := quota.Claim{Ungated: first.Ungated, By: first.By, Again: first.Again}
+	for i, p := range running.pods {
+		if i > 0 && p.failureOf(running.key.image) == nil {
+			claim.Units += first.Units
+		}
+	}
+	running.key.account.ledger.Set(now, running.joinersID, claim)
+}
+
+// bookAgain books the running pulls of an image again, because its price may have changed.
+func (t *pullTracker) bookAgain(now time.Time, image core.Image) {
+	for _, a := range t.cluster.accountList {
+		for running := range t.cluster.pullsOf(image, a) {
+			t.book(now, running, false)
+		}
+	}
+}
+
+// endFor closes the pull of an image that has started in a pod. With imagePullPolicy Always on CRI-O that was only this
+// pod's request: the others that wait still have to send theirs.
+func (t *pullTracker) endFor(now time.Time, key pullKey, u *use, started *pod) {
+	running := key.find()
+	if running == nil {
+		return
+	}
+	if !u.always || !key.node.AlwaysCosts {
+		t.end(now, running, quota.Pulled)
+		return
+	}
+	if !slices.Contains(running.pods, started) {
+		return
+	}
+	others := slices.DeleteFunc(slices.Clone(running.pods), func(p *pod) bool { return p == started })
+	for _, p := range others {
+		p.pulls = slices.DeleteFunc(p.pulls, func(q *pull) bool { return q == running })
+	}
+	running.pods = append(running.pods[:0], started)
+	t.end(now, running, quota.Pulled)
+	t.cluster.nodes.believe(now, key.node, u.image)
+	for _, p := range others {
+		t.join(now, key, p)
+	}
+}
+
+// end closes a pull for all pods that wait for it.
+func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
+	key := running.key
+	a := key.account
+	ensure(t.cluster.pullingNodes, imageAccount{key.image, a}).Remove(key.node.index)
+	if outcome == quota.Pulled {
+		t.book(now, running, true)
+	}
+	a.ledger.Close(now, running.claimID, outcome)
+	a.ledger.Close(now, running.joinersID, outcome)
+	if outcome == quota.Pulled {
+		kept := a.lastPulled[max(0, len(a.lastPulled)+1-maxUnlisted):]
+		a.lastPulled = append(kept, Pulled{key.node.ID, key.image, now})
+		t.breakers.pullSucceeded(now, running)
+		for _, p := range running.pods {
+			t.breakers.forgetFailures(now, p, key.image)
+		}
+	}
+	running.unlink()
+}
+
+// leave takes a pod from its pulls. A pull without pods ends with the outcome that end returns.
+func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome) {
+	for _, running := range slices.Clone(p.pulls) {
+		running.pods = slices.DeleteFunc(running.pods, func(q *pod) bool { return q == p })
+		if len(running.pods) == 0 {
+			t.end(now, running, end(running.key.node))
+		}
+	}
+	p.pulls = nil
+}
+
+func (t *pullTracker) observeShape(now time.Time, s ImageShape) {
+	t.breakers.hearImage(now, s)
+	if s.Missing || s.Denied {
+		return
+	}
+	t.cluster.images.observe(now, s)
+	t.bookAgain(now, s.Image)
+}
+
+// observeAgain books what restarted containers ask for. Their pod waits for no pull.
+func (t *pullTracker) observeAgain(now time.Time, again AskedAgain) {
+	p := t.cluster.pods.find(again.Pod)
+	if p == nil || p.group.Get() == nil || p.node.Get() == nil {
+		return
+	}
+	g := p.group.Get()
+	for _, u := range t.cluster.uses(g) {
+		if key := u.keyOn(p.node.Get()); u.image == again.Image && u.always && key.account != nil {
+			t.bookAskedAgain(now, key, g, again.Times)
+		}
+	}
+}
+
+// bookAskedAgain books what a request costs for an image that is there: all manifests if the runtime asks with GET,
+// and one unit if the registry charges for HEAD.
+func (t *pullTracker) bookAskedAgain(now time.Time, key pullKey, g *group, times int) {
+	ledger := key.account.ledger
+	claim := quota.Claim{Ungated: true, By: g.Workload, Again: true}
+	switch {
+	case t.cluster.images.isExempt(key.image, key.account):
+	case key.node.AlwaysCosts:
+		claim.Units = t.cluster.pricesAt(now).fullPrice(key.image, key.account)
+	case ledger.HeadsCharged():
+		claim.Units = 1
+	}
+	claim.Units *= core.Units(times)
+	if claim.Units > 0 {
+		id := t.newClaimID(key)
+		ledger.Set(now, id, claim)
+		ledger.Close(now, id, quota.Pulled)
+	}
+}
+
+func (t *pullTracker) observeFailed(now time.Time, f PullFailed) {
+	f.At = quota.NoLaterThan(f.At, now) // another clock may be ahead of ours
+	p := t.cluster.pods.find(f.Pod)
+	switch {
+	case p == nil:
+		p = &pod{} // the failure still counts for its account
+	case !t.noteFailure(now, p, f):
+		return
+	}
+	a := t.cluster.accounts[f.Account]
+	if a != nil && !f.OfWorkload() && a.excuses(now, f.Pod) {
+		delete(a.excused, f.Pod)
+		return
+	}
+	if a != nil && f.Class == feedback.Throttled && !f.Mirrored {
+		t.noteThrottled(now, a, p, f)
+	}
+	t.breakers.blame(now, p, f)
+}
+
+// noteThrottled tells the ledger of an account what an answer of 429 proves.
+func (t *pullTracker) noteThrottled(now time.Time, a *account, p *pod, f PullFailed) {
+	if slices.ContainsFunc(p.pulls, func(running *pull) bool { return running.key.image == f.Image && running.fromPeer }) {
+		a.ledger.Missed(f.At)
+	}
+	if t.cluster.images.revokeExemption(now, f.Image) {
+		t.bookAgain(now, f.Image)
+	}
+	if t.sentOnlyHead(p, f.Image) {
+		a.ledger.HeadThrottled()
+	}
+	a.ledger.Throttled(f.At, f.RetryAfter)
+}
+
+// sentOnlyHead reports whether a pod's attempt at an image needed nothing but a HEAD request.
+func (t *pullTracker) sentOnlyHead(p *pod, image core.Image) bool {
+	g := p.group.Get()
+	n := p.node.Get()
+	if g == nil || n == nil {
+		return false
+	}
+	return slices.ContainsFunc(t.cluster.uses(g), func(u use) bool { return u.image == image && u.always && u.presentOn(n) })
+}
+
+// noteFailure keeps a failure with its pod. It returns false if it was known already, or the image has started since.
+func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
+	if p.phase == PodPulled || slices.Contains(p.started, f.Image) {
+		return false
+	}
+	next := failure{image: f.Image, account: f.Account, failedAt: stamp.Of(f.At), free: f.Free(), throttled: f.Class == feedback.Throttled}
+	switch known := p.failureOf(f.Image); {
+	case known == nil:
+		p.failures = append(p.failures, next)
+	case known.failedAt >= next.failedAt:
+		return false
+	default:
+		*known = next
+	}
+	ofRevision := f.Class != feedback.KubeletQPS && f.Class != feedback.Throttled
+	if g := p.group.Get(); g != nil && ofRevision && p.failingRevision == nil {
+		p.failingRevision = g.revision
+		g.revision.failingPods++
+	}
+	for _, running := range p.pulls {
+		if running.key.image != f.Image {
+			continue
+		}
+		t.book(now, running, false)
+		if f.Fetched && !t.cluster.replacing { // this attempt was charged, and the next one will be too
+			running.key.account.ledger.Close(now, running.claimID, quota.Failed)
+			running.claimID = t.newClaimID(running.key)
+			t.book(now, running, false)
+		}
+	}
+	return true
+}

@@ -1,0 +1,295 @@
+package engine
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+const (
+	// newFor is how long a node counts as new, and replacingFor how long after the last node left others may follow.
+	newFor       = 24 * time.Hour
+	replacingFor = time.Hour
+	// rememberFor is how long a revision without pods is remembered as failing.
+	rememberFor = time.Hour
+)
+
+// snapshot is the engine as of one moment. It reads the cluster, and has its own copy of everything that time or a decision
+// changes: ledgers, circuit breakers, and the capacity that released pods take.
+type snapshot struct {
+	cluster *cluster
+	prices  prices
+	now     time.Time
+
+	accounts     []accountState                  // by account index
+	breakerOpen  bool                            // the circuit breaker of at least one account is open
+	revisions    map[*revision]*feedback.Breaker // the breakers of revisions that were not closed before
+	avoided      bitset.Set                      // the nodes whose circuit breaker is open
+	leavesBefore time.Time                       // nodes made before that are being replaced; zero: none are
+
+	promised   []Spare // by node index: the capacity that released pods take
+	promisedOn []int   // the indexes where that is not zero
+}
+
+// accountState is an account in a snapshot.
+type accountState struct {
+	account *account
+	// ledger and breaker are copies, brought up to now.
+	ledger  quota.Ledger
+	breaker feedback.Breaker
+
+	unlimited   bool       // nothing is held for it
+	opened      bool       // its limit cannot be read any more: pods start one by one
+	usable      bool       // there is a probe result to decide by
+	ceiling     core.Units // the most that the account can ever have
+	contested   bool       // others take each unit as it comes back: only trying gets one
+	unexplained bool       // the account is said to be empty, and only trying tells whether it is
+
+	heads      quota.HeadOutlook // see headOutlook
+	headsKnown bool
+
+	trialServed   bool      // the registry serves the pod that was tried last
+	trialServedAt time.Time // since when
+
+	// A turn finds these before it releases anything.
+	demand      quota.Demand
+	awaited     bool        // something waits for it
+	near        bool        // its limit is near, so that pods follow their image
+	short       bool        // it will not soon have the units for all that is held
+	foreseen    core.Units  // what pods will cost that have to leave their nodes soon; see foresee
+	freeAtStart core.Units  // what the most urgent class may spend
+	allowances  []allowance // what each class may spend, as far as it was asked
+
+	// These change as the turn releases pods.
+	used          core.Units // what the turn gave away
+	pullsToStart  int        // the pulls that pods without a node may begin, released ones included
+	pullsRunning  int        // see pullsInFlight; -1: not counted yet
+	keptForRest   core.Units // what Release.Rest has promised to pods that are still to come
+	blocked       bool       // a group waits for its units: those behind it must leave them
+	blockedByNode bool       // that group is held nodes
+	dripped       bool       // a pod was released without quota
+	trialGoes     bool       // the pod was released that the circuit breaker tries
+	fromPeers     int        // how many pulls other nodes will serve
+	peersProven   bool       // other nodes were seen to serve some
+	unitsToCome   core.Units // what pods may cost that are still to be created
+	toComeKnown   bool
+
+	// These grow as the turn explains its holds.
+	podsAhead  int         // how many of the pods looked at so far wait for it
+	unitsAhead core.Units  // what they may cost, with the pods that are still to come with them
+	forecast   quota.Range // when the last of them starts
+}
+
+// allowance is what a class may spend now, and the most that it ever may.
+type allowance struct {
+	class          core.Class
+	units, ceiling core.Units
+}
+
+// take makes s a snapshot of the cluster, and reuses its memory. Without an estimate, the ledgers are taken as they are.
+func (s *snapshot) take(c *cluster, b *breakers, now time.Time, unbound *estimate) {
+	for _, i := range s.promisedOn {
+		s.promised[i] = Spare{}
+	}
+	*s = snapshot{
+		cluster:    c,
+		prices:     c.pricesAt(now),
+		now:        now,
+		accounts:   slices.Grow(s.accounts[:0], len(c.accountList))[:len(c.accountList)],
+		promised:   s.promised,
+		promisedOn: s.promisedOn[:0],
+	}
+	for _, a := range c.accountList {
+		expected := accountEstimate{units: a.booked}
+		if unbound != nil {
+			expected = unbound.accounts[a.index]
+		}
+		s.takeAccount(a, expected)
+	}
+	for _, r := range b.openRevisions {
+		s.takeRevision(r)
+	}
+	for _, n := range b.failingNodes {
+		if !n.breaker.Closed() && now.Before(n.breaker.Until) && c.nodes.exists(n) {
+			s.avoided.Add(n.index)
+		}
+	}
+	if now.Sub(c.nodes.lastGone) < replacingFor && now.Sub(c.nodes.newestMade) < newFor {
+		s.leavesBefore = now.Add(-newFor)
+	}
+}
+
+func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
+	state := s.of(a)
+	*state = accountState{
+		account:       a,
+		ledger:        a.ledgerWith(unbound.units),
+		breaker:       a.breaker,
+		unlimited:     a.ledger.Unlimited(s.now),
+		opened:        a.ledger.Opened(s.now),
+		usable:        a.ledger.Usable(s.now),
+		ceiling:       math.MaxInt64,
+		trialServedAt: s.cluster.trialServedAt(a),
+		allowances:    state.allowances[:0],
+		pullsToStart:  unbound.pulls,
+		pullsRunning:  -1,
+	}
+	if a.ledger.Shares() {
+		state.fromPeers, state.peersProven = a.ledger.Sharing()
+		state.fromPeers += unbound.fromPeers
+	}
+	state.trialServed = !state.trialServedAt.IsZero() && !s.now.Before(state.trialServedAt)
+	if state.trialServed {
+		state.breaker.Succeed(s.now)
+	}
+	state.breaker.Turn(s.now, a.headTells(s.now))
+	s.breakerOpen = s.breakerOpen || !state.breaker.Closed()
+	if state.usable && state.ledger.Limit() > 0 {
+		state.ceiling = state.ledger.Ceiling()
+	}
+}
+
+func (s *snapshot) takeRevision(r *revision) {
+	breaker := new(r.breaker)
+	breaker.Turn(s.now, false)
+	if len(r.groups) == 0 && s.now.Sub(breaker.Since) >= rememberFor {
+		breaker.Close(s.now)
+	}
+	if s.revisions == nil {
+		s.revisions = map[*revision]*feedback.Breaker{}
+	}
+	s.revisions[r] = breaker
+}
+
+func (s *snapshot) of(a *account) *accountState { return &s.accounts[a.index] }
+
+// named returns the state of an account, or nil if there is no such account.
+func (s *snapshot) named(id core.AccountID) *accountState {
+	if a := s.cluster.accounts[id]; a != nil {
+		return s.of(a)
+	}
+	return nil
+}
+
+// openBreakerOf returns the circuit breaker of a revision, or nil if it is closed.
+func (s *snapshot) openBreakerOf(r *revision) *feedback.Breaker {
+	if breaker := s.revisions[r]; breaker != nil && !breaker.Closed() {
+		return breaker
+	}
+	return nil
+}
+
+// allowed returns what a class could spend when the turn began.
+func (s *snapshot) allowed(a *accountState, class core.Class) allowance {
+	for _, known := range a.allowances {
+		if known.class == class {
+			return known
+		}
+	}
+	found := allowance{class: class, units: a.ledger.Available(s.now, class, a.demand), ceiling: a.ledger.Most(class, a.demand)}
+	a.allowances = append(a.allowances, found)
+	return found
+}
+
+// free returns what a class may still spend.
+func (s *snapshot) free(a *accountState, class core.Class) core.Units {
+	return s.allowed(a, class).units - a.used
+}
+
+// soonEnough is how long pods wait at most so that their workload runs on one more node.
+const soonEnough = time.Minute
+
+// comeSoon reports whether an account gets that many more units soon.
+func (s *snapshot) comeSoon(a *accountState, units core.Units) bool {
+	return !a.ledger.Expected(s.now, units).To.After(s.now.Add(soonEnough))
+}
+
+// pullsInFlight counts the pulls of an account that run or are about to begin. Pulls in back-off do not count.
+func (a *accountState) pullsInFlight() int {
+	if a.pullsRunning < 0 {
+		a.pullsRunning = 0
+		for _, running := range a.account.pulls {
+			if !running.hasFailed() {
+				a.pullsRunning++
+			}
+		}
+	}
+	return a.pullsRunning + a.pullsToStart
+}
+
+// needsTrying reports whether only a pod that tries finds out if the account has quota.
+func (a *accountState) needsTrying() bool { return a.opened || a.contested || a.unexplained }
+
+// avoids reports whether the circuit breaker of a node is open.
+func (s *snapshot) avoids(n *node) bool { return s.avoided.Has(n.index) && s.cluster.nodes.exists(n) }
+
+// usable reports whether pods may be sent to a node.
+func (s *snapshot) usable(n *node) bool { return !n.Coming && !s.avoided.Has(n.index) }
+
+// leaves reports whether a node will probably be replaced soon. A pod there would have to move again.
+func (s *snapshot) leaves(n *node) bool {
+	return !s.leavesBefore.IsZero() && n.Created.Before(s.leavesBefore)
+}
+
+// hasSuccessor reports whether nodes are being replaced, and one of a set stays. Else its old nodes are as good as any.
+func (s *snapshot) hasSuccessor(set bitset.Set) bool {
+	if s.leavesBefore.IsZero() {
+		return false
+	}
+	for n := range s.cluster.nodes.each(set) {
+		if !s.leaves(n) {
+			return true
+		}
+	}
+	return false
+}
+
+// promise takes the capacity for one released pod off a node.
+func (s *snapshot) promise(n *node, size Size) {
+	if missing := len(s.cluster.nodes.byIndex) - len(s.promised); missing > 0 {
+		s.promised = append(s.promised, make([]Spare, missing)...)
+	}
+	s.promised[n.index] = s.promised[n.index].Plus(Spare{Pods: 1, Size: size}, 1)
+	s.promisedOn = append(s.promisedOn, n.index)
+}
+
+// podsComingTo returns how many pods are on their way to a node, released ones included.
+func (s *snapshot) podsComingTo(n *node) int {
+	if len(s.promisedOn) == 0 {
+		return n.inbound.Pods
+	}
+	return n.inbound.Pods + s.promised[n.index].Pods
+}
+
+// spareOn returns the capacity of a node after the pods on their way there.
+func (s *snapshot) spareOn(n *node) Spare {
+	left := Spare{Pods: n.spare.Pods - n.inbound.Pods}
+	left.MilliCPU = n.spare.MilliCPU - n.inbound.MilliCPU
+	left.Memory = n.spare.Memory - n.inbound.Memory
+	if len(s.promisedOn) > 0 {
+		left = left.Plus(s.promised[n.index], -1)
+	}
+	return left
+}
+
+// takes returns how many more pods of a size fit on a node.
+func (s *snapshot) takes(n *node, size Size) int {
+	if n.spare.Pods <= n.inbound.Pods { // most nodes are full
+		return 0
+	}
+	return s.spareOn(n).Takes(size)
+}
+
+// roomOn returns how many more pods of a group fit on a node that has that many of its workload.
+func (s *snapshot) roomOn(g *group, n *node, pods int) int {
+	room := s.takes(n, g.Size)
+	if g.Follow != nil && g.Follow.PerNode > 0 {
+		room = min(room, g.Follow.PerNode-pods)
+	}
+	return room
+}
