@@ -160,9 +160,6 @@ func (b *Breaker) Succeed(now time.Time) {
 	}
 }
 
-// Passes is another name for Succeed.
-func (b *Breaker) Passes(now time.Time) { b.Succeed(now) }
-
 // WantsHead returns when a HEAD should be sent at the latest. Zero: none is needed.
 func (b *Breaker) WantsHead() time.Time {
 	if b.Closed() || b.answeredSinceFailure() {

@@ -114,9 +114,6 @@ func (r *Rate) Succeed(now time.Time, pod core.PodID, window time.Duration) {
 	r.succeeded[r.latest%(windowParts+1)]++
 }
 
-// Pass is another name for Succeed.
-func (r *Rate) Pass(now time.Time, pod core.PodID, window time.Duration) { r.Succeed(now, pod, window) }
-
 // Forget drops the failure of a pod that is gone.
 func (r *Rate) Forget(pod core.PodID) { delete(r.failing, pod) }
 
@@ -209,9 +206,6 @@ func (r *Rate) Succeeded(now time.Time, t Threshold) int {
 	}
 	return sum
 }
-
-// Passed is another name for Succeeded.
-func (r *Rate) Passed(now time.Time, t Threshold) int { return r.Succeeded(now, t) }
 
 // Several reports whether the failing pods are on several nodes, or of several revisions or egress groups.
 func (r *Rate) Several(blame Blame) bool { return len(r.failingBy(blame)) > 1 }
