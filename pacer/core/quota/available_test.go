@@ -45,7 +45,7 @@ func TestFractionIsOfTheReading(t *testing.T) {
 	}
 	for _, s := range steps {
 		s.do()
-		if got := l.Available(l.last.SentAt, core.ClassNodeCritical, endless); got != s.want {
+		if got := l.Available(l.probes.last.SentAt, core.ClassNodeCritical, endless); got != s.want {
 			t.Errorf("%s: available %d, want %d", s.name, got, s.want)
 		}
 	}

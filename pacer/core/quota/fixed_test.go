@@ -119,7 +119,7 @@ func TestSpentStaysWithin64Buckets(t *testing.T) {
 	for i := range 500 {
 		l.spend(clock(float64(i*7)), "", 1) // 3,500 s: all within the hour
 	}
-	if n := len(l.spent); n > logBuckets {
+	if n := len(l.log.spent); n > logBuckets {
 		t.Errorf("%d buckets, want %d at most", n, logBuckets)
 	}
 	if got := l.spentWithin(clock(3500)); got != 500 {

@@ -7,134 +7,142 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// Repeats reports whether an answer tells nothing new: it says what the last one said, and no pull waits to be seen
-// in it.
-func (l *learner) Repeats(obs Observation) bool {
-	sameAnswer := l.usable && obs.Header == l.last.Header && obs.Status == l.last.Status
-	return sameAnswer && l.sums.closedClaims == 0
+// Repeats reports whether a probe result holds no news, because it equals the last one and no closed claim waits to be
+// covered.
+func (l *Ledger) Repeats(obs Observation) bool {
+	sameAnswer := l.probes.usable && obs.Header == l.probes.last.Header && obs.Status == l.probes.last.Status
+	return sameAnswer && l.claims.sums.closedClaims == 0
 }
 
-// Read takes in the outcome of one probe.
-func (l *learner) Read(now time.Time, obs Observation) {
+// Read records the outcome of one probe.
+func (l *Ledger) Read(now time.Time, obs Observation) {
 	obs.SentAt = NoLaterThan(obs.SentAt, now) // a clock that runs ahead must not cover pulls of the future
-	refused, secondOfPair := obs.Status == statusTooManyRequests, obs.SentAt.Sub(l.lastAttempt) <= pairWithin
-	l.lastAttempt = Later(l.lastAttempt, obs.SentAt)
-	l.heads.refused = refused && secondOfPair
-	if refused {
+	throttled := obs.Status == statusTooManyRequests
+	secondOfPair := obs.SentAt.Sub(l.probes.lastAttempt) <= pairWithin
+	l.probes.lastAttempt = Later(l.probes.lastAttempt, obs.SentAt)
+	l.heads.throttled = throttled && secondOfPair
+	if throttled {
 		retryAfter := min(max(obs.Header.RetryAfter, 0), MaxRetryAfter)
-		l.retryAt = now.Add(retryAfter)
-		l.pauseAfter429(obs.SentAt, retryAfter)
+		l.probes.retryAt = now.Add(retryAfter)
+		l.probes.pauseAfter429(obs.SentAt, retryAfter)
 	}
-	if l.tellsNothing(obs) {
-		l.unanswered++
+	if l.isInconclusive(obs) {
+		l.probes.unanswered++
 		return
 	}
-	l.unanswered = 0
-	l.learnHeadWhenEmpty(obs)
+	l.probes.unanswered = 0
+	l.probes.learnHeadWhenEmpty(obs)
 	switch {
 	case obs.Header.HasRemaining && obs.Header.HasLimit:
 		l.readLimit(obs)
-	case !refused:
+	case !throttled:
 		l.readWithoutLimit(obs)
 	}
 }
 
-// tellsNothing reports whether an answer says nothing about the account: there was none, or the server failed, or it
-// refused our login. One refusal does say something: a registry that never stated a limit and refuses a probe without
-// a login is private, and we will never know more.
-func (l *learner) tellsNothing(obs Observation) bool {
+// isInconclusive reports whether a probe says nothing about the account, because it got no answer, the server failed,
+// or the credentials were rejected. One rejection is conclusive. If a registry has never stated a limit and rejects an
+// anonymous probe, it is private, and further probes will not tell more.
+func (l *Ledger) isInconclusive(obs Observation) bool {
 	if obs.Status == 0 || obs.Status >= 500 {
 		return true
 	}
-	refused := obs.Refused() && !obs.Header.HasLimit
-	return refused && (l.credentials || l.last != nil)
+	rejected := obs.Refused() && !obs.Header.HasLimit
+	return rejected && (l.credentials || l.probes.last != nil)
 }
 
-func (l *learner) readWithoutLimit(obs Observation) {
-	l.lastAnswer = Later(l.lastAnswer, obs.SentAt)
-	l.withoutLimit++
-	if l.last != nil && l.lostAt.IsZero() {
-		l.lostAt = obs.SentAt
-		l.usable = false
+// readWithoutLimit records an answer that states no limit. If a limit was known before, it is now lost.
+func (l *Ledger) readWithoutLimit(obs Observation) {
+	l.probes.lastAnswer = Later(l.probes.lastAnswer, obs.SentAt)
+	l.probes.withoutLimit++
+	if l.probes.last != nil && l.probes.lostAt.IsZero() {
+		l.probes.lostAt = obs.SentAt
+		l.probes.usable = false
 	}
 	l.cover(obs.SentAt)
-	l.beginBatch(Observation{})
+	l.batch = newBatch(Observation{})
 }
 
-func (l *learner) readLimit(obs Observation) {
-	if l.last != nil && obs.SentAt.Before(l.last.SentAt) {
-		return // a newer answer came first
+// readLimit records a probe result that has a limit. The order matters, because the result is compared with the last
+// one and with the claims before it replaces the former and covers the latter.
+func (l *Ledger) readLimit(obs Observation) {
+	last := l.probes.last
+	if last != nil && obs.SentAt.Before(last.SentAt) {
+		return // a newer answer arrived first
 	}
-	l.lastAnswer = Later(l.lastAnswer, obs.SentAt)
-	l.withoutLimit, l.lostAt = 0, time.Time{}
+	l.probes.lastAnswer = Later(l.probes.lastAnswer, obs.SentAt)
+	l.probes.withoutLimit = 0
+	l.probes.lostAt = time.Time{}
 	obs.Header.Remaining = min(obs.Header.Remaining, obs.Header.Limit)
 	if obs.SentAt.Sub(l.LastSent()) > l.longGap() {
-		l.unseenUntil = obs.SentAt
+		l.probes.unseenUntil = obs.SentAt
 	}
-	if l.last != nil {
-		obs.Header.Window = cmp.Or(obs.Header.Window, l.last.Header.Window)
-		obs.Header.Source = cmp.Or(obs.Header.Source, l.last.Header.Source)
+	if last != nil {
+		obs.Header.Window = cmp.Or(obs.Header.Window, last.Header.Window)
+		obs.Header.Source = cmp.Or(obs.Header.Source, last.Header.Source)
 	}
-	obs.Header.Remaining = l.sources.lowest(obs)
+	obs.Header.Remaining = l.identity.sources.lowest(obs)
 	l.explainFall(obs)
 	l.checkIdentity(obs)
 	l.countOthers(obs)
-	if l.last == nil || l.last.Header.Remaining != obs.Header.Remaining || l.last.Header.Limit != obs.Header.Limit {
-		l.changed = obs.SentAt
+	if last == nil || last.Header.Remaining != obs.Header.Remaining || last.Header.Limit != obs.Header.Limit {
+		l.probes.changed = obs.SentAt
 	}
-	l.last = &obs
-	l.usable = !obs.SentAt.Before(l.notBefore)
+	l.probes.last = &obs
+	l.probes.usable = !obs.SentAt.Before(l.probes.notBefore)
 	l.cover(obs.SentAt)
-	if l.audit(obs) {
-		l.beginBatch(obs)
+	if l.evaluateBatch(obs) {
+		l.batch = newBatch(obs)
 	}
 }
 
-// explainFall compares a reading with the last one. What is missing now and nobody here can have spent, others took.
-// An example: 60 remained, we have 3 pulls under way, now 55 remain, so others took 2.
+// explainFall compares a probe result with the last one. Quota that has disappeared, and that this cluster cannot have
+// spent, was used by others. Example: 60 remained, 3 of our pulls are in flight, now 55 remain, so others used 2.
 //
-// Pulls that were believed to be free may explain a fall too: if it is larger than what others usually take, those
+// Pulls that were assumed to be free may explain a fall too. If the fall is larger than what others usually use, those
 // pulls cost their full price again.
-func (l *learner) explainFall(obs Observation) {
+func (l *Ledger) explainFall(obs Observation) {
 	window := obs.Header.Window
-	if l.last == nil || l.last.Header.Limit != obs.Header.Limit {
+	if l.probes.last == nil || l.probes.last.Header.Limit != obs.Header.Limit {
 		l.others.decay(obs.SentAt, window)
 		return
 	}
-	fall := l.last.Header.Remaining - obs.Header.Remaining
+	fall := l.probes.last.Header.Remaining - obs.Header.Remaining
 	var unexplained core.Units
 	if fall > 0 {
-		unexplained = l.explain(fall)
+		unexplained = l.claims.explain(fall)
 	}
-	usual := l.othersMayTake(l.last.SentAt, obs)
-	if unexplained > usual && l.sums.freePulls > l.sums.sharedPulls {
-		l.disbelieve(obs.SentAt, false)
-		unexplained = l.explain(unexplained)
+	usual := l.othersMayTake(l.probes.last.SentAt, obs)
+	if unexplained > usual && l.claims.sums.freePulls > l.claims.sums.sharedPulls {
+		l.revokeFreePrices(obs.SentAt, false)
+		unexplained = l.claims.explain(unexplained)
 	}
-	if l.sums.sharedPulls > 0 && unexplained > usual+tolerableMisses(l.sums.sharedPulls) {
-		l.disbelieve(obs.SentAt, true)
-		unexplained = l.explain(unexplained)
+	if l.claims.sums.sharedPulls > 0 && unexplained > usual+tolerableMisses(l.claims.sums.sharedPulls) {
+		l.revokeFreePrices(obs.SentAt, true)
+		unexplained = l.claims.explain(unexplained)
 	}
-	// What is gone soon after a start, our own pulls from before it may have taken.
-	if watched := obs.SentAt.Sub(l.since) >= min(window, fallbackWindow); watched && unexplained > max(obs.Header.Limit/2, mismatchAfter) {
-		l.others.leaptAt = obs.SentAt
+	// Quota that disappears right after a restart may have been used by pulls we released before it.
+	watched := obs.SentAt.Sub(l.probes.since) >= min(window, fallbackWindow)
+	if watched && unexplained > max(obs.Header.Limit/2, mismatchAfter) {
+		l.others.burstAt = obs.SentAt
 	}
 	l.others.noteFall(obs.SentAt, window, unexplained)
 	l.testHead(obs, fall, unexplained)
 }
 
-// countOthers splits what is gone from the limit into our part and that of others. An example: the limit is 100, 70
-// remain, our log has 20 pulls of this window, so others took 10.
-func (l *learner) countOthers(obs Observation) {
+// countOthers splits the used quota into our part and that of other users. Example: the limit is 100, 70 remain, and
+// our log has 20 pulls in this window, so others used 10.
+func (l *Ledger) countOthers(obs Observation) {
 	gone := obs.Header.Limit - obs.Header.Remaining
 	others := gone - l.surelyCharged(obs.SentAt)
 	l.others.taken = max(0, others)
 	log := l.spentWithin(obs.SentAt)
 	// A pull that is about to leave our log may have left the registry's already.
 	lasting := l.spentWithin(obs.SentAt.Add(l.Lag() + obs.Header.Window/logBuckets))
-	l.others.countHours(obs.SentAt, l.bucketEnd(obs.SentAt), obs.Header.Window, gone-log-l.sums.open, gone-lasting)
-	if obs.SentAt.Sub(l.since) < obs.Header.Window {
-		l.others.surelyTaken = 0 // it may have been taken before we watched, at any pace or by us
+	end := bucketEnd(obs.SentAt, l.logWindow())
+	l.others.countHours(obs.SentAt, end, obs.Header.Window, gone-log-l.claims.sums.open, gone-lasting)
+	if obs.SentAt.Sub(l.probes.since) < obs.Header.Window {
+		l.others.surelyTaken = 0 // the quota may have been used before this ledger began, at any rate or by us
 		return
 	}
 	// Two buckets of our log are blurred: what they leave out proves nothing about others.
@@ -142,16 +150,16 @@ func (l *learner) countOthers(obs Observation) {
 	// We note a pull when it has ended, but it is charged earlier. So the registry may have forgotten what our log
 	// still holds.
 	expiring := log - l.spentWithin(obs.SentAt.Add(l.Lag()))
-	// While our own units come back, a reading proves little for a moment, just when there is most to grant. So what
-	// an earlier reading proved still counts, as far as this one does not contradict it.
-	l.others.surelyTaken = max(0, gone-log-l.sums.open-blur, min(l.others.surelyTaken, others+expiring-blur))
+	// While our own units are returned, a probe result proves little for a moment, just when there is most to grant. So
+	// what an earlier probe result proved still counts, as far as this one does not contradict it.
+	l.others.surelyTaken = max(0, gone-log-l.claims.sums.open-blur, min(l.others.surelyTaken, others+expiring-blur))
 }
 
-// surelyCharged returns how many of our own units a reading sent at a time must contain: all that were spent by then,
-// except for pulls that ended less than a lag before.
-func (l *learner) surelyCharged(sentAt time.Time) core.Units {
+// surelyCharged returns how many of our own units the result of a probe sent at a time must include. These are all
+// units spent by then, except for pulls that ended less than a lag before.
+func (l *Ledger) surelyCharged(sentAt time.Time) core.Units {
 	units := l.spentWithin(sentAt)
-	for c := range l.closed() {
+	for c := range l.claims.closed() {
 		if sentAt.Before(c.closed.Add(l.Lag())) {
 			units -= c.Units
 		}
@@ -159,15 +167,15 @@ func (l *learner) surelyCharged(sentAt time.Time) core.Units {
 	return max(units, 0)
 }
 
-// cover drops every closed claim that a reading contains, because it was sent long enough after the pull.
-func (l *learner) cover(sentAt time.Time) {
-	var unexplained, late core.Units // late: of pulls that were booked only when they ended
-	for c := range l.closed() {
+// cover drops every closed claim that a probe result includes, because the probe was sent long enough after the pull.
+func (l *Ledger) cover(sentAt time.Time) {
+	var unexplained, late core.Units // late is the part from pulls that were booked only when they ended
+	for c := range l.claims.closed() {
 		if sentAt.Before(c.closed.Add(l.Lag())) {
 			continue
 		}
-		l.addToBatch(c)
-		l.drop(c)
+		l.batch.add(c)
+		l.claims.drop(c)
 		if c.outcome != Pulled {
 			continue // perhaps it was not charged
 		}
@@ -176,5 +184,5 @@ func (l *learner) cover(sentAt time.Time) {
 			late += c.unexplained
 		}
 	}
-	l.others.takeBack(min(late, l.restoreExplanations(unexplained)), l.Window())
+	l.others.takeBack(min(late, l.claims.restoreExplanations(unexplained)), l.Window())
 }

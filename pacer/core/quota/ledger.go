@@ -1,215 +1,126 @@
-// Package quota keeps the ledger of one account: from what the registry says in its headers, and from what was
-// pulled, it tells how much each class of work may spend now.
-//
-// A [Ledger] is made of layers. Each embeds the one before it and knows nothing of those after it:
-//
-//   - readings: what the registry says about its limit, and how far that can be trusted
-//   - spending: what was spent, by this cluster's workloads and by others on the account
-//   - reservations: units set aside for pulls that no reading shows yet
-//   - prices: what a pull costs, learned from readings
-//   - supply: what all of this means for the pods that wait
-//   - learner: what a new reading changes
-//   - Ledger: when to ask again, and what survives a restart
-//
-// The package does not model the registry's limiter. What is free is the last reading less everything that the
-// reading may not show yet. Refills count only when they are read. That is safe with any limiter whose `remaining` is
-// honest, as long as Pace asks often enough.
-//
-// What it does not do: it knows no pods, nodes or images, it sends no probes, and it does not choose who spends.
 package quota
 
 import (
+	"cmp"
 	"math"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// Settings are the rules for one account. A field that is zero means its default, where it has one.
-type Settings struct {
-	// Fixed is a declared limit, for registries that send no headers. Nil: the limit is read.
-	Fixed *Fixed `json:"fixed,omitempty"`
-	// ReservePercent: classes batch and ci leave three times this percentage of the limit, rounded down.
-	// RollbackReserve: they also leave room for rollbacks.
-	ReservePercent  int  `json:"reservePercent,omitempty"`
-	RollbackReserve bool `json:"rollbackReserve,omitempty"`
-	// ProbeInterval is the time between probes while work waits. Default: 20 s, or a sixtieth of the window where
-	// that is less. ProbeIdle is the same while nothing waits. Default: 5 min.
-	ProbeInterval time.Duration `json:"probeInterval,omitempty"`
-	ProbeIdle     time.Duration `json:"probeIdle,omitempty"`
-	// Fraction is the part of the account that this cluster may spend, where clusters share one: a part of what a
-	// reading says is left, or of the limit where the limit cannot be read. Zero means all. Guard is kept back on
-	// top.
-	Fraction float64    `json:"fraction,omitempty"`
-	Guard    core.Units `json:"guard,omitempty"`
-	// MaxPerWindow caps what this cluster spends in a window. Zero: no cap.
-	MaxPerWindow core.Units `json:"maxPerWindow,omitempty"`
-	// Mirrored: nodes ask a mirror first. So pulls that do not show on the account are no sign that the readings
-	// belong to somebody else.
-	Mirrored bool `json:"mirrored,omitempty"`
-	// Peers: nodes serve each other the images that one of them has.
-	Peers bool `json:"peers,omitempty"`
-}
-
-// Fixed is a declared limit: Pulls per Window, or Rate per second up to Burst. It counts pulls, however many
-// manifests each asks for.
-type Fixed struct {
-	Pulls  core.Units    `json:"pulls,omitempty"`
-	Window time.Duration `json:"window,omitempty"`
-	Rate   float64       `json:"rate,omitempty"`
-	Burst  core.Units    `json:"burst,omitempty"`
-}
-
 // Ledger tells what may be spent on one account. It is not safe for concurrent use.
-type Ledger struct{ learner }
+//
+// Its parts are values and not pointers, so that [Ledger.With] can copy a ledger without allocating. A copy shares the
+// maps and slices of the parts. A new part must also be considered in [Ledger.Fork], [Ledger.CatchUp] and
+// [Ledger.Export].
+type Ledger struct {
+	settings    Settings
+	credentials bool // probes are sent with credentials
 
-// learner takes readings in, and finds out whose they are and what asking costs.
-type learner struct{ supply }
+	// What the registry reports.
+	probes   probeResults
+	heads    headCost
+	identity identity
 
-// supply tells what is free now, and whether it keeps up with demand.
-type supply struct {
-	prices
-	flow flow
-	wait wait
+	// What this cluster has set aside and spent, and what other users of the account spend.
+	claims claimSet
+	log    spendLog
+	tokens tokenBucket // used only with a declared rate
+	others otherUsers
 	// restored is what was open when the ledger was exported. It is zero again after Reopened.
 	restored core.Units
+
+	// What a pull costs, and the pulls whose cost the next probe result will show.
+	prices priceTable
+	batch  batch
+
+	// How long pods have been waiting, and whether the quota keeps up with demand.
+	wait wait
+	flow flow
 }
 
-// New returns an empty ledger. It needs a reading sent at now or later before it grants anything.
+// New returns an empty ledger. It needs the result of a probe sent at now or later before it grants anything.
 func New(now time.Time, s Settings, credentials bool) *Ledger {
-	l := &Ledger{}
-	l.settings, l.credentials, l.since, l.notBefore = s, credentials, now, now
-	l.claims, l.learned, l.used, l.repeated = map[string]*claim{}, map[pullKind]price{}, newRecord(), newRecord()
-	l.beginBatch(Observation{})
-	return l
+	return &Ledger{
+		settings:    s,
+		credentials: credentials,
+		probes:      probeResults{since: now, notBefore: now},
+		claims:      newClaimSet(),
+		log:         newSpendLog(),
+		prices:      priceTable{},
+		batch:       newBatch(Observation{}),
+	}
 }
 
-// fixedPause is how long a declared limit rests after a 429, or for its window if that is shorter. It is as long as
-// the first back-off of the breaker.
-const fixedPause = 30 * time.Second
+// Configure changes the settings. What the ledger knows stays.
+func (l *Ledger) Configure(s Settings, credentials bool) {
+	l.settings = s
+	l.credentials = credentials
+}
 
-// MaxRetryAfter bounds how long a header can make us wait: as long as the longest back-off of the breaker.
-const MaxRetryAfter = 30 * time.Minute
-
-// Throttled notes that the registry answered a pull with 429. Nothing is granted until a reading arrives that was
-// sent after that, and after the time that the registry asked for. A declared limit has no readings, so it rests for
-// a while, and the tokens of a declared rate are gone. Pulls that were believed to be free cost their full price
-// again: a mirror that works sends no 429.
-func (l *Ledger) Throttled(refusedAt time.Time, retryAfter time.Duration) {
+// Limit returns the account's limit, zero when unknown.
+func (l *Ledger) Limit() core.Units {
 	if f := l.settings.Fixed; f != nil {
-		retryAfter = max(retryAfter, min(fixedPause, l.Window()))
+		return max(f.Pulls, f.Burst)
+	}
+	if l.probes.last != nil {
+		return l.probes.last.Header.Limit
+	}
+	return 0
+}
+
+// Window returns the account's window, zero when unknown. With a declared rate it is the time that fills the burst.
+func (l *Ledger) Window() time.Duration {
+	if f := l.settings.Fixed; f != nil {
 		if f.Rate > 0 {
-			l.tokens = tokenBucket{min(0, l.refilled(refusedAt).level), refusedAt}
+			return time.Duration(float64(f.Burst) / f.Rate * float64(time.Second))
 		}
+		return f.Window
 	}
-	l.disbelieve(refusedAt, false)
-	l.believeEmpty()
-	l.pauseAfter429(refusedAt, retryAfter)
+	if l.probes.last != nil {
+		return l.probes.last.Header.Window
+	}
+	return 0
 }
 
-// Missed notes that the registry refused a pull that another node should have served.
-func (l *Ledger) Missed(refusedAt time.Time) {
-	l.batch.refused++
-	if core.Units(l.batch.refused) > tolerableMisses(l.sums.sharedPulls) {
-		l.disbelieve(refusedAt, true)
+// maxLag is how long after a pull a probe result surely contains it. In a short window it is a twelfth of that.
+const maxLag = 5 * time.Second
+
+// Lag returns how long after a pull a probe result surely contains it.
+func (l *Ledger) Lag() time.Duration { return min(maxLag, l.logWindow()/12) }
+
+// Refill returns the time in which one unit is returned.
+func (l *Ledger) Refill() time.Duration { return l.logWindow() / time.Duration(max(l.Limit(), 1)) }
+
+// logWindow returns how long a pull counts in our own log.
+func (l *Ledger) logWindow() time.Duration {
+	if w := l.Window(); w > 0 {
+		return w
 	}
+	return fallbackWindow
 }
 
-// Close ends a claim. What may have been charged stays subtracted until a reading covers it.
-func (l *Ledger) Close(now time.Time, id string, outcome Outcome) {
-	c := l.claims[id]
-	l.end(now, id, outcome)
-	if c != nil && c.Shared && outcome == Pulled {
-		l.trustSharingAgain(now)
-	}
-}
+// The frequency of probes. While a pod waits, a sixtieth of the window keeps short limits from idling between probes.
+// While none waits, returned units are read too, but a twelfth of the window apart: somebody may be waiting to see
+// them.
+const (
+	probeWaiting    = 20 * time.Second
+	probeIdle       = 5 * time.Minute
+	probeFloor      = time.Second // no two probes are closer than this, except for a pair
+	probesPerWindow = 60
+	idlePerWindow   = 12
+)
 
-// Books is what a ledger says at one time, for people and for the status of a PullBudget.
-type Books struct {
-	Grade  Grade         `json:"grade"`
-	Limit  core.Units    `json:"limit"`
-	Window time.Duration `json:"window"`
-	// Remaining is what the last reading said, Source the identity that the registry saw, SentAt when it was asked.
-	Remaining core.Units `json:"remaining"`
-	Source    string     `json:"source,omitempty"`
-	// Sources are the identities that the registry saw within a window, if there were several. Remaining is then the
-	// least that any of them had.
-	Sources []string  `json:"sources,omitempty"`
-	SentAt  time.Time `json:"sentAt,omitzero"`
-	// Reserved is set aside for pods that we released, Ungated for pods that we did not hold. No reading shows these
-	// units yet.
-	Reserved core.Units `json:"reserved"`
-	Ungated  core.Units `json:"ungated"`
-	// Foreign is the margin for others on the account, ForeignPerHour how much they take in an hour.
-	Foreign        core.Units `json:"foreign"`
-	ForeignPerHour float64    `json:"foreignPerHour"`
-	// Available is what each class may spend now, indexed by core.Class.
-	Available []core.Units `json:"available"`
-	// Forecast is when more units are expected. Zero: not known, or nothing is missing.
-	Forecast  Range `json:"forecast,omitzero"`
-	Unlimited bool  `json:"unlimited,omitempty"` // nothing is held for this account
-	// Opened: the limit was known and has been missing for a window, so pods start without it, one at each refill.
-	Opened bool `json:"opened,omitempty"`
-	// Doubt says why the readings may belong to another identity than our pulls.
-	Doubt Doubt `json:"doubt,omitempty"`
-	// HeadsCharged is since when we know that the registry charges for a HEAD and no longer ask it. Zero: it does not
-	// charge.
-	HeadsCharged time.Time `json:"headsCharged,omitzero"`
-	Flow         Flow      `json:"flow,omitzero"`
-	// Peers: nodes serve each other images, so one pull of each image is enough.
-	Peers bool `json:"peers,omitempty"`
-}
-
-// Books returns the state of the ledger for people and for status.
-func (l *Ledger) Books(now time.Time, d Demand) Books {
-	b := Books{
-		Grade: l.Grade(now), Limit: l.Limit(), Window: l.Window(),
-		Reserved: l.sums.reserved, Ungated: l.sums.ungated, Foreign: l.margin(now),
-		ForeignPerHour: hundredths(l.others.perSecond(l.Window()) * 3600),
-		Unlimited:      l.Unlimited(now),
-		Opened:         l.Opened(now),
-		Doubt:          l.doubt(),
-		HeadsCharged:   l.heads.chargedSince,
-		Flow:           l.Flow(),
-		Peers:          l.settings.Peers,
+// probeInterval returns the regular time between two probes.
+func (l *Ledger) probeInterval(waiting bool) time.Duration {
+	if !waiting {
+		return max(cmp.Or(max(l.settings.ProbeIdle, 0), probeIdle), probeFloor)
 	}
-	if l.last != nil {
-		b.Remaining, b.Source, b.SentAt = l.last.Header.Remaining, l.last.Header.Source, l.last.SentAt
-		b.Sources = l.sources.names()
+	interval := cmp.Or(max(l.settings.ProbeInterval, 0), probeWaiting)
+	if window := l.Window(); window > 0 {
+		interval = min(interval, window/probesPerWindow)
 	}
-	rollout, ci := l.freeByLastReading(now, core.ClassRollout, d), l.freeByLastReading(now, core.ClassCI, d)
-	for _, class := range core.Classes() {
-		units := rollout
-		if leavesReserve(class) {
-			units = ci
-		}
-		b.Available = append(b.Available, max(0, units))
-	}
-	return b
+	return max(interval, probeFloor)
 }
 
 func hundredths(f float64) float64 { return math.Round(f*100) / 100 }
-
-// Later returns the later of two times.
-func Later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
-}
-
-// NoLaterThan returns a time, or the limit if the time is after it. A zero time stays zero.
-func NoLaterThan(t, limit time.Time) time.Time {
-	if t.After(limit) {
-		return limit
-	}
-	return t
-}
-
-// Earlier returns the earlier of two times. A zero time stands for none.
-func Earlier(a, b time.Time) time.Time {
-	if b.IsZero() || (!a.IsZero() && a.Before(b)) {
-		return a
-	}
-	return b
-}

@@ -245,7 +245,7 @@ func TestAFreePullIsChargedAgainAtOnce(t *testing.T) {
 		for i := range 3 {
 			l.Set(clock(l.now), fmt.Sprint("under way ", i), Claim{Units: l.PerPull("hub", 1), Manifests: 1, Host: "hub"})
 		}
-		if reserved := l.sums.reserved; reserved != 0 {
+		if reserved := l.claims.sums.reserved; reserved != 0 {
 			t.Fatalf("%s: %d units set aside for pulls that cost nothing", name, reserved)
 		}
 		if got, want := l.NextProbe(false, 0), l.LastAttempt().Add(probeWaiting); !got.Equal(want) {
@@ -255,7 +255,7 @@ func TestAFreePullIsChargedAgainAtOnce(t *testing.T) {
 		if got := l.PerPull("hub", 1); got != tc.want {
 			t.Errorf("%s: price %d, want %d", name, got, tc.want)
 		}
-		if reserved := l.sums.reserved; reserved != 3*tc.want {
+		if reserved := l.claims.sums.reserved; reserved != 3*tc.want {
 			t.Errorf("%s: %d units set aside for three pulls under way, want %d", name, reserved, 3*tc.want)
 		}
 		if got := l.Books(clock(l.now+1), Demand{}).ForeignPerHour; got != 0 {

@@ -156,7 +156,7 @@ func TestTimeThatRunsAheadIsNotBelieved(t *testing.T) {
 	l.Close(clock(1), "a", Pulled)
 	obs := says(1000, 100)
 	l.Read(clock(2), obs)
-	if l.claims["a"] == nil {
+	if l.claims.byID["a"] == nil {
 		t.Error("a reading from the future covers a claim")
 	}
 }

@@ -51,10 +51,10 @@ func TestSumsAreThoseOfTheClaims(t *testing.T) {
 func checkSums(t *rapid.T, l *Ledger) {
 	t.Helper()
 	var want sums
-	for _, c := range l.claims {
+	for _, c := range l.claims.byID {
 		want.count(c, 1)
 	}
-	if l.sums != want {
-		t.Fatalf("sums are %+v, want %+v", l.sums, want)
+	if l.claims.sums != want {
+		t.Fatalf("sums are %+v, want %+v", l.claims.sums, want)
 	}
 }

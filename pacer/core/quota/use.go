@@ -16,9 +16,6 @@ const (
 	maxNamedOfDay = 10
 )
 
-// dayHours is how many hours a Day has, with the hour that has not ended yet.
-const dayHours = 24
-
 // Use is what the pulls of one workload took in the window.
 type Use struct {
 	// Workload is "Kind/namespace/name". Empty: the sum of all that are not named.
@@ -31,7 +28,7 @@ type Use struct {
 // Day is who spent what in the last 24 hours, hour by hour, the last hour first.
 type Day struct {
 	End    time.Time    `json:"end,omitzero"`     // when the last hour ends
-	Others []core.Units `json:"others,omitempty"` // what nobody in this cluster took
+	Others []core.Units `json:"others,omitempty"` // what users outside this cluster spent
 	Users  []DayUse     `json:"users,omitempty"`  // who spent most comes first; the one without a name is the sum of the rest
 }
 
@@ -42,7 +39,8 @@ type DayUse struct {
 	Again    []core.Units `json:"again,omitempty"` // the part for images that the node already had
 }
 
-// record is who spent what, in the window and in the last day. People see it; it decides nothing.
+// record is which workload spent what, in the window and in the last day. It is only reported, and no decision depends
+// on it.
 type record struct{ window, day byWorkload }
 
 func newRecord() record { return record{byWorkload{}, byWorkload{}} }
@@ -59,10 +57,6 @@ func (r record) takeBack(workload string, units core.Units) {
 	r.day.takeBack(workload, units)
 }
 
-func hourEnd(t time.Time) time.Time { return t.Truncate(time.Hour).Add(time.Hour) }
-
-func dayBefore(t time.Time) time.Time { return hourEnd(t).Add(-dayHours * time.Hour) }
-
 // byWorkload is what each workload spent. The empty name is for those that have lost theirs.
 type byWorkload map[string]buckets
 
@@ -78,7 +72,8 @@ func (w byWorkload) add(end, edge time.Time, workload string, units core.Units) 
 // forgetSome forgets workloads that spent nothing after edge. If all did, the one that spent least loses its name.
 func (w byWorkload) forgetSome(edge time.Time) {
 	for workload, spent := range w {
-		if w[workload] = spent.after(edge); len(w[workload]) == 0 {
+		w[workload] = spent.after(edge)
+		if len(w[workload]) == 0 {
 			delete(w, workload)
 		}
 	}
@@ -121,7 +116,8 @@ type workloadUse struct {
 func (w byWorkload) largestFirst(edge time.Time) []workloadUse {
 	all := make([]workloadUse, 0, len(w))
 	for workload, spent := range w {
-		if spent = spent.after(edge); len(spent) > 0 {
+		spent = spent.after(edge)
+		if len(spent) > 0 {
 			all = append(all, workloadUse{workload, spent.sum(), spent})
 		}
 	}
@@ -130,45 +126,6 @@ func (w byWorkload) largestFirst(edge time.Time) []workloadUse {
 		return cmp.Or(namedFirst, cmp.Compare(b.units, a.units), cmp.Compare(a.workload, b.workload))
 	})
 	return all
-}
-
-// Use returns who spent what in the window that ends now, the largest first. If there are many, the last is the sum
-// of those that are not named.
-func (s *spending) Use(now time.Time) []Use {
-	edge := now.Add(-s.logWindow())
-	var all []Use
-	for i, w := range s.used.window.largestFirst(edge) {
-		if i < maxNamed {
-			all = append(all, Use{Workload: w.workload})
-		} else if i == maxNamed {
-			all = append(all, Use{})
-		}
-		sum := &all[len(all)-1]
-		sum.Units += w.units
-		sum.Again += min(w.units, s.repeated.window[w.workload].after(edge).sum())
-		sum.Last = Later(sum.Last, w.spent[len(w.spent)-1].End)
-	}
-	return all
-}
-
-// Day returns who spent what in the last 24 hours.
-func (s *spending) Day(now time.Time) Day {
-	edge, end := dayBefore(now), hourEnd(now)
-	day := Day{Others: addHours(nil, end, s.others.hourly.after(edge))}
-	for i, w := range s.used.day.largestFirst(edge) {
-		if i < maxNamedOfDay {
-			day.Users = append(day.Users, DayUse{Workload: w.workload})
-		} else if i == maxNamedOfDay {
-			day.Users = append(day.Users, DayUse{})
-		}
-		sum := &day.Users[len(day.Users)-1]
-		sum.Hours = addHours(sum.Hours, end, w.spent)
-		sum.Again = addHours(sum.Again, end, s.repeated.day[w.workload].after(edge))
-	}
-	if len(day.Others)+len(day.Users) > 0 {
-		day.End = end
-	}
-	return day
 }
 
 // addHours adds what was spent to sums by the hour. The first sum is for the hour that ends at end.
@@ -181,21 +138,4 @@ func addHours(sums []core.Units, end time.Time, spent buckets) []core.Units {
 		sums[i] += s.Units
 	}
 	return sums
-}
-
-// restoreDay takes an exported Day back.
-func (s *spending) restoreDay(now time.Time, d Day) {
-	end := Earlier(d.End, hourEnd(now))
-	forEach := func(hours []core.Units, add func(end time.Time, units core.Units)) {
-		for i := min(len(hours), dayHours) - 1; i >= 0; i-- {
-			if hours[i] > 0 {
-				add(end.Add(-time.Duration(i)*time.Hour), hours[i])
-			}
-		}
-	}
-	forEach(d.Others, s.others.hourly.add)
-	for _, u := range d.Users {
-		forEach(u.Hours, func(end time.Time, units core.Units) { s.used.day.add(end, time.Time{}, u.Workload, units) })
-		forEach(u.Again, func(end time.Time, units core.Units) { s.repeated.day.add(end, time.Time{}, u.Workload, units) })
-	}
 }

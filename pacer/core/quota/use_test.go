@@ -84,8 +84,8 @@ func TestUseIsBounded(t *testing.T) {
 	}
 	l.spend(start, "Deployment/shop/web", 7)
 	l.spend(start, "Pod/ci/build-0", 7)
-	if len(l.used.window) > maxWorkloads+1 {
-		t.Errorf("%d workloads are kept apart, want %d at most", len(l.used.window), maxWorkloads+1)
+	if len(l.log.used.window) > maxWorkloads+1 {
+		t.Errorf("%d workloads are kept apart, want %d at most", len(l.log.used.window), maxWorkloads+1)
 	}
 	for range 3 {
 		all, sum := l.Use(start), core.Units(0)

@@ -1,0 +1,54 @@
+package quota
+
+import (
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// Settings are the rules for one account. A field that is zero means its default, where it has one.
+type Settings struct {
+	// Fixed is a declared limit, for registries that send no headers. Nil: the limit is read.
+	Fixed *Fixed `json:"fixed,omitempty"`
+	// ReservePercent: classes batch and ci leave three times this percentage of the limit, rounded down.
+	// RollbackReserve: they also leave capacity for rollbacks.
+	ReservePercent  int  `json:"reservePercent,omitempty"`
+	RollbackReserve bool `json:"rollbackReserve,omitempty"`
+	// ProbeInterval is the time between probes while work waits. Default: 20 s, or a sixtieth of the window where
+	// that is less. ProbeIdle is the same while nothing waits. Default: 5 min.
+	ProbeInterval time.Duration `json:"probeInterval,omitempty"`
+	ProbeIdle     time.Duration `json:"probeIdle,omitempty"`
+	// Fraction is the part of the account that this cluster may spend, where clusters share one: a part of what a probe
+	// result says is left, or of the limit where the limit cannot be read. Zero means all. Guard is kept back on top.
+	Fraction float64    `json:"fraction,omitempty"`
+	Guard    core.Units `json:"guard,omitempty"`
+	// MaxPerWindow caps what this cluster spends in a window. Zero: no cap.
+	MaxPerWindow core.Units `json:"maxPerWindow,omitempty"`
+	// Mirrored: nodes ask a mirror first. So pulls that do not show on the account are no sign that the probe results
+	// belong to another identity.
+	Mirrored bool `json:"mirrored,omitempty"`
+	// Peers: nodes serve each other the images that one of them has.
+	Peers bool `json:"peers,omitempty"`
+}
+
+// Fixed is a declared limit: Pulls per Window, or Rate per second up to Burst. It counts pulls, however many
+// manifests each asks for.
+type Fixed struct {
+	Pulls  core.Units    `json:"pulls,omitempty"`
+	Window time.Duration `json:"window,omitempty"`
+	Rate   float64       `json:"rate,omitempty"`
+	Burst  core.Units    `json:"burst,omitempty"`
+}
+
+func (s Settings) hasRate() bool { return s.Fixed != nil && s.Fixed.Rate > 0 }
+
+// Reserve returns what a class leaves of a limit, apart from what it leaves for rollbacks.
+func (s Settings) Reserve(class core.Class, limit core.Units) core.Units {
+	if !leavesReserve(class) {
+		return 0
+	}
+	return limit * 3 * core.Units(s.ReservePercent) / 100
+}
+
+// leavesReserve reports whether a class leaves the reserves to more urgent ones.
+func leavesReserve(class core.Class) bool { return class > core.ClassRollout }
