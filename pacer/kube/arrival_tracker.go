@@ -39,11 +39,6 @@ func (t *arrivalTracker) ExemptNode(now time.Time, n *corev1.Node, reason core.R
 	return t.takeEvents()
 }
 
-// PassNode is another name for ExemptNode.
-func (t *arrivalTracker) PassNode(now time.Time, n *corev1.Node, reason core.Reason) []engine.Event {
-	return t.ExemptNode(now, n, reason)
-}
-
 // LeavingNode notes that the release of a node is under way, or failed.
 func (t *arrivalTracker) LeavingNode(n *corev1.Node, leaving bool) {
 	if a := t.arrivals[core.NodeID(n.Name)]; a != nil {

@@ -152,9 +152,6 @@ type ShadowHold struct {
 	ForeignGate bool
 }
 
-// Passed is another name for ShadowHold.
-type Passed = ShadowHold
-
 // ShadowHold returns how a pod would have been held in mode Enforce. It is false if it would not, or if
 // no policy in mode Shadow applies to it any more.
 func (f *holdFacts) ShadowHold(id core.PodID) (ShadowHold, bool) {
@@ -165,9 +162,6 @@ func (f *holdFacts) ShadowHold(id core.PodID) (ShadowHold, bool) {
 	policy := f.WatchedBy(id)
 	return ShadowHold{Policy: policy, HoldUntil: p.shadowUntil, ForeignGate: gate.ForeignGate(p.object)}, policy != ""
 }
-
-// Passed is another name for ShadowHold.
-func (f *holdFacts) Passed(id core.PodID) (Passed, bool) { return f.ShadowHold(id) }
 
 // WatchedBy returns the PacePolicy in mode Shadow that applies to a pod, or nothing.
 func (f *holdFacts) WatchedBy(id core.PodID) string {

@@ -70,8 +70,3 @@ func Watch(ctx context.Context, c informers.Informers, see func(kind int, before
 		return !slices.ContainsFunc(all, func(synced toolscache.InformerSynced) bool { return !synced() })
 	}, stop, nil
 }
-
-// Follow is another name for Watch.
-func Follow(ctx context.Context, c informers.Informers, see func(kind int, before, after client.Object), objects ...client.Object) (seen toolscache.InformerSynced, stop func(), err error) {
-	return Watch(ctx, c, see, objects...)
-}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -121,12 +120,6 @@ func (f *workloadFacts) DueJobs(now time.Time) []DueJob {
 	}
 	return due
 }
-
-// JobOf returns nothing. Each held pod of a Job is held by itself.
-func (f *workloadFacts) JobOf(core.PodID) (*batchv1.Job, []core.PodID) { return nil, nil }
-
-// Resumed returns nothing. DueJobs has the Jobs whose marks must go.
-func (f *workloadFacts) Resumed() []*batchv1.Job { return nil }
 
 // RunningPod returns a pod if its owner surely makes another once it is evicted, and no rollout replaces it anyway. Else
 // it returns nil.
