@@ -3,6 +3,7 @@ package kube
 import (
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,8 +12,40 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
-// accountTracker announces the accounts of the PullBudgets.
-type accountTracker struct{ *changes }
+// accountTracker announces the accounts of the PullBudgets, and finds the accounts that a pull draws on.
+type accountTracker struct {
+	events   *eventQueue
+	nodes    *nodeState
+	policies *policyState
+
+	byID         map[core.AccountID]engine.Account // as last announced
+	budgetOf     map[core.AccountID]string         // the PullBudget that declares an account
+	egress       map[string][]string               // the egress groups of each PullBudget, sorted
+	accountLists map[string]accountList            // by the names of the PullBudgets that a pull draws on
+	peers        bool                              // nodes serve each other images
+
+	nodesDirty  bool // nodes or DaemonSets changed since the accounts were computed
+	egressDirty bool // egress groups changed since the pods were translated
+
+	askedAt   map[core.Image]time.Time // every paced image so far, and when a failing pull last made us ask for it
+	newImages []PacedImage             // the images that NewImages has not returned yet
+}
+
+// accountList is the accounts that a pull may draw on. Pulls that draw on the same PullBudgets
+// share one.
+type accountList struct {
+	accounts []core.AccountID
+	// digest stands for the accounts when a group is named. Where each node is an account of its
+	// own, the full list has thousands.
+	digest []core.AccountID
+}
+
+// PacedImage is an image whose pulls are charged to an account.
+type PacedImage struct {
+	Image   core.Image
+	Account core.AccountID
+	Login   bool // its pods have pull secrets, so the registry may tell them more than others
+}
 
 // refreshAccounts computes the accounts again if nodes or DaemonSets changed. New nodes may be
 // accounts of their own, or begin to serve each other images.
@@ -22,13 +55,13 @@ func (t *accountTracker) refreshAccounts() {
 	}
 	t.nodesDirty = false
 	peers := false
-	for _, set := range t.daemonSets {
+	for _, set := range t.nodes.daemonSets {
 		peers = peers || RunsSpegel(&set.Spec.Template.Spec)
 	}
-	for _, n := range t.nodes {
+	for _, n := range t.nodes.byID {
 		peers = peers || HasEmbeddedMirror(n.object)
 	}
-	if peers != t.peers || slices.ContainsFunc(t.rules.budgets, func(b *budget) bool { return b.perNode }) {
+	if peers != t.peers || slices.ContainsFunc(t.policies.rules.budgets, func(b *budget) bool { return b.perNode }) {
 		t.peers = peers
 		t.announceAccounts()
 	}
@@ -37,33 +70,36 @@ func (t *accountTracker) refreshAccounts() {
 // announceAccounts computes the accounts of all PullBudgets and emits what differs from before.
 func (t *accountTracker) announceAccounts() {
 	clear(t.accountLists)
-	next, before := map[core.AccountID]engine.Account{}, t.egress
-	t.budgetOf, t.egress = map[core.AccountID]string{}, map[string][]string{}
-	nodes := make([]*corev1.Node, 0, len(t.nodes))
-	for _, n := range t.nodes {
+	next := map[core.AccountID]engine.Account{}
+	before := t.egress
+	t.budgetOf = map[core.AccountID]string{}
+	t.egress = map[string][]string{}
+	nodes := make([]*corev1.Node, 0, len(t.nodes.byID))
+	for _, n := range t.nodes.byID {
 		nodes = append(nodes, n.object)
 	}
-	for _, b := range t.rules.budgets {
+	for _, b := range t.policies.rules.budgets {
 		t.egress[b.name] = b.groups(nodes)
 		for _, group := range t.egress[b.name] {
 			a := b.account(group, t.peers)
 			if _, taken := next[a.ID]; !taken {
-				next[a.ID], t.budgetOf[a.ID] = a, b.name
+				next[a.ID] = a
+				t.budgetOf[a.ID] = b.name
 			}
 		}
 	}
 	t.egressDirty = t.egressDirty || !reflect.DeepEqual(before, t.egress)
 	for id, a := range inOrder(next) {
-		if !reflect.DeepEqual(a, t.accounts[id]) {
-			t.emit(engine.Event{Account: &a})
+		if !reflect.DeepEqual(a, t.byID[id]) {
+			t.events.emit(engine.Event{Account: &a})
 		}
 	}
-	for id := range inOrder(t.accounts) {
+	for id := range inOrder(t.byID) {
 		if _, stays := next[id]; !stays {
-			t.emit(engine.Event{AccountGone: id})
+			t.events.emit(engine.Event{AccountGone: id})
 		}
 	}
-	t.accounts = next
+	t.byID = next
 }
 
 // notePacedImages keeps the images that are new and draw on an account, for NewImages.
@@ -76,9 +112,61 @@ func (t *accountTracker) notePacedImages(g engine.Group) {
 	}
 }
 
-// NewImages returns the paced images that were first seen since the last call, and those whose pulls are refused.
-func (t *accountTracker) NewImages() []PacedImage {
+// takeNewImages implements [Tracker.NewImages].
+func (t *accountTracker) takeNewImages() []PacedImage {
 	images := t.newImages
 	t.newImages = nil
 	return images
 }
+
+// accountListFor returns the accounts that a pull from the host may draw on. The node decides which
+// of them it is.
+func (t *accountTracker) accountListFor(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) accountList {
+	budgets := t.policies.rules.budgetsFor(host, spec, namespaceLabels)
+	var key strings.Builder
+	for _, b := range budgets {
+		key.WriteString(b.name + "/")
+	}
+	list, known := t.accountLists[key.String()]
+	if !known {
+		list.accounts = accountIDs(budgets, t.egress)
+		list.digest = list.accounts
+		if len(list.accounts) > 1 {
+			list.digest = []core.AccountID{core.AccountID(Digest(list.accounts))}
+		}
+		t.accountLists[key.String()] = list
+	}
+	return list
+}
+
+func (t *accountTracker) accountsFor(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) []core.AccountID {
+	return t.accountListFor(host, spec, namespaceLabels).accounts
+}
+
+// imageUses returns the images of pods with their accounts, and the same in the short form that
+// names groups.
+func (t *accountTracker) imageUses(spec *corev1.PodSpec, namespaceLabels map[string]string) (uses, identified []engine.ImageUse) {
+	for _, image := range Pulls(spec) {
+		list := t.accountListFor(image.Host, spec, namespaceLabels)
+		uses = append(uses, engine.ImageUse{Image: image.Image, Always: image.Always, Accounts: list.accounts})
+		identified = append(identified, engine.ImageUse{Image: image.Image, Always: image.Always, Accounts: list.digest})
+	}
+	return uses, identified
+}
+
+// lookEvery is how often the registry is asked for an image that cannot be pulled, however many pods want it.
+const lookEvery = time.Minute
+
+// lookAgain requests another lookup of an image that a node failed to pull.
+func (t *accountTracker) lookAgain(now time.Time, p *trackedPod, f engine.PullFailed) {
+	if f.Account != "" && f.OfWorkload() && now.Sub(t.askedAt[f.Image]) >= lookEvery {
+		t.askedAt[f.Image] = now
+		t.newImages = append(t.newImages, PacedImage{f.Image, f.Account, len(p.object.Spec.ImagePullSecrets) > 0})
+	}
+}
+
+// invalidate notes that nodes or DaemonSets changed, so refreshAccounts must compute the accounts again.
+func (t *accountTracker) invalidate() { t.nodesDirty = true }
+
+// noteTranslated notes that all pods are being translated with the current egress groups.
+func (t *accountTracker) noteTranslated() { t.egressDirty = false }

@@ -78,8 +78,8 @@ func TestNodesThatAreAccountsComeAndGo(t *testing.T) {
 		if diff := cmp.Diff(fresh.World(), tr.World()); diff != "" {
 			t.Fatalf("(-nodes at first +nodes that came and went):\n%s", diff)
 		}
-		if len(announced) != len(tr.accounts) {
-			t.Fatalf("%d accounts were announced, want %d", len(announced), len(tr.accounts))
+		if len(announced) != len(tr.accounts.byID) {
+			t.Fatalf("%d accounts were announced, want %d", len(announced), len(tr.accounts.byID))
 		}
 	})
 }

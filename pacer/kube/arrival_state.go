@@ -2,30 +2,21 @@ package kube
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
 )
 
-// arrivalState is what is known of new nodes, and of nodes that are coming.
+// arrivalState stores the new nodes, and the nodes that are being provisioned.
 type arrivalState struct {
-	arrivals      map[core.NodeID]*arrival        // the nodes that are new
-	bundles       map[core.GroupID]*trackedBundle // new nodes, grouped by what they pull for themselves
-	daemonSets    map[string]*appsv1.DaemonSet    // by namespace/name
-	nodePools     map[string]NodeTemplate         // Karpenter's NodePools, by name
-	claims        map[core.NodeID]*trackedClaim   // Karpenter's NodeClaims that have no node yet, by claimNode
-	nodesHoldable bool                            // the API server lets us hold nodes
-
-	preloaded  map[string][]core.Image // the images that nodes of a NodePool have from the start
-	firstLists []*corev1.Node          // new nodes when they first listed images, since the last Advance
+	byNode  map[core.NodeID]*arrival        // the nodes that are new
+	bundles map[core.GroupID]*trackedBundle // new nodes, grouped by what they pull for themselves
+	claims  map[core.NodeID]*trackedClaim   // Karpenter's NodeClaims that have no node yet, by claimNode
 }
 
 // maxPullTime is how long a released node may take to pull for itself. Later its pods tell of their pulls.
@@ -75,21 +66,13 @@ func claimNode(claim string) core.NodeID { return core.NodeID("claim/" + claim) 
 
 // isFor reports whether a node is the one that the claim asked for.
 func (c *trackedClaim) isFor(n *corev1.Node) bool {
-	return c.template.Name == n.Name || c.template.Provider != "" && c.template.Provider == n.Spec.ProviderID
-}
-
-// ChooseNodes returns the nodes that a release means. For a release of pods it returns none.
-func (s *arrivalState) ChooseNodes(r engine.Release) []*corev1.Node {
-	out := s.waitingNodes(func(a *arrival) bool {
-		return a.standIn.Group == r.Group && (len(r.Pods) == 0 || slices.Contains(r.Pods, a.standIn.ID))
-	})
-	return out[:min(len(out), r.Count)]
+	return c.template.Name == n.Name || (c.template.Provider != "" && c.template.Provider == n.Spec.ProviderID)
 }
 
 // waitingNodes returns the selected nodes among those that are held or can still be held, oldest
 // first. It leaves out those whose release is under way.
 func (s *arrivalState) waitingNodes(selected func(*arrival) bool) (out []*corev1.Node) {
-	for _, a := range s.arrivals {
+	for _, a := range s.byNode {
 		if a.standIn.Phase == engine.PodGated && !a.releasing && selected(a) {
 			out = append(out, a.node)
 		}
@@ -98,29 +81,4 @@ func (s *arrivalState) waitingNodes(selected func(*arrival) bool) (out []*corev1
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
 	return out
-}
-
-// HeldNodes returns the nodes of a group that have our taint, oldest first.
-func (s *arrivalState) HeldNodes(id core.GroupID) []*corev1.Node {
-	return s.waitingNodes(func(a *arrival) bool { return a.standIn.Group == id && gate.NodeHeld(a.node) })
-}
-
-// WornNodes counts the nodes that have our taint.
-func (s *arrivalState) WornNodes() int {
-	worn := 0
-	for _, a := range s.arrivals {
-		if gate.NodeHeld(a.node) {
-			worn++
-		}
-	}
-	return worn
-}
-
-// IsNodeGroup reports whether a group consists of new nodes.
-func (s *arrivalState) IsNodeGroup(id core.GroupID) bool { return s.bundles[id] != nil }
-
-// Undeclared returns the names of NodePools that do not declare our taint, sorted. Their nodes are
-// never held.
-func (s *arrivalState) Undeclared() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.nodePools)), func(name string) bool { return s.nodePools[name].DeclaresHold() })
 }

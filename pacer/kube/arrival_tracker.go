@@ -14,42 +14,49 @@ import (
 	"github.com/pullpace/pace/pacer/intake"
 )
 
-// arrivalTracker announces the pods that stand for new nodes.
+// arrivalTracker decides which stage a new node is in, and announces the pod that stands in for it.
 type arrivalTracker struct {
-	*changes
-	accountTracker
-	poolTracker
+	events    *eventQueue
+	nodes     *nodeState
+	arrivals  *arrivalState
+	pods      *podState
+	policies  *policyState
+	accounts  *accountTracker
+	templates *templateState
+	pools     *poolTracker
+	capacity  *capacityTracker
+	failures  *failureTracker
+
+	nodesHoldable bool // the API server lets us hold nodes
 }
 
-// NodesHoldable notes whether the API server lets us hold nodes.
-func (t *arrivalTracker) NodesHoldable(now time.Time, allowed bool) []engine.Event {
+// setNodesHoldable implements [Tracker.NodesHoldable].
+func (t *arrivalTracker) setNodesHoldable(now time.Time, allowed bool) {
 	if t.nodesHoldable != allowed {
 		t.nodesHoldable = allowed
 		t.updateArrivals(now)
 	}
-	return t.takeEvents()
 }
 
-// ExemptNode notes why a new node is not held. Its pulls begin now.
-func (t *arrivalTracker) ExemptNode(now time.Time, n *corev1.Node, reason core.Reason) []engine.Event {
-	if a := t.arrivals[core.NodeID(n.Name)]; a != nil && a.node.UID == n.UID {
+// exemptNode implements [Tracker.ExemptNode].
+func (t *arrivalTracker) exemptNode(now time.Time, n *corev1.Node, reason core.Reason) {
+	if a := t.arrivals.byNode[core.NodeID(n.Name)]; a != nil && a.node.UID == n.UID {
 		a.notHeldFor = reason
-		t.updateArrival(now, t.nodes[core.NodeID(n.Name)])
+		t.updateArrival(now, t.nodes.byID[core.NodeID(n.Name)])
 	}
-	return t.takeEvents()
 }
 
-// LeavingNode notes that the release of a node is under way, or failed.
-func (t *arrivalTracker) LeavingNode(n *corev1.Node, leaving bool) {
-	if a := t.arrivals[core.NodeID(n.Name)]; a != nil {
+// setReleasing implements [Tracker.LeavingNode].
+func (t *arrivalTracker) setReleasing(n *corev1.Node, leaving bool) {
+	if a := t.arrivals.byNode[core.NodeID(n.Name)]; a != nil {
 		a.releasing = leaving
 	}
 }
 
 // updateArrivals updates every new node, and ends the arrivals that are over.
 func (t *arrivalTracker) updateArrivals(now time.Time) {
-	for id := range inOrder(t.arrivals) {
-		t.updateArrival(now, t.nodes[id])
+	for id := range inOrder(t.arrivals.byNode) {
+		t.updateArrival(now, t.nodes.byID[id])
 	}
 }
 
@@ -57,8 +64,8 @@ func (t *arrivalTracker) updateArrivals(now time.Time) {
 // for itself, and whether it is held.
 func (t *arrivalTracker) updateArrival(now time.Time, n *trackedNode) {
 	id := core.NodeID(n.object.Name)
-	t.sparesDirty[id] = true
-	if a := t.arrivals[id]; a != nil && a.standIn.ID != "" && a.standIn.ID != NodePodID(n.object) {
+	t.capacity.invalidateNode(id)
+	if a := t.arrivals.byNode[id]; a != nil && a.standIn.ID != "" && a.standIn.ID != NodePodID(n.object) {
 		t.endArrival(id) // another node of the same name
 	}
 	stage := t.stageOf(now, n)
@@ -66,12 +73,12 @@ func (t *arrivalTracker) updateArrival(now time.Time, n *trackedNode) {
 		t.endArrival(id)
 		return
 	}
-	a := keep(t.arrivals, id, arrival{})
+	a := keep(t.arrivals.byNode, id, arrival{})
 	a.node = n.object
 	a.hadTaint = a.hadTaint || stage == stageHeld
 	a.releasing = a.releasing && (stage == stageHeld || stage == stageHoldable)
 	var group engine.Group
-	group, a.daemonsTake = t.nodeGroup(TemplateOfNode(n.object))
+	group, a.daemonsTake = t.templates.nodeGroup(TemplateOfNode(n.object))
 	if stage == stagePulling && t.onlyDaemonsPull(n, group.Images) {
 		n.daemonsTell = true
 		t.endArrival(id)
@@ -82,23 +89,25 @@ func (t *arrivalTracker) updateArrival(now time.Time, n *trackedNode) {
 	}
 	next := engine.Pod{ID: NodePodID(n.object), Node: id, Created: n.object.CreationTimestamp.Time}
 	if stage == stageHoldable || stage == stageHeld {
-		next.Phase, next.HoldUntil = engine.PodGated, t.holdUntil(n.object)
+		next.Phase = engine.PodGated
+		next.HoldUntil = t.holdUntil(n.object)
 	} else {
-		next.Phase, next.ReleasedAt = engine.PodBound, a.releasedAt()
+		next.Phase = engine.PodBound
+		next.ReleasedAt = a.releasedAt()
 	}
 	t.putStandIn(&a.standIn, group, intake.Brings(next, group.Images, t.imagesOn(n).Has))
 	if text := n.object.Annotations[v1alpha1.AnnotationOverride]; text != "" && next.Phase == engine.PodGated {
 		if o, _ := v1alpha1.ParseOrder(text); a.order.add(o.Now) {
-			t.emit(engine.Event{Override: &engine.Override{Pod: next.ID, Now: o.Now}})
+			t.events.emit(engine.Event{Override: &engine.Override{Pod: next.ID, Now: o.Now}})
 		}
 	}
 }
 
 // endArrival takes back the pod that stands for a node.
 func (t *arrivalTracker) endArrival(id core.NodeID) {
-	if a := t.arrivals[id]; a != nil {
+	if a := t.arrivals.byNode[id]; a != nil {
 		t.removeStandIn(&a.standIn)
-		delete(t.arrivals, id)
+		delete(t.arrivals.byNode, id)
 	}
 }
 
@@ -109,10 +118,10 @@ func (t *arrivalTracker) holdUntil(n *corev1.Node) time.Time {
 		return until
 	}
 	limit := v1alpha1.DefaultNodeHold
-	if p := t.nodePolicy(); p != nil {
+	if p := t.policies.nodePolicy(); p != nil {
 		limit, _ = p.spec.HoldsNodes()
 	}
-	if lifetime := t.nodePools[n.Labels[LabelNodePool]].Lasts; lifetime > 0 {
+	if lifetime := t.templates.nodePools[n.Labels[LabelNodePool]].Lasts; lifetime > 0 {
 		limit = min(limit, lifetime/2)
 	}
 	return n.CreationTimestamp.Add(limit)
@@ -133,42 +142,44 @@ func (a *arrival) releasedAt() time.Time {
 // putStandIn announces a pod that stands for a node, in the group of the nodes that pull the same.
 // last is the pod as last announced.
 func (t *arrivalTracker) putStandIn(last *engine.Pod, g engine.Group, next engine.Pod) {
-	if next.Group = g.ID; last.Group != g.ID {
+	next.Group = g.ID
+	if last.Group != g.ID {
 		t.leaveBundle(last.Group)
-		known := t.bundles[g.ID]
+		known := t.arrivals.bundles[g.ID]
 		if known == nil {
 			// It may use all nodes: those that exist have what new ones pull.
-			g.Pool = t.usePool(constraints{Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists}}})
+			g.Pool = t.pools.usePool(constraints{Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists}}})
 			known = &trackedBundle{announced: g}
-			t.bundles[g.ID] = known
-			t.emit(engine.Event{Group: &g})
-			t.notePacedImages(g)
+			t.arrivals.bundles[g.ID] = known
+			t.events.emit(engine.Event{Group: &g})
+			t.accounts.notePacedImages(g)
 		}
 		known.nodes++
 	}
 	if update(last, next) {
-		t.emit(engine.Event{Pod: &next})
+		t.events.emit(engine.Event{Pod: &next})
 	}
 }
 
 // removeStandIn takes back a pod that stands for a node.
 func (t *arrivalTracker) removeStandIn(last *engine.Pod) {
 	if last.ID != "" {
-		t.emit(engine.Event{PodGone: last.ID})
+		t.events.emit(engine.Event{PodGone: last.ID})
 		t.leaveBundle(last.Group)
 		*last = engine.Pod{}
 	}
 }
 
 func (t *arrivalTracker) leaveBundle(id core.GroupID) {
-	g := t.bundles[id]
+	g := t.arrivals.bundles[id]
 	if g == nil {
 		return
 	}
-	if g.nodes--; g.nodes == 0 {
-		delete(t.bundles, id)
-		t.emit(engine.Event{GroupGone: id})
-		t.leavePool(g.announced.Pool)
+	g.nodes--
+	if g.nodes == 0 {
+		delete(t.arrivals.bundles, id)
+		t.events.emit(engine.Event{GroupGone: id})
+		t.pools.leavePool(g.announced.Pool)
 	}
 }
 
@@ -178,12 +189,12 @@ func (t *arrivalTracker) noteDaemonPod(now time.Time, p *trackedPod, running boo
 	if p.owner.Kind != daemonKind || p.object.Spec.NodeName == "" {
 		return
 	}
-	n := t.nodes[core.NodeID(p.object.Spec.NodeName)]
+	n := t.nodes.byID[core.NodeID(p.object.Spec.NodeName)]
 	switch {
 	case n == nil:
 	case !running:
 		delete(n.daemonPods, p.id)
-	case t.arrivals[n.announced.ID] != nil: // else the node is not new
+	case t.arrivals.byNode[n.announced.ID] != nil: // else the node is not new
 		if n.daemonPods == nil {
 			n.daemonPods = map[core.PodID]bool{}
 		}
@@ -197,7 +208,7 @@ func (t *arrivalTracker) noteDaemonPod(now time.Time, p *trackedPod, running boo
 func (t *arrivalTracker) imagesOn(n *trackedNode) sets.Set[core.Image] {
 	images := sets.New(n.announced.Images...)
 	for id := range n.daemonPods {
-		images.Insert(startedImages(t.pods[id].object)...)
+		images.Insert(startedImages(t.pods.byID[id].object)...)
 	}
 	return images
 }
@@ -206,13 +217,62 @@ func (t *arrivalTracker) imagesOn(n *trackedNode) sets.Set[core.Image] {
 // node would pull for itself belongs to pods that are there. These pods then tell what is still to
 // be charged. The node itself would wait for an image that may never come.
 func (t *arrivalTracker) onlyDaemonsPull(n *trackedNode, pulls []engine.ImageUse) bool {
-	fails, pulledByPods := false, map[core.Image]bool{}
+	fails := false
+	pulledByPods := map[core.Image]bool{}
 	for id := range n.daemonPods {
-		p := t.pods[id]
-		fails = fails || len(t.failuresIn(p)) > 0
+		p := t.pods.byID[id]
+		fails = fails || len(t.failures.failuresIn(p)) > 0
 		for _, pull := range Pulls(&p.object.Spec) {
 			pulledByPods[pull.Image] = true
 		}
 	}
 	return fails && !slices.ContainsFunc(pulls, func(u engine.ImageUse) bool { return !pulledByPods[u.Image] })
+}
+
+// stageOf returns how far a node is. It goes by what the object says, so that it is the same after
+// a restart. Only that a node was ready or rebooted has to be remembered.
+func (t *arrivalTracker) stageOf(now time.Time, n *trackedNode) arrivalStage {
+	object := n.object
+	a := t.arrivals.byNode[n.announced.ID]
+	released := gate.NodeReleasedAt(object)
+	switch {
+	case object.DeletionTimestamp != nil:
+		return stageOver
+	case gate.NodeHeld(object) && !released.IsZero():
+		return stageFreed // the taint came back after we released the node, for example as it registered late
+	case gate.NodeHeld(object):
+		return stageHeld
+	case object.Labels[v1alpha1.LabelHeld] != "":
+		return stageFreed
+	case n.daemonsTell:
+		return stageOver
+	case !released.IsZero():
+		if now.Sub(released) < maxPullTime {
+			return stagePulling
+		}
+		return stageOver
+	case a != nil && a.hadTaint:
+		return stageFreed
+	case !n.isNew(now):
+		if a != nil && a.standIn.ID != "" && now.Sub(object.CreationTimestamp.Time) < maxPullTime {
+			return stagePulling
+		}
+		return stageOver
+	case object.Annotations[v1alpha1.AnnotationOverride] != "":
+		return stageFreed
+	case a != nil && a.notHeldFor != "", !t.mayHoldNode(object):
+		return stagePulling
+	}
+	return stageHoldable
+}
+
+// mayHoldNode reports whether a node can still be held. On Karpenter's nodes only Karpenter itself
+// puts our taint, if their NodePool declares it. If we added a taint that is not declared,
+// Karpenter would take the node for full and make another one.
+func (t *arrivalTracker) mayHoldNode(n *corev1.Node) bool {
+	if t.policies.nodePolicy() == nil || !t.nodesHoldable {
+		return false
+	}
+	pool, ofKarpenter := n.Labels[LabelNodePool]
+	return !ofKarpenter || (t.templates.nodePools[pool].DeclaresHold() && unregistered(n))
 }

@@ -288,8 +288,8 @@ func TestNodesComeAndGo(t *testing.T) {
 				t.Errorf("node %s is held for ever: %v", name, n.Annotations)
 			}
 		}
-		if len(s.tr.arrivals)+len(s.tr.bundles)+len(s.tr.claims) > 0 {
-			t.Errorf("left behind: arrivals %v, bundles %v, claims %v", s.tr.arrivals, s.tr.bundles, s.tr.claims)
+		if len(s.tr.arrivals.byNode)+len(s.tr.arrivals.bundles)+len(s.tr.arrivals.claims) > 0 {
+			t.Errorf("left behind: arrivals %v, bundles %v, claims %v", s.tr.arrivals.byNode, s.tr.arrivals.bundles, s.tr.arrivals.claims)
 		}
 		if open := s.e.Export().Accounts[0].Open; open != 0 {
 			t.Errorf("%d units are set aside for nothing", open)

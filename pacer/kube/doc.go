@@ -11,6 +11,6 @@
 // whether they would wait. The controller answers dry runs with it, and the plugin uses it if no
 // controller answers.
 //
-// A file uses only files below it: docs/architecture.md has the floors. The package talks to no API
-// server, apart from [ReadAdditions] and [Watch], and never decides when a pod is released.
+// The files use each other without cycles: docs/architecture.md has the layers. The package talks
+// to no API server, apart from [ReadAdditions] and [Watch], and never decides when a pod is released.
 package kube

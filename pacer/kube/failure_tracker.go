@@ -11,14 +11,23 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
-// failureTracker announces pulls that fail.
-type failureTracker struct{ *changes }
+// failureTracker stores and announces the pulls that fail.
+type failureTracker struct {
+	events   *eventQueue
+	nodes    *nodeState
+	pods     *podState
+	accounts *accountTracker
+
+	failing Index[core.NodeID, core.PodID, podFailures] // pods with a failing pull, by node
+	recent  feedback.Recent                             // what registries throttled lately
+}
 
 // noteFailures announces each failed attempt to pull an image once. Attempts on a node that is not
 // ready are announced when the node is back: until then its pods show an old state, and how many
 // they are says nothing of the registry.
 func (t *failureTracker) noteFailures(now time.Time, p *trackedPod) {
-	found, before := Failing(p.object), t.failuresIn(p)
+	found := Failing(p.object)
+	before := t.failuresIn(p)
 	if len(found) == 0 && len(before) == 0 {
 		return
 	}
@@ -37,27 +46,17 @@ func (t *failureTracker) noteFailures(now time.Time, p *trackedPod) {
 // announceFailures emits the failed attempts of a pod that were not announced yet, unless its node
 // is not ready.
 func (t *failureTracker) announceFailures(now time.Time, p *trackedPod) {
-	if t.unreachable(p) {
+	if t.nodes.unreachable(p) {
 		return
 	}
 	for _, f := range inOrder(t.failuresIn(p)) {
 		if !f.announced {
-			f.announced, f.Last = true, now
+			f.announced = true
+			f.Last = now
 			failed := engine.PullFailed{Pod: p.id, Image: f.Image, Account: t.accountOf(p, f.PullFailure), At: now, Failure: f.Failure}
-			t.lookAgain(now, p, failed)
-			t.emit(engine.Event{Failed: &failed})
+			t.accounts.lookAgain(now, p, failed)
+			t.events.emit(engine.Event{Failed: &failed})
 		}
-	}
-}
-
-// lookEvery is how often the registry is asked for an image that cannot be pulled, however many pods want it.
-const lookEvery = time.Minute
-
-// lookAgain has the registry asked again for an image that it refuses to a node.
-func (t *failureTracker) lookAgain(now time.Time, p *trackedPod, f engine.PullFailed) {
-	if f.Account != "" && f.OfWorkload() && now.Sub(t.askedAt[f.Image]) >= lookEvery {
-		t.askedAt[f.Image] = now
-		t.newImages = append(t.newImages, PacedImage{f.Image, f.Account, len(p.object.Spec.ImagePullSecrets) > 0})
 	}
 }
 
@@ -70,23 +69,20 @@ func (t *failureTracker) noteRestarts(before, after *corev1.Pod) {
 		}
 		last := cmp.Or(statusOf(before.Status.InitContainerStatuses, c.Name), statusOf(before.Status.ContainerStatuses, c.Name))
 		if image, _, ok := NormalImage(c.Image); ok && last != nil && s.RestartCount > last.RestartCount {
-			t.emit(engine.Event{Again: &engine.AskedAgain{Pod: PodID(after), Image: image, Times: int(s.RestartCount - last.RestartCount)}})
+			t.events.emit(engine.Event{Again: &engine.AskedAgain{Pod: PodID(after), Image: image, Times: int(s.RestartCount - last.RestartCount)}})
 		}
 	})
 }
 
-// Throttled notes that a registry answered something other than a pull with 429, such as a probe.
-// For a while other refusals of it may mean the same.
-func (t *failureTracker) Throttled(now time.Time, account core.AccountID) {
-	if a, known := t.accounts[account]; known {
+// noteThrottled implements [Tracker.Throttled].
+func (t *failureTracker) noteThrottled(now time.Time, account core.AccountID) {
+	if a, known := t.accounts.byID[account]; known {
 		t.recent.Throttled(now, a.Host)
 	}
 }
 
-// Wordless returns pods whose pull is in back-off for a cause that is not known, at most limit of
-// them. Events may tell it. A pod is returned again only after a while. Kubelets before 1.32 do not
-// repeat the cause during back-off, and a watch may miss the moment when they tell it.
-func (t *failureTracker) Wordless(now time.Time, limit int) []*corev1.Pod {
+// takeUnexplained implements [Tracker.Wordless].
+func (t *failureTracker) takeUnexplained(now time.Time, limit int) []*corev1.Pod {
 	var out []*corev1.Pod
 	for _, pods := range inOrder(t.failing) {
 		for id, failures := range inOrder(pods) {
@@ -96,7 +92,7 @@ func (t *failureTracker) Wordless(now time.Time, limit int) []*corev1.Pod {
 			for _, f := range failures {
 				f.askedAt = now
 			}
-			out = append(out, t.pods[id].object)
+			out = append(out, t.pods.byID[id].object)
 		}
 	}
 	return out
@@ -109,23 +105,50 @@ type Hint struct {
 	Message   string
 }
 
-// Hint takes in what an Event says of a failed pull. It counts only if the status of the pod does
-// not tell the cause.
-func (t *failureTracker) Hint(now time.Time, h Hint) []engine.Event {
-	p := t.pods[h.Pod]
+// applyHint implements [Tracker.Hint].
+func (t *failureTracker) applyHint(now time.Time, h Hint) {
+	p := t.pods.byID[h.Pod]
 	if p == nil {
-		return nil
+		return
 	}
 	f := t.failuresIn(p)[h.Container]
 	if f == nil || f.Class != feedback.Unknown {
-		return nil
+		return
 	}
 	understood := feedback.Classify(f.Reason, h.Message, f.Host)
 	f.Message = truncate(h.Message)
 	if understood.Class == feedback.Unknown {
-		return nil
+		return
 	}
-	f.Failure, f.announced = t.recent.See(now, f.Host, understood), false
+	f.Failure = t.recent.See(now, f.Host, understood)
+	f.announced = false
 	t.announceFailures(now, p)
-	return t.takeEvents()
+}
+
+// failuresIn returns the failed pulls of a pod.
+func (t *failureTracker) failuresIn(p *trackedPod) podFailures {
+	return t.failing[core.NodeID(p.object.Spec.NodeName)][p.id]
+}
+
+// accountOf returns the account that a failed pull was charged to, or nothing if no PullBudget
+// paces it.
+func (t *failureTracker) accountOf(p *trackedPod, failure PullFailure) core.AccountID {
+	if failure.Image == "" {
+		return ""
+	}
+	egress := ""
+	if n := t.nodes.byID[core.NodeID(p.object.Spec.NodeName)]; n != nil {
+		egress = n.announced.Egress
+	}
+	for _, id := range t.accounts.accountsFor(failure.Host, &p.object.Spec, t.pods.namespace(p.object.Namespace).labels) {
+		if a := t.accounts.byID[id]; a.Egress == "" || a.Egress == egress {
+			return id
+		}
+	}
+	return ""
+}
+
+// forget drops the failures of a pod that is gone.
+func (t *failureTracker) forget(p *trackedPod) {
+	t.failing.Note(core.NodeID(p.object.Spec.NodeName), p.id, nil, false)
 }

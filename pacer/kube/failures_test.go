@@ -71,7 +71,7 @@ func TestEachFailedAttemptIsToldOnce(t *testing.T) {
 		t.Errorf("account %q, image %q", f.Account, f.Image)
 	}
 	tr.Pod(start, makePod("v1", 1, running("n1")))
-	if len(tr.FailingPulls()) != 0 || len(tr.failing) != 0 {
+	if len(tr.FailingPulls()) != 0 || len(tr.failures.failing) != 0 {
 		t.Error("a pod that runs is still among those whose pulls fail")
 	}
 }

@@ -14,55 +14,56 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
-	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
-// groupTracker puts pods into groups, and announces both. Namespaces and orders of people change them.
+// groupTracker assigns pods to groups, and announces both. It is the only part that adds or removes groups.
 type groupTracker struct {
-	*changes
-	accountTracker
-	poolTracker
-	ungatedTracker
+	events    *eventQueue
+	pods      *podState
+	groups    *groupState
+	workloads *workloadState
+	policies  *policyState
+	accounts  *accountTracker
+	pools     *poolTracker
+	capacity  *capacityTracker
+	ungated   *ungatedTracker
 }
 
-// Namespace takes in a namespace.
-func (t *groupTracker) Namespace(n *corev1.Namespace) []engine.Event {
-	ns := t.keepNamespace(n.Name)
-	paced, since := optedIn(n) && !switchedOff(n), optedInAt(n)
+// updateNamespace implements [Tracker.Namespace].
+func (t *groupTracker) updateNamespace(n *corev1.Namespace) {
+	ns := t.pods.keepNamespace(n.Name)
+	paced := optedIn(n) && !switchedOff(n)
+	since := optedInAt(n)
 	sameRules := ns.paced == paced && ns.since.Equal(since)
 	same := ns.object != nil && maps.Equal(ns.labels, n.Labels) && sameRules
-	ns.object, ns.labels, ns.paced, ns.since = n, n.Labels, paced, since
+	ns.object = n
+	ns.labels = n.Labels
+	ns.paced = paced
+	ns.since = since
 	if !same {
 		for _, p := range inOrder(ns.pods) {
 			t.translate(p)
 		}
 	}
-	return t.takeEvents()
 }
 
-// NamespaceGone takes in the end of a namespace. PodGone comes for each of its pods.
-func (t *groupTracker) NamespaceGone(name string) []engine.Event {
-	if ns := t.namespaces[name]; ns != nil && len(ns.pods) == 0 {
-		delete(t.namespaces, name)
+// removeNamespace implements [Tracker.NamespaceGone].
+func (t *groupTracker) removeNamespace(name string) {
+	if ns := t.pods.namespaces[name]; ns != nil && len(ns.pods) == 0 {
+		delete(t.pods.namespaces, name)
 	}
-	return nil
-}
-
-// keepNamespace returns what is known of a namespace, and keeps it from now on.
-func (t *groupTracker) keepNamespace(name string) *trackedNamespace {
-	return keep(t.namespaces, name, trackedNamespace{pods: map[core.PodID]*trackedPod{}})
 }
 
 func (t *groupTracker) translateAll() {
-	t.egressDirty = false
-	for _, p := range inOrder(t.pods) {
+	t.accounts.noteTranslated()
+	for _, p := range inOrder(t.pods.byID) {
 		t.translate(p)
 	}
 }
 
 // translate announces a pod, and moves it to another group if it differs from its group now.
 func (t *groupTracker) translate(p *trackedPod) {
-	t.noteSlipped(p)
+	t.ungated.noteSlipped(p)
 	spec := p.object.Spec
 	spec.Affinity = gate.Affinity(p.object) // without what a release added, so that the pod stays in its group
 	c, target := podConstraints(&spec)
@@ -84,25 +85,28 @@ func (t *groupTracker) translate(p *trackedPod) {
 // groupOf returns the group of a pod, without what can change while the group exists. identity is
 // the same with short lists of accounts, for the name of the group.
 func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity engine.Group) {
-	ns, policy := t.namespace(p.object.Namespace), t.podPolicy(p.object)
+	ns := t.pods.namespace(p.object.Namespace)
+	policy := t.policies.podPolicy(p.object)
 	g = engine.Group{
 		Namespace: p.object.Namespace, Workload: p.owner.String(), Revision: revisionOf(p.object),
 		Class: policy.classOf(p.object), Lane: p.lane, Whole: p.belongsToStep(), Pinned: OnlyPulls(p.object), Size: p.requests.Size,
 	}
 	if policy != nil {
-		g.Waves, g.Weight, g.PauseOn = policy.spec.EngineWaves(), policy.spec.WeightOf(p.object.Namespace), policy.spec.EnginePauseOn()
+		g.Waves = policy.spec.EngineWaves()
+		g.Weight = policy.spec.WeightOf(p.object.Namespace)
+		g.PauseOn = policy.spec.EnginePauseOn()
 		g.Follow = t.followFor(p, policy, spec.Affinity)
 	}
 	identity = g
 	g.Login = LoginOf(p.object)
-	g.Images, identity.Images = t.imageUses(spec, ns.labels)
+	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
 	return g, identity
 }
 
 // followFor returns how a pod and others like it go to nodes that have their image. nil: they do
 // not.
 func (t *groupTracker) followFor(p *trackedPod, policy *policy, affinity *corev1.Affinity) *engine.Follow {
-	ns := t.namespace(p.object.Namespace)
+	ns := t.pods.namespace(p.object.Namespace)
 	if !ns.paced || neverHeld(p.object) || KindOf(p.owner.Kind).Hold == NeverHeld {
 		return nil
 	}
@@ -110,33 +114,35 @@ func (t *groupTracker) followFor(p *trackedPod, policy *policy, affinity *corev1
 }
 
 func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c constraints, p *trackedPod) {
-	known := t.groups[id]
+	known := t.groups.byID[id]
 	if known == nil {
-		g.ID, g.Pool = id, t.usePool(c)
+		g.ID = id
+		g.Pool = t.pools.usePool(c)
 		known = &trackedGroup{owner: p.owner, set: p.set, announced: g, pods: map[core.PodID]*trackedPod{},
 			held: map[core.PodID]*trackedPod{}}
-		t.groups[id] = known
-		t.roomsDirty = true
-		t.byOwner.Note(p.owner, id, known, true)
+		t.groups.byID[id] = known
+		t.capacity.invalidateGroups()
+		t.groups.byOwner.Note(p.owner, id, known, true)
 		known.announced = t.currentGroup(known)
-		t.emit(engine.Event{Group: new(known.announced)})
-		t.notePacedImages(g)
+		t.events.emit(engine.Event{Group: new(known.announced)})
+		t.accounts.notePacedImages(g)
 	}
-	known.pods[p.id], p.group = p, id
+	known.pods[p.id] = p
+	p.group = id
 }
 
 func (t *groupTracker) leaveGroup(id core.GroupID, pod core.PodID) {
-	g := t.groups[id]
+	g := t.groups.byID[id]
 	if g == nil {
 		return
 	}
 	delete(g.pods, pod)
 	delete(g.held, pod)
 	if len(g.pods) == 0 {
-		delete(t.groups, id)
-		t.byOwner.Note(g.owner, id, g, false)
-		t.emit(engine.Event{GroupGone: id})
-		t.leavePool(g.announced.Pool)
+		delete(t.groups.byID, id)
+		t.groups.byOwner.Note(g.owner, id, g, false)
+		t.events.emit(engine.Event{GroupGone: id})
+		t.pools.leavePool(g.announced.Pool)
 	}
 }
 
@@ -147,15 +153,16 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		Placed: gate.Placed(p.object), Moved: !gate.MovingSince(p.object).IsZero(), Terminating: p.object.DeletionTimestamp != nil,
 		Protected: Protection(p.object) != "",
 	}
-	note(t.groups[p.group].held, p.id, p, next.Phase == engine.PodGated)
+	note(t.groups.byID[p.group].held, p.id, p, next.Phase == engine.PodGated)
 	switch next.Phase {
 	case engine.PodGated:
-		next.HoldUntil, next.ForeignGate = t.holdEnd(p), gate.ForeignGate(p.object)
+		next.HoldUntil = t.holdEnd(p)
+		next.ForeignGate = gate.ForeignGate(p.object)
 	case engine.PodBound:
 		next.Started = startedImages(p.object)
 	}
 	if update(&p.announced, next) {
-		t.emit(engine.Event{Pod: &next})
+		t.events.emit(engine.Event{Pod: &next})
 	}
 }
 
@@ -166,7 +173,8 @@ func (t *groupTracker) holdEnd(p *trackedPod) time.Time {
 	if OnlyPulls(p.object) {
 		return time.Time{} // it may wait for ever, so that it never takes units that others need
 	}
-	until, w := gate.HoldUntil(p.object), t.knownWorkload(p.owner)
+	until := gate.HoldUntil(p.object)
+	w := t.workloads.knownWorkload(p.owner)
 	job := w.job
 	if !w.deadlineFixed || !HasDeadline(job) {
 		return until
@@ -177,9 +185,9 @@ func (t *groupTracker) holdEnd(p *trackedPod) time.Time {
 
 // updateGroups announces the groups of a workload that changed.
 func (t *groupTracker) updateGroups(owner Owner) {
-	for _, g := range inOrder(t.byOwner[owner]) {
+	for _, g := range inOrder(t.groups.byOwner[owner]) {
 		if next := t.currentGroup(g); update(&g.announced, next) {
-			t.emit(engine.Event{Group: &next})
+			t.events.emit(engine.Event{Group: &next})
 		}
 	}
 }
@@ -187,26 +195,27 @@ func (t *groupTracker) updateGroups(owner Owner) {
 // currentGroup returns a group with everything that can change while it exists.
 func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next := g.announced
-	next.More, next.Back = 0, nil
-	w := t.knownWorkload(g.owner)
-	next.Paused, next.Resumed = w.paused, w.resumedAt
-	if r := t.sets[g.set]; r != nil {
+	next.More = 0
+	next.Back = nil
+	w := t.workloads.knownWorkload(g.owner)
+	next.Paused = w.paused
+	next.Resumed = w.resumedAt
+	if r := t.workloads.sets[g.set]; r != nil {
 		more, last := w.Ahead(&r.setRevision, next.Lane)
-		if next.More = more; last != nil {
-			earlier, _ := t.imageUses(&last.Template.Spec, t.namespace(next.Namespace).labels)
+		next.More = more
+		if last != nil {
+			earlier, _ := t.accounts.imageUses(&last.Template.Spec, t.pods.namespace(next.Namespace).labels)
 			next.Back = intake.Back(next.Images, earlier)
 		}
 	}
 	return next
 }
 
-// PlacementRefused notes that the API server refuses the way in which pods of a group are sent to their node. After a refused
-// nomination they only prefer the node. After a refused node affinity the scheduler alone chooses, and each pod is priced
-// as if it pulled. That lasts as long as the group does.
-func (t *groupTracker) PlacementRefused(id core.GroupID, nomination bool) []engine.Event {
-	g := t.groups[id]
+// notePlacementRefused implements [Tracker.PlacementRefused].
+func (t *groupTracker) notePlacementRefused(id core.GroupID, nomination bool) {
+	g := t.groups.byID[id]
 	if g == nil || g.announced.Follow == nil {
-		return nil
+		return
 	}
 	g.placementRefused = true
 	if nomination && !spreadRulesOf(g.anyPod().object, gate.Affinity(g.anyPod().object), nil).hasPreference {
@@ -216,20 +225,19 @@ func (t *groupTracker) PlacementRefused(id core.GroupID, nomination bool) []engi
 	} else {
 		g.announced.Follow = nil
 	}
-	t.emit(engine.Event{Group: new(g.announced)})
-	return t.takeEvents()
+	t.events.emit(engine.Event{Group: new(g.announced)})
 }
 
 // findRollback moves waiting pods to the lane of rollbacks if their revision turns out to go back.
 // Pods, ReplicaSets and Deployments are watched apart, so a pod may be seen before the change that
 // explains it.
 func (t *groupTracker) findRollback(owner Owner) {
-	w := t.knownWorkload(owner)
-	for _, g := range inOrder(t.byOwner[owner]) {
+	w := t.workloads.knownWorkload(owner)
+	for _, g := range inOrder(t.groups.byOwner[owner]) {
 		if g == nil || g.announced.Lane != engine.LaneNormal { // nil: its pods have just moved to another group
 			continue
 		}
-		if r := t.sets[g.set]; r == nil || !w.GoesBack(&r.setRevision) {
+		if r := t.workloads.sets[g.set]; r == nil || !w.GoesBack(&r.setRevision) {
 			continue
 		}
 		for id, p := range inOrder(g.pods) {
@@ -242,16 +250,14 @@ func (t *groupTracker) findRollback(owner Owner) {
 	}
 }
 
-// keepWorkload returns what is known of a workload, and keeps it from now on.
-func (t *groupTracker) keepWorkload(owner Owner) *trackedWorkload {
-	return keep(t.workloads, owner, trackedWorkload{Workload: intake.Workload[*corev1.PodTemplateSpec]{Settled: true}})
-}
-
 // takeOrders takes in a person's orders for a workload, which are annotations of its object.
 func (t *groupTracker) takeOrders(owner Owner, o metav1.Object) {
-	w, override := t.keepWorkload(owner), o.GetAnnotations()[v1alpha1.AnnotationOverride]
+	w := t.workloads.keepWorkload(owner)
+	override := o.GetAnnotations()[v1alpha1.AnnotationOverride]
 	ordered := override != "" && override != w.override
-	w.paused, w.resumedAt, w.override = o.GetAnnotations()[v1alpha1.AnnotationPaused] != "", resumedAt(o), override
+	w.paused = o.GetAnnotations()[v1alpha1.AnnotationPaused] != ""
+	w.resumedAt = resumedAt(o)
+	w.override = override
 	t.findRollback(owner)
 	t.updateGroups(owner)
 	if ordered {
@@ -263,7 +269,7 @@ func (t *groupTracker) takeOrders(owner Owner, o metav1.Object) {
 // held now and were created before the order. An order without a time is for all of them.
 func (t *groupTracker) announceOrder(owner Owner, text string) {
 	o, err := v1alpha1.ParseOrder(text)
-	for _, g := range inOrder(t.byOwner[owner]) {
+	for _, g := range inOrder(t.groups.byOwner[owner]) {
 		for _, p := range inOrder(g.held) {
 			if err != nil || o.At.IsZero() || !p.object.CreationTimestamp.After(o.At) {
 				t.announceOverride(p, o.Now)
@@ -277,7 +283,7 @@ func (t *groupTracker) announceOrder(owner Owner, text string) {
 func (t *groupTracker) noteOverride(p *trackedPod) {
 	if p.object.Annotations[v1alpha1.AnnotationOverride] != "" {
 		t.announceOverride(p, true)
-	} else if override := t.knownWorkload(p.owner).override; override != "" {
+	} else if override := t.workloads.knownWorkload(p.owner).override; override != "" {
 		if o, err := v1alpha1.ParseOrder(override); err == nil && o.At.After(p.object.CreationTimestamp.Time) {
 			t.announceOverride(p, o.Now)
 		}
@@ -286,11 +292,6 @@ func (t *groupTracker) noteOverride(p *trackedPod) {
 
 func (t *groupTracker) announceOverride(p *trackedPod, atOnce bool) {
 	if gate.Gated(p.object) && p.order.add(atOnce) {
-		t.emit(engine.Event{Override: &engine.Override{Pod: p.id, Now: atOnce}})
+		t.events.emit(engine.Event{Override: &engine.Override{Pod: p.id, Now: atOnce}})
 	}
-}
-
-// checkSteps updates the steps of a Rollout after the Rollout or its pods changed.
-func (t *groupTracker) checkSteps(now time.Time, owner Owner) {
-	t.steps.Check(now, func(s rollouts.Step) bool { return OwnerOfStep(s) == owner })
 }

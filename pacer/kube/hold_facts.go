@@ -10,18 +10,16 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// holdFacts answers which pods are held, and by which policy.
-type holdFacts struct{ *facts }
-
 // Group returns a group of pods or of new nodes, as last announced.
-func (f *holdFacts) Group(id core.GroupID) (engine.Group, bool) {
-	if g := f.groups[id]; g != nil {
+func (t *Tracker) Group(id core.GroupID) (engine.Group, bool) {
+	if g := t.groups.byID[id]; g != nil {
 		return g.announced, true
 	}
-	if g := f.bundles[id]; g != nil {
+	if g := t.arrivals.bundles[id]; g != nil {
 		return g.announced, true
 	}
 	return engine.Group{}, false
@@ -29,14 +27,14 @@ func (f *holdFacts) Group(id core.GroupID) (engine.Group, bool) {
 
 // OtherHostnames returns the hostname labels of the nodes that pods of a group may use, sorted, without the given ones.
 // It returns false if they are more than a term can avoid.
-func (f *holdFacts) OtherHostnames(id core.GroupID, given []core.NodeID) (names []string, all bool) {
-	g := f.groups[id]
+func (t *Tracker) OtherHostnames(id core.GroupID, given []core.NodeID) (names []string, all bool) {
+	g := t.groups.byID[id]
 	if g == nil {
 		return nil, false
 	}
-	for node := range inOrder(f.pools[g.announced.Pool].nodes) {
+	for node := range inOrder(t.pools.byID[g.announced.Pool].nodes) {
 		if !slices.Contains(given, node) {
-			names = append(names, f.Hostnames([]core.NodeID{node})...)
+			names = append(names, t.Hostnames([]core.NodeID{node})...)
 		}
 	}
 	return names, len(names) <= gate.MaxExcluded
@@ -44,12 +42,12 @@ func (f *holdFacts) OtherHostnames(id core.GroupID, given []core.NodeID) (names 
 
 // WhyNotPlaced returns why the pods of a hold are not sent to nodes that have their image, although their policy asks for
 // it. It is empty if they are, or if their own scheduling constraints are the reason.
-func (f *holdFacts) WhyNotPlaced(h engine.Hold) string {
-	g := f.groups[h.Group]
+func (t *Tracker) WhyNotPlaced(h engine.Hold) string {
+	g := t.groups.byID[h.Group]
 	if g == nil || !h.NotPlaced {
 		return ""
 	}
-	if policy := f.groupPolicy(g); policy == nil || policy.spec.EngineFollow() == nil {
+	if policy := t.policies.groupPolicy(g); policy == nil || policy.spec.EngineFollow() == nil {
 		return ""
 	}
 	switch pod := g.anyPod().object; {
@@ -71,12 +69,13 @@ type Freed struct {
 
 // Freed returns the held pods that must be released at once, whatever the engine decides, as
 // nothing allows us to hold them any more. They are sorted.
-func (f *holdFacts) Freed() []Freed {
+func (t *Tracker) Freed() []Freed {
 	var freed []Freed
-	for _, g := range f.groups {
+	for _, g := range t.groups.byID {
 		reason := core.Reason("") // the same for all pods of a group
 		for _, p := range g.held {
-			if reason = cmp.Or(reason, f.freeReason(p.object)); reason == "" {
+			reason = cmp.Or(reason, t.policies.freeReason(p.object))
+			if reason == "" {
 				break
 			}
 			if !p.releasing && !gate.ForeignGate(p.object) {
@@ -89,20 +88,20 @@ func (f *holdFacts) Freed() []Freed {
 }
 
 // HeldByPolicy counts the held pods of each PacePolicy.
-func (f *holdFacts) HeldByPolicy() map[string]int {
+func (t *Tracker) HeldByPolicy() map[string]int {
 	held := map[string]int{}
-	for _, g := range f.groups {
-		if policy := f.groupPolicy(g); policy != nil {
+	for _, g := range t.groups.byID {
+		if policy := t.policies.groupPolicy(g); policy != nil {
 			held[policy.name] += len(g.held)
 		}
 	}
 	return held
 }
 
-// Enforced reports whether a policy in mode Enforce applies to pods of a workload.
-func (f *holdFacts) Enforced(owner Owner) bool {
-	for _, g := range f.byOwner[owner] {
-		if p := f.groupPolicy(g); p != nil && p.spec.Mode == v1alpha1.Enforce {
+// Enforced reports whether a policy in Enforce mode applies to pods of a workload.
+func (t *Tracker) Enforced(owner Owner) bool {
+	for _, g := range t.groups.byOwner[owner] {
+		if p := t.policies.groupPolicy(g); p != nil && p.spec.Mode == v1alpha1.Enforce {
 			return true
 		}
 	}
@@ -110,9 +109,9 @@ func (f *holdFacts) Enforced(owner Owner) bool {
 }
 
 // Policies returns the names of the PacePolicies, the oldest first.
-func (f *holdFacts) Policies() []string {
+func (t *Tracker) Policies() []string {
 	var names []string
-	for _, p := range f.rules.policies {
+	for _, p := range t.policies.rules.policies {
 		names = append(names, p.name)
 	}
 	return names
@@ -120,19 +119,20 @@ func (f *holdFacts) Policies() []string {
 
 // Overlapped returns the PacePolicies that lose pods to an older one, with the name of that one. It
 // finds them by the pods that exist, or if the older one selects all that the younger one does.
-func (f *holdFacts) Overlapped() map[string]string {
+func (t *Tracker) Overlapped() map[string]string {
 	type pair struct{ younger, older *policy }
-	overlap, out := map[pair]bool{}, map[string]string{}
-	for p, ns := range f.onePodPerGroup {
-		first := f.podPolicy(p.object)
-		for i, other := range f.rules.policies {
-			if other != first && ns.paced && policyFor(f.rules.policies[i:i+1], ns.labels, p.object.Labels) != nil {
+	overlap := map[pair]bool{}
+	out := map[string]string{}
+	for p, ns := range t.onePodPerGroup {
+		first := t.policies.podPolicy(p.object)
+		for i, other := range t.policies.rules.policies {
+			if other != first && ns.paced && policyFor(t.policies.rules.policies[i:i+1], ns.labels, p.object.Labels) != nil {
 				overlap[pair{other, first}] = true
 			}
 		}
 	}
-	for i, p := range f.rules.policies {
-		for _, older := range f.rules.policies[:i] {
+	for i, p := range t.policies.rules.policies {
+		for _, older := range t.policies.rules.policies[:i] {
 			if overlap[pair{p, older}] || older.includes(p) {
 				out[p.name] = older.name
 				break
@@ -142,9 +142,9 @@ func (f *holdFacts) Overlapped() map[string]string {
 	return out
 }
 
-// ShadowHold is how mode Enforce would have held a pod that mode Shadow let pass.
+// ShadowHold is how Enforce mode would have held a pod that Shadow mode let pass.
 type ShadowHold struct {
-	// Policy is the PacePolicy in mode Shadow that applies to the pod.
+	// Policy is the PacePolicy in Shadow mode that applies to the pod.
 	Policy string
 	// HoldUntil is when its hold would have ended at the latest.
 	HoldUntil time.Time
@@ -152,34 +152,142 @@ type ShadowHold struct {
 	ForeignGate bool
 }
 
-// ShadowHold returns how a pod would have been held in mode Enforce. It is false if it would not, or if
-// no policy in mode Shadow applies to it any more.
-func (f *holdFacts) ShadowHold(id core.PodID) (ShadowHold, bool) {
-	p := f.pods[id]
+// ShadowHold returns how a pod would have been held in Enforce mode. It is false if it would not, or if
+// no policy in Shadow mode applies to it any more.
+func (t *Tracker) ShadowHold(id core.PodID) (ShadowHold, bool) {
+	p := t.pods.byID[id]
 	if p == nil || p.shadowUntil.IsZero() {
 		return ShadowHold{}, false
 	}
-	policy := f.WatchedBy(id)
+	policy := t.WatchedBy(id)
 	return ShadowHold{Policy: policy, HoldUntil: p.shadowUntil, ForeignGate: gate.ForeignGate(p.object)}, policy != ""
 }
 
-// WatchedBy returns the PacePolicy in mode Shadow that applies to a pod, or nothing.
-func (f *holdFacts) WatchedBy(id core.PodID) string {
-	if p := f.pods[id]; p != nil && f.namespace(p.object.Namespace).paced {
-		if policy := f.podPolicy(p.object); policy != nil && policy.spec.Mode == v1alpha1.Shadow {
+// WatchedBy returns the PacePolicy in Shadow mode that applies to a pod, or nothing.
+func (t *Tracker) WatchedBy(id core.PodID) string {
+	if p := t.pods.byID[id]; p != nil && t.pods.namespace(p.object.Namespace).paced {
+		if policy := t.policies.podPolicy(p.object); policy != nil && policy.spec.Mode == v1alpha1.Shadow {
 			return policy.name
 		}
 	}
 	return ""
 }
 
-// Shadows returns the names of the policies in mode Shadow.
-func (f *holdFacts) Shadows() []string {
+// Shadows returns the names of the policies in Shadow mode.
+func (t *Tracker) Shadows() []string {
 	var names []string
-	for _, p := range f.rules.policies {
+	for _, p := range t.policies.rules.policies {
 		if p.spec.Mode == v1alpha1.Shadow {
 			names = append(names, p.name)
 		}
+	}
+	return names
+}
+
+// Known reports whether a pod exists and has not finished.
+func (t *Tracker) Known(id core.PodID) bool { return t.pods.byID[id] != nil }
+
+// onePodPerGroup iterates over the groups, with one pod of each and its namespace.
+func (t *Tracker) onePodPerGroup(yield func(*trackedPod, *trackedNamespace) bool) {
+	for _, g := range t.groups.byID {
+		if ns := t.pods.namespace(g.announced.Namespace); ns.object != nil && !yield(g.anyPod(), ns) {
+			return
+		}
+	}
+}
+
+// HeldPods returns the pods of a group that we hold, oldest first. It leaves out those whose
+// release is under way.
+func (t *Tracker) HeldPods(id core.GroupID) []*corev1.Pod {
+	g := t.groups.byID[id]
+	if g == nil {
+		return nil
+	}
+	var pods []*corev1.Pod
+	for _, p := range inOrder(g.held) {
+		if !p.releasing {
+			pods = append(pods, p.object)
+		}
+	}
+	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+	return pods
+}
+
+// FirstExpiry returns when the first hold in a group ends by itself. Zero: none does.
+func (t *Tracker) FirstExpiry(id core.GroupID) time.Time {
+	var first time.Time
+	if g := t.groups.byID[id]; g != nil {
+		for _, p := range g.held {
+			first = quota.Earlier(first, p.announced.HoldUntil)
+		}
+	}
+	return first
+}
+
+// Choose returns the pods of a release: those that it names, or else the oldest ones that only we
+// hold.
+func (t *Tracker) Choose(r engine.Release) []*corev1.Pod {
+	pods := slices.DeleteFunc(t.HeldPods(r.Group), func(p *corev1.Pod) bool {
+		return gate.ForeignGate(p) || (len(r.Pods) > 0 && !slices.Contains(r.Pods, PodID(p)))
+	})
+	return pods[:min(r.Count, len(pods))]
+}
+
+// Choosing returns a function that chooses the pods of each release of a decision, like Choose. It
+// never returns a pod twice, nor one that goes anyway.
+func (t *Tracker) Choosing(d engine.Decision, released map[core.PodID]bool) func(engine.Release) []*corev1.Pod {
+	namedPods := map[core.PodID]bool{}
+	remaining := map[core.GroupID][]*corev1.Pod{}
+	for _, r := range d.Releases {
+		for _, id := range r.Pods {
+			namedPods[id] = true
+		}
+	}
+	return func(r engine.Release) []*corev1.Pod {
+		if len(r.Pods) > 0 {
+			return t.Choose(r)
+		}
+		pods, known := remaining[r.Group]
+		if !known {
+			pods = slices.DeleteFunc(t.HeldPods(r.Group), func(p *corev1.Pod) bool {
+				return gate.ForeignGate(p) || released[PodID(p)] || namedPods[PodID(p)]
+			})
+		}
+		n := min(r.Count, len(pods))
+		remaining[r.Group] = pods[n:]
+		return pods[:n]
+	}
+}
+
+// newestSlipped is how many slipped pods are named.
+const newestSlipped = 5
+
+// SlippedPods counts the slipped pods that still exist.
+func (t *Tracker) SlippedPods() int { return len(t.ungated.slipped) }
+
+// Slipped counts the slipped pods that still exist, by PacePolicy.
+func (t *Tracker) Slipped() map[string]int {
+	n := map[string]int{}
+	for _, policy := range t.ungated.slipped {
+		n[policy]++
+	}
+	return n
+}
+
+// NewestSlipped returns the newest slipped pods of a PacePolicy, as namespace/name.
+func (t *Tracker) NewestSlipped(policy string) []string {
+	var all []*corev1.Pod
+	for id, policyName := range t.ungated.slipped {
+		if policyName == policy {
+			all = append(all, t.pods.byID[id].object)
+		}
+	}
+	slices.SortFunc(all, func(a, b *corev1.Pod) int {
+		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	var names []string
+	for _, p := range all[:min(len(all), newestSlipped)] {
+		names = append(names, p.Namespace+"/"+p.Name)
 	}
 	return names
 }

@@ -123,10 +123,10 @@ func TestAClaimIsDemandUntilItsNodeIsThere(t *testing.T) {
 			if diff := cmp.Diff(tc.want, sums(tc.steps(tr))); diff != "" {
 				t.Errorf("events (-want +got):\n%s", diff)
 			}
-			if len(tr.claims) == 0 {
-				for id, g := range tr.bundles {
-					if g.nodes != len(tr.arrivals) {
-						t.Errorf("group %s is left with %d nodes, want the %d new ones", id, g.nodes, len(tr.arrivals))
+			if len(tr.arrivals.claims) == 0 {
+				for id, g := range tr.arrivals.bundles {
+					if g.nodes != len(tr.arrivals.byNode) {
+						t.Errorf("group %s is left with %d nodes, want the %d new ones", id, g.nodes, len(tr.arrivals.byNode))
 					}
 				}
 			}
@@ -196,8 +196,8 @@ func TestAnArrivalEnds(t *testing.T) {
 			if got := sums(step(tr)); !slices.Contains(got, "left /n7/n7") {
 				t.Errorf("events %v, want that it left", got)
 			}
-			if tr.nodes["n7"] != nil && tr.arrivals["n7"] == nil && len(tr.bundles)+len(tr.arrivals) > 0 {
-				t.Errorf("left behind: bundles %v, arrivals %v", tr.bundles, tr.arrivals)
+			if tr.nodes.byID["n7"] != nil && tr.arrivals.byNode["n7"] == nil && len(tr.arrivals.bundles)+len(tr.arrivals.byNode) > 0 {
+				t.Errorf("left behind: bundles %v, arrivals %v", tr.arrivals.bundles, tr.arrivals.byNode)
 			}
 		})
 	}
@@ -238,7 +238,7 @@ func TestANodeWaitsForNoImageThatNeverComes(t *testing.T) {
 				t.Errorf("the node left: %v, want %v", got, tc.left)
 			}
 			tr.Node(start.Add(time.Second), makeNode("n7", joining))
-			if got := tr.arrivals["n7"] == nil; got != tc.left {
+			if got := tr.arrivals.byNode["n7"] == nil; got != tc.left {
 				t.Errorf("the node is gone after another sight of it: %v, want %v", got, tc.left)
 			}
 		})
@@ -265,7 +265,7 @@ func TestANodeIsNotHeldForTheTimeThatKarpenterGivesIt(t *testing.T) {
 		n := makeNode("n1", func(n *corev1.Node) {
 			n.Labels[LabelNodePool], n.CreationTimestamp = "general", metav1.NewTime(start)
 		})
-		if got := tr.holdUntil(n).Sub(start); got != want {
+		if got := tr.arrivalTracker.holdUntil(n).Sub(start); got != want {
 			t.Errorf("expireAfter %q: held for %s, want %s", expireAfter, got, want)
 		}
 	}
@@ -276,7 +276,7 @@ func TestANodeIsOfThePoolThatItsMakerNames(t *testing.T) {
 	t.Parallel()
 	for _, label := range PoolLabels() {
 		n := makeNode("n1", func(n *corev1.Node) { n.Labels[label] = "gpu" })
-		if got, _ := NewTracker().nodeGroup(TemplateOfNode(n)); got.Workload != "Node//gpu" {
+		if got, _ := NewTracker().templates.nodeGroup(TemplateOfNode(n)); got.Workload != "Node//gpu" {
 			t.Errorf("a node with %s=gpu is of %q", label, got.Workload)
 		}
 	}

@@ -1,7 +1,9 @@
 package kube
 
 import (
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,12 +15,9 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// nodeFacts answers which new nodes are held, why, and what new ones cost.
-type nodeFacts struct{ *facts }
-
 // NodePolicy returns the name of the policy that holds nodes, or nothing.
-func (f *nodeFacts) NodePolicy() string {
-	if p := f.nodePolicy(); p != nil {
+func (t *Tracker) NodePolicy() string {
+	if p := t.policies.nodePolicy(); p != nil {
 		return p.name
 	}
 	return ""
@@ -26,8 +25,8 @@ func (f *nodeFacts) NodePolicy() string {
 
 // PausesDisruption reports whether a policy lets Karpenter replace only as many nodes as the limits
 // pay for.
-func (f *nodeFacts) PausesDisruption() bool {
-	return slices.ContainsFunc(f.rules.policies, func(p *policy) bool { return p.spec.PausesDisruption() })
+func (t *Tracker) PausesDisruption() bool {
+	return slices.ContainsFunc(t.policies.rules.policies, func(p *policy) bool { return p.spec.PausesDisruption() })
 }
 
 // NodeRelease is a node to release, and why.
@@ -38,12 +37,12 @@ type NodeRelease struct {
 
 // FreedNodes returns held nodes that must be released at once, whatever the engine decides, as no
 // policy holds nodes any more. The oldest is first.
-func (f *nodeFacts) FreedNodes() []NodeRelease {
-	if f.nodePolicy() != nil || !f.nodesHoldable {
+func (t *Tracker) FreedNodes() []NodeRelease {
+	if t.policies.nodePolicy() != nil || !t.arrivalTracker.nodesHoldable {
 		return nil
 	}
 	var out []NodeRelease
-	for _, n := range f.waitingNodes(func(a *arrival) bool { return gate.NodeHeld(a.node) }) {
+	for _, n := range t.arrivals.waitingNodes(func(a *arrival) bool { return gate.NodeHeld(a.node) }) {
 		out = append(out, NodeRelease{Node: n, Reason: core.NotOptedIn})
 	}
 	return out
@@ -51,10 +50,10 @@ func (f *nodeFacts) FreedNodes() []NodeRelease {
 
 // LooseNodes returns nodes whose marks must go: somebody else released them, or our taint came back
 // after we did. They are sorted, and never held again.
-func (f *nodeFacts) LooseNodes(now time.Time) []NodeRelease {
+func (t *Tracker) LooseNodes(now time.Time) []NodeRelease {
 	var out []NodeRelease
-	for id, a := range inOrder(f.arrivals) {
-		if f.stageOf(now, f.nodes[id]) != stageFreed {
+	for id, a := range inOrder(t.arrivals.byNode) {
+		if t.arrivalTracker.stageOf(now, t.nodes.byID[id]) != stageFreed {
 			continue
 		}
 		reason := core.Override
@@ -77,20 +76,21 @@ type WaitingNode struct {
 // Waiting returns the new nodes that a decision does not release, in two lists: those that must
 // still get our taint, and those that may not be held, since too few other nodes would take pods.
 // If not all may be held, the youngest are held: older ones have waited longer.
-func (f *nodeFacts) Waiting(d engine.Decision) (hold, exempt []WaitingNode) {
+func (t *Tracker) Waiting(d engine.Decision) (hold, exempt []WaitingNode) {
 	released := map[core.NodeID]bool{}
 	for _, r := range d.Releases {
-		for _, n := range f.ChooseNodes(r) {
+		for _, n := range t.ChooseNodes(r) {
 			released[core.NodeID(n.Name)] = true
 		}
 	}
-	notYetHeld := f.waitingNodes(func(a *arrival) bool { return !released[a.standIn.Node] && !gate.NodeHeld(a.node) })
-	waiting := append(notYetHeld, f.waitingNodes(func(a *arrival) bool { return !released[a.standIn.Node] && gate.NodeHeld(a.node) })...)
+	notYetHeld := t.arrivals.waitingNodes(func(a *arrival) bool { return !released[a.standIn.Node] && !gate.NodeHeld(a.node) })
+	waiting := append(notYetHeld, t.arrivals.waitingNodes(func(a *arrival) bool { return !released[a.standIn.Node] && gate.NodeHeld(a.node) })...)
 	if len(waiting) == 0 {
 		return nil, nil
 	}
-	poolSizes, ready := map[string]int{}, 0
-	for _, n := range f.nodes {
+	poolSizes := map[string]int{}
+	ready := 0
+	for _, n := range t.nodes.byID {
 		poolSizes[PoolName(n.object.Labels)]++
 		if isOpen(n.object) {
 			ready++
@@ -98,7 +98,8 @@ func (f *nodeFacts) Waiting(d engine.Decision) (hold, exempt []WaitingNode) {
 	}
 	held := map[string]int{}
 	for _, n := range slices.Backward(waiting) {
-		pool, standIn := PoolName(n.Labels), f.arrivals[core.NodeID(n.Name)].standIn
+		pool := PoolName(n.Labels)
+		standIn := t.arrivals.byNode[core.NodeID(n.Name)].standIn
 		w := WaitingNode{Node: n, Group: standIn.Group, Until: standIn.HoldUntil}
 		if !(plan.Standing{Pool: poolSizes[pool], Held: held[pool], Others: ready}).MayHold() {
 			exempt = append(exempt, w)
@@ -114,8 +115,9 @@ func (f *nodeFacts) Waiting(d engine.Decision) (hold, exempt []WaitingNode) {
 }
 
 // Granted returns why a node may run pods. It is false while the node is held or can still be held.
-func (f *nodeFacts) Granted(name string) (reason core.Reason, granted bool) {
-	n, a := f.nodes[core.NodeID(name)], f.arrivals[core.NodeID(name)]
+func (t *Tracker) Granted(name string) (reason core.Reason, granted bool) {
+	n := t.nodes.byID[core.NodeID(name)]
+	a := t.arrivals.byNode[core.NodeID(name)]
 	switch {
 	case n == nil:
 		return "", false
@@ -133,8 +135,9 @@ func (f *nodeFacts) Granted(name string) (reason core.Reason, granted bool) {
 
 // WhyNotHeld tells a person why nobody held a node. It is empty if the node was held, or released
 // by a decision.
-func (f *nodeFacts) WhyNotHeld(name string) string {
-	n, a := f.nodes[core.NodeID(name)], f.arrivals[core.NodeID(name)]
+func (t *Tracker) WhyNotHeld(name string) string {
+	n := t.nodes.byID[core.NodeID(name)]
+	a := t.arrivals.byNode[core.NodeID(name)]
 	if n == nil || !gate.NodeReleasedAt(n.object).IsZero() {
 		return ""
 	}
@@ -144,7 +147,7 @@ func (f *nodeFacts) WhyNotHeld(name string) string {
 		return "too few nodes would have been left to take pods"
 	case a != nil && a.notHeldFor != "":
 		return "the API server refused to have it held"
-	case ofKarpenter && !f.nodePools[pool].DeclaresHold():
+	case ofKarpenter && !t.templates.nodePools[pool].DeclaresHold():
 		return "startupTaints of NodePool " + pool + " do not name the taint " + v1alpha1.Taint
 	}
 	return "it took pods before it could be held"
@@ -152,26 +155,26 @@ func (f *nodeFacts) WhyNotHeld(name string) string {
 
 // Untold returns nodes whose status does not say yet that they were released, new ones first, at most
 // limit of them. It returns none while no policy holds nodes.
-func (f *nodeFacts) Untold(limit int) []*corev1.Node {
-	if f.nodePolicy() == nil || !f.nodesHoldable {
+func (t *Tracker) Untold(limit int) []*corev1.Node {
+	if t.policies.nodePolicy() == nil || !t.arrivalTracker.nodesHoldable {
 		return nil
 	}
 	var out []*corev1.Node
 	add := func(id core.NodeID) {
-		if _, granted := f.Granted(string(id)); granted && len(out) < limit {
-			out = append(out, f.nodes[id].object)
+		if _, granted := t.Granted(string(id)); granted && len(out) < limit {
+			out = append(out, t.nodes.byID[id].object)
 		}
 	}
-	for id := range f.arrivals {
-		if f.untold[id] {
+	for id := range t.arrivals.byNode {
+		if t.nodes.untold[id] {
 			add(id)
 		}
 	}
-	for id := range f.untold {
+	for id := range t.nodes.untold {
 		if len(out) == limit {
 			break
 		}
-		if f.arrivals[id] == nil {
+		if t.arrivals.byNode[id] == nil {
 			add(id)
 		}
 	}
@@ -179,13 +182,13 @@ func (f *nodeFacts) Untold(limit int) []*corev1.Node {
 }
 
 // NodePoolAccounts returns the accounts that nodes of a NodePool draw on for themselves, sorted.
-func (f *nodeFacts) NodePoolAccounts(name string) []core.AccountID {
-	template, known := f.nodePools[name]
+func (t *Tracker) NodePoolAccounts(name string) []core.AccountID {
+	template, known := t.templates.nodePools[name]
 	if !known {
 		return nil
 	}
 	var out []core.AccountID
-	group, _ := f.nodeGroup(template)
+	group, _ := t.templates.nodeGroup(template)
 	for _, use := range group.Images {
 		out = append(out, use.Accounts...)
 	}
@@ -195,21 +198,21 @@ func (f *nodeFacts) NodePoolAccounts(name string) []core.AccountID {
 
 // QuoteUpgrade prices the replacement of all nodes of a NodePool. price returns what one pull
 // costs.
-func (f *nodeFacts) QuoteUpgrade(now time.Time, pool string, budgets []v1alpha1.PullBudget, price func(core.Image, core.AccountID) core.Units) NodesQuote {
-	in := ToQuoteNodes{Node: f.nodePools[pool], Replaced: true, Rules: f.rules, Budgets: budgets, Now: now, Turning: true}
-	for _, n := range f.nodes {
+func (t *Tracker) QuoteUpgrade(now time.Time, pool string, budgets []v1alpha1.PullBudget, price func(core.Image, core.AccountID) core.Units) NodesQuote {
+	in := ToQuoteNodes{Node: t.templates.nodePools[pool], Replaced: true, Rules: t.policies.rules, Budgets: budgets, Now: now, Turning: true}
+	for _, n := range t.nodes.byID {
 		if n.object.Labels[LabelNodePool] == pool {
 			in.Present = append(in.Present, *n.object)
 		}
 	}
 	in.Count = len(in.Present)
-	for _, p := range f.pods {
-		if n := f.nodes[core.NodeID(p.object.Spec.NodeName)]; n != nil && n.object.Labels[LabelNodePool] == pool {
+	for _, p := range t.pods.byID {
+		if n := t.nodes.byID[core.NodeID(p.object.Spec.NodeName)]; n != nil && n.object.Labels[LabelNodePool] == pool {
 			in.Pods = append(in.Pods, *p.object)
 		}
 	}
-	in.DaemonSets = f.additions().DaemonSets
-	for _, ns := range f.namespaces {
+	in.DaemonSets = t.templates.additions().DaemonSets
+	for _, ns := range t.pods.namespaces {
 		if ns.object != nil {
 			in.Namespaces = append(in.Namespaces, *ns.object)
 		}
@@ -225,4 +228,56 @@ func (f *nodeFacts) QuoteUpgrade(now time.Time, pool string, budgets []v1alpha1.
 		}
 	}
 	return q
+}
+
+// ChooseNodes returns the nodes that a release means. For a release of pods it returns none.
+func (t *Tracker) ChooseNodes(r engine.Release) []*corev1.Node {
+	out := t.arrivals.waitingNodes(func(a *arrival) bool {
+		return a.standIn.Group == r.Group && (len(r.Pods) == 0 || slices.Contains(r.Pods, a.standIn.ID))
+	})
+	return out[:min(len(out), r.Count)]
+}
+
+// HeldNodes returns the nodes of a group that have our taint, oldest first.
+func (t *Tracker) HeldNodes(id core.GroupID) []*corev1.Node {
+	return t.arrivals.waitingNodes(func(a *arrival) bool { return a.standIn.Group == id && gate.NodeHeld(a.node) })
+}
+
+// WornNodes counts the nodes that have our taint.
+func (t *Tracker) WornNodes() int {
+	worn := 0
+	for _, a := range t.arrivals.byNode {
+		if gate.NodeHeld(a.node) {
+			worn++
+		}
+	}
+	return worn
+}
+
+// IsNodeGroup reports whether a group consists of new nodes.
+func (t *Tracker) IsNodeGroup(id core.GroupID) bool { return t.arrivals.bundles[id] != nil }
+
+// Undeclared returns the names of NodePools that do not declare our taint, sorted. Their nodes are
+// never held.
+func (t *Tracker) Undeclared() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(t.templates.nodePools)), func(name string) bool { return t.templates.nodePools[name].DeclaresHold() })
+}
+
+// KnownNode reports whether the node that a pod stands for exists.
+func (t *Tracker) KnownNode(id core.PodID) bool {
+	parts := strings.Split(string(id), "/")
+	n := t.nodes.byID[core.NodeID(parts[min(1, len(parts)-1)])]
+	return n != nil && NodePodID(n.object) == id
+}
+
+// Hostnames returns the hostname labels of nodes, which node affinity can name. There are at most
+// as many as fit into one term.
+func (t *Tracker) Hostnames(nodes []core.NodeID) []string {
+	var names []string
+	for _, id := range nodes {
+		if n := t.nodes.byID[id]; n != nil && n.object.Labels[corev1.LabelHostname] != "" && len(names) < gate.MaxHostnames {
+			names = append(names, n.object.Labels[corev1.LabelHostname])
+		}
+	}
+	return names
 }

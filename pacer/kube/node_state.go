@@ -1,9 +1,9 @@
 package kube
 
 import (
-	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -11,16 +11,11 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// nodeState is what is known of nodes, and of the pods that may use them.
+// nodeState stores the nodes, and the DaemonSets that run on them.
 type nodeState struct {
-	nodes      map[core.NodeID]*trackedNode
-	untold     map[core.NodeID]bool // nodes whose status does not say yet that they were released
-	pools      map[core.PoolID]*trackedPool
-	podsTake   map[core.NodeID]engine.Spare // the requests of the pods on each node
-	autoscaler bool                         // a cluster-autoscaler runs
-
-	roomsDirty  bool                 // the room of groups may have changed since it was announced
-	sparesDirty map[core.NodeID]bool // nodes whose spare room may have changed since it was announced
+	byID       map[core.NodeID]*trackedNode
+	untold     map[core.NodeID]bool         // nodes whose status does not say yet that they were released
+	daemonSets map[string]*appsv1.DaemonSet // by namespace/name
 }
 
 // trackedNode is a node with what was last announced of it.
@@ -35,23 +30,15 @@ type trackedNode struct {
 	daemonPods  map[core.PodID]bool // DaemonSet pods that came while it was new
 }
 
-// trackedPool is the nodes that pods with the same constraints may use.
-type trackedPool struct {
-	id          core.PoolID
-	constraints constraints
-	groups      int // how many groups use it
-	nodes       map[core.NodeID]bool
-	discouraged map[core.NodeID]bool // those of nodes with a PreferNoSchedule taint that the pods do not tolerate
-	growth      *engine.Growth       // what an autoscaler would add; nil: nothing
-}
-
 // noteBoot remembers what the object of the node will not tell later.
 func (n *trackedNode) noteBoot(last *corev1.Node) {
 	if last != nil && last.UID != n.object.UID { // another node with the same name
-		n.wasReady, n.rebooted, n.daemonsTell = false, false, false
+		n.wasReady = false
+		n.rebooted = false
+		n.daemonsTell = false
 		last = nil
 	}
-	n.wasReady = n.wasReady || TakesPods(n.object) && !gate.NodeHeld(n.object)
+	n.wasReady = n.wasReady || (TakesPods(n.object) && !gate.NodeHeld(n.object))
 	if last != nil {
 		n.rebooted = n.rebooted || isOtherBoot(last.Status.NodeInfo.BootID, n.object.Status.NodeInfo.BootID)
 	}
@@ -72,21 +59,8 @@ func (n *trackedNode) isNew(now time.Time) bool {
 	return young && !tookPods
 }
 
-// KnownNode reports whether the node that a pod stands for exists.
-func (s *nodeState) KnownNode(id core.PodID) bool {
-	parts := strings.Split(string(id), "/")
-	n := s.nodes[core.NodeID(parts[min(1, len(parts)-1)])]
-	return n != nil && NodePodID(n.object) == id
-}
-
-// Hostnames returns the hostname labels of nodes, which node affinity can name. There are at most
-// as many as fit into one term.
-func (s *nodeState) Hostnames(nodes []core.NodeID) []string {
-	var names []string
-	for _, id := range nodes {
-		if n := s.nodes[id]; n != nil && n.object.Labels[corev1.LabelHostname] != "" && len(names) < gate.MaxHostnames {
-			names = append(names, n.object.Labels[corev1.LabelHostname])
-		}
-	}
-	return names
+// unreachable reports whether the node of a pod is not ready.
+func (s *nodeState) unreachable(p *trackedPod) bool {
+	n := s.byID[core.NodeID(p.object.Spec.NodeName)]
+	return n != nil && notReady(n.object)
 }

@@ -15,80 +15,93 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
-// nodeTracker takes in nodes, and what tells of those to come: DaemonSets, and Karpenter's NodePools and NodeClaims.
+// nodeTracker stores each change of a node, a DaemonSet, a NodePool or a NodeClaim, and passes it to the parts that
+// depend on nodes.
 type nodeTracker struct {
-	*changes
-	poolTracker
-	failureTracker
-	arrivalTracker
+	events         *eventQueue
+	nodes          *nodeState
+	arrivals       *arrivalState
+	pods           *podState
+	policies       *policyState
+	accounts       *accountTracker
+	templates      *templateState
+	pools          *poolTracker
+	capacity       *capacityTracker
+	failures       *failureTracker
+	arrivalTracker *arrivalTracker
+
+	firstLists []*corev1.Node // new nodes when they first listed images, since the last Advance
+	seenAt     time.Time      // when something was last seen, for changes that come without a time
 }
 
-// Node takes in a node that was seen at now.
-func (t *nodeTracker) Node(now time.Time, n *corev1.Node) []engine.Event {
+// updateNode implements [Tracker.Node].
+func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 	id := core.NodeID(n.Name)
-	known := keep(t.nodes, id, trackedNode{})
+	known := keep(t.nodes.byID, id, trackedNode{})
 	last := known.object
 	known.object = n
 	known.noteBoot(last)
 	relabelled := last == nil || !maps.Equal(last.Labels, n.Labels)
-	t.nodesDirty = t.nodesDirty || relabelled
-	t.roomsDirty = t.roomsDirty || last == nil || !sameRoom(last, n)
-	t.announceNode(known, engineNode(n, nodeEgress(t.rules.budgets, n)))
-	note(t.untold, id, true, !hasCondition(n, v1alpha1.ConditionPullBudgetGranted))
+	if relabelled {
+		t.accounts.invalidate()
+	}
+	if last == nil || !sameCapacity(last, n) {
+		t.capacity.invalidateGroups()
+	}
+	t.announceNode(known, engineNode(n, nodeEgress(t.policies.rules.budgets, n)))
+	note(t.nodes.untold, id, true, !hasCondition(n, v1alpha1.ConditionPullBudgetGranted))
 	if relabelled || last.Spec.Unschedulable != n.Spec.Unschedulable || !reflect.DeepEqual(last.Spec.Taints, n.Spec.Taints) {
-		t.refitPools(id, n)
+		t.pools.refitPools(id, n)
 	}
 	if last != nil && notReady(last) && !notReady(n) { // failures were not announced meanwhile
-		for pod := range inOrder(t.failing[id]) {
-			t.announceFailures(now, t.pods[pod])
+		for pod := range inOrder(t.failures.failing[id]) {
+			t.failures.announceFailures(now, t.pods.byID[pod])
 		}
 	}
 	t.seenAt = now
 	t.notePreloaded(now, known, last)
-	t.updateArrival(now, known)
-	for claim, c := range inOrder(t.claims) {
+	t.arrivalTracker.updateArrival(now, known)
+	for claim, c := range inOrder(t.arrivals.claims) {
 		if c.isFor(n) { // the node stands for itself now
 			t.removeClaim(claim)
 		}
 	}
-	return t.takeEvents()
 }
 
-// sameRoom reports whether a node takes pods as before, and as many.
-func sameRoom(last, n *corev1.Node) bool {
+// sameCapacity reports whether a node takes pods as before, and as many.
+func sameCapacity(last, n *corev1.Node) bool {
 	return TakesPods(last) == TakesPods(n) && capacity(last.Status.Allocatable) == capacity(n.Status.Allocatable)
 }
 
-// NodeGone takes in the end of a node.
-func (t *nodeTracker) NodeGone(name string) []engine.Event {
+// removeNode implements [Tracker.NodeGone].
+func (t *nodeTracker) removeNode(name string) {
 	id := core.NodeID(name)
-	if t.nodes[id] == nil {
-		return nil
+	if t.nodes.byID[id] == nil {
+		return
 	}
-	t.endArrival(id)
-	delete(t.nodes, id)
-	delete(t.untold, id)
-	t.roomsDirty, t.nodesDirty = true, true
-	t.refitPools(id, nil)
-	t.emit(engine.Event{NodeGone: id})
-	return t.takeEvents()
+	t.arrivalTracker.endArrival(id)
+	delete(t.nodes.byID, id)
+	delete(t.nodes.untold, id)
+	t.capacity.invalidateGroups()
+	t.accounts.invalidate()
+	t.pools.refitPools(id, nil)
+	t.events.emit(engine.Event{NodeGone: id})
 }
 
 func (t *nodeTracker) announceNode(known *trackedNode, next engine.Node) {
 	if update(&known.announced, next) {
-		t.emit(engine.Event{Node: &next})
+		t.events.emit(engine.Event{Node: &next})
 	}
 }
 
-// DaemonSet takes in a DaemonSet.
-func (t *nodeTracker) DaemonSet(now time.Time, d *appsv1.DaemonSet) []engine.Event {
+// updateDaemonSet implements [Tracker.DaemonSet].
+func (t *nodeTracker) updateDaemonSet(now time.Time, d *appsv1.DaemonSet) {
 	id := d.Namespace + "/" + d.Name
-	known := t.daemonSets[id]
-	t.daemonSets[id] = d
+	known := t.nodes.daemonSets[id]
+	t.nodes.daemonSets[id] = d
 	if known == nil || !runsSamePods(known, d) {
 		t.updateNewNodes(now)
 	}
-	return t.takeEvents()
 }
 
 // runsSamePods reports whether nothing that matters to nodes changed in a DaemonSet.
@@ -96,44 +109,43 @@ func runsSamePods(a, b *appsv1.DaemonSet) bool {
 	return a.UID == b.UID && a.DeletionTimestamp == b.DeletionTimestamp && reflect.DeepEqual(a.Spec.Template.Spec, b.Spec.Template.Spec)
 }
 
-// DaemonSetGone takes in the end of a DaemonSet.
-func (t *nodeTracker) DaemonSetGone(now time.Time, namespace, name string) []engine.Event {
-	delete(t.daemonSets, namespace+"/"+name)
+// removeDaemonSet implements [Tracker.DaemonSetGone].
+func (t *nodeTracker) removeDaemonSet(now time.Time, namespace, name string) {
+	delete(t.nodes.daemonSets, namespace+"/"+name)
 	t.updateNewNodes(now)
-	return t.takeEvents()
 }
 
 // updateNewNodes computes again what new nodes pull for themselves, after DaemonSets, NodePools or
 // rules changed.
 func (t *nodeTracker) updateNewNodes(now time.Time) {
-	t.roomsDirty, t.nodesDirty = true, true
-	t.updateArrivals(now)
-	for id := range inOrder(t.claims) {
+	t.capacity.invalidateGroups()
+	t.accounts.invalidate()
+	t.arrivalTracker.updateArrivals(now)
+	for id := range inOrder(t.arrivals.claims) {
 		t.updateClaim(id)
 	}
-	t.updateAllGrowth()
+	t.pools.updateAllGrowth()
 }
 
-// NodePool takes in a Karpenter NodePool.
-func (t *nodeTracker) NodePool(now time.Time, u *unstructured.Unstructured) []engine.Event {
+// updateNodePool implements [Tracker.NodePool].
+func (t *nodeTracker) updateNodePool(now time.Time, u *unstructured.Unstructured) {
 	t.seenAt = now
 	template, err := NodePoolTemplate(u)
 	if err != nil {
-		return t.NodePoolGone(now, u.GetName()) // we cannot read it, so we hold none of its nodes
+		t.removeNodePool(now, u.GetName()) // we cannot read it, so we hold none of its nodes
+		return
 	}
-	if known, ok := t.nodePools[u.GetName()]; ok && reflect.DeepEqual(known, template) {
-		return nil // only its status changed, as with each new node
+	if known, ok := t.templates.nodePools[u.GetName()]; ok && reflect.DeepEqual(known, template) {
+		return // only its status changed, as with each new node
 	}
-	t.nodePools[u.GetName()] = template
+	t.templates.nodePools[u.GetName()] = template
 	t.updateNewNodes(now)
-	return t.takeEvents()
 }
 
-// NodePoolGone takes in the end of a NodePool.
-func (t *nodeTracker) NodePoolGone(now time.Time, name string) []engine.Event {
-	delete(t.nodePools, name)
+// removeNodePool implements [Tracker.NodePoolGone].
+func (t *nodeTracker) removeNodePool(now time.Time, name string) {
+	delete(t.templates.nodePools, name)
 	t.updateNewNodes(now)
-	return t.takeEvents()
 }
 
 // notePreloaded remembers the first list of images of a new Karpenter node, for learnPreloaded.
@@ -146,14 +158,14 @@ func (t *nodeTracker) notePreloaded(now time.Time, n *trackedNode, last *corev1.
 }
 
 // learnPreloaded learns which images nodes of a NodePool have from the start: those that a new node
-// listed first, without those that pods there may have pulled by then. It runs once a turn, when
-// the pods of the turn are known.
+// listed first, without those that pods there may have pulled by then. It runs once per reconcile, when
+// the pods of the reconcile are known.
 //
 // A new node lists base:1 and web:1, and a pod there uses web:1: nodes of the pool start with base:1.
 func (t *nodeTracker) learnPreloaded() {
 	for _, first := range t.firstLists {
 		pulled := map[core.Image]bool{}
-		for _, p := range t.pods {
+		for _, p := range t.pods.byID {
 			if p.object.Spec.NodeName == first.Name {
 				for _, pull := range Pulls(&p.object.Spec) {
 					pulled[pull.Image] = true
@@ -164,44 +176,43 @@ func (t *nodeTracker) learnPreloaded() {
 		node.Status.Images = slices.DeleteFunc(slices.Clone(node.Status.Images), func(listed corev1.ContainerImage) bool {
 			return slices.ContainsFunc(listed.Names, func(name string) bool { image, _, _ := NormalImage(name); return pulled[image] })
 		})
-		if pool, images := first.Labels[LabelNodePool], nodeImages(&node); !slices.Equal(t.preloaded[pool], images) {
-			t.preloaded[pool] = images
-			t.updateAllGrowth()
+		if pool, images := first.Labels[LabelNodePool], nodeImages(&node); !slices.Equal(t.templates.preloaded[pool], images) {
+			t.templates.preloaded[pool] = images
+			t.pools.updateAllGrowth()
 		}
 	}
 	t.firstLists = nil
 }
 
-// NodeClaim takes in a NodeClaim. Until its node exists, the claim counts as demand.
-func (t *nodeTracker) NodeClaim(now time.Time, u *unstructured.Unstructured) []engine.Event {
+// updateNodeClaim implements [Tracker.NodeClaim].
+func (t *nodeTracker) updateNodeClaim(now time.Time, u *unstructured.Unstructured) {
 	t.seenAt = now
 	id := claimNode(u.GetName())
 	template, err := NodeClaimTemplate(u)
 	if err != nil || u.GetDeletionTimestamp() != nil {
 		t.removeClaim(id)
-		return t.takeEvents()
+		return
 	}
-	if known := t.claims[id]; known != nil && known.object.GetUID() != u.GetUID() {
+	if known := t.arrivals.claims[id]; known != nil && known.object.GetUID() != u.GetUID() {
 		t.removeClaim(id)
 	}
-	c := keep(t.claims, id, trackedClaim{})
-	c.object, c.template = u, template
+	c := keep(t.arrivals.claims, id, trackedClaim{})
+	c.object = u
+	c.template = template
 	t.updateClaim(id)
-	return t.takeEvents()
 }
 
-// NodeClaimGone takes in the end of a NodeClaim.
-func (t *nodeTracker) NodeClaimGone(name string) []engine.Event {
+// removeNodeClaim implements [Tracker.NodeClaimGone].
+func (t *nodeTracker) removeNodeClaim(name string) {
 	t.removeClaim(claimNode(name))
-	return t.takeEvents()
 }
 
 // updateClaim brings what the engine knows of a coming node up to date. Its pulls are demand from
 // now on, whether it will be held or not. Somebody released the pods that it comes for, and that
 // paid for its pulls too. So it can be released as it arrives.
 func (t *nodeTracker) updateClaim(id core.NodeID) {
-	c := t.claims[id]
-	for _, n := range t.nodes {
+	c := t.arrivals.claims[id]
+	for _, n := range t.nodes.byID {
 		if c.isFor(n.object) {
 			t.removeClaim(id)
 			return
@@ -209,31 +220,44 @@ func (t *nodeTracker) updateClaim(id core.NodeID) {
 	}
 	c.future = c.template.ready()
 	c.future.Name = string(id)
-	coming := engine.Node{ID: id, Coming: true, Zone: c.future.Labels[corev1.LabelTopologyZone], Egress: nodeEgress(t.rules.budgets, c.future)}
+	coming := engine.Node{ID: id, Coming: true, Zone: c.future.Labels[corev1.LabelTopologyZone], Egress: nodeEgress(t.policies.rules.budgets, c.future)}
 	if update(&c.announcedNode, coming) {
-		t.emit(engine.Event{Node: &coming})
+		t.events.emit(engine.Event{Node: &coming})
 	}
-	t.refitPools(id, c.future)
-	t.roomsDirty = true
-	var group engine.Group
-	if group, c.daemonsTake = t.nodeGroup(c.template); len(group.Images) == 0 {
-		t.removeStandIn(&c.standIn)
+	t.pools.refitPools(id, c.future)
+	t.capacity.invalidateGroups()
+	group, daemonsTake := t.templates.nodeGroup(c.template)
+	c.daemonsTake = daemonsTake
+	if len(group.Images) == 0 {
+		t.arrivalTracker.removeStandIn(&c.standIn)
 		return
 	}
-	t.putStandIn(&c.standIn, group, engine.Pod{ID: core.PodID("/" + id), Phase: engine.PodBound, Node: id, Created: c.object.GetCreationTimestamp().Time})
+	t.arrivalTracker.putStandIn(&c.standIn, group, engine.Pod{ID: core.PodID("/" + id), Phase: engine.PodBound, Node: id, Created: c.object.GetCreationTimestamp().Time})
 }
 
 // removeClaim forgets a NodeClaim and the node that it stood for.
 func (t *nodeTracker) removeClaim(id core.NodeID) {
-	c := t.claims[id]
+	c := t.arrivals.claims[id]
 	if c == nil {
 		return
 	}
-	t.removeStandIn(&c.standIn)
-	delete(t.claims, id)
+	t.arrivalTracker.removeStandIn(&c.standIn)
+	delete(t.arrivals.claims, id)
 	if c.future != nil {
-		t.refitPools(id, nil)
-		t.emit(engine.Event{NodeGone: id})
-		t.roomsDirty = true
+		t.pools.refitPools(id, nil)
+		t.events.emit(engine.Event{NodeGone: id})
+		t.capacity.invalidateGroups()
 	}
 }
+
+// setAutoscaler implements [Tracker.ClusterAutoscaler].
+func (t *nodeTracker) setAutoscaler(now time.Time, runs bool) {
+	t.seenAt = now
+	if t.templates.autoscaler != runs {
+		t.templates.autoscaler = runs
+		t.pools.updateAllGrowth()
+	}
+}
+
+// noteTime keeps the time for changes that come without one, such as new rules.
+func (t *nodeTracker) noteTime(now time.Time) { t.seenAt = now }

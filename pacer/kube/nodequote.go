@@ -113,16 +113,18 @@ func newNodesQuoting(in ToQuoteNodes) *nodesQuoting {
 
 // price returns the quote for so many new nodes, with the pods that were added so far.
 func (q *nodesQuoting) price(count int, present []corev1.Node) NodesQuote {
-	q.nodes.Count, q.nodes.Present, q.workloads = count, present, nil
+	q.nodes.Count = count
+	q.nodes.Present = present
+	q.workloads = nil
 	in := q.nodes
-	q.quoting = newQuoting(ToQuote{Budgets: in.Budgets, Class: core.ClassNodeCritical, Now: in.Now, Turning: in.Turning}, 0, count)
+	q.pricing = newQuoting(ToQuote{Budgets: in.Budgets, Class: core.ClassNodeCritical, Now: in.Now, Turning: in.Turning}, 0, count)
 	q.askAboutNodes()
-	answer := engine.Quote(in.Now, q.question)
+	answer := engine.Quote(in.Now, q.pricing.question)
 	for i := range q.bundle.Images {
 		q.addRow(i, answer)
 	}
-	q.decide(answer)
-	out := NodesQuote{PodQuote: q.quote, Workloads: q.workloads, Waiting: q.waiting, Moving: q.moving}
+	q.pricing.decide(answer)
+	out := NodesQuote{PodQuote: q.pricing.quote, Workloads: q.workloads, Waiting: q.waiting, Moving: q.moving}
 	if in.Turning {
 		out.Allowed = &answer.Now
 		if answer.Hold != nil {
@@ -146,10 +148,10 @@ func (q NodesQuote) AtOnce() int {
 
 // nodesQuoting is a quote for nodes in the making.
 type nodesQuoting struct {
-	quoting
-	nodes ToQuoteNodes
-	node  *corev1.Node // a new node, once it is ready
-	fleet *Fleet       // the nodes that are present
+	pricing quoting // the question for the engine, and the rows so far
+	nodes   ToQuoteNodes
+	node    *corev1.Node // a new node, once it is ready
+	fleet   *Fleet       // the nodes that are present
 
 	// bundle has first the images that every new node pulls for its DaemonSets, then those of pods
 	// that come to it.
@@ -165,8 +167,9 @@ type nodesQuoting struct {
 // askAboutNodes fills in the question: new nodes that are held until there are units for their own
 // pulls, and the pods that come to them, which nobody holds.
 func (q *nodesQuoting) askAboutNodes() {
-	ask := &q.question
-	ask.Pods, ask.Group.Pinned = q.nodes.Count, true
+	ask := &q.pricing.question
+	ask.Pods = q.nodes.Count
+	ask.Group.Pinned = true
 	node := engine.Node{Egress: nodeEgress(q.nodes.Rules.budgets, q.node)}
 	for i, image := range q.bundle.Images {
 		if image.Account == "" || isNodeAccount(image.Account) {
@@ -174,7 +177,7 @@ func (q *nodesQuoting) askAboutNodes() {
 		}
 		b := q.nodes.Rules.budgetNamed(image.Budget)
 		group, _ := b.egress(q.node)
-		q.addAccount(b, group, image.Host)
+		q.pricing.addAccount(b, group, image.Host)
 		use := engine.ImageUse{Image: image.Image, Always: image.Always, Accounts: []core.AccountID{image.Account}}
 		switch q.pullOf(image.Pull) {
 		case pullNever:
@@ -187,18 +190,18 @@ func (q *nodesQuoting) askAboutNodes() {
 			continue
 		}
 		pods := engine.Group{ID: core.GroupID(use.Image), Workload: string(use.Image), Class: core.ClassRollout, Images: []engine.ImageUse{use}, Pool: askedName}
-		q.addEvent(engine.Event{Group: &pods})
+		q.pricing.addEvent(engine.Event{Group: &pods})
 		for i := range q.podsWanting[image.Image] {
-			q.addEvent(engine.Event{Pod: &engine.Pod{ID: core.PodID(fmt.Sprint(use.Image, i)), Group: pods.ID, Phase: engine.PodUnschedulable, Created: q.in.Now}})
+			q.pricing.addEvent(engine.Event{Pod: &engine.Pod{ID: core.PodID(fmt.Sprint(use.Image, i)), Group: pods.ID, Phase: engine.PodUnschedulable, Created: q.pricing.in.Now}})
 		}
 	}
 	for i := range q.nodes.Count {
 		next := node
 		next.ID = core.NodeID(fmt.Sprintf("%08d", i))
 		ask.To = append(ask.To, next.ID)
-		q.addEvent(engine.Event{Node: &next})
+		q.pricing.addEvent(engine.Event{Node: &next})
 	}
-	q.addEvent(engine.Event{Pool: &engine.Pool{ID: askedName, Nodes: ask.To}})
+	q.pricing.addEvent(engine.Event{Pool: &engine.Pool{ID: askedName, Nodes: ask.To}})
 }
 
 // isNodeAccount reports whether an account would belong to a new node alone.
@@ -262,12 +265,12 @@ func (q *nodesQuoting) addRow(i int, answer engine.Answer) {
 	default:
 		row.Account, row.Budget = image.Account, image.Budget
 		if pulling, answered := pullingOf(answer, row); answered {
-			row.charge(q.perPull(pulling), i < q.daemonImages)
+			row.charge(q.pricing.perPull(pulling), i < q.daemonImages)
 		}
 	}
-	q.add(row)
-	for i := range q.quote.Accounts {
-		q.quote.Accounts[i].Waiting = 0 // only pods wait, and nodes go before them
+	q.pricing.add(row)
+	for i := range q.pricing.quote.Accounts {
+		q.pricing.quote.Accounts[i].Waiting = 0 // only pods wait, and nodes go before them
 	}
 }
 

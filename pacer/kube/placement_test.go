@@ -136,7 +136,7 @@ func TestOtherHostnamesAreThoseOfThePool(t *testing.T) {
 	tr := makeTracker(t)
 	pod := makePod("v1", 1)
 	tr.Pod(start, pod)
-	names, all := tr.OtherHostnames(tr.pods[PodID(pod)].group, []core.NodeID{"n2"})
+	names, all := tr.OtherHostnames(tr.pods.byID[PodID(pod)].group, []core.NodeID{"n2"})
 	if want := tr.Hostnames([]core.NodeID{"n1", "n3"}); len(names) != 2 || !slices.Equal(names, want) || !all {
 		t.Errorf("got %v, %t; want %v, true", names, all, want)
 	}
@@ -203,7 +203,7 @@ func TestAResizedPodTakesTheLargerOfSpecAndStatus(t *testing.T) {
 			t.Fatal(err)
 		}
 		tr.Pod(start, p)
-		if got := tr.podsTake["a"].MilliCPU; got != step.want*1000 {
+		if got := tr.capacity.podsTake["a"].MilliCPU; got != step.want*1000 {
 			t.Errorf("spec %d and status %d CPUs: the pod takes %dm, want %d", step.spec, step.status, got, step.want)
 		}
 	}

@@ -1,30 +1,26 @@
 package kube
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
-// podState is what is known of pods and their namespaces.
+// podState stores the pods and their namespaces.
 type podState struct {
+	byID       map[core.PodID]*trackedPod
 	namespaces map[string]*trackedNamespace
-	pods       map[core.PodID]*trackedPod
-	groups     map[core.GroupID]*trackedGroup
-	byOwner    Index[Owner, core.GroupID, *trackedGroup]
-	slipped    map[core.PodID]string // pods that the webhook never saw, with the PacePolicy that would have held them
-	inShadow   map[string]int        // how many pods of each namespace are held in the books of mode Shadow
+}
 
-	stuck    map[core.PodID]time.Time // pods that fit on none of the nodes that we chose for them, and since when
-	mayEvict bool                     // the API server lets us evict pods
+// groupState stores the groups of pods.
+type groupState struct {
+	byID    map[core.GroupID]*trackedGroup
+	byOwner Index[Owner, core.GroupID, *trackedGroup]
 }
 
 // trackedNamespace is what is known of a Namespace.
@@ -50,7 +46,7 @@ type trackedPod struct {
 
 	releasing   bool         // its release is under way, and not in the cache yet
 	order       releaseOrder // a person's order to release it
-	shadowUntil time.Time    // when its hold would have ended in mode Enforce. Zero: it would not be held
+	shadowUntil time.Time    // when its hold would have ended in Enforce mode. Zero: it would not be held
 
 	step           *rollouts.Step // it stands in for a pod of this step of a Rollout. nil: it is a real pod
 	stepReleasedAt time.Time      // when the step that made it was released. Zero: no such step
@@ -100,18 +96,6 @@ func (s *podState) namespace(name string) *trackedNamespace {
 	return &trackedNamespace{}
 }
 
-// Known reports whether a pod exists and has not finished.
-func (s *podState) Known(id core.PodID) bool { return s.pods[id] != nil }
-
-// onePodPerGroup iterates over the groups, with one pod of each and its namespace.
-func (s *podState) onePodPerGroup(yield func(*trackedPod, *trackedNamespace) bool) {
-	for _, g := range s.groups {
-		if ns := s.namespace(g.announced.Namespace); ns.object != nil && !yield(g.anyPod(), ns) {
-			return
-		}
-	}
-}
-
 // gatedIn counts the pods of a namespace that are held.
 func (s *podState) gatedIn(namespace string) int {
 	n := 0
@@ -123,124 +107,7 @@ func (s *podState) gatedIn(namespace string) int {
 	return n
 }
 
-// HeldPods returns the pods of a group that we hold, oldest first. It leaves out those whose
-// release is under way.
-func (s *podState) HeldPods(id core.GroupID) []*corev1.Pod {
-	g := s.groups[id]
-	if g == nil {
-		return nil
-	}
-	var pods []*corev1.Pod
-	for _, p := range inOrder(g.held) {
-		if !p.releasing {
-			pods = append(pods, p.object)
-		}
-	}
-	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
-	return pods
-}
-
-// FirstExpiry returns when the first hold in a group ends by itself. Zero: none does.
-func (s *podState) FirstExpiry(id core.GroupID) time.Time {
-	var first time.Time
-	if g := s.groups[id]; g != nil {
-		for _, p := range g.held {
-			first = quota.Earlier(first, p.announced.HoldUntil)
-		}
-	}
-	return first
-}
-
-// Choose returns the pods of a release: those that it names, or else the oldest ones that only we
-// hold.
-func (s *podState) Choose(r engine.Release) []*corev1.Pod {
-	pods := slices.DeleteFunc(s.HeldPods(r.Group), func(p *corev1.Pod) bool {
-		return gate.ForeignGate(p) || len(r.Pods) > 0 && !slices.Contains(r.Pods, PodID(p))
-	})
-	return pods[:min(r.Count, len(pods))]
-}
-
-// Choosing returns a function that chooses the pods of each release of a decision, like Choose. It
-// never returns a pod twice, nor one that goes anyway.
-func (s *podState) Choosing(d engine.Decision, released map[core.PodID]bool) func(engine.Release) []*corev1.Pod {
-	namedPods, remaining := map[core.PodID]bool{}, map[core.GroupID][]*corev1.Pod{}
-	for _, r := range d.Releases {
-		for _, id := range r.Pods {
-			namedPods[id] = true
-		}
-	}
-	return func(r engine.Release) []*corev1.Pod {
-		if len(r.Pods) > 0 {
-			return s.Choose(r)
-		}
-		pods, known := remaining[r.Group]
-		if !known {
-			pods = slices.DeleteFunc(s.HeldPods(r.Group), func(p *corev1.Pod) bool {
-				return gate.ForeignGate(p) || released[PodID(p)] || namedPods[PodID(p)]
-			})
-		}
-		n := min(r.Count, len(pods))
-		remaining[r.Group] = pods[n:]
-		return pods[:n]
-	}
-}
-
-// Drawing returns the workloads that have this account as the first choice for an image, sorted.
-func (s *podState) Drawing(id core.AccountID) []Owner {
-	owners := map[Owner]bool{}
-	for _, g := range s.groups {
-		for _, use := range g.announced.Images {
-			if len(use.Accounts) > 0 && use.Accounts[0] == id {
-				owners[g.owner] = true
-			}
-		}
-	}
-	return sortedOwners(owners)
-}
-
-// AccountsOf returns the accounts that the images of a revision draw on, sorted.
-func (s *podState) AccountsOf(owner Owner, revision string) []core.AccountID {
-	var out []core.AccountID
-	for _, g := range s.byOwner[owner] {
-		for _, use := range g.announced.Images {
-			if g.announced.Revision == revision {
-				out = append(out, use.Accounts...)
-			}
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-// newestSlipped is how many slipped pods are named.
-const newestSlipped = 5
-
-// SlippedPods counts the slipped pods that still exist.
-func (s *podState) SlippedPods() int { return len(s.slipped) }
-
-// Slipped counts the slipped pods that still exist, by PacePolicy.
-func (s *podState) Slipped() map[string]int {
-	n := map[string]int{}
-	for _, policy := range s.slipped {
-		n[policy]++
-	}
-	return n
-}
-
-// NewestSlipped returns the newest slipped pods of a PacePolicy, as namespace/name.
-func (s *podState) NewestSlipped(policy string) []string {
-	var all []*corev1.Pod
-	for id, policyName := range s.slipped {
-		if policyName == policy {
-			all = append(all, s.pods[id].object)
-		}
-	}
-	slices.SortFunc(all, func(a, b *corev1.Pod) int {
-		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-	})
-	var names []string
-	for _, p := range all[:min(len(all), newestSlipped)] {
-		names = append(names, p.Namespace+"/"+p.Name)
-	}
-	return names
+// keepNamespace returns what is known of a namespace, and keeps it from now on.
+func (s *podState) keepNamespace(name string) *trackedNamespace {
+	return keep(s.namespaces, name, trackedNamespace{pods: map[core.PodID]*trackedPod{}})
 }

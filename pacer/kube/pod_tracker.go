@@ -14,63 +14,61 @@ import (
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
-// podTracker takes in pods.
+// podTracker stores each change of a pod, and passes it to the parts that depend on pods.
 type podTracker struct {
-	*changes
-	accountTracker
-	poolTracker
-	failureTracker
-	evictionTracker
-	ungatedTracker
-	groupTracker
-	arrivalTracker
-}
-
-// Pod takes in a pod that was seen at now.
-func (t *podTracker) Pod(now time.Time, p *corev1.Pod) []engine.Event {
-	t.updatePod(now, p, nil)
-	return t.takeEvents()
+	events         *eventQueue
+	pods           *podState
+	groups         *groupState
+	workloads      *workloadState
+	steps          *intake.Steps[rollouts.Step]
+	accounts       *accountTracker
+	capacity       *capacityTracker
+	failures       *failureTracker
+	evictions      *evictionTracker
+	ungated        *ungatedTracker
+	groupTracker   *groupTracker
+	arrivalTracker *arrivalTracker
 }
 
 // updatePod takes in a pod. With a step it is one that stands in for a pod of that step.
 func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step) {
-	t.refreshAccounts()
+	t.accounts.refreshAccounts()
 	id := PodID(p)
 	if Finished(p) {
-		if known := t.pods[id]; known != nil && Started(p) { // it may have pulled since we last saw it
+		if known := t.pods.byID[id]; known != nil && Started(p) { // it may have pulled since we last saw it
 			known.object = p
-			t.translate(known)
+			t.groupTracker.translate(known)
 		}
 		t.removePod(id)
 		return
 	}
-	known := t.pods[id]
+	known := t.pods.byID[id]
 	if known == nil {
 		known = &trackedPod{id: id, object: p, owner: OwnerOf(p), set: replicaSetOf(p), step: step}
-		t.pods[id] = known
-		t.keepNamespace(p.Namespace).pods[id] = known
-		known.shadowUntil = t.wouldHold(known)
+		t.pods.byID[id] = known
+		t.pods.keepNamespace(p.Namespace).pods[id] = known
+		known.shadowUntil = t.ungated.wouldHold(known)
 		known.requests = podTakes(p)
 		if step == nil {
 			known.stepReleasedAt = t.stepReleasedAt(known)
 		}
 	}
 	t.noteResize(known, p)
-	t.noteRestarts(known.object, p)
+	t.failures.noteRestarts(known.object, p)
 	known.object = p
 	t.countLive(known, p.DeletionTimestamp == nil)
 	if !gate.Gated(p) {
 		known.releasing = false
 	}
 	t.decideLane(known)
-	t.translate(known)
-	t.noteFailures(now, known)
-	t.noteOverride(known)
-	t.countOnNode(known, core.NodeID(p.Spec.NodeName))
-	t.noteStuck(now, known)
-	t.noteDaemonPod(now, known, true)
+	t.groupTracker.translate(known)
+	t.failures.noteFailures(now, known)
+	t.groupTracker.noteOverride(known)
+	t.capacity.countOnNode(known, core.NodeID(p.Spec.NodeName))
+	t.evictions.noteStuck(now, known)
+	t.arrivalTracker.noteDaemonPod(now, known, true)
 	if known.owner.Kind == rollouts.Kind && step == nil {
-		t.checkSteps(now, known.owner)
+		t.steps.Check(now, stepsOf(known.owner))
 	}
 }
 
@@ -80,32 +78,26 @@ func (t *podTracker) noteResize(known *trackedPod, next *corev1.Pod) {
 		return
 	}
 	if requests := podTakes(next); requests != known.requests {
-		t.countOnNode(known, "")
+		t.capacity.countOnNode(known, "")
 		known.requests = requests
 	}
 }
 
-// PodGone takes in the end of a pod.
-func (t *podTracker) PodGone(id core.PodID) []engine.Event {
-	t.removePod(id)
-	return t.takeEvents()
-}
-
 func (t *podTracker) removePod(id core.PodID) {
-	p := t.pods[id]
+	p := t.pods.byID[id]
 	if p == nil {
 		return
 	}
-	delete(t.pods, id)
-	delete(t.namespace(p.object.Namespace).pods, id)
-	delete(t.slipped, id)
-	delete(t.stuck, id)
+	delete(t.pods.byID, id)
+	delete(t.pods.namespace(p.object.Namespace).pods, id)
+	t.ungated.forget(id)
+	t.evictions.forget(id)
 	t.countLive(p, false)
-	t.countOnNode(p, "")
-	t.noteDaemonPod(time.Time{}, p, false)
-	t.failing.Note(core.NodeID(p.object.Spec.NodeName), id, nil, false)
-	t.emit(engine.Event{PodGone: id})
-	t.leaveGroup(p.group, id)
+	t.capacity.countOnNode(p, "")
+	t.arrivalTracker.noteDaemonPod(time.Time{}, p, false)
+	t.failures.forget(p)
+	t.events.emit(engine.Event{PodGone: id})
+	t.groupTracker.leaveGroup(p.group, id)
 }
 
 // countLive counts a pod among the live pods of its ReplicaSet, or no longer. A pod that is being
@@ -115,17 +107,17 @@ func (t *podTracker) countLive(p *trackedPod, live bool) {
 		return
 	}
 	p.countedLive = live
-	r := keep(t.sets, p.set, replicaSet{owner: p.owner})
+	r := keep(t.workloads.sets, p.set, replicaSet{owner: p.owner})
 	if live {
 		r.Live++
 	} else {
 		r.Live--
 	}
 	if r.deleted && r.Live <= 0 {
-		delete(t.sets, p.set)
+		delete(t.workloads.sets, p.set)
 	}
-	if slices.Contains(t.knownWorkload(p.owner).Revisions, &r.setRevision) {
-		t.updateGroups(p.owner)
+	if slices.Contains(t.workloads.knownWorkload(p.owner).Revisions, &r.setRevision) {
+		t.groupTracker.updateGroups(p.owner)
 	}
 }
 
@@ -139,26 +131,19 @@ func (t *podTracker) decideLane(p *trackedPod) {
 		return
 	}
 	p.laneKnown = true
-	switch r := t.sets[p.set]; {
+	switch r := t.workloads.sets[p.set]; {
 	case r == nil, podPhase(p.object) == engine.PodPulled: // it may have served before we saw it
 	case p.step != nil: // it is never a repair, however few pods live
-		p.lane = t.knownWorkload(p.owner).laneOf(r, math.MaxInt)
+		p.lane = t.workloads.knownWorkload(p.owner).laneOf(r, math.MaxInt)
 	case gate.Gated(p.object) || !p.shadowUntil.IsZero():
-		p.lane = t.knownWorkload(p.owner).laneOf(r, r.Live)
-	}
-}
-
-// Leaving notes that the release of a pod is under way, or failed.
-func (t *podTracker) Leaving(id core.PodID, leaving bool) {
-	if p := t.pods[id]; p != nil {
-		p.releasing = leaving
+		p.lane = t.workloads.knownWorkload(p.owner).laneOf(r, r.Live)
 	}
 }
 
 // updateStandIn updates the pod that stands for pod i of a step, or removes it.
 func (t *podTracker) updateStandIn(now time.Time, c *intake.Claim[rollouts.Step], i int, _, exists bool) {
 	if exists {
-		t.updatePod(now, t.withServiceAccountSecrets(t.stepPod(c, i)), &c.Step)
+		t.updatePod(now, t.withServiceAccountSecrets(t.workloads.stepPod(c, i)), &c.Step)
 	} else {
 		t.removePod(PodID(standInPod(c.Step, i)))
 	}
@@ -167,7 +152,7 @@ func (t *podTracker) updateStandIn(now time.Time, c *intake.Claim[rollouts.Step]
 // withServiceAccountSecrets adds to a stand-in the pull secrets that the real pod will get from its ServiceAccount.
 // They decide which account the step waits for.
 func (t *podTracker) withServiceAccountSecrets(standIn *corev1.Pod) *corev1.Pod {
-	for _, g := range inOrder(t.byOwner[OwnerOf(standIn)]) {
+	for _, g := range inOrder(t.groups.byOwner[OwnerOf(standIn)]) {
 		sibling := g.anyPod()
 		if secrets := ServiceAccountSecrets(&standIn.Spec, sibling.object); sibling.step == nil && len(secrets) > 0 {
 			standIn.Spec.ImagePullSecrets = secrets

@@ -20,7 +20,7 @@ const anonymousFor = 24 * time.Hour
 
 // AnonymousPullSecrets returns the pull secrets whose pods pull from Docker Hub anonymously, for the status of an
 // anonymous-only PullBudget: those of known that have not expired, and those of pods that are throttled as anonymous now.
-func (f *pullFacts) AnonymousPullSecrets(now time.Time, budget string, known []v1alpha1.AnonymousPullSecret) []v1alpha1.AnonymousPullSecret {
+func (t *Tracker) AnonymousPullSecrets(now time.Time, budget string, known []v1alpha1.AnonymousPullSecret) []v1alpha1.AnonymousPullSecret {
 	until := map[string]time.Time{}
 	note := func(secret string, end time.Time) {
 		if end.After(now) && end.After(until[secret]) && len(secret) <= v1alpha1.MaxPullSecretName {
@@ -30,9 +30,9 @@ func (f *pullFacts) AnonymousPullSecrets(now time.Time, budget string, known []v
 	for _, secret := range known {
 		note(secret.Secret, secret.Until.Time)
 	}
-	for _, pull := range f.FailingPulls() {
+	for _, pull := range t.FailingPulls() {
 		anonymous := pull.Host == core.DockerHub && pull.Class == feedback.Throttled && RefusedAsAnonymous(pull.Message)
-		ofAnotherBudget := pull.Account != "" && f.budgetOf[pull.Account] != budget
+		ofAnotherBudget := pull.Account != "" && t.accounts.budgetOf[pull.Account] != budget
 		if !anonymous || ofAnotherBudget {
 			continue
 		}
@@ -52,19 +52,19 @@ func (f *pullFacts) AnonymousPullSecrets(now time.Time, budget string, known []v
 
 // UnpacedPullSecrets returns the pull secrets that keep pods of opted-in namespaces out of an anonymous-only
 // PullBudget, if no other PullBudget paces their pulls from Docker Hub. They are sorted, as "namespace/name".
-func (f *pullFacts) UnpacedPullSecrets(name string) []string {
-	i := slices.IndexFunc(f.rules.budgets, func(b *budget) bool { return b.name == name })
+func (t *Tracker) UnpacedPullSecrets(name string) []string {
+	i := slices.IndexFunc(t.policies.rules.budgets, func(b *budget) bool { return b.name == name })
 	if i < 0 {
 		return nil
 	}
-	only := f.rules.budgets[i].anonymousOnly
+	only := t.policies.rules.budgets[i].anonymousOnly
 	secrets := sets.New[string]()
-	for p, ns := range f.onePodPerGroup {
+	for p, ns := range t.onePodPerGroup {
 		spec := &p.object.Spec
-		if !ns.paced || len(spec.ImagePullSecrets) == 0 || len(f.rules.budgetsFor(core.DockerHub, spec, ns.labels)) > 0 {
+		if !ns.paced || len(spec.ImagePullSecrets) == 0 || len(t.policies.rules.budgetsFor(core.DockerHub, spec, ns.labels)) > 0 {
 			continue
 		}
-		for _, use := range f.groups[p.group].announced.Images {
+		for _, use := range t.groups.byID[p.group].announced.Images {
 			secrets.Insert(only.excludedBy(use.Image.Host(), p.object.Namespace, spec)...)
 		}
 	}

@@ -146,11 +146,11 @@ func TestAStandInGetsThePullSecretsOfItsServiceAccount(t *testing.T) {
 	t.Parallel()
 	tr := anonymousOnlyTracker(t)
 	tr.Pod(start, makePod("v1", 1, running("n1"), withPullSecrets("hub")))
-	if got := LoginOf(tr.withServiceAccountSecrets(makePod("v2", 1))); got != "shop/hub" {
+	if got := LoginOf(tr.podTracker.withServiceAccountSecrets(makePod("v2", 1))); got != "shop/hub" {
 		t.Errorf("with the same ServiceAccount it has %q, want shop/hub", got)
 	}
 	other := makePod("v2", 1, func(p *corev1.Pod) { p.Spec.ServiceAccountName = "other" })
-	if got := LoginOf(tr.withServiceAccountSecrets(other)); got != "" {
+	if got := LoginOf(tr.podTracker.withServiceAccountSecrets(other)); got != "" {
 		t.Errorf("with another ServiceAccount it has %q, want none", got)
 	}
 }

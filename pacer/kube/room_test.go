@@ -194,7 +194,7 @@ func TestGrowth(t *testing.T) {
 			tr.Pod(start, makePod("v1", 1, func(p *corev1.Pod) { p.Spec.NodeSelector = map[string]string{"kind": "x"} }))
 			tc.steps(tr)
 			var got *engine.Growth
-			for _, p := range tr.pools {
+			for _, p := range tr.pools.byID {
 				got = p.growth
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {

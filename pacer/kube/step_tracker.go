@@ -7,79 +7,80 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
-// stepTracker takes in Argo Rollouts, their AnalysisRuns, and who asks our gate.
+// stepTracker tracks Argo Rollouts, their AnalysisRuns, and the steps that wait at our gate.
 type stepTracker struct {
-	*changes
-	groupTracker
+	pods         *podState
+	workloads    *workloadState
+	steps        *intake.Steps[rollouts.Step]
+	policies     *policyState
+	groupTracker *groupTracker
+
+	runs   map[[2]string]bool             // the AnalysisRuns that were seen, by namespace and name
+	unsure map[rollouts.Step]rollouts.Run // runs that ended without a result because we held the step. Argo pauses the Rollout then
 }
 
-// Rollout takes in a Rollout that was seen at now.
-func (t *stepTracker) Rollout(now time.Time, u *unstructured.Unstructured) []engine.Event {
+// updateRollout implements [Tracker.Rollout].
+func (t *stepTracker) updateRollout(now time.Time, u *unstructured.Unstructured) {
 	owner := Owner{Kind: rollouts.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}
 	r, err := rollouts.ReadRollout(u)
 	if err != nil {
-		return t.RolloutGone(owner.Namespace, owner.Name)
+		t.removeRollout(owner.Namespace, owner.Name)
+		return
 	}
-	t.rollouts[owner] = &trackedRollout{Rollout: r, object: u}
-	t.keepWorkload(owner).Settled = r.Settled()
-	t.checkSteps(now, owner)
-	t.takeOrders(owner, u)
-	return t.takeEvents()
+	t.workloads.rollouts[owner] = &trackedRollout{Rollout: r, object: u}
+	t.workloads.keepWorkload(owner).Settled = r.Settled()
+	t.steps.Check(now, stepsOf(owner))
+	t.groupTracker.takeOrders(owner, u)
 }
 
-// RolloutGone takes in the end of a Rollout. PodGone comes for each of its pods.
-func (t *stepTracker) RolloutGone(namespace, name string) []engine.Event {
+// removeRollout implements [Tracker.RolloutGone].
+func (t *stepTracker) removeRollout(namespace, name string) {
 	owner := Owner{Kind: rollouts.Kind, Namespace: namespace, Name: name}
-	delete(t.rollouts, owner)
-	t.checkSteps(time.Time{}, owner)
-	w := t.knownWorkload(owner)
-	w.paused, w.Settled, w.override, w.resumedAt = false, true, "", time.Time{}
-	t.updateGroups(owner)
-	return t.takeEvents()
+	delete(t.workloads.rollouts, owner)
+	t.steps.Check(time.Time{}, stepsOf(owner))
+	w := t.workloads.knownWorkload(owner)
+	w.paused = false
+	w.Settled = true
+	w.override = ""
+	w.resumedAt = time.Time{}
+	t.groupTracker.updateGroups(owner)
 }
 
-// AskStep takes in that somebody has waited at a step since some time, and returns whether the step
-// is held. hopeless has the PullBudgets whose demand exceeds their supply. A step that is not held
-// is forgotten at once. The Reason is Unverified if the Rollout is not at that step: our cache may
-// be older than the question.
-func (t *stepTracker) AskStep(now time.Time, s rollouts.Step, since time.Time, hopeless map[string]bool) (Verdict, []engine.Event) {
+// askStep implements [Tracker.AskStep].
+func (t *stepTracker) askStep(now time.Time, s rollouts.Step, since time.Time, hopeless map[string]bool) Verdict {
 	if t.steps.Of(s) != nil {
-		return Verdict{Hold: true}, nil
+		return Verdict{Hold: true}
 	}
-	if p := t.stepProgress(s); !p.Underway || !p.Waits {
-		return Verdict{Reason: core.Unverified}, nil
+	if p := t.workloads.stepProgress(s); !p.Underway || !p.Waits {
+		return Verdict{Reason: core.Unverified}
 	}
 	c := &intake.Claim[rollouts.Step]{Step: s, Since: since}
-	v := t.rules.JudgeStep(Case{
-		Pod: t.stepPod(c, 0), Namespace: t.namespace(s.Namespace).object, Gated: t.gatedIn(s.Namespace), Hopeless: hopeless})
+	v := t.policies.rules.JudgeStep(Case{
+		Pod: t.workloads.stepPod(c, 0), Namespace: t.pods.namespace(s.Namespace).object, Gated: t.pods.gatedIn(s.Namespace), Hopeless: hopeless})
 	if !v.Hold {
-		return v, nil
+		return v
 	}
 	c.Until = since.Add(v.MaxHold)
 	if !t.steps.Add(now, c) {
 		t.steps.Drop(now, c)
-		return Verdict{Reason: core.Warm}, t.takeEvents()
+		return Verdict{Reason: core.Warm}
 	}
-	return v, t.takeEvents()
+	return v
 }
 
-// RestoreStep takes in that an earlier process released a step. Pods of it that exist already do
-// not count twice.
-func (t *stepTracker) RestoreStep(now time.Time, s rollouts.Step, since, released time.Time) []engine.Event {
+// restoreStep implements [Tracker.RestoreStep].
+func (t *stepTracker) restoreStep(now time.Time, s rollouts.Step, since, released time.Time) {
 	if t.steps.Of(s) == nil {
 		t.steps.Add(now, &intake.Claim[rollouts.Step]{Step: s, Since: since, Released: released, Reason: core.Budget})
 	}
-	return t.takeEvents()
 }
 
-// Run takes in an AnalysisRun. When it ends, nobody waits at its step any more. If the run ended
-// before this process saw it, and with our permission, an earlier process had released the step.
-func (t *stepTracker) Run(now time.Time, r rollouts.Run, gone bool) []engine.Event {
+// updateRun implements [Tracker.Run].
+func (t *stepTracker) updateRun(now time.Time, r rollouts.Run, gone bool) {
 	key := [2]string{r.Step.Namespace, r.Name}
 	seen := t.runs[key]
 	note(t.runs, key, true, !gone)
@@ -88,24 +89,23 @@ func (t *stepTracker) Run(now time.Time, r rollouts.Run, gone bool) []engine.Eve
 	firstSeen := !seen && !gone
 	switch {
 	case !gone && !r.Completed:
-		return nil
+		return
 	case !gone && r.Unsure && r.Told(rollouts.Wait):
 		t.unsure[r.Step] = r // it still waits, until the Rollout asks again
-		return nil
+		return
 	case firstSeen && r.Passed && r.Told(rollouts.Allow):
-		return t.RestoreStep(now, r.Step, r.Created, r.At)
+		t.restoreStep(now, r.Step, r.Created, r.At)
+		return
 	case c != nil && c.Held():
 		t.steps.Drop(now, c)
 	}
-	return t.takeEvents()
 }
 
-// Paused returns the runs that ended without a result because we held their step, by Rollout. Argo
-// paused these Rollouts. They ask again when they go on.
-func (t *stepTracker) Paused() map[Owner][]rollouts.Run {
+// paused implements [Tracker.Paused].
+func (t *stepTracker) paused() map[Owner][]rollouts.Run {
 	out := map[Owner][]rollouts.Run{}
 	for s, run := range t.unsure {
-		r := t.rollouts[OwnerOfStep(s)]
+		r := t.workloads.rollouts[OwnerOfStep(s)]
 		switch {
 		case r == nil || !r.HasRevisionOf(s) || r.Aborted:
 			delete(t.unsure, s)
@@ -116,19 +116,16 @@ func (t *stepTracker) Paused() map[Owner][]rollouts.Run {
 	return out
 }
 
-// StepGoes takes in that a step was released.
-func (t *stepTracker) StepGoes(now time.Time, s rollouts.Step, mark v1alpha1.ReleaseMark) []engine.Event {
+// releaseStep implements [Tracker.StepGoes].
+func (t *stepTracker) releaseStep(now time.Time, s rollouts.Step, mark v1alpha1.ReleaseMark) {
 	if c := t.steps.Of(s); c != nil && c.Held() {
 		t.steps.Go(now, c, mark.Time, core.Reason(mark.Reason))
 	}
-	return t.takeEvents()
 }
 
-// EndStep takes in that nobody waits at a step any more. A released step no longer blocks others,
-// and is counted as its pods come.
-func (t *stepTracker) EndStep(now time.Time, s rollouts.Step) []engine.Event {
+// endStep implements [Tracker.EndStep].
+func (t *stepTracker) endStep(now time.Time, s rollouts.Step) {
 	if c := t.steps.Of(s); c != nil {
 		t.steps.End(now, c)
 	}
-	return t.takeEvents()
 }

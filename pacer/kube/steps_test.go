@@ -93,7 +93,7 @@ func TestAStepIsAGroupThatGoesTogether(t *testing.T) {
 		t.Errorf("asked again it changed %+v", again)
 	}
 	tr.RolloutGone("shop", "web")
-	if len(tr.pods)+len(tr.steps.Claims) != 0 {
+	if len(tr.pods.byID)+len(tr.steps.Claims) != 0 {
 		t.Error("something is left of a Rollout that is gone")
 	}
 }
@@ -110,7 +110,7 @@ func TestPodsOfAStepTakeThePlaceOfThoseThatStandForThem(t *testing.T) {
 			t.Errorf("pod %+v, want it on its way since the release", p)
 		}
 	}
-	count := func() int { return len(tr.pods) }
+	count := func() int { return len(tr.pods.byID) }
 	if count() != 2 {
 		t.Fatalf("%d pods, want both", count())
 	}
@@ -261,7 +261,7 @@ func TestARolloutOfAbsurdSizeIsBounded(t *testing.T) {
 	if v, _ := tr.AskStep(start, stepOf("0"), start, nil); !v.Hold {
 		t.Fatalf("verdict %+v, want a hold", v)
 	}
-	if n := len(tr.pods); n != plan.MaxStandIns {
+	if n := len(tr.pods.byID); n != plan.MaxStandIns {
 		t.Errorf("%d pods stand for the step, want %d", n, plan.MaxStandIns)
 	}
 }
@@ -400,7 +400,7 @@ func TestPodsOfARolloutAreNotGated(t *testing.T) {
 // phases counts the pods of the tracker by phase.
 func phases(tr *Tracker) map[engine.PodPhase]int {
 	out := map[engine.PodPhase]int{}
-	for _, p := range tr.pods {
+	for _, p := range tr.pods.byID {
 		out[p.announced.Phase]++
 	}
 	return out

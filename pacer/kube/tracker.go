@@ -7,6 +7,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
@@ -15,67 +16,133 @@ import (
 // Each method that takes in a change returns the events that follow from it, in the order in which
 // the engine must observe them. A Tracker keeps the objects and never writes to them, so they may
 // belong to an informer's cache. It is not safe for concurrent use.
-//
-// It is put together from parts, each in the file of its name. A state knows one subject. A type of facts answers
-// questions. A tracker takes changes in, and embeds the trackers below it that a change reaches.
 type Tracker struct {
-	*facts
-	holdFacts
-	pullFacts
-	workloadFacts
-	nodeFacts
+	// The methods in tracker_*.go pass a change to the part that handles it, and return the events that
+	// the parts emitted. The methods in *_facts.go only answer questions.
+	events *eventQueue
 
-	*changes
-	accountTracker
-	poolTracker
-	failureTracker
-	evictionTracker
-	ungatedTracker
-	groupTracker
-	arrivalTracker
-	podTracker
-	nodeTracker
-	workloadTracker
-	stepTracker
+	// These parts store what several others read. They use no other part.
+	nodes     *nodeState
+	arrivals  *arrivalState
+	pods      *podState
+	groups    *groupState
+	workloads *workloadState
+	steps     *intake.Steps[rollouts.Step] // the steps of Rollouts that wait at our gate, or passed it
+
+	// Each of these parts has one job, and may use the fields above it.
+	policies       *policyState
+	accounts       *accountTracker
+	templates      *templateState
+	pools          *poolTracker
+	capacity       *capacityTracker
+	failures       *failureTracker
+	evictions      *evictionTracker
+	ungated        *ungatedTracker
+	groupTracker   *groupTracker
+	arrivalTracker *arrivalTracker
+	podTracker     *podTracker
+	nodeTracker    *nodeTracker
+	stepTracker    *stepTracker
 }
 
 // NewTracker returns a tracker that knows nothing.
 func NewTracker() *Tracker {
-	f := &facts{
-		rules: &Rules{},
-		accountState: accountState{
-			accounts: map[core.AccountID]engine.Account{}, budgetOf: map[core.AccountID]string{}, egress: map[string][]string{},
-			accountLists: map[string]accountList{}, askedAt: map[core.Image]time.Time{},
-		},
-		nodeState: nodeState{
-			nodes: map[core.NodeID]*trackedNode{}, untold: map[core.NodeID]bool{}, pools: map[core.PoolID]*trackedPool{},
-			podsTake: map[core.NodeID]engine.Spare{}, sparesDirty: map[core.NodeID]bool{},
-		},
-		arrivalState: arrivalState{
-			arrivals: map[core.NodeID]*arrival{}, bundles: map[core.GroupID]*trackedBundle{}, daemonSets: map[string]*appsv1.DaemonSet{},
-			nodePools: map[string]NodeTemplate{}, claims: map[core.NodeID]*trackedClaim{}, preloaded: map[string][]core.Image{},
-		},
-		podState: podState{
-			namespaces: map[string]*trackedNamespace{}, pods: map[core.PodID]*trackedPod{}, groups: map[core.GroupID]*trackedGroup{},
-			byOwner: Index[Owner, core.GroupID, *trackedGroup]{}, stuck: map[core.PodID]time.Time{}, slipped: map[core.PodID]string{},
-		},
-		workloadState: workloadState{
-			workloads: map[Owner]*trackedWorkload{}, sets: map[Owner]*replicaSet{}, altered: map[Owner]bool{},
-			copies: map[Owner]*appsv1.ReplicaSet{}, timedJobs: map[Owner]bool{},
-			rollouts: map[Owner]*trackedRollout{}, runs: map[[2]string]bool{}, unsure: map[rollouts.Step]rollouts.Run{},
-		},
-		failureState: failureState{failing: Index[core.NodeID, core.PodID, podFailures]{}},
+	t := &Tracker{}
+	t.events = &eventQueue{}
+	t.nodes = &nodeState{
+		byID:       map[core.NodeID]*trackedNode{},
+		untold:     map[core.NodeID]bool{},
+		daemonSets: map[string]*appsv1.DaemonSet{},
 	}
-	c := &changes{facts: f}
-	accounts, pools, failures, evictions, ungated := accountTracker{c}, poolTracker{c}, failureTracker{c}, evictionTracker{c}, ungatedTracker{c}
-	groups, arrivals := groupTracker{c, accounts, pools, ungated}, arrivalTracker{c, accounts, pools}
-	t := &Tracker{
-		f, holdFacts{f}, pullFacts{f}, workloadFacts{f}, nodeFacts{f},
-		c, accounts, pools, failures, evictions, ungated, groups, arrivals,
-		podTracker{c, accounts, pools, failures, evictions, ungated, groups, arrivals},
-		nodeTracker{c, pools, failures, arrivals}, workloadTracker{c, groups}, stepTracker{c, groups},
+	t.arrivals = &arrivalState{
+		byNode:  map[core.NodeID]*arrival{},
+		bundles: map[core.GroupID]*trackedBundle{},
+		claims:  map[core.NodeID]*trackedClaim{},
 	}
-	f.asked, c.steps.Progress, c.steps.Stand = &c.steps, f.stepProgress, t.updateStandIn
+	t.pods = &podState{
+		byID:       map[core.PodID]*trackedPod{},
+		namespaces: map[string]*trackedNamespace{},
+	}
+	t.groups = &groupState{
+		byID:    map[core.GroupID]*trackedGroup{},
+		byOwner: Index[Owner, core.GroupID, *trackedGroup]{},
+	}
+	t.workloads = &workloadState{
+		byOwner:   map[Owner]*trackedWorkload{},
+		sets:      map[Owner]*replicaSet{},
+		rollouts:  map[Owner]*trackedRollout{},
+		altered:   map[Owner]bool{},
+		copies:    map[Owner]*appsv1.ReplicaSet{},
+		timedJobs: map[Owner]bool{},
+	}
+	t.steps = &intake.Steps[rollouts.Step]{}
+	t.policies = &policyState{pods: t.pods, workloads: t.workloads, rules: &Rules{}}
+	t.accounts = &accountTracker{
+		events: t.events, nodes: t.nodes, policies: t.policies,
+		byID:         map[core.AccountID]engine.Account{},
+		budgetOf:     map[core.AccountID]string{},
+		egress:       map[string][]string{},
+		accountLists: map[string]accountList{},
+		askedAt:      map[core.Image]time.Time{},
+	}
+	t.templates = &templateState{
+		nodes: t.nodes, pods: t.pods, groups: t.groups, policies: t.policies,
+		accounts:  t.accounts,
+		nodePools: map[string]NodeTemplate{},
+		preloaded: map[string][]core.Image{},
+	}
+	t.pools = &poolTracker{
+		events: t.events, nodes: t.nodes, arrivals: t.arrivals, policies: t.policies,
+		accounts: t.accounts, templates: t.templates,
+		byID: map[core.PoolID]*trackedPool{},
+	}
+	t.capacity = &capacityTracker{
+		events: t.events, nodes: t.nodes, arrivals: t.arrivals, groups: t.groups,
+		pools:      t.pools,
+		podsTake:   map[core.NodeID]engine.Spare{},
+		dirtyNodes: map[core.NodeID]bool{},
+	}
+	t.failures = &failureTracker{
+		events: t.events, nodes: t.nodes, pods: t.pods, accounts: t.accounts,
+		failing: Index[core.NodeID, core.PodID, podFailures]{},
+	}
+	t.evictions = &evictionTracker{
+		pods: t.pods, workloads: t.workloads, policies: t.policies, failures: t.failures,
+		stuck: map[core.PodID]time.Time{},
+	}
+	t.ungated = &ungatedTracker{
+		pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies,
+		slipped: map[core.PodID]string{},
+	}
+	t.groupTracker = &groupTracker{
+		events: t.events, pods: t.pods, groups: t.groups, workloads: t.workloads,
+		policies: t.policies, accounts: t.accounts, pools: t.pools,
+		capacity: t.capacity, ungated: t.ungated,
+	}
+	t.arrivalTracker = &arrivalTracker{
+		events: t.events, nodes: t.nodes, arrivals: t.arrivals, pods: t.pods,
+		policies: t.policies, accounts: t.accounts, templates: t.templates, pools: t.pools,
+		capacity: t.capacity, failures: t.failures,
+	}
+	t.podTracker = &podTracker{
+		events: t.events, pods: t.pods, groups: t.groups, workloads: t.workloads,
+		steps: t.steps, accounts: t.accounts, capacity: t.capacity, failures: t.failures,
+		evictions: t.evictions, ungated: t.ungated, groupTracker: t.groupTracker, arrivalTracker: t.arrivalTracker,
+	}
+	t.nodeTracker = &nodeTracker{
+		events: t.events, nodes: t.nodes, arrivals: t.arrivals, pods: t.pods,
+		policies: t.policies, accounts: t.accounts, templates: t.templates, pools: t.pools,
+		capacity: t.capacity, failures: t.failures, arrivalTracker: t.arrivalTracker,
+	}
+	t.stepTracker = &stepTracker{
+		pods: t.pods, workloads: t.workloads, steps: t.steps, policies: t.policies,
+		groupTracker: t.groupTracker,
+		runs:         map[[2]string]bool{},
+		unsure:       map[rollouts.Step]rollouts.Run{},
+	}
+	t.steps.Progress = t.workloads.stepProgress
+	// This is the only call from a part to one that is built after it: a step adds and removes its stand-in pods.
+	t.steps.Stand = t.podTracker.updateStandIn
 	return t
 }
 
@@ -83,75 +150,75 @@ func NewTracker() *Tracker {
 // it translates every node and pod again. That is rare, and takes half a second with 50,000 pods
 // (BenchmarkRules).
 func (t *Tracker) Rules(r *Rules) []engine.Event {
-	same := r.choosesSameAs(t.rules)
-	t.rules = r
-	t.announceAccounts()
+	same := r.choosesSameAs(t.policies.rules)
+	t.policies.rules = r
+	t.accounts.announceAccounts()
 	if !same {
-		for _, n := range inOrder(t.nodes) {
+		for _, n := range inOrder(t.nodes.byID) {
 			next := n.announced
 			next.Egress = nodeEgress(r.budgets, n.object)
-			t.announceNode(n, next)
+			t.nodeTracker.announceNode(n, next)
 		}
-		t.translateAll()
-		t.updateNewNodes(t.seenAt)
+		t.groupTracker.translateAll()
+		t.nodeTracker.updateNewNodes(t.nodeTracker.seenAt)
 	}
-	return t.takeEvents()
+	return t.events.take()
 }
 
-// Advance updates what depends on time alone, and what is computed once a turn and not at each
+// Advance updates what depends on time alone, and what is computed once per reconcile and not at each
 // change.
 func (t *Tracker) Advance(now time.Time) []engine.Event {
-	t.seenAt = now
-	t.refreshAccounts()
-	if t.egressDirty {
-		t.translateAll()
+	t.nodeTracker.noteTime(now)
+	t.accounts.refreshAccounts()
+	if t.accounts.egressDirty {
+		t.groupTracker.translateAll()
 	}
-	for id, a := range inOrder(t.arrivals) {
-		if s := t.stageOf(now, t.nodes[id]); s == stageOver || s == stagePulling && a.standIn.Phase == engine.PodGated {
-			t.updateArrival(now, t.nodes[id])
+	for id, a := range inOrder(t.arrivals.byNode) {
+		if s := t.arrivalTracker.stageOf(now, t.nodes.byID[id]); s == stageOver || (s == stagePulling && a.standIn.Phase == engine.PodGated) {
+			t.arrivalTracker.updateArrival(now, t.nodes.byID[id])
 		}
 	}
-	t.learnPreloaded()
-	t.announceRooms()
-	t.announceSpares()
-	return t.takeEvents()
+	t.nodeTracker.learnPreloaded()
+	t.capacity.announceGroupCapacity()
+	t.capacity.announceNodeCapacity()
+	return t.events.take()
 }
 
 // World returns everything as last announced.
 func (t *Tracker) World() engine.World {
-	for _, a := range inOrder(t.accounts) {
-		t.emit(engine.Event{Account: &a})
+	for _, a := range inOrder(t.accounts.byID) {
+		t.events.emit(engine.Event{Account: &a})
 	}
-	for _, n := range inOrder(t.nodes) {
-		t.emit(engine.Event{Node: new(n.announced)})
+	for _, n := range inOrder(t.nodes.byID) {
+		t.events.emit(engine.Event{Node: new(n.announced)})
 		if n.spare.Node != "" {
-			t.emit(engine.Event{Spare: new(n.spare)})
+			t.events.emit(engine.Event{Spare: new(n.spare)})
 		}
 	}
-	for _, p := range inOrder(t.pools) {
-		t.announcePool(p)
+	for _, p := range inOrder(t.pools.byID) {
+		t.pools.announcePool(p)
 	}
-	for _, g := range inOrder(t.groups) {
-		t.emit(engine.Event{Group: new(g.announced)})
+	for _, g := range inOrder(t.groups.byID) {
+		t.events.emit(engine.Event{Group: new(g.announced)})
 	}
-	for _, p := range inOrder(t.pods) {
-		t.emit(engine.Event{Pod: new(p.announced)})
+	for _, p := range inOrder(t.pods.byID) {
+		t.events.emit(engine.Event{Pod: new(p.announced)})
 	}
 	var standIns []engine.Pod
-	for _, c := range inOrder(t.claims) {
-		t.emit(engine.Event{Node: new(c.announcedNode)})
+	for _, c := range inOrder(t.arrivals.claims) {
+		t.events.emit(engine.Event{Node: new(c.announcedNode)})
 		standIns = append(standIns, c.standIn)
 	}
-	for _, b := range inOrder(t.bundles) {
-		t.emit(engine.Event{Group: new(b.announced)})
+	for _, b := range inOrder(t.arrivals.bundles) {
+		t.events.emit(engine.Event{Group: new(b.announced)})
 	}
-	for _, a := range inOrder(t.arrivals) {
+	for _, a := range inOrder(t.arrivals.byNode) {
 		standIns = append(standIns, a.standIn)
 	}
 	for _, p := range standIns {
 		if p.ID != "" {
-			t.emit(engine.Event{Pod: &p})
+			t.events.emit(engine.Event{Pod: &p})
 		}
 	}
-	return engine.World{Events: t.takeEvents()}
+	return engine.World{Events: t.events.take()}
 }

@@ -9,8 +9,17 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// ungatedTracker notes pods that would be held and have no gate: the webhook never saw them, or their policy only watches.
-type ungatedTracker struct{ *changes }
+// ungatedTracker finds pods that would be held but have no gate, because they bypassed the admission webhook
+// or their policy is in Shadow mode.
+type ungatedTracker struct {
+	pods      *podState
+	groups    *groupState
+	workloads *workloadState
+	policies  *policyState
+
+	slipped  map[core.PodID]string // pods that the webhook never saw, with the PacePolicy that would have held them
+	inShadow map[string]int        // how many pods of each namespace Shadow mode counts as held
+}
 
 // slipMargin is how long after a namespace was opted in, or its rules were made, a pod may still
 // miss the webhook. Times are whole seconds, and the API server learns of a label a moment later.
@@ -26,7 +35,7 @@ func (t *ungatedTracker) noteSlipped(p *trackedPod) {
 // recheckSlipped checks the pods of a workload again after we learned how it replaces them. That
 // decides whether they would have been held.
 func (t *ungatedTracker) recheckSlipped(owner Owner) {
-	for _, g := range t.byOwner[owner] {
+	for _, g := range t.groups.byOwner[owner] {
 		for _, p := range g.pods {
 			t.noteSlipped(p)
 		}
@@ -40,16 +49,16 @@ func (t *ungatedTracker) slippedBy(p *trackedPod) string {
 	if a[v1alpha1.AnnotationSeen] != "" || a[v1alpha1.AnnotationRelease] != "" || p.object.DeletionTimestamp != nil {
 		return ""
 	}
-	ns := t.namespace(p.object.Namespace)
+	ns := t.pods.namespace(p.object.Namespace)
 	created := p.object.CreationTimestamp.Time
 	if !ns.paced || ns.since.IsZero() || !created.After(ns.since.Add(slipMargin)) {
 		return ""
 	}
-	if pace := t.namespace(v1alpha1.Namespace).object; pace != nil && !created.After(pace.CreationTimestamp.Add(slipMargin)) {
+	if pace := t.pods.namespace(v1alpha1.Namespace).object; pace != nil && !created.After(pace.CreationTimestamp.Add(slipMargin)) {
 		return "" // the pod is older than this installation of Pace. An earlier one took its marks with it
 	}
 	if c, known := t.caseAsCreated(p); known {
-		return t.rules.slippedBy(c, created)
+		return t.policies.rules.slippedBy(c, created)
 	}
 	return ""
 }
@@ -58,14 +67,17 @@ func (t *ungatedTracker) slippedBy(p *trackedPod) string {
 // false if we cannot tell who chose the node: the webhook does not see pods that are created with
 // one, and only the template of a Job or a Deployment tells.
 func (t *ungatedTracker) caseAsCreated(p *trackedPod) (Case, bool) {
-	created, w, set := *p.object, t.knownWorkload(p.owner), t.sets[p.set]
-	switch created.Spec.NodeName = ""; {
+	created := *p.object
+	w := t.workloads.knownWorkload(p.owner)
+	set := t.workloads.sets[p.set]
+	created.Spec.NodeName = ""
+	switch {
 	case w.job != nil:
 		created.Spec.NodeName = w.job.Spec.Template.Spec.NodeName
 	case set != nil && set.Template != nil:
 		created.Spec.NodeName = set.Template.Spec.NodeName
 	}
-	c := Case{Pod: &created, Namespace: t.namespace(created.Namespace).object, Deployment: w.deployment, Job: w.job}
+	c := Case{Pod: &created, Namespace: t.pods.namespace(created.Namespace).object, Deployment: w.deployment, Job: w.job}
 	return c, w.job != nil || p.owner.Kind == deploymentKind
 }
 
@@ -86,23 +98,26 @@ func (r *Rules) slippedBy(c Case, created time.Time) string {
 	return ""
 }
 
-// wouldHold returns until when mode Enforce would hold a pod that mode Shadow let pass. Zero: it
+// wouldHold returns until when Enforce mode would hold a pod that Shadow mode let pass. Zero: it
 // would not, or admission never saw the pod. It is asked when the pod is first seen, and judges the
 // pod as it was created.
 func (t *ungatedTracker) wouldHold(known *trackedPod) (until time.Time) {
-	p, ns := known.object, t.namespace(known.object.Namespace)
+	p := known.object
+	ns := t.pods.namespace(known.object.Namespace)
 	wasHeld := gate.Gated(p) || gate.ReleasedAt(p) != (time.Time{})
 	if ns.object == nil || p.Annotations[v1alpha1.AnnotationSeen] == "" || wasHeld {
 		return until
 	}
 	c, _ := t.caseAsCreated(known)
 	c.Gated = t.inShadow[p.Namespace]
-	if v := t.rules.Judge(c); v.Reason == core.Shadow {
+	if v := t.policies.rules.Judge(c); v.Reason == core.Shadow {
 		until = p.CreationTimestamp.Add(v.MaxHold)
 	}
 	return until
 }
 
-// InShadow notes how many pods of each namespace are held in the books of mode Shadow. They count
-// against the number of pods that may be held there.
-func (t *ungatedTracker) InShadow(byNamespace map[string]int) { t.inShadow = byNamespace }
+// setInShadow implements [Tracker.InShadow].
+func (t *ungatedTracker) setInShadow(byNamespace map[string]int) { t.inShadow = byNamespace }
+
+// forget drops a pod that is gone.
+func (t *ungatedTracker) forget(id core.PodID) { delete(t.slipped, id) }

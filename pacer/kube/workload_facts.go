@@ -7,6 +7,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -15,25 +16,22 @@ import (
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
-// workloadFacts answers which Deployments and Jobs must be changed for their held pods, and how far steps of Rollouts are.
-type workloadFacts struct{ *facts }
-
 // Altered returns the Deployments with fields that Pace changed, sorted.
-func (f *workloadFacts) Altered() []Altered {
+func (t *Tracker) Altered() []Altered {
 	var out []Altered
-	for _, owner := range sortedOwners(f.altered) {
-		w := f.workloads[owner]
-		a := Altered{Deployment: w.deployment, May: f.mayHold(w)}
-		for _, id := range sortedOwners(f.copies) {
-			if r := f.sets[id]; r != nil && r.owner == owner {
-				a.Sets = append(a.Sets, f.copies[id])
+	for _, owner := range sortedOwners(t.workloads.altered) {
+		w := t.workloads.byOwner[owner]
+		a := Altered{Deployment: w.deployment, May: t.mayHold(w)}
+		for _, id := range sortedOwners(t.workloads.copies) {
+			if r := t.workloads.sets[id]; r != nil && r.owner == owner {
+				a.Sets = append(a.Sets, t.workloads.copies[id])
 			}
 		}
-		for _, g := range f.byOwner[owner] {
+		for _, g := range t.groups.byOwner[owner] {
 			a.Held = a.Held || len(g.held) > 0
 		}
 		if !a.Held {
-			a = f.Unheld(a)
+			a = t.Unheld(a)
 		}
 		out = append(out, a)
 	}
@@ -42,20 +40,20 @@ func (f *workloadFacts) Altered() []Altered {
 
 // Unprepared returns the Deployments with a rollout under way whose new pods are held, and whose fields
 // Pace has not changed: the limit was far when the rollout began.
-func (f *workloadFacts) Unprepared() []*appsv1.Deployment {
+func (t *Tracker) Unprepared() []*appsv1.Deployment {
 	held := map[Owner]bool{}
-	for id, g := range f.groups {
-		w := f.knownWorkload(g.owner)
-		if len(g.held) == 0 || w.deployment == nil || w.Settled || f.altered[g.owner] || g.announced.Lane != engine.LaneNormal {
+	for id, g := range t.groups.byID {
+		w := t.workloads.knownWorkload(g.owner)
+		if len(g.held) == 0 || w.deployment == nil || w.Settled || t.workloads.altered[g.owner] || g.announced.Lane != engine.LaneNormal {
 			continue
 		}
-		if !held[g.owner] && len(f.HeldPods(id)) > 0 && f.mayHold(w) {
+		if !held[g.owner] && len(t.HeldPods(id)) > 0 && t.mayHold(w) {
 			held[g.owner] = true
 		}
 	}
 	var out []*appsv1.Deployment
 	for _, owner := range sortedOwners(held) {
-		out = append(out, f.workloads[owner].deployment)
+		out = append(out, t.workloads.byOwner[owner].deployment)
 	}
 	return out
 }
@@ -63,30 +61,33 @@ func (f *workloadFacts) Unprepared() []*appsv1.Deployment {
 // Unheld completes a Deployment whose pods are not held with how far its rollout is. Pods that wait
 // for an image that cannot be pulled count as not held, since the progress deadline must report
 // them.
-func (f *workloadFacts) Unheld(a Altered) Altered {
+func (t *Tracker) Unheld(a Altered) Altered {
 	a.Held = false
 	owner := a.Owner()
-	for _, g := range f.byOwner[owner] {
+	for _, g := range t.groups.byOwner[owner] {
 		for _, p := range g.pods {
 			a.NoRoom = a.NoRoom || p.announced.Phase == engine.PodUnschedulable
 			a.Released = quota.Later(a.Released, p.announced.ReleasedAt)
 		}
 	}
-	w := f.knownWorkload(owner)
+	w := t.workloads.knownWorkload(owner)
 	if r := w.newest(); r != nil {
-		a.Seen, a.Began, a.Coming, a.NoRoom = true, r.Created, r.Live < w.Replicas, a.NoRoom || r.Live < r.Wanted
+		a.Seen = true
+		a.Began = r.Created
+		a.Coming = r.Live < w.Replicas
+		a.NoRoom = a.NoRoom || r.Live < r.Wanted
 	}
 	return a
 }
 
 // mayHold reports whether pods of the Deployment may still be held. It is true while its namespace
 // was not seen yet.
-func (f *workloadFacts) mayHold(w *trackedWorkload) bool {
-	next := judged{deployment: w.deployment, namespace: f.namespace(w.deployment.Namespace).object, rules: f.rules, mayHold: w.judged.mayHold}
+func (t *Tracker) mayHold(w *trackedWorkload) bool {
+	next := judged{deployment: w.deployment, namespace: t.pods.namespace(w.deployment.Namespace).object, rules: t.policies.rules, mayHold: w.judged.mayHold}
 	if next != w.judged {
 		written := w.deployment.DeepCopy()
 		gate.Restore(written)
-		next.mayHold = next.namespace == nil || f.rules.JudgeRollout(written, next.namespace).Hold
+		next.mayHold = next.namespace == nil || t.policies.rules.JudgeRollout(written, next.namespace).Hold
 		w.judged = next
 	}
 	return next.mayHold
@@ -94,12 +95,12 @@ func (f *workloadFacts) mayHold(w *trackedWorkload) bool {
 
 // DueJobs returns Jobs whose deadline would end before the holds of their pods do, and Jobs with
 // marks of holds that are over. They are sorted.
-func (f *workloadFacts) DueJobs(now time.Time) []DueJob {
+func (t *Tracker) DueJobs(now time.Time) []DueJob {
 	var due []DueJob
-	for _, owner := range sortedOwners(f.timedJobs) {
-		job := f.workloads[owner].job
+	for _, owner := range sortedOwners(t.workloads.timedJobs) {
+		job := t.workloads.byOwner[owner].job
 		d := DueJob{Job: job}
-		for _, g := range f.byOwner[owner] {
+		for _, g := range t.groups.byOwner[owner] {
 			for _, p := range g.held {
 				if !p.releasing {
 					d.Since = quota.Earlier(d.Since, p.object.CreationTimestamp.Time)
@@ -123,9 +124,9 @@ func (f *workloadFacts) DueJobs(now time.Time) []DueJob {
 
 // RunningPod returns a pod if its owner surely makes another once it is evicted, and no rollout replaces it anyway. Else
 // it returns nil.
-func (f *workloadFacts) RunningPod(id core.PodID) *corev1.Pod {
-	p := f.pods[id]
-	if p == nil || !isMadeAgain(p.object) || p.object.DeletionTimestamp != nil || !f.knownWorkload(p.owner).Settled {
+func (t *Tracker) RunningPod(id core.PodID) *corev1.Pod {
+	p := t.pods.byID[id]
+	if p == nil || !isMadeAgain(p.object) || p.object.DeletionTimestamp != nil || !t.workloads.knownWorkload(p.owner).Settled {
 		return nil
 	}
 	return p.object
@@ -141,13 +142,13 @@ type Claim struct {
 }
 
 // ClaimOf returns the state of a step. It is false if the step did not ask.
-func (f *workloadFacts) ClaimOf(s rollouts.Step) (Claim, bool) {
-	c := f.asked.Of(s)
+func (t *Tracker) ClaimOf(s rollouts.Step) (Claim, bool) {
+	c := t.steps.Of(s)
 	if c == nil {
 		return Claim{}, false
 	}
 	claim := Claim{Released: !c.Held(), Reason: c.Reason}
-	if p := f.pods[PodID(standInPod(s, 0))]; p != nil {
+	if p := t.pods.byID[PodID(standInPod(s, 0))]; p != nil {
 		claim.Group = p.group
 	}
 	return claim, true
@@ -155,12 +156,12 @@ func (f *workloadFacts) ClaimOf(s rollouts.Step) (Claim, bool) {
 
 // StepOf returns the step that a pod stands for, and all pods that stand for it. It is false for a
 // real pod.
-func (f *workloadFacts) StepOf(id core.PodID) (rollouts.Step, []core.PodID, bool) {
-	p := f.pods[id]
+func (t *Tracker) StepOf(id core.PodID) (rollouts.Step, []core.PodID, bool) {
+	p := t.pods.byID[id]
 	if p == nil || p.step == nil {
 		return rollouts.Step{}, nil, false
 	}
-	ids := make([]core.PodID, f.asked.Of(*p.step).StandIns)
+	ids := make([]core.PodID, t.steps.Of(*p.step).StandIns)
 	for i := range ids {
 		ids[i] = PodID(standInPod(*p.step, i))
 	}
@@ -169,9 +170,9 @@ func (f *workloadFacts) StepOf(id core.PodID) (rollouts.Step, []core.PodID, bool
 
 // QuietSteps returns released steps that nothing was heard of for a while, sorted. Whoever asked
 // may be gone.
-func (f *workloadFacts) QuietSteps(now time.Time, after time.Duration) []rollouts.Step {
+func (t *Tracker) QuietSteps(now time.Time, after time.Duration) []rollouts.Step {
 	var out []rollouts.Step
-	for _, c := range f.asked.Quiet(now, after) {
+	for _, c := range t.steps.Quiet(now, after) {
 		out = append(out, c.Step)
 	}
 	slices.SortFunc(out, func(a, b rollouts.Step) int { return strings.Compare(a.String(), b.String()) })
@@ -179,19 +180,45 @@ func (f *workloadFacts) QuietSteps(now time.Time, after time.Duration) []rollout
 }
 
 // ToAbort reports whether a Rollout must be aborted if an image of this revision is bad: the
-// revision is not stable yet, and a policy in mode Enforce says so.
-func (f *workloadFacts) ToAbort(owner Owner, revision string) bool {
-	r := f.rollouts[owner]
+// revision is not stable yet, and a policy in Enforce mode says so.
+func (t *Tracker) ToAbort(owner Owner, revision string) bool {
+	r := t.workloads.rollouts[owner]
 	if r == nil || r.Hash != revision || r.Stable == "" {
 		return false
 	}
 	if r.Aborted || r.Settled() {
 		return false
 	}
-	for _, g := range f.byOwner[owner] {
-		if g.announced.Revision == revision && f.groupPolicy(g).abortsBadImages() {
+	for _, g := range t.groups.byOwner[owner] {
+		if g.announced.Revision == revision && t.policies.groupPolicy(g).abortsBadImages() {
 			return true
 		}
 	}
 	return false
+}
+
+// OwnerResumedSince reports whether a person resumed a workload at that time or later.
+func (t *Tracker) OwnerResumedSince(owner Owner, since time.Time) bool {
+	resumedAt := t.workloads.knownWorkload(owner).resumedAt
+	return !resumedAt.IsZero() && !resumedAt.Before(since)
+}
+
+// RolloutOf returns a Rollout as last seen, or nil.
+func (t *Tracker) RolloutOf(owner Owner) *unstructured.Unstructured {
+	if known := t.workloads.rollouts[owner]; known != nil {
+		return known.object
+	}
+	return nil
+}
+
+// Copies returns ReplicaSets that still have a copy of the annotation, although their Deployment
+// has none any more, sorted. `kubectl rollout undo` would copy it back.
+func (t *Tracker) Copies() []*appsv1.ReplicaSet {
+	var out []*appsv1.ReplicaSet
+	for _, id := range sortedOwners(t.workloads.copies) {
+		if r := t.workloads.sets[id]; r == nil || !t.workloads.altered[r.owner] {
+			out = append(out, t.workloads.copies[id])
+		}
+	}
+	return out
 }

@@ -21,17 +21,14 @@ import (
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
-// workloadState is what is known of the owners of pods.
+// workloadState stores the owners of pods.
 type workloadState struct {
-	workloads map[Owner]*trackedWorkload
+	byOwner   map[Owner]*trackedWorkload
 	sets      map[Owner]*replicaSet
+	rollouts  map[Owner]*trackedRollout
 	altered   map[Owner]bool               // Deployments with fields that Pace changed
 	copies    map[Owner]*appsv1.ReplicaSet // ReplicaSets with a copy of the annotation that remembers these fields
 	timedJobs map[Owner]bool               // Jobs whose deadline runs, or that Pace changed
-
-	rollouts map[Owner]*trackedRollout
-	runs     map[[2]string]bool             // the AnalysisRuns that were seen, by namespace and name
-	unsure   map[rollouts.Step]rollouts.Run // runs that ended without a result because we held the step. Argo pauses the Rollout then
 }
 
 // trackedWorkload is what is known of a Deployment, a Rollout or a Job.
@@ -77,7 +74,8 @@ func (r *replicaSet) observe(rs *appsv1.ReplicaSet) {
 	r.Template = &rs.Spec.Template
 	r.Returned = wasEarlier(r.Number, cmp.Or(rs.Annotations[historyAnnotation], rs.Annotations[rolloutHistory]))
 	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
-	r.Served, r.reportedPods = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted), int(rs.Status.Replicas)
+	r.Served = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted)
+	r.reportedPods = int(rs.Status.Replicas)
 }
 
 // laneOf returns what a pod of the ReplicaSet is for. live counts the pods that we saw, including
@@ -104,36 +102,10 @@ func (w *trackedWorkload) newest() *setRevision {
 
 // knownWorkload returns what is known of a workload, to read it only. It is never nil.
 func (s *workloadState) knownWorkload(owner Owner) *trackedWorkload {
-	if w := s.workloads[owner]; w != nil {
+	if w := s.byOwner[owner]; w != nil {
 		return w
 	}
 	return &trackedWorkload{}
-}
-
-// OwnerResumedSince reports whether a person resumed a workload at that time or later.
-func (s *workloadState) OwnerResumedSince(owner Owner, since time.Time) bool {
-	resumedAt := s.knownWorkload(owner).resumedAt
-	return !resumedAt.IsZero() && !resumedAt.Before(since)
-}
-
-// RolloutOf returns a Rollout as last seen, or nil.
-func (s *workloadState) RolloutOf(owner Owner) *unstructured.Unstructured {
-	if known := s.rollouts[owner]; known != nil {
-		return known.object
-	}
-	return nil
-}
-
-// Copies returns ReplicaSets that still have a copy of the annotation, although their Deployment
-// has none any more, sorted. `kubectl rollout undo` would copy it back.
-func (s *workloadState) Copies() []*appsv1.ReplicaSet {
-	var out []*appsv1.ReplicaSet
-	for _, id := range sortedOwners(s.copies) {
-		if r := s.sets[id]; r == nil || !s.altered[r.owner] {
-			out = append(out, s.copies[id])
-		}
-	}
-	return out
 }
 
 // stepProgress returns how far the Rollout is with a step. A Rollout that goes back no longer needs
@@ -161,7 +133,8 @@ func (s *workloadState) stepPod(c *intake.Claim[rollouts.Step], i int) *corev1.P
 		template = r.Template // the Rollout may only refer to a Deployment
 	}
 	p := standInPod(c.Step, i)
-	p.CreationTimestamp, p.Spec = metav1.NewTime(c.Since), template.Spec
+	p.CreationTimestamp = metav1.NewTime(c.Since)
+	p.Spec = template.Spec
 	p.OwnerReferences = []metav1.OwnerReference{{APIVersion: appsv1.SchemeGroupVersion.String(), Kind: replicaSetKind, Name: setOfStep(c.Step).Name, Controller: new(true)}}
 	p.Labels = labels.Merge(template.Labels, labels.Set{rollouts.PodHashLabel: c.Step.Hash})
 	p.Spec.ServiceAccountName = cmp.Or(p.Spec.ServiceAccountName, "default")
@@ -186,4 +159,14 @@ func standInPod(s rollouts.Step, i int) *corev1.Pod {
 		Namespace: s.Namespace, Name: fmt.Sprintf("%s-%s-step-%s-%d", s.Rollout, s.Hash, s.Index, i),
 		UID: types.UID(fmt.Sprintf("%s/%s/%s/%d", s.UID, s.Hash, s.Index, i)),
 	}}
+}
+
+// keepWorkload returns what is known of a workload, and keeps it from now on.
+func (s *workloadState) keepWorkload(owner Owner) *trackedWorkload {
+	return keep(s.byOwner, owner, trackedWorkload{Workload: intake.Workload[*corev1.PodTemplateSpec]{Settled: true}})
+}
+
+// stepsOf returns a filter that selects the steps of one Rollout.
+func stepsOf(owner Owner) func(rollouts.Step) bool {
+	return func(s rollouts.Step) bool { return OwnerOfStep(s) == owner }
 }

@@ -54,7 +54,7 @@ func TestLanes(t *testing.T) {
 			for _, p := range tc.pods {
 				tr.Pod(start, p)
 			}
-			g, ok := tr.Group(tr.pods[PodID(tc.pods[len(tc.pods)-1])].group)
+			g, ok := tr.Group(tr.pods.byID[PodID(tc.pods[len(tc.pods)-1])].group)
 			if !ok || g.Lane != tc.want {
 				t.Errorf("lane %q, want %q", g.Lane, tc.want)
 			}
@@ -71,11 +71,11 @@ func TestRollbackIsFoundWhateverIsSeenFirst(t *testing.T) {
 	tr.ReplicaSet(makeSet("v2", 2, 2, 0, time.Hour))
 	p := makePod("v1", 1)
 	tr.Pod(start, p)
-	if g, _ := tr.Group(tr.pods[PodID(p)].group); g.Lane != engine.LaneNormal {
+	if g, _ := tr.Group(tr.pods.byID[PodID(p)].group); g.Lane != engine.LaneNormal {
 		t.Fatalf("lane %q before the revision is seen, want normal", g.Lane)
 	}
 	events := tr.ReplicaSet(makeSet("v1", 3, 1, 0, 0))
-	if g, _ := tr.Group(tr.pods[PodID(p)].group); g.Lane != engine.LaneRollback {
+	if g, _ := tr.Group(tr.pods.byID[PodID(p)].group); g.Lane != engine.LaneRollback {
 		t.Errorf("lane %q after it, want rollback", g.Lane)
 	}
 	moved := false
@@ -111,7 +111,7 @@ func TestAScaleDownForgetsWhatServed(t *testing.T) {
 	tr.ReplicaSet(makeSet("v1", 1, 3, 1, 0))
 	p := makePod("v1", 2)
 	tr.Pod(start, p)
-	if g, _ := tr.Group(tr.pods[PodID(p)].group); g.Lane != engine.LaneNormal {
+	if g, _ := tr.Group(tr.pods.byID[PodID(p)].group); g.Lane != engine.LaneNormal {
 		t.Errorf("lane %q of a scale-up, want normal", g.Lane)
 	}
 }

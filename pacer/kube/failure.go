@@ -7,17 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
-
-// failureState is what is known of pulls that fail.
-type failureState struct {
-	failing  Index[core.NodeID, core.PodID, podFailures] // pods with a failing pull, by node
-	recent   feedback.Recent                             // what registries throttled lately
-	renewals engine.Renewals
-	moves    engine.Moves
-}
 
 // FailingPull is a pull that fails now.
 type FailingPull struct {
@@ -53,14 +44,19 @@ func seenAgain(now time.Time, before *trackedFailure, f PullFailure) *trackedFai
 	if before == nil || before.Image != f.Image {
 		return next
 	}
-	next.First, next.askedAt, next.Attempts = before.First, before.askedAt, before.Attempts+1
+	next.First = before.First
+	next.askedAt = before.askedAt
+	next.Attempts = before.Attempts + 1
 	noCause := f.Class == feedback.Unknown && !f.Attempt
 	if noCause { // older kubelets do not repeat the cause during back-off
 		next.Message = before.Message
 	}
 	sameAttempt := f.Class == before.Class && f.Kind == before.Kind && !retried(before, f)
 	if noCause || sameAttempt {
-		next.Failure, next.Last, next.Attempts, next.announced = before.Failure, before.Last, before.Attempts, before.announced
+		next.Failure = before.Failure
+		next.Last = before.Last
+		next.Attempts = before.Attempts
+		next.announced = before.announced
 	}
 	return next
 }

@@ -1,0 +1,50 @@
+package kube
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// policyState stores the current rules, and finds the PacePolicy that applies to a pod or to new nodes.
+type policyState struct {
+	pods      *podState
+	workloads *workloadState
+
+	rules *Rules
+}
+
+// podPolicy returns the policy that applies to a pod, or nil.
+func (s *policyState) podPolicy(p *corev1.Pod) *policy {
+	return policyFor(s.rules.policies, s.pods.namespace(p.Namespace).labels, p.Labels)
+}
+
+// groupPolicy returns the policy that applies to a group, or nil. All its pods have the same one.
+func (s *policyState) groupPolicy(g *trackedGroup) *policy { return s.podPolicy(g.anyPod().object) }
+
+// nodePolicy returns the oldest policy that holds nodes, or nil.
+func (s *policyState) nodePolicy() *policy {
+	for _, p := range s.rules.policies {
+		if _, holds := p.spec.HoldsNodes(); holds {
+			return p
+		}
+	}
+	return nil
+}
+
+// freeReason returns why a pod must not be held any more. Empty: it may be held.
+func (s *policyState) freeReason(p *corev1.Pod) core.Reason {
+	ns := s.pods.namespace(p.Namespace)
+	if ns.object == nil || OnlyPulls(p) {
+		return "" // the namespace was not seen yet, or nobody waits for the pod
+	}
+	policy := s.podPolicy(p)
+	if !ns.paced || policy == nil {
+		return core.NotOptedIn
+	}
+	if policy.spec.Mode != v1alpha1.Enforce {
+		return core.Shadow
+	}
+	return policy.refuses(s.workloads.knownWorkload(OwnerOf(p)).deployment)
+}
