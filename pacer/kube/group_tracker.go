@@ -92,10 +92,10 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 		Class: policy.classOf(p.object), Lane: p.lane, Whole: p.belongsToStep(), Pinned: OnlyPulls(p.object), Size: p.requests.Size,
 	}
 	if policy != nil {
-		g.Waves = policy.spec.EngineWaves()
-		g.Weight = policy.spec.WeightOf(p.object.Namespace)
-		g.PauseOn = policy.spec.EnginePauseOn()
-		g.Follow = t.followFor(p, policy, spec.Affinity)
+		policy.spec.ApplyTo(&g, groupKindOf(p, ns))
+		if g.Follow != nil {
+			g.Follow = spreadRulesOf(p.object, spec.Affinity, ns.labels).followWishes(g.Follow, p.owner.Kind)
+		}
 	}
 	identity = g
 	g.Login = LoginOf(p.object)
@@ -103,14 +103,12 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	return g, identity
 }
 
-// followFor returns how a pod and others like it go to nodes that have their image. nil: they do
-// not.
-func (t *groupTracker) followFor(p *trackedPod, policy *policy, affinity *corev1.Affinity) *engine.Follow {
-	ns := t.pods.namespace(p.object.Namespace)
+// groupKindOf returns whether image-aware placement may choose nodes for a pod and others like it.
+func groupKindOf(p *trackedPod, ns *trackedNamespace) v1alpha1.GroupKind {
 	if !ns.paced || neverHeld(p.object) || KindOf(p.owner.Kind).Hold == NeverHeld {
-		return nil
+		return v1alpha1.UnplaceablePods
 	}
-	return spreadRulesOf(p.object, affinity, ns.labels).followWishes(policy.spec.EngineFollow(), p.owner.Kind)
+	return v1alpha1.PlaceablePods
 }
 
 func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c constraints, p *trackedPod) {

@@ -170,6 +170,7 @@ func (q *nodesQuoting) askAboutNodes() {
 	ask := &q.pricing.question
 	ask.Pods = q.nodes.Count
 	ask.Group.Pinned = true
+	q.pricing.applyPolicy(q.nodes.Rules.nodePolicy(), v1alpha1.NewNodes)
 	node := engine.Node{Egress: nodeEgress(q.nodes.Rules.budgets, q.node)}
 	for i, image := range q.bundle.Images {
 		if image.Account == "" || isNodeAccount(image.Account) {

@@ -24,14 +24,7 @@ func (s *policyState) podPolicy(p *corev1.Pod) *policy {
 func (s *policyState) groupPolicy(g *trackedGroup) *policy { return s.podPolicy(g.anyPod().object) }
 
 // nodePolicy returns the oldest policy that holds nodes, or nil.
-func (s *policyState) nodePolicy() *policy {
-	for _, p := range s.rules.policies {
-		if _, holds := p.spec.HoldsNodes(); holds {
-			return p
-		}
-	}
-	return nil
-}
+func (s *policyState) nodePolicy() *policy { return s.rules.nodePolicy() }
 
 // freeReason returns why a pod must not be held any more. Empty: it may be held.
 func (s *policyState) freeReason(p *corev1.Pod) core.Reason {

@@ -54,10 +54,13 @@ func (r *Rules) Terms(t Template) Terms {
 	if policy == nil {
 		return terms
 	}
-	terms.MaxGated, terms.DeleteFirst = int(*policy.spec.MaxGatedPerNamespace), policy.spec.DeleteFirst
+	terms.MaxGated = int(*policy.spec.MaxGatedPerNamespace)
+	terms.DeleteFirst = policy.spec.DeleteFirst
 	// The steps of a Rollout are priced before their pods exist, as if each pod pulled.
 	if terms.Hold || (terms.Lead && t.Owner.Kind != rollouts.Kind) {
-		terms.Follow = spreadRulesOf(pod, pod.Spec.Affinity, t.Namespace.Labels).followWishes(policy.spec.EngineFollow(), t.Owner.Kind)
+		group := engine.Group{Namespace: t.Namespace.Name}
+		policy.spec.ApplyTo(&group, v1alpha1.PlaceablePods)
+		terms.Follow = spreadRulesOf(pod, pod.Spec.Affinity, t.Namespace.Labels).followWishes(group.Follow, t.Owner.Kind)
 	}
 	return terms
 }

@@ -342,11 +342,23 @@ func (q *quoting) addEvent(ev engine.Event) {
 	q.question.World.Events = append(q.question.World.Events, ev)
 }
 
+// applyPolicy gives the quoted group the settings of its policy, which may be nil. Waves are left out, because a quote
+// says whether the quota suffices: with waves of 2 nodes, 10 pods would be reported as held although 100 pulls remain.
+func (q *quoting) applyPolicy(p *policy, kind v1alpha1.GroupKind) {
+	if p == nil {
+		return
+	}
+	p.spec.ApplyTo(&q.question.Group, kind)
+	q.question.Group.Waves = engine.Waves{}
+}
+
 // askAboutPods fills in the question: the pods, the nodes that they may use, and the accounts.
 func (q *quoting) askAboutPods(nodes []*fleetNode) {
 	in, spec, group := q.in, &q.in.Template.Spec, &q.question.Group
 	q.question.Pods = min(in.Replicas, maxAsked)
 	group.Size = podTakes(&corev1.Pod{Spec: *spec}).Size
+	// The caller has already restricted the policy's placement to what the pods allow: see [Rules.Terms].
+	q.applyPolicy(policyFor(in.Rules.policies, in.namespaceLabels(), in.Template.Labels), v1alpha1.UnplaceablePods)
 	if in.Turning && !in.EachNode {
 		group.Follow = in.Follow
 	}

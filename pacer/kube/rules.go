@@ -61,6 +61,16 @@ func NewRules(budgets []v1alpha1.PullBudget, policies []v1alpha1.PacePolicy) (*R
 	return r, errors.Join(errs...)
 }
 
+// nodePolicy returns the oldest policy that holds nodes, or nil.
+func (r *Rules) nodePolicy() *policy {
+	for _, p := range r.policies {
+		if _, holds := p.spec.HoldsNodes(); holds {
+			return p
+		}
+	}
+	return nil
+}
+
 // choosesSameAs reports whether both select the same pods and nodes. They may still differ in what
 // concerns an account alone, as when a person pauses one.
 func (r *Rules) choosesSameAs(other *Rules) bool {

@@ -4,8 +4,10 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // templateState stores what autoscalers would add, and computes what such a node pulls for itself.
@@ -56,8 +58,11 @@ func (s *templateState) nodeGroup(template NodeTemplate) (nodes engine.Group, da
 		Class: core.ClassNodeCritical, Images: uses, Pinned: true,
 	}
 	if p := s.policies.nodePolicy(); p != nil {
-		nodes.Waves = p.spec.EngineNodeWaves()
+		p.spec.ApplyTo(&nodes, v1alpha1.NewNodes)
 	}
-	nodes.ID = core.GroupID("nodes/" + Digest(nodes))
+	// Failed pulls are reported for pods and never for nodes, so the threshold does not distinguish groups of nodes.
+	identity := nodes
+	identity.PauseOn = feedback.Threshold{}
+	nodes.ID = core.GroupID("nodes/" + Digest(identity))
 	return nodes, daemonsTake
 }

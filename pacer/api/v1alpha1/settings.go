@@ -94,32 +94,22 @@ func (s *PacePolicySpec) withDefaults() *PacePolicySpec {
 
 // EnginePauseOn returns when failing pulls pause a revision. A failure rate of 0 % means any failure in a sample.
 func (s *PacePolicySpec) EnginePauseOn() feedback.Threshold {
-	p := s.withDefaults().PauseOn
-	failure, _ := percent(p.FailureRate)
-	resume, _ := percent(p.ResumeBelow)
-	return feedback.Threshold{FailurePercent: max(failure, 1), MinPods: int(*p.MinPods), Window: p.Window.Duration, ResumeBelow: resume}
+	return s.withDefaults().pauseThreshold()
 }
 
 // EngineFollow returns how pods go to nodes that have their image. Nil: the scheduler alone chooses.
 func (s *PacePolicySpec) EngineFollow() *engine.Follow {
-	spec := s.withDefaults()
-	if spec.Placement.Follow == FollowNever {
-		return nil
-	}
-	enforced := spec.Mode == Enforce
-	return &engine.Follow{MinNodes: int(*spec.Placement.MinNodes), Nominate: true, Spare: spec.Placement.SpareCopies && enforced, Rebalance: spec.Placement.Rebalance && enforced}
+	return s.withDefaults().follow()
 }
 
 // EngineWaves returns how many nodes pull at once for a workload.
 func (s *PacePolicySpec) EngineWaves() engine.Waves {
-	spec := s.withDefaults()
-	return engine.Waves{By: string(spec.Waves.By), Size: int(spec.Waves.Size), Canary: int(spec.Waves.Canary)}
+	return s.withDefaults().podWaves()
 }
 
 // EngineNodeWaves returns how many new nodes pull at once. The canary for pods counts for nodes too.
 func (s *PacePolicySpec) EngineNodeWaves() engine.Waves {
-	spec := s.withDefaults()
-	return engine.Waves{By: "Node", Size: int(spec.Nodes.Size), Canary: int(spec.Waves.Canary)}
+	return s.withDefaults().nodeWaves()
 }
 
 // HoldsNodes reports whether new nodes wait, and for how long at most.
