@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/plan"
@@ -267,8 +268,9 @@ const bundlePrefix = "NodePool/"
 // bundle returns the group for what new nodes of a pool pull for themselves, without its images.
 func (n *nodes) bundle(id model.PoolID) engine.Group {
 	name := bundlePrefix + n.spec.NodePools[id].Name
-	return engine.Group{ID: core.GroupID(name), Workload: name, Class: core.ClassNodeCritical,
-		Pinned: true, Pool: n.pool(nil).id, Waves: n.policy.EngineNodeWaves(), PauseOn: n.policy.EnginePauseOn()}
+	group := engine.Group{ID: core.GroupID(name), Workload: name, Class: core.ClassNodeCritical, Pinned: true, Pool: n.pool(nil).id}
+	n.policy.ApplyTo(&group, v1alpha1.NewNodes)
+	return group
 }
 
 // daemonImages returns the images that DaemonSets run on each node of a pool.

@@ -64,8 +64,9 @@ func (p *prePulls) add(spec *scenario.PrePull) *prePull {
 			pull.images[0] = model.ImageID(slices.IndexFunc(p.spec.Images, func(i scenario.Image) bool { return i.Name == spec.Image }))
 		}
 		name := fmt.Sprintf("PrePull/%s/%s-%d", w.spec.Namespace, spec.Workload, len(p.all))
-		pull.group = engine.Group{ID: core.GroupID(name), Namespace: w.spec.Namespace, Workload: name, Class: core.ClassBatch, Weight: p.policy.WeightOf(w.spec.Namespace),
-			Pinned: true, Pool: w.pool.id, Waves: p.policy.EngineWaves(), PauseOn: p.policy.EnginePauseOn()}
+		pull.group = engine.Group{ID: core.GroupID(name), Namespace: w.spec.Namespace, Workload: name, Class: core.ClassBatch,
+			Pinned: true, Pool: w.pool.id}
+		p.policy.ApplyTo(&pull.group, v1alpha1.UnplaceablePods)
 	}
 	p.all = append(p.all, pull)
 	return pull

@@ -160,12 +160,14 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	g := &group{workload: w, revision: revision, lane: lane}
 	g.announced = engine.Group{
 		ID: core.GroupID(fmt.Sprintf("%s/%d%s", w.name, revision, lane)), Namespace: w.spec.Namespace, Workload: w.name,
-		Revision: strconv.Itoa(int(revision)), Class: w.class, Weight: l.policy.WeightOf(w.spec.Namespace), Lane: lane,
-		Whole: w.spec.Kind == scenario.Rollout && lane != engine.LaneRepair, Pool: w.pool.id, Waves: l.policy.EngineWaves(), PauseOn: l.policy.EnginePauseOn(),
+		Revision: strconv.Itoa(int(revision)), Class: w.class, Lane: lane,
+		Whole: w.spec.Kind == scenario.Rollout && lane != engine.LaneRepair, Pool: w.pool.id,
 	}
-	if w.spec.Kind != scenario.DaemonSet {
-		g.announced.Follow = l.policy.EngineFollow()
+	kind := v1alpha1.PlaceablePods
+	if w.spec.Kind == scenario.DaemonSet {
+		kind = v1alpha1.UnplaceablePods
 	}
+	l.policy.ApplyTo(&g.announced, kind)
 	if follow := g.announced.Follow; follow != nil {
 		deployed := w.spec.Kind == scenario.Deployment
 		follow.Spare = follow.Spare && (deployed || w.spec.Kind == scenario.Rollout)
