@@ -232,6 +232,9 @@ func (t *Tracker) QuoteUpgrade(now time.Time, pool string, budgets []v1alpha1.Pu
 
 // ChooseNodes returns the nodes that a release means. For a release of pods it returns none.
 func (t *Tracker) ChooseNodes(r engine.Release) []*corev1.Node {
+	if !t.IsNodeGroup(r.Group) {
+		return nil // most releases are for pods, and must not search the new nodes
+	}
 	out := t.arrivals.waitingNodes(func(a *arrival) bool {
 		return a.standIn.Group == r.Group && (len(r.Pods) == 0 || slices.Contains(r.Pods, a.standIn.ID))
 	})

@@ -7,7 +7,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
@@ -30,6 +29,7 @@ type trackedNamespace struct {
 	since  time.Time // when it was opted in. Zero: not known
 	paced  bool      // its label opts in, and no annotation switches Pace off
 	pods   map[core.PodID]*trackedPod
+	gated  map[core.PodID]bool // the pods that have our gate
 }
 
 // trackedPod is a pod with what was last announced of it.
@@ -97,17 +97,9 @@ func (s *podState) namespace(name string) *trackedNamespace {
 }
 
 // gatedIn counts the pods of a namespace that are held.
-func (s *podState) gatedIn(namespace string) int {
-	n := 0
-	for _, p := range s.namespace(namespace).pods {
-		if gate.Gated(p.object) {
-			n++
-		}
-	}
-	return n
-}
+func (s *podState) gatedIn(namespace string) int { return len(s.namespace(namespace).gated) }
 
 // keepNamespace returns what is known of a namespace, and keeps it from now on.
 func (s *podState) keepNamespace(name string) *trackedNamespace {
-	return keep(s.namespaces, name, trackedNamespace{pods: map[core.PodID]*trackedPod{}})
+	return keep(s.namespaces, name, trackedNamespace{pods: map[core.PodID]*trackedPod{}, gated: map[core.PodID]bool{}})
 }

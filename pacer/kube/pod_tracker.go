@@ -10,7 +10,6 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
-	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
@@ -20,7 +19,7 @@ type podTracker struct {
 	pods           *podState
 	groups         *groupState
 	workloads      *workloadState
-	steps          *intake.Steps[rollouts.Step]
+	steps          *stepState
 	accounts       *accountTracker
 	capacity       *capacityTracker
 	failures       *failureTracker
@@ -56,6 +55,7 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	t.noteResize(known, p)
 	t.failures.noteRestarts(known.object, p)
 	known.object = p
+	note(t.pods.namespace(p.Namespace).gated, id, true, gate.Gated(p))
 	t.countLive(known, p.DeletionTimestamp == nil)
 	if !gate.Gated(p) {
 		known.releasing = false
@@ -68,7 +68,7 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	t.evictions.noteStuck(now, known)
 	t.arrivalTracker.noteDaemonPod(now, known, true)
 	if known.owner.Kind == rollouts.Kind && step == nil {
-		t.steps.Check(now, stepsOf(known.owner))
+		t.steps.check(now, known.owner)
 	}
 }
 
@@ -90,6 +90,7 @@ func (t *podTracker) removePod(id core.PodID) {
 	}
 	delete(t.pods.byID, id)
 	delete(t.pods.namespace(p.object.Namespace).pods, id)
+	delete(t.pods.namespace(p.object.Namespace).gated, id)
 	t.ungated.forget(id)
 	t.evictions.forget(id)
 	t.countLive(p, false)
@@ -141,7 +142,7 @@ func (t *podTracker) decideLane(p *trackedPod) {
 }
 
 // updateStandIn updates the pod that stands for pod i of a step, or removes it.
-func (t *podTracker) updateStandIn(now time.Time, c *intake.Claim[rollouts.Step], i int, _, exists bool) {
+func (t *podTracker) updateStandIn(now time.Time, c *stepClaim, i int, _, exists bool) {
 	if exists {
 		t.updatePod(now, t.withServiceAccountSecrets(t.workloads.stepPod(c, i)), &c.Step)
 	} else {
@@ -166,5 +167,5 @@ func (t *podTracker) withServiceAccountSecrets(standIn *corev1.Pod) *corev1.Pod 
 func (t *podTracker) stepReleasedAt(p *trackedPod) time.Time {
 	// Creation times are whole seconds, so the pod may have been made up to a second later.
 	created := p.object.CreationTimestamp.Add(time.Second - 1)
-	return t.steps.ReleaseOf(created, func(s rollouts.Step) bool { return setOfStep(s) == p.set })
+	return t.steps.releaseOf(p.set, created)
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
@@ -15,7 +14,7 @@ import (
 type stepTracker struct {
 	pods         *podState
 	workloads    *workloadState
-	steps        *intake.Steps[rollouts.Step]
+	steps        *stepState
 	policies     *policyState
 	groupTracker *groupTracker
 
@@ -33,7 +32,7 @@ func (t *stepTracker) updateRollout(now time.Time, u *unstructured.Unstructured)
 	}
 	t.workloads.rollouts[owner] = &trackedRollout{Rollout: r, object: u}
 	t.workloads.keepWorkload(owner).Settled = r.Settled()
-	t.steps.Check(now, stepsOf(owner))
+	t.steps.check(now, owner)
 	t.groupTracker.takeOrders(owner, u)
 }
 
@@ -41,7 +40,7 @@ func (t *stepTracker) updateRollout(now time.Time, u *unstructured.Unstructured)
 func (t *stepTracker) removeRollout(namespace, name string) {
 	owner := Owner{Kind: rollouts.Kind, Namespace: namespace, Name: name}
 	delete(t.workloads.rollouts, owner)
-	t.steps.Check(time.Time{}, stepsOf(owner))
+	t.steps.check(time.Time{}, owner)
 	w := t.workloads.knownWorkload(owner)
 	w.paused = false
 	w.Settled = true
@@ -52,21 +51,21 @@ func (t *stepTracker) removeRollout(namespace, name string) {
 
 // askStep implements [Tracker.AskStep].
 func (t *stepTracker) askStep(now time.Time, s rollouts.Step, since time.Time, hopeless map[string]bool) Verdict {
-	if t.steps.Of(s) != nil {
+	if t.steps.claimOf(s) != nil {
 		return Verdict{Hold: true}
 	}
 	if p := t.workloads.stepProgress(s); !p.Underway || !p.Waits {
 		return Verdict{Reason: core.Unverified}
 	}
-	c := &intake.Claim[rollouts.Step]{Step: s, Since: since}
+	c := &stepClaim{Step: s, Since: since}
 	v := t.policies.rules.JudgeStep(Case{
 		Pod: t.workloads.stepPod(c, 0), Namespace: t.pods.namespace(s.Namespace).object, Gated: t.pods.gatedIn(s.Namespace), Hopeless: hopeless})
 	if !v.Hold {
 		return v
 	}
 	c.Until = since.Add(v.MaxHold)
-	if !t.steps.Add(now, c) {
-		t.steps.Drop(now, c)
+	if !t.steps.add(now, c) {
+		t.steps.drop(now, c)
 		return Verdict{Reason: core.Warm}
 	}
 	return v
@@ -74,8 +73,8 @@ func (t *stepTracker) askStep(now time.Time, s rollouts.Step, since time.Time, h
 
 // restoreStep implements [Tracker.RestoreStep].
 func (t *stepTracker) restoreStep(now time.Time, s rollouts.Step, since, released time.Time) {
-	if t.steps.Of(s) == nil {
-		t.steps.Add(now, &intake.Claim[rollouts.Step]{Step: s, Since: since, Released: released, Reason: core.Budget})
+	if t.steps.claimOf(s) == nil {
+		t.steps.add(now, &stepClaim{Step: s, Since: since, Released: released, Reason: core.Budget})
 	}
 }
 
@@ -84,7 +83,7 @@ func (t *stepTracker) updateRun(now time.Time, r rollouts.Run, gone bool) {
 	key := [2]string{r.Step.Namespace, r.Name}
 	seen := t.runs[key]
 	note(t.runs, key, true, !gone)
-	c := t.steps.Of(r.Step)
+	c := t.steps.claimOf(r.Step)
 	delete(t.unsure, r.Step)
 	firstSeen := !seen && !gone
 	switch {
@@ -97,7 +96,7 @@ func (t *stepTracker) updateRun(now time.Time, r rollouts.Run, gone bool) {
 		t.restoreStep(now, r.Step, r.Created, r.At)
 		return
 	case c != nil && c.Held():
-		t.steps.Drop(now, c)
+		t.steps.drop(now, c)
 	}
 }
 
@@ -118,14 +117,14 @@ func (t *stepTracker) paused() map[Owner][]rollouts.Run {
 
 // releaseStep implements [Tracker.StepGoes].
 func (t *stepTracker) releaseStep(now time.Time, s rollouts.Step, mark v1alpha1.ReleaseMark) {
-	if c := t.steps.Of(s); c != nil && c.Held() {
-		t.steps.Go(now, c, mark.Time, core.Reason(mark.Reason))
+	if c := t.steps.claimOf(s); c != nil && c.Held() {
+		t.steps.release(now, c, mark.Time, core.Reason(mark.Reason))
 	}
 }
 
 // endStep implements [Tracker.EndStep].
 func (t *stepTracker) endStep(now time.Time, s rollouts.Step) {
-	if c := t.steps.Of(s); c != nil {
-		t.steps.End(now, c)
+	if c := t.steps.claimOf(s); c != nil {
+		t.steps.end(now, c)
 	}
 }

@@ -93,7 +93,7 @@ func TestAStepIsAGroupThatGoesTogether(t *testing.T) {
 		t.Errorf("asked again it changed %+v", again)
 	}
 	tr.RolloutGone("shop", "web")
-	if len(tr.pods.byID)+len(tr.steps.Claims) != 0 {
+	if len(tr.pods.byID)+len(tr.steps.byRollout) != 0 {
 		t.Error("something is left of a Rollout that is gone")
 	}
 }
@@ -234,7 +234,7 @@ func TestStepsThatAreNotHeld(t *testing.T) {
 			if v.Reason != tc.want || v.Hold {
 				t.Errorf("verdict %+v, want %q", v, tc.want)
 			}
-			if n := len(tr.steps.Claims); n != 0 {
+			if n := len(tr.steps.byRollout); n != 0 {
 				t.Errorf("%d claims of a step that is not held", n)
 			}
 		})

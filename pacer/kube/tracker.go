@@ -27,7 +27,7 @@ type Tracker struct {
 	pods      *podState
 	groups    *groupState
 	workloads *workloadState
-	steps     *intake.Steps[rollouts.Step] // the steps of Rollouts that wait at our gate, or passed it
+	steps     *stepState
 
 	// Each of these parts has one job, and may use the fields above it.
 	policies       *policyState
@@ -75,7 +75,7 @@ func NewTracker() *Tracker {
 		copies:    map[Owner]*appsv1.ReplicaSet{},
 		timedJobs: map[Owner]bool{},
 	}
-	t.steps = &intake.Steps[rollouts.Step]{}
+	t.steps = &stepState{byRollout: map[Owner]*intake.Steps[rollouts.Step]{}}
 	t.policies = &policyState{pods: t.pods, workloads: t.workloads, rules: &Rules{}}
 	t.accounts = &accountTracker{
 		events: t.events, nodes: t.nodes, policies: t.policies,
@@ -140,9 +140,9 @@ func NewTracker() *Tracker {
 		runs:         map[[2]string]bool{},
 		unsure:       map[rollouts.Step]rollouts.Run{},
 	}
-	t.steps.Progress = t.workloads.stepProgress
+	t.steps.progress = t.workloads.stepProgress
 	// This is the only call from a part to one that is built after it: a step adds and removes its stand-in pods.
-	t.steps.Stand = t.podTracker.updateStandIn
+	t.steps.stand = t.podTracker.updateStandIn
 	return t
 }
 

@@ -1,8 +1,6 @@
 package kube
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -18,15 +16,16 @@ import (
 
 // Altered returns the Deployments with fields that Pace changed, sorted.
 func (t *Tracker) Altered() []Altered {
+	copiesOf := map[Owner][]*appsv1.ReplicaSet{}
+	for _, id := range sortedOwners(t.workloads.copies) {
+		if r := t.workloads.sets[id]; r != nil {
+			copiesOf[r.owner] = append(copiesOf[r.owner], t.workloads.copies[id])
+		}
+	}
 	var out []Altered
 	for _, owner := range sortedOwners(t.workloads.altered) {
 		w := t.workloads.byOwner[owner]
-		a := Altered{Deployment: w.deployment, May: t.mayHold(w)}
-		for _, id := range sortedOwners(t.workloads.copies) {
-			if r := t.workloads.sets[id]; r != nil && r.owner == owner {
-				a.Sets = append(a.Sets, t.workloads.copies[id])
-			}
-		}
+		a := Altered{Deployment: w.deployment, Sets: copiesOf[owner], May: t.mayHold(w)}
 		for _, g := range t.groups.byOwner[owner] {
 			a.Held = a.Held || len(g.held) > 0
 		}
@@ -143,7 +142,7 @@ type Claim struct {
 
 // ClaimOf returns the state of a step. It is false if the step did not ask.
 func (t *Tracker) ClaimOf(s rollouts.Step) (Claim, bool) {
-	c := t.steps.Of(s)
+	c := t.steps.claimOf(s)
 	if c == nil {
 		return Claim{}, false
 	}
@@ -161,7 +160,7 @@ func (t *Tracker) StepOf(id core.PodID) (rollouts.Step, []core.PodID, bool) {
 	if p == nil || p.step == nil {
 		return rollouts.Step{}, nil, false
 	}
-	ids := make([]core.PodID, t.steps.Of(*p.step).StandIns)
+	ids := make([]core.PodID, t.steps.claimOf(*p.step).StandIns)
 	for i := range ids {
 		ids[i] = PodID(standInPod(*p.step, i))
 	}
@@ -171,12 +170,7 @@ func (t *Tracker) StepOf(id core.PodID) (rollouts.Step, []core.PodID, bool) {
 // QuietSteps returns released steps that nothing was heard of for a while, sorted. Whoever asked
 // may be gone.
 func (t *Tracker) QuietSteps(now time.Time, after time.Duration) []rollouts.Step {
-	var out []rollouts.Step
-	for _, c := range t.steps.Quiet(now, after) {
-		out = append(out, c.Step)
-	}
-	slices.SortFunc(out, func(a, b rollouts.Step) int { return strings.Compare(a.String(), b.String()) })
-	return out
+	return t.steps.quiet(now, after)
 }
 
 // ToAbort reports whether a Rollout must be aborted if an image of this revision is bad: the

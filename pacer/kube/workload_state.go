@@ -165,8 +165,3 @@ func standInPod(s rollouts.Step, i int) *corev1.Pod {
 func (s *workloadState) keepWorkload(owner Owner) *trackedWorkload {
 	return keep(s.byOwner, owner, trackedWorkload{Workload: intake.Workload[*corev1.PodTemplateSpec]{Settled: true}})
 }
-
-// stepsOf returns a filter that selects the steps of one Rollout.
-func stepsOf(owner Owner) func(rollouts.Step) bool {
-	return func(s rollouts.Step) bool { return OwnerOfStep(s) == owner }
-}
