@@ -90,7 +90,8 @@ func (t *capacityTracker) announceNodeCapacity() {
 // spareOn returns what is left on a node, or on one that is coming, once its DaemonSet pods run
 // there. A node that is neither ready nor new has nothing.
 func (t *capacityTracker) spareOn(id core.NodeID) engine.Spare {
-	if n, a := t.nodes.byID[id], t.arrivals.byNode[id]; n != nil {
+	if n := t.nodes.byID[id]; n != nil {
+		a := t.arrivals.byNode[id]
 		if !TakesPods(n.object) && a == nil {
 			return engine.Spare{}
 		}

@@ -176,7 +176,9 @@ func (t *nodeTracker) learnPreloaded() {
 		node.Status.Images = slices.DeleteFunc(slices.Clone(node.Status.Images), func(listed corev1.ContainerImage) bool {
 			return slices.ContainsFunc(listed.Names, func(name string) bool { image, _, _ := NormalImage(name); return pulled[image] })
 		})
-		if pool, images := first.Labels[LabelNodePool], nodeImages(&node); !slices.Equal(t.templates.preloaded[pool], images) {
+		pool := first.Labels[LabelNodePool]
+		images := nodeImages(&node)
+		if !slices.Equal(t.templates.preloaded[pool], images) {
 			t.templates.preloaded[pool] = images
 			t.pools.updateAllGrowth()
 		}
