@@ -80,7 +80,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	if maxHold, holds := policy.HoldsNodes(); holds {
 		c.nodes.maxHold = maxHold
 	}
-	c.errands = &errands{feed: f, registries: c.registries, nodes: c.nodes, byNode: map[model.NodeID][]*errand{}}
+	c.errands = &errands{feed: f, registries: c.registries, nodes: c.nodes, byNode: map[model.NodeID][]*errand{}, byGroup: map[core.GroupID][]*errand{}}
 	waves := policy.EngineWaves()
 	c.admission = &admission{feed: f, registries: c.registries, maxHeld: int(*policy.MaxGatedPerNamespace), waves: waves.Size+waves.Canary > 0}
 	c.workloads = &workloads{feed: f, registries: c.registries, nodes: c.nodes, admission: c.admission}

@@ -18,6 +18,7 @@ type errands struct {
 	registries *registries
 	nodes      *nodes
 	byNode     map[model.NodeID][]*errand // not done yet
+	byGroup    map[core.GroupID][]*errand // the same
 }
 
 // errand is images on their way to one node. For the engine it is a pod.
@@ -25,6 +26,7 @@ type errand struct {
 	engine.Pod
 	group  engine.Group // without its images
 	images []model.ImageID
+	index  int // its place in byGroup
 }
 
 // isNewNode reports whether a group stands for what new nodes pull for themselves.
@@ -34,8 +36,9 @@ func isNewNode(group core.GroupID) bool { return strings.HasPrefix(string(group)
 func (e *errands) begin(pod engine.Pod, group engine.Group, node model.NodeID, images []model.ImageID) {
 	name := e.nodes.names[node]
 	pod.ID, pod.Group, pod.Created, pod.Node = core.PodID(string(group.ID)+"/"+string(name)), group.ID, e.now(), name
-	added := &errand{Pod: pod, group: group, images: images}
+	added := &errand{Pod: pod, group: group, images: images, index: len(e.byGroup[group.ID])}
 	e.byNode[node] = append(e.byNode[node], added)
+	e.byGroup[group.ID] = append(e.byGroup[group.ID], added)
 	e.update(node, added)
 }
 
@@ -56,7 +59,26 @@ func (e *errands) nodeGone(id model.NodeID) {
 	for _, errand := range e.byNode[id] {
 		e.nodeNews = append(e.nodeNews, engine.Event{PodGone: errand.ID})
 	}
+	e.forgetNode(id)
+}
+
+func (e *errands) forgetNode(id model.NodeID) {
+	for _, errand := range e.byNode[id] {
+		e.leaveGroup(errand)
+	}
 	delete(e.byNode, id)
+}
+
+// leaveGroup takes an errand out of its group, whose order means nothing.
+func (e *errands) leaveGroup(done *errand) {
+	members := e.byGroup[done.Group]
+	last := members[len(members)-1]
+	last.index = done.index
+	members[done.index] = last
+	e.byGroup[done.Group] = members[:len(members)-1]
+	if len(members) == 1 {
+		delete(e.byGroup, done.Group)
+	}
 }
 
 // update tells how far an errand is, and forgets one that is done.
@@ -69,6 +91,7 @@ func (e *errands) update(node model.NodeID, changed *errand) {
 	if changed.Phase == engine.PodPulled {
 		e.nodeNews = append(e.nodeNews, engine.Event{PodGone: changed.ID})
 		e.byNode[node] = slices.DeleteFunc(e.byNode[node], func(other *errand) bool { return other == changed })
+		e.leaveGroup(changed)
 	}
 	e.signal()
 }
@@ -128,15 +151,11 @@ func (e *errands) release(r engine.Release, id core.PodID, decision string, wrot
 
 // count returns how many errands of a group wait, and how many are on their way.
 func (e *errands) count(group core.GroupID) (waiting, underWay int) {
-	for _, errands := range e.byNode {
-		for _, errand := range errands {
-			switch {
-			case errand.Group != group:
-			case errand.Phase == engine.PodGated:
-				waiting++
-			default:
-				underWay++
-			}
+	for _, errand := range e.byGroup[group] {
+		if errand.Phase == engine.PodGated {
+			waiting++
+		} else {
+			underWay++
 		}
 	}
 	return waiting, underWay

@@ -76,8 +76,10 @@ func (p *prePulls) add(spec *scenario.PrePull) *prePull {
 // on: they come whenever units are left.
 func (p *prePulls) underway() bool {
 	return p.read < len(p.world.PrePulls()) || slices.ContainsFunc(p.all, func(pull *prePull) bool {
-		waiting, underWay := p.errands.count(pull.group.ID)
-		return pull.workload != nil && !pull.copies && (!pull.chosen || len(pull.nodes)+waiting+underWay > 0)
+		if pull.workload == nil || pull.copies {
+			return false
+		}
+		return !pull.chosen || len(pull.nodes)+len(p.errands.byGroup[pull.group.ID]) > 0
 	})
 }
 

@@ -70,7 +70,7 @@ func (c *controller) start() engine.World {
 	for id := range model.NodeID(len(c.nodes.names)) {
 		node := c.world.Node(id)
 		if node.Gone {
-			delete(c.errands.byNode, id)
+			c.errands.forgetNode(id)
 		} else if c.nodes.owns(node) {
 			c.nodeNews = append(c.nodeNews, c.nodes.status(id))
 			c.nodes.filled = append(c.nodes.filled, id)

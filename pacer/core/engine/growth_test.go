@@ -129,7 +129,7 @@ func TestRoomIsNotGivenTwice(t *testing.T) {
 		}
 	}
 	g, large := &group{Group: Group{Size: Size{MilliCPU: 100, Memory: 1000}}}, &group{Group: Group{Size: Size{MilliCPU: 50, Memory: 2500}}}
-	if got := g.placesTakenBy(large); got != 3 {
+	if got := g.Size.placesTakenBy(large.Size); got != 3 {
 		t.Errorf("a pod of two and a half times the memory takes %d places, want 3", got)
 	}
 }
