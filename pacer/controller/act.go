@@ -229,11 +229,11 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 func (r *releaser) noteStarted(s *start) {
 	reason := s.release.Reason
 	if _, isNode := s.object.(*corev1.Node); isNode {
-		r.metrics.Count("node_releases_total", string(reason))
+		r.metrics.NodeReleases.WithLabelValues(string(reason)).Inc()
 		return
 	}
 	for range s.ids {
-		r.metrics.Count("releases_total", string(reason))
+		r.metrics.Releases.WithLabelValues(string(reason)).Inc()
 	}
 	if pod, isPod := s.object.(*corev1.Pod); isPod {
 		r.explainer.Released(pod, reason)
@@ -248,7 +248,7 @@ func (r *releaser) noteStarted(s *start) {
 // its pods show in their condition, and the first few get an Event each.
 func (r *releaser) noteRefused(ctx context.Context, s *start, refusedInGroup int) {
 	r.takeBack(s, true)
-	r.metrics.Count("release_errors_total")
+	r.metrics.ReleaseErrors.Inc()
 	log.FromContext(ctx).Error(s.err, "release not written", "object", client.ObjectKeyFromObject(s.object), "reason", s.release.Reason)
 	if refusedInGroup == 1 {
 		r.explainer.Refused(s.release.Group, refusedText(s.err))
@@ -256,7 +256,7 @@ func (r *releaser) noteRefused(ctx context.Context, s *start, refusedInGroup int
 	if !isRefusal(s.err) {
 		return
 	}
-	r.metrics.Count("release_refused_total")
+	r.metrics.ReleaseRefused.Inc()
 	if refusedInGroup <= status.EachAtOnce {
 		r.announcer.say(s.object, corev1.EventTypeWarning, core.ReleaseRefused, refusedText(s.err))
 	}

@@ -96,7 +96,7 @@ func (e *evictor) evict(ctx context.Context, ev eviction) error {
 	if err := e.client.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: name}, request); err != nil {
 		return err
 	}
-	e.metrics.Count("evictions_total", string(ev.reason))
+	e.metrics.Evictions.WithLabelValues(string(ev.reason)).Inc()
 	e.events.Eventf(pod, nil, corev1.EventTypeNormal, string(ev.reason), "Evict", "%s", ev.note)
 	log.FromContext(ctx).Info("pod evicted", "pod", client.ObjectKeyFromObject(pod), "node", pod.Spec.NodeName, "reason", ev.reason)
 	return nil
@@ -106,7 +106,7 @@ func (e *evictor) reportError(ctx context.Context, ev eviction, err error) {
 	if err == nil || apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 		return
 	}
-	e.metrics.Count("eviction_errors_total")
+	e.metrics.EvictionErrors.Inc()
 	log.FromContext(ctx).Error(err, "pod not evicted", "pod", client.ObjectKeyFromObject(ev.pod), "reason", ev.reason)
 	if ev.ifRefused != "" {
 		e.events.Eventf(ev.pod, nil, corev1.EventTypeWarning, string(core.ReleaseRefused), "Evict", "%s", wording.Event(ev.ifRefused+err.Error()))

@@ -51,9 +51,9 @@ func (w *watchdog) look(ctx context.Context) error {
 	freed, freeErr := w.failsafe.FreeDue(ctx)
 	switch freed.(type) {
 	case *corev1.Node:
-		w.metrics.Count("node_releases_total", string(core.HoldExpired))
+		w.metrics.NodeReleases.WithLabelValues(string(core.HoldExpired)).Inc()
 	case *corev1.Pod:
-		w.metrics.Count("releases_total", string(core.HoldExpired))
+		w.metrics.Releases.WithLabelValues(string(core.HoldExpired)).Inc()
 	}
 	return errors.Join(err, freeErr)
 }

@@ -75,12 +75,12 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []kube.
 	for i, next := range waiting {
 		switch err := errs[i]; {
 		case err == nil:
-			h.metrics.Count("node_holds_total")
+			h.metrics.NodeHolds.Inc()
 			h.announcer.events.Eventf(next.Node, nil, corev1.EventTypeNormal, string(core.NodeHeld), "Hold", "%s", wording.Event("waits: "+notes[i]))
 		case errors.Is(err, errGone), apierrors.IsConflict(err):
 			// Somebody else writes to the node. The next turn sees it as it is then.
 		default:
-			h.metrics.Count("node_hold_errors_total")
+			h.metrics.NodeHoldErrors.Inc()
 			log.FromContext(ctx).Error(err, "node not held", "node", next.Node.Name)
 			h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.ReleaseRefused)...)
 		}
@@ -103,7 +103,7 @@ func (h *nodeHolds) tidy(ctx context.Context, d engine.Decision) {
 		err := h.writer.releaseNode(ctx, loose.Node, mark)
 		switch {
 		case err == nil && releasedAt.IsZero():
-			h.metrics.Count("node_releases_total", string(loose.Reason))
+			h.metrics.NodeReleases.WithLabelValues(string(loose.Reason)).Inc()
 			h.announcer.events.Eventf(loose.Node, nil, corev1.EventTypeNormal, string(loose.Reason), "Release", "somebody let the node go: its taint is not put back%s", h.announcer.orderedBy(ctx, loose.Node, loose.Reason))
 		case err != nil && !errors.Is(err, errGone):
 			log.FromContext(ctx).Error(err, "marks not taken off", "node", loose.Node.Name)

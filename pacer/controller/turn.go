@@ -196,7 +196,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	t.rebalancer.look(ctx, now)
 	t.registries.find(ctx, now, t.objects)
 	if err := errors.Join(actErr, t.report(ctx, now, d)); err != nil {
-		t.metrics.Count("turn_errors_total")
+		t.metrics.TurnErrors.Inc()
 		return now.Add(time.Second), err
 	}
 	t.metrics.TurnDone(t.clock.Now(), t.clock.Since(began))

@@ -1,0 +1,233 @@
+package metrics
+
+import (
+	"cmp"
+	"sync/atomic"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/shadow"
+)
+
+// board is the collector of the metrics that each turn replaces as a whole. A scrape never sees parts of two turns.
+type board struct {
+	accountLimitUnits          series
+	accountRemainingUnits      series
+	accountReservedUnits       series
+	accountUngatedUnits        series
+	accountForeignUnitsPerHour series
+	accountAvailableUnits      series
+	accountReadingTime         series
+	accountDemandUnits         series
+	accountWindowSeconds       series
+	accountGrade               series
+	accountWindowUsedUnits     series
+	accountWindowForeignUnits  series
+	accountForecastFromTime    series
+	accountForecastToTime      series
+	accountAskedUnitsPerHour   series
+	accountGivenUnitsPerHour   series
+	accountHopeless            series
+	accountProbesCharged       series
+	breakerState               series
+	crowdedWorkloads           series
+	workloadsAtRisk            series
+	heldPods                   series
+	unpacedPods                series
+	slippedPods                series
+	// These two silence alerts about pods that are not ready.
+	workloadHeldPods       series
+	workloadHoldExpiryTime series
+	shadowPods             series
+	shadowRollouts         series
+	shadowHeldForNothing   series
+	shadowThrottledPulls   series
+	shadowSavedPulls       series
+	shadowPaged            series
+	shadowHeldPods         series
+
+	descs []*prometheus.Desc // of all the series above
+	shown atomic.Pointer[snapshot]
+}
+
+func newBoard() *board {
+	b := &board{}
+	b.accountLimitUnits = b.gauge("account_limit_units", "What the registry allows in a window.", "account")
+	b.accountRemainingUnits = b.gauge("account_remaining_units", "What the registry said is left, by the last reading.", "account")
+	b.accountReservedUnits = b.gauge("account_reserved_units", "Set aside for releases that no reading covers yet.", "account")
+	b.accountUngatedUnits = b.gauge("account_ungated_units", "Set aside for pods that were not held.", "account")
+	b.accountForeignUnitsPerHour = b.gauge("account_foreign_units_per_hour", "The pace of others on the account.", "account")
+	b.accountAvailableUnits = b.gauge("account_available_units", "What a class may spend now.", "account", "class")
+	b.accountReadingTime = b.gauge("account_reading_timestamp_seconds", "When the last reading was sent.", "account")
+	b.accountDemandUnits = b.gauge("account_demand_units", "What held pods may cost at most.", "account")
+	b.accountWindowSeconds = b.gauge("account_window_seconds", "The window of the limit.", "account")
+	b.accountGrade = b.gauge("account_grade", "How far the last reading can be trusted: 1 for OK, Never, Lost, Stale, Mismatch, or None before the first.", "account", "grade")
+	b.accountWindowUsedUnits = b.gauge("account_window_used_units", "What pulls for a workload took of the window; of those that are not among the first 200 in sum, as (other).", "account", "namespace", "workload")
+	b.accountWindowForeignUnits = b.gauge("account_window_foreign_units", "What of the window was gone at the last reading and not taken by this cluster.", "account")
+	b.accountForecastFromTime = b.gauge("account_forecast_from_timestamp_seconds", "When what waits may have its units at the earliest; absent where nothing waits or nothing is known.", "account")
+	b.accountForecastToTime = b.gauge("account_forecast_to_timestamp_seconds", "When what waits may have its units at the latest; absent where nothing waits or nothing is known.", "account")
+	b.accountAskedUnitsPerHour = b.gauge("account_asked_units_per_hour", "What was asked of the account, over six windows at most.", "account")
+	b.accountGivenUnitsPerHour = b.gauge("account_given_units_per_hour", "What the account could give in that time.", "account")
+	b.accountHopeless = b.gauge("account_hopeless", "Whether demand stays above supply. Waiting would not help then, so nothing is held: 1 or 0.", "account")
+	b.accountProbesCharged = b.gauge("account_probes_charged", "Whether the registry charges for the HEAD of a reading. Pace does not ask it then: 1 or 0.", "account")
+	b.breakerState = b.gauge("breaker_state", "Whether pulls of the account go on: 1 for closed, open or half-open.", "account", "state")
+	b.crowdedWorkloads = b.gauge("crowded_workloads", "Workloads that stand on fewer nodes than without Pace, since a limit was near.")
+	b.workloadsAtRisk = b.gauge("workloads_at_risk", "Workloads that would wait for pulls if one node were lost, by PullBudget.", "budget")
+	b.heldPods = b.gauge("held_pods", "Pods held now.", "reason", "class")
+	b.unpacedPods = b.gauge("unpaced_pods", "Pods of opted-in namespaces whose pulls a registry refuses with 429 while no PullBudget paces it.")
+	b.slippedPods = b.gauge("slipped_pods", "Living pods that the policy would hold and that the webhook never saw.", "policy")
+	b.workloadHeldPods = b.gauge("workload_held_pods", "Pods of a workload held now; of those that are not among the first 200 in sum, as (other).", "namespace", "kind", "workload", "class")
+	b.workloadHoldExpiryTime = b.gauge("workload_hold_expiry_timestamp_seconds", "When the first hold of the workload's pods ends by its bound.", "namespace", "kind", "workload", "class")
+	b.shadowPods = b.counter("shadow_pods_total", "Pods that would have been held.", "policy")
+	b.shadowRollouts = b.counter("shadow_rollouts_total", "Revisions of workloads with pods that would have been held.", "policy")
+	b.shadowHeldForNothing = b.counter("shadow_held_for_nothing_total", "Pods that would have been held and whose pulls were not charged.", "policy")
+	b.shadowThrottledPulls = b.counter("shadow_throttled_pulls_total", "Answers of 429 to pods that the policy rules.", "policy")
+	b.shadowSavedPulls = b.counter("shadow_saved_pulls_total", "Answers of 429 to pods that would still have been held.", "policy")
+	b.shadowPaged = b.counter("shadow_paged_total", "Pods that would have been held for 15 minutes.", "policy")
+	b.shadowHeldPods = b.gauge("shadow_held_pods", "Pods that would be held now.", "reason")
+	return b
+}
+
+// series describes one metric of the board.
+type series struct {
+	desc *prometheus.Desc
+	kind prometheus.ValueType
+}
+
+func (s series) sample(value float64, labels ...string) prometheus.Metric {
+	return prometheus.MustNewConstMetric(s.desc, s.kind, value, labels...)
+}
+
+func (b *board) gauge(name, help string, labels ...string) series {
+	return b.declare(prometheus.GaugeValue, name, help, labels)
+}
+
+func (b *board) counter(name, help string, labels ...string) series {
+	return b.declare(prometheus.CounterValue, name, help, labels)
+}
+
+func (b *board) declare(kind prometheus.ValueType, name, help string, labels []string) series {
+	desc := prometheus.NewDesc(prometheus.BuildFQName(namespace, "", name), help, labels, nil)
+	b.descs = append(b.descs, desc)
+	return series{desc: desc, kind: kind}
+}
+
+// snapshot is what one turn knew. It does not change once the board shows it.
+type snapshot struct {
+	samples []prometheus.Metric
+	// Workloads are ranked when Prometheus scrapes, because turns are far more frequent than scrapes.
+	held []heldGroup
+	used []usedUnits
+}
+
+func (s *snapshot) add(of series, value float64, labels ...string) {
+	s.samples = append(s.samples, of.sample(value, labels...))
+}
+
+// Describe implements prometheus.Collector.
+func (b *board) Describe(out chan<- *prometheus.Desc) {
+	for _, desc := range b.descs {
+		out <- desc
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (b *board) Collect(out chan<- prometheus.Metric) {
+	shown := b.shown.Load()
+	if shown == nil {
+		return
+	}
+	for _, sample := range shown.samples {
+		out <- sample
+	}
+	b.collectUsed(out, shown.used)
+	b.collectHeld(out, shown.held)
+}
+
+// Turn is what a turn knew.
+type Turn struct {
+	Decision engine.Decision
+	State    engine.State
+	Tracker  *kube.Tracker
+	// Shadows is what was counted for policies that only watch. WouldHold counts the pods that they would hold now.
+	Shadows   shadow.Record
+	WouldHold map[core.Reason]int
+	Risks     map[string][]engine.Risk // the workloads at risk, by PullBudget
+	Crowded   int                      // how many workloads stand on fewer nodes than without Pace
+}
+
+// Show replaces what the board shows by what a turn knew.
+func (m *Metrics) Show(t Turn) {
+	m.heldNodes.Set(float64(t.Tracker.WornNodes()))
+	b := m.board
+	next := &snapshot{}
+	for _, a := range t.Decision.Accounts {
+		m.throttledPulls.WithLabelValues(string(a.Account)) // it begins with 0, so that the first 429 shows as a rise
+		b.account(next, a)
+	}
+	b.spent(next, t.State)
+	b.holds(next, t.Decision, t.Tracker)
+	unpaced := 0
+	for _, pods := range t.Tracker.Unpaced() {
+		unpaced += pods
+	}
+	next.add(b.unpacedPods, float64(unpaced))
+	slipped := t.Tracker.Slipped()
+	for _, policy := range t.Tracker.Policies() {
+		next.add(b.slippedPods, float64(slipped[policy]), policy)
+	}
+	for policy, tally := range t.Shadows {
+		next.add(b.shadowPods, float64(tally.Total.Pods), policy)
+		next.add(b.shadowRollouts, float64(tally.Total.Rollouts), policy)
+		next.add(b.shadowHeldForNothing, float64(tally.Total.Nothing), policy)
+		next.add(b.shadowThrottledPulls, float64(tally.Total.Throttled), policy)
+		next.add(b.shadowSavedPulls, float64(tally.Total.Saved), policy)
+		next.add(b.shadowPaged, float64(tally.Total.Paged), policy)
+	}
+	for reason, n := range t.WouldHold {
+		next.add(b.shadowHeldPods, float64(n), string(reason))
+	}
+	next.add(b.crowdedWorkloads, float64(t.Crowded))
+	for budget, risks := range t.Risks {
+		next.add(b.workloadsAtRisk, float64(len(risks)), budget)
+	}
+	b.shown.Store(next)
+}
+
+// account shows the ledger of an account, how good its reading is, and whether and when demand can be met.
+func (b *board) account(next *snapshot, a engine.View) {
+	account := string(a.Account)
+	next.add(b.accountLimitUnits, float64(a.Limit), account)
+	next.add(b.accountRemainingUnits, float64(a.Remaining), account)
+	next.add(b.accountReservedUnits, float64(a.Reserved), account)
+	next.add(b.accountUngatedUnits, float64(a.Ungated), account)
+	next.add(b.accountForeignUnitsPerHour, a.ForeignPerHour, account)
+	next.add(b.accountDemandUnits, float64(a.Demand), account)
+	next.add(b.accountWindowSeconds, a.Window.Seconds(), account)
+	next.add(b.accountGrade, 1, account, string(cmp.Or(a.Grade, "None")))
+	next.add(b.accountHopeless, truth(!a.Flow.Hopeless.IsZero()), account)
+	next.add(b.accountProbesCharged, truth(!a.HeadsCharged.IsZero()), account)
+	if !a.SentAt.IsZero() {
+		next.add(b.accountReadingTime, seconds(a.SentAt), account)
+	}
+	for i, units := range a.Available {
+		next.add(b.accountAvailableUnits, float64(units), account, core.Class(i).String())
+	}
+	if a.Flow.Over > 0 {
+		next.add(b.accountAskedUnitsPerHour, a.Flow.AskedPerHour, account)
+		next.add(b.accountGivenUnitsPerHour, a.Flow.GivenPerHour, account)
+	}
+	if !a.Forecast.IsZero() {
+		next.add(b.accountForecastFromTime, seconds(a.Forecast.From), account)
+		next.add(b.accountForecastToTime, seconds(a.Forecast.To), account)
+	}
+	state := a.Breaker.State
+	if a.Paused {
+		state = feedback.Paused
+	}
+	next.add(b.breakerState, 1, account, breakerStates[state])
+}
