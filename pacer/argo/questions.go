@@ -15,9 +15,6 @@ import (
 	"github.com/pullpace/pace/pacer/kube"
 )
 
-// QuestionTTL is how long Pace remembers a question after it was last asked, unless its AnalysisRun ends sooner.
-const QuestionTTL = intake.QuestionTTL
-
 // Questions are the steps that callers asked about. The gate adds them, and the turn answers them. Questions are safe
 // for concurrent use.
 type Questions struct {
@@ -98,12 +95,12 @@ type Waiter struct {
 }
 
 // Pending returns the steps at which somebody waits, the longest first. Steps that nobody has asked about for
-// QuestionTTL are forgotten, and returned as lost.
+// [intake.QuestionTTL] are forgotten, and returned as lost.
 func (q *Questions) Pending(now time.Time) (live []Waiter, lost []kube.Step) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for step, asked := range q.byStep {
-		if now.Sub(asked.askedAt) > QuestionTTL {
+		if now.Sub(asked.askedAt) > intake.QuestionTTL {
 			lost = append(lost, step)
 			asked.settle(Hold(core.Unverified, retryUnverified))
 			delete(q.byStep, step)

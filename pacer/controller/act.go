@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -54,7 +55,7 @@ type releaser struct {
 	restorer  *restorer
 	explainer *status.Explainer
 	announcer *announcer
-	metrics   *Metrics
+	metrics   *metrics.Metrics
 	wake      func() // asks for another turn soon
 }
 

@@ -26,6 +26,7 @@ import (
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/prepull"
 	"github.com/pullpace/pace/pacer/readings"
 	"github.com/pullpace/pace/pacer/status"
@@ -36,7 +37,11 @@ import (
 // compose makes all parts of Pace and hands them to mgr, which runs them. Parts that do not say otherwise run on the
 // leader only.
 func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *webhook.Certificate) error {
-	c, live, events, clock, metrics := mgr.GetClient(), mgr.GetAPIReader(), mgr.GetEventRecorder("pullpace"), tape.NewClock(), NewMetrics(o.Registerer)
+	c := mgr.GetClient()
+	live := mgr.GetAPIReader()
+	events := mgr.GetEventRecorder("pullpace")
+	clock := tape.NewClock()
+	metrics := metrics.New(o.Registerer)
 	certificate.Connect(c, live)
 	clients, err := readings.NewClients(c, o.Namespace, o.Version, readings.Network{Proxy: o.ProbeProxy, NoProxy: o.ProbeNoProxy, Authorities: o.ProbeAuthorities}, clock.Now)
 	if err != nil {
@@ -130,7 +135,7 @@ type turnConfig struct {
 	cache      cache.Cache
 	clock      clock.PassiveClock
 	events     recorder.EventRecorder
-	metrics    *Metrics
+	metrics    *metrics.Metrics
 	engine     *tape.Engine
 	registries readings.Open
 	logins     func(ctx context.Context, host string) ([]string, error)

@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -44,7 +45,7 @@ type eviction struct {
 type evictor struct {
 	client  client.Client
 	events  recorder.EventRecorder
-	metrics *Metrics
+	metrics *metrics.Metrics
 	wake    func() // asks for another turn soon
 	running sync.WaitGroup
 
@@ -53,7 +54,7 @@ type evictor struct {
 	changed  []core.PodID // pods that were not evicted because they had changed since we saw them
 }
 
-func newEvictor(c client.Client, events recorder.EventRecorder, metrics *Metrics, wake func()) *evictor {
+func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, wake func()) *evictor {
 	return &evictor{client: c, events: events, metrics: metrics, wake: wake, inFlight: map[core.PodID]bool{}}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 )
 
 // watchdog watches on every replica whether turns complete. While they do not, admission holds nothing new, because
@@ -29,7 +30,7 @@ type watchdog struct {
 	clock     clock.PassiveClock
 	namespace string
 	failsafe  *failsafe.Failsafe
-	metrics   *Metrics
+	metrics   *metrics.Metrics
 	heartbeat heartbeat.Watch
 }
 

@@ -26,6 +26,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/readings"
 	"github.com/pullpace/pace/pacer/registry"
 	"github.com/pullpace/pace/pacer/tape"
@@ -102,7 +103,7 @@ func (b *bench) restart() *bench {
 func startBench(t *testing.T, c client.WithWatch, clk *clocktesting.FakeClock) *bench {
 	t.Helper()
 	recorder, metricsRegistry, registry := events.NewFakeRecorder(1000), prometheus.NewRegistry(), &fakeRegistry{manifests: 1}
-	m, trace := NewMetrics(metricsRegistry), tape.New(math.MaxInt, func() int { return 0 })
+	m, trace := metrics.New(metricsRegistry), tape.New(math.MaxInt, func() int { return 0 })
 	turn := newTurn(turnConfig{
 		Options: Options{Namespace: v1alpha1.Namespace, Identity: "test"}, client: c, live: c, clock: clk, events: recorder, metrics: m,
 		engine:     tape.NewEngine(engine.Config{}, "test", trace),

@@ -21,6 +21,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -39,7 +40,7 @@ type nodeHolds struct {
 	writes    *engine.Writes // how many releases a turn can write in time
 	engines   *engines
 	announcer *announcer
-	metrics   *Metrics
+	metrics   *metrics.Metrics
 	// tidyAgainAt is when a node may be cleaned again.
 	tidyAgainAt map[types.UID]time.Time
 }

@@ -26,28 +26,10 @@ import (
 	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/kube"
-	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/readings"
-	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/webhook"
 )
-
-// Metrics are what the controller tells Prometheus.
-type Metrics = metrics.Metrics
-
-// NewMetrics returns metrics that are registered.
-func NewMetrics(r prometheus.Registerer) *Metrics { return metrics.New(r) }
-
-// Answer is the body of GET /v1/budgets, HoldAnswer a hold in it.
-type (
-	Answer     = status.Answer
-	HoldAnswer = status.HoldAnswer
-)
-
-// GateAnswer is the body of every answer of POST /v1/gate.
-type GateAnswer = argo.Answer
 
 // Scheme returns every kind that the controller reads or writes.
 func Scheme() (*runtime.Scheme, error) {
@@ -119,9 +101,6 @@ func managerOptions(o Options, scheme *runtime.Scheme, certificate *webhook.Cert
 	}
 }
 
-// Registerer takes metrics; see prometheus.Registerer.
-type Registerer = prometheus.Registerer
-
 // Options say how the controller runs. The zero value of a field stands for its default.
 type Options struct {
 	// Namespace is where the controller runs; pullpace-system.
@@ -152,7 +131,7 @@ type Options struct {
 	// Version is shown to registries and the API server.
 	Version string
 	// Registerer takes the metrics; controller-runtime's registry.
-	Registerer Registerer
+	Registerer prometheus.Registerer
 }
 
 // Defaults returns the options of a replica in its own cluster.
@@ -169,6 +148,6 @@ func (o Options) withDefaults() Options {
 	o.GateAddress = cmp.Or(o.GateAddress, ":8083")
 	o.TraceAddress = cmp.Or(o.TraceAddress, net.JoinHostPort("127.0.0.1", strconv.Itoa(v1alpha1.TracePort)))
 	o.Version = cmp.Or(o.Version, "dev")
-	o.Registerer = cmp.Or[Registerer](o.Registerer, ctrlmetrics.Registry)
+	o.Registerer = cmp.Or[prometheus.Registerer](o.Registerer, ctrlmetrics.Registry)
 	return o
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
@@ -68,7 +69,7 @@ func (s *rolloutSteps) observe(now time.Time, changes []change) {
 		}
 	}
 	waiting, lost := s.questions.Pending(now)
-	for _, step := range append(lost, tracker.QuietSteps(now, argo.QuestionTTL)...) {
+	for _, step := range append(lost, tracker.QuietSteps(now, intake.QuestionTTL)...) {
 		s.engines.observe(now, tracker.EndStep(now, step)...)
 	}
 	hopeless := map[string]bool{}

@@ -161,7 +161,7 @@ func askHeld(url, question string) error {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	var a GateAnswer
+	var a argo.Answer
 	if err := json.NewDecoder(response.Body).Decode(&a); err != nil {
 		return err
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -59,12 +60,12 @@ func (b *bench) argo(objects ...*unstructured.Unstructured) {
 }
 
 // ask asks the gate whether a step of the Rollout may go on.
-func (b *bench) ask(step string) GateAnswer {
+func (b *bench) ask(step string) argo.Answer {
 	b.t.Helper()
 	return askAs(b.t, b.gate, fmt.Sprintf(`{"namespace":"shop","rollout":"web","uid":"r1","hash":"v2","step":%q}`, step))
 }
 
-func askAs(t testing.TB, gate http.Handler, body string) (a GateAnswer) {
+func askAs(t testing.TB, gate http.Handler, body string) (a argo.Answer) {
 	t.Helper()
 	w := httptest.NewRecorder()
 	gate.ServeHTTP(w, httptest.NewRequest(http.MethodPost, kube.GatePath, strings.NewReader(body)))
@@ -179,7 +180,7 @@ func TestWhatReleasesAClaim(t *testing.T) {
 		},
 		"its rollout is gone": func(b *bench) { b.turn.feed.seeArgo(b.rollouts, shop.Rollout(0), nil) },
 		"nobody asks any more": func(b *bench) {
-			b.clock.Step(argo.QuestionTTL + time.Second)
+			b.clock.Step(intake.QuestionTTL + time.Second)
 		},
 	}
 	for name, end := range cases {

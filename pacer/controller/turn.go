@@ -39,7 +39,7 @@ import (
 // carries the decision out and reports it. One replica at a time runs it, in one goroutine.
 type Turn struct {
 	clock   clock.PassiveClock
-	metrics *Metrics
+	metrics *metrics.Metrics
 	engines *engines
 
 	// These observe.

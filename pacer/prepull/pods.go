@@ -23,9 +23,6 @@ const notRun = "/pullpace.dev"
 // server/container_create.go, 2026-08), and then no kubelet counts the image as used.
 const command = notRun + "/not-run"
 
-// NotRun is the command of such containers that an earlier version made.
-const NotRun = "/dev/null/not-run"
-
 // nobody is the user of these containers. The image need not have it.
 const nobody = 65534
 

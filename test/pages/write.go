@@ -8,9 +8,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/pullpace/pace/pacer/controller"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/failsafe"
+	"github.com/pullpace/pace/pacer/metrics"
 )
 
 // collected is a registry of metrics that only remembers them.
@@ -30,7 +30,7 @@ func (c *collected) Unregister(prometheus.Collector) bool { return false }
 // Metrics returns the page about the metrics.
 func Metrics() string {
 	var pacer, watchdog collected
-	controller.NewMetrics(&pacer)
+	metrics.New(&pacer)
 	failsafe.NewMetrics(&watchdog)
 	return generated + "# Metrics\n\nServed on port 8080 at `/metrics`, in the format of Prometheus. Alerts and a dashboard that use them are in\n`manifests/monitoring`; see [operations.md](../operations.md#monitoring).\n\n" +
 		"## Controller\n\nBy every replica; only the leader shows what turns find out.\n\n" + pacer.table() +
