@@ -11,6 +11,8 @@ import (
 )
 
 // Default is one line of the table of defaults that people read.
+//
+// +kubebuilder:object:generate=false
 type Default struct {
 	Field string
 	Value string

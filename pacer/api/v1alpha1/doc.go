@@ -6,7 +6,9 @@
 //
 // It decides nothing and talks to no API server.
 //
+// +kubebuilder:object:generate=true
 // +groupName=pullpace.dev
 package v1alpha1
 
+//go:generate go tool controller-gen object paths=. output:object:dir=.
 //go:generate go tool controller-gen crd:generateEmbeddedObjectMeta=true paths=. output:crd:dir=../../../manifests/crd

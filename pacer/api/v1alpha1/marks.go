@@ -14,6 +14,8 @@ import (
 const maxMark = 16 << 10
 
 // ReleaseMark is the value of AnnotationRelease. It says which decision released a pod, when, why, and at what price.
+//
+// +kubebuilder:object:generate=false
 type ReleaseMark struct {
 	Decision string     `json:"decision"`
 	Time     time.Time  `json:"time"`
@@ -31,6 +33,8 @@ type ReleaseMark struct {
 func (m ReleaseMark) Placed() bool { return m.Preferred > 0 || m.Only || m.Nominated }
 
 // MarkCost is the price on one account.
+//
+// +kubebuilder:object:generate=false
 type MarkCost struct {
 	Account string `json:"account"`
 	Units   int64  `json:"units"`
@@ -38,6 +42,8 @@ type MarkCost struct {
 
 // Order is the value of AnnotationPaused, AnnotationResumed and AnnotationOverride. It says who gave the order, when
 // and why.
+//
+// +kubebuilder:object:generate=false
 type Order struct {
 	By     string    `json:"by"`
 	Reason string    `json:"reason"`

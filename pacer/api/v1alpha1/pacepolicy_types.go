@@ -8,6 +8,7 @@ import (
 // PacePolicy says which pods Pace paces, and how. If several policies select a pod, the oldest
 // counts.
 //
+// +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Cluster,shortName=pp,categories=pace
 // +kubebuilder:printcolumn:name="Mode",type=string,JSONPath=`.spec.mode`
@@ -26,6 +27,8 @@ type PacePolicy struct {
 }
 
 // PacePolicyList is a list of PacePolicies.
+//
+// +kubebuilder:object:root=true
 type PacePolicyList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

@@ -9,6 +9,7 @@ import (
 // PrePull brings images to nodes before pods need them, with pulls that nobody else waits for. A
 // release that comes after it starts at once.
 //
+// +kubebuilder:object:generate=false
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Namespaced,path=prepulls,categories=pace
 // +kubebuilder:printcolumn:name="Workload",type=string,JSONPath=`.spec.workload.name`
@@ -28,6 +29,8 @@ type PrePull struct {
 }
 
 // PrePullList is a list of PrePulls.
+//
+// +kubebuilder:object:generate=false
 type PrePullList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

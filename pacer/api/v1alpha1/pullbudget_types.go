@@ -8,6 +8,7 @@ import (
 // PullBudget is for pulls that one registry counts together, by the login or the address that it
 // sees. Pace reads the limit from the registry.
 //
+// +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Cluster,shortName=pb,categories=pace
 // +kubebuilder:printcolumn:name="Registry",type=string,JSONPath=`.spec.registry`
@@ -27,6 +28,8 @@ type PullBudget struct {
 }
 
 // PullBudgetList is a list of PullBudgets.
+//
+// +kubebuilder:object:root=true
 type PullBudgetList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

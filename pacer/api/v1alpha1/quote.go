@@ -17,6 +17,8 @@ import (
 const AskQuote = "?"
 
 // QuoteAsk says which pods a dry-run pod stands for. Its zero value is one pod without a workload.
+//
+// +kubebuilder:object:generate=false
 type QuoteAsk struct {
 	// Kind and Name are those of the workload.
 	Kind string `json:"kind,omitempty"`
@@ -59,6 +61,8 @@ const (
 
 // PodQuote is the value of AnnotationQuote on the answer to a dry-run pod. It says how much it costs to start the
 // pods, and whether they would wait.
+//
+// +kubebuilder:object:generate=false
 type PodQuote struct {
 	// At is when the quote was made.
 	At time.Time `json:"at,omitzero"`
@@ -97,6 +101,8 @@ type PodQuote struct {
 }
 
 // Range is a number that is not known exactly.
+//
+// +kubebuilder:object:generate=false
 type Range struct {
 	Min int64 `json:"min"`
 	Max int64 `json:"max"`
@@ -106,6 +112,8 @@ type Range struct {
 const NoImage = -1
 
 // QuotedImage is the price of one image on one account.
+//
+// +kubebuilder:object:generate=false
 type QuotedImage struct {
 	Image string `json:"image"`
 	// Manifests is how many manifests a pull asks for. 0: the controller has not found out yet.
@@ -122,6 +130,8 @@ type QuotedImage struct {
 }
 
 // QuotedAccount is what the pods need from one account, and what Pace knows of it.
+//
+// +kubebuilder:object:generate=false
 type QuotedAccount struct {
 	Account string `json:"account"`
 	Budget  string `json:"budget,omitempty"`
