@@ -27,7 +27,7 @@ nodeWaves: false
 trace: ""
 
 # What is not as in the manifests: replicas, resources of the container, and under pod any field of the
-# pods' spec, as nodeSelector.
+# pods' spec, as nodeSelector. verbosity is the log level: at 2 the controller logs each release and hold.
 controller: {}
 failsafe: {}
 

@@ -135,6 +135,21 @@ func TestChartKeepsWhatIsNeededAfterIt(t *testing.T) {
 	}
 }
 
+func TestChartSetsTheLogLevelOfEachDeployment(t *testing.T) {
+	t.Parallel()
+	got := map[string]any{}
+	for _, obj := range documents(t, run(t, helms(t)["v4"], "template", "pace", "../manifests", "--set", "controller.verbosity=2,failsafe.verbosity=1")) {
+		if obj.GetKind() == "Deployment" {
+			containers, _, _ := unstructured.NestedSlice(obj.Object, "spec", "template", "spec", "containers")
+			got[obj.GetName()] = containers[0].(map[string]any)["args"]
+		}
+	}
+	want := map[string]any{"pacer": []any{"controller", "--verbosity=2"}, "pacer-failsafe": []any{"failsafe", "--verbosity=1"}}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("arguments (-want +got):\n%s", diff)
+	}
+}
+
 // Helm refuses a wrong value before it applies anything.
 func TestChartRefusesMistakes(t *testing.T) {
 	t.Parallel()

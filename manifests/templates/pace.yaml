@@ -71,6 +71,9 @@ where Helm 3 does so itself for the release, which fails on another. NOTES.txt s
 {{- with $v.imagePullSecrets }}
 {{- $_ := set $pod.spec "imagePullSecrets" . }}
 {{- end }}
+{{- with $set.verbosity }}
+{{- $_ := set $container "args" (append $container.args (printf "--verbosity=%d" (int .))) }}
+{{- end }}
 {{- with $set.replicas }}
 {{- $_ := set $o.spec "replicas" . }}
 {{- end }}

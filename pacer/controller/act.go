@@ -199,6 +199,7 @@ func (r *releaser) write(ctx context.Context, s *start) error {
 // finish tells people and the engine what became of the releases, and returns how many pods started.
 func (r *releaser) finish(ctx context.Context, starts []*start) int {
 	started := 0
+	decisions := log.FromContext(ctx).V(decisionVerbosity)
 	crowds := r.announcer.announceCrowds(ctx, r.clock.Now(), starts)
 	refused := map[core.GroupID]int{}
 	notPlaced := map[core.GroupID]bool{}
@@ -213,6 +214,7 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 			}
 		case s.err == nil:
 			started += len(s.ids)
+			logRelease(decisions, s)
 			r.noteStarted(s)
 			if crowds[s.crowd()] == nil {
 				r.announcer.announce(ctx, s)

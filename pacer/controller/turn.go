@@ -25,7 +25,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/kube"
@@ -65,6 +64,7 @@ type Turn struct {
 	steps      *rolloutSteps
 
 	// These report.
+	decisions decisionLog
 	books     *status.Books
 	orders    *status.Orders
 	explainer *status.Explainer
@@ -181,6 +181,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	t.observe(ctx, now)
 	d := t.engines.acting.Decide(now)
 	released, actErr := t.act(ctx, d)
+	t.decisions.turn(ctx, t.objects.tracker, d, released)
 	t.evictions.replaceStuck(ctx, t.clock.Now())
 	t.evictions.replaceRefused(ctx, d)
 	if released > 0 {
@@ -231,12 +232,10 @@ func (t *Turn) observe(ctx context.Context, now time.Time) {
 
 // observePulls passes events on to the engines, and counts and logs the failed pulls among them.
 func (t *Turn) observePulls(ctx context.Context, now time.Time, events []engine.Event) {
+	logThrottled(ctx, t.objects.tracker, events)
 	for _, ev := range events {
 		if f := ev.Failed; f != nil {
 			t.metrics.Failed(*f)
-			if f.Class == feedback.Throttled && f.Account != "" {
-				log.FromContext(ctx).Info("a pull was throttled", "account", f.Account)
-			}
 		}
 		t.engines.observe(now, ev)
 	}

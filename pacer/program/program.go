@@ -92,7 +92,7 @@ func clusterCommand(name, short string, namespace *string, run func(cmd *cobra.C
 	}}
 	cmd.Flags().StringVar(&kubeconfig, "kubeconfig", "", "file that names the cluster; default: the cluster that this pod runs in")
 	cmd.Flags().StringVar(namespace, "namespace", cmp.Or(os.Getenv("POD_NAMESPACE"), *namespace), "namespace that Pace runs in")
-	cmd.Flags().IntVarP(&verbosity, "verbosity", "v", 0, "0: what changed, 1: for debugging")
+	cmd.Flags().IntVarP(&verbosity, "verbosity", "v", 0, "log level; 0: changes and errors, 1: also failures that Pace works around, 2: also each release and hold")
 	return cmd
 }
 
