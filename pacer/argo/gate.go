@@ -92,7 +92,8 @@ func encode(answer Answer) []byte {
 		answer.Message = wording.Cut(answer.Message, max(0, len(answer.Message)-over))
 		body, err = json.Marshal(answer)
 	}
-	if err != nil || len(body) == 0 {
+	if err != nil {
+		log.Log.Error(err, "answer of the gate not encoded")
 		return []byte(`{"decision":"hold","reason":"Unverified","retryAfterSeconds":10,"need":0,"free":0,"expected":{}}`)
 	}
 	return body
@@ -168,6 +169,7 @@ func (g *Gate) verify(ctx context.Context, step kube.Step) (time.Time, bool) {
 	runs := kube.NewRuns()
 	selector, err := kube.RunsOf(step)
 	if err != nil {
+		log.FromContext(ctx).V(1).Info("caller of the gate not verified", "step", step.String(), "cause", err.Error())
 		return time.Time{}, false
 	}
 	if err := g.live.List(ctx, runs, client.InNamespace(step.Namespace), client.MatchingLabelsSelector{Selector: selector}); err != nil {

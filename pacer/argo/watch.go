@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
@@ -48,6 +49,7 @@ func (w *Watch) seeRollout(object *unstructured.Unstructured, gone bool) []kube.
 	}
 	rollout, err := kube.ReadRollout(object)
 	if err != nil {
+		log.Log.V(1).Info("Rollout not understood, so its steps are not paced", "rollout", client.ObjectKeyFromObject(object), "cause", err.Error())
 		return nil
 	}
 	return w.bypasses.Rollout(rollout)

@@ -99,5 +99,8 @@ func (r *removal) underWay(ctx context.Context) bool {
 	}
 	var namespace corev1.Namespace
 	err := r.client.Get(ctx, client.ObjectKey{Name: r.namespace}, &namespace)
+	if client.IgnoreNotFound(err) != nil {
+		log.FromContext(ctx).Error(err, "namespace not read, assuming that Pace is not being removed", "namespace", r.namespace)
+	}
 	return err == nil && namespace.DeletionTimestamp != nil
 }

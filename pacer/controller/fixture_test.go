@@ -158,8 +158,14 @@ func (b *bench) list(kindOfObjects client.Object) (out []client.Object) {
 // take lets some time pass and takes a turn. The next turn sees what came of it.
 func (b *bench) take(d time.Duration) error {
 	b.t.Helper()
+	return b.takeIn(b.t.Context(), d)
+}
+
+// takeIn is take with a context, which may carry a logger.
+func (b *bench) takeIn(ctx context.Context, d time.Duration) error {
+	b.t.Helper()
 	b.clock.Step(d)
-	_, err := b.turn.take(b.t.Context())
+	_, err := b.turn.take(ctx)
 	b.turn.prober.Wait()
 	b.turn.hinter.running.Wait()
 	b.turn.evictor.running.Wait()

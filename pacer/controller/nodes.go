@@ -140,6 +140,9 @@ func (r *rights) check(ctx context.Context, now time.Time) {
 	}
 	r.holdNodes = allowed(r.holdNodes, "patch", "nodes", "") && allowed(r.holdNodes, "patch", "nodes", "status")
 	r.evictPods = allowed(r.evictPods, "create", "pods", "eviction")
+	if r.err != nil {
+		log.FromContext(ctx).Error(r.err, "permissions not checked")
+	}
 }
 
 // barred returns why no node can be held. It is empty if nodes can be held.

@@ -65,6 +65,7 @@ func (r *rebalancer) bring(ctx context.Context, copies engine.Copies) {
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 	case apierrors.IsForbidden(err), meta.IsNoMatchError(err), apierrors.IsNotFound(err): // PrePulls are not installed, or not allowed
+		log.FromContext(ctx).V(1).Info("PrePull for spare copies not created", "workload", copies.Workload, "cause", err.Error())
 	default:
 		log.FromContext(ctx).Error(err, "no spare nodes for images", "workload", copies.Workload)
 	}
@@ -76,9 +77,13 @@ func (r *rebalancer) move(ctx context.Context, now time.Time, pod *corev1.Pod) {
 	if pod == nil {
 		return
 	}
-	var set appsv1.ReplicaSet
 	owner := metav1.GetControllerOf(pod)
-	if owner == nil || r.client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: owner.Name}, &set) != nil {
+	if owner == nil {
+		return
+	}
+	var set appsv1.ReplicaSet
+	if err := r.client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: owner.Name}, &set); err != nil {
+		log.FromContext(ctx).V(1).Info("pod not moved: its ReplicaSet was not read", "pod", client.ObjectKeyFromObject(pod), "cause", err.Error())
 		return
 	}
 	if wanted := ptr.Deref(set.Spec.Replicas, 1); wanted < 2 || set.Status.ReadyReplicas < wanted {

@@ -38,7 +38,9 @@ func (r *registries) find(ctx context.Context, now time.Time, o *objects) {
 	r.lookAgainAt = now.Add(registriesEvery)
 	if err := r.update(ctx, values(o.budgets), o.tracker.Registries()); err != nil {
 		r.lookAgainAt = now.Add(registriesRefused)
-		if !apierrors.IsForbidden(err) { // else Pace is not to find any
+		if apierrors.IsForbidden(err) { // the installation has turned discovery off
+			log.FromContext(ctx).V(1).Info("no permission to create PullBudgets", "cause", err.Error())
+		} else {
 			log.FromContext(ctx).Error(err, "registries not found")
 		}
 	}

@@ -195,13 +195,21 @@ func (r *restorer) ask(ctx context.Context, before, written *appsv1.Deployment) 
 // firstPodsStart reports whether the first pods of a paused rollout could start now.
 func (r *restorer) firstPodsStart(ctx context.Context, altered kube.Altered) bool {
 	deployment := altered.Deployment
+	if r.price == nil {
+		return false
+	}
 	var namespace corev1.Namespace
-	if r.price == nil || r.client.Get(ctx, client.ObjectKey{Name: deployment.Namespace}, &namespace) != nil {
+	if err := r.client.Get(ctx, client.ObjectKey{Name: deployment.Namespace}, &namespace); err != nil {
+		log.FromContext(ctx).V(1).Info("paused rollout not priced", "workload", altered.Owner().String(), "cause", err.Error())
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, webhook.PriceWithin)
 	defer cancel()
 	template := kube.Template{Namespace: &namespace, Owner: altered.Owner(), Pods: &deployment.Spec.Template, Deployment: deployment}
 	quote, err := r.price(ctx, template, altered.First())
-	return err == nil && quote.Verdict == v1alpha1.QuoteAllow
+	if err != nil {
+		log.FromContext(ctx).V(1).Info("paused rollout not priced", "workload", template.Owner.String(), "cause", err.Error())
+		return false
+	}
+	return quote.Verdict == v1alpha1.QuoteAllow
 }

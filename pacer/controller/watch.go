@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -90,22 +91,25 @@ func (f *feed) seeArgo(rollouts *argo.Watch, before, after client.Object) {
 // start begins to watch. If the API server knows the kinds, start waits until their objects are read, but not for
 // ever. Otherwise it returns at once and looks for the kinds now and then.
 func (o optionalKinds) start(ctx context.Context) {
-	if o.known() {
+	if o.known(ctx) {
 		o.watch(ctx)
 		return
 	}
 	go func() {
-		if wait.PollUntilContextCancel(ctx, lookForKindsEvery, false, func(context.Context) (bool, error) { return o.known(), nil }) == nil {
+		if wait.PollUntilContextCancel(ctx, lookForKindsEvery, false, func(context.Context) (bool, error) { return o.known(ctx), nil }) == nil {
 			o.watch(ctx)
 		}
 	}()
 }
 
 // known reports whether the API server knows all of the kinds.
-func (o optionalKinds) known() bool {
+func (o optionalKinds) known(ctx context.Context) bool {
 	return !slices.ContainsFunc(o.kinds, func(object client.Object) bool {
 		kind := object.GetObjectKind().GroupVersionKind()
 		_, err := o.cluster.GetRESTMapper().RESTMapping(kind.GroupKind(), kind.Version)
+		if err != nil && !meta.IsNoMatchError(err) {
+			log.FromContext(ctx).Error(err, "API discovery failed", "kind", kind.Kind)
+		}
 		return err != nil
 	})
 }

@@ -77,17 +77,21 @@ func (w *writer) ungate(ctx context.Context, pod *corev1.Pod, letting gate.Letti
 	}
 	plain := gate.Letting{Mark: letting.Mark}
 	plain.Mark.Nominated = nominated
+	logger := log.FromContext(ctx).WithValues("pod", client.ObjectKeyFromObject(pod).String())
 	if letting.Node != "" && !nominated {
 		// A dry run tells whether only the node affinity is refused, or every write.
-		if w.tryUngate(ctx, client.NewDryRunClient(w.client), pod, plain) == nil {
-			return &placementRefusedError{err: err}
+		if plainErr := w.tryUngate(ctx, client.NewDryRunClient(w.client), pod, plain); plainErr != nil {
+			logger.V(1).Info("dry run of the release without node affinity failed too", "cause", plainErr.Error())
+			return err
 		}
+		return &placementRefusedError{err: err}
+	}
+	if plainErr := w.tryUngate(ctx, w.client, pod, plain); plainErr != nil {
+		logger.V(1).Info("release without node affinity failed too", "cause", plainErr.Error())
 		return err
 	}
-	if w.tryUngate(ctx, w.client, pod, plain) == nil {
-		return nil
-	}
-	return err
+	logger.Info("pod released without its preferred nodes", "cause", err.Error())
+	return nil
 }
 
 func (w *writer) tryUngate(ctx context.Context, c client.Client, pod *corev1.Pod, letting gate.Letting) error {

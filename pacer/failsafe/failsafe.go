@@ -225,8 +225,12 @@ func (f *Failsafe) leave(ctx context.Context) {
 func (f *Failsafe) isRemoved(ctx context.Context) (removed, known bool) {
 	var own appsv1.Deployment
 	err := f.live.Get(ctx, client.ObjectKey{Namespace: f.lease.Namespace, Name: deployment}, &own)
+	if apierrors.IsNotFound(err) {
+		return true, true
+	}
 	if err != nil {
-		return apierrors.IsNotFound(err), apierrors.IsNotFound(err)
+		log.FromContext(ctx).Error(err, "the failsafe's Deployment was not read")
+		return false, false
 	}
 	return own.DeletionTimestamp != nil || own.Spec.Replicas != nil && *own.Spec.Replicas <= 0, true
 }

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
@@ -62,6 +63,7 @@ func (p *Puller) fillNewNodes(ctx context.Context, prePull *v1alpha1.PrePull, no
 	for _, used := range usages {
 		plan, err := p.plan(ctx, forWorkload(prePull, used.workload), nil)
 		if _, ok := errors.AsType[*causeError](err); ok {
+			log.FromContext(ctx).V(1).Info("workload not pre-pulled", "prePull", client.ObjectKeyFromObject(prePull), "cause", err.Error())
 			continue // the images of this workload cannot come now
 		}
 		if err != nil {
@@ -178,6 +180,7 @@ func (p *Puller) leaveHalf(ctx context.Context, prePull *v1alpha1.PrePull, plan 
 	affordable := len(missing)
 	quote, err := p.price(ctx, prePull, plan, missing)
 	if err != nil {
+		log.FromContext(ctx).V(1).Info("not priced", "prePull", client.ObjectKeyFromObject(prePull), "cause", err.Error())
 		affordable = 0 // too much else is being priced; the next look may succeed
 	}
 	for _, account := range quote.Accounts {

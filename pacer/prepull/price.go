@@ -75,7 +75,11 @@ const Path = "/price-prepulls"
 // stored.
 func (p *Puller) Handle(ctx context.Context, req admission.Request) admission.Response {
 	var prePull v1alpha1.PrePull
-	if json.Unmarshal(req.Object.Raw, &prePull) != nil || p.Ready() != nil || prePull.Spec.NewNodes {
+	if err := json.Unmarshal(req.Object.Raw, &prePull); err != nil {
+		log.FromContext(ctx).Error(err, "object not understood, let through", "kind", req.Kind.Kind)
+		return admission.Allowed("")
+	}
+	if p.Ready() != nil || prePull.Spec.NewNodes {
 		return admission.Allowed("")
 	}
 	prePull.Namespace = req.Namespace

@@ -15,10 +15,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -67,6 +69,9 @@ func (p *Puller) Start(ctx context.Context) error {
 	kind := v1alpha1.GroupVersion().WithKind(kube.PrePullKind)
 	kindKnown := func(context.Context) (bool, error) {
 		_, err := p.Client.RESTMapper().RESTMapping(kind.GroupKind(), kind.Version)
+		if err != nil && !meta.IsNoMatchError(err) {
+			log.FromContext(ctx).Error(err, "API discovery failed", "kind", kind.Kind)
+		}
 		return err == nil, nil
 	}
 	if wait.PollUntilContextCancel(ctx, kindEvery, true, kindKnown) != nil {
@@ -214,6 +219,7 @@ func (p *Puller) bring(ctx context.Context, prePull *v1alpha1.PrePull, plan *pla
 	}
 	for _, place := range lacking[:more] {
 		if err := p.create(ctx, plan.pod(prePull, place.Node, now)); err != nil {
+			log.FromContext(ctx).V(1).Info("pre-pull pod not created", "prePull", client.ObjectKeyFromObject(prePull), "node", place.Node, "cause", err.Error())
 			out.noteRefusal(err)
 			break // the API server would refuse the next one too
 		}
@@ -229,6 +235,7 @@ func (p *Puller) roomIn(ctx context.Context, namespace string) int {
 	room := math.MaxInt
 	var quotas corev1.ResourceQuotaList
 	if err := p.Live.List(ctx, &quotas, client.InNamespace(namespace)); err != nil {
+		log.FromContext(ctx).V(1).Info("ResourceQuotas not listed", "namespace", namespace, "cause", err.Error())
 		return room // if a quota is full, the API server refuses the pods
 	}
 	for _, quota := range quotas.Items {
@@ -248,12 +255,22 @@ func (p *Puller) create(ctx context.Context, pod *corev1.Pod) error {
 		return client.IgnoreAlreadyExists(p.Client.Create(ctx, pod, client.FieldOwner(v1alpha1.FieldManager)))
 	}
 	err := try(pod.DeepCopy())
-	if (apierrors.IsForbidden(err) || apierrors.IsInvalid(err)) && try(withoutLimits(pod)) == nil {
-		return nil
+	if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
+		return err
 	}
-	return err
+	logger := log.FromContext(ctx).V(1).WithValues("pod", client.ObjectKeyFromObject(pod).String())
+	if againErr := try(withoutLimits(pod)); againErr != nil {
+		logger.Info("pre-pull pod not created without limits either", "cause", againErr.Error())
+		return err
+	}
+	logger.Info("pre-pull pod created without limits", "cause", err.Error())
+	return nil
 }
 
 func (p *Puller) remove(ctx context.Context, pod *corev1.Pod) error {
-	return client.IgnoreNotFound(p.Client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}))
+	err := client.IgnoreNotFound(p.Client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}))
+	if err != nil { // the status of the PrePull shows only the first error
+		log.FromContext(ctx).V(1).Info("pre-pull pod not deleted", "pod", client.ObjectKeyFromObject(pod), "cause", err.Error())
+	}
+	return err
 }

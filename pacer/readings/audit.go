@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -141,6 +142,7 @@ func (a *Audit) ask(ctx context.Context, image kube.Budgeted, b *v1alpha1.PullBu
 	f.askedAt = now
 	asker, err := a.open(ctx, b)
 	if err != nil {
+		log.FromContext(ctx).V(1).Info("image not audited", "image", image.Image, "budget", b.Name, "cause", err.Error())
 		f.unsure = "the login of the PullBudget can't be used"
 		return
 	}
@@ -155,6 +157,7 @@ func (a *Audit) ask(ctx context.Context, image kube.Budgeted, b *v1alpha1.PullBu
 	case errors.Is(err, registry.ErrOldImage):
 		lost = feedback.OldImage
 	default:
+		log.FromContext(ctx).V(1).Info("image not audited", "image", image.Image, "budget", b.Name, "cause", err.Error())
 		f.unsure = whyUnsure(err)
 		return
 	}

@@ -71,7 +71,11 @@ func reportsLimit(ctx context.Context, client Asker, budget *v1alpha1.PullBudget
 		return false
 	}
 	answer, err := client.Probe(ctx, repository)
-	return err == nil && answer.Header.HasLimit && answer.Header.HasRemaining
+	if err != nil {
+		log.FromContext(ctx).V(1).Info("probe for rate limit headers failed", "budget", budget.Name, "cause", err.Error())
+		return false
+	}
+	return answer.Header.HasLimit && answer.Header.HasRemaining
 }
 
 // hasNoLimit reports whether all accounts of a PullBudget are known to be unlimited. Then no answer has the headers, and a

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/time/rate"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -92,7 +93,11 @@ func (q *Images) Exempt(image kube.Budgeted) bool {
 func (q *Images) look(ctx context.Context, image kube.Budgeted, s *shape) {
 	defer close(s.looked)
 	var budget v1alpha1.PullBudget
-	if q.reader.Get(ctx, client.ObjectKey{Name: image.Budget}, &budget) != nil || budget.ProbesCharged() {
+	if err := q.reader.Get(ctx, client.ObjectKey{Name: image.Budget}, &budget); err != nil {
+		log.FromContext(ctx).V(1).Info("image not inspected", "image", image.Image, "budget", image.Budget, "cause", err.Error())
+		return
+	}
+	if budget.ProbesCharged() {
 		return
 	}
 	answer, err := q.open.shape(ctx, image.Image, &budget)
@@ -100,6 +105,7 @@ func (q *Images) look(ctx context.Context, image kube.Budgeted, s *shape) {
 	if errors.Is(err, registry.ErrNoImage) && believed(image, &budget) {
 		n, lasts = v1alpha1.NoImage, missingLasts
 	} else if err != nil {
+		log.FromContext(ctx).V(1).Info("image not inspected", "image", image.Image, "budget", image.Budget, "cause", err.Error())
 		return
 	}
 	q.mu.Lock()

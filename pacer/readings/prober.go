@@ -220,6 +220,9 @@ func (p *Prober) LookAt(ctx context.Context, images []kube.PacedImage, budgetOf 
 					return
 				}
 				shape, err := p.open.shape(ctx, image.Image, budget)
+				if err != nil {
+					log.FromContext(ctx).V(1).Info("image not inspected", "image", image.Image, "budget", budget.Name, "cause", err.Error())
+				}
 				shape.Missing = errors.Is(err, registry.ErrNoImage)
 				shape.Denied = errors.Is(err, registry.ErrRefused)
 				refused := (shape.Missing || shape.Denied) && believed(kube.Budgeted{Image: image.Image, Budget: budget.Name, Login: image.Login}, budget)

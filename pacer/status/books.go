@@ -67,6 +67,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 	}
 	ownImages := ownImagesOf(ctx, b.client, t)
 	var group errgroup.Group
+	errs := make(chan error, len(t.Budgets)) // the group would keep only the first error
 	group.SetLimit(8) // a write may take long on a busy API server
 	for name, budget := range t.Budgets {
 		last := b.written[name]
@@ -87,9 +88,15 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		setConditions(&next.Conditions, budget.Generation, now, readyCondition("PullBudget", name, t), readingCondition(next.Accounts, budget, t.Tracker.Anonymous(name)),
 			flowingCondition(next.Accounts), sufficientCondition(next.Accounts), ownImageCondition(ownImages[name]))
 		setPullSecrets(&next, last.status.AnonymousPullSecrets, budget, now, t)
-		group.Go(func() error { return b.writeBudget(ctx, now, name, last, next) })
+		group.Go(func() error {
+			errs <- b.writeBudget(ctx, now, name, last, next)
+			return nil
+		})
 	}
 	err := group.Wait()
+	for range len(errs) {
+		err = errors.Join(err, <-errs)
+	}
 	if booked {
 		return err
 	}
@@ -100,10 +107,10 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 func ownImagesOf(ctx context.Context, reader client.Reader, t *Turn) map[string]core.Image {
 	var self corev1.Pod
 	var namespace corev1.Namespace
-	if t.Rules == nil || reader.Get(ctx, t.Self, &self) != nil {
+	if t.Rules == nil || !tryGet(ctx, reader, t.Self, &self) {
 		return nil
 	}
-	if reader.Get(ctx, client.ObjectKey{Name: self.Namespace}, &namespace) != nil {
+	if !tryGet(ctx, reader, client.ObjectKey{Name: self.Namespace}, &namespace) {
 		return nil
 	}
 	images := map[string]core.Image{}

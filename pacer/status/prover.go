@@ -75,6 +75,7 @@ func (p *Prover) prove(ctx context.Context) time.Duration {
 		p.began = p.clock.Now()
 	}
 	if !answer.Gated() && p.last.Load() == nil && p.clock.Since(p.began) < settlesIn {
+		log.FromContext(ctx).V(1).Info("gate not active yet", "reason", answer.Reason, "answer", answer.String())
 		return proveSettle
 	}
 	before := p.last.Swap(&provenAnswer{answer, p.clock.Now()})
@@ -92,7 +93,7 @@ func (p *Prover) prove(ctx context.Context) time.Duration {
 // it.
 func (p *Prover) image(ctx context.Context) string {
 	var self corev1.Pod
-	if p.client.Get(ctx, p.self, &self) != nil || len(self.Spec.Containers) == 0 {
+	if !tryGet(ctx, p.client, p.self, &self) || len(self.Spec.Containers) == 0 {
 		return "ghcr.io/pullpace/pacer:dev"
 	}
 	return self.Spec.Containers[0].Image

@@ -6,9 +6,11 @@ package status
 
 import (
 	"context"
+	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -66,8 +68,17 @@ func Find(ctx context.Context, reader client.Reader, t *kube.Tracker, owner kube
 	default:
 		return nil, false
 	}
-	if reader.Get(ctx, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, object) != nil {
+	if !tryGet(ctx, reader, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, object) {
 		return nil, true
 	}
 	return object, true
+}
+
+// tryGet reads an object that a report can do without, and reports whether that succeeded. It logs every error except NotFound.
+func tryGet(ctx context.Context, reader client.Reader, key client.ObjectKey, object client.Object) bool {
+	err := reader.Get(ctx, key, object)
+	if client.IgnoreNotFound(err) != nil {
+		log.FromContext(ctx).Error(err, "object not read for a status or an Event", "type", fmt.Sprintf("%T", object), "object", key.String())
+	}
+	return err == nil
 }

@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
@@ -110,9 +111,11 @@ func (k *Certificate) keep(ctx context.Context) error {
 func (k *Certificate) ensureSecret(ctx context.Context) (*corev1.Secret, error) {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: k.secret.Namespace, Name: k.secret.Name}, Type: corev1.SecretTypeTLS}
 	_, err := controllerutil.CreateOrUpdate(ctx, client.WithFieldOwner(k.client, v1alpha1.FieldManager), secret, func() error {
-		if k.valid(secret) == nil {
+		invalid := k.valid(secret)
+		if invalid == nil {
 			return nil
 		}
+		log.FromContext(ctx).Info("issuing a new webhook certificate", "cause", invalid.Error())
 		return k.issue(secret)
 	})
 	if apierrors.IsAlreadyExists(err) || apierrors.IsConflict(err) {

@@ -33,7 +33,7 @@ func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Resp
 	ns, now := w.namespace(ctx, pod.Namespace), w.Clock.Now()
 	if ns != nil && dryRun && proof.Asked(pod, ns.Labels) {
 		w.prove(pod, now)
-		return patched("", before, bare(pod))
+		return patched(ctx, "", before, bare(pod))
 	}
 	verdict := w.judge(ctx, pod, ns)
 	if (verdict.Hold || verdict.Lead || verdict.Passes()) && !w.Beating() {
@@ -60,7 +60,7 @@ func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Resp
 		// namespaces that are opted in, so one that is not in the cache yet is opted in too.
 		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationSeen, now.UTC().Format(time.RFC3339))
 	}
-	return patched(verdict.Reason, before, bare(pod))
+	return patched(ctx, verdict.Reason, before, bare(pod))
 }
 
 // bare returns a pod without what admission never changes. That is most of it, and comparing it would take longer than
@@ -103,6 +103,9 @@ func (w *Webhook) prove(pod *corev1.Pod, now time.Time) {
 func (w *Webhook) quote(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace) {
 	ask, err := v1alpha1.ParseQuoteAsk(pod.Annotations[v1alpha1.AnnotationQuote])
 	if err != nil {
+		if pod.Annotations[v1alpha1.AnnotationQuote] != "" {
+			log.FromContext(ctx).V(1).Info("not quoted", "pod", pod.Namespace+"/"+pod.GenerateName, "cause", err.Error())
+		}
 		return
 	}
 	t := kube.Template{
@@ -151,7 +154,7 @@ func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namesp
 	c := kube.Case{Pod: pod, Namespace: ns, Gated: w.held.in(pod.Namespace), Hopeless: map[string]bool{}}
 	c.Deployment = w.deploymentOf(ctx, pod)
 	var budgets v1alpha1.PullBudgetList
-	if w.Client.List(ctx, &budgets, client.UnsafeDisableDeepCopy) == nil {
+	if tryList(ctx, w.Client, &budgets, client.UnsafeDisableDeepCopy) {
 		for i := range budgets.Items {
 			c.Hopeless[budgets.Items[i].Name] = budgets.Items[i].Hopeless()
 		}
@@ -163,7 +166,7 @@ func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namesp
 	if d := c.Deployment; d != nil && kube.DeletesFirst(d) {
 		// A rollback waits for nothing, so nothing keeps the old pods.
 		var sets appsv1.ReplicaSetList
-		if w.Client.List(ctx, &sets, client.InNamespace(d.Namespace), client.UnsafeDisableDeepCopy) == nil {
+		if tryList(ctx, w.Client, &sets, client.InNamespace(d.Namespace), client.UnsafeDisableDeepCopy) {
 			c.Unguarded = kube.Unguarded(d, metav1.GetControllerOf(pod).Name, sets.Items) && kube.Returned(metav1.GetControllerOf(pod).Name, sets.Items)
 		}
 	}
@@ -192,6 +195,6 @@ func (w *Webhook) deploymentOf(ctx context.Context, pod *corev1.Pod) *appsv1.Dep
 		return nil
 	}
 	var set appsv1.ReplicaSet
-	_ = w.Client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: metav1.GetControllerOf(pod).Name}, &set)
+	tryGet(ctx, w.Client, client.ObjectKey{Namespace: pod.Namespace, Name: metav1.GetControllerOf(pod).Name}, &set) // without it any UID matches
 	return find[appsv1.Deployment](ctx, w, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, ownerUID(&set))
 }

@@ -33,7 +33,7 @@ func (w *Webhook) order(ctx context.Context, req admission.Request) admission.Re
 	annotated := func(annotations map[string]string) client.Object {
 		return &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Annotations: annotations}}
 	}
-	resp := patched("", annotated(after), annotated(s.stamped))
+	resp := patched(ctx, "", annotated(after), annotated(s.stamped))
 	resp.AuditAnnotations = s.audit
 	return resp
 }

@@ -29,10 +29,14 @@ const maxWarnings = 3
 func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Response {
 	next, pods, err := w.readTemplate(req, req.Object)
 	old, oldPods, errOld := w.readTemplate(req, req.OldObject)
+	if err := errors.Join(err, errOld); err != nil {
+		log.FromContext(ctx).Error(err, "object not understood, let through", "kind", req.Kind.Kind)
+		return admission.Allowed("")
+	}
 	if apiequality.Semantic.DeepEqual(next.Pods, old.Pods) {
 		pods -= oldPods
 	}
-	if errors.Join(err, errOld) != nil || pods <= 0 {
+	if pods <= 0 {
 		return admission.Allowed("")
 	}
 	next.Namespace = w.namespace(ctx, req.Namespace)
@@ -64,7 +68,7 @@ func (w *Webhook) addServiceAccountSecrets(ctx context.Context, t kube.Template)
 		return
 	}
 	var pods corev1.PodList
-	if err := w.Client.List(ctx, &pods, client.InNamespace(t.Owner.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+	if !tryList(ctx, w.Client, &pods, client.InNamespace(t.Owner.Namespace), client.UnsafeDisableDeepCopy) {
 		return // the template is priced as it is written
 	}
 	var newest *corev1.Pod

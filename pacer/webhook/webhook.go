@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"sync"
@@ -139,7 +140,7 @@ func find[T any, P object[T]](ctx context.Context, w *Webhook, key client.Object
 	defer cancel()
 	for _, reader := range []client.Reader{w.Client, w.Live} {
 		o := P(new(T))
-		if reader == nil || reader.Get(ctx, key, o) != nil {
+		if reader == nil || !tryGet(ctx, reader, key, o) {
 			continue
 		}
 		if uid == "" || o.GetUID() == uid {
@@ -151,7 +152,7 @@ func find[T any, P object[T]](ctx context.Context, w *Webhook, key client.Object
 
 func (w *Webhook) namespace(ctx context.Context, name string) *corev1.Namespace {
 	var ns corev1.Namespace
-	if w.Client.Get(ctx, client.ObjectKey{Name: name}, &ns) != nil {
+	if !tryGet(ctx, w.Client, client.ObjectKey{Name: name}, &ns) {
 		return nil
 	}
 	return &ns
@@ -159,12 +160,34 @@ func (w *Webhook) namespace(ctx context.Context, name string) *corev1.Namespace 
 
 // patched answers a request with the difference between two states of its object. Fields that this program does not
 // know are in neither state, so they stay.
-func patched(reason core.Reason, before, after client.Object) admission.Response {
+func patched(ctx context.Context, reason core.Reason, before, after client.Object) admission.Response {
 	old, errOld := json.Marshal(before)
 	changed, errChanged := json.Marshal(after)
 	patch, err := jsonpatch.CreatePatch(old, changed)
-	if errors.Join(errOld, errChanged, err) == nil && len(patch) > 0 {
+	if err := errors.Join(errOld, errChanged, err); err != nil {
+		log.FromContext(ctx).Error(err, "patch not computed, object admitted unchanged")
+		return admission.Allowed(string(reason))
+	}
+	if len(patch) > 0 {
 		return admission.Patched(string(reason), patch...)
 	}
-	return admission.Allowed(string(reason)) // these types can always be encoded, so no error is lost
+	return admission.Allowed(string(reason))
+}
+
+// tryGet reads an object that admission can do without, and reports whether that succeeded. It logs every error except NotFound.
+func tryGet(ctx context.Context, reader client.Reader, key client.ObjectKey, object client.Object) bool {
+	err := reader.Get(ctx, key, object)
+	if client.IgnoreNotFound(err) != nil {
+		log.FromContext(ctx).Error(err, "object not read, admission continues without it", "type", fmt.Sprintf("%T", object), "object", key.String())
+	}
+	return err == nil
+}
+
+// tryList is tryGet for a list.
+func tryList(ctx context.Context, reader client.Reader, list client.ObjectList, options ...client.ListOption) bool {
+	err := reader.List(ctx, list, options...)
+	if err != nil {
+		log.FromContext(ctx).Error(err, "objects not listed, admission continues without them", "type", fmt.Sprintf("%T", list))
+	}
+	return err == nil
 }

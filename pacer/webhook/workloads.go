@@ -36,7 +36,7 @@ func (w *Webhook) deployment(ctx context.Context, req admission.Request) admissi
 	} else {
 		warnings = w.guard(ctx, old, next)
 	}
-	return patched("", before, next).WithWarnings(warnings...)
+	return patched(ctx, "", before, next).WithWarnings(warnings...)
 }
 
 // guard changes next, which a person writes over old, and returns warnings for that person.
@@ -108,7 +108,7 @@ func pauseEnd(old, next *appsv1.Deployment) time.Time {
 // goesBack reports whether a Deployment had this template before. A rollback does not wait.
 func (w *Webhook) goesBack(ctx context.Context, d *appsv1.Deployment) bool {
 	var sets appsv1.ReplicaSetList
-	if d.UID == "" || w.Client.List(ctx, &sets, client.InNamespace(d.Namespace), client.UnsafeDisableDeepCopy) != nil {
+	if d.UID == "" || !tryList(ctx, w.Client, &sets, client.InNamespace(d.Namespace), client.UnsafeDisableDeepCopy) {
 		return false
 	}
 	return slices.ContainsFunc(sets.Items, func(rs appsv1.ReplicaSet) bool {
@@ -129,5 +129,5 @@ func (w *Webhook) job(ctx context.Context, req admission.Request) admission.Resp
 	} else {
 		gate.KeepTime(old, next)
 	}
-	return patched("", before, next)
+	return patched(ctx, "", before, next)
 }
