@@ -3,7 +3,6 @@ package controller
 import (
 	"context"
 	"maps"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -98,7 +97,7 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 		})
 	}
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), patchesInFlight, len(writes), func(i int) { writes[i].err = writes[i].write() })
-	r.resting = map[types.UID]*appsv1.Deployment{}
+	r.resting = make(map[types.UID]*appsv1.Deployment, len(deployments))
 	for i, altered := range deployments {
 		if resting[i] {
 			r.resting[altered.Deployment.UID] = altered.Deployment
@@ -117,16 +116,24 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 // deadline runs although new pods are held: the Deployment must report the failure.
 func (r *restorer) altered(tracker *kube.Tracker, failing []engine.Failing) []kube.Altered {
 	deployments := tracker.Altered()
+	failingOwners := map[kube.Owner]bool{}
+	for _, f := range failing {
+		if owner, ok := kube.ParseOwner(f.Workload); ok {
+			failingOwners[owner] = true
+		}
+	}
 	spared := map[kube.Owner]bool{}
 	for i := range deployments {
 		altered := &deployments[i]
 		owner := altered.Owner()
-		fails := slices.ContainsFunc(failing, func(f engine.Failing) bool { return f.Workload == owner.String() })
+		fails := failingOwners[owner]
 		if fails && altered.Held {
 			*altered = tracker.Unheld(*altered)
 		}
-		spared[owner] = r.spared[owner]
-		altered.Spared = spared[owner] && !fails
+		if r.spared[owner] {
+			spared[owner] = true
+			altered.Spared = !fails
+		}
 	}
 	r.spared = spared
 	return deployments

@@ -68,7 +68,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 	ownImages := ownImagesOf(ctx, b.client, t)
 	var group errgroup.Group
 	errs := make(chan error, len(t.Budgets)) // the group would keep only the first error
-	group.SetLimit(8) // a write may take long on a busy API server
+	group.SetLimit(8)                        // a write may take long on a busy API server
 	for name, budget := range t.Budgets {
 		last := b.written[name]
 		if last == nil || last.uid != budget.UID || last.writtenAt.IsZero() {

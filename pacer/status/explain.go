@@ -49,15 +49,28 @@ type Explainer struct {
 }
 
 type explanation struct {
-	object client.Object
-	reason core.Reason
-	// essence changes only if a new explanation is worth a write: with another time, but not with numbers that every
-	// reading changes.
-	essence string
+	object  client.Object
+	reason  core.Reason
+	essence essence
 	message string // for the condition
 	note    string // for the Event
 	held    bool
 	quiet   bool // the workload has an Event, so the pod gets none
+}
+
+// essence has the parts of an explanation whose change is worth a write. The expected minute is one of them, but the numbers
+// that every probe changes are not.
+type essence struct {
+	reason   core.Reason
+	account  core.AccountID
+	first    bool
+	from, to int64  // the expected start, in whole minutes as Unix time
+	failures string // the kinds of failing pulls
+}
+
+func essenceOf(h engine.Hold, failures string) essence {
+	expected := h.Expected.Minutes()
+	return essence{reason: h.Reason, account: h.Account, first: h.First, from: expected.From.Unix(), to: expected.To.Unix(), failures: failures}
 }
 
 // NewExplainer returns an explainer that has written nothing.
@@ -68,14 +81,16 @@ func NewExplainer(c client.Client, events recorder.EventRecorder, clk clock.Pass
 
 // Explain takes in the holds of a decision.
 func (e *Explainer) Explain(ctx context.Context, t *kube.Tracker, d engine.Decision) {
-	groups, order := map[core.GroupID][]engine.Hold{}, []core.GroupID(nil)
+	groups := make(map[core.GroupID][]engine.Hold, len(d.Holds))
+	order := make([]core.GroupID, 0, len(d.Holds))
 	for _, h := range d.Holds {
 		if groups[h.Group] == nil {
 			order = append(order, h.Group)
 		}
 		groups[h.Group] = append(groups[h.Group], h)
 	}
-	holding, busy := map[kube.Owner]bool{}, e.isBusy()
+	holding := make(map[kube.Owner]bool, len(order))
+	busy := e.isBusy()
 	for _, id := range order {
 		causes, kinds := e.Causes(t, d, groups[id])
 		g, _ := t.Group(id)
@@ -112,18 +127,29 @@ func (e *Explainer) isBusy() bool {
 
 // explainGroup explains the holds of one group on its pods or nodes. more is how many pods the group will still get.
 func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []string, kinds string, more int) {
-	id, thing := holds[0].Group, "pod"
+	id := holds[0].Group
+	thing := "pod"
 	if t.IsNodeGroup(id) {
 		thing = "node"
 	}
+	// Most held pods have their explanation already, so a text is written only when the first object needs it.
 	whys := make([]explanation, len(holds))
-	for i, h := range holds {
-		why := wording.Cut(holdText(t, thing, h, causes[i]), maxMessage)
-		whys[i] = explanation{reason: h.Reason, message: wording.Timed(why, h.Expected), note: e.note(why, h), held: true,
-			essence: fmt.Sprint(h.Reason, h.Account, h.First, h.Expected.Minutes(), kinds)}
+	explain := func(objectID core.PodID, object client.Object, i int, quiet bool) {
+		h := holds[i]
+		essence := essenceOf(h, kinds)
+		if e.isExplained(objectID, essence) {
+			return
+		}
+		if !whys[i].held {
+			why := wording.Cut(holdText(t, thing, h, causes[i]), maxMessage)
+			whys[i] = explanation{reason: h.Reason, essence: essence, message: wording.Timed(why, h.Expected), note: e.note(why, h), held: true, quiet: quiet}
+		}
+		e.tell(objectID, object, whys[i])
 	}
-	for _, n := range t.HeldNodes(id) {
-		e.tell(kube.NodePodID(n), n, whys[0])
+	if t.IsNodeGroup(id) {
+		for _, n := range t.HeldNodes(id) {
+			explain(kube.NodePodID(n), n, 0, false)
+		}
 	}
 	pods := t.HeldPods(id)
 	if len(pods) == 0 {
@@ -134,16 +160,27 @@ func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []
 	}
 	quiet := len(pods)+more > EachAtOnce && ToldOn(kube.OwnerOf(pods[0]))
 	// The oldest pods get the first holds. Only a pod with somebody else's gate gets the Reason ForeignGate.
+	given := make([]int, len(holds))
 	for _, pod := range pods {
-		i := slices.IndexFunc(holds, func(h engine.Hold) bool {
-			return h.Count > 0 && (h.Reason == core.ForeignGate) == gate.ForeignGate(pod)
-		})
-		if i >= 0 {
-			holds[i].Count--
-			whys[i].quiet = quiet
-			e.tell(kube.PodID(pod), pod, whys[i])
+		for i, h := range holds {
+			if given[i] < h.Count && (h.Reason == core.ForeignGate) == gate.ForeignGate(pod) {
+				given[i]++
+				explain(kube.PodID(pod), pod, i, quiet)
+				break
+			}
 		}
 	}
+}
+
+// isExplained reports whether the newest explanation of a held object, queued or written, has this essence.
+func (e *Explainer) isExplained(id core.PodID, essence essence) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	last, queued := e.pending[id]
+	if !queued {
+		last = e.written[id]
+	}
+	return last.reason != "" && last.essence == essence
 }
 
 // holdText says why pods or nodes wait, and why they need a pull each if Pace cannot choose their nodes.
@@ -178,7 +215,7 @@ func (e *Explainer) GrantNodes(t *kube.Tracker) {
 
 // sayOnWorkload records an Event on a workload when the Reason of its hold changes.
 func (e *Explainer) sayOnWorkload(ctx context.Context, t *kube.Tracker, owner kube.Owner, h engine.Hold, cause string) {
-	if !ToldOn(owner) || e.workloads[owner] == h.Reason {
+	if e.workloads[owner] == h.Reason || !ToldOn(owner) {
 		return
 	}
 	if h.Reason != core.ImageFailing { // Alarms has recorded that already
@@ -199,23 +236,17 @@ func (e *Explainer) note(why string, h engine.Hold) string {
 	return wording.Event("waits: " + why)
 }
 
-// tell queues an explanation, unless it says the same as the last one.
+// tell queues an explanation.
 func (e *Explainer) tell(id core.PodID, o client.Object, x explanation) {
 	x.object = o
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	before, queued := e.pending[id]
-	if !queued {
-		before = e.written[id]
-	}
 	pod, isPod := o.(*corev1.Pod)
-	isUntold := e.written[id].reason == "" && isPod && !hasCondition(pod)
-	switch {
-	case !x.held && isUntold:
+	if !x.held && isPod && e.written[id].reason == "" && !hasCondition(pod) {
 		delete(e.pending, id) // the pod starts, and there is no condition to correct
-	case !x.held || before.reason == "" || before.essence != x.essence:
-		e.pending[id] = x
+		return
 	}
+	e.pending[id] = x
 }
 
 func hasCondition(pod *corev1.Pod) bool {

@@ -32,7 +32,7 @@ func TestAReleasedNodeIsToldBeforeHeldPods(t *testing.T) {
 	e := NewExplainer(c, events.NewFakeRecorder(1000), clocktesting.NewFakePassiveClock(shop.Start))
 	for i := range 500 {
 		pod := shop.Pod(i)
-		e.tell(kube.PodID(pod), pod, explanation{reason: core.WaitingForBudget, essence: "waits", held: true})
+		e.tell(kube.PodID(pod), pod, explanation{reason: core.WaitingForBudget, held: true})
 	}
 	node := shop.Node("new")
 	e.tell(kube.NodePodID(node), node, explanation{reason: core.Budget})
