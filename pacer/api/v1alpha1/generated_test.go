@@ -14,6 +14,10 @@ import (
 // committed files. A stale DeepCopy method still compiles, and shares the memory of a new field with the cache.
 func TestGeneratedFilesAreCurrent(t *testing.T) {
 	t.Parallel()
+	// The go command reuses a cached result unless something that the test read has changed, and markers are only comments.
+	if _, err := os.ReadDir("."); err != nil {
+		t.Fatal(err)
+	}
 	source, err := os.ReadFile("doc.go")
 	if err != nil {
 		t.Fatal(err)
