@@ -124,6 +124,16 @@ func TestTheLogNamesTheNodeOfARelease(t *testing.T) {
 	wantLines(t, lines["released"], 2, logLine{"node": "a"})
 }
 
+func TestTheLogNamesHeldNodes(t *testing.T) {
+	t.Parallel()
+	b := makeBench(t, interceptor.Funcs{}, scaleUp(2, fourNewNodes()...)...)
+	held := b.takeLogged(2, time.Second)["held"]
+	held = append(held, b.takeLogged(2, time.Second)["held"]...)
+	wantLines(t, held, 2, logLine{"account": hubAccount, "reason": core.WaitingForBudget})
+	wantLines(t, held[:1], 1, logLine{"node": "new-2"})
+	wantLines(t, held[1:], 1, logLine{"node": "new-3"})
+}
+
 func TestAThrottledPullIsLoggedWithPodNodeAndImage(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), shop.Budget(5), shop.Node("a"))
