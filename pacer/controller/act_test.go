@@ -324,3 +324,22 @@ func TestWhatATurnDoesNotWriteIsForTheNext(t *testing.T) {
 		t.Errorf("%d writes at most, want as few as ever", got)
 	}
 }
+
+// While the holds stay the same, turns skip the held pods. A pod that replaces one of them still gets its condition.
+func TestAReplacedHeldPodIsExplained(t *testing.T) {
+	t.Parallel()
+	b := fiveOfEight(t)
+	b.mustTake(settled)
+	b.mustTake(time.Second)
+	b.turn.explainer.Flush(t.Context())
+	gone := b.pod(7)
+	if err := b.client.Delete(t.Context(), gone); err != nil {
+		t.Fatal(err)
+	}
+	b.turn.feed.put(gone, true)
+	b.createPods(shop.Pod(8))
+	b.mustTake(engine.TurnIdle)
+	if got := b.heldConditions()[shop.Pod(8).Name].Reason; got != string(core.WaitingForBudget) {
+		t.Errorf("the new pod has the Reason %q, want WaitingForBudget", got)
+	}
+}

@@ -43,6 +43,8 @@ type Explainer struct {
 	refusals    map[core.GroupID]string    // why the API server refused the last release of a group
 	workloads   map[kube.Owner]core.Reason // the Reason in the last Event on a workload
 	explainedAt time.Time                  // when Explain last looked at all held pods
+	explained   []explainedHold            // the holds that Explain saw last, in their order
+	eventsOwed  bool                       // a workload was not in the cache, so it still lacks its Event
 
 	mu               sync.Mutex // guards the maps below
 	pending, written map[core.PodID]explanation
@@ -79,8 +81,35 @@ func NewExplainer(c client.Client, events recorder.EventRecorder, clk clock.Pass
 		refusals: map[core.GroupID]string{}, workloads: map[kube.Owner]core.Reason{}}
 }
 
+// explainedHold has the parts of a hold that decide which pods get which explanation.
+type explainedHold struct {
+	group   core.GroupID
+	count   int
+	essence essence
+}
+
+func explainedHoldOf(t *kube.Tracker, d engine.Decision, h engine.Hold) explainedHold {
+	breaker, _ := breakerOf(t, d, h)
+	return explainedHold{group: h.Group, count: h.Count, essence: essenceOf(h, string(breaker.Cause.Class))}
+}
+
+// isCurrent reports whether the same holds were explained less than engine.TurnIdle ago. In a large cluster most turns
+// follow changes that concern no hold. A pod that replaces a held one, or whose write failed, waits for the next full pass.
+func (e *Explainer) isCurrent(t *kube.Tracker, d engine.Decision) bool {
+	if e.eventsOwed || e.clock.Since(e.explainedAt) >= engine.TurnIdle {
+		return false
+	}
+	return slices.EqualFunc(e.explained, d.Holds, func(before explainedHold, h engine.Hold) bool {
+		// A node shows its taint only some turns after its hold began, so held nodes are always looked at.
+		return before == explainedHoldOf(t, d, h) && !t.IsNodeGroup(h.Group)
+	})
+}
+
 // Explain takes in the holds of a decision.
 func (e *Explainer) Explain(ctx context.Context, t *kube.Tracker, d engine.Decision) {
+	if e.isCurrent(t, d) {
+		return
+	}
 	groups := make(map[core.GroupID][]engine.Hold, len(d.Holds))
 	order := make([]core.GroupID, 0, len(d.Holds))
 	for _, h := range d.Holds {
@@ -91,6 +120,11 @@ func (e *Explainer) Explain(ctx context.Context, t *kube.Tracker, d engine.Decis
 	}
 	holding := make(map[kube.Owner]bool, len(order))
 	busy := e.isBusy()
+	e.eventsOwed = false
+	e.explained = e.explained[:0]
+	for _, h := range d.Holds {
+		e.explained = append(e.explained, explainedHoldOf(t, d, h))
+	}
 	for _, id := range order {
 		causes, kinds := e.Causes(t, d, groups[id])
 		g, _ := t.Group(id)
@@ -221,7 +255,8 @@ func (e *Explainer) sayOnWorkload(ctx context.Context, t *kube.Tracker, owner ku
 	if h.Reason != core.ImageFailing { // Alarms has recorded that already
 		object, _ := Find(ctx, e.client, t, owner)
 		if object == nil {
-			return // a later turn records it
+			e.eventsOwed = true
+			return
 		}
 		e.events.Eventf(object, nil, corev1.EventTypeNormal, string(h.Reason), "Hold", "%s", e.note(holdText(t, "pod", h, cause), h))
 	}
@@ -335,27 +370,38 @@ func (e *Explainer) write(ctx context.Context, x explanation) error {
 func (e *Explainer) Causes(t *kube.Tracker, d engine.Decision, holds []engine.Hold) (causes []string, kinds string) {
 	causes = make([]string, len(holds))
 	for i, h := range holds {
-		switch h.Reason {
-		case core.ReleaseRefused:
+		breaker, found := breakerOf(t, d, h)
+		kinds += string(breaker.Cause.Class)
+		switch {
+		case h.Reason == core.ReleaseRefused:
 			causes[i] = e.refusals[h.Group]
-		case core.BreakerOpen:
-			if index := slices.IndexFunc(d.Accounts, func(v engine.View) bool { return v.Account == h.Account }); index >= 0 {
-				b := d.Accounts[index].Breaker
-				causes[i] = fmt.Sprintf("%s is paused: %s; Pace asks it again, then tries one pod, then the others start as the limit allows",
-					h.Account, cmp.Or(b.Cause.Sentence(), "pulls fail"))
-				kinds += string(b.Cause.Class)
-			}
-		case core.ImageFailing:
+		case h.Reason == core.BreakerOpen && found:
+			causes[i] = fmt.Sprintf("%s is paused: %s; Pace asks it again, then tries one pod, then the others start as the limit allows",
+				h.Account, cmp.Or(breaker.Cause.Sentence(), "pulls fail"))
+		case h.Reason == core.ImageFailing && found:
 			g, _ := t.Group(h.Group)
-			index := slices.IndexFunc(d.Failing, func(f engine.Failing) bool { return f.Workload == g.Workload && f.Revision == g.Revision })
-			if owner, ok := kube.ParseOwner(g.Workload); ok && index >= 0 {
-				v := d.Failing[index].View
-				causes[i] = FailingImage(t, owner, g.Revision, v) + "; goes on by itself when a pull of it succeeds"
-				kinds += string(v.Cause.Class)
+			if owner, ok := kube.ParseOwner(g.Workload); ok {
+				causes[i] = FailingImage(t, owner, g.Revision, breaker) + "; goes on by itself when a pull of it succeeds"
 			}
 		}
 	}
 	return causes, kinds
+}
+
+// breakerOf returns the circuit breaker that causes a hold, if there is one.
+func breakerOf(t *kube.Tracker, d engine.Decision, h engine.Hold) (feedback.View, bool) {
+	switch h.Reason {
+	case core.BreakerOpen:
+		if i := slices.IndexFunc(d.Accounts, func(v engine.View) bool { return v.Account == h.Account }); i >= 0 {
+			return d.Accounts[i].Breaker, true
+		}
+	case core.ImageFailing:
+		g, _ := t.Group(h.Group)
+		if i := slices.IndexFunc(d.Failing, func(f engine.Failing) bool { return f.Workload == g.Workload && f.Revision == g.Revision }); i >= 0 {
+			return d.Failing[i].View, true
+		}
+	}
+	return feedback.View{}, false
 }
 
 // PausedBy says why something is paused, and when Pace tries again.
