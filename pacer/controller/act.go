@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -54,7 +55,7 @@ type releaser struct {
 	restorer  *restorer
 	explainer *status.Explainer
 	announcer *announcer
-	metrics   *Metrics
+	metrics   *metrics.Metrics
 	wake      func() // asks for another turn soon
 }
 
@@ -198,6 +199,7 @@ func (r *releaser) write(ctx context.Context, s *start) error {
 // finish tells people and the engine what became of the releases, and returns how many pods started.
 func (r *releaser) finish(ctx context.Context, starts []*start) int {
 	started := 0
+	decisions := log.FromContext(ctx).V(decisionVerbosity)
 	crowds := r.announcer.announceCrowds(ctx, r.clock.Now(), starts)
 	refused := map[core.GroupID]int{}
 	notPlaced := map[core.GroupID]bool{}
@@ -212,6 +214,7 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 			}
 		case s.err == nil:
 			started += len(s.ids)
+			logRelease(decisions, s)
 			r.noteStarted(s)
 			if crowds[s.crowd()] == nil {
 				r.announcer.announce(ctx, s)
@@ -229,11 +232,11 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 func (r *releaser) noteStarted(s *start) {
 	reason := s.release.Reason
 	if _, isNode := s.object.(*corev1.Node); isNode {
-		r.metrics.Count("node_releases_total", string(reason))
+		r.metrics.NodeReleases.WithLabelValues(string(reason)).Inc()
 		return
 	}
 	for range s.ids {
-		r.metrics.Count("releases_total", string(reason))
+		r.metrics.Releases.WithLabelValues(string(reason)).Inc()
 	}
 	if pod, isPod := s.object.(*corev1.Pod); isPod {
 		r.explainer.Released(pod, reason)
@@ -248,7 +251,7 @@ func (r *releaser) noteStarted(s *start) {
 // its pods show in their condition, and the first few get an Event each.
 func (r *releaser) noteRefused(ctx context.Context, s *start, refusedInGroup int) {
 	r.takeBack(s, true)
-	r.metrics.Count("release_errors_total")
+	r.metrics.ReleaseErrors.Inc()
 	log.FromContext(ctx).Error(s.err, "release not written", "object", client.ObjectKeyFromObject(s.object), "reason", s.release.Reason)
 	if refusedInGroup == 1 {
 		r.explainer.Refused(s.release.Group, refusedText(s.err))
@@ -256,7 +259,7 @@ func (r *releaser) noteRefused(ctx context.Context, s *start, refusedInGroup int
 	if !isRefusal(s.err) {
 		return
 	}
-	r.metrics.Count("release_refused_total")
+	r.metrics.ReleaseRefused.Inc()
 	if refusedInGroup <= status.EachAtOnce {
 		r.announcer.say(s.object, corev1.EventTypeWarning, core.ReleaseRefused, refusedText(s.err))
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 )
 
 // watchdog watches on every replica whether turns complete. While they do not, admission holds nothing new, because
@@ -29,7 +30,7 @@ type watchdog struct {
 	clock     clock.PassiveClock
 	namespace string
 	failsafe  *failsafe.Failsafe
-	metrics   *Metrics
+	metrics   *metrics.Metrics
 	heartbeat heartbeat.Watch
 }
 
@@ -51,9 +52,9 @@ func (w *watchdog) look(ctx context.Context) error {
 	freed, freeErr := w.failsafe.FreeDue(ctx)
 	switch freed.(type) {
 	case *corev1.Node:
-		w.metrics.Count("node_releases_total", string(core.HoldExpired))
+		w.metrics.NodeReleases.WithLabelValues(string(core.HoldExpired)).Inc()
 	case *corev1.Pod:
-		w.metrics.Count("releases_total", string(core.HoldExpired))
+		w.metrics.Releases.WithLabelValues(string(core.HoldExpired)).Inc()
 	}
 	return errors.Join(err, freeErr)
 }
@@ -98,5 +99,8 @@ func (r *removal) underWay(ctx context.Context) bool {
 	}
 	var namespace corev1.Namespace
 	err := r.client.Get(ctx, client.ObjectKey{Name: r.namespace}, &namespace)
+	if client.IgnoreNotFound(err) != nil {
+		log.FromContext(ctx).Error(err, "namespace not read, assuming that Pace is not being removed", "namespace", r.namespace)
+	}
 	return err == nil && namespace.DeletionTimestamp != nil
 }

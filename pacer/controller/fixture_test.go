@@ -26,6 +26,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/readings"
 	"github.com/pullpace/pace/pacer/registry"
 	"github.com/pullpace/pace/pacer/tape"
@@ -102,7 +103,7 @@ func (b *bench) restart() *bench {
 func startBench(t *testing.T, c client.WithWatch, clk *clocktesting.FakeClock) *bench {
 	t.Helper()
 	recorder, metricsRegistry, registry := events.NewFakeRecorder(1000), prometheus.NewRegistry(), &fakeRegistry{manifests: 1}
-	m, trace := NewMetrics(metricsRegistry), tape.New(math.MaxInt, func() int { return 0 })
+	m, trace := metrics.New(metricsRegistry), tape.New(math.MaxInt, func() int { return 0 })
 	turn := newTurn(turnConfig{
 		Options: Options{Namespace: v1alpha1.Namespace, Identity: "test"}, client: c, live: c, clock: clk, events: recorder, metrics: m,
 		engine:     tape.NewEngine(engine.Config{}, "test", trace),
@@ -157,8 +158,14 @@ func (b *bench) list(kindOfObjects client.Object) (out []client.Object) {
 // take lets some time pass and takes a turn. The next turn sees what came of it.
 func (b *bench) take(d time.Duration) error {
 	b.t.Helper()
+	return b.takeIn(b.t.Context(), d)
+}
+
+// takeIn is take with a context, which may carry a logger.
+func (b *bench) takeIn(ctx context.Context, d time.Duration) error {
+	b.t.Helper()
 	b.clock.Step(d)
-	_, err := b.turn.take(b.t.Context())
+	_, err := b.turn.take(ctx)
 	b.turn.prober.Wait()
 	b.turn.hinter.running.Wait()
 	b.turn.evictor.running.Wait()

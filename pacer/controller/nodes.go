@@ -21,6 +21,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/wording"
 )
 
@@ -39,7 +40,7 @@ type nodeHolds struct {
 	writes    *engine.Writes // how many releases a turn can write in time
 	engines   *engines
 	announcer *announcer
-	metrics   *Metrics
+	metrics   *metrics.Metrics
 	// tidyAgainAt is when a node may be cleaned again.
 	tidyAgainAt map[types.UID]time.Time
 }
@@ -75,12 +76,12 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []kube.
 	for i, next := range waiting {
 		switch err := errs[i]; {
 		case err == nil:
-			h.metrics.Count("node_holds_total")
+			h.metrics.NodeHolds.Inc()
 			h.announcer.events.Eventf(next.Node, nil, corev1.EventTypeNormal, string(core.NodeHeld), "Hold", "%s", wording.Event("waits: "+notes[i]))
 		case errors.Is(err, errGone), apierrors.IsConflict(err):
 			// Somebody else writes to the node. The next turn sees it as it is then.
 		default:
-			h.metrics.Count("node_hold_errors_total")
+			h.metrics.NodeHoldErrors.Inc()
 			log.FromContext(ctx).Error(err, "node not held", "node", next.Node.Name)
 			h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.ReleaseRefused)...)
 		}
@@ -103,7 +104,7 @@ func (h *nodeHolds) tidy(ctx context.Context, d engine.Decision) {
 		err := h.writer.releaseNode(ctx, loose.Node, mark)
 		switch {
 		case err == nil && releasedAt.IsZero():
-			h.metrics.Count("node_releases_total", string(loose.Reason))
+			h.metrics.NodeReleases.WithLabelValues(string(loose.Reason)).Inc()
 			h.announcer.events.Eventf(loose.Node, nil, corev1.EventTypeNormal, string(loose.Reason), "Release", "somebody let the node go: its taint is not put back%s", h.announcer.orderedBy(ctx, loose.Node, loose.Reason))
 		case err != nil && !errors.Is(err, errGone):
 			log.FromContext(ctx).Error(err, "marks not taken off", "node", loose.Node.Name)
@@ -139,6 +140,9 @@ func (r *rights) check(ctx context.Context, now time.Time) {
 	}
 	r.holdNodes = allowed(r.holdNodes, "patch", "nodes", "") && allowed(r.holdNodes, "patch", "nodes", "status")
 	r.evictPods = allowed(r.evictPods, "create", "pods", "eviction")
+	if r.err != nil {
+		log.FromContext(ctx).Error(r.err, "permissions not checked")
+	}
 }
 
 // barred returns why no node can be held. It is empty if nodes can be held.

@@ -3,7 +3,6 @@ package controller
 import (
 	"context"
 	"maps"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -98,7 +97,7 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 		})
 	}
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), patchesInFlight, len(writes), func(i int) { writes[i].err = writes[i].write() })
-	r.resting = map[types.UID]*appsv1.Deployment{}
+	r.resting = make(map[types.UID]*appsv1.Deployment, len(deployments))
 	for i, altered := range deployments {
 		if resting[i] {
 			r.resting[altered.Deployment.UID] = altered.Deployment
@@ -117,16 +116,24 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 // deadline runs although new pods are held: the Deployment must report the failure.
 func (r *restorer) altered(tracker *kube.Tracker, failing []engine.Failing) []kube.Altered {
 	deployments := tracker.Altered()
+	failingOwners := map[kube.Owner]bool{}
+	for _, f := range failing {
+		if owner, ok := kube.ParseOwner(f.Workload); ok {
+			failingOwners[owner] = true
+		}
+	}
 	spared := map[kube.Owner]bool{}
 	for i := range deployments {
 		altered := &deployments[i]
 		owner := altered.Owner()
-		fails := slices.ContainsFunc(failing, func(f engine.Failing) bool { return f.Workload == owner.String() })
+		fails := failingOwners[owner]
 		if fails && altered.Held {
 			*altered = tracker.Unheld(*altered)
 		}
-		spared[owner] = r.spared[owner]
-		altered.Spared = spared[owner] && !fails
+		if r.spared[owner] {
+			spared[owner] = true
+			altered.Spared = !fails
+		}
 	}
 	r.spared = spared
 	return deployments
@@ -195,13 +202,21 @@ func (r *restorer) ask(ctx context.Context, before, written *appsv1.Deployment) 
 // firstPodsStart reports whether the first pods of a paused rollout could start now.
 func (r *restorer) firstPodsStart(ctx context.Context, altered kube.Altered) bool {
 	deployment := altered.Deployment
+	if r.price == nil {
+		return false
+	}
 	var namespace corev1.Namespace
-	if r.price == nil || r.client.Get(ctx, client.ObjectKey{Name: deployment.Namespace}, &namespace) != nil {
+	if err := r.client.Get(ctx, client.ObjectKey{Name: deployment.Namespace}, &namespace); err != nil {
+		log.FromContext(ctx).V(1).Info("paused rollout not priced", "workload", altered.Owner().String(), "cause", err.Error())
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, webhook.PriceWithin)
 	defer cancel()
 	template := kube.Template{Namespace: &namespace, Owner: altered.Owner(), Pods: &deployment.Spec.Template, Deployment: deployment}
 	quote, err := r.price(ctx, template, altered.First())
-	return err == nil && quote.Verdict == v1alpha1.QuoteAllow
+	if err != nil {
+		log.FromContext(ctx).V(1).Info("paused rollout not priced", "workload", template.Owner.String(), "cause", err.Error())
+		return false
+	}
+	return quote.Verdict == v1alpha1.QuoteAllow
 }
