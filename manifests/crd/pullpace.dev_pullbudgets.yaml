@@ -200,6 +200,20 @@ spec:
                     maximum: 1000000000
                     minimum: 1
                     type: integer
+                  learn:
+                    description: |-
+                      Learn says whether Pace measures the limit of a registry that reports none, from the pulls that
+                      it served and refused, and whether pods go to nodes that have their image while the registry
+                      is down. Default true.
+                    type: boolean
+                  maxInFlight:
+                    description: |-
+                      MaxInFlight is how many pulls from the registry may run at once, over all workloads, new nodes
+                      and pre-pulls. It takes the place of a measured bound, and applies beside a rate limit.
+                    format: int32
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
                   pulls:
                     description: |-
                       Pulls is how many pulls the registry allows in any Window. The pull of an image counts once,
@@ -800,6 +814,65 @@ spec:
                       description: Held is how many pods wait for the account.
                       format: int32
                       type: integer
+                    inFlight:
+                      description: InFlight is how many pulls run or are about to
+                        begin.
+                      format: int32
+                      type: integer
+                    learned:
+                      description: |-
+                        Learned is what Pace has measured of a registry that reports no rate limit. It is absent
+                        while the registry keeps up.
+                      properties:
+                        busyPullDuration:
+                          description: BusyPullDuration is how long a pull took while
+                            many were in flight.
+                          type: string
+                        calmPullDuration:
+                          description: CalmPullDuration is how long a pull of the
+                            same image took beside few others.
+                          type: string
+                        failedPulls:
+                          description: FailedPulls is how many pulls failed at their
+                            first attempt since then.
+                          format: int32
+                          type: integer
+                        interval:
+                          description: Interval is the least time between two pulls,
+                            where even one at a time is too many.
+                          type: string
+                        last:
+                          description: Last is when Pace last saw it. The limit is
+                            forgotten seven days later.
+                          format: date-time
+                          type: string
+                        maxInFlight:
+                          description: |-
+                            MaxInFlight is how many pulls may run at once. If it is absent, any number may, and pods only
+                            share nodes so that fewer pulls are needed.
+                          format: int32
+                          type: integer
+                        servedPerMinute:
+                          description: ServedPerMinute is the most pulls that the
+                            registry served within a minute.
+                          format: int32
+                          type: integer
+                        since:
+                          description: Since is when Pace first saw the strain.
+                          format: date-time
+                          type: string
+                        strain:
+                          description: |-
+                            Strain is how the registry showed its limit: Throttled (429), Overloaded (5xx or timeouts
+                            for some pulls), Slow (many pulls at once take much longer than few), or Recovering (it was
+                            down a moment ago).
+                          maxLength: 32
+                          type: string
+                      required:
+                      - last
+                      - since
+                      - strain
+                      type: object
                     limit:
                       description: Limit is how much the registry allows in a Window.
                       format: int64

@@ -26,6 +26,7 @@ const (
 	Canary            Reason = "Canary"
 	WaveFull          Reason = "WaveFull"
 	Seeding           Reason = "Seeding"
+	RegistryBusy      Reason = "RegistryBusy"
 	Reserve           Reason = "Reserve"
 	NodeHeld          Reason = "NodeHeld"
 	ImageFailing      Reason = "ImageFailing"
@@ -76,6 +77,7 @@ var reasons = []ReasonInfo{
 	{Canary, Held, "the first nodes are still pulling this revision", "wait for the first pods, or look at them"},
 	{WaveFull, Held, "as many nodes are pulling as the policy allows at once", "wait for the next wave, or raise waves.size"},
 	{Seeding, Held, "other pods bring the image first", "wait: the rest starts as soon as it is there"},
+	{RegistryBusy, Held, "as many pulls are in flight as the registry can serve", "wait: the next pod starts when a pull ends. `kubectl pace budget` shows the limit that Pace measured, or the declared limit.maxInFlight"},
 	{Reserve, Held, "what is left of the limit is kept for more urgent work", "wait for more, or lower reserve.percent"},
 	{NodeHeld, Held, "a new node gets the next pulls", "wait for the node"},
 	{ImageFailing, Held, "an image of this revision cannot be pulled, and waiting does not change that", "correct the image or its login. Pace then goes on by itself, or at once: `kubectl pace resume --reason`"},

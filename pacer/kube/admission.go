@@ -14,6 +14,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
 )
@@ -145,8 +146,9 @@ func (r *Rules) MayPass(c Case, v Verdict) bool {
 	if !v.Hold && !v.Lead || OnlyPulls(c.Pod) || c.isPaused() {
 		return false
 	}
-	waves := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels).spec.EngineWaves()
-	return waves.Size+waves.Canary == 0
+	group := engine.Group{Namespace: c.Namespace.Name}
+	policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels).spec.ApplyTo(&group, v1alpha1.PlaceablePods)
+	return !engine.NeedsGate(&group)
 }
 
 // heldSingly reports whether a pod can be held by itself: pods of Deployments, pods of Jobs that

@@ -48,10 +48,11 @@ func newBudget(b *v1alpha1.PullBudget) (*budget, error) {
 	for _, host := range append([]string{b.Spec.Registry}, b.Spec.UpstreamOf...) {
 		out.hosts = append(out.hosts, core.RegistryHost(host))
 	}
-	out.peersNever, out.accountTemplate = !b.Spec.ServesPeers(true), engine.Account{
-		Credentials: b.Spec.Identity == v1alpha1.Credentials, Settings: b.Spec.Settings(), Breaker: b.Spec.BreakerSettings(),
-		Paused: b.Annotations[v1alpha1.AnnotationPaused] != "", Resumed: resumedAt(b), Generation: b.Generation,
-	}
+	out.peersNever = !b.Spec.ServesPeers(true)
+	out.accountTemplate = b.Spec.EngineAccount()
+	out.accountTemplate.Paused = b.Annotations[v1alpha1.AnnotationPaused] != ""
+	out.accountTemplate.Resumed = resumedAt(b)
+	out.accountTemplate.Generation = b.Generation
 	out.accountTemplate.Host = out.hosts[0]
 	out.anonymousOnly = anonymousOnlyOf(b)
 	if b.Found() {

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"iter"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -69,7 +70,24 @@ func (t *evictionTracker) renewable(d engine.Decision, price func(core.Image, co
 // movable implements [Tracker.Movable].
 func (t *evictionTracker) movable(now time.Time, e *engine.Engine) []*corev1.Pod {
 	var out []*corev1.Pod
-	for _, p := range e.Move(now, &t.moves, t.throttledPods) {
+	waiting := func(yield func(engine.Refused) bool) {
+		for refusal := range t.failedPods(isThrottleOrOutage) {
+			if !yield(refusal) {
+				return
+			}
+		}
+		for stalled := range e.Stalled(now, &t.moves) {
+			p := t.pods.byID[stalled.Pod]
+			if p == nil || !t.replaceable(p) {
+				continue
+			}
+			stalled.Held, stalled.Repair = t.successorOf(p)
+			if !yield(stalled) {
+				return
+			}
+		}
+	}
+	for _, p := range e.Move(now, &t.moves, waiting) {
 		out = append(out, t.pods.byID[p.Pod].object)
 	}
 	return out
@@ -80,7 +98,7 @@ func (t *evictionTracker) cancelMove(id core.PodID) { t.moves.Cancel(id) }
 
 // podsInBackOff iterates over the throttled pods whose kubelet says that it waits.
 func (t *evictionTracker) podsInBackOff(yield func(engine.Refused) bool) {
-	for refusal := range t.throttledPods {
+	for refusal := range t.failedPods(isThrottle) {
 		tries := false
 		for _, f := range t.failures.failuresIn(t.pods.byID[refusal.Pod]) {
 			tries = tries || f.Attempt
@@ -91,29 +109,40 @@ func (t *evictionTracker) podsInBackOff(yield func(engine.Refused) bool) {
 	}
 }
 
-// throttledPods iterates over the pods that wait after a throttled pull and can be replaced, by node.
-func (t *evictionTracker) throttledPods(yield func(engine.Refused) bool) {
-	for _, pods := range inOrder(t.failures.failing) {
-		for id := range inOrder(pods) {
-			p := t.pods.byID[id]
-			refusal := t.refusalOf(p)
-			if refusal.Image == "" || !t.replaceable(p) || t.moves.Moving(p.id) {
-				continue
-			}
-			if !yield(refusal) {
-				return
+func isThrottle(class feedback.Class) bool { return class == feedback.Throttled }
+
+func isThrottleOrOutage(class feedback.Class) bool { return isThrottle(class) || class.OfRoute() }
+
+// failedPods iterates over the pods that can be replaced and whose pulls failed in the matching ways only, by node.
+func (t *evictionTracker) failedPods(match func(feedback.Class) bool) iter.Seq[engine.Refused] {
+	return func(yield func(engine.Refused) bool) {
+		for _, pods := range inOrder(t.failures.failing) {
+			for id := range inOrder(pods) {
+				p := t.pods.byID[id]
+				refusal := t.refusalOf(p, match)
+				if refusal.Image == "" || !t.replaceable(p) || t.moves.Moving(p.id) {
+					continue
+				}
+				if !yield(refusal) {
+					return
+				}
 			}
 		}
 	}
 }
 
-// refusalOf returns the last throttled pull of a pod. It has no image if a pull failed for another
-// reason too.
-func (t *evictionTracker) refusalOf(p *trackedPod) engine.Refused {
-	refusal := engine.Refused{Pod: p.id, Node: core.NodeID(p.object.Spec.NodeName), Held: KindOf(p.owner.Kind).Hold != NeverHeld && t.policies.freeReason(p.object) == ""}
-	refusal.Repair = refusal.Held && t.leavesRepair(p)
+// successorOf reports whether the pod that replaces this one would get the gate, and whether it would be a repair.
+func (t *evictionTracker) successorOf(p *trackedPod) (held, repair bool) {
+	held = KindOf(p.owner.Kind).Hold != NeverHeld && t.policies.freeReason(p.object) == ""
+	return held, held && t.leavesRepair(p)
+}
+
+// refusalOf returns the last failed pull of a pod. It has no image if a pull failed in a way that does not match.
+func (t *evictionTracker) refusalOf(p *trackedPod, match func(feedback.Class) bool) engine.Refused {
+	refusal := engine.Refused{Pod: p.id, Node: core.NodeID(p.object.Spec.NodeName)}
+	refusal.Held, refusal.Repair = t.successorOf(p)
 	for _, f := range t.failures.failuresIn(p) {
-		if f.Class != feedback.Throttled {
+		if !match(f.Class) {
 			return engine.Refused{}
 		}
 		if refusal.Image == "" || f.Last.After(refusal.At) {

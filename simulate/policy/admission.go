@@ -2,6 +2,7 @@ package policy
 
 import (
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
 )
 
@@ -17,7 +18,7 @@ type admission struct {
 	// passes tells which pods need no turn. Pods whose images are everywhere are simulated with a turn, which lets them go
 	// at once.
 	passes intake.Passes[*account]
-	waves  bool // pods go in waves, which need turns
+	group  engine.Group // what the policy says of every group
 }
 
 func (a *admission) reset() { a.held = map[string]int{} }
@@ -54,7 +55,7 @@ func (a *admission) fits(w *workload, revision int32) bool {
 }
 
 // mayPass reports whether pods start without a turn at all.
-func (a *admission) mayPass() bool { return !a.away() && !a.waves }
+func (a *admission) mayPass() bool { return !a.away() && !a.engine.NeedsGate(&a.group) }
 
 // count notes that more pods of a workload are held now, or fewer.
 func (a *admission) count(w *workload, change int) {

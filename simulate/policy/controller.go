@@ -43,6 +43,8 @@ type decider interface {
 	Price(core.Image, core.AccountID) core.Units
 	RebalanceNext(now time.Time) ([]engine.Copies, []engine.Crowded)
 	Move(now time.Time, m *engine.Moves, refused iter.Seq[engine.Refused]) []engine.Refused
+	Stalled(now time.Time, m *engine.Moves) iter.Seq[engine.Refused]
+	NeedsGate(g *engine.Group) bool
 	Replace(now time.Time, w engine.World)
 	NumberPods(number func(core.PodID) int)
 	Export() engine.State
@@ -81,14 +83,14 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 		c.nodes.maxHold = maxHold
 	}
 	c.errands = &errands{feed: f, registries: c.registries, nodes: c.nodes, byNode: map[model.NodeID][]*errand{}, byGroup: map[core.GroupID][]*errand{}}
-	waves := policy.EngineWaves()
-	c.admission = &admission{feed: f, registries: c.registries, maxHeld: int(*policy.MaxGatedPerNamespace), waves: waves.Size+waves.Canary > 0}
+	c.admission = &admission{feed: f, registries: c.registries, maxHeld: int(*policy.MaxGatedPerNamespace)}
+	policy.ApplyTo(&c.admission.group, v1alpha1.PlaceablePods)
 	c.workloads = &workloads{feed: f, registries: c.registries, nodes: c.nodes, admission: c.admission}
 	c.pods = &pods{feed: f, nodes: c.nodes, workloads: c.workloads, admission: c.admission}
 	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.pods.stepReleasedAt = c.steps.releasedAt
-	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, waiting: map[pull]engine.Refused{}}
+	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, waiting: map[pull]engine.Refused{}, throttled: map[pull]bool{}}
 	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
 }

@@ -80,7 +80,8 @@ func (r *registries) readBudgets(budgets map[string]v1alpha1.PullBudgetSpec) err
 		spec.Registry = cmp.Or(spec.Registry, registry.Host)
 		peers := r.readMirrors(registry.Name, spec)
 		template := account{registry: model.RegistryID(i), byAddress: len(registry.Limiters) > 0 && registry.Limiters[0].Per == scenario.PerEgressIP}
-		template.Account = engine.Account{Host: spec.Registry, Settings: spec.Settings(), Breaker: spec.BreakerSettings(), Credentials: spec.Identity == v1alpha1.Credentials}
+		template.Account = spec.EngineAccount()
+		template.Host = spec.Registry
 		template.Settings.Peers = spec.ServesPeers(peers)
 		exitsPerAccount := max(1, len(r.exits))
 		if template.byAddress {

@@ -201,6 +201,11 @@ type AccountStatus struct {
 	ForeignMargin int64 `json:"foreignMargin,omitempty"`
 	// ForeignTaken is what others had used at the last reading.
 	ForeignTaken int64 `json:"foreignTaken,omitempty"`
+	// Learned is what Pace has measured of a registry that reports no rate limit. It is absent
+	// while the registry keeps up.
+	Learned *LearnedLimit `json:"learned,omitempty"`
+	// InFlight is how many pulls run or are about to begin.
+	InFlight int32 `json:"inFlight,omitempty"`
 	// Headroom is what new pods may cost while the limit is far. So much starts without waiting for a
 	// decision. Zero: every pod waits for one.
 	Headroom int64 `json:"headroom,omitempty"`
@@ -407,4 +412,30 @@ type OverrideRecord struct {
 	Object string `json:"object"`
 	// Reason is why it was given.
 	Reason string `json:"reason"`
+}
+
+// LearnedLimit is what Pace has measured of a registry that reports no rate limit.
+type LearnedLimit struct {
+	// Strain is how the registry showed its limit: Throttled (429), Overloaded (5xx or timeouts
+	// for some pulls), Slow (many pulls at once take much longer than few), or Recovering (it was
+	// down a moment ago).
+	// +kubebuilder:validation:MaxLength=32
+	Strain string `json:"strain"`
+	// MaxInFlight is how many pulls may run at once. If it is absent, any number may, and pods only
+	// share nodes so that fewer pulls are needed.
+	MaxInFlight int32 `json:"maxInFlight,omitempty"`
+	// Interval is the least time between two pulls, where even one at a time is too many.
+	Interval *metav1.Duration `json:"interval,omitempty"`
+	// Since is when Pace first saw the strain.
+	Since metav1.Time `json:"since"`
+	// Last is when Pace last saw it. The limit is forgotten seven days later.
+	Last metav1.Time `json:"last"`
+	// FailedPulls is how many pulls failed at their first attempt since then.
+	FailedPulls int32 `json:"failedPulls,omitempty"`
+	// ServedPerMinute is the most pulls that the registry served within a minute.
+	ServedPerMinute int32 `json:"servedPerMinute,omitempty"`
+	// BusyPullDuration is how long a pull took while many were in flight.
+	BusyPullDuration *metav1.Duration `json:"busyPullDuration,omitempty"`
+	// CalmPullDuration is how long a pull of the same image took beside few others.
+	CalmPullDuration *metav1.Duration `json:"calmPullDuration,omitempty"`
 }

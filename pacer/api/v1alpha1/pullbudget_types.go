@@ -217,6 +217,15 @@ type Limit struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000000
 	Burst int64 `json:"burst,omitempty"`
+	// Learn says whether Pace measures the limit of a registry that reports none, from the pulls that
+	// it served and refused, and whether pods go to nodes that have their image while the registry
+	// is down. Default true.
+	Learn *bool `json:"learn,omitempty"`
+	// MaxInFlight is how many pulls from the registry may run at once, over all workloads, new nodes
+	// and pre-pulls. It takes the place of a measured bound, and applies beside a rate limit.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000000
+	MaxInFlight int32 `json:"maxInFlight,omitempty"`
 }
 
 // Probe says how Pace asks a registry for its limit. It sends a HEAD request for a manifest, which

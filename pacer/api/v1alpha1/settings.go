@@ -35,6 +35,18 @@ func (s *PullBudgetSpec) Settings() quota.Settings {
 	return out
 }
 
+// EngineAccount returns what the budget says of each of its accounts.
+func (s *PullBudgetSpec) EngineAccount() engine.Account {
+	limit := ptr.Deref(s.Limit, Limit{})
+	return engine.Account{
+		Credentials: s.Identity == Credentials,
+		Settings:    s.Settings(),
+		Breaker:     s.BreakerSettings(),
+		Learn:       ptr.Deref(limit.Learn, true),
+		MaxInFlight: int(limit.MaxInFlight),
+	}
+}
+
 // fixed returns the declared limit, or nil if the registry reports one.
 func (l *Limit) fixed() *quota.Fixed {
 	if l == nil || l.Source != Fixed {

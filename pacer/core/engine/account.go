@@ -57,3 +57,9 @@ func (a *account) excuses(now time.Time, id core.PodID) bool {
 func openForThrottling(b *feedback.Breaker) bool {
 	return !b.Closed() && b.Cause.Class == feedback.Throttled
 }
+
+// sendsToImages reports whether the circuit breaker of an account is open for a reason that does not stop pods on nodes that
+// have their image.
+func sendsToImages(a *account, b *feedback.Breaker) bool {
+	return openForThrottling(b) || (a.Learn && !b.Closed() && b.Cause.Class.OfRoute())
+}

@@ -89,4 +89,4 @@ type Usage struct {
 func (u Usage) Account() *Account { return &u.state.account.Account }
 
 // InFlight returns how many pulls of the account run or are about to begin. Pulls in back-off do not count.
-func (u Usage) InFlight() int { return u.state.pullsInFlight() }
+func (u Usage) InFlight() int { return u.turn.snapshot.pullsInFlight(u.state) }

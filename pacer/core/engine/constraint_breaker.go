@@ -89,6 +89,9 @@ func (t *turn) accountStops(a *account) bool {
 	if breaker.Closed() || (state.contested && breaker.Cause.Class == feedback.Throttled) {
 		return false
 	}
+	if state.learned != nil && state.learned.InFlight > 0 && breaker.Cause.Class == feedback.Throttled {
+		return false // the learned limit paces the pods
+	}
 	if state.trialGoes || breaker.State == feedback.Paused || !breaker.MayTry(t.now, a.headTells(t.now)) {
 		return true
 	}

@@ -19,6 +19,8 @@ func defaultConstraints() constraints {
 		waveConstraint{},
 		// Pods that wait for a seed will need no quota, so they must not block an account.
 		peersConstraint{},
+		// A slot for a pull is free again within seconds, so a group that lacks one must not block an account either.
+		inFlightConstraint{},
 		// The quota comes last, because a group that it holds blocks the account for those behind it.
 		quotaConstraint{},
 	}

@@ -100,4 +100,8 @@ type View struct {
 	Headroom core.Units `json:"-"`
 	// Breaker says whether failing pulls paused it, why and until when.
 	Breaker feedback.View `json:"breaker"`
+	// Learned is what was measured of a registry that states no rate limit; nil: nothing, it keeps up.
+	Learned *feedback.LearnedLimit `json:"learned,omitempty"`
+	// InFlight is how many pulls run or are about to begin. It is in no trace.
+	InFlight int `json:"-"`
 }

@@ -17,7 +17,7 @@ type displacedPods map[string][]time.Time
 // noteLeaving notes a pod that is being deleted or is gone. Call it before the pod changes.
 func (d displacedPods) noteLeaving(now time.Time, p *pod) {
 	g := p.group.Get()
-	if g == nil || g.Follow == nil || p.terminating || !p.isThrottled() {
+	if g == nil || g.Follow == nil || p.terminating || !p.isStuck(now) {
 		return
 	}
 	maps.DeleteFunc(d, func(name string, _ []time.Time) bool { return len(d.recent(now, name)) == 0 })
@@ -44,7 +44,7 @@ func (d displacedPods) recent(now time.Time, revision string) []time.Time {
 // It assumes that of all pods that were just created and whose account is throttled.
 func (d displacedPods) assume(c *cluster, now time.Time) {
 	isThrottled := func(u use) bool {
-		return slices.ContainsFunc(u.accounts, func(a *account) bool { return openForThrottling(&a.breaker) })
+		return slices.ContainsFunc(u.accounts, func(a *account) bool { return sendsToImages(a, &a.breaker) })
 	}
 	for _, g := range c.sortedGroups() {
 		if g.Follow == nil || !slices.ContainsFunc(c.uses(g), isThrottled) {

@@ -202,6 +202,9 @@ func (e *Engine) commit(t *turn) {
 		a.ledger.Asked(t.now, state.awaited)
 		a.ledger.Watch(t.now, state.demand.Held)
 		a.breaker = state.breaker
+		if state.stalled {
+			a.learner.Stalled(t.now)
+		}
 		if state.trialServed {
 			a.trial = trial{}
 		}

@@ -58,6 +58,10 @@ type Account struct {
 	Resumed time.Time `json:"resumed,omitzero"`
 	// Generation is that of the PullBudget. When it changes, Pace finds out anew whether probes are charged.
 	Generation int64 `json:"generation,omitempty"`
+	// Learn says that the limit is measured if the registry states none, and that pods follow their image in an outage.
+	Learn bool `json:"learn,omitempty"`
+	// MaxInFlight is how many pulls may run at once; 0: any number, or as many as were measured.
+	MaxInFlight int `json:"maxInFlight,omitempty"`
 }
 
 // Node is one node and what is known of its image cache.

@@ -46,9 +46,16 @@ func (x explainer) tellAccounts() {
 			Held:     a.podsAhead,
 			Demand:   a.demand.Held,
 			Paused:   a.account.Paused,
+			Learned:  a.learned,
 			Headroom: x.constraints.headroom(Usage{t, a}),
 		}
 		view.Forecast = a.forecast
+		view.InFlight = t.snapshot.pullsInFlight(a)
+		if a.stalled {
+			t.wakeAt(t.now.Add(TurnIdle)) // stalled pods may move after a while
+		} else if !a.stallsAt.IsZero() {
+			t.wakeAt(a.stallsAt)
+		}
 		// Throttled pods wait too, although nothing holds them: their kubelets ask ever less often.
 		throttled := !a.breaker.Closed() && view.Ungated+view.Reserved > 0
 		waiting := a.podsAhead > 0 || throttled
@@ -144,7 +151,7 @@ func (x explainer) paysForRest(c *candidate) bool {
 // canSpare reports whether an account has that many units for pods that are still to come.
 func (x explainer) canSpare(a *accountState, class core.Class, units core.Units) bool {
 	switch {
-	case a.account.Paused:
+	case a.account.Paused, a.inFlightBound() != Unbounded:
 		return false
 	case a.unlimited:
 		return true

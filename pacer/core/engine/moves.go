@@ -8,6 +8,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // Moves replaces throttled pods if another node has their images and capacity: the next pod starts there at once, without
@@ -56,7 +57,8 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 	s := e.snapshotAt(now)
 	// Hundreds of pods may be refused for hours. Groups are few, and tell sooner that none of them has a place.
 	hasPlace := func(g *group) bool {
-		return slices.ContainsFunc(g.bound.pods, (*pod).isThrottled) && c.canPlace(g) && m.findPlace(s, g, nil) != nil
+		return len(g.bound.pods) > 0 && c.canPlace(g) && m.findPlace(s, g, nil) != nil &&
+			slices.ContainsFunc(g.bound.pods, func(p *pod) bool { return p.isStuck(now) })
 	}
 	if !slices.ContainsFunc(c.sortedGroups(), hasPlace) {
 		return nil
@@ -72,7 +74,7 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 			break
 		}
 		p := c.pods.find(r.Pod)
-		if p == nil || !m.mayMove(now, p) || !startsElsewhere(c, p, r) {
+		if p == nil || !p.isStuck(now) || !m.mayMove(now, p) || !startsElsewhere(c, p, r) {
 			continue
 		}
 		g := p.group.Get()
@@ -94,6 +96,33 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 	return out
 }
 
+// Stalled yields the pods that have waited a minute for a pull while their registry does not keep up, and for which another
+// node has the images and capacity. Pass them to [Engine.Move] like throttled ones, with Held and Repair set.
+func (e *Engine) Stalled(now time.Time, m *Moves) iter.Seq[Refused] {
+	return func(yield func(Refused) bool) {
+		isSlow := func(a *account) bool {
+			limit := a.learnedLimit(now)
+			return len(a.pulls) > 0 && limit != nil && limit.Strain == feedback.StrainSlow
+		}
+		if !slices.ContainsFunc(e.cluster.accountList, isSlow) {
+			return
+		}
+		s := e.snapshotAt(now)
+		for _, g := range e.cluster.sortedGroups() {
+			if len(g.bound.pods) == 0 || !e.cluster.canPlace(g) || m.findPlace(s, g, nil) == nil {
+				continue
+			}
+			for _, p := range g.bound.matching(func(p *pod) bool { return !p.terminating && p.stalledPull(now) != nil }) {
+				running := p.stalledPull(now)
+				key := running.key
+				if !yield(Refused{Pod: p.id, Node: key.node.ID, Image: key.image, Account: key.account.ID, At: running.startedAt.Time()}) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // startsElsewhere reports whether the successor of a throttled pod would be sent to a node with its images, and start there.
 func startsElsewhere(c *cluster, p *pod, r Refused) bool {
 	g := p.group.Get()
@@ -109,6 +138,9 @@ func startsElsewhere(c *cluster, p *pod, r Refused) bool {
 		return false // we do not track which nodes have an image that no budget paces
 	}
 	// With imagePullPolicy Always, a pod that is throttled on a node that has its image is throttled on any node.
+	if f := p.failureOf(r.Image); use.Always && (f == nil || !f.throttled) {
+		return false // it needs the registry on any node
+	}
 	hasImage := c.nodes.imageNodes[r.Image]
 	return !use.Always || hasImage == nil || !hasImage.Has(from.index)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/engine/internal/ref"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -30,6 +31,8 @@ type account struct {
 
 	pulls      []*pull  // in no order
 	lastPulled []Pulled // the oldest first
+
+	learner learner.Learner // measures the limit, if the registry states none
 
 	breaker     feedback.Breaker // pauses the account while its pulls fail
 	trial       trial            // the pod that the breaker tries
@@ -188,6 +191,7 @@ type failure struct {
 	failedAt  stamp.Time
 	free      bool // the attempt cannot have cost anything
 	throttled bool // the registry refused it because of a rate limit
+	movable   bool // the registry throttled it or was down, so that the pod would start on a node that has the image
 }
 
 // pull is one expected or running pull, and the pods that wait for it.
@@ -196,6 +200,8 @@ type pull struct {
 	claimID    string
 	joinersID  string // the claim for the pods after the first, on nodes where each is charged; empty: there is none
 	index      int32  // its place among the pulls of its account
+	beside     int32  // how many pulls its account had when it began, itself included
+	failedOnce bool   // an attempt has failed
 	fromPeer   bool   // another node served the image when the pull began
 	wasPresent bool   // the node had the image already, and asks all the same
 	startedAt  stamp.Time

@@ -75,9 +75,10 @@ func (p *pod) failureOf(image core.Image) *failure {
 	return nil
 }
 
-// isThrottled reports whether the last attempt to pull one of the pod's images was refused because of a rate limit.
-func (p *pod) isThrottled() bool {
-	return slices.ContainsFunc(p.failures, func(f failure) bool { return f.throttled })
+// waitsInBackOff reports whether the last attempt to pull one of the pod's images failed because the registry throttled it or
+// was down.
+func (p *pod) waitsInBackOff() bool {
+	return slices.ContainsFunc(p.failures, func(f failure) bool { return f.movable })
 }
 
 func olderFirst(p, q *pod) int {

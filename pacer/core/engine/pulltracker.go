@@ -150,6 +150,9 @@ func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
 		kept := a.lastPulled[max(0, len(a.lastPulled)+1-maxUnlisted):]
 		a.lastPulled = append(kept, Pulled{key.node.ID, key.image, now})
 		t.breakers.pullSucceeded(now, running)
+		if !t.cluster.replacing {
+			a.learnFromSuccess(now, running)
+		}
 		for _, p := range running.pods {
 			t.breakers.forgetFailures(now, p, key.image)
 		}
@@ -261,6 +264,8 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 		return false
 	}
 	next := failure{image: f.Image, account: f.Account, failedAt: stamp.Of(f.At), free: f.Free(), throttled: f.Class == feedback.Throttled}
+	a := t.cluster.accounts[f.Account]
+	next.movable = next.throttled || (a != nil && a.Learn && isOutage(f.Class))
 	switch known := p.failureOf(f.Image); {
 	case known == nil:
 		p.failures = append(p.failures, next)
@@ -277,6 +282,12 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 	for _, running := range p.pulls {
 		if running.key.image != f.Image {
 			continue
+		}
+		if !running.failedOnce && f.Class != feedback.KubeletQPS {
+			running.failedOnce = true
+			if !t.cluster.replacing {
+				running.key.account.learnFromFailure(now, running, p, f)
+			}
 		}
 		t.book(now, running, false)
 		if f.Fetched && !t.cluster.replacing { // this attempt was charged, and the next one will be too

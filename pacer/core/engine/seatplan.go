@@ -30,6 +30,9 @@ func (t *turn) planSeats() {
 	}
 	t.narrow(following)
 	for _, c := range following {
+		if slices.ContainsFunc(c.accounts, (*accountState).isDown) {
+			c.seats.useWarmNodesOnly()
+		}
 		c.seats.useFewestNodes()
 		// An autoscaler may want to remove a discouraged node, so pods go there only if they would wait otherwise.
 		if len(c.seats.lastResort) > 0 && !t.affordsNewPulls(c) && c.seats.useLastResort() {
@@ -61,6 +64,7 @@ func (t *turn) affordsNewPulls(c *candidate) bool {
 func (t *turn) compareDemand(a *accountState) {
 	a.freeAtStart = a.ledger.Available(t.now, core.ClassNodeCritical, a.demand)
 	if a.unlimited {
+		a.near = t.lacksCapacity(a)
 		return
 	}
 	missing := a.demand.Held - a.freeAtStart
@@ -114,7 +118,7 @@ func (t *turn) followsImage(c *candidate) bool {
 	}
 	// A registry that reports no limit never shows one as near. Pods still need not wait for its circuit breaker if a node
 	// has their image.
-	throttled := slices.ContainsFunc(c.accounts, func(a *accountState) bool { return openForThrottling(&a.breaker) })
+	throttled := slices.ContainsFunc(c.accounts, func(a *accountState) bool { return sendsToImages(a.account, &a.breaker) })
 	return g.moved > 0 || throttled || t.limitNear(c)
 }
 
@@ -146,7 +150,7 @@ func (t *turn) avoidsRefusals(g *group) bool {
 func (t *turn) narrow(following []*candidate) {
 	for i := range t.snapshot.accounts {
 		a := &t.snapshot.accounts[i]
-		if !a.near || !a.usable {
+		if !a.near || !a.usable || a.unlimited {
 			continue
 		}
 		short := unitsForEnoughNodes(a.account, following) - a.freeAtStart
@@ -216,7 +220,7 @@ func (t *turn) widenOne(c *candidate) bool {
 // limitNear reports whether a limit of the candidate is near with the present demand.
 func (t *turn) limitNear(c *candidate) bool {
 	return slices.ContainsFunc(c.accounts, func(a *accountState) bool {
-		if !a.near || !a.usable {
+		if !a.near || !a.usable || a.unlimited {
 			return a.near
 		}
 		near := plan.Near(a.freeAtStart, a.demand.Held, a.ledger.Limit())

@@ -183,6 +183,13 @@ func (s *seats) nodesByPolicy() int { return min(s.group.Follow.MinNodes, s.plac
 // missingNodes returns on how many more nodes the workload must run.
 func (s *seats) missingNodes() int { return s.goal.minNodes - s.nodesUsed }
 
+// useWarmNodesOnly gives up on more nodes than have the images, because nobody knows when they could pull.
+func (s *seats) useWarmNodesOnly() {
+	s.useLastResort()
+	s.goal.minNodes = min(s.goal.minNodes, max(s.nodesUsed, 1))
+	s.maxPerNode = math.MaxInt
+}
+
 // useFewestNodes aims for minNodes and counts the pulls for that.
 func (s *seats) useFewestNodes() {
 	s.goal = nodeGoal{minNodes: s.goal.minNodes, targetNodes: s.goal.minNodes}

@@ -28,6 +28,7 @@ type snapshot struct {
 
 	accounts     []accountState                  // by account index
 	breakerOpen  bool                            // the circuit breaker of at least one account is open
+	boundsPulls  bool                            // at least one account has a bound on pulls in flight
 	revisions    map[*revision]*feedback.Breaker // the breakers of revisions that were not closed before
 	avoided      bitset.Set                      // the nodes whose circuit breaker is open
 	leavesBefore time.Time                       // nodes made before that are being replaced; zero: none are
@@ -49,6 +50,10 @@ type accountState struct {
 	ceiling     core.Units // the most that the account can ever have
 	contested   bool       // others take each unit as it comes back: only trying gets one
 	unexplained bool       // the account is said to be empty, and only trying tells whether it is
+
+	learned  *feedback.LearnedLimit // nil: nothing is measured
+	stalled  bool                   // many pulls have run for long, and few have ended
+	stallsAt time.Time              // when to look for that again
 
 	heads      quota.HeadOutlook // see headOutlook
 	headsKnown bool
@@ -139,6 +144,13 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 		pullsToStart:  unbound.pulls,
 		pullsRunning:  -1,
 	}
+	state.learned = a.learnedLimit(s.now)
+	state.stallsAt = a.stallsAt(s.now)
+	state.stalled = state.stallsAt.Equal(s.now)
+	if state.stalled && state.learned == nil {
+		state.learned = &feedback.LearnedLimit{Strain: feedback.StrainSlow, Since: s.now, Last: s.now}
+	}
+	s.boundsPulls = s.boundsPulls || a.MaxInFlight > 0 || (state.learned != nil && state.learned.InFlight > 0)
 	if a.ledger.Shares() {
 		state.fromPeers, state.peersProven = a.ledger.Sharing()
 		state.fromPeers += unbound.fromPeers
@@ -209,12 +221,17 @@ func (s *snapshot) comeSoon(a *accountState, units core.Units) bool {
 	return !a.ledger.Expected(s.now, units).To.After(s.now.Add(soonEnough))
 }
 
-// pullsInFlight counts the pulls of an account that run or are about to begin. Pulls in back-off do not count.
-func (a *accountState) pullsInFlight() int {
+// pullsInFlight counts the pulls of an account that run or are about to begin. Pulls in back-off do not count, nor do those
+// that take so much longer than others that their pod is probably stuck for another reason.
+func (s *snapshot) pullsInFlight(a *accountState) int {
 	if a.pullsRunning < 0 {
 		a.pullsRunning = 0
+		countsFor := longestStall
+		if a.learned != nil && a.learned.Strain != feedback.StrainSlow {
+			countsFor = a.account.learner.CountsFor()
+		}
 		for _, running := range a.account.pulls {
-			if !running.hasFailed() {
+			if s.prices.now.Sub(running.startedAt) < countsFor && !running.key.node.Coming && !(running.failedOnce && running.hasFailed()) {
 				a.pullsRunning++
 			}
 		}
@@ -292,4 +309,9 @@ func (s *snapshot) roomOn(g *group, n *node, pods int) int {
 		room = min(room, g.Follow.PerNode-pods)
 	}
 	return room
+}
+
+// isDown reports whether the circuit breaker of an account is open because its registry does not answer.
+func (a *accountState) isDown() bool {
+	return sendsToImages(a.account, &a.breaker) && !openForThrottling(&a.breaker)
 }

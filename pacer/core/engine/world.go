@@ -33,6 +33,8 @@ type AccountState struct {
 	// Unlisted are the newest pulls whose nodes do not list the image yet. A drained node keeps its images, but no pod
 	// shows that to the next engine.
 	Unlisted []Pulled `json:"unlisted,omitempty"`
+	// Learned is what was measured of a registry that states no rate limit; nil: nothing.
+	Learned *feedback.LearnedLimit `json:"learned,omitempty"`
 }
 
 // Pulled is an image that came to a node.
@@ -106,7 +108,13 @@ func (e *Engine) Export() State {
 	var s State
 	for _, a := range e.cluster.accountList {
 		ledger := a.ledgerWith(unbound.accounts[a.index].units)
-		s.Accounts = append(s.Accounts, AccountState{Account: a.ID, State: ledger.Export(e.now), Breaker: a.breaker.Export(), Unlisted: e.unlisted(a)})
+		s.Accounts = append(s.Accounts, AccountState{
+			Account:  a.ID,
+			State:    ledger.Export(e.now),
+			Breaker:  a.breaker.Export(),
+			Unlisted: e.unlisted(a),
+			Learned:  a.learnedLimit(e.now),
+		})
 	}
 	for _, r := range e.breakers.openRevisions {
 		s.Revisions = append(s.Revisions, RevisionState{Workload: r.workload, Revision: r.revision, Breaker: *r.breaker.Export()})
@@ -125,6 +133,9 @@ func (e *Engine) Restore(now time.Time, s State) {
 		}
 		known.ledger.Restore(now, a.State)
 		known.lastPulled = slices.Clone(a.Unlisted)
+		if a.Learned != nil {
+			known.learner.Restore(now, *a.Learned)
+		}
 		if a.Breaker != nil {
 			known.breaker.Restore(now, *a.Breaker)
 			if a.Last != nil && a.Last.Header.Empty() {
@@ -157,6 +168,7 @@ func (e *Engine) Fork(now time.Time, w World) *Engine {
 			ledger:       a.ledger.Fork(),
 			breaker:      a.breaker,
 			trial:        a.trial,
+			learner:      a.learner.Clone(),
 			lastDrip:     a.lastDrip,
 			nextDrip:     a.nextDrip,
 			excused:      maps.Clone(a.excused),

@@ -1,0 +1,88 @@
+package engine
+
+import (
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// inFlightConstraint bounds the pulls in flight on an account, across workloads, new nodes and pre-pulls. The bound is
+// declared, or measured where the registry states no rate limit.
+type inFlightConstraint struct{}
+
+func (inFlightConstraint) Allow(r Request) Verdict {
+	t := r.turn
+	if !t.snapshot.boundsPulls {
+		return Verdict{Pods: Unbounded}
+	}
+	for _, next := range r.Pulls() {
+		a := next.Usage.state
+		bound := a.inFlightBound()
+		if bound == Unbounded {
+			continue
+		}
+		hold := Verdict{Reason: core.RegistryBusy, Account: a.account.ID}
+		if a.learned != nil && t.now.Before(a.account.learner.NotBefore()) {
+			hold.RetryAt = a.account.learner.NotBefore()
+			return hold
+		}
+		// Pods that need more pulls than the bound start when nothing else is in flight.
+		if inFlight := t.snapshot.pullsInFlight(a); inFlight > 0 && inFlight+next.Pulls > bound {
+			hold.RetryAt = t.now.Add(TurnIdle) // stuck pulls stop counting without an event
+			return hold
+		}
+	}
+	return Verdict{Pods: 1}
+}
+
+func (inFlightConstraint) Reserve(Request) {} // the turn counts the pulls of released pods
+
+// Headroom lets as many pods pass as may pull at once.
+func (inFlightConstraint) Headroom(u Usage) core.Units {
+	a := u.state
+	pulls := a.inFlightBound()
+	switch {
+	case a.learned != nil && a.learned.Interval > 0:
+		return 0
+	case pulls == Unbounded && a.learned != nil:
+		pulls = learner.Many
+	case pulls == Unbounded:
+		return Unbounded
+	}
+	return core.Units(max(0, pulls-u.InFlight())) * quota.MaxPerPull
+}
+
+func (inFlightConstraint) Gates(*Group) bool { return false }
+
+// inFlightBound returns how many pulls may be in flight, or [Unbounded].
+func (a *accountState) inFlightBound() int {
+	switch {
+	case a.account.MaxInFlight > 0:
+		return a.account.MaxInFlight
+	case a.learned != nil && a.learned.InFlight > 0:
+		return a.learned.InFlight
+	}
+	return Unbounded
+}
+
+// lacksCapacity reports whether an account was measured to serve fewer pulls at once than are wanted. Pods then follow their
+// image.
+func (t *turn) lacksCapacity(a *accountState) bool {
+	if a.learned == nil || a.learned.Strain == feedback.StrainRecovering {
+		return false
+	}
+	wanted := 0
+	for _, c := range t.candidates {
+		for i := range c.charges {
+			if c.charges[i].account == a.account {
+				wanted += c.charges[i].pullsFor(c.podsAnywhere(), c.podsWanted())
+			}
+		}
+	}
+	bound := a.inFlightBound()
+	if bound == Unbounded {
+		bound = learner.Many
+	}
+	return a.stalled || t.now.Sub(a.learned.Last) < soonEnough || wanted+t.snapshot.pullsInFlight(a) > bound
+}

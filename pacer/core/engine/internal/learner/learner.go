@@ -1,0 +1,225 @@
+// Package learner measures what a registry can serve that states no rate limit.
+//
+// It bounds the pulls in flight as TCP bounds packets. Each pull that is refused lowers the bound by one, so the bound falls to
+// the number that the registry accepted. Each pull that is served while the bound is in use raises it a little, so a raised
+// limit is found. Where even one pull at a time is refused, pulls are spaced out. One rule so follows a rate, a window and a
+// limit on connections, which a controller cannot tell apart from a few dozen samples.
+//
+// Slow pulls alone set no bound: a large image, a cold CDN and a slow disk look the same. They do once a pull of the same
+// image was much faster beside few others.
+package learner
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+const (
+	// KeptFor is how long a limit is remembered without new evidence: longer than a weekend between two releases.
+	KeptFor = 7 * 24 * time.Hour
+	// recoveryFor is how long pulls ramp up after an outage, and stallFor how long a stall counts that no pull has confirmed.
+	recoveryFor = 10 * time.Minute
+	stallFor    = 2 * time.Minute
+
+	// evidenceWithin is how close failures on two nodes must be to say something about the registry.
+	evidenceWithin = 2 * time.Minute
+
+	firstBound = 4.0
+	// growth is how much each served pull raises a large bound: by a quarter in each round of pulls.
+	growth = 0.25
+	// forgetAbove is the bound above which the registry counts as keeping up.
+	forgetAbove = 1000
+
+	firstInterval = time.Second
+	// longestInterval is as long as a kubelet waits after its second failure. Without Pace a pod would have asked by then.
+	longestInterval = 20 * time.Second
+)
+
+// Learner measures one account. The zero value has learned nothing.
+type Learner struct {
+	limit     feedback.LearnedLimit // without InFlight, which is bound rounded down
+	bound     float64
+	expiresAt time.Time
+
+	suspect   Failure   // the last failure, while nothing is learned
+	loweredAt time.Time // when the interval last grew
+	notBefore time.Time // when the next pull may begin
+
+	served []time.Time   // when pulls ended within the last minute, the oldest first
+	recent time.Duration // a moving mean of how long they took
+
+	slowPulls map[core.Image]Pull // the slowest pull of some images that ran beside many others
+	usual     time.Duration       // how long pulls are known to take beside few others
+}
+
+// Failure is a pull whose first attempt failed.
+type Failure struct {
+	Node       core.NodeID
+	BeganAt    time.Time
+	FailedAt   time.Time
+	Throttled  bool // with 429; otherwise with 5xx or a timeout
+	RetryAfter time.Duration
+}
+
+// Pull is a pull that was served at its first attempt.
+type Pull struct {
+	Image    core.Image
+	Took     time.Duration
+	InFlight int // the most pulls that ran beside it, itself included
+}
+
+// Limit returns what is learned, and false if that is nothing or too old.
+func (l *Learner) Limit(now time.Time) (feedback.LearnedLimit, bool) {
+	if !now.Before(l.expiresAt) {
+		return feedback.LearnedLimit{}, false
+	}
+	limit := l.limit
+	limit.InFlight = int(l.bound)
+	return limit, true
+}
+
+// NotBefore returns when the next pull may begin.
+func (l *Learner) NotBefore() time.Time { return l.notBefore }
+
+// Released notes that a pod was released that begins a pull.
+func (l *Learner) Released(now time.Time) {
+	if limit, known := l.Limit(now); known && limit.Interval > 0 {
+		l.notBefore = quota.Later(l.notBefore, now.Add(limit.Interval))
+	}
+}
+
+// Failed takes in a failure. Those of one node teach nothing: the node may be at fault.
+func (l *Learner) Failed(f Failure) {
+	now := f.FailedAt
+	strain := l.strainOf(f)
+	limit, known := l.Limit(now)
+	if !known || l.bound == 0 || (limit.Strain == feedback.StrainRecovering && strain != limit.Strain) {
+		confirmed := l.suspect.Node != f.Node && now.Sub(l.suspect.FailedAt) < evidenceWithin
+		l.suspect = f
+		if !confirmed {
+			return
+		}
+		l.begin(now, strain, firstBound)
+	}
+	if strain == feedback.StrainRecovering && l.limit.Strain != strain {
+		return // an outage says nothing about the limit
+	}
+	l.confirm(now, strain)
+	l.limit.Failed++
+	l.notBefore = quota.Later(l.notBefore, now.Add(min(f.RetryAfter, quota.MaxRetryAfter)))
+	if strain == feedback.StrainRecovering || !f.BeganAt.After(l.limit.Since) {
+		return // it began before there was a bound
+	}
+	if l.bound >= 2 {
+		l.bound--
+		return
+	}
+	l.bound = 1
+	if f.BeganAt.After(l.loweredAt) {
+		l.loweredAt = now
+		l.limit.Interval = min(max(2*l.limit.Interval, firstInterval), longestInterval)
+		l.notBefore = quota.Later(l.notBefore, now.Add(l.limit.Interval))
+	}
+}
+
+func (l *Learner) strainOf(f Failure) feedback.Strain {
+	switch {
+	case f.Throttled:
+		return feedback.StrainThrottled
+	case len(l.served) > 0 && l.served[len(l.served)-1].After(f.BeganAt):
+		return feedback.StrainOverloaded // it served another pull meanwhile
+	}
+	return feedback.StrainRecovering
+}
+
+func (l *Learner) begin(now time.Time, strain feedback.Strain, bound float64) {
+	l.limit = feedback.LearnedLimit{Strain: strain, Since: now, ServedPerMinute: l.servedWithin(now, time.Minute)}
+	l.bound = bound
+}
+
+// confirm notes new evidence of strain.
+func (l *Learner) confirm(now time.Time, strain feedback.Strain) {
+	l.limit.Strain = strain
+	l.limit.Last = now
+	l.expiresAt = now.Add(KeptFor)
+	if strain == feedback.StrainRecovering {
+		l.expiresAt = now.Add(recoveryFor)
+	}
+}
+
+// Served takes in a pull that ended. boundInUse says that more pulls were wanted than the bound allowed.
+func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
+	l.served = append(l.served[len(l.served)-l.servedWithin(now, time.Minute):], now)
+	l.recent += (p.Took - l.recent) / 4
+	l.compareDuration(now, p)
+	if _, known := l.Limit(now); !known {
+		return
+	}
+	l.limit.ServedPerMinute = max(l.limit.ServedPerMinute, len(l.served))
+	if l.limit.Interval > 0 {
+		l.limit.Interval /= 2
+		if l.limit.Interval < firstInterval {
+			l.limit.Interval = 0
+		}
+		return
+	}
+	switch {
+	case l.bound == 0 || !boundInUse:
+	case l.limit.Strain == feedback.StrainRecovering:
+		l.bound++ // doubles in each round
+	case l.limit.Strain == feedback.StrainSlow && p.Took > 2*l.limit.Calm:
+		l.bound = max(leastSlowBound, l.bound-growth)
+	default:
+		l.bound += max(growth, 1/l.bound)
+	}
+	if l.bound > forgetAbove {
+		l.Forget()
+	}
+}
+
+func (l *Learner) servedWithin(now time.Time, span time.Duration) int {
+	i, _ := slices.BinarySearchFunc(l.served, now.Add(-span), time.Time.Compare)
+	return len(l.served) - i
+}
+
+// CountsFor returns how long a pull counts as in flight. A pod may be stuck for other reasons than its pull, and must not keep
+// the pods of others waiting.
+func (l *Learner) CountsFor() time.Duration { return max(30*time.Second, 3*l.recent) }
+
+// Forget drops the learned limit.
+func (l *Learner) Forget() {
+	l.expiresAt = time.Time{}
+	l.notBefore = time.Time{}
+	l.suspect = Failure{}
+}
+
+// Clone returns a copy that shares nothing with l.
+func (l *Learner) Clone() Learner {
+	clone := *l
+	clone.served = slices.Clone(l.served)
+	clone.slowPulls = maps.Clone(l.slowPulls)
+	return clone
+}
+
+// Restore takes back a limit that an earlier leader had learned. It may be forged, so it cannot stop pulls.
+func (l *Learner) Restore(now time.Time, limit feedback.LearnedLimit) {
+	if !slices.Contains([]feedback.Strain{feedback.StrainThrottled, feedback.StrainOverloaded, feedback.StrainSlow, feedback.StrainRecovering}, limit.Strain) {
+		return
+	}
+	l.bound = math.Min(float64(max(limit.InFlight, 0)), forgetAbove)
+	limit.InFlight = 0
+	limit.Interval = min(max(limit.Interval, 0), longestInterval)
+	limit.Since = quota.NoLaterThan(limit.Since, now)
+	l.limit = limit
+	l.confirm(quota.NoLaterThan(cmp.Or(limit.Last, limit.Since), now), limit.Strain)
+	if limit.Strain == feedback.StrainSlow && limit.Busy == 0 {
+		l.expiresAt = l.limit.Last.Add(stallFor)
+	}
+}

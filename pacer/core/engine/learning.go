@@ -1,0 +1,107 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/feedback"
+)
+
+// longestStall is how long a pull counts as stalled. After that its pod is probably stuck for another reason.
+const longestStall = time.Hour
+
+// learns reports whether the limit of an account is measured. Headers and declared limits win over that.
+func (a *account) learns(now time.Time) bool {
+	return a.Learn && a.Settings.Fixed == nil && a.ledger.Limit() <= 0 && a.ledger.Unlimited(now)
+}
+
+// learnedLimit returns what is measured of an account, or nil.
+func (a *account) learnedLimit(now time.Time) *feedback.LearnedLimit {
+	if limit, known := a.learner.Limit(now); known && a.learns(now) {
+		return &limit
+	}
+	return nil
+}
+
+// isOutage reports whether a failure says that the registry does not answer, or answers with an error.
+func isOutage(class feedback.Class) bool { return class.OfRoute() }
+
+// learnFromFailure takes in the first failed attempt of a pull. Later ones come from the kubelet's back-off, which no bound
+// paces. Pods with pull secrets of their own say nothing about an account without credentials.
+func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullFailed) {
+	throttled := f.Class == feedback.Throttled
+	ownCredentials := throttled && !a.Credentials && p.group.Get() != nil && p.group.Get().Login != ""
+	if !a.learns(now) || ownCredentials || !(throttled || isOutage(f.Class)) {
+		return
+	}
+	a.learner.Failed(learner.Failure{
+		Node:       running.key.node.ID,
+		BeganAt:    running.startedAt.Time(),
+		FailedAt:   f.At,
+		Throttled:  throttled,
+		RetryAfter: f.RetryAfter,
+	})
+}
+
+// learnFromSuccess takes in a pull that has ended. Call it before the pull is unlinked.
+func (a *account) learnFromSuccess(now time.Time, running *pull) {
+	if !a.learns(now) || running.wasPresent || running.failedOnce {
+		return
+	}
+	limit, _ := a.learner.Limit(now)
+	a.learner.Served(now, learner.Pull{
+		Image:    running.key.image,
+		Took:     stamp.Of(now).Sub(running.startedAt),
+		InFlight: max(int(running.beside), len(a.pulls)),
+	}, a.awaited || len(a.pulls) >= limit.InFlight)
+}
+
+// mayStall reports whether a pull waits for the registry as far as we can tell: no container of its pod has started, and it
+// is not queued behind another pull on its node.
+func (p *pull) mayStall() bool {
+	return !p.failedOnce && !p.wasPresent && p.key.node.pulls[0] == p && !p.key.node.Coming && len(p.pods[0].started) == 0
+}
+
+// stallsAt returns when so many pulls of an account will have run for so long that the registry does not keep up. That is now
+// if they have already. Zero: not before more pulls begin.
+func (a *account) stallsAt(now time.Time) time.Time {
+	if len(a.pulls) < learner.Many || !a.learns(now) {
+		return time.Time{}
+	}
+	after := a.learner.StallsAfter()
+	stalled := 0
+	running := 0
+	for _, p := range a.pulls {
+		if age := stamp.Of(now).Sub(p.startedAt); age < longestStall && p.mayStall() {
+			running++
+			if age >= after {
+				stalled++
+			}
+		}
+	}
+	switch {
+	case a.learner.IsStall(now, stalled):
+		return now
+	case running >= learner.Many:
+		return now.Add(after / 6)
+	}
+	return time.Time{}
+}
+
+// stalledPull returns a pull for which a pod has waited a minute while its registry does not keep up, or nil.
+func (p *pod) stalledPull(now time.Time) *pull {
+	for _, running := range p.pulls {
+		waited := stamp.Of(now).Sub(max(running.startedAt, p.boundSince()))
+		if waited < learner.WorthSharing || len(p.started) > 0 || len(p.failures) > 0 {
+			continue
+		}
+		if limit := running.key.account.learnedLimit(now); limit != nil && limit.Strain == feedback.StrainSlow {
+			return running
+		}
+	}
+	return nil
+}
+
+// isStuck reports whether a pod would start sooner on a node that has its images.
+func (p *pod) isStuck(now time.Time) bool { return p.waitsInBackOff() || p.stalledPull(now) != nil }

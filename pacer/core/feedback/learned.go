@@ -1,0 +1,37 @@
+package feedback
+
+import "time"
+
+// Strain is how a registry that states no rate limit showed that it cannot serve all pulls.
+type Strain string
+
+// The kinds of strain.
+const (
+	// StrainThrottled means that it answered 429.
+	StrainThrottled Strain = "Throttled"
+	// StrainOverloaded means that it served some pulls, and failed others with 5xx or timeouts.
+	StrainOverloaded Strain = "Overloaded"
+	// StrainSlow means that many pulls in flight took much longer than few.
+	StrainSlow Strain = "Slow"
+	// StrainRecovering means that it was down a moment ago.
+	StrainRecovering Strain = "Recovering"
+)
+
+// LearnedLimit is what Pace has measured of a registry that states no rate limit.
+type LearnedLimit struct {
+	Strain Strain `json:"strain"`
+	// InFlight is how many pulls may run at once. 0: any number, and pods only share nodes so that fewer pulls are needed.
+	InFlight int `json:"inFlight,omitempty"`
+	// Interval is the least time between two pulls, where even one at a time is too many.
+	Interval time.Duration `json:"interval,omitempty"`
+	// Since is when the strain was first seen, and Last when it was last seen.
+	Since time.Time `json:"since"`
+	Last  time.Time `json:"last"`
+	// Failed is how many pulls failed at their first attempt since then. ServedPerMinute is the most that the registry served
+	// within a minute.
+	Failed          int `json:"failed,omitempty"`
+	ServedPerMinute int `json:"servedPerMinute,omitempty"`
+	// Busy is how long a pull took while many were in flight, and Calm how long one of the same image took beside few.
+	Busy time.Duration `json:"busy,omitempty"`
+	Calm time.Duration `json:"calm,omitempty"`
+}
