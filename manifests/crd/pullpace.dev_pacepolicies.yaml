@@ -122,7 +122,7 @@ spec:
               maxGatedPerNamespace:
                 description: |-
                   MaxGatedPerNamespace is how many pods of a namespace can wait at a time. Further pods start
-                  at once. Default 500.
+                  at once, and may be throttled. Default 10000.
                 format: int32
                 minimum: 1
                 type: integer
@@ -365,7 +365,7 @@ spec:
                 description: Waves limit how many nodes pull at once.
                 properties:
                   by:
-                    description: By is Node, Zone or Egress. Default Egress.
+                    description: By is Node, Zone or Egress. Default Node.
                     enum:
                     - Node
                     - Zone

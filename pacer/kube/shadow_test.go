@@ -67,7 +67,7 @@ func TestPassed(t *testing.T) {
 		"recreated": {before: func(tr *Tracker) {
 			tr.Deployment(makeDeployment(1, true, func(d *appsv1.Deployment) { d.Spec.Strategy.Type = appsv1.RecreateDeploymentStrategyType }))
 		}},
-		"as many as may be held":  {before: func(tr *Tracker) { tr.InShadow(map[string]int{"shop": int(v1alpha1.DefaultMaxGated)}) }},
+		"as many as may be held":  {before: func(tr *Tracker) { tr.InShadow(map[string]int{"shop": int(v1alpha1.DefaultMaxGatedPerNamespace)}) }},
 		"policy enforces by then": {after: func(t *testing.T, tr *Tracker) { tr.Rules(mustRules(t, nil, makePolicy("watching"))) }},
 		"switched off by then": {after: func(_ *testing.T, tr *Tracker) {
 			tr.Namespace(makeNamespace("shop", func(n *corev1.Namespace) {

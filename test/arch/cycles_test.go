@@ -18,8 +18,22 @@ import (
 
 func TestFilesOfKubeOnlyUseThoseBelow(t *testing.T) {
 	t.Parallel()
-	uses := usesBetweenFiles(t, "pacer/kube")
-	floors, circles := floorsOf(uses)
+	checkFloors(t, "pacer/kube")
+}
+
+func TestFilesOfTheEngineOnlyUseThoseBelow(t *testing.T) {
+	t.Parallel()
+	checkFloors(t, "pacer/core/engine")
+}
+
+func TestFilesOfTheLedgerOnlyUseThoseBelow(t *testing.T) {
+	t.Parallel()
+	checkFloors(t, "pacer/core/quota")
+}
+
+func checkFloors(t *testing.T, folder string) {
+	t.Helper()
+	floors, circles := floorsOf(usesBetweenFiles(t, folder))
 	for _, circle := range circles {
 		t.Errorf("a use runs back up: %s. Move what is used to a file below", circle)
 	}
@@ -31,7 +45,7 @@ func TestFilesOfKubeOnlyUseThoseBelow(t *testing.T) {
 		t.Logf("floor %d: %s", floor, strings.Join(onFloor[floor], " "))
 	}
 	if len(onFloor) < 2 {
-		t.Error("no file of pacer/kube uses another: the test found no uses, and guards nothing")
+		t.Errorf("no file of %s uses another: the test found no uses, and guards nothing", folder)
 	}
 }
 

@@ -23,10 +23,10 @@ func Defaults() []Default {
 	return []Default{
 		{"mode", "Shadow when made by install; Enforce when written by hand or in a scenario"},
 		{"maxHold", "24h (class ci: 2m)"},
-		{"maxGatedPerNamespace", "500"},
+		{"maxGatedPerNamespace", "10000"},
 		{"deleteFirst", "SurgeOnly (or Pause, Never)"},
 		{"placement", "follow Auto (pods prefer nodes that have their image where a limit is near; or Never), minNodes 3"},
-		{"waves", "by Egress, size 0 (the budget decides), canary 0"},
+		{"waves", "by Node, size 0 (the budget decides), canary 0"},
 		{"nodes", "hold false, size 0, maxHold 10m"},
 		{"pauseOn", "failureRate 20 %, minPods 5, window 2m, resumeBelow 5 %"},
 		{"limit.source", "Observed"},
@@ -44,11 +44,11 @@ func Defaults() []Default {
 
 // These are the defaults that code needs.
 const (
-	DefaultMaxHold         = 24 * time.Hour
-	DefaultMaxHoldCI       = 2 * time.Minute
-	DefaultMaxGated  int32 = 500
-	DefaultNodeHold        = 10 * time.Minute
-	DefaultMinNodes  int32 = 3
+	DefaultMaxHold                    = 24 * time.Hour
+	DefaultMaxHoldCI                  = 2 * time.Minute
+	DefaultMaxGatedPerNamespace int32 = 10000
+	DefaultNodeHold                   = 10 * time.Minute
+	DefaultMinNodes             int32 = 3
 
 	// If the controller is gone, the failsafe lets everything go, from FailsafeAfter to FailsafeWithin after its last
 	// turn.
@@ -71,12 +71,12 @@ func (s *PacePolicySpec) Default() {
 	setDefault(&s.Mode, Enforce)
 	setDefault(&s.DeleteFirst, SurgeOnly)
 	setDefault(&s.DefaultClass, "rollout")
-	setDefaultPointer(&s.MaxGatedPerNamespace, DefaultMaxGated)
+	setDefaultPointer(&s.MaxGatedPerNamespace, DefaultMaxGatedPerNamespace)
 	setDefaultPointer(&s.Placement, Placement{})
 	setDefault(&s.Placement.Follow, FollowAuto)
 	setDefaultPointer(&s.Placement.MinNodes, DefaultMinNodes)
 	setDefaultPointer(&s.Waves, Waves{})
-	setDefault(&s.Waves.By, "Egress")
+	setDefault(&s.Waves.By, "Node")
 	setDefaultPointer(&s.Nodes, Nodes{})
 	setDefaultPointer(&s.Nodes.MaxHold, metav1.Duration{Duration: DefaultNodeHold})
 	setDefaultPointer(&s.PauseOn, PauseOn{})

@@ -87,7 +87,7 @@ type PacePolicySpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10s') && duration(self) <= duration('168h')",message="maxHold must be between 10s and 168h"
 	MaxHold *metav1.Duration `json:"maxHold,omitempty"`
 	// MaxGatedPerNamespace is how many pods of a namespace can wait at a time. Further pods start
-	// at once. Default 500.
+	// at once, and may be throttled. Default 10000.
 	// +kubebuilder:validation:Minimum=1
 	MaxGatedPerNamespace *int32 `json:"maxGatedPerNamespace,omitempty"`
 	// DeleteFirst says what Pace does about Deployments with maxUnavailable above zero. SurgeOnly,
@@ -172,7 +172,7 @@ type Placement struct {
 
 // Waves limit how many nodes, zones or egress groups pull for a workload at once.
 type Waves struct {
-	// By is Node, Zone or Egress. Default Egress.
+	// By is Node, Zone or Egress. Default Node.
 	By WaveBy `json:"by,omitempty"`
 	// Size is how many pull at once. 0: as many as the registry's limit allows.
 	// +kubebuilder:validation:Minimum=0

@@ -82,7 +82,7 @@ func TestPolicyAnswers(t *testing.T) {
 	if a, b := spec.HoldFor(core.ClassRollout), spec.HoldFor(core.ClassCI); a != time.Minute || b != time.Minute {
 		t.Errorf("holds of %s and %s, want 1m for both", a, b)
 	}
-	if diff := cmp.Diff(engine.Waves{By: "Egress"}, spec.EngineWaves()); diff != "" {
+	if diff := cmp.Diff(engine.Waves{By: "Node"}, spec.EngineWaves()); diff != "" {
 		t.Errorf("waves (-want +got):\n%s", diff)
 	}
 }

@@ -4,9 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"reflect"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -149,4 +153,83 @@ func TestReplayOfAnOlderTrace(t *testing.T) {
 	if err != nil || c.First != nil || c.Decisions == 0 {
 		t.Fatalf("%d decisions were compared, %v; the first that differs: %+v", c.Decisions, err, c.First)
 	}
+}
+
+// TestQuestionsLeaveEveryFieldAsItIs looks into the engine itself, where TestAskingChangesNothing sees only later decisions.
+// Caches are filled first.
+func TestQuestionsLeaveEveryFieldAsItIs(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		e := New(Config{})
+		now := epoch
+		for _, ev := range anyWorld(t) {
+			e.Observe(now, ev)
+		}
+		for range rapid.IntRange(10, 60).Draw(t, "steps") {
+			now = now.Add(time.Duration(rapid.IntRange(0, 20).Draw(t, "seconds")) * time.Second)
+			e.Observe(now, anyEvent(t, now))
+			if rapid.IntRange(0, 4).Draw(t, "decides") == 0 {
+				e.Decide(now)
+			}
+		}
+		fillCaches(e.cluster)
+		before := dump(reflect.ValueOf(e), map[uintptr]bool{})
+		later := now.Add(time.Duration(rapid.IntRange(1, 900).Draw(t, "ahead")) * time.Second)
+		e.Ask(now)
+		e.Ask(later)
+		e.Export()
+		e.Risks(later)
+		e.Rebalance(later)
+		if after := dump(reflect.ValueOf(e), map[uintptr]bool{}); after != before {
+			t.Fatalf("questions changed the engine (-before +after):\n%s", cmp.Diff(before, after))
+		}
+	})
+}
+
+func fillCaches(c *cluster) {
+	for _, r := range c.sortedRevisions() {
+		r.runningPods()
+	}
+	for _, g := range c.sortedGroups() {
+		c.uses(g)
+		c.resolveUses(g.Back)
+		c.nodesWithRoom(g.Pool, g.Size)
+		g.occupiedNodes()
+	}
+}
+
+// dump writes out everything that can be reached from a value, unexported fields included. seen has the pointers that were followed.
+func dump(v reflect.Value, seen map[uintptr]bool) string {
+	var parts []string
+	switch v.Kind() {
+	case reflect.Pointer:
+		if seen[v.Pointer()] || v.IsNil() {
+			return fmt.Sprintf("%#x", v.Pointer())
+		}
+		seen[v.Pointer()] = true
+		return dump(v.Elem(), seen)
+	case reflect.Struct:
+		for i := range v.NumField() {
+			parts = append(parts, v.Type().Field(i).Name+": "+dump(v.Field(i), seen))
+		}
+	case reflect.Slice, reflect.Array:
+		for i := range v.Len() {
+			parts = append(parts, dump(v.Index(i), seen))
+		}
+	case reflect.Map:
+		keys := v.MapKeys()
+		name := func(key reflect.Value) string {
+			if key.Kind() == reflect.Pointer {
+				return fmt.Sprint(key.Pointer())
+			}
+			return fmt.Sprint(key)
+		}
+		slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(name(a), name(b)) })
+		for _, key := range keys {
+			parts = append(parts, name(key)+": "+dump(v.MapIndex(key), seen))
+		}
+	default:
+		return fmt.Sprint(v)
+	}
+	return "{" + strings.Join(parts, "\n") + "}"
 }

@@ -56,6 +56,9 @@ type wave struct {
 	places int
 	reason core.Reason
 	nodes  []core.NodeID
+	// pulls is how many more nodes may begin to pull, for pods that follow their image. Only the canary then bounds places,
+	// because pods that share a node are one pull.
+	pulls int
 }
 
 // hasNextNodes reports whether the nodes are chosen on which the next pods start.

@@ -33,6 +33,7 @@ func (l *coldList) best(s *seats) *seat {
 	if l.owner != s {
 		*l = coldList{owner: s, nodes: l.nodes[:0], seen: append(l.seen[:0], s.warmNodes...)}
 		l.seen.AddAll(s.discouraged)
+		l.seen.AddAll(s.outsideWave)
 	}
 	nodes := max(s.missingNodes(), 1)
 	share := (s.toPlace + nodes - 1) / nodes

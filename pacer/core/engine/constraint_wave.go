@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 )
 
 // waveConstraint applies the canary and the wave size of a policy.
@@ -12,23 +13,34 @@ type waveConstraint struct{}
 
 func (waveConstraint) Allow(r Request) Verdict {
 	c := r.candidate
-	if left := c.wave.places - c.granted; left > 0 {
+	switch left := c.wave.places - c.granted; {
+	case left <= 0:
+		return Verdict{Reason: c.wave.reason}
+	case r.pods > 0 && c.wave.pulls <= 0:
+		return Verdict{Reason: core.WaveFull}
+	default:
 		return Verdict{Pods: left}
 	}
-	return Verdict{Reason: c.wave.reason}
 }
 
-func (waveConstraint) Reserve(Request) {} // the candidate counts its released pods
+func (waveConstraint) Reserve(r Request) {
+	if w := &r.candidate.wave; w.pulls != Unbounded {
+		w.pulls -= r.pods
+	}
+}
 
 func (waveConstraint) Headroom(Usage) core.Units { return Unbounded }
 
 func (waveConstraint) Gates(g *Group) bool { return g.Waves.Size+g.Waves.Canary > 0 }
 
-// waveOf returns how many pods of a group may be released in a turn.
+// waveOf returns how many pods of a candidate may be released in a turn. Call it when it is known whether they follow their
+// image.
 //
-// Example: waves of 10 nodes, 4 pods pull: 6 more may start.
-func (t *turn) waveOf(g *group) wave {
-	w := wave{places: Unbounded}
+// Example: waves of 10 nodes, and 4 pods pull on 2 nodes. If the scheduler chooses the nodes, 6 more pods may start. If the
+// pods follow their image, 8 more nodes may pull.
+func (t *turn) waveOf(c *candidate) wave {
+	g := c.group
+	w := wave{places: Unbounded, pulls: Unbounded}
 	if g.Whole || g.Lane == LaneRollback || (g.Waves.Size <= 0 && g.Waves.Canary <= 0) {
 		return w
 	}
@@ -37,21 +49,45 @@ func (t *turn) waveOf(g *group) wave {
 	if g.Pinned {
 		pulling = len(g.bound.matching((*pod).nodeExists))
 	}
-	switch size := g.Waves.Size; {
-	case size <= 0:
-	case g.Waves.By == "Node" || g.Waves.By == "":
-		w = wave{places: max(0, size-pulling), reason: core.WaveFull}
-	default:
-		if cold := t.coldByDomain(g); len(cold) > 0 {
-			nodes := slices.Concat(cold[:min(size, len(cold))]...)
-			w = wave{places: max(0, len(nodes)-pulling), reason: core.WaveFull, nodes: nodes[:min(len(nodes), maxPreferred)]}
+	size := g.Waves.Size
+	if size > 0 && g.Waves.By != "Node" && g.Waves.By != "" {
+		cold := t.coldByDomain(g)
+		nodes := slices.Concat(cold[:min(size, len(cold))]...)
+		size = len(nodes)
+		w.nodes = nodes[:min(len(nodes), maxPreferred)]
+		if c.seats != nil && size > 0 {
+			c.seats.outsideWave = t.cluster.nodes.alive.Without(t.cluster.nodes.setOf(nodes))
 		}
+	}
+	switch {
+	case size <= 0:
+	case c.seats != nil:
+		w.pulls = max(0, size-c.unboundPods-t.nodesPulling(g))
+	default:
+		w.places = max(0, size-pulling)
+		w.reason = core.WaveFull
 	}
 	if canaries := g.Waves.Canary - g.pastPulls; canaries > 0 && canaries-pulling < w.places {
 		w.places = max(0, canaries-pulling)
 		w.reason = core.Canary
 	}
 	return w
+}
+
+// nodesPulling counts the nodes that pull for a group, or will when its released pods arrive.
+func (t *turn) nodesPulling(g *group) int {
+	var nodes bitset.Set
+	for _, p := range g.bound.pods {
+		if len(p.pulls) > 0 {
+			nodes.Add(p.pulls[0].key.node.index)
+		}
+	}
+	for n := range g.inbound {
+		if missingOn(n, t.cluster.uses(g)) {
+			nodes.Add(n.index)
+		}
+	}
+	return nodes.Count(nodes)
 }
 
 // coldByDomain lists, for each zone or egress group, the nodes that lack an image.

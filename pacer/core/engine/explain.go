@@ -131,6 +131,9 @@ func (x explainer) paysForRest(c *candidate) bool {
 	if len(c.seedImages) > 0 || c.wave.places-c.granted < c.group.More {
 		return false
 	}
+	if c.seats != nil && c.wave.pulls < c.seats.goal.newPulls {
+		return false
+	}
 	var more []Cost
 	for i := range c.charges {
 		if need := c.need(&c.charges[i], c.group.podsToCome()); need > 0 {

@@ -84,7 +84,7 @@ func (t *turn) askForNodes() {
 	}
 	for _, c := range waiting {
 		if roomAfter(c.group, c.group.Room.Pods, taking) < 0 {
-			t.release(c, t.mayGo(c), core.Budget)
+			t.release(c, min(t.mayGo(c), c.wave.pulls), core.Budget)
 		}
 	}
 }

@@ -334,6 +334,9 @@ func (s spareUnits) mayPay(snap *snapshot, g *group, parts core.Units) bool {
 		}
 		chargedEverywhere := slices.ContainsFunc(u.accounts, func(a *account) bool { return a.Egress == "" })
 		affordable := slices.ContainsFunc(u.accounts, func(a *account) bool {
+			if s.pulls(Cost{a.ID, 1}, parts) <= 0 && !snap.of(a).hasFreePulls {
+				return false
+			}
 			price := snap.prices.price(u.image, a)
 			return price == 0 || s.pulls(Cost{a.ID, price}, parts) > 0
 		})

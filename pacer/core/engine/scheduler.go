@@ -26,6 +26,9 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 
 	// 2. Find out which pods follow their image. That lowers the demand.
 	t.planSeats()
+	for _, c := range t.candidates {
+		c.wave = t.waveOf(c)
+	}
 	for i := range t.snapshot.accounts {
 		a := &t.snapshot.accounts[i]
 		a.ledger.Watch(t.now, a.demand.Held)
@@ -87,9 +90,7 @@ func (s *scheduler) queue(ahead map[core.AccountID]core.Units) {
 	}
 	for _, g := range t.cluster.sortedGroups() {
 		if len(g.held.pods) > 0 {
-			c := t.addCandidate(g)
-			c.wave = t.waveOf(g)
-			t.addDemand(c, 1)
+			t.addDemand(t.addCandidate(g), 1)
 		}
 	}
 	for i := range t.snapshot.accounts {
@@ -157,6 +158,7 @@ func (s *scheduler) grantFirstInLine(c *candidate) {
 	before := c.wave
 	c.firstInLine = g.together(g.held.matching(func(p *pod) bool { return p.goFirst && !p.goNow && !p.foreignGate }))
 	c.wave.places = c.granted + len(c.firstInLine)
+	c.wave.pulls = Unbounded
 	for ok := true; ok && s.turn.mayGo(c) > 0; {
 		_, ok = s.grant(c)
 	}

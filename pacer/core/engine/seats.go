@@ -68,6 +68,7 @@ type seats struct {
 	// No pod is sent to a discouraged node to pull there. The warm ones among them are in lastResort, and not in warm.
 	discouraged bitset.Set
 	lastResort  []seat
+	outsideWave bitset.Set // the nodes that may not begin to pull, because a wave is in other zones
 
 	toPlace    int        // how many pods still need a node
 	placed     int        // how many have one

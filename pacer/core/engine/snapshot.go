@@ -55,6 +55,8 @@ type accountState struct {
 	stalled  bool                   // many pulls have run for long, and few have ended
 	stallsAt time.Time              // when to look for that again
 
+	hasFreePulls bool // some pulls may cost nothing
+
 	heads      quota.HeadOutlook // see headOutlook
 	headsKnown bool
 
@@ -144,6 +146,7 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 		pullsToStart:  unbound.pulls,
 		pullsRunning:  -1,
 	}
+	state.hasFreePulls = a.ledger.HasFreePulls() || len(s.cluster.images.exemptions) > 0
 	state.learned = a.learnedLimit(s.now)
 	state.stallsAt = a.stallsAt(s.now)
 	state.stalled = state.stallsAt.Equal(s.now)

@@ -93,8 +93,11 @@ func (l *Ledger) Expected(now time.Time, missing core.Units) Range {
 	// 250 units of a limit of 100 take two whole windows, and then 50 units more.
 	windows := time.Duration((missing - 1) / limit)
 	rest := missing - core.Units(windows)*limit
-	from := l.whenReturned(now, rest-l.others.taken).Add(windows * window)
 	to := l.whenReturned(now, rest).Add(windows * window)
+	from := to
+	if l.others.taken > 0 {
+		from = l.whenReturned(now, rest-l.others.taken).Add(windows * window)
+	}
 	// The registry may return units at a steady rate, unless probe results stayed the same for longer than one refill.
 	if l.probes.last != nil && l.probes.last.SentAt.Sub(l.probes.changed) <= l.Refill() {
 		steady := l.probes.changed.Add(time.Duration(missing) * l.Refill())

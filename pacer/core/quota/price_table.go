@@ -107,11 +107,7 @@ func (t priceTable) charges() []Charge {
 		}
 	}
 	slices.SortFunc(all, func(a, b Charge) int {
-		order := cmp.Or(cmp.Compare(a.Host, b.Host), a.Manifests-b.Manifests)
-		if order == 0 && a.Shared { // only one of the two is shared
-			return 1
-		}
-		return order
+		return compareKinds(pullKind{a.Host, a.Manifests, a.Shared}, pullKind{b.Host, b.Manifests, b.Shared})
 	})
 	return all
 }
@@ -212,3 +208,14 @@ func (b *batch) add(c *claim) {
 
 // beganBefore reports whether the batch had begun when a claim was opened.
 func (b *batch) beganBefore(c *claim) bool { return !c.opened.Before(b.from.SentAt) }
+
+// compareKinds orders kinds of pulls by host and manifests, and a shared kind after its twin.
+func compareKinds(a, b pullKind) int {
+	switch order := cmp.Or(cmp.Compare(a.host, b.host), a.manifests-b.manifests); {
+	case order != 0 || a.shared == b.shared:
+		return order
+	case a.shared:
+		return 1
+	}
+	return -1
+}

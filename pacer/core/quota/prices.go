@@ -60,6 +60,16 @@ func (l *Ledger) priceOf(kind pullKind) core.Units {
 	return manifests
 }
 
+// HasFreePulls reports whether a pull of some kind may cost nothing.
+func (l *Ledger) HasFreePulls() bool {
+	for _, known := range l.prices {
+		if known.isFree() {
+			return true
+		}
+	}
+	return l.Shares()
+}
+
 // Sure reports whether a pull is charged exactly PerPull, and not perhaps less.
 func (l *Ledger) Sure(host string, manifests int) bool {
 	known := l.prices[pullKind{host: host, manifests: manifests}]
@@ -155,7 +165,8 @@ func (l *Ledger) learnFrom(b batch, fall core.Units, alone bool, obs Observation
 	if len(b.kinds) > 1 && fall > 0 {
 		return l.learnFromMixed(b, fall, obs) || alone
 	}
-	for kind, pulls := range b.kinds {
+	for _, kind := range slices.SortedFunc(maps.Keys(b.kinds), compareKinds) { // the loop may end early, so its order matters
+		pulls := b.kinds[kind]
 		if !alone && perPull >= l.priceOf(kind) {
 			return false // something else may have been charged, so this says nothing yet
 		}

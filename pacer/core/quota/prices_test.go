@@ -468,3 +468,19 @@ func TestTheMeanPriceShowsAMirror(t *testing.T) {
 		t.Errorf("the mean is %v and the price %d, want 0.4 and a whole unit at least", got, l.PerPull("", 2))
 	}
 }
+
+// The status of a PullBudget is written when it changes, so the same prices must always be listed in the same order.
+func TestASharedPriceIsListedAfterItsTwin(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1, 0)
+	l := New(now, Settings{}, false)
+	own := Charge{Host: "docker.io", Manifests: 1, Mean: 1, Samples: 3, Batches: 2, Most: 1}
+	shared := own
+	shared.Shared = true
+	l.Restore(now, State{Charges: []Charge{shared, own}})
+	for range 50 { // the order of a map changes from one loop to the next
+		if got := l.Charges(); len(got) != 2 || got[0] != own {
+			t.Fatalf("got %+v, want the shared price last", got)
+		}
+	}
+}
