@@ -30,6 +30,8 @@ type Failure struct {
 	Suspect bool `json:"suspect,omitempty"`
 	// LoginRefused: the token service refused the login itself, whatever the image.
 	LoginRefused bool `json:"loginRefused,omitempty"`
+	// ServerError: the host answered with a 5xx that overload can cause. So the node did reach it.
+	ServerError bool `json:"serverError,omitempty"`
 }
 
 const (
@@ -119,6 +121,7 @@ func readTry(text, host string) try {
 	case Auth:
 		t.LoginRefused = asked.token && status == "401" || says(text, loginRefused...)
 	}
+	t.ServerError = t.Class.OfRoute() && slices.Contains(overloadStatuses, status)
 	t.Fetched = !t.Mirrored && t.reached >= layers
 	if t.Class == Mirror || t.Class == Localhost {
 		t.reached = nowhere
@@ -149,6 +152,8 @@ func answered(f try, asked request, elsewhere bool, status, text, host string) C
 		return Incomplete
 	case f.Class == Unknown && status == "400" && strings.Contains(text, "request to http://"):
 		return PlainHTTP
+	case f.Class == Unknown && strings.HasPrefix(status, "5") && says(text, storageThrottles...):
+		return Storage
 	case f.Class == Unknown && strings.HasPrefix(status, "5"):
 		return Reset
 	case f.Class == Unknown && elsewhere:
@@ -158,6 +163,14 @@ func answered(f try, asked request, elsewhere bool, status, text, host string) C
 	}
 	return f.Class
 }
+
+// overloadStatuses are what servers and their proxies answer under too much load. 520 to 524 are Cloudflare's. A 501 or
+// 505 is the same under any load.
+var overloadStatuses = []string{"500", "502", "503", "504", "509", "520", "521", "522", "523", "524", "529"}
+
+// storageThrottles are the words with which Azure Blob Storage and S3 throttle. They identify the storage when a runtime
+// names only the registry that redirected it there, or no address at all.
+var storageThrottles = []string{"is over the account limit", "503 the server is busy", "503 server busy", "503 slow down", "503 slowdown"}
 
 // loginRefused are the words for a login that is wrong itself, of Docker Hub, Quay, GitHub, GitLab and Amazon ECR.
 var loginRefused = []string{"incorrect username or password", "invalid username/password", "must log in with", "could not find robot", "token has expired", "token is incorrect", "cannot be authenticated with the token", "expected scopes", "email must be verified"}

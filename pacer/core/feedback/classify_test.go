@@ -368,11 +368,11 @@ func TestWhoIsToBlame(t *testing.T) {
 			Failure{Class: NotFound, Host: "europe-west1-docker.pkg.dev"}},
 		"the disk, in a layer": {"docker.io", pulled + `failed to extract layer sha256:1: write /var/lib/containerd/a: no space left on device: unknown`, Failure{Class: Disk, Fetched: true}},
 		"a layer in CRI-O":     {"docker.io", `copying system image from manifest list: reading blob sha256:1: i/o timeout`, Failure{Class: Timeout, Fetched: true}},
-		"a layer of a mirror":  {"docker.io", blob + `unexpected status from GET request to https://mirror.corp/v2/a/blobs/sha256:1?ns=docker.io: 502 Bad Gateway`, Failure{Class: Mirror, Host: "mirror.corp", Mirrored: true}},
+		"a layer of a mirror":  {"docker.io", blob + `unexpected status from GET request to https://mirror.corp/v2/a/blobs/sha256:1?ns=docker.io: 502 Bad Gateway`, Failure{Class: Mirror, Host: "mirror.corp", Mirrored: true, ServerError: true}},
 		"before any layer":     {"docker.io", `failed to do request: Head "https://registry-1.docker.io/v2/a/manifests/1": dial tcp 192.0.2.1:443: i/o timeout`, Failure{Class: Timeout, Host: "registry-1.docker.io"}},
 
 		"two logins, in a row": {"docker.io", pulled + `unexpected status from HEAD request to https://registry-1.docker.io/v2/a/manifests/1: 401 Unauthorized, ` + pulled + `unexpected status from HEAD request to https://registry-1.docker.io/v2/a/manifests/1: 503 Service Unavailable`,
-			Failure{Class: Reset, Host: "registry-1.docker.io", Also: Auth}},
+			Failure{Class: Reset, Host: "registry-1.docker.io", Also: Auth, ServerError: true}},
 		"two logins, in brackets": {"docker.io", `[` + pulled + `failed to authorize: failed to fetch oauth token: unexpected status from GET request to https://auth.docker.io/token?scope=x: 401 Unauthorized, ` + pulled + `429 Too Many Requests]`,
 			Failure{Class: Throttled, Kind: KindUnsaid, Also: Auth}},
 		"two logins of CRI-O": {"quay.io", `[initializing source docker://quay.io/a/b:1: reading manifest 1 in quay.io/a/b: unauthorized: access to the requested resource is not authorized, reading manifest 1 in quay.io/a/b: manifest unknown]`,

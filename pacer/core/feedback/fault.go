@@ -46,6 +46,7 @@ const (
 	pushedOnly  // the registry is no cache, or has just served a new image, so what it lacks was never pushed
 	mirrored    // a mirror was asked
 	clusterName // whoever was asked has the name of a Service
+	serverError // whoever was asked answered 5xx
 )
 
 // Beside is what happens beside a pull that fails.
@@ -121,6 +122,7 @@ var (
 	misnamed = []Class{ShortName}
 	made     = []Class{WrongPlatform, OldImage, NotAnImage, Policy, Retired}
 	onTheWay = []Class{Blocked, Storage, DNS, TLS, Timeout, Reset, Mirror}
+	overload = []Class{Timeout, Reset, Mirror} // how an overloaded server fails
 	byNode   = []Class{Disk, NodeStore, NodeNetwork, NodeConfig, Localhost}
 	certain  = []Class{KubeletQPS, Throttled, Disk, NodeStore, NodeNetwork, NodeConfig, Localhost} // whatever happens beside them
 )
@@ -130,6 +132,12 @@ const (
 	tellImage = "`docker manifest inspect {source}` tells. If it finds the image, ask the owner of {host}; if not, correct the name or push the image"
 	tellLogin = "`docker manifest inspect {image}` tells, with the login of the pods. If it finds the image, look at the nodes and their mirrors; if not, try another login"
 )
+
+// fewerPulls is the remedy for overload.
+const fewerPulls = "start fewer pulls at once, for example with `waves` in the PacePolicy"
+
+// overloaded is a registry that serves some pulls and answers others with 5xx.
+var overloaded = Fault{AtRegistry, pauseAccount, "the registry serves some pulls and fails others with a server error (5xx): it is overloaded", fewerPulls + ", or ask the owner of {host} for more capacity"}
 
 // faults are those of several rows: a missing image, a private one, and a wrong login.
 var faults = map[Class]Fault{
@@ -149,12 +157,23 @@ var verdicts = []verdict{
 	{[]Class{Throttled}, mirrored, 0, Fault{AtLimit, pauseNothing, "{who} limits pulls, or {host} limits those of the mirror", ""}},
 	{[]Class{Throttled}, Public, 0, Fault{AtLimit, pauseAccount, "the registry limits requests, of everybody alike", "wait, it resumes by itself. No login gets more; a cache of your own does"}},
 	{refused, OtherLoginHas, Disguised, Fault{AtLogin, pauseNothing, "others get this image with another login: {login} may not read it", "let {login} read the image, or give the pods a login that may"}},
+
+	// A node that gets a 5xx has reached the server, so these rows come before those that blame nodes.
+	{[]Class{Storage}, serverError, mirrored, Fault{AtRegistry, pauseAccount, "the registry's storage answers with a server error (5xx): it throttles downloads, or is overloaded", fewerPulls + ", or pull through a mirror. Nodes and images are fine"}},
+	{overload, serverError | NodeFails, mirrored, Fault{AtRegistry, pauseAccount, overloaded.Cause, fewerPulls + ". If only {node} keeps failing, check the proxy that it uses"}},
+	{overload, serverError | ImageServed, mirrored, overloaded},
+	{overload, serverError | OthersServed | OthersFail, mirrored, overloaded},
+	{overload, serverError | ImageServed | mirrored, NodeFails, Fault{AtRegistry, pauseNothing, "{who} fails some pulls with a server error (5xx) while other nodes get this image: it is probably overloaded", fewerPulls + ", or give {who} more capacity"}},
+	{[]Class{Timeout, Reset}, serverError, mirrored, Fault{AtRegistry, pauseAccount, "the registry answers with a server error (5xx): it is down or overloaded", "check the registry's own status page; it resumes by itself. If it fails only under load, " + fewerPulls}},
+
 	{onTheWay, NodeFails, 0, Fault{AtNode, pauseNode, "{what}: only {node} has that", ""}},
 	{nil, NodeFails, 0, Fault{AtNode, pauseNode, "other nodes get what {node} does not", "whoever runs {node} must look at it. Images and logins are fine"}},
 
 	{made, exists, 0, Fault{AtImage, pauseNothing, "", ""}},
 	{misnamed, NoRegistry | OthersFail, OthersServed, Fault{Unclear, pauseNothing, "either these images' names lack their registry, or Docker Hub refuses everybody now", tellLogin}},
 	{misnamed, exists, ImageServed, Fault{Unclear, pauseNothing, "the image exists, and the registry refuses it now", tellLogin}},
+	// Without an answer, a firewall in front of some nodes looks the same as overload.
+	{[]Class{Timeout, Reset}, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes get this image: either {who} is overloaded, or some nodes cannot reach it", "if pulls fail only under load, " + fewerPulls + ". Otherwise compare the nodes that fail with the others: `kubectl pace doctor`. The image is fine"}},
 	{nil, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes get this image", "compare the nodes that fail with the others: `kubectl pace doctor`. The image is fine"}},
 	{misnamed, TwoRegistries, 0, Fault{AtImage, pauseRevision, "the image's name has two registries, so it can never be pulled", ""}},
 	{misnamed, NoRegistry, 0, Fault{AtImage, pauseRevision, "the image's name has no registry: nodes then ask Docker Hub, which has no such image, or refuse to guess", ""}},
@@ -221,6 +240,7 @@ func (e Evidence) verdict() Fault {
 	e.add(exists, has(ImageServed) || has(Runs) || has(Has) && e.Class == ShortName)
 	e.add(pushedOnly, has(Origin) || has(NewServed|Settled) && !has(Cached))
 	e.add(mirrored, e.Mirrored)
+	e.add(serverError, e.ServerError)
 	e.add(clusterName, strings.HasSuffix(BareHost(e.Failure.Host), ".svc") || strings.HasSuffix(BareHost(e.Failure.Host), ".cluster.local"))
 	f := Fault{}
 	if i := slices.IndexFunc(verdicts, func(v verdict) bool {
