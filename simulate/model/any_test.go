@@ -58,6 +58,7 @@ func anyLimiter(t *rapid.T) scenario.Limiter {
 		Phase:        oneOf(t, "phase", 0, 3*time.Second),
 		CountsDenied: rapid.IntRange(0, 5).Draw(t, "counts denied") == 0, Headers: rapid.Bool().Draw(t, "headers"),
 		HeadWhenEmpty: oneOf(t, "empty", scenario.HeadAllow, scenario.HeadDeny),
+		Status:        oneOf(t, "status", "", "", scenario.Status502, scenario.StatusTimeout, scenario.StatusReset),
 	}
 }
 
@@ -68,6 +69,8 @@ func anySpec(t *rapid.T) *scenario.Spec {
 		Foreign: oneOf(t, "foreign", scenario.Foreign{}, scenario.Foreign{PerWindow: 3}, scenario.Foreign{Per: 1, Every: time.Second})}}
 	for _, name := range []string{"hub", "quay"} {
 		r := scenario.Registry{Name: name, Host: name, RTT: anyTime(t, "rtt"), Bandwidth: oneOf(t, "edge", scenario.Bandwidth(0), 8e6)}
+		r.Knee = oneOf(t, "knee", nil, &scenario.Knee{Pulls: 1}, &scenario.Knee{Pulls: 2, Floor: 4e6})
+		r.Failures = oneOf(t, "failures", scenario.Failures{}, scenario.Failures{}, scenario.Failures{Fraction: 0.3}, scenario.Failures{Fraction: 0.3, Status: scenario.FailureTimeout})
 		for range rapid.IntRange(0, 2).Draw(t, "limiters") {
 			r.Limiters = append(r.Limiters, anyLimiter(t))
 		}

@@ -72,8 +72,29 @@ func (c *checker) look(w *World) {
 			c.fail(w, "pod %d is in phase %d on node %d", i, p.phase, p.node)
 		}
 	}
+	for _, k := range w.links {
+		if k.knee != nil {
+			c.knee(w, k)
+		}
+	}
 	if a, b := fmt.Sprintf("%+v", kept), fmt.Sprintf("%+v", counted); a != b {
 		c.fail(w, "%s is kept, %s is counted", a, b)
+	}
+}
+
+// knee checks how many pulls download by a link with a knee.
+func (c *checker) knee(w *World, k *link) {
+	pulls, downloads := 0, 0
+	for _, n := range w.nodes {
+		for _, p := range n.pulls {
+			if p.image.registry.link == k && p.onKnee > 0 {
+				pulls++
+				downloads += int(p.onKnee)
+			}
+		}
+	}
+	if pulls != k.knee.downloading || downloads != k.fluid.Flows() {
+		c.fail(w, "a link has %d pulls with %d downloads, but %d with %d are counted", k.knee.downloading, k.fluid.Flows(), pulls, downloads)
 	}
 }
 

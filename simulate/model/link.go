@@ -17,6 +17,7 @@ type link struct {
 	timer   kernel.Ticket
 	timerAt kernel.Time // the time that the timer is set to
 	perNode float64     // bytes a second that one node adds, where nodes serve each other
+	knee    *knee       // nil: load does not lower the bandwidth
 }
 
 // newLink returns a link with this many bytes a second, or nil if the bandwidth is unlimited.
@@ -28,10 +29,11 @@ func newLink(w *World, bps float64) *link {
 	return w.links[len(w.links)-1]
 }
 
-// narrowestLink returns the slower of the registry's link and the egress group's.
+// narrowestLink returns the slower of the registry's link and the egress group's. Of two equal links it returns
+// the one with a knee, which is slower under load.
 func (r *registry) narrowestLink(e *egress) *link {
 	edge, out := r.link, e.leavesBy.link
-	if edge != nil && (out == nil || edge.bps < out.bps) {
+	if edge != nil && (out == nil || edge.bps < out.bps || edge.bps == out.bps && edge.knee != nil) {
 		return edge
 	}
 	return out
@@ -63,6 +65,9 @@ func (k *link) arm(w *World) {
 
 func (k *link) due(w *World) {
 	for ref, ok := k.fluid.Finish(w.now); ok; ref, ok = k.fluid.Finish(w.now) {
+		if k.knee != nil {
+			k.countDownload(w, w.loads[ref].pull, -1)
+		}
 		w.loads[ref].loaded(w)
 	}
 	k.arm(w)

@@ -98,6 +98,7 @@ func (l *load) send(w *World) {
 			p.requests++
 			l.reply = r.askFor(w, p.image, n.address, reqBlob, n.pool.plane.out)
 			l.source = r.narrowestLink(n.pool.egress)
+			wait = l.reply.takes(wait)
 		case p.mirror.lost:
 			l.reply, wait = unavailable, 0
 		default:
@@ -131,7 +132,7 @@ func (l *load) replied(w *World) bool {
 		l.sends = 0
 		return true
 	default:
-		p.failed = p.image.registry.failureCause(l.reply)
+		p.failWith(w, l.reply)
 	}
 	l.end(w, layerWanted)
 	return false
@@ -149,6 +150,9 @@ func (l *load) start(w *World) {
 	}
 	if slow := p.image.registry.slow; slow != 1 && p.mirror == nil {
 		bytes = int64(math.Round(min(float64(bytes)*slow, math.MaxInt64/4)))
+	}
+	if l.source.knee != nil {
+		l.source.countDownload(w, p, 1)
 	}
 	l.source.start(w, p.node.id, nic, bytes, l.id)
 }

@@ -126,7 +126,7 @@ func (l *load) askMirror(w *World) (wait time.Duration) {
 func (p *pull) upstream(w *World, kind request) (v verdict, wait time.Duration) {
 	m, r := p.mirror, p.image.registry
 	v = r.askFor(w, p.image, m.address, kind, p.node.pool.plane.out)
-	wait = r.rtt.Draw(&m.rttDraws)
+	wait = v.takes(r.rtt.Draw(&m.rttDraws))
 	if r.outage == scenario.OutageTimeout {
 		wait = dialTimeout
 	}

@@ -36,6 +36,9 @@ type Outcome struct {
 	// Throttled counts answers of 429 to the scenario's own clusters, ThrottledAttempts the pulls that failed because of
 	// them, and ForeignThrottled units that others were refused.
 	Throttled, ThrottledAttempts, ForeignThrottled int64
+	// FailedAttempts counts pulls that failed with a 5xx, a timeout or a reset because of a limiter's status or a
+	// registry's random failures. Outages do not count.
+	FailedAttempts int64
 	// QPSExceeded counts pulls that kubelets refused because of registryPullQPS, PullCalls all pulls.
 	QPSExceeded, PullCalls int64
 	// Waits has how long counted pods waited for each cause.

@@ -213,6 +213,9 @@ func (w *World) probe(cluster int, registry RegistryID, im *image, address Addre
 		p.Status = 200
 	case v == throttled:
 		p.Status = 429
+	case v != unavailable:
+		p.Status = v.serverError()
+		wait = v.takes(wait)
 	case r.outage == scenario.Outage503:
 		p.Status = 503
 	case r.outage == scenario.OutageTimeout:

@@ -42,6 +42,7 @@ type pull struct {
 	nextToUnpack int          // first layer that is not unpacked
 	unpacking    bool
 	loading      int32 // downloads under way
+	onKnee       int32 // those of them that cross a link with a knee
 	requests     int64
 }
 
@@ -142,6 +143,7 @@ func (p *pull) send(w *World) time.Duration {
 		p.requests++
 		p.verdict = r.askFor(w, p.image, n.address, p.stage.request(), n.pool.plane.out)
 		p.accept(w)
+		wait = p.verdict.takes(wait)
 		if p.verdict == throttled && wait == 0 && !r.countsDenied {
 			more := n.pool.sends - p.sends // further attempts at this very moment are refused too
 			p.sends += more
@@ -187,9 +189,17 @@ func (p *pull) step(w *World) bool {
 		p.firstRequest()
 		return true
 	}
-	p.failed = p.image.registry.failureCause(p.verdict)
+	p.failWith(w, p.verdict)
 	p.finish(w)
 	return false
+}
+
+// failWith notes why a pull fails.
+func (p *pull) failWith(w *World, v verdict) {
+	p.failed = p.image.registry.failureCause(v)
+	if v > unavailable {
+		w.out.FailedAttempts++
+	}
 }
 
 // proceed moves a pull to its next stage after an accepted request. It returns true if there is another request to send.

@@ -23,7 +23,15 @@ type verdict uint8
 const (
 	accepted    verdict = iota
 	throttled           // answered 429
-	unavailable         // answered 5xx, or not at all
+	unavailable         // an outage, or a mirror that cannot serve: answered 5xx, or not at all
+
+	// The rest come from the status of a limiter, or from random failures.
+	answered500
+	answered502
+	answered503
+	answered504
+	unanswered
+	connectionReset
 )
 
 type registry struct {
@@ -31,6 +39,7 @@ type registry struct {
 	rtt      kernel.Delay
 	link     *link // nil: unlimited
 	mirrors  []*mirror
+	failures *failures // nil: no pull fails at random
 	// limitsHeads means that a limiter charges or may refuse HEAD. Only then is each request at the beginning of a pull
 	// an event of its own.
 	limitsHeads, countsDenied bool
@@ -45,14 +54,19 @@ type registry struct {
 type limits struct {
 	config   limiter.Config
 	units    [4]int64 // by kind of request
+	refusal  verdict  // for requests above the limit
 	accounts []*limiter.Limiter
 	due      []Demand // by account
 }
 
 func addRegistry(w *World, s *scenario.Registry) {
 	r := &registry{rtt: delay(s.RTT), link: newLink(w, s.Bandwidth.BytesPerSecond()), slow: 1, lastHeaders: map[AddressID]limiter.Header{}}
+	r.failures = newFailures(w, s.Failures)
+	if s.Knee != nil && r.link != nil {
+		r.link.knee = &knee{pulls: s.Knee.Pulls, floor: s.Knee.Floor.BytesPerSecond()}
+	}
 	for i, spec := range s.Limiters {
-		l := &limits{config: spec.Config(), units: [4]int64{reqFirst: 1}, due: make([]Demand, 1)}
+		l := &limits{config: spec.Config(), units: [4]int64{reqFirst: 1}, refusal: verdictOf(spec.Status, throttled), due: make([]Demand, 1)}
 		switch spec.Counts {
 		case scenario.CountManifestGET:
 			l.units[reqMore] = 1
@@ -107,7 +121,12 @@ func (r *registry) ask(w *World, address AddressID, kind request, cluster *Clust
 		}
 	}
 	address = w.addresses[address]
-	refused := slices.ContainsFunc(r.limiters, func(l *limits) bool { return !l.allows(w, address, kind) })
+	refuser := slices.IndexFunc(r.limiters, func(l *limits) bool { return !l.allows(w, address, kind) })
+	refused := refuser >= 0
+	// Only requests that the limiters allow can fail at random. Otherwise each retry of a 429 would be another chance.
+	if r.failures != nil && kind == reqFirst && !refused && r.failures.strike() {
+		return failRequest(w, address, r.failures.verdict)
+	}
 	for i, l := range r.limiters {
 		account, units := l.account(address), l.units[kind]
 		switch {
@@ -126,6 +145,9 @@ func (r *registry) ask(w *World, address AddressID, kind request, cluster *Clust
 		}
 	}
 	if refused {
+		if v := r.limiters[refuser].refusal; v != throttled {
+			return failRequest(w, address, v)
+		}
 		return throttle(w, address, kind, cluster)
 	}
 	if kind == reqFirst || kind == reqMore {
@@ -139,7 +161,7 @@ func (r *registry) askFor(w *World, im *image, address AddressID, kind request, 
 	if im == nil || !im.exempt {
 		return r.ask(w, address, kind, cluster)
 	}
-	unlimited := registry{outage: r.outage}
+	unlimited := registry{outage: r.outage, failures: r.failures}
 	return unlimited.ask(w, address, kind, cluster)
 }
 
@@ -172,6 +194,12 @@ func (r *registry) failureCause(v verdict) Cause {
 	switch {
 	case v == throttled:
 		return Throttled
+	case v == unanswered:
+		return TimedOut
+	case v == connectionReset:
+		return WasReset
+	case v.serverError() != 0:
+		return Unavailable
 	case r.outage == scenario.OutageTimeout:
 		return TimedOut
 	case r.outage == scenario.OutageReset:

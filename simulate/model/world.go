@@ -248,4 +248,5 @@ const (
 	recFault
 	recLetGo
 	recStep
+	recBroken
 )

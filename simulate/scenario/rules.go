@@ -36,6 +36,23 @@ func (r *Registry) check(d *decoder, path string) {
 	host := core.RegistryHost(r.Host)
 	d.require(d.hosts[host] == "", path+".host", "is that of %s already", d.hosts[host])
 	d.hosts[host] = path
+	if r.Knee != nil && !d.isWrong(path+".bandwidth") {
+		r.checkKnee(d, path+".knee")
+	}
+}
+
+func (r *Registry) checkKnee(d *decoder, path string) {
+	d.require(r.Bandwidth > 0, path, "needs the bandwidth that falls: give the registry one, such as bandwidth: 10Gbps")
+	d.require(r.Knee.Floor < r.Bandwidth, path+".floor", "is not below the registry's bandwidth, so nothing would fall: want less")
+	// A download crosses only the narrower of the two links, so the knee would silently have no effect.
+	for _, e := range d.Egress {
+		d.require(e.Bandwidth == 0 || e.Bandwidth >= r.Bandwidth, path,
+			"cannot be simulated behind egress group %q, which has less bandwidth than the registry: lower the registry's bandwidth to the group's", e.Name)
+	}
+}
+
+func (f *Failures) check(d *decoder, path string) {
+	d.require(f.Status == "" || d.given(path+".fraction"), path+".fraction", "is missing: say which share of the pulls fails, such as 0.05")
 }
 
 func (l *Limiter) check(d *decoder, path string) {

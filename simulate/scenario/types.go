@@ -151,7 +151,57 @@ type Registry struct {
 	RTT Distribution `json:"rtt,omitempty"`
 	// Bandwidth of the registry's edge, shared by all who download; 0 is unlimited.
 	Bandwidth Bandwidth `json:"bandwidth,omitempty"`
+	// Knee makes the registry's bandwidth fall when too many pulls download at once. Without
+	// a knee, any number of pulls share the whole bandwidth.
+	Knee *Knee `json:"knee,omitempty"`
+	// Failures makes a share of the pulls fail at random, whatever the load.
+	Failures Failures `json:"failures,omitzero"`
 }
+
+// Knee is the load above which a registry delivers fewer bytes a second in total.
+type Knee struct {
+	// Pulls is how many pulls can download at once with the whole bandwidth. Above that the
+	// bandwidth falls in proportion: twice as many pulls share half of it.
+	Pulls int `json:"pulls" want:"1..10000000"`
+	// Floor is the bandwidth that remains under any load. Without a floor it keeps falling.
+	Floor Bandwidth `json:"floor,omitempty"`
+}
+
+// Failures are pulls that a registry fails at random.
+type Failures struct {
+	// Fraction of the pulls that fail, from 0 to 1. A pull fails at its first GET of a
+	// manifest and is not charged. Each attempt has the same chance.
+	Fraction float64 `json:"fraction,omitempty" want:"0..1"`
+	// Status is how they fail: 500, 502, 503, 504, Timeout or Reset. Without it they get 503.
+	Status FailureStatus `json:"status,omitempty" want:"500, 502, 503, 504, Timeout, Reset"`
+}
+
+// FailureStatus is a Status other than 429. It is a type of its own so that the schema does not offer 429.
+type FailureStatus string
+
+const (
+	Failure500     FailureStatus = "500"
+	Failure502     FailureStatus = "502"
+	Failure503     FailureStatus = "503"
+	Failure504     FailureStatus = "504"
+	FailureTimeout FailureStatus = "Timeout"
+	FailureReset   FailureStatus = "Reset"
+)
+
+// Status is how a registry answers a request that it does not serve.
+type Status string
+
+const (
+	Status429 Status = "429"
+	Status500 Status = "500"
+	Status502 Status = "502"
+	Status503 Status = "503"
+	Status504 Status = "504"
+	// StatusTimeout is no answer: the runtime gives up after 30 s.
+	StatusTimeout Status = "Timeout"
+	// StatusReset is a connection that the registry closes.
+	StatusReset Status = "Reset"
+)
 
 // LimiterType is the rule of a limiter, as package limiter has it.
 type LimiterType string
@@ -219,6 +269,10 @@ type Limiter struct {
 	Headers bool `json:"headers,omitempty"`
 	// HeadWhenEmpty is the answer to HEAD when nothing remains: Allow or Deny.
 	HeadWhenEmpty HeadWhenEmpty `json:"headWhenEmpty,omitempty" want:"Allow, Deny"`
+	// Status is the answer to requests above the limit: 429, 500, 502, 503, 504, Timeout
+	// (no answer for 30 s) or Reset (a closed connection). Without it they get 429. If
+	// several limiters refuse a request, the first one in the list answers.
+	Status Status `json:"status,omitempty" want:"429, 500, 502, 503, 504, Timeout, Reset"`
 }
 
 // Egress is a group of addresses that registries see nodes behind. Node i of a pool
