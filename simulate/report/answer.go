@@ -78,10 +78,10 @@ func (r Result) options() (out []string) {
 // noticeable is how many seconds of waiting are told as such.
 const noticeable = 10
 
-// held reports whether a limit kept pods waiting, by an answer of 429 or because the policy or the gate of a Rollout
+// held reports whether a limit kept pods waiting, by a 429 or a failure, or because the policy or the gate of a Rollout
 // waited for it.
 func (p Policy) held() bool {
-	return p.Throttled > 0 || p.bringsOnly() && p.Bound.Limit != "" || p.LongestHoldSeconds >= noticeable || slices.ContainsFunc(p.Steps, func(s Step) bool {
+	return p.Throttled > 0 || p.FailedAttempts > 0 || p.bringsOnly() && p.Bound.Limit != "" || p.LongestHoldSeconds >= noticeable || slices.ContainsFunc(p.Steps, func(s Step) bool {
 		return s.Gate() && s.Held != "" && (s.WaitedSeconds == nil || *s.WaitedSeconds >= noticeable)
 	})
 }
@@ -152,6 +152,9 @@ func (p Policy) clock(seconds *float64) string {
 // briefly is ending and refusals in a few words.
 func (p Policy) briefly() string {
 	refused := ", " + Grouped(p.ThrottledAttempts) + " refused"
+	if p.FailedAttempts > 0 {
+		refused += ", " + Grouped(p.FailedAttempts) + " failed"
+	}
 	switch {
 	case p.MakespanSeconds == nil:
 		return countOf(p.UnfinishedPods, "pod") + " never ready" + refused
@@ -161,9 +164,9 @@ func (p Policy) briefly() string {
 	return p.after(*p.end()) + refused
 }
 
-// endsAs reports whether two policies are the same for a reader: as soon, and with as many refusals.
+// endsAs reports whether two policies are the same for a reader: as soon, and with as many refusals and failures.
 func (p Policy) endsAs(other Policy) bool {
-	if p.ThrottledAttempts != other.ThrottledAttempts || p.UnfinishedPods != other.UnfinishedPods {
+	if p.ThrottledAttempts != other.ThrottledAttempts || p.FailedAttempts != other.FailedAttempts || p.UnfinishedPods != other.UnfinishedPods {
 		return false
 	}
 	return p.MakespanSeconds == nil || asSoon(*p.MakespanSeconds, *other.MakespanSeconds)
@@ -193,8 +196,12 @@ func (r Result) compare(p Policy, alone *Policy) string {
 		}
 		return " instead of " + Grouped(before)
 	}
+	failed := ""
+	if p.FailedAttempts+alone.FailedAttempts > 0 {
+		failed = ", " + Grouped(p.FailedAttempts) + " failed" + instead(p.FailedAttempts, alone.FailedAttempts)
+	}
 	return text + ". " + countOf(p.Pulls, "pull") + instead(p.Pulls, alone.Pulls) +
-		", " + Grouped(p.ThrottledAttempts) + " refused" + instead(p.ThrottledAttempts, alone.ThrottledAttempts) + "."
+		", " + Grouped(p.ThrottledAttempts) + " refused" + instead(p.ThrottledAttempts, alone.ThrottledAttempts) + failed + "."
 }
 
 func countOf(n int64, noun string) string {

@@ -73,6 +73,11 @@ func TestAnswer(t *testing.T) {
 		"no gain": {Result{Policies: []Policy{none, policy("pace", 43400, 0, nil)}}, []string{
 			"With Pace the last pod is ready after 12 hours 3 minutes, without after 12 hours 4 minutes. 212 pulls, 0 refused instead of 1,300.",
 			limits + " It gives these pulls no sooner, with Pace or without."}},
+		"failures instead of 429s": {Result{Policies: []Policy{
+			policy("none", 600, 0, func(p *Policy) { p.FailedAttempts = 1500 }), policy("pace", 240, 0, nil),
+			policy("none", 60, 0, func(p *Policy) { p.FailedAttempts = 7 }).With("a mirror"), policy("pace", 60, 0, nil).With("a mirror")}}, []string{
+			"With Pace the last pod is ready after 4 minutes, without after 10 minutes. 212 pulls, 0 refused, 0 failed instead of 1,500.",
+			limits, "With a mirror: 1 minute, 0 refused, 7 failed; with Pace too: 1 minute, 0 refused."}},
 		"not paced": {Result{Policies: []Policy{none, policy("pace", 43440, 1300, func(p *Policy) { p.Idle = "the mode of its policy is Shadow" })}}, []string{
 			"With Pace the last pod is ready after 12 hours 4 minutes, without after 12 hours 4 minutes. 212 pulls, 1,300 refused.",
 			limits + " Pace changes nothing: the mode of its policy is Shadow."}},

@@ -78,6 +78,9 @@ type Policy struct {
 	Throttled int64 `json:"throttled"`
 	// ThrottledAttempts counts pulls of kubelets that failed with a 429.
 	ThrottledAttempts int64 `json:"throttledAttempts"`
+	// FailedAttempts counts pulls of kubelets that failed with a 5xx, a timeout or a reset because of a limiter's status or
+	// a registry's failures. Outages do not count. It is missing if there were none.
+	FailedAttempts int64 `json:"failedAttempts,omitempty"`
 	// ForeignThrottled counts units that others were refused.
 	ForeignThrottled int64 `json:"foreignThrottled"`
 	// UnfinishedPods counts pods that were not Ready at the horizon.
