@@ -22,6 +22,7 @@ func figuresOf(spec *scenario.Spec, p scenario.Policy, out *model.Outcome) repor
 		ForeignThrottled: out.ForeignThrottled, HeldNeverCharged: int64(out.HeldNeverCharged), Events: out.Events, IdleNode: out.IdleNode,
 	}, bound(spec, p, out.Due))
 	figures.BeganSeconds, figures.LongestHoldSeconds = out.Began.Seconds(), out.LongestHold.Seconds()
+	figures.FailedAttempts = out.FailedAttempts
 	figures.Alone, figures.Paced = p.Unpaced != nil, p.Pace != nil
 	figures.Start, figures.Waits, figures.BroughtSeconds = spec.Start, out.Waits, report.Seconds(out.Brought)
 	if out.Longest.WaitedSeconds > 0 {

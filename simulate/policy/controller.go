@@ -90,7 +90,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.pods.stepReleasedAt = c.steps.releasedAt
-	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, waiting: map[pull]engine.Refused{}, throttled: map[pull]bool{}}
+	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, errands: c.errands, waiting: map[pull]engine.Refused{}, throttled: map[pull]bool{}}
 	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
 }

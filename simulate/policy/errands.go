@@ -103,12 +103,20 @@ func (e *errands) updateAll(node model.NodeID) {
 	}
 }
 
+// pulling returns the name of the errand that pulls an image to a node, or nothing.
+func (e *errands) pulling(node model.NodeID, image model.ImageID) core.PodID {
+	for _, known := range e.byNode[node] {
+		if known.Phase == engine.PodBound && slices.Contains(known.images, image) {
+			return known.ID
+		}
+	}
+	return ""
+}
+
 // daemonPulls takes in that a pod of a DaemonSet pulls. If no errand explains it, the DaemonSet has another image:
 // nothing else in a scenario shows that.
 func (e *errands) daemonPulls(node model.NodeID, image model.ImageID) {
-	if slices.ContainsFunc(e.byNode[node], func(known *errand) bool {
-		return known.Phase == engine.PodBound && slices.Contains(known.images, image)
-	}) {
+	if e.pulling(node, image) != "" {
 		return
 	}
 	name := "DaemonSet/kube-system/" + e.spec.Images[image].Name

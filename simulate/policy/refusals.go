@@ -19,6 +19,7 @@ type refusals struct {
 	registries *registries
 	nodes      *nodes
 	pods       *pods
+	errands    *errands
 	waiting    map[pull]engine.Refused // pulls that were throttled or met an outage, until they succeed or fail otherwise
 	throttled  map[pull]bool           // those of them that were throttled
 	renewals   engine.Renewals
@@ -52,6 +53,8 @@ func (r *refusals) failed(e model.Event) {
 	}
 	if e.Pod != model.None {
 		f.Pod = r.pods.name(e.Pod)
+	} else {
+		f.Pod = r.errands.pulling(e.Node, e.Image)
 	}
 	failed := pull{e.Pod, e.Node, e.Image}
 	r.forget(failed)

@@ -33,7 +33,7 @@ func TestPartsOfTheEngineLedgerAndTrackerHaveNames(t *testing.T) {
 				}
 				structs++
 				for _, field := range st.Fields.List {
-					if name := typeName(field.Type); len(field.Names) == 0 && hasMethods[name] && !ast.IsExported(name) {
+					if name := typeName(field.Type); len(field.Names) == 0 && name != "" && hasMethods[name] && !ast.IsExported(name) {
 						t.Errorf("%s: %s is embedded with its methods: give the field a name", s.position(field), name)
 					}
 				}

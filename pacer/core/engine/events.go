@@ -262,6 +262,13 @@ type Pod struct {
 	Protected   bool         `json:"protected,omitempty"`   // it must not be evicted: its owner says so, or it would lose data
 }
 
+// Pulled is an image that came to a node.
+type Pulled struct {
+	Node  core.NodeID `json:"node"`
+	Image core.Image  `json:"image"`
+	Time  time.Time   `json:"time"`
+}
+
 // ImageShape is what a free HEAD tells about an image.
 type ImageShape struct {
 	Image core.Image `json:"image"`

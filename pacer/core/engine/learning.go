@@ -46,13 +46,14 @@ func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullF
 
 // learnFromSuccess takes in a pull that has ended. Call it before the pull is unlinked.
 func (a *account) learnFromSuccess(now time.Time, running *pull) {
-	if !a.learns(now) || running.wasPresent || running.failedOnce {
+	if !a.learns(now) || running.wasPresent {
 		return
 	}
 	limit, _ := a.learner.Limit(now)
 	a.learner.Served(now, learner.Pull{
 		Image:    running.key.image,
 		Took:     stamp.Of(now).Sub(running.startedAt),
+		Retried:  running.failedOnce,
 		InFlight: max(int(running.beside), len(a.pulls)),
 	}, a.awaited || len(a.pulls) >= limit.InFlight)
 }

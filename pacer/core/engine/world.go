@@ -37,13 +37,6 @@ type AccountState struct {
 	Learned *feedback.LearnedLimit `json:"learned,omitempty"`
 }
 
-// Pulled is an image that came to a node.
-type Pulled struct {
-	Node  core.NodeID `json:"node"`
-	Image core.Image  `json:"image"`
-	Time  time.Time   `json:"time"`
-}
-
 // unlisted returns the last pulls of an account that their nodes cannot be expected to list by now, and do not.
 func (e *Engine) unlisted(a *account) (out []Pulled) {
 	for _, p := range a.lastPulled {

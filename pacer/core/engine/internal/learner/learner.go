@@ -68,11 +68,12 @@ type Failure struct {
 	RetryAfter time.Duration
 }
 
-// Pull is a pull that was served at its first attempt.
+// Pull is a pull that was served.
 type Pull struct {
 	Image    core.Image
 	Took     time.Duration
-	InFlight int // the most pulls that ran beside it, itself included
+	Retried  bool // an earlier attempt failed, so Took is mostly back-off
+	InFlight int  // the most pulls that ran beside it, itself included
 }
 
 // Limit returns what is learned, and false if that is nothing or too old.
@@ -151,36 +152,6 @@ func (l *Learner) confirm(now time.Time, strain feedback.Strain) {
 	l.expiresAt = now.Add(KeptFor)
 	if strain == feedback.StrainRecovering {
 		l.expiresAt = now.Add(recoveryFor)
-	}
-}
-
-// Served takes in a pull that ended. boundInUse says that more pulls were wanted than the bound allowed.
-func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
-	l.served = append(l.served[len(l.served)-l.servedWithin(now, time.Minute):], now)
-	l.recent += (p.Took - l.recent) / 4
-	l.compareDuration(now, p)
-	if _, known := l.Limit(now); !known {
-		return
-	}
-	l.limit.ServedPerMinute = max(l.limit.ServedPerMinute, len(l.served))
-	if l.limit.Interval > 0 {
-		l.limit.Interval /= 2
-		if l.limit.Interval < firstInterval {
-			l.limit.Interval = 0
-		}
-		return
-	}
-	switch {
-	case l.bound == 0 || !boundInUse:
-	case l.limit.Strain == feedback.StrainRecovering:
-		l.bound++ // doubles in each round
-	case l.limit.Strain == feedback.StrainSlow && p.Took > 2*l.limit.Calm:
-		l.bound = max(leastSlowBound, l.bound-growth)
-	default:
-		l.bound += max(growth, 1/l.bound)
-	}
-	if l.bound > forgetAbove {
-		l.Forget()
 	}
 }
 

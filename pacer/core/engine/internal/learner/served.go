@@ -1,0 +1,48 @@
+package learner
+
+import (
+	"time"
+
+	"github.com/pullpace/pace/pacer/core/feedback"
+)
+
+// Served takes in a pull that ended. boundInUse says that more pulls were wanted than the bound allowed.
+func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
+	l.served = append(l.served[len(l.served)-l.servedWithin(now, time.Minute):], now)
+	if !p.Retried {
+		l.recent += (p.Took - l.recent) / 4
+		l.compareDuration(now, p)
+	}
+	if _, known := l.Limit(now); !known {
+		return
+	}
+	l.limit.ServedPerMinute = max(l.limit.ServedPerMinute, len(l.served))
+	if l.limit.Interval > 0 {
+		l.limit.Interval /= 2
+		if l.limit.Interval < firstInterval {
+			l.limit.Interval = 0
+		}
+		return
+	}
+	switch {
+	case l.bound == 0 || !boundInUse:
+	case l.limit.Strain == feedback.StrainRecovering:
+		l.bound++ // doubles in each round
+	case l.limit.Strain == feedback.StrainSlow && p.Took > 2*l.limit.Calm:
+		l.bound = max(leastSlowBound, l.bound-growth)
+	case l.limit.Strain != feedback.StrainSlow && l.bound < l.provenBound():
+		l.bound++ // a window has opened again
+	case !p.Retried:
+		l.bound += max(growth, 1/l.bound)
+	}
+	if l.bound > forgetAbove {
+		l.Forget()
+	}
+}
+
+// provenBound returns how many pulls were in flight on average during the best minute.
+//
+// Example: 600 pulls were served in a minute, and one takes 3 s: 30 were in flight.
+func (l *Learner) provenBound() float64 {
+	return float64(l.limit.ServedPerMinute) * l.recent.Minutes()
+}
