@@ -75,6 +75,8 @@ spec:
         readinessProbe:
           httpGet: {path: /readyz, port: health}
           periodSeconds: 2
+          # With the default of 1 s, a busy node takes a replica out of the Service that still answers admission in time.
+          timeoutSeconds: 5
         resources:
           requests: {cpu: 50m, memory: 64Mi}
           limits: {memory: 1Gi}

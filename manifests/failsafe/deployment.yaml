@@ -47,6 +47,7 @@ spec:
         readinessProbe:
           httpGet: {path: /readyz, port: health}
           periodSeconds: 2
+          timeoutSeconds: 5
         resources:
           requests: {cpu: 10m, memory: 32Mi}
           limits: {memory: 256Mi}

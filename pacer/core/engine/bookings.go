@@ -71,7 +71,9 @@ func (b *bookings) noteServed(now time.Time, g *group, p *pod, booking Booking) 
 		units += c.Units
 		if a := b.cluster.accounts[c.Account]; a != nil {
 			a.ledger.Granted(now)
-			a.learner.Released(now)
+			if limitApplies(a.learnedLimit(now), g) {
+				a.learner.Released(now)
+			}
 		}
 	}
 	switch served.Reason {

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"time"
+
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -19,11 +21,12 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 	for _, next := range r.Pulls() {
 		a := next.Usage.state
 		bound := a.inFlightBound()
-		if bound == Unbounded {
+		learned := limitApplies(a.learned, r.candidate.group)
+		if bound == Unbounded || (a.account.MaxInFlight == 0 && !learned) {
 			continue
 		}
 		hold := Verdict{Reason: core.RegistryBusy, Account: a.account.ID}
-		if a.learned != nil && t.now.Before(a.account.learner.NotBefore()) {
+		if learned && t.now.Before(a.account.learner.NotBefore()) {
 			hold.RetryAt = a.account.learner.NotBefore()
 			return hold
 		}
@@ -38,12 +41,16 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 
 func (inFlightConstraint) Reserve(Request) {} // the turn counts the pulls of released pods
 
-// Headroom lets as many pods pass as may pull at once.
+// Headroom lets as many pods pass as may pull at once. None pass while the registry is strained: the successors of pods that
+// were moved need the gate to reach their node.
 func (inFlightConstraint) Headroom(u Usage) core.Units {
 	a := u.state
 	pulls := a.inFlightBound()
+	if a.learned != nil && a.learned.Interval > 0 {
+		pulls = 1
+	}
 	switch {
-	case a.learned != nil && a.learned.Interval > 0:
+	case a.isStrained(u.turn.now):
 		return 0
 	case pulls == Unbounded && a.learned != nil:
 		pulls = learner.Many
@@ -66,6 +73,11 @@ func (a *accountState) inFlightBound() int {
 	return Unbounded
 }
 
+// isStrained reports whether pulls of an account failed or stalled within the last minute.
+func (a *accountState) isStrained(now time.Time) bool {
+	return a.stalled || (a.learned != nil && now.Sub(a.learned.Last) < time.Minute)
+}
+
 // lacksCapacity reports whether an account was measured to serve fewer pulls at once than are wanted. Pods then follow their
 // image.
 func (t *turn) lacksCapacity(a *accountState) bool {
@@ -84,5 +96,5 @@ func (t *turn) lacksCapacity(a *accountState) bool {
 	if bound == Unbounded {
 		bound = learner.Many
 	}
-	return a.stalled || t.now.Sub(a.learned.Last) < soonEnough || wanted+t.snapshot.pullsInFlight(a) > bound
+	return a.isStrained(t.now) || wanted+t.snapshot.pullsInFlight(a) > bound
 }

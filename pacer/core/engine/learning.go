@@ -28,20 +28,28 @@ func (a *account) learnedLimit(now time.Time) *feedback.LearnedLimit {
 func isOutage(class feedback.Class) bool { return class.OfRoute() }
 
 // learnFromFailure takes in the first failed attempt of a pull. Later ones come from the kubelet's back-off, which no bound
-// paces. Pods with pull secrets of their own say nothing about an account without credentials.
+// paces.
 func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullFailed) {
 	throttled := f.Class == feedback.Throttled
-	ownCredentials := throttled && !a.Credentials && p.group.Get() != nil && p.group.Get().Login != ""
-	if !a.learns(now) || ownCredentials || !(throttled || isOutage(f.Class)) {
+	if !a.learns(now) || !(throttled || isOutage(f.Class)) {
 		return
 	}
-	a.learner.Failed(learner.Failure{
+	failure := learner.Failure{
 		Node:       running.key.node.ID,
 		BeganAt:    running.startedAt.Time(),
 		FailedAt:   f.At,
 		Throttled:  throttled,
 		RetryAfter: f.RetryAfter,
-	})
+	}
+	if g := p.group.Get(); throttled && g != nil && g.Login != "" {
+		failure.Credentials = g.Namespace + "/" + g.Login
+	}
+	a.learner.Failed(failure)
+}
+
+// limitApplies reports whether a learned limit applies to the pods of a group. g may be nil.
+func limitApplies(limit *feedback.LearnedLimit, g *group) bool {
+	return limit != nil && (limit.OnlyFor == "" || (g != nil && limit.OnlyFor == g.Namespace+"/"+g.Login))
 }
 
 // learnFromSuccess takes in a pull that has ended. Call it before the pull is unlinked.
@@ -50,6 +58,9 @@ func (a *account) learnFromSuccess(now time.Time, running *pull) {
 		return
 	}
 	limit, _ := a.learner.Limit(now)
+	if !limitApplies(&limit, running.pods[0].group.Get()) {
+		return
+	}
 	a.learner.Served(now, learner.Pull{
 		Image:    running.key.image,
 		Took:     stamp.Of(now).Sub(running.startedAt),

@@ -100,11 +100,11 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 // node has the images and capacity. Pass them to [Engine.Move] like throttled ones, with Held and Repair set.
 func (e *Engine) Stalled(now time.Time, m *Moves) iter.Seq[Refused] {
 	return func(yield func(Refused) bool) {
-		isSlow := func(a *account) bool {
+		stalls := func(a *account) bool {
 			limit := a.learnedLimit(now)
-			return len(a.pulls) > 0 && limit != nil && limit.Strain == feedback.StrainSlow
+			return limit != nil && limit.Strain == feedback.StrainSlow && now.Sub(limit.Last) <= TurnIdle
 		}
-		if !slices.ContainsFunc(e.cluster.accountList, isSlow) {
+		if !slices.ContainsFunc(e.cluster.accountList, stalls) {
 			return
 		}
 		s := e.snapshotAt(now)

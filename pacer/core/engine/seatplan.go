@@ -220,7 +220,10 @@ func (t *turn) widenOne(c *candidate) bool {
 // limitNear reports whether a limit of the candidate is near with the present demand.
 func (t *turn) limitNear(c *candidate) bool {
 	return slices.ContainsFunc(c.accounts, func(a *accountState) bool {
-		if !a.near || !a.usable || a.unlimited {
+		if a.unlimited {
+			return a.near && limitApplies(a.learned, c.group)
+		}
+		if !a.near || !a.usable {
 			return a.near
 		}
 		near := plan.Near(a.freeAtStart, a.demand.Held, a.ledger.Limit())

@@ -234,7 +234,8 @@ func (s *snapshot) pullsInFlight(a *accountState) int {
 			countsFor = a.account.learner.CountsFor()
 		}
 		for _, running := range a.account.pulls {
-			if s.prices.now.Sub(running.startedAt) < countsFor && !running.key.node.Coming && !(running.failedOnce && running.hasFailed()) {
+			runs := s.prices.now.Sub(running.startedAt) < countsFor && !running.key.node.Coming && !(running.failedOnce && running.hasFailed())
+			if runs && (a.learned == nil || a.account.MaxInFlight > 0 || limitApplies(a.learned, running.pods[0].group.Get())) {
 				a.pullsRunning++
 			}
 		}

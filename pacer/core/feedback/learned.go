@@ -24,6 +24,9 @@ type LearnedLimit struct {
 	InFlight int `json:"inFlight,omitempty"`
 	// Interval is the least time between two pulls, where even one at a time is too many.
 	Interval time.Duration `json:"interval,omitempty"`
+	// OnlyFor names the pull secrets, as "namespace/names", if no pull with other credentials was throttled. The limit then
+	// applies to their pods alone. Empty: it applies to all pods.
+	OnlyFor string `json:"onlyFor,omitempty"`
 	// Since is when the strain was first seen, and Last when it was last seen.
 	Since time.Time `json:"since"`
 	Last  time.Time `json:"last"`

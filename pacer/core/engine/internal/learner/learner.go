@@ -34,6 +34,8 @@ const (
 	firstBound = 4.0
 	// growth is how much each served pull raises a large bound: by a quarter in each round of pulls.
 	growth = 0.25
+	// carefulFor is how long the bound rises by only one in each round after it was too high.
+	carefulFor = time.Minute
 	// forgetAbove is the bound above which the registry counts as keeping up.
 	forgetAbove = 1000
 
@@ -48,9 +50,10 @@ type Learner struct {
 	bound     float64
 	expiresAt time.Time
 
-	suspect   Failure   // the last failure, while nothing is learned
-	loweredAt time.Time // when the interval last grew
-	notBefore time.Time // when the next pull may begin
+	suspect    Failure   // the last failure, while nothing is learned
+	exceededAt time.Time // when a pull last failed that the bound had allowed
+	loweredAt  time.Time // when the interval last grew
+	notBefore  time.Time // when the next pull may begin
 
 	served []time.Time   // when pulls ended within the last minute, the oldest first
 	recent time.Duration // a moving mean of how long they took
@@ -66,6 +69,8 @@ type Failure struct {
 	FailedAt   time.Time
 	Throttled  bool // with 429; otherwise with 5xx or a timeout
 	RetryAfter time.Duration
+	// Credentials names the pull secrets of a throttled pull. It is empty if there are none, or the failure has another cause.
+	Credentials string
 }
 
 // Pull is a pull that was served.
@@ -102,12 +107,16 @@ func (l *Learner) Failed(f Failure) {
 	strain := l.strainOf(f)
 	limit, known := l.Limit(now)
 	if !known || l.bound == 0 || (limit.Strain == feedback.StrainRecovering && strain != limit.Strain) {
-		confirmed := l.suspect.Node != f.Node && now.Sub(l.suspect.FailedAt) < evidenceWithin
+		first := l.suspect
 		l.suspect = f
-		if !confirmed {
+		if first.Node == f.Node || now.Sub(first.FailedAt) >= evidenceWithin {
 			return
 		}
 		l.begin(now, strain, firstBound)
+		l.limit.OnlyFor = first.Credentials
+	}
+	if f.Credentials != l.limit.OnlyFor && strain == feedback.StrainThrottled {
+		l.limit.OnlyFor = ""
 	}
 	if strain == feedback.StrainRecovering && l.limit.Strain != strain {
 		return // an outage says nothing about the limit
@@ -118,6 +127,7 @@ func (l *Learner) Failed(f Failure) {
 	if strain == feedback.StrainRecovering || !f.BeganAt.After(l.limit.Since) {
 		return // it began before there was a bound
 	}
+	l.exceededAt = now
 	if l.bound >= 2 {
 		l.bound--
 		return

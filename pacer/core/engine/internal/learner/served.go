@@ -32,7 +32,10 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 		l.bound = max(leastSlowBound, l.bound-growth)
 	case l.limit.Strain != feedback.StrainSlow && l.bound < l.provenBound():
 		l.bound++ // a window has opened again
-	case !p.Retried:
+	case p.Retried:
+	case now.Sub(l.exceededAt) < carefulFor:
+		l.bound += 1 / l.bound
+	default:
 		l.bound += max(growth, 1/l.bound)
 	}
 	if l.bound > forgetAbove {
@@ -40,9 +43,10 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 	}
 }
 
-// provenBound returns how many pulls were in flight on average during the best minute.
+// provenBound returns a bound that the registry has surely served: nine tenths of the pulls that were in flight on average
+// during its best minute.
 //
-// Example: 600 pulls were served in a minute, and one takes 3 s: 30 were in flight.
+// Example: 600 pulls were served in a minute, and one takes 3 s. 30 were in flight, so 27 are safe.
 func (l *Learner) provenBound() float64 {
-	return float64(l.limit.ServedPerMinute) * l.recent.Minutes()
+	return 0.9 * float64(l.limit.ServedPerMinute) * l.recent.Minutes()
 }

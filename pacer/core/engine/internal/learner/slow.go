@@ -5,6 +5,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 const (
@@ -34,9 +35,9 @@ func (l *Learner) Stalled(now time.Time) {
 	if _, known := l.Limit(now); !known {
 		l.begin(now, feedback.StrainSlow, 0)
 	}
-	if l.limit.Strain == feedback.StrainSlow && l.limit.Busy == 0 {
+	if l.limit.Strain == feedback.StrainSlow {
 		l.limit.Last = now
-		l.expiresAt = now.Add(stallFor)
+		l.expiresAt = quota.Later(l.expiresAt, now.Add(stallFor))
 	}
 }
 

@@ -1,0 +1,127 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/simulate/model"
+)
+
+// silentDay is eight services on 100 nodes, and a registry that sends no rate limit headers. After ten minutes the services
+// are scaled from 4 pods to 24.
+type silentDay struct {
+	registry, layer, budget, policy, faults string
+}
+
+func (d silentDay) play(t *testing.T) (alone, paced *model.Outcome, heard *listener) {
+	t.Helper()
+	var images, workloads, timeline strings.Builder
+	for i := range 8 {
+		fmt.Fprintf(&images, "  - {name: s%d, registry: reg, layers: [{digest: s%[1]d, size: %s}]}\n", i, d.layer)
+		fmt.Fprintf(&workloads, "  - {name: s%d, image: s%[1]d, replicas: 4, startup: {constant: 2s}}\n", i)
+		fmt.Fprintf(&timeline, "  - {at: 10m, scale: {workload: s%d, replicas: 24}}\n", i)
+	}
+	s := decode(t, fmt.Sprintf(`
+  horizon: 6h
+  registries: [{name: reg, host: registry.example, %s}]
+  nodePools: [{name: general, nodes: 100, podsPerNode: 15, nic: 10Gbps}]
+  images:
+%s  workloads:
+%s  timeline:
+%s  faults: [%s]
+  policies: [{name: pace, pace: {policy: {%s}, budgets: {reg: {%s}}}}]
+`, d.registry, &images, &workloads, &timeline, d.faults, d.policy, d.budget))
+	paced, heard, _ = listen(t, &s.Spec)
+	return model.Run(&s.Spec, 0, nil), paced, heard
+}
+
+// took returns how long the scale-up took.
+func took(o *model.Outcome) time.Duration { return slices.Max(o.ReadyAt) - 10*time.Minute }
+
+const silent = "per: Registry, counts: Pull, headers: false"
+
+// Left alone, 160 pods are 160 pulls. With Pace they share the nodes that have their images.
+func TestARegistryThatStatesNoLimitIsMeasured(t *testing.T) {
+	t.Parallel()
+	days := map[string]silentDay{
+		"a rate":        {layer: "100MB", registry: "limiters: [{type: TokenBucket, rate: 30/1m, burst: 5, " + silent + "}]"},
+		"a window":      {layer: "100MB", registry: "limiters: [{type: FixedWindow, limit: 30, window: 1m, " + silent + "}]"},
+		"connections":   {layer: "300MB", registry: "bandwidth: 5Gbps, limiters: [{type: Concurrency, limit: 10, " + silent + "}]"},
+		"502 by load":   {layer: "300MB", registry: "bandwidth: 5Gbps, limiters: [{type: Concurrency, limit: 10, status: 502, " + silent + "}]"},
+		"a narrow link": {layer: "800MB", registry: "bandwidth: 1Gbps"},
+		"503":           {layer: "100MB", registry: "bandwidth: 100Gbps", faults: "{at: 8m, for: 1h, outage: {registry: reg, mode: '503'}}"},
+		"no answer":     {layer: "100MB", registry: "bandwidth: 100Gbps", faults: "{at: 8m, for: 1h, outage: {registry: reg, mode: Timeout}}"},
+	}
+	for name, day := range days {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			alone, paced, _ := day.play(t)
+			if 2*took(paced) > took(alone) || 4*paced.Throttled > alone.Throttled {
+				t.Errorf("%v and %d answers of 429 with Pace, %v and %d without; want half the time and a quarter of the answers",
+					took(paced), paced.Throttled, took(alone), alone.Throttled)
+			}
+		})
+	}
+}
+
+func TestARegistryThatKeepsUpIsNotPaced(t *testing.T) {
+	t.Parallel()
+	alone, paced, heard := silentDay{layer: "300MB", registry: "bandwidth: 400Gbps"}.play(t)
+	if len(heard.releases) > 0 || took(paced) != took(alone) {
+		t.Errorf("%d releases and %v with Pace, %v without; want no pod gated", len(heard.releases), took(paced), took(alone))
+	}
+}
+
+// A node takes 50 s to unpack such an image, which looks like a stall.
+func TestLargeImagesOnAFastRegistryAreNotLater(t *testing.T) {
+	t.Parallel()
+	alone, paced, _ := silentDay{layer: "5GB", registry: "bandwidth: 4000Gbps"}.play(t)
+	if took(paced) > took(alone)+time.Second {
+		t.Errorf("%v with Pace, %v without", took(paced), took(alone))
+	}
+}
+
+func TestLearningCanBeTurnedOff(t *testing.T) {
+	t.Parallel()
+	alone, paced, heard := silentDay{layer: "800MB", registry: "bandwidth: 1Gbps", budget: "limit: {learn: false}"}.play(t)
+	if len(heard.releases) > 0 || took(paced) != took(alone) {
+		t.Errorf("%d releases and %v with Pace, %v without; want no pod gated", len(heard.releases), took(paced), took(alone))
+	}
+}
+
+func TestADeclaredBoundHoldsForAllWorkloadsTogether(t *testing.T) {
+	t.Parallel()
+	day := silentDay{layer: "100MB", registry: "limiters: [{type: Concurrency, limit: 10, " + silent + "}]", budget: "limit: {maxInFlight: 10, learn: false}"}
+	if alone, paced, _ := day.play(t); alone.Throttled == 0 || paced.Throttled > 0 {
+		t.Errorf("%d answers of 429 with the bound and %d without Pace, want none and some", paced.Throttled, alone.Throttled)
+	}
+}
+
+// The limit of 20 pulls an hour makes pods follow their image, and no workload needs 10 nodes for that.
+func TestAWaveThatNeverFillsChangesNothing(t *testing.T) {
+	t.Parallel()
+	day := silentDay{layer: "100MB", registry: "limiters: [{type: RollingLog, limit: 20, window: 1h}]"}
+	_, without, _ := day.play(t)
+	day.policy = "waves: {size: 10}"
+	if _, with, _ := day.play(t); took(with) != took(without) {
+		t.Errorf("%v with the wave, %v without", took(with), took(without))
+	}
+}
+
+func TestAMeasuredLimitSurvivesARestart(t *testing.T) {
+	t.Parallel()
+	_, _, heard := silentDay{layer: "100MB", registry: "limiters: [{type: TokenBucket, rate: 30/1m, burst: 5, " + silent + "}]"}.play(t)
+	state := heard.Export()
+	before := state.Accounts[0].Learned
+	next := engine.New(engine.Config{})
+	next.Restore(clock(7*time.Hour), state)
+	next.Replace(clock(7*time.Hour), engine.World{Events: []engine.Event{{Account: &engine.Account{ID: state.Accounts[0].Account, Learn: true}}}})
+	after := next.Decide(clock(7 * time.Hour)).Accounts[0].Learned
+	if before == nil || after == nil || *after != *before {
+		t.Errorf("learned %+v before the restart and %+v after it", before, after)
+	}
+}
