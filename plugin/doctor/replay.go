@@ -13,6 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -103,8 +104,8 @@ func (e *exam) limitOf(host string, w wave, declared *Limit) (Limit, string) {
 	}
 	granted := int64(0)
 	for i := range e.Events {
-		const pulled = `Successfully pulled image "`
-		if ev := &e.Events[i]; ev.Reason == "Pulled" && strings.HasPrefix(ev.Message, pulled) && e.imageOf(kube.Quoted(ev.Message, pulled)).Host == host {
+		ev := &e.Events[i]
+		if report, ok := pulled.Read(ev); ok && e.imageOf(report.Image).Host == host {
 			granted += int64(max(ev.Count, 1))
 		}
 	}

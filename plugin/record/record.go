@@ -8,9 +8,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -24,6 +22,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/trace"
@@ -98,9 +97,6 @@ func (r *Recorder) Event(now time.Time, e *corev1.Event) {
 	r.events = append(r.events, timedEvent{now, *e})
 }
 
-// pulledMessage matches the kubelet's message after a pull.
-var pulledMessage = regexp.MustCompile(`^Successfully pulled image "([^"]+)" in ([0-9a-zµ.]+) .*?(?:Image size: (\d+) bytes)?\.?$`)
-
 // addEvent adds what an Event says about a pull of the pod.
 func (r *Recorder) addEvent(now time.Time, p *trace.Pod, e *corev1.Event) {
 	times := int(max(e.Count, 1) - r.counts[e.UID])
@@ -109,17 +105,17 @@ func (r *Recorder) addEvent(now time.Time, p *trace.Pod, e *corev1.Event) {
 	}
 	r.counts[e.UID] = max(e.Count, 1)
 	image, failed := kube.FailedPull(e.Reason, e.Message)
-	switch match := pulledMessage.FindStringSubmatch(e.Message); {
+	report, succeeded := pulled.Read(e)
+	switch {
 	case e.Reason == "Pulling":
 		if pull := pullOf(p, kube.Quoted(e.Message, `"`)); pull.Began.IsZero() {
 			pull.Began = now
 		}
-	case e.Reason == "Pulled" && match != nil: // there is also a "Pulled" for images that the node had
-		pull := pullOf(p, match[1])
+	case succeeded:
+		pull := pullOf(p, report.Image)
 		pull.Pulled = now
-		pull.Took, _ = time.ParseDuration(match[2])
-		size, _ := strconv.ParseInt(match[3], 10, 64) // 0 if the message has no size
-		r.sizes[pull.Image] = max(size, r.sizes[pull.Image])
+		pull.Took = report.Took
+		r.sizes[pull.Image] = max(report.Bytes, r.sizes[pull.Image])
 	case failed && feedback.Classify("", e.Message, "").Class == feedback.Throttled:
 		pullOf(p, image).Throttled += times
 	case failed:
