@@ -53,10 +53,10 @@ rules:
 - apiGroups: ["", events.k8s.io]
   resources: [events]
   verbs: [create, patch]
-# Why a pull failed, where the status of the pod does not say it.
+# Why a pull failed, where the status of the pod does not say it, and how long pulls take.
 - apiGroups: [""]
   resources: [events]
-  verbs: [list]
+  verbs: [list, watch]
 # Who asks GET /v1/budgets.
 - apiGroups: [authentication.k8s.io]
   resources: [tokenreviews]

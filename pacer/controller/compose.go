@@ -68,8 +68,13 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	rollouts := argo.NewWatch(questions.Allowed, metrics.Bypassed)
 	turn.optional = findOptionalKinds(mgr, turn.feed, rollouts)
 	stepGate := argo.NewGate(questions, rollouts, live, metrics.GateAnswered)
+	pullTimes, err := newPullTimes(mgr, metrics)
+	if err != nil {
+		return err
+	}
 
 	parts := []manager.Runnable{
+		pullTimes,
 		&readings.EgressProbes{Client: c, Live: live, Namespace: o.Namespace, Identity: o.Identity},
 		certificate, watchdog, turn, turn.standby, turn.explainer, prover, admit, puller, readings.NewAudit(c, clients.Open, clock.Now, metrics.Lost),
 	}

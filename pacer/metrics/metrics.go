@@ -51,6 +51,7 @@ type Metrics struct {
 	gateProofSeconds *prometheus.GaugeVec
 
 	board *board
+	pulls *pulls
 }
 
 // New returns metrics that are registered with r.
@@ -98,6 +99,7 @@ func New(r prometheus.Registerer) *Metrics {
 			Buckets: []float64{0.001, 0.005, 0.025, 0.05, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 10, 30},
 		}),
 		board: newBoard(),
+		pulls: newPulls(r),
 	}
 	// These series start at 0, so that their first increment shows as an increase.
 	for _, kind := range kube.BypassKinds() {
