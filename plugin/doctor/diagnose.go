@@ -57,7 +57,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 func (e checks) runChecks() {
 	for _, check := range []func(){
 		e.checkFailures, e.checkStuckPods, e.checkLogins, e.checkAccounts, e.checkAlwaysAsking, e.checkMovedTags,
-		e.checkPrunedCaches, e.checkShortImageLists, e.checkCostlyRuntimes,
+		e.checkPrunedCaches, e.checkShortImageLists, e.checkCostlyRuntimes, e.checkSlowPulls,
 		e.checkHeldNodes, e.checkUndeclaredTaint, e.checkToleratedTaint, e.checkLongNodeHolds, e.checkPausedDisruption, e.checkHoldsLeft,
 	} {
 		check()
@@ -181,6 +181,13 @@ func (e *exam) unknown() []view.UnknownCheck {
 	}
 	needsLimits(CheckEgress, "the controller sees from its readings who else uses the address")
 	needs(Nodes, CheckNodesDiffer, CheckCachePruned, CheckCacheUnknown, CheckRuntime, CheckNodesHeld)
+	needs(Events, CheckSlowSource, CheckSlowNode, CheckSlowQueue)
+	if e.wasRead(Events) {
+		needs(Pulled, CheckSlowSource, CheckSlowNode, CheckSlowQueue)
+	}
+	if e.uncompared != "" {
+		out = append(out, view.UnknownCheck{Check: CheckSlowSource, Why: e.uncompared})
+	}
 	needs(Deployments, CheckHoldLeft)
 	if e.HoldsNodes() {
 		needs(NodePools, CheckTaint)
@@ -238,6 +245,9 @@ const (
 	CheckAnonymous     = "silently-anonymous"
 	CheckDemand        = "demand-above-supply"
 	CheckEgress        = "shared-egress"
+	CheckSlowSource    = "slow-source"
+	CheckSlowNode      = "slow-node"
+	CheckSlowQueue     = "slow-queue"
 	CheckAlways        = "always-asks"
 	CheckMoved         = "tag-moved"
 	CheckCachePruned   = "cache-pruned"
@@ -264,7 +274,8 @@ const (
 // checkOrder is the order in which the output lists checks.
 var checkOrder = []string{
 	CheckThrottled, CheckKubeletQPS, CheckAuth, CheckBadTag, CheckPlatform, CheckDNS, CheckTLS, CheckTimeout, CheckUnreachable, CheckDisk,
-	CheckMirror, CheckPolicy, CheckUnclassified, CheckNodesDiffer, CheckForever, CheckDemand, CheckAnonymous, CheckEgress, CheckAlways, CheckMoved, CheckCachePruned,
+	CheckMirror, CheckPolicy, CheckUnclassified, CheckNodesDiffer, CheckForever, CheckDemand, CheckAnonymous, CheckEgress,
+	CheckSlowSource, CheckSlowNode, CheckSlowQueue, CheckAlways, CheckMoved, CheckCachePruned,
 	CheckCacheUnknown, CheckRuntime, CheckNodesHeld, CheckTaint, CheckTolerates, CheckNodeHold, CheckDisruption, CheckHoldLeft, CheckMirrorInUse, CheckWindow, CheckManyAtOnce, CheckKubeletConfig,
 }
 

@@ -195,6 +195,9 @@ var planted = map[string]struct {
 			b.Nodes[0].Status.Images = append(b.Nodes[0].Status.Images, corev1.ContainerImage{SizeBytes: 1})
 		}
 	}, CheckCacheUnknown, "", "", 0},
+	"slow source":    {congested, CheckSlowSource, "", "", 0},
+	"slow node":      {oneSlowNode, CheckSlowNode, "", "", 0},
+	"slow queue":     {queuedBehindAModel, CheckSlowQueue, "", "", 0},
 	"costly runtime": {func(b builder) { b.Nodes[0].Status.NodeInfo.ContainerRuntimeVersion = "cri-o://1.33.2" }, CheckRuntime, "", "", 0},
 }
 

@@ -37,6 +37,9 @@ type exam struct {
 	heldForImage sets.Set[kube.Owner]    // workloads that Pace holds because of their image
 	findings     []view.Finding
 
+	uncompared    string // why slow pulls could not be blamed on their source, nor the source be cleared
+	parallelPulls int    // maxParallelImagePulls of the node with the longest queue; 0 if it is serial or unknown
+
 	// Both remember their answers: a cluster has thousands of pods with the same images.
 	pullsOf func(*corev1.Pod) []kube.Pull
 	imageOf func(ref string) kube.Pull // empty if the reference is not valid

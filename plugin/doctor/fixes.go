@@ -25,6 +25,7 @@ const (
 	MakeSecret = "MakeSecret"
 	Pin        = "Pin"
 	KubeletQPS = "KubeletQPS"
+	Parallel   = "ParallelPulls"
 	FreeNodes  = "FreeNodes"
 	Declare    = "DeclareTaint"
 	Resume     = "ResumeDisruption"
@@ -55,6 +56,9 @@ func (e remedies) fixes() []view.Fix {
 		add(KubeletQPS, "let kubelets begin more pulls a second",
 			"# In the configuration of these kubelets (KubeletConfiguration), then restart them:", "registryPullQPS: 50", "registryBurst: 100")
 	}
+	if has(CheckSlowQueue) {
+		add(Parallel, "let kubelets pull more images in parallel", e.parallelPullSettings()...)
+	}
 	add(FreeNodes, "take the taint off nodes that are held for too long", commandsFor(e.nodesInScope(e.overdue), func(name string) (string, []string) {
 		return name, []string{"kubectl taint node " + name + " " + v1alpha1.Taint + "-"}
 	})...)
@@ -68,7 +72,10 @@ func (e remedies) fixes() []view.Fix {
 		add(Resume, "let Karpenter replace nodes again", commandsFor(e.poolsLeftPaused(), func(p cluster.KarpenterPool) (string, []string) { return p.Name, []string{p.Resume()} })...)
 	}
 	for _, f := range e.findings {
-		if f.Check != CheckThrottled || f.Limiter == "foreign" || !safeHost.MatchString(f.Registry) {
+		// A registry that is both throttled and slow gets its fixes once. Throttling comes first in the findings.
+		offered := slices.ContainsFunc(out, func(fix view.Fix) bool { return fix.Registry == f.Registry })
+		cacheHelps := f.Check == CheckThrottled && f.Limiter != "foreign" || f.Check == CheckSlowSource && !offered
+		if !cacheHelps || !safeHost.MatchString(f.Registry) {
 			continue
 		}
 		registry = f.Registry

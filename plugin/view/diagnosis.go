@@ -119,7 +119,7 @@ type UnknownCheck struct {
 // Fix is something to do about it.
 type Fix struct {
 	Number   int       `json:"number"`             // Number is what --fix takes.
-	Kind     string    `json:"kind"`               // Kind is UseSecret, Undo, MakeSecret, Pin, KubeletQPS, FreeNodes, DeclareTaint, ResumeDisruption, Peers, Mirror or Pace.
+	Kind     string    `json:"kind"`               // Kind is UseSecret, Undo, MakeSecret, Pin, KubeletQPS, ParallelPulls, FreeNodes, DeclareTaint, ResumeDisruption, Peers, Mirror or Pace.
 	Registry string    `json:"registry,omitempty"` // Registry is the host, if the fix is for one.
 	Title    string    `json:"title"`              // Title says it in a line.
 	Change   string    `json:"change"`             // Change is what --fix N --dry-run prints: commands, or manifests.
