@@ -113,10 +113,10 @@ func TestSlowPullsAreBlamedOnlyWithEvidence(t *testing.T) {
 		}, "slow-source?"},
 		"congestion is not the fault of each node": {func(b builder) {
 			for i, app := range []string{"web", "api"} {
-				for node := range 3 {
-					b.pulled(app, node+1, float64(400*i+20*node), 10, 0)
+				for node := range 10 {
+					b.pulled(app, node+1, float64(400*i+12*node), 10, 0)
 				}
-				b.burst(app, float64(400*i+100), 90)
+				b.burst(app, float64(400*i+150), 90)
 			}
 		}, "slow-source"},
 		"one pull during a larger rollout": {func(b builder) {
