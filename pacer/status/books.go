@@ -25,6 +25,10 @@ import (
 // bookEvery is the least time between two writes of a status, unless releases wait for it.
 const bookEvery = 2 * time.Second
 
+// inFlightEvery is the least time between two writes that only change the number of pulls in flight. That number changes
+// with every pull, and only people read it.
+const inFlightEvery = 30 * time.Second
+
 // Books writes the statuses of PullBudgets and PacePolicies. Only the controller's turns use it, so it has no lock.
 type Books struct {
 	client     client.Client
@@ -40,6 +44,20 @@ type writtenStatus struct {
 	uid       types.UID
 	writtenAt time.Time
 	status    v1alpha1.PullBudgetStatus
+}
+
+// isCurrent reports whether next has nothing that is worth a write now.
+func (w *writtenStatus) isCurrent(now time.Time, next v1alpha1.PullBudgetStatus) bool {
+	if w.writtenAt.IsZero() || len(next.Accounts) != len(w.status.Accounts) {
+		return false
+	}
+	if now.Sub(w.writtenAt) < inFlightEvery {
+		next.Accounts = slices.Clone(next.Accounts)
+		for i := range next.Accounts {
+			next.Accounts[i].InFlight = w.status.Accounts[i].InFlight
+		}
+	}
+	return equality.Semantic.DeepEqual(next, w.status)
 }
 
 // NewBooks returns books that add the orders of people and the answers of a prover.
@@ -128,7 +146,7 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, co
 }
 
 func (b *Books) writeBudget(ctx context.Context, now time.Time, name string, last *writtenStatus, next v1alpha1.PullBudgetStatus) error {
-	if !last.writtenAt.IsZero() && equality.Semantic.DeepEqual(next, last.status) {
+	if last.isCurrent(now, next) {
 		return nil
 	}
 	patch := client.RawPatch(types.MergePatchType, []byte(v1alpha1.Mark(map[string]any{"status": struct {

@@ -285,3 +285,29 @@ func TestDefinitionsAreAccepted(t *testing.T) {
 		}
 	}
 }
+
+// The API server and Validate agree on a limit that names no rate.
+func TestLearnAndMaxInFlightStandAlone(t *testing.T) {
+	t.Parallel()
+	schema := compile(t)["PullBudget"]
+	for limit, valid := range map[string]bool{
+		"{learn: false}":         true,
+		"{maxInFlight: 10}":      true,
+		"{maxInFlight: 1000000}": true,
+		"{maxInFlight: 1000001}": false,
+		"{maxInFlight: -1}":      false,
+		"{maxInFlight: 10, source: Fixed, pulls: 1, window: 1m}": true,
+	} {
+		manifest := "{apiVersion: pullpace.dev/v1alpha1, kind: PullBudget, metadata: {name: hub}, spec: {registry: docker.io, limit: " + limit + "}}"
+		if errs := schema.check(t, manifest); (len(errs) == 0) != valid {
+			t.Errorf("%s: the schema says %v, want valid: %t", limit, errs, valid)
+		}
+		var budget v1alpha1.PullBudget
+		if err := yaml.Unmarshal([]byte(manifest), &budget); err != nil {
+			t.Fatal(err)
+		}
+		if errs := budget.Spec.Validate(); (len(errs) == 0) != valid {
+			t.Errorf("%s: Validate says %v, want valid: %t", limit, errs, valid)
+		}
+	}
+}

@@ -28,6 +28,8 @@ func AccountStatusOf(v engine.View, state engine.AccountState) AccountStatus {
 		Breaker: breakerOf(v, state.Breaker), Opened: v.Opened, Flow: flowOf(v.Flow), ProbesChargedSince: orNil(v.HeadsCharged, metav1.NewTime),
 		Forecast: ForecastOf(v.Forecast), Peers: v.Peers, Headroom: int64(min(v.Headroom, maxUnits)),
 		HeadWhenEmpty: string(state.HeadWhenEmpty),
+		Learned:       learnedOf(v.Learned),
+		InFlight:      count32(v.InFlight),
 	}
 	for i, units := range v.Available {
 		s.Available = append(s.Available, ClassUnits{Class: core.Class(i).String(), Units: int64(units)})
@@ -65,6 +67,57 @@ func breakerOf(v engine.View, k *feedback.Kept) *BreakerStatus {
 		s.Until = new(metav1.NewTime(until.Add(time.Second - 1).Truncate(time.Second)))
 	}
 	return s
+}
+
+// learnedOf returns nil if nothing was measured.
+func learnedOf(l *feedback.LearnedLimit) *LearnedLimit {
+	if l == nil {
+		return nil
+	}
+	// The API server stores whole seconds, so a smaller change is not worth a write.
+	return &LearnedLimit{
+		Strain:           string(l.Strain),
+		MaxInFlight:      count32(l.InFlight),
+		Interval:         durationOrNil(l.Interval),
+		Since:            metav1.NewTime(l.Since.Truncate(time.Second)),
+		Last:             metav1.NewTime(l.Last.Truncate(time.Second)),
+		FailedPulls:      count32(l.Failed),
+		ServedPerMinute:  count32(l.ServedPerMinute),
+		BusyPullDuration: durationOrNil(l.Busy),
+		CalmPullDuration: durationOrNil(l.Calm),
+	}
+}
+
+// restore returns what the engine needs to go on after a restart. The engine itself rejects an unknown strain, and
+// bounds the numbers.
+func (l *LearnedLimit) restore() *feedback.LearnedLimit {
+	if l == nil {
+		return nil
+	}
+	return &feedback.LearnedLimit{
+		Strain:          feedback.Strain(l.Strain),
+		InFlight:        int(max(l.MaxInFlight, 0)),
+		Interval:        durationOf(l.Interval),
+		Since:           l.Since.Time,
+		Last:            l.Last.Time,
+		Failed:          int(max(l.FailedPulls, 0)),
+		ServedPerMinute: int(max(l.ServedPerMinute, 0)),
+		Busy:            durationOf(l.BusyPullDuration),
+		Calm:            durationOf(l.CalmPullDuration),
+	}
+}
+
+// OpenFor returns the class of the failures that opened the circuit breaker. It is empty if the breaker is closed.
+func (a AccountStatus) OpenFor() feedback.Class {
+	if a.Breaker == nil || a.Breaker.Kept == nil || a.Breaker.Kept.State == string(feedback.OK) {
+		return ""
+	}
+	return feedback.Class(a.Breaker.Kept.Class)
+}
+
+// LearnedOverridesBreaker reports whether 429s opened the circuit breaker, and the learned limit paces pods in its place.
+func (a AccountStatus) LearnedOverridesBreaker() bool {
+	return a.Learned != nil && a.Learned.MaxInFlight > 0 && a.OpenFor() == feedback.Throttled
 }
 
 // flowOf returns nil if nothing is known yet.
@@ -152,6 +205,7 @@ func (a AccountStatus) State() engine.AccountState {
 			Window: a.Window.Duration, Source: a.Source,
 		}}
 	}
+	out.Learned = a.Learned.restore()
 	out.Changed = ptr.Deref(a.RemainingSince, metav1.MicroTime{}).Time
 	if a.Breaker != nil {
 		out.Breaker = a.Breaker.Kept.restore()
@@ -230,6 +284,17 @@ func orNil[T any](t time.Time, convert func(time.Time) T) *T {
 		return nil
 	}
 	return new(convert(t))
+}
+
+func durationOrNil(d time.Duration) *metav1.Duration {
+	if d <= 0 {
+		return nil
+	}
+	return &metav1.Duration{Duration: max(d.Round(time.Millisecond), time.Millisecond)}
+}
+
+func durationOf(d *metav1.Duration) time.Duration {
+	return max(ptr.Deref(d, metav1.Duration{}).Duration, 0)
 }
 
 // formatFloat returns a number as text, as a status may not have floats.

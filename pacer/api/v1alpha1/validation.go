@@ -21,7 +21,10 @@ import (
 
 // The markers of the types have the same bounds as this file. So the API server refuses everything that could not be
 // decoded here.
-const maxUnits = 1_000_000_000
+const (
+	maxUnits    = 1_000_000_000
+	maxInFlight = 1_000_000
+)
 
 // hostPattern matches a registry host as in image references.
 var hostPattern = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$`)
@@ -85,6 +88,7 @@ func (l Limit) validate(c check) {
 	c.field("rate").want(l.Rate == nil || isPositiveUpTo(l.Rate, maxUnits), l.Rate.String(), "must be above 0 and at most 1000000000")
 	c.field("pulls").want(l.Pulls >= 0 && l.Pulls <= maxUnits, l.Pulls, "must be from 1 to 1000000000") // 0 means not set
 	c.field("burst").want(l.Burst >= 0 && l.Burst <= maxUnits, l.Burst, "must be from 1 to 1000000000")
+	c.field("maxInFlight").want(l.MaxInFlight >= 0 && l.MaxInFlight <= maxInFlight, l.MaxInFlight, "must be from 1 to 1000000")
 	namesWindow, namesRate := l.Pulls != 0 || l.Window != nil, l.Rate != nil || l.Burst != 0
 	isWindow, isRate := l.Pulls != 0 && l.Window != nil && !namesRate, l.Rate != nil && l.Burst != 0 && !namesWindow
 	c.require(l.Source != Fixed || isWindow || isRate,
