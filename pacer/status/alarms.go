@@ -28,6 +28,7 @@ type Alarms struct {
 
 	// These have what the last Events told.
 	accounts map[core.AccountID]feedback.View
+	strains  map[core.AccountID]feedback.Strain
 	failing  map[culprit]feedback.View
 	warnings map[warning]bool // false: its Event is not recorded yet
 }
@@ -47,13 +48,16 @@ type warning struct {
 
 // NewAlarms returns alarms that have recorded nothing.
 func NewAlarms(r client.Reader, e recorder.EventRecorder, m *metrics.Metrics) *Alarms {
-	return &Alarms{reader: r, events: e, metrics: m, accounts: map[core.AccountID]feedback.View{}}
+	return &Alarms{reader: r, events: e, metrics: m, accounts: map[core.AccountID]feedback.View{}, strains: map[core.AccountID]feedback.Strain{}}
 }
 
-// Restore reads from the statuses which accounts are paused. So a new leader does not record the same again.
+// Restore reads from the statuses which accounts are paused or strained. So a new leader does not record the same again.
 func (a *Alarms) Restore(budgets []v1alpha1.PullBudget) {
 	for i := range budgets {
 		for _, s := range budgets[i].Status.Accounts {
+			if s.Learned != nil {
+				a.strains[core.AccountID(s.Account)] = feedback.Strain(s.Learned.Strain)
+			}
 			if b := s.Breaker; b != nil && b.Cause != string(core.Paused) {
 				a.accounts[core.AccountID(s.Account)] = feedback.View{State: feedback.State(b.State)}
 			}
@@ -70,12 +74,42 @@ func (a *Alarms) Tell(ctx context.Context, t *Turn) {
 		accounts[v.Account] = now
 		if before.State != now.State || before.Opened != 0 && now.Opened > before.Opened {
 			a.metrics.Transition(v.Account, now.State)
-			a.tellAccount(t, v.Account, before, now)
+			if !learnedOverridesBreaker(v) {
+				a.tellAccount(t, v.Account, before, now)
+			}
 		}
 	}
 	a.accounts = accounts
+	a.tellStrains(t)
 	a.tellFailing(ctx, t)
 	a.tellWarnings(ctx, t)
+}
+
+// learnedOverridesBreaker reports whether the circuit breaker is open and stops no pod, because the learned limit paces them.
+func learnedOverridesBreaker(v engine.View) bool {
+	return v.Learned != nil && v.Learned.InFlight > 0 && v.Breaker.Cause.Class == feedback.Throttled
+}
+
+// tellStrains records on a PullBudget that Pace has learned a limit. The circuit breaker has Events for an outage.
+func (a *Alarms) tellStrains(t *Turn) {
+	strains := map[core.AccountID]feedback.Strain{}
+	for _, v := range t.Decision.Accounts {
+		if v.Learned == nil {
+			continue
+		}
+		strain := v.Learned.Strain
+		strains[v.Account] = strain
+		budget := t.budgetOf(v.Account)
+		if budget == nil || strain == a.strains[v.Account] || strain == feedback.StrainRecovering {
+			continue
+		}
+		note := fmt.Sprintf("%s %s; `kubectl pace budget` shows the evidence", v.Account, wording.Learned(strain, v.Learned.InFlight > 0))
+		if len(t.Tracker.Shadows()) > 0 {
+			note += ". Policies in Shadow mode hold no pods: `kubectl pace status --shadow` shows what they would have held"
+		}
+		a.events.Eventf(budget, nil, corev1.EventTypeWarning, string(core.RegistryBusy), "Learn", "%s", wording.Event(note))
+	}
+	a.strains = strains
 }
 
 func (a *Alarms) tellAccount(t *Turn, id core.AccountID, before, now feedback.View) {
@@ -158,7 +192,7 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 			continue
 		}
 		if !v.HeadsCharged.IsZero() && v.Grade != quota.GradeOK {
-			now[warning{kube.Owner{Kind: "PullBudget", Name: budget.Name}, budget.Name}] = string(v.Account) + ": " + explainCharged(v1alpha1.AccountStatusOf(v, engine.AccountState{}))
+			now[warning{kube.Owner{Kind: "PullBudget", Name: budget.Name}, budget.Name}] = string(v.Account) + ": " + explainCharged(v1alpha1.AccountStatusOf(v, engine.AccountState{}), budget)
 		}
 		if v.Doubt != quota.DoubtUnseen || budget.Spec.Identity != v1alpha1.Credentials {
 			continue

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
@@ -99,13 +100,15 @@ func judgeReading(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) (status
 	case a.Doubt != "" || grade == quota.GradeMismatch:
 		return "False", core.IdentityMismatch, ": " + explainDoubt(a, budget), 4
 	case a.ProbesChargedSince != nil:
-		return "False", probesCharged, ": " + explainCharged(a), 3
+		return "False", probesCharged, ": " + explainCharged(a, budget), 3
 	case grade == quota.GradeOK:
 		return "True", "OK", fmt.Sprintf(" allows %d per %s", a.Limit, a.Window.Duration), 1
+	case grade == quota.GradeNever && pacedWithoutQuota(a, budget) != "":
+		return "True", "NoLimit", " reports no rate limit; " + pacedWithoutQuota(a, budget), 1
 	case grade == quota.GradeNever:
 		return "True", "NoLimit", " reports no limit. Nothing is held", 1
 	case grade == quota.GradeLost || grade == quota.GradeStale:
-		return "False", core.ReadingLost, ": " + explainLost(a), 3
+		return "False", core.ReadingLost, ": " + explainLost(a, budget), 3
 	}
 	return "Unknown", core.WaitingForReading, ": " + wording.Grade(quota.GradeNone), 2
 }
@@ -140,24 +143,39 @@ func explainDoubt(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string 
 		why = "what was pulled does not show on the account: the nodes leave through another address than the controller, or a mirror answers; name it in spec.mirrors, or say spec.egress"
 	}
 	if a.Unlimited {
-		why += "; nothing is held for it"
+		why += "; " + meanwhile(a, budget)
 	}
 	return why
 }
 
+// pacedWithoutQuota says what paces an account that has no known rate limit. It is empty if nothing does.
+func pacedWithoutQuota(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
+	if limit := budget.Spec.Limit; limit != nil && limit.MaxInFlight > 0 {
+		return "limit.maxInFlight allows " + wording.Plural(limit.MaxInFlight, "pull") + " at once"
+	}
+	if a.Learned != nil {
+		return explainLearned(a.Learned)
+	}
+	return ""
+}
+
+func explainLearned(l *v1alpha1.LearnedLimit) string {
+	return "the registry " + wording.Learned(feedback.Strain(l.Strain), l.MaxInFlight > 0)
+}
+
 // meanwhile says what Pace does while it cannot read a limit.
-func meanwhile(a v1alpha1.AccountStatus) string {
+func meanwhile(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 	switch {
 	case a.Unlimited:
-		return "nothing is held for it"
+		return cmp.Or(pacedWithoutQuota(a, budget), "nothing is held for it")
 	case a.Opened:
 		return "pods start one by one, as often as the last limit allowed"
 	}
 	return "Pace counts pulls against the last limit for one window, at least 10 minutes"
 }
 
-func explainLost(a v1alpha1.AccountStatus) string {
-	why, then := wording.Grade(quota.Grade(a.Grade)), meanwhile(a)
+func explainLost(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
+	why, then := wording.Grade(quota.Grade(a.Grade)), meanwhile(a, budget)
 	if quota.Grade(a.Grade) == quota.GradeStale {
 		why += "; check that the controller reaches it"
 		if strings.Contains(a.Account, "@") {
@@ -170,8 +188,8 @@ func explainLost(a v1alpha1.AccountStatus) string {
 // probesCharged is the Reason if Pace does not read a limit because reading it costs pulls.
 const probesCharged = "ProbesCharged"
 
-func explainCharged(a v1alpha1.AccountStatus) string {
-	return "this registry charges for HEAD requests, so Pace stopped reading its limit. Declare the limit: spec.limit, source Fixed. Until then " + meanwhile(a)
+func explainCharged(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
+	return "this registry charges for HEAD requests, so Pace stopped reading its limit. Declare the limit: spec.limit, source Fixed. Until then " + meanwhile(a, budget)
 }
 
 // flowingCondition says whether pulls go on, or else why not, and when Pace tries again.
@@ -179,6 +197,9 @@ func flowingCondition(accounts []v1alpha1.AccountStatus) metav1.Condition {
 	for _, a := range accounts {
 		b := a.Breaker
 		if b == nil || b.State == "ok" {
+			continue
+		}
+		if a.LearnedOverridesBreaker() && b.Cause != string(core.Paused) {
 			continue
 		}
 		reason, message := core.BreakerOpen, b.State+": "+cmp.Or(b.Cause, wording.Reason(core.BreakerOpen))
@@ -189,6 +210,11 @@ func flowingCondition(accounts []v1alpha1.AccountStatus) metav1.Condition {
 			message += "; Pace tries again at " + b.Until.UTC().Format(time.RFC3339) + " or later"
 		}
 		return newCondition("Flowing", "False", reason, a.Account+": "+message)
+	}
+	for _, a := range accounts {
+		if a.Learned != nil {
+			return newCondition("Flowing", "True", core.RegistryBusy, a.Account+": "+explainLearned(a.Learned))
+		}
 	}
 	return newCondition("Flowing", "True", "OK", "pods start as the limit allows")
 }

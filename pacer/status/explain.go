@@ -90,7 +90,7 @@ type explainedHold struct {
 
 func explainedHoldOf(t *kube.Tracker, d engine.Decision, h engine.Hold) explainedHold {
 	breaker, _ := breakerOf(t, d, h)
-	return explainedHold{group: h.Group, count: h.Count, essence: essenceOf(h, string(breaker.Cause.Class))}
+	return explainedHold{group: h.Group, count: h.Count, essence: essenceOf(h, string(breaker.Cause.Class)+string(strainOf(d, h)))}
 }
 
 // isCurrent reports whether the same holds were explained less than engine.TurnIdle ago. In a large cluster most turns
@@ -365,14 +365,17 @@ func (e *Explainer) write(ctx context.Context, x explanation) error {
 	return err
 }
 
-// Causes returns the cause of each hold of a group: the pulls that fail, or why the API server refused a release.
-// Empty: neither is the cause. kinds has the kinds of failure; a change of them is worth a new explanation.
+// Causes returns the cause of each hold of a group: the pulls that fail, the strain on a registry, or why the API server
+// refused a release. Empty: none of these is the cause. kinds has the kinds of failure; a change of them is worth a new explanation.
 func (e *Explainer) Causes(t *kube.Tracker, d engine.Decision, holds []engine.Hold) (causes []string, kinds string) {
 	causes = make([]string, len(holds))
 	for i, h := range holds {
 		breaker, found := breakerOf(t, d, h)
-		kinds += string(breaker.Cause.Class)
+		strain := strainOf(d, h)
+		kinds += string(breaker.Cause.Class) + string(strain)
 		switch {
+		case strain != "":
+			causes[i] = wording.Registry(string(h.Account)) + " " + wording.Learned(strain, true)
 		case h.Reason == core.ReleaseRefused:
 			causes[i] = e.refusals[h.Group]
 		case h.Reason == core.BreakerOpen && found:
@@ -386,6 +389,19 @@ func (e *Explainer) Causes(t *kube.Tracker, d engine.Decision, holds []engine.Ho
 		}
 	}
 	return causes, kinds
+}
+
+// strainOf returns the strain from which Pace learned the limit that causes a hold. It is empty for all other holds.
+func strainOf(d engine.Decision, h engine.Hold) feedback.Strain {
+	if h.Reason != core.RegistryBusy {
+		return ""
+	}
+	for i := range d.Accounts {
+		if v := &d.Accounts[i]; v.Account == h.Account && v.Learned != nil && v.Learned.InFlight > 0 {
+			return v.Learned.Strain
+		}
+	}
+	return ""
 }
 
 // breakerOf returns the circuit breaker that causes a hold, if there is one.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -117,6 +118,8 @@ func Registry(account string) string {
 func Hold(thing string, h engine.Hold, cause string) string {
 	text := Reason(h.Reason)
 	switch {
+	case h.Reason == core.RegistryBusy && h.Account != "":
+		text = busy(thing, h, cause)
 	case cause != "":
 		text = cause
 	case h.Account != "":
@@ -130,6 +133,45 @@ func Hold(thing string, h engine.Hold, cause string) string {
 		text += First
 	}
 	return text
+}
+
+// busy explains a hold by the bound on pulls in flight. It names no quota and no time, because the wait ends when another
+// pull does.
+func busy(thing string, h engine.Hold, cause string) string {
+	text := cmp.Or(cause, Registry(string(h.Account))+" is at its limit of concurrent pulls")
+	text += fmt.Sprintf("; %s %s as other pulls finish", Plural(h.Count, thing), ByCount(h.Count, "starts", "start"))
+	if h.Ahead > 0 {
+		text += fmt.Sprintf("; ahead: %s", Plural(h.Ahead, thing))
+	}
+	return text + "; `kubectl pace budget` shows the limit"
+}
+
+// Strain says how a registry showed its limit. It follows the name of the registry, and is in the past tense because a
+// learned limit is kept for days.
+func Strain(s feedback.Strain) string {
+	switch s {
+	case feedback.StrainThrottled:
+		return "throttled pulls (429)"
+	case feedback.StrainOverloaded:
+		return "failed pulls under load (5xx or timeouts)"
+	case feedback.StrainSlow:
+		return "slowed down under load"
+	case feedback.StrainRecovering:
+		return "had an outage"
+	}
+	return "did not keep up"
+}
+
+// Learned says how a registry showed its limit, and what Pace does about it. It follows the name of the registry. It has no
+// figures, because those change with every pull.
+func Learned(s feedback.Strain, bounded bool) string {
+	switch {
+	case !bounded:
+		return Strain(s) + ", so Pace prefers nodes that have the image"
+	case s == feedback.StrainRecovering:
+		return Strain(s) + ", so Pace raises the number of concurrent pulls gradually"
+	}
+	return Strain(s) + ", so Pace limits concurrent pulls"
 }
 
 // remaining says what is left of the account that a hold waits for. The engine also reports 0 free pulls if it has no
