@@ -33,6 +33,9 @@ type board struct {
 	accountGivenUnitsPerHour   series
 	accountHopeless            series
 	accountProbesCharged       series
+	accountPullsInFlight       series
+	accountLearnedMaxInFlight  series
+	accountStrainTime          series
 	breakerState               series
 	crowdedWorkloads           series
 	workloadsAtRisk            series
@@ -74,6 +77,9 @@ func newBoard() *board {
 	b.accountGivenUnitsPerHour = b.gauge("account_given_units_per_hour", "What the account could give in that time.", "account")
 	b.accountHopeless = b.gauge("account_hopeless", "Whether demand stays above supply. Waiting would not help then, so nothing is held: 1 or 0.", "account")
 	b.accountProbesCharged = b.gauge("account_probes_charged", "Whether the registry charges for the HEAD of a reading. Pace does not ask it then: 1 or 0.", "account")
+	b.accountPullsInFlight = b.gauge("account_pulls_in_flight", "Pulls that are running or about to begin. Pulls in back-off do not count.", "account")
+	b.accountLearnedMaxInFlight = b.gauge("account_learned_max_in_flight", "The limit on concurrent pulls that Pace has learned; absent if it has learned none.", "account")
+	b.accountStrainTime = b.gauge("account_strain_timestamp_seconds", "When a registry that reports no rate limit last showed strain: Throttled, Overloaded, Slow or Recovering; absent while it keeps up.", "account", "strain")
 	b.breakerState = b.gauge("breaker_state", "Whether pulls of the account go on: 1 for closed, open or half-open.", "account", "state")
 	b.crowdedWorkloads = b.gauge("crowded_workloads", "Workloads that stand on fewer nodes than without Pace, since a limit was near.")
 	b.workloadsAtRisk = b.gauge("workloads_at_risk", "Workloads that would wait for pulls if one node were lost, by PullBudget.", "budget")
@@ -211,6 +217,13 @@ func (b *board) account(next *snapshot, a engine.View) {
 	next.add(b.accountGrade, 1, account, string(cmp.Or(a.Grade, "None")))
 	next.add(b.accountHopeless, truth(!a.Flow.Hopeless.IsZero()), account)
 	next.add(b.accountProbesCharged, truth(!a.HeadsCharged.IsZero()), account)
+	next.add(b.accountPullsInFlight, float64(a.InFlight), account)
+	if learned := a.Learned; learned != nil {
+		next.add(b.accountStrainTime, seconds(learned.Last), account, string(learned.Strain))
+		if learned.InFlight > 0 {
+			next.add(b.accountLearnedMaxInFlight, float64(learned.InFlight), account)
+		}
+	}
 	if !a.SentAt.IsZero() {
 		next.add(b.accountReadingTime, seconds(a.SentAt), account)
 	}
