@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -9,6 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -16,6 +19,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube"
@@ -41,6 +45,8 @@ type disruption struct {
 	writtenAt map[string]time.Time
 	refused   map[string]bool // the API server refused the last write
 	quotes    map[string]kube.NodesQuote
+
+	outages map[core.AccountID]intake.Outage
 }
 
 func newDisruption(c client.Client, events recorder.EventRecorder) *disruption {
@@ -50,8 +56,10 @@ func newDisruption(c client.Client, events recorder.EventRecorder) *disruption {
 // settle bounds each NodePool by the units that are left after a decision. pullPrice returns what a pull costs.
 func (x *disruption) settle(ctx context.Context, now time.Time, known *objects, d engine.Decision, pullPrice func(core.Image, core.AccountID) core.Units) {
 	enabled := known.tracker.PausesDisruption()
+	x.noteOutages(known, d)
 	for _, name := range slices.Sorted(maps.Keys(known.nodePools)) {
 		pool, current, wanted := known.nodePools[name], unbounded, unbounded
+		var down core.AccountID
 		if gate.DisruptionPaused(pool) {
 			current = gate.DisruptionBound(pool)
 		}
@@ -59,14 +67,44 @@ func (x *disruption) settle(ctx context.Context, now time.Time, known *objects, 
 			if quote, ok := x.quotes[name]; !ok || now.Sub(quote.At) >= quoteLasts {
 				x.quotes[name] = known.tracker.QuoteUpgrade(now, name, values(known.budgets), pullPrice)
 			}
-			wanted = x.affordable(known, pool, d)
+			wanted, down = x.affordable(now, known, pool, d)
 		}
 		if wanted == current || x.rests(name, now, wanted > current) {
 			continue
 		}
 		x.writtenAt[name] = now
-		x.write(ctx, now, pool, wanted)
+		x.write(ctx, now, pool, wanted, down)
 	}
+}
+
+// noteOutages follows which registries are down, and since when.
+func (x *disruption) noteOutages(known *objects, d engine.Decision) {
+	outages := make(map[core.AccountID]intake.Outage, len(d.Accounts))
+	for _, account := range d.Accounts {
+		budget := known.budgets[known.tracker.BudgetOf(account.Account)]
+		if budget == nil {
+			continue
+		}
+		outage, seen := x.outages[account.Account]
+		outage.Note(account.Breaker, budget.Spec.EngineAccount().Learn)
+		// The outage may have begun under an earlier leader, and a fail-over must not make the pause longer.
+		flowing := meta.FindStatusCondition(budget.Status.Conditions, "Flowing")
+		if !seen && !outage.Since.IsZero() && flowing != nil && flowing.Status == metav1.ConditionFalse {
+			outage.Since = quota.Earlier(outage.Since, flowing.LastTransitionTime.Time)
+		}
+		outages[account.Account] = outage
+	}
+	x.outages = outages
+}
+
+// outlasted reports whether the pause for an outage has just expired while the registry is still down.
+func (x *disruption) outlasted(now time.Time) bool {
+	for _, outage := range x.outages {
+		if !outage.PausesReplacement(now) && outage.PausesReplacement(now.Add(-2*disruptionRests)) {
+			return true
+		}
+	}
+	return false
 }
 
 // rests reports whether a NodePool was written a moment ago and can wait. A lower bound cannot wait, unless the
@@ -77,34 +115,49 @@ func (x *disruption) rests(name string, now time.Time, raises bool) bool {
 
 // affordable returns how many nodes of a NodePool may be replaced at once: none while pods wait for units, else
 // as many as the units pay for. It returns unbounded if the owner of the NodePool allows no more than that.
-func (x *disruption) affordable(known *objects, pool *unstructured.Unstructured, d engine.Decision) int {
+// down is set if none may be replaced because the registry of that account is down.
+func (x *disruption) affordable(now time.Time, known *objects, pool *unstructured.Unstructured, d engine.Decision) (nodes int, down core.AccountID) {
 	quote, accounts := x.quotes[pool.GetName()], known.tracker.NodePoolAccounts(pool.GetName())
 	for _, account := range d.Accounts {
 		free := account.Available[core.ClassRollout]
 		purse := intake.Purse{Unlimited: account.Unlimited, Waiting: account.Held, Free: free}
-		if purse.Short() && slices.Contains(accounts, account.Account) {
-			return 0
-		}
+		purse.Down = x.outages[account.Account].PausesReplacement(now)
 		for i := range quote.Accounts {
 			if quoted := &quote.Accounts[i]; quoted.Account == string(account.Account) {
 				quoted.Unlimited, quoted.Free = account.Unlimited, new(int64(free))
+				purse.Need = core.Units(quoted.Needs.Max)
 			}
+		}
+		if purse.Pauses(slices.Contains(accounts, account.Account)) {
+			if purse.Down {
+				down = account.Account
+			}
+			return 0, down
 		}
 	}
 	if nodes := quote.AtOnce(); nodes < gate.OwnDisruption(pool, int(quote.Nodes)) {
-		return nodes
+		return nodes, ""
 	}
-	return unbounded
+	return unbounded, ""
 }
 
-func (x *disruption) write(ctx context.Context, now time.Time, pool *unstructured.Unstructured, nodes int) {
+func (x *disruption) write(ctx context.Context, now time.Time, pool *unstructured.Unstructured, nodes int, down core.AccountID) {
 	next := pool.DeepCopy()
 	reason, note, changed := core.WaitingForBudget, "no node is replaced until the limit allows the pulls of one", false
 	switch nodes {
 	case unbounded:
 		reason, note = core.Budget, "the limit allows the pulls of as many nodes as may be replaced at once: Pace bounds them no longer"
+		if x.outlasted(now) {
+			note = "a registry is still down, but Pace pauses replacements for one hour at most: nodes may be replaced again"
+		}
 		changed = gate.ResumeDisruption(next)
 	case 0:
+		if down != "" {
+			until := x.outages[down].Since.Add(intake.OutagePause)
+			reason = core.BreakerOpen
+			note = fmt.Sprintf("%s is down or unreachable, so new nodes could not pull their images. No node is replaced until it recovers, or until %s UTC",
+				wording.Registry(string(down)), wording.Clock(now, until, time.UTC, "15:04"))
+		}
 		changed = gate.PauseDisruption(next, now)
 	default:
 		note = "the limit allows the pulls of " + wording.Plural(nodes, "node") + ": no more are replaced at once"

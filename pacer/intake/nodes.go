@@ -2,8 +2,10 @@ package intake
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // Ahead is a node that may get images before pods need them.
@@ -50,6 +52,42 @@ type Purse struct {
 	Waiting     int // how many pods wait for the account
 	Free, Limit core.Units
 	Need        core.Units // what all of the nodes cost together
+	Down        bool       // see [Outage.PausesReplacement]
+}
+
+// Pauses reports whether no node should be replaced now. forNewNodes says that every new node pulls from the account, for its
+// DaemonSets. In an outage it is enough that some pod does: its node may have the last copy of the image.
+func (p Purse) Pauses(forNewNodes bool) bool {
+	if p.Down {
+		return forNewNodes || p.Need > 0
+	}
+	return forNewNodes && p.Short()
+}
+
+// OutagePause is how long an outage pauses the replacement of nodes. It is bounded because a registry may be gone for good,
+// and nodes must still get their security fixes.
+const OutagePause = time.Hour
+
+// Outage follows whether the registry of an account is down. The zero value is a registry that is up.
+type Outage struct {
+	// Since is when the circuit breaker first opened. The breaker's own time begins anew with each pod that it tries.
+	Since time.Time
+}
+
+// Note takes in the circuit breaker of the account. learns is the field limit.learn of its PullBudget.
+func (o *Outage) Note(breaker feedback.View, learns bool) {
+	open := breaker.State == feedback.Paused || breaker.State == feedback.Trying
+	switch {
+	case !learns || !open || !breaker.Cause.Class.OfRoute():
+		o.Since = time.Time{}
+	case o.Since.IsZero():
+		o.Since = breaker.Since
+	}
+}
+
+// PausesReplacement reports whether the registry is down, and has been for less than [OutagePause].
+func (o Outage) PausesReplacement(now time.Time) bool {
+	return !o.Since.IsZero() && now.Sub(o.Since) < OutagePause
 }
 
 // Short reports whether no node should be replaced now: pods wait for the account, or nothing is free.

@@ -133,10 +133,13 @@ func TestClustersAreIdleIfEachIs(t *testing.T) {
 		replace []string
 		want    string
 	}{
-		"both pace":           {nil, ""},
-		"both only watch":     {[]string{"pace: {}", "pace: {policy: {mode: Shadow}}"}, "the mode of its policy is Shadow"},
-		"only one is told":    {[]string{"limit: 20,", "limit: 20, headers: false,"}, ""},
-		"none is told limits": {[]string{"window: 1h", "window: 1h, headers: false", ", cold: true", ""}, "docker.io does not tell its limit, and no budget declares it"},
+		"both pace":        {nil, ""},
+		"both only watch":  {[]string{"pace: {}", "pace: {policy: {mode: Shadow}}"}, "the mode of its policy is Shadow"},
+		"only one is told": {[]string{"limit: 20,", "limit: 20, headers: false,"}, ""},
+		"none is told limits": {[]string{"window: 1h", "window: 1h, headers: false", ", cold: true", "", "pace: {}", "pace: {budgets: {hub: {limit: {learn: false}}, quay: {limit: {learn: false}}}}"},
+			"docker.io reports no rate limit, no budget declares one, and limit.learn is false"},
+		"limits are learned": {[]string{"window: 1h", "window: 1h, headers: false", ", cold: true", ""}, ""},
+		"pulls are bounded":  {[]string{"window: 1h", "window: 1h, headers: false", ", cold: true", "", "pace: {}", "pace: {budgets: {hub: {limit: {maxInFlight: 10}}}}"}, ""},
 	} {
 		spec := scenarioOf(t, strings.NewReplacer(tc.replace...).Replace(apart))
 		pacer, err := New(spec, spec.Policies[3])

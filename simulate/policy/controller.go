@@ -190,7 +190,7 @@ func (c *controller) Idle() string {
 		return "the mode of its policy is " + string(c.policy.Mode)
 	}
 	if host := c.registries.limitUnknown(); host != "" && c.admission.mostHeld == 0 {
-		return host + " does not tell its limit, and no budget declares it"
+		return host + " reports no rate limit, no budget declares one, and limit.learn is false"
 	}
 	return ""
 }
@@ -247,8 +247,9 @@ func (c *controller) MayReplace(id model.PoolID) int {
 	for a, need := range needs {
 		purse := a.purse
 		purse.Need = need
+		purse.Down = a.outage.PausesReplacement(clock(c.world.Now()))
 		paysForNodes := slices.ContainsFunc(daemonImages, func(image model.ImageID) bool { return slices.Contains(c.registries.payers[image], a) })
-		if paysForNodes && purse.Short() {
+		if purse.Pauses(paysForNodes) {
 			return 0
 		}
 		purses = append(purses, purse)

@@ -56,6 +56,7 @@ type account struct {
 	// These are as of the last turn.
 	hopeless bool // demand exceeds supply
 	purse    intake.Purse
+	outage   intake.Outage
 }
 
 func (r *registries) reset() {
@@ -222,9 +223,12 @@ func (r *registries) needs(workload model.WorkloadID, revision int32) (needs []i
 	return needs
 }
 
-// limitUnknown returns the host of a registry with a limit that nothing told us.
+// limitUnknown returns the host of a registry with a limit that is neither reported, declared nor measured.
 func (r *registries) limitUnknown() string {
 	for _, a := range r.accounts {
+		if a.Learn || a.MaxInFlight > 0 {
+			continue
+		}
 		if registry := &r.spec.Registries[a.registry]; a.purse.Unlimited && len(registry.Limiters) > 0 {
 			return registry.Host
 		}
@@ -301,6 +305,7 @@ func (r *registries) fullReading(a *account, sentAt time.Duration) model.Reading
 // note keeps what a decision says of the account.
 func (a *account) note(view *engine.View) {
 	a.hopeless = !view.Flow.Hopeless.IsZero()
+	a.outage.Note(view.Breaker, a.Learn)
 	a.purse = intake.Purse{Unlimited: view.Unlimited, Waiting: view.Held, Free: view.Available[core.ClassRollout], Limit: view.Limit}
 }
 
