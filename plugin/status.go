@@ -98,6 +98,12 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	var pods []corev1.Pod
 	var jobs []batchv1.Job
 	var steps []view.HeldGroup
+	blocked := func(ctx context.Context, c client.Reader, namespace string) ([]view.Blocked, error) {
+		if !model.Controller.Alive(s.env.Now()) && model.Controller.Installed {
+			return nil, nil // the outage may be long over
+		}
+		return cluster.Blocked(ctx, c, namespace, budgets)
+	}
 	for _, part := range []struct {
 		name string
 		read func(context.Context, client.Reader) error
@@ -107,6 +113,7 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 		{"held pods", readInto(&pods, allOrOwn(own, cluster.HeldPods))}, {"held jobs", readInto(&jobs, allOrOwn(own, cluster.HeldJobs))},
 		{"held rollouts", readInto(&steps, allOrOwn(own, cluster.HeldSteps))}, {"held nodes", readInto(&model.HeldNodes, cluster.HeldNodes)},
 		{"accounts", readInto(&budgets, cluster.Budgets)},
+		{"blocked workloads", readInto(&model.Blocked, allOrOwn(own, blocked))}, // after the accounts, which tell of outages
 	} {
 		err := part.read(ctx, c)
 		switch {

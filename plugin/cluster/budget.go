@@ -90,7 +90,12 @@ func BudgetRows(b *v1alpha1.PullBudget) []view.Budget {
 		}
 		if a.Breaker != nil {
 			row.Breaker = view.Breaker{State: a.Breaker.State, Cause: a.Breaker.Cause, Until: ptr.Deref(a.Breaker.Until, metav1.Time{}).Time}
+			row.Breaker.Class = string(a.OpenFor())
+			row.Breaker.Overridden = a.LearnedOverridesBreaker()
 		}
+		row.InFlight = a.InFlight
+		row.MaxInFlight = ptr.Deref(b.Spec.Limit, v1alpha1.Limit{}).MaxInFlight
+		row.Learned = learned(a.Learned)
 		for _, c := range a.ChargePerPull {
 			row.PerPull = append(row.PerPull, view.Charge{
 				Host: c.Host, Manifests: c.Manifests, Mean: c.Mean, Samples: c.Samples, Most: c.Most, Certain: quota.Certain(int(c.Batches), int(c.Samples)), Shared: c.Shared,
@@ -106,6 +111,25 @@ func BudgetRows(b *v1alpha1.PullBudget) []view.Budget {
 		}
 	}
 	return rows
+}
+
+// learned converts a learned limit. It returns nil for nil.
+func learned(l *v1alpha1.LearnedLimit) *view.Learned {
+	if l == nil {
+		return nil
+	}
+	seconds := func(d *metav1.Duration) float64 { return ptr.Deref(d, metav1.Duration{}).Seconds() }
+	return &view.Learned{
+		Strain:          l.Strain,
+		MaxInFlight:     l.MaxInFlight,
+		IntervalSeconds: seconds(l.Interval),
+		Since:           l.Since.Time,
+		Last:            l.Last.Time,
+		FailedPulls:     l.FailedPulls,
+		ServedPerMinute: l.ServedPerMinute,
+		BusyPullSeconds: seconds(l.BusyPullDuration),
+		CalmPullSeconds: seconds(l.CalmPullDuration),
+	}
 }
 
 // Window converts a forecast. It returns an empty window for nil.
@@ -145,7 +169,8 @@ func Account(row view.Budget) view.Account {
 	if free, ok := row.Available["rollout"]; ok {
 		a.Free = &free
 	}
-	if a.Paused == "" && row.Breaker.State != "ok" {
+	a.Concurrency = row.Concurrency
+	if a.Paused == "" && row.Breaker.State != "ok" && !row.Breaker.Overridden {
 		a.Breaker = row.Breaker
 	}
 	return a

@@ -42,7 +42,7 @@ type Budget struct {
 	ReadAt             time.Time        `json:"readAt,omitzero"`
 	ReadingTooOld      bool             `json:"readingTooOld,omitempty"` // ReadAt is more than a window ago, so Remaining and Available say nothing about now
 	Grade              string           `json:"grade,omitempty"`
-	Unlimited          bool             `json:"unlimited,omitempty"`         // nothing waits for the account
+	Unlimited          bool             `json:"unlimited,omitempty"`         // nothing waits for quota
 	Doubt              string           `json:"doubt,omitempty"`             // why the readings may be of another account than the one that pays
 	ProbesChargedSince time.Time        `json:"probesChargedSince,omitzero"` // when Pace found that the registry charges for readings
 	Flow               Flow             `json:"flow,omitzero"`               // demand and supply
@@ -56,6 +56,8 @@ type Budget struct {
 	Day                *Usage           `json:"day,omitempty"`       // the last 24 hours
 	WouldSave          []Saving         `json:"wouldSave,omitempty"` // counted over the day, or over the window if no day is known
 	Problems           []Condition      `json:"problems,omitempty"`
+
+	Concurrency
 }
 
 // Flow is the demand for an account and its supply, in units an hour.
@@ -82,6 +84,10 @@ type Breaker struct {
 	State string    `json:"state,omitempty"`
 	Cause string    `json:"cause,omitempty"`
 	Until time.Time `json:"until,omitzero"`
+	// Class is the kind of failure that opened the breaker, as in docs/reference/failures.md.
+	Class string `json:"class,omitempty"`
+	// Overridden says that the breaker stops no pod, because the learned limit paces them.
+	Overridden bool `json:"overridden,omitempty"`
 }
 
 // Usage says who used an account in a stretch of time.
@@ -152,6 +158,9 @@ type UnreadRegistry struct {
 // BudgetTable shows one row for each account, and the problems below.
 func BudgetTable(w io.Writer, b Budgets, st Style) error {
 	p := page{style: st}
+	if b.Controller.Alive(st.Now) {
+		p.troubles(b.Items)
+	}
 	if b.Unpaced != "" {
 		p.line("%s", painted{b.Unpaced, bad})
 	}
@@ -168,6 +177,7 @@ func BudgetTable(w io.Writer, b Budgets, st Style) error {
 			dash(item.Account), item.Identity, item.Reserved, item.UngatedDemand, item.byClass())
 	}
 	p.table(t)
+	p.concurrencies(b.Items)
 	if !b.Controller.Alive(st.Now) {
 		p.line("%s", painted{"controller " + b.Controller.verdict(st).text + "; figures are as old as their reading", warn})
 	}
@@ -179,9 +189,11 @@ func BudgetTable(w io.Writer, b Budgets, st Style) error {
 	return p.flush(w)
 }
 
-// limit returns "100/1h", "none" if the registry reports no limit, or "-" if nothing was read.
+// limit returns "100/1h", "4 at once", "none" if the registry reports no limit, or "-" if nothing was read.
 func (b Budget) limit() string {
 	switch {
+	case b.Limit == nil && b.bound() > 0:
+		return fmt.Sprintf("%d at once", b.bound())
 	case b.Limit == nil && b.Grade == "Never":
 		return "none"
 	case b.Limit == nil || b.WindowSeconds == 0:
@@ -257,15 +269,19 @@ func (b Budget) byClass() string {
 func (b Budget) state(c Controller, st Style) painted {
 	grade := quota.Grade(b.Grade)
 	said := wording.Grade(grade)
+	stops := !b.Breaker.Overridden
 	return choose([]phrase{
 		{b.PausedReason != "", "paused: " + b.PausedReason, warn},
-		{b.Breaker.State == "paused", "breaker paused until " + st.clock(b.Breaker.Until) + ": " + b.Breaker.Cause, bad},
-		{b.Breaker.State == "trying one", "breaker trying one: " + b.Breaker.Cause, warn},
+		{stops && b.Breaker.State == "paused", "breaker paused until " + st.clock(b.Breaker.Until) + ": " + b.Breaker.Cause, bad},
+		{stops && b.Breaker.State == "trying one", "breaker trying one: " + b.Breaker.Cause, warn},
 		{!c.Installed, "no controller", warn},
 		{grade == quota.GradeOK && !b.Flow.HopelessSince.IsZero(), "hopeless since " + st.clock(b.Flow.HopelessSince) + ": not held", bad},
 		{grade == quota.GradeOK && b.Doubt != "", "pulls do not show on it", bad},
 		{b.ReadingTooOld, said + ", not probed in this window", ""},
 		{grade == quota.GradeOK, said, good},
+		{grade == quota.GradeNever && b.MaxInFlight > 0, "paced by limit.maxInFlight", good},
+		{b.Learned != nil && b.MaxInFlight == 0 && b.bound() > 0, "limit learned from pulls", warn},
+		{b.Learned != nil && b.bound() == 0, "slow under load", warn},
 		{grade == quota.GradeNever, "not held: " + said, ""},
 		{grade == quota.GradeStale && !b.ProbesChargedSince.IsZero(), "not read: the registry charges for it", bad},
 		{grade == quota.GradeMismatch, said, bad},
@@ -288,6 +304,7 @@ func BudgetSpent(w io.Writer, b Budgets, st Style) error {
 // spent explains one account.
 func (p *page) spent(b Budget, c Controller) {
 	p.line("%s  %s  %s", b.Name, b.Registry, b.state(c, p.style))
+	p.concurrencies([]Budget{b})
 	if b.Window == nil {
 		p.line("nothing is known of this window yet")
 	} else {

@@ -60,9 +60,11 @@ type Account struct {
 	WindowSeconds int64     `json:"windowSeconds,omitempty"`
 	SeenAs        string    `json:"seenAs,omitempty"`    // the login or address that the registry counts for
 	More          Window    `json:"more,omitzero"`       // when the registry allows more pulls
-	Unlimited     bool      `json:"unlimited,omitempty"` // nothing waits for the account
+	Unlimited     bool      `json:"unlimited,omitempty"` // nothing waits for quota
 	Breaker       Breaker   `json:"breaker,omitzero"`    // set if failing pulls have paused the account
 	Paused        string    `json:"paused,omitempty"`    // why a person has paused the account; empty if nobody has
+
+	Concurrency
 }
 
 // Clock is a timeout that a long wait could exceed.
@@ -162,10 +164,13 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 
 func (p *page) accounts(all []Account) {
 	for _, a := range all {
+		p.concurrency(a.Name, a.Concurrency)
 		free := "not known"
 		switch {
+		case a.Unlimited && (a.Learned != nil || a.MaxInFlight > 0):
+			continue // there is no quota to speak of
 		case a.Unlimited:
-			free = "no limit known, nothing is held for it"
+			free = "no rate limit known, nothing waits for quota"
 		case a.Free != nil && a.ReadingTooOld:
 			free += fmt.Sprintf(" (it was %d when read %s ago)", *a.Free, p.style.age(a.ReadAt))
 		case a.Free != nil:

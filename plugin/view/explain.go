@@ -5,6 +5,8 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core"
 )
 
 // Explanation is the answer of `explain`: why something waits, started or does not wait.
@@ -67,7 +69,7 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 	p.optional("placement", e.Placement)
 	p.steps(e.Steps)
 	for _, g := range e.Groups {
-		p.field("held", "%s  %s for %s, starts %s: %s", Noun(g.Pods, "pod"), painted{dash(g.Reason), warn}, st.age(g.Since), st.expected(g.Expected), dash(g.Message))
+		p.field("held", "%s  %s for %s, starts %s: %s", Noun(g.Pods, "pod"), painted{dash(g.Reason), warn}, st.age(g.Since), st.starts(g.Reason, g.Expected), dash(g.Message))
 	}
 	for _, f := range e.Failing {
 		p.failing(f)
@@ -85,7 +87,7 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 		default:
 			withoutPace = ", but by nobody if Pace is gone (failsafe " + e.Failsafe.verdict(st).text + ")"
 		}
-		p.field("at "+st.clock(e.Until), "%s", "its longest wait ends: it starts at the next refill"+withoutPace)
+		p.field("at "+st.clock(e.Until), "%s", "its longest wait ends"+when(!e.waitsForPulls(), ": it starts at the next refill")+withoutPace)
 	}
 	p.howToStartSooner(e)
 	for _, entry := range e.History {
@@ -94,6 +96,9 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 	p.repeated("unknown", e.Unknown, warn)
 	return p.flush(w)
 }
+
+// waitsForPulls reports whether the object waits for other pulls to finish, and not for quota.
+func (e Explanation) waitsForPulls() bool { return e.Reason == string(core.RegistryBusy) }
 
 func (p *page) failing(f FailingPull) {
 	class := f.Class + when(f.Kind != "", " ("+f.Kind+")") + when(f.Also != "", ", also "+f.Also)
@@ -121,7 +126,7 @@ func (e Explanation) verdict(st Style) painted {
 	switch {
 	case e.Answer == "Held":
 		text = "HELD" + when(!e.Since.IsZero(), " "+st.age(e.Since)) + "  " + dash(e.Reason)
-		return painted{text + when(!e.Expected.IsZero(), "  starts "+st.expected(e.Expected)), warn}
+		return painted{text + when(!e.Expected.IsZero() || e.waitsForPulls(), "  starts "+st.starts(e.Reason, e.Expected)), warn}
 	case e.Answer == "Released":
 		text = "RELEASED  " + e.Reason
 	case e.Aborted:
@@ -145,5 +150,11 @@ func (p *page) howToStartSooner(e Explanation) {
 		p.field(name, "kubectl rollout undo %s -n %s", e.Workload, e.Namespace)
 		name = ""
 	}
-	p.field(name, "%s   (it gets the next units; with --now it goes at once, and may be refused)", p.style.command("release", e.Object)+when(e.Namespace != "", " -n "+e.Namespace)+` --reason "..."`)
+	release := p.style.command("release", e.Object) + when(e.Namespace != "", " -n "+e.Namespace) + ` --reason "..."`
+	if e.waitsForPulls() {
+		p.field(name, "%s", release)
+		p.field("", "(it goes first in line; with --now it starts at once, and its pull may fail)")
+		return
+	}
+	p.field(name, "%s   (it gets the next units; with --now it goes at once, and may be refused)", release)
 }

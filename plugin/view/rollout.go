@@ -112,7 +112,7 @@ func RolloutScreen(w io.Writer, r Rollout, st Style) error {
 	p.accounts(r.Accounts)
 	if r.New.Held > 0 {
 		p.field("held", "%s: %s", painted{dash(r.Reason), warn}, dash(r.Message))
-		p.field("next", "%s, at the latest %s", st.expected(r.Next), st.clock(r.Until))
+		p.field("next", "%s, at the latest %s", st.starts(r.Reason, r.Next), st.clock(r.Until))
 	}
 	p.field("429", "own %d   pulls failed %d", r.Errors.Throttled, r.Errors.Pull)
 	p.optional("kubelet", r.Errors.Words, bad)

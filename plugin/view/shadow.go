@@ -62,7 +62,7 @@ func ShadowPage(w io.Writer, s Shadow, st Style) error {
 	row("would have paged", "%s", cmp.Or(when(s.Paged > 0, fmt.Sprintf("KubePodNotReady %dx (held for 15 min)", s.Paged)), "nobody"))
 	row("counted", "since %s (%s ago), %s; %s opted in", st.clock(s.Since), st.age(s.Since), strings.Join(s.Policies, ", "), Noun(s.Namespaces, "namespace"))
 	p.section(rows([]string{"NAMESPACE", "WORKLOAD", ">WOULD HOLD NOW", "REASON", ">FOR", "WOULD START", "WHY"}, s.Holds, func(h ShadowHold) []any {
-		return []any{h.Namespace, h.Workload, h.Pods, painted{dash(h.Reason), warn}, st.age(h.Since), st.expected(h.Expected), dash(h.Message)}
+		return []any{h.Namespace, h.Workload, h.Pods, painted{dash(h.Reason), warn}, st.age(h.Since), st.starts(h.Reason, h.Expected), dash(h.Message)}
 	}))
 	if st.Wide {
 		p.section(rows([]string{"NAMESPACE", "WORKLOAD", ">WOULD HAVE HELD"}, s.Workloads, func(w ShadowWorkload) []any { return []any{w.Namespace, w.Workload, w.Pods} }))

@@ -41,8 +41,9 @@ type Status struct {
 	Held       []HeldGroup `json:"held"`
 	HeldNodes  []HeldNode  `json:"heldNodes"`
 	Accounts   []Budget    `json:"accounts"`
-	AtRisk     AtRisk      `json:"atRisk"`  // workloads that would wait for pulls if one node were lost
-	Crowded    Crowded     `json:"crowded"` // workloads that stand on fewer nodes than without Pace
+	AtRisk     AtRisk      `json:"atRisk"`            // workloads that would wait for pulls if one node were lost
+	Crowded    Crowded     `json:"crowded"`           // workloads that stand on fewer nodes than without Pace
+	Blocked    []Blocked   `json:"blocked,omitempty"` // workloads that cannot start while a registry is down
 	Problems   []Condition `json:"problems,omitempty"`
 	Unknown    []string    `json:"unknown,omitempty"` // parts that could not be read, each with the reason
 }
@@ -235,7 +236,15 @@ func (s Status) HeldPods() int {
 // StatusPage shows whether Pace works and what it holds.
 func StatusPage(w io.Writer, s Status, st Style) error {
 	p := page{style: st}
+	if s.Controller.Alive(st.Now) || s.hidden("controller") { // otherwise the accounts are out of date
+		p.troubles(s.Accounts)
+	}
 	p.line("%s", s.verdict(st))
+	p.cannotStart(s.Blocked)
+	p.concurrencies(s.Accounts)
+	if s.onlyShadows() && slices.ContainsFunc(s.Accounts, func(b Budget) bool { return b.Learned != nil }) {
+		p.sentence("shadow", "Shadow mode holds no pods. To see what Pace would have held: "+st.command("status", "--shadow"), warn)
+	}
 	unlessHidden := func(part string, text painted) painted {
 		if s.hidden(part) {
 			return painted{"not known: you may not see it", warn}
@@ -261,10 +270,10 @@ func StatusPage(w io.Writer, s Status, st Style) error {
 	p.repeated("unknown", s.Unknown, warn)
 	p.section(rows([]string{"NAMESPACE", "WORKLOAD", ">HELD", "REASON", ">FOR", "STARTS", "WHY"}, s.Held, func(g HeldGroup) []any {
 		name, pods := g.nameAndPods()
-		return []any{g.Namespace, name, pods, painted{dash(g.Reason), warn}, st.age(g.Since), st.expected(g.Expected), dash(g.Message)}
+		return []any{g.Namespace, name, pods, painted{dash(g.Reason), warn}, st.age(g.Since), st.starts(g.Reason, g.Expected), dash(g.Message)}
 	}))
 	p.section(rows([]string{"NODE", "REASON", ">FOR", "STARTS", "WHY"}, s.HeldNodes, func(n HeldNode) []any {
-		return []any{n.Name, painted{dash(n.Reason), warn}, st.age(n.Since), st.expected(n.Expected), dash(n.Message)}
+		return []any{n.Name, painted{dash(n.Reason), warn}, st.age(n.Since), st.starts(n.Reason, n.Expected), dash(n.Message)}
 	}))
 	p.section(rows([]string{"ACCOUNT", ">LIMIT", ">LEFT", ">FREE", "MORE", ">READ", "STATE"}, s.Accounts, func(b Budget) []any {
 		return []any{b.Name, b.limit(), b.left(), b.free(), b.nextUnits(st), st.age(b.ReadAt), b.state(s.Controller, st)}
@@ -290,6 +299,12 @@ func (g HeldGroup) nameAndPods() (name, pods string) {
 		return g.Workload, fmt.Sprint(g.Pods)
 	}
 	return g.Workload + cmp.Or(map[string]string{prePromotion: " promotion", "health": " frozen"}[g.Step], " step "+g.Step), "-"
+}
+
+// onlyShadows reports whether a policy is in Shadow mode and none is in Enforce mode.
+func (s Status) onlyShadows() bool {
+	modes := Each(s.Policies, func(p Policy) string { return p.Mode })
+	return slices.Contains(modes, "Shadow") && !slices.Contains(modes, "Enforce")
 }
 
 // hidden reports whether the reader may not see a part of the status.
