@@ -852,6 +852,11 @@ spec:
                             share nodes so that fewer pulls are needed.
                           format: int32
                           type: integer
+                        onlyFor:
+                          description: |-
+                            OnlyFor names pull secrets, as namespace/names, if no pull with other credentials was
+                            throttled. The limit then applies only to pods with these secrets.
+                          type: string
                         servedPerMinute:
                           description: ServedPerMinute is the most pulls that the
                             registry served within a minute.

@@ -426,6 +426,9 @@ type LearnedLimit struct {
 	MaxInFlight int32 `json:"maxInFlight,omitempty"`
 	// Interval is the least time between two pulls, where even one at a time is too many.
 	Interval *metav1.Duration `json:"interval,omitempty"`
+	// OnlyFor names pull secrets, as namespace/names, if no pull with other credentials was
+	// throttled. The limit then applies only to pods with these secrets.
+	OnlyFor string `json:"onlyFor,omitempty"`
 	// Since is when Pace first saw the strain.
 	Since metav1.Time `json:"since"`
 	// Last is when Pace last saw it. The limit is forgotten seven days later.

@@ -326,7 +326,6 @@ func (b *breakers) resume(now time.Time, a *account) {
 	a.trial = trial{}
 	a.failureRate.Clear()
 	a.ledger.Excuse(now)
-	a.learner.Forget()
 	a.excused = map[core.PodID]bool{}
 	a.excusedUntil = now.Add(excusedFor)
 	for _, running := range a.pulls {

@@ -63,7 +63,9 @@ func (x explainer) tellAccounts() {
 			t.wakeAt(nextUnit)
 		}
 		next := a.ledger.NotBefore()
-		if probeAt := probeTime(a, waiting); !probeAt.IsZero() {
+		// A probe tells nothing of a measured limit, and such a limit may count it.
+		measured := a.learned != nil && !a.isDown()
+		if probeAt := probeTime(a, waiting && !measured); !probeAt.IsZero() {
 			t.decision.Probes = append(t.decision.Probes, Probe{Account: a.account.ID, At: probeAt, Twice: a.ledger.WantsPair()})
 			if waiting {
 				t.lookAgain(probeAt)
@@ -232,10 +234,10 @@ func (x explainer) holdOf(c *candidate) Hold {
 }
 
 // expectedStart returns when pods that are held for a reason may start, if that many units are missing. It is not before the
-// circuit breaker's back-off ends. For a pause by a person nobody knows.
+// circuit breaker's back-off ends. For a pause by a person, or the end of other pulls, nobody knows.
 func expectedStart(now time.Time, ledger *quota.Ledger, breaker *feedback.Breaker, reason core.Reason, missing core.Units) quota.Range {
 	switch {
-	case reason == core.Paused:
+	case reason == core.Paused, reason == core.RegistryBusy:
 		return quota.Range{}
 	case reason == core.Seeding:
 		return quota.Range{From: now.Add(ServedAfter), To: now.Add(seedPatience)}

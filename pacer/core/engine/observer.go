@@ -33,6 +33,9 @@ func (o *observer) observeAccount(now time.Time, a Account) {
 	if a.Resumed.After(known.Resumed) && (known.Host != "" || a.Resumed.After(known.breaker.Since)) {
 		o.breakers.resume(now, known)
 	}
+	if limit, learned := known.learner.Limit(now); learned && a.Resumed.After(known.Resumed) && a.Resumed.After(limit.Since) {
+		known.learner.Forget() // not for an older order, which a new leader sees again
+	}
 	if known.Generation != 0 && known.Generation != a.Generation && a.Settings.Fixed == nil {
 		known.ledger.Anew()
 	}
