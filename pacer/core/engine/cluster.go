@@ -329,10 +329,10 @@ func (c *cluster) parked(p *pod, now time.Time) bool {
 	return p.unschedulableSince != 0 && stamp.Of(now).Sub(p.unschedulableSince) >= c.cfg.ParkAfter
 }
 
-// uses returns the images of a group. It looks their names up again after an account came or went, or an image came to its
-// first node or left its last.
+// uses returns the images of a group. It looks their names up again after an account came or went, an image came to its
+// first node or left its last, or a registry told something new about one.
 func (c *cluster) uses(g *group) []use {
-	version := c.accountChanges + c.nodes.imageChanges
+	version := c.accountChanges + c.nodes.imageChanges + c.images.changes
 	if g.uses == nil || g.usesVersion != version {
 		g.uses = c.resolveUses(g.Images)
 		g.usesVersion = version
@@ -345,11 +345,12 @@ func (c *cluster) resolveUses(images []ImageUse) []use {
 	for i := range images {
 		used := &images[i]
 		u := use{
-			image:  used.Image,
-			alone:  []core.Image{used.Image},
-			always: used.Always,
-			paced:  len(used.Accounts) > 0,
-			nodes:  c.nodes.imageNodes[used.Image],
+			image:     used.Image,
+			alone:     []core.Image{used.Image},
+			manifests: c.images.manifests(used.Image),
+			always:    used.Always,
+			paced:     len(used.Accounts) > 0,
+			nodes:     c.nodes.imageNodes[used.Image],
 		}
 		for _, id := range used.Accounts {
 			if a := c.accounts[id]; a != nil {

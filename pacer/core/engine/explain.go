@@ -191,9 +191,48 @@ func (x explainer) tellHolds() {
 			t.wakeAt(c.group.refusedUntil)
 		}
 	}
-	if firstHoldEnd != stamp.Never {
+	if firstHoldEnd = min(firstHoldEnd, x.tellBacklog()); firstHoldEnd != stamp.Never {
 		t.wakeAt(firstHoldEnd.Time())
 	}
+}
+
+// tellBacklog explains the holds of the backlog, and returns when the first of them ends. Each group waits for the same
+// reason as the last planned one that waits for its account.
+func (x explainer) tellBacklog() (firstHoldEnd stamp.Time) {
+	t := x.turn
+	firstHoldEnd = stamp.Never
+	if len(t.backlog) == 0 {
+		return firstHoldEnd
+	}
+	reasons := make([]core.Reason, len(t.snapshot.accounts))
+	for i := range t.decision.Holds {
+		h := &t.decision.Holds[i]
+		if a := t.snapshot.named(h.Account); a != nil {
+			reasons[a.account.index] = h.Reason
+		}
+	}
+	t.decision.Holds = slices.Grow(t.decision.Holds, len(t.backlog))
+	for i := range t.backlog {
+		b := &t.backlog[i]
+		a := b.account
+		g := b.group
+		pods := len(g.held.pods)
+		a.unitsAhead += b.need(pods + g.podsToCome())
+		h := Hold{
+			Group:   g.ID,
+			Count:   pods,
+			Reason:  cmp.Or(reasons[a.account.index], core.WaitingForBudget),
+			Account: a.account.ID,
+			Need:    b.need(pods),
+		}
+		x.placeInLine(&h, a, g.Class)
+		t.decision.Holds = append(t.decision.Holds, h)
+		a.podsAhead += pods
+		if g.firstHoldEnd != stamp.None {
+			firstHoldEnd = min(firstHoldEnd, g.firstHoldEnd)
+		}
+	}
+	return firstHoldEnd
 }
 
 // holdOf explains why the pods of a candidate wait, and counts them as ahead of those that follow.
@@ -224,13 +263,18 @@ func (x explainer) holdOf(c *candidate) Hold {
 	if h.Need == 0 && len(c.throttledNodes) > 0 {
 		h.Need = 1 // it must be there for their HEAD requests, although they do not spend it
 	}
-	h.Free = max(0, t.snapshot.free(a, g.Class))
+	x.placeInLine(&h, a, g.Class)
+	return h
+}
+
+// placeInLine fills in what is free for a hold on an account, how many pods are ahead of it, and when it is expected to end.
+func (x explainer) placeInLine(h *Hold, a *accountState, class core.Class) {
+	h.Free = max(0, x.turn.snapshot.free(a, class))
 	h.Ahead = a.podsAhead
-	h.Expected = expectedStart(t.now, &a.ledger, &a.breaker, c.reason, a.unitsAhead-h.Free)
+	h.Expected = expectedStart(x.turn.now, &a.ledger, &a.breaker, h.Reason, a.unitsAhead-h.Free)
 	if h.Expected.To.After(a.forecast.To) {
 		a.forecast = h.Expected
 	}
-	return h
 }
 
 // expectedStart returns when pods that are held for a reason may start, if that many units are missing. It is not before the

@@ -21,6 +21,7 @@ const exemptionDoubtedFor = 24 * time.Hour
 type imageFacts struct {
 	manifestCounts map[core.Image]int
 	exemptions     map[core.Image]exemption
+	changes        int // how often an image turned out to have another number of manifests
 }
 
 // exemption is what is known of an image that was reported as exempt.
@@ -50,7 +51,11 @@ func (f *imageFacts) isExempt(image core.Image, a *account) bool {
 
 // observe takes in the registry's last answer about an image that it has.
 func (f *imageFacts) observe(now time.Time, s ImageShape) {
-	f.manifestCounts[s.Image] = min(max(s.Manifests, 1), maxManifests)
+	manifests := min(max(s.Manifests, 1), maxManifests)
+	if manifests != f.manifests(s.Image) {
+		f.changes++
+	}
+	f.manifestCounts[s.Image] = manifests
 	known := f.exemptions[s.Image]
 	doubted := now.Sub(known.throttledAt) < exemptionDoubtedFor
 	known.believed = s.Exempt && !doubted

@@ -142,13 +142,14 @@ type podCounts struct {
 // use is an ImageUse with its names looked up. Every pod asks for it, and a lookup each time would take longer
 // than all the rest.
 type use struct {
-	image    core.Image
-	alone    []core.Image  // a list of that image, which pods share
-	always   bool          // every start asks the registry
-	paced    bool          // it names accounts, known or not
-	accounts []*account    // the known ones, in order of preference
-	pulling  []*bitset.Set // for each of these accounts, the nodes that pull the image
-	nodes    *bitset.Set   // the nodes that have the image; nil: none
+	image     core.Image
+	alone     []core.Image  // a list of that image, which pods share
+	manifests int           // how many a cold pull requests
+	always    bool          // every start asks the registry
+	paced     bool          // it names accounts, known or not
+	accounts  []*account    // the known ones, in order of preference
+	pulling   []*bitset.Set // for each of these accounts, the nodes that pull the image
+	nodes     *bitset.Set   // the nodes that have the image; nil: none
 }
 
 // pod is what is remembered of a Pod.

@@ -88,10 +88,21 @@ func (s *scheduler) queue(ahead map[core.AccountID]core.Units) {
 			a.demand.Rollback += rollbacks[i]
 		}
 	}
+	var waiting []*group
 	for _, g := range t.cluster.sortedGroups() {
 		if len(g.held.pods) > 0 {
-			t.addDemand(t.addCandidate(g), 1)
+			waiting = append(waiting, g)
 		}
+	}
+	waiting, t.backlog = t.snapshot.splitBacklog(waiting, t.backlog)
+	for _, g := range waiting {
+		t.addDemand(t.addCandidate(g), 1)
+	}
+	for i := range t.backlog {
+		b := &t.backlog[i]
+		units := b.need(len(b.group.held.pods) + b.group.podsToCome())
+		b.account.backlog += units
+		b.account.demand.Held += units
 	}
 	for i := range t.snapshot.accounts {
 		a := &t.snapshot.accounts[i]

@@ -153,7 +153,7 @@ func (t *turn) narrow(following []*candidate) {
 		if !a.near || !a.usable || a.unlimited {
 			continue
 		}
-		short := unitsForEnoughNodes(a.account, following) - a.freeAtStart
+		short := unitsForEnoughNodes(a.account, following) + a.backlog - a.freeAtStart
 		if a.ledger.Refill() < scarceRefill && (short <= 0 || t.snapshot.comeSoon(a, short)) {
 			continue
 		}

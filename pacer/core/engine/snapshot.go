@@ -65,6 +65,7 @@ type accountState struct {
 
 	// A turn finds these before it releases anything.
 	demand      quota.Demand
+	backlog     core.Units  // the part of demand.Held that is in the backlog
 	awaited     bool        // something waits for it
 	near        bool        // its limit is near, so that pods follow their image
 	short       bool        // it will not soon have the units for all that is held

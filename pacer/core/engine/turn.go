@@ -20,8 +20,9 @@ type turn struct {
 	snapshot snapshot
 	unbound  estimate
 
-	candidates []*candidate // the groups with held pods, sorted by id
+	candidates []*candidate // the groups with held pods that may be served, sorted by id
 	ordered    []*candidate // the same, as releaseOrder sorted them last
+	backlog    []backlogged // the groups with held pods that are too far behind to be served, by rank
 	fair       plan.Fair    // how much each namespace got, this turn included
 
 	triedRevisions map[*revision]bool // the paused revisions of which this turn released one pod
@@ -50,6 +51,7 @@ func (t *turn) begin(c *cluster, b *breakers, now time.Time) {
 		unbound:    t.unbound,
 		candidates: t.candidates[:0],
 		ordered:    t.ordered[:0],
+		backlog:    t.backlog[:0],
 		cold:       coldList{nodes: t.cold.nodes, seen: t.cold.seen},
 	}
 	t.unbound.update(c, now)
@@ -94,7 +96,7 @@ func (t *turn) addCandidate(g *group) *candidate {
 	return c
 }
 
-// candidateOf returns the candidate of a group, or nil if the group had no held pods when the turn began.
+// candidateOf returns the candidate of a group, or nil if it had no held pods when the turn began, or is in the backlog.
 func (t *turn) candidateOf(id core.GroupID) *candidate {
 	i, found := slices.BinarySearchFunc(t.candidates, id, func(c *candidate, id core.GroupID) int { return cmp.Compare(c.group.ID, id) })
 	if !found {
