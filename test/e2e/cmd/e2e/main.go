@@ -42,6 +42,7 @@ import (
 	"github.com/pullpace/pace/test/e2e/mainjob"
 	"github.com/pullpace/pace/test/e2e/nodes"
 	"github.com/pullpace/pace/test/e2e/peers"
+	"github.com/pullpace/pace/test/e2e/silent"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
@@ -82,7 +83,7 @@ func main() {
 func suites() map[string]func(*stage.Lab) stage.Plan {
 	return map[string]func(*stage.Lab) stage.Plan{
 		"promises": mainjob.Promises, "main": mainjob.Plan, "feedback": stage.Plain(feedback.Cases), "nodes": nodes.Plan, "argo": argo.Plan,
-		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan,
+		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan, "silent": silent.Plan,
 		"fidelity": func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
 	}
 }
@@ -92,7 +93,7 @@ const allSuites = "all"
 
 // suitesOfAll returns their names. The promises are left out: the main suite has them too.
 func suitesOfAll() []string {
-	return []string{"main", "feedback", "nodes", "lost", "large", "argo", "peers", "fidelity"}
+	return []string{"main", "feedback", "nodes", "lost", "large", "silent", "argo", "peers", "fidelity"}
 }
 
 // sideBySide is how many cases run at once. With a fourth the API server, kubelets and controller

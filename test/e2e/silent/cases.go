@@ -1,0 +1,169 @@
+//go:build linux
+
+package silent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/pullpace/pace/test/distribution"
+	"github.com/pullpace/pace/test/e2e/stage"
+	"github.com/pullpace/pace/test/e2e/suite"
+)
+
+const (
+	nodes    = 8
+	services = 4
+	replicas = 8
+	// smallLayer is the size of a layer whose download takes no time worth measuring.
+	smallLayer = 64 << 10
+	// scaledWithin is how soon a scale-up must be complete while the registry is down.
+	scaledWithin = 45 * time.Second
+)
+
+// Plan returns the suite. Its cases measure times, so they run one after the other.
+func Plan(lab *stage.Lab) stage.Plan {
+	newCase := func(name string, run func(context.Context, *stage.Lab, *suite.Report) error) suite.Case {
+		return suite.Case{Name: name, Alone: true, Patience: 12 * time.Minute, Run: func(ctx context.Context, r *suite.Report) error {
+			return run(ctx, lab, r)
+		}}
+	}
+	// --budgets=write is the default of the plugin, which other suites turn off. Ready fills in the path of the CA
+	// bundle, because the lab does not exist yet.
+	flags := []string{"--budgets", "write", "--ca-bundle", ""}
+	return stage.Plan{
+		Machines: nodes,
+		Flags:    flags,
+		Ready: func(context.Context) error {
+			bundle := filepath.Join(lab.Cluster.LogsDir(), "registry-ca.pem")
+			flags[len(flags)-1] = bundle
+			return os.WriteFile(bundle, lab.Registry.CA().PEM(), 0o600)
+		},
+		Cases: []suite.Case{newCase("throttled", throttled), newCase("outage", outage), newCase("narrow-link", narrowLink)},
+	}
+}
+
+// throttled releases new images of all services under a rate limit. Pace learns the limit in the first release, and
+// knows it in the second. Kubernetes alone learns nothing, so one release without Pace is the baseline for both.
+func throttled(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	var alone, first, second result
+	firstRelease := func(s *scene, key string) (result, error) {
+		if err := s.deploy(ctx, services, replicas); err != nil {
+			return result{}, err
+		}
+		if s.Options.NotPaced {
+			// Starting 32 pods takes a while on a busy machine. This figure shows how much of each duration that is.
+			if _, err := s.release(ctx, "unlimited", smallLayer); err != nil {
+				return result{}, err
+			}
+		}
+		if err := s.registry.Throttle(); err != nil {
+			return result{}, err
+		}
+		return s.release(ctx, key, smallLayer)
+	}
+	err := withoutPace(ctx, lab, r, func(s *scene) (err error) {
+		alone, err = firstRelease(s, "alone")
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if alone.Throttled == 0 {
+		return errors.New("the registry throttled no pull without Pace, so there is nothing to compare")
+	}
+	return withPace(ctx, lab, r, func(s *scene) (err error) {
+		if first, err = firstRelease(s, "first"); err != nil {
+			return err
+		}
+		// The baseline began with a full burst too.
+		if err := stage.Pass(ctx, distribution.Refill); err != nil {
+			return err
+		}
+		if second, err = s.release(ctx, "second", smallLayer); err != nil {
+			return err
+		}
+		return errors.Join(
+			checkFraction("the duration of the first release", first.last, alone.last, 2),
+			checkFraction("the duration of the second release", second.last, alone.last, 3),
+			checkFraction("the number of 429s in the second release", second.Throttled, alone.Throttled, 10),
+		)
+	})
+}
+
+// outage scales a service from 2 to 8 pods while the registry answers 503. Only two nodes have the image.
+func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	scaleUp := func(s *scene, key string, patience time.Duration) (result, error) {
+		if err := s.deploy(ctx, 1, 2); err != nil {
+			return result{}, err
+		}
+		if err := s.registry.Fail(); err != nil {
+			return result{}, err
+		}
+		limited, cancel := context.WithTimeout(ctx, patience)
+		defer cancel()
+		return s.measure(limited, key, func(string) string { return fmt.Sprintf(`{"spec":{"replicas":%d}}`, replicas) })
+	}
+	err := withoutPace(ctx, lab, r, func(s *scene) error {
+		alone, err := scaleUp(s, "alone", scaledWithin)
+		switch {
+		case err == nil:
+			return errors.New("the scale-up was complete without Pace, so there is nothing to compare")
+		case errors.Is(err, context.DeadlineExceeded) && alone.Unavailable > 0:
+			return nil
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return withPace(ctx, lab, r, func(s *scene) error {
+		// Waiting beyond the bound shows by how much it is missed.
+		paced, err := scaleUp(s, "paced", 3*scaledWithin)
+		if err == nil && paced.last > scaledWithin {
+			return fmt.Errorf("the scale-up took %s, want at most %s", paced.last, scaledWithin)
+		}
+		return err
+	})
+}
+
+// narrowLink releases new images of all services through a shared link. 32 pulls of 8 MiB at 20 Mbit/s need 107 s.
+func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	const layer, megabitsPerSecond = 8 << 20, 20
+	release := func(s *scene, key string) (result, error) {
+		if err := s.deploy(ctx, services, replicas); err != nil {
+			return result{}, err
+		}
+		if err := s.registry.Narrow(ctx, megabitsPerSecond); err != nil {
+			return result{}, err
+		}
+		return s.release(ctx, key, layer)
+	}
+	var alone result
+	err := withoutPace(ctx, lab, r, func(s *scene) (err error) {
+		alone, err = release(s, "alone")
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return withPace(ctx, lab, r, func(s *scene) error {
+		paced, err := release(s, "paced")
+		if err != nil {
+			return err
+		}
+		return checkFraction("the mean duration of a rollout", paced.mean, alone.mean, 2)
+	})
+}
+
+// checkFraction returns an error if a figure with Pace is more than the nth part of the figure without Pace.
+func checkFraction[T int | time.Duration](what string, paced, alone, n T) error {
+	if paced*n > alone {
+		return fmt.Errorf("%s is %v with Pace and %v without, want at most %v", what, paced, alone, alone/n)
+	}
+	return nil
+}
