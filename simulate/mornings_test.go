@@ -31,7 +31,7 @@ func morning(seed uint64) string {
 	few := pods/room*5/4 + 3
 	if seed%4 == 3 {
 		few += pods * growth / room
-		option = "  policies: [{name: none, unpaced: {}}, {name: pace, pace: {policy: {waves: {size: 1}}, budgets: {hub: {share: {maxPerWindow: 20}}}}}]\n"
+		option = "  policies: [{name: none, unpaced: {}}, {name: pace, pace: {policy: {waves: {size: 1}, placement: {follow: Never}}, budgets: {hub: {share: {maxPerWindow: 20}}}}}]\n"
 	}
 	return fmt.Sprintf(`
 apiVersion: pullpace.dev/v1alpha1

@@ -66,7 +66,7 @@ func TestJudge(t *testing.T) {
 		"of a StatefulSet, follows nothing": {c: Case{Pod: fresh(ofStatefulSet)}, policy: new(policy(func(p *v1alpha1.PacePolicySpec) {
 			p.Placement = &v1alpha1.Placement{Follow: v1alpha1.FollowNever}
 		})), want: Verdict{Reason: core.Excluded}},
-		"of a StatefulSet, too many held": {c: Case{Pod: fresh(ofStatefulSet), Gated: 500}, want: Verdict{Reason: core.Excluded}},
+		"of a StatefulSet, too many held": {c: Case{Pod: fresh(ofStatefulSet), Gated: 10_000}, want: Verdict{Reason: core.Excluded}},
 		"of a StatefulSet, no budget":     {c: Case{Pod: fresh(ofStatefulSet, func(p *corev1.Pod) { p.Spec.Containers[0].Image = "ghcr.io/a/b" })}, want: Verdict{Reason: core.NoBudget}},
 		"of a StatefulSet, no wait helps": {c: Case{Pod: fresh(ofStatefulSet), Hopeless: map[string]bool{"hub": true}}, want: Verdict{Reason: core.Excluded, Lead: true, MaxHold: 15 * time.Second}},
 		"of a deployer":                   {c: Case{Pod: fresh(func(p *corev1.Pod) { p.OwnerReferences, p.Labels = nil, map[string]string{labelDeployer: "web-3"} })}, want: Verdict{Reason: core.Excluded}},
@@ -91,7 +91,7 @@ func TestJudge(t *testing.T) {
 		"off":                               {c: Case{Pod: fresh()}, policy: new(policy(func(p *v1alpha1.PacePolicySpec) { p.Mode = v1alpha1.Off })), want: Verdict{Reason: core.NotOptedIn}},
 		"no wait helps":                     {c: Case{Pod: fresh(), Hopeless: map[string]bool{"hub": true}}, want: Verdict{Reason: core.Hopeless}},
 		"no wait helps for another account": {c: Case{Pod: fresh(), Hopeless: map[string]bool{"other": true}}, want: Verdict{Hold: true, MaxHold: 24 * time.Hour}},
-		"too many held":                     {c: Case{Pod: fresh(), Gated: 500}, want: Verdict{Reason: core.Excluded}},
+		"too many held":                     {c: Case{Pod: fresh(), Gated: 10_000}, want: Verdict{Reason: core.Excluded}},
 		"never two copies": {c: Case{Pod: fresh(), Deployment: deployment(func(d *appsv1.Deployment) {
 			d.Spec.Strategy.RollingUpdate = &appsv1.RollingUpdateDeployment{MaxUnavailable: new(intstr.FromInt32(1)), MaxSurge: new(intstr.FromInt32(0))}
 		})}, want: Verdict{Reason: core.Excluded}},

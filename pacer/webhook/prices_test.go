@@ -77,7 +77,7 @@ func TestADryRunIsPriced(t *testing.T) {
 			SeenAs: "203.0.113.42", ReadAt: shop.Start.Add(-10 * time.Second), More: *readBudget(1).Status.Accounts[0].Forecast,
 		}},
 		Finish:    v1alpha1.Forecast{From: metav1.NewTime(shop.Start), To: metav1.NewTime(shop.Start.Add(time.Hour))},
-		HoldUntil: shop.Start.Add(24 * time.Hour), Gated: 1, MaxGated: 500, DeleteFirst: "SurgeOnly",
+		HoldUntil: shop.Start.Add(24 * time.Hour), Gated: 1, MaxGated: 10000, DeleteFirst: "SurgeOnly",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("quote (-want +got):\n%s", diff)

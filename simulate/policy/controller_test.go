@@ -290,14 +290,16 @@ func TestNotesSayWhatWasNotHeld(t *testing.T) {
 	}
 }
 
-// TestTheDefaultCapIsInForce: a cluster holds 500 of 700 pods unless its policy says otherwise. The 200 others start at
-// once, and the registry has 100 pulls.
-func TestTheDefaultCapIsInForce(t *testing.T) {
+// 700 pods wait for 100 pulls. With a cap of 500, the 200 others start at once and are throttled.
+func TestTheDefaultCapLetsNoLargeReleaseThrough(t *testing.T) {
 	t.Parallel()
 	lines := "  nodePools: [{name: general, nodes: 700, podsPerNode: 1, zones: [a]}]\n  workloads: [{name: web, image: v1, replicas: 700, cold: true}]\n"
-	out, _, h := listen(t, cluster(t, "policy: {maxHold: 48h}", lines))
+	out, _, h := listen(t, cluster(t, "policy: {maxHold: 48h, maxGatedPerNamespace: 500}", lines))
 	if notes := strings.Join(h.Notes(), "\n"); out.Throttled == 0 || !strings.HasPrefix(notes, "At most 500 pods of a namespace can wait at once") {
-		t.Errorf("%d answers of 429, notes %q", out.Throttled, notes)
+		t.Errorf("with a cap of 500: %d answers of 429, notes %q", out.Throttled, notes)
+	}
+	if out, _, h = listen(t, cluster(t, "policy: {maxHold: 48h}", lines)); out.Throttled > 0 || h.Capped() != "" {
+		t.Errorf("by default: %d answers of 429, and %q", out.Throttled, h.Capped())
 	}
 }
 

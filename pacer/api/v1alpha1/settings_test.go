@@ -115,7 +115,7 @@ func TestTableOfDefaultsIsTrue(t *testing.T) {
 	want := map[string][]string{
 		"mode":                    {string(policy.Mode) + " when written by hand"},
 		"maxHold":                 {short(policy.HoldFor(core.ClassRollout)), "ci: " + short(policy.HoldFor(core.ClassCI))},
-		"maxGatedPerNamespace":    {resource.NewQuantity(int64(*policy.MaxGatedPerNamespace), resource.DecimalSI).String()},
+		"maxGatedPerNamespace":    {fmt.Sprint(*policy.MaxGatedPerNamespace)},
 		"deleteFirst":             {string(policy.DeleteFirst) + " (or"},
 		"placement":               {"follow " + string(policy.Placement.Follow), fmt.Sprintf("minNodes %d", *policy.Placement.MinNodes)},
 		"waves":                   {"by " + string(policy.Waves.By) + ", size 0", "canary 0"},

@@ -41,16 +41,16 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 
 func (inFlightConstraint) Reserve(Request) {} // the turn counts the pulls of released pods
 
-// Headroom lets as many pods pass as may pull at once. None pass while the registry is strained: the successors of pods that
-// were moved need the gate to reach their node.
+// Headroom lets as many pods pass as may pull at once. None pass while the registry is strained or fails: the successors of pods
+// that were moved need the gate to reach their node.
 func (inFlightConstraint) Headroom(u Usage) core.Units {
 	a := u.state
 	pulls := a.inFlightBound()
-	if a.learned != nil && a.learned.Interval > 0 {
-		pulls = 1
+	if a.learned != nil && a.learned.InFlight > 0 && a.account.MaxInFlight == 0 {
+		pulls /= 2 // a measured bound may stand for a rate, and ungated pods begin their pulls all at once
 	}
 	switch {
-	case a.isStrained(u.turn.now):
+	case a.isStrained(u.turn.now), u.turn.now.Sub(a.account.outageSeenAt) < longestMoveBackOff:
 		return 0
 	case pulls == Unbounded && a.learned != nil:
 		pulls = learner.Many

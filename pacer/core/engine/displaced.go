@@ -10,6 +10,13 @@ import (
 // by now.
 const movePlaceFor = time.Minute
 
+// A successor can be throttled too, for example if the admission webhook was unavailable when it was created. It is moved
+// again, but with a back-off like the kubelet's, so that a lasting fault causes no eviction loop.
+const (
+	firstMoveBackOff   = 5 * time.Second
+	longestMoveBackOff = 5 * time.Minute
+)
+
 // displacedPods has, by the name of a revision, when its throttled pods began to leave. Each entry entitles one new pod to a
 // place on a node that has its images. Entries belong to no particular pod, because a watch may show the successor first.
 type displacedPods map[string][]time.Time

@@ -30,13 +30,6 @@ type move struct {
 	inARow   int // 1, and more if the pod itself replaces a moved one
 }
 
-// A successor can be throttled too, for example if the admission webhook was unavailable when it was created. It is moved
-// again, but with a back-off like the kubelet's, so that a lasting fault causes no eviction loop.
-const (
-	firstMoveBackOff   = 5 * time.Second
-	longestMoveBackOff = 5 * time.Minute
-)
-
 // moveBackOff returns how old a pod must be before it is moved, after so many moves in a row: 0 s after none or one, then
 // 5 s, 10 s, 20 s and so on.
 func moveBackOff(movesBefore int) time.Duration {

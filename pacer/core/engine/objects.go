@@ -33,6 +33,8 @@ type account struct {
 	lastPulled []Pulled // the oldest first
 
 	learner learner.Learner // measures the limit, if the registry states none
+	// outageSeenAt is when a pull last failed because the registry did not answer, even on one node.
+	outageSeenAt time.Time
 
 	breaker     feedback.Breaker // pauses the account while its pulls fail
 	trial       trial            // the pod that the breaker tries

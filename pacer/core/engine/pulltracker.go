@@ -264,8 +264,11 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 		return false
 	}
 	next := failure{image: f.Image, account: f.Account, failedAt: stamp.Of(f.At), free: f.Free(), throttled: f.Class == feedback.Throttled}
-	a := t.cluster.accounts[f.Account]
-	next.movable = next.throttled || (a != nil && a.Learn && isOutage(f.Class))
+	next.movable = next.throttled
+	if a := t.cluster.accounts[f.Account]; a != nil && a.Learn && isOutage(f.Class) {
+		next.movable = true
+		a.outageSeenAt = quota.Later(a.outageSeenAt, f.At)
+	}
 	switch known := p.failureOf(f.Image); {
 	case known == nil:
 		p.failures = append(p.failures, next)

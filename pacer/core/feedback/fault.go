@@ -137,7 +137,9 @@ const (
 const fewerPulls = "start fewer pulls at once, for example with `waves` in the PacePolicy"
 
 // overloaded is a registry that serves some pulls and answers others with 5xx.
-var overloaded = Fault{AtRegistry, pauseAccount, "the registry serves some pulls and fails others with a server error (5xx): it is overloaded", fewerPulls + ", or ask the owner of {host} for more capacity"}
+func overloaded() Fault {
+	return Fault{AtRegistry, pauseAccount, "the registry serves some pulls and fails others with a server error (5xx): it is overloaded", fewerPulls + ", or ask the owner of {host} for more capacity"}
+}
 
 // faults are those of several rows: a missing image, a private one, and a wrong login.
 var faults = map[Class]Fault{
@@ -160,9 +162,9 @@ var verdicts = []verdict{
 
 	// A node that gets a 5xx has reached the server, so these rows come before those that blame nodes.
 	{[]Class{Storage}, serverError, mirrored, Fault{AtRegistry, pauseAccount, "the registry's storage answers with a server error (5xx): it throttles downloads, or is overloaded", fewerPulls + ", or pull through a mirror. Nodes and images are fine"}},
-	{overload, serverError | NodeFails, mirrored, Fault{AtRegistry, pauseAccount, overloaded.Cause, fewerPulls + ". If only {node} keeps failing, check the proxy that it uses"}},
-	{overload, serverError | ImageServed, mirrored, overloaded},
-	{overload, serverError | OthersServed | OthersFail, mirrored, overloaded},
+	{overload, serverError | NodeFails, mirrored, Fault{AtRegistry, pauseAccount, overloaded().Cause, fewerPulls + ". If only {node} keeps failing, check the proxy that it uses"}},
+	{overload, serverError | ImageServed, mirrored, overloaded()},
+	{overload, serverError | OthersServed | OthersFail, mirrored, overloaded()},
 	{overload, serverError | ImageServed | mirrored, NodeFails, Fault{AtRegistry, pauseNothing, "{who} fails some pulls with a server error (5xx) while other nodes get this image: it is probably overloaded", fewerPulls + ", or give {who} more capacity"}},
 	{[]Class{Timeout, Reset}, serverError, mirrored, Fault{AtRegistry, pauseAccount, "the registry answers with a server error (5xx): it is down or overloaded", "check the registry's own status page; it resumes by itself. If it fails only under load, " + fewerPulls}},
 

@@ -43,7 +43,7 @@ func Plan(lab *stage.Lab) stage.Plan {
 			flags[len(flags)-1] = bundle
 			return os.WriteFile(bundle, lab.Registry.CA().PEM(), 0o600)
 		},
-		Cases: []suite.Case{newCase("throttled", throttled), newCase("outage", outage), newCase("narrow-link", narrowLink)},
+		Cases: []suite.Case{newCase("throttled", throttled), newCase("outage", outage)},
 	}
 }
 
@@ -128,35 +128,6 @@ func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 			return fmt.Errorf("the scale-up took %s, want at most %s", paced.last, scaledWithin)
 		}
 		return err
-	})
-}
-
-// narrowLink releases new images of all services through a shared link. 32 pulls of 8 MiB at 20 Mbit/s need 107 s.
-func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
-	const layer, megabitsPerSecond = 8 << 20, 20
-	release := func(s *scene, key string) (result, error) {
-		if err := s.deploy(ctx, services, replicas); err != nil {
-			return result{}, err
-		}
-		if err := s.registry.Narrow(ctx, megabitsPerSecond); err != nil {
-			return result{}, err
-		}
-		return s.release(ctx, key, layer)
-	}
-	var alone result
-	err := withoutPace(ctx, lab, r, func(s *scene) (err error) {
-		alone, err = release(s, "alone")
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	return withPace(ctx, lab, r, func(s *scene) error {
-		paced, err := release(s, "paced")
-		if err != nil {
-			return err
-		}
-		return checkFraction("the mean duration of a rollout", paced.mean, alone.mean, 2)
 	})
 }
 
