@@ -298,15 +298,6 @@ func (c *cluster) canPlace(g *group) bool {
 	return p == nil || len(p.Nodes) <= allScoredUpTo
 }
 
-// everyPull calls do for every pull, in the order of their nodes. do may end the pull.
-func (c *cluster) everyPull(do func(*pull)) {
-	for n := range c.nodes.each(c.nodes.alive) {
-		for _, running := range slices.Clone(n.pulls) {
-			do(running)
-		}
-	}
-}
-
 // unbound counts the pods of a group that may go to any node, without the parked ones: those that we released, and
 // those that we never held.
 func (c *cluster) unbound(g *group, now time.Time) (released, ungated int) {

@@ -12,7 +12,7 @@ type distribution struct {
 	snapshot *snapshot
 	group    *group // the one with most of the pods
 	running  []int  // pods by node index
-	nodes    int
+	used     []int  // the indexes where that is not zero, in no order
 	pods     int
 	fullest  int // the most on one node
 
@@ -21,6 +21,9 @@ type distribution struct {
 	nodesFor map[Size]bitset.Set
 	have     bitset.Set // memory for nodesWithImages
 }
+
+// podsOnNode is a number of pods on the node with an index.
+type podsOnNode struct{ node, pods int }
 
 func newDistribution(s *snapshot) *distribution {
 	return &distribution{snapshot: s, running: make([]int, len(s.cluster.nodes.byIndex)), nodesFor: map[Size]bitset.Set{}}
@@ -58,19 +61,21 @@ func mainGroup(r *revision) *group {
 
 // count makes d the distribution of a group's revision.
 func (d *distribution) count(g *group) {
-	if d.group != nil {
-		for _, on := range d.group.revision.runningPods() {
-			d.running[on.node] = 0
-		}
+	if d.group == g {
+		return
+	}
+	for _, i := range d.used {
+		d.running[i] = 0
 	}
 	d.group = g
-	d.nodes = len(g.revision.runningPods())
+	d.used = slices.Grow(d.used[:0], len(g.revision.runningPods()))
 	d.pods = 0
 	d.fullest = 0
-	for _, on := range g.revision.runningPods() {
-		d.running[on.node] = on.pods
-		d.pods += on.pods
-		d.fullest = max(d.fullest, on.pods)
+	for i, pods := range g.revision.runningPods() {
+		d.running[i] = pods
+		d.used = append(d.used, i)
+		d.pods += pods
+		d.fullest = max(d.fullest, pods)
 	}
 }
 
@@ -128,12 +133,12 @@ func (d *distribution) worstLoss(have bitset.Set) (lost *node, pods int) {
 		}
 		rooms = append(rooms, podsOnNode{i, room})
 	}
-	for _, on := range d.group.revision.runningPods() {
-		left := on.pods - places
-		if i, found := slices.BinarySearchFunc(rooms, on.node, func(r podsOnNode, node int) int { return r.node - node }); found {
+	for _, index := range d.used {
+		left := d.running[index] - places
+		if i, found := slices.BinarySearchFunc(rooms, index, func(r podsOnNode, node int) int { return r.node - node }); found {
 			left += rooms[i].pods // its own capacity is lost with it
 		}
-		n := d.snapshot.cluster.nodes.byIndex[on.node]
+		n := d.snapshot.cluster.nodes.byIndex[index]
 		tie := left == pods && lost != nil
 		if left > pods || (tie && n.ID < lost.ID) {
 			lost = n

@@ -143,8 +143,11 @@ func (g *group) countOnNode(p *pod, delta int) {
 	}
 	if n := p.node.Get(); n != nil {
 		g.podCounts.add(n, int32(delta))
-		if p.set == &g.pulled {
-			g.revision.running = nil
+		if running := g.revision.running; running != nil && p.set == &g.pulled {
+			running[n.index] += delta
+			if running[n.index] == 0 {
+				delete(running, n.index)
+			}
 		}
 	}
 }
@@ -209,27 +212,18 @@ func (r *revision) podsOn(n *node) int {
 	return pods
 }
 
-// runningPods counts the pods of a revision that have pulled everything, sorted by node index. Callers must not change the
-// slice.
-func (r *revision) runningPods() []podsOnNode {
+// runningPods counts the pods of a revision that have pulled everything, by node index. Callers must not change the map.
+func (r *revision) runningPods() map[int]int {
 	if r.running != nil {
 		return r.running
 	}
-	var indexes []int
+	r.running = map[int]int{}
 	for _, g := range r.groups {
 		for _, p := range g.pulled.pods {
 			if n := p.node.Get(); n != nil {
-				indexes = append(indexes, n.index)
+				r.running[n.index]++
 			}
 		}
-	}
-	slices.Sort(indexes)
-	r.running = []podsOnNode{}
-	for i, index := range indexes {
-		if i == 0 || index != indexes[i-1] {
-			r.running = append(r.running, podsOnNode{node: index})
-		}
-		r.running[len(r.running)-1].pods++
 	}
 	return r.running
 }

@@ -19,7 +19,7 @@ func (a *account) learns(now time.Time) bool {
 // learnedLimit returns what is measured of an account, or nil.
 func (a *account) learnedLimit(now time.Time) *feedback.LearnedLimit {
 	if limit, known := a.learner.Limit(now); known && a.learns(now) {
-		return &limit
+		return new(limit)
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ type revision struct {
 	name               string // both
 	reschedules        bool   // a pod that is lost comes back on another node
 	groups             []*group
-	running            []podsOnNode // cache; see runningPods
+	running            map[int]int // cache; see runningPods
 
 	breaker     feedback.Breaker
 	rate        feedback.Rate
@@ -98,9 +98,6 @@ type revision struct {
 	trial       trial
 	failingPods int // how many of its pods failed to pull last
 }
-
-// podsOnNode is a number of pods on the node with an index.
-type podsOnNode struct{ node, pods int }
 
 // group is a Group with its pods. It counts them as they come and go, so that a turn looks at groups and not at pods.
 type group struct {

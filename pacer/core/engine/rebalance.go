@@ -230,7 +230,7 @@ func (d *distribution) crowding(p *pod, fewestReady int) (c Crowded, ready bool)
 		if d.running[i] == 0 {
 			empty++
 		}
-		if d.nodes+empty >= d.pods { // each pod could have a node of its own
+		if len(d.used)+empty >= d.pods { // each pod could have a node of its own
 			break
 		}
 	}
@@ -243,8 +243,8 @@ func (d *distribution) crowding(p *pod, fewestReady int) (c Crowded, ready bool)
 		Account:   g.Images[paced].Accounts[0],
 		Pods:      d.pods,
 		Fullest:   d.running[from.index],
-		Nodes:     d.nodes,
-		Spread:    min(d.pods, d.nodes+empty),
+		Nodes:     len(d.used),
+		Spread:    min(d.pods, len(d.used)+empty),
 		Stays:     !g.Follow.Rebalance || !d.snapshot.cluster.canPlace(g) || p.protected,
 		Protected: g.Follow.Rebalance && p.protected,
 	}
