@@ -36,6 +36,9 @@ const (
 	growth = 0.25
 	// carefulFor is how long the bound rises by only one in each round after it was too high.
 	carefulFor = time.Minute
+	// doubtedAfter is how long after the last failure the bound doubles in each round. The strain may have been a single
+	// incident, and a burst of 500 pulls then takes 7 rounds and not 16.
+	doubtedAfter = time.Hour
 	// forgetAbove is the bound above which the registry counts as keeping up.
 	forgetAbove = 1000
 

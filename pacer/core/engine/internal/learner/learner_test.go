@@ -116,6 +116,24 @@ func TestPullsAreSpacedOutWhileEvenOneIsRefused(t *testing.T) {
 	}
 }
 
+// 4 + 8 + ... + 256 = 508.
+func TestAnOldLimitThatIsGoneDelaysABurstBySevenRounds(t *testing.T) {
+	t.Parallel()
+	l := throttled()
+	rounds := 0
+	for served := 0; served < 500; rounds++ {
+		second := 4000 + 3*rounds
+		started := limitAt(t, l, second).InFlight
+		for range started {
+			l.Served(at(second+3), Pull{Took: 3 * time.Second, InFlight: started}, true)
+		}
+		served += started
+	}
+	if rounds != 7 {
+		t.Errorf("500 pulls took %d rounds, want 7", rounds)
+	}
+}
+
 func TestAnOutageIsForgottenSoonAndALimitAfterAWeek(t *testing.T) {
 	t.Parallel()
 	down := &Learner{}

@@ -33,6 +33,8 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 	case l.limit.Strain != feedback.StrainSlow && l.bound < l.provenBound():
 		l.bound++ // a window has opened again
 	case p.Retried:
+	case l.limit.Strain != feedback.StrainSlow && now.Sub(l.limit.Last) >= doubtedAfter:
+		l.bound++
 	case now.Sub(l.exceededAt) < carefulFor:
 		l.bound += 1 / l.bound
 	default:
