@@ -124,15 +124,29 @@ func stageOf(pod *corev1.Pod) stage {
 }
 
 // noticedAfter is how long a pod stays once it has its images. When a disk is full, a kubelet first deletes the images
-// that no container has used. It looks for containers, also ended ones, every 5 minutes, and spares images that it sees for the first time (detectImages in Kubernetes'
-// pkg/kubelet/images/image_gc_manager.go). Alerts about failed pods wait for 15 minutes.
+// that no container has used. It looks for containers, including ended ones, every 5 minutes, and spares images that it sees
+// for the first time (detectImages in Kubernetes' pkg/kubelet/images/image_gc_manager.go). Alerts about failed pods wait for 15 minutes.
 const noticedAfter = 11 * time.Minute
 
 // noticed reports whether a kubelet has counted the containers of a pod as a use of their images.
 func noticed(pod *corev1.Pod, now time.Time) bool {
 	return !slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.State.Terminated != nil && now.Sub(c.State.Terminated.FinishedAt.Time) < noticedAfter
+		return now.Sub(existsSince(pod, c)) < noticedAfter
 	})
+}
+
+// existsSince returns since when a container is known to exist, or zero if none was created. The container fails at once, but
+// a busy kubelet may first report it as running, or as waiting with RunContainerError.
+func existsSince(pod *corev1.Pod, c corev1.ContainerStatus) time.Time {
+	switch {
+	case c.State.Terminated != nil:
+		return c.State.Terminated.FinishedAt.Time
+	case c.State.Running != nil:
+		return c.State.Running.StartedAt.Time
+	case c.ContainerID != "" && pod.Status.StartTime != nil:
+		return pod.Status.StartTime.Time
+	}
+	return time.Time{}
 }
 
 const (

@@ -157,6 +157,33 @@ func ready(p *v1alpha1.PrePull) metav1.Condition {
 	return metav1.Condition{}
 }
 
+// Deleting the pod deletes its container, and a kubelet with a full disk then deletes the image.
+func TestAPodStaysIfItsContainerIsNotReportedAsEndedYet(t *testing.T) {
+	t.Parallel()
+	for name, state := range map[string]corev1.ContainerState{
+		"running":      {Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(shop.Start)}},
+		"cannot start": {Waiting: &corev1.ContainerStateWaiting{Reason: "RunContainerError"}},
+	} {
+		w := makeWorld(t, append(nodes(1), shop.Deployment(), makePrePull())...)
+		w.look()
+		w.release(w.pods()[0])
+		pod := w.pods()[0]
+		w.pull(pod, true)
+		pod.Status.Phase = corev1.PodRunning
+		pod.Status.StartTime = new(metav1.NewTime(shop.Start))
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "image-0", ContainerID: "containerd://1", ImageID: "sha256:1", State: state}}
+		w.write(pod)
+		if ready := w.look().Status.Ready; ready != 1 || len(w.pods()) != 1 {
+			t.Errorf("%s: %d nodes are ready and %d pods are left, want 1 and 1", name, ready, len(w.pods()))
+		}
+		w.clock.Step(noticedAfter)
+		w.look()
+		if left := len(w.pods()); left != 0 {
+			t.Errorf("%s: %d pods are left after %s, want none", name, left, noticedAfter)
+		}
+	}
+}
+
 // A Deployment of four pods runs on one node. Its next pods will run on three nodes (DefaultMinNodes). These three
 // get the image, and one of them is the node that the Deployment runs on now.
 func TestImagesComeToAsManyNodesAsTheNextPodsStandOn(t *testing.T) {
@@ -203,8 +230,8 @@ func TestNodesThatCannotPullNowAreLeftOut(t *testing.T) {
 		}
 	}
 	for name, edit := range map[string]func(*corev1.Node){
-		"not ready":     condition(corev1.NodeReady, corev1.ConditionFalse),
-		"short of disk": condition(corev1.NodeDiskPressure, corev1.ConditionTrue),
+		"not ready":         condition(corev1.NodeReady, corev1.ConditionFalse),
+		"low on disk space": condition(corev1.NodeDiskPressure, corev1.ConditionTrue),
 		"held": func(n *corev1.Node) {
 			n.Spec.Taints = []corev1.Taint{{Key: v1alpha1.Taint, Effect: corev1.TaintEffectNoSchedule}}
 		},
@@ -284,8 +311,8 @@ func TestWhatIsWrongIsTold(t *testing.T) {
 	}{
 		"no workload":  {func(p *v1alpha1.PrePull) { p.Spec.Workload.Name = "wbe" }, reasonNoWorkload, `no Deployment "wbe"`},
 		"no container": {func(p *v1alpha1.PrePull) { p.Spec.Images[0].Container = "ap" }, reasonInvalid, `no container "ap"`},
-		"no image":     {func(p *v1alpha1.PrePull) { p.Spec.Images[0].Image = "acme/web:2:3" }, reasonInvalid, "is no image"},
-		"no node":      {func(p *v1alpha1.PrePull) { p.Spec.NodeSelector = map[string]string{"pool": "none"} }, reasonNoNode, "no node fits"},
+		"no image":     {func(p *v1alpha1.PrePull) { p.Spec.Images[0].Image = "acme/web:2:3" }, reasonInvalid, "is not an image reference"},
+		"no node":      {func(p *v1alpha1.PrePull) { p.Spec.NodeSelector = map[string]string{"pool": "none"} }, reasonNoNode, "no node matches"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -413,7 +440,7 @@ func TestOneNodeIsSingular(t *testing.T) {
 	t.Parallel()
 	waits := outcome{PrePullStatus: v1alpha1.PrePullStatus{Nodes: 1, Waiting: 1}, held: true}
 	for want, got := range map[string]string{
-		"0 of 1 node has the images. 1 waits until": waits.condition(time.Time{}).Message,
+		"0 of 1 node has the images. 1 waits for spare quota": waits.condition(time.Time{}).Message,
 		"1 of 1 node lacks the images":              warning(v1alpha1.PodQuote{Pods: 1, Nodes: 1}),
 		"the node has the images":                   warning(v1alpha1.PodQuote{Nodes: 1}),
 	} {

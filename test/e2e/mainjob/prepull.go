@@ -89,7 +89,7 @@ func imagesAhead(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 
 // fullDisk adds a node whose kubelet takes its disk for full and deletes every image that nothing
 // uses. The image of an app that is gone must go, and the one that was brought ahead must stay.
-func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
 	name := s.Name + "-full"
 	machine := stage.Machines(1)[0]
 	machine.Name, machine.Labels = name, map[string]string{stage.PoolTaint: s.Name}
@@ -98,6 +98,12 @@ func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if _, err := s.Cluster.AddNode(ctx, machine); err != nil {
 		return err
 	}
+	// A node that stays behind counts as an empty domain in the spread constraints of other cases, which then cannot finish.
+	defer func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
+		defer cancel()
+		err = errors.Join(err, s.Cluster.Node(name).Kill(ctx), s.Kubectl(ctx, "delete", "node", name).Tells(0))
+	}()
 	began := time.Now()
 	run := func(app string) error {
 		d := deploymentOf(s.Name, app, s.Image(app))
@@ -108,7 +114,7 @@ func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	ahead := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "ahead"}}
 	ahead.Spec.Images = []v1alpha1.PrePullImage{{Image: s.Image("ahead")}}
 	ahead.Spec.NodeSelector, ahead.Spec.Tolerations = machine.Labels, []corev1.Toleration{{Key: stage.PoolTaint, Operator: corev1.TolerationOpExists}}
-	err := errors.Join(s.Push(ctx, s.Image("gone")), s.Push(ctx, s.Image("ahead")), run("gone"), s.Client.Create(ctx, ahead),
+	err = errors.Join(s.Push(ctx, s.Image("gone")), s.Push(ctx, s.Image("ahead")), run("gone"), s.Client.Create(ctx, ahead),
 		s.Kubectl(ctx, "wait", "--for=condition=Ready", "prepull/ahead", "-n", s.Name, "--timeout=2m").Tells(0),
 		s.Kubectl(ctx, "delete", "deploy/gone", "-n", s.Name).Tells(0))
 	if err != nil {
@@ -133,7 +139,7 @@ func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	}
 	r.Note("cleaned_after", time.Since(began).Round(time.Second))
 	if stays, err := has(ctx, s.Image("ahead")); err != nil || !stays {
-		return fmt.Errorf("the image that was brought ahead is gone too: %w", err)
+		return errors.Join(errors.New("the kubelet deleted the pre-pulled image too"), err)
 	}
 	if err := run("ahead"); err != nil {
 		return err
@@ -141,7 +147,7 @@ func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if got := s.Charges("ahead"); got != 1 {
 		return fmt.Errorf("its release was charged %d pulls, want none beside the first", got-1)
 	}
-	return errors.Join(s.CheckNoneRefused(), s.Cluster.Node(name).Kill(ctx), s.Kubectl(ctx, "delete", "node", name).Tells(0))
+	return s.CheckNoneRefused()
 }
 
 // makeStrict makes a namespace refuse pods that are not restricted or have no requests and limits.
