@@ -127,6 +127,9 @@ func (t *Tracker) Registries() map[string]*RegistryUse {
 
 // answered returns a pod of the group to which a registry answered when it pulled the image, or nil.
 func (t *Tracker) answered(g *trackedGroup, image core.Image) *trackedPod {
+	if len(g.held) == len(g.pods) { // a held pod is on no node
+		return nil
+	}
 	for _, p := range g.pods {
 		if ServedBy(p.running, image.Host()) || t.nodeLists(p, image) {
 			return p

@@ -131,6 +131,7 @@ func (p *pods) setNoRoom(id model.PodID, noRoom bool) {
 	switch {
 	case noRoom && !state.noRoom:
 		w.noRoom++
+		p.workloads.watchBounds(w)
 	case !noRoom && state.noRoom:
 		w.noRoom--
 	}

@@ -78,6 +78,7 @@ func (c *controller) release(d engine.Decision) (released bool) {
 		}
 		if r.Rest && g.workload.ownBoundsAt == 0 {
 			g.workload.ownBoundsAt = now + engine.SparedAfter
+			c.workloads.watchBounds(g.workload)
 		}
 		prefer, booking := preferredNodes(r), r.Booking("", d.ID) // the engine keeps no part of a booking
 		c.rebalancer.narrowed = c.rebalancer.narrowed || len(prefer) > 0

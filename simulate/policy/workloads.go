@@ -24,6 +24,8 @@ type workloads struct {
 	all        []*workload // by number in the world; nil: another cluster has it
 	groups     []*group
 	changed    []model.WorkloadID // since the last turn
+	// mayRestore are the workloads whose maxUnavailable may be due back, sorted by number. Most turns have none.
+	mayRestore []*workload
 }
 
 // workload is what the controller knows of a workload. Its revisions have the numbers of the world.
@@ -141,10 +143,7 @@ func (l *workloads) keepOldPods(w *workload) {
 // restoreBounds gives rollouts back their own maxUnavailable when it is time. It returns when the next one is due.
 func (l *workloads) restoreBounds() (next time.Duration) {
 	next = never
-	for _, w := range l.all {
-		if w == nil {
-			continue
-		}
+	for _, w := range l.mayRestore {
 		if due := l.restoreAt(w); due > l.world.Now() {
 			next = min(next, due)
 			continue
@@ -152,7 +151,16 @@ func (l *workloads) restoreBounds() (next time.Duration) {
 		w.ownBoundsAt = 0
 		l.restore(w)
 	}
+	l.mayRestore = slices.DeleteFunc(l.mayRestore, func(w *workload) bool { return w.ownBoundsAt == 0 && w.noRoom == 0 })
 	return next
+}
+
+// watchBounds has restoreBounds look at a workload. Call it when ownBoundsAt is set or noRoom rises.
+func (l *workloads) watchBounds(w *workload) {
+	i, found := slices.BinarySearchFunc(l.mayRestore, w, func(a, b *workload) int { return cmp.Compare(a.id, b.id) })
+	if !found {
+		l.mayRestore = slices.Insert(l.mayRestore, i, w)
+	}
 }
 
 // restoreAt returns when a rollout gets its maxUnavailable back, or never. One that cannot surge would stand still without

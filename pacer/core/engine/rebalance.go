@@ -120,11 +120,17 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 			continue
 		}
 		d.count(g)
+		if d.fullest < 2 {
+			continue
+		}
+		mayPay := mayAct && spare.mayPay(s, g, partsForCrowded)
+		if !listAll && unsettled && !mayPay && !d.hasEmptierCopy() {
+			continue
+		}
 		from := d.fullestPlaced()
 		if from == nil {
 			continue
 		}
-		mayPay := mayAct && spare.mayPay(s, g, partsForCrowded)
 		fewestReady := d.fewestOnReadyNode(from.node.Get())
 		if !listAll && unsettled && !mayPay && fewestReady == math.MaxInt {
 			continue
@@ -182,9 +188,6 @@ func (d *distribution) copiesOn(nodes bitset.Set) Copies {
 // fullestPlaced returns a running pod whose node Pace chose, from the node with most pods of the revision, or nil if no
 // such node has too many. It returns a protected pod only if there is no other.
 func (d *distribution) fullestPlaced() (best *pod) {
-	if d.fullest < 2 {
-		return nil
-	}
 	crowded := d.tooManyOnANode()
 	if d.fullest < crowded {
 		return nil
@@ -207,9 +210,9 @@ func (d *distribution) fullestPlaced() (best *pod) {
 // Example: 30 pods run on 5 nodes. With a stated limit 25 of them move. Without one, each node keeps 3, and 15 move.
 func (d *distribution) tooManyOnANode() int {
 	pods := max(2, d.pods/crowdedFrom)
-	statesLimit := func(a *account) bool { return !a.learns(d.snapshot.now) }
+	unmeasured := func(a *account) bool { return !a.learns(d.snapshot.now) } // its limit is stated, or learning is off
 	for _, u := range d.snapshot.cluster.uses(d.group) {
-		if slices.ContainsFunc(u.accounts, statesLimit) {
+		if slices.ContainsFunc(u.accounts, unmeasured) {
 			return pods
 		}
 	}
@@ -226,6 +229,18 @@ func (d *distribution) movesBefore(p, other *pod) bool {
 		return fuller > 0
 	}
 	return olderFirst(p, other) < 0
+}
+
+// hasEmptierCopy reports whether a node has the images and at least two pods fewer than the fullest. Without one, no pod can
+// move before another copy is pulled.
+func (d *distribution) hasEmptierCopy() bool {
+	have := d.nodesWithImages(false)
+	for i := range have.Each(have, nil) {
+		if i < len(d.running) && d.running[i] <= d.fullest-2 {
+			return true
+		}
+	}
+	return false
 }
 
 // fewestOnReadyNode returns the fewest pods of the workload on a node that has its images and to which a pod may move, or

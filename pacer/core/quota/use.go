@@ -71,19 +71,23 @@ func (w byWorkload) add(end, edge time.Time, workload string, units core.Units) 
 
 // forgetSome forgets workloads that spent nothing after edge. If all did, the one that spent least loses its name.
 func (w byWorkload) forgetSome(edge time.Time) {
-	for workload, spent := range w {
-		w[workload] = spent.after(edge)
-		if len(w[workload]) == 0 {
+	var least workloadUse
+	for workload, all := range w {
+		spent := all.after(edge)
+		if len(spent) == 0 {
 			delete(w, workload)
+			continue
+		}
+		if len(spent) < len(all) {
+			w[workload] = spent
+		}
+		use := workloadUse{workload, spent.sum(), spent}
+		if workload != "" && (least.workload == "" || largerFirst(use, least) > 0) {
+			least = use
 		}
 	}
 	if len(w) < maxWorkloads {
 		return
-	}
-	all := w.largestFirst(edge)
-	least := all[len(all)-1]
-	if least.workload == "" {
-		least = all[len(all)-2]
 	}
 	w[""] = w[""].merged(least.spent)
 	delete(w, least.workload)
@@ -121,11 +125,13 @@ func (w byWorkload) largestFirst(edge time.Time) []workloadUse {
 			all = append(all, workloadUse{workload, spent.sum(), spent})
 		}
 	}
-	slices.SortFunc(all, func(a, b workloadUse) int {
-		namedFirst := cmp.Compare(min(len(b.workload), 1), min(len(a.workload), 1))
-		return cmp.Or(namedFirst, cmp.Compare(b.units, a.units), cmp.Compare(a.workload, b.workload))
-	})
+	slices.SortFunc(all, largerFirst)
 	return all
+}
+
+func largerFirst(a, b workloadUse) int {
+	namedFirst := cmp.Compare(min(len(b.workload), 1), min(len(a.workload), 1))
+	return cmp.Or(namedFirst, cmp.Compare(b.units, a.units), cmp.Compare(a.workload, b.workload))
 }
 
 // addHours adds what was spent to sums by the hour. The first sum is for the hour that ends at end.
