@@ -174,7 +174,7 @@ func TestABlueGreenRollout(t *testing.T) {
 	delete(status, "currentStepIndex")
 	run.SetLabels(map[string]string{"rollout-type": "PrePromotion", "rollouts-pod-template-hash": "abc"})
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), node("a", 0), u, run)...)
-	h.expect(h.run("explain", "rollout/web"), ExitOK, "HELD 20m  WaitingForBudget", "analysis smoke, pull-budget, before the promotion", "needs 2, 0 available")
+	h.expect(h.run("explain", "rollout/web"), ExitOK, "HELD 20m  WaitingForBudget", "analysis smoke, pull-budget, before promotion", "needs 2, 0 available")
 	h.expect(h.run("status"), ExitOK, "rollout/web promotion", "WaitingForBudget")
 	h.expect(h.run("cost", "rollout/web"), ExitHold, "HOLD")
 	if text := h.out.String(); strings.Contains(text, "Excluded") {
@@ -182,7 +182,7 @@ func TestABlueGreenRollout(t *testing.T) {
 	}
 	h.env.Terminal = true
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitOK, "held: WaitingForBudget", "analysis smoke, pull-budget, before the promotion")
+	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitOK, "held: WaitingForBudget", "analysis smoke, pull-budget, before promotion")
 }
 
 func TestCostOfRollout(t *testing.T) {
@@ -222,7 +222,7 @@ func TestRolloutOfAnotherTemplate(t *testing.T) {
 	}
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(9), node("a", 0), borrowed)...)
 	h.expect(h.run("cost", "rollout/web"), ExitOK, "docker.io/acme/api:1")
-	h.expect(h.run("rollout", "rollout/web", "--image", "api=docker.io/acme/api:2"), ExitError, "runs the pods that deploy/api describes")
+	h.expect(h.run("rollout", "rollout/web", "--image", "api=docker.io/acme/api:2"), ExitError, "are defined in deploy/api")
 }
 
 func TestRolloutIsWritten(t *testing.T) {
@@ -267,7 +267,7 @@ func TestRolloutIsFollowed(t *testing.T) {
 		}, ExitPaused, "promote web"},
 		"no answer": {func(s map[string]any) {
 			s["pauseConditions"] = []any{map[string]any{"reason": "InconclusiveAnalysisRun"}}
-		}, ExitPaused, "waits for a person at step 3"},
+		}, ExitPaused, "waiting for manual promotion at step 3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			u := argoObject(t, canary)
@@ -353,6 +353,6 @@ func TestWithoutArgo(t *testing.T) {
 			return c.List(ctx, list, opts...)
 		},
 	}, pacedCluster(budget(0))...)
-	h.expect(h.run("cost", "rollout/web"), ExitError, "this cluster has no Argo Rollouts")
+	h.expect(h.run("cost", "rollout/web"), ExitError, "Argo Rollouts is not installed")
 	h.expect(h.run("status"), ExitOK, "Nothing is held")
 }

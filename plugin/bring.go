@@ -44,11 +44,11 @@ func (b *bringing) on() bool { return b.registry != "" || b.load }
 func (b *bringing) validate(o setup.Override) error {
 	switch {
 	case b.registry != "" && b.load:
-		return usagef("--push and --load exclude each other")
+		return usagef("--push and --load cannot be combined")
 	case b.on() && (o.Image != "" || o.Registry != ""):
-		return usagef("--push and --load bring an image: leave out --image and --image-registry")
+		return usagef("--push and --load build the image, so they cannot be combined with --image or --image-registry")
 	case len(b.programs) > 0 && !b.on():
-		return usagef("--program goes with --push or --load")
+		return usagef("--program requires --push or --load")
 	}
 	return nil
 }
@@ -64,7 +64,7 @@ func (o *installOptions) bringImage(ctx context.Context, c *cluster.Cluster, mod
 	}
 	images, err := o.ownImages(ctx, nodes)
 	if err != nil {
-		return fmt.Errorf("making the controller's image: %w; nothing was changed", err)
+		return fmt.Errorf("building the controller's image: %w; nothing was changed", err)
 	}
 	index, err := image.Join(images)
 	if err != nil {
@@ -143,7 +143,7 @@ func (o *installOptions) ownImages(ctx context.Context, nodes []corev1.Node) ([]
 		needed.Delete(content.Platform.Architecture)
 	}
 	if len(needed) > 0 {
-		return nil, fmt.Errorf("some nodes are %s, and no program is for them: %s", sets.List(needed)[0], buildByHand(sets.List(needed)[0]))
+		return nil, fmt.Errorf("some nodes are %s, and there is no controller binary for them: %s", sets.List(needed)[0], buildByHand(sets.List(needed)[0]))
 	}
 	return images, nil
 }
@@ -211,7 +211,7 @@ func (o *installOptions) loadImage(ctx context.Context, c *cluster.Cluster, node
 		return err
 	}
 	if len(images) > 1 {
-		return errors.New("nodes of several platforms are not all on this machine: store the image in a registry with --push")
+		return errors.New("the nodes have several platforms, so they are not all on this machine; use --push instead")
 	}
 	archive, err := image.Archive(ref, images[0])
 	if err != nil {
@@ -224,7 +224,7 @@ func (o *installOptions) loadImage(ctx context.Context, c *cluster.Cluster, node
 		return fmt.Errorf("%s: %w: %s", tool, err, strings.TrimSpace(string(printed)))
 	}
 	if lacking := o.nodesWithout(ctx, c, nodes, ref); len(lacking) > 0 {
-		return fmt.Errorf("%s did not bring the image to %s: %s. Store it where all nodes can pull it, with --push", tool, view.Few(lacking, 10), cmp.Or(strings.TrimSpace(string(printed)), "it does not say why"))
+		return fmt.Errorf("%s could not load the image into %s: %s. Use --push with a registry that all nodes can reach", tool, view.Few(lacking, 10), cmp.Or(strings.TrimSpace(string(printed)), "it gave no reason"))
 	}
 	return nil
 }
@@ -249,7 +249,7 @@ func loader(c *cluster.Cluster, nodes []corev1.Node) ([]string, error) {
 	if strings.Contains(info.GitVersion, "+k3s") {
 		return []string{"sudo", "k3s", "ctr", "images", "import", toolFile}, nil
 	}
-	return nil, fmt.Errorf("the context %q is of no cluster that kind, k3d, minikube or k3s made here: store the image in a registry with --push", c.Context)
+	return nil, fmt.Errorf("the context %q is not a local kind, k3d, minikube or k3s cluster; use --push instead", c.Context)
 }
 
 // askRegistryFor is how long a registry may take to say whether it has the controller's image.
@@ -264,7 +264,7 @@ func (o *installOptions) findImage(ctx context.Context, c *cluster.Cluster, mode
 	advice := fmt.Sprintf("Let the plugin build it:\n%s install --push REGISTRY/PATH, or --load for kind, k3d, minikube and k3s. Nothing was changed", o.s.env.program())
 	published := strings.HasPrefix(model.Image, manifests.Image)
 	if published && strings.HasSuffix(model.Image, ":dev") {
-		return fmt.Errorf("nobody publishes the controller's image of a plugin that was built from source. %s", advice)
+		return fmt.Errorf("this plugin was built from source, so no registry has its controller's image. %s", advice)
 	}
 	asking, cancel := context.WithTimeout(ctx, askRegistryFor)
 	defer cancel()
@@ -273,7 +273,7 @@ func (o *installOptions) findImage(ctx context.Context, c *cluster.Cluster, mode
 	case status == http.StatusNotFound, private && published:
 		return fmt.Errorf("the registry does not have %s. %s", model.Image, advice)
 	case err != nil:
-		model.Notes = append(model.Notes, fmt.Sprintf("whether nodes can pull %s is not known from here", model.Image))
+		model.Notes = append(model.Notes, fmt.Sprintf("Pace could not check whether nodes can pull %s", model.Image))
 	}
 	return nil
 }

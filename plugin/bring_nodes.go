@@ -58,10 +58,10 @@ func (o *installOptions) nodesWithout(ctx context.Context, c *cluster.Cluster, n
 	}
 	if wait.Interrupted(err) {
 		silent := view.Each(asked, func(pod *corev1.Pod) string { return pod.Spec.NodeName })
-		err = fmt.Errorf("%s did not say so in %s", view.Few(silent, 10), nodesAnswerWithin)
+		err = fmt.Errorf("%s did not report the image within %s", view.Few(silent, 10), nodesAnswerWithin)
 	}
 	if err != nil {
-		o.s.notef("Whether all nodes have the image is not known: %v", err)
+		o.s.notef("Pace could not check whether all nodes have the image: %v", err)
 	}
 	slices.Sort(lacking)
 	return lacking

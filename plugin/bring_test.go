@@ -97,10 +97,10 @@ func TestInstallBringsItsOwnImage(t *testing.T) {
 
 	h = bringer(t, "")
 	h.env.Program = func() ([]byte, error) { return []byte("MZ"), nil }
-	h.expect(h.run("install", "--push", host+"/corp"), ExitError, "this program: it is no program for Linux", "--program pacer")
+	h.expect(h.run("install", "--push", host+"/corp"), ExitError, "this program: it is not a Linux binary", "--program pacer")
 	nothingWritten(h)
-	h.expect(h.run("install", "--push", host, "--load"), ExitUsage, "exclude each other")
-	h.expect(h.run("install", "--push", host, "--image", "a"), ExitUsage, "leave out --image")
+	h.expect(h.run("install", "--push", host, "--load"), ExitUsage, "cannot be combined")
+	h.expect(h.run("install", "--push", host, "--image", "a"), ExitUsage, "cannot be combined with --image")
 }
 
 // `go install` gives a program for the user's machine, which the nodes may not be able to run.
@@ -193,8 +193,8 @@ func TestInstallAsksNodesForTheImageThatItLoaded(t *testing.T) {
 		"all have it": {map[string]corev1.ContainerState{"a": {Terminated: &corev1.ContainerStateTerminated{Reason: "StartError"}}, "b": {Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerError"}}}, nil,
 			ExitOK, []string{"Installed."}},
 		"one lacks it": {map[string]corev1.ContainerState{"a": {Terminated: &corev1.ContainerStateTerminated{}}, "b": {Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImageNeverPull"}}}, nil,
-			ExitError, []string{"did not bring the image to b: disk full", "--push", "nothing was changed"}},
-		"it may not ask": {nil, apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("not yours")), ExitOK, []string{"Whether all nodes have the image is not known", "not yours", "Installed."}},
+			ExitError, []string{"could not load the image into b: disk full", "--push", "nothing was changed"}},
+		"it may not ask": {nil, apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("not yours")), ExitOK, []string{"could not check whether all nodes have the image", "not yours", "Installed."}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -240,7 +240,7 @@ func TestInstallFindsOutWhetherTheImageIsThere(t *testing.T) {
 	}
 	h := bringer(t, "")
 	h.env.Version = "devel"
-	h.expect(h.run("install"), ExitError, "nobody publishes", "install --push REGISTRY/PATH", "--load", "Nothing was changed")
+	h.expect(h.run("install"), ExitError, "no registry has its controller's image", "install --push REGISTRY/PATH", "--load", "Nothing was changed")
 	if lines := strings.Count(strings.TrimSpace(h.err.String()), "\n") + 1; lines > 3 {
 		t.Errorf("it takes %d lines:\n%s", lines, h.err.String())
 	}
@@ -249,7 +249,7 @@ func TestInstallFindsOutWhetherTheImageIsThere(t *testing.T) {
 	h.expect(h.run("install", "--image", missing), ExitError, "the registry does not have "+missing)
 	nothingWritten(h)
 	private := strings.TrimPrefix(answers(http.StatusForbidden).URL, "http://") + "/pacer:1"
-	h.expect(h.run("install", "--image", private), ExitOK, "Installed.", "whether nodes can pull "+private+" is not known from here")
+	h.expect(h.run("install", "--image", private), ExitOK, "Installed.", "whether nodes can pull "+private+"")
 
 	there := linuxNode("a", "amd64")
 	there.Status.Images = []corev1.ContainerImage{{Names: []string{"ghcr.io/pullpace/pacer:dev"}}}

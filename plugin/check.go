@@ -20,7 +20,7 @@ func newCheck(s *session) *cobra.Command {
 		Example: s.examples("check rollout deploy/api -n shop", "check scaleup general --nodes 40"),
 		Args:    argCount(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return usagef("say what to check; usage: %s rollout TYPE/NAME, or %[1]s scaleup NODEPOOL --nodes N", cmd.CommandPath())
+			return usagef("specify what to check; usage: %s rollout TYPE/NAME, or %[1]s scaleup NODEPOOL --nodes N", cmd.CommandPath())
 		},
 	}
 	cmd.AddCommand(newCheckRollout(s), newCheckScaleUp(s))
@@ -94,7 +94,7 @@ func newCheckScaleUp(s *session) *cobra.Command {
 			if pool = args[0]; strings.Contains(pool, "/") {
 				t, err := cluster.ParseTarget(pool)
 				if err != nil || t.Kind != cluster.NodePool {
-					return usagef("%q is no node pool; usage: %s", pool, cmd.UseLine())
+					return usagef("%q is not a node pool; usage: %s", pool, cmd.UseLine())
 				}
 				pool = t.Name
 			}

@@ -29,7 +29,7 @@ func newCost(s *session) *cobra.Command {
 			"each registry's rate limit. The command changes nothing.\n\n" +
 			"  TYPE/NAME              all pods of a Deployment or Argo Rollout; --image sets new images\n" +
 			"  -f FILE, -k DIR        every workload in the manifests, including custom resources\n" +
-			"  nodepool/NAME          new nodes, with their DaemonSets and the pods that are pending for them\n" +
+			"  nodepool/NAME          new nodes, with their DaemonSets and the pending pods that fit them\n" +
 			"  upgrade nodepool/NAME  the replacement of all nodes in a pool, including the pods that move\n\n" +
 			"A node that already has an image needs no pull. Anything that Pace cannot determine is listed as\n" +
 			"unknown. Without a kubeconfig, -f and -k assume that every pod runs on a new node.\n\n" +
@@ -43,7 +43,7 @@ func newCost(s *session) *cobra.Command {
 	}
 	o.out.add(cmd, "table")
 	cmd.Flags().StringArrayVar(&o.imageFlags, "image", nil, "new image of a container, as CONTAINER=IMAGE; may be repeated")
-	o.manifests.flags(cmd, "to price")
+	o.manifests.flags(cmd, "to estimate")
 	o.nodes.add(cmd.Flags())
 	return cmd
 }
@@ -60,20 +60,20 @@ func (o *costOptions) complete(cmd *cobra.Command, args []string) error {
 	}
 	inFiles := o.manifests.given()
 	if (len(args) == 1) == inFiles {
-		return usagef("name a workload or a file; usage: %s", cmd.UseLine())
+		return usagef("specify a workload or a file; usage: %s", cmd.UseLine())
 	}
 	if err := o.parse(args); err != nil {
 		return err
 	}
 	switch {
 	case o.target.Kind == cluster.NodePool && len(o.images) > 0:
-		return usagef("--image goes with a workload; usage: %s", cmd.UseLine())
+		return usagef("--image requires a workload; usage: %s", cmd.UseLine())
 	case o.target.Kind == cluster.NodePool:
 		return o.nodes.validate(cmd)
 	case o.nodes.upgrade:
-		return usagef("upgrade goes with nodepool/NAME; usage: %s", cmd.UseLine())
+		return usagef("upgrade requires nodepool/NAME; usage: %s", cmd.UseLine())
 	case cmd.Flags().Changed("nodes") || cmd.Flags().Changed("pool-label"):
-		return usagef("--nodes and --pool-label go with nodepool/NAME; usage: %s", cmd.UseLine())
+		return usagef("--nodes and --pool-label require nodepool/NAME; usage: %s", cmd.UseLine())
 	case !inFiles:
 		return o.target.Paced()
 	}

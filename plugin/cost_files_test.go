@@ -46,7 +46,7 @@ func TestCostOfFilesWithoutACluster(t *testing.T) {
 	h := newHarness(t, listing())
 	h.env.Connect = withoutKubeconfig
 	h.env.ReadFile = func(string) ([]byte, error) { return []byte(shopFiles), nil }
-	h.expect(h.run("cost", "-f", "shop.yaml"), ExitOK, "3 images for 3 workloads", "140", "1 on each node", "100 in 1h without a login", "some pods may wait", "with a kubeconfig")
+	h.expect(h.run("cost", "-f", "shop.yaml"), ExitOK, "3 images for 3 workloads", "140", "1 on each node", "100 per 1h without credentials", "some pods may wait", "with a kubeconfig")
 	h.expect(h.run("cost", "-f", "shop.yaml", "-o", "json"), ExitOK)
 	var got view.FilesCost
 	if err := json.Unmarshal(h.out.Bytes(), &got); err != nil {
@@ -62,12 +62,12 @@ func TestCostOfFilesWithoutACluster(t *testing.T) {
 	h.env.ReadFile = func(string) ([]byte, error) {
 		return []byte("kind: Workflow\nmetadata: {name: build}\nspec: {templates: [{container: {image: perl}}, {container: {image: nats}}]}"), nil
 	}
-	h.expect(h.run("cost", "-f", "build.yaml"), ExitOK, "2 images for 1 workload", "Workflow build does not say. One of each is priced")
+	h.expect(h.run("cost", "-f", "build.yaml"), ExitOK, "2 images for 1 workload", "Workflow build does not specify it, so one of each is counted")
 	h.expect(h.run("cost", "deploy/api"), ExitError, "no kubeconfig")
 	// Of 9 + 2 pods only 6 have an image in the file. Topics and machines are no pods.
 	h.env.ReadFile = os.ReadFile
-	h.expect(h.run("cost", "-f", "testdata/manifests/halves.yaml"), ExitOK, "KNOWN PULLS", "an image of 9 pods: the operator of Elasticsearch logs chooses it, by version 9.1.2",
-		"an image of 2 pods: the operator of Prometheus k8s chooses it")
+	h.expect(h.run("cost", "-f", "testdata/manifests/halves.yaml"), ExitOK, "KNOWN PULLS", "the image of 9 pods, because the operator of Elasticsearch logs chooses it, by version 9.1.2",
+		"the image of 2 pods, because the operator of Prometheus k8s chooses it")
 	if text := h.out.String(); strings.Contains(text, "AT MOST") || strings.Contains(text, "KafkaTopic") || strings.Contains(text, "Machine") {
 		t.Errorf("says at most, or takes something else for pods:\n%s", text)
 	}
@@ -84,7 +84,7 @@ func TestCostLooksAtPodsOfOperators(t *testing.T) {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "prometheus-k8s-0"}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "prometheus", Image: "nats:2"}}}}
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(90), node("a", 0), node("b", 0), owned(set, "Prometheus", "k8s"), owned(pod, "StatefulSet", "prometheus-k8s"))...)
 	h.env.In = strings.NewReader("apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: new}\nspec: {replicas: 2}\n")
-	h.expect(h.run("cost", "-f", "-"), ExitOK, "an image of 2 pods", "what such pods run now: nats:2")
+	h.expect(h.run("cost", "-f", "-"), ExitOK, "the image of 2 pods", "that such pods run now: nats:2")
 }
 
 // An object that says nothing of its pods has as many as run for it.
@@ -161,7 +161,7 @@ func TestCostNamesImagesThatItCannotPrice(t *testing.T) {
 	h.env.ReadFile = func(string) ([]byte, error) { return []byte(operatorFiles), nil }
 	h.expect(h.run("cost", "-f", "a.yaml"), ExitOK, "7 replicas", "the pulls of quay.io/acme/agent:1", "the pulls of ghcr.io/acme/sidecar:2")
 	h.env.Connect = withoutKubeconfig
-	h.expect(h.run("cost", "-n", "shop", "-f", "a.yaml"), ExitOK, "2 images are mentioned outside of pod templates", "KNOWN PULLS", "the price is of 7",
+	h.expect(h.run("cost", "-n", "shop", "-f", "a.yaml"), ExitOK, "2 images are mentioned outside of pod templates", "KNOWN PULLS", "so 7 are counted",
 		"quay.io/acme/agent:1, in Deployment operator", "ghcr.io/acme/sidecar:2, in ConfigMap images")
 	h.expect(h.run("cost", "-n", "other", "-f", "a.yaml"), ExitOK, "it scales Deployment other/operator, which is not in the files")
 }

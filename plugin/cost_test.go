@@ -65,11 +65,11 @@ func TestCost(t *testing.T) {
 		"cut list":               {[]client.Object{budget(9), node("a", 50)}, ExitOK, "allow", view.Units{Max: 1}, []string{"some nodes list only their 50 largest images"}},
 		"other name of the host": {[]client.Object{budget(0), node("a", 0, "index.docker.io/acme/api:1")}, ExitOK, "allow", view.Units{}, nil},
 		"nodes that do not fit":  {[]client.Object{budget(1), node("a", 0), tainted, cordoned}, ExitOK, "allow", view.Units{Min: 1, Max: 1}, nil},
-		"no node":                {[]client.Object{budget(9)}, ExitOK, "allow", view.Units{}, []string{"no node fits"}},
+		"no node":                {[]client.Object{budget(9)}, ExitOK, "allow", view.Units{}, []string{"no node currently fits"}},
 		"no limit":               {[]client.Object{never, node("a", 0)}, ExitOK, "allow", view.Units{Min: 1, Max: 2}, nil},
-		"not read yet":           {[]client.Object{unread, node("a", 0)}, ExitHold, "hold", view.Units{Min: 1, Max: 2}, []string{"WaitingForReading", "has no reading of it yet"}},
+		"not read yet":           {[]client.Object{unread, node("a", 0)}, ExitHold, "hold", view.Units{Min: 1, Max: 2}, []string{"WaitingForReading", "has not probed it yet"}},
 		"learned price":          {[]client.Object{dear, node("a", 0), node("b", 0)}, ExitOK, "allow", view.Units{Min: 1, Max: 4}, nil},
-		"no budget":              {[]client.Object{node("a", 0)}, ExitOK, "allow", view.Units{Min: 1, Max: 2}, []string{"a PullBudget: none is there. The price is with docker-hub for docker.io"}},
+		"no budget":              {[]client.Object{node("a", 0)}, ExitOK, "allow", view.Units{Min: 1, Max: 2}, []string{"the rate limit, because there is no PullBudget. The estimate assumes PullBudget docker-hub for docker.io"}},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -92,7 +92,7 @@ func TestCost(t *testing.T) {
 func TestCostWithoutController(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, noCRDs(), deployment("api"), node("a", 0))
-	h.expect(h.run("cost", "deploy/api"), ExitOK, "UNKNOWN", "docker.io/acme/api:1", "no controller reads what the registry allows", "install --shadow")
+	h.expect(h.run("cost", "deploy/api"), ExitOK, "UNKNOWN", "docker.io/acme/api:1", "no controller is probing the registry", "install --shadow")
 	h = newHarness(t, interceptor.Funcs{}, deployment("api"), node("a", 0), budget(9))
 	h.expect(h.run("cost", "deploy/api"), ExitOK, "UNKNOWN", "docker.io/anonymous: not known")
 }
@@ -138,7 +138,7 @@ func TestRolloutOverMaxWait(t *testing.T) {
 	h.expect(h.run("rollout", "deploy/api", "--restart", "--max-wait", "1h"), ExitOK, "state=starting", "state=done")
 	h.env.Terminal = true
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "deploy/api", "--restart"), ExitHold, "The last pod of deploy/api starts by 15:00. Starting them needs 1 unit.")
+	h.expect(h.run("rollout", "deploy/api", "--restart"), ExitHold, "The last pod of deploy/api starts by 15:00. Starting them needs 1 unit of quota.")
 }
 
 // A tenant who may not list nodes can still start a rollout.
@@ -151,14 +151,14 @@ func TestRolloutWithoutNodes(t *testing.T) {
 		return c.List(ctx, list, opts...)
 	}}, pacedCluster(budget(0))...)
 	h.expect(h.run("rollout", "deploy/api", "--restart"), ExitOK, "state=done")
-	h.expect(h.run("cost", "deploy/api"), ExitOK, "priced by the controller", "no node fits")
+	h.expect(h.run("cost", "deploy/api"), ExitOK, "estimated by the controller", "no node currently fits")
 	// If the controller does not answer either, the tenant learns which right is missing.
 	ns := read(h, pacedCluster()[0])
 	ns.SetLabels(nil)
 	if err := h.client.Update(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
-	h.expect(h.run("cost", "deploy/api"), ExitError, "did not answer a dry run", "may not list nodes")
+	h.expect(h.run("cost", "deploy/api"), ExitError, "did not answer a dry run", "cannot list nodes")
 }
 
 func TestCostNamesClocks(t *testing.T) {
@@ -195,10 +195,10 @@ func TestCostNamesClocksOfFluxAndAutoscalers(t *testing.T) {
 	want := map[string]view.Clock{
 		// The account has not changed for 10 minutes, so all pulls of the last hour are back in 50 minutes. Helm gets 5
 		// minutes more.
-		"helm --wait its default; set --timeout 55m, or --rollback-on-failure (--atomic) may undo it": {Limit: "5m0s", Breaks: "yes"},
-		"Flux health check Kustomization flux-system/apps waits so long if it waits at all":           {Limit: "spec.timeout", Breaks: "unknown"},
-		"autoscaler patience policy brief holds nodes for 10m0s at most":                              {Limit: "15m0s", Breaks: "no"},
-		"autoscaler patience policy long holds nodes for 20m0s at most":                               {Limit: "15m0s", Breaks: "yes"},
+		"helm --wait Helm's default; set --timeout 55m, or --rollback-on-failure (--atomic) may roll back the release": {Limit: "5m0s", Breaks: "yes"},
+		"Flux health check Kustomization flux-system/apps waits this long if it has health checks":                     {Limit: "spec.timeout", Breaks: "unknown"},
+		"autoscaler patience policy brief holds nodes for 10m0s at most":                                               {Limit: "15m0s", Breaks: "no"},
+		"autoscaler patience policy long holds nodes for 20m0s at most":                                                {Limit: "15m0s", Breaks: "yes"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("clocks (-want +got):\n%s", diff)
@@ -289,5 +289,5 @@ func TestCheckPaused(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{}, annotated(v1alpha1.AnnotationPaused, `{"by":"kim","reason":"leaks"}`)...)
 	h.expect(h.run("check", "rollout", "deploy/api"), ExitPaused, `"decision": "hold"`, `"reason": "Paused"`)
-	h.expect(h.run("check"), ExitUsage, "say what to check")
+	h.expect(h.run("check"), ExitUsage, "specify what to check")
 }

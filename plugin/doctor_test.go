@@ -60,7 +60,7 @@ func throttledCluster(t *testing.T, hooks interceptor.Funcs) *harness {
 func TestDoctorTellsWhoRefusesAndWhatHelps(t *testing.T) {
 	t.Parallel()
 	h := throttledCluster(t, noCRDs())
-	h.expect(h.run("doctor"), ExitHold, "RATE LIMITED  docker.io refuses pulls: its pull limit (3 pods, 3 nodes, 1 workload)",
+	h.expect(h.run("doctor"), ExitHold, "RATE LIMITED  docker.io is throttling pulls: its pull rate limit is exhausted (3 pods, 3 nodes, 1 workload)",
 		"anonymous, according to the registry", "no pod or ServiceAccount uses pull secret shop/hub",
 		"1  use the existing pull secret", "\nnone ", "the rate limit is 1 per hour, which is how many pulls succeeded", "kubectl pace doctor --fix 1 --dry-run", "based on")
 	h.expect(h.run("doctor", "-o", "json"), ExitHold)
@@ -152,7 +152,7 @@ func TestDoctorTellsWhatItMayNotSee(t *testing.T) {
 		refused []string
 		words   []string
 	}{
-		"names of secrets": {[]string{"Secret"}, []string{"skip  silently-anonymous", `may not list secrets in the whole cluster`}},
+		"names of secrets": {[]string{"Secret"}, []string{"skip  silently-anonymous", `cannot list secrets in the whole cluster`}},
 		"nodes":            {[]string{"Node"}, []string{"skip  cache-unknown", "skip  runtime-cost", "not read     nodes"}},
 		"events":           {[]string{"Event"}, []string{"not read     events"}},
 		"one namespace":    {[]string{"Pod", "Node"}, []string{"partly read  pods: only namespace shop"}},
@@ -160,7 +160,7 @@ func TestDoctorTellsWhatItMayNotSee(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := throttledCluster(t, refusing(tc.refused...))
-			h.expect(h.run("doctor"), ExitHold, append(tc.words, "RATE LIMITED  docker.io refuses pulls")...)
+			h.expect(h.run("doctor"), ExitHold, append(tc.words, "RATE LIMITED  docker.io is throttling pulls")...)
 		})
 	}
 }

@@ -386,7 +386,7 @@ func (e *explainer) explainRollout(ctx context.Context, u *unstructured.Unstruct
 			e.Message += ": " + a.Message
 		}
 		if a.Phase == "" {
-			e.Message = "its controller has not seen the last change yet"
+			e.Message = "its controller has not observed the last change yet"
 		}
 		if bad := s.BadImage(); bad != nil && a.Aborted {
 			e.Reason = bad.Reason

@@ -45,7 +45,7 @@ func TestExplain(t *testing.T) {
 		wantCode int
 		want     []string
 	}{
-		"held pod": {"pod/api-1", ExitOK, []string{"HELD 20m", "WaitingForBudget", "15:10:00", "docker.io/anonymous: 0 (read", "14:09:00  WaitingForBudget  held", "rollout undo deploy/api",
+		"held pod": {"pod/api-1", ExitOK, []string{"HELD 20m", "WaitingForBudget", "15:10:00", "docker.io/anonymous: 0 (probed", "14:09:00  WaitingForBudget  held", "rollout undo deploy/api",
 			"even if the controller is down (failsafe ok, seen 8s ago)"}},
 		"bare name":      {"api-1", ExitOK, []string{"HELD 20m"}},
 		"released pod":   {"pod/api-9", ExitOK, []string{"RELEASED  Budget", "decision d7"}},
@@ -139,7 +139,7 @@ func TestExplainFailingPulls(t *testing.T) {
 	waits.Status.Conditions[0].Reason = "BreakerOpen"
 	fails := heldPod("api-5", "api")
 	fails.Status.Conditions[0].Reason, fails.Status.Conditions[0].Message = "ImageFailing", "docker.io/acme/api:1: the pulls of 5 of 6 pods failed (NotFound)"
-	h := newHarness(t, interceptor.Funcs{}, pacedCluster(pausedAccount("a pull was answered by 429"), lost, event, waits, fails,
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(pausedAccount("a pull was throttled (429)"), lost, event, waits, fails,
 		failingPod("api-1", "api", "ErrImagePull", missing), failingPod("api-2", "api", "ErrImagePull", missing),
 		failingPod("api-4", "api", "ErrImagePull", "429 Too Many Requests"))...)
 	tests := map[string]struct {
@@ -147,7 +147,7 @@ func TestExplainFailingPulls(t *testing.T) {
 		want []string
 	}{
 		"a bound pod":           {"pod/api-1", []string{"RELEASED  Budget, and a pull FAILS: NotFound", "NotFound  docker.io/acme/api:1  1 pod", "docker.io/acme/api:1: not found?[2J", "correct the name, or push the image"}},
-		"its throttle":          {"pod/api-4", []string{"a pull FAILS: Throttled", "docker.io/anonymous is open until 14:10:40: a pull was answered by 429", "releases one pod as a trial"}},
+		"its throttle":          {"pod/api-4", []string{"a pull FAILS: Throttled", "docker.io/anonymous is open until 14:10:40: a pull was throttled (429)", "releases one pod as a trial"}},
 		"a cause that was lost": {"pod/api-3", []string{"a pull FAILS: WrongPlatform", "no match for platform"}},
 		"a held pod":            {"pod/web-1", []string{"HELD 20m  BreakerOpen", "docker.io/anonymous is open until 14:10:40", "releases one pod as a trial"}},
 		"a workload":            {"deploy/api", []string{"HELD", "ImageFailing", "the pulls of 5 of 6 pods failed (NotFound)", "NotFound  docker.io/acme/api:1  2 pods", "Throttled (Unsaid)  docker.io/acme/api:1  1 pod"}},

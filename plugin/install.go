@@ -87,19 +87,19 @@ func newInstall(s *session) *cobra.Command {
 	o.out.add(cmd, "table")
 	flags := cmd.Flags()
 	flags.StringVar(&o.override.Image, "image", "", "the controller's image, instead of "+manifests.Image)
-	flags.StringVar(&o.override.Registry, "image-registry", "", "registry and path to take the controller's image from")
+	flags.StringVar(&o.override.Registry, "image-registry", "", "registry and path from which to pull the controller's image")
 	o.bring.add(flags)
-	flags.StringVar(&o.override.Egress.HTTPSProxy, "https-proxy", "", "proxy through which the controller asks registries, as http://host:port; never the API server")
-	flags.StringVar(&o.override.Egress.NoProxy, "no-proxy", "", "hosts, domains and networks that are asked without the proxy, separated by commas")
+	flags.StringVar(&o.override.Egress.HTTPSProxy, "https-proxy", "", "proxy for the controller's requests to registries, as http://host:port; it is never used for the API server")
+	flags.StringVar(&o.override.Egress.NoProxy, "no-proxy", "", "comma-separated hosts, domains and networks that are reached without the proxy")
 	flags.StringVar(&o.caBundleFile, "ca-bundle", "", "file with a CA bundle for registries, in PEM format")
-	flags.StringVar(&o.override.Trace, "trace", "", "how much of what it sees and decides the controller keeps in memory, as 64Mi, for simulate record --decisions; by default nothing")
+	flags.StringVar(&o.override.Trace, "trace", "", "memory for the controller's trace of events and decisions, such as 64Mi, for simulate record --decisions; off by default")
 	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to hold new nodes; a new installation does so by default, unless cluster-autoscaler runs or --dry-run=client is set")
-	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "leave out the permission to evict pods: Pace then neither replaces throttled pods nor restarts pods to rebalance")
+	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces throttled pods nor restarts pods to rebalance")
 	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, which only reports (the default of a new installation)")
 	flags.BoolVar(&o.enforce, "enforce", false, "put the default PacePolicy in Enforce mode, in which pods wait for quota")
-	flags.BoolVar(&o.explain, "explain-rbac", false, "list every permission and stop")
-	flags.StringVar(&o.budgets, "budgets", "write", "PullBudgets for the registries that pods pull from: write, print or none; after print or none Pace makes none until you give write")
-	flags.BoolVar(&o.wait, "wait", true, "wait until the controller is ready and a dry-run pod comes back gated")
+	flags.BoolVar(&o.explain, "explain-rbac", false, "list every permission that Pace needs, and exit")
+	flags.StringVar(&o.budgets, "budgets", "write", "what to do about PullBudgets for the registries that pods pull from: write, print or none; after print or none, Pace creates none until you pass write")
+	flags.BoolVar(&o.wait, "wait", true, "wait until the controller is ready and the admission webhook gates a dry-run pod")
 	flags.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long to wait")
 	return cmd
 }
@@ -111,7 +111,7 @@ func (o *installOptions) complete(cmd *cobra.Command, _ []string) (err error) {
 	}
 	o.policySpec = newPolicy(o.mode(), o.override.NodeWaves)
 	if o.shadow && o.enforce {
-		return usagef("--shadow and --enforce exclude each other")
+		return usagef("--shadow and --enforce cannot be combined")
 	}
 	if err := o.bring.validate(o.override); err != nil {
 		return err
@@ -198,7 +198,7 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 		}
 		o.override.NodeWaves = !additions.Autoscaler
 		if additions.Autoscaler {
-			model.Notes = append(model.Notes, "new nodes are not held, because cluster-autoscaler must be told of Pace's taint first (docs/integrations/cluster-autoscaler.md)")
+			model.Notes = append(model.Notes, "new nodes are not held, because cluster-autoscaler must first be configured for Pace's taint (docs/integrations/cluster-autoscaler.md)")
 		}
 	}
 	if fresh {
@@ -264,7 +264,7 @@ func (o *installOptions) preview(ctx context.Context) error {
 			err = errors.Join(o.decideExtras(ctx, c, &model), o.proposeBudgets(ctx, c, &model))
 		}
 		if err != nil {
-			model.Notes = append(model.Notes, fmt.Sprintf("what depends on the cluster, such as the registries that pods pull from, is not known: %v", o.s.explainError(err)))
+			model.Notes = append(model.Notes, fmt.Sprintf("the cluster could not be read, so the registries that pods pull from are not known: %v", o.s.explainError(err)))
 		} else if namespaces, err := optedInNamespaces(ctx, c.Client); err == nil {
 			model.Server, model.Namespaces = c.Context, len(namespaces)
 		}
@@ -291,7 +291,7 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	}
 	model := o.model(info.GitVersion)
 	if note := supportNote(info.GitVersion); note != "" {
-		model.Notes = append(model.Notes, fmt.Sprintf("cluster %s %s: supported are %s - %s", info.GitVersion, note, oldestTestedCluster, newestTestedCluster))
+		model.Notes = append(model.Notes, fmt.Sprintf("cluster %s %s: Pace supports %s - %s", info.GitVersion, note, oldestTestedCluster, newestTestedCluster))
 	}
 	for _, check := range []func(context.Context, *cluster.Cluster, *view.Install) error{o.keepImage, o.bringImage, o.findImage, o.checkImage, o.decideExtras} {
 		if err := check(ctx, c, &model); err != nil {
@@ -342,7 +342,7 @@ func (o *installOptions) apply(ctx context.Context, c *cluster.Cluster, model *v
 			done.Change, err = "created", nil // its namespace does not exist, since this is a dry run
 		}
 		if err != nil {
-			return fmt.Errorf("%w; %d objects were applied before it, run the command again", err, len(model.Objects))
+			return fmt.Errorf("%w; %d objects were applied before this error. Run the command again", err, len(model.Objects))
 		}
 		if !o.dry.on() && obj.GetKind() == "CustomResourceDefinition" {
 			if err := setup.Established(ctx, c.Client, obj); err != nil {
@@ -376,7 +376,7 @@ func (o *installOptions) awaitReady(ctx context.Context, c *cluster.Cluster, mod
 		model.Failsafe, err = setup.AwaitReady(ctx, c.Client, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: cluster.FailsafeName}, o.s.progressf)
 	}
 	if err != nil {
-		return fmt.Errorf("%w; everything is applied: kubectl describe pods -n %s", err, v1alpha1.Namespace)
+		return fmt.Errorf("%w; all objects were applied. To investigate, run: kubectl describe pods -n %s", err, v1alpha1.Namespace)
 	}
 	return nil
 }
@@ -392,7 +392,7 @@ func (o *installOptions) proveGate(ctx context.Context, c *cluster.Cluster, mode
 	err := wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
 		next := asker.Ask(ctx, model.Image)
 		if apierrors.IsForbidden(next.Err) {
-			return false, fmt.Errorf("the proof needs to create a pod in %s, as a dry run: %w; everything is applied, and the controller proves it by itself: `%s status`, or install with --wait=false",
+			return false, fmt.Errorf("checking the webhook requires permission to create a dry-run pod in %s: %w; all objects were applied, and the controller also checks the webhook. Run `%s status`, or install with --wait=false",
 				v1alpha1.Namespace, next.Err, o.s.env.program())
 		}
 		if ctx.Err() == nil || answer.Reason == "" {
@@ -401,7 +401,7 @@ func (o *installOptions) proveGate(ctx context.Context, c *cluster.Cluster, mode
 		return next.Gated(), nil
 	})
 	if wait.Interrupted(err) {
-		return fmt.Errorf("%s; everything is applied and nothing is held. The API server must reach port %d of the controller's pods (a firewall of private nodes, a NetworkPolicy); see kubectl logs -n %s -l app.kubernetes.io/name=%s, then run the command again: %w",
+		return fmt.Errorf("%s; all objects were applied and nothing is held. Check that no firewall or NetworkPolicy keeps the API server from port %d of the controller's pods. See kubectl logs -n %s -l app.kubernetes.io/name=%s, then run the command again: %w",
 			answer, v1alpha1.WebhookPort, v1alpha1.Namespace, cluster.ControllerName, err)
 	}
 	if err != nil {
@@ -438,12 +438,12 @@ func replicasApart(ctx context.Context, c client.Reader) (view.Apart, error) {
 func (o *installOptions) checkImage(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
 	budgets, err := cluster.Budgets(ctx, c.Client)
 	if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) { // without the CRD nothing is paced yet
-		return cluster.Unseen(err, &model.Notes, fmt.Sprintf("whether the image comes from an account that is paced is not known: %v", o.s.explainError(err)))
+		return cluster.Unseen(err, &model.Notes, fmt.Sprintf("Pace could not check whether its own image comes from a paced account: %v", o.s.explainError(err)))
 	}
 	rules, _ := kube.NewRules(budgets, nil)                                          // a PullBudget with a mistake paces nothing
 	ownPods := &corev1.PodSpec{Containers: []corev1.Container{{Image: model.Image}}} // controller and failsafe have one image
 	if paced := rules.Budgeted(ownPods, setup.LabelsOf(o.objects, v1alpha1.Namespace)); len(paced) > 0 {
-		return fmt.Errorf("image %s comes from a registry that PullBudget %q paces: Pace could not start when its limit is used up. Copy the image to another registry and give --image-registry; nothing was changed",
+		return fmt.Errorf("image %s comes from a registry that PullBudget %q paces, so Pace could not start while its rate limit is exhausted. Copy the image to another registry and pass --image-registry; nothing was changed",
 			paced[0].Image, paced[0].Budget)
 	}
 	model.ImageApart = true
@@ -480,7 +480,7 @@ func (o *installOptions) proposeBudgets(ctx context.Context, c *cluster.Cluster,
 		} else if err := c.Client.Create(ctx, &p.Budget, client.FieldOwner(cluster.FieldManager)); apierrors.IsAlreadyExists(err) {
 			budget.Change = "kept" // somebody else created it a moment ago
 		} else if err != nil {
-			return fmt.Errorf("making PullBudget %s: %w; Pace is installed, run the command again", budget.Name, err)
+			return fmt.Errorf("creating PullBudget %s: %w; Pace is installed. Run the command again", budget.Name, err)
 		}
 		model.Found.Budgets = append(model.Found.Budgets, budget)
 	}

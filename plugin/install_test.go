@@ -180,23 +180,23 @@ func TestInstallHoldsNewNodesWhereItIsNew(t *testing.T) {
 func TestInstallEndsWhenTheGateIsProven(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, readyDeployments())
-	h.expect(h.run("install"), ExitOK, "dry-run pod through the API server: gate put on in", "(timeout 2 s, failurePolicy Ignore, port 10250)",
-		"not on a registry that is paced")
+	h.expect(h.run("install"), ExitOK, "the admission webhook gated a dry-run pod in", "(timeout 2 s, failurePolicy Ignore, port 10250)",
+		"not from a paced registry")
 	cases := map[string]struct {
 		answer func(*corev1.Pod) error
 		want   []string
 	}{
 		"not gated": {func(*corev1.Pod) error { return nil },
-			[]string{"came back without the gate", "must reach port 10250", "kubectl logs -n pullpace-system"}},
+			[]string{"was not gated", "from port 10250", "kubectl logs -n pullpace-system"}},
 		"the controller does not gate": {func(p *corev1.Pod) error {
 			p.Annotations[v1alpha1.AnnotationProof] = "no turn was completed for 41s"
 			return nil
-		}, []string{"the webhook gates nothing: no turn was completed for 41s"}},
+		}, []string{"the webhook does not gate pods: no turn was completed for 41s"}},
 		"refused": {func(*corev1.Pod) error { return errText("admission webhook x denied it\x1b[2J") },
-			[]string{"refused a dry-run pod: admission webhook x denied it?[2J"}},
+			[]string{"rejected a dry-run pod: admission webhook x denied it?[2J"}},
 		"forbidden": {func(*corev1.Pod) error {
 			return apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, "", errText("kim may not"))
-		}, []string{"needs to create a pod in pullpace-system", "--wait=false"}},
+		}, []string{"permission to create a dry-run pod in pullpace-system", "--wait=false"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -229,7 +229,7 @@ func TestInstallSaysWhyItsImageIsNotPulled(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t, established(), pod)
 			began := time.Now()
-			h.expect(h.run("install", "--image", image, "--timeout", "20s"), ExitError, "registry.corp/pacer:1 is not pulled: "+words, "--image-registry", "0 of 2 ready")
+			h.expect(h.run("install", "--image", image, "--timeout", "20s"), ExitError, "registry.corp/pacer:1 cannot be pulled: "+words, "--image-registry", "0 of 2 ready")
 			if atOnce := time.Since(began) < 2*time.Second; atOnce != hopeless {
 				t.Errorf("it ended after %s", time.Since(began))
 			}
@@ -252,8 +252,8 @@ func TestInstallRefusesAnImageFromAnAccountThatItPaces(t *testing.T) {
 		"of the host":              {budget(5), "acme/pacer:1", ExitError, []string{"docker.io/acme/pacer:1", `PullBudget "hub"`, "--image-registry", "nothing was changed"}},
 		"by another name":          {budget(5), "registry-1.docker.io/acme/pacer:1", ExitError, []string{`PullBudget "hub"`}},
 		"through its upstream":     {upstream, "docker.io/acme/pacer:1", ExitError, []string{`PullBudget "hub"`}},
-		"another host":             {budget(5), "registry.corp/acme/pacer:1", ExitOK, []string{"not on a registry that is paced"}},
-		"another account of there": {matched, "acme/pacer:1", ExitOK, []string{"not on a registry that is paced"}},
+		"another host":             {budget(5), "registry.corp/acme/pacer:1", ExitOK, []string{"not from a paced registry"}},
+		"another account of there": {matched, "acme/pacer:1", ExitOK, []string{"not from a paced registry"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -271,11 +271,11 @@ func TestInstallRefusesAnImageFromAnAccountThatItPaces(t *testing.T) {
 func TestInstallUsage(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{})
-	h.expect(h.run("install", "--shadow", "--enforce"), ExitUsage, "exclude each other")
-	h.expect(h.run("install", "--image", "a", "--image-registry", "b"), ExitError, "exclude each other")
+	h.expect(h.run("install", "--shadow", "--enforce"), ExitUsage, "cannot be combined")
+	h.expect(h.run("install", "--image", "a", "--image-registry", "b"), ExitError, "cannot be combined")
 	h.expect(h.run("install", "--image", "Not A Ref"), ExitError, "reading --image")
-	h.expect(h.run("install", "--no-proxy", ".corp"), ExitUsage, "give both")
-	h.expect(h.run("install", "--https-proxy", "http://a:b@proxy.corp"), ExitUsage, "must not need a password")
+	h.expect(h.run("install", "--no-proxy", ".corp"), ExitUsage, "requires --https-proxy")
+	h.expect(h.run("install", "--https-proxy", "http://a:b@proxy.corp"), ExitUsage, "must not contain a password")
 	h.expect(h.run("install", "--ca-bundle", "absent.pem"), ExitError, "reading --ca-bundle")
 	h.expect(h.run("install", "--dry-run=client", "-o", "yaml", "--https-proxy", "http://proxy.corp:3128", "--no-proxy", ".corp"), ExitOK,
 		"name: pacer-egress", "httpsProxy: http://proxy.corp:3128", "noProxy: .corp")
@@ -332,7 +332,7 @@ func TestInstallProposesBudgets(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, readyDeployments(), runningPods()...)
 	h.expect(h.run("install", "--image-registry", "public.ecr.aws/pace"), ExitOK, "3 registries in 4 pods: wrote 2 PullBudgets",
-		"pullbudget/docker-hub (docker.io, 2 pods)", "pullbudget/ghcr (ghcr.io, 1 pod)", "public.ecr.aws: no PullBudget, since Pace's own image comes from there",
+		"pullbudget/docker-hub (docker.io, 2 pods)", "pullbudget/ghcr (ghcr.io, 1 pod)", "public.ecr.aws: no PullBudget is created, because Pace's own image comes from this registry",
 		"kubectl create secret docker-registry hub -n pullpace-system", "status --shadow")
 	if diff := cmp.Diff([]string{"docker-hub", "ghcr"}, budgetNames(h)); diff != "" {
 		t.Errorf("PullBudgets (-want +got):\n%s", diff)

@@ -54,7 +54,7 @@ func TestCostReadsWhatPeopleHave(t *testing.T) {
 		said []string // on standard error, one a line
 	}{
 		"a list of kubectl get": {[]string{"-f", in + "listed.yaml"}, ExitOK, map[string]int32{"deploy/billing": 4, "sts/ledger": 2},
-			[]string{in + "listed.yaml: ConfigMap billing is skipped: no container with an image in there"}},
+			[]string{in + "listed.yaml: ConfigMap billing is skipped, because no container with an image was found"}},
 		"every kind": {[]string{"-f", in + "kinds.yaml"}, ExitOK, map[string]int32{
 			"sts/broker": 3, "ds/agent": 2, "rs/old": 2, "rc/older": 2, "job/import-": 5, "cronjob/report": 1, "pod/shell": 1, "rollout/cart": 6, "cloneset/clones": 7,
 		}, nil},
@@ -63,15 +63,15 @@ func TestCostReadsWhatPeopleHave(t *testing.T) {
 			"leaderworkerset/model": 8, "strimzipodset/broker": 3, "jobset/train": 13, "scaledjob/encode": 20, "raycluster/ray": 7, "workflow/build": 3,
 			"task/lint": 1, "job/simulation": 5, "manifestwork/edge": 2,
 		}, []string{
-			in + "anywhere.yaml: ClusterPolicy no-latest is skipped: no container with an image in there",
-			in + "anywhere.yaml: Workflow build: image {{inputs.parameters.tool}} is not priced: it is set as it runs",
+			in + "anywhere.yaml: ClusterPolicy no-latest is skipped, because no container with an image was found",
+			in + "anywhere.yaml: Workflow build: image {{inputs.parameters.tool}} is not counted, because it is set at run time",
 		}},
 		"an image beside a number": {[]string{"-f", in + "operators.yaml"}, ExitOK, map[string]int32{
 			"cluster/app-db": 3, "sparkapplication/report": 41, "perconaxtradbcluster/orders": 5, "redisreplication/cache": 3, "solrcloud/search": 4, "service/hello": 50,
-		}, []string{in + "operators.yaml: ImageRepository watched is skipped: no container with an image in there"}},
+		}, []string{in + "operators.yaml: ImageRepository watched is skipped, because no container with an image was found"}},
 		"a typed list": {[]string{"-f", in + "typed.json"}, ExitOK, map[string]int32{"sts/queue": 3}, nil},
 		"made by other tools": {[]string{"-R", "-f", in + "rendered"}, ExitError, map[string]int32{}, []string{
-			in + "rendered/flux.yaml: HelmRepository charts is skipped: no container with an image in there",
+			in + "rendered/flux.yaml: HelmRepository charts is skipped, because no container with an image was found",
 			"error: " + in + "rendered/chart/Chart.yaml: line 1: must be rendered first. Run: helm template " + in + "rendered/chart | kubectl pace cost -f -",
 			"error: " + in + "rendered/charted/kustomization.yaml: line 1: must be rendered first. Run: kubectl kustomize --enable-helm " + in + "rendered/charted | kubectl pace cost -f -",
 			"error: " + in + "rendered/flux.yaml: line 1: must be rendered first. Run: yq 'select(.kind == \"HelmRelease\" and .metadata.name == \"podinfo\").spec.values' " + in +
@@ -82,11 +82,11 @@ func TestCostReadsWhatPeopleHave(t *testing.T) {
 			"error: " + in + "rendered/charted uses Helm charts. Run: kubectl kustomize --enable-helm " + in + "rendered/charted | kubectl pace cost -f -",
 		}},
 		"a template of a chart": {[]string{"-f", in + "rendered/chart/templates/api.yaml"}, ExitError, map[string]int32{}, []string{
-			"error: " + in + "rendered/chart/templates/api.yaml: line 2: is no YAML: it is a template. Run: helm template " + in + "rendered/chart | kubectl pace cost -f -",
+			"error: " + in + "rendered/chart/templates/api.yaml: line 2: is not valid YAML: it is a template. Run: helm template " + in + "rendered/chart | kubectl pace cost -f -",
 		}},
 		"others beside": {[]string{"-f", in + "beside.yaml"}, ExitError, map[string]int32{"deploy/fine": 1}, []string{
-			in + "beside.yaml: TrafficRule inner, what begins in line 8 are skipped: no container with an image in there",
-			"error: " + in + "beside.yaml: line 13: is no YAML: found character that cannot start any token: indent with spaces, not with tabs",
+			in + "beside.yaml: TrafficRule inner, the object that begins in line 8 are skipped, because no container with an image was found",
+			"error: " + in + "beside.yaml: line 13: is not valid YAML: found character that cannot start any token: indent with spaces, not with tabs",
 			"error: " + in + "beside.yaml: line 18: Deployment texts: spec.replicas is a string, want int32",
 			"error: " + in + "beside.yaml: line 28: Deployment chart: container c: no image reference: it is a template. Run: helm template CHART | kubectl pace cost -f -",
 		}},
@@ -159,11 +159,11 @@ func TestCostReadsFilesAsPeopleSaveThem(t *testing.T) {
 		}
 	}
 	h.env.In = strings.NewReader("kind: Deployment\nmetadata:\n\u00a0 name: api\n  labels: {}\n")
-	h.expect(h.run("cost", "-f", "-"), ExitError, "-: line 3: is no YAML: indent with plain spaces")
+	h.expect(h.run("cost", "-f", "-"), ExitError, "-: line 3: is not valid YAML: indent with plain spaces")
 	h.env.In = strings.NewReader("kind: Deployment\nmetadata:\n  name: caf\xe9\n")
 	h.expect(h.run("cost", "-f", "-"), ExitError, "-: line 3: is not UTF-8: save the file as UTF-8")
 	h.env.In = strings.NewReader("{\n\t// mine\n\t\"kind\": \"Pod\"\n}\n")
-	h.expect(h.run("cost", "-f", "-"), ExitError, `-: line 2: is no YAML`, `: "\t// mine"`)
+	h.expect(h.run("cost", "-f", "-"), ExitError, `-: line 2: is not valid YAML`, `: "\t// mine"`)
 }
 
 // Without a PullBudget every price would be 0 units, with or without a controller.
@@ -172,10 +172,10 @@ func TestCostProposesABudget(t *testing.T) {
 	h := newHarness(t, noCRDs(), node("a", 0), node("b", 0))
 	h.env.ReadFile, h.env.ReadDir = os.ReadFile, os.ReadDir
 	h.expect(h.run("cost", "-f", "testdata/manifests/team/api.yml"), ExitOK,
-		"Starting them needs 1 - 4 units", "none is there. The price is with docker-hub for docker.io, which `kubectl pace install` proposes")
+		"Starting them needs 1 - 4 units", "there is no PullBudget. The estimate assumes PullBudget docker-hub for docker.io, which `kubectl pace install` proposes")
 	for _, namespace := range []string{"shop", "elsewhere"} {
 		h = newHarness(t, interceptor.Funcs{}, pacedCluster(node("a", 0), node("b", 0))...)
 		h.env.In = strings.NewReader("kind: Deployment\nmetadata: {name: api, namespace: " + namespace + "}\nspec: {replicas: 2, template: {spec: {containers: [{name: c, image: nats}]}}}\n")
-		h.expect(h.run("cost", "-f", "-"), ExitOK, "ALLOW", "Starting them needs 1 - 4 units", "none is there. The price is with docker-hub")
+		h.expect(h.run("cost", "-f", "-"), ExitOK, "ALLOW", "Starting them needs 1 - 4 units", "there is no PullBudget. The estimate assumes PullBudget docker-hub")
 	}
 }

@@ -90,30 +90,30 @@ func TestCostOfNodes(t *testing.T) {
 		args     []string
 		wantCode int
 		words    []string
-		// startNow is how many nodes may come now; -1 if unknown.
+		// startNow is how many nodes can start now; -1 if unknown.
 		startNow int32
 	}{
 		"a NodePool, enough": {[]unstructured.Unstructured{karpenterPool("general")}, []client.Object{nodesBudget(8), agents(), poolNode("a", karpenter, "general")},
-			[]string{"general", "--nodes", "4"}, ExitOK, []string{"ALLOW  8 units for 4 nodes, may all come now", "1 there (Karpenter NodePool)", "DaemonSet logs/agent"}, 4},
+			[]string{"general", "--nodes", "4"}, ExitOK, []string{"ALLOW  8 units of quota for 4 nodes; all can start now", "1 existing (Karpenter NodePool)", "DaemonSet logs/agent"}, 4},
 		"a NodePool, short": {[]unstructured.Unstructured{karpenterPool("general", limitNodes)}, []client.Object{nodesBudget(8), agents(), poolNode("a", karpenter, "general")},
-			[]string{"general", "--nodes", "5"}, ExitHold, []string{"HOLD  10 units for 5 nodes, 4 may come now", "limits.nodes lets 4 more come", "check scaleup general --nodes 4"}, 4},
+			[]string{"general", "--nodes", "5"}, ExitHold, []string{"HOLD  10 units of quota for 5 nodes; 4 can start now", "limits.nodes allows only 4 more", "check scaleup general --nodes 4"}, 4},
 		"a NodePool without nodes": {[]unstructured.Unstructured{karpenterPool("empty")}, []client.Object{nodesBudget(8), agents()},
-			[]string{"empty", "--nodes", "4"}, ExitOK, []string{"0 - 8 units", "not known whether nodes of the pool are born with it", "there is no node yet"}, 4},
+			[]string{"empty", "--nodes", "4"}, ExitOK, []string{"0 - 8 units", "unknown whether nodes of the pool are born with it", "has no nodes yet"}, 4},
 		"a node group by its label": {nil, []client.Object{nodesBudget(3), agents(), poolNode("a", eks, "workers")},
-			[]string{"workers", "--nodes", "2"}, ExitHold, []string{"(label eks.amazonaws.com/nodegroup)", "1 may come now"}, 1},
+			[]string{"workers", "--nodes", "2"}, ExitHold, []string{"(label eks.amazonaws.com/nodegroup)", "1 can start now"}, 1},
 		"a label of one's own": {nil, []client.Object{nodesBudget(8), agents(), poolNode("a", "acme/pool", "workers")},
 			[]string{"workers", "--nodes", "1", "--pool-label", "acme/pool"}, ExitOK, []string{"(label acme/pool)"}, 1},
 		"held back by our own taint": {[]unstructured.Unstructured{karpenterPool("general", startupTaint)}, []client.Object{nodesBudget(8), agents(), func() client.Object {
 			n := poolNode("a", karpenter, "general")
 			n.Spec.Taints = []corev1.Taint{{Key: v1alpha1.Taint, Effect: corev1.TaintEffectNoSchedule}, {Key: "example.com/cni", Effect: corev1.TaintEffectNoExecute}}
 			return n
-		}()}, []string{"general", "--nodes", "4"}, ExitOK, []string{"8 units for 4 nodes"}, 4},
+		}()}, []string{"general", "--nodes", "4"}, ExitOK, []string{"8 units of quota for 4 nodes"}, 4},
 		"a pod waits": {[]unstructured.Unstructured{karpenterPool("general")}, []client.Object{nodesBudget(8), agents(), poolNode("a", karpenter, "general"), func() client.Object {
 			p := heldPod("api-1", "api")
 			p.Spec.SchedulingGates = nil
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}
 			return p
-		}()}, []string{"general", "--nodes", "4"}, ExitHold, []string{"1 pod waits for such a node", "Deployment shop/api", "3 may come now"}, 3},
+		}()}, []string{"general", "--nodes", "4"}, ExitHold, []string{"1 pod pending for this pool", "Deployment shop/api", "3 can start now"}, 3},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -157,23 +157,23 @@ func TestCheckScaleUpSaysWhenTheRestComes(t *testing.T) {
 func TestCostOfNodesWithoutController(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, noCRDs(), agents(), poolNode("a", "agentpool", "pool1"))
-	h.expect(h.run("cost", "nodepool/pool1", "--nodes", "9"), ExitOK, "UNKNOWN", "no PullBudget paces it", "no controller reads what the registry allows", "install --shadow")
+	h.expect(h.run("cost", "nodepool/pool1", "--nodes", "9"), ExitOK, "UNKNOWN", "no PullBudget paces it", "no controller is probing the registry", "install --shadow")
 	h.expect(h.run("check", "scaleup", "pool1", "--nodes", "9"), ExitOK, `"decision": "allow"`, `"now": null`)
 }
 
 func TestCostOfNodesSaysWhatToDo(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, listing(karpenterPool("general")), pacedCluster(poolNode("a", "agentpool", "pool1"))...)
-	h.expect(h.run("cost", "nodepool/none", "--nodes", "1"), ExitError, `there is no node pool "none"; there are general, pool1`, "--pool-label")
-	h.expect(h.run("cost", "nodepool/general"), ExitUsage, "--nodes says how many")
+	h.expect(h.run("cost", "nodepool/none", "--nodes", "1"), ExitError, `there is no node pool "none"; the pools are general, pool1`, "--pool-label")
+	h.expect(h.run("cost", "nodepool/general"), ExitUsage, "--nodes must be the number")
 	h.expect(h.run("cost", "nodepool/general", "--nodes", "-1"), ExitUsage)
-	h.expect(h.run("cost", "nodepool/general", "--nodes", "1", "--image", "a=b"), ExitUsage, "--image goes with a workload")
-	h.expect(h.run("cost", "deploy/api", "--nodes", "1"), ExitUsage, "go with nodepool/NAME")
-	h.expect(h.run("check", "scaleup", "deploy/api", "--nodes", "1"), ExitUsage, "is no node pool")
+	h.expect(h.run("cost", "nodepool/general", "--nodes", "1", "--image", "a=b"), ExitUsage, "--image requires a workload")
+	h.expect(h.run("cost", "deploy/api", "--nodes", "1"), ExitUsage, "require nodepool/NAME")
+	h.expect(h.run("check", "scaleup", "deploy/api", "--nodes", "1"), ExitUsage, "is not a node pool")
 	h.expect(h.run("check"), ExitUsage, "scaleup NODEPOOL")
 	h.expect(h.run("rollout", "nodepool/general", "--restart"), ExitError, "`cost` or `check scaleup`")
 	h = newHarness(t, listing(), pacedCluster(node("a", 0))...)
-	h.expect(h.run("cost", "nodepool/none", "--nodes", "1"), ExitError, "no node says which pool it is of")
+	h.expect(h.run("cost", "nodepool/none", "--nodes", "1"), ExitError, "no node has a known pool label")
 }
 
 // An upgrade replaces both nodes of a pool. Each new node pulls two images for its DaemonSet, and one for the pods that
@@ -189,10 +189,10 @@ func TestCostOfAnUpgrade(t *testing.T) {
 		code  int
 		words []string
 	}{
-		"enough":     {20, []string{"nodepool/general"}, ExitOK, []string{"for 2 nodes, may all come now", "docker.io/acme/api:1", "2 pods move to the new nodes", "if 2 nodes are replaced within an hour, starting with a full quota, all pods run after"}},
+		"enough":     {20, []string{"nodepool/general"}, ExitOK, []string{"for 2 nodes; all can start now", "docker.io/acme/api:1", "2 pods move to the new nodes", "if 2 nodes are replaced within an hour, starting with a full quota, all pods run after"}},
 		"short":      {5, []string{"nodepool/general"}, ExitHold, []string{"1 node at a time", "nodes.pauseDisruption: true", "kubectl patch pacepolicy default"}},
 		"a part":     {20, []string{"nodepool/general", "--nodes", "1"}, ExitOK, []string{"for 1 node", "if 1 node is replaced"}},
-		"a workload": {20, []string{"deploy/api"}, ExitUsage, []string{"upgrade goes with nodepool/NAME"}},
+		"a workload": {20, []string{"deploy/api"}, ExitUsage, []string{"upgrade requires nodepool/NAME"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

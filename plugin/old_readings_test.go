@@ -38,11 +38,11 @@ func TestNoCommandReliesOnAProbeResultOlderThanItsWindow(t *testing.T) {
 		{[]string{"budget"}, ExitOK, "The last probe is older than the rate limit's window"},
 		{[]string{"budget", "--spent"}, ExitOK, "counted 12 of 12/1m30s used (probed 5m ago)"},
 		{[]string{"budget", "-o", "json"}, ExitOK, `"readingTooOld": true`},
-		{[]string{"cost", "deploy/api"}, ExitHold, "not known (it was 0 when read 5m ago)"},
+		{[]string{"cost", "deploy/api"}, ExitHold, "not known (it was 0 when probed 5m ago)"},
 		{[]string{"cost", "deploy/api", "-o", "json"}, ExitHold, "WaitingForReading"},
 		{[]string{"check", "rollout", "deploy/api"}, ExitHold, `"free": null`},
 		{[]string{"wait", "--for-pulls", "1", "--timeout", "0s"}, ExitPaused, "remaining quota is not known"},
-		{[]string{"explain", "pod/api-1"}, ExitOK, "not known (it was 0 when read 5m ago)"},
+		{[]string{"explain", "pod/api-1"}, ExitOK, "not known (it was 0 when probed 5m ago)"},
 	} {
 		h := newHarness(t, interceptor.Funcs{}, pacedCluster(b.DeepCopy(), node("a", 0), pod.DeepCopy())...)
 		h.expect(h.run(tc.args...), tc.code, tc.says)
@@ -61,6 +61,6 @@ func TestAnOldProbeResultWithEnoughLeftStopsNothing(t *testing.T) {
 	a.SentAt = new(metav1.NewMicroTime(now.Add(-5 * time.Minute)))
 	a.Available = append(a.Available, v1alpha1.ClassUnits{Class: "ci", Units: 50})
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(b, node("a", 0))...)
-	h.expect(h.run("cost", "deploy/api"), ExitOK, "ALLOW", "it was 50 when read 5m ago")
+	h.expect(h.run("cost", "deploy/api"), ExitOK, "ALLOW", "it was 50 when probed 5m ago")
 	h.expect(h.run("wait", "--for-pulls", "5"), ExitOK, "allowed 50 pulls when Pace probed it 5m ago: go ahead")
 }

@@ -115,7 +115,7 @@ func TestOrdersRefuse(t *testing.T) {
 // There is no controller, so the plugin records the order.
 func TestResumeOverridesFailures(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, asKim(), pausedAccount("a pull was answered by 429"), deployment("api"), deployment("web"),
+	h := newHarness(t, asKim(), pausedAccount("a pull was throttled (429)"), deployment("api"), deployment("web"),
 		failingPod("api-1", "api", "ErrImagePull", "docker.io/acme/api:1: not found"))
 	h.expect(h.run("resume", "budget/hub", "--reason", "it is back"), ExitOK, "budget/hub resumed")
 	wantOrder(t, read(h, budget(0)), v1alpha1.AnnotationResumed, v1alpha1.Order{By: "kim", Reason: "it is back", At: now})

@@ -44,7 +44,7 @@ func twoPulls() v1alpha1.PodQuote {
 }
 
 func finished(edit func(*v1alpha1.PrePullStatus)) v1alpha1.PrePullStatus {
-	s := v1alpha1.PrePullStatus{ObservedGeneration: 1, Nodes: 3, Ready: 3, Conditions: []metav1.Condition{{Type: v1alpha1.ConditionReady, Message: "1 can't pull docker.io/acme/api:2"}}}
+	s := v1alpha1.PrePullStatus{ObservedGeneration: 1, Nodes: 3, Ready: 3, Conditions: []metav1.Condition{{Type: v1alpha1.ConditionReady, Message: "1 cannot pull docker.io/acme/api:2"}}}
 	edit(&s)
 	return s
 }
@@ -80,7 +80,7 @@ func TestPrePullThatCannotBeEndsWithAnError(t *testing.T) {
 	h, _ := prePullCluster(t, twoPulls(), finished(func(s *v1alpha1.PrePullStatus) {
 		s.Ready, s.Failing, s.Failures = 2, 1, []v1alpha1.PrePullFailure{{Node: "n1", Image: "docker.io/acme/api:2", Class: "NotFound"}}
 	}))
-	h.expect(h.run("prepull", "deploy/api", "--image", "api=acme/api:2"), ExitError, "state=failed", "can't pull")
+	h.expect(h.run("prepull", "deploy/api", "--image", "api=acme/api:2"), ExitError, "state=failed", "cannot pull")
 
 	missing := twoPulls()
 	missing.Images[0].Manifests = v1alpha1.NoImage
@@ -180,7 +180,7 @@ func TestPrePullPrintsAReleaseForARepository(t *testing.T) {
 	t.Parallel()
 	h, made := prePullCluster(t, twoPulls(), v1alpha1.PrePullStatus{})
 	h.env.In = strings.NewReader(release + "---\nkind: Deployment\n\tmetadata: {}\n")
-	h.expect(h.run("prepull", "-f", "-", "--dry-run=client", "-o", "yaml"), ExitError, "name: api-3\n", "---\n", "name: store\n", "line 13: is no YAML")
+	h.expect(h.run("prepull", "-f", "-", "--dry-run=client", "-o", "yaml"), ExitError, "name: api-3\n", "---\n", "name: store\n", "line 13: is not valid YAML")
 	if len(*made) > 0 || strings.Contains(h.out.String(), "ttl") {
 		t.Errorf("%d were made, printed %s: want manifests that stay", len(*made), h.out.String())
 	}

@@ -84,7 +84,7 @@ func (s *session) price(ctx context.Context, c *cluster.Cluster, w workload) (vi
 		cost.NotHeld = ""
 	default:
 		cost.NotHeld = string(core.Excluded)
-		cost.Unknown = append(cost.Unknown, "whether a step waits: none of its steps is \""+gateStep+"\"")
+		cost.Unknown = append(cost.Unknown, "whether a step would wait, because none of its steps is \""+gateStep+"\"")
 	}
 	cost.Unknown = append(cost.Unknown, unpacedByPullSecrets(ctx, c.Client, d, quote)...)
 	cost.Unknown = append(cost.Unknown, w.unknown...)
@@ -182,7 +182,7 @@ func (s *session) quote(ctx context.Context, c client.Client, d *appsv1.Deployme
 		local.NotHeld = quote.NotHeld
 	case apierrors.IsForbidden(err):
 		// Say first what to fix: the reason why the controller gave no price.
-		err = fmt.Errorf("%w (and not priced from here: %w)", failed, s.explainError(err))
+		err = fmt.Errorf("%w (the plugin could not estimate the cost either: %w)", failed, s.explainError(err))
 	}
 	return local, source, err
 }
@@ -194,7 +194,7 @@ func (s *session) askController(ctx context.Context, c client.Client, newObject 
 	_ = s.every(ctx, quotePause, func() (bool, error) {
 		object := newObject()
 		if refused = c.Create(ctx, object, client.DryRunAll, client.FieldOwner(cluster.FieldManager)); refused != nil {
-			refused = fmt.Errorf("asking for the price by a dry run: %w", refused)
+			refused = fmt.Errorf("requesting a cost estimate with a dry run: %w", refused)
 			return true, nil
 		}
 		answer := object.GetAnnotations()[v1alpha1.AnnotationQuote]
@@ -227,7 +227,7 @@ func (s *session) quoteLocally(ctx context.Context, c client.Reader, d *appsv1.D
 		proposals, _ := census.Propose(kube.Known{Secrets: view.Where(secrets, func(name string) bool { return name != "" })})
 		for _, p := range proposals {
 			in.Budgets = append(in.Budgets, p.Budget)
-			note := fmt.Sprintf("a PullBudget: none is there. The price is with %s for %s, which `%s install` proposes", p.Budget.Name, p.Budget.Spec.Registry, s.env.program())
+			note := fmt.Sprintf("the rate limit, because there is no PullBudget. The estimate assumes PullBudget %s for %s, which `%s install` proposes", p.Budget.Name, p.Budget.Spec.Registry, s.env.program())
 			if p.Budget.Spec.Credentials != nil {
 				note += " once the pull secret is copied to " + v1alpha1.Namespace
 			}
@@ -280,19 +280,19 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 	add := func(name, limit, breaks, why string) {
 		cost.Breaks = append(cost.Breaks, view.Clock{Name: name, Limit: limit, Breaks: breaks, Why: why})
 	}
-	add("helm --wait", kube.HelmWait.String(), breaksAfter(kube.HelmWait), "its default; set --timeout "+kube.HelmTimeout(cost.Finish.To.Sub(s.env.Now()))+", or --rollback-on-failure (--atomic) may undo it")
+	add("helm --wait", kube.HelmWait.String(), breaksAfter(kube.HelmWait), "Helm's default; set --timeout "+kube.HelmTimeout(cost.Finish.To.Sub(s.env.Now()))+", or --rollback-on-failure (--atomic) may roll back the release")
 	if seconds := d.Spec.ProgressDeadlineSeconds; seconds != nil {
 		limit := time.Duration(*seconds) * time.Second
 		breaks, why := breaksAfter(limit), ""
 		if deleteFirst == string(v1alpha1.SurgeOnly) && cost.NotHeld == "" {
-			breaks, why = "no", "lifted while held"
+			breaks, why = "no", "Pace extends it while pods are held"
 		}
 		add("progressDeadlineSeconds", limit.String(), breaks, why)
 	}
 	if m := cluster.ManagedBy(d); m.Tool == "Flux" {
-		add("Flux health check", "spec.timeout", "unknown", m.Object+" waits so long if it waits at all")
+		add("Flux health check", "spec.timeout", "unknown", m.Object+" waits this long if it has health checks")
 	} else {
-		add("Argo CD health", "none", "no", "Progressing until then")
+		add("Argo CD health", "none", "no", "stays Progressing until then")
 	}
 	policies, _ := cluster.Policies(ctx, c) // without policies no node is held
 	for _, p := range policies {
@@ -377,7 +377,7 @@ func readRules(ctx context.Context, c client.Reader) (budgets []v1alpha1.PullBud
 	}
 	rules, unusable := kube.NewRules(budgets, nil)
 	if unusable != nil {
-		unknown = []string{"a budget that cannot be used: " + unusable.Error()}
+		unknown = []string{"an invalid PullBudget: " + unusable.Error()}
 	}
 	return budgets, rules, unknown, nil
 }

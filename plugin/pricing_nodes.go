@@ -36,7 +36,7 @@ func (f *nodeFlags) validate(cmd *cobra.Command) error {
 		return nil // replace all nodes of the pool
 	}
 	if f.nodes < 1 || f.nodes > 100_000 { // Kubernetes supports 5,000
-		return usagef("--nodes says how many nodes are to come, 1 to 100000; usage: %s", cmd.UseLine())
+		return usagef("--nodes must be the number of new nodes, from 1 to 100000; usage: %s", cmd.UseLine())
 	}
 	return nil
 }
@@ -93,7 +93,7 @@ func (s *session) priceNodes(ctx context.Context, c client.Client, name string, 
 	}
 	if flags.upgrade {
 		read, err := readCluster(ctx, c, in.Pods)
-		if err = cluster.Unseen(err, &cost.Unknown, "how long the upgrade takes: pods or Deployments may not be listed"); err != nil {
+		if err = cluster.Unseen(err, &cost.Unknown, "how long the upgrade takes, because you lack the permission to list pods or Deployments"); err != nil {
 			return cost, err
 		}
 		replaced := func(n *corev1.Node) bool {
@@ -118,15 +118,15 @@ func (s *session) toQuoteNodes(ctx context.Context, c client.Reader, pool cluste
 	if in.Budgets, in.Rules, unknown, err = readRules(ctx, c); err != nil {
 		return in, unknown, err
 	}
-	sets, err := cluster.List[appsv1.DaemonSet](ctx, c, "daemonsets, on which the price of nodes depends", &appsv1.DaemonSetList{}, nil)
+	sets, err := cluster.List[appsv1.DaemonSet](ctx, c, "daemonsets, which determine the pulls of new nodes", &appsv1.DaemonSetList{}, nil)
 	for i := range sets {
 		in.DaemonSets = append(in.DaemonSets, &sets[i])
 	}
 	var noPods, noNamespaces error
 	in.Pods, noPods = cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
 	in.Namespaces, noNamespaces = cluster.List[corev1.Namespace](ctx, c, "namespaces", &corev1.NamespaceList{}, nil)
-	noPods = cluster.Unseen(noPods, &unknown, "which pods wait for room, and what nodes are born with: pods may not be listed")
-	noNamespaces = cluster.Unseen(noNamespaces, &unknown, "which budgets are of one namespace: namespaces may not be listed")
+	noPods = cluster.Unseen(noPods, &unknown, "the pending pods and the images that new nodes start with, because you lack the permission to list pods")
+	noNamespaces = cluster.Unseen(noNamespaces, &unknown, "which PullBudgets apply to which namespace, because you lack the permission to list namespaces")
 	return in, unknown, cmp.Or(err, noPods, noNamespaces)
 }
 

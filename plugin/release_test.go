@@ -185,7 +185,7 @@ func TestHeldJobsAreShown(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), heldJob("seed"), jobPod(), freeJob("plain"), freeJob("idle"))...)
 	h.expect(h.run("status"), ExitOK, "Pace is holding 4 pods.", "job/seed", "job/plain", "WaitingForBudget", "3 units needed")
-	h.expect(h.run("explain", "job/seed"), ExitOK, "HELD 20m", "WaitingForBudget", "3 units needed", "3 pods", "15:10:00", "docker.io/anonymous: 0 (read")
+	h.expect(h.run("explain", "job/seed"), ExitOK, "HELD 20m", "WaitingForBudget", "3 units needed", "3 pods", "15:10:00", "docker.io/anonymous: 0 (probed")
 	h.expect(h.run("explain", "job/plain"), ExitOK, "HELD", "1 pod")
 	h.expect(h.run("explain", "job/idle"), ExitOK, "NOT HELD")
 	unsaid := heldJob("seed")

@@ -136,7 +136,7 @@ func (o *rolloutOptions) start(ctx context.Context, c *cluster.Cluster, w worklo
 	o.findRegistries(ctx, c.Client, changed)
 	cost, err := o.s.price(ctx, c, workload{Deployment: changed, argo: w.argo})
 	if apierrors.IsForbidden(err) { // a user who may not list nodes can still start a rollout
-		cost.Unknown = append(cost.Unknown, fmt.Sprintf("the price: %v", o.s.explainError(err)))
+		cost.Unknown = append(cost.Unknown, fmt.Sprintf("the cost: %v", o.s.explainError(err)))
 	} else if err != nil {
 		return false, err
 	}
@@ -177,7 +177,7 @@ func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d 
 			err = c.Create(ctx, &p.Budget, client.FieldOwner(cluster.FieldManager))
 		}
 		if err != nil && !apierrors.IsAlreadyExists(err) {
-			o.s.notef("Nothing paces %s. To pace it from the first pod on, run: %s", p.Budget.Spec.Registry, kube.PaceIt(p.Budget.Spec.Registry))
+			o.s.notef("No PullBudget covers %s. To pace it from the first pod, run: %s", p.Budget.Spec.Registry, kube.PaceIt(p.Budget.Spec.Registry))
 			continue
 		}
 		wait, cancel := context.WithTimeout(ctx, registryWithin)

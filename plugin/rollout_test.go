@@ -52,7 +52,7 @@ func TestRolloutRefuses(t *testing.T) {
 		"bad image flag":        {pacedCluster(), []string{"deploy/api", "--image", "api"}, ExitUsage, "not CONTAINER=IMAGE"},
 		"bad image reference":   {pacedCluster(), []string{"deploy/api", "--image", "api=Not A Ref"}, ExitError, "is not an image reference"},
 		"image twice":           {pacedCluster(), append([]string{"deploy/api", "--image", "api=x"}, image...), ExitUsage, "twice"},
-		"unknown container":     {pacedCluster(), []string{"deploy/api", "--image", "web=nginx"}, ExitError, "no such container in deploy/api: there is api"},
+		"unknown container":     {pacedCluster(), []string{"deploy/api", "--image", "web=nginx"}, ExitError, "no such container in deploy/api, which has api"},
 		"no wait":               {pacedCluster(), append([]string{"deploy/api", "--max-wait", "0s"}, image...), ExitUsage, "--max-wait"},
 		"bad dry run":           {pacedCluster(), append([]string{"deploy/api", "--dry-run=maybe"}, image...), ExitUsage, "--dry-run"},
 		"argo cd by annotation": {annotated("argocd.argoproj.io/tracking-id", "shop:apps/Deployment:shop/api"), append([]string{"deploy/api"}, image...), ExitError, "belongs to Argo CD"},
@@ -103,7 +103,7 @@ func TestRolloutForbidden(t *testing.T) {
 				errText(`User "kim" cannot patch resource "deployments" in API group "apps" in the namespace "shop"`))
 		},
 	}, pacedCluster()...)
-	h.expect(h.run("rollout", "deploy/api", "--restart"), ExitError, `user "kim" may not patch deployments.apps in namespace shop`, "pace-edit")
+	h.expect(h.run("rollout", "deploy/api", "--restart"), ExitError, `user "kim" cannot patch deployments.apps in namespace shop`, "pace-edit")
 }
 
 type errText string
@@ -244,7 +244,7 @@ func TestRolloutOfADaemonSetBringsItsImageFirst(t *testing.T) {
 		"it cannot":      {failed, []string{"--image", "agent=" + after}, ExitError, []string{"state=failed", "ds/agent was not changed"}, before, 1},
 		"a dry run":      {arrived, []string{"--image", "agent=" + after, "--dry-run=server"}, ExitOK, []string{"nothing was changed"}, before, 0},
 		"only to watch":  {arrived, []string{"--follow"}, ExitOK, []string{"state=done new=3/3"}, before, 0},
-		"no such part":   {arrived, []string{"--image", "app=" + after}, ExitError, []string{"there is agent"}, before, 0},
+		"no such part":   {arrived, []string{"--image", "app=" + after}, ExitError, []string{"which has agent"}, before, 0},
 		"started anew":   {arrived, []string{"--restart"}, ExitOK, []string{"state=done new=3/3"}, before, 0},
 		"another object": {arrived, []string{"--image", "agent=" + after, "-n", "none"}, ExitError, []string{"none"}, before, 0},
 	} {

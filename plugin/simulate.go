@@ -54,11 +54,11 @@ func newSimulate(s *session) *cobra.Command {
 			runsNothing := o.list || o.explain
 			switch {
 			case o.list && o.explain, runsNothing && o.html != "":
-				return usagef("--list, --explain and --html are one at a time")
+				return usagef("--list, --explain and --html cannot be combined")
 			case !runsNothing && len(args) == 0:
-				return usagef("name a scenario: a file, - or one of `%s --list`; usage: %s", cmd.CommandPath(), cmd.UseLine())
+				return usagef("specify a scenario: a file, - or a name from `%s --list`; usage: %s", cmd.CommandPath(), cmd.UseLine())
 			case o.html != "" && len(args) > 1:
-				return usagef("--html is for one scenario, %d are named", len(args))
+				return usagef("--html requires exactly one scenario, but %d were given", len(args))
 			}
 			return nil
 		},
@@ -259,7 +259,7 @@ func (o *simulateOptions) listBuiltIn(names []string) error {
 	if len(names) > 0 {
 		i := slices.IndexFunc(builtIn, func(s scenario.Story) bool { return s.Name == names[0] })
 		if i < 0 || len(names) > 1 {
-			return usagef("--list takes no file, but the name of one scenario that is built in, to print it")
+			return usagef("--list takes no file, only the name of a built-in scenario to print")
 		}
 		_, err := o.s.env.Out.Write(builtIn[i].YAML)
 		return err
@@ -363,7 +363,7 @@ func progressText(since time.Duration, ended, runs int64) string {
 	}
 	if ended >= 10 { // the first few may all be runs of the fastest policy
 		left := since * time.Duration(runs-ended) / time.Duration(ended)
-		text += fmt.Sprintf(", about %s to go", left.Round(time.Second))
+		text += fmt.Sprintf(", about %s remaining", left.Round(time.Second))
 	}
 	return text
 }

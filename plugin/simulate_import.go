@@ -28,14 +28,14 @@ func newImport(s *session) *cobra.Command {
 	var anonymize bool
 	cmd := &cobra.Command{
 		Use:   "import [--anonymize] > FILE",
-		Short: "Write the cluster as a scenario file to edit and commit, read-only",
-		Long: "Write nodes, images, workloads, PullBudgets and PacePolicies of the cluster as a\n" +
-			"scenario. It only reads. What a cluster does not tell, as the layers of images, the\n" +
-			"kind of a window or how fast disks are, is marked in comments; the timeline is\n" +
-			"empty, since it is what you want to test.\n\n" +
-			"With --anonymize every name (namespaces, workloads, images, registries, pools,\n" +
-			"zones) is a hash with a salt that is drawn for this run and forgotten after it.\n" +
-			"Numbers and sizes stay.",
+		Short: "Export the cluster as a scenario file for the simulator",
+		Long: "Export the cluster's nodes, images, workloads, PullBudgets and PacePolicies as a\n" +
+			"scenario. Nothing in the cluster is changed. Comments mark the values that cannot be\n" +
+			"read from a cluster, such as image layers, window types and disk speeds. The timeline\n" +
+			"is empty, so add the events that you want to test.\n\n" +
+			"With --anonymize, every name (namespaces, workloads, images, registries, pools,\n" +
+			"zones) is replaced by a hash with a random salt that is not stored.\n" +
+			"Numbers and sizes are kept.",
 		Example: s.examples("simulate import > monday.yaml", "simulate import --anonymize --name monday > monday.yaml"),
 		Args:    argCount(0, 0),
 		RunE: s.withCluster(func(ctx context.Context, c *cluster.Cluster) error {
@@ -45,11 +45,11 @@ func newImport(s *session) *cobra.Command {
 			}
 			read.Now = s.env.Now()
 			read.DaemonSets, err = cluster.List[appsv1.DaemonSet](ctx, c.Client, "daemonsets", &appsv1.DaemonSetList{}, nil)
-			if err := cluster.Unseen(err, &read.Unread, "the update strategies of DaemonSets: it takes list on daemonsets.apps."); err != nil {
+			if err := cluster.Unseen(err, &read.Unread, "the update strategies of DaemonSets, which requires list on daemonsets.apps."); err != nil {
 				return err
 			}
 			if read.Kubelets, err = capture.AskKubelets(ctx, c, capture.Samples(read)); err != nil {
-				read.Unread = append(read.Unread, "the configuration of some kubelets: it takes get on nodes/proxy.")
+				read.Unread = append(read.Unread, "the configuration of some kubelets, which requires get on nodes/proxy.")
 			}
 			names := capture.Plain()
 			if anonymize {
@@ -65,7 +65,7 @@ func newImport(s *session) *cobra.Command {
 			return nil
 		}),
 	}
-	cmd.Flags().BoolVar(&anonymize, "anonymize", false, "replace every name by a hash that leads nowhere")
+	cmd.Flags().BoolVar(&anonymize, "anonymize", false, "replace every name with a salted hash")
 	cmd.Flags().StringVar(&name, "name", "imported", "name of the scenario")
 	return cmd
 }
@@ -80,7 +80,7 @@ func readCluster(ctx context.Context, c client.Client, pods []corev1.Pod) (read 
 	}
 	read.Deployments, err = cluster.List[appsv1.Deployment](ctx, c, "deployments", &appsv1.DeploymentList{}, nil)
 	read.Rollouts, noRollouts = cluster.Objects(ctx, c, kube.NewRollout().GroupVersionKind())
-	noRollouts = cluster.Unseen(noRollouts, &read.Unread, "the steps of Rollouts: it takes list on rollouts.argoproj.io.")
+	noRollouts = cluster.Unseen(noRollouts, &read.Unread, "the steps of Rollouts, which requires list on rollouts.argoproj.io.")
 	if err := cmp.Or(noNodes, noPods, err, noRollouts); err != nil {
 		return read, err
 	}

@@ -129,7 +129,7 @@ func TestImportReadsRollouts(t *testing.T) {
 		says  string
 	}{
 		"read":   {interceptor.Funcs{}, 4, "steps: [{gate: {}}, {setWeight: 10}, {gate: {}}, {setWeight: 50}]"},
-		"denied": {denied, 0, "# Not read: the steps of Rollouts: it takes list on rollouts.argoproj.io."},
+		"denied": {denied, 0, "# Not read: the steps of Rollouts, which requires list on rollouts.argoproj.io."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

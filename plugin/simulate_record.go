@@ -35,10 +35,10 @@ func newRecord(s *session) *cobra.Command {
 		Args:    argCount(0, 0),
 		PreRunE: func(cmd *cobra.Command, _ []string) error {
 			if decisions && (all || cmd.Flags().Changed("for")) {
-				return usagef("--decisions takes neither --for nor --all-namespaces: it reads what is there; usage: %s", cmd.UseLine())
+				return usagef("--decisions fetches an existing trace, so it cannot be combined with --for or --all-namespaces; usage: %s", cmd.UseLine())
 			}
 			if span <= 0 {
-				return usagef("--for is %s: want some time", span)
+				return usagef("--for must be a duration above zero, not %s", span)
 			}
 			return nil
 		},
@@ -52,7 +52,7 @@ func newRecord(s *session) *cobra.Command {
 			}
 			text, err := read(ctx)
 			if errors.Is(err, cluster.ErrNoTrace) {
-				return fmt.Errorf("%w: `%s install --trace 64Mi` has it keep one from its next start on", err, s.env.program())
+				return fmt.Errorf("%w: run `%s install --trace 64Mi` to keep one from the controller's next start", err, s.env.program())
 			}
 			if err != nil {
 				return err
@@ -61,9 +61,9 @@ func newRecord(s *session) *cobra.Command {
 			return err
 		}),
 	}
-	cmd.Flags().BoolVar(&decisions, "decisions", false, "write what the controller was told and decided")
+	cmd.Flags().BoolVar(&decisions, "decisions", false, "fetch the controller's trace of events and decisions")
 	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "record pods of all namespaces")
-	cmd.Flags().DurationVar(&span, "for", 10*time.Minute, "how long to record at most")
+	cmd.Flags().DurationVar(&span, "for", 10*time.Minute, "maximum duration of the recording")
 	return cmd
 }
 

@@ -63,8 +63,8 @@ func TestRecordAsksTheReplicaThatTakesTurns(t *testing.T) {
 	}
 	none := newHarness(t, interceptor.Funcs{})
 	none.expect(none.run("simulate", "record", "--decisions"), ExitError, "not installed")
-	none.expect(none.run("simulate", "record", "--decisions", "--all-namespaces"), ExitUsage, "--decisions takes neither")
-	none.expect(none.run("simulate", "record", "--for", "0s"), ExitUsage, "--for is 0s")
+	none.expect(none.run("simulate", "record", "--decisions", "--all-namespaces"), ExitUsage, "--decisions fetches an existing trace")
+	none.expect(none.run("simulate", "record", "--for", "0s"), ExitUsage, "--for must be a duration above zero, not 0s")
 }
 
 func TestRecordWritesWhatNewPodsMeet(t *testing.T) {

@@ -49,14 +49,14 @@ func newReplay(s *session) *cobra.Command {
 			case trace.Is(text):
 				return o.compareRun(cmd.Context(), args[0], text)
 			case o.scenario != "" || o.policy != "":
-				return usagef("%s holds what a controller decided: --scenario and --policy are for runs", args[0])
+				return usagef("%s is a trace of decisions, and --scenario and --policy apply only to recorded runs", args[0])
 			}
 			return o.decideAgain(args[0], text)
 		},
 	}
 	o.out.add(cmd, "table")
 	cmd.Flags().StringVar(&o.scenario, "scenario", "", "scenario file to simulate instead of the one in the trace")
-	cmd.Flags().StringVar(&o.policy, "policy", "", "policy of the scenario that paced the run; by default none, or pace where pods were held")
+	cmd.Flags().StringVar(&o.policy, "policy", "", "policy of the scenario that paced the run; defaults to none, or to pace if pods were held")
 	return cmd
 }
 
@@ -115,7 +115,7 @@ func (o *replayOptions) recordedScenario(file string, run trace.Run) (*scenario.
 	switch o.scenario {
 	case "":
 	case "-":
-		return nil, usagef("--scenario is a file, not standard input")
+		return nil, usagef("--scenario must be a file, not standard input")
 	default:
 		from = o.scenario
 		if text, err = o.s.scenarioFile(from); err != nil {
@@ -138,7 +138,7 @@ func (o *replayOptions) decideAgain(file string, text []byte) error {
 		return fmt.Errorf("reading %s: %w", file, err)
 	}
 	if len(records) == 0 {
-		return fmt.Errorf("reading %s: it holds no trace", file)
+		return fmt.Errorf("reading %s: it contains no trace", file)
 	}
 	checked, err := engine.Check(records)
 	if err != nil {

@@ -119,7 +119,7 @@ func TestReplayDecidesATraceAgain(t *testing.T) {
 		"ended":             {good + `{"at":"2026-03-02T14:11:00Z","end":"the trace has reached 10 bytes"}` + "\n", ExitOK, []string{"same", "ended", "has reached 10 bytes"}},
 		"nothing to decide": {strings.SplitAfter(good, "\n")[0], ExitHold, []string{"no decision"}},
 		"without beginning": {strings.SplitAfterN(good, "\n", 2)[1], ExitError, []string{"does not say what the engine was made of"}},
-		"empty":             {"", ExitError, []string{"holds no trace"}},
+		"empty":             {"", ExitError, []string{"contains no trace"}},
 		"no trace":          {"kind: Scenario\n", ExitError, []string{"trace line 1"}},
 		"an unknown field":  {`{"at":"2026-03-02T14:11:00Z","decide":true,"why":1}`, ExitError, []string{"why"}},
 	} {
@@ -178,7 +178,7 @@ func TestReplaySetsARunAgainstItsSimulation(t *testing.T) {
 		"no scenario":          {[]string{"without"}, ExitUsage, []string{"the scenario of without"}},
 		"no such policy":       {[]string{"run", "--policy", "fast"}, ExitUsage, []string{`no policy "fast"`}},
 		"a broken trace":       {[]string{"broken"}, ExitError, []string{"trace line"}},
-		"policy for decisions": {[]string{"decisions", "--policy", "pace"}, ExitUsage, []string{"are for runs"}},
+		"policy for decisions": {[]string{"decisions", "--policy", "pace"}, ExitUsage, []string{"only to recorded runs"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -48,7 +48,7 @@ func newSweep(s *session) *cobra.Command {
 
 func (o *sweepOptions) run(ctx context.Context, file string) error {
 	if len(o.paths) == 0 || len(o.paths) != len(o.values) {
-		return usagef("there are %d --path and %d --values: want one of each, or more in pairs", len(o.paths), len(o.values))
+		return usagef("there are %d --path and %d --values flags; give one --values for each --path", len(o.paths), len(o.values))
 	}
 	var axes [][]string // for each --path its values
 	for _, text := range o.values {
@@ -169,7 +169,7 @@ func (o *solveOptions) run(ctx context.Context, file string) error {
 		return inFile(file, err)
 	}
 	if names := policyNames(sc); len(names) != 1 {
-		return usagef("name one --policy to solve for: the scenario has %s", strings.Join(names, ", "))
+		return usagef("specify one --policy to solve for; the scenario has %s", strings.Join(names, ", "))
 	}
 	current, err := scenario.At(text, o.path)
 	if err != nil {

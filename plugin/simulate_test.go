@@ -66,7 +66,7 @@ func TestSimulate(t *testing.T) {
 		"another seed":        {[]string{"wave.yaml", "--seed", "9", "--replications", "3"}, ExitOK, []string{"seed 9, 3 runs of each policy", "over all 3"}, ""},
 		"wide":                {[]string{"wave.yaml", "-o", "wide"}, ExitOK, []string{"WITH RESERVE", "429 RESPONSES", "registries[hub].limiters[0]"}, ""},
 		"names":               {[]string{"wave.yaml", "-o", "name"}, ExitOK, []string{"none\ntwo\n"}, "POLICY"},
-		"no file":             {nil, ExitUsage, []string{"name a scenario"}, ""},
+		"no file":             {nil, ExitUsage, []string{"specify a scenario"}, ""},
 		"no such file":        {[]string{"gone.yaml"}, ExitError, []string{"gone.yaml", "simulate --list"}, ""},
 		"no such policy":      {[]string{"wave.yaml", "--policy", "pace"}, ExitUsage, []string{`no policy "pace"`, "none, two"}, ""},
 		"no run":              {[]string{"wave.yaml", "--replications", "0"}, ExitUsage, []string{"--replications is 0"}, ""},
@@ -74,8 +74,8 @@ func TestSimulate(t *testing.T) {
 		"html of two files":   {[]string{"wave.yaml", "missed.yaml", "--html", "x.html"}, ExitUsage, []string{"one scenario"}, ""},
 		"unknown output":      {[]string{"wave.yaml", "-o", "csv"}, ExitUsage, []string{"csv"}, ""},
 		"a file and a list":   {[]string{"--list", "wave.yaml"}, ExitUsage, []string{"takes no file"}, ""},
-		"a file to begin":     {[]string{"--list", "release"}, ExitOK, []string{"# A release, with and without a login", "count: 40"}, ""},
-		"list and explain":    {[]string{"--list", "--explain"}, ExitUsage, []string{"one at a time"}, ""},
+		"a file to begin":     {[]string{"--list", "release"}, ExitOK, []string{"# A release, with and without credentials", "count: 40"}, ""},
+		"list and explain":    {[]string{"--list", "--explain"}, ExitUsage, []string{"cannot be combined"}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -212,7 +212,7 @@ func TestSweep(t *testing.T) {
 		"a wrong value":      {[]string{"--path", "horizon", "--values", "1h,x"}, ExitUsage, []string{`"x"`, "horizon"}},
 		"no values":          {[]string{"--path", "seed"}, ExitUsage, []string{"1 --path and 0 --values"}},
 		"an unknown metric":  {[]string{"--path", "seed", "--values", "1", "--metric", "own429"}, ExitUsage, []string{"own429"}},
-		"a range without N":  {[]string{"--path", "seed", "--values", "1..5"}, ExitUsage, []string{"how many"}},
+		"a range without N":  {[]string{"--path", "seed", "--values", "1..5"}, ExitUsage, []string{"lacks a count"}},
 		"a goal is missed":   {[]string{"--path", "horizon", "--values", "30s,1h"}, ExitHold, []string{"a goal is missed at 1 of them", "1 of 1 missed"}},
 		"as names of points": {[]string{"--path", "seed", "--values", "1,2", "-o", "name"}, ExitOK, []string{"1\n2\n"}},
 	} {
@@ -237,13 +237,13 @@ func TestSolve(t *testing.T) {
 		"within":            {append(limit, "--goal", "throttled == 0", "--within", "1..64"), ExitOK, []string{"limit = 20"}},
 		"not enough":        {append(limit, "--goal", "throttled == 0", "--within", "1..19"), ExitHold, []string{"no value of registries[hub].limiters[0].limit up to 19 is enough"}},
 		"only the name":     {append(limit, "--goal", "throttled == 0", "-o", "name"), ExitOK, []string{"20\n"}},
-		"no policy":         {[]string{"--path", "registries[0].limiters[0].limit", "--goal", "throttled == 0"}, ExitUsage, []string{"name one --policy", "none, two"}},
+		"no policy":         {[]string{"--path", "registries[0].limiters[0].limit", "--goal", "throttled == 0"}, ExitUsage, []string{"specify one --policy", "none, two"}},
 		"two policies":      {[]string{"--path", "seed", "--goal", "throttled == 0", "--policy", "none,two"}, ExitUsage, []string{"one --policy"}},
 		"no goal":           {limit, ExitUsage, []string{"--path and --goal are required"}},
 		"a wrong goal":      {append(limit, "--goal", "own429 == 0"), ExitUsage, []string{"own429"}},
 		"a wrong path":      {[]string{"--path", "registries[9].limiters[0].limit", "--policy", "none", "--goal", "throttled == 0"}, ExitUsage, []string{"wave.yaml", "9"}},
 		"no number there":   {[]string{"--path", "registries[0].host", "--policy", "none", "--goal", "throttled == 0"}, ExitUsage, []string{"docker.io", "--within"}},
-		"a wrong range":     {append(limit, "--goal", "throttled == 0", "--within", "9..1"), ExitUsage, []string{"goes down"}},
+		"a wrong range":     {append(limit, "--goal", "throttled == 0", "--within", "9..1"), ExitUsage, []string{"is descending"}},
 		"a value of no use": {[]string{"--path", "registries[0].limiters[0].window", "--policy", "none", "--goal", "throttled == 0", "--within", "1..9"}, ExitUsage, []string{"window = 1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -260,7 +260,7 @@ func TestProgressOfALongRun(t *testing.T) {
 	for want, got := range map[string]string{
 		"running for 4s":                                       progressText(4e9, 0, 0),
 		"running for 10s, 2 of 3 runs done":                    progressText(10e9, 2, 3),
-		"running for 10s, 10 of 40 runs done, about 30s to go": progressText(10e9, 10, 40),
+		"running for 10s, 10 of 40 runs done, about 30s remaining": progressText(10e9, 10, 40),
 	} {
 		if got != want {
 			t.Errorf("got %q, want %q", got, want)

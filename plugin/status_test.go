@@ -84,8 +84,8 @@ func TestStatusSaysWhetherTheGateWorksAndWhatSlippedBy(t *testing.T) {
 	}
 	slipped := policy(metav1.ConditionFalse, "NotCalled", "the webhook did not answer\x1b[2J")
 	slipped.Status.Slipped, slipped.Status.NewestSlipped = 7, []string{"shop/api-7", "shop/api-6"}
-	h := newHarness(t, interceptor.Funcs{}, pacedCluster(policy(metav1.ConditionTrue, "Proven", "a dry-run pod came back gated in 7 ms"))...)
-	h.expect(h.run("status"), ExitOK, "gate         active: a dry-run pod came back gated in 7 ms (checked 40s ago)")
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(policy(metav1.ConditionTrue, "Proven", "a dry-run pod was gated in 7 ms"))...)
+	h.expect(h.run("status"), ExitOK, "gate         active: a dry-run pod was gated in 7 ms (checked 40s ago)")
 	if strings.Contains(h.out.String(), "bypassed") {
 		t.Errorf("says that pods started without a gate, and there are none:\n%s", h.out.String())
 	}
@@ -103,7 +103,7 @@ func TestStatusNamesWhatItMayNotSee(t *testing.T) {
 		}
 		return c.List(ctx, list, opts...)
 	}}, pacedCluster()...)
-	h.expect(h.run("status"), ExitOK, `held nodes: not allowed: user "kim" may not list nodes in the whole cluster`)
+	h.expect(h.run("status"), ExitOK, `held nodes: forbidden: user "kim" cannot list nodes in the whole cluster`)
 }
 
 // A user who may only read one namespace sees the pods that wait there. The answer does not deny what this user may not

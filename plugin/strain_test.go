@@ -93,7 +93,7 @@ func TestStrainIsExplainedWithoutQuota(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(b, heldPodFor(core.RegistryBusy, "api-1", "api"))...)
 	for _, args := range [][]string{{"explain", "deploy/api"}, {"status"}} {
 		h.expect(h.run(args...), ExitOK, "RegistryBusy", "as pulls finish", "4 pulls at once")
-		h.expectNone("refill", "quota is expected", "units", "not known", "free now", "breaker")
+		h.expectNone("refill", "quota is expected", "units", "not known", "available  ", "breaker")
 		t.Log("\n" + h.out.String())
 	}
 }

@@ -46,15 +46,15 @@ func newUninstall(s *session) *cobra.Command {
 	o := &uninstallOptions{s: s}
 	cmd := &cobra.Command{
 		Use:   "uninstall [--dry-run] [--crds] [--now] [--print]",
-		Short: "Take Pace out of the cluster and leave nothing behind",
-		Long: "Take Pace out of the cluster, and delete all that `install` made. What is held starts\n" +
-			"first, as the limits allow; with --now all at once; without a running controller one pod\n" +
-			"at each refill. CRDs and their objects stay unless --crds is given. It may be run again.\n\n" +
-			"If something still needs Pace, it changes nothing, ends with 3, and prints what to edit\n" +
-			"first: whatever starts new nodes with Pace's taint, or waits for what Pace says of them,\n" +
-			"and Argo Rollouts that ask Pace before their steps. If it is the taint alone,\n" +
-			"--keep-failsafe leaves the failsafe there, which frees such nodes.\n\n" +
-			"Exit codes: 0 done, 1 error or something is left, 2 usage, 3 it must not go yet.",
+		Short: "Remove Pace from the cluster and leave nothing behind",
+		Long: "Remove Pace from the cluster, and delete everything that `install` created. Held pods are\n" +
+			"released first, as the quota allows, or all at once with --now. CRDs and their objects are\n" +
+			"kept unless you pass --crds. If the command is interrupted, run it again.\n\n" +
+			"If something still depends on Pace, the command changes nothing and prints what to edit.\n" +
+			"That applies to node configurations that add Pace's startup taint or wait for its node\n" +
+			"condition, and to Argo Rollouts that use its analysis step. If only the taint is left,\n" +
+			"--keep-failsafe keeps the failsafe running, which removes the taint from new nodes.\n\n" +
+			"Exit codes: 0 done, 1 error or objects remain, 2 usage, 3 something depends on Pace.",
 		Example: s.examples("uninstall --dry-run", "uninstall", "uninstall --now --crds", "uninstall --print"),
 		Args:    argCount(0, 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -68,11 +68,11 @@ func newUninstall(s *session) *cobra.Command {
 	o.dry.add(cmd)
 	o.out.add(cmd, "table")
 	flags := cmd.Flags()
-	flags.BoolVar(&o.crds, "crds", false, "delete the CRDs too, and with them every PullBudget, PacePolicy and PrePull")
-	flags.BoolVar(&o.atOnce, "now", false, "let everything go at once; expect pulls to be refused")
-	flags.BoolVar(&o.keep, "keep-failsafe", false, "leave the failsafe, which frees new nodes that come with the taint")
-	flags.BoolVar(&o.print, "print", false, "print how to do it with kubectl alone, and change nothing")
-	flags.DurationVar(&o.timeout, "timeout", 30*time.Minute, "how long to let pods go one by one before the rest is let go at once")
+	flags.BoolVar(&o.crds, "crds", false, "also delete the CRDs, and with them every PullBudget, PacePolicy and PrePull")
+	flags.BoolVar(&o.atOnce, "now", false, "release everything at once; the registry may throttle the pulls")
+	flags.BoolVar(&o.keep, "keep-failsafe", false, "keep the failsafe, which removes Pace's taint from new nodes")
+	flags.BoolVar(&o.print, "print", false, "print the equivalent kubectl commands, and change nothing")
+	flags.DurationVar(&o.timeout, "timeout", 30*time.Minute, "how long to release pods gradually before the rest are released at once")
 	return cmd
 }
 
@@ -106,7 +106,7 @@ func (o *uninstallOptions) run(ctx context.Context, c *cluster.Cluster) (err err
 		return o.preview(ctx)
 	}
 	if err := o.remove(ctx, budgets); err != nil {
-		return fmt.Errorf("%w; run the command again to go on", err)
+		return fmt.Errorf("%w; run the command again to continue", err)
 	}
 	return exitIf(show(o.s, o.out, o.model, view.UninstallPage), o.model.Left.Total() > 0, ExitError)
 }
@@ -138,7 +138,7 @@ func (o *uninstallOptions) keepFailsafe(ctx context.Context) error {
 		return err
 	}
 	if !failsafe.Alive(o.s.env.Now()) {
-		return fmt.Errorf("no failsafe works that could stay: look at the pods in %s (`%s status`); nothing was changed", v1alpha1.Namespace, o.s.env.program())
+		return fmt.Errorf("there is no running failsafe to keep; check the pods in %s (`%s status`); nothing was changed", v1alpha1.Namespace, o.s.env.program())
 	}
 	if o.model.FailsafeFrees {
 		o.model.Blockers = view.Blockers{Unknown: o.model.Unknown}
@@ -229,20 +229,20 @@ func (o *uninstallOptions) releaseSlowly(ctx context.Context, budgets []v1alpha1
 		return err
 	}
 	drip := setup.Drip{Client: o.c, Free: cluster.LeastFree(budgets)}
-	o.s.notef("letting %s go: %d now, then one per %s; --now lets all go at once", view.Noun(len(held), "pod"), min(drip.Free, int64(len(held))), every)
+	o.s.notef("releasing %s: %d now, then one per %s; --now releases all at once", view.Noun(len(held), "pod"), min(drip.Free, int64(len(held))), every)
 	left, next := len(held), o.s.env.Now()
 	return o.s.every(ctx, min(every, pollInterval), func() (bool, error) {
 		now := o.s.env.Now()
 		late := now.After(deadline)
 		if now.Before(next) && !late {
-			o.s.progressf("%s held: the next goes in %s", view.Noun(left, "pod"), next.Sub(now).Round(time.Second))
+			o.s.progressf("%s held; the next is released in %s", view.Noun(left, "pod"), next.Sub(now).Round(time.Second))
 			return false, nil
 		}
 		next = next.Add(every)
 		var err error
 		left, err = drip.Step(ctx, &o.model)
 		if err == nil && left > 0 && late {
-			o.s.notef("%d %s still held after --timeout %s: %s let go at once", left, view.ByCount(left, "pod is", "pods are"), o.timeout, view.ByCount(left, "it is", "they are"))
+			o.s.notef("%d %s still held after --timeout %s, so %s released now", left, view.ByCount(left, "pod is", "pods are"), o.timeout, view.ByCount(left, "it is", "they are"))
 		}
 		return left == 0 || late, err
 	})
@@ -262,7 +262,7 @@ func (o *uninstallOptions) leaveToController(ctx context.Context, deadline time.
 	if err := o.resumePaused(ctx); err != nil {
 		return err
 	}
-	o.s.notef("leaving %d held pods to the controller, which starts them as the limits allow; --now starts all at once", held)
+	o.s.notef("waiting for the controller to release %d held pods as the quota allows; --now releases all at once", held)
 	return o.s.every(ctx, pollInterval, func() (bool, error) {
 		left, err := o.countHeld(ctx)
 		if err != nil {
@@ -270,11 +270,11 @@ func (o *uninstallOptions) leaveToController(ctx context.Context, deadline time.
 		}
 		o.model.Released += max(held-left, 0)
 		held = left
-		o.s.progressf("%s held: the controller starts them as the limits allow", view.Noun(left, "pod"))
+		o.s.progressf("%s held; the controller releases them as the quota allows", view.Noun(left, "pod"))
 		controller, err := cluster.ControllerOf(ctx, o.c)
 		works := controller.Alive(o.s.env.Now())
 		if err == nil && left > 0 && !works {
-			o.s.notef("the controller stopped working, so the plugin starts the last %s", view.Noun(left, "pod"))
+			o.s.notef("the controller is down, so the plugin releases the last %s", view.Noun(left, "pod"))
 		}
 		return left == 0 || !works || o.s.env.Now().After(deadline), err
 	})
@@ -302,7 +302,7 @@ func (o *uninstallOptions) resumePaused(ctx context.Context) error {
 			}
 		})
 		if err != nil {
-			return fmt.Errorf("looking for what is paused: %w", err)
+			return fmt.Errorf("looking for paused workloads: %w", err)
 		}
 	}
 	for _, obj := range paused {

@@ -41,7 +41,7 @@ func installedCluster(t *testing.T) *harness {
 func TestUninstallLeavesNothing(t *testing.T) {
 	t.Parallel()
 	h := installedCluster(t)
-	h.expect(h.run("uninstall", "--now"), ExitOK, "2 pods let go", "1 node freed",
+	h.expect(h.run("uninstall", "--now"), ExitOK, "2 pods released", "1 node untainted",
 		"left behind  0 gates, 0 taints, 0 pauses, 0 annotations, 0 webhooks, 0 roles   (searched 1 nodes, 2 pods, 3 workloads)",
 		"kept         3 CRDs, 1 PullBudget, 1 PacePolicy")
 	pod := read(h, heldPod("api-1", "api"))
@@ -121,7 +121,7 @@ func TestUninstallPrintsThePageOfTheDocs(t *testing.T) {
 func TestUninstallDryRun(t *testing.T) {
 	t.Parallel()
 	h := installedCluster(t)
-	h.expect(h.run("uninstall", "--dry-run"), ExitOK, "nothing was changed", "2 pods would be let go", "would delete", "deployment/pacer")
+	h.expect(h.run("uninstall", "--dry-run"), ExitOK, "nothing was changed", "2 pods would be released", "would delete", "deployment/pacer")
 	read(h, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}})
 	if len(read(h, heldPod("api-1", "api")).Spec.SchedulingGates) != 2 {
 		t.Error("a dry run released a pod")
@@ -137,7 +137,7 @@ func TestUninstallDrips(t *testing.T) {
 		h.env.Now = func() time.Time { return now.Add(time.Since(began)) }
 		h.env.Tick = System().Tick
 		// It looks every 2 s, and prints a line every 5 s or later.
-		h.expect(h.run("uninstall"), ExitOK, "letting 2 pods go: 1 now, then one per 36s", "\n1 pod held: the next goes in 34s\n1 pod held: the next goes in 28s\n", "2 pods let go", "0 gates")
+		h.expect(h.run("uninstall"), ExitOK, "releasing 2 pods: 1 now, then one per 36s", "\n1 pod held; the next is released in 34s\n1 pod held; the next is released in 28s\n", "2 pods released", "0 gates")
 	})
 }
 
@@ -157,10 +157,10 @@ func TestUninstallBlocked(t *testing.T) {
 		words   []string
 	}{
 		"a NodePool": {[]unstructured.Unstructured{karpenterPool("general", startupTaint)}, []client.Object{poolNode("a", "karpenter.sh/nodepool", "general")}, "", []string{
-			"BLOCKED", "NodePool general declares pullpace.dev/held: without Pace", "its nodes drift (1)",
+			"BLOCKED", "NodePool general declares the startup taint pullpace.dev/held, so without Pace", "its nodes drift (1)",
 			`1            kubectl patch nodepool general --type json -p '[{"op":"add","path":"/spec/disruption/budgets/-","value":{"nodes":"0","reasons":["Drifted"]}}]'`,
 			`2            kubectl patch nodepool general --type json -p '[{"op":"test","path":"/spec/template/spec/startupTaints/1/key","value":"pullpace.dev/held"},{"op":"remove","path":"/spec/template/spec/startupTaints/1"}]'`,
-			"3            kubectl pace uninstall", "later        NodePool general: take the budget out again",
+			"3            kubectl pace uninstall", "later        NodePool general: remove the disruption budget",
 		}},
 		"an admission policy": {[]unstructured.Unstructured{object("MutatingAdmissionPolicy", "admissionregistration.k8s.io/v1", "hold-nodes", map[string]any{"mutations": []any{"add pullpace.dev/held"}})}, nil, "",
 			[]string{"MutatingAdmissionPolicy hold-nodes puts pullpace.dev/held on every new node", "kubectl delete mutatingadmissionpolicy hold-nodes"}},
@@ -171,7 +171,7 @@ func TestUninstallBlocked(t *testing.T) {
 			object("Rollout", "argoproj.io/v1alpha1", "web", map[string]any{"strategy": map[string]any{"canary": map[string]any{"steps": []any{
 				map[string]any{"analysis": map[string]any{"templates": []any{map[string]any{"templateName": "pull-budget", "clusterScope": true}}}}}}}}),
 			object("Rollout", "argoproj.io/v1alpha1", "other", map[string]any{"strategy": map[string]any{"canary": map[string]any{"steps": []any{map[string]any{"setWeight": int64(10)}}}}}),
-		}, nil, "", []string{"BLOCKED", "rollout /web asks Pace by the template pull-budget", "take the analysis of pull-budget out: kubectl edit rollout web", "2            kubectl pace uninstall"}},
+		}, nil, "", []string{"BLOCKED", "rollout /web uses Pace's analysis template pull-budget", "remove the analysis step pull-budget: kubectl edit rollout web", "2            kubectl pace uninstall"}},
 		"a node that came with it":   {nil, []client.Object{registered}, "", []string{"node fresh registered with the taint", "kubectl taint nodes --all pullpace.dev/held-"}},
 		"a kubelet that gives it on": {nil, []client.Object{poolNode("a", "agentpool", "pool1")}, `{"kubeletconfig":{"registerWithTaints":[{"key":"pullpace.dev/held","effect":"NoSchedule"}]}}`, []string{"the kubelet of node a registers its node with the taint"}},
 	}
@@ -200,14 +200,14 @@ func TestUninstallKeepsTheFailsafe(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.expect(h.run("uninstall", "--now"), ExitHold, "BLOCKED", "kubectl pace uninstall --keep-failsafe")
-	h.expect(h.run("uninstall", "--now", "--keep-failsafe"), ExitError, "no failsafe works that could stay")
+	h.expect(h.run("uninstall", "--now", "--keep-failsafe"), ExitError, "no running failsafe to keep")
 	lease := heartbeat(now)
 	lease.Name = v1alpha1.FailsafeHeartbeat
 	if err := h.client.Create(t.Context(), lease); err != nil {
 		t.Fatal(err)
 	}
 	h.expect(h.run("uninstall", "--now", "--keep-failsafe", "--dry-run"), ExitOK, "kept", "the failsafe")
-	h.expect(h.run("uninstall", "--now", "--keep-failsafe"), ExitOK, "2 pods let go", "1 node freed", "0 roles", "kept         the failsafe, in namespace pullpace-system", "kept         3 CRDs")
+	h.expect(h.run("uninstall", "--now", "--keep-failsafe"), ExitOK, "2 pods released", "1 node untainted", "0 roles", "kept         the failsafe, in namespace pullpace-system", "kept         3 CRDs")
 	meta := metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: cluster.FailsafeName}
 	read(h, &appsv1.Deployment{ObjectMeta: meta})
 	read(h, &corev1.ServiceAccount{ObjectMeta: meta})
@@ -244,7 +244,7 @@ func TestUninstallIsNotBlockedByWhatPaceDid(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, listing(karpenterPool("general")), taintedNode())
 	h.kubelet = func(context.Context, string) ([]byte, error) { return nil, errText("no proxy") }
-	h.expect(h.run("uninstall", "--now"), ExitOK, "1 node freed", "to ask one takes get on nodes/proxy")
+	h.expect(h.run("uninstall", "--now"), ExitOK, "1 node untainted", "requires get on nodes/proxy")
 }
 
 // A controller releases one pod each time that the plugin looks. The plugin releases none, and ends the pause.
@@ -280,7 +280,7 @@ func TestUninstallLeavesHeldPodsToAControllerThatWorks(t *testing.T) {
 		return c.List(ctx, list, opts...)
 	}})
 	h.env.Tick = func(time.Duration) (<-chan time.Time, func()) { return ticks, func() {} }
-	h.expect(h.run("uninstall"), ExitOK, "leaving 2 held pods to the controller", "2 pods let go", "0 gates")
+	h.expect(h.run("uninstall"), ExitOK, "waiting for the controller to release 2 held pods", "2 pods released", "0 gates")
 	if strings.Contains(h.err.String(), "one per") {
 		t.Errorf("pods were let go from here: %s", h.err.String())
 	}

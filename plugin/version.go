@@ -32,14 +32,14 @@ func newVersion(s *session) *cobra.Command {
 			model := view.Version{Client: s.env.Version, Controller: "not asked", Cluster: "not asked", Supported: oldestTestedCluster + " - " + newestTestedCluster, Tested: oldestTestedCluster + " and " + newestTestedCluster}
 			if !clientOnly {
 				if err := s.addVersions(cmd.Context(), &model); err != nil {
-					defer s.notef("cluster not asked: %v", err) // after the version of the plugin
+					defer s.notef("the cluster could not be reached: %v", err) // after the version of the plugin
 				}
 			}
 			return show(s, out, model, view.VersionLine)
 		},
 	}
 	out.add(cmd, "table")
-	cmd.Flags().BoolVar(&clientOnly, "client", false, "do not ask the cluster")
+	cmd.Flags().BoolVar(&clientOnly, "client", false, "show only the plugin's version")
 	return cmd
 }
 

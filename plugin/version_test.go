@@ -32,7 +32,7 @@ func skewedCluster(t *testing.T, objects ...client.Object) *harness {
 
 func TestSkewRefusesOrdersAndWarnsReaders(t *testing.T) {
 	t.Parallel()
-	const refused = "the plugin is older than the controller allows"
+	const refused = "The plugin is too old for this controller"
 	orders := map[string][]string{
 		"rollout": {"rollout", "deploy/api", "--restart"},
 		"pause":   {"pause", "deploy/api", "--reason", "r"},
@@ -104,10 +104,10 @@ func TestInstallWantsASupportedCluster(t *testing.T) {
 	}{
 		"too old":        {"v1.30.14", ExitError, "the cluster is v1.30.14: Pace needs 1.31 or newer; nothing was changed"},
 		"the oldest":     {"v1.32.0", ExitOK, "Installed."},
-		"old":            {"v1.31.0", ExitOK, "supported are 1.32 - 1.37"},
+		"old":            {"v1.31.0", ExitOK, "Pace supports 1.32 - 1.37"},
 		"a vendor's":     {"v1.34.4-gke.1183000", ExitOK, "Installed."},
 		"the newest":     {"v1.37.2", ExitOK, "Installed."},
-		"not tested yet": {"v1.38.0", ExitOK, "supported are 1.32 - 1.37"},
+		"not tested yet": {"v1.38.0", ExitOK, "Pace supports 1.32 - 1.37"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

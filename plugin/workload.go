@@ -63,7 +63,7 @@ func (w *workloadArgs) setImages(workloads ...workload) error {
 		}
 	}
 	if len(unused) > 0 {
-		return fmt.Errorf("no such container in %s: there is %s; nothing was changed", view.Few(names, 3), view.Few(known, 10))
+		return fmt.Errorf("no such container in %s, which has %s; nothing was changed", view.Few(names, 3), view.Few(known, 10))
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func (w workload) edited(changed *appsv1.Deployment, restart bool, now time.Time
 	}
 	next, ok := w.argo.SetTemplate(&changed.Spec.Template)
 	if !ok {
-		return nil, nil, fmt.Errorf("%s runs the pods that deploy/%s describes: change that; nothing was changed", cluster.WorkloadOf(w.Deployment), w.argo.Source)
+		return nil, nil, fmt.Errorf("the pods of %s are defined in deploy/%s, so change that instead; nothing was changed", cluster.WorkloadOf(w.Deployment), w.argo.Source)
 	}
 	if restart {
 		next = w.argo.Object.DeepCopy()

@@ -104,10 +104,10 @@ func TestBound(t *testing.T) {
 func TestLimitInWords(t *testing.T) {
 	t.Parallel()
 	for limiter, want := range map[string]string{
-		"{type: RollingLog, limit: 100, window: 1h}":                "Docker Hub, 100 an hour for each address",
-		"{type: FixedWindow, per: Account, limit: 200, window: 6h}": "Docker Hub, 200 in 6 hours for the login",
-		"{type: TokenBucket, per: Registry, rate: 7/s, burst: 10}":  "Docker Hub, 7 a second, 10 at once for everybody together",
-		"{type: Concurrency, limit: 4}":                             "Docker Hub, 4 at a time for each address",
+		"{type: RollingLog, limit: 100, window: 1h}":                "Docker Hub, 100 an hour per egress IP",
+		"{type: FixedWindow, per: Account, limit: 200, window: 6h}": "Docker Hub, 200 in 6 hours per user",
+		"{type: TokenBucket, per: Registry, rate: 7/s, burst: 10}":  "Docker Hub, 7 a second, 10 at once for all clients together",
+		"{type: Concurrency, limit: 4}":                             "Docker Hub, 4 at a time per egress IP",
 	} {
 		r := &limited(t, limiter, "{name: nat}").Registries[0]
 		if got := limitInWords(r, r.Limiters[0]); got != want {

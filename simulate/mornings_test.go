@@ -69,7 +69,7 @@ func TestTheFirstLinesSayWhatIsWorse(t *testing.T) {
 				expect((*waits[1]+30)/(*waits[0]+30) > 1.05, "Worse with Pace: [^;\n]*wait", fmt.Sprintf("the %s wait is %s instead of %s", name, report.Span(waits[1]), report.Span(waits[0])))
 			}
 		}
-		expect(pace.ThrottledAttempts > alone.ThrottledAttempts, "refused instead of", "more pulls are refused")
+		expect(pace.ThrottledAttempts > alone.ThrottledAttempts, "throttled instead of", "more pulls are refused")
 		restarts, before := int64(0), int64(0)
 		for i, w := range pace.Workloads {
 			restarts, before = restarts+w.Restarts, before+alone.Workloads[i].Restarts

@@ -49,7 +49,7 @@ func TestAnUpgradeIsAnsweredInThreeLines(t *testing.T) {
 	r := run(t, story(t, "node-upgrade"), simulate.Options{})
 	answer := r.Answer()
 	first, all := strings.Join(answer[:3], "\n"), strings.Join(answer, "\n")
-	for _, text := range []string{"With Pace", ", without after", "refused instead of", "What limits you: Docker Hub, 100 an hour for each address. "} {
+	for _, text := range []string{"With Pace", "; without it, after", "throttled instead of", "What limits you: Docker Hub, 100 an hour per egress IP. "} {
 		if !strings.Contains(first, text) {
 			t.Errorf("the first three lines do not say %q:\n%s", text, first)
 		}
@@ -93,7 +93,7 @@ func TestKarpenterReplacesNodesAsTheLimitAllows(t *testing.T) {
 		t.Errorf("the upgrade takes %s, and %s left alone", report.Span(pace.MakespanSeconds), report.Span(alone.MakespanSeconds))
 	}
 	for _, note := range run(t, decoded(t, strings.Replace(paused, ", autoscaler: {type: Karpenter, max: 60}", "", 1)), simulate.Options{}).Policies[1].Notes {
-		if strings.Contains(note, "nodes.pauseDisruption changed nothing") {
+		if strings.Contains(note, "nodes.pauseDisruption had no effect") {
 			return
 		}
 	}
@@ -130,20 +130,20 @@ func TestTheAnswerNamesWhatLimits(t *testing.T) {
 	const nodes, cold = "nodePools: [{name: p, nodes: 5}], ", "workloads: [{name: app, count: 10, replicas: 1, cold: true}]"
 	const images = "workloads: [{name: app, count: 30}], timeline: [{at: 1h, prePull: {workload: app, nodes: 100%}}], "
 	for spec, want := range map[string]string{
-		"nodePools: [{name: p, nodes: 1}], workloads: [{name: job, kind: Job, replicas: 50, imagePullPolicy: Always, cold: true}]":       "What limits you: each kubelet's own rate",
+		"nodePools: [{name: p, nodes: 1}], workloads: [{name: job, kind: Job, replicas: 50, imagePullPolicy: Always, cold: true}]":       "What limits you: the kubelets' own pull rate limit",
 		"nodePools: [{name: p, nodes: 5, nic: 10Mbps}], " + cold:                                                                         "What limits you: how fast images reach nodes (network",
 		"nodePools: [{name: p, nodes: 1, podsPerNode: 4, warm: [app]}], workloads: [{name: app, replicas: 9, cold: true}]":               "What limits you: nodes",
 		"nodePools: [{name: p, nodes: 20, warm: [app]}], workloads: [{name: app, replicas: 2000, cold: true}]":                           "What limits you: how fast the control plane",
 		nodes + "workloads: [{name: app}], timeline: [{at: 0s, scale: {workload: app, replicas: 500}}]":                                  "What limits you: how fast the control plane",
 		nodes + "workloads: [{name: app, replicas: 5, cold: true, startup: {constant: 3m}}]":                                             "What limits you: how long the applications take",
-		nodes + cold + ", faults: [{at: 0s, for: 30m, outage: {registry: hub, mode: Timeout}}]":                                          "What limits you: a registry that does not answer",
+		nodes + cold + ", faults: [{at: 0s, for: 30m, outage: {registry: hub, mode: Timeout}}]":                                          "What limits you: a registry that is down",
 		nodes + cold + ", horizon: 1h, registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 0, window: 1h}]}]": "What limits you: Docker Hub, 0 an hour",
 		nodes + cold + ", policies: [{name: none, unpaced: {}}, {name: pace, pace: {budgets: {hub: {share: {maxPerWindow: 4}}}}}]":       "What limits you: Pace itself",
 		"clusters: [a, b], nodePools: [{name: a, cluster: a, nodes: 1}, {name: b, cluster: b, nodes: 120}], workloads: [{name: app, cluster: b, replicas: 120, cold: true}], " +
-			"policies: [{name: pace, pace: {policy: {maxGatedPerNamespace: 5}}}]": "others started without in cluster b",
+			"policies: [{name: pace, pace: {policy: {maxGatedPerNamespace: 5}}}]": "others started without being paced in cluster b",
 		// 150 pulls at 100 an hour: the last one begins an hour after the first.
 		nodes + images + "horizon: 90m":     "images are still missing after 1 hour 30 minutes",
-		nodes + images + "options: [peers]": "the last image is there after 1 hour",
+		nodes + images + "options: [peers]": "all images are pulled after 1 hour",
 	} {
 		answer := run(t, decoded(t, "{apiVersion: pullpace.dev/v1alpha1, kind: Scenario, metadata: {name: short}, spec: {"+spec+"}}"), simulate.Options{}).Answer()
 		if all := strings.Join(answer, "\n"); !strings.Contains(strings.Join(answer[:min(3, len(answer))], "\n"), want) || strings.Contains(all, "less than a second") {

@@ -172,8 +172,8 @@ func limitInWords(r *scenario.Registry, l scenario.Limiter) string {
 	case l.Windowed():
 		amount = fmt.Sprintf("%d %s", l.Limit, every(l.Window))
 	}
-	scope := map[scenario.Scope]string{scenario.PerAccount: " for the login", scenario.PerRegistry: " for everybody together"}[l.Per]
-	return name + ", " + amount + cmp.Or(scope, " for each address")
+	scope := map[scenario.Scope]string{scenario.PerAccount: " per user", scenario.PerRegistry: " for all clients together"}[l.Per]
+	return name + ", " + amount + cmp.Or(scope, " per egress IP")
 }
 
 func every(d time.Duration) string {

@@ -157,7 +157,7 @@ func (j *job) play() {
 			j.figures.Notes, j.figures.Idle, j.figures.Capped = pace.Notes(), pace.Idle(), pace.Capped()
 		}
 		if out.StepsLeftOut > 0 {
-			j.figures.Notes = append(j.figures.Notes, fmt.Sprintf("%d more steps of Rollouts began than are told", out.StepsLeftOut))
+			j.figures.Notes = append(j.figures.Notes, fmt.Sprintf("%d further steps of Rollouts are not listed", out.StepsLeftOut))
 		}
 	}
 }

@@ -104,7 +104,7 @@ func TestSchemaKnowsNoOtherFields(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, err := scenario.Decode(text); err == nil || !strings.Contains(err.Error(), "surprise: is no field") {
+			if _, err := scenario.Decode(text); err == nil || !strings.Contains(err.Error(), "surprise: is not a") {
 				t.Errorf("%s: the decoder lets %s have any field: %v", name, path, err)
 			}
 		})

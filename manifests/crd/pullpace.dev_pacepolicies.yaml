@@ -73,7 +73,8 @@ spec:
                   description: ClassMapping assigns a class to the pods of a PriorityClass.
                   properties:
                     class:
-                      description: Class is a priority in the queue for pulls.
+                      description: Class is the class that pods with this PriorityClass
+                        get.
                       enum:
                       - node-critical
                       - rollback
@@ -84,6 +85,7 @@ spec:
                       - ci
                       type: string
                     priorityClass:
+                      description: PriorityClass is the name of a Kubernetes PriorityClass.
                       minLength: 1
                       type: string
                   required:
@@ -111,8 +113,8 @@ spec:
               deleteFirst:
                 description: |-
                   DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. SurgeOnly,
-                  the default, sets maxUnavailable to 0 and maxSurge to at least 1 when the pod template changes,
-                  and restores both when no pod is held any more. Pause pauses the Deployment until there is
+                  the default, sets maxUnavailable to 0 when the pod template changes near a rate limit,
+                  and restores it when no pod is held any more. Pause pauses the Deployment until there is
                   enough quota for its first pods. Never leaves the Deployment unchanged.
                 enum:
                 - SurgeOnly
@@ -229,9 +231,9 @@ spec:
                 type: object
               pauseOn:
                 description: |-
-                  PauseOn configures when pull failures with an unknown cause pause a revision of a workload. If
-                  an image is known to be missing, private or built for another platform, the revision is paused
-                  immediately.
+                  PauseOn sets how many pulls must fail for an unknown cause before Pace pauses a workload's
+                  revision. If an image is known to be missing, private or built for another platform, the
+                  revision is paused immediately.
                 properties:
                   failureRate:
                     anyOf:
@@ -242,8 +244,8 @@ spec:
                       Defaults to "20%".
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: pauseOn.failureRate must be a percentage such as 20%,
-                        of 0% to 100%
+                    - message: pauseOn.failureRate must be a percentage from 0% to
+                        100%, such as 20%
                       rule: 'type(self) == string ? self.matches(''^([0-9]|[1-9][0-9]|100)%$'')
                         : type(self) == int && self >= 0 && self <= 100'
                   minPods:
@@ -260,8 +262,8 @@ spec:
                       resumes. Defaults to "5%".
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: pauseOn.resumeBelow must be a percentage such as 20%,
-                        of 0% to 100%
+                    - message: pauseOn.resumeBelow must be a percentage from 0% to
+                        100%, such as 20%
                       rule: 'type(self) == string ? self.matches(''^([0-9]|[1-9][0-9]|100)%$'')
                         : type(self) == int && self >= 0 && self <= 100'
                   window:
@@ -305,9 +307,9 @@ spec:
                     type: boolean
                   spareCopies:
                     description: |-
-                      SpareCopies pre-pulls the images of each workload onto additional nodes, so that the pods of any
-                      one lost node fit on nodes that have their image. Pace creates PrePulls for this. They use only
-                      spare quota, at most a tenth of the rate limit, and stop when disks are full.
+                      SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
+                      lost, its pods then fit on nodes that already have their images. Pace creates PrePulls for this.
+                      They use only spare quota, at most a tenth of the rate limit, and stop when disks are full.
                     type: boolean
                 type: object
               podSelector:
@@ -375,8 +377,8 @@ spec:
                   at the same time.
                 properties:
                   by:
-                    description: 'By is the unit of size: Node, Zone or Egress. Defaults
-                      to Node.'
+                    description: 'By is what the size field counts: Node, Zone or
+                      Egress (egress groups). Defaults to Node.'
                     enum:
                     - Node
                     - Zone
@@ -407,9 +409,12 @@ spec:
                     waiting.
                   properties:
                     namespace:
+                      description: Namespace is the name of the namespace.
                       minLength: 1
                       type: string
                     weight:
+                      description: Weight is the namespace's share of the quota, relative
+                        to the other waiting namespaces.
                       format: int32
                       maximum: 1000
                       minimum: 1
@@ -551,6 +556,7 @@ spec:
                             the reason.
                           type: string
                         pods:
+                          description: Pods is the number of pods that would be held.
                           format: int64
                           type: integer
                         reason:
@@ -680,6 +686,8 @@ spec:
                         would have been held.
                       properties:
                         pods:
+                          description: Pods is the number of the workload's pods that
+                            would have been held.
                           format: int64
                           type: integer
                         workload:

@@ -97,8 +97,9 @@ spec:
                   properties:
                     container:
                       description: |-
-                        Container names the workload's container whose image this image replaces. If it is empty, the
-                        image is pre-pulled in addition to the others.
+                        Container is the name of a container in the workload. This image is pre-pulled instead of that
+                        container's current image. If no container is named, the image is pre-pulled in addition to the
+                        others.
                       maxLength: 63
                       type: string
                     image:
@@ -118,10 +119,10 @@ spec:
                 type: boolean
               newNodes:
                 description: |-
-                  NewNodes pre-pulls onto each new node the images that this namespace's Deployments, StatefulSets
-                  and Rollouts run in the node's pool, starting with the most used. It applies during a node's
-                  first hour, and only while half of the registry's quota remains. It stays active until the
-                  PrePull is deleted.
+                  NewNodes pre-pulls images onto each new node. Pace picks the images that this namespace's
+                  Deployments, StatefulSets and Rollouts run in the node's pool, starting with the most used. It
+                  does so during a node's first hour, and only while half of the registry's quota remains. The
+                  PrePull stays active until it is deleted.
                 type: boolean
               nodeSelector:
                 additionalProperties:
@@ -199,6 +200,7 @@ spec:
                 properties:
                   kind:
                     default: Deployment
+                    description: Kind is the kind of the workload. Defaults to Deployment.
                     enum:
                     - Deployment
                     - StatefulSet
@@ -206,6 +208,8 @@ spec:
                     - Rollout
                     type: string
                   name:
+                    description: Name is the name of the workload, which must be in
+                      the PrePull's namespace.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -217,11 +221,11 @@ spec:
             - message: name a workload, images, or both; or set newNodes
               rule: has(self.workload) || has(self.images) && size(self.images) >
                 0 || has(self.newNodes) && self.newNodes
-            - message: 'newNodes finds workloads and nodes itself: name none'
+            - message: newNodes selects workloads and nodes itself, so do not name
+                any
               rule: '!(has(self.newNodes) && self.newNodes) || !has(self.workload)
                 && !has(self.images) && !has(self.nodes)'
-            - message: 'images.container is a container of the workload: name that
-                too'
+            - message: images.container names a container, so spec.workload is required
               rule: has(self.workload) || !has(self.images) || self.images.all(i,
                 !has(i.container))
           status:
@@ -324,11 +328,13 @@ spec:
                       description: Class is the kind of failure, such as NotFound.
                       type: string
                     image:
+                      description: Image is the image that could not be pulled.
                       type: string
                     message:
                       description: Message is the error that the kubelet reported.
                       type: string
                     node:
+                      description: Node is the node on which the pull failed.
                       type: string
                   required:
                   - class

@@ -183,8 +183,8 @@ spec:
                     type: boolean
                 type: object
                 x-kubernetes-validations:
-                - message: perNode makes a group of each node; a name is for a group
-                    of several
+                - message: perNode and name cannot be combined, because perNode makes
+                    each node its own group
                   rule: '!(has(self.perNode) && self.perNode) || !has(self.name)'
               identity:
                 default: Anonymous
@@ -238,7 +238,7 @@ spec:
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: limit.rate must be above zero, such as 7/s, 600/m or
-                        100/6h; 7 alone is 7/s
+                        100/6h; 7 alone means 7/s
                       rule: string(self).matches('(?i)^(0*[1-9][0-9]*([.][0-9]+)?|0?[.]0*[1-9][0-9]*)
                         ?/ ?([1-9][0-9]{0,5})?(s|m|h|d|sec|min|hour|day)$') || isQuantity(string(self))
                         && quantity(string(self)).isGreaterThan(quantity('0'))
@@ -252,8 +252,8 @@ spec:
                     - Fixed
                     type: string
                   window:
-                    description: Window is the period to which pulls applies, such
-                      as 6h.
+                    description: Window is the period to which the limit in the pulls
+                      field applies, such as 6h.
                     maxLength: 40
                     type: string
                     x-kubernetes-validations:
@@ -396,8 +396,8 @@ spec:
                   that a mirror serves use no quota, and listing the mirror keeps Pace from mistaking them for
                   pulls with other credentials. Pace measures a mirror's hit rate from the quota usage, even if
                   the mirror is not listed. If Pace cannot probe the quota, as with a Fixed limit, it assumes that
-                  a listed mirror serves every image that one node already has, until more than a few such pulls
-                  are throttled.
+                  a listed mirror serves every image that some node already has. It drops this assumption when
+                  more than a few such pulls are throttled.
                 items:
                   maxLength: 253
                   pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$
@@ -437,7 +437,7 @@ spec:
                     maxLength: 40
                     type: string
                     x-kubernetes-validations:
-                    - message: probe.interval must be a duration of 1s at least
+                    - message: probe.interval must be a duration of at least 1s
                       rule: duration(self) >= duration('1s')
                   repository:
                     description: |-
@@ -473,8 +473,8 @@ spec:
                   percent:
                     description: |-
                       Percent sets the size of the reserve. The classes batch, pre-pull and ci leave three times this
-                      percentage of the rate limit, rounded down. For example, with 5 they leave 15 of 100 pulls.
-                      Defaults to 0.
+                      percentage of the rate limit unused, rounded down. For example, a value of 5 reserves 15 of 100
+                      pulls. Defaults to 0.
                     format: int32
                     maximum: 30
                     minimum: 0

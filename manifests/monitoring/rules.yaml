@@ -18,10 +18,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'Pods have waited for units of {{ $labels.account }} for an hour.'
+        summary: 'Pods have waited an hour for the quota of {{ $labels.account }}.'
         description: >-
-          A rollout may spend nothing of {{ $labels.account }}, and has not for an hour while pods wait for
-          it. `kubectl pace budget --spent` shows who spent the window and when more is expected.
+          For an hour, {{ $labels.account }} has had no quota available for rollouts while pods are held.
+          `kubectl pace budget --spent` shows which workloads used the quota, and when more is expected.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceBudgetExhausted.md
     - alert: PaceNotPacing
       expr: |
@@ -30,10 +30,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'A registry refuses pulls of {{ $value }} pods, and nothing paces it.'
+        summary: 'A registry is throttling {{ $value }} pods, and no PullBudget covers it.'
         description: >-
-          Pods of opted-in namespaces are answered by 429, and no PullBudget is for that registry. `kubectl pace
-          status` names it, with the command that helps.
+          Pods in opted-in namespaces get 429 responses from a registry that has no PullBudget. `kubectl pace status`
+          names the registry, and the command that creates a PullBudget for it.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceNotPacing.md
     - alert: PaceImagesLost
       expr: |
@@ -42,10 +42,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: '{{ $value }} images that run could not be pulled again ({{ $labels.budget }}).'
+        summary: '{{ $value }} running images can no longer be pulled ({{ $labels.budget }}).'
         description: >-
-          The registry does not give out {{ $value }} images that pods of this cluster run. They live on the disks
-          of nodes alone, and are lost with them. `kubectl pace audit -A` lists them and says how to save them.
+          The registry no longer serves {{ $value }} images that this cluster runs. They exist only on nodes, and are
+          lost when those nodes are replaced. `kubectl pace audit -A` lists them and says how to save them.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceImagesLost.md
     - alert: PaceWorkloadsAtRisk
       expr: |
@@ -54,10 +54,11 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: '{{ $value }} workloads would wait for pulls if one node were lost ({{ $labels.budget }}).'
+        summary: '{{ $value }} workloads would wait for quota if one node were lost ({{ $labels.budget }}).'
         description: >-
-          For 2 hours the limit of {{ $labels.budget }} has been used up while the images of {{ $value }} workloads
-          are on few nodes. If one of these is lost, their pods wait. `kubectl pace status` names them.
+          The rate limit of {{ $labels.budget }} has been exhausted for 2 hours, and the images of {{ $value }}
+          workloads are on few nodes. If one of those nodes is lost, their pods must wait. `kubectl pace status` names
+          them.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceWorkloadsAtRisk.md
     - alert: PaceDemandAboveSupply
       expr: |
@@ -66,10 +67,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'More is asked of {{ $labels.account }} than it ever gives.'
+        summary: 'Demand for pulls exceeds the rate limit of {{ $labels.account }}.'
         description: >-
-          For six windows in a row more units of {{ $labels.account }} were asked for than it gives, so that
-          no queue drains: Pace holds nothing for it. Authenticate, mirror or pin images.
+          For six consecutive windows, pods needed more pulls than {{ $labels.account }} allows. Waiting cannot help,
+          so Pace holds no pods for this account. Use credentials or a mirror, or pin images.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceDemandAboveSupply.md
     - alert: PaceReadingLost
       expr: |
@@ -78,10 +79,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'The limit of {{ $labels.account }} cannot be read ({{ $labels.grade }}).'
+        summary: 'The rate limit of {{ $labels.account }} cannot be read ({{ $labels.grade }}).'
         description: >-
-          Pace has had no reading of {{ $labels.account }} that it can rely on for 10 minutes: {{
-          $labels.grade }}. What is held waits or goes at the pace of the last known refill.
+          Pace has had no reliable probe result for {{ $labels.account }} for 10 minutes ({{ $labels.grade }}). Held
+          pods wait, or are released at the rate of the last known limit.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceReadingLost.md
     - alert: PaceProbesCharged
       expr: |
@@ -90,10 +91,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: '{{ $labels.account }} charges for the HEAD of a reading.'
+        summary: '{{ $labels.account }} counts probes against its quota.'
         description: >-
-          Every HEAD that asked what is left of {{ $labels.account }} took units of it, so that Pace does not
-          ask any more. Declare the limit in spec.limit with source Fixed.
+          Every HEAD request with which Pace probed {{ $labels.account }} used quota, so Pace stopped probing it.
+          Declare the rate limit in spec.limit, with source Fixed.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceProbesCharged.md
   - name: pullpace.pulls
     rules:
@@ -103,11 +104,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'Pulls of {{ $labels.account }} were answered by 429 although it is paced.'
+        summary: 'Pulls of {{ $labels.account }} were throttled (429) although Pace paces it.'
         description: >-
-          {{ $value | humanize }} pulls of {{ $labels.account }} were refused in the last 10 minutes. Somebody
-          draws on the account whom Pace cannot see or did not hold, or the limit is not the one that it
-          reads.
+          {{ $value | humanize }} pulls of {{ $labels.account }} were throttled in the last 10 minutes. Either other
+          clients or unpaced pods use the account, or its rate limit differs from the one that Pace knows.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceThrottledWhilePaced.md
     - alert: PaceBreakerOpen
       expr: |
@@ -116,10 +116,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'Nothing is let go for {{ $labels.account }}: its breaker is open.'
+        summary: 'The circuit breaker of {{ $labels.account }} is open, so its pods are held.'
         description: >-
-          Failing pulls, or a person, have paused {{ $labels.account }} for 10 minutes. `kubectl pace budget`
-          says why and until when.
+          Failing pulls or a manual pause have stopped the release of pods for {{ $labels.account }} for 10 minutes.
+          `kubectl pace budget` shows why and until when.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceBreakerOpen.md
     - alert: PacePullsFailing
       expr: |
@@ -128,10 +128,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'Pulls of {{ $labels.account }} fail: {{ $labels.class }}.'
+        summary: 'Pulls of {{ $labels.account }} are failing: {{ $labels.class }}.'
         description: >-
-          {{ $value | humanize }} attempts to pull from {{ $labels.account }} failed within 10 minutes, class
-          {{ $labels.class }}. `kubectl pace doctor` says who is at fault, and who can act.
+          {{ $value | humanize }} pulls from {{ $labels.account }} failed in the last 10 minutes with class
+          {{ $labels.class }}. `kubectl pace doctor` shows the cause and the fix.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PacePullsFailing.md
   - name: pullpace.holds
     rules:
@@ -142,10 +142,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'Pods of {{ $labels.namespace }}/{{ $labels.workload }} soon go without units: their hold ends.'
+        summary: 'The hold on pods of {{ $labels.namespace }}/{{ $labels.workload }} expires soon.'
         description: >-
-          The first hold of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload }} ends in less
-          than 30 minutes by its bound, whether or not the registry has units then.
+          The first hold of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload }} reaches maxHold in less
+          than 30 minutes. Pace then releases the pod even if there is no quota for it.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHoldNearBound.md
     - alert: PaceReleaseRefused
       expr: |
@@ -153,10 +153,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: 'The API server refuses to let Pace take its gate off pods.'
+        summary: 'The API server rejects the removal of Pace''s scheduling gate.'
         description: >-
-          {{ $value | humanize }} releases were refused within 10 minutes, most often by a policy engine. The
-          pods stay held until their bound; the failsafe tries then.
+          {{ $value | humanize }} releases were rejected in the last 10 minutes, usually by a policy engine. The pods
+          stay held until maxHold expires, when the failsafe tries to release them.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceReleaseRefused.md
     - alert: PacePodsSlippedBy
       expr: |
@@ -165,10 +165,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: '{{ $value }} pods that PacePolicy {{ $labels.policy }} would hold were never seen by the webhook.'
+        summary: '{{ $value }} pods that PacePolicy {{ $labels.policy }} covers bypassed the admission webhook.'
         description: >-
-          They started as if Pace were not there and draw on the budget. Either the webhook was not reached,
-          or it was asked while no turns completed.
+          These pods started without being paced, and use quota. Either the API server could not reach the webhook, or
+          the controller was not reconciling at the time.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PacePodsSlippedBy.md
     - alert: PaceHolding
       expr: |
@@ -182,8 +182,9 @@ spec:
       annotations:
         summary: 'Pace holds {{ $value }} pods of {{ $labels.namespace }}/{{ $labels.workload }}.'
         description: >-
-          Not for people: while every hold of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload
-          }} is within its bound, this inhibits alerts about the workload that the hold causes.
+          Do not route this alert to people. While no hold of {{ $labels.kind }}
+          {{ $labels.namespace }}/{{ $labels.workload }} has expired, it inhibits the alerts that the holds cause for
+          that workload.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHolding.md
     - alert: PaceHoldingPod
       expr: |
@@ -203,11 +204,10 @@ spec:
       labels:
         severity: 'none'
       annotations:
-        summary: 'Pod {{ $labels.namespace }}/{{ $labels.pod }} waits behind a scheduling gate, or only brings an image.'
+        summary: 'Pod {{ $labels.namespace }}/{{ $labels.pod }} is held behind a scheduling gate, or only pre-pulls an image.'
         description: >-
-          Not for people: a pod that no scheduler has looked at, in a namespace where Pace holds pods and
-          every hold is within its bound, or a pod of a PrePull, which is never ready. This inhibits alerts
-          that the pod is not ready.
+          Do not route this alert to people. It inhibits alerts about two kinds of pods: unscheduled pods in a
+          namespace where Pace holds pods and no hold has expired, and pre-pull pods, which never become ready.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHoldingPod.md
   - name: pullpace.controller
     rules:
@@ -218,10 +218,10 @@ spec:
       labels:
         severity: critical
       annotations:
-        summary: 'Pods do not get Pace''s gate: they start unpaced.'
+        summary: 'Pods do not get Pace''s scheduling gate, so they start without being paced.'
         description: >-
-          The dry run of a pod has come back without the gate for 3 minutes. The webhook fails open, so that
-          nothing is held and nobody sees it. `kubectl pace status` says why.
+          For 3 minutes, the admission webhook has not gated a dry-run pod. The webhook fails open, so nothing is held
+          and no error is visible. `kubectl pace status` shows the cause.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceGateInactive.md
     - alert: PaceTurnsStalled
       expr: |
@@ -230,10 +230,9 @@ spec:
       labels:
         severity: critical
       annotations:
-        summary: 'Pace has completed no turn for {{ $value | humanizeDuration }}.'
+        summary: 'Pace''s controller has not reconciled for {{ $value | humanizeDuration }}.'
         description: >-
-          New pods are not held any more. After 2 minutes without a turn the failsafe lets everything go that
-          is held.
+          New pods are no longer held. After 2 minutes without a reconcile, the failsafe releases all held pods.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceTurnsStalled.md
     - alert: PaceControllerDown
       expr: |
@@ -244,8 +243,8 @@ spec:
       annotations:
         summary: 'No replica of Pace''s controller is scraped.'
         description: >-
-          Prometheus has seen no controller for 5 minutes: it is down, or it is not scraped. While it is down
-          nothing new is held and the failsafe lets go.
+          Prometheus has not scraped the controller for 5 minutes. If it is down, new pods are not held, and the
+          failsafe releases the held ones.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceControllerDown.md
     - alert: PaceFailsafeActing
       expr: |
@@ -255,10 +254,10 @@ spec:
       labels:
         severity: critical
       annotations:
-        summary: 'The failsafe lets pods go because the controller does not.'
+        summary: 'The failsafe is releasing pods because the controller did not.'
         description: >-
-          The controller completed no turn for 2 minutes, or could not end a hold whose bound has passed. The
-          failsafe knows no budget: some of the pulls may be refused.
+          The controller has not reconciled for 2 minutes, or could not end an expired hold. The failsafe ignores rate
+          limits, so some pulls may be throttled.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceFailsafeActing.md
     - alert: PaceFailsafeGone
       expr: |
@@ -269,8 +268,8 @@ spec:
       labels:
         severity: critical
       annotations:
-        summary: 'Nobody would let go of what is held if the controller died.'
+        summary: 'The failsafe is down, so held pods would stay held if the controller failed.'
         description: >-
-          The failsafe has not looked for 5 minutes, or is not scraped. Holds still end by their bound while
-          the controller lives.
+          The failsafe has not checked the cluster for 5 minutes, or is not scraped. Holds still expire as long as the
+          controller runs.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceFailsafeGone.md

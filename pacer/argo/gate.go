@@ -118,7 +118,7 @@ func (g *Gate) answer(r *http.Request) (answer Answer) {
 	}
 	waitingSince, ok := g.verify(r.Context(), step)
 	if !ok {
-		return Hold(core.Unverified, retryUnverified).Saying("no AnalysisRun that is not completed is of this step of this rollout")
+		return Hold(core.Unverified, retryUnverified).Saying("no running AnalysisRun belongs to this step of this rollout")
 	}
 	return g.questions.ask(r.Context(), step, waitingSince)
 }
@@ -139,7 +139,7 @@ func readQuestion(body io.Reader) (kube.Step, error) {
 		Step                          json.RawMessage
 	}
 	if json.NewDecoder(io.LimitReader(body, 4<<10)).Decode(&question) != nil {
-		return kube.Step{}, errors.New("the question is no JSON object of namespace, rollout, uid, hash and step, of 4 KiB at most")
+		return kube.Step{}, errors.New("the request must be a JSON object of at most 4 KiB with namespace, rollout, uid, hash and step")
 	}
 	// Argo sends the step as text. Somebody who asks by hand may send a number.
 	var index string
@@ -149,7 +149,7 @@ func readQuestion(body io.Reader) (kube.Step, error) {
 	step := kube.Step{Namespace: question.Namespace, Rollout: question.Rollout, UID: types.UID(question.UID), Hash: question.Hash, Index: index}
 	for _, field := range []string{step.Namespace, step.Rollout, string(step.UID), step.Hash, step.Index} {
 		if field == "" || len(field) > 253 { // names of objects are not longer
-			return kube.Step{}, errors.New("want namespace, rollout, uid, hash and step, each of them")
+			return kube.Step{}, errors.New("namespace, rollout, uid, hash and step are all required")
 		}
 	}
 	return step, nil

@@ -273,9 +273,9 @@ func (r *releaser) notePlacementRefused(ctx context.Context, s *start, refusal *
 	r.engines.observe(r.clock.Now(), r.engines.tracker.PlacementRefused(s.release.Group, refusal.nomination)...)
 	r.wake()
 	log.FromContext(ctx).Error(refusal, "placement refused", "pod", client.ObjectKeyFromObject(s.object), "node", s.release.Node)
-	text := "The API server refused the node affinity, so each pod of this workload counts as a pull: "
+	text := "The API server rejected the node affinity, so each pod of this workload counts as a pull: "
 	if refusal.nomination {
-		text = "The API server refused the nomination, so with more than 100 nodes each pod of this workload counts as a pull: "
+		text = "The API server rejected the nomination, so with more than 100 nodes each pod of this workload counts as a pull: "
 	}
 	r.announcer.say(s.object, corev1.EventTypeWarning, reasonPlacementRefused, wording.Event(text+refusal.Error()))
 }

@@ -75,7 +75,7 @@ func TestPodsGoWhereAPlaceIsKeptForThem(t *testing.T) {
 	if diff := cmp.Diff(map[string]int{"[n1 n2][n1]": 3, "[n2]n2": 3, "[n3]": 1, "held": 1}, got); diff != "" {
 		t.Errorf("where pods go (-want +got):\n%s", diff)
 	}
-	if said := b.newEvents(); len(said) != 1 || !strings.Contains(said[0], "let 7 pods go") {
+	if said := b.newEvents(); len(said) != 1 || !strings.Contains(said[0], "released 7 pods") {
 		t.Errorf("said %q, want one Event for all", said)
 	}
 }
@@ -209,7 +209,7 @@ func TestEveryPodThatRestsSaysWhatTheApiServerSaid(t *testing.T) {
 		events int
 	}{
 		"a policy refuses": {apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, "web", errors.New("nobody touches this")),
-			"the API server refused to start it: ", status.EachAtOnce},
+			"the API server rejected the update that releases it: ", status.EachAtOnce},
 		"no answer": {errors.New("nobody touches this, it times out"), "the release could not be written: ", 0},
 	}
 	for name, tc := range cases {

@@ -86,7 +86,7 @@ func (a *announcer) announceCrowds(ctx context.Context, now time.Time, starts []
 		a.crowdedAt[c.owner] = now
 		if workload, _ := status.Find(ctx, a.client, a.tracker, c.owner); workload != nil {
 			pods := crowds[c]
-			a.say(workload, corev1.EventTypeNormal, c.reason, wording.Event(fmt.Sprintf("let %s go: %s%s",
+			a.say(workload, corev1.EventTypeNormal, c.reason, wording.Event(fmt.Sprintf("released %s: %s%s",
 				wording.Plural(len(pods), "pod"), wording.Reason(c.reason), a.orderedBy(ctx, pods[0].object, c.reason))))
 		}
 	}

@@ -40,7 +40,7 @@ func TestACrowdHasOneEvent(t *testing.T) {
 			b.turn.explainer.Flush(t.Context())
 			got := map[string]int{}
 			for _, e := range b.newEvents() {
-				for _, begins := range []string{"Normal Budget starts", "Normal Budget let 6 pods go", "Normal WaitingForBudget waits: "} {
+				for _, begins := range []string{"Normal Budget starts", "Normal Budget released 6 pods", "Normal WaitingForBudget waits: "} {
 					if strings.HasPrefix(e, begins) {
 						got[begins]++
 					}
@@ -50,7 +50,7 @@ func TestACrowdHasOneEvent(t *testing.T) {
 			if tc.pods > int(tc.budget) {
 				onWorkload = 1
 			}
-			if got["Normal Budget starts"] != tc.letEach || got["Normal Budget let 6 pods go"] != tc.let || got["Normal WaitingForBudget waits: "] != tc.heldEach+onWorkload {
+			if got["Normal Budget starts"] != tc.letEach || got["Normal Budget released 6 pods"] != tc.let || got["Normal WaitingForBudget waits: "] != tc.heldEach+onWorkload {
 				t.Errorf("Events %v, want %+v and %d held on the workload", got, tc, onWorkload)
 			}
 		})
@@ -74,9 +74,9 @@ func TestAWorkloadIsToldOnceHoweverItsPodsAreCut(t *testing.T) {
 		var each, together int
 		for _, e := range b.newEvents() {
 			switch {
-			case strings.HasPrefix(e, "Normal Budget starts"), strings.HasPrefix(e, "Normal Warm let go"):
+			case strings.HasPrefix(e, "Normal Budget starts"), strings.HasPrefix(e, "Normal Warm starts"):
 				each++
-			case strings.Contains(e, " pods go: "):
+			case strings.Contains(e, " released "):
 				together++
 			}
 		}

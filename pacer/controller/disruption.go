@@ -143,12 +143,12 @@ func (x *disruption) affordable(now time.Time, known *objects, pool *unstructure
 
 func (x *disruption) write(ctx context.Context, now time.Time, pool *unstructured.Unstructured, nodes int, down core.AccountID) {
 	next := pool.DeepCopy()
-	reason, note, changed := core.WaitingForBudget, "no node is replaced until the limit allows the pulls of one", false
+	reason, note, changed := core.WaitingForBudget, "no node is replaced until there is enough quota for the image pulls of one new node", false
 	switch nodes {
 	case unbounded:
-		reason, note = core.Budget, "the limit allows the pulls of as many nodes as may be replaced at once: Pace bounds them no longer"
+		reason, note = core.Budget, "there is enough quota for as many nodes as the NodePool may replace at once, so Pace no longer limits replacements"
 		if x.outlasted(now) {
-			note = "a registry is still down, but Pace pauses replacements for one hour at most: nodes may be replaced again"
+			note = "a registry is still down, but Pace pauses replacements for at most one hour, so nodes may be replaced again"
 		}
 		changed = gate.ResumeDisruption(next)
 	case 0:
@@ -160,7 +160,7 @@ func (x *disruption) write(ctx context.Context, now time.Time, pool *unstructure
 		}
 		changed = gate.PauseDisruption(next, now)
 	default:
-		note = "the limit allows the pulls of " + wording.Plural(nodes, "node") + ": no more are replaced at once"
+		note = "there is enough quota for the image pulls of " + wording.Plural(nodes, "node") + ", so no more than that are replaced at once"
 		changed = gate.BoundDisruption(next, now, nodes)
 	}
 	if !changed {
@@ -176,7 +176,7 @@ func (x *disruption) write(ctx context.Context, now time.Time, pool *unstructure
 	default:
 		log.FromContext(ctx).Error(err, "disruption not changed", "nodepool", pool.GetName())
 		if isRefusal(err) {
-			x.events.Eventf(pool, nil, corev1.EventTypeWarning, string(core.ReleaseRefused), "Disruption", "the API server refused to have its disruption budgets changed: %s", wording.Event(err.Error()))
+			x.events.Eventf(pool, nil, corev1.EventTypeWarning, string(core.ReleaseRefused), "Disruption", "the API server rejected the change of its disruption budgets: %s", wording.Event(err.Error()))
 		}
 	}
 }

@@ -143,7 +143,7 @@ func TestDisruptionIsLeftAlone(t *testing.T) {
 			if got := len(b.seePools()); got != 1 {
 				t.Errorf("%d disruption budgets, want the one that was there", got)
 			}
-			if said := strings.Count(strings.Join(b.newEvents(), "\n"), "refused to have its disruption budgets changed"); said != tc.said {
+			if said := strings.Count(strings.Join(b.newEvents(), "\n"), "rejected the change of its disruption budgets"); said != tc.said {
 				t.Errorf("told %d times that it was refused, want %d", said, tc.said)
 			}
 		})

@@ -30,8 +30,8 @@ func (e *evictions) replaceStuck(ctx context.Context, now time.Time) {
 		e.evictor.start(ctx, eviction{
 			pod:       pod,
 			reason:    v1alpha1.EvictedUnschedulable,
-			note:      "The nodes that have its image have no room. Another pod takes its place, and may go to any node.",
-			ifRefused: "The nodes that have its image have no room. Delete the pod, and another may go to any node: the API server refused to evict it: ",
+			note:      "The nodes that have this pod's image lack capacity. Pace evicts the pod, and its replacement may run on any node.",
+			ifRefused: "The nodes that have this pod's image lack capacity. Delete the pod, so that its replacement may run on any node. The API server rejected the eviction: ",
 		})
 	}
 }
@@ -51,7 +51,7 @@ func (e *evictions) replaceRefused(ctx context.Context, d engine.Decision) {
 			e.evictor.start(ctx, eviction{
 				pod:    pod,
 				reason: v1alpha1.EvictedToCachedImage,
-				note:   "Another node has the image, and room. A new pod starts there now: this one would have waited for the registry.",
+				note:   "Pace evicts this pod, because it is waiting for the registry while another node has its image and enough capacity. Its replacement starts there now.",
 			})
 		}
 	}
@@ -59,7 +59,7 @@ func (e *evictions) replaceRefused(ctx context.Context, d engine.Decision) {
 		e.evictor.start(ctx, eviction{
 			pod:    pod,
 			reason: v1alpha1.EvictedToRetryPull,
-			note:   "The registry has pulls left again. Another pod takes its place now: this one would have waited for up to 5 minutes more.",
+			note:   "Pace evicts this pod, because the registry has quota again and the kubelet's back-off would last up to 5 more minutes. Its replacement pulls now.",
 		})
 	}
 }

@@ -42,7 +42,7 @@ func TestAPodWithoutRoomWhereItWasToldToGoIsEvicted(t *testing.T) {
 	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(stuck), &corev1.Pod{}); !apierrors.IsNotFound(err) {
 		t.Errorf("reading the pod: %v, want that it is gone", err)
 	}
-	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "Another pod takes its place") {
+	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "its replacement may run on any node") {
 		t.Errorf("said %q, want why it was evicted", said)
 	}
 }
@@ -97,7 +97,7 @@ func TestAPodInBackOffIsReplacedOnceUnitsAreBack(t *testing.T) {
 	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(refused), &corev1.Pod{}); !apierrors.IsNotFound(err) {
 		t.Errorf("reading the pod: %v, want that it is gone", err)
 	}
-	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "has pulls left again") {
+	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "has quota again") {
 		t.Errorf("said %q, want why it was evicted", said)
 	}
 }
@@ -140,7 +140,7 @@ func TestARefusedPodMovesToANodeThatHasItsImage(t *testing.T) {
 	if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(refused), &corev1.Pod{}); !apierrors.IsNotFound(err) {
 		t.Errorf("reading the pod: %v, want that it is gone", err)
 	}
-	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "Another node has the image") {
+	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "another node has its image") {
 		t.Errorf("said %q, want why it was evicted", said)
 	}
 }

@@ -59,10 +59,10 @@ func TestEveryTransitionOfABreakerIsTold(t *testing.T) {
 	}{
 		{feedback.View{State: feedback.OK}, nil},
 		{feedback.View{State: feedback.Paused, Cause: cause, Until: until, Opened: 1},
-			[]string{"Warning BreakerOpen docker.io/anonymous: paused: a pull was answered by 429; Pace tries again at 12:00:30 UTC or later", "pod shop/web-v1-1: 429 Too Many Requests toomanyrequests: You have reached your pull rate limit?[2J"}},
+			[]string{"Warning BreakerOpen docker.io/anonymous: paused: a pull was throttled (429); Pace tries again at 12:00:30 UTC or later", "pod shop/web-v1-1: 429 Too Many Requests toomanyrequests: You have reached your pull rate limit?[2J"}},
 		{feedback.View{State: feedback.Paused, Cause: cause, Until: until, Opened: 1}, nil},
 		{feedback.View{State: feedback.Trying, Cause: cause, Opened: 1}, []string{"Normal BreakerTrying docker.io/anonymous: ", "one pod"}},
-		{feedback.View{State: feedback.Paused, Cause: cause, Opened: 2}, []string{"Warning BreakerOpen", "tried again after the next reading"}},
+		{feedback.View{State: feedback.Paused, Cause: cause, Opened: 2}, []string{"Warning BreakerOpen", "retries after the next probe"}},
 		{feedback.View{State: feedback.Paused, Cause: cause, Opened: 3}, []string{"Warning BreakerOpen"}}, // closed and opened in between
 		{feedback.View{State: feedback.OK, Opened: 3}, []string{"Normal BreakerClosed docker.io/anonymous: pulls succeed"}},
 		{feedback.View{State: feedback.OK, Opened: 3}, nil},
@@ -92,7 +92,7 @@ func TestEveryTransitionOfABreakerIsTold(t *testing.T) {
 func TestANewLeaderDoesNotTellAgain(t *testing.T) {
 	t.Parallel()
 	budget := shop.Budget(5)
-	budget.Status.Accounts = []v1alpha1.AccountStatus{{Account: string(hubAccount), Breaker: &v1alpha1.BreakerStatus{State: "paused", Cause: "a pull was answered by 429"}}}
+	budget.Status.Accounts = []v1alpha1.AccountStatus{{Account: string(hubAccount), Breaker: &v1alpha1.BreakerStatus{State: "paused", Cause: "a pull was throttled (429)"}}}
 	b := makeBench(t, interceptor.Funcs{}, shop.Namespace(nil), shop.Policy(), budget)
 	a := status.NewAlarms(b.client, b.events, b.turn.metrics)
 	a.Restore([]v1alpha1.PullBudget{*budget})
@@ -154,9 +154,9 @@ func TestAHoldSaysWhichFailuresCausedIt(t *testing.T) {
 	d := breaker(feedback.View{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.Throttled}, Until: shop.Start.Add(time.Minute)})
 	d.Failing = []engine.Failing{{Workload: "Deployment/shop/web", Revision: "v1", View: feedback.View{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.NotFound, Failed: 5, Pods: 6}}}}
 	cases := map[core.Reason][]string{
-		core.BreakerOpen:      {"docker.io/anonymous is paused: a pull was answered by 429; Pace asks it again, then tries one pod"},
+		core.BreakerOpen:      {"the circuit breaker of docker.io/anonymous is open: a pull was throttled (429); Pace probes the registry, releases one pod"},
 		core.ImageFailing:     {"docker.io/acme/web:1: the pulls of 5 of 6 pods failed (NotFound)", feedback.NotFound.Info().Remedy, noSuch},
-		core.WaitingForBudget: {"Docker Hub's limit is used up; needed: up to 1 pull for 1 pod"},
+		core.WaitingForBudget: {"Docker Hub's rate limit is exhausted; needed: up to 1 pull for 1 pod"},
 	}
 	for reason, want := range cases {
 		h := engine.Hold{Group: group, Count: 1, Reason: reason, Account: hubAccount, Need: 1}
@@ -302,7 +302,7 @@ func TestAThrottledPullPausesTheAccount(t *testing.T) {
 		t.Errorf("until %v, want a minute at least, as the registry asked", s.Until)
 	}
 	said := slices.DeleteFunc(b.newEventsAbout("BreakerOpen"), func(s string) bool { return !strings.HasPrefix(s, "Warning") })
-	if len(said) != 1 || !strings.HasPrefix(said[0], "Warning BreakerOpen docker.io/anonymous: paused: a pull was answered by 429") {
+	if len(said) != 1 || !strings.HasPrefix(said[0], "Warning BreakerOpen docker.io/anonymous: paused: a pull was throttled (429)") {
 		t.Errorf("said %q, want once that the account is paused", said)
 	}
 }

@@ -87,9 +87,9 @@ func (r *removal) Handle(ctx context.Context, req admission.Request) admission.R
 	defer cancel()
 	freed, err := failsafe.FreeAll(ctx, r.client, r.events)
 	if err != nil {
-		log.FromContext(ctx).Error(err, "not everything let go before the namespace is deleted")
+		log.FromContext(ctx).Error(err, "not all holds were released before the namespace is deleted")
 	}
-	return admission.Allowed("").WithWarnings(fmt.Sprintf("pace: %d held objects are free now, since Pace is being removed", freed))
+	return admission.Allowed("").WithWarnings(fmt.Sprintf("pace: %d held objects were released, because Pace is being removed", freed))
 }
 
 // underWay reports whether Pace is being removed. Nothing new may be held then.

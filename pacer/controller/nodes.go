@@ -105,7 +105,7 @@ func (h *nodeHolds) tidy(ctx context.Context, d engine.Decision) {
 		switch {
 		case err == nil && releasedAt.IsZero():
 			h.metrics.NodeReleases.WithLabelValues(string(loose.Reason)).Inc()
-			h.announcer.events.Eventf(loose.Node, nil, corev1.EventTypeNormal, string(loose.Reason), "Release", "somebody let the node go: its taint is not put back%s", h.announcer.orderedBy(ctx, loose.Node, loose.Reason))
+			h.announcer.events.Eventf(loose.Node, nil, corev1.EventTypeNormal, string(loose.Reason), "Release", "another client removed the taint from this node, and Pace does not add it again%s", h.announcer.orderedBy(ctx, loose.Node, loose.Reason))
 		case err != nil && !errors.Is(err, errGone):
 			log.FromContext(ctx).Error(err, "marks not taken off", "node", loose.Node.Name)
 		}
@@ -153,5 +153,5 @@ func (r *rights) barred() string {
 	case r.err != nil:
 		return "asking whether nodes may be patched: " + r.err.Error()
 	}
-	return "the controller may not patch nodes: `kubectl pace install --node-waves` gives it the role"
+	return "the controller lacks the permission to patch nodes; grant it with `kubectl pace install --node-waves`"
 }

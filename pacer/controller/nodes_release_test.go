@@ -216,7 +216,7 @@ func TestNodesSayThatTheyWereLetGo(t *testing.T) {
 			}
 		}
 	}
-	const late = "True Excluded, not held: it took pods before it could be held"
+	const late = "True Excluded, not held: pods were scheduled on it before it could be held"
 	want := map[string]string{"old-0": late, "old-1": late, "old-2": late, "old-3": late,
 		"general": "True Excluded, not held: startupTaints of NodePool general do not name the taint pullpace.dev/held",
 		"new-0":   "True Budget", "new-1": "False WaitingForBudget", "new-2": "False WaitingForBudget", "new-3": "False WaitingForBudget"}

@@ -45,7 +45,7 @@ func TestAHoldSaysNothingFromAProbeResultOlderThanItsWindow(t *testing.T) {
 	}
 	hold := decision.Holds[0].Hold
 	text := wording.Timed(wording.Hold("pod", hold, ""), hold.Expected)
-	if hold.Reason != core.WaitingForReading || strings.Contains(text, "used up") || !hold.Expected.IsZero() {
+	if hold.Reason != core.WaitingForReading || strings.Contains(text, "exhausted") || !hold.Expected.IsZero() {
 		t.Errorf("%s: %s", hold.Reason, text)
 	}
 }

@@ -53,7 +53,7 @@ func (r *registries) find(ctx context.Context, now time.Time, o *objects) {
 
 func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, uses map[string]*kube.RegistryUse) error {
 	for _, b := range kube.Replaced(budgets) {
-		if _, err := r.delete(ctx, &b, "another one replaces it"); err != nil {
+		if _, err := r.delete(ctx, &b, "another PullBudget replaces it"); err != nil {
 			return err
 		}
 	}
@@ -77,7 +77,7 @@ func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, 
 			if len(unused) == 0 {
 				return nil
 			}
-			if deleted, err := r.delete(ctx, &unused[0], "its place is needed"); !deleted {
+			if deleted, err := r.delete(ctx, &unused[0], "the maximum number of PullBudgets is reached"); !deleted {
 				return err
 			}
 			unused = unused[1:]
@@ -92,7 +92,7 @@ func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, 
 		case apierrors.IsInvalid(err): // one tenant's registry must not keep the others from being found
 			log.FromContext(ctx).V(1).Info("PullBudget not accepted", "registry", p.Budget.Spec.Registry, "cause", err.Error())
 		default:
-			return fmt.Errorf("making a PullBudget for %s: %w", p.Budget.Spec.Registry, err)
+			return fmt.Errorf("creating a PullBudget for %s: %w", p.Budget.Spec.Registry, err)
 		}
 	}
 	return nil

@@ -152,7 +152,7 @@ func (r *restorer) noteError(ctx context.Context, now time.Time, object client.O
 	r.retryAt[object.GetUID()] = now.Add(restoreAgain)
 	log.FromContext(ctx).Error(err, "fields not changed", "workload", object.GetNamespace()+"/"+object.GetName())
 	if isRefusal(err) {
-		r.events.Eventf(object, nil, corev1.EventTypeWarning, string(core.ReleaseRefused), "Restore", "the API server refused to have fields changed: %s", wording.Event(err.Error()))
+		r.events.Eventf(object, nil, corev1.EventTypeWarning, string(core.ReleaseRefused), "Restore", "the API server rejected the change of the Deployment's fields: %s", wording.Event(err.Error()))
 	}
 }
 
@@ -161,7 +161,7 @@ func (r *restorer) settleDeployment(ctx context.Context, now time.Time, altered 
 	next := altered.Deployment.DeepCopy()
 	if gate.Heal(next, altered.Sets) {
 		r.events.Eventf(altered.Deployment, nil, corev1.EventTypeWarning, string(core.FailOpen), "Restore",
-			"what annotation %s remembers is lost or cannot be read: maxUnavailable %s, progressDeadlineSeconds %d now; check them",
+			"the original values in annotation %s are lost or unreadable. Check the current ones: maxUnavailable %s, progressDeadlineSeconds %d",
 			v1alpha1.AnnotationSaved, ptr.Deref(next.Spec.Strategy.RollingUpdate, appsv1.RollingUpdateDeployment{}).MaxUnavailable, ptr.Deref(next.Spec.ProgressDeadlineSeconds, 0))
 		return false, patch(ctx, r.client, altered.Deployment, next)
 	}

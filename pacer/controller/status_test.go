@@ -50,11 +50,11 @@ func TestASilentDowngradeIsSaid(t *testing.T) {
 			t.Fatalf("turn: %v", err)
 		}
 	}
-	if c := condition(); c.Status != "False" || c.Reason != string(core.IdentityMismatch) || !strings.Contains(c.Message, "pulls go out anonymously: pods of Deployment/shop/web carry none of the pull secrets hub") {
+	if c := condition(); c.Status != "False" || c.Reason != string(core.IdentityMismatch) || !strings.Contains(c.Message, "pulls are anonymous: the pods of Deployment/shop/web and their ServiceAccount have none of the pull secrets hub") {
 		t.Errorf("condition %+v, want IdentityMismatch that names shop/web and its secret", c)
 	}
 	said := slices.DeleteFunc(b.newEvents(), func(s string) bool { return !strings.HasPrefix(s, "Warning IdentityMismatch") })
-	if len(said) != 1 || !strings.Contains(said[0], "pulls go out anonymously") {
+	if len(said) != 1 || !strings.Contains(said[0], "pulls are anonymous") {
 		t.Errorf("events %q, want one on the Deployment", said)
 	}
 	for i := 1; i <= 2; i++ {
@@ -160,7 +160,7 @@ func TestPodsThatSlippedByAreToldOf(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.ConditionNoneSlipped)
-	if policy.Status.Slipped != 2 || c == nil || c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, "2 living pods") || !strings.Contains(c.Message, "shop/web-v1-2, shop/web-v1-1") {
+	if policy.Status.Slipped != 2 || c == nil || c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, "2 pods") || !strings.Contains(c.Message, "shop/web-v1-2, shop/web-v1-1") {
 		t.Errorf("slipped %d, newest %v, condition %+v", policy.Status.Slipped, policy.Status.NewestSlipped, c)
 	}
 }
@@ -242,7 +242,7 @@ func TestHeadsThatCostEndProbes(t *testing.T) {
 		t.Errorf("found after %d HEADs, want 10 at most", found)
 	}
 	c := meta.FindStatusCondition(read().Status.Conditions, "Reading")
-	if c == nil || c.Status != metav1.ConditionFalse || c.Reason != "ProbesCharged" || !strings.Contains(c.Message, "Declare the limit") {
+	if c == nil || c.Status != metav1.ConditionFalse || c.Reason != "ProbesCharged" || !strings.Contains(c.Message, "Declare its rate limit") {
 		t.Errorf("condition %+v, want ProbesCharged with a remedy", c)
 	}
 	warned := slices.DeleteFunc(b.newEvents(), func(s string) bool { return !strings.HasPrefix(s, "Warning ProbesCharged") })

@@ -85,7 +85,7 @@ func (s *rolloutSteps) observe(now time.Time, changes []change) {
 		switch {
 		case verdict.Hold:
 		case verdict.Reason == core.Unverified:
-			s.questions.Doubt(waiter.Step, argo.Hold(core.Unverified, argo.RetryLeader).Saying("no such rollout at this step is known yet"))
+			s.questions.Doubt(waiter.Step, argo.Hold(core.Unverified, argo.RetryLeader).Saying("Pace has not yet seen this rollout at this step"))
 		default:
 			s.questions.Answer(waiter.Step, argo.Allow(verdict.Reason).Saying(wording.Reason(verdict.Reason)))
 		}
@@ -176,7 +176,7 @@ func (s *rolloutSteps) badImage(step kube.Step, d engine.Decision) (string, bool
 func (s *rolloutSteps) health(step kube.Step, d engine.Decision) argo.Answer {
 	tracker, owner := s.objects.tracker, kube.OwnerOfStep(step)
 	if rollout := tracker.RolloutOf(owner); rollout == nil || rollout.GetUID() != step.UID {
-		return argo.Hold(core.Unverified, argo.RetryLeader).Saying("no such rollout is known yet")
+		return argo.Hold(core.Unverified, argo.RetryLeader).Saying("Pace has not yet seen this rollout")
 	}
 	if why, bad := s.badImage(step, d); bad {
 		return argo.Answer{Decision: kube.Abort, Reason: core.ImageFailing}.Saying(why)
@@ -227,7 +227,7 @@ func (s *rolloutSteps) resumePaused(ctx context.Context, now time.Time) {
 	})
 	for owner, runs := range paused {
 		if s.answerChanged(runs) && s.patch(ctx, now, rolloutPatch{owner, resumeRollout}) {
-			s.events.Eventf(s.objects.tracker.RolloutOf(owner), nil, corev1.EventTypeNormal, string(core.Budget), "Resume", "%s", "let go on: it is known now what to answer, and Argo asks again")
+			s.events.Eventf(s.objects.tracker.RolloutOf(owner), nil, corev1.EventTypeNormal, string(core.Budget), "Resume", "%s", "resumed, because Pace can now answer the analysis step, which Argo Rollouts retries")
 		}
 	}
 }
@@ -271,7 +271,7 @@ func (s *rolloutSteps) patch(ctx context.Context, now time.Time, p rolloutPatch)
 	rollout.SetName(p.Name)
 	err := s.client.Status().Patch(ctx, rollout, client.RawPatch(types.MergePatchType, []byte(p.patch)), client.FieldOwner(v1alpha1.FieldManager))
 	if err != nil {
-		log.FromContext(ctx).Error(err, "rollout not written: is the ClusterRole pacer-rollouts-act there?", "rollout", p.String())
+		log.FromContext(ctx).Error(err, "Rollout not updated; check that the ClusterRole pacer-rollouts-act exists", "rollout", p.String())
 	}
 	return err == nil
 }

@@ -151,7 +151,7 @@ func (t *Turn) begin(ctx context.Context) error {
 	var budgets v1alpha1.PullBudgetList
 	var policies v1alpha1.PacePolicyList
 	if err := errors.Join(live.List(ctx, &budgets), live.List(ctx, &policies)); err != nil {
-		return fmt.Errorf("reading the books: %w", err)
+		return fmt.Errorf("reading the stored status: %w", err)
 	}
 	var state engine.State
 	for i := range budgets.Items {

@@ -77,8 +77,8 @@ type optionalKinds struct {
 func findOptionalKinds(from cluster.Cluster, f *feed, rollouts *argo.Watch) []optionalKinds {
 	return []optionalKinds{
 		{from, argoKinds(), func(before, after client.Object) { f.seeArgo(rollouts, before, after) },
-			"steps of Rollouts are held until it is: is the ClusterRole pacer-rollouts there?"},
-		{from, karpenterKinds(), f.see, "it is not known which nodes Karpenter makes"},
+			"steps of Rollouts are held meanwhile; check that the ClusterRole pacer-rollouts exists"},
+		{from, karpenterKinds(), f.see, "Pace cannot tell which nodes Karpenter is creating"},
 	}
 }
 

@@ -20,8 +20,8 @@ import (
 )
 
 var (
-	errForeignGate = errors.New("another owner's scheduling gate is on the pod")
-	errGone        = errors.New("it is gone or not held any more")
+	errForeignGate = errors.New("the pod has another controller's scheduling gate")
+	errGone        = errors.New("the object is gone or no longer held")
 )
 
 // writer writes holds on nodes, and takes holds off pods and nodes. It is safe for concurrent use.

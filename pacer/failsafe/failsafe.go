@@ -69,7 +69,7 @@ type Failsafe struct {
 func (f *Failsafe) Start(ctx context.Context) error {
 	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
 		if err := f.look(ctx); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "not looked after holds")
+			log.FromContext(ctx).Error(err, "holds not checked")
 		}
 	}, lookEvery)
 	f.leave(ctx)
@@ -103,7 +103,7 @@ func (f *Failsafe) look(ctx context.Context) error {
 func (f *Failsafe) freeAll(ctx context.Context, now, lastTurn time.Time, held []client.Object) {
 	if f.goneSince.IsZero() {
 		f.goneSince = now
-		log.FromContext(ctx).Info("the controller is gone: letting go", "since", lastTurn, "objects", len(held))
+		log.FromContext(ctx).Info("the controller is down, releasing all holds", "since", lastTurn, "objects", len(held))
 	}
 	end := lastTurn.Add(v1alpha1.FailsafeWithin)
 	if earliest := f.goneSince.Add(leastSpread); end.Before(earliest) {
@@ -177,23 +177,23 @@ func (f *Failsafe) free(ctx context.Context, now time.Time, o client.Object, rea
 	case err == nil:
 		f.resting[o.GetUID()] = now.Add(restFreed)
 		f.metrics.released.WithLabelValues(reason).Inc()
-		logger.Info("let go")
+		logger.Info("hold released")
 		f.events.Eventf(o, nil, corev1.EventTypeWarning, reason, "Release", "%s", why(reason))
 	case apierrors.IsNotFound(err) || apierrors.IsConflict(err):
 		// The object is gone or changed. The next look sees it as it is then.
 	default:
 		f.resting[o.GetUID()] = now.Add(restRefused)
 		f.metrics.errors.Inc()
-		logger.Error(err, "not let go")
+		logger.Error(err, "hold not released")
 	}
 	return err == nil
 }
 
 func why(reason string) string {
 	if reason == reasonFailsafe {
-		return "let go by the failsafe: no turn was completed for " + heartbeat.Gone.String()
+		return "released by the failsafe, because the controller has not reconciled for " + heartbeat.Gone.String()
 	}
-	return "let go: its hold-until passed, and no turn ended the hold"
+	return "released by the failsafe, because its hold-until time has passed"
 }
 
 const deployment = "pacer-failsafe"
@@ -210,12 +210,12 @@ func (f *Failsafe) leave(ctx context.Context) {
 	if removed, _ := f.isRemoved(ctx); !removed {
 		return
 	}
-	log.FromContext(ctx).Info("Pace is being removed: letting go")
+	log.FromContext(ctx).Info("Pace is being removed, releasing all holds")
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if removed, known := f.isRemoved(ctx); known && !removed {
 			cancel()
 		} else if _, err := f.freeNow(ctx); err != nil {
-			log.FromContext(ctx).Error(err, "not looked after holds")
+			log.FromContext(ctx).Error(err, "holds not checked")
 		}
 	}, lookEvery)
 }

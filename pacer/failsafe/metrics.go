@@ -21,10 +21,10 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		return registered.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
 	}
 	m := &Metrics{
-		released: registered.NewCounterVec(prometheus.CounterOpts{Name: "releases_total", Help: "Objects that the failsafe let go."}, []string{"reason"}),
-		errors:   registered.NewCounter(prometheus.CounterOpts{Name: "release_errors_total", Help: "Objects that the failsafe could not let go."}),
-		looks:    gauge("last_look_timestamp_seconds", "When the failsafe last looked at the heartbeat and at what is held."),
-		acting:   gauge("acting", "Whether the controller is gone and the failsafe lets everything go: 1 or 0."),
+		released: registered.NewCounterVec(prometheus.CounterOpts{Name: "releases_total", Help: "Objects that the failsafe released."}, []string{"reason"}),
+		errors:   registered.NewCounter(prometheus.CounterOpts{Name: "release_errors_total", Help: "Objects that the failsafe failed to release."}),
+		looks:    gauge("last_look_timestamp_seconds", "When the failsafe last checked the heartbeat and the held objects."),
+		acting:   gauge("acting", "Whether the controller is down and the failsafe is releasing all holds: 1 or 0."),
 		held:     gauge("held_objects", "Held pods, Jobs, nodes and changed Deployments that the failsafe sees."),
 	}
 	for _, reason := range []string{reasonFailsafe, reasonHoldExpired} {

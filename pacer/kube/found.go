@@ -90,7 +90,7 @@ func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, n
 	}) {
 		use, name := uses[host], cmp.Or(shortNames[host], host)
 		if host == ownHost {
-			notes = append(notes, fmt.Sprintf("%s: no PullBudget, since Pace's own image comes from there", host))
+			notes = append(notes, fmt.Sprintf("%s: no PullBudget is created, because Pace's own image comes from this registry", host))
 			continue
 		}
 		if !slices.ContainsFunc(known.Budgets, func(b v1alpha1.PullBudget) bool { return Covers(b, host) }) {
@@ -98,9 +98,9 @@ func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, n
 			switch {
 			case nodeCredentials.MatchString(host):
 				spec.Identity = v1alpha1.NodeCredentials
-				why = "Only nodes log in there, so Pace knows no limit. Nothing waits for it, and failing pulls are watched."
+				why = "Only nodes have credentials for this registry, so Pace cannot read its rate limit. It still watches for failing pulls."
 			case host != core.DockerHub && len(use.Secrets) > 0:
-				why = "If it answers only logins, Pace knows no limit and nothing waits for it. To read the limit: spec.credentials."
+				why = "If this registry requires credentials, Pace cannot read its rate limit. To provide them, set spec.credentials."
 			}
 			propose(name, why, spec, use.Pods)
 		}
@@ -116,7 +116,7 @@ func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, n
 			switch {
 			case paced:
 			case !slices.Contains(known.Secrets, secret): // Pace only uses Secrets in its own namespace
-				notes = append(notes, fmt.Sprintf("%s: %d pods name pull secret %s, whose account has a limit of its own. They do not wait for the anonymous limit. To pace them: %s",
+				notes = append(notes, fmt.Sprintf("%s: %d pods use pull secret %s, whose account has its own rate limit. They do not wait for the anonymous quota. To pace them, run: %s",
 					host, use.Secrets[secret], secret, shell.Command("kubectl create secret docker-registry %s -n %s --docker-username=... --docker-password=...", secret, v1alpha1.Namespace)))
 			case len(namespaces) > 1:
 				notes = append(notes, fmt.Sprintf("%s: %d namespaces have a pull secret %s, and Pace cannot tell which of them have its credentials. Their pods are not paced. To pace them, keep the namespaces that do in this command: %s",

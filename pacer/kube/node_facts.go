@@ -144,13 +144,13 @@ func (t *Tracker) WhyNotHeld(name string) string {
 	pool, ofKarpenter := n.object.Labels[LabelNodePool]
 	switch {
 	case a != nil && a.notHeldFor == core.Excluded:
-		return "too few nodes would have been left to take pods"
+		return "holding it would have left too few schedulable nodes"
 	case a != nil && a.notHeldFor != "":
-		return "the API server refused to have it held"
+		return "the API server rejected the taint"
 	case ofKarpenter && !t.templates.nodePools[pool].DeclaresHold():
 		return "startupTaints of NodePool " + pool + " do not name the taint " + v1alpha1.Taint
 	}
-	return "it took pods before it could be held"
+	return "pods were scheduled on it before it could be held"
 }
 
 // Untold returns nodes whose status does not say yet that they were released, new ones first, at most

@@ -111,7 +111,7 @@ const (
 	WhyManifests = "not known whether a pull is charged once or for each of its manifests"
 	WhyMirror    = "pulls of it are charged nothing, as where a mirror answers"
 	WhyExempt    = "the image is exempt from the rate limit"
-	WhyEachPod   = "CRI-O requests the manifests for each pod that starts before the node has the image, or always pulls"
+	WhyEachPod   = "CRI-O requests the manifests for each pod that starts before the node has the image, or that has imagePullPolicy Always"
 	WhyNewNodes  = "nodes may be added for these pods, and pull it"
 )
 

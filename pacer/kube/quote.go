@@ -70,7 +70,7 @@ func quotePods(in ToQuote) (*quoting, []PriceRow, engine.Answer) {
 	q.askAboutPods(nodes)
 	in.Fleet.mu.RUnlock()
 	if len(counts) == 0 {
-		q.noteUnknown("where the pods go: no node fits them now")
+		q.noteUnknown("where the pods will run, because no node currently fits them")
 	}
 	answer := engine.Quote(in.Now, q.question)
 	return &q, q.rows(counts, answer), answer
@@ -134,7 +134,7 @@ func (q *quoting) account(row PriceRow) *v1alpha1.QuotedAccount {
 		q.fillFrom(&account, status)
 		q.markOldReading(&account, status)
 	} else if q.in.Turning {
-		q.noteUnknown("what is free of " + account.Account + ": PullBudget " + row.Budget + " has no reading of it yet")
+		q.noteUnknown("the remaining quota of " + account.Account + ": PullBudget " + row.Budget + " has not probed it yet")
 	}
 	q.quote.Accounts = append(q.quote.Accounts, account)
 	return &q.quote.Accounts[len(q.quote.Accounts)-1]
@@ -242,7 +242,7 @@ func placement(pulls, scattered plan.Span, joining int) string {
 // decide fills in whether the pods would wait, why, and until when.
 func (q *quoting) decide(answer engine.Answer) {
 	if !q.in.Turning {
-		q.noteUnknown("what is free now: no controller reads what the registry allows")
+		q.noteUnknown("the remaining quota, because no controller is probing the registry")
 		return
 	}
 	hold := answer.Hold
@@ -258,7 +258,7 @@ func (q *quoting) decide(answer engine.Answer) {
 		expected.To = quota.NoLaterThan(expected.To, q.in.Now.Add(maxWait))
 		q.quote.Finish = *v1alpha1.ForecastOf(expected)
 	} else if hold.Reason == core.WaitingForBudget {
-		q.noteUnknown("when " + string(hold.Account) + " has more: its limit or window is not known")
+		q.noteUnknown("when " + string(hold.Account) + " has quota again, because its rate limit or window is not known")
 	}
 }
 

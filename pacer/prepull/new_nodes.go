@@ -91,7 +91,7 @@ func (p *Puller) fillNewNodes(ctx context.Context, prePull *v1alpha1.PrePull, no
 	}
 	out.Waiting = max(0, out.Nodes-out.Ready-out.Pulling-out.Failing)
 	if out.Nodes == 0 {
-		out.reason, out.message = reasonDone, "No node is new and takes images. The next that joins gets what runs in its pool."
+		out.reason, out.message = reasonDone, "There are no new nodes. The next node that joins will pre-pull the images that run in its pool."
 	}
 	return p.writeStatus(ctx, prePull, out)
 }

@@ -96,25 +96,25 @@ func (o *outcome) condition(now time.Time) metav1.Condition {
 		failure := o.Failures[0]
 		image := core.Image(failure.Image)
 		fault := feedback.Evidence{Failure: feedback.Failure{Class: feedback.Class(failure.Class)}, Image: image, Host: image.Host()}.Judge()
-		text += fmt.Sprintf(" %d can't pull %s: %s. What to do: %s.", o.Failing, image, fault.Cause, fault.Remedy)
+		text += fmt.Sprintf(" %d cannot pull %s: %s. What to do: %s.", o.Failing, image, fault.Cause, fault.Remedy)
 	case o.refused != nil:
 		c.Reason = reasonRefused
-		text += " No pod may be made that pulls them: " + o.refused.Error()
+		text += " The pre-pull pods cannot be created: " + o.refused.Error()
 	case o.held && o.Pulling == 0:
 		c.Reason = v1alpha1.ReasonWaiting
-		pulls := "the pulls"
+		at := ""
 		if o.registry != "" {
-			pulls += " that " + wording.Registry(o.registry) + " allows"
+			at = " at " + wording.Registry(o.registry)
 		}
-		text += fmt.Sprintf(" %d %s until nobody else needs %s.", o.Waiting, wording.ByCount(o.Waiting, "waits", "wait"), pulls)
+		text += fmt.Sprintf(" %d %s for spare quota%s.", o.Waiting, wording.ByCount(o.Waiting, "waits", "wait"), at)
 	default:
 		c.Reason = reasonPulling
 	}
 	if o.Expected != nil && !o.finished() {
-		text += " The last has them " + wording.When(now, quota.Range{From: o.Expected.From.Time, To: o.Expected.To.Time}, nil) + "."
+		text += " The last node should have them " + wording.When(now, quota.Range{From: o.Expected.From.Time, To: o.Expected.To.Time}, nil) + "."
 	}
 	if o.LeftOut > 0 {
-		text += fmt.Sprintf(" Left out: %s not ready, full or short of disk.", wording.Plural(o.LeftOut, "node"))
+		text += fmt.Sprintf(" Skipped: %s not ready, full or low on disk space.", wording.Plural(o.LeftOut, "node"))
 	}
 	c.Message = wording.Cut(text, maxText)
 	return c

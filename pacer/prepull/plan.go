@@ -88,9 +88,9 @@ func (p *Puller) plan(ctx context.Context, prePull *v1alpha1.PrePull, chosen map
 	case len(out.nodes) > 0:
 		return out, nil
 	case out.leftOut > 0:
-		return nil, cause(reasonNoNode, "no node takes images now: %s not ready, full or short of disk", wording.Plural(out.leftOut, "node"))
+		return nil, cause(reasonNoNode, "no node can pre-pull images now: %s not ready, full or low on disk space", wording.Plural(out.leftOut, "node"))
 	}
-	return nil, cause(reasonNoNode, "no node fits: check nodeSelector and tolerations")
+	return nil, cause(reasonNoNode, "no node matches: check nodeSelector and tolerations")
 }
 
 // readWorkload reads past the cache, which does not have all kinds.
@@ -104,13 +104,13 @@ func (p *Puller) readWorkload(ctx context.Context, namespace, kind, name string)
 	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
 		return nil, cause(reasonNoWorkload, "there is no %s %q in this namespace: check spec.workload", kind, name)
 	case apierrors.IsForbidden(err):
-		return nil, cause(reasonNoWorkload, "Pace may not read it: %v", err)
+		return nil, cause(reasonNoWorkload, "Pace lacks the permission to read it: %v", err)
 	case err != nil:
 		return nil, fmt.Errorf("reading %s %s/%s: %w", kind, namespace, name, err)
 	}
 	var read workload
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &read); err != nil {
-		return nil, cause(reasonNoWorkload, "%s %q can't be read: %v", kind, name, err)
+		return nil, cause(reasonNoWorkload, "%s %q cannot be read: %v", kind, name, err)
 	}
 	if ref := read.Spec.WorkloadRef; ref != nil && kind == kube.RolloutKind {
 		referenced, err := p.readWorkload(ctx, namespace, ref.Kind, ref.Name)
@@ -146,7 +146,7 @@ func runs(pod *corev1.Pod) bool {
 func (p *plan) apply(spec *v1alpha1.PrePullSpec) error {
 	for i, image := range spec.Images {
 		if _, _, ok := kube.NormalImage(image.Image); !ok {
-			return cause(reasonInvalid, "spec.images[%d]: %q is no image", i, image.Image)
+			return cause(reasonInvalid, "spec.images[%d]: %q is not an image reference", i, image.Image)
 		}
 		if image.Container == "" {
 			p.pods.Containers = append(p.pods.Containers, corev1.Container{Name: fmt.Sprintf("image-%d", i), Image: image.Image})

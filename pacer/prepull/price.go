@@ -76,7 +76,7 @@ const Path = "/price-prepulls"
 func (p *Puller) Handle(ctx context.Context, req admission.Request) admission.Response {
 	var prePull v1alpha1.PrePull
 	if err := json.Unmarshal(req.Object.Raw, &prePull); err != nil {
-		log.FromContext(ctx).Error(err, "object not understood, let through", "kind", req.Kind.Kind)
+		log.FromContext(ctx).Error(err, "object not decoded, admitted unchanged", "kind", req.Kind.Kind)
 		return admission.Allowed("")
 	}
 	if p.Ready() != nil || prePull.Spec.NewNodes {
@@ -120,17 +120,17 @@ func warning(q v1alpha1.PodQuote) string {
 	}
 	text := fmt.Sprintf("pace: %d of %d %s the images", q.Pods, q.Nodes, wording.ByCount(q.Nodes, "node lacks", "nodes lack"))
 	if q.Pods == 0 {
-		return wording.ByCount(q.Nodes, "pace: the node has the images", fmt.Sprintf("pace: %d nodes: all have the images", q.Nodes))
+		return wording.ByCount(q.Nodes, "pace: the node has the images", fmt.Sprintf("pace: all %d nodes have the images", q.Nodes))
 	}
 	if len(q.Accounts) > 0 && q.Needs.Max > 0 {
-		text += fmt.Sprintf(", which takes %s of %s", wording.Plural(q.Needs.Max, "pull"), wording.Registry(q.Accounts[0].Account))
+		text += fmt.Sprintf(", which needs %s from %s", wording.Plural(q.Needs.Max, "pull"), wording.Registry(q.Accounts[0].Account))
 	}
-	when := ". They pull now."
+	when := ". The pulls start now."
 	if q.Verdict == v1alpha1.QuoteHold {
-		when = ". They pull as the rate limit allows."
+		when = ". The pulls start as the rate limit allows."
 	}
 	if !q.Finish.To.IsZero() {
-		when = ". The last has them " + wording.When(q.At, quota.Range{From: q.Finish.From.Time, To: q.Finish.To.Time}, nil) + "."
+		when = ". The last node should have them " + wording.When(q.At, quota.Range{From: q.Finish.From.Time, To: q.Finish.To.Time}, nil) + "."
 	}
 	return wording.Warning(text + when)
 }

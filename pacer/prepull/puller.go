@@ -77,7 +77,7 @@ func (p *Puller) Start(ctx context.Context) error {
 	if wait.PollUntilContextCancel(ctx, kindEvery, true, kindKnown) != nil {
 		return nil // ctx ended first
 	}
-	return kube.Repeat(ctx, lookEvery, "images not brought ahead", p.look)
+	return kube.Repeat(ctx, lookEvery, "images not pre-pulled", p.look)
 }
 
 // look takes every PrePull one step further.
@@ -227,7 +227,7 @@ func (p *Puller) bring(ctx context.Context, prePull *v1alpha1.PrePull, plan *pla
 	out.Waiting += int32(len(lacking))
 }
 
-var errFull = errors.New("a ResourceQuota of the namespace leaves no room for more pods")
+var errFull = errors.New("a ResourceQuota in the namespace allows no more pods")
 
 // roomIn returns how many more pods may bring images in a namespace. They get half of what its quotas leave, so a
 // release still finds room while they wait.

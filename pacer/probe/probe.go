@@ -61,7 +61,7 @@ func (p *Probe) Run(ctx context.Context) error {
 			err = p.answer(ctx, question)
 		}
 		if err != nil && !apierrors.IsNotFound(err) && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "question not answered: who put it will put another", "name", name)
+			log.FromContext(ctx).Error(err, "probe request not answered; the controller will send another", "name", name)
 		}
 	}
 	_, err := questions.Informer().AddEventHandler(toolscache.ResourceEventHandlerFuncs{AddFunc: answer, UpdateFunc: func(_, o any) { answer(o) }})

@@ -55,7 +55,7 @@ type environment struct {
 
 func newRoot(env environment) *cobra.Command {
 	root := &cobra.Command{
-		Use: Name, Short: "Lets pods go as the registries' limits allow",
+		Use: Name, Short: "Release pods as the rate limits of registries allow",
 		SilenceUsage: true, SilenceErrors: true,
 	}
 	root.SetOut(os.Stdout)
@@ -84,13 +84,13 @@ func clusterCommand(name, short string, namespace *string, run func(cmd *cobra.C
 		}
 		switch {
 		case err != nil && kubeconfig == "":
-			return fmt.Errorf("reading the configuration of this pod: %w; outside a cluster name one with --kubeconfig", err)
+			return fmt.Errorf("reading the in-cluster configuration: %w; outside a cluster, pass --kubeconfig", err)
 		case err != nil:
 			return fmt.Errorf("reading %s: %w", kubeconfig, err)
 		}
 		return run(cmd, config)
 	}}
-	cmd.Flags().StringVar(&kubeconfig, "kubeconfig", "", "file that names the cluster; default: the cluster that this pod runs in")
+	cmd.Flags().StringVar(&kubeconfig, "kubeconfig", "", "path of a kubeconfig file; defaults to the in-cluster configuration")
 	cmd.Flags().StringVar(namespace, "namespace", cmp.Or(os.Getenv("POD_NAMESPACE"), *namespace), "namespace that Pace runs in")
 	cmd.Flags().IntVarP(&verbosity, "verbosity", "v", 0, "log level; 0: changes and errors, 1: also failures that Pace works around, 2: also each release and hold")
 	return cmd
@@ -107,7 +107,7 @@ func version(stamp string) string {
 func newFailsafe(env environment) *cobra.Command {
 	o := failsafe.Defaults()
 	o.Version = env.version
-	cmd := clusterCommand("failsafe", "Let go of what is held when the controller is gone", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
+	cmd := clusterCommand("failsafe", "Release held pods and nodes when the controller is down", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
 		return failsafe.Run(cmd.Context(), config, o)
 	})
 	flags := cmd.Flags()
@@ -121,7 +121,7 @@ func newController(env environment) *cobra.Command {
 	o := controller.Defaults()
 	o.Version = env.version
 	var trace string
-	cmd := clusterCommand("controller", "Hold pods back and let them go as the budget allows", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
+	cmd := clusterCommand("controller", "Hold pods and release them as the quota allows", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
 		size, err := resource.ParseQuantity(trace)
 		if err != nil {
 			return fmt.Errorf("reading --trace: %w", err)
@@ -131,27 +131,27 @@ func newController(env environment) *cobra.Command {
 	})
 	flags := cmd.Flags()
 	flags.StringVar(&o.Identity, "identity", env.identity, "name of this replica")
-	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "let one of several replicas decide")
-	flags.IntVar(&o.WebhookPort, "webhook-port", o.WebhookPort, "port of admission and of /v1/budgets")
-	flags.StringVar(&o.WebhookConfig, "webhook-config", o.WebhookConfig, "MutatingWebhookConfiguration that is to trust the certificate")
-	flags.StringVar(&o.WebhookService, "webhook-service", o.WebhookService, "Service that the webhook configuration names")
-	flags.StringSliceVar(&o.WebhookHosts, "webhook-host", nil, "further names and addresses of the certificate")
+	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "use leader election, so that only one replica is active")
+	flags.IntVar(&o.WebhookPort, "webhook-port", o.WebhookPort, "port of the admission webhook and of /v1/budgets")
+	flags.StringVar(&o.WebhookConfig, "webhook-config", o.WebhookConfig, "MutatingWebhookConfiguration whose CA bundle the controller maintains")
+	flags.StringVar(&o.WebhookService, "webhook-service", o.WebhookService, "Service that the webhook configuration refers to")
+	flags.StringSliceVar(&o.WebhookHosts, "webhook-host", nil, "additional DNS names and IP addresses for the certificate")
 	flags.StringVar(&o.MetricsAddress, "metrics-address", o.MetricsAddress, "address of /metrics; 0: none")
 	flags.StringVar(&o.HealthAddress, "health-address", o.HealthAddress, "address of /healthz and /readyz; 0: none")
 	flags.BoolVar(&o.MetricsSecure, "metrics-secure", false, "serve /metrics over HTTPS, and only to users who may get that URL (ClusterRole pace-metrics)")
 	flags.BoolVar(&o.AuthorizeBudgets, "authorize-budgets", false, "serve /v1/budgets only to users who may list PullBudgets (ClusterRole pace-view)")
-	flags.StringVar(&o.GateAddress, "gate-address", o.GateAddress, "address of /v1/gate, which steps of Argo Rollouts ask; 0: none")
-	flags.StringVar(&o.ProbeProxy, "probe-proxy", os.Getenv("HTTPS_PROXY"), "proxy that registries are asked through; never the API server")
-	flags.StringVar(&o.ProbeNoProxy, "probe-no-proxy", os.Getenv("NO_PROXY"), "registries that are asked without the proxy")
-	flags.StringVar(&o.ProbeAuthorities, "probe-authorities", os.Getenv("PROBE_AUTHORITIES"), "certificate authorities of registries, in PEM, besides the system's")
-	flags.StringVar(&trace, "trace", "0", "how much of what was seen and decided to keep in memory, compressed, as 64Mi, for `kubectl pace simulate record --decisions`; 0: nothing")
+	flags.StringVar(&o.GateAddress, "gate-address", o.GateAddress, "address of /v1/gate, which the analysis steps of Argo Rollouts call; 0: none")
+	flags.StringVar(&o.ProbeProxy, "probe-proxy", os.Getenv("HTTPS_PROXY"), "proxy for requests to registries; it is never used for the API server")
+	flags.StringVar(&o.ProbeNoProxy, "probe-no-proxy", os.Getenv("NO_PROXY"), "registries that are reached without the proxy")
+	flags.StringVar(&o.ProbeAuthorities, "probe-authorities", os.Getenv("PROBE_AUTHORITIES"), "CA bundle for registries in PEM format, in addition to the system's")
+	flags.StringVar(&trace, "trace", "0", "memory for a compressed trace of events and decisions, such as 64Mi, for `kubectl pace simulate record --decisions`; 0: no trace")
 	return cmd
 }
 
 func newProbe(env environment) *cobra.Command {
 	o := probe.Options{Agent: "pace/" + env.version, Namespace: controller.Defaults().Namespace}
 	var node, proxy, noProxy string
-	cmd := clusterCommand("probe", "Ask registries from where the nodes of an egress group leave the network", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
+	cmd := clusterCommand("probe", "Probe registries from the egress IP of a group of nodes", &o.Namespace, func(cmd *cobra.Command, config *rest.Config) error {
 		if node != "" {
 			o.Egress = probe.NodeGroup(node)
 		}
@@ -168,10 +168,10 @@ func newProbe(env environment) *cobra.Command {
 		return p.Run(cmd.Context())
 	})
 	flags := cmd.Flags()
-	flags.StringVar(&o.Egress, "egress", "", "egress group to ask for")
-	flags.StringVar(&node, "node", "", "node to ask for, where each is a group of its own")
-	flags.StringVar(&proxy, "proxy", os.Getenv("HTTPS_PROXY"), "proxy that registries are asked through; never the API server")
-	flags.StringVar(&noProxy, "no-proxy", os.Getenv("NO_PROXY"), "registries that are asked without the proxy")
-	flags.StringVar(&o.Authorities, "authorities", os.Getenv("PROBE_AUTHORITIES"), "certificate authorities of registries, in PEM, besides the system's")
+	flags.StringVar(&o.Egress, "egress", "", "egress group to probe for")
+	flags.StringVar(&node, "node", "", "node to probe for, if each node has its own egress IP")
+	flags.StringVar(&proxy, "proxy", os.Getenv("HTTPS_PROXY"), "proxy for requests to registries; it is never used for the API server")
+	flags.StringVar(&noProxy, "no-proxy", os.Getenv("NO_PROXY"), "registries that are reached without the proxy")
+	flags.StringVar(&o.Authorities, "authorities", os.Getenv("PROBE_AUTHORITIES"), "CA bundle for registries in PEM format, in addition to the system's")
 	return cmd
 }

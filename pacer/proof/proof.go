@@ -54,15 +54,15 @@ func (a Answer) Gated() bool { return a.Reason == Proven }
 func (a Answer) String() string {
 	switch a.Reason {
 	case Proven:
-		return fmt.Sprintf("a dry-run pod came back gated in %d ms", a.Took.Milliseconds())
+		return fmt.Sprintf("a dry-run pod was gated in %d ms", a.Took.Milliseconds())
 	case NotGating:
-		return "the webhook gates nothing: " + a.Detail
+		return "the webhook does not gate pods: " + a.Detail
 	case NotCalled:
-		return fmt.Sprintf("a dry-run pod came back without the gate after %d ms: the webhook did not answer in time, or the API server does not reach or trust it", a.Took.Milliseconds())
+		return fmt.Sprintf("a dry-run pod was not gated after %d ms: the webhook timed out, or the API server cannot reach or does not trust it", a.Took.Milliseconds())
 	case WebhookMissing:
 		return "there is no webhook: " + a.Detail
 	}
-	return "the API server refused a dry-run pod: " + a.Detail
+	return "the API server rejected a dry-run pod: " + a.Detail
 }
 
 // Pod returns the pod for the dry run. It is as restricted as a namespace can demand, so that only the gate is
@@ -124,7 +124,7 @@ func (a Asker) Ask(ctx context.Context, image string) Answer {
 	case slices.ContainsFunc(pod.Spec.SchedulingGates, isGate):
 		return Answer{Reason: Proven, Took: took}
 	case webhookSays == v1alpha1.ProofGated:
-		return Answer{Reason: NotGating, Took: took, Detail: "the gate was put on and is not there: another admission webhook took it off"}
+		return Answer{Reason: NotGating, Took: took, Detail: "another admission webhook removed the scheduling gate that Pace added"}
 	case webhookSays != v1alpha1.AskProof && webhookSays != "":
 		return Answer{Reason: NotGating, Took: took, Detail: webhookSays}
 	}
@@ -136,14 +136,14 @@ func (a Asker) why(ctx context.Context, took time.Duration) Answer {
 	var hook admissionv1.MutatingWebhookConfiguration
 	switch err := a.Live.Get(ctx, client.ObjectKey{Name: a.Webhook}, &hook); {
 	case apierrors.IsNotFound(err):
-		return Answer{Reason: WebhookMissing, Took: took, Detail: "MutatingWebhookConfiguration " + a.Webhook + " is not there"}
+		return Answer{Reason: WebhookMissing, Took: took, Detail: "MutatingWebhookConfiguration " + a.Webhook + " does not exist"}
 	case err == nil && !slices.ContainsFunc(hook.Webhooks, admitsPods):
 		return Answer{Reason: WebhookMissing, Took: took, Detail: "MutatingWebhookConfiguration " + a.Webhook + " has no entry for pods"}
 	}
 	var ns corev1.Namespace
 	if err := a.Live.Get(ctx, client.ObjectKey{Name: a.Namespace}, &ns); err == nil && ns.Labels[v1alpha1.LabelPace] != v1alpha1.LabelPaceProof {
 		return Answer{Reason: WebhookMissing, Took: took,
-			Detail: fmt.Sprintf("it is not shown dry runs of namespace %s without the label %s=%s", a.Namespace, v1alpha1.LabelPace, v1alpha1.LabelPaceProof)}
+			Detail: fmt.Sprintf("it does not receive dry runs in namespace %s without the label %s=%s", a.Namespace, v1alpha1.LabelPace, v1alpha1.LabelPaceProof)}
 	}
 	return Answer{Reason: NotCalled, Took: took}
 }

@@ -65,7 +65,7 @@ func NewAudit(c client.Client, open Open, now func() time.Time, report func(budg
 
 // Start asks until ctx ends.
 func (a *Audit) Start(ctx context.Context) error {
-	return kube.Repeat(ctx, auditLook, "images that run not looked for", a.look)
+	return kube.Repeat(ctx, auditLook, "running images not audited", a.look)
 }
 
 // look asks for the images that are due, and writes what is known into the status.
@@ -143,7 +143,7 @@ func (a *Audit) ask(ctx context.Context, image kube.Budgeted, b *v1alpha1.PullBu
 	asker, err := a.open(ctx, b)
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("image not audited", "image", image.Image, "budget", b.Name, "cause", err.Error())
-		f.unsure = "the login of the PullBudget can't be used"
+		f.unsure = "the credentials of the PullBudget cannot be used"
 		return
 	}
 	_, _, err = asker.Shape(ctx, string(image.Image))
@@ -168,9 +168,9 @@ func (a *Audit) ask(ctx context.Context, image kube.Budgeted, b *v1alpha1.PullBu
 func whyUnsure(err error) string {
 	switch {
 	case errors.Is(err, registry.ErrHidden):
-		return "the registry shows it to nobody without a login: it is private, or gone"
+		return "the registry denies anonymous access, so the image is private or has been deleted"
 	case errors.Is(err, registry.ErrNoImage):
-		return "the registry tells Pace that there is none, but nodes ask with another login or through a mirror"
+		return "the registry tells Pace that the image does not exist, but nodes use other credentials or a mirror"
 	}
 	return "the registry did not say whether it has the image"
 }
@@ -196,16 +196,16 @@ func (a *Audit) write(ctx context.Context, b *v1alpha1.PullBudget, running []kub
 		switch {
 		case lost.Why == string(feedback.OldImage) && schema1Next:
 		case lost.Why == string(feedback.OldImage) && schema1:
-			unsure.Why = "its format is old: these nodes can pull it, nodes with containerd 2 can't"
+			unsure.Why = "its format is obsolete: these nodes can pull it, but nodes with containerd 2 cannot"
 		case lost.Why != "":
 			if len(status.Lost) < v1alpha1.MostLost {
 				status.Lost = append(status.Lost, lost)
 			}
 			continue
 		case b.ProbesCharged():
-			unsure.Why = "this registry charges for the question"
+			unsure.Why = "this registry counts HEAD requests against the quota"
 		case known == nil:
-			unsure.Why = "Pace has not asked the registry yet"
+			unsure.Why = "Pace has not checked the registry yet"
 		case !known.answered:
 			unsure.Why = known.unsure
 		}

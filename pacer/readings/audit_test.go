@@ -94,7 +94,7 @@ func TestImagesThatRunAreAskedFor(t *testing.T) {
 	unsure := func(image, why string) v1alpha1.UnsureImage { return v1alpha1.UnsureImage{Image: image, Why: why} }
 	if diff := cmp.Diff(&v1alpha1.ImagesStatus{Checked: 3, Running: 5, Lost: []v1alpha1.LostImage{gone, old}, Unsure: []v1alpha1.UnsureImage{
 		unsure("docker.io/acme/busy:1", "the registry did not say whether it has the image"),
-		unsure("docker.io/acme/hidden:1", "the registry shows it to nobody without a login: it is private, or gone"),
+		unsure("docker.io/acme/hidden:1", "the registry denies anonymous access, so the image is private or has been deleted"),
 	}}, status(first)); diff != "" || told != 2 {
 		t.Fatalf("%d told, (-want +got):\n%s", told, diff)
 	}

@@ -47,7 +47,7 @@ func (open Open) shape(ctx context.Context, image core.Image, budget *v1alpha1.P
 		answer, err = inspect(ctx, client, image)
 	}
 	if err != nil && !errors.Is(err, registry.ErrNoImage) {
-		log.FromContext(ctx).V(1).Info("image not looked at", "image", image, "cause", err.Error())
+		log.FromContext(ctx).V(1).Info("image not checked", "image", image, "cause", err.Error())
 	}
 	shape := engine.ImageShape{Image: image, Manifests: answer.Manifests}
 	shape.Exempt = answer.NoLimit && reportsLimit(ctx, client, budget)
@@ -152,7 +152,7 @@ func (c *Clients) Open(ctx context.Context, budget *v1alpha1.PullBudget) (Asker,
 func (c *Clients) Logins(ctx context.Context, host string) (names []string, err error) {
 	var secrets corev1.SecretList
 	if err := c.reader.List(ctx, &secrets, client.InNamespace(c.namespace)); err != nil {
-		return nil, fmt.Errorf("looking for logins: %w", err)
+		return nil, fmt.Errorf("looking for credentials: %w", err)
 	}
 	for _, s := range secrets.Items {
 		if _, _, err := registry.Credentials(s.Data[corev1.DockerConfigJsonKey], host); err == nil && s.Type == corev1.SecretTypeDockerConfigJson {

@@ -65,11 +65,11 @@ func (e *egress) ask(ctx context.Context, id core.AccountID, egress string, budg
 		return errors.Join(err, controllerutil.SetOwnerReference(owner, written, e.client.Scheme()))
 	})
 	if err != nil {
-		return missed, fmt.Errorf("putting the question of %s: %w", id, err)
+		return missed, fmt.Errorf("sending the probe request of %s: %w", id, err)
 	}
 	answer, err := e.await(ctx, probe.NameFor(id), question.ID)
 	if err != nil {
-		return missed, fmt.Errorf("asking from egress group %q: %w", egress, err)
+		return missed, fmt.Errorf("probing from egress group %q: %w", egress, err)
 	}
 	o := answer.Observation
 	o.SentAt = sent
@@ -93,7 +93,7 @@ func (e *egress) await(ctx context.Context, name, id string) (probe.Answer, erro
 		return ok, err
 	})
 	if wait.Interrupted(err) && ctx.Err() == nil {
-		return answer, fmt.Errorf("no probe answered within %s", within)
+		return answer, fmt.Errorf("no probe pod responded within %s", within)
 	}
 	return answer, err
 }
@@ -124,7 +124,7 @@ type EgressProbes struct {
 
 // Start keeps the probes running until ctx ends. It implements manager.Runnable.
 func (s *EgressProbes) Start(ctx context.Context) error {
-	return kube.Repeat(ctx, stationEvery, "probes not looked after", s.look)
+	return kube.Repeat(ctx, stationEvery, "probe pods not reconciled", s.look)
 }
 
 func (s *EgressProbes) look(ctx context.Context) error {
@@ -151,13 +151,13 @@ func (s *EgressProbes) look(ctx context.Context) error {
 		for _, station := range wanted {
 			next := s.workload(station, &own)
 			if err := s.keep(ctx, existing[next.GetName()], next); err != nil {
-				return fmt.Errorf("making probe %q: %w", next.GetName(), err)
+				return fmt.Errorf("creating probe pod %q: %w", next.GetName(), err)
 			}
 			delete(existing, next.GetName())
 		}
 	}
 	for name, object := range existing {
-		log.FromContext(ctx).Info("probe not needed any more", "name", name)
+		log.FromContext(ctx).Info("probe pod no longer needed", "name", name)
 		if err := s.Client.Delete(ctx, object, client.PropagationPolicy(metav1.DeletePropagationBackground)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("removing probe %q: %w", name, err)
 		}

@@ -228,7 +228,7 @@ func TestAnAnswerOfAnotherIDOrOfNobodyIsMissed(t *testing.T) {
 			c := memory(t, answering(t, func(probe.Ask) string { return answer }))
 			d := &egress{client: c, namespace: v1alpha1.Namespace, now: func() time.Time { return shop.Start }, within: 200 * time.Millisecond}
 			got, err := d.ask(t.Context(), "docker.io/anonymous@a", "a", egressBudget("a"), "a/b")
-			if err == nil || !strings.Contains(err.Error(), "no probe answered") || got.Status != 0 || !got.SentAt.Equal(shop.Start) {
+			if err == nil || !strings.Contains(err.Error(), "no probe pod responded") || got.Status != 0 || !got.SentAt.Equal(shop.Start) {
 				t.Errorf("%+v, %v: want a probe that was missed", got, err)
 			}
 		})

@@ -176,7 +176,7 @@ func (p *Prober) probe(ctx context.Context, due engine.Probe, egress string, bud
 func (p *Prober) logProblem(ctx context.Context, id core.AccountID, budget *v1alpha1.PullBudget, answer *quota.Observation, err error) {
 	if answer != nil && answer.Refused() && budget.Spec.Credentials == nil {
 		if _, logged := p.needLogin.LoadOrStore(id, true); !logged {
-			log.FromContext(ctx).Info("registry answers only logins", "account", id)
+			log.FromContext(ctx).Info("registry requires credentials", "account", id)
 		}
 	} else if err != nil && ctx.Err() == nil {
 		log.FromContext(ctx).Error(err, "probe failed", "account", id)

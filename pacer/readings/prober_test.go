@@ -49,7 +49,7 @@ func TestPrivateRegistriesAreLoggedOnce(t *testing.T) {
 		statuses    []int
 		want        []string
 	}{
-		"without a login": {nil, []int{401, 401, 403, 401}, []string{"registry answers only logins"}},
+		"without a login": {nil, []int{401, 401, 403, 401}, []string{"registry requires credentials"}},
 		"with a login":    {login, []int{401, 403}, []string{"probe failed", "probe failed"}},
 		"no answer":       {nil, []int{0, 0}, []string{"probe failed", "probe failed"}},
 	} {

@@ -193,7 +193,7 @@ func newTransport(cfg Config) (*http.Transport, error) {
 		pool = x509.NewCertPool()
 	}
 	if !pool.AppendCertsFromPEM(cfg.CABundle) {
-		return nil, errors.New("the CA bundle holds no certificate in PEM form")
+		return nil, errors.New("the CA bundle contains no certificate in PEM format")
 	}
 	tr.TLSClientConfig.RootCAs = pool
 	return tr, nil
@@ -217,7 +217,7 @@ func ParseProxy(address, except string) (Proxy, error) {
 		return nil, errors.New("the proxy must be of the form http://host:port or https://host:port")
 	}
 	if u.User != nil {
-		return nil, errors.New("the proxy must not need a password: everybody who may see the Deployment would read it")
+		return nil, errors.New("the proxy URL must not contain a password, because everyone who can read the Deployment would see it")
 	}
 	if hasControl(except) {
 		return nil, errors.New("the hosts without a proxy must not contain control characters")

@@ -84,7 +84,7 @@ func (a dockerAuth) login() (user, password string, err error) {
 	}
 	switch incomplete := user == "" || password == ""; {
 	case incomplete && (a.IdentityToken != "" || a.RegistryToken != ""):
-		return "", "", errors.New("holds a token only: give a username and a password or access token")
+		return "", "", errors.New("contains only a token: provide a username and a password or access token")
 	case incomplete:
 		return "", "", errors.New("has no username and password")
 	case hasControl(user) || hasControl(password) || strings.Contains(user, ":"):

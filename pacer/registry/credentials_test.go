@@ -45,7 +45,7 @@ func TestCredentials(t *testing.T) {
 		"a null entry":    {`{"auths":{"registry.test":null}}`, "registry.test", "no username"},
 		"bad base64":      {`{"auths":{"registry.test":{"auth":"` + password + `"}}}`, "registry.test", "not base64"},
 		"no colon":        {`{"auths":{"registry.test":{"auth":"cm9ib3Q="}}}`, "registry.test", "not username:password"},
-		"identity token":  {`{"auths":{"registry.test":{"auth":"cm9ib3Q6","identitytoken":"tok-secret"}}}`, "registry.test", "a token only"},
+		"identity token":  {`{"auths":{"registry.test":{"auth":"cm9ib3Q6","identitytoken":"tok-secret"}}}`, "registry.test", "only a token"},
 		"a line break":    {`{"auths":{"registry.test":{"username":"robot","password":"` + password + `\n"}}}`, "registry.test", "control characters"},
 		"too large":       {strings.Repeat(" ", 1<<20) + `{}`, "registry.test", "larger"},
 		"deeper than any": {strings.Repeat(`{"auths":`, 1<<14), "registry.test", "not JSON"},

@@ -94,7 +94,7 @@ func TestCredentialsGoOnlyWhereTheyBelong(t *testing.T) {
 			registry.Config{Host: "registry.test", Endpoint: "https://mirror.test:8443", Username: user, Password: password},
 			`Basic realm="mirror"`,
 			[]string{"mirror.test:8443"}, []string{"HEAD https://mirror.test:8443/v2/team/app/manifests/latest as nobody"},
-			[]string{"not sent to an endpoint override"},
+			[]string{"never sent to an endpoint override"},
 		},
 		"a token for an endpoint override is anonymous": {
 			registry.Config{Host: "registry.test", Endpoint: "https://mirror.test", Username: user, Password: password},

@@ -56,14 +56,14 @@ var (
 	// ErrNoImage: the registry says that it has no such image.
 	ErrNoImage = errors.New("the registry has no such image (status 404)")
 	// ErrDenied: the registry refuses the image to our login.
-	ErrDenied = errors.New("the registry does not accept the login")
+	ErrDenied = errors.New("the registry rejects the credentials")
 	// ErrRefused: the registry refuses the image to us, with a login or without.
-	ErrRefused = errors.New("the registry refuses the image")
+	ErrRefused = errors.New("the registry denies access to the image")
 	// ErrHidden: the registry refuses the image to everybody without a login. Docker Hub (status 401) and GHCR (403) say so
 	// of private repositories and of those that are gone. Only for a missing tag it is 404.
-	ErrHidden = errors.New("the registry refuses an anonymous client")
+	ErrHidden = errors.New("the registry denies anonymous access")
 	// ErrOldImage: the image has schema 1, which containerd 2 refuses.
-	ErrOldImage = errors.New("the image is of schema 1")
+	ErrOldImage = errors.New("the image uses manifest schema 1")
 )
 
 // Shape asks what an image is made of. It returns 2 manifests for an index, because a node also fetches the manifest
@@ -97,7 +97,7 @@ func (c *Client) Inspect(ctx context.Context, ref string) (Image, error) {
 	case a.status == http.StatusNotFound:
 		err = ErrNoImage
 	case a.status == http.StatusForbidden && c.user != "":
-		err = fmt.Errorf("%w (status 403): check whether it may pull", ErrDenied)
+		err = fmt.Errorf("%w (status 403): check that the account has pull permission", ErrDenied)
 	case a.status == http.StatusForbidden:
 		err = fmt.Errorf("%w (status 403)", ErrHidden)
 	case a.status != http.StatusOK:
@@ -173,9 +173,9 @@ func (c *Client) head(ctx context.Context, r manifest) (answer, error) {
 		c.drop(r.repository, authorization)
 		switch {
 		case again && c.user == "":
-			return a, fmt.Errorf("%w (status 401): name a public repository, or give credentials", ErrHidden)
+			return a, fmt.Errorf("%w (status 401): name a public repository, or provide credentials", ErrHidden)
 		case again:
-			return a, fmt.Errorf("%w (status 401): check username, password and whether they may pull", ErrDenied)
+			return a, fmt.Errorf("%w (status 401): check the username, the password and the account's pull permission", ErrDenied)
 		}
 		authorization, err = c.logIn(ctx, r.repository, a.header.Values("WWW-Authenticate"))
 		switch {
@@ -188,7 +188,7 @@ func (c *Client) head(ctx context.Context, r manifest) (answer, error) {
 }
 
 // errPrivate: the registry tells nothing without a login, and we have none.
-var errPrivate = errors.New("no limit is known, and nothing waits for it; to read the limit, give credentials")
+var errPrivate = errors.New("its rate limit cannot be read without credentials")
 
 // logIn returns the authorization for a second try, by the ways to log in that the registry offers.
 func (c *Client) logIn(ctx context.Context, repository string, fields []string) (string, error) {
@@ -203,11 +203,11 @@ func (c *Client) logIn(ctx context.Context, repository string, fields []string) 
 	}
 	switch {
 	case c.anonymous:
-		return "", fmt.Errorf("the registry wants a login (status 401): %w", errPrivate)
+		return "", fmt.Errorf("the registry requires credentials (status 401): %w", errPrivate)
 	case !basic:
-		return "", errors.New("the registry wants a login (status 401) and offers no way that is known, neither Bearer nor Basic")
+		return "", errors.New("the registry requires credentials (status 401), but offers neither Bearer nor Basic authentication")
 	case c.override:
-		return "", errors.New("the endpoint wants a password (status 401); credentials are not sent to an endpoint override")
+		return "", errors.New("the endpoint requires a password (status 401), but credentials are never sent to an endpoint override")
 	}
 	req := &http.Request{Header: http.Header{}}
 	req.SetBasicAuth(c.user, c.password)

@@ -255,12 +255,12 @@ func TestBasicAuthOfTheRegistryItself(t *testing.T) {
 	}
 	obs, err = n.client(t, registry.Config{Host: "registry.test", Username: user, Password: "wrong", Clock: c.Now}).
 		Probe(t.Context(), "team/app")
-	checkError(t, err, "does not accept the login")
+	checkError(t, err, "rejects the credentials")
 	if obs.Status != 401 {
 		t.Errorf("status %d, want 401", obs.Status)
 	}
 	_, err = n.client(t, registry.Config{Host: "registry.test", Clock: c.Now}).Probe(t.Context(), "team/app")
-	checkError(t, err, "give credentials")
+	checkError(t, err, "without credentials")
 }
 
 // The cases are each kind of private registry, and a public one with tokens from another host.

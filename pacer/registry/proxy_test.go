@@ -36,7 +36,7 @@ func TestParseProxy(t *testing.T) {
 		"not for a host":    {"http://proxy.test:3128", "harbor.test, .corp", "harbor.test", "", ""},
 		"not for a domain":  {"http://proxy.test:3128", "harbor.test, .corp", "a.b.corp", "", ""},
 		"not for a network": {"http://proxy.test:3128", "10.0.0.0/8", "10.1.2.3", "", ""},
-		"a password":        {"http://robot:" + password + "@proxy.test", "", "", "", "must not need a password"},
+		"a password":        {"http://robot:" + password + "@proxy.test", "", "", "", "must not contain a password"},
 		"another scheme":    {"socks5://proxy.test", "", "", "", "http://host:port"},
 		"a path":            {"http://proxy.test/x", "", "", "", "http://host:port"},
 		"escapes":           {"http://proxy.test\x1b[31m", "", "", "", "http://host:port"},

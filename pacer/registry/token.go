@@ -177,7 +177,7 @@ func (c *Client) tokenRefused(resp *http.Response, body []byte) error {
 	loginRefused := status == http.StatusUnauthorized || status == http.StatusForbidden
 	switch {
 	case status == http.StatusTooManyRequests:
-		err := fmt.Errorf("%s: logins or tokens are limited there", problem)
+		err := fmt.Errorf("%s: the token service is rate limited", problem)
 		after := quota.ParseHeader(joined(resp.Header), c.now()).RetryAfter
 		c.pause(min(max(after, time.Minute), maxTokenLife), err)
 		return err

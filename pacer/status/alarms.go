@@ -117,13 +117,13 @@ func (a *Alarms) tellAccount(t *Turn, id core.AccountID, before, now feedback.Vi
 	if budget == nil {
 		return
 	}
-	kind, reason, note := corev1.EventTypeNormal, "BreakerClosed", "pulls succeed again, so pods start as the limit allows"
+	kind, reason, note := corev1.EventTypeNormal, "BreakerClosed", "pulls succeed again, so pods start as the quota allows"
 	switch now.State {
 	case feedback.Paused:
 		kind, reason = corev1.EventTypeWarning, string(core.BreakerOpen)
 		note = "paused: " + PausedBy(now) + Quote(Newest(t.Tracker.FailingPulls(), func(f kube.FailingPull) bool { return f.Account == id && f.Class == now.Cause.Class }))
 	case feedback.Trying:
-		reason, note = "BreakerTrying", "Pace asks the registry again, then tries one pod"
+		reason, note = "BreakerTrying", "Pace probes the registry, then releases one pod as a trial"
 	default:
 		if t.Tracker.ResumedSince(id, before.Since) {
 			return // there is an Event for that person's order already
@@ -183,7 +183,7 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 	now := map[warning]string{}
 	for name, budget := range t.Budgets {
 		for _, o := range t.Tracker.Anonymous(name) {
-			now[warning{o, name}] = anonymously + noSecret(budget, []kube.Owner{o}) + fmt.Sprintf("; PullBudget %q is for pulls with a login", name)
+			now[warning{o, name}] = anonymously + noSecret(budget, []kube.Owner{o}) + fmt.Sprintf("; PullBudget %q is for authenticated pulls", name)
 		}
 	}
 	for _, v := range t.Decision.Accounts {
@@ -199,7 +199,7 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 		}
 		for _, o := range t.Tracker.Drawing(v.Account) {
 			if key := (warning{o, budget.Name}); now[key] == "" {
-				now[key] = fmt.Sprintf("%swhat was pulled does not show on %s of PullBudget %q", anonymously, v.Account, budget.Name)
+				now[key] = fmt.Sprintf("%spulls do not reduce the quota of %s of PullBudget %q", anonymously, v.Account, budget.Name)
 			}
 		}
 	}

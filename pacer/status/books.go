@@ -207,7 +207,7 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 		_, holds := policy.Spec.HoldsNodes()
 		setIf(holds, nodesCondition(name, t))
 		setIf(older[name] != "", newCondition("Overlapped", "True", "OlderRules",
-			fmt.Sprintf("PacePolicy %q is older and rules pods that this one selects too: narrow one of them", older[name])))
+			fmt.Sprintf("PacePolicy %q is older and takes precedence for pods that both select; narrow one of the selectors", older[name])))
 		setIf(len(unpaced) > 0, unpacedCondition(unpaced, t.Budgets))
 		b.prover.fill(policy.Generation, s)
 		if equality.Semantic.DeepEqual(policy.Status, next.Status) {

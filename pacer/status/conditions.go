@@ -39,8 +39,8 @@ func slippedCondition(s v1alpha1.PacePolicyStatus) metav1.Condition {
 		return newCondition(v1alpha1.ConditionNoneSlipped, "True", "AllSeen", "Pace saw every running pod that this policy covers")
 	}
 	return newCondition(v1alpha1.ConditionNoneSlipped, "False", "Slipped",
-		fmt.Sprintf("Pace never saw %s that this policy covers. They started without waiting, and Pace counts their pulls. The newest: %s",
-			wording.Plural(int(s.Slipped), "living pod"), strings.Join(s.NewestSlipped, ", ")))
+		fmt.Sprintf("%s that this policy covers bypassed the admission webhook and started without being paced. Pace still counts their pulls. The newest: %s",
+			wording.Plural(int(s.Slipped), "pod"), strings.Join(s.NewestSlipped, ", ")))
 }
 
 // unpacedCondition names the registry that refuses most pods of those that nothing paces.
@@ -48,22 +48,22 @@ func unpacedCondition(refused map[string]int, budgets map[string]*v1alpha1.PullB
 	hosts := append(slices.Sorted(maps.Keys(refused)), "") // there may be none
 	worst := slices.MaxFunc(hosts, func(a, b string) int { return cmp.Compare(refused[a], refused[b]) })
 	return newCondition(v1alpha1.ConditionUnpaced, "True", core.NoBudget,
-		fmt.Sprintf("%s refuses pulls of %s, and nothing paces it. %s", worst, wording.Plural(refused[worst], "pod"), unpacedAdvice(worst, budgets)))
+		fmt.Sprintf("%s is throttling the pulls of %s, and no PullBudget covers them. %s", worst, wording.Plural(refused[worst], "pod"), unpacedAdvice(worst, budgets)))
 }
 
 func nodesCondition(policy string, t *Turn) metav1.Condition {
 	ruling, undeclared := t.Tracker.NodePolicy(), t.Tracker.Undeclared()
 	switch {
 	case ruling != policy && ruling != "":
-		return newCondition(v1alpha1.ConditionNodesHeld, "False", "OlderRules", fmt.Sprintf("PacePolicy %q is older and says how nodes are held", ruling))
+		return newCondition(v1alpha1.ConditionNodesHeld, "False", "OlderRules", fmt.Sprintf("PacePolicy %q is older and determines how nodes are held", ruling))
 	case t.NodesBarred != "":
-		return newCondition(v1alpha1.ConditionNodesHeld, "False", "Forbidden", "nodes never wait: "+t.NodesBarred)
+		return newCondition(v1alpha1.ConditionNodesHeld, "False", "Forbidden", "nodes are never held: "+t.NodesBarred)
 	case len(undeclared) > 0:
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", "TaintNotDeclared",
-			fmt.Sprintf("new nodes of NodePool %s never wait, so their pulls may be refused. To change that, add %s:NoSchedule to its startupTaints: without it Karpenter makes another node for each that waits",
+			fmt.Sprintf("new nodes of NodePool %s are never held, so their pulls may be throttled. To hold them, add %s:NoSchedule to its startupTaints; otherwise Karpenter would create another node for each held one",
 				strings.Join(undeclared[:min(len(undeclared), maxNamed)], ", "), v1alpha1.Taint))
 	}
-	return newCondition(v1alpha1.ConditionNodesHeld, "True", "Holding", "new nodes wait while the limit does not allow their pulls")
+	return newCondition(v1alpha1.ConditionNodesHeld, "True", "Holding", "new nodes are held until there is enough quota for their pulls")
 }
 
 // ownImageCondition says whether Pace's own image comes from another registry than those that it paces. If not, Pace
@@ -73,7 +73,7 @@ func ownImageCondition(paced core.Image) metav1.Condition {
 		return newCondition(v1alpha1.ConditionOwnImageApart, "True", "Apart", "Pace's own image comes from another registry")
 	}
 	return newCondition(v1alpha1.ConditionOwnImageApart, "False", "PacesOwnImage",
-		fmt.Sprintf("Pace's own image %s comes from this registry. When its limit is used up, Pace cannot start. Install it from another one: --image-registry", paced))
+		fmt.Sprintf("Pace's own image %s comes from this registry, so Pace cannot start while the rate limit is exhausted. Reinstall from another registry with --image-registry", paced))
 }
 
 // readingCondition says whether pods pull with the login, and whether readings are reliable. It describes the worst
@@ -106,7 +106,7 @@ func judgeReading(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) (status
 	case grade == quota.GradeNever && pacedWithoutQuota(a, budget) != "":
 		return "True", "NoLimit", " reports no rate limit; " + pacedWithoutQuota(a, budget), 1
 	case grade == quota.GradeNever:
-		return "True", "NoLimit", " reports no limit. Nothing is held", 1
+		return "True", "NoLimit", " reports no rate limit, so nothing is held", 1
 	case grade == quota.GradeLost || grade == quota.GradeStale:
 		return "False", core.ReadingLost, ": " + explainLost(a, budget), 3
 	}
@@ -117,7 +117,7 @@ func judgeReading(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) (status
 const maxNamed = 5
 
 // anonymously begins all messages about pulls without their login.
-const anonymously = "pulls go out anonymously: "
+const anonymously = "pulls are anonymous: "
 
 func noSecret(budget *v1alpha1.PullBudget, owners []kube.Owner) string {
 	var names []string
@@ -128,7 +128,7 @@ func noSecret(budget *v1alpha1.PullBudget, owners []kube.Owner) string {
 	if m := budget.Spec.Match; m != nil && len(m.PullSecretNames) > 0 {
 		secrets = "none of the pull secrets " + strings.Join(m.PullSecretNames, ", ")
 	}
-	return fmt.Sprintf("pods of %s carry %s, nor does their ServiceAccount", wording.Few(names, maxNamed), secrets)
+	return fmt.Sprintf("the pods of %s and their ServiceAccount have %s", wording.Few(names, maxNamed), secrets)
 }
 
 // explainDoubt says why readings may be of another account than the one that our pulls use, and what follows.
@@ -136,11 +136,11 @@ func explainDoubt(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string 
 	why := wording.Grade(quota.GradeMismatch)
 	switch {
 	case quota.Doubt(a.Doubt) == quota.DoubtSource:
-		why = fmt.Sprintf("the registry takes Pace for anonymous (%s): it refuses or ignores the login of the Secret in %s", a.Source, v1alpha1.Namespace)
+		why = fmt.Sprintf("the registry treats Pace as anonymous (%s), because it rejects or ignores the credentials of the Secret in %s", a.Source, v1alpha1.Namespace)
 	case quota.Doubt(a.Doubt) == quota.DoubtUnseen && budget.Spec.Identity == v1alpha1.Credentials:
-		why = anonymously + "what was pulled does not show on the account; the pull secrets are not used. If a mirror answers, name it in spec.mirrors"
+		why = anonymously + "they do not reduce this account's quota, so the pull secrets are not being used. If a mirror serves the pulls, list it in spec.mirrors"
 	case quota.Doubt(a.Doubt) == quota.DoubtUnseen:
-		why = "what was pulled does not show on the account: the nodes leave through another address than the controller, or a mirror answers; name it in spec.mirrors, or say spec.egress"
+		why = "pulls do not reduce this account's quota. If the nodes use a different egress IP from the controller, set spec.egress. If a mirror serves the pulls, list it in spec.mirrors"
 	}
 	if a.Unlimited {
 		why += "; " + meanwhile(a, budget)
@@ -169,7 +169,7 @@ func meanwhile(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 	case a.Unlimited:
 		return cmp.Or(pacedWithoutQuota(a, budget), "nothing is held for it")
 	case a.Opened:
-		return "pods start one by one, as often as the last limit allowed"
+		return "pods start one by one, at the rate of the last known limit"
 	}
 	return "Pace counts pulls against the last limit for one window, at least 10 minutes"
 }
@@ -177,9 +177,9 @@ func meanwhile(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 func explainLost(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 	why, then := wording.Grade(quota.Grade(a.Grade)), meanwhile(a, budget)
 	if quota.Grade(a.Grade) == quota.GradeStale {
-		why += "; check that the controller reaches it"
+		why += "; check that the controller can reach it"
 		if strings.Contains(a.Account, "@") {
-			then += "; probe pods ask from its egress group: look at the pods pacer-probe in " + v1alpha1.Namespace
+			then += "; its egress group is probed by the pacer-probe pods, so check those in " + v1alpha1.Namespace
 		}
 	}
 	return why + "; " + then
@@ -189,7 +189,7 @@ func explainLost(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 const probesCharged = "ProbesCharged"
 
 func explainCharged(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
-	return "this registry charges for HEAD requests, so Pace stopped reading its limit. Declare the limit: spec.limit, source Fixed. Until then " + meanwhile(a, budget)
+	return "this registry counts HEAD requests against the quota, so Pace stopped probing it. Declare its rate limit in spec.limit, with source Fixed. Until then " + meanwhile(a, budget)
 }
 
 // flowingCondition says whether pulls go on, or else why not, and when Pace tries again.
@@ -216,17 +216,17 @@ func flowingCondition(accounts []v1alpha1.AccountStatus) metav1.Condition {
 			return newCondition("Flowing", "True", core.RegistryBusy, a.Account+": "+explainLearned(a.Learned))
 		}
 	}
-	return newCondition("Flowing", "True", "OK", "pods start as the limit allows")
+	return newCondition("Flowing", "True", "OK", "pods start as the quota allows")
 }
 
 func sufficientCondition(accounts []v1alpha1.AccountStatus) metav1.Condition {
 	for _, a := range accounts {
 		if f := a.Flow; f != nil && f.HopelessSince != nil {
-			asked := "more was asked for than the limit allows before this controller started"
+			asked := "demand exceeded the rate limit before this controller started"
 			if f.Over.Duration > 0 {
-				asked = fmt.Sprintf("workloads ask for %s pulls an hour, the limit allows %s (over the last %s)", f.AskedPerHour, f.GivenPerHour, f.Over.Duration)
+				asked = fmt.Sprintf("workloads need %s pulls per hour, and the rate limit allows %s (over the last %s)", f.AskedPerHour, f.GivenPerHour, f.Over.Duration)
 			}
-			return newCondition("Sufficient", "False", core.Hopeless, a.Account+": "+asked+". Waiting would not help, so nothing waits until demand falls")
+			return newCondition("Sufficient", "False", core.Hopeless, a.Account+": "+asked+". Waiting cannot help, so nothing is held until demand falls")
 		}
 	}
 	return newCondition("Sufficient", "True", "OK", "supply keeps up with demand")

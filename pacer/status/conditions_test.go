@@ -25,22 +25,22 @@ func TestReadingConditionSaysWhatFollows(t *testing.T) {
 		says    []string
 	}{
 		"a limit":        {plain, v1alpha1.AccountStatus{Grade: "OK", Limit: 100}, "True", "OK", []string{"allows 100"}},
-		"no limit":       {plain, v1alpha1.AccountStatus{Grade: "Never", Unlimited: true}, "True", "NoLimit", []string{"reports no limit. Nothing is held"}},
+		"no limit":       {plain, v1alpha1.AccountStatus{Grade: "Never", Unlimited: true}, "True", "NoLimit", []string{"reports no rate limit, so nothing is held"}},
 		"lost":           {plain, v1alpha1.AccountStatus{Grade: "Lost"}, "False", core.ReadingLost, []string{"no longer reports", "Pace counts pulls"}},
 		"lost for long":  {plain, v1alpha1.AccountStatus{Grade: "Lost", Opened: true}, "False", core.ReadingLost, []string{"no longer reports", "pods start one by one"}},
-		"stale":          {plain, v1alpha1.AccountStatus{Grade: "Stale"}, "False", core.ReadingLost, []string{"does not answer", "Pace counts pulls"}},
-		"stale for long": {plain, v1alpha1.AccountStatus{Grade: "Stale", Opened: true}, "False", core.ReadingLost, []string{"does not answer", "pods start one by one"}},
+		"stale":          {plain, v1alpha1.AccountStatus{Grade: "Stale"}, "False", core.ReadingLost, []string{"does not respond", "Pace counts pulls"}},
+		"stale for long": {plain, v1alpha1.AccountStatus{Grade: "Stale", Opened: true}, "False", core.ReadingLost, []string{"does not respond", "pods start one by one"}},
 		"the login is refused": {login, v1alpha1.AccountStatus{Grade: "Mismatch", Doubt: "Source", Source: "203.0.113.42", Unlimited: true}, "False", core.IdentityMismatch,
-			[]string{"takes Pace for anonymous (203.0.113.42)", "nothing is held"}},
+			[]string{"treats Pace as anonymous (203.0.113.42)", "nothing is held"}},
 		"a silent downgrade": {login, v1alpha1.AccountStatus{Grade: "OK", Doubt: "Unseen"}, "False", core.IdentityMismatch,
-			[]string{"pulls go out anonymously: ", "does not show", "spec.mirrors"}},
-		"another address": {plain, v1alpha1.AccountStatus{Grade: "Mismatch", Doubt: "Unseen", Unlimited: true}, "False", core.IdentityMismatch,
-			[]string{"another address", "spec.mirrors", "spec.egress", "nothing is held"}},
+			[]string{"pulls are anonymous: ", "do not reduce", "spec.mirrors"}},
+		"a different egress IP": {plain, v1alpha1.AccountStatus{Grade: "Mismatch", Doubt: "Unseen", Unlimited: true}, "False", core.IdentityMismatch,
+			[]string{"a different egress IP", "spec.mirrors", "spec.egress", "nothing is held"}},
 		"HEADs that cost": {plain, v1alpha1.AccountStatus{Grade: "Stale", ProbesChargedSince: new(metav1.NewTime(shop.Start))}, "False", probesCharged,
-			[]string{"charges for HEAD requests", "stopped reading", "source Fixed", "Pace counts pulls"}},
+			[]string{"counts HEAD requests", "stopped probing", "source Fixed", "Pace counts pulls"}},
 		"HEADs that cost, for long": {plain, v1alpha1.AccountStatus{Grade: "Stale", Opened: true, ProbesChargedSince: new(metav1.NewTime(shop.Start))}, "False", probesCharged,
 			[]string{"source Fixed", "pods start one by one"}},
-		"nothing read": {plain, v1alpha1.AccountStatus{}, "Unknown", core.WaitingForReading, []string{"first reading"}},
+		"nothing read": {plain, v1alpha1.AccountStatus{}, "Unknown", core.WaitingForReading, []string{"first probe"}},
 	}
 	for name, tc := range tests {
 		tc.account.Account = "docker.io/x"
@@ -66,12 +66,12 @@ func TestFlowingSaysUntilWhen(t *testing.T) {
 		reason  core.Reason
 		says    string
 	}{
-		"never asked":          {nil, "True", "OK", "as the limit allows"},
-		"ok":                   {&v1alpha1.BreakerStatus{State: "ok"}, "True", "OK", "as the limit allows"},
-		"paused by a 429":      {&v1alpha1.BreakerStatus{State: "paused", Cause: "a pull was answered by 429", Until: until}, "False", core.BreakerOpen, "docker.io/x: paused: a pull was answered by 429; Pace tries again at 2026-03-01T12:01:00Z or later"},
-		"trying one":           {&v1alpha1.BreakerStatus{State: "trying one", Cause: "a pull was answered by 429"}, "False", core.BreakerOpen, "docker.io/x: trying one: a pull was answered by 429"},
+		"never asked":          {nil, "True", "OK", "as the quota allows"},
+		"ok":                   {&v1alpha1.BreakerStatus{State: "ok"}, "True", "OK", "as the quota allows"},
+		"paused by a 429":      {&v1alpha1.BreakerStatus{State: "paused", Cause: "a pull was throttled (429)", Until: until}, "False", core.BreakerOpen, "docker.io/x: paused: a pull was throttled (429); Pace tries again at 2026-03-01T12:01:00Z or later"},
+		"trying one":           {&v1alpha1.BreakerStatus{State: "trying one", Cause: "a pull was throttled (429)"}, "False", core.BreakerOpen, "docker.io/x: trying one: a pull was throttled (429)"},
 		"for an unknown cause": {&v1alpha1.BreakerStatus{State: "paused"}, "False", core.BreakerOpen, "docker.io/x: paused: pulls are failing"},
-		"paused by a person":   {&v1alpha1.BreakerStatus{State: "paused", Cause: "Paused"}, "False", core.Paused, "docker.io/x: a person paused it"},
+		"paused by a person":   {&v1alpha1.BreakerStatus{State: "paused", Cause: "Paused"}, "False", core.Paused, "docker.io/x: a user paused it"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

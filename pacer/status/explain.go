@@ -379,12 +379,12 @@ func (e *Explainer) Causes(t *kube.Tracker, d engine.Decision, holds []engine.Ho
 		case h.Reason == core.ReleaseRefused:
 			causes[i] = e.refusals[h.Group]
 		case h.Reason == core.BreakerOpen && found:
-			causes[i] = fmt.Sprintf("%s is paused: %s; Pace asks it again, then tries one pod, then the others start as the limit allows",
+			causes[i] = fmt.Sprintf("the circuit breaker of %s is open: %s; Pace probes the registry, releases one pod as a trial, and then releases the others as the quota allows",
 				h.Account, cmp.Or(breaker.Cause.Sentence(), "pulls fail"))
 		case h.Reason == core.ImageFailing && found:
 			g, _ := t.Group(h.Group)
 			if owner, ok := kube.ParseOwner(g.Workload); ok {
-				causes[i] = FailingImage(t, owner, g.Revision, breaker) + "; goes on by itself when a pull of it succeeds"
+				causes[i] = FailingImage(t, owner, g.Revision, breaker) + "; the rollout resumes automatically when a pull of this image succeeds"
 			}
 		}
 	}
@@ -424,7 +424,7 @@ func breakerOf(t *kube.Tracker, d engine.Decision, h engine.Hold) (feedback.View
 func PausedBy(v feedback.View) string {
 	text := cmp.Or(v.Cause.Sentence(), "pulls fail")
 	if v.Until.IsZero() {
-		return text + "; tried again after the next reading"
+		return text + "; Pace retries after the next probe"
 	}
 	return text + "; Pace tries again at " + v.Until.UTC().Format(time.TimeOnly) + " UTC or later"
 }

@@ -81,7 +81,7 @@ func (p *Prover) prove(ctx context.Context) time.Duration {
 	before := p.last.Swap(&provenAnswer{answer, p.clock.Now()})
 	p.metrics.Proved(answer)
 	if before == nil || before.Reason != answer.Reason {
-		log.FromContext(ctx).Info("gate looked at", "reason", answer.Reason, "answer", answer.String())
+		log.FromContext(ctx).Info("admission webhook checked", "reason", answer.Reason, "answer", answer.String())
 	}
 	if answer.Gated() {
 		return proveEvery

@@ -90,7 +90,7 @@ func TestEveryPolicySaysWhetherTheGateWorks(t *testing.T) {
 		status metav1.ConditionStatus
 		again  time.Duration
 	}{
-		"gated": {gateIt, hookFor("pods"), v1alpha1.LabelPaceProof, proof.Proven, "a dry-run pod came back gated in 7 ms", metav1.ConditionTrue, proveEvery},
+		"gated": {gateIt, hookFor("pods"), v1alpha1.LabelPaceProof, proof.Proven, "a dry-run pod was gated in 7 ms", metav1.ConditionTrue, proveEvery},
 		"the webhook does not gate": {func(p *corev1.Pod) error {
 			p.Annotations[v1alpha1.AnnotationProof] = "no turn was completed for 41s"
 			return nil
@@ -99,9 +99,9 @@ func TestEveryPolicySaysWhetherTheGateWorks(t *testing.T) {
 			p.Annotations[v1alpha1.AnnotationProof] = v1alpha1.ProofGated
 			return nil
 		}, hookFor("pods"), v1alpha1.LabelPaceProof, proof.NotGating, "another admission webhook", metav1.ConditionFalse, proveAgain},
-		"no answer": {leaveIt, hookFor("pods"), v1alpha1.LabelPaceProof, proof.NotCalled, "did not answer in time", metav1.ConditionFalse, proveAgain},
+		"no answer": {leaveIt, hookFor("pods"), v1alpha1.LabelPaceProof, proof.NotCalled, "timed out", metav1.ConditionFalse, proveAgain},
 		"no webhook": {leaveIt, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "other"}}, v1alpha1.LabelPaceProof, proof.WebhookMissing,
-			"MutatingWebhookConfiguration pacer is not there", metav1.ConditionFalse, proveAgain},
+			"MutatingWebhookConfiguration pacer does not exist", metav1.ConditionFalse, proveAgain},
 		"no webhook for pods":        {leaveIt, hookFor("jobs"), v1alpha1.LabelPaceProof, proof.WebhookMissing, "no entry for pods", metav1.ConditionFalse, proveAgain},
 		"our namespace lost a label": {leaveIt, hookFor("pods"), "", proof.WebhookMissing, "without the label pullpace.dev/pace=proof", metav1.ConditionFalse, proveAgain},
 		"the API server refuses": {func(*corev1.Pod) error { return errors.New("quota exceeded") },

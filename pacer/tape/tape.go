@@ -111,7 +111,7 @@ func (t *Tape) keep(r engine.Record) {
 	}
 	switch {
 	case t.sets() != t.setsThen: // times before and after cannot be compared
-		r = engine.Record{At: r.At, End: "the clock of the node was set"}
+		r = engine.Record{At: r.At, End: "the node's clock was adjusted"}
 	case t.kept.size >= t.limit:
 		r = engine.Record{At: r.At, End: fmt.Sprintf("the trace has reached %d bytes", t.limit)}
 	}

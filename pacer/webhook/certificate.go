@@ -139,7 +139,7 @@ func (k *Certificate) valid(s *corev1.Secret) error {
 	}
 	leaf := pair.Leaf
 	if left := leaf.NotAfter.Sub(k.clock.Now()); left < certRenew {
-		return fmt.Errorf("the certificate ends in %s", left)
+		return fmt.Errorf("the certificate expires in %s", left)
 	}
 	for _, name := range k.names {
 		if err := leaf.VerifyHostname(name); err != nil {
@@ -169,7 +169,7 @@ func (k *Certificate) issue(s *corev1.Secret) error {
 	}
 	certs, err := certutil.ParseCertsPEM(chain)
 	if err != nil || len(certs) < 2 {
-		return fmt.Errorf("making a certificate: no authority in its chain: %w", err)
+		return fmt.Errorf("creating a certificate: its chain has no CA: %w", err)
 	}
 	authorities := certs[1:]
 	if old, err := certutil.ParseCertsPEM(s.Data[caKey]); err == nil && old[0].NotAfter.After(k.clock.Now()) {

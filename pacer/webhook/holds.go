@@ -82,7 +82,7 @@ func (w *Webhook) explain(pod *corev1.Pod, ns *corev1.Namespace) {
 	}
 	registry, _, _ := strings.Cut(string(images[0].Image), "/")
 	owner := kube.OwnerOf(pod)
-	pod.Annotations[v1alpha1.AnnotationHoldReason] = fmt.Sprintf("%s: %s limits pulls. This pod starts when its turn comes, by %s at the latest. For the time: %s",
+	pod.Annotations[v1alpha1.AnnotationHoldReason] = fmt.Sprintf("%s: %s is rate limiting pulls. This pod is queued, and starts by %s at the latest. For the expected time, run: %s",
 		core.WaitingForBudget, registry, pod.Annotations[v1alpha1.AnnotationHoldUntil],
 		shell.Command("kubectl pace explain %s/%s -n %s", strings.ToLower(owner.Kind), owner.Name, owner.Namespace))
 }
@@ -94,7 +94,7 @@ func (w *Webhook) prove(pod *corev1.Pod, now time.Time) {
 	if err := w.Ready(nil); err != nil {
 		answer = err.Error()
 	} else if !w.Beating() {
-		answer = "the controller completed no turn for " + heartbeat.Fresh.String() + ", so no pod waits"
+		answer = "the controller has not reconciled for " + heartbeat.Fresh.String() + ", so no pod is held"
 	} else {
 		gate.Hold(pod, now, time.Minute)
 	}

@@ -25,7 +25,7 @@ func (w *Webhook) order(ctx context.Context, req admission.Request) admission.Re
 	after, err := annotationsOf(req.Object.Raw)
 	before, errBefore := annotationsOf(req.OldObject.Raw)
 	if err := errors.Join(err, errBefore); err != nil {
-		log.FromContext(ctx).Error(err, "order not understood, let through")
+		log.FromContext(ctx).Error(err, "annotation not decoded, object admitted unchanged")
 		return admission.Allowed("")
 	}
 	s := stamper{user: wording.Cut(req.UserInfo.Username, 253), now: w.Clock.Now().UTC(), before: before, after: after, stamped: labels.Merge(after, nil)}
@@ -62,7 +62,7 @@ func (s *stamper) stampOrders() {
 	const released, paused, resumed = v1alpha1.AnnotationOverride, v1alpha1.AnnotationPaused, v1alpha1.AnnotationResumed
 	isNew := func(key string) bool { return s.after[key] != "" && s.after[key] != s.before[key] }
 	if isNew(released) {
-		s.stamp(released, "release", "what is held gets the next units")
+		s.stamp(released, "release", "the held pods get the next available quota")
 	}
 	oldResume, newResume := s.before[resumed], s.after[resumed]
 	if s.before[paused] != "" && s.after[paused] == "" { // taking the pause off resumes, with or without a reason
@@ -71,18 +71,18 @@ func (s *stamper) stampOrders() {
 			order = v1alpha1.Order{By: s.user}
 		}
 		order.At = s.now
-		s.write(resumed, order, "resume", "what waits starts as the limit allows")
+		s.write(resumed, order, "resume", "the held pods start as the quota allows")
 		return
 	}
 	if isNew(paused) {
-		s.stamp(paused, "pause", "nothing more is let go until resume")
+		s.stamp(paused, "pause", "no more pods are released until it is resumed")
 	}
 	switch {
 	case newResume == oldResume:
 	case newResume == "" || s.after[paused] != "":
 		s.set(resumed, oldResume) // the last order stays on record; a pause ends only when it is taken off
 	default:
-		s.stamp(resumed, "resume", "what failed before does not count; what waits starts as the limit allows")
+		s.stamp(resumed, "resume", "earlier failures are forgotten, and the held pods start as the quota allows")
 	}
 }
 
@@ -98,7 +98,7 @@ func (s *stamper) stamp(key, action, decision string) {
 	if key != v1alpha1.AnnotationOverride {
 		order.At = s.now // a pause or a resume counts from now on, whatever time it has
 	} else if order.Now {
-		decision = "what is held is let go at once"
+		decision = "the held pods are released immediately"
 	}
 	s.write(key, order, action, decision)
 }

@@ -62,7 +62,7 @@ func TestPodsStartWithoutATurnWhileTheLimitIsFar(t *testing.T) {
 		"far":                       {headroom: 1000, want: map[core.Reason]int{core.Budget: 4}},
 		"near":                      {headroom: 0, want: map[core.Reason]int{core.WaitingForBudget: 4}},
 		"too near for all four":     {headroom: 7, want: map[core.Reason]int{core.WaitingForBudget: 4}},
-		"a person paused it":        {headroom: 1000, web: paused, want: map[core.Reason]int{core.WaitingForBudget: 4}},
+		"a user paused it":          {headroom: 1000, web: paused, want: map[core.Reason]int{core.WaitingForBudget: 4}},
 		"the controller is silent":  {headroom: 1000, edit: func(_ *testing.T, w *Webhook) { w.Beating = func() bool { return false } }, want: map[core.Reason]int{core.FailOpen: 4}},
 		"a pod of it fails to pull": {headroom: 1000, edit: failing, want: map[core.Reason]int{core.WaitingForBudget: 4}},
 		"near, all nodes have it":   {edit: func(_ *testing.T, w *Webhook) { lists(w, "a", "b") }, want: map[core.Reason]int{core.Warm: 2, core.WaitingForBudget: 2}},

@@ -105,8 +105,8 @@ func TestAdmissionPutsTheGateOnAndNothingElse(t *testing.T) {
 			}
 			annotations[v1alpha1.AnnotationSeen] = shop.Start.Format(time.RFC3339)
 			annotations[v1alpha1.AnnotationHoldUntil] = shop.Start.Add(24 * time.Hour).Format(time.RFC3339)
-			annotations[v1alpha1.AnnotationHoldReason] = "WaitingForBudget: docker.io limits pulls. This pod starts when its turn comes, by 2026-03-02T12:00:00Z at the latest. " +
-				"For the time: kubectl pace explain deployment/web -n shop"
+			annotations[v1alpha1.AnnotationHoldReason] = "WaitingForBudget: docker.io is rate limiting pulls. This pod is queued, and starts by 2026-03-02T12:00:00Z at the latest. " +
+				"For the expected time, run: kubectl pace explain deployment/web -n shop"
 			meta["labels"].(map[string]any)[v1alpha1.LabelHeld] = "true"
 			gates, _ := spec["schedulingGates"].([]any)
 			spec["schedulingGates"] = append(gates, map[string]any{"name": v1alpha1.Gate})
@@ -230,7 +230,7 @@ func TestADryRunOfOurNamespaceProvesTheGate(t *testing.T) {
 	}{
 		"whatever the rules":       {namespace: v1alpha1.Namespace, gated: true, answer: v1alpha1.ProofGated},
 		"rules not read":           {namespace: v1alpha1.Namespace, unread: true, answer: "PullBudgets and PacePolicies are not read yet"},
-		"no turn completes":        {namespace: v1alpha1.Namespace, stuck: true, answer: "the controller completed no turn for 30s, so no pod waits"},
+		"no turn completes":        {namespace: v1alpha1.Namespace, stuck: true, answer: "the controller has not reconciled for 30s, so no pod is held"},
 		"never a pod that is made": {namespace: v1alpha1.Namespace, real: true, answer: v1alpha1.AskProof},
 		"not elsewhere":            {namespace: "shop", answer: v1alpha1.AskProof},
 	}

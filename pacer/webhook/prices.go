@@ -21,7 +21,7 @@ const (
 	maxImages   = 64
 )
 
-var errBusy = errors.New("too many prices are asked for")
+var errBusy = errors.New("too many cost estimates are being requested")
 
 // Price returns what it costs to start so many pods of a template. It computes two prices at a time. Further callers
 // wait until ctx ends.

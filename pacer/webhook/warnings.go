@@ -31,7 +31,7 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 	next, pods, err := w.readTemplate(req, req.Object)
 	old, oldPods, errOld := w.readTemplate(req, req.OldObject)
 	if err := errors.Join(err, errOld); err != nil {
-		log.FromContext(ctx).Error(err, "object not understood, let through", "kind", req.Kind.Kind)
+		log.FromContext(ctx).Error(err, "object not decoded, admitted unchanged", "kind", req.Kind.Kind)
 		return admission.Allowed("")
 	}
 	if apiequality.Semantic.DeepEqual(next.Pods, old.Pods) {
@@ -91,7 +91,7 @@ func helmGivesUp(q v1alpha1.PodQuote) []string {
 	if q.NotHeld != "" || q.Verdict != v1alpha1.QuoteHold || wait <= kube.HelmWait {
 		return nil
 	}
-	return []string{"pace: Helm waits 5 minutes by default. With --rollback-on-failure (--atomic) it then undoes the release. Set --timeout " + kube.HelmTimeout(wait) + "."}
+	return []string{"pace: Helm waits 5 minutes by default, and with --rollback-on-failure (--atomic) it then rolls back. Set --timeout " + kube.HelmTimeout(wait) + "."}
 }
 
 // readTemplate returns the pod template of a written workload, and how many pods it wants. It returns 0 pods for
@@ -112,7 +112,7 @@ func (w *Webhook) readTemplate(req admission.Request, raw runtime.RawExtension) 
 // warnings says what a quote means: one line for each account that is charged, the scarcest first.
 func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 	for _, missing := range q.Missing() {
-		out = append(out, wording.Warning(fmt.Sprintf("pace: %s. Pods of %s can't start.", missing, workload)))
+		out = append(out, wording.Warning(fmt.Sprintf("pace: %s. Pods of %s cannot start.", missing, workload)))
 	}
 	if len(out) > 0 || !isPriced(q) {
 		return out[:min(len(out), maxWarnings)]
@@ -130,13 +130,13 @@ func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 			continue // the pods start now in any case, so there is no news
 		}
 		if len(out) == maxWarnings {
-			return append(out, "pace: Other limits count too. See all: "+shell.Command("kubectl pace cost %s", workload))
+			return append(out, "pace: More rate limits apply. To see them all, run: "+shell.Command("kubectl pace cost %s", workload))
 		}
 		text := fmt.Sprintf("pace: %s needs %s. %s", workload, pullsNeeded(a, q), outlook(a, q, notHeld))
 		out = append(out, wording.Warning(text))
 	}
 	if room := q.MaxGated - q.Gated; notHeld == "" && q.Verdict == v1alpha1.QuoteHold && q.Pods > room {
-		out = append(out, wording.Warning(fmt.Sprintf("pace: At most %s in a namespace can wait. %d do, so the rest of %s starts now.", wording.Plural(int(q.MaxGated), "pod"), q.Gated, workload)))
+		out = append(out, wording.Warning(fmt.Sprintf("pace: At most %s per namespace can be held, and %d already are, so the rest of %s starts now.", wording.Plural(int(q.MaxGated), "pod"), q.Gated, workload)))
 	}
 	return out
 }
@@ -168,13 +168,13 @@ func outlook(a v1alpha1.QuotedAccount, q v1alpha1.PodQuote, notHeld core.Reason)
 	case a.ReadingTooOld && notHeld == "" && q.Verdict == v1alpha1.QuoteHold:
 		return left + ", so Pace probes again before it starts the pods."
 	case notHeld == core.Recreate:
-		return left + ". With strategy Recreate pods can't wait, so some pulls may be refused."
+		return left + ". With strategy Recreate, pods cannot be held, so some pulls may be throttled."
 	case notHeld == core.Shadow:
-		return left + ". Pace only watches, so some pulls may be refused. In mode Enforce the last pod would start " + when(q) + "."
+		return left + ". In Shadow mode, pulls may be throttled. In Enforce mode, the last pod would start " + when(q) + "."
 	case notHeld != "":
-		return left + ". These pods never wait, so some pulls may be refused."
+		return left + ". These pods are never held, so some pulls may be throttled."
 	case q.Verdict == v1alpha1.QuoteAllow: // a pull secret may be checked again, and nobody waits for that
-		return left + ". Its pods start now, but some pulls may be refused."
+		return left + ". Its pods start now, but some pulls may be throttled."
 	case strings.Contains(a.Account, "/anonymous"):
 		return left + ", so the last pod starts " + when(q) + ". To start sooner, use a pull secret."
 	}
@@ -193,7 +193,7 @@ func remaining(a v1alpha1.QuotedAccount, now time.Time) string {
 	}
 	switch {
 	case a.Free == nil:
-		return fmt.Sprintf("%s's limit is not read yet", name)
+		return fmt.Sprintf("%s's rate limit is not known yet", name)
 	case a.ReadingTooOld && *a.Free >= a.Needs.Max:
 		return fmt.Sprintf("%s had %d left%s", name, *a.Free, age)
 	case a.ReadingTooOld:
@@ -201,12 +201,12 @@ func remaining(a v1alpha1.QuotedAccount, now time.Time) string {
 	case *a.Free > 0:
 		return fmt.Sprintf("%s has %d left%s", name, *a.Free, age)
 	}
-	return fmt.Sprintf("%s's limit is used up%s", name, age)
+	return fmt.Sprintf("%s's rate limit is exhausted%s", name, age)
 }
 
 func when(q v1alpha1.PodQuote) string {
 	if q.Finish.To.IsZero() {
-		return "when more is known"
+		return "at an unknown time"
 	}
 	return wording.When(q.At, quota.Range{From: q.Finish.From.Time, To: q.Finish.To.Time}, nil)
 }

@@ -60,27 +60,27 @@ func TestWarningsOfAWrite(t *testing.T) {
 		"by Helm, which would give up before": {next: makeWeb(image, byHelm), budget: readBudget(1), want: []string{
 			"pace: deploy/web needs 1-2 pulls. Docker Hub has 1 left, so the last pod starts by 13:00 UTC. To start sooner, use a pull secret.",
 			// An hour until 13:00, and the five minutes that Helm waits anyway.
-			"pace: Helm waits 5 minutes by default. With --rollback-on-failure (--atomic) it then undoes the release. Set --timeout 65m."}},
+			"pace: Helm waits 5 minutes by default, and with --rollback-on-failure (--atomic) it then rolls back. Set --timeout 65m."}},
 		"by Helm, enough": {next: makeWeb(image, byHelm), budget: readBudget(2),
 			want: []string{"pace: deploy/web needs 1-2 pulls. Docker Hub has 2 left, so all its pods start now."}},
-		"grown":               {old: makeWeb(image), next: makeWeb(image, size(3)), budget: readBudget(0), want: []string{"pace: deploy/web needs 1 pull. Docker Hub's limit is used up, so the last pod starts by 13:00 UTC. To start sooner, use a pull secret."}},
+		"grown":               {old: makeWeb(image), next: makeWeb(image, size(3)), budget: readBudget(0), want: []string{"pace: deploy/web needs 1 pull. Docker Hub's rate limit is exhausted, so the last pod starts by 13:00 UTC. To start sooner, use a pull secret."}},
 		"shrunk":              {old: makeWeb(image, size(3)), next: makeWeb(image), budget: readBudget(0)},
 		"the same":            {old: makeWeb(image), next: makeWeb(image), budget: readBudget(0)},
 		"no pods":             {next: makeWeb(image, size(0)), budget: readBudget(0)},
 		"stopped":             {next: makeWeb(image, func(d *appsv1.Deployment) { d.Spec.Paused = true }), budget: readBudget(0)},
 		"of no registry":      {next: makeWeb("ghcr.io/a/b"), budget: readBudget(0)},
-		"not read yet":        {next: makeWeb(image), budget: unread, want: []string{"pace: deploy/web needs 1-2 pulls. Docker Hub's limit is not read yet, so the last pod starts when more is known. To start sooner, use a pull secret."}},
+		"not read yet":        {next: makeWeb(image), budget: unread, want: []string{"pace: deploy/web needs 1-2 pulls. Docker Hub's rate limit is not known yet, so the last pod starts at an unknown time. To start sooner, use a pull secret."}},
 		"all at once, enough": {next: makeWeb(image, recreate), budget: readBudget(2)},
 		"all at once": {next: makeWeb(image, recreate), budget: readBudget(1),
-			want: []string{"pace: deploy/web needs 1-2 pulls. Docker Hub has 1 left. With strategy Recreate pods can't wait, so some pulls may be refused."}},
+			want: []string{"pace: deploy/web needs 1-2 pulls. Docker Hub has 1 left. With strategy Recreate, pods cannot be held, so some pulls may be throttled."}},
 		"only watched": {next: makeWeb(image), budget: readBudget(1), policy: shadow,
-			want: []string{"pace: deploy/web needs 1-2 pulls. Docker Hub has 1 left. Pace only watches, so some pulls may be refused. In mode Enforce the last pod would start by 13:00 UTC."}},
+			want: []string{"pace: deploy/web needs 1-2 pulls. Docker Hub has 1 left. In Shadow mode, pulls may be throttled. In Enforce mode, the last pod would start by 13:00 UTC."}},
 		"only watched, enough": {next: makeWeb(image), budget: readBudget(2), policy: shadow},
 		"more than are held": {next: makeWeb(image), budget: readBudget(1), policy: few, want: []string{
 			"pace: deploy/web needs 1-2 pulls. Docker Hub has 1 left, so the last pod starts by 13:00 UTC. To start sooner, use a pull secret.",
-			"pace: At most 1 pod in a namespace can wait. 0 do, so the rest of deploy/web starts now."}},
-		"a typing error":               {next: makeWeb("acme/web:typo"), budget: readBudget(5), change: withoutImages, want: []string{"pace: docker.io has no acme/web:typo. Pods of deploy/web can't start."}},
-		"a typing error, only watched": {next: makeWeb("acme/web:typo"), budget: readBudget(5), policy: shadow, change: withoutImages, want: []string{"pace: docker.io has no acme/web:typo. Pods of deploy/web can't start."}},
+			"pace: At most 1 pod per namespace can be held, and 0 already are, so the rest of deploy/web starts now."}},
+		"a typing error":               {next: makeWeb("acme/web:typo"), budget: readBudget(5), change: withoutImages, want: []string{"pace: docker.io has no acme/web:typo. Pods of deploy/web cannot start."}},
+		"a typing error, only watched": {next: makeWeb("acme/web:typo"), budget: readBudget(5), policy: shadow, change: withoutImages, want: []string{"pace: docker.io has no acme/web:typo. Pods of deploy/web cannot start."}},
 		"nobody takes turns":           {next: makeWeb(image), budget: readBudget(0), change: func(w *Webhook) { w.Beating = func() bool { return false } }},
 		"others are priced":            {next: makeWeb(image), budget: readBudget(0), change: func(w *Webhook) { w.prices <- struct{}{}; w.prices <- struct{}{} }},
 		"not everything seen":          {next: makeWeb(image), budget: readBudget(0), change: func(w *Webhook) { w.seen.Store(false) }},
@@ -126,7 +126,7 @@ func TestWarningsOfWhatIsNeverHeld(t *testing.T) {
 	w := makeWebhook(t, shop.Namespace(nil), readBudget(1))
 	template := makeWeb("acme/web:1").Spec.Template
 	daemons := &appsv1.DaemonSet{Spec: appsv1.DaemonSetSpec{Template: template}}
-	want := []string{"pace: ds/web needs 2 pulls. Docker Hub has 1 left. These pods never wait, so some pulls may be refused."}
+	want := []string{"pace: ds/web needs 2 pulls. Docker Hub has 1 left. These pods are never held, so some pulls may be throttled."}
 	if diff := cmp.Diff(want, warned(t, w, "DaemonSet", daemons, nil)); diff != "" {
 		t.Errorf("a DaemonSet (-want +got):\n%s", diff)
 	}
@@ -134,7 +134,7 @@ func TestWarningsOfWhatIsNeverHeld(t *testing.T) {
 		t.Errorf("a DaemonSet that does not change: %q", got)
 	}
 	set := &appsv1.StatefulSet{Spec: appsv1.StatefulSetSpec{Replicas: new(int32(2)), Template: template}}
-	want = []string{"pace: sts/web needs 1-2 pulls. Docker Hub has 1 left. These pods never wait, so some pulls may be refused."}
+	want = []string{"pace: sts/web needs 1-2 pulls. Docker Hub has 1 left. These pods are never held, so some pulls may be throttled."}
 	if diff := cmp.Diff(want, warned(t, w, "StatefulSet", set, nil)); diff != "" {
 		t.Errorf("a StatefulSet (-want +got):\n%s", diff)
 	}
@@ -162,7 +162,7 @@ func TestWarningsAreShort(t *testing.T) {
 	}
 	q.Accounts = q.Accounts[:1]
 	q.Accounts[0].Account = "docker.io/anonymous"
-	const want = "pace: deploy/web needs 0-5 pulls. Docker Hub's limit is not read yet, so the last pod starts by Mar 3 12:00 UTC. To start sooner, use a pull secret."
+	const want = "pace: deploy/web needs 0-5 pulls. Docker Hub's rate limit is not known yet, so the last pod starts by Mar 3 12:00 UTC. To start sooner, use a pull secret."
 	if got := warnings("deploy/web", q)[0]; got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
 	}
@@ -198,7 +198,7 @@ func TestNoWarningTellsOfAWaitThatDoesNotCome(t *testing.T) {
 	quote := v1alpha1.PodQuote{Verdict: v1alpha1.QuoteAllow, Accounts: []v1alpha1.QuotedAccount{
 		{Account: "docker.io/hub", Free: new(int64(0)), Needs: v1alpha1.Range{Max: 2}},
 	}}
-	if got := warnings("deploy/web", quote); len(got) != 1 || !strings.HasSuffix(got[0], "Its pods start now, but some pulls may be refused.") {
+	if got := warnings("deploy/web", quote); len(got) != 1 || !strings.HasSuffix(got[0], "Its pods start now, but some pulls may be throttled.") {
 		t.Errorf("pods that start now and may need more than is left get %q", got)
 	}
 }
@@ -227,14 +227,14 @@ func TestWarningsFromAnOldProbeResult(t *testing.T) {
 		want   []string
 	}{
 		"within its window": {probed(time.Hour), makeWeb("acme/web:1"), []string{
-			needs + "Docker Hub's limit is used up (probed 5m ago), so the last pod starts by 12:55 UTC. To start sooner, use a pull secret."}},
+			needs + "Docker Hub's rate limit is exhausted (probed 5m ago), so the last pod starts by 12:55 UTC. To start sooner, use a pull secret."}},
 		"older than its window": {probed(90 * time.Second), makeWeb("acme/web:1", byHelm), []string{
 			needs + "Docker Hub's remaining quota is not known (probed 5m ago), so Pace probes again before it starts the pods."}},
 		"older than its window, and enough was left": {probed(90*time.Second, plenty), makeWeb("acme/web:1"), []string{
 			needs + "Docker Hub had 12 left (probed 5m ago), so all its pods start now."}},
 		"older than its window, pods that never wait": {probed(90 * time.Second), makeWeb("acme/web:1", recreate), nil},
 		"the limit has been declared since": {probed(90*time.Second, declared), makeWeb("acme/web:1"), []string{
-			needs + "Docker Hub's limit is used up, so the last pod starts by 12:02 UTC. To start sooner, use a pull secret."}},
+			needs + "Docker Hub's rate limit is exhausted, so the last pod starts by 12:02 UTC. To start sooner, use a pull secret."}},
 	} {
 		w := makeWebhook(t, shop.Namespace(nil), tc.budget)
 		w.rule(t, tc.budget, shop.Policy())

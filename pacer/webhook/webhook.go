@@ -124,7 +124,7 @@ func read[T any, P object[T]](ctx context.Context, w *Webhook, req admission.Req
 		err = errors.Join(err, w.decoder.DecodeRaw(req.OldObject, old))
 	}
 	if err != nil {
-		log.FromContext(ctx).Error(err, "object not understood, let through", "kind", req.Kind.Kind)
+		log.FromContext(ctx).Error(err, "object not decoded, admitted unchanged", "kind", req.Kind.Kind)
 		return nil, nil
 	}
 	if next.GetNamespace() == "" {

@@ -53,13 +53,13 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 	}
 	pausedUntil := pauseEnd(old, next)
 	if gate.AsWished(old, next) {
-		warnings = append(warnings, fmt.Sprintf("pace: This manifest of deploy/%s was saved while its pods waited. Its strategy and deadline are as they were before. Take the annotation %s out of the file.", next.Name, v1alpha1.AnnotationSaved))
+		warnings = append(warnings, fmt.Sprintf("pace: This manifest of deploy/%s was saved while its pods were held. Pace restored its original strategy and deadline. Remove the annotation %s from the file.", next.Name, v1alpha1.AnnotationSaved))
 	}
 	strategy, deadline := saved.Strategy(), saved.Deadline
 	if old == nil || !kube.SameTemplate(old, &next.Spec.Template) {
 		verdict := w.judgeRollout(ctx, next)
 		if verdict.Reason == core.Recreate {
-			warnings = append(warnings, fmt.Sprintf("pace: deploy/%s has strategy Recreate, which deletes all pods first. So the new ones can't wait, and the registry may refuse some of their pulls.", next.Name))
+			warnings = append(warnings, fmt.Sprintf("pace: deploy/%s has strategy Recreate, which deletes all pods first. Pace therefore never holds the new pods, and the registry may throttle their pulls.", next.Name))
 		}
 		if verdict.Hold && w.Beating() && !w.goesBack(ctx, next) {
 			impose, strategy, deadline = true, true, nil

@@ -56,7 +56,7 @@ func Reason(r core.Reason) string {
 func NodeReason(r core.Reason) string {
 	switch r {
 	case core.Excluded:
-		return "too few nodes would have been left to take pods"
+		return "holding it would have left too few schedulable nodes"
 	case core.NotOptedIn:
 		return "no policy holds nodes"
 	}
@@ -67,11 +67,11 @@ func NodeReason(r core.Reason) string {
 func Grade(g quota.Grade) string { return cmp.Or(grades[g], string(g)) }
 
 var grades = map[quota.Grade]string{
-	quota.GradeNone:     "waiting for a first reading",
+	quota.GradeNone:     "waiting for the first probe result",
 	quota.GradeOK:       "ok",
-	quota.GradeNever:    "the registry reports no limit",
-	quota.GradeLost:     "the registry no longer reports its limit",
-	quota.GradeStale:    "the registry does not answer",
+	quota.GradeNever:    "the registry reports no rate limit",
+	quota.GradeLost:     "the registry no longer reports its rate limit",
+	quota.GradeStale:    "the registry does not respond",
 	quota.GradeMismatch: Reason(core.IdentityMismatch),
 }
 
@@ -178,7 +178,7 @@ func Learned(s feedback.Strain, bounded bool) string {
 // probe result to rely on, so the Reason decides whether that number is stated.
 func remaining(h engine.Hold) string {
 	name := Registry(string(h.Account))
-	left := fmt.Sprintf("%s's limit is used up", name)
+	left := fmt.Sprintf("%s's rate limit is exhausted", name)
 	if h.Free > 0 {
 		left = fmt.Sprintf("%s has %s left", name, Plural(h.Free, "pull"))
 	}

@@ -93,7 +93,7 @@ func TestNobodySaysAnotherTimeNorOneThatHasPassed(t *testing.T) {
 // A time that another version wrote stays in the text.
 func TestUntimedLeavesOtherTexts(t *testing.T) {
 	t.Parallel()
-	for _, text := range []string{"", "a person paused it", "0 free; expected 19:00:13 - 19:02:07 UTC"} {
+	for _, text := range []string{"", "a user paused it", "0 free; expected 19:00:13 - 19:02:07 UTC"} {
 		if got, r := Untimed(text); got != text || !r.IsZero() {
 			t.Errorf("%q was read as %q, %v", text, got, r)
 		}
@@ -113,8 +113,8 @@ func TestPluralsAreEnglish(t *testing.T) {
 func TestOnlyAKnownQuotaIsCalledUsedUp(t *testing.T) {
 	t.Parallel()
 	for reason, want := range map[core.Reason]string{
-		core.WaitingForBudget:  "Docker Hub's limit is used up; needed",
-		core.ReadingLost:       "Docker Hub's limit is used up by Pace's own count; needed",
+		core.WaitingForBudget:  "Docker Hub's rate limit is exhausted; needed",
+		core.ReadingLost:       "Docker Hub's rate limit is exhausted by Pace's own count; needed",
 		core.WaitingForReading: "Pace is probing Docker Hub for its remaining quota; needed",
 		core.Paused:            "Docker Hub: " + Reason(core.Paused),
 		core.BreakerOpen:       "Docker Hub: " + Reason(core.BreakerOpen),

@@ -108,7 +108,7 @@ func Upgrade(c Cluster, replaced func(*corev1.Node) bool, count int) (*scenario.
 		}
 	}
 	if len(s.timeline) == 0 {
-		return nil, errors.New("ordinary pods may use none of these nodes")
+		return nil, errors.New("none of these nodes accepts ordinary pods")
 	}
 	return scenario.Decode(s.write("upgrade"))
 }

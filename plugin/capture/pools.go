@@ -91,7 +91,7 @@ func (s *capture) readNodes() {
 func (s *capture) writePools(p *page) {
 	p.linef("  nodePools:")
 	if s.unusableNodes > 0 {
-		p.linef("  # Left out: %d with taints or cordoned.", s.unusableNodes)
+		p.linef("  # Omitted: %d with taints or cordoned.", s.unusableNodes)
 	}
 	for _, pool := range s.pools {
 		p.linef("  - name: %s\n    nodes: %d\n    egress: %s", quote(pool.name), len(pool.nodes), quote(pool.egressName))
@@ -99,7 +99,7 @@ func (s *capture) writePools(p *page) {
 			p.linef("    zones: %s   # nodes are spread evenly", quoteAll(sets.List(pool.zones)))
 		}
 		// DaemonSets take some of the pods that the kubelet allows. The rest is never less than what runs now.
-		p.linef("    podsPerNode: %d          # by the kubelet's maximum; %d is the most that a node runs. What do CPU and memory allow?",
+		p.linef("    podsPerNode: %d          # The kubelet's maximum; the fullest node runs %d. How many do CPU and memory allow?",
 			max(int(pool.room)-len(pool.daemons), pool.fullestNode, 1), pool.fullestNode)
 		if k, known := s.Kubelets[pool.nodes[0].Name]; known {
 			p.linef("    kubelet: {%s}", k.fields())
@@ -118,7 +118,7 @@ func (s *capture) writePools(p *page) {
 		}
 		p.linef("    daemonSets: %s", quoteAll(sets.List(daemons)))
 		if pool.label != "" {
-			p.linef("    # Does something add nodes? Then say autoscaler: {type: Karpenter or ClusterAutoscaler, max: N}.")
+			p.linef("    # If an autoscaler adds nodes, set autoscaler: {type: Karpenter or ClusterAutoscaler, max: N}.")
 		}
 	}
 }

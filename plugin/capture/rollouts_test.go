@@ -22,9 +22,9 @@ func TestRolloutsAreWrittenWithTheirSteps(t *testing.T) {
 		"routed": {`canary: {maxSurge: 25%, maxUnavailable: 0, trafficRouting: {maxTrafficWeight: 1000}, steps: [{setCanaryScale: {replicas: 3}}, {setCanaryScale: {weight: 20}}, {setWeight: 500}, {setCanaryScale: {matchTrafficWeight: true}}]}`,
 			`trafficRouting: {}, steps: [{setCanaryScale: {replicas: 3}}, {setCanaryScale: {weight: 20}}, {setWeight: 50}, {setCanaryScale: {matchTrafficWeight: true}}], strategy: {maxSurge: "25%", maxUnavailable: 0}`, ""},
 		"what a scenario has not": {`canary: {steps: [{analysis: {templates: [{templateName: smoke}]}}, {setWeight: 5}, {pause: {}}, {experiment: {}}, {setCanaryScale: {replicas: 1}}, {pause: {duration: soon}}, {pause: {duration: -1}}]}`,
-			"steps: [{setWeight: 5}]", "   # Left out: an analysis, a pause that a person ends, a step of another kind, a scale that counts with a router alone, a pause that was not understood, a pause that was not understood."},
+			"steps: [{setWeight: 5}]", "   # Left out: an analysis, a pause without a duration, a step of another kind, a setCanaryScale step that needs traffic routing, a pause that was not understood, a pause that was not understood."},
 		"no steps":   {`canary: {}`, "steps: []", ""},
-		"blue-green": {`blueGreen: {activeService: a}`, `strategy: {maxSurge: "100%", maxUnavailable: 0}`, "   # Left out: what makes it blue-green: it replaces all pods at once here."},
+		"blue-green": {`blueGreen: {activeService: a}`, `strategy: {maxSurge: "100%", maxUnavailable: 0}`, "   # Left out: its blue-green strategy; the scenario replaces all pods at once."},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -201,7 +201,7 @@ func (s *capture) rolloutFields(owner kube.Owner) (fields, leftOut []string) {
 	c := r.Typed.Spec.Strategy.Canary
 	switch {
 	case r.Typed.Spec.Strategy.BlueGreen != nil:
-		return append(fields, `strategy: {maxSurge: "100%", maxUnavailable: 0}`), []string{"what makes it blue-green: it replaces all pods at once here"}
+		return append(fields, `strategy: {maxSurge: "100%", maxUnavailable: 0}`), []string{"its blue-green strategy; the scenario replaces all pods at once"}
 	case c == nil:
 		return fields, nil
 	}
@@ -240,7 +240,7 @@ func stepText(s rollouts.CanaryStep, routed bool, whole int32) (string, bool) {
 	case s.SetWeight != nil:
 		return fmt.Sprintf("{setWeight: %d}", *s.SetWeight*100/whole), true
 	case scale != nil && !routed:
-		return "a scale that counts with a router alone", false
+		return "a setCanaryScale step that needs traffic routing", false
 	case scale != nil && scale.MatchTrafficWeight:
 		return "{setCanaryScale: {matchTrafficWeight: true}}", true
 	case scale != nil && scale.Replicas != nil:
@@ -248,9 +248,9 @@ func stepText(s rollouts.CanaryStep, routed bool, whole int32) (string, bool) {
 	case scale != nil && scale.Weight != nil:
 		return fmt.Sprintf("{setCanaryScale: {weight: %d}}", *scale.Weight), true
 	case scale != nil:
-		return "a scale that says nothing", false
+		return "an empty setCanaryScale step", false
 	case pause != nil && pause.Duration == nil:
-		return "a pause that a person ends", false
+		return "a pause without a duration", false
 	case pause != nil && pause.DurationSeconds() < 0:
 		return "a pause that was not understood", false
 	case pause != nil:

@@ -41,7 +41,7 @@ func (s *capture) write(name string) []byte {
 	p := &page{}
 	p.linef("# A cluster as it was at %s: %s in %s, %s, %s.", s.Now.UTC().Format("2006-01-02T15:04Z"),
 		view.Noun(len(s.nodes), "node"), view.Noun(len(s.pools), "pool"), view.Noun(len(s.workloads), "workload"), view.Noun(len(s.images), "image"))
-	p.linef("# Edit it: the timeline is empty, and what a cluster does not tell is marked with a question.")
+	p.linef("# Edit this file: the timeline is empty, and questions mark values that cannot be read from a cluster.")
 	for _, unread := range s.Unread {
 		p.linef("# Not read: %s", unread)
 	}
@@ -52,20 +52,20 @@ func (s *capture) write(name string) []byte {
 		p.linef("  - name: %s\n    host: %s", registry, registry)
 		budgets := s.budgetsOf(host)
 		if len(budgets) == 0 {
-			p.linef("    limiters: []   # without a PullBudget nothing is known: which limit does it have, and per what?")
+			p.linef("    limiters: []   # This registry has no PullBudget. What is its rate limit, and does it apply per IP or per user?")
 			continue
 		}
 		if len(budgets) > 1 {
-			p.linef("    # %d PullBudgets are for this host; the first is shown. Do pods pull on different accounts?", len(budgets))
+			p.linef("    # This host has %d PullBudgets, and the first is shown. Do pods pull with different accounts?", len(budgets))
 		}
 		p.limiter(&budgets[0])
 	}
-	p.linef("  egress:                    # How much bandwidth, and who else pulls behind the same addresses?")
+	p.linef("  egress:                    # What is the bandwidth, and do other clients pull from the same egress IPs?")
 	for _, exit := range slices.Sorted(maps.Keys(s.addresses)) {
 		p.linef("  - {name: %s, ips: %d}", quote(exit), s.addresses[exit])
 	}
 	s.writePools(p)
-	p.linef("  images:                    # Nodes tell sizes but no layers: each image is one layer of its own here. Several platforms are assumed.")
+	p.linef("  images:                    # Nodes report sizes but not layers, so each image has one layer here. Multi-platform images are assumed.")
 	// Sorted by the names in the file: another order could give away anonymous names.
 	for _, i := range slices.SortedFunc(maps.Values(s.images), func(a, b *image) int { return cmp.Compare(a.name, b.name) }) {
 		size, note := scenario.Size(i.size), ""
@@ -78,16 +78,16 @@ func (s *capture) write(name string) []byte {
 	}
 	p.linef("  workloads:                 # How long do pods take to be ready (startup)?")
 	if s.pending > 0 {
-		p.linef("  # Left out: %d pods that are on no node.", s.pending)
+		p.linef("  # Omitted: %d unscheduled pods.", s.pending)
 	}
 	for _, w := range slices.SortedFunc(maps.Values(s.workloads), func(a, b *workload) int { return cmp.Compare(a.name, b.name) }) {
 		s.writeWorkload(p, w)
 	}
-	p.linef("  # What is to be tested? For example {at: 1m, scale: {workload: NAME, replicas: 100}}; see the reference.")
+	p.linef("  # Add the events to test, such as {at: 1m, scale: {workload: NAME, replicas: 100}}; see the reference.")
 	p.linef("  timeline: [%s]\n  policies:\n  - {name: none, unpaced: {}}\n  - name: pace", strings.Join(s.timeline, ", "))
 	var spec v1alpha1.PacePolicySpec
 	if len(s.Policies) > 0 {
-		p.linef("    # The oldest PacePolicy, without what it selects by labels; it holds here whatever its mode is.")
+		p.linef("    # The oldest PacePolicy, without its label selectors. It is enforced here whatever its mode is.")
 		spec = s.policy(s.Policies[0].Spec)
 	}
 	p.linef("    pace:\n      policy: %s", v1alpha1.Mark(spec))
@@ -165,11 +165,11 @@ func (p *page) limiter(b *v1alpha1.PullBudget) {
 	}
 	i := slices.IndexFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool { return a.Limit > 0 && a.Window.Duration > 0 })
 	if i < 0 {
-		p.linef("    limiters: []   # the PullBudget has read no limit: which does it have?")
+		p.linef("    limiters: []   # The PullBudget has found no rate limit. Does the registry have one?")
 		return
 	}
 	a := b.Status.Accounts[i]
-	p.linef("    # Read from the registry; %d were left, but every account starts full. Which kind of window it is, no registry says.", a.Remaining)
+	p.linef("    # Probed from the registry, with %d remaining; a simulation starts with a full quota. Registries do not report the type of window.", a.Remaining)
 	p.linef("    limiters:\n    - {type: RollingLog, per: %s, counts: Pull, limit: %d, window: %s}", per, a.Limit, report.Short(a.Window.Duration))
 }
 

@@ -54,7 +54,7 @@ func stepText(s rollouts.CanaryStep) string {
 	case s.Pause != nil && s.Pause.Duration != nil:
 		return "pause " + s.Pause.Duration.String()
 	case s.Pause != nil:
-		return "pause for a person"
+		return "manual pause"
 	case s.SetCanaryScale != nil:
 		return "scale"
 	case len(templateNames(s.Analysis)) > 0:
@@ -69,7 +69,7 @@ func ArgoOf(ctx context.Context, c client.Reader, namespace, name string) (*Argo
 	err := Find(ctx, c, namespace, Target{Rollout, name}, u)
 	switch {
 	case meta.IsNoMatchError(err):
-		return nil, fmt.Errorf("rollout/%s: this cluster has no Argo Rollouts (no kind Rollout of argoproj.io)", name)
+		return nil, fmt.Errorf("rollout/%s: Argo Rollouts is not installed in this cluster (no kind Rollout in argoproj.io)", name)
 	case err != nil:
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func ArgoOf(ctx context.Context, c client.Reader, namespace, name string) (*Argo
 	}
 	d, err := DeploymentOf(ctx, c, namespace, a.Source)
 	if err != nil {
-		return nil, fmt.Errorf("rollout/%s runs the pods of another: %w", name, err)
+		return nil, fmt.Errorf("rollout/%s refers to another workload: %w", name, err)
 	}
 	a.Template = d.Spec.Template
 	a.Typed.Spec.Selector = cmp.Or(a.Typed.Spec.Selector, d.Spec.Selector)

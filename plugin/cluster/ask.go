@@ -149,7 +149,7 @@ func (c *Cluster) Trace(ctx context.Context) ([]byte, error) {
 	pod := types.NamespacedName{Namespace: v1alpha1.Namespace, Name: *lease.Spec.HolderIdentity}
 	text, err := c.Ask(ctx, pod, v1alpha1.TracePort, "/v1/trace")
 	if answer, ok := errors.AsType[*AnswerError](err); ok && answer.Code == http.StatusServiceUnavailable {
-		return nil, fmt.Errorf("%w: pod %s does not take the turns any more; try again", err, pod)
+		return nil, fmt.Errorf("%w: pod %s is no longer the leader; try again", err, pod)
 	}
 	if err != nil && strings.Contains(err.Error(), "connection refused") {
 		return nil, ErrNoTrace

@@ -148,7 +148,7 @@ func share(s *v1alpha1.Share, declared bool) string {
 	}
 	var parts []string
 	if s.FractionOfRemaining != nil {
-		base := " of what remains"
+		base := " of the remaining quota"
 		if declared {
 			base = " of the limit"
 		}
@@ -158,7 +158,7 @@ func share(s *v1alpha1.Share, declared bool) string {
 		parts = append(parts, fmt.Sprintf("%d kept back", s.Guard))
 	}
 	if s.MaxPerWindow > 0 {
-		parts = append(parts, fmt.Sprintf("%d a window at most", s.MaxPerWindow))
+		parts = append(parts, fmt.Sprintf("at most %d per window", s.MaxPerWindow))
 	}
 	return strings.Join(parts, ", ")
 }

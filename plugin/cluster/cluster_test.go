@@ -51,23 +51,23 @@ func TestExplainForbidden(t *testing.T) {
 	tests := map[string]struct{ message, want string }{
 		"namespaced": {
 			`User "kim" cannot patch resource "deployments" in API group "apps" in the namespace "shop"`,
-			`not allowed: user "kim" may not patch deployments.apps in namespace shop; nothing was changed. Ask for the role pace-edit, or for that verb`,
+			`forbidden: user "kim" cannot patch deployments.apps in namespace shop; nothing was changed. Ask an administrator for the role pace-edit, or for that permission`,
 		},
 		"cluster": {
 			`User "kim" cannot create resource "clusterroles" in API group "rbac.authorization.k8s.io" at the cluster scope`,
-			`not allowed: user "kim" may not create clusterroles.rbac.authorization.k8s.io in the whole cluster; nothing was changed. Ask for the role pace-admin, or for that verb`,
+			`forbidden: user "kim" cannot create clusterroles.rbac.authorization.k8s.io in the whole cluster; nothing was changed. Ask an administrator for the role pace-admin, or for that permission`,
 		},
 		"read": {
 			`User "kim" cannot list resource "pullbudgets" in API group "pullpace.dev" at the cluster scope`,
-			`not allowed: user "kim" may not list pullbudgets.pullpace.dev in the whole cluster; nothing was changed. Ask for the role pace-view, or for that verb`,
+			`forbidden: user "kim" cannot list pullbudgets.pullpace.dev in the whole cluster; nothing was changed. Ask an administrator for the role pace-view, or for that permission`,
 		},
 		"read what is not Pace's": {
 			`User "kim" cannot list resource "pods" in API group "" in the namespace "shop"`,
-			`not allowed: user "kim" may not list pods in namespace shop; nothing was changed. Ask for the role view, or for that verb`,
+			`forbidden: user "kim" cannot list pods in namespace shop; nothing was changed. Ask an administrator for the role view, or for that permission`,
 		},
 		"read nodes": {
 			`User "kim" cannot list resource "nodes" in API group "" at the cluster scope`,
-			`not allowed: user "kim" may not list nodes in the whole cluster; nothing was changed. Ask for that verb`,
+			`forbidden: user "kim" cannot list nodes in the whole cluster; nothing was changed. Ask an administrator for that permission`,
 		},
 	}
 	for name, tc := range tests {
@@ -245,10 +245,10 @@ func TestShareInPlainNumbers(t *testing.T) {
 		want     string
 	}{
 		"none":                  {nil, false, ""},
-		"half":                  {&v1alpha1.Share{FractionOfRemaining: new(resource.MustParse("0.5")), Guard: 1}, false, "0.5 of what remains, 1 kept back"},
-		"a tenth":               {&v1alpha1.Share{FractionOfRemaining: new(resource.MustParse("100m"))}, false, "0.1 of what remains"},
+		"half":                  {&v1alpha1.Share{FractionOfRemaining: new(resource.MustParse("0.5")), Guard: 1}, false, "0.5 of the remaining quota, 1 kept back"},
+		"a tenth":               {&v1alpha1.Share{FractionOfRemaining: new(resource.MustParse("100m"))}, false, "0.1 of the remaining quota"},
 		"a tenth, not observed": {&v1alpha1.Share{FractionOfRemaining: new(resource.MustParse("100m"))}, true, "0.1 of the limit"},
-		"a window":              {&v1alpha1.Share{MaxPerWindow: 40}, false, "40 a window at most"},
+		"a window":              {&v1alpha1.Share{MaxPerWindow: 40}, false, "at most 40 per window"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

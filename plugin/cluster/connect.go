@@ -157,7 +157,7 @@ func (e *ForbiddenError) Error() string {
 	case e.Where == "in the whole cluster":
 		role = "the role pace-admin, or for "
 	}
-	return fmt.Sprintf("not allowed: user %q may not %s %s %s; nothing was changed. Ask for %sthat verb",
+	return fmt.Sprintf("forbidden: user %q cannot %s %s %s; nothing was changed. Ask an administrator for %sthat permission",
 		e.User, e.Verb, e.Resource, e.Where, role)
 }
 

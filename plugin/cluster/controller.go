@@ -108,9 +108,9 @@ type ErrSkew struct{ Plugin, Controller string }
 func (e *ErrSkew) Error() string {
 	newer, older, remedy := "controller", "plugin", "`kubectl krew upgrade pace`"
 	if release(e.Controller).LessThan(release(e.Plugin)) {
-		newer, older, remedy = "plugin", "controller", "`install` brings it up to date, one minor version at a time"
+		newer, older, remedy = "plugin", "controller", "`install` upgrades it, one minor version at a time"
 	}
-	return fmt.Sprintf("the plugin is %s and the controller %s: they may be one minor version apart, the %s is older than the %s allows: %s",
+	return fmt.Sprintf("the plugin is %s and the controller is %s, but they must be at most one minor version apart. The %s is too old for this %s: %s",
 		e.Plugin, e.Controller, older, newer, remedy)
 }
 

@@ -63,7 +63,7 @@ func PoolOf(ctx context.Context, c client.Reader, name, label string) (Pool, err
 	var declared []KarpenterPool
 	if label == "" || label == kube.LabelNodePool {
 		declared, err = KarpenterPools(ctx, c)
-		if err = Unseen(err, &pool.Unknown, "what NodePools of Karpenter declare: they may not be listed"); err != nil {
+		if err = Unseen(err, &pool.Unknown, "the settings of Karpenter NodePools, because you lack the permission to list them"); err != nil {
 			return pool, err
 		}
 	}
@@ -72,7 +72,7 @@ func PoolOf(ctx context.Context, c client.Reader, name, label string) (Pool, err
 		pool.Nodes = declared[i].Among(nodes)
 		pool.Next = declared[i].nextNode(pool.Nodes)
 		if len(pool.Nodes) == 0 {
-			pool.Unknown = append(pool.Unknown, "labels that the cloud gives its nodes: there is no node yet, so DaemonSets that select by them are left out")
+			pool.Unknown = append(pool.Unknown, "the labels that the cloud provider adds to nodes. The pool has no nodes yet, so DaemonSets that select those labels are not counted")
 		}
 		return pool, nil
 	}
@@ -101,10 +101,10 @@ func unknownPool(name string, keys []string, nodes []corev1.Node, declared []Kar
 		}
 	}
 	if there.Delete(""); len(there) == 0 {
-		return fmt.Errorf("no node says which pool it is of: looked for NodePools of Karpenter and for the labels %s; name the label that nodes of %s share with --pool-label",
+		return fmt.Errorf("no node has a known pool label (Karpenter NodePools, or %s); use --pool-label to name the label that the nodes of %s share",
 			strings.Join(keys, ", "), name)
 	}
-	return fmt.Errorf("there is no node pool %q; there are %s. A node group that has no node yet is not known: price one that is like it, or name another label with --pool-label",
+	return fmt.Errorf("there is no node pool %q; the pools are %s. A node group without nodes cannot be found, so use a similar one, or name another label with --pool-label",
 		name, view.Few(sets.List(there), 10))
 }
 

@@ -41,7 +41,7 @@ func (a *Argo) At(runs []unstructured.Unstructured) *view.Steps {
 	case a.Index >= 0 && a.Index < len(a.Steps):
 		s.Number, s.Of, s.Name = a.Index+1, len(a.Steps), a.Steps[a.Index]
 	case a.Promotion != "" && a.Hash != a.Stable:
-		s.Name = a.Promotion + ", before the promotion"
+		s.Name = a.Promotion + ", before promotion"
 	}
 	if s.Name != "" {
 		s.Gate = lastAnswer(runs, step)

@@ -60,7 +60,7 @@ func Current(d *appsv1.Deployment, sets []appsv1.ReplicaSet) (current, previous 
 	return current, previous
 }
 
-var ErrNoPrevious = errors.New("there is no earlier revision to go back to")
+var ErrNoPrevious = errors.New("there is no earlier revision to roll back to")
 
 // Undo restores the template of the previous revision, unless somebody else has changed the Deployment.
 func Undo(ctx context.Context, c client.Client, d *appsv1.Deployment) error {
@@ -89,12 +89,12 @@ func undo(ctx context.Context, c client.Client, d *appsv1.Deployment, a *Argo) e
 	if a != nil {
 		next, ok := a.SetTemplate(&template)
 		if !ok {
-			return fmt.Errorf("deploy/%s describes its pods: go back there", a.Source)
+			return fmt.Errorf("its pods are defined in deploy/%s; roll that back instead", a.Source)
 		}
 		before, after = a.Object, next
 	}
 	if err := PatchLocked(ctx, c, before, after); err != nil {
-		return fmt.Errorf("going back to revision %d: %w", Revision(previous), err)
+		return fmt.Errorf("rolling back to revision %d: %w", Revision(previous), err)
 	}
 	return nil
 }

@@ -134,7 +134,7 @@ func (e checks) checkLongNodeHolds() {
 	for _, p := range e.policiesThatHoldNodes() {
 		if longest, _ := p.Spec.HoldsNodes(); longest >= AutoscalerPatience {
 			e.addWarning(view.Finding{Check: CheckNodeHold, Objects: []string{p.Name},
-				Text:  fmt.Sprintf("policy %s may hold a node for %s: cluster-autoscaler waits %s for a node, then adds another and backs off, and 5m later removes it", p.Name, report.Short(longest), report.Short(AutoscalerPatience)),
+				Text:  fmt.Sprintf("policy %s may hold a node for %s, but cluster-autoscaler waits only %s. It then adds another node, and removes the held one 5m later", p.Name, report.Short(longest), report.Short(AutoscalerPatience)),
 				Facts: optionalFact("nodes", view.Noun(len(others), "node")+" not managed by Karpenter, which has no such timeout", Nodes),
 				Fix:   "set nodes.maxHold below 15m, or raise --max-node-provision-time and --max-node-startup-time above it"})
 		}

@@ -90,10 +90,10 @@ func runtimeCost(runtime string, nodes int) view.RuntimeCost {
 	if v[0] < 1 || kind != "containerd" && kind != "cri-o" {
 		return c
 	}
-	c.ColdPull, c.WarmAlways, c.OnThrottle = &view.Units{Min: 2, Max: 2}, &view.Units{Min: 1, Max: 2}, fmt.Sprintf("up to %d requests, 2s apart and doubling, heeds Retry-After", kube.AttemptsOn429(runtime))
+	c.ColdPull, c.WarmAlways, c.OnThrottle = &view.Units{Min: 2, Max: 2}, &view.Units{Min: 1, Max: 2}, fmt.Sprintf("up to %d requests, with a back-off from 2s that respects Retry-After", kube.AttemptsOn429(runtime))
 	switch {
 	case kind == "containerd":
-		c.WarmAlways, c.OnThrottle = &view.Units{}, fmt.Sprintf("up to %d requests at once, without regard to Retry-After", kube.AttemptsOn429(runtime))
+		c.WarmAlways, c.OnThrottle = &view.Units{}, fmt.Sprintf("up to %d requests without a pause, ignoring Retry-After", kube.AttemptsOn429(runtime))
 	case asksTwice(kind, v):
 		c.ColdPull, c.WarmAlways = &view.Units{Min: 3, Max: 4}, &view.Units{Min: 3, Max: 4}
 	}

@@ -71,7 +71,7 @@ func (e checks) checkSlowSources(groups [][]timedPull) {
 		switch host := group[0].host; {
 		case min(took, median(ours, timedPull.took)) < slowFrom:
 		case len(c.quiet) == 0:
-			e.uncompared = cmp.Or(e.uncompared, fmt.Sprintf("%d overlapping pulls took %s; none of that image ran alone to compare", len(c.busy), rounded(took)))
+			e.uncompared = cmp.Or(e.uncompared, fmt.Sprintf("%d overlapping pulls took %s; there is no single pull of that image to compare with", len(c.busy), rounded(took)))
 		case took >= slowFactor*median(c.quiet, timedPull.took):
 			slow = append(slow, ours...)
 			if known, ok := worst[host]; !ok || took > median(known.busy, timedPull.took) {

@@ -81,13 +81,13 @@ func Join(images []v1.Image) (v1.ImageIndex, error) {
 }
 
 // ErrNotStatic means that a program needs a C library, which the image has not.
-var ErrNotStatic = errors.New("it needs the C library of this machine")
+var ErrNotStatic = errors.New("it is dynamically linked against this machine's C library")
 
 // PlatformOf returns the platform that a program runs on. It fails if that is not Linux.
 func PlatformOf(program []byte) (v1.Platform, error) {
 	file, err := elf.NewFile(bytes.NewReader(program))
 	if err != nil {
-		return v1.Platform{}, errors.New("it is no program for Linux")
+		return v1.Platform{}, errors.New("it is not a Linux binary")
 	}
 	p := v1.Platform{OS: "linux", Architecture: map[elf.Machine]string{elf.EM_X86_64: "amd64", elf.EM_AARCH64: "arm64"}[file.Machine]}
 	switch {

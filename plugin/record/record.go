@@ -165,7 +165,7 @@ func (r *Recorder) Run(now time.Time) trace.Run {
 func draftScenario(run trace.Run, sizes map[string]int64) string {
 	var text strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&text, format+"\n", args...) }
-	line("# Written from a recorded run. What it does not show is marked: write it before you believe a prediction.")
+	line("# Written from a recorded run. Comments mark what the recording does not show; fill that in before you rely on a prediction.")
 	line("apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: recorded}\nspec:")
 	line("  replications: 200")
 	line("  horizon: %s", max(2*run.Begin.Until.Sub(run.Begin.At).Round(time.Minute), 10*time.Minute))
@@ -181,7 +181,7 @@ func draftScenario(run trace.Run, sizes map[string]int64) string {
 			hosts.Insert(core.Image(image).Host())
 		}
 	}
-	line("  registries: # limiters: what this registry allows is not in a recording")
+	line("  registries: # add limiters: a recording does not show the registry's rate limit")
 	for _, host := range sets.List(hosts) {
 		line("  - {name: %[1]q, host: %[1]q, limiters: []}", host)
 	}
@@ -190,7 +190,7 @@ func draftScenario(run trace.Run, sizes map[string]int64) string {
 		line("  - {name: %[1]q, registry: %[2]q, layers: [{digest: %[1]q, size: %[3]dB}]}", name, core.Image(name).Host(), max(sizes[name], 1))
 	}
 	later := slices.DeleteFunc(slices.Clone(run.Nodes), func(n trace.Node) bool { return n.Created.IsZero() })
-	line("  egress: # that all nodes leave by one address is a guess\n  - {name: nat}\n  nodePools:")
+	line("  egress: # a guess: all nodes share one egress IP\n  - {name: nat}\n  nodePools:")
 	line("  - {name: nodes, nodes: %d, egress: nat, podsPerNode: 110}", len(run.Nodes)-len(later))
 	line("  timeline:")
 	for _, n := range later {

@@ -89,9 +89,9 @@ func AwaitReady(ctx context.Context, c client.Reader, key client.ObjectKey, prog
 		}, client.InNamespace(key.Namespace), client.MatchingLabels(d.Spec.Selector.MatchLabels))
 		if len(failing) > 0 {
 			f := kube.Failing(&failing[0])[0]
-			state += fmt.Sprintf("; %s is not pulled: %s; copy it to where nodes can have it, and give --image-registry", f.Image, f.Message)
+			state += fmt.Sprintf("; %s cannot be pulled: %s; copy it to a registry that nodes can reach, and pass --image-registry", f.Image, f.Message)
 			if f.OfWorkload() {
-				return false, errors.New("waiting does not cure that")
+				return false, errors.New("waiting will not fix this")
 			}
 		}
 		progressf("waiting for %s: %s", key.Name, state)

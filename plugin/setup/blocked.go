@@ -32,12 +32,12 @@ func Blocked(ctx context.Context, c *cluster.Cluster) (view.Blockers, error) {
 	policies := schema.GroupVersionKind{Group: "admissionregistration.k8s.io", Version: "v1", Kind: "MutatingAdmissionPolicy"}
 	rules := schema.GroupVersionKind{Group: "readiness.node.x-k8s.io", Version: "v1alpha1", Kind: "NodeReadinessRule"}
 	err = cmp.Or(b.addNodePools(ctx),
-		b.addMentions(ctx, policies, v1alpha1.Taint, "puts "+v1alpha1.Taint+" on every new node: without Pace each stays unusable"))
+		b.addMentions(ctx, policies, v1alpha1.Taint, "puts "+v1alpha1.Taint+" on every new node, so without Pace new nodes stay unschedulable"))
 	b.addRegisteredNodes()
 	b.addKubelets(ctx)
 	taints := len(b.blockers.Blocked) // all so far are about the taint, which the failsafe takes off too
 	err = cmp.Or(err, b.addMentions(ctx, rules, v1alpha1.ConditionPullBudgetGranted,
-		"waits for the condition "+v1alpha1.ConditionPullBudgetGranted+", which nobody sets without Pace: every new node stays unusable"), b.addRollouts(ctx))
+		"waits for the condition "+v1alpha1.ConditionPullBudgetGranted+", which only Pace sets, so without Pace new nodes stay unschedulable"), b.addRollouts(ctx))
 	b.blockers.FailsafeFrees = taints > 0 && taints == len(b.blockers.Blocked)
 	return b.blockers, err
 }
@@ -63,9 +63,9 @@ func (b *blockerSearch) addNodePools(ctx context.Context) error {
 			continue
 		}
 		drifts := len(pool.Among(b.nodes))
-		b.add(fmt.Sprintf("NodePool %s declares %s: without Pace every new node of it stays unusable. If you take it out, its nodes drift (%d): Karpenter replaces them, unless a budget stops that first",
+		b.add(fmt.Sprintf("NodePool %s declares the startup taint %s, so without Pace its new nodes stay unschedulable. Removing the taint makes its nodes drift (%d), and Karpenter then replaces them unless a disruption budget prevents it",
 			pool.Name, v1alpha1.Taint, drifts), append([]string{pool.StopDrift()}, pool.Withdraw()...)...)
-		b.blockers.Later = append(b.blockers.Later, fmt.Sprintf("NodePool %s: take the budget out again when its %d nodes may be replaced", pool.Name, drifts))
+		b.blockers.Later = append(b.blockers.Later, fmt.Sprintf("NodePool %s: remove the disruption budget when its %d nodes may be replaced", pool.Name, drifts))
 	}
 	return err
 }
@@ -80,12 +80,12 @@ func (b *blockerSearch) addMentions(ctx context.Context, kind schema.GroupVersio
 // addRollouts adds the Argo Rollouts that use a template of Pace.
 func (b *blockerSearch) addRollouts(ctx context.Context) error {
 	templates, err := madeByPace(ctx, b.cluster.Client, gateTemplates)
-	err = cluster.Unseen(err, &b.blockers.Unknown, "whether Rollouts ask Pace before a step: ClusterAnalysisTemplates may not be listed")
+	err = cluster.Unseen(err, &b.blockers.Unknown, "whether Rollouts use Pace's analysis step, because you lack the permission to list ClusterAnalysisTemplates")
 	for _, t := range templates {
 		used := fmt.Sprintf(`"templateName":%q`, t.GetName())
 		err := b.eachMention(ctx, gateTemplates.GroupVersion().WithKind(kube.RolloutKind), used, func(obj *unstructured.Unstructured) {
-			b.add(fmt.Sprintf("rollout %s/%s asks Pace by the template %s, and without it waits for an answer that never comes", obj.GetNamespace(), obj.GetName(), t.GetName()),
-				fmt.Sprintf("take the analysis of %s out: %s", t.GetName(), shell.Command("kubectl edit rollout %s -n %s", obj.GetName(), obj.GetNamespace())))
+			b.add(fmt.Sprintf("rollout %s/%s uses Pace's analysis template %s, so without Pace it would wait forever", obj.GetNamespace(), obj.GetName(), t.GetName()),
+				fmt.Sprintf("remove the analysis step %s: %s", t.GetName(), shell.Command("kubectl edit rollout %s -n %s", obj.GetName(), obj.GetNamespace())))
 		})
 		if err != nil {
 			return err
@@ -97,7 +97,7 @@ func (b *blockerSearch) addRollouts(ctx context.Context) error {
 // eachMention calls found for each object of a kind whose spec has a text. It notes a kind that the user may not list.
 func (b *blockerSearch) eachMention(ctx context.Context, kind schema.GroupVersionKind, text string, found func(obj *unstructured.Unstructured)) error {
 	list, err := cluster.Objects(ctx, b.cluster.Client, kind)
-	err = cluster.Unseen(err, &b.blockers.Unknown, "whether a "+kind.Kind+" waits for Pace: they may not be listed")
+	err = cluster.Unseen(err, &b.blockers.Unknown, "whether a "+kind.Kind+" depends on Pace, because you lack the permission to list them")
 	for i := range list {
 		if strings.Contains(v1alpha1.Mark(list[i].Object["spec"]), text) {
 			found(&list[i])
@@ -120,8 +120,8 @@ func (b *blockerSearch) addRegisteredNodes() {
 		}
 	}
 	if len(names) > 0 {
-		b.add(fmt.Sprintf("%s registered with the taint %s: whatever starts such nodes gives it to them (--register-with-taints, or the template of the node group)", nodeNames(names), v1alpha1.Taint),
-			"take "+v1alpha1.Taint+" out of what starts these nodes, then: kubectl taint nodes --all "+v1alpha1.Taint+"-")
+		b.add(fmt.Sprintf("%s registered with the taint %s, so new nodes will have it too (from --register-with-taints, or the node group's template)", nodeNames(names), v1alpha1.Taint),
+			"remove "+v1alpha1.Taint+" from the configuration that creates these nodes, then run: kubectl taint nodes --all "+v1alpha1.Taint+"-")
 	}
 }
 
@@ -140,7 +140,7 @@ func (b *blockerSearch) addKubelets(ctx context.Context) {
 	}
 	known, err := capture.AskSomeKubelets(ctx, b.cluster, samples)
 	if err != nil {
-		b.blockers.Unknown = append(b.blockers.Unknown, "whether kubelets register with the taint: to ask one takes get on nodes/proxy")
+		b.blockers.Unknown = append(b.blockers.Unknown, "whether kubelets register with the taint, because reading their configuration requires get on nodes/proxy")
 	}
 	for name, config := range known {
 		if slices.ContainsFunc(config.RegisterWithTaints, func(t corev1.Taint) bool { return t.Key == v1alpha1.Taint }) {
@@ -149,7 +149,7 @@ func (b *blockerSearch) addKubelets(ctx context.Context) {
 	}
 	if len(names) > 0 {
 		b.add(fmt.Sprintf("the kubelet of %s registers its node with the taint %s", nodeNames(names), v1alpha1.Taint),
-			"take "+v1alpha1.Taint+" out of registerWithTaints of these kubelets and of what makes such nodes")
+			"remove "+v1alpha1.Taint+" from registerWithTaints of these kubelets and from the configuration that creates such nodes")
 	}
 }
 

@@ -41,11 +41,11 @@ func TestEgressIsChecked(t *testing.T) {
 	}{
 		"none":                   {Egress{}, ""},
 		"all":                    {Egress{"http://proxy.corp:3128", ".corp,10.0.0.0/8", ca + ca}, ""},
-		"a password":             {Egress{HTTPSProxy: "http://a:b@proxy.corp"}, "must not need a password"},
-		"exceptions of nothing":  {Egress{NoProxy: ".corp"}, "give both"},
+		"a password":             {Egress{HTTPSProxy: "http://a:b@proxy.corp"}, "must not contain a password"},
+		"exceptions of nothing":  {Egress{NoProxy: ".corp"}, "requires --https-proxy"},
 		"no certificate":         {Egress{Authorities: "hello"}, "does not begin with a certificate"},
 		"a key":                  {Egress{Authorities: ca + "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"}, "PRIVATE KEY"},
-		"all that there are":     {Egress{Authorities: strings.Repeat(ca, 500)}, "are the most"},
+		"all that there are":     {Egress{Authorities: strings.Repeat(ca, 500)}, "the maximum is 96 KiB"},
 		"escapes in the address": {Egress{HTTPSProxy: "http://proxy\x1b[31m"}, "must be of the form"},
 	}
 	for name, tc := range tests {

@@ -108,8 +108,8 @@ func TestPropose(t *testing.T) {
 func TestAProposalSaysWhatComesOfALimitThatNobodyTells(t *testing.T) {
 	t.Parallel()
 	for host, want := range map[string]string{
-		"1234.dkr.ecr.eu-west-1.amazonaws.com": "Nothing waits", "1234.dkr-ecr.eu-west-1.on.aws": "Nothing waits",
-		"europe-docker.pkg.dev": "Nothing waits", "acme.azurecr.io": "Nothing waits", "ghcr.io": "spec.credentials", "docker.io": "",
+		"1234.dkr.ecr.eu-west-1.amazonaws.com": "cannot read its rate limit", "1234.dkr-ecr.eu-west-1.on.aws": "cannot read its rate limit",
+		"europe-docker.pkg.dev": "cannot read its rate limit", "acme.azurecr.io": "cannot read its rate limit", "ghcr.io": "spec.credentials", "docker.io": "",
 	} {
 		var c Census
 		c.Add(runningPod([]string{"login"}, host+"/acme/api"))

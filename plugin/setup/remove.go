@@ -81,7 +81,7 @@ func Delete(ctx context.Context, c client.Client, objects []*unstructured.Unstru
 
 // DropPrePulls deletes the pods that only bring images to nodes. Nobody waits for them.
 func DropPrePulls(ctx context.Context, c client.Client) error {
-	pods, err := cluster.List(ctx, c, "pods that bring images ahead", &corev1.PodList{}, kube.OnlyPulls, client.HasLabels{v1alpha1.LabelPrePull})
+	pods, err := cluster.List(ctx, c, "pre-pull pods", &corev1.PodList{}, kube.OnlyPulls, client.HasLabels{v1alpha1.LabelPrePull})
 	for _, pod := range pods {
 		if err := c.Delete(ctx, &pod); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("deleting pod %s/%s: %w", pod.Namespace, pod.Name, err)
@@ -101,7 +101,7 @@ func AwaitStopped(ctx context.Context, c client.Reader, progressf func(format st
 	err := wait.PollUntilContextTimeout(ctx, poll, 30*time.Second, true, func(ctx context.Context) (bool, error) {
 		left, err := cluster.List[corev1.Pod](ctx, c, "the controller's pods", &corev1.PodList{}, nil, pods...)
 		if len(left) > 0 {
-			progressf("%s of the controller still to end", view.Noun(len(left), "pod"))
+			progressf("%s of the controller still terminating", view.Noun(len(left), "pod"))
 		}
 		return len(left) == 0, err
 	})
@@ -298,7 +298,7 @@ func ResumeDisruption(ctx context.Context, c client.Client) (int, error) {
 			continue
 		}
 		if err := cluster.PatchLocked(ctx, c, before, pool); client.IgnoreNotFound(err) != nil {
-			return resumed, fmt.Errorf("letting nodes of NodePool %s be replaced again: %w", pool.GetName(), err)
+			return resumed, fmt.Errorf("resuming the replacement of nodes in NodePool %s: %w", pool.GetName(), err)
 		}
 		resumed++
 	}

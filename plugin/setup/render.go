@@ -156,9 +156,9 @@ func (o Override) ValidateTrace() error {
 	size, err := resource.ParseQuantity(o.Trace)
 	switch {
 	case err != nil:
-		return fmt.Errorf("reading --trace: %q is no size: want one as 64Mi", o.Trace)
+		return fmt.Errorf("reading --trace: %q is not a size such as 64Mi", o.Trace)
 	case size.Value() < 1<<20 || size.Value() > 256<<20: // with 5,000 nodes no more of 1 GiB is free
-		return fmt.Errorf("reading --trace: %s is not from 1Mi to 256Mi", o.Trace)
+		return fmt.Errorf("reading --trace: %s is not between 1Mi and 256Mi", o.Trace)
 	}
 	return nil
 }
@@ -167,7 +167,7 @@ func (o Override) ValidateTrace() error {
 func (o Override) image(base, tag string) (string, error) {
 	switch {
 	case o.Image != "" && o.Registry != "":
-		return "", errors.New("--image and --image-registry exclude each other")
+		return "", errors.New("--image and --image-registry cannot be combined")
 	case o.Image != "":
 		ref, err := name.ParseReference(o.Image)
 		if err != nil {
@@ -201,7 +201,7 @@ type Egress struct {
 // Validate returns an error if the controller could not use e.
 func (e Egress) Validate() error {
 	if e.HTTPSProxy == "" && e.NoProxy != "" {
-		return errors.New("--no-proxy says what --https-proxy is not for: give both")
+		return errors.New("--no-proxy requires --https-proxy")
 	}
 	if _, err := registry.ParseProxy(e.HTTPSProxy, e.NoProxy); err != nil {
 		return fmt.Errorf("reading --https-proxy: %w", err)
@@ -210,15 +210,15 @@ func (e Egress) Validate() error {
 		return nil
 	}
 	if len(e.Authorities) > 96<<10 { // an environment variable can have 128 KiB
-		return fmt.Errorf("reading --ca-bundle: it has %d bytes, 96 KiB are the most: leave out what the system's authorities have", len(e.Authorities))
+		return fmt.Errorf("reading --ca-bundle: it has %d bytes, and the maximum is 96 KiB; omit the CAs that the system already trusts", len(e.Authorities))
 	}
 	block, rest := pem.Decode([]byte(e.Authorities))
 	if block == nil {
-		return errors.New("reading --ca-bundle: it does not begin with a certificate in PEM form")
+		return errors.New("reading --ca-bundle: it does not begin with a certificate in PEM format")
 	}
 	for ; block != nil; block, rest = pem.Decode(rest) {
 		if block.Type != "CERTIFICATE" {
-			return fmt.Errorf("reading --ca-bundle: it holds a %q, which has no place in a ConfigMap", block.Type)
+			return fmt.Errorf("reading --ca-bundle: it contains a %q, which must not be stored in a ConfigMap", block.Type)
 		}
 	}
 	return nil

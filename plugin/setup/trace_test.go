@@ -20,10 +20,10 @@ func TestATraceIsAskedForByAnArgument(t *testing.T) {
 	}{
 		"none":       {args: []string{"controller"}},
 		"some":       {trace: "64Mi", args: []string{"controller", "--trace=64Mi"}},
-		"no size":    {trace: `1"}, {"op": "remove"`, wrong: "is no size"},
-		"too little": {trace: "10", wrong: "not from 1Mi"},
-		"too much":   {trace: "1Gi", wrong: "to 256Mi"},
-		"negative":   {trace: "-1Mi", wrong: "not from 1Mi"},
+		"no size":    {trace: `1"}, {"op": "remove"`, wrong: "is not a size"},
+		"too little": {trace: "10", wrong: "not between 1Mi"},
+		"too much":   {trace: "1Gi", wrong: "and 256Mi"},
+		"negative":   {trace: "-1Mi", wrong: "not between 1Mi"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -118,7 +118,7 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 		word = painted{"MISSING", bad}
 	}
 	p.line("%s  %s", word, painted{c.summary(st), bold})
-	p.line("%s  %s  %s, %d to start%s; priced by the %s", c.Workload, c.Namespace, Noun(c.Replicas, "replica"), c.Pods,
+	p.line("%s  %s  %s, %d to start%s; estimated by the %s", c.Workload, c.Namespace, Noun(c.Replicas, "replica"), c.Pods,
 		when(c.Nodes > 0, " on "+Noun(c.Nodes, "node")), c.Source)
 	if c.Placement != "" {
 		p.line("%s", painted{c.Placement, good})
@@ -138,18 +138,18 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 		p.field("not held", "%s", painted{c.NotHeld, warn})
 	} else {
 		if c.Verdict == "hold" && !c.HoldUntil.IsZero() {
-			p.field("at most", "a pod that waits from now on starts at %s at the latest", st.clock(c.HoldUntil))
+			p.field("at most", "a pod that is held now starts at %s at the latest", st.clock(c.HoldUntil))
 		}
 		if c.MaxGated > 0 && c.Pods > c.MaxGated-c.Gated {
-			p.field("held at most", "%d pods in a namespace can wait; %d do, so those beyond that start now", c.MaxGated, c.Gated)
+			p.field("held at most", "%d pods per namespace can be held, and %d already are, so additional pods start now", c.MaxGated, c.Gated)
 		}
 	}
 	for _, b := range c.Breaks {
 		p.field("would break", "%s (%s): %s  %s", b.Name, b.Limit, painted{b.Breaks, goodIf(b.Breaks == "no", warn)}, b.Why)
 	}
 	for _, q := range c.Quotas {
-		text := fmt.Sprintf("%s count while held: %s %s of %s in %s, %s more: ", Noun(c.Surge, "surge pod"), q.Resource, q.Used, q.Hard, q.Name, q.Adds)
-		text += when(q.Fits, "fits") + when(!q.Fits, "does not fit: pods beyond it are not created")
+		text := fmt.Sprintf("%s count against the ResourceQuota while held: %s %s of %s in %s, %s more: ", Noun(c.Surge, "surge pod"), q.Resource, q.Used, q.Hard, q.Name, q.Adds)
+		text += when(q.Fits, "fits") + when(!q.Fits, "does not fit, so some pods will not be created")
 		p.field("quota", "%s", painted{text, goodIf(q.Fits, bad)})
 	}
 	p.repeated("unknown", c.Unknown, warn)
@@ -171,14 +171,14 @@ func (p *page) accounts(all []Account) {
 		case a.Unlimited && (a.Learned != nil || a.MaxInFlight > 0):
 			continue // there is no quota to speak of
 		case a.Unlimited:
-			free = "no rate limit known, nothing waits for quota"
+			free = "no known rate limit, so no pod waits for quota"
 		case a.Free != nil && a.ReadingTooOld:
-			free += fmt.Sprintf(" (it was %d when read %s ago)", *a.Free, p.style.age(a.ReadAt))
+			free += fmt.Sprintf(" (it was %d when probed %s ago)", *a.Free, p.style.age(a.ReadAt))
 		case a.Free != nil:
 			seen := when(a.SeenAs != "", ", as "+a.SeenAs) + when(a.Limit > 0 && a.WindowSeconds > 0, fmt.Sprintf(", limit %d/%s", a.Limit, seconds(a.WindowSeconds)))
-			free = fmt.Sprintf("%d%s (read %s ago%s)", *a.Free, when(a.Needs.Max > 0, ", needed "+a.Needs.String()), p.style.age(a.ReadAt), seen)
+			free = fmt.Sprintf("%d%s (probed %s ago%s)", *a.Free, when(a.Needs.Max > 0, ", needed "+a.Needs.String()), p.style.age(a.ReadAt), seen)
 		}
-		p.field("free now", "%s: %s", a.Name, free)
+		p.field("available", "%s: %s", a.Name, free)
 	}
 }
 
@@ -195,16 +195,16 @@ func unitsText(u Units) string {
 
 func (c Cost) summary(st Style) string {
 	if len(c.Missing) > 0 {
-		return strings.Join(c.Missing, "; ") + ". Pods of " + c.Workload + " can't start."
+		return strings.Join(c.Missing, "; ") + ". Pods of " + c.Workload + " cannot start."
 	}
 	return choose([]phrase{
 		{c.Verdict == "allow", "All pods of " + c.Workload + " start now.", ""},
-		{c.Verdict != "hold", "Nobody knows whether pods of " + c.Workload + " wait.", ""},
+		{c.Verdict != "hold", "It is not known whether pods of " + c.Workload + " would be held.", ""},
 		{c.NotHeld == "" && c.Reason == string(core.WaitingForReading) && c.Finish.IsZero(), "Pods of " + c.Workload + " wait for Pace to probe the remaining quota.", ""},
-		{c.NotHeld != "", "Pods of " + c.Workload + " don't wait, so some pulls may be refused.", ""},
-		{c.Finish.IsZero(), "Pods of " + c.Workload + " wait until more is known.", ""},
+		{c.NotHeld != "", "Pods of " + c.Workload + " are not held, so some pulls may be throttled.", ""},
+		{c.Finish.IsZero(), "Pods of " + c.Workload + " are held, and Pace cannot yet estimate for how long.", ""},
 		{true, "The last pod of " + c.Workload + " starts " + st.expected(c.Finish) + ".", ""},
-	}).text + " Starting them needs " + unitsText(c.Total()) + "."
+	}).text + " Starting them needs " + unitsText(c.Total()) + " of quota."
 }
 
 // Check is the answer of `check rollout`. Its fields are those of the gate endpoint.
@@ -240,7 +240,7 @@ type Priced struct {
 // PriceLine shows the price to a person.
 func PriceLine(w io.Writer, m Priced, st Style) error {
 	p := page{style: st}
-	p.field("price", "%s", m.Cost.summary(st))
+	p.field("cost", "%s", m.Cost.summary(st))
 	p.optional("", m.Cost.Placement, good)
 	p.field("", "%s", m.Outcome)
 	p.accounts(m.Cost.Accounts)
@@ -303,7 +303,7 @@ func (r FilesRegistry) limit() string {
 	if r.Limit == 0 {
 		return "none known"
 	}
-	return fmt.Sprintf("%d in %s without a login", r.Limit, seconds(r.WindowSeconds))
+	return fmt.Sprintf("%d per %s without credentials", r.Limit, seconds(r.WindowSeconds))
 }
 
 // FilesCostPage shows how many pulls the files need, and which limits are known.
@@ -311,9 +311,9 @@ func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
 	p := page{style: st}
 	unpriced := Sum(c.Registries, func(r FilesRegistry) int { return len(r.Unpriced) })
 	if unpriced > 0 {
-		p.line("%s", painted{Noun(unpriced, "image") + ByCount(unpriced, " is", " are") + " mentioned outside of pod templates and not priced, so there may be more pulls.", warn})
+		p.line("%s", painted{Noun(unpriced, "image") + ByCount(unpriced, " is", " are") + " mentioned outside of pod templates and not counted, so there may be more pulls.", warn})
 	}
-	p.line("%s", painted{fmt.Sprintf("%s for %s. No cluster was asked, so each may be new to every node.", Noun(c.Images, "image"), Noun(c.Workloads, "workload")), bold})
+	p.line("%s", painted{fmt.Sprintf("%s for %s. Without a cluster, the estimate assumes that no node has the images.", Noun(c.Images, "image"), Noun(c.Workloads, "workload")), bold})
 	p.blank()
 	t := table{heads: []string{"REGISTRY", ">IMAGES", when(c.More, ">KNOWN PULLS") + when(!c.More, ">PULLS AT MOST"), "LIMIT"}}
 	for _, r := range c.Registries {
@@ -323,15 +323,15 @@ func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
 	p.blank()
 	for _, r := range c.Registries {
 		if r.Limit > 0 && r.Pulls > r.Limit {
-			p.field("too much", "%s allows %s: some pods may wait for the next window, or their pulls are refused", r.Registry, painted{r.limit(), warn})
+			p.field("over limit", "%s allows %s, so some pods may wait for the next window or be throttled", r.Registry, painted{r.limit(), warn})
 		}
 	}
 	for _, r := range c.Registries {
 		for _, u := range r.Unpriced {
-			p.field("not priced", "%s, in %s", painted{u.Image, warn}, u.Where)
+			p.field("not counted", "%s, in %s", painted{u.Image, warn}, u.Where)
 		}
 	}
 	p.repeated("unknown", c.Unknown, warn)
-	p.field("exact", "with a kubeconfig the same command asks which nodes have these images, and what is left of the limits")
+	p.field("tip", "with a kubeconfig, this command also checks which nodes have the images and how much quota remains")
 	return p.flush(w)
 }

@@ -11,142 +11,231 @@ import (
 	"github.com/pullpace/pace/pacer/wording"
 )
 
-// Diagnosis is the answer of `doctor`.
+// Diagnosis reports the image pull problems that were found, the evidence for them, and suggested fixes.
 type Diagnosis struct {
-	// Verdict is RateLimited, WasRateLimited, NotRateLimiting (pulls fail, of something
-	// else), Warnings (no pull fails), Healthy or Unknown (pods could not be read).
-	Verdict   string           `json:"verdict"`
-	Summary   string           `json:"summary"`             // Summary says the verdict in a sentence.
-	Scope     string           `json:"scope"`               // Scope is what was looked at: cluster, or an object such as deploy/billing.
-	Namespace string           `json:"namespace,omitempty"` // Namespace of that object.
-	At        time.Time        `json:"at"`                  // At is when it was looked at.
-	Cluster   DiagnosedCluster `json:"cluster"`             // Cluster is what it was found in.
-	Evidence  []Evidence       `json:"evidence"`            // Evidence is what was read, and what was not and why.
-	Pulling   Pulling          `json:"pulling"`             // Pulling is what pulls at this moment.
-	Held      []Counted        `json:"held"`                // Held are the pods that Pace holds, by Reason.
-	Findings  []Finding        `json:"findings"`            // Findings, what fails first.
-	Clear     []string         `json:"clear"`               // Clear are the checks that looked and found nothing.
-	Unknown   []UnknownCheck   `json:"unknown"`             // Unknown are the checks that could not be made, each with why.
-	Replay    *DiagnosisReplay `json:"replay,omitempty"`    // Replay is what the simulator made of it; nothing where there was nothing to replay.
-	Fixes     []Fix            `json:"fixes"`               // Fixes are what may be done, the cheapest first.
-	Upgrade   *Upgrade         `json:"upgrade,omitempty"`   // Upgrade is what replacing all nodes would lead to; nothing where no limit is known.
+	// Verdict is the overall result: RateLimited, WasRateLimited, NotRateLimiting (pulls fail for another reason),
+	// Warnings (there are findings, but no pull fails), Healthy or Unknown (pods could not be read).
+	Verdict string `json:"verdict"`
+	// Summary explains the verdict in one sentence.
+	Summary string `json:"summary"`
+	// Scope is what was examined: "cluster", or an object such as deploy/billing.
+	Scope string `json:"scope"`
+	// Namespace is the namespace of the examined object.
+	Namespace string `json:"namespace,omitempty"`
+	// At is when the diagnosis was made.
+	At time.Time `json:"at"`
+	// Cluster describes the examined cluster.
+	Cluster DiagnosedCluster `json:"cluster"`
+	// Evidence lists the kinds of data that doctor read from the cluster, and explains any that it could not read.
+	Evidence []Evidence `json:"evidence"`
+	// Pulling describes the pods that are pulling images now.
+	Pulling Pulling `json:"pulling"`
+	// Held counts the pods that Pace is holding, by Reason.
+	Held []Counted `json:"held"`
+	// Findings lists the problems that were found, with failures before warnings.
+	Findings []Finding `json:"findings"`
+	// Clear lists the checks that ran and found no problem.
+	Clear []string `json:"clear"`
+	// Unknown lists the checks that could not run.
+	Unknown []UnknownCheck `json:"unknown"`
+	// Replay describes a simulation of the throttled pulls, which doctor uses to compare the fixes. It is absent if there
+	// was nothing to simulate.
+	Replay *DiagnosisReplay `json:"replay,omitempty"`
+	// Fixes lists the suggested fixes, cheapest first.
+	Fixes []Fix `json:"fixes"`
+	// Upgrade is the simulated outcome of replacing all nodes. It is absent if no rate limit is known, or if only part
+	// of the cluster was examined.
+	Upgrade *Upgrade `json:"upgrade,omitempty"`
 }
 
 // DiagnosedCluster is the cluster of a diagnosis.
 type DiagnosedCluster struct {
-	Name          string        `json:"name,omitempty"`    // Name is that of the reader's context.
-	Version       string        `json:"version,omitempty"` // Version of the API server.
-	Nodes         int           `json:"nodes"`             // Nodes, or those of the scope.
-	Architectures []Counted     `json:"architectures"`     // Architectures of the nodes, the most frequent first.
-	Runtimes      []RuntimeCost `json:"runtimes"`          // Runtimes of the nodes, the most frequent first.
-	Controller    string        `json:"controller"`        // Controller says whether Pace works there: working, silent or absent.
+	// Name is the name of the kubeconfig context.
+	Name string `json:"name,omitempty"`
+	// Version is the version of the API server.
+	Version string `json:"version,omitempty"`
+	// Nodes is the number of nodes in the cluster. If the scope is a node, only that node counts.
+	Nodes int `json:"nodes"`
+	// Architectures counts the nodes by CPU architecture, with the most common first.
+	Architectures []Counted `json:"architectures"`
+	// Runtimes lists the container runtimes of the nodes, with the most common first.
+	Runtimes []RuntimeCost `json:"runtimes"`
+	// Controller says whether Pace works there: working, silent or absent. Silent means that it is installed but down.
+	Controller string `json:"controller"`
 }
 
-// Counted is a word and how often it is there.
+// Counted is a value and the number of times that it occurs.
 type Counted struct {
-	Name  string `json:"name"`
-	Count int    `json:"count"`
+	// Name is the architecture or Reason that is counted.
+	Name string `json:"name"`
+	// Count is the number of nodes with that architecture, or of pods with that Reason.
+	Count int `json:"count"`
 }
 
-// RuntimeCost is a container runtime and what a pull takes with it.
+// RuntimeCost is a container runtime and the requests that it sends for a pull.
 type RuntimeCost struct {
-	Runtime    string `json:"runtime"` // Runtime as the nodes name it, as containerd://2.1.4.
-	Nodes      int    `json:"nodes"`
-	ColdPull   *Units `json:"coldPullManifestGETs,omitempty"`   // ColdPull is how many manifests a pull of an image of several platforms asks for where nothing is cached.
-	WarmAlways *Units `json:"warmAlwaysManifestGETs,omitempty"` // WarmAlways is how many the start of a container with imagePullPolicy Always asks for where the image is there.
-	OnThrottle string `json:"onThrottle,omitempty"`             // OnThrottle says how it repeats what was refused.
+	// Runtime is the runtime and version that the nodes report, such as containerd://2.1.4.
+	Runtime string `json:"runtime"`
+	// Nodes is the number of nodes with this runtime.
+	Nodes int `json:"nodes"`
+	// ColdPull is the number of manifest GETs (min and max) that the runtime sends to pull an uncached multi-platform
+	// image.
+	ColdPull *Units `json:"coldPullManifestGETs,omitempty"`
+	// WarmAlways is the number of manifest GETs (min and max) that the runtime sends for a cached image when a container
+	// with imagePullPolicy Always starts.
+	WarmAlways *Units `json:"warmAlwaysManifestGETs,omitempty"`
+	// OnThrottle describes how the runtime retries a throttled request.
+	OnThrottle string `json:"onThrottle,omitempty"`
 }
 
 // Evidence is one part of the cluster that was read.
 type Evidence struct {
-	Part   string    `json:"part"`             // Part is what was read: pods, nodes, events, ...
-	Count  int       `json:"count"`            // Count is how many there were.
-	Oldest time.Time `json:"oldest,omitzero"`  // Oldest is how far back it goes, for events.
-	Unread string    `json:"unread,omitempty"` // Unread says why it was not read, or what of it was left out; empty: it is all there.
+	// Part is the kind of data, such as pods, nodes or events.
+	Part string `json:"part"`
+	// Count is the number of objects that were read.
+	Count int `json:"count"`
+	// Oldest is the time of the oldest Event that was read. It is set only for events.
+	Oldest time.Time `json:"oldest,omitzero"`
+	// Unread explains why the data could not be read, or which part is missing. It is absent if everything was read.
+	Unread string `json:"unread,omitempty"`
 }
 
-// Pulling is what pulls now, and why.
+// Pulling describes the pods that are pulling images now, and why.
 type Pulling struct {
-	Pods   int     `json:"pods"`
-	Nodes  int     `json:"nodes"`
-	Causes []Cause `json:"causes"` // Causes, the largest first.
+	// Pods is the number of pods that are scheduled but have not started yet.
+	Pods int `json:"pods"`
+	// Nodes is the number of nodes that the pulling pods are on.
+	Nodes int `json:"nodes"`
+	// Causes groups the pulling pods by workload and cause, with the largest group first.
+	Causes []Cause `json:"causes"`
 }
 
 // Cause is why pods pull.
 type Cause struct {
-	Kind     string    `json:"kind"`     // Kind is NewNodes, Rollout, ScaleUp, NewWorkload, Recreated or Bare.
-	Workload string    `json:"workload"` // Workload is namespace/name of what the pods belong to.
-	Pods     int       `json:"pods"`
-	Nodes    int       `json:"nodes"`
-	Since    time.Time `json:"since,omitzero"` // Since is when it began.
-	Text     string    `json:"text"`           // Text says it in words.
+	// Kind is why the pods are pulling: NewNodes, Rollout, ScaleUp, NewWorkload, Recreated (replacement pods) or Bare
+	// (pods created manually or by a pipeline).
+	Kind string `json:"kind"`
+	// Workload is the workload that owns the pods, as namespace/name.
+	Workload string `json:"workload"`
+	// Pods is the number of pods in this group.
+	Pods int `json:"pods"`
+	// Nodes is the number of nodes that this group's pods are on.
+	Nodes int `json:"nodes"`
+	// Since is when the cause, such as the rollout, began.
+	Since time.Time `json:"since,omitzero"`
+	// Text is a human-readable description of the cause.
+	Text string `json:"text"`
 }
 
-// Finding is something that is wrong, or may become it.
+// Finding is a current, past or potential problem.
 type Finding struct {
-	Check      string    `json:"check"`              // Check is its name of the closed list: docs/doctor.md.
-	Severity   string    `json:"severity"`           // Severity is FAIL, pulls fail or did, or WARN.
-	Class      string    `json:"class,omitempty"`    // Class is the failure class, of findings of failed pulls.
-	Limiter    string    `json:"limiter,omitempty"`  // Limiter is what refused: pull, bytes, request, abuse, token, upstream, foreign, unsaid, kubelet.
-	Registry   string    `json:"registry,omitempty"` // Registry is the host.
-	Fault      string    `json:"fault,omitempty"`    // Fault is who is at fault for failed pulls: Image, Login, Node, Registry, Limit, or Unclear.
-	Text       string    `json:"text"`               // Text says it in a sentence.
-	Now        bool      `json:"now"`                // Now says that it is so at this moment; else it is over.
-	From       time.Time `json:"from,omitzero"`      // From and To are when it was seen first and last, as far as events go back.
-	To         time.Time `json:"to,omitzero"`
-	Pods       int       `json:"pods"` // Pods, Nodes, Workloads and Namespaces that it reaches.
-	Nodes      int       `json:"nodes"`
-	Workloads  int       `json:"workloads"`
-	Namespaces int       `json:"namespaces"`
-	Facts      []Fact    `json:"facts"`   // Facts that it rests on.
-	Objects    []string  `json:"objects"` // Objects are some of those that it reaches, at most ten.
-	Fix        string    `json:"fix"`     // Fix is what to do.
+	// Check is the name of the check that found the problem. docs/doctor.md describes all checks.
+	Check string `json:"check"`
+	// Severity is FAIL (pulls are failing or have failed) or WARN.
+	Severity string `json:"severity"`
+	// Class is the failure class, if the finding is about failed pulls.
+	Class string `json:"class,omitempty"`
+	// Limiter is the kind of limit that throttled the pulls: pull, bytes, request, abuse (a blocked IP), token (the token
+	// service), upstream (a mirror or the registry behind it), project, foreign (a quota that all users of a public
+	// registry share), unsaid (the 429 names no limit) or kubelet (registryPullQPS).
+	Limiter string `json:"limiter,omitempty"`
+	// Registry is the host of the affected registry.
+	Registry string `json:"registry,omitempty"`
+	// Fault is what caused the pulls to fail: Image, Login (the credentials), Node, Registry, Limit or Unclear.
+	Fault string `json:"fault,omitempty"`
+	// Text describes the problem in one sentence.
+	Text string `json:"text"`
+	// Now is true if the problem is still occurring, and false if it is over.
+	Now bool `json:"now"`
+	// From is when the problem was first seen. It goes back only as far as the cluster's Events do.
+	From time.Time `json:"from,omitzero"`
+	// To is when the problem was last seen.
+	To time.Time `json:"to,omitzero"`
+	// Pods is the number of affected pods.
+	Pods int `json:"pods"`
+	// Nodes is the number of affected nodes.
+	Nodes int `json:"nodes"`
+	// Workloads is the number of affected workloads.
+	Workloads int `json:"workloads"`
+	// Namespaces is the number of affected namespaces.
+	Namespaces int `json:"namespaces"`
+	// Facts lists the observations that the finding is based on.
+	Facts []Fact `json:"facts"`
+	// Objects names up to ten of the affected objects.
+	Objects []string `json:"objects"`
+	// Fix describes how to fix the problem.
+	Fix string `json:"fix"`
 }
 
 // Fact is something that was seen, and where.
 type Fact struct {
-	Name   string `json:"name"`
-	Text   string `json:"text"`
-	Source string `json:"source"` // Source is the part of the cluster that says so.
+	// Name identifies the kind of observation. Scripts can select facts by this name.
+	Name string `json:"name"`
+	// Text is the observation in human-readable form.
+	Text string `json:"text"`
+	// Source is the kind of cluster data that the observation comes from.
+	Source string `json:"source"`
 }
 
 // UnknownCheck is a check that could not be made.
 type UnknownCheck struct {
+	// Check is the name of the check.
 	Check string `json:"check"`
-	Why   string `json:"why"`
+	// Why explains why the check could not run.
+	Why string `json:"why"`
 }
 
-// Fix is something to do about it.
+// Fix is a suggested fix.
 type Fix struct {
-	Number   int       `json:"number"`             // Number is what --fix takes.
-	Kind     string    `json:"kind"`               // Kind is UseSecret, Undo, MakeSecret, Pin, KubeletQPS, ParallelPulls, FreeNodes, DeclareTaint, ResumeDisruption, Peers, Mirror or Pace.
-	Registry string    `json:"registry,omitempty"` // Registry is the host, if the fix is for one.
-	Title    string    `json:"title"`              // Title says it in a line.
-	Change   string    `json:"change"`             // Change is what --fix N --dry-run prints: commands, or manifests.
-	Replay   *Replayed `json:"replay,omitempty"`   // Replay is what the simulator made of it, nothing where it cannot tell.
+	// Number is the number to pass to --fix.
+	Number int `json:"number"`
+	// Kind is UseSecret, Undo, MakeSecret, Pin, KubeletQPS, ParallelPulls, FreeNodes, DeclareTaint, ResumeDisruption,
+	// Peers, Mirror or Pace.
+	Kind string `json:"kind"`
+	// Registry is the registry's host, if the fix applies to one registry.
+	Registry string `json:"registry,omitempty"`
+	// Title describes the fix in one line.
+	Title string `json:"title"`
+	// Change contains the commands or manifests that --fix N --dry-run prints.
+	Change string `json:"change"`
+	// Replay is the simulated outcome with this fix applied. It is absent if the fix cannot be simulated.
+	Replay *Replayed `json:"replay,omitempty"`
 }
 
-// DiagnosisReplay is what was replayed by the simulator.
+// DiagnosisReplay describes the simulation of the throttled pulls.
 type DiagnosisReplay struct {
-	Registry      string    `json:"registry"` // Registry whose limit was replayed, Limit and WindowSeconds what was taken for it.
-	Limit         int64     `json:"limit"`
-	WindowSeconds float64   `json:"windowSeconds"`
-	Pods          int       `json:"pods"` // Pods that wanted the registry's images at once, and Nodes.
-	Nodes         int       `json:"nodes"`
-	Seed          uint64    `json:"seed"`             // Seed of the run.
-	Assumed       []string  `json:"assumed"`          // Assumed says what nobody told.
-	AsItIs        *Replayed `json:"asItIs,omitempty"` // AsItIs is left to the kubelets.
-	Not           string    `json:"not,omitempty"`    // Not says why there are no figures.
+	// Registry is the host of the registry whose rate limit was simulated.
+	Registry string `json:"registry"`
+	// Limit is the number of pulls per window that the simulated registry allows.
+	Limit int64 `json:"limit"`
+	// WindowSeconds is the window of the simulated rate limit.
+	WindowSeconds float64 `json:"windowSeconds"`
+	// Pods is the number of simulated pods, which all need the registry's images at the same time.
+	Pods int `json:"pods"`
+	// Nodes is the number of nodes that the simulated pods are on in the real cluster.
+	Nodes int `json:"nodes"`
+	// Seed is the random seed of the simulation.
+	Seed uint64 `json:"seed"`
+	// Assumed lists the assumptions that the simulation makes.
+	Assumed []string `json:"assumed"`
+	// AsItIs is the simulated outcome without any fix or pacing.
+	AsItIs *Replayed `json:"asItIs,omitempty"`
+	// Not explains why the simulation could not run.
+	Not string `json:"not,omitempty"`
 }
 
-// Replayed are figures of one run.
+// Replayed contains the figures of one simulation run.
 type Replayed struct {
-	Pulls     int64 `json:"pulls"`     // Pulls counts those that the registry charged.
-	Throttled int64 `json:"throttled"` // Throttled counts answers of 429.
-	// HalfReadySeconds and AllReadySeconds are from the start; nothing where it was not reached within HorizonSeconds.
+	// Pulls counts the pulls that used quota.
+	Pulls int64 `json:"pulls"`
+	// Throttled counts the 429 responses.
+	Throttled int64 `json:"throttled"`
+	// HalfReadySeconds is the time until half of the pods were Ready, or null if the simulation ended first.
 	HalfReadySeconds *float64 `json:"halfReadySeconds"`
-	AllReadySeconds  *float64 `json:"allReadySeconds"`
-	HorizonSeconds   float64  `json:"horizonSeconds"`
+	// AllReadySeconds is the time until all pods were Ready, or null if the simulation ended first.
+	AllReadySeconds *float64 `json:"allReadySeconds"`
+	// HorizonSeconds is the simulated time after which the simulation ends.
+	HorizonSeconds float64 `json:"horizonSeconds"`
 }
 
 // DiagnosisPage shows the diagnosis of a cluster or of one object.

@@ -94,7 +94,7 @@ func InstallPage(w io.Writer, i Install, st Style) error {
 	p := page{style: st}
 	p.line("%s", painted{when(i.DryRun, "Dry run: nothing was changed.") + when(!i.DryRun, "Installed."), goodIf(!i.DryRun, warn)})
 	p.field("cluster", "%s", i.Server)
-	p.field("image", "%s%s", i.Image, when(i.ImageApart, ", not on a registry that is paced"))
+	p.field("image", "%s%s", i.Image, when(i.ImageApart, ", not from a paced registry"))
 	if i.DryRun || st.Wide {
 		p.applied(i.Objects)
 	} else {
@@ -103,7 +103,7 @@ func InstallPage(w io.Writer, i Install, st Style) error {
 	p.optional("ready", when(i.Controller.Wanted > 0, fmt.Sprintf("controller %d/%d%s", i.Controller.Ready, i.Controller.Wanted, i.Apart)))
 	p.optional("ready", when(i.Failsafe.Wanted > 0, fmt.Sprintf("failsafe %d/%d", i.Failsafe.Ready, i.Failsafe.Wanted)))
 	if i.Proof.Port > 0 {
-		p.field("proof", "dry-run pod through the API server: gate put on in %d ms (timeout %d s, failurePolicy %s, port %d)",
+		p.field("webhook", "the admission webhook gated a dry-run pod in %d ms (timeout %d s, failurePolicy %s, port %d)",
 			i.Proof.Milliseconds, i.Proof.TimeoutSeconds, i.Proof.FailurePolicy, i.Proof.Port)
 	}
 	if i.Found != nil {

@@ -49,7 +49,7 @@ func (c NodeCost) Least() *int64 { return Cost{Accounts: c.Accounts}.Least() }
 func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 	p := page{style: st}
 	p.line("%s  %s", verdict(c.Verdict), painted{c.summary(st), bold})
-	p.line("nodepool/%s  %s to come, %d there (%s); priced by the %s", c.NodePool, Noun(c.Nodes, "node"), c.Present, c.By, c.Source)
+	p.line("nodepool/%s  %s to add, %d existing (%s); estimated by the %s", c.NodePool, Noun(c.Nodes, "node"), c.Present, c.By, c.Source)
 	p.blank()
 	t := table{heads: []string{"IMAGE", ">COLD NODES", ">UNITS", "FOR", "ACCOUNT", "WHY"}}
 	for _, i := range c.Images {
@@ -61,20 +61,20 @@ func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 	p.table(t)
 	p.blank()
 	if c.Upgrade {
-		p.field("pods", "%s move%s to the new nodes: in the price", Noun(c.MovingPods, "pod"), when(c.MovingPods == 1, "s"))
+		p.field("pods", "%s move%s to the new nodes, which the estimate includes", Noun(c.MovingPods, "pod"), when(c.MovingPods == 1, "s"))
 		p.optional("pace it", c.stepwiseAdvice())
 		p.optional("simulated", c.Simulated.String())
 	}
 	switch {
 	case c.Upgrade && c.WaitingPods == 0:
 	case c.WaitingPods == 0:
-		p.field("pods", "none waits for such a node. Pods that come later are not in this price")
+		p.field("pods", "none are pending for this pool. The estimate excludes pods that are created later")
 	default:
-		p.field("pods", "%s wait%s for such a node: in the price. Pods that come later are not", Noun(c.WaitingPods, "pod"), when(c.WaitingPods == 1, "s"))
+		p.field("pods", "%s pending for this pool, which the estimate includes. It excludes pods that are created later", Noun(c.WaitingPods, "pod"))
 	}
 	p.accounts(c.Accounts)
 	if c.Room != nil && *c.Room < int64(c.Nodes) {
-		p.field("pool limit", "%s", painted{fmt.Sprintf("limits.nodes lets %d more come", *c.Room), warn})
+		p.field("pool limit", "%s", painted{fmt.Sprintf("limits.nodes allows only %d more", *c.Room), warn})
 	}
 	p.repeated("unknown", c.Unknown, warn)
 	switch {
@@ -102,7 +102,7 @@ func (c NodeCost) stepwiseAdvice() string {
 	}
 	n := max(*c.Now, 1)
 	if c.Bounded {
-		return "Karpenter replaces as many at a time as the limit pays for: Pace sees to that"
+		return "Pace makes Karpenter replace only as many nodes at a time as the quota covers"
 	}
 	how := map[string]string{
 		"label eks.amazonaws.com/nodegroup":      "aws eks update-nodegroup-config --cluster-name CLUSTER --nodegroup-name %s --update-config maxUnavailable=%d",
@@ -112,26 +112,26 @@ func (c NodeCost) stepwiseAdvice() string {
 	}[c.By]
 	switch {
 	case c.By == Karpenter:
-		return Noun(n, "node") + " at a time, and the next when the limit allows: Pace keeps Karpenter to that if a PacePolicy says nodes.pauseDisruption: true"
+		return Noun(n, "node") + " at a time, as the quota allows. Pace enforces that for Karpenter if a PacePolicy sets nodes.pauseDisruption: true"
 	case how == "":
 		return fmt.Sprintf("replace %s at a time", Noun(n, "node"))
 	}
 	advice := Noun(n, "node") + " at a time: " + shell.Command(how, c.NodePool, n)
 	// "Managed node group update phases" in the user guide of EKS: the scale-up phase.
-	return advice + when(strings.Contains(how, "aws eks"), ". But first EKS adds up to two nodes for each zone, all at once: 6 in 3 zones")
+	return advice + when(strings.Contains(how, "aws eks"), ". However, EKS first adds up to two nodes per zone at once, which is 6 in 3 zones")
 }
 
 func (c NodeCost) summary(st Style) string {
-	text := unitsText(c.Total()) + " for " + Noun(c.Nodes, "node")
+	text := unitsText(c.Total()) + " of quota for " + Noun(c.Nodes, "node")
 	switch {
 	case c.Verdict == "allow":
-		return text + ", may all come now"
+		return text + "; all can start now"
 	case c.Verdict != "hold":
-		return text + "; whether they may come now cannot be known"
+		return text + "; it is not known whether they can start now"
 	case c.Now == nil || *c.Now == 0:
-		return text + ", none may come now: the last " + st.expected(c.Finish)
+		return text + "; none can start now, and the last can start " + st.expected(c.Finish)
 	}
-	return text + fmt.Sprintf(", %d may come now: the last %s", *c.Now, st.expected(c.Finish))
+	return text + fmt.Sprintf("; %d can start now, and the last can start %s", *c.Now, st.expected(c.Finish))
 }
 
 // NodesCheck is the answer of `check scaleup`: the fields of the gate endpoint, and how many nodes may come.

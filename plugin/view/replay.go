@@ -79,9 +79,9 @@ func ReplayPage(w io.Writer, r Replay, st Style) error {
 	p := page{style: st}
 	switch d := r.Difference; {
 	case r.Decisions == 0:
-		p.field("nothing", "%s", painted{"the trace holds no decision to compare", warn})
+		p.field("nothing", "%s", painted{"the trace contains no decision to compare", warn})
 	case d == nil:
-		p.field("same", "%s of %s, made again by %s: %s", Noun(r.Decisions, "decision"), r.Recorded, r.Replayed, painted{"byte for byte", good})
+		p.field("same", "%s of %s, replayed by %s: %s", Noun(r.Decisions, "decision"), r.Recorded, r.Replayed, painted{"byte for byte", good})
 	default:
 		p.field("differs", "%s", painted{fmt.Sprintf("decision %d, made at %s, from byte %d on", d.Decision, d.At.In(st.zone()).Format(time.RFC3339Nano), d.Byte), bad})
 		p.field("recorded", "%s", excerpt(d.Recorded, d.Byte))
@@ -89,7 +89,7 @@ func ReplayPage(w io.Writer, r Replay, st Style) error {
 	}
 	p.field("trace", "%s, %s - %s: %s, %s", r.File, st.clock(r.From), st.clock(r.To), Noun(r.Calls, "call"), Noun(r.Starts, "start"))
 	for _, l := range r.Limits {
-		rules, counted := []string{}, ": too few to tell how it is counted"
+		rules, counted := []string{}, ": too few to identify the type of limiter"
 		for _, rule := range l.Rules {
 			if rule.Share >= 0.01 { // unlikely rules are left out
 				rules = append(rules, fmt.Sprintf("%s %.0f %%", rule.Type, 100*rule.Share))
@@ -100,8 +100,8 @@ func ReplayPage(w io.Writer, r Replay, st Style) error {
 		}
 		p.field("limit", "%s: %d per %s in %s%s", l.Account, l.Limit, seconds(l.WindowSeconds), Noun(l.Readings, "reading"), counted)
 	}
-	p.optional("ended", when(r.Ended != "", r.Ended+"; what came after is not in it"))
-	p.optional("versions", when(r.Recorded != r.Replayed, "they differ: another version may decide otherwise and be right"), warn)
+	p.optional("ended", when(r.Ended != "", r.Ended+"; later events are not in the trace"))
+	p.optional("versions", when(r.Recorded != r.Replayed, "they differ, so different decisions do not necessarily indicate a bug"), warn)
 	return p.flush(w)
 }
 
@@ -125,7 +125,7 @@ func PredictionTable(w io.Writer, m Prediction, st Style) error {
 		t.row(r.Metric, r.figure(r.Actual), r.figure(r.Predicted), r.figure(r.Min), r.figure(r.Max), r.errorText(), within)
 	}
 	p.table(t)
-	p.line("%s", painted{"Predicted: the median of all runs. A dash is not known: only a registry can tell units and answers of 429.", faint})
+	p.line("%s", painted{"PREDICTED is the median of all runs. A dash means unknown, because only the registry knows the quota used and its 429 responses.", faint})
 	return p.flush(w)
 }
 

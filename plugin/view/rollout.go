@@ -106,7 +106,7 @@ func RolloutScreen(w io.Writer, r Rollout, st Style) error {
 	p.line("%s  %s%s  %s  +%s", painted{r.Workload, bold}, r.Namespace, title, st.clock(r.At), duration(r.At.Sub(r.Started)))
 	p.field("state", "%s", r.verdict())
 	p.field("serving", "%d of %d ready     (your strategy allows %d)", r.Ready, r.Replicas, r.Least)
-	p.field("new", "%s %d ready   %d pulling   %d held   %d to come", r.bar(st), r.New.Ready, r.New.Pulling, r.New.Held, r.New.ToCome)
+	p.field("new", "%s %d ready   %d pulling   %d held   %d not yet created", r.bar(st), r.New.Ready, r.New.Pulling, r.New.Held, r.New.ToCome)
 	p.field("old", "%d ready", r.OldReady)
 	p.steps(r.Steps)
 	p.accounts(r.Accounts)
@@ -114,7 +114,7 @@ func RolloutScreen(w io.Writer, r Rollout, st Style) error {
 		p.field("held", "%s: %s", painted{dash(r.Reason), warn}, dash(r.Message))
 		p.field("next", "%s, at the latest %s", st.starts(r.Reason, r.Next), st.clock(r.Until))
 	}
-	p.field("429", "own %d   pulls failed %d", r.Errors.Throttled, r.Errors.Pull)
+	p.field("pulls", "throttled %d   failed %d", r.Errors.Throttled, r.Errors.Pull)
 	p.optional("kubelet", r.Errors.Words, bad)
 	p.repeated("", r.Log, faint)
 	return p.flush(w)
@@ -137,7 +137,7 @@ func (r Rollout) verdict() painted {
 		{r.State == HeldState, "held: " + dash(r.Reason), warn},
 		{r.State == PausedState, "paused: " + r.Message, warn},
 		{r.State == Failed, "failed: " + r.Message, bad},
-		{true, "going ahead", good},
+		{true, "progressing", good},
 	})
 }
 

@@ -5,12 +5,12 @@ import "time"
 // sampleDiagnosis returns what doctor finds where a registry refuses pulls and nobody uses the pull secret.
 func sampleDiagnosis() Diagnosis {
 	return Diagnosis{
-		Verdict: "RateLimited", Summary: "docker.io refuses pulls: its pull limit (20 pods, 20 nodes, 3 workloads)", Scope: "cluster", At: now,
+		Verdict: "RateLimited", Summary: "docker.io refuses pulls: its pull rate limit is exhausted (20 pods, 20 nodes, 3 workloads)", Scope: "cluster", At: now,
 		Cluster: DiagnosedCluster{
 			Name: "prod-eu-1", Version: "v1.34.4", Nodes: 120, Controller: "absent",
 			Architectures: []Counted{{"amd64", 114}, {"arm64", 6}},
 			Runtimes: []RuntimeCost{
-				{Runtime: "containerd://2.1.4", Nodes: 118, ColdPull: &Units{2, 2}, WarmAlways: &Units{}, OnThrottle: "up to 6 requests at once, without regard to Retry-After"},
+				{Runtime: "containerd://2.1.4", Nodes: 118, ColdPull: &Units{2, 2}, WarmAlways: &Units{}, OnThrottle: "up to 6 requests without a pause, ignoring Retry-After"},
 				{Runtime: "rkt://1", Nodes: 2},
 			},
 		},
@@ -24,7 +24,7 @@ func sampleDiagnosis() Diagnosis {
 		}},
 		Held: []Counted{{"ImageFailing", 4}},
 		Findings: []Finding{{
-			Check: "throttled", Severity: "FAIL", Class: "Throttled", Limiter: "pull", Registry: "docker.io", Text: "docker.io refuses pulls: its pull limit", Now: true,
+			Check: "throttled", Severity: "FAIL", Class: "Throttled", Limiter: "pull", Registry: "docker.io", Text: "docker.io refuses pulls: its pull rate limit is exhausted", Now: true,
 			From: now.Add(-66 * time.Minute), To: now.Add(-7 * time.Minute), Pods: 20, Nodes: 20, Workloads: 3, Namespaces: 2,
 			Facts:   []Fact{{"kubelet says", "toomanyrequests: You have reached your unauthenticated pull rate limit.", "pods"}, {"whose bucket", "anonymous, as the registry says", "pods"}},
 			Objects: []string{"shop/web", "billing/api"}, Fix: "log in, or put a mirror in front",

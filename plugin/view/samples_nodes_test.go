@@ -9,11 +9,11 @@ func sampleNodeCost() NodeCost {
 		Verdict: "hold", Reason: "WaitingForBudget", Now: ptr[int32](16), Binds: "docker.io/anonymous",
 		Images: []NodeImage{
 			{Image: "docker.io/acme/agent:1", Workloads: []string{"DaemonSet logs/agent"}, Account: "docker.io/anonymous", ColdNodes: Units{40, 40}, Units: Units{40, 40}},
-			{Image: "docker.io/acme/init:1", Workloads: []string{"DaemonSet logs/agent", "DaemonSet net/cni", "DaemonSet net/dns"}, Account: "docker.io/anonymous", ColdNodes: Units{0, 40}, Units: Units{0, 80}, Why: "not known whether nodes of the pool are born with it"},
+			{Image: "docker.io/acme/init:1", Workloads: []string{"DaemonSet logs/agent", "DaemonSet net/cni", "DaemonSet net/dns"}, Account: "docker.io/anonymous", ColdNodes: Units{0, 40}, Units: Units{0, 80}, Why: "unknown whether nodes of the pool are born with it"},
 			{Image: "ghcr.io/acme/dns:2", Workloads: []string{"DaemonSet net/dns"}, ColdNodes: Units{40, 40}, Why: "no PullBudget paces it"},
 		},
 		Accounts:    []Account{{Name: "docker.io/anonymous", Needs: Units{40, 120}, Free: ptr[int64](50), ReadAt: now, More: soon()}},
-		WaitingPods: 3, Finish: soon(), Unknown: []string{"which budgets are of one namespace: namespaces may not be listed"},
+		WaitingPods: 3, Finish: soon(), Unknown: []string{"which PullBudgets apply to which namespace, because you lack the permission to list namespaces"},
 	}
 }
 
@@ -29,7 +29,7 @@ func paidNodeCost() NodeCost {
 func unknownNodeCost() NodeCost {
 	c := paidNodeCost()
 	c.Verdict, c.Source, c.Now, c.Accounts = "unknown", "client", nil, []Account{{Name: "docker.io/anonymous", Needs: Units{40, 120}}}
-	c.Unknown = []string{"what is free now: no controller reads what the registry allows"}
+	c.Unknown = []string{"the remaining quota, because no controller is probing the registry"}
 	return c
 }
 
@@ -41,7 +41,7 @@ func sampleNodesCheck() NodesCheck {
 func blockedUninstall() Uninstall {
 	return Uninstall{Blockers: Blockers{
 		Blocked: []string{"NodePool general declares startup taint pullpace.dev/held"}, Edits: []string{"kubectl patch nodepool general --type json -p '[]'", "kubectl delete mutatingadmissionpolicy x"},
-		Later: []string{"NodePool general: take the budget out again"}, Unknown: []string{"whether kubelets register with the taint"}, FailsafeFrees: true,
+		Later: []string{"NodePool general: remove the disruption budget"}, Unknown: []string{"whether kubelets register with the taint"}, FailsafeFrees: true,
 	}}
 }
 

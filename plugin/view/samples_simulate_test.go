@@ -37,7 +37,7 @@ func checked(policy, metric, op string, value float64, runs ...report.Policy) re
 }
 
 func sampleSimulation() Simulation {
-	bound := report.Bound{Seconds: ptr(32400.0), WithReserveSeconds: ptr(32400.0), LimitedBy: "registries[hub].limiters[0]", Limit: "Docker Hub, 100 an hour for each address"}
+	bound := report.Bound{Seconds: ptr(32400.0), WithReserveSeconds: ptr(32400.0), LimitedBy: "registries[hub].limiters[0]", Limit: "Docker Hub, 100 an hour per egress IP"}
 	paced := bound
 	paced.WithReserveSeconds = ptr(36000.0)
 	first := simulatedRun("pace", 0, 10*time.Second, 1000, 0, paced)

@@ -14,7 +14,7 @@ func soon() Window { return Window{From: now.Add(21 * time.Minute), To: now.Add(
 func chargedBudgets() Budgets {
 	b := sampleBudgets().Items[0]
 	b.Grade, b.Held, b.Forecast, b.ProbesChargedSince = "Stale", 0, Window{}, now.Add(-time.Minute)
-	b.Problems = []Condition{{Type: "Reading", Reason: "ProbesCharged", Message: "docker.io/anonymous: this registry charges for HEAD requests, so Pace stopped reading its limit"}}
+	b.Problems = []Condition{{Type: "Reading", Reason: "ProbesCharged", Message: "docker.io/anonymous: this registry counts HEAD requests against the quota, so Pace stopped probing it"}}
 	return Budgets{Controller: alive(), Items: []Budget{b}}
 }
 
@@ -24,7 +24,7 @@ func sampleBudgets() Budgets {
 		Limit: ptr[int64](100), WindowSeconds: 3600, Remaining: ptr[int64](58),
 		Available: map[string]int64{"node-critical": 58, "serving": 58, "rollout": 50, "batch": 40, "ci": 40},
 		Reserved:  3, UngatedDemand: 1, OthersPerHour: "9", Forecast: soon(),
-		Flow: Flow{AskedPerHour: "61.00", GivenPerHour: "100.00", OverSeconds: 6 * 3600}, Share: "0.5 of what remains",
+		Flow: Flow{AskedPerHour: "61.00", GivenPerHour: "100.00", OverSeconds: 6 * 3600}, Share: "0.5 of the remaining quota",
 		PerPull: []Charge{{Host: "docker.io", Manifests: 2, Mean: "1.00", Samples: 131}, {Host: "cache.corp", Manifests: 1, Mean: "0.00", Samples: 9}}, ReadAt: now.Add(-12 * time.Second), Grade: "OK",
 		Spent: []Spent{{End: now.Add(-time.Minute), Units: 22}, {End: now, Units: 11}},
 		Window: &Usage{Used: 42, NotThisCluster: ptr[int64](9), UnderWay: 4, Namespaces: []NamespaceUse{
@@ -43,7 +43,7 @@ func sampleBudgets() Budgets {
 	}, {
 		Name: "silent", Registry: "docker.io", Account: "docker.io/silent", Identity: "Credentials", SeenAs: "acme", Grade: "OK", Doubt: "Unseen",
 		Limit: ptr[int64](200), WindowSeconds: 3600, Remaining: ptr[int64](200), ReadAt: now.Add(-5 * time.Second),
-		Problems: []Condition{{Type: "Reading", Reason: "IdentityMismatch", Message: "pulls go out anonymously: what was pulled does not show on the account"}},
+		Problems: []Condition{{Type: "Reading", Reason: "IdentityMismatch", Message: "pulls are anonymous: pulls do not reduce the quota of the account"}},
 	}, {
 		Name: "ghcr", Registry: "ghcr.io", Identity: "Anonymous", Grade: "Never", ReadAt: now.Add(-40 * time.Second),
 		Problems: []Condition{{Type: "Ready", Reason: "NoLimitHeader", Message: "three readings carried no limit"}},
@@ -59,7 +59,7 @@ func sampleAudit() Audit {
 		Workloads: []string{"shop/deploy/cart"}, Nodes: []string{"worker-3"}, Remedy: "fix the reference or push the image",
 		Save: "podman save -o image.tar docker.io/bitnami/redis:7.0",
 	}, {
-		Image: "docker.io/acme/old:1", Why: "OldImage", Text: "the image has a format that this node's runtime no longer reads",
+		Image: "docker.io/acme/old:1", Why: "OldImage", Text: "this node's container runtime no longer supports the image's format",
 		Workloads: []string{"a/deploy/one", "b/deploy/two", "c/deploy/three", "d/deploy/four"}, Nodes: []string{"worker-1", "worker-2"}, Remedy: "build the image again and push it",
 		Save: "ctr -n k8s.io images mount docker.io/acme/old:1 /mnt && tar -C /mnt -cf files.tar .",
 	}}}
@@ -76,8 +76,8 @@ func sampleCost() Cost {
 			Limit: 100, WindowSeconds: 3600, SeenAs: "203.0.113.42", More: soon()}},
 		Class: "rollout", Nodes: 117, Finish: soon(), HoldUntil: now.Add(24 * time.Hour), Gated: 450, MaxGated: 500,
 		Breaks: []Clock{
-			{Name: "helm --wait", Limit: "5m0s", Breaks: "yes", Why: "its default; set --timeout"},
-			{Name: "progressDeadlineSeconds", Limit: "10m0s", Breaks: "no", Why: "lifted while held"},
+			{Name: "helm --wait", Limit: "5m0s", Breaks: "yes", Why: "Helm's default; set --timeout"},
+			{Name: "progressDeadlineSeconds", Limit: "10m0s", Breaks: "no", Why: "Pace extends it while pods are held"},
 		},
 		Surge:  20,
 		Quotas: []Quota{{"compute", "pods", "20", "92", "150", true}, {"compute", "requests.cpu", "10", "45", "50", false}},
@@ -111,7 +111,7 @@ func clientCost() Cost {
 	c := sampleCost()
 	c.Source, c.Verdict, c.Finish, c.HoldUntil, c.Quotas, c.MaxGated = "client", "unknown", Window{}, time.Time{}, nil, 0
 	c.Accounts = []Account{{Name: "docker.io", Needs: Units{80, 82}}}
-	c.Unknown = []string{"what is free: no controller reads the registry's limit"}
+	c.Unknown = []string{"the remaining quota, because no controller is probing the registry"}
 	return c
 }
 
@@ -128,7 +128,7 @@ func sampleStatus() Status {
 		}},
 		HeldNodes: []HeldNode{{Name: "node-7", Reason: "WaitingForBudget", Message: "its bundle needs 12 units, 8 free", Since: now.Add(-time.Minute), Until: now.Add(9 * time.Minute)}},
 		Accounts:  sampleBudgets().Items,
-		Gate:      Gate{State: GateActive, Reason: "Proven", Message: "a dry-run pod came back gated in 7 ms", AskedAt: now.Add(-40 * time.Second)},
+		Gate:      Gate{State: GateActive, Reason: "Proven", Message: "a dry-run pod was gated in 7 ms", AskedAt: now.Add(-40 * time.Second)},
 		Slipped:   Slipped{Pods: 7, Newest: []string{"shop/api-7d9f8c6b5-1", "shop/api-7d9f8c6b5-2"}},
 		Problems:  []Condition{{Type: "Ready", Reason: "Invalid", Message: "reading PacePolicy \"old\": spec.mode"}},
 		Unknown:   []string{"nodes: may not list"},
@@ -156,7 +156,7 @@ func riskyStatus() Status {
 
 func brokenStatus() Status {
 	s := sampleStatus()
-	s.Gate = Gate{State: GateBroken, Reason: "NotCalled", Message: "a dry-run pod came back without the gate after 2001 ms", AskedAt: now.Add(-3 * time.Second)}
+	s.Gate = Gate{State: GateBroken, Reason: "NotCalled", Message: "a dry-run pod was not gated after 2001 ms", AskedAt: now.Add(-3 * time.Second)}
 	return s
 }
 
@@ -183,7 +183,7 @@ func unguardedExplanation() Explanation {
 func sampleExplanation() Explanation {
 	return Explanation{
 		Namespace: "shop", Object: "pod/api-7d9f8c6b5-x2lqp", Answer: "Held", Reason: "WaitingForBudget",
-		Meaning: "the registry's rate limit is exhausted", Message: "Docker Hub's limit is used up; needed: up to 1 pull for 1 pod",
+		Meaning: "the registry's rate limit is exhausted", Message: "Docker Hub's rate limit is exhausted; needed: up to 1 pull for 1 pod",
 		Remedy: "wait for the refill", Since: now.Add(-21 * time.Minute), Until: now.Add(time.Hour), Expected: soon(), Workload: "deploy/api", Decision: "5c1e",
 		Accounts: []Account{{Name: "docker.io/anonymous", Needs: Units{1, 1}, Free: ptr[int64](0), ReadAt: now.Add(-9 * time.Second), More: soon()}},
 		History:  []Entry{{At: now.Add(-21 * time.Minute), Reason: "WaitingForBudget", Note: "held"}},
@@ -195,23 +195,23 @@ func sampleExplanation() Explanation {
 func pausedExplanation() Explanation {
 	e := sampleExplanation()
 	e.Reason, e.Meaning, e.Remedy = "BreakerOpen", "pulls fail, so Pace has paused this registry", "wait: Pace tries one pod by itself"
-	e.Message = "docker.io/anonymous is paused: a pull was answered by 429"
-	e.Accounts[0].Breaker = Breaker{State: "paused", Cause: "a pull was answered by 429", Until: now.Add(40 * time.Second)}
+	e.Message = "docker.io/anonymous is paused: a pull was throttled (429)"
+	e.Accounts[0].Breaker = Breaker{State: "paused", Cause: "a pull was throttled (429)", Until: now.Add(40 * time.Second)}
 	return e
 }
 
 // failingExplanation returns a pod that was released but whose image does not exist.
 func failingExplanation() Explanation {
 	return Explanation{
-		Namespace: "shop", Object: "pod/api-1", Answer: "Released", Reason: "Budget", Decision: "d7", Workload: "deploy/api", Meaning: "the registry's limit allows its pulls",
+		Namespace: "shop", Object: "pod/api-1", Answer: "Released", Reason: "Budget", Decision: "d7", Workload: "deploy/api", Meaning: "there is enough quota for its pulls",
 		Failing: []FailingPull{{
 			Container: "api", Image: "docker.io/acme/api:2.4.9", Class: "NotFound", Words: `failed to resolve image: docker.io/acme/api:2.4.9: not found`,
 			Text: "the registry does not have that image or tag", Pauses: "that revision of the workload, and never the account", Remedy: "fix the reference or push the image", Pods: 1,
 		}, {
 			Container: "proxy", Image: "docker.io/envoyproxy/envoy:1", Class: "Throttled", Kind: "Pull", Also: "Auth", Words: "429 Too Many Requests\n\x1b[2Jtoomanyrequests",
-			Text: "the registry answered 429: a limit of it was met", Pauses: "the account", Remedy: "wait, it resumes by itself", Pods: 4,
+			Text: "the registry returned 429, because one of its rate limits was exceeded", Pauses: "the account", Remedy: "wait, it resumes by itself", Pods: 4,
 		}},
-		Accounts: []Account{{Name: "docker.io/anonymous", Free: ptr[int64](0), ReadAt: now.Add(-9 * time.Second), Breaker: Breaker{State: "trying one", Cause: "a pull was answered by 429"}}},
+		Accounts: []Account{{Name: "docker.io/anonymous", Free: ptr[int64](0), ReadAt: now.Add(-9 * time.Second), Breaker: Breaker{State: "trying one", Cause: "a pull was throttled (429)"}}},
 	}
 }
 
@@ -284,7 +284,7 @@ func sampleShadow() Shadow {
 		Policies: []string{"default"}, Watching: []string{"default"}, Since: now.Add(-24 * time.Hour), Namespaces: 2,
 		Pods: 37, Rollouts: 4, LongestSeconds: 1320, LongestWorkload: "shop/deploy/api", Throttled: 1912, Saved: 1910, HeldForNothing: 1, Paged: 2,
 		Holds: []ShadowHold{{Policy: "default", Namespace: "shop", Workload: "deploy/api", Pods: 12, Reason: "WaitingForBudget",
-			Message: "Docker Hub's limit is used up; needed: up to 12 pulls for 12 pods", Since: now.Add(-5 * time.Minute), Expected: soon()}},
+			Message: "Docker Hub's rate limit is exhausted; needed: up to 12 pulls for 12 pods", Since: now.Add(-5 * time.Minute), Expected: soon()}},
 		Workloads: []ShadowWorkload{{"shop", "deploy/api", 30}, {"shop", "deploy/web", 7}},
 	}
 }

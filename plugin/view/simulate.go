@@ -70,7 +70,7 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 		name = ""
 	}
 	p.repeated("note", s.notes(), "")
-	p.field("trust", "what is modelled, what is not, and how near it came to a real cluster: docs/fidelity.md")
+	p.field("trust", "see docs/fidelity.md for what is modelled, and how the simulator compares with a real cluster")
 	p.field("log", "sha256 %s", s.LogSHA256)
 	p.optional("next", s.Next)
 	return p.flush(w)
@@ -120,7 +120,7 @@ func (s Simulation) verdict() painted {
 }
 
 func (s Simulation) clusters(p *page) {
-	t := table{heads: []string{"POLICY", "CLUSTER", ">REFUSED", ">PULLS", ">QUOTA USED", ">LAST PULL", ">NEVER READY"}}
+	t := table{heads: []string{"POLICY", "CLUSTER", ">THROTTLED", ">PULLS", ">QUOTA USED", ">LAST PULL", ">NEVER READY"}}
 	for _, policy := range s.Policies {
 		for _, c := range policy.Clusters {
 			t.row(policy.Name, c.Name, report.Grouped(c.ThrottledAttempts), report.Grouped(c.Pulls), report.Grouped(c.UnitsCharged),
@@ -183,7 +183,7 @@ func (s Simulation) steps(p *page) {
 func (s Simulation) notes() []string {
 	var notes, never []string
 	if s.Replications > 1 {
-		notes = append(notes, fmt.Sprintf("figures are of replication 0, [least-most] over all %d; goals hold in all or are missed", s.Replications))
+		notes = append(notes, fmt.Sprintf("figures are from replication 0, with [min-max] over all %d; a goal is met only if it is met in all of them", s.Replications))
 	}
 	if text := s.GoalNote(); text != "" {
 		notes = append(notes, text)
@@ -215,14 +215,14 @@ func (s Simulation) notes() []string {
 func DefaultedTable(w io.Writer, d Defaulted, st Style) error {
 	p := page{style: st}
 	if d.Scenario == "" {
-		p.line("What a scenario leaves out is this:")
+		p.line("Defaults for the fields that a scenario omits:")
 	} else {
-		p.line("%s leaves out %s; in force is this:", d.Scenario, Noun(len(d.Fields), "field"))
+		p.line("%s omits %s, so these defaults apply:", d.Scenario, Noun(len(d.Fields), "field"))
 	}
 	p.blank()
 	p.table(rows([]string{"FIELD", "DEFAULT", "FROM"}, d.Fields, func(f DefaultedField) []any { return []any{f.Field, f.Value, f.Source} }))
 	p.blank()
-	p.line("What a PacePolicy and a PullBudget leave out, here and in a cluster:")
+	p.line("Defaults of PacePolicy and PullBudget, in the simulator and in a cluster:")
 	p.blank()
 	p.table(rows([]string{"FIELD", "DEFAULT"}, d.Policy, func(f DefaultedField) []any { return []any{f.Field, f.Value} }))
 	return p.flush(w)

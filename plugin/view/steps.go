@@ -44,7 +44,7 @@ func (s *Steps) ForPerson() bool {
 	if s == nil || s.Frozen() {
 		return false
 	}
-	return s.Name == "pause for a person" || slices.Contains(s.Paused, inconclusive) && !s.Held()
+	return s.Name == "manual pause" || slices.Contains(s.Paused, inconclusive) && !s.Held()
 }
 
 // Held reports whether the gate keeps the Rollout at its step.

@@ -69,7 +69,7 @@ func TestForPerson(t *testing.T) {
 	}{
 		"no steps":     {nil, false},
 		"a timed one":  {&Steps{Name: "pause 30s", Paused: []string{"CanaryPauseStep"}}, false},
-		"for a person": {&Steps{Name: "pause for a person", Paused: []string{"CanaryPauseStep"}}, true},
+		"for a person": {&Steps{Name: "manual pause", Paused: []string{"CanaryPauseStep"}}, true},
 		"frozen by us": {frozen(), false},
 		"held by us":   {&Steps{Name: "analysis pull-budget", Paused: []string{"InconclusiveAnalysisRun"}, Gate: &StepGate{Decision: "hold"}}, false},
 		"cannot tell":  {&Steps{Name: "analysis pull-budget", Paused: []string{"InconclusiveAnalysisRun"}}, true},

@@ -83,7 +83,7 @@ func SolutionPage(w io.Writer, s Solution, st Style) error {
 	}
 	p.field("smallest", "%s%s with which %s %s, in %s with seed %d", s.Path, when(s.Now != "", " (now "+s.Now+")"), s.Policy, s.Goal, every, s.Seed)
 	if !s.Monotone {
-		p.field("note", "%s", painted{"not monotone: met at " + strings.Join(s.Odd, ", missed at ") + "; below the answer there may be others that do", warn})
+		p.field("note", "%s", painted{"not monotone: met at " + strings.Join(s.Odd, ", missed at ") + "; smaller values than the answer may also meet the goal", warn})
 	}
 	p.blank()
 	m, _ := report.MetricOf(s.Metric) // an unknown metric prints plain numbers

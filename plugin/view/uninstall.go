@@ -71,9 +71,9 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 	if u.DryRun {
 		p.line("%s", painted{"Dry run: nothing was changed.", warn})
 	}
-	p.field("released", "%s %slet go", Noun(u.Released, "pod"), would)
-	p.field("restored", "%s %sput back as they were", Noun(u.Restored, "workload"), would)
-	p.field("untainted", "%s %sfreed", Noun(u.Untainted, "node"), would)
+	p.field("released", "%s %sreleased", Noun(u.Released, "pod"), would)
+	p.field("restored", "%s %srestored to the original settings", Noun(u.Restored, "workload"), would)
+	p.field("untainted", "%s %suntainted", Noun(u.Untainted, "node"), would)
 	p.field("stripped", "%s %scleaned of annotations", Noun(u.Stripped, "object"), would)
 	p.optional("resumed", when(u.Resumed > 0, Noun(u.Resumed, "NodePool")+" of Karpenter: nodes may be replaced again"))
 	p.applied(u.Deleted)
@@ -85,7 +85,7 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 			l.Gates, l.Taints, l.Pauses, l.Annotations, l.Webhooks, l.Roles, s.Nodes, s.Pods, s.Workloads), goodIf(l.Total() == 0, bad)})
 	}
 	if u.Kept.Failsafe != "" {
-		p.field("kept", "the failsafe, in namespace %s: it frees new nodes that come with the taint; uninstall again when none does", u.Kept.Failsafe)
+		p.field("kept", "the failsafe, in namespace %s, which removes the taint from new nodes. Run uninstall again when new nodes no longer have it", u.Kept.Failsafe)
 	}
 	if u.Kept.CRDs > 0 {
 		p.field("kept", "%s, %s, %s (--crds removes them)", Noun(u.Kept.CRDs, "CRD"), Noun(u.Kept.Budgets, "PullBudget"), Noun(u.Kept.Policies, "PacePolicy"))
@@ -95,13 +95,13 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 
 func (p *page) blocked(b Blockers) {
 	p.repeated("BLOCKED", b.Blocked, bad)
-	p.line("Nothing was changed. In this order (where a repository owns them, edit them there):")
+	p.line("Nothing was changed. Make these changes in order (in Git, if the objects are managed there):")
 	for i, edit := range slices.Concat(b.Edits, []string{p.style.command("uninstall")}) {
 		p.field(fmt.Sprint(i+1), "%s", edit)
 	}
 	p.repeated("later", b.Later, "")
 	if b.FailsafeFrees {
-		p.field("or", "%s: the failsafe stays and frees new nodes that come with the taint", p.style.command("uninstall --keep-failsafe"))
+		p.field("or", "%s keeps the failsafe, which removes the taint from new nodes", p.style.command("uninstall --keep-failsafe"))
 	}
 	p.repeated("unknown", b.Unknown, warn)
 }

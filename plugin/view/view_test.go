@@ -70,7 +70,7 @@ func screens() map[string]screen {
 		"explain-unguarded":    drawn(unguardedExplanation(), ExplanationPage),
 		"explain-paused":       drawn(pausedExplanation(), ExplanationPage),
 		"explain-failing":      drawn(failingExplanation(), ExplanationPage),
-		"explain-released":     drawn(Explanation{Namespace: "shop", Object: "pod/api-1", Answer: "Released", Reason: "Budget", Decision: "d7", Workload: "deploy/api", Meaning: "the registry's limit allows its pulls", Placement: "It goes to nodes that have its image or are pulling it."}, ExplanationPage),
+		"explain-released":     drawn(Explanation{Namespace: "shop", Object: "pod/api-1", Answer: "Released", Reason: "Budget", Decision: "d7", Workload: "deploy/api", Meaning: "there is enough quota for its pulls", Placement: "It goes to nodes that have its image or are pulling it."}, ExplanationPage),
 		"rollout-held":         drawn(sampleRollout(), RolloutScreen),
 		"rollout-steps":        drawn(steppedRollout(), RolloutScreen),
 		"rollout-step-lines":   drawn(steppedRollout(), RolloutLine),

@@ -55,7 +55,7 @@ type decider interface {
 func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controller, error) {
 	policy := *p.Policy.DeepCopy()
 	if policy.NamespaceSelector != nil || policy.PodSelector != nil {
-		return nil, fmt.Errorf("reading the policy: nothing in a scenario has labels to select by")
+		return nil, fmt.Errorf("reading the policy: scenarios have no labels, so selectors are not supported")
 	}
 	if policy.DeleteFirst == v1alpha1.PauseRollout {
 		return nil, fmt.Errorf("reading the policy: deleteFirst %s is not simulated", v1alpha1.PauseRollout)
@@ -200,7 +200,7 @@ func (c *controller) Capped() string {
 	if c.admission.overCap == 0 {
 		return ""
 	}
-	return fmt.Sprintf("At most %d pods of a namespace can wait at once (maxGatedPerNamespace): %d others started without", c.admission.maxHeld, c.admission.overCap)
+	return fmt.Sprintf("At most %d pods per namespace can be held at once (maxGatedPerNamespace), so %d others started without being paced", c.admission.maxHeld, c.admission.overCap)
 }
 
 // Notes returns what a reader of the result should know of the policy.
@@ -212,15 +212,15 @@ func (c *controller) Notes() (notes []string) {
 	}
 	a := c.admission
 	note(a.overCap > 0, "%s", c.Capped())
-	note(a.hopeless > 0, "%d pods were not held because more was asked of their registry than it gives in any wait", a.hopeless)
-	note(c.nodes.notHeld > 0, "%d new nodes were not held: no more than half of a pool is, and two nodes of the cluster take pods at any time", c.nodes.notHeld)
+	note(a.hopeless > 0, "%d pods were not held, because demand exceeded the registry's rate limit and waiting could not help", a.hopeless)
+	note(c.nodes.notHeld > 0, "%d new nodes were not held, because Pace holds at most half of a pool and always leaves two schedulable nodes", c.nodes.notHeld)
 	isKarpenters := func(p scenario.NodePool) bool { return p.Autoscaler != nil && p.Autoscaler.Type == scenario.Karpenter }
 	note(c.policy.PausesDisruption() && !slices.ContainsFunc(c.spec.NodePools, isKarpenters),
-		"nodes.pauseDisruption changed nothing: it bounds how Karpenter replaces nodes, and no pool has autoscaler.type %s", scenario.Karpenter)
+		"nodes.pauseDisruption had no effect, because it applies only to Karpenter and no pool has autoscaler.type %s", scenario.Karpenter)
 	for _, group := range c.registries.declaredByAddress() {
-		note(true, "each address of %s has a PullBudget with spec.egress here: a cluster without them goes by the address that has least left", group)
+		note(true, "the simulation assumes a PullBudget with spec.egress for each egress IP of %s; without them, Pace uses the IP with the least remaining quota", group)
 	}
-	note(!c.enforce, "nothing was held: the policy's mode is %s", c.policy.Mode)
+	note(!c.enforce, "nothing was held, because the policy's mode is %s", c.policy.Mode)
 	return notes
 }
 

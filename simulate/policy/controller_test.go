@@ -285,7 +285,7 @@ func TestEachAddressHasItsBudget(t *testing.T) {
 func TestNotesSayWhatWasNotHeld(t *testing.T) {
 	t.Parallel()
 	_, _, h := listen(t, cluster(t, "policy: {maxGatedPerNamespace: 5}", twentyNodes+"  workloads: [{name: web, image: v1, replicas: 20, cold: true}]\n"))
-	if got := strings.Join(h.Notes(), "\n"); !strings.HasPrefix(got, "At most 5 pods of a namespace can wait at once (maxGatedPerNamespace): 15 others") {
+	if got := strings.Join(h.Notes(), "\n"); !strings.HasPrefix(got, "At most 5 pods per namespace can be held at once (maxGatedPerNamespace), so 15 others") {
 		t.Errorf("notes: %q", got)
 	}
 }
@@ -295,7 +295,7 @@ func TestTheDefaultCapLetsNoLargeReleaseThrough(t *testing.T) {
 	t.Parallel()
 	lines := "  nodePools: [{name: general, nodes: 700, podsPerNode: 1, zones: [a]}]\n  workloads: [{name: web, image: v1, replicas: 700, cold: true}]\n"
 	out, _, h := listen(t, cluster(t, "policy: {maxHold: 48h, maxGatedPerNamespace: 500}", lines))
-	if notes := strings.Join(h.Notes(), "\n"); out.Throttled == 0 || !strings.HasPrefix(notes, "At most 500 pods of a namespace can wait at once") {
+	if notes := strings.Join(h.Notes(), "\n"); out.Throttled == 0 || !strings.HasPrefix(notes, "At most 500 pods per namespace can be held at once") {
 		t.Errorf("with a cap of 500: %d answers of 429, notes %q", out.Throttled, notes)
 	}
 	if out, _, h = listen(t, cluster(t, "policy: {maxHold: 48h}", lines)); out.Throttled > 0 || h.Capped() != "" {

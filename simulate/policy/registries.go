@@ -76,7 +76,7 @@ func (r *registries) readBudgets(budgets map[string]v1alpha1.PullBudgetSpec) err
 		budget := budgets[registry.Name]
 		spec := budget.DeepCopy()
 		if spec.Match != nil || spec.Egress != nil {
-			return fmt.Errorf("reading the budget of %q: nothing in a scenario has labels to select by", registry.Name)
+			return fmt.Errorf("reading the budget of %q: scenarios have no labels, so selectors are not supported", registry.Name)
 		}
 		spec.Registry = cmp.Or(spec.Registry, registry.Host)
 		peers := r.readMirrors(registry.Name, spec)

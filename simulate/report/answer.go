@@ -156,7 +156,7 @@ func (p Policy) ending(horizon float64) string {
 	case p.bringsOnly() && p.BroughtSeconds == nil:
 		return "images are still missing after " + Lasting(horizon)
 	case p.bringsOnly():
-		return "the last image is there after " + p.after(*p.BroughtSeconds)
+		return "all images are pulled after " + p.after(*p.BroughtSeconds)
 	}
 	return "the last pod is ready after " + p.after(*p.MakespanSeconds)
 }
@@ -200,7 +200,7 @@ func (p Policy) clock(seconds *float64) string {
 
 // briefly is ending and refusals in a few words.
 func (p Policy) briefly() string {
-	refused := ", " + Grouped(p.ThrottledAttempts) + " refused"
+	refused := ", " + Grouped(p.ThrottledAttempts) + " throttled"
 	if p.FailedAttempts > 0 {
 		refused += ", " + Grouped(p.FailedAttempts) + " failed"
 	}
@@ -229,15 +229,15 @@ func (r Result) compare(p Policy, alone *Policy) string {
 	text := "With " + r.displayName(p) + " " + p.ending(r.HorizonSeconds)
 	switch {
 	case p.Alone:
-		text, alone = "Left alone "+p.ending(r.HorizonSeconds), &p
+		text, alone = "Without pacing "+p.ending(r.HorizonSeconds), &p
 	case alone == nil:
 		alone = &p // no figure differs
 	case p.bringsOnly() && alone.Pulls == 0:
-		text += "; without it nobody brings them"
+		text += "; without it they are not pre-pulled"
 	case p.MakespanSeconds == nil || alone.MakespanSeconds == nil:
 		text += "; without it " + alone.ending(r.HorizonSeconds)
 	default:
-		text += ", without after " + alone.after(*alone.MakespanSeconds)
+		text += "; without it, after " + alone.after(*alone.MakespanSeconds)
 	}
 	instead := func(now, before int64) string {
 		if now == before {
@@ -250,7 +250,7 @@ func (r Result) compare(p Policy, alone *Policy) string {
 		failed = ", " + Grouped(p.FailedAttempts) + " failed" + instead(p.FailedAttempts, alone.FailedAttempts)
 	}
 	return text + ". " + countOf(p.Pulls, "pull") + instead(p.Pulls, alone.Pulls) +
-		", " + Grouped(p.ThrottledAttempts) + " refused" + instead(p.ThrottledAttempts, alone.ThrottledAttempts) + failed + "."
+		", " + Grouped(p.ThrottledAttempts) + " throttled" + instead(p.ThrottledAttempts, alone.ThrottledAttempts) + failed + "."
 }
 
 func countOf(n int64, noun string) string {
@@ -301,14 +301,14 @@ func (p Policy) Waited() string {
 	}
 	text := fmt.Sprintf("A pod of %s waited longest: %s", w.Workload, Lasting(w.WaitedSeconds))
 	if w.Withdrawn {
-		return text + ", until it was no longer wanted."
+		return text + ", until it was no longer needed."
 	}
 	if !w.Ready {
 		text += ", and still waits"
 	}
 	switch {
 	case w.HeldSeconds >= w.WaitedSeconds/2:
-		text += fmt.Sprintf(". It was held for %s of that, until the limit allowed its start.", Lasting(w.HeldSeconds))
+		text += fmt.Sprintf(". It was held for %s of that, until there was enough quota.", Lasting(w.HeldSeconds))
 	case w.BeforeCreationSeconds >= w.WaitedSeconds/2:
 		text += fmt.Sprintf(". For %s of that it was not created yet, and waited for earlier pods or steps.", Lasting(w.BeforeCreationSeconds))
 	case w.Refused > 0 && p.ThrottledAttempts+p.FailedAttempts == 0 && p.Waits[ForKubelet] > p.Waits[ForRegistry]:
@@ -316,7 +316,7 @@ func (p Policy) Waited() string {
 	case w.Refused > 0:
 		text += fmt.Sprintf(". Its node tried to pull the image and failed %s.", countOf(int64(w.Refused), "time"))
 	default:
-		text += ". Nothing held it: the time went into its node, its images and its start."
+		text += ". Pace did not hold it; it spent that time on scheduling, pulling and starting."
 	}
 	return text
 }

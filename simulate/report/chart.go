@@ -86,7 +86,7 @@ type mark struct {
 
 func panels(r Result) []panel {
 	titles := map[Kind]string{
-		Ready: "Pods ready", Remaining: "Budget remaining", Throttled: "Refused pulls so far", InFlight: "Pulls in flight",
+		Ready: "Pods ready", Remaining: "Budget remaining", Throttled: "Throttled pulls so far", InFlight: "Pulls in flight",
 	}
 	var out []panel
 	for policy, p := range r.Policies {

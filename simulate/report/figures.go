@@ -33,8 +33,8 @@ func (p Policy) figures() []figure {
 	all = append(all, figure{figureID{path: allRestarts}, float64(p.restarts())})
 	for _, path := range slices.Sorted(maps.Keys(spread)) {
 		all = appendFigures(all, figureID{path: path, runs: "in the median run"}, reflect.ValueOf(spread[path].P50))
-		all = appendFigures(all, figureID{path: path, runs: "at the most of all runs"}, reflect.ValueOf(spread[path].Max))
-		all = appendFigures(all, figureID{path: path, runs: "at the least of all runs"}, reflect.ValueOf(spread[path].Min))
+		all = appendFigures(all, figureID{path: path, runs: "at most, over all runs"}, reflect.ValueOf(spread[path].Max))
+		all = appendFigures(all, figureID{path: path, runs: "at least, over all runs"}, reflect.ValueOf(spread[path].Min))
 	}
 	return all
 }

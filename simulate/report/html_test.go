@@ -114,7 +114,7 @@ func TestPageSaysEverything(t *testing.T) {
 		"1 of 2 goals missed", "black-friday", "seed 42", "v0.3.0", "73,931", "12h00m", "registries[hub].limiters[0]",
 		"podReadySeconds.p95 &lt;= 25m00s", "MISSED: 12h", strings.Repeat("5c", 32), strings.Repeat("7be1", 16),
 		"<td class=\"text\">east</td><td>73,931</td>", "<td class=\"text\">west</td><td>0</td><td class=\"num\">6h00m</td>",
-		"Pods ready", "Budget remaining", "Refused pulls", "Pulls in flight", "bound 12h00m",
+		"Pods ready", "Budget remaining", "Throttled pulls", "Pulls in flight", "bound 12h00m",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page does not say %q", want)

@@ -21,13 +21,13 @@ const (
 
 // causes has the words for each cause.
 var causes = [...]string{
-	ForLimit:        "a registry that refuses pulls",
-	ForKubelet:      "each kubelet's own rate of pulls (registryPullQPS)",
+	ForLimit:        "a registry that throttles pulls",
+	ForKubelet:      "the kubelets' own pull rate limit (registryPullQPS)",
 	ForNode:         "nodes: pods wait for capacity or for new nodes to boot",
 	ForImages:       "how fast images reach nodes (network, disks, and parallel pulls per node)",
 	ForStart:        "how long the applications take to start",
 	ForControlPlane: "how fast the control plane creates and schedules pods (createQPS, bindQPS)",
-	ForRegistry:     "a registry that does not answer, or fails",
+	ForRegistry:     "a registry that is down or failing",
 }
 
 // Waits has how many seconds all pods waited for each cause.
@@ -38,7 +38,7 @@ func (w Waits) longest() Cause { return Cause(slices.Index(w[:], slices.Max(w[:]
 // limits names the one thing that decided how long the run took. An option is named if it meets another rate limit.
 func (r Result) limits(p Policy) string {
 	alone := r.alone("")
-	text := "No registry's limit holds you up."
+	text := "No registry's rate limit delays you."
 	cause := r.bottleneck(p, alone)
 	if cause != "" {
 		text = "What limits you: " + cause + "."

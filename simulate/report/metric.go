@@ -312,8 +312,8 @@ type Breakdown struct {
 // Breakdowns says of each workload when it was complete, where it runs, how often it restarted, and how available it was.
 func (r Result) Breakdowns() []Breakdown {
 	tables := []Breakdown{
-		{Title: "READY", Meaning: "When each workload was complete. 0s: nothing was missing."},
-		{Title: "NODES", Meaning: "How many nodes run each workload at the end, and which share of its pods the fullest one has."},
+		{Title: "READY", Meaning: "When each workload was complete. 0s means that no pod was ever missing."},
+		{Title: "NODES", Meaning: "How many nodes run each workload at the end, and the share of its pods on the fullest node."},
 		{Title: "RESTARTS", Meaning: "How many of its ready pods were lost with their node or evicted, and had to start again."},
 		{Title: "LOWEST AVAILABILITY", Meaning: "The smallest share of its pods that was ready. New pods count from when they are first ready, or at the end of the run."},
 	}
@@ -343,4 +343,4 @@ func (r Result) Breakdowns() []Breakdown {
 // Columns says what some columns of the policies mean.
 //
 // Deprecated: each column of [Result.Table] has its meaning.
-const Columns = "Refused: pulls that a node tried and got a 429 for. Ready: since the start; pod p95: from a pod's creation. Bound: when the last pull can start at the earliest."
+const Columns = "Throttled: pulls that failed with 429. Ready: since the start. Pod p95: since a pod was wanted. Bound: the earliest time at which the last pull can start."

@@ -2,30 +2,29 @@ package report
 
 import "strings"
 
-// Result is the result of a simulation, with the figures of each policy. They come from replication 0. The spread of a
-// policy covers all replications.
-//
-// A figure is null if it does not exist, such as a time that was not reached before the horizon.
+// Result contains the figures of each simulated policy. The figures come from the first replication, and a policy's
+// `spread` gives their range over all replications. A figure is null if it does not exist, such as the time of an event
+// that did not happen before the simulation ended.
 type Result struct {
-	// Scenario is the name in the file.
+	// Scenario is the name of the scenario.
 	Scenario string `json:"scenario"`
 	// ScenarioSHA256 is the hash of the scenario with all defaults filled in.
 	ScenarioSHA256 string `json:"scenarioSHA256,omitempty"`
-	// Version is the version of the program.
+	// Version is the version of Pace that ran the simulation.
 	Version string `json:"version,omitempty"`
-	// Seed is what all random numbers come from.
+	// Seed is the seed of all random numbers.
 	Seed uint64 `json:"seed"`
-	// Replications is how often each policy ran.
+	// Replications is the number of times that each policy was simulated.
 	Replications int `json:"replications"`
-	// HorizonSeconds is when a run ends, even with unfinished pods.
+	// HorizonSeconds is the simulated time at which a run ends, even if some pods are not Ready yet.
 	HorizonSeconds float64 `json:"horizonSeconds,omitempty"`
-	// Policies are in the order of the scenario.
+	// Policies lists the results of each policy, in the same order as in the scenario.
 	Policies []Policy `json:"policies"`
-	// Goals are in the order of the scenario.
+	// Goals lists the scenario's goals in order, and whether each was met.
 	Goals []Goal `json:"goals"`
 	// Events counts the simulated events of all runs.
 	Events int64 `json:"events"`
-	// WallSeconds is how long the simulation took on this machine.
+	// WallSeconds is the real time that the simulation took on this machine.
 	WallSeconds float64 `json:"wallSeconds"`
 	// EventsPerSecond is the number of simulated events per second of wall time.
 	EventsPerSecond float64 `json:"eventsPerSecond"`
@@ -36,9 +35,9 @@ type Result struct {
 
 // Policy has the figures of one policy.
 type Policy struct {
-	// Name is the name in the scenario, followed by the option if there is one.
+	// Name is the policy's name in the scenario, followed by the name of the option if there is one.
 	Name string `json:"name"`
-	// Option is the scenario's option that the policy ran with, or empty for the file as it is.
+	// Option is the scenario variant that the policy ran with. It is empty for the unchanged scenario.
 	Option string `json:"option,omitempty"`
 	// Alone means that the policy leaves pods unpaced, Paced that it is Pace.
 	Alone bool `json:"-"`
@@ -60,66 +59,74 @@ type Policy struct {
 	BroughtSeconds *float64 `json:"-"`
 	// Waits has how long all pods together waited for each cause.
 	Waits Waits `json:"-"`
-	// MakespanSeconds is when the last pod was Ready, those of DaemonSets included. Pods from before the start do not
-	// count.
+	// MakespanSeconds is when the last pod became Ready, including DaemonSet pods. Pods that were already running at the
+	// start do not count.
 	MakespanSeconds *float64 `json:"makespanSeconds"`
-	// NodesReadySeconds is when the last node that joined had all pods of its DaemonSets, or null if one never had. It is
-	// 0 if no node joined.
+	// NodesReadySeconds is when all nodes that joined during the run had all of their DaemonSet pods. It is null if a node
+	// never got them all, and 0 if no node joined.
 	NodesReadySeconds *float64 `json:"nodesReadySeconds"`
-	// FirstPullStartSeconds is when the registry granted the first manifest of the first cold pull.
+	// FirstPullStartSeconds is when the first pull of an uncached image started. A pull starts when the registry accepts
+	// its first manifest request.
 	FirstPullStartSeconds *float64 `json:"firstPullStartSeconds"`
-	// LastPullStartSeconds is when the registry granted the first manifest of the last cold pull.
+	// LastPullStartSeconds is when the last pull of an uncached image started. A pull starts when the registry accepts its
+	// first manifest request.
 	LastPullStartSeconds *float64 `json:"lastPullStartSeconds"`
-	// PodReadySeconds is how long it took from when a pod was wanted until a pod in its place was Ready, or until it was no
-	// longer wanted. In a rollout all replicas are wanted from its beginning.
+	// PodReadySeconds summarizes how long pods took to become Ready. The time starts when a replica is requested, which in
+	// a rollout is the start of the rollout for all replicas. It ends when the pod or its replacement is Ready, or when
+	// the replica is no longer needed.
 	PodReadySeconds Quantiles `json:"podReadySeconds"`
 	// HalfReadySeconds is when half of the pods were Ready.
 	HalfReadySeconds *float64 `json:"halfReadySeconds"`
-	// Pulls counts successful cold pulls.
+	// Pulls counts successful pulls of images that were not cached on the node.
 	Pulls int64 `json:"pulls"`
-	// UnitsCharged is what the first limiter of each registry charged the scenario's clusters.
+	// UnitsCharged is the quota that the scenario's clusters used, as counted by the first limiter of each registry.
 	UnitsCharged int64 `json:"unitsCharged"`
-	// Throttled counts answers of 429 to the scenario's clusters.
+	// Throttled counts the 429 responses that the scenario's clusters received.
 	Throttled int64 `json:"throttled"`
-	// ThrottledAttempts counts pulls of kubelets that failed with a 429.
+	// ThrottledAttempts counts the kubelets' pull attempts that failed with a 429.
 	ThrottledAttempts int64 `json:"throttledAttempts"`
-	// FailedAttempts counts pulls of kubelets that failed with a 5xx, a timeout or a reset because of a limiter's status or
-	// a registry's failures. Outages do not count. It is missing if there were none.
+	// FailedAttempts counts the kubelets' pull attempts that failed with a 5xx, a timeout or a connection reset. Only
+	// errors caused by a limiter's `status` or a registry's `failures` count, not those caused by an outage. It is absent
+	// if there were none.
 	FailedAttempts int64 `json:"failedAttempts,omitempty"`
-	// ForeignThrottled counts units that others were refused.
+	// ForeignThrottled is the quota that clients outside the clusters requested but did not get, because they were
+	// throttled.
 	ForeignThrottled int64 `json:"foreignThrottled"`
-	// UnfinishedPods counts wanted pods that were not Ready at the horizon, whether or not they were created.
+	// UnfinishedPods counts the desired pods that were not Ready at the end of the simulation, including pods that were
+	// never created.
 	UnfinishedPods int64 `json:"unfinishedPods"`
-	// HeldNeverCharged counts pods that were held and then needed no unit.
+	// HeldNeverCharged counts the pods that were held but turned out to need no quota.
 	HeldNeverCharged int64 `json:"heldNeverCharged"`
-	// IdleNodeHours is how long nodes that joined during the run stood without a Ready pod, in total.
+	// IdleNodeHours is the total time that nodes added during the run spent without a Ready workload pod.
 	IdleNodeHours float64 `json:"idleNodeHours"`
-	// NodeHours is how long all nodes ran, in total, which is what they cost. Nodes that are there at the end count until
-	// the horizon.
+	// NodeHours is the total running time of all nodes, as a measure of their cost. Nodes that are never removed count
+	// until the scenario's `horizon`.
 	NodeHours float64 `json:"nodeHours,omitempty"`
-	// NodesPerWorkload is the number of nodes with Ready pods of each workload at the end, without DaemonSets.
+	// NodesPerWorkload maps each workload to the number of nodes that run its Ready pods at the end. DaemonSets are left
+	// out.
 	NodesPerWorkload map[string]int `json:"nodesPerWorkload,omitempty"`
-	// FullestNode is the largest share of a workload's pods on one node at the end: with 0.5, losing that node takes
-	// half of them. DaemonSets are left out.
+	// FullestNode maps each workload to the largest fraction of its pods that run on one node at the end. For example, 0.5
+	// means that losing that node takes down half of the pods. DaemonSets are left out.
 	FullestNode map[string]float64 `json:"fullestNode,omitempty"`
-	// Workloads has the figures of each workload, in the order of the scenario.
+	// Workloads lists the figures of each workload, in the same order as in the scenario.
 	Workloads []Workload `json:"workloads,omitempty"`
-	// Bound is the shortest time that any policy could reach.
+	// Bound is the theoretical optimum: the earliest time at which the rate limits allow the last pull to start, under any
+	// policy.
 	Bound Bound `json:"bound"`
-	// RatioToBound is LastPullStartSeconds divided by the bound, or null if the bound is 0.
+	// RatioToBound is lastPullStartSeconds divided by bound.seconds, so 1 is optimal. It is null if the bound is 0.
 	RatioToBound *float64 `json:"ratioToBound"`
 	// Events counts simulated events.
 	Events int64 `json:"events"`
-	// Clusters has the figures of each cluster, in the order of the scenario. All other figures are for all clusters
-	// together.
+	// Clusters lists the figures of each cluster, in the same order as in the scenario. All other figures cover all
+	// clusters together.
 	Clusters []Cluster `json:"clusters,omitempty"`
-	// Steps has the steps of Rollouts in the order in which they began, a thousand at most.
+	// Steps lists the canary steps of Argo Rollouts in the order in which they began. It has at most 1000 entries.
 	Steps []Step `json:"steps,omitempty"`
-	// LongestWait is the pod that waited longest to be Ready.
+	// LongestWait describes the pod that waited longest to become Ready.
 	LongestWait *Wait `json:"longestWait,omitempty"`
-	// Notes tell what the figures do not show, such as where a real cluster would differ.
+	// Notes lists caveats that the figures do not show, such as where a real cluster would behave differently.
 	Notes []string `json:"notes,omitempty"`
-	// Spread has the range over all replications, by metric. It is missing if there is only one.
+	// Spread gives the range of each metric over all replications. It is absent if there is only one replication.
 	Spread map[string]Spread `json:"spread,omitempty"`
 	// Series has the curves of replication 0, for the page.
 	Series []Series `json:"-"`
@@ -136,85 +143,96 @@ func Named(policy, option string) string { return strings.TrimSuffix(policy+", "
 
 // Workload has the figures of one workload. How a run ends counts on until the horizon.
 type Workload struct {
-	// Name is the name in the scenario.
+	// Name is the workload's name in the scenario.
 	Name string `json:"name"`
-	// Class says how urgent its pods are, and Urgency is its rank: 0 goes first.
-	Class   string `json:"class"`
-	Urgency int    `json:"-"`
-	// ReadySeconds is when its last missing pod was Ready, or null if one still is missing. It is 0 if none was.
+	// Class is the priority of the workload's pods in the queue for pulls.
+	Class string `json:"class"`
+	// Urgency is the rank of the class. 0 is the most urgent.
+	Urgency int `json:"-"`
+	// ReadySeconds is when the workload's last missing pod became Ready. It is null if a pod is still missing at the end,
+	// and 0 if no pod was ever missing.
 	ReadySeconds *float64 `json:"readySeconds"`
-	// Restarts counts Ready pods that were lost with their node or evicted, and had to start again. Releases and
-	// scale-downs do not count.
+	// Restarts counts Ready pods that had to start again because they were evicted or their node was removed. Pods that a
+	// rollout or a scale-down deletes do not count.
 	Restarts int64 `json:"restarts"`
-	// MeanFullestNode is the share of its pods on its fullest node, as a mean over time. Pods that are still to come count
-	// as being on other nodes.
+	// MeanFullestNode is the largest fraction of the workload's pods on one node, averaged over time. Pods that have not
+	// started yet count as being on other nodes.
 	MeanFullestNode float64 `json:"meanFullestNode"`
-	// CrowdedSeconds is how long one node had more than half of its pods, and more than one.
+	// CrowdedSeconds is how long a single node ran more than half of the workload's pods. A node with only one of the pods
+	// does not count.
 	CrowdedSeconds float64 `json:"crowdedSeconds"`
-	// LowestAvailability is the smallest share of its pods that was Ready, from 0 to 1, in any revision. Pods that a cold start
-	// or a scale-up adds count from when they are first Ready, or at the end of the run.
+	// LowestAvailability is the lowest fraction of the workload's pods that were Ready at any time, from 0 to 1. Pods of
+	// all revisions count. Pods added by a cold start or a scale-up count only from when they first become Ready, or at
+	// the end of the run if they never do.
 	LowestAvailability float64 `json:"lowestAvailability"`
-	// LowestReadyPods is how many pods were Ready at that time, and LowestReadyOf how many should have been.
+	// LowestReadyPods is the number of Ready pods when availability was lowest.
 	LowestReadyPods int64 `json:"lowestReadyPods"`
-	LowestReadyOf   int64 `json:"lowestReadyOf"`
+	// LowestReadyOf is the number of pods that should have been Ready when availability was lowest.
+	LowestReadyOf int64 `json:"lowestReadyOf"`
 }
 
 // Wait is how long a pod was waited for, from when it was wanted, and why.
 type Wait struct {
 	// Workload is the pod's workload.
 	Workload string `json:"workload"`
-	// WaitedSeconds lasts until the pod was Ready, or until the end of the run.
+	// WaitedSeconds is the time from when the pod was requested until it was Ready, or until the end of the run.
 	WaitedSeconds float64 `json:"waitedSeconds"`
-	// HeldSeconds is how long the policy held it.
+	// HeldSeconds is how long the policy held the pod.
 	HeldSeconds float64 `json:"heldSeconds"`
-	// BeforeCreationSeconds is the part of the wait before the pod was created: a rollout had not reached it yet, or an
-	// earlier pod in its place was deleted.
+	// BeforeCreationSeconds is the part of the wait before the pod was created. Either the rollout had not reached this
+	// replica yet, or the pod replaces an earlier pod that was deleted.
 	BeforeCreationSeconds float64 `json:"beforeCreationSeconds,omitempty"`
-	// Withdrawn means that the wait ended because the pod was no longer wanted.
+	// Withdrawn is true if the wait ended because the pod was no longer needed.
 	Withdrawn bool `json:"withdrawn,omitempty"`
-	// Refused counts failed pulls.
+	// Refused counts the pod's failed pull attempts.
 	Refused int `json:"refused"`
-	// Ready means that it was Ready in the end.
+	// Ready is true if the pod eventually became Ready.
 	Ready bool `json:"ready"`
 }
 
 // Cluster has the figures of one of several clusters.
 type Cluster struct {
-	// Name is the name in the scenario.
+	// Name is the cluster's name in the scenario.
 	Name string `json:"name"`
-	// Pulls counts successful cold pulls on its nodes.
+	// Pulls counts the cluster's successful pulls of images that were not cached on the node.
 	Pulls int64 `json:"pulls"`
-	// UnitsCharged is what the first limiter of each registry charged for its nodes.
+	// UnitsCharged is the quota that the cluster's nodes used, as counted by the first limiter of each registry.
 	UnitsCharged int64 `json:"unitsCharged"`
-	// Throttled counts answers of 429 to its nodes.
+	// Throttled counts the 429 responses that the cluster's nodes received.
 	Throttled int64 `json:"throttled"`
-	// ThrottledAttempts counts pulls of its kubelets that failed with a 429.
+	// ThrottledAttempts counts the pull attempts of the cluster's kubelets that failed with a 429.
 	ThrottledAttempts int64 `json:"throttledAttempts"`
-	// UnfinishedPods counts its pods that were not Ready at the horizon.
+	// UnfinishedPods counts the cluster's pods that were not Ready at the end of the simulation.
 	UnfinishedPods int64 `json:"unfinishedPods"`
-	// LastPullStartSeconds is when the registry granted the first manifest of its last cold pull.
+	// LastPullStartSeconds is when the cluster's last pull of an uncached image started. A pull starts when the registry
+	// accepts its first manifest request.
 	LastPullStartSeconds *float64 `json:"lastPullStartSeconds"`
 }
 
 // Step is one step of a Rollout.
 type Step struct {
-	// Workload is the name of the Rollout in the scenario, Image the new image.
+	// Workload is the name of the Rollout in the scenario.
 	Workload string `json:"workload"`
-	Image    string `json:"image"`
-	// Step is the index in the Rollout's list, Does what the step does, such as setWeight 10.
-	Step int    `json:"step"`
+	// Image is the new image that is being rolled out.
+	Image string `json:"image"`
+	// Step is the index of the step in the Rollout's list of steps.
+	Step int `json:"step"`
+	// Does describes the step, such as "setWeight 10" or "gate".
 	Does string `json:"does"`
 	// StartedSeconds is when the step began.
 	StartedSeconds float64 `json:"startedSeconds"`
-	// WaitedSeconds is how long it lasted, or null if it was not done before the run ended or another image came.
+	// WaitedSeconds is how long the step lasted. It is null if the run ended or another rollout began before the step
+	// finished.
 	WaitedSeconds *float64 `json:"waitedSeconds"`
-	// WentOnSeconds is when it was done, or null if it was not.
+	// WentOnSeconds is when the step finished, or null if it did not finish.
 	WentOnSeconds *float64 `json:"wentOnSeconds"`
-	// Opens is how many pods of the image there may be after a gate. Asked counts the gate's questions.
+	// Opens is the number of pods that may run the new image after this gate step.
 	Opens int `json:"opens,omitempty"`
+	// Asked is the number of times that this gate step queried Pace.
 	Asked int `json:"asked,omitempty"`
-	// Held is the last Reason to wait at a gate, Went the Reason to go on.
+	// Held is the last Reason for which Pace held the Rollout at this gate step.
 	Held string `json:"held,omitempty"`
+	// Went is the Reason for which Pace let the Rollout continue past this gate step.
 	Went string `json:"went,omitempty"`
 }
 
@@ -230,11 +248,17 @@ const GateStep = "gate"
 // Quantiles has the times of pods in seconds, by nearest rank. One is null if it falls on a pod that was not Ready at
 // the horizon.
 type Quantiles struct {
-	P50  *float64 `json:"p50"`
-	P90  *float64 `json:"p90"`
-	P95  *float64 `json:"p95"`
-	P99  *float64 `json:"p99"`
-	Max  *float64 `json:"max"`
+	// P50 is the median.
+	P50 *float64 `json:"p50"`
+	// P90 is the 90th percentile.
+	P90 *float64 `json:"p90"`
+	// P95 is the 95th percentile.
+	P95 *float64 `json:"p95"`
+	// P99 is the 99th percentile.
+	P99 *float64 `json:"p99"`
+	// Max is the longest time.
+	Max *float64 `json:"max"`
+	// Mean is the average time.
 	Mean *float64 `json:"mean"`
 }
 
@@ -242,11 +266,12 @@ type Quantiles struct {
 // and node that got it for the first time in this run, from when the timeline asked for it. Accounts are full then, less
 // what others took. The slowest limiter decides.
 type Bound struct {
-	// Seconds is the bound without a reserve, or null if the last pull can never start.
+	// Seconds is the earliest start of the last pull if the whole quota can be used. It is null if the last pull can never
+	// start.
 	Seconds *float64 `json:"seconds"`
-	// WithReserveSeconds is the bound if the policy's reserve stays unused.
+	// WithReserveSeconds is the earliest start of the last pull if the quota that the policy reserves stays unused.
 	WithReserveSeconds *float64 `json:"withReserveSeconds"`
-	// LimitedBy is the path of the limiter that decides, or "none" if the bound is 0.
+	// LimitedBy is the path in the scenario of the limiter that determines the bound, or "none" if the bound is 0.
 	LimitedBy string `json:"limitedBy"`
 	// Limit is that limiter in words, or empty.
 	Limit string `json:"-"`
@@ -254,26 +279,29 @@ type Bound struct {
 
 // Spread is the range of a figure over all replications. A value is null if the figure is.
 type Spread struct {
+	// P50 is the median over all replications.
 	P50 *float64 `json:"p50"`
+	// Min is the lowest value of any replication.
 	Min *float64 `json:"min"`
+	// Max is the highest value of any replication.
 	Max *float64 `json:"max"`
 }
 
 // Goal is a goal of the scenario, and whether it was met.
 type Goal struct {
-	// Policy is the name of the policy that must meet it.
+	// Policy is the name of the policy that must meet the goal.
 	Policy string `json:"policy"`
-	// Metric is the name of a figure, such as podReadySeconds.p95.
+	// Metric is the name of the metric that is checked, such as podReadySeconds.p95.
 	Metric string `json:"metric"`
-	// Op is ==, !=, <, <=, > or >=.
+	// Op is the comparison operator: ==, !=, <, <=, > or >=.
 	Op string `json:"op"`
-	// Value is compared with the figure. Times are in seconds.
+	// Value is the number that the metric is compared with. Times are in seconds.
 	Value float64 `json:"value"`
-	// Actual is the figure of replication 0.
+	// Actual is the value of the metric in the first replication.
 	Actual *float64 `json:"actual"`
-	// Met means that every replication met the goal.
+	// Met is true if every replication met the goal.
 	Met bool `json:"met"`
-	// MissedIn counts the replications that missed it.
+	// MissedIn counts the replications that missed the goal.
 	MissedIn int `json:"missedIn,omitempty"`
 }
 

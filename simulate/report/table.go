@@ -41,7 +41,7 @@ func (r Result) Table() []Column {
 	add("P95 WAIT", "95% of the pods were ready this soon after they were wanted", told("podReadySeconds.p95"))
 	addUnlessZero("NEVER READY", "pods that were not ready at the end of the run", told("unfinishedPods"))
 	add("PULLS", "images that were pulled to a node", told("pulls"))
-	add("REFUSED", "pulls that failed with 429 Too Many Requests", told("throttledAttempts"))
+	add("THROTTLED", "pulls that failed with 429 Too Many Requests", told("throttledAttempts"))
 	addUnlessZero("FAILED", "pulls that failed with a 5xx, a timeout or a reset, apart from outages", func(p Policy) string { return Grouped(p.FailedAttempts) })
 	addUnlessZero("RESTARTS", "ready pods that were evicted, or lost with their node", func(p Policy) string { return Grouped(p.restarts()) })
 	if slices.ContainsFunc(r.Policies, func(p Policy) bool { return len(p.Workloads) > 0 }) {
@@ -50,16 +50,16 @@ func (r Result) Table() []Column {
 	addUnlessZero("IDLE NODE-HOURS", "how long new nodes ran before their first pod was ready, in total", func(p Policy) string { return fmt.Sprintf("%.1f", p.IdleNodeHours) })
 
 	details := len(out)
-	add("NODE-HOURS", "how long all nodes ran until the horizon, which is what they cost", func(p Policy) string { return fmt.Sprintf("%.1f", p.NodeHours) })
-	add("QUOTA USED", "what the first rate limit of each registry counted", told("unitsCharged"))
-	add("429 RESPONSES", "requests answered with 429: a runtime retries, so one refused pull gets several", told("throttled"))
-	add("OTHERS REFUSED", "how often others who share the rate limit were refused", told("foreignThrottled"))
+	add("NODE-HOURS", "the total running time of all nodes, which determines their cost", func(p Policy) string { return fmt.Sprintf("%.1f", p.NodeHours) })
+	add("QUOTA USED", "the quota used, as counted by the first limiter in each registry's list", told("unitsCharged"))
+	add("429 RESPONSES", "requests answered with 429; runtimes retry, so one throttled pull causes several", told("throttled"))
+	add("OTHERS THROTTLED", "how often other clients that share the rate limit were throttled", told("foreignThrottled"))
 	add("HELD, NO PULL", "pods that were held and then used no quota", told("heldNeverCharged"))
 	add("FIRST PULL", "when the first pull started; this and the next times count from the start of the run", told("firstPullStartSeconds"))
 	add("LAST PULL", "when the last pull started, which may be long after all pods were ready, to rebalance them", told("lastPullStartSeconds"))
 	add("BOUND", "the earliest time at which the rate limit allows the last of these pulls", told("bound.seconds"))
-	add("WITH RESERVE", "the bound if the policy's reserve stays unused", told("bound.withReserveSeconds"))
-	add("BOUND BY", "the rate limit that sets the bound", func(p Policy) string { return p.Bound.LimitedBy })
+	add("WITH RESERVE", "BOUND, if the policy's reserve stays unused", told("bound.withReserveSeconds"))
+	add("BOUND BY", "the rate limit that determines BOUND", func(p Policy) string { return p.Bound.LimitedBy })
 	add("EVENTS", "simulated events", told("events"))
 	for i := range out[details:] {
 		out[details+i].Detail = true
@@ -88,5 +88,5 @@ func (r Result) GoalNote() string {
 	if !slices.ContainsFunc(r.Goals, func(g Goal) bool { return g.Metric == "throttled" && g.Actual != nil && *g.Actual > 0 }) {
 		return ""
 	}
-	return "throttled counts 429 responses, and a refused pull gets several because the runtime retries; throttledAttempts counts refused pulls"
+	return "throttled counts 429 responses, of which one pull can get several because the runtime retries; throttledAttempts counts throttled pulls"
 }

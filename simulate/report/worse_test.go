@@ -54,10 +54,10 @@ func TestWhatIsWorseIsSaid(t *testing.T) {
 		with, without Policy
 		want          string
 	}{
-		{Policy{ThrottledAttempts: 4834, Throttled: 24170}, Policy{ThrottledAttempts: 3400, Throttled: 17000}, "4,834 refused pulls instead of 3,400"},
+		{Policy{ThrottledAttempts: 4834, Throttled: 24170}, Policy{ThrottledAttempts: 3400, Throttled: 17000}, "4,834 throttled pulls instead of 3,400"},
 		{Policy{ThrottledAttempts: 105}, Policy{ThrottledAttempts: 100}, ""},
-		{Policy{ThrottledAttempts: 106}, Policy{ThrottledAttempts: 100}, "106 refused pulls instead of 100"},
-		{Policy{Spread: refusals(50)}, Policy{Spread: refusals(20)}, "50 refused pulls instead of 20 in the median run"},
+		{Policy{ThrottledAttempts: 106}, Policy{ThrottledAttempts: 100}, "106 throttled pulls instead of 100"},
+		{Policy{Spread: refusals(50)}, Policy{Spread: refusals(20)}, "50 throttled pulls instead of 20 in the median run"},
 		{Policy{Clusters: []Cluster{{Name: "west", Pulls: 1}}}, Policy{Clusters: []Cluster{{Name: "west"}}}, "1 pull instead of 0 in west"},
 		{Policy{Workloads: available(0.5)}, Policy{Workloads: available(0.75)}, "web is less available (lowest availability 50% instead of 75%)"},
 		{Policy{Workloads: available(0.75)}, Policy{Workloads: available(0.5)}, ""},

@@ -53,7 +53,7 @@ func parse(data []byte) (*yaml.Node, error) {
 			return nil, syntaxError(data, err)
 		case isNull(document.Content[0]): // empty, as after a last ---
 		case root != nil:
-			return nil, Errors{{Line: document.Line, Problem: "is a second document: a file holds one scenario"}}
+			return nil, Errors{{Line: document.Line, Problem: "starts a second document, but a file must contain only one scenario"}}
 		default:
 			root = document.Content[0]
 		}
@@ -71,10 +71,10 @@ var (
 func syntaxError(data []byte, err error) error {
 	lineOf := func(found []int) int { return 1 + bytes.Count(data[:found[0]], []byte("\n")) }
 	if found := codeFence.FindIndex(data); found != nil {
-		return Errors{{Line: lineOf(found), Problem: "is no YAML: remove the lines with ``` around the scenario"}}
+		return Errors{{Line: lineOf(found), Problem: "is not valid YAML: remove the lines with ``` around the scenario"}}
 	}
 	if found := noBreakSpace.FindIndex(data); found != nil {
-		return Errors{{Line: lineOf(found), Problem: "is no YAML: it has a no-break space (U+00A0): replace it with an ordinary space"}}
+		return Errors{{Line: lineOf(found), Problem: "is not valid YAML: it has a no-break space (U+00A0); replace it with an ordinary space"}}
 	}
 	wrong := Syntax(err)
 	switch {
@@ -105,7 +105,7 @@ func Syntax(err error) Error {
 		return Error{Problem: text}
 	}
 	line, _ := strconv.Atoi(found[1])
-	return Error{Line: line, Problem: "is no YAML: " + strings.TrimPrefix(text, found[0])}
+	return Error{Line: line, Problem: "is not valid YAML: " + strings.TrimPrefix(text, found[0])}
 }
 
 func decode(root *yaml.Node) (*Scenario, error) {
@@ -179,7 +179,7 @@ func (e Errors) sorted() error {
 	}
 	slices.SortStableFunc(e, func(a, b Error) int { return cmp.Compare(a.Line, b.Line) })
 	if len(e) > maxErrors {
-		e = append(e[:maxErrors:maxErrors], Error{Problem: "and more errors, which are not looked for"})
+		e = append(e[:maxErrors:maxErrors], Error{Problem: "and possibly more errors"})
 	}
 	return e
 }

@@ -340,7 +340,7 @@ func TestCachesAreBounded(t *testing.T) {
 	for nodes, wrong := range map[string]bool{"5000": false, "490000": true} {
 		_, err := scenario.With(blackFriday(t), scenario.Edit{Path: "images", Value: images},
 			scenario.Edit{Path: "nodePools[0].nodes", Value: nodes}, scenario.Edit{Path: "nodePools[0].autoscaler.max", Value: nodes})
-		if got := err != nil && strings.Contains(err.Error(), "too much to remember"); got != wrong || !wrong && err != nil {
+		if got := err != nil && strings.Contains(err.Error(), "too much memory"); got != wrong || !wrong && err != nil {
 			t.Errorf("%s nodes: %v", nodes, err)
 		}
 	}
@@ -407,8 +407,8 @@ func zones(count int) string {
 func TestWhatCopyingFromAPageLeavesIsNamed(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"```yaml\nkind: Scenario\n```\n":                    "line 1: is no YAML: remove the lines with ```",
-		"# a\u00a0b\napiVersion:\u00a0v1\nkind: Scenario\n": "line 2: is no YAML: it has a no-break space",
+		"```yaml\nkind: Scenario\n```\n":                    "line 1: is not valid YAML: remove the lines with ```",
+		"# a\u00a0b\napiVersion:\u00a0v1\nkind: Scenario\n": "line 2: is not valid YAML: it has a no-break space",
 	} {
 		if _, err := scenario.Decode([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

@@ -38,7 +38,7 @@ const (
 	sourceDeployment = "Deployment, apps/v1; Rollout, argoproj.io/v1alpha1"
 	sourceDaemonSet  = "DaemonSet, apps/v1"
 	sourceScenario   = "scenario"
-	sourceAssumed    = "assumed, not measured: set what your nodes do"
+	sourceAssumed    = "assumed, not measured; set the value of your nodes"
 )
 
 // A file that limits the network or times the start in another place has said it, and gets no default on top.
@@ -66,7 +66,7 @@ func Defaults() []Default {
 		{Field: "cluster.createBurst", Value: "30", Source: sourceController},
 		{Field: "cluster.bindQPS", Value: "50", Source: sourceScheduler},
 		{Field: "cluster.bindBurst", Value: "100", Source: sourceScheduler},
-		{Field: "registries", Value: fmt.Sprintf("[{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: %d, window: %gh}]}]", HubLimit, HubWindow.Hours()), Source: "Docker Hub without a login, docs/registries.md"},
+		{Field: "registries", Value: fmt.Sprintf("[{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: %d, window: %gh}]}]", HubLimit, HubWindow.Hours()), Source: "Docker Hub without credentials, docs/registries.md"},
 		{Field: "registries[].rtt", Value: "{constant: 0s}", Source: sourceScenario},
 		{Field: "registries[].limiters[].per", Value: "EgressIP", Source: "Docker Hub, anonymous pulls"},
 		{Field: "registries[].limiters[].counts", Value: "Pull", Source: "Docker Hub"},

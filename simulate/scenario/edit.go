@@ -59,7 +59,7 @@ type editor struct {
 func (ed *editor) apply(root *yaml.Node, e Edit) error {
 	var value yaml.Node
 	if err := yaml.Unmarshal([]byte(e.Value), &value); err != nil || len(value.Content) != 1 {
-		return fmt.Errorf("%q is no YAML", e.Value)
+		return fmt.Errorf("%q is not valid YAML", e.Value)
 	}
 	plain, err := unfold(value.Content[0])
 	if err != nil {
@@ -84,7 +84,7 @@ func (ed *editor) set(node, value *yaml.Node, line int) error {
 		return nil
 	}
 	if count < 0 || count > maxCopies {
-		return fmt.Errorf("wants %d entries, 0 to %d can be had", count, maxCopies)
+		return fmt.Errorf("wants %d entries, but only 0 to %d are possible", count, maxCopies)
 	}
 	last := node.Content[len(node.Content)-1]
 	ed.added += max(count-len(node.Content), 0) * valuesIn(last)
@@ -121,7 +121,7 @@ func At(data []byte, path string) (string, error) {
 
 func find(root *yaml.Node, path string) (*yaml.Node, error) {
 	if !wholePath.MatchString(path) {
-		return nil, fmt.Errorf("%q is no path such as registries[0].limiters[0].limit", path)
+		return nil, fmt.Errorf("%q is not a path such as registries[0].limiters[0].limit", path)
 	}
 	steps := pathStep.FindAllString(path, -1)
 	if steps[0] != "spec" && steps[0] != "metadata" {
@@ -169,7 +169,7 @@ func descend(n *yaml.Node, step string) (*yaml.Node, error) {
 		*n = yaml.Node{Kind: yaml.MappingNode, Tag: "!!map", Line: n.Line}
 	}
 	if n.Kind != yaml.MappingNode {
-		return nil, fmt.Errorf("has a %s where %s is looked for", kindOf(n), place)
+		return nil, fmt.Errorf("has a %s where %s was expected", kindOf(n), place)
 	}
 	if there := fieldOf(n, place); there != nil {
 		return there, nil

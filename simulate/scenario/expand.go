@@ -71,7 +71,7 @@ func (d *decoder) repeat(path string, holder *yaml.Node, list string, groups gro
 			}
 			out = append(out, entry)
 			if d.nodes > maxNodes {
-				d.failAt(itemPath(path+list, i), entry.Line, "unfolds to more than %d values", maxNodes)
+				d.failAt(itemPath(path+list, i), entry.Line, "expands to more than %d values", maxNodes)
 				return
 			}
 		}

@@ -82,7 +82,7 @@ func TestCountsAreBounded(t *testing.T) {
 	t.Parallel()
 	many := strings.Repeat("  - {name: a, count: 10000, image: app, images: ["+strings.Repeat("app, ", 500)+"]}\n", 100)
 	_, err := scenario.Decode([]byte(head + "  nodePools: [{name: general, nodes: 9}]\n  images: [{name: app, registry: hub}]\n  workloads:\n" + many))
-	if err == nil || !strings.Contains(err.Error(), "line 11: spec.workloads[0]: unfolds to more than 524288 values") {
+	if err == nil || !strings.Contains(err.Error(), "line 11: spec.workloads[0]: expands to more than 524288 values") {
 		t.Errorf("500 million names: %v", err)
 	}
 }

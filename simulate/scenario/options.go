@@ -19,7 +19,7 @@ const maxOptions = 20
 // readOptions reads the file once more for each option, with its changes.
 func (s *Scenario) readOptions(root, options *yaml.Node) error {
 	if options.Kind != yaml.SequenceNode && !isNull(options) || len(options.Content) > maxOptions {
-		return Errors{{Path: "spec.options", Line: options.Line, Problem: fmt.Sprintf("want a list of %d options at most", maxOptions)}}
+		return Errors{{Path: "spec.options", Line: options.Line, Problem: fmt.Sprintf("want a list of at most %d options", maxOptions)}}
 	}
 	var wrong Errors
 	for i, option := range options.Content {
@@ -27,7 +27,7 @@ func (s *Scenario) readOptions(root, options *yaml.Node) error {
 		if option.Kind == yaml.ScalarNode {
 			remedy, err := s.Spec.remedy(option.Value)
 			if err == nil && s.hasOption(remedy.Name) {
-				err = fmt.Errorf("is %q, which another option is", option.Value)
+				err = fmt.Errorf("is %q, which repeats another option", option.Value)
 			}
 			if err != nil {
 				wrong = append(wrong, Error{Path: path, Line: option.Line, Problem: err.Error()})
@@ -36,7 +36,7 @@ func (s *Scenario) readOptions(root, options *yaml.Node) error {
 			continue
 		}
 		if s.hasOption(name) || !isTitle(name) {
-			wrong = append(wrong, Error{Path: path + ".name", Line: option.Line, Problem: fmt.Sprintf("is %q, want words that no other option has", name)})
+			wrong = append(wrong, Error{Path: path + ".name", Line: option.Line, Problem: fmt.Sprintf("is %q, want a name that no other option has", name)})
 		}
 		varied, errs := decodeOption(copied(root, 0), option)
 		for _, e := range errs {
@@ -67,7 +67,7 @@ func decodeOption(root, option *yaml.Node) (Spec, Errors) {
 		node, err := find(root, path)
 		switch {
 		case path == "options":
-			err = errors.New("is of the file: an option has none")
+			err = errors.New("applies to the whole file, and cannot be set in an option")
 		case err != nil:
 		case path == "timeline" && node.Kind == yaml.SequenceNode && allHave(value, "prePull"): // pre-pulls alone are added to the timeline of the file
 			node.Content = append(node.Content, value.Content...)
@@ -141,7 +141,7 @@ func (s *Spec) remedy(word string) (Option, error) {
 	case "login":
 		i := slices.IndexFunc(s.Registries, func(r Registry) bool { return core.RegistryHost(r.Host) == core.DockerHub && len(r.Limiters) > 0 })
 		if i < 0 {
-			return Option{}, fmt.Errorf("is %q, which is known of Docker Hub alone: write the limiters of the registry, as {name: a login, registries: [...]}", word)
+			return Option{}, fmt.Errorf("is %q, which works only for Docker Hub; write the registry's limiters instead, as {name: a login, registries: [...]}", word)
 		}
 		out.Registries = slices.Clone(s.Registries)
 		out.Registries[i].Limiters = []Limiter{{

@@ -71,23 +71,25 @@ func (p Portion) share(replicas, roundUp int) int {
 	return (replicas*p.Number + roundUp) / 100
 }
 
-// Distribution is what a time is drawn from: one of its fields. Without any it is
-// constantly zero.
+// Distribution is the probability distribution of a duration. Set one of its fields. Without any, the duration is
+// always zero.
 type Distribution struct {
-	// Constant is the same time for all.
+	// Constant is a fixed duration.
 	Constant *time.Duration `json:"constant,omitempty" want:"0..24h"`
-	// LogNormal is given by its median and the time that 99 of 100 draws stay below.
+	// LogNormal samples the duration from a log-normal distribution.
 	LogNormal *LogNormal `json:"lognormal,omitempty"`
-	// Uniform draws between two times.
+	// Uniform samples the duration uniformly between min and max.
 	Uniform *Uniform `json:"uniform,omitempty"`
-	// Exponential is given by its mean.
+	// Exponential samples the duration from an exponential distribution with the given mean.
 	Exponential *Exponential `json:"exponential,omitempty"`
 }
 
 // What a Distribution is given by.
 type (
 	LogNormal struct {
+		// P50 is the median.
 		P50 time.Duration `json:"p50" want:"1ns..24h"`
+		// P99 is the 99th percentile.
 		P99 time.Duration `json:"p99" want:"1ns..24h"`
 	}
 	Uniform struct {
@@ -114,7 +116,7 @@ func (s Size) MarshalText() ([]byte, error) { return []byte(formatUnits(int64(s)
 func (b *Bandwidth) UnmarshalText(text []byte) error {
 	n, err := parseUnits(string(text), bitsPer)
 	if *b = Bandwidth(n); err == nil && *b > maxBandwidth {
-		return errors.New("is more than any wire carries")
+		return errors.New("is an impossibly high bandwidth")
 	}
 	return err
 }
@@ -141,18 +143,18 @@ func (r *Rate) UnmarshalText(text []byte) error {
 		every, err = duration("1" + per)
 	}
 	if err != nil || every <= 0 {
-		return fmt.Errorf("%q is no time above zero: write a rate as 7/s, 600/m or 100/6h", per)
+		return fmt.Errorf("%q is not a duration above zero: write a rate such as 7/s, 600/m or 100/6h", per)
 	}
 	whole, fraction, _ := strings.Cut(number, ".")
 	fraction = strings.TrimRight(fraction, "0")
 	units, err := strconv.ParseInt(whole+fraction, 10, 64)
 	tooLong, signed := len(whole) > 9 || len(fraction) > 9, units < 0 || strings.HasPrefix(whole, "+")
 	if err != nil || tooLong || signed {
-		return fmt.Errorf("%q is no number from 0 to 999999999", number)
+		return fmt.Errorf("%q is not a number from 0 to 999999999", number)
 	}
 	for range fraction {
 		if every > math.MaxInt64/10 {
-			return fmt.Errorf("%q is too slow to count", written)
+			return fmt.Errorf("%q is too slow a rate", written)
 		}
 		every *= 10
 	}

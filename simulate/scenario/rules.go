@@ -25,8 +25,8 @@ func (s *Spec) check(d *decoder, path string) {
 }
 
 func (c *Cluster) check(d *decoder, path string) {
-	d.require(c.CreateQPS == 0 || c.CreateBurst > 0, path+".createBurst", "is 0, want 1 at least, or createQPS 0")
-	d.require(c.BindQPS == 0 || c.BindBurst > 0, path+".bindBurst", "is 0, want 1 at least, or bindQPS 0")
+	d.require(c.CreateQPS == 0 || c.CreateBurst > 0, path+".createBurst", "is 0, want at least 1, or createQPS 0")
+	d.require(c.BindQPS == 0 || c.BindBurst > 0, path+".bindBurst", "is 0, want at least 1, or bindQPS 0")
 }
 
 func (r *Registry) check(d *decoder, path string) {
@@ -34,7 +34,7 @@ func (r *Registry) check(d *decoder, path string) {
 		d.require(false, path+".host", "is %q: %s", r.Host, problem.Detail)
 	}
 	host := core.RegistryHost(r.Host)
-	d.require(d.hosts[host] == "", path+".host", "is that of %s already", d.hosts[host])
+	d.require(d.hosts[host] == "", path+".host", "is already used by %s", d.hosts[host])
 	d.hosts[host] = path
 	if r.Knee != nil && !d.isWrong(path+".bandwidth") {
 		r.checkKnee(d, path+".knee")
@@ -42,8 +42,8 @@ func (r *Registry) check(d *decoder, path string) {
 }
 
 func (r *Registry) checkKnee(d *decoder, path string) {
-	d.require(r.Bandwidth > 0, path, "needs the bandwidth that falls: give the registry one, such as bandwidth: 10Gbps")
-	d.require(r.Knee.Floor < r.Bandwidth, path+".floor", "is not below the registry's bandwidth, so nothing would fall: want less")
+	d.require(r.Bandwidth > 0, path, "requires a bandwidth for the registry, such as bandwidth: 10Gbps")
+	d.require(r.Knee.Floor < r.Bandwidth, path+".floor", "must be lower than the registry's bandwidth")
 	// A download crosses only the narrower of the two links, so the knee would silently have no effect.
 	for _, e := range d.Egress {
 		d.require(e.Bandwidth == 0 || e.Bandwidth >= r.Bandwidth, path,
@@ -52,11 +52,11 @@ func (r *Registry) checkKnee(d *decoder, path string) {
 }
 
 func (f *Failures) check(d *decoder, path string) {
-	d.require(f.Status == "" || d.given(path+".fraction"), path+".fraction", "is missing: say which share of the pulls fails, such as 0.05")
+	d.require(f.Status == "" || d.given(path+".fraction"), path+".fraction", "is missing: specify the share of pulls that fail, such as 0.05")
 }
 
 func (l *Limiter) check(d *decoder, path string) {
-	d.require(l.Rate.Units <= maxUnits, path+".rate", "is %d at a time, want %d at most", l.Rate.Units, maxUnits)
+	d.require(l.Rate.Units <= maxUnits, path+".rate", "is %d at a time, want at most %d", l.Rate.Units, maxUnits)
 	d.require(l.Window == 0 || l.Phase < l.Window, path+".phase", "is %v, want less than the window of %v", l.Phase, l.Window)
 	if !d.broken[path] {
 		_, err := limiter.New(l.Config())
@@ -65,18 +65,18 @@ func (l *Limiter) check(d *decoder, path string) {
 }
 
 func (l *LogNormal) check(d *decoder, path string) {
-	d.require(l.P99 >= l.P50, path+".p99", "is %v, want p50 at least, which is %v", l.P99, l.P50)
+	d.require(l.P99 >= l.P50, path+".p99", "is %v, want at least p50, which is %v", l.P99, l.P50)
 }
 
 func (u *Uniform) check(d *decoder, path string) {
-	d.require(u.Max >= u.Min, path+".max", "is %v, want min at least, which is %v", u.Max, u.Min)
+	d.require(u.Max >= u.Min, path+".max", "is %v, want at least min, which is %v", u.Max, u.Min)
 }
 
 func (f *Foreign) check(d *decoder, path string) {
 	d.require(f.PerWindow == 0 || f.Per == 0, path, "wants perWindow, or per and every, not both")
-	d.require((f.Per == 0) == (f.Every == 0), path, "wants per and every together: so many units in such a time")
+	d.require((f.Per == 0) == (f.Every == 0), path, "wants both per and every: the number of units, and the period")
 	d.require(f.PerWindow == 0 || slices.ContainsFunc(d.Registries, firstIsWindowed), path+".perWindow",
-		"is for registries whose first limiter has a window, and there is none: write per and every")
+		"requires a registry whose first limiter has a window; write per and every instead")
 	if d.broken[path] {
 		return
 	}
@@ -89,18 +89,18 @@ func (f *Foreign) check(d *decoder, path string) {
 	if f.Every > 0 {
 		units = float64(f.Per) * d.Horizon.Seconds() / f.Every.Seconds()
 	}
-	d.require(units <= maxForeign, path, "is %.0f units until the horizon, want %d at most", units, maxForeign)
+	d.require(units <= maxForeign, path, "is %.0f units until the horizon, want at most %d", units, maxForeign)
 }
 
 func firstIsWindowed(r Registry) bool { return len(r.Limiters) > 0 && r.Limiters[0].Windowed() }
 
 func (m *Mirror) check(d *decoder, path string) {
-	d.require(!m.Peers || !m.SingleFlight && len(m.Warm) == 0, path+".peers", "is true: nodes that serve each other hold what they pulled, without singleFlight and warm")
-	d.require(len(m.For) > 0, path+".for", "is empty: a mirror is for one registry at least")
+	d.require(!m.Peers || !m.SingleFlight && len(m.Warm) == 0, path+".peers", "is true, which cannot be combined with singleFlight or warm")
+	d.require(len(m.For) > 0, path+".for", "is empty, but a mirror needs at least one registry")
 	for i, warm := range m.Warm {
 		if k, ok := d.names["images"].index[warm]; ok {
 			from := d.Images[k].Registry
-			d.require(slices.Contains(m.For, from), itemPath(path+".warm", i), "comes from %q, which the mirror is not for", from)
+			d.require(slices.Contains(m.For, from), itemPath(path+".warm", i), "comes from %q, which the mirror does not serve", from)
 		}
 	}
 }
@@ -108,23 +108,23 @@ func (m *Mirror) check(d *decoder, path string) {
 func (p *NodePool) check(d *decoder, path string) {
 	d.checkCluster(path+".cluster", p.Cluster)
 	d.collect(path+".zones", "zone", reflect.ValueOf(p.Zones))
-	d.require(!p.Cold || len(p.Warm) == 0, path+".warm", "holds images on nodes that cold empties: want one of the two")
+	d.require(!p.Cold || len(p.Warm) == 0, path+".warm", "cannot be combined with cold, which starts nodes without images")
 	d.nodesAtMost += p.Nodes
 	if a := p.Autoscaler; a != nil {
-		d.require(a.Max >= p.Nodes, path+".autoscaler.max", "is %d, want %d at least, as many as there are", a.Max, p.Nodes)
+		d.require(a.Max >= p.Nodes, path+".autoscaler.max", "is %d, want at least the current %d", a.Max, p.Nodes)
 		d.nodesAtMost += max(a.Max-p.Nodes, 0)
 	}
-	d.require(d.nodesAtMost <= maxNodesInAll || d.broken[path], path, "makes %d nodes in all, want %d at most", d.nodesAtMost, maxNodesInAll)
+	d.require(d.nodesAtMost <= maxNodesInAll || d.broken[path], path, "makes %d nodes in total, want at most %d", d.nodesAtMost, maxNodesInAll)
 }
 
 func (k *Kubelet) check(d *decoder, path string) {
 	d.require(!k.SerializeImagePulls || k.MaxParallelImagePulls <= 1, path+".maxParallelImagePulls",
-		"is %d with serializeImagePulls: no kubelet starts with that, want one of the two", k.MaxParallelImagePulls)
-	d.require(k.RegistryPullQPS == 0 || k.RegistryBurst > 0, path+".registryBurst", "is 0, want 1 at least, or registryPullQPS 0")
+		"is %d, which kubelets reject in combination with serializeImagePulls", k.MaxParallelImagePulls)
+	d.require(k.RegistryPullQPS == 0 || k.RegistryBurst > 0, path+".registryBurst", "is 0, want at least 1, or registryPullQPS 0")
 }
 
 func (a *Autoscaler) check(d *decoder, path string) {
-	d.require(a.BatchIdle <= a.BatchMax, path+".batchIdle", "is %v, want batchMax at most, which is %v", a.BatchIdle, a.BatchMax)
+	d.require(a.BatchIdle <= a.BatchMax, path+".batchIdle", "is %v, want at most batchMax, which is %v", a.BatchIdle, a.BatchMax)
 }
 
 func (i *Image) check(d *decoder, path string) {
@@ -132,10 +132,10 @@ func (i *Image) check(d *decoder, path string) {
 	for j, l := range i.Layers {
 		field := itemPath(path+".layers", j)
 		d.require(l.Digest != "" && len(l.Digest) <= maxName, field+".digest", "is %q, want a word", l.Digest)
-		d.require(!seen[l.Digest], field+".digest", "is %q, which the image has already", l.Digest)
+		d.require(!seen[l.Digest], field+".digest", "is %q, which the image already has", l.Digest)
 		d.require(l.Size <= maxLayer, field+".size", "is more than 1024Gi")
 		known, shared := d.sizes[l.Digest]
-		d.require(!shared || known == l.Size, field+".size", "is %d bytes, but layer %q of another image is %d: the same digest is the same layer", l.Size, l.Digest, known)
+		d.require(!shared || known == l.Size, field+".size", "is %d bytes, but layer %q of another image is %d; layers with the same digest must have the same size", l.Size, l.Digest, known)
 		seen[l.Digest] = true
 		if !d.isWrong(field + ".size") {
 			d.sizes[l.Digest] = l.Size
@@ -144,34 +144,34 @@ func (i *Image) check(d *decoder, path string) {
 }
 
 func (w *Workload) check(d *decoder, path string) {
-	d.require((w.Image == "") != (len(w.Images) == 0), path+".image", "is one image, images several: want one of the two")
+	d.require((w.Image == "") != (len(w.Images) == 0), path+".image", "cannot be combined with images")
 	d.require(isName(w.Namespace), path+".namespace", "is %q, want a word", w.Namespace)
 	d.checkCluster(path+".cluster", w.Cluster)
 	for i, s := range w.Steps {
-		d.require(s.SetCanaryScale == nil || w.TrafficRouting != nil, itemPath(path+".steps", i)+".setCanaryScale", "counts with trafficRouting alone, as Argo has it")
+		d.require(s.SetCanaryScale == nil || w.TrafficRouting != nil, itemPath(path+".steps", i)+".setCanaryScale", "requires trafficRouting, as in Argo Rollouts")
 	}
 	w.checkSpread(d, path)
 	surge, unavailable := w.Strategy.MaxSurge, w.Strategy.MaxUnavailable
 	rolls := w.Kind == Deployment || w.Kind == Rollout || w.Kind == DaemonSet
 	if w.Kind == DaemonSet {
 		d.require(surge.Number == 0 || unavailable.Number == 0, path+".strategy", "has maxSurge and maxUnavailable above 0: Kubernetes allows a DaemonSet only one of them")
-		d.require(!surge.Percent || surge.Number <= 100, path+".strategy.maxSurge", "is %d%%, want 100%% at most", surge.Number)
+		d.require(!surge.Percent || surge.Number <= 100, path+".strategy.maxSurge", "is %d%%, want at most 100%%", surge.Number)
 	}
-	d.require(!unavailable.Percent || unavailable.Number <= 100, path+".strategy.maxUnavailable", "is %d%%, want 100%% at most", unavailable.Number)
-	d.require(!rolls || surge.Number > 0 || unavailable.Number > 0, path+".strategy", "has maxSurge and maxUnavailable 0: no rollout would ever move")
+	d.require(!unavailable.Percent || unavailable.Number <= 100, path+".strategy.maxUnavailable", "is %d%%, want at most 100%%", unavailable.Number)
+	d.require(!rolls || surge.Number > 0 || unavailable.Number > 0, path+".strategy", "has maxSurge and maxUnavailable 0, so a rollout could never progress")
 	for i, n := range w.NodePools {
 		if p, ok := d.names["nodePools"].index[n]; ok && len(d.Clusters) > 0 {
 			poolCluster := d.NodePools[p].Cluster
-			d.require(poolCluster == w.Cluster, itemPath(path+".nodePools", i), "is %q of cluster %q, but the workload is of %q", n, poolCluster, w.Cluster)
+			d.require(poolCluster == w.Cluster, itemPath(path+".nodePools", i), "is %q in cluster %q, but the workload is in %q", n, poolCluster, w.Cluster)
 		}
 	}
 	if w.Kind != DaemonSet && !w.Cold && !d.broken[path] {
 		d.running[w.Cluster] += w.Replicas
 		room := d.roomOf(w.Cluster, nil)
-		d.require(d.running[w.Cluster] <= room, path+".replicas", "makes %d pods that run at the start, but the nodes have room for %d: "+
-			"add nodes, or say cold: true for pods that are pending", d.running[w.Cluster], room)
+		d.require(d.running[w.Cluster] <= room, path+".replicas", "makes %d pods that run at the start, but the nodes have capacity for %d: "+
+			"add nodes, or set cold: true for pods that start as pending", d.running[w.Cluster], room)
 		own := d.roomOf(w.Cluster, w.NodePools)
-		d.require(w.Replicas <= own, path+".replicas", "is %d, but the workload's node pools have room for %d", w.Replicas, own)
+		d.require(w.Replicas <= own, path+".replicas", "is %d, but the workload's node pools have capacity for %d", w.Replicas, own)
 	}
 }
 
@@ -183,7 +183,7 @@ func (d *decoder) checkCluster(path, cluster string) {
 	case d.given(path):
 		d.resolve(path, cluster, "clusters")
 	default:
-		d.require(false, path, "is missing: spec.clusters names several, and it is of one of them")
+		d.require(false, path, "is required, because spec.clusters names several")
 	}
 }
 

@@ -9,15 +9,16 @@ import (
 // Kind is the kind of a scenario file.
 const Kind = "Scenario"
 
-// Scenario is a file: a cluster, what happens to it, and the policies that meet
-// it.
+// Scenario is a scenario file. It describes a cluster, what happens to it, and the policies to compare.
 type Scenario struct {
 	// APIVersion is pullpace.dev/v1alpha1.
 	APIVersion string `json:"apiVersion"`
 	// Kind is Scenario.
-	Kind     string   `json:"kind"`
+	Kind string `json:"kind"`
+	// Metadata names and describes the scenario.
 	Metadata Metadata `json:"metadata"`
-	Spec     Spec     `json:"spec"`
+	// Spec describes the simulated cluster, the events and the policies.
+	Spec Spec `json:"spec"`
 
 	// defaulted are the fields that the file left to their defaults.
 	defaulted []Row
@@ -25,65 +26,63 @@ type Scenario struct {
 
 // Metadata names a scenario.
 type Metadata struct {
-	// Name of the scenario: letters, digits and any of . _ / : @ - between them, as all
-	// names of a scenario.
+	// Name is the name of the scenario. Like all names in a scenario, it consists of letters and digits, with any of . _ /
+	// : @ - between them.
 	Name string `json:"name"`
-	// Story says in a line what happens, for lists.
+	// Story is a one-line description that is shown in lists of scenarios.
 	Story string `json:"story,omitempty"`
 }
 
-// Spec is what a scenario says.
+// Spec is the content of a scenario.
 type Spec struct {
-	// Seed of all that is random. The same file, seed and version give the same
-	// result, to the bit.
+	// Seed initializes all random numbers. The same file, seed and Pace version give exactly the same result.
 	Seed uint64 `json:"seed,omitempty"`
-	// Replications of the run, each with its own draws; top-level figures are those of
-	// the first.
+	// Replications is the number of times that the simulation runs, each time with different random numbers. The main
+	// figures of the result come from the first run.
 	Replications int `json:"replications,omitempty" want:"1..100000"`
-	// Horizon ends the run.
+	// Horizon is the simulated time after which a run ends.
 	Horizon time.Duration `json:"horizon,omitempty" want:"1s..8784h"`
-	// Start is the time of day at which the run starts, as 08:00. With it the moments of
-	// timeline and faults may be times of day too, each the next after the start.
+	// Start is the time of day at which the run starts, such as 08:00. If it is set, times in timeline and faults can also
+	// be times of day. Each then means the first occurrence of that time after the start.
 	Start string `json:"start,omitempty"`
-	// Cluster is the pace of the control plane.
+	// Cluster sets how fast the control plane creates and binds pods.
 	Cluster Cluster `json:"cluster,omitempty"`
-	// Clusters are the names of several that pull from the same registries, by the same
-	// mirrors and egress groups, and know nothing of each other: each has a control plane
-	// and what a policy says of its own. Node pools and workloads say whose they are.
-	// Empty is one cluster without a name.
+	// Clusters lists cluster names, to simulate several clusters that share the registries, mirrors and egress groups. The
+	// clusters do not coordinate: each has its own control plane and its own instance of the policy. Every node pool and
+	// workload must then name its cluster. By default, there is one unnamed cluster.
 	Clusters []string `json:"clusters,omitempty" want:"0..16" names:"cluster"`
-	// Registries that images come from.
+	// Registries lists the registries that serve the images.
 	Registries []Registry `json:"registries,omitempty" want:"1..1000" names:"registry"`
-	// Egress groups: nodes that leave the network by the same addresses.
+	// Egress lists the egress groups. An egress group is a set of nodes that share the same egress IPs.
 	Egress []Egress `json:"egress,omitempty" want:"0..10000" names:"egress group"`
-	// Mirrors that nodes ask before a registry.
+	// Mirrors lists the mirrors that nodes try before they pull from a registry.
 	Mirrors []Mirror `json:"mirrors,omitempty" want:"0..1000" names:"mirror"`
-	// NodePools of alike nodes.
+	// NodePools lists the node pools. All nodes in a pool have the same configuration.
 	NodePools []NodePool `json:"nodePools,omitempty" want:"1..1000" names:"node pool"`
-	// Images that workloads and daemonSets run.
+	// Images lists the images that workloads and DaemonSets run.
 	Images []Image `json:"images,omitempty" want:"0..20000" names:"image"`
-	// Workloads that own pods.
+	// Workloads lists the workloads, such as Deployments and Jobs.
 	Workloads []Workload `json:"workloads,omitempty" want:"0..20000" names:"workload"`
-	// Timeline is what people and autoscalers of pods do.
+	// Timeline lists the changes to workloads and nodes during the run, such as rollouts and scale-ups.
 	Timeline []Entry `json:"timeline,omitempty" want:"0..50000"`
-	// Faults are what goes wrong.
+	// Faults lists the failures to inject during the run, such as a registry outage.
 	Faults []Fault `json:"faults,omitempty" want:"0..1000"`
-	// Policies that meet the scenario, side by side.
+	// Policies lists the pacing policies to compare. The scenario is simulated separately with each policy.
 	Policies []Policy `json:"policies,omitempty" want:"1..100" names:"policy"`
-	// Options are variants that are run beside the file as it stands. login, mirror and peers
-	// alone stand for a login to Docker Hub, a mirror, and nodes that serve each other.
+	// Options lists variants of the scenario, which are simulated in addition to the unchanged file. A variant has a name
+	// and the fields of spec that differ. There are three shorthands: login (Docker Hub credentials), mirror (a
+	// pull-through cache) and peers (nodes share images peer-to-peer).
 	Options []Option `json:"options,omitempty"`
-	// Goals that must hold, in every replication and with every option.
+	// Goals lists assertions about the result. Each goal must be met in every replication and with every option.
 	Goals []Goal `json:"goals,omitempty" want:"0..1000"`
 }
 
-// Option is a variant of a file: a name and the fields of spec that are other, in which
-// entries of lists are found by their names. A field may also be a path as sweep takes it.
-// The words login, mirror and peers stand for options that many ask about.
+// Option is a variant of a scenario, with a name and the fields of spec that differ. List entries are matched by name.
+// A key can also be a field path, as in sweep. The words login, mirror and peers are shorthands for common options.
 type Option struct {
-	// Name as it stands in a sentence: "a login".
+	// Name identifies the option in results. It should fit into a sentence, such as "a login".
 	Name string `json:"name"`
-	// Spec is that of the file with the option.
+	// Spec is the spec of the file with the option applied.
 	Spec Spec `json:"spec"`
 }
 
@@ -124,55 +123,55 @@ func (s *Spec) NewNodes() (joined int) {
 	return joined
 }
 
-// Cluster is the pace of the control plane: a token bucket for the creation of
-// pods, one for binding them. A QPS of 0 is unlimited.
+// Cluster sets the speed of the control plane, with one token bucket for creating pods and one for binding them. A QPS
+// of 0 means unlimited.
 type Cluster struct {
-	// CreateQPS is how many pods controllers create per second.
+	// CreateQPS is the number of pods that controllers can create per second.
 	CreateQPS float64 `json:"createQPS,omitempty" want:"0..1000000"`
-	// CreateBurst is how many they create at once.
+	// CreateBurst is the number of pods that controllers can create in one burst.
 	CreateBurst int `json:"createBurst,omitempty" want:"0..10000000"`
-	// BindQPS is how many pods the scheduler binds per second.
+	// BindQPS is the number of pods that the scheduler can bind per second.
 	BindQPS float64 `json:"bindQPS,omitempty" want:"0..1000000"`
-	// BindBurst is how many it binds at once.
+	// BindBurst is the number of pods that the scheduler can bind in one burst.
 	BindBurst int `json:"bindBurst,omitempty" want:"0..10000000"`
 }
 
 // Registry is a host that serves images.
 type Registry struct {
-	// Name that images, mirrors, faults and budgets use.
+	// Name identifies the registry in images, mirrors, faults and budgets.
 	Name string `json:"name"`
-	// Host as in image references. docker.io, index.docker.io and registry-1.docker.io
-	// are one.
+	// Host is the registry's host, as written in image references. docker.io, index.docker.io and registry-1.docker.io are
+	// equivalent.
 	Host string `json:"host"`
-	// Limiters must all allow a request before any is charged. Every account starts
-	// full.
+	// Limiters lists the registry's rate limits. A request is served and uses quota only if all limiters allow it. Every
+	// quota is full at the start.
 	Limiters []Limiter `json:"limiters,omitempty"`
-	// RTT is drawn once for every HTTP request, the token service's included.
+	// RTT is the round-trip time. It is sampled for every HTTP request, including requests to the token service.
 	RTT Distribution `json:"rtt,omitempty"`
-	// Bandwidth of the registry's edge, shared by all who download; 0 is unlimited.
+	// Bandwidth is the registry's total bandwidth, which all downloads share. 0 means unlimited.
 	Bandwidth Bandwidth `json:"bandwidth,omitempty"`
 	// Knee makes the registry's bandwidth fall when too many pulls download at once. Without
 	// a knee, any number of pulls share the whole bandwidth.
 	Knee *Knee `json:"knee,omitempty"`
-	// Failures makes a share of the pulls fail at random, whatever the load.
+	// Failures makes a fraction of the pulls fail at random, regardless of the load.
 	Failures Failures `json:"failures,omitzero"`
 }
 
 // Knee is the load above which a registry delivers fewer bytes a second in total.
 type Knee struct {
-	// Pulls is how many pulls can download at once with the whole bandwidth. Above that the
-	// bandwidth falls in proportion: twice as many pulls share half of it.
+	// Pulls is the number of concurrent pulls up to which the registry delivers its full bandwidth. Above that number, the
+	// bandwidth falls in proportion: twice as many pulls share half of the bandwidth.
 	Pulls int `json:"pulls" want:"1..10000000"`
-	// Floor is the bandwidth that remains under any load. Without a floor it keeps falling.
+	// Floor is the minimum bandwidth under any load. Without a floor, the bandwidth keeps falling as the load grows.
 	Floor Bandwidth `json:"floor,omitempty"`
 }
 
 // Failures are pulls that a registry fails at random.
 type Failures struct {
-	// Fraction of the pulls that fail, from 0 to 1. A pull fails at its first GET of a
-	// manifest and is not charged. Each attempt has the same chance.
+	// Fraction is the probability that a pull attempt fails, from 0 to 1. A failing pull fails at its first manifest GET
+	// and uses no quota.
 	Fraction float64 `json:"fraction,omitempty" want:"0..1"`
-	// Status is how they fail: 500, 502, 503, 504, Timeout or Reset. Without it they get 503.
+	// Status is the error that failing pulls get: 500, 502, 503, 504, Timeout or Reset. Defaults to 503.
 	Status FailureStatus `json:"status,omitempty" want:"500, 502, 503, 504, Timeout, Reset"`
 }
 
@@ -244,58 +243,62 @@ const (
 	HeadDeny  HeadWhenEmpty = "Deny"
 )
 
-// Limiter is a limit of a registry.
+// Limiter is one rate limit of a registry.
 type Limiter struct {
-	// Type is RollingLog, FixedWindow, TokenBucket, SlidingCounter or Concurrency.
+	// Type is the rate limiting algorithm: RollingLog, FixedWindow, TokenBucket, SlidingCounter or Concurrency.
 	Type LimiterType `json:"type" want:"RollingLog, FixedWindow, TokenBucket, SlidingCounter, Concurrency"`
-	// Per is whose account it keeps: EgressIP, Account or Registry.
+	// Per is the scope of the quota. With EgressIP, each egress IP has its own quota. With Account (one user) or Registry
+	// (all clients), all nodes share one quota.
 	Per Scope `json:"per,omitempty" want:"EgressIP, Account, Registry"`
-	// Counts is Pull, ManifestGET or Request.
+	// Counts is what uses quota: each image pull (Pull), each manifest GET (ManifestGET), or each request except those to
+	// the token service (Request).
 	Counts Counting `json:"counts,omitempty" want:"Pull, ManifestGET, Request"`
-	// Limit of a window, or of requests in flight; 0 is none allowed.
+	// Limit is the quota per window. For a Concurrency limiter, it is the maximum number of concurrent requests. 0 allows
+	// no requests.
 	Limit int64 `json:"limit,omitempty" want:"0..1000000000" needs:"RollingLog, FixedWindow, SlidingCounter, Concurrency"`
-	// Window that Limit is for.
+	// Window is the period to which the limit applies.
 	Window time.Duration `json:"window,omitempty" want:"1ms..8784h" needs:"RollingLog, FixedWindow, SlidingCounter"`
-	// Rate that a TokenBucket refills at; 0 is unlimited.
+	// Rate is the rate at which a TokenBucket refills. 0 means unlimited.
 	Rate Rate `json:"rate,omitempty" needs:"TokenBucket"`
-	// Burst that a TokenBucket holds; 0 is none allowed.
+	// Burst is the capacity of a TokenBucket. 0 allows no requests.
 	Burst int64 `json:"burst,omitempty" want:"0..1000000000" needs:"TokenBucket"`
-	// Phase is the first edge of a window after the start; 0s puts edges at 0, one
-	// window, two windows.
+	// Phase is the time from the start of the run to the first window boundary of a FixedWindow or SlidingCounter. With
+	// 0s, a window begins exactly when the run starts.
 	Phase time.Duration `json:"phase,omitempty" for:"FixedWindow, SlidingCounter"`
-	// CountsDenied charges requests that are refused.
+	// CountsDenied makes throttled requests use quota too.
 	CountsDenied bool `json:"countsDenied,omitempty"`
-	// Headers says that answers tell the limit and what remains.
+	// Headers makes the registry report the rate limit and the remaining quota in its response headers.
 	Headers bool `json:"headers,omitempty"`
-	// HeadWhenEmpty is the answer to HEAD when nothing remains: Allow or Deny.
+	// HeadWhenEmpty is how the registry answers a HEAD request when the quota is exhausted: Allow or Deny.
 	HeadWhenEmpty HeadWhenEmpty `json:"headWhenEmpty,omitempty" want:"Allow, Deny"`
-	// Status is the answer to requests above the limit: 429, 500, 502, 503, 504, Timeout
-	// (no answer for 30 s) or Reset (a closed connection). Without it they get 429. If
-	// several limiters refuse a request, the first one in the list answers.
+	// Status is the response to requests that exceed the limit: 429, 500, 502, 503, 504, Timeout (no response for 30 s) or
+	// Reset (a closed connection). Defaults to 429. If several limiters reject a request, the first of them in the list
+	// determines the response.
 	Status Status `json:"status,omitempty" want:"429, 500, 502, 503, 504, Timeout, Reset"`
 }
 
-// Egress is a group of addresses that registries see nodes behind. Node i of a pool
-// is behind address i mod IPs. Pace has a PullBudget for each of up to eight addresses.
+// Egress is a group of egress IPs that nodes share. Node i of a pool uses IP number i mod IPs. Pace has a PullBudget
+// for each of up to eight IPs.
 type Egress struct {
-	// Name that pools, mirrors and faults use.
+	// Name identifies the egress group in node pools, mirrors and faults.
 	Name string `json:"name"`
-	// IPs are the group's addresses.
+	// IPs is the number of egress IPs in the group.
 	IPs int `json:"ips,omitempty" want:"1..65536"`
-	// Bandwidth of the group together; 0 is unlimited.
+	// Bandwidth is the total bandwidth that the group's nodes share. 0 means unlimited.
 	Bandwidth Bandwidth `json:"bandwidth,omitempty"`
-	// Foreign is use of the same accounts by others.
+	// Foreign simulates clients outside the cluster that use the same quota.
 	Foreign Foreign `json:"foreign,omitempty"`
 }
 
-// Foreign is use by others, evenly spaced, the first at half a step. What is
-// refused is lost and counted.
+// Foreign is quota usage by other clients. Their requests are evenly spaced, and the first comes after half an
+// interval. Throttled requests are counted, and not retried.
 type Foreign struct {
-	// PerWindow units in each window of the limiter.
+	// PerWindow is the quota that other clients use in each window of the registry's first limiter.
 	PerWindow int64 `json:"perWindow,omitempty" want:"0..1000000000"`
-	// Per units in each Every, for limiters without a window.
+	// Per is the quota that other clients use in each period, whose length is set by `every`. Use it for limiters without
+	// a window.
 	Per int64 `json:"per,omitempty" want:"0..1000000000"`
-	// Every is the time that Per is for.
+	// Every is the period to which `per` applies.
 	Every time.Duration `json:"every,omitempty"`
 }
 
@@ -308,25 +311,26 @@ func (f Foreign) On(l Limiter) (units int64, every time.Duration) {
 	return f.PerWindow, every
 }
 
-// Mirror is a pull-through cache that nodes ask before the registry, or the nodes themselves;
-// without it they ask the registry themselves.
+// Mirror is a pull-through cache or a peer-to-peer mirror that nodes try before the registry. If it is unavailable,
+// nodes pull from the registry directly.
 type Mirror struct {
-	// Name that faults use.
+	// Name identifies the mirror in faults.
 	Name string `json:"name"`
-	// For are the registries that it mirrors.
+	// For lists the registries whose images the mirror serves.
 	For []string `json:"for,omitempty" of:"registries"`
-	// Peers says that it is the nodes: each serves the others what it has, as Spegel does
-	// and the mirror in k3s and RKE2. What none has they pull from the registry.
+	// Peers makes this a peer-to-peer mirror, like Spegel or the embedded mirror of k3s and RKE2. Nodes serve their images
+	// to each other, and pull from the registry only if no node has the image.
 	Peers bool `json:"peers,omitempty"`
-	// SingleFlight fetches once what many miss at the same time.
+	// SingleFlight makes the mirror fetch an uncached image only once when several nodes request it at the same time.
 	SingleFlight bool `json:"singleFlight,omitempty"`
-	// Warm are images that it holds at the start.
+	// Warm lists the images that the mirror has cached at the start.
 	Warm []string `json:"warm,omitempty" of:"images"`
-	// Bandwidth to the nodes, of peers what each gives to others; 0 is unlimited.
+	// Bandwidth is the bandwidth from the mirror to the nodes. For a peer-to-peer mirror, it is the upload bandwidth of
+	// each node. 0 means unlimited.
 	Bandwidth Bandwidth `json:"bandwidth,omitempty"`
-	// Egress group that it asks the registry from.
+	// Egress is the egress group through which the mirror reaches the registry.
 	Egress string `json:"egress,omitempty" of:"egress"`
-	// RTT of a request to the mirror.
+	// RTT is the round-trip time of a request to the mirror.
 	RTT Distribution `json:"rtt,omitempty"`
 }
 

@@ -6,72 +6,80 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
-// Entry is a moment of the timeline with one thing that happens. Entries of the
-// same moment happen in the order of the file.
+// Entry is one event of the timeline. Entries with the same time happen in the order of the file.
 type Entry struct {
-	// At is the time since the start.
+	// At is when the event happens, counted from the start of the run.
 	At time.Duration `json:"at"`
-	// Scale changes the replicas of a workload.
+	// Scale changes the number of replicas of a workload.
 	Scale *Scale `json:"scale,omitempty"`
-	// SetImage rolls a workload to another image.
+	// SetImage starts a rollout of a workload to another image.
 	SetImage *SetImage `json:"setImage,omitempty"`
-	// Rollback rolls a workload to the image before.
+	// Rollback rolls a workload back to its previous image.
 	Rollback *Rollback `json:"rollback,omitempty"`
-	// PrePull brings images to nodes before pods need them, with units that nobody else waits for, as the PrePulls
-	// of Pace do. Where nothing is Pace nothing happens.
+	// PrePull pulls images onto nodes before pods need them, using only spare quota, like a PrePull resource. It has no
+	// effect unless the policy is Pace.
 	PrePull *PrePull `json:"prePull,omitempty"`
-	// AddNodes adds cold nodes.
+	// AddNodes adds nodes that have no cached images.
 	AddNodes *AddNodes `json:"addNodes,omitempty"`
-	// RemoveNodes takes the oldest nodes away with their pods, as a spot market does.
+	// RemoveNodes removes the oldest nodes of a pool together with their pods, as when spot instances are reclaimed.
 	RemoveNodes *RemoveNodes `json:"removeNodes,omitempty"`
-	// ReplaceNodes replaces nodes by cold ones, some at a time, as an upgrade does.
+	// ReplaceNodes replaces nodes in batches, as a cluster upgrade does. The new nodes have no cached images.
 	ReplaceNodes *ReplaceNodes `json:"replaceNodes,omitempty"`
 }
 
 // What happens to workloads and pools; the fields of Entry say how.
 type (
 	Scale struct {
+		// Workload is the name of the workload to scale.
 		Workload string `json:"workload" of:"workloads"`
-		Replicas int    `json:"replicas" want:"0..10000000"`
+		// Replicas is the new number of replicas.
+		Replicas int `json:"replicas" want:"0..10000000"`
 	}
 	SetImage struct {
+		// Workload is the name of the workload to update.
 		Workload string `json:"workload" of:"workloads"`
-		// Image is by default the next version of the workload's.
+		// Image is the new image. Defaults to a new version of the workload's image, in which only the last layer differs.
 		Image string `json:"image,omitempty"`
 	}
 	Rollback struct {
+		// Workload is the name of the workload to roll back.
 		Workload string `json:"workload" of:"workloads"`
 	}
 	PrePull struct {
-		// Workload whose pods are to find their images.
+		// Workload is the name of the workload whose pods will need the image.
 		Workload string `json:"workload" of:"workloads"`
-		// Image is by default the one that the workload is rolled to next, or its own.
+		// Image is the image to pre-pull. Defaults to the image of the workload's next rollout, or to its current image if no
+		// rollout follows.
 		Image string `json:"image,omitempty"`
-		// Nodes is how many get it, or a percentage of those that the pods may use. By default it is those
-		// on which the workload runs, three at least.
+		// Nodes is the number of nodes that get the image, or a percentage of the nodes that the pods can run on. Defaults to
+		// the nodes on which the workload runs, and at least three.
 		Nodes Portion `json:"nodes,omitempty"`
-		// Keep goes on, for nodes that come later.
+		// Keep keeps the pre-pull active, so that nodes that join later also get the image.
 		Keep bool `json:"keep,omitempty"`
 	}
 	AddNodes struct {
-		Pool  string `json:"pool" of:"nodePools"`
-		Count int    `json:"count" want:"1..500000"`
+		// Pool is the name of the node pool.
+		Pool string `json:"pool" of:"nodePools"`
+		// Count is the number of nodes to add.
+		Count int `json:"count" want:"1..500000"`
 	}
 	RemoveNodes struct {
-		Pool  string `json:"pool" of:"nodePools"`
-		Count int    `json:"count" want:"1..500000"`
+		// Pool is the name of the node pool.
+		Pool string `json:"pool" of:"nodePools"`
+		// Count is the number of nodes to remove.
+		Count int `json:"count" want:"1..500000"`
 	}
 	ReplaceNodes struct {
+		// Pool is the name of the node pool.
 		Pool string `json:"pool" of:"nodePools"`
-		// Nodes is how many are replaced, or a percentage, the oldest first. By default all are.
+		// Nodes is the number or percentage of nodes to replace, starting with the oldest. Defaults to all nodes of the pool.
 		Nodes Portion `json:"nodes,omitempty"`
-		// Step is how many are replaced at a time.
+		// Step is the number of nodes that are replaced in each batch.
 		Step int `json:"step,omitempty" want:"1..500000"`
-		// Every is the time from one step to the next. A step also waits until the new nodes of
-		// the last one take pods.
+		// Every is the time between two batches. A batch also waits until the new nodes of the previous batch accept pods.
 		Every time.Duration `json:"every,omitempty" want:"0..8784h"`
-		// LostFirst takes the old nodes of a step away before the new ones come. By default an old
-		// node goes when its successor takes pods.
+		// LostFirst removes the old nodes of a batch before their replacements join. By default, an old node is removed when
+		// its replacement accepts pods.
 		LostFirst bool `json:"lostFirst,omitempty"`
 	}
 )
@@ -84,35 +92,36 @@ func (r *ReplaceNodes) Count(nodes int) int {
 	return min(r.Nodes.OfUp(nodes), nodes)
 }
 
-// Fault is one thing that goes wrong, and after For goes back.
+// Fault is one injected failure, which ends after the duration For.
 type Fault struct {
-	// At is the time since the start.
+	// At is when the fault begins, counted from the start of the run.
 	At time.Duration `json:"at"`
-	// For is how long; 0s is until the end of the run. What happens in a moment, as a
-	// purge, does not read it.
+	// For is how long the fault lasts. 0s means until the end of the run. Instantaneous faults, such as cachePurge, ignore
+	// this field.
 	For time.Duration `json:"for,omitempty" want:"0..8784h"`
-	// Quota changes the limit of a limiter.
+	// Quota changes one of a registry's rate limits.
 	Quota *QuotaFault `json:"quota,omitempty"`
-	// Outage is a registry that does not answer as it should.
+	// Outage makes a registry fail or respond slowly.
 	Outage *Outage `json:"outage,omitempty"`
-	// MirrorLoss sends the pulls of a mirror to the registry.
+	// MirrorLoss takes a mirror down, so that nodes pull directly from the registry.
 	MirrorLoss *MirrorLoss `json:"mirrorLoss,omitempty"`
-	// NATCollapse sends the nodes of some egress groups out by another.
+	// NATCollapse reroutes the nodes of one or more egress groups through another egress group.
 	NATCollapse *NATCollapse `json:"natCollapse,omitempty"`
 	// CachePurge empties the image caches of some nodes.
 	CachePurge *CachePurge `json:"cachePurge,omitempty"`
-	// HeaderLies makes a registry's headers wrong.
+	// HeaderLies makes a registry send wrong rate limit headers.
 	HeaderLies *HeaderLies `json:"headerLies,omitempty"`
-	// ControllerRestart takes Pace's controller away for For, in every cluster; what it
-	// knew is what it wrote to the cluster.
+	// ControllerRestart stops Pace's controller in every cluster for the duration of the fault. After the restart, the
+	// controller has only the state that it saved in the cluster.
 	ControllerRestart *ControllerRestart `json:"controllerRestart,omitempty"`
 }
 
 type QuotaFault struct {
+	// Registry is the name of the registry.
 	Registry string `json:"registry" of:"registries"`
-	// Limiter is its place in the registry's list.
+	// Limiter is the index of the limiter in the registry's list of limiters, counted from 0.
 	Limiter int `json:"limiter,omitempty"`
-	// Limit of a window or of requests in flight, the burst of a bucket.
+	// Limit is the limiter's new limit. For a TokenBucket, it is the new burst.
 	Limit int64 `json:"limit" want:"0..1000000000"`
 }
 
@@ -128,28 +137,32 @@ const (
 )
 
 type Outage struct {
+	// Registry is the name of the registry.
 	Registry string `json:"registry" of:"registries"`
-	// Mode is Timeout, Reset, 503, HeadOnly429 or Slow.
+	// Mode is how the registry fails: Timeout (no response), Reset (closed connections), 503, HeadOnly429 (HEAD requests
+	// get a 429) or Slow.
 	Mode OutageMode `json:"mode" want:"Timeout, Reset, 503, HeadOnly429, Slow"`
-	// Factor that Slow stretches every answer and download by.
+	// Factor is how many times longer every response and download takes in Slow mode.
 	Factor float64 `json:"factor,omitempty" want:"1..1000000" for:"Slow"`
 }
 
 type MirrorLoss struct {
+	// Mirror is the name of the mirror.
 	Mirror string `json:"mirror" of:"mirrors"`
 }
 
 type NATCollapse struct {
-	// From is an egress group or a list of them.
+	// From is the egress group, or the list of groups, whose nodes are rerouted.
 	From Names `json:"from" of:"egress"`
-	// To is the group whose addresses and bandwidth they share.
+	// To is the egress group whose IPs and bandwidth the rerouted nodes share.
 	To string `json:"to" of:"egress"`
 }
 
 // CachePurge empties the caches of some nodes; running pods keep running.
 type CachePurge struct {
+	// Pool is the name of the node pool.
 	Pool string `json:"pool" of:"nodePools"`
-	// Fraction of the pool's nodes, above 0 and at most 1.
+	// Fraction is the fraction of the pool's nodes that lose their cached images. It must be above 0 and at most 1.
 	Fraction float64 `json:"fraction"`
 }
 
@@ -166,41 +179,43 @@ const (
 )
 
 type HeaderLies struct {
+	// Registry is the name of the registry.
 	Registry string `json:"registry" of:"registries"`
-	// Mode is Offset, Stuck or Missing.
+	// Mode is how the headers are wrong: Offset (the remaining quota is off by a fixed amount), Stuck (they repeat their
+	// last values) or Missing (they are not sent).
 	Mode LieMode `json:"mode" want:"Offset, Stuck, Missing"`
-	// By is what Offset adds to what remains.
+	// By is the amount that is added to the reported remaining quota in Offset mode.
 	By int64 `json:"by,omitempty" want:"-1000000000..1000000000" needs:"Offset"`
 }
 
 type ControllerRestart struct{}
 
-// Policy is what paces a run: one of its fields.
+// Policy is a way of pacing pulls. It has a name and one of the other fields.
 type Policy struct {
-	// Name that goals and results use.
+	// Name identifies the policy in goals and results.
 	Name string `json:"name"`
-	// Unpaced lets everything go.
+	// Unpaced holds no pods, like a cluster without Pace.
 	Unpaced *Unpaced `json:"unpaced,omitempty"`
-	// FixedParallelism lets a number of nodes pull at a time, as pre-pullers do.
+	// FixedParallelism lets a fixed number of nodes pull at the same time, as pre-pulling tools do.
 	FixedParallelism *FixedParallelism `json:"fixedParallelism,omitempty"`
-	// StaticRate lets cold pulls go at a rate that somebody wrote down.
+	// StaticRate starts pulls of uncached images at a fixed rate, regardless of the remaining quota.
 	StaticRate *StaticRate `json:"staticRate,omitempty"`
-	// Pace is the controller.
+	// Pace runs Pace's controller.
 	Pace *Pace `json:"pace,omitempty"`
 }
 
 type Unpaced struct{}
 
 type FixedParallelism struct {
-	// Nodes that pull at a time.
+	// Nodes is the number of nodes that can pull at the same time.
 	Nodes int `json:"nodes" want:"1..500000"`
 }
 
-// StaticRate lets cold pulls go at a rate, whatever the registry says.
+// StaticRate starts pulls of uncached images at a fixed rate, regardless of what the registry reports.
 type StaticRate struct {
-	// Rate of cold pulls, for the whole cluster; 0 is unlimited.
+	// Rate is the rate at which pulls start, for the whole cluster. 0 means unlimited.
 	Rate Rate `json:"rate"`
-	// Burst of pulls at once.
+	// Burst is the number of pulls that can start in one burst.
 	Burst int64 `json:"burst,omitempty" want:"1..1000000000"`
 }
 
@@ -208,19 +223,20 @@ type StaticRate struct {
 type Pace struct {
 	// Policy is the spec of a PacePolicy.
 	Policy v1alpha1.PacePolicySpec `json:"policy,omitempty"`
-	// Budgets are specs of PullBudgets by the names of registries. A registry without
-	// one gets the default; spec.registry may be left out.
+	// Budgets maps registry names to PullBudget specs, in which the registry field is optional. A registry without an
+	// entry gets the default PullBudget.
 	Budgets map[string]v1alpha1.PullBudgetSpec `json:"budgets,omitempty"`
 }
 
-// Goal is a statement about a result that must hold.
+// Goal is an assertion about the result.
 type Goal struct {
-	// Policy that it is about.
+	// Policy is the name of the policy that must meet the goal.
 	Policy string `json:"policy" of:"policies"`
-	// Metric is the name of a figure of the result, as podReadySeconds.p95.
+	// Metric is the name of the metric to check, such as podReadySeconds.p95.
 	Metric string `json:"metric"`
-	// Op is ==, !=, <, <=, > or >=.
+	// Op is the comparison operator: ==, !=, <, <=, > or >=.
 	Op string `json:"op"`
-	// Value is a number; for seconds also a duration, as 25m.
+	// Value is the number that the metric is compared with. For a metric in seconds, it can also be a duration, such as
+	// 25m.
 	Value Value `json:"value"`
 }

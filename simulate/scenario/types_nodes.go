@@ -2,34 +2,34 @@ package scenario
 
 import "time"
 
-// NodePool is a number of alike nodes. Node i is in zone i mod zones.
+// NodePool is a group of identical nodes. Node i is in zone i mod zones.
 type NodePool struct {
-	// Name that timelines and faults use.
+	// Name identifies the node pool in workloads, the timeline and faults.
 	Name string `json:"name"`
-	// Cluster that the nodes are of, where there are several.
+	// Cluster is the cluster that the nodes belong to, if the scenario has several clusters.
 	Cluster string `json:"cluster,omitempty"`
-	// Nodes at the start.
+	// Nodes is the number of nodes at the start.
 	Nodes int `json:"nodes,omitempty" want:"0..500000"`
-	// Egress group of the nodes.
+	// Egress is the egress group through which the nodes reach registries.
 	Egress string `json:"egress,omitempty" of:"egress"`
-	// Zones that the nodes are spread over.
+	// Zones lists the zones that the nodes are spread over.
 	Zones []string `json:"zones,omitempty" want:"0..100"`
-	// NIC is the bandwidth of a node; 0 is unlimited.
+	// NIC is the network bandwidth of each node. 0 means unlimited.
 	NIC Bandwidth `json:"nic,omitempty"`
-	// PodsPerNode is the room of a node, without DaemonSet pods.
+	// PodsPerNode is the number of pods that fit on a node, not counting DaemonSet pods.
 	PodsPerNode int `json:"podsPerNode,omitempty" want:"1..10000"`
-	// Cold empties the nodes' caches at the start.
+	// Cold makes the nodes start with empty image caches.
 	Cold bool `json:"cold,omitempty"`
-	// Warm are images that the nodes hold at the start and new nodes come with, as a
-	// team has them that bakes or pins images.
+	// Warm lists images that are cached on every node of the pool, including new nodes. Use it for images that are pinned
+	// or baked into the machine image.
 	Warm []string `json:"warm,omitempty" of:"images"`
-	// Kubelet pulls by these rules.
+	// Kubelet configures how the nodes' kubelets pull images.
 	Kubelet Kubelet `json:"kubelet,omitempty"`
-	// Runtime downloads and unpacks.
+	// Runtime configures the container runtime, which downloads and unpacks images.
 	Runtime Runtime `json:"runtime,omitempty"`
-	// DaemonSets are the images of pods that every node runs.
+	// DaemonSets lists the images of the DaemonSet pods that run on every node of the pool.
 	DaemonSets []string `json:"daemonSets,omitempty" of:"images"`
-	// Autoscaler adds nodes for pods that find no room.
+	// Autoscaler adds nodes when pending pods do not fit on the existing nodes.
 	Autoscaler *Autoscaler `json:"autoscaler,omitempty"`
 }
 
@@ -44,16 +44,17 @@ const (
 
 // Kubelet is the part of a kubelet's configuration that pulls depend on.
 type Kubelet struct {
-	// Provider is EKS or AKS, whose kubelets pull images in parallel. Without it the defaults
-	// are those of upstream Kubernetes.
+	// Provider selects the kubelet defaults of EKS or AKS, which pull images in parallel. Without a provider, the defaults
+	// of upstream Kubernetes apply.
 	Provider Provider `json:"provider,omitempty" want:"EKS, AKS"`
-	// SerializeImagePulls pulls one image at a time.
+	// SerializeImagePulls makes each kubelet pull one image at a time.
 	SerializeImagePulls bool `json:"serializeImagePulls,omitempty"`
-	// MaxParallelImagePulls at a time, if pulls are not serialized; 0 is no bound.
+	// MaxParallelImagePulls is the maximum number of concurrent pulls on a node, if pulls are not serialized. 0 means
+	// unlimited.
 	MaxParallelImagePulls int `json:"maxParallelImagePulls,omitempty" want:"0..10000"`
-	// RegistryPullQPS is how many pulls a second are begun; 0 is unlimited.
+	// RegistryPullQPS is the number of pulls that a kubelet can start per second. 0 means unlimited.
 	RegistryPullQPS int `json:"registryPullQPS,omitempty" want:"0..1000000000"`
-	// RegistryBurst is how many are begun at once.
+	// RegistryBurst is the number of pulls that a kubelet can start in one burst.
 	RegistryBurst int `json:"registryBurst,omitempty" want:"0..1000000000"`
 }
 
@@ -71,16 +72,17 @@ const (
 type Runtime struct {
 	// Type is containerd or CRI-O.
 	Type RuntimeType `json:"type,omitempty" want:"containerd, CRI-O"`
-	// AttemptsOn429 are sends of a request in all, at once after each other, while the
-	// answer is 429.
+	// AttemptsOn429 is the total number of times that the runtime sends a request while the response is 429. There is no
+	// delay between the attempts.
 	AttemptsOn429 int `json:"attemptsOn429,omitempty" want:"1..100"`
-	// MaxConcurrentDownloads of layers at a time on a node; 0 is unlimited.
+	// MaxConcurrentDownloads is the maximum number of layers that a node downloads at the same time. 0 means unlimited.
 	MaxConcurrentDownloads int `json:"maxConcurrentDownloads,omitempty" want:"0..1000"`
-	// Unpack is compressed bytes a second, one layer after the other; 0 takes no time.
+	// Unpack is the speed at which layers are unpacked, in compressed bytes per second. An image's layers are unpacked one
+	// at a time. With 0, unpacking takes no time.
 	Unpack Bandwidth `json:"unpack,omitempty"`
-	// Sandbox is the time that a pod's sandbox takes.
+	// Sandbox is the time that it takes to create a pod's sandbox.
 	Sandbox Distribution `json:"sandbox,omitempty"`
-	// Start is the time from the last image to the container that runs.
+	// Start is the time from when a pod's last image is pulled until its containers are running.
 	Start Distribution `json:"start,omitempty"`
 }
 
@@ -92,44 +94,46 @@ const (
 	ClusterAutoscaler AutoscalerType = "ClusterAutoscaler"
 )
 
-// Autoscaler adds nodes for pods that find no room. Added nodes are cold.
+// Autoscaler adds nodes for pods that do not fit on the existing nodes. Added nodes are cold.
 type Autoscaler struct {
 	// Type is Karpenter or ClusterAutoscaler.
 	Type AutoscalerType `json:"type" want:"Karpenter, ClusterAutoscaler"`
-	// Max is how many nodes the pool may have in all.
+	// Max is the maximum total number of nodes in the pool.
 	Max int `json:"max" want:"0..500000"`
-	// Boot is the time from the decision to a node that takes pods.
+	// Boot is the time from when the autoscaler requests a node until that node accepts pods.
 	Boot Distribution `json:"boot,omitempty"`
-	// BatchIdle ends a batch of Karpenter when no pod came for so long.
+	// BatchIdle is how long Karpenter waits for another pending pod before it provisions nodes for the current batch of
+	// pods.
 	BatchIdle time.Duration `json:"batchIdle,omitempty" want:"0..24h" for:"Karpenter"`
-	// BatchMax ends a batch of Karpenter at the latest.
+	// BatchMax is the longest time that Karpenter collects pending pods into one batch.
 	BatchMax time.Duration `json:"batchMax,omitempty" want:"0..24h" for:"Karpenter"`
-	// ScanInterval is how often cluster-autoscaler looks.
+	// ScanInterval is how often cluster-autoscaler checks for pending pods.
 	ScanInterval time.Duration `json:"scanInterval,omitempty" want:"0..24h" for:"ClusterAutoscaler"`
 }
 
 // Image is what a registry serves.
 type Image struct {
-	// Name that workloads, daemonSets and mirrors use.
+	// Name identifies the image in workloads, node pools and mirrors.
 	Name string `json:"name"`
-	// Count makes so many alike: app with a count of 40 stands for app-1 to app-40, which
-	// share all layers but the last. What is read has each, without a count.
+	// Count expands this entry into several numbered images. For example, app with a count of 40 becomes app-1 to app-40,
+	// which share all layers except the last. The parsed scenario lists each image separately, without a count.
 	Count int `json:"count,omitempty"`
-	// Registry that it comes from; by default the one that its name leads to.
+	// Registry is the name of the registry that serves the image. By default, it is derived from the image's name.
 	Registry string `json:"registry,omitempty" of:"registries"`
-	// MultiArch is an index and a manifest for each platform: two manifest GETs.
+	// MultiArch marks a multi-platform image. Pulling it takes two manifest GETs: one for the index, and one for the
+	// platform's manifest.
 	MultiArch bool `json:"multiArch,omitempty"`
-	// Exempt from the limiters of its registry, as images of verified publishers are on Docker Hub.
+	// Exempt excludes the image from its registry's rate limits, as Docker Hub does for images of verified publishers.
 	Exempt bool `json:"exempt,omitempty"`
-	// Layers in order. The same digest is the same layer, in every image.
+	// Layers lists the image's layers in order. Layers with the same digest are shared between images.
 	Layers []Layer `json:"layers,omitempty" want:"0..1000"`
 }
 
 // Layer is a part of images.
 type Layer struct {
-	// Digest names the layer; any word will do.
+	// Digest identifies the layer. It can be any word, and need not be a real digest.
 	Digest string `json:"digest"`
-	// Size as it is downloaded, compressed.
+	// Size is the compressed size of the layer, as it is downloaded.
 	Size Size `json:"size,omitempty"`
 }
 
@@ -156,94 +160,98 @@ const (
 
 // Workload owns pods.
 type Workload struct {
-	// Name that timelines use.
+	// Name identifies the workload in the timeline.
 	Name string `json:"name"`
-	// Count makes so many alike: web with a count of 40 stands for web-1 to web-40, also in
-	// the timeline. Where their image has a count, each has its own, app-1 to app-40.
+	// Count expands this entry into several numbered workloads. For example, web with a count of 40 becomes web-1 to
+	// web-40, and a timeline entry for web applies to all of them. If their image app also has a count, web-1 runs app-1,
+	// web-2 runs app-2, and so on.
 	Count int `json:"count,omitempty"`
-	// Cluster that the pods are of, where there are several.
+	// Cluster is the cluster that the workload runs in, if the scenario has several clusters.
 	Cluster string `json:"cluster,omitempty"`
 	// Kind is Deployment, Job, DaemonSet or Rollout.
 	Kind WorkloadKind `json:"kind,omitempty" want:"Deployment, Job, DaemonSet, Rollout"`
-	// Image of the pods; by default one of the workload's name.
+	// Image is the image that the pods run. Defaults to an image with the same name as the workload.
 	Image string `json:"image,omitempty" of:"images"`
-	// Images of pods with several containers, pulled in this order, instead of Image.
+	// Images lists the images of a pod with several containers, in the order in which they are pulled. It cannot be
+	// combined with the image field.
 	Images []string `json:"images,omitempty" of:"images"`
 	// ImagePullPolicy is IfNotPresent or Always.
 	ImagePullPolicy PullPolicy `json:"imagePullPolicy,omitempty" want:"IfNotPresent, Always"`
-	// Replicas at the start, Running and Ready unless Cold.
+	// Replicas is the number of pods at the start. They are Running and Ready unless cold is set.
 	Replicas int `json:"replicas,omitempty" want:"0..10000000" for:"Deployment, Job, Rollout"`
-	// Class orders demand; a policy's classes say more for real clusters.
+	// Class is the pods' priority in the queue for pulls. In a real cluster, a PacePolicy maps PriorityClasses to these
+	// classes.
 	Class Class `json:"class,omitempty"`
-	// Namespace of the pods.
+	// Namespace is the namespace of the pods.
 	Namespace string `json:"namespace,omitempty"`
-	// Cold makes the pods pending at the start, their images on no node.
+	// Cold makes the pods start as Pending, with their images not cached on any node.
 	Cold bool `json:"cold,omitempty"`
-	// Startup is the time from a running container to a ready pod.
+	// Startup is the time from when a pod's containers are running until the pod is Ready.
 	Startup Distribution `json:"startup,omitempty"`
 	// Strategy limits how many pods a rolling update replaces at a time.
 	Strategy Strategy `json:"strategy,omitempty" for:"Deployment, DaemonSet, Rollout"`
-	// Steps of a Rollout's canary.
+	// Steps lists the canary steps of an Argo Rollout.
 	Steps []Step `json:"steps,omitempty" want:"0..100" for:"Rollout"`
-	// TrafficRouting of a Rollout's canary.
+	// TrafficRouting simulates an Argo Rollout with a traffic router. Canary pods are added on top of the old pods, which
+	// are removed 30 s after the last step.
 	TrafficRouting *TrafficRouting `json:"trafficRouting,omitempty" for:"Rollout"`
-	// NodePools that the pods may run on; empty is all of the cluster.
+	// NodePools lists the node pools that the pods can run on. Defaults to all pools of the cluster.
 	NodePools []string `json:"nodePools,omitempty" of:"nodePools"`
-	// TopologySpreadConstraints spread the pods of all its revisions over nodes or zones.
+	// TopologySpreadConstraints spread the workload's pods over nodes or zones. Pods of all revisions count together.
 	TopologySpreadConstraints []SpreadConstraint `json:"topologySpreadConstraints,omitempty" want:"0..4" for:"Deployment, Job, Rollout"`
-	// PodAntiAffinity keeps the pods of all its revisions on different nodes or in different zones.
+	// PodAntiAffinity keeps the workload's pods on different nodes or in different zones. Pods of all revisions count
+	// together.
 	PodAntiAffinity []AntiAffinityTerm `json:"podAntiAffinity,omitempty" want:"0..4" for:"Deployment, Job, Rollout"`
 }
 
 // Strategy is how a workload replaces its pods. A DaemonSet uses one of the two fields, and
 // its percentages are of its nodes.
 type Strategy struct {
-	// MaxSurge is a number of pods above replicas or a percentage, rounded up.
+	// MaxSurge is how many pods can exist above the desired replicas during a rollout. It is a number, or a percentage
+	// that is rounded up.
 	MaxSurge Portion `json:"maxSurge,omitempty"`
-	// MaxUnavailable is a number of pods below replicas or a percentage, rounded down
-	// (up for a DaemonSet).
+	// MaxUnavailable is how many of the desired replicas can be unavailable during a rollout. It is a number, or a
+	// percentage that is rounded down (up for a DaemonSet).
 	MaxUnavailable Portion `json:"maxUnavailable,omitempty"`
 }
 
-// Step is one step of a Rollout's canary: one of its fields. The steps are taken from the
-// moment at which the workload gets another image. Before the first that sets a weight
-// there are no pods of it, and after the last there are no others.
+// Step is one canary step of a Rollout, with one of its fields set. The steps begin when the workload gets a new image.
+// No pod runs that image before the first step that sets a weight, and all pods do after the last step.
 type Step struct {
-	// Gate asks Pace whether the pods that the next weight or scale makes may be made, as
-	// an analysis by the template pull-budget does. Where nothing is Pace it is no step.
+	// Gate waits until Pace allows the pods that the next setWeight or setCanaryScale step creates, like an analysis with
+	// the pull-budget template. The step is skipped unless the policy is Pace.
 	Gate *Gate `json:"gate,omitempty"`
-	// SetWeight is the percentage of pods that run the new image, and is done when they
-	// are Ready.
+	// SetWeight sets the percentage of pods that run the new image. The step ends when those pods are Ready.
 	SetWeight *int32 `json:"setWeight,omitempty" want:"0..100"`
-	// SetCanaryScale says how many pods run the new image apart from the traffic; only
-	// with trafficRouting.
+	// SetCanaryScale sets the number of pods that run the new image, independently of the traffic weight. It requires
+	// trafficRouting.
 	SetCanaryScale *CanaryScale `json:"setCanaryScale,omitempty"`
-	// Pause waits.
+	// Pause pauses the Rollout for a fixed time.
 	Pause *Pause `json:"pause,omitempty"`
 }
 
-// Gate asks Pace until it allows.
+// Gate queries Pace repeatedly until Pace allows the Rollout to continue.
 type Gate struct {
-	// Interval from an answer to the next question.
+	// Interval is the time from one response of Pace until the gate queries Pace again.
 	Interval time.Duration `json:"interval,omitempty" want:"1s..2m"`
 }
 
-// Pause waits for a time. Nobody is there who would end one without.
+// Pause waits for a fixed time. The duration is required, because a simulation has no user to resume the Rollout.
 type Pause struct {
-	// Duration of the pause.
+	// Duration is the length of the pause.
 	Duration time.Duration `json:"duration" want:"0..8784h"`
 }
 
 // CanaryScale is a number of pods: one of its fields.
 type CanaryScale struct {
-	// Replicas of the new image.
+	// Replicas is the number of pods that run the new image.
 	Replicas *int32 `json:"replicas,omitempty" want:"0..10000000"`
-	// Weight is the percentage of all pods.
+	// Weight is the percentage of the workload's replicas that run the new image.
 	Weight *int32 `json:"weight,omitempty" want:"0..100"`
-	// MatchTrafficWeight goes back to what the weight says.
+	// MatchTrafficWeight makes the number of canary pods follow setWeight again.
 	MatchTrafficWeight bool `json:"matchTrafficWeight,omitempty"`
 }
 
-// TrafficRouting says that a router shares the traffic of a Rollout: pods of the new
-// image come on top of all that were there, which go half a minute after the last step.
+// TrafficRouting means that a router splits the traffic of a Rollout. Canary pods are added on top of the old pods,
+// which are removed 30 s after the last step.
 type TrafficRouting struct{}

@@ -35,7 +35,7 @@ type SpreadConstraint struct {
 type AntiAffinityTerm struct {
 	// TopologyKey is kubernetes.io/hostname or topology.kubernetes.io/zone.
 	TopologyKey TopologyKey `json:"topologyKey" want:"kubernetes.io/hostname, topology.kubernetes.io/zone"`
-	// Preferred lets pods share a node or zone if they must. Without it the term is required.
+	// Preferred lets pods share a node or zone if there is no alternative. By default, the anti-affinity is required.
 	Preferred bool `json:"preferred,omitempty"`
 }
 

@@ -86,11 +86,11 @@ func parseUnits(text string, factorOf func(unit string) (float64, error)) (int64
 	whole := math.Round(n * factor)
 	switch {
 	case err != nil || !isDecimal(number, n):
-		return 0, fmt.Errorf("%q is no number", number)
+		return 0, fmt.Errorf("%q is not a number", number)
 	case n < 0:
 		return 0, fmt.Errorf("%q is negative", number)
 	case whole >= math.MaxInt64:
-		return 0, fmt.Errorf("%q is too much to count", text)
+		return 0, fmt.Errorf("%q is too large", text)
 	}
 	return int64(whole), nil
 }

@@ -57,17 +57,17 @@ func (d *decoder) collect(path, kind string, list reflect.Value) *names {
 			item, field = item.FieldByName("Name"), ".name"
 		}
 		n, full := item.String(), itemPath(path, i)+field
-		d.require(isName(n), full, "is %q, want letters, digits and any of . _ / : @ - between them, %d at most", n, maxName)
+		d.require(isName(n), full, "is %q, want letters, digits and any of . _ / : @ - between them, at most %d", n, maxName)
 		first, twice := out.index[n]
 		switch {
 		case !twice:
 			out.index[n] = i
 			out.order = append(out.order, n)
 		case field == "":
-			d.require(false, full, "is %q, which the list has already", n)
+			d.require(false, full, "is %q, which is already in the list", n)
 		default:
 			other, _ := d.pathInFile(itemPath(path, first))
-			d.require(false, full, "is %q as %s is: want another name", n, other+field)
+			d.require(false, full, "is %q, the same as %s: want another name", n, other+field)
 		}
 	}
 	return out
@@ -135,7 +135,7 @@ func (d *decoder) check(path string, v reflect.Value) {
 			full := child(path, f.name)
 			if f.onlyFor != "" && kind != "" {
 				has := slices.Contains(strings.Split(f.onlyFor, ", "), kind)
-				d.require(has || !d.given(full), full, "is no field of a %s: want %s", kind, f.onlyFor)
+				d.require(has || !d.given(full), full, "is not a field of a %s: want %s", kind, f.onlyFor)
 				d.require(!has || !f.neededThere || d.given(full), full, "is missing: %s needs it", kind)
 			}
 			if field := reflect.Indirect(v.Field(f.index)); field.IsValid() {
@@ -191,7 +191,7 @@ func (d *decoder) checkNames(path, listName string, v reflect.Value) {
 		for i := range v.Len() {
 			n := v.Index(i).String()
 			if _, ok := d.resolve(itemPath(path, i), n, listName); ok {
-				d.require(!seen[n], itemPath(path, i), "is %q, which the list has already", n)
+				d.require(!seen[n], itemPath(path, i), "is %q, which is already in the list", n)
 			}
 			seen[n] = true
 		}
@@ -218,8 +218,8 @@ func (d *decoder) checkChoice(path string, v reflect.Value) {
 	}
 	slices.Sort(possible)
 	slices.Sort(set)
-	d.require(len(set) != 0 || d.broken[path], path, "says nothing: want one of %s", strings.Join(possible, ", "))
-	d.require(len(set) <= 1, path, "says %s: want one of them", strings.Join(set, " and "))
+	d.require(len(set) != 0 || d.broken[path], path, "is empty: want one of %s", strings.Join(possible, ", "))
+	d.require(len(set) <= 1, path, "sets %s: want only one of them", strings.Join(set, " and "))
 }
 
 // validateCaches limits the memory for the images on nodes: some bits for each image and layer.
@@ -234,5 +234,5 @@ func (d *decoder) validateCaches() {
 		}
 	}
 	nodes, held := d.nodesAtMost+d.NewNodes(), 4*len(d.Images)+len(layers)
-	d.require(int64(nodes)*int64(held) <= maxCached, "spec.images", "are %d with %d layers, which is too much to remember for %d nodes", len(d.Images), len(layers), nodes)
+	d.require(int64(nodes)*int64(held) <= maxCached, "spec.images", "are %d with %d layers, which needs too much memory for %d nodes", len(d.Images), len(layers), nodes)
 }

@@ -35,7 +35,7 @@ func (d *decoder) validateTimeline() {
 		path := itemPath("spec.timeline", i)
 		d.checkTime(path+".at", d.Timeline[i].At)
 		d.checkEntry(path, d.Timeline[i], &state)
-		d.require(state.created <= maxPods, path, "makes %d pods in all, want %d at most", state.created, maxPods)
+		d.require(state.created <= maxPods, path, "makes %d pods in total, want at most %d", state.created, maxPods)
 	}
 	next := map[string]string{} // by workload: the image of its next rollout
 	for _, i := range slices.Backward(order) {
@@ -51,7 +51,7 @@ func (d *decoder) validateTimeline() {
 }
 
 func (d *decoder) checkTime(path string, time time.Duration) {
-	d.require(time <= d.Horizon, path, "is %v, want %v at most: the run ends then", time, d.Horizon)
+	d.require(time <= d.Horizon, path, "is %v, want at most %v, when the run ends", time, d.Horizon)
 }
 
 // checkEntry checks an entry of the timeline and applies it to the state.
@@ -77,12 +77,12 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 		}
 		d.resolve(image, s.Image, "images")
 		d.require(w.Kind != Job, field, "is a Job, whose template cannot be changed")
-		d.require(len(w.Images) == 0, field, "has several images: which one is meant cannot be said")
+		d.require(len(w.Images) == 0, field, "has several images, so it is unclear which one to change")
 		state.created += state.replicas[w.Name]
 		state.revisions[w.Name]++
 	}
 	if r := e.Rollback; r != nil {
-		d.require(state.revisions[r.Workload] > 0, path+".rollback.workload", "has no earlier image at that time: no setImage comes before")
+		d.require(state.revisions[r.Workload] > 0, path+".rollback.workload", "has no earlier image at that time, because no setImage precedes it")
 		state.created += state.replicas[r.Workload]
 	}
 	if p := e.PrePull; p != nil && p.Image != "" {
@@ -92,17 +92,17 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 		if _, ok := state.nodes[a.Pool]; ok {
 			state.nodes[a.Pool] += a.Count
 			state.nodesInAll += a.Count
-			d.require(state.nodesInAll <= maxNodesInAll, path+".addNodes.count", "makes %d nodes in all, want %d at most", state.nodesInAll, maxNodesInAll)
+			d.require(state.nodesInAll <= maxNodesInAll, path+".addNodes.count", "makes %d nodes in total, want at most %d", state.nodesInAll, maxNodesInAll)
 		}
 	}
 	if r := e.ReplaceNodes; r != nil {
-		d.require(!r.Nodes.Percent || r.Nodes.Number <= 100, path+".replaceNodes.nodes", "is %d%%, want 100%% at most", r.Nodes.Number)
+		d.require(!r.Nodes.Percent || r.Nodes.Number <= 100, path+".replaceNodes.nodes", "is %d%%, want at most 100%%", r.Nodes.Number)
 		if p, ok := d.names["nodePools"].index[r.Pool]; ok {
 			replaced := r.Count(state.nodes[r.Pool])
 			state.created += replaced * d.NodePools[p].PodsPerNode
 			state.replaced += replaced
 			all := state.nodesInAll + state.replaced
-			d.require(all <= maxNodesInAll, path+".replaceNodes", "makes %d nodes in all, want %d at most", all, maxNodesInAll)
+			d.require(all <= maxNodesInAll, path+".replaceNodes", "makes %d nodes in total, want at most %d", all, maxNodesInAll)
 		}
 	}
 	if r := e.RemoveNodes; r != nil {

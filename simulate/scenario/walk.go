@@ -109,7 +109,7 @@ func (d *decoder) value(path string, n *yaml.Node, v reflect.Value) {
 	switch t := v.Type(); {
 	case t.Kind() == reflect.Pointer:
 		if isNull(n) {
-			d.fail(path, "has no value: write {} if nothing is to be said, or leave the field out")
+			d.fail(path, "has no value: write {} for the defaults, or omit the field")
 			return
 		}
 		v.Set(reflect.New(t.Elem()))
@@ -180,7 +180,7 @@ func (d *decoder) entries(path string, n *yaml.Node) ([]entry, bool) {
 		case key.Kind != yaml.ScalarNode:
 			d.failAt(path, key.Line, "has a name that is a %s", kindOf(key))
 		case seen[key.Value] > 0:
-			d.failAt(child(path, key.Value), key.Line, "is there twice, first in line %d", seen[key.Value])
+			d.failAt(child(path, key.Value), key.Line, "is repeated from line %d", seen[key.Value])
 		default:
 			seen[key.Value] = key.Line
 			out = append(out, entry{key, n.Content[i+1]})
@@ -224,7 +224,7 @@ func (d *decoder) structure(path string, n *yaml.Node, v reflect.Value) {
 		if full := child(path, f.name); f.required {
 			d.fail(full, "is missing")
 		} else if !d.fillDefault(full, given, f, v.Field(f.index)) && empty[f.name] {
-			d.fail(full, "has no value: write one, or leave the field out")
+			d.fail(full, "has no value: write one, or omit the field")
 		}
 	}
 }
@@ -273,11 +273,11 @@ func unknown(name string, fields []structField) string {
 	known := make([]string, len(fields))
 	for i, f := range fields {
 		if strings.EqualFold(f.name, name) {
-			return fmt.Sprintf("is no field here; %s is", f.name)
+			return fmt.Sprintf("is not a known field; did you mean %s?", f.name)
 		}
 		known[i] = f.name
 	}
-	return "is no field here; there are " + strings.Join(known, ", ")
+	return "is not a known field; the fields are " + strings.Join(known, ", ")
 }
 
 // text reads a value of a type that parses itself.
@@ -300,7 +300,7 @@ func (d *decoder) text(path string, n *yaml.Node, v reflect.Value) {
 			*into, err = v1alpha1.ParseRate(n.Value)
 			err = cmp.Or(checkRateMonth(n.Value), err)
 		} else if *into, err = resource.ParseQuantity(n.Value); err != nil {
-			err = fmt.Errorf("%q is no number such as 0.5", n.Value)
+			err = fmt.Errorf("%q is not a number such as 0.5", n.Value)
 		}
 	case encoding.TextUnmarshaler:
 		err = into.UnmarshalText([]byte(n.Value))
@@ -321,7 +321,7 @@ const timeOfDay = "15:04"
 func (d *decoder) sinceStart(clock time.Time) (time.Duration, error) {
 	start, err := time.Parse(timeOfDay, d.start)
 	if err != nil {
-		return 0, fmt.Errorf("is a time of day, but the file says not when it starts: add start: \"08:00\" to spec, or write a time since the start such as 90m")
+		return 0, fmt.Errorf("is a time of day, but the scenario has no start time: add start: \"08:00\" to spec, or write a time since the start such as 90m")
 	}
 	return (clock.Sub(start) + 24*time.Hour) % (24 * time.Hour), nil
 }
@@ -335,7 +335,7 @@ func parseDuration(text string) (time.Duration, error) {
 		return 0, err
 	}
 	if err != nil {
-		return 0, fmt.Errorf("%q is no duration such as 90s, 25m or 6h", text)
+		return 0, fmt.Errorf("%q is not a duration such as 90s, 25m or 6h", text)
 	}
 	if read < 0 {
 		return 0, fmt.Errorf("%q is negative", text)
@@ -351,7 +351,7 @@ func (d *decoder) isScalar(path string, n *yaml.Node) bool {
 	case isNull(n):
 		d.fail(path, "has no value")
 	case !slices.Contains([]string{"!!str", "!!int", "!!float", "!!bool", "!!timestamp"}, n.Tag):
-		d.fail(path, "has the tag %s, which means nothing here", n.Tag)
+		d.fail(path, "has the unsupported tag %s", n.Tag)
 	default:
 		return true
 	}
@@ -364,7 +364,7 @@ func (d *decoder) scalar(path string, n *yaml.Node, v reflect.Value) {
 	}
 	switch {
 	case v.Kind() == reflect.String && n.Tag == "!!bool":
-		d.fail(path, "is %s, want a word: put it into quotes", n.Value)
+		d.fail(path, "is %s, want a string: put it in quotes", n.Value)
 	case v.Kind() == reflect.String:
 		v.SetString(n.Value)
 	case v.Kind() == reflect.Bool && n.Tag != "!!bool":

@@ -66,7 +66,7 @@ func NewSpace(within string, step float64) (Space, error) {
 		return Space{}, err
 	}
 	if r.n != 0 {
-		return Space{}, fmt.Errorf("range %q is searched by halving: leave out how many", within)
+		return Space{}, fmt.Errorf("range %q is searched by bisection, so omit the count", within)
 	}
 	if r.whole {
 		step = cmp.Or(step, 1)
@@ -78,7 +78,7 @@ func NewSpace(within string, step float64) (Space, error) {
 	}
 	s.from, s.to = int64(math.Ceil(r.from/step-1e-9)), int64(math.Floor(r.to/step+1e-9))
 	if s.to < s.from {
-		return s, fmt.Errorf("range %q holds no multiple of %v", within, step)
+		return s, fmt.Errorf("range %q contains no multiple of %v", within, step)
 	}
 	return s, nil
 }
@@ -89,9 +89,9 @@ func Around(now string, step float64) (Space, error) {
 	m := quantity.FindStringSubmatch(now)
 	if m == nil {
 		if now == "" {
-			return Space{}, errors.New("the scenario says nothing there: name the values with --within 1..5000")
+			return Space{}, errors.New("the scenario has no value there; specify a range with --within 1..5000")
 		}
-		return Space{}, fmt.Errorf("the scenario has %q there, which is no number to vary: name the values with --within 1..5000", now)
+		return Space{}, fmt.Errorf("the scenario has %q there, which is not a number; specify a range with --within 1..5000", now)
 	}
 	v, _ := strconv.ParseFloat(m[1], 64) // a number with too many digits fails in NewSpace
 	first := "1"
@@ -229,11 +229,11 @@ func Values(text string) ([]string, error) {
 		parts := strings.Split(text, ",")
 		for i := range parts {
 			if parts[i] = strings.TrimSpace(parts[i]); parts[i] == "" {
-				return nil, fmt.Errorf("values %q have an empty one", text)
+				return nil, fmt.Errorf("values %q contain an empty value", text)
 			}
 		}
 		if len(parts) > maxValues {
-			return nil, fmt.Errorf("%d values are given: %d at most", len(parts), maxValues)
+			return nil, fmt.Errorf("%d values are given, want at most %d", len(parts), maxValues)
 		}
 		return parts, nil
 	}
@@ -242,7 +242,7 @@ func Values(text string) ([]string, error) {
 		return nil, err
 	}
 	if r.n == 0 {
-		return nil, fmt.Errorf("range %q says not how many values: want %s log 20 or %s lin 20", text, text, text)
+		return nil, fmt.Errorf("range %q lacks a count: want %s log 20 or %s lin 20", text, text, text)
 	}
 	var out []string
 	for i := range r.n {
@@ -274,13 +274,13 @@ func parseRange(text string) (span, error) {
 	r := span{from: from, to: to, unit: m[4], log: m[5] == "log"}
 	switch {
 	case err1 != nil || err2 != nil:
-		return r, fmt.Errorf("range %q has an end that is no number", text)
+		return r, fmt.Errorf("range %q has a bound that is not a number", text)
 	case m[2] != "" && m[2] != m[4]:
-		return r, fmt.Errorf("range %q has ends of different units", text)
+		return r, fmt.Errorf("range %q has bounds with different units", text)
 	case to < from:
-		return r, fmt.Errorf("range %q goes down", text)
+		return r, fmt.Errorf("range %q is descending", text)
 	case r.log && from == 0:
-		return r, fmt.Errorf("range %q begins at 0, which has no ratio to anything: use lin", text)
+		return r, fmt.Errorf("range %q begins at 0, which a logarithmic scale cannot: use lin", text)
 	}
 	if m[6] != "" {
 		n, err := strconv.Atoi(m[6])

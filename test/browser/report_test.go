@@ -227,7 +227,7 @@ func wantSeen(t *testing.T, s shownPage, name string) {
 			t.Errorf("%s: bounds (-want +seen)\n%s", p.Title, diff)
 		}
 	}
-	want := []string{"Budget remaining: registries[hub].limiters[0]", "Pods ready", "Refused pulls so far", "Pulls in flight"}
+	want := []string{"Budget remaining: registries[hub].limiters[0]", "Pods ready", "Throttled pulls so far", "Pulls in flight"}
 	if diff := cmp.Diff(want, titles); diff != "" {
 		t.Errorf("pictures (-want +seen)\n%s", diff)
 	}

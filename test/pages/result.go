@@ -19,7 +19,7 @@ func Result(source []byte) (string, error) {
 	for _, m := range report.Metrics() {
 		unit := cmp.Or(m.Unit, "a ratio")
 		if m.Seconds() {
-			unit = "seconds; a value may be a duration, as 25m"
+			unit = "seconds, or a duration such as 25m"
 		}
 		fmt.Fprintf(b, "| `%s` | %s |\n", m.Name, unit)
 	}

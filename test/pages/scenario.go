@@ -31,16 +31,17 @@ errors, which are all reported at once with their line numbers. Editors can use 
   bit and B is a byte. Durations are written as 90s, 25m, 6h, 1d, 1w or 1 hour 30 min. Rates are a number and a time (10/s, 100/6h), or a
   number per second (7).
 - An ambiguous unit is an error: a duration of 1M (minute or month), a bandwidth of 10G (bits or bytes), a size of 500m (milli or mega).
-- An empty field gets its default. If it has no default, like limit and nodes, it is an error.
+- A field with an empty value gets its default. An empty value is an error in a field without a default, such as limit or nodes.
 - YAML merge keys (<<) are supported.
 - A rate or bandwidth of 0 means unlimited. A limit of 0 allows no pulls.
-- Times in ` + "`timeline` and `faults`" + ` count from the start of the run. They can be times of day (09:00) if ` + "`start`" + ` is one.
+- Times in ` + "`timeline` and `faults`" + ` count from the start of the run. They can be times of day (09:00) if ` + "`start`" + ` is set.
 - An [option](../simulate.md#options-side-by-side) can override any field of spec.
 - At the start, all replicas are Running and Ready, nodes have the images of their pods and DaemonSets, and no quota has been used.
 - ` + "`policies[].pace.policy`" + ` is the spec of a PacePolicy, and ` + "`policies[].pace.budgets`" + ` maps registry names to PullBudget specs. Both
   are validated [as in a cluster](api.md), except that a PullBudget's ` + "`registry`" + ` is optional.
-- If a policy omits ` + "`nodes`" + `, Pace holds new nodes as in a new installation, except those that an autoscaler adds. ` + "`nodes: {}`" + ` turns this off.
-- If a policy omits ` + "`placement`" + `, Pace pre-pulls spare copies as in a new installation. ` + "`placement: {}`" + ` turns this off.
+- If a policy omits ` + "`nodes`" + `, Pace holds new nodes, as it does in a new installation. Nodes that an autoscaler adds are not held.
+  ` + "`nodes: {}`" + ` turns node holds off.
+- If a policy omits ` + "`placement`" + `, Pace pre-pulls spare copies of images, as it does in a new installation. ` + "`placement: {}`" + ` turns this off.
 
 ## metadata
 

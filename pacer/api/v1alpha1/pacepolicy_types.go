@@ -94,8 +94,8 @@ type PacePolicySpec struct {
 	// +kubebuilder:validation:Minimum=1
 	MaxGatedPerNamespace *int32 `json:"maxGatedPerNamespace,omitempty"`
 	// DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. SurgeOnly,
-	// the default, sets maxUnavailable to 0 and maxSurge to at least 1 when the pod template changes,
-	// and restores both when no pod is held any more. Pause pauses the Deployment until there is
+	// the default, sets maxUnavailable to 0 when the pod template changes near a rate limit,
+	// and restores it when no pod is held any more. Pause pauses the Deployment until there is
 	// enough quota for its first pods. Never leaves the Deployment unchanged.
 	DeleteFirst DeleteFirst `json:"deleteFirst,omitempty"`
 	// Placement configures image-aware placement, which prefers nodes that already have a pod's image.
@@ -106,9 +106,9 @@ type PacePolicySpec struct {
 	// `kubectl pace install --node-waves` grants. If several policies hold nodes, the oldest policy
 	// applies.
 	Nodes *Nodes `json:"nodes,omitempty"`
-	// PauseOn configures when pull failures with an unknown cause pause a revision of a workload. If
-	// an image is known to be missing, private or built for another platform, the revision is paused
-	// immediately.
+	// PauseOn sets how many pulls must fail for an unknown cause before Pace pauses a workload's
+	// revision. If an image is known to be missing, private or built for another platform, the
+	// revision is paused immediately.
 	PauseOn *PauseOn `json:"pauseOn,omitempty"`
 	// Rollouts configures what Pace does to Argo Rollouts in addition to answering their analysis
 	// steps.
@@ -136,16 +136,20 @@ type Class string
 
 // ClassMapping assigns a class to the pods of a PriorityClass.
 type ClassMapping struct {
+	// PriorityClass is the name of a Kubernetes PriorityClass.
 	// +kubebuilder:validation:MinLength=1
 	PriorityClass string `json:"priorityClass"`
-	Class         Class  `json:"class"`
+	// Class is the class that pods with this PriorityClass get.
+	Class Class `json:"class"`
 }
 
 // NamespaceWeight is the relative share of the quota that a namespace gets when several are
 // waiting.
 type NamespaceWeight struct {
+	// Namespace is the name of the namespace.
 	// +kubebuilder:validation:MinLength=1
 	Namespace string `json:"namespace"`
+	// Weight is the namespace's share of the quota, relative to the other waiting namespaces.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	Weight int32 `json:"weight"`
@@ -167,9 +171,9 @@ type Placement struct {
 	// to 3.
 	// +kubebuilder:validation:Minimum=1
 	MinNodes *int32 `json:"minNodes,omitempty"`
-	// SpareCopies pre-pulls the images of each workload onto additional nodes, so that the pods of any
-	// one lost node fit on nodes that have their image. Pace creates PrePulls for this. They use only
-	// spare quota, at most a tenth of the rate limit, and stop when disks are full.
+	// SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
+	// lost, its pods then fit on nodes that already have their images. Pace creates PrePulls for this.
+	// They use only spare quota, at most a tenth of the rate limit, and stop when disks are full.
 	SpareCopies bool `json:"spareCopies,omitempty"`
 	// Rebalance spreads out workloads that Pace concentrated on few nodes near a rate limit. When
 	// there is spare quota, Pace pre-pulls their images onto more nodes and then evicts their pods one
@@ -181,7 +185,7 @@ type Placement struct {
 
 // Waves limits how many nodes, zones or egress groups pull a workload's images at the same time.
 type Waves struct {
-	// By is the unit of size: Node, Zone or Egress. Defaults to Node.
+	// By is what the size field counts: Node, Zone or Egress (egress groups). Defaults to Node.
 	By WaveBy `json:"by,omitempty"`
 	// Size is the number of nodes, zones or egress groups that pull at the same time. With 0, only the
 	// registry's rate limit applies.
@@ -227,7 +231,7 @@ type Rollouts struct {
 type PauseOn struct {
 	// FailureRate is the percentage of sampled pods whose pulls must fail to pause the workload.
 	// Defaults to "20%".
-	// +kubebuilder:validation:XValidation:rule="type(self) == string ? self.matches('^([0-9]|[1-9][0-9]|100)%$') : type(self) == int && self >= 0 && self <= 100",message="pauseOn.failureRate must be a percentage such as 20%, of 0% to 100%"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string ? self.matches('^([0-9]|[1-9][0-9]|100)%$') : type(self) == int && self >= 0 && self <= 100",message="pauseOn.failureRate must be a percentage from 0% to 100%, such as 20%"
 	FailureRate *intstr.IntOrString `json:"failureRate,omitempty"`
 	// MinPods is the minimum number of pods in a sample. Defaults to 5.
 	// +kubebuilder:validation:Minimum=1
@@ -238,7 +242,7 @@ type PauseOn struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s') && duration(self) <= duration('24h')",message="pauseOn.window must be a duration above zero and at most 24h"
 	Window *metav1.Duration `json:"window,omitempty"`
 	// ResumeBelow is the failure rate below which the workload resumes. Defaults to "5%".
-	// +kubebuilder:validation:XValidation:rule="type(self) == string ? self.matches('^([0-9]|[1-9][0-9]|100)%$') : type(self) == int && self >= 0 && self <= 100",message="pauseOn.resumeBelow must be a percentage such as 20%, of 0% to 100%"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string ? self.matches('^([0-9]|[1-9][0-9]|100)%$') : type(self) == int && self >= 0 && self <= 100",message="pauseOn.resumeBelow must be a percentage from 0% to 100%, such as 20%"
 	ResumeBelow *intstr.IntOrString `json:"resumeBelow,omitempty"`
 }
 
@@ -321,14 +325,16 @@ type ShadowHour struct {
 type ShadowWorkload struct {
 	// Workload identifies the workload as Kind/namespace/name.
 	Workload string `json:"workload"`
-	Pods     int64  `json:"pods"`
+	// Pods is the number of the workload's pods that would have been held.
+	Pods int64 `json:"pods"`
 }
 
 // ShadowHold describes the pods of one workload that would be held now for the same reason.
 type ShadowHold struct {
 	// Workload identifies the workload as Kind/namespace/name.
 	Workload string `json:"workload"`
-	Pods     int64  `json:"pods"`
+	// Pods is the number of pods that would be held.
+	Pods int64 `json:"pods"`
 	// Reason is the machine-readable reason why the pods would be held.
 	Reason string `json:"reason"`
 	// Message is a human-readable explanation of the reason.

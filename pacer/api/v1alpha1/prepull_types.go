@@ -40,8 +40,8 @@ type PrePullList struct {
 // PrePullSpec selects the images to pre-pull and the nodes that get them.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.workload) || has(self.images) && size(self.images) > 0 || has(self.newNodes) && self.newNodes",message="name a workload, images, or both; or set newNodes"
-// +kubebuilder:validation:XValidation:rule="!(has(self.newNodes) && self.newNodes) || !has(self.workload) && !has(self.images) && !has(self.nodes)",message="newNodes finds workloads and nodes itself: name none"
-// +kubebuilder:validation:XValidation:rule="has(self.workload) || !has(self.images) || self.images.all(i, !has(i.container))",message="images.container is a container of the workload: name that too"
+// +kubebuilder:validation:XValidation:rule="!(has(self.newNodes) && self.newNodes) || !has(self.workload) && !has(self.images) && !has(self.nodes)",message="newNodes selects workloads and nodes itself, so do not name any"
+// +kubebuilder:validation:XValidation:rule="has(self.workload) || !has(self.images) || self.images.all(i, !has(i.container))",message="images.container names a container, so spec.workload is required"
 type PrePullSpec struct {
 	// Workload is the workload whose future pods need the images. The pre-pull uses its nodes, pull
 	// secrets and tolerations.
@@ -58,10 +58,10 @@ type PrePullSpec struct {
 	// Keep keeps the PrePull active after all nodes have the images, so that nodes that join later get
 	// them too.
 	Keep bool `json:"keep,omitempty"`
-	// NewNodes pre-pulls onto each new node the images that this namespace's Deployments, StatefulSets
-	// and Rollouts run in the node's pool, starting with the most used. It applies during a node's
-	// first hour, and only while half of the registry's quota remains. It stays active until the
-	// PrePull is deleted.
+	// NewNodes pre-pulls images onto each new node. Pace picks the images that this namespace's
+	// Deployments, StatefulSets and Rollouts run in the node's pool, starting with the most used. It
+	// does so during a node's first hour, and only while half of the registry's quota remains. The
+	// PrePull stays active until it is deleted.
 	NewNodes bool `json:"newNodes,omitempty"`
 	// NodeSelector is merged with the workload's node selector. If both set the same label, this value
 	// takes precedence.
@@ -84,9 +84,11 @@ const AllNodes = "All"
 
 // PrePullWorkload names a workload in the namespace of the PrePull.
 type PrePullWorkload struct {
+	// Kind is the kind of the workload. Defaults to Deployment.
 	// +kubebuilder:validation:Enum=Deployment;StatefulSet;DaemonSet;Rollout
 	// +kubebuilder:default=Deployment
 	Kind string `json:"kind,omitempty"`
+	// Name is the name of the workload, which must be in the PrePull's namespace.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name"`
@@ -94,8 +96,9 @@ type PrePullWorkload struct {
 
 // PrePullImage is an image to pre-pull.
 type PrePullImage struct {
-	// Container names the workload's container whose image this image replaces. If it is empty, the
-	// image is pre-pulled in addition to the others.
+	// Container is the name of a container in the workload. This image is pre-pulled instead of that
+	// container's current image. If no container is named, the image is pre-pulled in addition to the
+	// others.
 	// +kubebuilder:validation:MaxLength=63
 	Container string `json:"container,omitempty"`
 	// Image is an image reference, such as docker.io/acme/api:2.4.1.
@@ -136,7 +139,9 @@ type PrePullStatus struct {
 
 // PrePullFailure is an image that a node cannot pull.
 type PrePullFailure struct {
-	Node  string `json:"node"`
+	// Node is the node on which the pull failed.
+	Node string `json:"node"`
+	// Image is the image that could not be pulled.
 	Image string `json:"image"`
 	// Class is the kind of failure, such as NotFound.
 	Class string `json:"class"`

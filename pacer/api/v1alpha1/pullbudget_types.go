@@ -93,8 +93,8 @@ type PullBudgetSpec struct {
 	// that a mirror serves use no quota, and listing the mirror keeps Pace from mistaking them for
 	// pulls with other credentials. Pace measures a mirror's hit rate from the quota usage, even if
 	// the mirror is not listed. If Pace cannot probe the quota, as with a Fixed limit, it assumes that
-	// a listed mirror serves every image that one node already has, until more than a few such pulls
-	// are throttled.
+	// a listed mirror serves every image that some node already has. It drops this assumption when
+	// more than a few such pulls are throttled.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=253
 	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$`
@@ -172,7 +172,7 @@ type BudgetCredentials struct {
 
 // Egress defines a group of nodes that share an egress IP.
 //
-// +kubebuilder:validation:XValidation:rule="!(has(self.perNode) && self.perNode) || !has(self.name)",message="perNode makes a group of each node; a name is for a group of several"
+// +kubebuilder:validation:XValidation:rule="!(has(self.perNode) && self.perNode) || !has(self.name)",message="perNode and name cannot be combined, because perNode makes each node its own group"
 type Egress struct {
 	// Name is the display name of the group. Defaults to the name of the PullBudget.
 	// +kubebuilder:validation:MaxLength=63
@@ -208,7 +208,7 @@ type Limit struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000000
 	Pulls int64 `json:"pulls,omitempty"`
-	// Window is the period to which pulls applies, such as 6h.
+	// Window is the period to which the limit in the pulls field applies, such as 6h.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s')",message="limit.window must be a duration above zero, such as 6h"
@@ -218,7 +218,7 @@ type Limit struct {
 	// requests.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
-	// +kubebuilder:validation:XValidation:rule="string(self).matches('(?i)^(0*[1-9][0-9]*([.][0-9]+)?|0?[.]0*[1-9][0-9]*) ?/ ?([1-9][0-9]{0,5})?(s|m|h|d|sec|min|hour|day)$') || isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))",message="limit.rate must be above zero, such as 7/s, 600/m or 100/6h; 7 alone is 7/s"
+	// +kubebuilder:validation:XValidation:rule="string(self).matches('(?i)^(0*[1-9][0-9]*([.][0-9]+)?|0?[.]0*[1-9][0-9]*) ?/ ?([1-9][0-9]{0,5})?(s|m|h|d|sec|min|hour|day)$') || isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))",message="limit.rate must be above zero, such as 7/s, 600/m or 100/6h; 7 alone means 7/s"
 	Rate *resource.Quantity `json:"rate,omitempty"`
 	// Burst is the maximum number of unused pulls that accumulate at the given rate.
 	// +kubebuilder:validation:Minimum=1
@@ -246,7 +246,7 @@ type Probe struct {
 	// limit's window is only minutes long.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
-	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s')",message="probe.interval must be a duration of 1s at least"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s')",message="probe.interval must be a duration of at least 1s"
 	Interval *metav1.Duration `json:"interval,omitempty"`
 	// Endpoint is a URL to probe instead of the registry's host. Pace sends no credentials to it.
 	// +kubebuilder:validation:Pattern=`^https://[^/@?#]+$`
@@ -277,8 +277,8 @@ const (
 // Reserve is quota that the classes batch, pre-pull and ci leave for more urgent work.
 type Reserve struct {
 	// Percent sets the size of the reserve. The classes batch, pre-pull and ci leave three times this
-	// percentage of the rate limit, rounded down. For example, with 5 they leave 15 of 100 pulls.
-	// Defaults to 0.
+	// percentage of the rate limit unused, rounded down. For example, a value of 5 reserves 15 of 100
+	// pulls. Defaults to 0.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=30
 	Percent *int32 `json:"percent,omitempty"`

@@ -31,7 +31,7 @@ func ParseRate(text string) (resource.Quantity, error) {
 	if found == nil {
 		q, err := resource.ParseQuantity(strings.TrimSpace(text))
 		if err != nil {
-			err = fmt.Errorf("%q is no rate: write pulls and a time, such as 7/s, 600/m or 100/6h; 7 alone is 7/s", text)
+			err = fmt.Errorf("%q is not a rate: write a number of pulls and a period, such as 7/s, 600/m or 100/6h; 7 alone means 7/s", text)
 		}
 		return q, err
 	}

@@ -113,7 +113,7 @@ func TestTableOfDefaultsIsTrue(t *testing.T) {
 	var budget v1alpha1.PullBudgetSpec
 	budget.Default()
 	want := map[string][]string{
-		"mode":                    {string(policy.Mode) + " when written by hand"},
+		"mode":                    {string(policy.Mode) + " if written by hand"},
 		"maxHold":                 {short(policy.HoldFor(core.ClassRollout)), "ci: " + short(policy.HoldFor(core.ClassCI))},
 		"maxGatedPerNamespace":    {fmt.Sprint(*policy.MaxGatedPerNamespace)},
 		"deleteFirst":             {string(policy.DeleteFirst) + " (or"},

@@ -46,7 +46,7 @@ func (s *PullBudgetSpec) Validate() field.ErrorList {
 	egress, e := spec.field("egress"), ptr.Deref(s.Egress, Egress{})
 	egress.field("nodeSelector").selector(e.NodeSelector)
 	if e.Name != "" {
-		egress.field("name").forbid(e.PerNode, "perNode makes a group of each node; a name is for a group of several")
+		egress.field("name").forbid(e.PerNode, "perNode and name cannot be combined, because perNode makes each node its own group")
 		egress.field("name").want(len(validation.IsDNS1123Subdomain(e.Name)) == 0 && len(e.Name) <= 63, e.Name,
 			"must be 63 lower case letters, digits, '-' or '.' at most")
 	}
@@ -100,9 +100,9 @@ func (l Limit) validate(c check) {
 func (p Probe) validate(c check) {
 	c.field("tokenRealmHosts").hosts(p.TokenRealmHosts)
 	if p.Interval != nil {
-		c.field("interval").want(p.Interval.Duration >= time.Second, p.Interval.Duration.String(), "must be 1s at least")
+		c.field("interval").want(p.Interval.Duration >= time.Second, p.Interval.Duration.String(), "must be at least 1s")
 	}
-	c.field("caBundle").want(p.CABundle == "" || x509.NewCertPool().AppendCertsFromPEM([]byte(p.CABundle)), "...", "holds no certificate in PEM")
+	c.field("caBundle").want(p.CABundle == "" || x509.NewCertPool().AppendCertsFromPEM([]byte(p.CABundle)), "...", "contains no certificate in PEM format")
 	if p.Endpoint != "" {
 		// The endpoint may contain a password, so the error does not repeat it.
 		c.field("endpoint").want(isHTTPSHost(p.Endpoint), "...", "must be of the form https://host or https://host:port")
@@ -176,7 +176,7 @@ func (c check) inRange(n, lowest, highest int32) {
 
 func (c check) notNegative(n int64) { c.want(n >= 0, n, "must not be negative") }
 
-func (c check) atLeastOne(n int32) { c.want(n >= 1, n, "must be 1 at least") }
+func (c check) atLeastOne(n int32) { c.want(n >= 1, n, "must be at least 1") }
 
 func (c check) positive(d *metav1.Duration) {
 	if d != nil {
@@ -273,11 +273,11 @@ func (s *PrePullSpec) Validate() field.ErrorList {
 	spec := checkSpec()
 	spec.field("images").require(s.Workload != nil || len(s.Images) > 0 || s.NewNodes, "name a workload, images, or both; or set newNodes")
 	namesSome := s.Workload != nil || len(s.Images) > 0 || s.Nodes != nil
-	spec.field("newNodes").forbid(s.NewNodes && namesSome, "it finds workloads and nodes itself: name none")
+	spec.field("newNodes").forbid(s.NewNodes && namesSome, "newNodes selects workloads and nodes itself, so do not name any")
 	for i, image := range s.Images {
 		item := spec.field("images").index(i)
-		item.field("image").require(image.Image != "", "must be an image as in a pod")
-		item.field("container").forbid(image.Container != "" && s.Workload == nil, "it is a container of the workload: name that too")
+		item.field("image").require(image.Image != "", "must be an image reference, as in a pod")
+		item.field("container").forbid(image.Container != "" && s.Workload == nil, "names a container, so spec.workload is required")
 	}
 	if w := s.Workload; w != nil {
 		oneOf(spec.field("workload").field("kind"), w.Kind, "Deployment", "StatefulSet", "DaemonSet", "Rollout")

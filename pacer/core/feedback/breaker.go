@@ -288,9 +288,9 @@ func (c Cause) String() string {
 	case c.Pods > 0:
 		return fmt.Sprintf("the pulls of %d of %d pods failed (%s)", c.Failed, c.Pods, c.Class)
 	case c.Head:
-		return "a HEAD was answered by 429"
+		return "a probe was throttled (429)"
 	case c.Class == Throttled:
-		return "a pull was answered by 429"
+		return "a pull was throttled (429)"
 	}
 	return fmt.Sprintf("a pull failed (%s)", c.Class)
 }

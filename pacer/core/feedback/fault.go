@@ -129,8 +129,8 @@ var (
 
 // The commands that tell what the evidence does not.
 const (
-	tellImage = "`docker manifest inspect {source}` tells. If it finds the image, ask the owner of {host}; if not, correct the name or push the image"
-	tellLogin = "`docker manifest inspect {image}` tells, with the login of the pods. If it finds the image, look at the nodes and their mirrors; if not, try another login"
+	tellImage = "run `docker manifest inspect {source}`. If it finds the image, contact the owner of {host}. Otherwise correct the name or push the image"
+	tellLogin = "run `docker manifest inspect {image}` with the pods' credentials. If it finds the image, check the nodes and their mirrors. Otherwise try other credentials"
 )
 
 // fewerPulls is the remedy for overload.
@@ -138,14 +138,14 @@ const fewerPulls = "start fewer pulls at once, for example with `waves` in the P
 
 // overloaded is a registry that serves some pulls and answers others with 5xx.
 func overloaded() Fault {
-	return Fault{AtRegistry, pauseAccount, "the registry serves some pulls and fails others with a server error (5xx): it is overloaded", fewerPulls + ", or ask the owner of {host} for more capacity"}
+	return Fault{AtRegistry, pauseAccount, "the registry is overloaded: it serves some pulls and fails others with a server error (5xx)", fewerPulls + ", or ask the owner of {host} for more capacity"}
 }
 
 // faults are those of several rows: a missing image, a private one, and a wrong login.
 var faults = map[Class]Fault{
-	NotFound: {AtImage, pauseRevision, "the registry says that it has no such image", "correct the name, or push the image"},
-	Auth:     {AtImage, pauseRevision, "{login} may read other images there, and not this one", "let {login} read this image, or correct its name"},
-	NoLogin:  {AtLogin, pauseNothing, "the registry refuses {login}: it is wrong or has expired", "renew {login}. The images are fine"},
+	NotFound: {AtImage, pauseRevision, "the registry reports that the image does not exist", "correct the name, or push the image"},
+	Auth:     {AtImage, pauseRevision, "{login} can read other images in this registry, but not this one", "grant {login} access to this image, or correct the image's name"},
+	NoLogin:  {AtLogin, pauseNothing, "the registry rejects {login} as wrong or expired", "renew {login}. The images are fine"},
 }
 
 // verdicts lead from evidence to who is at fault. The first that matches counts. A text or a part that is empty is that of
@@ -156,62 +156,62 @@ var faults = map[Class]Fault{
 // account: a refusal costs nothing, and a cache that refuses new images still serves those that it has. Nor does
 // what a mirror answers: the account is the registry's, and nodes that reach the registry would wait for nothing.
 var verdicts = []verdict{
-	{[]Class{Throttled}, mirrored, 0, Fault{AtLimit, pauseNothing, "{who} limits pulls, or {host} limits those of the mirror", ""}},
-	{[]Class{Throttled}, Public, 0, Fault{AtLimit, pauseAccount, "the registry limits requests, of everybody alike", "wait, it resumes by itself. No login gets more; a cache of your own does"}},
-	{refused, OtherLoginHas, Disguised, Fault{AtLogin, pauseNothing, "others get this image with another login: {login} may not read it", "let {login} read the image, or give the pods a login that may"}},
+	{[]Class{Throttled}, mirrored, 0, Fault{AtLimit, pauseNothing, "{who} is rate limiting pulls, or {host} is rate limiting the mirror", ""}},
+	{[]Class{Throttled}, Public, 0, Fault{AtLimit, pauseAccount, "the registry applies the same request rate limit to all users", "wait, because pulls resume automatically. Credentials do not raise this limit, but your own cache avoids it"}},
+	{refused, OtherLoginHas, Disguised, Fault{AtLogin, pauseNothing, "other pods pull this image with other credentials, so {login} lacks access to it", "grant {login} access to the image, or give the pods credentials that have access"}},
 
 	// A node that gets a 5xx has reached the server, so these rows come before those that blame nodes.
-	{[]Class{Storage}, serverError, mirrored, Fault{AtRegistry, pauseAccount, "the registry's storage answers with a server error (5xx): it throttles downloads, or is overloaded", fewerPulls + ", or pull through a mirror. Nodes and images are fine"}},
+	{[]Class{Storage}, serverError, mirrored, Fault{AtRegistry, pauseAccount, "the registry's storage returns a server error (5xx), so it is throttling downloads or is overloaded", fewerPulls + ", or pull through a mirror. Nodes and images are fine"}},
 	{overload, serverError | NodeFails, mirrored, Fault{AtRegistry, pauseAccount, overloaded().Cause, fewerPulls + ". If only {node} keeps failing, check the proxy that it uses"}},
 	{overload, serverError | ImageServed, mirrored, overloaded()},
 	{overload, serverError | OthersServed | OthersFail, mirrored, overloaded()},
 	{overload, serverError | ImageServed | mirrored, NodeFails, Fault{AtRegistry, pauseNothing, "{who} fails some pulls with a server error (5xx) while other nodes get this image: it is probably overloaded", fewerPulls + ", or give {who} more capacity"}},
-	{[]Class{Timeout, Reset}, serverError, mirrored, Fault{AtRegistry, pauseAccount, "the registry answers with a server error (5xx): it is down or overloaded", "check the registry's own status page; it resumes by itself. If it fails only under load, " + fewerPulls}},
+	{[]Class{Timeout, Reset}, serverError, mirrored, Fault{AtRegistry, pauseAccount, "the registry returns a server error (5xx), so it is down or overloaded", "check the registry's status page. Pulls resume automatically. If it fails only under load, " + fewerPulls}},
 
-	{onTheWay, NodeFails, 0, Fault{AtNode, pauseNode, "{what}: only {node} has that", ""}},
-	{nil, NodeFails, 0, Fault{AtNode, pauseNode, "other nodes get what {node} does not", "whoever runs {node} must look at it. Images and logins are fine"}},
+	{onTheWay, NodeFails, 0, Fault{AtNode, pauseNode, "{what}, on {node} only", ""}},
+	{nil, NodeFails, 0, Fault{AtNode, pauseNode, "other nodes can pull images that {node} cannot", "check {node}. Images and credentials are fine"}},
 
 	{made, exists, 0, Fault{AtImage, pauseNothing, "", ""}},
-	{misnamed, NoRegistry | OthersFail, OthersServed, Fault{Unclear, pauseNothing, "either these images' names lack their registry, or Docker Hub refuses everybody now", tellLogin}},
-	{misnamed, exists, ImageServed, Fault{Unclear, pauseNothing, "the image exists, and the registry refuses it now", tellLogin}},
+	{misnamed, NoRegistry | OthersFail, OthersServed, Fault{Unclear, pauseNothing, "either the names of these images lack their registry, or Docker Hub is currently denying all pulls", tellLogin}},
+	{misnamed, exists, ImageServed, Fault{Unclear, pauseNothing, "the image exists, but the registry currently denies access to it", tellLogin}},
 	// Without an answer, a firewall in front of some nodes looks the same as overload.
-	{[]Class{Timeout, Reset}, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes get this image: either {who} is overloaded, or some nodes cannot reach it", "if pulls fail only under load, " + fewerPulls + ". Otherwise compare the nodes that fail with the others: `kubectl pace doctor`. The image is fine"}},
-	{nil, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes get this image", "compare the nodes that fail with the others: `kubectl pace doctor`. The image is fine"}},
+	{[]Class{Timeout, Reset}, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes can pull this image, so either {who} is overloaded or some nodes cannot reach it", "if pulls fail only under load, " + fewerPulls + ". Otherwise compare the nodes that fail with the others: `kubectl pace doctor`. The image is fine"}},
+	{nil, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes can pull this image", "compare the nodes that fail with the others: `kubectl pace doctor`. The image is fine"}},
 	{misnamed, TwoRegistries, 0, Fault{AtImage, pauseRevision, "the image's name has two registries, so it can never be pulled", ""}},
-	{misnamed, NoRegistry, 0, Fault{AtImage, pauseRevision, "the image's name has no registry: nodes then ask Docker Hub, which has no such image, or refuse to guess", ""}},
-	{[]Class{Localhost}, mirrored, 0, Fault{AtNode, pauseNode, "the node asked its own mirror, which failed. K3s, RKE2 and Spegel run one on each node", "whoever runs {node} must look at that mirror, and at its way to {host}. The image is fine"}},
-	{[]Class{NodeStore}, Settled, OneNode | OthersFail | ImageServed | Runs, Fault{AtImage, pauseNothing, "several nodes cannot unpack this image, and no other: something in it is the likely cause", "read the kubelet's words, build the image again and push it"}},
-	{[]Class{DNS}, clusterName, 0, Fault{AtImage, pauseNothing, "the name of {who} is that of a Service: pods know it, and nodes do not", "name the registry as nodes know it, such as by an Ingress or a NodePort"}},
-	{onTheWay, mirrored, 0, Fault{AtRegistry, pauseNothing, "", "mend {who}, correct it in the configuration of the nodes, or let them fall back to {host}. The image is fine"}},
+	{misnamed, NoRegistry, 0, Fault{AtImage, pauseRevision, "the image's name has no registry, so nodes either reject it or try Docker Hub, which does not have it", ""}},
+	{[]Class{Localhost}, mirrored, 0, Fault{AtNode, pauseNode, "the node's local mirror failed. K3s, RKE2 and Spegel run such a mirror on each node", "check the mirror on {node}, and its connection to {host}. The image is fine"}},
+	{[]Class{NodeStore}, Settled, OneNode | OthersFail | ImageServed | Runs, Fault{AtImage, pauseNothing, "several nodes cannot unpack this image but can unpack others, so the image is probably corrupt", "read the kubelet's error message, then rebuild and push the image"}},
+	{[]Class{DNS}, clusterName, 0, Fault{AtImage, pauseNothing, "the name of {who} is a Service name, which pods can resolve but nodes cannot", "use an address that nodes can reach, such as an Ingress or a NodePort"}},
+	{onTheWay, mirrored, 0, Fault{AtRegistry, pauseNothing, "", "fix {who}, correct its address in the nodes' configuration, or let the nodes fall back to {host}. The image is fine"}},
 
 	{missing, Shown, 0, faults[NotFound]},
 	{denied, Shown, 0, faults[Auth]},
-	{refused, Disguised, 0, Fault{AtLimit, pauseAccount, "the registry throttles, and some then refuse in other words too", "wait, it resumes by itself. Change no login and no image yet"}},
+	{refused, Disguised, 0, Fault{AtLimit, pauseAccount, "the registry is throttling pulls, and some registries then also return 401, 403 or 404", "wait, because pulls resume automatically. Do not change credentials or images yet"}},
 	{denied, LoginRefused | OneLogin, LoginServed, faults[NoLogin]},
-	{refused, OthersFail | OneLogin | OtherLoginsServed, LoginServed, Fault{AtLogin, pauseNothing, "all that fails has the same login, and others are served: it has probably expired", "renew {login}. The images are fine"}},
+	{refused, OthersFail | OneLogin | OtherLoginsServed, LoginServed, Fault{AtLogin, pauseNothing, "all failing pulls use the same credentials while other pulls succeed, so the credentials have probably expired", "renew {login}. The images are fine"}},
 	{missing, Lacks | Origin | OthersServed, Runs, faults[NotFound]},
-	{refused, Has | OthersFail, OneLogin, Fault{AtRegistry, pauseNothing, "the registry says that it has the image: a mirror that the nodes ask is the likely cause", "whoever runs the nodes must look at their mirrors. Images and logins are fine"}},
-	{refused, OthersFail | OneLogin | LoggedIn, OthersServed, Fault{Unclear, pauseNothing, "either {login} has expired, or the registry or a cache in front of it fails", tellLogin}},
-	{refused, OthersFail, OthersServed, Fault{AtRegistry, pauseNothing, "the registry, or a cache in front of it, is the likely cause", "ask the owner of {host}. Your images and logins are fine"}},
-	{refused, OthersFail, 0, Fault{Unclear, pauseNothing, "either the registry is a cache that cannot fetch new images now, or each of these images is wrong", tellImage}},
+	{refused, Has | OthersFail, OneLogin, Fault{AtRegistry, pauseNothing, "the registry reports that it has the image, so the likely cause is a mirror that the nodes use", "check the nodes' mirrors. Images and credentials are fine"}},
+	{refused, OthersFail | OneLogin | LoggedIn, OthersServed, Fault{Unclear, pauseNothing, "either {login} has expired, or the registry or a cache in front of it is failing", tellLogin}},
+	{refused, OthersFail, OthersServed, Fault{AtRegistry, pauseNothing, "the registry, or a cache in front of it, is the likely cause", "contact the owner of {host}. Your images and credentials are fine"}},
+	{refused, OthersFail, 0, Fault{Unclear, pauseNothing, "either the registry is a cache that currently cannot fetch new images, or all of these image references are wrong", tellImage}},
 	{denied, LoginRefused, 0, faults[NoLogin]},
-	{missing, Has, 0, Fault{AtRegistry, pauseNothing, "the registry says that it has the image: the node asks a mirror, or with another login", "whoever runs the nodes must look at their mirrors. The image is fine"}},
-	{denied, Has, 0, Fault{Unclear, pauseNothing, "the registry says that it has the image. Either {login} may not read it, or a mirror of the node refuses it", tellLogin}},
-	{refused, Runs, 0, Fault{Unclear, pauseNothing, "the image runs on other nodes. Either {login} has expired or may not read it, or it was removed since", tellLogin}},
+	{missing, Has, 0, Fault{AtRegistry, pauseNothing, "the registry reports that it has the image, so the node uses a mirror or other credentials", "check the nodes' mirrors. The image is fine"}},
+	{denied, Has, 0, Fault{Unclear, pauseNothing, "the registry reports that it has the image. Either {login} lacks access to it, or the node's mirror denies it", tellLogin}},
+	{refused, Runs, 0, Fault{Unclear, pauseNothing, "the image runs on other nodes. Either {login} has expired or lacks access to it, or the image has since been deleted", tellLogin}},
 	{missing, Lacks | pushedOnly, 0, faults[NotFound]},
 	{denied, Refuses | LoginServed | Settled | pushedOnly, 0, faults[Auth]},
-	{missing, Origin, 0, Fault{AtImage, pauseNothing, "the registry does not have the image, or a mirror of the node cannot fetch it", "correct the name, or push the image. `docker manifest inspect {image}` tells whether it is there"}},
-	{missing, 0, 0, Fault{Unclear, pauseNothing, "either the registry does not have the image, or it is a cache that cannot fetch it now", tellImage}},
-	{denied, 0, 0, Fault{Unclear, pauseNothing, "either {login} is wrong, or the image is private or does not exist, or a cache in front of the registry fails", tellLogin}},
+	{missing, Origin, 0, Fault{AtImage, pauseNothing, "the registry does not have the image, or the node's mirror cannot fetch it", "correct the name, or push the image. `docker manifest inspect {image}` shows whether it exists"}},
+	{missing, 0, 0, Fault{Unclear, pauseNothing, "either the registry does not have the image, or it is a cache that currently cannot fetch it", tellImage}},
+	{denied, 0, 0, Fault{Unclear, pauseNothing, "either {login} is wrong, the image is private or does not exist, or a cache in front of the registry is failing", tellLogin}},
 
-	{[]Class{Unknown}, NodeServed | NewServed | Settled, OneNode | OthersFail | Runs | Cached, Fault{AtImage, pauseRevision, "only this image fails, on several nodes, and new images are served", "read the kubelet's words, build the image again and push it"}},
+	{[]Class{Unknown}, NodeServed | NewServed | Settled, OneNode | OthersFail | Runs | Cached, Fault{AtImage, pauseRevision, "this image fails on several nodes, while other new images can be pulled", "read the kubelet's error message, then rebuild and push the image"}},
 }
 
 // Judge says who is at fault.
 func (e Evidence) Judge() Fault {
 	f, info := e.verdict(), e.Class.info()
 	if limit, known := limits[e.Kind]; known {
-		info.Text, info.Remedy = "the registry refuses pulls: "+limit[0], limit[1]
+		info.Text, info.Remedy = "the registry is throttling pulls: "+limit[0], limit[1]
 	}
 	f.Cause, f.Remedy = e.fill(strings.Replace(cmp.Or(f.Cause, info.Text), "{what}", info.Text, 1)), e.fill(cmp.Or(f.Remedy, info.Remedy))
 	return f
@@ -223,7 +223,7 @@ func (e Evidence) fill(text string) string {
 	if e.Mirrored {
 		who = "the mirror " + e.Failure.Host
 	}
-	return strings.NewReplacer("{who}", who, "{host}", host, "{node}", cmp.Or(string(e.Node), "the node"), "{login}", cmp.Or(e.Login, "the login of the pods"), "{image}", cmp.Or(string(e.Image), "IMAGE"), "{source}", e.source()).Replace(text)
+	return strings.NewReplacer("{who}", who, "{host}", host, "{node}", cmp.Or(string(e.Node), "the node"), "{login}", cmp.Or(e.Login, "the pods' registry credential"), "{image}", cmp.Or(string(e.Image), "IMAGE"), "{source}", e.source()).Replace(text)
 }
 
 // verdict returns the first verdict that the evidence allows, or else that of the class.
@@ -261,7 +261,7 @@ func (e Evidence) String() string {
 	if e.Images == 0 {
 		return ""
 	}
-	subject, where := "This image of "+e.Host+" fails", "on all nodes that asked"
+	subject, where := "This image of "+e.Host+" fails", "on all nodes that tried"
 	if e.Images > 1 {
 		subject = fmt.Sprintf("%d images of %s fail", e.Images, e.Host)
 	}

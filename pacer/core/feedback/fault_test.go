@@ -23,15 +23,15 @@ func TestWhatAMessageAloneTells(t *testing.T) {
 		says           []string // parts of the cause and the remedy
 	}{
 		"a cache of Quay without room": {"registry.example.com/upstream/acme/app:1", "reading manifest 1 in registry.example.com/upstream/acme/app: denied: Quota has been exceeded on namespace",
-			AtRegistry, false, []string{"no room", "owner", "logins are fine"}},
+			AtRegistry, false, []string{"run out of storage", "owner", "credentials are fine"}},
 		"a Harbor without room": {"harbor.example.com/hub/acme/app:1", "failed to copy: unexpected status code https://harbor.example.com/v2/hub/acme/app/blobs/sha256:1: 403 Forbidden - Server message: denied: adding 5.2 MiB of storage resource, which when updated to current usage of 10.0 GiB will exceed the configured upper limit of 10.0 GiB.",
-			AtRegistry, false, []string{"no room"}},
+			AtRegistry, false, []string{"run out of storage"}},
 		"a bill": {"docker.example.com/acme/shop:1", "failed to copy: httpReadSeeker: failed open: unexpected status code https://docker.example.com/v2/acme/shop/blobs/sha256:1: 402 Payment Required",
-			AtRegistry, false, []string{"paid", "Trying again does not help"}},
+			AtRegistry, false, []string{"paid", "Retrying does not help"}},
 		"a project without billing": {"eu.gcr.io/acme/shop:1", "failed to resolve reference: unexpected status from HEAD request to https://eu.gcr.io/v2/acme/shop/manifests/1: 403 Forbidden - denied: This API method requires billing to be enabled",
 			AtRegistry, false, []string{"paid"}},
 		"no registry in the name, containerd": {"docker.io/library/shop:1", `failed to resolve reference "docker.io/library/shop:1": pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed`,
-			AtImage, true, []string{"no registry", "write the registry into the name"}},
+			AtImage, true, []string{"no registry", "name the registry exactly once"}},
 		"no registry in the name, CRI-O": {"docker.io/library/shop:1", "initializing source docker://shop:1: reading manifest 1 in docker.io/library/shop: requested access to the resource is denied",
 			AtImage, true, []string{"no registry"}},
 		"two registries": {"docker.io/quay.io/example/app:1", `failed to resolve reference "docker.io/quay.io/example/app:1": unexpected status from HEAD request to https://mirror.example.com/v2/quay.io/example/app/manifests/1?ns=docker.io: 403 Forbidden`,
@@ -41,15 +41,15 @@ func TestWhatAMessageAloneTells(t *testing.T) {
 		"a cache that is asked by the whole name": {"harbor.example.com/docker.io/library/nginx:1", `failed to resolve reference "harbor.example.com/docker.io/library/nginx:1": not found`,
 			Unclear, false, []string{"either", "manifest inspect docker.io/library/nginx:1"}},
 		"a cache that is throttled": {"harbor.example.com/proxy/library/nginx:1", "Error response from daemon: unknown: repository proxy/library/nginx not found",
-			Unclear, false, []string{"either", "cache", "manifest inspect docker.io/library/nginx:1", "ask the owner of harbor.example.com"}},
+			Unclear, false, []string{"either", "cache", "manifest inspect docker.io/library/nginx:1", "the owner of harbor.example.com"}},
 		"an address that the node lacks": {"docker.io/library/nginx:1", `failed to do request: Head "https://registry-1.docker.io/v2/library/nginx/manifests/1": dial tcp [2001:db8::1]:443: connect: cannot assign requested address`,
-			AtNode, false, []string{"IPv6", "whoever runs the node"}},
+			AtNode, false, []string{"IPv6", "check the node"}},
 		"a network that the node lacks": {"ghcr.io/acme/app:1", `Head "https://ghcr.io/v2/acme/app/manifests/1": dial tcp [2001:db8::2]:443: connect: network is unreachable`,
 			AtNode, false, []string{"IPv6"}},
 		"a limit for everybody": {"mcr.microsoft.com/acme/app:1", "unexpected status code https://mcr.microsoft.com/v2/acme/app/blobs/sha256:1: 429 Too Many Requests",
-			AtLimit, false, []string{"everybody", "No login gets more"}},
+			AtLimit, false, []string{"all users", "Credentials do not raise this limit"}},
 		"a wrong password": {"docker.io/acme/app:1", "failed to authorize: failed to fetch oauth token: unexpected status from GET request to https://auth.docker.io/token?scope=x&service=y: 401 Unauthorized",
-			AtLogin, false, []string{"refuses", "renew", "images are fine"}},
+			AtLogin, false, []string{"rejects", "renew", "images are fine"}},
 		"a wrong password for an official image": {"docker.io/library/nginx:1", "unable to retrieve auth token: invalid username/password: unauthorized: incorrect username or password",
 			AtLogin, false, []string{"renew"}},
 		"denied": {"registry.example.com/acme/app:1", "reading manifest 1 in registry.example.com/acme/app: denied: requested access to the resource is denied",
@@ -63,7 +63,7 @@ func TestWhatAMessageAloneTells(t *testing.T) {
 		"a scanner": {"harbor.example.com/acme/app:1", "412 Precondition Failed: current image without vulnerability scanning cannot be pulled due to configured policy in 'Prevent images with vulnerability severity of \"High\" or higher from running.'",
 			AtImage, true, []string{"vulnerabilities"}},
 		"a proxy that wants a login": {"docker.io/acme/app:1", `Head "https://registry-1.docker.io/v2/acme/app/manifests/1": Proxy Authentication Required`,
-			AtRegistry, false, []string{"proxy", "whoever runs it"}},
+			AtRegistry, false, []string{"proxy", "ask its operator"}},
 		"a disk that fails": {"docker.io/acme/app:1", "failed to extract layer sha256:1: mkdir /var/lib/containerd/a: read-only file system: unknown",
 			AtNode, false, []string{"disk"}},
 		"another platform": {"docker.io/acme/app:1", "no match for platform in manifest: not found", AtImage, true, []string{"platform"}},
@@ -193,11 +193,11 @@ func TestEvidenceIsSaidInSentences(t *testing.T) {
 	}
 	e := Evidence{Failure: last.Failure, Beside: p.Beside(start, last), Image: last.Image, Host: "harbor.example.com"}
 	f := e.Judge()
-	const want = "12 images of harbor.example.com fail since 14:02 UTC, on all nodes that asked. The registry, or a cache in front of it, is the likely cause"
+	const want = "12 images of harbor.example.com fail since 14:02 UTC, on all nodes that tried. The registry, or a cache in front of it, is the likely cause"
 	if got := e.Tell(f); got != want {
 		t.Errorf("said %q, want %q", got, want)
 	}
-	if want := "ask the owner of harbor.example.com. Your images and logins are fine"; f.Remedy != want {
+	if want := "contact the owner of harbor.example.com. Your images and credentials are fine"; f.Remedy != want {
 		t.Errorf("advised %q, want %q", f.Remedy, want)
 	}
 }

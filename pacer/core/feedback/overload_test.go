@@ -31,7 +31,7 @@ func TestStorageThatAnswers5xxThrottles(t *testing.T) {
 	} {
 		for _, facts := range []Fact{0, ImageServed, ImageServed | NodeFails} {
 			f, text := judgeBeside("ghcr.io/example/tool:1", message, facts)
-			if f.Part != AtRegistry || !f.PausesAccount() || !strings.Contains(text, "storage") || !strings.Contains(text, "throttles") || strings.Contains(text, "reach the host") {
+			if f.Part != AtRegistry || !f.PausesAccount() || !strings.Contains(text, "storage") || !strings.Contains(text, "throttling") || strings.Contains(text, "reach the host") {
 				t.Errorf("with facts %b: %s, pauses %s, %q; want the registry's storage that throttles: %s", facts, f.Part, f.Pauses, text, message)
 			}
 		}
@@ -52,9 +52,9 @@ func TestARegistryThatServesSomeAndFailsOthersIsOverloaded(t *testing.T) {
 	} {
 		for _, status := range []string{"500 Internal Server Error", "502 Bad Gateway", "503 Service Unavailable", "504 Gateway Timeout", "504 Gateway Time-out", "522"} {
 			for facts, want := range map[Fact]string{
-				ImageServed:               "it is overloaded",
-				ImageServed | NodeFails:   "it is overloaded",
-				OthersServed | OthersFail: "it is overloaded",
+				ImageServed:               "the registry is overloaded",
+				ImageServed | NodeFails:   "the registry is overloaded",
+				OthersServed | OthersFail: "the registry is overloaded",
 				0:                         "down or overloaded", // nothing shows that it serves anybody
 			} {
 				// The failure must still count for the account's circuit breaker.
@@ -80,12 +80,12 @@ func TestOverloadIsClaimedOnlyAsFarAsTheEvidenceGoes(t *testing.T) {
 		pauses  string
 		says    string
 	}{
-		"a timeout on some nodes":   {head + "dial tcp 192.0.2.1:443: i/o timeout", ImageServed, AtNode, pauseNothing, "either the registry is overloaded, or some nodes"},
-		"a timeout on one node":     {head + "dial tcp 192.0.2.1:443: i/o timeout", ImageServed | NodeFails, AtNode, pauseNode, "only n1"},
-		"a certificate":             {head + "x509: certificate signed by unknown authority", ImageServed, AtNode, pauseNothing, "other nodes get this image; compare the nodes"},
+		"a timeout on some nodes":   {head + "dial tcp 192.0.2.1:443: i/o timeout", ImageServed, AtNode, pauseNothing, "either the registry is overloaded or some nodes"},
+		"a timeout on one node":     {head + "dial tcp 192.0.2.1:443: i/o timeout", ImageServed | NodeFails, AtNode, pauseNode, "on n1 only"},
+		"a certificate":             {head + "x509: certificate signed by unknown authority", ImageServed, AtNode, pauseNothing, "other nodes can pull this image; compare the nodes"},
 		"a status that is not load": {"received unexpected HTTP status: 501 Not Implemented", ImageServed, AtNode, pauseNothing, "compare the nodes"},
 		"a mirror of some nodes":    {mirror, ImageServed, AtRegistry, pauseNothing, "give the mirror cache.example.com more capacity"},
-		"a mirror of one node":      {mirror, ImageServed | NodeFails, AtNode, pauseNode, "only n1"},
+		"a mirror of one node":      {mirror, ImageServed | NodeFails, AtNode, pauseNode, "on n1 only"},
 	} {
 		if f, text := judgeBeside("harbor.example.com/team/app:1", tc.message, tc.facts); f.Part != tc.part || f.Pauses != tc.pauses || !strings.Contains(text, tc.says) {
 			t.Errorf("%s: %s, pauses %s, %q; want %s, %s, %q", name, f.Part, f.Pauses, text, tc.part, tc.pauses, tc.says)

@@ -34,7 +34,7 @@ func Require(c client.Writer, p Permission, next http.Handler) http.Handler {
 		}
 		switch {
 		case user == nil:
-			http.Error(w, "give a bearer token of this cluster", http.StatusUnauthorized)
+			http.Error(w, "a bearer token of this cluster is required", http.StatusUnauthorized)
 		case !allowed:
 			http.Error(w, fmt.Sprintf("user %q may not %s", user.Username, p), http.StatusForbidden)
 		default:

@@ -82,5 +82,5 @@ func (a autoscaler) scale(w *Workload) {
 		return
 	}
 	w.Deployment.Spec.Replicas = new(int32(pods))
-	w.countedBy = fmt.Sprintf("how many pods there will be: %s keeps %d to %d, the price is of %d", a.source.subject, max(a.minimum, 1), a.maximum, a.maximum)
+	w.countedBy = fmt.Sprintf("the number of pods: %s scales from %d to %d, so %d are counted", a.source.subject, max(a.minimum, 1), a.maximum, a.maximum)
 }

@@ -184,7 +184,7 @@ func (d document) syntaxError(err error) error {
 		isTemplate := strings.Contains(line, "{{") && strings.Contains(setAtRunTime.ReplaceAllString(line, ""), "{{")
 		isPasted := strings.HasPrefix(strings.TrimLeft(line, " "), noBreakSpace) || strings.Contains(line, ":"+noBreakSpace)
 		if isTemplate || isPasted {
-			return syntaxError{cause: input.Error{Line: number, Problem: "is no YAML"}, text: line}
+			return syntaxError{cause: input.Error{Line: number, Problem: "is not valid YAML"}, text: line}
 		}
 		if number <= max(wrong.Line, 1) {
 			text = line

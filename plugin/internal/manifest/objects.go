@@ -71,7 +71,7 @@ func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured)
 	o := &object{at: at, line: n.Line, key: OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName()}, group: u.GroupVersionKind().Group}
 	o.subject = strings.TrimSpace(u.GetKind() + " " + cmp.Or(u.GetName(), u.GetGenerateName()))
 	if o.subject == "" {
-		o.subject = fmt.Sprintf("what begins in line %d", at.linesAbove+n.Line)
+		o.subject = fmt.Sprintf("the object that begins in line %d", at.linesAbove+n.Line)
 	}
 	switch u.GetKind() {
 	case "Secret": // nothing of it may be printed
@@ -201,7 +201,7 @@ func (r *Reader) checkImages(o *object, n *yaml.Node, w Workload) bool {
 			if !setAtRunTime.MatchString(c.Image) {
 				return false
 			}
-			r.leaveOut(o, fmt.Sprintf("image %s is not priced: it is set as it runs", c.Image))
+			r.leaveOut(o, fmt.Sprintf("image %s is not counted, because it is set at run time", c.Image))
 			removed = true
 			return true
 		})

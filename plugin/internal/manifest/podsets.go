@@ -195,10 +195,10 @@ func anyWorkloads(u *unstructured.Unstructured, owned OwnedPods) (all []Workload
 	if open := len(found) == 0 || !sets.counted && sets.highest == 0; open && !onlyTemplates && strings.Contains(u.GroupVersionKind().Group, ".") {
 		if running, _ := owned(self); running > podsOf(found) {
 			found = append(found, podSet{pods: running - podsOf(found), half: true})
-			countedBy = fmt.Sprintf("how many pods there will be: %s has %d now. So many are priced", subject, running)
+			countedBy = fmt.Sprintf("the number of pods: %s has %d now, so that many are counted", subject, running)
 		}
 	}
-	chosenBy := fmt.Sprintf("an image of %s: the operator of %s chooses it", view.Noun(podsOf(view.Where(found, podSet.isHalf)), "pod"), subject)
+	chosenBy := fmt.Sprintf("the image of %s, because the operator of %s chooses it", view.Noun(podsOf(view.Where(found, podSet.isHalf)), "pod"), subject)
 	if sets.version != "" {
 		chosenBy += ", by version " + sets.version
 	}
@@ -212,7 +212,7 @@ func anyWorkloads(u *unstructured.Unstructured, owned OwnedPods) (all []Workload
 			}
 			if w.chosenBy = chosenBy; len(images) > 0 {
 				set.spec.Containers = append(set.spec.Containers, containersOf(images)...)
-				w.chosenBy += ". Priced is what such pods run now: " + view.Few(images, 3)
+				w.chosenBy += ". The estimate uses the images that such pods run now: " + view.Few(images, 3)
 			}
 		}
 		w.Deployment.Kind = self.Kind
@@ -229,17 +229,17 @@ func podsOf(sets []podSet) int64 { return view.Sum(sets, func(p podSet) int64 { 
 
 // countedBy says what the number of pods depends on. Empty: the object sets it.
 func (s *podSets) countedBy(subject string) string {
-	switch says := "how many pods there will be: " + subject; {
+	switch says := "the number of pods: " + subject; {
 	case s.highest > 0 && s.fewest > 0:
-		return fmt.Sprintf("%s keeps %d to %d, the price is of %d", says, s.fewest, s.highest, s.highest)
+		return fmt.Sprintf("%s scales from %d to %d, so %d are counted", says, s.fewest, s.highest, s.highest)
 	case s.highest > 0:
-		return says + " says how many at most. So many are priced"
+		return says + " sets only a maximum, so that many are counted"
 	case s.counted:
 		return ""
 	case s.fewest > 0:
-		return fmt.Sprintf("%s keeps %d or more, the price is of %d", says, s.fewest, s.fewest)
+		return fmt.Sprintf("%s runs at least %d, so %d are counted", says, s.fewest, s.fewest)
 	default:
-		return says + " does not say. One of each is priced"
+		return says + " does not specify it, so one of each is counted"
 	}
 }
 

@@ -77,7 +77,7 @@ func (r *Reader) dropReplaced(namespace string) {
 		id.key.Namespace = cmp.Or(o.key.Namespace, namespace)
 		if earlier := last[id]; earlier != nil {
 			earlier.workloads = nil
-			r.leaveOut(earlier, fmt.Sprintf("is defined again in line %d of %s, and only that definition is priced", o.at.linesAbove+o.line, o.at.file))
+			r.leaveOut(earlier, fmt.Sprintf("is defined again in line %d of %s, and only that definition is counted", o.at.linesAbove+o.line, o.at.file))
 		}
 		last[id] = o
 	}
@@ -141,9 +141,9 @@ func (r *Reader) applyAutoscalers(index workloadIndex) {
 		target := a.target.Kind + " " + strings.TrimPrefix(index.normal(a.target).Namespace+"/"+a.target.Name, "/")
 		switch {
 		case len(targets) == 0:
-			r.leaveOut(a.source, fmt.Sprintf("is not priced: it scales %s, which is not in the files", target))
+			r.leaveOut(a.source, fmt.Sprintf("is not counted, because it scales %s, which is not in the files", target))
 		case a.maximum == 0:
-			r.leaveOut(a.source, fmt.Sprintf("is not priced: it scales %s, and sets no maximum that Pace can read", target))
+			r.leaveOut(a.source, fmt.Sprintf("is not counted, because it scales %s and sets no maximum that Pace can read", target))
 		case !scaled[targets[0]] || !scaled[targets[len(targets)-1]]:
 			for _, w := range targets {
 				a.scale(w)

@@ -161,7 +161,7 @@ func (run *workflowRun) start() {
 	if entrypoints[0] == "" {
 		entrypoints = owner.uncalled()
 		handlers = nil // they are among those
-		run.countedBy = fmt.Sprintf("how many pods there will be: %s does not say. One of each is priced", run.workflow.source.subject)
+		run.countedBy = fmt.Sprintf("the number of pods: %s does not specify it, so one of each is counted", run.workflow.source.subject)
 	}
 	from := call{owner: owner, times: 1}
 	for _, name := range entrypoints {
@@ -187,7 +187,7 @@ func (w *workflow) uncalled() []string {
 func (run *workflowRun) referenced(ref map[string]any) *workflow {
 	found, subject := run.library.find(ref, run.workflow.source.key.Namespace)
 	if found == nil {
-		run.cannotCount("the pods of %s are not priced: it is not in the files", subject)
+		run.cannotCount("the pods of %s are not counted, because it is not in the files", subject)
 	} else if found != run.workflow && !run.called[run.workflow] { // of two that call each other, one stays
 		run.called[found] = true
 	}
@@ -240,7 +240,7 @@ func (run *workflowRun) loop(step map[string]any, from call) (items []any, count
 		return nil, 1
 	}
 	if !known {
-		run.cannotCount("step %s is priced once: the length of its loop is known only at run time", textIn(step, "name"))
+		run.cannotCount("step %s is counted once, because the length of its loop is known only at run time", textIn(step, "name"))
 		return nil, 1
 	}
 	return items, count
@@ -285,7 +285,7 @@ func (run *workflowRun) invoke(step map[string]any, from call) {
 	}
 	identity := fmt.Sprintf("%p", template) // inline templates have no names
 	if run.active[identity] {
-		run.cannotCount("template %s is priced once: it calls itself", textIn(template, "name"))
+		run.cannotCount("template %s is counted once, because it calls itself", textIn(template, "name"))
 		return
 	}
 	if len(run.active) >= input.MaxDepth {
@@ -320,7 +320,7 @@ func (run *workflowRun) templateOf(step map[string]any, from call) (template map
 	}
 	name = run.expand(name, from)
 	if owner.templates[name] == nil {
-		run.cannotCount("template %q is not priced: %s does not have it", name, owner.source.subject)
+		run.cannotCount("template %q is not counted, because %s does not define it", name, owner.source.subject)
 	}
 	return owner.templates[name], owner
 }
@@ -348,12 +348,12 @@ func (run *workflowRun) addPod(template map[string]any, identity string, in call
 			if image := textIn(mapAt(in.owner.spec, "templateDefaults", field), "image"); image != "" {
 				containers = append(containers, corev1.Container{Name: "main", Image: image})
 			} else {
-				run.cannotCount("template %s is not priced in full: its %s has no image", textIn(template, "name"), field)
+				run.cannotCount("template %s is only partly counted, because its %s has no image", textIn(template, "name"), field)
 			}
 		}
 	}
 	if template["resource"] != nil {
-		run.cannotCount("template %s is not priced: it creates an object at run time", textIn(template, "name"))
+		run.cannotCount("template %s is not counted, because it creates an object at run time", textIn(template, "name"))
 	}
 	if !run.spend(len(template)/8+len(containers)) || len(containers) == 0 {
 		return

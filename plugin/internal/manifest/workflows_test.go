@@ -43,9 +43,9 @@ func TestWorkflowsFanOut(t *testing.T) {
 		"a DAG with an exit handler": {workflowWith("dag: {tasks: [{template: ten}, {template: work, onExit: work}]}"), map[string]int32{"perl": 10 + 1 + 1}, ""},
 		"a templateRef":              {step("templateRef: {name: lib, template: twice}, withItems: [1, 2, 3]") + library, map[string]int32{"golang": 3 * 2}, ""},
 		"a CronWorkflow":             {"kind: CronWorkflow\nspec: {workflowSpec: {workflowTemplateRef: {name: lib}}}\n" + library, map[string]int32{"golang": 2}, ""},
-		"the output of a step":       {step(`template: work, withParam: "{{steps.a.outputs.result}}"`), map[string]int32{"perl": 1}, "step s is priced once"},
-		"recursion":                  {workflowWith("steps: [[{template: work}], [{template: main}]]"), map[string]int32{"perl": 1}, "template main is priced once"},
-		"a template in the cluster":  {workflowWith("steps: [[{template: work}, {templateRef: {name: lib}}]]"), map[string]int32{"perl": 1}, "WorkflowTemplate lib are not priced"},
+		"the output of a step":       {step(`template: work, withParam: "{{steps.a.outputs.result}}"`), map[string]int32{"perl": 1}, "step s is counted once"},
+		"recursion":                  {workflowWith("steps: [[{template: work}], [{template: main}]]"), map[string]int32{"perl": 1}, "template main is counted once"},
+		"a template in the cluster":  {workflowWith("steps: [[{template: work}, {templateRef: {name: lib}}]]"), map[string]int32{"perl": 1}, "WorkflowTemplate lib are not counted"},
 	} {
 		got := read(c.text, "", Strict)
 		got.expect(t, name, c.pods)

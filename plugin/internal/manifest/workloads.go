@@ -106,7 +106,7 @@ func parseTemplate(u *unstructured.Unstructured, kind cluster.Kind, spec map[str
 	completions, atOnce := number(spec["completions"]), int64(cluster.Replicas(d))
 	if completions > atOnce {
 		w.open = true
-		w.countedBy = fmt.Sprintf("how many nodes will pull: %s %s runs %d pods, %d at a time, and the price is of %d", kind, d.Name, completions, atOnce, atOnce)
+		w.countedBy = fmt.Sprintf("the number of nodes that will pull: %s %s runs %d pods, %d at a time, so %d are counted", kind, d.Name, completions, atOnce, atOnce)
 	} else if completions > 0 { // a Job starts no more pods than it has to complete
 		d.Spec.Replicas = new(int32(completions))
 	}

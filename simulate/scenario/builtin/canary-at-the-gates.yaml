@@ -1,8 +1,8 @@
-# A canary of Argo Rollouts takes a fleet of 200 nodes to another image in five bursts,
-# of which each but the first two is half of what the registry gives in an hour. Argo
-# makes a burst as soon as the one before is Ready: the fourth finds nothing left, and
-# its pods hang half made until the hour is over. With a gate before each burst the
-# Rollout waits before it makes any pod. It takes about as long, but no pull is refused.
+# An Argo Rollouts canary updates 200 nodes in five steps. Each of the last three steps needs half
+# of the registry's hourly quota. Argo starts a step as soon as the previous one is ready, so the
+# fourth finds no quota left, and its pods stay in ImagePullBackOff until the hour is over. With
+# Pace's analysis before each step, the Rollout waits before it creates any pod. It takes about as
+# long, but no pull is throttled.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: canary-at-the-gates, story: a canary of a fleet on a small quota waits at its gates}
@@ -42,7 +42,7 @@ spec:
   timeline:
   - {at: 10m, setImage: {workload: agent, image: agent-v2}}
   policies:
-  - {name: none, unpaced: {}}    # nobody answers: the gates are open
+  - {name: none, unpaced: {}}    # without Pace, the gates are always open
   - {name: pace, pace: {}}
   goals:
   - {policy: pace, metric: throttled, op: "==", value: 0}

@@ -1,9 +1,9 @@
-# A change that was meant for one pod rolls all of them: 150 nodes ask for the new
-# image at once. Half an hour later it is taken back: the old image is still on the nodes,
-# so that going back does not wait for what the mistake has spent.
+# A change that was meant for one pod updates all of them, so 150 nodes pull the new image at once.
+# Half an hour later it is rolled back. The nodes still have the old image, so the rollback does not
+# wait for the quota that the mistake has used.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: canary-rolls-the-fleet, story: a canary rolls the whole fleet and is taken back}
+metadata: {name: canary-rolls-the-fleet, story: a canary rolls the whole fleet and is rolled back}
 spec:
   seed: 11
   horizon: 6h

@@ -1,10 +1,9 @@
-# Every ten minutes 20 pods of a build come with an image of their own, on an account
-# that gives 10 pulls in ten minutes. No order of pulls can help. After six windows
-# Pace says so (Hopeless) and lets them go, instead of holding more and more pods that
-# will never be paid for.
+# Every ten minutes, 20 build pods start, each with its own image, on an account that allows 10
+# pulls in ten minutes. No ordering of pulls can help. After six windows Pace reports this
+# (Hopeless) and releases the pods, instead of holding an ever longer queue.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: demand-above-supply, story: demand that no quota can feed}
+metadata: {name: demand-above-supply, story: demand that always exceeds the quota}
 spec:
   seed: 17
   horizon: 12h

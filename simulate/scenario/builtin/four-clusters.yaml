@@ -1,10 +1,10 @@
-# Four clusters that know nothing of each other roll out at once on one account: one of
-# them wants eight times as much as each of the others. Each takes a tenth of what it
-# reads, less three, so that all get as much while all want it, and what the small ones
-# leave goes to the large one.
+# Four independent clusters roll out at once on one account, and one of them needs eight times as
+# many pulls as each of the others. Each cluster uses a tenth of the remaining quota, minus three.
+# All therefore get equal shares while all need quota, and the large cluster gets what the small
+# ones leave.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: four-clusters, story: four clusters that know nothing of each other on one account}
+metadata: {name: four-clusters, story: four independent clusters share one account}
 spec:
   seed: 17
   horizon: 48h

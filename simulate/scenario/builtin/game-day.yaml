@@ -1,6 +1,5 @@
-# Every fault that a scenario knows, one after the other, through a day of scale-ups
-# and rollouts. There is nothing to win here: the goal is that all pods are there in
-# the end, and that no fault makes Pace worse than nothing.
+# Every kind of fault occurs in turn, during a day of scale-ups and rollouts. The goal is that all
+# pods are ready in the end, and that no fault makes Pace worse than no pacing.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: game-day, story: every fault one after the other}

@@ -1,4 +1,4 @@
-# Jobs at the full hour, all at once. Put in your nodes, and how many Jobs there are.
+# Jobs that all start on the hour. Fill in your nodes and your number of Jobs.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: hourly-jobs, story: 150 Jobs start at nine}

@@ -1,10 +1,10 @@
-# Eighty services get their next version at ten. Docker Hub allows 100 pulls an hour without
-# a login. What if their images come to the nodes from eight on?
+# Eighty services get their next version at 10:00. Docker Hub allows 100 anonymous pulls per hour.
+# What if their images are pre-pulled from 08:00?
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata:
   name: images-ahead
-  story: 80 services get their next version at ten, with and without their images on the nodes before
+  story: 80 services get their next version at ten, with and without pre-pulling
 spec:
   start: "08:00"
   nodePools: [{name: nodes, nodes: 40}]

@@ -1,6 +1,6 @@
-# A mirror answers nearly everything, so nobody thinks of the registry behind it.
-# It goes away for half an hour at the peak of a scale-up, and every pull falls
-# through to an account that allows a hundred an hour.
+# A mirror serves almost every pull, so the rate limit of the registry behind it goes unnoticed. The
+# mirror is down for half an hour at the peak of a scale-up, and every pull falls back to an account
+# that allows 100 pulls per hour.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: mirror-loss, story: a pull-through cache goes away at the peak}

@@ -1,8 +1,7 @@
-# At five to nine 190 nodes come up for the day, behind one address; at nine both
-# services grow six times. The DaemonSets come from a registry without a limit, the
-# services from one that allows 100 pulls an hour, and each new node needs one or two
-# of them. No policy can beat the bound; what differs is how often the registry had to
-# say no, and whose pods waited.
+# At 08:55, 190 nodes start behind one egress IP. At 09:00, both services scale up sixfold. The
+# DaemonSets come from a registry without a rate limit. The services come from one that allows 100
+# pulls per hour, and each new node needs one or two of their images. No policy can beat the rate
+# limit. The policies differ in how many pulls are throttled, and in which pods wait.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: monday-morning, story: 40 nodes become 230 behind one NAT}

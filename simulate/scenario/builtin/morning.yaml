@@ -1,4 +1,5 @@
-# A morning: services grow at eight, and an autoscaler adds nodes. Put in your nodes, services and replicas.
+# Services scale up at 08:00, and an autoscaler adds nodes. Fill in your nodes, services and
+# replicas.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: morning, story: "20 services grow at eight, and an autoscaler adds nodes for them"}

@@ -1,12 +1,11 @@
-# A service grows to more than three times its size and its nodes are full: Karpenter adds 45,
-# each of which pulls three DaemonSets and two images of the service before it serves.
-# That is 225 units of a registry that gives 75 an hour. Left alone all nodes
-# come at once and wait for a registry that refuses them; under node waves pods are let
-# go as the registry can feed the nodes that they bring, and a node that came is held
-# until its bundle can be paid.
+# A service grows to more than three times its size, and Karpenter adds 45 nodes. Each pulls three
+# DaemonSet images and two service images, which makes 225 pulls from a registry that allows 75 per
+# hour. Without pacing, all nodes start at once and are throttled. With node waves, Pace releases
+# pods only as fast as the quota covers the nodes that they need, and holds each new node until
+# there is quota for its images.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: node-pool-scale-up, story: nodes that arrive no faster than the registry can feed them}
+metadata: {name: node-pool-scale-up, story: nodes join no faster than the quota allows}
 spec:
   seed: 11
   horizon: 24h

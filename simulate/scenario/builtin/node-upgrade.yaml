@@ -1,7 +1,8 @@
-# An upgrade replaces all nodes, five at a time. Put in your nodes, and your services by the registry of their images.
+# An upgrade replaces all nodes, five at a time. Fill in your nodes, and your services by the
+# registry of their images.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: node-upgrade, story: "60 nodes are replaced within an hour, and what a login, a mirror or nodes that serve each other would change"}
+metadata: {name: node-upgrade, story: "60 nodes are replaced within an hour, compared with credentials, a mirror and peer-to-peer sharing"}
 spec:
   nodePools: [{name: nodes, nodes: 60, nic: 5Gbps, daemonSets: [cni, logs, metrics]}]
   workloads:

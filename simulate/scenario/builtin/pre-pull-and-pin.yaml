@@ -1,5 +1,5 @@
-# This team bakes its images into the machine image and pins them by digest. The
-# same scale-up as on Monday costs nothing, and pacing neither helps nor hurts.
+# This team bakes its images into the machine image and pins them by digest. The scale-up of
+# monday-morning then needs no pulls, and pacing neither helps nor hurts.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: pre-pull-and-pin, story: a team that bakes and pins its images barely notices}

@@ -1,7 +1,6 @@
-# A cron job frees disks: at two it removes every image that runs nowhere, and some
-# that do. At six the day's first scale-up finds caches empty that were warm for
-# weeks, on every node at once. Paced, its pods join the few nodes that pull the image
-# first.
+# At 02:00, a cron job frees disk space by removing unused images, and some that are in use. At
+# 06:00, the first scale-up of the day finds the image caches of all nodes empty. With Pace, its
+# pods are placed on the few nodes that pull the image first.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: prune-job, story: a prune job empties the caches hours before a scale-up}

@@ -1,8 +1,8 @@
-# For an hour in the middle of a scale-up the registry allows a tenth of what it
-# did, and says so only in its headers. Who reads them waits; who does not is refused.
+# For an hour during a scale-up, the registry lowers its rate limit to a tenth, and reports that
+# only in its headers. Pace reads the headers and holds pods. Without Pace, the pulls are throttled.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: registry-throttles, story: a registry gives a tenth for an hour}
+metadata: {name: registry-throttles, story: a registry lowers its limit to a tenth for an hour}
 spec:
   seed: 5
   horizon: 8h

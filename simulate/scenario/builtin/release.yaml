@@ -1,7 +1,8 @@
-# A release, with and without a login to the registry. Put in your nodes, services and replicas.
+# A release, with and without credentials for the registry. Fill in your nodes, services and
+# replicas.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: release, story: "40 services get their next version at once, with and without a login to Docker Hub"}
+metadata: {name: release, story: "40 services get their next version at once, with and without Docker Hub credentials"}
 spec:
   nodePools: [{name: nodes, nodes: 20}]
   workloads: [{name: service, count: 40, replicas: 5}]

@@ -1,4 +1,5 @@
-# A restore: empty nodes start everything at once. Which class goes first? Put in your nodes, services and replicas.
+# After a restore, empty nodes start all workloads at once. Which class should go first? Fill in
+# your nodes, services and replicas.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: restore, story: "an empty cluster starts everything at once, and all wait for one operator"}

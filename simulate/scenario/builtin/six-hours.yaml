@@ -1,5 +1,5 @@
-# 250 nodes want one image each from a registry that gives 100 in any six hours: the
-# least that a rollout of any size meets on Docker Hub without a login.
+# 250 nodes each need one image from a registry that allows 100 pulls in any six hours, as Docker
+# Hub does for anonymous users.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: six-hours, story: 250 pulls against 100 in any six hours}

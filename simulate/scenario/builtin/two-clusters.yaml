@@ -1,7 +1,7 @@
-# Two clusters log in with the same account and roll out in the same hour, and each
-# wants more than the account gives. Neither sees what the other has let go. Each takes
-# a sixth of what it reads, less one: both get as much. Or each is capped at half: a
-# strict bound, which leaves unused what the other does not want.
+# Two clusters share one account and roll out in the same hour, and each needs more pulls than the
+# account allows. Neither knows what the other has released. If each uses a sixth of the remaining
+# quota, minus one, both get equal shares. Alternatively each is capped at half, which is strict but
+# wastes the quota that the other does not need.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: two-clusters, story: two clusters pull on one account}

@@ -39,7 +39,7 @@ func commands(ctx context.Context, a argoStage, _ *suite.Report) error {
 		a.awaitsAnswer(`"hold"`, `"WaitingForBudget"`, `"need":6`),
 		a.reads(0, []string{"HELD", "WaitingForBudget", "5 of 5: analysis pull-budget", "needs 6", "; more "}, "explain", rolloutArg),
 		a.reads(0, []string{rolloutArg + " step 5", a.Host.Name() + " has 2 pulls left; needed: up to 6 pulls"}, "status"),
-		a.reads(3, []string{rolloutArg, a.Image("front"), "free now"}, "cost", rolloutArg),
+		a.reads(3, []string{rolloutArg, a.Image("front"), "available"}, "cost", rolloutArg),
 		a.reads(3, []string{`"decision": "hold"`, `"workload": "` + rolloutArg + `"`}, "check", "rollout", rolloutArg),
 		a.reads(4, []string{"state=held", "step=5/5", "reason=WaitingForBudget", "next="}, "rollout", rolloutArg, "--follow", "--max-wait", "2s"),
 		func(ctx context.Context) error { return a.Push(ctx, a.Image("other")) },

@@ -22,7 +22,7 @@ import (
 // answerCases returns the cases about how far a pull got and who answered.
 func answerCases(b builder) []suite.Case {
 	return []suite.Case{
-		b.newCase("speaks-http", stage.Options{}, explains(speakHTTP, feedback.PlainHTTP, "speaks http")),
+		b.newCase("speaks-http", stage.Options{}, explains(speakHTTP, feedback.PlainHTTP, "serves HTTP")),
 		b.newCase("not-an-image", stage.Options{}, explains(pushArtifact, feedback.NotAnImage, "cannot unpack")),
 		b.newCase(stage.MirrorLost, stage.Options{}, mirrorLost),
 		b.newCase("not-loaded", stage.Options{}, notLoaded),

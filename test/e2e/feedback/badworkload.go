@@ -114,7 +114,7 @@ func revokedSecret(ctx context.Context, s *scene, r *suite.Report) error {
 	if out := s.Kubectl(ctx, "set", "image", "deploy/revoked", "app="+second, "-n", s.Name); out.Code != 0 {
 		return fmt.Errorf("rolling out: %s", out)
 	}
-	says := []string{"refuses " + s.Name + "/" + spareSecretName, "renew", "images are fine"}
+	says := []string{"rejects " + s.Name + "/" + spareSecretName, "renew", "images are fine"}
 	if err := errors.Join(s.Await(ctx, good...), s.Says(ctx, 0, says, "pace", "explain", "deploy/revoked", "-n", s.Name)); err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ import (
 // cacheFull lets a cache have no room for any new image. All of them exist, so no workload is to
 // blame.
 func cacheFull(ctx context.Context, s *scene, r *suite.Report) error {
-	return refuseNewImages(ctx, s, r, registry.FullDenial(), 4, []string{"images of " + s.Host.Name() + " fail", "a cache in front of it", "logins are fine"})
+	return refuseNewImages(ctx, s, r, registry.FullDenial(), 4, []string{"images of " + s.Host.Name() + " fail", "a cache in front of it", "credentials are fine"})
 }
 
 // cacheThrottled lets a cache answer that images are missing which it cannot fetch now. It still

@@ -42,7 +42,7 @@ func notLoaded(ctx context.Context, s *scene, r *suite.Report) error {
 		if file, err := os.Stat(archive); err == nil {
 			r.Note(note, time.Since(file.ModTime()).Round(100*time.Millisecond))
 		}
-		if want := "did not bring the image to " + strings.Join(lacking, ", ") + ":"; err == nil || !strings.Contains(string(said), want) || strings.Contains(string(said), "not known") {
+		if want := "could not load the image into " + strings.Join(lacking, ", ") + ":"; err == nil || !strings.Contains(string(said), want) || strings.Contains(string(said), "could not check") {
 			return fmt.Errorf("want it to fail with %q, and to know of all nodes: %s", want, said)
 		}
 		return nil

@@ -108,7 +108,7 @@ func egressPerNode(ctx context.Context, s *stage.Stage, _ *suite.Report) (err er
 	budget := s.Budget()
 	budget.Spec.Egress = &v1alpha1.Egress{PerNode: true}
 	if err := s.Client.Create(ctx, budget); err != nil {
-		return fmt.Errorf("making PullBudget %q: %w", budget.Name, err)
+		return fmt.Errorf("creating PullBudget %q: %w", budget.Name, err)
 	}
 	defer func() {
 		err = errors.Join(err, client.IgnoreNotFound(s.Client.Delete(context.WithoutCancel(ctx), budget)))
@@ -183,7 +183,7 @@ func egressBudget(ctx context.Context, s *stage.Stage, group string) (remove fun
 		Egress:   &v1alpha1.Egress{NodeSelector: &metav1.LabelSelector{MatchLabels: map[string]string{egressLabel: group}}},
 	}}
 	if err := s.Client.Create(ctx, budget); err != nil {
-		return nil, fmt.Errorf("making PullBudget %q: %w", budget.Name, err)
+		return nil, fmt.Errorf("creating PullBudget %q: %w", budget.Name, err)
 	}
 	return func() error { return client.IgnoreNotFound(s.Client.Delete(context.WithoutCancel(ctx), budget)) }, nil
 }

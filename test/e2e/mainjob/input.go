@@ -171,8 +171,8 @@ func noPermission(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		role string
 		mistake
 	}{
-		"nobody": {"", mistake{code: 1, says: "may not get deployments.apps"}},
-		"reader": {"view", mistake{code: 1, says: "may not patch deployments.apps"}},
+		"nobody": {"", mistake{code: 1, says: "cannot get deployments.apps"}},
+		"reader": {"view", mistake{code: 1, says: "cannot patch deployments.apps"}},
 		// The role edit is enough in one's own namespace.
 		"tenant": {"edit", mistake{code: 0, says: "done"}},
 	}

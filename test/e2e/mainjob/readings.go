@@ -107,7 +107,7 @@ func downgraded(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	}
 	budget := s.Budget()
 	if err := s.Client.Create(ctx, budget); err != nil {
-		return fmt.Errorf("making PullBudget %q: %w", s.Name, err)
+		return fmt.Errorf("creating PullBudget %q: %w", s.Name, err)
 	}
 	defer func() { _ = s.Client.Delete(context.WithoutCancel(ctx), budget) }()
 	if err := s.AwaitAccount(ctx, "a reading of somebody else", func(a v1alpha1.AccountStatus) bool {
@@ -116,7 +116,7 @@ func downgraded(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	}); err != nil {
 		return err
 	}
-	words := []string{"other credentials or another egress IP than the nodes use", "takes Pace for anonymous (" + s.Address + ")"}
+	words := []string{"other credentials or another egress IP than the nodes use", "treats Pace as anonymous (" + s.Address + ")"}
 	if err := s.Says(ctx, 0, words, "pace", "budget", s.Name); err != nil {
 		return err
 	}

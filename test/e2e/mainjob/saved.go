@@ -51,7 +51,7 @@ func savedManifests(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 		return err
 	}
 	out := s.Kubectl(ctx, "pace", "uninstall", "--timeout", "12s")
-	if err := out.Tells(0, "held: the controller starts them as the limits allow"); err != nil {
+	if err := out.Tells(0, "held; the controller releases them as the quota allows"); err != nil {
 		return err
 	}
 	if err := applyWithoutPace(ctx, s, &held, pods[slices.IndexFunc(pods, func(p corev1.Pod) bool { return stage.Held(&p) })]); err != nil {
@@ -60,7 +60,7 @@ func savedManifests(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 	missing := ground.Infra + "/pace/pacer:none"
 	out = s.Kubectl(ctx, "pace", "install", "--image", missing, "--budgets", "none")
 	r.Note("install", out.Took.Round(100_000_000))
-	err = out.Tells(1, missing+" is not pulled: ", "not found", "--image-registry")
+	err = out.Tells(1, missing+" cannot be pulled: ", "not found", "--image-registry")
 	return errors.Join(err, s.Install(ctx, "--enforce"))
 }
 

@@ -121,7 +121,7 @@ func tenants(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 // checkWarning returns an error unless kubectl, without the plugin, printed what the change costs
 // and when the last pod starts.
 func checkWarning(s *stage.Stage, out ground.Result) error {
-	want := regexp.MustCompile(`(?m)^Warning: pace: deploy/app needs [^.]+\. ` + regexp.QuoteMeta(s.Host.Name()) + `'s limit is used up(?: \(probed \w+ ago\))?, so the last pod starts (?:by|between|about) .+ UTC\.`)
+	want := regexp.MustCompile(`(?m)^Warning: pace: deploy/app needs [^.]+\. ` + regexp.QuoteMeta(s.Host.Name()) + `'s rate limit is exhausted(?: \(probed \w+ ago\))?, so the last pod starts (?:by|between|about) .+ UTC\.`)
 	if !want.MatchString(out.Stderr) {
 		return fmt.Errorf("want a warning like %s:\n%s", want, out)
 	}
@@ -161,7 +161,7 @@ func checkExplained(ctx context.Context, a account, pod string) error {
 		)
 		return err == nil, "all said", err
 	})
-	return errors.Join(err, a.says(ctx, 1, []string{"may not patch"}, "pace", "pause", "deploy/app", "--reason", "curious"))
+	return errors.Join(err, a.says(ctx, 1, []string{"cannot patch"}, "pace", "pause", "deploy/app", "--reason", "curious"))
 }
 
 // giveOrders gives every kind of order. It returns an error unless Pace names the real account
@@ -173,7 +173,7 @@ func giveOrders(ctx context.Context, tenant, reader account, pod string) error {
 		tenant.says(ctx, 0, nil, "annotate", "deploy/app", "--overwrite", forged),
 		tenant.says(ctx, 0, []string{"resumed"}, "pace", "resume", "deploy/app", "--reason", "it does not"),
 		tenant.says(ctx, 0, []string{"released"}, "pace", "release", "pod/"+pod, "--now", "--reason", "customers wait"),
-		tenant.says(ctx, 1, []string{"may not patch pullbudgets"}, "pace", "pause", "budget/"+tenant.Name, "--reason", "mine"),
+		tenant.says(ctx, 1, []string{"cannot patch pullbudgets"}, "pace", "pause", "budget/"+tenant.Name, "--reason", "mine"),
 	)
 	if err != nil {
 		return err

@@ -158,7 +158,7 @@ func (s *Stage) addBudget(ctx context.Context) error {
 		}
 	}
 	if err := s.Client.Create(ctx, s.Budget()); err != nil {
-		return fmt.Errorf("making PullBudget %q: %w", s.Name, err)
+		return fmt.Errorf("creating PullBudget %q: %w", s.Name, err)
 	}
 	return s.AwaitAccount(ctx, "a first reading", func(a v1alpha1.AccountStatus) bool {
 		return a.Grade == "OK" && a.Limit == s.Options.Limit
