@@ -27,26 +27,35 @@ func TooManyValues(line int) error {
 	return Error{Line: line, Problem: fmt.Sprintf("the document exceeds the limit of %d values", MaxValues)}
 }
 
-// CheckYAMLText refuses a document that is too large to parse. It counts the punctuation that separates values, which is at
-// least half of their number, so a document that passes needs at most twice the memory of MaxValues.
+// CheckYAMLText refuses a document that is too large to parse. Separators are at least half as many as values, so a document
+// that passes needs at most twice the memory of MaxValues.
 func CheckYAMLText(text []byte) error {
-	marks, line := 0, 1
+	if count, line := CountSeparators(text, MaxValues); count > MaxValues {
+		return TooManyValues(line)
+	}
+	return nil
+}
+
+// CountSeparators counts the punctuation that separates values in YAML and JSON, without parsing. It stops once the count
+// exceeds limit, and returns the line that it has reached.
+func CountSeparators(text []byte, limit int) (count, line int) {
+	line = 1
 	for i, c := range text {
 		switch c {
 		case '\n':
 			line++
 		case ',', '[', '{':
-			marks++
+			count++
 		case ':', '-', '?':
 			if i+1 == len(text) || text[i+1] <= ' ' {
-				marks++
+				count++
 			}
 		}
-		if marks > MaxValues {
-			return TooManyValues(line)
+		if count > limit {
+			break
 		}
 	}
-	return nil
+	return count, line
 }
 
 // YAMLGuard checks parsed documents against the limits before their aliases are expanded. The limits of aliases apply to all

@@ -12,6 +12,9 @@ const (
 	MaxSize = 64 * input.MiB
 	// maxObjects limits documents and the items of Lists, in all files together.
 	maxObjects = 200_000
+	// maxSeparators limits the time of parsing, and is checked before it begins. Ordinary manifests have a separator in about
+	// 20 bytes, so MaxSize of them stay below it. Dense text such as "{},{}," has ten times as many.
+	maxSeparators = 4_000_000
 	// maxMappings limits one object. A mapping of 3 bytes, "{},", becomes a struct of up to 400 bytes.
 	maxMappings = 100_000
 	// maxContainers limits the different containers of one object. They are compared with each other.

@@ -49,6 +49,7 @@ type Reader struct {
 	types   knownTypes
 	guard   input.YAMLGuard
 
+	unparsed    []file
 	objects     []*object
 	autoscalers []autoscaler
 	workflows   []*workflow
@@ -60,10 +61,11 @@ type Reader struct {
 	moreErrors int   // beyond maxErrors
 	refusal    error // set once a limit of all files together is exceeded
 
-	size      input.Size
-	documents int
-	items     int
-	kept      int
+	size       input.Size
+	documents  int
+	separators int
+	items      int
+	kept       int
 }
 
 // NewReader returns a Reader without objects.
@@ -106,29 +108,45 @@ func (r *Reader) readFile(name string) {
 	}
 }
 
-// Add reads the text of a file, which must have passed input.Text.
-func (r *Reader) Add(file string, text []byte) {
+// file is a text that waits to be parsed.
+type file struct {
+	name string
+	text []byte
+}
+
+// Add takes the text of a file, which must have passed input.Text. Only Finish parses it, so that input which exceeds a limit
+// in its last file is refused without waiting for the parser.
+func (r *Reader) Add(name string, text []byte) {
 	r.size += input.Size(len(text))
 	if r.size > MaxSize {
-		r.refuse(file, fmt.Errorf("exceeds the limit of %s of manifests", MaxSize))
+		r.refuse(name, fmt.Errorf("exceeds the limit of %s of manifests", MaxSize))
 	}
-	for line := range bytes.Lines(text) { // counted first, so that the refusal does not wait for the parser
+	for line := range bytes.Lines(text) {
 		if isMarker(line) {
 			r.documents++
 		}
 	}
 	if r.documents > maxObjects {
-		r.refuse(file, exceeds(maxObjects, "documents"))
+		r.refuse(name, exceeds(maxObjects, "documents"))
 	}
+	separators, _ := input.CountSeparators(text, maxSeparators-r.separators)
+	r.separators += separators
+	if r.separators > maxSeparators {
+		r.refuse(name, exceeds(maxSeparators, "keys and list items"))
+	}
+	r.unparsed = append(r.unparsed, file{name: name, text: text})
+}
+
+func (r *Reader) parse(f file) {
 	var skipped []string
-	for d := range documents(text) {
+	for d := range documents(f.text) {
 		if r.refusal != nil {
 			return
 		}
-		skipped = append(skipped, r.addDocument(place{file: file, linesAbove: d.linesAbove}, d)...)
+		skipped = append(skipped, r.addDocument(place{file: f.name, linesAbove: d.linesAbove}, d)...)
 	}
 	if n := len(skipped); n > 0 {
-		r.options.Notef("%s: %s skipped: no container with an image in there", file, few(skipped)+view.ByCount(n, " is", " are"))
+		r.options.Notef("%s: %s skipped, because no container with an image was found", f.name, few(skipped)+view.ByCount(n, " is", " are"))
 	}
 }
 
@@ -253,9 +271,9 @@ func (r *Reader) remedy(file, text string) string {
 func pastingMistake(e syntaxError) string {
 	switch text := strings.TrimLeft(e.text, " "); {
 	case strings.HasPrefix(text, noBreakSpace):
-		return ": indent with plain spaces. These are no-break spaces, as web pages have them"
+		return ": indent with plain spaces. These are no-break spaces, probably copied from a web page"
 	case strings.Contains(text, ":"+noBreakSpace):
-		return ": put a plain space after the colon. This is a no-break space, as web pages have them"
+		return ": put a plain space after the colon. This is a no-break space, probably copied from a web page"
 	case strings.HasPrefix(text, "```"):
 		return ": remove the Markdown code fence"
 	case strings.HasPrefix(text, "\t") && strings.Contains(e.cause.Problem, "any token"):
@@ -264,9 +282,15 @@ func pastingMistake(e syntaxError) string {
 	return ""
 }
 
-// Finish handles the objects that depend on other files. It returns an error if there is nothing to price: the input exceeds
-// a limit, or has no workload. names are the files and folders that were read.
+// Finish parses the files, and handles the objects that depend on other files. It returns an error if there is nothing to price:
+// the input exceeds a limit, or has no workload. names are the files and folders that were read.
 func (r *Reader) Finish(names []string) error {
+	for _, f := range r.unparsed {
+		if r.refusal == nil {
+			r.parse(f)
+		}
+	}
+	r.unparsed = nil
 	r.addWorkflows()
 	if r.refusal != nil {
 		return r.refusal
@@ -285,7 +309,7 @@ func (r *Reader) Finish(names []string) error {
 		return nil
 	}
 	r.Result("").NoteUnpriced(r.options.Notef)
-	return cmp.Or(r.Err(), fmt.Errorf("%s holds no Deployment, nor anything else that starts pods", strings.Join(names, ", ")))
+	return cmp.Or(r.Err(), fmt.Errorf("%s contains no Deployment or other object that starts pods", strings.Join(names, ", ")))
 }
 
 // Err returns the mistakes in the files, one on each line, or nil.

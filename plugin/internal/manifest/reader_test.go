@@ -110,7 +110,7 @@ func TestMistakesHaveALineAndACause(t *testing.T) {
 		"{\"kind\": \"Pod\"\n\"spec\": {}}":                  "line 2: is not valid JSON",
 		"  kind: Pod\n" + api:                                "did not find expected",
 		"```yaml\n" + api + "```":                            "remove the Markdown code fence",
-		changed("apiVersion: ", "apiVersion:\u00a0"):         "line 1: is no YAML: put a plain space after the colon",
+		changed("apiVersion: ", "apiVersion:\u00a0"):         "line 1: is not valid YAML: put a plain space after the colon",
 		"kind: Db\nspec: {instances: -3, image: db}":         "line 2: Db: spec.instances is -3",
 		deployment("api", -12):                               "line 4: Deployment api: spec.replicas is -12, want 0 or more",
 		changed("12", "3000000000"):                          "spec.replicas is 3000000000, want int32",
@@ -266,10 +266,26 @@ func TestTheReferenceHasTheLimits(t *testing.T) {
 	for what, limit := range map[string]any{
 		"Size of all files together": MaxSize, "items of Lists": maxObjects, "Mappings in one object": maxMappings, "Containers in one object": maxContainers,
 		"image references in all workloads": maxKept, "in all Argo Workflows": maxWorkflowSteps, "the others are counted": maxErrors,
-		"all files of a kustomization": maxKustomizeValues,
+		"all files of a kustomization": maxKustomizeValues, "counted by their punctuation": maxSeparators,
 	} {
 		if row := fmt.Sprintf("%s | %v |", what, limit); !strings.Contains(rows, row) {
 			t.Errorf("the page has no row that ends with %q", row)
 		}
+	}
+}
+
+// Parsing takes a hundred times as long as counting. The first file has a mistake that only the parser finds, so an error
+// about it would show that the parser ran.
+func TestDenseInputIsRefusedBeforeAnyFileIsParsed(t *testing.T) {
+	t.Parallel()
+	r := NewReader(Options{Notef: func(string, ...any) {}})
+	r.Add("first", []byte("]"))
+	r.Add("dense", []byte(strings.Repeat("- {}\n", maxSeparators/2+1)))
+	err := r.Finish(nil)
+	if want := "dense: the input exceeds the limit of 4000000 keys and list items"; err == nil || err.Error() != want {
+		t.Errorf("got %v, want %q", err, want)
+	}
+	if parsed := r.Err(); parsed != nil {
+		t.Errorf("the first file was parsed: %v", parsed)
 	}
 }
