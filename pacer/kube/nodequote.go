@@ -57,7 +57,7 @@ type NodesQuote struct {
 // These are further values of Why in a row of a NodesQuote.
 const (
 	WhyBornWith   = "nodes of the pool are born with it"
-	WhyMaybeBorn  = "unknown whether nodes of the pool are born with it"
+	WhyMaybeBorn  = "not known whether nodes of the pool are born with it"
 	WhyOwnAccount = "each new node is an account of its own"
 )
 

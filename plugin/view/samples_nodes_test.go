@@ -9,7 +9,7 @@ func sampleNodeCost() NodeCost {
 		Verdict: "hold", Reason: "WaitingForBudget", Now: ptr[int32](16), Binds: "docker.io/anonymous",
 		Images: []NodeImage{
 			{Image: "docker.io/acme/agent:1", Workloads: []string{"DaemonSet logs/agent"}, Account: "docker.io/anonymous", ColdNodes: Units{40, 40}, Units: Units{40, 40}},
-			{Image: "docker.io/acme/init:1", Workloads: []string{"DaemonSet logs/agent", "DaemonSet net/cni", "DaemonSet net/dns"}, Account: "docker.io/anonymous", ColdNodes: Units{0, 40}, Units: Units{0, 80}, Why: "unknown whether nodes of the pool are born with it"},
+			{Image: "docker.io/acme/init:1", Workloads: []string{"DaemonSet logs/agent", "DaemonSet net/cni", "DaemonSet net/dns"}, Account: "docker.io/anonymous", ColdNodes: Units{0, 40}, Units: Units{0, 80}, Why: "not known whether nodes of the pool are born with it"},
 			{Image: "ghcr.io/acme/dns:2", Workloads: []string{"DaemonSet net/dns"}, ColdNodes: Units{40, 40}, Why: "no PullBudget paces it"},
 		},
 		Accounts:    []Account{{Name: "docker.io/anonymous", Needs: Units{40, 120}, Free: ptr[int64](50), ReadAt: now, More: soon()}},

@@ -39,7 +39,7 @@ func badTag(ctx context.Context, s *scene, r *suite.Report) error {
 		return err
 	}
 	// For a minute the registry may be a cache that can fetch nothing now.
-	says := []string{string(core.ImageFailing), "no such image", "not found"}
+	says := []string{string(core.ImageFailing), "image does not exist", "not found"}
 	if err := errors.Join(s.Await(ctx, good...), s.Says(ctx, 0, says, "pace", "explain", "deploy/bad", "-n", s.Name)); err != nil {
 		return err
 	}
