@@ -441,8 +441,8 @@ func TestOneNodeIsSingular(t *testing.T) {
 	waits := outcome{PrePullStatus: v1alpha1.PrePullStatus{Nodes: 1, Waiting: 1}, held: true}
 	for want, got := range map[string]string{
 		"0 of 1 node has the images. 1 waits for spare quota": waits.condition(time.Time{}).Message,
-		"1 of 1 node lacks the images":              warning(v1alpha1.PodQuote{Pods: 1, Nodes: 1}),
-		"the node has the images":                   warning(v1alpha1.PodQuote{Nodes: 1}),
+		"1 of 1 node lacks the images":                        warning(v1alpha1.PodQuote{Pods: 1, Nodes: 1}),
+		"the node has the images":                             warning(v1alpha1.PodQuote{Nodes: 1}),
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q does not say %q", got, want)
