@@ -24,9 +24,6 @@ const (
 	minLimit  = 400 << 20
 )
 
-// maxHugePages bounds the address space that is reserved before a run, in case its estimate is too high.
-const maxHugePages = 1 << 30
-
 // Settle makes garbage collection rare while this many runs of a scenario go on at the same time, until restore is
 // called. A run takes a second and needs a few MB: with Go's default a fifth of its time would go into collections. GOGC
 // and GOMEMLIMIT take precedence.
@@ -39,11 +36,9 @@ func Settle(spec *scenario.Spec, atATime int) (restore func()) {
 	limit := debug.SetMemoryLimit(-1)
 	if limit == math.MaxInt64 {
 		need := withGarbage(Kept(spec) * int64(max(atATime, 1)))
-		if need > minLimit {
-			preferHugePages(min(need, maxHugePages))
+		if debug.SetMemoryLimit(max(minLimit, need)); need > minLimit {
 			debug.SetGCPercent(-1) // a run keeps most of what it allocates, so earlier collections would find little
 		}
-		debug.SetMemoryLimit(max(minLimit, need))
 	}
 	return func() {
 		debug.SetMemoryLimit(limit)
