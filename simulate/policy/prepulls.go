@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -110,10 +111,11 @@ func (p *prePulls) chooseNodes(pull *prePull) {
 			nodes = append(nodes, id)
 		}
 	}
-	candidate := func(node model.NodeID) intake.Ahead {
-		return intake.Ahead{Runs: runsPods[node], Has: !lacks(node), Takes: p.world.Node(node).Room}
+	candidates := make([]intake.Ahead, len(p.nodes.names))
+	for _, node := range nodes {
+		candidates[node] = intake.Ahead{Runs: runsPods[node], Has: !lacks(node), Takes: p.world.Node(node).Room}
 	}
-	slices.SortStableFunc(nodes, func(a, b model.NodeID) int { return candidate(a).Compare(candidate(b)) })
+	slices.SortFunc(nodes, func(a, b model.NodeID) int { return cmp.Or(candidates[a].Compare(candidates[b]), cmp.Compare(a, b)) })
 	count := pull.spec.Nodes.OfUp(len(nodes))
 	switch {
 	case count > 0:
@@ -122,7 +124,7 @@ func (p *prePulls) chooseNodes(pull *prePull) {
 	default:
 		count = intake.AheadOn(len(runsPods), p.world.Workload(pull.workload.id).Replicas, int(v1alpha1.DefaultMinNodes))
 	}
-	pull.nodes = slices.DeleteFunc(nodes[:min(count, len(nodes))], func(node model.NodeID) bool { return !lacks(node) })
+	pull.nodes = slices.DeleteFunc(nodes[:min(count, len(nodes))], func(node model.NodeID) bool { return candidates[node].Has })
 }
 
 // nodesWithPods returns the nodes on which pods of a workload are.

@@ -170,12 +170,18 @@ func (x explainer) canSpare(a *accountState, class core.Class, units core.Units)
 func (x explainer) tellHolds() {
 	t := x.turn
 	line := t.releaseOrder()
+	if len(line) > 0 {
+		for i := range t.snapshot.accounts {
+			a := &t.snapshot.accounts[i]
+			a.outlook = a.ledger.Outlook(t.now)
+		}
+	}
 	firstHoldEnd := stamp.Never
 	for i, c := range line {
 		if c.stillHeld <= 0 {
 			continue
 		}
-		t.decision.Holds = append(slices.Grow(t.decision.Holds, len(line)-i), x.holdOf(c))
+		t.decision.Holds = append(slices.Grow(t.decision.Holds, len(line)-i+len(t.backlog)), x.holdOf(c))
 		// Some holds end without an event.
 		if c.group.firstHoldEnd != stamp.None {
 			firstHoldEnd = min(firstHoldEnd, c.group.firstHoldEnd)
@@ -271,7 +277,7 @@ func (x explainer) holdOf(c *candidate) Hold {
 func (x explainer) placeInLine(h *Hold, a *accountState, class core.Class) {
 	h.Free = max(0, x.turn.snapshot.free(a, class))
 	h.Ahead = a.podsAhead
-	h.Expected = expectedStart(x.turn.now, &a.ledger, &a.breaker, h.Reason, a.unitsAhead-h.Free)
+	h.Expected = expectedStart(x.turn.now, &a.outlook, &a.breaker, h.Reason, a.unitsAhead-h.Free)
 	if h.Expected.To.After(a.forecast.To) {
 		a.forecast = h.Expected
 	}
@@ -279,16 +285,16 @@ func (x explainer) placeInLine(h *Hold, a *accountState, class core.Class) {
 
 // expectedStart returns when pods that are held for a reason may start, if that many units are missing. It is not before the
 // circuit breaker's back-off ends. For a pause by a person, or the end of other pulls, nobody knows.
-func expectedStart(now time.Time, ledger *quota.Ledger, breaker *feedback.Breaker, reason core.Reason, missing core.Units) quota.Range {
+func expectedStart(now time.Time, outlook *quota.Outlook, breaker *feedback.Breaker, reason core.Reason, missing core.Units) quota.Range {
 	switch {
 	case reason == core.Paused, reason == core.RegistryBusy:
 		return quota.Range{}
 	case reason == core.Seeding:
 		return quota.Range{From: now.Add(ServedAfter), To: now.Add(seedPatience)}
-	case reason == core.WaitingForReading && ledger.TooOld(now):
+	case reason == core.WaitingForReading && outlook.TooOld:
 		return quota.Range{} // the next probe may find the whole quota free
 	}
-	r := ledger.Expected(now, max(1, missing))
+	r := outlook.Expected(max(1, missing))
 	if reason == core.BreakerOpen && breaker.Until.After(r.From) {
 		r.From = breaker.Until
 		r.To = quota.Later(breaker.Until, r.To)

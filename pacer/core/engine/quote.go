@@ -93,7 +93,8 @@ func answerOf(t *turn, q Question) Answer {
 	if i := slices.IndexFunc(holds, func(h Hold) bool { return h.Group == q.Group.ID }); i >= 0 {
 		h := &holds[i]
 		if ledger := q.Books[h.Account]; ledger != nil {
-			h.Expected = expectedStart(t.now, ledger, &t.snapshot.named(h.Account).breaker, h.Reason, q.Ahead[h.Account]+h.Need-h.Free)
+			outlook := ledger.Outlook(t.now)
+			h.Expected = expectedStart(t.now, &outlook, &t.snapshot.named(h.Account).breaker, h.Reason, q.Ahead[h.Account]+h.Need-h.Free)
 		}
 		out.Hold = h
 	}

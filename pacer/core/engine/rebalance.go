@@ -115,8 +115,11 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 			d.count(g)
 			wishes = append(wishes, d.wishForSpare())
 		}
+		// Once one workload is known to be unsettled, RebalanceNext needs only those for which something can be done now. The
+		// checks for that go from the cheapest to the most expensive.
+		onlyActionable := !listAll && unsettled
 		mayAct := atRest(s, g)
-		if !listAll && unsettled && !mayAct {
+		if onlyActionable && !mayAct {
 			continue
 		}
 		d.count(g)
@@ -124,7 +127,7 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 			continue
 		}
 		mayPay := mayAct && spare.mayPay(s, g, partsForCrowded)
-		if !listAll && unsettled && !mayPay && !d.hasEmptierCopy() {
+		if onlyActionable && !mayPay && !d.hasEmptierCopy() {
 			continue
 		}
 		from := d.fullestPlaced()
@@ -132,7 +135,7 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 			continue
 		}
 		fewestReady := d.fewestOnReadyNode(from.node.Get())
-		if !listAll && unsettled && !mayPay && fewestReady == math.MaxInt {
+		if onlyActionable && !mayPay && fewestReady == math.MaxInt {
 			continue
 		}
 		c, ready := d.crowding(from, fewestReady)

@@ -87,6 +87,8 @@ type accountState struct {
 	unitsToCome   core.Units // what pods may cost that are still to be created
 	toComeKnown   bool
 
+	outlook quota.Outlook // of the ledger after all releases; set only if pods were held
+
 	// These grow as the turn explains its holds.
 	podsAhead  int         // how many of the pods looked at so far wait for it
 	unitsAhead core.Units  // what they may cost, with the pods that are still to come with them
