@@ -62,6 +62,7 @@ oldest: ## the main job on the oldest Kubernetes that Pace is tested on, with He
 .PHONY: bench
 bench: ## benchmarks of the decision code and the simulator, then what Pace costs real clusters, one of 5,000 nodes
 	$(GO) test -run '^$$' -bench . -benchmem ./pacer/... ./simulate/...
+	$(GO) run ./test/bench/simulator
 	$(GO) run ./test/bench
 	$(GO) run ./test/bench/scale
 	$(GO) run ./test/bench/scale -answers -nodes 1000 -pods 30000 -each 30 -share 3

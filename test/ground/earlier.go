@@ -21,23 +21,14 @@ type Earlier struct {
 
 // Earlier builds Pace from a commit in the history of the repository. Stop deletes the result.
 func (g *Ground) Earlier(ctx context.Context, commit string) (e Earlier, err error) {
-	here, err := release.Find(ctx)
-	if err != nil {
-		return e, err
-	}
 	dir, err := os.MkdirTemp("", "pace-earlier-")
 	if err != nil {
 		return e, fmt.Errorf("making a folder for commit %s: %w", commit, err)
 	}
 	g.cleanups = append(g.cleanups, func() error { return os.RemoveAll(dir) })
-	source := release.Tree{Root: filepath.Join(dir, "source")}
-	packed := filepath.Join(dir, "source.tar")
-	archive := exec.CommandContext(ctx, "git", "archive", "-o", packed, commit)
-	archive.Dir = here.Root
-	for _, cmd := range []*exec.Cmd{archive, exec.CommandContext(ctx, "mkdir", source.Root), exec.CommandContext(ctx, "tar", "-xf", packed, "-C", source.Root)} {
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return e, fmt.Errorf("taking commit %s from the history, which a shallow clone lacks: %w\n%s", commit, err, out)
-		}
+	source, err := SourceAt(ctx, commit, dir)
+	if err != nil {
+		return e, err
 	}
 	e = Earlier{Version: "v0.0.0-" + commit, Plugin: filepath.Join(dir, "kubectl-pace"), Chart: filepath.Join(source.Root, "manifests")}
 	if e.Image, err = g.publish(ctx, source, e.Version); err != nil {
@@ -45,6 +36,24 @@ func (g *Ground) Earlier(ctx context.Context, commit string) (e Earlier, err err
 	}
 	plugin, err := source.Build(ctx, "cmd/kubectl-pace", machine(), release.Stamp{Version: e.Version})
 	return e, errors.Join(err, os.WriteFile(e.Plugin, plugin, 0o755))
+}
+
+// SourceAt unpacks a commit from the history of the repository below dir.
+func SourceAt(ctx context.Context, commit, dir string) (release.Tree, error) {
+	here, err := release.Find(ctx)
+	if err != nil {
+		return release.Tree{}, err
+	}
+	source := release.Tree{Root: filepath.Join(dir, "source")}
+	packed := filepath.Join(dir, "source.tar")
+	archive := exec.CommandContext(ctx, "git", "archive", "-o", packed, commit)
+	archive.Dir = here.Root
+	for _, cmd := range []*exec.Cmd{archive, exec.CommandContext(ctx, "mkdir", source.Root), exec.CommandContext(ctx, "tar", "-xf", packed, "-C", source.Root)} {
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return release.Tree{}, fmt.Errorf("taking commit %s from the history, which a shallow clone lacks: %w\n%s", commit, err, out)
+		}
+	}
+	return source, nil
 }
 
 // Install installs the earlier version with its own plugin. It writes no PullBudgets unless the flags say so.

@@ -1,0 +1,141 @@
+//go:build linux
+
+// Command simulator measures the CPU time and memory of `kubectl pace simulate` on large scenarios, side by side with the
+// plugin of an earlier commit.
+//
+//	go run ./test/bench/simulator [-against COMMIT] [-rounds 3]
+//
+// Every run gets one core. Each figure is the lowest of all rounds, because other programs can only add to it.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+	"text/tabwriter"
+	"time"
+
+	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/test/ground"
+)
+
+// measurement is one scenario for one plugin.
+type measurement struct {
+	name     string
+	plugin   string
+	scenario string
+	once     bool // it takes too long to be repeated
+
+	cpu     time.Duration
+	peakKiB int64
+}
+
+func main() {
+	against := flag.String("against", "0996a1be", "the commit to compare with")
+	rounds := flag.Int("rounds", 3, "how often each scenario runs")
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := compare(ctx, *against, max(*rounds, 1))
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "error:", err)
+		os.Exit(1)
+	}
+}
+
+func compare(ctx context.Context, commit string, rounds int) (err error) {
+	dir, err := os.MkdirTemp("", "pace-bench-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	current, earlier, err := buildPlugins(ctx, commit, dir)
+	if err != nil {
+		return err
+	}
+	var (
+		few            = &measurement{name: "50 services", plugin: current, scenario: services(50, both)}
+		many           = &measurement{name: "500 services", plugin: current, scenario: services(500, both)}
+		fewEarlier     = &measurement{name: "50 services, " + commit, plugin: earlier, scenario: services(50, both)}
+		manyEarlier    = &measurement{name: "500 services, " + commit, plugin: earlier, scenario: services(500, both), once: true}
+		mostUnpaced    = &measurement{name: "2,000 services, unpaced", plugin: current, scenario: services(2000, unpaced)}
+		mostPaced      = &measurement{name: "2,000 services, paced", plugin: current, scenario: services(2000, paced)}
+		millionPods    = &measurement{name: "a million pods", plugin: current, scenario: million}
+		millionEarlier = &measurement{name: "a million pods, " + commit, plugin: earlier, scenario: million}
+	)
+	all := []*measurement{few, many, fewEarlier, manyEarlier, mostUnpaced, mostPaced, millionPods, millionEarlier}
+	for round := range rounds {
+		fmt.Fprintf(os.Stderr, "round %d of %d\n", round+1, rounds)
+		for _, m := range all {
+			if m.once && round > 0 {
+				continue
+			}
+			if err := m.run(ctx, dir); err != nil {
+				return err
+			}
+		}
+	}
+
+	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "SCENARIO\tCPU\tMEMORY")
+	for _, m := range all {
+		fmt.Fprintf(table, "%s\t%.2f s\t%d MiB\n", m.name, m.cpu.Seconds(), m.peakKiB/1024)
+	}
+	fmt.Fprintln(table, "\nRATIO\tCPU\tMEMORY")
+	for _, pair := range [][2]*measurement{{many, few}, {manyEarlier, fewEarlier}, {mostPaced, mostUnpaced}, {millionPods, millionEarlier}} {
+		a, b := pair[0], pair[1]
+		fmt.Fprintf(table, "%s / %s\t%.2f\t%.2f\n", a.name, b.name, a.cpu.Seconds()/b.cpu.Seconds(), float64(a.peakKiB)/float64(b.peakKiB))
+	}
+	return table.Flush()
+}
+
+// buildPlugins builds the plugin of the checkout and that of a commit into dir.
+func buildPlugins(ctx context.Context, commit, dir string) (current, earlier string, err error) {
+	here, err := release.Find(ctx)
+	if err != nil {
+		return "", "", err
+	}
+	then, err := ground.SourceAt(ctx, commit, dir)
+	if err != nil {
+		return "", "", err
+	}
+	current = filepath.Join(dir, "current")
+	earlier = filepath.Join(dir, "earlier")
+	for plugin, source := range map[string]release.Tree{current: here, earlier: then} {
+		build := exec.CommandContext(ctx, "go", "build", "-o", plugin, "./cmd/kubectl-pace")
+		build.Dir = source.Root
+		build.Env = append(os.Environ(), "CGO_ENABLED=0")
+		if out, err := build.CombinedOutput(); err != nil {
+			return "", "", fmt.Errorf("building the plugin in %s: %w\n%s", source.Root, err, out)
+		}
+	}
+	return current, earlier, nil
+}
+
+// run simulates the scenario once, and keeps the figures if they are the lowest so far.
+func (m *measurement) run(ctx context.Context, dir string) error {
+	file := filepath.Join(dir, "scenario.yaml")
+	if err := os.WriteFile(file, []byte(m.scenario), 0o600); err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(ctx, m.plugin, "simulate", file)
+	cmd.Env = append(os.Environ(), "GOMAXPROCS=1")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("simulating %s: %w\n%s", m.name, err, out)
+	}
+	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	peakKiB := int64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
+	if m.cpu == 0 {
+		m.cpu = cpu
+		m.peakKiB = peakKiB
+	}
+	m.cpu = min(m.cpu, cpu)
+	m.peakKiB = min(m.peakKiB, peakKiB)
+	return nil
+}
