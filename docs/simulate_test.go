@@ -42,7 +42,7 @@ func TestFirstScenarioMeetsItsGoal(t *testing.T) {
 		}
 	}
 	if b := result.Policies[0].Bound.Seconds; b == nil || *b != 7200 {
-		t.Errorf("the bound is %v, want the two hours that the guide speaks of", b)
+		t.Errorf("the bound is %v, want two hours", b)
 	}
 }
 

@@ -98,7 +98,7 @@ func TestCostOfNodes(t *testing.T) {
 		"a NodePool, short": {[]unstructured.Unstructured{karpenterPool("general", limitNodes)}, []client.Object{nodesBudget(8), agents(), poolNode("a", karpenter, "general")},
 			[]string{"general", "--nodes", "5"}, ExitHold, []string{"HOLD  10 units of quota for 5 nodes; 4 can start now", "limits.nodes allows only 4 more", "check scaleup general --nodes 4"}, 4},
 		"a NodePool without nodes": {[]unstructured.Unstructured{karpenterPool("empty")}, []client.Object{nodesBudget(8), agents()},
-			[]string{"empty", "--nodes", "4"}, ExitOK, []string{"0 - 8 units", "not known whether nodes of the pool are born with it", "has no nodes yet"}, 4},
+			[]string{"empty", "--nodes", "4"}, ExitOK, []string{"0 - 8 units", "may be preloaded in the pool's node image", "has no nodes yet"}, 4},
 		"a node group by its label": {nil, []client.Object{nodesBudget(3), agents(), poolNode("a", eks, "workers")},
 			[]string{"workers", "--nodes", "2"}, ExitHold, []string{"(label eks.amazonaws.com/nodegroup)", "1 can start now"}, 1},
 		"a label of one's own": {nil, []client.Object{nodesBudget(8), agents(), poolNode("a", "acme/pool", "workers")},

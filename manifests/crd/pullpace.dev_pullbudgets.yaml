@@ -571,8 +571,10 @@ spec:
                         description: ClassUnits is the quota that one class can use.
                         properties:
                           class:
+                            description: Class is the name of the class.
                             type: string
                           units:
+                            description: Units is the quota that its pods can use.
                             format: int64
                             type: integer
                         required:
@@ -587,6 +589,8 @@ spec:
                       description: Breaker is the state of the account's circuit breaker.
                       properties:
                         cause:
+                          description: Cause says which failures opened the circuit
+                            breaker.
                           type: string
                         kept:
                           description: Kept is the internal state that the next leader
@@ -983,10 +987,12 @@ spec:
                           that ended at End.
                         properties:
                           end:
+                            description: End is when the interval ended.
                             format: date-time
                             pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}[.][0-9]{6}(Z|[+-][0-9]{2}:[0-9]{2})$
                             type: string
                           units:
+                            description: Units is the quota that was used in the interval.
                             format: int64
                             type: integer
                         required:
@@ -1013,10 +1019,13 @@ spec:
                         description: PulledImage records when a node pulled an image.
                         properties:
                           image:
+                            description: Image is the image reference.
                             type: string
                           node:
+                            description: Node is the name of the node.
                             type: string
                           time:
+                            description: Time is when the pull finished.
                             format: date-time
                             type: string
                         required:
@@ -1343,6 +1352,7 @@ spec:
                       description: LostImage is an image that can no longer be pulled.
                       properties:
                         image:
+                          description: Image is the image reference.
                           type: string
                         since:
                           description: Since is when Pace first saw that the image
@@ -1372,6 +1382,7 @@ spec:
                         inconclusive.
                       properties:
                         image:
+                          description: Image is the image reference.
                           type: string
                         why:
                           description: Why explains why the check was inconclusive.

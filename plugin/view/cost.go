@@ -126,7 +126,7 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 	p.blank()
 	t := table{heads: []string{"IMAGE", ">COLD NODES", ">UNITS", "ACCOUNT", "WHY"}}
 	for _, i := range c.Images {
-		t.row(i.Image, i.ColdNodes, i.Units, dash(i.Account), dash(i.Why))
+		t.row(i.Image, i.ColdNodes, i.Units, dash(i.Account), plainWhy(i.Why))
 	}
 	if len(c.Images) > 1 {
 		t.row("total", "", c.Total(), "", "")
@@ -204,7 +204,7 @@ func (c Cost) summary(st Style) string {
 		{c.NotHeld != "", "Pods of " + c.Workload + " are not held, so some pulls may be throttled.", ""},
 		{c.Finish.IsZero(), "Pods of " + c.Workload + " are held, and Pace cannot yet estimate for how long.", ""},
 		{true, "The last pod of " + c.Workload + " starts " + st.expected(c.Finish) + ".", ""},
-	}).text + " Starting them needs " + unitsText(c.Total()) + " of quota."
+	}).text + " The total cost is " + unitsText(c.Total()) + " of quota."
 }
 
 // Check is the answer of `check rollout`. Its fields are those of the gate endpoint.

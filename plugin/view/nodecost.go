@@ -53,7 +53,7 @@ func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 	p.blank()
 	t := table{heads: []string{"IMAGE", ">COLD NODES", ">UNITS", "FOR", "ACCOUNT", "WHY"}}
 	for _, i := range c.Images {
-		t.row(i.Image, i.ColdNodes, i.Units, Few(i.Workloads, 2), dash(i.Account), dash(i.Why))
+		t.row(i.Image, i.ColdNodes, i.Units, Few(i.Workloads, 2), dash(i.Account), plainWhy(i.Why))
 	}
 	if len(c.Images) > 1 {
 		t.row("total", "", c.Total(), "", "", "")

@@ -71,10 +71,10 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 	if u.DryRun {
 		p.line("%s", painted{"Dry run: nothing was changed.", warn})
 	}
-	p.field("released", "%s %sreleased", Noun(u.Released, "pod"), would)
-	p.field("restored", "%s %srestored to the original settings", Noun(u.Restored, "workload"), would)
-	p.field("untainted", "%s %suntainted", Noun(u.Untainted, "node"), would)
-	p.field("stripped", "%s %scleaned of annotations", Noun(u.Stripped, "object"), would)
+	p.field("gates", "%s %sreleased", Noun(u.Released, "pod"), would)
+	p.field("settings", "%s %srestored", Noun(u.Restored, "workload"), would)
+	p.field("taints", "%s %suntainted", Noun(u.Untainted, "node"), would)
+	p.field("annotations", "%s %scleaned", Noun(u.Stripped, "object"), would)
 	p.optional("resumed", when(u.Resumed > 0, Noun(u.Resumed, "NodePool")+" of Karpenter: nodes may be replaced again"))
 	p.applied(u.Deleted)
 	p.repeated("note", u.Notes, warn)

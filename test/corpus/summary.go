@@ -13,11 +13,11 @@ const (
 
 	// Means are promised to two digits and for at least minDaysForMeans days. Fewer could all be of one kind.
 	maxMeanRatio    = 0.27 // mean of all days
-	maxLimitedRatio = 0.02 // mean of the days on which pulls are refused without Pace
+	maxLimitedRatio = 0.02 // mean of the days on which pulls are throttled without Pace
 	minDaysForMeans = 100
 )
 
-// summary has the figures for all days together. Means are geometric. limitedDays are those on which pulls are refused
+// summary has the figures for all days together. Means are geometric. limitedDays are those on which pulls are throttled
 // without Pace.
 type summary struct {
 	days, failed             int
@@ -25,7 +25,7 @@ type summary struct {
 	last, mean               float64
 	limitedDays              int
 	limitedLast, limitedMean float64
-	// foreign counts days on which pulls are refused with Pace because others use the account too.
+	// foreign counts days on which pulls are throttled with Pace because others use the account too.
 	foreign int
 	// These are the seeds of days that break a promise. slower: the last pod is ready later. refused: a pull gets a 429,
 	// although nobody else uses the account. tooFewNodes: workloads end on too few nodes.
@@ -88,12 +88,12 @@ func (s summary) brokenPromises() []string {
 		}
 	}
 	check(s.failed > 0, "%d days could not be simulated", s.failed)
-	check(len(s.slower) > 0, "the last pod is ready later than left alone, at worst after %.2f times as long, on days %v", s.worst, s.slower)
-	check(len(s.refused) > 0, "pods are answered 429 although nobody else draws on the account, on days %v", s.refused)
-	check(len(s.tooFewNodes) > 0, "workloads end on fewer than %d nodes and than they have replicas, though units were left, on days %v", minNodes, s.tooFewNodes)
+	check(len(s.slower) > 0, "the last pod is ready later than without Pace, at worst after %.2f times as long, on days %v", s.worst, s.slower)
+	check(len(s.refused) > 0, "pulls are throttled although nobody else uses the account, on days %v", s.refused)
+	check(len(s.tooFewNodes) > 0, "workloads end on fewer than %d nodes and fewer nodes than replicas, although quota was left, on days %v", minNodes, s.tooFewNodes)
 	if s.days >= minDaysForMeans && !s.peersAlone {
-		check(twoDigits(s.last) > maxMeanRatio, "the last pod takes %.2f of its time left alone, at most %.2f is promised", s.last, maxMeanRatio)
-		check(s.limitedDays > 0 && twoDigits(s.limitedLast) > maxLimitedRatio, "where a limit is met the last pod takes %.2f of its time left alone, at most %.2f is promised", s.limitedLast, maxLimitedRatio)
+		check(twoDigits(s.last) > maxMeanRatio, "the last pod takes %.2f of its time without Pace, at most %.2f is promised", s.last, maxMeanRatio)
+		check(s.limitedDays > 0 && twoDigits(s.limitedLast) > maxLimitedRatio, "on days with throttling the last pod takes %.2f of its time without Pace, at most %.2f is promised", s.limitedLast, maxLimitedRatio)
 	}
 	return out
 }

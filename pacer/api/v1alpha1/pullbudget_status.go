@@ -69,6 +69,7 @@ type ImagesStatus struct {
 
 // UnsureImage is an image for which the check was inconclusive.
 type UnsureImage struct {
+	// Image is the image reference.
 	Image string `json:"image"`
 	// Why explains why the check was inconclusive.
 	Why string `json:"why"`
@@ -76,6 +77,7 @@ type UnsureImage struct {
 
 // LostImage is an image that can no longer be pulled.
 type LostImage struct {
+	// Image is the image reference.
 	Image string `json:"image"`
 	// Why is the cause: NotFound, Denied or OldImage.
 	Why string `json:"why"`
@@ -267,9 +269,12 @@ type AccountStatus struct {
 
 // PulledImage records when a node pulled an image.
 type PulledImage struct {
-	Node  string      `json:"node"`
-	Image string      `json:"image"`
-	Time  metav1.Time `json:"time"`
+	// Node is the name of the node.
+	Node string `json:"node"`
+	// Image is the image reference.
+	Image string `json:"image"`
+	// Time is when the pull finished.
+	Time metav1.Time `json:"time"`
 }
 
 // FlowStatus compares the demand for pulls with the quota that the registry supplies.
@@ -290,8 +295,10 @@ type FlowStatus struct {
 
 // ClassUnits is the quota that one class can use.
 type ClassUnits struct {
+	// Class is the name of the class.
 	Class string `json:"class"`
-	Units int64  `json:"units"`
+	// Units is the quota that its pods can use.
+	Units int64 `json:"units"`
 }
 
 // ChargePerPull is the measured quota usage of pulls that use one host and request a given number
@@ -315,10 +322,12 @@ type ChargePerPull struct {
 
 // SpentBucket is the quota used in a short interval that ended at End.
 type SpentBucket struct {
+	// End is when the interval ended.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}[.][0-9]{6}(Z|[+-][0-9]{2}:[0-9]{2})$`
-	End   metav1.MicroTime `json:"end"`
-	Units int64            `json:"units"`
+	End metav1.MicroTime `json:"end"`
+	// Units is the quota that was used in the interval.
+	Units int64 `json:"units"`
 }
 
 // UseStatus is the quota that one workload used in the window.
@@ -369,6 +378,7 @@ type DayUse struct {
 type BreakerStatus struct {
 	// State is "ok" (closed), "paused" (open) or "trying one" (half-open).
 	State string `json:"state"`
+	// Cause says which failures opened the circuit breaker.
 	Cause string `json:"cause,omitempty"`
 	// Until is the earliest time at which Pace releases one pod as a trial.
 	Until *metav1.Time `json:"until,omitempty"`

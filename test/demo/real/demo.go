@@ -86,7 +86,7 @@ func (d *demo) addTeams(ctx context.Context) error {
 	if err := d.ground.Push(ctx, firstImage); err != nil {
 		return err
 	}
-	d.out.Say("Starting %d pods for each of two teams: one is left alone, one gets Pace.", d.Pods())
+	d.out.Say("Starting %d pods for each of two teams: one without Pace, one with it.", d.Pods())
 	for _, account := range []string{accountAlone, accountPaced} {
 		for _, w := range d.Workloads {
 			if err := d.ground.Push(ctx, image(account, w.Name)); err != nil {
@@ -180,9 +180,9 @@ func (d *demo) progress(ctx context.Context, account, image string, notBefore ti
 	refused := d.refused(account, notBefore)
 	pods, err := d.pods(ctx, account)
 	if err != nil {
-		return fmt.Sprintf("the API server is busy; %d requests refused", refused)
+		return fmt.Sprintf("the API server is busy; %d requests throttled", refused)
 	}
-	return fmt.Sprintf("%d of %d pods ready, %d requests refused", ready(pods, image), d.Pods(), refused)
+	return fmt.Sprintf("%d of %d pods ready, %d requests throttled", ready(pods, image), d.Pods(), refused)
 }
 
 // refused returns how often an account got a 429 since notBefore.

@@ -38,7 +38,7 @@ func (d *demo) loseNode(ctx context.Context, played *scene.Played) error {
 	}
 	began := time.Now()
 	far := func() string {
-		return fmt.Sprintf("left alone: %s; with Pace: %s", d.progress(ctx, accountAlone, hub, began), d.progress(ctx, accountPaced, hub, began))
+		return fmt.Sprintf("without Pace: %s; with Pace: %s", d.progress(ctx, accountAlone, hub, began), d.progress(ctx, accountPaced, hub, began))
 	}
 	return d.out.While(far, func() error {
 		ctx, cancel := context.WithTimeout(ctx, patience)

@@ -60,7 +60,7 @@ const LossMargin = 15 * time.Second
 func (p Played) Verdict() error {
 	var errs []error
 	if refused := p.Paced.Refused + p.Paced.Lost.Refused; refused > 0 {
-		errs = append(errs, fmt.Errorf("with Pace the registry refused %d requests, want 0", refused))
+		errs = append(errs, fmt.Errorf("with Pace the registry throttled %d requests, want 0", refused))
 	}
 	if p.Alone.Refused > 0 && p.Faster() < Promised {
 		errs = append(errs, fmt.Errorf("with Pace all pods were ready %.1f times as fast, want %d at least", p.Faster(), Promised))
@@ -95,16 +95,16 @@ func Table(w io.Writer, columns ...Column) error {
 		}
 		fmt.Fprintln(t)
 	}
-	row("", func(Column) (string, string) { return "left alone", "with Pace" })
+	row("", func(Column) (string, string) { return "without Pace", "with Pace" })
 	row("all pods ready after", func(c Column) (string, string) { return span(c.Alone.Took), span(c.Paced.Took) })
 	row("pulls", func(c Column) (string, string) {
 		return strconv.FormatInt(c.Alone.Pulls, 10), strconv.FormatInt(c.Paced.Pulls, 10)
 	})
-	row("refused (429)", func(c Column) (string, string) { return strconv.Itoa(c.Alone.Refused), strconv.Itoa(c.Paced.Refused) })
+	row("throttled (429)", func(c Column) (string, string) { return strconv.Itoa(c.Alone.Refused), strconv.Itoa(c.Paced.Refused) })
 	row("nodes a service runs on", func(c Column) (string, string) { return c.Alone.nodes(), c.Paced.nodes() })
 	row("share of the fullest node", func(c Column) (string, string) { return percent(c.Alone.share()), percent(c.Paced.share()) })
 	row("a node is lost: ready after", func(c Column) (string, string) { return span(c.Alone.Lost.Took), span(c.Paced.Lost.Took) })
-	row("refused (429) meanwhile", func(c Column) (string, string) {
+	row("throttled meanwhile", func(c Column) (string, string) {
 		return strconv.Itoa(c.Alone.Lost.Refused), strconv.Itoa(c.Paced.Lost.Refused)
 	})
 	return t.Flush()

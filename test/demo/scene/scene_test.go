@@ -157,15 +157,15 @@ func TestTableIsSideBySide(t *testing.T) {
 	if err := Table(&text, Column{"SIMULATED", one}, Column{"REAL", one}); err != nil {
 		t.Fatal(err)
 	}
-	want := `                              SIMULATED                REAL
-                              left alone   with Pace   left alone   with Pace
-all pods ready after          2m00s        12.0s       2m00s        12.0s
-pulls                         32           12          32           12
-refused (429)                 275          0           275          0
-nodes a service runs on       8            3 to 4      8            3 to 4
-share of the fullest node     -            38%         -            38%
-a node is lost: ready after   40.0s        8.00s       40.0s        8.00s
-refused (429) meanwhile       15           0           15           0
+	want := `                              SIMULATED                  REAL
+                              without Pace   with Pace   without Pace   with Pace
+all pods ready after          2m00s          12.0s       2m00s          12.0s
+pulls                         32             12          32             12
+throttled (429)               275            0           275            0
+nodes a service runs on       8              3 to 4      8              3 to 4
+share of the fullest node     -              38%         -              38%
+a node is lost: ready after   40.0s          8.00s       40.0s          8.00s
+throttled meanwhile           15             0           15             0
 `
 	if diff := cmp.Diff(want, text.String()); diff != "" {
 		t.Errorf("table (-want +got):\n%s", diff)
