@@ -24,6 +24,9 @@ const Registries = "pacer-registries"
 // PrePulls is the name of the role, its binding and the policy that let the controller bring images ahead.
 const PrePulls = "pacer-prepulls"
 
+// Viewers is the name of the role and its binding that let users read PullBudgets.
+const Viewers = "pace-view"
+
 // Updates is the name of the admission policy and its binding that limit which fields the controller and the failsafe change.
 const Updates = "pacer-updates"
 

@@ -31,6 +31,8 @@ egress:
 
 # The permission to evict pods. Pace replaces pods whose pull was throttled, and restarts running pods to rebalance.
 evictions: true
+# The permission to create and delete pods that pre-pull images.
+prePulls: true
 # The permission to create a PullBudget for each registry that pods pull from.
 registries: true
 # The permission to taint new nodes until the quota covers their DaemonSets. It also sets nodes.hold in the policy.

@@ -16,7 +16,6 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -50,6 +49,8 @@ type installOptions struct {
 	budgets        string                       // --budgets: write, print or none
 	nodeWavesGiven bool                         // --node-waves is on the command line, as true or false
 	budgetsGiven   bool                         // --budgets is on the command line
+	evictionsGiven bool                         // --without-evictions is on the command line, as true or false
+	prePullsGiven  bool                         // the same for --without-prepulls
 	imageKept      bool                         // the controller's image is the installed one
 	objects        []*unstructured.Unstructured // all to apply but the default policy
 	existingMode   v1alpha1.Mode                // of the default policy in the cluster; empty: there is none
@@ -63,7 +64,8 @@ func newInstall(s *session) *cobra.Command {
 		Short: "Install or upgrade Pace; no pod waits until a namespace is opted in",
 		Long: "Install or upgrade Pace, and wait until it is ready.\n\n" +
 			"No namespace is opted in, and a new PacePolicy is in Shadow mode unless you pass\n" +
-			"--enforce. An existing PacePolicy is kept. Repeat your other flags on each run.\n" +
+			"--enforce. An existing PacePolicy is kept, and so is a permission that you have withheld.\n" +
+			"Repeat the flags for the proxy, the CA bundle and the trace on each run.\n" +
 			"--dry-run=client -o yaml prints the manifests, and -o wide lists what was applied.\n\n" +
 			"A plugin that was built from source needs --push or --load the first time, because\n" +
 			"no registry has its controller's image.\n\n" +
@@ -95,6 +97,7 @@ func newInstall(s *session) *cobra.Command {
 	flags.StringVar(&o.override.Trace, "trace", "", "memory for the controller's trace of events and decisions, such as 64Mi, for simulate record --decisions; off by default")
 	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to hold new nodes; a new installation does so by default, unless cluster-autoscaler runs or --dry-run=client is set")
 	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces throttled pods nor restarts pods to rebalance")
+	flags.BoolVar(&o.override.WithoutPrePulls, "without-prepulls", false, "omit the permission to create and delete pods, so that Pace pre-pulls no images")
 	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, which only reports (the default of a new installation)")
 	flags.BoolVar(&o.enforce, "enforce", false, "put the default PacePolicy in Enforce mode, in which pods wait for quota")
 	flags.BoolVar(&o.explain, "explain-rbac", false, "list every permission that Pace needs, and exit")
@@ -106,6 +109,8 @@ func newInstall(s *session) *cobra.Command {
 
 func (o *installOptions) complete(cmd *cobra.Command, _ []string) (err error) {
 	o.nodeWavesGiven, o.budgetsGiven = cmd.Flags().Changed("node-waves"), cmd.Flags().Changed("budgets")
+	o.evictionsGiven = cmd.Flags().Changed("without-evictions")
+	o.prePullsGiven = cmd.Flags().Changed("without-prepulls")
 	if err := oneOf("--budgets", o.budgets, "write", "print", "none"); err != nil {
 		return err
 	}
@@ -160,7 +165,8 @@ func WriteManifests(w io.Writer, version, digest string) error {
 
 func manifestSource() setup.Source {
 	return setup.Source{Files: manifests.Files(), Base: manifests.Base, Image: manifests.Image, Controller: cluster.ControllerName,
-		NodeWaves: manifests.NodeWaves, Evictions: manifests.Evictions, Registries: manifests.Registries}
+		NodeWaves: manifests.NodeWaves, Evictions: manifests.Evictions, Registries: manifests.Registries,
+		PrePulls: manifests.PrePulls, Viewers: manifests.Viewers}
 }
 
 func defaultPolicyObject(spec v1alpha1.PacePolicySpec) *unstructured.Unstructured {
@@ -211,37 +217,8 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 	return err
 }
 
-// revokeRoles deletes the optional roles that the user leaves out, because an earlier install may have granted them.
-func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ *view.Install) error {
-	for name, omitted := range map[string]bool{manifests.Registries: o.override.WithoutRegistries, manifests.Evictions: o.override.WithoutEvictions} {
-		if !omitted {
-			continue
-		}
-		role := metav1.ObjectMeta{Name: name}
-		for _, obj := range []client.Object{&rbacv1.ClusterRoleBinding{ObjectMeta: role}, &rbacv1.ClusterRole{ObjectMeta: role}} {
-			if err := o.dry.client(c.Client).Delete(ctx, obj); client.IgnoreNotFound(err) != nil {
-				return fmt.Errorf("revoking the role %s: %w", name, err)
-			}
-		}
-	}
-	return nil
-}
-
 // nodeWavesRole is the name of the ClusterRole in manifests.NodeWaves.
 const nodeWavesRole = "pacer-node-waves"
-
-// explainRBAC lists the permissions that Pace gets, and those that --node-waves adds.
-func (o *installOptions) explainRBAC() error {
-	rules, err := setup.Permissions(o.objects)
-	o.override.NodeWaves = true
-	objects, renderErr := setup.Render(manifestSource(), o.override)
-	all, readErr := setup.Permissions(objects)
-	if err := cmp.Or(err, renderErr, readErr); err != nil {
-		return err
-	}
-	rules.Add(all, "--node-waves")
-	return show(o.s, o.out, rules, view.RBACPage)
-}
 
 func (o *installOptions) model(server string) view.Install {
 	return view.Install{Image: setup.ImageOf(o.objects, cluster.ControllerName), Mode: string(o.policySpec.Mode), DryRun: o.dry.on(), Server: server, FindsNone: o.override.WithoutRegistries}
@@ -261,7 +238,7 @@ func (o *installOptions) preview(ctx context.Context) error {
 		}
 		if err == nil {
 			// A user who may not read the policy still sees the PullBudgets.
-			err = errors.Join(o.decideExtras(ctx, c, &model), o.proposeBudgets(ctx, c, &model))
+			err = errors.Join(o.keepRestrictions(ctx, c, &model), o.decideExtras(ctx, c, &model), o.proposeBudgets(ctx, c, &model))
 		}
 		if err != nil {
 			model.Notes = append(model.Notes, fmt.Sprintf("the cluster could not be read, so the registries that pods pull from are not known: %v", o.s.explainError(err)))
@@ -293,7 +270,7 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if note := supportNote(info.GitVersion); note != "" {
 		model.Notes = append(model.Notes, fmt.Sprintf("cluster %s %s: Pace supports %s - %s", info.GitVersion, note, oldestTestedCluster, newestTestedCluster))
 	}
-	for _, check := range []func(context.Context, *cluster.Cluster, *view.Install) error{o.keepImage, o.bringImage, o.findImage, o.checkImage, o.decideExtras} {
+	for _, check := range []func(context.Context, *cluster.Cluster, *view.Install) error{o.keepImage, o.bringImage, o.findImage, o.checkImage, o.keepRestrictions, o.decideExtras} {
 		if err := check(ctx, c, &model); err != nil {
 			return err
 		}

@@ -280,7 +280,7 @@ func TestInstallUsage(t *testing.T) {
 	h.expect(h.run("install", "--dry-run=client", "-o", "yaml", "--https-proxy", "http://proxy.corp:3128", "--no-proxy", ".corp"), ExitOK,
 		"name: pacer-egress", "httpsProxy: http://proxy.corp:3128", "noProxy: .corp")
 	h.expect(h.run("install", "--explain-rbac"), ExitOK, "secrets", "pullpace-system", "pods/status",
-		"pacer-node-waves", "--node-waves")
+		"pacer-node-waves", "--node-waves=false", "A new installation grants all of these")
 	h.expect(h.run("install", "--explain-rbac", "--node-waves", "-o", "json"), ExitOK, `"who": "pacer-node-waves"`)
 	if strings.Contains(h.out.String(), `"with"`) {
 		t.Errorf("a right that is asked for is said to need a flag: %s", h.out.String())

@@ -31,6 +31,10 @@ namespace only if it must change a label. Helm does not delete it in either case
 {{- range splitList "\n---\n" ($.Files.Get $file) }}
 {{- $object := fromYaml . }}
 {{- $omit := or (has $object.kind $omitted) (has $object.metadata.name $omitted) }}
+{{- /* The admission policy of this name stays. */}}
+{{- if and (eq (toString $values.prePulls) "false") (eq $object.metadata.name "pacer-prepulls") (hasPrefix "ClusterRole" $object.kind) }}
+{{- $omit = true }}
+{{- end }}
 {{- if and (eq $object.kind "ClusterRoleBinding") (eq $object.metadata.name "pace-view") (kindIs "slice" $viewers) }}
 {{- $_ := set $object "subjects" $viewers }}
 {{- $omit = empty $viewers }}

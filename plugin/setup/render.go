@@ -48,6 +48,8 @@ type Source struct {
 	NodeWaves  string // the file with the rights to hold nodes; it is not in the base
 	Evictions  string // the name of the objects that give the right to evict pods
 	Registries string // the name of the objects that give the right to make PullBudgets
+	PrePulls   string // the name of the objects that give the right to create pre-pull pods
+	Viewers    string // the name of the binding that lets users read PullBudgets
 }
 
 // Override is what an installation changes in the manifests.
@@ -61,6 +63,31 @@ type Override struct {
 	NodeWaves         bool   // adds the right to hold new nodes
 	WithoutEvictions  bool   // leaves out the right to evict pods
 	WithoutRegistries bool   // leaves out the right to make PullBudgets
+	WithoutPrePulls   bool   // leaves out the right to create pre-pull pods
+	KeepViewers       bool   // leaves out the binding for viewers, so that the one in the cluster stays as it is
+	SecureMetrics     bool   // adds ArgSecureMetrics
+	AuthorizeBudgets  bool   // adds ArgAuthorizeBudgets
+}
+
+// Arguments with which the controller restricts who may read its endpoints.
+const (
+	ArgSecureMetrics    = "--metrics-secure"
+	ArgAuthorizeBudgets = "--authorize-budgets"
+)
+
+// omits reports whether an object of the manifests is left out.
+func (o Override) omits(src Source, obj *unstructured.Unstructured) bool {
+	switch obj.GetName() {
+	case src.Evictions:
+		return o.WithoutEvictions
+	case src.Registries:
+		return o.WithoutRegistries
+	case src.PrePulls: // the admission policy of that name stays
+		return o.WithoutPrePulls && obj.GroupVersionKind().Group == rbacv1.GroupName
+	case src.Viewers:
+		return o.KeepViewers && obj.GetKind() == "ClusterRoleBinding"
+	}
+	return false
 }
 
 // Render returns the objects to apply, in this order.
@@ -84,9 +111,7 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 	if err := cmp.Or(imageErr, err); err != nil {
 		return nil, err
 	}
-	objects = slices.DeleteFunc(objects, func(obj *unstructured.Unstructured) bool {
-		return o.WithoutEvictions && obj.GetName() == src.Evictions || o.WithoutRegistries && obj.GetName() == src.Registries
-	})
+	objects = slices.DeleteFunc(objects, func(obj *unstructured.Unstructured) bool { return o.omits(src, obj) })
 	if o.Egress != (Egress{}) { // second: after the namespace, before the Deployment that reads it
 		config := &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": EgressName, "namespace": v1alpha1.Namespace},
@@ -142,6 +167,12 @@ func (o Override) changePods(pods *unstructured.Unstructured, image string, cont
 	container["image"] = image
 	if controller && o.Trace != "" {
 		container["args"] = append(container["args"].([]any), "--trace="+o.Trace)
+	}
+	if controller && o.SecureMetrics {
+		container["args"] = append(container["args"].([]any), ArgSecureMetrics)
+	}
+	if controller && o.AuthorizeBudgets {
+		container["args"] = append(container["args"].([]any), ArgAuthorizeBudgets)
 	}
 	if controller && o.Egress != (Egress{}) { // pods read the ConfigMap when they start: a new hash makes new pods
 		sum := sha256.Sum256([]byte(o.Egress.HTTPSProxy + "\n" + o.Egress.NoProxy + "\n" + o.Egress.Authorities))

@@ -152,7 +152,8 @@ type Permission struct {
 	Where    string   `json:"where"`
 	Resource string   `json:"resource"`
 	Verbs    []string `json:"verbs"`
-	With     string   `json:"with,omitempty"` // only this flag of install adds the rule; empty: it is always there
+	With     string   `json:"with,omitempty"`    // only this flag of install adds the rule; empty: it is a default
+	Without  string   `json:"without,omitempty"` // this flag of install leaves the rule out; empty: it is required
 }
 
 // Permissions is the answer of `install --explain-rbac`.
@@ -174,9 +175,11 @@ func (p *Permissions) Add(more Permissions, flag string) {
 // RBACPage lists what an installation may do.
 func RBACPage(w io.Writer, all Permissions, st Style) error {
 	p := page{style: st}
-	p.table(rows([]string{"WHO", "WHERE", "WHAT", "MAY", "ONLY WITH"}, all.Rules, func(r Permission) []any {
-		return []any{r.Who, r.Where, r.Resource, strings.Join(r.Verbs, " "), dash(r.With)}
+	p.table(rows([]string{"WHO", "WHERE", "WHAT", "MAY", "OMIT WITH"}, all.Rules, func(r Permission) []any {
+		return []any{r.Who, r.Where, r.Resource, strings.Join(r.Verbs, " "), dash(r.Without)}
 	}))
+	p.blank()
+	p.line("A new installation grants all of these. If it finds cluster-autoscaler, it omits pacer-node-waves.")
 	return p.flush(w)
 }
 

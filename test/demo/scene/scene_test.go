@@ -113,8 +113,8 @@ func TestVerdict(t *testing.T) {
 	}{
 		"kept":                     {Played{alone, Outcome{Took: 30 * time.Second}}, ""},
 		"too slow":                 {Played{alone, Outcome{Took: 31 * time.Second}}, "2.9 times as fast"},
-		"refused":                  {Played{alone, Outcome{Took: time.Second, Refused: 2}}, "refused 2 requests"},
-		"refused after a loss":     {Played{alone, Outcome{Took: time.Second, Lost: Loss{Refused: 3}}}, "refused 3 requests"},
+		"refused":                  {Played{alone, Outcome{Took: time.Second, Refused: 2}}, "throttled 2 requests"},
+		"refused after a loss":     {Played{alone, Outcome{Took: time.Second, Lost: Loss{Refused: 3}}}, "throttled 3 requests"},
 		"slow after a loss":        {Played{alone, Outcome{Took: time.Second, Lost: Loss{Took: 81 * time.Second}}}, "ready 1m21s later"},
 		"half on one node":         {Played{alone, Outcome{Took: time.Second, FullestNode: map[string]float64{"web": 0.5}}}, ""},
 		"five of eight":            {Played{alone, Outcome{Took: time.Second, FullestNode: map[string]float64{"web": 0.625}}}, "62% of a service"},

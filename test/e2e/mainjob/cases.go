@@ -122,6 +122,7 @@ func (b *builder) cases() []suite.Case {
 		withPatience(alone(b.newCase("from-go-install", stage.Options{NotPaced: true, NoBudget: true}, fromGoInstall)), 15*time.Minute),
 		withPatience(alone(b.newCase("from-a-release", stage.Options{NotPaced: true, NoBudget: true}, fromARelease)), 15*time.Minute),
 		withPatience(alone(b.newCase("mode-in-git", stage.Options{NoBudget: true}, modeInGit)), 6*time.Minute),
+		withPatience(alone(b.newCase("restricted", used, restricted)), 8*time.Minute),
 		withPatience(alone(b.newCase("chart-values", used, chartValues)), 8*time.Minute),
 		withPatience(alone(b.newCase("charted", used, charted)), 6*time.Minute),
 		withPatience(alone(b.newCase("incident", anIncident, incident)), 8*time.Minute),

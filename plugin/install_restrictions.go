@@ -1,0 +1,127 @@
+package plugin
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/manifests"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/setup"
+	"github.com/pullpace/pace/plugin/view"
+)
+
+// keepRestrictions carries over what an operator has taken away from an existing installation, with a flag or by hand. An
+// upgrade or a change of mode must not grant a permission again, or reopen an endpoint.
+func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
+	var controller appsv1.Deployment
+	installed, err := readIfPresent(ctx, c.Client, v1alpha1.Namespace, cluster.ControllerName, &controller)
+	if err != nil || !installed {
+		return err
+	}
+	for _, container := range controller.Spec.Template.Spec.Containers {
+		o.override.SecureMetrics = o.override.SecureMetrics || hasFlag(container.Args, setup.ArgSecureMetrics)
+		o.override.AuthorizeBudgets = o.override.AuthorizeBudgets || hasFlag(container.Args, setup.ArgAuthorizeBudgets)
+	}
+
+	// The oldest versions lack the bindings below. Every version with this admission policy has all of them.
+	recent, err := readIfPresent(ctx, c.Client, "", manifests.PrePulls, &admissionv1.ValidatingAdmissionPolicy{})
+	if err != nil || !recent {
+		return err
+	}
+	for _, role := range []struct {
+		name    string
+		flag    string
+		purpose string
+		given   bool
+		omitted *bool
+	}{
+		{manifests.Evictions, "--without-evictions", "evict pods", o.evictionsGiven, &o.override.WithoutEvictions},
+		{manifests.PrePulls, "--without-prepulls", "create pre-pull pods", o.prePullsGiven, &o.override.WithoutPrePulls},
+	} {
+		bound, err := readIfPresent(ctx, c.Client, "", role.name, &rbacv1.ClusterRoleBinding{})
+		if err != nil {
+			return err
+		}
+		if !bound && !role.given {
+			*role.omitted = true
+			model.Notes = append(model.Notes, fmt.Sprintf("Pace still may not %s. To permit it, pass %s=false", role.purpose, role.flag))
+		}
+	}
+
+	var viewers rbacv1.ClusterRoleBinding
+	if _, err := readIfPresent(ctx, c.Client, "", manifests.Viewers, &viewers); err != nil {
+		return err
+	}
+	isEverybody := func(s rbacv1.Subject) bool { return s.Kind == rbacv1.GroupKind && s.Name == "system:authenticated" }
+	if !slices.ContainsFunc(viewers.Subjects, isEverybody) {
+		o.override.KeepViewers = true
+		model.Notes = append(model.Notes, "the ClusterRoleBinding "+manifests.Viewers+" was restricted or deleted, and stays that way")
+	}
+	return nil
+}
+
+// hasFlag reports whether a boolean flag is set in the arguments of a container.
+func hasFlag(args []string, flag string) bool {
+	return slices.Contains(args, flag) || slices.Contains(args, flag+"=true")
+}
+
+func readIfPresent(ctx context.Context, c client.Reader, namespace, name string, into client.Object) (present bool, err error) {
+	err = c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, into)
+	if err != nil && !apierrors.IsNotFound(err) {
+		return false, fmt.Errorf("reading %s of the existing installation: %w", name, err)
+	}
+	return err == nil, nil
+}
+
+// revokeRoles deletes the optional roles that the user leaves out, because an earlier install may have granted them.
+func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ *view.Install) error {
+	omitted := map[string]bool{
+		manifests.Registries: o.override.WithoutRegistries,
+		manifests.Evictions:  o.override.WithoutEvictions,
+		manifests.PrePulls:   o.override.WithoutPrePulls,
+	}
+	for name, isOmitted := range omitted {
+		if !isOmitted {
+			continue
+		}
+		role := metav1.ObjectMeta{Name: name}
+		for _, obj := range []client.Object{&rbacv1.ClusterRoleBinding{ObjectMeta: role}, &rbacv1.ClusterRole{ObjectMeta: role}} {
+			if err := o.dry.client(c.Client).Delete(ctx, obj); client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("revoking the role %s: %w", name, err)
+			}
+		}
+	}
+	return nil
+}
+
+// explainRBAC lists the permissions that a new installation gets with the given flags.
+func (o *installOptions) explainRBAC() error {
+	o.override.NodeWaves = o.override.NodeWaves || !o.nodeWavesGiven
+	objects, err := setup.Render(manifestSource(), o.override)
+	if err != nil {
+		return err
+	}
+	all, err := setup.Permissions(objects)
+	if err != nil {
+		return err
+	}
+	omittedBy := map[string]string{
+		nodeWavesRole:        "--node-waves=false",
+		manifests.Registries: "--budgets=none",
+		manifests.Evictions:  "--without-evictions",
+		manifests.PrePulls:   "--without-prepulls",
+	}
+	for i := range all.Rules {
+		all.Rules[i].Without = omittedBy[all.Rules[i].Who]
+	}
+	return show(o.s, o.out, all, view.RBACPage)
+}
