@@ -308,7 +308,7 @@ func (p Policy) Waited() string {
 	}
 	switch {
 	case w.HeldSeconds >= w.WaitedSeconds/2:
-		text += fmt.Sprintf(". It was held for %s of that, until there was enough quota.", Lasting(w.HeldSeconds))
+		text += fmt.Sprintf(". Pace held it for %s of that time.", Lasting(w.HeldSeconds))
 	case w.BeforeCreationSeconds >= w.WaitedSeconds/2:
 		text += fmt.Sprintf(". For %s of that it was not created yet, and waited for earlier pods or steps.", Lasting(w.BeforeCreationSeconds))
 	case w.Refused > 0 && p.ThrottledAttempts+p.FailedAttempts == 0 && p.Waits[ForKubelet] > p.Waits[ForRegistry]:

@@ -108,7 +108,7 @@ func TestWaited(t *testing.T) {
 	t.Parallel()
 	for want, w := range map[string]*Wait{
 		"": nil,
-		"A pod of web waited longest: 1 hour. It was held for 59 minutes of that, until there was enough quota.":                 {Workload: "web", WaitedSeconds: 3600, HeldSeconds: 3540, Refused: 1, Ready: true},
+		"A pod of web waited longest: 1 hour. Pace held it for 59 minutes of that time.":                                         {Workload: "web", WaitedSeconds: 3600, HeldSeconds: 3540, Refused: 1, Ready: true},
 		"A pod of web waited longest: 2 hours, and still waits. Its node tried to pull the image and failed 28 times.":           {Workload: "web", WaitedSeconds: 7200, Refused: 28},
 		"A pod of web waited longest: 30 seconds. Pace did not hold it; it spent that time on scheduling, pulling and starting.": {Workload: "web", WaitedSeconds: 30, Ready: true},
 	} {

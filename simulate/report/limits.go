@@ -84,7 +84,7 @@ func (r Result) bottleneck(p Policy, alone *Policy) string {
 		return causes[ForImages]
 	case p.MakespanSeconds != nil && p.LongestWait != nil && p.LongestWait.WaitedSeconds < took/4:
 		return "your own timeline: no pod waits longer than " + Lasting(p.LongestWait.WaitedSeconds)
-	case p.LongestWait != nil && p.LongestWait.BeforeCreationSeconds > p.LongestWait.WaitedSeconds/2 && p.Waits.longest() != ForControlPlane:
+	case p.waitsForEarlierSteps():
 		return "your rollout strategy: pods are created only after earlier pods or steps"
 	}
 	others := p.Waits
@@ -93,6 +93,30 @@ func (r Result) bottleneck(p Policy, alone *Policy) string {
 		return ""
 	}
 	return causes[others.longest()]
+}
+
+// waitsForEarlierSteps reports whether the steps of a rollout matter more than what makes each of them slow.
+//
+// Example: the last pod waits for 54 minutes, and is created after 27. With a single step it would wait for 27 minutes. If
+// pods spend 98 % of their time on pulls, it would wait for one minute with fast pulls. So the pulls matter more.
+func (p Policy) waitsForEarlierSteps() bool {
+	w := p.LongestWait
+	if w == nil || w.BeforeCreationSeconds <= w.WaitedSeconds/2 {
+		return false
+	}
+	switch cause := p.Waits.longest(); cause {
+	case ForControlPlane:
+		return false
+	case ForImages, ForNode, ForKubelet:
+		total := 0.0
+		for _, seconds := range p.Waits {
+			total += seconds
+		}
+		inOneStep := w.WaitedSeconds - w.BeforeCreationSeconds
+		withoutCause := w.WaitedSeconds * (1 - p.Waits[cause]/total)
+		return inOneStep <= withoutCause
+	}
+	return true
 }
 
 // took returns how long a policy needed from when the first pod was wanted.

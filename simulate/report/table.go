@@ -38,6 +38,7 @@ func (r Result) Table() []Column {
 
 	add("ALL READY", "how long it took until the last pod was ready, from when the first was wanted", since("makespanSeconds"))
 	add("HALF READY", "how long it took until half of the pods were ready", since("halfReadySeconds"))
+	out[len(out)-1].Detail = r.halfReadyFollowsTimeline()
 	add("P95 WAIT", "95% of the pods were ready this soon after they were wanted", told("podReadySeconds.p95"))
 	addUnlessZero("NEVER READY", "pods that were not ready at the end of the run", told("unfinishedPods"))
 	add("PULLS", "images that were pulled to a node", told("pulls"))
@@ -45,7 +46,7 @@ func (r Result) Table() []Column {
 	addUnlessZero("FAILED", "pulls that failed with a 5xx, a timeout or a reset, apart from outages", func(p Policy) string { return Grouped(p.FailedAttempts) })
 	addUnlessZero("RESTARTS", "ready pods that were evicted, or lost with their node", func(p Policy) string { return Grouped(p.restarts()) })
 	if slices.ContainsFunc(r.Policies, func(p Policy) bool { return len(p.Workloads) > 0 }) {
-		add("LOWEST AVAILABILITY", "the smallest share of ready pods that any workload fell to", Policy.lowestAvailability)
+		add("LOWEST AVAILABILITY", "the smallest share of a workload that stayed ready; new pods count only if they never get ready", Policy.lowestAvailability)
 	}
 	addUnlessZero("IDLE NODE-HOURS", "how long new nodes ran before their first pod was ready, in total", func(p Policy) string { return fmt.Sprintf("%.1f", p.IdleNodeHours) })
 
@@ -65,6 +66,14 @@ func (r Result) Table() []Column {
 		out[details+i].Detail = true
 	}
 	return out
+}
+
+// halfReadyFollowsTimeline reports whether the time until half of the pods are ready mostly says when the scenario wants them:
+// with every policy, it is longer than the wait of any pod.
+func (r Result) halfReadyFollowsTimeline() bool {
+	return !slices.ContainsFunc(r.Policies, func(p Policy) bool {
+		return p.HalfReadySeconds == nil || p.LongestWait == nil || *p.HalfReadySeconds-p.BeganSeconds <= p.LongestWait.WaitedSeconds+noticeable
+	})
 }
 
 // lowestAvailability returns that of the workload which fell the furthest.

@@ -77,6 +77,7 @@ func New(cfg Config) *Engine {
 }
 
 // AddConstraint adds a limit of the caller's own. It is asked just before the quota. Call it before the first decision.
+// [NeedsGate] does not know the engine, so the caller's admission must ask the constraint's Gates itself.
 func (e *Engine) AddConstraint(c Constraint) {
 	e.constraints = slices.Insert(e.constraints, len(e.constraints)-1, c)
 }

@@ -56,6 +56,47 @@ func (k knownTypes) of(u *unstructured.Unstructured) reflect.Type {
 	return goType
 }
 
+// similarKind returns the built-in kind that an object of an unknown kind probably means, or "". A kind that resembles none may
+// be one of an older or newer Kubernetes.
+func similarKind(u *unstructured.Unstructured) string {
+	const mostEdits = 2 // two letters that have changed places
+	typed := strings.ToLower(u.GetKind())
+	if len(typed) < len("Secret") || len(typed) > len("ValidatingAdmissionPolicyBinding")+mostEdits {
+		return "" // short words are all similar
+	}
+	version, _ := schema.ParseGroupVersion(u.GetAPIVersion()) // an invalid one is not registered
+	if !scheme.Scheme.IsVersionRegistered(version) {
+		return ""
+	}
+	for _, kind := range slices.Sorted(maps.Keys(scheme.Scheme.KnownTypes(version))) {
+		if editDistance(typed, strings.ToLower(kind)) <= mostEdits {
+			return kind
+		}
+	}
+	return ""
+}
+
+// editDistance returns how many bytes must be inserted, deleted or replaced to turn a into b.
+func editDistance(a, b string) int {
+	row := make([]int, len(b)+1)
+	for j := range row {
+		row[j] = j
+	}
+	for i := range len(a) {
+		diagonal := row[0]
+		row[0] = i + 1
+		for j := range len(b) {
+			replace := diagonal
+			if a[i] != b[j] {
+				replace++
+			}
+			diagonal = row[j+1]
+			row[j+1] = min(replace, row[j]+1, row[j+1]+1)
+		}
+	}
+	return row[len(b)]
+}
+
 // decode fills a struct from an object as the API server does. It returns the fields that the struct lacks, and an error
 // for a value that does not fit its field.
 func decode(object map[string]any, into any) (unknown []fieldError, err error) {

@@ -125,6 +125,9 @@ func (r *Reader) countKept(o *object, count int) {
 func (r *Reader) validate(o *object, n *yaml.Node, u *unstructured.Unstructured) (typed any, valid bool) {
 	goType := r.types.of(u)
 	if goType == nil {
+		if meant := similarKind(u); meant != "" {
+			return nil, r.tolerate(r.errorIn(o, n, fieldError{path: "kind", problem: "is not known in " + u.GetAPIVersion() + ": did you mean " + meant + "?"}))
+		}
 		return nil, true
 	}
 	typed = reflect.New(goType).Interface()

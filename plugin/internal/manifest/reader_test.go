@@ -117,6 +117,8 @@ func TestMistakesHaveALineAndACause(t *testing.T) {
 		changed("12", "1.5"):                                 "spec.replicas is 1.5, want int32",
 		changed("12", `"${N}"`):                              "spec.replicas is a string, want int32: it has variables. Run: envsubst < f | pace -f -",
 		changed("replicas", "replica"):                       "line 4: Deployment api: spec.replica is an unknown field",
+		changed("Deployment", "Deploymnet"):                  "kind is not known in apps/v1: did you mean Deployment?",
+		changed("Deployment", "DeamonSet"):                   "did you mean DaemonSet?",
 		changed("replicas", "Replicas"):                      "spec.Replicas is an unknown field",
 		changed("containers", "container"):                   "spec.template.spec.container is an unknown field",
 		changed("kind:", "Kind:"):                            "line 1: api: has no kind",

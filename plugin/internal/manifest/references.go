@@ -34,8 +34,12 @@ var (
 	versionTag = regexp.MustCompile(`^(1?\d|\d{6,}|v\d.*|\d+[-_][a-z].*|.*\d\.\d.*|(latest|stable|main|master|edge|nightly|dev|alpine)(-.*)?|(sha-)?[0-9a-f]{7,40})$`)
 	// noTagOrPort matches what follows the name of a Service.
 	noTagOrPort = regexp.MustCompile(`^(\d*|https?|grpc|tcp|udp|dns|web|metrics)(-.*)?$`)
-	// releaseTag is stricter, for names without a slash: "redis:7" may be a host and "timeout:5" a setting.
+	// releaseTag is stricter, for names without a slash: "cache:7" may be a host and "timeout:5" a setting.
 	releaseTag = regexp.MustCompile(`^(v\d+.*|\d+\.\d+.*|\d+-[a-z].*|latest|alpine)$`)
+	// officialRelease matches the releases of well-known official images, even among other words. Their major versions are
+	// lower than any port that they listen on.
+	officialRelease = regexp.MustCompile(`^(alpine|busybox|caddy|cassandra|centos|debian|docker|eclipse-temurin|elasticsearch|fedora|golang|gradle|haproxy|httpd|` +
+		`mariadb|maven|memcached|mongo|mysql|nats|nginx|node|openjdk|perl|php|postgres|python|rabbitmq|redis|registry|ruby|rust|traefik|ubuntu):[1-4]?\d([.-][\w.-]+)?$`)
 	// notImage matches files, media types, taints, labels, settings and numbers.
 	notImage = regexp.MustCompile(`(?i)\.(png|jpe?g|gif|svg|ico|webp|iso|img|qcow2|raw|tar|t?gz|ya?ml|json|go|py|sh|conf|txt|log)(:\d+)?$|^image/|kubernetes\.io/` +
 		`|:(no(schedule|execute)|prefernoschedule|true|false)$|^(true|false|yes|no|on|off|none|null|auto|default|always|never|latest)$|^version:|^[\d.:/-]+$`)
@@ -237,7 +241,7 @@ func (c candidate) isImage() bool {
 	var likely bool
 	switch {
 	case first != strings.ToLower(first):
-	case strings.Contains(tag, "@sha"):
+	case strings.Contains(tag, "@sha"), officialRelease.MatchString(c.text):
 		likely = true
 	case c.named:
 		likely = hasPath || tag != "" || c.alone && !strings.Contains(repository, ".")

@@ -41,14 +41,16 @@ func TestImagesOutsideOfTemplatesAreNamed(t *testing.T) {
 		"kind: CustomResourceDefinition\nspec: {properties: {image: {default: \"acme/a:1\", description: \"such as quay.io/acme/b:1\"}}}": "acme/a:1",
 		configMap("a:\n  image:\n    registry: r.test\n    repository: acme/a\nb:\n  image: busybox\nc: {\"image\":\"nginx\"}"):           "busybox nginx r.test/acme/a",
 		container(`env: [{name: IMAGE_WORKER, value: "worker:abc"}, {name: W, value: "acme/w:prod"}, {name: S, value: "shop/api:http"}]`): "acme/w:prod worker:abc",
+		container(`env: [{name: HELPER, value: "redis:7"}], args: [--runner, "node:22", "docker run --rm postgres:16 psql"]`):             "node:22 postgres:16 redis:7",
 
 		// None of these is an image.
+		container(`args: ["redis:6379", "nginx:80", "bastion:22", "retries:3"]`):                                                                                                 "",
 		container(`args: ["--db=db:5432", "--svc=shop/api:8080", "--url=https://a.test/b:1", "--taint=nvidia.com/gpu:NoSchedule", "--net=10.0.0.0/8", "/a/b:1.0"]`):              "",
 		container(`env: [{name: IMAGE_PULL_POLICY, value: Always}, {name: SCAN_IMAGES, value: "true"}, {name: LOGO_IMAGE, value: img/a.png}, {name: IMAGE_API, value: "i:80"}]`): "",
 		configMap("rate(a{image!=\"\"}[5m:1m]) / node:cpu:sum\nthe image is large, see main.go:12 or a/b.go:12\nopacity:0.5; type: image/png"):                                   "",
-		"Pulled: ghcr.io/acme/chart:1.0\nDigest: sha256:abc":    "",
-		"kind: Secret\nstringData: {image: \"acme/private:1\"}": "",
-		"kind: Any\nmetadata: {annotations: {kubectl.kubernetes.io/last-applied-configuration: \"acme/old:1.0\"}}\nstatus: {image: \"acme/old:1.0\"}": "",
+		"Pulled: ghcr.io/acme/chart:1.0\nDigest: sha256:abc":                                                                                                                     "",
+		"kind: Secret\nstringData: {image: \"acme/private:1\"}":                                                                                                                  "",
+		"kind: Any\nmetadata: {annotations: {kubectl.kubernetes.io/last-applied-configuration: \"acme/old:1.0\"}}\nstatus: {image: \"acme/old:1.0\"}":                            "",
 	} {
 		got := read(text+"\n---\n"+deployment("web", 1), "", Strict)
 		if images := strings.Join(got.unpriced(), " "); images != want || got.result.More != (want != "") || got.errors != "" {

@@ -207,8 +207,23 @@ func (run *workflowRun) spend(steps int) bool {
 	return *run.steps <= maxWorkflowSteps && run.err == nil
 }
 
+// isStepField reports whether steps or DAG tasks of Argo Workflows 3 have a field.
+func isStepField(name string) bool {
+	switch name {
+	case "name", "template", "templateRef", "inline", "arguments", "withItems", "withParam", "withSequence",
+		"when", "continueOn", "onExit", "hooks", "dependencies", "depends":
+		return true
+	}
+	return false
+}
+
 // step follows a step or a task, once for each item of its loop.
 func (run *workflowRun) step(step map[string]any, from call) {
+	for field := range step {
+		if !isStepField(field) { // it may be a misspelled loop
+			run.cannotCount("the unknown field %.40q of step %s is ignored", field, textIn(step, "name"))
+		}
+	}
 	items, count := run.loop(step, from)
 	usesItem := func(p map[string]any) bool { return strings.Contains(textIn(p, "value"), "item") }
 	if items == nil || step["inline"] == nil && !slices.ContainsFunc(mapsIn(mapAt(step, "arguments")["parameters"]), usesItem) {

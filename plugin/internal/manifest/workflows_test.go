@@ -44,6 +44,7 @@ func TestWorkflowsFanOut(t *testing.T) {
 		"a templateRef":              {step("templateRef: {name: lib, template: twice}, withItems: [1, 2, 3]") + library, map[string]int32{"golang": 3 * 2}, ""},
 		"a CronWorkflow":             {"kind: CronWorkflow\nspec: {workflowSpec: {workflowTemplateRef: {name: lib}}}\n" + library, map[string]int32{"golang": 2}, ""},
 		"the output of a step":       {step(`template: work, withParam: "{{steps.a.outputs.result}}"`), map[string]int32{"perl": 1}, "step s is counted once"},
+		"a misspelled loop":          {step(`template: work, withSequense: {count: "500"}`), map[string]int32{"perl": 1}, `unknown field "withSequense" of step s`},
 		"recursion":                  {workflowWith("steps: [[{template: work}], [{template: main}]]"), map[string]int32{"perl": 1}, "template main is counted once"},
 		"a template in the cluster":  {workflowWith("steps: [[{template: work}, {templateRef: {name: lib}}]]"), map[string]int32{"perl": 1}, "WorkflowTemplate lib are not counted"},
 	} {
