@@ -73,7 +73,7 @@ func newDoctor(s *session) *cobra.Command {
 	o.dry.add(cmd)
 	o.out.add(cmd, "table")
 	cmd.Flags().IntVar(&o.fix, "fix", 0, "print the commands for fix `N` without applying them; requires --dry-run")
-	cmd.Flags().StringVar(&o.limit, "limit", "", "rate limit to simulate, such as 100/1h; defaults to the limit that the controller probed")
+	cmd.Flags().StringVar(&o.limit, "limit", "", "rate limit to simulate, such as 100/1h; defaults to the limit that Pace read from the registry")
 	cmd.Flags().BoolVar(&o.replay, "replay", true, "simulate the effect of each fix")
 	return cmd
 }
@@ -178,7 +178,7 @@ func (o *doctorOptions) addReplay(ctx, replayCtx context.Context, snapshot *doct
 		case run.Fix > 0:
 			diagnosis.Fixes[run.Fix-1].Replay = figures
 		case figures.Throttled == 0:
-			replay.Not = fmt.Sprintf("a rate limit of %d per %s would not have throttled these %d pods, so it is lower or other clients used the quota; specify it with --limit", replay.Limit, time.Duration(replay.WindowSeconds*float64(time.Second)), replay.Pods)
+			replay.Not = fmt.Sprintf("a rate limit of %d per %s would not have throttled these %d pods, so the real limit is lower or other clients used the quota; specify the real limit with --limit", replay.Limit, time.Duration(replay.WindowSeconds*float64(time.Second)), replay.Pods)
 			return nil
 		default:
 			replay.AsItIs = figures
@@ -212,7 +212,7 @@ func (r *snapshotReader) readPulls(ctx context.Context, namespace string) {
 	if r.Unread[doctor.Pods] != "" {
 		r.Only = namespace
 		delete(r.Unread, doctor.Pods)
-		r.Cut[doctor.Pods] = "only namespace " + namespace + ", because you lack the permission to list the others"
+		r.Cut[doctor.Pods] = "only namespace " + namespace + ", because you lack permission to list pods in other namespaces"
 		r.Pods = readPart[corev1.Pod](ctx, r, doctor.Pods, &corev1.PodList{}, 0)
 	}
 	r.Events = readPart[corev1.Event](ctx, r, doctor.Events, &corev1.EventList{}, maxEvents, client.MatchingFields{"type": corev1.EventTypeWarning})

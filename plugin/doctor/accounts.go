@@ -26,7 +26,7 @@ func (e checks) checkAccounts() {
 		for _, a := range b.Status.Accounts {
 			if flow := a.Flow; flow != nil && flow.HopelessSince != nil {
 				e.addWarning(view.Finding{Check: CheckDemand, Severity: fail, Registry: b.Spec.Registry, Objects: []string{a.Account}, From: flow.HopelessSince.Time, To: e.Now,
-					Text:  fmt.Sprintf("%s: pods needed %s pulls per hour and the registry supplied %s over the last %s, so pacing cannot help", a.Account, flow.AskedPerHour, flow.GivenPerHour, report.Short(flow.Over.Duration)),
+					Text:  fmt.Sprintf("over the last %s, pods needed %s pulls per hour but the account %s allowed only %s per hour, so pacing cannot help", report.Short(flow.Over.Duration), flow.AskedPerHour, a.Account, flow.GivenPerHour),
 					Facts: optionalFact("flow", fmt.Sprintf("demand %s/h, supply %s/h", flow.AskedPerHour, flow.GivenPerHour), Budgets),
 					Fix:   "pull less (IfNotPresent, digests, images baked into nodes), use a mirror, or use an account with a higher rate limit"})
 			}
@@ -34,7 +34,7 @@ func (e checks) checkAccounts() {
 			f := view.Finding{Check: CheckEgress, Registry: b.Spec.Registry, Objects: []string{a.Account}}
 			switch {
 			case err == nil && takeATenth(others, a):
-				f.Text = fmt.Sprintf("%s: other clients on the same egress IP use %s pulls per hour, of a rate limit of %d per %s", a.Account, a.ForeignPerHour, a.Limit, report.Short(a.Window.Duration))
+				f.Text = fmt.Sprintf("other clients on the same egress IP make %s pulls per hour, which count against the rate limit of %s (%d pulls per %s)", a.ForeignPerHour, a.Account, a.Limit, report.Short(a.Window.Duration))
 				f.Facts = optionalFact("metered as", cmp.Or(strings.Join(a.Sources, ", "), a.Source, "not known"), Budgets)
 				f.Fix = "use a pull secret, so that your pulls count against your own account, or use a dedicated egress IP"
 			case len(a.Sources) > 1:
@@ -133,14 +133,14 @@ func whoseAccount(s symptom, failures []failure, accounts []v1alpha1.AccountStat
 	if addresses.Delete(""); len(addresses) > 0 {
 		return text + "; the registry sees " + firstThree(sets.List(addresses))
 	}
-	return text + "; the egress IP is unknown until Pace probes the registry"
+	return text + "; the egress IP is unknown until Pace's controller queries the registry"
 }
 
 // accountFacts says what the controller read about an account, and whether it is paused.
 func accountFacts(a v1alpha1.AccountStatus, now time.Time) []view.Fact {
 	var out []view.Fact
 	if a.Limit > 0 && a.SentAt != nil {
-		text := fmt.Sprintf("%s: %d of %d pulls per %s remain, probed %s ago", a.Account, a.Remaining, a.Limit, report.Short(a.Window.Duration), report.Short(now.Sub(a.SentAt.Time).Round(time.Second)))
+		text := fmt.Sprintf("%s: %d of %d pulls per %s remain, as of %s ago", a.Account, a.Remaining, a.Limit, report.Short(a.Window.Duration), report.Short(now.Sub(a.SentAt.Time).Round(time.Second)))
 		if !slices.Contains([]string{"", "0", "0.00"}, a.ForeignPerHour) {
 			text += "; other clients use " + a.ForeignPerHour + " per hour"
 		}

@@ -89,11 +89,14 @@ func (e *exam) verdict() (word, text string) {
 		matches      func(f view.Finding) bool
 	}{
 		{RateLimited, "", func(f view.Finding) bool { return f.Check == CheckThrottled && f.Now }},
-		{NotRateLimiting, "pulls" + inScope + " are failing, but not because of a rate limit: ", func(f view.Finding) bool { return f.Class != "" && f.Now }},
+		{NotRateLimiting, "pulls" + inScope + " are failing, but not because of a registry's rate limit. ", func(f view.Finding) bool { return f.Class != "" && f.Now }},
 		{WasRateLimited, "no pull" + inScope + " is failing now; ", func(f view.Finding) bool { return f.Check == CheckThrottled }},
 	} {
 		if i := slices.IndexFunc(e.findings, verdict.matches); i >= 0 {
 			f := e.findings[i]
+			if strings.HasSuffix(verdict.begins, ". ") {
+				f.Text = strings.ToUpper(f.Text[:1]) + f.Text[1:]
+			}
 			return verdict.word, fmt.Sprintf("%s%s (%s, %s, %s)", verdict.begins, f.Text, view.Noun(f.Pods, "pod"), view.Noun(f.Nodes, "node"), view.Noun(f.Workloads, "workload"))
 		}
 	}
@@ -102,7 +105,7 @@ func (e *exam) verdict() (word, text string) {
 	}
 	text = "no pull" + inScope + " is failing now; " + e.findings[0].Text
 	if n := len(e.findings); n > 1 {
-		text += fmt.Sprintf(" (and %d more)", n-1)
+		text += fmt.Sprintf(" (and %s)", view.Noun(n-1, "more finding"))
 	}
 	return Warnings, text
 }
@@ -169,7 +172,7 @@ func (e *exam) unknown() []view.UnknownCheck {
 		}
 	}
 	limitsKnown := slices.ContainsFunc(e.Budgets, limitKnown)
-	controller := map[string]string{"absent": "is not installed", "silent": "is down", "working": "has no probe result yet"}[e.controller()]
+	controller := map[string]string{"absent": "is not installed", "silent": "is down", "working": "has not read a registry's rate limit yet"}[e.controller()]
 	needsLimits := func(check string) {
 		if !limitsKnown {
 			out = append(out, view.UnknownCheck{Check: check, Why: "needs Pace's controller, which " + controller})

@@ -55,17 +55,17 @@ func (e remedies) fixes() []view.Fix {
 	}
 	if has(CheckKubeletQPS) {
 		add(KubeletQPS, "raise the kubelets' own pull rate limit",
-			"# In the configuration of these kubelets (KubeletConfiguration), then restart them:", "registryPullQPS: 50", "registryBurst: 100")
+			"# Set these fields in the KubeletConfiguration of the affected nodes, then restart their kubelets:", "registryPullQPS: 50", "registryBurst: 100")
 	}
 	if has(CheckSlowQueue) {
 		add(Parallel, "let kubelets pull more images in parallel", e.parallelPullSettings()...)
 	}
-	add(FreeNodes, "remove the taint from nodes that have been held for too long", commandsFor(e.nodesInScope(e.overdue), func(name string) (string, []string) {
+	add(FreeNodes, "remove Pace's taint from the nodes that have had it for too long", commandsFor(e.nodesInScope(e.overdue), func(name string) (string, []string) {
 		return name, []string{shell.Command("kubectl taint node %s %s-", name, v1alpha1.Taint)}
 	})...)
 	if has(CheckTaint) {
-		add(Declare, "declare the startup taint in Karpenter, so that Pace can hold its new nodes", commandsFor(e.undeclaredPools(), func(p cluster.KarpenterPool) (string, []string) {
-			return p.Name, []string{fmt.Sprintf("# NodePool %s: %s would drift. Remove the disruption budget when they may be replaced.", p.Name, view.Noun(len(p.Among(e.Nodes)), "node")),
+		add(Declare, "declare the startup taint in Karpenter, so that Pace can delay pulls on new nodes", commandsFor(e.undeclaredPools(), func(p cluster.KarpenterPool) (string, []string) {
+			return p.Name, []string{fmt.Sprintf("# NodePool %s: Karpenter would mark %s as drifted. Remove the disruption budget when you are ready to have them replaced.", p.Name, view.Noun(len(p.Among(e.Nodes)), "node")),
 				p.StopDrift(), p.Declare()}
 		})...)
 	}
@@ -83,10 +83,10 @@ func (e remedies) fixes() []view.Fix {
 		title, change := e.peerCommands(f.Registry)
 		add(Peers, title, change...)
 		add(Mirror, "put a pull-through cache (mirror) in front of "+f.Registry,
-			"# containerd, on every node: /etc/containerd/certs.d/"+f.Registry+"/hosts.toml; MIRROR is a pull-through cache that you run.",
+			"# On every containerd node, add this to /etc/containerd/certs.d/"+f.Registry+"/hosts.toml. MIRROR is a pull-through cache that you run.",
 			`server = "https://`+f.Registry+`"`, `[host."https://MIRROR"]`, `  capabilities = ["pull", "resolve"]`)
 		if f.Limiter == "pull" || f.Limiter == "unsaid" {
-			add(Pace, "pace pulls from "+f.Registry+" with Pace, and change nothing else", e.paceManifests(f.Registry)...)
+			add(Pace, "let Pace keep pulls from "+f.Registry+" within the rate limit, and change nothing else", e.paceManifests(f.Registry)...)
 		}
 	}
 	return out
@@ -244,13 +244,13 @@ func (e remedies) peerCommands(host string) (title string, change []string) {
 	case embedded:
 		folder := "/etc/rancher/" + distribution
 		return "share images between nodes with the embedded mirror of " + distribution, []string{
-			"# On every server, in " + folder + "/config.yaml; then restart it:", "embedded-registry: true",
-			"# On every node, in " + folder + "/registries.yaml; then restart it. Nodes must reach each other on TCP 5001:", "mirrors:", "  " + host + ":",
+			"# On every server, add this to " + folder + "/config.yaml, then restart " + distribution + ":", "embedded-registry: true",
+			"# On every node, add this to " + folder + "/registries.yaml, then restart " + distribution + ". Nodes must reach each other on TCP 5001:", "mirrors:", "  " + host + ":",
 		}
 	case spegel:
 		return "share images between nodes with Spegel", []string{
 			shell.Command("helm install spegel oci://ghcr.io/spegel-org/helm-charts/spegel --namespace spegel --create-namespace --set spegel.mirroredRegistries={https://%s}", host),
-			"# In the configuration of containerd on every node:", `[plugins."io.containerd.cri.v1.images"]`, "  discard_unpacked_layers = false",
+			"# On every node, add this to the configuration of containerd:", `[plugins."io.containerd.cri.v1.images"]`, "  discard_unpacked_layers = false",
 			`[plugins."io.containerd.cri.v1.images".registry]`, `  config_path = "/etc/containerd/certs.d"`,
 		}
 	}

@@ -39,7 +39,7 @@ func (e checks) checkHeldNodes() {
 		return
 	}
 	f := view.Finding{Check: CheckNodesHeld, Nodes: len(held), Objects: held, To: e.Now,
-		Text: fmt.Sprintf("Pace is holding %s until there is enough quota", view.Noun(len(held), "new node")),
+		Text: fmt.Sprintf("Pace has tainted %s to keep pods from starting there until the registry has enough quota", view.Noun(len(held), "new node")),
 		Fix:  "wait, or run `kubectl pace expedite node/NAME --reason ...`. For details, run `kubectl pace explain node/NAME`"}
 	var last time.Time
 	for _, name := range held {
@@ -47,11 +47,11 @@ func (e checks) checkHeldNodes() {
 		f.From, last = quota.Earlier(f.From, h.Since), quota.Later(last, h.Until)
 	}
 	if !last.IsZero() {
-		f.Facts = optionalFact("at the latest", "the last hold expires at "+last.UTC().Format("15:04:05 UTC"), Nodes)
+		f.Facts = optionalFact("at the latest", "the last of these nodes is due for release by "+last.UTC().Format("15:04:05 UTC"), Nodes)
 	}
 	if late := e.nodesInScope(e.overdue); len(late) > 0 {
 		f.Severity, f.Nodes, f.Objects = fail, len(late), late
-		f.Text = fmt.Sprintf("neither the controller nor the failsafe released %s after maxHold expired", view.Noun(len(late), "node"))
+		f.Text = fmt.Sprintf("Pace's taint is still on %s after nodes.maxHold expired, because neither the controller nor its failsafe removed it", view.Noun(len(late), "node"))
 		f.Facts = append(f.Facts, optionalFact("controller", e.controller(), Budgets)...)
 		f.Fix = "remove the taint from these nodes, then check the failsafe's logs"
 	}
@@ -72,7 +72,7 @@ func (e checks) checkPausedDisruption() {
 		return
 	}
 	f := view.Finding{Check: CheckDisruption, Facts: optionalFact("controller", e.controller(), Budgets),
-		Text: fmt.Sprintf("Karpenter replaces few nodes of %s or none, because Pace left a disruption budget behind", view.Noun(len(pools), "NodePool")),
+		Text: fmt.Sprintf("Pace left a disruption budget behind in %s, which slows or stops Karpenter's replacement of nodes", view.Noun(len(pools), "NodePool")),
 		Fix:  "remove the disruption budget and the annotation " + v1alpha1.AnnotationDisruption}
 	for _, p := range pools {
 		f.Nodes, f.Objects = f.Nodes+len(p.Among(e.Nodes)), append(f.Objects, p.Name)
@@ -92,14 +92,14 @@ func (e checks) checkUndeclaredTaint() {
 		return
 	}
 	f := view.Finding{Check: CheckTaint,
-		Fix: `add a disruption budget of nodes "0" for the reason Drifted, then the taint. Remove the budget when nodes may be replaced. You can also leave the NodePool unchanged`}
+		Fix: `add a disruption budget with nodes: "0" and the reason Drifted to the NodePool, then declare the startup taint. Remove that budget when you are ready to have the nodes replaced. You can also leave the NodePool unchanged`}
 	for _, p := range pools {
 		n := len(p.Among(e.Nodes))
 		f.Nodes, f.Objects = f.Nodes+n, append(f.Objects, p.Name)
 		f.Facts = append(f.Facts, optionalFact(p.Name, view.Noun(n, "node")+" would drift", NodePools)...)
 	}
-	f.Text = fmt.Sprintf("policy %s holds new nodes, but %s of Karpenter %s not declare the startup taint %s, so those nodes pull without being paced. Declaring the taint makes %s drift",
-		e.policiesThatHoldNodes()[0].Name, view.Noun(len(pools), "NodePool"), view.ByCount(len(pools), "does", "do"), v1alpha1.Taint, view.Noun(f.Nodes, "node"))
+	f.Text = fmt.Sprintf("PacePolicy %s is set to delay pulls on new nodes, but %s %s not declare the startup taint %s, so new nodes there pull without being paced. If you declare the taint, Karpenter marks %s as drifted",
+		e.policiesThatHoldNodes()[0].Name, view.Noun(len(pools), "Karpenter NodePool"), view.ByCount(len(pools), "does", "do"), v1alpha1.Taint, view.Noun(f.Nodes, "node"))
 	e.addWarning(f)
 }
 
@@ -120,8 +120,8 @@ func (e checks) checkToleratedTaint() {
 	slices.Sort(names)
 	if len(names) > 0 {
 		e.addWarning(view.Finding{Check: CheckTolerates, Workloads: len(names), Objects: names, Facts: optionalFact("daemonsets", firstThree(names), DaemonSets),
-			Text: fmt.Sprintf("new nodes pull the paced images of %s even while Pace holds them, because the pods tolerate the taint %s", view.Noun(len(names), "DaemonSet"), v1alpha1.Taint),
-			Fix:  "tolerate specific taints instead of all taints (operator Exists without a key), or bake the image into the nodes. Pace counts these pulls either way"})
+			Text: fmt.Sprintf("the pods of %s tolerate the taint %s, so they pull from a rate-limited registry on new nodes without waiting for quota", view.Noun(len(names), "DaemonSet"), v1alpha1.Taint),
+			Fix:  "make the DaemonSets tolerate specific taints instead of all taints (operator Exists without a key), or bake their images into the nodes. Pace counts the DaemonSets' pulls against the quota in any case"})
 	}
 }
 
@@ -134,9 +134,9 @@ func (e checks) checkLongNodeHolds() {
 	for _, p := range e.policiesThatHoldNodes() {
 		if longest, _ := p.Spec.HoldsNodes(); longest >= AutoscalerPatience {
 			e.addWarning(view.Finding{Check: CheckNodeHold, Objects: []string{p.Name},
-				Text:  fmt.Sprintf("policy %s may hold a node for %s, but cluster-autoscaler waits only %s. It then adds another node, and removes the held one 5m later", p.Name, report.Short(longest), report.Short(AutoscalerPatience)),
+				Text:  fmt.Sprintf("PacePolicy %s may keep a new node tainted for %s, but cluster-autoscaler waits only %s for a node. The autoscaler then adds another node, and removes the tainted node 5m later", p.Name, report.Short(longest), report.Short(AutoscalerPatience)),
 				Facts: optionalFact("nodes", view.Noun(len(others), "node")+" not managed by Karpenter, which has no such timeout", Nodes),
-				Fix:   "set nodes.maxHold below 15m, or raise --max-node-provision-time and --max-node-startup-time above it"})
+				Fix:   "set nodes.maxHold below 15m, or raise cluster-autoscaler's --max-node-provision-time and --max-node-startup-time above nodes.maxHold"})
 		}
 	}
 }
@@ -162,7 +162,7 @@ func (e checks) checkHoldsLeft() {
 		}
 	}
 	if len(f.Objects) > 0 {
-		f.Text = fmt.Sprintf("a leftover hold is on %s and %s, and no controller will remove it: %s", view.Noun(f.Workloads, "Deployment"), view.Noun(f.Pods, "pod"), firstThree(f.Objects))
+		f.Text = fmt.Sprintf("Pace's temporary changes, such as scheduling gates, remain on %s and %s, and no controller will undo them: %s", view.Noun(f.Workloads, "Deployment"), view.Noun(f.Pods, "pod"), firstThree(f.Objects))
 		e.addWarning(f)
 	}
 }

@@ -34,14 +34,14 @@ func (e checks) checkAlwaysAsking() {
 	if len(asking) == 0 {
 		return
 	}
-	f := view.Finding{Check: CheckAlways, Facts: optionalFact("when it is down", "these pods cannot start, even on nodes that have the image", Pods),
-		Fix: "use a version or a digest, and imagePullPolicy IfNotPresent"}
+	f := view.Finding{Check: CheckAlways, Facts: optionalFact("when it is down", "if the registry is down, these pods cannot start, even on nodes that have the image", Pods),
+		Fix: "use a version tag or a digest, and set imagePullPolicy to IfNotPresent"}
 	countReach(&f, asking)
 	cost := "containerd sends a HEAD request, which uses no quota"
 	if len(crio) > 0 {
 		cost += fmt.Sprintf(". On %s, CRI-O requests 1 - 2 manifests even if the image is present", view.Noun(len(crio), "node"))
 	}
-	f.Text = fmt.Sprintf("every container start contacts the registry in %s (imagePullPolicy Always: %s, tag latest or none: %s). For each start, %s",
+	f.Text = fmt.Sprintf("the kubelet contacts the registry whenever it starts a container of %s (%s with imagePullPolicy Always, %s with the tag latest or no tag). For each start, %s",
 		view.Noun(f.Workloads, "workload"), view.Noun(policy, "pod"), view.Noun(latest, "pod"), cost)
 	e.addWarning(f)
 }
@@ -79,9 +79,9 @@ func (e checks) checkStuckPods() {
 		return
 	}
 	f := view.Finding{Check: CheckForever, Severity: fail, Registry: sets.List(hosts)[0], Facts: kubeletSays(messages),
-		Fix: "create or correct the object in the kubelet's error; until then, scale the workload to 0, or set imagePullPolicy IfNotPresent"}
+		Fix: "create or correct the object that the kubelet's error names. Until then, scale the workload to 0, or set imagePullPolicy to IfNotPresent"}
 	countReach(&f, stuck)
-	f.Text = fmt.Sprintf("%s cannot start: %s. Until that is fixed, each pod requests its image from %s every 10 to 15 seconds, which makes %d - %d requests and uses %s pulls of quota per hour",
+	f.Text = fmt.Sprintf("%s cannot start: %s. Until that is fixed, each pod requests its image from %s every 10 to 15 seconds. That adds up to %d - %d requests per hour, which count as %s pulls against the rate limit",
 		firstThree(f.Objects), f.Facts[0].Text, firstThree(sets.List(hosts)), 240*len(stuck), 360*len(stuck), units)
 	e.addWarning(f)
 }
@@ -120,7 +120,7 @@ func (e checks) checkMovedTags() {
 	}
 	if len(names) > 0 {
 		e.addWarning(view.Finding{Check: CheckMoved, Workloads: len(all), Objects: names, Facts: optionalFact("workloads", firstThree(workloadNames(all)), Pods),
-			Text: fmt.Sprintf("%s: the tag moved, so nodes have different images under it. The next pod may pull yet another", firstThree(names)),
+			Text: fmt.Sprintf("the tag of %s was overwritten, so nodes run different images under the same tag. The next pod may pull yet another image", firstThree(names)),
 			Fix:  "use digests (image@sha256:...)"})
 	}
 }

@@ -32,10 +32,10 @@ func (e checks) checkLogins() {
 			case "":
 				continue
 			case "Unseen":
-				text = "pulls do not reduce its quota"
+				text = "the remaining quota does not drop when pods pull"
 			}
 			e.addWarning(view.Finding{Check: CheckAnonymous, Registry: b.Spec.Registry, Objects: []string{a.Account}, Facts: optionalFact("doubt", a.Doubt, Budgets),
-				Text: fmt.Sprintf("%s: %s, so pulls use another account and are probably anonymous", a.Account, text),
+				Text: fmt.Sprintf("for the account %s, %s, so the pods are using a different account and are probably anonymous", a.Account, text),
 				Fix:  "check that the pods reference the pull secret of this account, and that the registry accepts it"})
 		}
 	}
@@ -49,7 +49,7 @@ func (e checks) checkUnusedSecrets() {
 	}
 	spaces := sets.New[string]()
 	f := view.Finding{Check: CheckAnonymous, Fix: "add the Secret to imagePullSecrets in the pods' ServiceAccount, so that new pods authenticate",
-		Facts: optionalFact("for which registry", "doctor does not read Secrets. To see which registry one is for, run `kubectl get secret NAME -n NAMESPACE -o jsonpath='{.data.\\.dockerconfigjson}' | base64 -d`", Secrets)}
+		Facts: optionalFact("for which registry", "doctor does not read the contents of Secrets. To see which registry a Secret is for, run `kubectl get secret NAME -n NAMESPACE -o jsonpath='{.data.\\.dockerconfigjson}' | base64 -d`", Secrets)}
 	for _, s := range secrets {
 		f.Objects = append(f.Objects, s.Namespace+"/"+s.Name)
 		spaces.Insert(s.Namespace)

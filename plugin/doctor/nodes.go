@@ -65,7 +65,7 @@ func (e checks) checkCostlyRuntimes() {
 	versions := e.countNodes(sets.New(nodes...), func(n *corev1.Node) string { return n.Status.NodeInfo.ContainerRuntimeVersion })
 	if len(nodes) > 0 {
 		e.addWarning(view.Finding{Check: CheckRuntime, Nodes: len(nodes), Objects: nodes,
-			Text:  fmt.Sprintf("CRI-O 1.33.0 - 1.33.3 on %s requests up to 4 manifests per pull, and with imagePullPolicy Always even for images that are present", view.Noun(len(nodes), "node")),
+			Text:  fmt.Sprintf("CRI-O 1.33.0 - 1.33.3 on %s requests up to 4 manifests per pull. With imagePullPolicy Always, CRI-O requests them even if the node already has the image", view.Noun(len(nodes), "node")),
 			Facts: optionalFact("runtimes", frequencies(versions), Nodes), Fix: "update CRI-O to 1.33.4 or later"})
 	}
 }

@@ -42,7 +42,7 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 		return f.Check == CheckThrottled && (f.Limiter == "pull" || f.Limiter == "unsaid")
 	})
 	if i < 0 {
-		r.Not = "no pull was throttled by a limit on pulls"
+		r.Not = "none of the 429 responses came from a limit on the number of pulls"
 		return r, nil
 	}
 	r.Registry = d.Findings[i].Registry

@@ -71,7 +71,7 @@ func (e checks) checkSlowSources(groups [][]timedPull) {
 		switch host := group[0].host; {
 		case min(took, median(ours, timedPull.took)) < slowFrom:
 		case len(c.quiet) == 0:
-			e.uncompared = cmp.Or(e.uncompared, fmt.Sprintf("%d overlapping pulls took %s; there is no single pull of that image to compare with", len(c.busy), rounded(took)))
+			e.uncompared = cmp.Or(e.uncompared, fmt.Sprintf("%d concurrent pulls of one image took %s, but no node pulled that image at a quiet time, so there is nothing to compare with", len(c.busy), rounded(took)))
 		case took >= slowFactor*median(c.quiet, timedPull.took):
 			slow = append(slow, ours...)
 			if known, ok := worst[host]; !ok || took > median(known.busy, timedPull.took) {
@@ -101,11 +101,11 @@ func (c contrast) finding() view.Finding {
 			pullFact("under load", "%s", figures(c.busy)),
 			pullFact("otherwise", "%s", figures(c.quiet)),
 		},
-		Fix: "add a cache near the nodes, or limit waves.size in the PacePolicy",
+		Fix: "add a cache near the nodes, or set waves.size in the PacePolicy so that fewer nodes pull at once",
 	}
 	cause := "the registry, its cache or the network link is saturated"
 	if !c.quiet[0].began.Before(first.began) {
-		cause = "a saturated registry or link, or a cold cache: the fast pulls came later"
+		cause = "a saturated registry or network link, or a cold cache, because the fast pulls came after the slow ones"
 	}
 	f.Facts = append(f.Facts, pullFact("likely cause", "%s", cause))
 	return f
@@ -168,7 +168,7 @@ func (e checks) checkSlowNodes(groups [][]timedPull) {
 			pullFact("slowest pull", "%s on %s", rounded(worst.took()), worst.node),
 			pullFact("elsewhere", "%s (median of %s)", rounded(worst.usual), view.Noun(worst.peers, "node")),
 		},
-		Fix: "check the disk, CPU and network there; until then, cordon the " + view.ByCount(len(nodes), "node", "nodes"),
+		Fix: "cordon the slow " + view.ByCount(len(nodes), "node, then check its", "nodes, then check their") + " disk, CPU and network",
 	}
 	e.addSlow(f, pulls)
 }
@@ -191,10 +191,10 @@ func (e checks) checkQueues(pulls []timedPull) {
 		Text:  fmt.Sprintf("%s waited in the kubelet's queue behind other images", view.Noun(len(stuck), "pull")),
 		Facts: []view.Fact{
 			pullFact("where", "on %s", firstThree(nodesOfPulls(stuck))),
-			pullFact("median", "%s in the queue for a pull of %s", rounded(typical), rounded(median(stuck, timedPull.took))),
+			pullFact("median", "%s in the queue, for a pull that then took %s", rounded(typical), rounded(median(stuck, timedPull.took))),
 			pullFact("longest wait", "%s on %s", rounded(worst.queued), worst.node),
 		},
-		Fix: "let kubelets pull in parallel: serializeImagePulls, maxParallelImagePulls",
+		Fix: "let kubelets pull in parallel by setting serializeImagePulls to false and raising maxParallelImagePulls",
 	}
 	ahead := view.Where(pulls, func(p timedPull) bool {
 		return p.node == worst.node && p.image != worst.image && p.began.Before(worst.began) && p.ended.After(worst.began.Add(-worst.queued))
@@ -213,7 +213,7 @@ func (e checks) checkQueues(pulls []timedPull) {
 // parallelPullSettings returns the kubelet configuration that shortens queues.
 func (e remedies) parallelPullSettings() []string {
 	return []string{
-		"# In the configuration of these kubelets (KubeletConfiguration), then restart them.",
+		"# Set these fields in the KubeletConfiguration of the affected nodes, then restart their kubelets.",
 		"# Parallel pulls put more load on the registry and on the node's disk.",
 		"serializeImagePulls: false",
 		fmt.Sprint("maxParallelImagePulls: ", max(5, 2*e.parallelPulls)),

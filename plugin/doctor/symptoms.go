@@ -68,8 +68,8 @@ func (e checks) compareNodes(host string, failures []failure) {
 		}
 		others := view.Each(byFrequency(good), func(c view.Counted) string { return fmt.Sprintf("%d with %s", c.Count, c.Name) })
 		f := view.Finding{Check: CheckNodesDiffer, Registry: host, Severity: fail,
-			Text: fmt.Sprintf("only nodes with %s fail, %d of %d; %s pull the same image", common[0].Name, common[0].Count, common[0].Count, firstThree(others)),
-			Fix:  "find out how these nodes differ. Until then, cordon them or use a node selector to keep pods on the other nodes"}
+			Text: fmt.Sprintf("all %d nodes on which the pull fails have %s, while other nodes can pull the same image (%s)", common[0].Count, common[0].Name, firstThree(others)),
+			Fix:  "find out how the failing nodes differ from the others. Until then, cordon them or use a node selector to keep pods on the other nodes"}
 		setReach(&f, failures)
 		e.addFinding(f)
 		return
@@ -116,7 +116,8 @@ func (e *exam) imagesServed(p *corev1.Pod) (images []core.Image) {
 func (e checks) describe(s symptom, failures []failure) view.Finding {
 	evidence := e.evidenceOf(failures[0])
 	fault := evidence.Judge()
-	f := view.Finding{Check: checkFor(s.class), Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy, Text: cmp.Or(s.host, "no registry") + ": " + fault.Cause, Facts: kubeletSays(view.Each(failures, func(f failure) kubeletMessage { return f.kubeletMessage }))}
+	f := view.Finding{Check: checkFor(s.class), Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy, Facts: kubeletSays(view.Each(failures, func(f failure) kubeletMessage { return f.kubeletMessage }))}
+	f.Text = "pulling from " + cmp.Or(s.host, "an unknown registry") + " failed: " + fault.Cause
 	setReach(&f, failures)
 	othersMatter := slices.Contains([]feedback.Part{feedback.AtRegistry, feedback.AtLogin, feedback.Unclear}, s.part)
 	switch {

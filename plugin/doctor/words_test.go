@@ -28,7 +28,7 @@ func TestReferenceListsTheValuesThatThereAre(t *testing.T) {
 		return Diagnose(b.Snapshot, Scope{}).Cluster.Controller
 	})
 	page := text("../../docs/reference/doctor.md")
-	for begins, values := range map[string][]string{"Kind is ": kinds, "whether Pace works there: ": states} {
+	for begins, values := range map[string][]string{"Kind is ": kinds, "the state of Pace's controller: ": states} {
 		last := len(values) - 1
 		if want := begins + strings.Join(values[:last], ", ") + " or " + values[last] + "."; !strings.Contains(page, want) {
 			t.Errorf("the reference does not say %q", want)
@@ -40,7 +40,7 @@ func TestVerbFitsTheNumberOfNodePools(t *testing.T) {
 	t.Parallel()
 	b := healthy()
 	b.holds("10m")
-	for _, want := range []string{"1 NodePool of Karpenter does not declare", "2 NodePools of Karpenter do not declare"} {
+	for _, want := range []string{"1 Karpenter NodePool does not declare", "2 Karpenter NodePools do not declare"} {
 		b.NodePools = append(b.NodePools, cluster.KarpenterPool{Name: "pool-" + want[:1]})
 		if got := Diagnose(b.Snapshot, Scope{}).Summary; !strings.Contains(got, want) {
 			t.Errorf("%q does not say %q", got, want)

@@ -16,7 +16,7 @@ type Diagnosis struct {
 	// Verdict is the overall result: RateLimited, WasRateLimited, NotRateLimiting (pulls fail for another reason),
 	// Warnings (there are findings, but no pull fails), Healthy or Unknown (pods could not be read).
 	Verdict string `json:"verdict"`
-	// Summary explains the verdict in one sentence.
+	// Summary explains the verdict briefly.
 	Summary string `json:"summary"`
 	// Scope is what was examined: "cluster", or an object such as deploy/billing.
 	Scope string `json:"scope"`
@@ -30,7 +30,7 @@ type Diagnosis struct {
 	Evidence []Evidence `json:"evidence"`
 	// Pulling describes the pods that are pulling images now.
 	Pulling Pulling `json:"pulling"`
-	// Held counts the pods that Pace is holding, by Reason.
+	// Held counts the pods that Pace is delaying with a scheduling gate, grouped by the Reason for the delay.
 	Held []Counted `json:"held"`
 	// Findings lists the problems that were found, with failures before warnings.
 	Findings []Finding `json:"findings"`
@@ -60,15 +60,16 @@ type DiagnosedCluster struct {
 	Architectures []Counted `json:"architectures"`
 	// Runtimes lists the container runtimes of the nodes, with the most common first.
 	Runtimes []RuntimeCost `json:"runtimes"`
-	// Controller says whether Pace works there: working, silent or absent. Silent means that it is installed but down.
+	// Controller is the state of Pace's controller: working, silent or absent. Silent means that the controller is
+	// installed but down.
 	Controller string `json:"controller"`
 }
 
 // Counted is a value and the number of times that it occurs.
 type Counted struct {
-	// Name is the architecture or Reason that is counted.
+	// Name is the CPU architecture of the counted nodes, or the Reason why the counted pods are waiting.
 	Name string `json:"name"`
-	// Count is the number of nodes with that architecture, or of pods with that Reason.
+	// Count is the number of nodes with that CPU architecture, or the number of pods that are waiting for that Reason.
 	Count int `json:"count"`
 }
 
@@ -94,7 +95,7 @@ type Evidence struct {
 	Part string `json:"part"`
 	// Count is the number of objects that were read.
 	Count int `json:"count"`
-	// Oldest is the time of the oldest Event that was read. It is set only for events.
+	// Oldest is the time of the oldest Event that was read. It is set only if part is events.
 	Oldest time.Time `json:"oldest,omitzero"`
 	// Unread explains why the data could not be read, or which part is missing. It is absent if everything was read.
 	Unread string `json:"unread,omitempty"`
@@ -143,11 +144,12 @@ type Finding struct {
 	Registry string `json:"registry,omitempty"`
 	// Fault is what caused the pulls to fail: Image, Login (the credentials), Node, Registry, Limit or Unclear.
 	Fault string `json:"fault,omitempty"`
-	// Text describes the problem in one sentence.
+	// Text describes the problem briefly.
 	Text string `json:"text"`
 	// Now is true if the problem is still occurring, and false if it is over.
 	Now bool `json:"now"`
-	// From is when the problem was first seen. It goes back only as far as the cluster's Events do.
+	// From is when the problem was first seen. This time is never earlier than the oldest Event that the cluster
+	// still has.
 	From time.Time `json:"from,omitzero"`
 	// To is when the problem was last seen.
 	To time.Time `json:"to,omitzero"`
@@ -187,7 +189,7 @@ type UnknownCheck struct {
 
 // Fix is a suggested fix.
 type Fix struct {
-	// Number is the number to pass to --fix.
+	// Number identifies the fix. Pass this number to --fix to print the fix's commands.
 	Number int `json:"number"`
 	// Kind is UseSecret, Undo, MakeSecret, Pin, KubeletQPS, ParallelPulls, FreeNodes, DeclareTaint, ResumeDisruption,
 	// Peers, Mirror or Pace.
@@ -208,7 +210,7 @@ type DiagnosisReplay struct {
 	Registry string `json:"registry"`
 	// Limit is the number of pulls per window that the simulated registry allows.
 	Limit int64 `json:"limit"`
-	// WindowSeconds is the window of the simulated rate limit.
+	// WindowSeconds is the length of the simulated rate limit's time window, in seconds.
 	WindowSeconds float64 `json:"windowSeconds"`
 	// Pods is the number of simulated pods, which all need the registry's images at the same time.
 	Pods int `json:"pods"`
@@ -220,7 +222,7 @@ type DiagnosisReplay struct {
 	Assumed []string `json:"assumed"`
 	// AsItIs is the simulated outcome without any fix or pacing.
 	AsItIs *Replayed `json:"asItIs,omitempty"`
-	// Not explains why the simulation could not run.
+	// Not is set only if the simulation could not run, and contains the reason.
 	Not string `json:"not,omitempty"`
 }
 
@@ -323,7 +325,7 @@ func counts(list []Counted) string {
 
 // evidence says what the diagnosis was made from, and how far back events go.
 func (p *page) evidence(all []Evidence) {
-	text := "current statuses"
+	text := "the current status of objects"
 	for _, e := range all {
 		if e.Part == "events" && e.Count > 0 {
 			text += " and the Events of the last " + p.style.age(e.Oldest)
@@ -421,7 +423,7 @@ func (p *page) replay(r DiagnosisReplay, fixes []Fix) {
 		}
 	}
 	if slices.ContainsFunc(simulated, func(f Fix) bool { return f.Kind == "Pace" && !f.Replay.fasterThan(*r.AsItIs) }) {
-		p.line("Pacing alone does not finish sooner here, but it stops the 429s and starts urgent pods first.")
+		p.line("With Pace alone, the last pod is not ready any sooner, but the 429s stop and urgent pods start first.")
 	}
 	p.repeated("assumed", r.Assumed, faint)
 }

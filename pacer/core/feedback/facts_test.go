@@ -165,7 +165,7 @@ func TestWhoAnsweredAndWhoCanAct(t *testing.T) {
 		"a source that is offline":   {"jfrog.example.com/hub/api:1", "unknown: The repository 'hub-remote' is offline", Upstream, AtRegistry, nil},
 		"the quota of a project": {"europe-docker.pkg.dev/acme/images/api:1", "429 Too Many Requests: toomanyrequests: Quota exceeded for quota metric 'Requests per project per user' and limit 'Requests per project per user per minute per user' of service 'artifactregistry.googleapis.com' for consumer 'project_number:123'.",
 			Throttled, AtLimit, []string{"the project that hosts the image", "raise the quota"}},
-		"the quota of everybody":             {"registry.k8s.io/pause:3", "toomanyrequests: Quota exceeded for quota metric 'Requests per project per region'", Throttled, AtLimit, []string{"all its users"}},
+		"the quota of everybody":             {"registry.k8s.io/pause:3", "toomanyrequests: Quota exceeded for quota metric 'Requests per project per region'", Throttled, AtLimit, []string{"all users of this registry"}},
 		"a proxy that is down":               {"docker.io/acme/api:1", `Head "https://registry-1.docker.io/v2/acme/api/manifests/1": proxyconnect tcp: dial tcp 192.0.2.7:3128: connect: connection refused`, Mirror, AtRegistry, []string{"proxy"}},
 		"a proxy that refuses":               {"docker.io/acme/api:1", `Head "https://registry-1.docker.io/v2/acme/api/manifests/1": Forbidden`, Mirror, AtRegistry, []string{"proxy"}},
 		"the name of a Service":              {"registry.kube-system.svc.cluster.local:5000/api:1", `Head "https://registry.kube-system.svc.cluster.local:5000/v2/api/manifests/1": dial tcp: lookup registry.kube-system.svc.cluster.local on 192.0.2.1:53: no such host`, DNS, AtImage, []string{"Service"}},

@@ -145,7 +145,7 @@ func overloaded() Fault {
 var faults = map[Class]Fault{
 	NotFound: {AtImage, pauseRevision, "the registry reports that the image does not exist", "correct the name, or push the image"},
 	Auth:     {AtImage, pauseRevision, "{login} can read other images in this registry, but not this one", "grant {login} access to this image, or correct the image's name"},
-	NoLogin:  {AtLogin, pauseNothing, "the registry rejects {login} as wrong or expired", "renew {login}. The images are fine"},
+	NoLogin:  {AtLogin, pauseNothing, "the registry rejects {login} as invalid or expired", "renew {login}. The images are fine"},
 }
 
 // verdicts lead from evidence to who is at fault. The first that matches counts. A text or a part that is empty is that of
@@ -261,9 +261,9 @@ func (e Evidence) String() string {
 	if e.Images == 0 {
 		return ""
 	}
-	subject, where := "This image of "+e.Host+" fails", "on all nodes that tried"
+	subject, verb, where := "Pulls of this image from "+e.Host, " are failing", "on all nodes that tried"
 	if e.Images > 1 {
-		subject = fmt.Sprintf("%d images of %s fail", e.Images, e.Host)
+		subject = fmt.Sprintf("Pulls of %d images from %s", e.Images, e.Host)
 	}
 	switch {
 	case e.Facts&OneNode != 0:
@@ -272,9 +272,9 @@ func (e Evidence) String() string {
 		where = "on some nodes"
 	}
 	if !e.Since.IsZero() {
-		subject += e.Since.UTC().Format(" since 15:04 UTC,")
+		verb = " have been failing since " + e.Since.UTC().Format("15:04 UTC")
 	}
-	return subject + " " + where
+	return subject + verb + " " + where
 }
 
 // Tell returns what fails and why, in sentences.

@@ -57,13 +57,13 @@ func TestWhatAMessageAloneTells(t *testing.T) {
 		"a token that has expired": {"1.dkr.ecr.eu-west-1.amazonaws.com/app:1", "pulling from host 1.dkr.ecr.eu-west-1.amazonaws.com failed with status code: 403 Forbidden: denied: Your authorization token has expired. Reauthenticate and try again.",
 			AtLogin, false, []string{"expired", "renew"}},
 		"a firewall of Azure": {"acme.azurecr.io/app:1", "failed to authorize: failed to fetch anonymous token: unexpected status: 403 Forbidden: denied: client with IP '192.0.2.1' is not allowed access. Refer https://aka.ms/acr/firewall to grant access.",
-			AtRegistry, false, []string{"address", "ask its owner"}},
+			AtRegistry, false, []string{"address", "ask the registry's owner"}},
 		"a country": {"docker.io/library/nginx:1", "unexpected status from HEAD request: 403 Forbidden: Since Docker is a US company, we must comply with US export control regulations",
 			AtRegistry, false, []string{"address"}},
 		"a scanner": {"harbor.example.com/acme/app:1", "412 Precondition Failed: current image without vulnerability scanning cannot be pulled due to configured policy in 'Prevent images with vulnerability severity of \"High\" or higher from running.'",
 			AtImage, true, []string{"vulnerabilities"}},
 		"a proxy that wants a login": {"docker.io/acme/app:1", `Head "https://registry-1.docker.io/v2/acme/app/manifests/1": Proxy Authentication Required`,
-			AtRegistry, false, []string{"proxy", "ask its operator"}},
+			AtRegistry, false, []string{"proxy", "ask the operator"}},
 		"a disk that fails": {"docker.io/acme/app:1", "failed to extract layer sha256:1: mkdir /var/lib/containerd/a: read-only file system: unknown",
 			AtNode, false, []string{"disk"}},
 		"another platform": {"docker.io/acme/app:1", "no match for platform in manifest: not found", AtImage, true, []string{"platform"}},
@@ -193,7 +193,7 @@ func TestEvidenceIsSaidInSentences(t *testing.T) {
 	}
 	e := Evidence{Failure: last.Failure, Beside: p.Beside(start, last), Image: last.Image, Host: "harbor.example.com"}
 	f := e.Judge()
-	const want = "12 images of harbor.example.com fail since 14:02 UTC, on all nodes that tried. The registry, or a cache in front of it, is the likely cause"
+	const want = "Pulls of 12 images from harbor.example.com have been failing since 14:02 UTC on all nodes that tried. The registry, or a cache in front of it, is the likely cause"
 	if got := e.Tell(f); got != want {
 		t.Errorf("said %q, want %q", got, want)
 	}
