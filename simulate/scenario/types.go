@@ -37,13 +37,13 @@ type Metadata struct {
 type Spec struct {
 	// Seed initializes all random numbers. The same file, seed and Pace version give exactly the same result.
 	Seed uint64 `json:"seed,omitempty"`
-	// Replications is the number of times that the simulation runs, each time with different random numbers. The main
-	// figures of the result come from the first run.
+	// Replications is the number of times that the simulation runs, each time with different random numbers. The result's
+	// main figures come from the first of these runs.
 	Replications int `json:"replications,omitempty" want:"1..100000"`
 	// Horizon is the simulated time after which a run ends.
 	Horizon time.Duration `json:"horizon,omitempty" want:"1s..8784h"`
 	// Start is the time of day at which the run starts, such as 08:00. If it is set, times in timeline and faults can also
-	// be times of day. Each then means the first occurrence of that time after the start.
+	// be times of day. A time of day refers to its first occurrence after the start of the run.
 	Start string `json:"start,omitempty"`
 	// Cluster sets how fast the control plane creates and binds pods.
 	Cluster Cluster `json:"cluster,omitempty"`
@@ -70,17 +70,18 @@ type Spec struct {
 	// Policies lists the pacing policies to compare. The scenario is simulated separately with each policy.
 	Policies []Policy `json:"policies,omitempty" want:"1..100" names:"policy"`
 	// Options lists variants of the scenario, which are simulated in addition to the unchanged file. A variant has a name
-	// and the fields of spec that differ. There are three shorthands: login (Docker Hub credentials), mirror (a
-	// pull-through cache) and peers (nodes share images peer-to-peer).
+	// and the fields of spec that differ. Three common variants can be given by name alone: login (Docker Hub
+	// credentials), mirror (a pull-through cache) and peers (nodes share images peer-to-peer).
 	Options []Option `json:"options,omitempty"`
-	// Goals lists assertions about the result. Each goal must be met in every replication and with every option.
+	// Goals lists assertions about the result. Each goal must be met in every run (see replications) and in every variant
+	// of the scenario (see options).
 	Goals []Goal `json:"goals,omitempty" want:"0..1000"`
 }
 
 // Option is a variant of a scenario, with a name and the fields of spec that differ. List entries are matched by name.
 // A key can also be a field path, as in sweep. The words login, mirror and peers are shorthands for common options.
 type Option struct {
-	// Name identifies the option in results. It should fit into a sentence, such as "a login".
+	// Name identifies the option in results. The name is inserted into sentences, so use a phrase such as "a login".
 	Name string `json:"name"`
 	// Spec is the spec of the file with the option applied.
 	Spec Spec `json:"spec"`
@@ -138,20 +139,21 @@ type Cluster struct {
 
 // Registry is a host that serves images.
 type Registry struct {
-	// Name identifies the registry in images, mirrors, faults and budgets.
+	// Name is the name by which images, mirrors, faults and budgets refer to this registry.
 	Name string `json:"name"`
 	// Host is the registry's host, as written in image references. docker.io, index.docker.io and registry-1.docker.io are
 	// equivalent.
 	Host string `json:"host"`
-	// Limiters lists the registry's rate limits. A request is served and uses quota only if all limiters allow it. Every
-	// quota is full at the start.
+	// Limiters lists the registry's rate limits. A request is served and uses quota only if all of these rate limits allow
+	// it. Every quota is full at the start.
 	Limiters []Limiter `json:"limiters,omitempty"`
-	// RTT is the round-trip time. It is sampled for every HTTP request, including requests to the token service.
+	// RTT is the round-trip time. The simulator draws a new round-trip time for every HTTP request, including requests to
+	// the token service.
 	RTT Distribution `json:"rtt,omitempty"`
 	// Bandwidth is the registry's total bandwidth, which all downloads share. 0 means unlimited.
 	Bandwidth Bandwidth `json:"bandwidth,omitempty"`
-	// Knee makes the registry's bandwidth fall when too many pulls download at once. Without
-	// a knee, any number of pulls share the whole bandwidth.
+	// Knee makes the registry's bandwidth fall when too many pulls download at once. If knee is not set, the registry
+	// delivers its full bandwidth under any load.
 	Knee *Knee `json:"knee,omitempty"`
 	// Failures makes a fraction of the pulls fail at random, regardless of the load.
 	Failures Failures `json:"failures,omitzero"`
@@ -159,10 +161,11 @@ type Registry struct {
 
 // Knee is the load above which a registry delivers fewer bytes a second in total.
 type Knee struct {
-	// Pulls is the number of concurrent pulls up to which the registry delivers its full bandwidth. Above that number, the
-	// bandwidth falls in proportion: twice as many pulls share half of the bandwidth.
+	// Pulls is the number of concurrent pulls up to which the registry delivers its full bandwidth. With more concurrent
+	// pulls, the total bandwidth falls in proportion, so twice as many pulls halve it.
 	Pulls int `json:"pulls" want:"1..10000000"`
-	// Floor is the minimum bandwidth under any load. Without a floor, the bandwidth keeps falling as the load grows.
+	// Floor is the registry's minimum total bandwidth under any load. Without a floor, the bandwidth keeps falling as the
+	// load grows.
 	Floor Bandwidth `json:"floor,omitempty"`
 }
 
@@ -247,20 +250,20 @@ const (
 type Limiter struct {
 	// Type is the rate limiting algorithm: RollingLog, FixedWindow, TokenBucket, SlidingCounter or Concurrency.
 	Type LimiterType `json:"type" want:"RollingLog, FixedWindow, TokenBucket, SlidingCounter, Concurrency"`
-	// Per is the scope of the quota. With EgressIP, each egress IP has its own quota. With Account (one user) or Registry
-	// (all clients), all nodes share one quota.
+	// Per is the scope of the quota. With EgressIP, each egress IP has its own quota. With Account (a quota per user) or
+	// Registry (one quota for all clients), all nodes share the same quota.
 	Per Scope `json:"per,omitempty" want:"EgressIP, Account, Registry"`
-	// Counts is what uses quota: each image pull (Pull), each manifest GET (ManifestGET), or each request except those to
-	// the token service (Request).
+	// Counts selects which requests use quota: each image pull (Pull), each manifest GET (ManifestGET), or each request
+	// except those to the token service (Request).
 	Counts Counting `json:"counts,omitempty" want:"Pull, ManifestGET, Request"`
-	// Limit is the quota per window. For a Concurrency limiter, it is the maximum number of concurrent requests. 0 allows
-	// no requests.
+	// Limit is the quota per window. If type is Concurrency, Limit is the maximum number of concurrent requests. A limit
+	// of 0 rejects every request.
 	Limit int64 `json:"limit,omitempty" want:"0..1000000000" needs:"RollingLog, FixedWindow, SlidingCounter, Concurrency"`
 	// Window is the period to which the limit applies.
 	Window time.Duration `json:"window,omitempty" want:"1ms..8784h" needs:"RollingLog, FixedWindow, SlidingCounter"`
 	// Rate is the rate at which a TokenBucket refills. 0 means unlimited.
 	Rate Rate `json:"rate,omitempty" needs:"TokenBucket"`
-	// Burst is the capacity of a TokenBucket. 0 allows no requests.
+	// Burst is the capacity of a TokenBucket. A burst of 0 rejects every request.
 	Burst int64 `json:"burst,omitempty" want:"0..1000000000" needs:"TokenBucket"`
 	// Phase is the time from the start of the run to the first window boundary of a FixedWindow or SlidingCounter. With
 	// 0s, a window begins exactly when the run starts.
@@ -272,15 +275,15 @@ type Limiter struct {
 	// HeadWhenEmpty is how the registry answers a HEAD request when the quota is exhausted: Allow or Deny.
 	HeadWhenEmpty HeadWhenEmpty `json:"headWhenEmpty,omitempty" want:"Allow, Deny"`
 	// Status is the response to requests that exceed the limit: 429, 500, 502, 503, 504, Timeout (no response for 30 s) or
-	// Reset (a closed connection). Defaults to 429. If several limiters reject a request, the first of them in the list
-	// determines the response.
+	// Reset (a closed connection). Defaults to 429. If a request exceeds several rate limits, the registry responds with
+	// the status of the first one listed.
 	Status Status `json:"status,omitempty" want:"429, 500, 502, 503, 504, Timeout, Reset"`
 }
 
 // Egress is a group of egress IPs that nodes share. Node i of a pool uses IP number i mod IPs. Pace has a PullBudget
 // for each of up to eight IPs.
 type Egress struct {
-	// Name identifies the egress group in node pools, mirrors and faults.
+	// Name is the name by which node pools, mirrors and faults refer to this egress group.
 	Name string `json:"name"`
 	// IPs is the number of egress IPs in the group.
 	IPs int `json:"ips,omitempty" want:"1..65536"`
@@ -293,12 +296,12 @@ type Egress struct {
 // Foreign is quota usage by other clients. Their requests are evenly spaced, and the first comes after half an
 // interval. Throttled requests are counted, and not retried.
 type Foreign struct {
-	// PerWindow is the quota that other clients use in each window of the registry's first limiter.
+	// PerWindow is the quota that clients outside the cluster use in each window of the registry's first rate limit.
 	PerWindow int64 `json:"perWindow,omitempty" want:"0..1000000000"`
-	// Per is the quota that other clients use in each period, whose length is set by `every`. Use it for limiters without
-	// a window.
+	// Per is the quota that clients outside the cluster use in each period of length `every`. Use this field instead of
+	// perWindow if the rate limit has no window.
 	Per int64 `json:"per,omitempty" want:"0..1000000000"`
-	// Every is the period to which `per` applies.
+	// Every is the period in which other clients use the quota given in `per`.
 	Every time.Duration `json:"every,omitempty"`
 }
 
@@ -314,7 +317,7 @@ func (f Foreign) On(l Limiter) (units int64, every time.Duration) {
 // Mirror is a pull-through cache or a peer-to-peer mirror that nodes try before the registry. If it is unavailable,
 // nodes pull from the registry directly.
 type Mirror struct {
-	// Name identifies the mirror in faults.
+	// Name is the name by which faults refer to this mirror.
 	Name string `json:"name"`
 	// For lists the registries whose images the mirror serves.
 	For []string `json:"for,omitempty" of:"registries"`
@@ -325,8 +328,8 @@ type Mirror struct {
 	SingleFlight bool `json:"singleFlight,omitempty"`
 	// Warm lists the images that the mirror has cached at the start.
 	Warm []string `json:"warm,omitempty" of:"images"`
-	// Bandwidth is the bandwidth from the mirror to the nodes. For a peer-to-peer mirror, it is the upload bandwidth of
-	// each node. 0 means unlimited.
+	// Bandwidth is the bandwidth from the mirror to the nodes. For a peer-to-peer mirror, Bandwidth is the upload
+	// bandwidth of each node. 0 means unlimited.
 	Bandwidth Bandwidth `json:"bandwidth,omitempty"`
 	// Egress is the egress group through which the mirror reaches the registry.
 	Egress string `json:"egress,omitempty" of:"egress"`

@@ -16,8 +16,8 @@ type Entry struct {
 	SetImage *SetImage `json:"setImage,omitempty"`
 	// Rollback rolls a workload back to its previous image.
 	Rollback *Rollback `json:"rollback,omitempty"`
-	// PrePull pulls images onto nodes before pods need them, using only spare quota, like a PrePull resource. It has no
-	// effect unless the policy is Pace.
+	// PrePull pulls images onto nodes before pods need them, using only spare quota, like a PrePull resource. The pre-pull
+	// happens only in runs with a Pace policy.
 	PrePull *PrePull `json:"prePull,omitempty"`
 	// AddNodes adds nodes that have no cached images.
 	AddNodes *AddNodes `json:"addNodes,omitempty"`
@@ -51,8 +51,8 @@ type (
 		// Image is the image to pre-pull. Defaults to the image of the workload's next rollout, or to its current image if no
 		// rollout follows.
 		Image string `json:"image,omitempty"`
-		// Nodes is the number of nodes that get the image, or a percentage of the nodes that the pods can run on. Defaults to
-		// the nodes on which the workload runs, and at least three.
+		// Nodes is the number of nodes that get the image, or a percentage of the nodes that the pods can run on. By default,
+		// the nodes that run the workload get the image, with a minimum of three nodes.
 		Nodes Portion `json:"nodes,omitempty"`
 		// Keep keeps the pre-pull active, so that nodes that join later also get the image.
 		Keep bool `json:"keep,omitempty"`
@@ -96,8 +96,8 @@ func (r *ReplaceNodes) Count(nodes int) int {
 type Fault struct {
 	// At is when the fault begins, counted from the start of the run.
 	At time.Duration `json:"at"`
-	// For is how long the fault lasts. 0s means until the end of the run. Instantaneous faults, such as cachePurge, ignore
-	// this field.
+	// For is how long the fault lasts. With 0s, the fault lasts until the end of the run. Instantaneous faults, such as
+	// cachePurge, ignore this field.
 	For time.Duration `json:"for,omitempty" want:"0..8784h"`
 	// Quota changes one of a registry's rate limits.
 	Quota *QuotaFault `json:"quota,omitempty"`
@@ -119,9 +119,9 @@ type Fault struct {
 type QuotaFault struct {
 	// Registry is the name of the registry.
 	Registry string `json:"registry" of:"registries"`
-	// Limiter is the index of the limiter in the registry's list of limiters, counted from 0.
+	// Limiter selects the rate limit to change, by its index in the registry's limiters list, counted from 0.
 	Limiter int `json:"limiter,omitempty"`
-	// Limit is the limiter's new limit. For a TokenBucket, it is the new burst.
+	// Limit is the new value of the rate limit. For a TokenBucket, Limit sets the new burst.
 	Limit int64 `json:"limit" want:"0..1000000000"`
 }
 
@@ -192,15 +192,15 @@ type ControllerRestart struct{}
 
 // Policy is a way of pacing pulls. It has a name and one of the other fields.
 type Policy struct {
-	// Name identifies the policy in goals and results.
+	// Name is the name by which goals and results refer to this policy.
 	Name string `json:"name"`
-	// Unpaced holds no pods, like a cluster without Pace.
+	// Unpaced never delays a pod, like a cluster without Pace.
 	Unpaced *Unpaced `json:"unpaced,omitempty"`
 	// FixedParallelism lets a fixed number of nodes pull at the same time, as pre-pulling tools do.
 	FixedParallelism *FixedParallelism `json:"fixedParallelism,omitempty"`
 	// StaticRate starts pulls of uncached images at a fixed rate, regardless of the remaining quota.
 	StaticRate *StaticRate `json:"staticRate,omitempty"`
-	// Pace runs Pace's controller.
+	// Pace paces pulls with Pace's own controller.
 	Pace *Pace `json:"pace,omitempty"`
 }
 
@@ -236,7 +236,7 @@ type Goal struct {
 	Metric string `json:"metric"`
 	// Op is the comparison operator: ==, !=, <, <=, > or >=.
 	Op string `json:"op"`
-	// Value is the number that the metric is compared with. For a metric in seconds, it can also be a duration, such as
-	// 25m.
+	// Value is the number that the metric is compared with. For a metric in seconds, the value can also be a duration,
+	// such as 25m.
 	Value Value `json:"value"`
 }

@@ -4,7 +4,7 @@ import "time"
 
 // NodePool is a group of identical nodes. Node i is in zone i mod zones.
 type NodePool struct {
-	// Name identifies the node pool in workloads, the timeline and faults.
+	// Name is the name by which workloads, the timeline and faults refer to this node pool.
 	Name string `json:"name"`
 	// Cluster is the cluster that the nodes belong to, if the scenario has several clusters.
 	Cluster string `json:"cluster,omitempty"`
@@ -20,8 +20,8 @@ type NodePool struct {
 	PodsPerNode int `json:"podsPerNode,omitempty" want:"1..10000"`
 	// Cold makes the nodes start with empty image caches.
 	Cold bool `json:"cold,omitempty"`
-	// Warm lists images that are cached on every node of the pool, including new nodes. Use it for images that are pinned
-	// or baked into the machine image.
+	// Warm lists images that are cached on every node of the pool, including new nodes. Use this field for images that are
+	// pinned or baked into the machine image.
 	Warm []string `json:"warm,omitempty" of:"images"`
 	// Kubelet configures how the nodes' kubelets pull images.
 	Kubelet Kubelet `json:"kubelet,omitempty"`
@@ -113,12 +113,14 @@ type Autoscaler struct {
 
 // Image is what a registry serves.
 type Image struct {
-	// Name identifies the image in workloads, node pools and mirrors.
+	// Name is the name by which workloads, node pools and mirrors refer to this image.
 	Name string `json:"name"`
-	// Count expands this entry into several numbered images. For example, app with a count of 40 becomes app-1 to app-40,
-	// which share all layers except the last. The parsed scenario lists each image separately, without a count.
+	// Count expands this entry into several numbered images. For example, an image named app with a count of 40 becomes
+	// app-1 to app-40, which share all layers except the last. After Pace has loaded the scenario, each numbered image is
+	// a separate entry without a count.
 	Count int `json:"count,omitempty"`
-	// Registry is the name of the registry that serves the image. By default, it is derived from the image's name.
+	// Registry is the name of the registry that serves the image. By default, the registry is derived from the image's
+	// name.
 	Registry string `json:"registry,omitempty" of:"registries"`
 	// MultiArch marks a multi-platform image. Pulling it takes two manifest GETs: one for the index, and one for the
 	// platform's manifest.
@@ -131,7 +133,7 @@ type Image struct {
 
 // Layer is a part of images.
 type Layer struct {
-	// Digest identifies the layer. It can be any word, and need not be a real digest.
+	// Digest identifies the layer. The digest can be any word, and need not be a real digest.
 	Digest string `json:"digest"`
 	// Size is the compressed size of the layer, as it is downloaded.
 	Size Size `json:"size,omitempty"`
@@ -160,11 +162,11 @@ const (
 
 // Workload owns pods.
 type Workload struct {
-	// Name identifies the workload in the timeline.
+	// Name is the name by which the timeline refers to this workload.
 	Name string `json:"name"`
-	// Count expands this entry into several numbered workloads. For example, web with a count of 40 becomes web-1 to
-	// web-40, and a timeline entry for web applies to all of them. If their image app also has a count, web-1 runs app-1,
-	// web-2 runs app-2, and so on.
+	// Count expands this entry into several numbered workloads. For example, a workload named web with a count of 40
+	// becomes web-1 to web-40, and a timeline entry for web applies to all of them. If the workload's image, say app, also
+	// has a count, web-1 runs app-1, web-2 runs app-2, and so on.
 	Count int `json:"count,omitempty"`
 	// Cluster is the cluster that the workload runs in, if the scenario has several clusters.
 	Cluster string `json:"cluster,omitempty"`
@@ -172,12 +174,12 @@ type Workload struct {
 	Kind WorkloadKind `json:"kind,omitempty" want:"Deployment, Job, DaemonSet, Rollout"`
 	// Image is the image that the pods run. Defaults to an image with the same name as the workload.
 	Image string `json:"image,omitempty" of:"images"`
-	// Images lists the images of a pod with several containers, in the order in which they are pulled. It cannot be
-	// combined with the image field.
+	// Images lists the images of a pod with several containers, in the order in which they are pulled. Set either images
+	// or image, but not both.
 	Images []string `json:"images,omitempty" of:"images"`
 	// ImagePullPolicy is IfNotPresent or Always.
 	ImagePullPolicy PullPolicy `json:"imagePullPolicy,omitempty" want:"IfNotPresent, Always"`
-	// Replicas is the number of pods at the start. They are Running and Ready unless cold is set.
+	// Replicas is the number of pods at the start. These initial pods are Running and Ready unless cold is set.
 	Replicas int `json:"replicas,omitempty" want:"0..10000000" for:"Deployment, Job, Rollout"`
 	// Class is the pods' priority in the queue for pulls. In a real cluster, a PacePolicy maps PriorityClasses to these
 	// classes.
@@ -197,20 +199,21 @@ type Workload struct {
 	TrafficRouting *TrafficRouting `json:"trafficRouting,omitempty" for:"Rollout"`
 	// NodePools lists the node pools that the pods can run on. Defaults to all pools of the cluster.
 	NodePools []string `json:"nodePools,omitempty" of:"nodePools"`
-	// TopologySpreadConstraints spread the workload's pods over nodes or zones. Pods of all revisions count together.
+	// TopologySpreadConstraints spread the workload's pods over nodes or zones. The rule counts the pods of all of the
+	// workload's revisions together.
 	TopologySpreadConstraints []SpreadConstraint `json:"topologySpreadConstraints,omitempty" want:"0..4" for:"Deployment, Job, Rollout"`
-	// PodAntiAffinity keeps the workload's pods on different nodes or in different zones. Pods of all revisions count
-	// together.
+	// PodAntiAffinity keeps the workload's pods on different nodes or in different zones. The rule counts the pods of all
+	// of the workload's revisions together.
 	PodAntiAffinity []AntiAffinityTerm `json:"podAntiAffinity,omitempty" want:"0..4" for:"Deployment, Job, Rollout"`
 }
 
 // Strategy is how a workload replaces its pods. A DaemonSet uses one of the two fields, and
 // its percentages are of its nodes.
 type Strategy struct {
-	// MaxSurge is how many pods can exist above the desired replicas during a rollout. It is a number, or a percentage
-	// that is rounded up.
+	// MaxSurge is how many pods can exist above the desired replicas during a rollout. The value is a number, or a
+	// percentage that is rounded up.
 	MaxSurge Portion `json:"maxSurge,omitempty"`
-	// MaxUnavailable is how many of the desired replicas can be unavailable during a rollout. It is a number, or a
+	// MaxUnavailable is how many of the desired replicas can be unavailable during a rollout. The value is a number, or a
 	// percentage that is rounded down (up for a DaemonSet).
 	MaxUnavailable Portion `json:"maxUnavailable,omitempty"`
 }
@@ -218,13 +221,13 @@ type Strategy struct {
 // Step is one canary step of a Rollout, with one of its fields set. The steps begin when the workload gets a new image.
 // No pod runs that image before the first step that sets a weight, and all pods do after the last step.
 type Step struct {
-	// Gate waits until Pace allows the pods that the next setWeight or setCanaryScale step creates, like an analysis with
-	// the pull-budget template. The step is skipped unless the policy is Pace.
+	// Gate pauses the Rollout until Pace can release the pods of the next setWeight or setCanaryScale step. It simulates
+	// an Argo analysis with the pull-budget template. Runs without a Pace policy skip gate steps.
 	Gate *Gate `json:"gate,omitempty"`
 	// SetWeight sets the percentage of pods that run the new image. The step ends when those pods are Ready.
 	SetWeight *int32 `json:"setWeight,omitempty" want:"0..100"`
-	// SetCanaryScale sets the number of pods that run the new image, independently of the traffic weight. It requires
-	// trafficRouting.
+	// SetCanaryScale sets the number of pods that run the new image, independently of the traffic weight. This step
+	// requires trafficRouting.
 	SetCanaryScale *CanaryScale `json:"setCanaryScale,omitempty"`
 	// Pause pauses the Rollout for a fixed time.
 	Pause *Pause `json:"pause,omitempty"`
@@ -232,7 +235,7 @@ type Step struct {
 
 // Gate queries Pace repeatedly until Pace allows the Rollout to continue.
 type Gate struct {
-	// Interval is the time from one response of Pace until the gate queries Pace again.
+	// Interval is how long the gate step waits after each response before it queries Pace again.
 	Interval time.Duration `json:"interval,omitempty" want:"1s..2m"`
 }
 

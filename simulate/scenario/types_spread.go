@@ -24,7 +24,7 @@ const (
 type SpreadConstraint struct {
 	// TopologyKey is kubernetes.io/hostname or topology.kubernetes.io/zone.
 	TopologyKey TopologyKey `json:"topologyKey" want:"kubernetes.io/hostname, topology.kubernetes.io/zone"`
-	// MaxSkew is how many more pods a node or zone may have than the one with the fewest.
+	// MaxSkew is how many more pods a node or zone may have than the node or zone with the fewest pods.
 	MaxSkew int `json:"maxSkew,omitempty" want:"1..10000000"`
 	// WhenUnsatisfiable is DoNotSchedule or ScheduleAnyway. The simulated scheduler always
 	// prefers to spread pods, so ScheduleAnyway changes nothing.

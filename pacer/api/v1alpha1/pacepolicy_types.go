@@ -84,45 +84,49 @@ type PacePolicySpec struct {
 	NamespaceSelector *metav1.LabelSelector `json:"namespaceSelector,omitempty"`
 	// PodSelector restricts the policy to pods with matching labels.
 	PodSelector *metav1.LabelSelector `json:"podSelector,omitempty"`
-	// MaxHold is the longest time that a pod is held. Defaults to 24h, and to 2m for pods of class ci.
+	// MaxHold is the longest time that a pod is held. Defaults to 24h, and to 2m for CI pods (class
+	// ci).
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10s') && duration(self) <= duration('168h')",message="maxHold must be between 10s and 168h"
 	MaxHold *metav1.Duration `json:"maxHold,omitempty"`
-	// MaxGatedPerNamespace is the maximum number of held pods in a namespace. Additional pods start
-	// immediately and may be throttled. Defaults to 10000.
+	// MaxGatedPerNamespace is the maximum number of held pods in a namespace. Pods beyond this maximum
+	// start immediately, and their pulls may be throttled. Defaults to 10000.
 	// +kubebuilder:validation:Minimum=1
 	MaxGatedPerNamespace *int32 `json:"maxGatedPerNamespace,omitempty"`
-	// DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. SurgeOnly,
-	// the default, sets maxUnavailable to 0 when the pod template changes near a rate limit,
-	// and restores it when no pod is held any more. Pause pauses the Deployment until there is
-	// enough quota for its first pods. Never leaves the Deployment unchanged.
+	// DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. With
+	// SurgeOnly, the default, Pace sets maxUnavailable to 0 if a rollout starts while quota is low.
+	// Pace restores maxUnavailable once none of the Deployment's pods are held. With Pause, Pace
+	// pauses the Deployment until there is enough quota for its first pods. With Never, Pace leaves
+	// the Deployment unchanged.
 	DeleteFirst DeleteFirst `json:"deleteFirst,omitempty"`
 	// Placement configures image-aware placement, which prefers nodes that already have a pod's image.
 	Placement *Placement `json:"placement,omitempty"`
 	// Waves limits how many nodes pull a workload's images at the same time.
 	Waves *Waves `json:"waves,omitempty"`
-	// Nodes configures whether new nodes are held in Enforce mode. It requires the permissions that
-	// `kubectl pace install --node-waves` grants. If several policies hold nodes, the oldest policy
-	// applies.
+	// Nodes configures whether Pace, in Enforce mode, taints new nodes until there is quota for their
+	// DaemonSet images. Tainting nodes requires the permissions that `kubectl pace install
+	// --node-waves` grants. If several policies enable node holds, the oldest policy applies.
 	Nodes *Nodes `json:"nodes,omitempty"`
 	// PauseOn sets how many pulls must fail for an unknown cause before Pace pauses a workload's
 	// revision. If an image is known to be missing, private or built for another platform, the
 	// revision is paused immediately.
 	PauseOn *PauseOn `json:"pauseOn,omitempty"`
-	// Rollouts configures what Pace does to Argo Rollouts in addition to answering their analysis
-	// steps.
+	// Rollouts configures how Pace acts on Argo Rollouts, apart from answering the queries of their
+	// analysis steps.
 	Rollouts *Rollouts `json:"rollouts,omitempty"`
 	// DefaultClass is the class of pods whose PriorityClass is not listed in classes. A class sets a
-	// pod's priority in the queue for pulls. Defaults to rollout. Pods without an owner have class ci.
+	// pod's priority in the queue for pulls. Defaults to rollout. Pods without an owner reference get
+	// the lowest-priority class, ci.
 	DefaultClass Class `json:"defaultClass,omitempty"`
-	// Classes maps PriorityClasses to Pace's classes.
+	// Classes maps PriorityClasses to Pace's classes, which set a pod's priority in the queue for
+	// pulls.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=map
 	// +listMapKey=priorityClass
 	Classes []ClassMapping `json:"classes,omitempty"`
-	// Weights sets the relative share of the quota that each namespace gets when several are waiting.
-	// The default weight is 1.
+	// Weights sets the relative share of the quota that each namespace gets when pods in several
+	// namespaces are waiting. The default weight is 1.
 	// +kubebuilder:validation:MaxItems=256
 	// +listType=map
 	// +listMapKey=namespace
@@ -162,9 +166,10 @@ type WaveBy string
 
 // Placement configures image-aware placement, which prefers nodes that already have a pod's image.
 type Placement struct {
-	// Follow is Auto or Never. With Auto, the default, pods prefer nodes that have their image or are
-	// pulling it when a registry is close to its rate limit. The workload then needs fewer pulls, and
-	// runs on fewer nodes for a while. With Never, only the scheduler chooses the nodes.
+	// Follow is Auto or Never. With Auto, the default, Pace steers pods while a registry is close to
+	// its rate limit: they prefer nodes that have their image or are pulling it. The workload then
+	// needs fewer pulls, and runs on fewer nodes for a while. With Never, only the scheduler chooses
+	// the nodes.
 	Follow Follow `json:"follow,omitempty"`
 	// MinNodes is the minimum number of nodes that the pods of a workload are spread over. A workload
 	// uses fewer nodes if it has fewer pods, or if the quota does not cover that many nodes. Defaults
@@ -172,10 +177,11 @@ type Placement struct {
 	// +kubebuilder:validation:Minimum=1
 	MinNodes *int32 `json:"minNodes,omitempty"`
 	// SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
-	// lost, its pods then fit on nodes that already have their images. Pace creates PrePulls for this.
-	// They use only spare quota, at most a tenth of the rate limit, and stop when disks are full.
+	// lost, its pods then fit on nodes that already have their images. Pace creates PrePull resources
+	// for the spare copies. These pre-pulls use only spare quota (at most a tenth of the rate limit),
+	// and stop when disks are full.
 	SpareCopies bool `json:"spareCopies,omitempty"`
-	// Rebalance spreads out workloads that Pace concentrated on few nodes near a rate limit. When
+	// Rebalance spreads out workloads that Pace concentrated on a few nodes while quota was low. When
 	// there is spare quota, Pace pre-pulls their images onto more nodes and then evicts their pods one
 	// at a time. Each eviction restarts a running pod. Pace uses the Eviction API, so
 	// PodDisruptionBudgets are respected, and never evicts a pod that has a do-not-evict annotation or
@@ -185,7 +191,7 @@ type Placement struct {
 
 // Waves limits how many nodes, zones or egress groups pull a workload's images at the same time.
 type Waves struct {
-	// By is what the size field counts: Node, Zone or Egress (egress groups). Defaults to Node.
+	// By is the unit that waves.size counts: Node, Zone or Egress (egress groups). Defaults to Node.
 	By WaveBy `json:"by,omitempty"`
 	// Size is the number of nodes, zones or egress groups that pull at the same time. With 0, only the
 	// registry's rate limit applies.
@@ -206,37 +212,38 @@ type Nodes struct {
 	// limit applies.
 	// +kubebuilder:validation:Minimum=0
 	Size int32 `json:"size,omitempty"`
-	// MaxHold is the longest time that a node is held, counted from its creation. It must be shorter
-	// than the autoscaler's timeout for a new node. Defaults to 10m.
+	// MaxHold is the longest time that a node is held, counted from its creation. MaxHold must be
+	// shorter than the autoscaler's timeout for a new node. Defaults to 10m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s') && duration(self) <= duration('24h')",message="nodes.maxHold must be a duration above zero and at most 24h"
 	MaxHold *metav1.Duration `json:"maxHold,omitempty"`
 	// PauseDisruption limits Karpenter to replacing as many nodes at a time as the registries' quotas
-	// cover. Pace adds a temporary disruption budget to NodePools for this. It requires the
-	// permissions that `kubectl pace install --node-waves` grants.
+	// cover. To do so, Pace adds a temporary disruption budget to NodePools. PauseDisruption requires
+	// the permissions that `kubectl pace install --node-waves` grants.
 	PauseDisruption bool `json:"pauseDisruption,omitempty"`
 }
 
 // Rollouts configures what Pace does to Argo Rollouts.
 type Rollouts struct {
 	// AbortBadImage aborts a Rollout if one of its images is missing, denied or built for another
-	// platform. It also works without an analysis, and when Argo ignores the analysis because pods are
-	// missing (as with Istio's subset routing). It requires Enforce mode and the role in
-	// manifests/integrations/argo-rollouts.
+	// platform. Pace aborts the Rollout even if it has no analysis, or if Argo ignores the analysis
+	// because pods are missing (as with Istio's subset routing). AbortBadImage requires Enforce mode
+	// and the role in manifests/integrations/argo-rollouts.
 	AbortBadImage bool `json:"abortBadImage,omitempty"`
 }
 
 // PauseOn configures when pull failures pause a workload.
 type PauseOn struct {
-	// FailureRate is the percentage of sampled pods whose pulls must fail to pause the workload.
-	// Defaults to "20%".
+	// FailureRate is the percentage of recent pods whose pulls must fail before Pace pauses the
+	// workload. Defaults to "20%".
 	// +kubebuilder:validation:XValidation:rule="type(self) == string ? self.matches('^([0-9]|[1-9][0-9]|100)%$') : type(self) == int && self >= 0 && self <= 100",message="pauseOn.failureRate must be a percentage from 0% to 100%, such as 20%"
 	FailureRate *intstr.IntOrString `json:"failureRate,omitempty"`
-	// MinPods is the minimum number of pods in a sample. Defaults to 5.
+	// MinPods is the minimum number of pods over which Pace calculates the failure rate. Defaults to
+	// 5.
 	// +kubebuilder:validation:Minimum=1
 	MinPods *int32 `json:"minPods,omitempty"`
-	// Window is the period that a sample covers. Defaults to 2m.
+	// Window is the period over which Pace calculates the failure rate. Defaults to 2m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s') && duration(self) <= duration('24h')",message="pauseOn.window must be a duration above zero and at most 24h"
@@ -250,11 +257,11 @@ type PauseOn struct {
 type PacePolicyStatus struct {
 	// Held is the number of pods that this policy is holding.
 	Held int32 `json:"held,omitempty"`
-	// Shadow reports what the policy would have done while it was in Shadow mode. It is kept when the
-	// mode changes.
+	// Shadow reports what the policy would have done while it was in Shadow mode. The report is kept
+	// when the mode changes.
 	Shadow *ShadowStatus `json:"shadow,omitempty"`
 	// Slipped is the number of existing pods that match the policy but bypassed the admission webhook.
-	// They started without being paced.
+	// These pods started without being paced.
 	Slipped int32 `json:"slipped,omitempty"`
 	// NewestSlipped lists the newest pods that bypassed the admission webhook, as namespace/name.
 	// +kubebuilder:validation:MaxItems=5
@@ -262,8 +269,9 @@ type PacePolicyStatus struct {
 	// GateAskedAt is when Pace last created a dry-run pod to check that the admission webhook adds the
 	// scheduling gate.
 	GateAskedAt *metav1.Time `json:"gateAskedAt,omitempty"`
-	// Conditions are Ready, GateActive and NoneSlipped. NodesHeld is added if the policy holds nodes,
-	// and Overlapped if an older policy applies to some of its pods.
+	// Conditions are Ready, GateActive and NoneSlipped. The NodesHeld condition is added if the policy
+	// taints new nodes. The Overlapped condition is added if an older policy applies to some of this
+	// policy's pods.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
@@ -273,11 +281,12 @@ type PacePolicyStatus struct {
 
 // ShadowStatus reports what a policy in Shadow mode would have done.
 type ShadowStatus struct {
-	// Since is when counting began.
+	// Since is when Pace began to collect the Shadow mode results.
 	Since metav1.Time `json:"since"`
 	// What was counted since then.
 	ShadowCounts `json:",inline"`
-	// Hours has the counts for each hour with activity, for at most one day.
+	// Hours breaks down the Shadow mode results by hour, for at most one day. Hours without activity
+	// are omitted.
 	// +kubebuilder:validation:MaxItems=25
 	Hours []ShadowHour `json:"hours,omitempty"`
 	// Workloads lists the workloads with the most pods that would have been held, in descending order.
@@ -291,8 +300,8 @@ type ShadowStatus struct {
 
 // ShadowCounts are the totals that Pace counted in Shadow mode.
 type ShadowCounts struct {
-	// Pods is the number of pods that would have been held, because the first scheduling cycle after
-	// their creation did not release them.
+	// Pods is the number of pods that would have been held. A pod counts if Pace would not have
+	// released it in the first scheduling cycle after its creation.
 	Pods int64 `json:"pods,omitempty"`
 	// Rollouts is the number of workload revisions that would have had held pods.
 	Rollouts int64 `json:"rollouts,omitempty"`
@@ -304,8 +313,8 @@ type ShadowCounts struct {
 	// Saved is the number of throttled pulls that Pace would have prevented, because their pods would
 	// still have been held.
 	Saved int64 `json:"saved,omitempty"`
-	// Paged is the number of pods that would have been held for 15 minutes, which fires the common
-	// KubePodNotReady alert.
+	// Paged is the number of pods that would have been held for 15 minutes, long enough to fire the
+	// common KubePodNotReady alert.
 	Paged int64 `json:"paged,omitempty"`
 	// LongestSeconds is the longest time that a pod would have been held.
 	LongestSeconds int64 `json:"longestSeconds,omitempty"`

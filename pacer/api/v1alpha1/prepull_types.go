@@ -43,28 +43,28 @@ type PrePullList struct {
 // +kubebuilder:validation:XValidation:rule="!(has(self.newNodes) && self.newNodes) || !has(self.workload) && !has(self.images) && !has(self.nodes)",message="newNodes selects workloads and nodes itself, so do not name any"
 // +kubebuilder:validation:XValidation:rule="has(self.workload) || !has(self.images) || self.images.all(i, !has(i.container))",message="images.container names a container, so spec.workload is required"
 type PrePullSpec struct {
-	// Workload is the workload whose future pods need the images. The pre-pull uses its nodes, pull
-	// secrets and tolerations.
+	// Workload is the workload whose future pods need the images. The pre-pull uses that workload's
+	// nodes, pull secrets and tolerations.
 	Workload *PrePullWorkload `json:"workload,omitempty"`
-	// Images lists the images to pre-pull. The workload's current images are pre-pulled too, unless an
-	// entry replaces them.
+	// Images lists the images to pre-pull. The workload's current images are pre-pulled too, except
+	// where an entry names a container and so replaces its image.
 	// +kubebuilder:validation:MaxItems=20
 	Images []PrePullImage `json:"images,omitempty"`
 	// Nodes is the number of nodes that get the images, or All for every node that the pods can run
-	// on. Defaults to the nodes on which the workload runs, and at least three. Without a workload, it
-	// defaults to All.
+	// on. By default, the nodes that run the workload get the images, with a minimum of three nodes.
+	// If no workload is named, the default is All.
 	// +kubebuilder:validation:XValidation:rule="type(self) == string ? self == 'All' : type(self) == int && self >= 1 && self <= 100000",message="nodes must be a number from 1 to 100000, or All"
 	Nodes *intstr.IntOrString `json:"nodes,omitempty"`
 	// Keep keeps the PrePull active after all nodes have the images, so that nodes that join later get
 	// them too.
 	Keep bool `json:"keep,omitempty"`
 	// NewNodes pre-pulls images onto each new node. Pace picks the images that this namespace's
-	// Deployments, StatefulSets and Rollouts run in the node's pool, starting with the most used. It
-	// does so during a node's first hour, and only while half of the registry's quota remains. The
-	// PrePull stays active until it is deleted.
+	// Deployments, StatefulSets and Rollouts run in the node's pool, starting with the most used. Pace
+	// pre-pulls only during a node's first hour, and only while at least half of the registry's quota
+	// remains. The PrePull stays active until it is deleted.
 	NewNodes bool `json:"newNodes,omitempty"`
-	// NodeSelector is merged with the workload's node selector. If both set the same label, this value
-	// takes precedence.
+	// NodeSelector is merged with the workload's node selector. If both selectors set the same label,
+	// the PrePull's value takes precedence.
 	// +kubebuilder:validation:MaxProperties=20
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
 	// Tolerations are added to the workload's tolerations.
@@ -98,7 +98,7 @@ type PrePullWorkload struct {
 type PrePullImage struct {
 	// Container is the name of a container in the workload. This image is pre-pulled instead of that
 	// container's current image. If no container is named, the image is pre-pulled in addition to the
-	// others.
+	// workload's images.
 	// +kubebuilder:validation:MaxLength=63
 	Container string `json:"container,omitempty"`
 	// Image is an image reference, such as docker.io/acme/api:2.4.1.

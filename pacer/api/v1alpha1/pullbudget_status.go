@@ -6,8 +6,9 @@ import (
 
 // PullBudgetStatus is the observed state of a PullBudget.
 type PullBudgetStatus struct {
-	// Accounts lists the accounts of this budget. An account is the user or egress IP to which the
-	// registry applies a rate limit. There is one account, or one for each egress group.
+	// Accounts lists the accounts of this PullBudget. An account is the user or egress IP to which the
+	// registry applies a rate limit. A PullBudget has one account, or one for each group of nodes that
+	// share an egress IP.
 	// +listType=map
 	// +listMapKey=account
 	// +kubebuilder:validation:MaxItems=5000
@@ -22,9 +23,9 @@ type PullBudgetStatus struct {
 	// Crowded lists the workloads that Pace concentrated on fewer nodes because the registry was close
 	// to its rate limit.
 	Crowded *CrowdedStatus `json:"crowded,omitempty"`
-	// AnonymousPullSecrets lists pull secrets that have no credentials for Docker Hub, as shown by
-	// Docker Hub throttling one of their pods as anonymous. The PullBudget that Pace created for
-	// Docker Hub covers pods that have only these pull secrets, or none.
+	// AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a
+	// secret when Docker Hub throttles a pod that uses it as an anonymous client. Pace's automatic
+	// PullBudget for Docker Hub covers pods that have no pull secrets, or only secrets from this list.
 	// +kubebuilder:validation:MaxItems=256
 	AnonymousPullSecrets []AnonymousPullSecret `json:"anonymousPullSecrets,omitempty"`
 	// Conditions are Ready, Reading, Flowing, OwnImageApart, Sufficient, PullSecretsPaced and Unused.
@@ -40,8 +41,8 @@ type AnonymousPullSecret struct {
 	// Secret identifies the Secret as namespace/name.
 	// +kubebuilder:validation:MaxLength=317
 	Secret string `json:"secret"`
-	// Until is when this entry expires, unless Docker Hub throttles another pod with this Secret as
-	// anonymous.
+	// Until is when this entry expires. The entry is extended if Docker Hub again throttles a pod with
+	// this Secret as an anonymous client.
 	Until metav1.Time `json:"until"`
 }
 
@@ -62,7 +63,8 @@ type ImagesStatus struct {
 	// Lost lists the images that can no longer be pulled and exist only on the disks of nodes.
 	// +kubebuilder:validation:MaxItems=100
 	Lost []LostImage `json:"lost"`
-	// Unsure lists the running images for which the check was inconclusive.
+	// Unsure lists the running images for which Pace could not determine whether they can still be
+	// pulled.
 	// +kubebuilder:validation:MaxItems=100
 	Unsure []UnsureImage `json:"unsure,omitempty"`
 }
@@ -71,7 +73,7 @@ type ImagesStatus struct {
 type UnsureImage struct {
 	// Image is the image reference.
 	Image string `json:"image"`
-	// Why explains why the check was inconclusive.
+	// Why explains why Pace could not determine whether the image can be pulled.
 	Why string `json:"why"`
 }
 
@@ -92,7 +94,8 @@ const MostLost = 100
 // nodes that have their images lack capacity, and too little quota remains to pull the images
 // elsewhere. Pace checks this once a minute.
 type AtRiskStatus struct {
-	// Workloads is the number of workloads at risk. Pace counts at most 1000 in the cluster.
+	// Workloads is the number of workloads at risk. Pace counts at most 1000 such workloads in the
+	// cluster.
 	Workloads int32 `json:"workloads"`
 	// Worst lists the workloads with the most pods that would have to wait.
 	// +kubebuilder:validation:MaxItems=10
@@ -130,7 +133,7 @@ type WorkloadAtRisk struct {
 // CrowdedStatus lists the workloads that are concentrated on fewer nodes than the scheduler would
 // have used.
 type CrowdedStatus struct {
-	// Workloads is the number of concentrated workloads.
+	// Workloads is the number of workloads that Pace concentrated on fewer nodes.
 	Workloads int32 `json:"workloads"`
 	// Worst lists the workloads with the largest share of their pods on one node.
 	// +kubebuilder:validation:MaxItems=10
@@ -144,7 +147,7 @@ type CrowdedWorkload struct {
 	Workload string `json:"workload"`
 	// Pods is the number of running pods.
 	Pods int32 `json:"pods"`
-	// Fullest is the largest number of these pods on one node.
+	// Fullest is the largest number of the workload's pods on one node.
 	Fullest int32 `json:"fullest"`
 	// Nodes is the number of nodes that the pods run on.
 	Nodes int32 `json:"nodes"`
@@ -155,8 +158,8 @@ type CrowdedWorkload struct {
 	// Protected is true if Pace must not evict the pods, because they have a do-not-evict annotation
 	// or local storage.
 	Protected bool `json:"protected,omitempty"`
-	// RestsUntil is the earliest time at which Pace rebalances pods that recently replaced the pods of
-	// a lost node.
+	// RestsUntil is the earliest time at which Pace rebalances this workload. It is set if the
+	// workload's pods were recently recreated after a node was lost.
 	RestsUntil *metav1.Time `json:"restsUntil,omitempty"`
 }
 
@@ -168,13 +171,13 @@ const MostAtRisk = 10
 type AccountStatus struct {
 	// Account is the name of the account, as host/identity or host/identity@egress.
 	Account string `json:"account"`
-	// Grade rates the last probe result: OK, Never (the registry reports no rate limit), Lost (it
-	// stopped reporting one), Stale (it does not respond) or Mismatch (see doubt). It is empty before
-	// the first probe.
+	// Grade says how reliable the last probe result is: OK, Never (the registry reports no rate
+	// limit), Lost (the registry stopped reporting its limit), Stale (the registry does not respond)
+	// or Mismatch (see the doubt field). Grade is empty before the first probe.
 	Grade string `json:"grade,omitempty"`
 	// Doubt explains why probes may be measuring a different account from the one that pulls use.
-	// Source means that the registry reports an IP address although credentials are configured. Unseen
-	// means that pulls do not reduce the reported quota.
+	// The value Source means that the registry reports an IP address although credentials are
+	// configured. The value Unseen means that pulls do not reduce the reported quota.
 	Doubt string `json:"doubt,omitempty"`
 	// Limit is the registry's rate limit: the quota for one window.
 	Limit int64 `json:"limit"`
@@ -188,23 +191,25 @@ type AccountStatus struct {
 	// Source is the egress IP or user that the registry saw in the last probe.
 	Source string `json:"source,omitempty"`
 	// Sources lists the egress IPs or users that the registry saw within a window, if there are
-	// several. In that case, remaining is the lowest of their quotas. To track each egress IP
-	// separately, create a PullBudget with spec.egress for its nodes.
+	// several. With several sources, the remaining field shows the lowest of their quotas. To track
+	// each egress IP separately, create a PullBudget with spec.egress for its nodes.
 	Sources []string `json:"sources,omitempty"`
 	// SentAt is when Pace sent the last probe.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}[.][0-9]{6}(Z|[+-][0-9]{2}:[0-9]{2})$`
 	SentAt *metav1.MicroTime `json:"sentAt,omitempty"`
-	// RemainingSince is when a probe first reported the current value of remaining.
+	// RemainingSince is when a probe first reported the current value of the remaining field.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}[.][0-9]{6}(Z|[+-][0-9]{2}:[0-9]{2})$`
 	RemainingSince *metav1.MicroTime `json:"remainingSince,omitempty"`
-	// Reserved is the quota reserved for pulls of released pods that no probe result reflects yet.
+	// Reserved is the quota set aside for released pods whose pulls the registry's reported quota does
+	// not include yet.
 	Reserved int64 `json:"reserved"`
-	// UngatedDemand is the quota reserved for pulls of pods that were never held, and that no probe
-	// result reflects yet.
+	// UngatedDemand is the quota set aside for pods that were never held, and whose pulls the
+	// registry's reported quota does not include yet.
 	UngatedDemand int64 `json:"ungatedDemand"`
-	// Open is the part of reserved and ungatedDemand that belongs to unfinished pulls.
+	// Open is how much of the quota in the reserved and ungatedDemand fields is for pulls that have
+	// not finished.
 	Open int64 `json:"open,omitempty"`
 	// ForeignPerHour is the quota that clients outside this cluster use per hour.
 	ForeignPerHour string `json:"foreignPerHour,omitempty"`
@@ -212,49 +217,50 @@ type AccountStatus struct {
 	ForeignMargin int64 `json:"foreignMargin,omitempty"`
 	// ForeignTaken is the quota that clients outside this cluster had used at the last probe.
 	ForeignTaken int64 `json:"foreignTaken,omitempty"`
-	// Learned is the limit that Pace has measured for a registry that reports no rate limit. It is
-	// absent while the registry keeps up with demand.
+	// Learned is the limit that Pace has measured for a registry that reports no rate limit. The field
+	// is absent while the registry keeps up with demand.
 	Learned *LearnedLimit `json:"learned,omitempty"`
 	// InFlight is the number of pulls that are running or about to start.
 	InFlight int32 `json:"inFlight,omitempty"`
 	// Headroom is the quota that new pods can use without being gated, while the account is far from
-	// its rate limit. If it is zero, every new pod is gated until the controller releases it.
+	// its rate limit. If Headroom is zero, every new pod is gated until the controller releases it.
 	Headroom int64 `json:"headroom,omitempty"`
-	// Available is the quota that each class can use now.
+	// Available is the quota that pods of each priority class can use now.
 	// +listType=map
 	// +listMapKey=class
 	Available []ClassUnits `json:"available,omitempty"`
-	// Held is the number of pods that are waiting for this account.
+	// Held is the number of pods that are waiting for this account's quota.
 	Held int32 `json:"held,omitempty"`
 	// Demand is the most quota that the pulls of all held pods can use.
 	Demand int64 `json:"demand,omitempty"`
 	// ChargePerPull is the measured quota usage of a pull.
 	ChargePerPull []ChargePerPull `json:"chargePerPull,omitempty"`
-	// Spent is the quota that this cluster used in the window, if Pace counts pulls itself.
+	// Spent is the quota that this cluster used in the current rate limit window. It is set only if
+	// Pace counts pulls itself instead of relying on probes.
 	// +kubebuilder:validation:MaxItems=64
 	Spent []SpentBucket `json:"spent,omitempty"`
-	// UsedBy lists the workloads in this cluster that used the most quota in the window. The entry
-	// without a name is the sum of all other workloads.
+	// UsedBy lists the workloads in this cluster that used the most quota in the current rate limit
+	// window. The entry without a name is the sum of all other workloads.
 	// +kubebuilder:validation:MaxItems=33
 	UsedBy []UseStatus `json:"usedBy,omitempty"`
 	// Day breaks down the quota usage of the last 24 hours.
 	Day *DayStatus `json:"day,omitempty"`
 	// Breaker is the state of the account's circuit breaker.
 	Breaker *BreakerStatus `json:"breaker,omitempty"`
-	// Forecast is when there is expected to be enough quota for all held pods.
+	// Forecast is when Pace expects to have enough quota for all held pods.
 	Forecast *Forecast `json:"forecast,omitempty"`
-	// Unlimited is true if no pod is held for this account's quota.
+	// Unlimited is true if Pace treats this account's quota as unlimited, and so holds no pods for it.
 	Unlimited bool `json:"unlimited,omitempty"`
-	// Opened is true if the registry has not reported its previously known rate limit for a whole
-	// window. Pace then releases pods one at a time, at the last known rate.
+	// Opened is true if Pace has failed open, because the registry stopped reporting its rate limit at
+	// least one window ago. Pace then releases pods one at a time, at the last known rate.
 	Opened bool `json:"opened,omitempty"`
 	// ProbesChargedSince is when Pace detected that the registry counts HEAD requests against the
-	// quota. Pace has not probed the registry since then. It is absent if probes are not known to use
-	// quota.
+	// quota. Pace has not probed the registry since then. The field is absent unless probes are known
+	// to use quota.
 	ProbesChargedSince *metav1.Time `json:"probesChargedSince,omitempty"`
 	// HeadWhenEmpty is how the registry answered a HEAD request while no quota remained: Allow or
 	// Deny. With Deny, pods with imagePullPolicy Always are held while the quota is exhausted, even if
-	// nodes have their image. It is absent until Pace has seen the quota exhausted.
+	// nodes have their image. The field is absent until Pace has seen the quota exhausted.
 	HeadWhenEmpty string `json:"headWhenEmpty,omitempty"`
 	// Peers is true if nodes share images peer-to-peer, so that each image is pulled from the registry
 	// only once.
@@ -283,13 +289,13 @@ type FlowStatus struct {
 	AskedPerHour string `json:"askedPerHour,omitempty"`
 	// GivenPerHour is the quota that the registry supplied per hour.
 	GivenPerHour string `json:"givenPerHour,omitempty"`
-	// Over is the period over which askedPerHour and givenPerHour were measured.
+	// Over is the length of the period in which askedPerHour and givenPerHour were measured.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="over must be a duration"
 	Over metav1.Duration `json:"over,omitempty"`
 	// HopelessSince is when demand began to exceed supply by so much that holding pods cannot help.
-	// While it is set, no pod is held for this account.
+	// While this field is set, Pace holds no pods for this account.
 	HopelessSince *metav1.Time `json:"hopelessSince,omitempty"`
 }
 
@@ -297,26 +303,29 @@ type FlowStatus struct {
 type ClassUnits struct {
 	// Class is the name of the class.
 	Class string `json:"class"`
-	// Units is the quota that its pods can use.
+	// Units is the quota that pods of this class can use.
 	Units int64 `json:"units"`
 }
 
 // ChargePerPull is the measured quota usage of pulls that use one host and request a given number
 // of manifests.
 type ChargePerPull struct {
-	// Host is the host in the image references: the registry, or a host in upstreamOf.
+	// Host is the host in the image references: either the registry itself or a cache listed in
+	// spec.upstreamOf.
 	Host string `json:"host,omitempty"`
-	// Manifests is the number of manifests that each of these pulls requests.
+	// Manifests is the number of manifests requested by each pull that this entry measures.
 	Manifests int32 `json:"manifests"`
 	// Mean is the average quota that a pull used.
 	Mean string `json:"mean"`
-	// Samples is the number of pulls in the average.
+	// Samples is the number of pulls from which the mean was calculated.
 	Samples int32 `json:"samples"`
-	// Batches is the number of batches of pulls that confirmed the measurement.
+	// Batches is the number of separate measurements, each of a batch of pulls, that confirmed this
+	// quota usage.
 	Batches int32 `json:"batches,omitempty"`
-	// Most is the quota per pull in the most expensive batch.
+	// Most is the highest quota usage per pull that Pace measured in any batch of pulls.
 	Most int64 `json:"most,omitempty"`
-	// Shared is true for pulls of images that another node had and should have served.
+	// Shared is true if this entry measures pulls that another node should have served peer-to-peer,
+	// because that node had the image.
 	Shared bool `json:"shared,omitempty"`
 }
 
@@ -332,13 +341,13 @@ type SpentBucket struct {
 
 // UseStatus is the quota that one workload used in the window.
 type UseStatus struct {
-	// Workload identifies the workload as Kind/namespace/name. If it is empty, the entry is the sum of
-	// all unlisted workloads.
+	// Workload identifies the workload as Kind/namespace/name. If Workload is empty, the entry is the
+	// sum of all unlisted workloads.
 	// +kubebuilder:validation:MaxLength=600
 	Workload string `json:"workload,omitempty"`
 	// Units is the quota that the workload's pulls used.
 	Units int64 `json:"units"`
-	// Again is the part of units that was used for images that the node already had.
+	// Again is how much of the workload's quota usage was for images that the node already had.
 	Again int64 `json:"again,omitempty"`
 	// Last is approximately when the workload last used quota.
 	// +kubebuilder:validation:Type=string
@@ -362,14 +371,15 @@ type DayStatus struct {
 
 // DayUse is the quota that one workload used in the last 24 hours.
 type DayUse struct {
-	// Workload identifies the workload as Kind/namespace/name. If it is empty, the entry is the sum of
-	// all unlisted workloads.
+	// Workload identifies the workload as Kind/namespace/name. If Workload is empty, the entry is the
+	// sum of all unlisted workloads.
 	// +kubebuilder:validation:MaxLength=600
 	Workload string `json:"workload,omitempty"`
 	// Hours is the quota that the workload's pulls used in each hour.
 	// +kubebuilder:validation:MaxItems=24
 	Hours []int64 `json:"hours"`
-	// Again is the part of hours that was used for images that the node already had.
+	// Again is, for each hour, how much of the workload's quota usage was for images that the node
+	// already had.
 	// +kubebuilder:validation:MaxItems=24
 	Again []int64 `json:"again,omitempty"`
 }
@@ -382,7 +392,8 @@ type BreakerStatus struct {
 	Cause string `json:"cause,omitempty"`
 	// Until is the earliest time at which Pace releases one pod as a trial.
 	Until *metav1.Time `json:"until,omitempty"`
-	// Kept is the internal state that the next leader restores. It is absent if no pull has failed.
+	// Kept is the circuit breaker's internal state, which the controller restores after a restart or a
+	// change of leader. The field is absent if no pull has failed.
 	Kept *BreakerKept `json:"kept,omitempty"`
 }
 
@@ -400,9 +411,10 @@ type BreakerKept struct {
 	FailedPods int32 `json:"failedPods,omitempty"`
 	// Pods is the number of pods over which the failure rate was measured.
 	Pods int32 `json:"pods,omitempty"`
-	// Head is true if a probe failed rather than a pull.
+	// Head is true if a failed probe (a HEAD request), rather than a failed pull, opened the circuit
+	// breaker.
 	Head bool `json:"head,omitempty"`
-	// Since is when this state began.
+	// Since is when the circuit breaker entered this state.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}[.][0-9]{6}(Z|[+-][0-9]{2}:[0-9]{2})$`
 	Since *metav1.MicroTime `json:"since,omitempty"`
@@ -412,7 +424,7 @@ type BreakerKept struct {
 	Until *metav1.MicroTime `json:"until,omitempty"`
 	// Opened is the number of times that the circuit breaker has opened.
 	Opened int32 `json:"opened,omitempty"`
-	// Failed is the number of consecutive failed trials.
+	// Failed is the number of consecutive trial pulls that failed.
 	Failed int32 `json:"failed,omitempty"`
 	// Passed is the number of consecutive successful pulls since the circuit breaker opened.
 	Passed int32 `json:"passed,omitempty"`
@@ -447,21 +459,23 @@ type LearnedLimit struct {
 	// recently down).
 	// +kubebuilder:validation:MaxLength=32
 	Strain string `json:"strain"`
-	// MaxInFlight is the maximum number of concurrent pulls. If it is absent, concurrency is not
-	// limited, and Pace only uses image-aware placement to reduce the number of pulls.
+	// MaxInFlight is the maximum number of concurrent pulls. If the field is absent, Pace does not
+	// limit concurrency, and only uses image-aware placement to reduce the number of pulls.
 	MaxInFlight int32 `json:"maxInFlight,omitempty"`
-	// Interval is the minimum time between two pulls. It is set if the registry cannot keep up even
-	// with one pull at a time.
+	// Interval is the minimum time between two pulls. Pace sets an interval if the registry cannot
+	// keep up even with one pull at a time.
 	Interval *metav1.Duration `json:"interval,omitempty"`
-	// OnlyFor is a namespace if only pulls with its pull secrets were throttled. The limit then
-	// applies only to the pods of that namespace that have pull secrets.
+	// OnlyFor names a namespace if the registry throttled only pulls that used this namespace's pull
+	// secrets. The measured limit then applies only to the pods of that namespace that have pull
+	// secrets.
 	OnlyFor string `json:"onlyFor,omitempty"`
-	// Since is when Pace first saw the symptom.
+	// Since is when Pace first saw the registry throttle, fail or slow down (see strain).
 	Since metav1.Time `json:"since"`
-	// Last is when Pace last saw the symptom. The limit expires seven days later.
+	// Last is when Pace last saw the registry throttle, fail or slow down. The measured limit expires
+	// seven days after this time.
 	Last metav1.Time `json:"last"`
-	// FailedPulls is the number of pulls that have failed on their first attempt since the symptom
-	// first appeared.
+	// FailedPulls is the number of pulls that have failed on their first attempt since the registry
+	// first showed strain.
 	FailedPulls int32 `json:"failedPulls,omitempty"`
 	// ServedPerMinute is the highest number of pulls that the registry served in one minute.
 	ServedPerMinute int32 `json:"servedPerMinute,omitempty"`

@@ -82,7 +82,7 @@ type PullBudgetSpec struct {
 	Registry string `json:"registry"`
 
 	// UpstreamOf lists hosts that fetch missing images from this registry, such as a pull-through
-	// cache. Their upstream pulls count against this rate limit.
+	// cache. The pulls that these hosts send to the registry count against this rate limit.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=253
 	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$`
@@ -90,11 +90,11 @@ type PullBudgetSpec struct {
 	UpstreamOf []string `json:"upstreamOf,omitempty"`
 
 	// Mirrors lists the hosts that nodes try before the registry, as in containerd's hosts.toml. Pulls
-	// that a mirror serves use no quota, and listing the mirror keeps Pace from mistaking them for
+	// that a mirror serves use no quota. If the mirror is not listed, Pace can mistake those pulls for
 	// pulls with other credentials. Pace measures a mirror's hit rate from the quota usage, even if
 	// the mirror is not listed. If Pace cannot probe the quota, as with a Fixed limit, it assumes that
-	// a listed mirror serves every image that some node already has. It drops this assumption when
-	// more than a few such pulls are throttled.
+	// a listed mirror serves every image that some node already has. Pace stops relying on the mirror
+	// if more than a few pulls of such images are throttled.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=253
 	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$`
@@ -102,12 +102,13 @@ type PullBudgetSpec struct {
 	Mirrors []string `json:"mirrors,omitempty"`
 
 	// Peers states whether nodes share this registry's images peer-to-peer: Auto (detect Spegel and
-	// the embedded mirror of k3s and RKE2), Always or Never. If they do and quota is low, one node
-	// pulls a new image first, and the other nodes fetch it from that node. Defaults to Auto.
+	// the embedded mirror of k3s and RKE2), Always or Never. If nodes share images and quota is low,
+	// one node pulls a new image first, and the other nodes fetch it from that node. Defaults to Auto.
 	Peers Peers `json:"peers,omitempty"`
 
-	// Match restricts the budget to some pods. Without it, the budget is the registry's default for
-	// anonymous pulls. If two budgets match a pod, the more specific budget applies.
+	// Match restricts the PullBudget to some pods. Without match, this is the registry's default
+	// PullBudget for anonymous pulls. If two PullBudgets match a pod, the more specific PullBudget
+	// applies.
 	Match *BudgetMatch `json:"match,omitempty"`
 
 	// Identity is how nodes authenticate to the registry: Anonymous, Credentials (a pull secret) or
@@ -118,7 +119,7 @@ type PullBudgetSpec struct {
 	// Credentials are the credentials with which Pace probes the rate limit of an authenticated user.
 	Credentials *BudgetCredentials `json:"credentials,omitempty"`
 
-	// Egress restricts the budget to nodes that share an egress IP.
+	// Egress restricts the PullBudget to nodes that share an egress IP.
 	Egress *Egress `json:"egress,omitempty"`
 
 	// Limit configures how Pace determines the rate limit. By default, Pace reads it from the
@@ -128,15 +129,15 @@ type PullBudgetSpec struct {
 	// Probe configures how Pace probes the registry for the remaining quota.
 	Probe *Probe `json:"probe,omitempty"`
 
-	// Reserve sets aside quota for urgent work. The classes batch, pre-pull and ci cannot use it. By
-	// default, nothing is reserved.
+	// Reserve sets aside quota for urgent work. Low-priority pods (classes batch, pre-pull and ci)
+	// cannot use the reserved quota. By default, nothing is reserved.
 	Reserve *Reserve `json:"reserve,omitempty"`
 
-	// Share limits this cluster's usage of an account that other clusters also use.
+	// Share limits how much this cluster uses of a quota that it shares with other clusters.
 	Share *Share `json:"share,omitempty"`
 
-	// Breaker configures the circuit breaker, which holds the account's pods after a 429 or when many
-	// pulls fail. Pace retries automatically, with one pod at a time.
+	// Breaker configures the circuit breaker, which holds all pods that use this quota after a 429 or
+	// when many pulls fail. Pace retries automatically, with one pod at a time.
 	Breaker *Breaker `json:"breaker,omitempty"`
 }
 
@@ -174,11 +175,12 @@ type BudgetCredentials struct {
 //
 // +kubebuilder:validation:XValidation:rule="!(has(self.perNode) && self.perNode) || !has(self.name)",message="perNode and name cannot be combined, because perNode makes each node its own group"
 type Egress struct {
-	// Name is the display name of the group. Defaults to the name of the PullBudget.
+	// Name is the display name of this egress group (the nodes that share an egress IP). Defaults to
+	// the name of the PullBudget.
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$`
 	Name string `json:"name,omitempty"`
-	// NodeSelector selects the nodes of the group.
+	// NodeSelector selects the nodes that share the egress IP.
 	NodeSelector *metav1.LabelSelector `json:"nodeSelector,omitempty"`
 	// PerNode is true if each node has its own egress IP.
 	PerNode bool `json:"perNode,omitempty"`
@@ -220,16 +222,17 @@ type Limit struct {
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:XValidation:rule="string(self).matches('(?i)^(0*[1-9][0-9]*([.][0-9]+)?|0?[.]0*[1-9][0-9]*) ?/ ?([1-9][0-9]{0,5})?(s|m|h|d|sec|min|hour|day)$') || isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))",message="limit.rate must be above zero, such as 7/s, 600/m or 100/6h; 7 alone means 7/s"
 	Rate *resource.Quantity `json:"rate,omitempty"`
-	// Burst is the maximum number of unused pulls that accumulate at the given rate.
+	// Burst is the size of the token bucket that limit.rate refills: the most pulls that the registry
+	// allows at once.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000000
 	Burst int64 `json:"burst,omitempty"`
-	// Learn lets Pace measure the limit of a registry that reports none, from its successful and
-	// failed pulls. It also enables image-aware placement while the registry is down. Defaults to
-	// true.
+	// Learn lets Pace infer a rate limit from successful and failed pulls, if the registry reports no
+	// limit. Learn also enables image-aware placement while the registry is down. Defaults to true.
 	Learn *bool `json:"learn,omitempty"`
 	// MaxInFlight is the maximum number of concurrent pulls from the registry, across all workloads,
-	// new nodes and pre-pulls. It replaces a measured limit, and applies in addition to a rate limit.
+	// new nodes and pre-pulls. MaxInFlight overrides any limit that Pace has measured, and applies in
+	// addition to the registry's rate limit.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
 	MaxInFlight int32 `json:"maxInFlight,omitempty"`
@@ -248,7 +251,8 @@ type Probe struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s')",message="probe.interval must be a duration of at least 1s"
 	Interval *metav1.Duration `json:"interval,omitempty"`
-	// Endpoint is a URL to probe instead of the registry's host. Pace sends no credentials to it.
+	// Endpoint is a URL to probe instead of the registry's host. Pace sends no credentials to this
+	// URL.
 	// +kubebuilder:validation:Pattern=`^https://[^/@?#]+$`
 	// +kubebuilder:validation:MaxLength=300
 	Endpoint string `json:"endpoint,omitempty"`
@@ -276,31 +280,32 @@ const (
 
 // Reserve is quota that the classes batch, pre-pull and ci leave for more urgent work.
 type Reserve struct {
-	// Percent sets the size of the reserve. The classes batch, pre-pull and ci leave three times this
-	// percentage of the rate limit unused, rounded down. For example, a value of 5 reserves 15 of 100
-	// pulls. Defaults to 0.
+	// Percent sets the size of the reserve. The reserve is three times this percentage of the rate
+	// limit, rounded down, and low-priority pods (classes batch, pre-pull and ci) cannot use it. For
+	// example, a value of 5 reserves 15 of 100 pulls. Defaults to 0.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=30
 	Percent *int32 `json:"percent,omitempty"`
-	// Rollback is Auto or None. With Auto, the classes batch, pre-pull and ci also leave enough quota
-	// to roll back all rollouts in progress. Defaults to None.
+	// Rollback is Auto or None. With Auto, low-priority pods (classes batch, pre-pull and ci) also
+	// leave enough quota to roll back all rollouts in progress. Defaults to None.
 	Rollback RollbackReserve `json:"rollback,omitempty"`
 }
 
-// Share limits this cluster's usage of an account that other clusters also use.
+// Share limits how much this cluster uses of a quota that it shares with other clusters.
 type Share struct {
 	// FractionOfRemaining is the fraction of the remaining quota that this cluster may use after each
-	// probe, such as "0.1". With a Fixed limit, it is a fraction of that limit in any window. For k
-	// independent clusters, set it to 1/(2k+2) and set guard to k-1 in each cluster: they then share
-	// the quota evenly and leave none unused. Defaults to 1.
+	// probe, such as "0.1". If limit.source is Fixed, the cluster may use this fraction of the
+	// declared limit in any window. If k clusters share the quota, set fractionOfRemaining to 1/(2k+2)
+	// and guard to k-1 in each cluster. The clusters then share the quota evenly and leave none
+	// unused. Defaults to 1.
 	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0')) && !quantity(string(self)).isGreaterThan(quantity('1'))",message="share.fractionOfRemaining must be above 0 and at most 1"
 	FractionOfRemaining *resource.Quantity `json:"fractionOfRemaining,omitempty"`
 	// Guard is the number of pulls that this cluster always leaves unused. Defaults to 0.
 	// +kubebuilder:validation:Minimum=0
 	Guard int64 `json:"guard,omitempty"`
 	// MaxPerWindow is the most quota that this cluster uses in one window, or 0 for no maximum. If the
-	// values of all clusters add up to the registry's rate limit, the clusters never exceed it
-	// together.
+	// maxPerWindow values of all clusters add up to the registry's rate limit, their combined pulls
+	// never exceed that limit.
 	// +kubebuilder:validation:Minimum=0
 	MaxPerWindow int64 `json:"maxPerWindow,omitempty"`
 }
@@ -319,7 +324,8 @@ type Breaker struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s')",message="breaker.base must be a duration above zero, such as 30s"
 	Base *metav1.Duration `json:"base,omitempty"`
-	// Max is the longest time that the circuit breaker stays open before a trial. Defaults to 30m.
+	// Max is the longest time that the circuit breaker stays open before Pace releases a trial pod.
+	// Defaults to 30m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s')",message="breaker.max must be a duration above zero, such as 30m"
