@@ -38,7 +38,7 @@ func newAudit(s *session) *cobra.Command {
 			"  1  An error occurred.\n" +
 			"  2  The command line is invalid.\n" +
 			"  3  Some images cannot be pulled.\n" +
-			"  5  No image is known to be lost, but some could not be checked.",
+			"  5  Some images could not be checked, and all others can be pulled.",
 		Example: s.examples(
 			"# Check all namespaces",
 			"audit -A",

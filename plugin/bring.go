@@ -34,9 +34,9 @@ type bringing struct {
 }
 
 func (b *bringing) add(flags *pflag.FlagSet) {
-	flags.StringVar(&b.registry, "push", "", "build the controller's image, push it to this registry and path with Docker's credentials, and install it")
+	flags.StringVar(&b.registry, "push", "", "build the controller's image, push it to this registry and path with your Docker credentials, and install Pace from there")
 	flags.BoolVar(&b.load, "load", false, "build the controller's image, and load it into a local kind, k3d, minikube or k3s cluster")
-	flags.StringSliceVar(&b.programs, "program", nil, "controller binaries for --push or --load, one for each architecture; by default the plugin uses itself or compiles them with Go")
+	flags.StringSliceVar(&b.programs, "program", nil, "controller binaries for --push or --load, one for each architecture; by default the plugin uses its own binary, or compiles the controller with Go")
 }
 
 func (b *bringing) on() bool { return b.registry != "" || b.load }
@@ -211,7 +211,7 @@ func (o *installOptions) loadImage(ctx context.Context, c *cluster.Cluster, node
 		return err
 	}
 	if len(images) > 1 {
-		return errors.New("the nodes have several platforms, so they are not all on this machine; use --push instead")
+		return errors.New("the nodes have several platforms, so they cannot all be running on this machine; use --push instead")
 	}
 	archive, err := image.Archive(ref, images[0])
 	if err != nil {

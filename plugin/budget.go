@@ -21,15 +21,16 @@ func newBudget(s *session) *cobra.Command {
 		Short: "Show each registry's rate limit and remaining quota",
 		Long: "Show the rate limit and the remaining quota of each account. An account is the user or\n" +
 			"egress IP to which a registry applies its rate limit. NAME selects one PullBudget.\n\n" +
-			"REMAINING is the quota that the last probe reported, minus the pulls that have started\n" +
-			"since. AVAILABLE is the part of it that a rollout may use now. Use -o wide for more columns.\n\n" +
+			"REMAINING is the quota that the registry reported at Pace's last probe, minus the pulls\n" +
+			"that have started since. AVAILABLE is the part of the remaining quota that a rollout may\n" +
+			"use now. Use -o wide for more columns.\n\n" +
 			"If Pace is not installed, the command lists the registries that the cluster pulls from.",
 		Example: s.examples(
 			"# Show all accounts",
 			"budget",
 			`# Show which workloads used the quota of the PullBudget "hub"`,
 			"budget hub --spent",
-			"# Print the same data for a script",
+			"# Print all accounts as JSON for a script",
 			"budget -o json",
 		),
 		Args: argCount(0, 1),

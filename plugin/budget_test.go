@@ -49,7 +49,7 @@ func TestBudgetTellsWhoSpentTheWindow(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(b)...)
 	h.expect(h.run("budget", "hub", "--spent"), ExitOK, "42 of 100 in this window: ci 22, shop 11, outside this cluster 9",
 		"71 in the last 24h: ci 40, shop 17, unlisted workloads 3, outside this cluster 11",
-		"61/h against a supply of 100/h over the last 6h, so pacing can help", "Job/nightly     ci             20   40", "Deployment/api  shop           11   17",
+		"pods needed 61 pulls/h and the rate limit allowed 100/h over the last 6h, so pacing can help", "Job/nightly     ci             20   40", "Deployment/api  shop           11   17",
 		// A mirror would save all but the first pull of each image. It cannot save pulls of images that a node had.
 		"up to 50 pulls in 24h: a mirror", "11 pulls in 24h: a pull secret", "5 pulls in 24h: imagePullPolicy IfNotPresent and a fixed tag in Deployment/api -n shop")
 	if code := h.run("budget", "hub", "--spent", "-o", "json"); code != ExitOK {

@@ -16,7 +16,7 @@ import (
 func newCheck(s *session) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "check",
-		Short:   "Check in a script whether a rollout or a scale-up fits into the rate limits now",
+		Short:   "Check whether a rollout or a scale-up fits into the rate limits now (for scripts)",
 		Example: s.examples("check rollout deploy/api -n shop", "check scaleup general --nodes 40"),
 		Args:    argCount(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -34,9 +34,10 @@ func newCheckRollout(s *session) *cobra.Command {
 		Use:   "rollout TYPE/NAME [--image CONTAINER=IMAGE]",
 		Short: "Check whether all pods of a Deployment or Argo Rollout can start now",
 		Long: "Check whether the image pulls of a Deployment or Argo Rollout fit into the remaining quota of\n" +
-			"each registry. The output is one JSON object with the same fields as the controller's gate endpoint.\n\n" +
-			"Exit codes: 0 all pods can start now (allow), 1 error or image not found in its registry (abort),\n" +
-			"2 usage, 3 some pods would wait (hold), 4 the rollout is paused.",
+			"each registry. The output is one JSON object, with the same fields that the controller's\n" +
+			"HTTP endpoint for rollout checks (the gate endpoint) returns.\n\n" +
+			"Exit codes: 0 all pods can start now (allow), 1 an error occurred or an image is not in its\n" +
+			"registry (abort), 2 invalid usage, 3 some pods would wait (hold), 4 the rollout is paused.",
 		Example: s.examples("check rollout deploy/api -n shop", "check rollout deploy/api --image api=docker.io/acme/api:2.4.1"),
 		Args:    argCount(1, 1),
 		PreRunE: func(_ *cobra.Command, words []string) error {
@@ -85,9 +86,10 @@ func newCheckScaleUp(s *session) *cobra.Command {
 		Long: "Check whether new nodes of a pool can pull their images within the rate limits. If not, the output\n" +
 			"says how many nodes can start now, when the rest can, and which registry account is the bottleneck.\n\n" +
 			"A pool is a Karpenter NodePool, or the nodes that share a pool label of Karpenter, EKS, GKE, AKS,\n" +
-			"Cluster API or kOps. The output is one JSON object with the fields of the controller's gate\n" +
-			"endpoint, and also nodes, now, binds and pool.\n\n" +
-			"Exit codes: 0 all nodes can start now (allow), 1 error, 2 usage, 3 some nodes would wait (hold).",
+			"Cluster API or kOps. The output is one JSON object with the verdict fields of `check rollout`.\n" +
+			"It also has the fields pool, nodes (how many you asked for), now (how many can start now) and\n" +
+			"binds (the account that is the bottleneck).\n\n" +
+			"Exit codes: 0 all nodes can start now (allow), 1 error, 2 invalid usage, 3 some nodes would wait (hold).",
 		Example: s.examples("check scaleup general --nodes 40", "check scaleup workers --nodes 10 --pool-label example.com/pool"),
 		Args:    argCount(1, 1),
 		PreRunE: func(cmd *cobra.Command, args []string) error {

@@ -29,11 +29,11 @@ func newCost(s *session) *cobra.Command {
 			"each registry's rate limit. The command changes nothing.\n\n" +
 			"  TYPE/NAME              all pods of a Deployment or Argo Rollout; --image sets new images\n" +
 			"  -f FILE, -k DIR        every workload in the manifests, including custom resources\n" +
-			"  nodepool/NAME          new nodes, with their DaemonSets and the pending pods that fit them\n" +
-			"  upgrade nodepool/NAME  the replacement of all nodes in a pool, including the pods that move\n\n" +
+			"  nodepool/NAME          new nodes, with their DaemonSets and the pending pods that fit on them\n" +
+			"  upgrade nodepool/NAME  the replacement of all nodes in a pool, including the pods that move to new nodes\n\n" +
 			"A node that already has an image needs no pull. Anything that Pace cannot determine is listed as\n" +
 			"unknown. Without a kubeconfig, -f and -k assume that every pod runs on a new node.\n\n" +
-			"Exit codes: 0 all pods can start now, 1 error or image not found in its registry, 2 usage,\n" +
+			"Exit codes: 0 all pods can start now, 1 error or image not found in its registry, 2 invalid usage,\n" +
 			"3 some pods would wait.",
 		Example: s.examples("cost deploy/api -n shop --image api=docker.io/acme/api:2.4.1", "cost -f api.yaml -f jobs/", "cost -k overlays/production -o json",
 			"cost nodepool/general --nodes 40", "cost upgrade nodepool/general"),

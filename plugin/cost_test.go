@@ -138,7 +138,7 @@ func TestRolloutOverMaxWait(t *testing.T) {
 	h.expect(h.run("rollout", "deploy/api", "--restart", "--max-wait", "1h"), ExitOK, "state=starting", "state=done")
 	h.env.Terminal = true
 	h.typeKeys("q")
-	h.expect(h.run("rollout", "deploy/api", "--restart"), ExitHold, "The last pod of deploy/api starts by 15:00. The total cost is 1 unit of quota.")
+	h.expect(h.run("rollout", "deploy/api", "--restart"), ExitHold, "The last pod of deploy/api starts by 15:00. The pulls use 1 unit of quota.")
 }
 
 // A tenant who may not list nodes can still start a rollout.

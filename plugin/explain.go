@@ -51,7 +51,7 @@ func newExplain(s *session) *cobra.Command {
 		Short: "Explain why a pod, workload or node is held, and until when",
 		Long: "Explain why Pace is holding a pod, workload or node, when it is expected to start, and how\n" +
 			"to start it sooner. For an object that is not held, the command explains why not, and\n" +
-			"reports its failing image pulls. It needs only the `view` role in the namespace.",
+			"reports its failing image pulls. You need only the `view` role in the namespace.",
 		Example: s.examples(
 			"# Explain a pod that is SchedulingGated",
 			"explain pod/api-7d9f8c6b5-x2lqp -n shop",
@@ -153,7 +153,7 @@ func (e *explainer) explainPod(pod *corev1.Pod) {
 			e.Placement = "This pod prefers nodes that have its image or are pulling it."
 		}
 		if kube.Unschedulable(pod) && e.s.env.Now().Sub(release.Time) >= engine.ParkAfter {
-			e.Message = "parked: the scheduler has found no node for it. Other pods may use its quota until it is scheduled"
+			e.Message = "parked: the scheduler has found no node for it. Until this pod is scheduled, other pods may use the quota that was reserved for it"
 		}
 	case pod.Annotations[v1alpha1.AnnotationSeen] != "":
 		e.Answer, e.Message = answerNotHeld, "the admission webhook admitted the pod without holding it"
@@ -381,12 +381,12 @@ func (e *explainer) explainRollout(ctx context.Context, u *unstructured.Unstruct
 		e.Since = s.Health.AskedAt
 	case e.Answer == answerNotHeld:
 		e.Aborted = a.Aborted
-		e.Message = "none of its steps is held; Argo says " + a.Phase
+		e.Message = "Pace holds no step of this Rollout; Argo says " + a.Phase
 		if a.Message != "" {
 			e.Message += ": " + a.Message
 		}
 		if a.Phase == "" {
-			e.Message = "its controller has not observed the last change yet"
+			e.Message = "the Argo Rollouts controller has not observed the last change yet"
 		}
 		if bad := s.BadImage(); bad != nil && a.Aborted {
 			e.Reason = bad.Reason

@@ -62,13 +62,16 @@ func newInstall(s *session) *cobra.Command {
 		Use:   "install [--shadow | --enforce] [--dry-run] [--explain-rbac]",
 		Short: "Install or upgrade Pace; no pod waits until a namespace is opted in",
 		Long: "Install or upgrade Pace, and wait until it is ready.\n\n" +
-			"No namespace is opted in, and a new PacePolicy is in Shadow mode unless you pass\n" +
-			"--enforce. An existing PacePolicy is kept. Repeat your other flags on each run.\n" +
+			"The command does not opt in any namespace, so no pod waits yet. A new PacePolicy\n" +
+			"starts in Shadow mode, in which Pace only reports, unless you pass --enforce.\n" +
+			"An existing PacePolicy is kept. Other flags are not remembered, so pass them again\n" +
+			"each time you run install.\n" +
 			"--dry-run=client -o yaml prints the manifests, and -o wide lists what was applied.\n\n" +
-			"A plugin that was built from source needs --push or --load the first time, because\n" +
-			"no registry has its controller's image.\n\n" +
+			"If you built the plugin from source, pass --push or --load on the first install,\n" +
+			"because no registry has the matching controller image.\n\n" +
 			"Pace creates a PullBudget for each registry that pods pull from, unless you have\n" +
-			"written one. --budgets=print shows them instead, and --budgets=none turns this off.",
+			"written one. --budgets=print shows these PullBudgets without creating them, and\n" +
+			"--budgets=none neither shows nor creates them.",
 		Example: s.examples("install --push registry.corp.example/pace", "install --explain-rbac", "install --shadow --dry-run=client -o yaml > pace.yaml", "install --image-registry registry.corp.example/pace",
 			"install --https-proxy http://proxy.corp.example:3128 --no-proxy .corp.example --ca-bundle corp.pem"),
 		Args:    argCount(0, 0),
@@ -92,15 +95,15 @@ func newInstall(s *session) *cobra.Command {
 	flags.StringVar(&o.override.Egress.HTTPSProxy, "https-proxy", "", "proxy for the controller's requests to registries, as http://host:port; it is never used for the API server")
 	flags.StringVar(&o.override.Egress.NoProxy, "no-proxy", "", "comma-separated hosts, domains and networks that are reached without the proxy")
 	flags.StringVar(&o.caBundleFile, "ca-bundle", "", "file with a CA bundle for registries, in PEM format")
-	flags.StringVar(&o.override.Trace, "trace", "", "memory for the controller's trace of events and decisions, such as 64Mi, for simulate record --decisions; off by default")
-	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to hold new nodes; a new installation does so by default, unless cluster-autoscaler runs or --dry-run=client is set")
-	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces throttled pods nor restarts pods to rebalance")
-	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, which only reports (the default of a new installation)")
+	flags.StringVar(&o.override.Trace, "trace", "", "how much memory the controller may use to record its events and decisions, such as 64Mi; simulate record --decisions fetches this trace; off by default")
+	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to keep new nodes tainted until there is quota for their pulls; on by default in a new installation, unless cluster-autoscaler runs or --dry-run=client is set")
+	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces pods whose pulls are throttled nor restarts pods to spread them over more nodes")
+	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, in which Pace only reports and no pod waits (the default for a new installation)")
 	flags.BoolVar(&o.enforce, "enforce", false, "put the default PacePolicy in Enforce mode, in which pods wait for quota")
 	flags.BoolVar(&o.explain, "explain-rbac", false, "list every permission that Pace needs, and exit")
-	flags.StringVar(&o.budgets, "budgets", "write", "what to do about PullBudgets for the registries that pods pull from: write, print or none; after print or none, Pace creates none until you pass write")
-	flags.BoolVar(&o.wait, "wait", true, "wait until the controller is ready and the admission webhook gates a dry-run pod")
-	flags.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long to wait")
+	flags.StringVar(&o.budgets, "budgets", "write", "whether to create PullBudgets for the registries that pods pull from: write, print or none; after print or none, Pace creates no PullBudgets until you install with write")
+	flags.BoolVar(&o.wait, "wait", true, "wait until the controller is ready and the admission webhook adds its scheduling gate to a dry-run pod")
+	flags.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long to wait for Pace to become ready")
 	return cmd
 }
 
@@ -198,7 +201,7 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 		}
 		o.override.NodeWaves = !additions.Autoscaler
 		if additions.Autoscaler {
-			model.Notes = append(model.Notes, "new nodes are not held, because cluster-autoscaler must first be configured for Pace's taint (docs/integrations/cluster-autoscaler.md)")
+			model.Notes = append(model.Notes, "Pace does not taint new nodes, because cluster-autoscaler must first be configured for Pace's taint (docs/integrations/cluster-autoscaler.md)")
 		}
 	}
 	if fresh {
@@ -438,7 +441,7 @@ func replicasApart(ctx context.Context, c client.Reader) (view.Apart, error) {
 func (o *installOptions) checkImage(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
 	budgets, err := cluster.Budgets(ctx, c.Client)
 	if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) { // without the CRD nothing is paced yet
-		return cluster.Unseen(err, &model.Notes, fmt.Sprintf("Pace could not check whether its own image comes from a paced account: %v", o.s.explainError(err)))
+		return cluster.Unseen(err, &model.Notes, fmt.Sprintf("Pace could not check whether its own image comes from a registry that it paces: %v", o.s.explainError(err)))
 	}
 	rules, _ := kube.NewRules(budgets, nil)                                          // a PullBudget with a mistake paces nothing
 	ownPods := &corev1.PodSpec{Containers: []corev1.Container{{Image: model.Image}}} // controller and failsafe have one image

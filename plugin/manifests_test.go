@@ -172,10 +172,10 @@ func TestCostProposesABudget(t *testing.T) {
 	h := newHarness(t, noCRDs(), node("a", 0), node("b", 0))
 	h.env.ReadFile, h.env.ReadDir = os.ReadFile, os.ReadDir
 	h.expect(h.run("cost", "-f", "testdata/manifests/team/api.yml"), ExitOK,
-		"The total cost is 1 - 4 units", "there is no PullBudget. The estimate assumes PullBudget docker-hub for docker.io, which `kubectl pace install` proposes")
+		"The pulls use 1 - 4 units", "there is no PullBudget. The estimate assumes PullBudget docker-hub for docker.io, which `kubectl pace install` proposes")
 	for _, namespace := range []string{"shop", "elsewhere"} {
 		h = newHarness(t, interceptor.Funcs{}, pacedCluster(node("a", 0), node("b", 0))...)
 		h.env.In = strings.NewReader("kind: Deployment\nmetadata: {name: api, namespace: " + namespace + "}\nspec: {replicas: 2, template: {spec: {containers: [{name: c, image: nats}]}}}\n")
-		h.expect(h.run("cost", "-f", "-"), ExitOK, "ALLOW", "The total cost is 1 - 4 units", "there is no PullBudget. The estimate assumes PullBudget docker-hub")
+		h.expect(h.run("cost", "-f", "-"), ExitOK, "ALLOW", "The pulls use 1 - 4 units", "there is no PullBudget. The estimate assumes PullBudget docker-hub")
 	}
 }

@@ -85,7 +85,7 @@ func (o *orderOptions) patch(ctx context.Context, t cluster.Target, obj client.O
 	event := cmp.Or(map[string]string{"pause": "Paused", "resume": "Resumed"}[o.verb], "Override")
 	note := fmt.Sprintf("%s by %s: %s", done, o.result.By, o.reason)
 	if err := cluster.Record(ctx, o.cluster.Client, obj, o.s.env.Now(), event, note); err != nil {
-		o.s.notef("done, but not recorded: %v", err)
+		o.s.notef("the change was made, but its Event could not be recorded: %v", err)
 	}
 	return nil
 }
@@ -94,10 +94,10 @@ func newPause(s *session) *cobra.Command {
 	o := &orderOptions{s: s, verb: "pause"}
 	return o.asCommand(&cobra.Command{
 		Use:   "pause TYPE/NAME --reason TEXT",
-		Short: "Pause the release of held pods for a workload or account",
-		Long: "Stop releasing the pods of a Deployment or of an account (budget/NAME), or the steps of an\n" +
-			"Argo Rollout, until you run `resume`. Pods that were already released are not affected.\n" +
-			"Paused pods are still released when maxHold expires.",
+		Short: "Pause the release of held pods for a workload or registry account",
+		Long: "Keep the held pods of a Deployment or of a registry account (budget/NAME), or the steps of an\n" +
+			"Argo Rollout, waiting until you run `resume`. Pods that were already released are not affected.\n" +
+			"Paused pods are still released when the maximum hold time (maxHold) expires.",
 		Example: s.examples(
 			"# Pause a rollout",
 			`pause deploy/api -n shop --reason "2.4.1 leaks memory"`,
@@ -116,9 +116,10 @@ func newResume(s *session) *cobra.Command {
 	o := &orderOptions{s: s, verb: "resume"}
 	return o.asCommand(&cobra.Command{
 		Use:   "resume TYPE/NAME --reason TEXT",
-		Short: "Resume after a manual pause or after pull failures",
-		Long: "Resume a Deployment, an Argo Rollout or an account (budget/NAME) after `pause`.\n\n" +
-			"If pull failures paused it, Pace forgets the failures so far and closes the circuit breaker.\n" +
+		Short: "Resume a workload or registry account after a manual pause or pull failures",
+		Long: "Resume a Deployment, an Argo Rollout or a registry account (budget/NAME) after `pause`.\n\n" +
+			"If Pace paused the workload or account because pulls failed, this command discards the\n" +
+			"recorded failures and closes the circuit breaker.\n" +
 			"Pods then start as the quota allows.",
 		Example: s.examples(
 			"# Resume a paused rollout",

@@ -54,9 +54,9 @@ func newPrePull(s *session) *cobra.Command {
 		Long: "Pre-pull images onto nodes ahead of a rollout, scale-up or node upgrade. A pre-pull uses\n" +
 			"only spare quota and never runs the image. A later rollout of the image starts without\n" +
 			"pulling.\n\n" +
-			"For a workload, the images are pulled onto the nodes that it runs on, and onto at least\n" +
-			"three nodes. Images that you name without a workload are pulled onto all nodes. With -f or\n" +
-			"-k, each workload in the manifests gets its own PrePull.\n\n" +
+			"A workload's images are pulled onto the nodes that it runs on, and onto at least\n" +
+			"three nodes in total. Images that you name without a workload are pulled onto all nodes. With -f or\n" +
+			"-k, each workload in the manifests gets its own PrePull object.\n\n" +
 			"Ctrl-C stops watching, but the pulls continue.\n\n" +
 			"Exit codes:\n" +
 			"  0  All nodes have the images.\n" +
@@ -74,7 +74,7 @@ func newPrePull(s *session) *cobra.Command {
 			"prepull deploy/api --nodes 20 --wait=false",
 			"# Pre-pull this namespace's images onto each new node",
 			"prepull --new-nodes -n shop",
-			"# Print the PrePull manifest for a Git repository",
+			"# Print the PrePull manifest, to commit it to a Git repository",
 			"prepull deploy/api --dry-run=client -o yaml",
 		),
 		Args:    argCount(0, 20),
@@ -92,9 +92,9 @@ func newPrePull(s *session) *cobra.Command {
 	o.manifests.flags(cmd, "to pre-pull")
 	cmd.Flags().StringVar(&o.nodes, "nodes", "", `number of nodes to pre-pull onto, or "all"`)
 	cmd.Flags().BoolVar(&o.keep, "keep", false, "also pre-pull onto nodes that join later, until the PrePull is deleted")
-	cmd.Flags().BoolVar(&o.newNodes, "new-nodes", false, "pre-pull this namespace's images onto each new node in the pool that runs them, until the PrePull is deleted")
+	cmd.Flags().BoolVar(&o.newNodes, "new-nodes", false, "pre-pull this namespace's images onto each node that joins a node pool where they run, until the PrePull is deleted")
 	cmd.Flags().BoolVar(&o.wait, "wait", true, "wait until all nodes have the images")
-	cmd.Flags().DurationVar(&o.timeout, "timeout", defaultMaxWait, "how long to wait")
+	cmd.Flags().DurationVar(&o.timeout, "timeout", defaultMaxWait, "how long to wait for the pulls to finish")
 	return cmd
 }
 
@@ -264,7 +264,7 @@ func (o *prePullOptions) runForNewNodes(ctx context.Context, c *cluster.Cluster)
 		o.s.notef("dry run: nothing was changed")
 		return nil
 	}
-	o.s.notef("Nodes that join will pre-pull the images that namespace %s runs in their pool. To stop this, run: %s", p.Namespace, shell.Command("kubectl delete prepull %s -n %s", p.Name, p.Namespace))
+	o.s.notef("Each new node will pre-pull the images that namespace %s runs in that node's pool. To stop this, run: %s", p.Namespace, shell.Command("kubectl delete prepull %s -n %s", p.Name, p.Namespace))
 	return o.finish(view.PrePull{Namespace: p.Namespace, Name: p.Name, State: view.Progressing, At: o.s.env.Now()}, nil)
 }
 

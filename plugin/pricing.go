@@ -285,7 +285,7 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 		limit := time.Duration(*seconds) * time.Second
 		breaks, why := breaksAfter(limit), ""
 		if deleteFirst == string(v1alpha1.SurgeOnly) && cost.NotHeld == "" {
-			breaks, why = "no", "Pace extends it while pods are held"
+			breaks, why = "no", "Pace extends this deadline while pods are held"
 		}
 		add("progressDeadlineSeconds", limit.String(), breaks, why)
 	}

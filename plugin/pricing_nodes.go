@@ -28,7 +28,7 @@ type nodeFlags struct {
 
 func (f *nodeFlags) add(flags *pflag.FlagSet) {
 	flags.IntVar(&f.nodes, "nodes", 0, "number of new nodes")
-	flags.StringVar(&f.label, "pool-label", "", "node label that has the name of the pool; defaults to the labels of Karpenter, EKS, GKE, AKS, Cluster API and kOps")
+	flags.StringVar(&f.label, "pool-label", "", "node label whose value is the pool's name; defaults to the labels of Karpenter, EKS, GKE, AKS, Cluster API and kOps")
 }
 
 func (f *nodeFlags) validate(cmd *cobra.Command) error {

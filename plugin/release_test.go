@@ -153,7 +153,7 @@ func TestReleaseSaysWhenItStarts(t *testing.T) {
 		h := newHarness(t, hooks, pacedCluster(heldPod("api-1", "api"))...)
 		h.expect(h.run("release", target, "--reason", "customers wait"), ExitOK, target+" in shop first in line", "the last pod starts between 14:15 and 14:19")
 		h.expect(h.run("explain", target), ExitOK, "starts between 14:15 and 14:19", wording.First)
-		h.expect(h.run("release", target, "--now", "--reason", "customers wait"), ExitOK, target+" in shop released", "opens the circuit breaker for all workloads on the account. More quota is expected between 14:15 and 14:19")
+		h.expect(h.run("release", target, "--now", "--reason", "customers wait"), ExitOK, target+" in shop released", "opens the circuit breaker for all workloads that use the same registry account. More quota is expected between 14:15 and 14:19")
 	}
 }
 

@@ -47,12 +47,12 @@ func newRollout(s *session) *cobra.Command {
 		Use:   "rollout TYPE/NAME [--image CONTAINER=IMAGE | --restart | --follow] [--max-wait 30m]",
 		Short: "Start a paced rollout and watch its progress",
 		Long: "Change the image of a workload, or restart it, and watch the rollout. The command first\n" +
-			"estimates how many pulls the rollout needs. It does not start the rollout if that would take\n" +
-			"longer than --max-wait, or if the registry does not have the image.\n\n" +
-			"DaemonSets and StatefulSets delete each pod before they start its replacement. For these,\n" +
+			"estimates how many pulls the rollout needs. It does not start a rollout that would take\n" +
+			"longer than --max-wait, or whose image is missing from the registry.\n\n" +
+			"DaemonSets and StatefulSets delete each pod before they start its replacement. For these kinds,\n" +
 			"the command pre-pulls the new image first, so that no pod is down during a pull.\n\n" +
-			"The command does not edit workloads that Argo CD, Flux or Helm manage. Change those at their\n" +
-			"source, and use --follow to watch.\n\n" +
+			"The command does not edit workloads that Argo CD, Flux or Helm manage. Change such a workload\n" +
+			"at its source, and use --follow to watch the rollout.\n\n" +
 			"On a terminal, progress is shown live. Otherwise, each change is printed as a line of\n" +
 			"key=value pairs. Ctrl-C stops watching, but the rollout continues.\n\n" +
 			"Exit codes:\n" +
@@ -177,7 +177,7 @@ func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d 
 			err = c.Create(ctx, &p.Budget, client.FieldOwner(cluster.FieldManager))
 		}
 		if err != nil && !apierrors.IsAlreadyExists(err) {
-			o.s.notef("No PullBudget covers %s. To pace it from the first pod, run: %s", p.Budget.Spec.Registry, kube.PaceIt(p.Budget.Spec.Registry))
+			o.s.notef("No PullBudget covers %s. To pace its pulls from the first pod on, run: %s", p.Budget.Spec.Registry, kube.PaceIt(p.Budget.Spec.Registry))
 			continue
 		}
 		wait, cancel := context.WithTimeout(ctx, registryWithin)

@@ -90,7 +90,8 @@ func New(env Env) *cobra.Command {
 		Short: "Keep image pulls within the rate limits of registries",
 		Long: "Pace keeps image pulls within the rate limits of container registries, so that pods start\n" +
 			"instead of failing with ImagePullBackOff and 429 Too Many Requests. It schedules pods onto\n" +
-			"nodes that already have their image, or holds them until there is enough quota.",
+			"nodes that already have their image, or holds the pods with a scheduling gate until the\n" +
+			"registry has enough quota.",
 		Example: s.examples(
 			"# Find out why image pulls fail or are slow; this works without installing anything",
 			"doctor",

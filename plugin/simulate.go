@@ -40,9 +40,9 @@ func newSimulate(s *session) *cobra.Command {
 	o := &simulateOptions{s: s}
 	cmd := &cobra.Command{
 		Use:   "simulate FILE...",
-		Short: "Simulate a rollout or a scale-up offline, with Pace and without",
-		Long: "Run a scenario once for each of its policies, and compare the results. A scenario\n" +
-			"describes a cluster, its registries with their rate limits, and a timeline.\n\n" +
+		Short: "Simulate a rollout or a scale-up offline, with and without Pace",
+		Long: "Simulate a scenario under each pacing policy that it lists, and compare the results. A scenario\n" +
+			"describes a cluster, its registries with their rate limits, and a timeline of events.\n\n" +
 			"FILE is a file, - for standard input, or the name of a built-in scenario (--list).\n" +
 			"The simulator uses the controller's own decision code, and contacts no cluster or\n" +
 			"registry. The same file, seed and version give the same result.\n\n" +
@@ -74,9 +74,9 @@ func newSimulate(s *session) *cobra.Command {
 	}
 	o.variation.add(cmd)
 	o.out.add(cmd, "table")
-	cmd.Flags().StringVar(&o.html, "html", "", "also write a self-contained HTML report with charts to this file; - prints it instead of the table")
-	cmd.Flags().BoolVar(&o.explain, "explain", false, "show the defaults that apply and their sources, and run nothing")
-	cmd.Flags().BoolVar(&o.list, "list", false, "list the built-in scenarios, or print the file of the named one")
+	cmd.Flags().StringVar(&o.html, "html", "", "also write a self-contained HTML report with charts to this file; with -, print the report instead of the table")
+	cmd.Flags().BoolVar(&o.explain, "explain", false, "show the default values that the scenario uses and where each comes from, without simulating")
+	cmd.Flags().BoolVar(&o.list, "list", false, "list the built-in scenarios; with a scenario's name, print its YAML")
 	cmd.AddCommand(newSweep(s), newSolve(s), newImport(s), newRecord(s), newReplay(s))
 	return cmd
 }
@@ -278,7 +278,7 @@ type variation struct {
 func (v *variation) add(cmd *cobra.Command) {
 	cmd.Flags().StringSliceVar(&v.policies, "policy", nil, "run only these policies of the scenario")
 	v.flags.Uint64("seed", 0, "override the scenario's random seed")
-	v.flags.IntVar(&v.replications, "replications", 0, "override how often each policy runs")
+	v.flags.IntVar(&v.replications, "replications", 0, "number of simulation runs for each policy; overrides the scenario's value")
 	cmd.Flags().AddFlagSet(&v.flags)
 }
 

@@ -31,8 +31,8 @@ func newImport(s *session) *cobra.Command {
 		Short: "Export the cluster as a scenario file for the simulator",
 		Long: "Export the cluster's nodes, images, workloads, PullBudgets and PacePolicies as a\n" +
 			"scenario. Nothing in the cluster is changed. Comments mark the values that cannot be\n" +
-			"read from a cluster, such as image layers, window types and disk speeds. The timeline\n" +
-			"is empty, so add the events that you want to test.\n\n" +
+			"read from a cluster, such as image layers, rate limit window types and disk speeds.\n" +
+			"The scenario's timeline is empty, so add the events that you want to test.\n\n" +
 			"With --anonymize, every name (namespaces, workloads, images, registries, pools,\n" +
 			"zones) is replaced by a hash with a random salt that is not stored.\n" +
 			"Numbers and sizes are kept.",

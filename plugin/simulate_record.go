@@ -21,13 +21,15 @@ func newRecord(s *session) *cobra.Command {
 	var span time.Duration
 	cmd := &cobra.Command{
 		Use:   "record [--for TIME] > FILE",
-		Short: "Record what happens in a cluster as a trace, read-only",
-		Long: "Watch one namespace or all, and record when new pods are created, released, scheduled\n" +
-			"and ready, and how their image pulls end. The trace ends with a scenario to complete.\n" +
-			"Recording stops after --for, or with Ctrl-C. `simulate replay` compares the trace with\n" +
-			"a simulation of that scenario.\n\n" +
-			"With --decisions, fetch the controller's input and decisions since it became the\n" +
-			"leader, through a port-forward. The controller keeps them only after\n" +
+		Short: "Record pod starts and image pulls in a cluster as a trace, without changing anything",
+		Long: "Watch one or all namespaces, and record when new pods are created, released, scheduled\n" +
+			"and ready, and whether their image pulls succeed. The trace ends with a draft\n" +
+			"scenario for the simulator, which you complete by hand.\n" +
+			"Recording stops after the --for duration, or on Ctrl-C. `simulate replay` compares the\n" +
+			"trace with a simulation of the scenario in it.\n\n" +
+			"With --decisions, the command uses a port-forward to fetch the events that the controller\n" +
+			"has received and the decisions that it has made since it became the leader.\n" +
+			"The controller records its events and decisions only if you installed Pace with\n" +
 			"`install --trace 64Mi`.\n\n" +
 			"Nothing in the cluster is changed. Traces contain names of pods, nodes, images and\n" +
 			"workloads, and no secrets.",

@@ -33,12 +33,14 @@ func newReplay(s *session) *cobra.Command {
 		Use:   "replay FILE",
 		Short: "Compare a recorded trace with a simulation, or replay its decisions",
 		Long: "FILE is a trace from `simulate record`, or - for standard input. No cluster is contacted.\n\n" +
-			"For a recorded run, replay simulates its scenario and compares the quota used, pulls,\n" +
-			"429 responses and waits of pods. The recorded scenario lacks the rate limits of\n" +
-			"registries, so complete a copy and pass it with --scenario.\n\n" +
-			"For recorded decisions, replay feeds the controller's input to this program's engine\n" +
-			"and compares the decisions byte for byte.\n\n" +
-			"Exit codes: 0 done, 1 error, 2 invalid usage, 3 a decision differs.",
+			"For a trace of pods, replay simulates the scenario in the trace, and compares the simulated\n" +
+			"quota usage, pulls, 429 responses and pod waiting times with the recorded ones.\n" +
+			"The recorded scenario lacks the registries' rate limits, so add them to a copy of the\n" +
+			"scenario and pass that file with --scenario.\n\n" +
+			"For a trace from `simulate record --decisions`, replay runs the recorded events through\n" +
+			"the plugin's copy of the controller's decision code, and compares the new decisions with\n" +
+			"the recorded ones byte for byte.\n\n" +
+			"Exit codes: 0 done, 1 error, 2 invalid usage, 3 a decision differs from the recorded one.",
 		Example: s.examples("simulate replay run.jsonl --scenario run.yaml", "simulate replay decisions.jsonl"),
 		Args:    argCount(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -56,7 +58,7 @@ func newReplay(s *session) *cobra.Command {
 	}
 	o.out.add(cmd, "table")
 	cmd.Flags().StringVar(&o.scenario, "scenario", "", "scenario file to simulate instead of the one in the trace")
-	cmd.Flags().StringVar(&o.policy, "policy", "", "policy of the scenario that paced the run; defaults to none, or to pace if pods were held")
+	cmd.Flags().StringVar(&o.policy, "policy", "", "which of the scenario's policies was in effect during the recording; defaults to \"pace\" if pods were held, and otherwise to \"none\"")
 	return cmd
 }
 

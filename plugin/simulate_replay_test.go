@@ -101,7 +101,7 @@ func TestReplayTellsHowALimitIsCounted(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{})
 	h.env.In = strings.NewReader(readings(t))
-	h.expect(h.run("simulate", "replay", "-"), ExitOK, "same", "docker.io/anonymous: 100 per 6h in 31 readings, counted as TokenBucket 100 %")
+	h.expect(h.run("simulate", "replay", "-"), ExitOK, "same", "docker.io/anonymous: 100 per 6h in 31 probe results, likely type TokenBucket 100 %")
 }
 
 func TestReplayDecidesATraceAgain(t *testing.T) {

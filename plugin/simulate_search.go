@@ -28,10 +28,12 @@ func newSweep(s *session) *cobra.Command {
 	o := &sweepOptions{s: s}
 	cmd := &cobra.Command{
 		Use:   "sweep FILE --path PATH --values VALUES [--path PATH --values VALUES]...",
-		Short: "Run a scenario with several values of its fields",
-		Long: "Run a scenario with every combination of some values. Give one --values for each\n" +
-			"--path, in the same order. Values are a list such as 6h,12h, or a range with a count\n" +
-			"such as '50..5000 log 20' or '1/s..20/s lin 5'. All runs use the same random numbers.\n\n" +
+		Short: "Run a scenario repeatedly with different values for some of its fields",
+		Long: "Run a scenario with every combination of the values that you give for some of its\n" +
+			"fields. Give one --values for each --path, in the same order.\n" +
+			"Values are a list such as 6h,12h, or a range with a scale\n" +
+			"and a number of points, such as '50..5000 log 20' or '1/s..20/s lin 5'. All runs\n" +
+			"use the same random numbers.\n\n" +
 			"Exit codes: 0 done, 1 error, 2 invalid usage or file, 3 a goal is missed in some run.",
 		Example: s.examples("simulate sweep release --path 'registries[hub].limiters[0].limit' --values '50..250 lin 3'",
 			"simulate sweep release --path 'registries[hub].limiters[0].window' --values 1h,6h --path seed --values 1,2,3 --policy pace"),
@@ -40,7 +42,7 @@ func newSweep(s *session) *cobra.Command {
 	}
 	o.variation.add(cmd)
 	o.out.add(cmd, "table")
-	cmd.Flags().StringArrayVar(&o.paths, "path", nil, "field to vary, such as registries[hub].limiters[0].limit; for a list, such as mirrors, its length; may be repeated")
+	cmd.Flags().StringArrayVar(&o.paths, "path", nil, "field to vary, such as registries[hub].limiters[0].limit; if the field is a list, such as mirrors, its length is varied; may be repeated")
 	cmd.Flags().StringArrayVar(&o.values, "values", nil, "values for the corresponding --path; may be repeated")
 	cmd.Flags().StringSliceVar(&o.metrics, "metric", []string{"throttledAttempts", "podReadySeconds.p95", "makespanSeconds"}, "metrics to show in the table")
 	return cmd
@@ -130,12 +132,12 @@ func newSolve(s *session) *cobra.Command {
 	o := &solveOptions{s: s}
 	cmd := &cobra.Command{
 		Use:   "solve FILE --path PATH --goal 'METRIC OP VALUE' [--policy NAME]",
-		Short: "Find the smallest quota, rate, batch or number of mirrors that meets a goal",
-		Long: "Find the smallest value of a field with which a goal is met in every replication.\n" +
-			"The search bisects, so it assumes that a larger value is never worse. It also tries\n" +
-			"values around the answer, and warns if they contradict that assumption. All runs use\n" +
+		Short: "Find the smallest quota, rate, batch size or number of mirrors that meets a goal",
+		Long: "Find the smallest value of a scenario field that meets a goal in every simulation run.\n" +
+			"The command uses binary search, so it assumes that a larger value is never worse. It also tries\n" +
+			"values around the answer, and warns if a larger value turns out to be worse. All runs use\n" +
 			"the same random numbers.\n\n" +
-			"Exit codes: 0 a value is found, 1 error, 2 invalid usage or file, 3 no value is enough.",
+			"Exit codes: 0 a value is found, 1 error, 2 invalid usage or file, 3 no value meets the goal.",
 		Example: s.examples("simulate solve release --path 'registries[hub].limiters[0].limit' --goal 'makespanSeconds <= 20m' --policy none",
 			"simulate solve release --path 'registries[hub].limiters[0].limit' --within 50..500 --goal 'throttledAttempts == 0' --policy none"),
 		Args: argCount(1, 1),
@@ -148,9 +150,9 @@ func newSolve(s *session) *cobra.Command {
 	}
 	o.variation.add(cmd)
 	o.out.add(cmd, "table")
-	cmd.Flags().StringVar(&o.path, "path", "", "field to solve for; for a list, such as mirrors, its length (required)")
+	cmd.Flags().StringVar(&o.path, "path", "", "scenario field to solve for; if the field is a list, such as mirrors, the command solves for its length (required)")
 	cmd.Flags().StringVar(&o.goal, "goal", "", "goal to meet, such as 'makespanSeconds <= 20m' (required)")
-	cmd.Flags().StringVar(&o.within, "within", "", "range to search, such as 1..5000 or 0.1/s..50/s; by default from 1 to 1,000 times the scenario's value")
+	cmd.Flags().StringVar(&o.within, "within", "", "range to search, such as 1..5000 or 0.1/s..50/s; by default the search starts at 1 and ends at 1,000 times the scenario's value")
 	cmd.Flags().Float64Var(&o.step, "step", 0, "granularity of the answer; by default 1, or 0.01 for rates")
 	return cmd
 }

@@ -233,9 +233,9 @@ func TestSolve(t *testing.T) {
 		code  int
 		words []string
 	}{
-		"a quota":           {append(limit, "--goal", "makespanSeconds <= 30s"), ExitOK, []string{"registries[hub].limiters[0].limit = 20", "(now 10)", "none makespanSeconds <= 30.0s", "19", "missed"}},
+		"a quota":           {append(limit, "--goal", "makespanSeconds <= 30s"), ExitOK, []string{"registries[hub].limiters[0].limit = 20", "(now 10)", "policy none meets makespanSeconds <= 30.0s", "19", "missed"}},
 		"within":            {append(limit, "--goal", "throttled == 0", "--within", "1..64"), ExitOK, []string{"limit = 20"}},
-		"not enough":        {append(limit, "--goal", "throttled == 0", "--within", "1..19"), ExitHold, []string{"no value of registries[hub].limiters[0].limit up to 19 is enough"}},
+		"not enough":        {append(limit, "--goal", "throttled == 0", "--within", "1..19"), ExitHold, []string{"no value of registries[hub].limiters[0].limit up to 19 meets the goal"}},
 		"only the name":     {append(limit, "--goal", "throttled == 0", "-o", "name"), ExitOK, []string{"20\n"}},
 		"no policy":         {[]string{"--path", "registries[0].limiters[0].limit", "--goal", "throttled == 0"}, ExitUsage, []string{"specify one --policy", "none, two"}},
 		"two policies":      {[]string{"--path", "seed", "--goal", "throttled == 0", "--policy", "none,two"}, ExitUsage, []string{"one --policy"}},

@@ -38,7 +38,7 @@ func newStatus(s *session) *cobra.Command {
 			"whether Pace's controller and admission webhook are healthy. The output also warns about\n" +
 			"workloads that would have to wait for quota if a node were lost.\n\n" +
 			"With --shadow, show which pods Pace would have held in Enforce mode, and how many throttled\n" +
-			"pulls (429) that would have prevented.",
+			"pulls (429) Enforce mode would have prevented.",
 		Example: s.examples(
 			"# Show the current state",
 			"status",

@@ -51,10 +51,12 @@ func newUninstall(s *session) *cobra.Command {
 			"released first, as the quota allows, or all at once with --now. CRDs and their objects are\n" +
 			"kept unless you pass --crds. If the command is interrupted, run it again.\n\n" +
 			"If something still depends on Pace, the command changes nothing and prints what to edit.\n" +
-			"That applies to node configurations that add Pace's startup taint or wait for its node\n" +
-			"condition, and to Argo Rollouts that use its analysis step. If only the taint is left,\n" +
-			"--keep-failsafe keeps the failsafe running, which removes the taint from new nodes.\n\n" +
-			"Exit codes: 0 done, 1 error or objects remain, 2 usage, 3 something depends on Pace.",
+			"Such dependencies are node configurations that add Pace's startup taint or wait for its node\n" +
+			"condition, and Argo Rollouts that use Pace's analysis step. If the startup taint is the only\n" +
+			"dependency, you can pass --keep-failsafe to leave Pace's failsafe running, which removes\n" +
+			"the taint from new nodes.\n\n" +
+			"Exit codes: 0 done, 1 an error occurred or some of Pace's objects remain, 2 invalid usage,\n" +
+			"3 something still depends on Pace.",
 		Example: s.examples("uninstall --dry-run", "uninstall", "uninstall --now --crds", "uninstall --print"),
 		Args:    argCount(0, 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -69,8 +71,8 @@ func newUninstall(s *session) *cobra.Command {
 	o.out.add(cmd, "table")
 	flags := cmd.Flags()
 	flags.BoolVar(&o.crds, "crds", false, "also delete the CRDs, and with them every PullBudget, PacePolicy and PrePull")
-	flags.BoolVar(&o.atOnce, "now", false, "release everything at once; the registry may throttle the pulls")
-	flags.BoolVar(&o.keep, "keep-failsafe", false, "keep the failsafe, which removes Pace's taint from new nodes")
+	flags.BoolVar(&o.atOnce, "now", false, "release all held pods and nodes at once; the registry may throttle the pulls")
+	flags.BoolVar(&o.keep, "keep-failsafe", false, "keep the failsafe running, which removes Pace's taint from new nodes")
 	flags.BoolVar(&o.print, "print", false, "print the equivalent kubectl commands, and change nothing")
 	flags.DurationVar(&o.timeout, "timeout", 30*time.Minute, "how long to release pods gradually before the rest are released at once")
 	return cmd

@@ -33,11 +33,11 @@ func newDrain(s *session) *cobra.Command {
 		Short:   "Drain the old nodes of a node pool within the rate limits",
 		Long: "Drain all old nodes of a node pool during a node upgrade, as fast as the registries' rate\n" +
 			"limits allow. You or your cloud provider add the new nodes and delete the old machines. For\n" +
-			"each old node, the command pre-pulls its images onto new nodes, drains it as `kubectl drain`\n" +
-			"does, and reports when its machine can be deleted. Do not use it for Karpenter NodePools,\n" +
+			"each old node, the command pre-pulls the node's images onto new nodes, drains it as `kubectl drain`\n" +
+			"does, and reports when its machine can be deleted. Do not use this command for Karpenter NodePools,\n" +
 			"because Karpenter replaces those nodes itself.\n\n" +
-			"PodDisruptionBudgets are respected. A workload without one is drained from one node at a\n" +
-			"time. Old nodes are cordoned once the new nodes have enough capacity. You need the\n" +
+			"PodDisruptionBudgets are respected. A workload that has no PodDisruptionBudget is drained\n" +
+			"from one node at a time. Old nodes are cordoned once the new nodes have enough capacity. You need the\n" +
 			"permissions for `kubectl drain`, and permission to create PrePulls.\n\n" +
 			"Ctrl-C interrupts the drain. To continue, run the same command again from any machine.\n\n" +
 			"`upgrade` is the deprecated former name of this command. To upgrade Pace, use `install`.\n\n" +
@@ -45,7 +45,7 @@ func newDrain(s *session) *cobra.Command {
 			"  0  All old nodes are empty.\n" +
 			"  1  An error occurred.\n" +
 			"  2  The command line is invalid.\n" +
-			"  3  With --dry-run, the quota does not cover all nodes at once.\n" +
+			"  3  With --dry-run, the remaining quota is not enough to drain all nodes now.\n" +
 			"  4  The drain was interrupted, or did not finish within --timeout.",
 		Example: s.examples(
 			"# Show when the quota allows each node to be drained",

@@ -228,7 +228,7 @@ func (u *poolUpgrade) affordable(ctx context.Context, now *upgrade.Cluster) (nod
 	}
 	in.Count, in.Present = 1, in.Present[:1]
 	q := kube.QuoteNodes(in)
-	wait = "its images need more pulls than the remaining quota"
+	wait = "its images need more pulls than the remaining quota allows"
 	if next := cluster.Window(&q.Finish); !next.IsZero() {
 		wait += ". More quota is expected " + wording.When(in.Now, next, u.s.env.Location)
 	}

@@ -239,7 +239,7 @@ func TestUpgradeGoesOn(t *testing.T) {
 			fresh = nil
 		}
 		code := w.interrupted(func() bool { join(); return len(w.evicted) == 1 }, "upgrade", "nodepool/general")
-		w.expect(code, ExitPaused, "no new node has capacity", "with the new version", "add another group", "node=old-1 state=images", "node=old-1 state=draining", "Stopped. To continue, run `kubectl pace drain nodepool/general`")
+		w.expect(code, ExitPaused, "no new node has capacity", "with the new version", "in another node group", "node=old-1 state=images", "node=old-1 state=draining", "Stopped. To continue, run `kubectl pace drain nodepool/general`")
 		w.onTick = nil
 		w.expect(w.run("upgrade", "nodepool/general"), ExitOK, "node=old-3 state=empty", "state=done nodes=3 left=0")
 		if want := []string{"old-1", "old-2", "old-3"}; !slices.Equal(w.evicted, want) {
@@ -330,7 +330,7 @@ func TestUpgradeNamesWhatIsInTheWay(t *testing.T) {
 			fresh = nil
 			return w.ticks == 10
 		}, "upgrade", "nodepool/general")
-		w.expect(code, ExitPaused, `node=old-1 state=draining why="PodDisruptionBudget shop/db allows no eviction: 1 is healthy, and it requires 1. It will never allow one`,
+		w.expect(code, ExitPaused, `node=old-1 state=draining why="PodDisruptionBudget shop/db allows no eviction: 1 is healthy, and it requires 1. It will never allow an eviction`,
 			`node=old-2 state=waiting why="its pods would not start elsewhere: docker.io/acme/lost:1 cannot be pulled (NotFound)`, "node=old-3 state=empty", "left=2")
 		if !slices.Equal(w.evicted, []string{"old-3"}) {
 			t.Errorf("pods were evicted from %v, want old-3", w.evicted)

@@ -25,7 +25,7 @@ func newVersion(s *session) *cobra.Command {
 	var clientOnly bool
 	cmd := &cobra.Command{
 		Use:     "version",
-		Short:   "Show the versions of plugin, controller and cluster",
+		Short:   "Show the versions of the plugin, the controller and the cluster",
 		Example: s.examples("version", "version --client -o json"),
 		Args:    argCount(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -45,7 +45,7 @@ func newWait(s *session) *cobra.Command {
 		Example: s.examples(
 			"# Wait up to 10 minutes for 5 pulls from Docker Hub",
 			"wait --for-pulls 5 --timeout 10m",
-			"# Wait for another registry",
+			"# Wait for quota at a registry other than Docker Hub",
 			"wait quay.io --for-pulls 20",
 		),
 		Args: argCount(0, 1),
@@ -61,7 +61,7 @@ func newWait(s *session) *cobra.Command {
 		}),
 	}
 	cmd.Flags().Int64Var(&o.pulls, "for-pulls", 0, "number of pulls that the job needs (required)")
-	cmd.Flags().DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait")
+	cmd.Flags().DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for quota")
 	return cmd
 }
 

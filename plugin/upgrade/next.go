@@ -127,7 +127,7 @@ func (r *round) awaitImages(prePulls []*v1alpha1.PrePull, step *Step) {
 	for _, prePull := range prePulls {
 		for _, f := range prePull.Status.Failures {
 			if (feedback.Failure{Class: feedback.Class(f.Class)}).OfWorkload() {
-				step.State, step.Why = view.NodeWaiting, fmt.Sprintf("its pods would not start elsewhere: %s cannot be pulled (%s). Push the image, or stop what runs it", f.Image, f.Class)
+				step.State, step.Why = view.NodeWaiting, fmt.Sprintf("its pods would not start elsewhere: %s cannot be pulled (%s). Push the image, or stop the workload that uses it", f.Image, f.Class)
 				return
 			}
 		}
@@ -217,7 +217,7 @@ func (c *Cluster) blockedBy(pods []*corev1.Pod) string {
 		}
 		text := fmt.Sprintf("PodDisruptionBudget %s/%s allows no eviction: %d %s healthy, and it requires %d", b.Namespace, b.Name, b.Status.CurrentHealthy, view.ByCount(b.Status.CurrentHealthy, "is", "are"), b.Status.DesiredHealthy)
 		if b.Status.DesiredHealthy >= b.Status.ExpectedPods {
-			text += ". It will never allow one, so change it, or delete the pod yourself"
+			text += ". It will never allow an eviction, so change the PodDisruptionBudget, or delete the pod yourself"
 		}
 		return text
 	}

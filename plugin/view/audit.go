@@ -43,14 +43,14 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 	p := fitted(st)
 	p.line("%s", choose([]phrase{
 		{len(a.Images) > 0, Noun(len(a.Images), "image") + " can no longer be pulled. Running pods are not affected, but new pods can start only on nodes that have the image.", bad},
-		{len(a.Unsure) > 0, "No image is known to be lost, but " + Noun(len(a.Unsure), "image") + " could not be checked.", warn},
-		{len(a.Unknown) > 0, "No image is known to be lost, but not all images could be checked.", warn},
+		{len(a.Unsure) > 0, "Pace found no image that can no longer be pulled, but " + Noun(len(a.Unsure), "image") + " could not be checked.", warn},
+		{len(a.Unknown) > 0, "Pace found no image that can no longer be pulled, but not all images could be checked.", warn},
 		{true, "All running images can still be pulled.", good},
 	}))
 	for _, image := range a.Images {
 		p.blank()
 		p.line("%s", image.Image)
-		p.field("  cause", "%s%s", image.Text, when(!image.Since.IsZero(), ", seen since "+st.clock(image.Since)))
+		p.field("  cause", "%s%s", image.Text, when(!image.Since.IsZero(), " (first seen at "+st.clock(image.Since)+")"))
 		p.optional("  warning", when(image.Always, "the next container restart will fail, because imagePullPolicy is Always"), bad)
 		p.field("  used by", "%s", Few(image.Workloads, 3))
 		p.field("  cached on", "%s: %s", Noun(len(image.Nodes), "node"), Few(image.Nodes, 3))
@@ -58,10 +58,10 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 		switch {
 		case len(image.Nodes) == 0 || image.Save == "":
 		case strings.Contains(image.Save, "files.tar"):
-			p.field("  or save it", "The node keeps no layers. Run this on node %s, then build an image FROM scratch with the files:", image.Nodes[0])
+			p.field("  or save it", "The node does not keep the image's layers. Run this on node %s, then build a new image FROM scratch with the exported files:", image.Nodes[0])
 			p.commandField("", "%s", image.Save)
 		default:
-			p.field("  or save it", "Run this on node %s, then push the file to your own registry:", image.Nodes[0])
+			p.field("  or save it", "Run this on node %s, then push the exported image to your own registry:", image.Nodes[0])
 			p.commandField("", "%s", image.Save)
 		}
 	}

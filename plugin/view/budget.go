@@ -165,7 +165,7 @@ func BudgetTable(w io.Writer, b Budgets, st Style) error {
 		p.line("%s", painted{b.Unpaced, bad})
 	}
 	if len(b.Items) == 0 {
-		p.line("There are no PullBudgets, so nothing is paced. Pace creates one for each registry that an opted-in namespace pulls from.")
+		p.line("There are no PullBudgets, so nothing is paced. Pace creates a PullBudget for each registry that an opted-in namespace pulls from.")
 		p.field("controller", "%s", b.Controller.verdict(st))
 		p.nextCommand("%s", optIn)
 		return p.flush(w)
@@ -253,7 +253,7 @@ func (s Saving) advice() string {
 	case SavedByMirror:
 		return "a mirror or pull-through cache, which pulls each image once"
 	case SavedByLogin:
-		return "a pull secret, so that other clients on your egress IP do not count"
+		return "a pull secret, so that other clients on your egress IP do not use your quota"
 	}
 	return fmt.Sprintf("imagePullPolicy IfNotPresent and a fixed tag in %s -n %s", s.Workload, s.Namespace)
 }
@@ -306,9 +306,9 @@ func (b Budget) state(c Controller, st Style) accountState {
 	case !c.Installed:
 		return state("no controller", warn, "")
 	case grade == quota.GradeOK && !b.Flow.HopelessSince.IsZero():
-		return state("oversubscribed", bad, "Demand has exceeded the rate limit since "+st.clock(b.Flow.HopelessSince)+". Waiting cannot help, so no pods are held.")
+		return state("oversubscribed", bad, "Demand has exceeded the rate limit since "+st.clock(b.Flow.HopelessSince)+". Waiting cannot help, so Pace does not delay pods.")
 	case grade == quota.GradeOK && b.Doubt != "":
-		return state("mismatch", bad, "Pulls do not reduce this account's quota, so they probably count against another account.")
+		return state("mismatch", bad, "Pulls do not reduce this account's quota, so the registry probably counts them against another account.")
 	case b.ReadingTooOld:
 		return state("not probed", "", "The last probe is older than the rate limit's window, so the remaining quota is unknown."+
 			when(grade != quota.GradeOK, " Its result was: "+wording.Grade(grade)+"."))
@@ -360,7 +360,7 @@ func (p *page) spent(b Budget, c Controller) {
 	p.optional("state", state.detail)
 	p.concurrencies([]Budget{b})
 	if b.Window == nil {
-		p.field("used", "no usage has been recorded in this window yet")
+		p.field("used", "no usage has been recorded in this rate limit window yet")
 	} else {
 		p.field("used", "%d%s in this window: %s", b.Window.Used, when(b.Limit != nil, " of "+number(b.Limit)), b.Window.byNamespace())
 	}
@@ -376,13 +376,13 @@ func (p *page) spent(b Budget, c Controller) {
 		p.field("would save", "%s%s in %s: %s", when(s.By == SavedByMirror, "up to "), Noun(s.Units, "pull"), cmp.Or(when(b.Day != nil, "24h"), "this window"), s.advice())
 	}
 	p.counted(b)
-	p.field("reserved", "%d for released pods and %d for pods that were never held, until a probe confirms them", b.Reserved, b.UngatedDemand)
-	p.optional("others", when(b.OthersPerHour != "", "clients outside this cluster use about "+b.OthersPerHour+" per hour"))
+	p.field("reserved", "%d for released pods and %d for pods that were never held, until the registry has counted their pulls", b.Reserved, b.UngatedDemand)
+	p.optional("others", when(b.OthersPerHour != "", "clients outside this cluster use about "+b.OthersPerHour+" pulls per hour"))
 	p.field("available", "%s", b.byClass())
 	p.optional("peers", when(b.Peers, "nodes share images peer-to-peer, so each image is pulled only once"+b.servedByPeers()))
 	for _, c := range b.PerPull {
 		if !c.Shared {
-			p.field("per pull", "%s on average over %s through %s, with %s each", c.Mean, Noun(c.Samples, "pull"), dash(c.Host), Noun(c.Manifests, "manifest"))
+			p.field("per pull", "%s units of quota on average, over %s through %s with %s each", c.Mean, Noun(c.Samples, "pull"), dash(c.Host), Noun(c.Manifests, "manifest"))
 		}
 	}
 	p.optional("share", b.Share)
@@ -396,7 +396,7 @@ func (p *page) counted(b Budget) {
 		reported = fmt.Sprintf("; the registry %s %d of %s used%s", cmp.Or(when(b.ReadingTooOld, "counted"), "counts"),
 			max(*b.Limit-*b.Remaining, 0), b.limit(), when(!b.ReadAt.IsZero(), " (probed "+p.style.age(b.ReadAt)+" ago)"))
 	}
-	p.field("counted", "Pace counted %d in this window%s", Sum(b.Spent, func(s Spent) int64 { return s.Units }), reported)
+	p.field("counted", "Pace counted %d used in this window%s", Sum(b.Spent, func(s Spent) int64 { return s.Units }), reported)
 	for _, s := range b.Spent {
 		p.field("", "%d until %s", s.Units, p.style.clock(s.End))
 	}
@@ -404,9 +404,9 @@ func (p *page) counted(b Budget) {
 
 func (f Flow) summary() string {
 	if f.OverSeconds == 0 {
-		return "not measured for a whole window yet"
+		return "not measured for a whole rate limit window yet"
 	}
-	return fmt.Sprintf("%s/h against a supply of %s/h over the last %s, so pacing %s help", strings.TrimSuffix(f.AskedPerHour, ".00"),
+	return fmt.Sprintf("pods needed %s pulls/h and the rate limit allowed %s/h over the last %s, so pacing %s help", strings.TrimSuffix(f.AskedPerHour, ".00"),
 		strings.TrimSuffix(f.GivenPerHour, ".00"), seconds(f.OverSeconds), cmp.Or(when(f.HopelessSince.IsZero(), "can"), "cannot"))
 }
 

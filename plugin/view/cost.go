@@ -141,14 +141,14 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 			p.field("at most", "a pod that is held now starts at %s at the latest", st.clock(c.HoldUntil))
 		}
 		if c.MaxGated > 0 && c.Pods > c.MaxGated-c.Gated {
-			p.field("held at most", "%d pods per namespace can be held, and %d already are, so additional pods start now", c.MaxGated, c.Gated)
+			p.field("held at most", "%d pods per namespace can be held, and %d already are; pods beyond that limit start without waiting", c.MaxGated, c.Gated)
 		}
 	}
 	for _, b := range c.Breaks {
 		p.field("would break", "%s (%s): %s  %s", b.Name, b.Limit, painted{b.Breaks, goodIf(b.Breaks == "no", warn)}, b.Why)
 	}
 	for _, q := range c.Quotas {
-		text := fmt.Sprintf("%s count against the ResourceQuota while held: %s %s of %s in %s, %s more: ", Noun(c.Surge, "surge pod"), q.Resource, q.Used, q.Hard, q.Name, q.Adds)
+		text := fmt.Sprintf("%s count against the ResourceQuota while held. For %s, %s of %s are used in %s; adding %s ", Noun(c.Surge, "surge pod"), q.Resource, q.Used, q.Hard, q.Name, q.Adds)
 		text += when(q.Fits, "fits") + when(!q.Fits, "does not fit, so some pods will not be created")
 		p.field("quota", "%s", painted{text, goodIf(q.Fits, bad)})
 	}
@@ -204,7 +204,7 @@ func (c Cost) summary(st Style) string {
 		{c.NotHeld != "", "Pods of " + c.Workload + " are not held, so some pulls may be throttled.", ""},
 		{c.Finish.IsZero(), "Pods of " + c.Workload + " are held, and Pace cannot yet estimate for how long.", ""},
 		{true, "The last pod of " + c.Workload + " starts " + st.expected(c.Finish) + ".", ""},
-	}).text + " The total cost is " + unitsText(c.Total()) + " of quota."
+	}).text + " The pulls use " + unitsText(c.Total()) + " of quota."
 }
 
 // Check is the answer of `check rollout`. Its fields are those of the gate endpoint.
@@ -311,7 +311,7 @@ func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
 	p := page{style: st}
 	unpriced := Sum(c.Registries, func(r FilesRegistry) int { return len(r.Unpriced) })
 	if unpriced > 0 {
-		p.line("%s", painted{Noun(unpriced, "image") + ByCount(unpriced, " is", " are") + " mentioned outside of pod templates and not counted, so there may be more pulls.", warn})
+		p.line("%s", painted{Noun(unpriced, "image") + ByCount(unpriced, " is", " are") + " mentioned outside of pod templates and not counted, so there may be more pulls than estimated.", warn})
 	}
 	p.line("%s", painted{fmt.Sprintf("%s for %s. Without a cluster, the estimate assumes that no node has the images.", Noun(c.Images, "image"), Noun(c.Workloads, "workload")), bold})
 	p.blank()

@@ -95,13 +95,13 @@ func (p *page) deadline(e Explanation) {
 	if e.Answer != "Held" || e.Until.IsZero() {
 		return
 	}
-	text := "The hold expires at " + p.style.clock(e.Until) + when(!e.waitsForPulls(), ", and is lifted at the next quota refill after that") + "."
+	text := "At the latest, Pace ends this hold at " + when(!e.waitsForPulls(), "the first quota refill after ") + p.style.clock(e.Until) + "."
 	switch {
 	case e.Failsafe == nil:
 	case e.Failsafe.Alive(p.style.Now):
-		text += " It expires even if the controller is down (failsafe " + e.Failsafe.verdict(p.style).text + ")."
+		text += " This deadline applies even if the controller is down (failsafe " + e.Failsafe.verdict(p.style).text + ")."
 	default:
-		text += " It does not expire if the controller is down, because the failsafe is not running."
+		text += " Pace's failsafe is not running, so nothing enforces this deadline if the controller is down."
 	}
 	p.field("deadline", "%s", text)
 }
@@ -112,21 +112,21 @@ func (e Explanation) waitsForPulls() bool { return e.Reason == string(core.Regis
 func (p *page) failing(f FailingPull) {
 	class := f.Class + when(f.Kind != "", " ("+f.Kind+")") + when(f.Also != "", ", also "+f.Also)
 	p.field("failing", "%s  %s  %s, container %s", painted{class, bad}, dash(f.Image), Noun(f.Pods, "pod"), f.Container)
-	p.field("", "%s. Pace pauses %s.", f.Text, f.Pauses)
+	p.field("", "%s. For this kind of failure, Pace pauses %s.", f.Text, f.Pauses)
 	p.optional("kubelet", f.Words)
 	p.field("fix", "%s", f.Remedy)
 }
 
 func (p *page) breaker(a Account) {
 	p.optional("paused", when(a.Paused != "", a.Name+" is paused until a user resumes it: "+a.Paused), warn)
-	const trial = "one pod as a trial. If its pull succeeds, the other pods start as the quota allows."
+	const trial = "one pod as a trial. If that pod's pull succeeds, the other pods start as the quota allows."
 	switch a.Breaker.State {
 	case "paused":
 		p.field("breaker", "%s", painted{"The circuit breaker of " + a.Name + " is " + a.Breaker.openUntil(p.style) + ".", bad})
 		p.field("", "Pace then probes the registry and releases "+trial)
 	case "trying one":
 		p.field("breaker", "%s", painted{"The circuit breaker of " + a.Name + " is half-open: " + a.Breaker.Cause + ".", warn})
-		p.field("", "Pace releases "+trial+" If it fails, Pace backs off for longer.")
+		p.field("", "Pace releases "+trial+" If the pull fails, Pace waits longer before the next trial.")
 	}
 }
 
@@ -158,5 +158,5 @@ func (p *page) howToStartSooner(e Explanation) {
 		p.commandField("roll back", "%s", shell.Command("kubectl rollout undo %s -n %s", e.Workload, e.Namespace))
 	}
 	p.commandField("expedite", `%s%s --reason "..."`, p.style.quotedCommand("expedite %s", e.Object), inNamespace(e.Namespace))
-	p.field("", "This moves it to the front of the queue. With --now it starts immediately, but its pulls may %s.", cmp.Or(when(e.waitsForPulls(), "fail"), "be throttled"))
+	p.field("", "This command moves %s to the front of the queue. With --now, Pace releases it immediately, but its pulls may %s.", e.Object, cmp.Or(when(e.waitsForPulls(), "fail"), "be throttled"))
 }

@@ -114,7 +114,7 @@ func InstallPage(w io.Writer, i Install, st Style) error {
 	case i.Namespaces == 0:
 		meaning = "Nothing is held."
 	case i.Mode == "Enforce":
-		meaning = "Their pods wait when a registry's quota is exhausted."
+		meaning = "Pods in opted-in namespaces wait when a registry's quota is exhausted."
 	}
 	p.field("mode", "%s, %s opted in. %s", i.Mode, Noun(i.Namespaces, "namespace"), meaning)
 	p.repeated("note", i.Notes, warn)

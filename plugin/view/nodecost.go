@@ -68,13 +68,13 @@ func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 	switch {
 	case c.Upgrade && c.WaitingPods == 0:
 	case c.WaitingPods == 0:
-		p.field("pods", "none are pending for this pool. The estimate excludes pods that are created later")
+		p.field("pods", "no pods are pending for this pool. The estimate excludes pods that are created later")
 	default:
-		p.field("pods", "%s pending for this pool, which the estimate includes. It excludes pods that are created later", Noun(c.WaitingPods, "pod"))
+		p.field("pods", "the estimate includes %s pending for this pool, but not pods that are created later", Noun(c.WaitingPods, "pod"))
 	}
 	p.accounts(c.Accounts)
 	if c.Room != nil && *c.Room < int64(c.Nodes) {
-		p.field("pool limit", "%s", painted{fmt.Sprintf("limits.nodes allows only %d more", *c.Room), warn})
+		p.field("pool limit", "%s", painted{fmt.Sprintf("the NodePool's limits.nodes allows only %d more", *c.Room), warn})
 	}
 	p.repeated("unknown", c.Unknown, warn)
 	switch {
@@ -112,7 +112,7 @@ func (c NodeCost) stepwiseAdvice() string {
 	}[c.By]
 	switch {
 	case c.By == Karpenter:
-		return Noun(n, "node") + " at a time, as the quota allows. Pace enforces that for Karpenter if a PacePolicy sets nodes.pauseDisruption: true"
+		return Noun(n, "node") + " at a time, as the quota allows. Pace enforces this limit for Karpenter if a PacePolicy sets nodes.pauseDisruption: true"
 	case how == "":
 		return fmt.Sprintf("replace %s at a time", Noun(n, "node"))
 	}

@@ -32,7 +32,7 @@ func OrderPage(w io.Writer, o Order, st Style) error {
 		p.line("%s%s %s%s", object.Object, when(object.Namespace != "", " in "+object.Namespace), object.Change, when(o.DryRun, " (dry run)"))
 		p.optional("", object.Note)
 		if object.Change == "released" {
-			p.field("risk", "The registry may throttle these pulls, which opens the circuit breaker for all workloads on the account.%s", when(!object.Expected.IsZero(), " More quota is expected "+st.expected(object.Expected)+"."))
+			p.field("risk", "The registry may throttle these pulls, which opens the circuit breaker for all workloads that use the same registry account.%s", when(!object.Expected.IsZero(), " More quota is expected "+st.expected(object.Expected)+"."))
 		} else if !object.Expected.IsZero() {
 			p.field("", "the last pod starts %s", st.expected(object.Expected))
 		}

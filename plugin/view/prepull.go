@@ -51,8 +51,8 @@ func PrePullPlan(w io.Writer, m PrePull, st Style) error {
 	case lack == 0:
 		p.line("%s the images. A rollout can start without pulling.", m.allHave())
 	default:
-		p.line("%d of %s %s the images. Pre-pulling them takes %s of spare quota.", lack, Noun(m.Nodes, "node"), ByCount(m.Nodes, "lacks", "lack"), unitsText(m.Needs))
-		p.line("%s", when(m.Expected.IsZero(), "The pulls start now.")+when(!m.Expected.IsZero(), "The last node should have them "+st.expected(m.Expected)+"."))
+		p.line("%d of %s %s the images. Pre-pulling them uses %s of spare quota.", lack, Noun(m.Nodes, "node"), ByCount(m.Nodes, "lacks", "lack"), unitsText(m.Needs))
+		p.line("%s", when(m.Expected.IsZero(), "The pulls start now.")+when(!m.Expected.IsZero(), "The last node should have the images "+st.expected(m.Expected)+"."))
 	}
 	if lack > 0 {
 		p.accounts(m.Accounts)
@@ -77,7 +77,7 @@ func (p PrePull) summary(st Style) string {
 	}
 	text := fmt.Sprintf("%d of %s %s the images, %d %s, %d %s.", p.Ready, Noun(p.Nodes, "node"), ByCount(p.Nodes, "has", "have"),
 		p.Pulling, ByCount(p.Pulling, "is pulling", "are pulling"), p.Waiting, ByCount(p.Waiting, "is waiting", "are waiting"))
-	return text + when(!p.Expected.IsZero(), " The last should have them "+st.expected(p.Expected)+".")
+	return text + when(!p.Expected.IsZero(), " The last node should have the images "+st.expected(p.Expected)+".")
 }
 
 // PrePullLine writes the time of day and then key=value pairs.

@@ -89,19 +89,19 @@ func ReplayPage(w io.Writer, r Replay, st Style) error {
 	}
 	p.field("trace", "%s, %s - %s: %s, %s", r.File, st.clock(r.From), st.clock(r.To), Noun(r.Calls, "call"), Noun(r.Starts, "start"))
 	for _, l := range r.Limits {
-		rules, counted := []string{}, ": too few to identify the type of limiter"
+		rules, counted := []string{}, ", which is too few to identify the type of rate limiter"
 		for _, rule := range l.Rules {
 			if rule.Share >= 0.01 { // unlikely rules are left out
 				rules = append(rules, fmt.Sprintf("%s %.0f %%", rule.Type, 100*rule.Share))
 			}
 		}
 		if len(rules) > 0 {
-			counted = ", counted as " + strings.Join(rules, ", or ")
+			counted = ", likely type " + strings.Join(rules, ", or ")
 		}
-		p.field("limit", "%s: %d per %s in %s%s", l.Account, l.Limit, seconds(l.WindowSeconds), Noun(l.Readings, "reading"), counted)
+		p.field("limit", "%s: %d per %s in %s%s", l.Account, l.Limit, seconds(l.WindowSeconds), Noun(l.Readings, "probe result"), counted)
 	}
 	p.optional("ended", when(r.Ended != "", r.Ended+"; later events are not in the trace"))
-	p.optional("versions", when(r.Recorded != r.Replayed, "they differ, so different decisions do not necessarily indicate a bug"), warn)
+	p.optional("versions", when(r.Recorded != r.Replayed, "another version of Pace recorded this trace, so a different decision does not necessarily indicate a bug"), warn)
 	return p.flush(w)
 }
 
@@ -125,7 +125,7 @@ func PredictionTable(w io.Writer, m Prediction, st Style) error {
 		t.row(r.Metric, r.figure(r.Actual), r.figure(r.Predicted), r.figure(r.Min), r.figure(r.Max), r.errorText(), within)
 	}
 	p.table(t)
-	p.line("%s", painted{"PREDICTED is the median of all runs. A dash means unknown, because only the registry knows the quota used and its 429 responses.", faint})
+	p.line("%s", painted{"PREDICTED is the median of all runs. A dash means that the value is unknown: only the registry knows how much quota was used and how many 429 responses it sent.", faint})
 	return p.flush(w)
 }
 

@@ -105,7 +105,7 @@ func RolloutScreen(w io.Writer, r Rollout, st Style) error {
 	}
 	p.line("%s  %s%s  %s  +%s", painted{r.Workload, bold}, r.Namespace, title, st.clock(r.At), duration(r.At.Sub(r.Started)))
 	p.field("state", "%s", r.verdict())
-	p.field("serving", "%d of %d ready     (your strategy allows %d)", r.Ready, r.Replicas, r.Least)
+	p.field("serving", "%d of %d ready     (the rollout strategy requires at least %d)", r.Ready, r.Replicas, r.Least)
 	p.field("new", "%s %d ready   %d pulling   %d held   %d not yet created", r.bar(st), r.New.Ready, r.New.Pulling, r.New.Held, r.New.ToCome)
 	p.field("old", "%d ready", r.OldReady)
 	p.steps(r.Steps)

@@ -35,13 +35,13 @@ func unknownNodeCost() NodeCost {
 
 func sampleNodesCheck() NodesCheck {
 	return NodesCheck{Decision: "hold", Reason: "WaitingForBudget", RetryAfterSeconds: 1260, Need: Units{40, 120}, Free: ptr[int64](50), Expected: soon(),
-		Pool: "general", Nodes: 40, Now: ptr[int32](16), Binds: "docker.io/anonymous", Unknown: []string{"namespaces may not be listed"}}
+		Pool: "general", Nodes: 40, Now: ptr[int32](16), Binds: "docker.io/anonymous", Unknown: []string{"which PullBudgets apply to which namespace, because you lack the permission to list namespaces"}}
 }
 
 func blockedUninstall() Uninstall {
 	return Uninstall{Blockers: Blockers{
-		Blocked: []string{"NodePool general declares startup taint pullpace.dev/held"}, Edits: []string{"kubectl patch nodepool general --type json -p '[]'", "kubectl delete mutatingadmissionpolicy x"},
-		Later: []string{"NodePool general: remove the disruption budget"}, Unknown: []string{"whether kubelets register with the taint"}, FailsafeFrees: true,
+		Blocked: []string{"NodePool general declares the startup taint pullpace.dev/held, so without Pace its new nodes stay unschedulable. Removing the taint makes its nodes drift (12), and Karpenter then replaces them unless a disruption budget prevents it"}, Edits: []string{"kubectl patch nodepool general --type json -p '[]'", "kubectl delete mutatingadmissionpolicy x"},
+		Later: []string{"NodePool general: remove the disruption budget when its 12 nodes may be replaced"}, Unknown: []string{"whether kubelets register with the taint, because reading their configuration requires get on nodes/proxy"}, FailsafeFrees: true,
 	}}
 }
 
@@ -50,7 +50,7 @@ func plannedUpgrade() NodeCost {
 	return NodeCost{
 		NodePool: "general", By: "label eks.amazonaws.com/nodegroup", Present: 6, Nodes: 6, Upgrade: true, MovingPods: 12, Verdict: "hold", Now: ptr[int32](2), Finish: soon(),
 		Accounts: []Account{{Name: "docker.io/anonymous", Needs: Units{12, 12}, Free: ptr[int64](4), ReadAt: now, More: soon()}},
-		Steps:    []UpgradeStep{{Nodes: 2, Verdict: "allow"}, {Nodes: 6, Verdict: "hold", Ready: soon()}}, Simulated: &Upgrade{Not: "no limit is known"},
+		Steps:    []UpgradeStep{{Nodes: 2, Verdict: "allow"}, {Nodes: 6, Verdict: "hold", Ready: soon()}}, Simulated: &Upgrade{Not: "the simulator needs longer than 4s: kubectl pace simulate import"},
 	}
 }
 
@@ -58,6 +58,6 @@ func plannedUpgrade() NodeCost {
 func stoppedUpgrade() NodesUpgrade {
 	return NodesUpgrade{NodePool: "general", State: PausedState, Started: now.Add(-20 * time.Minute), At: now, Nodes: []OldNode{
 		{Name: "node-1", State: NodeGone}, {Name: "node-2", State: NodeEmpty},
-		{Name: "node-3", State: NodeWaiting, Why: "no new node has room for pod shop/api-7d9", NoRoom: true}, {Name: "node-4", State: NodeBringing},
+		{Name: "node-3", State: NodeWaiting, Why: "no new node has capacity for pod shop/api-7d9", NoRoom: true}, {Name: "node-4", State: NodeBringing},
 	}}
 }

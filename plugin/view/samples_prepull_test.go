@@ -22,6 +22,6 @@ func donePrePull() PrePull {
 
 func failedPrePull() PrePull {
 	p := waitingPrePull()
-	p.State, p.Failing, p.Message = Failed, 1, "11 of 14 nodes have the images. 1 can't pull docker.io/acme/api:2.4.1: the registry does not have that image or tag.\x1b[31m"
+	p.State, p.Failing, p.Message = Failed, 1, "11 of 14 nodes have the images. 1 cannot pull docker.io/acme/api:2.4.1: the registry does not have that image or tag. What to do: fix the reference or push the image.\x1b[31m"
 	return p
 }

@@ -41,7 +41,7 @@ func sampleSimulation() Simulation {
 	paced := bound
 	paced.WithReserveSeconds = ptr(36000.0)
 	first := simulatedRun("pace", 0, 10*time.Second, 1000, 0, paced)
-	first.Notes = []string{"a cluster lets pods beyond 500 of a namespace go"}
+	first.Notes = []string{"At most 500 pods per namespace can be held at once (maxGatedPerNamespace), so 20 others started without being paced"}
 	first.NodesPerWorkload, first.FullestNode = map[string]int{"web": 3, "api": 1}, map[string]float64{"web": 0.375, "api": 1}
 	first.Workloads = []report.Workload{{Name: "web", ReadySeconds: ptr(32500.0), LowestAvailability: 1}, {Name: "api", ReadySeconds: ptr(90.0), Restarts: 2, LowestAvailability: 0.5, LowestReadyPods: 1, LowestReadyOf: 2}}
 	runs := []report.Policy{first, simulatedRun("pace", 0, 20*time.Second, 1000, 0, paced)}

@@ -39,28 +39,28 @@ func sampleBudgets() Budgets {
 		Name: "busy", Registry: "docker.io", Account: "docker.io/busy", Identity: "Credentials", Grade: "OK", Limit: ptr[int64](100), WindowSeconds: 3600, Remaining: ptr[int64](0),
 		ReadAt: now.Add(-5 * time.Second), Mirrors: []string{"mirror.corp"}, Window: &Usage{Used: 100, NotThisCluster: ptr[int64](100), Namespaces: []NamespaceUse{}},
 		Flow:     Flow{AskedPerHour: "150.00", GivenPerHour: "100.00", OverSeconds: 6 * 3600, HopelessSince: now.Add(-time.Hour)},
-		Problems: []Condition{{Type: "Sufficient", Reason: "Hopeless", Message: "150 units an hour are asked and 100 given"}},
+		Problems: []Condition{{Type: "Sufficient", Reason: "Hopeless", Message: "docker.io/busy: workloads need 150.00 pulls per hour, and the rate limit allows 100.00 (over the last 6h0m0s). Waiting cannot help, so nothing is held until demand falls"}},
 	}, {
 		Name: "silent", Registry: "docker.io", Account: "docker.io/silent", Identity: "Credentials", SeenAs: "acme", Grade: "OK", Doubt: "Unseen",
 		Limit: ptr[int64](200), WindowSeconds: 3600, Remaining: ptr[int64](200), ReadAt: now.Add(-5 * time.Second),
-		Problems: []Condition{{Type: "Reading", Reason: "IdentityMismatch", Message: "pulls are anonymous: pulls do not reduce the quota of the account"}},
+		Problems: []Condition{{Type: "Reading", Reason: "IdentityMismatch", Message: "docker.io/silent: pulls are anonymous: they do not reduce this account's quota, so the pull secrets are not being used. If a mirror serves the pulls, list it in spec.mirrors"}},
 	}, {
 		Name: "ghcr", Registry: "ghcr.io", Identity: "Anonymous", Grade: "Never", ReadAt: now.Add(-40 * time.Second),
-		Problems: []Condition{{Type: "Ready", Reason: "NoLimitHeader", Message: "three readings carried no limit"}},
+		Problems: []Condition{{Type: "Reading", Reason: "NoLimit", Message: "ghcr.io/anonymous reports no rate limit, so nothing is held"}},
 	}, {
 		Name: "ecr", Registry: "1.dkr.ecr.eu-west-1.amazonaws.com", Identity: "NodeCredentials", Grade: "OK", Limit: ptr[int64](20), Remaining: ptr[int64](0),
-		Breaker: Breaker{State: "paused", Cause: "Throttled", Until: now.Add(time.Minute)},
+		Breaker: Breaker{State: "paused", Cause: "a pull was throttled (429)", Until: now.Add(time.Minute)},
 	}}}
 }
 
 func sampleAudit() Audit {
-	return Audit{Checked: 41, Running: 42, Unsure: []UnsureImage{{"quay.io/acme/x:1", "no PullBudget is for quay.io, so Pace does not ask"}}, Images: []LostImage{{
+	return Audit{Checked: 41, Running: 42, Unsure: []UnsureImage{{"quay.io/acme/x:1", "there is no PullBudget for quay.io, so Pace does not check it"}}, Images: []LostImage{{
 		Image: "docker.io/bitnami/redis:7.0", Why: "NotFound", Text: "the registry does not have that image or tag", Since: now.Add(-26 * time.Hour), Always: true,
 		Workloads: []string{"shop/deploy/cart"}, Nodes: []string{"worker-3"}, Remedy: "fix the reference or push the image",
 		Save: "podman save -o image.tar docker.io/bitnami/redis:7.0",
 	}, {
 		Image: "docker.io/acme/old:1", Why: "OldImage", Text: "this node's container runtime no longer supports the image's format",
-		Workloads: []string{"a/deploy/one", "b/deploy/two", "c/deploy/three", "d/deploy/four"}, Nodes: []string{"worker-1", "worker-2"}, Remedy: "build the image again and push it",
+		Workloads: []string{"a/deploy/one", "b/deploy/two", "c/deploy/three", "d/deploy/four"}, Nodes: []string{"worker-1", "worker-2"}, Remedy: "rebuild and push the image. Nodes with containerd 1 can run it only until they are upgraded",
 		Save: "ctr -n k8s.io images mount docker.io/acme/old:1 /mnt && tar -C /mnt -cf files.tar .",
 	}}}
 }
@@ -70,14 +70,14 @@ func sampleCost() Cost {
 		Namespace: "shop", Workload: "deploy/api", Replicas: 80, Pods: 80, Source: "controller", Verdict: "hold", Reason: "WaitingForBudget",
 		Images: []Image{
 			{Image: "docker.io/acme/api:2.4.1", Account: "docker.io/anonymous", ColdNodes: Units{80, 80}, Units: Units{80, 80}},
-			{Image: "docker.io/envoyproxy/envoy", Account: "docker.io/anonymous", ColdNodes: Units{0, 2}, Units: Units{0, 2}, Why: "2 nodes report only 50 images"},
+			{Image: "docker.io/envoyproxy/envoy", Account: "docker.io/anonymous", ColdNodes: Units{0, 2}, Units: Units{0, 2}, Why: "some nodes list only their 50 largest images"},
 		},
 		Accounts: []Account{{Name: "docker.io/anonymous", Needs: Units{80, 82}, Free: ptr[int64](50), ReadAt: now.Add(-12 * time.Second),
 			Limit: 100, WindowSeconds: 3600, SeenAs: "203.0.113.42", More: soon()}},
 		Class: "rollout", Nodes: 117, Finish: soon(), HoldUntil: now.Add(24 * time.Hour), Gated: 450, MaxGated: 500,
 		Breaks: []Clock{
-			{Name: "helm --wait", Limit: "5m0s", Breaks: "yes", Why: "Helm's default; set --timeout"},
-			{Name: "progressDeadlineSeconds", Limit: "10m0s", Breaks: "no", Why: "Pace extends it while pods are held"},
+			{Name: "helm --wait", Limit: "5m0s", Breaks: "yes", Why: "Helm's default; set --timeout 45m, or --rollback-on-failure (--atomic) may roll back the release"},
+			{Name: "progressDeadlineSeconds", Limit: "10m0s", Breaks: "no", Why: "Pace extends this deadline while pods are held"},
 		},
 		Surge:  20,
 		Quotas: []Quota{{"compute", "pods", "20", "92", "150", true}, {"compute", "requests.cpu", "10", "45", "50", false}},
@@ -123,15 +123,15 @@ func sampleStatus() Status {
 		Controller: alive(), Failsafe: guarding(), Webhook: true,
 		Policies: []Policy{{"default", "Enforce", 500}}, Namespaces: []string{"billing", "shop"},
 		Held: []HeldGroup{{
-			Namespace: "shop", Workload: "deploy/api", Pods: 20, Reason: "WaitingForBudget", Message: "needs 30 units, 8 free",
+			Namespace: "shop", Workload: "deploy/api", Pods: 20, Reason: "WaitingForBudget", Message: "Docker Hub has 8 pulls left; needed: up to 30 pulls for 20 pods",
 			Since: now.Add(-21 * time.Minute), Until: now.Add(55 * time.Minute), Expected: soon(),
 		}},
-		HeldNodes: []HeldNode{{Name: "node-7", Reason: "WaitingForBudget", Message: "its bundle needs 12 units, 8 free", Since: now.Add(-time.Minute), Until: now.Add(9 * time.Minute)}},
+		HeldNodes: []HeldNode{{Name: "node-7", Reason: "WaitingForBudget", Message: "Docker Hub has 8 pulls left; needed: up to 12 pulls for 1 node", Since: now.Add(-time.Minute), Until: now.Add(9 * time.Minute)}},
 		Accounts:  sampleBudgets().Items,
 		Gate:      Gate{State: GateActive, Reason: "Proven", Message: "a dry-run pod was gated in 7 ms", AskedAt: now.Add(-40 * time.Second)},
 		Slipped:   Slipped{Pods: 7, Newest: []string{"shop/api-7d9f8c6b5-1", "shop/api-7d9f8c6b5-2"}},
 		Problems:  []Condition{{Type: "Ready", Reason: "Invalid", Message: "reading PacePolicy \"old\": spec.mode"}},
-		Unknown:   []string{"nodes: may not list"},
+		Unknown:   []string{`held nodes: forbidden: user "kim" cannot list nodes in the whole cluster; nothing was changed. Ask an administrator for that permission`},
 		AtRisk:    AtRisk{Workloads: 1, Worst: riskyStatus().AtRisk.Worst[:1]},
 		Crowded:   Crowded{Workloads: 1, Worst: []Crowd{{Namespace: "shop", Workload: "deploy/web", Pods: 8, Fullest: 4, Nodes: 2, Spread: 6}}},
 	}
@@ -156,7 +156,7 @@ func riskyStatus() Status {
 
 func brokenStatus() Status {
 	s := sampleStatus()
-	s.Gate = Gate{State: GateBroken, Reason: "NotCalled", Message: "a dry-run pod was not gated after 2001 ms", AskedAt: now.Add(-3 * time.Second)}
+	s.Gate = Gate{State: GateBroken, Reason: "NotCalled", Message: "a dry-run pod was not gated after 2001 ms: the webhook timed out, or the API server cannot reach or does not trust it", AskedAt: now.Add(-3 * time.Second)}
 	return s
 }
 
@@ -184,17 +184,17 @@ func sampleExplanation() Explanation {
 	return Explanation{
 		Namespace: "shop", Object: "pod/api-7d9f8c6b5-x2lqp", Answer: "Held", Reason: "WaitingForBudget",
 		Meaning: "the registry's rate limit is exhausted", Message: "Docker Hub's rate limit is exhausted; needed: up to 1 pull for 1 pod",
-		Remedy: "wait for the refill", Since: now.Add(-21 * time.Minute), Until: now.Add(time.Hour), Expected: soon(), Workload: "deploy/api", Decision: "5c1e",
+		Remedy: "wait until the time shown, use credentials or a mirror, or move to the front of the queue: `kubectl pace expedite --reason`", Since: now.Add(-21 * time.Minute), Until: now.Add(time.Hour), Expected: soon(), Workload: "deploy/api", Decision: "5c1e",
 		Accounts: []Account{{Name: "docker.io/anonymous", Needs: Units{1, 1}, Free: ptr[int64](0), ReadAt: now.Add(-9 * time.Second), More: soon()}},
 		History:  []Entry{{At: now.Add(-21 * time.Minute), Reason: "WaitingForBudget", Note: "held"}},
-		Groups:   sampleStatus().Held, Failsafe: ptr(guarding()), Unknown: []string{"events: may not list"},
+		Groups:   sampleStatus().Held, Failsafe: ptr(guarding()), Unknown: []string{`events: forbidden: user "kim" cannot list events in namespace shop; nothing was changed. Ask an administrator for the role view, or for that permission`},
 	}
 }
 
 // pausedExplanation returns a pod that waits because failing pulls have paused the account.
 func pausedExplanation() Explanation {
 	e := sampleExplanation()
-	e.Reason, e.Meaning, e.Remedy = "BreakerOpen", "pulls fail, so Pace has paused this registry", "wait: Pace tries one pod by itself"
+	e.Reason, e.Meaning, e.Remedy = "BreakerOpen", "pulls are failing, so the registry's circuit breaker is open", "Pace retries with one pod, and `kubectl pace budget` shows when. To continue now: `kubectl pace resume budget/NAME --reason`"
 	e.Message = "docker.io/anonymous is paused: a pull was throttled (429)"
 	e.Accounts[0].Breaker = Breaker{State: "paused", Cause: "a pull was throttled (429)", Until: now.Add(40 * time.Second)}
 	return e
@@ -206,10 +206,10 @@ func failingExplanation() Explanation {
 		Namespace: "shop", Object: "pod/api-1", Answer: "Released", Reason: "Budget", Decision: "d7", Workload: "deploy/api", Meaning: "there is enough quota for its pulls",
 		Failing: []FailingPull{{
 			Container: "api", Image: "docker.io/acme/api:2.4.9", Class: "NotFound", Words: `failed to resolve image: docker.io/acme/api:2.4.9: not found`,
-			Text: "the registry does not have that image or tag", Pauses: "that revision of the workload, and never the account", Remedy: "fix the reference or push the image", Pods: 1,
+			Text: "the registry does not have that image or tag", Pauses: "this revision", Remedy: "fix the reference or push the image", Pods: 1,
 		}, {
 			Container: "proxy", Image: "docker.io/envoyproxy/envoy:1", Class: "Throttled", Kind: "Pull", Also: "Auth", Words: "429 Too Many Requests\n\x1b[2Jtoomanyrequests",
-			Text: "the registry returned 429, because one of its rate limits was exceeded", Pauses: "the account", Remedy: "wait, it resumes by itself", Pods: 4,
+			Text: "the registry returned 429, because one of its rate limits was exceeded", Pauses: "the account", Remedy: "wait, because pulls resume automatically. To get more quota, use credentials or a mirror, or pin images. See `kubectl pace budget`", Pods: 4,
 		}},
 		Accounts: []Account{{Name: "docker.io/anonymous", Free: ptr[int64](0), ReadAt: now.Add(-9 * time.Second), Breaker: Breaker{State: "trying one", Cause: "a pull was throttled (429)"}}},
 	}
@@ -220,7 +220,7 @@ func sampleRollout() Rollout {
 		Namespace: "shop", Workload: "deploy/api", From: "41", To: "42", State: HeldState,
 		Images:   []ImageChange{{"api", "docker.io/acme/api:2.4.0", "docker.io/acme/api:2.4.1"}},
 		Replicas: 80, Ready: 80, Least: 60, New: Progress{Ready: 50, Held: 20, ToCome: 10}, OldReady: 30,
-		Reason: "WaitingForBudget", Message: "needs 30, free 0", Until: now.Add(time.Hour), Next: soon(),
+		Reason: "WaitingForBudget", Message: "Docker Hub's rate limit is exhausted; needed: up to 30 pulls for 20 pods", Until: now.Add(time.Hour), Next: soon(),
 		Accounts: []Account{{Name: "docker.io/anonymous", Free: ptr[int64](0), ReadAt: now.Add(-9 * time.Second)}},
 		Errors:   Failures{Throttled: 1, Pull: 2}, Started: now.Add(-200 * time.Second), At: now,
 		Log: []string{"14:09:10 held: WaitingForBudget"},
@@ -236,7 +236,7 @@ func doneRollout() Rollout {
 
 func sampleCheck() Check {
 	return Check{Decision: "hold", Reason: "WaitingForBudget", RetryAfterSeconds: 1260, Need: Units{80, 82}, Free: ptr[int64](50), Expected: soon(),
-		Namespace: "shop", Workload: "deploy/api", Message: "docker.io/anonymous has 50 of 82 units"}
+		Namespace: "shop", Workload: "deploy/api", Message: "Docker Hub has 50 pulls left; needed: up to 82 pulls for 80 pods"}
 }
 
 func sampleOrder() Order {
@@ -250,11 +250,11 @@ func sampleInstall() Install {
 		{Kind: "Namespace", Name: "pullpace-system", Change: "created"},
 		{Kind: "Deployment", Namespace: "pullpace-system", Name: "pacer", Change: "configured"},
 	}, Controller: Replicas{2, 2}, Apart: Apart{2, 2}, Failsafe: Replicas{1, 1}, ImageApart: true,
-		Proof: Proof{7, 2, "Ignore", 10250}, Notes: []string{"Kueue found: its pods are left alone"},
+		Proof: Proof{7, 2, "Ignore", 10250}, Notes: []string{"the installed image is kept; --push, --load or --image replaces it"},
 		Found: &Found{Pods: 2790, Registries: 3, Budgets: []FoundBudget{
 			{Name: "docker-hub", Registry: "docker.io", Pods: 2600, Change: "created"},
 			{Name: "docker-hub-hub", Registry: "docker.io", Identity: "Credentials", Pods: 80, Change: "created"},
-			{Name: "quay", Registry: "quay.io", Pods: 190, Change: "kept", Why: "Nothing waits for it."},
+			{Name: "quay", Registry: "quay.io", Pods: 190, Change: "kept", Why: "If this registry requires credentials, Pace cannot read its rate limit. To provide them, set spec.credentials."},
 		}}}
 }
 
@@ -275,7 +275,7 @@ func sampleUninstall() Uninstall {
 
 func leftUninstall() Uninstall {
 	u := sampleUninstall()
-	u.Left, u.Notes = Left{Gates: 1}, []string{"pod shop/api-1: may not patch"}
+	u.Left, u.Notes = Left{Gates: 1}, []string{`pod shop/api-1: forbidden: user "kim" cannot patch pods in namespace shop`}
 	return u
 }
 

@@ -151,7 +151,7 @@ func (s Simulation) workloads(p *page) {
 
 func (p *page) moreRows(more int) {
 	if more > 0 {
-		p.line("%s", painted{fmt.Sprintf("and %d more: -o json has them", more), faint})
+		p.line("%s", painted{fmt.Sprintf("and %d more; -o json lists them all", more), faint})
 	}
 }
 
@@ -175,7 +175,7 @@ func (s Simulation) steps(p *page) {
 	p.section(t)
 	p.moreRows(more)
 	if len(t.rows) > 0 && !p.style.Wide {
-		p.line("%s", painted{"These are the gates of Rollouts. PODS may run the new image once the gate opens; ASKED counts its checks. -o wide shows all steps.", faint})
+		p.line("%s", painted{"These are the Argo Rollout steps that wait for quota. PODS is how many pods may run the new image after the step, and ASKED is how many times the step checked the quota. -o wide shows all steps.", faint})
 	}
 }
 
@@ -183,7 +183,7 @@ func (s Simulation) steps(p *page) {
 func (s Simulation) notes() []string {
 	var notes, never []string
 	if s.Replications > 1 {
-		notes = append(notes, fmt.Sprintf("figures are from replication 0, with [min-max] over all %d; a goal is met only if it is met in all of them", s.Replications))
+		notes = append(notes, fmt.Sprintf("figures are from the first run (replication 0), with [min-max] over all %d runs; a goal counts as met only if every run meets it", s.Replications))
 	}
 	if text := s.GoalNote(); text != "" {
 		notes = append(notes, text)
@@ -195,18 +195,18 @@ func (s Simulation) notes() []string {
 		bound, reserved := p.Bound.Seconds, p.Bound.WithReserveSeconds
 		switch {
 		case bound == nil:
-			notes = append(notes, fmt.Sprintf("%s: %s never allows all pulls, so no policy can finish", p.Name, p.Bound.LimitedBy))
+			notes = append(notes, fmt.Sprintf("%s: the rate limit %s never allows all the pulls that are needed, so no policy can finish", p.Name, p.Bound.LimitedBy))
 		case reserved == nil:
-			notes = append(notes, fmt.Sprintf("%s: its reserve takes the whole quota of %s", p.Name, p.Bound.LimitedBy))
+			notes = append(notes, fmt.Sprintf("%s: this policy keeps the whole quota of the rate limit %s in reserve, so pods that may not use the reserve get no quota", p.Name, p.Bound.LimitedBy))
 		case *reserved > *bound:
-			notes = append(notes, fmt.Sprintf("%s: its reserve delays the earliest start of the last pull from %s to %s", p.Name, report.Span(bound), report.Span(reserved)))
+			notes = append(notes, fmt.Sprintf("%s: this policy keeps part of the quota in reserve, which delays the earliest start of the last pull from %s to %s", p.Name, report.Span(bound), report.Span(reserved)))
 		}
 		if p.UnfinishedPods > 0 {
-			never = append(never, fmt.Sprintf("%s: %s pods", p.Name, report.Grouped(p.UnfinishedPods)))
+			never = append(never, fmt.Sprintf("%s: %s pods not ready", p.Name, report.Grouped(p.UnfinishedPods)))
 		}
 	}
 	if len(never) > 0 {
-		notes = append(notes, fmt.Sprintf("never: not within the horizon of %s (%s)", report.Span(&s.HorizonSeconds), strings.Join(never, ", ")))
+		notes = append(notes, fmt.Sprintf("\"never\" means not within the simulated time of %s (%s)", report.Span(&s.HorizonSeconds), strings.Join(never, ", ")))
 	}
 	return notes
 }

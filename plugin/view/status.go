@@ -134,7 +134,7 @@ type Risk struct {
 func (r Risk) sentence(s Style) string {
 	images := "its image is only on " + strings.Join(r.ImageOn, " and ")
 	if r.ImageNodes > 2 {
-		images = fmt.Sprintf("the %d nodes with its image lack capacity", r.ImageNodes)
+		images = fmt.Sprintf("the %d nodes that have its image are full", r.ImageNodes)
 	}
 	left := "no quota left"
 	if r.Free > 0 {
@@ -174,14 +174,14 @@ type Crowd struct {
 }
 
 func (c Crowd) sentence(s Style) string {
-	end := "Pace rebalances them when half of the quota is available."
+	end := "Pace spreads the pods out again when half of the quota is available."
 	switch {
 	case c.Protected:
-		end = "They stay there until the next rollout, because Pace does not evict pods that have a do-not-evict annotation or local storage."
+		end = "The pods stay on these nodes until the next rollout, because Pace does not evict pods that have a do-not-evict annotation or local storage."
 	case c.Stays:
-		end = "They stay there, because Pace rebalances only Deployments, and only if placement.rebalance is true."
+		end = "The pods stay on these nodes, because Pace rebalances only Deployments, and only if placement.rebalance is true."
 	case c.RestsUntil.After(s.Now):
-		end = "They were restarted recently, so Pace rebalances them after " + wording.Clock(s.Now, c.RestsUntil, s.zone(), "15:04") + "."
+		end = "The pods were restarted recently, so Pace spreads them out again only after " + wording.Clock(s.Now, c.RestsUntil, s.zone(), "15:04") + "."
 	}
 	return fmt.Sprintf("%s/%s: quota was low, so %d pods run on %s%s, with %d on one node. %s", c.Namespace, c.Workload, c.Pods,
 		Noun(c.Nodes, "node"), when(c.Spread > c.Nodes, fmt.Sprintf(" instead of %d", c.Spread)), c.Fullest, end)
@@ -345,7 +345,7 @@ func (s Status) verdict(st Style) painted {
 	them := ByCount(pods, "it", "them")
 	rescue := fmt.Sprintf("To release %s, run `%s`.", them, st.command("expedite", "--all", "--now", "--reason", "TEXT"))
 	if s.Failsafe.Alive(st.Now) {
-		rescue = "The failsafe releases " + them + " within 5m of the last reconcile."
+		rescue = "The failsafe releases " + them + " within 5m of the controller's last reconcile."
 	}
 	const unpaced = ", so new pods start without being paced."
 	return choose([]phrase{

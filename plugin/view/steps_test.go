@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/wording"
 )
 
 // waiting returns the steps of a Rollout that the gate holds at its third step.
@@ -40,7 +43,7 @@ func frozenExplanation() Explanation {
 
 func abortedExplanation() Explanation {
 	return Explanation{Namespace: "shop", Object: "rollout/web", Workload: "rollout/web", Answer: "NotHeld", Reason: "ImageFailing", Aborted: true,
-		Message: "no step of it waits at the gate; Argo says Degraded: RolloutAborted",
+		Message: "Pace holds no step of this Rollout; Argo says Degraded: RolloutAborted",
 		Steps:   &Steps{Health: &StepGate{Decision: "abort", Reason: "ImageFailing", Message: "docker.io/acme/web:2: NotFound; pod shop/web-1: not found"}}}
 }
 
@@ -54,8 +57,13 @@ func failingRollout() Rollout {
 func steppedStatus() Status {
 	s := sampleStatus()
 	s.Held = nil
+	messages := map[string]string{
+		"WaitingForBudget": waiting().Gate.Message,
+		"Paused":           "Docker Hub: " + wording.Reason(core.Paused),
+		"BreakerOpen":      frozen().Health.Message,
+	}
 	for step, reason := range map[string]string{"3": "WaitingForBudget", prePromotion: "Paused", "health": "BreakerOpen"} {
-		s.Held = append(s.Held, HeldGroup{Namespace: "shop", Workload: "rollout/web", Step: step, Reason: reason, Message: "why", Since: now.Add(-time.Minute)})
+		s.Held = append(s.Held, HeldGroup{Namespace: "shop", Workload: "rollout/web", Step: step, Reason: reason, Message: messages[reason], Since: now.Add(-time.Minute)})
 	}
 	slices.SortFunc(s.Held, func(a, b HeldGroup) int { return strings.Compare(a.Step, b.Step) })
 	return s

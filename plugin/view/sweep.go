@@ -52,7 +52,7 @@ func SweepTable(w io.Writer, s Sweep, st Style) error {
 	p := page{style: st}
 	p.line("%s: %s, %s of each policy, seed %d", s.Scenario, Noun(len(s.Points), "point"), Noun(s.Replications, "run"), s.Seed)
 	if missed := s.Missed(); missed > 0 {
-		p.line("%s", painted{fmt.Sprintf("a goal is missed at %d of them", missed), warn})
+		p.line("%s", painted{fmt.Sprintf("a goal is missed at %d of these points", missed), warn})
 	}
 	p.blank()
 	right := func(name string) string { return ">" + name }
@@ -77,13 +77,13 @@ func goalsMet(goals []report.Goal, policy string) painted {
 func SolutionPage(w io.Writer, s Solution, st Style) error {
 	p, every := page{style: st}, cmp.Or(when(s.Replications != 1, fmt.Sprintf("each of %d runs", s.Replications)), "one run")
 	if s.Answer == "" {
-		p.line("%s: %s", s.Scenario, painted{"no value of " + s.Path + " up to " + s.Most + " is enough", bad})
+		p.line("%s: %s", s.Scenario, painted{"no value of " + s.Path + " up to " + s.Most + " meets the goal", bad})
 	} else {
 		p.line("%s: %s = %s", s.Scenario, s.Path, painted{s.Answer, good})
 	}
-	p.field("smallest", "%s%s with which %s %s, in %s with seed %d", s.Path, when(s.Now != "", " (now "+s.Now+")"), s.Policy, s.Goal, every, s.Seed)
+	p.field("smallest", "value of %s%s with which policy %s meets %s, in %s with seed %d", s.Path, when(s.Now != "", " (now "+s.Now+")"), s.Policy, s.Goal, every, s.Seed)
 	if !s.Monotone {
-		p.field("note", "%s", painted{"not monotone: met at " + strings.Join(s.Odd, ", missed at ") + "; smaller values than the answer may also meet the goal", warn})
+		p.field("note", "%s", painted{"a larger value is not always better: the goal is met at " + strings.Join(s.Odd, ", missed at ") + "; smaller values than the answer may also meet the goal", warn})
 	}
 	p.blank()
 	m, _ := report.MetricOf(s.Metric) // an unknown metric prints plain numbers

@@ -85,7 +85,7 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 			l.Gates, l.Taints, l.Pauses, l.Annotations, l.Webhooks, l.Roles, s.Nodes, s.Pods, s.Workloads), goodIf(l.Total() == 0, bad)})
 	}
 	if u.Kept.Failsafe != "" {
-		p.field("kept", "the failsafe, in namespace %s, which removes the taint from new nodes. Run uninstall again when new nodes no longer have it", u.Kept.Failsafe)
+		p.field("kept", "the failsafe, in namespace %s, which removes the taint from new nodes. Run uninstall again when new nodes no longer register with the taint", u.Kept.Failsafe)
 	}
 	if u.Kept.CRDs > 0 {
 		p.field("kept", "%s, %s, %s (--crds removes them)", Noun(u.Kept.CRDs, "CRD"), Noun(u.Kept.Budgets, "PullBudget"), Noun(u.Kept.Policies, "PacePolicy"))

@@ -131,7 +131,7 @@ func NodesUpgradePage(w io.Writer, u NodesUpgrade, st Style) error {
 	case u.Left() > 0:
 		p.line("%d of %s of nodepool/%s are still to be replaced.", u.Left(), Noun(len(u.Nodes), "old node"), u.NodePool)
 	case len(u.Nodes) == 0:
-		p.line("No node of nodepool/%s is left from before its last upgrade. To drain the current nodes, run: %s", u.NodePool, st.quotedCommand("drain nodepool/%s --again", u.NodePool))
+		p.line("All old nodes of nodepool/%s have already been replaced. To drain the current nodes, run: %s", u.NodePool, st.quotedCommand("drain nodepool/%s --again", u.NodePool))
 	default:
 		p.line("All old nodes of nodepool/%s are empty.", u.NodePool)
 	}
@@ -144,7 +144,7 @@ func NodesUpgradePage(w io.Writer, u NodesUpgrade, st Style) error {
 // NewNodes says what nodes to add for an upgrade. Managed node groups keep their version when they grow: EKS changes it
 // only in an update of its own, which replaces the nodes itself (EKS User Guide, managed-node-update-behavior, 2026-12).
 func NewNodes(pool string, nodes int) string {
-	return fmt.Sprintf("Add %s with the new version. If nodepool/%s still creates nodes with the old version, as managed node groups do, add another group for them.", Noun(nodes, "node"), pool)
+	return fmt.Sprintf("Add %s with the new version. If nodepool/%s still creates nodes with the old version, as managed node groups do, add the new nodes in another node group.", Noun(nodes, "node"), pool)
 }
 
 // HowToGrow says how to give a pool so many nodes.

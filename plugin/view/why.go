@@ -14,6 +14,8 @@ func plainWhy(why string) string {
 		return "its pulls use no quota, probably because of a mirror"
 	case "every node that it may use has it":
 		return "already on every eligible node"
+	case "nodes may be added for these pods, and pull it":
+		return "nodes that are added for these pods may pull it too"
 	}
 	return dash(why)
 }

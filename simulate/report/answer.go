@@ -285,11 +285,11 @@ func Lasting(seconds float64) string {
 func (p Policy) Nodes() string {
 	switch ready := p.NodesReadySeconds; {
 	case ready == nil:
-		return "Not all new nodes got their DaemonSets."
+		return "The DaemonSet pods of some new nodes never became ready."
 	case *ready == 0:
 		return ""
 	default:
-		return "The last new node had its DaemonSets at " + p.clock(ready) + "."
+		return "The DaemonSet pods of the last new node were ready at " + p.clock(ready) + "."
 	}
 }
 
@@ -308,9 +308,9 @@ func (p Policy) Waited() string {
 	}
 	switch {
 	case w.HeldSeconds >= w.WaitedSeconds/2:
-		text += fmt.Sprintf(". It was held for %s of that, until there was enough quota.", Lasting(w.HeldSeconds))
+		text += fmt.Sprintf(". It was held for %s of that time, until there was enough quota.", Lasting(w.HeldSeconds))
 	case w.BeforeCreationSeconds >= w.WaitedSeconds/2:
-		text += fmt.Sprintf(". For %s of that it was not created yet, and waited for earlier pods or steps.", Lasting(w.BeforeCreationSeconds))
+		text += fmt.Sprintf(". For %s of that time, the pod did not exist yet, because its rollout was waiting for earlier pods or steps.", Lasting(w.BeforeCreationSeconds))
 	case w.Refused > 0 && p.ThrottledAttempts+p.FailedAttempts == 0 && p.Waits[ForKubelet] > p.Waits[ForRegistry]:
 		text += fmt.Sprintf(". Its own kubelet rejected the pull %s (registryPullQPS).", countOf(int64(w.Refused), "time"))
 	case w.Refused > 0:

@@ -47,7 +47,7 @@ func TestAnswer(t *testing.T) {
 			"With Pace the last pod is ready after 4 minutes; without it 1,520 pods still wait after 24 hours. 99 pulls instead of 212, 0 throttled instead of 9.", avoided}},
 		"pods that never are with an option": {Result{Policies: []Policy{pace, policy("pace", 0, 3, func(p *Policy) { p.MakespanSeconds, p.UnfinishedPods = nil, 1 }).With("half the limit")}}, []string{
 			"With Pace the last pod is ready after 4 minutes. 99 pulls, 0 throttled.",
-			"No registry's rate limit delays you. With half the limit: Docker Hub, 100 an hour per egress IP.", "With half the limit: 1 pod never ready, 3 throttled."}},
+			"No registry's rate limit delays these pods. With half the limit: Docker Hub, 100 an hour per egress IP.", "With half the limit: 1 pod never ready, 3 throttled."}},
 		"a time of day": {Result{Policies: []Policy{policy("none", 100000, 4, func(p *Policy) { p.BeganSeconds, p.Start = 7200, "07:30" })}}, []string{
 			"Without pacing the last pod is ready after 25 hours 46 minutes (at 11:16 on day 2). 212 pulls, 4 throttled.", limits}},
 		"something else": {Result{Policies: []Policy{policy("none", 97, 0, func(p *Policy) { p.Waits[ForKubelet], p.Waits[ForStart] = 900, 90 })}}, []string{
@@ -81,10 +81,10 @@ func TestAnswer(t *testing.T) {
 		"later in the day": {Result{Policies: []Policy{policy("none", 10800, 4, func(p *Policy) { p.BeganSeconds = 7200 })}}, []string{
 			"Without pacing the last pod is ready after 1 hour (at 3h00m). 212 pulls, 4 throttled.", limits}},
 		"far from a limit": {Result{Policies: []Policy{policy("none", 60, 0, nil), policy("pace", 60, 0, nil)}}, []string{
-			"With Pace the last pod is ready after 1 minute; without it, after 1 minute. 212 pulls, 0 throttled.", "No registry's rate limit delays you. Pace changes nothing."}},
+			"With Pace the last pod is ready after 1 minute; without it, after 1 minute. 212 pulls, 0 throttled.", "No registry's rate limit delays these pods. Pace changes nothing."}},
 		"no gain": {Result{Policies: []Policy{none, policy("pace", 43400, 0, func(p *Policy) { p.LongestHoldSeconds = 43200 })}}, []string{
 			"With Pace the last pod is ready after 12 hours 3 minutes; without it, after 12 hours 4 minutes. 212 pulls, 0 throttled instead of 1,300.",
-			limits + " Pace cannot get these pulls any sooner."}},
+			limits + " Pace cannot make these pulls happen any sooner."}},
 		"failures instead of 429s": {Result{Policies: []Policy{
 			policy("none", 600, 0, func(p *Policy) { p.FailedAttempts, p.Waits[ForRegistry] = 1500, 15000 }), policy("pace", 240, 0, nil),
 			policy("none", 60, 0, func(p *Policy) { p.FailedAttempts = 7 }).With("a mirror"), policy("pace", 60, 0, nil).With("a mirror")}}, []string{
@@ -108,7 +108,7 @@ func TestWaited(t *testing.T) {
 	t.Parallel()
 	for want, w := range map[string]*Wait{
 		"": nil,
-		"A pod of web waited longest: 1 hour. It was held for 59 minutes of that, until there was enough quota.":                 {Workload: "web", WaitedSeconds: 3600, HeldSeconds: 3540, Refused: 1, Ready: true},
+		"A pod of web waited longest: 1 hour. It was held for 59 minutes of that time, until there was enough quota.":            {Workload: "web", WaitedSeconds: 3600, HeldSeconds: 3540, Refused: 1, Ready: true},
 		"A pod of web waited longest: 2 hours, and still waits. Its node tried to pull the image and failed 28 times.":           {Workload: "web", WaitedSeconds: 7200, Refused: 28},
 		"A pod of web waited longest: 30 seconds. Pace did not hold it; it spent that time on scheduling, pulling and starting.": {Workload: "web", WaitedSeconds: 30, Ready: true},
 	} {

@@ -38,7 +38,7 @@ func (w Waits) longest() Cause { return Cause(slices.Index(w[:], slices.Max(w[:]
 // limits names the one thing that decided how long the run took. An option is named if it meets another rate limit.
 func (r Result) limits(p Policy) string {
 	alone := r.alone("")
-	text := "No registry's rate limit delays you."
+	text := "No registry's rate limit delays these pods."
 	cause := r.bottleneck(p, alone)
 	if cause != "" {
 		text = "What limits you: " + cause + "."
@@ -49,7 +49,7 @@ func (r Result) limits(p Policy) string {
 	text += p.effect(alone)
 	if cause == causes[ForImages] && p.WastefulMirror != "" {
 		text += " The mirror " + p.WastefulMirror + " fetches an image again for each node that asks before it is cached." +
-			" With waves: {canary: 1} in the policy, one node fills it first."
+			" With waves: {canary: 1} in the policy, one node fills the mirror's cache first."
 	}
 	limit := map[string]string{} // by option
 	for _, p := range r.Policies {
@@ -151,7 +151,7 @@ func (p Policy) effect(alone *Policy) string {
 		return " Pace holds no pods: " + p.Idle + "."
 	case finished && asSoon(*alone.MakespanSeconds, *p.MakespanSeconds) && alone.waitsForRegistry() && p.Pulls >= alone.Pulls &&
 		p.LongestHoldSeconds >= (*p.MakespanSeconds-p.BeganSeconds)/2:
-		return " Pace cannot get these pulls any sooner."
+		return " Pace cannot make these pulls happen any sooner."
 	}
 	return ""
 }

@@ -312,10 +312,10 @@ type Breakdown struct {
 // Breakdowns says of each workload when it was complete, where it runs, how often it restarted, and how available it was.
 func (r Result) Breakdowns() []Breakdown {
 	tables := []Breakdown{
-		{Title: "READY", Meaning: "When each workload was complete. 0s means that no pod was ever missing."},
-		{Title: "NODES", Meaning: "How many nodes run each workload at the end, and the share of its pods on the fullest node."},
-		{Title: "RESTARTS", Meaning: "How many of its ready pods were lost with their node or evicted, and had to start again."},
-		{Title: "LOWEST AVAILABILITY", Meaning: "The smallest share of its pods that was ready. New pods count from when they are first ready, or at the end of the run."},
+		{Title: "READY", Meaning: "The table shows when all pods of each workload were ready. 0s means that the workload never lacked a ready pod."},
+		{Title: "NODES", Meaning: "The table shows how many nodes run each workload at the end, and the largest share of its pods on a single node."},
+		{Title: "RESTARTS", Meaning: "The table shows how many ready pods of each workload had to start again, because they were evicted or their node was lost."},
+		{Title: "LOWEST AVAILABILITY", Meaning: "The table shows the lowest share of each workload's pods that were ready at any time. A new pod is counted once it first becomes ready, or else at the end of the run."},
 	}
 	if len(r.Policies) == 0 || len(r.Policies[0].Workloads) == 0 {
 		return nil

@@ -36,16 +36,16 @@ func (r Result) Table() []Column {
 		return func(p Policy) string { return p.told(metric, p.BeganSeconds) }
 	}
 
-	add("ALL READY", "how long it took until the last pod was ready, from when the first was wanted", since("makespanSeconds"))
+	add("ALL READY", "the time from when the first pod was requested until the last pod was ready", since("makespanSeconds"))
 	add("HALF READY", "how long it took until half of the pods were ready", since("halfReadySeconds"))
-	add("P95 WAIT", "95% of the pods were ready this soon after they were wanted", told("podReadySeconds.p95"))
+	add("P95 WAIT", "95% of the pods were ready within this time after they were requested", told("podReadySeconds.p95"))
 	addUnlessZero("NEVER READY", "pods that were not ready at the end of the run", told("unfinishedPods"))
 	add("PULLS", "images that were pulled to a node", told("pulls"))
 	add("THROTTLED", "pulls that failed with 429 Too Many Requests", told("throttledAttempts"))
 	addUnlessZero("FAILED", "pulls that failed with a 5xx, a timeout or a reset, apart from outages", func(p Policy) string { return Grouped(p.FailedAttempts) })
 	addUnlessZero("RESTARTS", "ready pods that were evicted, or lost with their node", func(p Policy) string { return Grouped(p.restarts()) })
 	if slices.ContainsFunc(r.Policies, func(p Policy) bool { return len(p.Workloads) > 0 }) {
-		add("LOWEST AVAILABILITY", "the smallest share of ready pods that any workload fell to", Policy.lowestAvailability)
+		add("LOWEST AVAILABILITY", "the lowest share of ready pods in any workload at any time", Policy.lowestAvailability)
 	}
 	addUnlessZero("IDLE NODE-HOURS", "how long new nodes ran before their first pod was ready, in total", func(p Policy) string { return fmt.Sprintf("%.1f", p.IdleNodeHours) })
 
@@ -53,12 +53,12 @@ func (r Result) Table() []Column {
 	add("NODE-HOURS", "the total running time of all nodes, which determines their cost", func(p Policy) string { return fmt.Sprintf("%.1f", p.NodeHours) })
 	add("QUOTA USED", "the quota used, as counted by the first limiter in each registry's list", told("unitsCharged"))
 	add("429 RESPONSES", "requests answered with 429; runtimes retry, so one throttled pull causes several", told("throttled"))
-	add("OTHERS THROTTLED", "how often other clients that share the rate limit were throttled", told("foreignThrottled"))
-	add("HELD, NO PULL", "pods that were held and then used no quota", told("heldNeverCharged"))
-	add("FIRST PULL", "when the first pull started; this and the next times count from the start of the run", told("firstPullStartSeconds"))
-	add("LAST PULL", "when the last pull started, which may be long after all pods were ready, to rebalance them", told("lastPullStartSeconds"))
-	add("BOUND", "the earliest time at which the rate limit allows the last of these pulls", told("bound.seconds"))
-	add("WITH RESERVE", "BOUND, if the policy's reserve stays unused", told("bound.withReserveSeconds"))
+	add("OTHERS THROTTLED", "how many times other clients that share the rate limit were throttled", told("foreignThrottled"))
+	add("HELD, NO PULL", "pods that waited for quota but then used none", told("heldNeverCharged"))
+	add("FIRST PULL", "when the first pull started; this time and those below are measured from the start of the run", told("firstPullStartSeconds"))
+	add("LAST PULL", "when the last pull started; pulls that rebalance pods may start long after all pods were ready", told("lastPullStartSeconds"))
+	add("BOUND", "the earliest time at which the rate limit allows the last pull to start", told("bound.seconds"))
+	add("WITH RESERVE", "the same as BOUND, but without using the quota that the policy keeps in reserve", told("bound.withReserveSeconds"))
 	add("BOUND BY", "the rate limit that determines BOUND", func(p Policy) string { return p.Bound.LimitedBy })
 	add("EVENTS", "simulated events", told("events"))
 	for i := range out[details:] {
@@ -88,5 +88,5 @@ func (r Result) GoalNote() string {
 	if !slices.ContainsFunc(r.Goals, func(g Goal) bool { return g.Metric == "throttled" && g.Actual != nil && *g.Actual > 0 }) {
 		return ""
 	}
-	return "throttled counts 429 responses, of which one pull can get several because the runtime retries; throttledAttempts counts throttled pulls"
+	return "the metric throttled counts 429 responses, and throttledAttempts counts throttled pulls; one pull can get several 429 responses, because the runtime retries"
 }
