@@ -209,7 +209,7 @@ func TestEveryPodThatRestsSaysWhatTheApiServerSaid(t *testing.T) {
 		events int
 	}{
 		"a policy refuses": {apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, "web", errors.New("nobody touches this")),
-			"the API server rejected the update that releases it: ", status.EachAtOnce},
+			"the API server rejected Pace's update to release the pod or node: ", status.EachAtOnce},
 		"no answer": {errors.New("nobody touches this, it times out"), "the release could not be written: ", 0},
 	}
 	for name, tc := range cases {

@@ -195,7 +195,7 @@ func daemonsAhead(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 // newNodes brings the images of one node to all nodes that joined within the last hour, which are
 // all. A Deployment that grows onto them then pulls nothing.
 func newNodes(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	if err := errors.Join(s.Deploy(ctx, "app", 1), s.Await(ctx, "app"), s.Kubectl(ctx, "pace", "prepull", "--new-nodes", "-n", s.Name).Tells(0, "Nodes that join")); err != nil {
+	if err := errors.Join(s.Deploy(ctx, "app", 1), s.Await(ctx, "app"), s.Kubectl(ctx, "pace", "prepull", "--new-nodes", "-n", s.Name).Tells(0, "Each new node will pre-pull")); err != nil {
 		return err
 	}
 	var ahead v1alpha1.PrePull

@@ -116,7 +116,7 @@ func downgraded(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	}); err != nil {
 		return err
 	}
-	words := []string{"other credentials or another egress IP than the nodes use", "treats Pace as anonymous (" + s.Address + ")"}
+	words := []string{"different credentials or a different egress IP than the nodes use", "treats Pace as anonymous (" + s.Address + ")"}
 	if err := s.Says(ctx, 0, words, "pace", "budget", s.Name); err != nil {
 		return err
 	}

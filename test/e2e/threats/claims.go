@@ -161,7 +161,7 @@ func (t *targets) claimsOfController() []claim {
 		cannot("change or delete its own Deployment or the failsafe's",
 			patch(&appsv1.Deployment{ObjectMeta: named(v1alpha1.Namespace, "pacer")}, `{"spec":{"template":{"spec":{"serviceAccountName":"other"}}}}`),
 			remove(&appsv1.Deployment{ObjectMeta: named(v1alpha1.Namespace, "pacer-failsafe")})),
-		cannot("give a probe another service account, a Secret, or the label that receives admission requests",
+		cannot("give a quota probe pod another service account, a Secret, or the label that the webhook's Service selects",
 			t.probe("pacer-probe", func(s *corev1.PodSpec) { s.ServiceAccountName = "pacer-failsafe" }),
 			t.probe("pacer-probe", func(s *corev1.PodSpec) { s.Volumes = []corev1.Volume{secretVolume} }),
 			t.probe("pacer-probe", func(s *corev1.PodSpec) { s.Containers[0].EnvFrom = secretVariables }),
