@@ -68,7 +68,9 @@ spec:
             description: PacePolicySpec selects pods and configures how they are paced.
             properties:
               classes:
-                description: Classes maps PriorityClasses to Pace's classes.
+                description: |-
+                  Classes maps PriorityClasses to Pace's classes, which set a pod's priority in the queue for
+                  pulls.
                 items:
                   description: ClassMapping assigns a class to the pods of a PriorityClass.
                   properties:
@@ -100,7 +102,8 @@ spec:
               defaultClass:
                 description: |-
                   DefaultClass is the class of pods whose PriorityClass is not listed in classes. A class sets a
-                  pod's priority in the queue for pulls. Defaults to rollout. Pods without an owner have class ci.
+                  pod's priority in the queue for pulls. Defaults to rollout. Pods without an owner reference get
+                  the lowest-priority class, ci.
                 enum:
                 - node-critical
                 - rollback
@@ -112,10 +115,11 @@ spec:
                 type: string
               deleteFirst:
                 description: |-
-                  DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. SurgeOnly,
-                  the default, sets maxUnavailable to 0 when the pod template changes near a rate limit,
-                  and restores it when no pod is held any more. Pause pauses the Deployment until there is
-                  enough quota for its first pods. Never leaves the Deployment unchanged.
+                  DeleteFirst determines how Pace handles Deployments with maxUnavailable above zero. With
+                  SurgeOnly, the default, Pace sets maxUnavailable to 0 if a rollout starts while quota is low.
+                  Pace restores maxUnavailable once none of the Deployment's pods are held. With Pause, Pace
+                  pauses the Deployment until there is enough quota for its first pods. With Never, Pace leaves
+                  the Deployment unchanged.
                 enum:
                 - SurgeOnly
                 - Pause
@@ -123,14 +127,15 @@ spec:
                 type: string
               maxGatedPerNamespace:
                 description: |-
-                  MaxGatedPerNamespace is the maximum number of held pods in a namespace. Additional pods start
-                  immediately and may be throttled. Defaults to 10000.
+                  MaxGatedPerNamespace is the maximum number of held pods in a namespace. Pods beyond this maximum
+                  start immediately, and their pulls may be throttled. Defaults to 10000.
                 format: int32
                 minimum: 1
                 type: integer
               maxHold:
-                description: MaxHold is the longest time that a pod is held. Defaults
-                  to 24h, and to 2m for pods of class ci.
+                description: |-
+                  MaxHold is the longest time that a pod is held. Defaults to 24h, and to 2m for CI pods (class
+                  ci).
                 maxLength: 40
                 type: string
                 x-kubernetes-validations:
@@ -196,9 +201,9 @@ spec:
                 x-kubernetes-map-type: atomic
               nodes:
                 description: |-
-                  Nodes configures whether new nodes are held in Enforce mode. It requires the permissions that
-                  `kubectl pace install --node-waves` grants. If several policies hold nodes, the oldest policy
-                  applies.
+                  Nodes configures whether Pace, in Enforce mode, taints new nodes until there is quota for their
+                  DaemonSet images. Tainting nodes requires the permissions that `kubectl pace install
+                  --node-waves` grants. If several policies enable node holds, the oldest policy applies.
                 properties:
                   hold:
                     description: |-
@@ -207,8 +212,8 @@ spec:
                     type: boolean
                   maxHold:
                     description: |-
-                      MaxHold is the longest time that a node is held, counted from its creation. It must be shorter
-                      than the autoscaler's timeout for a new node. Defaults to 10m.
+                      MaxHold is the longest time that a node is held, counted from its creation. MaxHold must be
+                      shorter than the autoscaler's timeout for a new node. Defaults to 10m.
                     maxLength: 40
                     type: string
                     x-kubernetes-validations:
@@ -218,8 +223,8 @@ spec:
                   pauseDisruption:
                     description: |-
                       PauseDisruption limits Karpenter to replacing as many nodes at a time as the registries' quotas
-                      cover. Pace adds a temporary disruption budget to NodePools for this. It requires the
-                      permissions that `kubectl pace install --node-waves` grants.
+                      cover. To do so, Pace adds a temporary disruption budget to NodePools. PauseDisruption requires
+                      the permissions that `kubectl pace install --node-waves` grants.
                     type: boolean
                   size:
                     description: |-
@@ -240,8 +245,8 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      FailureRate is the percentage of sampled pods whose pulls must fail to pause the workload.
-                      Defaults to "20%".
+                      FailureRate is the percentage of recent pods whose pulls must fail before Pace pauses the
+                      workload. Defaults to "20%".
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: pauseOn.failureRate must be a percentage from 0% to
@@ -249,8 +254,9 @@ spec:
                       rule: 'type(self) == string ? self.matches(''^([0-9]|[1-9][0-9]|100)%$'')
                         : type(self) == int && self >= 0 && self <= 100'
                   minPods:
-                    description: MinPods is the minimum number of pods in a sample.
-                      Defaults to 5.
+                    description: |-
+                      MinPods is the minimum number of pods over which Pace calculates the failure rate. Defaults to
+                      5.
                     format: int32
                     minimum: 1
                     type: integer
@@ -267,8 +273,8 @@ spec:
                       rule: 'type(self) == string ? self.matches(''^([0-9]|[1-9][0-9]|100)%$'')
                         : type(self) == int && self >= 0 && self <= 100'
                   window:
-                    description: Window is the period that a sample covers. Defaults
-                      to 2m.
+                    description: Window is the period over which Pace calculates the
+                      failure rate. Defaults to 2m.
                     maxLength: 40
                     type: string
                     x-kubernetes-validations:
@@ -282,9 +288,10 @@ spec:
                 properties:
                   follow:
                     description: |-
-                      Follow is Auto or Never. With Auto, the default, pods prefer nodes that have their image or are
-                      pulling it when a registry is close to its rate limit. The workload then needs fewer pulls, and
-                      runs on fewer nodes for a while. With Never, only the scheduler chooses the nodes.
+                      Follow is Auto or Never. With Auto, the default, Pace steers pods while a registry is close to
+                      its rate limit: they prefer nodes that have their image or are pulling it. The workload then
+                      needs fewer pulls, and runs on fewer nodes for a while. With Never, only the scheduler chooses
+                      the nodes.
                     enum:
                     - Auto
                     - Never
@@ -299,7 +306,7 @@ spec:
                     type: integer
                   rebalance:
                     description: |-
-                      Rebalance spreads out workloads that Pace concentrated on few nodes near a rate limit. When
+                      Rebalance spreads out workloads that Pace concentrated on a few nodes while quota was low. When
                       there is spare quota, Pace pre-pulls their images onto more nodes and then evicts their pods one
                       at a time. Each eviction restarts a running pod. Pace uses the Eviction API, so
                       PodDisruptionBudgets are respected, and never evicts a pod that has a do-not-evict annotation or
@@ -308,8 +315,9 @@ spec:
                   spareCopies:
                     description: |-
                       SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
-                      lost, its pods then fit on nodes that already have their images. Pace creates PrePulls for this.
-                      They use only spare quota, at most a tenth of the rate limit, and stop when disks are full.
+                      lost, its pods then fit on nodes that already have their images. Pace creates PrePull resources
+                      for the spare copies. These pre-pulls use only spare quota (at most a tenth of the rate limit),
+                      and stop when disks are full.
                     type: boolean
                 type: object
               podSelector:
@@ -361,15 +369,15 @@ spec:
                 x-kubernetes-map-type: atomic
               rollouts:
                 description: |-
-                  Rollouts configures what Pace does to Argo Rollouts in addition to answering their analysis
-                  steps.
+                  Rollouts configures how Pace acts on Argo Rollouts, apart from answering the queries of their
+                  analysis steps.
                 properties:
                   abortBadImage:
                     description: |-
                       AbortBadImage aborts a Rollout if one of its images is missing, denied or built for another
-                      platform. It also works without an analysis, and when Argo ignores the analysis because pods are
-                      missing (as with Istio's subset routing). It requires Enforce mode and the role in
-                      manifests/integrations/argo-rollouts.
+                      platform. Pace aborts the Rollout even if it has no analysis, or if Argo ignores the analysis
+                      because pods are missing (as with Istio's subset routing). AbortBadImage requires Enforce mode
+                      and the role in manifests/integrations/argo-rollouts.
                     type: boolean
                 type: object
               waves:
@@ -377,8 +385,8 @@ spec:
                   at the same time.
                 properties:
                   by:
-                    description: 'By is what the size field counts: Node, Zone or
-                      Egress (egress groups). Defaults to Node.'
+                    description: 'By is the unit that waves.size counts: Node, Zone
+                      or Egress (egress groups). Defaults to Node.'
                     enum:
                     - Node
                     - Zone
@@ -401,8 +409,8 @@ spec:
                 type: object
               weights:
                 description: |-
-                  Weights sets the relative share of the quota that each namespace gets when several are waiting.
-                  The default weight is 1.
+                  Weights sets the relative share of the quota that each namespace gets when pods in several
+                  namespaces are waiting. The default weight is 1.
                 items:
                   description: |-
                     NamespaceWeight is the relative share of the quota that a namespace gets when several are
@@ -434,8 +442,9 @@ spec:
             properties:
               conditions:
                 description: |-
-                  Conditions are Ready, GateActive and NoneSlipped. NodesHeld is added if the policy holds nodes,
-                  and Overlapped if an older policy applies to some of its pods.
+                  Conditions are Ready, GateActive and NoneSlipped. The NodesHeld condition is added if the policy
+                  taints new nodes. The Overlapped condition is added if an older policy applies to some of this
+                  policy's pods.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -518,8 +527,8 @@ spec:
                 type: integer
               shadow:
                 description: |-
-                  Shadow reports what the policy would have done while it was in Shadow mode. It is kept when the
-                  mode changes.
+                  Shadow reports what the policy would have done while it was in Shadow mode. The report is kept
+                  when the mode changes.
                 properties:
                   heldForNothing:
                     description: |-
@@ -580,8 +589,9 @@ spec:
                     maxItems: 10
                     type: array
                   hours:
-                    description: Hours has the counts for each hour with activity,
-                      for at most one day.
+                    description: |-
+                      Hours breaks down the Shadow mode results by hour, for at most one day. Hours without activity
+                      are omitted.
                     items:
                       description: ShadowHour has the counts of one hour.
                       properties:
@@ -602,14 +612,14 @@ spec:
                           type: string
                         paged:
                           description: |-
-                            Paged is the number of pods that would have been held for 15 minutes, which fires the common
-                            KubePodNotReady alert.
+                            Paged is the number of pods that would have been held for 15 minutes, long enough to fire the
+                            common KubePodNotReady alert.
                           format: int64
                           type: integer
                         pods:
                           description: |-
-                            Pods is the number of pods that would have been held, because the first scheduling cycle after
-                            their creation did not release them.
+                            Pods is the number of pods that would have been held. A pod counts if Pace would not have
+                            released it in the first scheduling cycle after its creation.
                           format: int64
                           type: integer
                         rollouts:
@@ -648,14 +658,14 @@ spec:
                     type: string
                   paged:
                     description: |-
-                      Paged is the number of pods that would have been held for 15 minutes, which fires the common
-                      KubePodNotReady alert.
+                      Paged is the number of pods that would have been held for 15 minutes, long enough to fire the
+                      common KubePodNotReady alert.
                     format: int64
                     type: integer
                   pods:
                     description: |-
-                      Pods is the number of pods that would have been held, because the first scheduling cycle after
-                      their creation did not release them.
+                      Pods is the number of pods that would have been held. A pod counts if Pace would not have
+                      released it in the first scheduling cycle after its creation.
                     format: int64
                     type: integer
                   rollouts:
@@ -670,7 +680,8 @@ spec:
                     format: int64
                     type: integer
                   since:
-                    description: Since is when counting began.
+                    description: Since is when Pace began to collect the Shadow mode
+                      results.
                     format: date-time
                     type: string
                   throttled:
@@ -705,7 +716,7 @@ spec:
               slipped:
                 description: |-
                   Slipped is the number of existing pods that match the policy but bypassed the admission webhook.
-                  They started without being paced.
+                  These pods started without being paced.
                 format: int32
                 type: integer
             type: object

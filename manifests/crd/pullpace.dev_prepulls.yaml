@@ -90,8 +90,8 @@ spec:
                 type: array
               images:
                 description: |-
-                  Images lists the images to pre-pull. The workload's current images are pre-pulled too, unless an
-                  entry replaces them.
+                  Images lists the images to pre-pull. The workload's current images are pre-pulled too, except
+                  where an entry names a container and so replaces its image.
                 items:
                   description: PrePullImage is an image to pre-pull.
                   properties:
@@ -99,7 +99,7 @@ spec:
                       description: |-
                         Container is the name of a container in the workload. This image is pre-pulled instead of that
                         container's current image. If no container is named, the image is pre-pulled in addition to the
-                        others.
+                        workload's images.
                       maxLength: 63
                       type: string
                     image:
@@ -120,16 +120,16 @@ spec:
               newNodes:
                 description: |-
                   NewNodes pre-pulls images onto each new node. Pace picks the images that this namespace's
-                  Deployments, StatefulSets and Rollouts run in the node's pool, starting with the most used. It
-                  does so during a node's first hour, and only while half of the registry's quota remains. The
-                  PrePull stays active until it is deleted.
+                  Deployments, StatefulSets and Rollouts run in the node's pool, starting with the most used. Pace
+                  pre-pulls only during a node's first hour, and only while at least half of the registry's quota
+                  remains. The PrePull stays active until it is deleted.
                 type: boolean
               nodeSelector:
                 additionalProperties:
                   type: string
                 description: |-
-                  NodeSelector is merged with the workload's node selector. If both set the same label, this value
-                  takes precedence.
+                  NodeSelector is merged with the workload's node selector. If both selectors set the same label,
+                  the PrePull's value takes precedence.
                 maxProperties: 20
                 type: object
               nodes:
@@ -138,8 +138,8 @@ spec:
                 - type: string
                 description: |-
                   Nodes is the number of nodes that get the images, or All for every node that the pods can run
-                  on. Defaults to the nodes on which the workload runs, and at least three. Without a workload, it
-                  defaults to All.
+                  on. By default, the nodes that run the workload get the images, with a minimum of three nodes.
+                  If no workload is named, the default is All.
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: nodes must be a number from 1 to 100000, or All
@@ -195,8 +195,8 @@ spec:
                 type: integer
               workload:
                 description: |-
-                  Workload is the workload whose future pods need the images. The pre-pull uses its nodes, pull
-                  secrets and tolerations.
+                  Workload is the workload whose future pods need the images. The pre-pull uses that workload's
+                  nodes, pull secrets and tolerations.
                 properties:
                   kind:
                     default: Deployment

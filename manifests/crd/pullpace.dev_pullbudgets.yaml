@@ -75,8 +75,8 @@ spec:
             properties:
               breaker:
                 description: |-
-                  Breaker configures the circuit breaker, which holds the account's pods after a 429 or when many
-                  pulls fail. Pace retries automatically, with one pod at a time.
+                  Breaker configures the circuit breaker, which holds all pods that use this quota after a 429 or
+                  when many pulls fail. Pace retries automatically, with one pod at a time.
                 properties:
                   base:
                     description: Base is how long the circuit breaker stays open the
@@ -96,8 +96,9 @@ spec:
                     minimum: 1
                     type: integer
                   max:
-                    description: Max is the longest time that the circuit breaker
-                      stays open before a trial. Defaults to 30m.
+                    description: |-
+                      Max is the longest time that the circuit breaker stays open before Pace releases a trial pod.
+                      Defaults to 30m.
                     maxLength: 40
                     type: string
                     x-kubernetes-validations:
@@ -123,17 +124,19 @@ spec:
                 - secretName
                 type: object
               egress:
-                description: Egress restricts the budget to nodes that share an egress
-                  IP.
+                description: Egress restricts the PullBudget to nodes that share an
+                  egress IP.
                 properties:
                   name:
-                    description: Name is the display name of the group. Defaults to
+                    description: |-
+                      Name is the display name of this egress group (the nodes that share an egress IP). Defaults to
                       the name of the PullBudget.
                     maxLength: 63
                     pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                     type: string
                   nodeSelector:
-                    description: NodeSelector selects the nodes of the group.
+                    description: NodeSelector selects the nodes that share the egress
+                      IP.
                     properties:
                       matchExpressions:
                         description: matchExpressions is a list of label selector
@@ -202,22 +205,23 @@ spec:
                   registry's response headers.
                 properties:
                   burst:
-                    description: Burst is the maximum number of unused pulls that
-                      accumulate at the given rate.
+                    description: |-
+                      Burst is the size of the token bucket that limit.rate refills: the most pulls that the registry
+                      allows at once.
                     format: int64
                     maximum: 1000000000
                     minimum: 1
                     type: integer
                   learn:
                     description: |-
-                      Learn lets Pace measure the limit of a registry that reports none, from its successful and
-                      failed pulls. It also enables image-aware placement while the registry is down. Defaults to
-                      true.
+                      Learn lets Pace infer a rate limit from successful and failed pulls, if the registry reports no
+                      limit. Learn also enables image-aware placement while the registry is down. Defaults to true.
                     type: boolean
                   maxInFlight:
                     description: |-
                       MaxInFlight is the maximum number of concurrent pulls from the registry, across all workloads,
-                      new nodes and pre-pulls. It replaces a measured limit, and applies in addition to a rate limit.
+                      new nodes and pre-pulls. MaxInFlight overrides any limit that Pace has measured, and applies in
+                      addition to the registry's rate limit.
                     format: int32
                     maximum: 1000000
                     minimum: 1
@@ -273,8 +277,9 @@ spec:
                     || has(self.window) || has(self.rate) || has(self.burst))
               match:
                 description: |-
-                  Match restricts the budget to some pods. Without it, the budget is the registry's default for
-                  anonymous pulls. If two budgets match a pod, the more specific budget applies.
+                  Match restricts the PullBudget to some pods. Without match, this is the registry's default
+                  PullBudget for anonymous pulls. If two PullBudgets match a pod, the more specific PullBudget
+                  applies.
                 properties:
                   namespaceSelector:
                     description: NamespaceSelector matches pods in namespaces with
@@ -393,11 +398,11 @@ spec:
               mirrors:
                 description: |-
                   Mirrors lists the hosts that nodes try before the registry, as in containerd's hosts.toml. Pulls
-                  that a mirror serves use no quota, and listing the mirror keeps Pace from mistaking them for
+                  that a mirror serves use no quota. If the mirror is not listed, Pace can mistake those pulls for
                   pulls with other credentials. Pace measures a mirror's hit rate from the quota usage, even if
                   the mirror is not listed. If Pace cannot probe the quota, as with a Fixed limit, it assumes that
-                  a listed mirror serves every image that some node already has. It drops this assumption when
-                  more than a few such pulls are throttled.
+                  a listed mirror serves every image that some node already has. Pace stops relying on the mirror
+                  if more than a few pulls of such images are throttled.
                 items:
                   maxLength: 253
                   pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$
@@ -408,8 +413,8 @@ spec:
               peers:
                 description: |-
                   Peers states whether nodes share this registry's images peer-to-peer: Auto (detect Spegel and
-                  the embedded mirror of k3s and RKE2), Always or Never. If they do and quota is low, one node
-                  pulls a new image first, and the other nodes fetch it from that node. Defaults to Auto.
+                  the embedded mirror of k3s and RKE2), Always or Never. If nodes share images and quota is low,
+                  one node pulls a new image first, and the other nodes fetch it from that node. Defaults to Auto.
                 enum:
                 - Auto
                 - Always
@@ -425,8 +430,9 @@ spec:
                     maxLength: 65536
                     type: string
                   endpoint:
-                    description: Endpoint is a URL to probe instead of the registry's
-                      host. Pace sends no credentials to it.
+                    description: |-
+                      Endpoint is a URL to probe instead of the registry's host. Pace sends no credentials to this
+                      URL.
                     maxLength: 300
                     pattern: ^https://[^/@?#]+$
                     type: string
@@ -467,30 +473,30 @@ spec:
                 type: string
               reserve:
                 description: |-
-                  Reserve sets aside quota for urgent work. The classes batch, pre-pull and ci cannot use it. By
-                  default, nothing is reserved.
+                  Reserve sets aside quota for urgent work. Low-priority pods (classes batch, pre-pull and ci)
+                  cannot use the reserved quota. By default, nothing is reserved.
                 properties:
                   percent:
                     description: |-
-                      Percent sets the size of the reserve. The classes batch, pre-pull and ci leave three times this
-                      percentage of the rate limit unused, rounded down. For example, a value of 5 reserves 15 of 100
-                      pulls. Defaults to 0.
+                      Percent sets the size of the reserve. The reserve is three times this percentage of the rate
+                      limit, rounded down, and low-priority pods (classes batch, pre-pull and ci) cannot use it. For
+                      example, a value of 5 reserves 15 of 100 pulls. Defaults to 0.
                     format: int32
                     maximum: 30
                     minimum: 0
                     type: integer
                   rollback:
                     description: |-
-                      Rollback is Auto or None. With Auto, the classes batch, pre-pull and ci also leave enough quota
-                      to roll back all rollouts in progress. Defaults to None.
+                      Rollback is Auto or None. With Auto, low-priority pods (classes batch, pre-pull and ci) also
+                      leave enough quota to roll back all rollouts in progress. Defaults to None.
                     enum:
                     - Auto
                     - None
                     type: string
                 type: object
               share:
-                description: Share limits this cluster's usage of an account that
-                  other clusters also use.
+                description: Share limits how much this cluster uses of a quota that
+                  it shares with other clusters.
                 properties:
                   fractionOfRemaining:
                     anyOf:
@@ -498,9 +504,10 @@ spec:
                     - type: string
                     description: |-
                       FractionOfRemaining is the fraction of the remaining quota that this cluster may use after each
-                      probe, such as "0.1". With a Fixed limit, it is a fraction of that limit in any window. For k
-                      independent clusters, set it to 1/(2k+2) and set guard to k-1 in each cluster: they then share
-                      the quota evenly and leave none unused. Defaults to 1.
+                      probe, such as "0.1". If limit.source is Fixed, the cluster may use this fraction of the
+                      declared limit in any window. If k clusters share the quota, set fractionOfRemaining to 1/(2k+2)
+                      and guard to k-1 in each cluster. The clusters then share the quota evenly and leave none
+                      unused. Defaults to 1.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -517,8 +524,8 @@ spec:
                   maxPerWindow:
                     description: |-
                       MaxPerWindow is the most quota that this cluster uses in one window, or 0 for no maximum. If the
-                      values of all clusters add up to the registry's rate limit, the clusters never exceed it
-                      together.
+                      maxPerWindow values of all clusters add up to the registry's rate limit, their combined pulls
+                      never exceed that limit.
                     format: int64
                     minimum: 0
                     type: integer
@@ -526,7 +533,7 @@ spec:
               upstreamOf:
                 description: |-
                   UpstreamOf lists hosts that fetch missing images from this registry, such as a pull-through
-                  cache. Their upstream pulls count against this rate limit.
+                  cache. The pulls that these hosts send to the registry count against this rate limit.
                 items:
                   maxLength: 253
                   pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$
@@ -553,8 +560,9 @@ spec:
             properties:
               accounts:
                 description: |-
-                  Accounts lists the accounts of this budget. An account is the user or egress IP to which the
-                  registry applies a rate limit. There is one account, or one for each egress group.
+                  Accounts lists the accounts of this PullBudget. An account is the user or egress IP to which the
+                  registry applies a rate limit. A PullBudget has one account, or one for each group of nodes that
+                  share an egress IP.
                 items:
                   description: |-
                     AccountStatus is the observed state of one account: the user or egress IP to which a registry
@@ -565,8 +573,8 @@ spec:
                         or host/identity@egress.
                       type: string
                     available:
-                      description: Available is the quota that each class can use
-                        now.
+                      description: Available is the quota that pods of each priority
+                        class can use now.
                       items:
                         description: ClassUnits is the quota that one class can use.
                         properties:
@@ -574,7 +582,8 @@ spec:
                             description: Class is the name of the class.
                             type: string
                           units:
-                            description: Units is the quota that its pods can use.
+                            description: Units is the quota that pods of this class
+                              can use.
                             format: int64
                             type: integer
                         required:
@@ -593,16 +602,17 @@ spec:
                             breaker.
                           type: string
                         kept:
-                          description: Kept is the internal state that the next leader
-                            restores. It is absent if no pull has failed.
+                          description: |-
+                            Kept is the circuit breaker's internal state, which the controller restores after a restart or a
+                            change of leader. The field is absent if no pull has failed.
                           properties:
                             class:
                               description: Class is the class of the failures that
                                 opened the circuit breaker.
                               type: string
                             failed:
-                              description: Failed is the number of consecutive failed
-                                trials.
+                              description: Failed is the number of consecutive trial
+                                pulls that failed.
                               format: int32
                               type: integer
                             failedPods:
@@ -612,8 +622,9 @@ spec:
                               format: int32
                               type: integer
                             head:
-                              description: Head is true if a probe failed rather than
-                                a pull.
+                              description: |-
+                                Head is true if a failed probe (a HEAD request), rather than a failed pull, opened the circuit
+                                breaker.
                               type: boolean
                             kind:
                               description: Kind is the kind of rate limit that was
@@ -635,7 +646,8 @@ spec:
                               format: int32
                               type: integer
                             since:
-                              description: Since is when this state began.
+                              description: Since is when the circuit breaker entered
+                                this state.
                               format: date-time
                               pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}[.][0-9]{6}(Z|[+-][0-9]{2}:[0-9]{2})$
                               type: string
@@ -673,34 +685,38 @@ spec:
                           of manifests.
                         properties:
                           batches:
-                            description: Batches is the number of batches of pulls
-                              that confirmed the measurement.
+                            description: |-
+                              Batches is the number of separate measurements, each of a batch of pulls, that confirmed this
+                              quota usage.
                             format: int32
                             type: integer
                           host:
-                            description: 'Host is the host in the image references:
-                              the registry, or a host in upstreamOf.'
+                            description: |-
+                              Host is the host in the image references: either the registry itself or a cache listed in
+                              spec.upstreamOf.
                             type: string
                           manifests:
-                            description: Manifests is the number of manifests that
-                              each of these pulls requests.
+                            description: Manifests is the number of manifests requested
+                              by each pull that this entry measures.
                             format: int32
                             type: integer
                           mean:
                             description: Mean is the average quota that a pull used.
                             type: string
                           most:
-                            description: Most is the quota per pull in the most expensive
-                              batch.
+                            description: Most is the highest quota usage per pull
+                              that Pace measured in any batch of pulls.
                             format: int64
                             type: integer
                           samples:
-                            description: Samples is the number of pulls in the average.
+                            description: Samples is the number of pulls from which
+                              the mean was calculated.
                             format: int32
                             type: integer
                           shared:
-                            description: Shared is true for pulls of images that another
-                              node had and should have served.
+                            description: |-
+                              Shared is true if this entry measures pulls that another node should have served peer-to-peer,
+                              because that node had the image.
                             type: boolean
                         required:
                         - manifests
@@ -733,8 +749,9 @@ spec:
                               in the last 24 hours.
                             properties:
                               again:
-                                description: Again is the part of hours that was used
-                                  for images that the node already had.
+                                description: |-
+                                  Again is, for each hour, how much of the workload's quota usage was for images that the node
+                                  already had.
                                 items:
                                   format: int64
                                   type: integer
@@ -750,8 +767,8 @@ spec:
                                 type: array
                               workload:
                                 description: |-
-                                  Workload identifies the workload as Kind/namespace/name. If it is empty, the entry is the sum of
-                                  all unlisted workloads.
+                                  Workload identifies the workload as Kind/namespace/name. If Workload is empty, the entry is the
+                                  sum of all unlisted workloads.
                                 maxLength: 600
                                 type: string
                             required:
@@ -770,8 +787,8 @@ spec:
                     doubt:
                       description: |-
                         Doubt explains why probes may be measuring a different account from the one that pulls use.
-                        Source means that the registry reports an IP address although credentials are configured. Unseen
-                        means that pulls do not reduce the reported quota.
+                        The value Source means that the registry reports an IP address although credentials are
+                        configured. The value Unseen means that pulls do not reduce the reported quota.
                       type: string
                     flow:
                       description: Flow compares the demand for pulls with the quota
@@ -788,11 +805,11 @@ spec:
                         hopelessSince:
                           description: |-
                             HopelessSince is when demand began to exceed supply by so much that holding pods cannot help.
-                            While it is set, no pod is held for this account.
+                            While this field is set, Pace holds no pods for this account.
                           format: date-time
                           type: string
                         over:
-                          description: Over is the period over which askedPerHour
+                          description: Over is the length of the period in which askedPerHour
                             and givenPerHour were measured.
                           maxLength: 40
                           type: string
@@ -801,8 +818,8 @@ spec:
                             rule: duration(self) >= duration('0s')
                       type: object
                     forecast:
-                      description: Forecast is when there is expected to be enough
-                        quota for all held pods.
+                      description: Forecast is when Pace expects to have enough quota
+                        for all held pods.
                       properties:
                         from:
                           description: From is the earliest time.
@@ -832,25 +849,25 @@ spec:
                       type: integer
                     grade:
                       description: |-
-                        Grade rates the last probe result: OK, Never (the registry reports no rate limit), Lost (it
-                        stopped reporting one), Stale (it does not respond) or Mismatch (see doubt). It is empty before
-                        the first probe.
+                        Grade says how reliable the last probe result is: OK, Never (the registry reports no rate
+                        limit), Lost (the registry stopped reporting its limit), Stale (the registry does not respond)
+                        or Mismatch (see the doubt field). Grade is empty before the first probe.
                       type: string
                     headWhenEmpty:
                       description: |-
                         HeadWhenEmpty is how the registry answered a HEAD request while no quota remained: Allow or
                         Deny. With Deny, pods with imagePullPolicy Always are held while the quota is exhausted, even if
-                        nodes have their image. It is absent until Pace has seen the quota exhausted.
+                        nodes have their image. The field is absent until Pace has seen the quota exhausted.
                       type: string
                     headroom:
                       description: |-
                         Headroom is the quota that new pods can use without being gated, while the account is far from
-                        its rate limit. If it is zero, every new pod is gated until the controller releases it.
+                        its rate limit. If Headroom is zero, every new pod is gated until the controller releases it.
                       format: int64
                       type: integer
                     held:
                       description: Held is the number of pods that are waiting for
-                        this account.
+                        this account's quota.
                       format: int32
                       type: integer
                     inFlight:
@@ -860,8 +877,8 @@ spec:
                       type: integer
                     learned:
                       description: |-
-                        Learned is the limit that Pace has measured for a registry that reports no rate limit. It is
-                        absent while the registry keeps up with demand.
+                        Learned is the limit that Pace has measured for a registry that reports no rate limit. The field
+                        is absent while the registry keeps up with demand.
                       properties:
                         busyPullDuration:
                           description: BusyPullDuration is how long a pull took under
@@ -873,30 +890,32 @@ spec:
                           type: string
                         failedPulls:
                           description: |-
-                            FailedPulls is the number of pulls that have failed on their first attempt since the symptom
-                            first appeared.
+                            FailedPulls is the number of pulls that have failed on their first attempt since the registry
+                            first showed strain.
                           format: int32
                           type: integer
                         interval:
                           description: |-
-                            Interval is the minimum time between two pulls. It is set if the registry cannot keep up even
-                            with one pull at a time.
+                            Interval is the minimum time between two pulls. Pace sets an interval if the registry cannot
+                            keep up even with one pull at a time.
                           type: string
                         last:
-                          description: Last is when Pace last saw the symptom. The
-                            limit expires seven days later.
+                          description: |-
+                            Last is when Pace last saw the registry throttle, fail or slow down. The measured limit expires
+                            seven days after this time.
                           format: date-time
                           type: string
                         maxInFlight:
                           description: |-
-                            MaxInFlight is the maximum number of concurrent pulls. If it is absent, concurrency is not
-                            limited, and Pace only uses image-aware placement to reduce the number of pulls.
+                            MaxInFlight is the maximum number of concurrent pulls. If the field is absent, Pace does not
+                            limit concurrency, and only uses image-aware placement to reduce the number of pulls.
                           format: int32
                           type: integer
                         onlyFor:
                           description: |-
-                            OnlyFor is a namespace if only pulls with its pull secrets were throttled. The limit then
-                            applies only to the pods of that namespace that have pull secrets.
+                            OnlyFor names a namespace if the registry throttled only pulls that used this namespace's pull
+                            secrets. The measured limit then applies only to the pods of that namespace that have pull
+                            secrets.
                           type: string
                         servedPerMinute:
                           description: ServedPerMinute is the highest number of pulls
@@ -904,7 +923,8 @@ spec:
                           format: int32
                           type: integer
                         since:
-                          description: Since is when Pace first saw the symptom.
+                          description: Since is when Pace first saw the registry throttle,
+                            fail or slow down (see strain).
                           format: date-time
                           type: string
                         strain:
@@ -925,14 +945,15 @@ spec:
                       format: int64
                       type: integer
                     open:
-                      description: Open is the part of reserved and ungatedDemand
-                        that belongs to unfinished pulls.
+                      description: |-
+                        Open is how much of the quota in the reserved and ungatedDemand fields is for pulls that have
+                        not finished.
                       format: int64
                       type: integer
                     opened:
                       description: |-
-                        Opened is true if the registry has not reported its previously known rate limit for a whole
-                        window. Pace then releases pods one at a time, at the last known rate.
+                        Opened is true if Pace has failed open, because the registry stopped reporting its rate limit at
+                        least one window ago. Pace then releases pods one at a time, at the last known rate.
                       type: boolean
                     peers:
                       description: |-
@@ -942,8 +963,8 @@ spec:
                     probesChargedSince:
                       description: |-
                         ProbesChargedSince is when Pace detected that the registry counts HEAD requests against the
-                        quota. Pace has not probed the registry since then. It is absent if probes are not known to use
-                        quota.
+                        quota. Pace has not probed the registry since then. The field is absent unless probes are known
+                        to use quota.
                       format: date-time
                       type: string
                     remaining:
@@ -953,13 +974,14 @@ spec:
                       type: integer
                     remainingSince:
                       description: RemainingSince is when a probe first reported the
-                        current value of remaining.
+                        current value of the remaining field.
                       format: date-time
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}[.][0-9]{6}(Z|[+-][0-9]{2}:[0-9]{2})$
                       type: string
                     reserved:
-                      description: Reserved is the quota reserved for pulls of released
-                        pods that no probe result reflects yet.
+                      description: |-
+                        Reserved is the quota set aside for released pods whose pulls the registry's reported quota does
+                        not include yet.
                       format: int64
                       type: integer
                     sentAt:
@@ -974,14 +996,15 @@ spec:
                     sources:
                       description: |-
                         Sources lists the egress IPs or users that the registry saw within a window, if there are
-                        several. In that case, remaining is the lowest of their quotas. To track each egress IP
-                        separately, create a PullBudget with spec.egress for its nodes.
+                        several. With several sources, the remaining field shows the lowest of their quotas. To track
+                        each egress IP separately, create a PullBudget with spec.egress for its nodes.
                       items:
                         type: string
                       type: array
                     spent:
-                      description: Spent is the quota that this cluster used in the
-                        window, if Pace counts pulls itself.
+                      description: |-
+                        Spent is the quota that this cluster used in the current rate limit window. It is set only if
+                        Pace counts pulls itself instead of relying on probes.
                       items:
                         description: SpentBucket is the quota used in a short interval
                           that ended at End.
@@ -1003,13 +1026,13 @@ spec:
                       type: array
                     ungatedDemand:
                       description: |-
-                        UngatedDemand is the quota reserved for pulls of pods that were never held, and that no probe
-                        result reflects yet.
+                        UngatedDemand is the quota set aside for pods that were never held, and whose pulls the
+                        registry's reported quota does not include yet.
                       format: int64
                       type: integer
                     unlimited:
-                      description: Unlimited is true if no pod is held for this account's
-                        quota.
+                      description: Unlimited is true if Pace treats this account's
+                        quota as unlimited, and so holds no pods for it.
                       type: boolean
                     unlisted:
                       description: |-
@@ -1037,15 +1060,15 @@ spec:
                       type: array
                     usedBy:
                       description: |-
-                        UsedBy lists the workloads in this cluster that used the most quota in the window. The entry
-                        without a name is the sum of all other workloads.
+                        UsedBy lists the workloads in this cluster that used the most quota in the current rate limit
+                        window. The entry without a name is the sum of all other workloads.
                       items:
                         description: UseStatus is the quota that one workload used
                           in the window.
                         properties:
                           again:
-                            description: Again is the part of units that was used
-                              for images that the node already had.
+                            description: Again is how much of the workload's quota
+                              usage was for images that the node already had.
                             format: int64
                             type: integer
                           last:
@@ -1061,8 +1084,8 @@ spec:
                             type: integer
                           workload:
                             description: |-
-                              Workload identifies the workload as Kind/namespace/name. If it is empty, the entry is the sum of
-                              all unlisted workloads.
+                              Workload identifies the workload as Kind/namespace/name. If Workload is empty, the entry is the
+                              sum of all unlisted workloads.
                             maxLength: 600
                             type: string
                         required:
@@ -1092,9 +1115,9 @@ spec:
                 x-kubernetes-list-type: map
               anonymousPullSecrets:
                 description: |-
-                  AnonymousPullSecrets lists pull secrets that have no credentials for Docker Hub, as shown by
-                  Docker Hub throttling one of their pods as anonymous. The PullBudget that Pace created for
-                  Docker Hub covers pods that have only these pull secrets, or none.
+                  AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a
+                  secret when Docker Hub throttles a pod that uses it as an anonymous client. Pace's automatic
+                  PullBudget for Docker Hub covers pods that have no pull secrets, or only secrets from this list.
                 items:
                   description: AnonymousPullSecret is a pull secret whose pods pull
                     from Docker Hub anonymously.
@@ -1105,8 +1128,8 @@ spec:
                       type: string
                     until:
                       description: |-
-                        Until is when this entry expires, unless Docker Hub throttles another pod with this Secret as
-                        anonymous.
+                        Until is when this entry expires. The entry is extended if Docker Hub again throttles a pod with
+                        this Secret as an anonymous client.
                       format: date-time
                       type: string
                   required:
@@ -1120,8 +1143,9 @@ spec:
                   for quota if one node were lost.
                 properties:
                   workloads:
-                    description: Workloads is the number of workloads at risk. Pace
-                      counts at most 1000 in the cluster.
+                    description: |-
+                      Workloads is the number of workloads at risk. Pace counts at most 1000 such workloads in the
+                      cluster.
                     format: int32
                     type: integer
                   worst:
@@ -1276,7 +1300,8 @@ spec:
                   to its rate limit.
                 properties:
                   workloads:
-                    description: Workloads is the number of concentrated workloads.
+                    description: Workloads is the number of workloads that Pace concentrated
+                      on fewer nodes.
                     format: int32
                     type: integer
                   worst:
@@ -1287,8 +1312,8 @@ spec:
                         nodes than it would without Pace.
                       properties:
                         fullest:
-                          description: Fullest is the largest number of these pods
-                            on one node.
+                          description: Fullest is the largest number of the workload's
+                            pods on one node.
                           format: int32
                           type: integer
                         nodes:
@@ -1307,8 +1332,8 @@ spec:
                           type: boolean
                         restsUntil:
                           description: |-
-                            RestsUntil is the earliest time at which Pace rebalances pods that recently replaced the pods of
-                            a lost node.
+                            RestsUntil is the earliest time at which Pace rebalances this workload. It is set if the
+                            workload's pods were recently recreated after a node was lost.
                           format: date-time
                           type: string
                         spread:
@@ -1375,8 +1400,9 @@ spec:
                     format: int32
                     type: integer
                   unsure:
-                    description: Unsure lists the running images for which the check
-                      was inconclusive.
+                    description: |-
+                      Unsure lists the running images for which Pace could not determine whether they can still be
+                      pulled.
                     items:
                       description: UnsureImage is an image for which the check was
                         inconclusive.
@@ -1385,7 +1411,8 @@ spec:
                           description: Image is the image reference.
                           type: string
                         why:
-                          description: Why explains why the check was inconclusive.
+                          description: Why explains why Pace could not determine whether
+                            the image can be pulled.
                           type: string
                       required:
                       - image

@@ -62,8 +62,8 @@ type Policy struct {
 	// MakespanSeconds is when the last pod became Ready, including DaemonSet pods. Pods that were already running at the
 	// start do not count.
 	MakespanSeconds *float64 `json:"makespanSeconds"`
-	// NodesReadySeconds is when all nodes that joined during the run had all of their DaemonSet pods. It is null if a node
-	// never got them all, and 0 if no node joined.
+	// NodesReadySeconds is when all nodes that joined during the run had all of their DaemonSet pods. The value is null if a
+	// node never got all of its DaemonSet pods, and 0 if no node joined.
 	NodesReadySeconds *float64 `json:"nodesReadySeconds"`
 	// FirstPullStartSeconds is when the first pull of an uncached image started. A pull starts when the registry accepts
 	// its first manifest request.
@@ -72,22 +72,22 @@ type Policy struct {
 	// first manifest request.
 	LastPullStartSeconds *float64 `json:"lastPullStartSeconds"`
 	// PodReadySeconds summarizes how long pods took to become Ready. The time starts when a replica is requested, which in
-	// a rollout is the start of the rollout for all replicas. It ends when the pod or its replacement is Ready, or when
+	// a rollout is the start of the rollout for all replicas. The measured time ends when the pod or its replacement is Ready, or when
 	// the replica is no longer needed.
 	PodReadySeconds Quantiles `json:"podReadySeconds"`
 	// HalfReadySeconds is when half of the pods were Ready.
 	HalfReadySeconds *float64 `json:"halfReadySeconds"`
 	// Pulls counts successful pulls of images that were not cached on the node.
 	Pulls int64 `json:"pulls"`
-	// UnitsCharged is the quota that the scenario's clusters used, as counted by the first limiter of each registry.
+	// UnitsCharged is the quota that the scenario's clusters used, as counted by the first rate limit listed for each registry.
 	UnitsCharged int64 `json:"unitsCharged"`
 	// Throttled counts the 429 responses that the scenario's clusters received.
 	Throttled int64 `json:"throttled"`
 	// ThrottledAttempts counts the kubelets' pull attempts that failed with a 429.
 	ThrottledAttempts int64 `json:"throttledAttempts"`
-	// FailedAttempts counts the kubelets' pull attempts that failed with a 5xx, a timeout or a connection reset. Only
-	// errors caused by a limiter's `status` or a registry's `failures` count, not those caused by an outage. It is absent
-	// if there were none.
+	// FailedAttempts counts the kubelets' pull attempts that failed with a 5xx, a timeout or a connection reset. The count
+	// includes errors from a rate limit's `status` or a registry's `failures`, but not from an outage. The field is absent if no
+	// attempt failed.
 	FailedAttempts int64 `json:"failedAttempts,omitempty"`
 	// ForeignThrottled is the quota that clients outside the clusters requested but did not get, because they were
 	// throttled.
@@ -158,12 +158,12 @@ type Workload struct {
 	// MeanFullestNode is the largest fraction of the workload's pods on one node, averaged over time. Pods that have not
 	// started yet count as being on other nodes.
 	MeanFullestNode float64 `json:"meanFullestNode"`
-	// CrowdedSeconds is how long a single node ran more than half of the workload's pods. A node with only one of the pods
-	// does not count.
+	// CrowdedSeconds is how long a single node ran more than half of the workload's pods. A node that runs only one of the
+	// workload's pods does not count.
 	CrowdedSeconds float64 `json:"crowdedSeconds"`
 	// LowestAvailability is the lowest fraction of the workload's pods that were Ready at any time, from 0 to 1. Pods of
-	// all revisions count. Pods added by a cold start or a scale-up count only from when they first become Ready, or at
-	// the end of the run if they never do.
+	// all revisions count. Pods added by a cold start or a scale-up count only once they first become Ready. If such a pod never
+	// becomes Ready, it counts as unavailable at the end of the run.
 	LowestAvailability float64 `json:"lowestAvailability"`
 	// LowestReadyPods is the number of Ready pods when availability was lowest.
 	LowestReadyPods int64 `json:"lowestReadyPods"`
@@ -196,7 +196,7 @@ type Cluster struct {
 	Name string `json:"name"`
 	// Pulls counts the cluster's successful pulls of images that were not cached on the node.
 	Pulls int64 `json:"pulls"`
-	// UnitsCharged is the quota that the cluster's nodes used, as counted by the first limiter of each registry.
+	// UnitsCharged is the quota that the cluster's nodes used, as counted by the first rate limit listed for each registry.
 	UnitsCharged int64 `json:"unitsCharged"`
 	// Throttled counts the 429 responses that the cluster's nodes received.
 	Throttled int64 `json:"throttled"`
@@ -226,13 +226,13 @@ type Step struct {
 	WaitedSeconds *float64 `json:"waitedSeconds"`
 	// WentOnSeconds is when the step finished, or null if it did not finish.
 	WentOnSeconds *float64 `json:"wentOnSeconds"`
-	// Opens is the number of pods that may run the new image after this gate step.
+	// Opens is the number of pods that may run the new image once Pace lets the Rollout pass this gate step.
 	Opens int `json:"opens,omitempty"`
 	// Asked is the number of times that this gate step queried Pace.
 	Asked int `json:"asked,omitempty"`
 	// Held is the last Reason for which Pace held the Rollout at this gate step.
 	Held string `json:"held,omitempty"`
-	// Went is the Reason for which Pace let the Rollout continue past this gate step.
+	// Went is the Reason code with which Pace let the Rollout continue past this gate step.
 	Went string `json:"went,omitempty"`
 }
 
@@ -266,12 +266,13 @@ type Quantiles struct {
 // and node that got it for the first time in this run, from when the timeline asked for it. Accounts are full then, less
 // what others took. The slowest limiter decides.
 type Bound struct {
-	// Seconds is the earliest start of the last pull if the whole quota can be used. It is null if the last pull can never
+	// Seconds is the earliest time at which the scenario's last pull could start, using the whole quota. The value is null if
+	// the last pull can never
 	// start.
 	Seconds *float64 `json:"seconds"`
 	// WithReserveSeconds is the earliest start of the last pull if the quota that the policy reserves stays unused.
 	WithReserveSeconds *float64 `json:"withReserveSeconds"`
-	// LimitedBy is the path in the scenario of the limiter that determines the bound, or "none" if the bound is 0.
+	// LimitedBy names the rate limit that determines bound.seconds, by its field path in the scenario, or "none" if the bound is 0.
 	LimitedBy string `json:"limitedBy"`
 	// Limit is that limiter in words, or empty.
 	Limit string `json:"-"`
