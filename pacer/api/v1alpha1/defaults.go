@@ -33,10 +33,10 @@ func Defaults() []Default {
 		{"probe.interval", "every 20s while pods wait (or a sixtieth of the window, if that is less) and at each predicted refill; 5m when idle, floor 1s, jitter 10 %"},
 		{"lag", "5s, or a twelfth of the window if that is less"},
 		{"foreign-use quantile", "1e-4"},
-		{"reserve", "none: percent 0, rollback None. If set, it counts only images that would really be pulled"},
+		{"reserve", "none: percent 0, rollback None. A rollback reserve counts only images that nodes would have to pull"},
 		{"classes, most urgent first", "node-critical, rollback, serving, rollout, batch, pre-pull, ci; only administrators map PriorityClasses to them; the default is rollout. A reserve is withheld from batch, pre-pull and ci, but never from a rollout that could start now"},
 		{"share", "fractionOfRemaining 1, guard 0"},
-		{"breaker", "20 % or one budget 429; 30s·2^k up to 30m, full jitter, Retry-After first; ok after 3"},
+		{"breaker", "opens when 20 % of pulls fail or after one 429; stays open for Retry-After, or else for a random back-off that doubles from 30s to 30m; closes after 3 successful pulls"},
 		{"weights over namespaces", "1"},
 		{"API client", "300 QPS, burst 500, 8 patches in flight"},
 	}
