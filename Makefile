@@ -72,11 +72,11 @@ chaos: ## a randomised fault campaign on the real cluster; SEED repeats one
 	$(GO) run ./test/chaos $(if $(SEED),-seed $(SEED))
 
 .PHONY: corpus
-corpus: ## a hundred ordinary days, simulated paced and left alone; DAYS=101-300 takes others
+corpus: ## a hundred ordinary days, simulated with and without Pace; DAYS=101-300 takes others
 	$(GO) run ./test/corpus $(if $(DAYS),-days $(DAYS))
 
 .PHONY: vuln
-vuln: ## known flaws in what is built; VULNDB=file://... for a copy of the database
+vuln: ## known vulnerabilities in the binaries; VULNDB=file://... for a copy of the database
 	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 $(if $(VULNDB),-db $(VULNDB)) ./cmd/...
 
 .PHONY: site

@@ -89,6 +89,9 @@ func checkImported(s *stage.Stage, text string) error {
 	if w := sc.Spec.Workloads[i]; w.Replicas != stage.Nodes || w.Image != s.Image("bakery") {
 		errs = append(errs, fmt.Errorf("imported %d replicas of %s, want %d of %s", w.Replicas, w.Image, stage.Nodes, s.Image("bakery")))
 	}
+	if spread := sc.Spec.Workloads[i].TopologySpreadConstraints; len(spread) != 1 {
+		errs = append(errs, fmt.Errorf("imported the topology spread constraints %+v, want the Deployment's one", spread))
+	}
 	i = slices.IndexFunc(sc.Spec.Registries, func(r scenario.Registry) bool { return r.Host == s.Host.Name() })
 	if i < 0 || len(sc.Spec.Registries[i].Limiters) == 0 {
 		return errors.Join(append(errs, fmt.Errorf("no limit of %s was imported", s.Host.Name()))...)
@@ -99,8 +102,8 @@ func checkImported(s *stage.Stage, text string) error {
 	return errors.Join(errs...)
 }
 
-// checkSimulates adds a scale-up onto cold nodes to the scenario and runs it. Without Pace each new
-// pod must pull. With Pace the pods must go to nodes that have the image, and none may be refused.
+// checkSimulates adds a scale-up onto cold nodes to the scenario and runs it. The stage's pods must
+// spread evenly over the nodes, so each new node pulls once. With Pace no pull may be throttled.
 // If workload is empty, the names are hashed and the stage's workload is found by its size.
 func checkSimulates(ctx context.Context, s *stage.Stage, text, workload string) error {
 	sc, err := scenario.Decode([]byte(text))
@@ -132,7 +135,7 @@ func checkSimulates(ctx context.Context, s *stage.Stage, text, workload string) 
 	if err := json.Unmarshal([]byte(out.Stdout), &result); err != nil {
 		return fmt.Errorf("simulating what was imported: %w\n%s", err, out)
 	}
-	want := map[string]int64{"none": addedNodes, "pace": 0}
+	want := map[string]int64{"none": addedNodes, "pace": addedNodes}
 	for _, p := range result.Policies {
 		pulls, known := want[p.Name]
 		pulledRight := known && int64(p.Pulls) == pulls
