@@ -66,7 +66,7 @@ func TestPrePullSpeaksToPeopleAndPrograms(t *testing.T) {
 	t.Parallel()
 	h, _ := prePullCluster(t, twoPulls(), finished(func(s *v1alpha1.PrePullStatus) { s.FinishedAt = &metav1.Time{Time: now} }))
 	h.env.Terminal = true
-	h.expect(h.run("prepull", "deploy/api"), ExitOK, "2 of 3 nodes lack the images", "takes 2 units of spare quota", "All 3 nodes have the images")
+	h.expect(h.run("prepull", "deploy/api"), ExitOK, "2 of 3 nodes lack the images", "uses 2 units of spare quota", "needed 2 (not probed)", "All 3 nodes have the images")
 	h.expect(h.run("prepull", "deploy/api", "-o", "json"), ExitOK)
 	var answer view.PrePull
 	if err := json.Unmarshal(h.out.Bytes(), &answer); err != nil || answer.State != view.Done || answer.Ready != 3 || answer.Name == "" {

@@ -213,7 +213,7 @@ func TestSweep(t *testing.T) {
 		"no values":          {[]string{"--path", "seed"}, ExitUsage, []string{"1 --path and 0 --values"}},
 		"an unknown metric":  {[]string{"--path", "seed", "--values", "1", "--metric", "own429"}, ExitUsage, []string{"own429"}},
 		"a range without N":  {[]string{"--path", "seed", "--values", "1..5"}, ExitUsage, []string{"lacks a count"}},
-		"a goal is missed":   {[]string{"--path", "horizon", "--values", "30s,1h"}, ExitHold, []string{"a goal is missed at 1 of them", "1 of 1 missed"}},
+		"a goal is missed":   {[]string{"--path", "horizon", "--values", "30s,1h"}, ExitHold, []string{"a goal is missed at 1 of these points", "1 of 1 missed"}},
 		"as names of points": {[]string{"--path", "seed", "--values", "1,2", "-o", "name"}, ExitOK, []string{"1\n2\n"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -176,7 +176,11 @@ func (p *page) accounts(all []Account) {
 			free += fmt.Sprintf(" (it was %d when probed %s ago)", *a.Free, p.style.age(a.ReadAt))
 		case a.Free != nil:
 			seen := when(a.SeenAs != "", ", as "+a.SeenAs) + when(a.Limit > 0 && a.WindowSeconds > 0, fmt.Sprintf(", limit %d/%s", a.Limit, seconds(a.WindowSeconds)))
-			free = fmt.Sprintf("%d%s (probed %s ago%s)", *a.Free, when(a.Needs.Max > 0, ", needed "+a.Needs.String()), p.style.age(a.ReadAt), seen)
+			probed := "probed " + p.style.age(a.ReadAt) + " ago"
+			if a.ReadAt.IsZero() { // a configured limit needs no probe
+				probed = "not probed"
+			}
+			free = fmt.Sprintf("%d%s (%s%s)", *a.Free, when(a.Needs.Max > 0, ", needed "+a.Needs.String()), probed, seen)
 		}
 		p.field("available", "%s: %s", a.Name, free)
 	}
