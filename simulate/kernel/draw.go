@@ -67,7 +67,13 @@ func (d Delay) Draw(s *Stream) time.Duration {
 	case logNormal:
 		x = float64(d.a * exp(float64(d.b*normal(s.openFloat()))))
 	}
-	return time.Duration(round(min(max(x, 0), maxDelay)))
+	switch {
+	case x <= 0:
+		return 0
+	case x >= maxDelay:
+		return time.Duration(maxDelay)
+	}
+	return time.Duration(x + almostHalf)
 }
 
 // Mean returns the expected value in whole nanoseconds.
@@ -147,19 +153,22 @@ func horner(x float64, coefficients []float64) float64 {
 	return sum
 }
 
-// polynomials evaluates two polynomials as horner does. In one loop the processor works on both at once.
-func polynomials(x float64, first, second *[8]float64) (a, b float64) {
-	a, b = first[7], second[7]
-	for i := 6; i >= 0; i-- {
-		a = float64(a*x) + first[i]
-		b = float64(b*x) + second[i]
-	}
-	return a, b
+// degree7 is horner for eight coefficients. Without a loop it is faster, and a large run calls it millions of times.
+func degree7(x float64, c *[8]float64) float64 {
+	sum := float64(c[7]*x) + c[6]
+	sum = float64(sum*x) + c[5]
+	sum = float64(sum*x) + c[4]
+	sum = float64(sum*x) + c[3]
+	sum = float64(sum*x) + c[2]
+	sum = float64(sum*x) + c[1]
+	return float64(sum*x) + c[0]
 }
 
-// round is math.Round without a branch that depends on the number. It adds the largest number below a half, because adding
-// a half itself would round that number up.
-func round(x float64) float64 { return math.Trunc(x + math.Copysign(0.49999999999999994, x)) }
+// almostHalf is the largest number below a half. Rounding adds it, because adding a half would round that number itself up.
+const almostHalf = 0.49999999999999994
+
+// round is math.Round without a branch that depends on the number.
+func round(x float64) float64 { return math.Trunc(x + math.Copysign(almostHalf, x)) }
 
 var (
 	logOdd  = [...]float64{6.666666666666735130e-01, 2.857142874366239149e-01, 1.818357216161805012e-01, 1.479819860511658591e-01}
@@ -199,7 +208,11 @@ func exp(x float64) float64 {
 	hi, lo := x-float64(k*ln2Hi), float64(k*ln2Lo)
 	r := hi - lo
 	t := float64(r * r)
-	c := r - float64(t*horner(t, expTerms[:]))
+	sum := float64(expTerms[4]*t) + expTerms[3]
+	sum = float64(sum*t) + expTerms[2]
+	sum = float64(sum*t) + expTerms[1]
+	sum = float64(sum*t) + expTerms[0]
+	c := r - float64(t*sum)
 	y := 1 - ((lo - float64(r*c)/(2-c)) - hi)
 	if k < -1000 { // the result may be subnormal
 		return math.Ldexp(y, int(k))
@@ -228,7 +241,7 @@ func normal(p float64) float64 {
 	q := p - 0.5
 	if math.Abs(q) <= 0.425 {
 		r := 0.180625 - float64(q*q)
-		above, below := polynomials(r, &middleAbove, &middleBelow)
+		above, below := degree7(r, &middleAbove), degree7(r, &middleBelow)
 		return float64(q*2*above) / below * math.Sqrt2
 	}
 	tail := min(p, 1-p)
@@ -238,6 +251,6 @@ func normal(p float64) float64 {
 		above, below = &farAbove, &farBelow
 		r -= 3.4
 	}
-	a, b := polynomials(r, above, below)
+	a, b := degree7(r, above), degree7(r, below)
 	return math.Copysign(a/b*math.Sqrt2, q)
 }

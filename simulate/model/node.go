@@ -50,6 +50,7 @@ type node struct {
 	pulls                      []*pull   // under way, the latest first
 	firstPull                  [1]*pull  // backs pulls until there are more
 	queue                      []PodID   // waiting for the kubelet to start their pull
+	shortQueue                 [10]PodID // backs queue until there are more, which saves a cache miss for each pull
 	qps                        pace
 	slotQueue                  []*pull // with layers to download, in the order in which they get slots
 	slots                      int32   // in use by downloads
@@ -81,6 +82,7 @@ func (p *pool) addNode(w *World, g *group) *node {
 		joined: w.now, wanted: w.thisMoment(), letGo: -1, idle: w.now >= 0, qps: p.qps, rtt: w.streams.Stream(uint64(len(w.nodes)), "rtt"),
 	}
 	n.pulls, n.cache = n.firstPull[:0], n.smallCache[:]
+	n.queue = n.shortQueue[:0]
 	if len(w.purgeMask) != len(n.cache) {
 		n.cache = make(cache, len(w.purgeMask))
 	}
