@@ -168,39 +168,6 @@ func BenchmarkTenfold(b *testing.B) {
 	}
 }
 
-// manyServices returns services of five pods that all get a new image at once, on 300 nodes and 100 pulls an hour.
-func manyServices(count int) string {
-	return fmt.Sprintf(`
-  registries: [{name: hub, host: reg.test, limiters: [{type: RollingLog, limit: 100, window: 1h}]}]
-  nodePools: [{name: g, nodes: 300}]
-  workloads: [{name: s, count: %d, replicas: 5}]
-  timeline: [{at: 0s, setImage: {workload: s}}]
-  policies: [{name: none, unpaced: {}}, {name: pace, pace: {}}]
-`, count)
-}
-
-// BenchmarkManyServices measures how the processor time of a run grows with the number of services.
-func BenchmarkManyServices(b *testing.B) {
-	took := func(count, policy int) float64 {
-		s, err := scenario.With([]byte("apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: bench}\nspec:" + manyServices(count)))
-		if err != nil {
-			b.Fatal(err)
-		}
-		defer memory.Settle(&s.Spec, 1)()
-		pacer, err := New(&s.Spec, s.Spec.Policies[policy])
-		if err != nil {
-			b.Fatal(err)
-		}
-		began := busy()
-		model.Run(&s.Spec, 0, pacer)
-		return busy() - began
-	}
-	for b.Loop() {
-		b.ReportMetric(took(500, 1)/took(50, 1), "500/50")
-		b.ReportMetric(took(2000, 1)/took(2000, 0), "paced/unpaced")
-	}
-}
-
 // busy returns the processor time of the process in seconds, to a hundredth, or 0 if the system does not report it.
 func busy() float64 {
 	stat, _ := os.ReadFile("/proc/self/stat")
