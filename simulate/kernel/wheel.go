@@ -25,14 +25,19 @@ type wheel struct {
 	count  int
 	used   [levels]uint64 // a bit for each slot with events
 	chunks [levels][slots]*chunk
+	// filled counts the events in the first chunk of each slot; the other chunks are full. A count in the chunk would cost a
+	// cache miss for each event.
+	filled [levels][slots]uint8
 	free   *chunk
 }
+
+const chunkSize = 31
 
 // chunk is a part of a slot's events. It takes 512 bytes.
 type chunk struct {
 	next   *chunk
-	count  int
-	events [31]Event
+	_      [8]byte // no event spans two cache lines
+	events [chunkSize]Event
 }
 
 // add takes an event of a later tick.
@@ -41,13 +46,15 @@ func (w *wheel) add(e Event) {
 	level := uint(bits.Len64(tick^w.tick)-1) / digitBits
 	slot := tick >> (level * digitBits) % slots
 	c := w.chunks[level][slot]
-	if c == nil || c.count == len(c.events) {
+	filled := &w.filled[level][slot]
+	if c == nil || *filled == chunkSize {
 		c = w.newChunk(c)
+		*filled = 0
 		w.chunks[level][slot] = c
 		w.used[level] |= 1 << slot
 	}
-	c.events[c.count] = e
-	c.count++
+	c.events[*filled] = e
+	*filled++
 	w.count++
 }
 
@@ -57,7 +64,7 @@ func (w *wheel) newChunk(next *chunk) *chunk {
 		return &chunk{next: next}
 	}
 	w.free = c.next
-	c.next, c.count = next, 0
+	c.next = next
 	return c
 }
 
@@ -69,15 +76,16 @@ func (w *wheel) turn(due *heap) {
 	}
 	slot := bits.TrailingZeros64(w.used[level])
 	c := w.chunks[level][slot]
+	filled := int(w.filled[level][slot])
 	w.chunks[level][slot] = nil
 	w.used[level] &^= 1 << slot
 	w.tick = tickOf(c.events[0].At)
 	if level > 0 { // the slot spans many ticks
-		w.tick = c.firstTick()
+		w.tick = c.firstTick(filled)
 	}
 	for c != nil {
-		w.count -= c.count
-		for _, e := range c.events[:c.count] {
+		w.count -= filled
+		for _, e := range c.events[:filled] {
 			if tickOf(e.At) == w.tick {
 				due.push(e)
 			} else {
@@ -87,16 +95,18 @@ func (w *wheel) turn(due *heap) {
 		next := c.next
 		c.next, w.free = w.free, c
 		c = next
+		filled = chunkSize
 	}
 }
 
-// firstTick returns the earliest tick in a chunk and those that follow it.
-func (c *chunk) firstTick() uint64 {
+// firstTick returns the earliest tick in a chunk with that many events, and in the full ones that follow it.
+func (c *chunk) firstTick(filled int) uint64 {
 	first := Never
 	for ; c != nil; c = c.next {
-		for _, e := range c.events[:c.count] {
+		for _, e := range c.events[:filled] {
 			first = min(first, e.At)
 		}
+		filled = chunkSize
 	}
 	return tickOf(first)
 }

@@ -2,6 +2,7 @@ package limiter
 
 import (
 	"math"
+	"math/bits"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -156,7 +157,12 @@ func gcd(a, b int64) int64 {
 
 func (b *tokenBucket) fill(now kernel.Time) {
 	if since := int64(now - b.filledAt); since > 0 {
-		b.level += min(muldiv(since, b.refill, 0, 1), b.full-b.level)
+		overflow, refilled := bits.Mul64(uint64(since), uint64(b.refill))
+		if missing := b.full - b.level; overflow == 0 && refilled < uint64(max(missing, 0)) {
+			b.level += int64(refilled)
+		} else {
+			b.level = b.full
+		}
 		b.filledAt = now
 	}
 }
@@ -166,6 +172,9 @@ func (b tokenBucket) Remaining(t kernel.Time) int64 {
 		return math.MaxInt64
 	}
 	b.fill(t)
+	if 0 <= b.level && b.level < b.unit { // as for most requests of a storm, which need no slow division then
+		return 0
+	}
 	whole := b.level / b.unit
 	if b.level%b.unit < 0 {
 		whole--
