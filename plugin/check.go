@@ -87,8 +87,8 @@ func newCheckScaleUp(s *session) *cobra.Command {
 			"says how many nodes can start now, when the rest can, and which registry account is the bottleneck.\n\n" +
 			"A pool is a Karpenter NodePool, or the nodes that share a pool label of Karpenter, EKS, GKE, AKS,\n" +
 			"Cluster API or kOps. The output is one JSON object with the verdict fields of `check rollout`.\n" +
-			"It also has the fields pool, nodes (how many you asked for), now (how many can start now) and\n" +
-			"binds (the account that is the bottleneck).\n\n" +
+			"It also has the fields `pool`, `nodes` (how many you asked for), `now` (how many can start now) and\n" +
+			"`binds` (the account that is the bottleneck).\n\n" +
 			"Exit codes: 0 all nodes can start now (allow), 1 error, 2 invalid usage, 3 some nodes would wait (hold).",
 		Example: s.examples("check scaleup general --nodes 40", "check scaleup workers --nodes 10 --pool-label example.com/pool"),
 		Args:    argCount(1, 1),

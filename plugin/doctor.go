@@ -321,7 +321,7 @@ func (r *snapshotReader) readKubelets(ctx context.Context, c *cluster.Cluster) {
 	samples := append(doctor.OwnLimits(r.Snapshot), capture.Samples(capture.Cluster{Nodes: r.Nodes, Budgets: r.Budgets, Policies: r.Policies})...)
 	var err error
 	if r.Kubelets, err = capture.AskSomeKubelets(ctx, c, samples); err != nil {
-		r.Unread[doctor.Kubelets] = "reading their configuration requires get on nodes/proxy: " + r.s.explainError(err).Error()
+		r.Unread[doctor.Kubelets] = "reading their configuration requires the get permission on nodes/proxy: " + r.s.explainError(err).Error()
 	}
 	if len(r.Kubelets) > 0 {
 		delete(r.Unread, doctor.Kubelets)

@@ -103,7 +103,7 @@ func newInstall(s *session) *cobra.Command {
 	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, in which Pace only reports and no pod waits (the default for a new installation)")
 	flags.BoolVar(&o.enforce, "enforce", false, "put the default PacePolicy in Enforce mode, in which pods wait for quota")
 	flags.BoolVar(&o.explain, "explain-rbac", false, "list every permission that Pace needs, and exit")
-	flags.StringVar(&o.budgets, "budgets", "write", "whether to create PullBudgets for the registries that pods pull from: write, print or none; after print or none, Pace creates no PullBudgets until you install with write")
+	flags.StringVar(&o.budgets, "budgets", "write", `whether to create PullBudgets for the registries that pods pull from: "write" creates them, "print" only shows them, and "none" does neither; after "print" or "none", Pace creates no PullBudgets until you install with --budgets=write`)
 	flags.BoolVar(&o.wait, "wait", true, "wait until the controller is ready and the admission webhook adds its scheduling gate to a dry-run pod")
 	flags.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long to wait for Pace to become ready")
 	return cmd

@@ -95,8 +95,8 @@ func newPause(s *session) *cobra.Command {
 	return o.asCommand(&cobra.Command{
 		Use:   "pause TYPE/NAME --reason TEXT",
 		Short: "Pause the release of held pods for a workload or registry account",
-		Long: "Keep the held pods of a Deployment or of a registry account (budget/NAME), or the steps of an\n" +
-			"Argo Rollout, waiting until you run `resume`. Pods that were already released are not affected.\n" +
+		Long: "Pause a Deployment, an Argo Rollout or a registry account (budget/NAME). Its held pods or Rollout\n" +
+			"steps keep waiting until you run `resume`. Pods that were already released are not affected.\n" +
 			"Paused pods are still released when the maximum hold time (maxHold) expires.",
 		Example: s.examples(
 			"# Pause a rollout",

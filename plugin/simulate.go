@@ -74,7 +74,7 @@ func newSimulate(s *session) *cobra.Command {
 	}
 	o.variation.add(cmd)
 	o.out.add(cmd, "table")
-	cmd.Flags().StringVar(&o.html, "html", "", "also write a self-contained HTML report with charts to this file; with -, print the report instead of the table")
+	cmd.Flags().StringVar(&o.html, "html", "", `also write a self-contained HTML report with charts to this file; with "-", print the report instead of the table`)
 	cmd.Flags().BoolVar(&o.explain, "explain", false, "show the default values that the scenario uses and where each comes from, without simulating")
 	cmd.Flags().BoolVar(&o.list, "list", false, "list the built-in scenarios; with a scenario's name, print its YAML")
 	cmd.AddCommand(newSweep(s), newSolve(s), newImport(s), newRecord(s), newReplay(s))

@@ -49,7 +49,7 @@ func newImport(s *session) *cobra.Command {
 				return err
 			}
 			if read.Kubelets, err = capture.AskKubelets(ctx, c, capture.Samples(read)); err != nil {
-				read.Unread = append(read.Unread, "the configuration of some kubelets, which requires get on nodes/proxy.")
+				read.Unread = append(read.Unread, "the configuration of some kubelets, which requires the get permission on nodes/proxy.")
 			}
 			names := capture.Plain()
 			if anonymize {
@@ -111,7 +111,7 @@ func (s *session) simulateUpgrade(ctx context.Context, read capture.Cluster, rep
 	r, err := simulate.Run(ctx, upgrade, simulate.Options{Version: s.env.Version, Now: s.env.Now})
 	switch {
 	case ctx.Err() != nil:
-		out.Not = "the simulator needs longer than " + simulateWithin.String() + ": " + s.env.program() + " simulate import"
+		out.Not = "the simulator needs longer than " + simulateWithin.String() + "; use `" + s.env.program() + " simulate import` to run it separately"
 	case err != nil:
 		out.Not = err.Error()
 	default:

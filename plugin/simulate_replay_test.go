@@ -171,9 +171,9 @@ func TestReplaySetsARunAgainstItsSimulation(t *testing.T) {
 		code int
 		says []string
 	}{
-		"its own scenario":     {[]string{"run"}, ExitOK, []string{"2 pods, simulated 3 times with policy none from scenario two", "unitsCharged", "pulls"}},
-		"another policy":       {[]string{"run", "--policy", "pace"}, ExitOK, []string{"with policy pace"}},
-		"another scenario":     {[]string{"without", "--scenario", "scenario"}, ExitOK, []string{"from scenario two"}},
+		"its own scenario":     {[]string{"run"}, ExitOK, []string{`2 pods, simulated 3 times with policy "none" from scenario "two"`, "unitsCharged", "pulls"}},
+		"another policy":       {[]string{"run", "--policy", "pace"}, ExitOK, []string{`with policy "pace"`}},
+		"another scenario":     {[]string{"without", "--scenario", "scenario"}, ExitOK, []string{`from scenario "two"`}},
 		"one without limits":   {[]string{"older"}, ExitOK, []string{"throttled               15          0 "}},
 		"no scenario":          {[]string{"without"}, ExitUsage, []string{"the scenario of without"}},
 		"no such policy":       {[]string{"run", "--policy", "fast"}, ExitUsage, []string{`no policy "fast"`}},

@@ -244,7 +244,7 @@ func TestUninstallIsNotBlockedByWhatPaceDid(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, listing(karpenterPool("general")), taintedNode())
 	h.kubelet = func(context.Context, string) ([]byte, error) { return nil, errText("no proxy") }
-	h.expect(h.run("uninstall", "--now"), ExitOK, "1 node untainted", "requires get on nodes/proxy")
+	h.expect(h.run("uninstall", "--now"), ExitOK, "1 node untainted", "requires the get permission on nodes/proxy")
 }
 
 // A controller releases one pod each time that the plugin looks. The plugin releases none, and ends the pause.

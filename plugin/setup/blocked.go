@@ -140,7 +140,7 @@ func (b *blockerSearch) addKubelets(ctx context.Context) {
 	}
 	known, err := capture.AskSomeKubelets(ctx, b.cluster, samples)
 	if err != nil {
-		b.blockers.Unknown = append(b.blockers.Unknown, "whether kubelets register with the taint, because reading their configuration requires get on nodes/proxy")
+		b.blockers.Unknown = append(b.blockers.Unknown, "whether kubelets register with the taint, because reading their configuration requires the get permission on nodes/proxy")
 	}
 	for name, config := range known {
 		if slices.ContainsFunc(config.RegisterWithTaints, func(t corev1.Taint) bool { return t.Key == v1alpha1.Taint }) {

@@ -58,10 +58,10 @@ func AuditPage(w io.Writer, a Audit, st Style) error {
 		switch {
 		case len(image.Nodes) == 0 || image.Save == "":
 		case strings.Contains(image.Save, "files.tar"):
-			p.field("  or save it", "The node does not keep the image's layers. Run this on node %s, then build a new image FROM scratch with the exported files:", image.Nodes[0])
+			p.field("  recovery", "The node does not keep the image's layers. To save the image's files, run this on node %s, then build a new image FROM scratch with the exported files:", image.Nodes[0])
 			p.commandField("", "%s", image.Save)
 		default:
-			p.field("  or save it", "Run this on node %s, then push the exported image to your own registry:", image.Nodes[0])
+			p.field("  recovery", "To save the cached image, run this on node %s, then push the exported image to your own registry:", image.Nodes[0])
 			p.commandField("", "%s", image.Save)
 		}
 	}

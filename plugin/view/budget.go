@@ -396,7 +396,7 @@ func (p *page) counted(b Budget) {
 		reported = fmt.Sprintf("; the registry %s %d of %s used%s", cmp.Or(when(b.ReadingTooOld, "counted"), "counts"),
 			max(*b.Limit-*b.Remaining, 0), b.limit(), when(!b.ReadAt.IsZero(), " (probed "+p.style.age(b.ReadAt)+" ago)"))
 	}
-	p.field("counted", "Pace counted %d used in this window%s", Sum(b.Spent, func(s Spent) int64 { return s.Units }), reported)
+	p.field("counted", "Pace counted %s of quota used in this window%s", Noun(Sum(b.Spent, func(s Spent) int64 { return s.Units }), "unit"), reported)
 	for _, s := range b.Spent {
 		p.field("", "%d until %s", s.Units, p.style.clock(s.End))
 	}

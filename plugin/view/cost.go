@@ -141,14 +141,14 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 			p.field("at most", "a pod that is held now starts at %s at the latest", st.clock(c.HoldUntil))
 		}
 		if c.MaxGated > 0 && c.Pods > c.MaxGated-c.Gated {
-			p.field("held at most", "%d pods per namespace can be held, and %d already are; pods beyond that limit start without waiting", c.MaxGated, c.Gated)
+			p.field("hold limit", "at most %d pods per namespace can be held, and %d already are; pods beyond that limit start without waiting", c.MaxGated, c.Gated)
 		}
 	}
 	for _, b := range c.Breaks {
 		p.field("would break", "%s (%s): %s  %s", b.Name, b.Limit, painted{b.Breaks, goodIf(b.Breaks == "no", warn)}, b.Why)
 	}
 	for _, q := range c.Quotas {
-		text := fmt.Sprintf("%s count against the ResourceQuota while held. For %s, %s of %s are used in %s; adding %s ", Noun(c.Surge, "surge pod"), q.Resource, q.Used, q.Hard, q.Name, q.Adds)
+		text := fmt.Sprintf("ResourceQuota %q has %s of %s used for the resource %q. Held pods count too: adding %s for %s ", q.Name, q.Used, q.Hard, q.Resource, q.Adds, Noun(c.Surge, "surge pod"))
 		text += when(q.Fits, "fits") + when(!q.Fits, "does not fit, so some pods will not be created")
 		p.field("quota", "%s", painted{text, goodIf(q.Fits, bad)})
 	}

@@ -117,7 +117,7 @@ func excerpt(text string, offset int) string {
 // PredictionTable compares what was predicted with what happened.
 func PredictionTable(w io.Writer, m Prediction, st Style) error {
 	p, times := page{style: st}, cmp.Or(when(m.Replications != 1, fmt.Sprintf("%d times", m.Replications)), "once")
-	p.line("%s: %s, simulated %s with policy %s from scenario %s", m.File, Noun(m.Pods, "pod"), times, m.Policy, m.Scenario)
+	p.line("%s: %s, simulated %s with policy %q from scenario %q", m.File, Noun(m.Pods, "pod"), times, m.Policy, m.Scenario)
 	p.blank()
 	t := table{heads: []string{"FIGURE", ">WAS", ">PREDICTED", ">LEAST", ">MOST", ">ERROR", "WITHIN"}}
 	for _, r := range m.Rows {

@@ -41,7 +41,7 @@ func sampleNodesCheck() NodesCheck {
 func blockedUninstall() Uninstall {
 	return Uninstall{Blockers: Blockers{
 		Blocked: []string{"NodePool general declares the startup taint pullpace.dev/held, so without Pace its new nodes stay unschedulable. Removing the taint makes its nodes drift (12), and Karpenter then replaces them unless a disruption budget prevents it"}, Edits: []string{"kubectl patch nodepool general --type json -p '[]'", "kubectl delete mutatingadmissionpolicy x"},
-		Later: []string{"NodePool general: remove the disruption budget when its 12 nodes may be replaced"}, Unknown: []string{"whether kubelets register with the taint, because reading their configuration requires get on nodes/proxy"}, FailsafeFrees: true,
+		Later: []string{"NodePool general: remove the disruption budget when its 12 nodes may be replaced"}, Unknown: []string{"whether kubelets register with the taint, because reading their configuration requires the get permission on nodes/proxy"}, FailsafeFrees: true,
 	}}
 }
 
@@ -50,7 +50,7 @@ func plannedUpgrade() NodeCost {
 	return NodeCost{
 		NodePool: "general", By: "label eks.amazonaws.com/nodegroup", Present: 6, Nodes: 6, Upgrade: true, MovingPods: 12, Verdict: "hold", Now: ptr[int32](2), Finish: soon(),
 		Accounts: []Account{{Name: "docker.io/anonymous", Needs: Units{12, 12}, Free: ptr[int64](4), ReadAt: now, More: soon()}},
-		Steps:    []UpgradeStep{{Nodes: 2, Verdict: "allow"}, {Nodes: 6, Verdict: "hold", Ready: soon()}}, Simulated: &Upgrade{Not: "the simulator needs longer than 4s: kubectl pace simulate import"},
+		Steps:    []UpgradeStep{{Nodes: 2, Verdict: "allow"}, {Nodes: 6, Verdict: "hold", Ready: soon()}}, Simulated: &Upgrade{Not: "the simulator needs longer than 4s; use `kubectl pace simulate import` to run it separately"},
 	}
 }
 

@@ -57,7 +57,7 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 	p.blank()
 	for _, policy := range s.Policies {
 		if text := strings.TrimSpace(policy.Nodes() + " " + policy.Waited()); text != "" && (policy.Option == "" || st.Wide) {
-			p.line("%s", policy.Name+": "+text)
+			p.line("policy %s", policy.Name+": "+text)
 		}
 	}
 	s.clusters(&p)
@@ -190,23 +190,23 @@ func (s Simulation) notes() []string {
 	}
 	for _, p := range s.Policies {
 		for _, text := range p.Notes {
-			notes = append(notes, p.Name+": "+text)
+			notes = append(notes, "policy "+p.Name+": "+text)
 		}
 		bound, reserved := p.Bound.Seconds, p.Bound.WithReserveSeconds
 		switch {
 		case bound == nil:
-			notes = append(notes, fmt.Sprintf("%s: the rate limit %s never allows all the pulls that are needed, so no policy can finish", p.Name, p.Bound.LimitedBy))
+			notes = append(notes, fmt.Sprintf("policy %s: the rate limit %s never allows all the pulls that are needed, so no policy can finish", p.Name, p.Bound.LimitedBy))
 		case reserved == nil:
-			notes = append(notes, fmt.Sprintf("%s: this policy keeps the whole quota of the rate limit %s in reserve, so pods that may not use the reserve get no quota", p.Name, p.Bound.LimitedBy))
+			notes = append(notes, fmt.Sprintf("policy %s keeps the whole quota of the rate limit %s in reserve, so pods that may not use the reserve get no quota", p.Name, p.Bound.LimitedBy))
 		case *reserved > *bound:
-			notes = append(notes, fmt.Sprintf("%s: this policy keeps part of the quota in reserve, which delays the earliest start of the last pull from %s to %s", p.Name, report.Span(bound), report.Span(reserved)))
+			notes = append(notes, fmt.Sprintf("policy %s keeps part of the quota in reserve, which delays the earliest start of the last pull from %s to %s", p.Name, report.Span(bound), report.Span(reserved)))
 		}
 		if p.UnfinishedPods > 0 {
-			never = append(never, fmt.Sprintf("%s: %s pods not ready", p.Name, report.Grouped(p.UnfinishedPods)))
+			never = append(never, fmt.Sprintf("policy %s: %s pods not ready", p.Name, report.Grouped(p.UnfinishedPods)))
 		}
 	}
 	if len(never) > 0 {
-		notes = append(notes, fmt.Sprintf("\"never\" means not within the simulated time of %s (%s)", report.Span(&s.HorizonSeconds), strings.Join(never, ", ")))
+		notes = append(notes, fmt.Sprintf("\"never\" means not within the simulated time of %s (%s)", report.Span(&s.HorizonSeconds), strings.Join(never, "; ")))
 	}
 	return notes
 }

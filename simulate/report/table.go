@@ -46,7 +46,7 @@ func (r Result) Table() []Column {
 	addUnlessZero("FAILED", "pulls that failed with a 5xx, a timeout or a reset, apart from outages", func(p Policy) string { return Grouped(p.FailedAttempts) })
 	addUnlessZero("RESTARTS", "ready pods that were evicted, or lost with their node", func(p Policy) string { return Grouped(p.restarts()) })
 	if slices.ContainsFunc(r.Policies, func(p Policy) bool { return len(p.Workloads) > 0 }) {
-		add("LOWEST AVAILABILITY", "the lowest share of ready pods in any workload, ignoring added pods that start later", Policy.lowestAvailability)
+		add("LOWEST AVAILABILITY", "the lowest percentage of a workload's pods that were ready; pods added during the run count once they are ready", Policy.lowestAvailability)
 	}
 	addUnlessZero("IDLE NODE-HOURS", "how long new nodes ran before their first pod was ready, in total", func(p Policy) string { return fmt.Sprintf("%.1f", p.IdleNodeHours) })
 
@@ -59,7 +59,7 @@ func (r Result) Table() []Column {
 	add("FIRST PULL", "when the first pull started; this time and those below are measured from the start of the run", told("firstPullStartSeconds"))
 	add("LAST PULL", "when the last pull started; pulls that rebalance pods may start long after all pods were ready", told("lastPullStartSeconds"))
 	add("BOUND", "the earliest time at which the rate limit allows the last pull to start", told("bound.seconds"))
-	add("WITH RESERVE", "the same as BOUND, but without using the quota that the policy keeps in reserve", told("bound.withReserveSeconds"))
+	add("WITH RESERVE", "the earliest time at which the last pull can start if the policy's reserved quota stays unused", told("bound.withReserveSeconds"))
 	add("BOUND BY", "the rate limit that determines BOUND", func(p Policy) string { return p.Bound.LimitedBy })
 	add("EVENTS", "simulated events", told("events"))
 	for i := range out[details:] {
