@@ -2,9 +2,9 @@ package report
 
 import "strings"
 
-// Result contains the figures of each simulated policy. The figures come from the first replication, and a policy's
-// `spread` gives their range over all replications. A figure is null if it does not exist, such as the time of an event
-// that did not happen before the simulation ended.
+// Result contains the measurements for each simulated policy. If the simulation runs several times (`replications`), the
+// values come from the first run, and a policy's `spread` gives their range over all runs. A value is null if it does
+// not exist, such as the time of an event that did not happen before the simulation ended.
 type Result struct {
 	// Scenario is the name of the scenario.
 	Scenario string `json:"scenario"`

@@ -28,8 +28,8 @@ func Result(source []byte) (string, error) {
 
 // Diagnosis returns the page about the JSON of doctor. source is the file that declares its types.
 func Diagnosis(source []byte) (string, error) {
-	b, err := typePage(source, reflect.TypeFor[view.Diagnosis](), "This is the output of `doctor` with `-o json` or `-o yaml`. %s See [doctor](../doctor.md) for how to fix each finding.")
-	b.WriteString("\n## Checks\n\n`findings[].check`, `clear[]` and `unknown[].check` use these values, in this order: ")
+	b, err := typePage(source, reflect.TypeFor[view.Diagnosis](), "This is the output of `doctor` with `-o json` or `-o yaml`. %s To fix a finding, see [the doctor guide](../doctor.md).")
+	b.WriteString("\n## Checks\n\n`findings[].check`, `clear[]` and `unknown[].check` contain these check names, in this order: ")
 	b.WriteString("`" + strings.Join(doctor.Checks(), "`, `") + "`.\n")
 	return b.String(), err
 }

@@ -12,7 +12,7 @@ import (
 // Failures returns the page with all classes of failures.
 func Failures() string {
 	var b strings.Builder
-	b.WriteString(generated + "# Pull failure classes\n\nPace assigns each failed pull to the first class that matches. `kubectl pace doctor` and `kubectl pace explain` show the class\nand the kubelet's error. The metric `pullpace_pull_failures_total` counts attempts by class.\n\n| class | what happened | what to do |\n| --- | --- | --- |\n")
+	b.WriteString(generated + "# Pull failure classes\n\nPace assigns each failed pull to the first class below that matches its error. `kubectl pace doctor` and `kubectl pace explain` show the class\nand the kubelet's error. The metric `pullpace_pull_failures_total` counts attempts by class.\n\n| class | what happened | what to do |\n| --- | --- | --- |\n")
 	for _, info := range feedback.Infos() {
 		fmt.Fprintf(&b, "| [%s](../failures/%s.md) | %s | %s |\n", info.Class, info.Class, cell(info.Text), cell(info.Remedy))
 	}

@@ -25,22 +25,22 @@ func Scenario(schema apiextensionsv1.JSONSchemaProps) string {
 
 A scenario is the YAML file that ` + "`kubectl pace simulate`" + ` runs. Unknown fields, missing units and references to unknown names are
 errors, which are all reported at once with their line numbers. Editors can use the [JSON schema](scenario.schema.json).
-[Scenarios](../scenarios.md) explains how to write a scenario.
+To learn how to write a scenario, see [Scenarios](../scenarios.md).
 
 - Sizes and bandwidths have a decimal or binary prefix, from k to T: 30Mi, 500MB, 1.5G; 10Gbps, 10 Gbit/s, 1.25GB/s. In a bandwidth, b is a
-  bit and B is a byte. Durations are written as 90s, 25m, 6h, 1d, 1w or 1 hour 30 min. Rates are a number and a time (10/s, 100/6h), or a
-  number per second (7).
+  bit and B is a byte. Durations are written as 90s, 25m, 6h, 1d, 1w or 1 hour 30 min. A rate is a count per period (10/s, 100/6h), or a
+  plain number (7 means 7/s).
 - An ambiguous unit is an error: a duration of 1M (minute or month), a bandwidth of 10G (bits or bytes), a size of 500m (milli or mega).
-- A field with an empty value gets its default. If a field has no default (such as limit or nodes), an empty value is an error.
+- A field with an empty value gets its default. If a field has no default (such as ` + "`limit` or `nodePools[].nodes`" + `), an empty value is an error.
 - YAML merge keys (<<) are supported.
-- A rate or bandwidth of 0 means unlimited. A limit of 0 allows no pulls.
-- Times in ` + "`timeline` and `faults`" + ` count from the start of the run. These times can also be times of day (09:00) if ` + "`start`" + ` is set.
-- An [option](../simulate.md#options-side-by-side) (a variant of the scenario) can override any field of spec.
+- A rate or bandwidth of 0 means unlimited. However, ` + "`limit: 0`" + ` allows no pulls.
+- Times in ` + "`timeline` and `faults`" + ` count from the start of the run. If ` + "`start`" + ` is set, you can also write times of day (09:00).
+- An [option](../simulate.md#options-side-by-side) (a variant of the scenario) can override any field of ` + "`spec`" + `.
 - At the start, all replicas are Running and Ready, nodes have the images of their pods and DaemonSets, and no quota has been used.
 - ` + "`policies[].pace.policy`" + ` is the spec of a PacePolicy, and ` + "`policies[].pace.budgets`" + ` maps registry names to PullBudget specs. These specs
   are validated [as in a cluster](api.md), except that a PullBudget's ` + "`registry`" + ` is optional.
 - If a policy omits ` + "`nodes`" + `, Pace taints each new node until there is quota for its DaemonSet images, as in a new
-  installation. With this default, Pace does not taint nodes that an autoscaler adds. To taint no nodes at all, set ` + "`nodes: {}`" + `.
+  installation. This default excludes nodes that an autoscaler adds. To taint no nodes at all, set ` + "`nodes: {}`" + `.
 - If a policy omits ` + "`placement`" + `, Pace pre-pulls each workload's images onto spare nodes, as in a new installation. To turn
   these pre-pulls off, set ` + "`placement: {}`" + `.
 

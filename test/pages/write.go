@@ -33,7 +33,7 @@ func Metrics() string {
 	metrics.New(&pacer)
 	failsafe.NewMetrics(&watchdog)
 	return generated + "# Metrics\n\nPace serves Prometheus metrics on port 8080 at `/metrics`. See [Monitoring](../operations.md#monitoring) for the\nalerts and the dashboard.\n\n" +
-		"## Controller\n\nEvery replica serves metrics, but only the leader reports the results of scheduling cycles.\n\n" + pacer.table() +
+		"## Controller\n\nEvery replica serves metrics, but only the leader reports metrics from scheduling cycles, in which Pace decides which pods to release.\n\n" + pacer.table() +
 		"\n## Failsafe\n\n" + watchdog.table()
 }
 
@@ -68,7 +68,7 @@ func descriptions(c prometheus.Collector) []string {
 // Reasons returns the page with all Reasons.
 func Reasons() string {
 	var b strings.Builder
-	b.WriteString(generated + "# Reasons\n\nA Reason says why a pod, Rollout step or node is held, was released or is not paced. Conditions, Events,\nmetric labels and the command line use only the Reasons on this page.\n")
+	b.WriteString(generated + "# Reasons\n\nA Reason is a one-word code for why a pod, a node or an Argo Rollout step is held, was released or is not paced. Conditions, Events,\nmetric labels and the command line use only the Reasons on this page.\n")
 	for _, answer := range []struct {
 		answer core.Answer
 		title  string
