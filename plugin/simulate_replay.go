@@ -37,9 +37,9 @@ func newReplay(s *session) *cobra.Command {
 			"quota usage, pulls, 429 responses and pod waiting times with the recorded ones.\n" +
 			"The recorded scenario lacks the registries' rate limits, so add them to a copy of the\n" +
 			"scenario and pass that file with --scenario.\n\n" +
-			"For a trace from `simulate record --decisions`, replay runs the recorded events through\n" +
-			"the plugin's copy of the controller's decision code, and compares the new decisions with\n" +
-			"the recorded ones byte for byte.\n\n" +
+			"For a trace from `simulate record --decisions`, this command makes every decision again\n" +
+			"from the recorded events. It compares the new decisions with the recorded ones, byte\n" +
+			"for byte.\n\n" +
 			"Exit codes: 0 done, 1 error, 2 invalid usage, 3 a decision differs from the recorded one.",
 		Example: s.examples("simulate replay run.jsonl --scenario run.yaml", "simulate replay decisions.jsonl"),
 		Args:    argCount(1, 1),

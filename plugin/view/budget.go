@@ -382,7 +382,7 @@ func (p *page) spent(b Budget, c Controller) {
 	p.optional("peers", when(b.Peers, "nodes share images peer-to-peer, so each image is pulled only once"+b.servedByPeers()))
 	for _, c := range b.PerPull {
 		if !c.Shared {
-			p.field("per pull", "%s units of quota on average, over %s through %s with %s each", c.Mean, Noun(c.Samples, "pull"), dash(c.Host), Noun(c.Manifests, "manifest"))
+			p.field("per pull", "a pull through %s uses %s units of quota on average (measured on %s of images with %s)", dash(c.Host), c.Mean, Noun(c.Samples, "pull"), Noun(c.Manifests, "manifest"))
 		}
 	}
 	p.optional("share", b.Share)

@@ -315,7 +315,7 @@ func (r Result) Breakdowns() []Breakdown {
 		{Title: "READY", Meaning: "The table shows when all pods of each workload were ready. 0s means that the workload never lacked a ready pod."},
 		{Title: "NODES", Meaning: "The table shows how many nodes run each workload at the end, and the largest share of its pods on a single node."},
 		{Title: "RESTARTS", Meaning: "The table shows how many ready pods of each workload had to start again, because they were evicted or their node was lost."},
-		{Title: "LOWEST AVAILABILITY", Meaning: "The table shows the percentage of each workload's pods that were ready at its worst moment. An added pod counts once it is ready. If it never becomes ready, it counts as unavailable at the end."},
+		{Title: "LOWEST AVAILABILITY", Meaning: "The table shows the percentage of each workload's pods that were ready at its worst moment. Pods from a scale-up are ignored while they start, and count as unavailable if they are still not ready when the run ends."},
 	}
 	if len(r.Policies) == 0 || len(r.Policies[0].Workloads) == 0 {
 		return nil
