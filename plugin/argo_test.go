@@ -134,7 +134,7 @@ func TestAFrozenRollout(t *testing.T) {
 	status["pauseConditions"] = []any{map[string]any{"reason": "InconclusiveAnalysisRun"}}
 	run := healthRun(t, "Inconclusive", `{"decision":"hold","reason":"BreakerOpen","message":"a pull is throttled: toomanyrequests"}`)
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), u, run)...)
-	h.expect(h.run("explain", "rollout/web"), ExitOK, "HELD 12s  BreakerOpen", "4 of 5: weight 50", "frozen BreakerOpen: a pull is throttled: toomanyrequests", "resumes the Rollout at this step")
+	h.expect(h.run("explain", "rollout/web"), ExitOK, "HELD 12s  BreakerOpen", "4 of 5: weight 50", "Pace paused the Rollout (BreakerOpen): a pull is throttled: toomanyrequests", "resumes the Rollout at this step")
 	h.expect(h.run("status"), ExitOK, "1 rollout step", "rollout/web frozen", "BreakerOpen")
 	h.env.Terminal = true
 	h.typeKeys("q")
@@ -154,7 +154,7 @@ func TestAnAbortedRollout(t *testing.T) {
 	status["phase"], status["message"], status["abort"], status["currentStepIndex"] = "Degraded", "RolloutAborted: Rollout aborted update to revision 3", true, int64(0)
 	told := healthRun(t, "Failed", `{"decision":"abort","reason":"ImageFailing","message":"`+words+`"}`)
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), u, told)...)
-	h.expect(h.run("explain", "rollout/web"), ExitOK, "ABORTED  ImageFailing", "abort ImageFailing: "+words, "Argo says Degraded: RolloutAborted")
+	h.expect(h.run("explain", "rollout/web"), ExitOK, "ABORTED  ImageFailing", "Pace aborts the Rollout (ImageFailing): "+words, "Argo says Degraded: RolloutAborted")
 	h.expect(h.run("rollout", "rollout/web", "--follow"), ExitError, "state=failed", words)
 	event := &eventsv1.Event{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "e"}, EventTime: metav1.NewMicroTime(now), Reason: "ImageFailing", Note: "aborted: " + words,
 		ReportingController: "pullpace.dev/pacer", Regarding: corev1.ObjectReference{Kind: "Rollout", Namespace: "shop", Name: "web", UID: "web"}}

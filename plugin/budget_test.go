@@ -47,8 +47,8 @@ func TestBudgetTellsWhoSpentTheWindow(t *testing.T) {
 	}}
 	a.Flow = &v1alpha1.FlowStatus{AskedPerHour: "61.00", GivenPerHour: "100.00", Over: metav1.Duration{Duration: 6 * time.Hour}}
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(b)...)
-	h.expect(h.run("budget", "hub", "--spent"), ExitOK, "42 of 100 in this window: ci 22, shop 11, outside this cluster 9",
-		"71 in the last 24h: ci 40, shop 17, unlisted workloads 3, outside this cluster 11",
+	h.expect(h.run("budget", "hub", "--spent"), ExitOK, "42 of 100 in this window: 22 by ci, 11 by shop, 9 by clients outside this cluster",
+		"71 in the last 24h: 40 by ci, 17 by shop, 3 by unlisted workloads, 11 by clients outside this cluster",
 		"pods needed 61 pulls/h and the rate limit allowed 100/h over the last 6h, so pacing can help", "Job/nightly     ci             20   40", "Deployment/api  shop           11   17",
 		// A mirror would save all but the first pull of each image. It cannot save pulls of images that a node had.
 		"up to 50 pulls in 24h: a mirror", "11 pulls in 24h: a pull secret", "5 pulls in 24h: imagePullPolicy IfNotPresent and a fixed tag in Deployment/api -n shop")

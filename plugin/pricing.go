@@ -40,7 +40,7 @@ const (
 const (
 	byController = "controller"
 	byClient     = "client"
-	byBoth       = "client, free units by the controller"
+	byBoth       = view.SourceBoth
 )
 
 // price returns what it costs to start every pod of w, whether they would wait, and what such a wait would break.
@@ -280,7 +280,11 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 	add := func(name, limit, breaks, why string) {
 		cost.Breaks = append(cost.Breaks, view.Clock{Name: name, Limit: limit, Breaks: breaks, Why: why})
 	}
-	add("helm --wait", kube.HelmWait.String(), breaksAfter(kube.HelmWait), "Helm's default; set --timeout "+kube.HelmTimeout(cost.Finish.To.Sub(s.env.Now()))+", or --rollback-on-failure (--atomic) may roll back the release")
+	helm, advice := breaksAfter(kube.HelmWait), "this is Helm's default"
+	if helm != "no" {
+		advice += ". Set --timeout " + kube.HelmTimeout(cost.Finish.To.Sub(s.env.Now())) + ", or --rollback-on-failure (--atomic) may roll back the release"
+	}
+	add("helm --wait", kube.HelmWait.String(), helm, advice)
 	if seconds := d.Spec.ProgressDeadlineSeconds; seconds != nil {
 		limit := time.Duration(*seconds) * time.Second
 		breaks, why := breaksAfter(limit), ""
@@ -292,13 +296,13 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 	if m := cluster.ManagedBy(d); m.Tool == "Flux" {
 		add("Flux health check", "spec.timeout", "unknown", m.Object+" waits this long if it has health checks")
 	} else {
-		add("Argo CD health", "none", "no", "stays Progressing until then")
+		add("Argo CD health", "none", "no", "Argo CD has no timeout, and reports Progressing until the pods are ready")
 	}
 	policies, _ := cluster.Policies(ctx, c) // without policies no node is held
 	for _, p := range policies {
 		if longest, holds := p.Spec.HoldsNodes(); holds {
 			breaks := map[bool]string{true: "yes", false: "no"}[longest > doctor.AutoscalerPatience]
-			add("autoscaler patience", doctor.AutoscalerPatience.String(), breaks, "policy "+p.Name+" holds nodes for "+longest.String()+" at most")
+			add("autoscaler patience", doctor.AutoscalerPatience.String(), breaks, "this is how long cluster-autoscaler waits for a new node, and policy "+p.Name+" holds nodes for up to "+longest.String())
 		}
 	}
 }

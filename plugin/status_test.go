@@ -42,8 +42,8 @@ func TestStatusSaysWhatIsAtRisk(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(hub, quay)...)
 	h.env.Location = time.FixedZone("", 3600)
 	h.expect(h.run("status"), ExitOK,
-		"at risk      shop/deploy/web: its image is only on n1 and n2, and quay.io has no quota left. If n1?[2J is lost, 5 of 8 pods will wait until 15:35.\n"+
-			"at risk      shop/deploy/api: its image is only on n1, and Docker Hub has no quota left. If n1 is lost, its only pod will wait for quota."+
+		"at risk      shop/deploy/web: if n1?[2J is lost, 5 of 8 pods will wait until 15:35. The image is only on n1 and n2, and quay.io has no quota left.\n"+
+			"at risk      shop/deploy/api: if n1 is lost, its only pod will wait for quota. The image is only on n1, and Docker Hub has no quota left."+
 			" and 11 more\n")
 	h.expect(h.run("status", "-o", "json"), ExitOK, `"workloads": 13`, `"workload": "deploy/web"`)
 	h = newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0))...) // a controller that says nothing about it

@@ -411,12 +411,12 @@ func (f Flow) summary() string {
 }
 
 func (u Usage) byNamespace() string {
-	byNamespace := Each(u.Namespaces, func(n NamespaceUse) string { return fmt.Sprintf("%s %d", n.Namespace, n.Units) })
+	byNamespace := Each(u.Namespaces, func(n NamespaceUse) string { return fmt.Sprintf("%d by %s", n.Units, n.Namespace) })
 	if u.Unnamed > 0 {
-		byNamespace = append(byNamespace, fmt.Sprintf("unlisted workloads %d", u.Unnamed))
+		byNamespace = append(byNamespace, fmt.Sprintf("%d by unlisted workloads", u.Unnamed))
 	}
 	if u.NotThisCluster != nil {
-		byNamespace = append(byNamespace, fmt.Sprintf("outside this cluster %d", *u.NotThisCluster))
+		byNamespace = append(byNamespace, fmt.Sprintf("%d by clients outside this cluster", *u.NotThisCluster))
 	}
 	return cmp.Or(strings.Join(byNamespace, ", "), "no pulls") + when(u.UnderWay > 0, fmt.Sprintf(" (%d more in progress)", u.UnderWay))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/wording"
 )
 
 // Cost is the answer of `cost`: the price of starting a workload's pods.
@@ -76,6 +77,17 @@ type Clock struct {
 	Why    string `json:"why,omitempty"`
 }
 
+// outcome says whether the timeout expires before the last pod starts.
+func (c Clock) outcome() painted {
+	switch c.Breaks {
+	case "yes":
+		return painted{"would expire", warn}
+	case "no":
+		return painted{"would not expire", good}
+	}
+	return painted{"may expire", warn}
+}
+
 // Quota is what the surge pods of a rollout use of a ResourceQuota while they wait.
 type Quota struct {
 	Name     string `json:"name"`
@@ -119,7 +131,7 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 	}
 	p.line("%s  %s", word, painted{c.summary(st), bold})
 	p.line("%s  %s  %s, %d to start%s; estimated by the %s", c.Workload, c.Namespace, Noun(c.Replicas, "replica"), c.Pods,
-		when(c.Nodes > 0, " on "+Noun(c.Nodes, "node")), c.Source)
+		when(c.Nodes > 0, " on "+Noun(c.Nodes, "node")), estimator(c.Source))
 	if c.Placement != "" {
 		p.line("%s", painted{c.Placement, good})
 	}
@@ -135,17 +147,17 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 	p.blank()
 	p.accounts(c.Accounts)
 	if c.NotHeld != "" {
-		p.field("not held", "%s", painted{c.NotHeld, warn})
+		p.field("not held", "%s: %s", painted{c.NotHeld, warn}, wording.Reason(core.Reason(c.NotHeld)))
 	} else {
 		if c.Verdict == "hold" && !c.HoldUntil.IsZero() {
-			p.field("at most", "a pod that is held now starts at %s at the latest", st.clock(c.HoldUntil))
+			p.field("deadline", "a pod that is held now is released by %s", st.clock(c.HoldUntil))
 		}
 		if c.MaxGated > 0 && c.Pods > c.MaxGated-c.Gated {
 			p.field("hold limit", "at most %d pods per namespace can be held, and %d already are; pods beyond that limit start without waiting", c.MaxGated, c.Gated)
 		}
 	}
 	for _, b := range c.Breaks {
-		p.field("would break", "%s (%s): %s  %s", b.Name, b.Limit, painted{b.Breaks, goodIf(b.Breaks == "no", warn)}, b.Why)
+		p.field("timeout", "%s (%s) %s%s", b.Name, b.Limit, b.outcome(), when(b.Why != "", ": "+b.Why))
 	}
 	for _, q := range c.Quotas {
 		text := fmt.Sprintf("ResourceQuota %q has %s of %s used for the resource %q. Held pods count too: adding %s for %s ", q.Name, q.Used, q.Hard, q.Resource, q.Adds, Noun(c.Surge, "surge pod"))
@@ -161,6 +173,17 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 		{true, st.command("budget"), ""},
 	}))
 	return p.flush(w)
+}
+
+// SourceBoth is the source of an estimate that the client made from the available quota that the controller reports.
+const SourceBoth = "client, free units by the controller"
+
+// estimator names who made an estimate. The source itself stays as it is, because scripts read it in JSON.
+func estimator(source string) string {
+	if source == SourceBoth {
+		return "client, with quota figures from the controller"
+	}
+	return source
 }
 
 func (p *page) accounts(all []Account) {
@@ -205,7 +228,7 @@ func (c Cost) summary(st Style) string {
 		{c.Verdict == "allow", "All pods of " + c.Workload + " start now.", ""},
 		{c.Verdict != "hold", "It is not known whether pods of " + c.Workload + " would be held.", ""},
 		{c.NotHeld == "" && c.Reason == string(core.WaitingForReading) && c.Finish.IsZero(), "Pods of " + c.Workload + " wait for Pace to probe the remaining quota.", ""},
-		{c.NotHeld != "", "Pods of " + c.Workload + " are not held, so some pulls may be throttled.", ""},
+		{c.NotHeld != "", "Pods of " + c.Workload + " would have to wait, but Pace does not hold them, so some pulls may be throttled.", ""},
 		{c.Finish.IsZero(), "Pods of " + c.Workload + " are held, and Pace cannot yet estimate for how long.", ""},
 		{true, "The last pod of " + c.Workload + " starts " + st.expected(c.Finish) + ".", ""},
 	}).text + " The pulls use " + unitsText(c.Total()) + " of quota."

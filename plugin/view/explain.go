@@ -8,6 +8,7 @@ import (
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // Explanation is the answer of `explain`: why something waits, started or does not wait.
@@ -110,11 +111,26 @@ func (p *page) deadline(e Explanation) {
 func (e Explanation) waitsForPulls() bool { return e.Reason == string(core.RegistryBusy) }
 
 func (p *page) failing(f FailingPull) {
-	class := f.Class + when(f.Kind != "", " ("+f.Kind+")") + when(f.Also != "", ", also "+f.Also)
+	class := f.Class + when(f.Kind != "", " ("+f.Kind+")")
 	p.field("failing", "%s  %s  %s, container %s", painted{class, bad}, dash(f.Image), Noun(f.Pods, "pod"), f.Container)
-	p.field("", "%s. For this kind of failure, Pace pauses %s.", f.Text, f.Pauses)
+	p.field("cause", "%s", f.Text)
+	p.optional("", when(f.Also != "", "Another attempt, with other credentials or through a mirror, failed with "+f.Also+"."))
+	p.field("effect", "%s", f.effect())
 	p.optional("kubelet", f.Words)
 	p.field("fix", "%s", f.Remedy)
+}
+
+// effect says what Pace does about this kind of failure.
+func (f FailingPull) effect() string {
+	switch fault := (feedback.Fault{Pauses: f.Pauses}); {
+	case fault.PausesAccount():
+		return "after such failures, Pace holds new pods that pull with the same registry account"
+	case fault.HoldsRevision():
+		return "after such failures, Pace holds the remaining pods of this revision"
+	case fault.AvoidsNode():
+		return "Pace pauses nothing because of this failure, but makes new pods prefer other nodes"
+	}
+	return "Pace pauses nothing because of this failure"
 }
 
 func (p *page) breaker(a Account) {

@@ -49,7 +49,7 @@ func (c NodeCost) Least() *int64 { return Cost{Accounts: c.Accounts}.Least() }
 func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 	p := page{style: st}
 	p.line("%s  %s", verdict(c.Verdict), painted{c.summary(st), bold})
-	p.line("nodepool/%s  %s to add, %d existing (%s); estimated by the %s", c.NodePool, Noun(c.Nodes, "node"), c.Present, c.By, c.Source)
+	p.line("nodepool/%s  %s to add, %d existing (%s); estimated by the %s", c.NodePool, Noun(c.Nodes, "node"), c.Present, c.By, estimator(c.Source))
 	p.blank()
 	t := table{heads: []string{"IMAGE", ">COLD NODES", ">UNITS", "FOR", "ACCOUNT", "WHY"}}
 	for _, i := range c.Images {

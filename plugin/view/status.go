@@ -132,13 +132,13 @@ type Risk struct {
 }
 
 func (r Risk) sentence(s Style) string {
-	images := "its image is only on " + strings.Join(r.ImageOn, " and ")
+	images := "The image is only on " + strings.Join(r.ImageOn, " and ")
 	if r.ImageNodes > 2 {
-		images = fmt.Sprintf("the %d nodes that have its image are full", r.ImageNodes)
+		images = fmt.Sprintf("The %d nodes that have the image cannot fit more pods", r.ImageNodes)
 	}
 	left := "no quota left"
 	if r.Free > 0 {
-		left = fmt.Sprintf("quota for %d of the %d pulls that it needs", r.Free, r.Need)
+		left = fmt.Sprintf("quota for only %d of the %d pulls needed", r.Free, r.Need)
 	}
 	pods := fmt.Sprintf("%d of %d pods", r.Waiting, r.Pods)
 	switch {
@@ -151,7 +151,7 @@ func (r Risk) sentence(s Style) string {
 	if expected := r.Expected.Minutes(); expected.To.After(s.Now) {
 		until = " until " + wording.Clock(s.Now, expected.To, s.zone(), "15:04") + when(expected.From.Before(expected.To), " at the latest")
 	}
-	return fmt.Sprintf("%s/%s: %s, and %s has %s. If %s is lost, %s will wait%s.", r.Namespace, r.Workload, images, wording.Registry(r.Account), left, r.Node, pods, until)
+	return fmt.Sprintf("%s/%s: if %s is lost, %s will wait%s. %s, and %s has %s.", r.Namespace, r.Workload, r.Node, pods, until, images, wording.Registry(r.Account), left)
 }
 
 // Crowded counts the workloads that run on fewer nodes than without Pace, and describes the worst.

@@ -84,20 +84,20 @@ func (p *page) steps(s *Steps) {
 	}
 	p.repeated("paused", s.Paused, warn)
 	if h := s.Health; h != nil && h.Decision == "abort" {
-		p.field("pulls", "%s: %s", painted{"abort " + dash(h.Reason), bad}, dash(h.Message))
+		p.field("pulls", "%s: %s", painted{"Pace aborts the Rollout (" + dash(h.Reason) + ")", bad}, dash(h.Message))
 	} else if h != nil {
-		p.field("pulls", "%s: %s", painted{"frozen " + dash(h.Reason), warn}, dash(h.Message))
+		p.field("pulls", "%s: %s", painted{"Pace paused the Rollout (" + dash(h.Reason) + ")", warn}, dash(h.Message))
 		p.field("", "checked %s ago; Pace resumes the Rollout at this step when pulls succeed again", p.style.age(h.AskedAt))
 	}
 	switch g := s.Gate; {
 	case g == nil:
 	case s.Held():
-		p.field("gate", "%s: %s", painted{"hold " + dash(g.Reason), warn}, dash(g.Message))
+		p.field("gate", "%s: %s", painted{"Pace holds this step (" + dash(g.Reason) + ")", warn}, dash(g.Message))
 		free := when(g.Reason != string(core.WaitingForReading), fmt.Sprintf("%d available, ", g.Free))
 		p.field("", "%schecked %s ago, held for %s%s", when(g.Need > 0, fmt.Sprintf("needs %d, %s", g.Need, free)),
 			p.style.age(g.AskedAt), p.style.age(g.Since), when(!g.Expected.IsZero(), "; more quota is expected "+p.style.expected(g.Expected)))
 	case g.Decision == "abort":
-		p.field("gate", "%s: %s", painted{"abort " + dash(g.Reason), bad}, dash(g.Message))
+		p.field("gate", "%s: %s", painted{"Pace aborts the Rollout (" + dash(g.Reason) + ")", bad}, dash(g.Message))
 	default:
 		p.field("gate", "%s", cmp.Or(g.Decision, "not answered yet"))
 	}
