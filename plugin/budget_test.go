@@ -16,7 +16,7 @@ func TestBudget(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(50))...)
 	h.expect(h.run("budget"), ExitOK, "203.0.113.42", "100/1h", "55", "50", "ok")
-	h.expect(h.run("budget", "hub", "--spent"), ExitOK, "registry counts 45 of 100/1h used (probed 9s ago)")
+	h.expect(h.run("budget", "hub", "--spent"), ExitOK, "registry counts 45, with a limit of 100/1h (probed 9s ago)")
 	h.expect(h.run("budget", "none"), ExitError, `no PullBudget "none"`)
 	h.expect(h.run("budget", "-o", "name"), ExitOK, "pullbudget.pullpace.dev/hub")
 	h.expect(h.run("budget", "-o", "xml"), ExitUsage, "unknown output format")

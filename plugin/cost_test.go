@@ -168,7 +168,8 @@ func TestCostNamesClocks(t *testing.T) {
 		d.Spec.ProgressDeadlineSeconds = &seconds
 	}), budget(0), node("a", 0))
 	h := newHarness(t, interceptor.Funcs{}, objects...)
-	h.expect(h.run("cost", "deploy/api"), ExitHold, "helm --wait (5m0s) would expire", "progressDeadlineSeconds (2h0m0s) would not expire")
+	h.expect(h.run("cost", "deploy/api"), ExitHold, "helm --wait (5m0s) would expire", "progressDeadlineSeconds (2h0m0s) would not expire",
+		"Argo CD health has no timeout")
 }
 
 // The quota has not changed for 58 minutes of its hour, so it is back in 2 minutes, within Helm's 5.
@@ -177,7 +178,7 @@ func TestCostAdvisesNoTimeoutIfHelmWaitsLongEnough(t *testing.T) {
 	hub := budget(0)
 	hub.Status.Accounts[0].RemainingSince = &metav1.MicroTime{Time: now.Add(-58 * time.Minute)}
 	h := newHarness(t, interceptor.Funcs{}, append(withAPI(func(*appsv1.Deployment) {}), hub, node("a", 0))...)
-	h.expect(h.run("cost", "deploy/api"), ExitHold, "helm --wait (5m0s) would not expire: this is Helm's default\n")
+	h.expect(h.run("cost", "deploy/api"), ExitHold, "helm --wait (5m0s) would not expire: Helm uses that timeout by default\n")
 }
 
 // Flux waits as long as its own object says. An autoscaler waits 15 minutes for a node that a policy holds.
@@ -204,10 +205,10 @@ func TestCostNamesClocksOfFluxAndAutoscalers(t *testing.T) {
 	want := map[string]view.Clock{
 		// The account has not changed for 10 minutes, so all pulls of the last hour are back in 50 minutes. Helm gets 5
 		// minutes more.
-		"helm --wait this is Helm's default. Set --timeout 55m, or --rollback-on-failure (--atomic) may roll back the release":       {Limit: "5m0s", Breaks: "yes"},
-		"Flux health check Kustomization flux-system/apps waits this long if it has health checks":                                   {Limit: "spec.timeout", Breaks: "unknown"},
-		"autoscaler patience this is how long cluster-autoscaler waits for a new node, and policy brief holds nodes for up to 10m0s": {Limit: "15m0s", Breaks: "no"},
-		"autoscaler patience this is how long cluster-autoscaler waits for a new node, and policy long holds nodes for up to 20m0s":  {Limit: "15m0s", Breaks: "yes"},
+		"helm --wait Helm uses that timeout by default. Set --timeout 55m. After a timeout, --rollback-on-failure (--atomic) rolls back the release": {Limit: "5m0s", Breaks: "yes"},
+		"Flux health check Kustomization flux-system/apps waits this long if it has health checks":                                                   {Limit: "spec.timeout", Breaks: "unknown"},
+		"autoscaler patience this is how long cluster-autoscaler waits for a new node, and policy brief holds nodes for up to 10m0s":                 {Limit: "15m0s", Breaks: "no"},
+		"autoscaler patience this is how long cluster-autoscaler waits for a new node, and policy long holds nodes for up to 20m0s":                  {Limit: "15m0s", Breaks: "yes"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("clocks (-want +got):\n%s", diff)

@@ -280,9 +280,9 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 	add := func(name, limit, breaks, why string) {
 		cost.Breaks = append(cost.Breaks, view.Clock{Name: name, Limit: limit, Breaks: breaks, Why: why})
 	}
-	helm, advice := breaksAfter(kube.HelmWait), "this is Helm's default"
+	helm, advice := breaksAfter(kube.HelmWait), "Helm uses that timeout by default"
 	if helm != "no" {
-		advice += ". Set --timeout " + kube.HelmTimeout(cost.Finish.To.Sub(s.env.Now())) + ", or --rollback-on-failure (--atomic) may roll back the release"
+		advice += ". Set --timeout " + kube.HelmTimeout(cost.Finish.To.Sub(s.env.Now())) + ". After a timeout, --rollback-on-failure (--atomic) rolls back the release"
 	}
 	add("helm --wait", kube.HelmWait.String(), helm, advice)
 	if seconds := d.Spec.ProgressDeadlineSeconds; seconds != nil {
@@ -296,7 +296,7 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 	if m := cluster.ManagedBy(d); m.Tool == "Flux" {
 		add("Flux health check", "spec.timeout", "unknown", m.Object+" waits this long if it has health checks")
 	} else {
-		add("Argo CD health", "none", "no", "Argo CD has no timeout, and reports Progressing until the pods are ready")
+		add("Argo CD health", "none", "no", "it stays Progressing until the pods are ready")
 	}
 	policies, _ := cluster.Policies(ctx, c) // without policies no node is held
 	for _, p := range policies {

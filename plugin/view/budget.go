@@ -393,12 +393,12 @@ func (p *page) spent(b Budget, c Controller) {
 func (p *page) counted(b Budget) {
 	reported := ""
 	if b.Limit != nil && b.Remaining != nil {
-		reported = fmt.Sprintf("; the registry %s %d of %s used%s", cmp.Or(when(b.ReadingTooOld, "counted"), "counts"),
+		reported = fmt.Sprintf("; the registry %s %d, with a limit of %s%s", cmp.Or(when(b.ReadingTooOld, "counted"), "counts"),
 			max(*b.Limit-*b.Remaining, 0), b.limit(), when(!b.ReadAt.IsZero(), " (probed "+p.style.age(b.ReadAt)+" ago)"))
 	}
 	p.field("counted", "Pace counted %s of quota used in this window%s", Noun(Sum(b.Spent, func(s Spent) int64 { return s.Units }), "unit"), reported)
 	for _, s := range b.Spent {
-		p.field("", "%d until %s", s.Units, p.style.clock(s.End))
+		p.field("", "%d of them in the interval that ends at %s", s.Units, p.style.clock(s.End))
 	}
 }
 

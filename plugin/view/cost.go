@@ -79,10 +79,12 @@ type Clock struct {
 
 // outcome says whether the timeout expires before the last pod starts.
 func (c Clock) outcome() painted {
-	switch c.Breaks {
-	case "yes":
+	switch {
+	case c.Limit == "none":
+		return painted{"has no timeout", good}
+	case c.Breaks == "yes":
 		return painted{"would expire", warn}
-	case "no":
+	case c.Breaks == "no":
 		return painted{"would not expire", good}
 	}
 	return painted{"may expire", warn}
@@ -150,18 +152,19 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 		p.field("not held", "%s: %s", painted{c.NotHeld, warn}, wording.Reason(core.Reason(c.NotHeld)))
 	} else {
 		if c.Verdict == "hold" && !c.HoldUntil.IsZero() {
-			p.field("deadline", "a pod that is held now is released by %s", st.clock(c.HoldUntil))
+			p.field("deadline", "if Pace holds a pod now, that hold expires at %s", st.clock(c.HoldUntil))
 		}
 		if c.MaxGated > 0 && c.Pods > c.MaxGated-c.Gated {
 			p.field("hold limit", "at most %d pods per namespace can be held, and %d already are; pods beyond that limit start without waiting", c.MaxGated, c.Gated)
 		}
 	}
 	for _, b := range c.Breaks {
-		p.field("timeout", "%s (%s) %s%s", b.Name, b.Limit, b.outcome(), when(b.Why != "", ": "+b.Why))
+		p.field("timeout", "%s%s %s%s", b.Name, when(b.Limit != "none", " ("+b.Limit+")"), b.outcome(), when(b.Why != "", ": "+b.Why))
 	}
 	for _, q := range c.Quotas {
-		text := fmt.Sprintf("ResourceQuota %q has %s of %s used for the resource %q. Held pods count too: adding %s for %s ", q.Name, q.Used, q.Hard, q.Resource, q.Adds, Noun(c.Surge, "surge pod"))
-		text += when(q.Fits, "fits") + when(!q.Fits, "does not fit, so some pods will not be created")
+		text := fmt.Sprintf("ResourceQuota %q allows %s=%s, of which %s is used. The rollout needs %s more for %s, even if held. ",
+			q.Name, q.Resource, q.Hard, q.Used, q.Adds, Noun(c.Surge, "surge pod"))
+		text += when(q.Fits, "That fits") + when(!q.Fits, "That does not fit, so some pods will not be created")
 		p.field("quota", "%s", painted{text, goodIf(q.Fits, bad)})
 	}
 	p.repeated("unknown", c.Unknown, warn)

@@ -76,7 +76,7 @@ func sampleCost() Cost {
 			Limit: 100, WindowSeconds: 3600, SeenAs: "203.0.113.42", More: soon()}},
 		Class: "rollout", Nodes: 117, Finish: soon(), HoldUntil: now.Add(24 * time.Hour), Gated: 450, MaxGated: 500,
 		Breaks: []Clock{
-			{Name: "helm --wait", Limit: "5m0s", Breaks: "yes", Why: "this is Helm's default. Set --timeout 45m, or --rollback-on-failure (--atomic) may roll back the release"},
+			{Name: "helm --wait", Limit: "5m0s", Breaks: "yes", Why: "Helm uses that timeout by default. Set --timeout 45m. After a timeout, --rollback-on-failure (--atomic) rolls back the release"},
 			{Name: "progressDeadlineSeconds", Limit: "10m0s", Breaks: "no", Why: "Pace extends this deadline while pods are held"},
 		},
 		Surge:  20,

@@ -34,7 +34,7 @@ func Defaults() []Default {
 		{"lag", "5s, or a twelfth of the window if that is less"},
 		{"foreign-use quantile", "1e-4"},
 		{"reserve", "none: percent 0, rollback None. A rollback reserve counts only images that nodes would have to pull"},
-		{"classes, most urgent first", "node-critical, rollback, serving, rollout, batch, pre-pull, ci; only administrators map PriorityClasses to them; the default is rollout. A reserve is withheld from batch, pre-pull and ci, but never from a rollout that could start now"},
+		{"classes, most urgent first", "node-critical, rollback, serving, rollout, batch (also named pre-pull), ci; only administrators map PriorityClasses to them; the default is rollout. A reserve is withheld from batch, pre-pull and ci, but never from a rollout that could start now"},
 		{"share", "fractionOfRemaining 1, guard 0"},
 		{"breaker", "opens when 20 % of pulls fail or after one 429; stays open for Retry-After, or else for a random back-off that doubles from 30s to 30m; closes after 3 successful pulls"},
 		{"weights over namespaces", "1"},
