@@ -93,7 +93,7 @@ func asksAgain(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	}); err != nil {
 		return err
 	}
-	err = s.Says(ctx, 0, []string{"in the last 24h: " + s.Name, "imagePullPolicy IfNotPresent and a fixed tag in Deployment/asks -n " + s.Name}, "pace", "budget", s.Name, "--spent")
+	err = s.Says(ctx, 0, []string{"in the last 24h: ", " by " + s.Name, "imagePullPolicy IfNotPresent and a fixed tag in Deployment/asks -n " + s.Name}, "pace", "budget", s.Name, "--spent")
 	r.Note("said", s.Kubectl(ctx, "pace", "budget", s.Name, "--spent").Stdout)
 	return err
 }
