@@ -36,7 +36,7 @@ func TestNoCommandReliesOnAProbeResultOlderThanItsWindow(t *testing.T) {
 	}{
 		{[]string{"status"}, ExitOK, "The last probe is older than the rate limit's window"},
 		{[]string{"budget"}, ExitOK, "The last probe is older than the rate limit's window"},
-		{[]string{"budget", "--spent"}, ExitOK, "counted 12 of 12/1m30s used (probed 5m ago)"},
+		{[]string{"budget", "--spent"}, ExitOK, "counted 12, with a limit of 12/1m30s (probed 5m ago)"},
 		{[]string{"budget", "-o", "json"}, ExitOK, `"readingTooOld": true`},
 		{[]string{"cost", "deploy/api"}, ExitHold, "not known (it was 0 when probed 5m ago)"},
 		{[]string{"cost", "deploy/api", "-o", "json"}, ExitHold, "WaitingForReading"},
