@@ -38,7 +38,7 @@ func replaced(ctx context.Context, s *scene, r *suite.Report) error {
 	r.Note("said", price.Stdout)
 	const step = `{"spec":{"nodes":{"pauseDisruption":true}}}`
 	// The plugin does not know how many manifests an image has, so it assumes two.
-	if err := price.Tells(3, fmt.Sprintf("%d units for %d nodes", 2*replacing*eachNode, replacing), "1 node at a time", step); err != nil {
+	if err := price.Tells(3, fmt.Sprintf("%d units of quota for %d nodes", 2*replacing*eachNode, replacing), "1 node at a time", step); err != nil {
 		return err
 	}
 	if err := s.Kubectl(ctx, "patch", "pacepolicy", "default", "--type", "merge", "-p", step).Tells(0); err != nil {
