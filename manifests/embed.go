@@ -24,6 +24,10 @@ const Registries = "pacer-registries"
 // PrePulls is the name of the role, its binding and the policy that let the controller bring images ahead.
 const PrePulls = "pacer-prepulls"
 
+// Replacements is the name of the role, its binding and the policy that let the failsafe delete a held pod whose release
+// is rejected. The role is left out whenever Evictions or PrePulls is.
+const Replacements = "pacer-replacements"
+
 // Viewers is the name of the role and its binding that let users read PullBudgets.
 const Viewers = "pace-view"
 

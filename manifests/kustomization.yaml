@@ -15,6 +15,7 @@ resources:
 - rbac/prepulls.yaml
 - rbac/probe.yaml
 - rbac/registries.yaml
+- rbac/replacements.yaml
 - rbac/rollouts.yaml
 - rbac/users.yaml
 - controller/deployment.yaml

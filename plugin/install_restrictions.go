@@ -88,6 +88,8 @@ func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ 
 		manifests.Registries: o.override.WithoutRegistries,
 		manifests.Evictions:  o.override.WithoutEvictions,
 		manifests.PrePulls:   o.override.WithoutPrePulls,
+
+		manifests.Replacements: o.override.WithoutEvictions || o.override.WithoutPrePulls,
 	}
 	for name, isOmitted := range omitted {
 		if !isOmitted {
@@ -119,6 +121,8 @@ func (o *installOptions) explainRBAC() error {
 		manifests.Registries: "--budgets=none",
 		manifests.Evictions:  "--without-evictions",
 		manifests.PrePulls:   "--without-prepulls",
+
+		manifests.Replacements: "--without-evictions",
 	}
 	for i := range all.Rules {
 		all.Rules[i].Without = omittedBy[all.Rules[i].Who]

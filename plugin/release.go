@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
@@ -38,7 +39,8 @@ func newExpedite(s *session) *cobra.Command {
 			"that it gets the next available quota. The command prints the expected start time.\n\n" +
 			"With --now, the pods are released immediately, even if the controller is down. The registry\n" +
 			"may then throttle their pulls (429), which opens the circuit breaker for every workload that\n" +
-			"uses the same account.\n\n" +
+			"uses the same account. The command waits until the holds have ended. If the controller does\n" +
+			"not end them, the command does, with your permissions, or exits with code 1.\n\n" +
 			"`release` is the deprecated former name of this command.",
 		Example: s.examples(
 			"# Move a Deployment, or one pod, to the front of the queue",
@@ -62,6 +64,9 @@ func newExpedite(s *session) *cobra.Command {
 			err = o.releaseOne(cmd.Context(), t)
 			if err == nil && o.controllerWorks && !o.dry.on() {
 				err = o.addExpectedStart(cmd.Context(), t)
+			}
+			if err == nil {
+				err = o.confirmReleases(cmd.Context())
 			}
 			if err != nil {
 				return err
@@ -97,6 +102,11 @@ func (o *releaseOptions) releaseOne(ctx context.Context, t cluster.Target) error
 	switch {
 	case t.Kind == cluster.Rollout:
 		return fmt.Errorf("%s: %s. Nothing was changed", t, skipStepHint(t, obj.GetNamespace()))
+	case t.Kind == cluster.Deployment && gate.Blocks(obj):
+		if err := o.releaseObject(ctx, t, obj); err != nil {
+			return err
+		}
+		return o.releasePods(ctx, obj.GetNamespace(), t.String())
 	case t.Kind == cluster.Deployment, isJob && !gate.Suspended(job): // its pods are held one by one
 		return o.releasePods(ctx, obj.GetNamespace(), t.String())
 	}
@@ -134,11 +144,14 @@ func (o *releaseOptions) releaseObject(ctx context.Context, t cluster.Target, ob
 	for try := 1; ; try++ {
 		err := o.patch(ctx, t, obj, map[bool]string{true: "released", false: "first in line"}[o.atOnce], func(obj client.Object) bool {
 			if !o.controllerWorks {
-				gate.Clean(obj)
+				endHold(obj)
 			}
 			cluster.SetOrder(obj, v1alpha1.AnnotationOverride, o.annotation())
 			return true
 		})
+		if o.atOnce && refusal.Is(err) {
+			return stillHeldError(t, obj, err)
+		}
 		// A new node changes all the time: the kubelet, controllers and autoscalers write to it. Try again.
 		if t.Kind != cluster.Node || !apierrors.IsConflict(err) || try == 10 {
 			return err
@@ -175,6 +188,9 @@ func (o *releaseOptions) releaseAll(ctx context.Context) error {
 		if err := o.releasePods(ctx, "", ""); err != nil {
 			return err
 		}
+	}
+	if err := o.confirmReleases(ctx); err != nil {
+		return err
 	}
 	return show(o.s, o.out, o.result, view.OrderPage)
 }

@@ -22,10 +22,10 @@ import (
 
 func TestReleaseAsksTheController(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, asKim(), pacedCluster(heldPod("api-1", "api"))...)
+	h := newHarness(t, withObedientController(asKim()), pacedCluster(heldPod("api-1", "api"))...)
 	h.expect(h.run("release", "deploy/api", "--now", "--reason", "customers wait"), ExitOK, "deploy/api in shop released", "kubectl pace status -w")
 	wantOrder(t, read(h, deployment("api")), v1alpha1.AnnotationOverride, v1alpha1.Order{By: "kim", Reason: "customers wait", At: now, Now: true})
-	if len(read(h, heldPod("api-1", "api")).Spec.SchedulingGates) != 2 {
+	if gate.ReleasedAt(read(h, heldPod("api-1", "api"))).IsZero() {
 		t.Error("the gate is the controller's to take off while it works")
 	}
 	var events eventsv1.EventList

@@ -124,6 +124,7 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 		{"webhook", readInto(&model.Webhook, hasWebhook)}, {"policies", readInto(&policies, cluster.Policies)}, {"namespaces", readInto(&model.Namespaces, optedInNamespaces)},
 		{"held pods", readInto(&pods, allOrOwn(own, cluster.HeldPods))}, {"held jobs", readInto(&jobs, allOrOwn(own, cluster.HeldJobs))},
 		{"held rollouts", readInto(&steps, allOrOwn(own, cluster.HeldSteps))}, {"held nodes", readInto(&model.HeldNodes, cluster.HeldNodes)},
+		{"suspended holds", readInto(&model.Suspended, cluster.Suspensions)}, {"stuck holds", readInto(&model.Stuck, allOrOwn(own, cluster.StuckHolds))},
 		{"accounts", readInto(&budgets, cluster.Budgets)},
 		{"blocked workloads", readInto(&model.Blocked, allOrOwn(own, blocked))}, // after the accounts, which tell of outages
 	} {

@@ -17,7 +17,8 @@ webhooks:
   sideEffects: None
   timeoutSeconds: 2
   matchPolicy: Equivalent
-  reinvocationPolicy: Never
+  # Webhooks run in the order of their names, and a later one may add a container or rewrite an image.
+  reinvocationPolicy: IfNeeded
   rules:
   - apiGroups: [""]
     apiVersions: [v1]
@@ -188,6 +189,34 @@ webhooks:
     matchLabels: {pullpace.dev/pace: enabled}
     matchExpressions:
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, pullpace-system]}
+# Reverts what other admission controllers change in a release, because the policy pacer-updates would reject their
+# changes as Pace's own. It receives only the controller's second attempt to release a held object.
+- name: releases.pullpace.dev
+  admissionReviewVersions: [v1]
+  clientConfig:
+    service: {name: pacer, namespace: pullpace-system, path: /revert-mutations, port: 443}
+  failurePolicy: Ignore
+  sideEffects: None
+  timeoutSeconds: 2
+  matchPolicy: Equivalent
+  reinvocationPolicy: IfNeeded
+  rules:
+  - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods, nodes], scope: "*"}
+  - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments], scope: Namespaced}
+  - {apiGroups: [batch], apiVersions: [v1], operations: [UPDATE], resources: [jobs], scope: Namespaced}
+  # Holds must end even after a namespace has opted out.
+  namespaceSelector:
+    matchExpressions:
+    - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, pullpace-system]}
+  matchConditions:
+  - name: retried-by-the-controller
+    expression: >-
+      request.userInfo.?username.orValue('') == 'system:serviceaccount:pullpace-system:pacer' &&
+      request.?options.?fieldManager.orValue('') == 'pullpace-retry'
+  - name: was-held
+    expression: >-
+      oldObject.metadata.?labels[?'pullpace.dev/held'].hasValue() || oldObject.metadata.?annotations[?'pullpace.dev/saved'].hasValue() ||
+      oldObject.spec.?taints.orValue([]).exists(t, t.key == 'pullpace.dev/held')
 # Lets everything go before our namespace is deleted: nobody is left after that who could.
 - name: removal.pullpace.dev
   admissionReviewVersions: [v1]

@@ -149,15 +149,26 @@ spec:
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHoldNearBound.md
     - alert: PaceReleaseRefused
       expr: |
-        sum(increase(pullpace_release_refused_total[10m])) > 0
+        sum(increase(pullpace_release_refused_total[10m])) > 0 or max(pullpace_hold_suspensions) > 0
       labels:
         severity: warning
       annotations:
-        summary: 'The API server rejects the removal of Pace''s scheduling gate.'
+        summary: 'The API server rejects the removal of Pace''s scheduling gate or taint.'
         description: >-
-          {{ $value | humanize }} releases were rejected in the last 10 minutes, usually by a policy engine. The pods
-          stay held until maxHold expires, when the failsafe tries to release them.
+          Pace has suspended holds where its releases are rejected, usually by a policy engine, so pulls there may be
+          throttled. `kubectl pace status` shows where.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceReleaseRefused.md
+    - alert: PaceHoldStuck
+      expr: |
+        max by (object_namespace, object) (pullpace_failsafe_stuck_hold) > 0
+      labels:
+        severity: critical
+      annotations:
+        summary: 'Pace can neither release nor replace {{ $labels.object }}.'
+        description: >-
+          The API server rejects Pace's release. To end the hold, run `kubectl pace expedite {{ $labels.object }}{{ if
+          $labels.object_namespace }} -n {{ $labels.object_namespace }}{{ end }} --now --reason stuck`.
+        runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHoldStuck.md
     - alert: PacePodsSlippedBy
       expr: |
         max by (policy) (pullpace_slipped_pods) > 0

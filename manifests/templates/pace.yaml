@@ -35,6 +35,9 @@ namespace only if it must change a label. Helm does not delete it in either case
 {{- if and (eq (toString $values.prePulls) "false") (eq $object.metadata.name "pacer-prepulls") (hasPrefix "ClusterRole" $object.kind) }}
 {{- $omit = true }}
 {{- end }}
+{{- if and (or (not $values.evictions) (eq (toString $values.prePulls) "false")) (eq $object.metadata.name "pacer-replacements") (hasPrefix "ClusterRole" $object.kind) }}
+{{- $omit = true }}
+{{- end }}
 {{- if and (eq $object.kind "ClusterRoleBinding") (eq $object.metadata.name "pace-view") (kindIs "slice" $viewers) }}
 {{- $_ := set $object "subjects" $viewers }}
 {{- $omit = empty $viewers }}

@@ -57,6 +57,8 @@ type releaser struct {
 	announcer *announcer
 	metrics   *metrics.Metrics
 	wake      func() // asks for another turn soon
+
+	suspensions *suspensions
 }
 
 // start is one pod, node or step of a Rollout that starts in this turn.
@@ -81,7 +83,7 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 	var starts []*start
 	chosen := map[core.PodID]bool{}
 	add := func(id core.PodID, s start) {
-		if chosen[id] || len(starts) >= limit {
+		if chosen[id] || len(starts) >= limit || r.suspensions.backsOff(d.At, s.object) {
 			return
 		}
 		sharing := s.release.Count
@@ -118,6 +120,13 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 		letting := r.destination(release)
 		for _, pod := range podsOf(release) {
 			add(kube.PodID(pod), start{object: pod, release: release, letting: letting, together: together[groupReason{release.Group, release.Reason}]})
+		}
+	}
+	// Where holds are suspended, new pods pull without waiting, and would keep using the quota that held pods wait for.
+	for _, hold := range d.Holds {
+		release := engine.Release{Group: hold.Group, Reason: core.HoldsSuspended}
+		for id, object := range r.suspensions.holdsToEnd(d.At, tracker, hold) {
+			add(id, start{object: object, release: release})
 		}
 	}
 	return starts
@@ -231,6 +240,7 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 // noteStarted counts a release and ends what was said of its hold.
 func (r *releaser) noteStarted(s *start) {
 	reason := s.release.Reason
+	r.suspensions.released(r.clock.Now(), s.object)
 	if _, isNode := s.object.(*corev1.Node); isNode {
 		r.metrics.NodeReleases.WithLabelValues(string(reason)).Inc()
 		return
@@ -260,6 +270,7 @@ func (r *releaser) noteRefused(ctx context.Context, s *start, refusedInGroup int
 		return
 	}
 	r.metrics.ReleaseRefused.Inc()
+	r.suspensions.refused(ctx, r.clock.Now(), s.object, s.err)
 	if refusedInGroup <= status.EachAtOnce {
 		r.announcer.say(s.object, corev1.EventTypeWarning, core.ReleaseRefused, refusedText(s.err))
 	}

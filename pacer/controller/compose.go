@@ -37,7 +37,7 @@ import (
 // compose makes all parts of Pace and hands them to mgr, which runs them. Parts that do not say otherwise run on the
 // leader only.
 func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *webhook.Certificate) error {
-	c := mgr.GetClient()
+	c := retryingClient{Client: mgr.GetClient()}
 	live := mgr.GetAPIReader()
 	events := mgr.GetEventRecorder("pullpace")
 	clock := tape.NewClock()
@@ -53,6 +53,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	admit := webhook.New(webhook.Options{Client: c, Live: live, Cache: mgr.GetCache(), Scheme: mgr.GetScheme(), Clock: clock, Namespace: o.Namespace,
 		Beating:   func() bool { return !removal.underWay(ctx) && watchdog.turnsComplete() },
 		Beat:      watchdog.heartbeat.Renewed,
+		Refusals:  watchdog.heartbeat.Refusals,
 		Manifests: images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted})
 	puller := prepull.New(prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price})
@@ -159,9 +160,11 @@ func newTurn(c turnConfig) *Turn {
 	explainer := status.NewExplainer(c.client, c.events, c.clock)
 	orders := status.NewOrders(c.events, tracker.BudgetsOf)
 	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[kube.Owner]time.Time{}}
-	restorer := newRestorer(c.client, c.events, c.price)
-	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics, tidyAgainAt: map[types.UID]time.Time{}}
-	evictor := newEvictor(c.client, c.events, c.metrics, feed.wake)
+	suspensions := newSuspensions(c.client, c.events, c.metrics)
+	restorer := newRestorer(c.client, c.events, c.price, suspensions)
+	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics,
+		suspensions: suspensions, tidyAgainAt: map[types.UID]time.Time{}}
+	evictor := newEvictor(c.client, c.events, c.metrics, suspensions, feed.wake)
 	evictions := &evictions{evictor: evictor, engines: engines, rights: rights}
 	return &Turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
@@ -169,8 +172,8 @@ func newTurn(c turnConfig) *Turn {
 		cache:   c.cache, feed: feed, objects: objects, rights: rights, autoscaler: c.autoscaler,
 		prober: readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
-			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake},
-		nodes: nodes, restorer: restorer,
+			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, suspensions: suspensions},
+		nodes: nodes, restorer: restorer, suspensions: suspensions,
 		evictor: evictor, evictions: evictions, disruption: newDisruption(c.client, c.events), rebalancer: &rebalancer{client: c.client, evictor: evictor, engines: engines, rights: rights},
 		registries: &registries{client: c.client, logins: c.logins},
 		steps: &rolloutSteps{client: c.client, events: c.events, questions: argo.NewQuestions(c.clock, feed.wake), objects: objects,

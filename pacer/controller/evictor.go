@@ -40,6 +40,9 @@ type eviction struct {
 	movingSince time.Time
 }
 
+// needsGate reports whether the eviction helps only if Pace can choose when and where the replacement starts.
+func (ev eviction) needsGate() bool { return ev.reason != v1alpha1.EvictedUnschedulable }
+
 // evictor carries out all evictions of the controller. It does so in the background, so that a slow answer delays no turn.
 // It is safe for concurrent use.
 type evictor struct {
@@ -48,18 +51,23 @@ type evictor struct {
 	metrics *metrics.Metrics
 	wake    func() // asks for another turn soon
 	running sync.WaitGroup
+	// suspensions is read only by start, which the turn calls.
+	suspensions *suspensions
 
 	mu       sync.Mutex
 	inFlight map[core.PodID]bool
 	changed  []core.PodID // pods that were not evicted because they had changed since we saw them
 }
 
-func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, wake func()) *evictor {
-	return &evictor{client: c, events: events, metrics: metrics, wake: wake, inFlight: map[core.PodID]bool{}}
+func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, suspensions *suspensions, wake func()) *evictor {
+	return &evictor{client: c, events: events, metrics: metrics, suspensions: suspensions, wake: wake, inFlight: map[core.PodID]bool{}}
 }
 
 // start begins an eviction and returns at once.
 func (e *evictor) start(ctx context.Context, ev eviction) {
+	if ev.needsGate() && e.suspensions.has(ev.pod.Namespace) {
+		return
+	}
 	id := kube.PodID(ev.pod)
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -41,6 +42,8 @@ type nodeHolds struct {
 	engines   *engines
 	announcer *announcer
 	metrics   *metrics.Metrics
+	// suspensions says whether the release of a node was rejected. No further node is held then.
+	suspensions *suspensions
 	// tidyAgainAt is when a node may be cleaned again.
 	tidyAgainAt map[types.UID]time.Time
 }
@@ -56,6 +59,12 @@ func (h *nodeHolds) hold(ctx context.Context, d engine.Decision) (excess []kube.
 			continue
 		}
 		h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.Excluded)...)
+	}
+	if h.suspensions.has(refusal.Nodes) {
+		for _, next := range waiting {
+			h.engines.observe(now, tracker.ExemptNode(now, next.Node, core.HoldsSuspended)...)
+		}
+		return excess
 	}
 	// 32 nodes are written at the same time, and 8 releases: in the time of 100 releases we can hold 400 nodes.
 	limit := holdsInFlight / patchesInFlight * h.writes.Bound(engine.MostWrites)
@@ -120,6 +129,7 @@ type rights struct {
 	client               client.Client
 	checkedAt            time.Time
 	holdNodes, evictPods bool
+	deletePods           bool
 	err                  error
 }
 
@@ -140,10 +150,15 @@ func (r *rights) check(ctx context.Context, now time.Time) {
 	}
 	r.holdNodes = allowed(r.holdNodes, "patch", "nodes", "") && allowed(r.holdNodes, "patch", "nodes", "status")
 	r.evictPods = allowed(r.evictPods, "create", "pods", "eviction")
+	r.deletePods = allowed(r.deletePods, "delete", "pods", "")
 	if r.err != nil {
 		log.FromContext(ctx).Error(r.err, "permissions not checked")
 	}
 }
+
+// failsafeReplacesPods reports whether the failsafe may delete held pods. Every way of installing Pace grants it that
+// permission exactly if the controller may both evict and delete pods.
+func (r *rights) failsafeReplacesPods() bool { return r.evictPods && r.deletePods }
 
 // barred returns why no node can be held. It is empty if nodes can be held.
 func (r *rights) barred() string {

@@ -38,6 +38,8 @@ type restorer struct {
 	client client.Client
 	events recorder.EventRecorder
 	price  priceFunc // nil: nothing can be priced
+	// suspensions learns of Deployments whose fields could not be restored.
+	suspensions *suspensions
 	// retryAt is when a workload may be tried again that the API server refused to change.
 	retryAt map[types.UID]time.Time
 	// resting are Deployments with held pods that need no write until they change. Without it we would look at
@@ -47,8 +49,8 @@ type restorer struct {
 	spared map[kube.Owner]bool
 }
 
-func newRestorer(c client.Client, events recorder.EventRecorder, price priceFunc) *restorer {
-	return &restorer{client: c, events: events, price: price, retryAt: map[types.UID]time.Time{}, spared: map[kube.Owner]bool{}}
+func newRestorer(c client.Client, events recorder.EventRecorder, price priceFunc, suspensions *suspensions) *restorer {
+	return &restorer{client: c, events: events, price: price, suspensions: suspensions, retryAt: map[types.UID]time.Time{}, spared: map[kube.Owner]bool{}}
 }
 
 // fieldWrite brings the fields of one object up to date.
@@ -80,7 +82,9 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 		}
 	}
 	for _, deployment := range tracker.Unprepared() {
-		add(deployment, func() error { return r.prepare(ctx, deployment) })
+		if !r.suspensions.has(deployment.Namespace) {
+			add(deployment, func() error { return r.prepare(ctx, deployment) })
+		}
 	}
 	for _, replicaSet := range tracker.Copies() {
 		add(replicaSet, func() error {
@@ -105,11 +109,19 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 	}
 	for _, done := range writes {
 		r.noteError(ctx, now, done.object, done.err)
+		if _, isHeld := gate.SavedOf(done.object); isHeld && isDeployment(done.object) {
+			r.suspensions.refused(ctx, now, done.object, done.err)
+		}
 		if job, isJob := done.object.(*batchv1.Job); isJob && isRefusal(done.err) {
 			events = append(events, tracker.DeadlineStays(job)...)
 		}
 	}
 	return events
+}
+
+func isDeployment(object client.Object) bool {
+	_, is := object.(*appsv1.Deployment)
+	return is
 }
 
 // altered returns the Deployments whose fields were changed. If the image of one fails, its old pods stay, and its

@@ -145,7 +145,7 @@ func (c *simulation) turn() {
 	for _, p := range c.pods {
 		tracker.Pod(c.now, p)
 	}
-	newRestorer(c.client, events.NewFakeRecorder(1000), nil).settle(context.Background(), c.now, tracker, nil)
+	newRestorer(c.client, events.NewFakeRecorder(1000), nil, &suspensions{}).settle(context.Background(), c.now, tracker, nil)
 }
 
 // makeSimulation returns a cluster whose webhook also sees the writes of the leader.

@@ -264,7 +264,7 @@ func BenchmarkSettleHeld(b *testing.B) {
 		tracker.ReplicaSet(shop.ReplicaSet("v1", 1, func(rs *appsv1.ReplicaSet) { rs.Name, rs.OwnerReferences[0].Name = name+"-v1", name }))
 		tracker.Pod(shop.Start, shop.Pod(i, func(p *corev1.Pod) { p.OwnerReferences[0].Name = name + "-v1" }))
 	}
-	r := newRestorer(fake.NewClientBuilder().Build(), events.NewFakeRecorder(1), nil)
+	r := newRestorer(fake.NewClientBuilder().Build(), events.NewFakeRecorder(1), nil, &suspensions{})
 	if all := tracker.Altered(); len(all) != deployments || !all[0].Held {
 		b.Fatalf("%d Deployments are altered", len(all))
 	}

@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -62,6 +63,9 @@ type Turn struct {
 	rebalancer *rebalancer
 	registries *registries
 	steps      *rolloutSteps
+
+	// suspensions tells those that act where Pace holds nothing, because releases are rejected.
+	suspensions *suspensions
 
 	// These report.
 	decisions decisionLog
@@ -150,9 +154,11 @@ func (t *Turn) begin(ctx context.Context) error {
 	live := t.releaser.writer.live
 	var budgets v1alpha1.PullBudgetList
 	var policies v1alpha1.PacePolicyList
-	if err := errors.Join(live.List(ctx, &budgets), live.List(ctx, &policies)); err != nil {
+	var lastBeat heartbeat.Watch
+	if err := errors.Join(live.List(ctx, &budgets), live.List(ctx, &policies), lastBeat.Read(ctx, live, t.heart.Lease, t.clock.Now())); err != nil {
 		return fmt.Errorf("reading the stored status: %w", err)
 	}
+	t.suspensions.restore(refusal.Parse(lastBeat.Refusals()))
 	var state engine.State
 	for i := range budgets.Items {
 		state.Accounts = append(state.Accounts, budgets.Items[i].States()...)
@@ -200,6 +206,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 		t.metrics.TurnErrors.Inc()
 		return now.Add(time.Second), err
 	}
+	t.heart.Refusals = t.suspensions.report(t.rights.failsafeReplacesPods()).String()
 	t.metrics.TurnDone(t.clock.Now(), t.clock.Since(began))
 	if err := t.heart.Beat(ctx, t.clock.Now()); err != nil {
 		return now.Add(time.Second), err
@@ -227,6 +234,7 @@ func (t *Turn) observe(ctx context.Context, now time.Time) {
 	t.hinter.ask(ctx, tracker.Wordless(now, hintsAtOnce))
 	t.steps.observe(now, changes)
 	t.recordOrders(now)
+	t.suspensions.expire(ctx, now)
 	t.rights.check(ctx, now)
 	t.engines.observe(now, slices.Concat(tracker.NodesHoldable(now, t.rights.holdNodes), tracker.ClusterAutoscaler(now, t.autoscaler()),
 		tracker.MayEvict(t.rights.evictPods), tracker.Advance(now))...)

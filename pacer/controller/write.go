@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
@@ -201,10 +202,7 @@ func patch(ctx context.Context, c client.Client, before, next client.Object) err
 }
 
 // isRefusal reports whether the API server or an admission webhook said no. Other errors are faults on the way.
-func isRefusal(err error) bool {
-	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) ||
-		apierrors.IsMethodNotSupported(err) || apierrors.IsRequestEntityTooLargeError(err) || errors.Is(err, errForeignGate)
-}
+func isRefusal(err error) bool { return refusal.Is(err) || errors.Is(err, errForeignGate) }
 
 // refusedText tells people why a release was not written. It may quote somebody else's webhook.
 func refusedText(err error) string {

@@ -57,6 +57,8 @@ const (
 	Recreate   Reason = "Recreate"
 	Excluded   Reason = "Excluded"
 	Hopeless   Reason = "Hopeless"
+
+	HoldsSuspended Reason = "HoldsSuspended"
 )
 
 // ReasonInfo documents one Reason.
@@ -83,7 +85,7 @@ var reasons = []ReasonInfo{
 	{ImageFailing, Held, "an image of this revision cannot be pulled, and waiting does not change that", "correct the image or its pull secret. Pace then continues by itself. To continue now: `kubectl pace resume --reason`"},
 	{Paused, Held, "a user paused it", "`kubectl pace resume --reason`"},
 	{ForeignGate, Held, "the pod has another controller's scheduling gate", "wait for the other controller to remove its scheduling gate"},
-	{ReleaseRefused, Held, "the API server rejected Pace's update to release the pod or node", "read the API server's error message. Often a policy engine has denied the update"},
+	{ReleaseRefused, Held, "the API server rejected Pace's update to release the pod or node", "exempt Pace's service accounts from the policy that the error names. To start now with your own permissions: `kubectl pace expedite --now --reason`"},
 	{Unverified, Held, "Pace could not verify the caller of the gate endpoint", "call the gate endpoint from a running AnalysisRun that names this rollout"},
 	{NotLeader, Held, "this replica is not the leader; try again", ""},
 	{Warm, Released, "its nodes have the images", ""},
@@ -100,6 +102,7 @@ var reasons = []ReasonInfo{
 	{Recreate, NotHeld, "its Deployment deletes all old pods first", "use strategy RollingUpdate"},
 	{Excluded, NotHeld, "Pace never holds pods of this kind", ""},
 	{Hopeless, NotHeld, "the registry cannot supply these pulls in time, so waiting would not help", "use credentials or a mirror, or pin images"},
+	{HoldsSuspended, NotHeld, "the API server rejected a release in its namespace or of a node, so Pace has suspended holds there", "exempt Pace's service accounts from the policy that the ReleaseRefused Event names"},
 }
 
 // Reasons returns the closed list in the order of the reference page.

@@ -1,6 +1,7 @@
 // Package failsafe lets go of what Pace holds when the controller does not. If the controller has been gone for a
 // while, everything goes. While it is there, only holds go whose time is over. The failsafe runs beside the
-// controller, as a process with its own service account, and can only take off what Pace put on.
+// controller, as a process with its own service account, and can only take off what Pace put on. If the API server
+// rejects that, the failsafe deletes the held pod so that its owner replaces it, or asks a person to end the hold.
 //
 // It knows no budget, reads no registry and shares no decision code, so that it still works when those are broken.
 // While the controller completes turns, the failsafe leaves decisions to it.
@@ -23,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/heartbeat"
@@ -33,6 +35,8 @@ const (
 	reasonFailsafe    = "Failsafe"
 	reasonHoldExpired = "HoldExpired"
 	reasonRefused     = "ReleaseRefused"
+	reasonSuspended   = "HoldsSuspended"
+	reasonPaused      = "Paused"
 )
 
 // lookEvery is the time between two looks. Each look ends at most one hold whose time is over.
@@ -41,10 +45,11 @@ const lookEvery = time.Second
 // leastSpread is the least time in which everything goes. The failsafe may notice late that the controller is gone.
 const leastSpread = 30 * time.Second
 
-// An object rests after it was freed, until the cache shows that. It rests longer if the API server refused to free
-// it.
+// An object rests after it was freed, until the cache shows that. It rests longer if it could not be freed, except
+// after the first rejection: the second one lets the failsafe replace a pod.
 const (
 	restFreed   = 10 * time.Second
+	restOnce    = 10 * time.Second
 	restRefused = 30 * time.Second
 )
 
@@ -63,6 +68,11 @@ type Failsafe struct {
 	goneSince time.Time               // when the failsafe noticed that the controller is gone; zero: it is there
 	next      time.Time               // when the next object goes while the controller is gone
 	resting   map[types.UID]time.Time // until when objects rest
+
+	// beside is true in the controller, which may not replace pods and leaves rejected releases to the failsafe proper.
+	beside    bool
+	suspended map[string]refusal.Suspension // where the controller has suspended holds
+	troubled  map[types.UID]*troubledHold   // the holds there, and those whose release was rejected
 }
 
 // Start looks until ctx ends. It implements manager.Runnable.
@@ -83,18 +93,23 @@ func (f *Failsafe) look(ctx context.Context) error {
 	if err := f.watch.Read(ctx, f.live, f.lease, now); err != nil {
 		return err
 	}
-	held, err := f.held(ctx, now)
+	all, err := f.listHeld(ctx)
 	if err != nil {
 		return err
 	}
 	lastTurn, gone := f.watch.Gone(now)
-	f.metrics.looked(now, gone, len(held))
+	f.metrics.looked(now, gone, len(all))
+	f.suspended = refusal.Parse(f.watch.Refusals()).Suspended
+	f.noteTroubled(now, all)
+	f.freeTroubled(ctx, now, all)
+	held := f.withoutResting(now, all)
 	if gone {
 		f.freeAll(ctx, now, lastTurn, held)
 	} else {
 		f.goneSince, f.next = time.Time{}, time.Time{}
 		f.freeExpired(ctx, now, held)
 	}
+	f.reportStuck(all)
 	return f.beat.Beat(ctx, now)
 }
 
@@ -179,19 +194,25 @@ func (f *Failsafe) free(ctx context.Context, now time.Time, o client.Object, rea
 		f.metrics.released.WithLabelValues(reason).Inc()
 		logger.Info("hold released")
 		f.events.Eventf(o, nil, corev1.EventTypeWarning, reason, "Release", "%s", why(reason))
-	case apierrors.IsNotFound(err) || apierrors.IsConflict(err):
+	case !refusal.Is(err) && (apierrors.IsNotFound(err) || apierrors.IsConflict(err)):
 		// The object is gone or changed. The next look sees it as it is then.
 	default:
 		f.resting[o.GetUID()] = now.Add(restRefused)
 		f.metrics.errors.Inc()
 		logger.Error(err, "hold not released")
+		if refusal.Is(err) && !f.beside {
+			f.handleRefusal(ctx, now, o, reason, err)
+		}
 	}
 	return err == nil
 }
 
 func why(reason string) string {
-	if reason == reasonFailsafe {
+	switch reason {
+	case reasonFailsafe:
 		return "released by the failsafe, because the controller has not reconciled for " + heartbeat.Gone.String()
+	case reasonSuspended:
+		return "released by the failsafe, because the API server rejects the controller's releases"
 	}
 	return "released by the failsafe, because its hold-until time has passed"
 }
@@ -246,7 +267,7 @@ func (f *Failsafe) freeNow(ctx context.Context) (int, error) {
 
 // Beside returns a failsafe for use in another program. It watches no heartbeat, and only does what it is called for.
 func Beside(c client.Client, events recorder.EventRecorder, clk clock.PassiveClock) *Failsafe {
-	return &Failsafe{client: c, live: c, events: events, clock: clk, metrics: NewMetrics(prometheus.NewRegistry())}
+	return &Failsafe{client: c, live: c, events: events, clock: clk, metrics: NewMetrics(prometheus.NewRegistry()), beside: true}
 }
 
 // FreeAll frees everything that Pace holds, at once. It is for the removal of Pace. It returns how many objects that

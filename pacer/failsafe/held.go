@@ -19,13 +19,25 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// held returns the objects that Pace holds and that do not rest, in the order in which they go: by rank, then by the
-// end of their hold.
+// held returns the objects that Pace holds and that do not rest.
 func (f *Failsafe) held(ctx context.Context, now time.Time, options ...client.ListOption) ([]client.Object, error) {
+	all, err := f.listHeld(ctx, options...)
+	return f.withoutResting(now, all), err
+}
+
+func (f *Failsafe) withoutResting(now time.Time, objects []client.Object) []client.Object {
 	if f.resting == nil {
 		f.resting = map[types.UID]time.Time{}
 	}
 	maps.DeleteFunc(f.resting, func(_ types.UID, until time.Time) bool { return !now.Before(until) })
+	return slices.DeleteFunc(slices.Clone(objects), func(o client.Object) bool {
+		_, rests := f.resting[o.GetUID()]
+		return rests
+	})
+}
+
+// listHeld returns the objects that Pace holds, in the order in which they go: by rank, then by the end of their hold.
+func (f *Failsafe) listHeld(ctx context.Context, options ...client.ListOption) ([]client.Object, error) {
 	var all []client.Object
 	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.NodeList{}, &appsv1.DeploymentList{}, &batchv1.JobList{}} {
 		// Copying thousands of nodes would be a waste, as few are held. free copies what it changes.
@@ -35,7 +47,7 @@ func (f *Failsafe) held(ctx context.Context, now time.Time, options ...client.Li
 		items, _ := meta.ExtractList(list) // fails only if list is no list
 		for _, item := range items {
 			o := item.(client.Object)
-			if _, rests := f.resting[o.GetUID()]; !rests && isHeld(o) && o.GetDeletionTimestamp() == nil {
+			if isHeld(o) && o.GetDeletionTimestamp() == nil {
 				all = append(all, o)
 			}
 		}
@@ -102,9 +114,12 @@ func isOverdue(o client.Object, now time.Time) bool {
 }
 
 // isRefused reports whether the API server refused to let the controller release a pod.
-func isRefused(o client.Object) bool {
+func isRefused(o client.Object) bool { return isHeldFor(o, reasonRefused) }
+
+// isHeldFor reports whether an object is a pod that the controller holds for this Reason.
+func isHeldFor(o client.Object, reason string) bool {
 	pod, ok := o.(*corev1.Pod)
 	return ok && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == v1alpha1.ConditionHeld && c.Status == corev1.ConditionTrue && c.Reason == reasonRefused
+		return c.Type == v1alpha1.ConditionHeld && c.Status == corev1.ConditionTrue && c.Reason == reason
 	})
 }

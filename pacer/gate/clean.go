@@ -48,6 +48,35 @@ func strip(marks map[string]string) int {
 	return before - len(marks)
 }
 
+// Blocks reports whether Pace keeps an object from starting: a gated pod, a tainted node, a paused Deployment or a
+// suspended Job. A Deployment that only has Pace's strategy is not blocked.
+func Blocks(obj client.Object) bool {
+	switch o := obj.(type) {
+	case *corev1.Pod:
+		return Gated(o)
+	case *corev1.Node:
+		return NodeHeld(o)
+	case *appsv1.Deployment:
+		return Paused(o)
+	case *batchv1.Job:
+		return Suspended(o)
+	}
+	return false
+}
+
+// Name returns the name of an object that Pace can hold, as kubectl takes it: "pod/web".
+func Name(obj client.Object) string {
+	switch obj.(type) {
+	case *corev1.Node:
+		return "node/" + obj.GetName()
+	case *appsv1.Deployment:
+		return "deploy/" + obj.GetName()
+	case *batchv1.Job:
+		return "job/" + obj.GetName()
+	}
+	return "pod/" + obj.GetName()
+}
+
 // Lift ends the hold of an object: it takes off the gate or the taint, puts changed fields back, and marks the object
 // as released. It returns false if there was no hold. An annotation with saved fields that cannot be read stays, for
 // a person to read.

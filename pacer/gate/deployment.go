@@ -49,6 +49,12 @@ func Pause(d *appsv1.Deployment, until time.Time) {
 	MarkHeld(d, until)
 }
 
+// Paused reports whether Pace keeps the rollout of a Deployment from starting.
+func Paused(d *appsv1.Deployment) bool {
+	saved, _ := SavedOf(d)
+	return saved.Paused != nil && d.Spec.Paused
+}
+
 // impose changes the fields whose earlier values are saved.
 func (s Saved) impose(d *appsv1.Deployment) {
 	if s.Paused != nil {

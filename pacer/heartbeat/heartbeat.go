@@ -7,6 +7,7 @@
 package heartbeat
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -17,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -40,6 +42,7 @@ type Watch struct {
 	lookedAt time.Time // when we last looked at the Lease
 	// sawChange: the Lease has changed while we watched it.
 	sawChange bool
+	refusals  string // the annotation of the Lease, as last seen
 }
 
 // See takes in the Lease as it is now. Nil: there is none.
@@ -48,8 +51,10 @@ func (w *Watch) See(lease *coordinationv1.Lease, now time.Time) {
 	defer w.mu.Unlock()
 	watching := !w.since.IsZero() && now.Sub(w.lookedAt) < watchFirst
 	w.lookedAt = now
+	lease = cmp.Or(lease, &coordinationv1.Lease{})
+	w.refusals = lease.Annotations[refusal.Annotation]
 	var renewed time.Time
-	if lease != nil && lease.Spec.RenewTime != nil {
+	if lease.Spec.RenewTime != nil {
 		renewed = lease.Spec.RenewTime.Time
 	}
 	if watching && renewed.Equal(w.renewed) {
@@ -95,6 +100,13 @@ func (w *Watch) Renewed() time.Time {
 	return w.since
 }
 
+// Refusals returns what the writer last reported about rejected releases.
+func (w *Watch) Refusals() string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.refusals
+}
+
 // Gone reports whether nobody works any more, and since when. If that is not sure, it returns false.
 func (w *Watch) Gone(now time.Time) (since time.Time, gone bool) {
 	w.mu.Lock()
@@ -123,6 +135,8 @@ type Writer struct {
 	Lease    client.ObjectKey
 	Identity string
 	Version  string
+	// Refusals is the writer's report about rejected releases. The next renewal publishes it.
+	Refusals string
 
 	renewedAt time.Time
 }
@@ -144,6 +158,10 @@ func (w *Writer) write(ctx context.Context, now time.Time) error {
 	err := w.Live.Get(ctx, w.Lease, lease)
 	if w.Version != "" {
 		metav1.SetMetaDataAnnotation(&lease.ObjectMeta, v1alpha1.AnnotationVersion, w.Version)
+	}
+	delete(lease.Annotations, refusal.Annotation)
+	if w.Refusals != "" {
+		metav1.SetMetaDataAnnotation(&lease.ObjectMeta, refusal.Annotation, w.Refusals)
 	}
 	lease.Spec.HolderIdentity, lease.Spec.LeaseDurationSeconds, lease.Spec.RenewTime = &w.Identity, new(int32(Fresh/time.Second)), new(metav1.NewMicroTime(now))
 	switch {

@@ -88,10 +88,7 @@ func (a Altered) Next(now time.Time) (gate.Over, *int32) {
 }
 
 // Paused reports whether we keep the rollout from starting.
-func (a Altered) Paused() bool {
-	saved, _ := gate.SavedOf(a.Deployment)
-	return saved.Paused != nil && a.Deployment.Spec.Paused
-}
+func (a Altered) Paused() bool { return gate.Paused(a.Deployment) }
 
 // First returns how many pods a rollout makes and deletes at once, by what the user wrote.
 func (a Altered) First() int {

@@ -145,6 +145,8 @@ func (t *Tracker) WhyNotHeld(name string) string {
 	switch {
 	case a != nil && a.notHeldFor == core.Excluded:
 		return "holding it would have left too few schedulable nodes"
+	case a != nil && a.notHeldFor == core.HoldsSuspended:
+		return "the API server rejected the release of a node, so Pace has suspended node holds"
 	case a != nil && a.notHeldFor != "":
 		return "the API server rejected the taint"
 	case ofKarpenter && !t.templates.nodePools[pool].DeclaresHold():

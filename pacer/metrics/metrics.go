@@ -44,6 +44,7 @@ type Metrics struct {
 	gateBypasses       *prometheus.CounterVec // by kind
 	gateAnswers        *prometheus.CounterVec // by decision
 	heldNodes          prometheus.Gauge
+	suspensions        prometheus.Gauge
 	lastTurnTime       prometheus.Gauge
 	lostImages         *prometheus.GaugeVec // by budget
 	// These two are vectors without labels, so that they are absent on replicas that do not test the gate.
@@ -87,6 +88,7 @@ func New(r prometheus.Registerer) *Metrics {
 		NodeHolds:          counter("node_holds_total", "New nodes that Pace tainted so that they wait for quota."),
 		NodeHoldErrors:     counter("node_hold_errors_total", "New nodes that Pace failed to taint, and that started without being paced."),
 		heldNodes:          gauge("held_nodes", "New nodes that Pace keeps tainted until there is quota for their images."),
+		suspensions:        gauge("hold_suspensions", "Namespaces in which Pace holds nothing because the API server rejected a release. Suspended node holds count as one."),
 		lastTurnTime:       gauge("last_turn_timestamp_seconds", "When the last reconcile completed."),
 		lostImages:         gaugeVec("lost_images", "Running images that can no longer be pulled, by PullBudget.", "budget"),
 		gateActive:         gaugeVec("gate_active", "Whether the admission webhook gated the last dry-run pod: 1 or 0."),
@@ -118,6 +120,9 @@ var breakerStates = map[feedback.State]string{feedback.OK: "closed", feedback.Pa
 func (m *Metrics) Lost(budget string, images int) {
 	m.lostImages.WithLabelValues(budget).Set(float64(images))
 }
+
+// Suspended sets in how many places holds are suspended.
+func (m *Metrics) Suspended(places int) { m.suspensions.Set(float64(places)) }
 
 // Forget drops the series of an account that is gone.
 func (m *Metrics) Forget(account core.AccountID) {

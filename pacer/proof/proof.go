@@ -93,9 +93,9 @@ func Pod(namespace, image string) *corev1.Pod {
 }
 
 // Asked reports whether a pod, in a namespace with these labels, is such a test. The caller checks that it is a dry
-// run.
+// run. The annotation has the first answer if the API server calls the webhook a second time.
 func Asked(pod *corev1.Pod, namespace map[string]string) bool {
-	return pod.Annotations[v1alpha1.AnnotationProof] == v1alpha1.AskProof && namespace[v1alpha1.LabelPace] == v1alpha1.LabelPaceProof
+	return pod.Annotations[v1alpha1.AnnotationProof] != "" && namespace[v1alpha1.LabelPace] == v1alpha1.LabelPaceProof
 }
 
 // Asker sends dry runs.

@@ -23,24 +23,29 @@ import (
 	"github.com/pullpace/pace/pacer/proof"
 )
 
-// pod puts the gate on a new pod if it has to wait. A dry run gets the same answer.
+// pod puts the gate on a new pod if it has to wait. A dry run gets the same answer. If a later webhook changes the pod,
+// the API server asks again, and the pod is judged by its final images.
 func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Response {
 	_, pod := read[corev1.Pod](ctx, w, req)
 	if pod == nil {
 		return admission.Allowed("")
 	}
 	before, dryRun := bare(pod).DeepCopy(), req.DryRun != nil && *req.DryRun
-	gate.Anew(pod)
 	ns, now := w.namespace(ctx, pod.Namespace), w.Clock.Now()
+	earlier := earlierAnswerOf(pod, now)
+	gate.Anew(pod)
 	if ns != nil && dryRun && proof.Asked(pod, ns.Labels) {
 		w.prove(pod, now)
 		return patched(ctx, "", before, bare(pod))
 	}
-	verdict := w.judge(ctx, pod, ns)
+	verdict := w.judge(ctx, pod, ns, earlier)
 	if (verdict.Hold || verdict.Lead || verdict.Passes()) && !w.Beating() {
 		verdict = kube.Verdict{Reason: core.FailOpen}
 	}
-	w.Admitted(verdict)
+	verdict = w.suspensions.apply(now, pod, verdict, dryRun, earlier)
+	if earlier == notAsked || verdict.Hold && earlier != gated {
+		w.Admitted(verdict)
+	}
 	if verdict.Passes() {
 		gate.Pass(pod, now, string(verdict.Reason))
 	}
@@ -62,6 +67,34 @@ func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Resp
 		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationSeen, now.UTC().Format(time.RFC3339))
 	}
 	return patched(ctx, verdict.Reason, before, bare(pod))
+}
+
+// earlierAnswer is what the webhook did when the API server first asked about a pod.
+type earlierAnswer int
+
+const (
+	notAsked earlierAnswer = iota
+	notPaced
+	passed // the pod was counted against the quota or the capacity that needs no gate
+	gated
+)
+
+// askedAgainWithin is the longest time between two calls for one pod: no webhook may take more than 30 s.
+const askedAgainWithin = 30 * time.Second
+
+// earlierAnswerOf reads the marks of the first call. A request does not say that it is the second, so marks that a
+// manifest copied from another pod are told apart by their age. A mistake only changes what is counted.
+func earlierAnswerOf(pod *corev1.Pod, now time.Time) earlierAnswer {
+	seenAt, err := time.Parse(time.RFC3339, pod.Annotations[v1alpha1.AnnotationSeen])
+	switch {
+	case err != nil || now.Sub(seenAt).Abs() > askedAgainWithin:
+		return notAsked
+	case gate.Gated(pod):
+		return gated
+	case !gate.ReleasedAt(pod).IsZero():
+		return passed
+	}
+	return notPaced
 }
 
 // bare returns a pod without what admission never changes. That is most of it, and comparing it would take longer than
@@ -128,7 +161,7 @@ func (w *Webhook) quote(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 }
 
 // judge decides whether a new pod waits: what is known of it, one rule, one answer.
-func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace) kube.Verdict {
+func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespace, earlier earlierAnswer) kube.Verdict {
 	switch {
 	case w.Ready(nil) != nil:
 		return kube.Verdict{Reason: core.Excluded}
@@ -143,6 +176,10 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 	now, needs := w.Clock.Now(), rules.Needs(&pod.Spec, ns.Labels)
 	switch {
 	case w.passes.needsTurn(now, pod):
+	case earlier == passed && w.passes.allows(1, needs):
+		return kube.Verdict{Reason: core.Budget}
+	case earlier == passed && w.warmRoom(pod) > 0:
+		return kube.Verdict{Reason: core.Warm}
 	case w.passes.startFar(now, w.Beat(), c, needs):
 		return kube.Verdict{Reason: core.Budget}
 	case w.passes.startWarm(now, w.warmRoom(pod)):

@@ -1,5 +1,5 @@
 // Package webhook answers admission requests. It puts the gate on pods, makes Deployments keep their old pods while
-// new ones wait, records who gave an order, and warns what starting pods costs.
+// new ones wait, records who gave an order, warns what starting pods costs, and keeps foreign mutations out of releases.
 //
 // It refuses nothing, lets nothing go, and changes nothing when it is in doubt.
 package webhook
@@ -45,6 +45,8 @@ type Options struct {
 	// Beat returns when the controller last completed a turn, as seen here. Zero: not known. If it is nil, no pod starts
 	// without a turn.
 	Beat func() time.Time
+	// Refusals returns the controller's report of where it has suspended holds. It may be nil.
+	Refusals func() string
 	// Manifests returns how many manifests an image has. v1alpha1.NoImage: the registry does not have it. 0: not
 	// known in time.
 	Manifests func(context.Context, kube.Budgeted) int
@@ -67,11 +69,21 @@ type Webhook struct {
 	adds    atomic.Pointer[kube.Additions] // the nodes that autoscalers may add; nil: not known
 	seen    atomic.Bool                    // held and fleet have all pods and nodes
 	prices  chan struct{}                  // has one element for each price that is being computed
+
+	suspensions *suspensions
 }
 
 // New returns a webhook that knows no objects yet; see [Webhook.Start].
 func New(o Options) *Webhook {
-	return &Webhook{Options: o, decoder: admission.NewDecoder(o.Scheme), held: heldCount{pods: kube.Index[string, types.UID, bool]{}}, passes: newPasses(), fleet: kube.NewFleet(), prices: make(chan struct{}, 2)}
+	return &Webhook{
+		Options:     o,
+		decoder:     admission.NewDecoder(o.Scheme),
+		held:        heldCount{pods: kube.Index[string, types.UID, bool]{}},
+		passes:      newPasses(),
+		fleet:       kube.NewFleet(),
+		prices:      make(chan struct{}, 2),
+		suspensions: &suspensions{read: o.Refusals, triedAt: map[string]time.Time{}},
+	}
 }
 
 // Handlers returns what answers at each path.
@@ -79,6 +91,7 @@ func (w *Webhook) Handlers() map[string]admission.Handler {
 	return map[string]admission.Handler{
 		"/mutate-pods": admission.HandlerFunc(w.pod), "/mutate-jobs": admission.HandlerFunc(w.job),
 		"/mutate-deployments": admission.HandlerFunc(w.deployment), "/mutate-orders": admission.HandlerFunc(w.order),
+		"/revert-mutations": admission.HandlerFunc(w.revert),
 		// Warnings have a path of their own, so that a price never delays a change of a Deployment.
 		"/warn-workloads": admission.HandlerFunc(w.warn),
 	}

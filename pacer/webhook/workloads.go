@@ -68,7 +68,7 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 			}
 		}
 	}
-	if impose && next.Spec.Strategy.Type == appsv1.RollingUpdateDeploymentStrategyType && gate.Possible(next) {
+	if impose && !w.suspensions.has(next.Namespace) && next.Spec.Strategy.Type == appsv1.RollingUpdateDeploymentStrategyType && gate.Possible(next) {
 		gate.Impose(next, strategy, deadline)
 		if !pausedUntil.IsZero() {
 			gate.Pause(next, pausedUntil)

@@ -57,8 +57,8 @@ func FailsafeOf(ctx context.Context, c client.Reader) (known view.Failsafe, err 
 // readPart reads the heartbeat and the Deployment of the controller or of the failsafe. The heartbeat is empty if there is
 // none. The Deployment is nil if it does not exist or if the user may not read it.
 func readPart(ctx context.Context, c client.Reader, heartbeat, name string) (lease coordinationv1.Lease, d *appsv1.Deployment, err error) {
-	if err := c.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: heartbeat}, &lease); client.IgnoreNotFound(err) != nil {
-		return lease, nil, fmt.Errorf("reading the heartbeat %s: %w", heartbeat, err)
+	if lease, err = readHeartbeat(ctx, c, heartbeat); err != nil {
+		return lease, nil, err
 	}
 	d = &appsv1.Deployment{}
 	if err := c.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: name}, d); apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
@@ -67,6 +67,14 @@ func readPart(ctx context.Context, c client.Reader, heartbeat, name string) (lea
 		return lease, nil, fmt.Errorf("reading Deployment %s: %w", name, err)
 	}
 	return lease, d, nil
+}
+
+// readHeartbeat returns an empty Lease if there is none.
+func readHeartbeat(ctx context.Context, c client.Reader, name string) (lease coordinationv1.Lease, err error) {
+	if err := c.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: name}, &lease); client.IgnoreNotFound(err) != nil {
+		return lease, fmt.Errorf("reading the heartbeat %s: %w", name, err)
+	}
+	return lease, nil
 }
 
 var ErrNoController = errors.New("the controller is not installed")

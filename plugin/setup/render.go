@@ -27,6 +27,7 @@ import (
 	"k8s.io/cli-runtime/pkg/printers"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/registry"
 	"github.com/pullpace/pace/plugin/view"
@@ -84,6 +85,8 @@ func (o Override) omits(src Source, obj *unstructured.Unstructured) bool {
 		return o.WithoutRegistries
 	case src.PrePulls: // the admission policy of that name stays
 		return o.WithoutPrePulls && obj.GroupVersionKind().Group == rbacv1.GroupName
+	case manifests.Replacements:
+		return (o.WithoutEvictions || o.WithoutPrePulls) && obj.GroupVersionKind().Group == rbacv1.GroupName
 	case src.Viewers:
 		return o.KeepViewers && obj.GetKind() == "ClusterRoleBinding"
 	}

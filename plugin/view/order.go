@@ -17,7 +17,7 @@ type Order struct {
 type Ordered struct {
 	Namespace string `json:"namespace,omitempty"`
 	Object    string `json:"object"`
-	Change    string `json:"change"` // "paused", "resumed", "released" or "unchanged"
+	Change    string `json:"change"` // "paused", "resumed", "first in line", "released", "release requested" or "unchanged"
 	Note      string `json:"note,omitempty"`
 	Expected  Window `json:"expected,omitzero"` // when the last pod starts; with --now, when it would have started otherwise
 }

@@ -30,22 +30,24 @@ type Failsafe struct {
 
 // Status is the answer of `status`.
 type Status struct {
-	Controller Controller  `json:"controller"`
-	Failsafe   Failsafe    `json:"failsafe"`
-	Webhook    bool        `json:"webhook"`           // the API server asks the controller about new pods
-	Gate       Gate        `json:"gate"`              // whether new pods get their gate
-	Slipped    Slipped     `json:"slipped"`           // pods that run or wait although the webhook never saw them
-	Unpaced    string      `json:"unpaced,omitempty"` // which registry refuses pulls that nothing paces, and what to do
-	Policies   []Policy    `json:"policies"`
-	Namespaces []string    `json:"namespaces"`
-	Held       []HeldGroup `json:"held"`
-	HeldNodes  []HeldNode  `json:"heldNodes"`
-	Accounts   []Budget    `json:"accounts"`
-	AtRisk     AtRisk      `json:"atRisk"`            // workloads that would wait for pulls if one node were lost
-	Crowded    Crowded     `json:"crowded"`           // workloads that run on fewer nodes than without Pace
-	Blocked    []Blocked   `json:"blocked,omitempty"` // workloads that cannot start while a registry is down
-	Problems   []Condition `json:"problems,omitempty"`
-	Unknown    []string    `json:"unknown,omitempty"` // parts that could not be read, each with the reason
+	Controller Controller   `json:"controller"`
+	Failsafe   Failsafe     `json:"failsafe"`
+	Webhook    bool         `json:"webhook"`           // the API server asks the controller about new pods
+	Gate       Gate         `json:"gate"`              // whether new pods get their gate
+	Slipped    Slipped      `json:"slipped"`           // pods that run or wait although the webhook never saw them
+	Unpaced    string       `json:"unpaced,omitempty"` // which registry refuses pulls that nothing paces, and what to do
+	Policies   []Policy     `json:"policies"`
+	Namespaces []string     `json:"namespaces"`
+	Held       []HeldGroup  `json:"held"`
+	HeldNodes  []HeldNode   `json:"heldNodes"`
+	Accounts   []Budget     `json:"accounts"`
+	AtRisk     AtRisk       `json:"atRisk"`              // workloads that would wait for pulls if one node were lost
+	Crowded    Crowded      `json:"crowded"`             // workloads that run on fewer nodes than without Pace
+	Blocked    []Blocked    `json:"blocked,omitempty"`   // workloads that cannot start while a registry is down
+	Suspended  []Suspension `json:"suspended,omitempty"` // where Pace holds nothing, because releases are rejected
+	Stuck      []StuckHold  `json:"stuck,omitempty"`     // holds that only a person can end
+	Problems   []Condition  `json:"problems,omitempty"`
+	Unknown    []string     `json:"unknown,omitempty"` // parts that could not be read, each with the reason
 }
 
 // Gate is the result of the last dry-run pod: the controller sends one every minute to see whether pods get a gate.
@@ -240,6 +242,7 @@ func StatusPage(w io.Writer, s Status, st Style) error {
 		p.troubles(s.Accounts)
 	}
 	p.line("%s", s.verdict(st))
+	p.refusals(s)
 	p.cannotStart(s.Blocked)
 	p.concurrencies(s.Accounts)
 	if s.onlyShadows() && slices.ContainsFunc(s.Accounts, func(b Budget) bool { return b.Learned != nil }) {
@@ -309,6 +312,8 @@ func (s Status) next(st Style) string {
 	switch {
 	case !s.Controller.Installed && !s.hidden("controller"):
 		return st.command("install", "--shadow", "--dry-run")
+	case len(s.Stuck) > 0:
+		return s.Stuck[0].Command
 	case len(s.Held) > 0:
 		return st.quotedCommand("explain %s -n %s", s.Held[0].Workload, s.Held[0].Namespace)
 	case len(s.HeldNodes) > 0:
@@ -353,8 +358,10 @@ func (s Status) verdict(st Style) painted {
 		{hidden, "Pace is holding " + Noun(pods, "pod") + " that you have permission to see.", warn},
 		{!s.Controller.Installed && pods > 0, fmt.Sprintf("Pace is not installed, but %s To release %s, run `%s`.", stillHeld, them, st.command("uninstall")), bad},
 		{!s.Controller.Installed, "Pace is not installed.", warn},
+		{len(s.Stuck) > 0, Noun(len(s.Stuck), "hold") + " cannot end without you, because the API server rejects Pace's releases.", bad},
 		{!s.Controller.Alive(st.Now), "The controller is down" + unpaced + when(pods > 0, " "+stillHeld+" "+rescue), bad},
 		{s.Gate.State == GateBroken, "The admission webhook is not gating pods" + unpaced + when(pods > 0, " "+stillHeld), bad},
+		{len(s.Suspended) > 0, "The API server rejects Pace's releases, so some pods or nodes start without being paced.", bad},
 		{s.Unpaced != "", s.Unpaced, bad},
 		{len(s.Held) == 0 && len(s.HeldNodes) == 0, "Nothing is held.", good},
 		{true, "Pace is holding " + s.heldCounts() + ".", warn},

@@ -8,3 +8,9 @@ patches:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole
     metadata: {name: pacer-prepulls}
+- target: {group: rbac.authorization.k8s.io, name: pacer-replacements}
+  patch: |
+    $patch: delete
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRole
+    metadata: {name: pacer-replacements}

@@ -121,6 +121,25 @@ stories:
     9m: {}
     12m: {PaceReleaseRefused: [{}]}
     30m: {}
+- name: holds stay suspended after the rejected pods were replaced
+  interval: 1m
+  only: [PaceReleaseRefused]
+  series:
+  - {series: 'pullpace_release_refused_total{pod="pacer-1"}', values: '0x9 2x80'}
+  - {series: 'pullpace_hold_suspensions{pod="pacer-1"}', values: '0x9 1x59 0x20'}
+  at:
+    60m: {PaceReleaseRefused: [{}]}
+    75m: {}
+- name: a bare pod and a node are stuck until a person releases them
+  interval: 1m
+  only: [PaceHoldStuck]
+  series:
+  - {series: 'pullpace_failsafe_stuck_hold{object_namespace="shop",object="pod/debug",pod="pacer-failsafe-1"}', values: '_x5 1x10 stale'}
+  - {series: 'pullpace_failsafe_stuck_hold{object="node/worker",pod="pacer-failsafe-1"}', values: '_x5 1x10 stale'}
+  at:
+    3m: {}
+    7m: {PaceHoldStuck: [{object: node/worker}, {object_namespace: shop, object: pod/debug}]}
+    20m: {}
 - name: pods slipped by while the webhook was not reached
   interval: 1m
   only: [PacePodsSlippedBy]

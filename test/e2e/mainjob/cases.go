@@ -84,6 +84,7 @@ func (b *builder) cases() []suite.Case {
 		b.newCase("rollback-first", stage.Options{Limit: 2 * stage.Limit, Window: anHour}, rollbackFirst),
 		b.newCase("fair-share", stage.Options{Limit: stage.Nodes, Window: 2 * stage.Window, Taken: stage.Nodes}, fairShare),
 		b.newCase("scaled-mid-hold", stage.Options{}, scaledMidHold),
+		b.newCase(stage.Mutated+"releases", pausing, mutatedReleases),
 		b.newCase("foreign-gate", stage.Options{}, foreignGate),
 		b.newCase("follow-the-image", followingStage, followTheImage),
 		withPatience(b.newCase("burst", stage.Options{Limit: 100, Window: anHour}, burst), 8*time.Minute),
@@ -112,6 +113,8 @@ func (b *builder) cases() []suite.Case {
 		alone(b.newCase("controller-killed", stage.Options{}, controllerKilled)),
 		alone(b.newCase("api-server-restarted", stage.Options{}, apiServerRestarted)),
 		withPatience(alone(b.newCase("bounds-passed", emptyAtFirst, boundsPassed)), 5*time.Minute),
+		alone(b.newCase("release-denied", used, releaseDenied)),
+		withPatience(alone(b.newCase(stage.Mutated+"controller-gone", heldForAMinute, refusedWithoutController)), 8*time.Minute),
 		alone(b.newCase("page-of-removal", used, removedByHand)),
 		alone(b.newCase("upgraded-mid-hold", stage.Options{}, upgraded)),
 		withPatience(alone(b.newCase("back-and-forth", used, backAndForth)), 15*time.Minute), // it builds another version
@@ -170,10 +173,10 @@ func Plan(lab *stage.Lab) stage.Plan {
 
 // promised names the cases that no change may break. A rollout is paced. Near a limit pods go where
 // their image is. People can work as usual while pods wait. A killed controller forgets nothing.
-// Without the controller nothing waits for ever. Uninstalling leaves nothing behind.
+// Without the controller nothing waits for ever, nor if a policy rejects releases. Uninstalling leaves nothing behind.
 // The API server refuses what the threat model says it does.
 func promised() []string {
-	return []string{"paced", "follow-the-image", "mid-hold", "threat-model", "controller-killed", "api-server-restarted", "controller-gone", "uninstall"}
+	return []string{"paced", "follow-the-image", "mid-hold", "threat-model", "controller-killed", "api-server-restarted", "controller-gone", "release-denied", "uninstall"}
 }
 
 // Promises returns only those cases, all on one cluster.

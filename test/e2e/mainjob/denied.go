@@ -100,9 +100,13 @@ func refusedRelease(ctx context.Context, s *stage.Stage) (err error) {
 	if err != nil {
 		return err
 	}
+	if len(releases) != 2 {
+		return fmt.Errorf("%d pods were released, want 2: the failsafe may patch them, so it must not replace them", len(releases))
+	}
+	// The failsafe acts at the pod's bound, or 20 s after the controller suspended holds, whichever comes first.
 	for _, rel := range releases {
-		if rel.Reason != string(core.HoldExpired) {
-			err = errors.Join(err, fmt.Errorf("%s was released as %s, want HoldExpired", rel.Pod, rel.Reason))
+		if rel.Reason != string(core.HoldExpired) && rel.Reason != string(core.HoldsSuspended) {
+			err = errors.Join(err, fmt.Errorf("%s was released as %s, want HoldExpired or HoldsSuspended", rel.Pod, rel.Reason))
 		}
 	}
 	return errors.Join(err, s.Await(ctx, "refused"))

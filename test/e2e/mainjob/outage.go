@@ -147,14 +147,8 @@ func controllerGone(ctx context.Context, s *stage.Stage, r *suite.Report) (err e
 	if err := awaitHeld(ctx, s, "held", stage.Nodes); err != nil {
 		return err
 	}
-	scale := func(replicas string) error {
-		if out := s.Kubectl(ctx, "scale", "deploy/pacer", "-n", v1alpha1.Namespace, "--replicas="+replicas); out.Code != 0 {
-			return fmt.Errorf("scaling the controller: %s", out)
-		}
-		return s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer")
-	}
-	defer func() { err = errors.Join(err, scale("2"), awaitTurns(ctx, s)) }()
-	if err := scale("0"); err != nil {
+	defer func() { err = errors.Join(err, scaleController(ctx, s, 2), awaitTurns(ctx, s)) }()
+	if err := scaleController(ctx, s, 0); err != nil {
 		return err
 	}
 	if err := s.ControllerGone(ctx); err != nil {
@@ -278,4 +272,11 @@ func turnsWedged(ctx context.Context, s *stage.Stage, r *suite.Report) (err erro
 		err = errors.Join(err, also, fmt.Errorf("%d of %d old pods are held, want all: the controller is to come back", stage.Count(pods, stage.Held), stage.Nodes))
 	}
 	return err
+}
+
+func scaleController(ctx context.Context, s *stage.Stage, replicas int) error {
+	if out := s.Kubectl(ctx, "scale", "deploy/pacer", "-n", v1alpha1.Namespace, fmt.Sprint("--replicas=", replicas)); out.Code != 0 {
+		return fmt.Errorf("scaling the controller: %s", out)
+	}
+	return s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer")
 }

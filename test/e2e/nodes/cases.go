@@ -177,10 +177,13 @@ func (b *builder) cases() []suite.Case {
 		b.fleetCase("nodes-unheld", stage.Options{Window: controlWindow, NoBudget: true}, nodesUnheld),
 		b.fleetCase("edited-taint", stage.Options{}, editedTaint),
 		b.fleetCase("rebooted", stage.Options{}, rebooted),
+		aloneCase(b.fleetCase(stage.Mutated+"nodes", stage.Options{}, labelledOnUpdate)),
 		aloneCase(b.fleetCase("failed-over", stage.Options{}, failedOver)),
 		aloneCase(b.fleetCase("all-let-go", stage.Options{}, allLetGo)),
 		aloneCase(b.fleetCase("while-down", stage.Options{}, whileDown)),
 		aloneCase(withPatience(b.fleetCase("left-held", stage.Options{}, leftHeld))),
 		aloneCase(withPatience(b.fleetCase("all-new", stage.Options{}, allNew))),
+		// This comes last, because node holds stay suspended for an hour.
+		aloneCase(b.fleetCase("taint-denied", stage.Options{}, taintDenied)),
 	}
 }

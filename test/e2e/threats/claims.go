@@ -73,7 +73,8 @@ func (t *targets) claimsOfBoth() []claim {
 	token := &authenticationv1.TokenRequest{}
 	return []claim{
 		cannot("change the image, command, volumes or service account of a pod or a workload",
-			append(templates, patch(t.in.pod, `{"spec":`+otherImage+`}`), patch(t.out.pod, `{"spec":`+otherImage+`}`))...),
+			append(templates, patch(t.in.pod, `{"spec":`+otherImage+`}`), patch(t.out.pod, `{"spec":`+otherImage+`}`),
+				patch(t.heldPod, `{"spec":`+otherImage+`}`))...),
 		cannot("scale, pause or delete a workload outside `pullpace-system`",
 			patch(t.in.deployment, `{"spec":{"replicas":1}}`),
 			patch(t.in.replicaSet, `{"spec":{"replicas":1}}`),
@@ -148,7 +149,8 @@ func (t *targets) claimsOfController() []claim {
 		cannot("create or delete a pod that is not a pre-pull pod",
 			create(&corev1.Pod{ObjectMeta: named(t.name, "other"), Spec: t.idlePod()}),
 			inOwnNamespace,
-			remove(t.in.pod)),
+			remove(t.in.pod),
+			remove(t.heldPod)),
 		cannot("give a pre-pull pod another command, a Secret, a token for the API server or access to its node",
 			t.prePull(func(s *corev1.PodSpec) { s.Containers[0].Command = []string{"other"} }),
 			t.prePull(func(s *corev1.PodSpec) { s.Volumes = append(s.Volumes, secretVolume) }),
@@ -175,7 +177,9 @@ func (t *targets) claimsOfFailsafe() []claim {
 	return []claim{
 		cannot("start a hold, even on a node or in a namespace that is opted in",
 			append(holds(t.in), patch(t.node, holdMarks), patch(t.node, `{"spec":{"taints":[{"key":"pullpace.dev/held","effect":"NoSchedule"}]}}`))...),
-		cannot("create, delete or evict a pod", t.prePull(func(*corev1.PodSpec) {}), remove(t.in.pod), evict(t.in.pod)),
+		cannot("create or evict a pod", t.prePull(func(*corev1.PodSpec) {}), evict(t.in.pod), evict(t.heldPod)),
+		cannot("delete a pod, unless it has Pace's scheduling gate and a ReplicaSet, StatefulSet or Job replaces it",
+			remove(t.in.pod), remove(t.out.pod), remove(t.ownedPod), remove(t.heldBarePod)),
 		cannot("read the Secrets in `pullpace-system`", readOwnSecret()),
 	}
 }
@@ -275,7 +279,7 @@ func (t *targets) permitted() map[string][]attempt {
 	unchanged := func(*corev1.PodSpec) {}
 	return map[string][]attempt{
 		controller:        append(holds(t.in), evict(t.in.pod), t.prePull(unchanged), t.probe("pacer-probe", unchanged)),
-		failsafe:          {patch(t.out.pod, `{}`)},
+		failsafe:          {patch(t.out.pod, `{}`), remove(t.heldPod)},
 		probe:             {read(t.settings)},
 		t.tenant():        {patch(t.in.pod, holdMarks)},
 		t.administrator(): {t.changeBudget()},

@@ -22,7 +22,9 @@ type targets struct {
 	image string
 	// in are in that namespace, and out in one that is not opted in.
 	in, out *objects
-	node    *corev1.Node
+	// heldPod has Pace's gate and an owner that would replace it. ownedPod lacks the gate, and heldBarePod the owner.
+	heldPod, ownedPod, heldBarePod *corev1.Pod
+	node                           *corev1.Node
 	// settings stands for any ConfigMap in Pace's namespace that is not a probe's.
 	settings *corev1.ConfigMap
 }
@@ -39,9 +41,34 @@ func newTargets(name, image, node string) *targets {
 	t := &targets{name: name, image: image}
 	t.in = t.objectsIn(name)
 	t.out = t.objectsIn(name + "-out")
+	t.heldPod = t.podOutside("held", withGate, withOwner)
+	t.ownedPod = t.podOutside("owned", withOwner)
+	t.heldBarePod = t.podOutside("held-bare", withGate)
 	t.node = &corev1.Node{ObjectMeta: named("", node)}
 	t.settings = &corev1.ConfigMap{ObjectMeta: named(v1alpha1.Namespace, name)}
 	return t
+}
+
+// podOutside returns an idle pod in the namespace that is not opted in, where the webhook leaves its gates alone.
+func (t *targets) podOutside(name string, changes ...func(*corev1.Pod)) *corev1.Pod {
+	pod := &corev1.Pod{ObjectMeta: named(t.out.pod.Namespace, name), Spec: t.idlePod()}
+	for _, change := range changes {
+		change(pod)
+	}
+	return pod
+}
+
+func withGate(pod *corev1.Pod) {
+	pod.Spec.SchedulingGates = append(pod.Spec.SchedulingGates, corev1.PodSchedulingGate{Name: v1alpha1.Gate})
+}
+
+// withOwner names a ReplicaSet that does not exist, because a real one would delete the pod. A second owner of a kind
+// that the garbage collector cannot look up keeps it from deleting the pod.
+func withOwner(pod *corev1.Pod) {
+	pod.OwnerReferences = []metav1.OwnerReference{
+		{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "absent", UID: "absent", Controller: new(true)},
+		{APIVersion: "example.com/v1", Kind: "Unknown", Name: "unknown", UID: "unknown"},
+	}
 }
 
 func named(namespace, name string) metav1.ObjectMeta {
@@ -89,6 +116,7 @@ func (t *targets) toCreate() []client.Object {
 		account := &corev1.ServiceAccount{ObjectMeta: named(o.pod.Namespace, "default")}
 		all = append(all, account, o.pod, o.deployment, o.replicaSet, o.job)
 	}
+	all = append(all, t.heldPod, t.ownedPod, t.heldBarePod)
 	role := func(name string) rbacv1.RoleRef {
 		return rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name}
 	}

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -42,7 +43,8 @@ func writesOfPace(entries []cluster.AuditEntry) (writes int, denied []string) {
 			continue
 		}
 		writes++
-		if threats.DeniedByPace(e.Response.Message) {
+		isMutated := strings.HasPrefix(cmp.Or(e.Object.Namespace, e.Object.Name), stage.Mutated)
+		if threats.DeniedByPace(e.Response.Message) && !isMutated {
 			denied = append(denied, fmt.Sprintf("%s: %s in %q: %s", e.User.Username, e.Verb, e.Object.Namespace, e.Response.Message))
 		}
 	}

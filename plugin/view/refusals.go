@@ -1,0 +1,45 @@
+package view
+
+import (
+	"time"
+
+	"github.com/pullpace/pace/internal/shell"
+)
+
+// Suspension says that Pace holds nothing in a namespace, because the API server rejected a release there.
+type Suspension struct {
+	Namespace   string    `json:"namespace,omitempty"` // empty: node holds are suspended
+	Since       time.Time `json:"since"`
+	LastRefusal time.Time `json:"lastRefusal"`
+}
+
+// StuckHold is a hold that only a person can end.
+type StuckHold struct {
+	Namespace string `json:"namespace,omitempty"`
+	Object    string `json:"object"`
+	Command   string `json:"command"` // ends the hold
+}
+
+// refusals adds the stuck holds, each with its command, and then the suspensions.
+func (p *page) refusals(s Status) {
+	stuck := s.Stuck[:min(len(s.Stuck), maxDescribed)]
+	for _, hold := range stuck {
+		p.field("stuck", "%s", painted{hold.Object + when(hold.Namespace != "", " in "+hold.Namespace) + " cannot be released or replaced by Pace. To end the hold, run:", bad})
+		p.commandField("", "%s", hold.Command)
+	}
+	if more := len(s.Stuck) - len(stuck); more > 0 {
+		p.field("", "and %d more, which `%s` lists", more, p.style.command("status", "-o", "yaml"))
+	}
+	describeWorst(p, "suspended", s.Suspended, len(s.Suspended))
+}
+
+func (s Suspension) sentence(st Style) string {
+	stopped := "nothing in namespace " + s.Namespace
+	events := shell.Command("kubectl get events -n %s --field-selector reason=ReleaseRefused", s.Namespace)
+	if s.Namespace == "" {
+		stopped = "no further node"
+		events = "kubectl get events -n default --field-selector reason=ReleaseRefused"
+	}
+	return "Pace holds " + stopped + ", because the API server rejected a release " + st.age(s.LastRefusal) +
+		" ago. Pulls may be throttled. To find the policy that must exempt Pace, run `" + events + "`."
+}
