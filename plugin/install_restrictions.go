@@ -122,6 +122,9 @@ func (o *installOptions) explainRBAC() error {
 	}
 	for i := range all.Rules {
 		all.Rules[i].Without = omittedBy[all.Rules[i].Who]
+		if all.Rules[i].Who == nodeWavesRole && !o.nodeWavesGiven {
+			all.Rules[i].With = "--node-waves"
+		}
 	}
 	return show(o.s, o.out, all, view.RBACPage)
 }
