@@ -183,6 +183,9 @@ func TestCostPrintsMistakesWithoutACluster(t *testing.T) {
 	h.expect(h.run("cost", "-f", "a.yaml"), ExitError, "for 2 workloads", "error: a.yaml: line 10: Deployment jobs: spec.replica is an unknown field")
 	h.expect(h.run("cost", "-f", "a.yaml", "--validate=warn"), ExitOK, "for 3 workloads", "Warning: a.yaml: line 10")
 	h.expect(h.run("cost", "-f", "a.yaml", "--validate=maybe"), ExitUsage)
+	h.env.ReadFile = func(string) ([]byte, error) { return []byte(shopFiles + "sops: {version: 3.9.0}"), nil }
+	h.expect(h.run("cost", "-f", "a.yaml"), ExitOK, "for 3 workloads", "Warning: a.yaml: line 16: DaemonSet logs: sops is an unknown field")
+	h.expect(h.run("cost", "-f", "a.yaml", "--validate"), ExitError, "for 2 workloads", "error: a.yaml: line 16")
 	h.env.ReadFile = func(string) ([]byte, error) { return nil, input.TooLargeError{Limit: input.MaxFile} }
 	h.expect(h.run("cost", "-f", "a.yaml"), ExitError, "a.yaml: is larger than the limit of 64 MiB")
 }

@@ -28,9 +28,10 @@ func (m *manifestReader) flags(cmd *cobra.Command, purpose string) {
 	cmd.Flags().StringSliceVarP(&m.files, "filename", "f", nil, "file or directory with workloads "+purpose+"; - is standard input; may be repeated")
 	cmd.Flags().StringVarP(&m.kustomize, "kustomize", "k", "", "kustomization directory with workloads "+purpose)
 	cmd.Flags().BoolVarP(&m.recursive, "recursive", "R", false, "also read the subdirectories of each directory in -f")
-	cmd.Flags().StringVar(&m.validate, "validate", string(manifest.Strict), "how to treat unknown and repeated fields in manifests: strict (or true), warn, ignore (or false)")
+	cmd.Flags().StringVar(&m.validate, "validate", string(manifest.Auto),
+		"how to treat unknown and repeated fields in manifests: auto (an error if the field is likely to change the count, otherwise a warning), strict (or true), warn, ignore (or false)")
 	cmd.Flags().Lookup("validate").NoOptDefVal = string(manifest.Strict)
-	checkFirst(cmd, func() error { return oneOf("--validate", m.validate, "strict", "warn", "ignore", "true", "false") })
+	checkFirst(cmd, func() error { return oneOf("--validate", m.validate, "auto", "strict", "warn", "ignore", "true", "false") })
 }
 
 func (m *manifestReader) given() bool { return len(m.files) > 0 || m.kustomize != "" }
@@ -50,7 +51,7 @@ func (m *manifestReader) readAll(s *session, images map[string]string, owned man
 	command := s.env.program() + " " + m.command
 	m.s = s
 	m.reader = manifest.NewReader(manifest.Options{
-		Command: command, Validation: m.validation(), NewImages: images, Owned: owned,
+		Program: s.env.program(), Command: command, Validation: m.validation(), NewImages: images, Owned: owned,
 		ReadText: s.readText, ReadDir: s.env.ReadDir, Notef: s.notef,
 	})
 	for _, name := range m.files {

@@ -22,12 +22,17 @@ type autoscaler struct {
 }
 
 func isAutoscaler(u *unstructured.Unstructured) bool {
-	return mapAt(u.Object, "spec", "scaleTargetRef") != nil || isHPA(u) || strings.EqualFold(u.GetKind(), "ScaledObject")
+	return mapAt(u.Object, "spec", "scaleTargetRef") != nil || isHPA(u.GetKind()) || strings.EqualFold(u.GetKind(), "ScaledObject")
 }
 
-func isHPA(u *unstructured.Unstructured) bool {
-	return strings.EqualFold(u.GetKind(), "HorizontalPodAutoscaler")
+func isHPA(kind string) bool {
+	return strings.EqualFold(kind, "HorizontalPodAutoscaler")
 }
+
+// missingField is the error for an autoscaler that lacks the field with this path.
+type missingField string
+
+func (m missingField) Error() string { return string(m) + " is missing" }
 
 func parseAutoscaler(source *object, u *unstructured.Unstructured) (autoscaler, error) {
 	ref := mapAt(u.Object, "spec", "scaleTargetRef")
@@ -37,7 +42,7 @@ func parseAutoscaler(source *object, u *unstructured.Unstructured) (autoscaler, 
 		Name:      cmp.Or(textIn(ref, "name"), textIn(ref, "deploymentName"), textIn(ref, "deployment")), // the last two in older KEDA
 	}}
 	if a.target.Name == "" {
-		return a, fieldError{path: "spec.scaleTargetRef.name", problem: "is missing"}
+		return a, missingField("spec.scaleTargetRef.name")
 	}
 	minimum, _, err := replicasAt(u, "spec.minReplicas", "spec.minReplicaCount", "spec.replicas.min")
 	if err != nil {
@@ -47,11 +52,11 @@ func parseAutoscaler(source *object, u *unstructured.Unstructured) (autoscaler, 
 	switch {
 	case err != nil:
 		return a, err
-	case path == "" && isHPA(u):
-		return a, fieldError{path: "spec.maxReplicas", problem: "is missing"}
+	case path == "" && isHPA(u.GetKind()):
+		return a, missingField("spec.maxReplicas")
 	case path == "" && strings.HasSuffix(strings.ToLower(u.GetKind()), "scaledobject"):
 		maximum = max(kedaMaxReplicas, minimum)
-	case path != "" && (maximum < minimum || maximum == 0 && isHPA(u)):
+	case path != "" && (maximum < minimum || maximum == 0 && isHPA(u.GetKind())):
 		return a, fieldError{path: path, problem: fmt.Sprintf("is %d, want %d or more", maximum, max(minimum, 1))}
 	}
 	a.minimum = minimum

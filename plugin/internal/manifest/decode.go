@@ -56,10 +56,12 @@ func (k knownTypes) of(u *unstructured.Unstructured) reflect.Type {
 	return goType
 }
 
+// mostEdits is the distance up to which a word counts as a misspelling: two letters that have changed places.
+const mostEdits = 2
+
 // similarKind returns the built-in kind that an object of an unknown kind probably means, or "". A kind that resembles none may
 // be one of an older or newer Kubernetes.
 func similarKind(u *unstructured.Unstructured) string {
-	const mostEdits = 2 // two letters that have changed places
 	typed := strings.ToLower(u.GetKind())
 	if len(typed) < len("Secret") || len(typed) > len("ValidatingAdmissionPolicyBinding")+mostEdits {
 		return "" // short words are all similar
@@ -97,23 +99,17 @@ func editDistance(a, b string) int {
 	return row[len(b)]
 }
 
-// decode fills a struct from an object as the API server does. It returns the fields that the struct lacks, and an error
+// decode fills a struct from an object as the API server does. It ignores the fields that the struct lacks, and returns an error
 // for a value that does not fit its field.
-func decode(object map[string]any, into any) (unknown []fieldError, err error) {
+func decode(object map[string]any, into any) error {
 	if err := checkExponents(object, "", ""); err != nil {
-		return nil, err
+		return err
 	}
 	text, _ := json.Marshal(object) // cannot fail: it was JSON
-	strict, err := strictjson.UnmarshalStrict(text, into, strictjson.DisallowUnknownFields)
-	if err != nil {
-		return nil, locate(object, reflect.TypeOf(into).Elem(), err)
+	if err := strictjson.UnmarshalCaseSensitivePreserveInts(text, into); err != nil {
+		return locate(object, reflect.TypeOf(into).Elem(), err)
 	}
-	for _, err := range strict {
-		if field, ok := errors.AsType[strictjson.FieldError](err); ok {
-			unknown = append(unknown, fieldError{path: field.FieldPath(), problem: "is an unknown field"})
-		}
-	}
-	return unknown, nil
+	return nil
 }
 
 var (

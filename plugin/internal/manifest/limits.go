@@ -23,6 +23,8 @@ const (
 	maxKept = 2_000_000
 	// maxWorkflowSteps limits the work of following loops and parameters, in all Argo Workflows together.
 	maxWorkflowSteps = 1_000_000
+	// maxTemplateDepth limits a chain of templates that name each other. Those beyond it are counted on their own.
+	maxTemplateDepth = 8
 	// maxKustomizeValues limits the files of a kustomization together, because kustomize keeps all of them parsed.
 	maxKustomizeValues = 2_000_000
 	// maxErrors limits how many errors are listed. The others are counted.

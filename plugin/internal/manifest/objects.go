@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -25,14 +24,14 @@ type object struct {
 	group      string
 	workloads  []Workload
 	references []reference
+	skipped    bool // it has nothing to do with pods
 }
 
 // listSuffix is the end of a kind such as StatefulSetList, whose items need no kind of their own.
 var listSuffix = regexp.MustCompile(`(?i)list$`)
 
-// addValue adds an object, or the objects in a List. n is the same value with its lines. It returns the names of the objects
-// that have nothing to do with pods.
-func (r *Reader) addValue(at place, n *yaml.Node, value any) (skipped []string) {
+// addValue adds an object, or the objects in a List. n is the same value with its lines.
+func (r *Reader) addValue(at place, n *yaml.Node, value any) {
 	fields, _ := value.(map[string]any)
 	u := &unstructured.Unstructured{Object: fields}
 	items, isList := value.([]any) // as `yq .items` prints it
@@ -42,13 +41,11 @@ func (r *Reader) addValue(at place, n *yaml.Node, value any) (skipped []string) 
 		nodes, _ = nodeAt(n, "items")
 	}
 	if !isList {
-		if name, isSkipped := r.addObject(at, n, u); isSkipped {
-			return []string{name}
-		}
-		return nil
+		r.addObject(at, n, u)
+		return
 	}
 	if !r.countItems(at, len(items)) {
-		return nil
+		return
 	}
 	ofKind := listSuffix.ReplaceAllString(u.GetKind(), "")
 	for i, item := range items {
@@ -60,48 +57,71 @@ func (r *Reader) addValue(at place, n *yaml.Node, value any) (skipped []string) 
 			inner["apiVersion"] = u.GetAPIVersion()
 		}
 		if r.refusal == nil {
-			skipped = append(skipped, r.addValue(at, n, item)...)
+			r.addValue(at, n, item)
 		}
 	}
-	return skipped
 }
 
-// addObject adds one object that is no List. It returns its name, and whether it has nothing to do with pods.
-func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured) (name string, skipped bool) {
+// addObject adds one object that is no List.
+func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured) {
 	o := &object{at: at, line: n.Line, key: OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName()}, group: u.GroupVersionKind().Group}
 	o.subject = strings.TrimSpace(u.GetKind() + " " + cmp.Or(u.GetName(), u.GetGenerateName()))
 	if o.subject == "" {
 		o.subject = fmt.Sprintf("the object that begins in line %d", at.linesAbove+n.Line)
 	}
+	if advice := r.adviceFor(o, u); advice != "" {
+		r.foreign = append(r.foreign, foreign{source: o, advice: advice})
+		return
+	}
 	switch u.GetKind() {
 	case "Secret": // nothing of it may be printed
-		return o.subject, true
+		o.skipped = true
+		r.keep(o, 0)
+		return
 	case "CustomResourceDefinition": // its schema describes pods, and its descriptions give examples
+		o.skipped = true
 		o.references = referencesInDefaults(u.Object)
 		r.keep(o, 0)
-		return o.subject, true
+		return
 	}
 	mappings := countMappings(u.Object)
 	if mappings > maxMappings {
 		r.addError(r.errorIn(o, n, exceeds(maxMappings, "mappings in one object")))
-		return o.subject, false
+		return
 	}
 	typed, valid := r.validate(o, n, u)
 	if !valid {
-		return o.subject, false
+		return
 	}
 	used, err := r.interpret(o, u, typed)
+	if missing, ok := errors.AsType[missingField](err); ok { // as in a patch for kustomize
+		if r.report(invalid, r.errorIn(o, n, fieldError{path: string(missing), problem: "is missing"})) {
+			r.leftOut = append(r.leftOut, fmt.Sprintf("the pods that %s adds, because its %s", o.subject, missing))
+		}
+		return
+	}
 	if err != nil {
 		r.addError(r.errorIn(o, n, err))
-		return o.subject, false
+		return
 	}
 	o.workloads = slices.DeleteFunc(o.workloads, func(w Workload) bool { return !r.checkImages(o, n, w) })
 	o.references = referencesIn(u)
-	if !used {
+	o.skipped = !used
+	if r.mayLink(o, u) {
+		r.linked = append(r.linked, &linked{source: o, object: u})
+	} else if !used {
 		mappings = 0
 	}
 	r.keep(o, mappings)
-	return o.subject, !used
+}
+
+// mayLink reports whether an object is a template or may name one. Argo Workflows have rules of their own for templates.
+func (r *Reader) mayLink(o *object, u *unstructured.Unstructured) bool {
+	_, builtIn := workloadKind(o.key.Kind)
+	if builtIn && r.types.of(u) != nil || !o.skipped && len(o.workloads) == 0 {
+		return false
+	}
+	return templateKinds.MatchString(o.key.Kind) || hasRefs(u.Object["spec"])
 }
 
 // keep stores an object, of which so many mappings stay in memory.
@@ -121,33 +141,6 @@ func (r *Reader) countKept(o *object, count int) {
 	}
 }
 
-// validate decodes an object of a known kind strictly. typed is nil for other kinds.
-func (r *Reader) validate(o *object, n *yaml.Node, u *unstructured.Unstructured) (typed any, valid bool) {
-	goType := r.types.of(u)
-	if goType == nil {
-		if meant := similarKind(u); meant != "" {
-			return nil, r.tolerate(r.errorIn(o, n, fieldError{path: "kind", problem: "is not known in " + u.GetAPIVersion() + ": did you mean " + meant + "?"}))
-		}
-		return nil, true
-	}
-	typed = reflect.New(goType).Interface()
-	unknown, err := decode(u.Object, typed)
-	if _, startsPods := workloadKind(u); err != nil && startsPods {
-		r.addError(r.errorIn(o, n, err))
-		return nil, false
-	} else if err != nil {
-		return nil, r.tolerate(r.errorIn(o, n, err))
-	}
-	valid = true
-	for _, field := range unknown {
-		if r.options.Validation == Strict {
-			field.problem += ": correct it, or use --validate=warn"
-		}
-		valid = r.tolerate(r.errorIn(o, n, field)) && valid
-	}
-	return typed, valid
-}
-
 // interpret finds what an object means for the number of pods. It returns false if the object means nothing.
 func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (used bool, err error) {
 	if toRender := (unrendered{object: u, source: o}); toRender.needsRendering() {
@@ -155,9 +148,6 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 		return true, nil
 	}
 	if u.GetKind() == "" {
-		if u.Object["metadata"] != nil && (u.Object["apiVersion"] != nil || u.Object["spec"] != nil) {
-			return false, errors.New("has no kind")
-		}
 		return false, nil // no object of Kubernetes, such as the values of a chart
 	}
 	if isAutoscaler(u) {
@@ -175,7 +165,7 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 		r.chartURLs[u.GetKind()+" "+u.GetName()] = url
 	}
 	o.workloads, err = parseWorkloads(u, typed, r.options.Owned)
-	if _, known := workloadKind(u); known && typed != nil && err == nil && len(o.workloads) == 0 {
+	if _, known := workloadKind(u.GetKind()); known && typed != nil && err == nil && len(o.workloads) == 0 {
 		r.leftOut = append(r.leftOut, fmt.Sprintf("the pods of %s in %s, which has no containers", o.subject, o.at.file))
 	}
 	return len(o.workloads) > 0, err

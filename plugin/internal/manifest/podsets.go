@@ -35,6 +35,8 @@ type podSets struct {
 	fewest, highest int64  // or only how many there are at least and at most; 0: it does not say
 	version         string // operators choose images by it
 	containers      int    // of all sets so far
+	// named returns the pods of the templates that a part names. It is nil until all files are read.
+	named func(part map[string]any, ownImages []string) []podSet
 }
 
 // These names mean the same in most kinds.
@@ -82,6 +84,7 @@ func (s *podSets) search(part map[string]any, images []string, tag string) (foun
 		}
 		found = []podSet{{spec: podSpec(part, slices.Concat(containers, containersOf(images))), pods: 1, templated: true, half: half}}
 	} else {
+		found = s.fromTemplates(part, own)
 		for _, name := range slices.Sorted(maps.Keys(part)) {
 			if withoutPods.MatchString(name) || len(own) > 0 && forAllPods.MatchString(name) {
 				continue
@@ -111,6 +114,22 @@ func (s *podSets) search(part map[string]any, images []string, tag string) (foun
 	}
 	set.spec.Containers = containersOf(images)
 	return append(slices.DeleteFunc(found, func(inner podSet) bool { return !inner.counted }), set)
+}
+
+// fromTemplates returns the pods of the templates that a part of an object names.
+func (s *podSets) fromTemplates(part map[string]any, ownImages []string) []podSet {
+	if s.named == nil {
+		return nil
+	}
+	found := s.named(part, ownImages)
+	s.countContainers(found)
+	return found
+}
+
+func (s *podSets) countContainers(sets []podSet) {
+	for _, set := range sets {
+		s.containers += len(set.spec.InitContainers) + len(set.spec.Containers)
+	}
 }
 
 func (p podSet) isTemplated() bool { return p.templated }
@@ -181,26 +200,31 @@ var notPods = regexp.MustCompile(`(?i)^(image(repository|policy)|.*(topic|volume
 
 // anyWorkloads describes the pods of a kind that Pace does not know. What the object leaves open is taken from the pods
 // that it has, or else that others of its kind have.
-func anyWorkloads(u *unstructured.Unstructured, owned OwnedPods) (all []Workload, err error) {
+func anyWorkloads(u *unstructured.Unstructured, owned OwnedPods) ([]Workload, error) {
 	var sets podSets
-	found, name := sets.search(u.Object, nil, ""), cmp.Or(u.GetName(), u.GetGenerateName())
-	if sets.containers > maxContainers {
+	return sets.workloads(u, sets.search(u.Object, nil, ""), owned)
+}
+
+// workloads describes the pods that a search has found in an object.
+func (s *podSets) workloads(u *unstructured.Unstructured, found []podSet, owned OwnedPods) (all []Workload, err error) {
+	name := cmp.Or(u.GetName(), u.GetGenerateName())
+	if s.containers > maxContainers {
 		return nil, exceeds(maxContainers, "containers in one object")
 	}
 	templated := slices.ContainsFunc(found, podSet.isTemplated)
 	onlyTemplates := notPods.MatchString(u.GroupVersionKind().GroupKind().String()) || kube.KindOf(u.GetKind()).Short != ""
 	found = slices.DeleteFunc(found, func(p podSet) bool { return !p.templated && (onlyTemplates || templated && !p.counted) })
 	subject, self := u.GetKind()+" "+name, OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: name}
-	countedBy := sets.countedBy(subject)
-	if open := len(found) == 0 || !sets.counted && sets.highest == 0; open && !onlyTemplates && strings.Contains(u.GroupVersionKind().Group, ".") {
+	countedBy := s.countedBy(subject)
+	if open := len(found) == 0 || !s.counted && s.highest == 0; open && !onlyTemplates && strings.Contains(u.GroupVersionKind().Group, ".") {
 		if running, _ := owned(self); running > podsOf(found) {
 			found = append(found, podSet{pods: running - podsOf(found), half: true})
 			countedBy = fmt.Sprintf("the number of pods: %s has %d now, so that many are counted", subject, running)
 		}
 	}
 	chosenBy := fmt.Sprintf("the image of %s, because the operator of %s chooses it", view.Noun(podsOf(view.Where(found, podSet.isHalf)), "pod"), subject)
-	if sets.version != "" {
-		chosenBy += ", by version " + sets.version
+	if s.version != "" {
+		chosenBy += ", by version " + s.version
 	}
 	spec, _ := u.Object["spec"].(map[string]any)
 	for _, set := range merged(found) {

@@ -14,25 +14,14 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// Validation says what follows from unknown and repeated fields. The values are those of kubectl's --validate.
-type Validation string
-
-// The values of Validation.
-const (
-	Strict Validation = "strict"
-	Warn   Validation = "warn"
-	Ignore Validation = "ignore"
-)
-
 // Options are what a Reader needs of its command.
 type Options struct {
+	Program    string // what is typed to run the plugin, such as "kubectl pace"
 	Command    string // what is typed to read files, such as "kubectl pace cost"
 	Validation Validation
 	NewImages  map[string]string // by container: what the files say of these images need not be valid
@@ -47,13 +36,16 @@ type Options struct {
 type Reader struct {
 	options Options
 	types   knownTypes
+	fields  fieldTables
 	guard   input.YAMLGuard
 
 	unparsed    []file
 	objects     []*object
 	autoscalers []autoscaler
 	workflows   []*workflow
+	linked      []*linked
 	unrendered  []unrendered
+	foreign     []foreign
 	chartURLs   map[string]string // of Flux's sources, by kind and name
 	leftOut     []string          // pods that no workload stands for
 
@@ -70,7 +62,7 @@ type Reader struct {
 
 // NewReader returns a Reader without objects.
 func NewReader(options Options) *Reader {
-	return &Reader{options: options, types: newKnownTypes(), chartURLs: map[string]string{}}
+	return &Reader{options: options, types: newKnownTypes(), fields: fieldTables{}, chartURLs: map[string]string{}}
 }
 
 // Read reads a file, standard input for "-", or the manifests in a folder.
@@ -138,15 +130,26 @@ func (r *Reader) Add(name string, text []byte) {
 }
 
 func (r *Reader) parse(f file) {
-	var skipped []string
-	for d := range documents(f.text) {
+	for d := range documents(withoutHelmText(f.text)) {
 		if r.refusal != nil {
 			return
 		}
-		skipped = append(skipped, r.addDocument(place{file: f.name, linesAbove: d.linesAbove}, d)...)
+		r.addDocument(place{file: f.name, linesAbove: d.linesAbove}, d)
 	}
-	if n := len(skipped); n > 0 {
-		r.options.Notef("%s: %s skipped, because no container with an image was found", f.name, few(skipped)+view.ByCount(n, " is", " are"))
+}
+
+// noteSkipped names the objects that have nothing to do with pods, in one note for each file.
+func (r *Reader) noteSkipped() {
+	var names []string
+	for i, o := range r.objects {
+		if o.skipped {
+			names = append(names, o.subject)
+		}
+		endsFile := i == len(r.objects)-1 || r.objects[i+1].at.file != o.at.file
+		if endsFile && len(names) > 0 {
+			r.options.Notef("%s: %s skipped, because no container with an image was found", o.at.file, few(names)+view.ByCount(len(names), " is", " are"))
+			names = nil
+		}
 	}
 }
 
@@ -171,10 +174,9 @@ func (p place) errorAt(line int, problem string) error {
 	return errors.New(view.Clean(p.file + ": " + input.Error{Line: p.linesAbove + max(line, 1), Problem: problem}.Error()))
 }
 
-// addDocument returns the names of the objects that have nothing to do with pods.
-func (r *Reader) addDocument(at place, d document) (skipped []string) {
+func (r *Reader) addDocument(at place, d document) {
 	if !r.countItems(at, 1) {
-		return nil
+		return
 	}
 	var value any
 	root, err := d.tree(&r.guard)
@@ -186,12 +188,11 @@ func (r *Reader) addDocument(at place, d document) (skipped []string) {
 			wrong.Problem += cmp.Or(r.remedy(at.file, syntax.text), pastingMistake(syntax), fmt.Sprintf(": %.200q", syntax.text))
 		}
 		r.addError(at.errorAt(wrong.Line, wrong.Problem))
-		return nil
+		return
 	}
-	if value == nil || !r.checkKeys(at, root) {
-		return nil
+	if value != nil && r.checkKeys(at, root) {
+		r.addValue(at, root, value)
 	}
-	return r.addValue(at, root, value)
 }
 
 // countItems counts documents and the items of Lists. It returns false if they are too many.
@@ -201,41 +202,6 @@ func (r *Reader) countItems(at place, count int) bool {
 		r.refuse(at.file, exceeds(maxObjects, "documents and items of Lists"))
 	}
 	return r.refusal == nil
-}
-
-// checkKeys reports repeated keys. It returns false if the document cannot be used.
-func (r *Reader) checkKeys(at place, root *yaml.Node) bool {
-	repeated := worstRepeatedKey(root, "")
-	if repeated.severity == 0 {
-		return true
-	}
-	problem := fmt.Sprintf("the key %.80q is repeated from line %d", resolved(repeated.again).Value, at.linesAbove+repeated.first.Line)
-	if repeated.severity == losesObject {
-		r.addError(at.errorAt(repeated.again.Line, problem+": if another object starts here, put a line with --- before it"))
-		return false
-	}
-	err := at.errorAt(repeated.again.Line, problem+": only its last value would count")
-	if repeated.severity == harmless {
-		r.warn(err)
-		return true
-	}
-	return r.tolerate(err)
-}
-
-// tolerate reports a mistake as the Validation says. It returns false if the mistake is an error.
-func (r *Reader) tolerate(err error) bool {
-	if r.options.Validation == Strict {
-		r.addError(err)
-		return false
-	}
-	r.warn(err)
-	return true
-}
-
-func (r *Reader) warn(err error) {
-	if r.options.Validation != Ignore {
-		r.options.Notef("Warning: %v", err)
-	}
 }
 
 func (r *Reader) addError(err error) {
@@ -291,6 +257,8 @@ func (r *Reader) Finish(names []string) error {
 		}
 	}
 	r.unparsed = nil
+	r.linkTemplates()
+	r.noteSkipped()
 	r.addWorkflows()
 	if r.refusal != nil {
 		return r.refusal
@@ -303,6 +271,14 @@ func (r *Reader) Finish(names []string) error {
 			r.leftOut = append(r.leftOut, fmt.Sprintf("the pods from line %d of %s, which must be rendered first", u.source.at.linesAbove+u.source.line, u.source.at.file))
 		} else {
 			r.addError(how)
+		}
+	}
+	for _, f := range r.foreign {
+		advice := f.source.at.errorAt(f.source.line, f.advice)
+		if hasWorkloads {
+			r.options.Notef("%v", advice)
+		} else {
+			r.addError(advice)
 		}
 	}
 	if hasWorkloads {

@@ -25,7 +25,7 @@ type outcome struct {
 func read(text, namespace string, validation Validation) outcome {
 	var notes strings.Builder
 	r := NewReader(Options{
-		Command: "pace", Validation: validation,
+		Program: "pace", Command: "pace", Validation: validation,
 		Owned:    func(OwnerKey) (int64, []string) { return 0, nil },
 		ReadText: func(string, input.Size) ([]byte, error) { return input.Text([]byte(text)), nil },
 		ReadDir:  func(string) ([]fs.DirEntry, error) { return nil, fs.ErrInvalid },

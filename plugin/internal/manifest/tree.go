@@ -2,8 +2,10 @@ package manifest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -59,18 +61,8 @@ func jsonTree(text []byte) (*yaml.Node, error) {
 type repeatedKey struct {
 	first, again *yaml.Node
 	severity     severity
+	atTop        bool // of an object, as when files are joined without "---"
 }
-
-type severity int
-
-const (
-	// harmless: both values are the same, or it is a label or an annotation. Helm charts often have these, and kubectl accepts them.
-	harmless severity = iota + 1
-	// losesValue: a part of the object is dropped.
-	losesValue
-	// losesObject: the key is at the top, as when files are joined without "---".
-	losesObject
-)
 
 // worstRepeatedKey returns the first of the most severe repeated keys. field is the name under which n stands, and is empty
 // for a whole object. The severity is 0 if no key is repeated.
@@ -86,18 +78,16 @@ func worstRepeatedKey(n *yaml.Node, field string) (worst repeatedKey) {
 		}
 		return worst
 	}
+	var top repeatedKey // the first repeated key of an object is where the next object begins
 	seen := map[string]int{}
 	for i := 0; i < len(n.Content); i += 2 {
 		key, value := n.Content[i], n.Content[i+1]
 		name := resolved(key).Value
 		if first, repeated := seen[name]; repeated && key.Tag != "!!merge" {
-			found := repeatedKey{first: n.Content[first], again: key, severity: losesValue}
-			before := n.Content[first+1]
-			same := before.Kind == yaml.ScalarNode && value.Kind == yaml.ScalarNode && before.Value == value.Value
+			found := repeatedKey{first: n.Content[first], again: key, severity: repetition(field, name, n.Content[first+1], value)}
 			if field == "" {
-				found.severity = losesObject
-			} else if same || field == "annotations" || strings.HasSuffix(strings.ToLower(field), "labels") {
-				found.severity = harmless
+				top = cmp.Or(top, found)
+				found = repeatedKey{first: top.first, again: top.again, severity: found.severity, atTop: true}
 			}
 			consider(found)
 		}
@@ -110,6 +100,29 @@ func worstRepeatedKey(n *yaml.Node, field string) (worst repeatedKey) {
 		consider(worstRepeatedKey(value, name))
 	}
 	return worst
+}
+
+// repetition returns the severity of a key that is repeated in the mapping under field, given its two values.
+func repetition(field, key string, first, last *yaml.Node) severity {
+	switch {
+	case field == "" && key == "kind" && !sameValue(first, last) && bearsOnCount(first.Value):
+		return fatal
+	case field == "" && (key == "spec" || key == "items") && describesPods(first):
+		return fatal
+	case field == "":
+		return invalid
+	case first.Kind == yaml.ScalarNode && sameValue(first, last), field == "annotations", strings.HasSuffix(strings.ToLower(field), "labels"):
+		return harmless
+	case dropsPricedValue(key, first, last):
+		return miscounts
+	}
+	return invalid
+}
+
+// sameValue reports whether two nodes are written alike.
+func sameValue(a, b *yaml.Node) bool {
+	a, b = resolved(a), resolved(b)
+	return a.Kind == b.Kind && a.Value == b.Value && slices.EqualFunc(a.Content, b.Content, sameValue)
 }
 
 // resolved returns the node that an alias stands for, and any other node as it is.

@@ -38,16 +38,21 @@ func (w Workload) mayPullMore() bool {
 	return w.open || w.chosenBy != "" || kube.KindOf(w.Deployment.Kind).Short == ""
 }
 
-// workloadKind returns the kind of workload that an object has the name of, in any letter case.
-func workloadKind(u *unstructured.Unstructured) (kind cluster.Kind, known bool) {
-	target, err := cluster.ParseTarget(u.GetKind() + "/any")
-	return target.Kind, err == nil && kube.KindOf(string(target.Kind)).Short != ""
+// workloadKind returns the kind of workload that has a name, in any letter case. It is empty if there is none.
+func workloadKind(name string) (kind cluster.Kind, known bool) {
+	target, err := cluster.ParseTarget(name + "/any")
+	if err != nil || kube.KindOf(string(target.Kind)).Short == "" {
+		return "", false
+	}
+	return target.Kind, true
 }
+
+func isJob(kind cluster.Kind) bool { return kind == cluster.Job || kind == cluster.CronJob }
 
 // parseWorkloads describes what an object of any kind starts. There are no workloads if it starts no pods, and several if its
 // pods run different images. typed is the decoded object, or nil.
 func parseWorkloads(u *unstructured.Unstructured, typed any, owned OwnedPods) (all []Workload, err error) {
-	kind, known := workloadKind(u)
+	kind, known := workloadKind(u.GetKind())
 	spec, path := mapAt(u.Object, "spec"), "spec"
 	if job := mapAt(spec, "jobTemplate", "spec"); job != nil { // a CronJob
 		spec, path = job, "spec.jobTemplate.spec"
@@ -92,11 +97,11 @@ func parseTemplate(u *unstructured.Unstructured, kind cluster.Kind, spec map[str
 		shared := spec
 		if kind != cluster.Deployment { // other kinds may have other types in fields of the same name
 			shared = map[string]any{"replicas": spec["replicas"], "template": spec["template"]}
-			if parallelism := spec["parallelism"]; parallelism != nil {
+			if parallelism := spec["parallelism"]; parallelism != nil && isJob(kind) {
 				shared["replicas"] = parallelism
 			}
 		}
-		if _, err := decode(map[string]any{"metadata": u.Object["metadata"], "spec": shared}, d); err != nil {
+		if err := decode(map[string]any{"metadata": u.Object["metadata"], "spec": shared}, d); err != nil {
 			return nil, err
 		}
 	}
@@ -104,6 +109,9 @@ func parseTemplate(u *unstructured.Unstructured, kind cluster.Kind, spec map[str
 	d.Name = cmp.Or(d.Name, d.GenerateName)
 	w := Workload{Deployment: d}
 	completions, atOnce := number(spec["completions"]), int64(cluster.Replicas(d))
+	if !isJob(kind) { // there it is an unknown field
+		completions = 0
+	}
 	if completions > atOnce {
 		w.open = true
 		w.countedBy = fmt.Sprintf("the number of nodes that will pull: %s %s runs %d pods, %d at a time, so %d are counted", kind, d.Name, completions, atOnce, atOnce)
