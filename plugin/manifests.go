@@ -31,7 +31,9 @@ func (m *manifestReader) flags(cmd *cobra.Command, purpose string) {
 	cmd.Flags().StringVar(&m.validate, "validate", string(manifest.Auto),
 		"how to treat unknown and repeated fields in manifests: auto (an error if the field is likely to change the count, otherwise a warning), strict (or true), warn, ignore (or false)")
 	cmd.Flags().Lookup("validate").NoOptDefVal = string(manifest.Strict)
-	checkFirst(cmd, func() error { return oneOf("--validate", m.validate, "auto", "strict", "warn", "ignore", "true", "false") })
+	checkFirst(cmd, func() error {
+		return oneOf("--validate", m.validate, "auto", "strict", "warn", "ignore", "true", "false")
+	})
 }
 
 func (m *manifestReader) given() bool { return len(m.files) > 0 || m.kustomize != "" }
