@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // MaxHostnames is how many nodes one affinity term lists at most: the API server limits the size of an object.
@@ -13,9 +14,18 @@ const MaxHostnames = 50
 // MaxExcluded is how many nodes one affinity term avoids at most: up to 13 KiB, as a label's value has up to 63 characters.
 const MaxExcluded = 200
 
-// secondChoice is the weight of the nodes that a pod goes to if it does not fit on the first. The scheduler compares only
-// nodes where it fits, so any weight does that. With 100, an empty one would take the third pod away from the first.
-const secondChoice = 5
+// The weights of the preferred terms that a release adds.
+const (
+	// heaviest is the most that the API server allows. Only the term of [standIn] has it.
+	heaviest    = 100
+	firstChoice = heaviest - 1
+	// secondChoice is for the nodes that a pod goes to if it does not fit on the first. The scheduler compares only nodes
+	// where it fits, so any weight does that. With equal weights, an empty one would take the third pod away from the first.
+	secondChoice = 5
+)
+
+// noNode is a name that no node has.
+const noNode = "no-node.pullpace.dev"
 
 // place adds the nodes of a release to a pod's node affinity, and returns how many terms it added. None of them is a
 // required one: that would stay on the running pod, and keep autoscalers from replacing its node.
@@ -35,8 +45,36 @@ func place(p *corev1.Pod, l Letting) int {
 		ours[0].Weight = secondChoice
 		ours = append(ours, prefer(corev1.NodeSelectorOpIn, names[:1:1]))
 	}
-	affinity.PreferredDuringSchedulingIgnoredDuringExecution = append(slices.Clone(affinity.PreferredDuringSchedulingIgnoredDuringExecution), ours...)
+	theirs := affinity.PreferredDuringSchedulingIgnoredDuringExecution
+	ours = slices.Insert(ours, 0, standIn(theirs))
+	affinity.PreferredDuringSchedulingIgnoredDuringExecution = slices.Concat(theirs, ours)
 	return len(ours)
+}
+
+// standIn returns a term that hides our hostnames from Karpenter, and changes nothing for the scheduler.
+//
+// Karpenter treats the expressions of a pod's heaviest preferred term as required. No new node has one of our hostnames, and
+// before Karpenter drops such a term, it drops the user's alternative required terms and soft pod anti-affinity. So this term
+// is the heaviest, and repeats what Karpenter would read without us: the user's heaviest term, if there is one. Its field
+// matches no node, so the scheduler gives it no points. Karpenter does not read the fields of preferred terms.
+func standIn(theirs []corev1.PreferredSchedulingTerm) corev1.PreferredSchedulingTerm {
+	term := corev1.PreferredSchedulingTerm{Weight: heaviest}
+	if len(theirs) > 0 {
+		top := slices.MaxFunc(theirs, func(a, b corev1.PreferredSchedulingTerm) int { return cmp.Compare(a.Weight, b.Weight) })
+		term.Preference = *top.Preference.DeepCopy()
+	}
+	term.Preference.MatchFields = []corev1.NodeSelectorRequirement{
+		{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{noNode}},
+	}
+	return term
+}
+
+// isOurTerm reports whether a preferred term looks like one that a release adds. Somebody may have edited the manifest.
+func isOurTerm(term corev1.NodeSelectorTerm) bool {
+	if len(term.MatchFields) == 1 {
+		return slices.Equal(term.MatchFields[0].Values, []string{noNode})
+	}
+	return len(term.MatchExpressions) == 1 && namesHosts(term.MatchExpressions[0])
 }
 
 // MayNominate reports whether a pod can be nominated for a node without harm. A pod that never preempts others cannot: if no
@@ -56,7 +94,7 @@ func Nominate(p *corev1.Pod, node string) bool {
 }
 
 func prefer(operator corev1.NodeSelectorOperator, names []string) corev1.PreferredSchedulingTerm {
-	return corev1.PreferredSchedulingTerm{Weight: 100, Preference: corev1.NodeSelectorTerm{
+	return corev1.PreferredSchedulingTerm{Weight: firstChoice, Preference: corev1.NodeSelectorTerm{
 		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: operator, Values: names}}}}
 }
 
@@ -109,7 +147,7 @@ func Affinity(p *corev1.Pod) *corev1.Affinity {
 	nodes := theirs.NodeAffinity.DeepCopy()
 	preferred := nodes.PreferredDuringSchedulingIgnoredDuringExecution
 	for range mark.Preferred {
-		if last := len(preferred) - 1; last >= 0 && len(withoutHosts(preferred[last].Preference.MatchExpressions)) == 0 {
+		if last := len(preferred) - 1; last >= 0 && isOurTerm(preferred[last].Preference) {
 			preferred = preferred[:last]
 		}
 	}

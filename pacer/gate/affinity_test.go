@@ -24,10 +24,16 @@ func term(expressions ...corev1.NodeSelectorRequirement) corev1.NodeSelectorTerm
 	return corev1.NodeSelectorTerm{MatchExpressions: expressions}
 }
 
-// weights returns the sum of the weights that a pod gives each host.
+// nowhere returns a term with these expressions that matches no node.
+func nowhere(expressions ...corev1.NodeSelectorRequirement) corev1.PreferredSchedulingTerm {
+	return corev1.PreferredSchedulingTerm{Weight: 100, Preference: corev1.NodeSelectorTerm{
+		MatchExpressions: expressions, MatchFields: []corev1.NodeSelectorRequirement{on("metadata.name", "no-node.pullpace.dev")}}}
+}
+
+// weights returns the sum of the weights that a pod without preferences of its own gives each host.
 func weights(p *corev1.Pod) map[string]int32 {
 	sums := map[string]int32{}
-	for _, t := range p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+	for _, t := range p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution[1:] {
 		for _, host := range t.Preference.MatchExpressions[0].Values {
 			sums[host] += t.Weight
 		}
@@ -41,9 +47,9 @@ func TestTheNodeWithAPlaceIsBestAndTheOthersBetterThanAnyThird(t *testing.T) {
 		letting Letting
 		want    map[string]int32
 	}{
-		"one with a place":           {Letting{Hostnames: []string{"a", "b", "c"}, First: true}, map[string]int32{"a": 105, "b": 5, "c": 5}},
-		"one with a place, no other": {Letting{Hostnames: []string{"a"}, First: true}, map[string]int32{"a": 100}},
-		"none with a place":          {Letting{Hostnames: []string{"a", "b"}}, map[string]int32{"a": 100, "b": 100}},
+		"one with a place":           {Letting{Hostnames: []string{"a", "b", "c"}, First: true}, map[string]int32{"a": 104, "b": 5, "c": 5}},
+		"one with a place, no other": {Letting{Hostnames: []string{"a"}, First: true}, map[string]int32{"a": 99}},
+		"none with a place":          {Letting{Hostnames: []string{"a", "b"}}, map[string]int32{"a": 99, "b": 99}},
 	} {
 		tc.letting.Mark = v1alpha1.ReleaseMark{Time: start}
 		p := held()
@@ -61,7 +67,7 @@ func TestExcludedNodesAreAvoidedAndNotForbidden(t *testing.T) {
 	t.Parallel()
 	p := held()
 	Release(p, Letting{Mark: v1alpha1.ReleaseMark{Time: start}, Hostnames: []string{"a"}, Excluded: []string{"b", "c"}})
-	want := &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{{Weight: 100, Preference: term(off("b", "c"))}}}
+	want := &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{nowhere(), {Weight: 99, Preference: term(off("b", "c"))}}}
 	if diff := cmp.Diff(want, p.Spec.Affinity.NodeAffinity); diff != "" {
 		t.Errorf("the node affinity (-want +got):\n%s", diff)
 	}
@@ -110,13 +116,26 @@ func TestAPodsOwnAffinityIsKnownAfterItsRelease(t *testing.T) {
 	})
 }
 
+// Earlier versions added their hostnames with weight 100 and no other term. Their pods still run.
+func TestAPodsOwnAffinityIsKnownAfterAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	theirs := corev1.PreferredSchedulingTerm{Weight: 100, Preference: term(on(corev1.LabelHostname, "mine"))}
+	p := held()
+	p.Annotations[v1alpha1.AnnotationRelease] = v1alpha1.ReleaseMark{Time: start, Preferred: 2}.String()
+	p.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{
+		theirs, {Weight: 5, Preference: term(on(corev1.LabelHostname, "a", "b"))}, {Weight: 100, Preference: term(on(corev1.LabelHostname, "a"))}}}}
+	if diff := cmp.Diff([]corev1.PreferredSchedulingTerm{theirs}, Affinity(p).NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution); diff != "" {
+		t.Errorf("preferences of the user (-written +read):\n%s", diff)
+	}
+}
+
 // A client reads the API server's answer into one pod while it writes others.
 func TestPodsOfOneReleaseShareNoList(t *testing.T) {
 	t.Parallel()
 	letting := Letting{Hostnames: []string{"a"}}
 	p := held()
 	Release(p, letting)
-	p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution[0].Preference.MatchExpressions[0].Values[0] = "b"
+	p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution[1].Preference.MatchExpressions[0].Values[0] = "b"
 	if letting.Hostnames[0] != "a" {
 		t.Errorf("%+v changed with a pod", letting)
 	}
