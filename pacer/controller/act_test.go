@@ -67,7 +67,7 @@ func TestPodsGoWhereAPlaceIsKeptForThem(t *testing.T) {
 		}
 		nodes := p.Spec.Affinity.NodeAffinity
 		var terms []string
-		for _, term := range nodes.PreferredDuringSchedulingIgnoredDuringExecution {
+		for _, term := range nodes.PreferredDuringSchedulingIgnoredDuringExecution[1:] { // the first names no host
 			terms = append(terms, fmt.Sprint(term.Preference.MatchExpressions[0].Values))
 		}
 		got[strings.Join(append(terms, p.Status.NominatedNodeName), "")]++
@@ -190,6 +190,9 @@ func preferredHosts(p *corev1.Pod, hosts []string) []string {
 	}
 	worth, highest := map[string]int32{}, int32(0)
 	for _, term := range affinity.PreferredDuringSchedulingIgnoredDuringExecution {
+		if len(term.Preference.MatchFields) > 0 {
+			continue // it matches no node
+		}
 		for _, host := range term.Preference.MatchExpressions[0].Values {
 			worth[host] += term.Weight
 			highest = max(highest, worth[host])

@@ -63,7 +63,7 @@ func TestReleaseKeepsWhatOthersWrote(t *testing.T) {
 	if diff := cmp.Diff(foreign(), p.Spec.SchedulingGates); diff != "" {
 		t.Errorf("gates (-want +got):\n%s", diff)
 	}
-	want := []corev1.PreferredSchedulingTerm{theirs, {Weight: 100, Preference: corev1.NodeSelectorTerm{
+	want := []corev1.PreferredSchedulingTerm{theirs, nowhere(theirs.Preference.MatchExpressions...), {Weight: 99, Preference: corev1.NodeSelectorTerm{
 		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{"h1", "h2"}}}}}}
 	if diff := cmp.Diff(want, p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution); diff != "" {
 		t.Errorf("affinity (-want +got):\n%s", diff)
@@ -84,7 +84,7 @@ func TestAnAffinityTermNamesFiftyNodesAtMost(t *testing.T) {
 	p := held()
 	Release(p, Letting{Hostnames: make([]string, 80)})
 	terms := p.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
-	if n := len(terms[0].Preference.MatchExpressions[0].Values); n != MaxHostnames {
+	if n := len(terms[1].Preference.MatchExpressions[0].Values); n != MaxHostnames {
 		t.Errorf("%d names, want %d", n, MaxHostnames)
 	}
 }
