@@ -81,7 +81,9 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 			p.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}}}
 		}}, nil},
 		"another scheduler": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.SchedulerName = "volcano" }}, nil},
-		"never preempts":    {[]func(*corev1.Pod){neverPreempts}, &engine.Follow{MinNodes: 3}},
+		"GKE's scheduler": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.SchedulerName = "gke.io/optimize-utilization-scheduler" }},
+			&engine.Follow{MinNodes: 3}},
+		"never preempts": {[]func(*corev1.Pod){neverPreempts}, &engine.Follow{MinNodes: 3}},
 		"never preempts, and would rather be spread": {[]func(*corev1.Pod){neverPreempts, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},
 		"a StatefulSet": {[]func(*corev1.Pod){ofStatefulSet}, &engine.Follow{MinNodes: 3}},
 		"a StatefulSet that would rather be spread": {[]func(*corev1.Pod){ofStatefulSet, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},

@@ -69,8 +69,14 @@ func listSpreadRules(p *corev1.Pod, affinity *corev1.Affinity, namespaceLabels m
 	return rules
 }
 
+// gkeScheduler is the name that GKE writes into ordinary pods on Autopilot and with the autoscaling profile
+// optimize-utilization. It is kube-scheduler with a profile that favors full nodes. No profile changes that the nominated node
+// is tried first.
+const gkeScheduler = "gke.io/optimize-utilization-scheduler"
+
+// hasOtherScheduler reports whether a pod's scheduler is not known to be kube-scheduler.
 func hasOtherScheduler(p *corev1.Pod) bool {
-	return p.Spec.SchedulerName != "" && p.Spec.SchedulerName != corev1.DefaultSchedulerName
+	return !slices.Contains([]string{"", corev1.DefaultSchedulerName, gkeScheduler}, p.Spec.SchedulerName)
 }
 
 // isDevice reports whether a resource is more than CPU, memory and disk.

@@ -15,6 +15,8 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/kubernetes/pkg/scheduler"
+	"k8s.io/kubernetes/pkg/scheduler/apis/config"
+	"k8s.io/kubernetes/pkg/scheduler/apis/config/latest"
 	"k8s.io/kubernetes/pkg/scheduler/profile"
 )
 
@@ -34,7 +36,7 @@ func rather(name string) *corev1.Pod {
 
 // schedule returns the node that the scheduler binds the pod "next" to, or the status that it writes if there is none.
 // On each of the nodes run so many pods.
-func schedule(t *testing.T, running []int, next *corev1.Pod) string {
+func schedule(t *testing.T, running []int, next *corev1.Pod, options ...scheduler.Option) string {
 	t.Helper()
 	objects := []runtime.Object{next}
 	if next.Spec.Affinity.PodAntiAffinity == nil { // the scheduler spreads the pods of a Service by itself
@@ -67,7 +69,7 @@ func schedule(t *testing.T, running []int, next *corev1.Pod) string {
 	defer cancel()
 	informers := scheduler.NewInformerFactory(client, 0, nil)
 	broadcaster := events.NewBroadcaster(&events.EventSinkImpl{Interface: client.EventsV1()})
-	s, err := scheduler.New(ctx, client, informers, nil, profile.NewRecorderFactory(broadcaster))
+	s, err := scheduler.New(ctx, client, informers, nil, profile.NewRecorderFactory(broadcaster), options...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,28 +115,61 @@ func TestANominationBringsAPodToItsImageAndForbidsNothing(t *testing.T) {
 	}
 }
 
-// A pod without wishes of its own prefers node-0 by 100, and node-0 and node-1 by a second weight. Pace counts on it going to
-// node-0 for up to three pods there, and to node-1 rather than any other if it does not fit.
+// A pod without wishes of its own prefers node-0 by 99, and node-0 and node-1 by a second weight. Pace counts on it going to
+// node-0 for up to three pods there, and to node-1 rather than any other if it does not fit. The heaviest term is meant for
+// Karpenter: it must give no points, even if its expressions name a node.
 func TestASecondChoiceTakesNoPodFromTheFirst(t *testing.T) {
 	t.Parallel()
 	prefer := func(weight int32, nodes ...string) corev1.PreferredSchedulingTerm {
 		return corev1.PreferredSchedulingTerm{Weight: weight, Preference: corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{
 			{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: nodes}}}}
 	}
+	standIn := prefer(100, "node-2")
+	standIn.Preference.MatchFields = []corev1.NodeSelectorRequirement{
+		{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{"no-node.pullpace.dev"}}}
 	for name, tc := range map[string]struct {
 		running []int
 		second  int32
 		want    string
 	}{
 		"the third pod":                {[]int{2, 0, 0}, 5, "node-0"},
-		"the third pod, equal weights": {[]int{2, 0, 0}, 100, "node-1"},
+		"the third pod, equal weights": {[]int{2, 0, 0}, 99, "node-1"},
 		"the first is full":            {[]int{coresOfNode, 2, 0}, 5, "node-1"},
 	} {
 		next := rather("next")
 		next.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{
-			prefer(tc.second, "node-0", "node-1"), prefer(100, "node-0")}}}
+			standIn, prefer(tc.second, "node-0", "node-1"), prefer(99, "node-0")}}}
 		if got := schedule(t, tc.running, next); got != tc.want {
 			t.Errorf("%s: %s, want %s", name, got, tc.want)
+		}
+	}
+}
+
+// GKE gives ordinary pods a scheduler of another name, which favors full nodes. A profile like that changes the scores, but
+// the nominated node is tried before any score counts.
+func TestAProfileThatFillsNodesTriesTheNominatedNodeFirst(t *testing.T) {
+	t.Parallel()
+	defaults, err := latest.Default()
+	if err != nil {
+		t.Fatal(err)
+	}
+	filling := defaults.Profiles[0]
+	filling.SchedulerName = "gke.io/optimize-utilization-scheduler"
+	filling.Plugins.Score = config.PluginSet{
+		Enabled:  []config.Plugin{{Name: "NodeResourcesFit", Weight: 100}},
+		Disabled: []config.Plugin{{Name: "*"}},
+	}
+	for _, plugin := range filling.PluginConfig {
+		if args, ok := plugin.Args.(*config.NodeResourcesFitArgs); ok {
+			args.ScoringStrategy.Type = config.MostAllocated
+		}
+	}
+	for nominated, want := range map[string]string{"": "node-1", "node-0": "node-0"} {
+		next := rather("next")
+		next.Spec.SchedulerName = filling.SchedulerName
+		next.Status.NominatedNodeName = nominated
+		if got := schedule(t, []int{0, 3}, next, scheduler.WithProfiles(filling)); got != want {
+			t.Errorf("nominated for %q: %s, want %s", nominated, got, want)
 		}
 	}
 }
