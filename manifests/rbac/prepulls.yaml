@@ -33,7 +33,9 @@ spec:
       variables.pod.spec.containers.all(c, c.?command.orValue([]) == ['/pullpace.dev/not-run'] && !has(c.lifecycle) &&
       c.?volumeMounts.orValue([]).exists(m, m.mountPath == '/pullpace.dev')) &&
       size(variables.pod.spec.?initContainers.orValue([])) == 0
-    message: "Pace may make pods that run nothing only."
+    message: >-
+      Pace may make pods that run nothing only. If a webhook adds containers, make it skip pods with the label
+      pullpace.dev/pre-pull.
   # A volume has the pod's name, or a token that the webhook of a cloud provider adds. Such a token is not valid for the
   # API server.
   - expression: >-

@@ -41,9 +41,8 @@ func imagesOf(spec *corev1.PodSpec) (images []string) {
 func (p *plan) pod(prePull *v1alpha1.PrePull, node string, now time.Time) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: prePull.Namespace, Name: p.podName(prePull, node),
-		// Service meshes must add no sidecar to it, and autoscalers must not keep a node for it.
-		Labels:          map[string]string{v1alpha1.LabelPrePull: labelOf(prePull), "sidecar.istio.io/inject": "false"},
-		Annotations:     map[string]string{"linkerd.io/inject": "disabled", "cluster-autoscaler.kubernetes.io/safe-to-evict": "true"},
+		Labels:          map[string]string{v1alpha1.LabelPrePull: labelOf(prePull)},
+		Annotations:     map[string]string{"cluster-autoscaler.kubernetes.io/safe-to-evict": "true"}, // no node is kept for it
 		OwnerReferences: []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Name: prePull.Name, UID: prePull.UID, Controller: new(true)}},
 	}}
 	pod.Spec = corev1.PodSpec{
@@ -71,6 +70,7 @@ func (p *plan) pod(prePull *v1alpha1.PrePull, node string, now time.Time) *corev
 			SecurityContext: &corev1.SecurityContext{AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}}},
 		})
 	}
+	declineInjection(pod)
 	gate.Hold(pod, now, v1alpha1.DefaultMaxHold)
 	return pod
 }
@@ -80,17 +80,6 @@ func (p *plan) pod(prePull *v1alpha1.PrePull, node string, now time.Time) *corev
 func (p *plan) podName(prePull *v1alpha1.PrePull, node string) string {
 	name := strings.TrimRight(prePull.Name[:min(len(prePull.Name), 40)], "-.")
 	return "pre-pull-" + name + "-" + kube.Digest([]any{prePull.UID, node, p.images})
-}
-
-// withoutLimits returns a pod without the fields that a LimitRange or OpenShift may refuse. Both fill in their own
-// values.
-func withoutLimits(pod *corev1.Pod) *corev1.Pod {
-	out := pod.DeepCopy()
-	out.ResourceVersion, out.Spec.SecurityContext.RunAsUser = "", nil
-	for i := range out.Spec.Containers {
-		out.Spec.Containers[i].Resources = corev1.ResourceRequirements{}
-	}
-	return out
 }
 
 // labelOf returns a PrePull's name for a label. Labels are shorter than names may be: a longer name becomes a digest.

@@ -249,24 +249,6 @@ func (p *Puller) roomIn(ctx context.Context, namespace string) int {
 	return max(room, 0)
 }
 
-// create creates a pod. If that is refused, it tries once more without the fields that some clusters refuse.
-func (p *Puller) create(ctx context.Context, pod *corev1.Pod) error {
-	try := func(pod *corev1.Pod) error { // the pod may exist, and the cache not know it yet
-		return client.IgnoreAlreadyExists(p.Client.Create(ctx, pod, client.FieldOwner(v1alpha1.FieldManager)))
-	}
-	err := try(pod.DeepCopy())
-	if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
-		return err
-	}
-	logger := log.FromContext(ctx).V(1).WithValues("pod", client.ObjectKeyFromObject(pod).String())
-	if againErr := try(withoutLimits(pod)); againErr != nil {
-		logger.Info("pre-pull pod not created without limits either", "cause", againErr.Error())
-		return err
-	}
-	logger.Info("pre-pull pod created without limits", "cause", err.Error())
-	return nil
-}
-
 func (p *Puller) remove(ctx context.Context, pod *corev1.Pod) error {
 	err := client.IgnoreNotFound(p.Client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}))
 	if err != nil { // the status of the PrePull shows only the first error

@@ -340,28 +340,6 @@ func TestAPullThatFailsIsToldWithWhatToDo(t *testing.T) {
 	}
 }
 
-// A LimitRange or OpenShift may refuse our values. Then the pod is created without them.
-func TestARefusedPodIsMadePlainer(t *testing.T) {
-	t.Parallel()
-	w := makeWorld(t, node("n1"), shop.Deployment(), makePrePull())
-	w.puller.Client = refusing{w.client}
-	w.look()
-	pods := w.pods()
-	if len(pods) != 1 || pods[0].Spec.SecurityContext.RunAsUser != nil || !*pods[0].Spec.SecurityContext.RunAsNonRoot {
-		t.Errorf("pods %+v, want one without a user of its own", pods)
-	}
-}
-
-// refusing is a cluster that refuses pods which name a user.
-type refusing struct{ client.Client }
-
-func (r refusing) Create(ctx context.Context, o client.Object, opts ...client.CreateOption) error {
-	if p, ok := o.(*corev1.Pod); ok && p.Spec.SecurityContext.RunAsUser != nil {
-		return apierrors.NewForbidden(corev1.Resource("pods"), p.Name, errors.New("no such user"))
-	}
-	return r.Client.Create(ctx, o, opts...)
-}
-
 func TestAFinishedPrePullGoesWhenItSaysSo(t *testing.T) {
 	t.Parallel()
 	w := makeWorld(t, node("n1"), shop.Deployment(), makePrePull(func(p *v1alpha1.PrePull) {

@@ -1,0 +1,109 @@
+package prepull
+
+import (
+	"context"
+	"regexp"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+)
+
+// ownPolicy is how the API server names the admission policy of manifests/rbac/prepulls.yaml in a denial.
+const ownPolicy = "ValidatingAdmissionPolicy 'pacer-prepulls'"
+
+// create creates a pod. A cluster may refuse its resources, as a LimitRange does, or its user, as OpenShift does. The user is
+// given up last: only a cluster that refuses a user fills in another, and without one the kubelet creates no container from an
+// image that runs as root.
+func (p *Puller) create(ctx context.Context, pod *corev1.Pod) error {
+	refusal := p.createWithAnyResources(ctx, pod)
+	if !mayAdapt(refusal) {
+		return refusal
+	}
+	if err := p.createWithAnyResources(ctx, withoutUser(pod)); !mayAdapt(err) {
+		return err
+	}
+	return refusal
+}
+
+// createWithAnyResources creates a pod with the smallest requests that its namespace allows, so that it fits on nodes that are
+// nearly full. The defaults of the namespace come last, because they are sized for containers that run.
+func (p *Puller) createWithAnyResources(ctx context.Context, pod *corev1.Pod) error {
+	refusal := p.tryCreate(ctx, pod)
+	if !mayAdapt(refusal) {
+		return refusal
+	}
+	// A refusal names the rules of one LimitRange, and a namespace may have several.
+	raised := pod.DeepCopy()
+	for err := refusal; raiseToMinimum(raised, err); {
+		if err = p.tryCreate(ctx, raised); !mayAdapt(err) {
+			return err
+		}
+	}
+	if err := p.tryCreate(ctx, withoutResources(pod)); !mayAdapt(err) {
+		return err
+	}
+	return refusal
+}
+
+// tryCreate sends a copy of a pod to the API server. It is no error if the pod exists: the cache may not know it yet.
+func (p *Puller) tryCreate(ctx context.Context, pod *corev1.Pod) error {
+	err := client.IgnoreAlreadyExists(p.Client.Create(ctx, pod.DeepCopy(), client.FieldOwner(v1alpha1.FieldManager)))
+	if err != nil { // the status of the PrePull shows only one error
+		log.FromContext(ctx).V(1).Info("pre-pull pod not accepted", "pod", client.ObjectKeyFromObject(pod).String(), "cause", err.Error())
+	}
+	return err
+}
+
+// mayAdapt reports whether a pod with other resources or another user may succeed after an error. Our own policy looks at
+// neither: it denies what a webhook has added.
+func mayAdapt(err error) bool {
+	return (apierrors.IsForbidden(err) || apierrors.IsInvalid(err)) && !strings.Contains(err.Error(), ownPolicy)
+}
+
+// limitRangeRule finds in a refusal each minimum or ratio of a LimitRange that a pod breaks. The controller may not read
+// LimitRanges. For a minimum, the groups are the resource, "Container" or "Pod", and the amount.
+var limitRangeRule = regexp.MustCompile(`minimum (\S+) usage per (Container|Pod) is ([\w-]+)|max limit to request ratio`)
+
+// raiseToMinimum gives a pod the minimums that a refusal names, and reports whether that changed the pod. Its requests then
+// equal its limits, which meets any ratio.
+func raiseToMinimum(pod *corev1.Pod, refusal error) (changed bool) {
+	rules := limitRangeRule.FindAllStringSubmatch(refusal.Error(), -1)
+	if len(rules) == 0 {
+		return false
+	}
+	for i := range pod.Spec.Containers {
+		resources := &pod.Spec.Containers[i].Resources
+		for _, rule := range rules {
+			name := corev1.ResourceName(rule[1])
+			minimum, err := resource.ParseQuantity(rule[3])
+			applies := rule[2] == "Container" || i == 0 // the first container meets the minimum of the pod
+			if err == nil && applies && minimum.Cmp(resources.Limits[name]) > 0 {
+				resources.Limits[name] = minimum
+			}
+		}
+		changed = changed || !equality.Semantic.DeepEqual(resources.Requests, resources.Limits)
+		resources.Requests = resources.Limits.DeepCopy()
+	}
+	return changed
+}
+
+func withoutResources(pod *corev1.Pod) *corev1.Pod {
+	out := pod.DeepCopy()
+	for i := range out.Spec.Containers {
+		out.Spec.Containers[i].Resources = corev1.ResourceRequirements{}
+	}
+	return out
+}
+
+func withoutUser(pod *corev1.Pod) *corev1.Pod {
+	out := pod.DeepCopy()
+	out.Spec.SecurityContext.RunAsUser = nil
+	return out
+}

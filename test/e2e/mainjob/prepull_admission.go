@@ -1,0 +1,124 @@
+//go:build linux
+
+package mainjob
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/test/e2e/stage"
+	"github.com/pullpace/pace/test/e2e/suite"
+)
+
+// prePullAdmission pre-pulls in a namespace with a LimitRange and a sidecar injector. The pods opt out of an injector that Pace
+// knows, request the minimum and keep their user. With an unknown injector, the status says what to do.
+func prePullAdmission(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	// Without resources of its own, a container would request the maximum.
+	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "limits"}}
+	limits.Spec.Limits = []corev1.LimitRangeItem{
+		{
+			Type:                 corev1.LimitTypeContainer,
+			Min:                  corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("20m")},
+			Max:                  corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1000"), corev1.ResourceMemory: resource.MustParse("1Ti")},
+			MaxLimitRequestRatio: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("2")},
+		},
+		{Type: corev1.LimitTypePod, Min: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("32Mi")}},
+	}
+	if err := errors.Join(s.Client.Create(ctx, limits), s.Push(ctx, s.Image("known")), s.Push(ctx, s.Image("unknown"))); err != nil {
+		return err
+	}
+	// Kuma adds its sidecar to each pod of a namespace that lacks this label.
+	err := withInjector(ctx, s, "kuma", "object.metadata.?labels[?'kuma.io/sidecar-injection'].orValue('') != 'disabled'", func() error {
+		if err := s.Kubectl(ctx, "pace", "prepull", s.Image("known"), "--timeout", "1m", "-n", s.Name).Tells(0, "state=done"); err != nil {
+			return err
+		}
+		return checkSmallestPods(ctx, s)
+	})
+	if err != nil {
+		return err
+	}
+	return withInjector(ctx, s, "other", "true", func() error {
+		prePull := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "unknown"}}
+		prePull.Spec.Images = []v1alpha1.PrePullImage{{Image: s.Image("unknown")}}
+		if err := s.Client.Create(ctx, prePull); err != nil {
+			return fmt.Errorf("creating a PrePull: %w", err)
+		}
+		var ready metav1.Condition
+		err := stage.Poll(ctx, "the status to name the label to exempt", func(ctx context.Context) (bool, string, error) {
+			err := s.Client.Get(ctx, client.ObjectKeyFromObject(prePull), prePull)
+			ready = ptr.Deref(meta.FindStatusCondition(prePull.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
+			return ready.Reason == "PodsRefused" && strings.Contains(ready.Message, v1alpha1.LabelPrePull), ready.Message, err
+		})
+		r.Note("said", ready.Message)
+		return errors.Join(err, s.Client.Delete(ctx, prePull))
+	})
+}
+
+// checkSmallestPods returns an error unless each node has a pre-pull pod with a user and the minimums of the LimitRange.
+func checkSmallestPods(ctx context.Context, s *stage.Stage) error {
+	var pods corev1.PodList
+	if err := s.Client.List(ctx, &pods, client.InNamespace(s.Name), client.HasLabels{v1alpha1.LabelPrePull}); err != nil {
+		return fmt.Errorf("listing pre-pull pods: %w", err)
+	}
+	if len(pods.Items) != stage.Nodes {
+		return fmt.Errorf("%d pre-pull pods, want %d", len(pods.Items), stage.Nodes)
+	}
+	for _, pod := range pods.Items {
+		requests := pod.Spec.Containers[0].Resources.Requests
+		if requests.Cpu().String() != "20m" || requests.Memory().String() != "32Mi" {
+			return fmt.Errorf("pod %s requests %s CPU and %s memory, want 20m and 32Mi", pod.Name, requests.Cpu(), requests.Memory())
+		}
+		if pod.Spec.SecurityContext.RunAsUser == nil {
+			return fmt.Errorf("pod %s has no user, so the kubelet would create no container from an image that runs as root", pod.Name)
+		}
+	}
+	return nil
+}
+
+// withInjector calls run while the API server adds an init container to the new pods of the namespace that meet a condition.
+func withInjector(ctx context.Context, s *stage.Stage, name, condition string, run func() error) (err error) {
+	named := metav1.ObjectMeta{Name: s.Name + "-" + name}
+	policy := &admissionv1.MutatingAdmissionPolicy{ObjectMeta: named, Spec: admissionv1.MutatingAdmissionPolicySpec{
+		MatchConstraints: &admissionv1.MatchResources{
+			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: s.Name}},
+			ResourceRules: []admissionv1.NamedRuleWithOperations{{RuleWithOperations: admissionv1.RuleWithOperations{
+				Operations: []admissionv1.OperationType{admissionv1.Create},
+				Rule:       admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
+			}}},
+		},
+		MatchConditions:    []admissionv1.MatchCondition{{Name: "injected", Expression: condition}},
+		ReinvocationPolicy: admissionv1.NeverReinvocationPolicy,
+		Mutations: []admissionv1.Mutation{{PatchType: admissionv1.PatchTypeApplyConfiguration, ApplyConfiguration: &admissionv1.ApplyConfiguration{
+			Expression: fmt.Sprintf("Object{spec: Object.spec{initContainers: [Object.spec.initContainers{name: %q, image: %q}]}}", name, stage.Unmetered),
+		}}},
+	}}
+	binding := &admissionv1.MutatingAdmissionPolicyBinding{ObjectMeta: named, Spec: admissionv1.MutatingAdmissionPolicyBindingSpec{PolicyName: named.Name}}
+	defer func() {
+		ctx := context.WithoutCancel(ctx)
+		err = errors.Join(err, s.Client.Delete(ctx, binding), s.Client.Delete(ctx, policy))
+	}()
+	if err := errors.Join(s.Client.Create(ctx, policy), s.Client.Create(ctx, binding)); err != nil {
+		return fmt.Errorf("creating an injector: %w", err)
+	}
+	err = stage.Poll(ctx, "the injector to take effect", func(ctx context.Context) (bool, string, error) {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "sample"}}
+		pod.Spec.Containers = []corev1.Container{{Name: "app", Image: stage.Unmetered}}
+		err := s.Client.Create(ctx, pod, client.DryRunAll)
+		return len(pod.Spec.InitContainers) == 1 && pod.Spec.InitContainers[0].Name == name, fmt.Sprint(len(pod.Spec.InitContainers), " init containers"), err
+	})
+	if err != nil {
+		return err
+	}
+	return run()
+}
