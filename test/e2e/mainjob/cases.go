@@ -63,6 +63,7 @@ func (b *builder) cases() []suite.Case {
 	return []suite.Case{
 		b.newCase("cost", stage.Options{Limit: pulls}, cost),
 		b.newCase("images-ahead", stage.Options{Limit: stage.Nodes, Window: anHour}, imagesAhead),
+		b.newCase("prepull-admission", stage.Options{Window: anHour}, prePullAdmission),
 		b.newCase("daemons-ahead", stage.Options{Limit: stage.Nodes, Window: anHour}, daemonsAhead),
 		withPatience(b.newCase("full-disk", stage.Options{Window: anHour}, fullDisk), 14*time.Minute), // a kubelet cleans up every 5 minutes, and spares what it has not seen before
 		b.newCase("new-nodes", stage.Options{Limit: 3 * stage.Nodes, Window: anHour}, newNodes),
