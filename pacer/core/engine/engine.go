@@ -153,6 +153,7 @@ func (e *Engine) observeReading(now time.Time, r *Reading) {
 	e.bookEstimate(now) // pods without a node may explain what the result shows
 	a.ledger.Read(now, r.Observation)
 	a.hearHead(r.Observation)
+	a.learnFromProbe(now, r.Observation)
 }
 
 // bookEstimate puts into the ledgers what the pods without a node may cost.

@@ -6,6 +6,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // longestStall is how long a pull counts as stalled. After that its pod is probably stuck for another reason.
@@ -50,6 +51,15 @@ func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullF
 		failure.Tenant = g.Namespace
 	}
 	a.learner.Failed(failure)
+}
+
+// learnFromProbe takes in the Retry-After of a throttled probe. containerd leaves that header out of the error of a pull, so
+// the probe that follows a throttled pull is where Pace sees it. The wait is bounded, because the nodes may have credentials
+// that the probe lacks.
+func (a *account) learnFromProbe(now time.Time, answer quota.Observation) {
+	if answer.Status == 429 && a.learns(now) {
+		a.learner.ProbeThrottled(now, min(answer.Header.RetryAfter, longestForeignWait))
+	}
 }
 
 // limitApplies reports whether a learned limit applies to the pods of a group. g may be nil.

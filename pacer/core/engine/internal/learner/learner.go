@@ -149,6 +149,15 @@ func (l *Learner) Failed(f Failure) {
 	}
 }
 
+// ProbeThrottled delays the next pull by the time that a probe was told to wait. That counts only if a pull was throttled just
+// before, and not with one tenant's pull secrets: otherwise the registry may throttle nothing but the probe.
+func (l *Learner) ProbeThrottled(now time.Time, retryAfter time.Duration) {
+	limit, known := l.Limit(now)
+	if known && limit.Strain == feedback.StrainThrottled && limit.OnlyFor == "" && now.Sub(limit.Last) < longestInterval {
+		l.notBefore = quota.Later(l.notBefore, now.Add(retryAfter))
+	}
+}
+
 func (l *Learner) strainOf(f Failure) feedback.Strain {
 	switch {
 	case f.Throttled:
