@@ -271,6 +271,9 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 	case *appsv1.StatefulSet:
 		asDeployment.ObjectMeta, template = w.ObjectMeta, &w.Spec.Template
 		onDelete = w.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType
+		if w.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType {
+			o.s.notef("Warning: strategy Recreate deletes every pod first, so %s is unavailable until a new pod is ready", o.target)
+		}
 	}
 	asDeployment.Spec.Template = *template
 	if err := o.edit(ctx, c, asDeployment); err != nil {

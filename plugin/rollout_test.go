@@ -216,6 +216,24 @@ func agentSet() *appsv1.DaemonSet {
 	return d
 }
 
+func TestRolloutWarnsOfAStatefulSetThatDeletesEveryPodFirst(t *testing.T) {
+	t.Parallel()
+	for strategy, warns := range map[appsv1.StatefulSetUpdateStrategyType]bool{
+		appsv1.RecreateStatefulSetStrategyType:      true,
+		appsv1.RollingUpdateStatefulSetStrategyType: false,
+	} {
+		like := agentSet()
+		set := &appsv1.StatefulSet{ObjectMeta: like.ObjectMeta, Spec: appsv1.StatefulSetSpec{Selector: like.Spec.Selector, Template: like.Spec.Template}}
+		set.Spec.UpdateStrategy.Type = strategy
+		set.Status = appsv1.StatefulSetStatus{UpdatedReplicas: 1, ReadyReplicas: 1}
+		h, _ := prePullCluster(t, twoPulls(), v1alpha1.PrePullStatus{}, set)
+		h.expect(h.run("rollout", "sts/agent", "--restart"), ExitOK, "state=done")
+		if got := strings.Contains(h.err.String(), "sts/agent is unavailable until"); got != warns {
+			t.Errorf("%s: warns: %t, want %t:\n%s", strategy, got, warns, h.err.String())
+		}
+	}
+}
+
 // The image is on the nodes before the first pod is deleted. If it cannot get there, no pod is deleted.
 func TestRolloutOfADaemonSetBringsItsImageFirst(t *testing.T) {
 	t.Parallel()
