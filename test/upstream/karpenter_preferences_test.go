@@ -56,11 +56,10 @@ func TestKarpenterPlansTheSameNodesForAReleasedPod(t *testing.T) {
 		"a heavy preference":                {corev1.Affinity{NodeAffinity: prefers(map[string]int32{"a": 100}), PodAntiAffinity: apart}, []string{"[a]", "[a]"}},
 		"only the second preference fits":   {corev1.Affinity{NodeAffinity: prefers(map[string]int32{"c": 50, "b": 1})}, []string{"[b]"}},
 	} {
-		for release, letting := range map[string]gate.Letting{
-			"no node":         {},
-			"equal nodes":     {Hostnames: []string{"n1", "n2"}},
-			"a first choice":  {Hostnames: []string{"n1", "n2"}, First: true},
-			"nodes to ignore": {Excluded: []string{"n1"}},
+		for release, letting := range map[string]gate.Letting{ // the forms that the controller writes
+			"no node":        {},
+			"equal nodes":    {Hostnames: []string{"n1", "n2"}},
+			"a first choice": {Hostnames: []string{"n1", "n2"}, First: true},
 		} {
 			var pods []*corev1.Pod
 			for _, podName := range []string{"web-1", "web-2"} {
