@@ -21,7 +21,7 @@ import (
 type rule func(*corev1.Pod) error
 
 // admitting is a cluster that refuses a pod at the first rule that it breaks. The rules use the words of the API server; the
-// case prepull-admission asks a real one.
+// case prepull-admission asks a real one about LimitRanges.
 type admitting struct {
 	client.Client
 	rules []rule

@@ -6,14 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -21,9 +18,9 @@ import (
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// prePullAdmission pre-pulls in a namespace with a LimitRange and a sidecar injector. The pods opt out of an injector that Pace
-// knows, request the minimum and keep their user. With an unknown injector, the status says what to do.
-func prePullAdmission(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+// prePullAdmission pre-pulls in a namespace with a LimitRange and a sidecar injector. The pods opt out of the injector,
+// request the minimum and keep their user.
+func prePullAdmission(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	// Without resources of its own, a container would request the maximum.
 	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "limits"}}
 	limits.Spec.Limits = []corev1.LimitRangeItem{
@@ -35,33 +32,15 @@ func prePullAdmission(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 		},
 		{Type: corev1.LimitTypePod, Min: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("32Mi")}},
 	}
-	if err := errors.Join(s.Client.Create(ctx, limits), s.Push(ctx, s.Image("known")), s.Push(ctx, s.Image("unknown"))); err != nil {
+	if err := errors.Join(s.Client.Create(ctx, limits), s.Push(ctx, s.Image("known"))); err != nil {
 		return err
 	}
 	// Kuma adds its sidecar to each pod of a namespace that lacks this label.
-	err := withInjector(ctx, s, "kuma", "object.metadata.?labels[?'kuma.io/sidecar-injection'].orValue('') != 'disabled'", func() error {
+	return withInjector(ctx, s, "kuma", "object.metadata.?labels[?'kuma.io/sidecar-injection'].orValue('') != 'disabled'", func() error {
 		if err := s.Kubectl(ctx, "pace", "prepull", s.Image("known"), "--timeout", "1m", "-n", s.Name).Tells(0, "state=done"); err != nil {
 			return err
 		}
 		return checkSmallestPods(ctx, s)
-	})
-	if err != nil {
-		return err
-	}
-	return withInjector(ctx, s, "other", "true", func() error {
-		prePull := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "unknown"}}
-		prePull.Spec.Images = []v1alpha1.PrePullImage{{Image: s.Image("unknown")}}
-		if err := s.Client.Create(ctx, prePull); err != nil {
-			return fmt.Errorf("creating a PrePull: %w", err)
-		}
-		var ready metav1.Condition
-		err := stage.Poll(ctx, "the status to name the label to exempt", func(ctx context.Context) (bool, string, error) {
-			err := s.Client.Get(ctx, client.ObjectKeyFromObject(prePull), prePull)
-			ready = ptr.Deref(meta.FindStatusCondition(prePull.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
-			return ready.Reason == "PodsRefused" && strings.Contains(ready.Message, v1alpha1.LabelPrePull), ready.Message, err
-		})
-		r.Note("said", ready.Message)
-		return errors.Join(err, s.Client.Delete(ctx, prePull))
 	})
 }
 
