@@ -16,6 +16,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // RegistryUse is what pulls from one registry.
@@ -169,7 +170,7 @@ func Covers(b v1alpha1.PullBudget, hosts ...string) bool {
 
 // nodeCredentials matches registries that nodes log in to by themselves. The patterns are those of
 // kubernetes/cloud-provider-aws, -gcp and -azure.
-var nodeCredentials = regexp.MustCompile(`^[0-9]+\.dkr[.-]ecr(-fips)?\.[a-z0-9-]+\.(amazonaws\.(com(\.cn)?|eu)|on\.(aws|amazonwebservices\.com\.cn))$|\.pkg\.dev$|^([a-z]+\.)?gcr\.io$|\.azurecr\.io$`)
+var nodeCredentials = regexp.MustCompile(`^[0-9]+\.dkr[.-]ecr(-fips)?\.[a-z0-9-]+\.(amazonaws\.(com(\.cn)?|eu)|on\.(aws|amazonwebservices\.com\.cn))$|\.pkg\.dev$|^([a-z]+\.)?gcr\.io$|\.` + feedback.ACRDomains + `$`)
 
 // shortNames are names for the PullBudgets of well-known registries.
 var shortNames = map[string]string{core.DockerHub: "docker-hub", "ghcr.io": "ghcr", "quay.io": "quay", "public.ecr.aws": "ecr-public"}

@@ -279,6 +279,13 @@ func sameHost(asked, image string) bool {
 	return asked == image || below || servesFor.MatchString(image+" "+asked)
 }
 
+// ACRDomains is a regular expression for the domains of Azure Container Registry: those of the public cloud, China,
+// Germany and the US government. kubernetes-sigs/cloud-provider-azure has the same list.
+const ACRDomains = `azurecr\.(?:io|cn|de|us)`
+
+// azureBlobDomains is a regular expression for the domains of Azure Blob Storage in the same clouds.
+const azureBlobDomains = `blob\.core\.(?:windows\.net|chinacloudapi\.cn|cloudapi\.de|usgovcloudapi\.net)`
+
 // servesFor matches a registry and a host that serves for it. docs/registries.md lists them with their sources.
 var servesFor = regexp.MustCompile(`^(?:` + strings.Join([]string{
 	`docker\.io \S+\.(?:docker\.com|cloudflarestorage\.com)`,
@@ -287,7 +294,7 @@ var servesFor = regexp.MustCompile(`^(?:` + strings.Join([]string{
 	`\S+[.-]ecr\S* \S+-starport-layer-bucket\.s3\S+`,
 	`public\.ecr\.aws \S+\.cloudfront\.net`,
 	`quay\.io (?:\S+\.cloudfront\.net|quayio-\S+\.amazonaws\.com)`,
-	`\S+\.azurecr\.io \S+(?:\.data\.azurecr\.io|\.blob\.core\.windows\.net)`,
+	`\S+\.` + ACRDomains + ` \S+\.(?:data\.` + ACRDomains + `|` + azureBlobDomains + `)`,
 	`mcr\.microsoft\.com \S+\.mscr\.io`,
 	`(?:\S+\.)?(?:gcr\.io|pkg\.dev) (?:storage\.googleapis\.com|\S+\.pkg\.dev)`,
 	`registry\.gitlab\.com (?:\S+\.gitlab-static\.net|storage\.googleapis\.com)`,

@@ -386,3 +386,20 @@ func TestWhoIsToBlame(t *testing.T) {
 		})
 	}
 }
+
+// A host that is not known to serve for the registry would be taken for a mirror.
+func TestTheStorageOfACRIsKnownInEachCloud(t *testing.T) {
+	t.Parallel()
+	for domain, storage := range map[string]string{
+		"azurecr.io": "blob.core.windows.net",
+		"azurecr.cn": "blob.core.chinacloudapi.cn",
+		"azurecr.de": "blob.core.cloudapi.de",
+		"azurecr.us": "blob.core.usgovcloudapi.net",
+	} {
+		for asked, want := range map[string]bool{"a1." + storage: true, "acme.north.data." + domain: true, "other." + domain: false} {
+			if got := sameHost(asked, "acme."+domain); got != want {
+				t.Errorf("%s serves for acme.%s: %t, want %t", asked, domain, got, want)
+			}
+		}
+	}
+}
