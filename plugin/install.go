@@ -52,6 +52,7 @@ type installOptions struct {
 	evictionsGiven bool                         // --without-evictions is on the command line, as true or false
 	prePullsGiven  bool                         // the same for --without-prepulls
 	imageKept      bool                         // the controller's image is the installed one
+	quotaWarning   string                       // says which PullBudget covers the controller's image; empty: none does
 	objects        []*unstructured.Unstructured // all to apply but the default policy
 	existingMode   v1alpha1.Mode                // of the default policy in the cluster; empty: there is none
 	policySpec     v1alpha1.PacePolicySpec      // of the default policy to apply
@@ -240,7 +241,7 @@ func (o *installOptions) preview(ctx context.Context) error {
 		}
 		if err == nil {
 			// A user who may not read the policy still sees the PullBudgets.
-			err = errors.Join(o.keepRestrictions(ctx, c, &model), o.decideExtras(ctx, c, &model), o.proposeBudgets(ctx, c, &model))
+			err = errors.Join(o.checkImage(ctx, c, &model), o.keepRestrictions(ctx, c, &model), o.decideExtras(ctx, c, &model), o.proposeBudgets(ctx, c, &model))
 		}
 		if err != nil {
 			model.Notes = append(model.Notes, fmt.Sprintf("the cluster could not be read, so the registries that pods pull from are not known: %v", o.s.explainError(err)))
@@ -354,10 +355,13 @@ func (o *installOptions) awaitReady(ctx context.Context, c *cluster.Cluster, mod
 	if err == nil {
 		model.Failsafe, err = setup.AwaitReady(ctx, c.Client, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: cluster.FailsafeName}, o.s.progressf)
 	}
-	if err != nil {
-		return fmt.Errorf("%w; all objects were applied. To investigate, run: kubectl describe pods -n %s", err, v1alpha1.Namespace)
+	if err == nil {
+		return nil
 	}
-	return nil
+	if o.quotaWarning != "" { // an error shows no notes, and this one may be the cause
+		o.s.notef("%s", o.quotaWarning)
+	}
+	return fmt.Errorf("%w; all objects were applied. To investigate, run: kubectl describe pods -n %s", err, v1alpha1.Namespace)
 }
 
 // proveGate creates pods as a dry run until one comes back with Pace's gate: then the webhook works. It also notes
@@ -412,30 +416,13 @@ func replicasApart(ctx context.Context, c client.Reader) (view.Apart, error) {
 	return view.Apart{Nodes: len(nodes), Zones: len(zones.Delete(""))}, err
 }
 
-// checkImage returns an error if the controller's image comes from an account that Pace paces. When that limit is used
-// up, the controller itself could not start.
-func (o *installOptions) checkImage(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
-	budgets, err := cluster.Budgets(ctx, c.Client)
-	if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) { // without the CRD nothing is paced yet
-		return cluster.Unseen(err, &model.Notes, fmt.Sprintf("Pace could not check whether its own image comes from a registry that it paces: %v", o.s.explainError(err)))
-	}
-	rules, _ := kube.NewRules(budgets, nil)                                          // a PullBudget with a mistake paces nothing
-	ownPods := &corev1.PodSpec{Containers: []corev1.Container{{Image: model.Image}}} // controller and failsafe have one image
-	if paced := rules.Budgeted(ownPods, setup.LabelsOf(o.objects, v1alpha1.Namespace)); len(paced) > 0 {
-		return fmt.Errorf("image %s comes from a registry that PullBudget %q paces, so Pace could not start while its rate limit is exhausted. Copy the image to another registry and pass --image-registry; nothing was changed",
-			paced[0].Image, paced[0].Budget)
-	}
-	model.ImageApart = true
-	return nil
-}
-
 // proposeBudgets creates a PullBudget for each registry that pods pull from and that has none, or only shows it. It
 // notes what the user may not read.
 func (o *installOptions) proposeBudgets(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
 	if o.budgets == "none" {
 		return nil
 	}
-	known := kube.Known{Image: model.Image}
+	var known kube.Known
 	census, err := setup.Count(ctx, c.Client)
 	if err == nil {
 		known.Budgets, err = cluster.Budgets(ctx, c.Client)
@@ -462,6 +449,9 @@ func (o *installOptions) proposeBudgets(ctx context.Context, c *cluster.Cluster,
 			return fmt.Errorf("creating PullBudget %s: %w; Pace is installed. Run the command again", budget.Name, err)
 		}
 		model.Found.Budgets = append(model.Found.Budgets, budget)
+		if o.budgets == "write" {
+			o.warnOfOwnQuota(model, p.Budget)
+		}
 	}
 	return nil
 }

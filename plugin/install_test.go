@@ -237,35 +237,42 @@ func TestInstallSaysWhyItsImageIsNotPulled(t *testing.T) {
 	}
 }
 
-func TestInstallRefusesAnImageFromAnAccountThatItPaces(t *testing.T) {
+func TestInstallWarnsOfAnImageFromAnAccountThatItPaces(t *testing.T) {
 	t.Parallel()
 	matched := budget(5)
 	matched.Spec.Match = &v1alpha1.BudgetMatch{PullSecretNames: []string{"hub"}}
 	upstream := budget(5)
 	upstream.Spec.Registry, upstream.Spec.UpstreamOf = "mirror.corp", []string{"docker.io"}
+	const warning, apart = `own image shares the quota of PullBudget "hub"`, "not from a paced registry"
 	cases := map[string]struct {
-		budget *v1alpha1.PullBudget
-		image  string
-		want   int
-		says   []string
+		budget        *v1alpha1.PullBudget
+		image         string
+		says, saysNot string
 	}{
-		"of the host":              {budget(5), "acme/pacer:1", ExitError, []string{"docker.io/acme/pacer:1", `PullBudget "hub"`, "--image-registry", "nothing was changed"}},
-		"by another name":          {budget(5), "registry-1.docker.io/acme/pacer:1", ExitError, []string{`PullBudget "hub"`}},
-		"through its upstream":     {upstream, "docker.io/acme/pacer:1", ExitError, []string{`PullBudget "hub"`}},
-		"another host":             {budget(5), "registry.corp/acme/pacer:1", ExitOK, []string{"not from a paced registry"}},
-		"another account of there": {matched, "acme/pacer:1", ExitOK, []string{"not from a paced registry"}},
+		"of the host":              {budget(5), "acme/pacer:1", warning, apart},
+		"by another name":          {budget(5), "registry-1.docker.io/acme/pacer:1", warning, apart},
+		"through its upstream":     {upstream, "docker.io/acme/pacer:1", warning, apart},
+		"another host":             {budget(5), "registry.corp/acme/pacer:1", apart, "own image"},
+		"another account of there": {matched, "acme/pacer:1", apart, "own image"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newHarness(t, readyDeployments(), tc.budget)
-			h.expect(h.run("install", "--image", tc.image), tc.want, tc.says...)
-			var all appsv1.DeploymentList
-			if err := h.client.List(t.Context(), &all); err != nil || (len(all.Items) > 0) != (tc.want == ExitOK) {
-				t.Errorf("%d Deployments, %v", len(all.Items), err)
+			for _, args := range [][]string{{"install", "--dry-run"}, {"install"}, {"install"}} {
+				h.expect(h.run(append(args, "--image", tc.image)...), ExitOK, tc.says)
+				if strings.Contains(h.out.String(), tc.saysNot) {
+					t.Errorf("%v says %q:\n%s", args, tc.saysNot, h.out.String())
+				}
 			}
 		})
 	}
+}
+
+func TestInstallNamesTheSharedQuotaIfPaceDoesNotStart(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, interceptor.Funcs{}, budget(5))
+	h.expect(h.run("install", "--image", "acme/pacer:1", "--timeout=1s"), ExitError, "all objects were applied", `own image shares the quota of PullBudget "hub"`)
 }
 
 func TestInstallUsage(t *testing.T) {
@@ -331,10 +338,10 @@ func budgetNames(h *harness) []string {
 func TestInstallProposesBudgets(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, readyDeployments(), runningPods()...)
-	h.expect(h.run("install", "--image-registry", "public.ecr.aws/pace"), ExitOK, "3 registries in 4 pods: wrote 2 PullBudgets",
-		"pullbudget/docker-hub (docker.io, 2 pods)", "pullbudget/ghcr (ghcr.io, 1 pod)", "public.ecr.aws: no PullBudget is created, because Pace's own image comes from this registry",
+	h.expect(h.run("install", "--image-registry", "public.ecr.aws/pace"), ExitOK, "3 registries in 4 pods: wrote 3 PullBudgets",
+		"pullbudget/docker-hub (docker.io, 2 pods)", "pullbudget/ghcr (ghcr.io, 1 pod)", `own image shares the quota of PullBudget "ecr-public"`,
 		"kubectl create secret docker-registry hub -n pullpace-system", "status --shadow")
-	if diff := cmp.Diff([]string{"docker-hub", "ghcr"}, budgetNames(h)); diff != "" {
+	if diff := cmp.Diff([]string{"docker-hub", "ecr-public", "ghcr"}, budgetNames(h)); diff != "" {
 		t.Errorf("PullBudgets (-want +got):\n%s", diff)
 	}
 	changed := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "docker-hub"}}
@@ -359,8 +366,8 @@ func TestInstallShowsBudgets(t *testing.T) {
 		// wantFound is how many budgets are shown; -1 if install does not look for any.
 		wantFound int
 	}{
-		"printed":                  {[]string{"--budgets=print"}, 2},
-		"dry run by the server":    {[]string{"--dry-run=server"}, 2},
+		"printed":                  {[]string{"--budgets=print"}, 3},
+		"dry run by the server":    {[]string{"--dry-run=server"}, 3},
 		"none":                     {[]string{"--budgets=none"}, -1},
 		"dry run without a server": {[]string{"--dry-run=client"}, -1},
 	}
@@ -446,11 +453,11 @@ func TestInstallRemembersWhetherToFindRegistries(t *testing.T) {
 	}{
 		{[]string{"install", "--budgets=none"}, false, 0},
 		{[]string{"install", "--enforce"}, false, 0},
-		{[]string{"install", "--budgets=write"}, true, 2}, // the third registry has Pace's own image
-		{[]string{"install", "--budgets=none", "--dry-run=server"}, true, 2},
+		{[]string{"install", "--budgets=write"}, true, 3},
+		{[]string{"install", "--budgets=none", "--dry-run=server"}, true, 3},
 		{[]string{"uninstall", "--now"}, false, 0},
-		{[]string{"install"}, true, 2},
-		{[]string{"install", "--budgets=none"}, false, 2},
+		{[]string{"install"}, true, 3},
+		{[]string{"install", "--budgets=none"}, false, 3},
 	} {
 		h.expect(h.run(step.args...), ExitOK)
 		if finds, budgets := findsRegistries(h), budgetNames(h); finds != step.finds || len(budgets) != step.budgets {

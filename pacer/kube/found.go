@@ -63,7 +63,10 @@ func (u *RegistryUse) Add(pods int, secrets []corev1.LocalObjectReference) {
 // Known is what exists already.
 type Known struct {
 	Budgets []v1alpha1.PullBudget
-	Image   string   // the controller's image: Pace does not pace the registry that it comes from
+	// Image is the controller's image.
+	//
+	// Deprecated: it has no effect, because Pace paces the registry of its own image like any other.
+	Image   string
 	Secrets []string // names of the Secrets in Pace's namespace
 }
 
@@ -77,7 +80,6 @@ type Proposal struct {
 // Propose returns a PullBudget for each registry that has none, the most used registry first. The
 // notes say what a person has to do for the others. It never guesses a limit.
 func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, notes []string) {
-	_, ownHost, _ := NormalImage(known.Image)
 	usedNames := sets.New[string]()
 	for _, b := range known.Budgets {
 		usedNames.Insert(b.Name)
@@ -90,10 +92,6 @@ func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, n
 		return cmp.Or(cmp.Compare(uses[b].Pods, uses[a].Pods), cmp.Compare(a, b))
 	}) {
 		use, name := uses[host], cmp.Or(shortNames[host], host)
-		if host == ownHost {
-			notes = append(notes, fmt.Sprintf("%s: no PullBudget is created, because Pace's own image comes from this registry", host))
-			continue
-		}
 		if !slices.ContainsFunc(known.Budgets, func(b v1alpha1.PullBudget) bool { return Covers(b, host) }) {
 			spec, why := v1alpha1.PullBudgetSpec{Registry: host}, ""
 			switch {

@@ -51,6 +51,18 @@ func TestRegistriesAreFoundOnceTheyAnsweredANode(t *testing.T) {
 	}
 }
 
+// Many clusters have one registry for everything, so Pace's image comes from there too.
+func TestTheRegistryOfPaceItselfIsFound(t *testing.T) {
+	t.Parallel()
+	tr := makeTracker(t)
+	tr.Pod(start, makePod("v1", 1, running("n1"), from("hub.corp/web:1")))
+	tr.Pod(start, makePod("v2", 2, running("n1"), from("hub.corp/pacer:1"), func(p *corev1.Pod) { p.Namespace = v1alpha1.Namespace }))
+	proposals, _ := Propose(tr.Registries(), Known{})
+	if len(proposals) != 1 || proposals[0].Budget.Spec.Registry != "hub.corp" || proposals[0].Pods != 1 {
+		t.Errorf("the proposals are %+v, want one for the workload's pod on hub.corp", proposals)
+	}
+}
+
 // What people write wins over what Pace made, and then replaces it. What they changed is theirs.
 func TestPeopleReplaceWhatPaceFound(t *testing.T) {
 	t.Parallel()

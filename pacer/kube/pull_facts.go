@@ -102,26 +102,23 @@ func (t *Tracker) Unpaced() map[string]int {
 
 // Registries returns what pods pull from the registries that answered a node: a pull succeeded
 // there, or was throttled. Whoever may make pods may name any address, and Pace must not
-// ask there. It leaves out the registry of Pace's own image, and returns nothing until a namespace
+// ask there. It leaves out Pace's own pods, which never wait, and returns nothing until a namespace
 // is opted in.
 func (t *Tracker) Registries() map[string]*RegistryUse {
 	uses := map[string]*RegistryUse{}
 	if !slices.ContainsFunc(slices.Collect(maps.Values(t.pods.namespaces)), func(ns *trackedNamespace) bool { return ns.paced }) {
 		return uses
 	}
-	var own []string
 	for _, g := range t.groups.byID {
+		if g.announced.Namespace == v1alpha1.Namespace {
+			continue
+		}
 		for _, use := range g.announced.Images {
-			host := use.Image.Host()
-			if g.announced.Namespace == v1alpha1.Namespace {
-				own = append(own, host)
-			}
 			if p := t.answered(g, use.Image); p != nil {
-				keep(uses, host, RegistryUse{}).AddIn(p.object.Namespace, len(g.pods), p.object.Spec.ImagePullSecrets)
+				keep(uses, use.Image.Host(), RegistryUse{}).AddIn(p.object.Namespace, len(g.pods), p.object.Spec.ImagePullSecrets)
 			}
 		}
 	}
-	maps.DeleteFunc(uses, func(host string, _ *RegistryUse) bool { return slices.Contains(own, host) })
 	return uses
 }
 

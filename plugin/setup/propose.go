@@ -32,9 +32,9 @@ type hostCount struct {
 	answered      bool // a node had an answer from there
 }
 
-// Add counts a pod. It skips pods that have finished, since those never pull again.
+// Add counts a pod. It skips pods that have finished, since those never pull again, and Pace's own, which never wait.
 func (c *Census) Add(pod *corev1.Pod) {
-	if kube.Finished(pod) {
+	if kube.Finished(pod) || pod.Namespace == v1alpha1.Namespace {
 		return
 	}
 	c.Pods++

@@ -31,6 +31,8 @@ func TestPropose(t *testing.T) {
 	}
 	finished := runningPod(nil, "done.example/job")
 	finished.Status.Phase = corev1.PodSucceeded
+	own := runningPod(nil, "ghcr.io/pullpace/pacer:v1")
+	own.Namespace = v1alpha1.Namespace
 	tests := map[string]struct {
 		pods  []*corev1.Pod
 		known kube.Known
@@ -53,9 +55,10 @@ func TestPropose(t *testing.T) {
 			known: kube.Known{Budgets: []v1alpha1.PullBudget{existing("ghcr", v1alpha1.PullBudgetSpec{Registry: "other.example"})}},
 			want:  []string{"ghcr-2 ghcr.io 1"},
 		},
-		"Pace's own": {
-			pods:  []*corev1.Pod{runningPod(nil, "ghcr.io/a/b")},
-			known: kube.Known{Image: "ghcr.io/pullpace/pacer:v1"}, notes: 1,
+		"only Pace pulls from it": {pods: []*corev1.Pod{own}},
+		"Pace and others pull from it": {
+			pods: []*corev1.Pod{own, runningPod(nil, "ghcr.io/a/b")},
+			want: []string{"ghcr ghcr.io 1"},
 		},
 		"a pull secret that Pace has not got": {
 			pods: []*corev1.Pod{runningPod([]string{"hub"}, "nginx")}, want: []string{"docker-hub docker.io 1"}, notes: 1,

@@ -43,13 +43,24 @@ func Plan(lab *stage.Lab) stage.Plan {
 			flags[len(flags)-1] = bundle
 			return os.WriteFile(bundle, lab.Registry.CA().PEM(), 0o600)
 		},
-		Cases: []suite.Case{newCase("throttled", throttled), newCase("outage", outage), newCase("narrow-link", narrowLink)},
+		Cases: []suite.Case{
+			newCase("throttled", throttled),
+			newCase("outage", outage),
+			newCase("narrow-link", narrowLink),
+			newCase("own-registry", ownRegistry(flags)),
+		},
 	}
 }
 
-// throttled releases new images of all services under a rate limit. Pace learns the limit in the first release, and
-// knows it in the second. Kubernetes alone learns nothing, so one release without Pace is the baseline for both.
+// throttled releases new images of all services under a rate limit.
 func throttled(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	return compareThrottled(ctx, lab, r, func(_ *scene, releases func() error) error { return releases() })
+}
+
+// compareThrottled measures releases under a rate limit. Pace learns the limit in the first release, and knows it in the
+// second. Kubernetes alone learns nothing, so one release without Pace is the baseline for both. around runs the
+// releases with Pace.
+func compareThrottled(ctx context.Context, lab *stage.Lab, r *suite.Report, around func(s *scene, releases func() error) error) error {
 	var alone, first, second result
 	firstRelease := func(s *scene, key string) (result, error) {
 		if err := s.deploy(ctx, services, replicas); err != nil {
@@ -76,7 +87,7 @@ func throttled(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	if alone.Throttled == 0 {
 		return errors.New("the registry throttled no pull without Pace, so there is nothing to compare")
 	}
-	return withPace(ctx, lab, r, func(s *scene) (err error) {
+	releases := func(s *scene) (err error) {
 		if first, err = firstRelease(s, "first"); err != nil {
 			return err
 		}
@@ -92,6 +103,9 @@ func throttled(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 			checkFraction("the duration of the second release", second.last, alone.last, 3),
 			checkFraction("the number of 429s in the second release", second.Throttled, alone.Throttled, 10),
 		)
+	}
+	return withPace(ctx, lab, r, func(s *scene) error {
+		return around(s, func() error { return releases(s) })
 	})
 }
 
