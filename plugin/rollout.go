@@ -166,11 +166,11 @@ func (o *rolloutOptions) findRegistries(ctx context.Context, c client.Client, d 
 	var census setup.Census
 	census.Add(&corev1.Pod{Spec: d.Spec.Template.Spec})
 	budgets, err := cluster.Budgets(ctx, c)
-	controller, controllerErr := cluster.ControllerOf(ctx, c)
+	_, controllerErr := cluster.ControllerOf(ctx, c)
 	if err != nil || controllerErr != nil || o.dry.on() {
 		return // the price says what is not known
 	}
-	proposals, _ := census.Propose(kube.Known{Budgets: budgets, Image: controller.Image})
+	proposals, _ := census.Propose(kube.Known{Budgets: budgets})
 	for _, p := range proposals {
 		err := c.Get(ctx, client.ObjectKey{Name: manifests.Registries}, &rbacv1.ClusterRole{}) // without it Pace is to find none
 		if err == nil {

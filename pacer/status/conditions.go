@@ -73,7 +73,7 @@ func ownImageCondition(paced core.Image) metav1.Condition {
 		return newCondition(v1alpha1.ConditionOwnImageApart, "True", "Apart", "Pace's own image comes from another registry")
 	}
 	return newCondition(v1alpha1.ConditionOwnImageApart, "False", "PacesOwnImage",
-		fmt.Sprintf("Pace's own image %s comes from this registry, so Pace cannot start while the rate limit is exhausted. Reinstall from another registry with --image-registry", paced))
+		fmt.Sprintf("Pace's own image %s comes from this registry. Pace never holds its own pods, but while the registry throttles, Pace cannot start on a node that lacks the image. To rule that out, install Pace from another registry", paced))
 }
 
 // readingCondition says whether pods pull with the login, and whether readings are reliable. It describes the worst
