@@ -25,6 +25,7 @@ func ownRegistry(flags []string) func(context.Context, *stage.Lab, *suite.Report
 			if err != nil {
 				return err
 			}
+			flags := slices.Concat(stage.Enforcing(), flags)
 			// The registry ends with the scene, so Pace returns to the image of the lab.
 			defer func() { err = errors.Join(err, lab.Install(ctx, flags...)) }()
 			install := slices.Concat([]string{"pace", "install", "--image", image}, flags)
