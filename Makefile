@@ -86,3 +86,4 @@ site: ## the documentation as web pages, into dist/site
 .PHONY: generate
 generate: ## CRDs, deep copies and reference pages
 	$(GO) generate ./...
+	$(GO) test ./release -run '^TestSubchartsAreUpToDate$$' -update

@@ -31,7 +31,7 @@ const Viewers = "pace-view"
 const Updates = "pacer-updates"
 
 //go:embed kustomization.yaml crd admission rbac controller failsafe samples Chart.yaml values.yaml values.schema.json templates
-//go:embed templates/_helpers.tpl charts monitoring/podmonitors.yaml monitoring/rules.yaml monitoring/dashboard.json
+//go:embed templates/*.tpl charts monitoring/podmonitors.yaml monitoring/rules.yaml monitoring/dashboard.json
 var files embed.FS
 
 // Files returns the base, the samples, and the files of the Helm chart.

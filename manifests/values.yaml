@@ -9,11 +9,11 @@ policy:
     # Restart pods to spread a workload again after Pace has concentrated it on few nodes.
     rebalance: true
 
-# Deprecated: use policy.mode. `helm install` creates the PacePolicy in this mode, and `helm upgrade` leaves it alone.
+# Deprecated: use policy.mode. If the cluster has no PacePolicy "default", Helm creates it in this mode.
 mode: ""
 
-# The controller's image, as a full reference. It must not come from a registry account that Pace paces, because the
-# controller could then not start while the quota is exhausted.
+# The controller's image, as a full reference. It may come from a registry that Pace paces. While that registry
+# throttles, however, Pace cannot start on a node that lacks the image.
 image: ""
 # The registry and path of a copy of the released image. It is ignored if image is set.
 imageRegistry: ""
@@ -33,8 +33,9 @@ egress:
 evictions: true
 # The permission to create and delete pods that pre-pull images.
 prePulls: true
-# The permission to create a PullBudget for each registry that pods pull from.
-registries: true
+# The permission to create a PullBudget for each registry that pods pull from. With null, a new installation has
+# it, and an upgrade leaves it as it is. Argo CD renders every sync as a new installation.
+registries: null
 # The permission to taint new nodes until the quota covers their DaemonSets. It also sets nodes.hold in the policy.
 # With cluster-autoscaler, first pass it --startup-taint=pullpace.dev/held.
 nodeWaves: false

@@ -31,6 +31,16 @@ import (
 // keep is an annotation: Helm does not delete such objects. Only the chart has it.
 const keep = "helm.sh/resource-policy"
 
+// keeping returns all annotations of an object that the chart keeps. Argo CD reads the other two in pruneObject
+// (gitops-engine/pkg/sync/sync_context.go) and in CompareAppState (controller/state.go).
+func keeping() map[string]string {
+	return map[string]string{
+		keep:                                 "keep",
+		"argocd.argoproj.io/sync-options":    "Prune=false",
+		"argocd.argoproj.io/compare-options": "IgnoreExtraneous",
+	}
+}
+
 // authority stands for a certificate. Nothing reads it here.
 const authority = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
 
@@ -176,33 +186,39 @@ func rendered(t *testing.T, flags ...string) []byte {
 	return run(t, helms(t)["v4"], append([]string{"template", "pace", "../manifests"}, flags...)...)
 }
 
-// With either of these, `helm install` would not apply what `helm template` shows to Argo CD.
-func TestChartDoesNotDependOnTheCluster(t *testing.T) {
+// What depends on the cluster makes `helm install` differ from what `helm template` shows to Argo CD. It stays in one
+// file, and the case chart-values of the main suite compares the two on a real cluster.
+func TestOneTemplateReadsTheCluster(t *testing.T) {
 	t.Parallel()
 	files, err := fs.Glob(manifests.Files(), "templates/*")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("templates %v: %v", files, err)
+	if err != nil {
+		t.Fatal(err)
 	}
+	var reading []string
 	for _, file := range files {
 		text, err := manifests.Files().ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if found := regexp.MustCompile(`\blookup\b|helm\.sh/hook|\.Capabilities`).Find(text); found != nil {
-			t.Errorf("%s uses %s", file, found)
+		if regexp.MustCompile(`\blookup\b|\.Capabilities`).Match(text) {
+			reading = append(reading, file)
 		}
+	}
+	if diff := cmp.Diff([]string{"templates/_cluster.tpl"}, reading); diff != "" {
+		t.Errorf("templates that read the cluster (-want +got):\n%s", diff)
 	}
 }
 
-// Releases of earlier charts do not own their policy, which may have been edited, and some do not own the namespace.
-func TestAnUpgradeLeavesAloneWhatTheReleaseMayNotOwn(t *testing.T) {
+// Without a cluster, the chart finds no policy, so the deprecated value mode creates one. An upgrade leaves the namespace
+// alone, because some releases of earlier charts do not own it.
+func TestWhichValuesGiveAPolicyAndTheNamespace(t *testing.T) {
 	t.Parallel()
 	for flags, want := range map[string]struct {
 		mode      string
 		namespace bool
 	}{
 		"--set mode=Shadow":                                  {"Shadow", true},
-		"--set mode=Shadow --is-upgrade":                     {"", false},
+		"--set mode=Shadow --is-upgrade":                     {"Shadow", false},
 		"--set mode=Shadow,policy.mode=Enforce":              {"Enforce", true},
 		"--set mode=Shadow,policy.mode=Enforce --is-upgrade": {"Enforce", false},
 		"--set namespace.create=false":                       {"", false},
@@ -225,28 +241,6 @@ func TestChartWorksWithoutNewerValues(t *testing.T) {
 	}
 }
 
-// A placeholder must have the names of the real CRD, because the API server does not let most of them change.
-func TestPlaceholdersAreReplaced(t *testing.T) {
-	t.Parallel()
-	all := objects(t, rendered(t))
-	placeholders := documents(t, run(t, helms(t)["v4"], "show", "crds", "../manifests"))
-	if len(placeholders) != 2 {
-		t.Fatalf("%d placeholders, want the CRD and the namespace", len(placeholders))
-	}
-	for _, placeholder := range placeholders {
-		object, ok := all[placeholder.GetKind()+" "+placeholder.GetName()].(map[string]any)
-		if !ok {
-			t.Fatalf("the release has no %s %s", placeholder.GetKind(), placeholder.GetName())
-		}
-		for _, field := range []string{"spec.group", "spec.scope", "spec.names.kind", "spec.names.plural"} {
-			want, _, _ := unstructured.NestedString(object, strings.Split(field, ".")...)
-			if got, _, _ := unstructured.NestedString(placeholder.Object, strings.Split(field, ".")...); got != want {
-				t.Errorf("%s of %s is %q, want %q", field, placeholder.GetName(), got, want)
-			}
-		}
-	}
-}
-
 // The failsafe still frees what is held after Helm has deleted the rest. So its roles must stay.
 func TestChartKeepsWhatIsNeededAfterIt(t *testing.T) {
 	t.Parallel()
@@ -259,8 +253,15 @@ func TestChartKeepsWhatIsNeededAfterIt(t *testing.T) {
 	} {
 		var kept []string
 		for _, obj := range documents(t, run(t, helm, "template", "pace", "../manifests", "--set", flag)) {
-			if obj.GetAnnotations()[keep] == "keep" {
-				kept = append(kept, obj.GetKind()+" "+obj.GetName())
+			if obj.GetAnnotations()[keep] != "keep" {
+				continue
+			}
+			name := obj.GetKind() + " " + obj.GetName()
+			kept = append(kept, name)
+			for key, want := range keeping() {
+				if got := obj.GetAnnotations()[key]; got != want {
+					t.Errorf("%s: %s has %s=%q, want %q, or Argo CD would not keep it", flag, name, key, got, want)
+				}
 			}
 		}
 		slices.Sort(kept)
@@ -350,13 +351,15 @@ func documents(t *testing.T, text []byte) []unstructured.Unstructured {
 	return out
 }
 
-// objects returns the objects of a stream by kind and name, without what only Helm reads.
+// objects returns the objects of a stream by kind and name, without what only Helm and Argo CD read.
 func objects(t *testing.T, text []byte) map[string]any {
 	t.Helper()
 	out := map[string]any{}
 	for _, obj := range documents(t, text) {
 		annotations := obj.GetAnnotations()
-		delete(annotations, keep)
+		for key := range keeping() {
+			delete(annotations, key)
+		}
 		obj.SetAnnotations(annotations)
 		if len(annotations) == 0 {
 			unstructured.RemoveNestedField(obj.Object, "metadata", "annotations")

@@ -1,5 +1,4 @@
 {{- /*
-The chart reads nothing from the cluster, so `helm template` and `helm install` render the same objects.
 Newer values are read with dig or default, because `helm upgrade --reuse-values` does not have them.
 */ -}}
 
@@ -23,19 +22,31 @@ Newer values are read with dig or default, because `helm upgrade --reuse-values`
 {{- .Values.image | default (ternary (printf "%s@%s" $name $image.digest) (printf "%s:%s" $name $image.newTag) (hasKey $image "digest")) }}
 {{- end }}
 
-{{- /*
-The mode of the release's PacePolicy, or nothing if it has none. An upgrade ignores the deprecated value mode: that
-only created the policy, and the policy may have been switched by hand since.
-*/ -}}
-{{- define "pace.mode" }}
-{{- dig "policy" "mode" "" .Values.AsMap | default (ternary .Values.mode "" .Release.IsInstall) }}
-{{- end }}
-
 {{- /* Adds the map .add to the labels or annotations (.field) of .object. Keys that it has already win. */ -}}
 {{- define "pace.addMetadata" }}
 {{- with .add }}
 {{- $_ := set $.object.metadata $.field (merge (dict) (get $.object.metadata $.field | default dict) .) }}
 {{- end }}
+{{- end }}
+
+{{- /*
+Keeps an object when the release is uninstalled or stops rendering it. Argo CD ignores Helm's annotation when it prunes,
+and would report an object that it may not prune as out of sync.
+*/ -}}
+{{- define "pace.keep" }}
+{{- $annotations := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false" "argocd.argoproj.io/compare-options" "IgnoreExtraneous" }}
+{{- include "pace.addMetadata" (dict "object" . "field" "annotations" "add" $annotations) }}
+{{- end }}
+
+{{- /*
+Makes .object a hook for .events. It has the marks by which Helm knows a release's objects, so that an upgrade can adopt
+it. Without a delete policy, Helm would delete an existing object first.
+*/ -}}
+{{- define "pace.hook" }}
+{{- $release := .root.Release }}
+{{- $annotations := dict "helm.sh/hook" .events "helm.sh/hook-delete-policy" "hook-failed" "meta.helm.sh/release-name" $release.Name "meta.helm.sh/release-namespace" $release.Namespace }}
+{{- include "pace.addMetadata" (dict "object" .object "field" "annotations" "add" $annotations) }}
+{{- include "pace.addMetadata" (dict "object" .object "field" "labels" "add" (dict "app.kubernetes.io/managed-by" "Helm")) }}
 {{- end }}
 
 {{- /* Applies the values to the Deployment .object. */ -}}
@@ -87,7 +98,7 @@ only created the policy, and the policy may have been switched by hand since.
 {{- include "pace.addMetadata" (dict "object" $pod "field" "annotations" "add" (dict "pullpace.dev/egress" $hash)) }}
 {{- end }}
 {{- end }}
-{{- if eq (toString $values.registries) "false" }}
+{{- if not (include "pace.findsRegistries" .root) }}
 {{- include "pace.addMetadata" (dict "object" .object "field" "annotations" "add" (dict "pullpace.dev/budgets" "none")) }}
 {{- end }}
 {{- with $values.trace }}

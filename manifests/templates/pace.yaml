@@ -13,7 +13,7 @@
 {{- if not $values.evictions }}
 {{- $omitted = append $omitted "pacer-evictions" }}
 {{- end }}
-{{- if eq (toString $values.registries) "false" }}
+{{- if not (include "pace.findsRegistries" .) }}
 {{- $omitted = append $omitted "pacer-registries" }}
 {{- end }}
 {{- if not $values.crds.install }}
@@ -44,7 +44,7 @@ namespace only if it must change a label. Helm does not delete it in either case
 {{- /* `helm uninstall` keeps what users wrote, and the permissions with which the failsafe releases all pods. */}}
 {{- $failsafe := and (eq $object.metadata.name "pacer-failsafe") (has $object.kind (list "ServiceAccount" "ClusterRole" "ClusterRoleBinding")) }}
 {{- if or (and (eq $object.kind "CustomResourceDefinition") $values.crds.keep) (eq $object.kind "Namespace") $failsafe }}
-{{- include "pace.addMetadata" (dict "object" $object "field" "annotations" "add" (dict "helm.sh/resource-policy" "keep")) }}
+{{- include "pace.keep" $object }}
 {{- end }}
 {{- if and (eq $object.kind "Namespace") $hostNetwork }}
 {{- $_ := set $object.metadata.labels "pod-security.kubernetes.io/enforce" "privileged" }}
@@ -52,8 +52,17 @@ namespace only if it must change a label. Helm does not delete it in either case
 {{- if eq $object.kind "Deployment" }}
 {{- include "pace.changeDeployment" (dict "root" $ "object" $object) }}
 {{- end }}
+{{- $handover := "" }}
+{{- if or (eq $object.kind "Namespace") (eq $object.metadata.name "pacepolicies.pullpace.dev") }}
+{{- $handover = include "pace.handover" (dict "root" $ "object" $object) }}
+{{- end }}
+{{- if eq $handover "hook" }}
+{{- include "pace.hook" (dict "root" $ "object" $object "events" "pre-install") }}
+{{- end }}
+{{- if ne $handover "omit" }}
 ---
 {{ toYaml $object }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -6,11 +6,14 @@
 {{- if $.Values.nodeWaves }}
 {{- $_ := set $defaults "nodes" (dict "hold" true) }}
 {{- end }}
-apiVersion: pullpace.dev/v1alpha1
-kind: PacePolicy
-metadata:
-  name: default
-  annotations:
-    helm.sh/resource-policy: keep
-spec: {{- mergeOverwrite $defaults $spec | toYaml | nindent 2 }}
+{{- $policy := dict "apiVersion" "pullpace.dev/v1alpha1" "kind" "PacePolicy" "metadata" (dict "name" "default") "spec" (mergeOverwrite $defaults $spec) }}
+{{- include "pace.keep" $policy }}
+{{- /*
+Only a hook can have a kind that the release itself defines. policy.mode does without, because Helm 3 would ignore a new
+mode in the upgrade that adopts the policy.
+*/}}
+{{- if and (not (dig "policy" "mode" "" $.Values.AsMap)) (include "pace.lacksPolicyKind" $) }}
+{{- include "pace.hook" (dict "root" $ "object" $policy "events" "post-install,post-upgrade") }}
+{{- end }}
+{{ toYaml $policy }}
 {{- end }}

@@ -12,7 +12,7 @@ spec:
     path: manifests
     helm:
       releaseName: pace
-      # This skips only the placeholders that `helm install` needs. The CRDs are among the chart's templates.
+      # This skips only the copies that `helm install` needs. The CRDs are among the chart's templates.
       skipCrds: true
       valuesObject:
         image: registry.example.com/pace/pacer:v0.3.0
@@ -22,6 +22,7 @@ spec:
     server: https://kubernetes.default.svc
     namespace: pullpace-system
   syncPolicy:
+    # Argo CD never prunes the namespace or the PacePolicy, because the chart annotates them with Prune=false.
     automated: {prune: true, selfHeal: true}
     syncOptions: [ServerSideApply=true, RespectIgnoreDifferences=true]
   ignoreDifferences:

@@ -25,7 +25,7 @@ spec:
       chart: ./manifests
       reconcileStrategy: Revision
       sourceRef: {kind: GitRepository, name: pace}
-  # The policy for CRDs concerns only the placeholders of a first installation. Each upgrade updates the real CRDs.
+  # The policy for CRDs concerns only the copies that a first installation needs. Each upgrade updates the CRDs.
   install: {crds: Create, createNamespace: true}
   upgrade: {crds: Skip}
   values:
