@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -80,8 +81,7 @@ func chartValues(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		if err := helmRelease(ctx, s, chart, s.Ground.Image(), "--set", "policy.mode=Shadow").Tells(0, "in Shadow mode"); err != nil {
 			return err
 		}
-		// The real CRD has replaced the placeholder, which has no short name and validates nothing.
-		if err := s.Kubectl(ctx, "patch", "pp", "default", "--type=merge", "-p", `{"spec":{"mode":"Loud"}}`).Tells(1, "Unsupported value"); err != nil {
+		if err := errors.Join(checkPolicySchema(ctx, s), checkInstalledAsRendered(ctx, s, chart, "image="+s.Ground.Image()+",policy.mode=Shadow")); err != nil {
 			return err
 		}
 		values := "policy.mode=Enforce,webhook.hostNetwork=true,webhook.port=10260,controller.ports.health=9403,networkPolicy.enabled=true,monitoring.dashboard=true"
@@ -96,6 +96,29 @@ func chartValues(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		}
 		return errors.Join(s.Helm(ctx, "rollback", "pace", "1", "--namespace", v1alpha1.Namespace).Tells(0), checkMode(ctx, s, v1alpha1.Shadow))
 	})
+}
+
+// checkPolicySchema returns an error unless the CRD of PacePolicy has its short name and validates the default policy.
+func checkPolicySchema(ctx context.Context, s *stage.Stage) error {
+	return s.Kubectl(ctx, "patch", "pp", "default", "--type=merge", "-p", `{"spec":{"mode":"Loud"}}`).Tells(1, "Unsupported value")
+}
+
+// checkInstalledAsRendered returns an error unless the release has the objects that `helm template` gives to Argo CD.
+func checkInstalledAsRendered(ctx context.Context, s *stage.Stage, chart, values string) error {
+	installed := s.Helm(ctx, "get", "manifest", "pace", "--namespace", v1alpha1.Namespace)
+	rendered := s.Helm(ctx, "template", "pace", chart, "--namespace", v1alpha1.Namespace, "--kube-version", "1.37", "--set", values)
+	if err := errors.Join(installed.Tells(0, "kind: PacePolicy"), rendered.Tells(0)); err != nil {
+		return err
+	}
+	if diff := cmp.Diff(strings.Fields(rendered.Stdout), strings.Fields(installed.Stdout)); diff != "" {
+		return fmt.Errorf("the release differs from the output of helm template (-template +release):\n%s", diff)
+	}
+	return nil
+}
+
+// isHelm4 reports whether the lab has Helm 4, which applies server-side.
+func isHelm4(ctx context.Context, s *stage.Stage) bool {
+	return strings.HasPrefix(s.Helm(ctx, "version", "--short").Stdout, "v4")
 }
 
 // holdAService creates the stage's PullBudget, whose quota is exhausted, and the Deployment "waits", whose pods are held.
@@ -150,11 +173,34 @@ func upgradedByHelm(ctx context.Context, s *stage.Stage, _ *suite.Report) error 
 			return err
 		}
 		flags := []string{"--reuse-values", "--set", "policy.mode=Shadow"}
-		if strings.HasPrefix(s.Helm(ctx, "version", "--short").Stdout, "v4") {
+		if isHelm4(ctx, s) {
 			flags = append(flags, "--force-conflicts") // kubectl has written the mode too
 		}
 		return errors.Join(upgrade(flags...), checkMode(ctx, s, v1alpha1.Shadow))
 	})
+}
+
+// upgradedWithItsPolicy upgrades a release that owns its policy: first with the values that Helm has stored, and then
+// with the defaults of today's chart.
+func upgradedWithItsPolicy(commit string) stage.Play {
+	return func(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
+		earlier, err := s.Earlier(ctx, commit)
+		if err != nil {
+			return err
+		}
+		return withoutPace(ctx, s, func(chart string) error {
+			const values = "policy.mode=Enforce,policy.placement.rebalance=false"
+			if err := helmRelease(ctx, s, earlier.Chart, earlier.Image, "--set", values).Tells(0); err != nil {
+				return err
+			}
+			upgrade := func(flags ...string) error {
+				return errors.Join(helmRelease(ctx, s, chart, s.Ground.Image(), flags...).Tells(0), checkFindsRegistries(ctx, s, true))
+			}
+			return upgradeLosesNothing(ctx, s,
+				func() error { return upgrade("--reuse-values") },
+				func() error { return upgrade("--set", values) })
+		})
+	}
 }
 
 // upgradeLosesNothing edits the policy by hand, has pods wait, and runs the steps of an upgrade. After each step the
