@@ -138,18 +138,20 @@ func holdAService(ctx context.Context, s *stage.Stage) error {
 // lastHookVersion is the last version whose chart created the policy with a hook, so that no release owns it.
 const lastHookVersion = "0996a1be"
 
-// upgradedByPlugin runs the plugin of today without a mode.
-func upgradedByPlugin(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	earlier, err := s.Earlier(ctx, lastHookVersion)
-	if err != nil {
-		return err
-	}
-	return withoutPace(ctx, s, func(string) error {
-		if err := earlier.Install(ctx, s.Ground); err != nil {
+// upgradedByPlugin installs a commit with its own plugin, and runs the plugin of today without a mode.
+func upgradedByPlugin(commit string) stage.Play {
+	return func(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
+		earlier, err := s.Earlier(ctx, commit)
+		if err != nil {
 			return err
 		}
-		return upgradeLosesNothing(ctx, s, func() error { return s.Install(ctx) })
-	})
+		return withoutPace(ctx, s, func(string) error {
+			if err := earlier.Install(ctx, s.Ground); err != nil {
+				return err
+			}
+			return upgradeLosesNothing(ctx, s, func() error { return s.Install(ctx) })
+		})
+	}
 }
 
 // upgradedByHelm upgrades with the values of the installation, whose mode is out of date. Then the release adopts the
