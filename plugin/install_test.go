@@ -271,8 +271,16 @@ func TestInstallWarnsOfAnImageFromAnAccountThatItPaces(t *testing.T) {
 
 func TestInstallNamesTheSharedQuotaIfPaceDoesNotStart(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, interceptor.Funcs{}, budget(5))
-	h.expect(h.run("install", "--image", "acme/pacer:1", "--timeout=1s"), ExitError, "all objects were applied", `own image shares the quota of PullBudget "hub"`)
+	hooks := established()
+	// This ends the wait for the controller at once. A short --timeout could end an earlier step.
+	hooks.List = func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+		if _, pods := list.(*corev1.PodList); pods {
+			return errText("the connection broke")
+		}
+		return c.List(ctx, list, opts...)
+	}
+	h := newHarness(t, hooks, budget(5))
+	h.expect(h.run("install", "--image", "acme/pacer:1", "--budgets=none"), ExitError, "all objects were applied", `own image shares the quota of PullBudget "hub"`)
 }
 
 func TestInstallUsage(t *testing.T) {
@@ -398,7 +406,7 @@ func TestInstallShowsBudgets(t *testing.T) {
 		})
 	}
 	h := newHarness(t, readyDeployments(), runningPods()...)
-	h.expect(h.run("install", "--budgets=print"), ExitOK, "would write 2 PullBudgets", "kind: PullBudget", "registry: public.ecr.aws")
+	h.expect(h.run("install", "--budgets=print"), ExitOK, "would write 3 PullBudgets", "kind: PullBudget", "registry: public.ecr.aws")
 	h.expect(h.run("install", "--budgets=maybe"), ExitUsage, "unknown --budgets")
 }
 
