@@ -21,7 +21,7 @@ import (
 	"text/template"
 	"time"
 
-	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/pullpace/pace/test/cluster/binaries"
 	"github.com/pullpace/pace/test/cluster/images"
@@ -93,8 +93,8 @@ func (r *Registry) Stop() error {
 // Host returns the registry's name and port, as image references have them.
 func (r *Registry) Host() string { return fmt.Sprintf("%s:%d", r.options.Name, r.address.Port()) }
 
-// Push stores an image. It bypasses nginx, so it is neither throttled nor logged.
-func (r *Registry) Push(ctx context.Context, ref string, image v1.Image) error {
+// Push stores an image or an index. It bypasses nginx, so it is neither throttled nor logged.
+func (r *Registry) Push(ctx context.Context, ref string, image remote.Taggable) error {
 	transport := &http.Transport{DialTLSContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", r.path("distribution.sock"))
 	}}
