@@ -35,10 +35,9 @@ func ownRegistry(flags []string) func(context.Context, *stage.Lab, *suite.Report
 			if err := s.awaitOnlyImage(ctx, image); err != nil {
 				return err
 			}
-			if err := releases(); err != nil {
-				return err
-			}
-			return s.Kubectl(ctx, install...).Tells(0, "Installed.", "own image shares the quota of PullBudget")
+			measured := releases()
+			repeated := s.Kubectl(ctx, install...).Tells(0, "Installed.", "own image shares the quota of PullBudget")
+			return errors.Join(measured, repeated)
 		})
 	}
 }
