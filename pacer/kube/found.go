@@ -16,6 +16,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // RegistryUse is what pulls from one registry.
@@ -62,7 +63,10 @@ func (u *RegistryUse) Add(pods int, secrets []corev1.LocalObjectReference) {
 // Known is what exists already.
 type Known struct {
 	Budgets []v1alpha1.PullBudget
-	Image   string   // the controller's image: Pace does not pace the registry that it comes from
+	// Image is the controller's image.
+	//
+	// Deprecated: it has no effect, because Pace paces the registry of its own image like any other.
+	Image   string
 	Secrets []string // names of the Secrets in Pace's namespace
 }
 
@@ -76,7 +80,6 @@ type Proposal struct {
 // Propose returns a PullBudget for each registry that has none, the most used registry first. The
 // notes say what a person has to do for the others. It never guesses a limit.
 func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, notes []string) {
-	_, ownHost, _ := NormalImage(known.Image)
 	usedNames := sets.New[string]()
 	for _, b := range known.Budgets {
 		usedNames.Insert(b.Name)
@@ -89,10 +92,6 @@ func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, n
 		return cmp.Or(cmp.Compare(uses[b].Pods, uses[a].Pods), cmp.Compare(a, b))
 	}) {
 		use, name := uses[host], cmp.Or(shortNames[host], host)
-		if host == ownHost {
-			notes = append(notes, fmt.Sprintf("%s: no PullBudget is created, because Pace's own image comes from this registry", host))
-			continue
-		}
 		if !slices.ContainsFunc(known.Budgets, func(b v1alpha1.PullBudget) bool { return Covers(b, host) }) {
 			spec, why := v1alpha1.PullBudgetSpec{Registry: host}, ""
 			switch {
@@ -169,7 +168,7 @@ func Covers(b v1alpha1.PullBudget, hosts ...string) bool {
 
 // nodeCredentials matches registries that nodes log in to by themselves. The patterns are those of
 // kubernetes/cloud-provider-aws, -gcp and -azure.
-var nodeCredentials = regexp.MustCompile(`^[0-9]+\.dkr[.-]ecr(-fips)?\.[a-z0-9-]+\.(amazonaws\.(com(\.cn)?|eu)|on\.(aws|amazonwebservices\.com\.cn))$|\.pkg\.dev$|^([a-z]+\.)?gcr\.io$|\.azurecr\.io$`)
+var nodeCredentials = regexp.MustCompile(`^[0-9]+\.dkr[.-]ecr(-fips)?\.[a-z0-9-]+\.(amazonaws\.(com(\.cn)?|eu)|on\.(aws|amazonwebservices\.com\.cn))$|\.pkg\.dev$|^([a-z]+\.)?gcr\.io$|\.` + feedback.ACRDomains + `$`)
 
 // shortNames are names for the PullBudgets of well-known registries.
 var shortNames = map[string]string{core.DockerHub: "docker-hub", "ghcr.io": "ghcr", "quay.io": "quay", "public.ecr.aws": "ecr-public"}

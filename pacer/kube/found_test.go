@@ -51,6 +51,18 @@ func TestRegistriesAreFoundOnceTheyAnsweredANode(t *testing.T) {
 	}
 }
 
+// Many clusters have one registry for everything, so Pace's image comes from there too.
+func TestTheRegistryOfPaceItselfIsFound(t *testing.T) {
+	t.Parallel()
+	tr := makeTracker(t)
+	tr.Pod(start, makePod("v1", 1, running("n1"), from("hub.corp/web:1")))
+	tr.Pod(start, makePod("v2", 2, running("n1"), from("hub.corp/pacer:1"), func(p *corev1.Pod) { p.Namespace = v1alpha1.Namespace }))
+	proposals, _ := Propose(tr.Registries(), Known{})
+	if len(proposals) != 1 || proposals[0].Budget.Spec.Registry != "hub.corp" || proposals[0].Pods != 1 {
+		t.Errorf("the proposals are %+v, want one for the workload's pod on hub.corp", proposals)
+	}
+}
+
 // What people write wins over what Pace made, and then replaces it. What they changed is theirs.
 func TestPeopleReplaceWhatPaceFound(t *testing.T) {
 	t.Parallel()
@@ -101,5 +113,22 @@ func TestTheNameOfAPullSecretIsQuotedInTheCommand(t *testing.T) {
 	_, notes := Propose(uses, Known{})
 	if !slices.ContainsFunc(notes, func(note string) bool { return strings.Contains(note, "docker-registry 'a;b' -n ") }) {
 		t.Errorf("the notes are %q", notes)
+	}
+}
+
+// With another identity, Pace would take the answer to its own anonymous probe for what nodes are told.
+func TestNodesHaveCredentialsForACRInEachCloud(t *testing.T) {
+	t.Parallel()
+	for host, want := range map[string]bool{
+		"acme.azurecr.io":         true,
+		"acme.azurecr.cn":         true,
+		"acme.azurecr.de":         true,
+		"acme.azurecr.us":         true,
+		"acme.azurecr.us.example": false,
+	} {
+		proposals, _ := Propose(map[string]*RegistryUse{host: {Pods: 1}}, Known{})
+		if identity := proposals[0].Budget.Spec.Identity; (identity == v1alpha1.NodeCredentials) != want {
+			t.Errorf("%s gets the identity %q", host, identity)
+		}
 	}
 }
