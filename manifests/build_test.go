@@ -75,12 +75,12 @@ func TestBaseHoldsWhatIsExpected(t *testing.T) {
 	}
 	slices.Sort(got)
 	want := []string{
-		"ClusterRole/pace-admin", "ClusterRole/pace-edit", "ClusterRole/pace-metrics", "ClusterRole/pace-view", "ClusterRole/pacer", "ClusterRole/pacer-evictions", "ClusterRole/pacer-failsafe", "ClusterRole/pacer-prepulls", "ClusterRole/pacer-registries", "ClusterRole/pacer-rollouts",
-		"ClusterRoleBinding/pace-view", "ClusterRoleBinding/pacer", "ClusterRoleBinding/pacer-evictions", "ClusterRoleBinding/pacer-failsafe", "ClusterRoleBinding/pacer-prepulls", "ClusterRoleBinding/pacer-registries", "ClusterRoleBinding/pacer-rollouts",
+		"ClusterRole/pace-admin", "ClusterRole/pace-edit", "ClusterRole/pace-metrics", "ClusterRole/pace-view", "ClusterRole/pacer", "ClusterRole/pacer-evictions", "ClusterRole/pacer-failsafe", "ClusterRole/pacer-prepulls", "ClusterRole/pacer-registries", "ClusterRole/pacer-replacements", "ClusterRole/pacer-rollouts",
+		"ClusterRoleBinding/pace-view", "ClusterRoleBinding/pacer", "ClusterRoleBinding/pacer-evictions", "ClusterRoleBinding/pacer-failsafe", "ClusterRoleBinding/pacer-prepulls", "ClusterRoleBinding/pacer-registries", "ClusterRoleBinding/pacer-replacements", "ClusterRoleBinding/pacer-rollouts",
 		"CustomResourceDefinition/pacepolicies.pullpace.dev", "CustomResourceDefinition/prepulls.pullpace.dev", "CustomResourceDefinition/pullbudgets.pullpace.dev",
 		"MutatingWebhookConfiguration/pacer", "Namespace/pullpace-system",
-		"ValidatingAdmissionPolicy/pacer-creates", "ValidatingAdmissionPolicy/pacer-own-namespace", "ValidatingAdmissionPolicy/pacer-prepulls", "ValidatingAdmissionPolicy/pacer-updates",
-		"ValidatingAdmissionPolicyBinding/pacer-creates", "ValidatingAdmissionPolicyBinding/pacer-own-namespace", "ValidatingAdmissionPolicyBinding/pacer-prepulls", "ValidatingAdmissionPolicyBinding/pacer-updates",
+		"ValidatingAdmissionPolicy/pacer-creates", "ValidatingAdmissionPolicy/pacer-own-namespace", "ValidatingAdmissionPolicy/pacer-prepulls", "ValidatingAdmissionPolicy/pacer-replacements", "ValidatingAdmissionPolicy/pacer-updates",
+		"ValidatingAdmissionPolicyBinding/pacer-creates", "ValidatingAdmissionPolicyBinding/pacer-own-namespace", "ValidatingAdmissionPolicyBinding/pacer-prepulls", "ValidatingAdmissionPolicyBinding/pacer-replacements", "ValidatingAdmissionPolicyBinding/pacer-updates",
 		"pullpace-system/Deployment/pacer", "pullpace-system/Deployment/pacer-failsafe",
 		"pullpace-system/PodDisruptionBudget/pacer",
 		"pullpace-system/ResourceQuota/pacer-priority",
@@ -189,6 +189,10 @@ func TestFailsafeWritesLess(t *testing.T) {
 	if diff := cmp.Diff(want, writes(t, "pacer-failsafe")); diff != "" {
 		t.Errorf("writes of the failsafe (-want +got):\n%s", diff)
 	}
+	// This is a role of its own, because `helm uninstall` keeps the one above and removes the policy that limits this one.
+	if diff := cmp.Diff([]string{"delete pods"}, writes(t, "pacer-replacements")); diff != "" {
+		t.Errorf("optional writes of the failsafe (-want +got):\n%s", diff)
+	}
 }
 
 func TestPodsRunRestricted(t *testing.T) {
@@ -265,8 +269,10 @@ func TestWebhookFailsOpenAndSparesTheSystem(t *testing.T) {
 		if len(hook.ClientConfig.CABundle) > 0 {
 			t.Errorf("%s brings a certificate authority: the controller fills it in", hook.Name)
 		}
-		if got := asked(t, hook.NamespaceSelector, metav1.NamespaceDefault, ""); got {
-			t.Errorf("%s asks about namespaces that are not opted in", hook.Name)
+		// Holds must end after a namespace has opted out. TestMatchConditions shows that this webhook sees only Pace's own writes.
+		seesOnlyReleases := hook.Name == "releases.pullpace.dev"
+		if got := asked(t, hook.NamespaceSelector, metav1.NamespaceDefault, ""); got != seesOnlyReleases {
+			t.Errorf("%s asks about namespaces that are not opted in: %t", hook.Name, got)
 		}
 		for _, label := range []string{v1alpha1.LabelPaceEnabled, v1alpha1.LabelPaceProof} {
 			if asked(t, hook.NamespaceSelector, metav1.NamespaceSystem, label) {

@@ -8,6 +8,8 @@ import (
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apiserver/pkg/cel/environment"
 	"sigs.k8s.io/yaml"
+
+	"github.com/pullpace/pace/internal/refusal"
 )
 
 // oldest is the oldest version of Kubernetes in which the expressions must compile.
@@ -55,6 +57,11 @@ func conditions(t *testing.T) map[string][]cel.Program {
 func TestMatchConditions(t *testing.T) {
 	t.Parallel()
 	const create, update = `{operation: CREATE, namespace: shop}`, `{operation: UPDATE, namespace: shop}`
+	write := func(user, manager string) string {
+		return `{operation: UPDATE, userInfo: {username: "` + user + `"}, options: {fieldManager: ` + manager + `}}`
+	}
+	retry := write(controllerUser, refusal.RetryManager)
+	const heldPod = `{metadata: {labels: {pullpace.dev/held: "true"}}, spec: {}}`
 	tests := map[string]struct {
 		hook                 string
 		request, object, old string
@@ -82,6 +89,12 @@ func TestMatchConditions(t *testing.T) {
 		"an order is given":                       {"orders", update, `{metadata: {annotations: {pullpace.dev/override: x}}}`, `{metadata: {}}`, true},
 		"an order is taken back":                  {"orders", update, `{metadata: {}}`, `{metadata: {annotations: {pullpace.dev/paused: x}}}`, true},
 		"an order stays, other marks change":      {"orders", update, `{metadata: {annotations: {pullpace.dev/paused: x, a: b}}}`, `{metadata: {annotations: {pullpace.dev/paused: x}}}`, false},
+		"the retried release of a pod":            {"releases", retry, `{}`, heldPod, true},
+		"the retried release of a tainted node":   {"releases", retry, `{}`, `{metadata: {}, spec: {taints: [{key: pullpace.dev/held}]}}`, true},
+		"the retried write of what is not held":   {"releases", retry, `{}`, `{metadata: {}, spec: {}}`, false},
+		"the first attempt of a release":          {"releases", write(controllerUser, "pullpace"), `{}`, heldPod, false},
+		"another user names the retry manager":    {"releases", write(otherUser, refusal.RetryManager), `{}`, heldPod, false},
+		"a write without options":                 {"releases", update, `{}`, heldPod, false},
 		"a new workload":                          {"warnings", create, `{spec: {template: {}}}`, `null`, true},
 		"a workload with another template":        {"warnings", update, `{spec: {template: {a: 1}}}`, `{spec: {template: {a: 2}}}`, true},
 		"a workload of more pods":                 {"warnings", update, `{spec: {template: {}, replicas: 3}}`, `{spec: {template: {}, replicas: 2}}`, true},

@@ -103,6 +103,13 @@ func excused(commit, input, fact string) bool {
 	return false
 }
 
+// isSharedWithFailsafe reports whether a fact is the one permission that was added since: the failsafe's, to delete a gated
+// pod whose release is rejected. Only values that already let the controller evict and delete pods may grant it.
+func isSharedWithFailsafe(fact string, now sets.Set[string]) bool {
+	return fact == permissionFact+"ServiceAccount/pacer-failsafe may delete pods" &&
+		now.HasAll(permissionFact+"ServiceAccount/pacer may delete pods", permissionFact+"ServiceAccount/pacer may create pods/eviction")
+}
+
 func TestEarlierValuesGiveWhatTheyGave(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.yaml")
 	if err != nil || len(files) == 0 {
@@ -134,7 +141,7 @@ func TestEarlierValuesGiveWhatTheyGave(t *testing.T) {
 				}
 				recorded = true
 				for _, d := range differences(earlier.Defaults, effect, now, unconditional) {
-					if !excused(commit, input, d.fact) {
+					if !excused(commit, input, d.fact) && !isSharedWithFailsafe(d.fact, now) {
 						t.Errorf("compared with %s, this %s: %s", commit, d.how, d.fact)
 					}
 				}
