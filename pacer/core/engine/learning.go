@@ -12,6 +12,10 @@ import (
 // longestStall is how long a pull counts as stalled. After that its pod is probably stuck for another reason.
 const longestStall = time.Hour
 
+// longestForeignWait bounds a Retry-After for credentials that are not those of the account. A measured limit may come to
+// apply to all tenants, and they must not wait longer than a kubelet does after its second failure.
+const longestForeignWait = 20 * time.Second
+
 // manyPulls returns how many pulls in flight may slow each other down in this cluster.
 func (c *cluster) manyPulls() int {
 	return learner.Many(len(c.nodes.byIndex) - len(c.nodes.freeIndexes))

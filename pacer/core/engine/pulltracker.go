@@ -13,10 +13,6 @@ import (
 
 const maxUnlisted = 32 // with more new nodes that have an image, those that are forgotten are hardly missed
 
-// longestForeignWait bounds a Retry-After for credentials that are not those of the account. A measured limit may come to
-// apply to all tenants, and they must not wait longer than a kubelet does after its second failure.
-const longestForeignWait = 20 * time.Second
-
 // pullTracker begins and ends pulls, and keeps their claims in the ledgers.
 type pullTracker struct {
 	cluster  *cluster
