@@ -92,7 +92,7 @@ func numbersOf(t *testing.T, p report.Policy) map[string]float64 {
 // nor bad. A figure that this test does not know must be named by its path.
 func wordsFor(path string) string {
 	for _, figure := range [][2]string{
-		{`^events$|^bound\.|^ratioToBound$|PullStartSeconds$|^heldNeverCharged$|^longestWait\.|\.lowestReady(Pods|Of)$`, ""},
+		{`^events$|^bound\.|^ratioToBound$|PullStartSeconds$|^heldNeverCharged$|evictions$|^longestWait\.|\.lowestReady(Pods|Of)$`, ""},
 		{`^unfinishedPods$`, `pods? never ready`},
 		{`lowestAvailability$`, `less available`},
 		{`^makespanSeconds$`, `the last pod is`},

@@ -124,6 +124,10 @@ func anySpec(t *rapid.T) *scenario.Spec {
 		if rapid.Bool().Draw(t, "two images") {
 			l.Images = []string{image("first"), image("second")}
 		}
+		if rapid.Bool().Draw(t, "init container") {
+			l.InitContainers = []scenario.InitContainer{{Image: image("init"), Runs: anyTime(t, "runs"), ImagePullPolicy: oneOf(t, "init policy", scenario.IfNotPresent, scenario.Always)}}
+		}
+		l.VolumeWait, l.TerminationGracePeriod = anyTime(t, "volumes"), oneOf(t, "grace", 0, time.Second, 10*time.Minute)
 		if rapid.Bool().Draw(t, "one pool") {
 			l.NodePools = []string{"pool1"}
 		}

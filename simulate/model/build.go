@@ -15,7 +15,8 @@ type image struct {
 	manifests int32
 	exempt    bool // the limiters of its registry do not count it
 	layers    []*layer
-	number    int32 // its first bit in a cache
+	number    int32        // its first bit in a cache
+	alone     [1]container // of a pod that runs only this image
 	copies
 	uplink *link // shared by the nodes that serve it to others; nil until one of them is asked
 }
@@ -85,6 +86,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 		pods += count
 	}
 	w.pods, w.out.ReadyAfter, w.out.ReadyAt = make([]pod, 0, pods), make([]time.Duration, 0, pods), make([]time.Duration, 0, pods)
+	w.containerStates = make([]containerState, 0, pods)
 	addPools(w)
 	addWorkloads(w)
 	return w
@@ -96,6 +98,7 @@ func addImages(w *World) {
 		s := &w.spec.Images[i]
 		im := &image{id: ImageID(i), number: int32(i) * cacheBits, registry: w.names.registry[s.Registry], manifests: 1}
 		im.exempt = s.Exempt
+		im.alone[0].image = im
 		if s.MultiArch {
 			im.manifests = 2
 		}
@@ -163,9 +166,7 @@ func addWorkloads(w *World) {
 		s := &w.spec.Workloads[i]
 		l := &workload{id: WorkloadID(i), spec: s, plane: w.planes[max(slices.Index(w.spec.Clusters, s.Cluster), 0)], startup: delay(s.Startup), replicas: int32(s.Replicas),
 			pools: make([]bool, len(w.pools)), spread: spread{rules: spreadRulesOf(s), byZone: make([]int32, len(w.names.zones)), byGroup: make([]podCounts, len(w.groups))}}
-		if s.ImagePullPolicy == scenario.Always {
-			l.flags |= podAlways
-		}
+		l.volumeWait = delay(s.VolumeWait)
 		if s.Kind == scenario.DaemonSet {
 			l.flags |= podDaemon
 			l.daemon = &daemonSet{}
@@ -182,11 +183,7 @@ func addWorkloads(w *World) {
 		for _, p := range all(w.names.pool, s.NodePools) {
 			l.pools[p.id] = true
 		}
-		names := s.Images
-		if len(names) == 0 {
-			names = []string{s.Image}
-		}
-		l.current = l.addSet(w, all(w.names.image, names))
+		l.current = l.addSet(w, containersOf(w, s))
 		l.last = l.current
 		w.workloads = append(w.workloads, l)
 		w.names.workload[s.Name] = l
@@ -258,13 +255,15 @@ func (id PodID) runsAlready(w *World, n *node) {
 	s := w.sets[p.set]
 	id.placeOn(w, n)
 	p.phase = PodRunning
-	p.step = uint8(len(s.images))
 	w.notReady--
 	s.pending.remove(w, id)
 	s.ready.add(w, id)
 	s.workload.noteAvailability()
-	if !n.pool.spec.Cold {
-		n.preload(w, s.images)
+	for i, c := range s.containers {
+		p.states(&w.parts)[i].started = true
+		if !n.pool.spec.Cold {
+			n.preload(w, []*image{c.image})
+		}
 	}
 }
 

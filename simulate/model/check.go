@@ -106,7 +106,7 @@ func (c *checker) node(w *World, n *node) {
 		if p.flags&podDaemon == 0 {
 			taken++
 		}
-		if p.node != n.id || p.phase < PodBinding || p.phase == PodDeleted {
+		if p.node != n.id || p.phase < PodBinding || p.phase == PodDeleted && p.flags&podTerminating == 0 {
 			c.fail(w, "pod %d in phase %d of node %d is listed on node %d", id, p.phase, p.node, n.id)
 		}
 		pulls := slices.Contains(n.queue, id) || slices.ContainsFunc(n.pulls, func(p *pull) bool { return p.pod == id })

@@ -85,10 +85,11 @@ func (l *workload) findOutdated(w *World) {
 	}
 }
 
+// replaceDaemon deletes the pod of a node. The next one starts when that pod has exited.
 func (l *workload) replaceDaemon(w *World, old PodID, since moment) {
-	n := w.nodes[w.pods[old].node]
+	n, grace := w.nodes[w.pods[old].node], w.pods[old].gracePeriod(w)
 	old.deletePod(w)
-	newPod(w, l.current, since).startOn(w, n)
+	newPod(w, l.current, since).startAfter(w, n, grace)
 }
 
 // relieve has the old pod of a node deleted, because the new one beside it is Ready.
@@ -97,7 +98,7 @@ func (l *workload) relieve(w *World, fresh PodID) {
 	pods := w.nodes[w.pods[fresh].node].pods
 	old := slices.IndexFunc(pods, func(id PodID) bool {
 		set := w.pods[id].set
-		return id != fresh && set != None && w.sets[set].workload == l
+		return id != fresh && w.pods[id].phase != PodDeleted && set != None && w.sets[set].workload == l
 	})
 	l.daemon.relieved = append(l.daemon.relieved, pods[old])
 }

@@ -2,6 +2,7 @@ package model
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -22,81 +23,116 @@ const (
 	tick            = kernel.Time(time.Second)
 )
 
-// ensure gets the images of a bound pod, one after the other, until one has to be pulled or waits in back-off.
+// ensure goes on with a sync of a bound pod at its current container. The kubelet starts the containers in order, and waits
+// for each pull. It skips a container in back-off, unless that is an init container. Source: SyncPod in
+// pkg/kubelet/kuberuntime/kuberuntime_manager.go.
 func (id PodID) ensure(w *World) {
 	p := &w.pods[id]
-	n := w.nodes[p.node]
-	for im := p.nextImage(w); im != nil; im = p.nextImage(w) {
+	n, containers, states := w.nodes[p.node], p.containers(&w.parts), p.states(&w.parts)
+	for ; int(p.step) < len(containers); p.step++ {
+		c, state := &containers[p.step], &states[p.step]
 		switch {
-		case p.flags&podAlways == 0 && n.cache.has(im.number+cacheWhole):
+		case state.started:
+		case !c.always && n.cache.has(c.image.number+cacheWhole):
 			p.endBackOff(w)
-			id.gotImage(w, im)
-		case p.inBackOff(w):
-			id.lookFrom(w, p.failedAt.Add(backoff(p.backoffLevel)))
+			id.startContainer(w)
 			return
-		default:
+		case !state.inBackOff(w.now):
 			p.endBackOff(w)
 			n.queue = append(n.queue, id)
 			n.serveQueue(w)
 			return
+		case c.init:
+			id.endSync(w)
+			return
 		}
 	}
-	id.pulled(w)
+	id.endSync(w)
 }
 
-// nextImage returns the next image that a pod needs, or nil if it has all.
-func (p *pod) nextImage(w *World) *image {
-	if p.set == None {
-		if p.step == 0 {
-			return w.images[p.ordinal]
-		}
-		return nil
-	}
-	if images := w.sets[p.set].images; int(p.step) < len(images) {
-		return images[p.step]
-	}
-	return nil
-}
+// currentImage returns the image of the container that the kubelet works on.
+func (p *pod) currentImage(w *World) *image { return p.containers(&w.parts)[p.step].image }
 
-func (id PodID) gotImage(w *World, im *image) {
+// startContainer starts the current container of a pod, which has its image, and goes on with the next.
+func (id PodID) startContainer(w *World) {
 	p := &w.pods[id]
-	p.step++
-	p.backoffLevel = 0
-	id.tell(w, Event{Kind: PullFinished, Image: im.id})
+	c := &p.containers(&w.parts)[p.step]
+	p.states(&w.parts)[p.step] = containerState{changedAt: w.now, started: true}
+	p.flags |= podChanged
+	id.tell(w, Event{Kind: PullFinished, Image: c.image.id})
+	if !c.init {
+		id.ensure(w)
+		return
+	}
+	runs := p.drawTime(w, c.runs, "init container "+strconv.Itoa(int(p.step)))
+	p.waited(w, report.ForStart, runs)
+	id.continueAfter(w, runs)
 }
 
-// inBackOff is client-go's Backoff.IsInBackOffSinceUpdate.
-func (p *pod) inBackOff(w *World) bool {
-	since := w.now.Sub(p.failedAt)
-	return p.backoffLevel > 0 && since <= backoffTTL && since < backoff(p.backoffLevel)
-}
-
-// backoff returns how long a pod waits after its level-th failure in a row.
-func backoff(level uint8) time.Duration { return min(backoffFirst<<(level-1), backoffMax) }
-
-// fail notes that a pull failed, and plans the next look at the pod. The failure is a nanosecond late on purpose: a look
-// exactly at the end of the back-off comes too early, as on a real kubelet.
+// fail notes that the pull for the current container failed, and goes on with the sync. The failure is a nanosecond late on
+// purpose: a look exactly at the end of the back-off comes too early, as on a real kubelet.
 func (id PodID) fail(w *World, cause Cause, fetched bool) {
 	p := &w.pods[id]
-	failedAt := w.now + 1
-	if p.backoffLevel > 0 && failedAt.Sub(p.failedAt) > backoffTTL {
-		p.backoffLevel = 0
+	im, states := p.currentImage(w), p.states(&w.parts)
+	for i, c := range p.containers(&w.parts) {
+		if c.image == im && !states[i].started { // the back-off belongs to the image
+			states[i].fail(w.now+1, cause)
+		}
 	}
-	p.backoffLevel = min(p.backoffLevel+1, 6)
-	p.failedAt, p.failed = failedAt, cause
 	p.failures++
 	w.record(recFailed, int32(id), int64(cause))
-	id.tell(w, Event{Kind: PullFailed, Cause: cause, Fetched: fetched, Image: p.nextImage(w).id})
-	id.lookFrom(w, failedAt.Add(backoff(p.backoffLevel))) // earlier looks change nothing, unless the image comes: then wake plans one
+	id.tell(w, Event{Kind: PullFailed, Cause: cause, Fetched: fetched, Image: im.id})
+	id.ensure(w)
 }
 
-// lookFrom sets the timer of a failed pod to the first look of the kubelet at or after a time.
+// endSync has a pod start if all its containers have. Otherwise it plans the first look at which the kubelet can do something
+// for the pod. Earlier looks change nothing, unless an image comes: then wake plans one.
+func (id PodID) endSync(w *World) {
+	p := &w.pods[id]
+	earliest, containers := kernel.Never, p.containers(&w.parts)
+	for i, state := range p.states(&w.parts) {
+		if state.started {
+			continue
+		}
+		c := &containers[i]
+		earliest = min(earliest, state.changedAt.Add(backoff(state.backoffLevel)))
+		if len(containers) > 1 && !c.always && w.nodes[p.node].cache.has(c.image.number+cacheWhole) {
+			earliest = w.now // the image came while the kubelet pulled another
+		}
+		if c.init {
+			break
+		}
+	}
+	if earliest == kernel.Never {
+		id.pulled(w)
+		return
+	}
+	p.flags |= podBackingOff
+	id.lookFrom(w, earliest)
+}
+
+// syncedAt returns when the kubelet last did something for a pod.
+func (p *pod) syncedAt(w *World) (last kernel.Time) {
+	for _, state := range p.states(&w.parts) {
+		last = max(last, state.changedAt)
+	}
+	return last
+}
+
+// lookFrom sets the timer of a pod in back-off to the first look of the kubelet at or after a time.
 func (id PodID) lookFrom(w *World, earliest kernel.Time) {
 	p := &w.pods[id]
+	p.timer = w.queue.Push(p.lookAt(w, earliest), duePod, int(id))
+}
+
+// lookAt returns the first look of the kubelet at a pod in back-off, at or after a time.
+func (p *pod) lookAt(w *World, earliest kernel.Time) kernel.Time {
 	phase := kernel.Time(float64(roll(w.diceOf(rollTick, uint64(p.node)), 0)) / (1 << 53) * float64(time.Second)) // each node has its own ticks
-	lookAt := p.failedAt
-	if p.failures == 1 { // the kubelet looks once more when the sandbox is reported
-		lookAt = onTick(lookAt+tick, phase)
+	lookAt := p.syncedAt(w)
+	if p.flags&podChanged != 0 { // the kubelet looks once more when the runtime reports the sandbox or container
+		if lookAt = onTick(lookAt+tick, phase); lookAt >= earliest {
+			return lookAt
+		}
 	}
 	dice := w.diceOf(rollLook, p.key(w))
 	n := uint64(p.failures) << 8
@@ -106,7 +142,7 @@ func (id PodID) lookFrom(w *World, earliest kernel.Time) {
 		seconds := (roll(dice, n)*uint64(lookSpread/tick) + 1<<53 - 1) >> 53
 		lookAt += minLookInterval + kernel.Time(seconds)*tick
 	}
-	p.timer = w.queue.Push(lookAt, duePod, int(id))
+	return lookAt
 }
 
 // What random numbers are for.
@@ -128,37 +164,29 @@ func roll(dice, n uint64) uint64 { return kernel.Mix(dice+n) >> 11 }
 func onTick(t, phase kernel.Time) kernel.Time { return t + ((phase-t)%tick+tick)%tick }
 
 // waitsFor reports whether a pod is in back-off for an image.
-func (p *pod) waitsFor(w *World, im *image) bool {
-	if p.phase != PodBinding || p.backoffLevel == 0 || p.timer == kernel.NoTicket {
-		return false
+func (p *pod) waitsFor(w *World, im *image) bool { return p.backingOff(w, im) != nil }
+
+// backingOff returns the first container of a pod that is in back-off for an image, or nil.
+func (p *pod) backingOff(w *World, im *image) *container {
+	if p.phase != PodBinding || p.flags&podBackingOff == 0 {
+		return nil
 	}
-	return p.nextImage(w) == im
+	containers := p.containers(&w.parts)
+	for i, state := range p.states(&w.parts) {
+		if containers[i].image == im && state.backoffLevel > 0 {
+			return &containers[i]
+		}
+	}
+	return nil
 }
 
 // wake lets pods in back-off start at their next look, because their image has come.
 func (n *node) wake(w *World, im *image) {
 	for _, id := range slices.Backward(n.pods) {
-		if p := &w.pods[id]; p.flags&podAlways == 0 && p.waitsFor(w, im) { // with Always they ask the registry anyway
+		if c := w.pods[id].backingOff(w, im); c != nil && !c.always { // with Always they ask the registry anyway
 			id.lookFrom(w, w.now)
 		}
 	}
-}
-
-// renew replaces the first pod that is in back-off for an image.
-func (n *node) renew(w *World, im *image) {
-	i := slices.IndexFunc(n.pods, func(id PodID) bool { return w.pods[id].waitsFor(w, im) })
-	if i < 0 {
-		return
-	}
-	id := n.pods[i]
-	p := &w.pods[id]
-	if p.flags&podDaemon == 0 {
-		id.deletePod(w)
-		return
-	}
-	p.endBackOff(w)
-	p.backoffLevel = 0 // a DaemonSet's next pod takes 4 s to ask, measured on a real kubelet
-	p.timer = w.queue.Push(w.after(4*time.Second), duePod, int(id))
 }
 
 // serveQueue starts pulls from the kubelet's queue, as many as it may run at a time.

@@ -64,24 +64,19 @@ func TestBackoffIsClientGos(t *testing.T) {
 		start := time.Unix(0, 0)
 		clock := testingclock.NewFakeClock(start)
 		theirs := flowcontrol.NewFakeBackOff(backoffFirst, backoffMax, clock)
-		w := newWorld(spec(func(*scenario.Spec) {}), 0, nil)
-		w.begin()
-		w.start()
-		id := PodID(0)
-		id.placeOn(w, w.nodes[0])
+		state, now := containerState{}, kernel.Time(0)
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {
-			w.now += kernel.Time(rapid.Int64Range(1, int64(700*time.Second)).Draw(t, "pause"))
-			clock.SetTime(start.Add(time.Duration(w.now)))
-			p := &w.pods[id]
-			if got, want := p.inBackOff(w), theirs.IsInBackOffSinceUpdate("pod_image", clock.Now()); got != want {
-				t.Fatalf("at %v: backs off %v, client-go says %v", w.now, got, want)
+			now += kernel.Time(rapid.Int64Range(1, int64(700*time.Second)).Draw(t, "pause"))
+			clock.SetTime(start.Add(time.Duration(now)))
+			if got, want := state.inBackOff(now), theirs.IsInBackOffSinceUpdate("pod_image", clock.Now()); got != want {
+				t.Fatalf("at %v: backs off %v, client-go says %v", now, got, want)
 			}
 			if rapid.Bool().Draw(t, "fails") {
-				clock.SetTime(start.Add(time.Duration(w.now) + 1)) // the failure is a nanosecond late
+				clock.SetTime(start.Add(time.Duration(now) + 1)) // the failure is a nanosecond late
 				theirs.Next("pod_image", clock.Now())
-				id.fail(w, Throttled, false)
-				if got, want := backoff(w.pods[id].backoffLevel), theirs.Get("pod_image"); got != want {
-					t.Fatalf("at %v: a back-off of %v, client-go has %v", w.now, got, want)
+				state.fail(now+1, Throttled)
+				if got, want := backoff(state.backoffLevel), theirs.Get("pod_image"); got != want {
+					t.Fatalf("at %v: a back-off of %v, client-go has %v", now, got, want)
 				}
 			}
 		}
@@ -92,15 +87,12 @@ func TestBackoffIsClientGos(t *testing.T) {
 // at 10 s again.
 func TestAQuietGapForgetsTheLadder(t *testing.T) {
 	t.Parallel()
-	w := newWorld(spec(denied), 0, nil)
-	w.begin()
-	w.start()
-	PodID(0).placeOn(w, w.nodes[0])
+	state, now := containerState{}, kernel.Time(0)
 	levels := []uint8{}
 	for _, pause := range []time.Duration{0, 600 * time.Second, 601 * time.Second, time.Second} {
-		w.now = w.after(pause)
-		PodID(0).fail(w, Throttled, false)
-		levels = append(levels, w.pods[0].backoffLevel)
+		now = now.Add(pause)
+		state.fail(now, Throttled)
+		levels = append(levels, state.backoffLevel)
 	}
 	if diff := cmp.Diff([]uint8{1, 2, 1, 2}, levels); diff != "" {
 		t.Errorf("failures in a row (-want +got):\n%s", diff)

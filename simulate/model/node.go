@@ -210,9 +210,7 @@ func (n *node) bring(w *World, im *image, flags podFlags) {
 	if n.gone {
 		return
 	}
-	w.pods = append(w.pods, pod{created: w.now, wanted: n.wanted, set: None, ordinal: int32(im.id), flags: flags})
-	w.notReady++
-	PodID(len(w.pods)-1).startOn(w, n)
+	addPod(w, pod{created: w.now, wanted: n.wanted, set: None, ordinal: int32(im.id), flags: flags}).startOn(w, n)
 }
 
 func (n *node) leave(w *World) {
@@ -228,7 +226,11 @@ func (n *node) leave(w *World) {
 	n.stopIdle(w)
 	w.out.NodeHours += w.now.Sub(max(n.joined, 0)).Hours()
 	for len(n.pods) > 0 {
-		n.pods[len(n.pods)-1].deletePod(w)
+		if id := n.pods[len(n.pods)-1]; w.pods[id].flags&podTerminating != 0 {
+			id.exit(w)
+		} else {
+			id.deletePod(w)
+		}
 	}
 	n.group.gone++
 	for _, l := range n.pool.plane.crowdedOut {

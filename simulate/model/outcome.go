@@ -85,34 +85,42 @@ func (p *pod) waited(w *World, cause report.Cause, d time.Duration) {
 	}
 }
 
-// endBackOff counts how long a pod was in back-off after its last failed pull.
+// endBackOff counts how long a pod was in back-off. It comes before the kubelet does something for the pod.
 func (p *pod) endBackOff(w *World) {
-	if p.backoffLevel > 0 {
-		p.waited(w, p.waitsOn(), w.now.Sub(p.failedAt))
+	if p.flags&podBackingOff != 0 {
+		p.waited(w, p.waitsOn(w), w.now.Sub(p.syncedAt(w)))
+		p.flags &^= podBackingOff | podChanged
 	}
 }
 
-// waitsOn returns what a pod that is not Ready waits for now.
-func (p *pod) waitsOn() report.Cause {
-	switch {
-	case p.phase == PodPending:
-		return report.ForNode
-	case p.phase == PodPulled:
-		return report.ForStart
-	case p.phase == PodBinding && p.backoffLevel == 0:
-		return report.ForImages
-	case p.phase == PodGated || p.failed == Throttled:
+// waitsOn returns what a pod that is not Ready waits for now. Of several failed pulls, the first container's counts.
+func (p *pod) waitsOn(w *World) report.Cause {
+	switch p.phase {
+	case PodGated:
 		return report.ForLimit
-	case p.failed == QPSExceeded:
-		return report.ForKubelet
+	case PodPending:
+		return report.ForNode
+	case PodPulled:
+		return report.ForStart
 	}
-	return report.ForRegistry
+	for _, state := range p.states(&w.parts) {
+		switch state.failed {
+		case NoCause:
+		case Throttled:
+			return report.ForLimit
+		case QPSExceeded:
+			return report.ForKubelet
+		default:
+			return report.ForRegistry
+		}
+	}
+	return report.ForImages
 }
 
 // StepOutcome tells how a step of a Rollout went.
 type StepOutcome struct {
 	Step
-	// Image is the first image of the pods.
+	// Image is the image that the rollout changes.
 	Image ImageID
 	// Began and Ended are when the step began and was done. Ended is negative if it was not done, or if another revision
 	// came.
@@ -326,7 +334,7 @@ func (w *World) outcome() *Outcome {
 
 // countUnfinished counts a pod that is not Ready when the run ends.
 func (p *pod) countUnfinished(w *World) {
-	w.out.Waits[p.waitsOn()] += w.horizon.Sub(p.created).Seconds()
+	w.out.Waits[p.waitsOn(w)] += w.horizon.Sub(p.created).Seconds()
 	if p.wanted != noWait {
 		p.noteWait(w)
 	}

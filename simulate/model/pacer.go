@@ -68,7 +68,7 @@ const (
 	PullsDone
 	// PodReady: Pod is Ready on Node.
 	PodReady
-	// PodGone: Pod was deleted.
+	// PodGone: Pod was deleted, and has exited.
 	PodGone
 	// WorkloadChanged: Workload was scaled, or has another image and so another Revision.
 	WorkloadChanged
@@ -81,6 +81,10 @@ const (
 	StepTaken
 	// OrphanPulled: Node has finished a pull of Image for a pod that was deleted meanwhile.
 	OrphanPulled
+	// PodTerminating: Pod was deleted, and keeps its place on Node until PodGone. A pod that exits at once has no such event.
+	PodTerminating
+	// EvictionRefused: the API server refused to evict Pod.
+	EvictionRefused
 )
 
 // Cause is why a pull failed.
@@ -103,10 +107,12 @@ const (
 
 // Event is something that has just happened.
 type Event struct {
-	Kind     EventKind
-	Cause    Cause
-	Fetched  bool // the failed pull had got its manifest
-	Pod      PodID
+	Kind    EventKind
+	Cause   Cause
+	Fetched bool // the failed pull had got its manifest
+	Pod     PodID
+	// Puller is the pod in the events of pulls, even if it belongs to a DaemonSet.
+	Puller   PodID
 	Node     NodeID
 	Image    ImageID
 	Workload WorkloadID
@@ -161,8 +167,10 @@ type Pod struct {
 	// Created is negative for pods that ran before the start.
 	Created time.Duration
 	Phase   PodPhase
-	// Pulled counts the images that are ready on its node. They become ready in order.
+	// Pulled counts the containers that have their image, and so have started. See World.Started.
 	Pulled int
+	// Terminating means that it was deleted, and is still on its node. Its Phase is PodDeleted.
+	Terminating bool
 }
 
 // Node is what the API server knows of a node, without its images.

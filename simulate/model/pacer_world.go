@@ -71,7 +71,8 @@ func (w *parts) Room() int { return w.PodCapacity() }
 // Pod returns the state of a pod.
 func (w *parts) Pod(id PodID) Pod {
 	p := &w.pods[id]
-	out := Pod{Workload: None, Node: p.node, Created: time.Duration(p.created), Phase: p.phase, Daemon: p.flags&podDaemon != 0, Pulled: int(p.step)}
+	out := Pod{Workload: None, Node: p.node, Created: time.Duration(p.created), Phase: p.phase, Daemon: p.flags&podDaemon != 0, Pulled: p.startedContainers(w)}
+	out.Terminating = p.flags&podTerminating != 0
 	if p.set != None {
 		s := w.sets[p.set]
 		out.Workload, out.Revision = s.workload.id, s.revision
@@ -79,14 +80,32 @@ func (w *parts) Pod(id PodID) Pod {
 	return out
 }
 
-// Images returns the images of a workload's revision, in the order in which pods pull them.
-func (w *parts) Images(id WorkloadID, revision int32) []ImageID {
-	images := w.workloads[id].sets[revision].images
-	out := make([]ImageID, len(images))
-	for i, im := range images {
-		out[i] = im.id
+// Started reports whether a container of a pod has started with an image, and whether all with that image have.
+func (w *parts) Started(id PodID, image ImageID) (some, all bool) {
+	p := &w.pods[id]
+	all = true
+	for i, c := range p.containers(w) {
+		if c.image.id == image {
+			started := p.states(w)[i].started
+			some, all = some || started, all && started
+		}
 	}
-	return out
+	return some, all
+}
+
+// Images returns the images of a workload's revision, each once, in the order in which pods pull them.
+func (w *parts) Images(id WorkloadID, revision int32) []ImageID {
+	return imagesOf(w.workloads[id].sets[revision].containers)
+}
+
+// ImagesWith returns what Images would after a setImage for a container of the workload.
+func (w *parts) ImagesWith(id WorkloadID, container string, image ImageID) []ImageID {
+	return imagesOf(w.workloads[id].withImage(container, w.images[image]))
+}
+
+// AlwaysPulls reports whether a container of a workload's revision has an image with imagePullPolicy Always.
+func (w *parts) AlwaysPulls(id WorkloadID, revision int32, image ImageID) bool {
+	return slices.ContainsFunc(w.workloads[id].sets[revision].containers, func(c container) bool { return c.always && c.image.id == image })
 }
 
 // Ready returns how many pods of a workload's revision are Ready.
@@ -129,17 +148,6 @@ func (w *World) release(pod PodID, to destination) time.Duration {
 		c.releases.take(w.now)
 	}
 	return c.write(w, func() { pod.ungate(w) })
-}
-
-// Renew replaces a pod that is in back-off for an image on a node, as one write.
-func (w *World) Renew(node NodeID, image ImageID) {
-	n := w.nodes[node]
-	n.pool.plane.write(w, func() { n.renew(w, w.images[image]) })
-}
-
-// Evict evicts a pod, as one write. Its workload makes another.
-func (w *World) Evict(pod PodID) {
-	w.pods[pod].plane(w).write(w, func() { pod.deletePod(w) })
 }
 
 // LetGo lets a held node take pods, as one write, and returns when that is done.

@@ -11,33 +11,33 @@ import (
 // pod stays in memory when it is deleted. There may be millions: a pod fills one cache line, and has no pointers that
 // the garbage collector would follow.
 type pod struct {
-	created  kernel.Time
-	failedAt kernel.Time   // when its last pull failed
-	heldFor  time.Duration // how long the gate held it
-	timer    kernel.Ticket
-	set      int32 // its ReplicaSet; None for the node pool's own DaemonSets
+	created kernel.Time
+	heldFor time.Duration // how long the gate held it
+	timer   kernel.Ticket
+	set     int32 // its ReplicaSet; None for the node pool's own DaemonSets
 	// ordinal is its number in its workload, or the image for the node pool's own DaemonSets.
-	ordinal      int32
-	node         NodeID
-	wanted       moment // when the wait for it began, or for the pod that it replaces
-	neighbours   links  // in its set
-	failures     uint16
-	flags        podFlags
-	phase        PodPhase
-	step         uint8 // images that are ready
-	backoffLevel uint8 // failed pulls in a row
-	failed       Cause // why the last one did
+	ordinal    int32
+	node       NodeID
+	wanted     moment // when the wait for it began, or for the pod that it replaces
+	neighbours links  // in its set
+	failures   uint16
+	flags      podFlags
+	phase      PodPhase
+	firstState int32 // in World.containerStates
+	step       int32 // the container that the kubelet works on
 }
 
 type podFlags uint16
 
 const (
-	podAlways    podFlags = 1 << iota // imagePullPolicy: Always
-	podDaemon                         // belongs to a DaemonSet, or only brings an image
-	podAhead                          // only brings an image before pods need it; counts in no figure
-	podReleasing                      // its gate is about to come off
-	podBegan                          // has tried to pull
-	podSurge                          // of a DaemonSet: it starts beside the old pod of its node
+	podDaemon      podFlags = 1 << iota // belongs to a DaemonSet, or only brings an image
+	podAhead                            // only brings an image before pods need it; counts in no figure
+	podReleasing                        // its gate is about to come off
+	podBegan                            // has tried to pull
+	podSurge                            // of a DaemonSet: it starts beside the old pod of its node
+	podBackingOff                       // the kubelet does nothing for it until a back-off ends or an image comes
+	podChanged                          // its sandbox or a container has started since its last back-off
+	podTerminating                      // it was deleted, and is still on its node
 )
 
 // counted reports whether a pod counts in the figures of the outcome.
@@ -79,7 +79,7 @@ func (p *pod) lastChange(w *World) kernel.Time {
 
 // tell has the pacer observe an event of a pod. For pods of DaemonSets it hears only of pulls.
 func (id PodID) tell(w *World, e Event) {
-	e.Pod, e.Node = id, w.pods[id].node
+	e.Pod, e.Puller, e.Node = id, id, w.pods[id].node
 	if w.pods[id].flags&podDaemon != 0 {
 		if e.Kind < PullBegan || e.Kind > PullFinished {
 			return
@@ -99,12 +99,22 @@ func (p *pod) key(w *World) uint64 {
 }
 
 func newPod(w *World, s *set, wanted moment) PodID {
-	id, l := PodID(len(w.pods)), s.workload
-	w.pods = append(w.pods, pod{created: w.now, wanted: wanted, set: s.id, ordinal: l.made, node: None, phase: PodPending, flags: l.flags})
+	l := s.workload
+	id := addPod(w, pod{created: w.now, wanted: wanted, set: s.id, ordinal: l.made, node: None, phase: PodPending, flags: l.flags})
 	l.made++
-	w.notReady++
 	s.pending.add(w, id)
 	return id
+}
+
+// addPod adds a pod none of whose containers has started.
+func addPod(w *World, p pod) PodID {
+	p.firstState = int32(len(w.containerStates))
+	for range p.containers(&w.parts) {
+		w.containerStates = append(w.containerStates, containerState{})
+	}
+	w.pods = append(w.pods, p)
+	w.notReady++
+	return PodID(len(w.pods) - 1)
 }
 
 func (id PodID) placeOn(w *World, n *node) {
@@ -113,23 +123,35 @@ func (id PodID) placeOn(w *World, n *node) {
 }
 
 // startOn binds a pod to a node, whose kubelet starts it.
-func (id PodID) startOn(w *World, n *node) {
+func (id PodID) startOn(w *World, n *node) { id.startAfter(w, n, 0) }
+
+// startAfter is startOn for a pod that first waits for its predecessor to exit. Then come its volumes and its sandbox.
+func (id PodID) startAfter(w *World, n *node, wait time.Duration) {
 	id.placeOn(w, n)
 	w.record(recBound, int32(id), int64(n.id))
 	id.tell(w, Event{Kind: PodBound})
-	id.continueAfter(w, w.pods[id].drawTime(w, n.pool.sandbox, "sandbox"))
+	p := &w.pods[id]
+	if p.set != None {
+		wait += p.drawTime(w, w.sets[p.set].workload.volumeWait, "volumes")
+	}
+	p.waited(w, report.ForStart, wait)
+	p.flags |= podChanged
+	id.continueAfter(w, wait+p.drawTime(w, n.pool.sandbox, "sandbox"))
 }
 
-// continueAfter has a pod look for its images after a delay, or become Ready if it has them.
+// continueAfter has a pod take its next step after a delay: look for its images, become Ready if it has them, or exit.
 func (id PodID) continueAfter(w *World, after time.Duration) {
 	p := &w.pods[id]
 	switch {
 	case after > 0:
 		p.timer = w.queue.Push(w.after(after), duePod, int(id))
 	case p.phase == PodBinding:
+		p.step = 0
 		id.ensure(w)
 	case p.phase == PodPulled:
 		id.becomeReady(w)
+	case p.flags&podTerminating != 0:
+		id.exit(w)
 	}
 }
 
@@ -168,7 +190,7 @@ func (id PodID) becomeReady(w *World) {
 	id.tell(w, Event{Kind: PodReady})
 }
 
-// deletePod deletes a pod. Its workload notices that one is missing.
+// deletePod deletes a pod. Its workload notices at once that one is missing, but the pod keeps its place until it has exited.
 func (id PodID) deletePod(w *World) {
 	p := &w.pods[id]
 	phase := p.phase
@@ -189,19 +211,56 @@ func (id PodID) deletePod(w *World) {
 	if phase == PodGated {
 		w.held--
 	}
+	if p.takesRoom() && !w.sets[p.set].workload.avoidsTerminating() {
+		p.uncount(w)
+	}
+	grace := p.gracePeriod(w)
+	if grace == 0 {
+		id.exit(w)
+		return
+	}
+	p.flags |= podTerminating
+	id.tell(w, Event{Kind: PodTerminating})
+	id.continueAfter(w, grace)
+}
+
+// gracePeriod returns how long a pod takes to exit.
+func (p *pod) gracePeriod(w *World) time.Duration {
+	if p.set == None || p.node == None || w.nodes[p.node].gone || p.startedContainers(&w.parts) == 0 {
+		return 0
+	}
+	return w.sets[p.set].workload.spec.TerminationGracePeriod
+}
+
+func (p *pod) takesRoom() bool { return p.node != None && p.flags&podDaemon == 0 }
+
+// uncount takes a pod out of the counts by which the scheduler spreads its workload.
+func (p *pod) uncount(w *World) {
+	l := w.sets[p.set].workload
+	l.add(w, w.nodes[p.node], -1)
+	l.reconsider()
+}
+
+// exit takes a deleted pod off its node.
+func (id PodID) exit(w *World) {
+	p := &w.pods[id]
+	p.flags &^= podTerminating
+	p.timer = kernel.NoTicket
 	if p.node != None {
 		n := w.nodes[p.node]
 		i := slices.Index(n.pods, id)
 		n.pods = slices.Delete(n.pods, i, i+1)
-		if p.flags&podDaemon == 0 {
-			w.sets[p.set].workload.add(w, n, -1)
-			w.sets[p.set].workload.reconsider()
-			if !n.gone {
-				n.makeRoom(1)
-			}
-			if n.room == 1 { // it was full before
-				n.offerRoom(w)
-			}
+	}
+	if p.takesRoom() {
+		if w.sets[p.set].workload.avoidsTerminating() {
+			p.uncount(w)
+		}
+		n := w.nodes[p.node]
+		if !n.gone {
+			n.makeRoom(1)
+		}
+		if n.room == 1 { // it was full before
+			n.offerRoom(w)
 		}
 	}
 	w.record(recGone, int32(id), 1)

@@ -37,18 +37,27 @@ func (w *World) prefetch(events []kernel.Event) {
 			}
 		case duePod:
 			n := w.nodes[w.pods[e.Index()].node]
-			sum += n.prefetch() + n.ownPull.id + int32(n.ownPull.timer)
+			sum += n.prefetch() + n.ownPull.id + int32(n.ownPull.timer) + w.prefetchState(PodID(e.Index()))
 		}
 	}
 	for _, e := range events {
 		if e.Kind() != duePull {
 			continue
 		}
-		if p := w.pulls[e.Index()]; !p.mayRetry() && len(p.node.queue) > 0 {
+		p := w.pulls[e.Index()]
+		if p.mayRetry() {
+			continue
+		}
+		sum += w.prefetchState(p.pod)
+		if len(p.node.queue) > 0 {
 			sum += int32(w.pods[p.node.queue[0]].node) // it begins when this pull ends
 		}
 	}
 	w.prefetched = sum
+}
+
+func (w *World) prefetchState(id PodID) int32 {
+	return int32(w.containerStates[w.pods[id].firstState].backoffLevel)
 }
 
 // prefetch reads a field from each of the cache lines that pulls use.

@@ -85,10 +85,10 @@ func (n *node) unusedPull(w *World) (int32, *pull) {
 	return reuseOrNew(&w.pulls, &w.freePulls)
 }
 
-// pull is the CRI's PullImage for the next image that a pod needs.
+// pull is the CRI's PullImage for the current container of a pod.
 func (id PodID) pull(w *World, n *node) {
 	i, p := n.unusedPull(w)
-	im := w.pods[id].nextImage(w)
+	im := w.pods[id].currentImage(w)
 	w.pods[id].flags |= podBegan
 	*p = pull{id: i, pod: id, imageOnNode: imageOnNode{n, im}, grantedAt: -1, layers: p.layers[:0]}
 	if mirrors := im.registry.mirrors; len(mirrors) > 0 {
@@ -342,8 +342,7 @@ func (p *pull) finish(w *World) {
 			w.observe(Event{Kind: OrphanPulled, Node: n.id, Pod: None, Image: im.id})
 		}
 	case cause == NoCause:
-		id.gotImage(w, im)
-		id.ensure(w)
+		id.startContainer(w)
 	default:
 		if cause == Throttled {
 			w.out.ThrottledAttempts++

@@ -188,10 +188,20 @@ func (l *workload) promote(w *World) bool {
 	return true
 }
 
+// newImage returns the first image in which the current revision differs from the one before.
+func (l *workload) newImage() *image {
+	for i, c := range l.current.containers {
+		if c.image != l.last.containers[i].image {
+			return c.image
+		}
+	}
+	return l.current.containers[len(l.spec.InitContainers)].image
+}
+
 func (l *workload) noteStep(w *World) {
 	r := l.canary
 	w.record(recStep, int32(l.id), int64(r.step))
-	r.current.record = &StepOutcome{Step: l.step(), Image: l.current.images[0].id, Began: w.Now(), Ended: -1}
+	r.current.record = &StepOutcome{Step: l.step(), Image: l.newImage().id, Began: w.Now(), Ended: -1}
 	if l.spec.Steps[r.step].Gate != nil {
 		r.current.record.Opens, _, _ = r.shape.Opens(r.step)
 	}

@@ -45,6 +45,12 @@ func spreadRulesOf(s *scenario.Workload) *spreadRules {
 	return &r
 }
 
+// avoidsTerminating reports whether the scheduler still counts pods of the workload while they terminate. Required
+// anti-affinity does, and topology spread does not.
+func (l *workload) avoidsTerminating() bool {
+	return l.rules != nil && (l.rules.oncePerNode || l.rules.oncePerZone)
+}
+
 // ceiling is how many pods of a workload a node and its zone may have, and still take one more.
 type ceiling struct{ onNode, inZone int32 }
 

@@ -21,9 +21,7 @@ func (w *World) applyEntry(i int) {
 		l.noteChange(w)
 	case e.SetImage != nil:
 		l := w.names.workload[e.SetImage.Workload]
-		images := slices.Clone(l.current.images)
-		images[0] = w.names.image[e.SetImage.Image]
-		l.switchTo(w, l.addSet(w, images))
+		l.switchTo(w, l.addSet(w, l.withImage(e.SetImage.Container, w.names.image[e.SetImage.Image])))
 	case e.Rollback != nil:
 		l := w.names.workload[e.Rollback.Workload]
 		l.switchTo(w, l.last)

@@ -14,6 +14,8 @@ type workload struct {
 	spec         *scenario.Workload
 	flags        podFlags
 	startup      kernel.Delay
+	volumeWait   kernel.Delay
+	evictions    int64
 	pools        []bool // by node pool: it may use that one
 	plane        *plane
 	surgeOnly    bool
@@ -38,7 +40,7 @@ type set struct {
 	id             int32
 	workload       *workload
 	revision       int32
-	images         []*image
+	containers     []container
 	pending, ready podList // pending pods are all that are not Ready
 	// want is how many pods a Rollout wants here. Until keepUntil none are deleted.
 	want          int32
@@ -86,13 +88,14 @@ func (l *workload) markDirty(w *World) {
 	}
 }
 
-// addSet returns the set for a list of images, and creates it if need be.
-func (l *workload) addSet(w *World, images []*image) *set {
-	if i := slices.IndexFunc(l.sets, func(s *set) bool { return slices.Equal(s.images, images) }); i >= 0 {
+// addSet returns the set for a list of containers, and creates it if need be.
+func (l *workload) addSet(w *World, containers []container) *set {
+	sameImage := func(a, b container) bool { return a.image == b.image }
+	if i := slices.IndexFunc(l.sets, func(s *set) bool { return slices.EqualFunc(s.containers, containers, sameImage) }); i >= 0 {
 		return l.sets[i]
 	}
 	empty := podList{first: None, last: None}
-	s := &set{id: int32(len(w.sets)), workload: l, revision: int32(len(l.sets)), images: images, pending: empty, ready: empty}
+	s := &set{id: int32(len(w.sets)), workload: l, revision: int32(len(l.sets)), containers: containers, pending: empty, ready: empty}
 	w.sets, l.sets = append(w.sets, s), append(l.sets, s)
 	return s
 }

@@ -14,7 +14,7 @@ const (
 	dueAction   uint8 = iota // a function that was given to World.queueAction
 	dueCreate                // the controllers' client may create the next pod
 	dueSchedule              // the scheduler's client may bind the next pod
-	duePod                   // a pod has its sandbox, looks for its image again, or is ready
+	duePod                   // a pod has its sandbox, ends an init container, looks for its image again, is ready, or exits
 	duePull                  // the answer to a request of a pull
 	dueLayer                 // the answer to a request for a layer
 	dueUnpack                // a layer is unpacked
@@ -73,8 +73,10 @@ type parts struct {
 	workloads []*workload
 	sets      []*set
 	pods      []pod
-	dirty     []*workload
-	prePulls  []*scenario.PrePull // that the timeline has asked for
+	// containerStates has those of all pods, so that a pod needs no pointer.
+	containerStates []containerState
+	dirty           []*workload
+	prePulls        []*scenario.PrePull // that the timeline has asked for
 
 	planes      []*plane          // by cluster
 	held        int64             // pods

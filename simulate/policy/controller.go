@@ -90,7 +90,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.pods.stepReleasedAt = c.steps.releasedAt
-	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, errands: c.errands, waiting: map[pull]engine.Refused{}, throttled: map[pull]bool{}}
+	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, errands: c.errands, failing: map[model.PodID][]failure{}}
 	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
 }
@@ -151,7 +151,6 @@ func (c *controller) Observe(e model.Event) {
 		c.prePulls.nodesChanged()
 		c.nodes.gone(e.Node)
 		c.errands.nodeGone(e.Node)
-		c.refusals.nodeGone(e.Node)
 		c.signal()
 	case model.NodeComing:
 		c.nodes.tellComing(e.Pool)
@@ -172,8 +171,10 @@ func (c *controller) Observe(e model.Event) {
 		} else if len(c.pods.group(e.Pod).announced.Images) > 1 { // one container has started, others have not
 			c.pods.markChanged(e.Pod)
 		}
-	case model.PodBound, model.PullsDone, model.PodUnschedulable, model.PodReady, model.PodGone:
+	case model.PodBound, model.PullsDone, model.PodUnschedulable, model.PodReady, model.PodTerminating, model.PodGone:
 		c.pods.observe(e)
+	case model.EvictionRefused:
+		c.rebalancer.refused(e.Pod)
 	case model.WorkloadChanged, model.StepTaken:
 		c.workloads.changed = append(c.workloads.changed, e.Workload)
 		c.workloads.observe(c.workloads.all[e.Workload])
@@ -221,6 +222,7 @@ func (c *controller) Notes() (notes []string) {
 		note(true, "the simulation assumes a PullBudget with spec.egress for each egress IP of %s; without them, Pace uses the IP with the least remaining quota", group)
 	}
 	note(!c.enforce, "nothing was held, because the policy's mode is %s", c.policy.Mode)
+	note(!c.enforce && c.prePulls.read > 0, "the timeline's pre-pulls were left out, because the simulator writes nothing in %s mode; a real PrePull works in every mode", c.policy.Mode)
 	return notes
 }
 

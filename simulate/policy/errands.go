@@ -83,7 +83,7 @@ func (e *errands) leaveGroup(done *errand) {
 
 // update tells how far an errand is, and forgets one that is done.
 func (e *errands) update(node model.NodeID, changed *errand) {
-	changed.group.Images = e.registries.uses(changed.images, false)
+	changed.group.Images = e.registries.uses(changed.images)
 	changed.Pod = intake.Brings(changed.Pod, changed.group.Images, func(image core.Image) bool {
 		return e.world.Holds(node, model.ImageID(slices.Index(e.registries.images, image)))
 	})

@@ -227,7 +227,7 @@ func (n *nodes) growth(p *pool) *engine.Growth {
 		if member.Autoscaler == nil || n.world.Pool(id).More == 0 {
 			continue
 		}
-		kind := engine.Growth{Egress: n.registries.exitsOf(member.Egress), Bundle: n.registries.uses(n.daemonImages(id), false), Held: n.policyHolds(id)}
+		kind := engine.Growth{Egress: n.registries.exitsOf(member.Egress), Bundle: n.registries.uses(n.daemonImages(id)), Held: n.policyHolds(id)}
 		for i := range n.spec.Images {
 			if slices.Contains(member.Warm, n.spec.Images[i].Name) {
 				kind.Images = append(kind.Images, n.registries.images[i])
@@ -250,7 +250,7 @@ func (n *nodes) tellComing(id model.PoolID) {
 		egress := n.registries.exit(n.world.AddressOfNext(id, c.next-c.first))
 		n.nodeNews = append(n.nodeNews, engine.Event{Node: &engine.Node{ID: name, Egress: egress, Coming: true}})
 		if group := n.bundle(id); len(n.daemonImages(id)) > 0 {
-			group.Images = n.registries.uses(n.daemonImages(id), false)
+			group.Images = n.registries.uses(n.daemonImages(id))
 			n.nodeNews = append(n.nodeNews, engine.Event{Group: &group},
 				engine.Event{Pod: &engine.Pod{ID: core.PodID(name), Group: group.ID, Phase: engine.PodBound, Created: n.now(), Node: name}})
 		}

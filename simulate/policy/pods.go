@@ -31,7 +31,7 @@ type podState struct {
 	held     bool
 	noRoom   bool // the scheduler found no node
 	placed   bool // we chose its node
-	moved    bool // it replaces a pod that moved away from others
+	moved    bool // it replaces a pod that moved away from others, or is to move itself
 }
 
 func (p *pods) reset() {
@@ -65,7 +65,7 @@ func (p *pods) meet(id model.PodID) *workload {
 		p.states = append(p.states, podState{group: model.None})
 	}
 	pod := p.world.Pod(id)
-	if pod.Daemon || pod.Phase == model.PodDeleted || p.workloads.all[pod.Workload] == nil {
+	if pod.Daemon || isGone(pod) || p.workloads.all[pod.Workload] == nil {
 		return nil
 	}
 	w := p.workloads.all[pod.Workload]
@@ -141,9 +141,6 @@ func (p *pods) setNoRoom(id model.PodID, noRoom bool) {
 // replacement reports whether the pod that replaces this one would be held until it is sent somewhere, and whether it
 // would be a repair, and so wait for nothing.
 func (p *pods) replacement(id model.PodID) (held, repair bool) {
-	if id == model.None || !p.enforce {
-		return false, false
-	}
 	pod := p.world.Pod(id)
 	w := p.workloads.all[pod.Workload]
 	if w != nil && w.spec.Kind == scenario.Rollout {
@@ -167,6 +164,9 @@ func (p *pods) observe(e model.Event) {
 		p.setNoRoom(e.Pod, true)
 	case model.PodBound:
 		p.setNoRoom(e.Pod, false)
+	case model.PodTerminating: // it keeps its place
+		p.markChanged(e.Pod)
+		return
 	case model.PodGone:
 		p.unhold(e.Pod)
 		p.setNoRoom(e.Pod, false)
@@ -193,13 +193,14 @@ func (p *pods) tellChanged() {
 
 func (p *pods) tellState(id model.PodID) {
 	pod, state, g := p.world.Pod(id), &p.states[id], p.group(id)
-	if pod.Phase == model.PodDeleted {
+	if isGone(pod) {
 		p.tell(engine.Event{PodGone: p.name(id)})
 		g.pods--
 		p.workloads.forgetEmpty(g)
 		return
 	}
 	out := engine.Pod{ID: p.name(id), Group: g.announced.ID, Created: clock(pod.Created), Placed: state.placed, Moved: state.moved}
+	out.Terminating, out.Protected = pod.Terminating, p.isProtected(pod)
 	if state.released > 0 {
 		out.ReleasedAt = clock(state.released)
 	}
@@ -214,15 +215,30 @@ func (p *pods) tellState(id model.PodID) {
 		if state.noRoom {
 			out.Phase = engine.PodUnschedulable
 		}
-	case model.PodBinding:
-		out.Phase = engine.PodBound
-		for _, use := range g.announced.Images[:pod.Pulled] {
-			out.Started = append(out.Started, use.Image)
-		}
 	default:
-		out.Phase = engine.PodPulled
+		out.Phase, out.Started = p.progress(id, g)
 	}
 	p.tellPod(&out)
+}
+
+func isGone(pod model.Pod) bool { return pod.Phase == model.PodDeleted && !pod.Terminating }
+
+// progress returns the phase of a pod on a node, and the images with which containers have started while others wait.
+func (p *pods) progress(id model.PodID, g *group) (engine.PodPhase, []core.Image) {
+	waits := func(image model.ImageID) bool {
+		_, all := p.world.Started(id, image)
+		return !all
+	}
+	if !slices.ContainsFunc(g.images, waits) {
+		return engine.PodPulled, nil
+	}
+	var started []core.Image
+	for i, image := range g.images {
+		if some, _ := p.world.Started(id, image); some {
+			started = append(started, g.announced.Images[i].Image)
+		}
+	}
+	return engine.PodBound, started
 }
 
 // choose returns the pods that a release lets go, at most limit: those that it names, or the oldest.

@@ -26,7 +26,7 @@ type prePulls struct {
 // prePull is the images of a workload on their way to some nodes.
 type prePull struct {
 	spec     *scenario.PrePull
-	workload *workload // nil if another cluster has it
+	workload *workload // nil if another cluster has it, or the policy only watches
 	images   []model.ImageID
 	group    engine.Group
 	copies   bool           // nobody asked for them
@@ -59,10 +59,14 @@ func (p *prePulls) start() {
 func (p *prePulls) add(spec *scenario.PrePull) *prePull {
 	i := slices.IndexFunc(p.spec.Workloads, func(w scenario.Workload) bool { return w.Name == spec.Workload })
 	pull := &prePull{spec: spec, workload: p.workloads.all[i]}
+	if !p.enforce {
+		pull.workload = nil
+	}
 	if w := pull.workload; w != nil {
 		pull.images = p.world.Images(w.id, p.world.Workload(w.id).Revision)
 		if spec.Image != "" {
-			pull.images[0] = model.ImageID(slices.IndexFunc(p.spec.Images, func(i scenario.Image) bool { return i.Name == spec.Image }))
+			image := slices.IndexFunc(p.spec.Images, func(i scenario.Image) bool { return i.Name == spec.Image })
+			pull.images = p.world.ImagesWith(w.id, spec.Container, model.ImageID(image))
 		}
 		name := fmt.Sprintf("PrePull/%s/%s-%d", w.spec.Namespace, spec.Workload, len(p.all))
 		pull.group = engine.Group{ID: core.GroupID(name), Namespace: w.spec.Namespace, Workload: name, Class: core.ClassBatch,

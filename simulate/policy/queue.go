@@ -147,7 +147,7 @@ func newParallel(cluster int, limit int) *parallel {
 // Observe counts the nodes that pull, and releases pods when there are fewer.
 func (p *parallel) Observe(e model.Event) {
 	switch e.Kind {
-	case model.PodBound, model.PodUnschedulable, model.PullsDone, model.PodGone:
+	case model.PodBound, model.PodUnschedulable, model.PullsDone, model.PodTerminating, model.PodGone:
 		p.forget(e.Pod)
 		if e.Kind == model.PodBound && e.Pod != model.None && !p.needsNoPull(e) {
 			p.nodes[e.Pod] = e.Node

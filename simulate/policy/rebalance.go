@@ -18,6 +18,7 @@ type rebalancer struct {
 	lookedAt  time.Duration
 	changedAt time.Duration // the last turn that took in a change
 	moving    bool          // the last look moved pods or asked for images
+	moved     []model.PodID // by the last look
 	unsettled bool          // it found crowded workloads that are to spread again
 	narrowed  bool          // a release has chosen nodes
 }
@@ -49,7 +50,7 @@ func (r *rebalancer) look() {
 		return
 	}
 	copies, crowded := r.engine.RebalanceNext(clock(now))
-	r.lookedAt, r.moving = now, false
+	r.lookedAt, r.moving, r.moved = now, false, nil
 	r.unsettled = slices.ContainsFunc(crowded, func(c engine.Crowded) bool { return !c.Stays })
 	for _, c := range copies {
 		if w := r.workload(c.Workload); w != nil && now >= r.asked[c] {
@@ -63,10 +64,25 @@ func (r *rebalancer) look() {
 			continue
 		}
 		r.moving = true
-		if w := r.workload(c.Workload); w.Settled && r.world.Ready(w.id, r.world.Workload(w.id).Revision) == w.Replicas {
-			w.moves++
-			r.world.Evict(model.PodID(numberIn(string(c.Move), podPrefix)))
+		if id := model.PodID(numberIn(string(c.Move), podPrefix)); r.rebalanceable(id) {
+			r.pods.group(id).workload.moves++
+			r.moved = append(r.moved, id)
+			r.world.Evict(id)
 		}
+	}
+}
+
+// refused takes in that a pod was not evicted. The controller has marked it as moving by then, and does not tell the engine of
+// the refusal, so the next look tries again.
+func (r *rebalancer) refused(id model.PodID) {
+	if !slices.Contains(r.moved, id) {
+		return
+	}
+	w := r.pods.group(id).workload
+	w.moves = max(0, w.moves-1)
+	if state := &r.pods.states[id]; !state.moved {
+		state.moved = true
+		r.pods.markChanged(id)
 	}
 }
 

@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -10,7 +9,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/simulate/model"
-	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // refusals tells the engine of pulls that failed, and replaces pods that wait in back-off for longer than they need.
@@ -20,18 +18,17 @@ type refusals struct {
 	nodes      *nodes
 	pods       *pods
 	errands    *errands
-	waiting    map[pull]engine.Refused // pulls that were throttled or met an outage, until they succeed or fail otherwise
-	throttled  map[pull]bool           // those of them that were throttled
+	failing    map[model.PodID][]failure // until the pod has the image; the latest failure is the last
 	renewals   engine.Renewals
 	moves      engine.Moves
 	movedAt    time.Duration // when they were last looked through for moves
 }
 
-// pull is an image that a pod pulls on its node. Pods of DaemonSets have no number.
-type pull struct {
-	pod   model.PodID
-	node  model.NodeID
-	image model.ImageID
+// failure is the last failed pull of one of a pod's images.
+type failure struct {
+	image   model.ImageID
+	class   feedback.Class
+	refused engine.Refused
 }
 
 // classes is what the controller would read out of the kubelet's message. A registry that answers 5xx counts as a
@@ -56,72 +53,62 @@ func (r *refusals) failed(e model.Event) {
 	} else {
 		f.Pod = r.errands.pulling(e.Node, e.Image)
 	}
-	failed := pull{e.Pod, e.Node, e.Image}
-	r.forget(failed)
-	if f.Class == feedback.Throttled {
-		r.throttled[failed] = true
-	}
-	if f.Class == feedback.Throttled || f.Class.OfRoute() {
-		r.waiting[failed] = engine.Refused{Pod: f.Pod, Node: r.nodes.names[e.Node], Image: f.Image, Account: f.Account, At: f.At}
+	r.forget(e.Puller, e.Image)
+	refused := engine.Refused{Pod: f.Pod, Node: r.nodes.names[e.Node], Image: f.Image, Account: f.Account, At: f.At}
+	if r.replaceable(e.Puller) {
+		r.failing[e.Puller] = append(r.failing[e.Puller], failure{image: e.Image, class: f.Class, refused: refused})
 	}
 	r.pullNews = append(r.pullNews, engine.Event{Failed: f})
 	r.signal()
 }
 
-func (r *refusals) succeeded(e model.Event) { r.forget(pull{e.Pod, e.Node, e.Image}) }
+// succeeded takes in that a container has started. Its pod is not replaceable any more.
+func (r *refusals) succeeded(e model.Event) { delete(r.failing, e.Puller) }
 
-func (r *refusals) forget(p pull) {
-	delete(r.waiting, p)
-	delete(r.throttled, p)
-}
-
-func (r *refusals) nodeGone(id model.NodeID) {
-	for p := range r.waiting {
-		if p.node == id {
-			r.forget(p)
-		}
+func (r *refusals) forget(id model.PodID, image model.ImageID) {
+	if known, failing := r.failing[id]; failing {
+		r.failing[id] = slices.DeleteFunc(known, func(f failure) bool { return f.image == image })
 	}
 }
 
 // renew replaces pods that wait for the registry, so that the next ones ask at once or start where their image is.
 func (r *refusals) renew(d engine.Decision) {
 	isLearned := func(v engine.View) bool { return v.Learned != nil }
-	if len(r.waiting) == 0 && !slices.ContainsFunc(d.Accounts, isLearned) {
+	if len(r.failing) == 0 && !slices.ContainsFunc(d.Accounts, isLearned) {
 		return
 	}
-	var moved []engine.Refused
 	// A run with thousands of refused pods would not end if each turn sorted them.
-	if now := r.world.Now(); len(r.waiting) <= 500 || now >= r.movedAt+10*time.Second {
-		moved = r.engine.Move(r.now(), &r.moves, r.movable)
+	if now := r.world.Now(); len(r.failing) <= 500 || now >= r.movedAt+10*time.Second {
+		for _, p := range r.engine.Move(r.now(), &r.moves, r.movable) {
+			r.evict(p)
+		}
 		r.movedAt = now
 	}
-	for _, p := range moved {
-		if pod := model.PodID(numberIn(string(p.Pod), podPrefix)); r.isStalled(pod, p) {
-			r.world.Evict(pod)
-		} else {
-			r.renewPod(p)
+	for _, p := range r.renewals.Choose(d, r.failedPods(isThrottle), r.engine.Price) {
+		r.evict(p)
+	}
+}
+
+// evict evicts a pod that the engine has chosen. The engine knows a pod of a DaemonSet only by its errand.
+func (r *refusals) evict(p engine.Refused) {
+	if id := model.PodID(numberIn(string(p.Pod), podPrefix)); id != model.None {
+		r.world.Evict(id)
+		return
+	}
+	isChosen := func(f failure) bool {
+		return f.refused.Node == p.Node && f.refused.Image == p.Image && f.refused.Pod == p.Pod
+	}
+	for _, id := range slices.Sorted(maps.Keys(r.failing)) {
+		if slices.ContainsFunc(r.failing[id], isChosen) {
+			r.world.Evict(id)
+			return
 		}
 	}
-	for _, p := range r.renewals.Choose(d, r.inBackOff(true), r.engine.Price) {
-		r.renewPod(p)
-	}
-}
-
-func (r *refusals) imageOf(p engine.Refused) model.ImageID {
-	return model.ImageID(slices.Index(r.registries.images, p.Image))
-}
-
-func (r *refusals) renewPod(p engine.Refused) { r.world.Renew(nodeNumber(p.Node), r.imageOf(p)) }
-
-// isStalled reports whether a pod waits for a pull that runs, and not in back-off.
-func (r *refusals) isStalled(id model.PodID, p engine.Refused) bool {
-	_, failed := r.waiting[pull{id, nodeNumber(p.Node), r.imageOf(p)}]
-	return !failed
 }
 
 // movable yields the pods in back-off, and then those whose pull has stalled.
 func (r *refusals) movable(yield func(engine.Refused) bool) {
-	for p := range r.inBackOff(false) {
+	for p := range r.failedPods(isThrottleOrOutage) {
 		if !yield(p) {
 			return
 		}
@@ -138,27 +125,25 @@ func (r *refusals) movable(yield func(engine.Refused) bool) {
 	}
 }
 
-// replaceable reports whether a pod may be evicted. A Job would count that as a failure.
-func (r *refusals) replaceable(id model.PodID) bool {
-	return r.spec.Workloads[r.world.Pod(id).Workload].Kind != scenario.Job
-}
+func isThrottle(f failure) bool { return f.class == feedback.Throttled }
 
-// inBackOff yields the pods that wait on their nodes since a pull failed, the oldest first.
-func (r *refusals) inBackOff(throttledOnly bool) iter.Seq[engine.Refused] {
-	byAge := func(a, b pull) int {
-		return cmp.Or(cmp.Compare(a.pod, b.pod), cmp.Compare(a.node, b.node), cmp.Compare(a.image, b.image))
-	}
+func isThrottleOrOutage(f failure) bool { return isThrottle(f) || f.class.OfRoute() }
+
+// failedPods yields the pods that can be replaced and whose pulls all failed in a matching way, the oldest first.
+func (r *refusals) failedPods(match func(failure) bool) iter.Seq[engine.Refused] {
+	differs := func(f failure) bool { return !match(f) }
 	return func(yield func(engine.Refused) bool) {
-		for _, p := range slices.SortedFunc(maps.Keys(r.waiting), byAge) {
-			if p.pod != model.None && r.world.Pod(p.pod).Phase != model.PodBinding {
-				r.forget(p)
+		for _, id := range slices.Sorted(maps.Keys(r.failing)) {
+			if !r.replaceable(id) {
+				delete(r.failing, id)
 				continue
 			}
-			if (throttledOnly && !r.throttled[p]) || (p.pod != model.None && !r.replaceable(p.pod)) {
+			failures := r.failing[id]
+			if slices.ContainsFunc(failures, differs) {
 				continue
 			}
-			refused := r.waiting[p]
-			refused.Held, refused.Repair = r.pods.replacement(p.pod)
+			refused := failures[len(failures)-1].refused
+			refused.Held, refused.Repair = r.pods.replacement(id)
 			if !r.moves.Moving(refused.Pod) && !yield(refused) {
 				return
 			}

@@ -185,9 +185,9 @@ func (r *registries) account(id core.AccountID) *account {
 }
 
 // uses returns images as the engine knows those of pods. New ones are queued to ask for their manifests.
-func (r *registries) uses(images []model.ImageID, alwaysPull bool) (out []engine.ImageUse) {
+func (r *registries) uses(images []model.ImageID) (out []engine.ImageUse) {
 	for _, image := range images {
-		use := engine.ImageUse{Image: r.images[image], Always: alwaysPull}
+		use := engine.ImageUse{Image: r.images[image]}
 		for _, a := range r.payers[image] {
 			use.Accounts = append(use.Accounts, a.ID)
 		}

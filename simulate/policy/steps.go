@@ -33,8 +33,13 @@ func (s *steps) reset() {
 }
 
 // ask takes in a question of a gate, as POST /v1/gate does. A claimed step gets the answer of the last turn, any other
-// one that of the next turn, or "wait" if that takes too long.
+// one that of the next turn, or "wait" if that takes too long. A policy that only watches has nothing to decide.
 func (s *steps) ask(step model.Step) {
+	if !s.enforce {
+		why := s.admission.judge(s.workloads.all[step.Workload], step.Revision, 0)
+		s.world.AnswerStep(step, model.Answer{Allow: true, Why: string(why)}, 0)
+		return
+	}
 	if c := s.Of(step); c != nil {
 		s.answer(c)
 		return

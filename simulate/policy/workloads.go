@@ -65,6 +65,7 @@ type group struct {
 	workload  *workload
 	revision  int32
 	lane      engine.Lane
+	images    []model.ImageID
 	announced engine.Group // as last told
 	known     bool         // to the engine
 	line      line         // of held pods
@@ -185,7 +186,7 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 			return i
 		}
 	}
-	g := &group{workload: w, revision: revision, lane: lane}
+	g := &group{workload: w, revision: revision, lane: lane, images: l.world.Images(w.id, revision)}
 	g.announced = engine.Group{
 		ID: core.GroupID(fmt.Sprintf("%s/%d%s", w.name, revision, lane)), Namespace: w.spec.Namespace, Workload: w.name,
 		Revision: strconv.Itoa(int(revision)), Class: w.class, Lane: lane,
@@ -206,7 +207,12 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 }
 
 func (l *workloads) uses(w *workload, revision int32) []engine.ImageUse {
-	return l.registries.uses(l.world.Images(w.id, revision), w.spec.ImagePullPolicy == scenario.Always)
+	images := l.world.Images(w.id, revision)
+	uses := l.registries.uses(images)
+	for i, image := range images {
+		uses[i].Always = l.world.AlwaysPulls(w.id, revision, image)
+	}
+	return uses
 }
 
 // daemonSetChanged reports whether a DaemonSet has changed since the last turn.

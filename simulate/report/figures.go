@@ -95,6 +95,7 @@ func isNeutral(path string) bool {
 	case "bound", "bound.seconds", "bound.withReserveSeconds", "ratioToBound": // they follow from the pulls of the run
 	case "firstPullStartSeconds", "lastPullStartSeconds", "clusters[].lastPullStartSeconds": // if a pod waits for a pull, its wait is compared
 	case "heldNeverCharged", "steps": // holds and gates are what pacing does, and their cost is in the waits
+	case "workloads[].evictions": // that of a Ready pod is a restart, and that of another pod shows in the waits
 	case "longestWait": // it repeats podReadySeconds.max
 	case "workloads[].lowestReadyPods", "workloads[].lowestReadyOf": // their ratio is lowestAvailability
 	default:

@@ -155,6 +155,9 @@ type Workload struct {
 	// Restarts counts Ready pods that had to start again because they were evicted or their node was removed. Pods that a
 	// rollout or a scale-down deletes do not count.
 	Restarts int64 `json:"restarts"`
+	// Evictions counts the pods that Pace evicted, whether they were Ready or were waiting for an image. The field is absent
+	// if there were none.
+	Evictions int64 `json:"evictions,omitempty"`
 	// MeanFullestNode is the largest fraction of the workload's pods on one node, averaged over time. Pods that have not
 	// started yet count as being on other nodes.
 	MeanFullestNode float64 `json:"meanFullestNode"`

@@ -220,7 +220,7 @@ func (d *decoder) fillImplied() {
 		}
 	}
 	for i := range d.Workloads {
-		if w := &d.Workloads[i]; w.Image == "" && len(w.Images) == 0 {
+		if w := &d.Workloads[i]; w.Image == "" && len(w.Images) == 0 && len(w.Containers) == 0 {
 			w.Image = w.Name
 			d.noteDefault(itemPath("spec.workloads", i)+".image", w.Name, "the workload's name")
 		}
@@ -268,10 +268,10 @@ func (d *decoder) addImage(path string, image Image) {
 }
 
 // nextVersion returns the image for a workload's n-th setImage without an image. Only its last layer is new.
-func (d *decoder) nextVersion(path string, w Workload, n int) string {
+func (d *decoder) nextVersion(path, image string, n int) string {
 	version := fmt.Sprintf("-v%d", n+1)
-	from, known := d.names["images"].index[w.Image]
-	if _, there := d.names["images"].index[w.Image+version]; known && !there {
+	from, known := d.names["images"].index[image]
+	if _, there := d.names["images"].index[image+version]; known && !there {
 		next := d.Images[from]
 		next.Name += version
 		next.Layers = slices.Clone(next.Layers)
@@ -280,7 +280,7 @@ func (d *decoder) nextVersion(path string, w Workload, n int) string {
 		}
 		d.addImage(path, next)
 	}
-	return w.Image + version
+	return image + version
 }
 
 // registryOf returns the registry of an image: the one with its host. Without a host it is Docker Hub, or the only

@@ -24,8 +24,8 @@ func (d *decoder) expand(spec *yaml.Node) {
 		return
 	}
 	d.repeat("spec.", spec, "images", groups{"name": images, "digest": digests})
-	d.repeat("spec.", spec, "workloads", groups{"name": workloads, "image": images, "images": images})
-	d.repeat("spec.", spec, "timeline", groups{"workload": workloads, "image": images})
+	d.repeat("spec.", spec, "workloads", groups{"name": workloads, "image": images, "images": images, "container": images})
+	d.repeat("spec.", spec, "timeline", groups{"workload": workloads, "image": images, "container": images})
 	for _, list := range []string{"nodePools", "mirrors"} {
 		for i, holder := range itemsOf(fieldOf(spec, list)) {
 			d.repeat(itemPath("spec."+list, i)+".", holder, "warm", groups{"": images})
@@ -96,8 +96,17 @@ func (d *decoder) copyFor(groups groups, field string, n *yaml.Node, number int)
 		case n.Kind != yaml.MappingNode: // list entries belong to the same field as the list
 			out.Content = append(out.Content, d.copyFor(groups, field, c, number))
 		case i%2 == 1 && (field != "" || n.Content[i-1].Value != "count"):
-			out.Content = append(out.Content, n.Content[i-1], d.copyFor(groups, n.Content[i-1].Value, c, number))
+			out.Content = append(out.Content, n.Content[i-1], d.copyFor(groups, groupOf(field, n.Content[i-1].Value), c, number))
 		}
 	}
 	return &out
+}
+
+// groupOf returns which groups apply to a field of a mapping. The name of a container is numbered as the timeline's
+// references to it are, and those may be names of images.
+func groupOf(holder, field string) string {
+	if field == "name" && (holder == "containers" || holder == "initContainers") {
+		return "container"
+	}
+	return field
 }

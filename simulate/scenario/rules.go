@@ -144,7 +144,7 @@ func (i *Image) check(d *decoder, path string) {
 }
 
 func (w *Workload) check(d *decoder, path string) {
-	d.require((w.Image == "") != (len(w.Images) == 0), path+".image", "cannot be combined with images")
+	w.checkContainers(d, path)
 	d.require(isName(w.Namespace), path+".namespace", "is %q, want a word", w.Namespace)
 	d.checkCluster(path+".cluster", w.Cluster)
 	for i, s := range w.Steps {

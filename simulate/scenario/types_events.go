@@ -17,7 +17,7 @@ type Entry struct {
 	// Rollback rolls a workload back to its previous image.
 	Rollback *Rollback `json:"rollback,omitempty"`
 	// PrePull pulls images onto nodes before pods need them, using only spare quota, like a PrePull resource. The pre-pull
-	// happens only in runs with a Pace policy.
+	// happens only in runs with a Pace policy in Enforce mode.
 	PrePull *PrePull `json:"prePull,omitempty"`
 	// AddNodes adds nodes that have no cached images.
 	AddNodes *AddNodes `json:"addNodes,omitempty"`
@@ -38,7 +38,10 @@ type (
 	SetImage struct {
 		// Workload is the name of the workload to update.
 		Workload string `json:"workload" of:"workloads"`
-		// Image is the new image. Defaults to a new version of the workload's image, in which only the last layer differs.
+		// Container is the name of the container or init container that gets the image. Defaults to the first of the
+		// workload's containers, not counting init containers.
+		Container string `json:"container,omitempty"`
+		// Image is the new image. Defaults to a new version of the container's image, in which only the last layer differs.
 		Image string `json:"image,omitempty"`
 	}
 	Rollback struct {
@@ -48,6 +51,10 @@ type (
 	PrePull struct {
 		// Workload is the name of the workload whose pods will need the image.
 		Workload string `json:"workload" of:"workloads"`
+		// Container is the name of the container that will run the image. The other containers' current images are
+		// pre-pulled too. Defaults to the container that the workload's next rollout changes, or to the first container if
+		// image is set.
+		Container string `json:"container,omitempty"`
 		// Image is the image to pre-pull. Defaults to the image of the workload's next rollout, or to its current image if no
 		// rollout follows.
 		Image string `json:"image,omitempty"`

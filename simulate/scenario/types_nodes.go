@@ -174,10 +174,15 @@ type Workload struct {
 	Kind WorkloadKind `json:"kind,omitempty" want:"Deployment, Job, DaemonSet, Rollout"`
 	// Image is the image that the pods run. Defaults to an image with the same name as the workload.
 	Image string `json:"image,omitempty" of:"images"`
-	// Images lists the images of a pod with several containers, in the order in which they are pulled. Set either images
-	// or image, but not both.
+	// Images lists the images of a pod with several containers, in the order in which they are pulled. Set only one of
+	// image, images and containers.
 	Images []string `json:"images,omitempty" of:"images"`
-	// ImagePullPolicy is IfNotPresent or Always.
+	// Containers lists the containers of a pod, in the order in which the kubelet pulls their images. If a pull fails, the
+	// other containers still start.
+	Containers []Container `json:"containers,omitempty" want:"0..100"`
+	// InitContainers lists the containers that start first, one after the other. If a pull fails, no later container starts.
+	InitContainers []InitContainer `json:"initContainers,omitempty" want:"0..100"`
+	// ImagePullPolicy is IfNotPresent or Always. It applies to every container that sets no policy of its own.
 	ImagePullPolicy PullPolicy `json:"imagePullPolicy,omitempty" want:"IfNotPresent, Always"`
 	// Replicas is the number of pods at the start. These initial pods are Running and Ready unless cold is set.
 	Replicas int `json:"replicas,omitempty" want:"0..10000000" for:"Deployment, Job, Rollout"`
@@ -190,6 +195,19 @@ type Workload struct {
 	Cold bool `json:"cold,omitempty"`
 	// Startup is the time from when a pod's containers are running until the pod is Ready.
 	Startup Distribution `json:"startup,omitempty"`
+	// VolumeWait is the time from when a pod is bound until its volumes are mounted. The kubelet pulls no image for the pod
+	// before then.
+	VolumeWait Distribution `json:"volumeWait,omitzero"`
+	// LocalStorage gives the pods an emptyDir or hostPath volume. Pace does not evict such a pod once a container has run.
+	LocalStorage bool `json:"localStorage,omitempty"`
+	// DoNotDisrupt gives the pods an annotation that forbids eviction, such as karpenter.sh/do-not-disrupt. Pace does not
+	// evict such a pod once a container has run.
+	DoNotDisrupt bool `json:"doNotDisrupt,omitempty"`
+	// TerminationGracePeriod is how long a deleted pod takes to exit, if one of its containers has started. The pod keeps its
+	// place on the node meanwhile. If this field is not set, pods exit at once.
+	TerminationGracePeriod time.Duration `json:"terminationGracePeriod,omitempty" want:"0..24h"`
+	// PodDisruptionBudget limits Pace's evictions of running pods. Removed and replaced nodes ignore it.
+	PodDisruptionBudget PodDisruptionBudget `json:"podDisruptionBudget,omitzero" for:"Deployment, Job, Rollout"`
 	// Strategy limits how many pods a rolling update replaces at a time.
 	Strategy Strategy `json:"strategy,omitempty" for:"Deployment, DaemonSet, Rollout"`
 	// Steps lists the canary steps of an Argo Rollout.

@@ -37,17 +37,36 @@ func (d *decoder) validateTimeline() {
 		d.checkEntry(path, d.Timeline[i], &state)
 		d.require(state.created <= maxPods, path, "makes %d pods in total, want at most %d", state.created, maxPods)
 	}
-	next := map[string]string{} // by workload: the image of its next rollout
+	next := map[string][]*SetImage{} // by workload: its later rollouts, the next one last
 	for _, i := range slices.Backward(order) {
-		e, path := &d.Timeline[i], itemPath("spec.timeline", i)+".prePull.image"
+		e := &d.Timeline[i]
 		if e.SetImage != nil {
-			next[e.SetImage.Workload] = e.SetImage.Image
+			next[e.SetImage.Workload] = append(next[e.SetImage.Workload], e.SetImage)
 		}
-		if p := e.PrePull; p != nil && p.Image == "" && next[p.Workload] != "" {
-			p.Image = next[p.Workload]
-			d.noteDefault(path, p.Image, "the one that "+p.Workload+" is rolled to next")
+		if p := e.PrePull; p != nil && p.Image == "" {
+			d.fillPrePull(itemPath("spec.timeline", i)+".prePull.image", p, next[p.Workload])
 		}
 	}
+}
+
+// fillPrePull gives a pre-pull the image of the next rollout that changes its container, or any container if it names none.
+func (d *decoder) fillPrePull(path string, p *PrePull, later []*SetImage) {
+	for _, s := range slices.Backward(later) {
+		w := d.workload(p.Workload)
+		if p.Container == "" || slices.Equal(w.ContainersNamed(p.Container), w.ContainersNamed(s.Container)) {
+			p.Container, p.Image = s.Container, s.Image
+			d.noteDefault(path, p.Image, "the one that "+p.Workload+" is rolled to next")
+			return
+		}
+	}
+}
+
+// workload returns the workload with a name, or an empty one.
+func (d *decoder) workload(name string) *Workload {
+	if i, ok := d.names["workloads"].index[name]; ok {
+		return &d.Workloads[i]
+	}
+	return &Workload{}
 }
 
 func (d *decoder) checkTime(path string, time time.Duration) {
@@ -56,28 +75,24 @@ func (d *decoder) checkTime(path string, time time.Duration) {
 
 // checkEntry checks an entry of the timeline and applies it to the state.
 func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
-	workload := func(name string) (w Workload) {
-		if i, ok := d.names["workloads"].index[name]; ok {
-			w = d.Workloads[i]
-		}
-		return w
-	}
 	if s := e.Scale; s != nil {
 		if had, ok := state.replicas[s.Workload]; ok {
-			d.require(workload(s.Workload).Kind != DaemonSet, path+".scale.workload", "is a DaemonSet, which has no replicas")
+			d.require(d.workload(s.Workload).Kind != DaemonSet, path+".scale.workload", "is a DaemonSet, which has no replicas")
 			state.created += max(s.Replicas-had, 0)
 			state.replicas[s.Workload] = s.Replicas
 		}
 	}
 	if s := e.SetImage; s != nil {
-		field, image, w := path+".setImage.workload", path+".setImage.image", workload(s.Workload)
-		if w.Name != "" && s.Image == "" {
-			s.Image = d.nextVersion(image, w, state.revisions[w.Name]+1)
-			d.noteDefault(image, s.Image, "the next version: all layers but the last are those of "+w.Image)
+		field, image, w := path+".setImage.workload", path+".setImage.image", d.workload(s.Workload)
+		container, known := d.resolveContainer(path+".setImage.container", w, s.Container)
+		if known && s.Image == "" {
+			s.Image = d.nextVersion(image, container.Image, state.revisions[w.Name]+1)
+			d.noteDefault(image, s.Image, "the next version: all layers but the last are those of "+container.Image)
 		}
-		d.resolve(image, s.Image, "images")
+		if s.Image != "" {
+			d.resolve(image, s.Image, "images")
+		}
 		d.require(w.Kind != Job, field, "is a Job, whose template cannot be changed")
-		d.require(len(w.Images) == 0, field, "has several images, so it is unclear which one to change")
 		state.created += state.replicas[w.Name]
 		state.revisions[w.Name]++
 	}
@@ -85,8 +100,11 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 		d.require(state.revisions[r.Workload] > 0, path+".rollback.workload", "has no earlier image at that time, because no setImage precedes it")
 		state.created += state.replicas[r.Workload]
 	}
-	if p := e.PrePull; p != nil && p.Image != "" {
-		d.resolve(path+".prePull.image", p.Image, "images")
+	if p := e.PrePull; p != nil {
+		d.resolveContainer(path+".prePull.container", d.workload(p.Workload), p.Container)
+		if p.Image != "" {
+			d.resolve(path+".prePull.image", p.Image, "images")
+		}
 	}
 	if a := e.AddNodes; a != nil {
 		if _, ok := state.nodes[a.Pool]; ok {

@@ -1,0 +1,98 @@
+package model
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/simulate/kernel"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// container is a container of a pod template.
+type container struct {
+	image  *image
+	always bool         // imagePullPolicy: Always
+	init   bool         // the kubelet pulls for no later container until this one has started, and has run
+	runs   kernel.Delay // of an init container; zero for a sidecar
+}
+
+func containersOf(w *World, s *scenario.Workload) []container {
+	var out []container
+	for _, c := range s.AllContainers() {
+		out = append(out, container{image: w.names.image[c.Image], always: c.ImagePullPolicy == scenario.Always})
+	}
+	for i, c := range s.InitContainers {
+		out[i].init = true
+		out[i].runs = delay(c.Runs)
+	}
+	return out
+}
+
+// withImage returns the current containers of a workload, with another image for those of a name.
+func (l *workload) withImage(name string, im *image) []container {
+	out := slices.Clone(l.current.containers)
+	for _, i := range l.spec.ContainersNamed(name) {
+		out[i].image = im
+	}
+	return out
+}
+
+// imagesOf returns the images of containers, each once.
+func imagesOf(containers []container) []ImageID {
+	out := make([]ImageID, 0, len(containers))
+	for _, c := range containers {
+		if !slices.Contains(out, c.image.id) {
+			out = append(out, c.image.id)
+		}
+	}
+	return out
+}
+
+// containerState is how far one container of a pod is.
+type containerState struct {
+	changedAt    kernel.Time // when it started, or when its last pull failed
+	started      bool
+	backoffLevel uint8 // failed pulls in a row
+	failed       Cause // why the last one did
+}
+
+// inBackOff is client-go's Backoff.IsInBackOffSinceUpdate.
+func (c *containerState) inBackOff(now kernel.Time) bool {
+	since := now.Sub(c.changedAt)
+	return c.backoffLevel > 0 && since <= backoffTTL && since < backoff(c.backoffLevel)
+}
+
+func (c *containerState) fail(at kernel.Time, cause Cause) {
+	if at.Sub(c.changedAt) > backoffTTL {
+		c.backoffLevel = 0
+	}
+	c.backoffLevel = min(c.backoffLevel+1, 6)
+	c.changedAt = at
+	c.failed = cause
+}
+
+// backoff returns how long a container waits after its level-th failure in a row.
+func backoff(level uint8) time.Duration { return min(backoffFirst<<(level-1), backoffMax) }
+
+// containers returns the containers of a pod in the order in which they start.
+func (p *pod) containers(w *parts) []container {
+	if p.set == None {
+		return w.images[p.ordinal].alone[:]
+	}
+	return w.sets[p.set].containers
+}
+
+// states returns the states of a pod's containers, in the same order.
+func (p *pod) states(w *parts) []containerState {
+	return w.containerStates[p.firstState:][:len(p.containers(w))]
+}
+
+// startedContainers counts the containers of a pod that have their image.
+func (p *pod) startedContainers(w *parts) (count int) {
+	for _, c := range p.states(w) {
+		if c.started {
+			count++
+		}
+	}
+	return count
+}

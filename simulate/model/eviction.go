@@ -1,0 +1,81 @@
+package model
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/simulate/kernel"
+)
+
+// Evict evicts a pod, as one write. Its workload makes another. If a PodDisruptionBudget forbids that, or the pod's first
+// container starts before the write, the pacer observes EvictionRefused.
+func (w *World) Evict(pod PodID) {
+	hadRun := w.Pod(pod).Pulled > 0
+	w.pods[pod].plane(w).write(w, func() { pod.evict(w, hadRun) })
+}
+
+// Renew evicts the first pod that is in back-off for an image on a node.
+func (w *World) Renew(node NodeID, image ImageID) {
+	pods := w.nodes[node].pods
+	if i := slices.IndexFunc(pods, func(id PodID) bool { return w.pods[id].waitsFor(w, w.images[image]) }); i >= 0 {
+		w.Evict(pods[i])
+	}
+}
+
+// evict is the Eviction API. hadRun is its precondition: whether the sender saw a container that had started.
+func (id PodID) evict(w *World, hadRun bool) {
+	p := &w.pods[id]
+	switch {
+	case p.phase == PodDeleted:
+	case !hadRun && p.startedContainers(&w.parts) > 0, !p.mayBeDisrupted(w):
+		id.tell(w, Event{Kind: EvictionRefused})
+	case p.flags&podDaemon != 0 && p.phase == PodBinding:
+		id.renewDaemon(w)
+	default:
+		p.countEviction(w)
+		id.deletePod(w)
+	}
+}
+
+func (p *pod) countEviction(w *World) {
+	if p.set != None {
+		w.sets[p.set].workload.evictions++
+	}
+}
+
+// mayBeDisrupted reports whether the PodDisruptionBudget of a pod allows its eviction. The budget ignores Pending pods, and a
+// pod that is not Ready takes nothing from it. Source: pkg/registry/core/pod/storage/eviction.go of Kubernetes.
+func (p *pod) mayBeDisrupted(w *World) bool {
+	if p.set == None || p.phase < PodPulled {
+		return true
+	}
+	l := w.sets[p.set].workload
+	_, ready := l.existing()
+	if p.phase == PodRunning {
+		ready--
+	}
+	switch budget := l.spec.PodDisruptionBudget; {
+	case budget.MinAvailable != nil:
+		return int(ready) >= budget.MinAvailable.OfUp(int(l.replicas))
+	case budget.MaxUnavailable != nil:
+		return int(ready) >= int(l.replicas)-budget.MaxUnavailable.OfUp(int(l.replicas))
+	}
+	return true
+}
+
+// daemonRenewal is how long the next pod of a DaemonSet takes to ask for its image, measured on a real kubelet.
+const daemonRenewal = 4 * time.Second
+
+// renewDaemon has a pod of a DaemonSet begin again without its back-off, as its successor on the same node would. A pull that
+// is under way goes on, and the successor would only wait for it.
+func (id PodID) renewDaemon(w *World) {
+	p := &w.pods[id]
+	p.countEviction(w)
+	if p.timer == kernel.NoTicket {
+		return
+	}
+	p.endBackOff(w)
+	clear(p.states(&w.parts))
+	p.flags |= podChanged
+	id.continueAfter(w, daemonRenewal)
+}

@@ -1,0 +1,121 @@
+package policy
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// Both nodes of a service are replaced while the registry gives one pull an hour, so one new node is throttled. Its pods could
+// start on the other.
+func TestOnlyPodsThatNeverRanAreRescued(t *testing.T) {
+	t.Parallel()
+	for pod, rescued := range map[string]bool{
+		"image: web": true,
+		"image: web, localStorage: true, doNotDisrupt: true, podDisruptionBudget: {maxUnavailable: 0}": true,
+		"initContainers: [{image: web}], containers: [{image: proxy}]":                                 true,
+		"containers: [{image: web}, {image: proxy}]":                                                   false,
+		"containers: [{image: proxy}, {image: web}]":                                                   false,
+		"initContainers: [{image: proxy}], image: web":                                                 false,
+		"image: web, kind: Job":                                                                        false,
+		"image: web, namespace: kube-system":                                                           false,
+	} {
+		s := decode(t, `
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1, window: 1h}]}]
+  nodePools: [{name: general, nodes: 2, podsPerNode: 4, warm: [proxy]}]
+  workloads: [{name: web, replicas: 4, `+pod+`}]
+  timeline: [{at: 1m, addNodes: {pool: general, count: 2}}, {at: 3m, removeNodes: {pool: general, count: 2}}]
+  policies: [{name: none, unpaced: {}}, {name: pace, pace: {policy: {placement: {rebalance: false}}}}]`)
+		_, pace := bothOf(t, &s.Spec)
+		if evictions := pace.Workloads[0].Evictions; (evictions > 0) != rescued || pace.Throttled == 0 {
+			t.Errorf("%s: %d evictions after %d answers of 429, want a rescue: %v", pod, evictions, pace.Throttled, rescued)
+		}
+	}
+}
+
+// Two new nodes need the image of a DaemonSet while the quota is 0. It returns at 6:00, early in a back-off of five minutes.
+func TestOnlyOrdinaryDaemonSetsAreEvictedToRetry(t *testing.T) {
+	t.Parallel()
+	for fields, evicted := range map[string]bool{"namespace: logs": true, "namespace: kube-system": false, "class: node-critical": false} {
+		s := decode(t, `
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 100, window: 1h}]}]
+  nodePools: [{name: general, nodes: 2, cold: true}]
+  workloads: [{name: agent, kind: DaemonSet, `+fields+`}]
+  faults: [{at: 0s, for: 6m, quota: {registry: hub, limit: 0}}]`)
+		_, pace := bothOf(t, &s.Spec)
+		if evictions := pace.Workloads[0].Evictions; (evictions > 0) != evicted || pace.Unfinished > 0 {
+			t.Errorf("%s: %d evictions and %d unfinished pods, want an eviction: %v", fields, evictions, pace.Unfinished, evicted)
+		}
+	}
+}
+
+// 20 pods meet a limit of 12 pulls, so they share nodes until Pace spreads them over all 20.
+func TestProtectedPodsAreNotRebalanced(t *testing.T) {
+	t.Parallel()
+	for pod, spread := range map[string]bool{
+		"terminationGracePeriod: 30s":              true,
+		"podDisruptionBudget: {maxUnavailable: 1}": true,
+		"podDisruptionBudget: {minAvailable: 20}":  false,
+		"localStorage: true":                       false,
+		"doNotDisrupt: true":                       false,
+	} {
+		s := decode(t, `
+  horizon: 12h
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 12, window: 1h}]}]
+  nodePools: [{name: general, nodes: 20, podsPerNode: 30}]
+  workloads: [{name: web, replicas: 20, cold: true, `+pod+`}]`)
+		_, pace := bothOf(t, &s.Spec)
+		if nodes, restarts := pace.Nodes["web"], pace.Workloads[0].Restarts; (nodes == 20) != spread || (restarts > 0) != spread {
+			t.Errorf("%s: the pods end on %d nodes after %d restarts, want them spread: %v", pod, nodes, restarts, spread)
+		}
+	}
+}
+
+func TestOutsideEnforcePodsStartAsWithoutPace(t *testing.T) {
+	t.Parallel()
+	stories, err := scenario.BuiltIn()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, story := range stories {
+		t.Run(story.Name, func(t *testing.T) {
+			t.Parallel()
+			s, err := scenario.Decode(story.YAML)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, variant := range s.Spec.Variants() {
+				alone := model.Run(&variant.Spec, 0, nil)
+				for _, mode := range []v1alpha1.Mode{v1alpha1.Off, v1alpha1.Shadow} {
+					got := runInMode(t, &variant.Spec, mode)
+					if !slices.Equal(alone.ReadyAt, got.ReadyAt) || !slices.Equal(alone.ReadyAfter, got.ReadyAfter) {
+						t.Errorf("%s, option %q: the pods are ready at other times than without Pace", mode, variant.Name)
+					}
+					if diff := cmp.Diff(alone.Workloads, got.Workloads); diff != "" {
+						t.Errorf("%s, option %q (-without Pace +with):\n%.600s", mode, variant.Name, diff)
+					}
+				}
+			}
+		})
+	}
+}
+
+// runInMode runs the first Pace policy of a scenario in another mode.
+func runInMode(t *testing.T, spec *scenario.Spec, mode v1alpha1.Mode) *model.Outcome {
+	t.Helper()
+	settings := scenario.Pace{}
+	if i := slices.IndexFunc(spec.Policies, func(p scenario.Policy) bool { return p.Pace != nil }); i >= 0 {
+		settings = *spec.Policies[i].Pace
+	}
+	settings.Policy.Mode = mode
+	pacer, err := New(spec, scenario.Policy{Name: "pace", Pace: &settings})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return model.Run(spec, 0, pacer)
+}
