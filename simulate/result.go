@@ -23,6 +23,13 @@ func figuresOf(spec *scenario.Spec, p scenario.Policy, out *model.Outcome) repor
 	}, bound(spec, p, out.Due))
 	figures.BeganSeconds, figures.LongestHoldSeconds = out.Began.Seconds(), out.LongestHold.Seconds()
 	figures.FailedAttempts = out.FailedAttempts
+	figures.KubeletRefusedPods = out.QPSExceededPods
+	figures.Concentration = out.Concentration
+	for _, w := range out.Workloads {
+		figures.Restarts += w.Restarts
+		figures.Evictions += w.Evictions
+		figures.CrowdedSeconds = max(figures.CrowdedSeconds, w.CrowdedSeconds)
+	}
 	figures.NodeHours = out.NodeHours
 	figures.OnlyLimit = onlyLimit(spec)
 	figures.WastefulMirror = wastefulMirror(spec, p)

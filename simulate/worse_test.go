@@ -92,7 +92,7 @@ func numbersOf(t *testing.T, p report.Policy) map[string]float64 {
 // nor bad. A figure that this test does not know must be named by its path.
 func wordsFor(path string) string {
 	for _, figure := range [][2]string{
-		{`^events$|^bound\.|^ratioToBound$|PullStartSeconds$|^heldNeverCharged$|evictions$|^longestWait\.|\.lowestReady(Pods|Of)$`, ""},
+		{`^events$|^bound\.|^ratioToBound$|PullStartSeconds$|^heldNeverCharged$|evictions$|^concentration$|^crowdedSeconds$|^longestWait\.|\.lowestReady(Pods|Of)$`, ""},
 		{`^unfinishedPods$`, `pods? never ready`},
 		{`lowestAvailability$`, `less available`},
 		{`^makespanSeconds$`, `the last pod is`},
@@ -104,7 +104,8 @@ func wordsFor(path string) string {
 		{`^throttled$`, `throttled (pulls?|with 429) instead of`},
 		{`^failedAttempts$`, `failed pulls? instead of`},
 		{`^foreignThrottled$`, `other clients that share`},
-		{`\.restarts$`, `restarts? instead of`},
+		{`^kubeletRefusedPods$`, `throttled by their kubelet`},
+		{`restarts$`, `restarts? instead of`},
 		{`^nodesPerWorkload\.|^fullestNode\.|\.meanFullestNode$|\.crowdedSeconds$`, `on fewer nodes`},
 		{`^pulls$|^unitsCharged$`, `\d pulls? instead of|quota used`},
 		{`^idleNodeHours$`, `idle node-hours instead of [0-9.]+ \((no|an) extra cost`},

@@ -203,7 +203,7 @@ func (n *node) serveQueue(w *World) {
 		}
 		w.out.PullCalls++
 		if n.qps.next(w.now) > w.now {
-			w.out.QPSExceeded++
+			w.pods[id].countOverQPS(w)
 			id.fail(w, QPSExceeded, false)
 			continue
 		}
@@ -211,6 +211,14 @@ func (n *node) serveQueue(w *World) {
 		id.pull(w, n)
 	}
 	n.servingQueue = false
+}
+
+func (p *pod) countOverQPS(w *World) {
+	w.out.QPSExceeded++
+	if p.flags&podOverQPS == 0 && p.counted() {
+		w.out.QPSExceededPods++
+	}
+	p.flags |= podOverQPS
 }
 
 // pulled starts the containers of a pod that has all its images.

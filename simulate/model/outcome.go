@@ -44,6 +44,8 @@ type Outcome struct {
 	FailedAttempts int64
 	// QPSExceeded counts pulls that kubelets refused because of registryPullQPS, PullCalls all pulls.
 	QPSExceeded, PullCalls int64
+	// QPSExceededPods counts the counted pods that had such a pull.
+	QPSExceededPods int64
 	// Waits has how long counted pods waited for each cause.
 	Waits report.Waits
 	// Longest is the counted pod that waited longest, Ready or not.
@@ -58,6 +60,8 @@ type Outcome struct {
 	// workload's pods on one node. DaemonSets are left out.
 	Nodes       map[string]int
 	FullestNode map[string]float64
+	// Concentration is the largest of those shares that stands for more than one pod.
+	Concentration float64
 	// Workloads has the figures of each workload, in the order of the scenario.
 	Workloads []report.Workload
 	// End is when nothing was left to happen, or the horizon. Events counts all events until then, and Digest is their
@@ -308,6 +312,9 @@ func (w *World) outcome() *Outcome {
 			pods, fullest := l.fullest()
 			o.Nodes[l.spec.Name] = l.footprint(w)
 			o.FullestNode[l.spec.Name] = float64(fullest) / float64(max(pods, 1))
+			if fullest > 1 {
+				o.Concentration = max(o.Concentration, o.FullestNode[l.spec.Name])
+			}
 		}
 		o.Workloads = append(o.Workloads, l.outcome(w.horizon))
 	}

@@ -37,6 +37,7 @@ const (
 	podSurge                            // of a DaemonSet: it starts beside the old pod of its node
 	podBackingOff                       // the kubelet does nothing for it until a back-off ends or an image comes
 	podChanged                          // its sandbox or a container has started since its last back-off
+	podOverQPS                          // its kubelet has refused one of its pulls
 	podTerminating                      // it was deleted, and is still on its node
 )
 

@@ -22,6 +22,7 @@ func TestAnswer(t *testing.T) {
 	stands := func(first, second Workload, p90 float64) func(*Policy) {
 		return func(p *Policy) {
 			p.Workloads, p.PodReadySeconds.P90 = []Workload{first, second}, &p90
+			p.Restarts = first.Restarts + second.Restarts
 			p.NodesPerWorkload = map[string]int{"web": int(1 / max(second.MeanFullestNode, 0.1))}
 		}
 	}

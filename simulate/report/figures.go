@@ -21,16 +21,12 @@ type figure struct {
 	value float64
 }
 
-// allRestarts is the path of the one figure that the JSON does not have: the sum over all workloads.
-const allRestarts = "restarts"
-
 // figures returns every number in the JSON of a policy, except the neutral ones. It finds them by reflection, so that a
 // field which is added later is compared too.
 func (p Policy) figures() []figure {
 	spread := p.Spread
 	p.Spread = nil
 	all := appendFigures(nil, figureID{}, reflect.ValueOf(p))
-	all = append(all, figure{figureID{path: allRestarts}, float64(p.restarts())})
 	for _, path := range slices.Sorted(maps.Keys(spread)) {
 		all = appendFigures(all, figureID{path: path, runs: "in the median run"}, reflect.ValueOf(spread[path].P50))
 		all = appendFigures(all, figureID{path: path, runs: "at most, over all runs"}, reflect.ValueOf(spread[path].Max))
@@ -95,19 +91,12 @@ func isNeutral(path string) bool {
 	case "bound", "bound.seconds", "bound.withReserveSeconds", "ratioToBound": // they follow from the pulls of the run
 	case "firstPullStartSeconds", "lastPullStartSeconds", "clusters[].lastPullStartSeconds": // if a pod waits for a pull, its wait is compared
 	case "heldNeverCharged", "steps": // holds and gates are what pacing does, and their cost is in the waits
-	case "workloads[].evictions": // that of a Ready pod is a restart, and that of another pod shows in the waits
+	case "evictions", "workloads[].evictions": // that of a Ready pod is a restart, and that of another pod shows in the waits
+	case "concentration", "crowdedSeconds": // they repeat the figure of one workload
 	case "longestWait": // it repeats podReadySeconds.max
 	case "workloads[].lowestReadyPods", "workloads[].lowestReadyOf": // their ratio is lowestAvailability
 	default:
 		return false
 	}
 	return true
-}
-
-func (p Policy) restarts() int64 {
-	var sum int64
-	for _, w := range p.Workloads {
-		sum += w.Restarts
-	}
-	return sum
 }

@@ -99,8 +99,8 @@ func TestJSONNames(t *testing.T) {
 	}
 	want := `{"scenario":"s","seed":0,"replications":0,"policies":[{"name":"pace","makespanSeconds":null,"nodesReadySeconds":0,"firstPullStartSeconds":null,"lastPullStartSeconds":null,` +
 		`"podReadySeconds":{"p50":null,"p90":null,"p95":null,"p99":null,"max":null,"mean":null},"halfReadySeconds":null,` +
-		`"pulls":0,"unitsCharged":0,"throttled":0,"throttledAttempts":0,"foreignThrottled":0,"unfinishedPods":1,` +
-		`"heldNeverCharged":0,"idleNodeHours":0,"bound":{"seconds":0,"withReserveSeconds":0,"limitedBy":"none"},"ratioToBound":null,"events":0}],` +
+		`"pulls":0,"unitsCharged":0,"throttled":0,"throttledAttempts":0,"kubeletRefusedPods":0,"foreignThrottled":0,"unfinishedPods":1,` +
+		`"heldNeverCharged":0,"idleNodeHours":0,"restarts":0,"evictions":0,"concentration":0,"crowdedSeconds":0,"bound":{"seconds":0,"withReserveSeconds":0,"limitedBy":"none"},"ratioToBound":null,"events":0}],` +
 		`"goals":[{"policy":"pace","metric":"","op":"","value":0,"actual":null,"met":false}],"events":0,"wallSeconds":0,"eventsPerSecond":0,"logSHA256":""}`
 	if diff := cmp.Diff(want, string(text)); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
@@ -115,6 +115,7 @@ func TestMetricsAreTheFieldsOfAPolicy(t *testing.T) {
 	r.FirstPull, r.LastPull, r.IdleNode = time.Second, 9*time.Second, time.Hour
 	r.Pulls, r.UnitsCharged, r.Throttled, r.ThrottledAttempts, r.ForeignThrottled, r.HeldNeverCharged, r.Events = 11, 12, 13, 14, 15, 16, 17
 	p := NewPolicy("p", r, Bound{Seconds: ptr(18), WithReserveSeconds: ptr(19), LimitedBy: "x"})
+	p.KubeletRefusedPods, p.Restarts, p.Evictions, p.Concentration, p.CrowdedSeconds = 20, 21, 22, 0.23, 24
 	text, err := json.Marshal(p)
 	if err != nil {
 		t.Fatal(err)

@@ -89,6 +89,9 @@ type Policy struct {
 	// includes errors from a rate limit's `status` or a registry's `failures`, but not from an outage. The field is absent if no
 	// attempt failed.
 	FailedAttempts int64 `json:"failedAttempts,omitempty"`
+	// KubeletRefusedPods counts the pods for which the kubelet's own rate limit (`registryPullQPS`) rejected at least one pull.
+	// The kubelet retries, but many CI systems fail the task of such a pod.
+	KubeletRefusedPods int64 `json:"kubeletRefusedPods"`
 	// ForeignThrottled is the quota that clients outside the clusters requested but did not get, because they were
 	// throttled.
 	ForeignThrottled int64 `json:"foreignThrottled"`
@@ -102,6 +105,15 @@ type Policy struct {
 	// NodeHours is the total running time of all nodes, as a measure of their cost. Nodes that are never removed count
 	// until the scenario's `horizon`.
 	NodeHours float64 `json:"nodeHours,omitempty"`
+	// Restarts is the sum of the restarts of all workloads.
+	Restarts int64 `json:"restarts"`
+	// Evictions is the sum of the evictions of all workloads.
+	Evictions int64 `json:"evictions"`
+	// Concentration is the largest fraction of a workload's pods that share one node at the end, from 0 to 1. It is 0 if no two
+	// pods of any workload share a node.
+	Concentration float64 `json:"concentration"`
+	// CrowdedSeconds is the longest crowdedSeconds of any workload.
+	CrowdedSeconds float64 `json:"crowdedSeconds"`
 	// NodesPerWorkload maps each workload to the number of nodes that run its Ready pods at the end. DaemonSets are left
 	// out.
 	NodesPerWorkload map[string]int `json:"nodesPerWorkload,omitempty"`

@@ -60,6 +60,7 @@ const (
 	ofNewNodes
 	ofRefusals
 	ofFailures
+	ofKubelets
 	ofOthers
 	ofRestarts
 	ofSpread
@@ -115,8 +116,9 @@ var rules = map[string]rule{
 	"clusters[].throttled":           {topic: ofRefusals, scale: asCount, words: "%s request(s) throttled with 429", secondary: true},
 	"clusters[].throttledAttempts":   {topic: ofRefusals, scale: asCount, words: "%s throttled pull(s)"},
 	"failedAttempts":                 {topic: ofFailures, scale: asCount, words: "%s failed pull(s)"},
+	"kubeletRefusedPods":             {topic: ofKubelets, scale: asCount, words: "%s pod(s) throttled by their kubelet"},
 	"foreignThrottled":               {topic: ofOthers, scale: asCount, words: "other clients that share the rate limit are throttled %s time(s)"},
-	allRestarts:                      {topic: ofRestarts, scale: asCount, words: "%s restart(s)"},
+	"restarts":                       {topic: ofRestarts, scale: asCount, words: "%s restart(s)"},
 	"workloads[].restarts":           {topic: ofRestarts, scale: asCount, words: "%s restart(s)"},
 	"nodesPerWorkload":               {topic: ofSpread, scale: asCount, words: "ends on %s node(s)", lowerIsWorse: true},
 	"fullestNode":                    {topic: ofSpread, scale: asShare, words: "ends with %s of its pods on one node", secondary: true},

@@ -44,7 +44,8 @@ func (r Result) Table() []Column {
 	add("PULLS", "images that were pulled to a node", told("pulls"))
 	add("THROTTLED", "pulls that failed with 429 Too Many Requests", told("throttledAttempts"))
 	addUnlessZero("FAILED", "pulls that failed with a 5xx, a timeout or a reset, apart from outages", func(p Policy) string { return Grouped(p.FailedAttempts) })
-	addUnlessZero("RESTARTS", "ready pods that were evicted, or lost with their node", func(p Policy) string { return Grouped(p.restarts()) })
+	addUnlessZero("KUBELET-THROTTLED", "pods with a pull that their kubelet rejected because of registryPullQPS; many CI systems fail such a task", told("kubeletRefusedPods"))
+	addUnlessZero("RESTARTS", "ready pods that were evicted, or lost with their node", told("restarts"))
 	if slices.ContainsFunc(r.Policies, func(p Policy) bool { return len(p.Workloads) > 0 }) {
 		add("LOWEST AVAILABILITY", "the lowest percentage of a workload's pods that were ready; pods added during the run count once they are ready", Policy.lowestAvailability)
 	}
