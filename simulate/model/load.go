@@ -224,15 +224,14 @@ func (p *pull) unpackNext(w *World) {
 	if p.unpacking || p.failed != NoCause {
 		return
 	}
-	rate := p.node.pool.spec.Runtime.Unpack.BytesPerSecond()
+	takesTime := !math.IsInf(p.node.unpackRate(1), 1)
 	for ; p.nextToUnpack < len(p.layers); p.nextToUnpack++ {
 		layer := p.image.layers[p.nextToUnpack]
 		switch p.layers[p.nextToUnpack] {
 		case layerThere:
 		case layerLoaded:
-			if rate > 0 && layer.size > 0 {
-				p.unpacking = true
-				w.queue.Push(w.after(nanoseconds(float64(layer.size)/rate*1e9)), dueUnpack, int(p.id))
+			if takesTime && layer.size > 0 {
+				p.beginUnpack(w, layer.size)
 				return
 			}
 			p.node.cache.put(layer.number)
@@ -247,7 +246,7 @@ func (p *pull) unpackNext(w *World) {
 func nanoseconds(x float64) time.Duration { return time.Duration(math.Round(min(x, math.MaxInt64/4))) }
 
 func (p *pull) layerUnpacked(w *World) {
-	p.unpacking = false
+	p.endUnpack(w)
 	p.node.cache.put(p.image.layers[p.nextToUnpack].number)
 	p.layers[p.nextToUnpack] = layerThere
 	p.nextToUnpack++

@@ -54,6 +54,7 @@ type node struct {
 	qps                        pace
 	slotQueue                  []*pull // with layers to download, in the order in which they get slots
 	slots                      int32   // in use by downloads
+	unpacking                  int32   // pulls
 
 	group *group
 	place int32   // index in its group

@@ -40,6 +40,7 @@ type pull struct {
 	timer        kernel.Ticket
 	layers       []layerState // empty before stageLayers
 	nextToUnpack int          // first layer that is not unpacked
+	unpackedAt   kernel.Time  // when that layer will be, while unpacking
 	unpacking    bool
 	loading      int32 // downloads under way
 	onKnee       int32 // those of them that cross a link with a knee

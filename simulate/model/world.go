@@ -189,7 +189,9 @@ func (w *World) handle(e kernel.Event) {
 			w.loads[i].send(w)
 		}
 	case dueUnpack:
-		w.pulls[i].layerUnpacked(w)
+		if p := w.pulls[i]; isCurrent(&p.timer, e) {
+			p.layerUnpacked(w)
+		}
 	case dueLink:
 		if isCurrent(&w.links[i].timer, e) {
 			w.links[i].due(w)

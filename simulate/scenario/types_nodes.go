@@ -80,6 +80,9 @@ type Runtime struct {
 	// Unpack is the speed at which layers are unpacked, in compressed bytes per second. An image's layers are unpacked one
 	// at a time. With 0, unpacking takes no time.
 	Unpack Bandwidth `json:"unpack,omitempty"`
+	// Disk is the total speed at which parallel pulls on a node can unpack, in compressed bytes per second. The pulls share
+	// this speed equally, and no pull is faster than unpack. Defaults to 2.3 times unpack.
+	Disk Bandwidth `json:"disk,omitempty"`
 	// Sandbox is the time that it takes to create a pod's sandbox.
 	Sandbox Distribution `json:"sandbox,omitempty"`
 	// Start is the time from when a pod's last image is pulled until its containers are running.
