@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -46,6 +47,10 @@ func newImport(s *session) *cobra.Command {
 			read.Now = s.env.Now()
 			read.DaemonSets, err = cluster.List[appsv1.DaemonSet](ctx, c.Client, "daemonsets", &appsv1.DaemonSetList{}, nil)
 			if err := cluster.Unseen(err, &read.Unread, "the update strategies of DaemonSets, which requires list on daemonsets.apps."); err != nil {
+				return err
+			}
+			read.DisruptionBudgets, err = cluster.List[policyv1.PodDisruptionBudget](ctx, c.Client, "poddisruptionbudgets", &policyv1.PodDisruptionBudgetList{}, nil)
+			if err := cluster.Unseen(err, &read.Unread, "PodDisruptionBudgets, which requires list on poddisruptionbudgets.policy."); err != nil {
 				return err
 			}
 			if read.Kubelets, err = capture.AskKubelets(ctx, c, capture.Samples(read)); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -25,16 +26,17 @@ import (
 
 // Cluster is what was read from a cluster.
 type Cluster struct {
-	Nodes       []corev1.Node
-	Pods        []corev1.Pod
-	Deployments []appsv1.Deployment
-	DaemonSets  []appsv1.DaemonSet          // without them, DaemonSets are only images of their pools
-	Rollouts    []unstructured.Unstructured // Rollouts of Argo, if the cluster has them
-	Budgets     []v1alpha1.PullBudget
-	Policies    []v1alpha1.PacePolicy // the oldest first
-	Kubelets    map[string]Kubelet    // configurations of some kubelets, by node
-	Unread      []string              // what could not be read, in words
-	Now         time.Time             // when it was read
+	Nodes             []corev1.Node
+	Pods              []corev1.Pod
+	Deployments       []appsv1.Deployment
+	DaemonSets        []appsv1.DaemonSet          // without them, DaemonSets are only images of their pools
+	Rollouts          []unstructured.Unstructured // Rollouts of Argo, if the cluster has them
+	DisruptionBudgets []policyv1.PodDisruptionBudget
+	Budgets           []v1alpha1.PullBudget
+	Policies          []v1alpha1.PacePolicy // the oldest first
+	Kubelets          map[string]Kubelet    // configurations of some kubelets, by node
+	Unread            []string              // what could not be read, in words
+	Now               time.Time             // when it was read
 }
 
 // capture collects what the file will say about a cluster.

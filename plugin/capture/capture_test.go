@@ -185,9 +185,9 @@ func shape(s *scenario.Scenario) []string {
 		}
 	}
 	for _, w := range s.Spec.Workloads {
-		out = append(out, fmt.Sprintf("%s %d %s %d images %v %+v %d pools", w.Kind, w.Replicas, w.Class, len(w.Images), w.ImagePullPolicy, w.Strategy, len(w.NodePools)))
-		for _, i := range append(w.Images, w.Image) {
-			uses[i]++
+		out = append(out, fmt.Sprintf("%s %d %s %d images %v %+v %d pools", w.Kind, w.Replicas, w.Class, len(w.AllContainers()), w.ImagePullPolicy, w.Strategy, len(w.NodePools)))
+		for _, c := range w.AllContainers() {
+			uses[c.Image]++
 		}
 	}
 	limits := map[string]int{}

@@ -95,8 +95,8 @@ func (s *capture) imageNames(p *corev1.Pod) []string {
 }
 
 func (s *capture) writeWorkload(p *page, w *workload) {
-	images, spec := s.imageNames(w.sample), &w.sample.Spec
-	if len(images) == 0 {
+	containers, spec := s.containerFields(w.sample), &w.sample.Spec
+	if len(containers) == 0 {
 		return
 	}
 	fields := []string{"name: " + quote(w.name)}
@@ -111,11 +111,7 @@ func (s *capture) writeWorkload(p *page, w *workload) {
 		more, without := daemonSetFields(s.daemonSet(w.owner))
 		fields, leftOut = append(fields, more...), without
 	}
-	if len(images) == 1 {
-		fields = append(fields, "image: "+quote(images[0]))
-	} else {
-		fields = append(fields, "images: "+quoteAll(images))
-	}
+	fields = append(fields, containers...)
 	isDaemonSet := w.owner.Kind == daemonSetKind
 	if !isDaemonSet {
 		fields = append(fields, fmt.Sprintf("replicas: %d", w.replicas))
@@ -132,8 +128,9 @@ func (s *capture) writeWorkload(p *page, w *workload) {
 	if class != core.ClassRollout {
 		fields = append(fields, "class: "+class.String())
 	}
-	if slices.ContainsFunc(kube.Pulls(spec), func(pull kube.Pull) bool { return pull.Always }) {
-		fields = append(fields, "imagePullPolicy: Always")
+	fields = append(fields, evictionFields(w.sample)...)
+	if budget := s.disruptionBudgetOf(w); budget != "" && !isDaemonSet {
+		fields = append(fields, "podDisruptionBudget: "+budget)
 	}
 	if strategy := s.strategyOf(w); strategy != "" {
 		fields = append(fields, "strategy: "+strategy)

@@ -76,7 +76,7 @@ func (s *capture) write(name string) []byte {
 		p.linef("  - {name: %s, registry: %s, multiArch: true, layers: [{digest: %s, size: %s}]}%s",
 			quote(i.name), quote(s.names.host(i.host)), quote(i.name), text, note)
 	}
-	p.linef("  workloads:                 # How long do pods take to be ready (startup)?")
+	p.linef("  workloads:                 # How long do pods take to be ready (startup), and to mount volumes (volumeWait)? Do they exit before their grace period ends?")
 	if s.pending > 0 {
 		p.linef("  # Omitted: %d unscheduled pods.", s.pending)
 	}
