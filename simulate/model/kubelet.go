@@ -149,6 +149,7 @@ func (p *pod) lookAt(w *World, earliest kernel.Time) kernel.Time {
 const (
 	rollTick uint64 = iota + 1
 	rollLook
+	rollFailure
 )
 
 // diceOf returns the seed of an entity's random numbers for one purpose. It needs no memory, so that a million pods cost

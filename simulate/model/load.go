@@ -96,7 +96,7 @@ func (l *load) send(w *World) {
 		switch {
 		case l.direct:
 			p.requests++
-			l.reply = r.askFor(w, p.image, n.address, reqBlob, n.pool.plane.out)
+			l.reply = r.askFor(w, p.imageOnNode, n.address, reqBlob, n.pool.plane.out)
 			l.source = r.narrowestLink(n.pool.egress)
 			wait = l.reply.takes(wait)
 		case p.mirror.lost:

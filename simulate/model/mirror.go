@@ -125,7 +125,7 @@ func (l *load) askMirror(w *World) (wait time.Duration) {
 // mirrors keep requests open is not modelled.
 func (p *pull) upstream(w *World, kind request) (v verdict, wait time.Duration) {
 	m, r := p.mirror, p.image.registry
-	v = r.askFor(w, p.image, m.address, kind, p.node.pool.plane.out)
+	v = r.askFor(w, p.imageOnNode, m.address, kind, p.node.pool.plane.out)
 	wait = v.takes(r.rtt.Draw(&m.rttDraws))
 	if r.outage == scenario.OutageTimeout {
 		wait = dialTimeout

@@ -3,7 +3,6 @@ package model
 import (
 	"time"
 
-	"github.com/pullpace/pace/simulate/kernel"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -43,22 +42,37 @@ func failRequest(w *World, address AddressID, v verdict) verdict {
 }
 
 // failures decides which pulls from a registry fail at random.
+//
+// Luck belongs to an attempt, such as the second one of the fifth node that asks for an image. It does not depend on which node
+// that is, on the time, or on other images. Two policies that need the same pulls therefore meet the same failures.
 type failures struct {
 	fraction float64
 	verdict  verdict
-	draws    kernel.Stream // its own, so that failures shift no other random numbers
+	askers   map[*image]uint64      // how many nodes have asked
+	dice     map[imageOnNode]uint64 // for the next attempt
 }
 
-// newFailures returns the failures of the registry that is being added, or nil if it has none.
-func newFailures(w *World, s scenario.Failures) *failures {
+// newFailures returns the failures of a registry, or nil if it has none.
+func newFailures(s scenario.Failures) *failures {
 	if s.Fraction <= 0 {
 		return nil
 	}
-	return &failures{fraction: s.Fraction, verdict: verdictOf(scenario.Status(s.Status), answered503), draws: w.streams.Stream(uint64(len(w.registries)), "failures")}
+	return &failures{
+		fraction: s.Fraction, verdict: verdictOf(scenario.Status(s.Status), answered503),
+		askers: map[*image]uint64{}, dice: map[imageOnNode]uint64{},
+	}
 }
 
-// strike draws whether the next pull fails.
-func (f *failures) strike() bool { return float64(f.draws.Uint64()>>11)/(1<<53) < f.fraction }
+// strike draws whether the next attempt of a node at an image fails.
+func (f *failures) strike(w *World, asker imageOnNode) bool {
+	dice, asked := f.dice[asker]
+	if !asked {
+		dice = w.diceOf(rollFailure, uint64(asker.image.id)<<32|f.askers[asker.image])
+		f.askers[asker.image]++
+	}
+	f.dice[asker] = dice + 1
+	return float64(roll(dice, 0))/(1<<53) < f.fraction
+}
 
 // knee lowers the bandwidth of a registry's link while too many pulls download from it.
 type knee struct {

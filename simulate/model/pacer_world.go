@@ -213,7 +213,7 @@ func (w *World) ProbeImage(cluster int, id ImageID, address AddressID, ref int32
 
 func (w *World) probe(cluster int, registry RegistryID, im *image, address AddressID, ref int32) {
 	r := w.registries[registry]
-	v := r.askFor(w, im, address, reqHead, &ClusterOutcome{}) // a cluster's figures count only requests of its nodes
+	v := r.askFor(w, imageOnNode{image: im}, address, reqHead, &ClusterOutcome{}) // a cluster's figures count only requests of its nodes
 	wait := r.stretch(r.rtt.Draw(&w.planes[cluster].probes))
 	p := Reading{Cluster: cluster, Registry: registry, Address: address, Ref: ref, SentAt: w.Now()}
 	switch {

@@ -155,7 +155,7 @@ func (p *pull) send(w *World) time.Duration {
 		wait = r.rtt.Draw(&n.rtt)
 	default:
 		p.requests++
-		p.verdict = r.askFor(w, p.image, n.address, p.stage.request(), n.pool.plane.out)
+		p.verdict = r.askFor(w, p.imageOnNode, n.address, p.stage.request(), n.pool.plane.out)
 		p.accept(w)
 		wait = p.verdict.takes(wait)
 		if p.verdict == throttled && wait == 0 && !r.countsDenied {

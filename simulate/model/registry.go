@@ -61,7 +61,7 @@ type limits struct {
 
 func addRegistry(w *World, s *scenario.Registry) {
 	r := &registry{rtt: delay(s.RTT), link: newLink(w, s.Bandwidth.BytesPerSecond()), slow: 1, lastHeaders: map[AddressID]limiter.Header{}}
-	r.failures = newFailures(w, s.Failures)
+	r.failures = newFailures(s.Failures)
 	if s.Knee != nil && r.link != nil {
 		r.link.knee = &knee{pulls: s.Knee.Pulls, floor: s.Knee.Floor.BytesPerSecond()}
 	}
@@ -111,7 +111,7 @@ func (l *limits) demand(address AddressID) *Demand { return &l.due[min(int(addre
 
 // ask decides on a request that is sent now. Either all limiters allow it and charge, or none charges. The outcome of
 // the cluster counts it.
-func (r *registry) ask(w *World, address AddressID, kind request, cluster *ClusterOutcome) verdict {
+func (r *registry) ask(w *World, asker imageOnNode, address AddressID, kind request, cluster *ClusterOutcome) verdict {
 	switch r.outage {
 	case scenario.OutageTimeout, scenario.OutageReset, scenario.Outage503:
 		return unavailable
@@ -124,7 +124,7 @@ func (r *registry) ask(w *World, address AddressID, kind request, cluster *Clust
 	refuser := slices.IndexFunc(r.limiters, func(l *limits) bool { return !l.allows(w, address, kind) })
 	refused := refuser >= 0
 	// Only requests that the limiters allow can fail at random. Otherwise each retry of a 429 would be another chance.
-	if r.failures != nil && kind == reqFirst && !refused && r.failures.strike() {
+	if r.failures != nil && kind == reqFirst && !refused && r.failures.strike(w, asker) {
 		return failRequest(w, address, r.failures.verdict)
 	}
 	for i, l := range r.limiters {
@@ -156,13 +156,13 @@ func (r *registry) ask(w *World, address AddressID, kind request, cluster *Clust
 	return accepted
 }
 
-// askFor is ask for a request about an image. The limiters do not see those about an exempt image.
-func (r *registry) askFor(w *World, im *image, address AddressID, kind request, cluster *ClusterOutcome) verdict {
-	if im == nil || !im.exempt {
-		return r.ask(w, address, kind, cluster)
+// askFor is ask for a request about an image. The limiters do not see those about an exempt image. A probe has no node.
+func (r *registry) askFor(w *World, asker imageOnNode, address AddressID, kind request, cluster *ClusterOutcome) verdict {
+	if im := asker.image; im == nil || !im.exempt {
+		return r.ask(w, asker, address, kind, cluster)
 	}
 	unlimited := registry{outage: r.outage, failures: r.failures}
-	return unlimited.ask(w, address, kind, cluster)
+	return unlimited.ask(w, asker, address, kind, cluster)
 }
 
 // releaseFor is release for a request about an image.
