@@ -19,7 +19,7 @@ func oneWorkload(p corev1.Pod, budgets ...policyv1.PodDisruptionBudget) capture.
 	return capture.Cluster{Nodes: []corev1.Node{node("node-1", "general", "a")}, Pods: []corev1.Pod{p}, DisruptionBudgets: budgets}
 }
 
-func imported(t *testing.T, c capture.Cluster) scenario.Workload {
+func firstWorkload(t *testing.T, c capture.Cluster) scenario.Workload {
 	t.Helper()
 	return decoded(t, capture.Scenario(c, "test", capture.Plain())).Spec.Workloads[0]
 }
@@ -35,7 +35,7 @@ func TestContainersAreImported(t *testing.T) {
 	p.Spec.Volumes = []corev1.Volume{{Name: "c0", VolumeSource: corev1.VolumeSource{Image: &corev1.ImageVolumeSource{Reference: "r.io/model:1"}}}}
 	ran := &corev1.ContainerStateTerminated{StartedAt: metav1.Unix(100, 0), FinishedAt: metav1.Unix(107, 0)}
 	p.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "migrate", State: corev1.ContainerState{Terminated: ran}}}
-	got := imported(t, oneWorkload(p))
+	got := firstWorkload(t, oneWorkload(p))
 	inits := []scenario.InitContainer{
 		{Name: "migrate", Image: "r.io/web:1", Runs: scenario.Distribution{Constant: new(7 * time.Second)}},
 		{Name: "envoy", Image: "r.io/envoy:1", RestartPolicy: scenario.RestartAlways},
@@ -63,7 +63,7 @@ func TestProtectionIsImported(t *testing.T) {
 		p.Annotations, p.Status.Phase = map[string]string{annotation: "true"}, corev1.PodPending
 		p.Spec.Volumes = []corev1.Volume{{Name: "tmp", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
 		p.Spec.TerminationGracePeriodSeconds = new(int64(90))
-		got := imported(t, oneWorkload(p))
+		got := firstWorkload(t, oneWorkload(p))
 		if got.LocalStorage != want.local || got.DoNotDisrupt != want.doNotDisrupt || got.TerminationGracePeriod != 90*time.Second {
 			t.Errorf("%s: localStorage %v, doNotDisrupt %v and %v to exit; want %+v and 90 s", annotation, got.LocalStorage, got.DoNotDisrupt, got.TerminationGracePeriod, want)
 		}
@@ -90,7 +90,7 @@ func TestPodDisruptionBudgetsAreImported(t *testing.T) {
 		"two":           {[]policyv1.PodDisruptionBudget{half, half}, scenario.PodDisruptionBudget{MaxUnavailable: &scenario.Portion{}}},
 	}
 	for name, tc := range tests {
-		got := imported(t, oneWorkload(pod("shop", "web-1", "node-1", replicaSet("web"), "web:1"), tc.budgets...))
+		got := firstWorkload(t, oneWorkload(pod("shop", "web-1", "node-1", replicaSet("web"), "web:1"), tc.budgets...))
 		if diff := cmp.Diff(tc.want, got.PodDisruptionBudget); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
