@@ -54,6 +54,8 @@ type containerState struct {
 	started      bool
 	backoffLevel uint8 // failed pulls in a row
 	failed       Cause // why the last one did
+	fetched      bool  // that one had got its manifest
+	unreported   bool  // the status of the pod does not show the last change yet
 }
 
 // inBackOff is client-go's Backoff.IsInBackOffSinceUpdate.

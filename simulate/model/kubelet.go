@@ -57,13 +57,14 @@ func (p *pod) currentImage(w *World) *image { return p.containers(&w.parts)[p.st
 func (id PodID) startContainer(w *World) {
 	p := &w.pods[id]
 	c := &p.containers(&w.parts)[p.step]
-	p.states(&w.parts)[p.step] = containerState{changedAt: w.now, started: true}
+	p.states(&w.parts)[p.step] = containerState{changedAt: w.now, started: true, unreported: w.statusesWatched}
 	p.flags |= podChanged
 	id.tell(w, Event{Kind: PullFinished, Image: c.image.id})
 	if !c.init {
 		id.ensure(w)
 		return
 	}
+	id.planStatusAfterStart(w)
 	runs := p.drawTime(w, c.runs, "init container "+strconv.Itoa(int(p.step)))
 	p.waited(w, report.ForStart, runs)
 	id.continueAfter(w, runs)
@@ -79,6 +80,7 @@ func (id PodID) fail(w *World, cause Cause, fetched bool) {
 			states[i].fail(w.now+1, cause)
 		}
 	}
+	states[p.step].fetched, states[p.step].unreported = fetched, w.statusesWatched
 	p.failures++
 	w.record(recFailed, int32(id), int64(cause))
 	id.tell(w, Event{Kind: PullFailed, Cause: cause, Fetched: fetched, Image: im.id})
@@ -104,10 +106,12 @@ func (id PodID) endSync(w *World) {
 		}
 	}
 	if earliest == kernel.Never {
+		id.planStatusAfterStart(w)
 		id.pulled(w)
 		return
 	}
 	p.flags |= podBackingOff
+	id.planStatusAfterFailure(w)
 	id.lookFrom(w, earliest)
 }
 
@@ -127,7 +131,7 @@ func (id PodID) lookFrom(w *World, earliest kernel.Time) {
 
 // lookAt returns the first look of the kubelet at a pod in back-off, at or after a time.
 func (p *pod) lookAt(w *World, earliest kernel.Time) kernel.Time {
-	phase := kernel.Time(float64(roll(w.diceOf(rollTick, uint64(p.node)), 0)) / (1 << 53) * float64(time.Second)) // each node has its own ticks
+	phase := p.tickPhase(w)
 	lookAt := p.syncedAt(w)
 	if p.flags&podChanged != 0 { // the kubelet looks once more when the runtime reports the sandbox or container
 		if lookAt = onTick(lookAt+tick, phase); lookAt >= earliest {
@@ -143,6 +147,11 @@ func (p *pod) lookAt(w *World, earliest kernel.Time) kernel.Time {
 		lookAt += minLookInterval + kernel.Time(seconds)*tick
 	}
 	return lookAt
+}
+
+// tickPhase returns when in each second the kubelet of a pod has its tick.
+func (p *pod) tickPhase(w *World) kernel.Time {
+	return kernel.Time(float64(roll(w.diceOf(rollTick, uint64(p.node)), 0)) / (1 << 53) * float64(time.Second))
 }
 
 // What random numbers are for.

@@ -85,6 +85,10 @@ const (
 	PodTerminating
 	// EvictionRefused: the API server refused to evict Pod.
 	EvictionRefused
+	// FailureShown and StartShown repeat PullFailed and PullFinished when the pod's status shows them, unless the pod is gone by
+	// then. See World.WatchStatuses.
+	FailureShown
+	StartShown
 )
 
 // Cause is why a pull failed.
@@ -117,6 +121,8 @@ type Event struct {
 	Image    ImageID
 	Workload WorkloadID
 	Pool     PoolID
+	// BackOffAt is when the status of FailureShown will say ImagePullBackOff.
+	BackOffAt time.Duration
 	// Timer is the number that was given to World.SetTimer.
 	Timer int32
 }

@@ -80,13 +80,15 @@ func (w *parts) Pod(id PodID) Pod {
 	return out
 }
 
-// Started reports whether a container of a pod has started with an image, and whether all with that image have.
+// Started reports whether the status of a pod shows that a container has started with an image, and that all with that image
+// have.
 func (w *parts) Started(id PodID, image ImageID) (some, all bool) {
 	p := &w.pods[id]
 	all = true
 	for i, c := range p.containers(w) {
 		if c.image.id == image {
-			started := p.states(w)[i].started
+			state := p.states(w)[i]
+			started := state.started && !state.unreported
 			some, all = some || started, all && started
 		}
 	}

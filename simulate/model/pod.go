@@ -80,14 +80,18 @@ func (p *pod) lastChange(w *World) kernel.Time {
 
 // tell has the pacer observe an event of a pod. For pods of DaemonSets it hears only of pulls.
 func (id PodID) tell(w *World, e Event) {
+	if w.pods[id].flags&podDaemon == 0 || e.Kind >= PullBegan && e.Kind <= PullFinished {
+		w.observe(id.about(w, e))
+	}
+}
+
+// about returns an event with the pod and its node filled in.
+func (id PodID) about(w *World, e Event) Event {
 	e.Pod, e.Puller, e.Node = id, id, w.pods[id].node
 	if w.pods[id].flags&podDaemon != 0 {
-		if e.Kind < PullBegan || e.Kind > PullFinished {
-			return
-		}
 		e.Pod = None
 	}
-	w.observe(e)
+	return e
 }
 
 // key identifies a pod for random numbers, by its number in its workload or by its node. Its PodID would not do:

@@ -19,6 +19,7 @@ const (
 	dueLayer                 // the answer to a request for a layer
 	dueUnpack                // a layer is unpacked
 	dueLink                  // a download ends
+	dueStatus                // a kubelet writes the status of a pod
 	dueStep                  // a Rollout's pause ends, or its gate asks again or gets an answer
 
 	// The rest goes on for ever and moves no pod by itself. A run ends when nothing else is left.
@@ -32,13 +33,15 @@ type World struct{ parts }
 
 // parts is what a world is made of. Its methods show that to a pacer, and change nothing.
 type parts struct {
-	spec           *scenario.Spec
-	streams        kernel.Streams
-	pacer          Pacer
-	controllerAway bool // the controller is restarting: it sees and does nothing
-	awaySince      kernel.Time
-	checkedPods    PodID // the failsafe has looked at all pods before this one
-	lookSeed       uint64
+	spec            *scenario.Spec
+	streams         kernel.Streams
+	pacer           Pacer
+	statusesWatched bool
+	statusesDue     int
+	controllerAway  bool // the controller is restarting: it sees and does nothing
+	awaySince       kernel.Time
+	checkedPods     PodID // the failsafe has looked at all pods before this one
+	lookSeed        uint64
 
 	now        kernel.Time
 	changedAt  kernel.Time   // last, by the timeline
@@ -137,7 +140,7 @@ func (w *World) pacerWants() bool {
 
 // isOver reports whether nothing can change any more.
 func (w *World) isOver() bool {
-	return w.notReady == 0 && w.entriesLeft == 0 && !w.pacerWants() &&
+	return w.notReady == 0 && w.entriesLeft == 0 && w.statusesDue == 0 && !w.pacerWants() &&
 		!slices.ContainsFunc(w.planes, func(c *plane) bool { return len(c.creating) > 0 }) &&
 		!slices.ContainsFunc(w.pools, func(p *pool) bool { return p.booting > 0 || p.held > 0 }) &&
 		!slices.ContainsFunc(w.workloads, (*workload).underway)
@@ -196,6 +199,8 @@ func (w *World) handle(e kernel.Event) {
 		if isCurrent(&w.links[i].timer, e) {
 			w.links[i].due(w)
 		}
+	case dueStatus:
+		PodID(i).writeStatus(w)
 	case dueStep:
 		if isCurrent(&w.workloads[i].canary.current.timer, e) {
 			w.workloads[i].stepDue(w)

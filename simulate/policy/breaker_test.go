@@ -129,6 +129,9 @@ func TestARestartInEveryState(t *testing.T) {
 // TestAMirrorThatIsLost runs the built-in scenario. Pods were released because the mirror makes pulls free. When it is
 // lost, they ask the registry, and some are refused. The first refusal opens the breaker, and nothing goes while it is
 // open.
+//
+// About 20 pods are under way at the first refusal (measured). Its status comes up to 2 s later, and 20 pods a second are
+// created meanwhile. Each of these 60 pods makes 10 attempts in the half hour, with 5 requests each: 3,000 answers of 429.
 func TestAMirrorThatIsLost(t *testing.T) {
 	t.Parallel()
 	stories, err := scenario.BuiltIn()
@@ -149,7 +152,7 @@ func TestAMirrorThatIsLost(t *testing.T) {
 			}
 		}
 		out, seen := watched(t, &s.Spec)
-		if out.Unfinished != 0 || seen.wrong != 0 || out.Throttled >= 2000 {
+		if out.Unfinished != 0 || seen.wrong != 0 || out.Throttled > 3000 {
 			t.Errorf("%d pods not ready, %d decisions let go what a breaker held, %d answers of 429", out.Unfinished, seen.wrong, out.Throttled)
 		}
 		if len(seen.states) == 0 || seen.states[0].Cause.Class != feedback.Throttled || seen.changedAt[0] < 30*time.Minute {

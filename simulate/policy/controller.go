@@ -155,23 +155,22 @@ func (c *controller) Observe(e model.Event) {
 	case model.NodeComing:
 		c.nodes.tellComing(e.Pool)
 		c.signal()
-	case model.NodePurged, model.OrphanPulled:
+	case model.NodePurged, model.OrphanPulled, model.PullFinished:
 		c.nodes.reportLater(e.Node)
 	case model.PullBegan:
 		if e.Pod == model.None { // of a DaemonSet
 			c.errands.daemonPulls(e.Node, e.Image)
 		}
-	case model.PullFailed:
+	case model.FailureShown:
 		c.refusals.failed(e)
-	case model.PullFinished:
-		c.nodes.reportLater(e.Node)
+	case model.StartShown:
 		c.refusals.succeeded(e)
 		if e.Pod == model.None {
 			c.errands.pulled(e.Node, e.Image)
-		} else if len(c.pods.group(e.Pod).announced.Images) > 1 { // one container has started, others have not
-			c.pods.markChanged(e.Pod)
+		} else {
+			c.pods.observe(e)
 		}
-	case model.PodBound, model.PullsDone, model.PodUnschedulable, model.PodReady, model.PodTerminating, model.PodGone:
+	case model.PodBound, model.PodUnschedulable, model.PodReady, model.PodTerminating, model.PodGone:
 		c.pods.observe(e)
 	case model.EvictionRefused:
 		c.rebalancer.refused(e.Pod)

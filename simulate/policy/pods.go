@@ -171,7 +171,7 @@ func (p *pods) observe(e model.Event) {
 		p.unhold(e.Pod)
 		p.setNoRoom(e.Pod, false)
 	}
-	if e.Kind != model.PullsDone && e.Node != model.None {
+	if e.Kind != model.StartShown && e.Node != model.None {
 		p.nodes.filled = append(p.nodes.filled, e.Node)
 	}
 	p.markChanged(e.Pod)

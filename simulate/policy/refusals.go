@@ -29,6 +29,8 @@ type failure struct {
 	image   model.ImageID
 	class   feedback.Class
 	refused engine.Refused
+	// backOffAt is when the status no longer tells of the attempt, but says that the kubelet waits.
+	backOffAt time.Duration
 }
 
 // classes is what the controller would read out of the kubelet's message. A registry that answers 5xx counts as a
@@ -56,7 +58,7 @@ func (r *refusals) failed(e model.Event) {
 	r.forget(e.Puller, e.Image)
 	refused := engine.Refused{Pod: f.Pod, Node: r.nodes.names[e.Node], Image: f.Image, Account: f.Account, At: f.At}
 	if r.replaceable(e.Puller) {
-		r.failing[e.Puller] = append(r.failing[e.Puller], failure{image: e.Image, class: f.Class, refused: refused})
+		r.failing[e.Puller] = append(r.failing[e.Puller], failure{image: e.Image, class: f.Class, refused: refused, backOffAt: e.BackOffAt})
 	}
 	r.pullNews = append(r.pullNews, engine.Event{Failed: f})
 	r.signal()
@@ -84,7 +86,8 @@ func (r *refusals) renew(d engine.Decision) {
 		}
 		r.movedAt = now
 	}
-	for _, p := range r.renewals.Choose(d, r.failedPods(isThrottle), r.engine.Price) {
+	backsOff := func(f failure) bool { return isThrottle(f) && f.backOffAt <= r.world.Now() }
+	for _, p := range r.renewals.Choose(d, r.failedPods(backsOff), r.engine.Price) {
 		r.evict(p)
 	}
 }
@@ -100,6 +103,7 @@ func (r *refusals) evict(p engine.Refused) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(r.failing)) {
 		if slices.ContainsFunc(r.failing[id], isChosen) {
+			delete(r.failing, id) // its successor has the same number
 			r.world.Evict(id)
 			return
 		}

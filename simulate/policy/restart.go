@@ -16,6 +16,7 @@ const history = 20 * time.Minute
 // Begin has the controller meet the world. It has probed each registry a few times before, and all accounts were full.
 func (c *controller) Begin(w *model.World) {
 	c.world = w
+	w.WatchStatuses()
 	c.workloads.meet()
 	known := c.start()
 	c.engine.Replace(clock(-history), known)
