@@ -51,10 +51,10 @@ spec:
   - {name: "ghcr.io/acme/proxy:1", registry: ghcr.io, multiArch: true, layers: [{digest: "ghcr.io/acme/proxy:1", size: 100Mi}]}   # No node lists it: how large is it?
   - {name: "quay.io/acme/db:15", registry: quay.io, multiArch: true, layers: [{digest: "quay.io/acme/db:15", size: 100Mi}]}   # No node lists it: how large is it?
   - {name: "registry.corp:5000/ml/train:latest", registry: "registry.corp:5000", multiArch: true, layers: [{digest: "registry.corp:5000/ml/train:latest", size: 100Mi}]}   # No node lists it: how large is it?
-  workloads:                 # How long do pods take to be ready (startup)?
+  workloads:                 # How long do pods take to be ready (startup), and to mount volumes (volumeWait)? Do they exit before their grace period ends?
   # Omitted: 1 unscheduled pods.
-  - {name: ml/train/job, kind: Job, image: "registry.corp:5000/ml/train:latest", replicas: 1, namespace: ml, imagePullPolicy: Always, nodePools: [gpu-m6i.large]}
-  - {name: shop/web, images: ["docker.io/acme/shop:v7", "ghcr.io/acme/proxy:1"], replicas: 4, namespace: shop, strategy: {maxSurge: "50%", maxUnavailable: 0}}
+  - {name: ml/train/job, kind: Job, image: "registry.corp:5000/ml/train:latest", imagePullPolicy: Always, replicas: 1, namespace: ml, nodePools: [gpu-m6i.large]}
+  - {name: shop/web, containers: [{name: c0, image: "docker.io/acme/shop:v7"}, {name: c1, image: "ghcr.io/acme/proxy:1"}], replicas: 4, namespace: shop, strategy: {maxSurge: "50%", maxUnavailable: 0}}
   - {name: shop/web/statefulset, image: "quay.io/acme/db:15", replicas: 1, namespace: shop, class: serving, strategy: {maxSurge: 0, maxUnavailable: 1}}
   # Add the events to test, such as {at: 1m, scale: {workload: NAME, replicas: 100}}; see the reference.
   timeline: []
