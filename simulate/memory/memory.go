@@ -16,6 +16,9 @@ const (
 	perNode     = 600
 )
 
+// perContainer is what each container but the first adds to a pod: its state, in a list that grows.
+const perContainer = 32
+
 // gcPercent lets the heap grow fivefold between collections. With a higher value, touching new memory costs more than
 // collecting. minLimit is the memory from which on garbage is collected more often. The limit is higher for runs that
 // need more.
@@ -48,21 +51,23 @@ func Settle(spec *scenario.Spec, atATime int) (restore func()) {
 
 // Kept returns about how many bytes a paced run of a scenario keeps at its end.
 func Kept(spec *scenario.Spec) int64 {
-	pods, replaced, nodes := spec.Pods(), 0, spec.NewNodes()
+	pods, replaced, nodes := spec.Pods(), map[string]int{}, spec.NewNodes()
 	for i := range spec.Timeline {
 		switch e := &spec.Timeline[i]; {
 		case e.SetImage != nil:
-			replaced += pods[e.SetImage.Workload]
+			replaced[e.SetImage.Workload] += pods[e.SetImage.Workload]
 		case e.Rollback != nil:
-			replaced += pods[e.Rollback.Workload]
+			replaced[e.Rollback.Workload] += pods[e.Rollback.Workload]
 		}
 	}
 	for i := range spec.NodePools {
 		nodes += spec.NodePools[i].Nodes
 	}
-	total := perReplaced*replaced + perNode*nodes
-	for _, n := range pods {
-		total += perPod * n
+	total := perNode * nodes
+	for i := range spec.Workloads {
+		w := &spec.Workloads[i]
+		containers := perContainer * (len(w.AllContainers()) - 1)
+		total += (perPod+containers)*pods[w.Name] + (perReplaced+containers)*replaced[w.Name]
 	}
 	return int64(total)
 }
