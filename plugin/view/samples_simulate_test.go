@@ -44,6 +44,7 @@ func sampleSimulation() Simulation {
 	first.Notes = []string{"At most 500 pods per namespace can be held at once (maxGatedPerNamespace), so 20 others started without being paced"}
 	first.NodesPerWorkload, first.FullestNode = map[string]int{"web": 3, "api": 1}, map[string]float64{"web": 0.375, "api": 1}
 	first.Workloads = []report.Workload{{Name: "web", ReadySeconds: ptr(32500.0), LowestAvailability: 1}, {Name: "api", ReadySeconds: ptr(90.0), Restarts: 2, LowestAvailability: 0.5, LowestReadyPods: 1, LowestReadyOf: 2}}
+	first.Restarts = 2
 	runs := []report.Policy{first, simulatedRun("pace", 0, 20*time.Second, 1000, 0, paced)}
 	alone := simulatedRun("none", 41800, time.Minute, 1000, 3, bound)
 	alone.NodesPerWorkload = map[string]int{"web": 1200, "api": 1}
