@@ -119,8 +119,8 @@ func (e *errands) daemonPulls(node model.NodeID, image model.ImageID) {
 	if e.pulling(node, image) != "" {
 		return
 	}
-	name := "DaemonSet/kube-system/" + e.spec.Images[image].Name
-	group := engine.Group{ID: core.GroupID(name), Namespace: "kube-system", Workload: name, Class: core.ClassNodeCritical, Pool: e.nodes.pool(nil).id}
+	name := "DaemonSet/" + systemNamespace + "/" + e.spec.Images[image].Name
+	group := engine.Group{ID: core.GroupID(name), Namespace: systemNamespace, Workload: name, Class: core.ClassNodeCritical, Pool: e.nodes.pool(nil).id}
 	e.begin(engine.Pod{Phase: engine.PodBound}, group, node, []model.ImageID{image})
 }
 

@@ -1,8 +1,6 @@
 package policy
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/simulate/model"
@@ -37,9 +35,11 @@ func (f *feed) mayEvict(pod model.Pod) bool {
 	return w.Kind != scenario.Job && !isSystem(w)
 }
 
+const systemNamespace = "kube-system"
+
 // isSystem reports whether a workload is in a system namespace, or has the class of the system PriorityClasses.
 func isSystem(w *scenario.Workload) bool {
-	return w.Namespace == metav1.NamespaceSystem || w.Namespace == v1alpha1.Namespace || w.Class.Core() == core.ClassNodeCritical
+	return w.Namespace == systemNamespace || w.Namespace == v1alpha1.Namespace || w.Class.Core() == core.ClassNodeCritical
 }
 
 // isProtected reports whether a pod has work or data to lose. A pod that never ran has neither.
