@@ -216,8 +216,8 @@ func (id PodID) deletePod(w *World) {
 	if phase == PodGated {
 		w.held--
 	}
-	if p.takesRoom() && !w.sets[p.set].workload.avoidsTerminating() {
-		p.uncount(w)
+	if p.takesRoom() {
+		w.sets[p.set].workload.uncount(w, w.nodes[p.node], false)
 	}
 	grace := p.gracePeriod(w)
 	if grace == 0 {
@@ -239,13 +239,6 @@ func (p *pod) gracePeriod(w *World) time.Duration {
 
 func (p *pod) takesRoom() bool { return p.node != None && p.flags&podDaemon == 0 }
 
-// uncount takes a pod out of the counts by which the scheduler spreads its workload.
-func (p *pod) uncount(w *World) {
-	l := w.sets[p.set].workload
-	l.add(w, w.nodes[p.node], -1)
-	l.reconsider()
-}
-
 // exit takes a deleted pod off its node.
 func (id PodID) exit(w *World) {
 	p := &w.pods[id]
@@ -257,10 +250,8 @@ func (id PodID) exit(w *World) {
 		n.pods = slices.Delete(n.pods, i, i+1)
 	}
 	if p.takesRoom() {
-		if w.sets[p.set].workload.avoidsTerminating() {
-			p.uncount(w)
-		}
 		n := w.nodes[p.node]
+		w.sets[p.set].workload.uncount(w, n, true)
 		if !n.gone {
 			n.makeRoom(1)
 		}

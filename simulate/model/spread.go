@@ -45,10 +45,17 @@ func spreadRulesOf(s *scenario.Workload) *spreadRules {
 	return &r
 }
 
-// avoidsTerminating reports whether the scheduler still counts pods of the workload while they terminate. Required
-// anti-affinity does, and topology spread does not.
-func (l *workload) avoidsTerminating() bool {
-	return l.rules != nil && (l.rules.oncePerNode || l.rules.oncePerZone)
+// uncount takes a deleted pod out of the counts for its node and zone. It is called at the deletion, and again when the pod has
+// exited: required anti-affinity counts a terminating pod, and topology spread does not.
+func (l *workload) uncount(w *World, n *node, exited bool) {
+	l.noteCrowding(w.now)
+	if oncePerNode := l.rules != nil && l.rules.oncePerNode; oncePerNode == exited {
+		l.addOnNode(n, -1)
+	}
+	if oncePerZone := l.rules != nil && l.rules.oncePerZone; oncePerZone == exited {
+		l.byZone[n.group.zone]--
+	}
+	l.reconsider()
 }
 
 // ceiling is how many pods of a workload a node and its zone may have, and still take one more.

@@ -25,9 +25,9 @@ func anyRules(t *rapid.T, l *scenario.Workload) {
 }
 
 // keepsRules reports whether one more pod of a workload on a node keeps its required rules, as the Kubernetes documentation
-// defines them. It counts all pods but one anew.
+// defines them. It counts all pods but one anew. Only anti-affinity counts terminating pods.
 func keepsRules(w *World, l *workload, n *node, except PodID) bool {
-	keeps := func(key scenario.TopologyKey, allowed func(here, fewest int) bool) bool {
+	keeps := func(key scenario.TopologyKey, countsTerminating bool, allowed func(here, fewest int) bool) bool {
 		domain := func(n *node) int32 {
 			if key == scenario.ZoneKey {
 				return n.group.zone
@@ -40,18 +40,18 @@ func keepsRules(w *World, l *workload, n *node, except PodID) bool {
 				continue
 			}
 			pods[domain(other)] += len(slices.DeleteFunc(slices.Clone(other.pods), func(id PodID) bool {
-				return id == except || w.Pod(id).Workload != l.id
+				return id == except || w.Pod(id).Workload != l.id || w.Pod(id).Terminating && !countsTerminating
 			}))
 		}
 		return allowed(pods[domain(n)], slices.Min(slices.Collect(maps.Values(pods))))
 	}
 	for _, c := range l.spec.TopologySpreadConstraints {
-		if !keeps(c.TopologyKey, func(here, fewest int) bool { return here+1-fewest <= c.MaxSkew }) {
+		if !keeps(c.TopologyKey, false, func(here, fewest int) bool { return here+1-fewest <= c.MaxSkew }) {
 			return false
 		}
 	}
 	for _, term := range l.spec.PodAntiAffinity {
-		if !term.Preferred && !keeps(term.TopologyKey, func(here, _ int) bool { return here == 0 }) {
+		if !term.Preferred && !keeps(term.TopologyKey, true, func(here, _ int) bool { return here == 0 }) {
 			return false
 		}
 	}
