@@ -44,6 +44,8 @@ type Outcome struct {
 	FailedAttempts int64
 	// QPSExceeded counts pulls that kubelets refused because of registryPullQPS, PullCalls all pulls.
 	QPSExceeded, PullCalls int64
+	// QPSExceededPods counts the counted pods that had such a pull.
+	QPSExceededPods int64
 	// Waits has how long counted pods waited for each cause.
 	Waits report.Waits
 	// Longest is the counted pod that waited longest, Ready or not.
@@ -58,6 +60,8 @@ type Outcome struct {
 	// workload's pods on one node. DaemonSets are left out.
 	Nodes       map[string]int
 	FullestNode map[string]float64
+	// Concentration is the largest of those shares that stands for more than one pod.
+	Concentration float64
 	// Workloads has the figures of each workload, in the order of the scenario.
 	Workloads []report.Workload
 	// End is when nothing was left to happen, or the horizon. Events counts all events until then, and Digest is their
@@ -85,34 +89,42 @@ func (p *pod) waited(w *World, cause report.Cause, d time.Duration) {
 	}
 }
 
-// endBackOff counts how long a pod was in back-off after its last failed pull.
+// endBackOff counts how long a pod was in back-off. It comes before the kubelet does something for the pod.
 func (p *pod) endBackOff(w *World) {
-	if p.backoffLevel > 0 {
-		p.waited(w, p.waitsOn(), w.now.Sub(p.failedAt))
+	if p.flags&podBackingOff != 0 {
+		p.waited(w, p.waitsOn(w), w.now.Sub(p.syncedAt(w)))
+		p.flags &^= podBackingOff | podChanged
 	}
 }
 
-// waitsOn returns what a pod that is not Ready waits for now.
-func (p *pod) waitsOn() report.Cause {
-	switch {
-	case p.phase == PodPending:
-		return report.ForNode
-	case p.phase == PodPulled:
-		return report.ForStart
-	case p.phase == PodBinding && p.backoffLevel == 0:
-		return report.ForImages
-	case p.phase == PodGated || p.failed == Throttled:
+// waitsOn returns what a pod that is not Ready waits for now. Of several failed pulls, the first container's counts.
+func (p *pod) waitsOn(w *World) report.Cause {
+	switch p.phase {
+	case PodGated:
 		return report.ForLimit
-	case p.failed == QPSExceeded:
-		return report.ForKubelet
+	case PodPending:
+		return report.ForNode
+	case PodPulled:
+		return report.ForStart
 	}
-	return report.ForRegistry
+	for _, state := range p.states(&w.parts) {
+		switch state.failed {
+		case NoCause:
+		case Throttled:
+			return report.ForLimit
+		case QPSExceeded:
+			return report.ForKubelet
+		default:
+			return report.ForRegistry
+		}
+	}
+	return report.ForImages
 }
 
 // StepOutcome tells how a step of a Rollout went.
 type StepOutcome struct {
 	Step
-	// Image is the first image of the pods.
+	// Image is the image that the rollout changes.
 	Image ImageID
 	// Began and Ended are when the step began and was done. Ended is negative if it was not done, or if another revision
 	// came.
@@ -300,6 +312,9 @@ func (w *World) outcome() *Outcome {
 			pods, fullest := l.fullest()
 			o.Nodes[l.spec.Name] = l.footprint(w)
 			o.FullestNode[l.spec.Name] = float64(fullest) / float64(max(pods, 1))
+			if fullest > 1 {
+				o.Concentration = max(o.Concentration, o.FullestNode[l.spec.Name])
+			}
 		}
 		o.Workloads = append(o.Workloads, l.outcome(w.horizon))
 	}
@@ -326,7 +341,7 @@ func (w *World) outcome() *Outcome {
 
 // countUnfinished counts a pod that is not Ready when the run ends.
 func (p *pod) countUnfinished(w *World) {
-	w.out.Waits[p.waitsOn()] += w.horizon.Sub(p.created).Seconds()
+	w.out.Waits[p.waitsOn(w)] += w.horizon.Sub(p.created).Seconds()
 	if p.wanted != noWait {
 		p.noteWait(w)
 	}

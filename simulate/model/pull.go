@@ -40,6 +40,7 @@ type pull struct {
 	timer        kernel.Ticket
 	layers       []layerState // empty before stageLayers
 	nextToUnpack int          // first layer that is not unpacked
+	unpackedAt   kernel.Time  // when that layer will be, while unpacking
 	unpacking    bool
 	loading      int32 // downloads under way
 	onKnee       int32 // those of them that cross a link with a knee
@@ -85,10 +86,10 @@ func (n *node) unusedPull(w *World) (int32, *pull) {
 	return reuseOrNew(&w.pulls, &w.freePulls)
 }
 
-// pull is the CRI's PullImage for the next image that a pod needs.
+// pull is the CRI's PullImage for the current container of a pod.
 func (id PodID) pull(w *World, n *node) {
 	i, p := n.unusedPull(w)
-	im := w.pods[id].nextImage(w)
+	im := w.pods[id].currentImage(w)
 	w.pods[id].flags |= podBegan
 	*p = pull{id: i, pod: id, imageOnNode: imageOnNode{n, im}, grantedAt: -1, layers: p.layers[:0]}
 	if mirrors := im.registry.mirrors; len(mirrors) > 0 {
@@ -154,7 +155,7 @@ func (p *pull) send(w *World) time.Duration {
 		wait = r.rtt.Draw(&n.rtt)
 	default:
 		p.requests++
-		p.verdict = r.askFor(w, p.image, n.address, p.stage.request(), n.pool.plane.out)
+		p.verdict = r.askFor(w, p.imageOnNode, n.address, p.stage.request(), n.pool.plane.out)
 		p.accept(w)
 		wait = p.verdict.takes(wait)
 		if p.verdict == throttled && wait == 0 && !r.countsDenied {
@@ -342,8 +343,7 @@ func (p *pull) finish(w *World) {
 			w.observe(Event{Kind: OrphanPulled, Node: n.id, Pod: None, Image: im.id})
 		}
 	case cause == NoCause:
-		id.gotImage(w, im)
-		id.ensure(w)
+		id.startContainer(w)
 	default:
 		if cause == Throttled {
 			w.out.ThrottledAttempts++

@@ -45,6 +45,19 @@ func spreadRulesOf(s *scenario.Workload) *spreadRules {
 	return &r
 }
 
+// uncount takes a deleted pod out of the counts for its node and zone. It is called at the deletion, and again when the pod has
+// exited: required anti-affinity counts a terminating pod, and topology spread does not.
+func (l *workload) uncount(w *World, n *node, exited bool) {
+	l.noteCrowding(w.now)
+	if oncePerNode := l.rules != nil && l.rules.oncePerNode; oncePerNode == exited {
+		l.addOnNode(n, -1)
+	}
+	if oncePerZone := l.rules != nil && l.rules.oncePerZone; oncePerZone == exited {
+		l.byZone[n.group.zone]--
+	}
+	l.reconsider()
+}
+
 // ceiling is how many pods of a workload a node and its zone may have, and still take one more.
 type ceiling struct{ onNode, inZone int32 }
 

@@ -83,7 +83,7 @@ func (e *errands) leaveGroup(done *errand) {
 
 // update tells how far an errand is, and forgets one that is done.
 func (e *errands) update(node model.NodeID, changed *errand) {
-	changed.group.Images = e.registries.uses(changed.images, false)
+	changed.group.Images = e.registries.uses(changed.images)
 	changed.Pod = intake.Brings(changed.Pod, changed.group.Images, func(image core.Image) bool {
 		return e.world.Holds(node, model.ImageID(slices.Index(e.registries.images, image)))
 	})
@@ -119,8 +119,8 @@ func (e *errands) daemonPulls(node model.NodeID, image model.ImageID) {
 	if e.pulling(node, image) != "" {
 		return
 	}
-	name := "DaemonSet/kube-system/" + e.spec.Images[image].Name
-	group := engine.Group{ID: core.GroupID(name), Namespace: "kube-system", Workload: name, Class: core.ClassNodeCritical, Pool: e.nodes.pool(nil).id}
+	name := "DaemonSet/" + systemNamespace + "/" + e.spec.Images[image].Name
+	group := engine.Group{ID: core.GroupID(name), Namespace: systemNamespace, Workload: name, Class: core.ClassNodeCritical, Pool: e.nodes.pool(nil).id}
 	e.begin(engine.Pod{Phase: engine.PodBound}, group, node, []model.ImageID{image})
 }
 
