@@ -105,5 +105,4 @@ func TestStatusGivesOneCommandForEachStuckWorkload(t *testing.T) {
 	h.expect(h.run("status"), ExitOK, "2 holds cannot end without you",
 		"kubectl pace expedite deploy/api -n shop --now --reason stuck", "kubectl pace expedite node/worker --now --reason stuck",
 		"Pace holds nothing in namespace shop, because the API server rejected a release 8s ago", "Pace holds no further node")
-	t.Log(h.out.String())
 }

@@ -240,8 +240,8 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 // noteStarted counts a release and ends what was said of its hold.
 func (r *releaser) noteStarted(s *start) {
 	reason := s.release.Reason
-	r.suspensions.released(r.clock.Now(), s.object)
 	if _, isNode := s.object.(*corev1.Node); isNode {
+		r.suspensions.released(r.clock.Now(), s.object)
 		r.metrics.NodeReleases.WithLabelValues(string(reason)).Inc()
 		return
 	}
@@ -249,6 +249,7 @@ func (r *releaser) noteStarted(s *start) {
 		r.metrics.Releases.WithLabelValues(string(reason)).Inc()
 	}
 	if pod, isPod := s.object.(*corev1.Pod); isPod {
+		r.suspensions.released(r.clock.Now(), pod)
 		r.explainer.Released(pod, reason)
 		r.restorer.spared[kube.OwnerOf(pod)] = s.release.Rest
 		return

@@ -112,7 +112,7 @@ func (s *suspensions) released(now time.Time, object client.Object) {
 }
 
 // hadHold reports whether releasing an object proves that gates or taints can be removed. A new node may be released
-// without ever having been tainted, and the step of a Rollout is released without a write.
+// without ever having been tainted.
 func hadHold(object client.Object) bool {
 	switch o := object.(type) {
 	case *corev1.Pod:

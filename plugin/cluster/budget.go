@@ -105,8 +105,10 @@ func BudgetRows(b *v1alpha1.PullBudget) []view.Budget {
 		row.Window, row.Day = usagesOf(&a)
 		row.WouldSave = savings(row)
 	}
+	// Pace's own image may share a registry that has never been short of anything.
+	isLimited := slices.ContainsFunc(rows, func(row view.Budget) bool { return row.Limit != nil || row.Learned != nil })
 	for _, c := range b.Status.Conditions {
-		if c.Status == metav1.ConditionFalse {
+		if c.Status == metav1.ConditionFalse && (isLimited || c.Type != v1alpha1.ConditionOwnImageApart) {
 			rows[0].Problems = append(rows[0].Problems, view.Condition{Type: c.Type, Reason: c.Reason, Message: c.Message})
 		}
 	}
