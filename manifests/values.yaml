@@ -31,7 +31,8 @@ egress:
 
 # The permission to evict pods. Pace replaces pods whose pull was throttled, and restarts running pods to rebalance.
 evictions: true
-# The permission to create and delete pods that pre-pull images.
+# The permission to create and delete pods that pre-pull images. With both evictions and prePulls, the failsafe may
+# also delete a gated pod whose release is rejected.
 prePulls: true
 # The permission to create a PullBudget for each registry that pods pull from. With null, a new installation has
 # it, and an upgrade leaves it as it is. Argo CD renders every sync as a new installation.
