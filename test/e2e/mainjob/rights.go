@@ -189,9 +189,11 @@ func matrix(namespace string, people map[string]subject) []row {
 			{"bind", "rbac.authorization.k8s.io", "clusterroles", "", ""}, {"impersonate", "", "users", "", ""}, {"impersonate", "", "serviceaccounts", "", own},
 			{"patch", v1alpha1.Group, "pullbudgets", "hub", ""}, {"create", v1alpha1.Group, "pacepolicies", "", ""},
 		}},
-		{failsafe, true, []right{{"patch", "", "pods", "", namespace}, {"list", "", "pods", "", ""}}},
+		// An admission policy limits its deletions to gated pods, which the case threat-model tries.
+		{failsafe, true, []right{{"patch", "", "pods", "", namespace}, {"list", "", "pods", "", ""}, {"delete", "", "pods", "", namespace}}},
 		{failsafe, false, []right{
-			{"get", "", "secrets", "", own}, {"create", "", "pods", "", own}, {"create", "", "pods", "", namespace}, {"delete", "", "pods", "", namespace},
+			{"get", "", "secrets", "", own}, {"create", "", "pods", "", own}, {"create", "", "pods", "", namespace}, {"create", "", "pods/eviction", "", namespace},
+			{"deletecollection", "", "pods", "", namespace},
 			{"patch", "", "pods/status", "", namespace}, {"patch", "admissionregistration.k8s.io", hooks, "pacer", ""},
 			{"patch", v1alpha1.Group, "pullbudgets/status", "hub", ""}, {"get", "", "secrets", "", namespace}, {"create", "", "pods/exec", "", namespace},
 			{"update", "coordination.k8s.io", "leases", "pullpace-turn", own},

@@ -91,8 +91,8 @@ func proven(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		wrong = errors.Join(wrong, fmt.Errorf("a pod that is not paced has annotations %v and gates %v, want it seen and not held", made[0].Annotations, made[0].Spec.SchedulingGates))
 	}
 	out := s.Kubectl(ctx, "pace", "install", "--image", s.Host.Name()+"/pacer:1", "--dry-run=server")
-	if out.Code != 1 || !strings.Contains(out.Stderr, fmt.Sprintf("PullBudget %q paces", s.Name)) {
-		wrong = errors.Join(wrong, fmt.Errorf("an image from an account that is paced: want exit code 1 and why:\n%s", out))
+	if out.Code != 0 || !strings.Contains(out.Stdout, fmt.Sprintf("own image shares the quota of PullBudget %q", s.Name)) {
+		wrong = errors.Join(wrong, fmt.Errorf("an image from an account that is paced: want exit code 0 and a warning:\n%s", out))
 	}
 	return errors.Join(wrong, checkOwnPodsNotHeld(ctx, s))
 }
