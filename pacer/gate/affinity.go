@@ -24,8 +24,9 @@ const (
 	secondChoice = 5
 )
 
-// noNode is a name that no node has.
-const noNode = "no-node.pullpace.dev"
+// noNode is a name that no node has. It does not mention Pace, because the affinity of a running pod cannot be changed, and
+// so outlives an uninstallation.
+const noNode = "no-such-node.invalid"
 
 // place adds the nodes of a release to a pod's node affinity, and returns how many terms it added. None of them is a
 // required one: that would stay on the running pod, and keep autoscalers from replacing its node.

@@ -27,7 +27,7 @@ func term(expressions ...corev1.NodeSelectorRequirement) corev1.NodeSelectorTerm
 // nowhere returns a term with these expressions that matches no node.
 func nowhere(expressions ...corev1.NodeSelectorRequirement) corev1.PreferredSchedulingTerm {
 	return corev1.PreferredSchedulingTerm{Weight: 100, Preference: corev1.NodeSelectorTerm{
-		MatchExpressions: expressions, MatchFields: []corev1.NodeSelectorRequirement{on("metadata.name", "no-node.pullpace.dev")}}}
+		MatchExpressions: expressions, MatchFields: []corev1.NodeSelectorRequirement{on("metadata.name", "no-such-node.invalid")}}}
 }
 
 // weights returns the sum of the weights that a pod without preferences of its own gives each host.

@@ -126,7 +126,7 @@ func TestASecondChoiceTakesNoPodFromTheFirst(t *testing.T) {
 	}
 	standIn := prefer(100, "node-2")
 	standIn.Preference.MatchFields = []corev1.NodeSelectorRequirement{
-		{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{"no-node.pullpace.dev"}}}
+		{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{"no-such-node.invalid"}}}
 	for name, tc := range map[string]struct {
 		running []int
 		second  int32
