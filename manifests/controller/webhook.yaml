@@ -189,6 +189,27 @@ webhooks:
     matchLabels: {pullpace.dev/pace: enabled}
     matchExpressions:
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, pullpace-system]}
+# Lets everything go before our namespace is deleted: nobody is left after that who could.
+- name: removal.pullpace.dev
+  admissionReviewVersions: [v1]
+  clientConfig:
+    service: {name: pacer, namespace: pullpace-system, path: /remove-namespace, port: 443}
+  failurePolicy: Ignore
+  sideEffects: NoneOnDryRun
+  timeoutSeconds: 30
+  matchPolicy: Equivalent
+  reinvocationPolicy: Never
+  rules:
+  - apiGroups: [""]
+    apiVersions: [v1]
+    operations: [DELETE]
+    resources: [namespaces]
+    scope: Cluster
+  namespaceSelector:
+    matchLabels: {kubernetes.io/metadata.name: pullpace-system}
+  matchConditions:
+  - name: our-own
+    expression: "request.name == 'pullpace-system'"
 # Reverts what other admission controllers change in a release, because the policy pacer-updates would reject their
 # changes as Pace's own. It receives only the controller's second attempt to release a held object.
 - name: releases.pullpace.dev
@@ -217,24 +238,3 @@ webhooks:
     expression: >-
       oldObject.metadata.?labels[?'pullpace.dev/held'].hasValue() || oldObject.metadata.?annotations[?'pullpace.dev/saved'].hasValue() ||
       oldObject.spec.?taints.orValue([]).exists(t, t.key == 'pullpace.dev/held')
-# Lets everything go before our namespace is deleted: nobody is left after that who could.
-- name: removal.pullpace.dev
-  admissionReviewVersions: [v1]
-  clientConfig:
-    service: {name: pacer, namespace: pullpace-system, path: /remove-namespace, port: 443}
-  failurePolicy: Ignore
-  sideEffects: NoneOnDryRun
-  timeoutSeconds: 30
-  matchPolicy: Equivalent
-  reinvocationPolicy: Never
-  rules:
-  - apiGroups: [""]
-    apiVersions: [v1]
-    operations: [DELETE]
-    resources: [namespaces]
-    scope: Cluster
-  namespaceSelector:
-    matchLabels: {kubernetes.io/metadata.name: pullpace-system}
-  matchConditions:
-  - name: our-own
-    expression: "request.name == 'pullpace-system'"

@@ -45,3 +45,4 @@ spec:
       - /webhooks/4/clientConfig/caBundle
       - /webhooks/5/clientConfig/caBundle
       - /webhooks/6/clientConfig/caBundle
+      - /webhooks/7/clientConfig/caBundle
