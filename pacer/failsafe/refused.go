@@ -62,7 +62,7 @@ func (f *Failsafe) stillApplies(now time.Time, o client.Object, reason string) b
 	case reasonFailsafe:
 		return !f.watch.Fresh(now)
 	case reasonSuspended:
-		return f.isSuspended(o) && endsWithSuspension(o)
+		return f.isSuspended(o) && endsWithSuspension(o, now)
 	}
 	return isExpired(o, now)
 }
@@ -73,9 +73,12 @@ func (f *Failsafe) isSuspended(o client.Object) bool {
 }
 
 // endsWithSuspension reports whether a hold ends early where holds are suspended: it keeps something from starting, and
-// no person asked for that. A Deployment that is not paused rolls out with Pace's values too.
-func endsWithSuspension(o client.Object) bool {
-	if pod, isPod := o.(*corev1.Pod); isPod && (gate.ForeignGate(pod) || isHeldFor(pod, reasonPaused)) {
+// no person asked for that. A Deployment that is not paused rolls out with Pace's values too. A pause counts only until
+// the hold expires, because the policy may also keep the controller from updating the pod's condition.
+func endsWithSuspension(o client.Object, now time.Time) bool {
+	pod, isPod := o.(*corev1.Pod)
+	isPaused := isHeldFor(o, reasonPaused) && !isExpired(o, now)
+	if isPaused || isPod && gate.ForeignGate(pod) {
 		return false
 	}
 	return blocksStart(o)

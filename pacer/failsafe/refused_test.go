@@ -124,6 +124,20 @@ func TestOnlyPodsThatAnOwnerReplacesAreDeletedWhereHoldsAreSuspended(t *testing.
 	}
 }
 
+func TestAPauseProtectsAPodOnlyUntilItsHoldExpires(t *testing.T) {
+	t.Parallel()
+	b := refusingBench(t, pod(0, time.Minute, ofReplicaSet, because(reasonPaused)))
+	b.suspend("shop")
+	b.pass(time.Minute-time.Second, true)
+	if len(b.podNames()) != 1 {
+		t.Fatal("the pod was replaced during its pause")
+	}
+	b.pass(time.Minute, true)
+	if len(b.podNames()) != 0 {
+		t.Error("the pod is still held a minute after its hold expired")
+	}
+}
+
 func TestThePodIsReleasedAndNotReplacedIfOnlyTheControllerIsRejected(t *testing.T) {
 	t.Parallel()
 	b := makeBench(t, pod(0, aDay, ofReplicaSet), pod(1, aDay))
