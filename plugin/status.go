@@ -307,6 +307,7 @@ func addShadowCounts(model *view.Shadow, status *v1alpha1.ShadowStatus, now time
 	for _, c := range counts {
 		model.Pods, model.Rollouts, model.HeldForNothing = model.Pods+c.Pods, model.Rollouts+c.Rollouts, model.HeldForNothing+c.HeldForNothing
 		model.Throttled, model.Saved, model.Paged = model.Throttled+c.Throttled, model.Saved+c.Saved, model.Paged+c.Paged
+		model.Evicted += c.Evicted
 		noteLongest(c.LongestSeconds, c.LongestWorkload)
 	}
 	for _, h := range status.Holds {

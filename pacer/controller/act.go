@@ -27,9 +27,9 @@ import (
 // patchesInFlight is how many objects a turn patches at the same time.
 const patchesInFlight = 8
 
-// act carries out a decision and returns how many pods started. It writes the books before it releases
+// release carries out the releases of a decision and returns how many pods started. It writes the books before it releases
 // anything: after a crash in between, pods wait longer, and the limit is not overspent.
-func (t *Turn) act(ctx context.Context, d engine.Decision) (int, error) {
+func (t *Turn) release(ctx context.Context, d engine.Decision) (int, error) {
 	excess := t.nodes.hold(ctx, d)
 	t.nodes.tidy(ctx, d)
 	starts := t.releaser.choose(d, excess)

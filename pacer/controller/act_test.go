@@ -55,7 +55,7 @@ func TestPodsGoWhereAPlaceIsKeptForThem(t *testing.T) {
 		{Group: id, Count: 3, Reason: core.Budget, Node: "n2", Nodes: []core.NodeID{"n2"}, Only: true},
 		{Group: id, Count: 1, Reason: core.Budget, Nodes: []core.NodeID{"n3"}},
 	}}
-	if went, err := b.turn.act(t.Context(), d); err != nil || went != 7 {
+	if went, err := b.turn.release(t.Context(), d); err != nil || went != 7 {
 		t.Fatalf("%d pods went, %v; want 7", went, err)
 	}
 	got := map[string]int{}

@@ -63,7 +63,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	turn := newTurn(turnConfig{Options: o, client: c, live: live, cache: mgr.GetCache(), clock: clock, events: events, metrics: metrics,
 		engine:     tape.NewEngine(engine.Config{Seed: rand.Uint64()}, o.Version, trace),
 		registries: clients.Open, logins: clients.Logins, prover: prover, price: admit.Price, autoscaler: admit.Autoscaler})
-	turn.evictions.mayGate = prover.MayGate
+	turn.mayGate = prover.MayGate
 	turn.prober.AskFrom(c, o.Namespace, turn.objects.tracker.EgressOf)
 	questions := turn.steps.questions
 	rollouts := argo.NewWatch(questions.Allowed, metrics.Bypassed)
@@ -164,8 +164,7 @@ func newTurn(c turnConfig) *Turn {
 	restorer := newRestorer(c.client, c.events, c.price, suspensions)
 	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics,
 		suspensions: suspensions, tidyAgainAt: map[types.UID]time.Time{}}
-	evictor := newEvictor(c.client, c.events, c.metrics, suspensions, feed.wake)
-	evictions := &evictions{evictor: evictor, engines: engines, rights: rights}
+	evictor := newEvictor(c.client, c.events, c.metrics, feed.wake)
 	return &Turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		standby: &standby{cache: c.cache, served: map[types.UID]*appsv1.ReplicaSet{}},
@@ -174,7 +173,7 @@ func newTurn(c turnConfig) *Turn {
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, suspensions: suspensions},
 		nodes: nodes, restorer: restorer, suspensions: suspensions,
-		evictor: evictor, evictions: evictions, disruption: newDisruption(c.client, c.events), rebalancer: &rebalancer{client: c.client, evictor: evictor, engines: engines, rights: rights},
+		evictor: evictor, disruption: newDisruption(c.client, c.events),
 		registries: &registries{client: c.client, logins: c.logins},
 		steps: &rolloutSteps{client: c.client, events: c.events, questions: argo.NewQuestions(c.clock, feed.wake), objects: objects,
 			engines: engines, explainer: explainer, patchedAt: map[rolloutPatch]time.Time{}},

@@ -132,7 +132,7 @@ func TestARefusedPodMovesToANodeThatHasItsImage(t *testing.T) {
 	}
 	b.see()
 	gates := false
-	b.turn.evictions.mayGate = func() bool { return gates }
+	b.turn.mayGate = func() bool { return gates }
 	pass()
 	b.pod(1) // the next one would start without a gate, and could be refused on n1 again
 	gates = true

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -13,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
@@ -28,20 +29,25 @@ const evictionTimeout = 3 * time.Second
 // maxEvictionsInFlight bounds the load on the API server. Pods beyond it are chosen again in a later turn.
 const maxEvictionsInFlight = 64
 
-// eviction is one pod to evict, and why.
-type eviction struct {
-	pod *corev1.Pod
-	// reason is that of the Event, and the label of the metric. note is the text of the Event.
-	reason v1alpha1.EvictionReason
-	note   string
-	// ifRefused begins a warning for the case that the API server refuses. Empty: a refusal is only logged.
-	ifRefused string
-	// movingSince marks the pod first, so that admission sends its successor to a node that has the image. Zero: no mark.
-	movingSince time.Time
+// evictionNote returns the text of the Event on an evicted pod.
+func evictionNote(e engine.Eviction) string {
+	switch e.Reason {
+	case engine.EvictToCachedImage:
+		return fmt.Sprintf("Pace evicts this pod, because it is waiting for the registry while another node has its image and enough capacity. "+
+			"Its replacement starts on %s now.", e.Node)
+	case engine.EvictToRetryPull:
+		return "Pace evicts this pod, because the registry has quota again and the kubelet's back-off would last up to 5 more minutes. " +
+			"Its replacement pulls now."
+	case engine.EvictToRebalance:
+		return fmt.Sprintf("Pace restarts this pod to rebalance its workload, which was concentrated on few nodes to save pulls. "+
+			"A new pod starts on %s, which has the image. To turn this off, set placement.rebalance: false in the PacePolicy.", e.Node)
+	}
+	return "The nodes that have this pod's image lack capacity. Pace evicts the pod, and its replacement may run on any node."
 }
 
-// needsGate reports whether the eviction helps only if Pace can choose when and where the replacement starts.
-func (ev eviction) needsGate() bool { return ev.reason != v1alpha1.EvictedUnschedulable }
+// stillRestricted begins the warning on an unschedulable pod that could not be evicted. Only that pod needs a person then.
+const stillRestricted = "The nodes that have this pod's image lack capacity. Delete the pod, so that its replacement may run on any node. " +
+	"The API server rejected the eviction: "
 
 // evictor carries out all evictions of the controller. It does so in the background, so that a slow answer delays no turn.
 // It is safe for concurrent use.
@@ -51,53 +57,49 @@ type evictor struct {
 	metrics *metrics.Metrics
 	wake    func() // asks for another turn soon
 	running sync.WaitGroup
-	// suspensions is read only by start, which the turn calls.
-	suspensions *suspensions
 
 	mu       sync.Mutex
 	inFlight map[core.PodID]bool
-	changed  []core.PodID // pods that were not evicted because they had changed since we saw them
+	failures []engine.Event // for the next turn
 }
 
-func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, suspensions *suspensions, wake func()) *evictor {
-	return &evictor{client: c, events: events, metrics: metrics, suspensions: suspensions, wake: wake, inFlight: map[core.PodID]bool{}}
+func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, wake func()) *evictor {
+	return &evictor{client: c, events: events, metrics: metrics, wake: wake, inFlight: map[core.PodID]bool{}}
 }
 
 // start begins an eviction and returns at once.
-func (e *evictor) start(ctx context.Context, ev eviction) {
-	if ev.needsGate() && e.suspensions.has(ev.pod.Namespace) {
-		return
-	}
-	id := kube.PodID(ev.pod)
+func (e *evictor) start(ctx context.Context, now time.Time, pod *corev1.Pod, eviction engine.Eviction) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.inFlight[id] || len(e.inFlight) >= maxEvictionsInFlight {
+	if e.inFlight[eviction.Pod] || len(e.inFlight) >= maxEvictionsInFlight {
 		return
 	}
-	e.inFlight[id] = true
+	e.inFlight[eviction.Pod] = true
 	e.running.Go(func() {
 		ctx, cancel := context.WithTimeout(ctx, evictionTimeout)
 		defer cancel()
-		err := e.evict(ctx, ev)
-		e.reportError(ctx, ev, err)
-		e.finish(id, err)
+		err := e.evict(ctx, now, pod, eviction)
+		rejected := err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err)
+		if rejected {
+			e.reportError(ctx, pod, eviction, err)
+		}
+		e.finish(eviction.Pod, err, rejected)
 	})
 }
 
-// evict evicts a pod unless it is protected. The preconditions make sure that the pod is still as we judged it: it may have
-// started meanwhile, or got an annotation.
-func (e *evictor) evict(ctx context.Context, ev eviction) error {
-	pod := ev.pod
+// evict evicts a pod unless it is protected. The preconditions make sure that the pod is still as the engine judged it: it may
+// have started meanwhile, or got an annotation.
+func (e *evictor) evict(ctx context.Context, now time.Time, pod *corev1.Pod, eviction engine.Eviction) error {
 	if protection := kube.Protection(pod); protection != "" {
-		log.FromContext(ctx).Info("pod not evicted, because it is protected", "pod", client.ObjectKeyFromObject(pod), "by", protection)
-		return nil
+		return fmt.Errorf("it is protected by %s", protection)
 	}
-	if !ev.movingSince.IsZero() {
-		pod = pod.DeepCopy()
-		gate.MarkMoving(pod, ev.movingSince)
-		if err := patch(ctx, e.client, ev.pod, pod); err != nil {
+	if eviction.Reason == engine.EvictToRebalance { // the mark tells admission to gate the successor
+		marked := pod.DeepCopy()
+		gate.MarkMoving(marked, now)
+		if err := patch(ctx, e.client, pod, marked); err != nil {
 			return err
 		}
+		pod = marked
 	}
 	name := metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}
 	unchanged := metav1.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}
@@ -105,38 +107,36 @@ func (e *evictor) evict(ctx context.Context, ev eviction) error {
 	if err := e.client.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: name}, request); err != nil {
 		return err
 	}
-	e.metrics.Evictions.WithLabelValues(string(ev.reason)).Inc()
-	e.events.Eventf(pod, nil, corev1.EventTypeNormal, string(ev.reason), "Evict", "%s", ev.note)
-	log.FromContext(ctx).Info("pod evicted", "pod", client.ObjectKeyFromObject(pod), "node", pod.Spec.NodeName, "reason", ev.reason)
+	e.metrics.Evictions.WithLabelValues(string(eviction.Reason)).Inc()
+	e.events.Eventf(pod, nil, corev1.EventTypeNormal, string(eviction.Reason), "Evict", "%s", evictionNote(eviction))
+	log.FromContext(ctx).Info("pod evicted", "pod", client.ObjectKeyFromObject(pod), "node", pod.Spec.NodeName, "reason", eviction.Reason,
+		"successorNode", eviction.Node)
 	return nil
 }
 
-func (e *evictor) reportError(ctx context.Context, ev eviction, err error) {
-	if err == nil || apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
-		return
-	}
+func (e *evictor) reportError(ctx context.Context, pod *corev1.Pod, eviction engine.Eviction, err error) {
 	e.metrics.EvictionErrors.Inc()
-	log.FromContext(ctx).Error(err, "pod not evicted", "pod", client.ObjectKeyFromObject(ev.pod), "reason", ev.reason)
-	if ev.ifRefused != "" {
-		e.events.Eventf(ev.pod, nil, corev1.EventTypeWarning, string(core.ReleaseRefused), "Evict", "%s", wording.Event(ev.ifRefused+err.Error()))
+	log.FromContext(ctx).Error(err, "pod not evicted", "pod", client.ObjectKeyFromObject(pod), "reason", eviction.Reason)
+	if eviction.Reason == engine.EvictUnschedulable {
+		e.events.Eventf(pod, nil, corev1.EventTypeWarning, string(core.ReleaseRefused), "Evict", "%s", wording.Event(stillRestricted+err.Error()))
 	}
 }
 
-func (e *evictor) finish(id core.PodID, err error) {
+func (e *evictor) finish(id core.PodID, err error, rejected bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	delete(e.inFlight, id)
-	if apierrors.IsConflict(err) {
-		e.changed = append(e.changed, id)
+	if err != nil && !apierrors.IsNotFound(err) {
+		e.failures = append(e.failures, engine.Event{NotEvicted: &engine.NotEvicted{Pod: id, Rejected: rejected}})
 		e.wake()
 	}
 }
 
-// takeChanged returns the pods whose eviction met a conflict since the last call.
-func (e *evictor) takeChanged() []core.PodID {
+// takeFailures returns an event for each eviction that has failed since the last call.
+func (e *evictor) takeFailures() []engine.Event {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	changed := e.changed
-	e.changed = nil
-	return changed
+	failures := e.failures
+	e.failures = nil
+	return failures
 }

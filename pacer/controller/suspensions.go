@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -67,6 +68,11 @@ func (s *suspensions) restore(report refusal.Report) {
 }
 
 func (s *suspensions) has(namespace string) bool { return s.byNamespace[namespace] != nil }
+
+// namespaces returns where holds of pods are suspended, sorted.
+func (s *suspensions) namespaces() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.byNamespace)), func(name string) bool { return name == "" })
+}
 
 // refused suspends holds around an object if err is a rejection of its release. Pre-pull pods do not count, because
 // nobody waits for them.

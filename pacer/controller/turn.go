@@ -5,8 +5,8 @@
 // expired. A replica may die at any moment, and the next one goes on from what is in the cluster: what
 // each account has left is in the status of PullBudgets, and releases are marks on pods.
 //
-// What it does not do: it decides no hold and no release itself, except that it ends holds that nobody may
-// keep any more. It evicts a running pod only to rebalance its workload, and never one that [kube.Protection] protects.
+// What it does not do: it decides no hold, release or eviction itself, except that it ends holds that nobody may
+// keep any more.
 package controller
 
 import (
@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"reflect"
 	"slices"
 	"time"
 
@@ -28,6 +29,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/heartbeat"
+	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/readings"
@@ -51,16 +53,16 @@ type Turn struct {
 	prober     *readings.Prober
 	hinter     *hinter
 	rights     *rights
-	autoscaler func() bool // reports whether a cluster-autoscaler runs
+	autoscaler func() bool       // reports whether a cluster-autoscaler runs
+	mayGate    func() bool       // reports whether new pods get the gate; nil: they do
+	abilities  *engine.Abilities // as the engines last observed them
 
 	// These act.
 	releaser   *releaser
 	nodes      *nodeHolds
 	evictor    *evictor
-	evictions  *evictions
 	restorer   *restorer
 	disruption *disruption
-	rebalancer *rebalancer
 	registries *registries
 	steps      *rolloutSteps
 
@@ -68,15 +70,16 @@ type Turn struct {
 	suspensions *suspensions
 
 	// These report.
-	decisions decisionLog
-	books     *status.Books
-	orders    *status.Orders
-	explainer *status.Explainer
-	alarms    *status.Alarms
-	budgets   *status.Budgets
-	risks     *risks
-	heart     *heartbeat.Writer
-	self      client.ObjectKey // the pod that this program runs in
+	decisions     decisionLog
+	books         *status.Books
+	orders        *status.Orders
+	explainer     *status.Explainer
+	alarms        *status.Alarms
+	budgets       *status.Budgets
+	risks         *risks
+	concentration concentration
+	heart         *heartbeat.Writer
+	self          client.ObjectKey // the pod that this program runs in
 }
 
 // engines are the engine that acts, and the one for policies in mode Shadow, which only counts what it would do.
@@ -186,10 +189,10 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	now := began
 	t.observe(ctx, now)
 	d := t.engines.acting.Decide(now)
-	released, actErr := t.act(ctx, d)
+	acted := actor{ctx: ctx, turn: t}
+	intake.CarryOut(d, &acted)
+	released := acted.released
 	t.decisions.turn(ctx, t.objects.tracker, d, released)
-	t.evictions.replaceStuck(ctx, t.clock.Now())
-	t.evictions.replaceRefused(ctx, d)
 	if released > 0 {
 		// The releases took units. What is reported below must show what is left after them.
 		now = t.clock.Now()
@@ -200,9 +203,9 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	t.prober.LookAt(ctx, t.objects.tracker.NewImages(), t.objects.budgetOf)
 	t.engines.observe(now, t.restorer.settle(ctx, now, t.objects.tracker, d.Failing)...)
 	t.disruption.settle(ctx, now, t.objects, d, t.engines.acting.Price)
-	t.rebalancer.look(ctx, now)
+	t.concentration.update(d.Spread, t.engines.acting.Engine, t.rights.evictPods)
 	t.registries.find(ctx, now, t.objects)
-	if err := errors.Join(actErr, t.report(ctx, now, d)); err != nil {
+	if err := errors.Join(acted.err, t.report(ctx, now, d)); err != nil {
 		t.metrics.TurnErrors.Inc()
 		return now.Add(time.Second), err
 	}
@@ -237,7 +240,17 @@ func (t *Turn) observe(ctx context.Context, now time.Time) {
 	t.suspensions.expire(ctx, now)
 	t.rights.check(ctx, now)
 	t.engines.observe(now, slices.Concat(tracker.NodesHoldable(now, t.rights.holdNodes), tracker.ClusterAutoscaler(now, t.autoscaler()),
-		tracker.MayEvict(t.rights.evictPods), tracker.Advance(now))...)
+		t.evictor.takeFailures(), t.changedAbilities(), tracker.Advance(now))...)
+}
+
+// changedAbilities returns an event if the controller can do more or less than in the last turn.
+func (t *Turn) changedAbilities() []engine.Event {
+	next := &engine.Abilities{Evict: t.rights.evictPods, Gate: t.mayGate == nil || t.mayGate(), SuspendedIn: t.suspensions.namespaces()}
+	if reflect.DeepEqual(next, t.abilities) {
+		return nil
+	}
+	t.abilities = next
+	return []engine.Event{{Abilities: next}}
 }
 
 // observePulls passes events on to the engines, and counts and logs the failed pulls among them.
@@ -286,7 +299,7 @@ func (t *Turn) report(ctx context.Context, now time.Time, d engine.Decision) err
 	t.steps.resumePaused(ctx, now)
 	t.steps.abortFailing(ctx, now, d)
 	shadow := &t.engines.shadow
-	t.metrics.Show(metrics.Turn{Decision: d, State: summary.State, Tracker: tracker, Shadows: shadow.record, WouldHold: shadow.held(), Risks: t.risks.byBudget, Crowded: len(t.rebalancer.crowded)})
+	t.metrics.Show(metrics.Turn{Decision: d, State: summary.State, Tracker: tracker, Shadows: shadow.record, WouldHold: shadow.held(), Risks: t.risks.byBudget, Crowded: len(t.concentration.crowded)})
 	return t.books.Write(ctx, now, summary, false)
 }
 
@@ -296,6 +309,6 @@ func (t *Turn) summary(d engine.Decision) *status.Turn {
 		Decision: d, State: t.engines.acting.Export(), Tracker: t.objects.tracker,
 		Budgets: t.objects.budgets, Policies: t.objects.policies, Invalid: t.objects.rules.Invalid(), Rules: t.objects.rules,
 		Self: t.self, NodesBarred: t.rights.barred(), Shadows: t.engines.shadow.statuses(t.clock.Now(), t.objects.tracker), Risks: t.risks.byBudget,
-		Crowded: t.rebalancer.crowded,
+		Crowded: t.concentration.crowded,
 	}
 }

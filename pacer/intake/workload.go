@@ -37,6 +37,12 @@ func (w *Workload[T]) Current(r *Revision[T]) bool {
 	return !slices.ContainsFunc(w.Revisions, func(other *Revision[T]) bool { return other.Number > r.Number })
 }
 
+// IsSteady reports whether the workload can spare a pod for a moment: it wants several, all are ready, and no rollout is under
+// way.
+func (w *Workload[T]) IsSteady(wanted, ready int) bool {
+	return w.Settled && wanted >= 2 && ready >= wanted
+}
+
 // GoesBack reports whether pods of a revision belong to a rollback, until that is complete. The revision is current
 // and was so before, or an earlier one was created after it. Only going back to an old template leads to that.
 func (w *Workload[T]) GoesBack(r *Revision[T]) bool {

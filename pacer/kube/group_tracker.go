@@ -76,6 +76,11 @@ func (t *groupTracker) translate(p *trackedPod) {
 	if previous != groupID {
 		t.joinGroup(groupID, g, c, p)
 	}
+	if known := t.groups.byID[groupID]; known.announced.Mode != g.Mode {
+		known.announced.Mode = g.Mode
+		known.announced = t.currentGroup(known)
+		t.events.emit(engine.Event{Group: new(known.announced)})
+	}
 	t.announcePod(p, target)
 	if previous != groupID {
 		t.leaveGroup(previous, p.id)
@@ -97,7 +102,12 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 			g.Follow = spreadRulesOf(p.object, spec.Affinity, ns.labels).followWishes(g.Follow, p.owner.Kind)
 		}
 	}
+	if !ns.paced {
+		g.Mode = ""
+	}
+	g.Owner = engine.Owner{Replaces: isMadeAgain(p.object), System: neverHeld(p.object)}
 	identity = g
+	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
 	g.Login = LoginOf(p.object)
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
 	return g, identity
@@ -116,7 +126,7 @@ func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c constraints,
 	if known == nil {
 		g.ID = id
 		g.Pool = t.pools.usePool(c)
-		known = &trackedGroup{owner: p.owner, set: p.set, announced: g, pods: map[core.PodID]*trackedPod{},
+		known = &trackedGroup{owner: p.owner, set: p.set, announced: g, pods: map[core.PodID]*trackedPod{p.id: p},
 			held: map[core.PodID]*trackedPod{}}
 		t.groups.byID[id] = known
 		t.capacity.invalidateGroups()
@@ -158,6 +168,12 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		next.ForeignGate = gate.ForeignGate(p.object)
 	case engine.PodBound:
 		next.Started = startedImages(p.running)
+		next.Ran = everRan(p.object)
+		next.Retrying = showsFailedAttempt(p.object)
+	case engine.PodUnschedulable:
+		next.Restricted = gate.Only(p.object) && len(p.object.Spec.SchedulingGates) == 0
+	case engine.PodPulled:
+		next.Ran = true
 	}
 	if update(&p.announced, next) {
 		t.events.emit(engine.Event{Pod: &next})
@@ -198,7 +214,10 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	w := t.workloads.knownWorkload(g.owner)
 	next.Paused = w.paused
 	next.Resumed = w.resumedAt
+	next.Owner.Gated = t.isGated(g, w)
+	next.Owner.Settled = false
 	if r := t.workloads.sets[g.set]; r != nil {
+		next.Owner.Settled = w.IsSteady(r.Wanted, r.readyPods)
 		more, last := w.Ahead(&r.setRevision, next.Lane)
 		next.More = more
 		if last != nil {
@@ -207,6 +226,12 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 		}
 	}
 	return next
+}
+
+// isGated reports whether admission in Enforce mode can put the gate on the next pod of a group.
+func (t *groupTracker) isGated(g *trackedGroup, w *trackedWorkload) bool {
+	policy := t.policies.groupPolicy(g)
+	return KindOf(g.owner.Kind).Hold != NeverHeld && policy != nil && policy.refuses(w.deployment) == ""
 }
 
 // notePlacementRefused implements [Tracker.PlacementRefused].

@@ -29,6 +29,7 @@ func TestPodsAlikeAreOneGroup(t *testing.T) {
 		Images: []engine.ImageUse{{Image: "docker.io/acme/web:v1", Accounts: []core.AccountID{"docker.io/anonymous"}}},
 		Pool:   g.Pool, Waves: engine.Waves{By: "Node"}, Follow: &engine.Follow{MinNodes: 3, Nominate: true},
 		PauseOn: feedback.Threshold{FailurePercent: 20, MinPods: 5, Window: 2 * time.Minute, ResumeBelow: 5},
+		Mode:    engine.Enforce, Owner: engine.Owner{Replaces: true, Gated: true},
 	}
 	if diff := cmp.Diff(want, g); diff != "" {
 		t.Errorf("group (-want +got):\n%s", diff)

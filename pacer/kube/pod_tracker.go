@@ -23,7 +23,6 @@ type podTracker struct {
 	accounts       *accountTracker
 	capacity       *capacityTracker
 	failures       *failureTracker
-	evictions      *evictionTracker
 	ungated        *ungatedTracker
 	groupTracker   *groupTracker
 	arrivalTracker *arrivalTracker
@@ -62,11 +61,15 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 		known.releasing = false
 	}
 	t.decideLane(known)
+	if !Unschedulable(p) {
+		known.unschedulableSince = time.Time{}
+	} else if known.unschedulableSince.IsZero() {
+		known.unschedulableSince = now
+	}
 	t.groupTracker.translate(known)
 	t.failures.noteFailures(now, known)
 	t.groupTracker.noteOverride(known)
 	t.capacity.countOnNode(known, core.NodeID(p.Spec.NodeName))
-	t.evictions.noteStuck(now, known)
 	t.arrivalTracker.noteDaemonPod(now, known, true)
 	if known.owner.Kind == rollouts.Kind && step == nil {
 		t.steps.check(now, known.owner)
@@ -93,7 +96,6 @@ func (t *podTracker) removePod(id core.PodID) {
 	delete(t.pods.namespace(p.object.Namespace).pods, id)
 	delete(t.pods.namespace(p.object.Namespace).gated, id)
 	t.ungated.forget(id)
-	t.evictions.forget(id)
 	t.countLive(p, false)
 	t.capacity.countOnNode(p, "")
 	t.arrivalTracker.noteDaemonPod(time.Time{}, p, false)

@@ -67,6 +67,16 @@ func PullFails(p *corev1.Pod) (fails bool) {
 	return fails
 }
 
+// showsFailedAttempt reports whether the status of a container tells of a failed pull, and not yet of the back-off after it.
+func showsFailedAttempt(p *corev1.Pod) (shows bool) {
+	eachContainer(p, func(_ *corev1.Container, s *corev1.ContainerStatus) {
+		if s != nil && s.State.Waiting != nil && s.State.Waiting.Reason != "ImagePullBackOff" {
+			shows = shows || pullReasons[s.State.Waiting.Reason]
+		}
+	})
+	return shows
+}
+
 // Failing returns the containers of a pod whose last pull failed, in the order in which they start:
 // init containers and sidecars, containers, ephemeral containers. A container that ran before
 // counts too if its restart needs a pull.

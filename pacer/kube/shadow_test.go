@@ -132,6 +132,9 @@ func TestGroupsAreTheSameInShadow(t *testing.T) {
 				return groupsOf(tr.Pod(start, makePod("v1", 1, edit...)))
 			}
 			want, got := groups(makePolicy("holding")), groups(shadowPolicy(), passed)
+			for i := range want {
+				want[i].Mode = engine.Shadow
+			}
 			if diff := cmp.Diff(want, got); diff != "" || len(want) == 0 {
 				t.Errorf("groups (-Enforce +Shadow):\n%s", diff)
 			}

@@ -36,13 +36,14 @@ type Tracker struct {
 	pools          *poolTracker
 	capacity       *capacityTracker
 	failures       *failureTracker
-	evictions      *evictionTracker
 	ungated        *ungatedTracker
 	groupTracker   *groupTracker
 	arrivalTracker *arrivalTracker
 	podTracker     *podTracker
 	nodeTracker    *nodeTracker
 	stepTracker    *stepTracker
+
+	earlier earlierEvictions
 }
 
 // NewTracker returns a tracker that knows nothing.
@@ -106,10 +107,6 @@ func NewTracker() *Tracker {
 		events: t.events, nodes: t.nodes, pods: t.pods, accounts: t.accounts,
 		failing: Index[core.NodeID, core.PodID, podFailures]{},
 	}
-	t.evictions = &evictionTracker{
-		pods: t.pods, workloads: t.workloads, policies: t.policies, failures: t.failures,
-		stuck: map[core.PodID]time.Time{},
-	}
 	t.ungated = &ungatedTracker{
 		pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies,
 		slipped: map[core.PodID]string{},
@@ -127,7 +124,7 @@ func NewTracker() *Tracker {
 	t.podTracker = &podTracker{
 		events: t.events, pods: t.pods, groups: t.groups, workloads: t.workloads,
 		steps: t.steps, accounts: t.accounts, capacity: t.capacity, failures: t.failures,
-		evictions: t.evictions, ungated: t.ungated, groupTracker: t.groupTracker, arrivalTracker: t.arrivalTracker,
+		ungated: t.ungated, groupTracker: t.groupTracker, arrivalTracker: t.arrivalTracker,
 	}
 	t.nodeTracker = &nodeTracker{
 		events: t.events, nodes: t.nodes, arrivals: t.arrivals, pods: t.pods,

@@ -121,14 +121,12 @@ func (t *Tracker) DueJobs(now time.Time) []DueJob {
 	return due
 }
 
-// RunningPod returns a pod if its owner surely makes another once it is evicted, and no rollout replaces it anyway. Else
-// it returns nil.
-func (t *Tracker) RunningPod(id core.PodID) *corev1.Pod {
-	p := t.pods.byID[id]
-	if p == nil || !isMadeAgain(p.object) || p.object.DeletionTimestamp != nil || !t.workloads.knownWorkload(p.owner).Settled {
-		return nil
+// PodObject returns a pod as it was last seen, or nil.
+func (t *Tracker) PodObject(id core.PodID) *corev1.Pod {
+	if p := t.pods.byID[id]; p != nil {
+		return p.object
 	}
-	return p.object
+	return nil
 }
 
 // Claim is the state of a step that asked our gate.

@@ -56,6 +56,7 @@ type replicaSet struct {
 	setRevision
 	owner        Owner
 	reportedPods int  // how many pods its status reports
+	readyPods    int  // how many of those are ready
 	deleted      bool // it was deleted, but its pods still exist
 }
 
@@ -76,6 +77,7 @@ func (r *replicaSet) observe(rs *appsv1.ReplicaSet) {
 	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
 	r.Served = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted)
 	r.reportedPods = int(rs.Status.Replicas)
+	r.readyPods = int(rs.Status.ReadyReplicas)
 }
 
 // laneOf returns what a pod of the ReplicaSet is for. live counts the pods that we saw, including

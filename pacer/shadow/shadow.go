@@ -55,6 +55,7 @@ type pod struct {
 	// These say what the tally has counted: that it would wait, that it would wait for long, and whether that would
 	// be for nothing.
 	counted, paged, settled bool
+	evicted                 bool // it would have been evicted
 }
 
 // Shadow is the second engine; see [New].
@@ -78,7 +79,7 @@ type Shadow struct {
 // New returns a shadow of an engine that acts, with the world that this one knows. The shadow counts in record.
 func New(now time.Time, acts *engine.Engine, w engine.World, record Record) *Shadow {
 	s := &Shadow{
-		engine: acts.Fork(now, w), record: record,
+		engine: acts.Fork(now, worldUnderEnforce(w)), record: record,
 		pods: map[core.PodID]*pod{}, groups: table[core.GroupID, core.PodID, *pod]{}, nodes: map[core.NodeID]*engine.Node{},
 		early: table[core.NodeID, core.Image, *earlyPull]{}, late: table[core.NodeID, core.Image, core.AccountID]{},
 		shifts: map[core.AccountID][]shift{}, windows: map[core.AccountID]time.Duration{}, rollouts: map[string]time.Time{},
@@ -115,8 +116,25 @@ func (s *Shadow) Observe(now time.Time, ev engine.Event, pass *Pass) {
 	case ev.Failed != nil:
 		s.observeFailure(now, ev)
 	default:
-		s.engine.Observe(now, ev)
+		s.engine.Observe(now, underEnforce(ev))
 	}
+}
+
+// underEnforce returns an event as it would be if no policy were in Shadow mode.
+func underEnforce(ev engine.Event) engine.Event {
+	if ev.Group != nil && ev.Group.Mode == engine.Shadow {
+		ev.Group = new(*ev.Group)
+		ev.Group.Mode = engine.Enforce
+	}
+	return ev
+}
+
+func worldUnderEnforce(w engine.World) engine.World {
+	events := make([]engine.Event, len(w.Events))
+	for i, ev := range w.Events {
+		events[i] = underEnforce(ev)
+	}
+	return engine.World{Events: events}
 }
 
 func (s *Shadow) observePod(now time.Time, seen engine.Pod, pass *Pass) {
@@ -134,6 +152,7 @@ func (s *Shadow) observePod(now time.Time, seen engine.Pod, pass *Pass) {
 	if p.seen = seen; !p.held {
 		p.seen.ReleasedAt = p.releasedAt
 	}
+	p.seen.Terminating = seen.Terminating || p.evicted
 	p.pass = *cmp.Or(pass, &p.pass)
 	s.notePulls(p)
 	s.noteArrivals(now, seen)
@@ -181,8 +200,24 @@ func (s *Shadow) Decide(now time.Time, acts *engine.Engine) engine.Decision {
 			s.release(now, p)
 		}
 	}
+	for _, eviction := range d.Evictions {
+		s.evict(now, eviction)
+	}
 	s.countHeld(now)
 	return d
+}
+
+// evict counts a pod that would be evicted. The pod stays, so the engine sees it as terminating, and chooses it only once.
+func (s *Shadow) evict(now time.Time, eviction engine.Eviction) {
+	p := s.pods[eviction.Pod]
+	if p == nil {
+		return
+	}
+	s.record.Of(now, p.pass.Policy).count(now, func(c *Counts) { c.Evicted++ })
+	s.engine.Observe(now, engine.Event{Evicting: &eviction})
+	p.evicted = true
+	p.seen.Terminating = true
+	s.show(now, p.seen, p.shifted)
 }
 
 // choose returns the pods that a release lets go, the oldest first, as the controller does.

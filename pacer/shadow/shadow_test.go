@@ -309,3 +309,31 @@ func TestAPriceThatIsLearnedLaterCounts(t *testing.T) {
 func refusal(pod int, now time.Time) *engine.PullFailed {
 	return &engine.PullFailed{Pod: podID(pod), Image: image, Account: hub, At: now, Failure: feedback.Failure{Class: feedback.Throttled, Kind: feedback.KindPull}}
 }
+
+// A pod is throttled on n00 by a quota that others have used up, and n01 has its image.
+func TestAnEvictionIsCountedOnceAndNotMade(t *testing.T) {
+	t.Parallel()
+	w := makeWorld(2)
+	for _, ev := range w.Events {
+		if g := ev.Group; g != nil {
+			g.Mode, g.Owner, g.Follow = engine.Shadow, engine.Owner{Replaces: true, Gated: true}, &engine.Follow{MinNodes: 2}
+		}
+	}
+	p := makePair(w, 10)
+	p.observe(start, engine.Event{Abilities: &engine.Abilities{Evict: true, Gate: true}}, engine.Event{Spare: &engine.Spare{Node: nodeID(1), Pods: 9}},
+		engine.Event{Node: &engine.Node{ID: nodeID(1), Images: []core.Image{image}}}, engine.Event{Pod: new(makePod(0, engine.PodBound))})
+	p.shadow.Decide(start, p.acts) // it would be released
+	for s := 1; s < 600; s += 10 {
+		now := start.Add(time.Duration(s) * time.Second)
+		failure := feedback.Failure{Class: feedback.Throttled, Kind: feedback.KindPull}
+		p.observe(now, engine.Event{Pod: new(makePod(0, engine.PodBound))},
+			engine.Event{Failed: &engine.PullFailed{Pod: podID(0), Image: image, Account: hub, At: now, Failure: failure}})
+		if d := p.acts.Decide(now); len(d.Evictions) > 0 {
+			t.Fatalf("evictions %+v in Shadow mode", d.Evictions)
+		}
+		p.shadow.Decide(now, p.acts)
+	}
+	if got := p.total().Evicted; got != 1 {
+		t.Errorf("%d evictions are counted, want 1", got)
+	}
+}

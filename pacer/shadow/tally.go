@@ -24,6 +24,8 @@ type Counts struct {
 	Throttled, Saved int64
 	// Paged counts the pods that would have waited so long that KubePodNotReady fires.
 	Paged int64
+	// Evicted counts the pods that would have been evicted while they waited for a registry.
+	Evicted int64
 	// Longest is the longest wait that there would have been, Whose the workload.
 	Longest time.Duration
 	Whose   string
@@ -119,6 +121,7 @@ func (t *Tally) Within(now time.Time, d time.Duration) Counts {
 		if h.Start.Add(time.Hour).After(now.Add(-d)) {
 			c.Pods, c.Rollouts, c.Nothing = c.Pods+h.Pods, c.Rollouts+h.Rollouts, c.Nothing+h.Nothing
 			c.Throttled, c.Saved, c.Paged = c.Throttled+h.Throttled, c.Saved+h.Saved, c.Paged+h.Paged
+			c.Evicted += h.Evicted
 			c.noteLongest(h.Longest, h.Whose)
 		}
 	}

@@ -35,7 +35,7 @@ func ShadowOf(t *shadow.Tally) *v1alpha1.ShadowStatus {
 func statusOfCounts(c shadow.Counts) v1alpha1.ShadowCounts {
 	return v1alpha1.ShadowCounts{
 		Pods: c.Pods, Rollouts: c.Rollouts, HeldForNothing: c.Nothing, Throttled: c.Throttled, Saved: c.Saved,
-		Paged: c.Paged, LongestSeconds: int64(c.Longest.Seconds()), LongestWorkload: c.Whose,
+		Paged: c.Paged, Evicted: c.Evicted, LongestSeconds: int64(c.Longest.Seconds()), LongestWorkload: c.Whose,
 	}
 }
 
@@ -56,7 +56,7 @@ func countsOf(c v1alpha1.ShadowCounts) shadow.Counts {
 	maxSeconds := int64(math.MaxInt64 / int64(time.Second))
 	return shadow.Counts{
 		Pods: max(0, c.Pods), Rollouts: max(0, c.Rollouts), Nothing: max(0, c.HeldForNothing),
-		Throttled: max(0, c.Throttled), Saved: max(0, c.Saved), Paged: max(0, c.Paged),
+		Throttled: max(0, c.Throttled), Saved: max(0, c.Saved), Paged: max(0, c.Paged), Evicted: max(0, c.Evicted),
 		Longest: time.Duration(min(max(0, c.LongestSeconds), maxSeconds)) * time.Second, Whose: c.LongestWorkload,
 	}
 }

@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"maps"
 	"sync"
 	"time"
 
@@ -23,20 +22,12 @@ type passes struct {
 	mu sync.Mutex
 	// starts are those of the last seconds, by PullBudget. The payer without a name counts pods, for the room on nodes that
 	// have their images.
-	starts  intake.Passes[string]
-	bound   map[types.UID]int // how many pods with a node each controller has
-	failing map[types.UID]int // how many of them fail to pull
-	// moving is when a pod of each controller was last evicted to spread them. The next one takes a turn, which sends it
-	// to its image.
-	moving map[types.UID]time.Time
+	starts   intake.Passes[string]
+	bound    map[types.UID]int // how many pods with a node each controller has
+	siblings intake.Siblings[types.UID]
 }
 
-// movesWithin is how long after that the next pod may come.
-const movesWithin = time.Minute
-
-func newPasses() *passes {
-	return &passes{bound: map[types.UID]int{}, failing: map[types.UID]int{}, moving: map[types.UID]time.Time{}}
-}
+func newPasses() *passes { return &passes{bound: map[types.UID]int{}} }
 
 // seeBudget takes in a PullBudget. Any of its accounts may pay for a pod, so the one with the least headroom counts.
 func (p *passes) seeBudget(b *v1alpha1.PullBudget, gone bool) {
@@ -67,27 +58,25 @@ func (p *passes) count(object client.Object, change int) {
 		add(p.bound, owner, change)
 	}
 	if kube.PullFails(pod) {
-		add(p.failing, owner, change)
+		p.siblings.CountFailing(owner, change)
 	}
 	if since := gate.MovingSince(pod); !since.IsZero() {
-		p.moving[owner] = since
+		p.siblings.SeeMark(owner, since, pod.CreationTimestamp.Time)
 	}
 }
 
-// moves reports whether a new pod replaces one that was evicted to spread its workload.
-func (p *passes) moves(now time.Time, pod *corev1.Pod) bool {
+// movingMark returns the mark for a new pod that replaces one that was evicted to spread its workload, and otherwise zero.
+func (p *passes) movingMark(now time.Time, pod *corev1.Pod) time.Time {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	maps.DeleteFunc(p.moving, func(_ types.UID, since time.Time) bool { return now.Sub(since) >= movesWithin })
-	return !p.moving[ownerUID(pod)].IsZero()
+	return p.siblings.MarkFor(now, ownerUID(pod))
 }
 
 // needsTurn reports whether a pod is to be sent to its image, or another pod of its controller fails to pull.
 func (p *passes) needsTurn(now time.Time, pod *corev1.Pod) bool {
-	moves := p.moves(now, pod)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return moves || p.failing[ownerUID(pod)] > 0
+	return p.siblings.NeedGate(now, ownerUID(pod))
 }
 
 // startFar starts a pod if all PullBudgets that may pay for it stay far from their limits, whatever its workload costs.

@@ -24,6 +24,7 @@ type Shadow struct {
 	Saved           int64            `json:"saved"`                     // answers of 429 to pods that would still have waited then
 	HeldForNothing  int64            `json:"heldForNothing"`            // pods that would have waited although their pulls were free
 	Paged           int64            `json:"paged"`                     // pods that would have waited for 15 minutes, which pages somebody
+	Evicted         int64            `json:"evicted"`                   // pods that would have been evicted while they waited for a registry
 	Holds           []ShadowHold     `json:"holds"`                     // what would wait now
 	Workloads       []ShadowWorkload `json:"workloads"`                 // those with most pods since counting began
 	Namespaces      int              `json:"namespaces"`                // how many are opted in
@@ -65,6 +66,9 @@ func ShadowPage(w io.Writer, s Shadow, st Style) error {
 	row("would have saved", "%d of %s (429)", s.Saved, Noun(s.Throttled, "throttled pull"))
 	row("held needlessly", "%s%s", Noun(s.HeldForNothing, "pod"), when(s.HeldForNothing > 0, " (the image was on the node or in a mirror, so the pull used no quota)"))
 	row("would have alerted", "%s", cmp.Or(when(s.Paged > 0, fmt.Sprintf("KubePodNotReady %dx (held for 15 min)", s.Paged)), "no alerts"))
+	if s.Evicted > 0 {
+		row("would have evicted", "%s that had not started, so that their replacements start sooner", Noun(s.Evicted, "pod"))
+	}
 	row("counted", "since %s (%s ago) by policy %s; %s opted in", st.clock(s.Since), st.age(s.Since), strings.Join(s.Policies, ", "), Noun(s.Namespaces, "namespace"))
 	p.section(rows([]string{"NAMESPACE", "WORKLOAD", ">WOULD HOLD NOW", "?REASON", ">FOR", "?WOULD START"}, s.Holds, func(h ShadowHold) []any {
 		return []any{h.Namespace, h.Workload, h.Pods, painted{dash(h.Reason), warn}, st.age(h.Since), st.starts(h.Reason, h.Expected)}

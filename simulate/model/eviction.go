@@ -27,8 +27,10 @@ func (id PodID) evict(w *World, hadRun bool) {
 	p := &w.pods[id]
 	switch {
 	case p.phase == PodDeleted:
-	case !hadRun && p.startedContainers(&w.parts) > 0, !p.mayBeDisrupted(w):
+	case !hadRun && p.startedContainers(&w.parts) > 0:
 		id.tell(w, Event{Kind: EvictionRefused})
+	case !p.mayBeDisrupted(w):
+		id.tell(w, Event{Kind: EvictionRefused, ByBudget: true})
 	case p.flags&podDaemon != 0 && p.phase == PodBinding:
 		id.renewDaemon(w)
 	default:

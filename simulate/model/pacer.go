@@ -114,7 +114,9 @@ type Event struct {
 	Kind    EventKind
 	Cause   Cause
 	Fetched bool // the failed pull had got its manifest
-	Pod     PodID
+	// ByBudget says that a PodDisruptionBudget refused the eviction. Otherwise the pod had changed.
+	ByBudget bool
+	Pod      PodID
 	// Puller is the pod in the events of pulls, even if it belongs to a DaemonSet.
 	Puller   PodID
 	Node     NodeID

@@ -11,17 +11,20 @@ type admission struct {
 	*feed
 	registries *registries
 	held       map[string]int // pods, by namespace; none has 0
-	mostHeld   int            // in a namespace at once
 	maxHeld    int            // in a namespace
 	overCap    int            // pods that were not held because of maxHeld
 	hopeless   int            // pods that were not held because waiting would not help
 	// passes tells which pods need no turn. Pods whose images are everywhere are simulated with a turn, which lets them go
 	// at once.
-	passes intake.Passes[*account]
-	group  engine.Group // what the policy says of every group
+	passes   intake.Passes[*account]
+	siblings intake.Siblings[replicaSet]
+	group    engine.Group // what the policy says of every group
 }
 
-func (a *admission) reset() { a.held = map[string]int{} }
+func (a *admission) reset() {
+	a.held = map[string]int{}
+	a.siblings = intake.Siblings[replicaSet]{}
+}
 
 // judge returns why pods of a workload are not held, or nothing if they are. Then they may still pass.
 func (a *admission) judge(w *workload, revision int32, pods int) core.Reason {
@@ -43,10 +46,11 @@ func (a *admission) leads(w *workload) bool {
 	return !w.neverHeld && a.policy.EngineFollow() != nil && a.held[w.spec.Namespace] < a.maxHeld
 }
 
-// pass reports whether a new pod starts without a turn, and counts it if so. held is how many pods like it wait already.
-func (a *admission) pass(w *workload, revision int32, held int) bool {
-	coming := max(0, w.Replicas-w.revision(revision).Live) + held + 1
-	return a.mayPass() && a.passes.Start(a.now(), coming, a.registries.needs(w.id, revision))
+// pass reports whether a new pod of a group starts without a turn, and counts it if so.
+func (a *admission) pass(g *group) bool {
+	w := g.workload
+	coming := max(0, w.Replicas-w.revision(g.revision).Live) + g.held + 1
+	return a.mayPass() && !a.siblings.NeedGate(a.now(), g.owner()) && a.passes.Start(a.now(), coming, a.registries.needs(w.id, g.revision))
 }
 
 // fits reports whether no pod of a workload would wait if all were made now.
@@ -60,7 +64,6 @@ func (a *admission) mayPass() bool { return !a.away() && !a.engine.NeedsGate(&a.
 // count notes that more pods of a workload are held now, or fewer.
 func (a *admission) count(w *workload, change int) {
 	a.held[w.spec.Namespace] += change
-	a.mostHeld = max(a.mostHeld, a.held[w.spec.Namespace])
 	if a.held[w.spec.Namespace] == 0 {
 		delete(a.held, w.spec.Namespace)
 	}

@@ -2,7 +2,6 @@ package policy
 
 import (
 	"fmt"
-	"iter"
 	"math"
 	"slices"
 	"time"
@@ -27,12 +26,13 @@ type controller struct {
 	admission  *admission
 	prePulls   *prePulls
 	steps      *steps
-	refusals   *refusals
+	failures   *failures
 	rebalancer *rebalancer
 
-	newEngine func(seed uint64) decider
-	saved     engine.State // what the last controller wrote into PullBudgets
-	writes    engine.Writes
+	newEngine  func(seed uint64) decider
+	saved      engine.State // what the last controller wrote into PullBudgets
+	writes     engine.Writes
+	intervened bool // a decision has held a pod or chosen a node
 }
 
 // decider is what a controller needs of an engine.
@@ -41,9 +41,6 @@ type decider interface {
 	Brief(now time.Time) (engine.Decision, bool)
 	Decide(now time.Time) engine.Decision
 	Price(core.Image, core.AccountID) core.Units
-	RebalanceNext(now time.Time) ([]engine.Copies, []engine.Crowded)
-	Move(now time.Time, m *engine.Moves, refused iter.Seq[engine.Refused]) []engine.Refused
-	Stalled(now time.Time, m *engine.Moves) iter.Seq[engine.Refused]
 	NeedsGate(g *engine.Group) bool
 	Replace(now time.Time, w engine.World)
 	NumberPods(number func(core.PodID) int)
@@ -90,30 +87,31 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.pods.stepReleasedAt = c.steps.releasedAt
-	c.refusals = &refusals{feed: f, registries: c.registries, nodes: c.nodes, pods: c.pods, errands: c.errands, failing: map[model.PodID][]failure{}}
-	c.rebalancer = &rebalancer{feed: f, pods: c.pods, prePulls: c.prePulls, asked: map[engine.Copies]time.Duration{}}
+	c.failures = &failures{feed: f, registries: c.registries, pods: c.pods, errands: c.errands, admission: c.admission}
+	c.rebalancer = &rebalancer{feed: f, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
 }
 
 // Gate is admission: it holds pods that the policy rules and a budget paces.
 func (c *controller) Gate(id model.PodID) bool {
 	w, revision := c.pods.meet(id), c.world.Pod(id).Revision
+	g := c.pods.group(id)
 	switch {
-	case w.spec.Kind == scenario.Rollout && c.pods.group(id).lane != engine.LaneRepair: // its step was held, and pays
+	case w.spec.Kind == scenario.Rollout && g.lane != engine.LaneRepair: // its step was held, and pays
 		c.steps.markPod(id)
 	case w.spec.Kind == scenario.Rollout: // it is held only until a turn has chosen its node
-		if c.admission.leads(w) && !c.admission.pass(w, revision, c.pods.group(id).held) {
+		if c.admission.leads(w) && !c.admission.pass(g) {
 			c.pods.hold(id)
 		}
-	case w.moves > 0 && c.enforce:
-		w.moves--
-		c.pods.states[id].moved = true
-		c.pods.hold(id)
 	case c.admission.judge(w, revision, 1) != "":
-	case c.admission.pass(w, revision, c.pods.group(id).held):
+	case c.admission.pass(g):
 		c.pods.states[id].released = max(1, c.world.Now())
 	default:
 		c.pods.hold(id)
+		if mark := c.admission.siblings.MarkFor(c.now(), g.owner()); !mark.IsZero() {
+			c.admission.siblings.SeeMark(g.owner(), mark, c.now())
+			c.pods.states[id].moved = true
+		}
 		if !w.Settled {
 			c.workloads.keepOldPods(w)
 		}
@@ -159,21 +157,24 @@ func (c *controller) Observe(e model.Event) {
 		c.nodes.reportLater(e.Node)
 	case model.PullBegan:
 		if e.Pod == model.None { // of a DaemonSet
-			c.errands.daemonPulls(e.Node, e.Image)
+			c.errands.daemonPulls(e)
 		}
 	case model.FailureShown:
-		c.refusals.failed(e)
+		c.failures.failed(e)
 	case model.StartShown:
-		c.refusals.succeeded(e)
 		if e.Pod == model.None {
 			c.errands.pulled(e.Node, e.Image)
 		} else {
+			c.failures.started(e.Pod, e.Image)
 			c.pods.observe(e)
 		}
-	case model.PodBound, model.PodUnschedulable, model.PodReady, model.PodTerminating, model.PodGone:
+	case model.PodGone:
+		c.failures.show(e.Pod, nil)
+		c.pods.observe(e)
+	case model.PodBound, model.PodUnschedulable, model.PodReady, model.PodTerminating:
 		c.pods.observe(e)
 	case model.EvictionRefused:
-		c.rebalancer.refused(e.Pod)
+		c.notEvicted(e)
 	case model.WorkloadChanged, model.StepTaken:
 		c.workloads.changed = append(c.workloads.changed, e.Workload)
 		c.workloads.observe(c.workloads.all[e.Workload])
@@ -189,7 +190,7 @@ func (c *controller) Idle() string {
 	if !c.enforce {
 		return "the mode of its policy is " + string(c.policy.Mode)
 	}
-	if host := c.registries.limitUnknown(); host != "" && c.admission.mostHeld == 0 {
+	if host := c.registries.limitUnknown(); host != "" && !c.intervened {
 		return host + " reports no rate limit, no budget declares one, and limit.learn is false"
 	}
 	return ""

@@ -1,10 +1,12 @@
 package policy
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
@@ -26,20 +28,22 @@ type errand struct {
 	engine.Pod
 	group  engine.Group // without its images
 	images []model.ImageID
-	index  int // its place in byGroup
+	index  int         // its place in byGroup
+	puller model.PodID // the pod of a DaemonSet that it stands for, if its owner replaces it
 }
 
 // isNewNode reports whether a group stands for what new nodes pull for themselves.
 func isNewNode(group core.GroupID) bool { return strings.HasPrefix(string(group), bundlePrefix) }
 
 // begin adds an errand. pod says whether it waits for its release, and until when.
-func (e *errands) begin(pod engine.Pod, group engine.Group, node model.NodeID, images []model.ImageID) {
+func (e *errands) begin(pod engine.Pod, group engine.Group, node model.NodeID, images []model.ImageID) *errand {
 	name := e.nodes.names[node]
 	pod.ID, pod.Group, pod.Created, pod.Node = core.PodID(string(group.ID)+"/"+string(name)), group.ID, e.now(), name
 	added := &errand{Pod: pod, group: group, images: images, index: len(e.byGroup[group.ID])}
 	e.byNode[node] = append(e.byNode[node], added)
 	e.byGroup[group.ID] = append(e.byGroup[group.ID], added)
 	e.update(node, added)
+	return added
 }
 
 // nodeJoined begins the errand for what a new node pulls for itself.
@@ -89,11 +93,15 @@ func (e *errands) update(node model.NodeID, changed *errand) {
 	})
 	e.nodeNews = append(e.nodeNews, engine.Event{Group: new(changed.group)}, engine.Event{Pod: new(changed.Pod)})
 	if changed.Phase == engine.PodPulled {
-		e.nodeNews = append(e.nodeNews, engine.Event{PodGone: changed.ID})
-		e.byNode[node] = slices.DeleteFunc(e.byNode[node], func(other *errand) bool { return other == changed })
-		e.leaveGroup(changed)
+		e.end(node, changed)
 	}
 	e.signal()
+}
+
+func (e *errands) end(node model.NodeID, done *errand) {
+	e.nodeNews = append(e.nodeNews, engine.Event{PodGone: done.ID})
+	e.byNode[node] = slices.DeleteFunc(e.byNode[node], func(other *errand) bool { return other == done })
+	e.leaveGroup(done)
 }
 
 // updateAll tells of all errands of a node, for an engine that starts.
@@ -103,25 +111,46 @@ func (e *errands) updateAll(node model.NodeID) {
 	}
 }
 
-// pulling returns the name of the errand that pulls an image to a node, or nothing.
-func (e *errands) pulling(node model.NodeID, image model.ImageID) core.PodID {
+// pulling returns the errands that pull an image to a node.
+func (e *errands) pulling(node model.NodeID, image model.ImageID) (found []*errand) {
 	for _, known := range e.byNode[node] {
 		if known.Phase == engine.PodBound && slices.Contains(known.images, image) {
-			return known.ID
+			found = append(found, known)
 		}
 	}
-	return ""
+	return found
 }
 
 // daemonPulls takes in that a pod of a DaemonSet pulls. If no errand explains it, the DaemonSet has another image:
-// nothing else in a scenario shows that.
-func (e *errands) daemonPulls(node model.NodeID, image model.ImageID) {
-	if e.pulling(node, image) != "" {
-		return
+// nothing else in a scenario shows that. A pod that Pace may evict always gets an errand of its own.
+func (e *errands) daemonPulls(pull model.Event) {
+	name := "DaemonSet/" + systemNamespace + "/" + e.spec.Images[pull.Image].Name
+	group := engine.Group{Namespace: systemNamespace, Class: core.ClassNodeCritical, Pool: e.nodes.pool(nil).id}
+	pod := engine.Pod{Phase: engine.PodBound}
+	if id := e.world.Pod(pull.Puller).Workload; id != model.None && !ownerOf(&e.spec.Workloads[id]).System {
+		w := &e.spec.Workloads[id]
+		name = "DaemonSet/" + w.Namespace + "/" + w.Name + "/" + e.spec.Images[pull.Image].Name
+		group.Namespace = w.Namespace
+		group.Owner = ownerOf(w)
+		e.policy.ApplyTo(&group, v1alpha1.UnplaceablePods)
+		e.describeWork(&pod, pull.Puller)
 	}
-	name := "DaemonSet/" + systemNamespace + "/" + e.spec.Images[image].Name
-	group := engine.Group{ID: core.GroupID(name), Namespace: systemNamespace, Workload: name, Class: core.ClassNodeCritical, Pool: e.nodes.pool(nil).id}
-	e.begin(engine.Pod{Phase: engine.PodBound}, group, node, []model.ImageID{image})
+	group.ID = core.GroupID(name)
+	group.Workload = name
+	explains := func(known *errand) bool { return !group.Owner.Replaces || known.Group == group.ID }
+	if !slices.ContainsFunc(e.pulling(pull.Node, pull.Image), explains) {
+		e.begin(pod, group, pull.Node, []model.ImageID{pull.Image}).puller = pull.Puller
+	}
+}
+
+// evict evicts the pod of a DaemonSet that an errand stands for. Its successor gets another errand when it pulls.
+func (e *errands) evict(id core.PodID) {
+	node := nodeNumber(core.NodeID(path.Base(string(id))))
+	i := slices.IndexFunc(e.byNode[node], func(known *errand) bool { return known.ID == id })
+	evicted := e.byNode[node][i]
+	e.world.Evict(evicted.puller)
+	e.end(node, evicted)
+	e.signal()
 }
 
 // pulled takes in that a node has an image which no pod of a workload pulled.

@@ -3,47 +3,48 @@ package policy
 import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// This file says which pods the controller may evict, as pacer/kube does for real pods.
-
-// replaceable reports whether a pod that waits for an image may be evicted. None of its containers may have run.
-func (f *feed) replaceable(id model.PodID) bool {
-	pod := f.world.Pod(id)
-	return f.mayEvict(pod) && pod.Phase == model.PodBinding && pod.Pulled == 0
-}
-
-// rebalanceable reports whether a running pod may be evicted to spread its workload. All other replicas must be Ready.
-func (f *feed) rebalanceable(id model.PodID) bool {
-	pod := f.world.Pod(id)
-	if !f.mayEvict(pod) || f.isProtected(pod) {
-		return false
-	}
-	w := f.world.Workload(pod.Workload)
-	return !w.Rolling && w.Replicas >= 2 && f.world.Ready(pod.Workload, pod.Revision) >= w.Replicas
-}
-
-// mayEvict has the conditions of all evictions. A Job would count an eviction as a failure. Pods without a workload
-// are pre-pulls, which nobody replaces, or belong to the DaemonSets of a node pool, which stand for those in kube-system.
-func (f *feed) mayEvict(pod model.Pod) bool {
-	if !f.enforce || pod.Workload == model.None || pod.Phase == model.PodDeleted {
-		return false
-	}
-	w := &f.spec.Workloads[pod.Workload]
-	return w.Kind != scenario.Job && !isSystem(w)
-}
+// This file reads the facts by which the engine decides on evictions, and carries its evictions out.
 
 const systemNamespace = "kube-system"
 
-// isSystem reports whether a workload is in a system namespace, or has the class of the system PriorityClasses.
-func isSystem(w *scenario.Workload) bool {
-	return w.Namespace == systemNamespace || w.Namespace == v1alpha1.Namespace || w.Class.Core() == core.ClassNodeCritical
+// ownerOf returns what never changes of a workload. A Job would count an eviction as a failure.
+func ownerOf(w *scenario.Workload) engine.Owner {
+	inSystemNamespace := w.Namespace == systemNamespace || w.Namespace == v1alpha1.Namespace
+	return engine.Owner{Replaces: w.Kind != scenario.Job, System: inSystemNamespace || w.Class.Core() == core.ClassNodeCritical}
 }
 
-// isProtected reports whether a pod has work or data to lose. A pod that never ran has neither.
-func (f *feed) isProtected(pod model.Pod) bool {
+// describeWork sets what a pod would lose by an eviction. A pod that never ran has neither work nor data.
+func (f *feed) describeWork(out *engine.Pod, id model.PodID) {
+	pod := f.world.Pod(id)
 	w := &f.spec.Workloads[pod.Workload]
-	return (w.LocalStorage || w.DoNotDisrupt) && pod.Pulled > 0
+	out.Ran = pod.Pulled > 0
+	out.Protected = out.Ran && (w.LocalStorage || w.DoNotDisrupt)
+}
+
+// evict evicts a pod. One that is rebalanced gets the moving mark first.
+func (c *controller) evict(eviction engine.Eviction) {
+	id := model.PodID(numberIn(string(eviction.Pod), podPrefix))
+	if id == model.None {
+		c.errands.evict(eviction.Pod)
+		return
+	}
+	if eviction.Reason == engine.EvictToRebalance {
+		c.admission.siblings.SeeMark(c.pods.group(id).owner(), c.now(), clock(c.world.Pod(id).Created))
+		c.pods.states[id].moved = true
+		c.pods.markChanged(id)
+	}
+	c.world.Evict(id)
+}
+
+// notEvicted takes in that the API server refused an eviction.
+func (c *controller) notEvicted(e model.Event) {
+	if e.Pod != model.None {
+		c.pullNews = append(c.pullNews, engine.Event{NotEvicted: &engine.NotEvicted{Pod: c.pods.name(e.Pod), Rejected: e.ByBudget}})
+		c.signal()
+	}
 }

@@ -138,19 +138,6 @@ func (p *pods) setNoRoom(id model.PodID, noRoom bool) {
 	state.noRoom = noRoom
 }
 
-// replacement reports whether the pod that replaces this one would be held until it is sent somewhere, and whether it
-// would be a repair, and so wait for nothing.
-func (p *pods) replacement(id model.PodID) (held, repair bool) {
-	pod := p.world.Pod(id)
-	w := p.workloads.all[pod.Workload]
-	if w != nil && w.spec.Kind == scenario.Rollout {
-		led := !w.neverHeld && p.group(id).lane == engine.LaneRepair
-		return led, led
-	}
-	held = w != nil && !w.neverHeld && w.spec.Kind == scenario.Deployment
-	return held, held && w.lane(w.revision(pod.Revision)) == engine.LaneRepair
-}
-
 // observe takes in what happened to a pod.
 func (p *pods) observe(e model.Event) {
 	p.group(e.Pod).workload.progressAt = p.world.Now()
@@ -159,6 +146,9 @@ func (p *pods) observe(e model.Event) {
 		g := p.group(e.Pod)
 		r := g.workload.revision(g.revision)
 		r.Served = max(r.Served, p.world.Ready(g.workload.id, g.revision))
+		if !g.announced.Owner.Settled && p.workloads.isSteady(g) {
+			p.workloads.changed = append(p.workloads.changed, g.workload.id)
+		}
 		return
 	case model.PodUnschedulable:
 		p.setNoRoom(e.Pod, true)
@@ -200,7 +190,8 @@ func (p *pods) tellState(id model.PodID) {
 		return
 	}
 	out := engine.Pod{ID: p.name(id), Group: g.announced.ID, Created: clock(pod.Created), Placed: state.placed, Moved: state.moved}
-	out.Terminating, out.Protected = pod.Terminating, p.isProtected(pod)
+	out.Terminating = pod.Terminating
+	p.describeWork(&out, id)
 	if state.released > 0 {
 		out.ReleasedAt = clock(state.released)
 	}

@@ -61,11 +61,13 @@ func (c *controller) start() engine.World {
 	}
 	c.workloads.meetAgain()
 	c.pods.meetAgain(marks)
+	c.failures.meetAgain()
 	events := len(c.registries.accounts) + 2*len(c.nodes.names) + len(c.nodes.pools) + len(c.workloads.groups) + len(c.pods.states)
 	c.collected = &engine.World{Events: make([]engine.Event, 0, events)}
 	for _, a := range c.registries.accounts {
 		c.tell(engine.Event{Account: &a.Account})
 	}
+	c.tell(engine.Event{Abilities: &engine.Abilities{Evict: true, Gate: true}})
 	asked := c.steps.claimAgain()
 	c.nodeNews = slices.Grow(c.nodeNews, len(c.nodes.names))
 	for id := range model.NodeID(len(c.nodes.names)) {

@@ -23,11 +23,26 @@ func (c *controller) turn() {
 	if !brief || len(c.steps.Claims) > 0 { // steps are told until when they wait, which a brief decision does not find out anew
 		d = c.engine.Decide(clock(now))
 	}
-	c.refusals.renew(d)
-	c.rebalancer.look()
-	released := c.release(d)
-	c.finish(d, released)
+	c.rebalancer.check = d.Spread
+	c.intervened = c.intervened || len(d.Holds) > 0 || c.rebalancer.narrowed
+	acted := actor{controller: c}
+	intake.CarryOut(d, &acted)
+	c.finish(d, acted.released)
 }
+
+// actor carries out the decision of one turn in the simulated world. It implements intake.Actor.
+type actor struct {
+	controller *controller
+	released   bool
+}
+
+func (a *actor) Observe(event engine.Event) { a.controller.tell(event) }
+
+func (a *actor) Release(d engine.Decision) { a.released = a.controller.release(d) }
+
+func (a *actor) Evict(eviction engine.Eviction) { a.controller.evict(eviction) }
+
+func (a *actor) PrePull(copies engine.Copies) { a.controller.prePull(copies) }
 
 // tellChanges tells what became known since the last turn, in the order of the real controller.
 func (c *controller) tellChanges() {

@@ -45,7 +45,6 @@ type workload struct {
 	noRoom      int           // how many of its pods fit on no node
 	progressAt  time.Duration // when something last happened to one of its pods
 	groups      []int         // indices, the oldest first
-	moves       int           // how many of its pods were evicted to spread it, and not made again yet
 }
 
 func (w *workload) revision(number int32) *intake.Revision[int32] {
@@ -72,6 +71,14 @@ type group struct {
 	held      int          // how many of them
 	pods      int
 }
+
+// replicaSet identifies the pods of one revision of a workload.
+type replicaSet struct {
+	workload model.WorkloadID
+	revision int32
+}
+
+func (g *group) owner() replicaSet { return replicaSet{g.workload.id, g.revision} }
 
 func (l *workloads) reset() { l.groups, l.changed = nil, nil }
 
@@ -201,6 +208,8 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	spread.Nominable = true // no pod of a scenario has a preemptionPolicy
 	g.announced.Follow = spread.Follow(g.announced.Follow, deployed, deployed || w.spec.Kind == scenario.Rollout)
 	g.announced.Images = l.uses(w, revision)
+	g.announced.Owner = ownerOf(w.spec)
+	g.announced.Owner.Gated = !w.neverHeld && !g.announced.Whole // the pods of a step get no gate
 	l.groups = append(l.groups, g)
 	w.groups = append(w.groups, len(l.groups)-1)
 	return len(l.groups) - 1
@@ -247,6 +256,7 @@ func (l *workloads) tellGroup(g *group) {
 	w, next := g.workload, g.announced
 	more, earlier := w.Ahead(w.revision(g.revision), g.lane)
 	next.More, next.Back, next.Room = more, nil, w.pool.room
+	next.Owner.Settled = l.isSteady(g)
 	if earlier != nil {
 		next.Back = intake.Back(next.Images, l.uses(w, earlier.Template))
 	}
@@ -257,9 +267,14 @@ func (l *workloads) tellGroup(g *group) {
 }
 
 // sameOutlook reports whether nothing has changed in a group that can change: its pods to come, the images of a
-// rollback, and its room.
+// rollback, its room, and whether it is settled.
 func sameOutlook(a, b engine.Group) bool {
-	return a.More == b.More && len(a.Back) == len(b.Back) && a.Room == b.Room
+	return a.More == b.More && len(a.Back) == len(b.Back) && a.Room == b.Room && a.Owner == b.Owner
+}
+
+func (l *workloads) isSteady(g *group) bool {
+	w := g.workload
+	return w.IsSteady(w.Replicas, l.world.Ready(w.id, g.revision))
 }
 
 // forgetEmpty tells that a group is gone if it has no pods left.

@@ -32,6 +32,7 @@ func (s *PacePolicySpec) ApplyTo(g *engine.Group, kind GroupKind) {
 		g.Weight = 0 // nodes belong to no namespace
 		return
 	}
+	g.Mode = spec.engineMode()
 	g.Waves = spec.podWaves()
 	g.Weight = spec.WeightOf(g.Namespace)
 	if kind == PlaceablePods {
@@ -40,6 +41,16 @@ func (s *PacePolicySpec) ApplyTo(g *engine.Group, kind GroupKind) {
 }
 
 // The following methods require a spec that has its defaults.
+
+func (s *PacePolicySpec) engineMode() engine.Mode {
+	switch s.Mode {
+	case Enforce:
+		return engine.Enforce
+	case Shadow:
+		return engine.Shadow
+	}
+	return ""
+}
 
 func (s *PacePolicySpec) pauseThreshold() feedback.Threshold {
 	failure, _ := percent(s.PauseOn.FailureRate)

@@ -316,6 +316,9 @@ type ShadowCounts struct {
 	// Paged is the number of pods that would have been held for 15 minutes, long enough to fire the
 	// common KubePodNotReady alert.
 	Paged int64 `json:"paged,omitempty"`
+	// Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to
+	// rebalance a workload are not counted, because Shadow mode concentrates no workload.
+	Evicted int64 `json:"evicted,omitempty"`
 	// LongestSeconds is the longest time that a pod would have been held.
 	LongestSeconds int64 `json:"longestSeconds,omitempty"`
 	// LongestWorkload is the workload whose pod would have been held longest, as Kind/namespace/name.

@@ -9,10 +9,11 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// bookings takes in which releases of a decision the caller carries out.
+// bookings takes in which releases and evictions of a decision the caller carries out.
 type bookings struct {
 	cluster      *cluster
 	observer     *observer
+	retries      retries
 	fair         plan.Fair // how much each namespace got, per class
 	lastDecision Decision  // the last one from Decide
 }
@@ -26,7 +27,7 @@ func (b *bookings) book(now time.Time, booking Booking) {
 	if g != nil {
 		g.remove(p)
 		b.cluster.startTrials(now, g, p)
-		b.observer.displaced.noteReplaced(now, g.revision)
+		b.observer.moves.noteReleased(now, p, g.revision)
 	}
 	p.booked = true
 	p.released = true
@@ -56,6 +57,26 @@ func (b *bookings) withdraw(now time.Time, id core.PodID) *pod {
 func (b *bookings) refuse(now time.Time, id core.PodID) {
 	if p := b.withdraw(now, id); p != nil && p.group.Get() != nil {
 		p.group.Get().refusedUntil = now.Add(b.cluster.cfg.RefusedPause)
+	}
+}
+
+// bookEviction notes that the caller is about to evict a pod.
+func (b *bookings) bookEviction(now time.Time, e Eviction) {
+	p := b.cluster.pods.find(e.Pod)
+	if p == nil || p.group.Get() == nil || b.observer.moves.isUnderWay(now, e.Pod) {
+		return
+	}
+	b.observer.moves.book(now, p, e)
+	if e.Reason == EvictToRetryPull && len(p.failures) > 0 {
+		b.retries.note(now, nodeImage{p.node.Name(), p.lastFailure().image}, b.lastDecision.Accounts)
+	}
+}
+
+// cancelEviction takes back the booking of an eviction that failed.
+func (b *bookings) cancelEviction(now time.Time, failed NotEvicted) {
+	b.observer.moves.cancel(failed.Pod)
+	if p := b.cluster.pods.find(failed.Pod); failed.Rejected && p != nil && p.group.Get() != nil {
+		b.observer.moves.noteRejected(now, p.group.Get().revision)
 	}
 }
 

@@ -341,7 +341,7 @@ func (b *breakers) forgetFailures(now time.Time, p *pod, image core.Image) {
 	if len(p.failures) == 0 {
 		return
 	}
-	p.failures = slices.DeleteFunc(p.failures, func(f failure) bool {
+	p.setFailures(slices.DeleteFunc(p.failures, func(f failure) bool {
 		if image != "" && f.image != image {
 			return false
 		}
@@ -350,7 +350,7 @@ func (b *breakers) forgetFailures(now time.Time, p *pod, image core.Image) {
 			a.failureRate.Forget(p.id)
 		}
 		return true
-	})
+	}))
 	r := p.failingRevision
 	if r == nil || len(p.failures) > 0 {
 		return

@@ -1,17 +1,19 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// Brief repeats the last decision with the accounts as they are now, if Decide would release no pod either. Its cost does
+// Brief repeats the last decision with the accounts as they are now, if Decide would release and evict no pod either. Its cost does
 // not depend on how many pods wait. If it returns false, call Decide.
 func (e *Engine) Brief(now time.Time) (Decision, bool) {
 	now = quota.Later(now, e.now)
 	t := &e.last.turn
-	if !e.last.repeats || len(t.decision.Releases) > 0 || !now.Before(t.moreAt) {
+	acted := len(t.decision.Releases)+len(t.decision.Evictions)+len(t.decision.Copies) > 0
+	if !e.last.repeats || acted || !now.Before(t.moreAt) || e.mayRebalance(now) {
 		return Decision{}, false
 	}
 	mayChange := t.snapshot.breakerOpen || len(e.breakers.openRevisions)+len(e.breakers.failingNodes) > 0
@@ -34,4 +36,10 @@ func (e *Engine) Brief(now time.Time) (Decision, bool) {
 	d := t.decision
 	d.Wake = t.moreAt
 	return d, true
+}
+
+// mayRebalance reports whether a look at how workloads are spread is due, and may find something to do.
+func (e *Engine) mayRebalance(now time.Time) bool {
+	isIdle := func(a *account) bool { return !isBusy(a) }
+	return e.abilities != nil && !now.Before(e.spread.Next) && slices.ContainsFunc(e.cluster.accountList, isIdle)
 }

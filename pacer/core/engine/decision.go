@@ -9,7 +9,7 @@ import (
 )
 
 // Decision is the answer of one turn. It changes nothing by itself: for each pod that it releases, the caller
-// observes a Booking first, and then writes.
+// observes a Booking first, and then writes. The same holds for each Eviction.
 type Decision struct {
 	ID       string    `json:"id"` // names the decision in release marks, Events and traces
 	At       time.Time `json:"at"`
@@ -22,6 +22,28 @@ type Decision struct {
 	Accounts []View    `json:"accounts,omitempty"`
 	// Failing lists the workload revisions and nodes that are to blame for failing pulls, sorted.
 	Failing []Failing `json:"failing,omitempty"`
+	// Evictions are carried out after the releases.
+	Evictions []Eviction `json:"evictions,omitempty"`
+	// Copies are the images to pre-pull, so that workloads can be spread again or lose a node.
+	Copies []Copies `json:"copies,omitempty"`
+	// Spread is the result of the last look at how workloads are spread. It is in no trace.
+	Spread SpreadCheck `json:"-"`
+}
+
+// Copies says on how many nodes the images of a workload should be.
+type Copies struct {
+	Workload string
+	Revision string
+	Nodes    int
+}
+
+// SpreadCheck is the result of a look at how workloads are spread.
+type SpreadCheck struct {
+	At time.Time
+	// Next is from when a decision looks again. It is not part of Wake, because no pod waits for it.
+	Next time.Time
+	// Unsettled says that Pace is going to spread some workload again.
+	Unsettled bool
 }
 
 // Failing is a workload revision or a node whose pulls fail. A revision is held until its breaker closes. A node is

@@ -1,5 +1,5 @@
-// Package engine decides which pods may start now, which are held and why, when to probe the registries, and when to look
-// again.
+// Package engine decides which pods may start now, which are held and why, which to evict, when to probe the registries,
+// and when to look again.
 //
 // A caller feeds it events ([Engine.Observe]), or a whole world after a restart ([Engine.Replace]), and asks for a
 // [Decision]. [Engine.Ask] changes nothing, however often it is called. [Engine.Decide] gives the decision to carry out.
@@ -13,14 +13,16 @@
 //	breakers     what is to blame for failing pulls
 //	pullTracker  the running pulls, and their claims in the ledgers
 //	observer     takes in accounts, nodes, groups and pods
-//	bookings     takes in the releases that the caller carries out
+//	bookings     takes in the releases and evictions that the caller carries out
+//	moves        the pods that leave their node, until their successors have one
 //
 // A decision only reads them. It works on a turn of its own, which has a snapshot of the ledgers and circuit breakers:
 //
-//	scheduler    takes the waiting groups in their order
-//	constraints  say how many pods may start; see [Constraint]
-//	placement    chooses nodes that have the images
-//	explainer    says why the rest waits, and when to look again
+//	scheduler        takes the waiting groups in their order
+//	constraints      say how many pods may start; see [Constraint]
+//	placement        chooses nodes that have the images
+//	explainer        says why the rest waits, and when to look again
+//	evictionPlanner  says which pods to evict; see [Obstacle]
 //
 // The engine plans groups, not pods: the caller chooses which pod of a group starts.
 //
@@ -50,6 +52,8 @@ type Engine struct {
 	observer    *observer
 	bookings    *bookings
 	constraints constraints
+	abilities   *Abilities // nil: not observed
+	spread      SpreadCheck
 
 	// ahead is what others wait for and get first. Only Quote sets it: there the others are no pods of this engine.
 	ahead map[core.AccountID]core.Units
@@ -70,7 +74,7 @@ func New(cfg Config) *Engine {
 	e := &Engine{cluster: newCluster(cfg.withDefaults()), constraints: defaultConstraints()}
 	e.breakers = newBreakers(e.cluster)
 	e.pulls = &pullTracker{cluster: e.cluster, breakers: e.breakers}
-	e.observer = &observer{cluster: e.cluster, breakers: e.breakers, pulls: e.pulls}
+	e.observer = &observer{cluster: e.cluster, breakers: e.breakers, pulls: e.pulls, moves: &moves{}}
 	e.observer.reset()
 	e.bookings = &bookings{cluster: e.cluster, observer: e.observer, fair: plan.Fair{}}
 	return e
@@ -140,6 +144,12 @@ func (e *Engine) Observe(now time.Time, ev Event) {
 		e.pulls.observeAgain(now, *ev.Again)
 	case ev.Shape != nil:
 		e.pulls.observeShape(now, *ev.Shape)
+	case ev.Abilities != nil:
+		e.abilities = new(*ev.Abilities)
+	case ev.Evicting != nil:
+		e.bookings.bookEviction(now, *ev.Evicting)
+	case ev.NotEvicted != nil:
+		e.bookings.cancelEviction(now, *ev.NotEvicted)
 	case ev.Reading != nil:
 		e.observeReading(now, ev.Reading)
 	}
@@ -188,10 +198,24 @@ func (e *Engine) decide(t *turn, now time.Time) {
 	s := scheduler{
 		turn:        t,
 		constraints: e.constraints,
-		placement:   placement{turn: t, constraints: e.constraints, displaced: e.observer.displaced},
+		placement:   placement{turn: t, constraints: e.constraints, moves: e.observer.moves},
 	}
 	s.schedule(e.ahead)
 	explainer{turn: t, constraints: e.constraints}.explain(e.breakers)
+	e.planEvictions(t)
+}
+
+// planEvictions completes the decision of a turn.
+func (e *Engine) planEvictions(t *turn) {
+	if e.abilities == nil {
+		return
+	}
+	planner := evictionPlanner{turn: t, abilities: *e.abilities, moves: e.observer.moves, retries: &e.bookings.retries}
+	planner.replaceWaiting()
+	t.decision.Spread = e.spread
+	if !t.now.Before(e.spread.Next) {
+		planner.rebalance()
+	}
 }
 
 // commit keeps what follows from the decision of a turn.
@@ -223,6 +247,7 @@ func (e *Engine) commit(t *turn) {
 		}
 		return n.breaker == nil
 	})
+	e.spread = t.decision.Spread
 	e.bookings.fair = t.fair
 	e.bookings.lastDecision = t.decision
 }
@@ -246,6 +271,15 @@ func (e *Engine) snapshotAt(now time.Time) *snapshot {
 		s.accounts[i].contested = s.accounts[i].ledger.Contested(now)
 	}
 	return s
+}
+
+// Rebalance says how to spread workloads again, with quota that nobody waits for. Images are pre-pulled to more nodes: first so
+// that any one node can be lost, then for concentrated workloads. One pod after the other of these moves there. The most
+// concentrated come first.
+//
+// The answer is for reports. What to do now is in [Decision.Copies] and [Decision.Evictions].
+func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
+	return rebalance(e.snapshotAt(now), true)
 }
 
 // Pulls lists the pulls that a pod of the group would wait for on a node.

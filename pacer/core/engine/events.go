@@ -37,6 +37,50 @@ type Event struct {
 	// Withdrawn says that there was no time to write a booked release. The pod is still gated, and may go with
 	// the next decision.
 	Withdrawn core.PodID `json:"withdrawn,omitempty"`
+	// Abilities says what the controller can do. An engine that has observed none evicts no pod, and asks for no copies.
+	Abilities *Abilities `json:"abilities,omitempty"`
+	// Evicting books an eviction that the caller is about to request. If the request fails, observe NotEvicted.
+	Evicting   *Eviction   `json:"evicting,omitempty"`
+	NotEvicted *NotEvicted `json:"notEvicted,omitempty"`
+}
+
+// Abilities is what the API server lets the controller do.
+type Abilities struct {
+	Evict bool `json:"evict,omitempty"` // it has the permission to evict pods
+	Gate  bool `json:"gate,omitempty"`  // the admission webhook is called for new pods
+	// SuspendedIn are the namespaces whose pods get no gate for now, because releases are rejected there.
+	SuspendedIn []string `json:"suspendedIn,omitempty"`
+}
+
+// EvictionReason says what an eviction is for. It is the reason of the Event on the pod.
+type EvictionReason string
+
+// The reasons to evict a pod.
+const (
+	// EvictUnschedulable frees a pod that an earlier version of Pace restricted to nodes without capacity.
+	EvictUnschedulable EvictionReason = "EvictedUnschedulable"
+	// EvictToCachedImage moves a pod that waits for a registry to a node that has its images.
+	EvictToCachedImage EvictionReason = "EvictedToCachedImage"
+	// EvictToRetryPull ends the back-off of a throttled pod, because the registry has quota again.
+	EvictToRetryPull EvictionReason = "EvictedToRetryPull"
+	// EvictToRebalance restarts a running pod, because Pace concentrated its workload on few nodes.
+	EvictToRebalance EvictionReason = "EvictedToRebalance"
+)
+
+// Eviction is one pod to evict.
+type Eviction struct {
+	Pod    core.PodID     `json:"pod"`
+	Reason EvictionReason `json:"reason"`
+	// Node has the images and keeps a place for the pod's successor. Empty: the successor may go to any node.
+	Node core.NodeID `json:"node,omitempty"`
+}
+
+// NotEvicted says that the request for an eviction failed.
+type NotEvicted struct {
+	Pod core.PodID `json:"pod"`
+	// Rejected says that the API server refused it, for example because of a PodDisruptionBudget. The pod's revision then backs
+	// off. Otherwise the pod had changed meanwhile, and may be chosen again at once.
+	Rejected bool `json:"rejected,omitempty"`
 }
 
 // Account is what a registry counts pulls for, with the settings of its PullBudget.
@@ -192,6 +236,27 @@ type Follow struct {
 	Wide bool `json:"wide,omitempty"`
 }
 
+// Mode is that of the policy that applies to a group. It is empty if there is none, or if the policy is off.
+type Mode string
+
+// The modes in which Pace looks at pods.
+const (
+	Enforce Mode = "Enforce"
+	Shadow  Mode = "Shadow"
+)
+
+// Owner is what is known of the controller of a group's pods.
+type Owner struct {
+	// Replaces says that it creates another pod for an evicted one, and does not count that as a failure.
+	Replaces bool `json:"replaces,omitempty"`
+	// System says that the cluster depends on its pods, or that another controller decides when they start.
+	System bool `json:"system,omitempty"`
+	// Gated says that admission in Enforce mode can put the gate on its next pod.
+	Gated bool `json:"gated,omitempty"`
+	// Settled says that it has several replicas, that all are ready, and that no rollout is under way.
+	Settled bool `json:"settled,omitempty"`
+}
+
 // Group is what pods alike share. Pods that we never held belong to groups too: their pulls count.
 type Group struct {
 	ID        core.GroupID `json:"id"`
@@ -223,6 +288,8 @@ type Group struct {
 	PauseOn feedback.Threshold `json:"pauseOn,omitzero"`
 	// Resumed is when a person last ordered to go on. Earlier failures no longer count against the revision.
 	Resumed time.Time `json:"resumed,omitzero"`
+	Mode    Mode      `json:"mode,omitempty"`
+	Owner   Owner     `json:"owner,omitzero"`
 }
 
 // PodPhase is how far a pod has come with its pulls.
@@ -257,9 +324,14 @@ type Pod struct {
 	Started     []core.Image `json:"started,omitempty"`
 	ForeignGate bool         `json:"foreignGate,omitempty"` // another owner's gate is on it
 	Placed      bool         `json:"placed,omitempty"`      // Pace chose its node
-	Moved       bool         `json:"moved,omitempty"`       // it replaces a pod that [Engine.Rebalance] named
+	Moved       bool         `json:"moved,omitempty"`       // it replaces a pod that was evicted to rebalance
 	Terminating bool         `json:"terminating,omitempty"` // it is being deleted, and its owner no longer counts it
 	Protected   bool         `json:"protected,omitempty"`   // it must not be evicted: its owner says so, or it would lose data
+	Ran         bool         `json:"ran,omitempty"`         // it has begun to work, although it may still need pulls
+	// Retrying says that its status shows a failed pull and no back-off, so the kubelet may be pulling again.
+	Retrying bool `json:"retrying,omitempty"`
+	// Restricted says that an earlier version of Pace added a required node affinity to it.
+	Restricted bool `json:"restricted,omitempty"`
 }
 
 // Pulled is an image that came to a node.

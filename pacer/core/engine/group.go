@@ -141,6 +141,9 @@ func (g *group) countOnNode(p *pod, delta int) {
 	if p.terminating {
 		g.terminating += delta
 	}
+	if len(p.failures) > 0 {
+		g.failing += delta
+	}
 	if n := p.node.Get(); n != nil {
 		g.podCounts.add(n, int32(delta))
 		if running := g.revision.running; running != nil && p.set == &g.pulled {

@@ -122,6 +122,12 @@ func (a *account) stallsAt(now time.Time, many int) time.Time {
 	return time.Time{}
 }
 
+// stalls reports whether pulls of an account have stalled just now.
+func (a *account) stalls(now time.Time) bool {
+	limit := a.learnedLimit(now)
+	return limit != nil && limit.Strain == feedback.StrainSlow && now.Sub(limit.Last) <= TurnIdle
+}
+
 // stalledPull returns a pull for which a pod has waited a minute while its registry does not keep up, or nil.
 func (p *pod) stalledPull(now time.Time) *pull {
 	for _, running := range p.pulls {

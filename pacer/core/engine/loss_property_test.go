@@ -19,7 +19,6 @@ import (
 type loss struct {
 	t       *rapid.T
 	engine  *Engine
-	moves   Moves
 	now     time.Time
 	account Account
 	reading *quota.Observation // what a probe answers; nil: it fails
@@ -99,6 +98,7 @@ func newLoss(t *rapid.T) *loss {
 	for _, lane := range []Lane{LaneNormal, LaneRepair} {
 		l.groups[lane] = Group{
 			ID: core.GroupID("web" + lane), Workload: "web", Class: core.ClassRollout, Lane: lane, Pool: "all", Follow: follow, Waves: waves,
+			Mode: Enforce, Owner: Owner{Replaces: true, Gated: true},
 			Images: []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}}},
 		}
 	}
@@ -167,6 +167,7 @@ func (l *loss) spare(node core.NodeID) *Spare {
 // world returns the cluster as a new leader lists it.
 func (l *loss) world() World {
 	events := []Event{{Account: &l.account}, {Shape: &ImageShape{Image: "web", Manifests: 1}}, {Pool: &Pool{ID: "all", Nodes: l.nodes}}}
+	events = append(events, Event{Abilities: &Abilities{Evict: true, Gate: true}})
 	for _, id := range l.nodes {
 		n := &Node{ID: id}
 		if l.hasImage[id] {
@@ -193,7 +194,6 @@ func (l *loss) failure(p *lossPod) Event {
 func (l *loss) changeLeader() {
 	state := l.engine.Export()
 	l.engine = New(Config{})
-	l.moves = Moves{}
 	l.engine.Restore(l.now, state)
 	l.engine.Replace(l.now, l.world())
 }
@@ -269,14 +269,9 @@ func (l *loss) turn() {
 			l.bind(p, r.Node)
 		}
 	}
-	var refused []Refused
-	for _, p := range l.sortedPods() {
-		if !p.throttledAt.IsZero() {
-			refused = append(refused, Refused{Pod: p.ID, Node: p.Node, Image: "web", Account: hub, At: p.throttledAt, Held: true, Repair: l.lane == LaneRepair})
-		}
-	}
-	for _, r := range l.engine.Move(l.now, &l.moves, slices.Values(refused)) {
-		p, fault := l.pods[r.Pod], "none"
+	for _, eviction := range d.Evictions {
+		l.engine.Observe(l.now, Event{Evicting: &eviction})
+		p, fault := l.pods[eviction.Pod], "none"
 		if p.faults > 0 {
 			fault = rapid.SampledFrom([]string{"none", "not evicted", "no webhook"}).Draw(l.t, "fault")
 		}

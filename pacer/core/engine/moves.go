@@ -1,233 +1,226 @@
 package engine
 
 import (
-	"iter"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
-	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
-// Moves replaces throttled pods if another node has their images and capacity: the next pod starts there at once, without
-// a pull. That does not depend on the quota, the circuit breaker or how the workload is spread. The zero value is ready to
-// use.
-type Moves struct {
-	underWay []move
-	// movesBefore has the pods that replace moved ones, and how many moves in a row led to each.
-	movesBefore map[core.PodID]int
+// movePlaceFor is how long a place is kept for a successor. If no pod comes, its workload may need fewer by now.
+const movePlaceFor = time.Minute
+
+// A successor can be throttled too, for example if the admission webhook was unavailable when it was created. It is moved
+// again, but with a back-off like the kubelet's, so that a lasting fault causes no eviction loop.
+const (
+	firstMoveBackOff   = 5 * time.Second
+	longestMoveBackOff = 5 * time.Minute
+)
+
+// After the API server has rejected an eviction, the pods of that revision are left alone for a time that doubles. A
+// PodDisruptionBudget that allows no disruption then costs one request an hour.
+const (
+	firstRejectionBackOff   = 30 * time.Second
+	longestRejectionBackOff = time.Hour
+)
+
+// moves remembers the pods that leave their node, until their successors have one. The zero value is ready to use.
+type moves struct {
+	underWay []move // the oldest first
+	// inARow has the pods that replace moved ones, and how many moves in a row led to each.
+	inARow   map[core.PodID]int
+	rejected map[string]rejection // by the name of a revision
 }
 
-// move is a pod that was evicted, and the place that is kept for the next one.
+// move is a pod that Pace evicts, or that somebody deleted while it waited for a registry.
 type move struct {
 	pod      core.PodID
 	revision string
-	node     core.NodeID
-	size     Size
-	since    time.Time
-	inARow   int // 1, and more if the pod itself replaces a moved one
+	// toCache says that the successor is to go to a node that has its images. node is the one that keeps a place for it, if any.
+	toCache bool
+	node    core.NodeID
+	size    Size
+	since   time.Time
+	inARow  int // 1, and more if the pod itself replaces a moved one
+	// A watch may show the successor before it shows that the pod has left.
+	left, replaced bool
 }
 
-// moveBackOff returns how old a pod must be before it is moved, after so many moves in a row: 0 s after none or one, then
-// 5 s, 10 s, 20 s and so on.
-func moveBackOff(movesBefore int) time.Duration {
-	if movesBefore <= 1 {
-		return 0
-	}
-	const enoughDoublings = 10
-	return min(firstMoveBackOff<<min(movesBefore-2, enoughDoublings), longestMoveBackOff)
+// rejection is how long the pods of a revision are left alone.
+type rejection struct {
+	until   time.Time
+	backOff time.Duration
 }
 
-// Move returns the throttled pods to replace because the next one has a place where their images are. It changes only m.
-func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refused {
-	if m.movesBefore == nil {
-		m.movesBefore = map[core.PodID]int{}
+// lasts reports whether a move still counts. If the pod has not left after an idle turn, the request was probably lost.
+func (m *move) lasts(now time.Time) bool {
+	if m.left {
+		return !m.replaced && now.Sub(m.since) < movePlaceFor
 	}
-	c := e.cluster
-	m.settle(now, c)
-	s := e.snapshotAt(now)
-	// Hundreds of pods may be refused for hours. Groups are few, and tell sooner that none of them has a place.
-	hasPlace := func(g *group) bool {
-		return len(g.bound.pods) > 0 && c.canPlace(g) && m.findPlace(s, g, nil) != nil &&
-			slices.ContainsFunc(g.bound.pods, func(p *pod) bool { return p.isStuck(now) })
-	}
-	if !slices.ContainsFunc(c.sortedGroups(), hasPlace) {
-		return nil
-	}
-	var out []Refused
-	type target struct { // all pods of a group from one zone can go to the same nodes
-		group *group
-		zone  int
-	}
-	full := map[target]bool{}
-	for _, r := range longestRefused(refused) {
-		if len(out) == maxRenewals {
-			break
-		}
-		p := c.pods.find(r.Pod)
-		if p == nil || !p.isStuck(now) || !m.mayMove(now, p) || !startsElsewhere(c, p, r) {
-			continue
-		}
-		g := p.group.Get()
-		from := p.node.Get()
-		to := target{g, from.zoneNumber}
-		if full[to] {
-			continue
-		}
-		n := m.findPlace(s, g, from)
-		if n == nil {
-			full[to] = true
-			continue
-		}
-		m.underWay = append(m.underWay, move{
-			pod: r.Pod, revision: g.revision.name, node: n.ID, size: g.Size, since: now, inARow: m.movesBefore[p.id] + 1,
-		})
-		out = append(out, r)
-	}
-	return out
+	return now.Sub(m.since) < TurnIdle
 }
 
-// Stalled yields the pods that have waited a minute for a pull while their registry does not keep up, and for which another
-// node has the images and capacity. Pass them to [Engine.Move] like throttled ones, with Held and Repair set.
-func (e *Engine) Stalled(now time.Time, m *Moves) iter.Seq[Refused] {
-	return func(yield func(Refused) bool) {
-		stalls := func(a *account) bool {
-			limit := a.learnedLimit(now)
-			return limit != nil && limit.Strain == feedback.StrainSlow && now.Sub(limit.Last) <= TurnIdle
-		}
-		if !slices.ContainsFunc(e.cluster.accountList, stalls) {
-			return
-		}
-		s := e.snapshotAt(now)
-		for _, g := range e.cluster.sortedGroups() {
-			if len(g.bound.pods) == 0 || !e.cluster.canPlace(g) || m.findPlace(s, g, nil) == nil {
-				continue
-			}
-			for _, p := range g.bound.matching(func(p *pod) bool { return !p.terminating && p.stalledPull(now) != nil }) {
-				running := p.stalledPull(now)
-				key := running.key
-				if !yield(Refused{Pod: p.id, Node: key.node.ID, Image: key.image, Account: key.account.ID, At: running.startedAt.Time()}) {
-					return
-				}
-			}
-		}
-	}
+// awaitsSuccessor reports whether the next pod of a revision is to go to a node that has its images.
+func (m *move) awaitsSuccessor(now time.Time, r *revision) bool {
+	return m.revision == r.name && m.toCache && !m.replaced && m.lasts(now)
 }
 
-// startsElsewhere reports whether the successor of a throttled pod would be sent to a node with its images, and start there.
-func startsElsewhere(c *cluster, p *pod, r Refused) bool {
+// book notes that the eviction of a pod is about to be requested.
+func (m *moves) book(now time.Time, p *pod, e Eviction) {
 	g := p.group.Get()
-	from := p.node.Get()
-	if g == nil || from == nil || !c.canPlace(g) {
-		return false
-	}
-	if !r.Repair && (!r.Held || g.Paused) {
-		return false
-	}
-	use := g.use(r.Image)
-	if use == nil || len(use.Accounts) == 0 {
-		return false // we do not track which nodes have an image that no budget paces
-	}
-	// With imagePullPolicy Always, a pod that is throttled on a node that has its image is throttled on any node.
-	if f := p.failureOf(r.Image); use.Always && (f == nil || !f.throttled) {
-		return false // it needs the registry on any node
-	}
-	hasImage := c.nodes.imageNodes[r.Image]
-	return !use.Always || hasImage == nil || !hasImage.Has(from.index)
-}
-
-func (m *Moves) mayMove(now time.Time, p *pod) bool {
-	backOff := moveBackOff(m.movesBefore[p.id])
-	return !m.Moving(p.id) && (backOff == 0 || now.Sub(p.created.Time()) >= backOff)
-}
-
-// Moving reports whether a pod was chosen and the next one has not been seen yet.
-func (m *Moves) Moving(id core.PodID) bool {
-	return slices.ContainsFunc(m.underWay, func(u move) bool { return u.pod == id })
-}
-
-// Cancel notes that a chosen pod was not evicted. It may be chosen again at once.
-func (m *Moves) Cancel(id core.PodID) {
-	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool { return u.pod == id })
-}
-
-// settle ends the moves that failed or took too long, and those whose next pod was seen: the engine keeps its place then.
-func (m *Moves) settle(now time.Time, c *cluster) {
-	maps.DeleteFunc(m.movesBefore, func(id core.PodID, _ int) bool { return c.pods.find(id) == nil })
-	moving := map[core.PodID]bool{}
-	for _, u := range m.underWay {
-		moving[u.pod] = true
-	}
-	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool {
-		if p := c.pods.find(u.pod); p != nil && !p.terminating {
-			return now.Sub(u.since) >= TurnIdle // the API server has probably refused the eviction
-		}
-		next := m.successor(u, c, moving)
-		if next != nil {
-			m.movesBefore[next.id] = u.inARow
-		}
-		return next != nil || now.Sub(u.since) >= movePlaceFor
+	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool { return u.pod == p.id || !u.lasts(now) })
+	m.underWay = append(m.underWay, move{
+		pod: p.id, revision: g.revision.name, toCache: e.Node != "", node: e.Node, size: g.Size, since: now, inARow: m.inARow[p.id] + 1,
 	})
 }
 
-// successor returns the first pod of the revision that was created after the eviction, or nil. Creation times have whole
-// seconds, so pods that were moved in the same second must be left out.
-func (m *Moves) successor(u move, c *cluster, moving map[core.PodID]bool) *pod {
-	r := c.revisions[u.revision]
-	if r == nil {
-		return nil
+// cancel notes that a pod was not evicted.
+func (m *moves) cancel(id core.PodID) {
+	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool { return u.pod == id && !u.left })
+}
+
+// noteRejected has a revision back off, because the API server rejected the eviction of one of its pods.
+func (m *moves) noteRejected(now time.Time, r *revision) {
+	maps.DeleteFunc(m.rejected, func(_ string, last rejection) bool { return now.Sub(last.until) > longestRejectionBackOff })
+	last := m.rejected[r.name]
+	if now.Before(last.until) {
+		return // the answer is to another eviction of the same decision
 	}
-	var first *pod
-	since := stamp.Of(u.since.Truncate(time.Second))
-	for _, g := range r.groups {
-		for _, set := range []*podSet{&g.held, &g.unbound, &g.bound, &g.pulled} {
-			for _, p := range set.pods {
-				if p.created < since || p.terminating || moving[p.id] || m.movesBefore[p.id] > 0 {
-					continue
-				}
-				if first == nil || olderFirst(p, first) < 0 {
-					first = p
-				}
+	if m.rejected == nil {
+		m.rejected = map[string]rejection{}
+	}
+	backOff := min(max(2*last.backOff, firstRejectionBackOff), longestRejectionBackOff)
+	m.rejected[r.name] = rejection{until: now.Add(backOff), backOff: backOff}
+}
+
+// noteLeaving notes a pod that is being deleted or is gone. Call it before the pod changes.
+func (m *moves) noteLeaving(now time.Time, p *pod) {
+	g := p.group.Get()
+	if g == nil || p.terminating {
+		return
+	}
+	stuck := g.Follow != nil && p.isStuck(now)
+	if i := slices.IndexFunc(m.underWay, func(u move) bool { return u.pod == p.id }); i >= 0 {
+		u := &m.underWay[i]
+		u.left = true
+		u.since = now
+		u.toCache = u.toCache || stuck
+		delete(m.rejected, g.revision.name)
+	} else if stuck {
+		m.expect(now, g)
+	}
+	delete(m.inARow, p.id)
+}
+
+// expect notes that a successor in a group is to go to any node that has its images.
+func (m *moves) expect(now time.Time, g *group) {
+	if len(m.underWay) > 0 && !m.underWay[0].lasts(now) {
+		m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool { return !u.lasts(now) })
+	}
+	m.underWay = append(m.underWay, move{revision: g.revision.name, toCache: true, since: now, left: true})
+}
+
+// noteReleased takes a pod as the successor in the oldest move of its revision. Pods of a revision are alike, so it does not
+// matter which one the owner meant.
+func (m *moves) noteReleased(now time.Time, p *pod, r *revision) {
+	m.replace(p, func(u move) bool { return u.awaitsSuccessor(now, r) && (u.left || p.moved) })
+}
+
+// noteUngated takes a pod that Pace did not release as the successor of an evicted one: it has missed the webhook.
+func (m *moves) noteUngated(now time.Time, p *pod, r *revision) {
+	m.replace(p, func(u move) bool { return u.awaitsSuccessor(now, r) && u.pod != "" })
+}
+
+func (m *moves) replace(successor *pod, match func(move) bool) {
+	i := slices.IndexFunc(m.underWay, match)
+	if i < 0 {
+		return
+	}
+	m.underWay[i].replaced = true
+	if inARow := m.underWay[i].inARow; inARow > 0 && !successor.moved {
+		if m.inARow == nil {
+			m.inARow = map[core.PodID]int{}
+		}
+		m.inARow[successor.id] = inARow
+	}
+}
+
+// assume is for a new leader, which cannot know which held pods replace throttled ones that the last leader evicted.
+// It assumes that of all pods that were just created and whose account is throttled.
+func (m *moves) assume(c *cluster, now time.Time) {
+	isThrottled := func(u use) bool {
+		return slices.ContainsFunc(u.accounts, func(a *account) bool { return sendsToImages(a, &a.breaker) })
+	}
+	for _, g := range c.sortedGroups() {
+		if g.Follow == nil || !slices.ContainsFunc(c.uses(g), isThrottled) {
+			continue
+		}
+		for _, p := range g.held.pods {
+			if now.Sub(p.created.Time()) < movePlaceFor {
+				m.expect(now, g)
 			}
 		}
 	}
-	return first
 }
 
-// findPlace returns another node that has the images of a group and capacity for one more pod, or nil. Discouraged nodes
-// come last. If from is nil, any zone will do.
-func (m *Moves) findPlace(s *snapshot, g *group, from *node) *node {
-	var lastResort *node
-	discouraged := s.cluster.discouragedNodes(g)
-	for n := range s.cluster.nodes.each(s.nodesWithImages(nil, g, false)) {
-		wrongZone := g.Follow.EachZone && from != nil && n.zoneNumber != from.zoneNumber
-		if n == from || wrongZone || !s.usable(n) || !m.fits(s, g, n) || n.failsToPull(g) {
-			continue
-		}
-		if !discouraged.Has(n.index) {
-			return n
-		}
-		if g.Follow.Nominate {
-			lastResort = n
+// isUnderWay reports whether the eviction of a pod was requested a moment ago.
+func (m *moves) isUnderWay(now time.Time, id core.PodID) bool {
+	return slices.ContainsFunc(m.underWay, func(u move) bool { return u.pod == id && u.lasts(now) })
+}
+
+// backsOffUntil returns when a pod may be evicted again for a reason.
+//
+// A pod that replaces a moved one is moved at once. After more moves in a row it must be 5 s old, then 10 s, 20 s and so on.
+func (m *moves) backsOffUntil(p *pod, reason EvictionReason) time.Time {
+	until := m.rejected[p.group.Get().revision.name].until
+	if before := m.inARow[p.id]; reason == EvictToCachedImage && before > 1 {
+		const enoughDoublings = 10
+		oldEnough := p.created.Time().Add(min(firstMoveBackOff<<min(before-2, enoughDoublings), longestMoveBackOff))
+		if oldEnough.After(until) {
+			return oldEnough
 		}
 	}
-	return lastResort
+	return until
 }
 
-// fits reports whether a node takes one more pod of a group, after the moves that are under way.
-func (m *Moves) fits(s *snapshot, g *group, n *node) bool {
-	left := s.spareOn(n)
-	pods := g.revision.podsOn(n)
-	for _, u := range m.underWay {
-		if u.node != n.ID {
-			continue
+// successorNodes returns one entry for each successor that a held pod of a group may be: the node that is kept for it, or
+// nothing. A pod that admission marked as a successor counts even if the move is unknown, as after a fail-over.
+func (m *moves) successorNodes(now time.Time, g *group) (nodes []core.NodeID) {
+	for i := range m.underWay {
+		if u := &m.underWay[i]; u.awaitsSuccessor(now, g.revision) && (u.left || g.moved > 0) {
+			nodes = append(nodes, u.node)
 		}
-		left = left.Plus(Spare{Pods: 1, Size: u.size}, -1)
-		if u.revision == g.revision.name {
+	}
+	for len(nodes) < g.moved {
+		nodes = append(nodes, "")
+	}
+	return nodes
+}
+
+// comingTo counts the successors of a revision for which a node keeps a place.
+func (m *moves) comingTo(now time.Time, r *revision, n *node) (pods int) {
+	for i := range m.underWay {
+		if u := &m.underWay[i]; u.node == n.ID && u.awaitsSuccessor(now, r) {
 			pods++
 		}
 	}
-	return left.Takes(g.Size) > 0 && (g.Follow.PerNode == 0 || pods < g.Follow.PerNode)
+	return pods
+}
+
+// reserve takes the places that are kept for successors off a snapshot. released has, by revision, how many successors have
+// their capacity in the snapshot already.
+func (m *moves) reserve(s *snapshot, released map[*revision]int) {
+	released = maps.Clone(released)
+	for i := range m.underWay {
+		u := &m.underWay[i]
+		r := s.cluster.revisions[u.revision]
+		switch n := s.cluster.nodes.find(u.node); {
+		case r == nil || !u.awaitsSuccessor(s.now, r):
+		case released[r] > 0:
+			released[r]--
+		case n != nil:
+			s.promise(n, u.size)
+		}
+	}
 }

@@ -112,6 +112,7 @@ type group struct {
 	unschedulable     []*pod
 
 	terminating  int       // how many of the pods on nodes are being deleted
+	failing      int       // how many of the pods on nodes have a failed pull
 	pastPulls    int       // the most pods that had pulled everything at once
 	heldSince    time.Time // since when it has held pods, by our own clock
 	oldestHeld   stamp.Time
@@ -180,6 +181,9 @@ type pod struct {
 	placed      bool // Pace chose its node
 	moved       bool // it replaces a pod that was evicted to rebalance
 	protected   bool // it must not be evicted
+	ran         bool // it has begun to work
+	retrying    bool // its kubelet may be pulling again after a failure
+	restricted  bool // an earlier version of Pace restricted its nodes
 	terminating bool
 	foreignGate bool
 }
@@ -191,6 +195,7 @@ type failure struct {
 	failedAt  stamp.Time
 	free      bool // the attempt cannot have cost anything
 	throttled bool // the registry refused it because of a rate limit
+	outage    bool // the registry did not answer, or answered with an error
 	movable   bool // the registry throttled it or was down, so that the pod would start on a node that has the image
 }
 

@@ -11,16 +11,16 @@ import (
 
 // observer takes in the events about accounts, nodes, groups and pods. Each of them may begin or end pulls.
 type observer struct {
-	cluster   *cluster
-	breakers  *breakers
-	pulls     *pullTracker
-	strays    map[core.PodID]bool // pods whose group or node has not been seen yet
-	displaced displacedPods       // the throttled pods that left, and whose successors are still to be placed
+	cluster  *cluster
+	breakers *breakers
+	pulls    *pullTracker
+	strays   map[core.PodID]bool // pods whose group or node has not been seen yet
+	moves    *moves
 }
 
 func (o *observer) reset() {
 	o.strays = map[core.PodID]bool{}
-	o.displaced = displacedPods{}
+	o.moves.underWay = nil
 }
 
 func (o *observer) observeAccount(now time.Time, a Account) {
@@ -118,12 +118,16 @@ func (o *observer) dropGroup(id core.GroupID) {
 func (o *observer) observePod(now time.Time, seen *Pod) {
 	c := o.cluster
 	p := c.pods.find(seen.ID)
+	skipsRelease := seen.Phase != PodGated && (p == nil || p.isHeld())
 	if p == nil {
 		p = &pod{id: seen.ID}
 		c.pods.set(seen.ID, p)
 	}
+	if skipsRelease && len(o.moves.underWay) > 0 && c.groups[seen.Group] != nil {
+		o.moves.noteUngated(now, p, c.groups[seen.Group].revision)
+	}
 	if seen.Terminating {
-		o.displaced.noteLeaving(now, p)
+		o.moves.noteLeaving(now, p)
 	}
 	p.group.Get().remove(p)
 	if p.group != nil && p.group.Name() != seen.Group {
@@ -151,7 +155,7 @@ func (o *observer) dropPod(now time.Time, id core.PodID) {
 	if p == nil {
 		return
 	}
-	o.displaced.noteLeaving(now, p)
+	o.moves.noteLeaving(now, p)
 	p.group.Get().remove(p)
 	o.breakers.forgetFailures(now, p, "")
 	o.pulls.leave(now, p, (*node).abandoned)

@@ -14,7 +14,7 @@ import (
 type placement struct {
 	turn        *turn
 	constraints constraints
-	displaced   displacedPods // only read
+	moves       *moves // only read
 }
 
 // rollbackFollows reports whether pods of a rollback follow their image. They do not if an account has no usable
@@ -194,7 +194,7 @@ func (p *placement) preferWarm() {
 			r := &p.turn.decision.Releases[i]
 			switch {
 			case len(r.Nodes) > 0, c.group.Pinned:
-			case r.Node != "" && c.seats == nil: // see rescue
+			case r.Node != "" && c.seats == nil: // see placeSuccessors
 				r.Nodes = []core.NodeID{r.Node}
 			case r.Node != "":
 				r.Nodes = c.seats.preferredNodes()

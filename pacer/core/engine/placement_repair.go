@@ -30,7 +30,7 @@ func (p *placement) repair(c *candidate) {
 				c.awaitsReading = true
 				return
 			}
-			next = cmp.Or(c.seats.rescueSeat(), next) // no answer in time: another node is not worth a pull that may be throttled
+			next = cmp.Or(c.seats.safestCached(c.seats.keepsZonesEven()), next) // no answer in time: another node is not worth a pull that may be throttled
 		}
 		t.chooseSeat(c, next)
 		if c.seats.warmNodes.Has(next.node.index) && !next.joinCosts {
@@ -103,73 +103,37 @@ func (p *placement) repairSeat(s *seats, newNode bool) *seat {
 	return best
 }
 
-// isSafer reports whether a pod that must start now is better off on a than on b. Nodes that stay come first, then those
-// below their share of the workload, and those that have the images.
-func (s *seats) isSafer(a, b *seat) bool {
-	switch {
-	case s.snapshot.leaves(a.node) != s.snapshot.leaves(b.node):
-		return s.snapshot.leaves(b.node)
-	case (a.pods >= s.maxPerNode) != (b.pods >= s.maxPerNode):
-		return a.pods < s.maxPerNode
-	case a.hasImages() != b.hasImages():
-		return a.hasImages()
-	}
-	return a.pods < b.pods
-}
-
-// rescue releases the successors of throttled pods to nodes that have their images. They need no pull there, so no
+// placeSuccessors releases the successors of moved pods to nodes that have their images. They need no pull there, so no
 // constraint holds them. They may also put more than half of a workload on one node.
 //
 // Example: 4 of 8 pods run on a, and 4 are throttled on other nodes. All 8 on a serve better than 4 that run and 4 that wait
-// for the window to pass. [Engine.Rebalance] spreads them later.
-func (p *placement) rescue(c *candidate) {
-	if len(p.displaced) == 0 {
-		return
-	}
+// for the window to pass. Rebalancing spreads them later.
+func (p *placement) placeSuccessors(c *candidate) {
 	t := p.turn
 	g := c.group
-	pods := min(len(p.displaced.recent(t.now, g.revision.name))-t.rescued[g.revision], t.releasable(c))
+	kept := p.moves.successorNodes(t.now, g)
+	kept = kept[min(t.rescued[g.revision], len(kept)):]
+	kept = kept[:min(len(kept), t.releasable(c))]
 	paused := g.Paused && g.Lane != LaneRepair
 	isStep := g.Whole && g.Lane != LaneRepair // its pods do not exist yet
-	if pods <= 0 || paused || isStep || !t.cluster.canPlace(g) {
+	if len(kept) == 0 || paused || isStep || !t.cluster.canPlace(g) {
 		return
 	}
 	if c.seats == nil {
-		t.findSeats(c, pods)
+		t.findSeats(c, len(kept))
 		defer func() { c.seats = nil }() // the scheduler chooses for the other pods of the group
 	}
 	if t.rescued == nil {
 		t.rescued = map[*revision]int{}
 	}
-	for range pods {
-		next := c.seats.rescueSeat()
-		if next == nil && c.seats.useLastResort() {
-			next = c.seats.rescueSeat()
+	for _, id := range kept {
+		next := c.seats.safestCached(func(s *seat) bool { return s.node.ID == id })
+		if next == nil {
+			next = c.seats.cachedSeat(c.seats.keepsZonesEven())
 		}
 		if !p.releaseTo(c, next) {
 			return
 		}
 		t.rescued[g.revision]++
 	}
-}
-
-// rescueSeat returns the node with the fewest pods of the workload among those that have its images and capacity, or nil.
-func (s *seats) rescueSeat() *seat {
-	// The scheduler does not count terminating pods when it keeps zones even, and podsInZone does.
-	terminating := 0
-	for _, member := range s.group.revision.groups {
-		terminating += member.terminating
-	}
-	var best *seat
-	limit := s.zoneLimit()
-	for i := range s.warm {
-		next := &s.warm[i]
-		if !next.hasImages() || !s.fits(next) || s.podsInZone[next.node.zoneNumber]-terminating > limit {
-			continue
-		}
-		if best == nil || s.isSafer(next, best) {
-			best = next
-		}
-	}
-	return best
 }

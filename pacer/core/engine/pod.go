@@ -19,6 +19,9 @@ func (p *pod) observe(now time.Time, seen *Pod) {
 	p.moved = seen.Moved
 	p.terminating = seen.Terminating
 	p.protected = seen.Protected
+	p.ran = seen.Ran
+	p.retrying = seen.Retrying
+	p.restricted = seen.Restricted
 	p.started = seen.Started
 	p.released = p.released || !seen.ReleasedAt.IsZero()
 	if p.phase != PodGated && !seen.ReleasedAt.IsZero() {
@@ -73,6 +76,20 @@ func (p *pod) failureOf(image core.Image) *failure {
 		return &p.failures[i]
 	}
 	return nil
+}
+
+// lastFailure returns the newest of a pod's failures. It must have one.
+func (p *pod) lastFailure() failure {
+	return slices.MaxFunc(p.failures, func(a, b failure) int { return cmp.Compare(a.failedAt, b.failedAt) })
+}
+
+// setFailures replaces the failures of a pod, and keeps the count of its group right.
+func (p *pod) setFailures(failures []failure) {
+	g := p.group.Get()
+	if g != nil && (p.set == &g.bound || p.set == &g.pulled) {
+		g.failing += min(len(failures), 1) - min(len(p.failures), 1)
+	}
+	p.failures = failures
 }
 
 // waitsInBackOff reports whether the last attempt to pull one of the pod's images failed because the registry throttled it or

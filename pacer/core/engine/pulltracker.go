@@ -292,6 +292,7 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 	}
 	next := failure{image: f.Image, account: f.Account, failedAt: stamp.Of(f.At), free: f.Free(), throttled: f.Class == feedback.Throttled}
 	next.free = next.free || f.throttlesOtherAccount() // otherwise one tenant's back-off would keep the quota of all reserved
+	next.outage = isOutage(f.Class)
 	next.movable = next.throttled
 	if a := t.cluster.accounts[f.Account]; a != nil && a.Learn && isOutage(f.Class) && !f.Unproven {
 		next.movable = true
@@ -299,7 +300,7 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 	}
 	switch known := p.failureOf(f.Image); {
 	case known == nil:
-		p.failures = append(p.failures, next)
+		p.setFailures(append(p.failures, next))
 	case known.failedAt >= next.failedAt:
 		return false
 	default:

@@ -13,7 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// [Engine.Rebalance] looks at every pod. Call it every CopiesEvery, and every MovesEvery while pods move or images come.
+// Rebalancing looks at every pod. A decision does that every CopiesEvery, and every MovesEvery while pods can move.
 const (
 	CopiesEvery = time.Minute
 	MovesEvery  = 15 * time.Second
@@ -54,13 +54,6 @@ const leastToSpare core.Units = 5
 // and its next release may spread it without a restart more.
 const restsFor = 24 * time.Hour
 
-// Copies says on how many nodes the images of a workload should be.
-type Copies struct {
-	Workload string
-	Revision string
-	Nodes    int
-}
-
 // Crowded is a workload that stands closer together than without Pace, because a limit was near.
 type Crowded struct {
 	Workload string
@@ -87,19 +80,21 @@ type wish struct {
 	waiting     int // how many pods would wait without them if a node were lost
 }
 
-// Rebalance says how to spread workloads again, with quota that nobody waits for. Images are pre-pulled to more nodes: first so
-// that any one node can be lost, then for concentrated workloads. One pod after the other of these moves there. The most
-// concentrated come first.
-func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
-	return rebalance(e.snapshotAt(now), true)
+// nextSpreadCheck sums up a look at the concentrated workloads.
+func nextSpreadCheck(s *snapshot, crowded []Crowded) SpreadCheck {
+	check := SpreadCheck{At: s.now, Next: s.now.Add(CopiesEvery)}
+	for i := range crowded {
+		c := &crowded[i]
+		check.Unsettled = check.Unsettled || !c.Stays
+		if a := s.cluster.accounts[c.Account]; !c.Stays && c.RestsUntil.IsZero() && a != nil && !isBusy(a) {
+			check.Next = s.now.Add(MovesEvery)
+		}
+	}
+	return check
 }
 
-// RebalanceNext is Rebalance for callers that do not report the concentrated workloads. Of those that can do nothing now, it
-// returns only the first that does not stay. That is much faster while the accounts have no quota to spare.
-func (e *Engine) RebalanceNext(now time.Time) (copies []Copies, crowded []Crowded) {
-	return rebalance(e.snapshotAt(now), false)
-}
-
+// rebalance implements [Engine.Rebalance]. Unless listAll is set, it returns only the first of the workloads that do not stay
+// and can do nothing now. That is much faster while the accounts have no quota to spare.
 func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 	var wishes []wish
 	var movable []int
@@ -115,7 +110,7 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 			d.count(g)
 			wishes = append(wishes, d.wishForSpare())
 		}
-		// Once one workload is known to be unsettled, RebalanceNext needs only those for which something can be done now. The
+		// Once one workload is known to be unsettled, a decision needs only those for which something can be done now. The
 		// checks for that go from the cheapest to the most expensive.
 		onlyActionable := !listAll && unsettled
 		mayAct := atRest(s, g)

@@ -125,7 +125,7 @@ func (s *scheduler) releaseUnheld(c *candidate) {
 			t.releaseThese(c, pods, core.Override)
 		}
 	}
-	s.placement.rescue(c)
+	s.placement.placeSuccessors(c)
 	switch {
 	case g.Lane == LaneRepair:
 		s.placement.repair(c)

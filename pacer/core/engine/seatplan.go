@@ -99,8 +99,8 @@ func (t *turn) foresee() {
 	}
 }
 
-// followsImage reports whether the pods of a candidate go where their image is: near a limit, while the registry
-// throttles, and where an image was pre-pulled for a pod that is rebalanced.
+// followsImage reports whether the pods of a candidate go where their image is: near a limit, and while the registry
+// throttles.
 func (t *turn) followsImage(c *candidate) bool {
 	g := c.group
 	if !t.cluster.canPlace(g) || g.Whole {
@@ -121,7 +121,7 @@ func (t *turn) followsImage(c *candidate) bool {
 	// A registry that reports no limit never shows one as near. Pods still need not wait for its circuit breaker if a node
 	// has their image.
 	throttled := slices.ContainsFunc(c.accounts, func(a *accountState) bool { return sendsToImages(a.account, &a.breaker) })
-	return g.moved > 0 || throttled || t.limitNear(c)
+	return throttled || t.limitNear(c)
 }
 
 // paysEverywhere reports whether each pod of a candidate is charged on any node, as with imagePullPolicy Always on CRI-O.
@@ -140,9 +140,7 @@ func (t *turn) paysEverywhere(c *candidate) bool {
 // avoidsRefusals reports whether pods of a group follow their image although none would cause a pull. That is so near a
 // limit if every node without the image pulls it already, and is throttled: a pod that joins such a pull waits with it.
 func (t *turn) avoidsRefusals(g *group) bool {
-	fails := slices.ContainsFunc(g.revision.groups, func(member *group) bool {
-		return slices.ContainsFunc(member.bound.pods, func(p *pod) bool { return len(p.failures) > 0 })
-	})
+	fails := slices.ContainsFunc(g.revision.groups, func(member *group) bool { return member.failing > 0 })
 	return fails && slices.ContainsFunc(t.cluster.uses(g), func(u use) bool {
 		return slices.ContainsFunc(u.accounts, func(a *account) bool { return t.snapshot.of(a).near })
 	})

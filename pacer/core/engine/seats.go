@@ -301,6 +301,52 @@ func (s *seats) warmSeat(fresh bool, now stamp.Time) (best *seat, opensAt stamp.
 	return best, opensAt
 }
 
+// isSafer reports whether a pod that must start now is better off on a than on b. Nodes that stay come first, then those
+// below their share of the workload, and those that have the images.
+func (s *seats) isSafer(a, b *seat) bool {
+	switch {
+	case s.snapshot.leaves(a.node) != s.snapshot.leaves(b.node):
+		return s.snapshot.leaves(b.node)
+	case (a.pods >= s.maxPerNode) != (b.pods >= s.maxPerNode):
+		return a.pods < s.maxPerNode
+	case a.hasImages() != b.hasImages():
+		return a.hasImages()
+	}
+	return a.pods < b.pods
+}
+
+// cachedSeat returns the node for a pod that must start without a pull, or nil if the caller accepts none. Evictions and the
+// releases of successors both choose here. Discouraged nodes come last.
+func (s *seats) cachedSeat(accept func(*seat) bool) *seat {
+	best := s.safestCached(accept)
+	if best == nil && s.useLastResort() {
+		best = s.safestCached(accept)
+	}
+	return best
+}
+
+// safestCached returns the safest of the accepted warm seats that have the images and capacity, or nil.
+func (s *seats) safestCached(accept func(*seat) bool) (best *seat) {
+	for i := range s.warm {
+		next := &s.warm[i]
+		if next.hasImages() && (best == nil || s.isSafer(next, best)) && accept(next) && s.fits(next) {
+			best = next
+		}
+	}
+	return best
+}
+
+// keepsZonesEven accepts the seats in zones where the scheduler takes another pod.
+func (s *seats) keepsZonesEven() func(*seat) bool {
+	// The scheduler does not count terminating pods, and podsInZone does.
+	terminating := 0
+	for _, member := range s.group.revision.groups {
+		terminating += member.terminating
+	}
+	limit := s.zoneLimit()
+	return func(seat *seat) bool { return s.podsInZone[seat.node.zoneNumber]-terminating <= limit }
+}
+
 // firstInLine is warmSeat for groups that need no even zones.
 func (s *seats) firstInLine(fresh bool, now stamp.Time) (best *seat, opensAt stamp.Time) {
 	l := &s.line

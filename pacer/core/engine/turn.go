@@ -26,7 +26,7 @@ type turn struct {
 	fair       plan.Fair    // how much each namespace got, this turn included
 
 	triedRevisions map[*revision]bool // the paused revisions of which this turn released one pod
-	rescued        map[*revision]int  // how many successors of throttled pods this turn placed
+	rescued        map[*revision]int  // how many successors of moved pods this turn placed
 	firstPulls     map[core.Image]*firstPulls
 	neededNodes    bitset.Set // the nodes of pools where pods find no capacity
 	cold           coldList

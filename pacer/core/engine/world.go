@@ -75,7 +75,7 @@ func (e *Engine) Replace(now time.Time, w World) {
 	}
 	e.bookEstimate(now)
 	c.findTrials(now)
-	e.observer.displaced.assume(c, now)
+	e.observer.moves.assume(c, now)
 	for _, a := range c.accountList {
 		a.ledger.Reopened(now)
 		a.ledger.Distrust(now)
@@ -151,6 +151,7 @@ func (e *Engine) Fork(now time.Time, w World) *Engine {
 	f := New(e.cluster.cfg)
 	f.now = quota.Later(now, e.now)
 	f.events = e.events
+	f.abilities = e.abilities
 	f.constraints = slices.Clone(e.constraints)
 	f.pulls.lastID = e.pulls.lastID
 	f.cluster.images = e.cluster.images.clone()

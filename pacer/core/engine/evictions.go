@@ -1,0 +1,294 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+// This file decides every eviction. A pod is evicted if one of the methods of [evictionPlanner] finds a use for that, and
+// there is no [Obstacle].
+
+// Obstacle says why a pod is not evicted. It is empty if the pod may be.
+type Obstacle string
+
+// These obstacles follow from a pod and its group.
+const (
+	// ObstacleTerminating means that the pod is being deleted already.
+	ObstacleTerminating Obstacle = "Terminating"
+	// ObstacleNotReplaced means that the owner would create no other pod, or would count the eviction as a failure.
+	ObstacleNotReplaced Obstacle = "NotReplaced"
+	// ObstacleProtected means that the owner forbids evictions, or that the pod would lose data.
+	ObstacleProtected Obstacle = "Protected"
+	// ObstacleSystemPod means that the cluster depends on the pod, or that another controller decides when it starts.
+	ObstacleSystemPod Obstacle = "SystemPod"
+	// ObstacleNotEnforced means that no policy in Enforce mode applies to the pod.
+	ObstacleNotEnforced Obstacle = "NotEnforced"
+	// ObstacleHasRun means that the pod has begun to work. Only rebalancing restarts such a pod.
+	ObstacleHasRun Obstacle = "HasRun"
+	// ObstacleUnsettled means that the workload is rolling out, or that one of its replicas is not ready.
+	ObstacleUnsettled Obstacle = "Unsettled"
+	// ObstaclePaused means that a person paused the workload, so the successor would be held.
+	ObstaclePaused Obstacle = "Paused"
+	// ObstacleNoGate means that the successor would start without a gate, so Pace could not choose its node.
+	ObstacleNoGate Obstacle = "NoGate"
+)
+
+// These obstacles follow from the controller's [Abilities] and from earlier evictions.
+const (
+	// ObstacleNoPermission means that the controller may not evict pods.
+	ObstacleNoPermission Obstacle = "NoPermission"
+	// ObstacleUnderWay means that the pod's eviction was requested a moment ago.
+	ObstacleUnderWay Obstacle = "UnderWay"
+	// ObstacleBackOff means that the API server rejected an eviction of the revision, or that the pod replaces one that was
+	// evicted in vain.
+	ObstacleBackOff Obstacle = "BackOff"
+)
+
+// ObstacleTo returns what keeps a pod of the group from being evicted for a reason, going by the two alone.
+func (g *Group) ObstacleTo(reason EvictionReason, p *Pod) Obstacle {
+	switch {
+	case p.Terminating:
+		return ObstacleTerminating
+	case !g.Owner.Replaces:
+		return ObstacleNotReplaced
+	case p.Protected:
+		return ObstacleProtected
+	case reason == EvictUnschedulable:
+		return "" // Pace itself restricted the pod, so Pace undoes that in any mode
+	case g.Owner.System:
+		return ObstacleSystemPod
+	case g.Mode != Enforce:
+		return ObstacleNotEnforced
+	case reason == EvictToRebalance && !g.Owner.Settled:
+		return ObstacleUnsettled
+	case reason != EvictToRebalance && p.Ran:
+		return ObstacleHasRun
+	case reason == EvictToRetryPull:
+		return "" // the successor pulls on any node
+	case g.Paused && g.Lane != LaneRepair:
+		return ObstaclePaused
+	case !g.Owner.Gated:
+		return ObstacleNoGate
+	}
+	return ""
+}
+
+// maxEvictions is how many pods one decision evicts for one reason.
+const maxEvictions = 16
+
+// evictionPlanner adds evictions to a decision. It works on the snapshot that the releases have left, so a pod is evicted
+// only for a place that its successor can get.
+type evictionPlanner struct {
+	turn      *turn
+	abilities Abilities
+	moves     *moves   // only read
+	retries   *retries // only read
+}
+
+// obstacleTo returns what keeps a pod from being evicted now.
+func (x evictionPlanner) obstacleTo(reason EvictionReason, p *pod) Obstacle {
+	now := x.turn.now
+	g := p.group.Get()
+	if obstacle := g.ObstacleTo(reason, &Pod{Terminating: p.terminating, Protected: p.protected, Ran: p.ran}); obstacle != "" {
+		return obstacle
+	}
+	choosesNode := reason == EvictToCachedImage || reason == EvictToRebalance
+	isChosen := func(e Eviction) bool { return e.Pod == p.id }
+	switch {
+	case !x.abilities.Evict:
+		return ObstacleNoPermission
+	case choosesNode && !x.abilities.Gate:
+		return ObstacleNoGate
+	case reason != EvictUnschedulable && slices.Contains(x.abilities.SuspendedIn, g.Namespace):
+		return ObstacleNoGate
+	case x.moves.isUnderWay(now, p.id), slices.ContainsFunc(x.turn.decision.Evictions, isChosen):
+		return ObstacleUnderWay
+	}
+	if until := x.moves.backsOffUntil(p, reason); now.Before(until) {
+		x.turn.wakeAt(until)
+		return ObstacleBackOff
+	}
+	return ""
+}
+
+// replaceWaiting evicts pods that have not started, and whose successors start sooner. Call it when the decision has its
+// accounts.
+func (x evictionPlanner) replaceWaiting() {
+	if !x.abilities.Evict {
+		return
+	}
+	x.moves.reserve(&x.turn.snapshot, x.turn.rescued)
+	x.freeRestricted()
+	x.moveToCachedImages()
+	x.retryPulls()
+}
+
+// restrictedFor is how long a pod may look for capacity on the nodes that an earlier version of Pace restricted it to.
+const restrictedFor = 10 * time.Second
+
+// freeRestricted evicts pods that fit on none of those nodes. Nobody can change the affinity of a pod without a gate.
+func (x evictionPlanner) freeRestricted() {
+	t := x.turn
+	var stuck []*pod
+	for _, g := range t.cluster.sortedGroups() {
+		for _, p := range g.unschedulable {
+			waited := stamp.Of(t.now).Sub(p.unschedulableSince)
+			if p.restricted && waited >= restrictedFor && x.obstacleTo(EvictUnschedulable, p) == "" {
+				stuck = append(stuck, p)
+			}
+		}
+	}
+	slices.SortFunc(stuck, olderFirst)
+	for _, p := range stuck[:min(len(stuck), maxEvictions)] {
+		t.decision.Evictions = append(t.decision.Evictions, Eviction{Pod: p.id, Reason: EvictUnschedulable})
+	}
+}
+
+// moveToCachedImages evicts pods that wait for a registry while another node has their images and capacity. The successor
+// starts there without a pull, whatever the quota and the circuit breaker say.
+func (x evictionPlanner) moveToCachedImages() {
+	t := x.turn
+	mayEvict := func(p *pod) bool { return x.obstacleTo(EvictToCachedImage, p) == "" }
+	t.decision.Evictions = append(t.decision.Evictions, planRescues(&t.snapshot, x.moves, stuckPods(&t.snapshot, mayEvict))...)
+}
+
+// waitingPod is a pod that waits for the pull of an image.
+type waitingPod struct {
+	pod   *pod
+	image core.Image
+	since stamp.Time // when the last attempt failed, or when the pull began that has stalled
+}
+
+// stuckPods returns the matching pods that would start sooner on a node with their images, those that have waited longest
+// first. Hundreds of pods may be throttled for hours, so it leaves out the groups for which no such node has capacity.
+func stuckPods(s *snapshot, match func(*pod) bool) []waitingPod {
+	stalls := slices.ContainsFunc(s.cluster.accountList, func(a *account) bool { return a.stalls(s.now) })
+	var stuck []waitingPod
+	for _, g := range s.cluster.sortedGroups() {
+		mayBeStuck := g.failing > 0 || (stalls && len(g.bound.pods) > 0)
+		if !mayBeStuck || !s.cluster.canPlace(g) || !s.hasCachedPlace(g) {
+			continue
+		}
+		for _, p := range g.bound.pods {
+			if waiting, isStuck := p.waitsForRegistry(s.now, stalls); isStuck && match(p) {
+				stuck = append(stuck, waiting)
+			}
+		}
+	}
+	slices.SortFunc(stuck, func(a, b waitingPod) int {
+		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.pod.id, b.pod.id))
+	})
+	return stuck
+}
+
+// waitsForRegistry returns the pull that a pod waits for, if the registry is all that keeps the pod from starting.
+func (p *pod) waitsForRegistry(now time.Time, stalls bool) (waitingPod, bool) {
+	if p.waitsInBackOff() && !slices.ContainsFunc(p.failures, func(f failure) bool { return !f.throttled && !f.outage }) {
+		last := p.lastFailure()
+		return waitingPod{pod: p, image: last.image, since: last.failedAt}, true
+	}
+	if !stalls {
+		return waitingPod{}, false
+	}
+	if running := p.stalledPull(now); running != nil {
+		return waitingPod{pod: p, image: running.key.image, since: running.startedAt}, true
+	}
+	return waitingPod{}, false
+}
+
+// planRescues finds a node for the successors of as many pods as it can, and takes the capacity off the snapshot.
+func planRescues(s *snapshot, m *moves, stuck []waitingPod) (evictions []Eviction) {
+	places := newSuccessorPlaces(s, m)
+	for _, waiting := range stuck {
+		if len(evictions) == maxEvictions {
+			break
+		}
+		if !startsElsewhere(s.cluster, waiting) {
+			continue
+		}
+		if n := places.take(waiting.pod, func(*seat) bool { return true }); n != nil {
+			evictions = append(evictions, Eviction{Pod: waiting.pod.id, Reason: EvictToCachedImage, Node: n.ID})
+		}
+	}
+	return evictions
+}
+
+// startsElsewhere reports whether the successor of a pod would start on a node that has its images.
+func startsElsewhere(c *cluster, waiting waitingPod) bool {
+	p := waiting.pod
+	from := p.node.Get()
+	use := p.group.Get().use(waiting.image)
+	if from == nil || use == nil || len(use.Accounts) == 0 {
+		return false // we do not track which nodes have an image that no budget paces
+	}
+	if !use.Always {
+		return true
+	}
+	// With imagePullPolicy Always, any node needs an answer to a HEAD request. The pod gets none in an outage, or if it is
+	// throttled on a node that has its image.
+	f := p.failureOf(waiting.image)
+	hasImage := c.nodes.imageNodes[waiting.image]
+	return f != nil && f.throttled && (hasImage == nil || !hasImage.Has(from.index))
+}
+
+// retryPulls evicts throttled pods once their account has quota again. The back-off of a kubelet belongs to the pod, so the
+// successor pulls at once.
+func (x evictionPlanner) retryPulls() {
+	t := x.turn
+	if !slices.ContainsFunc(t.cluster.sortedGroups(), func(g *group) bool { return g.failing > 0 }) {
+		return
+	}
+	free := x.retries.freeUnits(t.decision.Accounts)
+	if len(free) == 0 {
+		return
+	}
+	var throttled []throttledPod
+	for _, g := range t.cluster.sortedGroups() {
+		if g.failing == 0 {
+			continue
+		}
+		for _, p := range g.bound.matching((*pod).onlyThrottled) {
+			if last := p.lastFailure(); free[last.account] > 0 && x.obstacleTo(EvictToRetryPull, p) == "" {
+				throttled = append(throttled, throttledPod{p.id, nodeImage{p.node.Name(), last.image}, last.account, last.failedAt.Time()})
+			}
+		}
+	}
+	if len(throttled) > 0 {
+		t.wakeAt(t.now.Add(TurnIdle)) // their pauses end without an event
+	}
+	price := func(image core.Image, id core.AccountID) core.Units {
+		return t.snapshot.prices.price(image, t.cluster.accounts[id])
+	}
+	for _, p := range x.retries.choose(t.now, free, throttled, price) {
+		t.decision.Evictions = append(t.decision.Evictions, Eviction{Pod: p.id, Reason: EvictToRetryPull})
+	}
+}
+
+// onlyThrottled reports whether the kubelet backs off from a pod because of 429s alone.
+func (p *pod) onlyThrottled() bool {
+	return len(p.failures) > 0 && !p.retrying && !slices.ContainsFunc(p.failures, func(f failure) bool { return !f.throttled })
+}
+
+// rebalance restarts one pod of each concentrated workload for which an emptier node has the images, and asks for the images
+// on more nodes. [Engine.Rebalance] explains which workloads these are.
+func (x evictionPlanner) rebalance() {
+	t := x.turn
+	copies, crowded := rebalance(&t.snapshot, false)
+	t.decision.Copies = copies
+	t.decision.Spread = nextSpreadCheck(&t.snapshot, crowded)
+	places := newSuccessorPlaces(&t.snapshot, x.moves)
+	for _, c := range crowded {
+		p := t.cluster.pods.find(c.Move)
+		if p == nil || x.obstacleTo(EvictToRebalance, p) != "" {
+			continue
+		}
+		isEmptier := func(to *seat) bool { return to.pods <= c.Fullest-2 }
+		if n := places.take(p, isEmptier); n != nil {
+			t.decision.Evictions = append(t.decision.Evictions, Eviction{Pod: p.id, Reason: EvictToRebalance, Node: n.ID})
+		}
+	}
+}

@@ -1,0 +1,143 @@
+package engine
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// evictable lets the controller evict, and makes web a settled Deployment under a policy in Enforce mode.
+func (m *machine) evictable(edit func(*Group, *Abilities)) {
+	g := m.engine.cluster.groups["web"].Group
+	g.Namespace = "shop"
+	g.Mode = Enforce
+	g.Owner = Owner{Replaces: true, Gated: true, Settled: true}
+	abilities := Abilities{Evict: true, Gate: true}
+	if edit != nil {
+		edit(&g, &abilities)
+	}
+	m.observe(Event{Group: &g})
+	m.observe(Event{Abilities: &abilities})
+}
+
+// throttledBesideACache has one pod of web throttled on n0 without quota, while n1 and n2 have its image.
+func throttledBesideACache() (*machine, *machinePod) {
+	m := followed(100, 0, 3, 9)
+	m.haveWeb("n1", "n2")
+	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
+	return m, m.pods[m.refusedOn("n0", "web", 1)[0].Pod]
+}
+
+func TestEachObstacleKeepsAThrottledPod(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		group func(*Group, *Abilities)
+		pod   func(*Pod)
+		want  Obstacle
+	}{
+		"nothing":          {},
+		"terminating":      {pod: func(p *Pod) { p.Terminating = true }, want: ObstacleTerminating},
+		"protected":        {pod: func(p *Pod) { p.Protected = true }, want: ObstacleProtected},
+		"it has run":       {pod: func(p *Pod) { p.Ran = true }, want: ObstacleHasRun},
+		"a Job":            {group: func(g *Group, _ *Abilities) { g.Owner.Replaces = false }, want: ObstacleNotReplaced},
+		"a system pod":     {group: func(g *Group, _ *Abilities) { g.Owner.System = true }, want: ObstacleSystemPod},
+		"Shadow mode":      {group: func(g *Group, _ *Abilities) { g.Mode = Shadow }, want: ObstacleNotEnforced},
+		"no policy":        {group: func(g *Group, _ *Abilities) { g.Mode = "" }, want: ObstacleNotEnforced},
+		"paused":           {group: func(g *Group, _ *Abilities) { g.Paused = true }, want: ObstaclePaused},
+		"never gated":      {group: func(g *Group, _ *Abilities) { g.Owner.Gated = false }, want: ObstacleNoGate},
+		"no webhook":       {group: func(_ *Group, a *Abilities) { a.Gate = false }, want: ObstacleNoGate},
+		"holds suspended":  {group: func(_ *Group, a *Abilities) { a.SuspendedIn = []string{"shop"} }, want: ObstacleNoGate},
+		"no permission":    {group: func(_ *Group, a *Abilities) { a.Evict = false }, want: ObstacleNoPermission},
+		"others suspended": {group: func(_ *Group, a *Abilities) { a.SuspendedIn = []string{"bank"} }},
+	} {
+		m, p := throttledBesideACache()
+		m.evictable(tc.group)
+		if tc.pod != nil {
+			tc.pod(&p.Pod)
+			m.see(p)
+		}
+		e := m.engine
+		if d := e.Ask(m.now); (len(d.Evictions) == 1) != (tc.want == "") {
+			t.Errorf("%s: evictions %+v, want one only without an obstacle", name, d.Evictions)
+		}
+		planner := evictionPlanner{turn: &turn{now: m.now}, abilities: *e.abilities, moves: e.observer.moves}
+		if got := planner.obstacleTo(EvictToCachedImage, e.cluster.pods.find(p.ID)); got != tc.want {
+			t.Errorf("%s: the obstacle is %q, want %q", name, got, tc.want)
+		}
+	}
+}
+
+// Both nodes are equally good at the eviction. Then another pod lands on the chosen one.
+func TestTheSuccessorGoesToTheNodeThatTheEvictionNamed(t *testing.T) {
+	t.Parallel()
+	m, p := throttledBesideACache()
+	m.evictable(nil)
+	eviction := m.decide().Evictions[0]
+	m.observe(Event{Pod: &Pod{ID: "sibling", Group: "web", Phase: PodPulled, Node: eviction.Node, Created: epoch}})
+	m.observe(Event{Evicting: &eviction})
+	m.observe(Event{PodGone: p.ID})
+	next := m.create("web")
+	if m.carryOut(m.decide()); eviction.Node == "" || m.pods[next].to != eviction.Node {
+		t.Errorf("the eviction named %q, and the successor goes to %q", eviction.Node, m.pods[next].to)
+	}
+}
+
+// A PodDisruptionBudget rejects every eviction. The pauses are 30 s, doubled each time, and end at the next look, which is
+// 15 s after the last.
+func TestRejectedEvictionsBackOff(t *testing.T) {
+	t.Parallel()
+	m := crowded(100, 50, 6, func(int, *Pod) {})
+	m.evictable(nil)
+	start := m.now
+	var tried []time.Duration
+	for ; m.now.Sub(start) < time.Hour; m.advance(MovesEvery) {
+		for _, eviction := range m.decide().Evictions {
+			tried = append(tried, m.now.Sub(start)/time.Second)
+			m.observe(Event{Evicting: &eviction})
+			m.observe(Event{NotEvicted: &NotEvicted{Pod: eviction.Pod, Rejected: true}})
+		}
+	}
+	if want := []time.Duration{0, 30, 90, 210, 450, 930, 1890}; !slices.Equal(tried, want) {
+		t.Errorf("evictions after %d seconds, want %d", tried, want)
+	}
+}
+
+func TestAPodThatHadChangedIsChosenAgainAtOnce(t *testing.T) {
+	t.Parallel()
+	m, p := throttledBesideACache()
+	m.evictable(nil)
+	m.observe(Event{Evicting: &m.decide().Evictions[0]})
+	if d := m.decide(); len(d.Evictions) > 0 {
+		t.Fatalf("evictions %+v while the first is under way", d.Evictions)
+	}
+	m.observe(Event{NotEvicted: &NotEvicted{Pod: p.ID}})
+	if d := m.decide(); len(d.Evictions) != 1 {
+		t.Errorf("evictions %+v after a conflict, want the pod again", d.Evictions)
+	}
+}
+
+// The limit is far. One of three new pods replaces a rebalanced one.
+func TestOnlyTheSuccessorOfARebalancedPodIsPlaced(t *testing.T) {
+	t.Parallel()
+	m := followed(1000, 1000, 6, 30)
+	m.haveWeb("n4")
+	m.follower("web", Follow{MinNodes: 3}, 2)
+	m.observe(Event{Pod: &Pod{ID: "web-1", Group: "web", Phase: PodGated, Created: m.now, Moved: true}})
+	if pods, _ := sentTo(m.decide(), "web"); pods["n4"] != 1 || pods[""] != 2 {
+		t.Errorf("they go to %v, want one to n4 and two to any node", pods)
+	}
+}
+
+func TestATraceHasTheEvictions(t *testing.T) {
+	t.Parallel()
+	m, _ := throttledBesideACache()
+	m.fullTurnsOnly = true
+	m.evictable(nil)
+	want := m.decide().Evictions
+	replayed := Replay(Config{}, m.trace)
+	if got := replayed[len(replayed)-1].Evictions; len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("the replay evicts %+v, want %+v", got, want)
+	}
+}

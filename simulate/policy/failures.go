@@ -1,0 +1,93 @@
+package policy
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/simulate/model"
+)
+
+// failures tells the engine and admission of pulls that failed.
+type failures struct {
+	*feed
+	registries *registries
+	pods       *pods
+	errands    *errands
+	admission  *admission
+	// shown has the failures in the status of each pod of a workload, by image.
+	shown map[model.PodID][]engine.PullFailed
+}
+
+// classes is what the controller would read out of the kubelet's message. A registry that answers 5xx counts as a
+// failure on the way.
+var classes = [...]feedback.Class{
+	model.Throttled: feedback.Throttled, model.QPSExceeded: feedback.KubeletQPS, model.TimedOut: feedback.Timeout,
+	model.WasReset: feedback.Reset, model.Unavailable: feedback.Reset,
+}
+
+// failed takes in a pull that failed.
+func (r *failures) failed(e model.Event) {
+	f := engine.PullFailed{Image: r.registries.images[e.Image], At: r.now(), Failure: feedback.Failure{Class: classes[e.Cause], Fetched: e.Fetched}}
+	if f.Class == feedback.Throttled {
+		f.Kind = feedback.KindPull
+	}
+	egress := r.registries.exit(r.world.Node(e.Node).Address)
+	payers := r.registries.payers[e.Image]
+	if i := slices.IndexFunc(payers, func(a *account) bool { return a.Egress == "" || a.Egress == egress }); i >= 0 {
+		f.Account = payers[i].ID
+	}
+	r.signal()
+	if e.Pod != model.None {
+		f.Pod = r.pods.name(e.Pod)
+		r.show(e.Pod, append(r.withoutImage(e.Pod, e.Image), f))
+		r.pullNews = append(r.pullNews, engine.Event{Failed: &f})
+		return
+	}
+	pulling := r.errands.pulling(e.Node, e.Image)
+	if len(pulling) == 0 {
+		r.pullNews = append(r.pullNews, engine.Event{Failed: &f}) // it still counts for its account
+	}
+	for _, errand := range pulling {
+		f.Pod = errand.ID
+		r.pullNews = append(r.pullNews, engine.Event{Failed: new(f)})
+	}
+}
+
+// started takes in that a container of a pod has its image.
+func (r *failures) started(id model.PodID, image model.ImageID) {
+	r.show(id, r.withoutImage(id, image))
+}
+
+func (r *failures) withoutImage(id model.PodID, image model.ImageID) []engine.PullFailed {
+	return slices.DeleteFunc(slices.Clone(r.shown[id]), func(f engine.PullFailed) bool { return f.Image == r.registries.images[image] })
+}
+
+// show sets the failures in the status of a pod.
+func (r *failures) show(id model.PodID, failures []engine.PullFailed) {
+	if change := min(len(failures), 1) - min(len(r.shown[id]), 1); change != 0 {
+		r.admission.siblings.CountFailing(r.pods.group(id).owner(), change)
+	}
+	if len(failures) == 0 {
+		delete(r.shown, id)
+	} else {
+		r.shown[id] = failures
+	}
+}
+
+// meetAgain tells a new controller of the failures that the statuses of pods still show.
+func (r *failures) meetAgain() {
+	earlier := r.shown
+	r.shown = map[model.PodID][]engine.PullFailed{}
+	for _, id := range slices.Sorted(maps.Keys(earlier)) {
+		if r.world.Pod(id).Phase != model.PodBinding {
+			continue
+		}
+		r.show(id, earlier[id])
+		for _, f := range earlier[id] {
+			f.At = r.now()
+			r.pullNews = append(r.pullNews, engine.Event{Failed: &f})
+		}
+	}
+}
