@@ -53,7 +53,7 @@ rules:
 - apiGroups: ["", events.k8s.io]
   resources: [events]
   verbs: [create, patch]
-# Why a pull failed, where the status of the pod does not say it, and how long pulls take.
+# Why a pull failed, where the status of the pod does not say it, which pods are pulling, and how long pulls take.
 - apiGroups: [""]
   resources: [events]
   verbs: [list, watch]

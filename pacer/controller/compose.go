@@ -69,7 +69,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	rollouts := argo.NewWatch(questions.Allowed, metrics.Bypassed)
 	turn.optional = findOptionalKinds(mgr, turn.feed, rollouts)
 	stepGate := argo.NewGate(questions, rollouts, live, metrics.GateAnswered)
-	pullTimes, err := newPullTimes(mgr, metrics)
+	pullTimes, err := newPullTimes(mgr, metrics, turn.feed.seePull)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
@@ -27,6 +28,7 @@ type feed struct {
 	changes map[changeKey]change
 	// ordered has every state of an object that carries a person's order, also those that changed since.
 	ordered []client.Object
+	pulls   []engine.PullSeen // the oldest first
 	// signal has one element while there are changes to take.
 	signal chan struct{}
 }
@@ -84,6 +86,28 @@ func (f *feed) put(object client.Object, gone bool) {
 		next.mostServed = mostServed(f.changes[key].mostServed, set)
 	}
 	f.changes[key] = next
+}
+
+// maxPullsInFeed bounds what a flood of Events can make the controller keep between two turns.
+const maxPullsInFeed = 1 << 15
+
+// seePull notes what a kubelet's Event says of a pull.
+func (f *feed) seePull(seen engine.PullSeen) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.pulls) < maxPullsInFeed {
+		f.pulls = append(f.pulls, seen)
+	}
+	f.wake()
+}
+
+// takePulls returns the Events about pulls since the last call.
+func (f *feed) takePulls() []engine.PullSeen {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	pulls := f.pulls
+	f.pulls = nil
+	return pulls
 }
 
 // takeOrders returns the objects that people gave orders on since the last call, oldest first. An order is told

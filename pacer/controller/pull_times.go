@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/pacer/metrics"
@@ -28,32 +29,37 @@ type eventSource interface {
 	Watch(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error)
 }
 
-// pullTimes turns the kubelets' Pulled Events into metrics. It runs on the leader only, so that a sum over all replicas
-// has each pull once. It uses no informer, because an informer would keep an hour of Events in memory.
+// pullEvents selects the Events Pulling and Pulled in one watch, which keeps them in order. A field selector has no "or", so it
+// leaves out the other frequent Events of pods.
+const pullEvents = "involvedObject.kind=Pod,type=Normal,reason!=Scheduled,reason!=Created,reason!=Started,reason!=Killing,reason!=BackOff"
+
+// pullTimes passes the kubelets' Events about pulls to the turn, and makes metrics of them. It runs on the leader only, so that
+// a sum over all replicas has each pull once. It uses no informer, because an informer would keep an hour of Events in memory.
 type pullTimes struct {
 	events  eventSource
 	budgets client.Reader
 	metrics *metrics.Metrics
+	see     func(engine.PullSeen)
 	// version is the resourceVersion up to which Events are counted. If it is empty, counting starts at the present.
 	version string
 }
 
-func newPullTimes(from cluster.Cluster, m *metrics.Metrics) (*pullTimes, error) {
+func newPullTimes(from cluster.Cluster, m *metrics.Metrics, see func(engine.PullSeen)) (*pullTimes, error) {
 	core, err := corev1client.NewForConfigAndClient(from.GetConfig(), from.GetHTTPClient())
 	if err != nil {
 		return nil, fmt.Errorf("making a client for Events: %w", err)
 	}
-	return &pullTimes{events: core.Events(metav1.NamespaceAll), budgets: from.GetClient(), metrics: m}, nil
+	return &pullTimes{events: core.Events(metav1.NamespaceAll), budgets: from.GetClient(), metrics: m, see: see}, nil
 }
 
-// Start counts pulls until ctx ends. It never fails, because pacing works without these metrics.
+// Start counts pulls until ctx ends. It never fails, because only the detection of slow registries needs Events.
 func (p *pullTimes) Start(ctx context.Context) error {
 	// The delay grows so that a missing permission does not fill the log.
 	delay := wait.Backoff{Duration: time.Second, Factor: 2, Steps: 10, Cap: 2 * time.Minute}.DelayFunc()
 	for ctx.Err() == nil {
 		pause := time.Second
 		if err := p.follow(ctx); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "pull durations are not measured")
+			log.FromContext(ctx).Error(err, "Events are not watched, so pull durations are not measured and a slow registry is not detected")
 			pause = delay()
 		}
 		select {
@@ -85,7 +91,7 @@ func (p *pullTimes) follow(ctx context.Context) error {
 }
 
 func (p *pullTimes) watch(ctx context.Context) error {
-	options := metav1.ListOptions{FieldSelector: "reason=" + pulled.Reason, ResourceVersion: p.version, AllowWatchBookmarks: true}
+	options := metav1.ListOptions{FieldSelector: pullEvents, ResourceVersion: p.version, AllowWatchBookmarks: true}
 	w, err := p.events.Watch(ctx, options)
 	if err != nil {
 		return fmt.Errorf("watching Events: %w", err)
@@ -97,6 +103,10 @@ func (p *pullTimes) watch(ctx context.Context) error {
 			return fmt.Errorf("watching Events: %w", apierrors.FromObject(change.Object))
 		}
 		p.version = event.ResourceVersion
+		// A kubelet's next attempt updates its Event Pulling.
+		if seen, ok := kube.ReadPullEvent(event); ok && (change.Type == watch.Added || change.Type == watch.Modified) {
+			p.see(seen)
+		}
 		// Without the previous state of an Event, an update that repeats a pull looks like any other update.
 		if change.Type == watch.Added {
 			p.count(ctx, event)

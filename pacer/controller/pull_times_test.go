@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -52,7 +53,7 @@ func scriptedPullTimes(t *testing.T, events *scriptedEvents) (*pullTimes, *prome
 	budget.Spec.UpstreamOf = []string{"cache.test", "idle.test"}
 	budgets := fake.NewClientBuilder().WithScheme(scheme).WithObjects(budget).Build()
 	registry := prometheus.NewPedanticRegistry()
-	return &pullTimes{events: events, budgets: budgets, metrics: metrics.New(registry)}, registry
+	return &pullTimes{events: events, budgets: budgets, metrics: metrics.New(registry), see: func(engine.PullSeen) {}}, registry
 }
 
 func pulledChange(how watch.EventType, kind, message string) watch.Event {
@@ -117,10 +118,10 @@ func TestPullTimesNeverAskForAnEventTwice(t *testing.T) {
 		server scriptedEvents
 		want   []string
 	}{
-		{scriptedEvents{present: "10", changes: []watch.Event{pulledChange(watch.Added, "Pod", "")}}, []string{"list 1", "watch reason=Pulled from 10"}},
-		{scriptedEvents{present: "20", refusal: forbidden}, []string{"watch reason=Pulled from 12"}},
-		{scriptedEvents{present: "30", changes: []watch.Event{expired}}, []string{"watch reason=Pulled from 12"}},
-		{scriptedEvents{present: "40"}, []string{"list 1", "watch reason=Pulled from 40"}},
+		{scriptedEvents{present: "10", changes: []watch.Event{pulledChange(watch.Added, "Pod", "")}}, []string{"list 1", "watch " + pullEvents + " from 10"}},
+		{scriptedEvents{present: "20", refusal: forbidden}, []string{"watch " + pullEvents + " from 12"}},
+		{scriptedEvents{present: "30", changes: []watch.Event{expired}}, []string{"watch " + pullEvents + " from 12"}},
+		{scriptedEvents{present: "40"}, []string{"list 1", "watch " + pullEvents + " from 40"}},
 	} {
 		*events = step.server
 		if err := p.follow(t.Context()); !errors.Is(err, step.server.refusal) {

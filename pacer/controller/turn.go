@@ -222,6 +222,9 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 func (t *Turn) observe(ctx context.Context, now time.Time) {
 	tracker := t.objects.tracker
 	changes := t.feed.take()
+	for _, seen := range t.feed.takePulls() {
+		t.engines.observe(now, tracker.PullEvent(now, seen)...)
+	}
 	events := t.objects.observe(now, changes)
 	t.observePulls(ctx, now, events)
 	t.forgetGone(changes, events)

@@ -16,6 +16,31 @@ type nodeState struct {
 	byID       map[core.NodeID]*trackedNode
 	untold     map[core.NodeID]bool         // nodes whose status does not say yet that they were released
 	daemonSets map[string]*appsv1.DaemonSet // by namespace/name
+	// imageSizes has the size in bytes of the images that nodes list, or listed a while ago.
+	imageSizes map[core.Image]int64
+	keptSizes  int // how many it had when it was last built anew
+}
+
+// noteImageSizes takes in the images that a node lists. It forgets those that no node lists whenever their number has doubled.
+func (s *nodeState) noteImageSizes(n *corev1.Node) {
+	if len(s.imageSizes) > 2*s.keptSizes+ListedImages {
+		s.imageSizes = map[core.Image]int64{}
+		for _, other := range s.byID {
+			addImageSizes(s.imageSizes, other.object)
+		}
+		s.keptSizes = len(s.imageSizes)
+	}
+	addImageSizes(s.imageSizes, n)
+}
+
+func addImageSizes(sizes map[core.Image]int64, n *corev1.Node) {
+	for _, listed := range n.Status.Images {
+		for _, name := range listed.Names {
+			if image, _, ok := NormalImage(name); ok {
+				sizes[image] = listed.SizeBytes
+			}
+		}
+	}
 }
 
 // trackedNode is a node with what was last announced of it.

@@ -48,7 +48,11 @@ func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 	if last == nil || !sameCapacity(last, n) {
 		t.capacity.invalidateGroups()
 	}
-	t.announceNode(known, engineNode(n, nodeEgress(t.policies.rules.budgets, n)))
+	next := engineNode(n, nodeEgress(t.policies.rules.budgets, n))
+	if !slices.Equal(next.Images, known.announced.Images) {
+		t.nodes.noteImageSizes(n)
+	}
+	t.announceNode(known, next)
 	note(t.nodes.untold, id, true, !hasCondition(n, v1alpha1.ConditionPullBudgetGranted))
 	if relabelled || last.Spec.Unschedulable != n.Spec.Unschedulable || !reflect.DeepEqual(last.Spec.Taints, n.Spec.Taints) {
 		t.pools.refitPools(id, n)

@@ -94,6 +94,14 @@ func hasStarted(s *corev1.ContainerStatus) bool {
 	return s.State.Waiting != nil && slices.Contains(afterPull, s.State.Waiting.Reason)
 }
 
+// initializes reports whether an init container that is no sidecar has started and has not succeeded yet.
+func initializes(c *corev1.Container, s *corev1.ContainerStatus) bool {
+	if (c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways) || !hasStarted(s) {
+		return false
+	}
+	return s.State.Terminated == nil || s.State.Terminated.ExitCode != 0
+}
+
 // eachContainer calls visit for every container, except ephemeral ones, with its status or nil.
 func eachContainer(p *corev1.Pod, visit func(c *corev1.Container, s *corev1.ContainerStatus)) {
 	for i := range p.Spec.InitContainers {

@@ -36,6 +36,7 @@ type Tracker struct {
 	pools          *poolTracker
 	capacity       *capacityTracker
 	failures       *failureTracker
+	pullEvents     *pullEventTracker
 	ungated        *ungatedTracker
 	groupTracker   *groupTracker
 	arrivalTracker *arrivalTracker
@@ -54,6 +55,7 @@ func NewTracker() *Tracker {
 		byID:       map[core.NodeID]*trackedNode{},
 		untold:     map[core.NodeID]bool{},
 		daemonSets: map[string]*appsv1.DaemonSet{},
+		imageSizes: map[core.Image]int64{},
 	}
 	t.arrivals = &arrivalState{
 		byNode:  map[core.NodeID]*arrival{},
@@ -107,6 +109,7 @@ func NewTracker() *Tracker {
 		events: t.events, nodes: t.nodes, pods: t.pods, accounts: t.accounts,
 		failing: Index[core.NodeID, core.PodID, podFailures]{},
 	}
+	t.pullEvents = &pullEventTracker{events: t.events, nodes: t.nodes, pods: t.pods}
 	t.ungated = &ungatedTracker{
 		pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies,
 		slipped: map[core.PodID]string{},
@@ -176,6 +179,7 @@ func (t *Tracker) Advance(now time.Time) []engine.Event {
 			t.arrivalTracker.updateArrival(now, t.nodes.byID[id])
 		}
 	}
+	t.pullEvents.announceEarly(now)
 	t.nodeTracker.learnPreloaded()
 	t.capacity.announceGroupCapacity()
 	t.capacity.announceNodeCapacity()

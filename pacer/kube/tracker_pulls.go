@@ -14,6 +14,13 @@ func (t *Tracker) NewImages() []PacedImage {
 	return t.accounts.takeNewImages()
 }
 
+// PullEvent takes in what [ReadPullEvent] found in an Event. Pass Events before the changes of pods that came with them: a
+// kubelet writes the Event Pulled before the status that shows the start. Advance emits what had to wait for its pod.
+func (t *Tracker) PullEvent(now time.Time, seen engine.PullSeen) []engine.Event {
+	t.pullEvents.see(now, seen)
+	return t.events.take()
+}
+
 // Throttled notes that a registry answered something other than a pull with 429, such as a probe.
 // For a while other refusals of it may mean the same.
 func (t *Tracker) Throttled(now time.Time, account core.AccountID) {

@@ -79,7 +79,8 @@ func trimContainers(containers []corev1.Container) []corev1.Container {
 func trimStatus(status *corev1.PodStatus, resizing bool) {
 	var conditions []corev1.PodCondition
 	for _, c := range status.Conditions {
-		if c.Type == corev1.PodScheduled || c.Type == corev1.PodResizePending || c.Type == v1alpha1.ConditionHeld {
+		lacksSandbox := c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse
+		if lacksSandbox || c.Type == corev1.PodScheduled || c.Type == corev1.PodResizePending || c.Type == v1alpha1.ConditionHeld {
 			conditions = append(conditions, c)
 		}
 	}

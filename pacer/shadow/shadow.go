@@ -113,6 +113,7 @@ func (s *Shadow) Observe(now time.Time, ev engine.Event, pass *Pass) {
 		}
 		delete(s.pods, ev.PodGone)
 		s.engine.Observe(now, ev)
+	case ev.Pull != nil && s.pods[ev.Pull.Pod] != nil && s.pods[ev.Pull.Pod].held: // it would not pull yet
 	case ev.Failed != nil:
 		s.observeFailure(now, ev)
 	default:

@@ -105,14 +105,14 @@ func OwnerOf(pod *corev1.Pod) string {
 	return Target{Kind(owner.Kind), owner.Name}.String()
 }
 
-// PausedByFailures reports whether failing pulls pause an account or a workload, now or soon. Pauses by a person do not
-// count.
+// PausedByFailures reports whether failing pulls pause an account or a workload, now or soon. A measured limit counts,
+// and a pause by a person does not.
 func PausedByFailures(ctx context.Context, c client.Reader, obj client.Object) (bool, error) {
 	owner := Target{Deployment, obj.GetName()}
 	switch o := obj.(type) {
 	case *v1alpha1.PullBudget:
 		return slices.ContainsFunc(o.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
-			return a.Breaker != nil && a.Breaker.State != "ok" && a.Breaker.Cause != string(core.Paused)
+			return a.Learned != nil || (a.Breaker != nil && a.Breaker.State != "ok" && a.Breaker.Cause != string(core.Paused))
 		}), nil
 	case *appsv1.Deployment:
 	case *unstructured.Unstructured:

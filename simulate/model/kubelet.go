@@ -40,6 +40,7 @@ func (id PodID) ensure(w *World) {
 		case !state.inBackOff(w.now):
 			p.endBackOff(w)
 			n.queue = append(n.queue, id)
+			id.writeEvent(w, Event{Kind: PullQueued, Image: c.image.id})
 			n.serveQueue(w)
 			return
 		case c.init:

@@ -89,6 +89,10 @@ const (
 	// then. See World.WatchStatuses.
 	FailureShown
 	StartShown
+	// PullQueued and PullReported are the kubelet's Events Pulling and Pulled for Pod and Image. The second has Took. See
+	// World.WatchPullEvents.
+	PullQueued
+	PullReported
 )
 
 // Cause is why a pull failed.
@@ -125,6 +129,8 @@ type Event struct {
 	Pool     PoolID
 	// BackOffAt is when the status of FailureShown will say ImagePullBackOff.
 	BackOffAt time.Duration
+	// Took is how long the runtime needed for a pull, without its wait in the kubelet's queue.
+	Took time.Duration
 	// Timer is the number that was given to World.SetTimer.
 	Timer int32
 }

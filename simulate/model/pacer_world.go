@@ -59,6 +59,14 @@ func (w *parts) Holds(node NodeID, image ImageID) bool {
 	return w.nodes[node].cache.has(w.images[image].number + cacheWhole)
 }
 
+// ImageSize returns the size of an image in bytes.
+func (w *parts) ImageSize(id ImageID) (bytes int64) {
+	for _, l := range w.images[id].layers {
+		bytes += l.size
+	}
+	return bytes
+}
+
 // Pods returns how many pods were ever created. They keep their numbers.
 func (w *parts) Pods() int { return len(w.pods) }
 

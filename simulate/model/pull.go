@@ -36,6 +36,7 @@ type pull struct {
 	verdict      verdict
 	failed       Cause
 	holdsUnit    bool // it uses a unit of a concurrency limit until it ends
+	beganAt      kernel.Time
 	grantedAt    kernel.Time
 	timer        kernel.Ticket
 	layers       []layerState // empty before stageLayers
@@ -91,7 +92,7 @@ func (id PodID) pull(w *World, n *node) {
 	i, p := n.unusedPull(w)
 	im := w.pods[id].currentImage(w)
 	w.pods[id].flags |= podBegan
-	*p = pull{id: i, pod: id, imageOnNode: imageOnNode{n, im}, grantedAt: -1, layers: p.layers[:0]}
+	*p = pull{id: i, pod: id, imageOnNode: imageOnNode{n, im}, beganAt: w.now, grantedAt: -1, layers: p.layers[:0]}
 	if mirrors := im.registry.mirrors; len(mirrors) > 0 {
 		p.mirror = mirrors[int(n.id)%len(mirrors)] // this spreads the nodes over the mirrors
 	}
@@ -327,6 +328,7 @@ func (p *pull) finish(w *World) {
 	}
 	fetched := p.mirror == nil && (p.stage == stageConfig || p.stage == stageLayers)
 	joined := p.joined
+	took := w.now.Sub(p.beganAt)
 	p.timer = kernel.NoTicket
 	w.series.inFlight--
 	ended := func(other *pull) bool { return other == p }
@@ -343,6 +345,7 @@ func (p *pull) finish(w *World) {
 			w.observe(Event{Kind: OrphanPulled, Node: n.id, Pod: None, Image: im.id})
 		}
 	case cause == NoCause:
+		id.writeEvent(w, Event{Kind: PullReported, Image: im.id, Took: took})
 		id.startContainer(w)
 	default:
 		if cause == Throttled {

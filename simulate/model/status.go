@@ -14,6 +14,16 @@ import (
 // controller does. Other runs save these events.
 func (w *World) WatchStatuses() { w.statusesWatched = true }
 
+// WatchPullEvents has the pacer observe PullQueued and PullReported from now on.
+func (w *World) WatchPullEvents() { w.pullEventsWatched = true }
+
+// writeEvent has the kubelet write an Event about a pull.
+func (id PodID) writeEvent(w *World, e Event) {
+	if w.pullEventsWatched {
+		w.observe(id.about(w, e))
+	}
+}
+
 // planStatus has the kubelet write the status of a pod at a time.
 func (id PodID) planStatus(w *World, at kernel.Time) {
 	w.statusesDue++

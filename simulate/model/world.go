@@ -33,15 +33,16 @@ type World struct{ parts }
 
 // parts is what a world is made of. Its methods show that to a pacer, and change nothing.
 type parts struct {
-	spec            *scenario.Spec
-	streams         kernel.Streams
-	pacer           Pacer
-	statusesWatched bool
-	statusesDue     int
-	controllerAway  bool // the controller is restarting: it sees and does nothing
-	awaySince       kernel.Time
-	checkedPods     PodID // the failsafe has looked at all pods before this one
-	lookSeed        uint64
+	spec              *scenario.Spec
+	streams           kernel.Streams
+	pacer             Pacer
+	statusesWatched   bool
+	pullEventsWatched bool
+	statusesDue       int
+	controllerAway    bool // the controller is restarting: it sees and does nothing
+	awaySince         kernel.Time
+	checkedPods       PodID // the failsafe has looked at all pods before this one
+	lookSeed          uint64
 
 	now        kernel.Time
 	changedAt  kernel.Time   // last, by the timeline

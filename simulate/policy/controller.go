@@ -159,6 +159,8 @@ func (c *controller) Observe(e model.Event) {
 		if e.Pod == model.None { // of a DaemonSet
 			c.errands.daemonPulls(e)
 		}
+	case model.PullQueued, model.PullReported:
+		c.pullEvent(e)
 	case model.FailureShown:
 		c.failures.failed(e)
 	case model.StartShown:

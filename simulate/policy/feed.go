@@ -33,8 +33,9 @@ type feed struct {
 
 	engine decider // nil while the controller is away
 
-	nodeNews []engine.Event // nodes and errands: told first in a turn
-	pullNews []engine.Event // answers of registries and failed pulls: told last
+	nodeNews []engine.Event    // nodes and errands: told first in a turn
+	pullEnds []engine.PullSeen // told before the pods
+	pullNews []engine.Event    // answers of registries and failed pulls: told last
 
 	signalled bool          // something changed since the last turn
 	turnAt    time.Duration // the next turn
@@ -49,7 +50,13 @@ type feed struct {
 func (f *feed) owns(n model.Node) bool { return f.spec.NodePools[n.Pool].Cluster == f.cluster }
 
 // reset forgets what a controller has only in memory.
-func (f *feed) reset() { f.nodeNews, f.pullNews, f.signalled, f.turnAt = nil, nil, false, never }
+func (f *feed) reset() {
+	f.nodeNews = nil
+	f.pullEnds = nil
+	f.pullNews = nil
+	f.signalled = false
+	f.turnAt = never
+}
 
 func (f *feed) away() bool { return f.engine == nil }
 

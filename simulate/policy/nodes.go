@@ -46,6 +46,7 @@ type nodes struct {
 	registries *registries
 	names      []core.NodeID // by node, those of other clusters included
 	pools      []*pool
+	listed     []bool // by image: a node has listed it
 	coming     map[model.PoolID]coming
 	reports    []report       // due soon, in order
 	reporting  []bool         // by node: it has a report due
@@ -78,6 +79,7 @@ type report struct {
 func (n *nodes) reset() {
 	n.names, n.coming = nil, map[model.PoolID]coming{}
 	n.reports, n.reporting, n.filled = nil, nil, nil
+	n.listed = make([]bool, len(n.registries.images))
 }
 
 // pool returns the pool of these node pools; nil: of all.
@@ -153,6 +155,7 @@ func (n *nodes) status(id model.NodeID) engine.Event {
 	for image, name := range n.registries.images {
 		if n.world.Holds(id, model.ImageID(image)) {
 			out.Images = append(out.Images, name)
+			n.listed[image] = true
 		}
 	}
 	return engine.Event{Node: out}

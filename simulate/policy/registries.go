@@ -236,6 +236,15 @@ func (r *registries) limitUnknown() string {
 	return ""
 }
 
+// usesPullEvents reports whether the kubelets' Events may change a decision. They do not while every limit is stated and no
+// budget bounds the pulls in flight, and a run with a million pods saves two million events.
+func (r *registries) usesPullEvents() bool {
+	return slices.ContainsFunc(r.accounts, func(a *account) bool {
+		statesLimit := slices.ContainsFunc(r.spec.Registries[a.registry].Limiters, func(l scenario.Limiter) bool { return l.Config().Headers })
+		return a.MaxInFlight > 0 || (a.Learn && a.Settings.Fixed == nil && !statesLimit)
+	})
+}
+
 // probe asks a registry for a reading of an account.
 func (r *registries) probe(a *account) {
 	a.probing = true

@@ -17,6 +17,9 @@ const history = 20 * time.Minute
 func (c *controller) Begin(w *model.World) {
 	c.world = w
 	w.WatchStatuses()
+	if c.registries.usesPullEvents() {
+		w.WatchPullEvents()
+	}
 	c.workloads.meet()
 	known := c.start()
 	c.engine.Replace(clock(-history), known)
@@ -28,6 +31,7 @@ func (c *controller) Begin(w *model.World) {
 	for image := range c.registries.images {
 		c.engine.Observe(clock(0), c.registries.manifests(model.ImageID(image)))
 	}
+	c.offerHeadroom(c.engine.Decide(clock(0)))
 	c.signal()
 }
 

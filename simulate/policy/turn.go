@@ -47,6 +47,7 @@ func (a *actor) PrePull(copies engine.Copies) { a.controller.prePull(copies) }
 // tellChanges tells what became known since the last turn, in the order of the real controller.
 func (c *controller) tellChanges() {
 	c.prePulls.start()
+	c.tellPullEnds()
 	c.tellAll(&c.nodeNews)
 	c.nodes.tellReports()
 	c.nodes.tellRoom()
@@ -141,11 +142,7 @@ func preferredNodes(r engine.Release) []model.NodeID {
 func (c *controller) finish(d engine.Decision, released bool) {
 	now := c.world.Now()
 	c.signalled = false
-	for i := range d.Accounts {
-		a := c.registries.account(d.Accounts[i].Account)
-		a.note(&d.Accounts[i])
-		c.admission.passes.Offer(a, d.Accounts[i].Headroom)
-	}
+	c.offerHeadroom(d)
 	c.admission.passes.Booked(clock(now).Add(-intake.BookedWithin))
 	next := c.workloads.restoreBounds()
 	for _, p := range d.Probes {
@@ -171,6 +168,15 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	}
 	if next != never {
 		c.wakeAt(max(next, now+engine.TurnDebounce, c.writtenAt))
+	}
+}
+
+// offerHeadroom tells admission how the accounts are, as the status of a PullBudget does.
+func (c *controller) offerHeadroom(d engine.Decision) {
+	for i := range d.Accounts {
+		a := c.registries.account(d.Accounts[i].Account)
+		a.note(&d.Accounts[i])
+		c.admission.passes.Offer(a, d.Accounts[i].Headroom)
 	}
 }
 

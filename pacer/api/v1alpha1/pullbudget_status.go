@@ -465,14 +465,14 @@ type LearnedLimit struct {
 	// Interval is the minimum time between two pulls. Pace sets an interval if the registry cannot
 	// keep up even with one pull at a time.
 	Interval *metav1.Duration `json:"interval,omitempty"`
-	// OnlyFor names a namespace if the registry throttled only pulls that used this namespace's pull
-	// secrets. The measured limit then applies only to the pods of that namespace that have pull
-	// secrets.
+	// OnlyFor names a namespace if only this namespace's pulls were slow, or if the registry throttled
+	// only pulls that used this namespace's pull secrets. The measured limit then applies only to such
+	// pods.
 	OnlyFor string `json:"onlyFor,omitempty"`
 	// Since is when Pace first saw the registry throttle, fail or slow down (see strain).
 	Since metav1.Time `json:"since"`
 	// Last is when Pace last saw the registry throttle, fail or slow down. The measured limit expires
-	// seven days after this time.
+	// seven days after this time, or after 15 minutes if slowness is only suspected.
 	Last metav1.Time `json:"last"`
 	// FailedPulls is the number of pulls that have failed on their first attempt since the registry
 	// first showed strain.
@@ -483,4 +483,6 @@ type LearnedLimit struct {
 	BusyPullDuration *metav1.Duration `json:"busyPullDuration,omitempty"`
 	// CalmPullDuration is how long a pull of the same image took with little load.
 	CalmPullDuration *metav1.Duration `json:"calmPullDuration,omitempty"`
+	// BytesPerSecond is the highest rate at which a slow registry served all nodes together.
+	BytesPerSecond int64 `json:"bytesPerSecond,omitempty"`
 }

@@ -86,6 +86,7 @@ func learnedOf(l *feedback.LearnedLimit) *LearnedLimit {
 		ServedPerMinute:  count32(l.ServedPerMinute),
 		BusyPullDuration: durationOrNil(l.Busy),
 		CalmPullDuration: durationOrNil(l.Calm),
+		BytesPerSecond:   l.BytesPerSecond,
 	}
 }
 
@@ -106,6 +107,7 @@ func (l *LearnedLimit) restore() *feedback.LearnedLimit {
 		ServedPerMinute: int(max(l.ServedPerMinute, 0)),
 		Busy:            durationOf(l.BusyPullDuration),
 		Calm:            durationOf(l.CalmPullDuration),
+		BytesPerSecond:  max(l.BytesPerSecond, 0),
 	}
 }
 

@@ -23,6 +23,7 @@ type cluster struct {
 	accountList    []*account // sorted by id
 	accountChanges int        // how often an account came or went
 	images         imageFacts
+	kubelets       kubelets
 
 	nodes        nodeTable
 	pools        map[core.PoolID]*pool
@@ -58,6 +59,7 @@ func (c *cluster) reset() {
 	c.spareIndexes = map[podKind]*spareIndex{}
 	for _, a := range c.accountList {
 		a.pulls = nil
+		a.pullingNodes = 0
 	}
 }
 

@@ -140,6 +140,8 @@ func (e *Engine) Observe(now time.Time, ev Event) {
 		e.cluster.removeAccount(ev.AccountGone)
 	case ev.Failed != nil:
 		e.pulls.observeFailed(now, *ev.Failed)
+	case ev.Pull != nil:
+		e.pulls.observeSeen(now, *ev.Pull)
 	case ev.Again != nil:
 		e.pulls.observeAgain(now, *ev.Again)
 	case ev.Shape != nil:
@@ -229,7 +231,7 @@ func (e *Engine) commit(t *turn) {
 		a.ledger.Watch(t.now, state.demand.Held)
 		a.breaker = state.breaker
 		if state.stalled {
-			a.learner.Stalled(t.now)
+			a.learner.Stalled(t.now, state.stall)
 		}
 		if state.trialServed {
 			a.trial = trial{}

@@ -27,6 +27,7 @@ type Event struct {
 	Shape       *ImageShape    `json:"shape,omitempty"`
 	Reading     *Reading       `json:"reading,omitempty"`
 	Failed      *PullFailed    `json:"failed,omitempty"`
+	Pull        *PullSeen      `json:"pull,omitempty"`
 	Again       *AskedAgain    `json:"again,omitempty"`
 	Override    *Override      `json:"override,omitempty"`
 	// Released books a release that the caller is about to write. Observe it before the write: if the caller
@@ -360,6 +361,18 @@ type ImageShape struct {
 type Reading struct {
 	Account core.AccountID `json:"account"`
 	quota.Observation
+}
+
+// PullSeen is what a kubelet's Event says of the pull of an image for a pod on its node. Events can be lost, and the pod's
+// owner can forge them.
+type PullSeen struct {
+	Pod   core.PodID `json:"pod"`
+	Image core.Image `json:"image"`
+	// Ended says that the pull succeeded after Took, not counting its wait in the kubelet's queue. Otherwise it has just
+	// entered that queue.
+	Ended bool          `json:"ended,omitempty"`
+	Took  time.Duration `json:"took,omitempty"`
+	Bytes int64         `json:"bytes,omitempty"` // the size of the whole image; 0: not known
 }
 
 // PullFailed says that a pod failed to pull an image, and why. The same pod, image and At again change nothing; a later

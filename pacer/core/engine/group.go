@@ -230,3 +230,13 @@ func (r *revision) runningPods() map[int]int {
 	}
 	return r.running
 }
+
+// prePulls reports whether the pods of the group only bring images to nodes before pods need them.
+func (g *group) prePulls() bool { return g.Pinned && g.Class >= core.ClassBatch }
+
+func (r *revision) noteSize(image core.Image, bytes int64) {
+	if r.sizes == nil {
+		r.sizes = map[core.Image]int64{}
+	}
+	r.sizes[image] = bytes
+}

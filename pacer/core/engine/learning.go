@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
@@ -9,7 +10,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// longestStall is how long a pull counts as stalled. After that its pod is probably stuck for another reason.
+// longestStall is how long an announced pull counts. After that its end was probably lost.
 const longestStall = time.Hour
 
 // longestForeignWait bounds a Retry-After for credentials that are not those of the account. A measured limit may come to
@@ -51,6 +52,9 @@ func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullF
 		Throttled:  throttled,
 		RetryAfter: f.RetryAfter,
 	}
+	if !throttled {
+		failure.Beside = a.pullingNodes
+	}
 	if g := p.group.Get(); throttled && g != nil && g.Login != "" {
 		failure.Tenant = g.Namespace
 	}
@@ -68,11 +72,14 @@ func (a *account) learnFromProbe(now time.Time, answer quota.Observation) {
 
 // limitApplies reports whether a learned limit applies to the pods of a group. g may be nil.
 func limitApplies(limit *feedback.LearnedLimit, g *group) bool {
-	return limit != nil && (limit.OnlyFor == "" || (g != nil && g.Login != "" && limit.OnlyFor == g.Namespace))
+	if limit == nil || limit.OnlyFor == "" {
+		return limit != nil
+	}
+	return g != nil && limit.OnlyFor == g.Namespace && (g.Login != "" || limit.Strain == feedback.StrainSlow)
 }
 
 // learnFromSuccess takes in a pull that has ended. Call it before the pull is unlinked.
-func (a *account) learnFromSuccess(now time.Time, running *pull, many int) {
+func (a *account) learnFromSuccess(now time.Time, running *pull) {
 	if !a.learns(now) || running.wasPresent {
 		return
 	}
@@ -80,46 +87,68 @@ func (a *account) learnFromSuccess(now time.Time, running *pull, many int) {
 	if !limitApplies(&limit, running.pods[0].group.Get()) {
 		return
 	}
-	inFlight := max(int(running.beside), len(a.pulls))
-	a.learner.Served(now, learner.Pull{
-		Image:     running.key.image,
-		Took:      stamp.Of(now).Sub(running.startedAt),
-		Retried:   running.failedOnce,
-		InFlight:  inFlight,
-		AmongMany: inFlight >= many,
-	}, a.awaited || len(a.pulls) >= limit.InFlight)
+	a.learner.Served(now, learner.Pull{Took: running.took, Retried: running.failedOnce}, a.awaited || len(a.pulls) >= limit.InFlight)
 }
 
-// mayStall reports whether a pull waits for the registry as far as we can tell: no container of its pod has started, and it
-// is not queued behind another pull on its node.
-func (p *pull) mayStall() bool {
-	return !p.failedOnce && !p.wasPresent && p.key.node.pulls[0] == p && !p.key.node.Coming && len(p.pods[0].started) == 0
+// tellsOfRegistry reports whether the speed of a pull is evidence. That of a pre-pull is not, or Pace would keep its own
+// suspicion alive.
+func (p *pull) tellsOfRegistry(by *pod) bool {
+	g := by.group.Get()
+	return g != nil && !g.prePulls() && !p.wasPresent && !(p.fromPeer && p.key.account.ledger.Shares())
 }
 
-// stallsAt returns when so many pulls of an account will have run for so long that the registry does not keep up. That is now
-// if they have already. Zero: not before more pulls begin.
-func (a *account) stallsAt(now time.Time, many int) time.Time {
-	if len(a.pulls) < many || !a.learns(now) {
-		return time.Time{}
+// learnFromTransfer takes in how fast a pull was. Other pulls of the image for that namespace have a known size from now on.
+func (c *cluster) learnFromTransfer(now time.Time, running *pull, p *pod, seen PullSeen) {
+	a := running.key.account
+	if !a.learns(now) || !running.tellsOfRegistry(p) || seen.Bytes <= 0 || seen.Took <= 0 {
+		return
 	}
-	after := a.learner.StallsAfter()
-	stalled := 0
-	running := 0
-	for _, p := range a.pulls {
-		if age := stamp.Of(now).Sub(p.startedAt); age < longestStall && p.mayStall() {
-			running++
-			if age >= after {
-				stalled++
-			}
+	g := p.group.Get()
+	g.revision.noteSize(seen.Image, seen.Bytes)
+	t := learner.Transfer{Node: running.key.node.ID, Namespace: g.Namespace, Image: seen.Image, Bytes: seen.Bytes, Took: seen.Took, Load: a.pullingNodes}
+	if announced := running.key.node.announcedBy(p, seen.Image); announced != nil {
+		t.OnNode = c.kubelets.sharers(announced)
+		t.Load = max(t.Load, a.peakLoadSince(announced.runsSince))
+	}
+	a.learner.Transferred(now, t, c.manyPulls())
+}
+
+// findStall reports whether the pulls of an account show that the registry does not keep up. If they do not, lookAt is when they
+// may without a further event, or zero.
+func (c *cluster) findStall(now time.Time, a *account) (stall learner.Stall, found bool, lookAt time.Time) {
+	many := c.manyPulls()
+	if (a.pullingNodes < many && !a.learner.HasStarved(now)) || !a.learns(now) {
+		return stall, false, lookAt
+	}
+	var starved []learner.Transfer
+	for _, running := range a.pulls {
+		t, runs := c.transferOf(now, running)
+		if !runs || a.pullingNodes < many {
+			continue
+		}
+		if left := a.learner.StarvesAfter(t) - t.Took; left > 0 {
+			lookAt = quota.Earlier(lookAt, now.Add(max(left, TurnIdle)))
+		} else {
+			starved = append(starved, t)
 		}
 	}
-	switch {
-	case a.learner.IsStall(now, stalled, many):
-		return now
-	case running >= many:
-		return now.Add(after / 6)
+	stall, found = a.learner.Stall(now, starved, a.pullingNodes, many)
+	return stall, found, lookAt
+}
+
+// transferOf describes a pull if it is the first on its node, and the size of its image is known.
+func (c *cluster) transferOf(now time.Time, p *pull) (learner.Transfer, bool) {
+	n := p.key.node
+	if len(n.announced) == 0 || n.announced[0].image != p.key.image || p.failedOnce || !p.tellsOfRegistry(n.announced[0].pod) {
+		return learner.Transfer{}, false
 	}
-	return time.Time{}
+	first := &n.announced[0]
+	g := first.pod.group.Get()
+	t := learner.Transfer{
+		Node: n.ID, Namespace: g.Namespace, Image: first.image, Bytes: cmp.Or(first.bytes, g.revision.sizes[first.image]),
+		Took: stamp.Of(now).Sub(first.runsSince), OnNode: c.kubelets.sharers(first), Load: p.key.account.pullingNodes,
+	}
+	return t, t.Bytes > 0 && t.Took < longestStall
 }
 
 // stalls reports whether pulls of an account have stalled just now.
@@ -131,11 +160,11 @@ func (a *account) stalls(now time.Time) bool {
 // stalledPull returns a pull for which a pod has waited a minute while its registry does not keep up, or nil.
 func (p *pod) stalledPull(now time.Time) *pull {
 	for _, running := range p.pulls {
-		waited := stamp.Of(now).Sub(max(running.startedAt, p.boundSince()))
-		if waited < learner.WorthSharing || len(p.started) > 0 || len(p.failures) > 0 {
+		announced := running.key.node.announcedBy(p, running.key.image)
+		if announced == nil || stamp.Of(now).Sub(announced.since) < learner.WorthSharing || len(p.failures) > 0 {
 			continue
 		}
-		if limit := running.key.account.learnedLimit(now); limit != nil && limit.Strain == feedback.StrainSlow {
+		if limit := running.key.account.learnedLimit(now); limitApplies(limit, p.group.Get()) && limit.Strain == feedback.StrainSlow {
 			return running
 		}
 	}

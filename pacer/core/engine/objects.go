@@ -29,8 +29,10 @@ type account struct {
 	// lastDrip is when a pod was last released although there was no quota for it, nextDrip when the next may be.
 	lastDrip, nextDrip time.Time
 
-	pulls      []*pull  // in no order
-	lastPulled []Pulled // the oldest first
+	pulls        []*pull    // in no order
+	lastPulled   []Pulled   // the oldest first
+	pullingNodes int        // on how many nodes a kubelet has announced a pull from it
+	peaks        []loadPeak // see peakLoadSince
 
 	learner learner.Learner // measures the limit, if the registry states none
 	// outageSeenAt is when a pull last failed because the registry did not answer, even on one node.
@@ -43,6 +45,12 @@ type account struct {
 	// them does not count until excusedUntil: it began before.
 	excused      map[core.PodID]bool
 	excusedUntil time.Time
+}
+
+// loadPeak is a number of pulling nodes that has not been reached again since it ended.
+type loadPeak struct {
+	nodes int
+	until stamp.Time
 }
 
 // unboundUnits is what pods without a node may cost: those that we released, and those that we never held.
@@ -70,10 +78,14 @@ type node struct {
 	unexplained map[core.Image]stamp.Time
 
 	pulls     []*pull
-	firstPull [1]*pull // memory for pulls: most nodes have one at a time
+	firstPull [1]*pull        // memory for pulls: most nodes have one at a time
+	announced []announcedPull // the oldest first
 
 	breaker *feedback.Breaker // set while the node is to blame for failures
 }
+
+// kubelets counts the pulls that waited for others on their node, and those that ran beside others.
+type kubelets struct{ queued, overlapped int }
 
 // pool is a Pool with its nodes as sets.
 type pool struct {
@@ -89,7 +101,8 @@ type revision struct {
 	name               string // both
 	reschedules        bool   // a pod that is lost comes back on another node
 	groups             []*group
-	running            map[int]int // cache; see runningPods
+	running            map[int]int          // cache; see runningPods
+	sizes              map[core.Image]int64 // of its images, as the Events of its pods tell
 
 	breaker     feedback.Breaker
 	rate        feedback.Rate
@@ -203,15 +216,28 @@ type failure struct {
 type pull struct {
 	key        pullKey
 	claimID    string
-	joinersID  string // the claim for the pods after the first, on nodes where each is charged; empty: there is none
-	index      int32  // its place among the pulls of its account
-	beside     int32  // how many pulls its account had when it began, itself included
-	failedOnce bool   // an attempt has failed
-	fromPeer   bool   // another node served the image when the pull began
-	wasPresent bool   // the node had the image already, and asks all the same
-	startedAt  stamp.Time
+	joinersID  string        // the claim for the pods after the first, on nodes where each is charged; empty: there is none
+	index      int32         // its place among the pulls of its account
+	over       bool          // its kubelet has reported its end
+	failedOnce bool          // an attempt has failed
+	fromPeer   bool          // another node served the image when the pull began
+	wasPresent bool          // the node had the image already, and asks all the same
+	startedAt  stamp.Time    // when a pod that needs it was first seen on the node
+	expectedAt stamp.Time    // the same, or when the kubelet ended another pull for that pod
+	took       time.Duration // as its kubelet reported; 0: not known
 	pods       []*pod
 	firstPod   [1]*pod // memory for pods: most pulls have one
+}
+
+// announcedPull is a pull that a kubelet has queued for a pod, and that has not ended.
+type announcedPull struct {
+	pod     *pod
+	image   core.Image
+	account *account // nil: none pays for it
+	bytes   int64    // 0: not known
+	// since is when it was announced, runsSince when it became the first on its node.
+	since, runsSince stamp.Time
+	onNode           int32 // the most images that the node pulled meanwhile
 }
 
 // pullKey identifies the pull of an image to a node.

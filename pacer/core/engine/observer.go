@@ -33,8 +33,9 @@ func (o *observer) observeAccount(now time.Time, a Account) {
 	if a.Resumed.After(known.Resumed) && (known.Host != "" || a.Resumed.After(known.breaker.Since)) {
 		o.breakers.resume(now, known)
 	}
-	if limit, learned := known.learner.Limit(now); learned && a.Resumed.After(known.Resumed) && a.Resumed.After(limit.Since) {
+	if limit, _ := known.learner.Limit(now); a.Resumed.After(known.Resumed) && a.Resumed.After(limit.Since) {
 		known.learner.Forget() // not for an older order, which a new leader sees again
+		known.outageSeenAt = time.Time{}
 	}
 	if known.Generation != 0 && known.Generation != a.Generation && a.Settings.Fixed == nil {
 		known.ledger.Anew()
@@ -71,6 +72,9 @@ func (o *observer) dropNode(now time.Time, id core.NodeID) {
 	}
 	for _, running := range slices.Clone(n.pulls) {
 		o.pulls.end(now, running, n.abandoned())
+	}
+	for len(n.announced) > 0 {
+		n.endAnnounced(now, n.announced[0].pod, "")
 	}
 	o.cluster.nodes.drop(n)
 	if !n.Coming {
@@ -159,6 +163,9 @@ func (o *observer) dropPod(now time.Time, id core.PodID) {
 	p.group.Get().remove(p)
 	o.breakers.forgetFailures(now, p, "")
 	o.pulls.leave(now, p, (*node).abandoned)
+	if n := p.node.Get(); n != nil {
+		n.endAnnounced(now, p, "")
+	}
 	delete(o.strays, id)
 	o.cluster.groupRefs.Release(p.group)
 	o.cluster.nodes.refs.Release(p.node)
@@ -213,6 +220,7 @@ func (o *observer) trackPulls(now time.Time, g *group, p *pod) {
 		case p.phase == PodPulled || slices.Contains(p.started, u.image):
 			o.startUnseen(now, key, u, p)
 			o.pulls.endFor(now, key, u, p)
+			n.endAnnounced(now, p, u.image)
 			o.breakers.forgetFailures(now, p, u.image)
 			o.cluster.nodes.believe(now, n, u.image)
 		case needsPull(p, key, u):

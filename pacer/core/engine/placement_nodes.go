@@ -14,7 +14,7 @@ import (
 func (p *placement) grantNode(c *candidate) (core.Units, bool) {
 	nodes := c.firstInLine[:min(len(c.firstInLine), 1)]
 	if len(nodes) == 0 {
-		if c.group.Class >= core.ClassBatch && !p.mayPrePull(c) {
+		if c.group.prePulls() && !p.mayPrePull(c) {
 			return 0, false
 		}
 		nodes = c.heldNodes.firstOfEachZone()

@@ -18,7 +18,6 @@ func (p *pull) link() {
 	p.key.node.pulls = append(p.key.node.pulls, p)
 	p.index = int32(len(a.pulls))
 	a.pulls = append(a.pulls, p)
-	p.beside = int32(len(a.pulls))
 }
 
 // unlink takes a pull from its node, its account and its pods.

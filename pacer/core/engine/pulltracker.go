@@ -42,6 +42,7 @@ func (t *pullTracker) begin(now time.Time, key pullKey, first *pod) *pull {
 		key:        key,
 		claimID:    t.newClaimID(key),
 		startedAt:  stamp.Of(now),
+		expectedAt: stamp.Of(now),
 		fromPeer:   t.cluster.pricesAt(now).othersServe(key.image, key.account),
 		wasPresent: having != nil && having.Has(key.node.index) && !key.node.unexplainedSince(key.image, first.boundSince()),
 	}
@@ -153,7 +154,7 @@ func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
 		a.lastPulled = append(kept, Pulled{key.node.ID, key.image, now})
 		t.breakers.pullSucceeded(now, running)
 		if !t.cluster.replacing {
-			a.learnFromSuccess(now, running, t.cluster.manyPulls())
+			a.learnFromSuccess(now, running)
 		}
 		for _, p := range running.pods {
 			t.breakers.forgetFailures(now, p, key.image)
@@ -171,6 +172,41 @@ func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome
 		}
 	}
 	p.pulls = nil
+}
+
+// observeSeen takes in what a kubelet's Event says of a pull. The end of a pull frees its slot. Only the status of a pod proves
+// that the node has the image.
+func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
+	p := t.cluster.pods.find(seen.Pod)
+	if p == nil || p.group.Get() == nil || p.node.Get() == nil {
+		return
+	}
+	n := p.node.Get()
+	var running *pull
+	var payer *account
+	for _, expected := range p.pulls {
+		if expected.key.image == seen.Image {
+			running = expected
+			payer = expected.key.account
+		} else if seen.Ended {
+			expected.expectedAt = stamp.Of(now)
+		}
+	}
+	if !seen.Ended {
+		if p.phase == PodBound && !slices.Contains(p.started, seen.Image) && (running == nil || !running.over) {
+			n.announce(now, p, seen.Image, payer, seen.Bytes)
+		}
+		return
+	}
+	if announced := n.announcedBy(p, seen.Image); announced != nil {
+		t.cluster.kubelets.noteOrder(now, n, announced, seen.Took)
+	}
+	if running != nil && !running.over {
+		running.over = true
+		running.took = seen.Took
+		t.cluster.learnFromTransfer(now, running, p, seen)
+	}
+	n.endAnnounced(now, p, seen.Image)
 }
 
 // unusedImagesKept is of how many images that nothing uses the registry's answer is remembered at least.
@@ -305,6 +341,9 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 		return false
 	default:
 		*known = next
+	}
+	if n := p.node.Get(); n != nil {
+		n.endAnnounced(now, p, f.Image)
 	}
 	ofRevision := f.Class != feedback.KubeletQPS && f.Class != feedback.Throttled
 	if g := p.group.Get(); g != nil && ofRevision && p.failingRevision == nil {

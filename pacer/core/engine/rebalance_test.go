@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -101,7 +102,7 @@ func TestNothingIsPrePulledSoonAfterAStall(t *testing.T) {
 	t.Parallel()
 	m := crowded(100, 100, 4, func(int, *Pod) {})
 	m.reportNoLimit()
-	m.engine.cluster.accountList[0].learner.Stalled(m.now)
+	m.engine.cluster.accountList[0].learner.Stalled(m.now, learner.Stall{})
 	m.passWithoutLimit(QuietFor - time.Minute)
 	if copies, _ := m.engine.Rebalance(m.now); len(copies) > 0 {
 		t.Errorf("copies %+v right after a stall, want none", copies)

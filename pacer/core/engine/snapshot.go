@@ -7,6 +7,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -52,8 +53,9 @@ type accountState struct {
 	unexplained bool       // the account is said to be empty, and only trying tells whether it is
 
 	learned  *feedback.LearnedLimit // nil: nothing is measured
-	stalled  bool                   // many pulls have run for long, and few have ended
-	stallsAt time.Time              // when to look for that again
+	stalled  bool                   // many nodes get few bytes, as stall describes
+	stall    learner.Stall
+	stallsAt time.Time // when to look for that again
 
 	hasFreePulls bool // some pulls may cost nothing
 
@@ -151,10 +153,11 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 	}
 	state.hasFreePulls = a.ledger.HasFreePulls() || len(s.cluster.images.exemptions) > 0
 	state.learned = a.learnedLimit(s.now)
-	state.stallsAt = a.stallsAt(s.now, s.cluster.manyPulls())
-	state.stalled = state.stallsAt.Equal(s.now)
+	state.stall, state.stalled, state.stallsAt = s.cluster.findStall(s.now, a)
 	if state.stalled && state.learned == nil {
-		state.learned = &feedback.LearnedLimit{Strain: feedback.StrainSlow, Since: s.now, Last: s.now}
+		state.learned = &feedback.LearnedLimit{
+			Strain: feedback.StrainSlow, Since: s.now, Last: s.now, OnlyFor: state.stall.OnlyFor, Busy: state.stall.Took, BytesPerSecond: state.stall.BytesPerSecond,
+		}
 	}
 	s.boundsPulls = s.boundsPulls || a.MaxInFlight > 0 || (state.learned != nil && state.learned.InFlight > 0)
 	if a.ledger.Shares() {
@@ -227,8 +230,7 @@ func (s *snapshot) comeSoon(a *accountState, units core.Units) bool {
 	return !a.ledger.Expected(s.now, units).To.After(s.now.Add(soonEnough))
 }
 
-// pullsInFlight counts the pulls of an account that run or are about to begin. Pulls in back-off do not count, nor do those
-// that take so much longer than others that their pod is probably stuck for another reason.
+// pullsInFlight counts the pulls of an account that run or are about to begin.
 func (s *snapshot) pullsInFlight(a *accountState) int {
 	if a.pullsRunning < 0 {
 		a.pullsRunning = 0
@@ -237,8 +239,7 @@ func (s *snapshot) pullsInFlight(a *accountState) int {
 			countsFor = a.account.learner.CountsFor()
 		}
 		for _, running := range a.account.pulls {
-			runs := s.prices.now.Sub(running.startedAt) < countsFor && !running.key.node.Coming && !(running.failedOnce && running.hasFailed())
-			if runs && (a.learned == nil || a.account.MaxInFlight > 0 || limitApplies(a.learned, running.pods[0].group.Get())) {
+			if running.takesSlot(s.prices.now, countsFor) && (a.learned == nil || a.account.MaxInFlight > 0 || limitApplies(a.learned, running.pods[0].group.Get())) {
 				a.pullsRunning++
 			}
 		}

@@ -24,8 +24,8 @@ type LearnedLimit struct {
 	InFlight int `json:"inFlight,omitempty"`
 	// Interval is the least time between two pulls, where even one at a time is too many.
 	Interval time.Duration `json:"interval,omitempty"`
-	// OnlyFor is a namespace if only pulls with its pull secrets were throttled. The limit then applies only to the pods of that
-	// namespace that have pull secrets.
+	// OnlyFor is a namespace if only its pulls were slow, or only pulls with its pull secrets were throttled. The limit then
+	// applies only to such pods.
 	OnlyFor string `json:"onlyFor,omitempty"`
 	// Since is when the strain was first seen, and Last when it was last seen.
 	Since time.Time `json:"since"`
@@ -37,4 +37,6 @@ type LearnedLimit struct {
 	// Busy is how long a pull took while many were in flight, and Calm how long one of the same image took beside few.
 	Busy time.Duration `json:"busy,omitempty"`
 	Calm time.Duration `json:"calm,omitempty"`
+	// BytesPerSecond is what all nodes together got from a slow registry, at most.
+	BytesPerSecond int64 `json:"bytesPerSecond,omitempty"`
 }

@@ -5,13 +5,11 @@
 // limit is found. Where even one pull at a time is refused, pulls are spaced out. One rule so follows a rate, a window and a
 // limit on connections, which a controller cannot tell apart from a few dozen samples.
 //
-// Slow pulls alone set no bound: a large image, a cold CDN and a slow disk look the same. They do once a pull of the same
-// image was much faster beside few others.
+// Slow pulls alone set no bound. They do once a pull of the same image was much faster beside few others.
 package learner
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 	"time"
@@ -24,9 +22,8 @@ import (
 const (
 	// KeptFor is how long a limit is remembered without new evidence: longer than a weekend between two releases.
 	KeptFor = 7 * 24 * time.Hour
-	// recoveryFor is how long pulls ramp up after an outage, and stallFor how long a stall counts that no pull has confirmed.
+	// recoveryFor is how long pulls ramp up after an outage.
 	recoveryFor = 10 * time.Minute
-	stallFor    = 2 * time.Minute
 
 	// evidenceWithin is how close failures on two nodes must be to say something about the registry.
 	evidenceWithin = 2 * time.Minute
@@ -61,8 +58,8 @@ type Learner struct {
 	served []time.Time   // when pulls ended within the last minute, the oldest first
 	recent time.Duration // a moving mean of how long they took
 
-	slowPulls map[core.Image]Pull // the slowest pull of some images that ran beside many others
-	usual     time.Duration       // how long pulls are known to take beside few others
+	failed []time.Time // when pulls failed with 5xx or a timeout within the last minute, the oldest first
+	slow   slowness
 }
 
 // Failure is a pull whose first attempt failed.
@@ -72,6 +69,7 @@ type Failure struct {
 	FailedAt   time.Time
 	Throttled  bool // with 429; otherwise with 5xx or a timeout
 	RetryAfter time.Duration
+	Beside     int // how many other pulls are in flight and have not failed
 	// Tenant is the namespace of a throttled pull that has pull secrets, and otherwise empty. Several secrets of one namespace
 	// are no evidence about other namespaces.
 	Tenant string
@@ -79,12 +77,8 @@ type Failure struct {
 
 // Pull is a pull that was served.
 type Pull struct {
-	Image    core.Image
-	Took     time.Duration
-	Retried  bool // an earlier attempt failed, so Took is mostly back-off
-	InFlight int  // the most pulls that ran beside it, itself included
-	// AmongMany says that InFlight is at least [Many].
-	AmongMany bool
+	Took    time.Duration // as its kubelet reported; 0: not known
+	Retried bool          // an earlier attempt failed
 }
 
 // Limit returns what is learned, and false if that is nothing or too old.
@@ -113,12 +107,15 @@ func (l *Learner) Released(now time.Time) {
 // Failed takes in a failure. Those of one node teach nothing: the node may be at fault.
 func (l *Learner) Failed(f Failure) {
 	now := f.FailedAt
+	if !f.Throttled {
+		l.failed = append(within(l.failed, now, time.Minute), now)
+	}
 	strain := l.strainOf(f)
 	limit, known := l.Limit(now)
 	if !known || l.bound == 0 || (limit.Strain == feedback.StrainRecovering && strain != limit.Strain) {
 		first := l.suspect
 		l.suspect = f
-		if first.Node == f.Node || now.Sub(first.FailedAt) >= evidenceWithin {
+		if first.Node == f.Node || now.Sub(first.FailedAt) >= evidenceWithin || (!f.Throttled && l.FailsAtRandom(now, f.Beside)) {
 			return
 		}
 		l.begin(now, strain, firstBound)
@@ -162,10 +159,17 @@ func (l *Learner) strainOf(f Failure) feedback.Strain {
 	switch {
 	case f.Throttled:
 		return feedback.StrainThrottled
-	case len(l.served) > 0 && l.served[len(l.served)-1].After(f.BeganAt):
-		return feedback.StrainOverloaded // it served another pull meanwhile
+	case len(l.served) == 0 || !l.served[len(l.served)-1].After(f.BeganAt):
+	case l.limit.Strain == feedback.StrainOverloaded || len(l.failed)+f.Beside >= fewestOfMany:
+		return feedback.StrainOverloaded // it served another pull meanwhile, and had many to serve
 	}
 	return feedback.StrainRecovering
+}
+
+// FailsAtRandom reports whether at most half of the last minute's pulls have failed with 5xx or a timeout. Such failures may
+// come at any load, and the kubelet's next attempt gets through. inFlight is how many pulls run and have not failed.
+func (l *Learner) FailsAtRandom(now time.Time, inFlight int) bool {
+	return len(within(l.failed, now, time.Minute)) <= l.servedWithin(now, time.Minute)+inFlight
 }
 
 func (l *Learner) begin(now time.Time, strain feedback.Strain, bound float64) {
@@ -184,26 +188,27 @@ func (l *Learner) confirm(now time.Time, strain feedback.Strain) {
 }
 
 func (l *Learner) servedWithin(now time.Time, span time.Duration) int {
-	i, _ := slices.BinarySearchFunc(l.served, now.Add(-span), time.Time.Compare)
-	return len(l.served) - i
+	return len(within(l.served, now, span))
 }
 
-// CountsFor returns how long a pull counts as in flight. A pod may be stuck for other reasons than its pull, and must not keep
-// the pods of others waiting.
+// within returns the end of a sorted list of times.
+func within(times []time.Time, now time.Time, span time.Duration) []time.Time {
+	i, _ := slices.BinarySearchFunc(times, now.Add(-span), time.Time.Compare)
+	return times[i:]
+}
+
+// CountsFor returns how long an announced pull counts as in flight under a measured bound.
 func (l *Learner) CountsFor() time.Duration { return max(30*time.Second, 3*l.recent) }
 
-// Forget drops the learned limit.
-func (l *Learner) Forget() {
-	l.expiresAt = time.Time{}
-	l.notBefore = time.Time{}
-	l.suspect = Failure{}
-}
+// Forget drops everything that was learned.
+func (l *Learner) Forget() { *l = Learner{} }
 
 // Clone returns a copy that shares nothing with l.
 func (l *Learner) Clone() Learner {
 	clone := *l
 	clone.served = slices.Clone(l.served)
-	clone.slowPulls = maps.Clone(l.slowPulls)
+	clone.failed = slices.Clone(l.failed)
+	clone.slow = l.slow.clone()
 	return clone
 }
 
@@ -218,7 +223,8 @@ func (l *Learner) Restore(now time.Time, limit feedback.LearnedLimit) {
 	limit.Since = quota.NoLaterThan(limit.Since, now)
 	l.limit = limit
 	l.confirm(quota.NoLaterThan(cmp.Or(limit.Last, limit.Since), now), limit.Strain)
-	if limit.Strain == feedback.StrainSlow && limit.Busy == 0 {
-		l.expiresAt = l.limit.Last.Add(stallFor)
+	// Earlier versions stored no rate. They took every wait of a pod for a pull, so their comparisons confirm nothing.
+	if limit.Strain == feedback.StrainSlow && (limit.Calm == 0 || limit.BytesPerSecond <= 0) {
+		l.expiresAt = l.limit.Last.Add(suspectedFor)
 	}
 }

@@ -74,7 +74,7 @@ func TestTheBoundFollowsALimitOnConnections(t *testing.T) {
 				throttle(l, second+1, i)
 			}
 			for range served {
-				l.Served(at(second+3), Pull{Took: 3 * time.Second, InFlight: served}, true)
+				l.Served(at(second+3), Pull{Took: 3 * time.Second}, true)
 			}
 			return served, started - served
 		}
@@ -125,7 +125,7 @@ func TestAnOldLimitThatIsGoneDelaysABurstBySevenRounds(t *testing.T) {
 		second := 4000 + 3*rounds
 		started := limitAt(t, l, second).InFlight
 		for range started {
-			l.Served(at(second+3), Pull{Took: 3 * time.Second, InFlight: started}, true)
+			l.Served(at(second+3), Pull{Took: 3 * time.Second}, true)
 		}
 		served += started
 	}
@@ -148,19 +148,16 @@ func TestAnOutageIsForgottenSoonAndALimitAfterAWeek(t *testing.T) {
 	}
 }
 
-func TestSlowPullsSetABoundOnlyIfFewAreFaster(t *testing.T) {
+// 10 of 100 pulls in flight fail.
+func TestAFewFailuresAmongManyPullsAreNoOverload(t *testing.T) {
 	t.Parallel()
-	for calm, wantBound := range map[time.Duration]int{10 * time.Second: 10, 380 * time.Second: 0} {
+	for failing, want := range map[int]bool{10: false, 60: true} {
 		l := &Learner{}
-		l.Stalled(at(390))
-		l.Served(at(400), Pull{Image: "app", Took: 400 * time.Second, InFlight: 200, AmongMany: true}, false)
-		if got := limitAt(t, l, 400).InFlight; got != 0 {
-			t.Errorf("one slow pull sets a bound of %d", got)
+		for i := range failing {
+			l.Failed(Failure{Node: core.NodeID(fmt.Sprint(i)), BeganAt: at(0), FailedAt: at(1), Beside: 99 - i})
 		}
-		l.Served(at(2000), Pull{Image: "app", Took: calm, InFlight: 3}, false)
-		limit, known := l.Limit(at(2000))
-		if limit.InFlight != wantBound || known != (wantBound > 0) { // 200 pulls in 400 s, times 10 s, times 2
-			t.Errorf("beside few a pull takes %v: learned %+v, want a bound of %d", calm, limit, wantBound)
+		if limit, known := l.Limit(at(1)); known != want {
+			t.Errorf("%d of 100 pulls fail: learned %+v, want a limit: %t", failing, limit, want)
 		}
 	}
 }

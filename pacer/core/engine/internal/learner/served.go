@@ -8,10 +8,9 @@ import (
 
 // Served takes in a pull that ended. boundInUse says that more pulls were wanted than the bound allowed.
 func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
-	l.served = append(l.served[len(l.served)-l.servedWithin(now, time.Minute):], now)
-	if !p.Retried {
+	l.served = append(within(l.served, now, time.Minute), now)
+	if p.Took > 0 {
 		l.recent += (p.Took - l.recent) / 4
-		l.compareDuration(now, p)
 	}
 	if _, known := l.Limit(now); !known {
 		return
@@ -41,7 +40,7 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 		l.bound += max(growth, 1/l.bound)
 	}
 	if l.bound > forgetAbove {
-		l.Forget()
+		l.expiresAt = time.Time{}
 	}
 }
 

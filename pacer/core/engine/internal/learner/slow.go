@@ -1,6 +1,8 @@
 package learner
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -8,81 +10,225 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
+// A long pull proves nothing, because the image may be large, or the node's disk or link slow. The registry is suspected only
+// if many nodes pull, several of them get fewer bytes a second than even a slow node takes, and no node pulls fast meanwhile.
 const (
 	// manyPulls is the number of pulls in flight from which they may slow each other down. In a small cluster fewer count, but
-	// not below fewestOfMany: a handful of slow pulls is one large image.
+	// not below fewestOfMany.
 	manyPulls    = 16
 	fewestOfMany = 6
-	// leastStall is how long many pulls must have run before they count as stalled. A node unpacks about 100 MB a second, so
-	// images of up to a gigabyte are there by then.
+	// starvedBelow is in bytes a second. A link of 50 Mbit/s carries 6 MB, and an SD card writes 10 MB.
+	starvedBelow = 4e6
+	// leastStarved is how many nodes must be starved, however few others are fed.
+	leastStarved = 4
+	// fastFrom is the rate at which a pull shows that the registry keeps up. It is well above starvedBelow, because the size of
+	// an image includes the layers that a node had already.
+	fastFrom = 8 * starvedBelow
+	// leastStall is how long a pull must run before its rate counts. The time of a shorter one is mostly round trips.
 	leastStall = 12 * time.Second
 	// WorthSharing is the duration of a pull from which sharing nodes saves minutes.
 	WorthSharing = time.Minute
+	// suspectedFor is how long a registry counts as slow after the last stall, unless a comparison has confirmed that.
+	suspectedFor = 15 * time.Minute
 
 	leastSlowBound = 8.0
-	maxSlowPulls   = 64
+	maxBusyPulls   = 64
+	maxSlowNodes   = 10_000
 )
 
 // Many returns the number of pulls in flight that may slow each other down, in a cluster of that many nodes. A kubelet pulls
 // one image at a time by default, so 8 nodes never show 16 pulls. There, three quarters of the nodes are many.
 func Many(nodes int) int { return min(manyPulls, max(fewestOfMany, 3*nodes/4)) }
 
-// StallsAfter returns how long a pull may run before it counts as stalled.
-func (l *Learner) StallsAfter() time.Duration { return max(leastStall, 2*l.usual) }
-
-// IsStall reports whether the stalled pulls show that the registry does not keep up. They do not if it has served a quarter
-// as many meanwhile: they then wait on their nodes, for example in a kubelet's queue. many is the result of [Many].
-func (l *Learner) IsStall(now time.Time, stalled, many int) bool {
-	return stalled >= many && 4*l.servedWithin(now, min(l.StallsAfter(), time.Minute)) < stalled
+// Transfer is a pull that a kubelet has announced, and whose image has a known size.
+type Transfer struct {
+	Node      core.NodeID
+	Namespace string
+	Image     core.Image
+	Bytes     int64
+	Took      time.Duration // so far, if it has not ended
+	// OnNode is how many pulls shared the node's disk and link at most, and Load how many nodes pulled from the registry. Both
+	// include this pull.
+	OnNode, Load int
 }
 
-// Stalled notes a stall. It is forgotten soon, unless the pulls turn out to take minutes.
-func (l *Learner) Stalled(now time.Time) {
+// rate returns the most bytes a second that the node may have received meanwhile.
+func (t Transfer) rate() float64 {
+	return float64(t.Bytes) * float64(max(t.OnNode, 1)) / max(t.Took.Seconds(), 0.001)
+}
+
+// slowness is what transfers have shown.
+type slowness struct {
+	starved  map[core.NodeID]starvedPull // those that have ended lately
+	busy     map[core.Image]Transfer     // the slowest starved pull of some images
+	nodeRate map[core.NodeID]float64     // of nodes that are slow even while few others pull
+	fed      []time.Time                 // when pulls ended beside many others that got twice the rate of a starved one
+	fastAt   time.Time                   // when a pull was last fast beside many others
+}
+
+type starvedPull struct {
+	Transfer Transfer
+	endedAt  time.Time
+}
+
+func (s slowness) clone() slowness {
+	return slowness{starved: maps.Clone(s.starved), busy: maps.Clone(s.busy), nodeRate: maps.Clone(s.nodeRate), fed: slices.Clone(s.fed), fastAt: s.fastAt}
+}
+
+// StarvesAfter returns how long a transfer may take before it counts as starved.
+func (l *Learner) StarvesAfter(t Transfer) time.Duration {
+	floor := float64(starvedBelow)
+	if own, isSlow := l.slow.nodeRate[t.Node]; isSlow {
+		floor = min(floor, own/2)
+	}
+	seconds := float64(t.Bytes) * float64(max(t.OnNode, 1)) / floor
+	return max(leastStall, time.Duration(min(seconds, KeptFor.Seconds())*float64(time.Second)))
+}
+
+// Stall is evidence that a registry does not keep up.
+type Stall struct {
+	// OnlyFor is a namespace if nearly all starved pulls are of its pods. Tenants can forge the Events of their own pods.
+	OnlyFor string
+	// Took is how long the slowest of the pulls has run. BytesPerSecond is what all nodes get together, at most.
+	Took           time.Duration
+	BytesPerSecond int64
+}
+
+// HasStarved reports whether a starved pull has ended lately.
+func (l *Learner) HasStarved(now time.Time) bool {
+	for _, p := range l.slow.starved {
+		if now.Sub(p.endedAt) < evidenceWithin {
+			return true
+		}
+	}
+	return false
+}
+
+// Stall returns the stall that the starved pulls show, those that still run and those that have ended lately. load is how many
+// nodes pull now, and many the result of [Many].
+func (l *Learner) Stall(now time.Time, running []Transfer, load, many int) (Stall, bool) {
+	if len(running)+len(l.slow.starved) < leastStarved || now.Sub(l.slow.fastAt) < time.Minute {
+		return Stall{}, false
+	}
+	byNode := make(map[core.NodeID]Transfer, len(running))
+	for _, t := range running {
+		byNode[t.Node] = t
+	}
+	for node, p := range l.slow.starved {
+		if now.Sub(p.endedAt) < evidenceWithin {
+			byNode[node] = p.Transfer
+		}
+	}
+	if len(byNode) < max(leastStarved, 2*len(within(l.slow.fed, now, evidenceWithin))) || (load < many && len(running) == 0 && !l.endedJustNow(now)) {
+		return Stall{}, false
+	}
+	var stall Stall
+	var together int64
+	byNamespace := map[string]int{}
+	for _, t := range byNode {
+		byNamespace[t.Namespace]++
+		stall.Took = max(stall.Took, t.Took)
+		together += int64(t.rate()) * int64(t.Load)
+	}
+	stall.BytesPerSecond = max(1, together/int64(len(byNode)))
+	for namespace, nodes := range byNamespace {
+		if len(byNode)-nodes < 2 {
+			stall.OnlyFor = namespace
+		}
+	}
+	return stall, true
+}
+
+// endedJustNow reports whether a starved pull has ended since the last decisions. Pulls that share a link tend to end together,
+// and none is left running then.
+func (l *Learner) endedJustNow(now time.Time) bool {
+	for _, p := range l.slow.starved {
+		if now.Sub(p.endedAt) < leastStall {
+			return true
+		}
+	}
+	return false
+}
+
+// Stalled notes a stall. It is forgotten soon, unless a pull of the same image turns out to be much faster beside few others.
+func (l *Learner) Stalled(now time.Time, stall Stall) {
 	if _, known := l.Limit(now); !known {
 		l.begin(now, feedback.StrainSlow, 0)
+		l.limit.OnlyFor = stall.OnlyFor
 	}
-	if l.limit.Strain == feedback.StrainSlow {
-		l.limit.Last = now
-		l.expiresAt = quota.Later(l.expiresAt, now.Add(stallFor))
+	if l.limit.Strain != feedback.StrainSlow {
+		return
+	}
+	if stall.OnlyFor != l.limit.OnlyFor {
+		l.limit.OnlyFor = ""
+	}
+	l.limit.Last = now
+	l.limit.BytesPerSecond = stall.BytesPerSecond
+	if l.bound == 0 {
+		l.limit.Busy = max(l.limit.Busy, stall.Took)
+	}
+	l.expiresAt = quota.Later(l.expiresAt, now.Add(suspectedFor))
+}
+
+// Transferred learns from how fast a pull was, beside many others or beside few.
+func (l *Learner) Transferred(now time.Time, t Transfer, many int) {
+	limit, known := l.Limit(now)
+	isSlow := known && limit.Strain == feedback.StrainSlow
+	switch busy, compared := l.slow.busy[t.Image]; {
+	case t.Load >= many && t.rate()/float64(max(t.OnNode, 1)) >= fastFrom:
+		l.slow.fastAt = now
+		l.slow.starved = nil
+		if isSlow {
+			l.expiresAt = time.Time{}
+		}
+	case isSlow && compared && 2*t.Load <= busy.Load && 2*t.Took <= busy.Took:
+		l.confirmSlow(now, busy, t)
+	case t.Load >= many && t.rate()/float64(max(t.OnNode, 1)) >= 2*starvedBelow:
+		l.slow.fed = append(within(l.slow.fed, now, evidenceWithin), now)
+	case t.Took < l.StarvesAfter(t):
+	case t.Load >= many:
+		l.noteStarved(now, t)
+	case 4*t.Load <= many || t.Load == 1:
+		l.noteSlowNode(t)
+		if isSlow && l.bound == 0 && compared {
+			l.expiresAt = time.Time{} // the load made no difference
+		}
 	}
 }
 
-// compareDuration learns from how long a pull took beside many others, or beside few.
+// confirmSlow sets a bound, because load has slowed the pull of an image down.
 //
 // Example: beside 200 others an image took 400 s, so the registry served 0.5 pulls a second. Beside 2 others it takes 10 s.
 // Then 5 pulls in flight fill the link, and twice as many are allowed.
-func (l *Learner) compareDuration(now time.Time, p Pull) {
-	limit, known := l.Limit(now)
-	if !known || limit.Strain != feedback.StrainSlow {
+func (l *Learner) confirmSlow(now time.Time, busy, calm Transfer) {
+	if l.bound > 0 {
 		return
 	}
-	busy, compared := l.slowPulls[p.Image]
-	switch {
-	case compared && 4*p.InFlight <= busy.InFlight && 2*p.Took <= busy.Took:
-		if l.bound == 0 {
-			l.bound = max(leastSlowBound, 2*float64(busy.InFlight)*p.Took.Seconds()/busy.Took.Seconds())
-			l.limit.Busy = busy.Took
-			l.limit.Calm = p.Took
-			l.confirm(now, feedback.StrainSlow)
-		}
-	case compared && 4*p.InFlight <= busy.InFlight && l.bound == 0 && !p.AmongMany:
-		l.usual = p.Took // the image is just large
-		l.slowPulls = nil
-		l.Forget()
-	case p.AmongMany && p.Took >= l.StallsAfter():
-		l.noteSlow(now, p)
+	l.bound = max(leastSlowBound, 2*float64(busy.Load)*calm.Took.Seconds()/busy.Took.Seconds())
+	l.limit.Busy = busy.Took
+	l.limit.Calm = max(calm.Took, time.Second)
+	l.confirm(now, feedback.StrainSlow)
+}
+
+func (l *Learner) noteStarved(now time.Time, t Transfer) {
+	if l.slow.starved == nil {
+		l.slow.starved = map[core.NodeID]starvedPull{}
+	}
+	if len(l.slow.starved)%maxBusyPulls == 0 {
+		maps.DeleteFunc(l.slow.starved, func(_ core.NodeID, p starvedPull) bool { return now.Sub(p.endedAt) >= evidenceWithin })
+	}
+	l.slow.starved[t.Node] = starvedPull{t, now}
+	if l.slow.busy == nil || len(l.slow.busy) >= maxBusyPulls {
+		l.slow.busy = map[core.Image]Transfer{}
+	}
+	if t.Took > l.slow.busy[t.Image].Took {
+		l.slow.busy[t.Image] = t
 	}
 }
 
-func (l *Learner) noteSlow(now time.Time, p Pull) {
-	if l.slowPulls == nil || len(l.slowPulls) >= maxSlowPulls {
-		l.slowPulls = map[core.Image]Pull{}
+func (l *Learner) noteSlowNode(t Transfer) {
+	if l.slow.nodeRate == nil || len(l.slow.nodeRate) >= maxSlowNodes {
+		l.slow.nodeRate = map[core.NodeID]float64{}
 	}
-	if p.Took > l.slowPulls[p.Image].Took {
-		l.slowPulls[p.Image] = p
-	}
-	if p.Took >= WorthSharing && l.bound == 0 {
-		l.limit.Busy = max(l.limit.Busy, p.Took)
-		l.confirm(now, feedback.StrainSlow)
-	}
+	l.slow.nodeRate[t.Node] = t.rate()
 }

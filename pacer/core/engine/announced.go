@@ -1,0 +1,135 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+// A pod on a node may wait for a volume, its sandbox or an init container, and no field of the pod tells that from a pull.
+// Only the kubelet's Events do. For each pod and image, a pull is therefore in one of these states:
+//
+//	expected   the node lacks the image. The quota is reserved, and the pull takes a slot for expectedFor
+//	queued     the kubelet has announced the pull, and an earlier one on that node has not ended
+//	running    the pull is the first on its node. Only such a pull can show that a registry is slow
+//	over       the kubelet has reported its end, or a container has started from the image
+
+// expectedFor is how long a pull takes a slot although no kubelet has announced it. Volumes and a sandbox normally take a few
+// seconds. If Events are unavailable, every pull takes its slot for that long at most.
+const expectedFor = 20 * time.Second
+
+// announce notes that the kubelet has queued a pull. a is nil if no account pays for it: it takes the node's time all the same.
+func (n *node) announce(now time.Time, p *pod, image core.Image, a *account, bytes int64) {
+	if n.announcedBy(p, image) != nil {
+		return
+	}
+	if a != nil && !n.pullsFrom(a) {
+		a.pullingNodes++
+	}
+	n.announced = append(n.announced, announcedPull{pod: p, image: image, account: a, bytes: bytes, since: stamp.Of(now), runsSince: stamp.Of(now)})
+	images := int32(n.announcedImages())
+	for i := range n.announced {
+		n.announced[i].onNode = max(n.announced[i].onNode, images)
+	}
+}
+
+// endAnnounced drops the announced pull of an image for a pod, or all of the pod's ("").
+func (n *node) endAnnounced(now time.Time, p *pod, image core.Image) {
+	for i := len(n.announced) - 1; i >= 0; i-- {
+		ended := n.announced[i]
+		if ended.pod != p || (image != "" && ended.image != image) {
+			continue
+		}
+		n.announced = slices.Delete(n.announced, i, i+1)
+		if a := ended.account; a != nil && !n.pullsFrom(a) {
+			a.lowerLoad(now)
+		}
+		if i == 0 && len(n.announced) > 0 {
+			n.announced[0].runsSince = stamp.Of(now)
+		}
+	}
+}
+
+// lowerLoad notes that one node has stopped pulling from an account.
+func (a *account) lowerLoad(now time.Time) {
+	last := len(a.peaks)
+	for last > 0 && a.peaks[last-1].nodes <= a.pullingNodes {
+		last--
+	}
+	a.peaks = append(a.peaks[:last], loadPeak{a.pullingNodes, stamp.Of(now)})
+	a.pullingNodes--
+}
+
+// peakLoadSince returns the most nodes that pulled from an account at once since a time. Pulls that share a link end together,
+// and the last of them was no faster for being alone at its end.
+func (a *account) peakLoadSince(since stamp.Time) int {
+	i, _ := slices.BinarySearchFunc(a.peaks, since+1, func(p loadPeak, t stamp.Time) int { return cmp.Compare(p.until, t) })
+	if i < len(a.peaks) {
+		return max(a.peaks[i].nodes, a.pullingNodes)
+	}
+	return a.pullingNodes
+}
+
+func (n *node) announcedBy(p *pod, image core.Image) *announcedPull {
+	for i := range n.announced {
+		if n.announced[i].pod == p && n.announced[i].image == image {
+			return &n.announced[i]
+		}
+	}
+	return nil
+}
+
+func (n *node) pullsFrom(a *account) bool {
+	return slices.ContainsFunc(n.announced, func(p announcedPull) bool { return p.account == a })
+}
+
+// announcedImages counts the images that are being pulled. The runtime fetches an image once for all pods.
+func (n *node) announcedImages() (images int) {
+	for i := range n.announced {
+		isSame := func(earlier announcedPull) bool { return earlier.image == n.announced[i].image }
+		if !slices.ContainsFunc(n.announced[:i], isSame) {
+			images++
+		}
+	}
+	return images
+}
+
+// noteOrder learns from the end of a pull whether kubelets pull one image at a time. A pull that was announced long before it
+// became the first on its node either waited for that, or ran beside the others.
+func (k *kubelets) noteOrder(now time.Time, n *node, ended *announcedPull, took time.Duration) {
+	const clearly = 5 * time.Second // Events arrive with some delay
+	switch asFirst := stamp.Of(now).Sub(ended.runsSince); {
+	case took < clearly:
+	case n.announced[0].image != ended.image, took > asFirst+clearly:
+		k.overlapped++
+	case ended.runsSince.Sub(ended.since) > 2*clearly:
+		k.queued++
+	}
+}
+
+// sharers returns how many pulls may have shared a node's disk and link with an announced one, itself included. Until kubelets
+// are seen to queue pulls, all that were announced may have.
+func (k *kubelets) sharers(p *announcedPull) int {
+	if k.queued > 4*k.overlapped {
+		return 1
+	}
+	return int(p.onNode)
+}
+
+// takesSlot reports whether a pull counts as in flight. An announced one does for longest at most: its end may have been lost,
+// or the Event forged. The later images of a pod count while the kubelet pulls an earlier one.
+func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
+	if p.over || p.key.node.Coming {
+		return false
+	}
+	for i := range p.key.node.announced {
+		announced := &p.key.node.announced[i]
+		if now.Sub(announced.since) < longest && (announced.image == p.key.image || slices.Contains(p.pods, announced.pod)) {
+			return true
+		}
+	}
+	return now.Sub(p.expectedAt) < expectedFor && !(p.failedOnce && p.hasFailed())
+}

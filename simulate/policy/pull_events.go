@@ -1,0 +1,41 @@
+package policy
+
+import (
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/simulate/model"
+)
+
+// pullEvent passes on a kubelet's Event about a pull. The size of an image that is still being pulled is known only if a
+// node lists it.
+func (c *controller) pullEvent(e model.Event) {
+	seen := engine.PullSeen{Image: c.registries.images[e.Image], Ended: e.Kind == model.PullReported, Took: e.Took}
+	if seen.Ended || c.nodes.listed[e.Image] {
+		seen.Bytes = c.world.ImageSize(e.Image)
+	}
+	if e.Pod != model.None {
+		seen.Pod = c.pods.name(e.Pod)
+	} else {
+		if !seen.Ended {
+			c.errands.daemonPulls(e)
+		}
+		pulling := c.errands.pulling(e.Node, e.Image)
+		if len(pulling) == 0 {
+			return
+		}
+		seen.Pod = pulling[0].ID
+	}
+	if seen.Ended { // a status that shows the start comes later, but may come in the same turn
+		c.pullEnds = append(c.pullEnds, seen)
+	} else {
+		c.pullNews = append(c.pullNews, engine.Event{Pull: &seen})
+	}
+	c.signal()
+}
+
+// tellPullEnds tells of the pulls that have ended since the last turn.
+func (f *feed) tellPullEnds() {
+	for i := range f.pullEnds {
+		f.tell(engine.Event{Pull: &f.pullEnds[i]})
+	}
+	f.pullEnds = nil
+}
