@@ -38,6 +38,8 @@ const (
 	NodeConfig    Class = "NodeConfig"
 	Incomplete    Class = "Incomplete"
 	Policy        Class = "Policy"
+	NodeTimeout   Class = "NodeTimeout"
+	Rejected      Class = "Rejected"
 	Unknown       Class = "Unknown"
 )
 
@@ -91,6 +93,10 @@ type ClassInfo struct {
 	Part   Part   // what is at fault if nothing else is known
 }
 
+// raiseTimeout names the setting with which each runtime cancels a pull that makes no progress.
+const raiseTimeout = "raise the runtime's timeout (containerd: image_pull_progress_timeout, CRI-O: pull_progress_timeout, " +
+	"cri-dockerd: --image-pull-progress-deadline and --runtime-request-timeout)"
+
 // infos are in the order of recognition. {who} is whoever was asked: the registry or a mirror.
 var infos = []ClassInfo{
 	{KubeletQPS, "the kubelet's own pull rate limit was exceeded, and no registry was contacted", pauseNothing, "raise the kubelet's registryPullQPS and registryBurst, or start fewer pods on one node at once", AtNode},
@@ -104,6 +110,7 @@ var infos = []ClassInfo{
 	{WrongPlatform, "the image is not built for the node's platform", pauseRevision, "push the image for that platform, or use a nodeSelector to keep the pods off those nodes", AtImage},
 	{NotAnImage, "the node downloaded the image but cannot unpack it, because it is corrupt or is not a container image", pauseRevision, "rebuild and push the image, or upgrade a very old runtime. Helm charts, models and WebAssembly modules need a volume or their own runtime", AtImage},
 	{Disk, "the node's disk is full or failing", pauseNode, "free up disk space on the node, or make the kubelet's image garbage collection start earlier. Replace the node if its disk is failing", AtNode},
+	{NodeTimeout, "the container runtime's own timeout ended the pull while the node was unpacking the image", pauseNode, raiseTimeout + ", or give the node a faster disk. The image, the node's image store and the registry are fine", AtNode},
 	{NodeStore, "the node's image store lacks a part of the image, or cannot unpack it", pauseNode, "remove the image on that node (`crictl rmi`), or replace the node. If a pod has imagePullPolicy Never, the kubelet does not pull the removed image again", AtNode},
 	{Localhost, "the node requested the image from localhost, and its local registry, proxy or runtime failed", pauseNode, "check the local registry, proxy and container runtime on {node}. If the image's name begins with localhost, use a registry that all nodes can reach", AtNode},
 	{Storage, "the node was redirected to the blob storage of the registry or a cache, and could not download layers from there", pauseAccount, "allow the nodes to reach the host in the error message, or configure the cache to serve layers itself", AtRegistry},
@@ -121,6 +128,7 @@ var infos = []ClassInfo{
 	{NoLogin, "the registry requires credentials, and the node sent none", pauseNothing, "give the pods a pull secret that is in their own namespace and matches the registry's host exactly", Unclear},
 	{Auth, "the registry rejects the credentials, or the image is private", pauseNothing, "rotate or add the pull secret, and check that the pods use it. Pulls then resume automatically", Unclear},
 	{NotFound, "the registry does not have that image or tag", pauseNothing, "fix the reference or push the image. This failure does not delay the workload's next revision", Unclear},
+	{Rejected, "{who} answered, but rejected the request with an unexpected HTTP status", pauseNothing, "check the repository path in the image's name, then ask the owner of {host} to look up the request in the logs of the registry and its proxy. Retrying does not help", AtRegistry},
 	{Unknown, "the pull failed with an error that Pace does not recognise", pauseAccount, "read the kubelet's error message, and report it to the Pace project", Unclear},
 }
 

@@ -32,6 +32,8 @@ type Failure struct {
 	LoginRefused bool `json:"loginRefused,omitempty"`
 	// ServerError: the host answered with a 5xx that overload can cause. So the node did reach it.
 	ServerError bool `json:"serverError,omitempty"`
+	// Canceled: the runtime's own timer ended a Timeout. The words do not tell whether the node or the download stalled.
+	Canceled bool `json:"canceled,omitempty"`
 }
 
 const (
@@ -121,6 +123,9 @@ func readTry(text, host string) try {
 		if t.Kind == KindBytes {
 			t.RetryAfter = quota.MaxRetryAfter // a month is not over in a few minutes
 		}
+	case Timeout:
+		unanswered := asked.sent() && t.reached < layers || says(words, "dial tcp", "client.timeout")
+		t.Canceled = says(words, runtimeTimers...) && !unanswered
 	case Auth:
 		t.LoginRefused = asked.token && status == "401" || says(text, loginRefused...)
 	}
@@ -139,6 +144,8 @@ func answered(f try, asked request, elsewhere bool, status, text, host string) C
 	vague := refusal || f.Class == Mirror || f.Class == Unknown
 	ofRegistry := f.Mirrored && refusal || f.Class.info().Pauses == pauseAccount
 	switch {
+	case f.Class == NodeStore && says(withoutNames(text), runtimeTimers...):
+		return NodeTimeout
 	case vague && twoRegistries(text), f.Class == Auth && officialImage(text, host):
 		return ShortName
 	case ofRegistry && local.MatchString(text+" ://"+host):
@@ -161,11 +168,16 @@ func answered(f try, asked request, elsewhere bool, status, text, host string) C
 		return Reset
 	case f.Class == Unknown && elsewhere:
 		return Mirror
+	case f.Class == Unknown && status != "":
+		return Rejected
 	case f.Class == Auth && says(text, "anonymous token", "no basic auth credentials", "missing username or secret", "unauthenticated request"):
 		return NoLogin
 	}
 	return f.Class
 }
+
+// runtimeTimers are the words with which a pull ends if the runtime gives up on it.
+var runtimeTimers = []string{"context canceled", "context deadline exceeded"}
 
 // overloadStatuses are what servers and their proxies answer under too much load. 520 to 524 are Cloudflare's. A 501 or
 // 505 is the same under any load.
@@ -183,7 +195,7 @@ var loginRefused = []string{"incorrect username or password", "invalid username/
 // would block its account. A throttled login is not free, since it may end at once for everybody who waits for it.
 func (f Failure) Free() bool { return !f.Suspect && !f.Fetched && slices.Contains(uncharged, f.Class) }
 
-var uncharged = []Class{Auth, NotFound, KubeletQPS, DNS, TLS, Timeout, OldImage, NodeStore, Retired, ShortName, NoLogin, Full, Payment, NodeNetwork, PlainHTTP, Upstream, Localhost, NodeConfig, Incomplete}
+var uncharged = []Class{Auth, NotFound, KubeletQPS, DNS, TLS, Timeout, OldImage, NodeStore, Retired, ShortName, NoLogin, Full, Payment, NodeNetwork, PlainHTTP, Upstream, Localhost, NodeConfig, Incomplete, Rejected}
 
 // OfWorkload reports whether the words say that the image, its name, its platform or its login may be wrong, so that
 // somebody may have to act. It is false while the answer may be a throttle. Only [Evidence] shows who is at fault.
@@ -229,7 +241,8 @@ var rules = []rule{
 	{WrongPlatform, manifest, []string{"no match for platform", "no matching manifest for", "in manifest list for architecture", "in image index for architecture", "cannot be used on this platform", "is incompatible with a", "does not match the host operating system"}, nil},
 	{Disk, layers, []string{"no space left", "read-only file system", "input/output error", "not enough space on the disk"}, nil},
 	// What should be an image, or an answer, is the page of a proxy or a firewall.
-	{Mirror, nowhere, []string{"media type text/html", "invalid character '<'", "proxyconnect", "socks connect", "proxy authentication required", "_\": forbidden", "_\": service unavailable", "_\": bad gateway", "unexpected commit digest", "unexpected commit size", "failed size validation", "verification failed for digest", "digest did not match", "content size of zero"}, []string{"407"}},
+	{Mirror, nowhere, []string{"media type text/html", "invalid character '<'", "proxyconnect", "socks connect", "proxy authentication required", "_\": forbidden", "_\": service unavailable", "_\": bad gateway", "unexpected commit digest", "unexpected commit size", "failed size validation", "verification failed for digest", "digest did not match", "content size of zero"}, []string{"407", "511"}},
+	{Unknown, login, nil, []string{"415"}}, // "Unsupported Media Type" would match the next rule; answered tells who sent it
 	{NotAnImage, unpacking, []string{"unexpected media type", "mismatched image rootfs", "invalid rootfs", "missing signature key", "mediatype in manifest should be", "v2s2 media type", "unsupported manifest", "unsupported schema version", "no processor for media-type", "image-specific operation on artifact", "unsupported media type", "invalid tar header", "diff id", "diffid", "diff_id", "match image configuration", "invalid header"}, nil},
 	{NodeStore, manifest, []string{"content digest ", "lease does not exist", "failed to commit snapshot", "missing parent ", "parent snapshot ", "layer not known", "image not known"}, nil}, // containerd: core/metadata
 	{NodeStore, unpacking, []string{"failed to unpack image on", "failed to extract layer", "failed to prepare extraction", "failed to register layer", "applylayer", "applying layer", "adding layer with blob", "snapshotter not loaded", "hcsshim::", "processing tar file"}, nil},
@@ -239,7 +252,7 @@ var rules = []rule{
 	{TLS, connecting, []string{"x509:", "tls: ", "certificate signed by unknown"}, nil},
 	{NodeNetwork, connecting, []string{"cannot assign requested address", "network is unreachable", "address family not supported", " socket: ", "connect: permission denied", "connect: operation not permitted", "no buffer space"}, nil},
 	{Reset, connecting, []string{"connection reset", "connection refused", "broken pipe", "unexpected eof", ": eof", "no route to host", "forcibly closed", "actively refused", "sent goaway", "stream error"}, nil},
-	{Timeout, connecting, []string{"timeout", "timed out", "context canceled", "deadline exceeded", "awaiting headers", "did not properly respond"}, nil},
+	{Timeout, connecting, []string{"timeout", "timed out", "context canceled", "deadline exceeded", "awaiting headers", "did not properly respond"}, []string{"408", "499"}},
 	{Retired, manifest, []string{"deprecated and shutting down", "has been shut down"}, []string{"410"}},
 	{ShortName, nowhere, []string{"short name mode is enforcing", "short-name ", "unqualified-search registries"}, nil}, // containers/image: pkg/shortnames
 	{Auth, login, []string{"401 unauthorized", "403 forbidden", ": forbidden", "unauthorized", "authorization failed", "authentication required", "no basic auth credentials", "not authorized", "permission_denied", "access denied", "access forbidden", "access to the resource is denied", "denied:", "insufficient_scope", "incorrect username or password"}, []string{"401", "403"}},

@@ -184,7 +184,7 @@ func TestFreeAndOfWorkload(t *testing.T) {
 	t.Parallel()
 	free := map[Class]bool{Auth: true, NotFound: true, KubeletQPS: true, DNS: true, TLS: true, Timeout: true,
 		OldImage: true, NodeStore: true, Retired: true, ShortName: true, NoLogin: true, Full: true, Payment: true, NodeNetwork: true,
-		PlainHTTP: true, Upstream: true, Localhost: true, NodeConfig: true, Incomplete: true}
+		PlainHTTP: true, Upstream: true, Localhost: true, NodeConfig: true, Incomplete: true, Rejected: true}
 	workload := map[Class]bool{Auth: true, NotFound: true, WrongPlatform: true, Policy: true, OldImage: true, NotAnImage: true, Retired: true, ShortName: true, NoLogin: true}
 	for _, c := range Classes() {
 		f := Failure{Class: c, Kind: KindPull}

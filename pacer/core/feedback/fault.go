@@ -3,6 +3,7 @@ package feedback
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -47,6 +48,7 @@ const (
 	mirrored    // a mirror was asked
 	clusterName // whoever was asked has the name of a Service
 	serverError // whoever was asked answered 5xx
+	noProvider  // no try had credentials, though nodes get those for this registry from their cloud
 )
 
 // Beside is what happens beside a pull that fails.
@@ -123,8 +125,8 @@ var (
 	made     = []Class{WrongPlatform, OldImage, NotAnImage, Policy, Retired}
 	onTheWay = []Class{Blocked, Storage, DNS, TLS, Timeout, Reset, Mirror}
 	overload = []Class{Timeout, Reset, Mirror} // how an overloaded server fails
-	byNode   = []Class{Disk, NodeStore, NodeNetwork, NodeConfig, Localhost}
-	certain  = []Class{KubeletQPS, Throttled, Disk, NodeStore, NodeNetwork, NodeConfig, Localhost} // whatever happens beside them
+	byNode   = []Class{Disk, NodeTimeout, NodeStore, NodeNetwork, NodeConfig, Localhost}
+	certain  = []Class{KubeletQPS, Throttled, Disk, NodeTimeout, NodeStore, NodeNetwork, NodeConfig, Localhost} // whatever happens beside them
 )
 
 // The commands that tell what the evidence does not.
@@ -132,6 +134,9 @@ const (
 	tellImage = "run `docker manifest inspect {source}`. If it finds the image, contact the owner of {host}. Otherwise correct the name or push the image"
 	tellLogin = "run `docker manifest inspect {image}` with the pods' credentials. If it finds the image, check the nodes and their mirrors. Otherwise try other credentials"
 )
+
+// sentNone is the cause if a pod has no pull secret, or nobody knows whether it has one.
+const sentNone = "the registry requires credentials, but the node sent none: no pull secret and no credential provider of the kubelet supplied any"
 
 // fewerPulls is the remedy for overload.
 const fewerPulls = "start fewer pulls at once, for example with `waves` in the PacePolicy"
@@ -187,6 +192,7 @@ var verdicts = []verdict{
 	{missing, Shown, 0, faults[NotFound]},
 	{denied, Shown, 0, faults[Auth]},
 	{refused, Disguised, 0, Fault{AtLimit, pauseAccount, "the registry is throttling pulls, and some registries then also return 401, 403 or 404", "wait, because pulls resume automatically. Do not change credentials or images yet"}},
+	{[]Class{NoLogin}, noProvider, LoggedIn | LoginServed, Fault{AtLogin, pauseNothing, sentNone, "check the kubelet's credential provider on {node}, and {identity}. Or give the pods a pull secret"}},
 	{denied, LoginRefused | OneLogin, LoginServed, faults[NoLogin]},
 	{refused, OthersFail | OneLogin | OtherLoginsServed, LoginServed, Fault{AtLogin, pauseNothing, "all failing pulls use the same credentials while other pulls succeed, so the credentials have probably expired", "renew {login}. The images are fine"}},
 	{missing, Lacks | Origin | OthersServed, Runs, faults[NotFound]},
@@ -197,9 +203,11 @@ var verdicts = []verdict{
 	{denied, LoginRefused, 0, faults[NoLogin]},
 	{missing, Has, 0, Fault{AtRegistry, pauseNothing, "the registry reports that it has the image, so the node uses a mirror or other credentials", "check the nodes' mirrors. The image is fine"}},
 	{denied, Has, 0, Fault{Unclear, pauseNothing, "the registry reports that it has the image. Either {login} lacks access to it, or the node's mirror denies it", tellLogin}},
-	{refused, Runs, 0, Fault{Unclear, pauseNothing, "the image runs on other nodes. Either {login} has expired or lacks access to it, or the image has since been deleted", tellLogin}},
+	{[]Class{Auth, NotFound}, Runs, 0, Fault{Unclear, pauseNothing, "the image runs on other nodes. Either {login} has expired or lacks access to it, or the image has since been deleted", tellLogin}},
 	{missing, Lacks | pushedOnly, 0, faults[NotFound]},
-	{denied, Refuses | LoginServed | Settled | pushedOnly, 0, faults[Auth]},
+	{denied, Refuses | LoginServed | Settled | pushedOnly, Runs, faults[Auth]},
+	{[]Class{NoLogin}, LoggedIn, 0, Fault{AtLogin, pauseNothing, "the node sent no credentials, so {login} is missing or has no entry for {host}", "check that the Secret is in the pods' namespace, and names {host} exactly, with its port"}},
+	{[]Class{NoLogin}, 0, 0, Fault{Unclear, pauseNothing, sentNone, "give the pods a pull secret for {host}, or check the kubelet's credential provider. If the image should be public, check its name"}},
 	{missing, Origin, 0, Fault{AtImage, pauseNothing, "the registry does not have the image, or the node's mirror cannot fetch it", "correct the name, or push the image. `docker manifest inspect {image}` shows whether it exists"}},
 	{missing, 0, 0, Fault{Unclear, pauseNothing, "either the registry does not have the image, or it is a cache that currently cannot fetch it", tellImage}},
 	{denied, 0, 0, Fault{Unclear, pauseNothing, "either {login} is wrong, the image is private or does not exist, or a cache in front of the registry is failing", tellLogin}},
@@ -213,6 +221,14 @@ func (e Evidence) Judge() Fault {
 	if limit, known := limits[e.Kind]; known {
 		info.Text, info.Remedy = "the registry is throttling pulls: "+limit[0], limit[1]
 	}
+	if e.Canceled {
+		info.Text = "the container runtime's own timeout ended the pull, because the download or the node's disk made no progress"
+		info.Remedy = raiseTimeout + ". If small images fail too, check the network path to {who}"
+		f.Cause, f.Remedy = "", "" // what happens beside the pull decides the pause, but the setting is what people can change
+		if f.Part == AtRegistry && e.Facts&OthersFail == 0 {
+			f.Part = Unclear
+		}
+	}
 	f.Cause, f.Remedy = e.fill(strings.Replace(cmp.Or(f.Cause, info.Text), "{what}", info.Text, 1)), e.fill(cmp.Or(f.Remedy, info.Remedy))
 	return f
 }
@@ -223,7 +239,7 @@ func (e Evidence) fill(text string) string {
 	if e.Mirrored {
 		who = "the mirror " + e.Failure.Host
 	}
-	return strings.NewReplacer("{who}", who, "{host}", host, "{node}", cmp.Or(string(e.Node), "the node"), "{login}", cmp.Or(e.Login, "the pods' registry credential"), "{image}", cmp.Or(string(e.Image), "IMAGE"), "{source}", e.source()).Replace(text)
+	return strings.NewReplacer("{who}", who, "{host}", host, "{node}", cmp.Or(string(e.Node), "the node"), "{login}", cmp.Or(e.Login, "the pods' registry credential"), "{image}", cmp.Or(string(e.Image), "IMAGE"), "{source}", e.source(), "{identity}", cloudIdentity(e.Host)).Replace(text)
 }
 
 // verdict returns the first verdict that the evidence allows, or else that of the class.
@@ -243,6 +259,7 @@ func (e Evidence) verdict() Fault {
 	e.add(pushedOnly, has(Origin) || has(NewServed|Settled) && !has(Cached))
 	e.add(mirrored, e.Mirrored)
 	e.add(serverError, e.ServerError)
+	e.add(noProvider, e.Class == NoLogin && e.Also != Auth && cloudIdentity(e.Host) != "")
 	e.add(clusterName, strings.HasSuffix(BareHost(e.Failure.Host), ".svc") || strings.HasSuffix(BareHost(e.Failure.Host), ".cluster.local"))
 	f := Fault{}
 	if i := slices.IndexFunc(verdicts, func(v verdict) bool {
@@ -292,6 +309,26 @@ var (
 	// withoutLogins are registries that know no logins for pulls.
 	withoutLogins = []string{"registry.k8s.io", "k8s.gcr.io", "mcr.microsoft.com"}
 )
+
+// cloudIdentities are the registries for which kubelets get credentials from their cloud, and what these need.
+var cloudIdentities = []struct {
+	hosts *regexp.Regexp
+	check string
+}{
+	{regexp.MustCompile(`\.` + ACRDomains + `$`), "that the kubelet's identity has the AcrPull role (`az aks check-acr`)"},
+	{regexp.MustCompile(`\.dkr[.-]ecr[.-]`), "that the node's IAM role may pull from ECR"},
+	{regexp.MustCompile(`(?:^|\.)(?:gcr\.io|pkg\.dev)$`), "that the node's service account and access scopes allow reading Artifact Registry"},
+}
+
+// cloudIdentity returns what to check if a node has no credentials for a cloud's registry, or "" for other registries.
+func cloudIdentity(host string) string {
+	for _, cloud := range cloudIdentities {
+		if cloud.hosts.MatchString(host) {
+			return cloud.check
+		}
+	}
+	return ""
+}
 
 // source returns the image as the registry behind a cache knows it, as far as its name tells. Otherwise it is the image
 // itself.

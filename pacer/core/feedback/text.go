@@ -45,10 +45,15 @@ func withoutNames(text string) string {
 // status is the HTTP status of an error, after words that announce one.
 var status = regexp.MustCompile(`(?:: |status |code |http |code=|error |registry )([45][0-9][0-9])(?:[^0-9a-z.]|$)`)
 
+// otherStatus is a status such as a redirect. Such numbers are common, so a runtime must have called it a status.
+var otherStatus = regexp.MustCompile(`(?:unexpected|invalid|failed with) (?:http )?status[^:]*?:? ([1-9][0-9][0-9])(?:[^0-9a-z.\]]|$)`)
+
 // httpStatus returns the first status of an error in a message, or "".
 func httpStatus(text string) string {
-	if found := status.FindStringSubmatch(text); found != nil {
-		return found[1]
+	for _, pattern := range []*regexp.Regexp{status, otherStatus} {
+		if found := pattern.FindStringSubmatch(text); found != nil {
+			return found[1]
+		}
 	}
 	return ""
 }
