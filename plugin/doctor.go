@@ -46,7 +46,8 @@ func newDoctor(s *session) *cobra.Command {
 			"If a registry is throttling pulls (429, toomanyrequests), doctor reports which rate limit\n" +
 			"was exceeded, for which account, and which workloads used the quota. It also detects DNS,\n" +
 			"TLS, timeout, disk, tag, platform and credential errors. For slow pulls, it reports whether\n" +
-			"the cause is the registry, one node, or the kubelet's pull queue.\n\n" +
+			"the cause is the registry, one node, or the kubelet's pull queue. If pods wait for a volume,\n" +
+			"a sandbox or an init container instead of a pull, doctor says so.\n\n" +
 			"doctor only reads from the API server. It never reads the contents of Secrets and never\n" +
 			"contacts a registry. It skips the checks for which you lack permissions, and says so. It\n" +
 			"lists fixes with the cheapest first and simulates their effect, but does not apply them.\n\n" +
@@ -232,6 +233,7 @@ func (s *session) snapshot(ctx context.Context, c *cluster.Cluster) (*doctor.Sna
 	r.Nodes = readPart[corev1.Node](ctx, r, doctor.Nodes, &corev1.NodeList{}, 0)
 	if r.Unread[doctor.Events] == "" {
 		r.Events = append(r.Events, readPart[corev1.Event](ctx, r, doctor.Events, &corev1.EventList{}, maxEvents, client.MatchingFields{"reason": "NodeHasDiskPressure"})...)
+		r.Events = append(r.Events, readPart[corev1.Event](ctx, r, doctor.Pulling, &corev1.EventList{}, maxEvents, client.MatchingFields{"reason": "Pulling"})...)
 	}
 	r.Deployments = readPart[appsv1.Deployment](ctx, r, doctor.Deployments, &appsv1.DeploymentList{}, 0)
 	r.ReplicaSets = readPart[metav1.PartialObjectMetadata](ctx, r, doctor.ReplicaSets, cluster.Metadata(appsv1.SchemeGroupVersion, "ReplicaSetList"), 0)

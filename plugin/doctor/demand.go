@@ -57,7 +57,7 @@ func (e *exam) waveOf(host string, failures []failure) wave {
 
 // pulling counts the pods that pull now, and says why.
 func (e *exam) pulling() view.Pulling {
-	pods := view.Where(e.activePods, func(p *corev1.Pod) bool { return p.Spec.NodeName != "" && !kube.Started(p) })
+	pods := e.pullingPods
 	return view.Pulling{Pods: len(pods), Nodes: len(nodesUnder(pods)), Causes: e.causes(pods)}
 }
 

@@ -36,7 +36,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 	e := newExam(s, scope)
 	d := view.Diagnosis{
 		Scope: cmp.Or(scope.Name, "cluster"), Namespace: scope.Namespace, At: s.Now,
-		Cluster: e.cluster(), Evidence: e.evidence(), Pulling: e.pulling(), Held: byFrequency(e.held),
+		Cluster: e.cluster(), Evidence: e.evidence(), Pulling: e.pulling(), Waiting: e.waiting(), Held: byFrequency(e.held),
 		Findings: []view.Finding{}, Clear: []string{}, Unknown: []view.UnknownCheck{}, Fixes: []view.Fix{},
 	}
 	if !s.wasRead(Pods) {
@@ -56,7 +56,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 // runChecks fills e.findings, the worst first.
 func (e checks) runChecks() {
 	for _, check := range []func(){
-		e.checkFailures, e.checkStuckPods, e.checkLogins, e.checkAccounts, e.checkAlwaysAsking, e.checkMovedTags,
+		e.checkFailures, e.checkAlwaysBlocks, e.checkStuckPods, e.checkWaitingPods, e.checkLogins, e.checkAccounts, e.checkAlwaysAsking, e.checkMovedTags,
 		e.checkPrunedCaches, e.checkShortImageLists, e.checkCostlyRuntimes, e.checkSlowPulls,
 		e.checkHeldNodes, e.checkUndeclaredTaint, e.checkToleratedTaint, e.checkLongNodeHolds, e.checkPausedDisruption, e.checkHoldsLeft,
 	} {
@@ -143,7 +143,7 @@ func (e *exam) evidence() []view.Evidence {
 	}
 	add(Pods, len(e.Pods))
 	add(Nodes, len(e.Nodes))
-	add(Events, len(e.Events), e.Unread[Pulled], e.Cut[Pulled])
+	add(Events, len(e.Events), e.Unread[Pulled], e.Cut[Pulled], e.Unread[Pulling], e.Cut[Pulling])
 	for i := range e.Events {
 		_, last := kube.EventTimes(&e.Events[i])
 		out[2].Oldest = quota.Earlier(out[2].Oldest, last)
@@ -242,9 +242,12 @@ const (
 	CheckDisk          = "disk"
 	CheckMirror        = "mirror"
 	CheckPolicy        = "policy"
+	CheckRejected      = "rejected"
 	CheckUnclassified  = "unclassified"
 	CheckNodesDiffer   = "nodes-differ"
 	CheckForever       = "asks-for-ever"
+	CheckAlwaysBlocks  = "always-blocks"
+	CheckWaiting       = "waiting-pods"
 	CheckAnonymous     = "silently-anonymous"
 	CheckDemand        = "demand-above-supply"
 	CheckEgress        = "shared-egress"
@@ -277,7 +280,7 @@ const (
 // checkOrder is the order in which the output lists checks.
 var checkOrder = []string{
 	CheckThrottled, CheckKubeletQPS, CheckAuth, CheckBadTag, CheckPlatform, CheckDNS, CheckTLS, CheckTimeout, CheckUnreachable, CheckDisk,
-	CheckMirror, CheckPolicy, CheckUnclassified, CheckNodesDiffer, CheckForever, CheckDemand, CheckAnonymous, CheckEgress,
+	CheckMirror, CheckPolicy, CheckRejected, CheckUnclassified, CheckNodesDiffer, CheckAlwaysBlocks, CheckForever, CheckWaiting, CheckDemand, CheckAnonymous, CheckEgress,
 	CheckSlowSource, CheckSlowNode, CheckSlowQueue, CheckAlways, CheckMoved, CheckCachePruned,
 	CheckCacheUnknown, CheckRuntime, CheckNodesHeld, CheckTaint, CheckTolerates, CheckNodeHold, CheckDisruption, CheckHoldLeft, CheckMirrorInUse, CheckWindow, CheckManyAtOnce, CheckKubeletConfig,
 }
@@ -301,6 +304,6 @@ func checkFor(c feedback.Class) string {
 		feedback.OldImage: CheckPlatform, feedback.NodeStore: CheckDisk, feedback.Storage: CheckUnreachable, feedback.Retired: CheckBadTag, feedback.ShortName: CheckBadTag, feedback.NoLogin: CheckAuth,
 		feedback.Full: CheckMirror, feedback.Payment: CheckMirror, feedback.NodeNetwork: CheckUnreachable, feedback.Blocked: CheckUnreachable,
 		feedback.NotAnImage: CheckPlatform, feedback.Localhost: CheckMirror, feedback.Upstream: CheckMirror, feedback.PlainHTTP: CheckTLS,
-		feedback.NodeConfig: CheckUnreachable, feedback.Incomplete: CheckBadTag,
+		feedback.NodeConfig: CheckUnreachable, feedback.Incomplete: CheckBadTag, feedback.NodeTimeout: CheckTimeout, feedback.Rejected: CheckRejected,
 	}[c], CheckUnclassified)
 }

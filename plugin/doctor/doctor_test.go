@@ -28,25 +28,28 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 
 // Messages of kubelets about failed pulls. They are real: people reported them, or kubelets of a test cluster wrote them.
 const (
-	hubLimit     = "failed to pull and unpack image \"docker.io/acme/web:2.0\": failed to copy: httpReadSeeker: failed open: unexpected status from GET request to https://registry-1.docker.io/v2/acme/web/manifests/sha256:50aa: 429 Too Many Requests\ntoomanyrequests: You have reached your unauthenticated pull rate limit. https://www.docker.com/increase-rate-limit"
-	ghcrLimit    = "failed to copy: httpReadSeeker: failed open: unexpected status from GET request to https://ghcr.io/v2/acme/web/blobs/sha256:11: 429 Too Many Requests\ntoomanyrequests: retry-after: 333.939671ms, allowed: 44000/minute"
-	hubAbuse     = "error parsing HTTP 429 response body: invalid character 'T' looking for beginning of value: \"Too Many Requests (HAP429).\\n\""
-	tokenLimit   = "failed to resolve image: failed to authorize: failed to fetch oauth token: unexpected status from POST request to https://auth.docker.io/token: 429 Too Many Requests"
-	harborLimit  = "failed to resolve image: unexpected status from HEAD request to https://harbor.corp/v2/hub/acme/web/manifests/2.0: 429 Too Many Requests - Server message: unknown: too many requests to upstream registry"
-	ownersQuota  = "failed to copy: httpReadSeeker: failed open: unexpected status from GET request to https://registry.k8s.io/v2/pause/manifests/sha256:11: 429 Too Many Requests\ntoomanyrequests: Quota exceeded for quota metric 'Requests per project per region' and limit 'Requests per project per region per minute per region' of service 'artifactregistry.googleapis.com' for consumer 'project_number:1'."
-	kubeletLimit = "pull QPS exceeded"
-	noPlatform   = "rpc error: code = NotFound desc = failed to pull and unpack image \"docker.io/acme/web:2.0\": no match for platform in manifest: not found"
-	noName       = "failed to resolve image: failed to do request: Head \"https://registry-1.docker.io/v2/acme/web/manifests/2.0\": dial tcp: lookup registry-1.docker.io on 10.96.0.10:53: server misbehaving"
-	noTrust      = "failed to resolve image: failed to do request: Head \"https://hub.corp/v2/acme/web/manifests/2.0\": tls: failed to verify certificate: x509: certificate signed by unknown authority"
-	noAnswer     = "failed to resolve image: failed to do request: Head \"https://registry-1.docker.io/v2/acme/web/manifests/2.0\": dial tcp 34.96.108.209:443: connect: connection timed out"
-	brokenOff    = "failed to copy: httpReadSeeker: failed open: failed to do request: Get \"https://hub.corp/v2/acme/web/blobs/sha256:11\": read tcp 198.18.64.10:40000->198.18.0.1:443: read: connection reset by peer"
-	noSpace      = "failed to extract layer sha256:11: write /var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots/9/fs/app: no space left on device: unknown"
-	noTag        = "rpc error: code = NotFound desc = failed to pull and unpack image \"docker.io/acme/web:typo\": failed to resolve image: docker.io/acme/web:typo: not found"
-	noPassword   = "failed to resolve image: failed to authorize: failed to fetch oauth token: unexpected status from GET request to https://auth.docker.io/token?scope=repository%3Aacme%2Fweb%3Apull&service=registry.docker.io: 401 Unauthorized"
-	badMirror    = "failed to resolve image: unexpected status from HEAD request to https://127.0.0.1:6443/v2/acme/web/manifests/2.0?ns=docker.io: 500 Internal Server Error"
-	noSignature  = "Source image rejected: A signature was required, but no signature exists"
-	oldManifest  = `not implemented: media type "application/vnd.docker.distribution.manifest.v1+prettyjws" is no longer supported since containerd v2.1, please rebuild the image as "application/vnd.docker.distribution.manifest.v2+json" or "application/vnd.oci.image.manifest.v1+json"`
-	somethingNew = "the moon is in the wrong house"
+	hubLimit       = "failed to pull and unpack image \"docker.io/acme/web:2.0\": failed to copy: httpReadSeeker: failed open: unexpected status from GET request to https://registry-1.docker.io/v2/acme/web/manifests/sha256:50aa: 429 Too Many Requests\ntoomanyrequests: You have reached your unauthenticated pull rate limit. https://www.docker.com/increase-rate-limit"
+	ghcrLimit      = "failed to copy: httpReadSeeker: failed open: unexpected status from GET request to https://ghcr.io/v2/acme/web/blobs/sha256:11: 429 Too Many Requests\ntoomanyrequests: retry-after: 333.939671ms, allowed: 44000/minute"
+	hubAbuse       = "error parsing HTTP 429 response body: invalid character 'T' looking for beginning of value: \"Too Many Requests (HAP429).\\n\""
+	tokenLimit     = "failed to resolve image: failed to authorize: failed to fetch oauth token: unexpected status from POST request to https://auth.docker.io/token: 429 Too Many Requests"
+	harborLimit    = "failed to resolve image: unexpected status from HEAD request to https://harbor.corp/v2/hub/acme/web/manifests/2.0: 429 Too Many Requests - Server message: unknown: too many requests to upstream registry"
+	ownersQuota    = "failed to copy: httpReadSeeker: failed open: unexpected status from GET request to https://registry.k8s.io/v2/pause/manifests/sha256:11: 429 Too Many Requests\ntoomanyrequests: Quota exceeded for quota metric 'Requests per project per region' and limit 'Requests per project per region per minute per region' of service 'artifactregistry.googleapis.com' for consumer 'project_number:1'."
+	kubeletLimit   = "pull QPS exceeded"
+	noPlatform     = "rpc error: code = NotFound desc = failed to pull and unpack image \"docker.io/acme/web:2.0\": no match for platform in manifest: not found"
+	noName         = "failed to resolve image: failed to do request: Head \"https://registry-1.docker.io/v2/acme/web/manifests/2.0\": dial tcp: lookup registry-1.docker.io on 10.96.0.10:53: server misbehaving"
+	noTrust        = "failed to resolve image: failed to do request: Head \"https://hub.corp/v2/acme/web/manifests/2.0\": tls: failed to verify certificate: x509: certificate signed by unknown authority"
+	noAnswer       = "failed to resolve image: failed to do request: Head \"https://registry-1.docker.io/v2/acme/web/manifests/2.0\": dial tcp 34.96.108.209:443: connect: connection timed out"
+	brokenOff      = "failed to copy: httpReadSeeker: failed open: failed to do request: Get \"https://hub.corp/v2/acme/web/blobs/sha256:11\": read tcp 198.18.64.10:40000->198.18.0.1:443: read: connection reset by peer"
+	noSpace        = "failed to extract layer sha256:11: write /var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots/9/fs/app: no space left on device: unknown"
+	noTag          = "rpc error: code = NotFound desc = failed to pull and unpack image \"docker.io/acme/web:typo\": failed to resolve image: docker.io/acme/web:typo: not found"
+	noPassword     = "failed to resolve image: failed to authorize: failed to fetch oauth token: unexpected status from GET request to https://auth.docker.io/token?scope=repository%3Aacme%2Fweb%3Apull&service=registry.docker.io: 401 Unauthorized"
+	badMirror      = "failed to resolve image: unexpected status from HEAD request to https://127.0.0.1:6443/v2/acme/web/manifests/2.0?ns=docker.io: 500 Internal Server Error"
+	noSignature    = "Source image rejected: A signature was required, but no signature exists"
+	oldManifest    = `not implemented: media type "application/vnd.docker.distribution.manifest.v1+prettyjws" is no longer supported since containerd v2.1, please rebuild the image as "application/vnd.docker.distribution.manifest.v2+json" or "application/vnd.oci.image.manifest.v1+json"`
+	badRequest     = "unexpected status from HEAD request to https://repo.example.com/v2/hub/team/app/manifests/3: 400 Bad Request"
+	unpackCanceled = `failed to extract layer (application/vnd.oci.image.layer.v1.tar+gzip sha256:4f1c) to overlayfs as "extract-1234-abcd sha256:77aa": context canceled`
+	anonymousToken = "failed to authorize: failed to fetch anonymous token: unexpected status from GET request to https://example.azurecr.io/oauth2/token?scope=repository%3Amain%2Fapp%3Apull: 401 Unauthorized"
+	somethingNew   = "the moon is in the wrong house"
 )
 
 // planted has one fault each, in an otherwise healthy cluster, and the finding that must report it.
@@ -88,8 +91,21 @@ var planted = map[string]struct {
 			b.waits("shop", "web", "docker.io/acme/web:2.0", fmt.Sprint("node-", i+1), noPassword).Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "hub"}}
 		}
 	}, CheckAuth, "Auth", "", 0},
-	"mirror":       {func(b builder) { b.roll("docker.io/acme/web:2.0", badMirror) }, CheckMirror, "Localhost", "", 0},
-	"policy":       {func(b builder) { b.roll("docker.io/acme/web:2.0", noSignature) }, CheckPolicy, "Policy", "", 0},
+	"mirror":                 {func(b builder) { b.roll("docker.io/acme/web:2.0", badMirror) }, CheckMirror, "Localhost", "", 0},
+	"policy":                 {func(b builder) { b.roll("docker.io/acme/web:2.0", noSignature) }, CheckPolicy, "Policy", "", 0},
+	"rejected":               {func(b builder) { b.roll("repo.example.com/hub/team/app:3", badRequest) }, CheckRejected, "Rejected", "", 0},
+	"unpacking canceled":     {func(b builder) { b.roll("registry.example.com/ml/model:3", unpackCanceled) }, CheckTimeout, "NodeTimeout", "", 0},
+	"no credential provider": {func(b builder) { b.roll("example.azurecr.io/main/app:5", anonymousToken) }, CheckAuth, "NoLogin", "", 0},
+	"no address": {func(b builder) {
+		for range 3 {
+			b.warned(b.creating(10*time.Minute), "FailedCreatePodSandBox", noAddress, 10*time.Minute)
+		}
+	}, CheckWaiting, "", "", 0},
+	"always in an outage": {func(b builder) { sidecarInAnOutage(b) }, CheckAlwaysBlocks, "", "", 3},
+	"busy disks": {func(b builder) {
+		busyDisks(b)
+		b.pulled("job0", 9, 310, 25, 0)
+	}, CheckSlowNode, "", "", 0},
 	"unclassified": {func(b builder) { b.roll("docker.io/acme/web:2.0", somethingNew) }, CheckUnclassified, "Unknown", "", 0},
 	"an old kubelet hides the cause": {func(b builder) {
 		p := b.waits("shop", "web", "docker.io/acme/web:2.0", "node-1", "")
@@ -182,7 +198,8 @@ var planted = map[string]struct {
 		p := b.waits("shop", "agent", "docker.io/acme/agent:2.0", "node-3", "")
 		p.Spec.Containers[0].ImagePullPolicy = corev1.PullAlways
 		p.Status.ContainerStatuses[0].State.Waiting = &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}
-	}, CheckForever, "", "", 2},
+		p.Status.ContainerStatuses[0].ImageID = "sha256:aa"
+	}, CheckForever, "", "", 3},
 	"always and latest": {func(b builder) {
 		b.node("node-5", "cri-o://1.34.1", "amd64", time.Hour)
 		b.runs("shop", "job", "docker.io/acme/job", "node-5").Spec.Containers[0].ImagePullPolicy = corev1.PullAlways

@@ -29,6 +29,8 @@ type exam struct {
 
 	activePods   []*corev1.Pod           // pods in scope that may still pull
 	scopeNodes   sets.Set[string]        // the node of the scope, or the nodes of all pods in it
+	pullingPods  []*corev1.Pod           // scheduled pods in scope that pull, or are about to
+	waits        []wait                  // scheduled pods in scope that wait for something else
 	failures     []failure               // those in scope
 	allFailures  []failure               // those of the whole cluster
 	beside       feedback.Pulls          // what happens beside each failure
@@ -39,6 +41,7 @@ type exam struct {
 
 	uncompared    string // why slow pulls could not be blamed on their source, nor the source be cleared
 	parallelPulls int    // maxParallelImagePulls of the node with the longest queue; 0 if it is serial or unknown
+	tooManyPulls  int    // how many images the slow nodes pulled at once; 0 if that is not why they were slow
 
 	// Both remember their answers: a cluster has thousands of pods with the same images.
 	pullsOf func(*corev1.Pod) []kube.Pull
@@ -79,6 +82,7 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	}
 	e.findFailures()
 	e.findPulls()
+	e.findWaits()
 	return e
 }
 
@@ -120,6 +124,14 @@ func (e *exam) accounts(host string) []v1alpha1.AccountStatus {
 		}
 	}
 	return out
+}
+
+// hasQuota reports whether a registry is known to limit pulls. Docker Hub does, unless the controller has read otherwise.
+func (e *exam) hasQuota(host string) bool {
+	accounts := e.accounts(host)
+	return slices.ContainsFunc(accounts, func(a v1alpha1.AccountStatus) bool { return a.Limit > 0 }) ||
+		slices.ContainsFunc(e.allFailures, func(f failure) bool { return f.host == host && f.Class == feedback.Throttled }) ||
+		host == core.DockerHub && !slices.ContainsFunc(accounts, func(a v1alpha1.AccountStatus) bool { return a.Unlimited })
 }
 
 // countNodes counts nodes by a trait.

@@ -59,6 +59,9 @@ func (e remedies) fixes() []view.Fix {
 	}
 	if has(CheckSlowQueue) {
 		add(Parallel, "let kubelets pull more images in parallel", e.parallelPullSettings()...)
+	} else if e.tooManyPulls > 0 {
+		add(Parallel, "let kubelets pull fewer images in parallel",
+			"# Set this field in the KubeletConfiguration of the affected nodes, then restart their kubelets:", fmt.Sprint("maxParallelImagePulls: ", e.tooManyPulls/2))
 	}
 	add(FreeNodes, "remove Pace's taint from the nodes that have had it for too long", commandsFor(e.nodesInScope(e.overdue), func(name string) (string, []string) {
 		return name, []string{shell.Command("kubectl taint node %s %s-", name, v1alpha1.Taint)}
@@ -179,20 +182,29 @@ func (e remedies) pinCommands() []string {
 		if !inScope || !safe(d.Namespace, d.Name) || len(out) > maxPatches {
 			continue
 		}
-		var containers []string
-		for _, c := range d.Spec.Template.Spec.Containers {
-			if c.ImagePullPolicy == "Always" && namesVersion(c.Image) && safe(c.Name) {
-				containers = append(containers, fmt.Sprintf(`{"name":%q,"imagePullPolicy":"IfNotPresent"}`, c.Name))
-			}
-		}
-		if len(containers) > 0 {
-			out = append(out, shell.Command(`kubectl patch deployment %s -n %s -p {"spec":{"template":{"spec":{"containers":[%s]}}}}`, d.Name, d.Namespace, strings.Join(containers, ",")))
+		spec := &d.Spec.Template.Spec
+		if lists := slices.Concat(pinPatch("initContainers", spec.InitContainers), pinPatch("containers", spec.Containers)); len(lists) > 0 {
+			out = append(out, shell.Command(`kubectl patch deployment %s -n %s -p {"spec":{"template":{"spec":{%s}}}}`, d.Name, d.Namespace, strings.Join(lists, ",")))
 		}
 	}
 	if len(out) == 1 {
 		return nil
 	}
 	return out
+}
+
+// pinPatch returns the field of a patch that pins a list of containers, or nothing if none of them needs it.
+func pinPatch(field string, containers []corev1.Container) []string {
+	var patches []string
+	for _, c := range containers {
+		if c.ImagePullPolicy == corev1.PullAlways && namesVersion(c.Image) && safe(c.Name) {
+			patches = append(patches, fmt.Sprintf(`{"name":%q,"imagePullPolicy":"IfNotPresent"}`, c.Name))
+		}
+	}
+	if len(patches) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%q:[%s]", field, strings.Join(patches, ","))}
 }
 
 // namesVersion reports whether an image has another tag than latest, or a digest.

@@ -39,7 +39,7 @@ func (e checks) checkHeldNodes() {
 		return
 	}
 	f := view.Finding{Check: CheckNodesHeld, Nodes: len(held), Objects: held, To: e.Now,
-		Text: fmt.Sprintf("Pace has tainted %s to keep pods from starting there until the registry has enough quota", view.Noun(len(held), "new node")),
+		Text: fmt.Sprintf("Pace has tainted %s to keep pods from starting there until the registry can serve their pulls", view.Noun(len(held), "new node")),
 		Fix:  "wait, or run `kubectl pace expedite node/NAME --reason ...`. For details, run `kubectl pace explain node/NAME`"}
 	var last time.Time
 	for _, name := range held {
@@ -120,8 +120,8 @@ func (e checks) checkToleratedTaint() {
 	slices.Sort(names)
 	if len(names) > 0 {
 		e.addWarning(view.Finding{Check: CheckTolerates, Workloads: len(names), Objects: names, Facts: optionalFact("daemonsets", firstThree(names), DaemonSets),
-			Text: fmt.Sprintf("the pods of %s tolerate the taint %s, so they pull from a rate-limited registry on new nodes without waiting for quota", view.Noun(len(names), "DaemonSet"), v1alpha1.Taint),
-			Fix:  "make the DaemonSets tolerate specific taints instead of all taints (operator Exists without a key), or bake their images into the nodes. Pace counts the DaemonSets' pulls against the quota in any case"})
+			Text: fmt.Sprintf("the pods of %s tolerate the taint %s, so Pace cannot delay their pulls on new nodes", view.Noun(len(names), "DaemonSet"), v1alpha1.Taint),
+			Fix:  "make the DaemonSets tolerate specific taints instead of all taints (operator Exists without a key), or bake their images into the nodes. Pace counts the DaemonSets' pulls in any case"})
 	}
 }
 

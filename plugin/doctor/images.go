@@ -19,6 +19,7 @@ import (
 func (e checks) checkAlwaysAsking() {
 	var asking []affectedPod
 	policy, latest, crio := 0, 0, sets.New[string]()
+	hosts := sets.New[string]()
 	for _, p := range e.activePods {
 		asks := slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Always })
 		floats := slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return strings.HasSuffix(string(pull.Image), ":latest") })
@@ -26,6 +27,11 @@ func (e checks) checkAlwaysAsking() {
 			continue
 		}
 		asking = append(asking, affected(p))
+		for _, pull := range e.pullsOf(p) {
+			if pull.Always || strings.HasSuffix(string(pull.Image), ":latest") {
+				hosts.Insert(pull.Host)
+			}
+		}
 		policy, latest = policy+oneIf(asks), latest+oneIf(floats)
 		if n := e.nodes[p.Spec.NodeName]; n != nil && strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, "cri-o://") {
 			crio.Insert(n.Name)
@@ -37,7 +43,10 @@ func (e checks) checkAlwaysAsking() {
 	f := view.Finding{Check: CheckAlways, Facts: optionalFact("when it is down", "if the registry is down, these pods cannot start, even on nodes that have the image", Pods),
 		Fix: "use a version tag or a digest, and set imagePullPolicy to IfNotPresent"}
 	countReach(&f, asking)
-	cost := "containerd sends a HEAD request, which uses no quota"
+	cost := "containerd sends a HEAD request"
+	if slices.ContainsFunc(hosts.UnsortedList(), e.hasQuota) {
+		cost += ", which uses no quota"
+	}
 	if len(crio) > 0 {
 		cost += fmt.Sprintf(". On %s, CRI-O requests 1 - 2 manifests even if the image is present", view.Noun(len(crio), "node"))
 	}
@@ -56,6 +65,16 @@ func neverStarted(s corev1.ContainerStatus) bool {
 	return w != nil && slices.Contains(neverCreated, w.Reason) && s.LastTerminationState.Terminated == nil
 }
 
+// requestedAtEverySync returns the image of a container that cannot be created and has imagePullPolicy Always.
+func (e *exam) requestedAtEverySync(p *corev1.Pod, s corev1.ContainerStatus) (kube.Pull, bool) {
+	if !neverStarted(s) {
+		return kube.Pull{}, false
+	}
+	pull := e.imageOf(s.Image)
+	pull.Always = true
+	return pull, slices.Contains(e.pullsOf(p), pull)
+}
+
 // checkStuckPods finds pods that cannot start for another reason than their images, and ask for these all the time.
 func (e checks) checkStuckPods() {
 	var stuck []affectedPod
@@ -63,11 +82,11 @@ func (e checks) checkStuckPods() {
 	units, hosts := view.Units{}, sets.New[string]()
 	for _, p := range e.activePods {
 		for _, s := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
-			i := slices.IndexFunc(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Always && pull.Image == e.imageOf(s.Image).Image })
-			if i < 0 || !neverStarted(s) {
+			pull, asks := e.requestedAtEverySync(p, s)
+			if !asks {
 				continue
 			}
-			hosts.Insert(e.pullsOf(p)[i].Host)
+			hosts.Insert(pull.Host)
 			stuck, messages = append(stuck, affected(p)), append(messages, kubeletMessage{s.State.Waiting.Message, Pods})
 			if n := e.nodes[p.Spec.NodeName]; n != nil { // an hour has 240 to 360 syncs
 				each := ptr.Deref(runtimeCost(n.Status.NodeInfo.ContainerRuntimeVersion, 1).WarmAlways, view.Units{})
@@ -81,8 +100,11 @@ func (e checks) checkStuckPods() {
 	f := view.Finding{Check: CheckForever, Severity: fail, Registry: sets.List(hosts)[0], Facts: kubeletSays(messages),
 		Fix: "create or correct the object that the kubelet's error names. Until then, scale the workload to 0, or set imagePullPolicy to IfNotPresent"}
 	countReach(&f, stuck)
-	f.Text = fmt.Sprintf("%s cannot start: %s. Until that is fixed, each pod requests its image from %s every 10 to 15 seconds. That adds up to %d - %d requests per hour, which count as %s pulls against the rate limit",
-		firstThree(f.Objects), f.Facts[0].Text, firstThree(sets.List(hosts)), 240*len(stuck), 360*len(stuck), units)
+	f.Text = fmt.Sprintf("%s cannot start: %s. Until that is fixed, each pod requests its image from %s every 10 to 15 seconds. That adds up to %d - %d requests per hour",
+		firstThree(f.Objects), f.Facts[0].Text, firstThree(sets.List(hosts)), 240*len(stuck), 360*len(stuck))
+	if slices.ContainsFunc(hosts.UnsortedList(), e.hasQuota) {
+		f.Text += fmt.Sprintf(", which count as %s pulls against the rate limit", units)
+	}
 	e.addWarning(f)
 }
 

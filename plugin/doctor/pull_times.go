@@ -41,9 +41,15 @@ type timedPull struct {
 	onNewNode    bool
 	mayBeWarm    bool    // the pod is gone or has imagePullPolicy Always, so its node may have had the image
 	overlap      float64 // how many nodes pulled from the registry during this pull on average, its own included
+	parallel     float64 // how many images its node pulled during this pull on average, its own included
 }
 
 func (p timedPull) took() time.Duration { return p.ended.Sub(p.began) }
+
+// tookAlone estimates the time that a pull would have taken with its node's disk and link to itself.
+func (p timedPull) tookAlone() time.Duration {
+	return time.Duration(float64(p.took()) / max(p.parallel, 1))
+}
 
 // rate is in bytes per second. The real rate is lower if the node had some of the layers.
 func (p timedPull) rate() float64 { return float64(p.bytes) / p.took().Seconds() }
@@ -72,10 +78,12 @@ func (e *exam) timedPulls() []timedPull {
 	slices.SortFunc(pulls, func(a, b timedPull) int {
 		return cmp.Or(a.began.Compare(b.began), cmp.Compare(a.node, b.node), cmp.Compare(a.image, b.image), cmp.Compare(a.pod, b.pod))
 	})
-	loads := loadsBy(pulls, func(p timedPull) string { return p.host })
+	ofRegistry := loadsBy(pulls, func(p timedPull) string { return p.host }, nodeOfPull)
+	ofNode := loadsBy(pulls, nodeOfPull, func(p timedPull) string { return string(p.image) })
 	for i, p := range pulls {
 		if p.took() > 0 {
-			pulls[i].overlap = loads[p.host].between(p.began, p.ended) / p.took().Seconds()
+			pulls[i].overlap = ofRegistry[p.host].between(p.began, p.ended) / p.took().Seconds()
+			pulls[i].parallel = ofNode[p.node].between(p.began, p.ended) / p.took().Seconds()
 		}
 	}
 	return pulls
@@ -106,6 +114,8 @@ func (e *exam) timedPullOf(ev *corev1.Event, named *corev1.Pod, owners ownerInde
 	p.inScope = e.failureInScope(failure{affectedPod: p.affectedPod, named: named}) || owner == e.scope.Owner
 	return p, p.image != "" && safe(p.node) && len(p.node) <= validation.DNS1123SubdomainMaxLength
 }
+
+func nodeOfPull(p timedPull) string { return p.node }
 
 // imageOnNode is the key of the pulls of one image on one node.
 type imageOnNode struct {
@@ -149,31 +159,31 @@ func groupPulls[K comparable](pulls []timedPull, key func(timedPull) K) [][]time
 	return groups
 }
 
-// load says how many nodes were pulling over time. Its steps are in the order of time.
+// load says how many units, which are nodes or images, were busy with pulls over time. Its steps are in the order of time.
 type load []loadStep
 
 type loadStep struct {
 	at     time.Time
-	nodes  int     // how many nodes pull from then on
-	before float64 // node-seconds of pulling until then
+	units  int     // how many are busy from then on
+	before float64 // unit-seconds of pulling until then
 }
 
 // loadsBy returns the load that the pulls of each key made. The pulls must be in the order in which they began.
-func loadsBy[K comparable](pulls []timedPull, key func(timedPull) K) map[K]load {
+// Parallel pulls of one unit count once: those of one node, for example, say nothing about a source that nodes share.
+func loadsBy[K comparable](pulls []timedPull, key func(timedPull) K, unit func(timedPull) string) map[K]load {
 	loads := map[K]load{}
 	for _, group := range groupPulls(pulls, key) {
 		var steps load
 		busyUntil := map[string]time.Time{}
 		for _, p := range group {
-			// Parallel pulls on one node count once: they say nothing about a source that nodes share.
-			if from := quota.Later(p.began, busyUntil[p.node]); p.ended.After(from) {
-				steps = append(steps, loadStep{at: from, nodes: 1}, loadStep{at: p.ended, nodes: -1})
-				busyUntil[p.node] = p.ended
+			if from := quota.Later(p.began, busyUntil[unit(p)]); p.ended.After(from) {
+				steps = append(steps, loadStep{at: from, units: 1}, loadStep{at: p.ended, units: -1})
+				busyUntil[unit(p)] = p.ended
 			}
 		}
 		slices.SortFunc(steps, func(a, b loadStep) int { return a.at.Compare(b.at) })
 		for i := 1; i < len(steps); i++ {
-			steps[i].nodes += steps[i-1].nodes
+			steps[i].units += steps[i-1].units
 			steps[i].before = steps[i-1].until(steps[i].at)
 		}
 		loads[key(group[0])] = steps
@@ -182,10 +192,10 @@ func loadsBy[K comparable](pulls []timedPull, key func(timedPull) K) map[K]load 
 }
 
 func (s loadStep) until(t time.Time) float64 {
-	return s.before + float64(s.nodes)*t.Sub(s.at).Seconds()
+	return s.before + float64(s.units)*t.Sub(s.at).Seconds()
 }
 
-// between returns the node-seconds of pulling in a period: 3 nodes that pull for 10 s make 30.
+// between returns the unit-seconds of pulling in a period: 3 nodes that pull for 10 s make 30.
 func (l load) between(from, to time.Time) float64 {
 	until := func(t time.Time) float64 {
 		i, _ := slices.BinarySearchFunc(l, t, func(s loadStep, t time.Time) int { return s.at.Compare(t) })

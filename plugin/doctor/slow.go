@@ -36,146 +36,14 @@ const (
 func (e checks) checkSlowPulls() {
 	pulls := e.timedPulls()
 	groups := comparableDownloads(pulls)
-	e.checkSlowSources(groups)
-	e.checkSlowNodes(groups)
+	outrun := e.checkSlowSources(groups)
+	e.checkSlowNodes(groups, outrun)
 	e.checkQueues(pulls)
-}
-
-// contrast has the pulls of one image while many nodes pulled from its registry, and while few did.
-type contrast struct{ busy, quiet []timedPull }
-
-func overlapOf(p timedPull) int { return int(math.Round(p.overlap)) }
-
-// contrastOf splits pulls by their overlap. With 12 nodes at the peak, busy is 7 nodes or more and quiet is 4 or fewer.
-func contrastOf(pulls []timedPull) contrast {
-	// The peak is what several pulls met: one pull during the larger rollout of another image must not set it.
-	overlaps := slices.Sorted(slices.Values(view.Each(pulls, overlapOf)))
-	peak := overlaps[max(len(overlaps)-manyNodes, 0)]
-	return contrast{
-		busy:  view.Where(pulls, func(p timedPull) bool { return overlapOf(p) >= max(peak/2+1, manyNodes) }),
-		quiet: view.Where(pulls, func(p timedPull) bool { return overlapOf(p) <= peak/slowFactor }),
-	}
-}
-
-// checkSlowSources reports the registries from which an image took much longer while many nodes pulled.
-func (e checks) checkSlowSources(groups [][]timedPull) {
-	var slow []timedPull
-	worst := map[string]contrast{}
-	for _, group := range groups {
-		c := contrastOf(group)
-		ours := pullsInScope(c.busy)
-		if len(c.busy) < manyNodes || len(ours) == 0 {
-			continue
-		}
-		took := median(c.busy, timedPull.took)
-		switch host := group[0].host; {
-		case min(took, median(ours, timedPull.took)) < slowFrom:
-		case len(c.quiet) == 0:
-			e.uncompared = cmp.Or(e.uncompared, fmt.Sprintf("%d concurrent pulls of one image took %s, but no node pulled that image at a quiet time, so there is nothing to compare with", len(c.busy), rounded(took)))
-		case took >= slowFactor*median(c.quiet, timedPull.took):
-			slow = append(slow, ours...)
-			if known, ok := worst[host]; !ok || took > median(known.busy, timedPull.took) {
-				worst[host] = c
-			}
-		}
-	}
-	for _, pulls := range groupPulls(slow, func(p timedPull) string { return p.host }) {
-		e.addSlow(worst[pulls[0].host].finding(), pulls)
-	}
-	if len(slow) > 0 {
-		e.uncompared = "" // the check has an answer
-	}
-}
-
-func (c contrast) finding() view.Finding {
-	figures := func(pulls []timedPull) string {
-		return fmt.Sprintf("%s with %s pulling (median of %s)",
-			rounded(median(pulls, timedPull.took)), view.Noun(median(pulls, overlapOf), "node"), view.Noun(len(pulls), "pull"))
-	}
-	first := c.busy[0]
-	f := view.Finding{
-		Check: CheckSlowSource, Registry: first.host,
-		Text: "pulls from " + first.host + " slow down when many nodes pull at once",
-		Facts: []view.Fact{
-			pullFact("image", "%s", imageAndSize(first)),
-			pullFact("under load", "%s", figures(c.busy)),
-			pullFact("otherwise", "%s", figures(c.quiet)),
-		},
-		Fix: "add a cache near the nodes, or set waves.size in the PacePolicy so that fewer nodes pull at once",
-	}
-	cause := "the registry, its cache or the network link is saturated"
-	if !c.quiet[0].began.Before(first.began) {
-		cause = "a saturated registry or network link, or a cold cache, because the fast pulls came after the slow ones"
-	}
-	f.Facts = append(f.Facts, pullFact("likely cause", "%s", cause))
-	return f
-}
-
-// lag is a pull that took much longer than its peers, the pulls of the same image on other nodes.
-type lag struct {
-	timedPull
-	peers int
-	usual time.Duration
-}
-
-// peersOf returns the pulls that had no advantage over group[i]: they began no later, so no cache was warmer for them,
-// and the registry was about as busy.
-func peersOf(group []timedPull, i int) []timedPull {
-	p := group[i]
-	end, _ := slices.BinarySearchFunc(group, p.began.Add(sameStart), func(q timedPull, t time.Time) int { return q.began.Compare(t) })
-	return view.Where(group[max(end-maxPeers, 0):end], func(q timedPull) bool {
-		return q.node != p.node && 2*overlapOf(q) >= overlapOf(p)
-	})
-}
-
-// checkSlowNodes reports the nodes on which most pulls took much longer than on other nodes.
-func (e checks) checkSlowNodes(groups [][]timedPull) {
-	lags := map[string][]lag{}
-	compared := map[string]int{}
-	for _, group := range groups {
-		for i, p := range group {
-			peers := peersOf(group, i)
-			if len(peers) < 2 { // of two nodes that differ, either may be the odd one
-				continue
-			}
-			compared[p.node]++
-			if usual := median(peers, timedPull.took); p.took() >= max(slowFrom, slowFactor*usual) {
-				lags[p.node] = append(lags[p.node], lag{p, len(peers), usual})
-			}
-		}
-	}
-	var ours []lag
-	for _, node := range sets.List(sets.KeySet(lags)) {
-		found := lags[node]
-		// For a single image, the node may just have lacked layers that the others had.
-		convincing := len(found) > 1 || found[0].bytes > 0 && found[0].rate() < poorRate
-		if convincing && 2*len(found) > compared[node] {
-			ours = append(ours, view.Where(found, func(l lag) bool { return l.inScope })...)
-		}
-	}
-	if len(ours) == 0 {
-		return
-	}
-	pulls := view.Each(ours, func(l lag) timedPull { return l.timedPull })
-	worst := slices.MaxFunc(ours, func(a, b lag) int { return cmp.Compare(a.took(), b.took()) })
-	nodes := nodesOfPulls(pulls)
-	f := view.Finding{
-		Check: CheckSlowNode,
-		Text:  fmt.Sprintf("pulls take much longer on %s than on the others", view.Noun(len(nodes), "node")),
-		Facts: []view.Fact{
-			pullFact("where", "on %s", firstThree(nodes)),
-			pullFact("image", "%s", imageAndSize(worst.timedPull)),
-			pullFact("slowest pull", "%s on %s", rounded(worst.took()), worst.node),
-			pullFact("elsewhere", "%s (median of %s)", rounded(worst.usual), view.Noun(worst.peers, "node")),
-		},
-		Fix: "cordon the slow " + view.ByCount(len(nodes), "node, then check its", "nodes, then check their") + " disk, CPU and network",
-	}
-	e.addSlow(f, pulls)
 }
 
 // checkQueues reports pulls that spent most of their time waiting for other images on their node.
 func (e checks) checkQueues(pulls []timedPull) {
-	sameImage := loadsBy(pulls, timedPull.imageOnNode)
+	sameImage := loadsBy(pulls, timedPull.imageOnNode, nodeOfPull)
 	stuck := view.Where(pullsInScope(pulls), func(p timedPull) bool {
 		// Pods that wait for the pull of their own image would start no sooner with parallel pulls.
 		own := sameImage[p.imageOnNode()].between(p.began.Add(-p.queued), p.began)
@@ -237,7 +105,7 @@ func pullsInScope(pulls []timedPull) []timedPull {
 }
 
 func nodesOfPulls(pulls []timedPull) []string {
-	return sets.List(sets.New(view.Each(pulls, func(p timedPull) string { return p.node })...))
+	return sets.List(sets.New(view.Each(pulls, nodeOfPull)...))
 }
 
 func pullFact(name, format string, args ...any) view.Fact {

@@ -48,6 +48,16 @@ func oneSlowNode(b builder) {
 	}
 }
 
+// busyDisks lets three nodes each pull three images at once, which take 25 s on their own.
+func busyDisks(b builder) {
+	for i, app := range []string{"job0", "job1", "job2"} {
+		b.pulled(app, 5+i, float64(50*i), 25, 0)
+		for node := range 3 {
+			b.pulled(app, node+1, 300, 90, 0)
+		}
+	}
+}
+
 func queuedBehindAModel(b builder) {
 	b.pulled("model", 1, 0, 200, 0)
 	b.pulled("web", 1, 200, 3, 190)
@@ -74,6 +84,34 @@ func TestSlowPullsAreBlamedOnlyWithEvidence(t *testing.T) {
 		plant func(b builder)
 		want  string
 	}{
+		"busy disks, and no pull that clears the registry": {busyDisks, "slow-node slow-source?"},
+		"a slow pool beside a fast node": {func(b builder) {
+			congested(b)
+			b.pulled("web", 2, 320, 12, 0)
+		}, "slow-node"},
+		"a slow pool that starts with the fast node": {func(b builder) {
+			b.burst("web", 0, 90)
+			b.pulled("web", 2, 0, 12, 0)
+		}, "slow-node"},
+		"a fast pull that had its layers clears nothing": {func(b builder) {
+			congested(b)
+			b.pulled("web", 2, 320, 3, 0)
+		}, "slow-source"},
+		"a registry that serves pulls in turn": {func(b builder) {
+			b.pulled("web", 1, 0, 12, 0)
+			for node := range 8 {
+				b.pulled("web", 11+node, 300, float64(15*(node+1)), 0)
+			}
+			for node := range 8 {
+				b.pulled("web", 21+node, 300, 125, 0)
+			}
+		}, "slow-source"},
+		"parallel pulls that are too slow for a disk": {func(b builder) {
+			for i, app := range []string{"web", "api"} {
+				b.pulled(app, 1, float64(50*i), 12, 0)
+				b.burst(app, 300, 200)
+			}
+		}, "slow-source"},
 		"one large pull":            {func(b builder) { b.pulled("model", 1, 0, 600, 0) }, ""},
 		"a burst and nothing else":  {func(b builder) { b.burst("web", 0, 90) }, "slow-source?"},
 		"one image, missing layers": {oneImage(60), ""},

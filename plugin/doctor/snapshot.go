@@ -22,6 +22,7 @@ const (
 	Nodes           Part = "nodes"
 	Events          Part = "events"
 	Pulled          Part = "events of pulls"
+	Pulling         Part = "events of starting pulls"
 	ReplicaSets     Part = "replicasets"
 	Deployments     Part = "deployments"
 	Secrets         Part = "secrets"
@@ -41,7 +42,7 @@ type Snapshot struct {
 	Pods        []corev1.Pod
 	Deployments []appsv1.Deployment
 	ReplicaSets []metav1.PartialObjectMetadata // only metadata
-	// Events has warnings and successful pulls. API servers delete events after an hour by default.
+	// Events has warnings, and the beginnings and ends of pulls. API servers delete events after an hour by default.
 	Events          []corev1.Event
 	Secrets         []Secret // pull secrets by name; their content is not read, so nobody knows their registry
 	ServiceAccounts []corev1.ServiceAccount

@@ -30,6 +30,8 @@ type Diagnosis struct {
 	Evidence []Evidence `json:"evidence"`
 	// Pulling describes the pods that are pulling images now.
 	Pulling Pulling `json:"pulling"`
+	// Waiting counts the scheduled pods that are waiting for something other than a pull.
+	Waiting []Waiting `json:"waiting"`
 	// Held counts the pods that Pace is delaying with a scheduling gate, grouped by the Reason for the delay.
 	Held []Counted `json:"held"`
 	// Findings lists the problems that were found, with failures before warnings.
@@ -103,12 +105,23 @@ type Evidence struct {
 
 // Pulling describes the pods that are pulling images now, and why.
 type Pulling struct {
-	// Pods is the number of pods that are scheduled but have not started yet.
+	// Pods is the number of pods that are pulling an image, retrying a failed pull, or were scheduled just now.
 	Pods int `json:"pods"`
 	// Nodes is the number of nodes that the pulling pods are on.
 	Nodes int `json:"nodes"`
 	// Causes groups the pulling pods by workload and cause, with the largest group first.
 	Causes []Cause `json:"causes"`
+}
+
+// Waiting is a group of scheduled pods that wait for the same thing, which is not a pull.
+type Waiting struct {
+	// For is what the pods wait for: Node, Disk, Config (such as a ConfigMap or a Secret), Volume, Device, Address (an IP
+	// address), Sandbox, Setup (a volume or the sandbox), InitContainer, Runtime or Unknown (nothing shows a pull).
+	For string `json:"for"`
+	// Pods is the number of pods in this group.
+	Pods int `json:"pods"`
+	// Text is a human-readable description of what the pods wait for.
+	Text string `json:"text"`
 }
 
 // Cause is why pods pull.
@@ -290,6 +303,9 @@ func (p *page) observations(d Diagnosis) {
 			p.entry(painted{}, "", fmt.Sprintf("and %d more", more))
 		}
 	}
+	for _, w := range d.Waiting {
+		p.entry(painted{text: "now"}, "waiting", Noun(w.Pods, "pod")+", for "+w.Text)
+	}
 	if len(d.Held) > 0 {
 		p.entry(painted{text: "now"}, "held by Pace", counts(d.Held))
 	}
@@ -449,7 +465,7 @@ func (p *page) diagnosisNext(d Diagnosis) {
 	switch {
 	case len(d.Fixes) > 0:
 		p.nextCommand("%s --fix %d --dry-run", again, d.Fixes[0].Number)
-	case d.Verdict == "NotRateLimiting":
+	case d.Verdict == "NotRateLimiting", d.Verdict == "Warnings" && len(d.Waiting) > 0:
 		p.commandField("after a fix", "%s", again)
 	case d.Cluster.Controller == "absent":
 		p.nextCommand("%s", p.style.command("install", "--shadow", "--dry-run"))

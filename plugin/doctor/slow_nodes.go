@@ -1,0 +1,139 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pullpace/pace/plugin/view"
+)
+
+// lag is a pull that took much longer than its peers, the pulls of the same image on other nodes.
+type lag struct {
+	timedPull
+	peers   int
+	usual   time.Duration
+	witness *timedPull // a fast pull from the same registry at the same time; nil if there was none
+}
+
+// lagOf compares a pull with its peers.
+func lagOf(p timedPull, peers []timedPull) (l lag, slow bool) {
+	if len(peers) == 0 {
+		return lag{}, false
+	}
+	l = lag{timedPull: p, peers: len(peers), usual: median(peers, timedPull.took)}
+	return l, p.took() >= max(slowFrom, slowFactor*l.usual)
+}
+
+func parallelOf(p timedPull) int { return int(math.Round(p.parallel)) }
+
+// crowded reports whether the other pulls on its node explain a lag. Example: an image takes 25 s elsewhere, and 90 s
+// on a node that pulls three at once, which is 30 s for each.
+func (l lag) crowded() bool {
+	return parallelOf(l.timedPull) > 1 && l.tookAlone() < slowFactor*l.usual
+}
+
+// peersOf returns the pulls that had no advantage over group[i]: they began no later, so no cache was warmer for them,
+// and the registry was about as busy.
+func peersOf(group []timedPull, i int) []timedPull {
+	p := group[i]
+	end, _ := slices.BinarySearchFunc(group, p.began.Add(sameStart), func(q timedPull, t time.Time) int { return q.began.Compare(t) })
+	return view.Where(group[max(end-maxPeers, 0):end], func(q timedPull) bool {
+		return q.node != p.node && 2*overlapOf(q) >= overlapOf(p)
+	})
+}
+
+// lagsOfSlowNodes returns the lags of the nodes on which most pulls took much longer than on other nodes.
+func lagsOfSlowNodes(groups [][]timedPull) []lag {
+	lags := map[string][]lag{}
+	compared := map[string]int{}
+	for _, group := range groups {
+		for i, p := range group {
+			peers := peersOf(group, i)
+			if len(peers) < 2 { // of two nodes that differ, either may be the odd one
+				continue
+			}
+			compared[p.node]++
+			if l, slow := lagOf(p, peers); slow {
+				lags[p.node] = append(lags[p.node], l)
+			}
+		}
+	}
+	var convincing []lag
+	for _, node := range sets.List(sets.KeySet(lags)) {
+		found := lags[node]
+		// For a single image, the node may just have lacked layers that the others had.
+		notLayers := len(found) > 1 || found[0].bytes > 0 && found[0].rate() < poorRate
+		if notLayers && 2*len(found) > compared[node] {
+			convincing = append(convincing, found...)
+		}
+	}
+	return convincing
+}
+
+// lagsOfCrowdedNodes returns the pulls that were slow because they shared their node with others.
+func lagsOfCrowdedNodes(groups [][]timedPull) []lag {
+	var lags []lag
+	for _, group := range groups {
+		alone := view.Where(group, func(p timedPull) bool { return parallelOf(p) <= 1 })
+		alone = alone[:min(len(alone), maxPeers)]
+		for _, p := range group {
+			if l, slow := lagOf(p, alone); slow && l.crowded() {
+				lags = append(lags, l)
+			}
+		}
+	}
+	return lags
+}
+
+// checkSlowNodes reports the nodes that are slow by themselves. outrun are pulls for which the registry was cleared.
+func (e checks) checkSlowNodes(groups [][]timedPull, outrun []lag) {
+	var crowded, others []lag
+	seen := sets.New[imageOnNode]()
+	for _, l := range slices.Concat(outrun, lagsOfSlowNodes(groups), lagsOfCrowdedNodes(groups)) {
+		switch {
+		case !l.inScope || seen.Has(l.imageOnNode()):
+		case l.crowded():
+			crowded = append(crowded, l)
+		default:
+			others = append(others, l)
+		}
+		seen.Insert(l.imageOnNode())
+	}
+	if len(others) > 0 {
+		f, pulls := slowNodeFinding(others)
+		f.Fix = "cordon the slow " + view.ByCount(len(nodesOfPulls(pulls)), "node, then check its", "nodes, then check their") + " disk, CPU and network"
+		e.addSlow(f, pulls)
+	}
+	if len(crowded) > 0 {
+		f, pulls := slowNodeFinding(crowded)
+		e.tooManyPulls = median(pulls, parallelOf)
+		f.Text += fmt.Sprintf(", because %d pulls at once share a node's disk and link", e.tooManyPulls)
+		f.Fix = "lower the kubelet's maxParallelImagePulls so that the first pods start sooner, or use faster disks"
+		e.addSlow(f, pulls)
+	}
+}
+
+func slowNodeFinding(lags []lag) (view.Finding, []timedPull) {
+	pulls := view.Each(lags, func(l lag) timedPull { return l.timedPull })
+	worst := slices.MaxFunc(lags, func(a, b lag) int { return cmp.Compare(a.took(), b.took()) })
+	nodes := nodesOfPulls(pulls)
+	f := view.Finding{
+		Check: CheckSlowNode,
+		Text:  fmt.Sprintf("pulls take much longer on %s than on the others", view.Noun(len(nodes), "node")),
+		Facts: []view.Fact{
+			pullFact("where", "on %s", firstThree(nodes)),
+			pullFact("image", "%s", imageAndSize(worst.timedPull)),
+			pullFact("slowest pull", "%s on %s", rounded(worst.took()), worst.node),
+			pullFact("elsewhere", "%s (median of %s)", rounded(worst.usual), view.Noun(worst.peers, "node")),
+		},
+	}
+	if w := worst.witness; w != nil {
+		f.Facts = append(f.Facts, pullFact("meanwhile", "%s served %s in %s, so it kept up, and a cache would not help", w.host, w.node, rounded(w.took())))
+	}
+	return f, pulls
+}
