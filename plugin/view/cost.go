@@ -126,7 +126,7 @@ func (c Cost) Least() *int64 {
 
 // CostPage shows whether the pods wait, and the price of each image.
 func CostPage(w io.Writer, c Cost, st Style) error {
-	p := page{style: st}
+	p := fitted(st)
 	word := verdict(c.Verdict)
 	if len(c.Missing) > 0 {
 		word = painted{"MISSING", bad}
@@ -138,7 +138,7 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 		p.line("%s", painted{c.Placement, good})
 	}
 	p.blank()
-	t := table{heads: []string{"IMAGE", ">COLD NODES", ">UNITS", "ACCOUNT", "WHY"}}
+	t := table{heads: []string{"IMAGE", "?>COLD NODES", "?>UNITS", "?ACCOUNT", "?WHY"}}
 	for _, i := range c.Images {
 		t.row(i.Image, i.ColdNodes, i.Units, dash(i.Account), plainWhy(i.Why))
 	}
@@ -338,14 +338,14 @@ func (r FilesRegistry) limit() string {
 
 // FilesCostPage shows how many pulls the files need, and which limits are known.
 func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
-	p := page{style: st}
+	p := fitted(st)
 	unpriced := Sum(c.Registries, func(r FilesRegistry) int { return len(r.Unpriced) })
 	if unpriced > 0 {
 		p.line("%s", painted{Noun(unpriced, "image") + ByCount(unpriced, " is", " are") + " mentioned outside of pod templates and not counted, so there may be more pulls than estimated.", warn})
 	}
 	p.line("%s", painted{fmt.Sprintf("%s for %s. Without a cluster, the estimate assumes that no node has the images.", Noun(c.Images, "image"), Noun(c.Workloads, "workload")), bold})
 	p.blank()
-	t := table{heads: []string{"REGISTRY", ">IMAGES", when(c.More, ">KNOWN PULLS") + when(!c.More, ">PULLS AT MOST"), "LIMIT"}}
+	t := table{heads: []string{"REGISTRY", ">IMAGES", when(c.More, ">KNOWN PULLS") + when(!c.More, ">PULLS AT MOST"), "?LIMIT"}}
 	for _, r := range c.Registries {
 		t.row(r.Registry, len(r.Images), r.pulls(), r.limit())
 	}

@@ -115,7 +115,7 @@ func (p *page) table(t table) {
 			continue
 		}
 		for _, c := range moved {
-			if cell := c.cells[n]; cell != "-" && cell != kept[0].cells[n] {
+			if cell := c.cells[n]; cell != "" && cell != "-" && cell != kept[0].cells[n] {
 				p.write(minIndent, gap+strings.ToLower(c.head)+": "+cell)
 			}
 		}

@@ -19,7 +19,7 @@ func expectToFit(t *testing.T, name, screen string, width int) {
 
 func TestGoldenScreensFit(t *testing.T) {
 	t.Parallel()
-	fitting := regexp.MustCompile(`^(status|shadow|budget|explain|doctor|audit|order)`)
+	fitting := regexp.MustCompile(`^(status|shadow|budget|explain|doctor|audit|order|cost)`)
 	for name, sc := range screens() {
 		if !fitting.MatchString(name) {
 			continue

@@ -47,11 +47,11 @@ func (c NodeCost) Least() *int64 { return Cost{Accounts: c.Accounts}.Least() }
 
 // NodeCostPage shows how many nodes may come now, and the price of each image.
 func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
-	p := page{style: st}
+	p := fitted(st)
 	p.line("%s  %s", verdict(c.Verdict), painted{c.summary(st), bold})
 	p.line("nodepool/%s  %s to add, %d existing (%s); estimated by the %s", c.NodePool, Noun(c.Nodes, "node"), c.Present, c.By, estimator(c.Source))
 	p.blank()
-	t := table{heads: []string{"IMAGE", ">COLD NODES", ">UNITS", "FOR", "ACCOUNT", "WHY"}}
+	t := table{heads: []string{"IMAGE", "?>COLD NODES", "?>UNITS", "?FOR", "?ACCOUNT", "?WHY"}}
 	for _, i := range c.Images {
 		t.row(i.Image, i.ColdNodes, i.Units, Few(i.Workloads, 2), dash(i.Account), plainWhy(i.Why))
 	}
@@ -116,7 +116,7 @@ func (c NodeCost) stepwiseAdvice() string {
 	case how == "":
 		return fmt.Sprintf("replace %s at a time", Noun(n, "node"))
 	}
-	advice := Noun(n, "node") + " at a time: " + shell.Command(how, c.NodePool, n)
+	advice := Noun(n, "node") + " at a time: `" + shell.Command(how, c.NodePool, n) + "`"
 	// "Managed node group update phases" in the user guide of EKS: the scale-up phase.
 	return advice + when(strings.Contains(how, "aws eks"), ". However, EKS first adds up to two nodes per zone at once, which is 6 in 3 zones")
 }
