@@ -25,7 +25,7 @@ type manifestReader struct {
 
 func (m *manifestReader) flags(cmd *cobra.Command, purpose string) {
 	m.command = cmd.Name()
-	cmd.Flags().StringSliceVarP(&m.files, "filename", "f", nil, "file or directory with workloads "+purpose+"; - is standard input; may be repeated")
+	cmd.Flags().StringSliceVarP(&m.files, "filename", "f", nil, "file, directory or pattern with workloads "+purpose+"; - is standard input; may be repeated")
 	cmd.Flags().StringVarP(&m.kustomize, "kustomize", "k", "", "kustomization directory with workloads "+purpose)
 	cmd.Flags().BoolVarP(&m.recursive, "recursive", "R", false, "also read the subdirectories of each directory in -f")
 	cmd.Flags().StringVar(&m.validate, "validate", string(manifest.Auto),

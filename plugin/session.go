@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"strings"
 	"time"
 
@@ -78,6 +79,9 @@ func (s *session) readText(file string, limit input.Size) (content []byte, err e
 	}
 	if _, tooLarge := errors.AsType[input.TooLargeError](err); tooLarge || input.Size(len(content)) > limit {
 		return nil, fmt.Errorf("%s: %w", file, input.TooLargeError{Limit: limit})
+	}
+	if errors.Is(err, fs.ErrNotExist) && input.IsPattern(file) && !strings.Contains(file, "://") {
+		return nil, fmt.Errorf("%s: this command does not expand patterns; name the file, or remove the quotes", file)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", file, err)

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"strconv"
+	"strings"
 )
 
 // Size is a number of bytes.
@@ -55,6 +56,9 @@ func (e Error) Error() string {
 	}
 	return "line " + strconv.Itoa(e.Line) + ": " + e.Problem
 }
+
+// IsPattern reports whether a file name has the wildcards of a shell.
+func IsPattern(name string) bool { return strings.ContainsAny(name, "*?[") }
 
 // Read returns all bytes of r, or a TooLargeError. It reads at most one byte more than the limit, so an endless stream is
 // refused too. A regular file that is too large is not read at all.

@@ -18,7 +18,9 @@ const (
 )
 
 // TooDeep returns the error for a line in which nesting exceeds MaxDepth.
-func TooDeep(line int) error {
+func TooDeep(line int) error { return tooDeep(line) }
+
+func tooDeep(line int) Error {
 	return Error{Line: line, Problem: fmt.Sprintf("is nested deeper than the limit of %d levels", MaxDepth)}
 }
 
@@ -64,6 +66,7 @@ func CountSeparators(text []byte, limit int) (count, line int) {
 type YAMLGuard struct {
 	aliasValues int
 	aliasText   Size
+	reparsed    Size // by Explain
 }
 
 // Check returns an Error that names the limit which a document exceeds, or nil. It expands nothing, so its time grows only with

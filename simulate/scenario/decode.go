@@ -76,14 +76,7 @@ func syntaxError(data []byte, err error) error {
 	if found := noBreakSpace.FindIndex(data); found != nil {
 		return Errors{{Line: lineOf(found), Problem: "is not valid YAML: it has a no-break space (U+00A0); replace it with an ordinary space"}}
 	}
-	wrong := Syntax(err)
-	switch {
-	case strings.Contains(wrong.Problem, "exceeded max depth"): // the parser's own limit is higher than ours
-		return inputError(input.TooDeep(wrong.Line))
-	case strings.Contains(wrong.Problem, "cannot start any token"):
-		wrong.Problem += ": indent with spaces, not with tabs, and put what begins with @ or ` into quotes"
-	}
-	return Errors{wrong}
+	return inputError(new(input.YAMLGuard).Explain(data, 0, err))
 }
 
 // inputError turns an error of package input into one of a scenario.
@@ -94,18 +87,10 @@ func inputError(err error) error {
 	return err
 }
 
-// syntaxLine matches how the YAML parser says where it stopped.
-var syntaxLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
-
 // Syntax turns an error of the YAML parser into one with a line.
 func Syntax(err error) Error {
-	text := err.Error()
-	found := syntaxLine.FindStringSubmatch(text)
-	if found == nil {
-		return Error{Problem: text}
-	}
-	line, _ := strconv.Atoi(found[1])
-	return Error{Line: line, Problem: "is not valid YAML: " + strings.TrimPrefix(text, found[0])}
+	cause := input.SyntaxError(err)
+	return Error{Line: cause.Line, Problem: cause.Problem}
 }
 
 func decode(root *yaml.Node) (*Scenario, error) {

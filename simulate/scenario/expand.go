@@ -45,7 +45,11 @@ func (d *decoder) counts(spec *yaml.Node, list string) (names, digests map[strin
 		}
 		n, err := strconv.Atoi(count.Value)
 		if err != nil || n < 1 || n > maxCopies {
-			d.failAt(itemPath("spec."+list, i)+".count", count.Line, "is %q, want a number from 1 to %d", count.Value, maxCopies)
+			written := strconv.Quote(count.Value)
+			if count.Kind != yaml.ScalarNode {
+				written = "a " + kindOf(count)
+			}
+			d.failAt(itemPath("spec."+list, i)+".count", count.Line, "is %s, want a number from 1 to %d", written, maxCopies)
 			n = 1
 		}
 		names[textOf(entry, "name")] = n

@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/pacer/core"
 )
 
@@ -18,6 +19,9 @@ const maxOptions = 20
 
 // readOptions reads the file once more for each option, with its changes.
 func (s *Scenario) readOptions(root, options *yaml.Node) error {
+	if options.Kind == yaml.MappingNode {
+		return Errors{{Path: "spec.options", Line: options.Line, Problem: "is a mapping, want a list: put a dash before each option"}}
+	}
 	if options.Kind != yaml.SequenceNode && !isNull(options) || len(options.Content) > maxOptions {
 		return Errors{{Path: "spec.options", Line: options.Line, Problem: fmt.Sprintf("want a list of at most %d options", maxOptions)}}
 	}
@@ -35,6 +39,10 @@ func (s *Scenario) readOptions(root, options *yaml.Node) error {
 			s.Spec.Options = append(s.Spec.Options, remedy)
 			continue
 		}
+		if misnamed, ok := checkOptionName(path, option); !ok {
+			wrong = append(wrong, misnamed)
+			continue
+		}
 		if s.hasOption(name) || !isTitle(name) {
 			wrong = append(wrong, Error{Path: path + ".name", Line: option.Line, Problem: fmt.Sprintf("is %q, want a name that no other option has", name)})
 		}
@@ -45,6 +53,20 @@ func (s *Scenario) readOptions(root, options *yaml.Node) error {
 		s.Spec.Options = append(s.Spec.Options, Option{Name: name, Spec: varied})
 	}
 	return wrong.sorted()
+}
+
+// checkOptionName reports a name that is misspelled, or is no text. The other keys of an option are fields of the spec.
+func checkOptionName(path string, option *yaml.Node) (Error, bool) {
+	name := fieldOf(option, "name")
+	if name != nil && name.Kind != yaml.ScalarNode {
+		return Error{Path: path + ".name", Line: name.Line, Problem: fmt.Sprintf("is a %s, want a single value", kindOf(name))}, false
+	}
+	for i := 0; name == nil && option.Kind == yaml.MappingNode && i < len(option.Content); i += 2 {
+		if key := option.Content[i]; input.Misspelled(key.Value, []string{"name"}) != "" {
+			return Error{Path: child(path, key.Value), Line: key.Line, Problem: "is not a known field; did you mean name?"}, false
+		}
+	}
+	return Error{}, true
 }
 
 func (s *Scenario) hasOption(name string) bool {
@@ -65,6 +87,7 @@ func decodeOption(root, option *yaml.Node) (Spec, Errors) {
 			continue
 		}
 		node, err := find(root, path)
+		moveKey(fieldOf(root, "spec"), node, option.Content[i].Line)
 		switch {
 		case path == "options":
 			err = errors.New("applies to the whole file, and cannot be set in an option")
@@ -96,6 +119,7 @@ func (ed *editor) patch(n, change *yaml.Node) error {
 	case change.Kind == yaml.MappingNode:
 		for i := 0; i+1 < len(change.Content); i += 2 {
 			field, _ := descend(n, change.Content[i].Value) // this cannot fail in a mapping
+			moveKey(n, field, change.Content[i].Line)
 			if err := ed.patch(field, change.Content[i+1]); err != nil {
 				return err
 			}
@@ -113,6 +137,13 @@ func (ed *editor) patch(n, change *yaml.Node) error {
 		return nil
 	}
 	return ed.set(n, change, 0)
+}
+
+// moveKey gives a field of a mapping the line at which an option changes it, so that errors name that line.
+func moveKey(mapping, value *yaml.Node, line int) {
+	if i := slices.Index(mapping.Content, value); i > 0 {
+		mapping.Content[i-1].Line = line
+	}
 }
 
 // isTime reports whether a mapping is a Distribution. It has one field only, so it is never merged.

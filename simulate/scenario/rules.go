@@ -74,7 +74,7 @@ func (u *Uniform) check(d *decoder, path string) {
 
 func (f *Foreign) check(d *decoder, path string) {
 	d.require(f.PerWindow == 0 || f.Per == 0, path, "wants perWindow, or per and every, not both")
-	d.require((f.Per == 0) == (f.Every == 0), path, "wants both per and every: the number of units, and the period")
+	d.require((f.Per == 0) == (f.Every == 0) || d.broken[path], path, "wants both per and every: the number of units, and the period")
 	d.require(f.PerWindow == 0 || slices.ContainsFunc(d.Registries, firstIsWindowed), path+".perWindow",
 		"requires a registry whose first limiter has a window; write per and every instead")
 	if d.broken[path] {
@@ -124,7 +124,7 @@ func (k *Kubelet) check(d *decoder, path string) {
 }
 
 func (a *Autoscaler) check(d *decoder, path string) {
-	d.require(a.BatchIdle <= a.BatchMax, path+".batchIdle", "is %v, want at most batchMax, which is %v", a.BatchIdle, a.BatchMax)
+	d.require(a.BatchIdle <= a.BatchMax || d.isWrong(path+".batchMax"), path+".batchIdle", "is %v, want at most batchMax, which is %v", a.BatchIdle, a.BatchMax)
 }
 
 func (i *Image) check(d *decoder, path string) {

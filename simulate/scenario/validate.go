@@ -16,6 +16,7 @@ const (
 	maxBandwidth  = Bandwidth(1e15)
 	maxNodesInAll = 500_000
 	maxPods       = 10_000_000
+	maxImages     = 20_000 // also in the tag of spec.images, which does not cover images that are only named
 	maxForeign    = 10_000_000
 	maxLayer      = Size(1 << 40)
 	defaultLayer  = Size(100e6) // of images that are named but not described
@@ -44,6 +45,7 @@ type names struct {
 	path, kind string
 	hint       string // added to errors about unknown names
 	implied    bool   // unknown names are allowed: images that the file does not describe
+	unreadable bool   // the name of an entry has an error, so an unknown name may be that one
 	index      map[string]int
 	order      []string
 }
@@ -57,6 +59,7 @@ func (d *decoder) collect(path, kind string, list reflect.Value) *names {
 			item, field = item.FieldByName("Name"), ".name"
 		}
 		n, full := item.String(), itemPath(path, i)+field
+		out.unreadable = out.unreadable || n == "" && d.isWrong(full)
 		d.require(isName(n), full, "is %q, want letters, digits and any of . _ / : @ - between them, at most %d", n, maxName)
 		first, twice := out.index[n]
 		switch {
@@ -86,7 +89,7 @@ func (d *decoder) resolve(path, n, listName string) (int, bool) {
 	case !ok && list.implied && isName(n):
 		d.addImage(path, Image{Name: n, Layers: []Layer{{Digest: n, Size: defaultLayer}}})
 		return len(d.Images) - 1, true
-	case ok || d.isWrong(list.path):
+	case ok || d.isWrong(list.path) || list.unreadable:
 	case len(list.order) == 0:
 		d.require(false, path, "is %q, but there is no %s%s", n, list.kind, list.hint)
 	default:
@@ -112,6 +115,7 @@ func (d *decoder) validate() {
 	d.require(len(d.NodePools) > 0, "spec.nodePools", "is empty: there is nothing to simulate")
 	d.check("spec", spec)
 	d.validateTimeline()
+	d.require(len(d.Images) <= maxImages || d.given("spec.images"), "spec.workloads", "name %d images, want at most %d", len(d.Images), maxImages)
 	d.validateCaches()
 }
 
@@ -183,7 +187,8 @@ func (d *decoder) checkNames(path, listName string, v reflect.Value) {
 	switch {
 	case listName == "":
 	case v.Kind() == reflect.String:
-		if v.Len() > 0 || d.given(path) {
+		// A default may stand in for a field that could not be read, as the workload's name does for its image.
+		if d.given(path) || v.Len() > 0 && (!d.broken[parentOf(path)] || d.names[listName].implied) {
 			d.resolve(path, v.String(), listName)
 		}
 	default:

@@ -10,18 +10,27 @@ import (
 type timelineState struct {
 	replicas, revisions, nodes map[string]int
 	created, nodesInAll        int
-	replaced                   int // nodes
+	replaced                   int            // nodes
+	daemons                    map[string]int // by pool: the workloads that start a pod on each of its nodes
+	tooManyPods                bool           // that has been reported
 }
 
 func (d *decoder) validateTimeline() {
-	state := timelineState{replicas: map[string]int{}, revisions: map[string]int{}, nodes: map[string]int{}}
-	for _, w := range d.Workloads {
-		state.replicas[w.Name] = w.Replicas
-		state.created += w.Replicas
-	}
-	for _, p := range d.NodePools {
+	state := timelineState{replicas: map[string]int{}, revisions: map[string]int{}, nodes: map[string]int{}, daemons: map[string]int{}}
+	for i, p := range d.NodePools {
 		state.nodes[p.Name] = p.Nodes
 		state.nodesInAll += p.Nodes
+		state.created += p.Nodes * len(p.DaemonSets)
+		d.checkPods(itemPath("spec.nodePools", i)+".daemonSets", &state)
+	}
+	for i := range d.Workloads {
+		w := &d.Workloads[i]
+		state.replicas[w.Name] = w.Replicas
+		if w.Kind == DaemonSet {
+			state.replicas[w.Name] = d.addDaemonSet(w, &state)
+		}
+		state.created += state.replicas[w.Name]
+		d.checkPods(itemPath("spec.workloads", i), &state)
 	}
 	if d.isWrong("spec.timeline") {
 		return
@@ -35,7 +44,7 @@ func (d *decoder) validateTimeline() {
 		path := itemPath("spec.timeline", i)
 		d.checkTime(path+".at", d.Timeline[i].At)
 		d.checkEntry(path, d.Timeline[i], &state)
-		d.require(state.created <= maxPods, path, "makes %d pods in total, want at most %d", state.created, maxPods)
+		d.checkPods(path, &state)
 	}
 	next := map[string][]*SetImage{} // by workload: its later rollouts, the next one last
 	for _, i := range slices.Backward(order) {
@@ -46,6 +55,26 @@ func (d *decoder) validateTimeline() {
 		if p := e.PrePull; p != nil && p.Image == "" {
 			d.fillPrePull(itemPath("spec.timeline", i)+".prePull.image", p, next[p.Workload])
 		}
+	}
+}
+
+// addDaemonSet notes the pools of a DaemonSet, and returns how many pods it has at the start.
+func (d *decoder) addDaemonSet(w *Workload, state *timelineState) (pods int) {
+	for i := range d.NodePools {
+		if p := &d.NodePools[i]; p.Cluster == w.Cluster && (len(w.NodePools) == 0 || slices.Contains(w.NodePools, p.Name)) {
+			state.daemons[p.Name]++
+			pods += p.Nodes
+		}
+	}
+	return pods
+}
+
+// checkPods reports the first place at which a scenario has too many pods. A number that is out of its own range has
+// an error already.
+func (d *decoder) checkPods(path string, state *timelineState) {
+	if state.created > maxPods && !state.tooManyPods {
+		d.require(d.wrong[path+".replicas"], path, "makes %d pods in total, want at most %d", state.created, maxPods)
+		state.tooManyPods = true
 	}
 }
 
@@ -70,7 +99,7 @@ func (d *decoder) workload(name string) *Workload {
 }
 
 func (d *decoder) checkTime(path string, time time.Duration) {
-	d.require(time <= d.Horizon, path, "is %v, want at most %v, when the run ends", time, d.Horizon)
+	d.require(time <= d.Horizon || d.isWrong("spec.horizon"), path, "is %v, want at most %v, when the run ends", time, d.Horizon)
 }
 
 // checkEntry checks an entry of the timeline and applies it to the state.
@@ -107,7 +136,8 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 		}
 	}
 	if a := e.AddNodes; a != nil {
-		if _, ok := state.nodes[a.Pool]; ok {
+		if p, ok := d.names["nodePools"].index[a.Pool]; ok {
+			state.created += a.Count * (state.daemons[a.Pool] + len(d.NodePools[p].DaemonSets))
 			state.nodes[a.Pool] += a.Count
 			state.nodesInAll += a.Count
 			d.require(state.nodesInAll <= maxNodesInAll, path+".addNodes.count", "makes %d nodes in total, want at most %d", state.nodesInAll, maxNodesInAll)

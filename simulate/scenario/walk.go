@@ -29,6 +29,7 @@ type decoder struct {
 	broken   map[string]bool
 	lines    map[string]int
 	fields   map[reflect.Type][]structField
+	levels   []level // the mappings around the current value, the innermost last
 	nodes    int
 	defaults map[string][]Default
 	start    string            // spec.start
@@ -142,7 +143,7 @@ func isText(t reflect.Type) bool {
 
 func (d *decoder) list(path string, n *yaml.Node, v reflect.Value) {
 	if n.Kind != yaml.SequenceNode {
-		d.fail(path, "is a %s, want a list", kindOf(n))
+		d.wrongKind(path, n, v.Type(), "a list")
 		return
 	}
 	out := reflect.MakeSlice(v.Type(), len(n.Content), len(n.Content))
@@ -154,11 +155,15 @@ func (d *decoder) list(path string, n *yaml.Node, v reflect.Value) {
 
 // mapping reads a map. Its values have paths such as budgets[hub].
 func (d *decoder) mapping(path string, n *yaml.Node, v reflect.Value) {
-	entries, _ := d.entries(path, n)
+	entries, _ := d.entries(path, n, v.Type())
 	out := reflect.MakeMapWithSize(v.Type(), len(entries))
 	for _, e := range entries {
 		item := reflect.New(v.Type().Elem()).Elem()
-		d.value(path+"["+e.key.Value+"]", e.value, item)
+		full := path + "[" + e.key.Value + "]"
+		if !d.fillingDefault {
+			d.lines[full] = e.key.Line
+		}
+		d.value(full, e.value, item)
 		out.SetMapIndex(reflect.ValueOf(e.key.Value), item)
 	}
 	v.Set(out)
@@ -167,9 +172,9 @@ func (d *decoder) mapping(path string, n *yaml.Node, v reflect.Value) {
 type entry struct{ key, value *yaml.Node }
 
 // entries returns the fields of a mapping, or none for a field without a value. It reports fields that occur twice.
-func (d *decoder) entries(path string, n *yaml.Node) ([]entry, bool) {
+func (d *decoder) entries(path string, n *yaml.Node, t reflect.Type) ([]entry, bool) {
 	if n.Kind != yaml.MappingNode && !isNull(n) {
-		d.fail(path, "is a %s, want a mapping of fields", kindOf(n))
+		d.wrongKind(path, n, t, "a mapping of fields")
 		return nil, false
 	}
 	seen := map[string]int{}
@@ -180,7 +185,7 @@ func (d *decoder) entries(path string, n *yaml.Node) ([]entry, bool) {
 		case key.Kind != yaml.ScalarNode:
 			d.failAt(path, key.Line, "has a name that is a %s", kindOf(key))
 		case seen[key.Value] > 0:
-			d.failAt(child(path, key.Value), key.Line, "is repeated from line %d", seen[key.Value])
+			d.failAt(child(path, key.Value), key.Line, "is repeated from line %d%s", seen[key.Value], repeatHint(n, key))
 		default:
 			seen[key.Value] = key.Line
 			out = append(out, entry{key, n.Content[i+1]})
@@ -192,18 +197,24 @@ func (d *decoder) entries(path string, n *yaml.Node) ([]entry, bool) {
 // structure reads the fields of a struct. Missing fields get their defaults, or an error if they have none and are
 // required.
 func (d *decoder) structure(path string, n *yaml.Node, v reflect.Value) {
-	entries, ok := d.entries(path, n)
+	entries, ok := d.entries(path, n, v.Type())
 	if !ok {
 		return
 	}
 	fields := d.fieldsOf(v.Type())
+	d.levels = append(d.levels, level{path: path, node: n, of: v.Type()})
+	defer func() { d.levels = d.levels[:len(d.levels)-1] }()
 	given, empty := map[string]string{}, map[string]bool{}
 	for _, e := range entries {
 		name := e.key.Value
 		full := child(path, name)
 		i := slices.IndexFunc(fields, func(f structField) bool { return f.name == name })
 		if i < 0 {
-			d.failAt(full, e.key.Line, "%s", unknown(name, fields))
+			problem, meant := d.unknownField(e.key)
+			d.failAt(full, e.key.Line, "%s", problem)
+			if meant != "" && fieldOf(n, meant) == nil {
+				d.wrong[child(path, meant)] = true // that it is missing follows from this error
+			}
 			continue
 		}
 		d.lines[full] = e.key.Line
@@ -222,7 +233,9 @@ func (d *decoder) structure(path string, n *yaml.Node, v reflect.Value) {
 			continue
 		}
 		if full := child(path, f.name); f.required {
-			d.fail(full, "is missing")
+			if !d.wrong[full] {
+				d.fail(full, "is missing")
+			}
 		} else if !d.fillDefault(full, given, f, v.Field(f.index)) && empty[f.name] {
 			d.fail(full, "has no value: write one, or omit the field")
 		}
@@ -266,18 +279,6 @@ func (d *decoder) fieldsOf(t reflect.Type) []structField {
 	}
 	d.fields[t] = out
 	return out
-}
-
-// unknown returns the error for a field that does not exist. It suggests the one that was probably meant.
-func unknown(name string, fields []structField) string {
-	known := make([]string, len(fields))
-	for i, f := range fields {
-		if strings.EqualFold(f.name, name) {
-			return fmt.Sprintf("is not a known field; did you mean %s?", f.name)
-		}
-		known[i] = f.name
-	}
-	return "is not a known field; the fields are " + strings.Join(known, ", ")
 }
 
 // text reads a value of a type that parses itself.

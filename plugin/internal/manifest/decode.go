@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	strictjson "sigs.k8s.io/json"
 
+	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
@@ -25,6 +26,7 @@ type fieldError struct {
 	path    string // such as spec.template.spec.containers[0].image
 	problem string
 	value   any
+	inValue bool // the mistake is in the first line of the value, which may be below the name
 }
 
 func (e fieldError) Error() string { return e.path + " " + e.problem }
@@ -56,14 +58,11 @@ func (k knownTypes) of(u *unstructured.Unstructured) reflect.Type {
 	return goType
 }
 
-// mostEdits is the distance up to which a word counts as a misspelling: two letters that have changed places.
-const mostEdits = 2
-
 // similarKind returns the built-in kind that an object of an unknown kind probably means, or "". A kind that resembles none may
 // be one of an older or newer Kubernetes.
 func similarKind(u *unstructured.Unstructured) string {
 	typed := strings.ToLower(u.GetKind())
-	if len(typed) < len("Secret") || len(typed) > len("ValidatingAdmissionPolicyBinding")+mostEdits {
+	if len(typed) < len("Secret") || len(typed) > len("ValidatingAdmissionPolicyBinding")+input.MostEdits {
 		return "" // short words are all similar
 	}
 	version, _ := schema.ParseGroupVersion(u.GetAPIVersion()) // an invalid one is not registered
@@ -71,32 +70,11 @@ func similarKind(u *unstructured.Unstructured) string {
 		return ""
 	}
 	for _, kind := range slices.Sorted(maps.Keys(scheme.Scheme.KnownTypes(version))) {
-		if editDistance(typed, strings.ToLower(kind)) <= mostEdits {
+		if input.EditDistance(typed, strings.ToLower(kind)) <= input.MostEdits {
 			return kind
 		}
 	}
 	return ""
-}
-
-// editDistance returns how many bytes must be inserted, deleted or replaced to turn a into b.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			replace := diagonal
-			if a[i] != b[j] {
-				replace++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(replace, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }
 
 // decode fills a struct from an object as the API server does. It ignores the fields that the struct lacks, and returns an error
@@ -162,7 +140,7 @@ func locate(object map[string]any, goType reflect.Type, err error) fieldError {
 			}
 		}
 	}
-	return fieldError{path: strings.TrimPrefix(at.path, "."), problem: explain(err, at.value), value: at.value}
+	return fieldError{path: strings.TrimPrefix(at.path, "."), problem: explain(err, at.value), value: at.value, inValue: lacksPunctuation(err, at.value)}
 }
 
 // branch is a value inside of an object.
@@ -196,15 +174,20 @@ func explain(err error, value any) string {
 		switch {
 		case wrong.Type.Kind() == reflect.String && (wrong.Value == "number" || wrong.Value == "bool"):
 			return fmt.Sprintf("is a %s, want string: put it in quotes", wrong.Value)
+		case wrong.Type.Kind() == reflect.String:
+			return fmt.Sprintf("is %s, want string: check the indentation, or put it in quotes", kindOf(value))
 		case wrong.Type.Kind() == reflect.Slice:
-			return fmt.Sprintf("is %s, want a list", kindOf(value))
+			return fmt.Sprintf("is %s, want a list%s", kindOf(value), shapeHint(value))
 		case wrong.Type.Kind() == reflect.Struct || wrong.Type.Kind() == reflect.Map:
-			return fmt.Sprintf("is %s, want a mapping", kindOf(value))
+			return fmt.Sprintf("is %s, want a mapping%s", kindOf(value), shapeHint(value))
 		}
 		return fmt.Sprintf("is %s, want %s", kindOf(value), wrong.Type.Kind())
 	}
 	if errors.Is(err, resource.ErrFormatWrong) || errors.Is(err, resource.ErrSuffix) || errors.Is(err, resource.ErrNumeric) {
 		text := fmt.Sprint(value)
+		if _, isText := value.(string); !isText {
+			return fmt.Sprintf("is %s, want a quantity such as 250m or 500Mi", kindOf(value))
+		}
 		return fmt.Sprintf("is %.40q, which is not a quantity: write %s", text, quantityFor(text))
 	}
 	return "is not valid: " + err.Error()

@@ -14,7 +14,6 @@ import (
 	kubeyaml "sigs.k8s.io/yaml"
 
 	"github.com/pullpace/pace/internal/input"
-	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // document is one YAML document or one JSON value. Each is parsed alone, because a parser stops at its first error.
@@ -124,24 +123,24 @@ func (d document) tree(guard *input.YAMLGuard) (*yaml.Node, error) {
 	var root yaml.Node
 	decoder := yaml.NewDecoder(bytes.NewReader(d.text))
 	if err := decoder.Decode(&root); err != nil {
-		return nil, d.syntaxError(err)
+		return nil, d.syntaxError(guard, err)
 	}
 	// The parser returns the first node, and would leave what follows it unread.
 	var next yaml.Node
 	if err := decoder.Decode(&next); err == nil {
 		return nil, input.Error{Line: next.Line, Problem: "starts another document: put --- on a line of its own before it"}
 	} else if !errors.Is(err, io.EOF) {
-		return nil, d.syntaxError(err)
+		return nil, d.syntaxError(guard, err)
 	}
 	return root.Content[0], guard.Check(&root)
 }
 
 // value decodes a document as kubectl does, which reads YAML 1.1. The document must have passed tree.
-func (d document) value() (value any, err error) {
+func (d document) value(guard *input.YAMLGuard) (value any, err error) {
 	text := d.text
 	if !d.isJSON {
 		if text, err = kubeyaml.YAMLToJSON(text); err != nil {
-			return nil, d.syntaxError(err)
+			return nil, d.syntaxError(guard, err)
 		}
 	}
 	if err := kubejson.Unmarshal(text, &value); err != nil {
@@ -165,11 +164,10 @@ const noBreakSpace = "\u00a0"
 var likeJSON = regexp.MustCompile(`^[\[\s]*{\s*"`)
 
 // syntaxError looks for the cause of an error of the YAML parser, which may stop many lines after it.
-func (d document) syntaxError(err error) error {
-	parsed := scenario.Syntax(err)
-	wrong := input.Error{Line: parsed.Line, Problem: parsed.Problem}
-	if strings.Contains(wrong.Problem, "exceeded max depth") {
-		return input.TooDeep(wrong.Line)
+func (d document) syntaxError(guard *input.YAMLGuard, err error) error {
+	wrong := guard.Explain(d.text, d.linesAbove, err)
+	if strings.Contains(err.Error(), "exceeded max depth") {
+		return wrong
 	}
 	if likeJSON.Match(d.text) {
 		if notJSON, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(d.text, new(json.RawMessage))); ok {

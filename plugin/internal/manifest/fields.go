@@ -17,6 +17,7 @@ type unknownField struct {
 	value    any
 	siblings map[string]any // the mapping that has the field
 	allowed  structFields   // the fields that this mapping may have
+	outer    []structFields // those of the mappings around it
 }
 
 // structFields has the types of a struct's fields, by their names in JSON.
@@ -48,6 +49,7 @@ func (t fieldTables) of(structure reflect.Type) structFields {
 type fieldSurvey struct {
 	tables  fieldTables
 	unknown []unknownField
+	outer   []structFields  // of the mappings around the one that is visited
 	priced  map[string]bool // the priced fields that the object sets in their proper places
 	images  map[string]bool // the images among them
 }
@@ -86,9 +88,12 @@ func (s *fieldSurvey) visitStruct(mapping map[string]any, allowed structFields, 
 	if path != "" {
 		path += "."
 	}
+	outer := slices.Clip(s.outer)
+	s.outer = append(outer, allowed)
+	defer func() { s.outer = outer }()
 	for name, value := range mapping {
 		if allowed[name] == nil {
-			s.unknown = append(s.unknown, unknownField{path: path + name, name: name, value: value, siblings: mapping, allowed: allowed})
+			s.unknown = append(s.unknown, unknownField{path: path + name, name: name, value: value, siblings: mapping, allowed: allowed, outer: outer})
 			continue
 		}
 		if slices.Contains(pricedFields, name) && !isEmpty(value) && !inStatus(path) {

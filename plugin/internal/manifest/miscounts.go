@@ -8,6 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/plugin/cluster"
 )
 
@@ -36,7 +37,7 @@ func (s *fieldSurvey) miscount(f unknownField, kind cluster.Kind) string {
 	if meant := f.meant(name); meant != "" {
 		return "did you mean " + meant + "?"
 	}
-	if priced := closest(name, pricedFields); priced != "" && !s.priced[priced] && hasField(kind, priced) {
+	if priced := input.Closest(name, pricedFields); priced != "" && !s.priced[priced] && hasField(kind, priced) {
 		return priced + " has no effect in this place, so check the indentation"
 	}
 	if strings.Contains(f.path, ".nodeAffinity.required") {
@@ -72,7 +73,7 @@ func (f unknownField) meant(name string) string {
 	if inPricedField.MatchString(f.path) {
 		candidates = slices.Sorted(maps.Keys(f.allowed))
 	}
-	if meant := closest(name, candidates); f.allowed[meant] != nil && isEmpty(f.siblings[meant]) {
+	if meant := input.Closest(name, candidates); f.allowed[meant] != nil && isEmpty(f.siblings[meant]) {
 		return meant
 	}
 	return ""
@@ -107,22 +108,6 @@ func (s *fieldSurvey) hidesImage(value any) bool {
 		}
 	}
 	return false
-}
-
-// closest returns the candidate of which a name is most likely a misspelling, or "". Letter case and separators do not count.
-func closest(name string, candidates []string) (best string) {
-	typed := strings.ToLower(strings.ReplaceAll(strings.ReplaceAll(name, "_", ""), "-", ""))
-	fewest := mostEdits + 1
-	for _, candidate := range candidates {
-		if max(len(typed)-len(candidate), len(candidate)-len(typed)) >= fewest {
-			continue
-		}
-		if edits := editDistance(typed, strings.ToLower(candidate)); edits < fewest {
-			best = candidate
-			fewest = edits
-		}
-	}
-	return best
 }
 
 // describesPods reports whether a part of a document has a field that says how many pods there are or which images they run.

@@ -175,7 +175,10 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 func (r *Reader) errorIn(o *object, n *yaml.Node, err error) error {
 	line, remedy := o.line, ""
 	if field, ok := errors.AsType[fieldError](err); ok {
-		_, line = nodeAt(n, field.path)
+		var value *yaml.Node
+		if value, line = nodeAt(n, field.path); field.inValue {
+			line = value.Line
+		}
 		text, _ := field.value.(string)
 		remedy = r.remedy(o.at.file, text)
 	}

@@ -65,8 +65,18 @@ func NewReader(options Options) *Reader {
 	return &Reader{options: options, types: newKnownTypes(), fields: fieldTables{}, chartURLs: map[string]string{}}
 }
 
-// Read reads a file, standard input for "-", or the manifests in a folder.
+// Read reads a file, standard input for "-", the manifests in a folder, or all that a pattern such as apps/*.yaml matches.
 func (r *Reader) Read(name string, recursive bool) {
+	names, err := r.expand(name)
+	if err != nil {
+		r.addError(err)
+	}
+	for _, name := range names {
+		r.readPath(name, recursive)
+	}
+}
+
+func (r *Reader) readPath(name string, recursive bool) {
 	entries, err := r.options.ReadDir(name)
 	if err != nil || name == "-" {
 		r.readFile(name)
@@ -79,7 +89,7 @@ func (r *Reader) Read(name string, recursive bool) {
 	for _, e := range entries {
 		isManifest := slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(e.Name())))
 		if e.IsDir() && recursive {
-			r.Read(filepath.Join(name, e.Name()), recursive)
+			r.readPath(filepath.Join(name, e.Name()), recursive)
 		} else if !e.IsDir() && isManifest { // a link to a folder is not followed, because links can form a ring
 			r.readFile(filepath.Join(name, e.Name()))
 		}
@@ -181,7 +191,7 @@ func (r *Reader) addDocument(at place, d document) {
 	var value any
 	root, err := d.tree(&r.guard)
 	if err == nil {
-		value, err = d.value()
+		value, err = d.value(&r.guard)
 	}
 	if wrong, failed := errors.AsType[input.Error](err); failed {
 		if syntax, ok := errors.AsType[syntaxError](err); ok {
@@ -242,8 +252,6 @@ func pastingMistake(e syntaxError) string {
 		return ": put a plain space after the colon. This is a no-break space, probably copied from a web page"
 	case strings.HasPrefix(text, "```"):
 		return ": remove the Markdown code fence"
-	case strings.HasPrefix(text, "\t") && strings.Contains(e.cause.Problem, "any token"):
-		return ": indent with spaces, not with tabs"
 	}
 	return ""
 }

@@ -1,12 +1,17 @@
 package manifest
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/plugin/cluster"
 )
 
@@ -113,7 +118,10 @@ func (r *Reader) checkKind(o *object, n *yaml.Node, u *unstructured.Unstructured
 		if spec, _ := nodeAt(n, "spec"); describesPods(spec) {
 			s = miscounts
 		}
-		return r.report(s, o.at.errorAt(o.line, o.subject+": has no kind"))
+		return r.report(s, r.errorIn(o, n, missingKind(u)))
+	}
+	if version := u.Object["apiVersion"]; !isEmpty(version) && u.GetKind() != "" && u.GetAPIVersion() == "" {
+		return r.report(s, r.errorIn(o, n, notText("apiVersion", version)))
 	}
 	meant := similarKind(u)
 	if meant == "" {
@@ -125,6 +133,23 @@ func (r *Reader) checkKind(o *object, n *yaml.Node, u *unstructured.Unstructured
 	return r.report(s, r.errorIn(o, n, fieldError{path: "kind", problem: "is not known in " + u.GetAPIVersion() + ": did you mean " + meant + "?"}))
 }
 
+// missingKind says why an object has no kind.
+func missingKind(u *unstructured.Unstructured) error {
+	if kind := u.Object["kind"]; !isEmpty(kind) {
+		return notText("kind", kind)
+	}
+	for _, name := range slices.Sorted(maps.Keys(u.Object)) {
+		if name != "kind" && input.Misspelled(name, []string{"kind"}) != "" {
+			return fieldError{path: name, problem: "is an unknown field: did you mean kind?"}
+		}
+	}
+	return errors.New("has no kind")
+}
+
+func notText(field string, value any) error {
+	return fieldError{path: field, problem: fmt.Sprintf("is %s, want string", kindOf(value))}
+}
+
 // checkFields reports the unknown fields of an object. It returns false if one is an error.
 func (r *Reader) checkFields(o *object, n *yaml.Node, u *unstructured.Unstructured, goType reflect.Type) bool {
 	survey := surveyFields(u.Object, goType, r.fields)
@@ -133,23 +158,27 @@ func (r *Reader) checkFields(o *object, n *yaml.Node, u *unstructured.Unstructur
 	valid := true
 	reported := map[severity]int{}
 	for _, f := range survey.unknown {
-		s := invalid
+		s, why := invalid, ""
+		if counts {
+			why = survey.miscount(f, kind)
+		}
+		if why != "" {
+			s = miscounts
+		}
+		reported[s]++
+		if reported[s] > maxErrors { // finding a line takes as long as the mapping is
+			continue
+		}
 		problem := "is an unknown field"
 		remedy := ": correct it, or use --validate=warn"
-		if counts {
-			if why := survey.miscount(f, kind); why != "" {
-				s = miscounts
-				problem += ": " + why
-				remedy = " (--validate=warn accepts the field)"
-			}
+		if cause := causeOf(why, cmp.Or(afterEmptyField(o.at, n, f), survey.hint(f))); cause != "" {
+			problem += ": " + cause
+			remedy = " (--validate=warn accepts the field)"
 		}
 		if r.options.Validation.rejects(s) {
 			problem += remedy
 		}
-		reported[s]++
-		if reported[s] <= maxErrors { // finding a line takes as long as the mapping is
-			valid = r.report(s, r.errorIn(o, n, fieldError{path: f.path, problem: problem})) && valid
-		}
+		valid = r.report(s, r.errorIn(o, n, fieldError{path: f.path, problem: problem})) && valid
 	}
 	return valid
 }

@@ -100,7 +100,7 @@ func TestMistakesThatChangeTheCountAreErrors(t *testing.T) {
 		changed("template", "podTemplate"):                  "the images in it would not be counted",
 		changed("spec", "sepc"):                             "did you mean spec?",
 		changed("Deployment", "DeamonSet"):                  "did you mean DaemonSet?",
-		changed("kind", "Kind"):                             "has no kind",
+		changed("kind", "Kind"):                             "did you mean kind?",
 		workload("Job", "paralelism: 5", "", ""):            "did you mean parallelism?",
 		workload("Job", "replicas: 5", "", ""):              "did you mean parallelism?",
 		workload("CronJob", "completion: 5", "", ""):        "did you mean completions?",

@@ -1,0 +1,111 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/pullpace/pace/internal/input"
+)
+
+// level is a mapping that is being read, with the type of its fields.
+type level struct {
+	path string
+	node *yaml.Node
+	of   reflect.Type
+}
+
+func (d *decoder) fieldNames(t reflect.Type) []string {
+	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct || isText(t) {
+		return nil
+	}
+	var names []string
+	for _, f := range d.fieldsOf(t) {
+		names = append(names, f.name)
+	}
+	return names
+}
+
+// unknownField says what was probably meant by a key that the current mapping cannot have. meant is set if that is another
+// field of this mapping.
+func (d *decoder) unknownField(key *yaml.Node) (problem, meant string) {
+	const unknown = "is not a known field; "
+	known := d.fieldNames(d.levels[len(d.levels)-1].of)
+	if advice := input.MissingPunctuation(key.Value, known); advice != "" {
+		return unknown + advice, ""
+	}
+	if place := d.placeOf(key); place != "" {
+		return fmt.Sprintf("is not a known field here, but %s: check the indentation", place), ""
+	}
+	if meant := input.Misspelled(key.Value, known); meant != "" {
+		return unknown + "did you mean " + meant + "?", meant
+	}
+	return unknown + "the fields are " + strings.Join(known, ", "), ""
+}
+
+// placeOf says where nearby a field belongs: in a field above it, or in a mapping around it. It is empty if neither has it.
+func (d *decoder) placeOf(key *yaml.Node) string {
+	here := d.levels[len(d.levels)-1]
+	if here.node.Style&yaml.FlowStyle != 0 || key.Column == 0 { // in braces, or added by an option or an edit
+		return ""
+	}
+	for i := slices.Index(here.node.Content, key) - 2; i >= 0; i -= 2 {
+		above := here.node.Content[i]
+		for _, f := range d.fieldsOf(here.of) {
+			if f.name == above.Value && slices.Contains(d.fieldNames(here.of.Field(f.index).Type), key.Value) {
+				return fmt.Sprintf("one of %s in line %d", above.Value, above.Line)
+			}
+		}
+	}
+	for _, outer := range slices.Backward(d.levels[:len(d.levels)-1]) {
+		if !slices.Contains(d.fieldNames(outer.of), key.Value) {
+			continue
+		}
+		if outer.path == "" {
+			return "one at the top of the file"
+		}
+		shown, _ := d.pathInFile(outer.path)
+		return fmt.Sprintf("one of %s, not of the field in line %d", shown, d.lines[here.path])
+	}
+	return ""
+}
+
+// wrongKind reports a value that is not the list or the mapping that a field of type t wants.
+func (d *decoder) wrongKind(path string, n *yaml.Node, t reflect.Type, want string) {
+	problem := fmt.Sprintf("is a %s, want %s", kindOf(n), want)
+	first := n
+	if n.Kind == yaml.MappingNode && len(n.Content) > 0 {
+		first = n.Content[0]
+	}
+	switch advice := input.MissingPunctuation(first.Value, d.fieldNames(t)); {
+	case advice != "" && (n.Kind == yaml.ScalarNode || strings.HasPrefix(first.Value, "-")):
+		d.failAt(path, first.Line, "%s: %s", problem, advice)
+	case n.Kind == yaml.MappingNode && n.Line > d.lines[path]:
+		d.fail(path, "%s: put a dash before line %d, or check its indentation", problem, n.Line)
+	case n.Kind == yaml.SequenceNode && n.Line > d.lines[path]:
+		d.fail(path, "%s: remove the dash in line %d, or check its indentation", problem, n.Line)
+	case n.Kind == yaml.ScalarNode && slices.Contains(d.fieldNames(t), lastKey(path)):
+		d.fail(path, "%s: check the indentation", problem)
+	default:
+		d.fail(path, "%s", problem)
+	}
+}
+
+// lastKey returns "hub" for budgets[hub].
+func lastKey(path string) string {
+	return strings.TrimSuffix(path[strings.LastIndex(path, "[")+1:], "]")
+}
+
+// repeatHint names the slips that repeat a field in a block of lines.
+func repeatHint(mapping, key *yaml.Node) string {
+	if mapping.Style&yaml.FlowStyle != 0 || key.Line == mapping.Line {
+		return ""
+	}
+	return ": remove one, check the indentation, or start a new entry with a dash"
+}
