@@ -18,6 +18,7 @@ func sampleDiagnosis() Diagnosis {
 			{Part: "pods", Count: 400}, {Part: "events", Count: 90, Oldest: now.Add(-time.Hour)}, {Part: "pullbudgets", Unread: "Pace is not installed"},
 			{Part: "kubelets", Count: 2, Unread: "2 of 120 nodes were sampled, one from each pool"},
 		},
+		Waiting: []Waiting{},
 		Pulling: Pulling{Pods: 20, Nodes: 20, Causes: []Cause{
 			{Kind: "NewNodes", Workload: "logs/daemonset/agent", Pods: 10, Nodes: 10, Since: now.Add(-time.Hour), Text: "logs/daemonset/agent: 10 pods on 10 nodes (new nodes)"},
 			{Kind: "Rollout", Workload: "shop/web", Pods: 10, Nodes: 10, Since: now.Add(-time.Hour), Text: "shop/web: 10 pods on 10 nodes (rollout)"},
