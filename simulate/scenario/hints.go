@@ -46,6 +46,9 @@ func (d *decoder) unknownField(key *yaml.Node) (problem, meant string) {
 	if meant := input.Misspelled(key.Value, known); meant != "" {
 		return unknown + "did you mean " + meant + "?", meant
 	}
+	if above := emptyFieldAbove(d.levels[len(d.levels)-1].node, key); above != nil {
+		return fmt.Sprintf("%scheck the indentation, because %s in line %d is empty", unknown, above.Value, above.Line), ""
+	}
 	return unknown + "the fields are " + strings.Join(known, ", "), ""
 }
 
@@ -90,16 +93,17 @@ func (d *decoder) wrongKind(path string, n *yaml.Node, t reflect.Type, want stri
 		d.fail(path, "%s: put a dash before line %d, or check its indentation", problem, n.Line)
 	case n.Kind == yaml.SequenceNode && n.Line > d.lines[path]:
 		d.fail(path, "%s: remove the dash in line %d, or check its indentation", problem, n.Line)
-	case n.Kind == yaml.ScalarNode && slices.Contains(d.fieldNames(t), lastKey(path)):
-		d.fail(path, "%s: check the indentation", problem)
 	default:
 		d.fail(path, "%s", problem)
 	}
 }
 
-// lastKey returns "hub" for budgets[hub].
-func lastKey(path string) string {
-	return strings.TrimSuffix(path[strings.LastIndex(path, "[")+1:], "]")
+// emptyFieldAbove returns the key before another if it has no value. The later key was then probably meant to be inside it.
+func emptyFieldAbove(mapping, key *yaml.Node) *yaml.Node {
+	if i := slices.Index(mapping.Content, key); i >= 2 && isNull(mapping.Content[i-1]) && mapping.Content[i-2].Line < key.Line {
+		return mapping.Content[i-2]
+	}
+	return nil
 }
 
 // repeatHint names the slips that repeat a field in a block of lines.

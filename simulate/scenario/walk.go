@@ -163,6 +163,10 @@ func (d *decoder) mapping(path string, n *yaml.Node, v reflect.Value) {
 		if !d.fillingDefault {
 			d.lines[full] = e.key.Line
 		}
+		if above := emptyFieldAbove(n, e.key); above != nil && slices.Contains(d.fieldNames(item.Type()), e.key.Value) {
+			d.fail(full, "is a field of %s in line %d: check the indentation", above.Value, above.Line)
+			continue
+		}
 		d.value(full, e.value, item)
 		out.SetMapIndex(reflect.ValueOf(e.key.Value), item)
 	}
