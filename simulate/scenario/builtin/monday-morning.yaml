@@ -1,7 +1,8 @@
-# At 08:55, 190 nodes start behind one egress IP. At 09:00, both services scale up sixfold. The
+# 190 nodes start behind one egress IP, and five minutes later both services scale up sixfold. The
 # DaemonSets come from a registry without a rate limit. The services come from one that allows 100
-# pulls per hour, and each new node needs one or two of their images. No policy can beat the rate
-# limit. The policies differ in how many pulls are throttled, and in which pods wait.
+# pulls per hour, and each new node needs one or two of their images. Limiting the parallel pulls
+# saves throttled pulls, but no time. Pace starts the serving pods first, and needs fewer pulls
+# because it fills each node with pods of one service.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: monday-morning, story: 40 nodes become 230 behind one NAT}

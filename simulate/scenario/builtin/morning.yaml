@@ -1,5 +1,5 @@
-# Services scale up at 08:00, and an autoscaler adds nodes. Fill in your nodes, services and
-# replicas.
+# Services scale up at 08:00, and an autoscaler adds nodes. With these numbers the pulls fit into
+# the quota, so neither Pace nor the options help. Fill in your nodes, services and replicas.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: morning, story: "20 services grow at eight, and an autoscaler adds nodes for them"}

@@ -39,8 +39,8 @@ spec:
   - {at: 1m, scale: {workload: web, replicas: 650}}
   policies:
   - {name: none, unpaced: {}}
-  - {name: pods, pace: {}}
   - {name: nodes, pace: {policy: {nodes: {hold: true}}}}
+  - {name: pods, pace: {}}  # without node waves
   goals:
   - {policy: none, metric: throttled, op: ">", value: 0}
   - {policy: nodes, metric: throttled, op: "==", value: 0}

@@ -1,6 +1,6 @@
-# At 02:00, a cron job frees disk space by removing unused images, and some that are in use. At
-# 06:00, the first scale-up of the day finds the image caches of all nodes empty. With Pace, its
-# pods are placed on the few nodes that pull the image first.
+# A cron job frees disk space by removing unused images, and some that are in use. Two hours later,
+# the first scale-up of the day finds the image caches of all nodes empty. With Pace, its pods are
+# placed on the few nodes that pull the image first.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: prune-job, story: a prune job empties the caches hours before a scale-up}

@@ -1,5 +1,7 @@
-# For an hour during a scale-up, the registry lowers its rate limit to a tenth, and reports that
-# only in its headers. Pace reads the headers and holds pods. Without Pace, the pulls are throttled.
+# Just before a scale-up, the registry lowers its rate limit to a tenth for an hour, and reports
+# that only in its headers. Pace reads the headers, fills the few nodes that can pull, and holds the
+# other pods. A fixed rate that suits the usual limit is throttled, and so is a cluster without
+# pacing.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: registry-throttles, story: a registry lowers its limit to a tenth for an hour}
@@ -21,9 +23,9 @@ spec:
   workloads:
   - {name: app, image: app, replicas: 0, cold: true, class: serving}
   timeline:
-  - {at: 0s, scale: {workload: app, replicas: 400}}
+  - {at: 10m, scale: {workload: app, replicas: 400}}
   faults:
-  - {at: 20m, for: 1h, quota: {registry: hub, limit: 6}}
+  - {at: 5m, for: 1h, quota: {registry: hub, limit: 6}}
   policies:
   - {name: none, unpaced: {}}
   - {name: rate-120-an-hour, staticRate: {rate: 120/h, burst: 60}}

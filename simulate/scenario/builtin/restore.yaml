@@ -2,7 +2,7 @@
 # your nodes, services and replicas.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: restore, story: "an empty cluster starts everything at once, and all wait for one operator"}
+metadata: {name: restore, story: "an empty cluster starts everything at once, and one operator must be ready first"}
 spec:
   nodePools: [{name: nodes, nodes: 30, cold: true}]
   workloads:

@@ -1,7 +1,7 @@
-# Two clusters share one account and roll out in the same hour, and each needs more pulls than the
-# account allows. Neither knows what the other has released. If each uses a sixth of the remaining
-# quota, minus one, both get equal shares. Alternatively each is capped at half, which is strict but
-# wastes the quota that the other does not need.
+# Two clusters share one account and scale up in the same hour. Together they need more than twice
+# the pulls that the account allows, and neither knows what the other has released. If each uses a
+# sixth of the remaining quota, minus one, both get equal shares. Alternatively each is capped at
+# half, which is strict but wastes the quota that the other does not need.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: two-clusters, story: two clusters pull on one account}
