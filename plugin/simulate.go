@@ -34,6 +34,8 @@ type simulateOptions struct {
 	html    string
 	explain bool
 	list    bool
+	// findLimit asks for trials even in a large scenario.
+	findLimit bool
 }
 
 func newSimulate(s *session) *cobra.Command {
@@ -77,6 +79,7 @@ func newSimulate(s *session) *cobra.Command {
 	cmd.Flags().StringVar(&o.html, "html", "", `also write a self-contained HTML report with charts to this file; with "-", print the report instead of the table`)
 	cmd.Flags().BoolVar(&o.explain, "explain", false, "show the default values that the scenario uses and where each comes from, without simulating")
 	cmd.Flags().BoolVar(&o.list, "list", false, "list the built-in scenarios; with a scenario's name, print its YAML")
+	cmd.Flags().BoolVar(&o.findLimit, "find-limit", false, "find what limits the result even if the scenario is large; this reruns one policy up to about 20 times")
 	cmd.AddCommand(newSweep(s), newSolve(s), newImport(s), newRecord(s), newReplay(s))
 	return cmd
 }
@@ -89,7 +92,7 @@ func (o *simulateOptions) run(ctx context.Context, files []string) error {
 	missed := 0
 	for i, sc := range all {
 		o.s.noteMemory(sc.Metadata.Name, memoryFor(sc))
-		result, err := o.s.runScenario(ctx, sc)
+		result, err := o.s.runScenario(ctx, sc, o.trials())
 		if err != nil {
 			return err
 		}
@@ -100,6 +103,17 @@ func (o *simulateOptions) run(ctx context.Context, files []string) error {
 		missed += result.Missed()
 	}
 	return exitIf(nil, missed > 0, ExitHold)
+}
+
+// trials says whether to look for what limits the result. Only the sentences of the answer use that, and JSON has none.
+func (o *simulateOptions) trials() simulate.Trials {
+	switch {
+	case o.html == "" && (o.out == "json" || o.out == "yaml" || o.out == "name"):
+		return simulate.NoTrials
+	case o.findLimit:
+		return simulate.AllTrials
+	}
+	return simulate.CheapTrials
 }
 
 func (o *simulateOptions) showResult(result report.Result, sc *scenario.Scenario, file string) error {
@@ -121,7 +135,7 @@ func (o *simulateOptions) showResult(result report.Result, sc *scenario.Scenario
 }
 
 // nextCommand returns a command that the user may want next. If a goal is missed, it finds the smallest limit that meets
-// it. Else it writes the report as a page.
+// it. Else it runs the trials that were left out, saves a built-in scenario for editing, or writes the report as a page.
 func (o *simulateOptions) nextCommand(r report.Result, sc *scenario.Scenario, file string) string {
 	if file == "-" {
 		return "" // standard input cannot be read again
@@ -134,10 +148,20 @@ func (o *simulateOptions) nextCommand(r report.Result, sc *scenario.Scenario, fi
 		goal := g.Metric + " " + g.Op + " " + strconv.FormatFloat(g.Value, 'f', -1, 64)
 		return o.s.env.program() + shell.Command(" simulate solve %s --policy %s --path %s --goal %s", file, g.Policy, limitPath(sc, limiter), goal)
 	}
-	if o.html == "" {
+	switch {
+	case r.TooLargeForTrials:
+		return o.s.env.program() + shell.Command(" simulate %s --find-limit", file)
+	case isBuiltIn(file):
+		return o.s.env.program() + shell.Command(" simulate --list %s > %s", file, file+".yaml")
+	case o.html == "":
 		return o.s.env.program() + shell.Command(" simulate %s --html report.html", file)
 	}
 	return ""
+}
+
+func isBuiltIn(name string) bool {
+	builtIn, _ := scenario.BuiltIn() // scenarioText has reported any error
+	return slices.ContainsFunc(builtIn, func(s scenario.Story) bool { return s.Name == name })
 }
 
 // limiterOf returns which limit of a registry slows the policy down. Empty: none does, or this is an option of the
@@ -334,7 +358,7 @@ func (s *session) noteMemory(what string, need int64) {
 }
 
 // runScenario runs a scenario. If that takes long, it says how far it is.
-func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario) (report.Result, error) {
+func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, trials simulate.Trials) (report.Result, error) {
 	defer memory.Settle(&sc.Spec, min(runtime.GOMAXPROCS(0), max(sc.Spec.Replications, 1)))()
 	var ended, runs atomic.Int64
 	var telling sync.WaitGroup
@@ -350,7 +374,7 @@ func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario) (repor
 			return false, nil
 		})
 	})
-	return simulate.Run(ctx, sc, simulate.Options{Version: s.env.Version, Now: s.env.Now, Progress: func(done, total int) {
+	return simulate.Run(ctx, sc, simulate.Options{Version: s.env.Version, Now: s.env.Now, Trials: trials, Progress: func(done, total int) {
 		runs.Store(int64(total))
 		ended.Store(int64(done))
 	}})

@@ -75,11 +75,11 @@ func refreshed(shown, printed string) string {
 	})
 }
 
-// shortened returns as many of the first lines that were printed as the guide shows before its dots.
+// shortened returns as many of the first paragraphs that were printed as the guide shows before its dots.
 func shortened(shown, printed string) string {
-	lines := strings.SplitAfter(printed, "\n")
-	if count := strings.Count(shown, "\n") - 1; strings.HasSuffix(shown, "\n...\n") && strings.Count(shown, "\n...") == 1 && count < len(lines) {
-		return strings.Join(lines[:count], "") + "...\n"
+	paragraphs := strings.Split(printed, "\n\n")
+	if count := strings.Count(shown, "\n\n") + 1; strings.HasSuffix(shown, "\n...\n") && strings.Count(shown, "\n...") == 1 && count < len(paragraphs) {
+		return strings.Join(paragraphs[:count], "\n\n") + "\n...\n"
 	}
 	return printed
 }
@@ -110,7 +110,7 @@ func showsWhatIsPrinted(t *testing.T, guide string) {
 	for _, c := range shown {
 		h := simulateHarness(t, map[string]string{"first.yaml": first})
 		h.expect(h.run(c.args...), ExitOK)
-		if strings.Contains(h.out.String(), "later than without") { // the first promise holds in our own examples too
+		if strings.Contains(h.out.String(), "makes this worse") { // the first promise holds in our own examples too
 			t.Errorf("%s: pods wait longer with Pace", strings.Join(c.args, " "))
 		}
 		if alike(c.said, h.out.String()) {

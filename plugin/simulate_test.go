@@ -3,6 +3,7 @@ package plugin
 import (
 	"encoding/json"
 	"io/fs"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -59,12 +61,12 @@ func TestSimulate(t *testing.T) {
 		words []string
 		not   string
 	}{
-		"goals are met":       {[]string{"wave.yaml"}, ExitOK, []string{"wave: all 2 goals are met", "POLICY", "none", "two", "Docker Hub, 10 a minute", "next", "kubectl pace simulate wave.yaml --html"}, ""},
+		"goals are met":       {[]string{"wave.yaml"}, ExitOK, []string{"wave: all 2 goals are met", "POLICY", "none", "two", "Docker Hub allows 10 pulls a minute", "next", "kubectl pace simulate wave.yaml --html"}, "sha256"},
 		"a goal is missed":    {[]string{"missed.yaml"}, ExitHold, []string{"1 of 2 goals missed", "MISSED", "kubectl pace simulate solve missed.yaml --policy two --path 'registries[hub].limiters[0].limit' --goal 'throttled < 0'"}, ""},
 		"two files":           {[]string{"wave.yaml", "missed.yaml"}, ExitHold, []string{"all 2 goals are met", "1 of 2 goals missed"}, ""},
 		"one policy":          {[]string{"missed.yaml", "--policy", "none"}, ExitOK, []string{"its goal is met", "none"}, "two"},
 		"another seed":        {[]string{"wave.yaml", "--seed", "9", "--replications", "3"}, ExitOK, []string{"seed 9, 3 runs of each policy", "over all 3"}, ""},
-		"wide":                {[]string{"wave.yaml", "-o", "wide"}, ExitOK, []string{"WITH RESERVE", "429 RESPONSES", "registries[hub].limiters[0]"}, ""},
+		"wide":                {[]string{"wave.yaml", "-o", "wide"}, ExitOK, []string{"sha256", "RELAXED FOR POLICY two", "met: 0", "WITH RESERVE", "429 RESPONSES", "registries[hub].limiters[0]"}, ""},
 		"names":               {[]string{"wave.yaml", "-o", "name"}, ExitOK, []string{"none\ntwo\n"}, "POLICY"},
 		"no file":             {nil, ExitUsage, []string{"specify a scenario"}, ""},
 		"no such file":        {[]string{"gone.yaml"}, ExitError, []string{"gone.yaml", "simulate --list"}, ""},
@@ -85,6 +87,49 @@ func TestSimulate(t *testing.T) {
 				t.Errorf("says %q:\n%s", tc.not, h.out.String())
 			}
 		})
+	}
+}
+
+// A reader of the first five lines learns what was simulated, whether Pace helps, and at what price.
+func TestBuiltInAnswersFitTheFirstScreen(t *testing.T) {
+	t.Parallel()
+	stories, err := scenario.BuiltIn()
+	if err != nil {
+		t.Fatal(err)
+	}
+	opening := regexp.MustCompile(`(?s)\ASimulated: .*\nPace (changes nothing|makes this worse|.*delays others|.*\nPrice: )`)
+	for _, story := range stories {
+		t.Run(story.Name, func(t *testing.T) {
+			t.Parallel()
+			h := simulateHarness(t, nil)
+			h.expect(h.run("simulate", story.Name), ExitOK, "What limits you", "Try next: ", "simulate --list "+story.Name+" > "+story.Name+".yaml")
+			lines := strings.Split(h.out.String(), "\n")
+			if first := strings.Join(lines[:5], "\n"); !opening.MatchString(first) {
+				t.Errorf("the answer begins with\n%s", first)
+			}
+			for _, line := range lines {
+				if len(line) > 100 {
+					t.Errorf("%d columns: %s", len(line), line)
+				}
+			}
+		})
+	}
+}
+
+func TestTrialsRunOnlyWhereTheyAreShown(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		options simulateOptions
+		want    simulate.Trials
+	}{
+		"a table":         {simulateOptions{out: "table"}, simulate.CheapTrials},
+		"on request":      {simulateOptions{out: "wide", findLimit: true}, simulate.AllTrials},
+		"JSON":            {simulateOptions{out: "json", findLimit: true}, simulate.NoTrials},
+		"JSON and a page": {simulateOptions{out: "json", html: "report.html"}, simulate.CheapTrials},
+	} {
+		if got := tc.options.trials(); got != tc.want {
+			t.Errorf("%s: got %d, want %d", name, got, tc.want)
+		}
 	}
 }
 

@@ -46,21 +46,23 @@ spec:
 %s`, seed, seed, option, few, room, few+pods*growth/room*5/4+1, lines, timeline)
 }
 
-// TestTheFirstLinesSayWhatIsWorse plays mornings and looks into the figures for what is more than 5 % worse with Pace. Waits
-// are compared after 30 s more on both sides. The first three lines must speak of each.
-func TestTheFirstLinesSayWhatIsWorse(t *testing.T) {
+// TestWhatIsWorseOnAMorningIsSaid plays mornings and looks into the figures for what is more than 5 % worse with Pace. Waits
+// are compared after 30 s more on both sides. The details must speak of each, and the result or its price of a much
+// longer wait and of restarts.
+func TestWhatIsWorseOnAMorningIsSaid(t *testing.T) {
 	t.Parallel()
 	found := map[string]bool{}
 	for seed := range uint64(12) {
 		r := run(t, decoded(t, morning(seed)), simulate.Options{})
 		alone, pace := r.Policies[0], r.Policies[1]
-		first := strings.Join(r.Answer()[:min(3, len(r.Answer()))], "\n")
+		details := strings.Join(r.Details(), "\n")
+		first := strings.Join(r.Answer()[1:3], "\n")
 		expect := func(worse bool, words, what string) {
 			if !worse {
 				return
 			}
-			if found[words] = true; !regexp.MustCompile(words).MatchString(first) {
-				t.Errorf("morning %d: %s, and nobody learns of it:\n%s", seed, what, first)
+			if found[words] = true; !regexp.MustCompile(words).MatchString(details) {
+				t.Errorf("morning %d: %s, and nobody learns of it:\n%s", seed, what, details)
 			}
 		}
 		a, b := alone.PodReadySeconds, pace.PodReadySeconds
@@ -69,7 +71,13 @@ func TestTheFirstLinesSayWhatIsWorse(t *testing.T) {
 				expect((*waits[1]+30)/(*waits[0]+30) > 1.05, "Worse with Pace: [^;\n]*wait", fmt.Sprintf("the %s wait is %s instead of %s", name, report.Span(waits[1]), report.Span(waits[0])))
 			}
 		}
-		expect(pace.ThrottledAttempts > alone.ThrottledAttempts, "throttled instead of", "more pulls are refused")
+		if a.Mean != nil && b.Mean != nil && *b.Mean > 1.2**a.Mean+60 && !regexp.MustCompile("makes this worse|delays others").MatchString(first) {
+			t.Errorf("morning %d: the mean wait is %s instead of %s, but the answer is:\n%s", seed, report.Span(b.Mean), report.Span(a.Mean), first)
+		}
+		if float64(pace.Restarts) > 1.05*float64(alone.Restarts) && !strings.Contains(first, " pod restart") {
+			t.Errorf("morning %d: %d restarts instead of %d, but the answer is:\n%s", seed, pace.Restarts, alone.Restarts, first)
+		}
+		expect(float64(pace.ThrottledAttempts) > 1.05*float64(alone.ThrottledAttempts), "throttled pulls? instead of", "more pulls are refused")
 		restarts, before := int64(0), int64(0)
 		for i, w := range pace.Workloads {
 			restarts, before = restarts+w.Restarts, before+alone.Workloads[i].Restarts

@@ -43,18 +43,12 @@ func TestNewNodesWaitForTheirDaemonSets(t *testing.T) {
 	}
 }
 
-// TestAnUpgradeIsAnsweredInThreeLines: how long, how many refusals, and what would help.
-func TestAnUpgradeIsAnsweredInThreeLines(t *testing.T) {
+// TestAnUpgradeIsAnswered: what limits it, and what would help.
+func TestAnUpgradeIsAnswered(t *testing.T) {
 	t.Parallel()
-	r := run(t, story(t, "node-upgrade"), simulate.Options{})
-	answer := r.Answer()
-	first, all := strings.Join(answer[:3], "\n"), strings.Join(answer, "\n")
-	for _, text := range []string{"With Pace", "; without it, after", "throttled instead of", "What limits you: Docker Hub, 100 an hour per egress IP. "} {
-		if !strings.Contains(first, text) {
-			t.Errorf("the first three lines do not say %q:\n%s", text, first)
-		}
-	}
-	for _, text := range []string{"With a login: ", "With a mirror: ", "With peers: "} {
+	r := run(t, story(t, "node-upgrade"), simulate.Options{Trials: simulate.CheapTrials})
+	all := strings.Join(r.Answer(), "\n")
+	for _, text := range []string{"throttled instead of", ": the rate limit of Docker Hub. ", "With a login: ", "With a mirror: ", "With peers: ", `Try next: the option "a mirror"`} {
 		if !strings.Contains(all, text) {
 			t.Errorf("the answer does not say %q:\n%s", text, all)
 		}
@@ -124,29 +118,20 @@ func TestARunGoesOnUntilImagesAreThere(t *testing.T) {
 	}
 }
 
-// TestTheAnswerNamesWhatLimits: each file is short of one thing only.
-func TestTheAnswerNamesWhatLimits(t *testing.T) {
+func TestTheAnswerSaysWhatFiguresDoNot(t *testing.T) {
 	t.Parallel()
-	const nodes, cold = "nodePools: [{name: p, nodes: 5}], ", "workloads: [{name: app, count: 10, replicas: 1, cold: true}]"
-	const images = "workloads: [{name: app, count: 30}], timeline: [{at: 1h, prePull: {workload: app, nodes: 100%}}], "
+	const images = "nodePools: [{name: p, nodes: 5}], workloads: [{name: app, count: 30}], timeline: [{at: 1h, prePull: {workload: app, nodes: 100%}}], "
 	for spec, want := range map[string]string{
-		"nodePools: [{name: p, nodes: 1}], workloads: [{name: job, kind: Job, replicas: 50, imagePullPolicy: Always, cold: true}]":       "What limits you: the kubelets' own pull rate limit",
-		"nodePools: [{name: p, nodes: 5, nic: 10Mbps}], " + cold:                                                                         "What limits you: how fast images reach nodes (network",
-		"nodePools: [{name: p, nodes: 1, podsPerNode: 4, warm: [app]}], workloads: [{name: app, replicas: 9, cold: true}]":               "What limits you: nodes",
-		"nodePools: [{name: p, nodes: 20, warm: [app]}], workloads: [{name: app, replicas: 2000, cold: true}]":                           "What limits you: how fast the control plane",
-		nodes + "workloads: [{name: app}], timeline: [{at: 0s, scale: {workload: app, replicas: 500}}]":                                  "What limits you: how fast the control plane",
-		nodes + "workloads: [{name: app, replicas: 5, cold: true, startup: {constant: 3m}}]":                                             "What limits you: how long the applications take",
-		nodes + cold + ", faults: [{at: 0s, for: 30m, outage: {registry: hub, mode: Timeout}}]":                                          "What limits you: a registry that is down",
-		nodes + cold + ", horizon: 1h, registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 0, window: 1h}]}]": "What limits you: Docker Hub, 0 an hour",
-		nodes + cold + ", policies: [{name: none, unpaced: {}}, {name: pace, pace: {budgets: {hub: {share: {maxPerWindow: 4}}}}}]":       "What limits you: Pace itself",
 		"clusters: [a, b], nodePools: [{name: a, cluster: a, nodes: 1}, {name: b, cluster: b, nodes: 120}], workloads: [{name: app, cluster: b, replicas: 120, cold: true}], " +
 			"policies: [{name: pace, pace: {policy: {maxGatedPerNamespace: 5}}}]": "others started without being paced in cluster b",
 		// 150 pulls at 100 an hour: the last one begins an hour after the first.
-		nodes + images + "horizon: 90m":     "images are still missing after 1 hour 30 minutes",
-		nodes + images + "options: [peers]": "all images are pulled after 1 hour",
+		images + "horizon: 90m":     "images are still missing after 1 hour 30 minutes",
+		images + "options: [peers]": "all images are pulled after 1 hour",
+		// Each of 3 kubelets gets 200 pods at once, and allows a burst of 10 pulls.
+		"policies: [{name: none, unpaced: {}}], cluster: {createQPS: 0, bindQPS: 0}, registries: [{name: r, host: registry.example.com}], nodePools: [{name: ci, nodes: 3, podsPerNode: 250, kubelet: {provider: EKS}}], " +
+			"workloads: [{name: task, kind: Job, replicas: 600, cold: true, imagePullPolicy: Always}]": "Kubelets reject a pull for 570 pods",
 	} {
-		answer := run(t, decoded(t, "{apiVersion: pullpace.dev/v1alpha1, kind: Scenario, metadata: {name: short}, spec: {"+spec+"}}"), simulate.Options{}).Answer()
-		if all := strings.Join(answer, "\n"); !strings.Contains(strings.Join(answer[:min(3, len(answer))], "\n"), want) || strings.Contains(all, "less than a second") {
+		if all := answerTo(t, spec); !strings.Contains(all, want) || strings.Contains(all, "less than a second") {
 			t.Errorf("%s\nwant %q in\n%s", spec, want, all)
 		}
 	}

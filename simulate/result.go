@@ -1,10 +1,8 @@
 package simulate
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -165,34 +163,6 @@ func wastefulMirror(spec *scenario.Spec, p scenario.Policy) string {
 		}
 	}
 	return ""
-}
-
-// limitInWords says whose limit it is, how much it allows, and who shares it.
-func limitInWords(r *scenario.Registry, l scenario.Limiter) string {
-	name, amount := r.Host, fmt.Sprintf("%d at a time", l.Limit)
-	if name == "docker.io" {
-		name = "Docker Hub"
-	}
-	switch {
-	case l.Type == scenario.TokenBucket:
-		amount = fmt.Sprintf("%d %s, %d at once", l.Rate.Units, every(l.Rate.Every), l.Burst)
-	case l.Windowed():
-		amount = fmt.Sprintf("%d %s", l.Limit, every(l.Window))
-	}
-	scope := map[scenario.Scope]string{scenario.PerAccount: " per user", scenario.PerRegistry: " for all clients together"}[l.Per]
-	return name + ", " + amount + cmp.Or(scope, " per egress IP")
-}
-
-func every(d time.Duration) string {
-	text := report.Lasting(d.Seconds())
-	switch unit, one := strings.CutPrefix(text, "1 "); {
-	case !one || strings.Contains(unit, " "):
-		return "in " + text
-	case unit == "hour":
-		return "an hour"
-	default:
-		return "a " + unit
-	}
 }
 
 // reserve returns how much of a limit the least urgent workload must leave to others, by the PullBudget.

@@ -16,7 +16,7 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// Options say how to run. They do not change results, except for how long they took.
+// Options say how to run. They change no figure of a result, except for how long it took.
 type Options struct {
 	// Workers is the number of runs at the same time; 0: one for each processor.
 	Workers int
@@ -26,6 +26,8 @@ type Options struct {
 	Progress func(done, total int)
 	// Now is the clock that measures how long the simulation took; nil: that of the machine.
 	Now func() time.Time
+	// Trials says whether the scenario is run again to find what limits its result.
+	Trials Trials
 }
 
 // Run runs all policies of a scenario from scenario.Decode. If the context ends, it returns early with the cause.
@@ -46,7 +48,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, e
 	r := report.Result{
 		Scenario: s.Metadata.Name, ScenarioSHA256: fmt.Sprintf("%x", sha256.Sum256(text)), Version: o.Version,
 		Seed: s.Spec.Seed, Replications: replications(&s.Spec), HorizonSeconds: s.Spec.Horizon.Seconds(),
-		Policies: []report.Policy{}, Goals: []report.Goal{},
+		Policies: []report.Policy{}, Goals: []report.Goal{}, Setting: setting(&s.Spec),
 	}
 	log := sha256.New()
 	for _, v := range variants {
@@ -76,7 +78,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, e
 	if r.WallSeconds > 0 {
 		r.EventsPerSecond = float64(r.Events) / r.WallSeconds
 	}
-	return r, nil
+	return withTrials(ctx, r, &s.Spec, o.Trials)
 }
 
 // Check returns an error for each policy that cannot be simulated.

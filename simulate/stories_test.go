@@ -1,6 +1,7 @@
 package simulate_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,6 +50,26 @@ func show(v *float64) any {
 	return *v
 }
 
+// Demand is twice the quota for twelve windows, and Pace gives up after six.
+func TestDemandAboveSupplyIsReported(t *testing.T) {
+	t.Parallel()
+	notes := run(t, story(t, "demand-above-supply"), simulate.Options{}).Policies[1].Notes
+	if !strings.Contains(strings.Join(notes, "\n"), "demand exceeded the registry's rate limit") {
+		t.Errorf("the notes are %q", notes)
+	}
+}
+
+// A fault at a time without pulls would show nothing.
+func TestEachFaultOfTheGameDayMeetsARolloutOrAScaleUp(t *testing.T) {
+	t.Parallel()
+	spec := story(t, "game-day").Spec
+	for _, f := range spec.Faults {
+		if !slices.ContainsFunc(spec.Timeline, func(e scenario.Entry) bool { return e.At == f.At && (e.SetImage != nil || e.Scale != nil) }) {
+			t.Errorf("nothing happens during the fault at %v", f.At)
+		}
+	}
+}
+
 // 10 nodes miss a mirror at once, and it fetches 5 GB ten times through 1 Gbit/s: 400 s in place of 40.
 func TestTheAnswerRecommendsACanaryForAMirrorWithoutSingleFlight(t *testing.T) {
 	t.Parallel()
@@ -68,7 +89,7 @@ spec:
 		if err != nil {
 			t.Fatal(err)
 		}
-		result, err := simulate.Run(t.Context(), s, simulate.Options{Workers: 1})
+		result, err := simulate.Run(t.Context(), s, simulate.Options{Workers: 1, Trials: simulate.CheapTrials})
 		if err != nil {
 			t.Fatal(err)
 		}

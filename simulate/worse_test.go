@@ -134,13 +134,13 @@ func isWorse(path string, with, without float64) bool {
 }
 
 // The figures are read from the JSON, as a script would read them, and not with the code that writes the answer.
-func TestNoFigureIsWorseWithPaceUnlessTheFirstLineSaysSo(t *testing.T) {
+func TestNoFigureIsWorseWithPaceUnlessTheDetailsSaySo(t *testing.T) {
 	t.Parallel()
 	seen, unchanged := map[string]bool{}, 0
 	for seed := range uint64(60) {
 		r := run(t, decoded(t, anyScenario(seed)), simulate.Options{})
-		answer := r.Answer()
-		changesNothing := strings.Contains(strings.Join(answer, " "), "changes nothing")
+		details := strings.Join(r.Details(), "\n")
+		changesNothing := strings.Contains(strings.Join(r.Answer(), " "), "changes nothing")
 		if changesNothing {
 			unchanged++
 		}
@@ -161,8 +161,8 @@ func TestNoFigureIsWorseWithPaceUnlessTheFirstLineSaysSo(t *testing.T) {
 				continue
 			}
 			seen[words] = true
-			if !regexp.MustCompile(`^Worse with Pace: .*(` + words + `)`).MatchString(answer[0]) {
-				t.Errorf("seed %d: %s is %v instead of %v, but the first line is:\n%s", seed, path, with, without[path], answer[0])
+			if !regexp.MustCompile(`^Worse with Pace: .*(` + words + `)`).MatchString(details) {
+				t.Errorf("seed %d: %s is %v instead of %v, but the details are:\n%s", seed, path, with, without[path], details)
 			}
 		}
 	}

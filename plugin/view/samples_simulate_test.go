@@ -57,7 +57,9 @@ func sampleSimulation() Simulation {
 				report.Over([]report.Policy{alone, simulatedRun("none", 38000, 9*time.Minute, 1000, 0, bound)}),
 				report.Over(runs),
 			},
-			Goals: []report.Goal{checked("pace", "throttled", "==", 0, runs...), checked("pace", "podReadySeconds.p95", "<=", 1500, runs...)},
+			Setting: "2 Deployments on 1,200 nodes start 1,000 pods; Docker Hub allows 100 pulls an hour per egress IP",
+			Trials:  []report.Trial{{Limit: "the rate limit of Docker Hub", Change: "without it", Advice: "a pull-through cache", Outcome: simulatedRun("pace", 0, 0, 100, 0, report.Bound{})}},
+			Goals:   []report.Goal{checked("pace", "throttled", "==", 0, runs...), checked("pace", "podReadySeconds.p95", "<=", 1500, runs...)},
 		},
 		Next: "kubectl pace simulate solve monday.yaml --policy pace --path 'registries[hub].limiters[0].limit' --goal 'podReadySeconds.p95 <= 1500'",
 	}

@@ -17,6 +17,9 @@ type Simulation struct {
 // maxRows is how many rows the tables of workloads and steps show.
 const maxRows = 30
 
+// fixedColumns is how many columns of figures stay in the table of policies, however narrow the page is.
+const fixedColumns = 2
+
 // Defaulted is the answer of `simulate --explain`: the fields that a scenario leaves out, with their defaults.
 type Defaulted struct {
 	Scenario string           `json:"scenario,omitempty"` // empty if no file was named: these are the defaults of every scenario
@@ -42,38 +45,66 @@ type Story struct {
 	Story string `json:"story"`
 }
 
-// SimulationPage shows the answer in a sentence, then the figures of each policy and the goals.
+// SimulationPage shows the answer in sentences, then the figures of each policy and the goals. Small differences, the meaning
+// of the columns, the goals that are met and the hash are left to `-o wide`.
 func SimulationPage(w io.Writer, s Simulation, st Style) error {
-	p := page{style: st}
+	p := fitted(st)
 	for _, text := range s.Answer() {
 		p.unabridged(text)
 	}
 	p.blank()
-	p.line("%s: %s", s.Scenario, s.verdict())
-	took := when(s.WallSeconds > 0, fmt.Sprintf(" in %.1fs", s.WallSeconds))
-	p.line("seed %d, %s of each policy, %s events%s", s.Seed, Noun(s.Replications, "run"), report.Grouped(s.Events), took)
-	p.blank()
-	s.policies(&p)
-	p.blank()
-	for _, policy := range s.Policies {
-		if text := strings.TrimSpace(policy.Nodes() + " " + policy.Waited()); text != "" && (policy.Option == "" || st.Wide) {
-			p.line("policy %s", policy.Name+": "+text)
-		}
+	s.policies(p)
+	s.clusters(p)
+	s.steps(p)
+	if st.Wide {
+		s.details(p)
+		s.trials(p)
+		s.workloads(p)
 	}
-	s.clusters(&p)
-	s.workloads(&p)
-	s.steps(&p)
 	p.blank()
+	p.line("%s: %s", s.Scenario, s.verdict())
+	s.goals(p)
+	p.repeated("note", s.notes(), "")
+	took := when(s.WallSeconds > 0, fmt.Sprintf(" in %.1fs", s.WallSeconds))
+	p.field("run", "seed %d, %s of each policy, %s events%s", s.Seed, Noun(s.Replications, "run"), report.Grouped(s.Events), took)
+	if st.Wide {
+		p.field("trust", "docs/fidelity.md says what is modelled, and how the simulator compares with a cluster")
+		p.field("log", "sha256 %s", s.LogSHA256)
+	} else {
+		p.field("more", "-o wide explains the columns, and shows every difference, goal and workload")
+	}
+	if s.Next != "" {
+		p.nextCommand("%s", s.Next)
+	}
+	return p.flush(w)
+}
+
+// goals lists the goals that are missed, and with `-o wide` all.
+func (s Simulation) goals(p *page) {
+	shown := s.Result
+	shown.Goals = Where(s.Goals, func(g report.Goal) bool { return p.style.Wide || !g.Met })
 	name := "goal"
-	for _, g := range s.Goals {
+	for _, g := range shown.Goals {
 		p.field(name, "%s  %s  %s", g.Policy, g.Sentence(), painted{g.Outcome(s.Replications), goodIf(g.Met, bad)})
 		name = ""
 	}
-	p.repeated("note", s.notes(), "")
-	p.field("trust", "see docs/fidelity.md for what is modelled, and how the simulator compares with a real cluster")
-	p.field("log", "sha256 %s", s.LogSHA256)
-	p.optional("next", s.Next)
-	return p.flush(w)
+	p.optional("note", shown.GoalNote())
+}
+
+func (s Simulation) details(p *page) {
+	for i, text := range s.Details() {
+		if i == 0 {
+			p.blank()
+		}
+		p.unabridged(text)
+	}
+}
+
+// trials shows the runs that were made to find what limits the result.
+func (s Simulation) trials(p *page) {
+	base, _ := s.TrialPolicy()
+	heads := []string{"RELAXED FOR POLICY " + base.Name, "HOW", ">LONGEST WAIT"}
+	p.section(rows(heads, s.Trials, func(t report.Trial) []any { return []any{t.Limit, t.Change, t.Outcome.Told("podReadySeconds.max")} }))
 }
 
 // unabridged adds a line of any length. Each argument of a line is cut if it is long, which would hide something worse.
@@ -82,22 +113,25 @@ func (p *page) unabridged(text string) {
 	p.line("%s"+strings.Repeat(" %s", len(words)-1), words...)
 }
 
-// policies shows the figures of each policy, and says what each column means.
+// policies shows the figures of each policy, and with `-o wide` what each column means.
 func (s Simulation) policies(p *page) {
 	columns := Where(s.Table(), func(c report.Column) bool { return p.style.Wide || !c.Detail })
 	t := table{heads: []string{"POLICY"}}
 	widest := 0
-	for _, c := range columns {
-		t.heads = append(t.heads, ">"+c.Head)
+	for i, c := range columns {
+		t.heads = append(t.heads, when(i >= fixedColumns, "?")+">"+c.Head)
 		widest = max(widest, len(c.Head))
 	}
 	for i, policy := range s.Policies {
 		t.row(append([]any{policy.Name}, Each(columns, func(c report.Column) any { return c.Cells[i] })...)...)
 	}
 	p.table(t)
+	if !p.style.Wide {
+		return
+	}
 	p.blank()
 	for _, c := range columns {
-		p.line("%s", painted{fmt.Sprintf("%-*s  %s", widest, c.Head, c.Meaning), faint})
+		p.write(widest+len(gap), p.format("%-*s%s", widest+len(gap), c.Head, painted{c.Meaning, faint}))
 	}
 }
 
@@ -130,12 +164,9 @@ func (s Simulation) clusters(p *page) {
 	p.section(t)
 }
 
-// workloads shows when each workload was complete, where it stands and how often it restarted, with `-o wide` only.
+// workloads shows when each workload was complete, where it stands and how often it restarted.
 func (s Simulation) workloads(p *page) {
 	for _, b := range s.Breakdowns() {
-		if !p.style.Wide {
-			return
-		}
 		t := table{heads: []string{"WORKLOAD"}}
 		for _, policy := range s.Policies {
 			t.heads = append(t.heads, ">"+b.Title+", "+policy.Name)
@@ -155,14 +186,14 @@ func (p *page) moreRows(more int) {
 	}
 }
 
-// steps shows how long each gate of a Rollout waited, and why. With `-o wide` it shows all steps.
+// steps shows the gates at which a Rollout was held, and why. With `-o wide` it shows all steps.
 func (s Simulation) steps(p *page) {
-	t := table{heads: []string{"POLICY", "ROLLOUT", "IMAGE", ">STEP", "DOES", ">PODS", ">STARTED", ">WAITED", ">WENT ON", ">ASKED", "WHY"}}
+	t := table{heads: []string{"POLICY", "ROLLOUT", "IMAGE", ">STEP", "DOES", ">PODS", ">STARTED", ">WAITED", "+>WENT ON", "+>ASKED", "?WHY"}}
 	more := 0
 	for _, policy := range s.Policies {
 		for _, step := range policy.Steps {
 			switch {
-			case !step.Gate() && !p.style.Wide:
+			case step.Held == "" && !p.style.Wide:
 			case len(t.rows) == maxRows:
 				more++
 			default:
@@ -174,8 +205,8 @@ func (s Simulation) steps(p *page) {
 	}
 	p.section(t)
 	p.moreRows(more)
-	if len(t.rows) > 0 && !p.style.Wide {
-		p.line("%s", painted{"These are the Argo Rollout steps that wait for quota. PODS is how many pods may run the new image after the step, and ASKED is how many times the step checked the quota. -o wide shows all steps.", faint})
+	if len(t.rows) > 0 && p.style.Wide {
+		p.line("%s", painted{"These are the steps of Argo Rollouts. PODS is how many pods may run the new image after a gate, and ASKED is how many times the gate checked the quota.", faint})
 	}
 }
 
@@ -184,9 +215,6 @@ func (s Simulation) notes() []string {
 	var notes, never []string
 	if s.Replications > 1 {
 		notes = append(notes, fmt.Sprintf("figures are from the first run (replication 0), with [min-max] over all %d runs; a goal counts as met only if every run meets it", s.Replications))
-	}
-	if text := s.GoalNote(); text != "" {
-		notes = append(notes, text)
 	}
 	for _, p := range s.Policies {
 		for _, text := range p.Notes {

@@ -1,106 +1,145 @@
 package report
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestAnswer: readers learn when the last pod is ready with Pace and without, how many pulls are refused, what is worse,
-// what holds pods up, why Pace changes nothing where it does not, and what each option changes.
-func TestAnswer(t *testing.T) {
+// ran returns a policy whose pods are all wanted at the start, and all ready after so many seconds.
+func ran(name string, ready float64, throttled int64, changes ...func(*Policy)) Policy {
+	p := Policy{Name: name, Alone: name == "none", Paced: name != "none", MakespanSeconds: &ready, Pulls: 212, ThrottledAttempts: throttled}
+	p.PodReadySeconds.Max = &ready
+	p.PodReadySeconds.Mean = new(ready / 2)
+	for _, change := range changes {
+		change(&p)
+	}
+	return p
+}
+
+func unfinished(pods int64) func(*Policy) {
+	return func(p *Policy) {
+		p.MakespanSeconds = nil
+		p.PodReadySeconds = Quantiles{}
+		p.UnfinishedPods = pods
+	}
+}
+
+func resultOf(policies ...Policy) Result { return Result{HorizonSeconds: 86400, Policies: policies} }
+
+func TestTheAnswerGivesTheResultAndThenItsPrice(t *testing.T) {
 	t.Parallel()
-	hub, login := Bound{Limit: "Docker Hub, 100 an hour per egress IP"}, Bound{Limit: "Docker Hub, 200 an hour per user"}
-	policy := func(name string, ready float64, refused int64, more func(*Policy)) Policy {
-		p := Policy{Name: name, Alone: name == "none", Paced: name != "none", MakespanSeconds: &ready, Pulls: 212, ThrottledAttempts: refused, Throttled: 5 * refused, Bound: hub}
-		p.Waits[ForLimit] = 10 * float64(refused) // the first back-off of a kubelet
-		if more != nil {
-			more(&p)
-		}
-		return p
-	}
-	stands := func(first, second Workload, p90 float64) func(*Policy) {
+	web := func(w Workload, nodes int) func(*Policy) {
 		return func(p *Policy) {
-			p.Workloads, p.PodReadySeconds.P90 = []Workload{first, second}, &p90
-			p.Restarts = first.Restarts + second.Restarts
-			p.NodesPerWorkload = map[string]int{"web": int(1 / max(second.MeanFullestNode, 0.1))}
+			w.Name = "web"
+			p.Workloads = []Workload{w}
+			p.Restarts = w.Restarts
+			p.NodesPerWorkload = map[string]int{"web": nodes}
 		}
 	}
-	none, pace := policy("none", 43440, 1300, nil), policy("pace", 240, 0, func(p *Policy) { p.Pulls = 99 })
-	endless := policy("none", 0, 9, func(p *Policy) { p.MakespanSeconds, p.UnfinishedPods = nil, 1520 })
-	const limits = "What limits you: Docker Hub, 100 an hour per egress IP."
-	const avoided = "What limits you: Docker Hub, 100 an hour per egress IP, but only without Pace."
+	at := func(makespan float64) func(*Policy) { return func(p *Policy) { p.MakespanSeconds = &makespan } }
+	const helps = "Pace helps: the last pod is ready after 20 seconds instead of 1 hour, and 0 pulls are throttled instead of 1,300."
 	for name, tc := range map[string]struct {
-		result Result
-		want   []string
+		without, with Policy
+		want          []string
 	}{
-		"options": {Result{Policies: []Policy{none, pace,
-			policy("none", 180, 7, func(p *Policy) { p.Bound = login }).With("a login"), policy("pace", 90, 0, nil).With("a login"),
-			policy("none", 60, 0, nil).With("a mirror"), policy("pace", 60, 0, nil).With("a mirror"),
-			policy("none", 61, 0, nil).With("peers"), policy("none", 62, 0, nil).With("a fourth")}}, []string{
-			"With Pace the last pod is ready after 4 minutes; without it, after 12 hours 4 minutes. 99 pulls instead of 212, 0 throttled instead of 1,300.",
-			avoided + " With a login: Docker Hub, 200 an hour per user.",
-			"With a login: 3 minutes, 7 throttled; with Pace too: 1 minute 30 seconds, 0 throttled. With a mirror: 1 minute, 0 throttled. With peers: 1 minute 1 second, 0 throttled.",
-			"With a fourth: 1 minute 2 seconds, 0 throttled."}},
-		"an option that ends it": {Result{HorizonSeconds: 86400, Policies: []Policy{endless, policy("none", 180, 0, nil).With("a login")}}, []string{
-			"Without pacing 1,520 pods still wait after 24 hours. 212 pulls, 9 throttled.", limits, "With a login: 3 minutes, 0 throttled."}},
-		"pods that never are": {Result{HorizonSeconds: 86400, Policies: []Policy{endless, pace}}, []string{
-			"With Pace the last pod is ready after 4 minutes; without it 1,520 pods still wait after 24 hours. 99 pulls instead of 212, 0 throttled instead of 9.", avoided}},
-		"pods that never are with an option": {Result{Policies: []Policy{pace, policy("pace", 0, 3, func(p *Policy) { p.MakespanSeconds, p.UnfinishedPods = nil, 1 }).With("half the limit")}}, []string{
-			"With Pace the last pod is ready after 4 minutes. 99 pulls, 0 throttled.",
-			"No registry's rate limit delays these pods. With half the limit: Docker Hub, 100 an hour per egress IP.", "With half the limit: 1 pod never ready, 3 throttled."}},
-		"a time of day": {Result{Policies: []Policy{policy("none", 100000, 4, func(p *Policy) { p.BeganSeconds, p.Start = 7200, "07:30" })}}, []string{
-			"Without pacing the last pod is ready after 25 hours 46 minutes (at 11:16 on day 2). 212 pulls, 4 throttled.", limits}},
-		"something else": {Result{Policies: []Policy{policy("none", 97, 0, func(p *Policy) { p.Waits[ForKubelet], p.Waits[ForStart] = 900, 90 })}}, []string{
-			"Without pacing the last pod is ready after 1 minute 37 seconds. 212 pulls, 0 throttled.", "What limits you: the kubelets' own pull rate limit (registryPullQPS)."}},
-		"images alone": {Result{Policies: []Policy{policy("none", 0, 0, func(p *Policy) { p.Pulls = 0 }), policy("pace", 0, 0, func(p *Policy) { p.LastPullStartSeconds, p.BroughtSeconds = new(32000.0), new(32400.0) })}}, []string{
-			"Worse with Pace: 212 pulls instead of 0.",
-			"With Pace all images are pulled after 9 hours; without it they are not pre-pulled. 212 pulls instead of 0, 0 throttled.", limits}},
-		"a price": {Result{Policies: []Policy{
-			policy("none", 7200, 9, stands(Workload{Name: "db"}, Workload{Name: "web", MeanFullestNode: 0.2, Restarts: 20}, 600)),
-			policy("pace", 3600, 0, stands(Workload{Name: "db"}, Workload{Name: "web", MeanFullestNode: 0.5, Restarts: 30}, 1200)),
-			policy("none", 60, 0, stands(Workload{Name: "db"}, Workload{Name: "web", MeanFullestNode: 0.2, Restarts: 20}, 30)).With("a mirror"),
-			policy("pace", 180, 0, stands(Workload{Name: "db"}, Workload{Name: "web", MeanFullestNode: 0.2, Restarts: 21}, 30)).With("a mirror")}}, []string{
-			"Worse with Pace: the p90 wait of a pod is 20 minutes instead of 10 minutes; 30 restarts instead of 20; " +
-				"web runs on fewer nodes (ends on 2 nodes instead of 5). Some figures are also worse with a mirror (below).",
-			"With Pace the last pod is ready after 1 hour; without it, after 2 hours. 212 pulls, 0 throttled instead of 9.",
-			avoided, "With a mirror: 1 minute, 0 throttled; with Pace too: 3 minutes, 0 throttled.",
-			"Worse with Pace and a mirror: the last pod is ready after 3 minutes instead of 1 minute."}},
-		"an operator": {Result{Policies: []Policy{
-			policy("none", 7200, 9, stands(Workload{Name: "operator", ReadySeconds: new(3600.0)}, Workload{Name: "web", Urgency: 3, ReadySeconds: new(7200.0)}, 60)),
-			policy("pace", 3600, 0, stands(Workload{Name: "operator", ReadySeconds: new(12.0)}, Workload{Name: "web", Urgency: 3, ReadySeconds: new(3600.0)}, 60))}}, []string{
-			"With Pace the last pod is ready after 1 hour; without it, after 2 hours. 212 pulls, 0 throttled instead of 9.",
-			avoided, "The most urgent workloads (operator) are ready after 12 seconds, without Pace after 1 hour."}},
-		"waves on a slow link": {Result{Policies: []Policy{
-			policy("none", 1200, 0, func(p *Policy) { p.Waits[ForImages], p.Bound = 36000, Bound{} }),
-			policy("pace", 1230, 0, func(p *Policy) { p.LongestHoldSeconds, p.Bound = 1100, Bound{} })}}, []string{
-			"With Pace the last pod is ready after 20 minutes 30 seconds; without it, after 20 minutes. 212 pulls, 0 throttled.",
-			"What limits you: how fast images reach nodes (network, disks, and parallel pulls per node)."}},
-		"few pods end the run": {Result{Policies: []Policy{policy("none", 3600, 4, func(p *Policy) {
-			p.Waits[ForLimit], p.Waits[ForStart], p.LongestWait = 36000, 60000, &Wait{WaitedSeconds: 3600, Refused: 4, Ready: true}
-		})}}, []string{"Without pacing the last pod is ready after 1 hour. 212 pulls, 4 throttled.", limits}},
-		"later in the day": {Result{Policies: []Policy{policy("none", 10800, 4, func(p *Policy) { p.BeganSeconds = 7200 })}}, []string{
-			"Without pacing the last pod is ready after 1 hour (at 3h00m). 212 pulls, 4 throttled.", limits}},
-		"far from a limit": {Result{Policies: []Policy{policy("none", 60, 0, nil), policy("pace", 60, 0, nil)}}, []string{
-			"With Pace the last pod is ready after 1 minute; without it, after 1 minute. 212 pulls, 0 throttled.", "No registry's rate limit delays these pods. Pace changes nothing."}},
-		"no gain": {Result{Policies: []Policy{none, policy("pace", 43400, 0, func(p *Policy) { p.LongestHoldSeconds = 43200 })}}, []string{
-			"With Pace the last pod is ready after 12 hours 3 minutes; without it, after 12 hours 4 minutes. 212 pulls, 0 throttled instead of 1,300.",
-			limits + " Pace cannot make these pulls happen any sooner."}},
-		"failures instead of 429s": {Result{Policies: []Policy{
-			policy("none", 600, 0, func(p *Policy) { p.FailedAttempts, p.Waits[ForRegistry] = 1500, 15000 }), policy("pace", 240, 0, nil),
-			policy("none", 60, 0, func(p *Policy) { p.FailedAttempts = 7 }).With("a mirror"), policy("pace", 60, 0, nil).With("a mirror")}}, []string{
-			"With Pace the last pod is ready after 4 minutes; without it, after 10 minutes. 212 pulls, 0 throttled, 0 failed instead of 1,500.",
-			avoided, "With a mirror: 1 minute, 0 throttled, 7 failed; with Pace too: 1 minute, 0 throttled."}},
-		"not paced": {Result{Policies: []Policy{none, policy("pace", 43440, 1300, func(p *Policy) { p.Idle = "the mode of its policy is Shadow" })}}, []string{
-			"With Pace the last pod is ready after 12 hours 4 minutes; without it, after 12 hours 4 minutes. 212 pulls, 1,300 throttled.",
-			limits + " Pace changes nothing: the mode of its policy is Shadow."}},
+		"a gain for free": {ran("none", 3600, 1300), ran("pace", 20, 0), []string{helps, "Price: none."}},
+		"a gain with a price": {
+			ran("none", 3600, 1300, web(Workload{LowestAvailability: 1}, 5)),
+			ran("pace", 20, 0, web(Workload{LowestAvailability: 0.5, Restarts: 30, CrowdedSeconds: 7200}, 5)),
+			[]string{helps, "Price: web loses availability (down to 50% instead of 100%); 30 pod restarts instead of 0; web runs mostly on one node for 2 hours."}},
+		"a lasting loss of spread comes before one that passes": {
+			ran("none", 3600, 1300, web(Workload{}, 5)), ran("pace", 20, 0, web(Workload{CrowdedSeconds: 7200}, 2)),
+			[]string{helps, "Price: web ends on fewer nodes (2 instead of 5)."}},
+		"three seconds and two nodes of twenty are no price": {
+			ran("none", 3600, 1300, web(Workload{ReadySeconds: new(15.0)}, 20)), ran("pace", 20, 0, web(Workload{ReadySeconds: new(18.0)}, 18)),
+			[]string{helps, "Price: nothing significant."}},
+		"nodes run longer": {ran("none", 3600, 1300), ran("pace", 20, 0, func(p *Policy) { p.NodeHours = 5 }), []string{helps, "Price: 5.0 more node-hours."}},
+		"a loss is the result, even with fewer 429s": {ran("none", 3600, 1300), ran("pace", 7200, 0, web(Workload{Restarts: 1}, 1)), []string{
+			"Pace makes this worse: the last pod is ready after 2 hours instead of 1 hour, and 0 pulls are throttled instead of 1,300.",
+			"Further price: 1 pod restart instead of 0."}},
+		"more 429s in the same time": {ran("none", 3600, 100), ran("pace", 3600, 200), []string{
+			"Pace makes this worse: 200 pulls are throttled instead of 100, and the last pod is ready after 1 hour either way."}},
+		"fewer 429s in the same time": {ran("none", 3720, 800), ran("pace", 3600, 0), []string{
+			"Pace helps, but saves little or no time: 0 pulls are throttled instead of 800, and the last pod is ready after 1 hour instead of 1 hour 2 minutes.",
+			"Price: none."}},
+		"a price for nothing": {ran("none", 60, 0), ran("pace", 60, 0, web(Workload{Restarts: 16}, 1)), []string{
+			"Pace does not help: the last pod is ready after 1 minute either way, and 0 pulls are throttled.", "Price: 16 pod restarts instead of 0."}},
+		"most pods gain and the last one loses": {ran("none", 3600, 9), ran("pace", 7200, 9, func(p *Policy) { p.PodReadySeconds.Mean = new(60.0) }), []string{
+			"Pace helps some pods and delays others: the mean wait of a pod is 1 minute instead of 30 minutes, but the last pod is ready after 2 hours instead of 1 hour."}},
+		"no difference": {ran("none", 60, 0), ran("pace", 60, 0), []string{"Pace changes nothing: the last pod is ready after 1 minute, and 0 pulls are throttled."}},
+		"the timeline decides when the last pod is ready": {ran("none", 1800, 0, at(36000)), ran("pace", 30, 0, at(35000)), []string{
+			"Pace helps: the longest wait of a pod is 30 seconds instead of 30 minutes, and 0 pulls are throttled.", "Price: none."}},
+		"pods are ready only with Pace": {ran("none", 0, 9, unfinished(1520)), ran("pace", 240, 9), []string{
+			"Pace helps: the last pod is ready after 4 minutes (otherwise 1,520 pods still wait after 24 hours), and 9 pulls are throttled.", "Price: none."}},
+		"pods are ready only without Pace": {ran("none", 240, 0), ran("pace", 0, 0, unfinished(1)), []string{
+			"Pace makes this worse: 1 pod still waits after 24 hours (otherwise the last pod is ready after 4 minutes), and 0 pulls are throttled."}},
+		"failures instead of 429s": {ran("none", 600, 0, func(p *Policy) { p.FailedAttempts = 1500 }), ran("pace", 240, 0), []string{
+			"Pace helps: the last pod is ready after 4 minutes instead of 10 minutes, and 0 pulls fail instead of 1,500.", "Price: none."}},
+		"images alone": {
+			ran("none", 0, 0, func(p *Policy) { p.Pulls = 0 }),
+			ran("pace", 0, 0, func(p *Policy) {
+				p.LastPullStartSeconds = new(32000.0)
+				p.BroughtSeconds = new(32400.0)
+			}),
+			[]string{"Pace pre-pulls the images: all images are pulled after 9 hours, and 0 pulls are throttled.", "Price: 212 pulls instead of 0."}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if diff := cmp.Diff(tc.want, tc.result.Answer()); diff != "" {
+			answer := resultOf(tc.without, tc.with).Answer()
+			limits := slices.IndexFunc(answer, func(line string) bool { return strings.HasPrefix(line, "What limits you") })
+			if diff := cmp.Diff(tc.want, answer[:limits]); diff != "" {
 				t.Errorf("(-want +got)\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestTheAnswerHasItsPartsInOrder(t *testing.T) {
+	t.Parallel()
+	kubelets := func(pods int64) func(*Policy) { return func(p *Policy) { p.KubeletRefusedPods = pods } }
+	operator := func(ready, others float64) func(*Policy) {
+		return func(p *Policy) {
+			p.Workloads = []Workload{{Name: "operator", ReadySeconds: &ready}, {Name: "web", Urgency: 3, ReadySeconds: &others}}
+		}
+	}
+	r := resultOf(
+		ran("none", 7200, 1300, kubelets(40), operator(3600, 7200)),
+		ran("pace", 3600, 0, kubelets(7), operator(12, 3600)),
+		ran("capped", 0, 0, unfinished(3)),
+		ran("none", 180, 70).With("a login"), ran("pace", 90, 0).With("a login"),
+		ran("none", 60, 0).With("a mirror"), ran("pace", 60, 0).With("a mirror"),
+	)
+	r.Setting = "a release"
+	r.Trials = []Trial{{Limit: "the rate limit", Change: "without it", Outcome: ran("pace", 30, 0)}}
+	want := []string{
+		"Simulated: a release.",
+		"Pace helps: the last pod is ready after 1 hour instead of 2 hours, and 0 pulls are throttled instead of 1,300.",
+		"Price: none.",
+		"What limits you: the rate limit. Without it, the last pod is ready after 30 seconds.",
+		"Kubelets reject a pull for 7 pods (registryPullQPS), and for 40 without Pace. Many CI systems fail the task of such a pod.",
+		"The most urgent workload, operator, is ready after 12 seconds instead of 1 hour.",
+		"With policy capped: 3 pods never ready, 0 throttled.",
+		"With a login: 3 minutes, 70 throttled; with Pace too: 1 minute 30 seconds, 0 throttled.",
+		"With a mirror: 1 minute, 0 throttled.",
+		`Try next: the option "a mirror", which shortens the wait most.`,
+	}
+	if diff := cmp.Diff(want, r.Answer()); diff != "" {
+		t.Errorf("(-want +got)\n%s", diff)
+	}
+}
+
+func TestOnePolicyIsComparedWithNothing(t *testing.T) {
+	t.Parallel()
+	p := ran("none", 100000, 4, func(p *Policy) {
+		p.BeganSeconds = 7200
+		p.Start = "07:30"
+	})
+	const want = "Without pacing, the last pod is ready after 25 hours 46 minutes (at 11:16 on day 2), and 4 pulls are throttled."
+	if got := resultOf(p).Answer()[0]; got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 

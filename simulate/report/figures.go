@@ -15,6 +15,8 @@ type figureID struct {
 	runs    string // which of several replications it is from; empty for replication 0
 }
 
+const inMedianRun = "in the median run"
+
 // figure is one number in the result of a policy. A time that was never reached is +Inf.
 type figure struct {
 	id    figureID
@@ -28,7 +30,7 @@ func (p Policy) figures() []figure {
 	p.Spread = nil
 	all := appendFigures(nil, figureID{}, reflect.ValueOf(p))
 	for _, path := range slices.Sorted(maps.Keys(spread)) {
-		all = appendFigures(all, figureID{path: path, runs: "in the median run"}, reflect.ValueOf(spread[path].P50))
+		all = appendFigures(all, figureID{path: path, runs: inMedianRun}, reflect.ValueOf(spread[path].P50))
 		all = appendFigures(all, figureID{path: path, runs: "at most, over all runs"}, reflect.ValueOf(spread[path].Max))
 		all = appendFigures(all, figureID{path: path, runs: "at least, over all runs"}, reflect.ValueOf(spread[path].Min))
 	}

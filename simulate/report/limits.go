@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // Cause is what a pod waits for.
@@ -21,12 +22,12 @@ const (
 
 // causes has the words for each cause.
 var causes = [...]string{
-	ForLimit:        "a registry that throttles pulls",
+	ForLimit:        "a rate limit",
 	ForKubelet:      "the kubelets' own pull rate limit (registryPullQPS)",
-	ForNode:         "nodes: pods wait for capacity or for new nodes to boot",
-	ForImages:       "how fast images reach nodes (network, disks, and parallel pulls per node)",
-	ForStart:        "how long the applications take to start",
-	ForControlPlane: "how fast the control plane creates and schedules pods (createQPS, bindQPS)",
+	ForNode:         "capacity on nodes",
+	ForImages:       "images to be downloaded and unpacked",
+	ForStart:        "their applications to start",
+	ForControlPlane: "the control plane",
 	ForRegistry:     "a registry that is down or failing",
 }
 
@@ -35,147 +36,134 @@ type Waits [len(causes)]float64
 
 func (w Waits) longest() Cause { return Cause(slices.Index(w[:], slices.Max(w[:]))) }
 
-// limits names the one thing that decided how long the run took. An option is named if it meets another rate limit.
-func (r Result) limits(p Policy) string {
-	alone := r.alone("")
-	text := "No registry's rate limit delays these pods."
-	cause := r.bottleneck(p, alone)
-	if cause != "" {
-		text = "What limits you: " + cause + "."
-	}
-	if p.Capped != "" && p.Throttled > 0 {
-		text += " " + p.Capped + "."
-	}
-	text += p.effect(alone)
-	if cause == causes[ForImages] && p.WastefulMirror != "" {
-		text += " The mirror " + p.WastefulMirror + " fetches an image again for each node that asks before it is cached." +
-			" With waves: {canary: 1} in the policy, one node fills the mirror's cache first."
-	}
-	limit := map[string]string{} // by option
-	for _, p := range r.Policies {
-		if p.waitsForRegistry() {
-			limit[p.Option] = cmp.Or(limit[p.Option], p.Bound.Limit)
-		}
-	}
-	for i, p := range r.Policies {
-		known := i > 0 && p.Option == r.Policies[i-1].Option
-		if other := limit[p.Option]; !known && other != "" && other != limit[""] {
-			text += " With " + p.Option + ": " + other + "."
-		}
-	}
-	return text
+// Trial is a further run of the policy [Result.TrialPolicy], with one thing in the scenario relaxed.
+type Trial struct {
+	// Limit is what was relaxed, such as "the nodes' disks", and Change says how: "with disks ten times as fast".
+	Limit, Change string
+	// Advice is what to try next if this is what limits the result.
+	Advice string
+	// Outcome has the figures of the run.
+	Outcome Policy
 }
 
-// bottleneck returns what limited a policy, or what it got around. It is empty if nothing took a noticeable time.
-func (r Result) bottleneck(p Policy, alone *Policy) string {
-	took := r.took(p)
-	switch {
-	case alone != nil && !p.bringsOnly() && took-r.took(*alone) >= max(noticeable, took/4):
-		return r.displayName(p) + " itself: pods are ready sooner without it"
-	case p.waitsForRegistry() && alone != nil && !alone.waitsForRegistry() && !p.bringsOnly():
-		return r.bottleneck(*alone, nil) // its holds, such as waves, only put in order what is slow anyway
-	case p.waitsForRegistry():
-		return p.registryCause(alone)
-	case alone != nil && alone.waitsForRegistry() && !asSoon(took, r.took(*alone)):
-		return alone.registryCause(nil) + ", but only without " + r.displayName(p)
-	case took < noticeable:
-		return ""
-	case p.bringsOnly():
-		return causes[ForImages]
-	case p.MakespanSeconds != nil && p.LongestWait != nil && p.LongestWait.WaitedSeconds < took/4:
-		return "your own timeline: no pod waits longer than " + Lasting(p.LongestWait.WaitedSeconds)
-	case p.waitsForEarlierSteps():
-		return "your rollout strategy: pods are created only after earlier pods or steps"
+// TrialPolicy returns the policy whose waits need an explanation: the one that the answer is about, unless it has removed
+// nine tenths of the wait. Then the question is what it got around. The flag is false if no pod waits noticeably.
+func (r Result) TrialPolicy() (Policy, bool) {
+	p := r.main()
+	if alone := r.alone(""); alone != nil && p.end() != nil && r.longestWait(p) <= r.longestWait(*alone)/10 {
+		p = *alone
 	}
-	others := p.Waits
-	others[ForLimit] = 0 // holds were too short to count
-	if slices.Max(others[:]) <= 0 {
-		return ""
-	}
-	return causes[others.longest()]
+	return p, len(r.Policies) > 0 && r.longestWait(p) >= noticeable
 }
 
-// waitsForEarlierSteps reports whether the steps of a rollout matter more than what makes each of them slow.
+// Bottleneck returns the trial that helped most, if any shortened the longest wait by a fifth.
 //
-// Example: the last pod waits for 54 minutes, and is created after 27. With a single step it would wait for 27 minutes. If
-// pods spend 98 % of their time on pulls, it would wait for one minute with fast pulls. So the pulls matter more.
-func (p Policy) waitsForEarlierSteps() bool {
-	w := p.LongestWait
-	if w == nil || w.BeforeCreationSeconds <= w.WaitedSeconds/2 {
-		return false
-	}
-	switch cause := p.Waits.longest(); cause {
-	case ForControlPlane:
-		return false
-	case ForImages, ForNode, ForKubelet:
-		total := 0.0
-		for _, seconds := range p.Waits {
-			total += seconds
+// Among trials that help about equally, the first counts. Example: a pod waits for 3,600 s. It waits for 20 s without the rate
+// limit, and for 15 s on larger nodes, where fewer pulls are needed. The rate limit is the better explanation.
+func (r Result) Bottleneck() (Trial, bool) {
+	base, waits := r.TrialPolicy()
+	var helpful []Trial
+	for _, t := range r.candidates(base) {
+		if r.helps(t.Outcome, base) {
+			helpful = append(helpful, t)
 		}
-		inOneStep := w.WaitedSeconds - w.BeforeCreationSeconds
-		withoutCause := w.WaitedSeconds * (1 - p.Waits[cause]/total)
-		return inOneStep <= withoutCause
 	}
-	return true
+	if !waits || len(helpful) == 0 {
+		return Trial{}, false
+	}
+	best := slices.MinFunc(helpful, func(a, b Trial) int { return r.bySpeed(a.Outcome, b.Outcome) }).Outcome
+	nearly := r.longestWait(best) + max(r.longestWait(base)-r.longestWait(best), 0)/20
+	first := slices.IndexFunc(helpful, func(t Trial) bool {
+		return t.Outcome.UnfinishedPods == best.UnfinishedPods && r.longestWait(t.Outcome) <= nearly
+	})
+	return helpful[first], true
 }
 
-// took returns how long a policy needed from when the first pod was wanted.
-func (r Result) took(p Policy) float64 { return r.orHorizon(p.end()) - p.BeganSeconds }
-
-// waitsForRegistry reports whether a registry explains at least half of the longest wait. The sum over all pods would
-// mislead: 1,000 pods that each start in a minute outweigh 10 pods that wait for an hour, but those 10 end the run.
-func (p Policy) waitsForRegistry() bool {
-	if p.bringsOnly() {
-		return p.Bound.Limit != ""
+// candidates returns the trials. The run without pacing is one too: it relaxes the policy.
+func (r Result) candidates(base Policy) []Trial {
+	alone := r.alone("")
+	if alone == nil || base.Alone || base.bringsOnly() {
+		return r.Trials
 	}
-	longest := Wait{}
-	if p.LongestWait != nil {
-		longest = *p.LongestWait
+	name := r.displayName(base)
+	itself := Trial{
+		Limit:   name + " itself",
+		Change:  "without it",
+		Advice:  "loosen the policy's settings, or leave these workloads unpaced",
+		Outcome: *alone,
 	}
-	least := max(noticeable, longest.WaitedSeconds/2)
-	failed := p.Waits[ForLimit] + p.Waits[ForRegistry]
-	return p.LongestHoldSeconds >= least ||
-		failed >= least && (longest.Refused > 0 || longest.HeldSeconds >= least || p.Waits.longest() == ForLimit || p.Waits.longest() == ForRegistry) ||
-		slices.ContainsFunc(p.Steps, func(s Step) bool {
-			return s.Gate() && s.Held != "" && (s.WaitedSeconds == nil || *s.WaitedSeconds >= least)
-		})
+	return append([]Trial{itself}, r.Trials...)
 }
 
-// registryCause says what is wrong with the registry. A policy holds pods for a rate limit and for an outage alike, so the
-// run without it tells them apart.
-func (p Policy) registryCause(alone *Policy) string {
-	seen := p
-	if alone != nil && alone.waitsForRegistry() {
-		seen = *alone
-	}
-	if seen.Throttled+seen.FailedAttempts == 0 && seen.Waits[ForRegistry] == 0 && seen.Bound.Limit == "" {
-		return "the policy's own holds"
-	}
-	limit := cmp.Or(p.Bound.Limit, seen.Bound.Limit, p.OnlyLimit)
-	// A limiter may answer with a 5xx. Its failures are counted, and those of an outage are not.
-	if seen.Waits[ForRegistry] > seen.Waits[ForLimit] && (seen.FailedAttempts == 0 || limit == "") {
-		return causes[ForRegistry]
-	}
-	return cmp.Or(limit, causes[ForLimit])
+func (r Result) bySpeed(a, b Policy) int {
+	return cmp.Or(cmp.Compare(a.UnfinishedPods, b.UnfinishedPods), cmp.Compare(r.longestWait(a), r.longestWait(b)))
 }
 
-// effect says that Pace makes no difference, if the figures show that.
-func (p Policy) effect(alone *Policy) string {
-	if alone == nil || !p.Paced {
-		return ""
+// helps reports whether a run is better by a fifth. Less may be chance, because any change shifts the kubelets' back-offs.
+func (r Result) helps(p, base Policy) bool {
+	if p.UnfinishedPods+base.UnfinishedPods > 0 {
+		return 5*p.UnfinishedPods <= 4*base.UnfinishedPods
 	}
-	same := p.sameAs(*alone) && !p.bringsOnly()
-	finished := alone.MakespanSeconds != nil && p.MakespanSeconds != nil && !p.bringsOnly()
+	return p.end() != nil && (base.end() == nil || r.longestWait(p) <= 0.8*r.longestWait(base))
+}
+
+// limit says what limits the result, and what the trial showed.
+func (r Result) limit() string {
+	base, waits := r.TrialPolicy()
+	label := "What limits you: "
+	if main := r.main(); base.Name != main.Name {
+		label = "What limits you without " + r.displayName(main) + ": "
+	}
+	best, found := r.Bottleneck()
 	switch {
-	case same && p.Idle != "":
-		return " Pace changes nothing: " + p.Idle + "."
-	case same:
-		return " Pace changes nothing."
-	case p.Idle != "":
-		return " Pace holds no pods: " + p.Idle + "."
-	case finished && asSoon(*alone.MakespanSeconds, *p.MakespanSeconds) && alone.waitsForRegistry() && p.Pulls >= alone.Pulls &&
-		p.LongestHoldSeconds >= (*p.MakespanSeconds-p.BeganSeconds)/2:
-		return " Pace cannot make these pulls happen any sooner."
+	case !waits:
+		return label + "nothing, because no pod waits as long as " + Lasting(noticeable) + "."
+	case found:
+		m := r.measure()
+		if !r.inOneBurst(best.Outcome) {
+			m = byLongestWait
+		}
+		clause, _ := r.timing(best.Outcome, m)
+		return label + best.Limit + ". " + capitalized(best.Change) + ", " + clause + "."
+	case r.Tried:
+		return label + "no single thing. No change that was tried cuts the longest wait by a fifth."
+	case r.TooLargeForTrials:
+		return label + "not tested, because the scenario is large." + base.mostWaitedFor()
+	}
+	return label + "not tested." + base.mostWaitedFor()
+}
+
+// mostWaitedFor says where the pods' time went. That is measured, but it does not show what would help.
+func (p Policy) mostWaitedFor() string {
+	cause := p.Waits.longest()
+	limit := cmp.Or(p.Bound.Limit, p.OnlyLimit)
+	switch {
+	case p.Waits[cause] <= 0:
+		return ""
+	case cause == ForLimit && !p.Alone:
+		return " Pods spend most of their wait held or throttled."
+	case cause == ForLimit && limit != "":
+		return " Pods wait mostly for a rate limit (" + limit + ")."
+	}
+	return " Pods wait mostly for " + causes[cause] + "."
+}
+
+// advice says what to try next: the scenario's best option if one helps, or else the remedy for the bottleneck.
+func (r Result) advice() string {
+	base, waits := r.TrialPolicy()
+	var helpful []Policy
+	for _, p := range r.Policies {
+		if waits && p.Option != "" && strings.TrimSuffix(p.Name, ", "+p.Option) == base.Name && r.helps(p, base) {
+			helpful = append(helpful, p)
+		}
+	}
+	if len(helpful) > 0 {
+		best := r.longestWait(slices.MinFunc(helpful, r.bySpeed))
+		first := slices.IndexFunc(helpful, func(p Policy) bool { return r.longestWait(p) < best+noticeable })
+		return `Try next: the option "` + helpful[first].Option + `", which shortens the wait most.`
+	}
+	if best, found := r.Bottleneck(); found {
+		return "Try next: " + best.Advice + "."
 	}
 	return ""
 }

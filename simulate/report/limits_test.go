@@ -1,38 +1,38 @@
 package report
 
-import (
-	"slices"
-	"testing"
-)
+import "testing"
 
-func TestStepsOfARolloutAreBlamedOnlyIfTheyMatterMost(t *testing.T) {
+func TestTheLimitIsWhatHelpedMostWhenRelaxed(t *testing.T) {
 	t.Parallel()
-	// The last pod waits for 3,000 s, 1,000 s of them after its creation. Without the steps it would wait for 1,000 s.
-	const strategy = "your rollout strategy: pods are created only after earlier pods or steps"
-	for name, tc := range map[string]struct {
-		waits Waits
-		want  string
-	}{
-		"fast pulls would leave 300 s":   {Waits{ForImages: 900, ForStart: 100}, causes[ForImages]},
-		"fast pulls would leave 1,200 s": {Waits{ForImages: 600, ForStart: 400}, strategy},
-		"ready nodes would leave 300 s":  {Waits{ForNode: 900, ForStart: 100}, causes[ForNode]},
-		"applications start slowly":      {Waits{ForImages: 100, ForStart: 900}, strategy},
-	} {
-		p := Policy{MakespanSeconds: new(3000.0), Waits: tc.waits, LongestWait: &Wait{WaitedSeconds: 3000, BeforeCreationSeconds: 2000, Ready: true}}
-		if got := (Result{Policies: []Policy{p}}).bottleneck(p, nil); got != tc.want {
-			t.Errorf("%s: got %q, want %q", name, got, tc.want)
-		}
+	trial := func(limit string, ready float64, changes ...func(*Policy)) Trial {
+		return Trial{Limit: limit, Change: "relaxed", Outcome: ran("pace", ready, 0, changes...)}
 	}
-}
-
-func TestHalfReadyIsADetailWhereTheTimelineDecidesIt(t *testing.T) {
-	t.Parallel()
-	for longestWait, want := range map[float64]bool{20: true, 7200: false} {
-		r := Result{Policies: []Policy{{HalfReadySeconds: new(7200.0), LongestWait: &Wait{WaitedSeconds: longestWait}}}}
-		columns := r.Table()
-		i := slices.IndexFunc(columns, func(c Column) bool { return c.Head == "HALF READY" })
-		if got := columns[i].Detail; got != want {
-			t.Errorf("half of the pods are ready after 2 h, and none waits over %v s: Detail is %t, want %t", longestWait, got, want)
+	slow := []Policy{ran("none", 1000, 0), ran("pace", 1000, 0)}
+	for name, tc := range map[string]struct {
+		result Result
+		want   string
+	}{
+		"the largest gain": {Result{Policies: slow, Trials: []Trial{trial("steps", 500), trial("disks", 120)}},
+			"What limits you: disks. Relaxed, the last pod is ready after 2 minutes."},
+		// The best trial saves 900 s, and a twentieth of that is 45 s.
+		"the first of two that are about equal": {Result{Policies: slow, Trials: []Trial{trial("quota", 120), trial("nodes", 100)}},
+			"What limits you: quota. Relaxed, the last pod is ready after 2 minutes."},
+		"a gain of less than a fifth": {Result{Policies: slow, Tried: true, Trials: []Trial{trial("disks", 801)}},
+			"What limits you: no single thing. No change that was tried cuts the longest wait by a fifth."},
+		"the policy itself": {Result{Policies: []Policy{ran("none", 60, 0), ran("pace", 1000, 0)}, Trials: []Trial{trial("quota", 60)}},
+			"What limits you: Pace itself. Without it, the last pod is ready after 1 minute."},
+		"what Pace gets around": {Result{Policies: []Policy{ran("none", 1000, 0), ran("pace", 20, 0)}, Trials: []Trial{trial("quota", 60)}},
+			"What limits you without Pace: quota. Relaxed, the last pod is ready after 1 minute."},
+		"finishing counts most": {
+			Result{HorizonSeconds: 3600, Policies: []Policy{ran("none", 0, 0, unfinished(50))}, Trials: []Trial{trial("quota", 0, unfinished(1)), trial("nodes", 3540)}},
+			"What limits you: nodes. Relaxed, the last pod is ready after 59 minutes."},
+		"no wait": {Result{Policies: []Policy{ran("none", 9, 0)}}, "What limits you: nothing, because no pod waits as long as 10 seconds."},
+		"no cause is named without a trial": {
+			Result{TooLargeForTrials: true, Policies: []Policy{ran("none", 97, 0, func(p *Policy) { p.Waits = Waits{ForControlPlane: 900, ForStart: 90} })}},
+			"What limits you: not tested, because the scenario is large. Pods wait mostly for the control plane."},
+	} {
+		if got := tc.result.limit(); got != tc.want {
+			t.Errorf("%s:\ngot  %s\nwant %s", name, got, tc.want)
 		}
 	}
 }

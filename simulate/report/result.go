@@ -31,6 +31,14 @@ type Result struct {
 	// LogSHA256 is the hash of everything that happened in all runs. The same scenario, seed and version give the same
 	// hash.
 	LogSHA256 string `json:"logSHA256"`
+	// Setting says in a sentence what was simulated: the workloads, the nodes, the events and the rate limit.
+	Setting string `json:"-"`
+	// Trials has the further runs that were made to find what limits the result. They count in no other field.
+	Trials []Trial `json:"-"`
+	// Tried means that trials were made. Trials leaves out those that only served to rule out a group of causes.
+	Tried bool `json:"-"`
+	// TooLargeForTrials means that the trials were left out, because they would take long.
+	TooLargeForTrials bool `json:"-"`
 }
 
 // Policy has the figures of one policy.

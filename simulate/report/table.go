@@ -38,7 +38,7 @@ func (r Result) Table() []Column {
 
 	add("ALL READY", "the time from when the first pod was requested until the last pod was ready", since("makespanSeconds"))
 	add("HALF READY", "how long it took until half of the pods were ready", since("halfReadySeconds"))
-	out[len(out)-1].Detail = r.halfReadyFollowsTimeline()
+	out[len(out)-1].Detail = true
 	add("P95 WAIT", "95% of the pods were ready within this time after they were requested", told("podReadySeconds.p95"))
 	addUnlessZero("NEVER READY", "pods that were not ready at the end of the run", told("unfinishedPods"))
 	add("PULLS", "images that were pulled to a node", told("pulls"))
@@ -48,10 +48,14 @@ func (r Result) Table() []Column {
 	addUnlessZero("RESTARTS", "ready pods that were evicted, or lost with their node", told("restarts"))
 	if slices.ContainsFunc(r.Policies, func(p Policy) bool { return len(p.Workloads) > 0 }) {
 		add("LOWEST AVAILABILITY", "the lowest percentage of a workload's pods that were ready; pods added during the run count once they are ready", Policy.lowestAvailability)
+		availability := &out[len(out)-1]
+		availability.Detail = slices.Min(availability.Cells) == slices.Max(availability.Cells)
 	}
-	addUnlessZero("IDLE NODE-HOURS", "how long new nodes ran before their first pod was ready, in total", func(p Policy) string { return fmt.Sprintf("%.1f", p.IdleNodeHours) })
 
 	details := len(out)
+	add("MEAN WAIT", "the average time from when a pod was requested until it was ready", told("podReadySeconds.mean"))
+	add("LONGEST WAIT", "the longest time from when a pod was requested until it was ready", told("podReadySeconds.max"))
+	addUnlessZero("IDLE NODE-HOURS", "how long new nodes ran before their first pod was ready, in total", func(p Policy) string { return fmt.Sprintf("%.1f", p.IdleNodeHours) })
 	add("NODE-HOURS", "the total running time of all nodes, which determines their cost", func(p Policy) string { return fmt.Sprintf("%.1f", p.NodeHours) })
 	add("QUOTA USED", "the quota used, as counted by the first limiter in each registry's list", told("unitsCharged"))
 	add("429 RESPONSES", "requests answered with 429; runtimes retry, so one throttled pull causes several", told("throttled"))
@@ -67,14 +71,6 @@ func (r Result) Table() []Column {
 		out[details+i].Detail = true
 	}
 	return out
-}
-
-// halfReadyFollowsTimeline reports whether the time until half of the pods are ready mostly says when the scenario wants them:
-// with every policy, it is longer than the wait of any pod.
-func (r Result) halfReadyFollowsTimeline() bool {
-	return !slices.ContainsFunc(r.Policies, func(p Policy) bool {
-		return p.HalfReadySeconds == nil || p.LongestWait == nil || *p.HalfReadySeconds-p.BeganSeconds <= p.LongestWait.WaitedSeconds+noticeable
-	})
 }
 
 // lowestAvailability returns that of the workload which fell the furthest.

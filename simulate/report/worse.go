@@ -95,53 +95,45 @@ func (l loss) String() string {
 	return strings.TrimSpace(text + " instead of " + scale.write(l.before, decimals) + " " + l.id.runs)
 }
 
-// worse says what is worse with a policy than with none. The first line is about the file as it is. It only names the
-// options with which something is worse too, because their figures, which are in the other lines, would make it unreadable.
-func (r Result) worse(plain Policy) (first string, withOptions []string) {
-	var options []string
-	for _, p := range r.Policies {
-		alone := r.alone(p.Option)
-		if p.Name != Named(plain.Name, p.Option) || p.Alone || alone == nil {
-			continue
-		}
-		texts := strings.Join(p.worseThan(*alone), "; ")
-		switch {
-		case texts == "":
-		case p.Option == "":
-			first = "Worse with " + r.displayName(p) + ": " + texts + "."
-		default:
-			options = append(options, p.Option)
-			withOptions = append(withOptions, "Worse with "+r.displayName(p)+" and "+p.Option+": "+texts+".")
-		}
-	}
+// worse says everything that is worse with a policy than with none, or nothing.
+func (r Result) worse(p, alone Policy) string {
+	texts := strings.Join(p.worseThan(alone), "; ")
 	switch {
-	case len(options) == 0:
-		return first, nil
-	case first == "":
-		return strings.Join(withOptions, " "), nil
+	case texts == "":
+		return ""
+	case p.Option == "":
+		return "Worse with " + r.displayName(p) + ": " + texts + "."
 	}
-	return first + " Some figures are also worse with " + strings.Join(options, ", with ") + " (below).", withOptions
+	return "Worse with " + r.displayName(p) + " and " + p.Option + ": " + texts + "."
 }
 
 // worseThan returns a phrase for each topic that has a worse figure.
 func (p Policy) worseThan(alone Policy) []string {
-	byTopic := map[topic][]loss{}
-	for _, l := range losses(p, alone, worseBy) {
-		byTopic[l.rule.topic] = append(byTopic[l.rule.topic], l)
-	}
 	var out []string
-	for _, t := range slices.Sorted(maps.Keys(byTopic)) {
-		all := byTopic[t]
-		slices.SortStableFunc(all, func(a, b loss) int {
-			return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(b.severity(), a.severity()))
-		})
+	for _, all := range byTopic(losses(p, alone, worseBy)) {
 		named := map[string]bool{}
 		for i, l := range all {
-			if i == 0 || t == ofUnknown && !named[l.id.path] {
+			if i == 0 || l.rule.topic == ofUnknown && !named[l.id.path] {
 				out = append(out, p.phrase(l, all, alone))
 				named[l.id.path] = true
 			}
 		}
+	}
+	return out
+}
+
+// byTopic groups losses, the most serious topic first. Each group begins with the loss that best stands for it.
+func byTopic(all []loss) [][]loss {
+	groups := map[topic][]loss{}
+	for _, l := range all {
+		groups[l.rule.topic] = append(groups[l.rule.topic], l)
+	}
+	var out [][]loss
+	for _, t := range slices.Sorted(maps.Keys(groups)) {
+		slices.SortStableFunc(groups[t], func(a, b loss) int {
+			return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(b.severity(), a.severity()))
+		})
+		out = append(out, groups[t])
 	}
 	return out
 }

@@ -1,0 +1,130 @@
+package simulate
+
+import (
+	"context"
+	"slices"
+
+	"github.com/pullpace/pace/simulate/report"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// Trials says when [Run] looks for what limits a result. Each trial runs one policy again, with one thing relaxed.
+type Trials int
+
+const (
+	// NoTrials runs only the scenario itself.
+	NoTrials Trials = iota
+	// CheapTrials runs trials unless the scenario is large.
+	CheapTrials
+	// AllTrials runs trials however long they take.
+	AllTrials
+)
+
+// Up to these sizes, one trial takes less than about a second. They count work and not time, so that every machine gives the
+// same answer. An event costs more with Pace, whose scheduling cycles also grow with the workloads and the nodes.
+const (
+	maxUnpacedEvents       = 1_000_000
+	maxPacedEvents         = 60_000
+	maxWorkloadsTimesNodes = 50_000
+)
+
+func isCheap(spec *scenario.Spec, p report.Policy) bool {
+	if len(spec.Workloads)*(nodesAtStart(spec)+spec.NewNodes()) > maxWorkloadsTimesNodes {
+		return false
+	}
+	if p.Paced {
+		return p.Events <= maxPacedEvents
+	}
+	return p.Events <= maxUnpacedEvents
+}
+
+// withTrials returns a result with the trials that show what limits it.
+func withTrials(ctx context.Context, r report.Result, spec *scenario.Spec, mode Trials) (report.Result, error) {
+	base, waits := r.TrialPolicy()
+	if mode == NoTrials || !waits {
+		return r, nil
+	}
+	if mode == CheapTrials && !isCheap(spec, base) {
+		r.TooLargeForTrials = true
+		return r, nil
+	}
+	r.Tried = true
+	s := trialSearch{result: r, spec: oneRun(spec, base.Name)}
+	err := s.run(ctx, base)
+	return s.result, err
+}
+
+// trialSearch adds trials to a result, as few as it can.
+type trialSearch struct {
+	result report.Result
+	spec   scenario.Spec
+}
+
+func (s *trialSearch) run(ctx context.Context, base report.Policy) error {
+	if err := s.tryEach(ctx, applicable(&s.spec, slices.Concat(ofFaults(&s.spec), ofRateLimits(&s.spec)))); err != nil {
+		return err
+	}
+	// Other changes may get around a rate limit too: with larger nodes, Pace needs fewer pulls. They would hide the cause.
+	if best, found := s.result.Bottleneck(); found && removesMostOfTheWait(best.Outcome, base) {
+		return nil
+	}
+	for _, group := range [][]relaxation{ofMirrors(base), ofNodes(), ofNetwork(), ofPods(&s.spec)} {
+		if err := s.tryGroup(ctx, applicable(&s.spec, group)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func removesMostOfTheWait(p, base report.Policy) bool {
+	now := p.PodReadySeconds.Max
+	before := base.PodReadySeconds.Max
+	return now != nil && (before == nil || *now <= *before/4)
+}
+
+// tryGroup first tries a group as a whole. If that does no better than the best trial so far, no member does.
+func (s *trialSearch) tryGroup(ctx context.Context, group []relaxation) error {
+	if len(group) > 2 {
+		screened, err := s.with(ctx, together(group))
+		if err != nil {
+			return err
+		}
+		if best, found := screened.Bottleneck(); !found || best.Limit != "" {
+			return nil
+		}
+	}
+	return s.tryEach(ctx, group)
+}
+
+func (s *trialSearch) tryEach(ctx context.Context, all []relaxation) error {
+	for _, x := range all {
+		extended, err := s.with(ctx, x)
+		if err != nil {
+			return err
+		}
+		s.result = extended
+	}
+	return nil
+}
+
+// with returns the result with one more trial.
+func (s *trialSearch) with(ctx context.Context, x relaxation) (report.Result, error) {
+	spec := s.spec
+	x.apply(&spec)
+	jobs, err := runAll(ctx, []scenario.Option{{Spec: spec}}, Options{Workers: 1})
+	if err != nil {
+		return report.Result{}, err
+	}
+	r := s.result
+	r.Trials = append(slices.Clip(r.Trials), report.Trial{Limit: x.limit, Change: x.change, Advice: x.advice, Outcome: jobs[0].figures})
+	return r, nil
+}
+
+// oneRun returns the scenario with one policy, run once.
+func oneRun(spec *scenario.Spec, policy string) scenario.Spec {
+	single := *spec
+	single.Options = nil
+	single.Replications = 1
+	single.Policies = slices.DeleteFunc(slices.Clone(spec.Policies), func(p scenario.Policy) bool { return p.Name != policy })
+	return single
+}
