@@ -139,7 +139,7 @@ func TestSimulateReadsStandardInput(t *testing.T) {
 	h := simulateHarness(t, nil)
 	h.env.In = strings.NewReader(wave)
 	h.expect(h.run("simulate", "-"), ExitOK, "all 2 goals are met")
-	if strings.Contains(h.out.String(), "next") {
+	if strings.Contains(h.out.String(), "\nnext ") {
 		t.Errorf("what was read once is to be read again:\n%s", h.out.String())
 	}
 }

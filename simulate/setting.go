@@ -178,7 +178,7 @@ func allowance(l scenario.Limiter, amount func(int64) string) string {
 	text := amount(l.Limit) + " at a time"
 	switch {
 	case l.Type == scenario.TokenBucket:
-		text = fmt.Sprintf("%s %s, %d at once", amount(l.Rate.Units), every(l.Rate.Every), l.Burst)
+		text = fmt.Sprintf("%s %s, %s at once", amount(l.Rate.Units), every(l.Rate.Every), report.Grouped(l.Burst))
 	case l.Windowed():
 		text = amount(l.Limit) + " " + every(l.Window)
 	}

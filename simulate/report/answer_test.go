@@ -40,6 +40,7 @@ func TestTheAnswerGivesTheResultAndThenItsPrice(t *testing.T) {
 		}
 	}
 	at := func(makespan float64) func(*Policy) { return func(p *Policy) { p.MakespanSeconds = &makespan } }
+	median := func(wait float64) func(*Policy) { return func(p *Policy) { p.PodReadySeconds.P50 = &wait } }
 	const helps = "Pace helps: the last pod is ready after 20 seconds instead of 1 hour, and 0 pulls are throttled instead of 1,300."
 	for name, tc := range map[string]struct {
 		without, with Policy
@@ -76,6 +77,8 @@ func TestTheAnswerGivesTheResultAndThenItsPrice(t *testing.T) {
 			"Pace helps: the last pod is ready after 4 minutes (otherwise 1,520 pods still wait after 24 hours), and 9 pulls are throttled.", "Price: none."}},
 		"pods are ready only without Pace": {ran("none", 240, 0), ran("pace", 0, 0, unfinished(1)), []string{
 			"Pace makes this worse: 1 pod still waits after 24 hours (otherwise the last pod is ready after 4 minutes), and 0 pulls are throttled."}},
+		"the same pods are stuck, and the others wait longer": {ran("none", 0, 0, unfinished(15), median(6)), ran("pace", 0, 0, unfinished(15), median(10500)), []string{
+			"Pace makes this worse: the median wait of a pod is 2 hours 55 minutes instead of 6 seconds, and 0 pulls are throttled."}},
 		"failures instead of 429s": {ran("none", 600, 0, func(p *Policy) { p.FailedAttempts = 1500 }), ran("pace", 240, 0), []string{
 			"Pace helps: the last pod is ready after 4 minutes instead of 10 minutes, and 0 pulls fail instead of 1,500.", "Price: none."}},
 		"images alone": {

@@ -9,6 +9,7 @@ const (
 	byLastPod     measure = "makespanSeconds"
 	byLongestWait measure = "podReadySeconds.max"
 	byMeanWait    measure = "podReadySeconds.mean"
+	byMedianWait  measure = "podReadySeconds.p50"
 )
 
 // measure returns the one that suits the scenario's timeline.
@@ -26,6 +27,9 @@ func (r Result) measure() measure {
 // timing says how long a policy took, as a clause and the time in it. The time is empty if the run did not finish.
 func (r Result) timing(p Policy, m measure) (clause, time string) {
 	switch {
+	case m == byMedianWait && p.PodReadySeconds.P50 != nil:
+		clause = "the median wait of a pod is "
+		time = Lasting(*p.PodReadySeconds.P50)
 	case p.MakespanSeconds == nil && p.UnfinishedPods == 1:
 		return "1 pod still waits after " + Lasting(r.HorizonSeconds), ""
 	case p.MakespanSeconds == nil:
@@ -93,13 +97,17 @@ type comparison struct {
 }
 
 func (r Result) compare(with, without Policy) comparison {
+	decisive := []measure{r.measure(), byMeanWait, byLastPod}
+	if with.UnfinishedPods > 0 && without.UnfinishedPods > 0 {
+		decisive = []measure{byMedianWait} // the others are "never" in both runs
+	}
 	return comparison{
 		run:      r,
 		with:     with,
 		without:  without,
 		losses:   r.lossesThatMatter(with, without),
 		gains:    r.lossesThatMatter(without, with),
-		decisive: []measure{r.measure(), byMeanWait, byLastPod},
+		decisive: decisive,
 	}
 }
 
