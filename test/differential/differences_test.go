@@ -1,0 +1,207 @@
+package differential
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// difference is a way in which the simulator is known to differ from the controller in a cluster.
+type difference struct {
+	name   string
+	reason string
+	// fields are those of the mismatches that it explains. The test fails if no world shows one of them. A difference without
+	// fields is beyond what the test can see, and is listed for the reader.
+	fields []string
+	// when narrows it to some mismatches in these fields. It may be nil.
+	when func(mismatch, *cluster) bool
+	// changesDecisions has the second engine hear the simulator's value. Otherwise it hears the tracker's, and the comparison of
+	// decisions shows that the difference is harmless.
+	changesDecisions bool
+}
+
+// acceptedDifferences lists all that may differ. Any other mismatch fails the test.
+func acceptedDifferences() []difference {
+	return slices.Concat(differencesInEvents(), mistakesOfTheSimulator(), differencesOutOfSight())
+}
+
+// differencesInEvents follow from what the simulator models.
+func differencesInEvents() []difference {
+	return []difference{{
+		name:   "whole seconds",
+		reason: "The API server stores times in whole seconds.",
+		fields: []string{"Pod.Created", "Pod.HoldUntil", "Node.Created"},
+		when: func(m mismatch, _ *cluster) bool {
+			return m.simulated.(time.Time).Truncate(time.Second).Equal(m.tracked.(time.Time))
+		},
+	}, {
+		name:   "egress of a node",
+		reason: "The simulator names the egress group of every node. The tracker names it only if a PullBudget selects nodes.",
+		fields: []string{"Node.Egress"},
+		when:   func(m mismatch, _ *cluster) bool { return m.tracked == "" },
+	}, {
+		name:   "time of a failure",
+		reason: "The simulator notes when the status is written, and the controller when its next turn reads it. That changes the order of rescues.",
+		fields: []string{"PullFailed.At"},
+		when: func(m mismatch, _ *cluster) bool {
+			return m.tracked.(time.Time).Sub(m.simulated.(time.Time)).Abs() <= time.Second
+		},
+		changesDecisions: true,
+	}, {
+		name:   "details of a failure",
+		reason: "The tracker reads from the kubelet's message which host failed, and whether it answered. Only messages to people use that.",
+		fields: []string{"PullFailed.Failure.Host", "PullFailed.Failure.ServerError"},
+		when:   func(m mismatch, _ *cluster) bool { return m.simulated == "" || m.simulated == false },
+	}, {
+		name: "unseen failure",
+		reason: "The simulator reports every failed attempt. The tracker misses one if the container starts or the pod is deleted before " +
+			"the next turn, or if it has seen no back-off since an attempt with the same message.",
+		fields: []string{"PullFailed"},
+		when: func(m mismatch, c *cluster) bool {
+			name, image, _ := strings.Cut(m.subject, " ")
+			p := c.podNamed(name)
+			return m.simulated == true && (p == nil || p.repeatsFailure || p.hasStarted(image+imageTag))
+		},
+		changesDecisions: true,
+	}, {
+		name: "lane of a pod without a gate",
+		reason: "The simulator gives each new pod a lane in Enforce mode. The tracker does so for gated pods, and for those that Shadow " +
+			"mode would hold. No such pod waits.",
+		fields:           []string{"Pod.Group"},
+		when:             func(m mismatch, c *cluster) bool { return inOtherLane(m) && !c.podNamed(m.subject).wasGated },
+		changesDecisions: true,
+	}, {
+		name: "repair during a rollout",
+		reason: "The simulator finds the lane of a pod when the pod is created. The tracker finds it a turn later, when the ReplicaSet may " +
+			"have more pods, and in doubt the pod is no repair.",
+		fields: []string{"Pod.Group"},
+		when: func(m mismatch, c *cluster) bool {
+			return inOtherLane(m) && isRepair(m.simulated) && c.podNamed(m.subject).duringRollout
+		},
+		changesDecisions: true,
+	}}
+}
+
+// mistakesOfTheSimulator are differences that simulate/policy could avoid.
+func mistakesOfTheSimulator() []difference {
+	return []difference{{
+		name:             "retrying pod",
+		reason:           "The simulator evicts a throttled pod to retry while its status says ErrImagePull. The controller waits for the back-off.",
+		fields:           []string{"Pod.Retrying"},
+		when:             func(m mismatch, _ *cluster) bool { return m.simulated == false },
+		changesDecisions: true,
+	}, {
+		name:             "start before its status",
+		reason:           "The simulator knows that a container has started before the pod's status shows it.",
+		fields:           []string{"Pod.Ran", "Pod.Protected"},
+		when:             func(m mismatch, c *cluster) bool { return m.simulated == true && c.hasStartedUnseen(m.subject) },
+		changesDecisions: true,
+	}, {
+		name:   "repair of a Job",
+		reason: "The simulator never holds a Job's pod that replaces a lost one. The tracker knows repairs only of ReplicaSets.",
+		fields: []string{"Pod.Group"},
+		when: func(m mismatch, _ *cluster) bool {
+			return inOtherLane(m) && isRepair(m.simulated) && isOfJob(string(m.simulated.(core.GroupID)))
+		},
+		changesDecisions: true,
+	}, {
+		name:   "settled Job",
+		reason: "The simulator calls a Job settled when its pods are ready. No pod of a Job is evicted either way.",
+		fields: []string{"Group.Owner.Settled"},
+		when:   func(m mismatch, _ *cluster) bool { return isOfJob(m.subject) },
+	}, {
+		name:   "end of a rollout",
+		reason: "A simulated rollout ends when the last old pod is deleted. A real one ends when all new pods are ready, and reserves for a rollback until then.",
+		fields: []string{"Group.Back"},
+		when: func(m mismatch, c *cluster) bool {
+			return len(m.simulated.([]engine.ImageUse)) == 0 && !c.workloadOf(m.subject).Rolling
+		},
+		changesDecisions: true,
+	}, {
+		name:   "brief turn",
+		reason: "The simulator repeats its last decision if a probe result brings no news, although a repair waits for that result. The repair starts up to 2 s late.",
+		fields: []string{repeatedWait},
+	}}
+}
+
+// differencesOutOfSight are in what the two sides share in this test, or in what it does not render.
+func differencesOutOfSight() []difference {
+	return []difference{{
+		name: "permissions",
+		reason: "The simulated controller may always evict, and its webhook is always called. Only PodDisruptionBudgets and pods that " +
+			"start meanwhile make an eviction fail.",
+	}, {
+		name: "cause of a failure",
+		reason: "Simulated pods have no pull secrets, and their kubelets always name the cause. No failure is unproven or has a " +
+			"Retry-After, and none is read from an Event.",
+	}, {
+		name:   "watches",
+		reason: "The simulator sees each status in the next turn. A real watch can be late, and then merges changes.",
+	}, {
+		name:   "restarts of containers",
+		reason: "Simulated containers do not crash, so none asks the registry again because of imagePullPolicy Always.",
+	}, {
+		name: "PullBudgets",
+		reason: "Each simulated registry has a PullBudget and 20 minutes of probe results when a run begins. The controller creates one " +
+			"after the registry has answered a node.",
+	}, {
+		name:   "nodes",
+		reason: "Simulated nodes list all their images, and have room for a number of pods. Real ones list 50 images, and run out of CPU and memory.",
+	}, {
+		name: "releases",
+		reason: "A simulated turn writes at least half of its releases, so that a run of a million pods ends, and no write is rejected. " +
+			"The controller has a bound and a deadline for each turn.",
+	}, {
+		name: "admission",
+		reason: "The webhook does not gate a pod whose images are on every node, or the pods of a rollback that deletes old pods first. " +
+			"The simulator gates them for one turn. The test checks only that the policy lets the webhook gate what the simulator gates.",
+	}, {
+		name: "new leader",
+		reason: "A simulated leader gets the state of its predecessor's last instant. A real one reads the last status that was written, " +
+			"and sees the pulls that failed while there was no leader.",
+	}, {
+		name: "stand-ins",
+		reason: "The simulator has no pods for DaemonSets and pre-pulls, and tells the engine of their pulls instead. Pre-pulls take no " +
+			"place on a node. Both engines hear the simulator's events about them.",
+	}, {
+		name:   "not rendered",
+		reason: "The worlds have no DaemonSets, Argo Rollouts, autoscalers, mirrors, topology spread or system pods, and only one account.",
+	}}
+}
+
+// inOtherLane reports whether two groups differ in their lane alone.
+func inOtherLane(m mismatch) bool {
+	withoutLane := func(group any) string {
+		name := strings.TrimSuffix(string(group.(core.GroupID)), string(engine.LaneRepair))
+		return strings.TrimSuffix(name, string(engine.LaneRollback))
+	}
+	return withoutLane(m.simulated) == withoutLane(m.tracked)
+}
+
+func isRepair(group any) bool {
+	return strings.HasSuffix(string(group.(core.GroupID)), string(engine.LaneRepair))
+}
+
+func isOfJob(group string) bool { return strings.HasPrefix(group, "Job/") }
+
+func (c *cluster) podNamed(name string) *pod {
+	id, _ := podNumber(core.PodID(name))
+	return c.pods[id]
+}
+
+// hasStartedUnseen reports whether a container of a pod has started, and its status does not show any yet.
+func (c *cluster) hasStartedUnseen(name string) bool {
+	p := c.podNamed(name)
+	return c.world.Pod(p.id).Pulled > 0 && !p.hasRun()
+}
+
+// workloadOf returns the workload of a group.
+func (c *cluster) workloadOf(group string) model.Workload {
+	i := slices.IndexFunc(c.world.Spec().Workloads, func(w scenario.Workload) bool { return strings.Contains(group, "/"+w.Name+"/") })
+	return c.world.Workload(model.WorkloadID(i))
+}

@@ -1,0 +1,113 @@
+package differential
+
+import (
+	"flag"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/policy"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+var worlds = flag.Int("worlds", 90, "how many worlds to compare")
+
+// run simulates a scenario beside a cluster. distort may be nil.
+func run(t *testing.T, yaml string, distort func(*engine.Event)) *findings {
+	t.Helper()
+	s, err := scenario.Decode([]byte(yaml))
+	if err != nil {
+		t.Fatalf("%v\n%s", err, yaml)
+	}
+	pacer, err := policy.New(&s.Spec, s.Spec.Policies[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	rules, err := rulesOf(&s.Spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	watched := &watchedPacer{controller: pacer.(simulatedController), rules: rules, findings: newFindings(acceptedDifferences()), distort: distort}
+	outcome := model.Run(&s.Spec, 0, watched)
+	watched.laws.checkOutcome(outcome)
+	return watched.findings
+}
+
+func TestTheSimulatorAgreesWithTheController(t *testing.T) {
+	t.Parallel()
+	met := map[string]int{}
+	ran := 0
+	for n := range *worlds {
+		w := worldNumber(n)
+		t.Run(w.String(), func(t *testing.T) {
+			ran++
+			found := run(t, w.scenario(), nil)
+			for name, count := range found.met {
+				met[name] += count
+			}
+			if len(found.faults) > 0 {
+				t.Errorf("%s\nin this scenario:\n%s", strings.Join(found.faults, "\n"), w.scenario())
+			}
+		})
+	}
+	if ran < *worlds {
+		return // -run chose some
+	}
+	for _, name := range situations() {
+		if met[name] == 0 {
+			t.Errorf("no world has the situation %q", name)
+		}
+	}
+	for _, d := range acceptedDifferences() {
+		if len(d.fields) > 0 && met[d.name] == 0 {
+			t.Errorf("no world shows the difference %q: if it is gone, remove it from the list", d.name)
+		}
+	}
+}
+
+func TestAWrongTranslationIsFound(t *testing.T) {
+	t.Parallel()
+	tests := map[string]struct {
+		distort   func(*engine.Event)
+		wantFault string
+	}{
+		"a pod is never protected": {
+			distort: func(e *engine.Event) {
+				if e.Pod != nil {
+					e.Pod.Protected = false
+				}
+			},
+			wantFault: "Pod.Protected of",
+		},
+		"the owner of a Job's pod replaces it": {
+			distort: func(e *engine.Event) {
+				if e.Group != nil {
+					e.Group.Owner.Replaces = true
+				}
+			},
+			wantFault: "Group.Owner.Replaces of Job/",
+		},
+		"the second engine may not evict": {
+			distort: func(e *engine.Event) {
+				if e.Abilities != nil {
+					e.Abilities.Evict = false
+				}
+			},
+			wantFault: "the decisions differ",
+		},
+	}
+	for name, tc := range tests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			isWanted := func(fault string) bool { return strings.Contains(fault, tc.wantFault) }
+			for n := range *worlds {
+				if slices.ContainsFunc(run(t, worldNumber(n).scenario(), tc.distort).faults, isWanted) {
+					return
+				}
+			}
+			t.Errorf("no world has a fault with %q", tc.wantFault)
+		})
+	}
+}

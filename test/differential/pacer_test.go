@@ -1,0 +1,144 @@
+package differential
+
+import (
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/simulate/model"
+)
+
+// simulatedController is the pacer of simulate/policy, with the optional interfaces that the generated worlds call.
+type simulatedController interface {
+	model.Pacer
+	model.NodeGate
+	model.Wanter
+	Tap(func(engine.Record, *engine.Decision))
+}
+
+// watchedPacer stands between a world and the simulator's controller. It changes nothing, and repeats what the controller does
+// on the objects of a cluster.
+type watchedPacer struct {
+	controller simulatedController
+	rules      *kube.Rules
+	findings   *findings
+	distort    func(*engine.Event) // for the twin
+
+	cluster  *cluster
+	twin     *twin
+	laws     *laws
+	siblings intake.Siblings[string] // by the name of the pods' owner
+	decision engine.Decision         // the last one
+}
+
+func (p *watchedPacer) Begin(w *model.World) {
+	p.findings.world = w
+	p.cluster = newCluster(w, p.rules)
+	p.twin = &twin{cluster: p.cluster, findings: p.findings, distort: p.distort}
+	p.laws = &laws{cluster: p.cluster, findings: p.findings, mode: w.Spec().Policies[0].Pace.Policy.Mode}
+	p.controller.Tap(p.hear)
+	p.controller.Begin(w)
+}
+
+func (p *watchedPacer) Observe(e model.Event) {
+	if e.Kind == model.ControllerBack {
+		p.siblings = intake.Siblings[string]{}
+	}
+	p.cluster.observe(e)
+	p.controller.Observe(e)
+}
+
+func (p *watchedPacer) Answer(r model.Reading) { p.controller.Answer(r) }
+
+func (p *watchedPacer) Wants() bool { return p.controller.Wants() }
+
+func (p *watchedPacer) GateNode(id model.NodeID) bool {
+	held := p.controller.GateNode(id)
+	if held {
+		p.laws.checkWrite("holds " + nodeName(id))
+	}
+	return held
+}
+
+// Gate marks a new pod as the webhook would. Whether enough quota remains for a pod to pass is the simulator's decision.
+func (p *watchedPacer) Gate(id model.PodID) bool {
+	held := p.controller.Gate(id)
+	p.cluster.followWorkloads()
+	pod := p.cluster.pods[id]
+	now := clock(p.cluster.world.Now())
+	hopeless := slices.ContainsFunc(p.decision.Accounts, func(a engine.View) bool { return !a.Flow.Hopeless.IsZero() })
+	verdict := p.rules.Judge(p.cluster.admissionCase(pod, hopeless))
+	pod.wasGated = held
+	if d := p.cluster.deployments[p.cluster.world.Pod(id).Workload]; d != nil {
+		pod.duringRollout = !d.state.complete
+	}
+	switch {
+	case held:
+		p.laws.checkWrite("gates " + podName(id))
+		if !verdict.Hold {
+			p.findings.fail("the simulator gates %s, which the webhook admits as %s", podName(id), verdict.Reason)
+		}
+		gate.Hold(pod.object, now, verdict.MaxHold)
+		if mark := p.siblings.MarkFor(now, ownerName(pod)); !mark.IsZero() {
+			gate.MarkMoving(pod.object, mark)
+			p.siblings.SeeMark(ownerName(pod), mark, now)
+		}
+	case verdict.Hold:
+		gate.Pass(pod.object, now, string(core.Budget))
+	}
+	metav1.SetMetaDataAnnotation(&pod.object.ObjectMeta, v1alpha1.AnnotationSeen, now.Format(time.RFC3339))
+	return held
+}
+
+func ownerName(p *pod) string { return metav1.GetControllerOf(p.object).Name }
+
+// hear takes in a call to the simulator's engine.
+func (p *watchedPacer) hear(call engine.Record, d *engine.Decision) {
+	p.twin.hear(call, d)
+	switch {
+	case d != nil:
+		p.decision = *d
+		p.laws.checkDecision(*d)
+	case call.Event == nil:
+	case call.Event.Released != nil:
+		p.release(call.At, *call.Event.Released)
+	case call.Event.Evicting != nil:
+		p.evict(call.At, *call.Event.Evicting)
+	}
+	noteSituations(p.findings.met, call, d)
+}
+
+func (p *watchedPacer) release(now time.Time, booking engine.Booking) {
+	p.laws.checkWrite("releases " + string(booking.Pod))
+	id, ofWorkload := podNumber(booking.Pod)
+	if !ofWorkload {
+		return
+	}
+	group := p.twin.simulated.pods[booking.Pod].Group
+	i := slices.IndexFunc(p.decision.Releases, func(r engine.Release) bool {
+		return r.Group == group && r.Node == booking.Node && r.Reason == booking.Served.Reason
+	})
+	if i < 0 {
+		p.findings.fail("the simulator books %s, which its decision does not release", describe(booking))
+		return
+	}
+	p.cluster.pods[id].book(now, p.decision.Releases[i])
+}
+
+func (p *watchedPacer) evict(now time.Time, eviction engine.Eviction) {
+	id, _ := podNumber(eviction.Pod)
+	pod := p.cluster.pods[id]
+	p.laws.checkEviction(pod, eviction.Reason)
+	if eviction.Reason == engine.EvictToRebalance {
+		gate.MarkMoving(pod.object, now)
+		pod.changed = true
+		p.siblings.SeeMark(ownerName(pod), now, pod.object.CreationTimestamp.Time)
+	}
+}

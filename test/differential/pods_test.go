@@ -1,0 +1,167 @@
+package differential
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/simulate/model"
+)
+
+// pod follows a simulated pod, and changes its object as Pace, the scheduler and the kubelet would.
+type pod struct {
+	id     model.PodID
+	object *corev1.Pod
+	images []model.ImageID // by container, init containers first
+
+	containers    []containerState
+	unschedulable bool
+	release       *gate.Letting // booked, and not written yet
+	changed       bool          // since the watch last showed it
+
+	// These tell which of the accepted differences can apply.
+	wasGated       bool
+	duringRollout  bool // of its Deployment, when it was created
+	repeatsFailure bool // no watch has shown a back-off between its last two failures
+}
+
+// containerState is what the status of a pod shows of a container.
+type containerState struct {
+	started   bool
+	failure   string        // the runtime's message, if the last pull failed
+	backOffAt time.Duration // when the status goes from ErrImagePull to ImagePullBackOff
+	inBackOff bool
+}
+
+func newPod(w *model.World, id model.PodID) *pod {
+	images := w.Images(w.Pod(id).Workload, w.Pod(id).Revision)
+	return &pod{id: id, object: podObject(w, id), images: images, containers: make([]containerState, len(images)), changed: true}
+}
+
+// book remembers a release. Its write may have to wait for others.
+func (p *pod) book(now time.Time, r engine.Release) {
+	p.release = &gate.Letting{Mark: v1alpha1.ReleaseMark{Time: now, Reason: string(r.Reason)}, First: r.Node != "", Node: string(r.Node), Only: r.Only}
+	if r.Node != "" {
+		p.release.Hostnames = []string{string(r.Node)}
+	}
+	for _, node := range r.Nodes {
+		p.release.Hostnames = append(p.release.Hostnames, string(node))
+	}
+}
+
+// fail shows a failed pull in the status.
+func (p *pod) fail(image string, e model.Event) {
+	container := &p.containers[slices.Index(p.images, e.Image)]
+	if !p.changed {
+		p.repeatsFailure = false
+	}
+	p.repeatsFailure = p.repeatsFailure || (container.failure != "" && !container.inBackOff)
+	*container = containerState{failure: pullError(image, e), backOffAt: e.BackOffAt}
+	p.changed = true
+}
+
+// follow takes over what has happened to the simulated pod.
+func (p *pod) follow(w *model.World) {
+	simulated := w.Pod(p.id)
+	if p.release != nil && simulated.Phase != model.PodGated {
+		gate.Release(p.object, *p.release)
+		p.release = nil
+		p.changed = true
+	}
+	if simulated.Node != model.None && p.object.Spec.NodeName == "" {
+		p.object.Spec.NodeName = nodeName(simulated.Node)
+		p.unschedulable = false
+		p.changed = true
+	}
+	if simulated.Terminating && p.object.DeletionTimestamp == nil {
+		p.object.DeletionTimestamp = new(timestamp(w.Now()))
+		p.changed = true
+	}
+	for i, before := range p.containers {
+		next := before
+		next.inBackOff = before.failure != "" && w.Now() >= before.backOffAt
+		if _, started := w.Started(p.id, p.images[i]); started {
+			next = containerState{started: true}
+		}
+		p.containers[i] = next
+		p.changed = p.changed || next != before
+	}
+}
+
+// snapshot returns the pod with its status, as a watch shows it.
+func (p *pod) snapshot() *corev1.Pod {
+	out := p.object.DeepCopy()
+	out.Status.Phase = corev1.PodPending
+	if p.unschedulable {
+		out.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}
+	}
+	if out.Spec.NodeName == "" {
+		return out
+	}
+	for i, c := range slices.Concat(out.Spec.InitContainers, out.Spec.Containers) {
+		status := p.containers[i].status(c)
+		if i >= len(out.Spec.InitContainers) {
+			out.Status.ContainerStatuses = append(out.Status.ContainerStatuses, status)
+			continue
+		}
+		out.Status.InitContainerStatuses = append(out.Status.InitContainerStatuses, status)
+	}
+	if !slices.ContainsFunc(p.containers, func(c containerState) bool { return !c.started }) {
+		out.Status.Phase = corev1.PodRunning
+	}
+	return out
+}
+
+// hasRun reports whether the status shows that a container has started.
+func (p *pod) hasRun() bool {
+	return slices.ContainsFunc(p.containers, func(c containerState) bool { return c.started })
+}
+
+// hasStarted reports whether the status shows that the container with an image has started.
+func (p *pod) hasStarted(image string) bool {
+	all := slices.Concat(p.object.Spec.InitContainers, p.object.Spec.Containers)
+	return p.containers[slices.IndexFunc(all, func(c corev1.Container) bool { return c.Image == image })].started
+}
+
+func (s containerState) status(c corev1.Container) corev1.ContainerStatus {
+	out := corev1.ContainerStatus{Name: c.Name, Image: c.Image}
+	switch {
+	case s.started:
+		out.ImageID = c.Image
+		out.State.Running = &corev1.ContainerStateRunning{}
+	case s.inBackOff:
+		message := fmt.Sprintf("Back-off pulling image %q: ErrImagePull: %s", c.Image, s.failure)
+		out.State.Waiting = &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: message}
+	case s.failure != "":
+		out.State.Waiting = &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: s.failure}
+	default:
+		out.State.Waiting = &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
+	}
+	return out
+}
+
+// pullError returns the message of containerd 2 for a failed pull.
+func pullError(image string, e model.Event) string {
+	failed := fmt.Sprintf("failed to pull and unpack image %q: ", image)
+	url := "https://reg.test/v2/app/manifests/1"
+	if e.Fetched {
+		failed += "failed to copy: "
+		url = "https://reg.test/v2/app/blobs/sha256:11"
+	}
+	switch e.Cause {
+	case model.Throttled:
+		return failed + "unexpected status from GET request to " + url + ": 429 Too Many Requests\ntoomanyrequests: You have reached your pull rate limit"
+	case model.Unavailable:
+		return failed + "unexpected status from GET request to " + url + ": 503 Service Unavailable"
+	case model.TimedOut:
+		return failed + fmt.Sprintf("failed to do request: Get %q: dial tcp 192.0.2.1:443: i/o timeout", url)
+	case model.WasReset:
+		return failed + fmt.Sprintf("failed to do request: Get %q: read tcp 192.0.2.2:40000->192.0.2.1:443: read: connection reset by peer", url)
+	}
+	return "pull QPS exceeded"
+}

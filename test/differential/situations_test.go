@@ -1,0 +1,46 @@
+package differential
+
+import (
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
+)
+
+// situations returns what the worlds must contain between them. Two sides that never evict a pod would agree too.
+func situations() []string {
+	return []string{
+		"hold", "release to a node", "pre-pull", "rejected eviction", "restart",
+		"terminating pod", "protected pod", "pod that has run and still pulls",
+		string(engine.EvictToCachedImage), string(engine.EvictToRetryPull), string(engine.EvictToRebalance),
+		string(engine.LaneRepair), string(engine.LaneRollback),
+		string(feedback.Throttled), string(feedback.Timeout), string(feedback.Reset),
+	}
+}
+
+// noteSituations counts the situations in a call to the simulator's engine.
+func noteSituations(met map[string]int, call engine.Record, d *engine.Decision) {
+	note := func(situation string, occurs bool) {
+		if occurs {
+			met[situation]++
+		}
+	}
+	note("restart", call.Restore != nil)
+	note("hold", d != nil && len(d.Holds) > 0)
+	note("pre-pull", d != nil && len(d.Copies) > 0)
+	switch e := call.Event; {
+	case e == nil:
+	case e.Released != nil:
+		note("release to a node", e.Released.Node != "")
+	case e.NotEvicted != nil:
+		note("rejected eviction", e.NotEvicted.Rejected)
+	case e.Pod != nil:
+		note("terminating pod", e.Pod.Terminating)
+		note("protected pod", e.Pod.Protected)
+		note("pod that has run and still pulls", e.Pod.Ran && e.Pod.Phase == engine.PodBound)
+	case e.Evicting != nil:
+		met[string(e.Evicting.Reason)]++
+	case e.Group != nil:
+		met[string(e.Group.Lane)]++
+	case e.Failed != nil:
+		met[string(e.Failed.Class)]++
+	}
+}

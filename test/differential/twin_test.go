@@ -1,0 +1,165 @@
+package differential
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+)
+
+// twin is the controller that a cluster would have. It takes each of its turns together with the simulator. Only the simulator's
+// decisions are carried out, so the twin's engine books those.
+type twin struct {
+	cluster  *cluster
+	findings *findings
+	// distort changes the simulator's events before the twin takes them in, to show that the test can fail. It may be nil.
+	distort func(*engine.Event)
+
+	engine *engine.Engine
+	names  names
+
+	simulated *view
+	tracked   *view
+	aligner   *aligner
+	// shared are the simulator's events of this turn that come from no rendered object.
+	shared   []engine.Event
+	diverged bool // after one different decision, the later ones say nothing
+}
+
+// hear repeats a call to the simulator's engine.
+func (t *twin) hear(call engine.Record, d *engine.Decision) {
+	switch {
+	case call.Begin != nil:
+		t.engine = engine.New(call.Begin.Config)
+		t.cluster.tracker = nil
+		t.names = names{}
+		t.simulated = newView()
+		t.tracked = newView()
+		t.aligner = &aligner{simulated: t.simulated, tracked: t.tracked}
+		t.shared = nil
+	case call.Restore != nil:
+		t.engine.Restore(call.At, *call.Restore)
+	case call.Replace != nil:
+		for _, event := range call.Replace.Events {
+			t.observe(call.At, event)
+		}
+		t.engine.Replace(call.At, engine.World{Events: t.collect()})
+	case call.Event != nil:
+		t.observe(call.At, *call.Event)
+	case d != nil:
+		for _, event := range t.collect() {
+			t.engine.Observe(call.At, event)
+		}
+		t.decide(call, *d)
+	}
+}
+
+// repeatedWait is the field of a mismatch in which the simulator repeats a decision that waits for a probe result.
+const repeatedWait = "Decision.WaitingForReading"
+
+// decide makes a full decision, even where the simulator saves that by repeating its last one.
+func (t *twin) decide(call engine.Record, simulated engine.Decision) {
+	waitsForReading := slices.ContainsFunc(simulated.Holds, func(h engine.Hold) bool { return h.Reason == core.WaitingForReading })
+	if repeated := !call.Decide; repeated && waitsForReading {
+		if a, b := actions(simulated), actions(t.engine.Ask(call.At)); a != b {
+			t.findings.judge(mismatch{field: repeatedWait, subject: simulated.ID, simulated: a, tracked: b}, t.cluster)
+			return
+		}
+	}
+	t.compareDecisions(simulated, t.engine.Decide(call.At))
+}
+
+// observe takes in an event of the simulator.
+func (t *twin) observe(now time.Time, event engine.Event) {
+	event = cloneEvent(event)
+	if t.distort != nil {
+		t.distort(&event)
+	}
+	switch {
+	case event.Released != nil, event.Evicting != nil, event.Reading != nil && now.Before(clock(0)): // not part of the next turn
+		t.engine.Observe(now, event)
+		return
+	case event.Reading != nil, event.Shape != nil, event.Abilities != nil, event.NotEvicted != nil, isOfPrePull(event):
+		t.shared = append(t.shared, event)
+		return
+	case event.Pool != nil: // pre-pulls name it
+		t.shared = append(t.shared, event)
+	case event.Node != nil:
+		t.cluster.reporting[nodeNumber(event.Node.ID)] = true
+	}
+	if !t.simulated.observe(event) {
+		t.findings.fail("the test does not know the simulator's event %s", describe(event))
+	}
+}
+
+func isOfPrePull(e engine.Event) bool {
+	name := string(e.PodGone) + string(e.GroupGone)
+	switch {
+	case e.Group != nil:
+		name = string(e.Group.ID)
+	case e.Pod != nil:
+		name = string(e.Pod.ID)
+	case e.Failed != nil:
+		name = string(e.Failed.Pod)
+		if name == "" { // its pre-pull has ended
+			return true
+		}
+	}
+	return strings.HasPrefix(name, "PrePull/")
+}
+
+// collect has the tracker look at the cluster, compares its events with the simulator's, and returns those for the twin's engine.
+func (t *twin) collect() []engine.Event {
+	var events []engine.Event
+	for _, event := range t.cluster.watch() {
+		event = t.names.translate(event)
+		if !t.tracked.observe(event) {
+			t.findings.fail("the test does not know the tracker's event %s", describe(event))
+		}
+		events = append(events, event)
+	}
+	if t.simulated.changed || t.tracked.changed {
+		var decisive []mismatch
+		for _, m := range compareViews(t.simulated, t.tracked) {
+			if t.findings.judge(m, t.cluster).changesDecisions {
+				decisive = append(decisive, m)
+			}
+		}
+		events = t.aligner.align(events, decisive)
+	}
+	for _, v := range []*view{t.simulated, t.tracked} {
+		v.changed = false
+		clear(v.failures)
+	}
+	events = append(events, t.shared...)
+	t.shared = nil
+	return events
+}
+
+func (t *twin) compareDecisions(simulated, tracked engine.Decision) {
+	if a, b := actions(simulated), actions(tracked); !t.diverged && a != b {
+		t.diverged = true
+		t.findings.fail("the decisions differ\nsimulator:\n%scontroller:\n%s", a, b)
+	}
+}
+
+// actions returns what a decision releases, holds, evicts and pre-pulls.
+func actions(d engine.Decision) string {
+	var out strings.Builder
+	for _, r := range d.Releases {
+		fmt.Fprintf(&out, "  release %s\n", describe(r))
+	}
+	for _, h := range d.Holds {
+		fmt.Fprintf(&out, "  hold %d of %s: %s\n", h.Count, h.Group, h.Reason)
+	}
+	for _, e := range d.Evictions {
+		fmt.Fprintf(&out, "  evict %s\n", describe(e))
+	}
+	for _, c := range d.Copies {
+		fmt.Fprintf(&out, "  pre-pull %s\n", describe(c))
+	}
+	return out.String()
+}
