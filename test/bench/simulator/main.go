@@ -4,6 +4,7 @@
 // plugin of an earlier commit.
 //
 //	go run ./test/bench/simulator [-against COMMIT] [-rounds 3]
+//	go run ./test/bench/simulator -print services > services.yaml
 //
 // Every run gets one core. Each figure is the lowest of all rounds, because other programs can only add to it.
 package main
@@ -30,18 +31,30 @@ type measurement struct {
 	name     string
 	plugin   string
 	scenario string
-	once     bool // it takes too long to be repeated
 
 	cpu     time.Duration
 	peakKiB int64
 }
 
+// ratio compares two measurements of the same run, so it says more than either on a busy machine.
+type ratio struct {
+	of   *measurement
+	to   *measurement
+	goal string
+}
+
 func main() {
-	against := flag.String("against", "0996a1be", "the commit to compare with")
+	against := flag.String("against", "715aefe1", "the commit to compare with")
 	rounds := flag.Int("rounds", 3, "how often each scenario runs")
+	show := flag.String("print", "", "print a scenario and measure nothing: million or services")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := compare(ctx, *against, max(*rounds, 1))
+	var err error
+	if *show != "" {
+		err = printScenario(*show)
+	} else {
+		err = compare(ctx, *against, max(*rounds, 1))
+	}
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "error:", err)
@@ -60,22 +73,17 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 		return err
 	}
 	var (
-		few            = &measurement{name: "50 services", plugin: current, scenario: services(50, both)}
-		many           = &measurement{name: "500 services", plugin: current, scenario: services(500, both)}
-		fewEarlier     = &measurement{name: "50 services, " + commit, plugin: earlier, scenario: services(50, both)}
-		manyEarlier    = &measurement{name: "500 services, " + commit, plugin: earlier, scenario: services(500, both), once: true}
-		mostUnpaced    = &measurement{name: "2,000 services, unpaced", plugin: current, scenario: services(2000, unpaced)}
-		mostPaced      = &measurement{name: "2,000 services, paced", plugin: current, scenario: services(2000, paced)}
 		millionPods    = &measurement{name: "a million pods", plugin: current, scenario: million}
 		millionEarlier = &measurement{name: "a million pods, " + commit, plugin: earlier, scenario: million}
+		manyPaced      = &measurement{name: "1,800 services, paced", plugin: current, scenario: services(manyServices, paced)}
+		manyUnpaced    = &measurement{name: "1,800 services, unpaced", plugin: current, scenario: services(manyServices, unpaced)}
+		few            = &measurement{name: "50 services", plugin: current, scenario: services(50, both)}
+		tenfold        = &measurement{name: "500 services", plugin: current, scenario: services(500, both)}
 	)
-	all := []*measurement{few, many, fewEarlier, manyEarlier, mostUnpaced, mostPaced, millionPods, millionEarlier}
+	all := []*measurement{millionPods, millionEarlier, manyPaced, manyUnpaced, few, tenfold}
 	for round := range rounds {
 		fmt.Fprintf(os.Stderr, "round %d of %d\n", round+1, rounds)
 		for _, m := range all {
-			if m.once && round > 0 {
-				continue
-			}
 			if err := m.run(ctx, dir); err != nil {
 				return err
 			}
@@ -87,10 +95,15 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 	for _, m := range all {
 		fmt.Fprintf(table, "%s\t%.2f s\t%d MiB\n", m.name, m.cpu.Seconds(), m.peakKiB/1024)
 	}
-	fmt.Fprintln(table, "\nRATIO\tCPU\tMEMORY")
-	for _, pair := range [][2]*measurement{{many, few}, {manyEarlier, fewEarlier}, {mostPaced, mostUnpaced}, {millionPods, millionEarlier}} {
-		a, b := pair[0], pair[1]
-		fmt.Fprintf(table, "%s / %s\t%.2f\t%.2f\n", a.name, b.name, a.cpu.Seconds()/b.cpu.Seconds(), float64(a.peakKiB)/float64(b.peakKiB))
+	fmt.Fprintln(table, "\nRATIO\tCPU\tMEMORY\tGOAL")
+	for _, r := range []ratio{
+		{of: millionPods, to: millionEarlier, goal: "CPU at most 1.15, in 400 MiB"},
+		{of: manyPaced, to: manyUnpaced, goal: "CPU at most 4"},
+		{of: tenfold, to: few, goal: "none"},
+	} {
+		cpu := r.of.cpu.Seconds() / r.to.cpu.Seconds()
+		memory := float64(r.of.peakKiB) / float64(r.to.peakKiB)
+		fmt.Fprintf(table, "%s / %s\t%.2f\t%.2f\t%s\n", r.of.name, r.to.name, cpu, memory, r.goal)
 	}
 	return table.Flush()
 }

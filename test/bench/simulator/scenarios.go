@@ -11,6 +11,19 @@ const (
 	both    = unpaced + ", " + paced
 )
 
+// manyServices is how many services are simulated with Pace and without.
+const manyServices = 1800
+
+// printScenario prints a scenario, for example to profile it.
+func printScenario(name string) error {
+	text, known := map[string]string{"million": million, "services": services(manyServices, both)}[name]
+	if !known {
+		return fmt.Errorf("unknown scenario %q: use million or services", name)
+	}
+	_, err := fmt.Print(text)
+	return err
+}
+
 // services returns a scenario in which that many services of five pods get a new image at once.
 func services(count int, policies string) string {
 	return fmt.Sprintf(`apiVersion: pullpace.dev/v1alpha1
