@@ -23,6 +23,8 @@ type difference struct {
 	// changesDecisions has the second engine hear the simulator's value. Otherwise it hears the tracker's, and the comparison of
 	// decisions shows that the difference is harmless.
 	changesDecisions bool
+	// rare says that it may take more worlds than CI runs to show it.
+	rare bool
 }
 
 // acceptedDifferences lists all that may differ. Any other mismatch fails the test.
@@ -68,6 +70,16 @@ func differencesInEvents() []difference {
 			return m.simulated == true && (p == nil || p.repeatsFailure || p.hasStarted(image+imageTag))
 		},
 		changesDecisions: true,
+	}, {
+		name: "failure before a new leader",
+		reason: "A new simulated leader hears of no failure of a pod that has its images by now. The tracker reads the failure from " +
+			"a status that is out of date.",
+		fields: []string{"PullFailed"},
+		when: func(m mismatch, c *cluster) bool {
+			name, _, _ := strings.Cut(m.subject, " ")
+			return m.tracked == true && c.world.Pod(c.podNamed(name).id).Phase > model.PodBinding
+		},
+		rare: true,
 	}, {
 		name: "lane of a pod without a gate",
 		reason: "The simulator gives each new pod a lane in Enforce mode. The tracker does so for gated pods, and for those that Shadow " +
@@ -123,9 +135,20 @@ func mistakesOfTheSimulator() []difference {
 		},
 		changesDecisions: true,
 	}, {
-		name:   "brief turn",
+		name:   "repair after a probe",
 		reason: "The simulator repeats its last decision if a probe result brings no news, although a repair waits for that result. The repair starts up to 2 s late.",
-		fields: []string{repeatedWait},
+		fields: []string{staleDecision},
+		when: func(m mismatch, _ *cluster) bool {
+			return slices.ContainsFunc(m.simulated.(engine.Decision).Holds, func(h engine.Hold) bool { return h.Reason == core.WaitingForReading })
+		},
+	}, {
+		name:   "late retry",
+		reason: "The simulator repeats its last decision, although a throttled pod is due for a retry. The pod is evicted in the next full turn.",
+		fields: []string{staleDecision},
+		when: func(m mismatch, _ *cluster) bool {
+			return slices.ContainsFunc(m.tracked.(engine.Decision).Evictions, func(e engine.Eviction) bool { return e.Reason == engine.EvictToRetryPull })
+		},
+		rare: true,
 	}}
 }
 

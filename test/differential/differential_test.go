@@ -61,7 +61,7 @@ func TestTheSimulatorAgreesWithTheController(t *testing.T) {
 		}
 	}
 	for _, d := range acceptedDifferences() {
-		if len(d.fields) > 0 && met[d.name] == 0 {
+		if len(d.fields) > 0 && !d.rare && met[d.name] == 0 {
 			t.Errorf("no world shows the difference %q: if it is gone, remove it from the list", d.name)
 		}
 	}

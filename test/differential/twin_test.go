@@ -2,11 +2,9 @@ package differential
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
@@ -57,15 +55,15 @@ func (t *twin) hear(call engine.Record, d *engine.Decision) {
 	}
 }
 
-// repeatedWait is the field of a mismatch in which the simulator repeats a decision that waits for a probe result.
-const repeatedWait = "Decision.WaitingForReading"
+// staleDecision is the field of a mismatch in which the simulator repeats a decision that is out of date. The values are
+// decisions.
+const staleDecision = "Decision"
 
 // decide makes a full decision, even where the simulator saves that by repeating its last one.
 func (t *twin) decide(call engine.Record, simulated engine.Decision) {
-	waitsForReading := slices.ContainsFunc(simulated.Holds, func(h engine.Hold) bool { return h.Reason == core.WaitingForReading })
-	if repeated := !call.Decide; repeated && waitsForReading {
-		if a, b := actions(simulated), actions(t.engine.Ask(call.At)); a != b {
-			t.findings.judge(mismatch{field: repeatedWait, subject: simulated.ID, simulated: a, tracked: b}, t.cluster)
+	if repeated := !call.Decide; repeated && !t.diverged {
+		if full := t.engine.Ask(call.At); actions(simulated) != actions(full) {
+			t.findings.judge(mismatch{field: staleDecision, subject: "a brief turn", simulated: simulated, tracked: full}, t.cluster)
 			return
 		}
 	}
