@@ -41,6 +41,7 @@ func Cases(lab *stage.Lab) []suite.Case {
 		r.judgedCase("unpaced", stage.Options{NotPaced: true, NoBudget: true, Limit: limit}, "none"),
 		r.judgedCase("paced", stage.Options{Limit: limit}, "pace"),
 		r.replacedCase("replaced"),
+		r.evictionsCase("evictions"),
 		r.importedCase("imported"),
 		r.narrowLinkCase("narrow-link"),
 	}
