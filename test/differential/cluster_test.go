@@ -24,6 +24,7 @@ type cluster struct {
 	nextPod     model.PodID           // the first that has no object yet
 	nodes       map[model.NodeID]bool // that the tracker knows
 	reporting   map[model.NodeID]bool // their kubelets list their images anew
+	pullEvents  []*corev1.Event       // since the last watch
 }
 
 func newCluster(w *model.World, rules *kube.Rules) *cluster {
@@ -54,6 +55,12 @@ func (c *cluster) observe(e model.Event) {
 	case model.FailureShown:
 		if p := c.pods[e.Pod]; p != nil {
 			p.fail(imageReference(c.world.Spec(), e.Image), e)
+		}
+	case model.PullQueued, model.PullReported:
+		if p := c.pods[e.Pod]; p != nil {
+			p.reach(e.Image)
+			p.pullEnded[imageReference(c.world.Spec(), e.Image)] = e.Kind == model.PullReported
+			c.pullEvents = append(c.pullEvents, pullEventObject(c.world, p.object, e))
 		}
 	}
 }
@@ -87,11 +94,13 @@ func (c *cluster) watch() (events []engine.Event) {
 	if listsAll {
 		c.tracker = kube.NewTracker()
 		clear(c.nodes)
+		c.pullEvents = nil
 		events = append(events, c.tracker.Rules(c.rules)...)
 		for _, workload := range c.world.Spec().Workloads {
 			events = append(events, c.tracker.Namespace(namespaceObject(workload.Namespace))...)
 		}
 	}
+	events = append(events, c.watchPullEvents()...)
 	events = append(events, c.watchNodes()...)
 	c.followWorkloads()
 	for id := range model.WorkloadID(len(c.world.Spec().Workloads)) {
@@ -103,6 +112,16 @@ func (c *cluster) watch() (events []engine.Event) {
 	}
 	events = append(events, c.watchPods(listsAll)...)
 	return append(events, c.tracker.Advance(now)...)
+}
+
+func (c *cluster) watchPullEvents() (events []engine.Event) {
+	for _, object := range c.pullEvents {
+		if seen, ok := kube.ReadPullEvent(object); ok {
+			events = append(events, c.tracker.PullEvent(clock(c.world.Now()), seen)...)
+		}
+	}
+	c.pullEvents = nil
+	return events
 }
 
 func (c *cluster) watchNodes() (events []engine.Event) {

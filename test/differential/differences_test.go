@@ -42,6 +42,34 @@ func differencesInEvents() []difference {
 			return m.simulated.(time.Time).Truncate(time.Second).Equal(m.tracked.(time.Time))
 		},
 	}, {
+		name:   "release at the start",
+		reason: "The simulator dates a release at time zero a nanosecond later, because zero means that there was none.",
+		fields: []string{"Pod.ReleasedAt"},
+		when: func(m mismatch, _ *cluster) bool {
+			return m.simulated.(time.Time).Equal(clock(1)) && m.tracked.(time.Time).Equal(clock(0))
+		},
+	}, {
+		name:   "pull within one turn",
+		reason: "The tracker drops the Events of a pull that ends before it has seen the pod on a node, or past its init containers.",
+		fields: []string{"PullSeen"},
+		when: func(m mismatch, c *cluster) bool {
+			words := strings.Fields(m.subject)
+			p := c.podNamed(words[0])
+			return m.simulated == true && (p == nil || p.pullEnded[words[1]+imageTag])
+		},
+	}, {
+		name:   "whole milliseconds",
+		reason: "A kubelet reports the duration of a pull in whole milliseconds.",
+		fields: []string{"PullSeen.Took"},
+		when: func(m mismatch, _ *cluster) bool {
+			return m.simulated.(time.Duration).Truncate(time.Millisecond) == m.tracked
+		},
+	}, {
+		name:   "Events under a stated limit",
+		reason: "The simulator saves the Events about pulls if the registry states its rate limit, because they decide nothing then.",
+		fields: []string{"PullSeen"},
+		when:   func(m mismatch, c *cluster) bool { return m.tracked == true && statesLimit(c.world.Spec()) },
+	}, {
 		name:   "egress of a node",
 		reason: "The simulator names the egress group of every node. The tracker names it only if a PullBudget selects nodes.",
 		fields: []string{"Node.Egress"},
@@ -183,6 +211,10 @@ func differencesOutOfSight() []difference {
 		name: "admission",
 		reason: "The webhook does not gate a pod whose images are on every node, or the pods of a rollback that deletes old pods first. " +
 			"The simulator gates them for one turn. The test checks only that the policy lets the webhook gate what the simulator gates.",
+	}, {
+		name: "looks for rebalancing",
+		reason: "The controller looks at how workloads are spread every minute. The simulator leaves out the looks that can find nothing, " +
+			"so its next one can come at another second.",
 	}, {
 		name: "new leader",
 		reason: "A simulated leader gets the state of its predecessor's last instant. A real one reads the last status that was written, " +

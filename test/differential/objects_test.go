@@ -68,7 +68,8 @@ func nodeObject(w *model.World, id model.NodeID) *corev1.Node {
 	out.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 	for image := range model.ImageID(len(spec.Images)) {
 		if w.Holds(id, image) {
-			out.Status.Images = append(out.Status.Images, corev1.ContainerImage{Names: []string{imageReference(spec, image)}})
+			listed := corev1.ContainerImage{Names: []string{imageReference(spec, image)}, SizeBytes: w.ImageSize(image)}
+			out.Status.Images = append(out.Status.Images, listed)
 		}
 	}
 	return out
@@ -193,5 +194,20 @@ func podObject(w *model.World, id model.PodID) *corev1.Pod {
 	}
 	out.OwnerReferences = controlledBy("ReplicaSet", replicaSetName(workload, pod.Revision))
 	out.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = templateHash(pod.Revision)
+	return out
+}
+
+// pullEventObject returns a kubelet's Event Pulling or Pulled, in the words of Kubernetes 1.37.
+func pullEventObject(w *model.World, p *corev1.Pod, e model.Event) *corev1.Event {
+	image := imageReference(w.Spec(), e.Image)
+	out := &corev1.Event{Type: corev1.EventTypeNormal, Reason: "Pulling", Message: fmt.Sprintf("Pulling image %q", image)}
+	out.Namespace = p.Namespace
+	out.InvolvedObject = corev1.ObjectReference{Kind: "Pod", Namespace: p.Namespace, Name: p.Name, UID: p.UID}
+	out.Source = corev1.EventSource{Component: "kubelet", Host: nodeName(e.Node)}
+	if e.Kind == model.PullReported {
+		took := e.Took.Truncate(time.Millisecond)
+		out.Reason = "Pulled"
+		out.Message = fmt.Sprintf("Successfully pulled image %q in %v (%v including waiting). Image size: %d bytes.", image, took, took, w.ImageSize(e.Image))
+	}
 	return out
 }

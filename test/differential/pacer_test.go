@@ -13,6 +13,7 @@ import (
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // simulatedController is the pacer of simulate/policy, with the optional interfaces that the generated worlds call.
@@ -45,6 +46,7 @@ func (p *watchedPacer) Begin(w *model.World) {
 	p.laws = &laws{cluster: p.cluster, findings: p.findings, mode: w.Spec().Policies[0].Pace.Policy.Mode}
 	p.controller.Tap(p.hear)
 	p.controller.Begin(w)
+	w.WatchPullEvents()
 }
 
 func (p *watchedPacer) Observe(e model.Event) {
@@ -52,7 +54,14 @@ func (p *watchedPacer) Observe(e model.Event) {
 		p.siblings = intake.Siblings[string]{}
 	}
 	p.cluster.observe(e)
-	p.controller.Observe(e)
+	if isPullEvent := e.Kind == model.PullQueued || e.Kind == model.PullReported; !isPullEvent || !statesLimit(p.cluster.world.Spec()) {
+		p.controller.Observe(e)
+	}
+}
+
+// statesLimit reports whether the registry sends rate limit headers. The simulator then does without Events about pulls.
+func statesLimit(spec *scenario.Spec) bool {
+	return slices.ContainsFunc(spec.Registries[0].Limiters, func(l scenario.Limiter) bool { return l.Config().Headers })
 }
 
 func (p *watchedPacer) Answer(r model.Reading) { p.controller.Answer(r) }

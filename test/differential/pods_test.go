@@ -20,14 +20,16 @@ type pod struct {
 	images []model.ImageID // by container, init containers first
 
 	containers    []containerState
+	reached       int // the last container for which the kubelet has begun a pull
 	unschedulable bool
 	release       *gate.Letting // booked, and not written yet
 	changed       bool          // since the watch last showed it
 
 	// These tell which of the accepted differences can apply.
 	wasGated       bool
-	duringRollout  bool // of its Deployment, when it was created
-	repeatsFailure bool // no watch has shown a back-off between its last two failures
+	duringRollout  bool            // of its Deployment, when it was created
+	repeatsFailure bool            // no watch has shown a back-off between its last two failures
+	pullEnded      map[string]bool // by image: the kubelet's last Event is Pulled
 }
 
 // containerState is what the status of a pod shows of a container.
@@ -40,7 +42,14 @@ type containerState struct {
 
 func newPod(w *model.World, id model.PodID) *pod {
 	images := w.Images(w.Pod(id).Workload, w.Pod(id).Revision)
-	return &pod{id: id, object: podObject(w, id), images: images, containers: make([]containerState, len(images)), changed: true}
+	return &pod{
+		id:         id,
+		object:     podObject(w, id),
+		images:     images,
+		containers: make([]containerState, len(images)),
+		changed:    true,
+		pullEnded:  map[string]bool{},
+	}
 }
 
 // book remembers a release. Its write may have to wait for others.
@@ -51,6 +60,14 @@ func (p *pod) book(now time.Time, r engine.Release) {
 	}
 	for _, node := range r.Nodes {
 		p.release.Hostnames = append(p.release.Hostnames, string(node))
+	}
+}
+
+// reach notes that the kubelet pulls an image, so the init containers before it have exited.
+func (p *pod) reach(image model.ImageID) {
+	if i := slices.Index(p.images, image); i > p.reached {
+		p.reached = i
+		p.changed = true
 	}
 }
 
@@ -108,6 +125,9 @@ func (p *pod) snapshot() *corev1.Pod {
 		if i >= len(out.Spec.InitContainers) {
 			out.Status.ContainerStatuses = append(out.Status.ContainerStatuses, status)
 			continue
+		}
+		if isSidecar := c.RestartPolicy != nil; !isSidecar && p.containers[i].started && i < p.reached {
+			status.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Completed"}}
 		}
 		out.Status.InitContainerStatuses = append(out.Status.InitContainerStatuses, status)
 	}

@@ -8,7 +8,7 @@ import (
 // situations returns what the worlds must contain between them. Two sides that never evict a pod would agree too.
 func situations() []string {
 	return []string{
-		"hold", "release to a node", "pre-pull", "rejected eviction", "restart",
+		"hold", "release to a node", "pre-pull", "rejected eviction", "restart", "announced pull", "reported pull",
 		"terminating pod", "protected pod", "pod that has run and still pulls",
 		string(engine.EvictToCachedImage), string(engine.EvictToRetryPull), string(engine.EvictToRebalance),
 		string(engine.LaneRepair), string(engine.LaneRollback),
@@ -36,6 +36,9 @@ func noteSituations(met map[string]int, call engine.Record, d *engine.Decision) 
 		note("terminating pod", e.Pod.Terminating)
 		note("protected pod", e.Pod.Protected)
 		note("pod that has run and still pulls", e.Pod.Ran && e.Pod.Phase == engine.PodBound)
+	case e.Pull != nil:
+		note("announced pull", !e.Pull.Ended)
+		note("reported pull", e.Pull.Ended)
 	case e.Evicting != nil:
 		met[string(e.Evicting.Reason)]++
 	case e.Group != nil:

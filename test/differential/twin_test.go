@@ -59,11 +59,14 @@ func (t *twin) hear(call engine.Record, d *engine.Decision) {
 // decisions.
 const staleDecision = "Decision"
 
-// decide makes a full decision, even where the simulator saves that by repeating its last one.
+// decide compares with a full decision, even where the simulator saves that by repeating its last one.
 func (t *twin) decide(call engine.Record, simulated engine.Decision) {
 	if repeated := !call.Decide; repeated && !t.diverged {
 		if full := t.engine.Ask(call.At); actions(simulated) != actions(full) {
 			t.findings.judge(mismatch{field: staleDecision, subject: "a brief turn", simulated: simulated, tracked: full}, t.cluster)
+			return
+		}
+		if _, repeats := t.engine.Brief(call.At); repeats { // a full decision would shift the next look for rebalancing
 			return
 		}
 	}
@@ -100,6 +103,8 @@ func isOfPrePull(e engine.Event) bool {
 		name = string(e.Group.ID)
 	case e.Pod != nil:
 		name = string(e.Pod.ID)
+	case e.Pull != nil:
+		name = string(e.Pull.Pod)
 	case e.Failed != nil:
 		name = string(e.Failed.Pod)
 		if name == "" { // its pre-pull has ended
@@ -131,6 +136,7 @@ func (t *twin) collect() []engine.Event {
 	for _, v := range []*view{t.simulated, t.tracked} {
 		v.changed = false
 		clear(v.failures)
+		clear(v.pulls)
 	}
 	events = append(events, t.shared...)
 	t.shared = nil

@@ -1,6 +1,7 @@
 package differential
 
 import (
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -20,7 +21,9 @@ type view struct {
 	pods     map[core.PodID]engine.Pod
 	// failures has those since the last comparison, by pod and image.
 	failures map[string]engine.PullFailed
-	changed  bool // since the last comparison
+	// pulls has the Events about pulls since the last comparison.
+	pulls   map[string]engine.PullSeen
+	changed bool // since the last comparison
 }
 
 func newView() *view {
@@ -32,6 +35,7 @@ func newView() *view {
 		groups:   map[core.GroupID]engine.Group{},
 		pods:     map[core.PodID]engine.Pod{},
 		failures: map[string]engine.PullFailed{},
+		pulls:    map[string]engine.PullSeen{},
 	}
 }
 
@@ -62,6 +66,8 @@ func (v *view) observe(e engine.Event) bool {
 		delete(v.pods, e.PodGone)
 	case e.Failed != nil:
 		v.failures[failureKey(e.Failed)] = *e.Failed
+	case e.Pull != nil:
+		v.pulls[pullKey(e.Pull)] = *e.Pull
 	default:
 		return false
 	}
@@ -69,6 +75,10 @@ func (v *view) observe(e engine.Event) bool {
 }
 
 func failureKey(f *engine.PullFailed) string { return string(f.Pod) + " " + string(f.Image) }
+
+func pullKey(p *engine.PullSeen) string {
+	return fmt.Sprintf("%s %s ended=%v", p.Pod, p.Image, p.Ended)
+}
 
 // mismatch is a field in which the two sides differ.
 type mismatch struct {
@@ -88,6 +98,7 @@ func compareViews(simulated, tracked *view) []mismatch {
 		compareAll("Spare", simulated.spares, tracked.spares),
 		compareAll("Pod", simulated.pods, tracked.pods),
 		compareAll("PullFailed", simulated.failures, tracked.failures),
+		compareAll("PullSeen", simulated.pulls, tracked.pulls),
 	)
 	compared := map[core.GroupID]bool{}
 	for _, id := range slices.Sorted(maps.Keys(simulated.pods)) {

@@ -40,20 +40,20 @@ func (w world) scenario() string {
 		g.addWorkload(fmt.Sprintf("app-%c", 'a'+i))
 	}
 	g.addNodeLoss()
-	limit := g.addFaults(w.condition)
+	registry := g.addFaults(w.condition)
 	return fmt.Sprintf(`apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: differential}
 spec:
   seed: %d
   horizon: 90m
-  registries: [{name: hub, host: reg.test, limiters: [{type: RollingLog, limit: %d, window: 20m}]}]
+  registries: [{name: hub, host: reg.test, %s}]
   nodePools: [{name: general, nodes: %d, podsPerNode: %d, zones: [a, b]}]
   workloads:%s
   timeline:%s
   faults:%s
   policies: [{name: pace, pace: {policy: {mode: %q}}}]
-`, w.seed+1, limit, g.between(5, 8), g.between(5, 12), list(g.workloads), list(g.timeline), list(g.faults), w.mode)
+`, w.seed+1, registry, g.between(5, 8), g.between(5, 12), list(g.workloads), list(g.timeline), list(g.faults), w.mode)
 }
 
 // list returns flow mappings as the items of a YAML list.
@@ -129,8 +129,8 @@ func (g *generator) addNodeLoss() {
 		g.at(second+g.between(10, 90), "removeNodes: {pool: general, count: %d}", g.between(1, 2)))
 }
 
-// addFaults adds the faults of a condition, and returns the registry's rate limit.
-func (g *generator) addFaults(c condition) (limit int) {
+// addFaults adds the faults of a condition, and returns the registry's limits.
+func (g *generator) addFaults(c condition) (limits string) {
 	if g.oneIn(4) {
 		g.faults = append(g.faults, g.at(g.between(100, 900), "for: 20s, controllerRestart: {}"))
 	}
@@ -139,10 +139,10 @@ func (g *generator) addFaults(c condition) (limit int) {
 		if g.oneIn(2) { // the quota ends between two probes, so released pods are throttled
 			g.faults = append(g.faults, g.at(g.between(20, 500), "for: %ds, quota: {registry: hub, limit: 0}", g.between(200, 500)))
 		}
-		return g.between(10, 24)
+		return fmt.Sprintf("limiters: [{type: RollingLog, limit: %d, window: 20m, headers: %v}]", g.between(10, 24), !g.oneIn(4))
 	case outage:
 		mode := g.oneOf("Timeout", "Reset", `"503"`)
 		g.faults = append(g.faults, g.at(g.between(20, 400), "for: %ds, outage: {registry: hub, mode: %s}", g.between(300, 700), mode))
 	}
-	return 1000
+	return g.oneOf("limiters: [{type: RollingLog, limit: 1000, window: 20m}]", "bandwidth: 10Gbps", "bandwidth: 50Mbps")
 }
