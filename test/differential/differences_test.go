@@ -124,6 +124,7 @@ func differencesInEvents() []difference {
 			return inOtherLane(m) && isRepair(m.simulated) && c.podNamed(m.subject).duringRollout
 		},
 		changesDecisions: true,
+		rare:             true,
 	}}
 }
 
