@@ -87,10 +87,10 @@ func (e *evictor) start(ctx context.Context, now time.Time, pod *corev1.Pod, evi
 	})
 }
 
-// evict evicts a pod unless it is protected. The preconditions make sure that the pod is still as the engine judged it: it may
+// evict evicts a pod unless an annotation protects it. The preconditions make sure that the pod is still as the engine judged it: it may
 // have started meanwhile, or got an annotation.
 func (e *evictor) evict(ctx context.Context, now time.Time, pod *corev1.Pod, eviction engine.Eviction) error {
-	if protection := kube.Protection(pod); protection != "" {
+	if protection := kube.ProtectionFromDrain(pod); protection != "" {
 		return fmt.Errorf("it is protected by %s", protection)
 	}
 	if eviction.Reason == engine.EvictToRebalance { // the mark tells admission to gate the successor

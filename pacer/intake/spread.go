@@ -29,6 +29,7 @@ type Spread struct {
 	MaxSkew        int  // how many more of them one node may have than another. Zero: any number
 	EachZone       bool // they spread evenly over zones
 	HasPreference  bool // their own preferences would outweigh ours, so the scheduler must be told where they go
+	PrefersApart   bool // a rule that the scheduler may break keeps them apart
 	Unpredictable  bool // where they can go depends on more than nodes, room and each other
 	OtherScheduler bool // their scheduler may ignore both nominations and preferences
 	Nominable      bool // they may be nominated for a node
@@ -39,6 +40,7 @@ func SpreadOf(rules []SpreadRule) (s Spread) {
 	for _, r := range rules {
 		byNode, byZone := r.OwnPods && r.TopologyKey == HostnameKey, r.OwnPods && r.TopologyKey == ZoneKey
 		antiAffinity := r.MaxSkew == 0
+		s.PrefersApart = s.PrefersApart || (r.OwnPods && !r.Required)
 		switch {
 		case antiAffinity && !r.Required:
 			s.HasPreference = true
@@ -73,6 +75,9 @@ func (s Spread) Follow(wished *engine.Follow, deployed, serves bool) *engine.Fol
 	wished.PerNode = s.MaxSkew
 	wished.EachZone = s.EachZone
 	wished.Nominate = s.Nominable
+	wished.PrefersApart = s.PrefersApart
+	wished.Transient = !serves
+	wished.Lasting = wished.Lasting || !deployed
 	wished.Spare = wished.Spare && serves
 	wished.Rebalance = wished.Rebalance && deployed
 	if s.OncePerNode {

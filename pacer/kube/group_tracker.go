@@ -101,6 +101,9 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 		if g.Follow != nil {
 			g.Follow = spreadRulesOf(p.object, spec.Affinity, ns.labels).followWishes(g.Follow, p.owner.Kind)
 		}
+		if g.Follow != nil && willBeProtected(policy, p.object) {
+			g.Follow.Lasting = true
+		}
 	}
 	if !ns.paced {
 		g.Mode = ""
@@ -159,7 +162,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		ID: p.id, Group: p.group, Phase: podPhase(p.object), Created: p.object.CreationTimestamp.Time,
 		Node: cmp.Or(core.NodeID(p.object.Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object), p.stepReleasedAt),
 		Placed: gate.Placed(p.object), Moved: !gate.MovingSince(p.object).IsZero(), Terminating: p.object.DeletionTimestamp != nil,
-		Protected: Protection(p.object) != "",
+		Protected: protectionUnder(t.policies.podPolicy(p.object), p.object) != "",
 	}
 	note(t.groups.byID[p.group].held, p.id, p, next.Phase == engine.PodGated)
 	switch next.Phase {
@@ -168,7 +171,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		next.ForeignGate = gate.ForeignGate(p.object)
 	case engine.PodBound:
 		next.Started = startedImages(p.running)
-		next.Ran = everRan(p.object)
+		next.Ran = works(p.object)
 		next.Retrying = showsFailedAttempt(p.object)
 	case engine.PodUnschedulable:
 		next.Restricted = gate.Only(p.object) && len(p.object.Spec.SchedulingGates) == 0
@@ -216,6 +219,7 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Resumed = w.resumedAt
 	next.Owner.Gated = t.isGated(g, w)
 	next.Owner.Settled = false
+	next.Owner.NeverPack = w.neverPack || forbidsPacking(g.anyPod().object.Annotations)
 	if r := t.workloads.sets[g.set]; r != nil {
 		next.Owner.Settled = w.IsSteady(r.Wanted, r.readyPods)
 		more, last := w.Ahead(&r.setRevision, next.Lane)
@@ -279,6 +283,7 @@ func (t *groupTracker) takeOrders(owner Owner, o metav1.Object) {
 	override := o.GetAnnotations()[v1alpha1.AnnotationOverride]
 	ordered := override != "" && override != w.override
 	w.paused = o.GetAnnotations()[v1alpha1.AnnotationPaused] != ""
+	w.neverPack = forbidsPacking(o.GetAnnotations())
 	w.resumedAt = resumedAt(o)
 	w.override = override
 	t.findRollback(owner)

@@ -62,6 +62,12 @@ func (r *Rules) Terms(t Template) Terms {
 		policy.spec.ApplyTo(&group, v1alpha1.PlaceablePods)
 		terms.Follow = spreadRulesOf(pod, pod.Spec.Affinity, t.Namespace.Labels).followWishes(group.Follow, t.Owner.Kind)
 	}
+	if terms.Follow != nil && willBeProtected(policy, pod) {
+		terms.Follow.Lasting = true
+	}
+	if forbidsPacking(pod.Annotations) || (t.Deployment != nil && forbidsPacking(t.Deployment.Annotations)) {
+		terms.Follow = nil
+	}
 	return terms
 }
 

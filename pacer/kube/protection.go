@@ -20,16 +20,22 @@ const (
 	deschedulerEvict            = "descheduler.alpha.kubernetes.io/evict"
 )
 
-// Protection returns what protects a pod from eviction by Pace: an annotation or a volume. It is empty if nothing does. The
-// controller asks it before every eviction.
+// defaultContainer names the main container of a pod, for kubectl logs and exec.
+const defaultContainer = "kubectl.kubernetes.io/default-container"
+
+// Protection returns what protects a pod from eviction by Pace under the default policy: an annotation or a volume. It is empty
+// if nothing does.
 //
 // A pod is protected if Karpenter, cluster-autoscaler or the descheduler would spare it. A pod that never ran has no work
 // and no data to lose, and is not protected.
-func Protection(p *corev1.Pod) string {
+func Protection(p *corev1.Pod) string { return protectionUnder(nil, p) }
+
+// protectionUnder is [Protection] under a policy, which may be nil.
+func protectionUnder(policy *policy, p *corev1.Pod) string {
 	if protection := ProtectionFromDrain(p); protection != "" {
 		return protection
 	}
-	if name := protectingVolume(p); name != "" && everRan(p) {
+	if name := protectingVolume(policy, p); name != "" && works(p) {
 		return "the local volume " + name
 	}
 	return ""
@@ -44,14 +50,50 @@ func ProtectionFromDrain(p *corev1.Pod) string {
 	return ""
 }
 
-// everRan reports whether a container of a pod has started. After its node has rebooted, only the history shows that.
+// willBeProtected reports whether a pod is protected once it runs.
+func willBeProtected(policy *policy, p *corev1.Pod) bool {
+	return protectingAnnotation(p.Annotations) != "" || protectingVolume(policy, p) != ""
+}
+
+// everRan reports whether any container of a pod has started.
 func everRan(p *corev1.Pod) bool {
 	ran := p.Status.Phase == corev1.PodRunning
-	eachContainer(p, func(_ *corev1.Container, s *corev1.ContainerStatus) {
-		hasHistory := s != nil && (s.RestartCount > 0 || s.LastTerminationState.Terminated != nil)
-		ran = ran || hasStarted(s) || hasHistory
-	})
+	eachContainer(p, func(_ *corev1.Container, s *corev1.ContainerStatus) { ran = ran || hasEverStarted(s) })
 	return ran
+}
+
+// works reports whether the main container of a pod has ever started, or an init container has begun and not succeeded. A
+// sidecar has nothing to serve before that, and the pod's successor runs the finished init containers again.
+func works(p *corev1.Pod) bool {
+	if p.Status.Phase == corev1.PodRunning || hasEverStarted(statusOf(p.Status.ContainerStatuses, mainContainer(p))) {
+		return true
+	}
+	return slices.ContainsFunc(p.Spec.InitContainers, func(c corev1.Container) bool {
+		return initializes(&c, statusOf(p.Status.InitContainerStatuses, c.Name))
+	})
+}
+
+// hasEverStarted reports whether a container has started. After its node has rebooted, only the history shows that.
+func hasEverStarted(s *corev1.ContainerStatus) bool {
+	return hasStarted(s) || (s != nil && (s.RestartCount > 0 || s.LastTerminationState.Terminated != nil))
+}
+
+// mainContainer returns the name of the container that a pod exists for: the one that kubectl would choose, unless that is the
+// proxy of a service mesh.
+func mainContainer(p *corev1.Pod) string {
+	named := p.Annotations[defaultContainer]
+	if slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool { return c.Name == named }) {
+		return named
+	}
+	for i := range p.Spec.Containers {
+		if name := p.Spec.Containers[i].Name; name != istioProxy && name != linkerdProxy {
+			return name
+		}
+	}
+	if len(p.Spec.Containers) == 0 {
+		return ""
+	}
+	return p.Spec.Containers[0].Name // a gateway has only the proxy
 }
 
 // protectingAnnotation returns the name of an annotation that forbids eviction, or nothing. A value that we do not know
@@ -71,17 +113,57 @@ func protectingAnnotation(annotations map[string]string) string {
 	return ""
 }
 
-// protectingVolume returns the name of a local volume whose data the owner has not declared expendable, or nothing.
-func protectingVolume(p *corev1.Pod) string {
+// protectingVolume returns the name of a local volume that may hold data which nobody has declared expendable, or nothing.
+func protectingVolume(policy *policy, p *corev1.Pod) string {
 	if _, evict := p.Annotations[deschedulerEvict]; evict || p.Annotations[autoscalerSafeToEvict] == "true" {
 		return ""
 	}
 	for _, v := range p.Spec.Volumes {
-		if isLocal(v) && !slices.Contains(strings.Split(p.Annotations[autoscalerSafeToEvictVolumes], ","), v.Name) {
+		switch {
+		case !isLocal(v):
+		case slices.Contains(strings.Split(p.Annotations[autoscalerSafeToEvictVolumes], ","), v.Name):
+		case v.HostPath != nil && isOnlyRead(p, v.Name):
+		case v.EmptyDir != nil && (belongsToMesh(p, v.Name) || (policy != nil && policy.spec.EvictsWithEmptyDir())):
+		default:
 			return v.Name
 		}
 	}
 	return ""
+}
+
+// isOnlyRead reports whether a volume is mounted, and read-only in every container.
+func isOnlyRead(p *corev1.Pod, volume string) bool {
+	reads := false
+	writes := false
+	eachContainer(p, func(c *corev1.Container, _ *corev1.ContainerStatus) {
+		for _, mount := range c.VolumeMounts {
+			reads = reads || (mount.Name == volume && mount.ReadOnly)
+			writes = writes || (mount.Name == volume && !mount.ReadOnly)
+		}
+	})
+	return reads && !writes
+}
+
+// The names of the proxies that service meshes inject.
+const (
+	istioProxy   = "istio-proxy"
+	linkerdProxy = "linkerd-proxy"
+)
+
+// belongsToMesh reports whether Istio or Linkerd has injected an emptyDir. These hold sockets, certificates and locks, which the
+// next proxy makes anew. Sources: injection-template.yaml of Istio 1.30, and the patch chart of Linkerd.
+func belongsToMesh(p *corev1.Pod, volume string) bool {
+	var proxy string
+	switch volume {
+	case "workload-socket", "credential-socket", "workload-certs", "istio-envoy", "istio-data":
+		proxy = istioProxy
+	case "linkerd-identity-end-entity", "linkerd-proxy-init-xtables-lock":
+		proxy = linkerdProxy
+	default:
+		return false
+	}
+	isProxy := func(c corev1.Container) bool { return c.Name == proxy }
+	return slices.ContainsFunc(p.Spec.Containers, isProxy) || slices.ContainsFunc(p.Spec.InitContainers, isProxy)
 }
 
 // isLocal reports whether a volume keeps its data on the node. An emptyDir in memory counts for the descheduler, though not

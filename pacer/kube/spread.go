@@ -2,11 +2,13 @@ package kube
 
 import (
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
@@ -127,4 +129,9 @@ func (r spreadRules) followWishes(wished *engine.Follow, kind string) *engine.Fo
 func FillsRoom(p *corev1.Pod) bool {
 	rules := spreadRulesOf(p, p.Spec.Affinity, nil)
 	return !rules.Unpredictable && !rules.OncePerNode && !rules.EachZone && rules.MaxSkew == 0
+}
+
+// forbidsPacking reports whether the annotations of a workload or pod say that Pace must not put two of its pods on one node.
+func forbidsPacking(annotations map[string]string) bool {
+	return strings.EqualFold(strings.TrimSpace(annotations[v1alpha1.AnnotationPack]), v1alpha1.AnnotationPackNever)
 }

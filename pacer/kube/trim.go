@@ -43,7 +43,7 @@ func (t *Trimmer) Pod(object any) (any, error) {
 }
 
 func trimSpec(spec *corev1.PodSpec) {
-	spec.InitContainers, spec.Containers = trimContainers(spec.InitContainers), trimContainers(spec.Containers)
+	spec.InitContainers, spec.Containers = trimContainers(spec.InitContainers, spec.Volumes), trimContainers(spec.Containers, spec.Volumes)
 	for i, c := range spec.EphemeralContainers {
 		spec.EphemeralContainers[i] = corev1.EphemeralContainer{EphemeralContainerCommon: corev1.EphemeralContainerCommon{
 			Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy}}
@@ -61,7 +61,7 @@ func trimSpec(spec *corev1.PodSpec) {
 	spec.SecurityContext, spec.HostAliases, spec.DNSConfig = nil, nil, nil
 }
 
-func trimContainers(containers []corev1.Container) []corev1.Container {
+func trimContainers(containers []corev1.Container, volumes []corev1.Volume) []corev1.Container {
 	var out []corev1.Container
 	for _, c := range containers {
 		var ports []corev1.ContainerPort
@@ -70,7 +70,16 @@ func trimContainers(containers []corev1.Container) []corev1.Container {
 				ports = append(ports, p)
 			}
 		}
-		out = append(out, corev1.Container{Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Resources: c.Resources, RestartPolicy: c.RestartPolicy, Ports: ports})
+		var mounts []corev1.VolumeMount
+		for _, m := range c.VolumeMounts {
+			if slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Name == m.Name && v.HostPath != nil }) {
+				mounts = append(mounts, corev1.VolumeMount{Name: m.Name, ReadOnly: m.ReadOnly})
+			}
+		}
+		out = append(out, corev1.Container{
+			Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Resources: c.Resources, RestartPolicy: c.RestartPolicy, Ports: ports,
+			VolumeMounts: mounts,
+		})
 	}
 	return slices.Clip(out)
 }

@@ -38,6 +38,7 @@ type trackedWorkload struct {
 	job           *batchv1.Job       // nil: it is none, or was not seen yet
 	deadlineFixed bool               // the API server does not let us lengthen the deadline of the Job
 	paused        bool
+	neverPack     bool
 	resumedAt     time.Time // when a person last resumed it
 	override      string    // a person's order to release its pods, as written
 	judged        judged

@@ -98,3 +98,16 @@ func (p *pod) startedContainers(w *parts) (count int) {
 	}
 	return count
 }
+
+// works reports whether the first container after the init containers has started, or the kubelet waits for an init container
+// to end.
+func (p *pod) works(w *parts) bool {
+	if p.phase != PodBinding {
+		return true
+	}
+	containers, states := p.containers(w), p.states(w)
+	if step := int(p.step); step < len(containers) && containers[step].init && states[step].started {
+		return true
+	}
+	return states[slices.IndexFunc(containers, func(c container) bool { return !c.init })].started
+}

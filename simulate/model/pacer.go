@@ -183,6 +183,8 @@ type Pod struct {
 	Phase   PodPhase
 	// Pulled counts the containers that have their image, and so have started. See World.Started.
 	Pulled int
+	// Working means that its main container has started, or that an init container runs that is no sidecar.
+	Working bool
 	// Terminating means that it was deleted, and is still on its node. Its Phase is PodDeleted.
 	Terminating bool
 }

@@ -80,6 +80,7 @@ func (w *parts) Room() int { return w.PodCapacity() }
 func (w *parts) Pod(id PodID) Pod {
 	p := &w.pods[id]
 	out := Pod{Workload: None, Node: p.node, Created: time.Duration(p.created), Phase: p.phase, Daemon: p.flags&podDaemon != 0, Pulled: p.startedContainers(w)}
+	out.Working = out.Pulled > 0 && p.works(w)
 	out.Terminating = p.flags&podTerminating != 0
 	if p.set != None {
 		s := w.sets[p.set]

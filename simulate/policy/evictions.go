@@ -15,15 +15,20 @@ const systemNamespace = "kube-system"
 // ownerOf returns what never changes of a workload. A Job would count an eviction as a failure.
 func ownerOf(w *scenario.Workload) engine.Owner {
 	inSystemNamespace := w.Namespace == systemNamespace || w.Namespace == v1alpha1.Namespace
-	return engine.Owner{Replaces: w.Kind != scenario.Job, System: inSystemNamespace || w.Class.Core() == core.ClassNodeCritical}
+	return engine.Owner{Replaces: w.Kind != scenario.Job, System: inSystemNamespace || w.Class.Core() == core.ClassNodeCritical, NeverPack: w.NeverPack}
 }
 
 // describeWork sets what a pod would lose by an eviction. A pod that never ran has neither work nor data.
 func (f *feed) describeWork(out *engine.Pod, id model.PodID) {
 	pod := f.world.Pod(id)
 	w := &f.spec.Workloads[pod.Workload]
-	out.Ran = pod.Pulled > 0
-	out.Protected = out.Ran && (w.LocalStorage || w.DoNotDisrupt)
+	out.Ran = pod.Working
+	out.Protected = (pod.Working && f.keepsData(w)) || (pod.Pulled > 0 && w.DoNotDisrupt)
+}
+
+// keepsData reports whether local storage protects the running pods of a workload. It counts as an emptyDir.
+func (f *feed) keepsData(w *scenario.Workload) bool {
+	return w.LocalStorage && !f.policy.EvictsWithEmptyDir()
 }
 
 // evict evicts a pod. One that is rebalanced gets the moving mark first.

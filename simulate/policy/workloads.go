@@ -207,6 +207,9 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	spread, deployed := intake.SpreadOf(w.spec.SpreadRules()), w.spec.Kind == scenario.Deployment
 	spread.Nominable = true // no pod of a scenario has a preemptionPolicy
 	g.announced.Follow = spread.Follow(g.announced.Follow, deployed, deployed || w.spec.Kind == scenario.Rollout)
+	if follow := g.announced.Follow; follow != nil {
+		follow.Lasting = follow.Lasting || l.keepsData(w.spec) || w.spec.DoNotDisrupt
+	}
 	g.announced.Images = l.uses(w, revision)
 	g.announced.Owner = ownerOf(w.spec)
 	g.announced.Owner.Gated = !w.neverHeld && !g.announced.Whole // the pods of a step get no gate

@@ -201,11 +201,14 @@ type Workload struct {
 	// VolumeWait is the time from when a pod is bound until its volumes are mounted. The kubelet pulls no image for the pod
 	// before then.
 	VolumeWait Distribution `json:"volumeWait,omitzero"`
-	// LocalStorage gives the pods an emptyDir or hostPath volume. Pace does not evict such a pod once a container has run.
+	// LocalStorage gives the pods an emptyDir volume. Pace does not evict such a pod once its main container has run, unless
+	// the policy sets placement.evictWithEmptyDir.
 	LocalStorage bool `json:"localStorage,omitempty"`
 	// DoNotDisrupt gives the pods an annotation that forbids eviction, such as karpenter.sh/do-not-disrupt. Pace does not
 	// evict such a pod once a container has run.
 	DoNotDisrupt bool `json:"doNotDisrupt,omitempty"`
+	// NeverPack gives the workload the annotation pullpace.dev/pack: never. Pace then does not put two of its pods on one node.
+	NeverPack bool `json:"neverPack,omitempty"`
 	// TerminationGracePeriod is how long a deleted pod takes to exit, if one of its containers has started. The pod keeps its
 	// place on the node meanwhile. If this field is not set, pods exit at once.
 	TerminationGracePeriod time.Duration `json:"terminationGracePeriod,omitempty" want:"0..24h"`

@@ -42,6 +42,10 @@ const (
 	// LabelPrePull names the PrePull for which a pod brings images.
 	LabelPrePull = "pullpace.dev/pre-pull"
 
+	// AnnotationPack with the value AnnotationPackNever, on a workload or its pod template, keeps Pace from putting two of its
+	// pods on one node.
+	AnnotationPack      = "pullpace.dev/pack"
+	AnnotationPackNever = "never"
 	// AnnotationSeen says that the webhook saw a pod.
 	AnnotationSeen = "pullpace.dev/seen"
 	// AnnotationHoldUntil is when a hold ends at the latest, in RFC 3339.

@@ -109,6 +109,11 @@ func (s *PacePolicySpec) EnginePauseOn() feedback.Threshold {
 	return s.withDefaults().pauseThreshold()
 }
 
+// EvictsWithEmptyDir reports whether an emptyDir volume does not protect a pod from eviction.
+func (s *PacePolicySpec) EvictsWithEmptyDir() bool {
+	return s.Placement != nil && s.Placement.EvictWithEmptyDir
+}
+
 // EngineFollow returns how pods go to nodes that have their image. Nil: the scheduler alone chooses.
 func (s *PacePolicySpec) EngineFollow() *engine.Follow {
 	return s.withDefaults().follow()

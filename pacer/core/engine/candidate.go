@@ -2,6 +2,7 @@ package engine
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
@@ -30,10 +31,13 @@ type candidate struct {
 
 	throttledNodes bitset.Set // where the HEAD of its pods would be throttled when the turn began
 
+	gainIfSpread time.Duration // what packing would save if the scheduler chose the nodes of all held pods
+
 	heldNodes *heldNodes // set if the group is pinned
 
 	// seats are the nodes for pods that follow their image; nil: the scheduler chooses.
 	seats         *seats
+	packing       packing // set with seats
 	seatMemory    *seats
 	noSeats       bool  // no seat has capacity: the scheduler may find a node
 	seated        int   // how many pods got a seat

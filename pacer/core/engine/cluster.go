@@ -189,6 +189,23 @@ func (c *cluster) sortedRevisions() []*revision {
 	return c.revisionList
 }
 
+// servesElsewhere reports whether pods of another revision of the same workload run.
+func (c *cluster) servesElsewhere(r *revision) bool {
+	revisions := c.sortedRevisions()
+	prefix := r.name[:len(r.workload)+1]
+	first, _ := slices.BinarySearchFunc(revisions, prefix, func(other *revision, name string) int { return cmp.Compare(other.name, name) })
+	runs := func(g *group) bool { return len(g.pulled.pods) > g.terminating }
+	for _, other := range revisions[first:] {
+		if other.workload != r.workload {
+			break
+		}
+		if other != r && slices.ContainsFunc(other.groups, runs) {
+			return true
+		}
+	}
+	return false
+}
+
 // setPool replaces a pool, or removes it if p is nil.
 func (c *cluster) setPool(id core.PoolID, p *Pool) {
 	clear(c.spareIndexes)

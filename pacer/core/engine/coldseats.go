@@ -23,11 +23,12 @@ type coldList struct {
 type coldNode struct {
 	node                     *node
 	zone, room, leaves, busy int32
+	lacks                    int32 // how many of the paced images it would pull
 	hash                     uint64
 }
 
 // best returns the best node to pull the images of a group to, or nil if none has capacity. It ranks nodes by: those that
-// stay, capacity for their share of the pods, fewest pods in the zone, fewest pulls under way (a kubelet pulls one image after
+// stay, capacity for their share of the pods, fewest missing images (sidecars are often there), fewest pods in the zone, fewest pulls under way (a kubelet pulls one image after
 // the other), most capacity. The hash comes last, so that not all workloads choose the same node.
 func (l *coldList) best(s *seats) *seat {
 	if l.owner != s {
@@ -49,6 +50,7 @@ func (l *coldList) best(s *seats) *seat {
 		}
 		compared++
 		order := either(int(n.leaves-best.leaves), min(int(best.room), share)-min(int(n.room), share))
+		order = either(order, int(n.lacks-best.lacks))
 		order = either(order, either(zone-bestZone, either(int(n.busy-best.busy), int(best.room-n.room))))
 		if order < 0 || (order == 0 && n.hash < best.hash) {
 			best = *n
@@ -64,6 +66,7 @@ func (l *coldList) best(s *seats) *seat {
 // listMore adds the next nodes with capacity. It returns false if there are none.
 func (l *coldList) listMore(s *seats) bool {
 	before := len(l.nodes)
+	uses := s.snapshot.cluster.uses(s.group)
 	for n := range s.snapshot.cluster.nodes.roomiest(s.nodesWithRoom, l.seen) {
 		l.seen.Add(n.index)
 		room := s.coldRoom(n)
@@ -76,6 +79,11 @@ func (l *coldList) listMore(s *seats) bool {
 			room: int32(min(room, math.MaxInt32)),
 			busy: int32(len(n.pulls) + s.snapshot.podsComingTo(n)),
 			hash: hash.Word(s.group.nameHash, uint64(n.index)),
+		}
+		for i := range uses {
+			if uses[i].paced && !uses[i].presentOn(n) {
+				next.lacks++
+			}
 		}
 		if s.snapshot.leaves(n) {
 			next.leaves = 1

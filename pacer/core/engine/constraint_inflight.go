@@ -1,10 +1,7 @@
 package engine
 
 import (
-	"time"
-
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -60,40 +57,3 @@ func (inFlightConstraint) Headroom(u Usage) core.Units {
 }
 
 func (inFlightConstraint) Gates(*Group) bool { return false }
-
-// inFlightBound returns how many pulls may be in flight, or [Unbounded].
-func (a *accountState) inFlightBound() int {
-	switch {
-	case a.account.MaxInFlight > 0:
-		return a.account.MaxInFlight
-	case a.learned != nil && a.learned.InFlight > 0:
-		return a.learned.InFlight
-	}
-	return Unbounded
-}
-
-// isStrained reports whether pulls of an account failed or stalled within the last minute.
-func (a *accountState) isStrained(now time.Time) bool {
-	return a.stalled || (a.learned != nil && now.Sub(a.learned.Last) < time.Minute)
-}
-
-// lacksCapacity reports whether an account was measured to serve fewer pulls at once than are wanted. Pods then follow their
-// image.
-func (t *turn) lacksCapacity(a *accountState) bool {
-	if a.learned == nil || a.learned.Strain == feedback.StrainRecovering {
-		return false
-	}
-	wanted := 0
-	for _, c := range t.candidates {
-		for i := range c.charges {
-			if c.charges[i].account == a.account {
-				wanted += c.charges[i].pullsFor(c.podsAnywhere(), c.podsWanted())
-			}
-		}
-	}
-	bound := a.inFlightBound()
-	if bound == Unbounded {
-		bound = t.cluster.manyPulls()
-	}
-	return a.isStrained(t.now) || wanted+t.snapshot.pullsInFlight(a) > bound
-}

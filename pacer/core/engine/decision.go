@@ -72,6 +72,8 @@ type Release struct {
 	Only bool `json:"only,omitempty"`
 	// Cost is the most that the release may cost, sorted by account.
 	Cost []Cost `json:"cost,omitempty"`
+	// Lasting says that the pods concentrate their workload on Node, and cannot be evicted to spread it again. It is in no trace.
+	Lasting bool `json:"-"`
 	// Rest says that pods of the group that are still to be created could go now too. Its rollout may then
 	// replace as many pods at a time as its user wants. It is in no trace.
 	Rest bool `json:"-"`

@@ -84,7 +84,8 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 		return !r.Repair && (!r.Held || waiting.pod.group.Get().Paused)
 	})
 	var out []Refused
-	for _, eviction := range planRescues(s, moves, stuck) {
+	t := &turn{now: s.now, cluster: e.cluster, snapshot: *s}
+	for _, eviction := range planRescues(t, moves, stuck) {
 		e.bookings.bookEviction(e.advance(now), eviction)
 		out = append(out, offered[eviction.Pod])
 	}

@@ -20,6 +20,7 @@
 //
 //	scheduler        takes the waiting groups in their order
 //	constraints      say how many pods may start; see [Constraint]
+//	packing          weighs the wait that the supply model expects against the spread that sharing nodes costs
 //	placement        chooses nodes that have the images
 //	explainer        says why the rest waits, and when to look again
 //	evictionPlanner  says which pods to evict; see [Obstacle]
@@ -196,6 +197,7 @@ func (e *Engine) Decide(now time.Time) Decision {
 func (e *Engine) decide(t *turn, now time.Time) {
 	t.begin(e.cluster, e.breakers, now)
 	t.fair = maps.Clone(e.bookings.fair)
+	t.cannotEvict = e.abilities != nil && !e.abilities.Evict
 	t.decision = Decision{ID: e.decisionID(now), At: now}
 	s := scheduler{
 		turn:        t,

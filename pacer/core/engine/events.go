@@ -215,7 +215,7 @@ type Waves struct {
 	Canary int `json:"canary,omitempty"`
 }
 
-// Follow says how the pods of a group keep to nodes that have their image while a limit is near.
+// Follow says how the pods of a group keep to nodes that have their image while that saves a wait.
 type Follow struct {
 	// MinNodes is how many nodes they stand on at least, if there are that many pods and nodes.
 	MinNodes int `json:"minNodes"`
@@ -233,6 +233,12 @@ type Follow struct {
 	Spare bool `json:"spare,omitempty"`
 	// Rebalance says that they spread again once the limit is far; see [Engine.Rebalance].
 	Rebalance bool `json:"rebalance,omitempty"`
+	// Lasting says that they cannot be evicted to spread them again, because of their policy, kind, volumes or annotations.
+	Lasting bool `json:"lasting,omitempty"`
+	// Transient says that they run to completion, as the pods of a Job do.
+	Transient bool `json:"transient,omitempty"`
+	// PrefersApart says that their own rules prefer different nodes.
+	PrefersApart bool `json:"prefersApart,omitempty"`
 	// Wide is in older traces. It changes nothing: all repairs spread as long as units last.
 	Wide bool `json:"wide,omitempty"`
 }
@@ -256,6 +262,8 @@ type Owner struct {
 	Gated bool `json:"gated,omitempty"`
 	// Settled says that it has several replicas, that all are ready, and that no rollout is under way.
 	Settled bool `json:"settled,omitempty"`
+	// NeverPack says that its owner would rather wait than have Pace put two of its pods on one node.
+	NeverPack bool `json:"neverPack,omitempty"`
 }
 
 // Group is what pods alike share. Pods that we never held belong to groups too: their pulls count.

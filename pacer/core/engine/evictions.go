@@ -27,7 +27,8 @@ const (
 	ObstacleSystemPod Obstacle = "SystemPod"
 	// ObstacleNotEnforced means that no policy in Enforce mode applies to the pod.
 	ObstacleNotEnforced Obstacle = "NotEnforced"
-	// ObstacleHasRun means that the pod has begun to work. Only rebalancing restarts such a pod.
+	// ObstacleHasRun means that the pod's main container has run, or that an init container is at work.
+	// Only rebalancing restarts such a pod.
 	ObstacleHasRun Obstacle = "HasRun"
 	// ObstacleUnsettled means that the workload is rolling out, or that one of its replicas is not ready.
 	ObstacleUnsettled Obstacle = "Unsettled"
@@ -153,7 +154,7 @@ func (x evictionPlanner) freeRestricted() {
 func (x evictionPlanner) moveToCachedImages() {
 	t := x.turn
 	mayEvict := func(p *pod) bool { return x.obstacleTo(EvictToCachedImage, p) == "" }
-	t.decision.Evictions = append(t.decision.Evictions, planRescues(&t.snapshot, x.moves, stuckPods(&t.snapshot, mayEvict))...)
+	t.decision.Evictions = append(t.decision.Evictions, planRescues(t, x.moves, stuckPods(&t.snapshot, mayEvict))...)
 }
 
 // waitingPod is a pod that waits for the pull of an image.
@@ -200,30 +201,44 @@ func (p *pod) waitsForRegistry(now time.Time, stalls bool) (waitingPod, bool) {
 	return waitingPod{}, false
 }
 
-// planRescues finds a node for the successors of as many pods as it can, and takes the capacity off the snapshot.
-func planRescues(s *snapshot, m *moves, stuck []waitingPod) (evictions []Eviction) {
-	places := newSuccessorPlaces(s, m)
+// planRescues finds a node for the successors of as many pods as it can, and takes the capacity off the snapshot. A pod stays
+// if its wait is below the price of one more pod on that node.
+func planRescues(t *turn, m *moves, stuck []waitingPod) (evictions []Eviction) {
+	places := newSuccessorPlaces(&t.snapshot, m)
 	for _, waiting := range stuck {
 		if len(evictions) == maxEvictions {
 			break
 		}
-		if !startsElsewhere(s.cluster, waiting) {
+		if !startsElsewhere(&t.snapshot, waiting) {
 			continue
 		}
-		if n := places.take(waiting.pod, func(*seat) bool { return true }); n != nil {
-			evictions = append(evictions, Eviction{Pod: waiting.pod.id, Reason: EvictToCachedImage, Node: n.ID})
+		gain := t.gainOfRescue(waiting)
+		packing := t.packingOf(waiting.pod.group.Get())
+		isWorthIt := func(to *seat) bool {
+			price := max(packing.price(to.pods+1), priceOfSoundSpread)
+			if gain <= price && price != neverWorthIt {
+				t.wakeAt(waiting.pod.boundSince().Add(price + time.Second).Time())
+			}
+			return gain > price
+		}
+		if to := places.take(waiting.pod, isWorthIt); to != nil {
+			evictions = append(evictions, Eviction{Pod: waiting.pod.id, Reason: EvictToCachedImage, Node: to.ID})
 		}
 	}
 	return evictions
 }
 
 // startsElsewhere reports whether the successor of a pod would start on a node that has its images.
-func startsElsewhere(c *cluster, waiting waitingPod) bool {
+func startsElsewhere(s *snapshot, waiting waitingPod) bool {
+	c := s.cluster
 	p := waiting.pod
 	from := p.node.Get()
 	use := p.group.Get().use(waiting.image)
 	if from == nil || use == nil || len(use.Accounts) == 0 {
 		return false // we do not track which nodes have an image that no budget paces
+	}
+	if alwaysAsksInVain(s, p.group.Get()) {
+		return false
 	}
 	if !use.Always {
 		return true
@@ -233,6 +248,12 @@ func startsElsewhere(c *cluster, waiting waitingPod) bool {
 	f := p.failureOf(waiting.image)
 	hasImage := c.nodes.imageNodes[waiting.image]
 	return f != nil && f.throttled && (hasImage == nil || !hasImage.Has(from.index))
+}
+
+// alwaysAsksInVain reports whether a container of a group has imagePullPolicy Always, and its registry is down.
+func alwaysAsksInVain(s *snapshot, g *group) bool {
+	isDown := func(a *account) bool { return s.of(a).isDown() }
+	return slices.ContainsFunc(s.cluster.uses(g), func(u use) bool { return u.always && slices.ContainsFunc(u.accounts, isDown) })
 }
 
 // retryPulls evicts throttled pods once their account has quota again. The back-off of a kubelet belongs to the pod, so the

@@ -3,7 +3,6 @@ package engine
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
@@ -21,15 +20,15 @@ type placement struct {
 // probe result: then nobody knows whether a pull would be served, and a throttled one waits longer.
 func (p *placement) rollbackFollows(c *candidate) bool {
 	return c.seats != nil && !slices.ContainsFunc(c.accounts, func(a *accountState) bool {
-		return a.near && !a.usable && !a.ledger.Refused(p.turn.now)
+		return !a.unlimited && !a.usable && !a.ledger.Refused(p.turn.now)
 	})
 }
 
 // grantSeat releases pods of a candidate to nodes with their image, or one pod to a node that pulls it for those
 // after it. As long as the workload runs on too few nodes, its last pods wait for more nodes.
 //
-// Example: 10 pods, 2 nodes wanted, one node has the image and capacity for all. 5 pods go there, and 5 wait until the
-// units pay for a second node, ten minutes at most.
+// Example: 10 pods, 2 nodes wanted, one node has the image and capacity for all. 5 pods go there, and 5 wait for the pull of a
+// second node. They join the first if that wait is above their price.
 func (p *placement) grantSeat(c *candidate) (core.Units, bool) {
 	t := p.turn
 	s := c.seats
@@ -37,14 +36,14 @@ func (p *placement) grantSeat(c *candidate) (core.Units, bool) {
 	if s.goal.full {
 		missingNodes = 0
 	}
-	if t.firstNodesOnly && missingNodes <= 0 {
+	if t.firstNodesOnly && (missingNodes <= 0 || s.nodesUsed >= fewestNodes) {
 		return 0, false
 	}
 	now := t.snapshot.prices.now
-	if fresh, _ := s.warmSeat(true, now); s.nodesUsed < s.goal.targetNodes && p.releaseTo(c, fresh) {
+	if fresh, _ := s.warmSeat(true, now); missingNodes > 0 && p.releaseTo(c, fresh) {
 		return 0, true
 	}
-	if missingNodes > 0 || p.paysForSpread(c) {
+	if missingNodes > 0 {
 		units, ok := p.grantPullingSeat(c)
 		if ok || t.firstNodesOnly {
 			return units, ok
@@ -60,22 +59,65 @@ func (p *placement) grantSeat(c *candidate) (core.Units, bool) {
 	case opensAt != stamp.Never && s.goal.newPulls == 0:
 		c.reason = core.Seeding
 		return 0, false
-	case s.maxPerNode < math.MaxInt && s.nodesUsed < fewestNodes && !p.mayWaitForAnother(c):
-		s.maxPerNode = math.MaxInt
+	case missingNodes > 0 && p.givesUpNodes(c):
 		return p.grantSeat(c)
 	case missingNodes > 0:
 		return 0, false
 	}
 	units, ok := p.grantPullingSeat(c)
 	switch {
-	case ok || !s.goal.full:
-		return units, ok
-	case s.maxPerNode < math.MaxInt: // no other node has capacity
+	case ok:
+		return units, true
+	case s.maxPerNode < math.MaxInt && s.goal.full: // no other node has capacity
 		s.maxPerNode = math.MaxInt
 		return p.grantSeat(c)
+	case !s.goal.full && p.givesUpShare(c):
+		return p.grantSeat(c)
+	case !s.goal.full:
+		return 0, false
 	}
 	c.noSeats = true // we know no node with capacity, but the scheduler may find one
 	return p.constraints.releaseAnywhere(t, c)
+}
+
+// givesUpNodes has a workload do with the nodes that it has, if its wait for the next is above the price. The time that it has
+// waited counts too, in case the supply model is wrong.
+func (p *placement) givesUpNodes(c *candidate) bool {
+	s := c.seats
+	if s.nodesUsed == 0 || !p.worthWaitingNoMore(c, perNode(s.placed+s.toPlace, s.nodesUsed)) {
+		return false
+	}
+	s.setGoal(nodeGoal{nodes: s.nodesUsed, newPulls: max(0, s.goal.newPulls-s.missingNodes())})
+	return true
+}
+
+// givesUpShare lets the nodes of a workload take one more pod than their share, because some of them are full.
+func (p *placement) givesUpShare(c *candidate) bool {
+	s := c.seats
+	if s.maxPerNode >= s.placed+s.toPlace || !p.worthWaitingNoMore(c, s.maxPerNode+1) {
+		return false
+	}
+	if !slices.ContainsFunc(s.warm, func(warm seat) bool { return s.fits(&warm) }) {
+		return false
+	}
+	s.maxPerNode++
+	return true
+}
+
+// worthWaitingNoMore reports whether that many pods of a candidate had better share a node than wait for a pull.
+func (p *placement) worthWaitingNoMore(c *candidate, together int) bool {
+	t := p.turn
+	price := c.packing.price(together)
+	if price == neverWorthIt {
+		return false
+	}
+	waitsForSupply := c.reason != core.WaveFull && c.reason != core.Canary && c.reason != core.Paused
+	if until := c.group.heldSince.Add(price); waitsForSupply && !t.now.Before(until) {
+		return true
+	} else if waitsForSupply {
+		t.wakeAt(until)
+	}
+	return waitsForSupply && t.gain(c) > price
 }
 
 // fillWarmSeats releases pods to nodes where they cause no pull, and keeps back one pod for each missing node. opensAt says
@@ -94,37 +136,6 @@ func (p *placement) fillWarmSeats(c *candidate, missingNodes int) (placed bool, 
 		p.turn.wakeAt(opensAt.Time())
 	}
 	return placed, opensAt
-}
-
-// paysForSpread reports whether units are left to put a workload on more nodes than it needs.
-func (p *placement) paysForSpread(c *candidate) bool {
-	s := c.seats
-	return s.nodesUsed < s.goal.targetNodes && !s.goal.full && p.turn.affordsPull(c)
-}
-
-// secondNodeWithin is how long half of a workload waits for a second node after the first one has the image.
-const secondNodeWithin = 10 * time.Minute
-
-// mayWaitForAnother reports whether the workload may still wait for its second node.
-func (p *placement) mayWaitForAnother(c *candidate) bool {
-	t := p.turn
-	since := stamp.None
-	uses := t.cluster.uses(c.group)
-	for i := range uses {
-		if !uses[i].paced {
-			continue
-		}
-		if uses[i].nodes == nil {
-			return true
-		}
-		since = max(since, t.cluster.nodes.firstSeen[uses[i].image])
-	}
-	until := since.Add(secondNodeWithin)
-	if until <= stamp.Of(t.now) {
-		return false
-	}
-	t.wakeAt(until.Time())
-	return true
 }
 
 // releaseTo releases one pod to a node where it causes no pull. It returns false if there is no such node.
@@ -169,7 +180,16 @@ func (p *placement) grantWarmSeat(c *candidate) bool {
 	if s == nil || len(s.warm) == 0 || p.turn.mayGo(c) <= 0 {
 		return false
 	}
-	var best *seat
+	best := p.emptiestCached(c)
+	for best == nil && ((s.missingNodes() > 0 && p.givesUpNodes(c)) || (s.missingNodes() <= 0 && p.givesUpShare(c))) {
+		best = p.emptiestCached(c)
+	}
+	return p.releaseTo(c, best)
+}
+
+// emptiestCached returns the node with the images that has the fewest pods of a candidate and takes another, or nil.
+func (p *placement) emptiestCached(c *candidate) (best *seat) {
+	s := c.seats
 	limit := s.zoneLimit()
 	newNodesOnly := s.toPlace <= s.missingNodes() // the last pods wait for more nodes
 	for i := range s.warm {
@@ -184,10 +204,10 @@ func (p *placement) grantWarmSeat(c *candidate) bool {
 			best = seat
 		}
 	}
-	return p.releaseTo(c, best)
+	return best
 }
 
-// preferWarm names nodes that have the images in the releases, if a limit is near and there are enough of them.
+// preferWarm names nodes that have the images in the releases, if pods would wait for pulls and there are enough of them.
 func (p *placement) preferWarm() {
 	for _, c := range p.turn.candidates {
 		for _, i := range c.releases {
@@ -198,7 +218,7 @@ func (p *placement) preferWarm() {
 				r.Nodes = []core.NodeID{r.Node}
 			case r.Node != "":
 				r.Nodes = c.seats.preferredNodes()
-			case slices.ContainsFunc(c.accounts, func(a *accountState) bool { return a.near }):
+			case c.gainIfSpread > 0:
 				if warm := p.unusedWarmNodes(c.group); len(warm) >= r.Count {
 					r.Nodes = warm
 				}

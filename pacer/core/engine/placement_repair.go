@@ -14,7 +14,7 @@ const probeJitter = 0.1 // accounts and clusters differ by so much of the interv
 // readingWithin is how long a repair waits for a probe result at most. A pull takes longer than that.
 const readingWithin = 2 * time.Second
 
-// repair releases all pods of a candidate, which replace lost ones. Near a limit they go where their image is. If no
+// repair releases all pods of a candidate, which replace lost ones. During a shortage they go where their image is. If no
 // such node has capacity, a few nodes pull for all: 8 pods then need 2 pulls instead of 8.
 func (p *placement) repair(c *candidate) {
 	t := p.turn
@@ -59,13 +59,17 @@ func (p *placement) lacksReading(c *candidate) bool {
 	})
 }
 
-// repairTakesNewNode reports whether the next repair should go to a node without pods of its workload. A second node
-// is worth a pull that may be throttled, more nodes only if there are units.
+// repairTakesNewNode reports whether the next repair should go to a node without pods of its workload. Without the units for
+// that, it goes there only if it would not wait for long, or for a second node while the registry still serves.
 func (p *placement) repairTakesNewNode(c *candidate) bool {
-	if c.seats.nodesUsed >= c.seats.goal.targetNodes {
+	s := c.seats
+	if s.missingNodes() <= 0 {
 		return false
 	}
-	return p.turn.affordsPull(c) || (c.seats.nodesUsed < fewestNodes && p.mayPull(c))
+	if p.turn.gain(c) <= c.packing.price(perNode(s.placed+s.toPlace, s.nodesUsed)) {
+		return true
+	}
+	return !slices.ContainsFunc(c.accounts, (*accountState).isDown) && (p.turn.affordsPull(c) || p.mayPull(c))
 }
 
 // mayPull reports whether the registry may serve a pull, going by its last answers alone. Reservations do not count

@@ -9,7 +9,6 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -24,16 +23,6 @@ const (
 const CopiesLast = 24 * time.Hour
 
 const maxMoves = 16 // how many workloads move a pod at once
-
-const crowdedFrom = 100 // a node with less than one of so many pods of a workload is not worth a restart
-
-// Where a registry states no limit, each move also costs a pull that it may not have to spare. There a node keeps up to
-// mostTolerated pods of a workload, if they are at most 1/toleratedFrom of it. A default rolling update makes more pods
-// unavailable than the loss of that node would.
-const (
-	mostTolerated = 5
-	toleratedFrom = 10
-)
 
 // QuietFor is how long an account must rest before its units pay for copies: releases often follow each other. Where
 // units come back sooner, a sixth of the window is enough.
@@ -54,14 +43,14 @@ const leastToSpare core.Units = 5
 // and its next release may spread it without a restart more.
 const restsFor = 24 * time.Hour
 
-// Crowded is a workload that stands closer together than without Pace, because a limit was near.
+// Crowded is a workload that stands closer together than without Pace, because that saved a wait for pulls.
 type Crowded struct {
 	Workload string
 	Account  core.AccountID // pays for its pulls
 	Pods     int            // how many of its pods run
 	Fullest  int            // how many of them share a node
 	Nodes    int            // on how many nodes they stand
-	Spread   int            // on how many the scheduler would put them now
+	Spread   int            // on how many they have a sound spread
 	// Stays says that Pace does not move its pods; see [Follow.Rebalance]. Else none moves before RestsUntil.
 	Stays      bool
 	RestsUntil time.Time
@@ -118,7 +107,7 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 			continue
 		}
 		d.count(g)
-		if d.fullest < 2 {
+		if d.fullest < d.tooManyOnANode() {
 			continue
 		}
 		mayPay := mayAct && spare.mayPay(s, g, partsForCrowded)
@@ -187,9 +176,6 @@ func (d *distribution) copiesOn(nodes bitset.Set) Copies {
 // such node has too many. It returns a protected pod only if there is no other.
 func (d *distribution) fullestPlaced() (best *pod) {
 	crowded := d.tooManyOnANode()
-	if d.fullest < crowded {
-		return nil
-	}
 	for _, g := range d.group.revision.groups {
 		for _, p := range g.pulled.pods {
 			if !p.placed || p.node.Get() == nil || d.running[p.node.Get().index] < crowded {
@@ -204,18 +190,7 @@ func (d *distribution) fullestPlaced() (best *pod) {
 }
 
 // tooManyOnANode returns the smallest number of the workload's pods on one node that justifies a restart.
-//
-// Example: 30 pods run on 5 nodes. With a stated limit 25 of them move. Without one, each node keeps 3, and 15 move.
-func (d *distribution) tooManyOnANode() int {
-	pods := max(2, d.pods/crowdedFrom)
-	unmeasured := func(a *account) bool { return !a.learns(d.snapshot.now) } // its limit is stated, or learning is off
-	for _, u := range d.snapshot.cluster.uses(d.group) {
-		if slices.ContainsFunc(u.accounts, unmeasured) {
-			return pods
-		}
-	}
-	return max(pods, min(mostTolerated, d.pods/toleratedFrom)+1)
-}
+func (d *distribution) tooManyOnANode() int { return soundOnOneNode(d.group, d.pods) + 1 }
 
 // movesBefore reports whether p is the better pod to move: one that may be evicted, then the one on the fuller node, then
 // the older.
@@ -259,6 +234,8 @@ func (d *distribution) fewestOnReadyNode(from *node) int {
 func (d *distribution) crowding(p *pod, fewestReady int) (c Crowded, ready bool) {
 	g := d.group
 	from := p.node.Get()
+	sound := soundOnOneNode(g, d.pods)
+	soundNodes := perNode(d.pods, sound)
 	empty := 0
 	fewest := math.MaxInt
 	for i := range d.withRoom(d.pool()) {
@@ -269,7 +246,7 @@ func (d *distribution) crowding(p *pod, fewestReady int) (c Crowded, ready bool)
 		if d.running[i] == 0 {
 			empty++
 		}
-		if len(d.used)+empty >= d.pods { // each pod could have a node of its own
+		if empty > 0 && len(d.used)+empty >= soundNodes {
 			break
 		}
 	}
@@ -293,7 +270,7 @@ func (d *distribution) crowding(p *pod, fewestReady int) (c Crowded, ready bool)
 	if until := p.created.Time().Add(restsFor); d.replacesGoneNode(p) && until.After(d.snapshot.now) {
 		c.RestsUntil = until
 	}
-	return c, fewestReady == fewest
+	return c, fewestReady == fewest || fewestReady < sound
 }
 
 // replacesGoneNode reports whether a pod came for a lost one while nodes went. After a drain the node is still there.
@@ -313,14 +290,6 @@ func atRest(s *snapshot, g *group) bool {
 	starts := func(member *group) bool { return member.startingPods() > 0 }
 	busy := func(u use) bool { return slices.ContainsFunc(u.accounts, isBusy) }
 	return s.leavesBefore.IsZero() && !slices.ContainsFunc(g.revision.groups, starts) && !slices.ContainsFunc(s.cluster.uses(g), busy)
-}
-
-// isBusy reports whether something waits for an account, or its pulls fail. After a refusal a copy may be the pull that the
-// breaker tries, since nobody else may want one.
-func isBusy(a *account) bool {
-	triesAgain := a.breaker.State == feedback.Trying && a.breaker.Cause.Class == feedback.Throttled
-	fails := !a.breaker.Closed() && !triesAgain
-	return a.Paused || a.awaited || fails
 }
 
 // spareUnits is what quiet accounts have free.

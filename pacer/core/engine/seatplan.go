@@ -2,45 +2,33 @@ package engine
 
 import (
 	"slices"
-	"time"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
-	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/core/plan"
 )
-
-// scarceRefill is the refill time from which units are saved for the next release. With 10 pulls an hour a unit takes
-// 6 minutes, with 100 in six hours less than 4.
-const scarceRefill = 5 * time.Minute
 
 // planSeats finds out which pods follow their image, and on how many nodes each of these workloads is to run. Then we know
 // how many pulls they need, which is less than what they might need on any node.
 func (t *turn) planSeats() {
 	for i := range t.snapshot.accounts {
-		t.compareDemand(&t.snapshot.accounts[i])
+		a := &t.snapshot.accounts[i]
+		a.freeAtStart = a.ledger.Available(t.now, core.ClassNodeCritical, a.demand)
+		a.short = t.snapshot.isShort(a, a.demand.Held)
 	}
 	t.foresee()
+	for _, c := range t.candidates {
+		c.gainIfSpread = t.gain(c)
+	}
 	following := make([]*candidate, 0, len(t.candidates))
 	for _, c := range t.candidates {
 		t.findSeeds(c)
-		if t.followsImage(c) {
-			t.addDemand(c, -1)
-			t.findSeats(c, c.podsWanted())
-			following = append(following, c)
+		if !t.followsImage(c) {
+			continue
 		}
-	}
-	t.narrow(following)
-	for _, c := range following {
-		if slices.ContainsFunc(c.accounts, (*accountState).isDown) {
-			c.seats.useWarmNodesOnly()
-		}
-		c.seats.useFewestNodes()
-		// An autoscaler may want to remove a discouraged node, so pods go there only if they would wait otherwise.
-		if len(c.seats.lastResort) > 0 && !t.affordsNewPulls(c) && c.seats.useLastResort() {
-			c.seats.useFewestNodes()
-		}
+		t.addDemand(c, -1)
+		t.findSeats(c, c.podsWanted())
+		t.planFewestNodes(c)
 		t.addDemand(c, 1)
+		following = append(following, c)
 		if c.seats.nodesWithRoom.nodes == 0 {
 			t.neededNodes.AddAll(t.cluster.poolNodes(c.group.Pool))
 		}
@@ -54,24 +42,27 @@ func (t *turn) planSeats() {
 	}
 }
 
+// planFewestNodes aims for the fewest nodes that a workload gets however short its accounts are.
+func (t *turn) planFewestNodes(c *candidate) {
+	s := c.seats
+	nodes := min(s.nodesByPolicy(), fewestNodes)
+	if c.group.Owner.NeverPack {
+		nodes = s.mostNodes()
+	}
+	s.aimFor(nodes)
+	// An autoscaler may want to remove a discouraged node, so pods go there only if they would wait otherwise.
+	isDown := slices.ContainsFunc(c.accounts, (*accountState).isDown)
+	if len(s.lastResort) > 0 && (isDown || !t.affordsNewPulls(c)) && s.useLastResort() {
+		s.aimFor(nodes)
+	}
+}
+
 // affordsNewPulls reports whether the accounts of a candidate can pay now for all nodes that have to pull its images.
 func (t *turn) affordsNewPulls(c *candidate) bool {
 	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
 		a := t.snapshot.of(charge.account)
 		return !a.unlimited && a.ledger.Available(t.now, c.group.Class, a.demand) < core.Units(c.seats.goal.newPulls)*charge.ask.Price
 	})
-}
-
-// compareDemand notes whether the limit of an account is near, and whether it is short of units for all that is held.
-func (t *turn) compareDemand(a *accountState) {
-	a.freeAtStart = a.ledger.Available(t.now, core.ClassNodeCritical, a.demand)
-	if a.unlimited {
-		a.near = t.lacksCapacity(a)
-		return
-	}
-	missing := a.demand.Held - a.freeAtStart
-	a.short = !a.usable || (missing > 0 && !t.snapshot.comeSoon(a, missing))
-	a.near = !a.usable || plan.Near(a.freeAtStart, a.demand.Held, a.ledger.Limit())
 }
 
 // foresee adds up what pods will cost that still run on nodes which are being replaced, if each goes to a node of its
@@ -99,8 +90,8 @@ func (t *turn) foresee() {
 	}
 }
 
-// followsImage reports whether the pods of a candidate go where their image is: near a limit, and while the registry
-// throttles.
+// followsImage reports whether the pods of a candidate go where their image is. They do if the wait is worth the least
+// packing that saves a pull.
 func (t *turn) followsImage(c *candidate) bool {
 	g := c.group
 	if !t.cluster.canPlace(g) || g.Whole {
@@ -118,10 +109,17 @@ func (t *turn) followsImage(c *candidate) bool {
 	if c.allPullsFree() {
 		return t.avoidsRefusals(g)
 	}
-	// A registry that reports no limit never shows one as near. Pods still need not wait for its circuit breaker if a node
-	// has their image.
-	throttled := slices.ContainsFunc(c.accounts, func(a *accountState) bool { return sendsToImages(a.account, &a.breaker) })
-	return throttled || t.limitNear(c)
+	if c.gainIfSpread <= priceOfSoundSpread {
+		return false
+	}
+	p := t.packingOf(g)
+	return p.pods == 1 || c.gainIfSpread > p.price(2) || t.hasUnusedWarmNode(g)
+}
+
+// hasUnusedWarmNode reports whether a node has the images of a group, capacity, and no pod of it. Such a node costs nothing.
+func (t *turn) hasUnusedWarmNode(g *group) bool {
+	warm := t.snapshot.nodesWithImages(nil, g, false)
+	return warm.CountUpTo(1, t.cluster.nodesWithRoom(g.Pool, g.Size).all, g.occupiedNodes()) > 0
 }
 
 // paysEverywhere reports whether each pod of a candidate is charged on any node, as with imagePullPolicy Always on CRI-O.
@@ -137,67 +135,31 @@ func (t *turn) paysEverywhere(c *candidate) bool {
 	return always && t.cluster.coversPool(c.group, t.cluster.nodes.asksByGet)
 }
 
-// avoidsRefusals reports whether pods of a group follow their image although none would cause a pull. That is so near a
-// limit if every node without the image pulls it already, and is throttled: a pod that joins such a pull waits with it.
+// avoidsRefusals reports whether pods of a group follow their image although none would cause a pull. That is so during a
+// shortage if every node without the image pulls it already, and is throttled: a pod that joins such a pull waits with it.
 func (t *turn) avoidsRefusals(g *group) bool {
 	fails := slices.ContainsFunc(g.revision.groups, func(member *group) bool { return member.failing > 0 })
 	return fails && slices.ContainsFunc(t.cluster.uses(g), func(u use) bool {
-		return slices.ContainsFunc(u.accounts, func(a *account) bool { return t.snapshot.of(a).near })
+		return slices.ContainsFunc(u.accounts, func(a *account) bool {
+			return t.snapshot.expectedWait(t.snapshot.of(a), g, need{units: 1, pulls: 1}) > 0
+		})
 	})
 }
 
-// narrow puts workloads on fewer nodes if an account cannot soon pay for more.
-func (t *turn) narrow(following []*candidate) {
-	for i := range t.snapshot.accounts {
-		a := &t.snapshot.accounts[i]
-		if !a.near || !t.lacksPullsForEnoughNodes(a, following) {
-			continue
-		}
-		for _, c := range following {
-			if slices.Contains(c.accounts, a) {
-				c.seats.goal.minNodes = min(c.seats.goal.minNodes, fewestNodes)
-			}
-		}
-	}
-}
-
-// lacksPullsForEnoughNodes reports whether pods would wait for long if each candidate got as many nodes as its policy asks for.
-func (t *turn) lacksPullsForEnoughNodes(a *accountState, following []*candidate) bool {
-	if a.unlimited {
-		// On a narrow link each pull delays all others. 8 pulls in place of 12 end a third sooner.
-		return a.learned != nil && a.learned.Strain == feedback.StrainSlow && a.learned.Busy >= learner.WorthSharing
-	}
-	if !a.usable {
-		return false
-	}
-	short := unitsForEnoughNodes(a.account, following) + a.backlog - a.freeAtStart
-	return a.ledger.Refill() >= scarceRefill || (short > 0 && !t.snapshot.comeSoon(a, short))
-}
-
-// unitsForEnoughNodes returns what an account would pay to put each candidate on as many nodes as its policy asks
-// for.
-func unitsForEnoughNodes(a *account, following []*candidate) (units core.Units) {
-	for _, c := range following {
-		for i := range c.charges {
-			if charge := &c.charges[i]; charge.account == a && charge.ask.Pulls() {
-				units += core.Units(max(0, c.seats.nodesByPolicy()-c.seats.nodesUsed)) * charge.ask.Price
-			}
-		}
-	}
-	return units
-}
-
-// widen spreads workloads over more nodes until a limit would come near. Those on the fewest nodes go first. It overwrites
-// line.
+// widen spreads workloads over more nodes for as long as the wait for these pulls is below the price of doing without. Those on
+// the fewest nodes go first. It overwrites line.
+//
+// Example: a registry serves a pull a second, and 20 rollouts have 8 pods each. On 2 nodes each they wait 40 s, and on 3 nodes
+// 60 s. A fourth node is not worth the wait.
 func (t *turn) widen(line []*candidate) {
 	for len(line) > 0 {
-		fewest := line[0].seats.goal.targetNodes
+		fewest := line[0].seats.goal.nodes
 		for _, c := range line {
-			fewest = min(fewest, c.seats.goal.targetNodes)
+			fewest = min(fewest, c.seats.goal.nodes)
 		}
 		more := line[:0]
 		for _, c := range line {
-			if c.seats.goal.targetNodes > fewest || t.widenOne(c) {
+			if c.seats.goal.nodes > fewest || t.widenOne(c) {
 				more = append(more, c)
 			}
 		}
@@ -205,49 +167,25 @@ func (t *turn) widen(line []*candidate) {
 	}
 }
 
-// widenOne gives a workload one more node. It returns false if there are no more pods or nodes, or if a limit would
-// come near.
+// widenOne gives a workload one more node. It returns false if there are no more pods or nodes, or if the wait is not worth it.
 func (t *turn) widenOne(c *candidate) bool {
 	s := c.seats
-	if s.goal.targetNodes >= min(s.placed+s.toPlace, s.nodesUsed+s.nodesWithRoom.nodes) || t.limitNear(c) {
-		return false
-	}
 	before := s.goal
-	t.addDemand(c, -1)
-	s.goal.targetNodes++
-	s.goal.newPulls = max(s.goal.newPulls, s.goal.targetNodes-s.nodesUsed)
-	t.addDemand(c, 1)
-	if t.limitNear(c) {
-		t.addDemand(c, -1)
-		s.goal = before
-		t.addDemand(c, 1)
+	if before.nodes >= s.mostNodes() {
 		return false
 	}
-	return true
-}
-
-// limitNear reports whether a limit of the candidate is near with the present demand.
-func (t *turn) limitNear(c *candidate) bool {
-	return slices.ContainsFunc(c.accounts, func(a *accountState) bool {
-		if a.unlimited {
-			return a.near && limitApplies(a.learned, c.group)
-		}
-		if !a.near || !a.usable {
-			return a.near
-		}
-		near := plan.Near(a.freeAtStart, a.demand.Held, a.ledger.Limit())
-		pastHalf := plan.PastHalf(a.freeAtStart, a.demand.Held+a.foreseen, a.ledger.Limit())
-		if near != pastHalf && (c.group.Lane == LaneRepair || t.seldomCharged(c, a.account)) {
-			return pastHalf
-		}
-		return near
-	})
-}
-
-// seldomCharged reports whether probes show that an account is not charged for every pull of a candidate's images, as
-// behind a mirror. Its reservations then say more than is spent.
-func (t *turn) seldomCharged(c *candidate, a *account) bool {
-	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
-		return charge.account == a && t.snapshot.prices.meanPrice(charge.ask.Image, a) >= 1
-	})
+	price := c.packing.price(perNode(s.placed+s.toPlace, before.nodes))
+	if before.nodes < s.nodesByPolicy() {
+		price = max(price, soonEnough)
+	}
+	t.addDemand(c, -1)
+	s.addNode()
+	t.addDemand(c, 1)
+	if s.goal.newPulls == before.newPulls || t.gain(c) <= price {
+		return true
+	}
+	t.addDemand(c, -1)
+	s.setGoal(before)
+	t.addDemand(c, 1)
+	return false
 }

@@ -74,19 +74,19 @@ type seats struct {
 	placed     int        // how many have one
 	usedNodes  bitset.Set // the nodes where these are
 	nodesUsed  int        // how many these are, without those that are cordoned or will be replaced soon
+	unusedWarm int        // how many warm seats had no pod when the goal was set
 	podsInZone []int      // how many pods are in each zone, by its number
 	goal       nodeGoal
-	maxPerNode int           // no node carries more than half of a workload, so that the rest serves if it fails
+	maxPerNode int           // the share of a node if the pods are spread evenly over the nodes of the goal
 	preferred  []core.NodeID // see preferredNodes
 	line       seatLine      // the warm seats, in the order in which they are taken
 }
 
 // nodeGoal is on how many nodes the pods of a workload should run.
 type nodeGoal struct {
-	minNodes    int
-	targetNodes int  // at least minNodes, and more if there are units for it
-	newPulls    int  // how many nodes must pull the images for that
-	full        bool // no further node has capacity
+	nodes    int
+	newPulls int  // how many nodes must pull the images for that
+	full     bool // no further node has capacity
 }
 
 // find makes s the seats of a group for that many more pods, and reuses its memory. throttled are the nodes where the HEAD
@@ -112,11 +112,7 @@ func (s *seats) find(snap *snapshot, g *group, pods int, throttled bitset.Set) {
 	}
 	s.warmNodes.AddAll(throttled)
 	s.findWarm(throttled)
-	s.goal.minNodes = s.nodesByPolicy()
-	s.maxPerNode = math.MaxInt
-	if s.goal.minNodes >= fewestNodes {
-		s.maxPerNode = (s.placed + s.toPlace + 1) / 2
-	}
+	s.setGoal(nodeGoal{nodes: min(s.nodesByPolicy(), fewestNodes)})
 }
 
 // countPlaced finds the pods of the revision that have a node or are on their way to one.
@@ -181,26 +177,37 @@ func (s *seats) useLastResort() bool {
 // nodesByPolicy returns how many nodes the policy asks for, with one pod each at least.
 func (s *seats) nodesByPolicy() int { return min(s.group.Follow.MinNodes, s.placed+s.toPlace) }
 
-// missingNodes returns on how many more nodes the workload must run.
-func (s *seats) missingNodes() int { return s.goal.minNodes - s.nodesUsed }
+// mostNodes returns on how many nodes the workload can run.
+func (s *seats) mostNodes() int { return s.nodesUsed + min(s.toPlace, s.nodesWithRoom.nodes) }
 
-// useWarmNodesOnly gives up on more nodes than have the images, because nobody knows when they could pull.
-func (s *seats) useWarmNodesOnly() {
-	s.useLastResort()
-	s.goal.minNodes = min(s.goal.minNodes, max(s.nodesUsed, 1))
+// missingNodes returns on how many more nodes the workload is to run.
+func (s *seats) missingNodes() int { return s.goal.nodes - s.nodesUsed }
+
+func (s *seats) setGoal(goal nodeGoal) {
+	s.goal = goal
 	s.maxPerNode = math.MaxInt
+	if goal.nodes >= fewestNodes {
+		s.maxPerNode = perNode(s.placed+s.toPlace, goal.nodes)
+	}
 }
 
-// useFewestNodes aims for minNodes and counts the pulls for that.
-func (s *seats) useFewestNodes() {
-	s.goal = nodeGoal{minNodes: s.goal.minNodes, targetNodes: s.goal.minNodes}
-	following := plan.Following{Pods: s.toPlace, Standing: s.placed, On: s.nodesUsed, MinNodes: s.goal.minNodes}
+// addNode aims for one more node. That takes a pull, unless a warm node has no pod yet.
+func (s *seats) addNode() {
+	nodes := s.goal.nodes + 1
+	s.setGoal(nodeGoal{nodes: nodes, newPulls: max(s.goal.newPulls, nodes-s.nodesUsed-s.unusedWarm)})
+}
+
+// aimFor aims for a number of nodes, and counts the pulls for that.
+func (s *seats) aimFor(nodes int) {
+	s.setGoal(nodeGoal{nodes: nodes})
+	following := plan.Following{Pods: s.toPlace, Standing: s.placed, On: s.nodesUsed, MinNodes: nodes}
 	for i := range s.warm {
 		following.Room += s.room(&s.warm[i])
 		if s.warm[i].pods == 0 {
 			following.Fresh++
 		}
 	}
+	s.unusedWarm = following.Fresh
 	s.goal.newPulls = following.Seeds(func(yield func(int) bool) {
 		for n := range s.snapshot.cluster.nodes.roomiest(s.nodesWithRoom, s.warmNodes) {
 			if s.discouraged.Has(n.index) {
@@ -250,6 +257,7 @@ func (s *seats) take(seat *seat) {
 	}
 	seat.pods++
 	s.toPlace--
+	s.placed++
 	s.podsInZone[seat.node.zoneNumber]++
 	if !s.warmNodes.Has(seat.node.index) {
 		s.warmNodes.Add(seat.node.index)

@@ -45,6 +45,11 @@ type accountState struct {
 	ledger  quota.Ledger
 	breaker feedback.Breaker
 
+	evidence     evidence      // what its supply is known from
+	returns      quota.Outlook // when units come back; see waitForUnits
+	returnsKnown bool
+	pullsUngated int // the pulls that pods may begin which were on their way to a node before the turn
+
 	unlimited   bool       // nothing is held for it
 	opened      bool       // its limit cannot be read any more: pods start one by one
 	usable      bool       // there is a probe result to decide by
@@ -67,9 +72,9 @@ type accountState struct {
 
 	// A turn finds these before it releases anything.
 	demand      quota.Demand
+	pullsWanted int         // how many pulls demand.Held pays for
 	backlog     core.Units  // the part of demand.Held that is in the backlog
 	awaited     bool        // something waits for it
-	near        bool        // its limit is near, so that pods follow their image
 	short       bool        // it will not soon have the units for all that is held
 	foreseen    core.Units  // what pods will cost that have to leave their nodes soon; see foresee
 	freeAtStart core.Units  // what the most urgent class may spend
@@ -149,6 +154,7 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 		trialServedAt: s.cluster.trialServedAt(a),
 		allowances:    state.allowances[:0],
 		pullsToStart:  unbound.pulls,
+		pullsUngated:  unbound.pulls,
 		pullsRunning:  -1,
 	}
 	state.hasFreePulls = a.ledger.HasFreePulls() || len(s.cluster.images.exemptions) > 0
@@ -173,6 +179,7 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 	if state.usable && state.ledger.Limit() > 0 {
 		state.ceiling = state.ledger.Ceiling()
 	}
+	state.evidence = s.evidenceOf(state)
 }
 
 func (s *snapshot) takeRevision(r *revision) {
@@ -220,14 +227,6 @@ func (s *snapshot) allowed(a *accountState, class core.Class) allowance {
 // free returns what a class may still spend.
 func (s *snapshot) free(a *accountState, class core.Class) core.Units {
 	return s.allowed(a, class).units - a.used
-}
-
-// soonEnough is how long pods wait at most so that their workload runs on one more node.
-const soonEnough = time.Minute
-
-// comeSoon reports whether an account gets that many more units soon.
-func (s *snapshot) comeSoon(a *accountState, units core.Units) bool {
-	return !a.ledger.Expected(s.now, units).To.After(s.now.Add(soonEnough))
 }
 
 // pullsInFlight counts the pulls of an account that run or are about to begin.
@@ -317,9 +316,4 @@ func (s *snapshot) roomOn(g *group, n *node, pods int) int {
 		room = min(room, g.Follow.PerNode-pods)
 	}
 	return room
-}
-
-// isDown reports whether the circuit breaker of an account is open because its registry does not answer.
-func (a *accountState) isDown() bool {
-	return sendsToImages(a.account, &a.breaker) && !openForThrottling(&a.breaker)
 }

@@ -32,6 +32,8 @@ type turn struct {
 	cold           coldList
 	firstNodesOnly bool // each workload gets the nodes that it needs now, before any spreads over more
 
+	cannotEvict bool // the controller lacks the permission
+
 	decision Decision
 	moreAt   time.Time // when more pods may be released without an event; zero: not known
 }
@@ -111,6 +113,7 @@ func (t *turn) findSeats(c *candidate, pods int) {
 		c.seatMemory = &seats{}
 	}
 	c.seats = c.seatMemory
+	c.packing = t.packingOf(c.group)
 	c.seats.find(&t.snapshot, c.group, pods, c.throttledNodes)
 	t.cold.owner = nil
 }
@@ -131,7 +134,10 @@ func (t *turn) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.plac
 func (t *turn) addDemand(c *candidate, times core.Units) {
 	for i := range c.charges {
 		charge := &c.charges[i]
-		t.snapshot.of(charge.account).demand.Held += times * c.need(charge, c.podsWanted())
+		a := t.snapshot.of(charge.account)
+		units := times * c.need(charge, c.podsWanted())
+		a.demand.Held += units
+		a.pullsWanted += int(units / max(charge.ask.Price, 1))
 	}
 }
 
@@ -201,6 +207,7 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 		c.seated++
 		t.cold.noteTaken(c.seats, c.nextSeat.node)
 		c.seats.take(c.nextSeat)
+		r.Lasting = r.Lasting || c.packing.isLasting(c.nextSeat.pods)
 	case c.group.Pinned:
 		r.Pods = append(r.Pods, ids(c.heldNodes.next)...)
 		c.heldNodes.removeNext()

@@ -54,6 +54,8 @@ type Learner struct {
 	exceededAt time.Time // when a pull last failed that the bound had allowed
 	loweredAt  time.Time // when the interval last grew
 	notBefore  time.Time // when the next pull may begin
+	// refusedSince is when the first pull failed after the last one that was served.
+	refusedSince time.Time
 
 	served []time.Time   // when pulls ended within the last minute, the oldest first
 	recent time.Duration // a moving mean of how long they took
@@ -109,6 +111,9 @@ func (l *Learner) Failed(f Failure) {
 	now := f.FailedAt
 	if !f.Throttled {
 		l.failed = append(within(l.failed, now, time.Minute), now)
+	}
+	if l.refusedSince.IsZero() || now.Sub(quota.Later(l.limit.Last, l.refusedSince)) > evidenceWithin {
+		l.refusedSince = now
 	}
 	strain := l.strainOf(f)
 	limit, known := l.Limit(now)

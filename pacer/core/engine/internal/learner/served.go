@@ -9,6 +9,7 @@ import (
 // Served takes in a pull that ended. boundInUse says that more pulls were wanted than the bound allowed.
 func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 	l.served = append(within(l.served, now, time.Minute), now)
+	l.refusedSince = time.Time{}
 	if p.Took > 0 {
 		l.recent += (p.Took - l.recent) / 4
 	}
@@ -50,4 +51,24 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 // Example: 600 pulls were served in a minute, and one takes 3 s. 30 were in flight, so 27 are safe.
 func (l *Learner) provenBound() float64 {
 	return 0.9 * float64(l.limit.ServedPerMinute) * l.recent.Minutes()
+}
+
+// RefusesFor returns for how long pulls have failed while none was served.
+func (l *Learner) RefusesFor(now time.Time) time.Duration {
+	if l.refusedSince.IsZero() {
+		return 0
+	}
+	return now.Sub(l.refusedSince)
+}
+
+// PerPull returns the time between two served pulls while the registry is kept busy.
+//
+// Example: 5 pulls may be in flight and each takes 3 s, so one ends every 0.6 s. If even one pull at a time was refused, the
+// limit is a rate, and the best minute tells it.
+func (l *Learner) PerPull() time.Duration {
+	perPull := time.Duration(float64(max(l.recent, time.Second)) / max(l.bound, 1))
+	if !l.loweredAt.IsZero() || l.limit.Interval > 0 {
+		return min(time.Minute/time.Duration(max(l.limit.ServedPerMinute, 1)), longestInterval)
+	}
+	return perPull
 }
