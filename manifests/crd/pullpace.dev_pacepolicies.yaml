@@ -530,6 +530,12 @@ spec:
                   Shadow reports what the policy would have done while it was in Shadow mode. The report is kept
                   when the mode changes.
                 properties:
+                  evicted:
+                    description: |-
+                      Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to
+                      rebalance a workload are not counted, because Shadow mode concentrates no workload.
+                    format: int64
+                    type: integer
                   heldForNothing:
                     description: |-
                       HeldForNothing is the number of pods that would have been held unnecessarily, because their
@@ -595,6 +601,12 @@ spec:
                     items:
                       description: ShadowHour has the counts of one hour.
                       properties:
+                        evicted:
+                          description: |-
+                            Evicted is the number of pods that would have been evicted while they waited for a registry. Restarts to
+                            rebalance a workload are not counted, because Shadow mode concentrates no workload.
+                          format: int64
+                          type: integer
                         heldForNothing:
                           description: |-
                             HeldForNothing is the number of pods that would have been held unnecessarily, because their

@@ -884,6 +884,11 @@ spec:
                           description: BusyPullDuration is how long a pull took under
                             load.
                           type: string
+                        bytesPerSecond:
+                          description: BytesPerSecond is the highest rate at which
+                            a slow registry served all nodes together.
+                          format: int64
+                          type: integer
                         calmPullDuration:
                           description: CalmPullDuration is how long a pull of the
                             same image took with little load.
@@ -902,7 +907,7 @@ spec:
                         last:
                           description: |-
                             Last is when Pace last saw the registry throttle, fail or slow down. The measured limit expires
-                            seven days after this time.
+                            seven days after this time, or after 15 minutes if slowness is only suspected.
                           format: date-time
                           type: string
                         maxInFlight:
@@ -913,9 +918,9 @@ spec:
                           type: integer
                         onlyFor:
                           description: |-
-                            OnlyFor names a namespace if the registry throttled only pulls that used this namespace's pull
-                            secrets. The measured limit then applies only to the pods of that namespace that have pull
-                            secrets.
+                            OnlyFor names a namespace if only this namespace's pulls were slow, or if the registry throttled
+                            only pulls that used this namespace's pull secrets. The measured limit then applies only to such
+                            pods.
                           type: string
                         servedPerMinute:
                           description: ServedPerMinute is the highest number of pulls
