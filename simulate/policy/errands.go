@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -145,7 +144,7 @@ func (e *errands) daemonPulls(pull model.Event) {
 
 // evict evicts the pod of a DaemonSet that an errand stands for. Its successor gets another errand when it pulls.
 func (e *errands) evict(id core.PodID) {
-	node := nodeNumber(core.NodeID(path.Base(string(id))))
+	node := nodeNumber(core.NodeID(id[strings.LastIndex(string(id), "/")+1:]))
 	i := slices.IndexFunc(e.byNode[node], func(known *errand) bool { return known.ID == id })
 	evicted := e.byNode[node][i]
 	e.world.Evict(evicted.puller)

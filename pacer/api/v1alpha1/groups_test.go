@@ -32,7 +32,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 		change func(*spec)
 		kinds  []v1alpha1.GroupKind
 	}{
-		"Mode":                  {func(s *spec) { s.Mode = v1alpha1.Shadow }, placeable},
+		"Mode":                  {func(s *spec) { s.Mode = v1alpha1.Shadow }, pods},
 		"Placement.Follow":      {func(s *spec) { s.Placement.Follow = v1alpha1.FollowNever }, placeable},
 		"Placement.MinNodes":    {func(s *spec) { s.Placement.MinNodes = new(int32(7)) }, placeable},
 		"Placement.SpareCopies": {func(s *spec) { s.Placement.SpareCopies = false }, placeable},

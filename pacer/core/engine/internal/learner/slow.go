@@ -2,7 +2,6 @@ package learner
 
 import (
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -39,41 +38,6 @@ const (
 // Many returns the number of pulls in flight that may slow each other down, in a cluster of that many nodes. A kubelet pulls
 // one image at a time by default, so 8 nodes never show 16 pulls. There, three quarters of the nodes are many.
 func Many(nodes int) int { return min(manyPulls, max(fewestOfMany, 3*nodes/4)) }
-
-// Transfer is a pull that a kubelet has announced, and whose image has a known size.
-type Transfer struct {
-	Node      core.NodeID
-	Namespace string
-	Image     core.Image
-	Bytes     int64
-	Took      time.Duration // so far, if it has not ended
-	// OnNode is how many pulls shared the node's disk and link at most, and Load how many nodes pulled from the registry. Both
-	// include this pull.
-	OnNode, Load int
-}
-
-// rate returns the most bytes a second that the node may have received meanwhile.
-func (t Transfer) rate() float64 {
-	return float64(t.Bytes) * float64(max(t.OnNode, 1)) / max(t.Took.Seconds(), 0.001)
-}
-
-// slowness is what transfers have shown.
-type slowness struct {
-	starved  map[core.NodeID]starvedPull // those that have ended lately
-	busy     map[core.Image]Transfer     // the slowest starved pull of some images
-	nodeRate map[core.NodeID]float64     // of nodes that are slow even while few others pull
-	fed      []time.Time                 // when pulls ended beside many others that got twice the rate of a starved one
-	fastAt   time.Time                   // when a pull was last fast beside many others
-}
-
-type starvedPull struct {
-	Transfer Transfer
-	endedAt  time.Time
-}
-
-func (s slowness) clone() slowness {
-	return slowness{starved: maps.Clone(s.starved), busy: maps.Clone(s.busy), nodeRate: maps.Clone(s.nodeRate), fed: slices.Clone(s.fed), fastAt: s.fastAt}
-}
 
 // StarvesAfter returns how long a transfer may take before it counts as starved.
 func (l *Learner) StarvesAfter(t Transfer) time.Duration {
