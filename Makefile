@@ -41,9 +41,10 @@ test: ## check, a real browser, and on a real cluster what no change may break; 
 # Built as the programs of the cluster are, so that what both need is compiled once.
 DEMO = CGO_ENABLED=0 $(GO) run ./test/demo
 
+# Only the demo may take an older Kubernetes from conda-forge. Tests run on the newest.
 .PHONY: demo
 demo: ## what Pace gains: simulated at once, then on a real local cluster
-	$(DEMO)
+	PACE_CLUSTER_CONDA=$${PACE_CLUSTER_CONDA:-1} $(DEMO)
 
 .PHONY: demo-simulated
 demo-simulated: ## what Pace gains, simulated: no cluster, no root

@@ -4,8 +4,8 @@
 // and keeps them in the user's cache folder.
 //
 // Every component is a Go module, pinned in a small nested module under
-// test/cluster/modules, so nothing is downloaded but modules, and the main
-// module never sees k8s.io/kubernetes. The package does not run what it builds.
+// test/cluster/modules, so the main module never sees k8s.io/kubernetes. Only
+// the demo downloads built programs: see Conda. The package does not run what it builds.
 package binaries
 
 import (
@@ -56,11 +56,14 @@ const Oldest = "PACE_CLUSTER_OLDEST"
 
 // Components returns the folder with every program of a cluster. It builds what is missing.
 func (b *Builder) Components(ctx context.Context) (string, error) {
-	set := components()
+	given := os.Getenv(Programs)
 	if os.Getenv(Oldest) == "1" {
-		set = oldest()
+		return b.folder(ctx, oldest(), given)
 	}
-	return b.folder(ctx, set, os.Getenv(Programs))
+	if os.Getenv(Conda) == "1" && given == "" {
+		return b.preferConda(ctx, components())
+	}
+	return b.folder(ctx, components(), given)
 }
 
 // Helm returns the folder with the helm that goes with the cluster.
@@ -112,9 +115,23 @@ func (b *Builder) Source(ctx context.Context, module, path string) (string, erro
 }
 
 // folder returns the folder with a set of programs. If given is set, suitable programs are copied
-// from there. Only one process of the user builds at a time, and others wait. The folder's name
-// depends on everything that decides its content, so a complete folder never changes.
+// from there.
 func (b *Builder) folder(ctx context.Context, set []component, given string) (string, error) {
+	dir, err := b.path(ctx, set, given)
+	if err != nil {
+		return "", err
+	}
+	return dir, b.fill(ctx, set, dir, func() error {
+		if given == "" {
+			return nil
+		}
+		return b.copyGiven(ctx, missing(set, dir), given, dir)
+	})
+}
+
+// path returns where a set of programs is kept. The folder's name depends on everything that
+// decides its content, so a complete folder never changes.
+func (b *Builder) path(ctx context.Context, set []component, given string) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return "", fmt.Errorf("finding the cache folder: %w; set HOME or XDG_CACHE_HOME", err)
@@ -123,25 +140,27 @@ func (b *Builder) folder(ctx context.Context, set []component, given string) (st
 	if err != nil {
 		return "", err
 	}
-	base := filepath.Join(cache, "pullpace", "cluster")
-	dir := filepath.Join(base, key)
+	return filepath.Join(cache, "pullpace", "cluster", key), nil
+}
+
+// fill completes dir: it calls addPrebuilt, and builds the programs that are still missing. Only
+// one process of the user builds at a time, and others wait.
+func (b *Builder) fill(ctx context.Context, set []component, dir string, addPrebuilt func() error) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("making the cache folder: %w", err)
+		return fmt.Errorf("making the cache folder: %w", err)
 	}
 	if missing(set, dir) == nil {
-		return dir, nil
+		return nil
 	}
 	waited := b.reportProgress(func(time.Duration) string { return "waiting for another process that builds" })
-	lock, err := takeLock(ctx, filepath.Join(base, "build.lock"))
+	lock, err := takeLock(ctx, filepath.Join(filepath.Dir(dir), "build.lock"))
 	waited()
 	if err != nil {
-		return "", err
+		return err
 	}
 	defer lock.Close()
-	if given != "" {
-		if err := b.copyGiven(ctx, missing(set, dir), given, dir); err != nil {
-			return "", err
-		}
+	if err := addPrebuilt(); err != nil {
+		return err
 	}
 	for lacking := missing(set, dir); len(lacking) > 0; lacking = missing(set, dir) {
 		other := slices.IndexFunc(lacking, func(c component) bool { return c.module != lacking[0].module })
@@ -149,10 +168,10 @@ func (b *Builder) folder(ctx context.Context, set []component, given string) (st
 			other = len(lacking)
 		}
 		if err := b.build(ctx, b.module(lacking[0].module), lacking[:other], dir); err != nil {
-			return "", err
+			return err
 		}
 	}
-	return dir, nil
+	return nil
 }
 
 func (b *Builder) module(name string) string {
