@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/test/e2e/ordinary"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -70,6 +71,8 @@ func (b *builder) cases() []suite.Case {
 		b.newCase("tenants", used, tenants),
 		b.newCase("waits-for-pulls", smallLimit, waitsForPulls),
 		withPatience(b.twoClusters("two-clusters"), 5*time.Minute), // it starts a cluster
+		ordinary.HealthyRegistry(b.lab),
+		ordinary.FreeSlots(b.lab),
 		b.newCase("mid-hold", used, midHold),
 		b.newCase("told-once", stage.Options{Window: 3 * time.Minute}, toldOnce),
 		b.newCase("first-in-line", stage.Options{Window: 2 * time.Minute}, firstInLine),
@@ -180,9 +183,13 @@ func Plan(lab *stage.Lab) stage.Plan {
 // promised names the cases that no change may break. A rollout is paced. Near a limit pods go where
 // their image is. People can work as usual while pods wait. A killed controller forgets nothing.
 // Without the controller nothing waits for ever, nor if a policy rejects releases. Uninstalling leaves nothing behind.
-// The API server refuses what the threat model says it does.
+// The API server refuses what the threat model says it does. Pods that wait for a volume or an init container cost
+// nobody anything.
 func promised() []string {
-	return []string{"paced", "follow-the-image", "mid-hold", "threat-model", "controller-killed", "api-server-restarted", "controller-gone", "release-denied", "uninstall"}
+	return []string{
+		"paced", "follow-the-image", "healthy-registry", "free-slots", "mid-hold", "threat-model", "controller-killed",
+		"api-server-restarted", "controller-gone", "release-denied", "uninstall",
+	}
 }
 
 // Promises returns only those cases, all on one cluster.

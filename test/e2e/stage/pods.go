@@ -117,6 +117,17 @@ func Ready(p *corev1.Pod) bool {
 	})
 }
 
+// ReadyNodes returns on how many nodes one of those pods is Ready and not being deleted.
+func ReadyNodes(pods []corev1.Pod) int {
+	nodes := map[string]bool{}
+	for i := range pods {
+		if p := &pods[i]; Ready(p) && p.DeletionTimestamp == nil {
+			nodes[p.Spec.NodeName] = true
+		}
+	}
+	return len(nodes)
+}
+
 // Held reports whether the pod waits behind Pace's gate.
 func Held(p *corev1.Pod) bool {
 	return slices.ContainsFunc(p.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool { return g.Name == v1alpha1.Gate })

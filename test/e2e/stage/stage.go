@@ -27,6 +27,10 @@ type Options struct {
 	Taken int64
 	// Fixed declares the limit in the PullBudget. The registry then sends no headers.
 	Fixed bool
+	// Unlimited makes the registry serve every pull and report no rate limit, as most private registries do.
+	Unlimited bool
+	// MaxInFlight is declared in the PullBudget of an Unlimited registry, unless it is 0.
+	MaxInFlight int32
 	// NotPaced leaves out the label that turns Pace on in the namespace.
 	NotPaced bool
 	// NoBudget leaves out the PullBudget.
@@ -81,6 +85,13 @@ func (l *Lab) New(ctx context.Context, name string, o Options) (*Stage, error) {
 	return s, s.addObjects(ctx)
 }
 
+// OtherNamespace creates a namespace whose pods pull from the stage's registry host, under the stage's PullBudget. The
+// caller must clear it.
+func (s *Stage) OtherNamespace(ctx context.Context, suffix string, paced bool) (*Stage, error) {
+	other := &Stage{Lab: s.Lab, Name: s.Name + "-" + suffix, Host: s.Host, Options: Options{NoBudget: true, NotPaced: !paced}}
+	return other, other.addObjects(ctx)
+}
+
 // Beside creates the same stage on another cluster. Both share the registry host and, with a login,
 // the account.
 func (s *Stage) Beside(ctx context.Context, other *Lab) (*Stage, error) {
@@ -113,6 +124,10 @@ func (s *Stage) addRegistry(ctx context.Context) (err error) {
 		if s.Options.Strict {
 			config.Private = []string{"*"}
 		}
+	}
+	if s.Options.Unlimited {
+		config.Dialect = dialect.None
+		config.Limiters = nil
 	}
 	if s.Host, err = s.AddHost(config); err != nil {
 		return err
@@ -161,6 +176,9 @@ func (s *Stage) addBudget(ctx context.Context) error {
 		return fmt.Errorf("creating PullBudget %q: %w", s.Name, err)
 	}
 	return s.AwaitAccount(ctx, "a first reading", func(a v1alpha1.AccountStatus) bool {
+		if s.Options.Unlimited {
+			return a.Grade == "Never"
+		}
 		return a.Grade == "OK" && a.Limit == s.Options.Limit
 	})
 }
@@ -178,6 +196,9 @@ func (s *Stage) Budget() *v1alpha1.PullBudget {
 	}
 	if s.Options.Fixed {
 		budget.Spec.Limit = &v1alpha1.Limit{Source: v1alpha1.Fixed, Pulls: s.Options.Limit, Window: &metav1.Duration{Duration: s.Options.Window}}
+	}
+	if s.Options.MaxInFlight > 0 {
+		budget.Spec.Limit = &v1alpha1.Limit{MaxInFlight: s.Options.MaxInFlight}
 	}
 	if s.Mirror() != "" {
 		budget.Spec.Mirrors = []string{s.Mirror()}

@@ -41,6 +41,7 @@ import (
 	"github.com/pullpace/pace/test/e2e/lost"
 	"github.com/pullpace/pace/test/e2e/mainjob"
 	"github.com/pullpace/pace/test/e2e/nodes"
+	"github.com/pullpace/pace/test/e2e/ordinary"
 	"github.com/pullpace/pace/test/e2e/peers"
 	"github.com/pullpace/pace/test/e2e/silent"
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -83,7 +84,7 @@ func main() {
 func suites() map[string]func(*stage.Lab) stage.Plan {
 	return map[string]func(*stage.Lab) stage.Plan{
 		"promises": mainjob.Promises, "main": mainjob.Plan, "feedback": stage.Plain(feedback.Cases), "nodes": nodes.Plan, "argo": argo.Plan,
-		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan, "silent": silent.Plan,
+		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan, "silent": silent.Plan, "ordinary": ordinary.Plan,
 		"fidelity": func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
 	}
 }
@@ -93,7 +94,7 @@ const allSuites = "all"
 
 // suitesOfAll returns their names. The promises are left out: the main suite has them too.
 func suitesOfAll() []string {
-	return []string{"main", "feedback", "nodes", "lost", "large", "silent", "argo", "peers", "fidelity"}
+	return []string{"main", "feedback", "nodes", "lost", "large", "silent", "ordinary", "argo", "peers", "fidelity"}
 }
 
 // sideBySide is how many cases run at once. With a fourth the API server, kubelets and controller

@@ -1,0 +1,67 @@
+//go:build linux
+
+package ordinary
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pullpace/pace/test/e2e/stage"
+	"github.com/pullpace/pace/test/e2e/suite"
+)
+
+const (
+	slots = 2
+	// releasedPods need twice the slots, so Pace has to pace them.
+	releasedPods = 2 * slots
+	// releasedWithin is the 20 s for which a pull that no kubelet has announced takes a slot, and as much again for each of
+	// the two rounds of pulls.
+	releasedWithin = time.Minute
+)
+
+func fewSlots() stage.Options { return stage.Options{Unlimited: true, MaxInFlight: slots} }
+
+// releaseBesideWaitingPods fills all slots with pods that never begin their pull, once for each cause. Another namespace then
+// releases a service.
+func releaseBesideWaitingPods(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
+	other, err := s.OtherNamespace(ctx, "other", true)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, other.Clear(ctx)) }()
+	for app, cause := range waitingApps(time.Hour) {
+		// Each needs its own pull, wherever it runs.
+		for _, name := range serviceNames(app, slots) {
+			if err := deploy(ctx, s, name, 1, cause); err != nil {
+				return err
+			}
+			if _, err := awaitBound(ctx, s, name, 1); err != nil {
+				return err
+			}
+		}
+		if err := releaseInTime(ctx, other, r, "beside-"+app); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func releaseInTime(ctx context.Context, s *stage.Stage, r *suite.Report, app string) error {
+	if err := deploy(ctx, s, app, releasedPods); err != nil {
+		return err
+	}
+	began := time.Now()
+	soon, cancel := context.WithTimeout(ctx, releasedWithin)
+	defer cancel()
+	if err := s.Await(soon, app); err != nil {
+		return fmt.Errorf("the release is not complete after %s: %w\n%s", releasedWithin, err, s.Evidence(ctx, s.Name))
+	}
+	r.Note(app, since(began))
+	releases, err := s.Releases(ctx, app)
+	if err == nil && len(releases) == 0 {
+		err = fmt.Errorf("no pod of %s passed the scheduling gate, so limit.maxInFlight is not in force", app)
+	}
+	return err
+}
