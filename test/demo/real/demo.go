@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -83,7 +84,7 @@ func (d *demo) addTeams(ctx context.Context) error {
 	if err := d.addHub(); err != nil {
 		return err
 	}
-	if err := d.ground.Push(ctx, firstImage); err != nil {
+	if err := errors.Join(d.ground.Push(ctx, firstImage), d.ground.Push(ctx, sidecarImage)); err != nil {
 		return err
 	}
 	d.out.Say("Starting %d pods for each of two teams: one without Pace, one with it.", d.Pods())
@@ -107,6 +108,9 @@ func (d *demo) addTeams(ctx context.Context) error {
 
 // firstImage is what every workload runs before the rollout.
 const firstImage = ground.Infra + "/demo/app:1"
+
+// sidecarImage is shared by all workloads and does not change, like the proxy of a service mesh.
+const sidecarImage = ground.Infra + "/demo/proxy:1"
 
 func image(account, name string) string { return hub + "/" + account + "/" + name + ":2" }
 
@@ -142,6 +146,7 @@ func (d *demo) addTeam(ctx context.Context, account string) error {
 	for _, workload := range d.Workloads {
 		w := ground.Deployment(account, workload.Name, firstImage, int32(workload.Replicas))
 		w.Spec.Template.Spec.TopologySpreadConstraints = nil
+		w.Spec.Template.Spec.InitContainers = []corev1.Container{{Name: "proxy", Image: sidecarImage, RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}}
 		w.Spec.Template.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: secretName(account)}}
 		if err := d.ground.Create(ctx, w); err != nil {
 			return err

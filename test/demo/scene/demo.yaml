@@ -1,6 +1,7 @@
 # What the demo plays, simulated and then on a real cluster: three services of eight pods
 # get a new image at once, and the registry allows 12 pulls in 90 seconds. With every pod
 # on a node of its own that is 24 pulls; on three nodes for each service it is 9.
+# Each pod also has a sidecar, whose image does not change and comes from another registry.
 # The demo then plays on: builds use up the limit, and the oldest node is lost.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
@@ -21,14 +22,20 @@ spec:
   - {name: builds, nodes: 0, daemonSets: [build]}
   images:
   - {name: old, registry: infra, layers: [{digest: program, size: 1Mi}]}
+  - {name: proxy, registry: infra, layers: [{digest: program, size: 1Mi}, {digest: proxy, size: 64Ki}]}
   - {name: api, registry: hub, layers: [{digest: program, size: 1Mi}, {digest: api, size: 64Ki}]}
   - {name: web, registry: hub, layers: [{digest: program, size: 1Mi}, {digest: web, size: 64Ki}]}
   - {name: search, registry: hub, layers: [{digest: program, size: 1Mi}, {digest: search, size: 64Ki}]}
   - {name: build, registry: hub, layers: [{digest: build, size: 64Ki}]}
   workloads:
-  - {name: api, image: old, replicas: 8, nodePools: [general], strategy: &surge {maxSurge: 100%, maxUnavailable: 0}}
-  - {name: web, image: old, replicas: 8, nodePools: [general], strategy: *surge}
-  - {name: search, image: old, replicas: 8, nodePools: [general], strategy: *surge}
+  - name: api
+    image: old
+    replicas: 8
+    nodePools: [general]
+    strategy: &surge {maxSurge: 100%, maxUnavailable: 0}
+    initContainers: &sidecar [{name: proxy, image: proxy, restartPolicy: Always}]
+  - {name: web, image: old, replicas: 8, nodePools: [general], strategy: *surge, initContainers: *sidecar}
+  - {name: search, image: old, replicas: 8, nodePools: [general], strategy: *surge, initContainers: *sidecar}
   timeline:
   - {at: 0s, setImage: {workload: api, image: api}}
   - {at: 0s, setImage: {workload: web, image: web}}
