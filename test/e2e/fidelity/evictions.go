@@ -139,12 +139,6 @@ func observeSpread(ctx context.Context, s *stage.Stage, app string) (spread, err
 	if err != nil {
 		return spread{}, err
 	}
-	nodes := map[string]bool{}
-	for i := range pods {
-		if stage.Ready(&pods[i]) {
-			nodes[pods[i].Spec.NodeName] = true
-		}
-	}
 	var events corev1.EventList
 	if err := s.Client.List(ctx, &events, client.InNamespace(s.Name)); err != nil {
 		return spread{}, fmt.Errorf("listing Events: %w", err)
@@ -156,7 +150,7 @@ func observeSpread(ctx context.Context, s *stage.Stage, app string) (spread, err
 			evicted[e.InvolvedObject.Name] = true
 		}
 	}
-	return spread{evictions: len(evicted), nodes: len(nodes)}, nil
+	return spread{evictions: len(evicted), nodes: stage.ReadyNodes(pods)}, nil
 }
 
 // simulateEvictions returns the distinct results of the simulated runs, by app.
