@@ -24,11 +24,14 @@ const (
 	KeptFor = 7 * 24 * time.Hour
 	// recoveryFor is how long pulls ramp up after an outage.
 	recoveryFor = 10 * time.Minute
+	// suspectedFor is how long a registry counts as slow after the last stall, unless a comparison has confirmed that.
+	suspectedFor = 15 * time.Minute
 
 	// evidenceWithin is how close failures on two nodes must be to say something about the registry.
 	evidenceWithin = 2 * time.Minute
 
-	firstBound = 4.0
+	firstBound     = 4.0
+	leastSlowBound = 8.0
 	// growth is how much each served pull raises a large bound: by a quarter in each round of pulls.
 	growth = 0.25
 	// carefulFor is how long the bound rises by only one in each round after it was too high.

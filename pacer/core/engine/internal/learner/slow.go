@@ -27,12 +27,9 @@ const (
 	leastStall = 12 * time.Second
 	// WorthSharing is the duration of a pull from which sharing nodes saves minutes.
 	WorthSharing = time.Minute
-	// suspectedFor is how long a registry counts as slow after the last stall, unless a comparison has confirmed that.
-	suspectedFor = 15 * time.Minute
 
-	leastSlowBound = 8.0
-	maxBusyPulls   = 64
-	maxSlowNodes   = 10_000
+	maxBusyPulls = 64
+	maxSlowNodes = 10_000
 )
 
 // Many returns the number of pulls in flight that may slow each other down, in a cluster of that many nodes. A kubelet pulls
