@@ -12,10 +12,6 @@ import (
 // A long pull proves nothing, because the image may be large, or the node's disk or link slow. The registry is suspected only
 // if many nodes pull, several of them get fewer bytes a second than even a slow node takes, and no node pulls fast meanwhile.
 const (
-	// manyPulls is the number of pulls in flight from which they may slow each other down. In a small cluster fewer count, but
-	// not below fewestOfMany.
-	manyPulls    = 16
-	fewestOfMany = 6
 	// starvedBelow is in bytes a second. A link of 50 Mbit/s carries 6 MB, and an SD card writes 10 MB.
 	starvedBelow = 4e6
 	// leastStarved is how many nodes must be starved, however few others are fed.
@@ -31,10 +27,6 @@ const (
 	maxBusyPulls = 64
 	maxSlowNodes = 10_000
 )
-
-// Many returns the number of pulls in flight that may slow each other down, in a cluster of that many nodes. A kubelet pulls
-// one image at a time by default, so 8 nodes never show 16 pulls. There, three quarters of the nodes are many.
-func Many(nodes int) int { return min(manyPulls, max(fewestOfMany, 3*nodes/4)) }
 
 // StarvesAfter returns how long a transfer may take before it counts as starved.
 func (l *Learner) StarvesAfter(t Transfer) time.Duration {
