@@ -156,8 +156,10 @@ func (x explainer) paysForRest(c *candidate) bool {
 // canSpare reports whether an account has that many units for pods that are still to come.
 func (x explainer) canSpare(a *accountState, class core.Class, units core.Units) bool {
 	switch {
-	case a.account.Paused, a.inFlightBound() != Unbounded:
+	case a.account.Paused, a.account.MaxInFlight > 0:
 		return false
+	case a.inFlightBound() != Unbounded: // each pod that waits for a slot is then missing
+		return a.unlimited && !a.isStrained(x.turn.now) && x.turn.snapshot.waitForSlots(a, int(units+a.keptForRest)) <= priceOfMissingPod
 	case a.unlimited:
 		return true
 	case !a.usable || a.blocked:

@@ -68,7 +68,7 @@ func (p packing) price(together int) time.Duration {
 		return neverWorthIt
 	case g.Follow.Transient: // no Service depends on their spread, and they end
 		return priceOfSoundSpread
-	case p.rollsOut && together >= p.pods && g.Follow.MinNodes >= fewestNodes:
+	case (p.rollsOut || p.lasting) && together >= p.pods && g.Follow.MinNodes >= fewestNodes:
 		return neverWorthIt
 	}
 	price := priceOfMissingPod
@@ -107,6 +107,9 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 	if c.group.Lane == LaneRepair && a.evidence == statedLimit && !a.usable && !a.ledger.Refused(t.now) {
 		return unknownWait
 	}
+	if a.evidence == outage && !t.snapshot.hasCachedPlace(c.group) {
+		return 0 // a pull that pods share fails like any other
+	}
 	units := a.demand.Held + a.foreseen
 	wait := t.snapshot.expectedWait(a, c.group, need{units: units, pulls: a.pullsWanted})
 	if wait >= mostForForecast || t.seldomCharged(c, a.account) {
@@ -135,7 +138,7 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 			continue
 		}
 		a := t.snapshot.of(payer)
-		if f := p.failureOf(u.image); f != nil && f.outage && a.ledger.Unanswered() {
+		if f := p.failureOf(u.image); f != nil && f.outage && a.ledger.Unanswered() && a.account.learner.RefusesFor(t.now) > 0 {
 			return unknownWait // too few pulls may have failed to open the circuit breaker
 		}
 		asked := need{units: a.demand.Held + max(core.Units(1), t.snapshot.prices.price(u.image, payer)), pulls: a.pullsWanted}

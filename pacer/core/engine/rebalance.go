@@ -304,6 +304,12 @@ type spareAccount struct {
 // only if it has throttled their pods, so it does have a limit, and copies must not come as a burst.
 const copiesWithoutLimit core.Units = 4
 
+// An outage is no sign of a limit, so workloads spread again sooner after one. The pods that waited have started by then.
+const (
+	copiesAfterOutage core.Units = 16
+	quietAfterOutage             = 2 * time.Minute
+)
+
 func (s spareUnits) hasKnownLimit() bool {
 	for _, a := range s {
 		if a.limit > 0 {
@@ -321,7 +327,11 @@ func spareUnitsOf(s *snapshot) spareUnits {
 		}
 		if a.ledger.Unlimited(s.now) {
 			// A pre-pull on a narrow link would slow down the rollouts that still pull.
-			if s.now.Sub(quota.Later(a.ledger.ThrottledAt(), a.learner.StrainedAt())) >= QuietFor {
+			quiet := s.now.Sub(quota.Later(a.ledger.ThrottledAt(), a.learner.StrainedAt()))
+			switch {
+			case a.learner.WasOnlyDown() && quiet >= quietAfterOutage && s.now.Sub(a.ledger.ThrottledAt()) >= QuietFor:
+				spare[a.ID] = &spareAccount{free: copiesAfterOutage}
+			case quiet >= QuietFor:
 				spare[a.ID] = &spareAccount{free: copiesWithoutLimit}
 			}
 			continue

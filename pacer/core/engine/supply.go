@@ -72,7 +72,12 @@ type need struct {
 // asks, because a measured limit may apply to one namespace only.
 func (s *snapshot) expectedWait(a *accountState, g *group, asked need) time.Duration {
 	switch a.evidence {
-	case outage, refusal:
+	case outage:
+		return unknownWait
+	case refusal:
+		if a.unlimited {
+			return s.waitAfterRefusals(a)
+		}
 		return unknownWait
 	case statedLimit:
 		return s.waitForUnits(a, asked.units)
@@ -136,15 +141,22 @@ func (s *snapshot) waitForSlots(a *accountState, pulls int) time.Duration {
 	if !strained && queue <= bound {
 		return 0
 	}
-	// Limits that registries do not state count by the second or minute, except for quotas of hours.
-	if strained && a.account.learner.RefusesFor(s.now) > time.Minute+soonEnough/2 {
-		return unknownWait
+	if strained && a.account.learner.RefusesFor(s.now) > time.Minute {
+		return s.waitAfterRefusals(a)
 	}
 	if a.learned.Strain == feedback.StrainSlow && a.learned.Calm == 0 {
 		// Only this is known: the pulls that share the link now take at least that long.
 		return a.learned.Busy * time.Duration(queue) / time.Duration(max(bound, a.account.pullingNodes))
 	}
 	return time.Duration(queue) * a.account.learner.PerPull()
+}
+
+// waitAfterRefusals guesses how long a registry that states no limit goes on refusing all pulls. Most such limits count by the
+// second or minute, and some by the hour, so the guess grows with the time that the refusals have lasted.
+//
+// Example: at first it is 3 minutes, which justifies any packing that can be undone. After 5 minutes it is 20.
+func (s *snapshot) waitAfterRefusals(a *accountState) time.Duration {
+	return min(max(4*a.account.learner.RefusesFor(s.now), 3*time.Minute), unknownWait)
 }
 
 // comeSoon reports whether an account gets that many more units soon.

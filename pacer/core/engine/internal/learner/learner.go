@@ -99,6 +99,9 @@ func (l *Learner) Limit(now time.Time) (feedback.LearnedLimit, bool) {
 // StrainedAt returns when pulls last failed or stalled, even if the limit has been forgotten since.
 func (l *Learner) StrainedAt() time.Time { return l.limit.Last }
 
+// WasOnlyDown reports whether the last trouble was an outage, in which the registry showed no limit.
+func (l *Learner) WasOnlyDown() bool { return l.limit.Strain == feedback.StrainRecovering }
+
 // NotBefore returns when the next pull may begin.
 func (l *Learner) NotBefore() time.Time { return l.notBefore }
 
