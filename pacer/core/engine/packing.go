@@ -138,7 +138,7 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 			continue
 		}
 		a := t.snapshot.of(payer)
-		if f := p.failureOf(u.image); f != nil && f.outage && a.ledger.Unanswered() && a.account.learner.RefusesFor(t.now) > 0 {
+		if f := p.failureOf(u.image); f != nil && f.outage && a.ledger.Unanswered() && !a.account.learner.StillServes(t.now) {
 			return unknownWait // too few pulls may have failed to open the circuit breaker
 		}
 		asked := need{units: a.demand.Held + max(core.Units(1), t.snapshot.prices.price(u.image, payer)), pulls: a.pullsWanted}

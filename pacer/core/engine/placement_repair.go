@@ -133,7 +133,11 @@ func (p *placement) placeSuccessors(c *candidate) {
 	for _, id := range kept {
 		next := c.seats.safestCached(func(s *seat) bool { return s.node.ID == id })
 		if next == nil {
-			next = c.seats.cachedSeat(c.seats.keepsZonesEven())
+			// A pod that was evicted to pull again was promised no place, so it shares a node only if that is worth the price.
+			keepsZones := c.seats.keepsZonesEven()
+			next = c.seats.cachedSeat(func(s *seat) bool {
+				return keepsZones(s) && (id != "" || c.gainIfSpread >= c.packing.price(s.pods+1))
+			})
 		}
 		if !p.releaseTo(c, next) {
 			return

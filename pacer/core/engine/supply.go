@@ -46,7 +46,7 @@ const mostForForecast = 90 * time.Second
 func (s *snapshot) evidenceOf(a *accountState) evidence {
 	grade := a.ledger.Grade(s.now)
 	switch {
-	case a.isDown():
+	case a.isDown() && !a.account.learner.StillServes(s.now):
 		return outage
 	case a.unlimited && a.learned != nil && a.learned.Strain != feedback.StrainRecovering:
 		return measuredLimit

@@ -183,6 +183,11 @@ func (l *Learner) FailsAtRandom(now time.Time, inFlight int) bool {
 	return len(within(l.failed, now, time.Minute)) <= l.servedWithin(now, time.Minute)+inFlight
 }
 
+// StillServes reports whether the registry has served pulls in the last minute, and at least as many as have failed.
+func (l *Learner) StillServes(now time.Time) bool {
+	return l.servedWithin(now, time.Minute) > 0 && l.FailsAtRandom(now, 0)
+}
+
 func (l *Learner) begin(now time.Time, strain feedback.Strain, bound float64) {
 	l.limit = feedback.LearnedLimit{Strain: strain, Since: now, ServedPerMinute: l.servedWithin(now, time.Minute)}
 	l.bound = bound
