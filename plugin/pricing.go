@@ -128,6 +128,7 @@ func addQuote(cost *view.Cost, q v1alpha1.PodQuote) {
 	cost.Missing = q.Missing()
 	cost.Nodes, cost.Unknown, cost.Finish, cost.HoldUntil = q.Nodes, q.Unknown, cluster.Window(&q.Finish), q.HoldUntil
 	cost.Gated, cost.MaxGated, cost.Placement = q.Gated, q.MaxGated, q.Placement
+	cost.Packing = q.Packing
 	cost.Images, cost.Accounts = view.Each(q.Images, imageView), accountViews(q.Accounts)
 	if q.Placement != "" {
 		cost.Pulls, cost.Alone = new(view.Units(q.Pulls)), new(view.Units(q.Alone))

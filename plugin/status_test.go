@@ -66,9 +66,9 @@ func TestStatusSaysWhatIsCrowded(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(hub, quay)...)
 	h.env.Location = time.FixedZone("", 3600)
 	h.expect(h.run("status"), ExitOK,
-		"concentrated shop/sts/db: quota was low, so 3 pods run on 1 node instead of 3, with 3 on one node. The pods stay on these nodes, because Pace rebalances only Deployments, and only if placement.rebalance is true.\n"+
-			"concentrated shop/deploy/web: quota was low, so 8 pods run on 2 nodes instead of 6, with 4 on one node. Pace spreads the pods out again when half of the quota is available.\n"+
-			"concentrated shop/deploy/api: quota was low, so 8 pods run on 6 nodes, with 3 on one node. The pods were restarted recently, so Pace spreads them out again only after 15:35."+
+		"concentrated shop/sts/db: to save pulls, 3 pods run on 1 node instead of 3, with 3 on one node. The pods stay on these nodes, because Pace rebalances only Deployments, and only if placement.rebalance is true.\n"+
+			"concentrated shop/deploy/web: to save pulls, 8 pods run on 2 nodes instead of 6, with 4 on one node. Pace spreads the pods out again when the registry has pulls to spare.\n"+
+			"concentrated shop/deploy/api: to save pulls, 8 pods run on 6 nodes, with 3 on one node. The pods were restarted recently, so Pace spreads them out again only after 15:35."+
 			" and 2 more\n")
 	h.expect(h.run("status", "-o", "json"), ExitOK, `"workloads": 5`, `"spread": 6`)
 }

@@ -225,6 +225,7 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 			started += len(s.ids)
 			logRelease(decisions, s)
 			r.noteStarted(s)
+			r.announcer.warnOfLastingPacking(ctx, r.clock.Now(), s)
 			if crowds[s.crowd()] == nil {
 				r.announcer.announce(ctx, s)
 			}

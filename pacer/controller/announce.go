@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
@@ -30,6 +31,8 @@ type announcer struct {
 	tracker *kube.Tracker
 	// crowdedAt is when a crowd of each workload last started.
 	crowdedAt map[kube.Owner]time.Time
+	// warnedAt is when each group was last warned that it stays packed.
+	warnedAt map[core.GroupID]time.Time
 }
 
 func (a *announcer) say(object client.Object, eventType string, reason core.Reason, note string) {
@@ -49,6 +52,32 @@ func (a *announcer) announce(ctx context.Context, s *start) {
 		text = "takes pods: " + wording.NodeReason(reason)
 	}
 	a.say(s.object, corev1.EventTypeNormal, reason, wording.Event(text+a.orderedBy(ctx, s.object, reason)))
+}
+
+// reasonPackedUntilRollout is the reason of the Event that says that Pace will not spread a workload again.
+const reasonPackedUntilRollout core.Reason = "PackedUntilRollout"
+
+// warnAgainAfter is how long one warning stands for all pods of a group. The API server keeps an Event that long.
+const warnAgainAfter = time.Hour
+
+// warnOfLastingPacking tells the owner of a workload that its pods share a node, and stay there.
+func (a *announcer) warnOfLastingPacking(ctx context.Context, now time.Time, s *start) {
+	pod, isPod := s.object.(*corev1.Pod)
+	if !isPod || !s.release.Lasting {
+		return
+	}
+	maps.DeleteFunc(a.warnedAt, func(_ core.GroupID, at time.Time) bool { return now.Sub(at) >= warnAgainAfter })
+	if _, warned := a.warnedAt[s.release.Group]; warned {
+		return
+	}
+	a.warnedAt[s.release.Group] = now
+	told := s.object
+	if workload, _ := status.Find(ctx, a.client, a.tracker, kube.OwnerOf(pod)); workload != nil {
+		told = workload
+	}
+	a.say(told, corev1.EventTypeWarning, reasonPackedUntilRollout, wording.Event(fmt.Sprintf(
+		"Several pods share node %s to avoid a long wait for the registry. Pace cannot evict them, so they stay there until the next rollout. To forbid this, set the annotation %s: %s",
+		s.release.Node, v1alpha1.AnnotationPack, v1alpha1.AnnotationPackNever)))
 }
 
 // crowd names the pods of a workload that start for one reason.

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/pullpace/pace/pacer/argo"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/heartbeat"
@@ -159,7 +160,7 @@ func newTurn(c turnConfig) *Turn {
 	rights := &rights{client: c.client}
 	explainer := status.NewExplainer(c.client, c.events, c.clock)
 	orders := status.NewOrders(c.events, tracker.BudgetsOf)
-	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[kube.Owner]time.Time{}}
+	announcer := &announcer{client: c.client, events: c.events, tracker: tracker, crowdedAt: map[kube.Owner]time.Time{}, warnedAt: map[core.GroupID]time.Time{}}
 	suspensions := newSuspensions(c.client, c.events, c.metrics)
 	restorer := newRestorer(c.client, c.events, c.price, suspensions)
 	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics,

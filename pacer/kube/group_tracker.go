@@ -219,7 +219,7 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Resumed = w.resumedAt
 	next.Owner.Gated = t.isGated(g, w)
 	next.Owner.Settled = false
-	next.Owner.NeverPack = w.neverPack || forbidsPacking(g.anyPod().object.Annotations)
+	next.Owner.NeverPack = w.neverPack || ForbidsPacking(g.anyPod().object.Annotations)
 	if r := t.workloads.sets[g.set]; r != nil {
 		next.Owner.Settled = w.IsSteady(r.Wanted, r.readyPods)
 		more, last := w.Ahead(&r.setRevision, next.Lane)
@@ -283,7 +283,7 @@ func (t *groupTracker) takeOrders(owner Owner, o metav1.Object) {
 	override := o.GetAnnotations()[v1alpha1.AnnotationOverride]
 	ordered := override != "" && override != w.override
 	w.paused = o.GetAnnotations()[v1alpha1.AnnotationPaused] != ""
-	w.neverPack = forbidsPacking(o.GetAnnotations())
+	w.neverPack = ForbidsPacking(o.GetAnnotations())
 	w.resumedAt = resumedAt(o)
 	w.override = override
 	t.findRollback(owner)

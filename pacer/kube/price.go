@@ -65,7 +65,7 @@ func (r *Rules) Terms(t Template) Terms {
 	if terms.Follow != nil && willBeProtected(policy, pod) {
 		terms.Follow.Lasting = true
 	}
-	if forbidsPacking(pod.Annotations) || (t.Deployment != nil && forbidsPacking(t.Deployment.Annotations)) {
+	if ForbidsPacking(pod.Annotations) || (t.Deployment != nil && ForbidsPacking(t.Deployment.Annotations)) {
 		terms.Follow = nil
 	}
 	return terms
@@ -80,7 +80,7 @@ type ToPrice struct {
 	Replicas  int
 	// EachNode says that one pod starts on each node, whatever Replicas says.
 	EachNode bool
-	// Follow says how they go to nodes that have their images near a limit. nil: the scheduler
+	// Follow says how they go to nodes that have their images. nil: the scheduler
 	// alone chooses.
 	Follow *engine.Follow
 	// Fleet has the nodes.

@@ -167,8 +167,8 @@ func statusOfAccount(budgets []v1alpha1.PullBudget, id core.AccountID) *v1alpha1
 	return nil
 }
 
-// rows puts a price on each census. The engine knows what a pull costs, that pods go to nodes with their images near a
-// limit, and that new nodes pull for themselves.
+// rows puts a price on each census. The engine knows what a pull costs, whether pods go to nodes with their
+// images, and that new nodes pull for themselves.
 func (q *quoting) rows(counts []census, answer engine.Answer) (rows []PriceRow) {
 	var following, scattered plan.Span
 	for _, a := range answer.Pulls {
@@ -183,6 +183,7 @@ func (q *quoting) rows(counts []census, answer engine.Answer) (rows []PriceRow) 
 		q.quote.Pulls, q.quote.Alone = rangeOf(following), rangeOf(scattered)
 		q.quote.Placement = placement(following, scattered, answer.Joining)
 	}
+	q.quote.Packing = packing(answer)
 	for _, c := range counts {
 		a, answered := pullingOf(answer, c.PriceRow)
 		pulls := plan.Span{Min: min(c.pulls.Min, core.Units(a.Alone)), Max: core.Units(a.Alone)}
@@ -237,6 +238,17 @@ func placement(pulls, scattered plan.Span, joining int) string {
 	}
 	count := cmp.Or(map[core.Units]string{0: "no pull", 1: "1 pull"}[pulls.Max], fmt.Sprintf("%d pulls", pulls.Max))
 	return fmt.Sprintf("%s%s instead of %d: %d %s nodes that have the image", bound, count, scattered.Max, joining, join)
+}
+
+// packing says whether the pods will be packed, and whether for good.
+func packing(answer engine.Answer) string {
+	switch {
+	case answer.Together == 0:
+		return ""
+	case answer.Lasting:
+		return fmt.Sprintf("packed until the next rollout: up to %d pods share a node, and Pace cannot evict them", answer.Together)
+	}
+	return fmt.Sprintf("packed for a while: up to %d pods share a node, and some restart later to spread out", answer.Together)
 }
 
 // decide fills in whether the pods would wait, why, and until when.

@@ -131,7 +131,7 @@ func FillsRoom(p *corev1.Pod) bool {
 	return !rules.Unpredictable && !rules.OncePerNode && !rules.EachZone && rules.MaxSkew == 0
 }
 
-// forbidsPacking reports whether the annotations of a workload or pod say that Pace must not put two of its pods on one node.
-func forbidsPacking(annotations map[string]string) bool {
+// ForbidsPacking reports whether the annotations of a workload or pod say that Pace must not put two of its pods on one node.
+func ForbidsPacking(annotations map[string]string) bool {
 	return strings.EqualFold(strings.TrimSpace(annotations[v1alpha1.AnnotationPack]), v1alpha1.AnnotationPackNever)
 }

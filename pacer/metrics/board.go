@@ -81,7 +81,7 @@ func newBoard() *board {
 	b.accountLearnedMaxInFlight = b.gauge("account_learned_max_in_flight", "The limit on concurrent pulls that Pace has learned; absent if it has learned none.", "account")
 	b.accountStrainTime = b.gauge("account_strain_timestamp_seconds", "When a registry that reports no rate limit last showed strain: Throttled, Overloaded, Slow or Recovering; absent while it keeps up.", "account", "strain")
 	b.breakerState = b.gauge("breaker_state", "The state of the account's circuit breaker: 1 for the current state (closed, open or half-open).", "account", "state")
-	b.crowdedWorkloads = b.gauge("crowded_workloads", "Workloads that run on fewer nodes than without Pace, because quota was low.")
+	b.crowdedWorkloads = b.gauge("crowded_workloads", "Workloads that run on fewer nodes than without Pace, because that saved a wait for pulls.")
 	b.workloadsAtRisk = b.gauge("workloads_at_risk", "Workloads that would wait for pulls if one node were lost, by PullBudget.", "budget")
 	b.heldPods = b.gauge("held_pods", "Pods held now.", "reason", "class")
 	b.unpacedPods = b.gauge("unpaced_pods", "Pods in opted-in namespaces that are throttled (429) by a registry that has no PullBudget.")

@@ -129,6 +129,9 @@ func (s *capture) writeWorkload(p *page, w *workload) {
 		fields = append(fields, "class: "+class.String())
 	}
 	fields = append(fields, evictionFields(w.sample)...)
+	if s.forbidsPacking(w) {
+		fields = append(fields, "neverPack: true")
+	}
 	if budget := s.disruptionBudgetOf(w); budget != "" && !isDaemonSet {
 		fields = append(fields, "podDisruptionBudget: "+budget)
 	}
@@ -156,6 +159,13 @@ func choosesNodes(spec *corev1.PodSpec) bool {
 	}
 	affinity := ptr.Deref(spec.Affinity, corev1.Affinity{}).NodeAffinity
 	return affinity != nil && affinity.RequiredDuringSchedulingIgnoredDuringExecution != nil
+}
+
+// forbidsPacking reports whether the pods of a workload, or their Deployment, have the annotation against packing.
+func (s *capture) forbidsPacking(w *workload) bool {
+	return kube.ForbidsPacking(w.sample.Annotations) || slices.ContainsFunc(s.Deployments, func(d appsv1.Deployment) bool {
+		return w.owner == kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name} && kube.ForbidsPacking(d.Annotations)
+	})
 }
 
 // strategyOf returns how a workload replaces its pods. It is empty if it uses the default of Deployments or does not

@@ -29,6 +29,7 @@ type Cost struct {
 	Pulls     *Units    `json:"pulls,omitempty"`     // how many pulls start the pods if they join nodes with their images; nil: the scheduler alone chooses
 	Alone     *Units    `json:"alone,omitempty"`     // how many pulls it would take if the scheduler alone chose
 	Placement string    `json:"placement,omitempty"` // Pulls and Alone in words
+	Packing   string    `json:"packing,omitempty"`   // how many pods will share a node, and until when
 	Needs     *Units    `json:"needs,omitempty"`     // the price on all accounts, if Accounts has only some
 	Finish    Window    `json:"finish,omitzero"`     // when the last pod starts; zero if none waits
 	HoldUntil time.Time `json:"holdUntil,omitzero"`  // when the longest wait of a pod that is created now would end
@@ -136,6 +137,9 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 		when(c.Nodes > 0, " on "+Noun(c.Nodes, "node")), estimator(c.Source))
 	if c.Placement != "" {
 		p.line("%s", painted{c.Placement, good})
+	}
+	if c.Packing != "" {
+		p.line("%s", c.Packing)
 	}
 	p.blank()
 	t := table{heads: []string{"IMAGE", "?>COLD NODES", "?>UNITS", "?ACCOUNT", "?WHY"}}
@@ -272,6 +276,7 @@ func PriceLine(w io.Writer, m Priced, st Style) error {
 	p := page{style: st}
 	p.field("cost", "%s", m.Cost.summary(st))
 	p.optional("", m.Cost.Placement, good)
+	p.optional("", m.Cost.Packing)
 	p.field("", "%s", m.Outcome)
 	p.accounts(m.Cost.Accounts)
 	p.repeated("unknown", m.Cost.Unknown, "")

@@ -176,7 +176,7 @@ type Crowd struct {
 }
 
 func (c Crowd) sentence(s Style) string {
-	end := "Pace spreads the pods out again when half of the quota is available."
+	end := "Pace spreads the pods out again when the registry has pulls to spare."
 	switch {
 	case c.Protected:
 		end = "The pods stay on these nodes until the next rollout, because Pace does not evict pods that have a do-not-evict annotation or local storage."
@@ -185,7 +185,7 @@ func (c Crowd) sentence(s Style) string {
 	case c.RestsUntil.After(s.Now):
 		end = "The pods were restarted recently, so Pace spreads them out again only after " + wording.Clock(s.Now, c.RestsUntil, s.zone(), "15:04") + "."
 	}
-	return fmt.Sprintf("%s/%s: quota was low, so %d pods run on %s%s, with %d on one node. %s", c.Namespace, c.Workload, c.Pods,
+	return fmt.Sprintf("%s/%s: to save pulls, %d pods run on %s%s, with %d on one node. %s", c.Namespace, c.Workload, c.Pods,
 		Noun(c.Nodes, "node"), when(c.Spread > c.Nodes, fmt.Sprintf(" instead of %d", c.Spread)), c.Fullest, end)
 }
 

@@ -49,7 +49,8 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 	}
 	notOfGroups := []string{
 		"NamespaceSelector", "PodSelector", "MaxHold", "MaxGatedPerNamespace", "DeleteFirst", // admission reads these
-		"DefaultClass", "Classes", // the class depends on the pod
+		"Placement.EvictWithEmptyDir", // its effect depends on the pod
+		"DefaultClass", "Classes",     // the class depends on the pod
 		"Nodes.Hold", "Nodes.MaxHold", "Nodes.PauseDisruption", "Rollouts.AbortBadImage", // the controller acts on these
 	}
 	for _, field := range settingsOf(reflect.TypeFor[spec](), "") {

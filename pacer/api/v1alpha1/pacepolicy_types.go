@@ -67,7 +67,7 @@ const (
 type Follow string
 
 const (
-	// FollowAuto makes pods prefer nodes that have their image when a limit is near.
+	// FollowAuto makes pods prefer nodes that have their image when that saves a wait.
 	FollowAuto Follow = "Auto"
 	// FollowNever leaves the choice of nodes to the scheduler.
 	FollowNever Follow = "Never"

@@ -80,6 +80,8 @@ type PodQuote struct {
 	Pulls     Range  `json:"pulls,omitzero"`
 	Alone     Range  `json:"alone,omitzero"`
 	Placement string `json:"placement,omitempty"`
+	// Packing says how many pods will share a node, and until when. It is empty if the pods need not be spread again.
+	Packing string `json:"packing,omitempty"`
 	// Class is the class of the pods.
 	Class string `json:"class,omitempty"`
 	// Verdict is allow, hold or unknown. Reason says why the pods would wait.

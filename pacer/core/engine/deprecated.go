@@ -116,7 +116,7 @@ func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core
 	offered := map[core.PodID]Refused{}
 	for p := range refused {
 		offered[p.Pod] = p
-		pods = append(pods, throttledPod{p.Pod, nodeImage{p.Node, p.Image}, p.Account, p.At})
+		pods = append(pods, throttledPod{id: p.Pod, pull: nodeImage{p.Node, p.Image}, account: p.Account, failedAt: p.At})
 	}
 	var out []Refused
 	for _, p := range r.retries.choose(d.At, r.retries.freeUnits(d.Accounts), pods, price) {

@@ -16,17 +16,28 @@ type distribution struct {
 	pods     int
 	fullest  int // the most on one node
 
-	// nodesFor has the nodes that take a pod of each size. Most workloads request few sizes, so full nodes are looked at
+	// capacityFor has the capacity for pods of each size. Most workloads request few sizes, so full nodes are looked at
 	// once and not for each workload.
-	nodesFor map[Size]bitset.Set
-	have     bitset.Set // memory for nodesWithImages
+	capacityFor   map[Size]capacity
+	podsInCluster int
+	have          bitset.Set // memory for nodesWithImages
+}
+
+// capacity is which nodes take a pod of some size, and how many such pods they take together.
+type capacity struct {
+	nodes bitset.Set
+	pods  int
 }
 
 // podsOnNode is a number of pods on the node with an index.
 type podsOnNode struct{ node, pods int }
 
 func newDistribution(s *snapshot) *distribution {
-	return &distribution{snapshot: s, running: make([]int, len(s.cluster.nodes.byIndex)), nodesFor: map[Size]bitset.Set{}}
+	d := &distribution{snapshot: s, running: make([]int, len(s.cluster.nodes.byIndex)), capacityFor: map[Size]capacity{}}
+	for _, g := range s.cluster.sortedGroups() {
+		d.podsInCluster += g.podsOnNodes()
+	}
+	return d
 }
 
 // reschedulingGroups yields the main group of each revision whose pods would come back on another node, sorted by revision.
@@ -92,7 +103,7 @@ func (d *distribution) pool() bitset.Set { return d.snapshot.cluster.poolNodes(d
 func (d *distribution) withRoom(nodes bitset.Set) iter.Seq2[int, int] {
 	return func(yield func(int, int) bool) {
 		s := d.snapshot
-		for n := range s.cluster.nodes.eachOf(nodes, d.openNodes(), s.cluster.discouragedNodes(d.group)) {
+		for n := range s.cluster.nodes.eachOf(nodes, d.capacity().nodes, s.cluster.discouragedNodes(d.group)) {
 			room := s.roomOn(d.group, n, d.running[n.index])
 			if room > 0 && !yield(n.index, room) {
 				return
@@ -101,21 +112,26 @@ func (d *distribution) withRoom(nodes bitset.Set) iter.Seq2[int, int] {
 	}
 }
 
-// openNodes returns the nodes that take a pod of the group's size.
-func (d *distribution) openNodes() bitset.Set {
+// capacity returns the capacity of the cluster for pods of the group's size.
+func (d *distribution) capacity() capacity {
 	s := d.snapshot
 	size := d.group.Size
-	open, known := d.nodesFor[size]
+	open, known := d.capacityFor[size]
 	if !known {
 		for n := range s.cluster.nodes.each(s.cluster.nodes.alive) {
-			if s.takes(n, size) > 0 && s.usable(n) {
-				open.Add(n.index)
+			if pods := s.takes(n, size); pods > 0 && s.usable(n) {
+				open.nodes.Add(n.index)
+				open.pods += min(pods, maxToldApart)
 			}
 		}
-		d.nodesFor[size] = open
+		d.capacityFor[size] = open
 	}
 	return open
 }
+
+// isNearlyFull reports whether the cluster has capacity for less than one more pod for every four that it has. The next scale-up
+// then fills the node with a spare copy, and needs the units that the copy cost.
+func (d *distribution) isNearlyFull() bool { return 4*d.capacity().pods < d.podsInCluster }
 
 // worstLoss finds the node whose loss leaves most pods without a place on the other nodes that have their images, and
 // counts these pods.

@@ -274,7 +274,13 @@ func (x evictionPlanner) retryPulls() {
 		}
 		for _, p := range g.bound.matching((*pod).onlyThrottled) {
 			if last := p.lastFailure(); free[last.account] > 0 && x.obstacleTo(EvictToRetryPull, p) == "" {
-				throttled = append(throttled, throttledPod{p.id, nodeImage{p.node.Name(), last.image}, last.account, last.failedAt.Time()})
+				throttled = append(throttled, throttledPod{
+					id:       p.id,
+					pull:     nodeImage{p.node.Name(), last.image},
+					account:  last.account,
+					failedAt: last.failedAt.Time(),
+					scatters: !t.cluster.canPlace(g),
+				})
 			}
 		}
 	}

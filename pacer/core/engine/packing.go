@@ -89,9 +89,9 @@ func (p packing) price(together int) time.Duration {
 	return price
 }
 
-// isLasting reports whether that many pods on one node are a concentration that stays until the next rollout.
-func (p packing) isLasting(together int) bool {
-	return p.lasting && !p.group.Follow.Transient && together > soundOnOneNode(p.group, p.pods)
+// concentrates reports whether that many pods on one node need to be spread again.
+func (p packing) concentrates(together int) bool {
+	return !p.group.Follow.Transient && together > soundOnOneNode(p.group, p.pods)
 }
 
 // gain returns the wait that packing saves a candidate, with the present demand on its accounts.
@@ -126,12 +126,18 @@ func (t *turn) seldomCharged(c *candidate, a *account) bool {
 	})
 }
 
+// longestKubeletBackOff is the longest pause between two attempts of a kubelet to pull.
+const longestKubeletBackOff = 5 * time.Minute
+
 // gainOfRescue returns how much sooner a pod that waits on its node would start on one that has its images. The kubelet's
-// back-off doubles, so a pod that has waited for some time waits at least as long again.
+// back-off doubles, so a pod that has waited for some time waits about as long for its next attempt.
 func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 	p := waiting.pod
 	g := p.group.Get()
 	wait := t.snapshot.prices.now.Sub(p.boundSince())
+	if p.waitsInBackOff() && wait > longestKubeletBackOff {
+		wait = longestKubeletBackOff - t.snapshot.prices.now.Sub(waiting.since)
+	}
 	for _, u := range t.cluster.uses(g) {
 		payer := u.accountOn(p.node.Get())
 		if u.image != waiting.image || payer == nil {

@@ -32,6 +32,10 @@ type Answer struct {
 	Now     int   // how many pods go at once
 	Joining int   // how many of all go to nodes that have their images, or pull them for others
 	Hold    *Hold // what the rest waits for; nil: all go
+	// Together is how many of the pods will share the fullest node, if that is more than a sound spread has. Lasting says that
+	// they stay so until their next rollout.
+	Together int
+	Lasting  bool
 }
 
 // Pulling is the pulls of one image that one account pays for.
@@ -133,6 +137,10 @@ func (a *Answer) addRest(t *turn, c *candidate, pods int) {
 	follows := c.seats != nil && !c.noSeats
 	if follows {
 		a.Joining += max(0, c.stillHeld-c.seats.goal.newPulls)
+		if together := c.seats.fullest(); c.packing.concentrates(together) {
+			a.Together = together
+			a.Lasting = c.packing.lasting
+		}
 	}
 	for _, charge := range t.snapshot.prices.appendCharges(nil, c.group, &t.unbound.pending) {
 		p := a.pulling(charge.ask.Image, charge.ask.Account)

@@ -149,7 +149,7 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 func (d *distribution) wishForSpare() wish {
 	have := d.nodesWithImages(true)
 	lost, waiting := d.worstLoss(have)
-	if waiting == 0 {
+	if waiting == 0 || d.isNearlyFull() {
 		return wish{}
 	}
 	costs, nodes := d.elsewhere(have, lost, waiting)

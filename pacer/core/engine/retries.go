@@ -45,6 +45,9 @@ type throttledPod struct {
 	pull     nodeImage
 	account  core.AccountID
 	failedAt time.Time
+	// scatters says that Pace cannot choose nodes for the pods of its workload. If it shares its pull with others, its successor
+	// would need one more pull on another node.
+	scatters bool
 }
 
 // choose returns the pods to replace now, at most one for each node and image, and takes their units off free. The price of
@@ -59,7 +62,7 @@ func (r *retries) choose(now time.Time, free map[core.AccountID]core.Units, pods
 		p := w.first
 		units := max(1, price(p.pull.image, p.account))
 		earlier := r.recent[p.pull]
-		rests := now.Sub(p.failedAt) < retryAfter || now.Sub(earlier.retriedAt) < earlier.wait
+		rests := now.Sub(p.failedAt) < retryAfter || now.Sub(earlier.retriedAt) < earlier.wait || (p.scatters && w.pods > 1)
 		if free[p.account] < units || (rests && w.pods == 1) {
 			continue
 		}

@@ -180,6 +180,15 @@ func (s *seats) nodesByPolicy() int { return min(s.group.Follow.MinNodes, s.plac
 // mostNodes returns on how many nodes the workload can run.
 func (s *seats) mostNodes() int { return s.nodesUsed + min(s.toPlace, s.nodesWithRoom.nodes) }
 
+// fullest returns how many pods the fullest node will have when all have one.
+func (s *seats) fullest() int {
+	pods := perNode(s.placed+s.toPlace, max(s.goal.nodes, s.nodesUsed))
+	for i := range s.warm {
+		pods = max(pods, s.warm[i].pods)
+	}
+	return pods
+}
+
 // missingNodes returns on how many more nodes the workload is to run.
 func (s *seats) missingNodes() int { return s.goal.nodes - s.nodesUsed }
 

@@ -38,9 +38,9 @@ const unknownWait = time.Hour
 // soonEnough is how long pods wait at most for units in place of another way to start.
 const soonEnough = time.Minute
 
-// mostForForecast bounds what a shortage counts for that is only forecast. It may not come, so it must not justify a
-// concentration that is lasting, or that puts most of a workload on one node.
-const mostForForecast = 90 * time.Second
+// mostForForecast bounds what a shortage counts for that is only forecast. It may not come, so it justifies only packing that
+// need not be undone.
+const mostForForecast = 30 * time.Second
 
 // evidenceOf returns what is known of the supply of an account. Call it when the rest of its state is set.
 func (s *snapshot) evidenceOf(a *accountState) evidence {
@@ -121,7 +121,7 @@ func (s *snapshot) unitsLeft(a *accountState) core.Units {
 // forecastWait returns what a later shortage counts for. As much as was spent in this window may be asked for again before
 // units return, so there may be one once half of a stated limit is gone.
 //
-// Example: 40 of 100 pulls in 6 hours are left. The next release may wait for hours, which counts for 90 s. With a window of
+// Example: 40 of 100 pulls in 6 hours are left. The next release may wait for hours, which counts for 30 s. With a window of
 // one minute it counts for 6 s.
 func (s *snapshot) forecastWait(a *accountState, units core.Units) time.Duration {
 	if a.evidence != statedLimit || !plan.PastHalf(s.unitsLeft(a), units, a.ledger.Limit()) {

@@ -207,7 +207,7 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 		c.seated++
 		t.cold.noteTaken(c.seats, c.nextSeat.node)
 		c.seats.take(c.nextSeat)
-		r.Lasting = r.Lasting || c.packing.isLasting(c.nextSeat.pods)
+		r.Lasting = r.Lasting || (c.packing.lasting && c.packing.concentrates(c.nextSeat.pods))
 	case c.group.Pinned:
 		r.Pods = append(r.Pods, ids(c.heldNodes.next)...)
 		c.heldNodes.removeNext()

@@ -20,12 +20,12 @@ import (
 // left. It is negative where the limit is near already.
 func Headroom(free, limit core.Units) core.Units { return free - (limit - limit/10) }
 
-// Near reports whether an account is near its limit, so that pods should follow their images. spread is what pods would
-// cost if only the scheduler chose their nodes.
+// Near reports whether less than nine tenths of a limit would be left after spread units.
+//
+// Deprecated: Being near a limit no longer decides placement. Use [Headroom].
 func Near(free, spread, limit core.Units) bool { return Headroom(free, limit) < spread }
 
-// PastHalf reports whether less than half of the limit would be left. It takes the place of Near for pods that replace lost
-// ones, and for pulls that are seldom charged. Those pods would stand closer together to save units that nobody needs.
+// PastHalf reports whether less than half of a limit would be left after spread units.
 func PastHalf(free, spread, limit core.Units) bool { return free-limit/2 < spread }
 
 // Following describes pods of one kind that go to nodes which have their images, or are pulling them.

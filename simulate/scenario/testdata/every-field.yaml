@@ -59,6 +59,7 @@ spec:
     volumeWait: {constant: 5s}
     localStorage: true
     doNotDisrupt: true
+    neverPack: true
     terminationGracePeriod: 30s
     podDisruptionBudget: {minAvailable: 1}
     strategy: {maxSurge: 25%, maxUnavailable: 1}

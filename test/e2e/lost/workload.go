@@ -131,7 +131,7 @@ func (w *workload) checkSpreadAgain(ctx context.Context) error {
 	defer cancel()
 	err := stage.Poll(soon, "status to name the crowded workload", func(ctx context.Context) (bool, string, error) {
 		out := w.Kubectl(ctx, "pace", "status")
-		return strings.Contains(out.Unwrapped(), w.Name+"/deploy/"+app+": quota was low"), out.String(), nil
+		return strings.Contains(out.Unwrapped(), w.Name+"/deploy/"+app+": to save pulls"), out.String(), nil
 	})
 	if err != nil {
 		return err
