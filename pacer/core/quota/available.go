@@ -68,12 +68,23 @@ func (l *Ledger) freeFromProbe(now time.Time, reserve core.Units) core.Units {
 		forOthers = l.margin(now)
 	}
 	ours := l.share(l.probes.last.Header.Remaining-forOthers-reserve) + reserve
-	beforeUngated := ours - l.claims.sums.reserved - l.heads.mayCost()
+	beforeUngated := ours - l.claims.sums.reserved + l.countedTwice(now) - l.heads.mayCost()
 	free := beforeUngated - l.claims.sums.ungated
 	if l.starved(now) {
 		free = max(free, min(beforeUngated, MaxPerPull))
 	}
 	return free
+}
+
+// countedTwice returns the units that are still set aside for pulls although the last probe result shows them. A registry
+// charges a pull when it begins, and the pull may then take minutes. Where others use the account, a fall may be theirs.
+//
+// Example: 100 remained, 40 pulls began, and now 70 remain. 30 of the 40 are counted twice, so 60 are free.
+func (l *Ledger) countedTwice(now time.Time) core.Units {
+	if l.claims.sums.shown == 0 || l.fractional() || l.margin(now) > 0 {
+		return 0
+	}
+	return l.claims.sums.shown
 }
 
 func (l *Ledger) notLimited(now time.Time) bool { return l.Limit() <= 0 || l.Unlimited(now) }

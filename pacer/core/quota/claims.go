@@ -54,6 +54,7 @@ func (c *claim) isFree() bool { return c.Manifests > 0 && c.Units == 0 }
 // sums are totals over all claims. They are kept up to date as claims come and go.
 type sums struct {
 	reserved, ungated, open core.Units
+	shown                   core.Units // the part of reserved and ungated that has explained a fall of `remaining`
 	spentAtStart            core.Units // the part of open that was spent when pulls began
 	closedClaims            int        // claims that wait for a probe result
 	freePulls               int        // pulls that are assumed to cost nothing
@@ -68,6 +69,7 @@ func (s *sums) count(c *claim, sign int) {
 	} else {
 		s.reserved += units
 	}
+	s.shown += core.Units(sign) * max(0, c.Units-c.unexplained)
 	if c.closed.IsZero() {
 		s.open += units
 		s.spentAtStart += core.Units(sign) * c.spentAtStart
@@ -143,7 +145,7 @@ func (s *claimSet) byAge() []*claim {
 func (s *claimSet) explain(fall core.Units) core.Units {
 	for _, c := range s.byAge() {
 		explained := min(fall, c.unexplained)
-		c.unexplained -= explained
+		s.change(c, func() { c.unexplained -= explained })
 		fall -= explained
 	}
 	return fall
@@ -161,7 +163,7 @@ func (s *claimSet) restoreExplanations(units core.Units) core.Units {
 	}
 	for _, c := range s.byAge() {
 		restored := min(units, c.Units-c.unexplained)
-		c.unexplained += restored
+		s.change(c, func() { c.unexplained += restored })
 		units -= restored
 	}
 	return units
