@@ -295,12 +295,17 @@ spec:
                 description: Placement configures image-aware placement, which prefers
                   nodes that already have a pod's image.
                 properties:
+                  evictWithEmptyDir:
+                    description: |-
+                      EvictWithEmptyDir lets Pace evict running pods that have emptyDir volumes, as Karpenter does.
+                      The data in these volumes is lost. Writable hostPath volumes, do-not-evict annotations and
+                      PodDisruptionBudgets still protect a pod.
+                    type: boolean
                   follow:
                     description: |-
-                      Follow is Auto or Never. With Auto, the default, Pace steers pods while a registry is close to
-                      its rate limit: they prefer nodes that have their image or are pulling it. The workload then
-                      needs fewer pulls, and runs on fewer nodes for a while. With Never, only the scheduler chooses
-                      the nodes.
+                      Follow is Auto or Never. With Auto, the default, pods go to nodes that have their image or are
+                      pulling it, if the wait that this saves is worth the loss of spread. The workload then needs fewer
+                      pulls, and runs on fewer nodes for a while. With Never, only the scheduler chooses the nodes.
                     enum:
                     - Auto
                     - Never
@@ -315,11 +320,11 @@ spec:
                     type: integer
                   rebalance:
                     description: |-
-                      Rebalance spreads out workloads that Pace concentrated on a few nodes while quota was low. When
-                      there is spare quota, Pace pre-pulls their images onto more nodes and then evicts their pods one
-                      at a time. Each eviction restarts a running pod. Pace uses the Eviction API, so
-                      PodDisruptionBudgets are respected, and never evicts a pod that has a do-not-evict annotation or
-                      local storage.
+                      Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there
+                      is spare quota, Pace pre-pulls their images onto more nodes and then evicts their pods one at a
+                      time. Each eviction restarts a running pod. Pace uses the Eviction API, so PodDisruptionBudgets
+                      are respected, and never evicts a pod that has a do-not-evict annotation or local storage.
+                      Without Rebalance, Pace concentrates a workload only to avoid a wait of ten minutes or more.
                     type: boolean
                   spareCopies:
                     description: |-
