@@ -159,7 +159,7 @@ func (x explainer) canSpare(a *accountState, class core.Class, units core.Units)
 	case a.account.Paused, a.account.MaxInFlight > 0:
 		return false
 	case a.inFlightBound() != Unbounded: // each pod that waits for a slot is then missing
-		return a.unlimited && !a.isStrained(x.turn.now) && x.turn.snapshot.waitForSlots(a, int(units+a.keptForRest)) <= priceOfMissingPod
+		return a.unlimited && x.turn.snapshot.waitForSlots(a, int(units+a.keptForRest)) <= priceOfMissingPod
 	case a.unlimited:
 		return true
 	case !a.usable || a.blocked:

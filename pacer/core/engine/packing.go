@@ -14,6 +14,8 @@ import (
 // The gain is the wait that the supply model expects. The price is also a time: the shortest wait that is worth avoiding.
 
 const (
+	// priceOfTransient applies to the pods of Jobs. No Service depends on their spread, and they end.
+	priceOfTransient = 2 * time.Second
 	// priceOfSoundSpread applies where nothing has to be undone. A shorter wait is within the spread of pull times anyway.
 	priceOfSoundSpread = 15 * time.Second
 	// priceOfMissingPod applies to a pod that serves nobody until it starts, and is restarted once to undo the packing.
@@ -66,8 +68,8 @@ func (p packing) price(together int) time.Duration {
 		return 0
 	case g.Owner.NeverPack:
 		return neverWorthIt
-	case g.Follow.Transient: // no Service depends on their spread, and they end
-		return priceOfSoundSpread
+	case g.Follow.Transient:
+		return priceOfTransient
 	case (p.rollsOut || p.lasting) && together >= p.pods && g.Follow.MinNodes >= fewestNodes:
 		return neverWorthIt
 	}

@@ -110,7 +110,7 @@ func (t *turn) followsImage(c *candidate) bool {
 		return t.avoidsRefusals(g)
 	}
 	if c.gainIfSpread <= priceOfSoundSpread {
-		return false
+		return g.Follow.Transient && c.gainIfSpread > priceOfTransient
 	}
 	p := t.packingOf(g)
 	return p.pods == 1 || c.gainIfSpread > p.price(2) || t.hasUnusedWarmNode(g)
