@@ -331,7 +331,7 @@ func TestANodeThatIsToBlameIsNotPreferred(t *testing.T) {
 	for i := range 2 {
 		f.observe(Event{Node: &Node{ID: core.NodeID(fmt.Sprintf("n%d", i)), Images: []core.Image{"g0"}}})
 	}
-	for range f.limit / 5 { // the limit is near
+	for range f.limit * 3 / 5 { // over half of the limit is gone
 		f.charged = append(f.charged, f.now)
 	}
 	f.now = f.now.Add(30 * time.Second)

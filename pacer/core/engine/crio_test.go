@@ -19,7 +19,7 @@ func onCRIO(left core.Units) *machine {
 // 12 pods on 3 nodes: one pod pulls on each node, and the other 9 go when the images are there.
 func TestOnCRIOPodsJoinAfterThePull(t *testing.T) {
 	t.Parallel()
-	m := onCRIO(20)
+	m := onCRIO(8)
 	m.follower("web", Follow{MinNodes: 3}, 12)
 	d := m.decide()
 	if _, units := sentTo(d, "web"); releasedOf(d, "web") != 3 || units != 3 {

@@ -157,13 +157,6 @@ func (x evictionPlanner) moveToCachedImages() {
 	t.decision.Evictions = append(t.decision.Evictions, planRescues(t, x.moves, stuckPods(&t.snapshot, mayEvict))...)
 }
 
-// waitingPod is a pod that waits for the pull of an image.
-type waitingPod struct {
-	pod   *pod
-	image core.Image
-	since stamp.Time // when the last attempt failed, or when the pull began that has stalled
-}
-
 // stuckPods returns the matching pods that would start sooner on a node with their images, those that have waited longest
 // first. Hundreds of pods may be throttled for hours, so it leaves out the groups for which no such node has capacity.
 func stuckPods(s *snapshot, match func(*pod) bool) []waitingPod {
@@ -213,7 +206,7 @@ func planRescues(t *turn, m *moves, stuck []waitingPod) (evictions []Eviction) {
 			continue
 		}
 		gain := t.gainOfRescue(waiting)
-		packing := t.packingOf(waiting.pod.group.Get())
+		packing := t.cluster.packingOf(waiting.pod.group.Get(), t.cannotEvict)
 		isWorthIt := func(to *seat) bool {
 			price := max(packing.price(to.pods+1), priceOfSoundSpread)
 			if gain <= price && price != neverWorthIt {

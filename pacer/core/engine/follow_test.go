@@ -68,7 +68,9 @@ func sentTo(d Decision, group core.GroupID) (pods map[core.NodeID]int, units cor
 	return pods, units
 }
 
-func TestPodsFollowTheirImageWhereALimitIsNear(t *testing.T) {
+// The window is an hour. So a pull that the quota does not cover waits for an hour, which is above every price, and a
+// shortage that is only forecast counts for 30 s, which pays for a sound spread: of 12 pods, 2 may share a node.
+func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		limit, left core.Units
@@ -77,15 +79,18 @@ func TestPodsFollowTheirImageWhereALimitIsNear(t *testing.T) {
 		nodes       int // with pods; 0: the scheduler chooses
 		units       core.Units
 	}{
-		"near: three nodes, one in each zone": {100, 50, 30, 12, Follow{MinNodes: 3}, 3, 3},
-		"far: the scheduler chooses":          {1000, 1000, 30, 12, Follow{MinNodes: 3}, 0, 12},
-		"nine tenths are left: wider":         {100, 98, 30, 12, Follow{MinNodes: 3}, 8, 8},
-		"fewer pods than nodes":               {100, 50, 30, 2, Follow{MinNodes: 3}, 2, 2},
-		"as many nodes as they find room on":  {100, 50, 2, 12, Follow{MinNodes: 3}, 6, 6},
-		"a node takes one by their own rule":  {100, 50, 30, 12, Follow{MinNodes: 3, PerNode: 1}, 12, 12},
-		"one node is enough for the policy":   {100, 50, 30, 12, Follow{MinNodes: 1}, 1, 1},
-		"units for two nodes of three":        {100, 2, 30, 12, Follow{MinNodes: 3}, 2, 2},
-		"two nodes, and a unit for one":       {100, 1, 30, 12, Follow{MinNodes: 3}, 1, 1},
+		"plenty is left: the scheduler chooses":      {1000, 1000, 30, 12, Follow{MinNodes: 3}, 0, 12},
+		"half would be left":                         {100, 62, 30, 12, Follow{MinNodes: 3}, 0, 12},
+		"less would be left: as wide as leaves half": {100, 58, 30, 12, Follow{MinNodes: 3}, 8, 8},
+		"past half: a sound spread":                  {100, 50, 30, 12, Follow{MinNodes: 3}, 6, 6},
+		"past half, but they prefer to be apart":     {100, 50, 30, 12, Follow{MinNodes: 3, PrefersApart: true}, 0, 12},
+		"past half, and three pods":                  {100, 50, 30, 3, Follow{MinNodes: 3}, 0, 3},
+		"past half, and the pods of a Job":           {100, 50, 30, 12, Follow{MinNodes: 3, Transient: true}, 3, 3},
+		"as many nodes as they find room on":         {100, 6, 2, 12, Follow{MinNodes: 3}, 6, 6},
+		"a node takes one by their own rule":         {100, 50, 30, 12, Follow{MinNodes: 3, PerNode: 1}, 12, 12},
+		"units for five nodes":                       {100, 5, 30, 12, Follow{MinNodes: 3}, 5, 5},
+		"units for two nodes of three":               {100, 2, 30, 12, Follow{MinNodes: 3}, 2, 2},
+		"two nodes, and a unit for one":              {100, 1, 30, 12, Follow{MinNodes: 3}, 1, 1},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -117,37 +122,51 @@ func TestWhatNeedsNoPullGoesWhilePullsAreRefused(t *testing.T) {
 	}
 }
 
-// Half of a workload waits for a second node, so that one can be lost: for ten minutes after the first node has the
-// image. The last pod waits as long as it takes.
-func TestNoWorkloadStandsOnOneNode(t *testing.T) {
+// With one unit for 10 pods, missing pods that can be spread again all join the first node. Otherwise half of them wait for a
+// second node, however long that takes.
+func TestOnlyMissingPodsThatCanBeMovedAllShareOneNode(t *testing.T) {
 	t.Parallel()
-	m := followed(100, 1, 15, 30)
-	m.follower("web", Follow{MinNodes: 3}, 10)
-	first := core.NodeID("")
-	for _, step := range []struct {
-		after      time.Duration
-		went, left int
-	}{{0, 5, 5}, {secondNodeWithin - time.Second, 0, 5}, {2 * time.Second, 4, 1}} {
-		m.advance(step.after)
-		m.probe()
-		d := m.decide()
-		pods, _ := sentTo(d, "web")
-		for node := range pods {
-			first = cmp.Or(first, node)
-		}
-		if pods[first] != step.went || len(d.Holds) != 1 || d.Holds[0].Count != step.left {
-			t.Fatalf("after %v more pods go to %v and %+v is held, want %d to the first node and %d held", step.after, pods, d.Holds, step.went, step.left)
-		}
-		m.carryOut(d)
-		if step.after == 0 { // the first node pulls
-			m.charged = append(m.charged, m.now)
-			m.observe(Event{Node: &Node{ID: first, Zone: "a", Images: []core.Image{"web"}}})
-		}
-	}
-	m.advance(time.Hour) // all units are back
-	m.probe()
-	if pods, units := sentTo(m.decide(), "web"); len(pods) != 1 || pods[first] != 0 || units != 1 {
-		t.Errorf("the last goes to %v for %d units, want a node of its own", pods, units)
+	for name, tc := range map[string]struct {
+		lasting, rollsOut, neverPack bool
+		together                     int
+	}{
+		"a scale-up":           {together: 10},
+		"a rollout":            {rollsOut: true, together: 5},
+		"protected pods":       {lasting: true, together: 5},
+		"the owner forbids it": {neverPack: true, together: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := followed(100, 1, 15, 30)
+			if tc.rollsOut {
+				m.groupAs(Group{ID: "old", Workload: "web", Revision: "1"}, 0)
+				m.observe(Event{Pod: &Pod{ID: "old-1", Group: "old", Phase: PodPulled, Node: "n14", Created: m.now}})
+			}
+			m.groupAs(Group{
+				ID: "web", Workload: "web", Revision: "2", Class: core.ClassRollout,
+				Follow: &Follow{MinNodes: 3, Lasting: tc.lasting}, Owner: Owner{NeverPack: tc.neverPack},
+			}, 10)
+			went := map[core.NodeID]int{}
+			warned := false
+			for range 30 {
+				d := m.decide()
+				pods, units := sentTo(d, "web")
+				warned = warned || slices.ContainsFunc(d.Releases, func(r Release) bool { return r.Lasting })
+				m.carryOut(d)
+				for node, n := range pods {
+					went[node] += n
+					if units > 0 {
+						m.charged = append(m.charged, m.now)
+						m.observe(Event{Node: &Node{ID: node, Zone: "a", Images: []core.Image{"web"}}})
+					}
+				}
+				m.advance(time.Minute)
+				m.probe()
+			}
+			if got := slices.Collect(maps.Values(went)); !slices.Equal(got, []int{tc.together}) || warned != tc.lasting {
+				t.Errorf("in half an hour pods went to %v with a warning: %t, want %d on one node and %t", went, warned, tc.together, tc.lasting)
+			}
+		})
 	}
 }
 
@@ -206,8 +225,8 @@ func TestPodsThatReplaceLostOnesFollowTheirImage(t *testing.T) {
 	}
 }
 
-// A StatefulSet creates one pod after the other, and each goes at once. As long as units last they spread over as
-// many nodes as other workloads, and then they join their image. If pods come faster than readings, they still get
+// A StatefulSet creates one pod after the other, and each goes at once. When the units are gone they join their image.
+// If pods come faster than readings, they still get
 // two nodes.
 func TestPodsThatComeOneByOneDoNotStandOnOneNode(t *testing.T) {
 	t.Parallel()
@@ -215,7 +234,7 @@ func TestPodsThatComeOneByOneDoNotStandOnOneNode(t *testing.T) {
 		left  core.Units
 		every time.Duration // shorter than the lag of readings: no reading contains the first pull yet
 		nodes int
-	}{{50, 10 * time.Second, 3}, {1, 10 * time.Second, 1}, {2, time.Second, 2}} {
+	}{{1, 10 * time.Second, 1}, {2, time.Second, 2}} {
 		m := followed(100, tc.left, 15, 30)
 		m.groupAs(Group{ID: "db", Workload: "db", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 0)
 		m.observe(Event{Shape: &ImageShape{Image: "db", Manifests: 2}}) // it may be charged twice
@@ -272,14 +291,14 @@ func TestRepairsWaitForNothing(t *testing.T) {
 // Every workload gets the nodes that it needs before any gets more.
 func TestSeedsOfEverybodyGoFirst(t *testing.T) {
 	t.Parallel()
-	m := followed(100, 12, 40, 2)
+	m := followed(100, 4*fewestNodes, 40, 2)
 	for i := range 4 {
 		m.follower(fmt.Sprintf("w%d", i), Follow{MinNodes: 3}, 20) // needs ten nodes
 	}
 	d := m.decide()
 	for i := range 4 {
-		if pods, _ := sentTo(d, core.GroupID(fmt.Sprintf("w%d", i))); len(pods) != 3 {
-			t.Errorf("w%d gets nodes %v of 12 for four, want three", i, pods)
+		if pods, _ := sentTo(d, core.GroupID(fmt.Sprintf("w%d", i))); len(pods) != fewestNodes {
+			t.Errorf("w%d gets nodes %v of 8 for four, want two", i, pods)
 		}
 	}
 }
@@ -307,7 +326,7 @@ func TestARollbackIsNotSentIntoARefusal(t *testing.T) {
 func TestNodesThatNobodyNeedsComeLast(t *testing.T) {
 	t.Parallel()
 	for _, needed := range []bool{false, true} {
-		m := followed(100, 3, 10, 30)
+		m := followed(100, fewestNodes, 10, 30)
 		m.observe(Event{Node: &Node{ID: "new"}})
 		m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "n2", "n3", "new"}}})
 		m.groupAs(Group{ID: "agent", Workload: "NodePool/p", Class: core.ClassNodeCritical, Pinned: true}, 0)
@@ -319,7 +338,7 @@ func TestNodesThatNobodyNeedsComeLast(t *testing.T) {
 		}
 		d := m.decide()
 		if _, units := sentTo(d, "agent"); (units > 0) != needed {
-			t.Errorf("needed %v: the node gets %d of 3 units", needed, units)
+			t.Errorf("needed %v: the node gets %d of 2 units", needed, units)
 		}
 	}
 }

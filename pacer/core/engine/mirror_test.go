@@ -37,17 +37,17 @@ func TestAMirrorThatFailsPausesNoAccount(t *testing.T) {
 	}
 }
 
-// 85 of 100 pulls are left, and 6 pods may pull on 6 nodes: that is near by nine tenths, and far by half. Behind a mirror
-// one pull in five was charged.
-func TestBehindAMirrorALimitIsNearOnlyAtItsHalf(t *testing.T) {
+// 55 of 100 pulls are left, and 12 pods may pull on 12 nodes, so a shortage is forecast. Not so behind a mirror, where one
+// pull in five was charged.
+func TestBehindAMirrorNoShortageIsForecast(t *testing.T) {
 	t.Parallel()
 	for charged, wantPlaced := range map[float64]bool{1: true, 0.2: false} {
-		m := followed(100, 85, 6, 10)
+		m := followed(100, 55, 12, 10)
 		learned := quota.Charge{Host: core.Image("web").Host(), Manifests: 1, Mean: charged, Samples: 10, Batches: 3, Most: 1}
 		m.engine.cluster.accounts[hub].ledger.Restore(m.now, quota.State{Charges: []quota.Charge{learned}})
 		m.advance(time.Minute)
 		m.probe()
-		m.follower("web", Follow{MinNodes: 3}, 6)
+		m.follower("web", Follow{MinNodes: 3}, 12)
 		d := m.decide()
 		if placed := d.Releases[0].Node != ""; placed != wantPlaced || len(d.Holds) > 0 {
 			t.Errorf("%v a pull: %+v go and %+v wait, want nodes chosen: %t", charged, d.Releases, d.Holds, wantPlaced)

@@ -56,7 +56,7 @@ func (p *placement) grantSeat(c *candidate) (core.Units, bool) {
 	switch {
 	case placed:
 		return 0, true
-	case opensAt != stamp.Never && s.goal.newPulls == 0:
+	case opensAt != stamp.Never && (s.goal.newPulls == 0 || s.goal.full):
 		c.reason = core.Seeding
 		return 0, false
 	case missingNodes > 0 && p.givesUpNodes(c):

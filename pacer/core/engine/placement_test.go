@@ -87,7 +87,7 @@ func TestDiscouragedNodesAreALastResort(t *testing.T) {
 }
 
 // Four of 8 pods run on n1, and the node of the other four is lost. The last reading said that 5 pulls are left, but others
-// have taken them. All four must go to n1, unless a new reading says that a second node can pull.
+// have taken them. All four must go to n1, unless a new reading says that more nodes can pull.
 func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -101,7 +101,7 @@ func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 			m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
 		}},
 		"the next probe gets no answer in time": {then: func(m *machine) { m.advance(time.Minute) }},
-		"a new reading confirms it":             {then: func(m *machine) { m.probe() }, pulls: 1},
+		"a new reading confirms it":             {then: func(m *machine) { m.probe() }, pulls: 3}, // 8 pods in pairs are a sound spread, and nobody waits for it,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -163,7 +163,7 @@ func (m *machine) passWithoutLimit(d time.Duration) {
 func TestRepairsThatJoinAPullArePricedByTheRuntime(t *testing.T) {
 	t.Parallel()
 	for crio, want := range map[bool]core.Units{false: 1, true: 4} {
-		m := followed(100, 10, 1, 30)
+		m := followed(100, 0, 1, 30)
 		m.observe(Event{Node: &Node{ID: "n0", AlwaysCosts: crio}})
 		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 1, Nominate: true}}, 4)
 		if pods, pulls := sentTo(m.decide(), "web"); pods["n0"] != 4 || pulls != want {

@@ -33,7 +33,7 @@ func crowded(limit, left core.Units, onFirst int, edit func(i int, p *Pod)) *mac
 	return m
 }
 
-// Eight pods stand on two of six nodes. Their images come to the others first, from pulls that nobody needs. A pod moves as
+// Eight pods stand on two of six nodes, and pairs would be sound. Their images come to two more nodes first, from pulls that nobody needs. A pod moves as
 // soon as a node has the images where it can stay, one at a time, and only if Pace chose its node.
 func TestCrowdedWorkloadsSpreadAgain(t *testing.T) {
 	t.Parallel()
@@ -46,8 +46,8 @@ func TestCrowdedWorkloadsSpreadAgain(t *testing.T) {
 		copies  int // on how many nodes the images should be
 		nodes   int // on how many it is said to stand; 0: it is not crowded
 	}{
-		"four on each: images first":            {100, 4, same, false, 6, 2},
-		"units for two more nodes":              {52, 4, same, false, 4, 2},
+		"four on each: images first":            {100, 4, same, false, 4, 2},
+		"units for one more node":               {51, 4, same, false, 3, 2},
 		"half of the limit is used":             {50, 4, same, false, 0, 2},
 		"six and two: one moves beside the two": {50, 6, same, true, 0, 2},
 		"the scheduler chose":                   {100, 6, func(_ int, p *Pod) { p.Placed = false }, false, 0, 0},
@@ -56,11 +56,11 @@ func TestCrowdedWorkloadsSpreadAgain(t *testing.T) {
 				p.Phase = PodBound
 			}
 		}, false, 0, 2},
-		"four, three and one: none moves twice": {100, 4, func(i int, p *Pod) {
+		"four, three and one: one moves beside the one": {100, 4, func(i int, p *Pod) {
 			if i == 7 {
 				p.Node = "n2"
 			}
-		}, false, 6, 3},
+		}, true, 0, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -73,15 +73,15 @@ func TestCrowdedWorkloadsSpreadAgain(t *testing.T) {
 				t.Fatalf("crowded: %+v, want %d", got, min(tc.nodes, 1))
 			}
 			for _, c := range got {
-				if (c.Move != "") != tc.moves || c.Nodes != tc.nodes || c.Spread != 6 {
-					t.Errorf("crowded: %+v, want it on %d of 6 nodes, and a pod to move: %t", c, tc.nodes, tc.moves)
+				if (c.Move != "") != tc.moves || c.Nodes != tc.nodes || c.Spread < 4 {
+					t.Errorf("crowded: %+v, want it on %d of at least 4 nodes, and a pod to move: %t", c, tc.nodes, tc.moves)
 				}
 			}
 		})
 	}
 }
 
-// Throttled pods were moved to two nodes, and the registry reports no limit. Their images go to the four other nodes once it
+// Throttled pods were moved to two nodes, and the registry reports no limit. Their images go to two more nodes once it
 // has throttled nothing for ten minutes.
 func TestWorkloadsSpreadAgainOnARegistryThatReportsNoLimit(t *testing.T) {
 	t.Parallel()
@@ -93,8 +93,8 @@ func TestWorkloadsSpreadAgainOnARegistryThatReportsNoLimit(t *testing.T) {
 		t.Errorf("copies %+v right after a 429, want none", copies)
 	}
 	m.passWithoutLimit(time.Minute)
-	if copies, _ := m.engine.Rebalance(m.now); len(copies) != 1 || copies[0].Nodes != 6 {
-		t.Errorf("copies %+v, want them on all 6 nodes", copies)
+	if copies, _ := m.engine.Rebalance(m.now); len(copies) != 1 || copies[0].Nodes != 4 {
+		t.Errorf("copies %+v, want them on 4 nodes", copies)
 	}
 }
 
@@ -191,25 +191,10 @@ func TestCrowdedWorkloadsTakeTurns(t *testing.T) {
 	}
 }
 
-// Two pods that share a node are a tenth of 20, and next to nothing of 300.
-func TestALargeWorkloadMayHavePairs(t *testing.T) {
+// A node may have the square root of half the pods: 2 of 8, 3 of 18, and 6 of 72.
+func TestASoundSpreadIsNotRebalanced(t *testing.T) {
 	t.Parallel()
-	for pods, want := range map[int]int{20: 1, 300: 0} {
-		m := followed(100, 100, pods, 30)
-		g := m.rebalanced("web")
-		for i := range pods {
-			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("p", i)), Group: g, Phase: PodPulled, Node: core.NodeID(fmt.Sprint("n", i/2)), Placed: true}})
-		}
-		if _, got := m.engine.Rebalance(m.now); len(got) != want {
-			t.Errorf("%d pods in pairs: %d workloads are crowded, want %d", pods, len(got), want)
-		}
-	}
-}
-
-// Three pods on a node are a tenth of 30, and more than that of 27. Six are too many for any workload.
-func TestWithoutAStatedLimitANodeKeepsATenthOfAWorkload(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct{ pods, together, want int }{{30, 3, 0}, {27, 3, 1}, {90, 5, 0}, {90, 6, 1}} {
+	for _, c := range []struct{ pods, together, want int }{{6, 2, 1}, {8, 2, 0}, {15, 3, 1}, {18, 3, 0}, {66, 6, 1}, {72, 6, 0}} {
 		m := followed(100, 100, c.pods, 30)
 		m.reportNoLimit()
 		m.engine.cluster.accountList[0].Learn = true
@@ -305,9 +290,9 @@ func TestTheMarginForOthersKeepsNoWorkloadCrowded(t *testing.T) {
 	m.probe()
 	m.decide()
 	m.advance(5 * time.Minute)
-	// 10 units are above half of the limit, and the four empty nodes need one each.
-	if copies, _ := m.engine.Rebalance(m.now); len(copies) != 1 || copies[0].Nodes != 6 {
-		t.Errorf("copies: %+v, want them on all 6 nodes", copies)
+	// 10 units are above half of the limit, and two more nodes need one each.
+	if copies, _ := m.engine.Rebalance(m.now); len(copies) != 1 || copies[0].Nodes != 4 {
+		t.Errorf("copies: %+v, want them on 4 nodes", copies)
 	}
 }
 

@@ -109,10 +109,13 @@ func (t *turn) followsImage(c *candidate) bool {
 	if c.allPullsFree() {
 		return t.avoidsRefusals(g)
 	}
+	if g.Lane == LaneRollback { // it is held for units only on seats, and a 429 would cost more than that wait
+		return c.gainIfSpread > 0
+	}
 	if c.gainIfSpread <= priceOfSoundSpread {
 		return g.Follow.Transient && c.gainIfSpread > priceOfTransient
 	}
-	p := t.packingOf(g)
+	p := t.cluster.packingOf(g, t.cannotEvict)
 	return p.pods == 1 || c.gainIfSpread > p.price(2) || t.hasUnusedWarmNode(g)
 }
 

@@ -13,9 +13,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/plan"
 )
 
-// fewestNodes is how many nodes a workload gets when units are scarce: if one fails, the other still serves.
-const fewestNodes = 2
-
 const maxPreferred = 50 // how many nodes one preferred affinity term names
 
 // seat is a node where pods of a workload may go.
@@ -70,16 +67,17 @@ type seats struct {
 	lastResort  []seat
 	outsideWave bitset.Set // the nodes that may not begin to pull, because a wave is in other zones
 
-	toPlace    int        // how many pods still need a node
-	placed     int        // how many have one
-	usedNodes  bitset.Set // the nodes where these are
-	nodesUsed  int        // how many these are, without those that are cordoned or will be replaced soon
-	unusedWarm int        // how many warm seats had no pod when the goal was set
-	podsInZone []int      // how many pods are in each zone, by its number
-	goal       nodeGoal
-	maxPerNode int           // the share of a node if the pods are spread evenly over the nodes of the goal
-	preferred  []core.NodeID // see preferredNodes
-	line       seatLine      // the warm seats, in the order in which they are taken
+	toPlace     int        // how many pods still need a node
+	placed      int        // how many have one
+	usedNodes   bitset.Set // the nodes where these are
+	nodesUsed   int        // how many these are, without those that are cordoned or will be replaced soon
+	unusedNodes int        // how many other nodes had capacity when the turn began
+	unusedWarm  int        // how many warm seats had no pod when the goal was set
+	podsInZone  []int      // how many pods are in each zone, by its number
+	goal        nodeGoal
+	maxPerNode  int           // the share of a node if the pods are spread evenly over the nodes of the goal
+	preferred   []core.NodeID // see preferredNodes
+	line        seatLine      // the warm seats, in the order in which they are taken
 }
 
 // nodeGoal is on how many nodes the pods of a workload should run.
@@ -106,6 +104,7 @@ func (s *seats) find(snap *snapshot, g *group, pods int, throttled bitset.Set) {
 		line:          seatLine{waiting: s.line.waiting[:0]},
 	}
 	s.countPlaced()
+	s.unusedNodes = s.nodesWithRoom.all.CountUpTo(pods, s.nodesWithRoom.all, s.usedNodes)
 	// Nodes where a HEAD would be throttled count as full. If all are such, the seats are those for later.
 	if len(throttled) > 0 && c.coversPool(g, throttled) {
 		throttled = nil
@@ -178,7 +177,7 @@ func (s *seats) useLastResort() bool {
 func (s *seats) nodesByPolicy() int { return min(s.group.Follow.MinNodes, s.placed+s.toPlace) }
 
 // mostNodes returns on how many nodes the workload can run.
-func (s *seats) mostNodes() int { return s.nodesUsed + min(s.toPlace, s.nodesWithRoom.nodes) }
+func (s *seats) mostNodes() int { return s.nodesUsed + min(s.toPlace, s.unusedNodes) }
 
 // fullest returns how many pods the fullest node will have when all have one.
 func (s *seats) fullest() int {

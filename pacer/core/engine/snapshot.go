@@ -45,7 +45,6 @@ type accountState struct {
 	ledger  quota.Ledger
 	breaker feedback.Breaker
 
-	evidence     evidence      // what its supply is known from
 	returns      quota.Outlook // when units come back; see waitForUnits
 	returnsKnown bool
 	pullsUngated int // the pulls that pods may begin which were on their way to a node before the turn
@@ -179,7 +178,6 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 	if state.usable && state.ledger.Limit() > 0 {
 		state.ceiling = state.ledger.Ceiling()
 	}
-	state.evidence = s.evidenceOf(state)
 }
 
 func (s *snapshot) takeRevision(r *revision) {

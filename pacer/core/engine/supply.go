@@ -42,7 +42,7 @@ const soonEnough = time.Minute
 // need not be undone.
 const mostForForecast = 30 * time.Second
 
-// evidenceOf returns what is known of the supply of an account. Call it when the rest of its state is set.
+// evidenceOf returns what is known of the supply of an account.
 func (s *snapshot) evidenceOf(a *accountState) evidence {
 	grade := a.ledger.Grade(s.now)
 	switch {
@@ -71,7 +71,7 @@ type need struct {
 // expectedWait returns how long the last pod would wait if all that is asked of an account were pulled. g is a group that
 // asks, because a measured limit may apply to one namespace only.
 func (s *snapshot) expectedWait(a *accountState, g *group, asked need) time.Duration {
-	switch a.evidence {
+	switch s.evidenceOf(a) {
 	case outage:
 		return unknownWait
 	case refusal:
@@ -80,7 +80,11 @@ func (s *snapshot) expectedWait(a *accountState, g *group, asked need) time.Dura
 		}
 		return unknownWait
 	case statedLimit:
-		return s.waitForUnits(a, asked.units)
+		wait := s.waitForUnits(a, asked.units)
+		if wait == 0 && openForThrottling(&a.breaker) { // the limit that throttles is not the stated one
+			return s.waitAfterRefusals(a)
+		}
+		return wait
 	case measuredLimit:
 		if limitApplies(a.learned, g) {
 			return s.waitForSlots(a, asked.pulls)
@@ -124,7 +128,7 @@ func (s *snapshot) unitsLeft(a *accountState) core.Units {
 // Example: 40 of 100 pulls in 6 hours are left. The next release may wait for hours, which counts for 30 s. With a window of
 // one minute it counts for 6 s.
 func (s *snapshot) forecastWait(a *accountState, units core.Units) time.Duration {
-	if a.evidence != statedLimit || !plan.PastHalf(s.unitsLeft(a), units, a.ledger.Limit()) {
+	if s.evidenceOf(a) != statedLimit || !plan.PastHalf(s.unitsLeft(a), units, a.ledger.Limit()) {
 		return 0
 	}
 	return min(a.ledger.Window()/10, mostForForecast)

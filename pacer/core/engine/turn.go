@@ -113,7 +113,7 @@ func (t *turn) findSeats(c *candidate, pods int) {
 		c.seatMemory = &seats{}
 	}
 	c.seats = c.seatMemory
-	c.packing = t.packingOf(c.group)
+	c.packing = t.cluster.packingOf(c.group, t.cannotEvict)
 	c.seats.find(&t.snapshot, c.group, pods, c.throttledNodes)
 	t.cold.owner = nil
 }

@@ -81,10 +81,10 @@ func (l *Ledger) freeFromProbe(now time.Time, reserve core.Units) core.Units {
 //
 // Example: 100 remained, 40 pulls began, and now 70 remain. 30 of the 40 are counted twice, so 60 are free.
 func (l *Ledger) countedTwice(now time.Time) core.Units {
-	if l.claims.sums.shown == 0 || l.fractional() || l.margin(now) > 0 {
+	if l.claims.shown == 0 || l.fractional() || l.margin(now) > 0 {
 		return 0
 	}
-	return l.claims.sums.shown
+	return min(l.claims.shown, l.claims.sums.reserved+l.claims.sums.ungated)
 }
 
 func (l *Ledger) notLimited(now time.Time) bool { return l.Limit() <= 0 || l.Unlimited(now) }

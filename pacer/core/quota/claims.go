@@ -54,7 +54,6 @@ func (c *claim) isFree() bool { return c.Manifests > 0 && c.Units == 0 }
 // sums are totals over all claims. They are kept up to date as claims come and go.
 type sums struct {
 	reserved, ungated, open core.Units
-	shown                   core.Units // the part of reserved and ungated that has explained a fall of `remaining`
 	spentAtStart            core.Units // the part of open that was spent when pulls began
 	closedClaims            int        // claims that wait for a probe result
 	freePulls               int        // pulls that are assumed to cost nothing
@@ -69,7 +68,6 @@ func (s *sums) count(c *claim, sign int) {
 	} else {
 		s.reserved += units
 	}
-	s.shown += core.Units(sign) * max(0, c.Units-c.unexplained)
 	if c.closed.IsZero() {
 		s.open += units
 		s.spentAtStart += core.Units(sign) * c.spentAtStart
@@ -89,6 +87,8 @@ func (s *sums) count(c *claim, sign int) {
 type claimSet struct {
 	byID map[string]*claim
 	sums sums
+	// shown is how many of the units of the claims a probe result shows already, if nobody else uses the account.
+	shown core.Units
 }
 
 func newClaimSet() claimSet { return claimSet{byID: map[string]*claim{}} }
@@ -106,6 +106,7 @@ func (s *claimSet) fork() claimSet {
 func (s *claimSet) reset() {
 	clear(s.byID)
 	s.sums = sums{}
+	s.shown = 0
 }
 
 // change edits a claim and keeps the sums up to date.
@@ -118,6 +119,7 @@ func (s *claimSet) change(c *claim, edit func()) {
 func (s *claimSet) drop(c *claim) {
 	s.sums.count(c, -1)
 	delete(s.byID, c.id)
+	s.shown = min(s.shown, s.sums.reserved+s.sums.ungated)
 }
 
 // closed lists the claims that wait for a probe result to cover them.
@@ -145,7 +147,7 @@ func (s *claimSet) byAge() []*claim {
 func (s *claimSet) explain(fall core.Units) core.Units {
 	for _, c := range s.byAge() {
 		explained := min(fall, c.unexplained)
-		s.change(c, func() { c.unexplained -= explained })
+		c.unexplained -= explained
 		fall -= explained
 	}
 	return fall
@@ -163,7 +165,7 @@ func (s *claimSet) restoreExplanations(units core.Units) core.Units {
 	}
 	for _, c := range s.byAge() {
 		restored := min(units, c.Units-c.unexplained)
-		s.change(c, func() { c.unexplained += restored })
+		c.unexplained += restored
 		units -= restored
 	}
 	return units

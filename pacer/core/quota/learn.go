@@ -111,6 +111,9 @@ func (l *Ledger) explainFall(obs Observation) {
 	var unexplained core.Units
 	if fall > 0 {
 		unexplained = l.claims.explain(fall)
+		if l.probes.usable { // otherwise it may come from pulls that only an earlier leader knew
+			l.claims.shown += fall - unexplained
+		}
 	}
 	usual := l.othersMayTake(l.probes.last.SentAt, obs)
 	if unexplained > usual && l.claims.sums.freePulls > l.claims.sums.sharedPulls {
@@ -175,6 +178,7 @@ func (l *Ledger) cover(sentAt time.Time) {
 			continue
 		}
 		l.batch.add(c)
+		l.claims.shown = max(0, l.claims.shown-c.Units)
 		l.claims.drop(c)
 		if c.outcome != Pulled {
 			continue // perhaps it was not charged

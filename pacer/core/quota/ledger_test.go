@@ -36,27 +36,43 @@ func foreignPerHour(l *Ledger, seconds float64) float64 {
 // endless is a demand that no window can satisfy, so the reserve stays.
 var endless = Demand{Held: 1 << 40}
 
+// Where others may use the account, a fall of `remaining` may be theirs. Here the cluster may use only part of it.
 func TestReservationIsCoveredByAReadingSentLagAfterItClosed(t *testing.T) {
+	t.Parallel()
+	alone := New(epoch, Settings{}, false)
+	shared := New(epoch, Settings{Fraction: 0.5}, false)
+	steps := []struct {
+		name          string
+		do            func(*Ledger)
+		alone, shared core.Units
+	}{
+		{"nothing is set aside", func(l *Ledger) { read(l, says(1, 100)) }, 100, 50},
+		{"open", func(l *Ledger) { l.Set(clock(2), "a", Claim{Units: 10}) }, 90, 40},
+		{"open, and the reading has it already", func(l *Ledger) { read(l, says(3, 90)) }, 90, 35},
+		{"closed", func(l *Ledger) { l.Close(clock(4), "a", Pulled) }, 90, 35},
+		{"sent before lag has passed", func(l *Ledger) { read(l, says(8.9, 90)) }, 90, 35},
+		{"sent lag after it closed", func(l *Ledger) { read(l, says(9, 90)) }, 90, 45},
+	}
+	for _, s := range steps {
+		for l, want := range map[*Ledger]core.Units{alone: s.alone, shared: s.shared} {
+			s.do(l)
+			if got := l.Available(clock(10), core.ClassNodeCritical, endless); got != want {
+				t.Errorf("%s, shared %t: available %d, want %d", s.name, l == shared, got, want)
+			}
+		}
+	}
+}
+
+// Others took 20 units in the first minute. The next fall of 10 may be theirs too, so the 10 of our pull stay set aside.
+func TestAFallIsNotTakenForOursWhereOthersPull(t *testing.T) {
 	t.Parallel()
 	l := New(epoch, Settings{}, false)
 	read(l, says(1, 100))
-	l.Set(clock(2), "a", Claim{Units: 10})
-	steps := []struct {
-		name string
-		do   func()
-		want core.Units
-	}{
-		{"open", func() {}, 90},
-		{"open, and the reading has it already: counted twice, which is safe", func() { read(l, says(3, 90)) }, 80},
-		{"closed", func() { l.Close(clock(4), "a", Pulled) }, 80},
-		{"sent before lag has passed", func() { read(l, says(8.9, 90)) }, 80},
-		{"sent lag after it closed", func() { read(l, says(9, 90)) }, 90},
-	}
-	for _, s := range steps {
-		s.do()
-		if got := l.Available(clock(10), core.ClassNodeCritical, endless); got != s.want {
-			t.Errorf("%s: available %d, want %d", s.name, got, s.want)
-		}
+	read(l, says(60, 80))
+	l.Set(clock(61), "a", Claim{Units: 10})
+	read(l, says(62, 70))
+	if got := l.Available(clock(62), core.ClassNodeCritical, endless); got > 60 {
+		t.Errorf("available %d, want at most 70 less the 10 that are set aside", got)
 	}
 }
 

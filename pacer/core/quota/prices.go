@@ -221,10 +221,8 @@ func (l *Ledger) revokeFreePrices(now time.Time, shared bool) {
 			if _, seen := l.prices[c.kind()]; shared && !seen {
 				l.prices[c.kind()] = price{corrections: 1, proved: l.evidenceFromThrottling(c.kind())}
 			}
-			l.claims.change(c, func() {
-				c.Units = l.priceOf(c.kind())
-				c.unexplained = c.Units
-			})
+			l.claims.change(c, func() { c.Units = l.priceOf(c.kind()) })
+			c.unexplained = c.Units
 			if !c.closed.IsZero() {
 				l.spend(now, c.By, c.Units)
 			}

@@ -1,0 +1,81 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+// The gain of packing is the wait that it saves. It is compared with [packing.price].
+
+// gain returns the wait that packing saves a candidate, with the present demand on its accounts.
+func (t *turn) gain(c *candidate) (wait time.Duration) {
+	for _, a := range c.accounts {
+		wait = max(wait, t.gainOn(a, c))
+	}
+	return wait
+}
+
+func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
+	evidence := t.snapshot.evidenceOf(a)
+	// A repair is not held for units, so it cannot find out later that others have taken them; see lacksReading.
+	if c.group.Lane == LaneRepair && evidence == statedLimit && !a.usable && !a.ledger.Refused(t.now) {
+		return unknownWait
+	}
+	if evidence == outage && !t.snapshot.hasCachedPlace(c.group) {
+		return 0 // a pull that pods share fails like any other
+	}
+	units := a.demand.Held + a.foreseen
+	if slices.ContainsFunc(c.group.Images, func(u ImageUse) bool { return u.Always && t.snapshot.headNeedsQuota(u.Image, a) }) {
+		units++ // see keepsLastUnit
+	}
+	wait := t.snapshot.expectedWait(a, c.group, need{units: units, pulls: a.pullsWanted})
+	if wait >= mostForForecast || t.seldomCharged(c, a.account) {
+		return wait
+	}
+	return max(wait, t.snapshot.forecastWait(a, units))
+}
+
+// seldomCharged reports whether probes show that an account is not charged for every pull of a candidate's images, as
+// behind a mirror. Its reservations then say more than is spent.
+func (t *turn) seldomCharged(c *candidate, a *account) bool {
+	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
+		return charge.account == a && t.snapshot.prices.meanPrice(charge.ask.Image, a) >= 1
+	})
+}
+
+// waitingPod is a pod that waits for the pull of an image.
+type waitingPod struct {
+	pod   *pod
+	image core.Image
+	since stamp.Time // when the last attempt failed, or when the pull began that has stalled
+}
+
+// longestKubeletBackOff is the longest pause between two attempts of a kubelet to pull.
+const longestKubeletBackOff = 5 * time.Minute
+
+// gainOfRescue returns how much sooner a pod that waits on its node would start on one that has its images. The kubelet's
+// back-off doubles, so a pod that has waited for some time waits about as long for its next attempt.
+func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
+	p := waiting.pod
+	g := p.group.Get()
+	wait := t.snapshot.prices.now.Sub(p.boundSince())
+	if p.waitsInBackOff() && wait > longestKubeletBackOff {
+		wait = longestKubeletBackOff - t.snapshot.prices.now.Sub(waiting.since)
+	}
+	for _, u := range t.cluster.uses(g) {
+		payer := u.accountOn(p.node.Get())
+		if u.image != waiting.image || payer == nil {
+			continue
+		}
+		a := t.snapshot.of(payer)
+		if f := p.failureOf(u.image); f != nil && f.outage && a.ledger.Unanswered() && !a.account.learner.StillServes(t.now) {
+			return unknownWait // too few pulls may have failed to open the circuit breaker
+		}
+		asked := need{units: a.demand.Held + max(core.Units(1), t.snapshot.prices.price(u.image, payer)), pulls: a.pullsWanted}
+		wait = max(wait, t.snapshot.expectedWait(a, g, asked))
+	}
+	return wait
+}
