@@ -153,7 +153,8 @@ func (x explainer) paysForRest(c *candidate) bool {
 	return true
 }
 
-// canSpare reports whether an account has that many units for pods that are still to come.
+// canSpare reports whether an account serves that many units to pods that are still to come, at once or nearly so. Only a
+// declared limit tells for sure when more units come.
 func (x explainer) canSpare(a *accountState, class core.Class, units core.Units) bool {
 	switch {
 	case a.account.Paused, a.account.MaxInFlight > 0:
@@ -165,7 +166,8 @@ func (x explainer) canSpare(a *accountState, class core.Class, units core.Units)
 	case !a.usable || a.blocked:
 		return false
 	}
-	return x.turn.snapshot.free(a, class) >= a.keptForRest+units
+	missing := a.keptForRest + units - x.turn.snapshot.free(a, class)
+	return missing <= 0 || (a.account.Settings.Fixed != nil && x.turn.snapshot.comeWithin(a, missing, priceOfMissingPod))
 }
 
 // tellHolds explains what is still held, in the order of release.

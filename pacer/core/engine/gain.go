@@ -32,10 +32,10 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 		units++ // see keepsLastUnit
 	}
 	wait := t.snapshot.expectedWait(a, c.group, need{units: units, pulls: a.pullsWanted})
-	if wait >= mostForForecast || t.seldomCharged(c, a.account) {
+	if wait >= forecastInSeries || t.seldomCharged(c, a.account) {
 		return wait
 	}
-	return max(wait, t.snapshot.forecastWait(a, units))
+	return max(wait, t.snapshot.forecastWait(a, c.group, units))
 }
 
 // seldomCharged reports whether probes show that an account is not charged for every pull of a candidate's images, as

@@ -98,8 +98,9 @@ type pool struct {
 // pods do not fail all over again.
 type revision struct {
 	workload, revision string
-	name               string // both
-	reschedules        bool   // a pod that is lost comes back on another node
+	name               string     // both
+	reschedules        bool       // a pod that is lost comes back on another node
+	beganAt            stamp.Time // when its first pod was created; zero before that
 	groups             []*group
 	running            map[int]int          // cache; see runningPods
 	sizes              map[core.Image]int64 // of its images, as the Events of its pods tell

@@ -164,5 +164,5 @@ func (p *placement) pullsInVain(c *candidate, pull Pull) bool {
 	if short <= 0 || t.firstPullsOf(pull.Image).nodes > 0 {
 		return false
 	}
-	return a.ledger.Refused(t.now) || (a.usable && !t.snapshot.comeSoon(a, short))
+	return a.ledger.Refused(t.now) || (a.usable && !t.snapshot.comeWithin(a, short, soonEnough))
 }

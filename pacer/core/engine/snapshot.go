@@ -7,6 +7,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -47,7 +48,8 @@ type accountState struct {
 
 	returns      quota.Outlook // when units come back; see waitForUnits
 	returnsKnown bool
-	pullsUngated int // the pulls that pods may begin which were on their way to a node before the turn
+	seriesSince  stamp.Time // cache; see continuesSeries
+	pullsUngated int        // the pulls that pods may begin which were on their way to a node before the turn
 
 	unlimited   bool       // nothing is held for it
 	opened      bool       // its limit cannot be read any more: pods start one by one

@@ -1,9 +1,11 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -38,9 +40,19 @@ const unknownWait = time.Hour
 // soonEnough is how long pods wait at most for units in place of another way to start.
 const soonEnough = time.Minute
 
-// mostForForecast bounds what a shortage counts for that is only forecast. It may not come, so it justifies only packing that
-// need not be undone.
-const mostForForecast = 30 * time.Second
+// A shortage that is only forecast may not come, so it counts for little. forecastPastHalf justifies only packing that need not
+// be undone. forecastInSeries justifies none that is lasting, or that puts most of a rollout on one node.
+const (
+	forecastPastHalf = 30 * time.Second
+	forecastInSeries = 90 * time.Second
+)
+
+// Rollouts form a series if they begin within seriesWithin of each other. Those within sameEventWithin are one event, whose
+// demand is known and needs no forecast.
+const (
+	seriesWithin    = 10 * time.Minute
+	sameEventWithin = 15 * time.Second
+)
 
 // evidenceOf returns what is known of the supply of an account.
 func (s *snapshot) evidenceOf(a *accountState) evidence {
@@ -122,16 +134,46 @@ func (s *snapshot) unitsLeft(a *accountState) core.Units {
 	return a.ledger.Books(s.now, a.demand).Remaining
 }
 
-// forecastWait returns what a later shortage counts for. As much as was spent in this window may be asked for again before
-// units return, so there may be one once half of a stated limit is gone.
+// forecastWait returns what a later shortage counts for, if pods of a group spend that many units now. As much as was spent in
+// this window may be asked for again before units return. During a series of rollouts it is often many times as much.
 //
-// Example: 40 of 100 pulls in 6 hours are left. The next release may wait for hours, which counts for 30 s. With a window of
-// one minute it counts for 6 s.
-func (s *snapshot) forecastWait(a *accountState, units core.Units) time.Duration {
-	if s.evidenceOf(a) != statedLimit || !plan.PastHalf(s.unitsLeft(a), units, a.ledger.Limit()) {
+// Example: the limit is 100 pulls in 6 hours, and a pipeline deploys 40 services in 10 minutes. If the first 15 took all the
+// quota, the others would wait for hours. So that wait counts for 90 s once a tenth is gone. With a window of one minute it
+// counts for 6 s.
+func (s *snapshot) forecastWait(a *accountState, g *group, units core.Units) time.Duration {
+	if s.evidenceOf(a) != statedLimit {
 		return 0
 	}
-	return min(a.ledger.Window()/10, mostForForecast)
+	left := s.unitsLeft(a)
+	switch limit := a.ledger.Limit(); {
+	case plan.Headroom(left, limit) >= units:
+	case s.continuesSeries(a, g.revision):
+		return min(a.ledger.Window()/10, forecastInSeries)
+	case plan.PastHalf(left, units, limit):
+		return min(a.ledger.Window()/10, forecastPastHalf)
+	}
+	return 0
+}
+
+// continuesSeries reports whether at least two other rollouts have drawn on an account shortly before that of a revision.
+func (s *snapshot) continuesSeries(a *accountState, r *revision) bool {
+	if a.seriesSince == 0 {
+		first := stamp.Never
+		second := stamp.Never
+		for _, other := range s.cluster.sortedRevisions() {
+			if other.beganAt > s.prices.now.Add(-seriesWithin) && other.beganAt < second && s.drawsOn(other, a.account) {
+				first, second = min(first, other.beganAt), max(first, other.beganAt)
+			}
+		}
+		a.seriesSince = second
+	}
+	return a.seriesSince != stamp.Never && r.beganAt >= a.seriesSince.Add(sameEventWithin)
+}
+
+// drawsOn reports whether an account pays for an image of a workload's revision.
+func (s *snapshot) drawsOn(r *revision, a *account) bool {
+	pays := func(u use) bool { return slices.Contains(u.accounts, a) }
+	return slices.ContainsFunc(r.groups, func(g *group) bool { return !g.Pinned && slices.ContainsFunc(s.cluster.uses(g), pays) })
 }
 
 // waitForSlots returns when a registry with a measured limit will have served that many pulls, after those under way.
@@ -163,9 +205,9 @@ func (s *snapshot) waitAfterRefusals(a *accountState) time.Duration {
 	return min(max(4*a.account.learner.RefusesFor(s.now), 3*time.Minute), unknownWait)
 }
 
-// comeSoon reports whether an account gets that many more units soon.
-func (s *snapshot) comeSoon(a *accountState, units core.Units) bool {
-	return !a.ledger.Expected(s.now, units).To.After(s.now.Add(soonEnough))
+// comeWithin reports whether an account gets that many more units within some time.
+func (s *snapshot) comeWithin(a *accountState, units core.Units, wait time.Duration) bool {
+	return !a.ledger.Expected(s.now, units).To.After(s.now.Add(wait))
 }
 
 // isShort reports whether an account with a stated limit will not soon have that many units.
