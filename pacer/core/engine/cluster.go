@@ -189,6 +189,22 @@ func (c *cluster) sortedRevisions() []*revision {
 	return c.revisionList
 }
 
+// Bursts form a series if they begin within seriesWithin of each other. Those within sameEventWithin are one event, whose
+// demand is known and needs no forecast.
+const (
+	seriesWithin    = 10 * time.Minute
+	sameEventWithin = 15 * time.Second
+)
+
+// noteNewPod begins a burst with a pod that comes after a pause, unless it is the next one of a rollout.
+func (c *cluster) noteNewPod(r *revision, created stamp.Time) {
+	if r.lastPodAt == 0 || (created > r.lastPodAt.Add(sameEventWithin) && !c.servesElsewhere(r)) {
+		r.earlierBurstAt = r.burstAt
+		r.burstAt = created
+	}
+	r.lastPodAt = max(r.lastPodAt, created)
+}
+
 // servesElsewhere reports whether pods of another revision of the same workload run.
 func (c *cluster) servesElsewhere(r *revision) bool {
 	revisions := c.sortedRevisions()

@@ -64,9 +64,6 @@ func (g *group) add(s *podSet, p *pod) {
 	}
 	s.pods = append(s.pods, p)
 	g.count(p, 1)
-	if r := g.revision; r.beganAt == 0 || p.created < r.beganAt {
-		r.beganAt = p.created
-	}
 }
 
 // remove takes a pod out of its set. Call it before the pod changes: the counters go by what it was. g may be nil.

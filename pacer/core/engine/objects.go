@@ -98,12 +98,15 @@ type pool struct {
 // pods do not fail all over again.
 type revision struct {
 	workload, revision string
-	name               string     // both
-	reschedules        bool       // a pod that is lost comes back on another node
-	beganAt            stamp.Time // when its first pod was created; zero before that
+	name               string // both
+	reschedules        bool   // a pod that is lost comes back on another node
 	groups             []*group
 	running            map[int]int          // cache; see runningPods
 	sizes              map[core.Image]int64 // of its images, as the Events of its pods tell
+
+	// A burst is a rollout, or one step of a scale-up. burstAt is when the last one began, earlierBurstAt the one before, and
+	// lastPodAt when the newest pod was created. They are zero until that happens.
+	burstAt, earlierBurstAt, lastPodAt stamp.Time
 
 	breaker     feedback.Breaker
 	rate        feedback.Rate

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -124,6 +125,9 @@ func (o *observer) observePod(now time.Time, seen *Pod) {
 	p := c.pods.find(seen.ID)
 	skipsRelease := seen.Phase != PodGated && (p == nil || p.isHeld())
 	if p == nil {
+		if g := c.groups[seen.Group]; g != nil && !seen.Moved && now.Sub(seen.Created) < seriesWithin {
+			c.noteNewPod(g.revision, stamp.Of(seen.Created))
+		}
 		p = &pod{id: seen.ID}
 		c.pods.set(seen.ID, p)
 	}

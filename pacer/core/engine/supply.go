@@ -47,13 +47,6 @@ const (
 	forecastInSeries = 90 * time.Second
 )
 
-// Rollouts form a series if they begin within seriesWithin of each other. Those within sameEventWithin are one event, whose
-// demand is known and needs no forecast.
-const (
-	seriesWithin    = 10 * time.Minute
-	sameEventWithin = 15 * time.Second
-)
-
 // evidenceOf returns what is known of the supply of an account.
 func (s *snapshot) evidenceOf(a *accountState) evidence {
 	grade := a.ledger.Grade(s.now)
@@ -135,7 +128,7 @@ func (s *snapshot) unitsLeft(a *accountState) core.Units {
 }
 
 // forecastWait returns what a later shortage counts for, if pods of a group spend that many units now. As much as was spent in
-// this window may be asked for again before units return. During a series of rollouts it is often many times as much.
+// this window may be asked for again before units return. During a series of rollouts or scale-ups it is often many times as much.
 //
 // Example: the limit is 100 pulls in 6 hours, and a pipeline deploys 40 services in 10 minutes. If the first 15 took all the
 // quota, the others would wait for hours. So that wait counts for 90 s once a tenth is gone. With a window of one minute it
@@ -155,19 +148,22 @@ func (s *snapshot) forecastWait(a *accountState, g *group, units core.Units) tim
 	return 0
 }
 
-// continuesSeries reports whether at least two other rollouts have drawn on an account shortly before that of a revision.
+// continuesSeries reports whether at least two bursts of pods have drawn on an account shortly before the last one of a revision.
 func (s *snapshot) continuesSeries(a *accountState, r *revision) bool {
 	if a.seriesSince == 0 {
 		first := stamp.Never
 		second := stamp.Never
 		for _, other := range s.cluster.sortedRevisions() {
-			if other.beganAt > s.prices.now.Add(-seriesWithin) && other.beganAt < second && s.drawsOn(other, a.account) {
-				first, second = min(first, other.beganAt), max(first, other.beganAt)
+			for _, began := range []stamp.Time{other.earlierBurstAt, other.burstAt} {
+				if began != 0 && began > s.prices.now.Add(-seriesWithin) && began < second && s.drawsOn(other, a.account) {
+					second = max(first, began)
+					first = min(first, began)
+				}
 			}
 		}
 		a.seriesSince = second
 	}
-	return a.seriesSince != stamp.Never && r.beganAt >= a.seriesSince.Add(sameEventWithin)
+	return a.seriesSince != stamp.Never && r.burstAt >= a.seriesSince.Add(sameEventWithin)
 }
 
 // drawsOn reports whether an account pays for an image of a workload's revision.
