@@ -58,13 +58,13 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		"never two on a node":               {[]func(*corev1.Pod){mustNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3, PerNode: 1}},
 		"never in a zone with another":      {[]func(*corev1.Pod){mustNot(apart(corev1.LabelTopologyZone, likeIt()))}, nil},
 		"never beside others":               {[]func(*corev1.Pod){mustNot(apart(corev1.LabelHostname, others))}, nil},
-		"rather not two on a node":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3}},
-		"rather not two in a zone":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelTopologyZone, likeIt()))}, &engine.Follow{MinNodes: 3, EachZone: true}},
+		"rather not two on a node":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3, PrefersApart: true}},
+		"rather not two in a zone":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelTopologyZone, likeIt()))}, &engine.Follow{MinNodes: 3, PrefersApart: true, EachZone: true}},
 		"a Job that would rather be spread": {[]func(*corev1.Pod){ofJob, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},
-		"a Job":                             {[]func(*corev1.Pod){ofJob}, &engine.Follow{MinNodes: 3}},
+		"a Job":                             {[]func(*corev1.Pod){ofJob}, &engine.Follow{MinNodes: 3, Transient: true}},
 		"even over nodes and zones": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 2, corev1.DoNotSchedule), spreadOver(corev1.LabelTopologyZone, 1, corev1.DoNotSchedule)},
 			&engine.Follow{MinNodes: 3, PerNode: 2, EachZone: true}},
-		"even over nodes if it can be": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 1, corev1.ScheduleAnyway)}, &engine.Follow{MinNodes: 3}},
+		"even over nodes if it can be": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 1, corev1.ScheduleAnyway)}, &engine.Follow{MinNodes: 3, PrefersApart: true}},
 		"even over racks":              {[]func(*corev1.Pod){spreadOver("rack", 1, corev1.DoNotSchedule)}, nil},
 		"a port of the node": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.Containers[0].Ports = []corev1.ContainerPort{{HostPort: 80}} }},
 			&engine.Follow{MinNodes: 3, PerNode: 1}},
@@ -95,6 +95,7 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		}
 		if tc.want != nil {
 			tc.want.Nominate = !strings.Contains(name, "never preempts")
+			tc.want.Lasting = true // the policy does not rebalance
 		}
 		if diff := cmp.Diff(tc.want, groups[0].Follow); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -13,55 +13,63 @@ import (
 )
 
 // TestQuoteOfPodsThatFollowTheirImage: twelve pods of one CPU start on 20 nodes of 16 CPUs. All
-// nodes lack the image. The registry allows 1000 pulls, so its limit is near when less than 900
-// would be left.
+// nodes lack the image. The registry allows 1000 pulls, so a shortage is forecast when less than 500
+// would be left. That pays for a sound spread, which has the pods in pairs.
 func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 	t.Parallel()
 	type answer struct {
 		Needs     v1alpha1.Range
 		Placement string
+		Packing   string
 		Verdict   string
 	}
-	few := answer{v1alpha1.Range{Min: 3, Max: 3}, "3 pulls instead of 12: 9 pods join nodes that have the image", "allow"}
-	pullsOf := func(pulls int64) answer {
-		return answer{v1alpha1.Range{Min: pulls, Max: pulls}, fmt.Sprintf("%d pulls instead of 12: %d pods join nodes that have the image", pulls, 12-pulls), "allow"}
+	pullsOf := func(pulls int64, packing, verdict string) answer {
+		placement := fmt.Sprintf("%d pulls instead of 12: %d pods join nodes that have the image", pulls, 12-pulls)
+		return answer{v1alpha1.Range{Min: pulls, Max: pulls}, placement, packing, verdict}
 	}
-	spreadOut := func(verdict string) answer { return answer{v1alpha1.Range{Min: 1, Max: 12}, "", verdict} }
+	inPairs := pullsOf(6, "", "allow")
+	forAWhile := func(pods int) string {
+		return fmt.Sprintf("packed for a while: up to %d pods share a node, and some restart later to spread out", pods)
+	}
+	spreadOut := func(verdict string) answer { return answer{v1alpha1.Range{Min: 1, Max: 12}, "", "", verdict} }
 	cases := map[string]struct {
 		free int64
 		edit func(*ToQuote)
 		node func(i int, n *corev1.Node)
 		want answer
 	}{
-		"the limit is near":     {free: 50, want: few},
-		"of a Deployment":       {free: 50, edit: func(q *ToQuote) { q.Follow.Nominate = true }, want: few},
-		"the limit is far":      {free: 912, want: spreadOut("allow")},
-		"it just is not":        {free: 910, want: pullsOf(10)}, // 900 are left then
-		"others wait already":   {free: 912, edit: func(q *ToQuote) { q.Budgets[0].Status.Accounts[0].Demand = 2 }, want: pullsOf(10)},
-		"too few for a spread":  {free: 3, want: few},
-		"too few for three":     {free: 2, want: pullsOf(2)},
-		"too few for two":       {free: 1, want: answer{pullsOf(2).Needs, pullsOf(2).Placement, "hold"}},
+		"past half":            {free: 50, want: inPairs},
+		"of a Deployment":      {free: 50, edit: func(q *ToQuote) { q.Follow.Nominate = true }, want: inPairs},
+		"half would be left":   {free: 512, want: spreadOut("allow")},
+		"just less":            {free: 510, want: pullsOf(10, "", "allow")}, // 500 are left then
+		"others wait already":  {free: 512, edit: func(q *ToQuote) { q.Budgets[0].Status.Accounts[0].Demand = 2 }, want: pullsOf(10, "", "allow")},
+		"too few for a spread": {free: 3, want: pullsOf(3, forAWhile(4), "allow")},
+		"too few for three":    {free: 2, want: pullsOf(2, forAWhile(6), "allow")},
+		"they cannot be evicted": {free: 3, edit: func(q *ToQuote) { q.Follow.Lasting = true },
+			want: pullsOf(3, "packed until the next rollout: up to 4 pods share a node, and Pace cannot evict them", "allow")},
+		"too few for two": {free: 1, edit: func(q *ToQuote) { q.Follow.Lasting = true },
+			want: pullsOf(2, "packed until the next rollout: up to 6 pods share a node, and Pace cannot evict them", "hold")},
 		"the policy says never": {free: 50, edit: func(q *ToQuote) { q.Follow = nil }, want: spreadOut("allow")},
 		"nobody takes turns":    {free: 50, edit: func(q *ToQuote) { q.Turning = false }, want: spreadOut("unknown")},
 		"one may not join another": {free: 50, edit: func(q *ToQuote) { spread(q.Template); q.Follow.PerNode = 1 },
-			want: answer{v1alpha1.Range{Min: 12, Max: 12}, "", "allow"}},
+			want: answer{v1alpha1.Range{Min: 12, Max: 12}, "", "", "allow"}},
 		"room for two on each node": {free: 50, node: func(_ int, n *corev1.Node) { n.Status.Allocatable[corev1.ResourceCPU] = resource.MustParse("2500m") },
-			want: answer{v1alpha1.Range{Min: 6, Max: 6}, "6 pulls instead of 12: 6 pods join nodes that have the image", "allow"}},
+			want: answer{v1alpha1.Range{Min: 6, Max: 6}, "6 pulls instead of 12: 6 pods join nodes that have the image", "", "allow"}},
 		"room for ten alone": {free: 50, node: func(i int, n *corev1.Node) {
 			if i > 0 {
 				n.Status.Allocatable[corev1.ResourceCPU] = resource.MustParse("500m")
 			} else {
 				n.Status.Allocatable[corev1.ResourceCPU] = resource.MustParse("10")
 			}
-		}, want: answer{v1alpha1.Range{Min: 1, Max: 3}, "at most 3 pulls instead of 12: 9 pods join nodes that have the image", "allow"}},
-		"four nodes have it": {free: 50, node: func(i int, n *corev1.Node) {
+		}, want: answer{v1alpha1.Range{Min: 1, Max: 3}, "at most 3 pulls instead of 12: 9 pods join nodes that have the image", "", "allow"}},
+		"four nodes have it": {free: 0, node: func(i int, n *corev1.Node) {
 			if i < 4 {
 				lists("docker.io/acme/web:1")(n)
 			}
-		}, want: answer{v1alpha1.Range{}, "no pull instead of 12: 12 pods join nodes that have the image", "allow"}},
-		"a rule asks for each of five zones": {free: 50, edit: func(q *ToQuote) { q.Follow.EachZone = true },
+		}, want: answer{v1alpha1.Range{}, "no pull instead of 12: 12 pods join nodes that have the image", forAWhile(3), "allow"}},
+		"a rule asks for each of five zones": {free: 5, edit: func(q *ToQuote) { q.Follow.EachZone = true },
 			node: func(i int, n *corev1.Node) { n.Labels[corev1.LabelTopologyZone] = fmt.Sprint(i % 5) },
-			want: answer{v1alpha1.Range{Min: 5, Max: 5}, "5 pulls instead of 12: 7 pods join nodes that have the image", "allow"}},
+			want: answer{v1alpha1.Range{Min: 5, Max: 5}, "5 pulls instead of 12: 7 pods join nodes that have the image", forAWhile(3), "allow"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -88,7 +96,7 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 				tc.edit(&in)
 			}
 			q := Quote(in)
-			if got := (answer{q.Needs, q.Placement, q.Verdict}); got != tc.want {
+			if got := (answer{q.Needs, q.Placement, q.Packing, q.Verdict}); got != tc.want {
 				t.Errorf("got %+v\nwant %+v", got, tc.want)
 			}
 		})

@@ -250,10 +250,11 @@ func (c *cluster) podNamed(name string) *pod {
 	return c.pods[id]
 }
 
-// hasStartedUnseen reports whether a container of a pod has started, and its status does not show any yet.
+// hasStartedUnseen reports whether a container of a pod has started, and its status does not show that yet.
 func (c *cluster) hasStartedUnseen(name string) bool {
 	p := c.podNamed(name)
-	return c.world.Pod(p.id).Pulled > 0 && !p.hasRun()
+	simulated := c.world.Pod(p.id)
+	return (simulated.Pulled > 0 && !p.hasRun()) || (simulated.Working && !p.works())
 }
 
 // workloadOf returns the workload of a group.

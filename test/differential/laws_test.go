@@ -38,9 +38,9 @@ func (l *laws) checkEviction(p *pod, reason engine.EvictionReason) {
 	switch {
 	case workload.Kind == scenario.Job:
 		l.findings.fail("Pace evicts %s, which belongs to a Job", name)
-	case p.hasRun() && (workload.LocalStorage || workload.DoNotDisrupt):
+	case (p.works() && workload.LocalStorage) || (p.hasRun() && workload.DoNotDisrupt):
 		l.findings.fail("Pace evicts %s, which is protected", name)
-	case p.hasRun() && reason != engine.EvictToRebalance:
+	case p.works() && reason != engine.EvictToRebalance:
 		l.findings.fail("Pace evicts %s, which has run, as %s", name, reason)
 	}
 }

@@ -142,6 +142,18 @@ func (p *pod) hasRun() bool {
 	return slices.ContainsFunc(p.containers, func(c containerState) bool { return c.started })
 }
 
+// works reports whether the status shows that the first container after the init containers has started, or that an init container
+// runs which is no sidecar.
+func (p *pod) works() bool {
+	inits := p.object.Spec.InitContainers
+	for i, c := range inits {
+		if c.RestartPolicy == nil && p.containers[i].started && i >= p.reached {
+			return true
+		}
+	}
+	return p.containers[len(inits)].started
+}
+
 // hasStarted reports whether the status shows that the container with an image has started.
 func (p *pod) hasStarted(image string) bool {
 	all := slices.Concat(p.object.Spec.InitContainers, p.object.Spec.Containers)
