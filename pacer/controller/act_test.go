@@ -88,8 +88,45 @@ func readyNode(name string) *corev1.Node {
 	return n
 }
 
-// Near a limit eight pods need three pulls, unless they have a rule that spreads them.
-func TestPodsFollowTheirImageNearALimit(t *testing.T) {
+// hourlyBudget allows that many pulls in an hour. That wait is above every price of packing.
+func hourlyBudget(pulls int64) *v1alpha1.PullBudget {
+	b := shop.Budget(pulls)
+	b.Spec.Limit.Window.Duration = time.Hour
+	return b
+}
+
+func rebalancingPolicy() *v1alpha1.PacePolicy {
+	p := shop.Policy()
+	p.Spec.Placement = v1alpha1.InstalledPlacement()
+	p.Spec.Placement.SpareCopies = false
+	return p
+}
+
+// Eight pods with an emptyDir get two pulls. Their Deployment is warned once, however many pods share a node.
+func TestPackingThatLastsIsAnnounced(t *testing.T) {
+	t.Parallel()
+	for hasEmptyDir, want := range map[bool]int{true: 1, false: 0} {
+		objects := []client.Object{hourlyBudget(2), rebalancingPolicy(), shop.Namespace(nil), shop.Deployment()}
+		for i := range 8 {
+			objects = append(objects, readyNode(fmt.Sprint("n", i)), shop.Pod(i, func(p *corev1.Pod) {
+				if hasEmptyDir {
+					p.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
+				}
+			}))
+		}
+		b := makeBench(t, interceptor.Funcs{}, objects...)
+		for range 4 {
+			b.mustTake(settled)
+		}
+		said := strings.Join(b.newEvents(), "\n")
+		if got := strings.Count(said, "Warning PackedUntilRollout "); got != want || gate.Gated(b.pod(7)) {
+			t.Errorf("emptyDir %t: %d warnings, want %d and all pods released:\n%s", hasEmptyDir, got, want, said)
+		}
+	}
+}
+
+// Eight pods start on three pulls. With a rule that spreads them they need eight.
+func TestPodsFollowTheirImageWhenQuotaIsShort(t *testing.T) {
 	t.Parallel()
 	like := &metav1.LabelSelector{MatchLabels: map[string]string{appsv1.DefaultDeploymentUniqueLabelKey: "v1"}}
 	for name, tc := range map[string]struct {
@@ -109,7 +146,7 @@ func TestPodsFollowTheirImageNearALimit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			objects := []client.Object{shop.Budget(8), shop.Policy(), shop.Namespace(nil)}
+			objects := []client.Object{hourlyBudget(int64(tc.nodes)), rebalancingPolicy(), shop.Namespace(nil)}
 			var hosts []string
 			for i := range 8 {
 				hosts = append(hosts, fmt.Sprint("n", i))

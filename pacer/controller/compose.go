@@ -165,7 +165,7 @@ func newTurn(c turnConfig) *Turn {
 	restorer := newRestorer(c.client, c.events, c.price, suspensions)
 	nodes := &nodeHolds{clock: c.clock, writer: writer, writes: writes, engines: engines, announcer: announcer, metrics: c.metrics,
 		suspensions: suspensions, tidyAgainAt: map[types.UID]time.Time{}}
-	evictor := newEvictor(c.client, c.events, c.metrics, feed.wake)
+	evictor := newEvictor(c.client, c.events, c.metrics, tracker, feed.wake)
 	return &Turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		standby: &standby{cache: c.cache, served: map[types.UID]*appsv1.ReplicaSet{}},

@@ -55,7 +55,8 @@ type evictor struct {
 	client  client.Client
 	events  recorder.EventRecorder
 	metrics *metrics.Metrics
-	wake    func() // asks for another turn soon
+	tracker *kube.Tracker // only for start, which runs in a turn
+	wake    func()        // asks for another turn soon
 	running sync.WaitGroup
 
 	mu       sync.Mutex
@@ -63,8 +64,8 @@ type evictor struct {
 	failures []engine.Event // for the next turn
 }
 
-func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, wake func()) *evictor {
-	return &evictor{client: c, events: events, metrics: metrics, wake: wake, inFlight: map[core.PodID]bool{}}
+func newEvictor(c client.Client, events recorder.EventRecorder, metrics *metrics.Metrics, tracker *kube.Tracker, wake func()) *evictor {
+	return &evictor{client: c, events: events, metrics: metrics, tracker: tracker, wake: wake, inFlight: map[core.PodID]bool{}}
 }
 
 // start begins an eviction and returns at once.
@@ -75,10 +76,11 @@ func (e *evictor) start(ctx context.Context, now time.Time, pod *corev1.Pod, evi
 		return
 	}
 	e.inFlight[eviction.Pod] = true
+	protection := e.tracker.Protection(pod)
 	e.running.Go(func() {
 		ctx, cancel := context.WithTimeout(ctx, evictionTimeout)
 		defer cancel()
-		err := e.evict(ctx, now, pod, eviction)
+		err := e.evict(ctx, now, pod, eviction, protection)
 		rejected := err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err)
 		if rejected {
 			e.reportError(ctx, pod, eviction, err)
@@ -87,10 +89,10 @@ func (e *evictor) start(ctx context.Context, now time.Time, pod *corev1.Pod, evi
 	})
 }
 
-// evict evicts a pod unless an annotation protects it. The preconditions make sure that the pod is still as the engine judged it: it may
+// evict evicts a pod unless it is protected. The preconditions make sure that the pod is still as the engine judged it: it may
 // have started meanwhile, or got an annotation.
-func (e *evictor) evict(ctx context.Context, now time.Time, pod *corev1.Pod, eviction engine.Eviction) error {
-	if protection := kube.ProtectionFromDrain(pod); protection != "" {
+func (e *evictor) evict(ctx context.Context, now time.Time, pod *corev1.Pod, eviction engine.Eviction, protection string) error {
+	if protection != "" {
 		return fmt.Errorf("it is protected by %s", protection)
 	}
 	if eviction.Reason == engine.EvictToRebalance { // the mark tells admission to gate the successor

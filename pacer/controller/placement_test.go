@@ -63,7 +63,7 @@ func TestPodsThatCannotBePlacedArePricedOneByOne(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			objects := []client.Object{shop.Budget(3), shop.Policy(), shop.Namespace(nil)}
+			objects := []client.Object{hourlyBudget(3), rebalancingPolicy(), shop.Namespace(nil)}
 			for i := range tc.nodes {
 				objects = append(objects, readyNode(fmt.Sprint("n", i)))
 			}

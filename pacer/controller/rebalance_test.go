@@ -19,7 +19,7 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
-// crowdedWeb returns a cluster where Pace put four pods on one node near a limit, and another node has their image.
+// crowdedWeb returns a cluster where Pace put four pods on one node, and another node has their image.
 func crowdedWeb(rebalance bool, ready int32, edit func(*corev1.Pod)) []client.Object {
 	policy, set := shop.Policy(), shop.ReplicaSet("v1", 4)
 	policy.Spec.Placement = &v1alpha1.Placement{Rebalance: rebalance}

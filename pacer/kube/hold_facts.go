@@ -291,3 +291,8 @@ func (t *Tracker) NewestSlipped(policy string) []string {
 	}
 	return names
 }
+
+// Protection is [Protection] under the policy that applies to a pod.
+func (t *Tracker) Protection(p *corev1.Pod) string {
+	return protectionUnder(t.policies.podPolicy(p), p)
+}

@@ -161,10 +161,9 @@ func (c *controller) Observe(e model.Event) {
 		}
 	case model.PullQueued, model.PullReported:
 		c.pullEvent(e)
-		if e.Pod != model.None && c.world.Pod(e.Pod).Pulled > 0 { // an init container may have ended
-			c.pods.markChanged(e.Pod)
-		}
+		c.pods.noteInitMayHaveEnded(e.Pod)
 	case model.FailureShown:
+		c.pods.noteInitMayHaveEnded(e.Pod)
 		c.failures.failed(e)
 	case model.StartShown:
 		if e.Pod == model.None {

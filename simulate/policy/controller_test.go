@@ -181,7 +181,7 @@ func TestWhatPodsAreFor(t *testing.T) {
 			lines: `  workloads: [{name: web, image: v1, replicas: 20, strategy: {maxSurge: 50%, maxUnavailable: 0}, startup: {constant: 1m}}]
   timeline: [{at: 1m, setImage: {workload: web, image: v2}}, {at: 2m30s, rollback: {workload: web}}]
 `,
-			want: []string{"Deployment/default/web/1: Budget", "Deployment/default/web/1: Warm", "Deployment/default/web/1: Budget", "Deployment/default/web/0Rollback: Rollback"},
+			want: []string{"Deployment/default/web/1: Budget", "Deployment/default/web/0Rollback: Rollback"},
 		},
 		"nodes that go": {
 			lines: `  workloads: [{name: web, image: v1, replicas: 20}]

@@ -13,24 +13,28 @@ import (
 
 // Both nodes of a service are replaced while the registry gives one pull an hour, so one new node is throttled. Its pods could
 // start on the other.
-func TestOnlyPodsThatNeverRanAreRescued(t *testing.T) {
+func TestOnlyPodsWhoseMainContainerNeverRanAreRescued(t *testing.T) {
 	t.Parallel()
 	for pod, rescued := range map[string]bool{
 		"image: web": true,
-		"image: web, localStorage: true, doNotDisrupt: true, podDisruptionBudget: {maxUnavailable: 0}": true,
-		"initContainers: [{image: web}], containers: [{image: proxy}]":                                 true,
-		"containers: [{image: web}, {image: proxy}]":                                                   false,
-		"containers: [{image: proxy}, {image: web}]":                                                   false,
-		"initContainers: [{image: proxy}], image: web":                                                 false,
-		"image: web, kind: Job":                                                                        false,
-		"image: web, namespace: kube-system":                                                           false,
+		"image: web, podDisruptionBudget: {maxUnavailable: 0}":                true,
+		"initContainers: [{image: web}], containers: [{image: proxy}]":        true,
+		"containers: [{image: web}, {image: proxy}]":                          true,
+		"containers: [{image: proxy}, {image: web}]":                          false,
+		"initContainers: [{image: proxy}], image: web":                        true,
+		"initContainers: [{image: proxy, restartPolicy: Always}], image: web": true,
+		"initContainers: [{image: proxy}], image: web, doNotDisrupt: true":    false,
+		"image: web, neverPack: true":                                         false,
+		"image: web, localStorage: true":                                      true, // up to 3 of the 4 pods
+		"image: web, kind: Job":                                               false,
+		"image: web, namespace: kube-system":                                  false,
 	} {
 		s := decode(t, `
   registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1, window: 1h}]}]
   nodePools: [{name: general, nodes: 2, podsPerNode: 4, warm: [proxy]}]
   workloads: [{name: web, replicas: 4, `+pod+`}]
   timeline: [{at: 1m, addNodes: {pool: general, count: 2}}, {at: 3m, removeNodes: {pool: general, count: 2}}]
-  policies: [{name: none, unpaced: {}}, {name: pace, pace: {policy: {placement: {rebalance: false}}}}]`)
+  horizon: 30m`)
 		_, pace := bothOf(t, &s.Spec)
 		if evictions := pace.Workloads[0].Evictions; (evictions > 0) != rescued || pace.Throttled == 0 {
 			t.Errorf("%s: %d evictions after %d answers of 429, want a rescue: %v", pod, evictions, pace.Throttled, rescued)
@@ -54,7 +58,7 @@ func TestOnlyOrdinaryDaemonSetsAreEvictedToRetry(t *testing.T) {
 	}
 }
 
-// 20 pods meet a limit of 12 pulls, so they share nodes until Pace spreads them over all 20.
+// 20 pods meet a limit that is lowered to 4 pulls, so they share 4 nodes until Pace spreads them over 7, in threes.
 func TestProtectedPodsAreNotRebalanced(t *testing.T) {
 	t.Parallel()
 	for pod, spread := range map[string]bool{
@@ -68,9 +72,10 @@ func TestProtectedPodsAreNotRebalanced(t *testing.T) {
   horizon: 12h
   registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 12, window: 1h}]}]
   nodePools: [{name: general, nodes: 20, podsPerNode: 30}]
-  workloads: [{name: web, replicas: 20, cold: true, `+pod+`}]`)
+  workloads: [{name: web, replicas: 20, cold: true, `+pod+`}]
+  faults: [{at: 0s, for: 30m, quota: {registry: hub, limit: 4}}]`)
 		_, pace := bothOf(t, &s.Spec)
-		if nodes, restarts := pace.Nodes["web"], pace.Workloads[0].Restarts; (nodes == 20) != spread || (restarts > 0) != spread {
+		if nodes, restarts := pace.Nodes["web"], pace.Workloads[0].Restarts; (nodes >= 7) != spread || (restarts > 0) != spread {
 			t.Errorf("%s: the pods end on %d nodes after %d restarts, want them spread: %v", pod, nodes, restarts, spread)
 		}
 	}

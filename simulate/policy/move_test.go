@@ -32,7 +32,7 @@ spec:
 	}
 }
 
-// A release of 20 pods meets a limit of 12 pulls, so its pods share nodes. The marks on them outlast the controller, and the
+// A release of 20 pods meets a limit that is lowered to 4 pulls, so its pods share nodes. The marks on them outlast the controller, and the
 // next one spreads them as the first would have.
 func TestARestartForgetsNoCrowdedWorkload(t *testing.T) {
 	t.Parallel()
@@ -42,11 +42,11 @@ func TestARestartForgetsNoCrowdedWorkload(t *testing.T) {
   registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 12, window: 1h}]}]
   nodePools: [{name: general, nodes: 20, podsPerNode: 30}]
   workloads: [{name: web, replicas: 20, cold: true}]
-  faults: `+faults)
+  faults: [{at: 0s, for: 30m, quota: {registry: hub, limit: 4}}`+faults+`]`)
 		_, pace := bothOf(t, &s.Spec)
 		return pace.Nodes["web"]
 	}
-	if without, with := nodesAfter("[]"), nodesAfter("[{at: 5m, for: 40s, controllerRestart: {}}]"); without != 20 || with != 20 {
-		t.Errorf("the pods end on %d nodes, and on %d after a restart; want each on a node of its own", without, with)
+	if without, with := nodesAfter(""), nodesAfter(", {at: 5m, for: 40s, controllerRestart: {}}"); without < 7 || with != without {
+		t.Errorf("the pods end on %d nodes, and on %d after a restart; want the same, with at most 3 on a node", without, with)
 	}
 }

@@ -109,6 +109,13 @@ func (p *pods) markChanged(id model.PodID) {
 	p.signal()
 }
 
+// noteInitMayHaveEnded tells of a pod again that is past its first container. The end of an init container has no event of its own.
+func (p *pods) noteInitMayHaveEnded(id model.PodID) {
+	if id != model.None && p.world.Pod(id).Pulled > 0 {
+		p.markChanged(id)
+	}
+}
+
 func (p *pods) hold(id model.PodID) {
 	p.states[id].held = true
 	g := p.group(id)

@@ -143,6 +143,14 @@ func mistakesOfTheSimulator() []difference {
 		when:             func(m mismatch, c *cluster) bool { return m.simulated == true && c.hasStartedUnseen(m.subject) },
 		changesDecisions: true,
 	}, {
+		name:   "end of an init container",
+		reason: "Where it ignores the kubelet's Events, the simulator learns that an init container has ended only when the next pull ends or fails.",
+		fields: []string{"Pod.Ran", "Pod.Protected"},
+		when: func(m mismatch, c *cluster) bool {
+			p := c.podNamed(m.subject)
+			return m.simulated == true && p.reached > 0 && !slices.ContainsFunc(p.containers, func(c containerState) bool { return c.failure != "" })
+		},
+	}, {
 		name:   "repair of a Job",
 		reason: "The simulator never holds a Job's pod that replaces a lost one. The tracker knows repairs only of ReplicaSets.",
 		fields: []string{"Pod.Group"},

@@ -27,15 +27,16 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 	if evidence == outage && !t.snapshot.hasCachedPlace(c.group) {
 		return 0 // a pull that pods share fails like any other
 	}
-	units := a.demand.Held + a.foreseen
+	asked := a.demandOfPods()
+	asked.units += a.foreseen
 	if slices.ContainsFunc(c.group.Images, func(u ImageUse) bool { return u.Always && t.snapshot.headNeedsQuota(u.Image, a) }) {
-		units++ // see keepsLastUnit
+		asked.units++ // see keepsLastUnit
 	}
-	wait := t.snapshot.expectedWait(a, c.group, need{units: units, pulls: a.pullsWanted})
+	wait := t.snapshot.expectedWait(a, c.group, asked)
 	if wait >= forecastInSeries || t.seldomCharged(c, a.account) {
 		return wait
 	}
-	return max(wait, t.snapshot.forecastWait(a, c.group, units))
+	return max(wait, t.snapshot.forecastWait(a, c.group, asked.units))
 }
 
 // seldomCharged reports whether probes show that an account is not charged for every pull of a candidate's images, as
@@ -74,7 +75,8 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 		if f := p.failureOf(u.image); f != nil && f.outage && a.ledger.Unanswered() && !a.account.learner.StillServes(t.now) {
 			return unknownWait // too few pulls may have failed to open the circuit breaker
 		}
-		asked := need{units: a.demand.Held + max(core.Units(1), t.snapshot.prices.price(u.image, payer)), pulls: a.pullsWanted}
+		asked := a.demandOfPods()
+		asked.units += max(1, t.snapshot.prices.price(u.image, payer))
 		wait = max(wait, t.snapshot.expectedWait(a, g, asked))
 	}
 	return wait

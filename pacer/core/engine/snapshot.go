@@ -74,6 +74,7 @@ type accountState struct {
 	// A turn finds these before it releases anything.
 	demand      quota.Demand
 	pullsWanted int         // how many pulls demand.Held pays for
+	forPrePulls need        // the part of both that pre-pulls ask for, which pods need not wait for
 	backlog     core.Units  // the part of demand.Held that is in the backlog
 	awaited     bool        // something waits for it
 	short       bool        // it will not soon have the units for all that is held
@@ -140,6 +141,17 @@ func (s *snapshot) take(c *cluster, b *breakers, now time.Time, unbound *estimat
 	if now.Sub(c.nodes.lastGone) < replacingFor && now.Sub(c.nodes.newestMade) < newFor {
 		s.leavesBefore = now.Add(-newFor)
 	}
+}
+
+// need is what pods ask of an account.
+type need struct {
+	units core.Units
+	pulls int
+}
+
+// demandOfPods returns what held pods and nodes ask of an account.
+func (a *accountState) demandOfPods() need {
+	return need{units: a.demand.Held - a.forPrePulls.units, pulls: a.pullsWanted - a.forPrePulls.pulls}
 }
 
 func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {

@@ -67,12 +67,6 @@ func (s *snapshot) evidenceOf(a *accountState) evidence {
 	return keepsUp
 }
 
-// need is what pods ask of an account.
-type need struct {
-	units core.Units
-	pulls int
-}
-
 // expectedWait returns how long the last pod would wait if all that is asked of an account were pulled. g is a group that
 // asks, because a measured limit may apply to one namespace only.
 func (s *snapshot) expectedWait(a *accountState, g *group, asked need) time.Duration {

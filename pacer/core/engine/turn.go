@@ -137,7 +137,12 @@ func (t *turn) addDemand(c *candidate, times core.Units) {
 		a := t.snapshot.of(charge.account)
 		units := times * c.need(charge, c.podsWanted())
 		a.demand.Held += units
-		a.pullsWanted += int(units / max(charge.ask.Price, 1))
+		pulls := int(units / max(charge.ask.Price, 1))
+		a.pullsWanted += pulls
+		if c.group.prePulls() {
+			a.forPrePulls.units += units
+			a.forPrePulls.pulls += pulls
+		}
 	}
 }
 

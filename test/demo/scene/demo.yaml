@@ -1,6 +1,6 @@
 # What the demo plays, simulated and then on a real cluster: three services of eight pods
 # get a new image at once, and the registry allows 12 pulls in 90 seconds. With every pod
-# on a node of its own that is 24 pulls; on three nodes for each service it is 9.
+# on a node of its own that is 24 pulls; in pairs it is 12.
 # Each pod also has a sidecar, whose image does not change and comes from another registry.
 # The demo then plays on: builds use up the limit, and the oldest node is lost.
 apiVersion: pullpace.dev/v1alpha1
@@ -42,8 +42,7 @@ spec:
   - {at: 0s, setImage: {workload: search, image: search}}
   policies:
   - {name: none, unpaced: {}}
-  # The real cluster is measured right after the release, before the services spread again.
-  - {name: pace, pace: {policy: {placement: {rebalance: false}}}}
+  - {name: pace, pace: {}}
   goals:
   - {policy: pace, metric: throttled, op: "==", value: 0}
   - {policy: pace, metric: unfinishedPods, op: "==", value: 0}

@@ -118,6 +118,9 @@ func (s *Scene) loseNode(ctx context.Context, policy scenario.Policy, release re
 	lost := built + time.Second
 	longer := *s.scenario
 	longer.Spec.Policies, longer.Spec.Goals = []scenario.Policy{policy}, nil
+	if policy.Unpaced == nil { // the restarts that spread the services again later replace no lost pod
+		longer.Spec.Horizon = lost + s.Window/2
+	}
 	longer.Spec.Timeline = slices.Concat(longer.Spec.Timeline, []scenario.Entry{
 		{At: built, AddNodes: &scenario.AddNodes{Pool: "builds", Count: int(limit[len(limit)-1].Value)}},
 		{At: lost, RemoveNodes: &scenario.RemoveNodes{Pool: "general", Count: 1}},

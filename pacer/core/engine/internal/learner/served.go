@@ -66,7 +66,11 @@ func (l *Learner) RefusesFor(now time.Time) time.Duration {
 // Example: 5 pulls may be in flight and each takes 3 s, so one ends every 0.6 s. If even one pull at a time was refused, the
 // limit is a rate, and the best minute tells it.
 func (l *Learner) PerPull() time.Duration {
-	perPull := time.Duration(float64(max(l.recent, time.Second)) / max(l.bound, 1))
+	took := max(l.recent, time.Second)
+	if l.limit.Strain == feedback.StrainSlow {
+		took = max(took, 2*l.limit.Calm) // at the bound; see confirmSlow
+	}
+	perPull := time.Duration(float64(took) / max(l.bound, 1))
 	if !l.loweredAt.IsZero() || l.limit.Interval > 0 {
 		return min(time.Minute/time.Duration(max(l.limit.ServedPerMinute, 1)), longestInterval)
 	}
