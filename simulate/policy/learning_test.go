@@ -69,10 +69,11 @@ func TestARegistryThatStatesNoLimitIsMeasured(t *testing.T) {
 }
 
 // Left alone, 8 nodes pull 4 images each: 32 pulls of 100 MB at 100 Mbit/s take 256 s. Pace gates nothing before it has seen a
-// stall, and by then half of the pods of the first release pull. In the second release 8 pulls are enough, a quarter.
+// stall, and by then half of the pods of the first release pull. In the second release the pods stand in pairs: 16 pulls of 8 s
+// each, and 10 s to start.
 func TestANarrowLinkIsFoundInASmallCluster(t *testing.T) {
 	t.Parallel()
-	for releases, fraction := range map[int]float64{1: 2.0 / 3, 2: 0.5} {
+	for releases, fraction := range map[int]float64{1: 2.0 / 3, 2: (16*8 + 10) / 200.0} {
 		var workloads, timeline strings.Builder
 		for i := 1; i <= 4; i++ {
 			fmt.Fprintf(&workloads, "  - {name: s%d, image: s-%[1]d, replicas: 8}\n", i)
