@@ -26,12 +26,12 @@ func Plan(lab *stage.Lab) stage.Plan {
 	}
 	inTurn := newCase("drained-in-turn", 90*time.Second, drainInTurn)
 	inTurn.Patience = 6 * time.Minute // two windows, after a release and six drains
-	protected := stage.Case("protected", stage.Options{Limit: 100, Window: 90 * time.Second}, protectedStay, func(context.Context) (*stage.Lab, error) { return lab, nil })
+	protected := stage.Case("protected", stage.Options{Limit: 100, Window: protectedWindow}, protectedStay, func(context.Context) (*stage.Lab, error) { return lab, nil })
 	protected.Alone = true
-	protected.Patience = 8 * time.Minute // a window, then a minute until the next look, and 15 s for each move
+	protected.Patience = 8 * time.Minute // a sixth of a window, then a minute until the next look, and 15 s for each move
 	return stage.Plan{Machines: nodes, Cases: []suite.Case{
 		newCase("drained", 3*time.Minute, drainDeployment), newCase("drained-unaware", 3*time.Minute, drainUnaware),
-		newCase("drained-set", 3*time.Minute, drainStatefulSet), inTurn, protected, repeatedLoss(lab), newCase("killed", 3*time.Minute, killNode),
+		newCase("drained-set", time.Hour, drainStatefulSet), inTurn, protected, repeatedLoss(lab), newCase("killed", 3*time.Minute, killNode),
 	}}
 }
 
@@ -102,7 +102,8 @@ func drainUnaware(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	return nil
 }
 
-// drainStatefulSet drains the node with most pods of a StatefulSet.
+// drainStatefulSet drains the node with most pods of a StatefulSet. Pace cannot spread these again, so they share nodes only to
+// avoid a long wait, and never all share one.
 func drainStatefulSet(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	d, err := deployment(ctx, s)
 	if err != nil {
@@ -110,7 +111,7 @@ func drainStatefulSet(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 	}
 	w, err := releaseLastPulls(ctx, s, r, &appsv1.StatefulSet{ObjectMeta: d.ObjectMeta, Spec: appsv1.StatefulSetSpec{
 		Replicas: d.Spec.Replicas, Selector: d.Spec.Selector, Template: d.Spec.Template,
-	}}, 2)
+	}}, 3)
 	if err != nil {
 		return err
 	}

@@ -25,6 +25,8 @@ const (
 	unprotected  = "plain"
 	podsOfEach   = 4
 	nodesAtFirst = 2
+	// protectedWindow is above the ten minutes for which Pace packs pods that it cannot evict.
+	protectedWindow = 12 * time.Minute
 )
 
 // protections returns a pod template's edit for each kind of protection, by the name of its Deployment.
@@ -54,6 +56,7 @@ func protectedStay(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if err != nil {
 		return err
 	}
+	s.Host.SetLimit(0, 10*s.Options.Limit)
 	began := time.Now()
 	_, err = s.AwaitPods(ctx, unprotected, "the unprotected pods to have a node each", func(pods []corev1.Pod) bool {
 		return len(podsByNode(pods)) == podsOfEach

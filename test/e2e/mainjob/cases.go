@@ -180,7 +180,7 @@ func Plan(lab *stage.Lab) stage.Plan {
 	return stage.Plan{Cases: (&builder{lab: lab}).cases(), Helm: true}
 }
 
-// promised names the cases that no change may break. A rollout is paced. Near a limit pods go where
+// promised names the cases that no change may break. A rollout is paced. When quota is short, pods go where
 // their image is. People can work as usual while pods wait. A killed controller forgets nothing.
 // Without the controller nothing waits for ever, nor if a policy rejects releases. Uninstalling leaves nothing behind.
 // The API server refuses what the threat model says it does. Pods that wait for a volume or an init container cost

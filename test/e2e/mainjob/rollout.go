@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -49,12 +50,10 @@ func paced(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 // minNodes is the default of placement.minNodes: on how many nodes pods stand at least.
 const minNodes = 3
 
-// followingStage allows as many pulls as the pods need if they go where their image is. That is too
-// few for a pull on each node. One pull comes back every four minutes. From five minutes on Pace
-// would use only two nodes.
-var followingStage = stage.Options{Limit: 2*minNodes + stage.Nodes, Window: (2*minNodes + stage.Nodes) * 4 * time.Minute}
+// followingStage begins with one pull too few for a pull on each node. The wait for more is above every price of packing.
+var followingStage = stage.Options{Limit: minNodes, Window: time.Hour}
 
-// followTheImage starts two pods for each node, three times. They use three nodes, even if they
+// followTheImage starts two pods for each node, three times. With three pulls left they use three nodes, even if they
 // prefer separate nodes, as many charts say. They use all nodes only if they must be spread evenly.
 func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	like := &metav1.LabelSelector{MatchLabels: map[string]string{"app": "apart"}}
@@ -65,6 +64,7 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 				Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: like}}}}}
 	}
 	var wrong error
+	var limit int64
 	for _, w := range []struct {
 		app   string
 		edit  func(*corev1.PodSpec)
@@ -79,6 +79,11 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 			return err
 		}
 		w.edit(&d.Spec.Template.Spec)
+		limit += w.pulls
+		s.Host.SetLimit(0, limit)
+		if err := s.AwaitAccount(ctx, "the limit to be read", func(a v1alpha1.AccountStatus) bool { return a.Limit == limit }); err != nil {
+			return err
+		}
 		if err := s.Create(ctx, d); err != nil {
 			return err
 		}

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	// sharedNodes is on how many nodes pods stand near a limit, the default of placement.minNodes.
+	// sharedNodes is on how many nodes pods stand when only that many pulls are left, the default of placement.minNodes.
 	sharedNodes = 3
 	// twoANode is a CPU request. A node of the pool has room for two.
 	twoANode = "1800m"
@@ -33,7 +33,7 @@ const (
 	nearLimit = replacing + grown
 )
 
-// removable starts pods that prefer separate nodes. Near a limit they share nodes, which they fill.
+// removable starts pods that prefer separate nodes. On few pulls they share nodes, which they fill.
 // All but one end. Then Karpenter moves that one to a node which Pace did not choose, and removes
 // the others. After that it replaces this node, too.
 func removable(ctx context.Context, s *scene, r *suite.Report) error {
