@@ -73,8 +73,9 @@ chaos: ## a randomised fault campaign on the real cluster; SEED repeats one
 	$(GO) run ./test/chaos $(if $(SEED),-seed $(SEED))
 
 .PHONY: corpus
-corpus: ## a hundred ordinary days, simulated with and without Pace; DAYS=101-300 takes others
-	$(GO) run ./test/corpus $(if $(DAYS),-days $(DAYS))
+corpus: ## days of plain and of ordinary workloads, simulated with and without Pace; DAYS=201-400 takes others
+	$(GO) run ./test/corpus -days $(or $(DAYS),1-100)
+	$(GO) run ./test/corpus -ordinary $(or $(DAYS),1-192)
 
 .PHONY: vuln
 vuln: ## known vulnerabilities in the binaries; VULNDB=file://... for a copy of the database

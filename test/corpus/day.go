@@ -31,8 +31,8 @@ type event struct {
 	action string
 }
 
-// day returns the scenario for a seed: a cluster of 10 to 300 nodes with 5 to 60 services, and things that happen on an
-// ordinary day. budget is added to the PullBudget of the policy "pace".
+// day returns the scenario for a seed: a cluster of 10 to 300 nodes with 5 to 60 services, and things that happen on
+// any day. Its pods are plain: they have one image and no volume. budget is added to the PullBudget of the policy "pace".
 //
 // The day of a seed changes if this code draws more or fewer random numbers, or in another order.
 func day(seed int, budget string) string {
@@ -85,16 +85,11 @@ spec:
 }
 
 func drawLimit(r *random) limit {
-	all := 0
+	var weights []int
 	for _, l := range limits {
-		all += l.weight
+		weights = append(weights, l.weight)
 	}
-	drawn := r.float() * float64(all)
-	i := 0
-	for ; i < len(limits)-1 && drawn >= float64(limits[i].weight); i++ {
-		drawn -= float64(limits[i].weight)
-	}
-	return limits[i]
+	return limits[r.weighted(weights...)]
 }
 
 // drawReplicas returns the replicas of each service. room is how many pods the cluster has room for; it is nine tenths

@@ -1,14 +1,19 @@
-// Command corpus compares clusters with and without Pace. It simulates random but ordinary days twice: without Pace, and
-// with its defaults and new nodes held.
+// Command corpus compares clusters with and without Pace. It simulates random days twice: without Pace, and with its
+// defaults.
 //
 //	go run ./test/corpus [-days 1-100] [-worst 10] [-budget FIELDS] [-peers SIDE] [-keep DIR] [-v]
+//	go run ./test/corpus -ordinary 1-192 [-worst 10] [-keep DIR] [-v]
 //	go run ./test/corpus -odd 1-900 [-worst 10] [-keep DIR] [-v]
 //
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
 // it was ready, with Pace divided by without: 0.5 means twice as fast. If a promise is broken, it says which, and the
 // exit code is not 0. Promises about means need at least a hundred days.
 //
-// Pace is tuned on days 1 to 100. To see whether that also helps on other days, use -days 101-300.
+// The days of -days have plain pods and a registry that states its limit, and new nodes are held. Pace is tuned on days 1
+// to 100. To see whether that also helps on other days, use -days 101-300.
+//
+// With -ordinary the workloads have few replicas, sidecars and volumes, and the registry has one of eight troubles. Beside the
+// waits, it prints their price in spread, outages and restarts. Pace is tuned on days 1 to 192.
 //
 // With -odd the days are unusual: slow starts, hourly Jobs, DaemonSets that are replaced, nodes that come and go,
 // faults, others who use up the whole limit. It lists the days on which pods are ready later than without Pace, by the
@@ -38,13 +43,14 @@ import (
 
 // settings are those of the command line.
 type settings struct {
-	days    string
-	oddDays string
-	worst   uint
-	budget  string
-	peers   string
-	keep    string
-	verbose bool
+	days         string
+	ordinaryDays string
+	oddDays      string
+	worst        uint
+	budget       string
+	peers        string
+	keep         string
+	verbose      bool
 }
 
 func main() {
@@ -52,7 +58,8 @@ func main() {
 	defer stop()
 	s := settings{}
 	flag.StringVar(&s.days, "days", "1-100", "their `seeds`, as 12,101-300")
-	flag.StringVar(&s.oddDays, "odd", "", "take days that are unlike ordinary ones instead, by their `seeds`, as 1-900")
+	flag.StringVar(&s.ordinaryDays, "ordinary", "", "take days of ordinary workloads instead, by their `seeds`, as 1-192")
+	flag.StringVar(&s.oddDays, "odd", "", "take unusual days instead, by their `seeds`, as 1-900")
 	flag.UintVar(&s.worst, "worst", 10, "how many of the worst days to print")
 	flag.StringVar(&s.budget, "budget", "", "`fields` of the paced side's PullBudget, as 'reserve: {percent: 10}'")
 	flag.StringVar(&s.peers, "peers", "", "have nodes serve each other on a `side`: paced, or both")
@@ -93,7 +100,7 @@ func parseSeeds(text string) ([]int, error) {
 }
 
 func run(ctx context.Context, s settings) error {
-	seeds, err := parseSeeds(cmp.Or(s.oddDays, s.days))
+	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.oddDays, s.days))
 	if err != nil {
 		return fmt.Errorf("reading which days: %w", err)
 	}
@@ -101,6 +108,9 @@ func run(ctx context.Context, s settings) error {
 		if err := os.MkdirAll(s.keep, 0o755); err != nil {
 			return err
 		}
+	}
+	if s.ordinaryDays != "" {
+		return s.runOrdinary(ctx, seeds)
 	}
 	days, failed := s.compare(ctx, seeds)
 	if ctx.Err() != nil {
@@ -113,39 +123,63 @@ func run(ctx context.Context, s settings) error {
 	all := summarize(days, failed)
 	fmt.Print(table(days, s.worst))
 	fmt.Println(all)
-	if broken := all.brokenPromises(); len(broken) > 0 {
-		return errors.New(strings.Join(broken, "; "))
+	return errorOf(all.brokenPromises())
+}
+
+func (s settings) runOrdinary(ctx context.Context, seeds []int) error {
+	days, failed := simulateAll(ctx, seeds, s.verbose, s.ordinaryDay)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
 	}
-	return nil
+	all := summarizeOrdinary(days, failed)
+	fmt.Print(ordinaryTable(days, s.worst))
+	fmt.Println(all)
+	return errorOf(all.brokenPromises())
+}
+
+func errorOf(brokenPromises []string) error {
+	if len(brokenPromises) == 0 {
+		return nil
+	}
+	return errors.New(strings.Join(brokenPromises, "; "))
+}
+
+func (s settings) compare(ctx context.Context, seeds []int) (days []comparison, failed int) {
+	return simulateAll(ctx, seeds, s.verbose, s.day)
 }
 
 // progressEvery is the time between two messages about progress.
 const progressEvery = 10 * time.Second
 
-// compare simulates all days, one on each processor at a time. failed counts those that could not be simulated.
-func (s settings) compare(ctx context.Context, seeds []int) (days []comparison, failed int) {
+// simulateAll simulates days, one on each processor at a time, and returns them by seed. failed counts those that could not be
+// simulated.
+func simulateAll[Day fmt.Stringer](ctx context.Context, seeds []int, verbose bool, simulateDay func(context.Context, int) (Day, error)) (days []Day, failed int) {
+	seeds = slices.Compact(slices.Sorted(slices.Values(seeds)))
 	workers := runtime.GOMAXPROCS(0)
 	defer memory.Settle(&scenario.Spec{}, workers)() // a day needs only a few MB
-	next, lastProgress := make(chan int), time.Now()
+	next := make(chan int)
+	lastProgress := time.Now()
+	bySeed := map[int]Day{}
 	var mu sync.Mutex
 	var all sync.WaitGroup
 	for range workers {
 		all.Go(func() {
 			for seed := range next {
-				c, err := s.day(ctx, seed)
+				began := time.Now()
+				day, err := simulateDay(ctx, seed)
 				mu.Lock()
 				if err != nil {
 					failed++
 					fmt.Fprintf(os.Stderr, "day-%d: %v\n", seed, err)
 				} else {
-					days = append(days, c)
+					bySeed[seed] = day
 				}
-				if s.verbose && err == nil {
-					fmt.Fprintf(os.Stderr, "%s   in %.1f s\n", c, c.took.Seconds())
+				if verbose && err == nil {
+					fmt.Fprintf(os.Stderr, "%s   in %.1f s\n", day, time.Since(began).Seconds())
 				}
-				if !s.verbose && time.Since(lastProgress) > progressEvery {
+				if !verbose && time.Since(lastProgress) > progressEvery {
 					lastProgress = time.Now()
-					fmt.Fprintf(os.Stderr, "%d of %d days\n", len(days)+failed, len(seeds))
+					fmt.Fprintf(os.Stderr, "%d of %d days\n", len(bySeed)+failed, len(seeds))
 				}
 				mu.Unlock()
 			}
@@ -158,20 +192,38 @@ func (s settings) compare(ctx context.Context, seeds []int) (days []comparison, 
 	}
 	close(next)
 	all.Wait()
-	slices.SortFunc(days, func(a, b comparison) int { return a.seed - b.seed })
+	for _, seed := range seeds {
+		if day, simulated := bySeed[seed]; simulated {
+			days = append(days, day)
+		}
+	}
 	return days, failed
 }
 
-// day simulates one day, and writes its scenario to a file if -keep is set.
+// keepScenario writes the scenario of a day to a file if -keep is set.
+func (s settings) keepScenario(seed int, text string) error {
+	if s.keep == "" {
+		return nil
+	}
+	return os.WriteFile(filepath.Join(s.keep, fmt.Sprintf("day-%d.yaml", seed)), []byte(text), 0o644)
+}
+
+func (s settings) ordinaryDay(ctx context.Context, seed int) (ordinaryResult, error) {
+	d := newOrdinaryDay(seed, false)
+	if err := s.keepScenario(seed, d.scenario()); err != nil {
+		return ordinaryResult{}, err
+	}
+	return compareOrdinary(ctx, d)
+}
+
+// day simulates one plain or odd day.
 func (s settings) day(ctx context.Context, seed int) (comparison, error) {
 	text := day(seed, s.budget)
 	if s.oddDays != "" {
 		text = oddDay(seed, uint64(seed))
 	}
-	if s.keep != "" {
-		if err := os.WriteFile(filepath.Join(s.keep, fmt.Sprintf("day-%d.yaml", seed)), []byte(text), 0o644); err != nil {
-			return comparison{}, err
-		}
+	if err := s.keepScenario(seed, text); err != nil {
+		return comparison{}, err
 	}
 	const peers = "  mirrors: [{name: peers, for: [hub], peers: true}]\n"
 	switch {

@@ -32,12 +32,10 @@ type comparison struct {
 	peersAlone bool
 	// tooFewNodes has workloads that end on too few nodes.
 	tooFewNodes []string
-	took        time.Duration
 }
 
 // compare simulates a day without and with Pace. The two scenarios may differ, for example in mirrors.
 func compare(ctx context.Context, seed int, alone, paced string) (comparison, error) {
-	began := time.Now()
 	ctx, cancel := context.WithTimeoutCause(ctx, timeLimit, fmt.Errorf("it takes longer than %s", timeLimit))
 	defer cancel()
 	s, r, err := simulated(ctx, paced)
@@ -56,7 +54,6 @@ func compare(ctx context.Context, seed int, alone, paced string) (comparison, er
 	c.last = (c.waited(pacedReady.Max) + graceSeconds) / (c.waited(aloneReady.Max) + graceSeconds)
 	c.mean = (c.waited(pacedReady.Mean) + graceSeconds) / (c.waited(aloneReady.Mean) + graceSeconds)
 	c.tooFewNodes = tooFewNodes(&s.Spec, c.alone, c.paced)
-	c.took = time.Since(began)
 	return c, nil
 }
 

@@ -78,6 +78,28 @@ func (r *random) float() float64 {
 
 func (r *random) uniform(from, to float64) float64 { return from + float64((to-from)*r.float()) }
 
+// logUniform draws a whole number whose logarithm is uniform.
+func (r *random) logUniform(from, to float64) int {
+	return int(math.Exp(r.uniform(math.Log(from), math.Log(to))))
+}
+
+// weighted draws the index of a weight, as choices does in Python.
+func (r *random) weighted(weights ...int) int {
+	total := 0
+	for _, w := range weights {
+		total += w
+	}
+	drawn := r.float() * float64(total)
+	sum := 0
+	for i, w := range weights {
+		sum += w
+		if drawn < float64(sum) {
+			return i
+		}
+	}
+	return len(weights) - 1
+}
+
 func (r *random) gauss(mean, deviation float64) float64 {
 	if r.spare != nil {
 		z := *r.spare

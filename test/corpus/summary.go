@@ -63,7 +63,7 @@ func summarize(days []comparison, failed int) summary {
 }
 
 // geometric returns the geometric mean of a value of each day.
-func geometric(days []comparison, value func(comparison) float64) float64 {
+func geometric[Day any](days []Day, value func(Day) float64) float64 {
 	logs := 0.0
 	for _, c := range days {
 		logs += math.Log(value(c))

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"testing"
+
+	"github.com/pullpace/pace/simulate/report"
+)
+
+// The hash is that of the same days made with Python's random module.
+func TestOrdinaryDaysAreThoseOfTheirSeeds(t *testing.T) {
+	t.Parallel()
+	h := sha256.New()
+	for seed := 1; seed <= 192; seed++ {
+		h.Write([]byte(newOrdinaryDay(seed, false).scenario()))
+		h.Write([]byte(newOrdinaryDay(seed, true).scenario()))
+	}
+	const want = "3fa286d44eb673c337dd3e135a44cf4d36fb65a1c20eab7dcb62fa18b9d7df81"
+	if got := hex.EncodeToString(h.Sum(nil)); got != want {
+		t.Errorf("the ordinary days of seeds 1 to 192 have changed: sha256 %s, want %s", got, want)
+	}
+}
+
+func TestAServiceIsChargedOnlyWhatPaceAdded(t *testing.T) {
+	t.Parallel()
+	alone := report.Workload{Restarts: 3, CrowdedSeconds: 100, LowestAvailability: 0.5}
+	down := report.Workload{Restarts: 5, CrowdedSeconds: 1001}
+	for name, c := range map[string]struct {
+		alone, paced report.Workload
+		want         price
+	}{
+		"the same":           {alone, alone, price{services: 1}},
+		"down either way":    {down, down, price{services: 1}},
+		"worse with Pace":    {alone, down, price{services: 1, packed: 1, outages: 1, restarts: 2}},
+		"better with Pace":   {down, alone, price{services: 1, saved: 1, restarts: -2}},
+		"packed for a while": {alone, report.Workload{Restarts: 3, CrowdedSeconds: 1000, LowestAvailability: 0.5}, price{services: 1}},
+	} {
+		if got := priceOfService(c.alone, c.paced); got != c.want {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+func TestABrokenPromiseOfOrdinaryDaysIsSaid(t *testing.T) {
+	t.Parallel()
+	round := func(r ordinaryResult) []ordinaryResult { return slices.Repeat([]ordinaryResult{r}, minOrdinaryDays) }
+	for name, c := range map[string]struct {
+		days []ordinaryResult
+		want int
+	}{
+		"kept":              {days: round(ordinaryResult{hit: true, mean: 0.5, last: 1, price: price{services: 10, packed: 1}})},
+		"too few for means": {days: []ordinaryResult{{hit: true, mean: 1, last: 1}}},
+		"slower":            {days: []ordinaryResult{{mean: 1, last: 1.21}}, want: 1},
+		"not sooner":        {days: round(ordinaryResult{hit: true, mean: 0.51, last: 1}), want: 1},
+		"throttled":         {days: round(ordinaryResult{hit: true, mean: 0.5, last: 1, throttledAlone: 4, throttledPaced: 1}), want: 1},
+		"packed":            {days: round(ordinaryResult{hit: true, mean: 0.5, last: 1, price: price{services: 9, packed: 1}}), want: 1},
+		"down more often":   {days: round(ordinaryResult{mean: 1, last: 1, price: price{outages: 1}}), want: 1},
+		"packed when calm":  {days: round(ordinaryResult{mean: 1, last: 1, price: price{services: 99, packed: 1}}), want: 1},
+		"restarts for none": {days: round(ordinaryResult{mean: 1, last: 1, price: price{restarts: 3}}), want: 1},
+	} {
+		if broken := summarizeOrdinary(c.days, 0).brokenPromises(); len(broken) != c.want {
+			t.Errorf("%s: %d promises are broken, want %d: %q", name, len(broken), c.want, broken)
+		}
+	}
+}
