@@ -29,6 +29,9 @@ type account struct {
 	// lastDrip is when a pod was last released although there was no quota for it, nextDrip when the next may be.
 	lastDrip, nextDrip time.Time
 
+	// workloadPulledAt is when the last pull began that was no pre-pull.
+	workloadPulledAt time.Time
+
 	pulls        []*pull    // in no order
 	lastPulled   []Pulled   // the oldest first
 	pullingNodes int        // on how many nodes a kubelet has announced a pull from it

@@ -48,6 +48,9 @@ func (t *pullTracker) begin(now time.Time, key pullKey, first *pod) *pull {
 	}
 	running.pods = running.firstPod[:0]
 	running.link()
+	if g := first.group.Get(); g != nil && !g.prePulls() && !running.wasPresent {
+		key.account.workloadPulledAt = now
+	}
 	ensure(t.cluster.pullingNodes, imageAccount{key.image, key.account}).Add(key.node.index)
 	return running
 }

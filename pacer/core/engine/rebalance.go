@@ -95,7 +95,7 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 		if g.Follow == nil {
 			continue
 		}
-		if g.Follow.Spare && wantsSpare && spare.mayPay(s, g, partsForSpare) {
+		if g.Follow.Spare && wantsSpare && !pulledLately(s, g) && spare.mayPay(s, g, partsForSpare) {
 			d.count(g)
 			wishes = append(wishes, d.wishForSpare())
 		}
@@ -143,6 +143,16 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 	}
 	slices.SortStableFunc(crowded, func(a, b Crowded) int { return cmp.Compare(b.Fullest*a.Pods, a.Fullest*b.Pods) })
 	return spare.grant(wishes), crowded
+}
+
+// spareAfterPulls is how long spare copies wait after a workload's pull. More pods often follow, and by default a kubelet would
+// pull their images only after the copy.
+const spareAfterPulls = 2 * time.Minute
+
+// pulledLately reports whether any workload has just pulled from an account of a group, held or not.
+func pulledLately(s *snapshot, g *group) bool {
+	lately := func(a *account) bool { return s.now.Sub(a.workloadPulledAt) < spareAfterPulls }
+	return slices.ContainsFunc(s.cluster.uses(g), func(u use) bool { return slices.ContainsFunc(u.accounts, lately) })
 }
 
 // wishForSpare asks for so many nodes that any one can be lost.
