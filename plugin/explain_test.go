@@ -138,7 +138,7 @@ func TestExplainFailingPulls(t *testing.T) {
 	waits := heldPod("web-1", "web")
 	waits.Status.Conditions[0].Reason = "BreakerOpen"
 	fails := heldPod("api-5", "api")
-	fails.Status.Conditions[0].Reason, fails.Status.Conditions[0].Message = "ImageFailing", "docker.io/acme/api:1: the pulls of 5 of 6 pods failed (NotFound)"
+	fails.Status.Conditions[0].Reason, fails.Status.Conditions[0].Message = "ImageFailing", "docker.io/acme/api:1: pulls fail (NotFound), starting with 5 of 6 pods"
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(pausedAccount("a pull was throttled (429)"), lost, event, waits, fails,
 		failingPod("api-1", "api", "ErrImagePull", missing), failingPod("api-2", "api", "ErrImagePull", missing),
 		failingPod("api-4", "api", "ErrImagePull", "429 Too Many Requests"))...)
@@ -150,7 +150,7 @@ func TestExplainFailingPulls(t *testing.T) {
 		"its throttle":          {"pod/api-4", []string{"a pull FAILS: Throttled", "docker.io/anonymous is open until 14:10:40: a pull was throttled (429)", "releases one pod as a trial"}},
 		"a cause that was lost": {"pod/api-3", []string{"a pull FAILS: WrongPlatform", "no match for platform"}},
 		"a held pod":            {"pod/web-1", []string{"HELD 20m  BreakerOpen", "docker.io/anonymous is open until 14:10:40", "releases one pod as a trial"}},
-		"a workload":            {"deploy/api", []string{"HELD", "ImageFailing", "the pulls of 5 of 6 pods failed (NotFound)", "NotFound  docker.io/acme/api:1  2 pods", "Throttled (Unsaid)  docker.io/acme/api:1  1 pod"}},
+		"a workload":            {"deploy/api", []string{"HELD", "ImageFailing", "pulls fail (NotFound), starting with 5 of 6 pods", "NotFound  docker.io/acme/api:1  2 pods", "Throttled (Unsaid)  docker.io/acme/api:1  1 pod"}},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
@@ -60,6 +61,22 @@ const reasonPackedUntilRollout core.Reason = "PackedUntilRollout"
 // warnAgainAfter is how long one warning stands for all pods of a group. The API server keeps an Event that long.
 const warnAgainAfter = time.Hour
 
+// workloadOf returns the object on which a pod's owner looks for Events. Pace does not watch StatefulSets, but the pod's reference
+// is enough to address one.
+func (a *announcer) workloadOf(ctx context.Context, pod *corev1.Pod) client.Object {
+	if workload, _ := status.Find(ctx, a.client, a.tracker, kube.OwnerOf(pod)); workload != nil {
+		return workload
+	}
+	owner := metav1.GetControllerOf(pod)
+	if owner == nil {
+		return pod
+	}
+	return &metav1.PartialObjectMetadata{
+		TypeMeta:   metav1.TypeMeta{APIVersion: owner.APIVersion, Kind: owner.Kind},
+		ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: owner.Name, UID: owner.UID},
+	}
+}
+
 // warnOfLastingPacking tells the owner of a workload that its pods share a node, and stay there.
 func (a *announcer) warnOfLastingPacking(ctx context.Context, now time.Time, s *start) {
 	pod, isPod := s.object.(*corev1.Pod)
@@ -71,11 +88,7 @@ func (a *announcer) warnOfLastingPacking(ctx context.Context, now time.Time, s *
 		return
 	}
 	a.warnedAt[s.release.Group] = now
-	told := s.object
-	if workload, _ := status.Find(ctx, a.client, a.tracker, kube.OwnerOf(pod)); workload != nil {
-		told = workload
-	}
-	a.say(told, corev1.EventTypeWarning, reasonPackedUntilRollout, wording.Event(fmt.Sprintf(
+	a.say(a.workloadOf(ctx, pod), corev1.EventTypeWarning, reasonPackedUntilRollout, wording.Event(fmt.Sprintf(
 		"Several pods share node %s to avoid a long wait for the registry. Pace cannot evict them, so they stay there until the next rollout. To forbid this, set the annotation %s: %s",
 		s.release.Node, v1alpha1.AnnotationPack, v1alpha1.AnnotationPackNever)))
 }

@@ -59,7 +59,7 @@ func TestEveryTransitionOfABreakerIsTold(t *testing.T) {
 	}{
 		{feedback.View{State: feedback.OK}, nil},
 		{feedback.View{State: feedback.Paused, Cause: cause, Until: until, Opened: 1},
-			[]string{"Warning BreakerOpen docker.io/anonymous: paused: a pull was throttled (429); Pace tries again at 12:00:30 UTC or later", "pod shop/web-v1-1: 429 Too Many Requests toomanyrequests: You have reached your pull rate limit?[2J"}},
+			[]string{"Warning BreakerOpen docker.io/anonymous: paused: a pull was throttled (429); Pace tries again once a probe succeeds, and not before 12:00:30 UTC", "pod shop/web-v1-1: 429 Too Many Requests toomanyrequests: You have reached your pull rate limit?[2J"}},
 		{feedback.View{State: feedback.Paused, Cause: cause, Until: until, Opened: 1}, nil},
 		{feedback.View{State: feedback.Trying, Cause: cause, Opened: 1}, []string{"Normal BreakerTrying docker.io/anonymous: ", "one pod"}},
 		{feedback.View{State: feedback.Paused, Cause: cause, Opened: 2}, []string{"Warning BreakerOpen", "retries after the next probe"}},
@@ -122,7 +122,7 @@ func TestAWorkloadIsToldThatItsImageFails(t *testing.T) {
 	if len(said) != 2 {
 		t.Fatalf("%d Events for two pods that fail, want one on the workload and one on the node: %q", len(said), said)
 	}
-	for _, part := range []string{"Warning ImageFailing no more pods of revision v1 start", "docker.io/acme/web:1", "the pulls of 5 of 6 pods failed (NotFound)",
+	for _, part := range []string{"Warning ImageFailing no more pods of revision v1 start", "docker.io/acme/web:1", "pulls fail (NotFound), starting with 5 of 6 pods",
 		feedback.NotFound.Info().Remedy, noSuch} {
 		if !strings.Contains(said[0], part) {
 			t.Errorf("Event %q does not say %q", said[0], part)
@@ -155,7 +155,7 @@ func TestAHoldSaysWhichFailuresCausedIt(t *testing.T) {
 	d.Failing = []engine.Failing{{Workload: "Deployment/shop/web", Revision: "v1", View: feedback.View{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.NotFound, Failed: 5, Pods: 6}}}}
 	cases := map[core.Reason][]string{
 		core.BreakerOpen:      {"the circuit breaker of docker.io/anonymous is open: a pull was throttled (429); Pace probes the registry, releases one pod"},
-		core.ImageFailing:     {"docker.io/acme/web:1: the pulls of 5 of 6 pods failed (NotFound)", feedback.NotFound.Info().Remedy, noSuch},
+		core.ImageFailing:     {"docker.io/acme/web:1: pulls fail (NotFound), starting with 5 of 6 pods", feedback.NotFound.Info().Remedy, noSuch},
 		core.WaitingForBudget: {"Docker Hub's rate limit is exhausted; needed: up to 1 pull for 1 pod"},
 	}
 	for reason, want := range cases {

@@ -207,7 +207,7 @@ func flowingCondition(accounts []v1alpha1.AccountStatus) metav1.Condition {
 		case b.Cause == string(core.Paused):
 			reason, message = core.Paused, wording.Reason(core.Paused)
 		case b.Until != nil:
-			message += "; Pace tries again at " + b.Until.UTC().Format(time.RFC3339) + " or later"
+			message += "; Pace tries again once a probe succeeds, and not before " + b.Until.UTC().Format(time.RFC3339)
 		}
 		return newCondition("Flowing", "False", reason, a.Account+": "+message)
 	}

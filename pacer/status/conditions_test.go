@@ -68,7 +68,7 @@ func TestFlowingSaysUntilWhen(t *testing.T) {
 	}{
 		"never asked":          {nil, "True", "OK", "as the quota allows"},
 		"ok":                   {&v1alpha1.BreakerStatus{State: "ok"}, "True", "OK", "as the quota allows"},
-		"paused by a 429":      {&v1alpha1.BreakerStatus{State: "paused", Cause: "a pull was throttled (429)", Until: until}, "False", core.BreakerOpen, "docker.io/x: paused: a pull was throttled (429); Pace tries again at 2026-03-01T12:01:00Z or later"},
+		"paused by a 429":      {&v1alpha1.BreakerStatus{State: "paused", Cause: "a pull was throttled (429)", Until: until}, "False", core.BreakerOpen, "docker.io/x: paused: a pull was throttled (429); Pace tries again once a probe succeeds, and not before 2026-03-01T12:01:00Z"},
 		"trying one":           {&v1alpha1.BreakerStatus{State: "trying one", Cause: "a pull was throttled (429)"}, "False", core.BreakerOpen, "docker.io/x: trying one: a pull was throttled (429)"},
 		"for an unknown cause": {&v1alpha1.BreakerStatus{State: "paused"}, "False", core.BreakerOpen, "docker.io/x: paused: pulls are failing"},
 		"paused by a person":   {&v1alpha1.BreakerStatus{State: "paused", Cause: "Paused"}, "False", core.Paused, "docker.io/x: a user paused it"},

@@ -426,7 +426,7 @@ func PausedBy(v feedback.View) string {
 	if v.Until.IsZero() {
 		return text + "; Pace retries after the next probe"
 	}
-	return text + "; Pace tries again at " + v.Until.UTC().Format(time.TimeOnly) + " UTC or later"
+	return text + "; Pace tries again once a probe succeeds, and not before " + v.Until.UTC().Format(time.TimeOnly) + " UTC"
 }
 
 // Newest returns the matching pull that failed last, or nil.

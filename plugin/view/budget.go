@@ -336,9 +336,13 @@ func (b Budget) state(c Controller, st Style) accountState {
 	return state(b.Grade, warn, "")
 }
 
-// openUntil returns "open until 14:11:00: CAUSE".
+// openUntil returns "open until 14:11:00: CAUSE". After its back-off, a circuit breaker still waits for the registry's answer.
 func (b Breaker) openUntil(st Style) string {
-	return "open until " + cmp.Or(when(!b.Until.IsZero(), st.clock(b.Until)), "the next probe") + ": " + b.Cause
+	until := "a probe succeeds"
+	if b.Until.After(st.Now) {
+		until = st.clock(b.Until)
+	}
+	return "open until " + until + ": " + b.Cause
 }
 
 // BudgetSpent explains each account: who used it, when, and whether supply keeps up with demand.

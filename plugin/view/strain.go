@@ -68,7 +68,7 @@ func (b Budget) trouble(st Style) string {
 	}
 	switch {
 	case b.Down():
-		return fmt.Sprintf("%s is down or unreachable: pulls are failing (%s).", name, b.Breaker.Class)
+		return fmt.Sprintf("%s is down or unreachable: pulls are failing (%s).", name, feedback.Class(b.Breaker.Class).Label())
 	case strain == feedback.StrainThrottled:
 		return fmt.Sprintf("Pulls from %s are being throttled (429)%s.", name, seen)
 	case b.Breaker.Class == string(feedback.Throttled):

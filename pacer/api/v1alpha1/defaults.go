@@ -25,7 +25,7 @@ func Defaults() []Default {
 		{"maxHold", "24h (class ci: 2m)"},
 		{"maxGatedPerNamespace", "10000"},
 		{"deleteFirst", "SurgeOnly (or Pause, Never)"},
-		{"placement", "follow Auto (near a rate limit, pods prefer nodes that have their image; or Never), minNodes 3"},
+		{"placement", "follow Auto (pods share nodes that have their image if that saves a wait; or Never), minNodes 3"},
 		{"waves", "by Node, size 0 (the quota decides), canary 0"},
 		{"nodes", "hold false, size 0, maxHold 10m"},
 		{"pauseOn", "failureRate 20 %, minPods 5, window 2m, resumeBelow 5 %"},

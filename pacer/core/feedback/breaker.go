@@ -286,13 +286,13 @@ func (c Cause) String() string {
 	case c.Class == "":
 		return ""
 	case c.Pods > 0:
-		return fmt.Sprintf("the pulls of %d of %d pods failed (%s)", c.Failed, c.Pods, c.Class)
+		return fmt.Sprintf("pulls fail (%s), starting with %d of %d pods", c.Class.Label(), c.Failed, c.Pods)
 	case c.Head:
 		return "a probe was throttled (429)"
 	case c.Class == Throttled:
 		return "a pull was throttled (429)"
 	}
-	return fmt.Sprintf("a pull failed (%s)", c.Class)
+	return fmt.Sprintf("a pull failed (%s)", c.Class.Label())
 }
 
 // Kept is the part of a breaker that must survive a restart.

@@ -155,3 +155,11 @@ func (c Class) info() ClassInfo {
 	}
 	return infos[i]
 }
+
+// Label names a class in a sentence. The name Reset alone would mislead where the registry answers 503.
+func (c Class) Label() string {
+	if c == Reset {
+		return "Reset: a 5xx error or a closed connection"
+	}
+	return string(c)
+}

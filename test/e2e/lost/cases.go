@@ -111,8 +111,12 @@ func drainStatefulSet(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 	}
 	w, err := releaseLastPulls(ctx, s, r, &appsv1.StatefulSet{ObjectMeta: d.ObjectMeta, Spec: appsv1.StatefulSetSpec{
 		Replicas: d.Spec.Replicas, Selector: d.Spec.Selector, Template: d.Spec.Template,
-	}}, 3)
+	}}, 2)
 	if err != nil {
+		return err
+	}
+	warnings := s.Kubectl(ctx, "get", "events", "-n", s.Name, "--field-selector", "involvedObject.kind=StatefulSet,type=Warning")
+	if err := warnings.Tells(0, "PackedUntilRollout"); err != nil {
 		return err
 	}
 	return w.drain(ctx)
