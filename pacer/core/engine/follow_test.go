@@ -109,6 +109,31 @@ func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 	}
 }
 
+// Three units are left, and the image may have two manifests. Until that is known only one node can pull, but the pods must
+// not all join it: the image has one manifest, and three nodes can pull.
+func TestAGuessedPriceCostsNoNodes(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 3, 15, 30)
+	m.observe(Event{Group: &Group{
+		ID: "web", Workload: "web", Class: core.ClassRollout, Pool: "all",
+		Images: []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}}},
+		Follow: &Follow{MinNodes: 3, Rebalance: true},
+	}})
+	for range 8 {
+		m.create("web")
+	}
+	first, _ := sentTo(m.decide(), "web")
+	if counts := slices.Collect(maps.Values(first)); len(counts) != 1 || counts[0] > 4 {
+		t.Fatalf("pods go to %v, want at most half of them on one node", first)
+	}
+	m.observe(Event{Shape: &ImageShape{Image: "web", Manifests: 1}})
+	then, _ := sentTo(m.decide(), "web")
+	maps.Copy(then, first)
+	if len(then) < 2 {
+		t.Errorf("pods go to %v once the price is known, want more nodes", then)
+	}
+}
+
 // A pod that finds its images on a node goes there, even while pulls are refused.
 func TestWhatNeedsNoPullGoesWhilePullsAreRefused(t *testing.T) {
 	t.Parallel()

@@ -47,6 +47,21 @@ func (t *turn) seldomCharged(c *candidate, a *account) bool {
 	})
 }
 
+// mayCostLess reports whether a candidate's pulls are reserved at a guessed price, so that the next probe may free units for more.
+//
+// Example: 3 units are left, and an unknown image may have two manifests. The first node reserves 2 units, and a second node seems
+// an hour away. Seconds later the pull turns out to cost 1, and two more nodes can pull.
+func (t *turn) mayCostLess(c *candidate) bool {
+	return slices.ContainsFunc(c.charges, func(charge charge) bool {
+		a := t.snapshot.of(charge.account)
+		if charge.ask.Price <= 1 || t.snapshot.prices.isSure(charge.ask.Image, charge.account) || t.snapshot.evidenceOf(a) != statedLimit {
+			return false
+		}
+		books := a.ledger.Books(t.now, a.demand)
+		return books.Remaining > 0 && books.Reserved+a.used > 0
+	})
+}
+
 // waitingPod is a pod that waits for the pull of an image.
 type waitingPod struct {
 	pod   *pod

@@ -117,7 +117,7 @@ func (p *placement) worthWaitingNoMore(c *candidate, together int) bool {
 	} else if waitsForSupply {
 		t.wakeAt(until)
 	}
-	return waitsForSupply && t.gain(c) > price
+	return waitsForSupply && t.gain(c) > price && !t.mayCostLess(c)
 }
 
 // fillWarmSeats releases pods to nodes where they cause no pull, and keeps back one pod for each missing node. opensAt says

@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -81,9 +80,6 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 		w.edit(&d.Spec.Template.Spec)
 		limit += w.pulls
 		s.Host.SetLimit(0, limit)
-		if err := s.AwaitAccount(ctx, "the limit to be read", func(a v1alpha1.AccountStatus) bool { return a.Limit == limit }); err != nil {
-			return err
-		}
 		if err := s.Create(ctx, d); err != nil {
 			return err
 		}
