@@ -132,7 +132,7 @@ func (s settings) runOrdinary(ctx context.Context, seeds []int) error {
 		return context.Cause(ctx)
 	}
 	all := summarizeOrdinary(days, failed)
-	fmt.Print(ordinaryTable(days, s.worst))
+	fmt.Print(ordinaryTable(days, s.worst), troubleTable(days))
 	fmt.Println(all)
 	return errorOf(all.brokenPromises())
 }

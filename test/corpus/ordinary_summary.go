@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -49,8 +50,9 @@ func priceOfService(alone, paced report.Workload) price {
 
 // ordinaryResult is an ordinary day with Pace beside the same day without it.
 type ordinaryResult struct {
-	seed  int
-	story string
+	seed    int
+	story   string
+	trouble trouble
 	// hit says that pods without Pace wait half as long again as on the same day without trouble.
 	hit bool
 	// mean and last are the waits of pods with Pace, divided by those without.
@@ -84,6 +86,7 @@ func compareOrdinary(ctx context.Context, d *ordinaryDay) (ordinaryResult, error
 	r := ordinaryResult{
 		seed:           d.seed,
 		story:          fmt.Sprintf("%-9s %-7s %-7s", d.template, d.trouble, d.occasion),
+		trouble:        d.trouble,
 		hit:            wait(alone.PodReadySeconds.Mean) > 1.5*wait(untroubled.Policies[0].PodReadySeconds.Mean),
 		mean:           wait(paced.PodReadySeconds.Mean) / wait(alone.PodReadySeconds.Mean),
 		last:           wait(paced.PodReadySeconds.Max) / wait(alone.PodReadySeconds.Max),
@@ -145,6 +148,21 @@ func totalsOf(days []ordinaryResult) ordinaryTotals {
 func (t ordinaryTotals) figures(prefix string) string {
 	return fmt.Sprintf("%[1]s_days=%[2]d %[1]s_wait=%.2[3]f %[1]s_last=%.2[4]f %[1]s_refused=%.2[5]f %[1]s_packed=%[6]d %[1]s_outages=%[7]d %[1]s_saved=%[8]d %[1]s_of=%[9]d %[1]s_restarts=%[10]d",
 		prefix, t.days, t.mean, t.last, t.throttled, t.price.packed, t.price.outages, t.price.saved, t.price.services, t.price.restarts)
+}
+
+// troubleTable sums up the days on which the registry delays pods, for each kind of trouble.
+func troubleTable(days []ordinaryResult) string {
+	byTrouble := map[trouble][]ordinaryResult{}
+	for _, r := range days {
+		if r.hit {
+			byTrouble[r.trouble] = append(byTrouble[r.trouble], r)
+		}
+	}
+	var b strings.Builder
+	for _, t := range slices.Sorted(maps.Keys(byTrouble)) {
+		fmt.Fprintf(&b, "%-7s %s\n", t, totalsOf(byTrouble[t]).figures("hit"))
+	}
+	return b.String()
 }
 
 // Pace promises this for ordinary days. The totals are those of the README, and need a full round of days: eight troubles and six

@@ -26,14 +26,14 @@ func cost(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		return fmt.Errorf("one cold pod on each of %d nodes was priced at %s, want a single number", stage.Nodes, exact)
 	}
 	r.Note("exact", exact)
-	// Four pods that may share nodes go to three, the default of minNodes.
+	// The quota covers a pull on each node, so the scheduler chooses, and four pods may need one to four pulls.
 	free, err := priceAndRollOut(ctx, s, "free", false)
 	if err != nil {
 		return err
 	}
 	r.Note("free", free)
-	if free.Min != 3 || free.Max != 3 {
-		return fmt.Errorf("4 pods that may share nodes were priced at %s, want 3", free)
+	if free.Min != 1 || free.Max != stage.Nodes {
+		return fmt.Errorf("4 pods that may share nodes were priced at %s, want 1 to %d", free, stage.Nodes)
 	}
 	// Each node asks for an index and a manifest. This registry counts both, but Pace cannot know
 	// that before it has seen it.
