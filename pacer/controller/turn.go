@@ -43,6 +43,8 @@ type Turn struct {
 	clock   clock.PassiveClock
 	metrics *metrics.Metrics
 	engines *engines
+	// debounce is how long the last decision wants changes to be collected.
+	debounce time.Duration
 
 	// These observe.
 	cache      cache.Cache
@@ -144,7 +146,7 @@ func (t *Turn) wait(ctx context.Context, next time.Time) bool {
 	case <-t.feed.signal:
 		select {
 		case <-ctx.Done():
-		case <-time.After(engine.TurnDebounce):
+		case <-time.After(max(t.debounce, engine.TurnDebounce)):
 		}
 	}
 	return ctx.Err() == nil
@@ -189,6 +191,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	now := began
 	t.observe(ctx, now)
 	d := t.engines.acting.Decide(now)
+	t.debounce = d.Debounce()
 	acted := actor{ctx: ctx, turn: t}
 	intake.CarryOut(d, &acted)
 	released := acted.released

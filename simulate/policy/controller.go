@@ -65,7 +65,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 		policy.Placement = v1alpha1.InstalledPlacement()
 	}
 	policy.Default()
-	f := &feed{spec: spec, index: index, policy: policy, enforce: policy.Mode == v1alpha1.Enforce}
+	f := &feed{spec: spec, index: index, policy: policy, enforce: policy.Mode == v1alpha1.Enforce, debounce: engine.TurnDebounce}
 	if len(spec.Clusters) > 0 {
 		f.cluster = spec.Clusters[index]
 	}

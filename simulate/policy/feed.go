@@ -38,6 +38,7 @@ type feed struct {
 	pullNews []engine.Event    // answers of registries and failed pulls: told last
 
 	signalled bool          // something changed since the last turn
+	debounce  time.Duration // how long a turn waits for more changes
 	turnAt    time.Duration // the next turn
 	timer     int32         // starts the next turn; timers with other numbers are out of date
 	writtenAt time.Duration // when the last write of a turn will be done
@@ -68,7 +69,7 @@ func (f *feed) signal() {
 		return
 	}
 	f.signalled = true
-	f.wakeAt(max(f.world.Now()+engine.TurnDebounce, f.writtenAt))
+	f.wakeAt(max(f.world.Now()+f.debounce, f.writtenAt))
 }
 
 // wakeAt sets the timer of the next turn. Timers of all clusters share one number: those of cluster 3 are 3, 19, 35 ...

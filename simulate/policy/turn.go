@@ -142,6 +142,7 @@ func preferredNodes(r engine.Release) []model.NodeID {
 func (c *controller) finish(d engine.Decision, released bool) {
 	now := c.world.Now()
 	c.signalled = false
+	c.debounce = d.Debounce()
 	c.offerHeadroom(d)
 	c.admission.passes.Booked(clock(now).Add(-intake.BookedWithin))
 	next := c.workloads.restoreBounds()
@@ -167,7 +168,7 @@ func (c *controller) finish(d engine.Decision, released bool) {
 		next = now
 	}
 	if next != never {
-		c.wakeAt(max(next, now+engine.TurnDebounce, c.writtenAt))
+		c.wakeAt(max(next, now+c.debounce, c.writtenAt))
 	}
 }
 

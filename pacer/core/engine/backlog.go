@@ -12,10 +12,13 @@ import (
 // the turn counts and explains them, and looks for no nodes.
 //
 // Example: 2,000 workloads of a namespace wait for a first pull, and 3 units are free. Each needs a unit, so only the first 4
-// in the order of release can change. The turn plans 67 of them, and 1,933 are backlog.
+// in the order of release can change. The turn plans 35 of them, and 1,965 are backlog.
 
 // plannedBeyondQuota is how many more groups of a queue are planned than there are free units.
-const plannedBeyondQuota = 64
+const plannedBeyondQuota = 32
+
+// mostWithoutBacklog is how many groups may wait in all before a turn saves itself that work.
+const mostWithoutBacklog = 64
 
 // backlogged is a group in the backlog.
 type backlogged struct {
@@ -43,7 +46,7 @@ type queueKey struct {
 // the backlog by rank. It overwrites waiting, and reuses the memory of backlog.
 func (s *snapshot) splitBacklog(waiting []*group, backlog []backlogged) ([]*group, []backlogged) {
 	backlog = backlog[:0]
-	if len(waiting) <= plannedBeyondQuota {
+	if len(waiting) <= mostWithoutBacklog {
 		return waiting, backlog
 	}
 	planned := waiting[:0]

@@ -14,6 +14,20 @@ const (
 	TurnIdle     = 5 * time.Second
 )
 
+// A turn looks at every group that waits, which takes the controller about 12 µs each. A pause that grows with their number
+// keeps a backlog of hours from occupying it.
+const (
+	debouncePerHold = 250 * time.Microsecond
+	longestDebounce = 500 * time.Millisecond
+)
+
+// Debounce returns how long the next turn collects changes.
+//
+// Example: while up to 200 groups wait it is 50 ms. While 1,000 wait it is 250 ms, and turns take a twentieth of the time.
+func (d *Decision) Debounce() time.Duration {
+	return min(max(time.Duration(len(d.Holds))*debouncePerHold, TurnDebounce), longestDebounce)
+}
+
 // SparedAfter is how long after its last pod went a rollout may go on at its user's pace; see [Release.Rest]. When
 // many services are released together, the others ask for their share before that.
 const SparedAfter = 3 * time.Second
@@ -75,5 +89,5 @@ func (d *Decision) NextTurn(now time.Time, released bool, asked func(Probe) bool
 	if wake.IsZero() {
 		return wake
 	}
-	return quota.Later(now.Add(TurnDebounce), wake) // a time in the past would repeat at once
+	return quota.Later(now.Add(d.Debounce()), wake) // a time in the past would repeat at once
 }

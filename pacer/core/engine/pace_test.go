@@ -25,3 +25,13 @@ func TestATurnWritesLessOfASlowServer(t *testing.T) {
 		}
 	}
 }
+
+func TestTurnsAreRarerWhileManyGroupsWait(t *testing.T) {
+	t.Parallel()
+	for groups, want := range map[int]time.Duration{0: 50 * time.Millisecond, 200: 50 * time.Millisecond, 1000: 250 * time.Millisecond, 100_000: 500 * time.Millisecond} {
+		d := Decision{Holds: make([]Hold, groups), Wake: epoch}
+		if got := d.NextTurn(epoch, false, nil).Sub(epoch); got != want {
+			t.Errorf("%d groups wait, and the next turn comes after %s, want %s", groups, got, want)
+		}
+	}
+}
