@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -63,7 +64,7 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 				Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: like}}}}}
 	}
 	var wrong error
-	var limit int64
+	var charged int64
 	for _, w := range []struct {
 		app   string
 		edit  func(*corev1.PodSpec)
@@ -78,8 +79,13 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 			return err
 		}
 		w.edit(&d.Spec.Template.Spec)
-		limit += w.pulls
-		s.Host.SetLimit(0, limit)
+		// Until a probe shows the earlier pulls, Pace also subtracts them from the new quota.
+		if err := s.AwaitAccount(ctx, "the earlier pulls to be settled", func(a v1alpha1.AccountStatus) bool {
+			return a.Limit-a.Remaining == charged && a.Reserved == 0
+		}); err != nil {
+			return err
+		}
+		s.Host.SetLimit(0, charged+w.pulls)
 		if err := s.Create(ctx, d); err != nil {
 			return err
 		}
@@ -87,6 +93,7 @@ func followTheImage(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 			return err
 		}
 		got := s.Charges(w.app)
+		charged += got
 		r.Note(w.app, got)
 		if got != w.pulls {
 			wrong = errors.Join(wrong, fmt.Errorf("%d pods of %s were %d pulls, want %d", 2*stage.Nodes, w.app, got, w.pulls))
