@@ -173,3 +173,31 @@ func TestAMeasuredLimitSurvivesARestart(t *testing.T) {
 		t.Errorf("learned %+v before the restart and %+v after it", before, after)
 	}
 }
+
+// The registry serves 7 pulls at once, and then one every 3 s. Pace has learned that in the first release. In the second, one
+// throttled pull shows that the burst is spent, and few more follow while Pace tries shorter intervals. Lowering the bound by one
+// for each 429 took 12 throttled pulls of 16.
+func TestAKnownRateIsNotLearnedAgainFromEach429(t *testing.T) {
+	t.Parallel()
+	throttledPulls := func(releases int) int64 {
+		var timeline strings.Builder
+		for i := range releases {
+			fmt.Fprintf(&timeline, "  - {at: %dm, setImage: {workload: s}}\n", 10+2*i)
+		}
+		s := decode(t, `
+  horizon: 1h
+  registries: [{name: reg, host: registry.example, limiters: [{type: TokenBucket, per: Registry, rate: 20/m, burst: 7, counts: Pull, headers: false}]}]
+  nodePools: [{name: general, nodes: 8, kubelet: {serializeImagePulls: false}}]
+  workloads: [{name: s, count: 4, replicas: 8}]
+  timeline:
+`+timeline.String())
+		_, paced := bothOf(t, &s.Spec)
+		return paced.Throttled / requestsOfAThrottledPull
+	}
+	if second := throttledPulls(2) - throttledPulls(1); second > 6 {
+		t.Errorf("%d pulls of the second release are throttled, want at most half of 12", second)
+	}
+}
+
+// requestsOfAThrottledPull is how often containerd asks before it gives up.
+const requestsOfAThrottledPull = 5

@@ -145,14 +145,15 @@ func (l *Learner) Failed(f Failure) {
 		return // it began before there was a bound
 	}
 	l.exceededAt = now
-	if l.bound >= 2 {
+	// Fewer pulls at a time do not help against a rate, so each step down would cost another 429.
+	if l.bound >= 2 && (!f.Throttled || !l.isRate()) {
 		l.bound--
 		return
 	}
 	l.bound = 1
 	if f.BeganAt.After(l.loweredAt) {
+		l.limit.Interval = min(max(2*l.limit.Interval, firstInterval, l.rateInterval()), longestInterval)
 		l.loweredAt = now
-		l.limit.Interval = min(max(2*l.limit.Interval, firstInterval), longestInterval)
 		l.notBefore = quota.Later(l.notBefore, now.Add(l.limit.Interval))
 	}
 }
@@ -191,6 +192,7 @@ func (l *Learner) StillServes(now time.Time) bool {
 func (l *Learner) begin(now time.Time, strain feedback.Strain, bound float64) {
 	l.limit = feedback.LearnedLimit{Strain: strain, Since: now, ServedPerMinute: l.servedWithin(now, time.Minute)}
 	l.bound = bound
+	l.loweredAt = time.Time{}
 }
 
 // confirm notes new evidence of strain.

@@ -18,7 +18,8 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 	}
 	l.limit.ServedPerMinute = max(l.limit.ServedPerMinute, len(l.served))
 	if l.limit.Interval > 0 {
-		l.limit.Interval /= 2
+		// Near the known rate the interval shrinks slowly. At 3 s a pull it goes 20, 10, 5, 2.6, 2.3, 2 s.
+		l.limit.Interval = max(l.limit.Interval/2, min(l.limit.Interval, l.rateInterval())*7/8)
 		if l.limit.Interval < firstInterval {
 			l.limit.Interval = 0
 		}
@@ -70,9 +71,22 @@ func (l *Learner) PerPull() time.Duration {
 	if l.limit.Strain == feedback.StrainSlow {
 		took = max(took, 2*l.limit.Calm) // at the bound; see confirmSlow
 	}
-	perPull := time.Duration(float64(took) / max(l.bound, 1))
-	if !l.loweredAt.IsZero() || l.limit.Interval > 0 {
+	if l.isRate() {
 		return min(time.Minute/time.Duration(max(l.limit.ServedPerMinute, 1)), longestInterval)
 	}
-	return perPull
+	return time.Duration(float64(took) / max(l.bound, 1))
+}
+
+// isRate reports whether even one pull at a time was refused.
+func (l *Learner) isRate() bool { return !l.loweredAt.IsZero() || l.limit.Interval > 0 }
+
+// fewestForRate is how many pulls the best minute must have served to tell a rate. With fewer, others may have taken the rest.
+const fewestForRate = 10
+
+// rateInterval returns the time between two pulls in the best minute, or 0 if no rate is known.
+func (l *Learner) rateInterval() time.Duration {
+	if !l.isRate() || l.limit.ServedPerMinute < fewestForRate {
+		return 0
+	}
+	return l.PerPull()
 }
