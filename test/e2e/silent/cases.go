@@ -100,7 +100,9 @@ func compareThrottled(ctx context.Context, lab *stage.Lab, r *suite.Report, arou
 		}
 		return errors.Join(
 			checkFraction("the duration of the first release", first.last, alone.last, 2),
-			checkFraction("the duration of the second release", second.last, alone.last, 3),
+			// A wait below a minute is not worth restarts, so the pods get a sound spread, for 16 to 20 pulls. The registry serves
+			// 7 at once and then one every 3 s, which takes up to 39 s. Without Pace the kubelets need about 110 s.
+			checkFraction("the duration of the second release", second.last, alone.last, 2),
 			checkFraction("the number of 429s in the second release", second.Throttled, alone.Throttled, 10),
 		)
 	}
