@@ -61,32 +61,3 @@ func (l *Learner) RefusesFor(now time.Time) time.Duration {
 	}
 	return now.Sub(l.refusedSince)
 }
-
-// PerPull returns the time between two served pulls while the registry is kept busy.
-//
-// Example: 5 pulls may be in flight and each takes 3 s, so one ends every 0.6 s. If even one pull at a time was refused, the
-// limit is a rate, and the best minute tells it.
-func (l *Learner) PerPull() time.Duration {
-	took := max(l.recent, time.Second)
-	if l.limit.Strain == feedback.StrainSlow {
-		took = max(took, 2*l.limit.Calm) // at the bound; see confirmSlow
-	}
-	if l.isRate() {
-		return min(time.Minute/time.Duration(max(l.limit.ServedPerMinute, 1)), longestInterval)
-	}
-	return time.Duration(float64(took) / max(l.bound, 1))
-}
-
-// isRate reports whether even one pull at a time was refused.
-func (l *Learner) isRate() bool { return !l.loweredAt.IsZero() || l.limit.Interval > 0 }
-
-// fewestForRate is how many pulls the best minute must have served to tell a rate. With fewer, others may have taken the rest.
-const fewestForRate = 10
-
-// rateInterval returns the time between two pulls in the best minute, or 0 if no rate is known.
-func (l *Learner) rateInterval() time.Duration {
-	if !l.isRate() || l.limit.ServedPerMinute < fewestForRate {
-		return 0
-	}
-	return l.PerPull()
-}
