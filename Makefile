@@ -38,17 +38,15 @@ test: ## check, a real browser, and on a real cluster what no change may break; 
 	CI=true $(GO) test -count=1 -timeout 10m ./test/browser/...
 	$(MAKE) e2e SUITE=promises
 
-# Built as the programs of the cluster are, so that what both need is compiled once.
-DEMO = CGO_ENABLED=0 $(GO) run ./test/demo
-
-# Only the demo may take an older Kubernetes from conda-forge. Tests run on the newest.
+# Only the demo may take an older Kubernetes from conda-forge. Tests run on the newest. The controller's image is built
+# with -trimpath, so all else is too: otherwise a first run compiles the Kubernetes client twice.
 .PHONY: demo
 demo: ## what Pace gains: simulated at once, then on a real local cluster
-	PACE_CLUSTER_CONDA=$${PACE_CLUSTER_CONDA:-1} $(DEMO)
+	PACE_CLUSTER_CONDA=$${PACE_CLUSTER_CONDA:-1} GOFLAGS="$$($(GO) env GOFLAGS) -trimpath" $(GO) run ./test/demo
 
 .PHONY: demo-simulated
 demo-simulated: ## what Pace gains, simulated: no cluster, no root
-	$(DEMO) -simulated
+	$(GO) run ./test/demo -simulated
 
 .PHONY: e2e
 e2e: ## all suites on the real cluster, or one: make e2e SUITE=main
