@@ -183,6 +183,9 @@ func (b *breakers) countFailure(now time.Time, a *account, p *pod, f PullFailed,
 	}
 	switch v := a.failureRate.Judge(now, a.threshold(), b.nodesChargedTo(a), succeeded); v.Blame {
 	case feedback.BlameAll:
+		if v.Cause.Class.OfRoute() && a.failsAtRandom(now) {
+			break
+		}
 		cause = cause.Counted(v.Cause)
 		b.openAccount(now, a, f.At, cause, 0)
 		for _, other := range b.cluster.accountList { // if the route to the registry fails, it fails for them too

@@ -208,7 +208,7 @@ func planRescues(t *turn, m *moves, stuck []waitingPod) (evictions []Eviction) {
 		gain := t.gainOfRescue(waiting)
 		packing := t.cluster.packingOf(waiting.pod.group.Get(), t.cannotEvict)
 		isWorthIt := func(to *seat) bool {
-			price := max(packing.price(to.pods+1), priceOfSoundSpread)
+			price := max(packing.price(to.pods+1), priceOfWideSpread)
 			if gain <= price && price != neverWorthIt {
 				t.wakeAt(waiting.pod.boundSince().Add(price + time.Second).Time())
 			}

@@ -69,7 +69,7 @@ func sentTo(d Decision, group core.GroupID) (pods map[core.NodeID]int, units cor
 }
 
 // The window is an hour. So a pull that the quota does not cover waits for an hour, which is above every price, and a
-// shortage that is only forecast counts for 30 s, which pays for a sound spread: of 12 pods, 2 may share a node.
+// shortage that is only forecast counts for 30 s, which pays for a wide spread: of 12 pods, 2 may share a node.
 func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -82,7 +82,7 @@ func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 		"plenty is left: the scheduler chooses":      {1000, 1000, 30, 12, Follow{MinNodes: 3}, 0, 12},
 		"half would be left":                         {100, 62, 30, 12, Follow{MinNodes: 3}, 0, 12},
 		"less would be left: as wide as leaves half": {100, 58, 30, 12, Follow{MinNodes: 3}, 8, 8},
-		"past half: a sound spread":                  {100, 50, 30, 12, Follow{MinNodes: 3}, 6, 6},
+		"past half: a wide spread":                   {100, 50, 30, 12, Follow{MinNodes: 3}, 6, 6},
 		"past half, but they prefer to be apart":     {100, 50, 30, 12, Follow{MinNodes: 3, PrefersApart: true}, 0, 12},
 		"past half, and three pods":                  {100, 50, 30, 3, Follow{MinNodes: 3}, 0, 3},
 		"past half, and the pods of a Job":           {100, 50, 30, 12, Follow{MinNodes: 3, Transient: true}, 3, 3},
@@ -106,6 +106,35 @@ func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 					pods, scheduled, units, tc.nodes, tc.units, d.Holds)
 			}
 		})
+	}
+}
+
+// The quota covers the five pods in each case. The gains are those of docs/reference/placement.md for a window of an hour.
+func TestASeriesThatHasSpentHalfOfTheQuotaCountsForMore(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		left    core.Units
+		earlier int // scale-ups
+		want    time.Duration
+	}{
+		"plenty is left":      {100, 0, 0},
+		"past half":           {50, 0, 30 * time.Second},
+		"a series":            {85, 2, 90 * time.Second},
+		"a series, past half": {50, 2, 3 * time.Minute},
+	} {
+		m := followed(100, tc.left, 15, 30)
+		for i := range tc.earlier {
+			app := fmt.Sprint("earlier", i)
+			m.follower(app, Follow{MinNodes: 3}, 0)
+			m.leap(m.create(app), "n0")
+			m.advance(time.Minute)
+		}
+		m.probe()
+		m.follower("web", Follow{MinNodes: 3}, 5)
+		m.decide()
+		if got := m.engine.last.turn.candidates[0].gainIfSpread; got != tc.want {
+			t.Errorf("%s: the gain is %s, want %s", name, got, tc.want)
+		}
 	}
 }
 

@@ -33,7 +33,7 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 		asked.units++ // see keepsLastUnit
 	}
 	wait := t.snapshot.expectedWait(a, c.group, asked)
-	if wait >= forecastInSeries || t.seldomCharged(c, a.account) {
+	if wait >= forecastInSeriesPastHalf || t.seldomCharged(c, a.account) {
 		return wait
 	}
 	return max(wait, t.snapshot.forecastWait(a, c.group, asked.units))
@@ -69,17 +69,32 @@ type waitingPod struct {
 	since stamp.Time // when the last attempt failed, or when the pull began that has stalled
 }
 
-// longestKubeletBackOff is the longest pause between two attempts of a kubelet to pull.
-const longestKubeletBackOff = 5 * time.Minute
+// The pause between two attempts of a kubelet to pull doubles from the first to the longest.
+const (
+	firstKubeletBackOff   = 10 * time.Second
+	longestKubeletBackOff = 5 * time.Minute
+)
 
-// gainOfRescue returns how much sooner a pod that waits on its node would start on one that has its images. The kubelet's
-// back-off doubles, so a pod that has waited for some time waits about as long for its next attempt.
+// untilNextAttempt returns when the kubelet will pull again for a pod in back-off. Each pause is as long as all earlier ones and the
+// first together.
+//
+// Example: attempts fail 0, 10 and 30 s after the binding. The next one comes 40 s after the third.
+func (w waitingPod) untilNextAttempt(now stamp.Time) time.Duration {
+	pause := min(w.since.Sub(w.pod.boundSince())+firstKubeletBackOff, longestKubeletBackOff)
+	return pause - now.Sub(w.since)
+}
+
+// gainOfRescue returns how much sooner a pod that waits on its node would start on one that has its images. A pod that has
+// waited for some time will wait about as long again. After a 5xx error or a timeout, the next attempt is likely to get through, unless
+// the registry is down.
 func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 	p := waiting.pod
 	g := p.group.Get()
 	wait := t.snapshot.prices.now.Sub(p.boundSince())
-	if p.waitsInBackOff() && wait > longestKubeletBackOff {
-		wait = longestKubeletBackOff - t.snapshot.prices.now.Sub(waiting.since)
+	f := p.failureOf(waiting.image)
+	unanswered := f != nil && f.outage
+	if p.waitsInBackOff() && (unanswered || wait > longestKubeletBackOff) {
+		wait = waiting.untilNextAttempt(t.snapshot.prices.now)
 	}
 	for _, u := range t.cluster.uses(g) {
 		payer := u.accountOn(p.node.Get())
@@ -87,7 +102,7 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 			continue
 		}
 		a := t.snapshot.of(payer)
-		if f := p.failureOf(u.image); f != nil && f.outage && a.ledger.Unanswered() && !a.account.learner.StillServes(t.now) {
+		if unanswered && a.ledger.Unanswered() && !a.account.learner.StillServes(t.now) {
 			return unknownWait // too few pulls may have failed to open the circuit breaker
 		}
 		asked := a.demandOfPods()

@@ -13,8 +13,8 @@ import (
 const (
 	// priceOfTransient applies to the pods of Jobs. No Service depends on their spread, and they end.
 	priceOfTransient = 2 * time.Second
-	// priceOfSoundSpread applies where nothing has to be undone. A shorter wait is within the spread of pull times anyway.
-	priceOfSoundSpread = 15 * time.Second
+	// priceOfWideSpread applies where little spread is lost, and nothing has to be undone. A shorter wait is within the spread of pull times anyway.
+	priceOfWideSpread = 15 * time.Second
 	// priceOfMissingPod applies to a pod that serves nobody until it starts, and is restarted once to undo the packing.
 	priceOfMissingPod = 30 * time.Second
 	// priceOfRollout is higher, because the old pods serve meanwhile.
@@ -31,10 +31,18 @@ const fewestNodes = 2
 // soundOnOneNode returns how many pods of a workload may share a node without need for rebalancing. The loss of that node
 // never takes more than a default rolling update does, which is a quarter.
 //
-// Example: up to 7 pods get a node each. 8 pods may stand in pairs, 50 in fives, and 200 in tens.
+// Example: up to 7 pods get a node each. 8 pods may stand in pairs, 16 in fours, 50 in sevens, and 200 in fourteens.
 func soundOnOneNode(g *group, pods int) int {
-	sound := int(math.Sqrt(float64(pods) / 2))
+	sound := min(pods/4, int(math.Sqrt(float64(pods))))
 	return max(1, min(sound, perNode(pods, g.Follow.MinNodes)))
+}
+
+// wideOnOneNode returns how many pods of a workload may share a node to save even a short wait. That is fewer than a sound spread
+// allows, because a few more pulls cost less than restarts do.
+//
+// Example: 8 pods may stand in pairs, 50 in fives, and 200 in tens.
+func wideOnOneNode(g *group, pods int) int {
+	return max(1, min(int(math.Sqrt(float64(pods)/2)), soundOnOneNode(g, pods)))
 }
 
 // perNode returns how many pods the fullest of some nodes has at least.
@@ -75,8 +83,8 @@ func (p packing) price(together int) time.Duration {
 	}
 	price := priceOfMissingPod
 	switch {
-	case together <= soundOnOneNode(g, p.pods):
-		price = priceOfSoundSpread
+	case together <= wideOnOneNode(g, p.pods):
+		price = priceOfWideSpread
 	case p.lasting:
 		price = priceOfLasting
 	case p.rollsOut:

@@ -191,10 +191,10 @@ func TestCrowdedWorkloadsTakeTurns(t *testing.T) {
 	}
 }
 
-// A node may have the square root of half the pods: 2 of 8, 3 of 18, and 6 of 72.
+// A node may have a quarter of the pods, up to their square root: 2 of 8, 3 of 12, and 6 of 36.
 func TestASoundSpreadIsNotRebalanced(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ pods, together, want int }{{6, 2, 1}, {8, 2, 0}, {15, 3, 1}, {18, 3, 0}, {66, 6, 1}, {72, 6, 0}} {
+	for _, c := range []struct{ pods, together, want int }{{6, 2, 1}, {8, 2, 0}, {9, 3, 1}, {12, 3, 0}, {30, 6, 1}, {36, 6, 0}} {
 		m := followed(100, 100, c.pods, 30)
 		m.reportNoLimit()
 		m.engine.cluster.accountList[0].Learn = true

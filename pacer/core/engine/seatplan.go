@@ -112,7 +112,7 @@ func (t *turn) followsImage(c *candidate) bool {
 	if g.Lane == LaneRollback { // it is held for units only on seats, and a 429 would cost more than that wait
 		return c.gainIfSpread > 0
 	}
-	if c.gainIfSpread <= priceOfSoundSpread {
+	if c.gainIfSpread <= priceOfWideSpread {
 		return g.Follow.Transient && c.gainIfSpread > priceOfTransient
 	}
 	p := t.cluster.packingOf(g, t.cannotEvict)

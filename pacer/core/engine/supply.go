@@ -40,11 +40,14 @@ const unknownWait = time.Hour
 // soonEnough is how long pods wait at most for units in place of another way to start.
 const soonEnough = time.Minute
 
-// A shortage that is only forecast may not come, so it counts for little. forecastPastHalf justifies only packing that need not
-// be undone. forecastInSeries justifies none that is lasting, or that puts most of a rollout on one node.
+// A shortage that is only forecast may not come, so it counts for little, and justifies no packing that is lasting.
 const (
+	// forecastPastHalf justifies only packing that need not be undone.
 	forecastPastHalf = 30 * time.Second
+	// forecastInSeries does not justify that most of a rollout shares one node, or that pods which prefer to be apart share any.
 	forecastInSeries = 90 * time.Second
+	// forecastInSeriesPastHalf justifies either of the two, but not both.
+	forecastInSeriesPastHalf = 3 * time.Minute
 )
 
 // evidenceOf returns what is known of the supply of an account.
@@ -125,21 +128,27 @@ func (s *snapshot) unitsLeft(a *accountState) core.Units {
 // this window may be asked for again before units return. During a series of rollouts or scale-ups it is often many times as much.
 //
 // Example: the limit is 100 pulls in 6 hours, and a pipeline deploys 40 services in 10 minutes. If the first 15 took all the
-// quota, the others would wait for hours. So that wait counts for 90 s once a tenth is gone. With a window of one minute it
-// counts for 6 s.
+// quota, the others would wait for hours. So that wait counts for 90 s once a tenth is gone, and for 3 minutes once half is
+// gone. With a window of one minute it counts for 6 s.
 func (s *snapshot) forecastWait(a *accountState, g *group, units core.Units) time.Duration {
 	if s.evidenceOf(a) != statedLimit {
 		return 0
 	}
 	left := s.unitsLeft(a)
-	switch limit := a.ledger.Limit(); {
-	case plan.Headroom(left, limit) >= units:
-	case s.continuesSeries(a, g.revision):
-		return min(a.ledger.Window()/10, forecastInSeries)
-	case plan.PastHalf(left, units, limit):
-		return min(a.ledger.Window()/10, forecastPastHalf)
+	limit := a.ledger.Limit()
+	if plan.Headroom(left, limit) >= units {
+		return 0
 	}
-	return 0
+	var wait time.Duration
+	switch inSeries, pastHalf := s.continuesSeries(a, g.revision), plan.PastHalf(left, units, limit); {
+	case inSeries && pastHalf:
+		wait = forecastInSeriesPastHalf
+	case inSeries:
+		wait = forecastInSeries
+	case pastHalf:
+		wait = forecastPastHalf
+	}
+	return min(a.ledger.Window()/10, wait)
 }
 
 // continuesSeries reports whether at least two bursts of pods have drawn on an account shortly before the last one of a revision.
