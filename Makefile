@@ -71,7 +71,7 @@ chaos: ## a randomised fault campaign on the real cluster; SEED repeats one
 	$(GO) run ./test/chaos $(if $(SEED),-seed $(SEED))
 
 .PHONY: corpus
-corpus: ## days of plain and of ordinary workloads, simulated with and without Pace; DAYS=201-400 takes others
+corpus: ## days of plain and of ordinary workloads, simulated with and without Pace; DAYS=401-600 takes others
 	$(GO) run ./test/corpus -days $(or $(DAYS),1-100)
 	$(GO) run ./test/corpus -ordinary $(or $(DAYS),1-192)
 
