@@ -14,7 +14,8 @@ import (
 
 // TestQuoteOfPodsThatFollowTheirImage: twelve pods of one CPU start on 20 nodes of 16 CPUs. All
 // nodes lack the image. The registry allows 1000 pulls, so a shortage is forecast when less than 500
-// would be left. That pays for a sound spread, which has the pods in pairs.
+// would be left. That pays for a wide spread, which has the pods in pairs. Up to three on a node are
+// a sound spread, which needs no restart.
 func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 	t.Parallel()
 	type answer struct {
@@ -66,10 +67,10 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 			if i < 4 {
 				lists("docker.io/acme/web:1")(n)
 			}
-		}, want: answer{v1alpha1.Range{}, "no pull instead of 12: 12 pods join nodes that have the image", forAWhile(3), "allow"}},
+		}, want: answer{v1alpha1.Range{}, "no pull instead of 12: 12 pods join nodes that have the image", "", "allow"}},
 		"a rule asks for each of five zones": {free: 5, edit: func(q *ToQuote) { q.Follow.EachZone = true },
 			node: func(i int, n *corev1.Node) { n.Labels[corev1.LabelTopologyZone] = fmt.Sprint(i % 5) },
-			want: answer{v1alpha1.Range{Min: 5, Max: 5}, "5 pulls instead of 12: 7 pods join nodes that have the image", forAWhile(3), "allow"}},
+			want: answer{v1alpha1.Range{Min: 5, Max: 5}, "5 pulls instead of 12: 7 pods join nodes that have the image", "", "allow"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
