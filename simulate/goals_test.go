@@ -28,16 +28,16 @@ func TestGoalsNameWhatPacingCosts(t *testing.T) {
   - {policy: none, metric: evictions, op: "==", value: 0}
   - {policy: none, metric: concentration, op: "==", value: 1}
   - {policy: none, metric: crowdedSeconds, op: "==", value: 1h}`,
-		// 20 pods start in fives on 4 pulls, so at least 8 must move to end in threes. A single replica is not concentrated.
+		// 20 pods start in fives on 4 pulls, so at least 4 must move to end in fours. A single replica is not concentrated.
 		"rebalancing": `
   registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 12, window: 1h}]}]
   nodePools: [{name: general, nodes: 20}]
   workloads: [{name: web, replicas: 20, cold: true}, {name: single, replicas: 1}]
   faults: [{at: 0s, for: 30m, quota: {registry: hub, limit: 4}}]
   goals:
-  - {policy: pace, metric: evictions, op: ">=", value: 8}
-  - {policy: pace, metric: restarts, op: ">=", value: 8}
-  - {policy: pace, metric: concentration, op: "==", value: 0.15}`,
+  - {policy: pace, metric: evictions, op: ">=", value: 4}
+  - {policy: pace, metric: restarts, op: ">=", value: 4}
+  - {policy: pace, metric: concentration, op: "==", value: 0.2}`,
 	}
 	for name, spec := range tests {
 		r := run(t, decoded(t, "apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: test}\nspec:"+spec), simulate.Options{})

@@ -90,7 +90,7 @@ spec:
                   failurePercent:
                     description: |-
                       FailurePercent is the percentage of pulls that must fail to open the circuit breaker. Defaults
-                      to 20. At 20 or more, 5xx errors and timeouts must also hit over half of the last minute's pulls.
+                      to 20. At 20 or more, 5xx errors and timeouts must also hit five attempts in a row.
                     format: int32
                     maximum: 100
                     minimum: 1

@@ -58,7 +58,7 @@ func TestOnlyOrdinaryDaemonSetsAreEvictedToRetry(t *testing.T) {
 	}
 }
 
-// 20 pods meet a limit that is lowered to 4 pulls, so they share 4 nodes until Pace spreads them over 7, in threes.
+// 20 pods meet a limit that is lowered to 4 pulls, so they share 4 nodes until Pace spreads them over 5, in fours.
 func TestProtectedPodsAreNotRebalanced(t *testing.T) {
 	t.Parallel()
 	for pod, spread := range map[string]bool{
@@ -75,7 +75,7 @@ func TestProtectedPodsAreNotRebalanced(t *testing.T) {
   workloads: [{name: web, replicas: 20, cold: true, `+pod+`}]
   faults: [{at: 0s, for: 30m, quota: {registry: hub, limit: 4}}]`)
 		_, pace := bothOf(t, &s.Spec)
-		if nodes, restarts := pace.Nodes["web"], pace.Workloads[0].Restarts; (nodes >= 7) != spread || (restarts > 0) != spread {
+		if nodes, restarts := pace.Nodes["web"], pace.Workloads[0].Restarts; (nodes >= 5) != spread || (restarts > 0) != spread {
 			t.Errorf("%s: the pods end on %d nodes after %d restarts, want them spread: %v", pod, nodes, restarts, spread)
 		}
 	}

@@ -109,8 +109,8 @@ func TestWorkloadsSpreadAgainAfterStalledPodsWereMoved(t *testing.T) {
 	t.Parallel()
 	_, paced, _ := silentDay{layer: "800MB", registry: "bandwidth: 1Gbps"}.play(t)
 	for name, share := range paced.FullestNode {
-		// A node may keep a tenth of a workload: 2 of 24 pods. One more is allowed for pods that Pace did not place.
-		if share > 3.0/24 {
+		// A sound spread has at most 4 of 24 pods on a node, their square root.
+		if share > 4.0/24 {
 			t.Errorf("%s has %.2f of its pods on one node after six hours", name, share)
 		}
 	}

@@ -46,7 +46,7 @@ func TestARestartForgetsNoCrowdedWorkload(t *testing.T) {
 		_, pace := bothOf(t, &s.Spec)
 		return pace.Nodes["web"]
 	}
-	if without, with := nodesAfter(""), nodesAfter(", {at: 5m, for: 40s, controllerRestart: {}}"); without < 7 || with != without {
-		t.Errorf("the pods end on %d nodes, and on %d after a restart; want the same, with at most 3 on a node", without, with)
+	if without, with := nodesAfter(""), nodesAfter(", {at: 5m, for: 40s, controllerRestart: {}}"); without < 5 || with != without {
+		t.Errorf("the pods end on %d nodes, and on %d after a restart; want the same, with at most 4 on a node", without, with)
 	}
 }

@@ -315,7 +315,7 @@ type Share struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.base) || !has(self.max) || duration(self.base) <= duration(self.max)",message="breaker.base must not be above breaker.max"
 type Breaker struct {
 	// FailurePercent is the percentage of pulls that must fail to open the circuit breaker. Defaults
-	// to 20. At 20 or more, 5xx errors and timeouts must also hit over half of the last minute's pulls.
+	// to 20. At 20 or more, 5xx errors and timeouts must also hit five attempts in a row.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100
 	FailurePercent *int32 `json:"failurePercent,omitempty"`

@@ -24,6 +24,18 @@ func (a *account) threshold() feedback.Threshold {
 	return feedback.Threshold{FailurePercent: a.Breaker.WithDefaults().FailurePercent, ResumeBelow: feedback.DefaultResumeBelow}
 }
 
+// failsAtRandom reports whether the registry still serves pulls between its 5xx errors and timeouts. Holding pods then only delays
+// them, because a later pull is as likely to fail. An administrator who wants that anyway lowers the threshold.
+//
+// Example: a tenth of all pulls fail. Of 7 pods, 2 often do, but 5 in a row almost never. If 50 pulls begin at once, the first 5
+// that end have all failed, but 45 still run.
+func (a *account) failsAtRandom() bool {
+	if !a.Learn || a.threshold().FailurePercent < feedback.DefaultFailurePercent {
+		return false
+	}
+	return a.failedInARow < feedback.DefaultMinPods || a.failedInARow <= a.pullingNodes
+}
+
 // headTells reports whether a HEAD request can tell how the account is.
 func (a *account) headTells(now time.Time) bool {
 	return a.Settings.Fixed == nil && !a.ledger.HeadsCharged() && a.ledger.Grade(now) != quota.GradeStale

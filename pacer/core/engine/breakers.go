@@ -172,6 +172,9 @@ func (b *breakers) countFailure(now time.Time, a *account, p *pod, f PullFailed,
 		where.Revision = g.revision.name
 	}
 	a.failureRate.Fail(f.At, f.Pod, where, f.Class)
+	if f.Class.OfRoute() {
+		a.failedInARow++
+	}
 	succeeded := func(w feedback.Where) int {
 		switch r := b.cluster.revisions[w.Revision]; {
 		case r != nil:
@@ -183,7 +186,7 @@ func (b *breakers) countFailure(now time.Time, a *account, p *pod, f PullFailed,
 	}
 	switch v := a.failureRate.Judge(now, a.threshold(), b.nodesChargedTo(a), succeeded); v.Blame {
 	case feedback.BlameAll:
-		if v.Cause.Class.OfRoute() && a.failsAtRandom(now) {
+		if v.Cause.Class.OfRoute() && a.failsAtRandom() {
 			break
 		}
 		cause = cause.Counted(v.Cause)
@@ -293,6 +296,9 @@ func (b *breakers) pullSucceeded(now time.Time, running *pull) {
 	image := running.key.image
 	if n.breaker != nil {
 		n.breaker.Close(now)
+	}
+	if !running.wasPresent {
+		a.failedInARow = 0
 	}
 	retried := false
 	firstSeen, seen := b.cluster.nodes.firstSeen[image]

@@ -42,13 +42,7 @@ func isOutage(class feedback.Class) bool { return class.OfRoute() }
 // paces.
 func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullFailed) {
 	throttled := f.Class == feedback.Throttled
-	if !throttled && !isOutage(f.Class) {
-		return
-	}
-	if !a.learns(now) {
-		if a.Learn && !throttled {
-			a.learner.CountFailed(f.At)
-		}
+	if !a.learns(now) || !(throttled || isOutage(f.Class)) {
 		return
 	}
 	failure := learner.Failure{
@@ -65,17 +59,6 @@ func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullF
 		failure.Tenant = g.Namespace
 	}
 	a.learner.Failed(failure)
-}
-
-// failsAtRandom reports whether 5xx errors and timeouts hit at most half of an account's recent pulls. Holding pods then only delays
-// them: a later pull is as likely to fail. An administrator who wants that anyway lowers the threshold of the circuit breaker.
-//
-// Example: a tenth of all pulls fail, and 50 begin at once. The first five that end have all failed, but 45 still run.
-func (a *account) failsAtRandom(now time.Time) bool {
-	if !a.Learn || a.threshold().FailurePercent < feedback.DefaultFailurePercent {
-		return false
-	}
-	return a.learner.StillServes(now) || (a.pullingNodes > 0 && a.learner.FailsAtRandom(now, a.pullingNodes))
 }
 
 // learnFromProbe takes in the Retry-After of a throttled probe. containerd leaves that header out of the error of a pull, so
@@ -97,11 +80,7 @@ func limitApplies(limit *feedback.LearnedLimit, g *group) bool {
 
 // learnFromSuccess takes in a pull that has ended. Call it before the pull is unlinked.
 func (a *account) learnFromSuccess(now time.Time, running *pull) {
-	if !a.Learn || running.wasPresent {
-		return
-	}
-	if !a.learns(now) {
-		a.learner.CountServed(now)
+	if !a.learns(now) || running.wasPresent {
 		return
 	}
 	limit, _ := a.learner.Limit(now)

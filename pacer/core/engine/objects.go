@@ -41,9 +41,10 @@ type account struct {
 	// outageSeenAt is when a pull last failed because the registry did not answer, even on one node.
 	outageSeenAt time.Time
 
-	breaker     feedback.Breaker // pauses the account while its pulls fail
-	trial       trial            // the pod that the breaker tries
-	failureRate feedback.Rate
+	breaker      feedback.Breaker // pauses the account while its pulls fail
+	trial        trial            // the pod that the breaker tries
+	failureRate  feedback.Rate
+	failedInARow int // attempts that met a 5xx error or a timeout since the last served pull
 	// excused are the pods that were pulling when a person resumed the account. The next failure of each of
 	// them does not count until excusedUntil: it began before.
 	excused      map[core.PodID]bool

@@ -34,21 +34,22 @@ func (m *machine) failsWith5xx(id core.PodID) {
 	m.observe(Event{Failed: &PullFailed{Pod: id, Image: m.pods[id].image, Account: hub, At: m.now, Failure: feedback.Failure{Class: feedback.Reset}}})
 }
 
-// Five pulls fail in each case, which is at least the 20 % that open a circuit breaker.
+// Each letter is a pull on a node of its own: s is served, r still runs, and f fails. Over 20 % fail in each case, which opens a
+// circuit breaker for other kinds of failure.
 func TestRandomFailuresOpenNoCircuitBreaker(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		served, running int
-		failurePercent  int
-		opens           bool
+		pulls          string
+		failurePercent int
+		opens          bool
 	}{
-		"a third fail":                    {served: 10},
-		"half fail":                       {served: 5},
-		"most fail":                       {served: 4, opens: true},
-		"all fail":                        {opens: true},
-		"the others still run":            {running: 10},
-		"most fail while others run":      {running: 4, opens: true},
-		"an administrator asked for 10 %": {served: 10, failurePercent: 10, opens: true},
+		"two of seven fail":               {pulls: "sssssff"},
+		"every other fails":               {pulls: "sfsfsfsfsf"},
+		"all fail":                        {pulls: "fffff", opens: true},
+		"an outage begins":                {pulls: "ssssssssssfffff", opens: true},
+		"the others still run":            {pulls: "rrrrrrrrrrfffff"},
+		"most fail while others run":      {pulls: "rrrrfffff", opens: true},
+		"an administrator asked for 10 %": {pulls: "sssssff", failurePercent: 10, opens: true},
 	} {
 		for _, statesLimit := range []bool{false, true} {
 			m := followed(1000, 1000, 20, 9)
@@ -56,16 +57,17 @@ func TestRandomFailuresOpenNoCircuitBreaker(t *testing.T) {
 				m.reportNoLimit()
 			}
 			m.observe(Event{Account: &Account{ID: hub, Host: "docker.io", Learn: true, Breaker: feedback.Settings{FailurePercent: tc.failurePercent}}})
-			for i := range tc.served + tc.running + 5 {
+			for i, outcome := range tc.pulls {
 				app := fmt.Sprint("app", i)
 				m.group(app, "shop", core.ClassRollout)
 				id := m.create(app)
 				m.bind(id, core.NodeID(fmt.Sprint("n", i)))
 				m.observe(Event{Pull: &PullSeen{Pod: id, Image: core.Image(app)}})
 				m.advance(time.Second)
-				if i < tc.served {
+				switch outcome {
+				case 's':
 					m.finish(id)
-				} else if i >= tc.served+tc.running {
+				case 'f':
 					m.failsWith5xx(id)
 				}
 			}

@@ -116,7 +116,7 @@ func (l *Learner) Released(now time.Time) {
 func (l *Learner) Failed(f Failure) {
 	now := f.FailedAt
 	if !f.Throttled {
-		l.CountFailed(now)
+		l.failed = append(within(l.failed, now, time.Minute), now)
 	}
 	if l.refusedSince.IsZero() || now.Sub(quota.Later(l.limit.Last, l.refusedSince)) > evidenceWithin {
 		l.refusedSince = now
@@ -176,16 +176,6 @@ func (l *Learner) strainOf(f Failure) feedback.Strain {
 		return feedback.StrainOverloaded // it served another pull meanwhile, and had many to serve
 	}
 	return feedback.StrainRecovering
-}
-
-// CountFailed counts a 5xx error or a timeout for [Learner.FailsAtRandom], and learns no limit from it.
-func (l *Learner) CountFailed(now time.Time) {
-	l.failed = append(within(l.failed, now, time.Minute), now)
-}
-
-// CountServed counts a served pull for [Learner.FailsAtRandom], and learns no limit from it.
-func (l *Learner) CountServed(now time.Time) {
-	l.served = append(within(l.served, now, time.Minute), now)
 }
 
 // FailsAtRandom reports whether at most half of the last minute's pulls have failed with 5xx or a timeout. Such failures may

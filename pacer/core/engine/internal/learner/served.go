@@ -8,7 +8,7 @@ import (
 
 // Served takes in a pull that ended. boundInUse says that more pulls were wanted than the bound allowed.
 func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
-	l.CountServed(now)
+	l.served = append(within(l.served, now, time.Minute), now)
 	l.refusedSince = time.Time{}
 	if p.Took > 0 {
 		l.recent += (p.Took - l.recent) / 4
