@@ -283,9 +283,7 @@ func accountsFor(ctx context.Context, c client.Reader, obj client.Object, now ti
 // addHistory adds the last 10 Events that Pace wrote about the object, the oldest first. Events of others may say why a
 // pull fails.
 func (e *explainer) addHistory(ctx context.Context, obj client.Object) error {
-	events, err := cluster.List(ctx, e.c, "events", &eventsv1.EventList{}, func(event *eventsv1.Event) bool {
-		return event.Regarding.UID == obj.GetUID() && event.Regarding.Name == obj.GetName()
-	}, client.InNamespace(cmp.Or(obj.GetNamespace(), "default")))
+	events, err := cluster.EventsOf(ctx, e.c, obj)
 	slices.SortStableFunc(events, func(a, b eventsv1.Event) int { return cluster.EventTime(&a).Compare(cluster.EventTime(&b)) })
 	for _, event := range slices.Backward(events) {
 		e.addEventWords(event) // the newest one counts

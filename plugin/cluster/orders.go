@@ -1,20 +1,14 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"strings"
-	"time"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
-	corev1 "k8s.io/api/core/v1"
-	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/client-go/tools/reference"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -47,15 +41,6 @@ func PausedBy(obj client.Object) string {
 	return fmt.Sprintf("%s (%s)", o.Reason, o.By)
 }
 
-func EventTime(e *eventsv1.Event) time.Time {
-	if e.Series != nil {
-		return e.Series.LastObservedTime.Time
-	}
-	return cmp.Or(e.EventTime.Time, e.DeprecatedLastTimestamp.Time, e.CreationTimestamp.Time)
-}
-
-const reporter = "pullpace.dev/plugin"
-
 // WhoAmI returns the name of the user, or "unknown" if the API server does not tell.
 func WhoAmI(ctx context.Context, c client.Client) string {
 	review := &authenticationv1.SelfSubjectReview{}
@@ -63,25 +48,6 @@ func WhoAmI(ctx context.Context, c client.Client) string {
 		return "unknown"
 	}
 	return review.Status.UserInfo.Username
-}
-
-// Record writes an Event about an object. verb says what was done ("Pause"), note says who did it and why.
-func Record(ctx context.Context, c client.Client, obj client.Object, now time.Time, verb, note string) error {
-	regarding, err := reference.GetReference(c.Scheme(), obj)
-	if err != nil {
-		return fmt.Errorf("naming the object of an Event: %w", err)
-	}
-	event := &eventsv1.Event{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: obj.GetName() + "-", Namespace: cmp.Or(obj.GetNamespace(), metav1.NamespaceDefault)},
-		EventTime:  metav1.NewMicroTime(now), ReportingController: reporter, ReportingInstance: reporter,
-		Action: verb, Reason: verb, Type: corev1.EventTypeNormal,
-		Note:      strings.ToValidUTF8(note[:min(len(note), 1024)], ""), // the API allows no more
-		Regarding: *regarding,
-	}
-	if err := c.Create(ctx, event, client.FieldOwner(FieldManager)); err != nil {
-		return fmt.Errorf("writing an Event about %s: %w", obj.GetName(), err)
-	}
-	return nil
 }
 
 // PatchLocked writes a change unless somebody else has changed the object since it was read. A new status does not count:
