@@ -84,6 +84,39 @@ func TestTheSuccessorGoesToTheNodeThatTheEvictionNamed(t *testing.T) {
 	}
 }
 
+// Two pods are evicted for the last two places on n1. The request for the first is lost, and the successor of the second misses
+// the webhook and lands on n1. One place is left, and nobody else needs it.
+func TestALostEvictionIsRepeatedAfterAnotherSuccessorMissedTheWebhook(t *testing.T) {
+	t.Parallel()
+	for _, successorFirst := range []bool{false, true} {
+		m := followed(100, 0, 3, 0)
+		m.haveWeb("n1")
+		m.spare("n1", 2)
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: &Follow{MinNodes: 3}}, 0)
+		m.refusedOn("n0", "web", 2)
+		m.evictable(nil)
+		evictions := m.decide().Evictions
+		if len(evictions) != 2 {
+			t.Fatalf("evictions: %+v, want two", evictions)
+		}
+		m.observe(Event{Evicting: &evictions[0]})
+		m.observe(Event{Evicting: &evictions[1]})
+		events := []Event{{PodGone: evictions[1].Pod}, {Pod: &Pod{ID: "successor", Group: "web", Phase: PodPulled, Node: "n1", Created: m.now}}}
+		if successorFirst {
+			slices.Reverse(events)
+		}
+		for _, event := range events {
+			m.observe(event)
+		}
+		delete(m.pods, evictions[1].Pod)
+		m.spare("n1", 1)
+		m.advance(TurnIdle)
+		if again := m.decide().Evictions; len(again) != 1 || again[0].Pod != evictions[0].Pod {
+			t.Errorf("successor seen first: %t: evictions %+v, want that of %s again", successorFirst, again, evictions[0].Pod)
+		}
+	}
+}
+
 // A PodDisruptionBudget rejects every eviction. The pauses are 30 s, doubled each time, and end at the next look, which is
 // 15 s after the last.
 func TestRejectedEvictionsBackOff(t *testing.T) {

@@ -107,6 +107,7 @@ func (m *moves) noteLeaving(now time.Time, p *pod) {
 		u.since = now
 		u.toCache = u.toCache || stuck
 		delete(m.rejected, g.revision.name)
+		m.reassignSuccessor(now, g.revision)
 	} else if stuck {
 		m.expect(now, g)
 	}
@@ -130,6 +131,20 @@ func (m *moves) noteReleased(now time.Time, p *pod, r *revision) {
 // noteUngated takes a pod that Pace did not release as the successor of an evicted one: it has missed the webhook.
 func (m *moves) noteUngated(now time.Time, p *pod, r *revision) {
 	m.replace(p, func(u move) bool { return u.awaitsSuccessor(now, r) && u.pod != "" })
+	m.reassignSuccessor(now, r)
+}
+
+// reassignSuccessor gives a successor that was counted for a pod which is still there to an evicted pod which has left.
+//
+// Example: a and b are evicted, and the request for a is lost. If b's successor counted for a, a place would be kept for another
+// minute, and a could not have it.
+func (m *moves) reassignSuccessor(now time.Time, r *revision) {
+	stayed := slices.IndexFunc(m.underWay, func(u move) bool { return u.revision == r.name && u.replaced && !u.left && u.lasts(now) })
+	left := slices.IndexFunc(m.underWay, func(u move) bool { return u.awaitsSuccessor(now, r) && u.left && u.pod != "" })
+	if stayed >= 0 && left >= 0 {
+		m.underWay[stayed].replaced = false
+		m.underWay[left].replaced = true
+	}
 }
 
 func (m *moves) replace(successor *pod, match func(move) bool) {
