@@ -36,6 +36,24 @@ spec:
 	}
 }
 
+// One rollout of 20 pods spends a fifth of the quota, and nothing is short: each pod gets a node of its own. The workloads that
+// ran before the start are no earlier rollouts, however soon it begins.
+func TestPodsFromBeforeTheStartAreNoSeriesOfRollouts(t *testing.T) {
+	t.Parallel()
+	for _, at := range []string{"1m", "1h"} {
+		p := run(t, decoded(t, scenarioHead+`
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 100, window: 1h}]}]
+  nodePools: [{name: general, nodes: 40}]
+  workloads: [{name: web, replicas: 20}, {name: api, replicas: 2}, {name: shop, replicas: 2}]
+  timeline: [{at: `+at+`, setImage: {workload: web}}]
+  policies: [{name: pace, pace: {policy: {placement: {rebalance: false}}}}]
+`), simulate.Options{}).Policies[0]
+		if got := p.NodesPerWorkload["web"]; got != 20 {
+			t.Errorf("a rollout after %s ends on %d nodes, want 20", at, got)
+		}
+	}
+}
+
 // TestPaceKnowsSpreadRules: 12 pods get a new image on 24 nodes in three zones, and 10 pulls an hour are allowed. Pace chooses
 // only nodes that the scheduler accepts, or else pods would pull where it did not expect them to.
 func TestPaceKnowsSpreadRules(t *testing.T) {

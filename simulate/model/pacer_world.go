@@ -67,6 +67,10 @@ func (w *parts) ImageSize(id ImageID) (bytes int64) {
 	return bytes
 }
 
+// ageAtStart is the age of the pods that run when a simulation begins. If they were new, a controller would take them for rollouts
+// that have just happened.
+const ageAtStart = 24 * time.Hour
+
 // Pods returns how many pods were ever created. They keep their numbers.
 func (w *parts) Pods() int { return len(w.pods) }
 
@@ -80,6 +84,9 @@ func (w *parts) Room() int { return w.PodCapacity() }
 func (w *parts) Pod(id PodID) Pod {
 	p := &w.pods[id]
 	out := Pod{Workload: None, Node: p.node, Created: time.Duration(p.created), Phase: p.phase, Daemon: p.flags&podDaemon != 0, Pulled: p.startedContainers(w)}
+	if p.created < 0 {
+		out.Created = -ageAtStart
+	}
 	out.Working = out.Pulled > 0 && p.works(w)
 	out.Terminating = p.flags&podTerminating != 0
 	if p.set != None {

@@ -8,6 +8,10 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
+func newAccount(now time.Time, a Account) *account {
+	return &account{Account: a, ledger: quota.New(now, a.Settings, a.Credentials), workloadPulledAt: now}
+}
+
 // ledgerWith returns a copy of the ledger that holds an estimate for the pods without a node.
 func (a *account) ledgerWith(estimated unboundUnits) quota.Ledger {
 	return a.ledger.With(estimated.released-a.booked.released, estimated.ungated-a.booked.ungated)

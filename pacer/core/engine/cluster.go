@@ -189,7 +189,7 @@ func (c *cluster) sortedRevisions() []*revision {
 	return c.revisionList
 }
 
-// Bursts form a series if they begin within seriesWithin of each other. Those within sameEventWithin are one event, whose
+// Bursts form a series if they begin within seriesWithin of each other. Rollouts within sameEventWithin are one event, whose
 // demand is known and needs no forecast.
 const (
 	seriesWithin    = 10 * time.Minute
@@ -197,12 +197,19 @@ const (
 )
 
 // noteNewPod begins a burst with a pod that comes after a pause, unless it is the next one of a rollout.
-func (c *cluster) noteNewPod(r *revision, created stamp.Time) {
+func (c *cluster) noteNewPod(g *group, created stamp.Time) {
+	r := g.revision
 	if r.lastPodAt == 0 || (created > r.lastPodAt.Add(sameEventWithin) && !c.servesElsewhere(r)) {
 		r.earlierBurstAt = r.burstAt
 		r.burstAt = created
+		r.scalesUp = g.Lane == LaneNormal && r.runs()
 	}
 	r.lastPodAt = max(r.lastPodAt, created)
+}
+
+// runs reports whether a pod of the revision has started and is not terminating.
+func (r *revision) runs() bool {
+	return slices.ContainsFunc(r.groups, func(g *group) bool { return len(g.pulled.pods) > g.terminating })
 }
 
 // servesElsewhere reports whether pods of another revision of the same workload run.
@@ -210,12 +217,11 @@ func (c *cluster) servesElsewhere(r *revision) bool {
 	revisions := c.sortedRevisions()
 	prefix := r.name[:len(r.workload)+1]
 	first, _ := slices.BinarySearchFunc(revisions, prefix, func(other *revision, name string) int { return cmp.Compare(other.name, name) })
-	runs := func(g *group) bool { return len(g.pulled.pods) > g.terminating }
 	for _, other := range revisions[first:] {
 		if other.workload != r.workload {
 			break
 		}
-		if other != r && slices.ContainsFunc(other.groups, runs) {
+		if other != r && other.runs() {
 			return true
 		}
 	}

@@ -129,9 +129,9 @@ func (d *distribution) capacity() capacity {
 	return open
 }
 
-// isNearlyFull reports whether the cluster has capacity for less than one more pod for every four that it has. The next scale-up
+// hasLittleCapacity reports whether the cluster has capacity for less than one more pod for every two that it has. The next scale-up
 // then fills the node with a spare copy, and needs the units that the copy cost.
-func (d *distribution) isNearlyFull() bool { return 4*d.capacity().pods < d.podsInCluster }
+func (d *distribution) hasLittleCapacity() bool { return 2*d.capacity().pods < d.podsInCluster }
 
 // worstLoss finds the node whose loss leaves most pods without a place on the other nodes that have their images, and
 // counts these pods.

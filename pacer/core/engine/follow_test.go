@@ -138,6 +138,36 @@ func TestASeriesThatHasSpentHalfOfTheQuotaCountsForMore(t *testing.T) {
 	}
 }
 
+// Three workloads get five new pods in the same second, and 85 of 100 units are left. A rising load adds more pods a minute later.
+// Three first releases do not.
+func TestScaleUpsThatBeginTogetherAreASeries(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		running int // pods of each workload, for an hour
+		want    time.Duration
+	}{
+		"first releases": {0, 0},
+		"scale-ups":      {1, 90 * time.Second},
+	} {
+		m := followed(100, 85, 15, 30)
+		apps := []string{"a", "b", "c"}
+		for _, app := range apps {
+			m.follower(app, Follow{MinNodes: 3}, 0)
+			for i := range tc.running {
+				id := core.PodID(fmt.Sprint(app, i))
+				m.observe(Event{Pod: &Pod{ID: id, Group: core.GroupID(app), Phase: PodPulled, Created: m.now.Add(-time.Hour), Node: "n0"}})
+			}
+			for range 5 {
+				m.create(app)
+			}
+		}
+		m.decide()
+		if got := m.engine.last.turn.candidates[0].gainIfSpread; got != tc.want {
+			t.Errorf("%s: the gain is %s, want %s", name, got, tc.want)
+		}
+	}
+}
+
 // Three units are left, and the image may have two manifests. Until that is known only one node can pull, but the pods must
 // not all join it: the image has one manifest, and three nodes can pull.
 func TestAGuessedPriceCostsNoNodes(t *testing.T) {

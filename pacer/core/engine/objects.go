@@ -29,7 +29,7 @@ type account struct {
 	// lastDrip is when a pod was last released although there was no quota for it, nextDrip when the next may be.
 	lastDrip, nextDrip time.Time
 
-	// workloadPulledAt is when the last pull began that was no pre-pull.
+	// workloadPulledAt is when the last pull began that was no pre-pull, or when the account became known: earlier pulls were not seen.
 	workloadPulledAt time.Time
 
 	pulls        []*pull    // in no order
@@ -111,6 +111,8 @@ type revision struct {
 	// A burst is a rollout, or one step of a scale-up. burstAt is when the last one began, earlierBurstAt the one before, and
 	// lastPodAt when the newest pod was created. They are zero until that happens.
 	burstAt, earlierBurstAt, lastPodAt stamp.Time
+	// scalesUp says that the last burst added pods to those that ran, and replaced none.
+	scalesUp bool
 
 	breaker     feedback.Breaker
 	rate        feedback.Rate

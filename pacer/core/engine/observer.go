@@ -7,7 +7,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
-	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // observer takes in the events about accounts, nodes, groups and pods. Each of them may begin or end pulls.
@@ -46,7 +45,7 @@ func (o *observer) observeAccount(now time.Time, a Account) {
 
 // addAccount takes in a new account. Pods may have been bound before it was known: their pulls count from now on.
 func (o *observer) addAccount(now time.Time, a Account) {
-	o.cluster.addAccount(&account{Account: a, ledger: quota.New(now, a.Settings, a.Credentials)})
+	o.cluster.addAccount(newAccount(now, a))
 	for _, g := range o.cluster.sortedGroups() {
 		if !slices.ContainsFunc(g.Images, func(u ImageUse) bool { return slices.Contains(u.Accounts, a.ID) }) {
 			continue
@@ -126,7 +125,7 @@ func (o *observer) observePod(now time.Time, seen *Pod) {
 	skipsRelease := seen.Phase != PodGated && (p == nil || p.isHeld())
 	if p == nil {
 		if g := c.groups[seen.Group]; g != nil && !seen.Moved && now.Sub(seen.Created) < seriesWithin {
-			c.noteNewPod(g.revision, stamp.Of(seen.Created))
+			c.noteNewPod(g, stamp.Of(seen.Created))
 		}
 		p = &pod{id: seen.ID}
 		c.pods.set(seen.ID, p)

@@ -159,7 +159,7 @@ func pulledLately(s *snapshot, g *group) bool {
 func (d *distribution) wishForSpare() wish {
 	have := d.nodesWithImages(true)
 	lost, waiting := d.worstLoss(have)
-	if waiting == 0 || d.isNearlyFull() {
+	if waiting == 0 || d.hasLittleCapacity() {
 		return wish{}
 	}
 	costs, nodes := d.elsewhere(have, lost, waiting)

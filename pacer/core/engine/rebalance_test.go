@@ -401,3 +401,20 @@ func TestRepairsGoByANewReading(t *testing.T) {
 		}
 	}
 }
+
+// A controller that has just started cannot know whether pulls went on a moment ago.
+func TestSpareCopiesWaitAfterAStart(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 100, 6, 30)
+	m.observe(Event{Node: &Node{ID: "n0", Zone: "a", Images: []core.Image{"web"}}})
+	m.follower("web", Follow{MinNodes: 3, Spare: true}, 0)
+	m.observe(Event{Pod: &Pod{ID: "web-0", Group: "web", Phase: PodPulled, Created: m.now.Add(-time.Hour), Node: "n0"}})
+	if copies, _ := m.engine.Rebalance(m.now); len(copies) > 0 {
+		t.Errorf("copies at the start: %+v, want none", copies)
+	}
+	m.advance(spareAfterPulls)
+	m.probe()
+	if copies, _ := m.engine.Rebalance(m.now); len(copies) != 1 || copies[0].Nodes != 2 {
+		t.Errorf("copies after two minutes: %+v, want the image on two nodes", copies)
+	}
+}

@@ -152,6 +152,7 @@ func (s *snapshot) forecastWait(a *accountState, g *group, units core.Units) tim
 }
 
 // continuesSeries reports whether at least two bursts of pods have drawn on an account shortly before the last one of a revision.
+// Scale-ups that begin together are a series too: they show rising load, and autoscalers follow it in steps.
 func (s *snapshot) continuesSeries(a *accountState, r *revision) bool {
 	if a.seriesSince == 0 {
 		first := stamp.Never
@@ -166,7 +167,7 @@ func (s *snapshot) continuesSeries(a *accountState, r *revision) bool {
 		}
 		a.seriesSince = second
 	}
-	return a.seriesSince != stamp.Never && r.burstAt >= a.seriesSince.Add(sameEventWithin)
+	return a.seriesSince != stamp.Never && (r.scalesUp || r.burstAt >= a.seriesSince.Add(sameEventWithin))
 }
 
 // drawsOn reports whether an account pays for an image of a workload's revision.

@@ -121,7 +121,7 @@ func (e *Engine) Restore(now time.Time, s State) {
 	for _, a := range s.Accounts {
 		known := e.cluster.accounts[a.Account]
 		if known == nil {
-			known = &account{Account: Account{ID: a.Account}, ledger: quota.New(now, quota.Settings{}, false)}
+			known = newAccount(now, Account{ID: a.Account})
 			e.cluster.addAccount(known)
 		}
 		known.ledger.Restore(now, a.State)
