@@ -111,6 +111,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	g.Owner = engine.Owner{Replaces: isMadeAgain(p.object), System: neverHeld(p.object)}
 	identity = g
 	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
+	g.Owner.Ordered = p.owner.Kind == statefulKind
 	g.Login = LoginOf(p.object)
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
 	return g, identity

@@ -262,6 +262,8 @@ type Owner struct {
 	Gated bool `json:"gated,omitempty"`
 	// Settled says that it has several replicas, that all are ready, and that no rollout is under way.
 	Settled bool `json:"settled,omitempty"`
+	// Ordered says that it may create a pod only once the one before is ready, as a StatefulSet does.
+	Ordered bool `json:"ordered,omitempty"`
 	// NeverPack says that its owner would rather wait than have Pace put two of its pods on one node.
 	NeverPack bool `json:"neverPack,omitempty"`
 }

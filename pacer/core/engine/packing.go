@@ -56,6 +56,9 @@ type packing struct {
 	rollsOut bool
 	// lasting says that Pace cannot evict the pods to spread them again.
 	lasting bool
+	// blocksOthers says that other pods of the workload may be missing for as long as one waits. Then even lasting packing on one
+	// node is better than a long wait.
+	blocksOthers bool
 }
 
 // packingOf describes a group that can be placed.
@@ -65,6 +68,7 @@ func (c *cluster) packingOf(g *group, cannotEvict bool) packing {
 		p.pods += len(member.held.pods) + len(member.unbound.pods) + member.podsOnNodes() + member.podsToCome()
 	}
 	p.rollsOut = g.Lane == LaneNormal && !g.Follow.Transient && c.servesElsewhere(g.revision)
+	p.blocksOthers = g.Owner.Ordered && !c.servesElsewhere(g.revision)
 	return p
 }
 
@@ -78,7 +82,7 @@ func (p packing) price(together int) time.Duration {
 		return neverWorthIt
 	case g.Follow.Transient:
 		return priceOfTransient
-	case (p.rollsOut || p.lasting) && together >= p.pods && g.Follow.MinNodes >= fewestNodes:
+	case (p.rollsOut || (p.lasting && !p.blocksOthers)) && together >= p.pods && g.Follow.MinNodes >= fewestNodes:
 		return neverWorthIt
 	}
 	price := priceOfMissingPod

@@ -3,6 +3,8 @@ package engine
 import (
 	"testing"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core"
 )
 
 // The rows are those of the table "The price" in docs/reference/placement.md.
@@ -34,6 +36,27 @@ func TestThePriceOfPacking(t *testing.T) {
 		p := packing{group: g, pods: tc.pods, rollsOut: tc.rollsOut, lasting: tc.follow.Lasting}
 		if got := p.price(tc.together); got != tc.want {
 			t.Errorf("%s: the price is %v, want %v", name, got, tc.want)
+		}
+	}
+}
+
+// Four pods that cannot be spread again run on n0. A fifth replaces a lost one, and the next pull is an hour away.
+func TestOnlyAPodThatOthersWaitForJoinsAllItsSiblingsForGood(t *testing.T) {
+	t.Parallel()
+	for ordered, want := range map[bool]bool{false: false, true: true} {
+		m := followed(100, 0, 3, 9)
+		m.haveWeb("n0")
+		m.groupAs(Group{
+			ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair,
+			Follow: &Follow{MinNodes: 3, Lasting: true}, Owner: Owner{Ordered: ordered},
+		}, 0)
+		for range 4 {
+			m.leap(m.create("web"), "n0")
+		}
+		m.create("web")
+		pods, _ := sentTo(m.decide(), "web")
+		if joins := pods["n0"] == 1; joins != want {
+			t.Errorf("ordered: %t: the pod goes to %v; want it on n0: %t", ordered, pods, want)
 		}
 	}
 }

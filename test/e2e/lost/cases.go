@@ -103,7 +103,7 @@ func drainUnaware(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 }
 
 // drainStatefulSet drains the node with most pods of a StatefulSet. Pace cannot spread these again, so they share nodes only to
-// avoid a long wait, and never all share one. The release gets three nodes, so that two are left after the drain.
+// avoid a long wait. After the drain all share one, because a waiting pod would keep the later ones from being created.
 func drainStatefulSet(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	d, err := deployment(ctx, s)
 	if err != nil {
@@ -111,7 +111,7 @@ func drainStatefulSet(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 	}
 	w, err := releaseLastPulls(ctx, s, r, &appsv1.StatefulSet{ObjectMeta: d.ObjectMeta, Spec: appsv1.StatefulSetSpec{
 		Replicas: d.Spec.Replicas, Selector: d.Spec.Selector, Template: d.Spec.Template,
-	}}, 3)
+	}}, 2)
 	if err != nil {
 		return err
 	}
