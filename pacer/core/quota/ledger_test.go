@@ -76,6 +76,26 @@ func TestAFallIsNotTakenForOursWhereOthersPull(t *testing.T) {
 	}
 }
 
+// The limit is 100. Our pulls of the last 4 units are under way when others take these, so they are throttled, and their kubelets
+// will try again. When the quota is back, their units are still set aside, whichever of the fall and the 429 was seen first.
+func TestAFallIsNotTakenForPullsThatWereThrottled(t *testing.T) {
+	t.Parallel()
+	for _, fallFirst := range []bool{true, false} {
+		l := New(epoch, Settings{}, false)
+		read(l, says(1, 4))
+		l.Set(clock(2), "a", Claim{Units: 4})
+		if fallFirst {
+			read(l, says(3, 0))
+		}
+		l.Throttled(clock(4), 0)
+		read(l, says(5, 0))
+		read(l, says(600, 100))
+		if got := l.AvailableAfterWait(clock(600), core.ClassNodeCritical); got != 96 {
+			t.Errorf("the fall was seen first: %t: available %d, want 96", fallFirst, got)
+		}
+	}
+}
+
 func TestPresentFreesAtOnceAndOthersDoNot(t *testing.T) {
 	t.Parallel()
 	for outcome, want := range map[Outcome]core.Units{Present: 100, Pulled: 90, Failed: 90, Gone: 90} {

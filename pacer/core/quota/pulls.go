@@ -31,6 +31,7 @@ func (l *Ledger) Throttled(throttledAt time.Time, retryAfter time.Duration) {
 		}
 	}
 	l.revokeFreePrices(throttledAt, false)
+	l.claims.shown = 0 // a throttled pull was not charged, so the fall that it seemed to explain came from others
 	l.identity.confirmEmpty()
 	l.probes.pauseAfter429(throttledAt, retryAfter)
 }
