@@ -190,7 +190,7 @@ func (c *cluster) sortedRevisions() []*revision {
 }
 
 // Bursts form a series if they begin within seriesWithin of each other. Rollouts within sameEventWithin are one event, whose
-// demand is known and needs no forecast.
+// demand is known and needs no forecast. Scale-ups are not; see [snapshot.continuesSeries].
 const (
 	seriesWithin    = 10 * time.Minute
 	sameEventWithin = 15 * time.Second
