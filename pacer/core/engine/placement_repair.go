@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
 const probeJitter = 0.1 // accounts and clusters differ by so much of the interval, so that they do not all ask at once
@@ -23,7 +22,7 @@ func (p *placement) repair(c *candidate) {
 		if next == nil {
 			break
 		}
-		if next.pullingSince == stamp.Never && len(c.seats.warm) > 0 && p.lacksReading(c) {
+		if !c.seats.warmNodes.Has(next.node.index) && len(c.seats.warm) > 0 && p.lacksReading(c) {
 			if until := c.group.heldSince.Add(readingWithin); t.now.Before(until) {
 				t.wakeAt(until)
 				c.hold(core.WaitingForReading, c.accounts[0].account.ID)

@@ -402,6 +402,44 @@ func TestRepairsGoByANewReading(t *testing.T) {
 	}
 }
 
+// A repair that joins the pull of its sibling costs nothing, whatever the next reading says. While it waited for that, the pods
+// of other workloads could take the node's last places, and it would need a pull of its own.
+func TestRepairsThatShareAPullWaitForNoReading(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 1, 3, 0)
+	m.spare("n0", 2)
+	m.now = m.now.Add(time.Minute)
+	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: LaneRepair, Follow: &Follow{MinNodes: 3}}, 2)
+	if pods, units := sentTo(m.decide(), "web"); pods["n0"] != 2 || units != 1 {
+		t.Errorf("they go to %v for %d units, want both to n0 for the price of one pull", pods, units)
+	}
+}
+
+// All pods run on n0, which is full, and n1 has 4 places. That is enough for a cluster of 8 pods, and too little for one of 9.
+func TestSpareCopiesNeedCapacityForHalfAsManyPodsAgain(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct{ others, copies int }{
+		"4 places for 8 pods": {6, 1},
+		"4 places for 9 pods": {7, 0},
+	} {
+		m := followed(100, 100, 2, 0)
+		m.spare("n1", 4)
+		m.observe(Event{Node: &Node{ID: "n0", Zone: "a", Images: []core.Image{"web", "other"}}})
+		m.follower("web", Follow{MinNodes: 3, Spare: true}, 0)
+		m.follower("other", Follow{MinNodes: 3}, 0)
+		for group, pods := range map[core.GroupID]int{"web": 2, "other": tc.others} {
+			for i := range pods {
+				m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint(group, "-", i)), Group: group, Phase: PodPulled, Created: m.now.Add(-time.Hour), Node: "n0"}})
+			}
+		}
+		m.advance(spareAfterPulls)
+		m.probe()
+		if copies, _ := m.engine.Rebalance(m.now); len(copies) != tc.copies {
+			t.Errorf("%s: copies %+v, want %d", name, copies, tc.copies)
+		}
+	}
+}
+
 // A controller that has just started cannot know whether pulls went on a moment ago.
 func TestSpareCopiesWaitAfterAStart(t *testing.T) {
 	t.Parallel()
