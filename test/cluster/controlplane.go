@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,13 +40,7 @@ func (c *Cluster) startControlPlane(ctx context.Context) error {
 	if err := c.startAPIServer(ctx); err != nil {
 		return err
 	}
-	manager := append([]string{
-		controllerManager, "--kubeconfig=" + c.path("admin.kubeconfig"), "--leader-elect=false",
-		"--bind-address=127.0.0.1", "--root-ca-file=" + c.path("pki", "ca.crt"),
-		"--service-account-private-key-file=" + c.path("pki", "accounts.key"),
-		"--kube-api-qps=200", "--kube-api-burst=300",
-	}, c.options.ControllerManagerArgs...)
-	if err := c.launchOther(ctx, controllerManager, manager); err != nil {
+	if err := c.StartControllers(ctx); err != nil {
 		return err
 	}
 	scheduler := append([]string{
@@ -67,6 +62,33 @@ func (c *Cluster) launchOther(ctx context.Context, name string, args []string, e
 	return nil
 }
 
+// StopControllers kills the controller manager. Unlike a frozen one, the next lists all objects before it acts on any. So it
+// does not add pods to a ReplicaSet whose pods it has not seen yet.
+func (c *Cluster) StopControllers(ctx context.Context) error {
+	p, err := c.find(controllerManager)
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	c.otherProcesses = slices.DeleteFunc(c.otherProcesses, func(other *process) bool { return other == p })
+	c.mu.Unlock()
+	return p.kill(ctx)
+}
+
+// StartControllers starts the controller manager after StopControllers.
+func (c *Cluster) StartControllers(ctx context.Context) error {
+	if err := c.checkControl(); err != nil {
+		return err
+	}
+	manager := append([]string{
+		controllerManager, "--kubeconfig=" + c.path("admin.kubeconfig"), "--leader-elect=false",
+		"--bind-address=127.0.0.1", "--root-ca-file=" + c.path("pki", "ca.crt"),
+		"--service-account-private-key-file=" + c.path("pki", "accounts.key"),
+		"--kube-api-qps=200", "--kube-api-burst=300",
+	}, c.options.ControllerManagerArgs...)
+	return c.launchOther(ctx, controllerManager, manager)
+}
+
 // FreezeControllers stops the controller manager until thaw is called. It then finds all changes at
 // once.
 func (c *Cluster) FreezeControllers(ctx context.Context) (thaw func() error, err error) {
@@ -84,12 +106,21 @@ func (c *Cluster) FreezeKwok(ctx context.Context) (thaw func() error, err error)
 }
 
 func (c *Cluster) freeze(ctx context.Context, name string) (thaw func() error, err error) {
+	p, err := c.find(name)
+	if err != nil {
+		return nil, err
+	}
+	return p.freeze(ctx)
+}
+
+// find returns a process that the cluster may control.
+func (c *Cluster) find(name string) (*process, error) {
 	if err := c.checkControl(); err != nil {
 		return nil, err
 	}
 	for _, p := range c.processes() {
 		if p.name == name {
-			return p.freeze(ctx)
+			return p, nil
 		}
 	}
 	return nil, fmt.Errorf("no %s is running", name)

@@ -33,7 +33,7 @@ var commands = []string{"audit -A", "budget crowd --spent", "cost upgrade nodepo
 // for somebody who may only view. Pace does not run here, so this program writes what the
 // controller would have written.
 func answers(ctx context.Context, s settings) (err error) {
-	lab, err := ground.Start(ctx, ground.Options{LogsDir: s.logs, ControllerManagerArgs: []string{"--node-monitor-grace-period=2h"}})
+	lab, err := ground.Start(ctx, ground.Options{LogsDir: s.logs})
 	if err != nil {
 		return err
 	}
@@ -42,12 +42,6 @@ func answers(ctx context.Context, s settings) (err error) {
 	if err := b.populate(ctx, lab); err != nil {
 		return err
 	}
-	// Controllers would make further pods, as they have not seen all of ours.
-	thaw, err := lab.Cluster.FreezeControllers(ctx)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, thaw()) }()
 	if err := errors.Join(b.makeEvents(ctx), b.writeStatus(ctx, lab)); err != nil {
 		return err
 	}

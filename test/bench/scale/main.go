@@ -91,7 +91,7 @@ func run(ctx context.Context, s settings) (err error) {
 	lab, err := stage.Open(ctx, ground.Options{
 		LogsDir: s.logs, Nodes: stage.Machines(2),
 		ControllerManagerArgs: []string{
-			// A busy machine must not lose nodes.
+			// Fake nodes send no heartbeat.
 			"--node-monitor-grace-period=2h",
 			// Pods are created evenly and not in bursts. Otherwise the API server would be the
 			// bottleneck.
@@ -104,25 +104,21 @@ func run(ctx context.Context, s settings) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, lab.Stop()) }()
-	if err := lab.Cluster.StartKwok(ctx, "--node-lease-duration-seconds=7200"); err != nil {
-		return err
-	}
 	b := &bench{settings: s}
 	if err := b.populate(ctx, lab.Ground); err != nil {
 		return err
 	}
+	if err := b.startControllers(ctx, lab.Ground); err != nil {
+		return err
+	}
+	began := time.Now()
 	if err := lab.Install(ctx, "--enforce"); err != nil {
 		return err
 	}
+	fmt.Printf("installed seconds=%.0f\n", time.Since(began).Seconds())
 	if err := b.favourController(ctx, lab); err != nil {
 		return err
 	}
-	// Thousands of real kubelets would take no time from the API server's machine.
-	thaw, err := lab.Cluster.FreezeKwok(ctx)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, thaw()) }()
 	if b.Stage, err = lab.New(ctx, "scale", stage.Options{Limit: 1 << 20, Window: time.Hour}); err != nil {
 		return err
 	}

@@ -4,8 +4,8 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/pullpace/pace/test/cluster"
@@ -26,19 +27,17 @@ const parallelRequests = 32
 // crowd is the namespace of the running pods.
 const crowd = "crowd"
 
-// populate creates nodes, and workloads whose pods run on them. The controllers are stopped
-// meanwhile. Later they find everything as if they had created it.
+// populate creates nodes, and workloads whose pods run on them. It stops the controller manager. Once that is started
+// again, it finds everything as if it had created it.
 func (b *bench) populate(ctx context.Context, lab *ground.Ground) (err error) {
 	began, config := time.Now(), lab.Cluster.RESTConfig()
 	config.QPS, config.ContentType = -1, "application/vnd.kubernetes.protobuf"
 	if b.fast, err = kubernetes.NewForConfig(config); err != nil {
 		return fmt.Errorf("making a client: %w", err)
 	}
-	thaw, err := lab.Cluster.FreezeControllers(ctx)
-	if err != nil {
+	if err := lab.Cluster.StopControllers(ctx); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, thaw()) }()
 	// A controller would create this service account.
 	if err := lab.Namespace(ctx, crowd, false); err != nil {
 		return err
@@ -61,6 +60,28 @@ func (b *bench) populate(ctx context.Context, lab *ground.Ground) (err error) {
 		return fmt.Errorf("making pods: %w", err)
 	}
 	fmt.Printf("populated nodes=%d pods=%d seconds=%.0f\n", b.nodes, b.pods, time.Since(began).Seconds())
+	return nil
+}
+
+// startControllers starts the controller manager, and waits until it has counted the pods of every ReplicaSet. Pace's own pods
+// would wait in line behind that work.
+func (b *bench) startControllers(ctx context.Context, lab *ground.Ground) error {
+	began := time.Now()
+	if err := lab.Cluster.StartControllers(ctx); err != nil {
+		return err
+	}
+	err := wait.PollUntilContextTimeout(ctx, 5*time.Second, 10*time.Minute, false, func(ctx context.Context) (bool, error) {
+		sets, err := b.fast.AppsV1().ReplicaSets(crowd).List(ctx, metav1.ListOptions{})
+		if err != nil {
+			return false, err
+		}
+		lacksPods := func(set appsv1.ReplicaSet) bool { return set.Status.ReadyReplicas < *set.Spec.Replicas }
+		return !slices.ContainsFunc(sets.Items, lacksPods), nil
+	})
+	if err != nil {
+		return fmt.Errorf("waiting for the status of the ReplicaSets: %w", err)
+	}
+	fmt.Printf("settled seconds=%.0f\n", time.Since(began).Seconds())
 	return nil
 }
 
@@ -144,8 +165,7 @@ func (b *bench) owner(i, replicas int) *appsv1.ReplicaSet {
 	}
 }
 
-// spec returns a pod with what services usually have: settings, a probe and a volume. It goes only to made-up nodes: the
-// controller of its ReplicaSet may make some too, before it has seen all of ours.
+// spec returns a pod with what services usually have: settings, a probe and a volume. It goes only to fake nodes.
 func spec(image string) corev1.PodSpec {
 	app := corev1.Container{Name: "app", Image: image, ImagePullPolicy: corev1.PullIfNotPresent, Resources: corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")},
