@@ -50,8 +50,10 @@ func paced(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 // minNodes is the default of placement.minNodes: on how many nodes pods stand at least.
 const minNodes = 3
 
-// followingStage begins with one pull too few for a pull on each node. The wait for more is above every price of packing.
-var followingStage = stage.Options{Limit: minNodes, Window: time.Hour}
+// followingStage begins with one pull too few for a pull on each node. The case ends within five minutes, so the wait for more
+// is at least five, which is above the price of packing its pods. Pace probes an idle account 12 times in a window, and the
+// case waits for two such probes: with a window of an hour, one of them could take all of its time.
+var followingStage = stage.Options{Limit: minNodes, Window: 10 * time.Minute}
 
 // followTheImage starts two pods for each node, three times. With three pulls left they use three nodes, even if they
 // prefer separate nodes, as many charts say. They use all nodes only if they must be spread evenly.
