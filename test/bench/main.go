@@ -7,7 +7,7 @@
 //	go run ./test/bench [-rest 60s] [-rounds 4] [-pods 20]
 //
 // It prints a line with key=value for each measurement. Its exit status is not 0 if Pace adds more than 10 ms at p50,
-// or 50 ms at p99, until a pod has a node.
+// or 50 ms at p99, from a pod's creation until it has a node. The webhook is called before that, so its time is printed apart.
 package main
 
 import (
@@ -63,6 +63,7 @@ func run(ctx context.Context, s settings) (err error) {
 	if err := lab.Install(ctx, "--enforce"); err != nil {
 		return err
 	}
+	lab.FavourControllers(ctx)
 	b := &bench{settings: s}
 	if b.paced, err = lab.New(ctx, "bench", stage.Options{Limit: 100_000, Window: time.Hour}); err != nil {
 		return err

@@ -47,7 +47,8 @@ func (b *bench) printWave(name string, before, after measure.Cost) {
 		requests += sent
 		methods += fmt.Sprintf(" %s=%.2f", strings.ToLower(method), sent/float64(pods))
 	}
-	fmt.Printf("wave image=%s pods=%d cpu_ms_per_pod=%.1f memory_mib=%.0f api_requests_per_pod=%.2f webhook_p50_ms<=%.0f webhook_p99_ms<=%.0f%s\n", name, pods,
+	fmt.Printf("wave image=%s pods=%d cpu_ms_per_pod=%.1f memory_mib=%.0f api_requests_per_pod=%.2f webhook_p50_ms<=%.0f webhook_p99_ms<=%.0f answer_p50_ms<=%.0f answer_p99_ms<=%.0f%s\n", name, pods,
 		1000*(after.CPU-before.CPU)/float64(pods), after.Memory/(1<<20), requests/float64(pods),
-		1000*after.Webhook.Quantile(before.Webhook, 0.5), 1000*after.Webhook.Quantile(before.Webhook, 0.99), methods)
+		1000*after.Webhook.Quantile(before.Webhook, 0.5), 1000*after.Webhook.Quantile(before.Webhook, 0.99),
+		1000*after.Answer.Quantile(before.Answer, 0.5), 1000*after.Answer.Quantile(before.Answer, 0.99), methods)
 }

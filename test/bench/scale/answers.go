@@ -59,7 +59,7 @@ func answers(ctx context.Context, s settings) (err error) {
 			out := runs[1]
 			fmt.Printf("answer user=%s command=%q code=%d seconds=%.1f\n", user, line, out.Code, out.Took.Seconds())
 			b.atMost(line+" as "+user, out.Took.Seconds(), maxAnswer)
-			if out.Code == 1 && (user != viewer || !strings.Contains(out.Stderr, "may not list nodes")) {
+			if out.Code == 1 && (user != viewer || !strings.Contains(out.Stderr, "cannot list nodes")) {
 				err = errors.Join(err, errors.New(out.String()))
 			}
 		}
