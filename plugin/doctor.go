@@ -153,8 +153,13 @@ func (o *doctorOptions) scope(ctx context.Context, c *cluster.Cluster) (doctor.S
 // addReplay simulates the refused pulls again, as they were and with each fix. It leaves out what the simulator has not
 // done when replayCtx ends.
 func (o *doctorOptions) addReplay(ctx, replayCtx context.Context, snapshot *doctor.Snapshot, scope doctor.Scope, diagnosis *view.Diagnosis) error {
-	replay, runs := doctor.Replay(snapshot, scope, *diagnosis, o.statedLimit)
+	timedOut := fmt.Sprintf("the simulation timed out; use `%s simulate import` to run it separately", o.s.env.program())
+	replay, runs, ok := o.planReplay(replayCtx, snapshot, scope, *diagnosis)
 	diagnosis.Replay = &replay
+	if !ok {
+		replay.Not = timedOut
+		return context.Cause(ctx)
+	}
 	for _, run := range runs {
 		result, err := simulate.Run(replayCtx, run.Scenario, simulate.Options{Version: o.s.env.Version, Now: o.s.env.Now})
 		switch {
@@ -164,7 +169,7 @@ func (o *doctorOptions) addReplay(ctx, replayCtx context.Context, snapshot *doct
 			replay.Assumed = append(replay.Assumed, fmt.Sprintf("fix %d and later fixes were not simulated, because the simulation timed out", run.Fix))
 			return nil
 		case replayCtx.Err() != nil:
-			replay.Not = fmt.Sprintf("the simulation timed out; use `%s simulate import` to run it separately", o.s.env.program())
+			replay.Not = timedOut
 			return nil
 		case err != nil && run.Fix > 0:
 			replay.Assumed = append(replay.Assumed, fmt.Sprintf("fix %d could not be simulated: %v", run.Fix, err))
@@ -186,6 +191,27 @@ func (o *doctorOptions) addReplay(ctx, replayCtx context.Context, snapshot *doct
 		}
 	}
 	return nil
+}
+
+// planReplay is [doctor.Replay], but gives up when ctx ends. With 30,000 pods, the scenarios take a second to build.
+func (o *doctorOptions) planReplay(ctx context.Context, snapshot *doctor.Snapshot, scope doctor.Scope, diagnosis view.Diagnosis) (view.DiagnosisReplay, []doctor.Run, bool) {
+	type plan struct {
+		replay view.DiagnosisReplay
+		runs   []doctor.Run
+	}
+	planned := make(chan plan, 1)
+	if ctx.Err() == nil {
+		go func() {
+			replay, runs := doctor.Replay(snapshot, scope, diagnosis, o.statedLimit)
+			planned <- plan{replay, runs}
+		}()
+	}
+	select {
+	case p := <-planned:
+		return p.replay, p.runs, true
+	case <-ctx.Done():
+		return view.DiagnosisReplay{Assumed: []string{}}, nil, false
+	}
 }
 
 // maxEvents is how many events of each kind a diagnosis reads. The answer says so if there are more.
@@ -267,7 +293,7 @@ func (s *session) snapshot(ctx context.Context, c *cluster.Cluster) (*doctor.Sna
 func readPart[T any, P interface {
 	*T
 	client.Object
-}](ctx context.Context, r *snapshotReader, part doctor.Part, empty client.ObjectList, maxItems int, opts ...client.ListOption) (out []T) {
+}](ctx context.Context, r *snapshotReader, part doctor.Part, empty client.ObjectList, maxItems int, opts ...client.ListOption) []T {
 	if r.err != nil {
 		return nil
 	}
@@ -276,14 +302,15 @@ func readPart[T any, P interface {
 	}
 	listCtx, stop := context.WithCancel(ctx)
 	defer stop()
+	var found []P
 	err := cluster.Each(listCtx, r.c, empty, func(obj P) {
-		if len(out) == maxItems && maxItems > 0 {
+		if len(found) == maxItems && maxItems > 0 {
 			r.Cut[part] = fmt.Sprintf("only the first %d", maxItems)
 			stop()
 			return
 		}
 		obj.SetManagedFields(nil)
-		out = append(out, *obj)
+		found = append(found, obj)
 	}, opts...)
 	switch {
 	case apierrors.IsForbidden(err):
@@ -291,7 +318,7 @@ func readPart[T any, P interface {
 	case err != nil && (listCtx.Err() == nil || ctx.Err() != nil): // not the end that stop causes
 		r.err = fmt.Errorf("listing %s: %w", part, err)
 	}
-	return out
+	return cluster.Values(found)
 }
 
 // readBudgets reads the controller's state, the PullBudgets and the PacePolicies.

@@ -80,6 +80,10 @@ func (s *session) priceNodes(ctx context.Context, c client.Client, name string, 
 	if in.Turning = controller.Alive(s.env.Now()); in.Turning {
 		cost.Source = byBoth
 	}
+	steps := make(chan []view.UpgradeStep, 1)
+	if flags.upgrade { // with 30,000 pods this takes as long as all that follows
+		go func() { steps <- upgradeSteps(in) }()
+	}
 	q := kube.QuoteNodes(in)
 	cost.Verdict, cost.Reason, cost.Binds, cost.Finish = q.Verdict, q.Reason, string(q.Binds), cluster.Window(&q.Finish)
 	cost.MovingPods = int32(q.Moving)
@@ -104,8 +108,8 @@ func (s *session) priceNodes(ctx context.Context, c client.Client, name string, 
 				read.Nodes[i].Spec.Taints = nil // a pool of its own has them, and its pods tolerate them
 			}
 		}
-		cost.Steps = upgradeSteps(in)
 		cost.Simulated = s.simulateUpgrade(within, read, replaced, flags.nodes) // takes the time that is left
+		cost.Steps = <-steps
 	}
 	return cost, nil
 }

@@ -3,6 +3,7 @@ package kube
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -170,6 +171,11 @@ func (q *nodesQuoting) askAboutNodes() {
 	ask := &q.pricing.question
 	ask.Pods = q.nodes.Count
 	ask.Group.Pinned = true
+	events := q.nodes.Count + 2*len(q.bundle.Images) + 1 // also a group and an account for each image, and the pool
+	for _, pods := range q.podsWanting {
+		events += pods
+	}
+	ask.World.Events = slices.Grow(ask.World.Events, events)
 	q.pricing.applyPolicy(q.nodes.Rules.nodePolicy(), v1alpha1.NewNodes)
 	node := engine.Node{Egress: nodeEgress(q.nodes.Rules.budgets, q.node)}
 	for i, image := range q.bundle.Images {

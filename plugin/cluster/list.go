@@ -64,16 +64,25 @@ func Metadata(group schema.GroupVersion, kind string) client.ObjectList {
 // List returns the objects that match; matches may be nil. The kind is that of the empty list, and errors call it by the
 // noun.
 func List[T any, P object[T]](ctx context.Context, c client.Reader, noun string, empty client.ObjectList, matches func(P) bool, opts ...client.ListOption) ([]T, error) {
-	var out []T
+	var found []P
 	err := Each(ctx, c, empty, func(obj P) {
 		if matches == nil || matches(obj) {
-			out = append(out, *obj)
+			found = append(found, obj)
 		}
 	}, opts...)
 	if err != nil {
 		return nil, fmt.Errorf("listing %s: %w", noun, err)
 	}
-	return out, nil
+	return Values(found), nil
+}
+
+// Values copies objects into one slice. A pod has over a kilobyte, and a growing slice of them would copy each five times.
+func Values[T any, P object[T]](objects []P) []T {
+	out := slices.Grow([]T(nil), len(objects))
+	for _, obj := range objects {
+		out = append(out, *obj)
+	}
+	return out
 }
 
 type object[T any] interface {
