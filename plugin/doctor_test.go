@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -192,5 +193,21 @@ func TestDoctorFindsNothingWhereNothingIsWrong(t *testing.T) {
 	h.expect(h.run("doctor", "-o", "name"), ExitOK)
 	if h.out.Len() > 0 {
 		t.Errorf("names %q, want none", &h.out)
+	}
+}
+
+// Reading a large cluster can take all the time that there is for simulations. Building their scenarios would take another second.
+func TestDoctorBuildsNoScenarioWhenTheTimeIsUp(t *testing.T) {
+	t.Parallel()
+	expired, cancel := context.WithCancel(t.Context())
+	cancel()
+	o := &doctorOptions{s: &session{}}
+	// A replay of this diagnosis would say that no limit on pulls was hit.
+	var diagnosis view.Diagnosis
+	if err := o.addReplay(t.Context(), expired, &doctor.Snapshot{}, doctor.Scope{}, &diagnosis); err != nil {
+		t.Fatal(err)
+	}
+	if want := "the simulation timed out; use `kubectl pace simulate import` to run it separately"; diagnosis.Replay.Not != want {
+		t.Errorf("doctor says %q, want %q", diagnosis.Replay.Not, want)
 	}
 }
