@@ -76,7 +76,7 @@ func TestWatcherSeesHoldsOutliveTheirBound(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "api-1", UID: "1", Annotations: map[string]string{v1alpha1.AnnotationHoldUntil: second(60).Format(time.RFC3339)}},
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Image: "hub.test/a:1"}}, SchedulingGates: []corev1.PodSchedulingGate{{Name: v1alpha1.Gate}}},
 	}
-	w.pod(p, false)
+	w.pod(p, false, start)
 	if late := w.overdue(second(60).Add(overdueAfter)); len(late) > 0 {
 		t.Errorf("late already at the end of the grace: %v", late)
 	}
@@ -121,7 +121,7 @@ func TestPodsThatNobodyCountedOn(t *testing.T) {
 			if tc.mark != "" {
 				p.Annotations[v1alpha1.AnnotationRelease] = tc.mark
 			}
-			w.pod(p, false)
+			w.pod(p, false, start)
 			got := ""
 			for _, s := range w.unplannedStarts("shop", "hub.test") {
 				got += s.why
@@ -140,5 +140,30 @@ func TestRegistryTimesInTheMachines(t *testing.T) {
 		if got := c.machineTime(second(registrys)); !got.Equal(second(want)) {
 			t.Errorf("%d s are %v, want %d s", registrys, got.Sub(start), want)
 		}
+	}
+}
+
+// A pod bypasses the webhook, waits 35 s in its kubelet's queue, is throttled, and starts a minute later.
+func TestAPodBypassesPaceUntilItsFirstPullIsOver(t *testing.T) {
+	t.Parallel()
+	w := newWatcher(nil)
+	p := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "api", CreationTimestamp: metav1.NewTime(second(0))},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Image: "hub.test/api:1"}}},
+	}
+	for _, look := range []struct {
+		second  int
+		waiting *corev1.ContainerStateWaiting
+	}{
+		{1, &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}},
+		{35, &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}},
+		{95, nil},
+	} {
+		p.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: look.waiting}}}
+		w.pod(p, false, second(look.second))
+	}
+	got := w.unplannedStarts("shop", "hub.test")
+	if len(got) != 1 || !got[0].from.Equal(second(0)) || !got[0].to.Equal(second(35)) {
+		t.Errorf("it bypasses Pace in %v, want the first 35 s", got)
 	}
 }

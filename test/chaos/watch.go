@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -46,10 +47,25 @@ type podHistory struct {
 	gated     bool
 	reason    string
 	startedAt time.Time
-	until     time.Time
-	held      bool
-	gone      bool
-	reported  bool
+	// triedAt is when its first pull was seen to be over, or the pod to be gone. On a busy machine that is half a minute after
+	// startedAt, because a kubelet pulls one image after the other.
+	triedAt  time.Time
+	until    time.Time
+	held     bool
+	gone     bool
+	reported bool
+}
+
+// bypass returns the time in which a pod may have pulled without Pace.
+func (h *podHistory) bypass(why string) bypassPeriod {
+	return bypassPeriod{from: h.startedAt, to: cmp.Or(h.triedAt, h.startedAt), why: why}
+}
+
+// hasTried reports whether the first pull of a pod has succeeded or failed.
+func hasTried(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		return s.State.Waiting == nil || s.State.Waiting.Reason != "ContainerCreating"
+	})
 }
 
 // readyFloor is how many pods of a Deployment must stay ready.
@@ -72,9 +88,9 @@ func (w *watcher) start(ctx context.Context, c kubernetes.Interface) error {
 	factory := informers.NewSharedInformerFactory(c, 0)
 	pods, deployments := factory.Core().V1().Pods().Informer(), factory.Apps().V1().Deployments().Informer()
 	if _, err := pods.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc:    func(o any) { w.pod(o, false) },
-		UpdateFunc: func(_, o any) { w.pod(o, false) },
-		DeleteFunc: func(o any) { w.pod(o, true) },
+		AddFunc:    func(o any) { w.pod(o, false, time.Now()) },
+		UpdateFunc: func(_, o any) { w.pod(o, false, time.Now()) },
+		DeleteFunc: func(o any) { w.pod(o, true, time.Now()) },
 	}); err != nil {
 		return fmt.Errorf("watching pods: %w", err)
 	}
@@ -120,7 +136,7 @@ func (w *watcher) overdue(now time.Time) (out []string) {
 	return out
 }
 
-func (w *watcher) pod(o any, gone bool) {
+func (w *watcher) pod(o any, gone bool, now time.Time) {
 	if unknown, ok := o.(cache.DeletedFinalStateUnknown); ok {
 		o = unknown.Obj
 	}
@@ -136,6 +152,9 @@ func (w *watcher) pod(o any, gone bool) {
 		w.pods[p.UID] = l
 	}
 	l.gone, l.held = gone, stage.Held(p)
+	if l.triedAt.IsZero() && (gone || hasTried(p)) {
+		l.triedAt = now
+	}
 	l.gated = l.gated || l.held || stage.Released(p)
 	l.until, _ = time.Parse(time.RFC3339, p.Annotations[v1alpha1.AnnotationHoldUntil])
 	if mark, err := v1alpha1.ParseReleaseMark(p.Annotations[v1alpha1.AnnotationRelease]); err == nil && stage.Released(p) {
@@ -216,9 +235,9 @@ func (w *watcher) unplannedStarts(namespace, host string) (out []bypassPeriod) {
 		}
 		switch {
 		case !l.gated:
-			out = append(out, bypassPeriod{l.startedAt, l.startedAt, "pods slipped by"})
+			out = append(out, l.bypass("pods slipped by"))
 		case slices.Contains([]string{"Override", "HoldExpired", "FailOpen", "Failsafe"}, l.reason):
-			out = append(out, bypassPeriod{l.startedAt, l.startedAt, "released with Reason " + l.reason})
+			out = append(out, l.bypass("released with Reason "+l.reason))
 		}
 	}
 	return out
