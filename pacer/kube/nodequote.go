@@ -171,7 +171,9 @@ func (q *nodesQuoting) askAboutNodes() {
 	ask := &q.pricing.question
 	ask.Pods = q.nodes.Count
 	ask.Group.Pinned = true
-	events := q.nodes.Count + 2*len(q.bundle.Images) + 1 // also a group and an account for each image, and the pool
+	// An upgrade has an event for each of its many thousand pods, so the list is allocated once. The others are one for each node,
+	// a group and an account for each image, and the pool.
+	events := q.nodes.Count + 2*len(q.bundle.Images) + 1
 	for _, pods := range q.podsWanting {
 		events += pods
 	}

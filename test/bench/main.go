@@ -7,7 +7,7 @@
 //	go run ./test/bench [-rest 60s] [-rounds 4] [-pods 20]
 //
 // It prints a line with key=value for each measurement. Its exit status is not 0 if Pace adds more than 10 ms at p50,
-// or 50 ms at p99, from a pod's creation until it has a node. The webhook is called before that, so its time is printed apart.
+// or 50 ms at p99, from a pod's creation until it has a node. The webhook is called before that, so its time is printed separately.
 package main
 
 import (

@@ -47,7 +47,7 @@ type podHistory struct {
 	gated     bool
 	reason    string
 	startedAt time.Time
-	// triedAt is when its first pull was seen to be over, or the pod to be gone. On a busy machine that is half a minute after
+	// triedAt is when its first pull was seen to be over, or the pod to be gone. On a busy machine that can be 35 s after
 	// startedAt, because a kubelet pulls one image after the other.
 	triedAt  time.Time
 	until    time.Time
