@@ -51,9 +51,7 @@ func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullF
 		FailedAt:   f.At,
 		Throttled:  throttled,
 		RetryAfter: f.RetryAfter,
-	}
-	if !throttled {
-		failure.Beside = a.pullingNodes
+		Beside:     a.pullingNodes,
 	}
 	if g := p.group.Get(); throttled && g != nil && g.Login != "" {
 		failure.Tenant = g.Namespace

@@ -36,6 +36,10 @@ const (
 	growth = 0.25
 	// carefulFor is how long the bound rises by only one in each round after it was too high.
 	carefulFor = time.Minute
+	// rateCarefulFor is the same for a rate, where it rises by one in rateRounds rounds. A burst is served at any bound, and all
+	// pulls that are in flight when it ends are refused.
+	rateCarefulFor = 2 * time.Minute
+	rateRounds     = 8
 	// doubtedAfter is how long after the last failure the bound doubles in each round. The strain may have been a single
 	// incident, and a burst of 500 pulls then takes 7 rounds and not 16.
 	doubtedAfter = time.Hour
@@ -63,8 +67,9 @@ type Learner struct {
 	served []time.Time   // when pulls ended within the last minute, the oldest first
 	recent time.Duration // a moving mean of how long they took
 
-	failed []time.Time // when pulls failed with 5xx or a timeout within the last minute, the oldest first
-	slow   slowness
+	failed   []time.Time // when pulls failed with 5xx or a timeout within the last minute, the oldest first
+	refusals refusals
+	slow     slowness
 }
 
 // Failure is a pull whose first attempt failed.
@@ -115,7 +120,9 @@ func (l *Learner) Released(now time.Time) {
 // Failed takes in a failure. Those of one node teach nothing: the node may be at fault.
 func (l *Learner) Failed(f Failure) {
 	now := f.FailedAt
-	if !f.Throttled {
+	if f.Throttled {
+		l.refusals.refused(now)
+	} else {
 		l.failed = append(within(l.failed, now, time.Minute), now)
 	}
 	if l.refusedSince.IsZero() || now.Sub(quota.Later(l.limit.Last, l.refusedSince)) > evidenceWithin {
@@ -146,14 +153,14 @@ func (l *Learner) Failed(f Failure) {
 	}
 	l.exceededAt = now
 	// Fewer pulls at a time do not help against a rate, so each step down would cost another 429.
-	if l.bound >= 2 && (!f.Throttled || !l.isRate()) {
+	if l.bound >= 2 && !l.showsRate(f) {
 		l.bound--
 		return
 	}
 	l.bound = 1
 	if f.BeganAt.After(l.loweredAt) {
-		l.limit.Interval = min(max(2*l.limit.Interval, firstInterval, l.rateInterval()), longestInterval)
 		l.loweredAt = now
+		l.limit.Interval = min(max(2*l.limit.Interval, firstInterval, l.rateInterval()), longestInterval)
 		l.notBefore = quota.Later(l.notBefore, now.Add(l.limit.Interval))
 	}
 }
@@ -228,20 +235,6 @@ func (l *Learner) PerPull() time.Duration {
 		return min(time.Minute/time.Duration(max(l.limit.ServedPerMinute, 1)), longestInterval)
 	}
 	return time.Duration(float64(took) / max(l.bound, 1))
-}
-
-// isRate reports whether even one pull at a time was refused.
-func (l *Learner) isRate() bool { return !l.loweredAt.IsZero() || l.limit.Interval > 0 }
-
-// fewestForRate is how many pulls the best minute must have served to tell a rate. With fewer, others may have taken the rest.
-const fewestForRate = 10
-
-// rateInterval returns the time between two pulls in the best minute, or 0 if no rate is known.
-func (l *Learner) rateInterval() time.Duration {
-	if !l.isRate() || l.limit.ServedPerMinute < fewestForRate {
-		return 0
-	}
-	return l.PerPull()
 }
 
 // CountsFor returns how long an announced pull counts as in flight under a measured bound.

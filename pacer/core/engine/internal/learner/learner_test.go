@@ -71,7 +71,7 @@ func TestTheBoundFollowsALimitOnConnections(t *testing.T) {
 			started := limitAt(t, l, second).InFlight
 			served = min(started, slots)
 			for i := served; i < started; i++ {
-				throttle(l, second+1, i)
+				l.Failed(Failure{Node: core.NodeID(fmt.Sprint(i)), BeganAt: at(second), FailedAt: at(second + 1), Throttled: true, Beside: served})
 			}
 			for range served {
 				l.Served(at(second+3), Pull{Took: 3 * time.Second}, true)

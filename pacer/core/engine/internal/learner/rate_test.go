@@ -1,0 +1,74 @@
+package learner
+
+import (
+	"testing"
+	"time"
+)
+
+// serve reports that many pulls of 100 ms, while more were wanted.
+func serve(l *Learner, second, pulls int) {
+	for range pulls {
+		l.Served(at(second), Pull{Took: 100 * time.Millisecond}, true)
+	}
+}
+
+func TestAPullThatIsRefusedAloneShowsARate(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		bound, beside int
+		took          time.Duration
+		want          int
+	}{
+		"alone":                        {bound: 4, took: time.Second, want: 1},
+		"beside others":                {bound: 4, beside: 2, took: time.Second, want: 3},
+		"the last of many":             {bound: 50, took: time.Second, want: 49},
+		"where kubelets report no end": {bound: 4, want: 3},
+	} {
+		l := throttled()
+		l.bound = float64(c.bound)
+		l.Served(at(2), Pull{Took: c.took}, false)
+		l.Failed(Failure{Node: "a", BeganAt: at(3), FailedAt: at(4), Throttled: true, Beside: c.beside})
+		if limit := limitAt(t, l, 4); limit.InFlight != c.want || (limit.Interval > 0) != (c.want == 1) {
+			t.Errorf("%s: %d pulls in flight, %v apart, want %d", name, limit.InFlight, limit.Interval, c.want)
+		}
+	}
+}
+
+// A burst of 25 pulls is served, and then 5 until the next 429. So the best minute tells 2 s a pull.
+func TestARateIsMeasuredBetweenRefusals(t *testing.T) {
+	t.Parallel()
+	for pause, want := range map[int]time.Duration{
+		5:  2 * time.Second,
+		15: 3 * time.Second,
+		30: 4 * time.Second, // not 6 s
+		45: 2 * time.Second, // another series
+	} {
+		l := &Learner{}
+		serve(l, 0, 25)
+		throttle(l, 1, 1)
+		throttle(l, 1, 2)
+		for range 5 {
+			l.Served(at(2), Pull{Took: time.Second}, false)
+		}
+		throttle(l, 1+pause, 1)
+		if got := limitAt(t, l, 1+pause).Interval; got != want {
+			t.Errorf("429s %d s apart: pulls are %v apart, want %v", pause, got, want)
+		}
+	}
+}
+
+// All pulls that are in flight when a burst ends are refused. A rate that is gone must not keep the bound low, though.
+func TestTheBoundRisesSlowlySoonAfterARateWasExceeded(t *testing.T) {
+	t.Parallel()
+	// 1 + 7/8 is less than 2. Later it goes 2, 2.5, 2.9, 3.2, 3.6, 3.8, 4.1.
+	for second, want := range map[int]int{60: 1, 200: 4} {
+		l := throttled()
+		serve(l, 2, 1)
+		throttle(l, 4, 1)
+		serve(l, 6, 1) // ends the spacing
+		serve(l, second, 7)
+		if got := limitAt(t, l, second).InFlight; got != want {
+			t.Errorf("%d pulls may be in flight after a burst at second %d, want %d", got, second, want)
+		}
+	}
+}
