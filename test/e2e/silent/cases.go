@@ -99,11 +99,11 @@ func compareThrottled(ctx context.Context, lab *stage.Lab, r *suite.Report, arou
 			return err
 		}
 		return errors.Join(
-			checkFraction("the duration of the first release", first.last, alone.last, 2),
+			checkFraction("the duration of the first release", first.last, alone.last, 1, 2),
 			// A wait below a minute is not worth restarts, so the pods get a sound spread, for 16 to 20 pulls. The registry serves
 			// 7 at once and then one every 3 s, which takes up to 39 s. Without Pace the kubelets need about 110 s.
-			checkFraction("the duration of the second release", second.last, alone.last, 2),
-			checkFraction("the number of 429s in the second release", second.Throttled, alone.Throttled, 10),
+			checkFraction("the duration of the second release", second.last, alone.last, 1, 2),
+			checkFraction("the number of 429s in the second release", second.Throttled, alone.Throttled, 1, 10),
 		)
 	}
 	return withPace(ctx, lab, r, func(s *scene) error {
@@ -149,8 +149,8 @@ func outage(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 
 // narrowLink releases new images of all services through a shared link. 32 pulls of 8 MiB at 15 Mbit/s need 143 s.
 //
-// A rolling update starts half of the pods at once, before any stall can be seen. So the first release with Pace needs at
-// least half of the pulls, and only the second can be complete in less than half of the time.
+// A rolling update starts half of the pods at once, before any stall can be seen, so the first release with Pace gains less than
+// the second. There the pods get a sound spread, for 16 to 20 of the 32 pulls. Packing further would save seconds and cost restarts.
 func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	const layer, megabitsPerSecond = 8 << 20, 15
 	firstRelease := func(s *scene, key string) (result, error) {
@@ -180,16 +180,16 @@ func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 			return err
 		}
 		return errors.Join(
-			checkFraction("the mean duration of a rollout in the first release", first.mean, alone.mean, 1),
-			checkFraction("the mean duration of a rollout in the second release", second.mean, alone.mean, 2),
+			checkFraction("the mean duration of a rollout in the first release", first.mean, alone.mean, 1, 1),
+			checkFraction("the mean duration of a rollout in the second release", second.mean, alone.mean, 20, 32),
 		)
 	})
 }
 
-// checkFraction returns an error if a figure with Pace is more than the nth part of the figure without Pace.
-func checkFraction[T int | time.Duration](what string, paced, alone, n T) error {
-	if paced*n > alone {
-		return fmt.Errorf("%s is %v with Pace and %v without, want at most %v", what, paced, alone, alone/n)
+// checkFraction returns an error if a figure with Pace is more than that fraction of the figure without Pace.
+func checkFraction[T int | time.Duration](what string, paced, alone, numerator, denominator T) error {
+	if most := alone * numerator / denominator; paced > most {
+		return fmt.Errorf("%s is %v with Pace and %v without, want at most %v", what, paced, alone, most)
 	}
 	return nil
 }
