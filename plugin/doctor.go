@@ -21,6 +21,7 @@ import (
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
+	"github.com/pullpace/pace/plugin/internal/objectlist"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 )
@@ -318,7 +319,7 @@ func readPart[T any, P interface {
 	case err != nil && (listCtx.Err() == nil || ctx.Err() != nil): // not the end that stop causes
 		r.err = fmt.Errorf("listing %s: %w", part, err)
 	}
-	return cluster.Values(found)
+	return objectlist.Of(found)
 }
 
 // readBudgets reads the controller's state, the PullBudgets and the PacePolicies.

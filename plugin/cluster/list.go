@@ -21,6 +21,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/pager"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/plugin/internal/objectlist"
 )
 
 // Each visits every object of a kind, page by page. The kind is that of the empty list.
@@ -73,16 +75,7 @@ func List[T any, P object[T]](ctx context.Context, c client.Reader, noun string,
 	if err != nil {
 		return nil, fmt.Errorf("listing %s: %w", noun, err)
 	}
-	return Values(found), nil
-}
-
-// Values copies objects into one slice. A pod has over a kilobyte, and a growing slice of them would copy each five times.
-func Values[T any, P object[T]](objects []P) []T {
-	out := slices.Grow([]T(nil), len(objects))
-	for _, obj := range objects {
-		out = append(out, *obj)
-	}
-	return out
+	return objectlist.Of(found), nil
 }
 
 type object[T any] interface {
