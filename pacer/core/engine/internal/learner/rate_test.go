@@ -72,3 +72,19 @@ func TestTheBoundRisesSlowlySoonAfterARateWasExceeded(t *testing.T) {
 		}
 	}
 }
+
+// The best minute has 20 pulls, so they are 3 s apart after the 429.
+func TestSpacingEndsSoonAfterARest(t *testing.T) {
+	t.Parallel()
+	for second, want := range map[int]time.Duration{70: 2750 * time.Millisecond, 3600: 1500 * time.Millisecond} {
+		l := &Learner{}
+		serve(l, 0, 20)
+		throttle(l, 1, 1)
+		throttle(l, 1, 2)
+		throttle(l, 4, 1)
+		serve(l, second, 1)
+		if got := limitAt(t, l, second).Interval; got != want {
+			t.Errorf("pulls are %v apart after one at second %d, want %v", got, second, want)
+		}
+	}
+}

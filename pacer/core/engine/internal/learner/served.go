@@ -19,11 +19,7 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 	}
 	l.limit.ServedPerMinute = max(l.limit.ServedPerMinute, len(l.served))
 	if l.limit.Interval > 0 {
-		// Near the known rate the interval shrinks slowly. At 3 s a pull it goes 20, 10, 5, 2.75, 2.5, 2.3 s.
-		l.limit.Interval = max(l.limit.Interval/2, min(l.limit.Interval, l.rateInterval())*11/12)
-		if l.limit.Interval < firstInterval {
-			l.limit.Interval = 0
-		}
+		l.limit.Interval = l.shorterInterval(now)
 		return
 	}
 	switch {
@@ -37,7 +33,7 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 	case p.Retried:
 	case l.limit.Strain != feedback.StrainSlow && now.Sub(l.limit.Last) >= doubtedAfter:
 		l.bound++
-	case l.isRate() && now.Sub(l.exceededAt) < rateCarefulFor:
+	case l.exceededRateLately(now):
 		l.bound += 1 / (rateRounds * l.bound)
 	case now.Sub(l.exceededAt) < carefulFor:
 		l.bound += 1 / l.bound
