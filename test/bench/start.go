@@ -23,6 +23,13 @@ import (
 // unpacedNamespace is a namespace without Pace.
 const unpacedNamespace = "bench-plain"
 
+const (
+	// startTimeout limits the start and removal of one Deployment.
+	startTimeout = 2 * time.Minute
+	// runtimesSettle is how long the container runtimes get to remove the last round's pods. No API tells when they are done.
+	runtimesSettle = 2 * time.Second
+)
+
 // Far from a limit Pace may add this much until a pod has a node, at p50 and at p99.
 const (
 	maxAdded50 = 10 * time.Millisecond
@@ -66,6 +73,18 @@ func (s *startTimes) record(o any) {
 	if pod.running.IsZero() && p.Status.Phase == corev1.PodRunning {
 		pod.running = now
 	}
+}
+
+// bound returns how many pods of a namespace were seen to have a node.
+func (s *startTimes) bound(namespace string) (pods int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, p := range s.pods {
+		if p.namespace == namespace && !p.scheduled.IsZero() {
+			pods++
+		}
+	}
+	return pods
 }
 
 // delays returns how long the pods of a namespace took until they got a node and until they ran,
@@ -140,7 +159,7 @@ func (b *bench) compareImages(ctx context.Context, compareImages string) error {
 					return err
 				}
 			}
-			if err := b.startOnce(ctx, namespace, fmt.Sprintf("%s-%d", compareImages, round), image); err != nil {
+			if err := b.startMeasured(ctx, seen, namespace, fmt.Sprintf("%s-%d", compareImages, round), image); err != nil {
 				return err
 			}
 		}
@@ -208,11 +227,52 @@ func percentile(sorted []time.Duration, percent int) time.Duration {
 
 // startOnce creates a Deployment, waits until it runs, and deletes it.
 func (b *bench) startOnce(ctx context.Context, namespace, name, image string) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	if err := b.paced.Create(ctx, ground.Deployment(namespace, name, image, int32(b.pods))); err != nil {
 		return err
 	}
+	return b.finish(ctx, namespace, name)
+}
+
+// startMeasured is startOnce, but the kubelets wait until all pods have a node. They share their processors with the control plane
+// here, and starting containers would delay the other pods' binding by several times the bounds, with and without Pace.
+func (b *bench) startMeasured(ctx context.Context, seen *startTimes, namespace, name, image string) error {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	want := seen.bound(namespace) + b.pods
+	err := b.withoutKubelets(ctx, func() error {
+		if err := b.paced.Create(ctx, ground.Deployment(namespace, name, image, int32(b.pods))); err != nil {
+			return err
+		}
+		return stage.Poll(ctx, "all pods to have a node", func(context.Context) (bool, string, error) {
+			missing := want - seen.bound(namespace)
+			return missing <= 0, fmt.Sprint(missing, " have none"), nil
+		})
+	})
+	if err != nil {
+		return err
+	}
+	return b.finish(ctx, namespace, name)
+}
+
+// withoutKubelets calls do while all kubelets are frozen.
+func (b *bench) withoutKubelets(ctx context.Context, do func() error) (err error) {
+	for _, node := range b.paced.Cluster.Nodes() {
+		thaw, failed := node.FreezeKubelet(ctx)
+		if failed != nil {
+			return failed
+		}
+		defer func() { err = errors.Join(err, thaw()) }()
+	}
+	if err := stage.Pass(ctx, runtimesSettle); err != nil {
+		return err
+	}
+	return do()
+}
+
+// finish waits until a Deployment runs, and deletes it.
+func (b *bench) finish(ctx context.Context, namespace, name string) error {
 	if err := b.paced.AwaitRollout(ctx, namespace, name); err != nil {
 		return err
 	}

@@ -109,6 +109,11 @@ func (n *Node) startKubelet(ctx context.Context) error {
 	}, nil)
 }
 
+// FreezeKubelet stops the kubelet until thaw is called. Containers that run keep running.
+func (n *Node) FreezeKubelet(ctx context.Context) (thaw func() error, err error) {
+	return n.cluster.freeze(ctx, n.options.Name+"-kubelet")
+}
+
 // AwaitReady waits until the node is Ready in its current boot and takes pods.
 func (n *Node) AwaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
