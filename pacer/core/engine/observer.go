@@ -163,6 +163,7 @@ func (o *observer) dropPod(now time.Time, id core.PodID) {
 		return
 	}
 	o.moves.noteLeaving(now, p)
+	o.pulls.bookUnseen(now, p)
 	p.group.Get().remove(p)
 	o.breakers.forgetFailures(now, p, "")
 	o.pulls.leave(now, p, (*node).abandoned)

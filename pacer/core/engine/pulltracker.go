@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -175,6 +176,27 @@ func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome
 		}
 	}
 	p.pulls = nil
+}
+
+// bookUnseen keeps the units of a pod that is gone before it was seen on a node. Of changes that come together, informers show only
+// the last, so it may have been bound and have pulled. The next probe tells. Under a declared limit none would, so there it costs nothing.
+func (t *pullTracker) bookUnseen(now time.Time, p *pod) {
+	g := p.group.Get()
+	if g == nil || p.set != &g.unbound || p.phase == PodUnschedulable {
+		return
+	}
+	nodes := t.cluster.poolNodes(g.Pool)
+	if n := p.promisedNode; n != nil {
+		nodes = bitset.Set{}
+		nodes.Add(n.index)
+	}
+	for _, charge := range t.cluster.pricesAt(now).appendImageCharges(nil, t.cluster.uses(g), nodes, 1) {
+		if a := charge.account; charge.ask.Cold > 0 && a.Settings.Fixed == nil && a.ledger.Limit() > 0 {
+			id := "gone/" + string(p.id) + "/" + string(charge.ask.Image)
+			a.ledger.Set(now, id, quota.Claim{Units: charge.ask.Price, Ungated: !p.wasReleased()})
+			a.ledger.Close(now, id, quota.Gone)
+		}
+	}
 }
 
 // observeSeen takes in what a kubelet's Event says of a pull. The end of a pull frees its slot. Only the status of a pod proves

@@ -67,6 +67,30 @@ func TestAPullThatNobodySawIsSetAsideStill(t *testing.T) {
 	}
 }
 
+// A released pod is bound, pulls and is deleted during one slow turn, so only its deletion is seen.
+func TestAPodThatIsGoneUnseenMayHavePulled(t *testing.T) {
+	t.Parallel()
+	for phase, want := range map[PodPhase]core.Units{PodUnbound: 1, PodUnschedulable: 0} {
+		m := newMachine(8, time.Minute, 1, quota.Settings{})
+		m.group("app", "shop", core.ClassRollout)
+		m.advance(10 * time.Second)
+		id := m.create("app")
+		m.probe()
+		m.carryOut(m.decide())
+		m.pods[id].Phase = phase
+		m.see(m.pods[id])
+		m.observe(Event{PodGone: id})
+		if got := m.reserved(); got != want {
+			t.Errorf("last seen %s: %d units are set aside, want %d", phase, got, want)
+		}
+		m.advance(20 * time.Second)
+		m.probe()
+		if got := m.reserved(); got != 0 {
+			t.Errorf("last seen %s: %d units are set aside after the next probe, want none", phase, got)
+		}
+	}
+}
+
 // Nodes have the image by now, and no pod was seen there: nodes and pods are watched apart. The units stay reserved
 // until a reading contains the pulls, or until the pods are seen.
 func TestWhatMadeANodeWarmIsSetAsideStill(t *testing.T) {
