@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -27,6 +28,12 @@ func waitsForPulls(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	}
 	defer func() { err = errors.Join(err, remove()) }()
 	if err := errors.Join(s.Deploy(ctx, "app", stage.Nodes), s.Await(ctx, "app")); err != nil {
+		return err
+	}
+	// The reader sees only the status, which follows every 2 s. The pods may run sooner.
+	if err := s.AwaitAccount(ctx, "the status to count the pulls", func(a v1alpha1.AccountStatus) bool {
+		return a.Limit-a.Remaining+a.Reserved >= stage.Nodes
+	}); err != nil {
 		return err
 	}
 	const needs = stage.Nodes + 1
