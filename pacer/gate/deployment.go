@@ -121,7 +121,7 @@ func (s *Saved) takeEdits(d *appsv1.Deployment) {
 
 // isImposedDeadline reports whether Pace set this progressDeadlineSeconds.
 func (s Saved) isImposedDeadline(seconds int32) bool {
-	return seconds == Lifted || seconds == s.imposedDeadline()
+	return seconds == Lifted || seconds == s.imposedDeadline() || ptr.Equal(&seconds, s.Replaced)
 }
 
 // write saves the fields on a Deployment. If there are none it takes our marks off.
@@ -236,6 +236,11 @@ func Ask(d *appsv1.Deployment, over Over, deadline *int32) {
 	}
 	saved.takeEdits(d)
 	saved.Over, saved.Deadline = over, deadline
+	// Without the webhook, Obey is a second write, which may fail. The deadline that stays must not pass for the user's then.
+	saved.Replaced = nil
+	if p := d.Spec.ProgressDeadlineSeconds; saved.ProgressDeadlineSeconds != nil && p != nil && !saved.isImposedDeadline(*p) {
+		saved.Replaced = p
+	}
 	saved.write(d)
 }
 
@@ -268,6 +273,7 @@ func Obey(d *appsv1.Deployment) bool {
 		saved.MaxUnavailable, saved.MaxSurge = nil, nil
 	}
 	saved.Over = ""
+	saved.Replaced = nil
 	saved.impose(d)
 	saved.write(d)
 	return !apiequality.Semantic.DeepEqual(before, d)

@@ -81,6 +81,7 @@ type Saved struct {
 	Suspend                 *bool               `json:"suspend,omitempty"`
 	ActiveDeadlineSeconds   *int32              `json:"activeDeadlineSeconds,omitempty"`
 	Deadline                *int32              `json:"deadline,omitempty"` // the deadline that Pace set; nil: Lifted
+	Replaced                *int32              `json:"replaced,omitempty"` // the deadline that Pace set before, until Obey sets Deadline
 	HeldSince               time.Time           `json:"heldSince,omitzero"` // when the first held pod of a Job began to wait
 	Over                    Over                `json:"over,omitempty"`     // which fields Follow puts back
 	Begin                   bool                `json:"begin,omitempty"`    // Follow changes the fields

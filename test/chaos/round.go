@@ -13,6 +13,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -256,9 +257,9 @@ func (r *round) checkFieldsRestored(ctx context.Context, s *stage.Stage) {
 		want := workload(s.Name, a).Spec.Strategy.RollingUpdate
 		got := d.Spec.Strategy.RollingUpdate
 		sameStrategy := got != nil && got.MaxUnavailable.String() == want.MaxUnavailable.String() && got.MaxSurge.String() == want.MaxSurge.String()
-		sameDeadline := d.Spec.ProgressDeadlineSeconds != nil && *d.Spec.ProgressDeadlineSeconds == 600
-		if !sameStrategy || !sameDeadline || d.Spec.Paused {
-			r.violate(r.number, "deployment %s/%s is not what it was: strategy %+v, paused %t, progressDeadlineSeconds %v", s.Name, a.name, got, d.Spec.Paused, d.Spec.ProgressDeadlineSeconds)
+		deadline := ptr.Deref(d.Spec.ProgressDeadlineSeconds, 0)
+		if !sameStrategy || deadline != 600 || d.Spec.Paused {
+			r.violate(r.number, "deployment %s/%s is not what it was: strategy %+v, paused %t, progressDeadlineSeconds %d", s.Name, a.name, got, d.Spec.Paused, deadline)
 		}
 	}
 }
