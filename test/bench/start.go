@@ -134,8 +134,8 @@ func (b *bench) compare(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// compareImages compares starts with one kind of image.
-func (b *bench) compareImages(ctx context.Context, compareImages string) error {
+// compareImages compares starts with one kind of image. The times until pods run include the freeze of the kubelets.
+func (b *bench) compareImages(ctx context.Context, kind string) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	seen, err := b.watch(ctx)
@@ -153,13 +153,13 @@ func (b *bench) compareImages(ctx context.Context, compareImages string) error {
 		}
 		for _, namespace := range places {
 			image := b.paced.Image("warm")
-			if compareImages == "cold" {
+			if kind == "cold" {
 				image = b.paced.Image(fmt.Sprintf("%s-%d", namespace, round))
 				if err := b.paced.Push(ctx, image); err != nil {
 					return err
 				}
 			}
-			if err := b.startMeasured(ctx, seen, namespace, fmt.Sprintf("%s-%d", compareImages, round), image); err != nil {
+			if err := b.startMeasured(ctx, seen, namespace, fmt.Sprintf("%s-%d", kind, round), image); err != nil {
 				return err
 			}
 		}
@@ -168,8 +168,8 @@ func (b *bench) compareImages(ctx context.Context, compareImages string) error {
 	if err != nil {
 		return err
 	}
-	b.printWave(compareImages, before, after)
-	return checkAdded(compareImages, seen, b.paced.Name)
+	b.printWave(kind, before, after)
+	return checkAdded(kind, seen, b.paced.Name)
 }
 
 // nearLimit starts Deployments while a fifth of the limit is used up: each pod waits for a turn, and there are pulls for

@@ -179,7 +179,8 @@ func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome
 }
 
 // bookUnseen keeps the units of a pod that is gone before it was seen on a node. Of changes that come together, informers show only
-// the last, so it may have been bound and have pulled. The next probe tells. Under a declared limit none would, so there it costs nothing.
+// the last, so the pod may have been bound and have pulled. The next probe frees the units. A declared limit is not probed and would
+// lose them for a whole window, so nothing is kept there.
 func (t *pullTracker) bookUnseen(now time.Time, p *pod) {
 	g := p.group.Get()
 	if g == nil || p.set != &g.unbound || p.phase == PodUnschedulable {

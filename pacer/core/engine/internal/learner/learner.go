@@ -36,8 +36,8 @@ const (
 	growth = 0.25
 	// carefulFor is how long the bound rises by only one in each round after it was too high.
 	carefulFor = time.Minute
-	// rateCarefulFor is the same for a rate, where it rises by one in rateRounds rounds. A burst is served at any bound, and all
-	// pulls that are in flight when it ends are refused.
+	// For rateCarefulFor after a rate was exceeded, the bound rises by only one in rateRounds rounds. A burst is served at any
+	// bound, and all pulls that are in flight when it ends are refused.
 	rateCarefulFor = 2 * time.Minute
 	rateRounds     = 8
 	// doubtedAfter is how long after the last failure the bound doubles in each round. The strain may have been a single

@@ -34,7 +34,8 @@ func (r *refusals) refused(now time.Time) {
 func (l *Learner) isRate() bool { return !l.loweredAt.IsZero() || l.limit.Interval > 0 }
 
 // showsRate reports whether a failure comes from a rate, and not from a limit on connections. A pull that is refused beside no
-// other shows that. Under a high bound the others may just have ended, and where kubelets report no pulls, none is ever seen.
+// other shows that, with two exceptions. Under a high bound the others may just have ended. And where kubelets report no pulls,
+// every pull seems to be alone.
 func (l *Learner) showsRate(f Failure) bool {
 	alone := f.Beside == 0 && int(l.bound) <= firstBound && l.recent > 0
 	return f.Throttled && (l.isRate() || alone)
