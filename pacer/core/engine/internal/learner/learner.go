@@ -40,6 +40,8 @@ const (
 	// bound, and all pulls that are in flight when it ends are refused.
 	rateCarefulFor = 2 * time.Minute
 	rateRounds     = 8
+	// fewestForRate is how many pulls the best minute must have served to tell a rate. With fewer, others may have taken the rest.
+	fewestForRate = 10
 	// doubtedAfter is how long after the last failure the bound doubles in each round. The strain may have been a single
 	// incident, and a burst of 500 pulls then takes 7 rounds and not 16.
 	doubtedAfter = time.Hour
@@ -163,6 +165,30 @@ func (l *Learner) Failed(f Failure) {
 		l.limit.Interval = min(max(2*l.limit.Interval, firstInterval, l.rateInterval()), longestInterval)
 		l.notBefore = quota.Later(l.notBefore, now.Add(l.limit.Interval))
 	}
+}
+
+// isRate reports whether even one pull at a time was refused.
+func (l *Learner) isRate() bool { return !l.loweredAt.IsZero() || l.limit.Interval > 0 }
+
+// showsRate reports whether a failure comes from a rate, and not from a limit on connections. A pull that is refused beside no
+// other shows that, with two exceptions. Under a high bound the others may just have ended. And where kubelets report no pulls,
+// every pull seems to be alone.
+func (l *Learner) showsRate(f Failure) bool {
+	alone := f.Beside == 0 && int(l.bound) <= firstBound && l.recent > 0
+	return f.Throttled && (l.isRate() || alone)
+}
+
+// rateInterval returns the time between two pulls that a rate allows, or 0 if none is known. The best minute includes a burst, so
+// it tells too short a time. A series of 429s tells too long a time if pulls paused in it, so it counts for at most twice as much.
+//
+// Example: a registry serves 7 pulls at once and then one every 3 s. Its best minute has 27 pulls, or one every 2.2 s. Between two
+// 429s that are 15 s apart it serves 5.
+func (l *Learner) rateInterval() time.Duration {
+	if !l.isRate() || l.limit.ServedPerMinute < fewestForRate {
+		return 0
+	}
+	best := l.PerPull()
+	return min(max(l.refusals.perPull, best), 2*best)
 }
 
 // ProbeThrottled delays the next pull by the time that a probe was told to wait. That counts only if a pull was throttled just

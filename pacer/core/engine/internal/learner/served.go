@@ -45,6 +45,25 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 	}
 }
 
+func (l *Learner) exceededRateLately(now time.Time) bool {
+	return l.isRate() && now.Sub(l.exceededAt) < rateCarefulFor
+}
+
+// shorterInterval returns the interval after a served pull. It halves, but shrinks slowly near a rate that was exceeded lately.
+// Later the registry has its burst again, which pods would get at once without Pace.
+//
+// Example: at 3 s a pull it goes 20, 10, 5, 2.75, 2.5, 2.3 s.
+func (l *Learner) shorterInterval(now time.Time) time.Duration {
+	interval := l.limit.Interval / 2
+	if l.exceededRateLately(now) {
+		interval = max(interval, min(l.limit.Interval, l.rateInterval())*11/12)
+	}
+	if interval < firstInterval {
+		return 0
+	}
+	return interval
+}
+
 // provenBound returns a bound that the registry has surely served: nine tenths of the pulls that were in flight on average
 // during its best minute.
 //
