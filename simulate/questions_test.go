@@ -1,6 +1,7 @@
 package simulate_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,6 +61,19 @@ func TestAnUpgradeIsAnswered(t *testing.T) {
 		if took := *p.MakespanSeconds; took < 55*60 || limited != (took > 3600) && p.Option != "a login" {
 			t.Errorf("%s took %s", p.Name, report.Span(p.MakespanSeconds))
 		}
+	}
+}
+
+// With a login the release is within the rate limit, so there is no wait to save that would be worth a restart.
+func TestAReleaseWithALoginRestartsNothing(t *testing.T) {
+	t.Parallel()
+	r := run(t, story(t, "release"), simulate.Options{Trials: simulate.CheapTrials})
+	i := slices.IndexFunc(r.Policies, func(p report.Policy) bool { return p.Name == "pace, a login" })
+	if i < 0 {
+		t.Fatal("Pace with a login was not simulated")
+	}
+	if p := r.Policies[i]; p.Restarts != 0 || p.Throttled != 0 {
+		t.Errorf("%d restarts and %d throttled pulls, want none", p.Restarts, p.Throttled)
 	}
 }
 

@@ -2,7 +2,7 @@
 // defaults.
 //
 //	go run ./test/corpus [-days 1-100] [-worst 10] [-budget FIELDS] [-peers SIDE] [-keep DIR] [-v]
-//	go run ./test/corpus -ordinary 1-192 [-worst 10] [-keep DIR] [-v]
+//	go run ./test/corpus -ordinary 1-192 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -odd 1-900 [-worst 10] [-keep DIR] [-v]
 //
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
@@ -48,6 +48,7 @@ type settings struct {
 	oddDays      string
 	worst        uint
 	budget       string
+	policy       string
 	peers        string
 	keep         string
 	verbose      bool
@@ -62,6 +63,7 @@ func main() {
 	flag.StringVar(&s.oddDays, "odd", "", "take unusual days instead, by their `seeds`, as 1-900")
 	flag.UintVar(&s.worst, "worst", 10, "how many of the worst days to print")
 	flag.StringVar(&s.budget, "budget", "", "`fields` of the paced side's PullBudget, as 'reserve: {percent: 10}'")
+	flag.StringVar(&s.policy, "policy", "", "with -ordinary, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
 	flag.StringVar(&s.peers, "peers", "", "have nodes serve each other on a `side`: paced, or both")
 	flag.StringVar(&s.keep, "keep", "", "`folder` that keeps the days, as scenarios for kubectl pace simulate")
 	flag.BoolVar(&s.verbose, "v", false, "print each day when it is done, and how long it took")
@@ -99,7 +101,21 @@ func parseSeeds(text string) ([]int, error) {
 	return seeds, nil
 }
 
+// checkFlags refuses a flag that the chosen kind of day would ignore.
+func (s settings) checkFlags() error {
+	if s.policy != "" && s.ordinaryDays == "" {
+		return errors.New("-policy needs -ordinary")
+	}
+	if (s.budget != "" || s.peers != "") && (s.ordinaryDays != "" || s.oddDays != "") {
+		return errors.New("-budget and -peers apply only to -days")
+	}
+	return nil
+}
+
 func run(ctx context.Context, s settings) error {
+	if err := s.checkFlags(); err != nil {
+		return err
+	}
 	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.oddDays, s.days))
 	if err != nil {
 		return fmt.Errorf("reading which days: %w", err)
@@ -210,6 +226,7 @@ func (s settings) keepScenario(seed int, text string) error {
 
 func (s settings) ordinaryDay(ctx context.Context, seed int) (ordinaryResult, error) {
 	d := newOrdinaryDay(seed, false)
+	d.policy = s.policy
 	if err := s.keepScenario(seed, d.scenario()); err != nil {
 		return ordinaryResult{}, err
 	}

@@ -68,6 +68,8 @@ type ordinaryDay struct {
 	local bool
 	// untroubled leaves the trouble and Pace out, and nothing else.
 	untroubled bool
+	// policy has the fields of the PacePolicy, and is empty for the defaults.
+	policy string
 
 	ownRegistry    string
 	publicRegistry string
@@ -268,8 +270,12 @@ spec:
 		fmt.Fprintf(&b, "  - {at: %ds, %s}\n", e.second, e.action)
 	}
 	fmt.Fprintf(&b, "  faults: [%s]\n  policies: [{name: none, unpaced: {}}", strings.Join(d.faults, ", "))
-	if !d.untroubled {
+	switch {
+	case d.untroubled:
+	case d.policy == "":
 		b.WriteString(", {name: pace, pace: {}}")
+	default:
+		fmt.Fprintf(&b, ", {name: pace, pace: {policy: {%s}}}", d.policy)
 	}
 	b.WriteString("]\n")
 	return b.String()

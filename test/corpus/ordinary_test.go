@@ -65,3 +65,39 @@ func TestABrokenPromiseOfOrdinaryDaysIsSaid(t *testing.T) {
 		}
 	}
 }
+
+// On both days the quota is far too small, so a pod that loses its turn waits for hours.
+func TestPodsWaitNoLongerThanWithoutPace(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		seed   int
+		policy string
+	}{
+		"batches of Jobs in a full cluster": {seed: 9065},
+		"a scale-up without placement":      {seed: 65, policy: "placement: {follow: Never}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			day, err := settings{policy: c.policy}.ordinaryDay(t.Context(), c.seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !day.hit || twoDigits(day.worst()) > 1 {
+				t.Errorf("want a day on which the registry delays pods, and no ratio above 1:\n%s", ordinaryTable([]ordinaryResult{day}, 1))
+			}
+		})
+	}
+}
+
+func TestAFlagThatWouldBeIgnoredIsRefused(t *testing.T) {
+	t.Parallel()
+	for name, s := range map[string]settings{
+		"a policy on plain days":    {days: "1", policy: "waves: {size: 1}"},
+		"a budget on ordinary days": {ordinaryDays: "1", budget: "reserve: {percent: 10}"},
+		"peers on odd days":         {oddDays: "1", peers: "both"},
+	} {
+		if err := run(t.Context(), s); err == nil {
+			t.Errorf("%s: accepted", name)
+		}
+	}
+}
