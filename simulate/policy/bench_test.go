@@ -35,7 +35,7 @@ func fleet(nodes, podsPerNode int, limiter, budget string) string {
 `, limiter, nodes, podsPerNode, nodes*podsPerNode, budget)
 }
 
-// uncapped lets Pace hold any number of pods, which is the most work for its engine.
+// uncapped lets Pace hold any number of pods.
 func uncapped(spec string) string {
 	return strings.Replace(spec, "pace: {", "pace: {policy: {maxGatedPerNamespace: 100000000}, ", 1)
 }
@@ -95,16 +95,17 @@ func services(count, pods, nodes int) string {
 }
 
 // BenchmarkRun runs whole simulations, paced and unpaced, with the garbage collector set as in the command. In a starved
-// day everybody who does not wait gets a storm of answers of 429.
+// day every pod that is not held gets 429s all day. The largest cases lift maxGatedPerNamespace: the pods beyond it would
+// have the engine classify many millions of failures, which takes too long for a benchmark.
 func BenchmarkRun(b *testing.B) {
 	const declared = "limit: {source: Fixed, rate: %d, burst: %d}"
 	cases := []struct{ name, spec string }{
 		{"1k nodes 10k pods", fleet(1000, 10, "{type: TokenBucket, rate: 10/s, burst: 10}", fmt.Sprintf(declared, 10, 10))},
 		{"1k nodes 10k pods all held", uncapped(fleet(1000, 10, "{type: TokenBucket, rate: 10/s, burst: 10}", fmt.Sprintf(declared, 10, 10)))},
 		{"5k nodes 150k pods 24h", day(5000, 30)},
-		{"5k nodes 150k pods 24h starved", fleet(5000, 30, "{type: RollingLog, limit: 1000, window: 6h}", "")},
+		{"5k nodes 150k pods 24h starved", uncapped(fleet(5000, 30, "{type: RollingLog, limit: 1000, window: 6h}", ""))},
 		{"40 services of 100 pods on 300 nodes", services(40, 100, 300)},
-		{"100k nodes 1M pods", fleet(100_000, 10, "{type: TokenBucket, rate: 1000/s, burst: 1000}", fmt.Sprintf(declared, 1000, 1000))},
+		{"100k nodes 1M pods", uncapped(fleet(100_000, 10, "{type: TokenBucket, rate: 1000/s, burst: 1000}", fmt.Sprintf(declared, 1000, 1000)))},
 	}
 	for _, c := range cases {
 		s := decode(b, c.spec)
