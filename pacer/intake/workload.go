@@ -37,10 +37,10 @@ func (w *Workload[T]) Current(r *Revision[T]) bool {
 	return !slices.ContainsFunc(w.Revisions, func(other *Revision[T]) bool { return other.Number > r.Number })
 }
 
-// IsSteady reports whether the workload can spare a pod for a moment: it wants several, all are ready, and no rollout is under
+// IsSteady reports whether the workload can spare a pod for a moment: it wants several, all are available, and no rollout is under
 // way.
-func (w *Workload[T]) IsSteady(wanted, ready int) bool {
-	return w.Settled && wanted >= 2 && ready >= wanted
+func (w *Workload[T]) IsSteady(wanted, available int) bool {
+	return w.Settled && wanted >= 2 && available >= wanted
 }
 
 // GoesBack reports whether pods of a revision belong to a rollback, until that is complete. The revision is current

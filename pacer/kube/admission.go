@@ -158,6 +158,9 @@ func (c Case) heldSingly() bool {
 	if kind.Name == jobKind && (c.Job == nil || !holdable(c.Job)) {
 		return false
 	}
+	if kind.Name == podKind && metav1.GetControllerOf(c.Pod) != nil {
+		return false // another pod controls it, as Spark's driver does, and we do not know how long that waits
+	}
 	return kind.Hold == HeldSingly
 }
 

@@ -43,7 +43,7 @@ func TestPodsInBackOffAreRenewedWhenUnitsAreFree(t *testing.T) {
 		"nobody makes another":  {pods: []*corev1.Pod{waits(1, "n1", func(p *corev1.Pod) { p.OwnerReferences = nil })}, after: time.Hour, free: 10},
 		"a Job would count it":  {pods: []*corev1.Pod{waits(1, "n1", func(p *corev1.Pod) { p.OwnerReferences[0].Kind = jobKind })}, after: time.Hour, free: 10},
 		"a pipeline fails":      {pods: []*corev1.Pod{waits(1, "n1", func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "TaskRun" })}, after: time.Hour, free: 10},
-		"one of a StatefulSet":  {pods: []*corev1.Pod{waits(1, "n1", func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "StatefulSet" })}, after: time.Hour, free: 10, want: []string{"web-v1-1"}},
+		"one of a StatefulSet":  {pods: []*corev1.Pod{waits(1, "n1", func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "StatefulSet" })}, after: time.Hour, free: 10},
 		"it ran before":         {pods: []*corev1.Pod{waits(1, "n1", func(p *corev1.Pod) { p.Status.ContainerStatuses[0].ImageID = "sha256:1" })}, after: time.Hour, free: 10},
 		"the cluster needs it":  {pods: []*corev1.Pod{waits(1, "n1", func(p *corev1.Pod) { p.Spec.PriorityClassName = "system-node-critical" })}, after: time.Hour, free: 10},
 		"a pod of a DaemonSet":  {pods: []*corev1.Pod{waits(1, "n1", func(p *corev1.Pod) { p.OwnerReferences[0].Kind = daemonKind })}, after: time.Hour, free: 10, want: []string{"web-v1-1"}},

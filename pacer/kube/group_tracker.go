@@ -112,6 +112,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	identity = g
 	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
 	g.Owner.Ordered = p.owner.Kind == statefulKind
+	g.LaterImages = laterImages(spec)
 	g.Login = LoginOf(p.object)
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
 	return g, identity
@@ -222,7 +223,7 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Owner.Settled = false
 	next.Owner.NeverPack = w.neverPack || ForbidsPacking(g.anyPod().object.Annotations)
 	if r := t.workloads.sets[g.set]; r != nil {
-		next.Owner.Settled = w.IsSteady(r.Wanted, r.readyPods)
+		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.availablePods, r.Live)) // the status may still count an evicted pod
 		more, last := w.Ahead(&r.setRevision, next.Lane)
 		next.More = more
 		if last != nil {

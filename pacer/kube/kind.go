@@ -29,7 +29,7 @@ type Kind struct {
 	// Eventful workloads get Events that say what happens to their pods.
 	Eventful bool
 	// Serves says that its pods run until they are replaced, on nodes that the scheduler chooses.
-	// A new node gets the images of such workloads ahead.
+	// A new node gets the images of such workloads ahead, if Pace can read their Object.
 	Serves bool
 	// Replaces says that an evicted pod that this kind owns is made again, and that nobody counts it as a failure. Others
 	// may: a kubelet marks an evicted pod as failed (kubernetes: pkg/kubelet/status/status_manager.go), and then Argo

@@ -25,7 +25,7 @@ var kinds = [...]Kind{
 	{Name: cronJobKind, Short: "cronjob", Also: "cj", Group: "batch"},
 	{Name: statefulKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Hold: Led, Serves: true, Replaces: true},
 	// OpenShift's DeploymentConfigs run their pods by these, and give a release up after a deadline: so no pod waits.
-	{Name: "ReplicationController", Short: "rc", Hold: Led, Replaces: true},
+	{Name: "ReplicationController", Short: "rc", Hold: Led, Serves: true, Replaces: true},
 	// A Rollout waits at its analysis steps, and its pods never do.
 	{Name: rollouts.Kind, Short: "rollout", Group: "argoproj.io", Object: rollouts.New(rollouts.Kind), HashLabel: rollouts.PodHashLabel, Hold: Led, Eventful: true, Serves: true},
 	// A pod without an owner is its own workload. CI runners make such pods.

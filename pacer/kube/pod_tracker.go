@@ -51,6 +51,7 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 			known.stepReleasedAt = t.stepReleasedAt(known)
 		}
 	}
+	t.noteOwner(known, p)
 	t.noteResize(known, p)
 	before := known.object
 	known.setObject(p)
@@ -73,6 +74,15 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	t.arrivalTracker.noteDaemonPod(now, known, true)
 	if known.owner.Kind == rollouts.Kind && step == nil {
 		t.steps.check(now, known.owner)
+	}
+}
+
+// noteOwner moves a pod to another workload if a controller has adopted or orphaned it.
+func (t *podTracker) noteOwner(known *trackedPod, next *corev1.Pod) {
+	if owner, set := OwnerOf(next), replicaSetOf(next); owner != known.owner || set != known.set {
+		t.countLive(known, false)
+		known.owner = owner
+		known.set = set
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/core"
 )
 
 // These annotations tell Karpenter, cluster-autoscaler and the descheduler whether they may evict a pod. The Eviction API
@@ -23,11 +25,11 @@ const (
 // defaultContainer names the main container of a pod, for kubectl logs and exec.
 const defaultContainer = "kubectl.kubernetes.io/default-container"
 
-// Protection returns what protects a pod from eviction by Pace under the default policy: an annotation or a volume. It is empty
-// if nothing does.
+// Protection returns what protects a pod from eviction by Pace under the default policy: an annotation, a label or a volume.
+// It is empty if nothing does.
 //
 // A pod is protected if Karpenter, cluster-autoscaler or the descheduler would spare it. A pod that never ran has no work
-// and no data to lose, and is not protected.
+// and no data to lose, and is protected only if it was restored from a backup.
 func Protection(p *corev1.Pod) string { return protectionUnder(nil, p) }
 
 // protectionUnder is [Protection] under a policy, which may be nil.
@@ -35,7 +37,10 @@ func protectionUnder(policy *policy, p *corev1.Pod) string {
 	if protection := ProtectionFromDrain(p); protection != "" {
 		return protection
 	}
-	if name := protectingVolume(policy, p); name != "" && works(p) {
+	if wasRestored(p) {
+		return "the label " + veleroRestore
+	}
+	if name := protectingVolume(policy, p); name != "" && mayHaveData(p) {
 		return "the local volume " + name
 	}
 	return ""
@@ -52,7 +57,31 @@ func ProtectionFromDrain(p *corev1.Pod) string {
 
 // willBeProtected reports whether a pod is protected once it runs.
 func willBeProtected(policy *policy, p *corev1.Pod) bool {
-	return protectingAnnotation(p.Annotations) != "" || protectingVolume(policy, p) != ""
+	return protectingAnnotation(p.Annotations) != "" || wasRestored(p) || protectingVolume(policy, p) != ""
+}
+
+// veleroRestore labels the objects that Velero has restored.
+const veleroRestore = "velero.io/restore-name"
+
+// wasRestored reports whether a pod comes from a backup. Only that pod has the init containers and hooks that restore its data:
+// the controller that adopts it would create the successor without them.
+func wasRestored(p *corev1.Pod) bool { return p.Labels[veleroRestore] != "" }
+
+// mayHaveData reports whether a pod may have written to its volumes. Any of its own containers may, not only the main one.
+func mayHaveData(p *corev1.Pod) bool {
+	return works(p) || slices.ContainsFunc(p.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		return !isMeshProxy(s.Name) && hasEverStarted(&s)
+	})
+}
+
+// laterImages returns [engine.Group.LaterImages]. The first container's image is on the node before any container runs.
+func laterImages(spec *corev1.PodSpec) (images []core.Image) {
+	for i := 1; i < len(spec.Containers); i++ {
+		if image, _, valid := NormalImage(spec.Containers[i].Image); valid && spec.Containers[i].Image != spec.Containers[0].Image {
+			images = append(images, image)
+		}
+	}
+	return images
 }
 
 // everRan reports whether any container of a pod has started.
@@ -86,7 +115,7 @@ func mainContainer(p *corev1.Pod) string {
 		return named
 	}
 	for i := range p.Spec.Containers {
-		if name := p.Spec.Containers[i].Name; name != istioProxy && name != linkerdProxy {
+		if name := p.Spec.Containers[i].Name; !isMeshProxy(name) {
 			return name
 		}
 	}
@@ -149,6 +178,8 @@ const (
 	istioProxy   = "istio-proxy"
 	linkerdProxy = "linkerd-proxy"
 )
+
+func isMeshProxy(container string) bool { return container == istioProxy || container == linkerdProxy }
 
 // belongsToMesh reports whether Istio or Linkerd has injected an emptyDir. These hold sockets, certificates and locks, which the
 // next proxy makes anew. Sources: injection-template.yaml of Istio 1.30, and the patch chart of Linkerd.

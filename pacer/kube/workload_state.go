@@ -55,10 +55,10 @@ type judged struct {
 // replicaSet is what is known of a ReplicaSet, to tell what its pods are for.
 type replicaSet struct {
 	setRevision
-	owner        Owner
-	reportedPods int  // how many pods its status reports
-	readyPods    int  // how many of those are ready
-	deleted      bool // it was deleted, but its pods still exist
+	owner         Owner
+	reportedPods  int  // how many pods its status reports
+	availablePods int  // how many of those have been ready for minReadySeconds
+	deleted       bool // it was deleted, but its pods still exist
 }
 
 // setRevision is a revision of a workload that makes ReplicaSets.
@@ -78,7 +78,10 @@ func (r *replicaSet) observe(rs *appsv1.ReplicaSet) {
 	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
 	r.Served = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted)
 	r.reportedPods = int(rs.Status.Replicas)
-	r.readyPods = int(rs.Status.ReadyReplicas)
+	r.availablePods = int(rs.Status.ReadyReplicas)
+	if rs.Spec.MinReadySeconds > 0 {
+		r.availablePods = int(rs.Status.AvailableReplicas)
+	}
 }
 
 // laneOf returns what a pod of the ReplicaSet is for. live counts the pods that we saw, including

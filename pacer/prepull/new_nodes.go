@@ -164,7 +164,7 @@ func (p *Puller) findNewNodes(ctx context.Context, namespace string, now time.Ti
 			node.podsStart = true
 		}
 		owner := kube.OwnerOf(pod)
-		if pod.Namespace == namespace && kube.KindOf(owner.Kind).Serves {
+		if kind := kube.KindOf(owner.Kind); pod.Namespace == namespace && kind.Serves && kind.Object != nil {
 			counts[usage{workload: owner, pool: poolOf[pod.Spec.NodeName]}]++
 		}
 	}

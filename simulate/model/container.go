@@ -99,6 +99,29 @@ func (p *pod) startedContainers(w *parts) (count int) {
 	return count
 }
 
+// shownAsStarted reports whether the status of the pod shows that the container has started.
+func (c containerState) shownAsStarted() bool { return c.started && !c.unreported }
+
+// shownContainers counts the containers that the status of a pod shows as started.
+func (p *pod) shownContainers(w *parts) (count int) {
+	for _, c := range p.states(w) {
+		if c.shownAsStarted() {
+			count++
+		}
+	}
+	return count
+}
+
+// isPastInit reports whether the status shows a started container that is no init container.
+func (p *pod) isPastInit(w *parts) bool {
+	for i, c := range p.containers(w) {
+		if !c.init && p.states(w)[i].shownAsStarted() {
+			return true
+		}
+	}
+	return false
+}
+
 // works reports whether the first container after the init containers has started, or the kubelet waits for an init container
 // to end.
 func (p *pod) works(w *parts) bool {
@@ -109,5 +132,5 @@ func (p *pod) works(w *parts) bool {
 	if step := int(p.step); step < len(containers) && containers[step].init && states[step].started {
 		return true
 	}
-	return states[slices.IndexFunc(containers, func(c container) bool { return !c.init })].started
+	return states[slices.IndexFunc(containers, func(c container) bool { return !c.init })].shownAsStarted()
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/pullpace/pace/simulate/kernel"
 )
 
-// Evict evicts a pod, as one write. Its workload makes another. If a PodDisruptionBudget forbids that, or the pod's first
-// container starts before the write, the pacer observes EvictionRefused.
+// Evict evicts a pod, as one write. Its workload makes another. If a PodDisruptionBudget forbids that, or the pod's status
+// shows its first start before the write, the pacer observes EvictionRefused.
 func (w *World) Evict(pod PodID) {
 	hadRun := w.Pod(pod).Pulled > 0
 	w.pods[pod].plane(w).write(w, func() { pod.evict(w, hadRun) })
@@ -27,7 +27,7 @@ func (id PodID) evict(w *World, hadRun bool) {
 	p := &w.pods[id]
 	switch {
 	case p.phase == PodDeleted:
-	case !hadRun && p.startedContainers(&w.parts) > 0:
+	case !hadRun && p.shownContainers(&w.parts) > 0:
 		id.tell(w, Event{Kind: EvictionRefused})
 	case !p.mayBeDisrupted(w):
 		id.tell(w, Event{Kind: EvictionRefused, ByBudget: true})

@@ -181,10 +181,12 @@ type Pod struct {
 	// Created is negative for pods that ran before the start.
 	Created time.Duration
 	Phase   PodPhase
-	// Pulled counts the containers that have their image, and so have started. See World.Started.
+	// Pulled counts the containers that its status shows as started. See World.Started.
 	Pulled int
 	// Working means that its main container has started, or that an init container runs that is no sidecar.
 	Working bool
+	// PastInit means that a container has started that is no init container.
+	PastInit bool
 	// Terminating means that it was deleted, and is still on its node. Its Phase is PodDeleted.
 	Terminating bool
 }

@@ -83,11 +83,12 @@ func (w *parts) Room() int { return w.PodCapacity() }
 // Pod returns the state of a pod.
 func (w *parts) Pod(id PodID) Pod {
 	p := &w.pods[id]
-	out := Pod{Workload: None, Node: p.node, Created: time.Duration(p.created), Phase: p.phase, Daemon: p.flags&podDaemon != 0, Pulled: p.startedContainers(w)}
+	out := Pod{Workload: None, Node: p.node, Created: time.Duration(p.created), Phase: p.phase, Daemon: p.flags&podDaemon != 0, Pulled: p.shownContainers(w)}
 	if p.created < 0 {
 		out.Created = -ageAtStart
 	}
 	out.Working = out.Pulled > 0 && p.works(w)
+	out.PastInit = out.Pulled > 0 && p.isPastInit(w)
 	out.Terminating = p.flags&podTerminating != 0
 	if p.set != None {
 		s := w.sets[p.set]
@@ -103,8 +104,7 @@ func (w *parts) Started(id PodID, image ImageID) (some, all bool) {
 	all = true
 	for i, c := range p.containers(w) {
 		if c.image.id == image {
-			state := p.states(w)[i]
-			started := state.started && !state.unreported
+			started := p.states(w)[i].shownAsStarted()
 			some, all = some || started, all && started
 		}
 	}
@@ -119,6 +119,18 @@ func (w *parts) Images(id WorkloadID, revision int32) []ImageID {
 // ImagesWith returns what Images would after a setImage for a container of the workload.
 func (w *parts) ImagesWith(id WorkloadID, container string, image ImageID) []ImageID {
 	return imagesOf(w.workloads[id].withImage(container, w.images[image]))
+}
+
+// LaterImages returns the images that the kubelet pulls after it has started the first container that is no init container.
+func (w *parts) LaterImages(id WorkloadID, revision int32) (images []ImageID) {
+	containers := w.workloads[id].sets[revision].containers
+	first := slices.IndexFunc(containers, func(c container) bool { return !c.init })
+	for _, c := range containers[first+1:] {
+		if c.image != containers[first].image {
+			images = append(images, c.image.id)
+		}
+	}
+	return images
 }
 
 // AlwaysPulls reports whether a container of a workload's revision has an image with imagePullPolicy Always.

@@ -3,6 +3,7 @@ package policy
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -123,4 +124,42 @@ func runInMode(t *testing.T, spec *scenario.Spec, mode v1alpha1.Mode) *model.Out
 		t.Fatal(err)
 	}
 	return model.Run(spec, 0, pacer)
+}
+
+// Every node has the image of the second container, so that container runs while the first waits.
+func TestARunningSecondContainerProtectsLocalStorage(t *testing.T) {
+	t.Parallel()
+	for storage, evicted := range map[string]bool{"true": false, "false": true} {
+		s := decode(t, `
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1000, window: 6h}]}]
+  horizon: 3h
+  nodePools: [{name: general, nodes: 8, daemonSets: [worker]}]
+  images: [{name: proxy}, {name: worker}]
+  workloads: [{name: web, replicas: 2, localStorage: `+storage+`, images: [proxy, worker]}]
+  faults: [{at: 10m, for: 20m, outage: {registry: hub, mode: "503"}}]
+  timeline: [{at: 10m1s, scale: {workload: web, replicas: 6}}]`)
+		if _, pace := bothOf(t, &s.Spec); (pace.Workloads[0].Evictions > 0) != evicted {
+			t.Errorf("localStorage %s: %d evictions, want any: %t", storage, pace.Workloads[0].Evictions, evicted)
+		}
+	}
+}
+
+// The budget rejects the rebalancing that follows the first outage. That must not delay the rescues in the second.
+func TestADisruptionBudgetDelaysNoRescue(t *testing.T) {
+	t.Parallel()
+	longestWait := func(budget string) time.Duration {
+		s := decode(t, `
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1000, window: 6h}]}]
+  horizon: 6h
+  nodePools: [{name: general, nodes: 30}]
+  workloads: [{name: web, replicas: 2, podDisruptionBudget: {maxUnavailable: `+budget+`}}]
+  faults: [{at: 10m, for: 2m, outage: {registry: hub, mode: "503"}}, {at: 90m, for: 2h, outage: {registry: hub, mode: "503"}}]
+  timeline: [{at: 10m1s, scale: {workload: web, replicas: 6}}, {at: 90m1s, scale: {workload: web, replicas: 14}}]`)
+		_, pace := bothOf(t, &s.Spec)
+		return last(pace)
+	}
+	const kubeletSync = 15 * time.Second // by which two runs differ in when a failure shows
+	if blocked, free := longestWait("0"), longestWait("1"); blocked > free+kubeletSync {
+		t.Errorf("the longest wait is %v, and %v if the budget allows rebalancing", blocked, free)
+	}
 }

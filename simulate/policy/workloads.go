@@ -211,6 +211,9 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 		follow.Lasting = follow.Lasting || l.keepsData(w.spec) || w.spec.DoNotDisrupt
 	}
 	g.announced.Images = l.uses(w, revision)
+	for _, image := range l.world.LaterImages(w.id, revision) {
+		g.announced.LaterImages = append(g.announced.LaterImages, l.registries.images[image])
+	}
 	g.announced.Owner = ownerOf(w.spec)
 	g.announced.Owner.Gated = !w.neverHeld && !g.announced.Whole // the pods of a step get no gate
 	l.groups = append(l.groups, g)

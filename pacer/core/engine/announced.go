@@ -13,6 +13,7 @@ import (
 // Only the kubelet's Events do. For each pod and image, a pull is therefore in one of these states:
 //
 //	expected   the node lacks the image. The quota is reserved, and the pull takes a slot for expectedFor
+//	delayed    the pod waits for something else. Until delayedFor, only its own namespace leaves a slot for the pull
 //	queued     the kubelet has announced the pull, and an earlier one on that node has not ended
 //	running    the pull is the first on its node. Only such a pull can show that a registry is slow
 //	over       the kubelet has reported its end, or a container has started from the image
@@ -20,6 +21,12 @@ import (
 // expectedFor is how long a pull takes a slot although no kubelet has announced it. Volumes and a sandbox normally take a few
 // seconds. If Events are unavailable, every pull takes its slot for that long at most.
 const expectedFor = 20 * time.Second
+
+// delayedFor is how long a pull is still expected to begin. A pod that has waited longer is stuck, or waits for its siblings.
+const delayedFor = 5 * time.Minute
+
+// inheritedFor is how long after its binding a pod counts as pulling for a new leader, which has not seen the earlier Events.
+const inheritedFor = 15 * time.Minute
 
 // announce notes that the kubelet has queued a pull. a is nil if no account pays for it: it takes the node's time all the same.
 func (n *node) announce(now time.Time, p *pod, image core.Image, a *account, bytes int64) {
@@ -131,5 +138,19 @@ func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
 			return true
 		}
 	}
-	return now.Sub(p.expectedAt) < expectedFor && !(p.failedOnce && p.hasFailed())
+	if p.failedOnce && p.hasFailed() {
+		return false
+	}
+	if p.inherited && p.key.account.MaxInFlight > 0 && !p.pods[0].ran && now < p.pods[0].boundSince().Add(inheritedFor) {
+		return true
+	}
+	return now.Sub(p.expectedAt) < expectedFor
+}
+
+// isDelayed reports whether a pull has lost its slot before it began, and may begin at any moment.
+func (p *pull) isDelayed(now stamp.Time) bool {
+	if p.over || p.failedOnce || p.key.node.Coming {
+		return false
+	}
+	return now.Sub(p.expectedAt) < delayedFor && !p.takesSlot(now, delayedFor)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -67,6 +68,11 @@ func (b *bookings) bookEviction(now time.Time, e Eviction) {
 		return
 	}
 	b.observer.moves.book(now, p, e)
+	b.cluster.evictions.Note(now, evictionRequest(p))
+	p.evictedAt = stamp.Of(now)
+	if r := p.group.Get().revision; e.Reason == EvictToRebalance {
+		b.cluster.evictions.SetRebalancing(r.workload, b.cluster.rebalancingOf(r).Begin(p.id, e.Node, spreadOf(r)))
+	}
 	if e.Reason == EvictToRetryPull && len(p.failures) > 0 {
 		b.retries.note(now, nodeImage{p.node.Name(), p.lastFailure().image}, b.lastDecision.Accounts)
 	}
@@ -75,8 +81,17 @@ func (b *bookings) bookEviction(now time.Time, e Eviction) {
 // cancelEviction takes back the booking of an eviction that failed.
 func (b *bookings) cancelEviction(now time.Time, failed NotEvicted) {
 	b.observer.moves.cancel(failed.Pod)
-	if p := b.cluster.pods.find(failed.Pod); failed.Rejected && p != nil && p.group.Get() != nil {
-		b.observer.moves.noteRejected(now, p.group.Get().revision)
+	p := b.cluster.pods.find(failed.Pod)
+	if p == nil || p.group.Get() == nil {
+		return
+	}
+	r := p.group.Get().revision
+	// A terminating pod was evicted after all, by a request that timed out.
+	if rebalancing := b.cluster.rebalancingOf(r); rebalancing.Pod == p.id && !p.terminating {
+		b.cluster.evictions.SetRebalancing(r.workload, rebalancing.Cancel())
+	}
+	if failed.Rejected {
+		b.observer.moves.noteRejected(now, p)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
 	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
 	"github.com/pullpace/pace/pacer/core/engine/internal/ref"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
@@ -24,6 +25,7 @@ type cluster struct {
 	accountChanges int        // how often an account came or went
 	images         imageFacts
 	kubelets       kubelets
+	evictions      evictions.History
 
 	nodes        nodeTable
 	pools        map[core.PoolID]*pool
@@ -40,12 +42,12 @@ type cluster struct {
 }
 
 func newCluster(cfg Config) *cluster {
-	c := &cluster{cfg: cfg, accounts: map[core.AccountID]*account{}, images: newImageFacts()}
+	c := &cluster{cfg: cfg, accounts: map[core.AccountID]*account{}, images: newImageFacts(), evictions: evictions.History{}}
 	c.reset()
 	return c
 }
 
-// reset forgets everything but the accounts and what is known of images.
+// reset forgets everything but the accounts, the evictions and what is known of images.
 func (c *cluster) reset() {
 	c.nodes = newNodeTable()
 	c.pools = map[core.PoolID]*pool{}
@@ -155,16 +157,18 @@ func (c *cluster) forgetIfUnused(r *revision) {
 	}
 }
 
+func revisionName(workload, revision string) string { return workload + "@" + revision }
+
 // revisionNamed returns a revision, and adds it if it is new.
 func (c *cluster) revisionNamed(workload, name string) *revision {
-	if r := c.revisions[workload+"@"+name]; r != nil {
+	if r := c.revisions[revisionName(workload, name)]; r != nil {
 		return r
 	}
 	kind, _, _ := strings.Cut(workload, "/")
 	r := &revision{
 		workload:    workload,
 		revision:    name,
-		name:        workload + "@" + name,
+		name:        revisionName(workload, name),
 		reschedules: !slices.Contains([]string{"DaemonSet", "Job", "Node", "Pod"}, kind), // a Job starts again anyway
 	}
 	c.addRevision(r)

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -27,7 +29,7 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 			return hold
 		}
 		// Pods that need more pulls than the bound start when nothing else is in flight.
-		if inFlight := t.snapshot.pullsInFlight(a); inFlight > 0 && inFlight+next.Pulls > bound {
+		if inFlight := t.snapshot.pullsInFlight(a) + t.snapshot.delayedPullsOf(a, r.candidate.group); inFlight > 0 && inFlight+next.Pulls > bound {
 			hold.RetryAt = t.now.Add(TurnIdle) // stuck pulls stop counting without an event
 			return hold
 		}
@@ -45,7 +47,10 @@ func (inFlightConstraint) Headroom(u Usage) core.Units {
 	if a.learned != nil && a.learned.InFlight > 0 && a.account.MaxInFlight == 0 {
 		pulls /= 2 // a measured bound may stand for a rate, and ungated pods begin their pulls all at once
 	}
+	isDelayed := func(p *pull) bool { return p.isDelayed(u.turn.snapshot.prices.now) }
 	switch {
+	case a.account.MaxInFlight > 0 && slices.ContainsFunc(a.account.pulls, isDelayed):
+		return 0 // admission cannot tell whom these pulls count against
 	case a.isStrained(u.turn.now), u.turn.now.Sub(a.account.outageSeenAt) < longestMoveBackOff:
 		return 0
 	case pulls == Unbounded && a.learned != nil:

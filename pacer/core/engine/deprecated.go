@@ -27,7 +27,7 @@ func (e *Engine) Copies(now time.Time) []Copies {
 //
 // Deprecated: use [Decision.Copies] and [Decision.Evictions].
 func (e *Engine) RebalanceNext(now time.Time) (copies []Copies, crowded []Crowded) {
-	return rebalance(e.snapshotAt(now), false)
+	return rebalance(e.snapshotAt(now), e.evictionRules(now), false)
 }
 
 // Refused is a pod that waits for a registry, and that its owner replaces if it is evicted.
@@ -70,7 +70,7 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 	s := e.snapshotAt(now)
 	moves.reserve(s, nil)
 	stuck := stuckPods(s, func(p *pod) bool {
-		return !moves.isUnderWay(now, p.id) && !now.Before(moves.backsOffUntil(p, EvictToCachedImage))
+		return !moves.isUnderWay(now, p.id) && !now.Before(moves.rejectedUntil(p)) && !now.Before(moves.backsOffUntil(p, EvictToCachedImage))
 	})
 	if len(stuck) == 0 {
 		return nil

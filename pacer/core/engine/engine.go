@@ -251,6 +251,9 @@ func (e *Engine) commit(t *turn) {
 		}
 		return n.breaker == nil
 	})
+	if t.decision.Spread.At.Equal(t.now) {
+		e.cluster.reviewEvictions(t.now)
+	}
 	e.spread = t.decision.Spread
 	e.bookings.fair = t.fair
 	e.bookings.lastDecision = t.decision
@@ -283,7 +286,25 @@ func (e *Engine) snapshotAt(now time.Time) *snapshot {
 //
 // The answer is for reports. What to do now is in [Decision.Copies] and [Decision.Evictions].
 func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
-	return rebalance(e.snapshotAt(now), true)
+	return rebalance(e.snapshotAt(now), e.evictionRules(now), true)
+}
+
+// BlockedEvictions lists the workloads whose pods wait for a registry and would start sooner if Pace could evict them. The answer
+// is for reports. For running pods, see [Crowded.Obstacle].
+func (e *Engine) BlockedEvictions(now time.Time) []BlockedEviction {
+	rules := e.evictionRules(now)
+	if rules == nil {
+		return nil
+	}
+	return blockedEvictions(e.snapshotAt(now), *rules)
+}
+
+// evictionRules returns nil if the engine has observed no abilities.
+func (e *Engine) evictionRules(now time.Time) *evictionRules {
+	if e.abilities == nil {
+		return nil
+	}
+	return &evictionRules{now: quota.Later(now, e.now), cluster: e.cluster, abilities: *e.abilities, moves: e.observer.moves}
 }
 
 // Pulls lists the pulls that a pod of the group would wait for on a node.

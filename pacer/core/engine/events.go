@@ -79,7 +79,7 @@ type Eviction struct {
 // NotEvicted says that the request for an eviction failed.
 type NotEvicted struct {
 	Pod core.PodID `json:"pod"`
-	// Rejected says that the API server refused it, for example because of a PodDisruptionBudget. The pod's revision then backs
+	// Rejected says that the API server refused it, for example because of a PodDisruptionBudget. Similar pods then back
 	// off. Otherwise the pod had changed meanwhile, and may be chosen again at once.
 	Rejected bool `json:"rejected,omitempty"`
 }
@@ -260,7 +260,7 @@ type Owner struct {
 	System bool `json:"system,omitempty"`
 	// Gated says that admission in Enforce mode can put the gate on its next pod.
 	Gated bool `json:"gated,omitempty"`
-	// Settled says that it has several replicas, that all are ready, and that no rollout is under way.
+	// Settled says that it has several replicas, that all are available, and that no rollout is under way.
 	Settled bool `json:"settled,omitempty"`
 	// Ordered says that it may create a pod only once the one before is ready, as a StatefulSet does.
 	Ordered bool `json:"ordered,omitempty"`
@@ -288,6 +288,8 @@ type Group struct {
 	Pool   core.PoolID `json:"pool"`
 	Room   *Room       `json:"room,omitempty"` // nil: not known, taken as enough
 	Size   Size        `json:"size,omitzero"`  // what one of its pods requests
+	// LaterImages are those of the containers after the first, not counting init containers.
+	LaterImages []core.Image `json:"laterImages,omitempty"`
 	// Back are the images that a rollback would run instead, while a rollout of the group is under way. A reserve for
 	// rollbacks keeps units for them.
 	Back   []ImageUse `json:"back,omitempty"`

@@ -12,72 +12,6 @@ import (
 // This file decides every eviction. A pod is evicted if one of the methods of [evictionPlanner] finds a use for that, and
 // there is no [Obstacle].
 
-// Obstacle says why a pod is not evicted. It is empty if the pod may be.
-type Obstacle string
-
-// These obstacles follow from a pod and its group.
-const (
-	// ObstacleTerminating means that the pod is being deleted already.
-	ObstacleTerminating Obstacle = "Terminating"
-	// ObstacleNotReplaced means that the owner would create no other pod, or would count the eviction as a failure.
-	ObstacleNotReplaced Obstacle = "NotReplaced"
-	// ObstacleProtected means that the owner forbids evictions, or that the pod would lose data.
-	ObstacleProtected Obstacle = "Protected"
-	// ObstacleSystemPod means that the cluster depends on the pod, or that another controller decides when it starts.
-	ObstacleSystemPod Obstacle = "SystemPod"
-	// ObstacleNotEnforced means that no policy in Enforce mode applies to the pod.
-	ObstacleNotEnforced Obstacle = "NotEnforced"
-	// ObstacleHasRun means that the pod's main container has run, or that an init container is at work.
-	// Only rebalancing restarts such a pod.
-	ObstacleHasRun Obstacle = "HasRun"
-	// ObstacleUnsettled means that the workload is rolling out, or that one of its replicas is not ready.
-	ObstacleUnsettled Obstacle = "Unsettled"
-	// ObstaclePaused means that a person paused the workload, so the successor would be held.
-	ObstaclePaused Obstacle = "Paused"
-	// ObstacleNoGate means that the successor would start without a gate, so Pace could not choose its node.
-	ObstacleNoGate Obstacle = "NoGate"
-)
-
-// These obstacles follow from the controller's [Abilities] and from earlier evictions.
-const (
-	// ObstacleNoPermission means that the controller may not evict pods.
-	ObstacleNoPermission Obstacle = "NoPermission"
-	// ObstacleUnderWay means that the pod's eviction was requested a moment ago.
-	ObstacleUnderWay Obstacle = "UnderWay"
-	// ObstacleBackOff means that the API server rejected an eviction of the revision, or that the pod replaces one that was
-	// evicted in vain.
-	ObstacleBackOff Obstacle = "BackOff"
-)
-
-// ObstacleTo returns what keeps a pod of the group from being evicted for a reason, going by the two alone.
-func (g *Group) ObstacleTo(reason EvictionReason, p *Pod) Obstacle {
-	switch {
-	case p.Terminating:
-		return ObstacleTerminating
-	case !g.Owner.Replaces:
-		return ObstacleNotReplaced
-	case p.Protected:
-		return ObstacleProtected
-	case reason == EvictUnschedulable:
-		return "" // Pace itself restricted the pod, so Pace undoes that in any mode
-	case g.Owner.System:
-		return ObstacleSystemPod
-	case g.Mode != Enforce:
-		return ObstacleNotEnforced
-	case reason == EvictToRebalance && !g.Owner.Settled:
-		return ObstacleUnsettled
-	case reason != EvictToRebalance && p.Ran:
-		return ObstacleHasRun
-	case reason == EvictToRetryPull:
-		return "" // the successor pulls on any node
-	case g.Paused && g.Lane != LaneRepair:
-		return ObstaclePaused
-	case !g.Owner.Gated:
-		return ObstacleNoGate
-	}
-	return ""
-}
-
 // maxEvictions is how many pods one decision evicts for one reason.
 const maxEvictions = 16
 
@@ -90,30 +24,30 @@ type evictionPlanner struct {
 	retries   *retries // only read
 }
 
-// obstacleTo returns what keeps a pod from being evicted now.
+func (x evictionPlanner) rules() evictionRules {
+	return evictionRules{now: x.turn.now, cluster: x.turn.cluster, abilities: x.abilities, moves: x.moves}
+}
+
+// obstacleTo returns what keeps a pod from being evicted in this decision.
 func (x evictionPlanner) obstacleTo(reason EvictionReason, p *pod) Obstacle {
-	now := x.turn.now
-	g := p.group.Get()
-	if obstacle := g.ObstacleTo(reason, &Pod{Terminating: p.terminating, Protected: p.protected, Ran: p.ran}); obstacle != "" {
-		return obstacle
-	}
-	choosesNode := reason == EvictToCachedImage || reason == EvictToRebalance
-	isChosen := func(e Eviction) bool { return e.Pod == p.id }
-	switch {
-	case !x.abilities.Evict:
-		return ObstacleNoPermission
-	case choosesNode && !x.abilities.Gate:
-		return ObstacleNoGate
-	case reason != EvictUnschedulable && slices.Contains(x.abilities.SuspendedIn, g.Namespace):
-		return ObstacleNoGate
-	case x.moves.isUnderWay(now, p.id), slices.ContainsFunc(x.turn.decision.Evictions, isChosen):
+	t := x.turn
+	if slices.ContainsFunc(t.decision.Evictions, func(e Eviction) bool { return e.Pod == p.id }) {
 		return ObstacleUnderWay
 	}
-	if until := x.moves.backsOffUntil(p, reason); now.Before(until) {
-		x.turn.wakeAt(until)
-		return ObstacleBackOff
+	obstacle, until := x.rules().obstacleTo(reason, p, t.evictedFrom)
+	if !until.IsZero() {
+		t.wakeAt(until)
 	}
-	return ""
+	return obstacle
+}
+
+// evict adds an eviction to the decision, unless the earlier ones have used up the limit of its workload.
+func (x evictionPlanner) evict(e Eviction) {
+	t := x.turn
+	if p := t.cluster.pods.find(e.Pod); x.obstacleTo(e.Reason, p) == "" {
+		t.decision.Evictions = append(t.decision.Evictions, e)
+		t.evictedFrom = append(t.evictedFrom, p.group.Get().Workload)
+	}
 }
 
 // replaceWaiting evicts pods that have not started, and whose successors start sooner. Call it when the decision has its
@@ -145,7 +79,7 @@ func (x evictionPlanner) freeRestricted() {
 	}
 	slices.SortFunc(stuck, olderFirst)
 	for _, p := range stuck[:min(len(stuck), maxEvictions)] {
-		t.decision.Evictions = append(t.decision.Evictions, Eviction{Pod: p.id, Reason: EvictUnschedulable})
+		x.evict(Eviction{Pod: p.id, Reason: EvictUnschedulable})
 	}
 }
 
@@ -154,7 +88,9 @@ func (x evictionPlanner) freeRestricted() {
 func (x evictionPlanner) moveToCachedImages() {
 	t := x.turn
 	mayEvict := func(p *pod) bool { return x.obstacleTo(EvictToCachedImage, p) == "" }
-	t.decision.Evictions = append(t.decision.Evictions, planRescues(t, x.moves, stuckPods(&t.snapshot, mayEvict))...)
+	for _, rescue := range planRescues(t, x.moves, stuckPods(&t.snapshot, mayEvict)) {
+		x.evict(rescue)
+	}
 }
 
 // stuckPods returns the matching pods that would start sooner on a node with their images, those that have waited longest
@@ -207,7 +143,11 @@ func planRescues(t *turn, m *moves, stuck []waitingPod) (evictions []Eviction) {
 		}
 		gain := t.gainOfRescue(waiting)
 		packing := t.cluster.packingOf(waiting.pod.group.Get(), t.cannotEvict)
+		needsSibling := failsDespiteImage(t.cluster, waiting)
 		isWorthIt := func(to *seat) bool {
+			if needsSibling && packing.group.revision.runningPods()[to.node.index] == 0 {
+				return false
+			}
 			price := max(packing.price(to.pods+1), priceOfWideSpread)
 			if gain <= price && price != neverWorthIt {
 				t.wakeAt(waiting.pod.boundSince().Add(price + time.Second).Time())
@@ -239,8 +179,14 @@ func startsElsewhere(s *snapshot, waiting waitingPod) bool {
 	// With imagePullPolicy Always, any node needs an answer to a HEAD request. The pod gets none in an outage, or if it is
 	// throttled on a node that has its image.
 	f := p.failureOf(waiting.image)
-	hasImage := c.nodes.imageNodes[waiting.image]
-	return f != nil && f.throttled && (hasImage == nil || !hasImage.Has(from.index))
+	return f != nil && f.throttled && !failsDespiteImage(c, waiting)
+}
+
+// failsDespiteImage reports whether a pod waits for an image that its node has. From Kubernetes 1.35, the kubelet asks the registry
+// if the image was pulled with other credentials. Only a running sibling then shows that the successor would start on a node.
+func failsDespiteImage(c *cluster, waiting waitingPod) bool {
+	nodes := c.nodes.imageNodes[waiting.image]
+	return nodes != nil && nodes.Has(waiting.pod.node.Get().index)
 }
 
 // alwaysAsksInVain reports whether a container of a group has imagePullPolicy Always, and its registry is down.
@@ -284,7 +230,7 @@ func (x evictionPlanner) retryPulls() {
 		return t.snapshot.prices.price(image, t.cluster.accounts[id])
 	}
 	for _, p := range x.retries.choose(t.now, free, throttled, price) {
-		t.decision.Evictions = append(t.decision.Evictions, Eviction{Pod: p.id, Reason: EvictToRetryPull})
+		x.evict(Eviction{Pod: p.id, Reason: EvictToRetryPull})
 	}
 }
 
@@ -297,7 +243,7 @@ func (p *pod) onlyThrottled() bool {
 // on more nodes. [Engine.Rebalance] explains which workloads these are.
 func (x evictionPlanner) rebalance() {
 	t := x.turn
-	copies, crowded := rebalance(&t.snapshot, false)
+	copies, crowded := rebalance(&t.snapshot, new(x.rules()), false)
 	t.decision.Copies = copies
 	t.decision.Spread = nextSpreadCheck(&t.snapshot, crowded)
 	places := newSuccessorPlaces(&t.snapshot, x.moves)
@@ -307,8 +253,13 @@ func (x evictionPlanner) rebalance() {
 			continue
 		}
 		isEmptier := func(to *seat) bool { return to.pods <= c.Fullest-2 }
-		if n := places.take(p, isEmptier); n != nil {
-			t.decision.Evictions = append(t.decision.Evictions, Eviction{Pod: p.id, Reason: EvictToRebalance, Node: n.ID})
+		avoided := t.cluster.rebalancingOf(p.group.Get().revision).Avoid
+		n := places.take(p, func(to *seat) bool { return isEmptier(to) && to.node.ID != avoided })
+		if n == nil {
+			n = places.take(p, isEmptier)
+		}
+		if n != nil {
+			x.evict(Eviction{Pod: p.id, Reason: EvictToRebalance, Node: n.ID})
 		}
 	}
 }

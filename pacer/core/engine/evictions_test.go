@@ -46,6 +46,7 @@ func TestEachObstacleKeepsAThrottledPod(t *testing.T) {
 		"Shadow mode":      {group: func(g *Group, _ *Abilities) { g.Mode = Shadow }, want: ObstacleNotEnforced},
 		"no policy":        {group: func(g *Group, _ *Abilities) { g.Mode = "" }, want: ObstacleNotEnforced},
 		"paused":           {group: func(g *Group, _ *Abilities) { g.Paused = true }, want: ObstaclePaused},
+		"a StatefulSet":    {group: func(g *Group, _ *Abilities) { g.Owner.Ordered = true }, want: ObstacleStatefulSet},
 		"never gated":      {group: func(g *Group, _ *Abilities) { g.Owner.Gated = false }, want: ObstacleNoGate},
 		"no webhook":       {group: func(_ *Group, a *Abilities) { a.Gate = false }, want: ObstacleNoGate},
 		"holds suspended":  {group: func(_ *Group, a *Abilities) { a.SuspendedIn = []string{"shop"} }, want: ObstacleNoGate},
@@ -62,7 +63,7 @@ func TestEachObstacleKeepsAThrottledPod(t *testing.T) {
 		if d := e.Ask(m.now); (len(d.Evictions) == 1) != (tc.want == "") {
 			t.Errorf("%s: evictions %+v, want one only without an obstacle", name, d.Evictions)
 		}
-		planner := evictionPlanner{turn: &turn{now: m.now}, abilities: *e.abilities, moves: e.observer.moves}
+		planner := evictionPlanner{turn: &turn{now: m.now, cluster: e.cluster}, abilities: *e.abilities, moves: e.observer.moves}
 		if got := planner.obstacleTo(EvictToCachedImage, e.cluster.pods.find(p.ID)); got != tc.want {
 			t.Errorf("%s: the obstacle is %q, want %q", name, got, tc.want)
 		}
@@ -172,5 +173,71 @@ func TestATraceHasTheEvictions(t *testing.T) {
 	replayed := Replay(Config{}, m.trace)
 	if got := replayed[len(replayed)-1].Evictions; len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("the replay evicts %+v, want %+v", got, want)
+	}
+}
+
+func TestPausesAndOptOutsStopEveryKindOfEviction(t *testing.T) {
+	t.Parallel()
+	for _, reason := range []EvictionReason{EvictUnschedulable, EvictToCachedImage, EvictToRetryPull, EvictToRebalance} {
+		for _, lane := range []Lane{LaneNormal, LaneRepair, LaneRollback} {
+			for want, edit := range map[Obstacle]func(*Group){
+				"":                func(*Group) {},
+				ObstaclePaused:    func(g *Group) { g.Paused = true },
+				ObstacleNeverPack: func(g *Group) { g.Owner.NeverPack = true },
+			} {
+				g := Group{Lane: lane, Mode: Enforce, Owner: Owner{Replaces: true, Gated: true, Settled: true}}
+				edit(&g)
+				if got := g.ObstacleTo(reason, &Pod{}); got != want {
+					t.Errorf("%s in lane %q: the obstacle is %q, want %q", reason, lane, got, want)
+				}
+			}
+		}
+	}
+}
+
+// All nodes have the image, but from another namespace's credentials, so their kubelets ask the registry.
+func TestAPodThatFailsBesideItsImageMovesOnlyToASibling(t *testing.T) {
+	t.Parallel()
+	m, _ := throttledBesideACache()
+	m.haveWeb("n0")
+	m.evictable(nil)
+	if d := m.decide(); len(d.Evictions) > 0 {
+		t.Errorf("evictions %+v, although the pod would fail on the other nodes too", d.Evictions)
+	}
+	m.observe(Event{Pod: &Pod{ID: "sibling", Group: "web", Phase: PodPulled, Node: "n2", Created: epoch}})
+	if d := m.decide(); len(d.Evictions) != 1 || d.Evictions[0].Node != "n2" {
+		t.Errorf("evictions %+v, want one to the sibling on n2", d.Evictions)
+	}
+}
+
+func TestAPodStaysWhileAnEarlierContainerMayRun(t *testing.T) {
+	t.Parallel()
+	m, p := throttledBesideACache()
+	m.evictable(func(g *Group, _ *Abilities) { g.LaterImages = []core.Image{"web"} })
+	if d := m.engine.Ask(m.now); len(d.Evictions) != 1 {
+		t.Errorf("evictions %+v in back-off, where the status is complete, want one", d.Evictions)
+	}
+	m.observe(Event{Pull: &PullSeen{Pod: p.ID, Image: "web"}})
+	if d := m.engine.Ask(m.now); len(d.Evictions) > 0 {
+		t.Errorf("evictions %+v while the kubelet pulls for a later container", d.Evictions)
+	}
+}
+
+func TestTheNextRestartWaitsUntilTheLastPodHasLeft(t *testing.T) {
+	t.Parallel()
+	m := crowded(100, 50, 7, func(int, *Pod) {})
+	m.evictable(nil)
+	first := m.decide().Evictions[0]
+	m.observe(Event{Evicting: &first})
+	m.observe(Event{Pod: &Pod{ID: first.Pod, Group: "web", Phase: PodPulled, Node: "n0", Created: m.now, Terminating: true}})
+	m.observe(Event{Pod: &Pod{ID: "successor", Group: "web", Phase: PodPulled, Node: first.Node, Created: m.now}})
+	m.advance(CopiesEvery)
+	if d := m.decide(); len(d.Evictions) > 0 {
+		t.Errorf("evictions %+v while the last pod terminates", d.Evictions)
+	}
+	m.observe(Event{PodGone: first.Pod})
+	m.advance(MovesEvery)
+	if d := m.decide(); len(d.Evictions) != 1 {
+		t.Errorf("evictions %+v after a restart that helped, want the next", d.Evictions)
 	}
 }

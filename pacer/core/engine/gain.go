@@ -53,13 +53,36 @@ func (t *turn) seldomCharged(c *candidate, a *account) bool {
 // an hour away. Seconds later the pull turns out to cost 1, and two more nodes can pull.
 func (t *turn) mayCostLess(c *candidate) bool {
 	return slices.ContainsFunc(c.charges, func(charge charge) bool {
-		a := t.snapshot.of(charge.account)
-		if charge.ask.Price <= 1 || t.snapshot.prices.isSure(charge.ask.Image, charge.account) || t.snapshot.evidenceOf(a) != statedLimit {
-			return false
-		}
-		books := a.ledger.Books(t.now, a.demand)
-		return books.Remaining > 0 && books.Reserved+a.used > 0
+		return t.isGuess(charge) && t.learnsPrice(t.snapshot.of(charge.account))
 	})
+}
+
+// isGuess reports whether a pull may cost less than is reserved for it.
+func (t *turn) isGuess(charge charge) bool {
+	return charge.ask.Price > 1 && !t.snapshot.prices.isSure(charge.ask.Image, charge.account)
+}
+
+// learnsPrice reports whether an account has pulls under way whose price a probe will show.
+func (t *turn) learnsPrice(a *accountState) bool {
+	if t.snapshot.evidenceOf(a) != statedLimit {
+		return false
+	}
+	books := a.ledger.Books(t.now, a.demand)
+	return books.Remaining > 0 && books.Reserved+a.used > 0
+}
+
+// awaitsPriceUntil returns until when a pod waits for the true price of pulls rather than make that many on one node, or
+// [stamp.None]. Most of that time the pod would wait for the node's pull anyway.
+//
+// Example: 12 units pay for 6 pulls at a guessed price of 2, so three services of 8 pods get two nodes each. Only 2 pods go to each
+// node at first. Seconds later a pull is known to cost 1, and the other pods get two more nodes.
+func (t *turn) awaitsPriceUntil(c *candidate, together int) stamp.Time {
+	until := c.group.revision.burstAt.Add(priceOfWideSpread)
+	learns := func(a *accountState) bool { return a.guessed && t.learnsPrice(a) }
+	if t.snapshot.prices.now < until && c.packing.concentrates(together) && slices.ContainsFunc(c.accounts, learns) {
+		return until
+	}
+	return stamp.None
 }
 
 // waitingPod is a pod that waits for the pull of an image.

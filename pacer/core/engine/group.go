@@ -33,8 +33,16 @@ func (g *group) use(image core.Image) *ImageUse {
 }
 
 // isPaced reports whether a budget paces an image of the group.
-func (g *group) isPaced() bool {
-	return slices.ContainsFunc(g.Images, func(u ImageUse) bool { return len(u.Accounts) > 0 })
+func (g *group) isPaced() bool { return g.firstAccount() != "" }
+
+// firstAccount returns an account that pays for an image of the group, or nothing.
+func (g *group) firstAccount() core.AccountID {
+	for i := range g.Images {
+		if accounts := g.Images[i].Accounts; len(accounts) > 0 {
+			return accounts[0]
+		}
+	}
+	return ""
 }
 
 // startingPods returns how many pods of the group exist and have not pulled everything.
@@ -199,6 +207,14 @@ func (g *group) occupiedNodes() bitset.Set {
 		}
 	}
 	return g.podCounts.nodes
+}
+
+// size returns how many pods the revision will have.
+func (r *revision) size() (pods int) {
+	for _, g := range r.groups {
+		pods += len(g.held.pods) + len(g.unbound.pods) + g.podsOnNodes() + g.podsToCome()
+	}
+	return pods
 }
 
 // podsOn returns how many pods of the revision are on a node or on their way there.

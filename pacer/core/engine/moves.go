@@ -18,7 +18,7 @@ const (
 	longestMoveBackOff = 5 * time.Minute
 )
 
-// After the API server has rejected an eviction, the pods of that revision are left alone for a time that doubles. A
+// After the API server has rejected an eviction, similar pods are left alone for a time that doubles. A
 // PodDisruptionBudget that allows no disruption then costs one request an hour.
 const (
 	firstRejectionBackOff   = 30 * time.Second
@@ -30,7 +30,7 @@ type moves struct {
 	underWay []move // the oldest first
 	// inARow has the pods that replace moved ones, and how many moves in a row led to each.
 	inARow   map[core.PodID]int
-	rejected map[string]rejection // by the name of a revision
+	rejected map[rejectedPods]rejection
 }
 
 // move is a pod that Pace evicts, or that somebody deleted while it waited for a registry.
@@ -47,7 +47,18 @@ type move struct {
 	left, replaced bool
 }
 
-// rejection is how long the pods of a revision are left alone.
+// rejectedPods are the pods that a rejected eviction tells about. A PodDisruptionBudget applies only to running pods, so its
+// rejection must not delay the rescue of waiting ones.
+type rejectedPods struct {
+	revision string
+	running  bool
+}
+
+func podsLike(p *pod) rejectedPods {
+	return rejectedPods{revision: p.group.Get().revision.name, running: p.phase == PodPulled}
+}
+
+// rejection is how long such pods are left alone.
 type rejection struct {
 	until   time.Time
 	backOff time.Duration
@@ -80,18 +91,18 @@ func (m *moves) cancel(id core.PodID) {
 	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool { return u.pod == id && !u.left })
 }
 
-// noteRejected has a revision back off, because the API server rejected the eviction of one of its pods.
-func (m *moves) noteRejected(now time.Time, r *revision) {
-	maps.DeleteFunc(m.rejected, func(_ string, last rejection) bool { return now.Sub(last.until) > longestRejectionBackOff })
-	last := m.rejected[r.name]
+// noteRejected starts a back-off, because the API server rejected the eviction of a pod.
+func (m *moves) noteRejected(now time.Time, p *pod) {
+	maps.DeleteFunc(m.rejected, func(_ rejectedPods, last rejection) bool { return now.Sub(last.until) > longestRejectionBackOff })
+	last := m.rejected[podsLike(p)]
 	if now.Before(last.until) {
 		return // the answer is to another eviction of the same decision
 	}
 	if m.rejected == nil {
-		m.rejected = map[string]rejection{}
+		m.rejected = map[rejectedPods]rejection{}
 	}
 	backOff := min(max(2*last.backOff, firstRejectionBackOff), longestRejectionBackOff)
-	m.rejected[r.name] = rejection{until: now.Add(backOff), backOff: backOff}
+	m.rejected[podsLike(p)] = rejection{until: now.Add(backOff), backOff: backOff}
 }
 
 // noteLeaving notes a pod that is being deleted or is gone. Call it before the pod changes.
@@ -106,7 +117,7 @@ func (m *moves) noteLeaving(now time.Time, p *pod) {
 		u.left = true
 		u.since = now
 		u.toCache = u.toCache || stuck
-		delete(m.rejected, g.revision.name)
+		delete(m.rejected, podsLike(p))
 		m.reassignSuccessor(now, g.revision)
 	} else if stuck {
 		m.expect(now, g)
@@ -184,19 +195,19 @@ func (m *moves) isUnderWay(now time.Time, id core.PodID) bool {
 	return slices.ContainsFunc(m.underWay, func(u move) bool { return u.pod == id && u.lasts(now) })
 }
 
-// backsOffUntil returns when a pod may be evicted again for a reason.
+// rejectedUntil returns when the back-off after a rejected eviction ends for a pod.
+func (m *moves) rejectedUntil(p *pod) time.Time { return m.rejected[podsLike(p)].until }
+
+// backsOffUntil returns when a successor that waits like its predecessor may be evicted in turn.
 //
-// A pod that replaces a moved one is moved at once. After more moves in a row it must be 5 s old, then 10 s, 20 s and so on.
+// The first successor is evicted at once. After more moves in a row it must be 5 s old, then 10 s, 20 s and so on.
 func (m *moves) backsOffUntil(p *pod, reason EvictionReason) time.Time {
-	until := m.rejected[p.group.Get().revision.name].until
-	if before := m.inARow[p.id]; reason == EvictToCachedImage && before > 1 {
-		const enoughDoublings = 10
-		oldEnough := p.created.Time().Add(min(firstMoveBackOff<<min(before-2, enoughDoublings), longestMoveBackOff))
-		if oldEnough.After(until) {
-			return oldEnough
-		}
+	before := m.inARow[p.id]
+	if reason == EvictToRebalance || before <= 1 {
+		return time.Time{}
 	}
-	return until
+	const enoughDoublings = 10
+	return p.created.Time().Add(min(firstMoveBackOff<<min(before-2, enoughDoublings), longestMoveBackOff))
 }
 
 // successorNodes returns one entry for each successor that a held pod of a group may be: the node that is kept for it, or

@@ -191,6 +191,7 @@ type pod struct {
 	promisedNode *node // the node that keeps a place for it
 
 	failingRevision    *revision  // the revision that counts it as failing
+	evictedAt          stamp.Time // when its eviction was last requested; 0: never
 	unschedulableSince stamp.Time // 0: the scheduler may find a node
 
 	// set is the set of its group that holds it, and setIndex its place there.
@@ -230,6 +231,8 @@ type pull struct {
 	index      int32         // its place among the pulls of its account
 	over       bool          // its kubelet has reported its end
 	failedOnce bool          // an attempt has failed
+	unpaid     bool          // it began while the account had no quota left
+	inherited  bool          // it was found at a restart, so its kubelet may have announced it to the last leader
 	fromPeer   bool          // another node served the image when the pull began
 	wasPresent bool          // the node had the image already, and asks all the same
 	startedAt  stamp.Time    // when a pod that needs it was first seen on the node

@@ -63,10 +63,8 @@ type packing struct {
 
 // packingOf describes a group that can be placed.
 func (c *cluster) packingOf(g *group, cannotEvict bool) packing {
-	p := packing{group: g, lasting: g.Follow.Lasting || cannotEvict}
-	for _, member := range g.revision.groups {
-		p.pods += len(member.held.pods) + len(member.unbound.pods) + member.podsOnNodes() + member.podsToCome()
-	}
+	p := packing{group: g, pods: g.revision.size()}
+	p.lasting = g.Follow.Lasting || cannotEvict || c.rebalancingOf(g.revision).GaveUp()
 	p.rollsOut = g.Lane == LaneNormal && !g.Follow.Transient && c.servesElsewhere(g.revision)
 	p.blocksOthers = g.Owner.Ordered && !c.servesElsewhere(g.revision)
 	return p

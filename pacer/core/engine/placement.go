@@ -127,6 +127,13 @@ func (p *placement) fillWarmSeats(c *candidate, missingNodes int) (placed bool, 
 	for p.turn.mayGo(c) > 0 && c.seats.toPlace > missingNodes {
 		var next *seat
 		next, opensAt = c.seats.warmSeat(false, p.turn.snapshot.prices.now)
+		if next == nil {
+			break
+		}
+		if until := p.turn.awaitsPriceUntil(c, next.pods+1); until != stamp.None {
+			opensAt = until
+			break
+		}
 		if !p.releaseTo(c, next) {
 			break
 		}

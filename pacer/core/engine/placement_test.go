@@ -171,3 +171,53 @@ func TestRepairsThatJoinAPullArePricedByTheRuntime(t *testing.T) {
 		}
 	}
 }
+
+// A node with half of the pods is lost while no quota remains. One replacement misses the webhook and lands on n3, which lacks the
+// image. Its 429 does not show yet.
+func TestNoPodFollowsAPullThatBeganWithoutQuota(t *testing.T) {
+	t.Parallel()
+	for _, lane := range []Lane{LaneRepair, LaneNormal} {
+		m := followed(12, 0, 7, 30)
+		m.haveWeb("n0", "n1", "n2")
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Lane: lane, Follow: &Follow{MinNodes: 3}}, 3)
+		for id, node := range map[core.PodID]core.NodeID{"a": "n0", "b": "n0", "c": "n1", "d": "n2"} {
+			m.observe(Event{Pod: &Pod{ID: id, Group: "web", Phase: PodPulled, Node: node}})
+		}
+		m.observe(Event{Pod: &Pod{ID: "ungated", Group: "web", Phase: PodBound, Node: "n3", Created: m.now}})
+		if pods, _ := sentTo(m.decide(), "web"); pods["n0"]+pods["n1"]+pods["n2"] != 3 {
+			t.Errorf("lane %q: they go to %v, want all 3 to nodes that have the image", lane, pods)
+		}
+	}
+}
+
+// 4 units pay for two nodes at the guessed price of 2, and for four nodes at the true price.
+func TestAGuessedPriceConcentratesNoWorkloadAtOnce(t *testing.T) {
+	t.Parallel()
+	for corrected, want := range map[bool]int{true: 2, false: 4} {
+		m := followed(100, 4, 8, 30)
+		m.observe(Event{Group: &Group{
+			ID: "web", Workload: "web", Class: core.ClassRollout, Pool: "all", Follow: &Follow{MinNodes: 3},
+			Images: []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}}},
+		}})
+		for range 8 {
+			m.create("web")
+		}
+		m.carryOut(m.decide())
+		if corrected {
+			m.observe(Event{Shape: &ImageShape{Image: "web", Manifests: 1}})
+		} else {
+			m.advance(15 * time.Second)
+			m.probe()
+		}
+		m.carryOut(m.decide())
+		onNode := map[core.NodeID]int{}
+		for _, p := range m.pods {
+			onNode[p.to]++
+		}
+		for node, pods := range onNode {
+			if node == "" || pods != want {
+				t.Fatalf("price corrected: %t: the pods go to %v, want %d to each node", corrected, onNode, want)
+			}
+		}
+	}
+}

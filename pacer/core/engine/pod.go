@@ -65,6 +65,12 @@ func (p *pod) isUnbound() bool {
 // wasReleased reports whether we released the pod. If not, it is held or we never held it.
 func (p *pod) wasReleased() bool { return p.booked || p.released }
 
+// waitedForQuota reports whether the pod was released like one that waits until its pulls are paid for. Repairs never wait.
+func (p *pod) waitedForQuota() bool {
+	g := p.group.Get()
+	return p.wasReleased() && g != nil && g.Lane != LaneRepair
+}
+
 func (p *pod) nodeExists() bool {
 	n := p.node.Get()
 	return n != nil && !n.Coming

@@ -47,6 +47,8 @@ func (t *pullTracker) begin(now time.Time, key pullKey, first *pod) *pull {
 		fromPeer:   t.cluster.pricesAt(now).othersServe(key.image, key.account),
 		wasPresent: having != nil && having.Has(key.node.index) && !key.node.unexplainedSince(key.image, first.boundSince()),
 	}
+	running.inherited = t.cluster.replacing
+	running.unpaid = !running.inherited && !first.waitedForQuota() && key.account.ledger.Exhausted(now)
 	running.pods = running.firstPod[:0]
 	running.link()
 	if g := first.group.Get(); g != nil && !g.prePulls() && !running.wasPresent {

@@ -56,8 +56,19 @@ type Crowded struct {
 	RestsUntil time.Time
 	// Protected says that the pods stay because they must not be evicted; see [Pod.Protected].
 	Protected bool
+	// Obstacle keeps the next pod from being evicted, until BlockedUntil if that is not zero.
+	Obstacle     Obstacle
+	BlockedUntil time.Time
 	// Move is a pod whose successor starts at once on a node with fewer of them; empty: none moves now.
 	Move core.PodID
+}
+
+func (c *Crowded) noteObstacle(obstacle Obstacle, until time.Time) {
+	if !obstacle.needsNoReport() {
+		c.Obstacle = obstacle
+		c.BlockedUntil = until
+		c.Stays = c.Stays || obstacle.isLasting()
+	}
 }
 
 // wish asks for the images of a workload on more nodes.
@@ -84,7 +95,8 @@ func nextSpreadCheck(s *snapshot, crowded []Crowded) SpreadCheck {
 
 // rebalance implements [Engine.Rebalance]. Unless listAll is set, it returns only the first of the workloads that do not stay
 // and can do nothing now. That is much faster while the accounts have no quota to spare.
-func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
+// rules may be nil.
+func rebalance(s *snapshot, rules *evictionRules, listAll bool) (copies []Copies, crowded []Crowded) {
 	var wishes []wish
 	var movable []int
 	spare := spareUnitsOf(s)
@@ -123,9 +135,14 @@ func rebalance(s *snapshot, listAll bool) (copies []Copies, crowded []Crowded) {
 			continue
 		}
 		c, ready := d.crowding(from, fewestReady)
-		switch {
-		case c.Spread == 0:
+		if c.Spread == 0 {
 			continue
+		}
+		if rules != nil && g.Follow.Rebalance {
+			c.noteObstacle(rules.obstacleTo(EvictToRebalance, from, nil))
+			c.Stays = c.Stays || !rules.abilities.Evict
+		}
+		switch {
 		case c.Stays || !c.RestsUntil.IsZero() || !mayAct:
 		case ready:
 			c.Move = from.id
@@ -263,10 +280,9 @@ func (d *distribution) crowding(p *pod, fewestReady int) (c Crowded, ready bool)
 	if fewest == math.MaxInt {
 		return Crowded{}, false
 	}
-	paced := slices.IndexFunc(g.Images, func(u ImageUse) bool { return len(u.Accounts) > 0 }) // a main group has such an image
 	c = Crowded{
 		Workload:  g.Workload,
-		Account:   g.Images[paced].Accounts[0],
+		Account:   g.firstAccount(),
 		Pods:      d.pods,
 		Fullest:   d.running[from.index],
 		Nodes:     len(d.used),

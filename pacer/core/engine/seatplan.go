@@ -17,6 +17,11 @@ func (t *turn) planSeats() {
 	t.foresee()
 	for _, c := range t.candidates {
 		c.gainIfSpread = t.gain(c)
+		for _, charge := range c.charges {
+			if charge.ask.Pulls() && t.isGuess(charge) {
+				t.snapshot.of(charge.account).guessed = true
+			}
+		}
 	}
 	following := make([]*candidate, 0, len(t.candidates))
 	for _, c := range t.candidates {

@@ -22,6 +22,7 @@ type seat struct {
 	release int // which Release of this turn goes there; -1: none
 	// pullingSince is when the node began to pull the images; stamp.None: it has them, stamp.Never: it will begin.
 	pullingSince stamp.Time
+	throttled    bool // the pull began without quota
 	joinCosts    bool // a pod that joins the pull is charged too
 }
 
@@ -153,6 +154,10 @@ func (s *seats) findWarm(except bitset.Set) {
 		if missingOn(n, s.snapshot.cluster.uses(g)) {
 			found.pullingSince = n.pullingSince(g)
 			found.joinCosts = s.snapshot.prices.joinCosts(g, n)
+			found.throttled = s.snapshot.pullsWithoutQuota(g, n)
+		}
+		if found.throttled && g.Lane != LaneRepair { // a repair cannot wait, and had better share such a pull than begin another
+			continue
 		}
 		if s.discouraged.Has(n.index) {
 			s.lastResort = append(s.lastResort, found)
@@ -317,10 +322,12 @@ func (s *seats) warmSeat(fresh bool, now stamp.Time) (best *seat, opensAt stamp.
 	return best, opensAt
 }
 
-// isSafer reports whether a pod that must start now is better off on a than on b. Nodes that stay come first, then those
-// below their share of the workload, and those that have the images.
+// isSafer reports whether a pod that must start now is better off on a than on b. A node whose pull will be throttled comes
+// last. Nodes that stay come first, then those below their share of the workload, and those that have the images.
 func (s *seats) isSafer(a, b *seat) bool {
 	switch {
+	case a.throttled != b.throttled:
+		return b.throttled
 	case s.snapshot.leaves(a.node) != s.snapshot.leaves(b.node):
 		return s.snapshot.leaves(b.node)
 	case (a.pods >= s.maxPerNode) != (b.pods >= s.maxPerNode):

@@ -78,22 +78,24 @@ type accountState struct {
 	backlog     core.Units  // the part of demand.Held that is in the backlog
 	awaited     bool        // something waits for it
 	short       bool        // it will not soon have the units for all that is held
+	guessed     bool        // the demand includes pulls whose price is a guess
 	foreseen    core.Units  // what pods will cost that have to leave their nodes soon; see foresee
 	freeAtStart core.Units  // what the most urgent class may spend
 	allowances  []allowance // what each class may spend, as far as it was asked
 
 	// These change as the turn releases pods.
-	used          core.Units // what the turn gave away
-	pullsToStart  int        // the pulls that pods without a node may begin, released ones included
-	pullsRunning  int        // see pullsInFlight; -1: not counted yet
-	keptForRest   core.Units // what Release.Rest has promised to pods that are still to come
-	blocked       bool       // a group waits for its units: those behind it must leave them
-	blockedByNode bool       // that group is held nodes
-	dripped       bool       // a pod was released without quota
-	trialGoes     bool       // the pod was released that the circuit breaker tries
-	fromPeers     int        // how many pulls other nodes will serve
-	peersProven   bool       // other nodes were seen to serve some
-	unitsToCome   core.Units // what pods may cost that are still to be created
+	used          core.Units    // what the turn gave away
+	pullsToStart  int           // the pulls that pods without a node may begin, released ones included
+	pullsRunning  int           // see pullsInFlight; -1: not counted yet
+	delayed       *delayedPulls // see delayedPullsOf; nil: not counted yet
+	keptForRest   core.Units    // what Release.Rest has promised to pods that are still to come
+	blocked       bool          // a group waits for its units: those behind it must leave them
+	blockedByNode bool          // that group is held nodes
+	dripped       bool          // a pod was released without quota
+	trialGoes     bool          // the pod was released that the circuit breaker tries
+	fromPeers     int           // how many pulls other nodes will serve
+	peersProven   bool          // other nodes were seen to serve some
+	unitsToCome   core.Units    // what pods may cost that are still to be created
 	toComeKnown   bool
 
 	outlook quota.Outlook // of the ledger after all releases; set only if pods were held
@@ -258,6 +260,32 @@ func (s *snapshot) pullsInFlight(a *accountState) int {
 	return a.pullsRunning + a.pullsToStart
 }
 
+// delayedPulls counts the pulls that have lost their slot and may still begin.
+type delayedPulls struct {
+	byRevision  map[*revision]int
+	byNamespace map[string]int
+}
+
+// delayedPullsOf returns how many such pulls count against a declared bound for the pods of a group: all of their own revision,
+// which will begin as late as theirs, or those of their namespace beyond the bound. Other namespaces never wait for them.
+//
+// Example: the bound is 2, and sandboxes take a minute. One Deployment has 2 pulls at once, and a whole namespace at most 4.
+func (s *snapshot) delayedPullsOf(a *accountState, g *group) int {
+	if a.account.MaxInFlight == 0 {
+		return 0
+	}
+	if a.delayed == nil {
+		a.delayed = &delayedPulls{byRevision: map[*revision]int{}, byNamespace: map[string]int{}}
+		for _, expected := range a.account.pulls {
+			if owner := expected.pods[0].group.Get(); owner != nil && expected.isDelayed(s.prices.now) {
+				a.delayed.byRevision[owner.revision]++
+				a.delayed.byNamespace[owner.Namespace]++
+			}
+		}
+	}
+	return max(a.delayed.byRevision[g.revision], a.delayed.byNamespace[g.Namespace]-a.account.MaxInFlight)
+}
+
 // needsTrying reports whether only a pod that tries finds out if the account has quota.
 func (a *accountState) needsTrying() bool { return a.opened || a.contested || a.unexplained }
 
@@ -266,6 +294,16 @@ func (s *snapshot) avoids(n *node) bool { return s.avoided.Has(n.index) && s.clu
 
 // usable reports whether pods may be sent to a node.
 func (s *snapshot) usable(n *node) bool { return !n.Coming && !s.avoided.Has(n.index) }
+
+// pullsWithoutQuota reports whether a node's pull for a group is going to be throttled. The kubelet shows that only seconds later.
+func (s *snapshot) pullsWithoutQuota(g *group, n *node) bool {
+	return slices.ContainsFunc(n.pulls, func(p *pull) bool {
+		if !p.unpaid || p.over || g.use(p.key.image) == nil {
+			return false
+		}
+		return p.key.account.ledger.Exhausted(s.now) && s.prices.price(p.key.image, p.key.account) > 0
+	})
+}
 
 // leaves reports whether a node will probably be replaced soon. A pod there would have to move again.
 func (s *snapshot) leaves(n *node) bool {

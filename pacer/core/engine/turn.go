@@ -32,7 +32,8 @@ type turn struct {
 	cold           coldList
 	firstNodesOnly bool // each workload gets the nodes that it needs now, before any spreads over more
 
-	cannotEvict bool // the controller lacks the permission
+	evictedFrom []string // the workload of each eviction in the decision
+	cannotEvict bool     // the controller lacks the permission
 
 	decision Decision
 	moreAt   time.Time // when more pods may be released without an event; zero: not known

@@ -23,6 +23,8 @@ type State struct {
 	// Revisions are the workload revisions whose breaker is not closed, sorted. If they are lost, the pods that fail
 	// open the breakers again.
 	Revisions []RevisionState `json:"revisions,omitempty"`
+	// Evictions are the workloads with recent evictions, sorted. Store them before an eviction is requested.
+	Evictions []EvictionRecord `json:"evictions,omitempty"`
 }
 
 // AccountState is what survives of one account.
@@ -98,7 +100,7 @@ func (e *Engine) takeIn(now time.Time, events []Event) {
 func (e *Engine) Export() State {
 	var unbound estimate
 	unbound.update(e.cluster, e.now)
-	var s State
+	s := State{Evictions: e.cluster.evictions.Sorted()}
 	for _, a := range e.cluster.accountList {
 		ledger := a.ledgerWith(unbound.accounts[a.index].units)
 		s.Accounts = append(s.Accounts, AccountState{
@@ -134,6 +136,14 @@ func (e *Engine) Restore(now time.Time, s State) {
 			if a.Last != nil && a.Last.Header.Empty() {
 				known.breaker.Explain()
 			}
+		}
+	}
+	for _, r := range s.Evictions {
+		r.First = quota.NoLaterThan(r.First, now) // the last leader's clock may be ahead of ours
+		r.Last = quota.NoLaterThan(r.Last, now)
+		// A record that was moving to another PullBudget may be stored twice.
+		if r.Last.After(e.cluster.evictions[r.Workload].Last) {
+			e.cluster.evictions[r.Workload] = r
 		}
 	}
 	for _, r := range s.Revisions {

@@ -129,6 +129,12 @@ func (l *Ledger) Refused(now time.Time) bool {
 	return l.probes.throttledAt.After(l.LastSent())
 }
 
+// Exhausted reports whether the registry's last word was that no quota remains. Reservations do not count.
+func (l *Ledger) Exhausted(now time.Time) bool {
+	last := l.probes.last
+	return l.settings.Fixed == nil && last != nil && last.Header.HasRemaining && last.Header.Remaining <= 0 && !l.resultExpired(now)
+}
+
 // Distrust invalidates the results of all probes sent before now plus the lag. After a start, pulls may be in flight
 // that the ledger was not told about.
 func (l *Ledger) Distrust(now time.Time) {

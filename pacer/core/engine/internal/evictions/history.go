@@ -1,0 +1,114 @@
+// Package evictions remembers how often the pods of each workload were evicted, and whether that helped. It says when
+// evictions have to stop. It does not choose pods, and knows nothing of nodes or registries.
+package evictions
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+const (
+	// Window is how long a workload must have had no eviction before its count starts again. No period of that length therefore
+	// has more evictions than the limit.
+	Window = time.Hour
+	// MaxWorkloads bounds the history, which has to fit into one object of the API server.
+	MaxWorkloads = 2000
+)
+
+// Limit returns how many evictions a workload with that many pods may have. That lets each pod move to its image once, and be
+// spread again once. The smallest workloads get a few more, because a single successor that misses the webhook would use up theirs.
+func Limit(pods int) int { return max(2*pods, 6) }
+
+// Record is what is remembered of one workload.
+type Record struct {
+	Workload string `json:"workload"`
+	// Account pays for an image of the workload. It tells callers where to store the record.
+	Account core.AccountID `json:"account,omitempty"`
+	// Count is how many pods were asked to leave between First and Last.
+	Count int       `json:"count"`
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+	// Pods is the largest size of the workload in that time. Evicted pods are missing for a while, which must not lower the limit.
+	Pods        int         `json:"pods"`
+	Rebalancing Rebalancing `json:"rebalancing,omitzero"`
+}
+
+func (r Record) expired(now time.Time) bool { return now.Sub(r.Last) >= Window }
+
+// History has the records by workload.
+type History map[string]Record
+
+// Request is the eviction of one pod.
+type Request struct {
+	Workload string
+	Account  core.AccountID
+	Pods     int // the size of the workload
+	// Earlier is when the eviction of the same pod was last requested. A pod leaves only once, so it counts once.
+	Earlier time.Time
+}
+
+// counts reports whether a request adds to the count of a record.
+func (q Request) counts(r Record) bool { return q.Earlier.Before(r.First) }
+
+// Note counts a request. It counts even if it fails, because the API server may carry out a request that has timed out.
+func (h History) Note(now time.Time, q Request) {
+	r := h[q.Workload]
+	if r.expired(now) {
+		r = Record{Workload: q.Workload, First: now, Rebalancing: r.Rebalancing}
+	}
+	if q.counts(r) {
+		r.Count++
+	}
+	r.Account = q.Account
+	r.Pods = max(r.Pods, q.Pods)
+	r.Last = now
+	h[q.Workload] = r
+}
+
+// LimitedUntil returns when a request will be within the limit, or zero if it is now. planned are the workloads of requests that
+// were allowed and are not noted yet.
+func (h History) LimitedUntil(now time.Time, q Request, planned []string) time.Time {
+	r, known := h[q.Workload]
+	if !known && len(h)+len(planned) >= MaxWorkloads {
+		return now.Truncate(Window).Add(Window) // an eviction that is not remembered would not be bounded
+	}
+	if r.expired(now) {
+		r = Record{First: now, Last: now}
+	}
+	for _, workload := range planned {
+		if workload == q.Workload {
+			r.Count++
+		}
+	}
+	if q.counts(r) && r.Count >= Limit(max(r.Pods, q.Pods)) {
+		return r.Last.Add(Window)
+	}
+	return time.Time{}
+}
+
+// SetRebalancing replaces that part of a workload's record, if it has one.
+func (h History) SetRebalancing(workload string, next Rebalancing) {
+	if r, known := h[workload]; known {
+		r.Rebalancing = next
+		h[workload] = r
+	}
+}
+
+// Prune drops the records that stop no eviction any more. A full history also forgets failed rebalancing, so that old failures
+// cannot keep other workloads from being helped.
+func (h History) Prune(now time.Time) {
+	full := len(h) >= MaxWorkloads
+	maps.DeleteFunc(h, func(_ string, r Record) bool {
+		succeeded := r.Rebalancing.Pod == "" && r.Rebalancing.Failures == 0
+		return r.expired(now) && (succeeded || full)
+	})
+}
+
+// Sorted returns the records by workload.
+func (h History) Sorted() []Record {
+	return slices.SortedFunc(maps.Values(h), func(a, b Record) int { return cmp.Compare(a.Workload, b.Workload) })
+}
