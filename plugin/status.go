@@ -145,6 +145,7 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	clues.complete(model.Held, pods)
 	model.Namespaces, model.HeldNodes, model.Accounts = append([]string{}, model.Namespaces...), append([]view.HeldNode{}, model.HeldNodes...), cluster.RowsAt(budgets, s.env.Now())
 	model.AtRisk, model.Crowded = workloadsAtRisk(budgets), crowdedWorkloads(budgets)
+	model.NotEvicted = notEvictedWorkloads(budgets)
 	for i := range policies {
 		addPolicy(&model, &policies[i])
 	}
@@ -216,10 +217,26 @@ func crowdedWorkloads(budgets []v1alpha1.PullBudget) view.Crowded {
 		for _, w := range known.Worst {
 			namespace, name := shortOwner(w.Workload)
 			out.Worst = append(out.Worst, view.Crowd{Namespace: namespace, Workload: name, Pods: w.Pods, Fullest: w.Fullest, Nodes: w.Nodes,
-				Spread: w.Spread, Stays: w.Stays, Protected: w.Protected, RestsUntil: ptr.Deref(w.RestsUntil, metav1.Time{}).Time})
+				Spread: w.Spread, Stays: w.Stays, Protected: w.Protected, RestsUntil: ptr.Deref(w.RestsUntil, metav1.Time{}).Time,
+				Obstacle: w.Obstacle, BlockedUntil: ptr.Deref(w.BlockedUntil, metav1.Time{}).Time})
 		}
 	}
 	slices.SortStableFunc(out.Worst, func(a, b view.Crowd) int { return cmp.Compare(b.Fullest*a.Pods, a.Fullest*b.Pods) })
+	return out
+}
+
+// notEvictedWorkloads returns the workloads whose waiting pods Pace does not replace, those with most such pods first.
+func notEvictedWorkloads(budgets []v1alpha1.PullBudget) (out view.NotEvicted) {
+	for _, b := range budgets {
+		known := ptr.Deref(b.Status.NotEvicted, v1alpha1.NotEvictedStatus{})
+		out.Workloads += int(known.Workloads)
+		for _, w := range known.Worst {
+			namespace, name := shortOwner(w.Workload)
+			out.Worst = append(out.Worst, view.NotEvictedWorkload{Namespace: namespace, Workload: name, Pods: w.Pods,
+				Obstacle: w.Obstacle, BlockedUntil: ptr.Deref(w.BlockedUntil, metav1.Time{}).Time})
+		}
+	}
+	slices.SortStableFunc(out.Worst, func(a, b view.NotEvictedWorkload) int { return cmp.Compare(b.Pods, a.Pods) })
 	return out
 }
 

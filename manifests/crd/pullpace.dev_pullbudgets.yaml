@@ -1316,6 +1316,11 @@ spec:
                       description: CrowdedWorkload is a workload that runs on fewer
                         nodes than it would without Pace.
                       properties:
+                        blockedUntil:
+                          description: BlockedUntil is when the obstacle ends, if
+                            that is known.
+                          format: date-time
+                          type: string
                         fullest:
                           description: Fullest is the largest number of the workload's
                             pods on one node.
@@ -1326,6 +1331,10 @@ spec:
                             run on.
                           format: int32
                           type: integer
+                        obstacle:
+                          description: Obstacle says why Pace does not evict the next
+                            pod, such as Rejected or NoImprovement.
+                          type: string
                         pods:
                           description: Pods is the number of running pods.
                           format: int32
@@ -1367,6 +1376,78 @@ spec:
                 - workloads
                 - worst
                 type: object
+              evictions:
+                description: |-
+                  Evictions records recent evictions by workload, so that their limit holds across a change of
+                  leader.
+                items:
+                  description: WorkloadEvictions records Pace's recent evictions in
+                    one workload.
+                  properties:
+                    count:
+                      description: |-
+                        Count is the number of pods whose eviction Pace has requested. It starts again after an hour
+                        without a request.
+                      format: int32
+                      type: integer
+                    last:
+                      description: Last is the time of the latest request.
+                      format: date-time
+                      type: string
+                    pods:
+                      description: Pods is the size of the workload, which sets the
+                        limit for Count.
+                      format: int32
+                      type: integer
+                    rebalancing:
+                      description: Rebalancing records whether restarts have improved
+                        the workload's spread.
+                      properties:
+                        avoid:
+                          description: Avoid is the last node that a replacement failed
+                            to reach.
+                          type: string
+                        failures:
+                          description: Failures is the number of restarts in a row
+                            that did not. Pace gives up at 2.
+                          format: int32
+                          type: integer
+                        node:
+                          description: Node is the node that Pace chose for the replacement.
+                          type: string
+                        pairs:
+                          description: Pairs is the number of pairs of those pods
+                            that shared a node. A restart must lower it.
+                          format: int64
+                          type: integer
+                        pod:
+                          description: Pod is the evicted pod, until its replacement
+                            is available.
+                          type: string
+                        pods:
+                          description: Pods is the number of running pods before the
+                            restart.
+                          format: int32
+                          type: integer
+                        revision:
+                          description: Revision is the pod template hash.
+                          type: string
+                      required:
+                      - pairs
+                      - pods
+                      type: object
+                    workload:
+                      description: Workload identifies the workload as Kind/namespace/name.
+                      maxLength: 600
+                      type: string
+                  required:
+                  - count
+                  - last
+                  - pods
+                  - workload
+                  type: object
+                maxItems: 2000
+                type: array
               images:
                 description: Images reports whether the images that run in this cluster
                   can still be pulled.
@@ -1429,6 +1510,48 @@ spec:
                 - checked
                 - lost
                 - running
+                type: object
+              notEvicted:
+                description: NotEvicted lists the workloads whose waiting pods Pace
+                  does not replace, and why.
+                properties:
+                  workloads:
+                    description: Workloads is the number of such workloads.
+                    format: int32
+                    type: integer
+                  worst:
+                    description: Worst lists the workloads with the most waiting pods.
+                    items:
+                      description: NotEvictedWorkload is a workload whose waiting
+                        pods Pace does not replace.
+                      properties:
+                        blockedUntil:
+                          description: BlockedUntil is when the obstacle ends, if
+                            that is known.
+                          format: date-time
+                          type: string
+                        obstacle:
+                          description: Obstacle says why Pace does not evict the oldest
+                            of them, such as Protected or LimitReached.
+                          type: string
+                        pods:
+                          description: Pods is the number of waiting pods.
+                          format: int32
+                          type: integer
+                        workload:
+                          description: Workload identifies the workload as Kind/namespace/name.
+                          maxLength: 600
+                          type: string
+                      required:
+                      - obstacle
+                      - pods
+                      - workload
+                      type: object
+                    maxItems: 10
+                    type: array
+                required:
+                - workloads
+                - worst
                 type: object
               observedGeneration:
                 description: ObservedGeneration is the generation of the spec that

@@ -2,6 +2,8 @@ package controller
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/pullpace/pace/pacer/core/engine"
 )
@@ -11,17 +13,35 @@ type actor struct {
 	ctx  context.Context
 	turn *Turn
 
-	released int // how many pods started
-	err      error
+	released  int               // how many pods started
+	evictions []engine.Eviction // booked, and not requested yet
+	err       error
 }
 
 func (a *actor) Observe(event engine.Event) { a.turn.engines.observe(a.turn.clock.Now(), event) }
 
 func (a *actor) Release(d engine.Decision) { a.released, a.err = a.turn.release(a.ctx, d) }
 
-func (a *actor) Evict(eviction engine.Eviction) {
-	if pod := a.turn.objects.tracker.PodObject(eviction.Pod); pod != nil {
-		a.turn.evictor.start(a.ctx, a.turn.clock.Now(), pod, eviction)
+func (a *actor) Evict(eviction engine.Eviction) { a.evictions = append(a.evictions, eviction) }
+
+// startEvictions requests the evictions of a decision once they are on record. After a crash in between, the next leader counts
+// evictions that did not happen, and never too few.
+func (a *actor) startEvictions(d engine.Decision) {
+	if len(a.evictions) == 0 {
+		return
+	}
+	t := a.turn
+	if err := t.books.Write(a.ctx, t.clock.Now(), t.summary(d), true); err != nil {
+		for _, eviction := range a.evictions {
+			a.Observe(engine.Event{NotEvicted: &engine.NotEvicted{Pod: eviction.Pod}})
+		}
+		a.err = errors.Join(a.err, fmt.Errorf("recording %d evictions: %w", len(a.evictions), err))
+		return
+	}
+	for _, eviction := range a.evictions {
+		if pod := t.objects.tracker.PodObject(eviction.Pod); pod != nil {
+			t.evictor.start(a.ctx, t.clock.Now(), pod, eviction)
+		}
 	}
 }
 

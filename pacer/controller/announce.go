@@ -89,7 +89,7 @@ func (a *announcer) warnOfLastingPacking(ctx context.Context, now time.Time, s *
 	}
 	a.warnedAt[s.release.Group] = now
 	a.say(a.workloadOf(ctx, pod), corev1.EventTypeWarning, reasonPackedUntilRollout, wording.Event(fmt.Sprintf(
-		"Several pods share node %s to avoid a long wait for the registry. Pace cannot evict them, so they stay there until the next rollout. To forbid this, set the annotation %s: %s",
+		"Several pods share node %s to avoid a long wait for the registry. Pace cannot evict them, so they stay there until the next rollout. To forbid this, set the annotation %s: %s in the pod template",
 		s.release.Node, v1alpha1.AnnotationPack, v1alpha1.AnnotationPackNever)))
 }
 

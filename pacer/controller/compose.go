@@ -180,7 +180,8 @@ func newTurn(c turnConfig) *Turn {
 			engines: engines, explainer: explainer, patchedAt: map[rolloutPatch]time.Time{}},
 		books: status.NewBooks(c.client, orders, c.prover), orders: orders, explainer: explainer,
 		alarms: status.NewAlarms(c.client, c.events, c.metrics), budgets: &status.Budgets{Client: c.client, Authorize: c.AuthorizeBudgets}, risks: &risks{},
-		heart: &heartbeat.Writer{Client: c.client, Live: c.live, Lease: heartbeatKey(c.Namespace), Identity: c.Identity, Version: c.Version},
-		self:  client.ObjectKey{Namespace: c.Namespace, Name: c.Identity},
+		obstacles: &obstacles{announcer: announcer, toldAt: map[workloadObstacle]time.Time{}},
+		heart:     &heartbeat.Writer{Client: c.client, Live: c.live, Lease: heartbeatKey(c.Namespace), Identity: c.Identity, Version: c.Version},
+		self:      client.ObjectKey{Namespace: c.Namespace, Name: c.Identity},
 	}
 }

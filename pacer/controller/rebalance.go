@@ -24,15 +24,12 @@ type concentration struct {
 }
 
 // update lists the workloads again if the engine has looked at them since the last call.
-func (c *concentration) update(check engine.SpreadCheck, e *engine.Engine, mayEvict bool) {
+func (c *concentration) update(check engine.SpreadCheck, e *engine.Engine) {
 	if check.At.Equal(c.checkedAt) {
 		return
 	}
 	c.checkedAt = check.At
 	_, c.crowded = e.Rebalance(check.At)
-	for i := range c.crowded {
-		c.crowded[i].Stays = c.crowded[i].Stays || !mayEvict
-	}
 }
 
 // createCopies creates the PrePull for some copies. It has the same name each time, so that it is made once.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -49,11 +50,12 @@ func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 		ready     int32
 		left      int // how many of the pods stay
 		rollsOut  bool
+		obstacle  string
 	}{
-		"all are ready":            {true, 4, 3, false},
-		"one is not ready":         {true, 3, 4, false},
-		"the policy does not want": {false, 4, 4, false},
-		"a rollout replaces them":  {true, 4, 4, true},
+		"all are ready":            {true, 4, 3, false, ""},
+		"one is not ready":         {true, 3, 4, false, "Unsettled"},
+		"the policy does not want": {false, 4, 4, false, ""},
+		"a rollout replaces them":  {true, 4, 4, true, "Unsettled"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -80,7 +82,7 @@ func TestCrowdedPodsMoveOneByOne(t *testing.T) {
 				t.Errorf("%v evictions are counted, want %d", shown, 4-tc.left)
 			}
 			want := &v1alpha1.CrowdedStatus{Workloads: 1, Worst: []v1alpha1.CrowdedWorkload{
-				{Workload: "Deployment/shop/web", Pods: 4, Fullest: 4, Nodes: 1, Spread: 2, Stays: !tc.rebalance},
+				{Workload: "Deployment/shop/web", Pods: 4, Fullest: 4, Nodes: 1, Spread: 2, Stays: !tc.rebalance, Obstacle: tc.obstacle},
 			}}
 			if diff := cmp.Diff(want, b.list(&v1alpha1.PullBudget{})[0].(*v1alpha1.PullBudget).Status.Crowded); diff != "" {
 				t.Errorf("the status (-want +got):\n%s", diff)
@@ -164,5 +166,50 @@ func TestMarksOfMovingPods(t *testing.T) {
 	}
 	if gate.Anew(p); !gate.MovingSince(p).IsZero() {
 		t.Error("a pod made from the manifest of another has its mark")
+	}
+}
+
+// Each successor returns to the crowded node, and a new leader takes every turn.
+func TestUselessRestartsEndAcrossChangesOfLeader(t *testing.T) {
+	t.Parallel()
+	d := shop.Deployment()
+	d.Status.ObservedGeneration = d.Generation
+	d.Status.Conditions = []appsv1.DeploymentCondition{{Type: appsv1.DeploymentProgressing, Status: corev1.ConditionTrue, Reason: "NewReplicaSetAvailable"}}
+	b := makeBench(t, interceptor.Funcs{}, append(crowdedWeb(true, 4, func(*corev1.Pod) {}), d)...)
+	template := b.pod(0)
+	restarts := 0
+	for range 5 {
+		b = b.restart()
+		b.mustTake(3 * time.Minute) // longer than the back-off
+		if len(b.list(&corev1.Pod{})) == 4 {
+			continue
+		}
+		restarts++
+		successor := shop.Pod(10 + restarts)
+		successor.Annotations = template.Annotations
+		successor.Labels = template.Labels
+		successor.Spec = template.Spec
+		successor.Status = template.Status
+		b.createPods(successor)
+	}
+	if crowded := b.hubStatus().Crowded.Worst[0]; restarts != 2 || crowded.Obstacle != "NoImprovement" || !crowded.Stays {
+		t.Errorf("%d restarts and the status %+v, want 2 and that Pace has given up", restarts, crowded)
+	}
+	if said := strings.Join(b.newEvents(), "\n"); !strings.Contains(said, "Warning NotEvicted Pace does not restart pods") {
+		t.Errorf("said %q, want why the pods stay", said)
+	}
+}
+
+func TestNoPodIsEvictedBeforeThatIsOnRecord(t *testing.T) {
+	t.Parallel()
+	unwritable := interceptor.Funcs{SubResourcePatch: func(context.Context, client.Client, string, client.Object, client.Patch, ...client.SubResourcePatchOption) error {
+		return apierrors.NewServiceUnavailable("etcd has no leader")
+	}}
+	b := makeBench(t, unwritable, crowdedWeb(true, 4, func(*corev1.Pod) {})...)
+	if err := b.take(settled); err == nil || !strings.Contains(err.Error(), "recording 1 evictions") {
+		t.Errorf("the turn ended with %v, want that the eviction was not recorded", err)
+	}
+	if pods := b.list(&corev1.Pod{}); len(pods) != 4 {
+		t.Errorf("%d pods are left, want all 4", len(pods))
 	}
 }

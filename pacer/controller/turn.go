@@ -80,6 +80,7 @@ type Turn struct {
 	budgets       *status.Budgets
 	risks         *risks
 	concentration concentration
+	obstacles     *obstacles
 	heart         *heartbeat.Writer
 	self          client.ObjectKey // the pod that this program runs in
 }
@@ -167,6 +168,7 @@ func (t *Turn) begin(ctx context.Context) error {
 	var state engine.State
 	for i := range budgets.Items {
 		state.Accounts = append(state.Accounts, budgets.Items[i].States()...)
+		state.Evictions = append(state.Evictions, budgets.Items[i].EvictionRecords()...)
 	}
 	t.engines.shadow.restore(policies.Items)
 	now := t.clock.Now()
@@ -190,6 +192,8 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	began := t.clock.Now()
 	now := began
 	t.observe(ctx, now)
+	// Until the registry has answered, the price of a new image is a guess. The writes below may take seconds.
+	t.prober.LookAt(ctx, t.objects.tracker.NewImages(), t.objects.budgetOf)
 	d := t.engines.acting.Decide(now)
 	t.debounce = d.Debounce()
 	acted := actor{ctx: ctx, turn: t}
@@ -201,12 +205,13 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 		now = t.clock.Now()
 		d = t.engines.acting.Ask(now)
 	}
+	t.concentration.update(d.Spread, t.engines.acting.Engine)
+	acted.startEvictions(d)
 	d = t.engines.decideShadow(now, d, t.objects.policies)
 	t.prober.Ask(ctx, now, d.Probes, t.objects.budgetOf)
-	t.prober.LookAt(ctx, t.objects.tracker.NewImages(), t.objects.budgetOf)
 	t.engines.observe(now, t.restorer.settle(ctx, now, t.objects.tracker, d.Failing)...)
 	t.disruption.settle(ctx, now, t.objects, d, t.engines.acting.Price)
-	t.concentration.update(d.Spread, t.engines.acting.Engine, t.rights.evictPods)
+	t.obstacles.update(ctx, now, t.engines.acting.Engine, t.concentration.crowded)
 	t.registries.find(ctx, now, t.objects)
 	if err := errors.Join(acted.err, t.report(ctx, now, d)); err != nil {
 		t.metrics.TurnErrors.Inc()
@@ -315,6 +320,6 @@ func (t *Turn) summary(d engine.Decision) *status.Turn {
 		Decision: d, State: t.engines.acting.Export(), Tracker: t.objects.tracker,
 		Budgets: t.objects.budgets, Policies: t.objects.policies, Invalid: t.objects.rules.Invalid(), Rules: t.objects.rules,
 		Self: t.self, NodesBarred: t.rights.barred(), Shadows: t.engines.shadow.statuses(t.clock.Now(), t.objects.tracker), Risks: t.risks.byBudget,
-		Crowded: t.concentration.crowded,
+		Crowded: t.concentration.crowded, NotEvicted: t.obstacles.blocked,
 	}
 }

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,8 +68,8 @@ func NewBooks(c client.Client, orders *Orders, prover *Prover) *Books {
 	return &Books{client: c, orders: orders, prover: prover, written: map[string]*writtenStatus{}}
 }
 
-// Write brings every status up to date. With booked set there are new releases, which must be on record before pods
-// start: it writes the PullBudgets at once, and leaves PacePolicies for later.
+// Write brings every status up to date. With booked set there are new releases or evictions, which must be on record
+// before they happen: it writes the PullBudgets at once, and leaves PacePolicies for later.
 func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) error {
 	maps.DeleteFunc(b.written, func(name string, _ *writtenStatus) bool { return t.Budgets[name] == nil })
 	maps.DeleteFunc(b.orders.overrides, func(name string, _ []v1alpha1.OverrideRecord) bool { return t.Budgets[name] == nil })
@@ -85,6 +86,12 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		name := t.Tracker.BudgetOf(c.Account)
 		crowded[name] = append(crowded[name], c)
 	}
+	notEvicted := map[string][]engine.BlockedEviction{}
+	for _, blocked := range t.NotEvicted {
+		name := t.Tracker.BudgetOf(blocked.Account)
+		notEvicted[name] = append(notEvicted[name], blocked)
+	}
+	evictions := evictionsByBudget(t)
 	ownImages := ownImagesOf(ctx, b.client, t)
 	foundInUse := sync.OnceValue(t.Tracker.FoundInUse)
 	var group errgroup.Group
@@ -100,7 +107,8 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 			continue
 		}
 		next := v1alpha1.PullBudgetStatus{ObservedGeneration: budget.Generation, Conditions: slices.Clone(last.status.Conditions), Overrides: b.orders.overrides[name],
-			AtRisk: v1alpha1.AtRiskOf(t.Risks[name]), Crowded: v1alpha1.NewCrowdedStatus(crowded[name])}
+			AtRisk: v1alpha1.AtRiskOf(t.Risks[name]), Crowded: v1alpha1.NewCrowdedStatus(crowded[name]),
+			NotEvicted: v1alpha1.NewNotEvictedStatus(notEvicted[name]), Evictions: evictions[name]}
 		for _, id := range t.Tracker.Accounts(name) {
 			view := views[id]
 			view.Account = id
@@ -123,6 +131,21 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		return err
 	}
 	return errors.Join(err, b.writePolicies(ctx, now, t))
+}
+
+// evictionsByBudget returns the records that each PullBudget stores. A record whose account is gone still counts, so the first
+// PullBudget takes it.
+func evictionsByBudget(t *Turn) map[string][]v1alpha1.WorkloadEvictions {
+	if len(t.State.Evictions) == 0 || len(t.Budgets) == 0 {
+		return nil
+	}
+	first := slices.Min(slices.Collect(maps.Keys(t.Budgets)))
+	byBudget := map[string][]v1alpha1.WorkloadEvictions{}
+	for _, record := range t.State.Evictions {
+		name := cmp.Or(t.Tracker.BudgetOf(record.Account), first)
+		byBudget[name] = append(byBudget[name], v1alpha1.NewWorkloadEvictions(record))
+	}
+	return byBudget
 }
 
 // ownImagesOf returns Pace's own image for each PullBudget that covers it.
@@ -169,7 +192,9 @@ func (b *Books) writeBudget(ctx context.Context, now time.Time, name string, las
 		// A merge patch leaves what it does not name. So this names the lists even if they are empty.
 		Accounts             []v1alpha1.AccountStatus       `json:"accounts"`
 		AnonymousPullSecrets []v1alpha1.AnonymousPullSecret `json:"anonymousPullSecrets"`
-	}{next, next.Accounts, next.AnonymousPullSecrets}})))
+		NotEvicted           *v1alpha1.NotEvictedStatus     `json:"notEvicted"`
+		Evictions            []v1alpha1.WorkloadEvictions   `json:"evictions"`
+	}{next, next.Accounts, next.AnonymousPullSecrets, next.NotEvicted, next.Evictions}})))
 	target := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	err := b.client.Status().Patch(ctx, target, patch, client.FieldOwner(v1alpha1.FieldManager))
 	switch {

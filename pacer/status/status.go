@@ -37,6 +37,8 @@ type Turn struct {
 	Risks map[string][]engine.Risk
 	// Crowded are the workloads that stand on fewer nodes than without Pace, the fullest first.
 	Crowded []engine.Crowded
+	// NotEvicted are the workloads whose waiting pods Pace does not replace.
+	NotEvicted []engine.BlockedEviction
 }
 
 // budgetOf returns the PullBudget that declares an account. It returns nil if that is gone.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -43,6 +44,7 @@ type Status struct {
 	Accounts   []Budget     `json:"accounts"`
 	AtRisk     AtRisk       `json:"atRisk"`              // workloads that would wait for pulls if one node were lost
 	Crowded    Crowded      `json:"crowded"`             // workloads that run on fewer nodes than without Pace
+	NotEvicted NotEvicted   `json:"notEvicted,omitzero"` // workloads whose waiting pods Pace does not replace
 	Blocked    []Blocked    `json:"blocked,omitempty"`   // workloads that cannot start while a registry is down
 	Suspended  []Suspension `json:"suspended,omitempty"` // where Pace holds nothing, because releases are rejected
 	Stuck      []StuckHold  `json:"stuck,omitempty"`     // holds that only a person can end
@@ -173,13 +175,18 @@ type Crowd struct {
 	Stays      bool      `json:"stays,omitempty"`     // Pace does not move its pods
 	Protected  bool      `json:"protected,omitempty"` // they stay because they must not be evicted
 	RestsUntil time.Time `json:"restsUntil,omitzero"` // none moves before that
+	// Obstacle keeps the next pod from being evicted, until BlockedUntil if that is known.
+	Obstacle     string    `json:"obstacle,omitempty"`
+	BlockedUntil time.Time `json:"blockedUntil,omitzero"`
 }
 
 func (c Crowd) sentence(s Style) string {
 	end := "Pace spreads the pods out again when the registry has pulls to spare."
 	switch {
 	case c.Protected:
-		end = "The pods stay on these nodes until the next rollout, because Pace does not evict pods that have a do-not-evict annotation or local storage."
+		end = "The pods stay on these nodes until the next rollout, because Pace does not evict pods that have a do-not-evict annotation or local storage, or were restored from a backup."
+	case c.Obstacle != "":
+		end = wording.NotRebalanced(engine.Obstacle(c.Obstacle), s.Now, c.BlockedUntil, s.zone())
 	case c.Stays:
 		end = "The pods stay on these nodes, because Pace rebalances only Deployments, and only if placement.rebalance is true."
 	case c.RestsUntil.After(s.Now):
@@ -187,6 +194,25 @@ func (c Crowd) sentence(s Style) string {
 	}
 	return fmt.Sprintf("%s/%s: to save pulls, %d pods run on %s%s, with %d on one node. %s", c.Namespace, c.Workload, c.Pods,
 		Noun(c.Nodes, "node"), when(c.Spread > c.Nodes, fmt.Sprintf(" instead of %d", c.Spread)), c.Fullest, end)
+}
+
+// NotEvicted counts the workloads whose waiting pods Pace does not replace, and describes the worst.
+type NotEvicted struct {
+	Workloads int                  `json:"workloads"`
+	Worst     []NotEvictedWorkload `json:"worst"`
+}
+
+// NotEvictedWorkload describes such a workload.
+type NotEvictedWorkload struct {
+	Namespace    string    `json:"namespace"`
+	Workload     string    `json:"workload"`
+	Pods         int32     `json:"pods"`
+	Obstacle     string    `json:"obstacle"`
+	BlockedUntil time.Time `json:"blockedUntil,omitzero"`
+}
+
+func (w NotEvictedWorkload) sentence(s Style) string {
+	return w.Namespace + "/" + w.Workload + ": " + wording.NotReplaced(int(w.Pods), engine.Obstacle(w.Obstacle), s.Now, w.BlockedUntil, s.zone())
 }
 
 // maxDescribed is how many workloads at risk the page describes, and how many crowded ones. It only counts the others.
@@ -258,6 +284,7 @@ func StatusPage(w io.Writer, s Status, st Style) error {
 	for _, c := range s.Problems {
 		p.field("problem", "%s: %s", painted{c.Reason, warn}, c.Message)
 	}
+	describeWorst(p, "not evicted", s.NotEvicted.Worst, s.NotEvicted.Workloads)
 	describeWorst(p, "at risk", s.AtRisk.Worst, s.AtRisk.Workloads)
 	describeWorst(p, "concentrated", s.Crowded.Worst, s.Crowded.Workloads)
 	p.repeated("unknown", s.Unknown, warn)

@@ -23,6 +23,12 @@ type PullBudgetStatus struct {
 	// Crowded lists the workloads that Pace concentrated on fewer nodes because the registry was close
 	// to its rate limit.
 	Crowded *CrowdedStatus `json:"crowded,omitempty"`
+	// NotEvicted lists the workloads whose waiting pods Pace does not replace, and why.
+	NotEvicted *NotEvictedStatus `json:"notEvicted,omitempty"`
+	// Evictions records recent evictions by workload, so that their limit holds across a change of
+	// leader.
+	// +kubebuilder:validation:MaxItems=2000
+	Evictions []WorkloadEvictions `json:"evictions,omitempty"`
 	// AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a
 	// secret when Docker Hub throttles a pod that uses it as an anonymous client. Pace's automatic
 	// PullBudget for Docker Hub covers pods that have no pull secrets, or only secrets from this list.
@@ -161,6 +167,10 @@ type CrowdedWorkload struct {
 	// RestsUntil is the earliest time at which Pace rebalances this workload. It is set if the
 	// workload's pods were recently recreated after a node was lost.
 	RestsUntil *metav1.Time `json:"restsUntil,omitempty"`
+	// Obstacle says why Pace does not evict the next pod, such as Rejected or NoImprovement.
+	Obstacle string `json:"obstacle,omitempty"`
+	// BlockedUntil is when the obstacle ends, if that is known.
+	BlockedUntil *metav1.Time `json:"blockedUntil,omitempty"`
 }
 
 // MostAtRisk is how many workloads at risk a status lists, and how many crowded ones.

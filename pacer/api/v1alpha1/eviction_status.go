@@ -1,0 +1,113 @@
+package v1alpha1
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+)
+
+// WorkloadEvictions records Pace's recent evictions in one workload.
+type WorkloadEvictions struct {
+	// Workload identifies the workload as Kind/namespace/name.
+	// +kubebuilder:validation:MaxLength=600
+	Workload string `json:"workload"`
+	// Count is the number of pods whose eviction Pace has requested. It starts again after an hour
+	// without a request.
+	Count int32 `json:"count"`
+	// Last is the time of the latest request.
+	Last metav1.Time `json:"last"`
+	// Pods is the size of the workload, which sets the limit for Count.
+	Pods int32 `json:"pods"`
+	// Rebalancing records whether restarts have improved the workload's spread.
+	Rebalancing *RebalancingStatus `json:"rebalancing,omitempty"`
+}
+
+// RebalancingStatus records whether restarts have improved the spread of one revision.
+type RebalancingStatus struct {
+	// Revision is the pod template hash.
+	Revision string `json:"revision,omitempty"`
+	// Pod is the evicted pod, until its replacement is available.
+	Pod string `json:"pod,omitempty"`
+	// Node is the node that Pace chose for the replacement.
+	Node string `json:"node,omitempty"`
+	// Pods is the number of running pods before the restart.
+	Pods int32 `json:"pods"`
+	// Pairs is the number of pairs of those pods that shared a node. A restart must lower it.
+	Pairs int64 `json:"pairs"`
+	// Failures is the number of restarts in a row that did not. Pace gives up at 2.
+	Failures int32 `json:"failures,omitempty"`
+	// Avoid is the last node that a replacement failed to reach.
+	Avoid string `json:"avoid,omitempty"`
+}
+
+// NotEvictedStatus lists the workloads whose waiting pods Pace does not replace, although new pods
+// would start sooner.
+type NotEvictedStatus struct {
+	// Workloads is the number of such workloads.
+	Workloads int32 `json:"workloads"`
+	// Worst lists the workloads with the most waiting pods.
+	// +kubebuilder:validation:MaxItems=10
+	Worst []NotEvictedWorkload `json:"worst"`
+}
+
+// NotEvictedWorkload is a workload whose waiting pods Pace does not replace.
+type NotEvictedWorkload struct {
+	// Workload identifies the workload as Kind/namespace/name.
+	// +kubebuilder:validation:MaxLength=600
+	Workload string `json:"workload"`
+	// Pods is the number of waiting pods.
+	Pods int32 `json:"pods"`
+	// Obstacle says why Pace does not evict the oldest of them, such as Protected or LimitReached.
+	Obstacle string `json:"obstacle"`
+	// BlockedUntil is when the obstacle ends, if that is known.
+	BlockedUntil *metav1.Time `json:"blockedUntil,omitempty"`
+}
+
+// NewNotEvictedStatus returns the number of workloads with blocked evictions and the first of them, or nil if there are none.
+func NewNotEvictedStatus(blocked []engine.BlockedEviction) *NotEvictedStatus {
+	if len(blocked) == 0 {
+		return nil
+	}
+	s := &NotEvictedStatus{Workloads: int32(len(blocked))}
+	for _, b := range blocked[:min(len(blocked), MostAtRisk)] {
+		s.Worst = append(s.Worst, NotEvictedWorkload{
+			Workload: b.Workload, Pods: int32(b.Pods), Obstacle: string(b.Obstacle), BlockedUntil: orNil(b.Until, metav1.NewTime),
+		})
+	}
+	return s
+}
+
+// NewWorkloadEvictions returns a record as it is stored. The API keeps whole seconds, so the time is rounded up.
+func NewWorkloadEvictions(record engine.EvictionRecord) WorkloadEvictions {
+	last := record.Last.Add(time.Second - 1).Truncate(time.Second)
+	out := WorkloadEvictions{Workload: record.Workload, Count: int32(record.Count), Last: metav1.NewTime(last), Pods: int32(record.Pods)}
+	if r := record.Rebalancing; r.Before.Pods > 0 {
+		out.Rebalancing = &RebalancingStatus{
+			Revision: r.Revision, Pod: string(r.Pod), Node: string(r.Node), Pods: int32(r.Before.Pods), Pairs: int64(r.Before.Pairs),
+			Failures: int32(r.Failures), Avoid: string(r.Avoid),
+		}
+	}
+	return out
+}
+
+// EvictionRecords returns what the engine needs to keep evictions within their limit after a restart.
+func (b *PullBudget) EvictionRecords() (records []engine.EvictionRecord) {
+	for _, w := range b.Status.Evictions {
+		record := engine.EvictionRecord{Workload: w.Workload, Count: int(w.Count), First: w.Last.Time, Last: w.Last.Time, Pods: int(w.Pods)}
+		if len(b.Status.Accounts) > 0 {
+			record.Account = core.AccountID(b.Status.Accounts[0].Account)
+		}
+		if r := w.Rebalancing; r != nil {
+			record.Rebalancing = engine.Rebalancing{
+				Revision: r.Revision, Pod: core.PodID(r.Pod), Node: core.NodeID(r.Node), Failures: int(r.Failures), Avoid: core.NodeID(r.Avoid),
+			}
+			record.Rebalancing.Before.Pods = int(r.Pods)
+			record.Rebalancing.Before.Pairs = int(r.Pairs)
+		}
+		records = append(records, record)
+	}
+	return records
+}

@@ -1,0 +1,74 @@
+package controller
+
+import (
+	"context"
+	"maps"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/status"
+	"github.com/pullpace/pace/pacer/wording"
+)
+
+// reasonNotEvicted is the reason of the Event that says why Pace does not evict pods that an eviction would help.
+const reasonNotEvicted = "NotEvicted"
+
+// maxObstacleEvents bounds the Events of one look. In an outage thousands of Jobs may wait, and the rest is told later.
+const maxObstacleEvents = 20
+
+// obstacles tells why evictions do not happen.
+type obstacles struct {
+	announcer *announcer
+	checkedAt time.Time
+	blocked   []engine.BlockedEviction // for the status
+	toldAt    map[workloadObstacle]time.Time
+}
+
+type workloadObstacle struct {
+	workload string
+	obstacle engine.Obstacle
+}
+
+// update looks at the waiting pods once in an idle turn, and records an Event for each new obstacle of a workload.
+func (o *obstacles) update(ctx context.Context, now time.Time, e *engine.Engine, crowded []engine.Crowded) {
+	if now.Sub(o.checkedAt) < engine.TurnIdle {
+		return
+	}
+	o.checkedAt = now
+	o.blocked = e.BlockedEvictions(now)
+	maps.DeleteFunc(o.toldAt, func(_ workloadObstacle, at time.Time) bool { return now.Sub(at) >= warnAgainAfter })
+	most := len(o.toldAt) + maxObstacleEvents
+	isDue := func(key workloadObstacle) bool { return o.toldAt[key].IsZero() && len(o.toldAt) < most }
+	for _, c := range crowded {
+		key := workloadObstacle{workload: c.Workload, obstacle: c.Obstacle}
+		// Every restart unsettles its workload for a while.
+		if c.Obstacle == "" || c.Obstacle == engine.ObstacleUnsettled || !isDue(key) {
+			continue
+		}
+		owner, _ := kube.ParseOwner(c.Workload)
+		if workload, _ := status.Find(ctx, o.announcer.client, o.announcer.tracker, owner); workload != nil {
+			o.tell(now, key, workload, wording.NotRebalanced(c.Obstacle, now, c.BlockedUntil, time.UTC))
+		}
+	}
+	for _, b := range o.blocked {
+		key := workloadObstacle{workload: b.Workload, obstacle: b.Obstacle}
+		if pod := o.announcer.tracker.PodObject(b.Pod); pod != nil && isDue(key) {
+			o.tell(now, key, o.announcer.workloadOf(ctx, pod), wording.NotReplaced(b.Pods, b.Obstacle, now, b.Until, time.UTC))
+		}
+	}
+}
+
+// tell records a Warning if Pace has given up. The other obstacles are what users have asked for, or pass.
+func (o *obstacles) tell(now time.Time, key workloadObstacle, workload client.Object, note string) {
+	o.toldAt[key] = now
+	eventType := corev1.EventTypeNormal
+	if key.obstacle == engine.ObstacleNoImprovement || key.obstacle == engine.ObstacleLimitReached {
+		eventType = corev1.EventTypeWarning
+	}
+	// The recorder folds Events with the same reason and action into one, and keeps only the first note.
+	o.announcer.events.Eventf(workload, nil, eventType, reasonNotEvicted, "Evict"+string(key.obstacle), "%s", wording.Event(note))
+}
