@@ -35,6 +35,7 @@ import (
 
 	"github.com/pullpace/pace/test/cluster/binaries"
 	"github.com/pullpace/pace/test/e2e/argo"
+	"github.com/pullpace/pace/test/e2e/evictions"
 	"github.com/pullpace/pace/test/e2e/feedback"
 	"github.com/pullpace/pace/test/e2e/fidelity"
 	"github.com/pullpace/pace/test/e2e/large"
@@ -85,7 +86,8 @@ func suites() map[string]func(*stage.Lab) stage.Plan {
 	return map[string]func(*stage.Lab) stage.Plan{
 		"promises": mainjob.Promises, "main": mainjob.Plan, "feedback": stage.Plain(feedback.Cases), "nodes": nodes.Plan, "argo": argo.Plan,
 		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan, "silent": silent.Plan, "ordinary": ordinary.Plan,
-		"fidelity": func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
+		"evictions": evictions.Plan,
+		"fidelity":  func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
 	}
 }
 
@@ -94,7 +96,7 @@ const allSuites = "all"
 
 // suitesOfAll returns their names. The promises are left out: the main suite has them too.
 func suitesOfAll() []string {
-	return []string{"main", "feedback", "nodes", "lost", "large", "silent", "ordinary", "argo", "peers", "fidelity"}
+	return []string{"main", "feedback", "nodes", "lost", "large", "silent", "ordinary", "evictions", "argo", "peers", "fidelity"}
 }
 
 // sideBySide is how many cases run at once. With a fourth the API server, kubelets and controller
