@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/pullpace/pace/simulate/scenario"
@@ -89,6 +90,31 @@ func mark(used map[string]bool, entry any) {
 	for i := range v.NumField() {
 		if f := v.Field(i); f.Kind() == reflect.Pointer && !f.IsNil() {
 			used[v.Type().Field(i).Name] = true
+		}
+	}
+}
+
+// Users' scripts select these names with --policy and --path.
+func TestStoriesKeepTheirNames(t *testing.T) {
+	t.Parallel()
+	files := map[string][]byte{}
+	for _, story := range stories(t) {
+		files[story.Name] = story.YAML
+	}
+	offered, err := os.ReadFile("testdata/builtin-names.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(offered)) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		words := strings.Split(strings.TrimSpace(line), ", ")
+		for _, name := range words[2:] {
+			path := words[1] + "[" + name + "]"
+			if got, err := scenario.At(files[words[0]], path+".name"); got != name {
+				t.Errorf("%s has lost %s: %v", words[0], path, err)
+			}
 		}
 	}
 }

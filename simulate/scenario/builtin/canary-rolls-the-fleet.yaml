@@ -27,6 +27,7 @@ spec:
   policies:
   - {name: none, unpaced: {}}
   - {name: pace, pace: {}}
+  - {name: pace-canary-3, pace: {policy: {waves: {canary: 3}}}}
   goals:
   - {policy: pace, metric: throttled, op: "==", value: 0}
   - {policy: pace, metric: unfinishedPods, op: "==", value: 0}

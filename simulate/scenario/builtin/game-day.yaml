@@ -39,13 +39,16 @@ spec:
   - {name: agent, registry: quay, layers: [{digest: agent, size: 30Mi}]}
   - {name: web, registry: hub, multiArch: true, layers: [{digest: base, size: 40Mi}, {digest: web, size: 60Mi}]}
   - {name: nightly, registry: quay, multiArch: true, layers: [{digest: nightly, size: 150Mi}]}
+  - {name: v1, registry: hub, multiArch: true, layers: [{digest: base, size: 40Mi}, {digest: v1, size: 60Mi}]}
+  - {name: v2, registry: hub, multiArch: true, layers: [{digest: base, size: 40Mi}, {digest: v2, size: 60Mi}]}
+  - {name: v3, registry: hub, multiArch: true, layers: [{digest: base, size: 40Mi}, {digest: v3, size: 60Mi}]}
   workloads:
   - {name: web, replicas: 200, class: serving, startup: {exponential: {mean: 5s}}}
   - {name: night, kind: Job, image: nightly, replicas: 0, cold: true, class: batch}
   timeline:  # each entry meets the fault of the same hour
-  - {at: 1h, setImage: {workload: web}}
-  - {at: 3h, setImage: {workload: web}}
-  - {at: 5h, setImage: {workload: web}}
+  - {at: 1h, setImage: {workload: web, image: v1}}
+  - {at: 3h, setImage: {workload: web, image: v2}}
+  - {at: 5h, setImage: {workload: web, image: v3}}
   - {at: 7h, setImage: {workload: web}}
   - {at: 9h, setImage: {workload: web}}
   - {at: 11h, setImage: {workload: web}}
