@@ -24,6 +24,9 @@ var (
 	enclosingFields = []string{"spec", "template", "jobTemplate", "items"}
 	// inPricedField matches the paths inside of priced fields of which every part counts.
 	inPricedField = regexp.MustCompile(`\.(nodeAffinity\.required|tolerations\[|imagePullSecrets\[|image\.|scaleTargetRef\.|workloadRef\.)`)
+	// otherCounts matches what autoscalers, operators and other platforms call a number of pods. These words are too common to
+	// mean that outside of a workload's spec.
+	otherCounts = regexp.MustCompile(`(?i)^(desired|initial|target|total|min|max|num(ber)?(of)?)?_?(count|size|scale|pods|copies|number|quantity|parallel|concurrency|(replica|instance|pod|task|worker)s?_?(count)?)$`)
 )
 
 // miscount says why an unknown field of a workload, an autoscaler or a List is likely to change the count. It returns "" if the
@@ -53,7 +56,7 @@ func (s *fieldSurvey) miscount(f unknownField, kind cluster.Kind) string {
 
 // usualName translates the names that the values of Helm charts and other kinds have for a priced field.
 func usualName(f unknownField, kind cluster.Kind) string {
-	isCount := countFields.MatchString(f.name) && number(f.value) > 0
+	isCount := (countFields.MatchString(f.name) || f.isCountOfAnotherKind(kind)) && number(f.value) > 0
 	switch {
 	case isCount && isJob(kind):
 		return "parallelism"
@@ -65,6 +68,19 @@ func usualName(f unknownField, kind cluster.Kind) string {
 		return "maxReplicas"
 	}
 	return f.name
+}
+
+// isCountOfAnotherKind reports whether a field in the spec of a workload is named as other kinds name their number of pods,
+// such as parallelism in a Deployment.
+func (f unknownField) isCountOfAnotherKind(kind cluster.Kind) bool {
+	if kind == "" || f.path != "spec."+f.name && f.path != "spec.jobTemplate.spec."+f.name {
+		return false
+	}
+	ofJobs := input.Closest(f.name, []string{"parallelism", "completions"}) != ""
+	if ofJobs {
+		return !isJob(kind)
+	}
+	return otherCounts.MatchString(f.name) || input.Closest(f.name, []string{"replicas"}) != ""
 }
 
 // meant returns the priced field that is missing from the mapping and that the name resembles, or "".

@@ -145,3 +145,22 @@ func TestAMisspellingIsFoundAmongManyUnknownFields(t *testing.T) {
 		t.Errorf("got %q", got.errors)
 	}
 }
+
+func TestTheCountOfAnotherKindIsAnError(t *testing.T) {
+	t.Parallel()
+	own := map[string]string{"Deployment": "replicas", "StatefulSet": "replicas", "ReplicaSet": "replicas", "Job": "parallelism", "CronJob": "parallelism"}
+	for kind, meant := range own {
+		slips := []string{"count", "size", "scale", "pods", "instances", "desiredCount", "minReplicas", "replcias"}
+		if meant == "replicas" {
+			slips = append(slips, "parallelism", "paralelism", "completions")
+		}
+		for _, slip := range slips {
+			if got := read(workload(kind, slip+": 12", "", ""), "", Auto); !strings.Contains(got.errors, "did you mean "+meant+"?") {
+				t.Errorf("%s in a %s gave the errors %q, want one that suggests %s", slip, kind, got.errors, meant)
+			}
+			if got := read(workload(kind, slip+": 12, "+meant+": 3", "", ""), "", Auto); got.errors != "" {
+				t.Errorf("%s beside %s in a %s gave %q, want only a warning", slip, meant, kind, got.errors)
+			}
+		}
+	}
+}
