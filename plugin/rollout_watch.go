@@ -30,14 +30,23 @@ type liveRollout struct {
 	screenLines int          // lines of the last screen, which the next one replaces
 }
 
+// firstListsWithin is the least time for the first lists, so that even a tiny --max-wait reports a rollout that is done.
+const firstListsWithin = 10 * time.Second
+
 func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w workload) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	l := &liveRollout{rolloutOptions: o, cluster: c, started: o.s.env.Now()}
+	// The first lists are retried until they succeed, so --max-wait must end them too.
+	giveUp := time.AfterFunc(max(o.maxWait, firstListsWithin), cancel)
 	if w.argo != nil {
 		l.watch, err = progress.StartArgo(ctx, c.Client, w.argo)
 	} else {
 		l.watch, err = progress.Start(ctx, c.Client, w.Deployment)
+	}
+	if !giveUp.Stop() {
+		o.s.notef("%s and its pods could not be listed within --max-wait %s; %s", o.target, o.maxWait, o.stillRunning())
+		return &exitError{code: ExitPaused}
 	}
 	if err != nil {
 		return o.s.stoppedWatching(ctx, o.stillRunning(), err)

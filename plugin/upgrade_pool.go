@@ -71,7 +71,7 @@ func (u *poolUpgrade) run(parent context.Context) error {
 		default: // an upgrade takes hours, and API servers restart
 			failures++
 			u.s.progressf("%v: trying again", err)
-			return false, nil
+			return u.s.waitVerdict(view.Progressing, wait)
 		}
 		return u.s.waitVerdict(u.shown.State, wait)
 	})
@@ -84,6 +84,9 @@ func (u *poolUpgrade) run(parent context.Context) error {
 	}
 	if err != nil {
 		u.shown.State = view.PausedState
+	}
+	if u.shown.At.IsZero() && u.out.forPeople() {
+		return err // no step succeeded, and a summary without nodes would say that none is left
 	}
 	if u.out.forPeople() {
 		return cmp.Or(showProgress(u.s, u.shown, view.NodesUpgradePage, view.NodesUpgradeLine), err)
