@@ -112,6 +112,9 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 		if _, isHeld := gate.SavedOf(done.object); isHeld && isDeployment(done.object) {
 			r.suspensions.refused(ctx, now, done.object, done.err)
 		}
+		if done.err == nil && isDeployment(done.object) {
+			r.suspensions.released(now, done.object)
+		}
 		if job, isJob := done.object.(*batchv1.Job); isJob && isRefusal(done.err) {
 			events = append(events, tracker.DeadlineStays(job)...)
 		}

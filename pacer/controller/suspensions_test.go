@@ -217,3 +217,22 @@ func TestARejectedPatchIsRepeatedOnceUnderTheRetryManager(t *testing.T) {
 		t.Errorf("error %v after patches by %v", err, managers)
 	}
 }
+
+func TestARejectedRestoreEndsHoldsOnlyIfItLasts(t *testing.T) {
+	t.Parallel()
+	for _, lasts := range []bool{false, true} {
+		policy := newPolicyEngine(isDeployment)
+		b := makeBench(t, policy.funcs(), shop.Budget(1), shop.Policy(), shop.Namespace(nil), shop.HeldDeployment(rolledOut))
+		b.passSeconds(3)
+		if len(policy.rejections) != 1 {
+			t.Fatalf("%d writes were rejected, want 1", len(policy.rejections))
+		}
+		if !lasts {
+			policy.rejects = nothing
+		}
+		b.passSeconds(int(endHoldsAfter.Seconds()) - 3)
+		if _, found := b.suspended("shop"); found != lasts {
+			t.Errorf("the rejection lasts: %t, but holds are suspended: %t", lasts, found)
+		}
+	}
+}
