@@ -126,10 +126,24 @@ func (f *feed) take() []change {
 	changes := f.changes
 	f.changes = map[changeKey]change{}
 	f.mu.Unlock()
-	return slices.SortedFunc(maps.Values(changes), func(a, b change) int {
+	sorted := slices.SortedFunc(maps.Values(changes), func(a, b change) int {
 		return cmp.Or(cmp.Compare(f.place[a.kind], f.place[b.kind]), comparePods(a, b),
 			cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name), cmp.Compare(a.uid, b.uid))
 	})
+	return withLastStates(sorted)
+}
+
+// withLastStates puts the last state of a pre-pull pod before its deletion. Such a pod is deleted as soon as it has its images,
+// and a turn that saw only the deletion would take the pull for abandoned.
+func withLastStates(changes []change) []change {
+	out := make([]change, 0, len(changes))
+	for _, c := range changes {
+		if pod, isPod := c.object.(*corev1.Pod); isPod && c.gone && kube.OnlyPulls(pod) && kube.Started(pod) {
+			out = append(out, change{changeKey: c.changeKey, object: pod})
+		}
+		out = append(out, c)
+	}
+	return out
 }
 
 // comparePods puts deleted pods first, then those that run or start, then held ones, each by age: whether a held

@@ -51,7 +51,7 @@ func (p *Puller) fillNewNodes(ctx context.Context, prePull *v1alpha1.PrePull, no
 		return nil
 	}
 	p.lookedAt[prePull.UID] = now
-	pods, err := p.podsOf(ctx, prePull)
+	pods, err := p.sweep(ctx, prePull, now)
 	if err != nil {
 		return err
 	}

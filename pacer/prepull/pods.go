@@ -112,9 +112,11 @@ func stageOf(pod *corev1.Pod) stage {
 	return pulling
 }
 
-// noticedAfter is how long a pod stays once it has its images. When a disk is full, a kubelet first deletes the images
-// that no container has used. It looks for containers, including ended ones, every 5 minutes, and spares images that it sees
-// for the first time (detectImages in Kubernetes' pkg/kubelet/images/image_gc_manager.go). Alerts about failed pods wait for 15 minutes.
+// noticedAfter is how long a pod counts once it has its images, and how long it stays with annotationKeepPods.
+//
+// When a disk is full, a kubelet first deletes the images that no container has used. It looks for containers, including ended
+// ones, every 5 minutes, and spares images that it sees for the first time (detectImages in Kubernetes'
+// pkg/kubelet/images/image_gc_manager.go).
 const noticedAfter = 11 * time.Minute
 
 // noticed reports whether a kubelet has counted the containers of a pod as a use of their images.

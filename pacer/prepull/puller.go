@@ -57,11 +57,13 @@ type Puller struct {
 	priced map[types.UID]priced
 	// lookedAt is when the Puller last looked at each PrePull that is for new nodes, or done.
 	lookedAt map[types.UID]time.Time
+	// ended has the deleted pods that still count, by their PrePull and their name.
+	ended map[types.UID]map[string]endedPod
 }
 
 // New returns a Puller that has not looked at any PrePull.
 func New(o Options) *Puller {
-	return &Puller{Options: o, priced: map[types.UID]priced{}, lookedAt: map[types.UID]time.Time{}}
+	return &Puller{Options: o, priced: map[types.UID]priced{}, lookedAt: map[types.UID]time.Time{}, ended: map[types.UID]map[string]endedPod{}}
 }
 
 // Start looks at PrePulls until ctx ends. It implements manager.Runnable.
@@ -103,6 +105,7 @@ func (p *Puller) look(ctx context.Context) error {
 	}
 	maps.DeleteFunc(p.priced, func(uid types.UID, _ priced) bool { return !exists[uid] })
 	maps.DeleteFunc(p.lookedAt, func(uid types.UID, _ time.Time) bool { return !exists[uid] })
+	maps.DeleteFunc(p.ended, func(uid types.UID, _ map[string]endedPod) bool { return !exists[uid] })
 	return errors.Join(errs...)
 }
 
@@ -121,7 +124,7 @@ func (p *Puller) carryOut(ctx context.Context, prePull *v1alpha1.PrePull) error 
 			return p.expire(ctx, prePull, now)
 		}
 	}
-	pods, err := p.podsOf(ctx, prePull)
+	pods, err := p.sweep(ctx, prePull, now)
 	if err != nil {
 		return err
 	}
@@ -155,7 +158,7 @@ func (p *Puller) expire(ctx context.Context, prePull *v1alpha1.PrePull, now time
 	if ttl := prePull.Spec.TTLSecondsAfterFinished; ttl != nil && finishedFor >= time.Duration(*ttl)*time.Second {
 		return client.IgnoreNotFound(p.Client.Delete(ctx, prePull, client.Preconditions{UID: &prePull.UID}))
 	}
-	pods, err := p.podsOf(ctx, prePull)
+	pods, err := p.sweep(ctx, prePull, now)
 	for _, pod := range pods {
 		if stageOf(pod) != arrived || noticed(pod, now) {
 			err = errors.Join(err, p.remove(ctx, pod))
@@ -201,7 +204,7 @@ func (p *Puller) bring(ctx context.Context, prePull *v1alpha1.PrePull, plan *pla
 			lacking = append(lacking, place)
 		default:
 			out.count(pod)
-			// A pod that is done stays until its node lists the images: only the pod shows that they are there. On a new
+			// A pod that is done counts until its node lists the images: only the pod shows that they are there. On a new
 			// node it must make way for the next workload's images, and no disk is full.
 			if place.Has && stageOf(pod) == arrived && (prePull.Spec.NewNodes || noticed(pod, now)) {
 				out.noteRefusal(p.remove(ctx, pod))
@@ -250,6 +253,9 @@ func (p *Puller) roomIn(ctx context.Context, namespace string) int {
 }
 
 func (p *Puller) remove(ctx context.Context, pod *corev1.Pod) error {
+	if p.forget(pod) {
+		return nil
+	}
 	err := client.IgnoreNotFound(p.Client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}))
 	if err != nil { // the status of the PrePull shows only the first error
 		log.FromContext(ctx).V(1).Info("pre-pull pod not deleted", "pod", client.ObjectKeyFromObject(pod), "cause", err.Error())

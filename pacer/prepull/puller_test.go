@@ -164,7 +164,7 @@ func TestAPodStaysIfItsContainerIsNotReportedAsEndedYet(t *testing.T) {
 		"running":      {Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(shop.Start)}},
 		"cannot start": {Waiting: &corev1.ContainerStateWaiting{Reason: "RunContainerError"}},
 	} {
-		w := makeWorld(t, append(nodes(1), shop.Deployment(), makePrePull())...)
+		w := makeWorld(t, append(nodes(1), shop.Deployment(), makePrePull(keepPods))...)
 		w.look()
 		w.release(w.pods()[0])
 		pod := w.pods()[0]
@@ -188,7 +188,7 @@ func TestAPodStaysIfItsContainerIsNotReportedAsEndedYet(t *testing.T) {
 // get the image, and one of them is the node that the Deployment runs on now.
 func TestImagesComeToAsManyNodesAsTheNextPodsStandOn(t *testing.T) {
 	t.Parallel()
-	w := makeWorld(t, append(nodes(6), shop.Deployment(), podOn(1, "n005"), makePrePull())...)
+	w := makeWorld(t, append(nodes(6), shop.Deployment(), podOn(1, "n005"), makePrePull(keepPods))...)
 	prePull := w.look()
 	pods := w.pods()
 	if len(pods) != 3 || prePull.Status.Nodes != 3 || prePull.Status.Waiting != 3 {

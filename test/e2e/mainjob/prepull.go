@@ -41,7 +41,7 @@ func imagesAhead(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if got := s.Charges("next"); got != stage.Nodes {
 		return fmt.Errorf("bringing an image to %d nodes was charged %d", stage.Nodes, got)
 	}
-	if err := makeLenient(ctx, s); err != nil {
+	if err := errors.Join(awaitNoPrePullPods(ctx, s), makeLenient(ctx, s)); err != nil {
 		return err
 	}
 	if err := s.Kubectl(ctx, "set", "image", "deploy/next", image, "-n", s.Name).Tells(0); err != nil {
@@ -87,6 +87,20 @@ func imagesAhead(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	}))
 }
 
+// awaitNoPrePullPods returns an error unless the pre-pull pods are gone within seconds. They end in the status Error.
+func awaitNoPrePullPods(ctx context.Context, s *stage.Stage) error {
+	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
+	defer cancel()
+	return stage.Poll(ctx, "the pre-pull pods to be deleted", func(ctx context.Context) (bool, string, error) {
+		var pods corev1.PodList
+		err := s.Client.List(ctx, &pods, client.InNamespace(s.Name), client.HasLabels{v1alpha1.LabelPrePull})
+		return err == nil && len(pods.Items) == 0, fmt.Sprint(len(pods.Items), " pods"), err
+	})
+}
+
+// keepPods returns the annotations of a PrePull whose pods stay after their pulls.
+func keepPods() map[string]string { return map[string]string{"pullpace.dev/keep-pods": "true"} }
+
 // fullDisk adds a node whose kubelet takes its disk for full and deletes every image that nothing
 // uses. The image of an app that is gone must go, and the one that was brought ahead must stay.
 func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
@@ -111,7 +125,7 @@ func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) 
 		d.Spec.Template.Spec.NodeSelector, d.Spec.Template.Spec.Tolerations = machine.Labels, []corev1.Toleration{{Key: stage.PoolTaint, Operator: corev1.TolerationOpExists}}
 		return errors.Join(s.Create(ctx, d), s.Await(ctx, app))
 	}
-	ahead := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "ahead"}}
+	ahead := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "ahead", Annotations: keepPods()}}
 	ahead.Spec.Images = []v1alpha1.PrePullImage{{Image: s.Image("ahead")}}
 	ahead.Spec.NodeSelector, ahead.Spec.Tolerations = machine.Labels, []corev1.Toleration{{Key: stage.PoolTaint, Operator: corev1.TolerationOpExists}}
 	err = errors.Join(s.Push(ctx, s.Image("gone")), s.Push(ctx, s.Image("ahead")), run("gone"), s.Client.Create(ctx, ahead),
@@ -212,5 +226,5 @@ func newNodes(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	if got := s.Charges("app"); got != stage.Nodes {
 		return fmt.Errorf("an image on %d nodes was charged %d pulls, want one each", stage.Nodes, got)
 	}
-	return s.CheckNoneRefused()
+	return errors.Join(awaitNoPrePullPods(ctx, s), s.CheckNoneRefused())
 }

@@ -37,7 +37,12 @@ func prePullAdmission(ctx context.Context, s *stage.Stage, _ *suite.Report) erro
 	}
 	// Kuma adds its sidecar to each pod of a namespace that lacks this label.
 	return withInjector(ctx, s, "kuma", "object.metadata.?labels[?'kuma.io/sidecar-injection'].orValue('') != 'disabled'", func() error {
-		if err := s.Kubectl(ctx, "pace", "prepull", s.Image("known"), "--timeout", "1m", "-n", s.Name).Tells(0, "state=done"); err != nil {
+		known := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "known", Annotations: keepPods()}}
+		known.Spec.Images = []v1alpha1.PrePullImage{{Image: s.Image("known")}}
+		if err := s.Client.Create(ctx, known); err != nil {
+			return fmt.Errorf("creating a PrePull: %w", err)
+		}
+		if err := s.Kubectl(ctx, "wait", "--for=condition=Ready", "prepull/known", "-n", s.Name, "--timeout=1m").Tells(0); err != nil {
 			return err
 		}
 		return checkSmallestPods(ctx, s)
