@@ -3,11 +3,14 @@ package doctor
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 
@@ -49,7 +52,7 @@ func (e remedies) fixes() []view.Fix {
 	patches := e.useSecretCommands()
 	add(UseSecret, fmt.Sprintf("use the existing pull secret (%s)", view.Noun(len(patches), "patch")), patches...)
 	add(Undo, "roll back to the previous revision", e.undoCommands()...)
-	add(MakeSecret, "renew or create the pull secret that the pods reference", e.makeSecretCommands()...)
+	add(MakeSecret, "create a pull secret with valid credentials", e.makeSecretCommands()...)
 	if has(CheckAlways) {
 		add(Pin, "set imagePullPolicy to IfNotPresent", e.pinCommands()...)
 	}
@@ -68,8 +71,8 @@ func (e remedies) fixes() []view.Fix {
 	})...)
 	if has(CheckTaint) {
 		add(Declare, "declare the startup taint in Karpenter, so that Pace can delay pulls on new nodes", commandsFor(e.undeclaredPools(), func(p cluster.KarpenterPool) (string, []string) {
-			return p.Name, []string{fmt.Sprintf("# NodePool %s: Karpenter would mark %s as drifted. Remove the disruption budget when you are ready to have them replaced.", p.Name, view.Noun(len(p.Among(e.Nodes)), "node")),
-				p.StopDrift(), p.Declare()}
+			return p.Name, []string{fmt.Sprintf("# NodePool %s: Karpenter would mark %s as drifted. When you are ready to have them replaced, remove only the disruption budget that this adds.", p.Name, view.Noun(len(p.Among(e.Nodes)), "node")),
+				p.StopDrift() + " &&", p.Declare()}
 		})...)
 	}
 	if has(CheckDisruption) {
@@ -85,14 +88,39 @@ func (e remedies) fixes() []view.Fix {
 		registry = f.Registry
 		title, change := e.peerCommands(f.Registry)
 		add(Peers, title, change...)
-		add(Mirror, "put a pull-through cache (mirror) in front of "+f.Registry,
-			"# On every containerd node, add this to /etc/containerd/certs.d/"+f.Registry+"/hosts.toml. MIRROR is a pull-through cache that you run.",
-			`server = "https://`+f.Registry+`"`, `[host."https://MIRROR"]`, `  capabilities = ["pull", "resolve"]`)
+		add(Mirror, "put a pull-through cache (mirror) in front of "+f.Registry, mirrorSettings(f.Registry)...)
 		if f.Limiter == "pull" || f.Limiter == "unsaid" {
 			add(Pace, "let Pace keep pulls from "+f.Registry+" within the rate limit, and change nothing else", e.paceManifests(f.Registry)...)
 		}
 	}
 	return out
+}
+
+// mirrorSettings returns containerd's configuration for a pull-through cache in front of a registry.
+func mirrorSettings(host string) []string {
+	server := host
+	if host == dockerHub {
+		server = "registry-1.docker.io" // docker.io serves no images, and containerd falls back to server as it is written
+	}
+	return []string{
+		"# On every containerd node, create /etc/containerd/certs.d/" + host + "/hosts.toml. Replace MIRROR with a pull-through cache that you run.",
+		"# If the file exists, keep its server, mirrors and CAs, and add only the host table, above any other host table.",
+		"# containerd sends the pull secrets for " + host + " to a mirror that asks for credentials.",
+		`server = "https://` + server + `"`,
+		`[host."https://MIRROR"]`,
+		`  capabilities = ["pull", "resolve"]`,
+	}
+}
+
+const dockerHub = "docker.io"
+
+// freeName returns a name that is not taken, with a number at its end if necessary.
+func freeName(stem string, taken func(string) bool) string {
+	name := stem
+	for i := 2; taken(name); i++ {
+		name = fmt.Sprint(stem, "-", i)
+	}
+	return name
 }
 
 // safeHost and safeName match names that are safe in a command that a person pastes.
@@ -121,60 +149,62 @@ func commandsFor[T any](objects []T, commands func(T) (name string, change []str
 	return out
 }
 
-// useSecretCommands make ServiceAccounts name the pull secrets that exist but that nobody uses.
-func (e remedies) useSecretCommands() []string {
-	var out []string
-	secrets, bare := e.unusedSecrets()
-	for _, s := range secrets {
-		accounts := view.Each(bare[s.Namespace], func(p *corev1.Pod) string { return cmp.Or(p.Spec.ServiceAccountName, "default") })
-		for _, account := range sets.List(sets.New(accounts...)) {
-			if safe(s.Namespace, s.Name, account) {
-				out = append(out, shell.Command(`kubectl patch serviceaccount %s -n %s -p {"imagePullSecrets":[{"name":%q}]}`, account, s.Namespace, s.Name))
-			}
-		}
-	}
-	return out
-}
-
 // undoCommands roll Deployments back whose new image does not exist or is for another platform.
 func (e remedies) undoCommands() []string {
 	out := sets.New[string]()
+	revisions := e.indexRevisions()
 	for _, f := range e.failures {
 		wrongImage := f.ongoing && slices.Contains([]feedback.Class{feedback.NotFound, feedback.WrongPlatform}, f.Class) && e.evidenceOf(f).Judge().Part == feedback.AtImage
-		if wrongImage && f.owner.Kind == "Deployment" && safe(f.owner.Namespace, f.owner.Name) {
-			out.Insert(shell.Command("kubectl rollout undo deployment/%s -n %s", f.owner.Name, f.owner.Namespace))
+		if !wrongImage || f.owner.Kind != "Deployment" || !safe(f.owner.Namespace, f.owner.Name) {
+			continue
+		}
+		command := shell.Command("kubectl rollout undo deployment/%s -n %s", f.owner.Name, f.owner.Namespace)
+		failing, all := revisions.of(f)
+		switch i := slices.Index(all, failing); {
+		case i < 0: // the ReplicaSets could not be read
+			out.Insert(command)
+		case i > 0 && i == len(all)-1:
+			// A plain undo would return to the failing revision if it ran twice, or if a newer revision existed already.
+			out.Insert(fmt.Sprint(command, " --to-revision=", all[i-1]))
 		}
 	}
 	return sets.List(out)
 }
 
-// makeSecretCommands renew the pull secrets that a registry refuses, and create those that are missing.
-func (e remedies) makeSecretCommands() []string {
-	hosts := map[Secret]string{}
-	for s := range e.missingSecrets() {
-		hosts[s] = "REGISTRY"
+// revisionIndex has the revisions of each Deployment, by the names of its ReplicaSets.
+type revisionIndex map[kube.Owner]map[string]int
+
+func (e *exam) indexRevisions() revisionIndex {
+	index := revisionIndex{}
+	for i := range e.ReplicaSets {
+		set := &e.ReplicaSets[i]
+		ref := metav1.GetControllerOf(set)
+		revision, err := strconv.Atoi(set.Annotations["deployment.kubernetes.io/revision"])
+		if ref == nil || err != nil {
+			continue
+		}
+		owner := kube.Owner{Kind: ref.Kind, Namespace: set.Namespace, Name: ref.Name}
+		if index[owner] == nil {
+			index[owner] = map[string]int{}
+		}
+		index[owner][set.Name] = revision
 	}
-	refused := view.Where(e.failures, func(f failure) bool {
-		return f.Class == feedback.Auth && f.ongoing && e.evidenceOf(f).Judge().Part == feedback.AtLogin
-	})
-	for _, f := range append(refused, view.Where(e.failures, failure.lostItsLogin)...) {
-		for _, s := range f.secrets() {
-			hosts[s] = f.host
+	return index
+}
+
+// of returns the revision of a failing pod, or 0 if it is unknown, and all revisions of its Deployment in ascending order.
+func (r revisionIndex) of(f failure) (failing int, all []int) {
+	if f.named != nil {
+		if set := metav1.GetControllerOf(f.named); set != nil {
+			failing = r[f.owner][set.Name]
 		}
 	}
-	var out []string
-	for s, host := range hosts {
-		if safe(s.Namespace, s.Name) && (host == "REGISTRY" || safeHost.MatchString(host)) {
-			out = append(out, shell.Command("kubectl create secret docker-registry %s -n %s --docker-server=%s --docker-username=USER --docker-password=TOKEN --dry-run=client -o yaml | kubectl apply -f -", s.Name, s.Namespace, host))
-		}
-	}
-	slices.Sort(out)
-	return out
+	return failing, slices.Sorted(maps.Values(r[f.owner]))
 }
 
 // pinCommands set imagePullPolicy IfNotPresent for Deployments that name a version but ask at every start.
 func (e remedies) pinCommands() []string {
-	out := []string{"# Each of these commands starts a rollout, which restarts the pods."}
+	out := []string{"# Each of these commands starts a rollout, which restarts the pods. Skip a Deployment whose tag you push again, because nodes would keep the old image."}
 	for i := range e.Deployments {
 		d := &e.Deployments[i]
 		owner := kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}
@@ -220,8 +250,11 @@ func (e remedies) paceManifests(host string) []string {
 		out = append(out, "# First: kubectl pace install --shadow --dry-run=client")
 	}
 	if !slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return kube.Host(b.Spec.Registry) == host }) {
+		name := freeName(budgetName.ReplaceAllString(host, "-"), func(name string) bool {
+			return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return b.Name == name })
+		})
 		out = append(out, "apiVersion: "+v1alpha1.GroupVersion().String(), "kind: PullBudget",
-			"metadata: {name: "+budgetName.ReplaceAllString(host, "-")+"}", "spec: {registry: "+fmt.Sprintf("%q", host)+"}")
+			"metadata: {name: "+name+"}", "spec: {registry: "+fmt.Sprintf("%q", host)+"}")
 	}
 	for _, f := range e.failures {
 		if f.host == host && safe(f.namespace) {
@@ -256,13 +289,19 @@ func (e remedies) peerCommands(host string) (title string, change []string) {
 	case embedded:
 		folder := "/etc/rancher/" + distribution
 		return "share images between nodes with the embedded mirror of " + distribution, []string{
+			"# Keep the existing settings of both files. If a key exists, merge into it instead of repeating it.",
 			"# On every server, add this to " + folder + "/config.yaml, then restart " + distribution + ":", "embedded-registry: true",
 			"# On every node, add this to " + folder + "/registries.yaml, then restart " + distribution + ". Nodes must reach each other on TCP 5001:", "mirrors:", "  " + host + ":",
 		}
 	case spegel:
 		return "share images between nodes with Spegel", []string{
-			shell.Command("helm install spegel oci://ghcr.io/spegel-org/helm-charts/spegel --namespace spegel --create-namespace --set spegel.mirroredRegistries={https://%s}", host),
-			"# On every node, add this to the configuration of containerd:", `[plugins."io.containerd.cri.v1.images"]`, "  discard_unpacked_layers = false",
+			"# Warning: Spegel moves everything in /etc/containerd/certs.d to a backup, including the mirrors and CAs of other registries.",
+			"# Pulls that need those settings then fail. Check that directory on your nodes first. Mirrors are kept only for the registries",
+			"# in spegel.mirroredRegistries. To keep all files, add --set spegel.containerdMirrorAdd=false and add Spegel to them yourself.",
+			shell.Command("helm install spegel oci://ghcr.io/spegel-org/helm-charts/spegel --namespace spegel --create-namespace --set spegel.mirroredRegistries={https://%s} --set spegel.prependExisting=true", host),
+			"# On every node, merge this into the configuration of containerd, then restart containerd. It does not start if a table is",
+			"# repeated, or if registry.mirrors is set beside config_path. If config_path names another directory, its files stop applying.",
+			`[plugins."io.containerd.cri.v1.images"]`, "  discard_unpacked_layers = false",
 			`[plugins."io.containerd.cri.v1.images".registry]`, `  config_path = "/etc/containerd/certs.d"`,
 		}
 	}

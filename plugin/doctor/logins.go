@@ -49,7 +49,7 @@ func (e checks) checkUnusedSecrets() {
 	}
 	spaces := sets.New[string]()
 	f := view.Finding{Check: CheckAnonymous, Fix: "add the Secret to imagePullSecrets in the pods' ServiceAccount, so that new pods authenticate",
-		Facts: optionalFact("for which registry", "doctor does not read the contents of Secrets. To see which registry a Secret is for, run `kubectl get secret NAME -n NAMESPACE -o jsonpath='{.data.\\.dockerconfigjson}' | base64 -d`", Secrets)}
+		Facts: optionalFact("for which registry", "doctor does not read the contents of Secrets. To see which registry a Secret is for, run `kubectl get secret NAME -n NAMESPACE -o json | jq '.data[]|@base64d|fromjson|.auths//.|keys'`", Secrets)}
 	for _, s := range secrets {
 		f.Objects = append(f.Objects, s.Namespace+"/"+s.Name)
 		spaces.Insert(s.Namespace)
