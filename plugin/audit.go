@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -170,14 +171,19 @@ func refusesShortNames(runtime string) bool {
 // saveCommand returns what writes an image to a file on a node that has it. Nodes of EKS throw layers away once they are
 // unpacked (discard_unpacked_layers in nodeadm's configuration of containerd), so there only the files can be saved.
 func saveCommand(runtime string, n *corev1.Node, image string) string {
+	// The file may be the last copy of the image. Each image gets a new directory, so that no later command overwrites it.
+	dir := "saved-" + notInFileName.ReplaceAllString(image, "-")
+	mkdir := "mkdir " + dir + " && "
 	switch {
 	case strings.HasPrefix(runtime, "cri-o://"):
-		return shell.Command("podman save -o image.tar %s", image)
+		return mkdir + shell.Command("podman save -o %s/image.tar %s", dir, image)
 	case n != nil && strings.HasPrefix(n.Spec.ProviderID, "aws://"):
-		return shell.Command("ctr -n k8s.io images mount %s /mnt && tar -C /mnt -cf files.tar .", image)
+		return mkdir + shell.Command(`rootfs=$(mktemp -d) && ctr -n k8s.io images mount %s "$rootfs" && tar -C "$rootfs" -cf %s/files.tar . && ctr -n k8s.io images unmount "$rootfs"`, image, dir)
 	}
-	return shell.Command("ctr -n k8s.io images export image.tar %s", image)
+	return mkdir + shell.Command("ctr -n k8s.io images export %s/image.tar %s", dir, image)
 }
+
+var notInFileName = regexp.MustCompile(`[^\w.]+`)
 
 // namedWithoutRegistry reports whether the pod names the image without its registry, as "acme/api:1".
 func namedWithoutRegistry(spec *corev1.PodSpec, pull kube.Pull) bool {

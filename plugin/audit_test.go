@@ -43,7 +43,7 @@ func TestAuditListsWhatIsLostWithItsNodes(t *testing.T) {
 		running("shop", "short-a", "crio", "acme/tool:1", ""), running("shop", "fine-a", "older", "acme/tool:1", ""), running("shop", "full-a", "crio", "docker.io/acme/full:1", ""),
 		running("other", "far-a", "n1", "acme/elsewhere:1", ""), running("shop", "quay-a", "n1", "quay.io/acme/x:1", ""))
 	h := newHarness(t, interceptor.Funcs{}, objects...)
-	h.expect(h.run("audit", "-n", "shop"), ExitHold, "2 images can no longer be pulled", "docker.io/bitnami/redis:7", "2 nodes: n1, n2", "ctr -n k8s.io images mount docker.io/bitnami/redis:7 /mnt",
+	h.expect(h.run("audit", "-n", "shop"), ExitHold, "2 images can no longer be pulled", "docker.io/bitnami/redis:7", "2 nodes: n1, n2", "ctr -n k8s.io images mount docker.io/bitnami/redis:7 \"$rootfs\"",
 		"the next container restart will fail", "9 of 10 images", "NOT CHECKED", "no PullBudget for quay.io", "it is private, or gone", "its name has no registry")
 	text := h.out.String()
 	if strings.Index(text, "old:1") > strings.Index(text, "redis") || strings.Contains(text, "elsewhere") || strings.Contains(text, "full:1") {

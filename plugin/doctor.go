@@ -116,6 +116,11 @@ func (o *doctorOptions) run(ctx context.Context, c *cluster.Cluster) error {
 		return err
 	}
 	diagnosis := doctor.Diagnose(snapshot, scope)
+	if !o.out.forPeople() { // pages get the flags when they are printed
+		for i, fix := range diagnosis.Fixes {
+			diagnosis.Fixes[i].Change = o.s.inSameCluster(fix.Change)
+		}
+	}
 	switch {
 	case o.fix > len(diagnosis.Fixes):
 		return fmt.Errorf("there is no fix %d; doctor currently suggests %d. Run `%s doctor` to list them", o.fix, len(diagnosis.Fixes), o.s.env.program())

@@ -45,11 +45,11 @@ func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w worklo
 		l.watch, err = progress.Start(ctx, c.Client, w.Deployment)
 	}
 	if !giveUp.Stop() {
-		o.s.notef("%s and its pods could not be listed within --max-wait %s; %s", o.target, o.maxWait, o.stillRunning())
+		o.s.notef("%s and its pods could not be listed within --max-wait %s; %s", o.target, o.maxWait, l.stillRunning())
 		return &exitError{code: ExitPaused}
 	}
 	if err != nil {
-		return o.s.stoppedWatching(ctx, o.stillRunning(), err)
+		return o.s.stoppedWatching(ctx, l.stillRunning(), err)
 	}
 	if o.s.env.Terminal {
 		if keys, restore, err := o.s.env.Keys(); err == nil {
@@ -61,8 +61,8 @@ func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w worklo
 }
 
 // stillRunning says how to watch the rollout again.
-func (o *rolloutOptions) stillRunning() string {
-	return "the rollout continues: " + o.s.env.program() + shell.Command(" rollout %s --follow", o.target)
+func (l *liveRollout) stillRunning() string {
+	return "the rollout continues: " + l.s.env.program() + shell.Command(" rollout %s --follow -n %s", l.target, l.cluster.Namespace)
 }
 
 // run shows every change until the rollout ends. On a terminal it draws at most twice a second.
@@ -115,6 +115,7 @@ func (l *liveRollout) update(ctx context.Context) (bool, error) {
 		l.heldSince = cmp.Or(l.heldSince, now)
 		r.HeldMax = max(r.HeldMax, now.Sub(l.heldSince))
 	}
+	r.Message = l.s.inSameCluster(r.Message)
 	if err := l.show(r); err != nil {
 		return true, err
 	}
@@ -192,7 +193,7 @@ func (l *liveRollout) press(ctx context.Context, key byte, keys <-chan byte) (qu
 // notef prints a remark that stays: the next screen is drawn below it.
 func (l *liveRollout) notef(format string, args ...any) {
 	l.screenLines = 0
-	fmt.Fprintf(l.s.env.Out, "%s\r\n", view.Clean(fmt.Sprintf(format, args...)))
+	fmt.Fprintf(l.s.env.Out, "%s\r\n", l.s.inSameCluster(view.Clean(fmt.Sprintf(format, args...))))
 }
 
 func (l *liveRollout) printExplanation(ctx context.Context) {
@@ -204,7 +205,7 @@ func (l *liveRollout) printExplanation(ctx context.Context) {
 	var page bytes.Buffer
 	_ = view.ExplanationPage(&page, e.Explanation, l.s.style()) // writing to a buffer cannot fail
 	l.screenLines = 0
-	_, _ = io.WriteString(l.s.env.Out, strings.ReplaceAll(page.String(), "\n", "\r\n"))
+	_, _ = io.WriteString(l.s.env.Out, strings.ReplaceAll(l.s.inSameCluster(page.String()), "\n", "\r\n"))
 }
 
 // release asks for a reason and releases all pods of the rollout.

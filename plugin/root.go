@@ -64,7 +64,8 @@ func usagef(format string, args ...any) error {
 
 // Main runs the command line of env and returns the exit code.
 func Main(ctx context.Context, env Env) int {
-	root := New(env)
+	s := newSession(env)
+	root := rootCommand(s)
 	root.SetArgs(env.Args[min(len(env.Args), 1):])
 	err := root.ExecuteContext(ctx)
 	if err == nil {
@@ -72,7 +73,7 @@ func Main(ctx context.Context, env Env) int {
 	}
 	if !isVerdict(err) {
 		for line := range strings.SplitSeq(cluster.Explain(err, env.program()).Error(), "\n") {
-			fmt.Fprintf(env.Err, "error: %s\n", view.Clean(line))
+			fmt.Fprintf(env.Err, "error: %s\n", s.inSameCluster(view.Clean(line)))
 		}
 	}
 	if exit, ok := errors.AsType[*exitError](err); ok {
@@ -82,8 +83,14 @@ func Main(ctx context.Context, env Env) int {
 }
 
 // New builds the root command with all its subcommands.
-func New(env Env) *cobra.Command {
-	s := &session{env: env, flags: genericclioptions.NewConfigFlags(true)}
+func New(env Env) *cobra.Command { return rootCommand(newSession(env)) }
+
+func newSession(env Env) *session {
+	return &session{env: env, flags: genericclioptions.NewConfigFlags(true)}
+}
+
+func rootCommand(s *session) *cobra.Command {
+	env := s.env
 	name := env.program()
 	root := &cobra.Command{
 		Use:   strings.ReplaceAll(name, " ", "-"),

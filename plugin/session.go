@@ -23,6 +23,7 @@ import (
 type session struct {
 	env          Env
 	flags        *genericclioptions.ConfigFlags
+	poolLabel    string    // the flag --pool-label, if the command has it
 	lastProgress time.Time // when progressf last printed something
 }
 
@@ -37,6 +38,9 @@ func (s *session) connect() (*cluster.Cluster, error) {
 // withCluster returns a function for cobra's RunE that connects and then calls run.
 func (s *session) withCluster(run func(context.Context, *cluster.Cluster) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, _ []string) error {
+		if flag := cmd.Flag("pool-label"); flag != nil {
+			s.poolLabel = flag.Value.String()
+		}
 		c, err := s.connect()
 		if err != nil {
 			return err
@@ -46,7 +50,7 @@ func (s *session) withCluster(run func(context.Context, *cluster.Cluster) error)
 }
 
 func (s *session) style() view.Style {
-	style := view.Style{Program: s.env.program(), Now: s.env.Now(), Location: s.env.Location}
+	style := view.Style{Program: s.env.program(), Now: s.env.Now(), Location: s.env.Location, PoolLabel: s.poolLabel}
 	if s.env.Terminal {
 		style.Width, style.Color = s.env.Width(), s.env.Vars["NO_COLOR"] == "" && s.env.Vars["TERM"] != "dumb"
 	}
@@ -54,7 +58,7 @@ func (s *session) style() view.Style {
 }
 
 func (s *session) notef(format string, args ...any) {
-	fmt.Fprintln(s.env.Err, view.Clean(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(s.env.Err, s.inSameCluster(view.Clean(fmt.Sprintf(format, args...))))
 }
 
 // progressf is notef, but prints at most every 5 seconds.
@@ -223,7 +227,7 @@ func show[M interface{ Names() []string }](s *session, o output, model M, render
 	}
 	style := s.style()
 	style.Wide = o == "wide"
-	return render(s.env.Out, model, style)
+	return printPage(s, model, style, render)
 }
 
 // separator prints what stands between answer i and the one before it.
@@ -240,7 +244,7 @@ func (s *session) separator(o output, i int) {
 // showProgress prints a page on a terminal, and a line of key=value pairs elsewhere.
 func showProgress[M any](s *session, model M, page, line func(io.Writer, M, view.Style) error) error {
 	if s.env.Terminal {
-		return page(s.env.Out, model, s.style())
+		return printPage(s, model, s.style(), page)
 	}
 	return line(s.env.Out, model, s.style())
 }

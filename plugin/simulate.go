@@ -152,9 +152,9 @@ func (o *simulateOptions) nextCommand(r report.Result, sc *scenario.Scenario, fi
 	case r.TooLargeForTrials:
 		return o.s.env.program() + shell.Command(" simulate %s --find-limit", file)
 	case isBuiltIn(file):
-		return o.s.env.program() + shell.Command(" simulate --list %s > %s", file, file+".yaml")
+		return o.s.env.program() + shell.Command(" simulate --list %s > %s", file, o.unusedFile(file, ".yaml"))
 	case o.html == "":
-		return o.s.env.program() + shell.Command(" simulate %s --html report.html", file)
+		return o.s.env.program() + shell.Command(" simulate %s --html %s", file, o.unusedFile("report", ".html"))
 	}
 	return ""
 }
@@ -201,6 +201,19 @@ func (s *session) readScenarios(files []string, v variation) ([]*scenario.Scenar
 		all = append(all, sc)
 	}
 	return all, errors.Join(wrong...)
+}
+
+// unusedFile returns a name that no file in the working directory has, so that a suggested command overwrites nothing.
+func (o *simulateOptions) unusedFile(stem, extension string) string {
+	name := stem + extension
+	if o.s.env.ReadDir == nil {
+		return name
+	}
+	files, _ := o.s.env.ReadDir(".") // an unreadable directory is no reason to withhold the result
+	for i := 2; slices.ContainsFunc(files, func(f fs.DirEntry) bool { return strings.EqualFold(f.Name(), name) }); i++ {
+		name = fmt.Sprint(stem, "-", i, extension)
+	}
+	return name
 }
 
 // inFile puts the name of the file before each line of an error.

@@ -61,7 +61,7 @@ func newUninstall(s *session) *cobra.Command {
 		Args:    argCount(0, 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.print {
-				_, err := io.WriteString(s.env.Out, docs.Removal())
+				_, err := io.WriteString(s.env.Out, s.inSameCluster(docs.Removal()))
 				return err
 			}
 			return s.withCluster(o.run)(cmd, args)

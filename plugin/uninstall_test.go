@@ -163,7 +163,7 @@ func TestUninstallBlocked(t *testing.T) {
 			"3            kubectl pace uninstall", "later        NodePool general: remove the disruption budget",
 		}},
 		"an admission policy": {[]unstructured.Unstructured{object("MutatingAdmissionPolicy", "admissionregistration.k8s.io/v1", "hold-nodes", map[string]any{"mutations": []any{"add pullpace.dev/held"}})}, nil, "",
-			[]string{"MutatingAdmissionPolicy hold-nodes puts pullpace.dev/held on every new node", "kubectl delete mutatingadmissionpolicy hold-nodes"}},
+			[]string{"MutatingAdmissionPolicy hold-nodes puts pullpace.dev/held on every new node", "Only if it does nothing else, run: kubectl delete mutatingadmissionpolicy hold-nodes"}},
 		"a readiness rule": {[]unstructured.Unstructured{object("NodeReadinessRule", "readiness.node.x-k8s.io/v1alpha1", "pull-budget", map[string]any{"conditions": []any{map[string]any{"type": v1alpha1.ConditionPullBudgetGranted}}})}, nil, "",
 			[]string{"NodeReadinessRule pull-budget waits for the condition pullpace.dev/PullBudgetGranted", "kubectl delete nodereadinessrule pull-budget"}},
 		"a gate of Argo Rollouts": {[]unstructured.Unstructured{

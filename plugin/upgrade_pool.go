@@ -96,6 +96,9 @@ func (u *poolUpgrade) run(parent context.Context) error {
 
 func (u *poolUpgrade) howToGoOn() string {
 	command := u.s.env.program() + shell.Command(" drain nodepool/%s", u.name)
+	if u.label != "" {
+		command += shell.Command(" --pool-label %s", u.label)
+	}
 	return fmt.Sprintf("To continue, run `%s`. To cancel, run `%s --cancel`.", command, command)
 }
 

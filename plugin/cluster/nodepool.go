@@ -247,7 +247,8 @@ func (p KarpenterPool) Resume() string {
 	case p.Ours < 0:
 		return p.patch(mark)
 	case p.Budgets == 1 && !p.Unbounded:
-		return p.patch(mark + `,{"op":"remove","path":"/spec/disruption/budgets"}`)
+		onlyOurs := fmt.Sprintf(`,{"op":"test","path":"/spec/disruption/budgets","value":[{"nodes":"%d"}]}`, p.Bound)
+		return p.patch(mark + onlyOurs + `,{"op":"remove","path":"/spec/disruption/budgets"}`)
 	}
 	path := fmt.Sprintf("/spec/disruption/budgets/%d", p.Ours)
 	return p.patch(fmt.Sprintf(`%s,{"op":"test","path":%q,"value":{"nodes":"%d"}},{"op":"remove","path":%q}`, mark, path, p.Bound, path))

@@ -74,3 +74,18 @@ func TestResumeIsWhatTheControllerDoes(t *testing.T) {
 		})
 	}
 }
+
+func TestResumeKeepsABudgetThatWasAddedAfterItWasPrinted(t *testing.T) {
+	t.Parallel()
+	_, text, _ := strings.Cut(KarpenterPool{Name: "general", Budgets: 1}.Resume(), "'")
+	patch, err := jsonpatch.DecodePatch([]byte(strings.TrimSuffix(text, "'")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for budgets, applies := range map[string]bool{`{"nodes":"0"}`: true, `{"nodes":"0"},{"nodes":"1"}`: false} {
+		pool := `{"metadata":{"annotations":{"pullpace.dev/disruption-paused":"x"}},"spec":{"disruption":{"budgets":[` + budgets + `]}}}`
+		if _, err := patch.Apply([]byte(pool)); (err == nil) != applies {
+			t.Errorf("with %s: %v, want the patch to apply: %t", budgets, err, applies)
+		}
+	}
+}

@@ -117,7 +117,7 @@ func (t Target) Paced() error {
 	case Deployment, Rollout:
 		return nil
 	case StatefulSet, DaemonSet:
-		why = fmt.Sprintf("a %s deletes each pod before it starts the next, so `%s` pre-pulls the image first", t.Kind, shell.Command("kubectl pace rollout %s --image ...", t))
+		why = fmt.Sprintf("a %s deletes each pod before it starts the next, so `%s` pre-pulls the image first", t.Kind, shell.Command("kubectl pace rollout %s --image ... -n NAMESPACE", t))
 	case Job, CronJob:
 		why = fmt.Sprintf("a %s has no rollout, and its pods are paced automatically if its namespace is opted in", t.Kind)
 	case NodePool:

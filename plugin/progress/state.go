@@ -189,7 +189,7 @@ func (w World) argoVerdict(r view.Rollout) (state, message string) {
 	case a.Phase == "Degraded":
 		return view.Failed, a.Message
 	case len(a.Paused) > 0 && w.Steps.ForPerson():
-		return view.PausedState, "it is waiting for manual promotion at step " + strconv.Itoa(w.Steps.Number) + ": " + shell.Command("kubectl argo rollouts promote %s", a.Name)
+		return view.PausedState, "it is waiting for manual promotion at step " + strconv.Itoa(w.Steps.Number) + ": " + shell.Command("kubectl argo rollouts promote %s -n %s", a.Name, a.Object.GetNamespace())
 	}
 	return view.Progressing, cmp.Or(r.Message, a.Message)
 }

@@ -32,11 +32,11 @@ func Blocked(ctx context.Context, c *cluster.Cluster) (view.Blockers, error) {
 	policies := schema.GroupVersionKind{Group: "admissionregistration.k8s.io", Version: "v1", Kind: "MutatingAdmissionPolicy"}
 	rules := schema.GroupVersionKind{Group: "readiness.node.x-k8s.io", Version: "v1alpha1", Kind: "NodeReadinessRule"}
 	err = cmp.Or(b.addNodePools(ctx),
-		b.addMentions(ctx, policies, v1alpha1.Taint, "puts "+v1alpha1.Taint+" on every new node, so without Pace new nodes stay unschedulable"))
+		b.addMentions(ctx, policies, "pullpace-hold-nodes", v1alpha1.Taint, "puts "+v1alpha1.Taint+" on every new node, so without Pace new nodes stay unschedulable"))
 	b.addRegisteredNodes()
 	b.addKubelets(ctx)
 	taints := len(b.blockers.Blocked) // all so far are about the taint, which the failsafe takes off too
-	err = cmp.Or(err, b.addMentions(ctx, rules, v1alpha1.ConditionPullBudgetGranted,
+	err = cmp.Or(err, b.addMentions(ctx, rules, "pull-budget", v1alpha1.ConditionPullBudgetGranted,
 		"waits for the condition "+v1alpha1.ConditionPullBudgetGranted+", which only Pace sets, so without Pace new nodes stay unschedulable"), b.addRollouts(ctx))
 	b.blockers.FailsafeFrees = taints > 0 && taints == len(b.blockers.Blocked)
 	return b.blockers, err
@@ -65,15 +65,20 @@ func (b *blockerSearch) addNodePools(ctx context.Context) error {
 		drifts := len(pool.Among(b.nodes))
 		b.add(fmt.Sprintf("NodePool %s declares the startup taint %s, so without Pace its new nodes stay unschedulable. Removing the taint makes its nodes drift (%d), and Karpenter then replaces them unless a disruption budget prevents it",
 			pool.Name, v1alpha1.Taint, drifts), append([]string{pool.StopDrift()}, pool.Withdraw()...)...)
-		b.blockers.Later = append(b.blockers.Later, fmt.Sprintf("NodePool %s: remove the disruption budget when its %d nodes may be replaced", pool.Name, drifts))
+		b.blockers.Later = append(b.blockers.Later, fmt.Sprintf("NodePool %s: remove the disruption budget for Drifted when its %d nodes may be replaced, and keep its other budgets", pool.Name, drifts))
 	}
 	return err
 }
 
-// addMentions adds the objects of a kind whose spec has a text. The edit deletes them.
-func (b *blockerSearch) addMentions(ctx context.Context, kind schema.GroupVersionKind, text, does string) error {
+// addMentions adds the objects of a kind whose spec has a text. Only the object that is named like Pace's sample is to be
+// deleted, because any other may also do things that the cluster needs.
+func (b *blockerSearch) addMentions(ctx context.Context, kind schema.GroupVersionKind, sample, text, does string) error {
 	return b.eachMention(ctx, kind, text, func(obj *unstructured.Unstructured) {
-		b.add(kind.Kind+" "+obj.GetName()+" "+does, shell.Command("kubectl delete %s %s", strings.ToLower(kind.Kind), obj.GetName()))
+		edit := shell.Command("kubectl delete %s %s", strings.ToLower(kind.Kind), obj.GetName())
+		if obj.GetName() != sample {
+			edit = "remove " + text + " from its manifest. Only if it does nothing else, run: " + edit
+		}
+		b.add(kind.Kind+" "+obj.GetName()+" "+does, edit)
 	})
 }
 

@@ -178,7 +178,7 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 		{len(c.Missing) > 0, "push the image, or correct its name", ""},
 		{c.Verdict == "allow" && paced, st.command(shell.Command("rollout %s -n %s", c.Workload, c.Namespace)), ""},
 		{true, st.command("budget"), ""},
-	}))
+	}).text)
 	return p.flush(w)
 }
 

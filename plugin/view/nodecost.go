@@ -82,8 +82,9 @@ func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 		p.nextCommand("%s", st.command("install", "--shadow", "--dry-run"))
 	case c.Verdict == "hold" && c.unboundedKarpenter():
 		p.nextCommand("%s", `kubectl patch pacepolicy default --type merge -p '{"spec":{"nodes":{"pauseDisruption":true}}}'`)
+		p.field("", "If Helm or GitOps manages the PacePolicy, set nodes.pauseDisruption there instead.")
 	case c.Verdict == "hold" && c.Now != nil && *c.Now > 0:
-		p.nextCommand("%s", st.quotedCommand("check scaleup %s --nodes %d", c.NodePool, *c.Now))
+		p.nextCommand("%s", st.quotedCommand("check scaleup %s --nodes %d", c.NodePool, *c.Now)+st.samePool())
 	default:
 		p.nextCommand("%s", st.command("budget"))
 	}
@@ -108,7 +109,7 @@ func (c NodeCost) stepwiseAdvice() string {
 		"label eks.amazonaws.com/nodegroup":      "aws eks update-nodegroup-config --cluster-name CLUSTER --nodegroup-name %s --update-config maxUnavailable=%d",
 		"label cloud.google.com/gke-nodepool":    "gcloud container node-pools update %s --cluster CLUSTER --max-surge-upgrade %d --max-unavailable-upgrade 0",
 		"label kubernetes.azure.com/agentpool":   "az aks nodepool update --resource-group GROUP --cluster-name CLUSTER --name %s --max-surge %d",
-		"label cluster.x-k8s.io/deployment-name": `kubectl patch machinedeployments.v1beta2.cluster.x-k8s.io %s --type merge -p {"spec":{"rollout":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxSurge":%d}}}}}`,
+		"label cluster.x-k8s.io/deployment-name": `kubectl patch machinedeployments.v1beta2.cluster.x-k8s.io %s -n NAMESPACE --context MANAGEMENT_CLUSTER --type merge -p {"spec":{"rollout":{"strategy":{"type":"RollingUpdate","rollingUpdate":{"maxSurge":%d}}}}}`,
 	}[c.By]
 	switch {
 	case c.By == Karpenter:

@@ -59,9 +59,10 @@ func (p *page) field(name, format string, args ...any) {
 	p.write(fieldWidth, p.named(name, format, args...))
 }
 
-// commandField adds a field that is never wrapped, so that it can be pasted into a shell.
+// commandField adds a field that is never wrapped or shortened, so that it can be pasted into a shell.
 func (p *page) commandField(name, format string, args ...any) {
-	p.text.WriteString(p.named(name, format, args...) + "\n")
+	command := fmt.Sprintf(format, args...)
+	p.text.WriteString(p.named(name, "") + wording.Cut(command, len(command)) + "\n")
 }
 
 // optional adds a field unless its text is empty.

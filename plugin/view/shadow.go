@@ -86,5 +86,6 @@ func ShadowPage(w io.Writer, s Shadow, st Style) error {
 	for _, policy := range s.Watching {
 		p.commandField("to enforce", "%s", shell.Command(`kubectl patch pacepolicy %s --type merge -p '{"spec":{"mode":"Enforce"}}'`, policy))
 	}
+	p.optional("", when(len(s.Watching) > 0, "If Helm or GitOps manages the PacePolicy, set the mode there instead."))
 	return p.flush(w)
 }

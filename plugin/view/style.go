@@ -21,6 +21,8 @@ type Style struct {
 	Width    int            // the number of columns; 0 is unlimited
 	Now      time.Time      // ages are counted back from here
 	Location *time.Location // the reader's time zone; nil is UTC
+	// PoolLabel is the reader's --pool-label. Without it, a suggested command may find another pool of the same name.
+	PoolLabel string
 }
 
 // paint is the colour code of a terminal.
@@ -143,6 +145,11 @@ func (s Style) command(args ...string) string {
 // quotedCommand returns a command of the plugin whose values are quoted for a shell, as by [shell.Command].
 func (s Style) quotedCommand(pattern string, values ...any) string {
 	return s.command(shell.Command(pattern, values...))
+}
+
+// samePool returns the flag with which the reader selected a node pool, or nothing.
+func (s Style) samePool() string {
+	return when(s.PoolLabel != "", shell.Command(" --pool-label %s", s.PoolLabel))
 }
 
 // inNamespace returns the flag that selects a namespace, or nothing for a cluster-scoped object.

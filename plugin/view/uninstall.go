@@ -95,9 +95,9 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 
 func (p *page) blocked(b Blockers) {
 	p.repeated("BLOCKED", b.Blocked, bad)
-	p.line("Nothing was changed. Make these changes in order (in Git, if the objects are managed there):")
+	p.line("Nothing was changed. Make these changes in order (in Git, if the objects are managed there), and stop if one fails:")
 	for i, edit := range slices.Concat(b.Edits, []string{p.style.command("uninstall")}) {
-		p.field(fmt.Sprint(i+1), "%s", edit)
+		p.commandField(fmt.Sprint(i+1), "%s", edit)
 	}
 	p.repeated("later", b.Later, "")
 	if b.FailsafeFrees {

@@ -131,7 +131,7 @@ func NodesUpgradePage(w io.Writer, u NodesUpgrade, st Style) error {
 	case u.Left() > 0:
 		p.line("%d of %s of nodepool/%s are still to be replaced.", u.Left(), Noun(len(u.Nodes), "old node"), u.NodePool)
 	case len(u.Nodes) == 0:
-		p.line("All old nodes of nodepool/%s have already been replaced. To drain the current nodes, run: %s", u.NodePool, st.quotedCommand("drain nodepool/%s --again", u.NodePool))
+		p.line("All old nodes of nodepool/%s have already been replaced. To drain the current nodes, run: %s", u.NodePool, st.quotedCommand("drain nodepool/%s --again", u.NodePool)+st.samePool())
 	default:
 		p.line("All old nodes of nodepool/%s are empty.", u.NodePool)
 	}
@@ -159,6 +159,6 @@ func UpgradePlan(w io.Writer, c NodeCost, st Style) error {
 	p.optional("simulated", c.Simulated.String())
 	p.accounts(c.Accounts)
 	p.repeated("unknown", c.Unknown, warn)
-	p.nextCommand("%s", st.quotedCommand("drain nodepool/%s", c.NodePool))
+	p.nextCommand("%s", st.quotedCommand("drain nodepool/%s", c.NodePool)+st.samePool())
 	return p.flush(w)
 }
