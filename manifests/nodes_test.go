@@ -3,6 +3,7 @@ package manifests_test
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -285,4 +286,19 @@ func admitted(t *testing.T, policy *admissionv1.MutatingAdmissionPolicy, n *core
 		n = out.(*corev1.Node)
 	}
 	return n
+}
+
+// Karpenter's default of 10% applies only to a NodePool without a list of budgets.
+func TestTheAdvisedBudgetsKeepKarpentersCap(t *testing.T) {
+	t.Parallel()
+	advice := regexp.MustCompile("`budgets: [^`]*`")
+	for _, file := range []string{"integrations/karpenter/startup-taint/taint.yaml", "../docs/integrations/karpenter.md", "../docs/removal.md"} {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := advice.FindAllString(string(text), -1); !slices.Equal(got, []string{"`budgets: [{nodes: \"10%\"}]`"}) {
+			t.Errorf("%s advises %q, want a budget of 10%%", file, got)
+		}
+	}
 }

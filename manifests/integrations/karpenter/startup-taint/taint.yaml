@@ -1,5 +1,6 @@
-# A path that ends in "-" needs its list: write `startupTaints: []` and `budgets: []` where
-# a NodePool has none.
+# A path that ends in "-" needs its list. Where a NodePool has none, write `startupTaints: []`
+# and `budgets: [{nodes: "10%"}]`. That budget is Karpenter's default, which applies only
+# without a list: an empty list would let Karpenter disrupt all nodes at once.
 - op: add
   path: /spec/disruption/budgets/-
   value: {nodes: "0", reasons: [Drifted]}
