@@ -106,3 +106,26 @@ func TestEveryMakeTargetExists(t *testing.T) {
 		}
 	}
 }
+
+func TestCommandsAreSafeToPaste(t *testing.T) {
+	t.Parallel()
+	hazards := map[string]*regexp.Regexp{
+		"puts a password into the shell's history": regexp.MustCompile(`--docker-password=[^"]|"accessToken":"\w`),
+		"may overwrite a Secret":                   regexp.MustCompile(`create secret .*\| *kubectl (apply|replace)`),
+		"deletes more than it names":               regexp.MustCompile(`kubectl delete .* (-A|--all)\b|rmi --prune`),
+	}
+	changesWorkload := regexp.MustCompile(`kubectl (rollout undo|annotate|pace expedite) (deploy|pod)/`)
+	for page, d := range documents(t) {
+		for _, code := range d.code {
+			for harm, pattern := range hazards {
+				if pattern.MatchString(code) {
+					t.Errorf("%s: this command %s: %s", page, harm, code)
+				}
+			}
+			isHelp := strings.HasSuffix(page, "cli.md") // examples in help texts use the current namespace, as those of kubectl do
+			if !isHelp && changesWorkload.MatchString(code) && !strings.Contains(code, " -n ") {
+				t.Errorf("%s: this command names no namespace: %s", page, code)
+			}
+		}
+	}
+}
