@@ -263,7 +263,11 @@ func TestWebhookFailsOpenAndSparesTheSystem(t *testing.T) {
 			}
 			continue
 		}
-		if *hook.FailurePolicy != admissionv1.Ignore || *hook.TimeoutSeconds != 2 || *hook.SideEffects != admissionv1.SideEffectClassNone {
+		timeout := int32(2)
+		if hook.Name == "pods.pullpace.dev" {
+			timeout = 5 // as docs/holds.md promises
+		}
+		if *hook.FailurePolicy != admissionv1.Ignore || *hook.TimeoutSeconds != timeout || *hook.SideEffects != admissionv1.SideEffectClassNone {
 			t.Errorf("%s: failurePolicy %s, timeout %d, sideEffects %s", hook.Name, *hook.FailurePolicy, *hook.TimeoutSeconds, *hook.SideEffects)
 		}
 		if len(hook.ClientConfig.CABundle) > 0 {

@@ -1,5 +1,5 @@
 # Puts the scheduling gate on pods of namespaces that are opted in. It fails open:
-# without an answer within two seconds a pod starts as if Pace were not there. The
+# without an answer within five seconds a pod starts as if Pace were not there. The
 # controller fills in the certificate authority.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -15,7 +15,9 @@ webhooks:
     service: {name: pacer, namespace: pullpace-system, path: /mutate-pods, port: 443}
   failurePolicy: Ignore
   sideEffects: None
-  timeoutSeconds: 2
+  # A drain creates pods just when the nodes are busiest, and a replica may then need 3 s to answer.
+  # A pod that misses the gate may wait for hours on a node without its image.
+  timeoutSeconds: 5
   matchPolicy: Equivalent
   # Webhooks run in the order of their names, and a later one may add a container or rewrite an image.
   reinvocationPolicy: IfNeeded

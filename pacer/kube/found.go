@@ -116,10 +116,10 @@ func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, n
 			case paced:
 			case !slices.Contains(known.Secrets, secret): // Pace only uses Secrets in its own namespace
 				notes = append(notes, fmt.Sprintf("%s: %d pods use pull secret %s, whose account has its own rate limit. They do not wait for the anonymous quota. To pace them, run: %s",
-					host, use.Secrets[secret], secret, shell.Command("kubectl create secret docker-registry %s -n %s --docker-username=... --docker-password=...", secret, v1alpha1.Namespace)))
+					host, use.Secrets[secret], secret, shell.Command("kubectl create secret docker-registry %s -n %s "+hubCredentialFlags, secret, v1alpha1.Namespace)))
 			case len(namespaces) > 1:
 				notes = append(notes, fmt.Sprintf("%s: %d namespaces have a pull secret %s, and Pace cannot tell which of them have its credentials. Their pods are not paced. To pace them, keep the namespaces that do in this command: %s",
-					host, len(namespaces), secret, applyCommand(uniqueName(usedNames, name+"-"+secret), spec)))
+					host, len(namespaces), secret, createCommand(uniqueName(usedNames, name+"-"+secret), spec)))
 			default:
 				propose(name+"-"+secret, "", spec, use.Secrets[secret])
 			}
@@ -189,11 +189,11 @@ func uniqueName(taken sets.Set[string], name string) string {
 
 // PaceIt returns the command that has Pace pace a registry.
 func PaceIt(host string) string {
-	return applyCommand(uniqueName(sets.New[string](), cmp.Or(shortNames[host], host)), v1alpha1.PullBudgetSpec{Registry: host})
+	return createCommand(uniqueName(sets.New[string](), cmp.Or(shortNames[host], host)), v1alpha1.PullBudgetSpec{Registry: host})
 }
 
-// applyCommand returns the command that creates a PullBudget. The spec must have only valid names, which need no quoting.
-func applyCommand(name string, spec v1alpha1.PullBudgetSpec) string {
-	return shell.Command(`echo {"apiVersion":"%s","kind":"PullBudget","metadata":{"name":"%s"},"spec":%s} | kubectl apply -f -`,
+// createCommand returns the command that creates a PullBudget. The spec must have only valid names, which need no quoting.
+func createCommand(name string, spec v1alpha1.PullBudgetSpec) string {
+	return shell.Command(`echo {"apiVersion":"%s","kind":"PullBudget","metadata":{"name":"%s"},"spec":%s} | kubectl create -f -`,
 		v1alpha1.GroupVersion(), name, v1alpha1.Mark(spec))
 }

@@ -91,11 +91,14 @@ func RefusedAsAnonymous(message string) bool {
 	return strings.Contains(strings.ToLower(message), "unauthenticated pull rate limit")
 }
 
+// hubCredentialFlags stop a pasted command unless the variables are set. A placeholder would become the password.
+const hubCredentialFlags = `--docker-username="${HUB_USER:?}" --docker-password="${HUB_TOKEN:?}"`
+
 // HowToPacePullSecrets says how to have Pace pace the pods that an anonymous-only PullBudget leaves out. The commands
 // do not contain the name of a pull secret, because whoever creates a pod chooses that text.
 func HowToPacePullSecrets(budget string) string {
 	return fmt.Sprintf("If the secret is for Docker Hub, give Pace the same credentials under the same name: "+
-		"`kubectl create secret docker-registry NAME -n %s --docker-username=... --docker-password=...`. "+
+		"`kubectl create secret docker-registry NAME -n %s "+hubCredentialFlags+"`. "+
 		"If several namespaces use that name, also write a PullBudget that selects those with these credentials. "+
 		"If it is for another registry, count all pods as anonymous: `kubectl label pullbudget %s %s-`",
 		v1alpha1.Namespace, budget, v1alpha1.LabelManagedBy)

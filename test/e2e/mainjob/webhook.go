@@ -115,8 +115,8 @@ func checkOwnPodsNotHeld(ctx context.Context, s *stage.Stage) error {
 }
 
 // webhookTimeout is how long the API server may take to create a pod if the webhook does not
-// answer: its timeout of 2 s, and half a second more.
-const webhookTimeout = 2500 * time.Millisecond
+// answer: its timeout of 5 s, and half a second more.
+const webhookTimeout = 5500 * time.Millisecond
 
 // webhookUnreachable drops everything that the API server sends to the webhook. Pods must start all
 // the same, within the timeout. `status` must count them and say that the gate does not work.

@@ -127,7 +127,7 @@ func (l *Lab) connect(ctx context.Context) error {
 
 // FavourControllers gives the controller's replicas CPU time before other processes. Here they
 // share two cores with four kubelets and a dozen runtimes, and the API server lets a pod through if
-// the webhook does not answer within two seconds. If the machine cannot do it, the cases run all
+// the webhook does not answer in time. If the machine cannot do it, the cases run all
 // the same.
 func (l *Lab) FavourControllers(ctx context.Context) {
 	pods, err := l.Controllers(ctx)
