@@ -176,7 +176,7 @@ func TestInstallHoldsNewNodesWhereItIsNew(t *testing.T) {
 func TestInstallEndsWhenTheGateIsProven(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, readyDeployments())
-	h.expect(h.run("install"), ExitOK, "the admission webhook gated a dry-run pod in", "(timeout 2 s, failurePolicy Ignore, port 10250)",
+	h.expect(h.run("install"), ExitOK, "the admission webhook gated a dry-run pod in", "(timeout 5 s, failurePolicy Ignore, port 10250)",
 		"not from a paced registry")
 	cases := map[string]struct {
 		answer func(*corev1.Pod) error

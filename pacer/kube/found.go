@@ -187,6 +187,9 @@ func uniqueName(taken sets.Set[string], name string) string {
 	}
 }
 
+// hubCredentialFlags stop a pasted command unless the variables are set. A placeholder would become the password.
+const hubCredentialFlags = `--docker-username="${HUB_USER:?}" --docker-password="${HUB_TOKEN:?}"`
+
 // PaceIt returns the command that has Pace pace a registry.
 func PaceIt(host string) string {
 	return createCommand(uniqueName(sets.New[string](), cmp.Or(shortNames[host], host)), v1alpha1.PullBudgetSpec{Registry: host})

@@ -91,9 +91,6 @@ func RefusedAsAnonymous(message string) bool {
 	return strings.Contains(strings.ToLower(message), "unauthenticated pull rate limit")
 }
 
-// hubCredentialFlags stop a pasted command unless the variables are set. A placeholder would become the password.
-const hubCredentialFlags = `--docker-username="${HUB_USER:?}" --docker-password="${HUB_TOKEN:?}"`
-
 // HowToPacePullSecrets says how to have Pace pace the pods that an anonymous-only PullBudget leaves out. The commands
 // do not contain the name of a pull secret, because whoever creates a pod chooses that text.
 func HowToPacePullSecrets(budget string) string {

@@ -201,7 +201,7 @@ type Workload struct {
 	// VolumeWait is the time from when a pod is bound until its volumes are mounted. The kubelet pulls no image for the pod
 	// before then.
 	VolumeWait Distribution `json:"volumeWait,omitzero"`
-	// LocalStorage gives the pods an emptyDir volume. Pace does not evict such a pod once its main container has run, unless
+	// LocalStorage gives the pods an emptyDir volume. Pace does not evict such a pod once one of its containers has run, unless
 	// the policy sets placement.evictWithEmptyDir.
 	LocalStorage bool `json:"localStorage,omitempty"`
 	// DoNotDisrupt gives the pods an annotation that forbids eviction, such as karpenter.sh/do-not-disrupt. Pace does not

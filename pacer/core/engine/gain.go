@@ -71,15 +71,21 @@ func (t *turn) learnsPrice(a *accountState) bool {
 	return books.Remaining > 0 && books.Reserved+a.used > 0
 }
 
-// awaitsPriceUntil returns until when a pod waits for the true price of pulls rather than make that many on one node, or
-// [stamp.None]. Most of that time the pod would wait for the node's pull anyway.
+// awaitsPriceUntil returns until when a pod waits for the true price of pulls rather than concentrate its workload on a node, or
+// [stamp.None]. In a rollout the old pods serve meanwhile. A missing pod waits only if it would make half of its workload there,
+// and could not start yet anyway.
 //
-// Example: 12 units pay for 6 pulls at a guessed price of 2, so three services of 8 pods get two nodes each. Only 2 pods go to each
+// Example: 12 units pay for 6 pulls at a guessed price of 2, so three rollouts of 8 pods get two nodes each. Only 2 pods go to each
 // node at first. Seconds later a pull is known to cost 1, and the other pods get two more nodes.
-func (t *turn) awaitsPriceUntil(c *candidate, together int) stamp.Time {
+func (t *turn) awaitsPriceUntil(c *candidate, to *seat) stamp.Time {
+	together := to.pods + 1
+	mayWait := c.packing.rollsOut || (2*together >= c.packing.pods && !to.hasImages())
+	if !mayWait || !c.packing.concentrates(together) {
+		return stamp.None
+	}
 	until := c.group.revision.burstAt.Add(priceOfWideSpread)
 	learns := func(a *accountState) bool { return a.guessed && t.learnsPrice(a) }
-	if t.snapshot.prices.now < until && c.packing.concentrates(together) && slices.ContainsFunc(c.accounts, learns) {
+	if t.snapshot.prices.now < until && slices.ContainsFunc(c.accounts, learns) {
 		return until
 	}
 	return stamp.None

@@ -130,7 +130,7 @@ func (p *placement) fillWarmSeats(c *candidate, missingNodes int) (placed bool, 
 		if next == nil {
 			break
 		}
-		if until := p.turn.awaitsPriceUntil(c, next.pods+1); until != stamp.None {
+		if until := p.turn.awaitsPriceUntil(c, next); until != stamp.None {
 			opensAt = until
 			break
 		}

@@ -193,8 +193,19 @@ func TestNoPodFollowsAPullThatBeganWithoutQuota(t *testing.T) {
 // 4 units pay for two nodes at the guessed price of 2, and for four nodes at the true price.
 func TestAGuessedPriceConcentratesNoWorkloadAtOnce(t *testing.T) {
 	t.Parallel()
-	for corrected, want := range map[bool]int{true: 2, false: 4} {
+	for name, tc := range map[string]struct {
+		rollout, corrected bool
+		fullest            int
+	}{
+		"a rollout keeps a sound spread": {rollout: true, corrected: true, fullest: 2},
+		"missing pods wait only at half": {corrected: true, fullest: 3},
+		"the guess stays":                {rollout: true, fullest: 4},
+	} {
 		m := followed(100, 4, 8, 30)
+		if tc.rollout {
+			m.observe(Event{Group: &Group{ID: "old", Workload: "web", Revision: "old", Pool: "all"}})
+			m.observe(Event{Pod: &Pod{ID: "serves", Group: "old", Phase: PodPulled, Node: "n0"}})
+		}
 		m.observe(Event{Group: &Group{
 			ID: "web", Workload: "web", Class: core.ClassRollout, Pool: "all", Follow: &Follow{MinNodes: 3},
 			Images: []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}}},
@@ -203,7 +214,7 @@ func TestAGuessedPriceConcentratesNoWorkloadAtOnce(t *testing.T) {
 			m.create("web")
 		}
 		m.carryOut(m.decide())
-		if corrected {
+		if tc.corrected {
 			m.observe(Event{Shape: &ImageShape{Image: "web", Manifests: 1}})
 		} else {
 			m.advance(15 * time.Second)
@@ -211,13 +222,30 @@ func TestAGuessedPriceConcentratesNoWorkloadAtOnce(t *testing.T) {
 		}
 		m.carryOut(m.decide())
 		onNode := map[core.NodeID]int{}
+		fullest := 0
 		for _, p := range m.pods {
 			onNode[p.to]++
+			fullest = max(fullest, onNode[p.to])
 		}
-		for node, pods := range onNode {
-			if node == "" || pods != want {
-				t.Fatalf("price corrected: %t: the pods go to %v, want %d to each node", corrected, onNode, want)
-			}
+		if onNode[""] > 0 || fullest != tc.fullest {
+			t.Errorf("%s: the pods go to %v, want all placed, and %d on the fullest node", name, onNode, tc.fullest)
 		}
+	}
+}
+
+// n0 has the image, and the guessed price pays for one more node. Half of a scale-up can start on n0 at once.
+func TestAMissingPodThatCanStartWaitsForNoPrice(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 2, 8, 30)
+	m.haveWeb("n0")
+	m.observe(Event{Group: &Group{
+		ID: "web", Workload: "web", Class: core.ClassRollout, Pool: "all", Follow: &Follow{MinNodes: 3},
+		Images: []ImageUse{{Image: "web", Accounts: []core.AccountID{hub}}},
+	}})
+	for range 8 {
+		m.create("web")
+	}
+	if pods, _ := sentTo(m.decide(), "web"); pods["n0"] != 4 {
+		t.Errorf("the pods go to %v, want 4 to n0", pods)
 	}
 }
