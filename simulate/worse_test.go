@@ -137,7 +137,7 @@ func isWorse(path string, with, without float64) bool {
 func TestNoFigureIsWorseWithPaceUnlessTheDetailsSaySo(t *testing.T) {
 	t.Parallel()
 	seen, unchanged := map[string]bool{}, 0
-	for seed := range uint64(60) {
+	for seed := range uint64(90) {
 		r := run(t, decoded(t, anyScenario(seed)), simulate.Options{})
 		details := strings.Join(r.Details(), "\n")
 		changesNothing := strings.Contains(strings.Join(r.Answer(), " "), "changes nothing")

@@ -1345,9 +1345,8 @@ spec:
                             or local storage.
                           type: boolean
                         restsUntil:
-                          description: |-
-                            RestsUntil is the earliest time at which Pace rebalances this workload. It is set if the
-                            workload's pods were recently recreated after a node was lost.
+                          description: RestsUntil is the earliest time at which Pace
+                            rebalances this workload. Only earlier versions set it.
                           format: date-time
                           type: string
                         spread:

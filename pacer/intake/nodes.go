@@ -9,6 +9,8 @@ import (
 )
 
 // Ahead is a node that may get images before pods need them.
+//
+// Deprecated: use engine.ChoosePrePullNodes, which knows zones.
 type Ahead struct {
 	Runs  bool // it runs pods of the same workload
 	Has   bool // it has the images, or is pulling them

@@ -202,7 +202,7 @@ func (f *Fleet) eachFitting(spec *corev1.PodSpec) iter.Seq[*fleetNode] {
 
 // Place is a node that certain pods may use.
 type Place struct {
-	Node, Hostname string
+	Node, Hostname, Zone string
 	// Has says that the node has every image of the pods. Unsure says that it lists only some of
 	// its images.
 	Has, Unsure bool
@@ -228,8 +228,8 @@ func (f *Fleet) Places(spec *corev1.PodSpec) []Place {
 		}
 		out = append(out, Place{
 			Node: n.object.Name, Hostname: n.object.Labels[corev1.LabelHostname], Unsure: mayHaveMoreImages(n.object),
-			Has:   !slices.ContainsFunc(pulls, func(p Pull) bool { return !n.has(p.Image) }),
-			Takes: takes, Barred: isBarred(n.object, left),
+			Has:  !slices.ContainsFunc(pulls, func(p Pull) bool { return !n.has(p.Image) }),
+			Zone: n.object.Labels[corev1.LabelTopologyZone], Takes: takes, Barred: isBarred(n.object, left),
 		})
 	}
 	return out

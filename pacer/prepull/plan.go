@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
@@ -182,10 +183,12 @@ func (p *plan) choose(places []kube.Place, running, chosen map[string]bool, coun
 		count = all
 	}
 	places = slices.DeleteFunc(places, func(place kube.Place) bool { return place.Barred })
-	need := func(place kube.Place) intake.Ahead {
-		return intake.Ahead{Runs: running[place.Node], Has: place.Has || chosen[place.Node], Takes: place.Takes}
+	nodes := make([]engine.PrePullNode, len(places))
+	for i, place := range places {
+		nodes[i] = engine.PrePullNode{Zone: place.Zone, Runs: running[place.Node], Has: place.Has || chosen[place.Node], Room: place.Takes}
 	}
-	slices.SortStableFunc(places, func(a, b kube.Place) int { return need(a).Compare(need(b)) })
-	p.nodes = places[:min(count, len(places))]
+	for _, i := range engine.ChoosePrePullNodes(nodes, count) {
+		p.nodes = append(p.nodes, places[i])
+	}
 	p.leftOut = min(count, all) - len(p.nodes)
 }

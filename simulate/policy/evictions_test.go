@@ -31,7 +31,7 @@ func TestOnlyPodsWhoseMainContainerNeverRanAreRescued(t *testing.T) {
 		"image: web, namespace: kube-system":                                  false,
 	} {
 		s := decode(t, `
-  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1, window: 1h}]}]
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1, window: 1h, headers: false}]}]
   nodePools: [{name: general, nodes: 2, podsPerNode: 4, warm: [proxy]}]
   workloads: [{name: web, replicas: 4, `+pod+`}]
   timeline: [{at: 1m, addNodes: {pool: general, count: 2}}, {at: 3m, removeNodes: {pool: general, count: 2}}]

@@ -15,7 +15,7 @@ func TestARefusedPodStartsWhereItsImageIs(t *testing.T) {
 kind: Scenario
 metadata: {name: test}
 spec:
-  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1, window: 1h}]}]
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 1, window: 1h, headers: false}]}]
   nodePools: [{name: general, nodes: 2, podsPerNode: 4}]
   workloads: [{name: web, replicas: 4}]
   timeline: [{at: 1m, addNodes: {pool: general, count: 2}}, {at: 3m, removeNodes: {pool: general, count: 2}}]

@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -115,11 +114,11 @@ func (p *prePulls) chooseNodes(pull *prePull) {
 			nodes = append(nodes, id)
 		}
 	}
-	candidates := make([]intake.Ahead, len(p.nodes.names))
-	for _, node := range nodes {
-		candidates[node] = intake.Ahead{Runs: runsPods[node], Has: !lacks(node), Takes: p.world.Node(node).Room}
+	candidates := make([]engine.PrePullNode, len(nodes))
+	for i, id := range nodes {
+		node := p.world.Node(id)
+		candidates[i] = engine.PrePullNode{Zone: node.ZoneName, Runs: runsPods[id], Has: !lacks(id), Room: node.Room}
 	}
-	slices.SortFunc(nodes, func(a, b model.NodeID) int { return cmp.Or(candidates[a].Compare(candidates[b]), cmp.Compare(a, b)) })
 	count := pull.spec.Nodes.OfUp(len(nodes))
 	switch {
 	case count > 0:
@@ -128,7 +127,12 @@ func (p *prePulls) chooseNodes(pull *prePull) {
 	default:
 		count = intake.AheadOn(len(runsPods), p.world.Workload(pull.workload.id).Replicas, int(v1alpha1.DefaultMinNodes))
 	}
-	pull.nodes = slices.DeleteFunc(nodes[:min(count, len(nodes))], func(node model.NodeID) bool { return candidates[node].Has })
+	pull.nodes = nil
+	for _, i := range engine.ChoosePrePullNodes(candidates, count) {
+		if !candidates[i].Has {
+			pull.nodes = append(pull.nodes, nodes[i])
+		}
+	}
 }
 
 // nodesWithPods returns the nodes on which pods of a workload are.

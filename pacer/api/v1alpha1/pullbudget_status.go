@@ -164,8 +164,7 @@ type CrowdedWorkload struct {
 	// Protected is true if Pace must not evict the pods, because they have a do-not-evict annotation
 	// or local storage.
 	Protected bool `json:"protected,omitempty"`
-	// RestsUntil is the earliest time at which Pace rebalances this workload. It is set if the
-	// workload's pods were recently recreated after a node was lost.
+	// RestsUntil is the earliest time at which Pace rebalances this workload. Only earlier versions set it.
 	RestsUntil *metav1.Time `json:"restsUntil,omitempty"`
 	// Obstacle says why Pace does not evict the next pod, such as Rejected or NoImprovement.
 	Obstacle string `json:"obstacle,omitempty"`

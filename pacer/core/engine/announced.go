@@ -104,28 +104,6 @@ func (n *node) announcedImages() (images int) {
 	return images
 }
 
-// noteOrder learns from the end of a pull whether kubelets pull one image at a time. A pull that was announced long before it
-// became the first on its node either waited for that, or ran beside the others.
-func (k *kubelets) noteOrder(now time.Time, n *node, ended *announcedPull, took time.Duration) {
-	const clearly = 5 * time.Second // Events arrive with some delay
-	switch asFirst := stamp.Of(now).Sub(ended.runsSince); {
-	case took < clearly:
-	case n.announced[0].image != ended.image, took > asFirst+clearly:
-		k.overlapped++
-	case ended.runsSince.Sub(ended.since) > 2*clearly:
-		k.queued++
-	}
-}
-
-// sharers returns how many pulls may have shared a node's disk and link with an announced one, itself included. Until kubelets
-// are seen to queue pulls, all that were announced may have.
-func (k *kubelets) sharers(p *announcedPull) int {
-	if k.queued > 4*k.overlapped {
-		return 1
-	}
-	return int(p.onNode)
-}
-
 // takesSlot reports whether a pull counts as in flight. An announced one does for longest at most: its end may have been lost,
 // or the Event forged. The later images of a pod count while the kubelet pulls an earlier one.
 func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {

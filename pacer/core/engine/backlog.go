@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
@@ -32,7 +33,7 @@ type backlogged struct {
 
 // need returns what that many pods of the group cost on the fewest nodes.
 func (b *backlogged) need(pods int) core.Units {
-	return core.Units(min(pods, b.group.Follow.MinNodes, fewestNodes)) * b.price
+	return core.Units(min(pods, b.group.Follow.MinNodes, placement.FewestNodes)) * b.price
 }
 
 // queueKey identifies groups that are served one after the other.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -74,7 +75,7 @@ func (b *bookings) bookEviction(now time.Time, e Eviction) {
 		b.cluster.evictions.SetRebalancing(r.workload, b.cluster.rebalancingOf(r).Begin(p.id, e.Node, spreadOf(r)))
 	}
 	if e.Reason == EvictToRetryPull && len(p.failures) > 0 {
-		b.retries.note(now, nodeImage{p.node.Name(), p.lastFailure().image}, b.lastDecision.Accounts)
+		b.retries.note(now, evictions.Pull{Node: p.node.Name(), Image: p.lastFailure().image}, b.lastDecision.Accounts)
 	}
 }
 

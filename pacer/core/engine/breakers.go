@@ -172,9 +172,6 @@ func (b *breakers) countFailure(now time.Time, a *account, p *pod, f PullFailed,
 		where.Revision = g.revision.name
 	}
 	a.failureRate.Fail(f.At, f.Pod, where, f.Class)
-	if f.Class.OfRoute() {
-		a.failedInARow++
-	}
 	succeeded := func(w feedback.Where) int {
 		switch r := b.cluster.revisions[w.Revision]; {
 		case r != nil:
@@ -186,7 +183,7 @@ func (b *breakers) countFailure(now time.Time, a *account, p *pod, f PullFailed,
 	}
 	switch v := a.failureRate.Judge(now, a.threshold(), b.nodesChargedTo(a), succeeded); v.Blame {
 	case feedback.BlameAll:
-		if v.Cause.Class.OfRoute() && a.failsAtRandom() {
+		if v.Cause.Class.OfRoute() && a.toleratesErrors() {
 			break
 		}
 		cause = cause.Counted(v.Cause)
@@ -222,7 +219,7 @@ func (b *breakers) countEgressFailure(now time.Time, a *account, n *node, f Pull
 		}
 		return sum
 	})
-	if v.Blame != feedback.BlameAll || !r.Several(feedback.BlameRevision) {
+	if v.Blame != feedback.BlameAll || !r.Several(feedback.BlameRevision) || a.toleratesErrors() {
 		return
 	}
 	for _, other := range b.cluster.accountList {
@@ -297,8 +294,8 @@ func (b *breakers) pullSucceeded(now time.Time, running *pull) {
 	if n.breaker != nil {
 		n.breaker.Close(now)
 	}
-	if !running.wasPresent {
-		a.failedInARow = 0
+	if !running.wasPresent && !b.cluster.pricesAt(now).passesThrottle(image, a) {
+		a.history.Served(now, a.pullingNodes)
 	}
 	retried := false
 	firstSeen, seen := b.cluster.nodes.firstSeen[image]

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 )
 
 // candidate is a group with held pods, as a turn sees it.
@@ -35,19 +36,21 @@ type candidate struct {
 
 	heldNodes *heldNodes // set if the group is pinned
 
-	// seats are the nodes for pods that follow their image; nil: the scheduler chooses.
-	seats         *seats
-	packing       packing // set with seats
-	seatMemory    *seats
-	noSeats       bool  // no seat has capacity: the scheduler may find a node
-	seated        int   // how many pods got a seat
-	nextSeat      *seat // the seat that the next pod takes
-	awaitsReading bool  // a new probe result is to tell where these repairs go
+	// targets are the nodes for pods that follow their image; nil: the scheduler chooses.
+	targets       *targets
+	packing       placement.Packing // set with targets
+	targetMemory  *targets
+	noColdNode    bool            // no node that would have to pull has capacity
+	noTargets     bool            // no node at all has: the scheduler may find one
+	placed        int             // how many pods got a node
+	next          *placement.Node // the node of the next pod
+	releaseTo     map[int]int     // by node index, the Release that goes there
+	awaitsReading bool            // a new probe result is to tell where these repairs go
 
 	seedImages []core.Image // the images that one node pulls first, for the others
 	peerImages []core.Image // the images that other nodes serve, to some nodes at a time
 
-	nextPulls []Pull // what the pod on nextSeat pulls, or the held nodes that are released next
+	nextPulls []Pull // what the pod on next pulls, or the held nodes that are released next
 	costs     []Cost // see costOf
 
 	// reason and blockedOn say why the rest is held.
@@ -67,11 +70,11 @@ type wave struct {
 
 // hasNextNodes reports whether the nodes are chosen on which the next pods start.
 func (c *candidate) hasNextNodes() bool {
-	return c.nextSeat != nil || (c.heldNodes != nil && c.heldNodes.next != nil)
+	return c.next != nil || (c.heldNodes != nil && c.heldNodes.next != nil)
 }
 
 // podsAnywhere returns how many pods were released that the scheduler may bind to any node.
-func (c *candidate) podsAnywhere() int { return c.unboundPods + c.granted - c.seated }
+func (c *candidate) podsAnywhere() int { return c.unboundPods + c.granted - c.placed }
 
 // costOf returns the most that n more pods may cost, sorted by account. The next call overwrites the result.
 func (c *candidate) costOf(n int) []Cost {
@@ -91,11 +94,11 @@ func (c *candidate) costOf(n int) []Cost {
 
 // need returns what that many more pods may cost for one image.
 func (c *candidate) need(charge *charge, pods int) core.Units {
-	if c.seats != nil && !c.noSeats {
+	if c.targets != nil && !c.noTargets {
 		if !charge.ask.Pulls() {
 			return 0
 		}
-		return core.Units(min(c.seats.goal.newPulls, pods)) * charge.ask.Price
+		return core.Units(min(c.targets.plan.Pulls, pods)) * charge.ask.Price
 	}
 	ask := charge.ask
 	if slices.Contains(c.seedImages, ask.Image) { // one node pulls for all
@@ -149,5 +152,5 @@ const crowdedNode = 3
 // nominatesNext reports whether the scheduler is told the node of the next pod.
 func (c *candidate) nominatesNext() bool {
 	follow := c.group.Follow
-	return follow.Nominate || follow.Stray || (follow.Firm && c.nextSeat.pods >= crowdedNode)
+	return follow.Nominate || follow.Stray || (follow.Firm && c.next.Pods >= crowdedNode)
 }

@@ -24,16 +24,16 @@ type cluster struct {
 	accountList    []*account // sorted by id
 	accountChanges int        // how often an account came or went
 	images         imageFacts
-	kubelets       kubelets
 	evictions      evictions.History
 
-	nodes        nodeTable
-	pools        map[core.PoolID]*pool
-	groups       map[core.GroupID]*group
-	groupRefs    ref.Table[core.GroupID, group]
-	revisions    map[string]*revision // those with groups, and those that fail
-	pods         podTable
-	pullingNodes map[imageAccount]*bitset.Set // the nodes that pull an image on an account
+	nodes             nodeTable
+	pools             map[core.PoolID]*pool
+	groups            map[core.GroupID]*group
+	groupRefs         ref.Table[core.GroupID, group]
+	revisions         map[string]*revision // those with groups, and those that fail
+	pods              podTable
+	pullingNodes      map[imageAccount]*bitset.Set // the nodes that pull an image on an account
+	beliefsReviewedAt time.Time
 
 	// These are caches.
 	groupList    []*group    // sorted by id; nil: has to be sorted again
@@ -213,7 +213,7 @@ func (c *cluster) noteNewPod(g *group, created stamp.Time) {
 
 // runs reports whether a pod of the revision has started and is not terminating.
 func (r *revision) runs() bool {
-	return slices.ContainsFunc(r.groups, func(g *group) bool { return len(g.pulled.pods) > g.terminating })
+	return slices.ContainsFunc(r.groups, func(g *group) bool { return len(g.pulled.pods) > len(g.terminating) })
 }
 
 // servesElsewhere reports whether pods of another revision of the same workload run.

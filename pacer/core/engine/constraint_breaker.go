@@ -89,6 +89,9 @@ func (t *turn) accountStops(a *account) bool {
 	if breaker.Closed() || (state.contested && breaker.Cause.Class == feedback.Throttled) {
 		return false
 	}
+	if state.unlimited && a.ledger.Shares() && breaker.Cause.Class == feedback.Throttled {
+		return false // the first attempt that gets through serves all nodes
+	}
 	if state.learned != nil && state.learned.InFlight > 0 && breaker.Cause.Class == feedback.Throttled {
 		return false // the learned limit paces the pods
 	}

@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -18,9 +20,9 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 	}
 	for _, next := range r.Pulls() {
 		a := next.Usage.state
-		bound := a.inFlightBound()
+		bound := a.supply.MaxInFlight
 		learned := limitApplies(a.learned, r.candidate.group)
-		if bound == Unbounded || (a.account.MaxInFlight == 0 && !learned) {
+		if bound == 0 || (a.account.MaxInFlight == 0 && !learned) {
 			continue
 		}
 		hold := Verdict{Reason: core.RegistryBusy, Account: a.account.ID}
@@ -43,7 +45,7 @@ func (inFlightConstraint) Reserve(Request) {} // the turn counts the pulls of re
 // that were moved need the gate to reach their node.
 func (inFlightConstraint) Headroom(u Usage) core.Units {
 	a := u.state
-	pulls := a.inFlightBound()
+	pulls := cmp.Or(a.supply.MaxInFlight, Unbounded)
 	if a.learned != nil && a.learned.InFlight > 0 && a.account.MaxInFlight == 0 {
 		pulls /= 2 // a measured bound may stand for a rate, and ungated pods begin their pulls all at once
 	}
@@ -51,7 +53,7 @@ func (inFlightConstraint) Headroom(u Usage) core.Units {
 	switch {
 	case a.account.MaxInFlight > 0 && slices.ContainsFunc(a.account.pulls, isDelayed):
 		return 0 // admission cannot tell whom these pulls count against
-	case a.isStrained(u.turn.now), u.turn.now.Sub(a.account.outageSeenAt) < longestMoveBackOff:
+	case !a.supply.Serves(), a.account.Learn && !a.supply.QuietFor(time.Minute):
 		return 0
 	case pulls == Unbounded && a.learned != nil:
 		pulls = u.turn.cluster.manyPulls()

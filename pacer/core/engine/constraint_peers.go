@@ -149,12 +149,14 @@ func (t *turn) podsFromPeers(c *candidate) int {
 	for i := range c.charges {
 		image := c.charges[i].ask.Image
 		a := t.snapshot.of(c.charges[i].account)
-		if !a.account.Settings.Peers || !slices.Contains(c.peerImages, image) { // a mirror can serve all at once
+		if !slices.Contains(c.peerImages, image) {
 			continue
 		}
-		sources := t.cluster.nodes.imageNodes[image].Count(t.cluster.nodes.alive)
-		pods = min(pods, pullsPerSource*sources-t.firstPullsOf(image).nodes)
-		if !a.peersProven {
+		if a.account.Settings.Peers { // a mirror can serve all at once
+			sources := t.cluster.nodes.imageNodes[image].Count(t.cluster.nodes.alive)
+			pods = min(pods, pullsPerSource*sources-t.firstPullsOf(image).nodes)
+		}
+		if !a.peersProven && (a.account.Settings.Peers || a.account.headTells(t.now)) {
 			pods = min(pods, max(unprovenPulls, int(a.freeAtStart))-a.fromPeers)
 		}
 	}

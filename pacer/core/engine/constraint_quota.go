@@ -5,6 +5,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -158,22 +159,14 @@ func (t *turn) whyShort(c *candidate, a *accountState, units core.Units) core.Re
 	return core.WaitingForBudget
 }
 
-// affordsPull reports whether a candidate may have one more pull without taking units from others.
-func (t *turn) affordsPull(c *candidate) bool {
-	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
-		a := t.snapshot.of(charge.account)
-		return a.blocked || (!a.unlimited && t.snapshot.free(a, t.unitClass(c)) < charge.ask.Price)
-	})
-}
-
 // headThrottledBy returns the account that would throttle the HEAD of n pods, so that they must wait although they may have
 // their units, or nil. If it would on some nodes only, the pods prefer the others.
 func (t *turn) headThrottledBy(c *candidate, n int) *accountState {
 	if c.group.Pinned {
 		return nil // a node runs other pods too
 	}
-	if c.nextSeat != nil {
-		return t.headThrottledOn(c, c.nextSeat, c.costOf(1))
+	if c.next != nil {
+		return t.headThrottledOn(c, c.next, c.costOf(1))
 	}
 	throttled, accounts := t.snapshot.throttledNodes(c.group)
 	isThrottled := func(id core.NodeID) bool { return throttled.Has(t.cluster.nodes.find(id).index) }
@@ -191,19 +184,19 @@ func (t *turn) headThrottledBy(c *candidate, n int) *accountState {
 	return nil
 }
 
-// headThrottledOn returns the account that would throttle the HEAD of a pod on a seat, or nil. An account on which the pod
+// headThrottledOn returns the account that would throttle the HEAD of a pod on a node, or nil. An account on which the pod
 // has costs does not count: if the pod gets a unit, the account is not empty.
 //
 // A pod with imagePullPolicy IfNotPresent sends a HEAD too if it joins a running pull. It waits only for the end of that
 // pull, and only if the registry is proven to throttle.
-func (t *turn) headThrottledOn(c *candidate, seat *seat, costs []Cost) *accountState {
+func (t *turn) headThrottledOn(c *candidate, to *placement.Node, costs []Cost) *accountState {
 	uses := t.cluster.uses(c.group)
 	for i := range uses {
 		u := &uses[i]
-		if !u.always && seat.hasImages() {
+		if !u.always && to.HasImages() {
 			continue
 		}
-		account := u.accountOn(seat.node)
+		account := u.accountOn(c.targets.node(to))
 		if account == nil {
 			continue
 		}
@@ -211,7 +204,7 @@ func (t *turn) headThrottledOn(c *candidate, seat *seat, costs []Cost) *accountS
 		if !t.snapshot.throttlesHead(u.image, a) || paysTo(costs, account.ID) {
 			continue
 		}
-		if u.always || (t.snapshot.headOutlook(a).Proven && !u.presentOn(seat.node)) {
+		if u.always || (t.snapshot.headOutlook(a).Proven && !u.presentOn(c.targets.node(to))) {
 			return a
 		}
 	}

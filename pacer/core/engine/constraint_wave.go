@@ -55,13 +55,13 @@ func (t *turn) waveOf(c *candidate) wave {
 		nodes := slices.Concat(cold[:min(size, len(cold))]...)
 		size = len(nodes)
 		w.nodes = nodes[:min(len(nodes), maxPreferred)]
-		if c.seats != nil && size > 0 {
-			c.seats.outsideWave = t.cluster.nodes.alive.Without(t.cluster.nodes.setOf(nodes))
+		if c.targets != nil && size > 0 {
+			c.targets.listed.AddAll(t.cluster.nodes.alive.Without(t.cluster.nodes.setOf(nodes)))
 		}
 	}
 	switch {
 	case size <= 0:
-	case c.seats != nil:
+	case c.targets != nil:
 		w.pulls = max(0, size-c.unboundPods-t.nodesPulling(g))
 	default:
 		w.places = max(0, size-pulling)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
 )
 
 // Follow is the earlier name of CatchUp.
@@ -27,7 +28,8 @@ func (e *Engine) Copies(now time.Time) []Copies {
 //
 // Deprecated: use [Decision.Copies] and [Decision.Evictions].
 func (e *Engine) RebalanceNext(now time.Time) (copies []Copies, crowded []Crowded) {
-	return rebalance(e.snapshotAt(now), e.evictionRules(now), false)
+	r := rebalancer{snapshot: e.snapshotAt(now), rules: e.evictionRules(now)}
+	return r.run(false)
 }
 
 // Refused is a pod that waits for a registry, and that its owner replaces if it is evicted.
@@ -84,8 +86,8 @@ func (e *Engine) Move(now time.Time, m *Moves, refused iter.Seq[Refused]) []Refu
 		return !r.Repair && (!r.Held || waiting.pod.group.Get().Paused)
 	})
 	var out []Refused
-	t := &turn{now: s.now, cluster: e.cluster, snapshot: *s}
-	for _, eviction := range planRescues(t, moves, stuck) {
+	t := &turn{now: s.now, cluster: e.cluster, snapshot: *s, rules: e.evictionRules(now)}
+	for _, eviction := range planRescues(t, stuck) {
 		e.bookings.bookEviction(e.advance(now), eviction)
 		out = append(out, offered[eviction.Pod])
 	}
@@ -112,16 +114,16 @@ type Renewals struct{ retries retries }
 
 // Choose returns the throttled pods to replace now, as far as the decision shows free units.
 func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core.Image, core.AccountID) core.Units) []Refused {
-	var pods []throttledPod
+	var pods []evictions.ThrottledPod
 	offered := map[core.PodID]Refused{}
 	for p := range refused {
 		offered[p.Pod] = p
-		pods = append(pods, throttledPod{id: p.Pod, pull: nodeImage{p.Node, p.Image}, account: p.Account, failedAt: p.At})
+		pods = append(pods, evictions.ThrottledPod{ID: p.Pod, Pull: evictions.Pull{Node: p.Node, Image: p.Image}, Account: p.Account, FailedAt: p.At})
 	}
 	var out []Refused
-	for _, p := range r.retries.choose(d.At, r.retries.freeUnits(d.Accounts), pods, price) {
-		r.retries.note(d.At, p.pull, d.Accounts)
-		out = append(out, offered[p.id])
+	for _, p := range r.retries.pulls.Choose(d.At, r.retries.freeUnits(d.Accounts), pods, price) {
+		r.retries.note(d.At, p.Pull, d.Accounts)
+		out = append(out, offered[p.ID])
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 )
 
 // distribution is how the running pods of one revision are spread over nodes. One value is used for revision after revision.
@@ -167,22 +168,12 @@ func (d *distribution) worstLoss(have bitset.Set) (lost *node, pods int) {
 // elsewhere returns what the images cost on the roomiest node that lacks them, and how many such nodes the pods need. If
 // no node has capacity, that is none, and the costs are those of a new node like the one that the pods leave.
 func (d *distribution) elsewhere(have bitset.Set, from *node, pods int) (costs []Cost, nodes int) {
-	byIndex := d.snapshot.cluster.nodes.byIndex
-	var target *node
-	largest := 0
-	for i, room := range d.withRoom(d.pool()) {
-		if room > largest && i != from.index && !have.Has(i) {
-			target = byIndex[i]
-			largest = room
-		}
-		if largest >= pods {
-			break
+	s := d.snapshot
+	g := d.group
+	for n := range s.cluster.nodes.roomiest(s.cluster.nodesWithRoom(g.Pool, g.Size), have) {
+		if room := s.roomOn(g, n, 0); room > 0 && n != from && s.usable(n) && !s.cluster.discouragedNodes(g).Has(n.index) {
+			return addCosts(nil, s.prices.newPulls(g, n)), placement.PerNode(pods, room)
 		}
 	}
-	if target == nil {
-		target = &node{Node: Node{Egress: from.Egress}, index: len(byIndex)}
-	} else {
-		nodes = (pods + largest - 1) / largest
-	}
-	return addCosts(nil, d.snapshot.prices.newPulls(d.group, target)), nodes
+	return addCosts(nil, s.prices.newPulls(g, &node{Node: Node{Egress: from.Egress}, index: len(s.cluster.nodes.byIndex)})), 0
 }

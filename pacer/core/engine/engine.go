@@ -20,8 +20,7 @@
 //
 //	scheduler        takes the waiting groups in their order
 //	constraints      say how many pods may start; see [Constraint]
-//	packing          weighs the wait that the supply model expects against the spread that sharing nodes costs
-//	placement        chooses nodes that have the images
+//	placer           sends pods to nodes, if the wait that package supply expects is above the price in package placement
 //	explainer        says why the rest waits, and when to look again
 //	evictionPlanner  says which pods to evict; see [Obstacle]
 //
@@ -108,6 +107,7 @@ func (e *Engine) Observe(now time.Time, ev Event) {
 	now = e.advance(now)
 	e.last.repeats = repeats
 	e.events++
+	e.cluster.reviewBeliefs(now)
 	switch {
 	case ev.Pod != nil:
 		e.observer.observePod(now, ev.Pod)
@@ -197,12 +197,12 @@ func (e *Engine) Decide(now time.Time) Decision {
 func (e *Engine) decide(t *turn, now time.Time) {
 	t.begin(e.cluster, e.breakers, now)
 	t.fair = maps.Clone(e.bookings.fair)
-	t.cannotEvict = e.abilities != nil && !e.abilities.Evict
+	t.rules = e.evictionRules(now)
 	t.decision = Decision{ID: e.decisionID(now), At: now}
 	s := scheduler{
 		turn:        t,
 		constraints: e.constraints,
-		placement:   placement{turn: t, constraints: e.constraints, moves: e.observer.moves},
+		placer:      placer{turn: t, constraints: e.constraints, moves: e.observer.moves},
 	}
 	s.schedule(e.ahead)
 	explainer{turn: t, constraints: e.constraints}.explain(e.breakers)
@@ -214,7 +214,7 @@ func (e *Engine) planEvictions(t *turn) {
 	if e.abilities == nil {
 		return
 	}
-	planner := evictionPlanner{turn: t, abilities: *e.abilities, moves: e.observer.moves, retries: &e.bookings.retries}
+	planner := evictionPlanner{turn: t, retries: &e.bookings.retries}
 	planner.replaceWaiting()
 	t.decision.Spread = e.spread
 	if !t.now.Before(e.spread.Next) {
@@ -286,25 +286,21 @@ func (e *Engine) snapshotAt(now time.Time) *snapshot {
 //
 // The answer is for reports. What to do now is in [Decision.Copies] and [Decision.Evictions].
 func (e *Engine) Rebalance(now time.Time) (copies []Copies, crowded []Crowded) {
-	return rebalance(e.snapshotAt(now), e.evictionRules(now), true)
+	r := rebalancer{snapshot: e.snapshotAt(now), rules: e.evictionRules(now)}
+	return r.run(true)
 }
 
 // BlockedEvictions lists the workloads whose pods wait for a registry and would start sooner if Pace could evict them. The answer
 // is for reports. For running pods, see [Crowded.Obstacle].
 func (e *Engine) BlockedEvictions(now time.Time) []BlockedEviction {
-	rules := e.evictionRules(now)
-	if rules == nil {
-		return nil
-	}
-	return blockedEvictions(e.snapshotAt(now), *rules)
-}
-
-// evictionRules returns nil if the engine has observed no abilities.
-func (e *Engine) evictionRules(now time.Time) *evictionRules {
 	if e.abilities == nil {
 		return nil
 	}
-	return &evictionRules{now: quota.Later(now, e.now), cluster: e.cluster, abilities: *e.abilities, moves: e.observer.moves}
+	return blockedEvictions(e.snapshotAt(now), e.evictionRules(now))
+}
+
+func (e *Engine) evictionRules(now time.Time) evictionRules {
+	return evictionRules{now: quota.Later(now, e.now), cluster: e.cluster, abilities: e.abilities, moves: e.observer.moves}
 }
 
 // Pulls lists the pulls that a pod of the group would wait for on a node.

@@ -6,26 +6,20 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
 // This file decides every eviction. A pod is evicted if one of the methods of [evictionPlanner] finds a use for that, and
 // there is no [Obstacle].
 
-// maxEvictions is how many pods one decision evicts for one reason.
-const maxEvictions = 16
-
 // evictionPlanner adds evictions to a decision. It works on the snapshot that the releases have left, so a pod is evicted
 // only for a place that its successor can get.
 type evictionPlanner struct {
-	turn      *turn
-	abilities Abilities
-	moves     *moves   // only read
-	retries   *retries // only read
-}
-
-func (x evictionPlanner) rules() evictionRules {
-	return evictionRules{now: x.turn.now, cluster: x.turn.cluster, abilities: x.abilities, moves: x.moves}
+	turn    *turn
+	retries *retries // only read
 }
 
 // obstacleTo returns what keeps a pod from being evicted in this decision.
@@ -34,7 +28,7 @@ func (x evictionPlanner) obstacleTo(reason EvictionReason, p *pod) Obstacle {
 	if slices.ContainsFunc(t.decision.Evictions, func(e Eviction) bool { return e.Pod == p.id }) {
 		return ObstacleUnderWay
 	}
-	obstacle, until := x.rules().obstacleTo(reason, p, t.evictedFrom)
+	obstacle, until := t.rules.obstacleTo(reason, p, t.evictedFrom)
 	if !until.IsZero() {
 		t.wakeAt(until)
 	}
@@ -53,10 +47,10 @@ func (x evictionPlanner) evict(e Eviction) {
 // replaceWaiting evicts pods that have not started, and whose successors start sooner. Call it when the decision has its
 // accounts.
 func (x evictionPlanner) replaceWaiting() {
-	if !x.abilities.Evict {
+	if !x.turn.rules.abilities.Evict {
 		return
 	}
-	x.moves.reserve(&x.turn.snapshot, x.turn.rescued)
+	x.turn.rules.moves.reserve(&x.turn.snapshot, x.turn.rescued)
 	x.freeRestricted()
 	x.moveToCachedImages()
 	x.retryPulls()
@@ -88,7 +82,7 @@ func (x evictionPlanner) freeRestricted() {
 func (x evictionPlanner) moveToCachedImages() {
 	t := x.turn
 	mayEvict := func(p *pod) bool { return x.obstacleTo(EvictToCachedImage, p) == "" }
-	for _, rescue := range planRescues(t, x.moves, stuckPods(&t.snapshot, mayEvict)) {
+	for _, rescue := range planRescues(t, stuckPods(&t.snapshot, mayEvict)) {
 		x.evict(rescue)
 	}
 }
@@ -132,33 +126,39 @@ func (p *pod) waitsForRegistry(now time.Time, stalls bool) (waitingPod, bool) {
 
 // planRescues finds a node for the successors of as many pods as it can, and takes the capacity off the snapshot. A pod stays
 // if its wait is below the price of one more pod on that node.
-func planRescues(t *turn, m *moves, stuck []waitingPod) (evictions []Eviction) {
-	places := newSuccessorPlaces(&t.snapshot, m)
+func planRescues(t *turn, stuck []waitingPod) (rescues []Eviction) {
+	byGroup := map[*group]*targets{}
 	for _, waiting := range stuck {
-		if len(evictions) == maxEvictions {
+		if len(rescues) == maxEvictions {
 			break
 		}
 		if !startsElsewhere(&t.snapshot, waiting) {
 			continue
 		}
 		gain := t.gainOfRescue(waiting)
-		packing := t.cluster.packingOf(waiting.pod.group.Get(), t.cannotEvict)
+		g := waiting.pod.group.Get()
+		x := ensure(byGroup, g)
+		if x.group == nil {
+			x.findForSuccessor(&t.snapshot, g, t.rules.moves)
+		}
+		packing := t.rules.packingOf(g)
 		needsSibling := failsDespiteImage(t.cluster, waiting)
-		isWorthIt := func(to *seat) bool {
-			if needsSibling && packing.group.revision.runningPods()[to.node.index] == 0 {
+		isWorthIt := func(to *placement.Node) bool {
+			if needsSibling && g.revision.runningPods()[to.Index] == 0 {
 				return false
 			}
-			price := max(packing.price(to.pods+1), priceOfWideSpread)
-			if gain <= price && price != neverWorthIt {
+			price := max(packing.Price(to.Pods+1), placement.PriceOfSoundSpread)
+			if gain <= price && price != placement.NeverWorthIt {
 				t.wakeAt(waiting.pod.boundSince().Add(price + time.Second).Time())
 			}
 			return gain > price
 		}
-		if to := places.take(waiting.pod, isWorthIt); to != nil {
-			evictions = append(evictions, Eviction{Pod: waiting.pod.id, Reason: EvictToCachedImage, Node: to.ID})
+		if to := x.chooseWarm((*placement.Node).HasImages, x.awayFrom(waiting.pod.node.Get()), isWorthIt); to != nil {
+			x.take(to)
+			rescues = append(rescues, Eviction{Pod: waiting.pod.id, Reason: EvictToCachedImage, Node: x.node(to).ID})
 		}
 	}
-	return evictions
+	return rescues
 }
 
 // startsElsewhere reports whether the successor of a pod would start on a node that has its images.
@@ -191,7 +191,7 @@ func failsDespiteImage(c *cluster, waiting waitingPod) bool {
 
 // alwaysAsksInVain reports whether a container of a group has imagePullPolicy Always, and its registry is down.
 func alwaysAsksInVain(s *snapshot, g *group) bool {
-	isDown := func(a *account) bool { return s.of(a).isDown() }
+	isDown := func(a *account) bool { return s.of(a).supply.State == supply.Down }
 	return slices.ContainsFunc(s.cluster.uses(g), func(u use) bool { return u.always && slices.ContainsFunc(u.accounts, isDown) })
 }
 
@@ -206,19 +206,22 @@ func (x evictionPlanner) retryPulls() {
 	if len(free) == 0 {
 		return
 	}
-	var throttled []throttledPod
+	var throttled []evictions.ThrottledPod
 	for _, g := range t.cluster.sortedGroups() {
 		if g.failing == 0 {
 			continue
 		}
-		for _, p := range g.bound.matching((*pod).onlyThrottled) {
+		for _, p := range g.bound.pods {
+			if !p.onlyThrottled() {
+				continue
+			}
 			if last := p.lastFailure(); free[last.account] > 0 && x.obstacleTo(EvictToRetryPull, p) == "" {
-				throttled = append(throttled, throttledPod{
-					id:       p.id,
-					pull:     nodeImage{p.node.Name(), last.image},
-					account:  last.account,
-					failedAt: last.failedAt.Time(),
-					scatters: !t.cluster.canPlace(g),
+				throttled = append(throttled, evictions.ThrottledPod{
+					ID:       p.id,
+					Pull:     evictions.Pull{Node: p.node.Name(), Image: last.image},
+					Account:  last.account,
+					FailedAt: last.failedAt.Time(),
+					Scatters: !t.cluster.canPlace(g),
 				})
 			}
 		}
@@ -229,8 +232,8 @@ func (x evictionPlanner) retryPulls() {
 	price := func(image core.Image, id core.AccountID) core.Units {
 		return t.snapshot.prices.price(image, t.cluster.accounts[id])
 	}
-	for _, p := range x.retries.choose(t.now, free, throttled, price) {
-		x.evict(Eviction{Pod: p.id, Reason: EvictToRetryPull})
+	for _, p := range x.retries.pulls.Choose(t.now, free, throttled, price) {
+		x.evict(Eviction{Pod: p.ID, Reason: EvictToRetryPull})
 	}
 }
 
@@ -243,23 +246,8 @@ func (p *pod) onlyThrottled() bool {
 // on more nodes. [Engine.Rebalance] explains which workloads these are.
 func (x evictionPlanner) rebalance() {
 	t := x.turn
-	copies, crowded := rebalance(&t.snapshot, new(x.rules()), false)
+	r := rebalancer{snapshot: &t.snapshot, rules: t.rules, evict: x.evict}
+	copies, crowded := r.run(false)
 	t.decision.Copies = copies
 	t.decision.Spread = nextSpreadCheck(&t.snapshot, crowded)
-	places := newSuccessorPlaces(&t.snapshot, x.moves)
-	for _, c := range crowded {
-		p := t.cluster.pods.find(c.Move)
-		if p == nil || x.obstacleTo(EvictToRebalance, p) != "" {
-			continue
-		}
-		isEmptier := func(to *seat) bool { return to.pods <= c.Fullest-2 }
-		avoided := t.cluster.rebalancingOf(p.group.Get().revision).Avoid
-		n := places.take(p, func(to *seat) bool { return isEmptier(to) && to.node.ID != avoided })
-		if n == nil {
-			n = places.take(p, isEmptier)
-		}
-		if n != nil {
-			x.evict(Eviction{Pod: p.id, Reason: EvictToRebalance, Node: n.ID})
-		}
-	}
 }

@@ -63,7 +63,7 @@ func TestEachObstacleKeepsAThrottledPod(t *testing.T) {
 		if d := e.Ask(m.now); (len(d.Evictions) == 1) != (tc.want == "") {
 			t.Errorf("%s: evictions %+v, want one only without an obstacle", name, d.Evictions)
 		}
-		planner := evictionPlanner{turn: &turn{now: m.now, cluster: e.cluster}, abilities: *e.abilities, moves: e.observer.moves}
+		planner := evictionPlanner{turn: &turn{now: m.now, cluster: e.cluster, rules: e.evictionRules(m.now)}}
 		if got := planner.obstacleTo(EvictToCachedImage, e.cluster.pods.find(p.ID)); got != tc.want {
 			t.Errorf("%s: the obstacle is %q, want %q", name, got, tc.want)
 		}

@@ -7,7 +7,9 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -64,7 +66,7 @@ func (x explainer) tellAccounts() {
 		}
 		next := a.ledger.NotBefore()
 		// A probe tells nothing of a measured limit, and such a limit may count it.
-		measured := a.learned != nil && !a.isDown()
+		measured := a.learned != nil && a.supply.State != supply.Down
 		if probeAt := probeTime(a, waiting && !measured); !probeAt.IsZero() {
 			t.decision.Probes = append(t.decision.Probes, Probe{Account: a.account.ID, At: probeAt, Twice: a.ledger.WantsPair()})
 			if waiting {
@@ -133,7 +135,7 @@ func (x explainer) paysForRest(c *candidate) bool {
 	if len(c.seedImages) > 0 || c.wave.places-c.granted < c.group.More {
 		return false
 	}
-	if c.seats != nil && c.wave.pulls < c.seats.goal.newPulls {
+	if c.targets != nil && c.wave.pulls < c.targets.plan.Pulls {
 		return false
 	}
 	var more []Cost
@@ -159,15 +161,15 @@ func (x explainer) canSpare(a *accountState, class core.Class, units core.Units)
 	switch {
 	case a.account.Paused, a.account.MaxInFlight > 0:
 		return false
-	case a.inFlightBound() != Unbounded: // each pod that waits for a slot is then missing
-		return a.unlimited && x.turn.snapshot.waitForSlots(a, int(units+a.keptForRest)) <= priceOfMissingPod
+	case a.supply.MaxInFlight > 0: // each pod that waits for a slot is then missing
+		return a.unlimited && a.supply.Wait(supply.Demand{Pulls: int(units + a.keptForRest)}) <= placement.PriceOfMissingPod
 	case a.unlimited:
 		return true
 	case !a.usable || a.blocked:
 		return false
 	}
 	missing := a.keptForRest + units - x.turn.snapshot.free(a, class)
-	return missing <= 0 || (a.account.Settings.Fixed != nil && x.turn.snapshot.comeWithin(a, missing, priceOfMissingPod))
+	return missing <= 0 || (a.account.Settings.Fixed != nil && x.turn.snapshot.comeWithin(a, missing, placement.PriceOfMissingPod))
 }
 
 // tellHolds explains what is still held, in the order of release.

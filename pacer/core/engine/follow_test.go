@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -69,7 +70,7 @@ func sentTo(d Decision, group core.GroupID) (pods map[core.NodeID]int, units cor
 }
 
 // The window is an hour. So a pull that the quota does not cover waits for an hour, which is above every price, and a
-// shortage that is only forecast counts for 30 s, which pays for a wide spread: of 12 pods, 2 may share a node.
+// shortage that is only forecast counts for 30 s, which pays for a sound spread: of 12 pods, 3 may share a node.
 func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -79,18 +80,18 @@ func TestPodsFollowTheirImageIfTheWaitIsWorthThePrice(t *testing.T) {
 		nodes       int // with pods; 0: the scheduler chooses
 		units       core.Units
 	}{
-		"plenty is left: the scheduler chooses":      {1000, 1000, 30, 12, Follow{MinNodes: 3}, 0, 12},
-		"half would be left":                         {100, 62, 30, 12, Follow{MinNodes: 3}, 0, 12},
-		"less would be left: as wide as leaves half": {100, 58, 30, 12, Follow{MinNodes: 3}, 8, 8},
-		"past half: a wide spread":                   {100, 50, 30, 12, Follow{MinNodes: 3}, 6, 6},
-		"past half, but they prefer to be apart":     {100, 50, 30, 12, Follow{MinNodes: 3, PrefersApart: true}, 0, 12},
-		"past half, and three pods":                  {100, 50, 30, 3, Follow{MinNodes: 3}, 0, 3},
-		"past half, and the pods of a Job":           {100, 50, 30, 12, Follow{MinNodes: 3, Transient: true}, 3, 3},
-		"as many nodes as they find room on":         {100, 6, 2, 12, Follow{MinNodes: 3}, 6, 6},
-		"a node takes one by their own rule":         {100, 50, 30, 12, Follow{MinNodes: 3, PerNode: 1}, 12, 12},
-		"units for five nodes":                       {100, 5, 30, 12, Follow{MinNodes: 3}, 5, 5},
-		"units for two nodes of three":               {100, 2, 30, 12, Follow{MinNodes: 3}, 2, 2},
-		"two nodes, and a unit for one":              {100, 1, 30, 12, Follow{MinNodes: 3}, 1, 1},
+		"plenty is left: the scheduler chooses":         {1000, 1000, 30, 12, Follow{MinNodes: 3}, 0, 12},
+		"half would be left":                            {100, 62, 30, 12, Follow{MinNodes: 3}, 0, 12},
+		"less would be left: as wide as leaves half":    {100, 58, 30, 12, Follow{MinNodes: 3}, 8, 8},
+		"past half: a sound spread":                     {100, 50, 30, 12, Follow{MinNodes: 3}, 4, 4},
+		"past half, but they prefer to be apart":        {100, 50, 30, 12, Follow{MinNodes: 3, PrefersApart: true}, 0, 12},
+		"past half, and three pods":                     {100, 50, 30, 3, Follow{MinNodes: 3}, 0, 3},
+		"past half, and the pods of a Job":              {100, 50, 30, 12, Follow{MinNodes: 3, Transient: true}, 3, 3},
+		"as many nodes as they find room on":            {100, 6, 2, 12, Follow{MinNodes: 3}, 6, 6},
+		"a node takes one by their own rule":            {100, 50, 30, 12, Follow{MinNodes: 3, PerNode: 1}, 12, 12},
+		"units for five nodes, of which four are sound": {100, 5, 30, 12, Follow{MinNodes: 3}, 4, 4},
+		"units for two nodes of three":                  {100, 2, 30, 12, Follow{MinNodes: 3}, 2, 2},
+		"two nodes, and a unit for one":                 {100, 1, 30, 12, Follow{MinNodes: 3}, 1, 1},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -316,13 +317,13 @@ func TestRepairsWaitForNothing(t *testing.T) {
 // Every workload gets the nodes that it needs before any gets more.
 func TestSeedsOfEverybodyGoFirst(t *testing.T) {
 	t.Parallel()
-	m := followed(100, 4*fewestNodes, 40, 2)
+	m := followed(100, 4*placement.FewestNodes, 40, 2)
 	for i := range 4 {
 		m.follower(fmt.Sprintf("w%d", i), Follow{MinNodes: 3}, 20) // needs ten nodes
 	}
 	d := m.decide()
 	for i := range 4 {
-		if pods, _ := sentTo(d, core.GroupID(fmt.Sprintf("w%d", i))); len(pods) != fewestNodes {
+		if pods, _ := sentTo(d, core.GroupID(fmt.Sprintf("w%d", i))); len(pods) != placement.FewestNodes {
 			t.Errorf("w%d gets nodes %v of 8 for four, want two", i, pods)
 		}
 	}
@@ -351,7 +352,7 @@ func TestARollbackIsNotSentIntoARefusal(t *testing.T) {
 func TestNodesThatNobodyNeedsComeLast(t *testing.T) {
 	t.Parallel()
 	for _, needed := range []bool{false, true} {
-		m := followed(100, fewestNodes, 10, 30)
+		m := followed(100, placement.FewestNodes, 10, 30)
 		m.observe(Event{Node: &Node{ID: "new"}})
 		m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "n2", "n3", "new"}}})
 		m.groupAs(Group{ID: "agent", Workload: "NodePool/p", Class: core.ClassNodeCritical, Pinned: true}, 0)

@@ -5,10 +5,12 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
-// The gain of packing is the wait that it saves. It is compared with [packing.price].
+// The gain of packing is the wait that it saves. It is compared with [placement.Packing.Price].
 
 // gain returns the wait that packing saves a candidate, with the present demand on its accounts.
 func (t *turn) gain(c *candidate) (wait time.Duration) {
@@ -19,56 +21,61 @@ func (t *turn) gain(c *candidate) (wait time.Duration) {
 }
 
 func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
-	evidence := t.snapshot.evidenceOf(a)
-	// A repair is not held for units, so it cannot find out later that others have taken them; see lacksReading.
-	if c.group.Lane == LaneRepair && evidence == statedLimit && !a.usable && !a.ledger.Refused(t.now) {
-		return unknownWait
-	}
-	if evidence == outage && !t.snapshot.hasCachedPlace(c.group) {
+	if a.supply.State == supply.Down && !t.snapshot.hasCachedPlace(c.group) {
 		return 0 // a pull that pods share fails like any other
 	}
-	asked := a.demandOfPods()
-	asked.units += a.foreseen
+	asked := a.ofPods
 	if slices.ContainsFunc(c.group.Images, func(u ImageUse) bool { return u.Always && t.snapshot.headNeedsQuota(u.Image, a) }) {
-		asked.units++ // see keepsLastUnit
+		asked.Units++ // see keepsLastUnit
 	}
-	wait := t.snapshot.expectedWait(a, c.group, asked)
-	if wait >= forecastInSeriesPastHalf || t.seldomCharged(c, a.account) {
+	wait := a.waitOf(c.group, asked)
+	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) {
 		return wait
 	}
-	return max(wait, t.snapshot.forecastWait(a, c.group, asked.units))
+	return max(wait, a.supply.Forecast(asked.Units, t.snapshot.continuesSeries(a, c.group.revision) || t.repairsBlindly(c, a)))
 }
 
 // seldomCharged reports whether probes show that an account is not charged for every pull of a candidate's images, as
-// behind a mirror. Its reservations then say more than is spent.
+// behind a mirror that nobody declared. Its reservations then say more than is spent.
 func (t *turn) seldomCharged(c *candidate, a *account) bool {
 	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
 		return charge.account == a && t.snapshot.prices.meanPrice(charge.ask.Image, a) >= 1
 	})
 }
 
-// mayCostLess reports whether a candidate's pulls are reserved at a guessed price, so that the next probe may free units for more.
-//
-// Example: 3 units are left, and an unknown image may have two manifests. The first node reserves 2 units, and a second node seems
-// an hour away. Seconds later the pull turns out to cost 1, and two more nodes can pull.
-func (t *turn) mayCostLess(c *candidate) bool {
-	return slices.ContainsFunc(c.charges, func(charge charge) bool {
-		return t.isGuess(charge) && t.learnsPrice(t.snapshot.of(charge.account))
-	})
+// readingWithin is how long a repair waits for a probe result at most. A pull takes longer than that.
+const readingWithin = 2 * time.Second
+
+// repairsBlindly reports whether repairs have to start on a probe result that may be out of date. Whoever has used the quota so far
+// may have taken the rest, as in a series.
+func (t *turn) repairsBlindly(c *candidate, a *accountState) bool {
+	since := c.group.heldSince
+	return c.group.Lane == LaneRepair && !a.unlimited && (!a.usable || (t.now.Sub(since) >= readingWithin && a.ledger.LastAttempt().Before(since)))
 }
 
-// isGuess reports whether a pull may cost less than is reserved for it.
-func (t *turn) isGuess(charge charge) bool {
-	return charge.ask.Price > 1 && !t.snapshot.prices.isSure(charge.ask.Image, charge.account)
-}
-
-// learnsPrice reports whether an account has pulls under way whose price a probe will show.
-func (t *turn) learnsPrice(a *accountState) bool {
-	if t.snapshot.evidenceOf(a) != statedLimit {
-		return false
+// continuesSeries reports whether at least two bursts of pods have drawn on an account shortly before the last one of a revision.
+// Scale-ups that begin together are a series too: they show rising load, and autoscalers follow it in steps.
+func (s *snapshot) continuesSeries(a *accountState, r *revision) bool {
+	if a.seriesSince == 0 {
+		first := stamp.Never
+		second := stamp.Never
+		for _, other := range s.cluster.sortedRevisions() {
+			for _, began := range []stamp.Time{other.earlierBurstAt, other.burstAt} {
+				if began != 0 && began > s.prices.now.Add(-seriesWithin) && began < second && s.drawsOn(other, a.account) {
+					second = max(first, began)
+					first = min(first, began)
+				}
+			}
+		}
+		a.seriesSince = second
 	}
-	books := a.ledger.Books(t.now, a.demand)
-	return books.Remaining > 0 && books.Reserved+a.used > 0
+	return a.seriesSince != stamp.Never && (r.scalesUp || r.burstAt >= a.seriesSince.Add(sameEventWithin))
+}
+
+// drawsOn reports whether an account pays for an image of a workload's revision.
+func (s *snapshot) drawsOn(r *revision, a *account) bool {
+	pays := func(u use) bool { return slices.Contains(u.accounts, a) }
+	return slices.ContainsFunc(r.groups, func(g *group) bool { return !g.Pinned && slices.ContainsFunc(s.cluster.uses(g), pays) })
 }
 
 // awaitsPriceUntil returns until when a pod waits for the true price of pulls rather than concentrate its workload on a node, or
@@ -77,14 +84,16 @@ func (t *turn) learnsPrice(a *accountState) bool {
 //
 // Example: 12 units pay for 6 pulls at a guessed price of 2, so three rollouts of 8 pods get two nodes each. Only 2 pods go to each
 // node at first. Seconds later a pull is known to cost 1, and the other pods get two more nodes.
-func (t *turn) awaitsPriceUntil(c *candidate, to *seat) stamp.Time {
-	together := to.pods + 1
-	mayWait := c.packing.rollsOut || (2*together >= c.packing.pods && !to.hasImages())
-	if !mayWait || !c.packing.concentrates(together) {
+func (t *turn) awaitsPriceUntil(c *candidate, to *placement.Node) stamp.Time {
+	together := to.Pods + 1
+	mayWait := c.packing.RollsOut || (2*together >= c.packing.Pods && !to.HasImages())
+	if !mayWait || !c.packing.Concentrates(together) {
 		return stamp.None
 	}
-	until := c.group.revision.burstAt.Add(priceOfWideSpread)
-	learns := func(a *accountState) bool { return a.guessed && t.learnsPrice(a) }
+	until := c.group.revision.burstAt.Add(placement.PriceOfSoundSpread)
+	learns := func(a *accountState) bool {
+		return a.guessed && a.supply.State == supply.Limited && !a.ledger.Exhausted(t.now) && len(a.account.pulls)+a.pullsToStart > 0
+	}
 	if t.snapshot.prices.now < until && slices.ContainsFunc(c.accounts, learns) {
 		return until
 	}
@@ -122,7 +131,7 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 	wait := t.snapshot.prices.now.Sub(p.boundSince())
 	f := p.failureOf(waiting.image)
 	unanswered := f != nil && f.outage
-	if p.waitsInBackOff() && (unanswered || wait > longestKubeletBackOff) {
+	if p.waitsInBackOff() && unanswered {
 		wait = waiting.untilNextAttempt(t.snapshot.prices.now)
 	}
 	for _, u := range t.cluster.uses(g) {
@@ -131,12 +140,12 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 			continue
 		}
 		a := t.snapshot.of(payer)
-		if unanswered && a.ledger.Unanswered() && !a.account.learner.StillServes(t.now) {
-			return unknownWait // too few pulls may have failed to open the circuit breaker
+		asked := a.ofPods
+		asked.Units += max(1, t.snapshot.prices.price(u.image, payer))
+		wait = max(wait, a.waitOf(g, asked))
+		if f != nil && f.throttled {
+			wait = max(wait, a.supply.WaitAfter429(f.failedAt.Time()))
 		}
-		asked := a.demandOfPods()
-		asked.units += max(1, t.snapshot.prices.price(u.image, payer))
-		wait = max(wait, t.snapshot.expectedWait(a, g, asked))
 	}
 	return wait
 }

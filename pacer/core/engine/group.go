@@ -136,18 +136,21 @@ func (g *group) countUnbound(p *pod, delta int) {
 			delete(g.inbound, n)
 		}
 	}
-	switch {
-	case p.unschedulableSince == 0:
-	case delta > 0:
-		g.unschedulable = append(g.unschedulable, p)
-	default:
-		g.unschedulable = slices.DeleteFunc(g.unschedulable, func(q *pod) bool { return q == p })
+	if p.unschedulableSince != 0 {
+		g.unschedulable = addOrRemove(g.unschedulable, p, delta)
 	}
+}
+
+func addOrRemove(pods []*pod, p *pod, delta int) []*pod {
+	if delta > 0 {
+		return append(pods, p)
+	}
+	return slices.DeleteFunc(pods, func(q *pod) bool { return q == p })
 }
 
 func (g *group) countOnNode(p *pod, delta int) {
 	if p.terminating {
-		g.terminating += delta
+		g.terminating = addOrRemove(g.terminating, p, delta)
 	}
 	if len(p.failures) > 0 {
 		g.failing += delta
@@ -164,7 +167,7 @@ func (g *group) countOnNode(p *pod, delta int) {
 }
 
 // podsOnNodes returns how many pods have a node and stay there. Those that are being deleted have successors already.
-func (g *group) podsOnNodes() int { return len(g.bound.pods) + len(g.pulled.pods) - g.terminating }
+func (g *group) podsOnNodes() int { return len(g.bound.pods) + len(g.pulled.pods) - len(g.terminating) }
 
 // inboundPods returns how many pods are on their way to a node that keeps a place for them.
 func (g *group) inboundPods() int {

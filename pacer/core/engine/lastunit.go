@@ -72,14 +72,14 @@ func (t *turn) goesWithoutPull(c *candidate) bool {
 	if c.granted > c.paid {
 		return true
 	}
-	s := c.seats
-	if s == nil || c.group.Paused || t.mayGo(c) <= 0 || s.toPlace <= s.missingNodes() {
+	s := c.targets
+	if s == nil || c.group.Paused || t.mayGo(c) <= 0 || s.plan.ToPlace <= s.plan.Pulls {
 		return false
 	}
 	if t.revisionStops(c.group.revision) {
 		return false
 	}
-	return slices.ContainsFunc(s.warm, func(warm seat) bool { return s.room(&warm) > 0 })
+	return s.chooseWarm(s.plan.BelowShare) != nil
 }
 
 // startsOnWarmNodes reports whether pods of a group are starting on nodes that have its images, or soon will: they are on

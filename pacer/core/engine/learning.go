@@ -22,9 +22,10 @@ func (c *cluster) manyPulls() int {
 	return learner.Many(len(c.nodes.byIndex) - len(c.nodes.freeIndexes))
 }
 
-// learns reports whether the limit of an account is measured. Headers and declared limits win over that.
+// learns reports whether the limit of an account is measured. Headers and declared limits win over that. Behind a mirror
+// nothing is measured, because Pace cannot tell which pulls reach the registry.
 func (a *account) learns(now time.Time) bool {
-	return a.Learn && a.Settings.Fixed == nil && a.ledger.Limit() <= 0 && a.ledger.Unlimited(now)
+	return a.Learn && !a.ledger.Shares() && a.Settings.Fixed == nil && a.ledger.Limit() <= 0 && a.ledger.Unlimited(now)
 }
 
 // learnedLimit returns what is measured of an account, or nil.
@@ -35,14 +36,11 @@ func (a *account) learnedLimit(now time.Time) *feedback.LearnedLimit {
 	return nil
 }
 
-// isOutage reports whether a failure says that the registry does not answer, or answers with an error.
-func isOutage(class feedback.Class) bool { return class.OfRoute() }
-
 // learnFromFailure takes in the first failed attempt of a pull. Later ones come from the kubelet's back-off, which no bound
 // paces.
 func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullFailed) {
 	throttled := f.Class == feedback.Throttled
-	if !a.learns(now) || !(throttled || isOutage(f.Class)) {
+	if !a.learns(now) || !(throttled || (f.Class.OfRoute() && !a.history.FailsAtRandom(a.pullingNodes))) {
 		return
 	}
 	failure := learner.Failure{
@@ -105,7 +103,7 @@ func (c *cluster) learnFromTransfer(now time.Time, running *pull, p *pod, seen P
 	g.revision.noteSize(seen.Image, seen.Bytes)
 	t := learner.Transfer{Node: running.key.node.ID, Namespace: g.Namespace, Image: seen.Image, Bytes: seen.Bytes, Took: seen.Took, Load: a.pullingNodes}
 	if announced := running.key.node.announcedBy(p, seen.Image); announced != nil {
-		t.OnNode = c.kubelets.sharers(announced)
+		t.OnNode = int(announced.onNode)
 		t.Load = max(t.Load, a.peakLoadSince(announced.runsSince))
 	}
 	a.learner.Transferred(now, t, c.manyPulls())
@@ -120,7 +118,7 @@ func (c *cluster) findStall(now time.Time, a *account) (stall learner.Stall, fou
 	}
 	var starved []learner.Transfer
 	for _, running := range a.pulls {
-		t, runs := c.transferOf(now, running)
+		t, runs := transferOf(now, running)
 		if !runs || a.pullingNodes < many {
 			continue
 		}
@@ -135,7 +133,7 @@ func (c *cluster) findStall(now time.Time, a *account) (stall learner.Stall, fou
 }
 
 // transferOf describes a pull if it is the first on its node, and the size of its image is known.
-func (c *cluster) transferOf(now time.Time, p *pull) (learner.Transfer, bool) {
+func transferOf(now time.Time, p *pull) (learner.Transfer, bool) {
 	n := p.key.node
 	if len(n.announced) == 0 || n.announced[0].image != p.key.image || p.failedOnce || !p.tellsOfRegistry(n.announced[0].pod) {
 		return learner.Transfer{}, false
@@ -144,7 +142,7 @@ func (c *cluster) transferOf(now time.Time, p *pull) (learner.Transfer, bool) {
 	g := first.pod.group.Get()
 	t := learner.Transfer{
 		Node: n.ID, Namespace: g.Namespace, Image: first.image, Bytes: cmp.Or(first.bytes, g.revision.sizes[first.image]),
-		Took: stamp.Of(now).Sub(first.runsSince), OnNode: c.kubelets.sharers(first), Load: p.key.account.pullingNodes,
+		Took: stamp.Of(now).Sub(first.runsSince), OnNode: int(first.onNode), Load: p.key.account.pullingNodes,
 	}
 	return t, t.Bytes > 0 && t.Took < longestStall
 }

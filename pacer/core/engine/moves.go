@@ -172,24 +172,6 @@ func (m *moves) replace(successor *pod, match func(move) bool) {
 	}
 }
 
-// assume is for a new leader, which cannot know which held pods replace throttled ones that the last leader evicted.
-// It assumes that of all pods that were just created and whose account is throttled.
-func (m *moves) assume(c *cluster, now time.Time) {
-	isThrottled := func(u use) bool {
-		return slices.ContainsFunc(u.accounts, func(a *account) bool { return sendsToImages(a, &a.breaker) })
-	}
-	for _, g := range c.sortedGroups() {
-		if g.Follow == nil || !slices.ContainsFunc(c.uses(g), isThrottled) {
-			continue
-		}
-		for _, p := range g.held.pods {
-			if now.Sub(p.created.Time()) < movePlaceFor {
-				m.expect(now, g)
-			}
-		}
-	}
-}
-
 // isUnderWay reports whether the eviction of a pod was requested a moment ago.
 func (m *moves) isUnderWay(now time.Time, id core.PodID) bool {
 	return slices.ContainsFunc(m.underWay, func(u move) bool { return u.pod == id && u.lasts(now) })

@@ -8,6 +8,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/engine/internal/ref"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -37,14 +38,12 @@ type account struct {
 	pullingNodes int        // on how many nodes a kubelet has announced a pull from it
 	peaks        []loadPeak // see peakLoadSince
 
+	history supply.History
 	learner learner.Learner // measures the limit, if the registry states none
-	// outageSeenAt is when a pull last failed because the registry did not answer, even on one node.
-	outageSeenAt time.Time
 
-	breaker      feedback.Breaker // pauses the account while its pulls fail
-	trial        trial            // the pod that the breaker tries
-	failureRate  feedback.Rate
-	failedInARow int // attempts that met a 5xx error or a timeout since the last served pull
+	breaker     feedback.Breaker // pauses the account while its pulls fail
+	trial       trial            // the pod that the breaker tries
+	failureRate feedback.Rate
 	// excused are the pods that were pulling when a person resumed the account. The next failure of each of
 	// them does not count until excusedUntil: it began before.
 	excused      map[core.PodID]bool
@@ -87,9 +86,6 @@ type node struct {
 
 	breaker *feedback.Breaker // set while the node is to blame for failures
 }
-
-// kubelets counts the pulls that waited for others on their node, and those that ran beside others.
-type kubelets struct{ queued, overlapped int }
 
 // pool is a Pool with its nodes as sets.
 type pool struct {
@@ -134,7 +130,7 @@ type group struct {
 	released, ungated int
 	unschedulable     []*pod
 
-	terminating  int       // how many of the pods on nodes are being deleted
+	terminating  []*pod    // the pods on nodes that are being deleted
 	failing      int       // how many of the pods on nodes have a failed pull
 	pastPulls    int       // the most pods that had pulled everything at once
 	heldSince    time.Time // since when it has held pods, by our own clock

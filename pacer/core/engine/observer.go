@@ -7,6 +7,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
 // observer takes in the events about accounts, nodes, groups and pods. Each of them may begin or end pulls.
@@ -35,7 +36,7 @@ func (o *observer) observeAccount(now time.Time, a Account) {
 	}
 	if limit, _ := known.learner.Limit(now); a.Resumed.After(known.Resumed) && a.Resumed.After(limit.Since) {
 		known.learner.Forget() // not for an older order, which a new leader sees again
-		known.outageSeenAt = time.Time{}
+		known.history = supply.History{}
 	}
 	if known.Generation != 0 && known.Generation != a.Generation && a.Settings.Fixed == nil {
 		known.ledger.Anew()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 )
 
 // Obstacle says why a pod is not evicted. It is empty if the pod may be.
@@ -88,11 +89,14 @@ func (g *Group) ObstacleTo(reason EvictionReason, p *Pod) Obstacle {
 	return ""
 }
 
+// maxEvictions is how many pods one decision evicts for one reason.
+const maxEvictions = 16
+
 // evictionRules says whether a pod may be evicted now. It changes nothing.
 type evictionRules struct {
 	now       time.Time
 	cluster   *cluster
-	abilities Abilities
+	abilities *Abilities // nil: not observed, so that nothing is evicted
 	moves     *moves
 }
 
@@ -125,10 +129,10 @@ func (x evictionRules) untimedObstacleTo(reason EvictionReason, p *pod) Obstacle
 	g := p.group.Get()
 	var rebalancing Rebalancing
 	if reason == EvictToRebalance {
+		if obstacle := x.obstacleToUnpacking(g); obstacle != "" {
+			return obstacle
+		}
 		rebalancing = x.cluster.rebalancingOf(g.revision)
-	}
-	if rebalancing.GaveUp() {
-		return ObstacleNoImprovement
 	}
 	if obstacle := g.ObstacleTo(reason, &Pod{Terminating: p.terminating, Protected: p.protected, Ran: p.ran || p.mayRunUnreported()}); obstacle != "" {
 		return obstacle
@@ -147,6 +151,39 @@ func (x evictionRules) untimedObstacleTo(reason EvictionReason, p *pod) Obstacle
 	return ""
 }
 
+// obstacleToUnpacking returns what keeps every pod of a group that can be placed from being rebalanced, until the next rollout or
+// until a person changes a setting.
+func (x evictionRules) obstacleToUnpacking(g *group) Obstacle {
+	switch {
+	case x.cluster.rebalancingOf(g.revision).GaveUp():
+		return ObstacleNoImprovement
+	case g.Owner.NeverPack:
+		return ObstacleNeverPack
+	case g.Owner.Ordered:
+		return ObstacleStatefulSet
+	case g.Follow == nil || g.Follow.Lasting:
+		return ObstacleProtected
+	case x.abilities != nil && !x.abilities.Evict:
+		return ObstacleNoPermission
+	}
+	return ""
+}
+
+// packingOf describes a group that can be placed.
+func (x evictionRules) packingOf(g *group) placement.Packing {
+	servesElsewhere := x.cluster.servesElsewhere(g.revision)
+	return placement.Packing{
+		Pods:         g.revision.size(),
+		MinNodes:     g.Follow.MinNodes,
+		Forbidden:    g.Owner.NeverPack,
+		Transient:    g.Follow.Transient,
+		PrefersApart: g.Follow.PrefersApart,
+		RollsOut:     g.Lane == LaneNormal && !g.Follow.Transient && servesElsewhere,
+		Lasting:      x.obstacleToUnpacking(g) != "",
+		BlocksOthers: g.Owner.Ordered && !servesElsewhere,
+	}
+}
+
 // mayRunUnreported reports whether a container may run although the pod's status does not show it. The kubelet pulls and starts
 // one container after the other, and writes the status only after the last. Source: SyncPod in pkg/kubelet/kubelet.go of
 // Kubernetes 1.37.
@@ -161,11 +198,6 @@ func (p *pod) mayRunUnreported() bool {
 		}
 	}
 	return false
-}
-
-// isLasting reports whether an obstacle stays until the next rollout, or until a person changes a setting.
-func (o Obstacle) isLasting() bool {
-	return o == ObstacleNeverPack || o == ObstacleNoImprovement
 }
 
 // needsNoReport reports whether an obstacle passes in a moment, or says that Pace is not meant to act on the pod.

@@ -11,7 +11,7 @@ import (
 
 // grantNode releases the next held node that the constraints allow. A node that waits for one egress group does not
 // stop those of another.
-func (p *placement) grantNode(c *candidate) (core.Units, bool) {
+func (p *placer) grantNode(c *candidate) (core.Units, bool) {
 	nodes := c.firstInLine[:min(len(c.firstInLine), 1)]
 	if len(nodes) == 0 {
 		if c.group.prePulls() && !p.mayPrePull(c) {
@@ -36,7 +36,7 @@ func (p *placement) grantNode(c *candidate) (core.Units, bool) {
 
 // mayPrePull reports whether images may go to nodes before pods need them. Each workload first gets one such node,
 // since a release needs that.
-func (p *placement) mayPrePull(c *candidate) bool {
+func (p *placer) mayPrePull(c *candidate) bool {
 	if p.turn.firstNodesOnly && p.onSomeNode(c) {
 		return false
 	}
@@ -44,14 +44,14 @@ func (p *placement) mayPrePull(c *candidate) bool {
 }
 
 // onSomeNode reports whether a node has the images of a candidate or gets them.
-func (p *placement) onSomeNode(c *candidate) bool {
+func (p *placer) onSomeNode(c *candidate) bool {
 	cluster := p.turn.cluster
 	return c.granted > 0 || !cluster.nodesHavingImages(nil, c.group, cluster.uses(c.group), true).IsEmpty()
 }
 
 // leavesEnough reports whether the accounts keep enough for rollouts and scale-ups under way, whose pods are still to
 // be created.
-func (p *placement) leavesEnough(c *candidate) bool {
+func (p *placer) leavesEnough(c *candidate) bool {
 	for _, a := range c.accounts {
 		if !a.unlimited && p.turn.snapshot.free(a, c.group.Class) <= p.unitsToCome(a) {
 			c.hold(core.WaitingForBudget, a.account.ID)
@@ -63,7 +63,7 @@ func (p *placement) leavesEnough(c *candidate) bool {
 
 // unitsToCome returns what these pods may need of an account. It is counted once a turn, when all others had their
 // units.
-func (p *placement) unitsToCome(a *accountState) core.Units {
+func (p *placer) unitsToCome(a *accountState) core.Units {
 	if a.toComeKnown {
 		return a.unitsToCome
 	}
@@ -95,7 +95,7 @@ func (p *placement) unitsToCome(a *accountState) core.Units {
 }
 
 // releaseWarmNodes releases the held nodes that need no pull.
-func (p *placement) releaseWarmNodes(c *candidate) {
+func (p *placer) releaseWarmNodes(c *candidate) {
 	t := p.turn
 	warm := slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool { return len(p.pullsOf(c, held)) > 0 })
 	if t.releasable(c) >= len(warm) {
@@ -104,13 +104,13 @@ func (p *placement) releaseWarmNodes(c *candidate) {
 }
 
 // pullsOf lists the pulls that a held node will begin.
-func (p *placement) pullsOf(c *candidate, held *pod) []Pull {
+func (p *placer) pullsOf(c *candidate, held *pod) []Pull {
 	return p.turn.snapshot.prices.newPulls(c.group, held.node.Get())
 }
 
 // releaseHopelessNodes releases a held node whose units will not come before its hold ends: waiting would only cost
 // time. Such nodes start one at each refill from the beginning, and not all at once when their holds end.
-func (p *placement) releaseHopelessNodes(c *candidate) {
+func (p *placer) releaseHopelessNodes(c *candidate) {
 	t := p.turn
 	if !c.group.Pinned || c.group.Paused {
 		return
@@ -147,14 +147,14 @@ func (p *placement) releaseHopelessNodes(c *candidate) {
 
 // neededAtOnce returns the held nodes that pods wait for, and that lack an image which nobody pulls yet and the registry
 // will not give soon. They should start: the pods there get their own images mostly from other nodes, and would wait with them.
-func (p *placement) neededAtOnce(c *candidate) []*pod {
+func (p *placer) neededAtOnce(c *candidate) []*pod {
 	return slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool {
 		return !p.turn.onNeededNode(held) || !slices.ContainsFunc(p.pullsOf(c, held), func(pull Pull) bool { return p.pullsInVain(c, pull) })
 	})
 }
 
 // pullsInVain reports whether no node pulls an image yet that others would serve, and the account cannot soon pay for it.
-func (p *placement) pullsInVain(c *candidate, pull Pull) bool {
+func (p *placer) pullsInVain(c *candidate, pull Pull) bool {
 	t := p.turn
 	a := t.snapshot.named(pull.Account)
 	if !a.ledger.Shares() || a.account.Paused || a.unlimited {

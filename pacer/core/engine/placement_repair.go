@@ -3,107 +3,69 @@ package engine
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 )
 
 const probeJitter = 0.1 // accounts and clusters differ by so much of the interval, so that they do not all ask at once
 
-// readingWithin is how long a repair waits for a probe result at most. A pull takes longer than that.
-const readingWithin = 2 * time.Second
-
 // repair releases all pods of a candidate, which replace lost ones. During a shortage they go where their image is. If no
 // such node has capacity, a few nodes pull for all: 8 pods then need 2 pulls instead of 8.
-func (p *placement) repair(c *candidate) {
+func (p *placer) repair(c *candidate) {
 	t := p.turn
-	for c.seats != nil && t.releasable(c) > 0 {
-		next := p.repairSeat(c.seats, p.repairTakesNewNode(c))
+	for c.targets != nil && t.releasable(c) > 0 {
+		plan := &c.targets.plan
+		warm := c.targets.chooseWarm(plan.KeepsZonesEven)
+		next := warm
+		if warm == nil || p.repairPulls(c, warm) {
+			next = cmp.Or(c.targets.chooseCold(plan.KeepsZonesEven), warm)
+		}
 		if next == nil {
 			break
 		}
-		if !c.seats.warmNodes.Has(next.node.index) && len(c.seats.warm) > 0 && p.lacksReading(c) {
-			if until := c.group.heldSince.Add(readingWithin); t.now.Before(until) {
-				t.wakeAt(until)
-				c.hold(core.WaitingForReading, c.accounts[0].account.ID)
-				c.awaitsReading = true
-				return
-			}
-			next = cmp.Or(c.seats.safestCached(c.seats.keepsZonesEven()), next) // no answer in time: another node is not worth a pull that may be throttled
+		if warm != nil && next != warm && p.awaitsProbe(c) {
+			return
 		}
-		t.chooseSeat(c, next)
-		if c.seats.warmNodes.Has(next.node.index) && !next.joinCosts {
+		t.aimAt(c, next)
+		if next == warm && !next.JoinCosts {
 			c.nextPulls = nil // the first pod there has paid
 		}
 		t.release(c, 1, core.Repair)
-		c.nextSeat = nil
+		c.next = nil
 	}
 	t.release(c, t.releasable(c), core.Repair)
 }
 
-// lacksReading reports whether a repair should see a new probe result before it goes to a node that pulls: none was asked for
-// since its pods were created, and one is due within readingWithin. An idle account is probed every 5 minutes, and others may
-// have taken the last units since.
-func (p *placement) lacksReading(c *candidate) bool {
-	heldSince := c.group.heldSince
-	return slices.ContainsFunc(c.accounts, func(a *accountState) bool {
-		due := a.ledger.NextProbe(true, probeJitter)
-		switch {
-		case due.IsZero(): // the limit is declared
-			return false
-		case !due.After(p.turn.now):
-			return true
-		}
-		return a.ledger.LastAttempt().Before(heldSince) && due.Before(heldSince.Add(readingWithin))
-	})
-}
-
-// repairTakesNewNode reports whether the next repair should go to a node without pods of its workload. Without the units for
-// that, it goes there only if it would not wait for long, or for a second node while the registry still serves.
-func (p *placement) repairTakesNewNode(c *candidate) bool {
-	s := c.seats
-	if s.missingNodes() <= 0 {
+// repairPulls reports whether the next repair should go to a cold node rather than to the best warm one. It does if the wait is
+// below the price, or for a second node while the registry serves that one pull.
+func (p *placer) repairPulls(c *candidate, warm *placement.Node) bool {
+	plan := &c.targets.plan
+	if plan.Pulls == 0 || placement.Unused(warm) {
 		return false
 	}
-	if p.turn.gain(c) <= c.packing.price(perNode(s.placed+s.toPlace, s.nodesUsed)) {
+	refuses := func(a *accountState) bool {
+		return !a.supply.Serves() || a.ledger.Exhausted(p.turn.now) || p.turn.repairsBlindly(c, a)
+	}
+	if plan.NodesUsed < placement.FewestNodes && !slices.ContainsFunc(c.accounts, refuses) {
 		return true
 	}
-	return !slices.ContainsFunc(c.accounts, (*accountState).isDown) && (p.turn.affordsPull(c) || p.mayPull(c))
+	return p.turn.gain(c) <= c.packing.Price(max(warm.Pods+1, plan.Share))
 }
 
-// mayPull reports whether the registry may serve a pull, going by its last answers alone. Reservations do not count
-// here: they may be more than the registry charges. An answer that is no longer usable does not count either, such as
-// the one that a new leader inherits, or one from before a throttled pull.
-func (p *placement) mayPull(c *candidate) bool {
-	now := p.turn.now
-	return !slices.ContainsFunc(c.accounts, func(a *accountState) bool {
-		books := a.ledger.Books(now, a.demand)
-		return !books.Unlimited && (!a.usable || books.Remaining <= 0 || a.ledger.Refused(now))
-	})
-}
-
-// repairSeat returns the node for a pod that must start now, or nil if none has capacity: one that has the image, else one
-// that pulls it, else one that will. If newNode is set, a node without pods of the workload comes first.
-func (p *placement) repairSeat(s *seats, newNode bool) *seat {
-	var best *seat
-	limit := s.zoneLimit()
-	for i := range s.warm {
-		next := &s.warm[i]
-		if !s.fits(next) || s.podsInZone[next.node.zoneNumber] > limit {
-			continue
-		}
-		if best == nil || s.isSafer(next, best) {
-			best = next
+// awaitsProbe holds repairs for a probe that is due within readingWithin, unless one was sent since they were created. An idle
+// account is probed every 5 minutes, and others may have taken the last units since.
+func (p *placer) awaitsProbe(c *candidate) bool {
+	until := c.group.heldSince.Add(readingWithin)
+	for _, a := range c.accounts {
+		due := a.ledger.NextProbe(true, probeJitter)
+		if !a.unlimited && !due.IsZero() && due.Before(until) && p.turn.now.Before(until) && a.ledger.LastAttempt().Before(c.group.heldSince) {
+			p.turn.wakeAt(until)
+			c.hold(core.WaitingForReading, a.account.ID)
+			c.awaitsReading = true
 		}
 	}
-	// A node that still pulls takes no more than its share of the workload.
-	another := best == nil || (!best.hasImages() && best.pods >= s.maxPerNode)
-	if another || (newNode && (best.pods > 0 || s.snapshot.leaves(best.node))) {
-		if cold := p.turn.cold.best(s); cold != nil {
-			return cold
-		}
-	}
-	return best
+	return c.awaitsReading
 }
 
 // placeSuccessors releases the successors of moved pods to nodes that have their images. They need no pull there, so no
@@ -111,7 +73,7 @@ func (p *placement) repairSeat(s *seats, newNode bool) *seat {
 //
 // Example: 4 of 8 pods run on a, and 4 are throttled on other nodes. All 8 on a serve better than 4 that run and 4 that wait
 // for the window to pass. Rebalancing spreads them later.
-func (p *placement) placeSuccessors(c *candidate) {
+func (p *placer) placeSuccessors(c *candidate) {
 	t := p.turn
 	g := c.group
 	kept := p.moves.successorNodes(t.now, g)
@@ -122,21 +84,20 @@ func (p *placement) placeSuccessors(c *candidate) {
 	if len(kept) == 0 || paused || isStep || !t.cluster.canPlace(g) {
 		return
 	}
-	if c.seats == nil {
-		t.findSeats(c, len(kept))
-		defer func() { c.seats = nil }() // the scheduler chooses for the other pods of the group
+	if c.targets == nil {
+		t.findTargets(c, len(kept))
+		defer func() { c.targets = nil }() // the scheduler chooses for the other pods of the group
 	}
 	if t.rescued == nil {
 		t.rescued = map[*revision]int{}
 	}
 	for _, id := range kept {
-		next := c.seats.safestCached(func(s *seat) bool { return s.node.ID == id })
+		hasImages := (*placement.Node).HasImages
+		next := c.targets.chooseWarm(hasImages, func(n *placement.Node) bool { return c.targets.node(n).ID == id })
 		if next == nil {
 			// A pod that was evicted to pull again was promised no place, so it shares a node only if that is worth the price.
-			keepsZones := c.seats.keepsZonesEven()
-			next = c.seats.cachedSeat(func(s *seat) bool {
-				return keepsZones(s) && (id != "" || c.gainIfSpread >= c.packing.price(s.pods+1))
-			})
+			isWorthIt := func(n *placement.Node) bool { return id != "" || c.gainIfSpread >= c.packing.Price(n.Pods+1) }
+			next = c.targets.chooseWarm(hasImages, c.targets.plan.KeepsZonesEven, isWorthIt)
 		}
 		if !p.releaseTo(c, next) {
 			return

@@ -101,7 +101,7 @@ func TestRepairsDoNotPullOnAnOutdatedReading(t *testing.T) {
 			m.observe(Event{Failed: &PullFailed{Image: "other", Account: hub, At: m.now, Failure: throttled}})
 		}},
 		"the next probe gets no answer in time": {then: func(m *machine) { m.advance(time.Minute) }},
-		"a new reading confirms it":             {then: func(m *machine) { m.probe() }, pulls: 3}, // 8 pods in pairs are a sound spread, and nobody waits for it,
+		"a new reading confirms it":             {then: func(m *machine) { m.probe() }, pulls: 2}, // pairs are a sound spread of 8 pods
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -226,9 +226,6 @@ func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
 		}
 		return
 	}
-	if announced := n.announcedBy(p, seen.Image); announced != nil {
-		t.cluster.kubelets.noteOrder(now, n, announced, seen.Took)
-	}
 	if running != nil && !running.over {
 		running.over = true
 		running.took = seen.Took
@@ -356,11 +353,10 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 	}
 	next := failure{image: f.Image, account: f.Account, failedAt: stamp.Of(f.At), free: f.Free(), throttled: f.Class == feedback.Throttled}
 	next.free = next.free || f.throttlesOtherAccount() // otherwise one tenant's back-off would keep the quota of all reserved
-	next.outage = isOutage(f.Class)
+	next.outage = f.Class.OfRoute()
 	next.movable = next.throttled
-	if a := t.cluster.accounts[f.Account]; a != nil && a.Learn && isOutage(f.Class) && !f.Unproven {
+	if a := t.cluster.accounts[f.Account]; a != nil && a.Learn && f.Class.OfRoute() && !f.Unproven {
 		next.movable = true
-		a.outageSeenAt = quota.Later(a.outageSeenAt, f.At)
 	}
 	switch known := p.failureOf(f.Image); {
 	case known == nil:
@@ -369,6 +365,13 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 		return false
 	default:
 		*known = next
+	}
+	switch a := t.cluster.accounts[f.Account]; {
+	case a == nil || !f.tellsOfAccount():
+	case next.throttled:
+		a.history.Throttled(f.At)
+	case next.outage:
+		a.history.Unanswered(f.At)
 	}
 	if n := p.node.Get(); n != nil {
 		n.endAnnounced(now, p, f.Image)

@@ -134,12 +134,16 @@ func (a *Answer) addReleases(t *turn, g *group) {
 
 // addRest counts the pulls of the pods that wait, and of those whose node the scheduler chooses.
 func (a *Answer) addRest(t *turn, c *candidate, pods int) {
-	follows := c.seats != nil && !c.noSeats
+	follows := c.targets != nil && !c.noTargets
 	if follows {
-		a.Joining += max(0, c.stillHeld-c.seats.goal.newPulls)
-		if together := c.seats.fullest(); c.packing.concentrates(together) {
+		a.Joining += max(0, c.stillHeld-c.targets.plan.Pulls)
+		together := c.targets.plan.Share
+		for _, n := range c.targets.plan.Warm {
+			together = max(together, n.Pods)
+		}
+		if c.packing.Concentrates(together) {
 			a.Together = together
-			a.Lasting = c.packing.lasting
+			a.Lasting = c.packing.Lasting
 		}
 	}
 	for _, charge := range t.snapshot.prices.appendCharges(nil, c.group, &t.unbound.pending) {
@@ -147,7 +151,7 @@ func (a *Answer) addRest(t *turn, c *candidate, pods int) {
 		charge.ask.Price = 1 // this counts pulls, not units
 		p.Alone = int(charge.ask.UpTo(pods))
 		rest := int(c.need(&charge, c.stillHeld))
-		p.Most += int(charge.ask.UpTo(a.Now-c.seated)) + rest
+		p.Most += int(charge.ask.UpTo(a.Now-c.placed)) + rest
 		if follows {
 			p.Least += rest
 		}

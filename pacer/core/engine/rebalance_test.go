@@ -132,58 +132,32 @@ func TestProtectedPodsAreNotMoved(t *testing.T) {
 	}
 }
 
-// Pods that a drain restarted spread at once. Those that came for a node that is gone stay for a day, unless their node has
-// more than half.
-func TestOnlyPodsOfGoneNodesRest(t *testing.T) {
-	t.Parallel()
-	for name, tc := range map[string]struct {
-		gone    bool
-		onFirst int
-		after   time.Duration
-		moves   bool
-	}{
-		"drained":                 {false, 4, time.Minute, true},
-		"gone":                    {true, 4, 23 * time.Hour, false},
-		"gone, a day later":       {true, 4, 24 * time.Hour, true},
-		"gone, and five of eight": {true, 5, time.Minute, true},
-	} {
-		m := crowded(100, 100, tc.onFirst, func(int, *Pod) {})
-		repairs := m.engine.cluster.groups["web"].Group
-		repairs.Lane = LaneRepair
-		m.observe(Event{Group: &repairs})
-		m.observe(Event{Node: &Node{ID: "n2", Images: []core.Image{"web"}}})
-		if tc.gone {
-			m.observe(Event{NodeGone: "n5"})
-		}
-		m.advance(tc.after)
-		_, got := m.engine.Rebalance(m.now)
-		if len(got) != 1 || (got[0].Move != "") != tc.moves || got[0].RestsUntil.IsZero() != tc.moves {
-			t.Errorf("%s: %+v, want a pod to move: %t, else until when it rests", name, got, tc.moves)
-		}
-	}
-}
-
-// Forty workloads could move a pod, and no eviction succeeds. Each gets its turn all the same.
+// Forty workloads could move a pod, and every eviction is rejected. Each gets its turn while the others back off.
 func TestCrowdedWorkloadsTakeTurns(t *testing.T) {
 	t.Parallel()
 	m := followed(100, 100, 2, 30)
 	m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"web"}}})
+	m.observe(Event{Abilities: &Abilities{Evict: true, Gate: true}})
 	for i := range 40 {
-		g := m.rebalanced(fmt.Sprint("w", i))
+		g := m.engine.cluster.groups[m.rebalanced(fmt.Sprint("w", i))].Group
+		g.Mode = Enforce
+		g.Owner = Owner{Replaces: true, Gated: true, Settled: true}
+		m.observe(Event{Group: &g})
 		for k := range 2 {
-			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint(g, "-", k)), Group: g, Phase: PodPulled, Node: "n0", Placed: true}})
+			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint(g.ID, "-", k)), Group: g.ID, Phase: PodPulled, Node: "n0", Placed: true}})
 		}
 	}
-	moved := map[string]bool{}
-	for range 40 {
+	moved := map[core.PodID]bool{}
+	for range 8 {
 		m.advance(MovesEvery)
-		_, got := m.engine.Rebalance(m.now)
-		got = slices.DeleteFunc(got, func(c Crowded) bool { return c.Move == "" })
-		if len(got) != maxMoves {
-			t.Fatalf("%d pods move at once, want %d", len(got), maxMoves)
+		evictions := m.decide().Evictions
+		if len(evictions) > maxEvictions {
+			t.Fatalf("%d pods move at once, want at most %d", len(evictions), maxEvictions)
 		}
-		for _, c := range got {
-			moved[c.Workload] = true
+		for _, e := range evictions {
+			moved[e.Pod] = true
+			m.observe(Event{Evicting: &e})
+			m.observe(Event{NotEvicted: &NotEvicted{Pod: e.Pod, Rejected: true}})
 		}
 	}
 	if len(moved) != 40 {

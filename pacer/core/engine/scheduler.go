@@ -14,7 +14,7 @@ import (
 type scheduler struct {
 	turn        *turn
 	constraints constraints
-	placement   placement
+	placer      placer
 }
 
 // schedule releases what may start. ahead is what others wait for and get first.
@@ -25,7 +25,7 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 	s.queue(ahead)
 
 	// 2. Find out which pods follow their image. That lowers the demand.
-	t.planSeats()
+	t.planPlacement()
 	for _, c := range t.candidates {
 		c.wave = t.waveOf(c)
 	}
@@ -68,9 +68,9 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 	// 7. Pods and nodes that would wait for nothing start too.
 	t.askForNodes()
 	for _, c := range t.candidates {
-		s.placement.releaseHopelessNodes(c)
+		s.placer.releaseHopelessNodes(c)
 	}
-	s.placement.preferWarm()
+	s.placer.preferWarm()
 }
 
 // queue collects the candidates. From the sum of their costs a ledger sees whether everything fits into its current window.
@@ -84,6 +84,7 @@ func (s *scheduler) queue(ahead map[core.AccountID]core.Units) {
 		a := &t.snapshot.accounts[i]
 		a.unitsAhead = ahead[a.account.ID]
 		a.demand = quota.Demand{Rollback: a.account.RollbackNeed, Held: a.unitsAhead}
+		a.ofPods.Units = a.unitsAhead
 		if rollbacks != nil {
 			a.demand.Rollback += rollbacks[i]
 		}
@@ -101,7 +102,7 @@ func (s *scheduler) queue(ahead map[core.AccountID]core.Units) {
 	for i := range t.backlog {
 		b := &t.backlog[i]
 		units := b.need(len(b.group.held.pods) + b.group.podsToCome())
-		b.account.backlog += units
+		b.account.ofPods.Units += units
 		b.account.demand.Held += units
 	}
 	for i := range t.snapshot.accounts {
@@ -125,11 +126,11 @@ func (s *scheduler) releaseUnheld(c *candidate) {
 			t.releaseThese(c, pods, core.Override)
 		}
 	}
-	s.placement.placeSuccessors(c)
+	s.placer.placeSuccessors(c)
 	switch {
 	case g.Lane == LaneRepair:
-		s.placement.repair(c)
-	case g.Lane == LaneRollback && !s.placement.rollbackFollows(c):
+		s.placer.repair(c)
+	case g.Lane == LaneRollback && !s.placer.rollbackFollows(c):
 		t.release(c, t.releasable(c), core.Rollback)
 	}
 	if g.Paused {
@@ -137,11 +138,11 @@ func (s *scheduler) releaseUnheld(c *candidate) {
 	}
 	if g.Pinned {
 		if reason, _ := t.stoppedBy(c); reason == "" {
-			s.placement.releaseWarmNodes(c)
+			s.placer.releaseWarmNodes(c)
 		}
 		return
 	}
-	if c.seats != nil && (c.allPullsFree() || len(c.throttledNodes) > 0) {
+	if c.targets != nil && (c.allPullsFree() || len(c.throttledNodes) > 0) {
 		return // anywhere else its HEAD would be throttled, or it would join a pull that is; see followsImage
 	}
 	n := t.releasable(c)
@@ -251,7 +252,7 @@ func (s *scheduler) grant(c *candidate) (core.Units, bool) {
 	t := s.turn
 	v := s.constraints.allow(Request{turn: t, candidate: c})
 	if v.Pods <= 0 {
-		if v.Reason == core.BreakerOpen && s.placement.grantWarmSeat(c) {
+		if v.Reason == core.BreakerOpen && s.placer.placeWithoutPull(c) {
 			return 0, true
 		}
 		c.hold(v.Reason, cmp.Or(v.Account, c.blockedOn))
@@ -261,11 +262,11 @@ func (s *scheduler) grant(c *candidate) (core.Units, bool) {
 	t.updateRoom(c)
 	switch {
 	case c.group.Pinned:
-		return s.placement.grantNode(c)
+		return s.placer.grantNode(c)
 	case c.group.Whole:
 		return s.constraints.release(t, c, t.releasable(c))
-	case c.seats != nil && !c.noSeats:
-		return s.placement.grantSeat(c)
+	case c.targets != nil && !c.noTargets:
+		return s.placer.place(c)
 	}
 	return s.constraints.releaseAnywhere(t, c)
 }

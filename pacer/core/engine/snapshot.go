@@ -9,6 +9,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
@@ -45,11 +46,9 @@ type accountState struct {
 	// ledger and breaker are copies, brought up to now.
 	ledger  quota.Ledger
 	breaker feedback.Breaker
+	supply  supply.Estimate
 
-	returns      quota.Outlook // when units come back; see waitForUnits
-	returnsKnown bool
-	seriesSince  stamp.Time // cache; see continuesSeries
-	pullsUngated int        // the pulls that pods may begin which were on their way to a node before the turn
+	seriesSince stamp.Time // cache; see continuesSeries
 
 	unlimited   bool       // nothing is held for it
 	opened      bool       // its limit cannot be read any more: pods start one by one
@@ -73,15 +72,12 @@ type accountState struct {
 
 	// A turn finds these before it releases anything.
 	demand      quota.Demand
-	pullsWanted int         // how many pulls demand.Held pays for
-	forPrePulls need        // the part of both that pre-pulls ask for, which pods need not wait for
-	backlog     core.Units  // the part of demand.Held that is in the backlog
-	awaited     bool        // something waits for it
-	short       bool        // it will not soon have the units for all that is held
-	guessed     bool        // the demand includes pulls whose price is a guess
-	foreseen    core.Units  // what pods will cost that have to leave their nodes soon; see foresee
-	freeAtStart core.Units  // what the most urgent class may spend
-	allowances  []allowance // what each class may spend, as far as it was asked
+	ofPods      supply.Demand // the part of it that is not for pre-pulls, which pods need not wait for
+	awaited     bool          // something waits for it
+	short       bool          // it will not soon have the units for all that is held
+	guessed     bool          // the demand includes pulls whose price is a guess
+	freeAtStart core.Units    // what the most urgent class may spend
+	allowances  []allowance   // what each class may spend, as far as it was asked
 
 	// These change as the turn releases pods.
 	used          core.Units    // what the turn gave away
@@ -145,15 +141,27 @@ func (s *snapshot) take(c *cluster, b *breakers, now time.Time, unbound *estimat
 	}
 }
 
-// need is what pods ask of an account.
-type need struct {
-	units core.Units
-	pulls int
+// soonEnough is how long pods wait at most for units in place of another way to start.
+const soonEnough = time.Minute
+
+// waitOf returns how long pods of a group would wait behind a demand. A measured limit may apply to one namespace only.
+func (a *accountState) waitOf(g *group, d supply.Demand) time.Duration {
+	if a.supply.State == supply.Congested && !limitApplies(a.learned, g) {
+		return 0
+	}
+	return a.supply.Wait(d)
 }
 
-// demandOfPods returns what held pods and nodes ask of an account.
-func (a *accountState) demandOfPods() need {
-	return need{units: a.demand.Held - a.forPrePulls.units, pulls: a.pullsWanted - a.forPrePulls.pulls}
+// isBusy reports whether something waited for an account in the last decision, or its circuit breaker is open. After a 429 a
+// copy may be the pull that the breaker tries, since nobody else may want one.
+func isBusy(a *account) bool {
+	triesAgain := a.breaker.State == feedback.Trying && a.breaker.Cause.Class == feedback.Throttled
+	return a.Paused || a.awaited || (!a.breaker.Closed() && !triesAgain)
+}
+
+// comeWithin reports whether an account gets that many more units within some time.
+func (s *snapshot) comeWithin(a *accountState, units core.Units, wait time.Duration) bool {
+	return !a.ledger.Expected(s.now, units).To.After(s.now.Add(wait))
 }
 
 func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
@@ -169,7 +177,6 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 		trialServedAt: s.cluster.trialServedAt(a),
 		allowances:    state.allowances[:0],
 		pullsToStart:  unbound.pulls,
-		pullsUngated:  unbound.pulls,
 		pullsRunning:  -1,
 	}
 	state.hasFreePulls = a.ledger.HasFreePulls() || len(s.cluster.images.exemptions) > 0
@@ -180,7 +187,6 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 			Strain: feedback.StrainSlow, Since: s.now, Last: s.now, OnlyFor: state.stall.OnlyFor, Busy: state.stall.Took, BytesPerSecond: state.stall.BytesPerSecond,
 		}
 	}
-	s.boundsPulls = s.boundsPulls || a.MaxInFlight > 0 || (state.learned != nil && state.learned.InFlight > 0)
 	if a.ledger.Shares() {
 		state.fromPeers, state.peersProven = a.ledger.Sharing()
 		state.fromPeers += unbound.fromPeers
@@ -194,6 +200,12 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 	if state.usable && state.ledger.Limit() > 0 {
 		state.ceiling = state.ledger.Ceiling()
 	}
+	state.supply = supply.New(supply.Evidence{
+		Now: s.now, History: &a.history, Ledger: &state.ledger, Breaker: &state.breaker, Learner: &a.learner, Learned: state.learned,
+		Stalled: state.stalled, DetectsOutages: a.Learn, MaxInFlight: a.MaxInFlight,
+		Queued: unbound.pulls + len(a.pulls), PullingNodes: a.pullingNodes, ManyPulls: s.cluster.manyPulls(),
+	})
+	s.boundsPulls = s.boundsPulls || state.supply.MaxInFlight > 0
 }
 
 func (s *snapshot) takeRevision(r *revision) {

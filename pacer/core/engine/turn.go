@@ -7,6 +7,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -29,11 +30,10 @@ type turn struct {
 	rescued        map[*revision]int  // how many successors of moved pods this turn placed
 	firstPulls     map[core.Image]*firstPulls
 	neededNodes    bitset.Set // the nodes of pools where pods find no capacity
-	cold           coldList
-	firstNodesOnly bool // each workload gets the nodes that it needs now, before any spreads over more
+	firstNodesOnly bool       // each workload gets the nodes that it needs now, before any spreads over more
 
 	evictedFrom []string // the workload of each eviction in the decision
-	cannotEvict bool     // the controller lacks the permission
+	rules       evictionRules
 
 	decision Decision
 	moreAt   time.Time // when more pods may be released without an event; zero: not known
@@ -55,7 +55,6 @@ func (t *turn) begin(c *cluster, b *breakers, now time.Time) {
 		candidates: t.candidates[:0],
 		ordered:    t.ordered[:0],
 		backlog:    t.backlog[:0],
-		cold:       coldList{nodes: t.cold.nodes, seen: t.cold.seen},
 	}
 	t.unbound.update(c, now)
 	t.snapshot.take(c, b, now, &t.unbound)
@@ -71,15 +70,15 @@ func (t *turn) addCandidate(g *group) *candidate {
 	c := t.candidates[index]
 	released, ungated := t.cluster.unbound(g, t.now)
 	*c = candidate{
-		group:       g,
-		index:       index,
-		charges:     t.snapshot.prices.appendCharges(c.charges[:0], g, &t.unbound.pending),
-		unboundPods: released + ungated - g.inboundPods(),
-		stillHeld:   len(g.held.pods),
-		accounts:    c.accounts[:0],
-		releases:    c.releases[:0],
-		costs:       c.costs[:0],
-		seatMemory:  c.seatMemory,
+		group:        g,
+		index:        index,
+		charges:      t.snapshot.prices.appendCharges(c.charges[:0], g, &t.unbound.pending),
+		unboundPods:  released + ungated - g.inboundPods(),
+		stillHeld:    len(g.held.pods),
+		accounts:     c.accounts[:0],
+		releases:     c.releases[:0],
+		costs:        c.costs[:0],
+		targetMemory: c.targetMemory,
 	}
 	for i := range c.charges {
 		a := t.snapshot.of(c.charges[i].account)
@@ -108,15 +107,18 @@ func (t *turn) candidateOf(id core.GroupID) *candidate {
 	return t.candidates[i]
 }
 
-// findSeats gives a candidate its seats for that many pods.
-func (t *turn) findSeats(c *candidate, pods int) {
-	if c.seatMemory == nil {
-		c.seatMemory = &seats{}
+// findTargets gives a candidate its targets for that many pods.
+func (t *turn) findTargets(c *candidate, pods int) {
+	if c.targetMemory == nil {
+		c.targetMemory = &targets{}
 	}
-	c.seats = c.seatMemory
-	c.packing = t.cluster.packingOf(c.group, t.cannotEvict)
-	c.seats.find(&t.snapshot, c.group, pods, c.throttledNodes)
-	t.cold.owner = nil
+	c.targets = c.targetMemory
+	c.packing = t.rules.packingOf(c.group)
+	throttled := c.throttledNodes
+	if len(throttled) > 0 && t.cluster.coversPool(c.group, throttled) {
+		throttled = nil // the plan is for when the quota is back
+	}
+	c.targets.find(&t.snapshot, c.group, pods, throttled)
 }
 
 // releasable returns how many pods may be released at all. Pods with another owner's gate may not, and none may right after
@@ -138,11 +140,9 @@ func (t *turn) addDemand(c *candidate, times core.Units) {
 		a := t.snapshot.of(charge.account)
 		units := times * c.need(charge, c.podsWanted())
 		a.demand.Held += units
-		pulls := int(units / max(charge.ask.Price, 1))
-		a.pullsWanted += pulls
-		if c.group.prePulls() {
-			a.forPrePulls.units += units
-			a.forPrePulls.pulls += pulls
+		if !c.group.prePulls() {
+			a.ofPods.Units += units
+			a.ofPods.Pulls += int(units / max(charge.ask.Price, 1))
 		}
 	}
 }
@@ -208,12 +208,14 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 	c.granted += n
 	c.stillHeld -= n
 	switch {
-	case c.nextSeat != nil:
-		c.nextSeat.release = index
-		c.seated++
-		t.cold.noteTaken(c.seats, c.nextSeat.node)
-		c.seats.take(c.nextSeat)
-		r.Lasting = r.Lasting || (c.packing.lasting && c.packing.concentrates(c.nextSeat.pods))
+	case c.next != nil:
+		if c.releaseTo == nil {
+			c.releaseTo = map[int]int{}
+		}
+		c.releaseTo[c.next.Index] = index
+		c.placed++
+		c.targets.take(c.next)
+		r.Lasting = r.Lasting || (c.packing.Lasting && c.packing.Concentrates(c.next.Pods))
 	case c.group.Pinned:
 		r.Pods = append(r.Pods, ids(c.heldNodes.next)...)
 		c.heldNodes.removeNext()
@@ -243,11 +245,11 @@ func (t *turn) chooseNodes(c *candidate, nodes []*pod) {
 	}
 }
 
-// chooseSeat sets the node that the next pod goes to, and what it pulls there.
-func (t *turn) chooseSeat(c *candidate, seat *seat) {
-	c.nextSeat = seat
-	c.nextPulls = t.snapshot.prices.newPulls(c.group, seat.node)
-	seat.joinCosts = t.snapshot.prices.joinCosts(c.group, seat.node)
+// aimAt sets the node that the next pod goes to, and what it pulls there.
+func (t *turn) aimAt(c *candidate, to *placement.Node) {
+	c.next = to
+	c.nextPulls = t.snapshot.prices.newPulls(c.group, c.targets.node(to))
+	to.JoinCosts = t.snapshot.prices.joinCosts(c.group, c.targets.node(to))
 }
 
 // releaseIndex returns the index of the Release that the next pods of a candidate belong to, and adds one if needed.
@@ -260,7 +262,7 @@ func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 	}
 	sameNaming := func(r *Release) bool { return (len(r.Pods) > 0) == named }
 	next := Release{Group: c.group.ID, Reason: reason, Nodes: c.wave.nodes}
-	if c.nextSeat == nil {
+	if c.next == nil {
 		for _, i := range c.releases {
 			r := &t.decision.Releases[i]
 			if r.Reason == reason && r.Node == "" && (c.group.Pinned || sameNaming(r)) {
@@ -269,9 +271,9 @@ func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 		}
 		return t.addRelease(c, next)
 	}
-	next.Node = c.nextSeat.node.ID
+	next.Node = c.targets.node(c.next).ID
 	next.Only = c.nominatesNext()
-	if i := c.nextSeat.release; i >= 0 && sameNaming(&t.decision.Releases[i]) && t.decision.Releases[i].Only == next.Only {
+	if i, known := c.releaseTo[c.next.Index]; known && sameNaming(&t.decision.Releases[i]) && t.decision.Releases[i].Only == next.Only {
 		return i
 	}
 	switch c.group.Lane {

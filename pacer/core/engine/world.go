@@ -77,7 +77,6 @@ func (e *Engine) Replace(now time.Time, w World) {
 	}
 	e.bookEstimate(now)
 	c.findTrials(now)
-	e.observer.moves.assume(c, now)
 	for _, a := range c.accountList {
 		a.ledger.Reopened(now)
 		a.ledger.Distrust(now)
@@ -171,6 +170,7 @@ func (e *Engine) Fork(now time.Time, w World) *Engine {
 			Account:      a.Account,
 			ledger:       a.ledger.Fork(),
 			breaker:      a.breaker,
+			history:      a.history,
 			trial:        a.trial,
 			learner:      a.learner.Clone(),
 			lastDrip:     a.lastDrip,

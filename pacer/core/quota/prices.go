@@ -32,11 +32,8 @@ func (l *Ledger) PerSharedPull(host string, manifests int) core.Units {
 }
 
 // Shares reports whether only the first pull of an image is expected to cost something: nodes serve each other, or
-// there is a declared mirror. Where the limit is read, probe results tell what a mirror answers, so a declared one does
-// not count.
-func (l *Ledger) Shares() bool {
-	return l.settings.Peers || (l.settings.Mirrored && l.neverProbedAgain())
-}
+// there is a declared mirror. Probe results and throttled pulls correct that.
+func (l *Ledger) Shares() bool { return l.settings.Peers || l.settings.Mirrored }
 
 // neverProbedAgain reports whether no probe result will tell what pulls are charged: the limit is declared, or probing
 // has stopped because HEADs are charged.

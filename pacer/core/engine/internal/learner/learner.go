@@ -63,18 +63,14 @@ type Learner struct {
 	exceededAt time.Time // when a pull last failed that the bound had allowed
 	loweredAt  time.Time // when the interval last grew
 	notBefore  time.Time // when the next pull may begin
-	// refusedSince is when the first pull failed after the last one that was served.
-	refusedSince time.Time
 
 	served []time.Time   // when pulls ended within the last minute, the oldest first
 	recent time.Duration // a moving mean of how long they took
 
-	failed   []time.Time // when pulls failed with 5xx or a timeout within the last minute, the oldest first
-	refusals refusals
-	slow     slowness
+	slow slowness
 }
 
-// Failure is a pull whose first attempt failed.
+// Failure is a pull whose first attempt failed, and not at random.
 type Failure struct {
 	Node       core.NodeID
 	BeganAt    time.Time
@@ -106,9 +102,6 @@ func (l *Learner) Limit(now time.Time) (feedback.LearnedLimit, bool) {
 // StrainedAt returns when pulls last failed or stalled, even if the limit has been forgotten since.
 func (l *Learner) StrainedAt() time.Time { return l.limit.Last }
 
-// WasOnlyDown reports whether the last trouble was an outage, in which the registry showed no limit.
-func (l *Learner) WasOnlyDown() bool { return l.limit.Strain == feedback.StrainRecovering }
-
 // NotBefore returns when the next pull may begin.
 func (l *Learner) NotBefore() time.Time { return l.notBefore }
 
@@ -122,20 +115,12 @@ func (l *Learner) Released(now time.Time) {
 // Failed takes in a failure. Those of one node teach nothing: the node may be at fault.
 func (l *Learner) Failed(f Failure) {
 	now := f.FailedAt
-	if f.Throttled {
-		l.refusals.refused(now)
-	} else {
-		l.failed = append(within(l.failed, now, time.Minute), now)
-	}
-	if l.refusedSince.IsZero() || now.Sub(quota.Later(l.limit.Last, l.refusedSince)) > evidenceWithin {
-		l.refusedSince = now
-	}
 	strain := l.strainOf(f)
 	limit, known := l.Limit(now)
 	if !known || l.bound == 0 || (limit.Strain == feedback.StrainRecovering && strain != limit.Strain) {
 		first := l.suspect
 		l.suspect = f
-		if first.Node == f.Node || now.Sub(first.FailedAt) >= evidenceWithin || (!f.Throttled && l.FailsAtRandom(now, f.Beside)) {
+		if first.Node == f.Node || now.Sub(first.FailedAt) >= evidenceWithin {
 			return
 		}
 		l.begin(now, strain, firstBound)
@@ -178,17 +163,12 @@ func (l *Learner) showsRate(f Failure) bool {
 	return f.Throttled && (l.isRate() || alone)
 }
 
-// rateInterval returns the time between two pulls that a rate allows, or 0 if none is known. The best minute includes a burst, so
-// it tells too short a time. A series of 429s tells too long a time if pulls paused in it, so it counts for at most twice as much.
-//
-// Example: a registry serves 7 pulls at once and then one every 3 s. Its best minute has 27 pulls, or one every 2.2 s. Between two
-// 429s that are 15 s apart it serves 5.
+// rateInterval returns the time between two pulls that a rate allows, or 0 if none is known.
 func (l *Learner) rateInterval() time.Duration {
 	if !l.isRate() || l.limit.ServedPerMinute < fewestForRate {
 		return 0
 	}
-	best := l.PerPull()
-	return min(max(l.refusals.perPull, best), 2*best)
+	return l.PerPull()
 }
 
 // ProbeThrottled delays the next pull by the time that a probe was told to wait. That counts only if a pull was throttled just
@@ -204,22 +184,10 @@ func (l *Learner) strainOf(f Failure) feedback.Strain {
 	switch {
 	case f.Throttled:
 		return feedback.StrainThrottled
-	case len(l.served) == 0 || !l.served[len(l.served)-1].After(f.BeganAt):
-	case l.limit.Strain == feedback.StrainOverloaded || len(l.failed)+f.Beside >= fewestOfMany:
-		return feedback.StrainOverloaded // it served another pull meanwhile, and had many to serve
+	case len(l.served) > 0 && l.served[len(l.served)-1].After(f.BeganAt):
+		return feedback.StrainOverloaded // it served another pull meanwhile
 	}
 	return feedback.StrainRecovering
-}
-
-// FailsAtRandom reports whether at most half of the last minute's pulls have failed with 5xx or a timeout. Such failures may
-// come at any load, and the kubelet's next attempt gets through. inFlight is how many pulls run and have not failed.
-func (l *Learner) FailsAtRandom(now time.Time, inFlight int) bool {
-	return len(within(l.failed, now, time.Minute)) <= l.servedWithin(now, time.Minute)+inFlight
-}
-
-// StillServes reports whether the registry has served pulls in the last minute, and at least as many as have failed.
-func (l *Learner) StillServes(now time.Time) bool {
-	return l.servedWithin(now, time.Minute) > 0 && l.FailsAtRandom(now, 0)
 }
 
 func (l *Learner) begin(now time.Time, strain feedback.Strain, bound float64) {
@@ -273,7 +241,6 @@ func (l *Learner) Forget() { *l = Learner{} }
 func (l *Learner) Clone() Learner {
 	clone := *l
 	clone.served = slices.Clone(l.served)
-	clone.failed = slices.Clone(l.failed)
 	clone.slow = l.slow.clone()
 	return clone
 }

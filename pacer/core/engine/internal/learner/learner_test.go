@@ -148,20 +148,6 @@ func TestAnOutageIsForgottenSoonAndALimitAfterAWeek(t *testing.T) {
 	}
 }
 
-// 10 of 100 pulls in flight fail.
-func TestAFewFailuresAmongManyPullsAreNoOverload(t *testing.T) {
-	t.Parallel()
-	for failing, want := range map[int]bool{10: false, 60: true} {
-		l := &Learner{}
-		for i := range failing {
-			l.Failed(Failure{Node: core.NodeID(fmt.Sprint(i)), BeganAt: at(0), FailedAt: at(1), Beside: 99 - i})
-		}
-		if limit, known := l.Limit(at(1)); known != want {
-			t.Errorf("%d of 100 pulls fail: learned %+v, want a limit: %t", failing, limit, want)
-		}
-	}
-}
-
 func TestAForgedLimitCannotStopPulls(t *testing.T) {
 	t.Parallel()
 	l := &Learner{}

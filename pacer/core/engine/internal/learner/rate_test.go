@@ -34,29 +34,6 @@ func TestAPullThatIsRefusedAloneShowsARate(t *testing.T) {
 	}
 }
 
-// A burst of 25 pulls is served, and then 5 until the next 429. So the best minute tells 2 s a pull.
-func TestARateIsMeasuredBetweenRefusals(t *testing.T) {
-	t.Parallel()
-	for pause, want := range map[int]time.Duration{
-		5:  2 * time.Second,
-		15: 3 * time.Second,
-		30: 4 * time.Second, // not 6 s
-		45: 2 * time.Second, // another series
-	} {
-		l := &Learner{}
-		serve(l, 0, 25)
-		throttle(l, 1, 1)
-		throttle(l, 1, 2)
-		for range 5 {
-			l.Served(at(2), Pull{Took: time.Second}, false)
-		}
-		throttle(l, 1+pause, 1)
-		if got := limitAt(t, l, 1+pause).Interval; got != want {
-			t.Errorf("429s %d s apart: pulls are %v apart, want %v", pause, got, want)
-		}
-	}
-}
-
 // All pulls that are in flight when a burst ends are refused. A rate that is gone must not keep the bound low, though.
 func TestTheBoundRisesSlowlySoonAfterARateWasExceeded(t *testing.T) {
 	t.Parallel()

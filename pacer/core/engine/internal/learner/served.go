@@ -9,8 +9,6 @@ import (
 // Served takes in a pull that ended. boundInUse says that more pulls were wanted than the bound allowed.
 func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 	l.served = append(within(l.served, now, time.Minute), now)
-	l.refusedSince = time.Time{}
-	l.refusals.served++
 	if p.Took > 0 {
 		l.recent += (p.Took - l.recent) / 4
 	}
@@ -28,8 +26,6 @@ func (l *Learner) Served(now time.Time, p Pull, boundInUse bool) {
 		l.bound++ // doubles in each round
 	case l.limit.Strain == feedback.StrainSlow && p.Took > 2*l.limit.Calm:
 		l.bound = max(leastSlowBound, l.bound-growth)
-	case l.limit.Strain != feedback.StrainSlow && l.bound < l.provenBound():
-		l.bound++ // a window has opened again
 	case p.Retried:
 	case l.limit.Strain != feedback.StrainSlow && now.Sub(l.limit.Last) >= doubtedAfter:
 		l.bound++
@@ -62,20 +58,4 @@ func (l *Learner) shorterInterval(now time.Time) time.Duration {
 		return 0
 	}
 	return interval
-}
-
-// provenBound returns a bound that the registry has surely served: nine tenths of the pulls that were in flight on average
-// during its best minute.
-//
-// Example: 600 pulls were served in a minute, and one takes 3 s. 30 were in flight, so 27 are safe.
-func (l *Learner) provenBound() float64 {
-	return 0.9 * float64(l.limit.ServedPerMinute) * l.recent.Minutes()
-}
-
-// RefusesFor returns for how long pulls have failed while none was served.
-func (l *Learner) RefusesFor(now time.Time) time.Duration {
-	if l.refusedSince.IsZero() {
-		return 0
-	}
-	return now.Sub(l.refusedSince)
 }

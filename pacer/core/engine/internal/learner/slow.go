@@ -131,8 +131,11 @@ func (l *Learner) Transferred(now time.Time, t Transfer, many int) {
 	case t.Load >= many && t.rate()/float64(max(t.OnNode, 1)) >= fastFrom:
 		l.slow.fastAt = now
 		l.slow.starved = nil
-		if isSlow {
+		// A node may have had most layers of any other image, so its speed refutes no comparison.
+		if isSlow && (l.bound == 0 || compared) {
 			l.expiresAt = time.Time{}
+		} else if isSlow {
+			l.bound++
 		}
 	case isSlow && compared && 2*t.Load <= busy.Load && 2*t.Took <= busy.Took:
 		l.confirmSlow(now, busy, t)

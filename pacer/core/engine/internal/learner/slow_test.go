@@ -120,3 +120,21 @@ func TestAStoredMarkWithoutARateExpiresInMinutes(t *testing.T) {
 		}
 	}
 }
+
+// Kubelets report the size of the whole image, so one whose layers were mostly on the node looks fast.
+func TestOnlyTheMeasuredImageRefutesAConfirmedFinding(t *testing.T) {
+	t.Parallel()
+	l := &Learner{}
+	burst(l, func(*Transfer) {})
+	l.Transferred(at(400), transfer(30, 10, 3), many)
+	other := transfer(30, 4, 200)
+	other.Image = "mostly-cached"
+	l.Transferred(at(500), other, many)
+	if _, known := l.Limit(at(500)); !known {
+		t.Error("a fast pull of another image erased the limit")
+	}
+	l.Transferred(at(600), transfer(30, 4, 200), many)
+	if limit, known := l.Limit(at(600)); known {
+		t.Errorf("the limit is %+v after the same image was fast under load, want none", limit)
+	}
+}

@@ -4,21 +4,22 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
+	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
-// planSeats finds out which pods follow their image, and on how many nodes each of these workloads is to run. Then we know
+// planPlacement finds out which pods follow their image, and on how many nodes each of these workloads is to run. Then we know
 // how many pulls they need, which is less than what they might need on any node.
-func (t *turn) planSeats() {
+func (t *turn) planPlacement() {
 	for i := range t.snapshot.accounts {
 		a := &t.snapshot.accounts[i]
 		a.freeAtStart = a.ledger.Available(t.now, core.ClassNodeCritical, a.demand)
-		a.short = t.snapshot.isShort(a, a.demand.Held)
+		a.short = !a.unlimited && (!a.usable || a.supply.Wait(supply.Demand{Units: a.demand.Held}) > soonEnough)
 	}
-	t.foresee()
 	for _, c := range t.candidates {
 		c.gainIfSpread = t.gain(c)
 		for _, charge := range c.charges {
-			if charge.ask.Pulls() && t.isGuess(charge) {
+			if charge.ask.Pulls() && charge.ask.Price > 1 && !t.snapshot.prices.isSure(charge.ask.Image, charge.account) {
 				t.snapshot.of(charge.account).guessed = true
 			}
 		}
@@ -30,11 +31,10 @@ func (t *turn) planSeats() {
 			continue
 		}
 		t.addDemand(c, -1)
-		t.findSeats(c, c.podsWanted())
-		t.planFewestNodes(c)
+		t.findTargets(c, c.podsWanted())
 		t.addDemand(c, 1)
 		following = append(following, c)
-		if c.seats.nodesWithRoom.nodes == 0 {
+		if c.targets.withRoom.nodes == 0 {
 			t.neededNodes.AddAll(t.cluster.poolNodes(c.group.Pool))
 		}
 	}
@@ -43,54 +43,6 @@ func (t *turn) planSeats() {
 		if len(g.unschedulable) > 0 {
 			t.neededNodes.AddAll(t.cluster.poolNodes(g.Pool))
 			t.moreAt = t.now // such pods are parked after a while, without an event
-		}
-	}
-}
-
-// planFewestNodes aims for the fewest nodes that a workload gets however short its accounts are.
-func (t *turn) planFewestNodes(c *candidate) {
-	s := c.seats
-	nodes := min(s.nodesByPolicy(), fewestNodes)
-	if c.group.Owner.NeverPack {
-		nodes = s.mostNodes()
-	}
-	s.aimFor(nodes)
-	// An autoscaler may want to remove a discouraged node, so pods go there only if they would wait otherwise.
-	isDown := slices.ContainsFunc(c.accounts, (*accountState).isDown)
-	if len(s.lastResort) > 0 && (isDown || !t.affordsNewPulls(c)) && s.useLastResort() {
-		s.aimFor(nodes)
-	}
-}
-
-// affordsNewPulls reports whether the accounts of a candidate can pay now for all nodes that have to pull its images.
-func (t *turn) affordsNewPulls(c *candidate) bool {
-	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
-		a := t.snapshot.of(charge.account)
-		return !a.unlimited && a.ledger.Available(t.now, c.group.Class, a.demand) < core.Units(c.seats.goal.newPulls)*charge.ask.Price
-	})
-}
-
-// foresee adds up what pods will cost that still run on nodes which are being replaced, if each goes to a node of its
-// own.
-func (t *turn) foresee() {
-	if t.snapshot.leavesBefore.IsZero() {
-		return
-	}
-	for _, g := range t.cluster.sortedGroups() {
-		pods := 0
-		for n := range t.cluster.nodes.each(g.occupiedNodes()) {
-			if t.snapshot.leaves(n) {
-				pods += int(g.podCounts.perNode[n.index])
-			}
-		}
-		if pods == 0 || g.Pinned {
-			continue
-		}
-		for _, u := range t.cluster.uses(g) {
-			for _, a := range u.accounts {
-				price := min(float64(t.snapshot.prices.price(u.image, a)), t.snapshot.prices.meanPrice(u.image, a))
-				t.snapshot.of(a).foreseen += core.Units(float64(pods)*price) / core.Units(len(u.accounts))
-			}
 		}
 	}
 }
@@ -114,14 +66,14 @@ func (t *turn) followsImage(c *candidate) bool {
 	if c.allPullsFree() {
 		return t.avoidsRefusals(g)
 	}
-	if g.Lane == LaneRollback { // it is held for units only on seats, and a 429 would cost more than that wait
+	if g.Lane == LaneRollback { // it is held for units only if it is placed, and a 429 would cost more than that wait
 		return c.gainIfSpread > 0
 	}
-	if c.gainIfSpread <= priceOfWideSpread {
-		return g.Follow.Transient && c.gainIfSpread > priceOfTransient
+	if c.gainIfSpread <= placement.PriceOfSoundSpread {
+		return g.Follow.Transient && c.gainIfSpread > placement.PriceOfTransient
 	}
-	p := t.cluster.packingOf(g, t.cannotEvict)
-	return p.pods == 1 || c.gainIfSpread > p.price(2) || t.hasUnusedWarmNode(g)
+	p := t.rules.packingOf(g)
+	return p.Pods == 1 || c.gainIfSpread > p.Price(2) || t.hasUnusedWarmNode(g)
 }
 
 // hasUnusedWarmNode reports whether a node has the images of a group, capacity, and no pod of it. Such a node costs nothing.
@@ -149,7 +101,7 @@ func (t *turn) avoidsRefusals(g *group) bool {
 	fails := slices.ContainsFunc(g.revision.groups, func(member *group) bool { return member.failing > 0 })
 	return fails && slices.ContainsFunc(t.cluster.uses(g), func(u use) bool {
 		return slices.ContainsFunc(u.accounts, func(a *account) bool {
-			return t.snapshot.expectedWait(t.snapshot.of(a), g, need{units: 1, pulls: 1}) > 0
+			return t.snapshot.of(a).waitOf(g, supply.Demand{Units: 1, Pulls: 1}) > 0
 		})
 	})
 }
@@ -161,13 +113,13 @@ func (t *turn) avoidsRefusals(g *group) bool {
 // 60 s. A fourth node is not worth the wait.
 func (t *turn) widen(line []*candidate) {
 	for len(line) > 0 {
-		fewest := line[0].seats.goal.nodes
+		fewest := line[0].targets.plan.Nodes()
 		for _, c := range line {
-			fewest = min(fewest, c.seats.goal.nodes)
+			fewest = min(fewest, c.targets.plan.Nodes())
 		}
 		more := line[:0]
 		for _, c := range line {
-			if c.seats.goal.nodes > fewest || t.widenOne(c) {
+			if c.targets.plan.Nodes() > fewest || t.widenOne(c) {
 				more = append(more, c)
 			}
 		}
@@ -177,23 +129,23 @@ func (t *turn) widen(line []*candidate) {
 
 // widenOne gives a workload one more node. It returns false if there are no more pods or nodes, or if the wait is not worth it.
 func (t *turn) widenOne(c *candidate) bool {
-	s := c.seats
-	before := s.goal
-	if before.nodes >= s.mostNodes() {
+	plan := &c.targets.plan
+	if !plan.CanWiden() {
 		return false
 	}
-	price := c.packing.price(perNode(s.placed+s.toPlace, before.nodes))
-	if before.nodes < s.nodesByPolicy() {
+	price := c.packing.Price(plan.Share)
+	if plan.Nodes() < c.packing.MinNodes {
 		price = max(price, soonEnough)
 	}
+	before := *plan
 	t.addDemand(c, -1)
-	s.addNode()
+	plan.Widen()
 	t.addDemand(c, 1)
-	if s.goal.newPulls == before.newPulls || t.gain(c) <= price {
+	if t.gain(c) <= price {
 		return true
 	}
 	t.addDemand(c, -1)
-	s.setGoal(before)
+	*plan = before
 	t.addDemand(c, 1)
 	return false
 }

@@ -1,0 +1,43 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+)
+
+// A kubelet lists only its 50 largest images, and deletes unused ones without DiskPressure. Nothing then shows that an unlisted
+// image is gone, so it counts only while a pod on the node uses it, and for unusedImageFor.
+const (
+	unusedImageFor     = time.Hour
+	reviewBeliefsEvery = 10 * time.Minute
+)
+
+// reviewBeliefs forgets the images that kubelets may have deleted unseen.
+func (c *cluster) reviewBeliefs(now time.Time) {
+	if now.Sub(c.beliefsReviewedAt) < reviewBeliefsEvery {
+		return
+	}
+	c.beliefsReviewedAt = now
+	var truncated bitset.Set
+	for n := range c.nodes.each(c.nodes.alive) {
+		if n.Truncated {
+			truncated.Add(n.index)
+		}
+	}
+	if truncated.IsEmpty() {
+		return
+	}
+	for _, g := range c.sortedGroups() {
+		for n := range c.nodes.eachOf(g.occupiedNodes(), truncated, nil) {
+			for _, u := range g.Images {
+				if _, believed := n.believed[u.Image]; believed {
+					n.believed[u.Image] = now
+				}
+			}
+		}
+	}
+	for n := range c.nodes.each(truncated) {
+		c.nodes.forgetBeliefs(n, now, unusedImageFor)
+	}
+}

@@ -1,0 +1,142 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+)
+
+// Copies are pre-pulls with quota that nobody waits for.
+
+// CopiesLast is how long the same copies are not asked for again. Kubelets delete unused images first, and pulls would
+// be wasted on bringing them back each time.
+const CopiesLast = 24 * time.Hour
+
+// QuietFor is how long an account must rest before its units pay for copies: releases often follow each other. Where
+// units come back sooner, a sixth of the window is enough.
+const QuietFor = 10 * time.Minute
+
+// Copies take at most one of so many parts of a limit. The rest stays for releases: one that needs the whole limit
+// would else wait a window for the last unit.
+const (
+	partsForSpare   core.Units = 10
+	partsForCrowded core.Units = 2
+)
+
+// leastToSpare is how much an account must be able to give away at least, or it gives nothing: a release that lacks one of
+// a few units waits for long.
+const leastToSpare core.Units = 5
+
+// wish asks for the images of a workload on more nodes.
+type wish struct {
+	copies      Copies // on how many nodes they are
+	least, more int    // on how many more they are of use, and wanted
+	costs       []Cost // for each node
+	parts       core.Units
+	waiting     int // how many pods would wait without them if a node were lost
+}
+
+// spareAfterPulls is how long spare copies wait after a workload's pull. More pods often follow, and by default a kubelet would
+// pull their images only after the copy.
+const spareAfterPulls = 2 * time.Minute
+
+// pulledLately reports whether any workload has just pulled from an account of a group, held or not.
+func pulledLately(s *snapshot, g *group) bool {
+	lately := func(a *account) bool { return s.now.Sub(a.workloadPulledAt) < spareAfterPulls }
+	return slices.ContainsFunc(s.cluster.uses(g), func(u use) bool { return slices.ContainsFunc(u.accounts, lately) })
+}
+
+// wishForSpare asks for so many nodes that any one can be lost.
+func (d *distribution) wishForSpare() wish {
+	have := d.nodesWithImages(true)
+	lost, waiting := d.worstLoss(have)
+	if waiting == 0 || d.hasLittleCapacity() {
+		return wish{}
+	}
+	costs, nodes := d.elsewhere(have, lost, waiting)
+	return wish{copies: d.copiesOn(have), least: nodes, more: nodes, costs: costs, parts: partsForSpare, waiting: waiting}
+}
+
+func (d *distribution) copiesOn(nodes bitset.Set) Copies {
+	return Copies{Workload: d.group.Workload, Revision: d.group.Revision, Nodes: nodes.Count(nodes)}
+}
+
+// spareUnits is what quiet accounts have free.
+type spareUnits map[core.AccountID]*spareAccount
+
+type spareAccount struct {
+	free  core.Units
+	limit core.Units // 0: the registry reports none
+}
+
+// copiesWithoutLimit is how many units one look spends on a registry that reports no limit. Workloads are concentrated there
+// only if it has throttled their pods, so it does have a limit, and copies must not come as a burst.
+const copiesWithoutLimit core.Units = 4
+
+func spareUnitsOf(s *snapshot) spareUnits {
+	spare := spareUnits{}
+	for _, a := range s.cluster.accountList {
+		if a.ledger.Shares() || isBusy(a) { // nodes that get images from each other or from a mirror need no copies
+			continue
+		}
+		if a.ledger.Unlimited(s.now) {
+			// A pre-pull on a narrow link would slow down the rollouts that still pull.
+			if s.of(a).supply.QuietFor(QuietFor) {
+				spare[a.ID] = &spareAccount{free: copiesWithoutLimit}
+			}
+			continue
+		}
+		quiet := s.now.Sub(a.ledger.GrantedAt()) >= min(QuietFor, cmp.Or(a.ledger.Window()/6, QuietFor))
+		if quiet && a.ledger.Usable(s.now) {
+			spare[a.ID] = &spareAccount{free: a.ledger.AvailableAfterWait(s.now, core.ClassCI), limit: a.ledger.Limit()}
+		}
+	}
+	return spare
+}
+
+// mayPay reports whether an account of a group has the units for a copy, or charges none. It saves the search for a node.
+func (s spareUnits) mayPay(snap *snapshot, g *group, parts core.Units) bool {
+	return slices.ContainsFunc(snap.cluster.uses(g), func(u use) bool {
+		return slices.ContainsFunc(u.accounts, func(a *account) bool {
+			price := snap.prices.price(u.image, a)
+			return s.pulls(Cost{a.ID, max(price, 1)}, parts) > 0 || (price == 0 && parts == partsForCrowded)
+		})
+	})
+}
+
+// grant pays for wishes as far as the units go, those first that save most pods from waiting. A workload gets one.
+func (s spareUnits) grant(wishes []wish) (copies []Copies) {
+	slices.SortStableFunc(wishes, func(a, b wish) int { return cmp.Compare(b.waiting, a.waiting) })
+	for _, w := range wishes {
+		nodes := w.more
+		for _, cost := range w.costs {
+			nodes = min(nodes, s.pulls(cost, w.parts))
+		}
+		if nodes < max(w.least, 1) || slices.ContainsFunc(copies, func(c Copies) bool { return c.Workload == w.copies.Workload }) {
+			continue
+		}
+		for _, cost := range w.costs {
+			s[cost.Account].free -= core.Units(nodes) * cost.Units
+		}
+		w.copies.Nodes += nodes
+		copies = append(copies, w.copies)
+	}
+	return copies
+}
+
+// pulls returns how often one of so many parts of a limit pays a cost.
+//
+// Example: 56 of 100 are left, and a pull costs 2. A half pays for 3 pulls, a tenth for none.
+func (s spareUnits) pulls(cost Cost, parts core.Units) int {
+	a := s[cost.Account]
+	if a != nil && a.limit == 0 && parts == partsForCrowded {
+		return int(a.free / cost.Units)
+	}
+	if a == nil || a.limit/parts < leastToSpare {
+		return 0
+	}
+	return int((a.free - (a.limit - a.limit/parts)) / cost.Units)
+}

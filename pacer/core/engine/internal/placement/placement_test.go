@@ -1,0 +1,105 @@
+package placement
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+// The rows are those of the table "The price" in docs/reference/placement.md.
+func TestThePriceOfPacking(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		packing  Packing
+		together int
+		want     time.Duration
+	}{
+		"a node of its own":              {Packing{Pods: 3, Forbidden: true}, 1, 0},
+		"the owner forbids it":           {Packing{Pods: 200, Forbidden: true}, 2, NeverWorthIt},
+		"a Job":                          {Packing{Pods: 9, Transient: true, Lasting: true}, 9, 2 * time.Second},
+		"all pods of a rollout":          {Packing{Pods: 2, RollsOut: true}, 2, NeverWorthIt},
+		"all pods for good":              {Packing{Pods: 3, Lasting: true}, 3, NeverWorthIt},
+		"all pods of a StatefulSet":      {Packing{Pods: 3, Lasting: true, BlocksOthers: true}, 3, 20 * time.Minute},
+		"a sound spread":                 {Packing{Pods: 200, Lasting: true}, 14, 15 * time.Second},
+		"one more, for good":             {Packing{Pods: 200, Lasting: true}, 15, 10 * time.Minute},
+		"one more, in a rollout":         {Packing{Pods: 200, RollsOut: true}, 15, time.Minute},
+		"one more, in a scale-up":        {Packing{Pods: 200}, 15, 30 * time.Second},
+		"two of three in a rollout":      {Packing{Pods: 3, RollsOut: true}, 2, 2 * time.Minute},
+		"the same with an emptyDir":      {Packing{Pods: 3, RollsOut: true, Lasting: true}, 2, 20 * time.Minute},
+		"the same with anti-affinity":    {Packing{Pods: 3, RollsOut: true, PrefersApart: true}, 2, 4 * time.Minute},
+		"a lost pod joins its only twin": {Packing{Pods: 2}, 2, time.Minute},
+	} {
+		tc.packing.MinNodes = 3
+		if got := tc.packing.Price(tc.together); got != tc.want {
+			t.Errorf("%s: the price is %v, want %v", name, got, tc.want)
+		}
+	}
+}
+
+// In each row the better node is worse by a criterion further down, so the rows pin the order of the criteria too.
+func TestChooseOrdersNodes(t *testing.T) {
+	t.Parallel()
+	const cold = stamp.Never
+	for name, tc := range map[string]struct{ better, worse Node }{
+		"its pull is served":   {Node{Room: 1, LastResort: true}, Node{Room: 1, Throttled: true}},
+		"no last resort":       {Node{Room: 1, Leaving: true}, Node{Room: 1, LastResort: true}},
+		"it stays":             {Node{Room: 1, Pods: 3}, Node{Room: 1, Leaving: true}},
+		"below its share":      {Node{Room: 1, MissingImages: 1}, Node{Room: 1, Pods: 3}},
+		"room for its share":   {Node{Room: 3, MissingImages: 2, PullingSince: cold}, Node{Room: 2, MissingImages: 1, PullingSince: cold}},
+		"fewer missing images": {Node{Room: 1, Pods: 2}, Node{Room: 1, MissingImages: 1}},
+		"fewer siblings":       {Node{Room: 1, Zone: 1}, Node{Room: 1, Pods: 1}},
+		"an emptier zone":      {Node{Room: 1, Busy: 1}, Node{Room: 1, Zone: 1}},
+		"fewer pulls":          {Node{Room: 1}, Node{Room: 2, Busy: 1}},
+		"more room":            {Node{Room: 2, Tiebreak: 1}, Node{Room: 1}},
+		"any room":             {Node{Room: 1, Throttled: true}, Node{}},
+	} {
+		for _, nodes := range [][]Node{{tc.better, tc.worse}, {tc.worse, tc.better}} {
+			p := Plan{Share: 3, ToPlace: 9, PodsInZone: []int{0, 1}}
+			if got := p.Choose(nodes); *got != tc.better {
+				t.Errorf("%s: chose %+v, want %+v", name, *got, tc.better)
+			}
+		}
+	}
+}
+
+func TestChooseFindsTheOnlyFeasibleNodeOfMany(t *testing.T) {
+	t.Parallel()
+	nodes := slices.Repeat([]Node{{Room: 1}}, 3*MaxCompared)
+	p := Plan{PodsInZone: []int{1, 0}, EvenZones: []int{0, 1}}
+	for i := range nodes {
+		nodes[i].Zone = 1
+		if got := p.Choose(nodes, p.KeepsZonesEven); got != &nodes[i] {
+			t.Fatalf("chose %+v, want node %d", got, i)
+		}
+		nodes[i].Zone = 0
+	}
+}
+
+func TestEachPullLowersTheShare(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		plan   Plan
+		pulls  int
+		shares []int // after Begin, and after each Widen
+	}{
+		"10 pods on 2 to 5 nodes":    {Plan{ToPlace: 10, ColdRoom: []int{10, 10, 10, 10, 10}}, 2, []int{5, 4, 3, 2}},
+		"one node has the image":     {Plan{ToPlace: 10, Warm: []Node{{Room: 10}}, ColdRoom: []int{10, 10}}, 1, []int{5, 4}},
+		"a small node takes 2 of 10": {Plan{ToPlace: 10, ColdRoom: []int{10, 2, 2}}, 2, []int{8, 6}},
+		"full nodes take no share":   {Plan{ToPlace: 6, Placed: 9, NodesUsed: 9, ColdRoom: []int{10, 10}}, 1, []int{6, 3}},
+		"no more pulls than pods":    {Plan{ToPlace: 2, ColdRoom: []int{5, 5, 5}}, 2, []int{1}},
+	} {
+		p := tc.plan
+		p.Begin(FewestNodes)
+		pulls := p.Pulls
+		shares := []int{p.Share}
+		for p.CanWiden() {
+			p.Widen()
+			shares = append(shares, p.Share)
+		}
+		if pulls != tc.pulls || !slices.Equal(shares, tc.shares) {
+			t.Errorf("%s: %d pulls at first and shares %v, want %d and %v", name, pulls, shares, tc.pulls, tc.shares)
+		}
+	}
+}

@@ -1,0 +1,107 @@
+package placement
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/plan"
+)
+
+// Plan is where the pods of one workload are, and how the next ones are divided among nodes.
+//
+// Example: 10 pods need a node, and one node has the image. With 1 more pull each node's share is 5 pods, and with 3 it is 3.
+type Plan struct {
+	// Warm are the nodes with room where a pod causes no new pull: they have the images, or are pulling them.
+	Warm []Node
+	// ColdRoom is the room on each of the other nodes, the largest first.
+	ColdRoom   []int
+	PodsInZone []int
+	// EvenZones are the zones with room, if the workload's own rules keep zones even.
+	EvenZones []int
+
+	ToPlace   int // how many pods still need a node
+	Placed    int // how many have one
+	NodesUsed int // on how many nodes these are, without those that are cordoned or a last resort
+
+	Pulls      int // how many cold nodes are still to pull the images
+	Share      int // how many pods the fullest node then needs to take
+	UnusedWarm int // how many warm nodes have no pod yet
+
+	cursor int // see Choose
+	// shortOfRoom is how many pods would have no place if Share were one lower.
+	shortOfRoom int
+}
+
+// Begin plans the fewest pulls that give every pod room, on at least minNodes nodes.
+func (p *Plan) Begin(minNodes int) {
+	following := plan.Following{Pods: p.ToPlace, Standing: p.Placed, On: p.NodesUsed, MinNodes: minNodes}
+	for i := range p.Warm {
+		if n := &p.Warm[i]; !n.LastResort {
+			following.Room += max(0, min(n.Room, PerNode(p.Placed+p.ToPlace, minNodes)-n.Pods))
+		}
+		if Unused(&p.Warm[i]) {
+			following.Fresh++
+		}
+	}
+	p.UnusedWarm = following.Fresh
+	p.Pulls = following.Seeds(slices.Values(p.ColdRoom))
+	p.Share = p.Placed + p.ToPlace
+	p.lowerShare()
+}
+
+// Nodes returns on how many nodes the workload will run.
+func (p *Plan) Nodes() int { return p.NodesUsed + min(p.ToPlace, p.UnusedWarm+p.Pulls) }
+
+// CanWiden reports whether there is a node and a pod for one more pull.
+func (p *Plan) CanWiden() bool { return p.Pulls < min(len(p.ColdRoom), p.ToPlace-p.UnusedWarm) }
+
+// Widen plans one more pull.
+func (p *Plan) Widen() {
+	p.shortOfRoom -= min(p.ColdRoom[p.Pulls], p.Share-1)
+	p.Pulls++
+	if p.shortOfRoom <= 0 {
+		p.lowerShare()
+	}
+}
+
+// lowerShare finds the lowest share at which as many pods have a place as now.
+func (p *Plan) lowerShare() {
+	pods := max(1, min(p.ToPlace, p.placesAt(p.Share)))
+	p.Share = sort.Search(p.Share, func(share int) bool { return p.placesAt(share) >= pods })
+	p.shortOfRoom = pods - p.placesAt(p.Share-1)
+}
+
+func (p *Plan) placesAt(share int) (places int) {
+	for i := range p.Warm {
+		if n := &p.Warm[i]; !n.LastResort {
+			places += max(0, min(n.Room, share-n.Pods))
+		}
+	}
+	for _, room := range p.ColdRoom[:p.Pulls] {
+		places += min(room, share)
+	}
+	return places
+}
+
+// Take notes that one more pod goes to a node. A cold node joins Warm, and has no room in its old list any more.
+func (p *Plan) Take(n *Node, now stamp.Time) {
+	cold := n.PullingSince == stamp.Never
+	if Unused(n) {
+		p.NodesUsed++
+		if !cold {
+			p.UnusedWarm--
+		}
+	}
+	n.Pods++
+	n.Room--
+	p.ToPlace--
+	p.Placed++
+	p.PodsInZone[n.Zone]++
+	if cold {
+		n.PullingSince = now
+		p.Pulls = max(0, p.Pulls-1)
+		p.Warm = append(p.Warm, *n)
+		n.Room = 0
+	}
+}

@@ -1,0 +1,222 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
+	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
+	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+)
+
+const maxPreferred = 50 // how many nodes one preferred affinity term names
+
+// targets describes the nodes of a snapshot to package placement, for the pods of one group.
+type targets struct {
+	snapshot *snapshot
+	group    *group
+	plan     placement.Plan
+	withRoom *spareIndex
+	// cold are the roomiest nodes that would have to pull, as far as they were needed. listed has these, the warm nodes, and
+	// those that must not begin a pull.
+	cold      []placement.Node
+	listed    bitset.Set
+	preferred []core.NodeID // see preferredNodes
+}
+
+// find makes x the targets of that many more pods of a group, and reuses its memory. throttled are the nodes where the HEAD
+// of a pod would be throttled.
+func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
+	c := s.cluster
+	*x = targets{
+		snapshot: s,
+		group:    g,
+		withRoom: c.nodesWithRoom(g.Pool, g.Size),
+		cold:     x.cold[:0],
+		listed:   c.nodesHavingImages(x.listed[:0], g, c.uses(g), true),
+		plan:     placement.Plan{ToPlace: pods, Warm: x.plan.Warm[:0], ColdRoom: x.plan.ColdRoom[:0], PodsInZone: make([]int, len(c.nodes.zoneNumbers))},
+	}
+	// A pod that has just lost its node should not lose the next one too.
+	avoidsLeaving := g.Lane == LaneRepair && s.hasSuccessor(x.withRoom.all)
+	x.countPlaced(avoidsLeaving)
+	for n := range g.inbound {
+		x.listed.Add(n.index) // the pods on their way will pull there
+	}
+	discouraged := c.discouragedNodes(g)
+	for n := range c.nodes.eachOf(x.listed, x.withRoom.all, throttled) {
+		// Only a nomination brings a pod to a discouraged node: the scheduler weighs the taint higher than a preference.
+		if s.usable(n) && s.takes(n, g.Size) > 0 && !n.failsToPull(g) && (g.Follow.Nominate || !discouraged.Has(n.index)) {
+			x.addWarm(n, discouraged.Has(n.index) || (avoidsLeaving && s.leaves(n)))
+		}
+	}
+	x.listed.AddAll(throttled)
+	x.listed.AddAll(discouraged)
+	for n := range c.nodes.roomiest(x.withRoom, x.listed) {
+		if len(x.plan.ColdRoom) == pods {
+			break
+		}
+		if room := s.roomOn(g, n, 0); room > 0 {
+			x.plan.ColdRoom = append(x.plan.ColdRoom, room)
+		}
+	}
+	if g.Follow.EachZone {
+		var zones bitset.Set
+		for n := range c.nodes.each(x.withRoom.all) {
+			zones.Add(n.zoneNumber)
+		}
+		x.plan.EvenZones = slices.Collect(zones.Each(zones, nil))
+	}
+	x.plan.Begin(min(g.Follow.MinNodes, placement.FewestNodes))
+}
+
+// countPlaced finds the pods of the revision that have a node or are on their way to one.
+func (x *targets) countPlaced(avoidsLeaving bool) {
+	r := x.group.revision
+	var used bitset.Set
+	for _, member := range r.groups {
+		used.AddAll(member.occupiedNodes())
+		x.plan.Placed += member.podsOnNodes() + member.inboundPods()
+		for n := range member.inbound {
+			used.Add(n.index)
+		}
+		for _, p := range member.terminating { // the scheduler does not count them in a zone
+			if n := p.node.Get(); n != nil {
+				x.plan.PodsInZone[n.zoneNumber]--
+			}
+		}
+	}
+	pool := x.snapshot.cluster.poolNodes(x.group.Pool)
+	for n := range x.snapshot.cluster.nodes.each(used) {
+		x.plan.PodsInZone[n.zoneNumber] += r.podsOn(n)
+		if pool.Has(n.index) && !(avoidsLeaving && x.snapshot.leaves(n)) {
+			x.plan.NodesUsed++
+		}
+	}
+}
+
+func (x *targets) describe(n *node) placement.Node {
+	s := x.snapshot
+	target := placement.Node{Index: n.index, Zone: n.zoneNumber, Pods: x.group.revision.podsOn(n), Leaving: s.leaves(n)}
+	target.Room = s.roomOn(x.group, n, target.Pods)
+	uses := s.cluster.uses(x.group)
+	for i := range uses {
+		if uses[i].paced && !uses[i].presentOn(n) {
+			target.MissingImages++
+		}
+	}
+	return target
+}
+
+func (x *targets) addWarm(n *node, lastResort bool) {
+	s := x.snapshot
+	target := x.describe(n)
+	target.LastResort = lastResort
+	if !target.HasImages() {
+		target.PullingSince = min(n.pullingSince(x.group), s.prices.now)
+		target.JoinCosts = s.prices.joinCosts(x.group, n)
+		target.Throttled = s.pullsWithoutQuota(x.group, n)
+	}
+	// A repair cannot wait, and had better share a throttled pull than begin another.
+	if target.Room > 0 && (!target.Throttled || x.group.Lane == LaneRepair) {
+		x.plan.Warm = append(x.plan.Warm, target)
+	}
+}
+
+// listCold lists up to that many more cold nodes. It returns false if there are none.
+func (x *targets) listCold(more int) bool {
+	s := x.snapshot
+	before := len(x.cold)
+	for n := range s.cluster.nodes.roomiest(x.withRoom, x.listed) {
+		if len(x.cold) >= before+more {
+			break
+		}
+		x.listed.Add(n.index)
+		if target := x.describe(n); target.Room > 0 && s.usable(n) {
+			target.PullingSince = stamp.Never
+			target.Busy = len(n.pulls) + s.podsComingTo(n)
+			target.Tiebreak = hash.Word(x.group.nameHash, uint64(n.index))
+			x.cold = append(x.cold, target)
+		}
+	}
+	return len(x.cold) > before
+}
+
+// chooseWarm returns a node where the next pod causes no new pull, or nil.
+func (x *targets) chooseWarm(filters ...placement.Filter) *placement.Node {
+	return x.choose(x.plan.Warm, filters...)
+}
+
+// chooseCold returns a node to pull the images to, or nil.
+func (x *targets) chooseCold(filters ...placement.Filter) *placement.Node {
+	x.cold = slices.DeleteFunc(x.cold, func(n placement.Node) bool { return n.Room <= 0 })
+	x.listCold(placement.MaxCompared - len(x.cold))
+	for {
+		if best := x.choose(x.cold, filters...); best != nil || !x.listCold(placement.MaxCompared) {
+			return best
+		}
+	}
+}
+
+// choose asks again if other groups have taken room on the best node since it was described.
+func (x *targets) choose(nodes []placement.Node, filters ...placement.Filter) *placement.Node {
+	for {
+		best := x.plan.Choose(nodes, filters...)
+		if best == nil {
+			return nil
+		}
+		taken := best.Room - x.snapshot.roomOn(x.group, x.node(best), best.Pods)
+		if taken <= 0 {
+			return best
+		}
+		best.Room -= taken
+		best.Busy += taken
+	}
+}
+
+func (x *targets) node(target *placement.Node) *node {
+	return x.snapshot.cluster.nodes.byIndex[target.Index]
+}
+
+// take notes that one more pod goes to a node.
+func (x *targets) take(target *placement.Node) {
+	x.snapshot.promise(x.node(target), x.group.Size)
+	x.plan.Take(target, x.snapshot.prices.now)
+}
+
+// preferredNodes lists warm nodes with room, as many as one affinity term may name.
+func (x *targets) preferredNodes() []core.NodeID {
+	if x.preferred != nil {
+		return x.preferred
+	}
+	for i := 0; i < len(x.plan.Warm) && len(x.preferred) < maxPreferred; i++ {
+		if n := &x.plan.Warm[i]; (!n.LastResort || n.Pods > 0) && (n.Room > 0 || len(x.plan.Warm)-i <= maxPreferred) {
+			x.preferred = append(x.preferred, x.node(n).ID)
+		}
+	}
+	return x.preferred
+}
+
+// findForSuccessor makes x the targets for the successor of an evicted pod.
+func (x *targets) findForSuccessor(s *snapshot, g *group, m *moves) {
+	throttled, _ := s.throttledNodes(g)
+	x.find(s, g, 1, throttled)
+	for i := range x.plan.Warm {
+		n := &x.plan.Warm[i]
+		coming := m.comingTo(s.now, g.revision, x.node(n))
+		n.Pods += coming
+		x.plan.PodsInZone[n.Zone] += coming
+	}
+}
+
+// awayFrom passes the other nodes to which a pod may move without making zones less even than its rules allow.
+func (x *targets) awayFrom(from *node) placement.Filter {
+	return func(to *placement.Node) bool {
+		return to.Index != from.index && (to.Zone == from.zoneNumber || !x.group.Follow.EachZone)
+	}
+}
+
+// hasCachedPlace reports whether any node has the images of a group and capacity. That is cheaper to find out than which.
+func (s *snapshot) hasCachedPlace(g *group) bool {
+	return s.nodesWithImages(nil, g, false).CountUpTo(1, s.cluster.nodesWithRoom(g.Pool, g.Size).all) > 0
+}
