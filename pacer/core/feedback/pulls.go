@@ -66,6 +66,29 @@ type failingImage struct {
 	attempts map[core.PodID]Attempt
 	nodes    map[core.NodeID]int // how many of its pods fail on each
 	logins   map[string]int
+	// servedNodes are those of its nodes that began a successful pull since it fails. Failures may outnumber successes by
+	// thousands to one, so the set is kept up to date instead of searched for on each failure.
+	servedNodes map[core.NodeID]bool
+}
+
+// isSince reports whether a successful pull began after the image first failed.
+func (f *failingImage) isSince(began time.Time) bool {
+	return !began.IsZero() && !began.Before(f.since)
+}
+
+// reviewNode updates servedNodes for one node.
+func (r registryPulls) reviewNode(f *failingImage, node core.NodeID) {
+	if f.nodes[node] > 0 && f.isSince(r.nodes[node]) {
+		f.servedNodes[node] = true
+	} else {
+		delete(f.servedNodes, node)
+	}
+}
+
+func (r registryPulls) reviewNodes(f *failingImage) {
+	for node := range f.nodes {
+		r.reviewNode(f, node)
+	}
 }
 
 func (p *Pulls) registry(image core.Image) registryPulls {
@@ -85,13 +108,18 @@ func (p *Pulls) Failed(since time.Time, a Attempt) {
 	r := p.registry(a.Image)
 	f := r.failing[a.Image]
 	if f == nil {
-		f = &failingImage{since: since, workload: a.Workload, attempts: map[core.PodID]Attempt{}, nodes: map[core.NodeID]int{}, logins: map[string]int{}}
+		f = &failingImage{since: since, workload: a.Workload, attempts: map[core.PodID]Attempt{}, nodes: map[core.NodeID]int{}, logins: map[string]int{}, servedNodes: map[core.NodeID]bool{}}
 		r.failing[a.Image] = f
 	}
-	f.since, f.class = quota.Earlier(f.since, since), a.Class
+	f.class = a.Class
+	if earlier := quota.Earlier(f.since, since); !earlier.Equal(f.since) {
+		f.since = earlier
+		r.reviewNodes(f)
+	}
 	if _, known := f.attempts[a.Pod]; !known {
 		f.nodes[a.Node]++
 		f.logins[a.Login]++
+		r.reviewNode(f, a.Node)
 	}
 	f.attempts[a.Pod] = a
 }
@@ -115,6 +143,9 @@ func (p *Pulls) Succeeded(began time.Time, a Attempt, isNew bool) {
 	r.nodes[a.Node] = quota.Later(r.nodes[a.Node], began)
 	r.logins[a.Login] = quota.Later(r.logins[a.Login], began)
 	r.readers[reader{a.Image, a.Login}] = quota.Later(r.readers[reader{a.Image, a.Login}], began)
+	for _, f := range r.failing {
+		r.reviewNode(f, a.Node)
+	}
 	p.Forget(a.Pod, a.Image)
 	p.expire(began)
 }
@@ -138,6 +169,7 @@ func (p *Pulls) Forget(pod core.PodID, image core.Image) {
 	a := f.attempts[pod]
 	delete(f.attempts, pod)
 	decrease(f.nodes, a.Node)
+	r.reviewNode(f, a.Node)
 	decrease(f.logins, a.Login)
 	if len(f.attempts) == 0 {
 		delete(r.failing, image)
@@ -162,6 +194,9 @@ func (p *Pulls) expire(now time.Time) {
 		expire(now, r.logins)
 		expire(now, r.readers)
 		expire(now, r.projects)
+		for _, f := range r.failing {
+			r.reviewNodes(f)
+		}
 		if len(r.failing)+len(r.nodes) == 0 {
 			delete(p.registries, host)
 		}
@@ -193,7 +228,7 @@ func (p *Pulls) Beside(now time.Time, a Attempt) Beside {
 		failsElsewhere = failsElsewhere || !onlyHere
 		elsewhereServed = elsewhereServed || onlyHere && !r.images[image].Before(f.since)
 	}
-	served := func(t time.Time) bool { return !t.IsZero() && !t.Before(own.since) }
+	served := own.isSince
 	otherLogin := false
 	for login, began := range r.logins {
 		otherLogin = otherLogin || login != a.Login && served(began)
@@ -207,9 +242,7 @@ func (p *Pulls) Beside(now time.Time, a Attempt) Beside {
 	b.add(OtherLoginHas, served(r.images[a.Image]) && len(own.logins) == 1 && !served(r.readers[reader{a.Image, a.Login}]))
 	b.add(OthersServed, othersServed)
 	b.add(NewServed, served(r.projects[project(a.Image)]))
-	for node := range own.nodes {
-		b.add(NodeServed, served(r.nodes[node]))
-	}
+	b.add(NodeServed, len(own.servedNodes) > 0)
 	b.add(LoginServed, served(r.logins[a.Login]))
 	b.add(OtherLoginsServed, otherLogin)
 	b.add(NodeFails, elsewhereServed && othersServed && !served(r.nodes[a.Node]))
