@@ -25,6 +25,17 @@ func (m Metric) Of(p Policy) *float64 { return m.figure(p) }
 // Seconds reports whether the figure is a time. Goals may then use durations.
 func (m Metric) Seconds() bool { return m.Unit == "s" }
 
+const fractionOfPods = "a fraction of a workload's pods"
+
+// CheckValue rejects a value of a goal that is on another scale than the metric, such as 50 for a half. No result could
+// change the outcome of that goal.
+func (m Metric) CheckValue(value float64) error {
+	if m.Unit == fractionOfPods && (value < 0 || value > 1) {
+		return fmt.Errorf("is %g, but %s is a fraction from 0 to 1: write 0.5 for 50%%", value, m.Name)
+	}
+	return nil
+}
+
 // Metrics returns all metrics.
 func Metrics() []Metric {
 	return []Metric{
@@ -47,7 +58,7 @@ func Metrics() []Metric {
 		{"kubeletRefusedPods", "pods", func(p Policy) *float64 { return new(float64(p.KubeletRefusedPods)) }},
 		{"restarts", "pods", func(p Policy) *float64 { return new(float64(p.Restarts)) }},
 		{"evictions", "pods", func(p Policy) *float64 { return new(float64(p.Evictions)) }},
-		{"concentration", "a fraction of a workload's pods", func(p Policy) *float64 { return &p.Concentration }},
+		{"concentration", fractionOfPods, func(p Policy) *float64 { return &p.Concentration }},
 		{"crowdedSeconds", "s", func(p Policy) *float64 { return &p.CrowdedSeconds }},
 		{"unfinishedPods", "pods", func(p Policy) *float64 { return new(float64(p.UnfinishedPods)) }},
 		{"heldNeverCharged", "pods", func(p Policy) *float64 { return new(float64(p.HeldNeverCharged)) }},

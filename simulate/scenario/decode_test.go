@@ -133,8 +133,13 @@ func TestImagesComeFromTheirHosts(t *testing.T) {
 	if len(images) != 2 || images[0].Registry != "hub" || images[1].Registry != "quay" {
 		t.Errorf("images are %+v, want one of each registry", images)
 	}
-	if _, err := scenario.Decode([]byte(strings.Replace(file, "quay.io/", "ghcr.io/", 1))); err == nil || !strings.Contains(err.Error(), `is "ghcr.io", but there is no such registry`) {
-		t.Errorf("an image of ghcr.io: %v", err)
+	if _, err := scenario.Decode([]byte(strings.Replace(file, "quay.io/", "qauy.io/", 1))); err == nil || !strings.Contains(err.Error(), `is "qauy.io", but there is no such registry`) {
+		t.Errorf("an image of qauy.io: %v", err)
+	}
+	undeclared := strings.NewReplacer("{name: hub, host: docker.io}, ", "", "acme/api:1", "docker.io/acme/api:1, ghcr.io/acme/logs, own").Replace(file)
+	spec := decoded(t, []byte(undeclared)).Spec
+	if r := spec.Registries; len(r) != 3 || r[1].Limiters[0].Limit != scenario.HubLimit || len(r[2].Limiters) > 0 || spec.Images[2].Registry != "quay" {
+		t.Errorf("registries are %+v and images %+v, want Docker Hub with its limit, ghcr.io without, and own from the declared one", r, spec.Images)
 	}
 }
 

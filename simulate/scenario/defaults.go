@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 )
@@ -202,6 +203,7 @@ const DefaultEgress = "default"
 // fillImplied fills in what follows from other parts of the file: the default egress group, the registries of images,
 // and the images of workloads.
 func (d *decoder) fillImplied() {
+	d.declaredRegistries = len(d.Registries)
 	used := slices.ContainsFunc(d.NodePools, func(p NodePool) bool { return p.Egress == DefaultEgress }) ||
 		slices.ContainsFunc(d.Mirrors, func(m Mirror) bool { return m.Egress == DefaultEgress })
 	there := slices.ContainsFunc(d.Egress, func(e Egress) bool { return e.Name == DefaultEgress })
@@ -259,10 +261,35 @@ func (d *decoder) noteDefault(path, value, source string) {
 	}
 }
 
+// isKnownAndUndeclared reports whether a host is that of a well-known registry which the file does not describe. Any other
+// host may be a misspelling of a declared one, whose rate limit would then silently not apply.
+func (d *decoder) isKnownAndUndeclared(host string) bool {
+	return registries.WellKnown(host) && !slices.ContainsFunc(d.Registries, func(r Registry) bool { return core.RegistryHost(r.Host) == core.RegistryHost(host) })
+}
+
+// addRegistry adds a registry that the file names but does not describe, and returns its index.
+func (d *decoder) addRegistry(path, host string) int {
+	r, value := Registry{Name: host, Host: host}, "a registry without a known limit"
+	if host == core.DockerHub {
+		r.Limiters = []Limiter{hubLimiter(PerEgressIP, HubLimit)}
+		value = "Docker Hub without credentials"
+	}
+	d.noteDefault(path, value, "spec.registries does not list it")
+	d.names["registries"].index[host] = len(d.Registries)
+	d.Registries = append(d.Registries, r)
+	return len(d.Registries) - 1
+}
+
+func hubLimiter(per Scope, limit int64) Limiter {
+	return Limiter{Type: RollingLog, Per: per, Counts: CountPull, Limit: limit, Window: HubWindow, Headers: true, HeadWhenEmpty: HeadAllow}
+}
+
 // addImage adds an image that the file names but does not describe.
 func (d *decoder) addImage(path string, image Image) {
 	image.Registry = cmp.Or(image.Registry, d.registryOf(image.Name))
-	d.resolve(path, image.Registry, "registries")
+	if _, known := d.resolve(path, image.Registry, "registries"); !known {
+		d.wrong[itemPath("spec.images", len(d.Images))] = true // the file has no such entry that a second error could name
+	}
 	d.names["images"].index[image.Name] = len(d.Images)
 	d.Images = append(d.Images, image)
 }
@@ -278,21 +305,22 @@ func (d *decoder) nextVersion(path, image string, n int) string {
 		if last := len(next.Layers) - 1; last >= 0 {
 			next.Layers[last].Digest += version
 		}
-		d.addImage(path, next)
+		d.names["images"].index[next.Name] = len(d.Images)
+		d.Images = append(d.Images, next)
 	}
 	return image + version
 }
 
 // registryOf returns the registry of an image: the one with its host. Without a host it is Docker Hub, or the only
 // registry of the scenario. If the scenario has no such registry, it returns the host, so that the error names it.
-func (s *Spec) registryOf(image string) string {
+func (d *decoder) registryOf(image string) string {
 	host := core.RegistryHost(core.Image(image).Host())
 	if !strings.ContainsAny(host, ".:") {
-		if host = core.DockerHub; len(s.Registries) == 1 {
-			return s.Registries[0].Name
+		if host = core.DockerHub; d.declaredRegistries == 1 {
+			return d.Registries[0].Name
 		}
 	}
-	for _, r := range s.Registries {
+	for _, r := range d.Registries {
 		if core.RegistryHost(r.Host) == host {
 			return r.Name
 		}

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/pullpace/pace/internal/input"
 )
@@ -93,6 +96,8 @@ func (d *decoder) wrongKind(path string, n *yaml.Node, t reflect.Type, want stri
 		d.fail(path, "%s: put a dash before line %d, or check its indentation", problem, n.Line)
 	case n.Kind == yaml.SequenceNode && n.Line > d.lines[path]:
 		d.fail(path, "%s: remove the dash in line %d, or check its indentation", problem, n.Line)
+	case n.Kind == yaml.ScalarNode:
+		d.fail(path, "%s%s", problem, d.shapeHint(t, n.Value))
 	default:
 		d.fail(path, "%s", problem)
 	}
@@ -112,4 +117,59 @@ func repeatHint(mapping, key *yaml.Node) string {
 		return ""
 	}
 	return ": remove one, check the indentation, or start a new entry with a dash"
+}
+
+// shapeHint says how to write a single value that stands in the place of a list or a mapping.
+func (d *decoder) shapeHint(t reflect.Type, value string) string {
+	fields := d.fieldNames(t)
+	switch {
+	case t == reflect.TypeFor[Distribution]():
+		if _, err := parseDuration(value); err != nil {
+			value = "30s"
+		}
+		return ": write {constant: " + value + "}"
+	case t.Kind() == reflect.Slice && len(fields) == 0 && isName(value):
+		return ": write [" + value + "]"
+	case t.Kind() == reflect.Struct && len(fields) > 0:
+		return ": the fields are " + strings.Join(fields, ", ")
+	}
+	return ""
+}
+
+// wanted describes the values of a type. It offers {} only if that is valid.
+func (d *decoder) wanted(t reflect.Type) string {
+	switch {
+	case t == reflect.TypeFor[Portion](), t == reflect.TypeFor[intstr.IntOrString]():
+		return "a whole number or a percentage"
+	case t == durationType, t == reflect.TypeFor[metav1.Duration]():
+		return "a duration such as 90s"
+	case t.Kind() == reflect.Bool:
+		return "true or false"
+	case t.Kind() == reflect.String:
+		return "a value"
+	case t.Kind() != reflect.Struct || isText(t):
+		return "a number"
+	case t == reflect.TypeFor[CanaryScale]():
+		return "a mapping with one of " + strings.Join(d.fieldNames(t), ", ")
+	}
+	var required []string
+	for _, f := range d.fieldsOf(t) {
+		if f.required {
+			required = append(required, f.name)
+		}
+	}
+	if len(required) == 0 {
+		return "{} for the defaults"
+	}
+	return "a mapping with " + strings.Join(required, " and ")
+}
+
+// fractionHint converts a percentage for a field that takes none. It is empty for any other text.
+func fractionHint(text string) string {
+	digits, isPercentage := strings.CutSuffix(text, "%")
+	percent, err := strconv.ParseFloat(strings.TrimSpace(digits), 64)
+	if !isPercentage || err != nil {
+		return ""
+	}
+	return fmt.Sprintf(": write a share as a fraction from 0 to 1, such as %.6g", percent/100)
 }

@@ -185,8 +185,11 @@ func (p *Portion) UnmarshalText(text []byte) error {
 	digits, percent := strings.CutSuffix(string(text), "%")
 	n, err := strconv.ParseInt(strings.TrimSpace(digits), 10, 32)
 	tooMuch := percent && n > 10_000 // a Deployment may surge by several times its replicas
-	if err != nil || n < 0 || tooMuch {
-		return fmt.Errorf("%q is neither a number nor a percentage such as 25%%", text)
+	if err != nil || n < 0 {
+		return fmt.Errorf("is %q, want a whole number of at least 0, or a whole percentage such as 25%%", text)
+	}
+	if tooMuch {
+		return fmt.Errorf("is %q, want at most 10000%%", text)
 	}
 	*p = Portion{Number: int(n), Percent: percent}
 	return nil
@@ -211,7 +214,7 @@ func (v *Value) UnmarshalText(text []byte) error {
 		return err
 	}
 	if err != nil {
-		return fmt.Errorf("%q is neither a number nor a duration such as 25m", text)
+		return fmt.Errorf("%q is neither a number nor a duration such as 25m%s", text, fractionHint(string(text)))
 	}
 	*v = Value{Number: d.Seconds(), Duration: true}
 	return nil

@@ -223,4 +223,6 @@ func (g *Goal) check(d *decoder, path string) {
 	metric, err := report.MetricOf(g.Metric)
 	d.require(err == nil, path+".metric", "%v", err)
 	d.require(err != nil || metric.Seconds() || !g.Value.Duration, path+".value", "is a duration, but %s counts %s", g.Metric, metric.Unit)
+	err = metric.CheckValue(g.Value.Number)
+	d.require(err == nil, path+".value", "%v", err)
 }

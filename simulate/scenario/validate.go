@@ -81,15 +81,14 @@ func (d *decoder) resolve(path, n, listName string) (int, bool) {
 	list := d.names[listName]
 	i, ok := list.index[n]
 	switch {
-	case !ok && list.implied && isName(n) && listName == "registries":
-		d.noteDefault(path, "a registry without a known limit", "spec.registries is missing")
-		list.index[n] = len(d.Registries)
-		d.Registries = append(d.Registries, Registry{Name: n, Host: n})
-		return len(d.Registries) - 1, true
+	case !ok && listName == "registries" && isName(n) && (list.implied || d.isKnownAndUndeclared(n)):
+		return d.addRegistry(path, n), true
 	case !ok && list.implied && isName(n):
 		d.addImage(path, Image{Name: n, Layers: []Layer{{Digest: n, Size: defaultLayer}}})
 		return len(d.Images) - 1, true
 	case ok || d.isWrong(list.path) || list.unreadable:
+	case n != "" && !isName(n):
+		d.require(false, path, "is %q, want letters, digits and any of . _ / : @ - between them, at most %d", n, maxName)
 	case len(list.order) == 0:
 		d.require(false, path, "is %q, but there is no %s%s", n, list.kind, list.hint)
 	default:

@@ -114,7 +114,8 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 	if s := e.SetImage; s != nil {
 		field, image, w := path+".setImage.workload", path+".setImage.image", d.workload(s.Workload)
 		container, known := d.resolveContainer(path+".setImage.container", w, s.Container)
-		if known && s.Image == "" {
+		_, hasImage := d.names["images"].index[container.Image] // otherwise the workload has an error
+		if known && hasImage && s.Image == "" {
 			s.Image = d.nextVersion(image, container.Image, state.revisions[w.Name]+1)
 			d.noteDefault(image, s.Image, "the next version: all layers but the last are those of "+container.Image)
 		}

@@ -40,6 +40,8 @@ type decoder struct {
 	rows           []Row
 	fillingDefault bool
 
+	declaredRegistries int // without those that only images name
+
 	names       map[string]*names // by the list of spec that has them
 	hosts       map[string]string // path of the registry, by host
 	sizes       map[string]Size   // by digest of the layer
@@ -110,7 +112,7 @@ func (d *decoder) value(path string, n *yaml.Node, v reflect.Value) {
 	switch t := v.Type(); {
 	case t.Kind() == reflect.Pointer:
 		if isNull(n) {
-			d.fail(path, "has no value: write {} for the defaults, or omit the field")
+			d.fail(path, "has no value: write %s, or omit the field", d.wanted(t.Elem()))
 			return
 		}
 		v.Set(reflect.New(t.Elem()))
@@ -372,13 +374,15 @@ func (d *decoder) scalar(path string, n *yaml.Node, v reflect.Value) {
 		d.fail(path, "is %s, want a string: put it in quotes", n.Value)
 	case v.Kind() == reflect.String:
 		v.SetString(n.Value)
+	case v.Kind() == reflect.Bool && n.Tag != "!!bool" && (strings.EqualFold(n.Value, "true") || strings.EqualFold(n.Value, "false")) && n.Style != 0:
+		d.fail(path, "is the string %q: remove the quotes", n.Value)
 	case v.Kind() == reflect.Bool && n.Tag != "!!bool":
 		d.fail(path, "is %q, want true or false", n.Value)
 	case v.Kind() == reflect.Bool:
 		v.SetBool(strings.EqualFold(n.Value, "true"))
 	case v.CanFloat():
 		if f, err := strconv.ParseFloat(n.Value, 64); err != nil || math.IsNaN(f) || math.IsInf(f, 0) {
-			d.fail(path, "is %q, want a number", n.Value)
+			d.fail(path, "is %q, want a number%s", n.Value, fractionHint(n.Value))
 		} else {
 			v.SetFloat(f)
 		}

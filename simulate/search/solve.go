@@ -344,5 +344,8 @@ func Goal(text string) (report.Goal, error) {
 	if err != nil || value != value {
 		return report.Goal{}, fmt.Errorf("goal %q compares with %q: want a number, or a duration such as 20m for a metric of seconds", text, m[3])
 	}
+	if err := metric.CheckValue(value); err != nil {
+		return report.Goal{}, fmt.Errorf("the value of goal %q %w", text, err)
+	}
 	return report.Goal{Metric: m[1], Op: m[2], Value: value}, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
@@ -28,8 +29,6 @@ var (
 	imageVerb = regexp.MustCompile(`^(pull|run|FROM)$`)
 	// assignment matches what may stand between a name and its value, in YAML, JSON, TOML and shell.
 	assignment = regexp.MustCompile(`^[\s"'\\:=\[-]*$`)
-	// registryHost matches the hosts that serve nothing but images.
-	registryHost = regexp.MustCompile(`(^|\.)(docker\.io|quay\.io|ghcr\.io|gcr\.io|nvcr\.io|pkg\.dev|azurecr\.io|ecr\.aws|cgr\.dev|mcr\.microsoft\.com)$|\.dkr\.ecr\.|^registry\.(k8s\.io|gitlab\.com|.*redhat\.(io|com))$`)
 	// versionTag matches tags that are no port: "shop/api:8080" is a Service.
 	versionTag = regexp.MustCompile(`^(1?\d|\d{6,}|v\d.*|\d+[-_][a-z].*|.*\d\.\d.*|(latest|stable|main|master|edge|nightly|dev|alpine)(-.*)?|(sha-)?[0-9a-f]{7,40})$`)
 	// noTagOrPort matches what follows the name of a Service.
@@ -246,7 +245,7 @@ func (c candidate) isImage() bool {
 	case c.named:
 		likely = hasPath || tag != "" || c.alone && !strings.Contains(repository, ".")
 	case hasHost:
-		likely = tag != "" || registryHost.MatchString(first)
+		likely = tag != "" || registries.WellKnown(first)
 	case hasPath:
 		likely = versionTag.MatchString(tag) || c.alone && !noTagOrPort.MatchString(tag)
 	case c.aboutImages:
