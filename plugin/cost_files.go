@@ -40,12 +40,16 @@ func filesCost(files manifest.Result) view.FilesCost {
 			}
 			if cluster.Kind(d.Kind) == cluster.DaemonSet {
 				r.EachNode++
+				r.EachNodeImages = append(r.EachNodeImages, string(pull.Image))
 			} else {
 				r.Pulls += int64(cluster.Replicas(d))
 			}
 		}
 	}
 	registries.addUnpriced(files.Unpriced)
+	for _, r := range registries {
+		r.EachNodeImages = distinct(r.EachNodeImages)
+	}
 	return view.FilesCost{
 		Workloads:  len(objects),
 		Images:     len(images),

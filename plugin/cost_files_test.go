@@ -54,7 +54,7 @@ func TestCostOfFilesWithoutACluster(t *testing.T) {
 	}
 	want := view.FilesCost{Workloads: 3, Images: 3, Registries: []view.FilesRegistry{
 		{Registry: "docker.io", Images: []string{"docker.io/acme/shop:2", "docker.io/library/busybox:latest"}, Pulls: 140, Limit: 100, WindowSeconds: 3600},
-		{Registry: "ghcr.io", Images: []string{"ghcr.io/acme/logs:1"}, EachNode: 1},
+		{Registry: "ghcr.io", Images: []string{"ghcr.io/acme/logs:1"}, EachNode: 1, EachNodeImages: []string{"ghcr.io/acme/logs:1"}},
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -313,6 +314,8 @@ type FilesRegistry struct {
 	// pull EachNode more on every node.
 	Pulls    int64 `json:"pulls"`
 	EachNode int64 `json:"eachNode,omitempty"`
+	// EachNodeImages are the images of those DaemonSets.
+	EachNodeImages []string `json:"eachNodeImages,omitempty"`
 	// Limit is how many pulls are known to be allowed without a login within WindowSeconds; 0: nothing is known.
 	Limit         int64   `json:"limit,omitempty"`
 	WindowSeconds float64 `json:"windowSeconds,omitempty"`
@@ -361,6 +364,7 @@ func FilesCostPage(w io.Writer, c FilesCost, st Style) error {
 			p.field("over limit", "%s allows %s, so some pods may wait for the next window or be throttled", r.Registry, painted{r.limit(), warn})
 		}
 	}
+	p.repeated("each node", slices.Concat(Each(c.Registries, func(r FilesRegistry) []string { return r.EachNodeImages })...), "")
 	for _, r := range c.Registries {
 		for _, u := range r.Unpriced {
 			p.field("not counted", "%s, in %s", painted{u.Image, warn}, u.Where)

@@ -49,6 +49,7 @@ func (t fieldTables) of(structure reflect.Type) structFields {
 type fieldSurvey struct {
 	tables  fieldTables
 	unknown []unknownField
+	wrong   []wrongChoice
 	outer   []structFields  // of the mappings around the one that is visited
 	priced  map[string]bool // the priced fields that the object sets in their proper places
 	images  map[string]bool // the images among them
@@ -58,6 +59,7 @@ func surveyFields(object map[string]any, goType reflect.Type, tables fieldTables
 	s := &fieldSurvey{tables: tables, priced: map[string]bool{}, images: map[string]bool{}}
 	s.visit(object, goType, "")
 	slices.SortFunc(s.unknown, func(a, b unknownField) int { return cmp.Compare(a.path, b.path) })
+	slices.SortFunc(s.wrong, func(a, b wrongChoice) int { return cmp.Compare(a.path, b.path) })
 	return s
 }
 
@@ -66,6 +68,10 @@ func (s *fieldSurvey) visit(value any, goType reflect.Type, path string) {
 		goType = goType.Elem()
 	}
 	switch v := value.(type) {
+	case string:
+		if valid, severity := choicesOf(goType); len(valid) > 0 && v != "" && !slices.Contains(valid, v) && !inStatus(path) {
+			s.wrong = append(s.wrong, wrongChoice{path: path, value: v, valid: valid, severity: severity})
+		}
 	case []any:
 		for i := 0; i < len(v) && goType.Kind() == reflect.Slice; i++ {
 			s.visit(v[i], goType.Elem(), fmt.Sprintf("%s[%d]", path, i))

@@ -104,8 +104,11 @@ func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured)
 		r.addError(r.errorIn(o, n, err))
 		return
 	}
+	errorsBefore := len(r.errs) + r.moreErrors
 	o.workloads = slices.DeleteFunc(o.workloads, func(w Workload) bool { return !r.checkImages(o, n, w) })
-	o.references = referencesIn(u)
+	if len(r.errs)+r.moreErrors == errorsBefore { // the images of a rejected pod template would look like mere mentions
+		o.references = referencesIn(u)
+	}
 	o.skipped = !used
 	if r.mayLink(o, u) {
 		r.linked = append(r.linked, &linked{source: o, object: u})
@@ -208,7 +211,12 @@ func (r *Reader) checkImages(o *object, n *yaml.Node, w Workload) bool {
 	for _, c := range kube.ImageUsers(pod) {
 		if _, _, ok := kube.NormalImage(c.Image); !ok && r.options.NewImages[c.Name] == "" {
 			remedy := cmp.Or(r.remedy(o.at.file, c.Image), fmt.Sprintf(": %q", c.Image))
-			line := cmp.Or(findImage(n, c.Image), n).Line
+			at := findImage(n, c.Image)
+			if c.Image == "" {
+				at = cmp.Or(findImageless(n, c.Name), at)
+				remedy = ": set the field image"
+			}
+			line := cmp.Or(at, n).Line
 			r.addError(o.at.errorAt(line, fmt.Sprintf("%s: container %s: no image reference%s", o.subject, c.Name, remedy)))
 			return false
 		}

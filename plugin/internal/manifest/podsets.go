@@ -216,6 +216,9 @@ func (s *podSets) workloads(u *unstructured.Unstructured, found []podSet, owned 
 	found = slices.DeleteFunc(found, func(p podSet) bool { return !p.templated && (onlyTemplates || templated && !p.counted) })
 	subject, self := u.GetKind()+" "+name, OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: name}
 	countedBy := s.countedBy(subject)
+	if countedBy == "" {
+		countedBy = uncounted(subject, found)
+	}
 	if open := len(found) == 0 || !s.counted && s.highest == 0; open && !onlyTemplates && strings.Contains(u.GroupVersionKind().Group, ".") {
 		if running, _ := owned(self); running > podsOf(found) {
 			found = append(found, podSet{pods: running - podsOf(found), half: true})
@@ -247,6 +250,21 @@ func (s *podSets) workloads(u *unstructured.Unstructured, found []podSet, owned 
 		all = append(all, w)
 	}
 	return all, nil
+}
+
+// uncounted names the images that have no number of pods, in an object that has one for others. Its operator may run such an
+// image once, or beside each of the other pods.
+func uncounted(subject string, found []podSet) string {
+	var images []string
+	for _, set := range found {
+		if !set.counted && !set.templated {
+			images = append(images, ContainerImages(set.spec)...)
+		}
+	}
+	if len(images) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the number of pods that run %s: %s does not specify it, so one of each is counted", few(slices.Compact(slices.Sorted(slices.Values(images)))), subject)
 }
 
 func podsOf(sets []podSet) int64 { return view.Sum(sets, func(p podSet) int64 { return p.pods }) }

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -148,19 +149,24 @@ func (r *Reader) parse(f file) {
 	}
 }
 
-// noteSkipped names the objects that have nothing to do with pods, in one note for each file.
+// noteSkipped sums up the objects that have nothing to do with pods in one note. A few are named, and more are counted by kind.
 func (r *Reader) noteSkipped() {
-	var names []string
-	for i, o := range r.objects {
-		if o.skipped {
-			names = append(names, o.subject)
-		}
-		endsFile := i == len(r.objects)-1 || r.objects[i+1].at.file != o.at.file
-		if endsFile && len(names) > 0 {
-			r.options.Notef("%s: %s skipped, because no container with an image was found", o.at.file, few(names)+view.ByCount(len(names), " is", " are"))
-			names = nil
-		}
+	const mostNamed = 3
+	const why = "skipped, because no container with an image was found"
+	skipped := view.Where(r.objects, func(o *object) bool { return o.skipped })
+	if len(skipped) == 0 {
+		return
 	}
+	if file := skipped[0].at.file; len(skipped) <= mostNamed && skipped[len(skipped)-1].at.file == file {
+		r.options.Notef("%s: %s %s %s", file, few(view.Each(skipped, func(o *object) string { return o.subject })), view.ByCount(len(skipped), "is", "are"), why)
+		return
+	}
+	counts := map[string]int{}
+	for _, o := range skipped {
+		counts[cmp.Or(o.key.Kind, "no kind")]++
+	}
+	kinds := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) })
+	r.options.Notef("%d objects are %s: %s", len(skipped), why, few(view.Each(kinds, func(kind string) string { return fmt.Sprintf("%s (%d)", kind, counts[kind]) })))
 }
 
 // few lists the first names. A long note is cut, so there are fewer if the names are long.

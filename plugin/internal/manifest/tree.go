@@ -179,3 +179,26 @@ func findImage(n *yaml.Node, image string) *yaml.Node {
 	}
 	return nil
 }
+
+// findImageless returns the container of that name which has no image, or nil.
+func findImageless(n *yaml.Node, name string) *yaml.Node {
+	textOf := func(container *yaml.Node, field string) string {
+		if _, value, _ := step(resolved(container), field); value != nil && value.Tag != "!!null" {
+			return resolved(value).Value
+		}
+		return ""
+	}
+	for i, child := range n.Content {
+		if n.Kind == yaml.MappingNode && i%2 == 1 && child.Kind == yaml.SequenceNode && containerFields.MatchString(n.Content[i-1].Value) {
+			for _, container := range child.Content {
+				if textOf(container, "name") == name && textOf(container, "image") == "" {
+					return container
+				}
+			}
+		}
+		if found := findImageless(child, name); found != nil {
+			return found
+		}
+	}
+	return nil
+}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -150,7 +151,7 @@ func notText(field string, value any) error {
 	return fieldError{path: field, problem: fmt.Sprintf("is %s, want string", kindOf(value))}
 }
 
-// checkFields reports the unknown fields of an object. It returns false if one is an error.
+// checkFields reports the unknown fields and the invalid choices of an object. It returns false if one is an error.
 func (r *Reader) checkFields(o *object, n *yaml.Node, u *unstructured.Unstructured, goType reflect.Type) bool {
 	survey := surveyFields(u.Object, goType, r.fields)
 	kind, _ := workloadKind(u.GetKind())
@@ -179,6 +180,12 @@ func (r *Reader) checkFields(o *object, n *yaml.Node, u *unstructured.Unstructur
 			problem += remedy
 		}
 		valid = r.report(s, r.errorIn(o, n, fieldError{path: f.path, problem: problem})) && valid
+	}
+	for _, c := range survey.wrong[:min(len(survey.wrong), maxErrors)] {
+		if !counts || strings.ContainsAny(c.value, "${") { // a pipeline may fill in a variable later
+			c.severity = invalid
+		}
+		valid = r.report(c.severity, r.errorIn(o, n, c.asError())) && valid
 	}
 	return valid
 }
