@@ -280,6 +280,15 @@ func ofPods(spec *scenario.Spec) []relaxation {
 		advice: "check the CSI driver's attach and mount times (`workloads[].volumeWait`)",
 		apply:  eachWorkload(func(w *scenario.Workload) { shorten(&w.VolumeWait) }),
 	}, {
+		limit:  "StatefulSets that start one pod at a time",
+		change: "with parallel starts",
+		advice: "`podManagementPolicy: Parallel`, if the application allows it",
+		apply: eachWorkload(func(w *scenario.Workload) {
+			if w.Kind == scenario.StatefulSet {
+				w.PodManagementPolicy = scenario.Parallel
+			}
+		}),
+	}, {
 		limit:  "the nodes' capacity",
 		change: "with ten times as many pods per node",
 		advice: "more or larger nodes (`nodePools[].nodes`, `podsPerNode`, `autoscaler.max`)",

@@ -51,7 +51,7 @@ func cast(spec *scenario.Spec) string {
 		if string(w.Kind) != kind {
 			kind = "workload"
 		}
-		if !w.Cold {
+		if w.RunsAtStart() {
 			pods += w.Replicas
 		}
 	}
@@ -65,8 +65,14 @@ func cast(spec *scenario.Spec) string {
 // workloadActions returns what the workloads do, as predicates.
 func workloadActions(spec *scenario.Spec) []string {
 	most := spec.Pods()
-	var running, added int
+	var running, added, jobs int
 	for _, w := range spec.Workloads {
+		if w.Kind == scenario.CronJob {
+			for range spec.JobTimes(&w) {
+				jobs++
+			}
+			continue
+		}
 		added += most[w.Name]
 		if !w.Cold {
 			running += w.Replicas
@@ -95,6 +101,7 @@ func workloadActions(spec *scenario.Spec) []string {
 	}
 	add(added > 0 && running == 0, "start", counted(added, "pod"))
 	add(added > 0 && running > 0, "grow", "to "+counted(running+added, "pod"))
+	add(jobs > 0, "run", counted(jobs, "scheduled Job"))
 	add(prePulls > 0, "pre-pull", "images")
 	add(images == 1, "roll", "out a new image")
 	add(images > 1, "roll", "out "+counted(images, "new image"))

@@ -37,16 +37,19 @@ func oneResult(spec *scenario.Spec) int64 {
 	return perResult + perWorkloadResult*int64(len(spec.Workloads))
 }
 
-// onNodes returns what Kept leaves out because it depends on the run: nodes that autoscalers may add, and for every node
+// onNodes returns what Kept leaves out because it depends on the run: the pods of CronJobs, nodes that autoscalers may add, and for every node
 // the pods of DaemonSets and the record of its images.
 func onNodes(spec *scenario.Spec) int64 {
-	var pods, daemonSets, bits int64
+	var pods, daemonSets, bits, scheduled int64
 	for _, n := range spec.Pods() {
 		pods += int64(n)
 	}
 	for i := range spec.Workloads {
 		if spec.Workloads[i].Kind == scenario.DaemonSet {
 			daemonSets++
+		}
+		for range spec.JobTimes(&spec.Workloads[i]) {
+			scheduled += int64(spec.Workloads[i].Replicas)
 		}
 	}
 	for i := range spec.Images {
@@ -62,7 +65,7 @@ func onNodes(spec *scenario.Spec) int64 {
 			sum += (each + perNode) * min(int64(pool.Autoscaler.Max-pool.Nodes), pods)
 		}
 	}
-	return sum + largest*int64(spec.NewNodes())
+	return sum + perPod*scheduled + largest*int64(spec.NewNodes())
 }
 
 // Bytes that the parts of a trace take once they are decoded: the largest struct that an object can become, and a string

@@ -171,6 +171,13 @@ func addWorkloads(w *World) {
 			l.flags |= podDaemon
 			l.daemon = &daemonSet{}
 		}
+		if s.Kind == scenario.StatefulSet {
+			l.stateful = &statefulSet{}
+		}
+		if s.Kind == scenario.CronJob {
+			l.cron = &cronJob{due: slices.Collect(w.spec.JobTimes(s)), runs: delay(s.Runs)}
+			l.replicas = 0
+		}
 		if s.Kind == scenario.Rollout {
 			l.canary = &canary{step: len(s.Steps), shape: plan.Canary{Routed: s.TrafficRouting != nil}}
 			for _, step := range s.Steps {
@@ -194,7 +201,7 @@ func addWorkloads(w *World) {
 // that are pending at zero, then the timeline.
 func (w *World) begin() {
 	for _, l := range w.workloads {
-		if !l.spec.Cold {
+		if l.spec.RunsAtStart() {
 			l.settleIn(w)
 		}
 	}
@@ -276,6 +283,11 @@ func (w *World) start() {
 	}
 	for _, l := range w.workloads {
 		switch {
+		case l.cron != nil:
+			l.planJob(w)
+		case l.stateful != nil:
+			l.current.updateBacklog(w)
+			l.markDirty(w)
 		case l.spec.Kind != scenario.DaemonSet:
 			for l.current.total() < l.replicas {
 				l.current.createPod(w)

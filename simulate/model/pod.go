@@ -39,6 +39,7 @@ const (
 	podChanged                          // its sandbox or a container has started since its last back-off
 	podOverQPS                          // its kubelet has refused one of its pulls
 	podTerminating                      // it was deleted, and is still on its node
+	podCompleted                        // of a CronJob: it has done its work
 )
 
 // counted reports whether a pod counts in the figures of the outcome.
@@ -172,6 +173,9 @@ func (id PodID) becomeReady(w *World) {
 		if p.flags&podSurge != 0 {
 			s.workload.relieve(w, id)
 		}
+		if s.workload.cron != nil {
+			s.workload.planCompletion(w, id)
+		}
 		s.workload.noteAvailability()
 		s.workload.markDirty(w)
 	}
@@ -231,7 +235,7 @@ func (id PodID) deletePod(w *World) {
 
 // gracePeriod returns how long a pod takes to exit.
 func (p *pod) gracePeriod(w *World) time.Duration {
-	if p.set == None || p.node == None || w.nodes[p.node].gone || p.startedContainers(&w.parts) == 0 {
+	if p.set == None || p.node == None || w.nodes[p.node].gone || p.flags&podCompleted != 0 || p.startedContainers(&w.parts) == 0 {
 		return 0
 	}
 	return w.sets[p.set].workload.spec.TerminationGracePeriod

@@ -28,8 +28,10 @@ type workload struct {
 	dirty        bool
 	queued       bool // in plane.creating
 	queuedAt     kernel.Time
-	canary       *canary    // only for Argo Rollouts
-	daemon       *daemonSet // only for DaemonSets
+	canary       *canary      // only for Argo Rollouts
+	daemon       *daemonSet   // only for DaemonSets
+	stateful     *statefulSet // only for StatefulSets
+	cron         *cronJob     // only for CronJobs
 	availability availability
 	spread
 	crowding
@@ -58,8 +60,11 @@ func (s *set) remove(w *World, id PodID) {
 	if l.daemon != nil && nodeGone {
 		l.daemonLeaves(w, p)
 	}
+	if l.stateful != nil {
+		l.awaitExit(w, p)
+	}
 	switch {
-	case l.daemon != nil:
+	case l.daemon != nil, p.flags&podCompleted != 0:
 	case p.phase != PodRunning:
 		s.backlog.add(p.wanted, 1)
 	case s.total() <= s.wants(): // neither a rollout nor a scale-down takes it
@@ -125,6 +130,8 @@ func (l *workload) missing() (*set, int32) {
 	switch {
 	case l.spec.Kind == scenario.DaemonSet:
 		return l.current, 0
+	case l.stateful != nil:
+		return l.current, l.statefulPodsMissing()
 	case l.canary != nil:
 		if stable := l.oldStable(); stable != nil && stable.want > stable.total() { // the stable set comes first
 			return stable, stable.want - stable.total()
@@ -141,6 +148,8 @@ func (l *workload) sync(w *World) {
 	switch {
 	case l.spec.Kind == scenario.DaemonSet:
 		l.syncDaemonSet(w)
+	case l.stateful != nil:
+		l.syncStatefulSet(w)
 	case l.canary != nil:
 		l.syncRollout(w)
 		for _, s := range l.sets {

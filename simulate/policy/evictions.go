@@ -15,7 +15,8 @@ const systemNamespace = "kube-system"
 // ownerOf returns what never changes of a workload. A Job would count an eviction as a failure.
 func ownerOf(w *scenario.Workload) engine.Owner {
 	inSystemNamespace := w.Namespace == systemNamespace || w.Namespace == v1alpha1.Namespace
-	return engine.Owner{Replaces: w.Kind != scenario.Job, System: inSystemNamespace || w.Class.Core() == core.ClassNodeCritical, NeverPack: w.NeverPack}
+	return engine.Owner{Replaces: !w.IsBatch(), Ordered: w.Kind == scenario.StatefulSet,
+		System: inSystemNamespace || w.Class.Core() == core.ClassNodeCritical, NeverPack: w.NeverPack}
 }
 
 // describeWork sets what a pod would lose by an eviction. A pod that never ran has neither work nor data.

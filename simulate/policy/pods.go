@@ -73,6 +73,9 @@ func (p *pods) meet(id model.PodID) *workload {
 	isNew := pod.Created >= 0 && pod.Phase < model.PodBinding
 	switch {
 	case !isNew || !p.enforce:
+	case w.spec.Kind == scenario.CronJob: // each of its Jobs is new, and repairs nothing
+	case w.spec.Kind == scenario.StatefulSet:
+		lane = engine.LaneRepair // its pods never wait
 	case w.spec.Kind != scenario.Rollout:
 		p.workloads.observe(w)
 		lane = w.lane(w.revision(pod.Revision))

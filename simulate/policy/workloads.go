@@ -135,7 +135,8 @@ func (l *workloads) observe(w *workload) {
 		}
 	}
 	r.Live, r.Served, w.Settled = state.Current, min(r.Served, state.Replicas), !state.Rolling
-	if w.spec.Kind != scenario.Rollout { // its steps tell how many pods are to come
+	// The steps of a Rollout tell how many pods are to come, and the controller does not watch StatefulSets.
+	if w.spec.Kind != scenario.Rollout && w.spec.Kind != scenario.StatefulSet {
 		w.Replicas = state.Replicas
 	}
 }
@@ -206,7 +207,7 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	l.policy.ApplyTo(&g.announced, kind)
 	spread, deployed := intake.SpreadOf(w.spec.SpreadRules()), w.spec.Kind == scenario.Deployment
 	spread.Nominable = true // no pod of a scenario has a preemptionPolicy
-	g.announced.Follow = spread.Follow(g.announced.Follow, deployed, deployed || w.spec.Kind == scenario.Rollout)
+	g.announced.Follow = spread.Follow(g.announced.Follow, deployed, deployed || w.spec.Kind == scenario.Rollout || w.spec.Kind == scenario.StatefulSet)
 	if follow := g.announced.Follow; follow != nil {
 		follow.Lasting = follow.Lasting || l.keepsData(w.spec) || w.spec.DoNotDisrupt
 	}

@@ -165,7 +165,7 @@ func (w *Workload) check(d *decoder, path string) {
 			d.require(poolCluster == w.Cluster, itemPath(path+".nodePools", i), "is %q in cluster %q, but the workload is in %q", n, poolCluster, w.Cluster)
 		}
 	}
-	if w.Kind != DaemonSet && !w.Cold && !d.broken[path] {
+	if w.Kind != DaemonSet && w.RunsAtStart() && !d.broken[path] {
 		d.running[w.Cluster] += w.Replicas
 		room := d.roomOf(w.Cluster, nil)
 		d.require(d.running[w.Cluster] <= room, path+".replicas", "makes %d pods that run at the start, but the nodes have capacity for %d: "+

@@ -152,6 +152,19 @@ const (
 	DaemonSet WorkloadKind = "DaemonSet"
 	// Rollout of Argo replaces its pods by Steps; without any it does so as a Deployment.
 	Rollout WorkloadKind = "Rollout"
+	// StatefulSet replaces one pod at a time, and by default also starts them one at a time.
+	StatefulSet WorkloadKind = "StatefulSet"
+	// CronJob starts a Job of Replicas pods at each time of its Schedule.
+	CronJob WorkloadKind = "CronJob"
+)
+
+// PodManagementPolicy is how a StatefulSet creates its pods.
+type PodManagementPolicy string
+
+// The choices of Kubernetes.
+const (
+	OrderedReady PodManagementPolicy = "OrderedReady"
+	Parallel     PodManagementPolicy = "Parallel"
 )
 
 // PullPolicy is a container's imagePullPolicy.
@@ -173,8 +186,8 @@ type Workload struct {
 	Count int `json:"count,omitempty"`
 	// Cluster is the cluster that the workload runs in, if the scenario has several clusters.
 	Cluster string `json:"cluster,omitempty"`
-	// Kind is Deployment, Job, DaemonSet or Rollout.
-	Kind WorkloadKind `json:"kind,omitempty" want:"Deployment, Job, DaemonSet, Rollout"`
+	// Kind is Deployment, Job, DaemonSet, Rollout, StatefulSet or CronJob.
+	Kind WorkloadKind `json:"kind,omitempty" want:"Deployment, Job, DaemonSet, Rollout, StatefulSet, CronJob"`
 	// Image is the image that the pods run. Defaults to an image with the same name as the workload.
 	Image string `json:"image,omitempty" of:"images"`
 	// Images lists the images of a pod with several containers, in the order in which they are pulled. Set only one of
@@ -187,8 +200,17 @@ type Workload struct {
 	InitContainers []InitContainer `json:"initContainers,omitempty" want:"0..100"`
 	// ImagePullPolicy is IfNotPresent or Always. It applies to every container that sets no policy of its own.
 	ImagePullPolicy PullPolicy `json:"imagePullPolicy,omitempty" want:"IfNotPresent, Always"`
-	// Replicas is the number of pods at the start. These initial pods are Running and Ready unless cold is set.
-	Replicas int `json:"replicas,omitempty" want:"0..10000000" for:"Deployment, Job, Rollout"`
+	// Replicas is the number of pods at the start. These initial pods are Running and Ready unless cold is set. For
+	// a CronJob, it is the number of pods of each Job.
+	Replicas int `json:"replicas,omitempty" want:"0..10000000" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
+	// PodManagementPolicy is OrderedReady, which creates a pod only while all others are Ready, or Parallel.
+	PodManagementPolicy PodManagementPolicy `json:"podManagementPolicy,omitempty" want:"OrderedReady, Parallel" for:"StatefulSet"`
+	// Schedule says in cron format when Jobs start. The run begins on Monday, January 1, at spec.start or at midnight.
+	Schedule string `json:"schedule,omitempty" for:"CronJob"`
+	// ConcurrencyPolicy says what happens if a Job is due before the last one has finished: Allow, Forbid or Replace.
+	ConcurrencyPolicy ConcurrencyPolicy `json:"concurrencyPolicy,omitempty" want:"Allow, Forbid, Replace" for:"CronJob"`
+	// Runs is the time from when a pod is Ready until it completes.
+	Runs Distribution `json:"runs,omitzero" for:"CronJob"`
 	// Class is the pods' priority in the queue for pulls. In a real cluster, a PacePolicy maps PriorityClasses to these
 	// classes.
 	Class Class `json:"class,omitempty"`
@@ -213,7 +235,7 @@ type Workload struct {
 	// place on the node meanwhile. If this field is not set, pods exit at once.
 	TerminationGracePeriod time.Duration `json:"terminationGracePeriod,omitempty" want:"0..24h"`
 	// PodDisruptionBudget limits Pace's evictions of running pods. Removed and replaced nodes ignore it.
-	PodDisruptionBudget PodDisruptionBudget `json:"podDisruptionBudget,omitzero" for:"Deployment, Job, Rollout"`
+	PodDisruptionBudget PodDisruptionBudget `json:"podDisruptionBudget,omitzero" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
 	// Strategy limits how many pods a rolling update replaces at a time.
 	Strategy Strategy `json:"strategy,omitempty" for:"Deployment, DaemonSet, Rollout"`
 	// Steps lists the canary steps of an Argo Rollout.
@@ -225,11 +247,17 @@ type Workload struct {
 	NodePools []string `json:"nodePools,omitempty" of:"nodePools"`
 	// TopologySpreadConstraints spread the workload's pods over nodes or zones. The rule counts the pods of all of the
 	// workload's revisions together.
-	TopologySpreadConstraints []SpreadConstraint `json:"topologySpreadConstraints,omitempty" want:"0..4" for:"Deployment, Job, Rollout"`
+	TopologySpreadConstraints []SpreadConstraint `json:"topologySpreadConstraints,omitempty" want:"0..4" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
 	// PodAntiAffinity keeps the workload's pods on different nodes or in different zones. The rule counts the pods of all
 	// of the workload's revisions together.
-	PodAntiAffinity []AntiAffinityTerm `json:"podAntiAffinity,omitempty" want:"0..4" for:"Deployment, Job, Rollout"`
+	PodAntiAffinity []AntiAffinityTerm `json:"podAntiAffinity,omitempty" want:"0..4" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
 }
+
+// RunsAtStart reports whether the workload's replicas are Ready when the run begins.
+func (w *Workload) RunsAtStart() bool { return !w.Cold && w.Kind != CronJob }
+
+// IsBatch reports whether the workload's pods belong to Jobs.
+func (w *Workload) IsBatch() bool { return w.Kind == Job || w.Kind == CronJob }
 
 // Strategy is how a workload replaces its pods. A DaemonSet uses one of the two fields, and
 // its percentages are of its nodes.

@@ -29,6 +29,9 @@ func (d *decoder) validateTimeline() {
 		if w.Kind == DaemonSet {
 			state.replicas[w.Name] = d.addDaemonSet(w, &state)
 		}
+		if w.Kind == CronJob {
+			state.replicas[w.Name] = d.checkCronJob(itemPath("spec.workloads", i), w, maxPods-state.created)
+		}
 		state.created += state.replicas[w.Name]
 		d.checkPods(itemPath("spec.workloads", i), &state)
 	}
@@ -107,6 +110,7 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 	if s := e.Scale; s != nil {
 		if had, ok := state.replicas[s.Workload]; ok {
 			d.require(d.workload(s.Workload).Kind != DaemonSet, path+".scale.workload", "is a DaemonSet, which has no replicas")
+			d.require(d.workload(s.Workload).Kind != CronJob, path+".scale.workload", "is a CronJob, whose pods start by its schedule: set its replicas and schedule, or use a Job")
 			state.created += max(s.Replicas-had, 0)
 			state.replicas[s.Workload] = s.Replicas
 		}
@@ -123,6 +127,7 @@ func (d *decoder) checkEntry(path string, e Entry, state *timelineState) {
 			d.resolve(image, s.Image, "images")
 		}
 		d.require(w.Kind != Job, field, "is a Job, whose template cannot be changed")
+		d.require(w.Kind != CronJob, field, "is a CronJob, for which a change of image is not simulated")
 		state.created += state.replicas[w.Name]
 		state.revisions[w.Name]++
 	}
