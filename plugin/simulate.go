@@ -374,6 +374,10 @@ func (s *session) noteMemory(what string, need int64) {
 func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, trials simulate.Trials) (report.Result, error) {
 	defer memory.Settle(&sc.Spec, min(runtime.GOMAXPROCS(0), max(sc.Spec.Replications, 1)))()
 	var ended, runs atomic.Int64
+	var position atomic.Pointer[runPosition]
+	reached := func(run string, simulated time.Duration) {
+		position.Store(&runPosition{run, simulated})
+	}
 	var telling sync.WaitGroup
 	defer telling.Wait()
 	running, end := context.WithCancel(ctx)
@@ -382,21 +386,37 @@ func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, trials
 	telling.Go(func() {
 		_ = s.every(running, 2*time.Second, func() (bool, error) {
 			if since := s.env.Now().Sub(began).Round(time.Second); since > 0 {
-				s.notef("%s: %s", sc.Metadata.Name, progressText(since, ended.Load(), runs.Load()))
+				s.notef("%s: %s%s", sc.Metadata.Name, progressText(since, ended.Load(), runs.Load()), position.Load().clause())
 			}
 			return false, nil
 		})
 	})
-	return simulate.Run(ctx, sc, simulate.Options{Version: s.env.Version, Now: s.env.Now, Trials: trials, Progress: func(done, total int) {
+	return simulate.Run(ctx, sc, simulate.Options{Version: s.env.Version, Now: s.env.Now, Trials: trials, Reached: reached, Progress: func(done, total int) {
 		runs.Store(int64(total))
 		ended.Store(int64(done))
 	}})
+}
+
+// runPosition is how far a run is. A single run may take minutes, so the count of runs alone would stand still.
+type runPosition struct {
+	run       string
+	simulated time.Duration
+}
+
+func (p *runPosition) clause() string {
+	if p == nil {
+		return ""
+	}
+	return fmt.Sprintf("; run %q is at %s of simulated time", p.run, report.Span(new(p.simulated.Seconds())))
 }
 
 func progressText(since time.Duration, ended, runs int64) string {
 	text := fmt.Sprintf("running for %s", since)
 	if ended > 0 {
 		text += fmt.Sprintf(", %d of %d runs done", ended, runs)
+	}
+	if ended > 0 && ended == runs {
+		return text + ", now trying remedies"
 	}
 	if ended >= 10 { // the first few may all be runs of the fastest policy
 		left := since * time.Duration(runs-ended) / time.Duration(ended)

@@ -102,7 +102,10 @@ func TestBuiltInAnswersFitTheFirstScreen(t *testing.T) {
 		t.Run(story.Name, func(t *testing.T) {
 			t.Parallel()
 			h := simulateHarness(t, nil)
-			h.expect(h.run("simulate", story.Name), ExitOK, "What limits you", "Try next: ", "simulate --list "+story.Name+" > "+story.Name+".yaml")
+			h.expect(h.run("simulate", story.Name), ExitOK, "What limits you", "simulate --list "+story.Name+" > "+story.Name+".yaml")
+			if text := h.out.String(); !strings.Contains(text, "Do first: ") && !strings.Contains(text, "Try next: ") {
+				t.Errorf("the answer has no advice:\n%s", text)
+			}
 			lines := strings.Split(h.out.String(), "\n")
 			if first := strings.Join(lines[:5], "\n"); !opening.MatchString(first) {
 				t.Errorf("the answer begins with\n%s", first)

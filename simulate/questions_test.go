@@ -49,7 +49,7 @@ func TestAnUpgradeIsAnswered(t *testing.T) {
 	t.Parallel()
 	r := run(t, story(t, "node-upgrade"), simulate.Options{Trials: simulate.CheapTrials})
 	all := strings.Join(r.Answer(), "\n")
-	for _, text := range []string{"throttled instead of", ": the rate limit of Docker Hub. ", "With a login: ", "With a mirror: ", "With peers: ", `Try next: the option "a mirror"`} {
+	for _, text := range []string{"throttled instead of", ": the rate limit of Docker Hub. ", "With a login: ", "With a mirror: ", "With peers: ", "Do first: set up a pull-through cache"} {
 		if !strings.Contains(all, text) {
 			t.Errorf("the answer does not say %q:\n%s", text, all)
 		}

@@ -1,12 +1,12 @@
 package simulate
 
 import (
-	"maps"
 	"reflect"
 	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/simulate/internal/edit"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -43,20 +43,12 @@ func together(all []relaxation) relaxation {
 	}}
 }
 
-// edit replaces a list by a copy in which each entry is changed.
-func edit[T any](list *[]T, change func(*T)) {
-	*list = slices.Clone(*list)
-	for i := range *list {
-		change(&(*list)[i])
-	}
-}
-
 func eachPool(change func(*scenario.NodePool)) func(*scenario.Spec) {
-	return func(s *scenario.Spec) { edit(&s.NodePools, change) }
+	return func(s *scenario.Spec) { edit.Each(&s.NodePools, change) }
 }
 
 func eachWorkload(change func(*scenario.Workload)) func(*scenario.Spec) {
-	return func(s *scenario.Spec) { edit(&s.Workloads, change) }
+	return func(s *scenario.Spec) { edit.Each(&s.Workloads, change) }
 }
 
 func dropFaults(s *scenario.Spec, matches func(scenario.Fault) bool) {
@@ -77,7 +69,21 @@ func shorten(d *scenario.Distribution) {
 	}
 }
 
-const tryMirror = "a pull-through cache. To simulate one, add `options: [mirror]` to the scenario"
+const (
+	tryMirror = "a pull-through cache. To simulate one, add `options: [mirror]` to the scenario"
+	tryLogin  = "credentials or a pull-through cache. To compare them, add `options: [login, mirror]`"
+	tryPeers  = "a mirror or peer-to-peer pulls. To compare them, add `options: [mirror, peers]`"
+	tryBaking = "pre-pull the images, or bake them into the machine image (`prePull`, `nodePools[].warm`)"
+)
+
+// beyondRemedies replaces advice to try a standard remedy, for an answer that has compared those already.
+func beyondRemedies(advice string) string {
+	switch advice {
+	case tryMirror, tryLogin, tryPeers, tryBaking:
+		return "pull the images ahead of time (`prePull`), or from another registry"
+	}
+	return advice
+}
 
 // eachThenAll returns relaxations of one kind, and one for all of them together. Of very many it returns only that one.
 func eachThenAll(each []relaxation, all relaxation) []relaxation {
@@ -91,8 +97,16 @@ func eachThenAll(each []relaxation, all relaxation) []relaxation {
 	return append(slices.Clip(each), all)
 }
 
+func ofPullPolicy() []relaxation {
+	return []relaxation{{
+		limit:  "`imagePullPolicy: Always`, with which every container start asks the registry",
+		change: "with `IfNotPresent`",
+		advice: "`imagePullPolicy: IfNotPresent`, with tags that are never overwritten",
+		apply:  func(s *scenario.Spec) { s.PullIfNotPresent() },
+	}}
+}
+
 func ofFaults(spec *scenario.Spec) []relaxation {
-	const advice = "pre-pull the images, or bake them into the machine image (`prePull`, `nodePools[].warm`)"
 	var each []relaxation
 	for _, f := range spec.Faults {
 		name := faultName(f)
@@ -102,19 +116,19 @@ func ofFaults(spec *scenario.Spec) []relaxation {
 		each = append(each, relaxation{
 			limit:  "the " + name,
 			change: "without that fault",
-			advice: advice,
+			advice: tryBaking,
 			apply: func(s *scenario.Spec) {
 				dropFaults(s, func(other scenario.Fault) bool { return faultName(other) == name })
 			},
 		})
 	}
-	all := eachThenAll(each, relaxation{limit: "the faults together", change: "without them", advice: advice})
+	all := eachThenAll(each, relaxation{limit: "the faults together", change: "without them", advice: tryBaking})
 	return append(all, relaxation{
 		limit:  "the registry's random failures",
 		change: "without them",
 		advice: tryMirror,
 		apply: func(s *scenario.Spec) {
-			edit(&s.Registries, func(r *scenario.Registry) { r.Failures = scenario.Failures{} })
+			edit.Each(&s.Registries, func(r *scenario.Registry) { r.Failures = scenario.Failures{} })
 		},
 	})
 }
@@ -126,7 +140,7 @@ func ofRateLimits(spec *scenario.Spec) []relaxation {
 			limit:  "the rate limit of " + registryName(r),
 			change: "without that limit",
 			advice: rateLimitAdvice(spec, r),
-			apply:  func(s *scenario.Spec) { dropRateLimits(s, r.Name) },
+			apply:  func(s *scenario.Spec) { s.DropRateLimits(r.Name) },
 		})
 	}
 	return eachThenAll(each, relaxation{limit: "the rate limits of several registries", change: "without them", advice: tryMirror})
@@ -137,25 +151,9 @@ func rateLimitAdvice(spec *scenario.Spec, r *scenario.Registry) string {
 	case slices.ContainsFunc(spec.Mirrors, func(m scenario.Mirror) bool { return slices.Contains(m.For, r.Name) }):
 		return "a higher rate limit. `simulate solve` finds the lowest one that meets a goal"
 	case core.RegistryHost(r.Host) == core.DockerHub && r.Limiters[0].Per == scenario.PerEgressIP:
-		return "credentials or a pull-through cache. To compare them, add `options: [login, mirror]`"
+		return tryLogin
 	}
 	return tryMirror
-}
-
-// dropRateLimits removes a registry's rate limits, with the faults that change them and the budgets that declare them.
-func dropRateLimits(s *scenario.Spec, registry string) {
-	edit(&s.Registries, func(r *scenario.Registry) {
-		if r.Name == registry {
-			r.Limiters = nil
-		}
-	})
-	dropFaults(s, func(f scenario.Fault) bool { return f.Quota != nil && f.Quota.Registry == registry })
-	edit(&s.Policies, func(p *scenario.Policy) {
-		if p.Pace != nil {
-			p.Pace = &scenario.Pace{Policy: p.Pace.Policy, Budgets: maps.Clone(p.Pace.Budgets)}
-			delete(p.Pace.Budgets, registry)
-		}
-	})
 }
 
 func ofMirrors(base report.Policy) []relaxation {
@@ -168,7 +166,7 @@ func ofMirrors(base report.Policy) []relaxation {
 		change: "with one fetch for each image",
 		advice: advice,
 		apply: func(s *scenario.Spec) {
-			edit(&s.Mirrors, func(m *scenario.Mirror) { m.SingleFlight = m.SingleFlight || !m.Peers })
+			edit.Each(&s.Mirrors, func(m *scenario.Mirror) { m.SingleFlight = m.SingleFlight || !m.Peers })
 		},
 	}}
 }
@@ -218,13 +216,12 @@ func ofNodes() []relaxation {
 
 func ofNetwork() []relaxation {
 	const faster = "with ten times the bandwidth"
-	const tryPeers = "a mirror or peer-to-peer pulls. To compare them, add them under `mirrors` in an option"
 	links := []relaxation{{
 		limit:  "the registry's bandwidth",
 		change: faster,
 		advice: tryPeers,
 		apply: func(s *scenario.Spec) {
-			edit(&s.Registries, func(r *scenario.Registry) {
+			edit.Each(&s.Registries, func(r *scenario.Registry) {
 				r.Bandwidth *= tenfold
 				if r.Knee != nil {
 					r.Knee = &scenario.Knee{Pulls: r.Knee.Pulls, Floor: r.Knee.Floor * tenfold}
@@ -235,12 +232,12 @@ func ofNetwork() []relaxation {
 		limit:  "the egress bandwidth that the nodes share",
 		change: faster,
 		advice: tryPeers,
-		apply:  func(s *scenario.Spec) { edit(&s.Egress, func(e *scenario.Egress) { e.Bandwidth *= tenfold }) },
+		apply:  func(s *scenario.Spec) { edit.Each(&s.Egress, func(e *scenario.Egress) { e.Bandwidth *= tenfold }) },
 	}, {
 		limit:  "the mirror's bandwidth",
 		change: faster,
 		advice: "more replicas of the mirror, or smaller images (`mirrors[].bandwidth`)",
-		apply:  func(s *scenario.Spec) { edit(&s.Mirrors, func(m *scenario.Mirror) { m.Bandwidth *= tenfold }) },
+		apply:  func(s *scenario.Spec) { edit.Each(&s.Mirrors, func(m *scenario.Mirror) { m.Bandwidth *= tenfold }) },
 	}, {
 		limit:  "each node's network bandwidth",
 		change: faster,
@@ -256,7 +253,7 @@ func ofNetwork() []relaxation {
 		limit:  "the registry's response time",
 		change: "with a tenth of the round-trip time",
 		advice: "a registry or a mirror that is closer to the nodes (`registries[].rtt`)",
-		apply:  func(s *scenario.Spec) { edit(&s.Registries, func(r *scenario.Registry) { shorten(&r.RTT) }) },
+		apply:  func(s *scenario.Spec) { edit.Each(&s.Registries, func(r *scenario.Registry) { shorten(&r.RTT) }) },
 	})
 }
 
@@ -272,7 +269,7 @@ func ofPods(spec *scenario.Spec) []relaxation {
 		advice: "shorter init containers and readiness delays (`workloads[].startup`)",
 		apply: eachWorkload(func(w *scenario.Workload) {
 			shorten(&w.Startup)
-			edit(&w.InitContainers, func(c *scenario.InitContainer) { shorten(&c.Runs) })
+			edit.Each(&w.InitContainers, func(c *scenario.InitContainer) { shorten(&c.Runs) })
 		}),
 	}, {
 		limit:  "how long volumes take to mount",

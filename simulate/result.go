@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -70,12 +71,25 @@ func series(spec *scenario.Spec, out *model.Outcome) []report.Series {
 	for _, r := range s.Remaining {
 		registry := &spec.Registries[r.Registry]
 		full := registry.Limiters[r.Limiter].Config().Limit
-		all = append(all, report.Series{Kind: report.Remaining, Name: limiterPath(registry, r.Limiter), Points: points(slices.Insert(r.Left, 0, full)...)})
+		all = append(all, report.Series{Kind: report.Remaining, Name: limitInWords(registry, registry.Limiters[r.Limiter]), Points: points(slices.Insert(r.Left, 0, full)...)})
 	}
 	return append(all,
+		report.Series{Kind: report.Nodes, Points: points(slices.Insert(s.Nodes, 0, int64(nodesAtStart(spec)))...)},
+		report.Series{Kind: report.Serving, Points: points(slices.Insert(s.Serving, 0, s.ServingAtStart)...)},
 		report.Series{Kind: report.Ready, Points: points(slices.Insert(s.Ready, 0, 0)...)},
 		report.Series{Kind: report.Throttled, Points: points(slices.Insert(s.Refused, 0, 0)...)},
 		report.Series{Kind: report.InFlight, Points: points(append(s.InFlight, 0)...)})
+}
+
+// sourcesOf returns who caused the pulls of a run, the largest first.
+func sourcesOf(spec *scenario.Spec, out *model.Outcome) (all []report.Source) {
+	for s, pulls := range out.Sources {
+		all = append(all, report.Source{Occasion: s.Occasion, Workload: s.Workload, Registry: registryName(&spec.Registries[s.Registry]), Pulls: pulls})
+	}
+	slices.SortFunc(all, func(a, b report.Source) int {
+		return cmp.Or(cmp.Compare(b.Pulls, a.Pulls), cmp.Compare(a.Workload, b.Workload), cmp.Compare(a.Occasion, b.Occasion), cmp.Compare(a.Registry, b.Registry))
+	})
+	return all
 }
 
 func limiterPath(r *scenario.Registry, index int) string {

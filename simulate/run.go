@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/report"
@@ -24,6 +26,8 @@ type Options struct {
 	Version string
 	// Progress is called after each run.
 	Progress func(done, total int)
+	// Reached is called now and then during each run, with its name and its simulated time. Calls may be concurrent.
+	Reached func(run string, simulated time.Duration)
 	// Now is the clock that measures how long the simulation took; nil: that of the machine.
 	Now func() time.Time
 	// Trials says whether the scenario is run again to find what limits its result.
@@ -49,6 +53,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, e
 		Scenario: s.Metadata.Name, ScenarioSHA256: fmt.Sprintf("%x", sha256.Sum256(text)), Version: o.Version,
 		Seed: s.Spec.Seed, Replications: replications(&s.Spec), HorizonSeconds: s.Spec.Horizon.Seconds(),
 		Policies: []report.Policy{}, Goals: []report.Goal{}, Setting: setting(&s.Spec),
+		NoJobs: !slices.ContainsFunc(s.Spec.Workloads, func(w scenario.Workload) bool { return w.IsBatch() || w.Class.Core() == core.ClassCI }),
 	}
 	log := sha256.New()
 	for _, v := range variants {
@@ -78,7 +83,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, e
 	if r.WallSeconds > 0 {
 		r.EventsPerSecond = float64(r.Events) / r.WallSeconds
 	}
-	return withTrials(ctx, r, &s.Spec, o.Trials)
+	return withTrials(ctx, r, &s.Spec, o)
 }
 
 // Check returns an error for each policy that cannot be simulated.
@@ -99,6 +104,7 @@ func replications(spec *scenario.Spec) int { return max(spec.Replications, 1) }
 // job is one run of a policy, and its result.
 type job struct {
 	spec        *scenario.Spec
+	variant     *scenario.Option
 	policy      scenario.Policy
 	replication int
 	figures     report.Policy
@@ -113,7 +119,7 @@ func runAll(ctx context.Context, variants []scenario.Option, o Options) ([]job, 
 		spec := &variants[i].Spec
 		for _, p := range spec.Policies {
 			for n := range replications(spec) {
-				jobs = append(jobs, job{spec: spec, policy: p, replication: n})
+				jobs = append(jobs, job{spec: spec, variant: &variants[i], policy: p, replication: n})
 			}
 		}
 	}
@@ -126,7 +132,7 @@ func runAll(ctx context.Context, variants []scenario.Option, o Options) ([]job, 
 	for range o.Workers {
 		go func() {
 			for i := int(next.Add(1)) - 1; i < total && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
-				jobs[i].play()
+				jobs[i].play(o.Reached)
 				ended <- struct{}{}
 			}
 		}()
@@ -144,12 +150,20 @@ func runAll(ctx context.Context, variants []scenario.Option, o Options) ([]job, 
 	return jobs, nil
 }
 
-func (j *job) play() {
+func (j *job) play(reached func(string, time.Duration)) {
 	pacer, _ := policy.New(j.spec, j.policy) // Check has found no error
-	out := model.Run(j.spec, j.replication, pacer)
+	name := report.Named(j.policy.Name, j.variant.Name)
+	out := model.RunWatched(j.spec, j.replication, pacer, func(simulated time.Duration) {
+		if reached != nil {
+			reached(name, simulated)
+		}
+	})
 	j.figures, j.digest = figuresOf(j.spec, j.policy, out), out.Digest
 	if j.replication == 0 {
 		j.figures.Series = series(j.spec, out)
+		j.figures.Action = j.variant.Action
+		j.figures.Sources = sourcesOf(j.spec, out)
+		j.figures.NewNodes = out.NewNodes
 		j.figures.Steps = stepsOf(j.spec, out)
 		if pace, ok := pacer.(interface {
 			Notes() []string

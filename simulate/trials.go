@@ -23,52 +23,66 @@ const (
 // Up to these sizes, one trial takes less than about a second. They count work and not time, so that every machine gives the
 // same answer. An event costs more with Pace, whose scheduling cycles also grow with the workloads and the nodes.
 const (
-	maxUnpacedEvents       = 1_000_000
-	maxPacedEvents         = 60_000
-	maxWorkloadsTimesNodes = 50_000
+	maxUnpacedEvents = 1_000_000
+	maxPacedEvents   = 60_000
+	maxUnpacedPairs  = 1_000_000 // workloads times nodes
+	maxPacedPairs    = 50_000
+	retriesPerEvent  = 20 // without Pace, the events of a throttled pull are nearly free
 )
 
 func isCheap(spec *scenario.Spec, p report.Policy) bool {
-	if len(spec.Workloads)*(nodesAtStart(spec)+spec.NewNodes()) > maxWorkloadsTimesNodes {
-		return false
-	}
+	pairs := len(spec.Workloads) * (nodesAtStart(spec) + spec.NewNodes())
 	if p.Paced {
-		return p.Events <= maxPacedEvents
+		return pairs <= maxPacedPairs && p.Events <= maxPacedEvents
 	}
-	return p.Events <= maxUnpacedEvents
+	retries := p.Throttled + 2*p.ThrottledAttempts // each attempt also begins and fails
+	return pairs <= maxUnpacedPairs && p.Events-retries+retries/retriesPerEvent <= maxUnpacedEvents
 }
 
-// withTrials returns a result with the trials that show what limits it.
-func withTrials(ctx context.Context, r report.Result, spec *scenario.Spec, mode Trials) (report.Result, error) {
+// withTrials returns a result with the trials that show what limits it, and with the remedies.
+func withTrials(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
 	base, waits := r.TrialPolicy()
-	if mode == NoTrials || !waits {
+	if o.Trials == NoTrials || !waits {
 		return r, nil
 	}
-	if mode == CheapTrials && !isCheap(spec, base) {
-		r.TooLargeForTrials = true
-		return r, nil
+	if o.Trials == CheapTrials && !isCheap(spec, base) {
+		base = r.Baseline()
+		if !isCheap(spec, base) {
+			r.TooLargeForTrials = true
+			return r, nil
+		}
+		r.TrialsUnpaced = true
 	}
 	r.Tried = true
-	s := trialSearch{result: r, spec: oneRun(spec, base.Name)}
-	err := s.run(ctx, base)
-	return s.result, err
+	s := trialSearch{result: r, spec: oneRun(spec, base.Name), options: o}
+	if err := s.run(ctx, base); err != nil {
+		return report.Result{}, err
+	}
+	return withRemedies(ctx, s.result, spec, o)
 }
 
 // trialSearch adds trials to a result, as few as it can.
 type trialSearch struct {
-	result report.Result
-	spec   scenario.Spec
+	result  report.Result
+	spec    scenario.Spec
+	options Options
 }
 
 func (s *trialSearch) run(ctx context.Context, base report.Policy) error {
-	if err := s.tryEach(ctx, applicable(&s.spec, slices.Concat(ofFaults(&s.spec), ofRateLimits(&s.spec)))); err != nil {
+	first := slices.Concat(ofFaults(&s.spec), ofRateLimits(&s.spec))
+	last := ofPullPolicy()
+	if base.Waits[report.ForLimit]+base.Waits[report.ForRegistry] > base.Waits[report.ForKubelet] {
+		// If the registry only matters because of the pull policy, that policy is the more specific cause.
+		first, last = append(last, first...), nil
+	}
+	if err := s.tryEach(ctx, applicable(&s.spec, first)); err != nil {
 		return err
 	}
 	// Other changes may get around a rate limit too: with larger nodes, Pace needs fewer pulls. They would hide the cause.
 	if best, found := s.result.Bottleneck(); found && removesMostOfTheWait(best.Outcome, base) {
 		return nil
 	}
-	for _, group := range [][]relaxation{ofMirrors(base), ofNodes(), ofNetwork(), ofPods(&s.spec)} {
+	for _, group := range [][]relaxation{ofMirrors(base), ofNodes(), ofNetwork(), ofPods(&s.spec), last} {
 		if err := s.tryGroup(ctx, applicable(&s.spec, group)); err != nil {
 			return err
 		}
@@ -111,13 +125,26 @@ func (s *trialSearch) tryEach(ctx context.Context, all []relaxation) error {
 func (s *trialSearch) with(ctx context.Context, x relaxation) (report.Result, error) {
 	spec := s.spec
 	x.apply(&spec)
-	jobs, err := runAll(ctx, []scenario.Option{{Spec: spec}}, Options{Workers: 1})
+	outcome, err := runOnce(ctx, scenario.Option{Spec: spec}, spec.Policies[0].Name, s.options)
 	if err != nil {
 		return report.Result{}, err
 	}
 	r := s.result
-	r.Trials = append(slices.Clip(r.Trials), report.Trial{Limit: x.limit, Change: x.change, Advice: x.advice, Outcome: jobs[0].figures})
+	if r.Baseline().Alone {
+		x.advice = beyondRemedies(x.advice)
+	}
+	r.Trials = append(slices.Clip(r.Trials), report.Trial{Limit: x.limit, Change: x.change, Advice: x.advice, Outcome: outcome})
 	return r, nil
+}
+
+// runOnce runs one policy of a variant, outside of the runs that the scenario asks for.
+func runOnce(ctx context.Context, variant scenario.Option, policy string, o Options) (report.Policy, error) {
+	variant.Spec = oneRun(&variant.Spec, policy)
+	jobs, err := runAll(ctx, []scenario.Option{variant}, Options{Workers: 1, Reached: o.Reached})
+	if err != nil {
+		return report.Policy{}, err
+	}
+	return jobs[0].figures.With(variant.Name), nil
 }
 
 // oneRun returns the scenario with one policy, run once.

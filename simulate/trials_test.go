@@ -58,7 +58,7 @@ func TestTrialsFindWhatLimits(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			answer := answerTo(t, tc.spec)
-			if !strings.Contains(answer, "What limits you: "+tc.want) || !strings.Contains(answer, "Try next: ") {
+			if !strings.Contains(answer, "What limits you: "+tc.want) || !strings.Contains(answer, "Try next: ") && !strings.Contains(answer, "Do first: ") {
 				t.Errorf("want %q and some advice in\n%s", tc.want, answer)
 			}
 			if !strings.Contains(tc.spec, "setImage") && strings.Contains(answer, "rollout") {
@@ -85,10 +85,10 @@ func TestTrialsChangeNeitherTheScenarioNorItsFigures(t *testing.T) {
 	}
 }
 
-// 200 workloads on 300 nodes are 60,000 pairs, and the bound is 50,000.
+// 200 workloads on 300 nodes are 60,000 pairs, and the bound with Pace is 50,000.
 func TestLargeScenariosGetTrialsOnlyOnRequest(t *testing.T) {
 	t.Parallel()
-	s := withSpec(t, "nodePools: [{name: p, nodes: 300}], workloads: [{name: app, count: 200, replicas: 1, cold: true}], policies: [{name: none, unpaced: {}}]")
+	s := withSpec(t, "nodePools: [{name: p, nodes: 300}], workloads: [{name: app, count: 200, replicas: 1, cold: true}], policies: [{name: pace, pace: {}}]")
 	if r := run(t, s, simulate.Options{Trials: simulate.CheapTrials}); r.Tried || !r.TooLargeForTrials {
 		t.Errorf("%d trials were made", len(r.Trials))
 	}

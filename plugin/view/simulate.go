@@ -3,6 +3,7 @@ package view
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/pullpace/pace/simulate/report"
@@ -52,6 +53,7 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 	for _, text := range s.Answer() {
 		p.unabridged(text)
 	}
+	s.remedies(p)
 	p.blank()
 	s.policies(p)
 	s.clusters(p)
@@ -77,6 +79,17 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 		p.nextCommand("%s", s.Next)
 	}
 	return p.flush(w)
+}
+
+// remedies compares all runs, if there are more than the table of policies has. If none helps, only `-o wide` shows them.
+func (s Simulation) remedies(p *page) {
+	choices := s.Choices()
+	if len(s.Remedies) == 0 || !p.style.Wide && !slices.ContainsFunc(choices, func(c report.Choice) bool { return c.Recommended }) {
+		return
+	}
+	p.section(rows([]string{"REMEDY", ">LONGEST WAIT", ">MEAN WAIT", "?>THROTTLED"}, choices, func(c report.Choice) []any {
+		return withFigures([]any{c.Name + when(c.Recommended, " (do first)")}, c.Run, "podReadySeconds.max", "podReadySeconds.mean", "throttledAttempts")
+	}))
 }
 
 // goals lists the goals that are missed, and with `-o wide` all.

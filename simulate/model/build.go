@@ -60,6 +60,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 	seed := w.streams.Stream(0, "kubelets")
 	w.lookSeed = seed.Uint64()
 	w.out.FirstPullStart, w.out.LastPullStart = -1, -1
+	w.out.Sources = map[Source]int64{}
 	w.out.Began = time.Duration(kernel.Never)
 	w.out.Clusters = make([]ClusterOutcome, max(len(spec.Clusters), 1))
 	for i := range w.out.Clusters {
@@ -206,6 +207,7 @@ func (w *World) begin() {
 		}
 	}
 	w.now = 0
+	w.series.out.ServingAtStart = w.servingPods()
 	if w.pacer != nil {
 		w.pacer.Begin(w)
 	}

@@ -136,6 +136,8 @@ func (p *pool) joinIn(w *World, zone *group, replaces *successor) {
 	n := p.addNode(w, zone)
 	n.replaces = replaces
 	n.missing = int32(len(p.daemonSets) + len(n.daemonSetWorkloads(w)))
+	w.out.NewNodes++
+	w.series.unreadyNodes += int64(min(n.missing, 1))
 	w.record(recNode, int32(n.id), int64(p.id))
 	if gate, gates := w.pacer.(NodeGate); gates && !w.controllerAway && gate.GateNode(n.id) {
 		n.held = true
@@ -224,6 +226,7 @@ func (n *node) leave(w *World) {
 	}
 	n.makeRoom(-n.room)
 	n.pool.size--
+	w.series.unreadyNodes -= int64(min(n.missing, 1))
 	n.stopIdle(w)
 	w.out.NodeHours += w.now.Sub(max(n.joined, 0)).Hours()
 	for len(n.pods) > 0 {

@@ -31,6 +31,10 @@ type Outcome struct {
 	LongestHold time.Duration
 	// Pulls counts successful cold pulls.
 	Pulls int
+	// Sources divides them by cause. It also has the requests that the pull policy Always adds.
+	Sources map[Source]int64
+	// NewNodes counts the nodes that joined.
+	NewNodes int
 	// FirstPullStart and LastPullStart are when the registry accepted the first manifest GET of the first and the last
 	// cold pull, over all its attempts. They are negative without Pulls.
 	FirstPullStart, LastPullStart time.Duration
@@ -193,6 +197,10 @@ type Series struct {
 	Ready, Throttled, InFlight, Held []int64
 	// Refused counts the pulls that have failed with a 429 by the end of a step.
 	Refused []int64
+	// Nodes counts the nodes that have all pods of their DaemonSets at the end of a step, and Serving the Ready pods of all other
+	// workloads.
+	Nodes, Serving []int64
+	ServingAtStart int64
 	// Remaining is what the first account of each limiter had left at the end of each step.
 	Remaining []RemainingSeries
 }
@@ -214,6 +222,9 @@ type recorder struct {
 
 	throttled      int64 // all before this step
 	inFlight, peak int64
+	unreadyNodes   int64 // they joined, and lack a pod of a DaemonSet
+
+	reached func(time.Duration) // hears of each sample; may be nil
 }
 
 // sampleUntil adds a point for each step that is over at a time.
@@ -233,6 +244,15 @@ func (r *recorder) sample(w *World, t kernel.Time) {
 	r.out.Refused = append(r.out.Refused, w.out.ThrottledAttempts)
 	r.out.InFlight = append(r.out.InFlight, r.peak)
 	r.out.Held = append(r.out.Held, w.held)
+	nodes := -r.unreadyNodes
+	for _, p := range w.pools {
+		nodes += int64(p.size)
+	}
+	r.out.Nodes = append(r.out.Nodes, nodes)
+	r.out.Serving = append(r.out.Serving, w.servingPods())
+	if r.reached != nil {
+		r.reached(time.Duration(t))
+	}
 	r.throttled, r.peak = w.out.Throttled, r.inFlight
 	for i := range r.out.Remaining {
 		s := &r.out.Remaining[i]
@@ -241,10 +261,21 @@ func (r *recorder) sample(w *World, t kernel.Time) {
 	}
 }
 
+func (w *World) servingPods() (pods int64) {
+	for _, s := range w.sets {
+		if s.workload.daemon == nil {
+			pods += int64(s.ready.count)
+		}
+	}
+	return pods
+}
+
 func (r *recorder) halve() {
 	r.step *= 2
 	last := func(_, b int64) int64 { return b }
 	halve(&r.out.Ready, last)
+	halve(&r.out.Nodes, last)
+	halve(&r.out.Serving, last)
 	halve(&r.out.Held, last)
 	halve(&r.out.Refused, last)
 	halve(&r.out.Throttled, func(a, b int64) int64 { return a + b })

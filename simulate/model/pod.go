@@ -40,6 +40,8 @@ const (
 	podOverQPS                          // its kubelet has refused one of its pulls
 	podTerminating                      // it was deleted, and is still on its node
 	podCompleted                        // of a CronJob: it has done its work
+	podReplacement                      // it replaces a pod that was evicted, or lost with its node
+	podRolledOut                        // it replaces a pod of another revision
 )
 
 // counted reports whether a pod counts in the figures of the outcome.
@@ -193,6 +195,7 @@ func (id PodID) becomeReady(w *World) {
 		n.stopIdle(w)
 	case p.counted() && n.missing > 0:
 		if n.missing--; n.missing == 0 {
+			w.series.unreadyNodes--
 			w.out.NodesReady = time.Duration(w.now)
 		}
 	}

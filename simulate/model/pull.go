@@ -298,6 +298,7 @@ func (p *pull) manifests(w *World) bool {
 func (p *pull) content(w *World) bool {
 	switch {
 	case p.node.cache.has(p.image.number + cacheWhole):
+		p.countRepeat(w)
 		p.finish(w)
 		return false
 	case p.node.crio() && p.join(stageConfig):
@@ -373,6 +374,7 @@ func (p *pull) succeed(w *World) {
 	}
 	own := p.node.pool.plane.out
 	own.Pulls++
+	p.countSource(w, w.pods[p.pod].occasion(w))
 	if started >= 0 {
 		if first := time.Duration(started); w.out.FirstPullStart < 0 || first < w.out.FirstPullStart {
 			w.out.FirstPullStart = first

@@ -35,6 +35,7 @@ const (
 )
 
 type registry struct {
+	id       RegistryID
 	limiters []*limits
 	rtt      kernel.Delay
 	link     *link // nil: unlimited
@@ -61,6 +62,7 @@ type limits struct {
 
 func addRegistry(w *World, s *scenario.Registry) {
 	r := &registry{rtt: delay(s.RTT), link: newLink(w, s.Bandwidth.BytesPerSecond()), slow: 1, lastHeaders: map[AddressID]limiter.Header{}}
+	r.id = RegistryID(len(w.registries))
 	r.failures = newFailures(s.Failures)
 	if s.Knee != nil && r.link != nil {
 		r.link.knee = &knee{pulls: s.Knee.Pulls, floor: s.Knee.Floor.BytesPerSecond()}

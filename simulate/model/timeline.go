@@ -48,6 +48,7 @@ func (l *workload) switchTo(w *World, s *set) {
 		return
 	}
 	l.last, l.current = l.current, s
+	s.toRollOut = l.replicas - s.total()
 	if l.canary != nil {
 		l.startRevision()
 	}

@@ -45,10 +45,11 @@ type set struct {
 	containers     []container
 	pending, ready podList // pending pods are all that are not Ready
 	// want is how many pods a Rollout wants here. Until keepUntil none are deleted.
-	want          int32
-	keepUntil     kernel.Time
-	backlog       backlog
-	outdatedSince moment // of a DaemonSet: when another revision became the current one
+	want            int32
+	keepUntil       kernel.Time
+	backlog         backlog
+	lost, toRollOut int32  // how many of its next pods replace one of its own, and one of another revision
+	outdatedSince   moment // of a DaemonSet: when another revision became the current one
 }
 
 func (s *set) total() int32 { return s.pending.count + s.ready.count }
@@ -59,6 +60,9 @@ func (s *set) remove(w *World, id PodID) {
 	nodeGone := p.node != None && w.nodes[p.node].gone
 	if l.daemon != nil && nodeGone {
 		l.daemonLeaves(w, p)
+	}
+	if s.total() <= s.wants() {
+		s.lost++
 	}
 	if l.stateful != nil {
 		l.awaitExit(w, p)
@@ -227,6 +231,7 @@ func (c *plane) create(w *World) {
 
 func (s *set) createPod(w *World) {
 	id := newPod(w, s, s.backlog.takeOldest(w))
+	w.pods[id].flags |= s.takeOccasion()
 	w.record(recCreated, int32(id), int64(s.id))
 	if w.pacer != nil && !w.controllerAway && w.pacer.Gate(id) {
 		w.pods[id].phase = PodGated

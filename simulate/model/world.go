@@ -94,7 +94,13 @@ type parts struct {
 
 // Run plays one replication of a scenario. With a nil pacer nothing is paced.
 func Run(spec *scenario.Spec, replication int, pacer Pacer) *Outcome {
+	return RunWatched(spec, replication, pacer, nil)
+}
+
+// RunWatched is Run, and reports the simulated time up to some thousand times.
+func RunWatched(spec *scenario.Spec, replication int, pacer Pacer, reached func(time.Duration)) *Outcome {
 	w := newWorld(spec, replication, pacer)
+	w.series.reached = reached
 	w.begin()
 	w.run()
 	return w.outcome()

@@ -5,37 +5,52 @@ import (
 	"strings"
 )
 
-// Answer returns the main results in sentences: what was simulated, whether Pace helps, at what price, what limits the result,
-// what the other policies and the options lead to, and what to try next. [Result.Details] has the small differences.
+// Answer returns the main results in sentences: what was simulated, whether Pace helps, at what price, where the pulls come
+// from, what limits the result, what the other policies and the options lead to, and what to do first. [Result.Details] has the
+// small differences.
 func (r Result) Answer() []string {
+	a := r.answer()
+	return nonEmpty(slices.Concat([]string{a.Setting}, a.Verdict, []string{a.Origins, a.Limit}, a.Others, a.Advice, []string{a.Uncertainty})...)
+}
+
+// answer has the sentences by their role, because the terminal and the page arrange them differently.
+type answer struct {
+	Setting, Origins, Limit, Uncertainty string
+	Verdict, Others, Advice              []string
+}
+
+func (r Result) answer() (a answer) {
 	index := r.mainIndex()
 	if index < 0 {
-		return nil
+		return a
 	}
 	main := r.Policies[index]
-	var out []string
 	if r.Setting != "" {
-		out = append(out, "Simulated: "+r.Setting+".")
+		a.Setting = "Simulated: " + r.Setting + "."
 	}
 	alone := r.alone("")
 	if alone == nil || main.Alone {
-		out = append(out, r.outcome(main))
+		a.Verdict = []string{r.outcome(main)}
 	} else {
 		c := r.compare(main, *alone)
-		out = append(out, c.result(), c.price())
+		a.Verdict = nonEmpty(c.result(), c.price())
 	}
-	out = append(out, r.limit(), r.caveat(main), r.kubeletRefusals(main, alone), r.urgent(main, alone))
+	others := []string{r.caveat(main), r.kubeletRefusals(main, alone), r.urgent(main, alone)}
 	for i, p := range r.Policies {
 		if p.Option == "" && i != index && !p.Alone {
-			out = append(out, "With "+r.displayName(p)+": "+r.briefly(p)+".")
+			others = append(others, "With "+r.displayName(p)+": "+r.briefly(p)+".")
 		}
 	}
-	out = append(out, r.options()...)
-	return nonEmpty(append(out, r.advice())...)
+	a.Origins = r.Baseline().origins()
+	a.Limit = r.limit()
+	a.Others = nonEmpty(slices.Concat(others, r.options(), []string{r.harms()})...)
+	a.Advice = nonEmpty(r.firstStep(), r.advice())
+	a.Uncertainty = r.uncertainty()
+	return a
 }
 
-// main returns the policy that the answer is about: Pace if it ran, or else any that does something.
-func (r Result) main() Policy {
+// Main returns the policy that the answer is about: Pace if it ran, or else any that does something.
+func (r Result) Main() Policy {
 	if i := r.mainIndex(); i >= 0 {
 		return r.Policies[i]
 	}
@@ -97,7 +112,10 @@ func (r Result) caveat(p Policy) string {
 
 // kubeletRefusals counts the pods that a CI system would report as failed, although they start in the end.
 func (r Result) kubeletRefusals(p Policy, alone *Policy) string {
-	const effect = ". Many CI systems fail the task of such a pod."
+	effect := ". Many CI systems fail the task of such a pod."
+	if r.NoJobs {
+		effect = "."
+	}
 	refused := func(p Policy) string {
 		return "reject a pull for " + countOf(p.KubeletRefusedPods, "pod") + " (registryPullQPS)"
 	}

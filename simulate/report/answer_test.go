@@ -127,7 +127,7 @@ func TestTheAnswerHasItsPartsInOrder(t *testing.T) {
 		"With policy capped: 3 pods never ready, 0 throttled.",
 		"With a login: 3 minutes, 70 throttled; with Pace too: 1 minute 30 seconds, 0 throttled.",
 		"With a mirror: 1 minute, 0 throttled.",
-		`Try next: the option "a mirror", which shortens the wait most.`,
+		`Do first: use the option "a mirror". Then the longest wait of a pod is 1 minute instead of 2 hours. You do not need Pace on top of that.`,
 	}
 	if diff := cmp.Diff(want, r.Answer()); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)

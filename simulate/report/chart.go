@@ -2,10 +2,7 @@ package report
 
 import (
 	"cmp"
-	_ "embed"
 	"fmt"
-	"html/template"
-	"io"
 	"math"
 	"slices"
 	"strings"
@@ -27,11 +24,10 @@ type panel struct {
 	Bounds []mark
 	Values []column
 
-	kind   Kind
-	name   string
-	option string // in a page of many policies each option has panels of its own
-	top    float64
-	end    float64 // of the time axis
+	kind Kind
+	name string
+	top  float64
+	end  float64 // of the time axis
 }
 
 // curve is one policy in a panel.
@@ -53,54 +49,51 @@ type column struct {
 	Curves               []curve // Last has the value
 }
 
-// bar shows how long a policy took until all pods were ready, in percent of the slowest one.
-type bar struct {
-	Name, Class, Text string
-	Wide              float64
-}
-
-// bars compares how long it took until all pods were ready. A policy that did not finish gets a full bar.
-func bars(r Result) []bar {
-	longest := 1e-9
-	out := make([]bar, len(r.Policies))
-	for i, p := range r.Policies {
-		out[i] = bar{Name: p.Name, Class: class(i), Text: "never", Wide: math.Inf(1)}
-		if end := p.end(); end != nil {
-			out[i].Text, out[i].Wide = p.after(*end), *end-p.BeganSeconds
-			longest = max(longest, out[i].Wide)
-		}
-	}
-	for i := range out {
-		out[i].Wide = min(max(100*out[i].Wide/longest, 0.5), 100)
-	}
-	return out
-}
-
-func class(i int) string { return fmt.Sprintf("c%d", i%8) }
-
 // mark is a tick on an axis, or a line at a time through all panels.
 type mark struct {
 	At, Y float64
 	Text  string
 }
 
-func panels(r Result) []panel {
-	titles := map[Kind]string{
-		Ready: "Pods ready", Remaining: "Budget remaining", Throttled: "Throttled pulls so far", InFlight: "Pulls in flight",
+// charted returns the runs that get curves. More than a few would hide each other.
+func (r Result) charted() []Policy {
+	const few = 4
+	shown := slices.DeleteFunc(slices.Clone(r.Policies), func(p Policy) bool { return p.Option != "" && len(r.Policies) > few })
+	if best, found := r.recommended(); found && !slices.ContainsFunc(shown, func(p Policy) bool { return p.Name == best.Name }) {
+		shown = append(shown, best)
 	}
+	return shown
+}
+
+func class(i int) string { return fmt.Sprintf("c%d", i%8) }
+
+// isFlat reports whether all curves have one value throughout.
+func (pn panel) isFlat() bool {
+	return !slices.ContainsFunc(pn.Curves, func(c curve) bool {
+		return slices.ContainsFunc(c.points, func(pt Point) bool { return pt.Value != pn.top })
+	})
+}
+
+func panels(r Result) []panel {
+	order := []Kind{Nodes, Serving, Remaining, Ready, Throttled, InFlight}
+	titles := map[Kind]string{
+		Nodes: "Nodes with all DaemonSet pods ready", Serving: "Ready pods, without DaemonSets", Remaining: "Remaining quota",
+		Ready: "New pods ready, with DaemonSets", Throttled: "Throttled pulls so far", InFlight: "Pulls in flight",
+	}
+	shown := r
+	shown.Policies = r.charted()
+	end := lastTime(shown)
 	var out []panel
-	for policy, p := range r.Policies {
-		option, shown := "", r
-		if len(r.Policies) > 4 {
-			option, shown.Policies = p.Option, slices.DeleteFunc(slices.Clone(r.Policies), func(o Policy) bool { return o.Option != p.Option })
-		}
-		end := lastTime(shown)
+	for policy, p := range shown.Policies {
 		for _, s := range p.Series {
-			i := slices.IndexFunc(out, func(pn panel) bool { return pn.kind == s.Kind && pn.name == s.Name && pn.option == option })
+			i := slices.IndexFunc(out, func(pn panel) bool { return pn.kind == s.Kind && pn.name == s.Name })
 			if i < 0 {
 				i = len(out)
-				title := Named(strings.TrimSuffix(titles[s.Kind]+": "+s.Name, ": "), option)
-				out = append(out, panel{Title: title, X: timeTicks(end, p), Bounds: bounds(shown, end), end: end, kind: s.Kind, name: s.Name, option: option})
+				title := strings.TrimSuffix(titles[s.Kind]+": "+s.Name, ": ")
+				out = append(out, panel{Title: title, X: timeTicks(end, p), Bounds: bounds(shown, end), end: end, kind: s.Kind, name: s.Name})
+			}
+			if last := len(s.Points) - 1; last >= 0 && (s.Kind == Nodes || s.Kind == Serving) { // they stay when the run has ended
+				s.Points = append(slices.Clip(s.Points), Point{Seconds: max(end, s.Points[last].Seconds), Value: s.Points[last].Value})
 			}
 			out[i].Curves = append(out[i].Curves, curve{Policy: p.Name, Class: class(policy), points: s.Points})
 			for _, pt := range s.Points {
@@ -108,7 +101,8 @@ func panels(r Result) []panel {
 			}
 		}
 	}
-	slices.SortStableFunc(out, func(a, b panel) int { return cmp.Compare(a.kind, b.kind) })
+	out = slices.DeleteFunc(out, panel.isFlat)
+	slices.SortStableFunc(out, func(a, b panel) int { return slices.Index(order, a.kind) - slices.Index(order, b.kind) })
 	for i := range out {
 		pn := &out[i]
 		pn.Y = valueTicks(&pn.top)
@@ -170,7 +164,7 @@ func bounds(r Result, end float64) []mark {
 			if b.seconds == nil || *b.seconds <= 0 || *b.seconds > end {
 				continue
 			}
-			m := mark{At: xOf(*b.seconds, end), Y: plotTop + 12 + 14*float64(len(marks)%8), Text: b.text + " " + p.clock(b.seconds)}
+			m := mark{At: xOf(*b.seconds, end), Y: plotTop - 6 - 14*float64(len(marks)%2), Text: b.text + " " + p.clock(b.seconds)}
 			if !slices.ContainsFunc(marks, func(o mark) bool { return math.Abs(o.At-m.At) < 1 }) {
 				marks = append(marks, m)
 			}
@@ -266,31 +260,4 @@ func valueTicks(top *float64) []mark {
 		ticks = append(ticks, mark{At: yOf(i*step, *top), Text: Grouped(int64(math.Round(i * step)))})
 	}
 	return ticks
-}
-
-//go:embed page.html.tmpl
-var pageText string
-
-// HTML writes a page that needs no other file: no script, and no style, font or picture from elsewhere. Its content
-// security policy forbids them. Text from the scenario is always shown as text.
-func HTML(w io.Writer, r Result) error {
-	t := template.Must(template.New("page").Funcs(template.FuncMap{
-		"span": Span, "since": func(seconds float64) string { return Span(&seconds) }, "grouped": Grouped,
-		"bars": bars, "panels": panels, "class": class, "odd": func(i int) bool { return i%2 == 1 },
-		"lower": strings.ToLower,
-	}).Parse(pageText))
-	if err := t.Execute(w, r); err != nil {
-		return fmt.Errorf("writing the page: %w", err)
-	}
-	return nil
-}
-
-// Gated reports whether a policy has results about gates of Rollouts.
-func (r Result) Gated() bool {
-	return slices.ContainsFunc(r.Policies, func(p Policy) bool { return slices.ContainsFunc(p.Steps, Step.Gate) })
-}
-
-// Clustered reports whether a policy has results for several clusters.
-func (r Result) Clustered() bool {
-	return slices.ContainsFunc(r.Policies, func(p Policy) bool { return len(p.Clusters) > 0 })
 }

@@ -14,7 +14,7 @@ const (
 
 // measure returns the one that suits the scenario's timeline.
 func (r Result) measure() measure {
-	compared := []Policy{r.main()}
+	compared := []Policy{r.Main()}
 	if alone := r.alone(""); alone != nil {
 		compared = append(compared, *alone)
 	}

@@ -45,6 +45,7 @@ func sample() Result {
 			{Workload: "web", Image: "web-v2", Step: 2, Does: GateStep, StartedSeconds: 630.05, Opens: 200, Asked: 4000, Held: "WaitingForBudget"},
 		}
 		p.Series = curves(raw)
+		p.Sources = []Source{{ByDaemonSet, "logs", "Docker Hub", 200}, {ByRollout, "web", "quay.io", 50}}
 		r.Policies = append(r.Policies, p)
 	}
 	for _, g := range []Goal{{Policy: "pace", Metric: "throttled", Op: "==", Value: 0}, {Policy: "pace", Metric: "podReadySeconds.p95", Op: "<=", Value: 1500}} {
@@ -114,7 +115,7 @@ func TestPageSaysEverything(t *testing.T) {
 		"1 of 2 goals missed", "black-friday", "seed 42", "v0.3.0", "73,931", "12h00m", "registries[hub].limiters[0]",
 		"podReadySeconds.p95 &lt;= 25m00s", "MISSED: 12h", strings.Repeat("5c", 32), strings.Repeat("7be1", 16),
 		"<td class=\"text\">east</td><td>73,931</td>", "<td class=\"text\">west</td><td>0</td><td class=\"num\">6h00m</td>",
-		"Pods ready", "Budget remaining", "Throttled pulls", "Pulls in flight", "bound 12h00m",
+		"New pods ready", "Remaining quota", "Throttled pulls", "Pulls in flight", "bound 12h00m",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page does not say %q", want)
@@ -132,6 +133,7 @@ func TestPageOnlyShowsWhatScenariosSay(t *testing.T) {
 		r.Policies[i].Name, r.Policies[i].Bound.LimitedBy, r.Policies[i].Notes = hostile, hostile, []string{hostile}
 		r.Policies[i].Steps[0].Workload, r.Policies[i].Steps[0].Image, r.Policies[i].Steps[0].Held = hostile, hostile, hostile
 		r.Policies[i].Clusters[0].Name, r.Policies[i].Clusters[1].Name = hostile, hostile
+		r.Policies[i].Sources[0].Workload, r.Policies[i].Sources[0].Registry = hostile, hostile
 		for j := range r.Policies[i].Series {
 			r.Policies[i].Series[j].Name = hostile
 		}
@@ -295,24 +297,27 @@ func TestSpan(t *testing.T) {
 	}
 }
 
-// TestEachOptionHasItsOwnAxis: with eight policies a picture has two curves, and ends with the slower of them, in times of
-// day. Pulls that come after the last pod do not stretch it.
-func TestEachOptionHasItsOwnAxis(t *testing.T) {
+// With eight runs, a chart has the two policies and the best option. It ends with the slowest of them after 120 minutes, in
+// times of day, and later pulls do not stretch it. Curves that are all zero get no chart.
+func TestChartsShowThePoliciesAndTheBestOption(t *testing.T) {
 	t.Parallel()
 	r := Result{HorizonSeconds: 86400}
 	for i, option := range []string{"", "a login", "a mirror", "peers"} {
 		for _, name := range []string{"none", "pace"} {
-			p := Policy{Name: name, Start: "07:30", MakespanSeconds: ptr(7200 / float64(i+1)), LastPullStartSeconds: ptr(80000), Series: []Series{{Kind: Ready}}}
+			p := ran(name, 7200/float64(i+1), 0)
+			p.Start, p.LastPullStartSeconds = "07:30", ptr(80000)
+			p.Series = []Series{{Kind: Ready, Points: []Point{{0, 0}, {60, 1}}}, {Kind: Throttled, Points: []Point{{0, 0}, {60, 0}}}}
 			r.Policies = append(r.Policies, p.With(option))
 		}
 	}
-	var ends []string
+	var got []string
 	for _, pn := range panels(r) {
-		if ends = append(ends, pn.X[len(pn.X)-1].Text); len(pn.Curves) != 2 {
-			t.Errorf("%s has %d curves", pn.Title, len(pn.Curves))
+		got = append(got, pn.X[len(pn.X)-1].Text)
+		for _, c := range pn.Curves {
+			got = append(got, c.Policy)
 		}
 	}
-	if diff := cmp.Diff([]string{"09:30", "08:30", "08:10", "08:00"}, ends); diff != "" { // after 120, 60, 40 and 30 min
-		t.Errorf("last ticks (-want +got)\n%s", diff)
+	if diff := cmp.Diff([]string{"09:30", "none", "pace", "none, peers"}, got); diff != "" {
+		t.Errorf("last tick and curves (-want +got)\n%s", diff)
 	}
 }

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"slices"
-	"strings"
 )
 
 // Cause is what a pod waits for.
@@ -49,8 +48,8 @@ type Trial struct {
 // TrialPolicy returns the policy whose waits need an explanation: the one that the answer is about, unless it has removed
 // nine tenths of the wait. Then the question is what it got around. The flag is false if no pod waits noticeably.
 func (r Result) TrialPolicy() (Policy, bool) {
-	p := r.main()
-	if alone := r.alone(""); alone != nil && p.end() != nil && r.longestWait(p) <= r.longestWait(*alone)/10 {
+	p := r.Main()
+	if alone := r.alone(""); alone != nil && (r.TrialsUnpaced || p.end() != nil && r.longestWait(p) <= r.longestWait(*alone)/10) {
 		p = *alone
 	}
 	return p, len(r.Policies) > 0 && r.longestWait(p) >= noticeable
@@ -111,7 +110,7 @@ func (r Result) helps(p, base Policy) bool {
 func (r Result) limit() string {
 	base, waits := r.TrialPolicy()
 	label := "What limits you: "
-	if main := r.main(); base.Name != main.Name {
+	if main := r.Main(); base.Name != main.Name {
 		label = "What limits you without " + r.displayName(main) + ": "
 	}
 	best, found := r.Bottleneck()
@@ -148,22 +147,11 @@ func (p Policy) mostWaitedFor() string {
 	return " Pods wait mostly for " + causes[cause] + "."
 }
 
-// advice says what to try next: the scenario's best option if one helps, or else the remedy for the bottleneck.
+// advice says how to relieve the bottleneck, unless the recommended remedy does about as well.
 func (r Result) advice() string {
-	base, waits := r.TrialPolicy()
-	var helpful []Policy
-	for _, p := range r.Policies {
-		if waits && p.Option != "" && strings.TrimSuffix(p.Name, ", "+p.Option) == base.Name && r.helps(p, base) {
-			helpful = append(helpful, p)
-		}
+	trial, found := r.Bottleneck()
+	if best, recommended := r.recommended(); !found || recommended && !r.isWorthIt(trial.Outcome, best) {
+		return ""
 	}
-	if len(helpful) > 0 {
-		best := r.longestWait(slices.MinFunc(helpful, r.bySpeed))
-		first := slices.IndexFunc(helpful, func(p Policy) bool { return r.longestWait(p) < best+noticeable })
-		return `Try next: the option "` + helpful[first].Option + `", which shortens the wait most.`
-	}
-	if best, found := r.Bottleneck(); found {
-		return "Try next: " + best.Advice + "."
-	}
-	return ""
+	return "Try next: " + trial.Advice + "."
 }

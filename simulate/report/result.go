@@ -39,6 +39,14 @@ type Result struct {
 	Tried bool `json:"-"`
 	// TooLargeForTrials means that the trials were left out, because they would take long.
 	TooLargeForTrials bool `json:"-"`
+	// TrialsUnpaced means that the trials ran without pacing, because they would take long with it.
+	TrialsUnpaced bool `json:"-"`
+	// Remedies has a run for each standard remedy that the scenario does not list. They count in no other field.
+	Remedies []Policy `json:"-"`
+	// Doubts has runs that were repeated with another value for an uncertain fact.
+	Doubts []Doubt `json:"-"`
+	// NoJobs means that no workload is a Job or a CI task.
+	NoJobs bool `json:"-"`
 }
 
 // Policy has the figures of one policy.
@@ -47,6 +55,12 @@ type Policy struct {
 	Name string `json:"name"`
 	// Option is the scenario variant that the policy ran with. It is empty for the unchanged scenario.
 	Option string `json:"option,omitempty"`
+	// Action says what an operator does to get the option, if that is a standard remedy.
+	Action string `json:"-"`
+	// Sources says who caused the pulls, the largest first.
+	Sources []Source `json:"-"`
+	// NewNodes counts the nodes that joined.
+	NewNodes int `json:"-"`
 	// Alone means that the policy leaves pods unpaced, Paced that it is Pace.
 	Alone bool `json:"-"`
 	Paced bool `json:"-"`
@@ -341,12 +355,14 @@ type Series struct {
 // Kind is what a curve shows.
 type Kind int
 
-// The kinds of curves, in the order of the page.
+// The kinds of curves.
 const (
 	Remaining Kind = iota
 	Ready
 	Throttled
 	InFlight
+	Nodes
+	Serving
 )
 
 // Point is a value from a time on.

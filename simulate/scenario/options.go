@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/pullpace/pace/internal/input"
-	"github.com/pullpace/pace/pacer/core"
 )
 
 // maxOptions limits the options of a file, because each one runs every policy again.
@@ -149,49 +147,4 @@ func moveKey(mapping, value *yaml.Node, line int) {
 // isTime reports whether a mapping is a Distribution. It has one field only, so it is never merged.
 func isTime(n *yaml.Node) bool {
 	return slices.ContainsFunc([]string{"constant", "lognormal", "uniform", "exponential"}, func(way string) bool { return fieldOf(n, way) != nil })
-}
-
-// What Docker Hub allows in a window without a login, and with one; see docs/registries.md.
-const (
-	HubLimit   = 100
-	loginLimit = 200
-	HubWindow  = time.Hour
-)
-
-// remedy returns the option that a word alone stands for: a login, a mirror or peers.
-func (s *Spec) remedy(word string) (Option, error) {
-	var limited []string // registries
-	for _, r := range s.Registries {
-		if len(r.Limiters) > 0 {
-			limited = append(limited, r.Name)
-		}
-	}
-	out := *s
-	out.Options = nil
-	switch strings.TrimPrefix(strings.ToLower(strings.TrimSpace(word)), "a ") {
-	case "login":
-		i := slices.IndexFunc(s.Registries, func(r Registry) bool { return core.RegistryHost(r.Host) == core.DockerHub && len(r.Limiters) > 0 })
-		if i < 0 {
-			return Option{}, fmt.Errorf("is %q, which works only for Docker Hub; write the registry's limiters instead, as {name: a login, registries: [...]}", word)
-		}
-		out.Registries = slices.Clone(s.Registries)
-		out.Registries[i].Limiters = []Limiter{{
-			Type: RollingLog, Per: PerAccount, Counts: CountPull, Limit: loginLimit, Window: HubWindow, Headers: true, HeadWhenEmpty: HeadAllow,
-		}}
-		return Option{Name: "a login", Spec: out}, nil
-	case "mirror":
-		out.addMirror(Mirror{Name: "a-mirror", For: limited, SingleFlight: true})
-		return Option{Name: "a mirror", Spec: out}, nil
-	case "peers":
-		out.addMirror(Mirror{Name: "the-nodes", For: limited, Peers: true})
-		return Option{Name: "peers", Spec: out}, nil
-	}
-	return Option{}, fmt.Errorf("is %q, want login, mirror, peers, or a name with the fields that differ", word)
-}
-
-// addMirror adds a mirror that asks registries from where the nodes do.
-func (s *Spec) addMirror(m Mirror) {
-	m.RTT.Constant = new(time.Duration)
-	m.Egress = s.NodePools[0].Egress // a scenario has one pool at least
-	s.Mirrors = append(slices.Clip(s.Mirrors), m)
 }

@@ -70,8 +70,9 @@ type Spec struct {
 	// Policies lists the pacing policies to compare. The scenario is simulated separately with each policy.
 	Policies []Policy `json:"policies,omitempty" want:"1..100" names:"policy"`
 	// Options lists variants of the scenario, which are simulated in addition to the unchanged file. A variant has a name
-	// and the fields of spec that differ. Three common variants can be given by name alone: login (Docker Hub
-	// credentials), mirror (a pull-through cache) and peers (nodes share images peer-to-peer).
+	// and the fields of spec that differ. Common remedies can be given by name alone: IfNotPresent, login (Docker Hub
+	// credentials), mirror (a pull-through cache with the running images), peers (nodes share images peer-to-peer), paid (Docker
+	// Hub without a rate limit) and baked (every node has the running images).
 	Options []Option `json:"options,omitempty"`
 	// Goals lists assertions about the result. Each goal must be met in every run (see replications) and in every variant
 	// of the scenario (see options).
@@ -79,12 +80,14 @@ type Spec struct {
 }
 
 // Option is a variant of a scenario, with a name and the fields of spec that differ. List entries are matched by name.
-// A key can also be a field path, as in sweep. The words login, mirror and peers are shorthands for common options.
+// A key can also be a field path, as in sweep. Words such as login and mirror are shorthands for common options.
 type Option struct {
 	// Name identifies the option in results. The name is inserted into sentences, so use a phrase such as "a login".
 	Name string `json:"name"`
 	// Spec is the spec of the file with the option applied.
 	Spec Spec `json:"spec"`
+	// Action says what an operator does to get a standard remedy. It is empty for other options.
+	Action string `json:"-"`
 }
 
 // Variants are the file as it stands, without a name, and its options.

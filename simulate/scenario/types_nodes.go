@@ -1,6 +1,9 @@
 package scenario
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // NodePool is a group of identical nodes. Node i is in zone i mod zones.
 type NodePool struct {
@@ -255,6 +258,10 @@ type Workload struct {
 
 // RunsAtStart reports whether the workload's replicas are Ready when the run begins.
 func (w *Workload) RunsAtStart() bool { return !w.Cold && w.Kind != CronJob }
+
+func (w *Workload) mayUse(p *NodePool) bool {
+	return p.Cluster == w.Cluster && (len(w.NodePools) == 0 || slices.Contains(w.NodePools, p.Name))
+}
 
 // IsBatch reports whether the workload's pods belong to Jobs.
 func (w *Workload) IsBatch() bool { return w.Kind == Job || w.Kind == CronJob }

@@ -227,7 +227,7 @@ func wantSeen(t *testing.T, s shownPage, name string) {
 			t.Errorf("%s: bounds (-want +seen)\n%s", p.Title, diff)
 		}
 	}
-	want := []string{"Budget remaining: registries[hub].limiters[0]", "Pods ready", "Throttled pulls so far", "Pulls in flight"}
+	want := []string{"Remaining quota: registries[hub].limiters[0]", "New pods ready, with DaemonSets", "Throttled pulls so far", "Pulls in flight"}
 	if diff := cmp.Diff(want, titles); diff != "" {
 		t.Errorf("pictures (-want +seen)\n%s", diff)
 	}
@@ -264,11 +264,11 @@ func TestReportOfARun(t *testing.T) {
 	noError(t, err)
 	var s shownPage
 	noError(t, page.Evaluate(ctx, inspection, &s))
-	if s.Heading != "registry-throttles" || !strings.HasPrefix(s.Verdict, "All ") || len(s.Policies) != 3 || len(s.Plots) != 4 {
+	if s.Heading != "registry-throttles" || !strings.HasPrefix(s.Verdict, "All ") || len(s.Policies) != 3 || len(s.Plots) != 5 {
 		t.Errorf("heading %q, verdict %q, policies %q, %d pictures", s.Heading, s.Verdict, s.Policies, len(s.Plots))
 	}
 	for _, p := range s.Plots {
-		if p.Outside > 0 || len(p.Lines) != 3 || len(p.Bounds) == 0 {
+		if p.Outside > 0 || len(p.Lines) != 4 || len(p.Bounds) == 0 { // the three policies and the best remedy
 			t.Errorf("%s: %d points outside of the axes, %d curves, bounds %q", p.Title, p.Outside, len(p.Lines), p.Bounds)
 		}
 		if slices.Max(p.Wide) < 0.95 {

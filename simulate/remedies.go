@@ -1,0 +1,73 @@
+package simulate
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/pullpace/pace/simulate/internal/edit"
+	"github.com/pullpace/pace/simulate/report"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// withRemedies adds the standard remedies that the scenario does not list. Each runs without pacing, which is quick, and only
+// the best also runs with Pace.
+func withRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
+	baseline := r.Baseline()
+	if !baseline.Alone {
+		return r, nil
+	}
+	remedies := spec.Remedies()
+	for _, remedy := range remedies {
+		outcome, err := runOnce(ctx, remedy, baseline.Name, o)
+		if err != nil {
+			return r, err
+		}
+		r.Remedies = append(r.Remedies, outcome)
+	}
+	best, found := r.BestUnpaced()
+	isBest := func(v scenario.Option) bool { return found && v.Name == best.Option }
+	if i := slices.IndexFunc(remedies, isBest); i >= 0 && r.Main().Paced {
+		outcome, err := runOnce(ctx, remedies[i], r.Main().Name, o)
+		if err != nil {
+			return r, err
+		}
+		r.Remedies = slices.Insert(r.Remedies, i+1, outcome)
+	}
+	variants := append(spec.Variants(), remedies...)
+	r, err := withOtherWindow(ctx, r, variants[0], baseline, o)
+	if i := slices.IndexFunc(variants, isBest); i >= 0 && err == nil {
+		return withOtherWindow(ctx, r, variants[i], best, o)
+	}
+	return r, err
+}
+
+// withOtherWindow repeats a run with the other of the two windows that Docker publishes for its quota.
+func withOtherWindow(ctx context.Context, r report.Result, variant scenario.Option, assumed report.Policy, o Options) (report.Result, error) {
+	hub, quota := variant.Spec.HubQuota()
+	if hub < 0 {
+		return r, nil
+	}
+	limiter := variant.Spec.Registries[hub].Limiters[quota]
+	doubt := report.Doubt{Assumed: assumed}
+	switch {
+	case limiter.Limit != scenario.HubLimit && limiter.Limit != scenario.HubLoginLimit:
+		return r, nil
+	case limiter.Window == scenario.HubWindow:
+		limiter.Window = scenario.HubDocumentedWindow
+		doubt.Condition = "Docker Hub counts pulls over 6 hours, as its documentation says"
+	case limiter.Window == scenario.HubDocumentedWindow:
+		limiter.Window = scenario.HubWindow
+		doubt.Condition = "Docker Hub counts pulls over 1 hour, as its headers say"
+	default:
+		return r, nil
+	}
+	limiter.Phase %= limiter.Window
+	edit.At(&variant.Spec.Registries, hub, func(r *scenario.Registry) {
+		edit.At(&r.Limiters, quota, func(l *scenario.Limiter) { *l = limiter })
+	})
+	var err error
+	doubt.Otherwise, err = runOnce(ctx, variant, strings.TrimSuffix(assumed.Name, ", "+assumed.Option), o)
+	r.Doubts = append(r.Doubts, doubt)
+	return r, err
+}

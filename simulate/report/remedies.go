@@ -1,0 +1,160 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// worthwhile is the number of seconds that a remedy must save before anybody should set it up.
+const worthwhile = 30
+
+// Baseline returns the run that remedies are measured against: the unchanged scenario, without pacing if that ran.
+func (r Result) Baseline() Policy {
+	if alone := r.alone(""); alone != nil {
+		return *alone
+	}
+	return r.Main()
+}
+
+// runs returns the scenario's own runs, and then those of the standard remedies.
+func (r Result) runs() []Policy { return slices.Concat(r.Policies, r.Remedies) }
+
+func (r Result) runsThat(match func(Policy) bool) []Policy {
+	return slices.DeleteFunc(r.runs(), func(p Policy) bool { return !match(p) })
+}
+
+func isUnpacedOption(p Policy) bool { return p.Alone && p.Option != "" }
+
+// BestUnpaced returns the best option or remedy that needs no pacing, if any is worth setting up.
+func (r Result) BestUnpaced() (Policy, bool) { return r.bestOf(r.runsThat(isUnpacedOption)) }
+
+// recommended returns the run to aim for. Pace has to beat the other remedies clearly, and so has a combination.
+func (r Result) recommended() (Policy, bool) {
+	paced := r.runsThat(func(p Policy) bool { return p.Paced || !p.Alone && !r.Main().Paced })
+	return r.bestOf(append(r.runsThat(isUnpacedOption), paced...))
+}
+
+// bestOf returns the first run that is nearly as fast as the fastest. Example: pods wait for 11 hours, for 297 s behind a
+// mirror, and for 290 s with baked images. The mirror wins, because it comes first and is less work.
+func (r Result) bestOf(runs []Policy) (Policy, bool) {
+	base := r.Baseline()
+	runs = slices.DeleteFunc(runs, func(p Policy) bool { return !r.isWorthIt(p, base) })
+	if len(runs) == 0 {
+		return Policy{}, false
+	}
+	fastest := slices.MinFunc(runs, r.bySpeed)
+	return runs[slices.IndexFunc(runs, func(p Policy) bool { return !r.isWorthIt(fastest, p) })], true
+}
+
+func (r Result) isWorthIt(p, instead Policy) bool {
+	return r.helps(p, instead) && (instead.UnfinishedPods > 0 || r.longestWait(instead)-r.longestWait(p) >= worthwhile)
+}
+
+// firstStep says which remedy to set up, what it leads to, and what Pace adds to it.
+func (r Result) firstStep() string {
+	best, found := r.recommended()
+	switch {
+	case !found && len(r.Remedies) > 0:
+		return "No remedy that was tried cuts the longest wait by a fifth and by " + Lasting(worthwhile) + "."
+	case !found:
+		return ""
+	}
+	action := cmp.Or(best.Action, `use the option "`+best.Option+`"`)
+	switch {
+	case best.Option == "":
+		action = "use " + r.displayName(best)
+	case !best.Alone:
+		action += ", together with " + r.displayName(best)
+	}
+	return "Do first: " + action + ". Then " + r.compare(best, r.Baseline()).time(byLongestWait) + "." + r.paceOnTop(best)
+}
+
+// paceOnTop says what Pace changes beside a remedy that works without it.
+func (r Result) paceOnTop(remedy Policy) string {
+	both := r.runsThat(func(p Policy) bool { return p.Paced && p.Name == Named(r.Main().Name, remedy.Option) })
+	if !remedy.Alone || len(both) == 0 {
+		return ""
+	}
+	c := r.compare(both[0], remedy)
+	if c.verdict() == noGain {
+		return " You do not need Pace on top of that."
+	}
+	return " On top of that, " + c.result()
+}
+
+// harms names the other options with which Pace makes pods wait clearly longer.
+func (r Result) harms() string {
+	best, _ := r.recommended()
+	var options []string
+	for _, p := range r.Policies {
+		alone := r.alone(p.Option)
+		if p.Option != "" && p.Option != best.Option && p.Paced && alone != nil && !p.bringsOnly() && r.isWorthIt(*alone, p) {
+			options = append(options, p.Option)
+		}
+	}
+	if len(options) == 0 {
+		return ""
+	}
+	return "Pace makes pods wait longer with " + strings.Join(slices.Compact(options), ", and with ") + "."
+}
+
+// Choice is one row in the comparison of remedies.
+type Choice struct {
+	// Name says what differs from the cluster as it is.
+	Name string
+	// Run has the figures.
+	Run Policy
+	// Recommended is set for the choice that the answer says to make first.
+	Recommended bool
+}
+
+// Choices returns all runs side by side: the policies, the options and the standard remedies.
+func (r Result) Choices() (all []Choice) {
+	best, found := r.recommended()
+	for _, p := range r.runs() {
+		name := r.displayName(p)
+		switch {
+		case p.Alone:
+			name = cmp.Or(p.Option, "no change")
+		case p.Option != "":
+			name = p.Option + " and " + name
+		}
+		p.Spread = nil // remedies run once, so the first runs are compared
+		all = append(all, Choice{Name: name, Run: p, Recommended: found && p.Name == best.Name})
+	}
+	return all
+}
+
+// Doubt is a run that was repeated with another value for a fact that the user cannot be sure of.
+type Doubt struct {
+	// Condition is that other value, as a clause that can follow "if".
+	Condition          string
+	Assumed, Otherwise Policy
+}
+
+// uncertainty names the doubts that change the longest wait at least twofold, or decide whether pods start at all.
+func (r Result) uncertainty() string {
+	var text, condition string
+	for _, d := range r.Doubts {
+		slow, fast := d.Otherwise, d.Assumed
+		if r.bySpeed(slow, fast) < 0 {
+			slow, fast = fast, slow
+		}
+		twofold := slow.UnfinishedPods > 2*fast.UnfinishedPods || r.longestWait(slow) >= 2*r.longestWait(fast)
+		if !twofold || !r.isWorthIt(fast, slow) {
+			continue
+		}
+		text += "; "
+		if d.Condition != condition {
+			condition = d.Condition
+			text += "if " + condition + ", "
+		}
+		clause, _ := r.timing(d.Otherwise, byLongestWait)
+		text += clause + " with " + cmp.Or(d.Assumed.Option, "no remedy")
+	}
+	if text == "" {
+		return ""
+	}
+	return "Uncertain: " + strings.TrimPrefix(text, "; ") + "."
+}
