@@ -29,6 +29,7 @@ func figuresOf(spec *scenario.Spec, p scenario.Policy, out *model.Outcome) repor
 		figures.Evictions += w.Evictions
 		figures.CrowdedSeconds = max(figures.CrowdedSeconds, w.CrowdedSeconds)
 	}
+	figures.SettledSeconds = settled(spec, out)
 	figures.NodeHours = out.NodeHours
 	figures.OnlyLimit = onlyLimit(spec)
 	figures.WastefulMirror = wastefulMirror(spec, p)
@@ -45,6 +46,22 @@ func figuresOf(spec *scenario.Spec, p scenario.Policy, out *model.Outcome) repor
 		})
 	}
 	return figures
+}
+
+// settled returns [report.Policy.SettledSeconds]. It is never before the longest wait can have ended, which may be a Job's.
+func settled(spec *scenario.Spec, out *model.Outcome) *float64 {
+	end, scheduled := out.NodesReady.Seconds(), false
+	for i, w := range out.Workloads {
+		if spec.Workloads[i].Kind == scenario.CronJob {
+			scheduled = true
+		} else if w.ReadySeconds != nil {
+			end = max(end, *w.ReadySeconds)
+		}
+	}
+	if !scheduled || end <= 0 || out.Unfinished > 0 {
+		return nil
+	}
+	return new(max(end, out.Longest.WaitedSeconds))
 }
 
 // allWaits returns the waits that are over, ascending.

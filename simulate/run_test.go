@@ -167,12 +167,12 @@ func TestCurvesAgreeWithTheFigures(t *testing.T) {
 			}
 			last[s.Kind] = s.Points[len(s.Points)-1].Value
 		}
-		want := map[report.Kind]float64{report.Ready: 40, report.Throttled: float64(p.ThrottledAttempts), report.InFlight: last[report.InFlight], report.Remaining: last[report.Remaining]}
+		want := map[report.Kind]float64{report.Nodes: 40, report.Serving: 40, report.Ready: 40, report.Throttled: float64(p.ThrottledAttempts), report.InFlight: last[report.InFlight], report.Remaining: last[report.Remaining]}
 		if diff := cmp.Diff(want, last); diff != "" {
 			t.Errorf("%s (-figures +curves)\n%s", p.Name, diff)
 		}
-		if len(last) != 4 || last[report.Remaining] > 10 {
-			t.Errorf("%s has curves %v, want four and at most 10 remaining", p.Name, last)
+		if len(last) != 6 || last[report.Remaining] > 10 {
+			t.Errorf("%s has curves %v, want six and at most 10 remaining", p.Name, last)
 		}
 	}
 }

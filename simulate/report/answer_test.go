@@ -116,7 +116,7 @@ func TestTheAnswerHasItsPartsInOrder(t *testing.T) {
 		ran("none", 60, 0).With("a mirror"), ran("pace", 60, 0).With("a mirror"),
 	)
 	r.Setting = "a release"
-	r.Trials = []Trial{{Limit: "the rate limit", Change: "without it", Outcome: ran("pace", 30, 0)}}
+	r.Trials = []Trial{{Limit: "the rate limit", Change: "without it", Advice: "a higher limit", Outcome: ran("pace", 30, 0)}}
 	want := []string{
 		"Simulated: a release.",
 		"Pace helps: the last pod is ready after 1 hour instead of 2 hours, and 0 pulls are throttled instead of 1,300.",
@@ -128,6 +128,7 @@ func TestTheAnswerHasItsPartsInOrder(t *testing.T) {
 		"With a login: 3 minutes, 70 throttled; with Pace too: 1 minute 30 seconds, 0 throttled.",
 		"With a mirror: 1 minute, 0 throttled.",
 		`Do first: use the option "a mirror". Then the longest wait of a pod is 1 minute instead of 2 hours. You do not need Pace on top of that.`,
+		"Try next: a higher limit.",
 	}
 	if diff := cmp.Diff(want, r.Answer()); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)

@@ -136,11 +136,11 @@ func (pn *panel) valuesAt(end float64, p Policy) []column {
 }
 
 // lastTime returns the end of the time axis: when the slowest policy was done, or the horizon. Images that come to more
-// nodes hours later would squeeze what matters into a corner.
+// nodes hours later, and CronJobs, would squeeze what matters into a corner.
 func lastTime(r Result) float64 {
 	end := 0.0
 	for _, p := range r.Policies {
-		end = max(end, r.orHorizon(p.end()))
+		end = max(end, r.orHorizon(cmp.Or(p.SettledSeconds, p.end())))
 	}
 	near := 1.5 * end // a bound that is not much later is shown too
 	for _, p := range r.Policies {

@@ -49,10 +49,15 @@ type Trial struct {
 // nine tenths of the wait. Then the question is what it got around. The flag is false if no pod waits noticeably.
 func (r Result) TrialPolicy() (Policy, bool) {
 	p := r.Main()
-	if alone := r.alone(""); alone != nil && (r.TrialsUnpaced || p.end() != nil && r.longestWait(p) <= r.longestWait(*alone)/10) {
+	if alone := r.alone(""); alone != nil && (r.TrialsUnpaced || p.end() != nil && r.longestWait(p) <= r.longestWait(*alone)/10 || r.onlyWaits(*alone, p)) {
 		p = *alone
 	}
 	return p, len(r.Policies) > 0 && r.longestWait(p) >= noticeable
+}
+
+// onlyWaits reports whether pods wait noticeably in one run, and not in another.
+func (r Result) onlyWaits(p, other Policy) bool {
+	return r.longestWait(p) >= noticeable && r.longestWait(other) < noticeable
 }
 
 // Bottleneck returns the trial that helped most, if any shortened the longest wait by a fifth.

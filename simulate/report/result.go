@@ -59,6 +59,8 @@ type Policy struct {
 	Action string `json:"-"`
 	// Sources says who caused the pulls, the largest first.
 	Sources []Source `json:"-"`
+	// SettledSeconds is when all pods but those of CronJobs were ready. It is nil without CronJobs, or if it is not known.
+	SettledSeconds *float64 `json:"-"`
 	// NewNodes counts the nodes that joined.
 	NewNodes int `json:"-"`
 	// Alone means that the policy leaves pods unpaced, Paced that it is Pace.

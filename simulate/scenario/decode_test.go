@@ -136,7 +136,7 @@ func TestImagesComeFromTheirHosts(t *testing.T) {
 	if _, err := scenario.Decode([]byte(strings.Replace(file, "quay.io/", "qauy.io/", 1))); err == nil || !strings.Contains(err.Error(), `is "qauy.io", but there is no such registry`) {
 		t.Errorf("an image of qauy.io: %v", err)
 	}
-	undeclared := strings.NewReplacer("{name: hub, host: docker.io}, ", "", "acme/api:1", "docker.io/acme/api:1, ghcr.io/acme/logs, own").Replace(file)
+	undeclared := strings.NewReplacer("{name: hub, host: docker.io}, ", "", "options:", "#", "acme/api:1", "docker.io/acme/api:1, ghcr.io/acme/logs, own").Replace(file)
 	spec := decoded(t, []byte(undeclared)).Spec
 	if r := spec.Registries; len(r) != 3 || r[1].Limiters[0].Limit != scenario.HubLimit || len(r[2].Limiters) > 0 || spec.Images[2].Registry != "quay" {
 		t.Errorf("registries are %+v and images %+v, want Docker Hub with its limit, ghcr.io without, and own from the declared one", r, spec.Images)
@@ -206,6 +206,14 @@ func TestEveryDefaultIsReadAndShown(t *testing.T) {
 	for _, row := range scenario.Explain(decoded(t, []byte(smallest))) {
 		if _, ok := shown[row.Path]; !ok {
 			shown[row.Path] = row.Value
+		}
+	}
+	for _, kind := range []string{"StatefulSet", "CronJob"} {
+		file := strings.NewReplacer("replicas: 5", "kind: "+kind, "timeline:", "#").Replace(smallest)
+		for _, row := range scenario.Explain(decoded(t, []byte(file))) {
+			if _, ok := shown[row.Path]; !ok {
+				shown[row.Path] = row.Value
+			}
 		}
 	}
 	for _, d := range scenario.Defaults() {
