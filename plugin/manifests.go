@@ -18,6 +18,8 @@ type manifestReader struct {
 	recursive bool
 	validate  string
 
+	disruptionBudgets bool // the command uses them
+
 	command string // the name of the command
 	s       *session
 	reader  *manifest.Reader // nil until files are read
@@ -54,7 +56,7 @@ func (m *manifestReader) readAll(s *session, images map[string]string, owned man
 	m.s = s
 	m.reader = manifest.NewReader(manifest.Options{
 		Program: s.env.program(), Command: command, Validation: m.validation(), NewImages: images, Owned: owned,
-		ReadText: s.readText, ReadDir: s.env.ReadDir, Notef: s.notef,
+		ReadText: s.readText, ReadDir: s.env.ReadDir, Notef: s.notef, DisruptionBudgets: m.disruptionBudgets,
 	})
 	for _, name := range m.files {
 		m.reader.Read(name, m.recursive)

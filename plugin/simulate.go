@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -152,9 +153,9 @@ func (o *simulateOptions) nextCommand(r report.Result, sc *scenario.Scenario, fi
 	case r.TooLargeForTrials:
 		return o.s.env.program() + shell.Command(" simulate %s --find-limit", file)
 	case isBuiltIn(file):
-		return o.s.env.program() + shell.Command(" simulate --list %s > %s", file, o.unusedFile(file, ".yaml"))
+		return o.s.env.program() + shell.Command(" simulate --list %s > %s", file, o.s.unusedFile(file, ".yaml"))
 	case o.html == "":
-		return o.s.env.program() + shell.Command(" simulate %s --html %s", file, o.unusedFile("report", ".html"))
+		return o.s.env.program() + shell.Command(" simulate %s --html %s", file, o.s.unusedFile("report", ".html"))
 	}
 	return ""
 }
@@ -195,6 +196,10 @@ func (s *session) readScenarios(files []string, v variation) ([]*scenario.Scenar
 			return nil, err
 		}
 		sc, err := v.apply(text)
+		if err != nil && areManifests(text) {
+			flags := view.Each(files, func(name string) string { return shell.Command("-f %s", name) })
+			return nil, s.notAScenario(file, "contains Kubernetes manifests", "", strings.Join(flags, " "))
+		}
 		if err != nil {
 			wrong = append(wrong, inFile(file, err))
 		}
@@ -204,12 +209,12 @@ func (s *session) readScenarios(files []string, v variation) ([]*scenario.Scenar
 }
 
 // unusedFile returns a name that no file in the working directory has, so that a suggested command overwrites nothing.
-func (o *simulateOptions) unusedFile(stem, extension string) string {
+func (s *session) unusedFile(stem, extension string) string {
 	name := stem + extension
-	if o.s.env.ReadDir == nil {
+	if s.env.ReadDir == nil {
 		return name
 	}
-	files, _ := o.s.env.ReadDir(".") // an unreadable directory is no reason to withhold the result
+	files, _ := s.env.ReadDir(".") // an unreadable directory is no reason to withhold the result
 	for i := 2; slices.ContainsFunc(files, func(f fs.DirEntry) bool { return strings.EqualFold(f.Name(), name) }); i++ {
 		name = fmt.Sprint(stem, "-", i, extension)
 	}
@@ -234,7 +239,10 @@ func (s *session) scenarioText(file string) ([]byte, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%w (`%s simulate --list` lists the built-in scenarios)", err, s.env.program())
 	}
-	return text, err
+	if err != nil {
+		return nil, cmp.Or(s.rejectDirectory(file), err)
+	}
+	return text, nil
 }
 
 // scenarioFile reads a file or standard input, and stops early if it is too large for a scenario.

@@ -1,17 +1,17 @@
-// Package capture turns the objects of a cluster into a scenario file that a person edits and commits. It is pure:
+// Package capture turns the objects of a cluster, or of manifests, into a scenario file that a person edits and commits. It is pure:
 // objects in, text out. The file says in comments what the cluster does not tell, and the scenario's defaults apply
-// there. The timeline is empty: capture does not guess what will happen.
+// there. The timeline has the events of a [Plan].
 package capture
 
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -29,7 +29,9 @@ type Cluster struct {
 	Nodes             []corev1.Node
 	Pods              []corev1.Pod
 	Deployments       []appsv1.Deployment
-	DaemonSets        []appsv1.DaemonSet          // without them, DaemonSets are only images of their pools
+	DaemonSets        []appsv1.DaemonSet // without them, DaemonSets are only images of their pools
+	StatefulSets      []appsv1.StatefulSet
+	CronJobs          []batchv1.CronJob
 	Rollouts          []unstructured.Unstructured // Rollouts of Argo, if the cluster has them
 	DisruptionBudgets []policyv1.PodDisruptionBudget
 	Budgets           []v1alpha1.PullBudget
@@ -51,7 +53,8 @@ type capture struct {
 	images        map[core.Image]*image
 	workloads     map[kube.Owner]*workload
 	pending       int
-	timeline      []string // entries; without any it is empty, to be edited
+	plan          Plan
+	timeline      []string // lines of entries and comments; without any it is empty, to be edited
 }
 
 type image struct {
@@ -70,10 +73,20 @@ func newCapture(c Cluster, names Names) *capture {
 // Scenario returns the cluster as a scenario file. name is the name of the scenario.
 func Scenario(c Cluster, name string, names Names) []byte { return read(c, names).write(name) }
 
+// Planned is Scenario with the events of a plan. The error says why the plan does not fit the cluster.
+func Planned(c Cluster, name string, names Names, plan Plan) ([]byte, error) {
+	s := read(c, names)
+	if err := s.adopt(plan); err != nil {
+		return nil, err
+	}
+	return s.write(name), nil
+}
+
 // read collects what a cluster runs.
 func read(c Cluster, names Names) *capture {
 	s := newCapture(c, names)
 	s.readPods()
+	s.readCronJobs()
 	for i := range s.Nodes {
 		for _, listed := range s.Nodes[i].Status.Images {
 			for _, ref := range listed.Names {
@@ -106,7 +119,7 @@ func Upgrade(c Cluster, replaced func(*corev1.Node) bool, count int) (*scenario.
 	for _, p := range s.pools {
 		if nodes := min(len(view.Where(p.nodes, replaced)), count); nodes > 0 {
 			count -= nodes
-			s.timeline = append(s.timeline, fmt.Sprintf("{at: 0s, replaceNodes: {pool: %s, nodes: %d, step: %d}}", quote(p.name), nodes, (nodes+upgradeSteps-1)/upgradeSteps))
+			s.replaceNodes(p, nodes)
 		}
 	}
 	if len(s.timeline) == 0 {

@@ -2,7 +2,6 @@ package capture
 
 import (
 	"fmt"
-	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -10,7 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/gate"
 )
 
 const daemonSetKind = "DaemonSet"
@@ -23,7 +22,7 @@ func (p *pool) covers(daemons []*corev1.Pod) bool { return 2*len(daemons) > len(
 func (s *capture) readDaemonSets() {
 	for _, pool := range s.pools {
 		for owner, pods := range pool.daemons {
-			if !pool.covers(pods) || s.daemonSet(owner) == nil {
+			if !pool.covers(pods) || objectOf(s.DaemonSets, owner) == nil {
 				continue
 			}
 			for _, p := range pods {
@@ -33,23 +32,20 @@ func (s *capture) readDaemonSets() {
 	}
 }
 
-// daemonSet returns the object of an owner, or nil.
-func (s *capture) daemonSet(owner kube.Owner) *appsv1.DaemonSet {
-	i := slices.IndexFunc(s.DaemonSets, func(d appsv1.DaemonSet) bool { return d.Namespace == owner.Namespace && d.Name == owner.Name })
-	if i < 0 {
-		return nil
-	}
-	return &s.DaemonSets[i]
-}
-
 // daemonSetFields returns the fields that only a DaemonSet has, and names what it left out.
 func daemonSetFields(d *appsv1.DaemonSet) (fields, leftOut []string) {
 	fields = []string{"kind: " + daemonSetKind}
+	if d == nil {
+		return fields, nil
+	}
 	if d.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType {
 		return fields, []string{"its update strategy OnDelete: a new image replaces one pod at a time here"}
 	}
 	if r := d.Spec.UpdateStrategy.RollingUpdate; r != nil {
 		surge, unavailable := ptr.Deref(r.MaxSurge, intstr.FromInt32(0)), ptr.Deref(r.MaxUnavailable, intstr.FromInt32(1))
+		if r.MaxUnavailable == nil && !gate.IsZero(&surge) { // a DaemonSet has only one of the two
+			unavailable = intstr.FromInt32(0)
+		}
 		fields = append(fields, fmt.Sprintf("strategy: {maxSurge: %s, maxUnavailable: %s}", v1alpha1.Mark(&surge), v1alpha1.Mark(&unavailable)))
 	}
 	return fields, nil

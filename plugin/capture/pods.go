@@ -34,7 +34,7 @@ func (s *capture) containerFields(p *corev1.Pod) []string {
 	case len(inits) == 0 && len(others) == 1:
 		return s.imageFields(others[0])
 	}
-	named := map[string]bool{}
+	named := map[string]bool{"": true}
 	list := func(containers []corev1.Container, more func(corev1.Container) []string) string {
 		var entries []string
 		for _, c := range containers {

@@ -30,10 +30,12 @@ type poolKey struct {
 type pool struct {
 	poolKey
 	name        string
-	egressName  string // how the file calls its egress
-	nodes       []*corev1.Node
+	egressName  string         // how the file calls its egress
+	nodes       []*corev1.Node // none if the pool is assumed for manifests
+	size        int
 	zones       sets.Set[string]
 	pods        map[string]int // how many pods of workloads each node runs
+	tightRoom   int            // how many pods a node takes if the plan implies that nodes are full; otherwise 0
 	fullestNode int            // how many the fullest node runs
 	daemons     map[kube.Owner][]*corev1.Pod
 }
@@ -68,6 +70,7 @@ func (s *capture) readNodes() {
 			s.pools = append(s.pools, p)
 		}
 		p.nodes = append(p.nodes, n)
+		p.size++
 		if zone := n.Labels[corev1.LabelTopologyZone]; zone != "" {
 			p.zones.Insert(s.names.called("zone", zone))
 		}
@@ -98,9 +101,13 @@ func (s *capture) writePools(p *page) {
 		if len(pool.zones) > 0 {
 			p.linef("    zones: %s   # nodes are spread evenly", quoteAll(sets.List(pool.zones)))
 		}
-		// DaemonSets take some of the pods that the kubelet allows. The rest is never less than what runs now.
-		p.linef("    podsPerNode: %d          # The kubelet's maximum; the fullest node runs %d. How many do CPU and memory allow?",
-			max(int(pool.room)-len(pool.daemons), pool.fullestNode, 1), pool.fullestNode)
+		if pool.tightRoom > 0 {
+			p.linef("    podsPerNode: %d   # %s", pool.tightRoom, assumedFull)
+		} else {
+			// DaemonSets take some of the pods that the kubelet allows. The rest is never less than what runs now.
+			p.linef("    podsPerNode: %d          # The kubelet's maximum; the fullest node runs %d. How many do CPU and memory allow?",
+				max(int(pool.room)-len(pool.daemons), pool.fullestNode, 1), pool.fullestNode)
+		}
 		if k, known := s.Kubelets[pool.nodes[0].Name]; known {
 			p.linef("    kubelet: {%s}", k.fields())
 		} else if provider := providerOf(pool.nodes[0]); provider != "" {

@@ -1,7 +1,9 @@
 package capture
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +12,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
@@ -25,6 +28,7 @@ type workload struct {
 	name     string
 	owner    kube.Owner
 	replicas int
+	maximum  int         // of its autoscaler; 0: none is known
 	sample   *corev1.Pod // the newest pod; its images and settings stand for all
 	pools    sets.Set[string]
 }
@@ -55,32 +59,43 @@ func (s *capture) readPods() {
 		s.addPod(owner, p, pool)
 	}
 	s.readDaemonSets()
-	addImages := func(p *corev1.Pod) {
-		for _, pull := range kube.Pulls(&p.Spec) {
-			if s.images[pull.Image] == nil {
-				s.images[pull.Image] = &image{name: s.names.called("image", string(pull.Image)), host: pull.Host}
-			}
-		}
-	}
 	for _, w := range s.workloads {
-		addImages(w.sample)
+		s.addImages(w.sample)
 	}
 	for _, p := range s.pools {
 		for _, pods := range p.daemons {
-			addImages(pods[0])
+			s.addImages(pods[0])
 		}
 	}
+}
+
+func (s *capture) addImages(p *corev1.Pod) {
+	for _, pull := range kube.Pulls(&p.Spec) {
+		if s.images[pull.Image] == nil {
+			s.images[pull.Image] = &image{name: s.names.called("image", string(pull.Image)), host: pull.Host}
+		}
+	}
+}
+
+// fullName returns a name that no workload of another namespace or kind has.
+func fullName(owner kube.Owner) string {
+	if owner.Kind == "Deployment" {
+		return owner.Namespace + "/" + owner.Name
+	}
+	return owner.Namespace + "/" + owner.Name + "/" + strings.ToLower(owner.Kind)
+}
+
+// sortedWorkloads returns the workloads that pull an image, by their names in the file.
+func (s *capture) sortedWorkloads() []*workload {
+	all := slices.SortedFunc(maps.Values(s.workloads), func(a, b *workload) int { return cmp.Compare(a.name, b.name) })
+	return slices.DeleteFunc(all, func(w *workload) bool { return len(kube.Pulls(&w.sample.Spec)) == 0 })
 }
 
 // addPod counts a running pod for its workload.
 func (s *capture) addPod(owner kube.Owner, p *corev1.Pod, pool *pool) {
 	w := s.workloads[owner]
 	if w == nil {
-		fullName := owner.Namespace + "/" + owner.Name
-		if owner.Kind != "Deployment" { // a StatefulSet may have the name of a Deployment
-			fullName += "/" + strings.ToLower(owner.Kind)
-		}
-		w = &workload{name: s.names.called("workload", fullName), owner: owner, sample: p, pools: sets.New[string]()}
+		w = &workload{name: s.names.called("workload", fullName(owner)), owner: owner, sample: p, pools: sets.New[string]()}
 		s.workloads[owner] = w
 	}
 	if p.CreationTimestamp.After(w.sample.CreationTimestamp.Time) {
@@ -96,19 +111,21 @@ func (s *capture) imageNames(p *corev1.Pod) []string {
 
 func (s *capture) writeWorkload(p *page, w *workload) {
 	containers, spec := s.containerFields(w.sample), &w.sample.Spec
-	if len(containers) == 0 {
-		return
-	}
 	fields := []string{"name: " + quote(w.name)}
 	var leftOut []string
 	switch w.owner.Kind {
 	case "Job":
 		fields = append(fields, "kind: Job")
+	case statefulSetKind:
+		more, without := s.statefulSetFields(w.owner)
+		fields, leftOut = append(fields, more...), without
+	case cronJobKind:
+		fields = append(fields, s.cronJobFields(w.owner)...)
 	case kube.RolloutKind:
 		more, without := s.rolloutFields(w.owner)
 		fields, leftOut = append(fields, more...), without
 	case daemonSetKind:
-		more, without := daemonSetFields(s.daemonSet(w.owner))
+		more, without := daemonSetFields(objectOf(s.DaemonSets, w.owner))
 		fields, leftOut = append(fields, more...), without
 	}
 	fields = append(fields, containers...)
@@ -172,22 +189,23 @@ func (s *capture) forbidsPacking(w *workload) bool {
 // replace them.
 func (s *capture) strategyOf(w *workload) string {
 	switch w.owner.Kind {
-	case "Job", kube.RolloutKind, daemonSetKind:
+	case "Job", kube.RolloutKind, daemonSetKind, statefulSetKind, cronJobKind:
 		return ""
 	case "Deployment":
 	default:
 		return "{maxSurge: 0, maxUnavailable: 1}"
 	}
-	i := slices.IndexFunc(s.Deployments, func(d appsv1.Deployment) bool { return d.Namespace == w.owner.Namespace && d.Name == w.owner.Name })
-	if i < 0 {
+	d := objectOf(s.Deployments, w.owner)
+	if d == nil {
 		return ""
 	}
-	strategy := s.Deployments[i].Spec.Strategy
+	strategy := d.Spec.Strategy
 	if strategy.Type == appsv1.RecreateDeploymentStrategyType {
 		return `{maxSurge: 0, maxUnavailable: "100%"}`
 	}
-	if r := strategy.RollingUpdate; r != nil && r.MaxSurge != nil && r.MaxUnavailable != nil {
-		return fmt.Sprintf("{maxSurge: %s, maxUnavailable: %s}", v1alpha1.Mark(r.MaxSurge), v1alpha1.Mark(r.MaxUnavailable))
+	if r := strategy.RollingUpdate; r != nil {
+		quarter := new(intstr.FromString("25%")) // the default, which manifests may leave out
+		return fmt.Sprintf("{maxSurge: %s, maxUnavailable: %s}", v1alpha1.Mark(cmp.Or(r.MaxSurge, quarter)), v1alpha1.Mark(cmp.Or(r.MaxUnavailable, quarter)))
 	}
 	return ""
 }

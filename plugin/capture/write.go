@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/report"
@@ -41,50 +42,28 @@ func (s *capture) write(name string) []byte {
 	p := &page{}
 	p.linef("# A cluster as it was at %s: %s in %s, %s, %s.", s.Now.UTC().Format("2006-01-02T15:04Z"),
 		view.Noun(len(s.nodes), "node"), view.Noun(len(s.pools), "pool"), view.Noun(len(s.workloads), "workload"), view.Noun(len(s.images), "image"))
-	p.linef("# Edit this file: the timeline is empty, and questions mark values that cannot be read from a cluster.")
+	p.linef("# Questions mark values that cannot be read from a cluster.")
 	for _, unread := range s.Unread {
 		p.linef("# Not read: %s", unread)
 	}
-	p.linef("apiVersion: %s\nkind: %s\nmetadata: {name: %s}\nspec:", v1alpha1.GroupVersion(), scenario.Kind, quote(name))
-	p.linef("  horizon: 24h\n  registries:")
-	for _, host := range s.hosts() {
-		registry := quote(s.names.host(host))
-		p.linef("  - name: %s\n    host: %s", registry, registry)
-		budgets := s.budgetsOf(host)
-		if len(budgets) == 0 {
-			p.linef("    limiters: []   # This registry has no PullBudget. What is its rate limit, and does it apply per IP or per user?")
-			continue
-		}
-		if len(budgets) > 1 {
-			p.linef("    # This host has %d PullBudgets, and the first is shown. Do pods pull with different accounts?", len(budgets))
-		}
-		p.limiter(&budgets[0])
-	}
+	p.header(name)
+	s.writeRegistries(p)
 	p.linef("  egress:                    # What is the bandwidth, and do other clients pull from the same egress IPs?")
 	for _, exit := range slices.Sorted(maps.Keys(s.addresses)) {
 		p.linef("  - {name: %s, ips: %d}", quote(exit), s.addresses[exit])
 	}
 	s.writePools(p)
 	p.linef("  images:                    # Nodes report sizes but not layers, so each image has one layer here. Multi-platform images are assumed.")
-	// Sorted by the names in the file: another order could give away anonymous names.
-	for _, i := range slices.SortedFunc(maps.Values(s.images), func(a, b *image) int { return cmp.Compare(a.name, b.name) }) {
-		size, note := scenario.Size(i.size), ""
-		if i.size <= 0 { // a node lists only 50 images
-			size, note = 100<<20, "   # No node lists it: how large is it?"
-		}
-		text, _ := size.MarshalText()
-		p.linef("  - {name: %s, registry: %s, multiArch: true, layers: [{digest: %s, size: %s}]}%s",
-			quote(i.name), quote(s.names.host(i.host)), quote(i.name), text, note)
-	}
+	s.writeImages(p, "   # No node lists it: how large is it?")
 	p.linef("  workloads:                 # How long do pods take to be ready (startup), and to mount volumes (volumeWait)? Do they exit before their grace period ends?")
 	if s.pending > 0 {
 		p.linef("  # Omitted: %d unscheduled pods.", s.pending)
 	}
-	for _, w := range slices.SortedFunc(maps.Values(s.workloads), func(a, b *workload) int { return cmp.Compare(a.name, b.name) }) {
+	for _, w := range s.sortedWorkloads() {
 		s.writeWorkload(p, w)
 	}
-	p.linef("  # Add the events to test, such as {at: 1m, scale: {workload: NAME, replicas: 100}}; see the reference.")
-	p.linef("  timeline: [%s]\n  policies:\n  - {name: none, unpaced: {}}\n  - name: pace", strings.Join(s.timeline, ", "))
+	s.writePlan(p)
+	p.linef("  policies:\n  - {name: none, unpaced: {}}\n  - name: pace")
 	var spec v1alpha1.PacePolicySpec
 	if len(s.Policies) > 0 {
 		p.linef("    # The oldest PacePolicy, without its label selectors. It is enforced here whatever its mode is.")
@@ -97,8 +76,49 @@ func (s *capture) write(name string) []byte {
 			p.linef("        %s: %s", quote(s.names.host(host)), v1alpha1.Mark(s.budget(budgets[0].Spec)))
 		}
 	}
-	p.linef("  goals:\n" + `  - {policy: pace, metric: throttled, op: "==", value: 0}`)
+	if !s.plan.HasEvent() { // a plan asks a question, and a missed goal would make its answer an error
+		p.linef("  goals:\n" + `  - {policy: pace, metric: throttled, op: "==", value: 0}`)
+	}
 	return []byte(p.String())
+}
+
+func (p *page) header(name string) {
+	p.linef("apiVersion: %s\nkind: %s\nmetadata: {name: %s}\nspec:\n  horizon: 24h", v1alpha1.GroupVersion(), scenario.Kind, quote(name))
+}
+
+func (s *capture) writeRegistries(p *page) {
+	p.linef("  registries:")
+	for _, host := range s.hosts() {
+		registry := quote(s.names.host(host))
+		p.linef("  - name: %s\n    host: %s", registry, registry)
+		budgets := s.budgetsOf(host)
+		if host == core.DockerHub && (s.plan.Login != "" || s.plan.HasEvent() && len(budgets) == 0) {
+			p.linef("    limiters: %s", s.hubLimiters())
+			continue
+		}
+		if len(budgets) == 0 {
+			p.linef("    limiters: []   # Assumed: no rate limit, because no PullBudget gives one.")
+			continue
+		}
+		if len(budgets) > 1 {
+			p.linef("    # This host has %d PullBudgets, and the first is shown. Do pods pull with different accounts?", len(budgets))
+		}
+		p.limiter(&budgets[0])
+	}
+}
+
+// writeImages lists the images. unsized is the comment for one of unknown size.
+func (s *capture) writeImages(p *page, unsized string) {
+	// Sorted by the names in the file: another order could give away anonymous names.
+	for _, i := range slices.SortedFunc(maps.Values(s.images), func(a, b *image) int { return cmp.Compare(a.name, b.name) }) {
+		size, note := scenario.Size(i.size), ""
+		if i.size <= 0 { // a node lists only 50 images
+			size, note = 100<<20, unsized
+		}
+		text, _ := size.MarshalText()
+		p.linef("  - {name: %s, registry: %s, multiArch: true, layers: [{digest: %s, size: %s}]}%s",
+			quote(i.name), quote(s.names.host(i.host)), quote(i.name), text, note)
+	}
 }
 
 // Names decides what things are called in the file. The same thing always gets the same name.
@@ -129,7 +149,7 @@ func (n Names) host(host string) string {
 }
 
 // notInNames matches characters that a scenario does not allow in names.
-var notInNames = regexp.MustCompile(`[^A-Za-z0-9._/:@-]`)
+var notInNames = regexp.MustCompile(`[^A-Za-z0-9._/:@-]|^[._/:@-]|[._/:@-]$`)
 
 func (n Names) hash(kind, name string) string {
 	mac := hmac.New(sha256.New, n.salt)

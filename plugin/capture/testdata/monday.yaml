@@ -1,5 +1,5 @@
 # A cluster as it was at 2026-09-01T09:00Z: 4 nodes in 2 pools, 3 workloads, 5 images.
-# Edit this file: the timeline is empty, and questions mark values that cannot be read from a cluster.
+# Questions mark values that cannot be read from a cluster.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: monday}
@@ -14,7 +14,7 @@ spec:
     - {type: RollingLog, per: EgressIP, counts: Pull, limit: 100, window: 1h}
   - name: ghcr.io
     host: ghcr.io
-    limiters: []   # This registry has no PullBudget. What is its rate limit, and does it apply per IP or per user?
+    limiters: []   # Assumed: no rate limit, because no PullBudget gives one.
   - name: quay.io
     host: quay.io
     limiters: []   # The PullBudget has found no rate limit. Does the registry have one?
@@ -55,8 +55,8 @@ spec:
   # Omitted: 1 unscheduled pods.
   - {name: ml/train/job, kind: Job, image: "registry.corp:5000/ml/train:latest", imagePullPolicy: Always, replicas: 1, namespace: ml, nodePools: [gpu-m6i.large]}
   - {name: shop/web, containers: [{name: c0, image: "docker.io/acme/shop:v7"}, {name: c1, image: "ghcr.io/acme/proxy:1"}], replicas: 4, namespace: shop, strategy: {maxSurge: "50%", maxUnavailable: 0}}
-  - {name: shop/web/statefulset, image: "quay.io/acme/db:15", replicas: 1, namespace: shop, class: serving, strategy: {maxSurge: 0, maxUnavailable: 1}}
-  # Add the events to test, such as {at: 1m, scale: {workload: NAME, replicas: 100}}; see the reference.
+  - {name: shop/web/statefulset, kind: StatefulSet, image: "quay.io/acme/db:15", replicas: 1, namespace: shop, class: serving}
+  # Add the events to test, such as {at: 1m, scale: {workload: NAME, replicas: 100}}, or import again with --grow-by 2.
   timeline: []
   policies:
   - {name: none, unpaced: {}}

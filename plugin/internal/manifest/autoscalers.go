@@ -86,6 +86,8 @@ func (a autoscaler) scale(w *Workload) {
 	if pods < int64(cluster.Replicas(w.Deployment)) {
 		return
 	}
+	fewest := int32(min(a.minimum*int64(max(w.perReplica, 1)), pods))
+	w.Unscaled = cmp.Or(w.Unscaled, new(max(fewest, cluster.Replicas(w.Deployment))))
 	w.Deployment.Spec.Replicas = new(int32(pods))
 	w.countedBy = fmt.Sprintf("the number of pods: %s scales from %d to %d, so %d are counted", a.source.subject, max(a.minimum, 1), a.maximum, a.maximum)
 }

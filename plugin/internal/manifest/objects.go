@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/pacer/kube"
@@ -152,6 +153,10 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 	}
 	if u.GetKind() == "" {
 		return false, nil // no object of Kubernetes, such as the values of a chart
+	}
+	if budget, ok := typed.(*policyv1.PodDisruptionBudget); ok && r.options.DisruptionBudgets {
+		r.disruptionBudgets = append(r.disruptionBudgets, *budget)
+		return true, nil
 	}
 	if isAutoscaler(u) {
 		scaler, err := parseAutoscaler(o, u)

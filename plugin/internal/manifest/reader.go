@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 
+	policyv1 "k8s.io/api/policy/v1"
+
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/view"
@@ -30,6 +32,8 @@ type Options struct {
 	ReadText   func(name string, limit input.Size) ([]byte, error)
 	ReadDir    func(name string) ([]fs.DirEntry, error)
 	Notef      func(format string, args ...any)
+
+	DisruptionBudgets bool // the command uses PodDisruptionBudgets, so they are not skipped
 }
 
 // Reader collects the objects of several files. It goes on after a document with a mistake, and keeps an error with its line.
@@ -49,6 +53,8 @@ type Reader struct {
 	foreign     []foreign
 	chartURLs   map[string]string // of Flux's sources, by kind and name
 	leftOut     []string          // pods that no workload stands for
+
+	disruptionBudgets []policyv1.PodDisruptionBudget
 
 	errs       []error
 	moreErrors int   // beyond maxErrors

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	policyv1 "k8s.io/api/policy/v1"
+
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 )
@@ -13,6 +15,8 @@ import (
 // Result is what all files together would start.
 type Result struct {
 	Workloads []Workload
+	// DisruptionBudgets change no count, but limit evictions in a simulation.
+	DisruptionBudgets []policyv1.PodDisruptionBudget
 	// Unpriced are the images that objects without pods mention, such as ConfigMaps, and that no workload runs.
 	Unpriced []Unpriced
 	// LeftOut describes pods that no workload stands for.
@@ -51,7 +55,7 @@ func (r *Reader) Result(namespace string) Result {
 	}
 	r.linkRollouts(index)
 	r.applyAutoscalers(index)
-	result := Result{Unpriced: r.findUnpriced()}
+	result := Result{Unpriced: r.findUnpriced(), DisruptionBudgets: r.disruptionBudgets}
 	for _, o := range r.objects {
 		result.Workloads = append(result.Workloads, o.workloads...)
 	}

@@ -8,6 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
@@ -21,6 +22,10 @@ type Workload struct {
 	Argo *cluster.Argo
 	// Unpriced are images that the object mentions, and that no workload in the files runs.
 	Unpriced []Unpriced
+	// Object is the decoded object if its kind is built in, such as an *appsv1.StatefulSet. Otherwise it is nil.
+	Object runtime.Object
+	// Unscaled is the number of pods before an autoscaler adds any, or nil without one. Deployment has the maximum.
+	Unscaled *int32
 
 	countedBy  string // what the number of pods depends on; empty if the object sets it
 	chosenBy   string // who chooses an image that the object does not name; empty if it names all
@@ -108,6 +113,7 @@ func parseTemplate(u *unstructured.Unstructured, kind cluster.Kind, spec map[str
 	d.Kind = string(kind)
 	d.Name = cmp.Or(d.Name, d.GenerateName)
 	w := Workload{Deployment: d}
+	w.Object, _ = typed.(runtime.Object)
 	completions, atOnce := number(spec["completions"]), int64(cluster.Replicas(d))
 	if !isJob(kind) { // there it is an unknown field
 		completions = 0
