@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,7 +14,7 @@ import (
 var updateGuide = flag.Bool("update-guide", false, "rewrite what the guides show of commands")
 
 // guides are the pages that show commands of the simulator.
-var guides = []string{"../docs/simulate.md", "../docs/scenarios.md"}
+var guides = []string{"../docs/simulate.md", "../docs/scenarios.md", "../docs/plan.md"}
 
 // shownCommand is a command in the guide, with the output that the guide shows.
 type shownCommand struct {
@@ -107,8 +108,14 @@ func showsWhatIsPrinted(t *testing.T, guide string) {
 	if len(shown) == 0 {
 		t.Fatal("the guide shows no command with what it prints")
 	}
+	files := map[string]string{"first.yaml": first}
 	for _, c := range shown {
-		h := simulateHarness(t, map[string]string{"first.yaml": first})
+		h := repositoryHarness(t, files)
+		if i := slices.Index(c.args, ">"); i >= 0 {
+			h.expect(h.run(c.args[:i]...), ExitOK)
+			files[c.args[i+1]] = h.out.String()
+			continue
+		}
 		h.expect(h.run(c.args...), ExitOK)
 		if regexp.MustCompile(`(?m)^Pace .*makes this worse`).Match(h.out.Bytes()) { // the first promise holds in our own examples too
 			t.Errorf("%s: pods wait longer with Pace", strings.Join(c.args, " "))
