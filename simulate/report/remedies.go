@@ -56,7 +56,7 @@ func (r Result) firstStep() string {
 	best, found := r.recommended()
 	switch {
 	case !found && len(r.Remedies) > 0:
-		return "No remedy that was tried cuts the longest wait by a fifth and by " + Lasting(worthwhile) + "."
+		return r.Baseline().allClear() + "No remedy that was tried cuts the longest wait by a fifth and by " + Lasting(worthwhile) + "."
 	case !found:
 		return ""
 	}
@@ -68,6 +68,14 @@ func (r Result) firstStep() string {
 		action += ", together with " + r.displayName(best)
 	}
 	return "Do first: " + action + ". Then " + r.compare(best, r.Baseline()).time(byLongestWait) + "." + r.paceOnTop(best)
+}
+
+// allClear answers the question whether the pulls hold, if they do.
+func (p Policy) allClear() string {
+	if p.ThrottledAttempts+p.FailedAttempts > 0 || p.Waits[ForRegistry] > 0 {
+		return ""
+	}
+	return "No registry throttles or fails a pull. "
 }
 
 // paceOnTop says what Pace changes beside a remedy that works without it.
