@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -152,9 +153,9 @@ func (o *simulateOptions) nextCommand(r report.Result, sc *scenario.Scenario, fi
 	case r.TooLargeForTrials:
 		return o.s.env.program() + shell.Command(" simulate %s --find-limit", file)
 	case isBuiltIn(file):
-		return o.s.env.program() + shell.Command(" simulate --list %s > %s", file, o.unusedFile(file, ".yaml"))
+		return o.s.env.program() + shell.Command(" simulate --list %s > %s", file, o.s.unusedFile(file, ".yaml"))
 	case o.html == "":
-		return o.s.env.program() + shell.Command(" simulate %s --html %s", file, o.unusedFile("report", ".html"))
+		return o.s.env.program() + shell.Command(" simulate %s --html %s", file, o.s.unusedFile("report", ".html"))
 	}
 	return ""
 }
@@ -195,6 +196,10 @@ func (s *session) readScenarios(files []string, v variation) ([]*scenario.Scenar
 			return nil, err
 		}
 		sc, err := v.apply(text)
+		if err != nil && areManifests(text) {
+			flags := view.Each(files, func(name string) string { return shell.Command("-f %s", name) })
+			return nil, s.notAScenario(file, "contains Kubernetes manifests", "", strings.Join(flags, " "))
+		}
 		if err != nil {
 			wrong = append(wrong, inFile(file, err))
 		}
@@ -204,12 +209,12 @@ func (s *session) readScenarios(files []string, v variation) ([]*scenario.Scenar
 }
 
 // unusedFile returns a name that no file in the working directory has, so that a suggested command overwrites nothing.
-func (o *simulateOptions) unusedFile(stem, extension string) string {
+func (s *session) unusedFile(stem, extension string) string {
 	name := stem + extension
-	if o.s.env.ReadDir == nil {
+	if s.env.ReadDir == nil {
 		return name
 	}
-	files, _ := o.s.env.ReadDir(".") // an unreadable directory is no reason to withhold the result
+	files, _ := s.env.ReadDir(".") // an unreadable directory is no reason to withhold the result
 	for i := 2; slices.ContainsFunc(files, func(f fs.DirEntry) bool { return strings.EqualFold(f.Name(), name) }); i++ {
 		name = fmt.Sprint(stem, "-", i, extension)
 	}
@@ -234,7 +239,10 @@ func (s *session) scenarioText(file string) ([]byte, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%w (`%s simulate --list` lists the built-in scenarios)", err, s.env.program())
 	}
-	return text, err
+	if err != nil {
+		return nil, cmp.Or(s.rejectDirectory(file), err)
+	}
+	return text, nil
 }
 
 // scenarioFile reads a file or standard input, and stops early if it is too large for a scenario.
@@ -374,6 +382,10 @@ func (s *session) noteMemory(what string, need int64) {
 func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, trials simulate.Trials) (report.Result, error) {
 	defer memory.Settle(&sc.Spec, min(runtime.GOMAXPROCS(0), max(sc.Spec.Replications, 1)))()
 	var ended, runs atomic.Int64
+	var position atomic.Pointer[runPosition]
+	reached := func(run string, simulated time.Duration) {
+		position.Store(&runPosition{run, simulated})
+	}
 	var telling sync.WaitGroup
 	defer telling.Wait()
 	running, end := context.WithCancel(ctx)
@@ -382,21 +394,37 @@ func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, trials
 	telling.Go(func() {
 		_ = s.every(running, 2*time.Second, func() (bool, error) {
 			if since := s.env.Now().Sub(began).Round(time.Second); since > 0 {
-				s.notef("%s: %s", sc.Metadata.Name, progressText(since, ended.Load(), runs.Load()))
+				s.notef("%s: %s%s", sc.Metadata.Name, progressText(since, ended.Load(), runs.Load()), position.Load().clause())
 			}
 			return false, nil
 		})
 	})
-	return simulate.Run(ctx, sc, simulate.Options{Version: s.env.Version, Now: s.env.Now, Trials: trials, Progress: func(done, total int) {
+	return simulate.Run(ctx, sc, simulate.Options{Version: s.env.Version, Now: s.env.Now, Trials: trials, Reached: reached, Progress: func(done, total int) {
 		runs.Store(int64(total))
 		ended.Store(int64(done))
 	}})
+}
+
+// runPosition is how far a run is. A single run may take minutes, so the count of runs alone would stand still.
+type runPosition struct {
+	run       string
+	simulated time.Duration
+}
+
+func (p *runPosition) clause() string {
+	if p == nil {
+		return ""
+	}
+	return fmt.Sprintf("; run %q is at %s of simulated time", p.run, report.Span(new(p.simulated.Seconds())))
 }
 
 func progressText(since time.Duration, ended, runs int64) string {
 	text := fmt.Sprintf("running for %s", since)
 	if ended > 0 {
 		text += fmt.Sprintf(", %d of %d runs done", ended, runs)
+	}
+	if ended > 0 && ended == runs {
+		return text + ", now trying remedies"
 	}
 	if ended >= 10 { // the first few may all be runs of the fastest policy
 		left := since * time.Duration(runs-ended) / time.Duration(ended)

@@ -60,6 +60,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 	seed := w.streams.Stream(0, "kubelets")
 	w.lookSeed = seed.Uint64()
 	w.out.FirstPullStart, w.out.LastPullStart = -1, -1
+	w.out.Sources = map[Source]int64{}
 	w.out.Began = time.Duration(kernel.Never)
 	w.out.Clusters = make([]ClusterOutcome, max(len(spec.Clusters), 1))
 	for i := range w.out.Clusters {
@@ -171,6 +172,13 @@ func addWorkloads(w *World) {
 			l.flags |= podDaemon
 			l.daemon = &daemonSet{}
 		}
+		if s.Kind == scenario.StatefulSet {
+			l.stateful = &statefulSet{}
+		}
+		if s.Kind == scenario.CronJob {
+			l.cron = &cronJob{due: slices.Collect(w.spec.JobTimes(s)), runs: delay(s.Runs)}
+			l.replicas = 0
+		}
 		if s.Kind == scenario.Rollout {
 			l.canary = &canary{step: len(s.Steps), shape: plan.Canary{Routed: s.TrafficRouting != nil}}
 			for _, step := range s.Steps {
@@ -194,11 +202,12 @@ func addWorkloads(w *World) {
 // that are pending at zero, then the timeline.
 func (w *World) begin() {
 	for _, l := range w.workloads {
-		if !l.spec.Cold {
+		if l.spec.RunsAtStart() {
 			l.settleIn(w)
 		}
 	}
 	w.now = 0
+	w.series.out.ServingAtStart = w.servingPods()
 	if w.pacer != nil {
 		w.pacer.Begin(w)
 	}
@@ -276,6 +285,11 @@ func (w *World) start() {
 	}
 	for _, l := range w.workloads {
 		switch {
+		case l.cron != nil:
+			l.planJob(w)
+		case l.stateful != nil:
+			l.current.updateBacklog(w)
+			l.markDirty(w)
 		case l.spec.Kind != scenario.DaemonSet:
 			for l.current.total() < l.replicas {
 				l.current.createPod(w)

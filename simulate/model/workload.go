@@ -28,8 +28,10 @@ type workload struct {
 	dirty        bool
 	queued       bool // in plane.creating
 	queuedAt     kernel.Time
-	canary       *canary    // only for Argo Rollouts
-	daemon       *daemonSet // only for DaemonSets
+	canary       *canary      // only for Argo Rollouts
+	daemon       *daemonSet   // only for DaemonSets
+	stateful     *statefulSet // only for StatefulSets
+	cron         *cronJob     // only for CronJobs
 	availability availability
 	spread
 	crowding
@@ -43,10 +45,11 @@ type set struct {
 	containers     []container
 	pending, ready podList // pending pods are all that are not Ready
 	// want is how many pods a Rollout wants here. Until keepUntil none are deleted.
-	want          int32
-	keepUntil     kernel.Time
-	backlog       backlog
-	outdatedSince moment // of a DaemonSet: when another revision became the current one
+	want            int32
+	keepUntil       kernel.Time
+	backlog         backlog
+	lost, toRollOut int32  // how many of its next pods replace one of its own, and one of another revision
+	outdatedSince   moment // of a DaemonSet: when another revision became the current one
 }
 
 func (s *set) total() int32 { return s.pending.count + s.ready.count }
@@ -58,8 +61,14 @@ func (s *set) remove(w *World, id PodID) {
 	if l.daemon != nil && nodeGone {
 		l.daemonLeaves(w, p)
 	}
+	if s.total() <= s.wants() {
+		s.lost++
+	}
+	if l.stateful != nil {
+		l.awaitExit(w, p)
+	}
 	switch {
-	case l.daemon != nil:
+	case l.daemon != nil, p.flags&podCompleted != 0:
 	case p.phase != PodRunning:
 		s.backlog.add(p.wanted, 1)
 	case s.total() <= s.wants(): // neither a rollout nor a scale-down takes it
@@ -125,6 +134,8 @@ func (l *workload) missing() (*set, int32) {
 	switch {
 	case l.spec.Kind == scenario.DaemonSet:
 		return l.current, 0
+	case l.stateful != nil:
+		return l.current, l.statefulPodsMissing()
 	case l.canary != nil:
 		if stable := l.oldStable(); stable != nil && stable.want > stable.total() { // the stable set comes first
 			return stable, stable.want - stable.total()
@@ -141,6 +152,8 @@ func (l *workload) sync(w *World) {
 	switch {
 	case l.spec.Kind == scenario.DaemonSet:
 		l.syncDaemonSet(w)
+	case l.stateful != nil:
+		l.syncStatefulSet(w)
 	case l.canary != nil:
 		l.syncRollout(w)
 		for _, s := range l.sets {
@@ -218,6 +231,7 @@ func (c *plane) create(w *World) {
 
 func (s *set) createPod(w *World) {
 	id := newPod(w, s, s.backlog.takeOldest(w))
+	w.pods[id].flags |= s.takeOccasion()
 	w.record(recCreated, int32(id), int64(s.id))
 	if w.pacer != nil && !w.controllerAway && w.pacer.Gate(id) {
 		w.pods[id].phase = PodGated
