@@ -132,6 +132,8 @@ func podUpdates() map[string]update {
 	ungate := func(p pod) { p.Spec.SchedulingGates = nil }
 	image := func(p pod) { p.Spec.Containers[0].Image = "acme/other:1" }
 	nominate := func(p pod) { gate.Nominate(p, "n1") }
+	requestNode := func(p pod) { gate.RequestNode(p, true, shop.Start) }
+	lastCondition := func(p pod) *corev1.PodCondition { return &p.Status.Conditions[len(p.Status.Conditions)-1] }
 	moving := func(p pod) { gate.MarkMoving(p, shop.Start) }
 	inKubeSystem := func(p pod) { p.Namespace = metav1.NamespaceSystem }
 	return map[string]update{
@@ -147,6 +149,12 @@ func podUpdates() map[string]update {
 		"pod placed":                       change(controllerAnywhere, shop.Pod(0), place),
 		"pod nominated":                    changeStatus(controllerAnywhere, shop.Pod(0), nominate),
 		"pod no longer nominated":          changeStatus(controllerAnywhere, shop.Pod(0, nominate), func(p pod) { gate.Nominate(p, "") }),
+		"node requested":                   changeStatus(controllerOptedIn, shop.Pod(0), requestNode),
+		"node no longer requested":         changeStatus(controllerOptedIn, shop.Pod(0, requestNode), func(p pod) { gate.RequestNode(p, false, shop.Start) }),
+		"marked pod released":              change(bothAnywhere, shop.Pod(0, requestNode), lift),
+		"node requested without a gate":    changeStatus(nobody, shop.Pod(0, lift), requestNode),
+		"held pod called scheduled":        changeStatus(nobody, shop.Pod(0), requestNode, func(p pod) { lastCondition(p).Status = corev1.ConditionTrue }),
+		"held pod given another reason":    changeStatus(nobody, shop.Pod(0), requestNode, func(p pod) { lastCondition(p).Reason = "Other" }),
 		"held pod explained":               changeStatus(controllerAnywhere, shop.Pod(0), explain),
 		"released pod explained":           changeStatus(controllerAnywhere, shop.Pod(0, lift), explain),
 		"other pod explained":              changeStatus(controllerOptedIn, shop.Pod(0, plain), explain),

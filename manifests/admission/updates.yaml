@@ -92,6 +92,13 @@ spec:
   # Comparing tens of thousands of keys would exceed the API server's cost limit and so deny the release.
   - name: skipsKeys
     expression: "variables.mayBeStamped && size(variables.oldLabels) + size(variables.oldAnnotations) > 1000"
+  # The controller shows a gated pod to autoscalers by changing why it is not scheduled.
+  - name: podConditions
+    expression: >-
+      variables.gated && variables.mayHold &&
+      variables.newStatus.?conditions.orValue([]).filter(c, c.type == 'PodScheduled').map(c,
+      c.status == 'False' && c.?reason.orValue('') in ['Unschedulable', 'SchedulingGated']) == [true] ?
+      ['pullpace.dev/Held', 'PodScheduled'] : ['pullpace.dev/Held']
   validations:
   - message: "Pace may change only its own labels and annotations."
     expression: >-
@@ -149,13 +156,13 @@ spec:
     expression: "variables.kind in ['Pod', 'Deployment', 'Job', 'Node', 'NodePool'] || size(variables.spec) == 0"
 
   # After a release, the controller sets its condition to False, even if the namespace has opted out by then.
-  - message: "In the status of a pod, Pace may change only its own condition, and nominate a node for a pod that it holds."
+  - message: "In the status of a pod, Pace may change only its own condition, and request or nominate a node for a pod that it holds."
     expression: >-
       variables.kind != 'Pod' || variables.status.all(k, k == 'nominatedNodeName' && variables.gated || k == 'conditions' &&
       (variables.mayHold || variables.held || 'pullpace.dev/release' in variables.oldAnnotations ||
       variables.oldStatus.?conditions.orValue([]).exists(c, c.type == 'pullpace.dev/Held')) &&
-      sets.equivalent(variables.oldStatus.?conditions.orValue([]).filter(c, c.type != 'pullpace.dev/Held'),
-      variables.newStatus.?conditions.orValue([]).filter(c, c.type != 'pullpace.dev/Held')))
+      sets.equivalent(variables.oldStatus.?conditions.orValue([]).filter(c, !(c.type in variables.podConditions)),
+      variables.newStatus.?conditions.orValue([]).filter(c, !(c.type in variables.podConditions))))
   - message: "In the status of a node, Pace may change only its own condition."
     expression: >-
       variables.kind != 'Node' || variables.status.all(k, k == 'conditions' &&

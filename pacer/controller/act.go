@@ -59,6 +59,8 @@ type releaser struct {
 	wake      func() // asks for another turn soon
 
 	suspensions *suspensions
+	// unseenMarks has the pods that were just marked or unmarked, with the outdated version that the cache still has.
+	unseenMarks map[core.PodID]string
 }
 
 // start is one pod, node or step of a Rollout that starts in this turn.

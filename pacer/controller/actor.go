@@ -20,7 +20,10 @@ type actor struct {
 
 func (a *actor) Observe(event engine.Event) { a.turn.engines.observe(a.turn.clock.Now(), event) }
 
-func (a *actor) Release(d engine.Decision) { a.released, a.err = a.turn.release(a.ctx, d) }
+func (a *actor) Release(d engine.Decision) {
+	a.released, a.err = a.turn.release(a.ctx, d)
+	a.turn.releaser.requestNodes(a.ctx, d)
+}
 
 func (a *actor) Evict(eviction engine.Eviction) { a.evictions = append(a.evictions, eviction) }
 

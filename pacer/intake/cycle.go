@@ -6,7 +6,7 @@ import "github.com/pullpace/pace/pacer/core/engine"
 type Actor interface {
 	// Observe passes an event to the engine.
 	Observe(engine.Event)
-	// Release books and writes the releases of a decision.
+	// Release books and writes the releases of a decision, and marks the held pods that ask for nodes.
 	Release(engine.Decision)
 	// Evict requests an eviction. If that fails, the actor observes [engine.NotEvicted] in a later cycle.
 	Evict(engine.Eviction)

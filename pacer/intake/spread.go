@@ -80,6 +80,8 @@ func (s Spread) Follow(wished *engine.Follow, deployed, serves bool) *engine.Fol
 	wished.Lasting = wished.Lasting || !deployed
 	wished.Spare = wished.Spare && serves
 	wished.Rebalance = wished.Rebalance && deployed
+	// Autoscalers choose nodes and zones for strict rules, and Pace cannot tell which pod they meant for which node.
+	wished.NewNodes = wished.NewNodes && !s.OncePerNode && !s.EachZone && s.MaxSkew == 0
 	if s.OncePerNode {
 		wished.PerNode = 1
 	}

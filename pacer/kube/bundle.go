@@ -201,6 +201,7 @@ func (a Additions) bundle(node NodeTemplate, rules *Rules, accounts accountsFunc
 func (a Additions) growth(c constraints, present []*corev1.Node, empty bool, rules *Rules, accounts accountsFunc) *engine.Growth {
 	fits := c.matcher()
 	templates := slices.DeleteFunc(slices.Clone(a.NodePools), func(t NodeTemplate) bool { return !fits(t.ready()) })
+	byKarpenter := len(templates) > 0
 	if len(templates) == 0 && a.Autoscaler && len(present) > 0 { // a cluster-autoscaler adds more of the same
 		template := TemplateOfNode(present[0])
 		template.Name, template.Images = "", nil
@@ -210,6 +211,7 @@ func (a Additions) growth(c constraints, present []*corev1.Node, empty bool, rul
 	for _, template := range templates {
 		growth := a.bundle(template, rules, accounts).growth(nodeEgress(rules.budgets, template.ready()), template.Images)
 		growth.Held = template.DeclaresHold()
+		growth.Announced = byKarpenter
 		growths = append(growths, growth)
 	}
 	growth := intake.Growth(growths, empty)

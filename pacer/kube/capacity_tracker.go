@@ -1,6 +1,8 @@
 package kube
 
 import (
+	"slices"
+
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
@@ -46,7 +48,7 @@ func (t *capacityTracker) announceGroupCapacity() {
 		return
 	}
 	t.groupsDirty = false
-	type spares struct{ open, coming []engine.Spare }
+	type spares struct{ open, coming, empty []engine.Spare }
 	rooms := map[core.PoolID]spares{}
 	for _, g := range inOrder(t.groups.byID) {
 		next := g.announced
@@ -57,6 +59,9 @@ func (t *capacityTracker) announceGroupCapacity() {
 			left, ok := rooms[g.announced.Pool]
 			if !ok {
 				for id := range p.nodes {
+					if whole := t.allocatable(id); !slices.Contains(left.empty, whole) {
+						left.empty = append(left.empty, whole)
+					}
 					if n := t.nodes.byID[id]; n != nil && isOpen(n.object) {
 						left.open = append(left.open, t.spareOn(id))
 					} else {
@@ -66,6 +71,9 @@ func (t *capacityTracker) announceGroupCapacity() {
 				rooms[g.announced.Pool] = left
 			}
 			next.Room = intake.RoomSoon(left.open, left.coming, g.announced.Size)
+			for _, whole := range left.empty {
+				next.Room.PerNode = max(next.Room.PerNode, whole.Takes(g.announced.Size))
+			}
 		}
 		if update(&g.announced.Room, next.Room) {
 			t.events.emit(engine.Event{Group: &next})
@@ -105,6 +113,14 @@ func (t *capacityTracker) spareOn(id core.NodeID) engine.Spare {
 		return c.template.Capacity.Plus(c.daemonsTake, -1)
 	}
 	return engine.Spare{}
+}
+
+// allocatable returns what a node, or one that is coming, has without any pod.
+func (t *capacityTracker) allocatable(id core.NodeID) engine.Spare {
+	if n := t.nodes.byID[id]; n != nil {
+		return capacity(n.object.Status.Allocatable)
+	}
+	return t.spareOn(id)
 }
 
 // invalidateGroups notes that the capacity for any group may have changed.

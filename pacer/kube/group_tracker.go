@@ -113,6 +113,9 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
 	g.Owner.Ordered = p.owner.Kind == statefulKind
 	g.LaterImages = laterImages(spec)
+	if spec.Priority != nil {
+		g.Priority = *spec.Priority
+	}
 	g.Login = LoginOf(p.object)
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
 	return g, identity
@@ -132,7 +135,7 @@ func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c constraints,
 		g.ID = id
 		g.Pool = t.pools.usePool(c)
 		known = &trackedGroup{owner: p.owner, set: p.set, announced: g, pods: map[core.PodID]*trackedPod{p.id: p},
-			held: map[core.PodID]*trackedPod{}}
+			held: map[core.PodID]*trackedPod{}, marked: map[core.PodID]bool{}}
 		t.groups.byID[id] = known
 		t.capacity.invalidateGroups()
 		t.groups.byOwner.Note(p.owner, id, known, true)
@@ -151,6 +154,7 @@ func (t *groupTracker) leaveGroup(id core.GroupID, pod core.PodID) {
 	}
 	delete(g.pods, pod)
 	delete(g.held, pod)
+	delete(g.marked, pod)
 	if len(g.pods) == 0 {
 		delete(t.groups.byID, id)
 		t.groups.byOwner.Note(g.owner, id, g, false)
@@ -167,6 +171,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 		Protected: protectionUnder(t.policies.podPolicy(p.object), p.object) != "",
 	}
 	note(t.groups.byID[p.group].held, p.id, p, next.Phase == engine.PodGated)
+	note(t.groups.byID[p.group].marked, p.id, true, next.Phase == engine.PodGated && gate.RequestsNode(p.object))
 	switch next.Phase {
 	case engine.PodGated:
 		next.HoldUntil = t.holdEnd(p)

@@ -53,7 +53,7 @@ func podPhase(p *corev1.Pod) engine.PodPhase {
 
 // Unschedulable reports whether the scheduler has found no node for a pod.
 func Unschedulable(p *corev1.Pod) bool {
-	return slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
+	return !gate.RequestsNode(p) && slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable
 	})
 }

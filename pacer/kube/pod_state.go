@@ -78,6 +78,8 @@ type trackedGroup struct {
 	held      map[core.PodID]*trackedPod
 
 	placementRefused bool // the API server refused to nominate its pods, or to change their node affinity
+	// marked are the held pods that ask for a node.
+	marked map[core.PodID]bool
 }
 
 // anyPod returns a pod of the group. All are alike for every rule, and a group without pods is gone.

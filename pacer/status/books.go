@@ -117,6 +117,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		setConditions(&next.Conditions, budget.Generation, now, readyCondition("PullBudget", name, t), readingCondition(next.Accounts, budget, t.Tracker.Anonymous(name)),
 			flowingCondition(next.Accounts), sufficientCondition(next.Accounts), ownImageCondition(ownImages[name]))
 		setPullSecrets(&next, last.status.AnonymousPullSecrets, budget, now, t)
+		setNodeRequests(&next, budget, now, t)
 		setUnused(&next, budget, now, kube.MayExpire(budget) && !foundInUse().Has(name))
 		group.Go(func() error {
 			errs <- b.writeBudget(ctx, now, name, last, next)
@@ -174,6 +175,19 @@ func setUnused(next *v1alpha1.PullBudgetStatus, budget *v1alpha1.PullBudget, now
 	}
 	message := fmt.Sprintf("No pod uses this PullBudget. Pace created it, and deletes it after %d days without a pod", kube.UnusedFor/(24*time.Hour))
 	setConditions(&next.Conditions, budget.Generation, now, newCondition(v1alpha1.ConditionUnused, "True", "NoPods", message))
+}
+
+// setNodeRequests has the condition only while a pool is not asked for nodes.
+func setNodeRequests(next *v1alpha1.PullBudgetStatus, budget *v1alpha1.PullBudget, now time.Time, t *Turn) {
+	i := slices.IndexFunc(t.Decision.IgnoredRequests, func(r engine.IgnoredRequest) bool { return t.Tracker.BudgetOf(r.Account) == budget.Name })
+	if i < 0 {
+		meta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionNodesRequested)
+		return
+	}
+	ignored := t.Decision.IgnoredRequests[i]
+	message := fmt.Sprintf("No node came for the gated pods of %s: the autoscaler is at its limit, or ignores gated pods. Until %s, Pace releases pods that need such nodes at once",
+		ignored.Workload, ignored.Until.UTC().Format("Jan 2 15:04 UTC"))
+	setConditions(&next.Conditions, budget.Generation, now, newCondition(v1alpha1.ConditionNodesRequested, "False", "NoNodeCame", message))
 }
 
 func setConditions(list *[]metav1.Condition, generation int64, now time.Time, conditions ...metav1.Condition) {

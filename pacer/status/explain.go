@@ -66,13 +66,14 @@ type essence struct {
 	reason   core.Reason
 	account  core.AccountID
 	first    bool
+	nodesFor int
 	from, to int64  // the expected start, in whole minutes as Unix time
 	failures string // the kinds of failing pulls
 }
 
 func essenceOf(h engine.Hold, failures string) essence {
 	expected := h.Expected.Minutes()
-	return essence{reason: h.Reason, account: h.Account, first: h.First, from: expected.From.Unix(), to: expected.To.Unix(), failures: failures}
+	return essence{reason: h.Reason, account: h.Account, first: h.First, nodesFor: h.NodesFor, from: expected.From.Unix(), to: expected.To.Unix(), failures: failures}
 }
 
 // NewExplainer returns an explainer that has written nothing.

@@ -120,6 +120,8 @@ func Hold(thing string, h engine.Hold, cause string) string {
 	switch {
 	case h.Reason == core.RegistryBusy && h.Account != "":
 		text = busy(thing, h, cause)
+	case h.Reason == core.WaitingForNode:
+		text = awaitsNodes(h)
 	case cause != "":
 		text = cause
 	case h.Account != "":
@@ -131,6 +133,16 @@ func Hold(thing string, h engine.Hold, cause string) string {
 	}
 	if h.First {
 		text += First
+	}
+	return text
+}
+
+// awaitsNodes says for how many pods of a hold Pace has asked for nodes, and what limits them.
+func awaitsNodes(h engine.Hold) string {
+	text := fmt.Sprintf("no node has room; Pace has asked the autoscaler for nodes for %s, and will group them there to save pulls from %s",
+		Plural(h.NodesFor, "pod"), Registry(string(h.Account)))
+	if rest := h.Count - h.NodesFor; rest > 0 {
+		text += fmt.Sprintf("; the quota does not cover %d more yet", rest)
 	}
 	return text
 }

@@ -2,6 +2,7 @@ package model
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -165,9 +166,21 @@ func (n *node) unhold(w *World) {
 // takesPods starts the pods of DaemonSets on a node and offers its room to the scheduler.
 func (n *node) takesPods(w *World) {
 	n.startDaemonSets(w)
-	n.offerRoom(w)
+	if c := n.pool.plane; len(c.crowdedOut) > 0 && w.now < c.retryAt {
+		w.queueAction(c.retryAt, func() {
+			c.retryAt = w.after(podBackOff)
+			n.offerRoom(w)
+		})
+	} else {
+		c.retryAt = w.after(podBackOff)
+		n.offerRoom(w)
+	}
 	n.succeed(w)
 }
+
+// podBackOff is the scheduler's podInitialBackoffSeconds. Waiting pods find the nodes of one such interval together, and spread
+// over all of them.
+const podBackOff = time.Second
 
 // offerRoom tells the scheduler that a node has room again.
 func (n *node) offerRoom(w *World) {

@@ -180,6 +180,11 @@ func (w *World) release(pod PodID, to destination) time.Duration {
 	return c.write(w, func() { pod.ungate(w) })
 }
 
+// RequestNode marks a gated pod as unschedulable or takes the mark off, as one write, and returns when that is done.
+func (w *World) RequestNode(pod PodID, marked bool) time.Duration {
+	return w.pods[pod].plane(w).write(w, func() { pod.mark(w, marked && w.pods[pod].phase == PodGated) })
+}
+
 // LetGo lets a held node take pods, as one write, and returns when that is done.
 func (w *World) LetGo(node NodeID) time.Duration {
 	n := w.nodes[node]
@@ -225,6 +230,7 @@ func (id PodID) ungate(w *World) {
 	p.waited(w, report.ForLimit, p.heldFor)
 	w.out.LongestHold = max(w.out.LongestHold, p.heldFor)
 	w.held--
+	id.mark(w, false)
 	w.record(recReleased, int32(id), 0)
 	c := w.sets[p.set].workload.plane
 	c.queue = append(c.queue, id)

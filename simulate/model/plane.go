@@ -1,7 +1,9 @@
 package model
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"github.com/pullpace/pace/simulate/kernel"
 	"github.com/pullpace/pace/simulate/report"
@@ -23,6 +25,8 @@ type plane struct {
 	queue        []PodID     // pods to bind
 	crowdedOut   []*workload // with pods that wait for room
 	roomGained   bool        // some node has room again
+	turns        int64       // how many pods were bound after a wait for room
+	retryAt      kernel.Time // when waiting pods notice the next new node
 	binder       pace
 	binding      kernel.Ticket
 	destinations map[PodID]destination // where a release sent a pod, until it is bound
@@ -77,6 +81,10 @@ func (c *plane) schedule(w *World) {
 			continue
 		}
 		*queue = (*queue)[1:]
+		if queue != &c.queue {
+			c.turns++
+			l.lastTurn = c.turns
+		}
 		delete(c.destinations, id)
 		c.binder.take(w.now)
 		cause := report.ForNode
@@ -90,8 +98,14 @@ func (c *plane) schedule(w *World) {
 	}
 }
 
-// pick returns the next pod to bind and its queue: new pods first, then the oldest without room if there is room again.
-// The queue is nil if there is no such pod.
+// mixedWorkloads is how many workloads take turns in the scheduler's queue. The ReplicaSet controller creates the pods of that many
+// at once (--concurrent-replicaset-syncs), and pods that wait for a node keep that order.
+//
+// Example: 20 services grow by 30 pods, and a new node takes 15. It gets 3 pods each of 5 services, and so pulls 5 images.
+const mixedWorkloads = 5
+
+// pick returns the next pod to bind and its queue: new pods first, then those without room if there is room again. The queue is
+// nil if there is no such pod.
 func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
 	for ; len(c.queue) > 0; c.queue = c.queue[1:] {
 		if id = c.queue[0]; w.pods[id].phase == PodPending {
@@ -102,6 +116,7 @@ func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
 		return None, nil
 	}
 	still := c.crowdedOut[:0]
+	oldest := make([]*workload, 0, mixedWorkloads+1)
 	for _, l := range c.crowdedOut {
 		for len(l.waiting) > 0 && w.pods[l.waiting[0]].phase != PodPending {
 			l.waiting = l.waiting[1:]
@@ -110,12 +125,17 @@ func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
 			continue
 		}
 		still = append(still, l)
-		if next := l.waiting[0]; !l.full && (queue == nil || next < id) {
-			id, queue = next, &l.waiting
+		if !l.full {
+			i, _ := slices.BinarySearchFunc(oldest, l, func(a, b *workload) int { return int(a.waiting[0] - b.waiting[0]) })
+			oldest = slices.Insert(oldest, i, l)[:min(len(oldest)+1, mixedWorkloads)]
 		}
 	}
-	c.crowdedOut, c.roomGained = still, queue != nil
-	return id, queue
+	c.crowdedOut, c.roomGained = still, len(oldest) > 0
+	if !c.roomGained {
+		return None, nil
+	}
+	next := slices.MinFunc(oldest, func(a, b *workload) int { return cmp.Compare(a.lastTurn, b.lastTurn) })
+	return next.waiting[0], &next.waiting
 }
 
 // pace is the rate limit of a client: a burst at once, then one request every so often. Without an interval there is no

@@ -41,6 +41,7 @@ const (
 	podTerminating                      // it was deleted, and is still on its node
 	podCompleted                        // of a CronJob: it has done its work
 	podReplacement                      // it replaces a pod that was evicted, or lost with its node
+	podMarked                           // it is gated, and marked as unschedulable
 	podRolledOut                        // it replaces a pod of another revision
 )
 
@@ -222,6 +223,7 @@ func (id PodID) deletePod(w *World) {
 	}
 	if phase == PodGated {
 		w.held--
+		id.mark(w, false)
 	}
 	if p.takesRoom() {
 		w.sets[p.set].workload.uncount(w, w.nodes[p.node], false)

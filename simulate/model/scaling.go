@@ -1,20 +1,26 @@
 package model
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// scaler adds nodes to a pool for pods that find no room. Like a real autoscaler it does not see gated pods.
+// scaler adds nodes to a pool for pods that find no room. Like a real autoscaler it sees gated pods only if they are
+// marked as unschedulable.
 type scaler struct {
 	spec      *scenario.Autoscaler
 	bootTimes kernel.Stream
 	batching  bool        // a batch has begun, and its end is queued
+	rescans   bool        // another look at marked pods is queued
 	firstAt   kernel.Time // when the batch began
 	latestAt  kernel.Time // when the latest pod joined the batch
 }
+
+// rescanAfter is how often both autoscalers look again at pods that stay unschedulable.
+const rescanAfter = 10 * time.Second
 
 // askForNodes tells the autoscalers that a pod of a workload found no room. Karpenter waits until no more pods come for
 // a moment. The cluster autoscaler looks at its next scan.
@@ -38,6 +44,41 @@ func (l *workload) askForNodes(w *World) {
 	}
 }
 
+// mark sets whether autoscalers see a gated pod.
+func (id PodID) mark(w *World, marked bool) {
+	p := &w.pods[id]
+	if marked == (p.flags&podMarked != 0) {
+		return
+	}
+	p.flags ^= podMarked
+	if l := w.sets[p.set].workload; marked {
+		l.marked++
+		l.askForNodes(w)
+	} else {
+		l.marked--
+	}
+}
+
+// markedWithoutRoom returns how many marked pods the pool could take, less the free room on which the autoscaler expects them.
+func (p *pool) markedWithoutRoom(w *World) (pods int32) {
+	var askers []*workload
+	for _, l := range w.workloads {
+		if l.marked > 0 && l.allows(p) && !p.scaler.spec.IgnoresGatedPods {
+			pods += l.marked
+			askers = append(askers, l)
+		}
+	}
+	if pods > 0 {
+		pods += int32(len(p.plane.queue)) // they are about to take some of that room
+	}
+	for _, other := range w.pools {
+		if slices.ContainsFunc(askers, func(l *workload) bool { return l.allows(other) }) {
+			pods -= other.free
+		}
+	}
+	return max(pods, 0)
+}
+
 // endBatch adds nodes for a batch of pods. It waits longer if a pod came meanwhile.
 func (p *pool) endBatch(w *World) {
 	s := p.scaler
@@ -48,6 +89,15 @@ func (p *pool) endBatch(w *World) {
 	s.batching = false
 	for need := p.shortage(w); need > 0 && p.size+p.booting < int32(s.spec.Max); need -= p.room {
 		p.request(w, nil)
+	}
+	for _, l := range w.workloads { // other pods may still take the room that was counted for marked ones
+		if l.marked > 0 && l.allows(p) && !s.rescans {
+			s.rescans = true
+			w.queueAction(w.after(rescanAfter), func() {
+				s.rescans = false
+				l.askForNodes(w)
+			})
+		}
 	}
 }
 
@@ -84,7 +134,7 @@ func (p *pool) shortage(w *World) (pods int32) {
 			nodesForRules = max(nodesForRules, nodes)
 		}
 	}
-	pods = max(pods, nodesForRules*p.room)
+	pods = max(pods+p.markedWithoutRoom(w), nodesForRules*p.room)
 	for _, other := range w.pools {
 		if other.plane == p.plane {
 			pods -= (other.booting + other.held) * other.room

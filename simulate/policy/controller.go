@@ -29,10 +29,11 @@ type controller struct {
 	failures   *failures
 	rebalancer *rebalancer
 
-	newEngine  func(seed uint64) decider
-	saved      engine.State // what the last controller wrote into PullBudgets
-	writes     engine.Writes
-	intervened bool // a decision has held a pod or chosen a node
+	newEngine    func(seed uint64) decider
+	saved        engine.State // what the last controller wrote into PullBudgets
+	writes       engine.Writes
+	mayHaveMarks bool // see requestNodes
+	intervened   bool // a decision has held a pod or chosen a node
 }
 
 // decider is what a controller needs of an engine.

@@ -209,6 +209,7 @@ func (n *nodes) tellPools(daemonSetsChanged bool) {
 				room.Nodes += member.Open + coming
 				room.Coming += coming * n.spec.NodePools[id].PodsPerNode
 				room.Pods += member.Places
+				room.PerNode = max(room.PerNode, n.spec.NodePools[id].PodsPerNode)
 			}
 			room.Pods += room.Coming
 			if p.room == nil || *p.room != room {
@@ -231,6 +232,7 @@ func (n *nodes) growth(p *pool) *engine.Growth {
 			continue
 		}
 		kind := engine.Growth{Egress: n.registries.exitsOf(member.Egress), Bundle: n.registries.uses(n.daemonImages(id)), Held: n.policyHolds(id)}
+		kind.Announced = true
 		for i := range n.spec.Images {
 			if slices.Contains(member.Warm, n.spec.Images[i].Name) {
 				kind.Images = append(kind.Images, n.registries.images[i])

@@ -29,6 +29,7 @@ type podState struct {
 	released time.Duration // 0: it was not
 	group    int32         // None: the engine does not hear of it
 	held     bool
+	marked   bool // it asks for a node while it is gated
 	noRoom   bool // the scheduler found no node
 	placed   bool // we chose its node
 	moved    bool // it replaces a pod that moved away from others, or is to move itself
@@ -124,6 +125,9 @@ func (p *pods) hold(id model.PodID) {
 	g := p.group(id)
 	g.line = append(g.line, id)
 	g.held++
+	if p.states[id].marked {
+		g.marked++
+	}
 	p.admission.count(g.workload, 1)
 }
 
@@ -131,6 +135,9 @@ func (p *pods) unhold(id model.PodID) {
 	if state := &p.states[id]; state.held {
 		state.held = false
 		p.group(id).held--
+		if state.marked {
+			p.group(id).marked--
+		}
 		p.admission.count(p.group(id).workload, -1)
 	}
 }

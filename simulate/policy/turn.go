@@ -38,7 +38,10 @@ type actor struct {
 
 func (a *actor) Observe(event engine.Event) { a.controller.tell(event) }
 
-func (a *actor) Release(d engine.Decision) { a.released = a.controller.release(d) }
+func (a *actor) Release(d engine.Decision) {
+	a.released = a.controller.release(d)
+	a.controller.requestNodes(d)
+}
 
 func (a *actor) Evict(eviction engine.Eviction) { a.controller.evict(eviction) }
 

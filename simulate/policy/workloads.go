@@ -69,6 +69,7 @@ type group struct {
 	known     bool         // to the engine
 	line      line         // of held pods
 	held      int          // how many of them
+	marked    int          // how many of those ask for a node
 	pods      int
 }
 

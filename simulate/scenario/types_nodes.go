@@ -115,6 +115,8 @@ type Autoscaler struct {
 	BatchMax time.Duration `json:"batchMax,omitempty" want:"0..24h" for:"Karpenter"`
 	// ScanInterval is how often cluster-autoscaler checks for pending pods.
 	ScanInterval time.Duration `json:"scanInterval,omitempty" want:"0..24h" for:"ClusterAutoscaler"`
+	// IgnoresGatedPods simulates an autoscaler that adds no node for a gated pod, even if Pace marks the pod as unschedulable.
+	IgnoresGatedPods bool `json:"ignoresGatedPods,omitempty"`
 }
 
 // Image is what a registry serves.

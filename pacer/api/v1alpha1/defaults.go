@@ -74,6 +74,7 @@ func (s *PacePolicySpec) Default() {
 	setDefaultPointer(&s.MaxGatedPerNamespace, DefaultMaxGatedPerNamespace)
 	setDefaultPointer(&s.Placement, Placement{})
 	setDefault(&s.Placement.Follow, FollowAuto)
+	setDefault(&s.Placement.NewNodes, FollowAuto)
 	setDefaultPointer(&s.Placement.MinNodes, DefaultMinNodes)
 	setDefaultPointer(&s.Waves, Waves{})
 	setDefault(&s.Waves.By, "Node")

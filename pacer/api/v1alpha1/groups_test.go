@@ -35,6 +35,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 		"Mode":                  {func(s *spec) { s.Mode = v1alpha1.Shadow }, pods},
 		"Placement.Follow":      {func(s *spec) { s.Placement.Follow = v1alpha1.FollowNever }, placeable},
 		"Placement.MinNodes":    {func(s *spec) { s.Placement.MinNodes = new(int32(7)) }, placeable},
+		"Placement.NewNodes":    {func(s *spec) { s.Placement.NewNodes = v1alpha1.FollowNever }, placeable},
 		"Placement.SpareCopies": {func(s *spec) { s.Placement.SpareCopies = false }, placeable},
 		"Placement.Rebalance":   {func(s *spec) { s.Placement.Rebalance = false }, placeable},
 		"Waves.By":              {func(s *spec) { s.Waves.By = "Zone" }, pods},

@@ -175,6 +175,10 @@ type Placement struct {
 	// to 3.
 	// +kubebuilder:validation:Minimum=1
 	MinNodes *int32 `json:"minNodes,omitempty"`
+	// NewNodes is Auto or Never. With Auto, the default, pods that fit on no node stay gated while pulls
+	// are short. Pace marks them as unschedulable, so that the autoscaler adds nodes, and then fills
+	// each new node with few images. With Never, Pace releases such pods at once.
+	NewNodes Follow `json:"newNodes,omitempty"`
 	// SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
 	// lost, its pods then fit on nodes that already have their images. Pace creates PrePull resources
 	// for the spare copies. These pre-pulls use only spare quota (at most a tenth of the rate limit),

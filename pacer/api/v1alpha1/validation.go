@@ -213,6 +213,7 @@ func (s *PacePolicySpec) Validate() field.ErrorList {
 	spec.field("maxHold").between(s.MaxHold, 10*time.Second, 7*24*time.Hour)
 	spec.field("maxGatedPerNamespace").atLeastOne(*s.MaxGatedPerNamespace)
 	oneOf(spec.field("placement").field("follow"), s.Placement.Follow, FollowAuto, FollowNever)
+	oneOf(spec.field("placement").field("newNodes"), s.Placement.NewNodes, FollowAuto, FollowNever)
 	spec.field("placement").field("minNodes").atLeastOne(*s.Placement.MinNodes)
 	oneOf(spec.field("waves").field("by"), s.Waves.By, "Node", "Zone", "Egress")
 	spec.field("waves").field("size").notNegative(int64(s.Waves.Size))

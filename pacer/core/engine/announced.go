@@ -116,13 +116,8 @@ func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
 			return true
 		}
 	}
-	if p.failedOnce && p.hasFailed() {
-		return false
-	}
-	if p.inherited && p.key.account.MaxInFlight > 0 && !p.pods[0].ran && now < p.pods[0].boundSince().Add(inheritedFor) {
-		return true
-	}
-	return now.Sub(p.expectedAt) < expectedFor
+	inherited := p.inherited && p.key.account.MaxInFlight > 0 && !p.pods[0].ran && now < p.pods[0].boundSince().Add(inheritedFor)
+	return (inherited || now.Sub(p.expectedAt) < expectedFor) && !(p.failedOnce && p.hasFailed())
 }
 
 // isDelayed reports whether a pull has lost its slot before it began, and may begin at any moment.

@@ -40,6 +40,8 @@ type candidate struct {
 	targets       *targets
 	packing       placement.Packing // set with targets
 	targetMemory  *targets
+	awaitsNodes   bool            // its pods stay gated until new nodes are there; see findGrowth
+	nodesFor      int             // see Hold.NodesFor
 	noColdNode    bool            // no node that would have to pull has capacity
 	noTargets     bool            // no node at all has: the scheduler may find one
 	placed        int             // how many pods got a node

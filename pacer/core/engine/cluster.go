@@ -33,6 +33,7 @@ type cluster struct {
 	revisions         map[string]*revision // those with groups, and those that fail
 	pods              podTable
 	pullingNodes      map[imageAccount]*bitset.Set // the nodes that pull an image on an account
+	nodeRequests      nodeRequests
 	beliefsReviewedAt time.Time
 
 	// These are caches.
@@ -288,7 +289,7 @@ func (c *cluster) nodesWithRoom(pool core.PoolID, size Size) *spareIndex {
 	return known
 }
 
-func (c *cluster) observeSpare(s Spare) {
+func (c *cluster) observeSpare(now time.Time, s Spare) {
 	n := c.nodes.find(s.Node)
 	if n == nil {
 		c.nodes.earlySpare[s.Node] = s
@@ -300,6 +301,9 @@ func (c *cluster) observeSpare(s Spare) {
 		}
 	}
 	n.spare = s
+	if s.Pods > 0 && n.openedAt.IsZero() {
+		n.openedAt = now
+	}
 }
 
 // discouragedNodes returns the nodes that the scheduler avoids for pods of a group because of a PreferNoSchedule taint.

@@ -9,7 +9,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// inFlightConstraint bounds the pulls in flight on an account, across workloads, new nodes and pre-pulls. The bound is
+// inFlightConstraint bounds the pulls in flight on an account, across workloads and pre-pulls. The bound is
 // declared, or measured where the registry states no rate limit.
 type inFlightConstraint struct{}
 
@@ -21,7 +21,9 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 	for _, next := range r.Pulls() {
 		a := next.Usage.state
 		bound := a.supply.MaxInFlight
-		learned := limitApplies(a.learned, r.candidate.group)
+		// A held node keeps all its pods from starting, which a limit that is only measured does not justify.
+		g := r.candidate.group
+		learned := limitApplies(a.learned, g) && (!g.Pinned || g.prePulls())
 		if bound == 0 || (a.account.MaxInFlight == 0 && !learned) {
 			continue
 		}

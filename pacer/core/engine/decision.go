@@ -26,6 +26,8 @@ type Decision struct {
 	Evictions []Eviction `json:"evictions,omitempty"`
 	// Copies are the images to pre-pull, so that workloads can be spread again or lose a node.
 	Copies []Copies `json:"copies,omitempty"`
+	// IgnoredRequests are the pools whose autoscaler added no node for gated pods, the oldest first.
+	IgnoredRequests []IgnoredRequest `json:"ignoredRequests,omitempty"`
 	// Spread is the result of the last look at how workloads are spread. It is in no trace.
 	Spread SpreadCheck `json:"-"`
 }
@@ -98,9 +100,33 @@ type Hold struct {
 	First bool       `json:"first,omitempty"` // a person put it first in line
 	// Expected is when the last of them may go, with those that are still to be created. Zero: not known.
 	Expected quota.Range `json:"expected,omitzero"`
+	// NodesFor is how many of the pods are to be marked as unschedulable, so that an autoscaler adds nodes for them. The quota
+	// does not cover the others soon.
+	NodesFor int `json:"nodesFor,omitempty"`
 	// NotPlaced says that the scheduler alone chooses the nodes of the pods, so that each is priced as if it pulled. It is
 	// in no trace.
 	NotPlaced bool `json:"-"`
+}
+
+// NodeRequests returns [Hold.NodesFor] of the groups that have any. No other pod may be marked.
+func (d *Decision) NodeRequests() (pods map[core.GroupID]int) {
+	for i := range d.Holds {
+		if h := &d.Holds[i]; h.NodesFor > 0 {
+			if pods == nil {
+				pods = map[core.GroupID]int{}
+			}
+			pods[h.Group] += h.NodesFor
+		}
+	}
+	return pods
+}
+
+// IgnoredRequest is a pool to which no node came for marked pods. Until then, pods that find no room there are released at once.
+type IgnoredRequest struct {
+	Pool     core.PoolID    `json:"pool"`
+	Workload string         `json:"workload"` // one of those that waited
+	Account  core.AccountID `json:"account"`  // pays for its pulls
+	Until    time.Time      `json:"until"`
 }
 
 // Probe asks for a reading of an account, not before At.

@@ -124,7 +124,7 @@ func (e *Engine) Observe(now time.Time, ev Event) {
 	case ev.NodeGone != "":
 		e.observer.dropNode(now, ev.NodeGone)
 	case ev.Spare != nil:
-		e.cluster.observeSpare(*ev.Spare)
+		e.cluster.observeSpare(now, *ev.Spare)
 	case ev.Pool != nil:
 		e.cluster.setPool(ev.Pool.ID, ev.Pool)
 	case ev.PoolGone != "":
@@ -255,6 +255,7 @@ func (e *Engine) commit(t *turn) {
 		e.cluster.reviewEvictions(t.now)
 	}
 	e.spread = t.decision.Spread
+	e.cluster.nodeRequests = t.nodeRequests
 	e.bookings.fair = t.fair
 	e.bookings.lastDecision = t.decision
 }

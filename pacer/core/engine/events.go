@@ -156,8 +156,11 @@ type Growth struct {
 	Images []core.Image `json:"images,omitempty"` // the images that they come with
 	// Bundle are the images that each of them pulls for its DaemonSets.
 	Bundle []ImageUse `json:"bundle,omitempty"`
-	// Held says that somebody wants them to come only as their pulls are allowed: they start with our taint.
+	// Held says that somebody wants them to come only as their pulls are allowed: they start with our taint. It changes
+	// nothing for pods.
 	Held bool `json:"held,omitempty"`
+	// Announced says that they are seen as coming within seconds of the request, as Karpenter's NodeClaims are.
+	Announced bool `json:"announced,omitempty"`
 }
 
 // Room is how many more pods of a group fit on the nodes of its pool, with the nodes that are coming. Pods without a
@@ -167,6 +170,8 @@ type Room struct {
 	Nodes int `json:"nodes"` // on how many nodes they fit
 	// Coming is how many of Pods fit on nodes that take no pods yet.
 	Coming int `json:"coming,omitempty"`
+	// PerNode is how many of them fit on the largest node when it is empty; 0: not known.
+	PerNode int `json:"perNode,omitempty"`
 }
 
 // Size is what a pod requests of a node.
@@ -239,6 +244,8 @@ type Follow struct {
 	Transient bool `json:"transient,omitempty"`
 	// PrefersApart says that their own rules prefer different nodes.
 	PrefersApart bool `json:"prefersApart,omitempty"`
+	// NewNodes says that they may stay gated while they wait for an autoscaler; see [Hold.NodesFor].
+	NewNodes bool `json:"newNodes,omitempty"`
 	// Wide is in older traces. It changes nothing: all repairs spread as long as units last.
 	Wide bool `json:"wide,omitempty"`
 }
@@ -288,6 +295,8 @@ type Group struct {
 	Pool   core.PoolID `json:"pool"`
 	Room   *Room       `json:"room,omitempty"` // nil: not known, taken as enough
 	Size   Size        `json:"size,omitzero"`  // what one of its pods requests
+	// Priority is that of its pods in the scheduler.
+	Priority int32 `json:"priority,omitempty"`
 	// LaterImages are those of the containers after the first, not counting init containers.
 	LaterImages []core.Image `json:"laterImages,omitempty"`
 	// Back are the images that a rollback would run instead, while a rollout of the group is under way. A reserve for
@@ -459,6 +468,7 @@ func EitherOf(kinds []Growth) *Growth {
 		}
 		out.Images = slices.DeleteFunc(out.Images, func(image core.Image) bool { return !slices.Contains(kind.Images, image) })
 		out.Egress, out.Held = append(out.Egress, kind.Egress...), out.Held || kind.Held
+		out.Announced = kind.Announced && (i == 0 || out.Announced)
 		if len(kind.Bundle) > len(out.Bundle) {
 			out.Bundle = kind.Bundle
 		}

@@ -258,6 +258,7 @@ func (x explainer) holdOf(c *candidate) Hold {
 		Count:     c.stillHeld,
 		Reason:    c.reason,
 		Account:   c.blockedOn,
+		NodesFor:  c.nodesFor,
 		First:     g.goFirst > 0,
 		NotPlaced: !g.Pinned && !t.cluster.canPlace(g),
 	}
@@ -290,10 +291,10 @@ func (x explainer) placeInLine(h *Hold, a *accountState, class core.Class) {
 }
 
 // expectedStart returns when pods that are held for a reason may start, if that many units are missing. It is not before the
-// circuit breaker's back-off ends. For a pause by a person, or the end of other pulls, nobody knows.
+// circuit breaker's back-off ends. For a pause by a person, the end of other pulls or a new node, nobody knows.
 func expectedStart(now time.Time, outlook *quota.Outlook, breaker *feedback.Breaker, reason core.Reason, missing core.Units) quota.Range {
 	switch {
-	case reason == core.Paused, reason == core.RegistryBusy:
+	case reason == core.Paused, reason == core.RegistryBusy, reason == core.WaitingForNode:
 		return quota.Range{}
 	case reason == core.Seeding:
 		return quota.Range{From: now.Add(ServedAfter), To: now.Add(seedPatience)}

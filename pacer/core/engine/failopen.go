@@ -67,38 +67,3 @@ func (t *turn) waitsInVain(c *candidate) bool {
 	mayWait := func(a *accountState) bool { return !a.ledger.Hopeless() || a.account.Paused || a.dripped }
 	return !slices.ContainsFunc(c.accounts, mayWait) && t.releasable(c) > 0 && !t.outOfReach(c)
 }
-
-// askForNodes releases all pods of a pool if its nodes lack capacity for some. An autoscaler does not see held pods, and would
-// add nodes for them later than without Pace.
-func (t *turn) askForNodes() {
-	if !t.unbound.pending.growing {
-		return
-	}
-	taking := t.unbound.pending.takingRoom(t.cluster)
-	var waiting []*candidate
-	for _, c := range t.candidates {
-		if t.mayAskForNodes(c) {
-			taking = append(taking, groupPods{c.group, c.stillHeld})
-			waiting = append(waiting, c)
-		}
-	}
-	for _, c := range waiting {
-		if roomAfter(c.group, c.group.Room.Pods, taking) < 0 {
-			t.release(c, min(t.mayGo(c), c.wave.pulls), core.Budget)
-		}
-	}
-}
-
-// mayAskForNodes reports whether pods of a candidate are released if they find no capacity: not while a person or a failing
-// image stops them, nor where nodes are to come in waves.
-func (t *turn) mayAskForNodes(c *candidate) bool {
-	g := c.group
-	if g.Pinned || g.Whole || t.releasable(c) <= 0 || !t.cluster.addsNodes(g) {
-		return false
-	}
-	if t.cluster.pools[g.Pool].Growth.Held {
-		return false
-	}
-	paused := g.Paused || slices.ContainsFunc(c.accounts, func(a *accountState) bool { return a.account.Paused })
-	return !paused && !t.outOfReach(c)
-}

@@ -32,13 +32,15 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) {
 		return wait
 	}
-	return max(wait, a.supply.Forecast(asked.Units, t.snapshot.continuesSeries(a, c.group.revision) || t.repairsBlindly(c, a)))
+	// The steps of a scale-up add up while its nodes boot, so that series needs no forecast.
+	inSeries := !c.awaitsNodes && t.snapshot.continuesSeries(a, c.group.revision)
+	return max(wait, a.supply.Forecast(asked.Units, inSeries || t.repairsBlindly(c, a)))
 }
 
-// seldomCharged reports whether probes show that an account is not charged for every pull of a candidate's images, as
-// behind a mirror that nobody declared. Its reservations then say more than is spent.
+// seldomCharged reports whether an account is not charged for every pull of a candidate's images, as
+// behind a mirror, declared or not. Its reservations then say more than is spent.
 func (t *turn) seldomCharged(c *candidate, a *account) bool {
-	return !slices.ContainsFunc(c.charges, func(charge charge) bool {
+	return a.Settings.Mirrored || !slices.ContainsFunc(c.charges, func(charge charge) bool {
 		return charge.account == a && t.snapshot.prices.meanPrice(charge.ask.Image, a) >= 1
 	})
 }

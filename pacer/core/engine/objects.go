@@ -84,7 +84,8 @@ type node struct {
 	firstPull [1]*pull        // memory for pulls: most nodes have one at a time
 	announced []announcedPull // the oldest first
 
-	breaker *feedback.Breaker // set while the node is to blame for failures
+	openedAt time.Time         // when it first had room; zero: it has had none
+	breaker  *feedback.Breaker // set while the node is to blame for failures
 }
 
 // pool is a Pool with its nodes as sets.
@@ -260,4 +261,11 @@ type pullKey struct {
 type imageAccount struct {
 	image   core.Image
 	account *account
+}
+
+// nodeRequests is how autoscalers have answered the marks on gated pods. A turn replaces the fields, and changes none.
+type nodeRequests struct {
+	asking          []core.PoolID             // those with marked pods
+	unansweredSince map[core.PoolID]time.Time // since when marked pods fit nowhere, and no node is coming
+	ignored         []IgnoredRequest
 }

@@ -50,6 +50,9 @@ func (p *placer) place(c *candidate) (core.Units, bool) {
 	}
 	if plan.Pulls > 0 {
 		if units, ok := p.pull(c); ok || t.firstNodesOnly {
+			if ok && c.awaitsNodes { // before other workloads take the room
+				p.fillShares(c, isOpen)
+			}
 			return units, ok
 		}
 	}
@@ -64,6 +67,9 @@ func (p *placer) place(c *candidate) (core.Units, bool) {
 		if units, ok := p.pull(c); ok {
 			return units, true
 		}
+	}
+	if c.awaitsNodes {
+		return 0, false // see useRoomLeft
 	}
 	if p.exceedShare(c, isOpen) {
 		return 0, true
@@ -95,7 +101,9 @@ func (p *placer) pull(c *candidate) (core.Units, bool) {
 	next := c.targets.chooseCold(c.targets.plan.KeepsZonesEven)
 	c.noColdNode = next == nil
 	if c.noColdNode {
-		c.targets.plan.Pulls = 0
+		if !c.awaitsNodes {
+			c.targets.plan.Pulls = 0
+		}
 		return 0, false
 	}
 	t.aimAt(c, next)
@@ -119,7 +127,7 @@ func (p *placer) exceedShare(c *candidate, filter placement.Filter) bool {
 	t := p.turn
 	plan := &c.targets.plan
 	next := c.targets.chooseWarm(plan.KeepsZonesEven, filter)
-	if next == nil || c.noColdNode {
+	if next == nil || (c.noColdNode && !(c.awaitsNodes && c.group.Room.Coming > 0)) {
 		return p.releaseTo(c, next)
 	}
 	together := next.Pods + 1

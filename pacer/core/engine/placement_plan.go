@@ -28,6 +28,7 @@ func (t *turn) planPlacement() {
 	for _, c := range t.candidates {
 		t.findSeeds(c)
 		if !t.followsImage(c) {
+			c.awaitsNodes = false
 			continue
 		}
 		t.addDemand(c, -1)
@@ -63,6 +64,9 @@ func (t *turn) followsImage(c *candidate) bool {
 	if len(c.throttledNodes) > 0 && !t.cluster.coversPool(g, c.throttledNodes) {
 		return true // only some accounts answer its HEAD
 	}
+	if c.awaitsNodes && slices.Contains(t.cluster.nodeRequests.asking, g.Pool) {
+		return true // released pods would take the new nodes from older ones that are still gated
+	}
 	if c.allPullsFree() {
 		return t.avoidsRefusals(g)
 	}
@@ -73,7 +77,7 @@ func (t *turn) followsImage(c *candidate) bool {
 		return g.Follow.Transient && c.gainIfSpread > placement.PriceOfTransient
 	}
 	p := t.rules.packingOf(g)
-	return p.Pods == 1 || c.gainIfSpread > p.Price(2) || t.hasUnusedWarmNode(g)
+	return c.awaitsNodes || p.Pods == 1 || c.gainIfSpread > p.Price(2) || t.hasUnusedWarmNode(g)
 }
 
 // hasUnusedWarmNode reports whether a node has the images of a group, capacity, and no pod of it. Such a node costs nothing.

@@ -61,6 +61,10 @@ func Quote(now time.Time, q Question) Answer {
 	for i := range q.Readings {
 		events = append(events, Event{Reading: &q.Readings[i]})
 	}
+	if q.Group.Follow != nil { // the autoscaler may not answer, and a quote is an upper bound
+		q.Group.Follow = new(*q.Group.Follow)
+		q.Group.Follow.NewNodes = false
+	}
 	events = append(events, Event{Group: &q.Group})
 	for i := range q.Pods {
 		p := Pod{ID: core.PodID(fmt.Sprintf("%08d", i)), Group: q.Group.ID, Phase: PodGated, Created: now}

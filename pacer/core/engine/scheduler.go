@@ -25,6 +25,7 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 	s.queue(ahead)
 
 	// 2. Find out which pods follow their image. That lowers the demand.
+	t.findGrowth()
 	t.planPlacement()
 	for _, c := range t.candidates {
 		c.wave = t.waveOf(c)
@@ -59,6 +60,7 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 		byClass[class] = append(byClass[class], c)
 	}
 	for class := range classIdle + 1 {
+		s.placer.fillNewNodes(byClass[class], s.grant)
 		t.firstNodesOnly = true
 		rest := s.allocate(class, byClass[class])
 		t.firstNodesOnly = false
@@ -66,6 +68,9 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 	}
 
 	// 7. Pods and nodes that would wait for nothing start too.
+	for _, c := range line {
+		s.placer.useRoomLeft(c)
+	}
 	t.askForNodes()
 	for _, c := range t.candidates {
 		s.placer.releaseHopelessNodes(c)
@@ -142,8 +147,8 @@ func (s *scheduler) releaseUnheld(c *candidate) {
 		}
 		return
 	}
-	if c.targets != nil && (c.allPullsFree() || len(c.throttledNodes) > 0) {
-		return // anywhere else its HEAD would be throttled, or it would join a pull that is; see followsImage
+	if c.targets != nil && (c.awaitsNodes || c.allPullsFree() || len(c.throttledNodes) > 0) {
+		return // where they go matters all the same; see followsImage
 	}
 	n := t.releasable(c)
 	if n <= 0 || !c.costsNothing(n) {

@@ -35,6 +35,9 @@ type turn struct {
 	evictedFrom []string // the workload of each eviction in the decision
 	rules       evictionRules
 
+	justOpened   bitset.Set // new nodes whose room pods will get in a moment; see settlesWithin
+	nodeRequests nodeRequests
+
 	decision Decision
 	moreAt   time.Time // when more pods may be released without an event; zero: not known
 }
@@ -118,7 +121,14 @@ func (t *turn) findTargets(c *candidate, pods int) {
 	if len(throttled) > 0 && t.cluster.coversPool(c.group, throttled) {
 		throttled = nil // the plan is for when the quota is back
 	}
+	if c.awaitsNodes && len(t.justOpened) > 0 {
+		throttled = slices.Clone(throttled)
+		throttled.AddAll(t.justOpened)
+	}
 	c.targets.find(&t.snapshot, c.group, pods, throttled)
+	if c.awaitsNodes {
+		c.targets.plan.ExpectNodes(cmp.Or(c.group.Room.PerNode, pods), min(c.packing.MinNodes, placement.FewestNodes))
+	}
 }
 
 // releasable returns how many pods may be released at all. Pods with another owner's gate may not, and none may right after

@@ -235,6 +235,9 @@ func (e Evidence) Judge() Fault {
 
 // fill puts what is known into a text.
 func (e Evidence) fill(text string) string {
+	if !strings.Contains(text, "{") {
+		return text
+	}
 	who, host := "the registry", cmp.Or(e.Host, "the registry")
 	if e.Mirrored {
 		who = "the mirror " + e.Failure.Host

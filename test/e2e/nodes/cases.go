@@ -148,6 +148,12 @@ func withPatience(c suite.Case) suite.Case {
 	return c
 }
 
+// withMorePatience is for a case that waits for several windows of minutes.
+func withMorePatience(c suite.Case) suite.Case {
+	c.Patience = 15 * time.Minute
+	return c
+}
+
 // inLane puts the two largest cases into a lane, so they do not run at the same time.
 func inLane(c suite.Case) suite.Case {
 	c.Lane = "in turn"
@@ -158,12 +164,13 @@ func (b *builder) cases() []suite.Case {
 	// Nothing is left here. The window is short enough that nodes really wait: a node that would
 	// have to wait for longer than allowed joins at once.
 	full := stage.Options{Limit: 100, Taken: 100, Window: 10 * time.Minute}
+	releasesAtOnce := &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: &v1alpha1.Placement{NewNodes: v1alpha1.FollowNever}}
 	return []suite.Case{
 		inLane(b.poolCase("scale-up", stage.Options{Window: window}, scaledUp, v1alpha1.Taint)),
 		inLane(b.fleetCase("many-nodes", stage.Options{Limit: 100}, manyNodes)),
 		b.poolCase("waves", stage.Options{Window: 20 * time.Second}, waves, v1alpha1.Taint),
 		b.poolCase("packed", stage.Options{Limit: 4, Window: 20 * time.Second}, packed, v1alpha1.Taint),
-		withPatience(b.poolCase("scale-up-at-once", stage.Options{Window: controlWindow}, askedAtOnce)),
+		withPatience(b.poolCase("scale-up-at-once", stage.Options{Window: controlWindow, Policy: releasesAtOnce}, askedAtOnce)),
 		withPatience(b.poolCase("scale-up-unheld", stage.Options{Window: controlWindow, NotPaced: true, NoBudget: true}, leftAlone)),
 		b.poolCase("pool-waves", stage.Options{Limit: nodesAtOnce / 2}, poolInWaves, v1alpha1.Taint),
 		withPatience(b.poolCase("replaced", stage.Options{Limit: replacing * eachNode, Window: time.Minute}, replaced)),
@@ -177,6 +184,11 @@ func (b *builder) cases() []suite.Case {
 		b.fleetCase("nodes-unheld", stage.Options{Window: controlWindow, NoBudget: true}, nodesUnheld),
 		b.fleetCase("edited-taint", stage.Options{}, editedTaint),
 		b.fleetCase("rebooted", stage.Options{}, rebooted),
+		withPatience(b.poolCase("surge-ample", stage.Options{Limit: 10_000, Window: time.Hour}, surgedWithAmpleQuota)),
+		withPatience(b.poolCase("surge-ignored", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeIgnored)),
+		aloneCase(withMorePatience(b.poolCase("surge", stage.Options{Limit: 100, Window: 4 * time.Minute}, surged))),
+		aloneCase(withPatience(b.poolCase("surge-kubelets", stage.Options{Limit: 8, Window: 2 * time.Minute}, surgedOnKubelets))),
+		aloneCase(withPatience(b.poolCase("surge-failed-over", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeFailedOver))),
 		aloneCase(b.fleetCase(stage.Mutated+"nodes", stage.Options{}, labelledOnUpdate)),
 		aloneCase(b.fleetCase("failed-over", stage.Options{}, failedOver)),
 		aloneCase(b.fleetCase("all-let-go", stage.Options{}, allLetGo)),

@@ -23,8 +23,8 @@ const window = 2 * time.Minute
 // that nodes need to boot is extra.
 const nearBound = 1.10
 
-// scaledUp adds a workload of three times the limit to an empty pool that declares Pace's taint, so
-// that its nodes come in waves. No pull may be refused, every pod must bring exactly one node, and
+// scaledUp adds a workload of three times the limit to an empty pool that declares Pace's taint.
+// No pull may be refused, every pod must bring exactly one node, and
 // the last pull must come almost as early as registry and nodes allow.
 func scaledUp(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.deploy(ctx, "app", pulls, oneANode); err != nil {
@@ -33,7 +33,7 @@ func scaledUp(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.awaitReady(ctx, pulls); err != nil {
 		return err
 	}
-	return errors.Join(s.checkNearBound(ctx, r), s.CheckNoneRefused(), s.CheckCharged(pulls), s.checkGrownBy(ctx, pulls), s.checkClaimsNeeded(ctx, 1))
+	return errors.Join(s.checkNearBound(ctx, r), s.CheckNoneRefused(), s.CheckCharged(pulls), s.checkGrownBy(ctx, pulls))
 }
 
 // checkNearBound returns an error if the last pull came too late, after the time for booting nodes
@@ -91,7 +91,7 @@ func leftAlone(ctx context.Context, s *scene, r *suite.Report) error {
 	return s.checkGrownBy(ctx, pulls)
 }
 
-// askedAtOnce adds the same workload to a pool that does not declare the taint. The autoscaler must
+// askedAtOnce adds the same workload under a policy with placement.newNodes Never. The autoscaler must
 // see all pods although the limit pays for a third: every NodeClaim is there before the first pull
 // has come back. Pulls are refused then, as they are without Pace.
 func askedAtOnce(ctx context.Context, s *scene, r *suite.Report) error {
@@ -110,7 +110,7 @@ func askedAtOnce(ctx context.Context, s *scene, r *suite.Report) error {
 }
 
 // waves makes pods wait for a paused account. The autoscaler does not see them, so it must add
-// nothing. Then pods and nodes must come in waves, as the pool declares Pace's taint.
+// nothing. Then the pods must start in waves.
 func waves(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.Pause(ctx); err != nil {
 		return err
@@ -133,7 +133,7 @@ func waves(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := s.awaitReady(ctx, pulls); err != nil {
 		return err
 	}
-	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(pulls), s.checkGrownBy(ctx, pulls), s.checkClaimsNeeded(ctx, 1), s.checkWaves(ctx, r))
+	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(pulls), s.checkGrownBy(ctx, pulls), s.checkWaves(ctx, r))
 }
 
 // packed adds a workload whose pods fit on a node by threes, for three times as many nodes as the
@@ -149,34 +149,7 @@ func packed(ctx context.Context, s *scene, r *suite.Report) error {
 		return err
 	}
 	r.Note("spread", s.Spread().Round(time.Second))
-	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(int64(nodes)), s.checkGrownBy(ctx, nodes), s.checkClaimsNeeded(ctx, each))
-}
-
-// checkClaimsNeeded returns an error if a NodeClaim was created although the nodes before it had
-// room for all released pods. each is how many pods fit on a node.
-func (s *scene) checkClaimsNeeded(ctx context.Context, each int) error {
-	releases, err := s.Releases(ctx, "app")
-	if err != nil {
-		return err
-	}
-	made, err := s.claimsMadeAt(ctx)
-	if err != nil {
-		return err
-	}
-	var wrong error
-	for i, madeAt := range made {
-		gone := 0
-		for _, rel := range releases {
-			// The API server writes whole seconds.
-			if rel.At.Before(madeAt.Add(time.Second)) {
-				gone++
-			}
-		}
-		if gone <= i*each {
-			wrong = errors.Join(wrong, fmt.Errorf("NodeClaim %d was made at %s, when %d pods had been let go: those before it had room for %d", i+1, madeAt.Format(time.TimeOnly), gone, i*each))
-		}
-	}
-	return wrong
+	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(int64(nodes)), s.checkGrownBy(ctx, nodes))
 }
 
 // checkWaves returns an error unless the pods started in as many waves as the limit requires.

@@ -50,6 +50,13 @@ func (p *Plan) Begin(minNodes int) {
 	p.lowerShare()
 }
 
+// ExpectNodes begins again with as many empty nodes as the pods want, each with that much room. None needs to take more than its
+// even part of minNodes.
+func (p *Plan) ExpectNodes(room, minNodes int) {
+	p.ColdRoom = slices.Repeat([]int{min(room, max(1, (p.Placed+p.ToPlace)/max(minNodes, 1)))}, p.ToPlace)
+	p.Begin(minNodes)
+}
+
 // Nodes returns on how many nodes the workload will run.
 func (p *Plan) Nodes() int { return p.NodesUsed + min(p.ToPlace, p.UnusedWarm+p.Pulls) }
 

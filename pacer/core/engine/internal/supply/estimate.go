@@ -124,6 +124,11 @@ func (e *Estimate) Wait(d Demand) (wait time.Duration) {
 	return max(wait, e.evidence.History.unknownWait())
 }
 
+// Covers reports whether the quota gives that many units within some time. Without a stated quota, nothing says that it does not.
+func (e *Estimate) Covers(units core.Units, within time.Duration) bool {
+	return !e.hasQuota || e.waitForUnits(units) <= within
+}
+
 // WaitAfter429 returns the least wait of a pod that was throttled at some time. Whatever probes say, only a served pull shows that
 // its next attempt can succeed.
 func (e *Estimate) WaitAfter429(at time.Time) time.Duration {
