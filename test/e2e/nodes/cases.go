@@ -84,9 +84,6 @@ type play func(ctx context.Context, s *scene, r *suite.Report) error
 // taints.
 func (b *builder) poolCase(name string, o stage.Options, p play, startupTaints ...string) suite.Case {
 	c := stage.Case(name, o, func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-		if err := b.clearAway(ctx, name, r); err != nil {
-			return err
-		}
 		here := &scene{Stage: s}
 		if err := here.addPool(ctx, startupTaints); err != nil {
 			return err
@@ -108,9 +105,6 @@ func (b *builder) poolCase(name string, o stage.Options, p play, startupTaints .
 // fleetCase returns a case with its own stage that adds its nodes itself.
 func (b *builder) fleetCase(name string, o stage.Options, p stage.Play) suite.Case {
 	c := stage.Case(name, o, func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-		if err := b.clearAway(ctx, name, r); err != nil {
-			return err
-		}
 		return errors.Join(p(ctx, s, r), b.agent.Err())
 	}, func(context.Context) (*stage.Lab, error) { return b.lab, nil })
 	inspect := c.Inspect
@@ -118,19 +112,6 @@ func (b *builder) fleetCase(name string, o stage.Options, p stage.Play) suite.Ca
 		return fmt.Sprintln(b.lab.Kubectl(ctx, "get", "nodes", "-l", labelGroup+"="+called, "-o", nodeColumns)) + inspect(ctx, called, err)
 	}
 	return c
-}
-
-// clearAway removes the nodes of the first run before the second.
-func (b *builder) clearAway(ctx context.Context, name string, r *suite.Report) error {
-	if r.Called == name {
-		return nil
-	}
-	for _, args := range [][]string{{"nodepool", name}, {"nodes", "-l", labelGroup + "=" + name}} {
-		if out := b.lab.Kubectl(ctx, append([]string{"delete", "--ignore-not-found", "--wait=false"}, args...)...); out.Code != 0 {
-			return fmt.Errorf("clearing away what the first run left: %s", out)
-		}
-	}
-	return nil
 }
 
 // nodeColumns shows why a node is held or not.

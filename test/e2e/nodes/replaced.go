@@ -24,9 +24,7 @@ const (
 // replaced lets Karpenter replace all nodes of a pool, which its owner allows at once. Pace must
 // make it go in the steps that `pace cost upgrade` names, and no pull may be refused.
 func replaced(ctx context.Context, s *scene, r *suite.Report) error {
-	// A second run finds pauseDisruption on, and the price would not advise it.
-	reset := s.Kubectl(ctx, "patch", "pacepolicy", "default", "--type", "merge", "-p", `{"spec":{"nodes":{"pauseDisruption":null}}}`)
-	if err := errors.Join(reset.Tells(0), s.fillPool(ctx)); err != nil {
+	if err := s.fillPool(ctx); err != nil {
 		return err
 	}
 	if err := s.AwaitAccount(ctx, "the smaller limit to be read, and none of it to be used", func(a v1alpha1.AccountStatus) bool {

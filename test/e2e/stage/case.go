@@ -39,8 +39,7 @@ func Plain(cases func(*Lab) []suite.Case) func(*Lab) Plan {
 // Play is what a case does on its stage.
 type Play func(ctx context.Context, s *Stage, r *suite.Report) error
 
-// Case returns a case that has its own stage, named after it. A second run first removes what the
-// first one left.
+// Case returns a case that has its own stage, named after it.
 func Case(name string, o Options, p Play, lab func(context.Context) (*Lab, error)) suite.Case {
 	return suite.Case{
 		Name: name,
@@ -48,11 +47,6 @@ func Case(name string, o Options, p Play, lab func(context.Context) (*Lab, error
 			l, err := lab(ctx)
 			if err != nil {
 				return err
-			}
-			if r.Called != name {
-				if err := (&Stage{Lab: l, Name: name, Options: o}).ClearAway(ctx); err != nil {
-					return err
-				}
 			}
 			s, err := l.New(ctx, r.Called, o)
 			if err != nil {

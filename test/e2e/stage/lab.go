@@ -16,7 +16,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/cluster"
-	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
 )
 
@@ -53,12 +52,10 @@ func Open(ctx context.Context, o ground.Options) (*Lab, error) {
 	}
 	// Nodes read their mirrors only when they start, so these are set before any stage exists.
 	o.Registries = map[string]cluster.Registry{}
-	for _, name := range []string{Mirrored, suite.Second(Mirrored), MirroredDeclared, suite.Second(MirroredDeclared)} {
+	for _, name := range []string{Mirrored, MirroredDeclared} {
 		o.Registries[hostOf(name)] = cluster.Registry{Mirrors: []string{"https://" + mirrorOf(name)}}
 	}
-	for _, name := range []string{MirrorLost, suite.Second(MirrorLost)} {
-		o.Registries[hostOf(name)] = cluster.Registry{Server: "https://" + mirrorOf(name)}
-	}
+	o.Registries[hostOf(MirrorLost)] = cluster.Registry{Server: "https://" + mirrorOf(MirrorLost)}
 	g, err := ground.Start(ctx, o)
 	if err != nil {
 		return nil, err

@@ -10,8 +10,7 @@ import (
 
 // A Report collects the figures of a case. It is safe for concurrent use. The zero value is empty.
 type Report struct {
-	// Called is the name of this run: the name of the case, or Second of it. Cases name their
-	// objects by it, since objects of the first run may still exist.
+	// Called is the name of the case, by which it names its objects.
 	Called string
 
 	mu    sync.Mutex
@@ -34,10 +33,8 @@ func (r *Report) String() string {
 
 // A Result says how a case ended.
 type Result struct {
-	Case string
-	Err  error
-	// First is the error of the first run, if the case was run a second time.
-	First   error
+	Case    string
+	Err     error
 	Skipped bool
 	Took    time.Duration
 	Notes   string
@@ -53,13 +50,8 @@ func (r Result) String() string {
 		verdict = "skipped"
 	case r.Err != nil:
 		verdict = "FAILED"
-	case r.First != nil:
-		verdict = "UNSTEADY"
 	}
 	line := strings.TrimRight(fmt.Sprintf("%-8s %-28s %6.1fs  %s", verdict, r.Case, r.Took.Seconds(), r.Notes), " ")
-	if r.First != nil {
-		line += "\n" + indent("it failed before: "+r.First.Error())
-	}
 	if r.Err == nil {
 		return line
 	}
@@ -77,10 +69,8 @@ func indent(text string) string {
 type Summary struct {
 	Suite                   string
 	Passed, Failed, Skipped int
-	// Unsteady holds the names of cases that passed only in their second run.
-	Unsteady []string
-	Took     time.Duration
-	failed   []string
+	Took                    time.Duration
+	failed                  []string
 }
 
 func (s *Summary) add(r Result) {
@@ -92,9 +82,6 @@ func (s *Summary) add(r Result) {
 		s.failed = append(s.failed, r.Case)
 	default:
 		s.Passed++
-		if r.First != nil {
-			s.Unsteady = append(s.Unsteady, r.Case)
-		}
 	}
 }
 
@@ -105,12 +92,11 @@ func (s *Summary) Add(other Summary) {
 	s.Skipped += other.Skipped
 	s.Took += other.Took
 	s.failed = append(s.failed, other.failed...)
-	s.Unsteady = append(s.Unsteady, other.Unsteady...)
 }
 
-// String returns the last line of a run.
+// String returns the last line of a run. No case is retried; the last key stays for scripts that read it.
 func (s Summary) String() string {
-	return fmt.Sprintf("e2e suite=%s passed=%d failed=%d skipped=%d seconds=%.0f unsteady=%d", s.Suite, s.Passed, s.Failed, s.Skipped, s.Took.Seconds(), len(s.Unsteady))
+	return fmt.Sprintf("e2e suite=%s passed=%d failed=%d skipped=%d seconds=%.0f unsteady=0", s.Suite, s.Passed, s.Failed, s.Skipped, s.Took.Seconds())
 }
 
 // Err returns an error if a case failed, a case was skipped, or none was run.

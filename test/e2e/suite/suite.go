@@ -31,13 +31,9 @@ type Case struct {
 	// Run returns an error if the case failed. Its context ends at the time limit, and when the
 	// suite is interrupted.
 	Run func(ctx context.Context, r *Report) error
-	// Inspect, if set, returns what helps to understand a failure. called is the name of the run
-	// that failed.
+	// Inspect, if set, returns what helps to understand a failure. called is the name of the case.
 	Inspect func(ctx context.Context, called string, err error) string
 }
-
-// Second returns the name of a case's second run.
-func Second(name string) string { return name + "-2" }
 
 // Select returns the cases whose names match.
 func Select(cases []Case, names *regexp.Regexp) []Case {
@@ -50,20 +46,14 @@ func Select(cases []Case, names *regexp.Regexp) []Case {
 	return out
 }
 
-// Failing makes one case fail so many times, to show what the suite does then. It returns all
-// cases.
-func Failing(cases []Case, name string, times int) []Case {
+// Failing makes one case fail, to show what the suite prints then. It returns all cases.
+func Failing(cases []Case, name string) []Case {
 	out := slices.Clone(cases)
 	for i, c := range out {
-		if c.Name != name {
-			continue
-		}
-		out[i].Run = func(ctx context.Context, r *Report) error {
-			err := c.Run(ctx, r)
-			if times--; times >= 0 {
-				err = errors.Join(err, errors.New("it was made to fail"))
+		if c.Name == name {
+			out[i].Run = func(ctx context.Context, r *Report) error {
+				return errors.Join(c.Run(ctx, r), errors.New("it was made to fail"))
 			}
-			return err
 		}
 	}
 	return out
@@ -77,31 +67,17 @@ type Options struct {
 	Patience time.Duration
 	// Finished is called when a case has ended, from one goroutine at a time.
 	Finished func(Result)
-	// Again, if set, is called before failed cases are run a second time. It repairs what the cases
-	// have damaged.
-	Again func(context.Context) error
 }
 
-// maxSecondRuns is how many failed cases are run a second time. If more fail, Pace is broken, and
-// running them all again would only take time.
-const maxSecondRuns = 5
-
-// Run runs the cases and returns when all have ended. Cases that fail are run a second time, alone,
-// after all others. If they pass then, they are unsteady. Cases that have not begun when ctx ends
-// are skipped.
+// Run runs the cases and returns when all have ended. Cases that have not begun when ctx ends are skipped.
 func Run(ctx context.Context, o Options, cases []Case) Summary {
 	began := time.Now()
 	s := Summary{Suite: o.Name}
-	failed := map[string]Result{}
 	var mu sync.Mutex
 	finished := func(r Result) {
 		mu.Lock()
 		defer mu.Unlock()
-		if r.Err != nil {
-			failed[r.Case] = r
-		} else {
-			s.add(r)
-		}
+		s.add(r)
 		if o.Finished != nil {
 			o.Finished(r)
 		}
@@ -109,7 +85,7 @@ func Run(ctx context.Context, o Options, cases []Case) Summary {
 	oneByOne := func(picked func(Case) bool) {
 		for _, c := range cases {
 			if picked(c) {
-				finished(runCase(ctx, o, c, c.Name))
+				finished(runCase(ctx, o, c))
 			}
 		}
 	}
@@ -117,7 +93,7 @@ func Run(ctx context.Context, o Options, cases []Case) Summary {
 	var shared, apart sync.WaitGroup
 	slots := make(chan struct{}, max(o.Parallel, 1))
 	for _, lane := range lanes(cases) {
-		runLane(lane, slots, &shared, &apart, func(c Case) { finished(runCase(ctx, o, c, c.Name)) })
+		runLane(lane, slots, &shared, &apart, func(c Case) { finished(runCase(ctx, o, c)) })
 	}
 	for _, c := range cases {
 		if c.First || c.Alone || c.Lane != "" {
@@ -126,55 +102,14 @@ func Run(ctx context.Context, o Options, cases []Case) Summary {
 		slots <- struct{}{}
 		shared.Go(func() {
 			defer func() { <-slots }()
-			finished(runCase(ctx, o, c, c.Name))
+			finished(runCase(ctx, o, c))
 		})
 	}
 	shared.Wait()
 	oneByOne(func(c Case) bool { return c.Alone })
 	apart.Wait()
-	for _, r := range runAgain(ctx, o, cases, failed) {
-		s.add(r)
-	}
 	s.Took = time.Since(began)
 	return s
-}
-
-// runAgain runs the failed cases a second time, in their order, and returns the final results.
-func runAgain(ctx context.Context, o Options, cases []Case, failed map[string]Result) (final []Result) {
-	repeat := len(failed) <= maxSecondRuns && ctx.Err() == nil
-	if len(failed) > 0 && repeat && o.Again != nil {
-		if err := o.Again(ctx); err != nil {
-			repeat = false
-			for name, r := range failed {
-				r.Err = fmt.Errorf("%w\nit could not be run once more: %w", r.Err, err)
-				failed[name] = r
-			}
-		}
-	}
-	for _, c := range cases {
-		r, ok := failed[c.Name]
-		if !ok {
-			continue
-		}
-		if repeat {
-			r = runSecond(ctx, o, c, r)
-		}
-		final = append(final, r)
-	}
-	return final
-}
-
-// runSecond runs a case that failed once more. It returns the first result if there was no time for it.
-func runSecond(ctx context.Context, o Options, c Case, first Result) Result {
-	second := runCase(ctx, o, c, Second(c.Name))
-	second.First = first.Err
-	if o.Finished != nil {
-		o.Finished(second)
-	}
-	if second.Skipped {
-		return first
-	}
-	return second
 }
 
 // lanes returns the cases of each lane, in their order.
@@ -220,14 +155,14 @@ func runLane(lane []Case, slots chan struct{}, shared, apart *sync.WaitGroup, ru
 // inspectFor is the time limit of Inspect.
 const inspectFor = time.Minute
 
-func runCase(ctx context.Context, o Options, c Case, called string) Result {
+func runCase(ctx context.Context, o Options, c Case) Result {
 	r := Result{Case: c.Name}
 	if ctx.Err() != nil {
 		r.Skipped = true
 		return r
 	}
 	began := time.Now()
-	report := Report{Called: called}
+	report := Report{Called: c.Name}
 	patience := cmp.Or(c.Patience, o.Patience)
 	limited, cancel := context.WithTimeoutCause(ctx, patience, fmt.Errorf("the case took longer than %s", patience))
 	defer cancel()
@@ -240,7 +175,7 @@ func runCase(ctx context.Context, o Options, c Case, called string) Result {
 		// The context of the case may have ended.
 		inspecting, cancel := context.WithTimeout(ctx, inspectFor)
 		defer cancel()
-		r.Evidence = c.Inspect(inspecting, called, r.Err)
+		r.Evidence = c.Inspect(inspecting, c.Name, r.Err)
 	}
 	return r
 }

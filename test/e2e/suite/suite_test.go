@@ -132,88 +132,18 @@ func TestACaseEndsAtItsTimeLimit(t *testing.T) {
 	})
 }
 
-// fails returns a case that fails so many times and then passes.
-func fails(name string, times int) Case {
-	return Failing([]Case{{Name: name,
-		Run:     func(_ context.Context, r *Report) error { r.Note("called", r.Called); return nil },
+func TestACaseThatFailsIsInspectedAndNotRetried(t *testing.T) {
+	t.Parallel()
+	runs := 0
+	shaky := Case{
+		Name:    "shaky",
+		Run:     func(context.Context, *Report) error { runs++; return nil },
 		Inspect: func(_ context.Context, called string, _ error) string { return "events of " + called },
-	}}, name, times)[0]
-}
-
-func TestACaseThatFailsIsRunOnceMore(t *testing.T) {
-	t.Parallel()
-	tests := map[string]struct {
-		fails   int
-		want    string
-		wantErr string
-		lines   []string
-	}{
-		"once": {fails: 1, want: "e2e suite=s passed=3 failed=0 skipped=0 seconds=0 unsteady=1", lines: []string{
-			"FAILED   shaky                           0.0s  called=shaky\n    it was made to fail\n    events of shaky",
-			"ok       other                           0.0s", "ok       uninstall                       0.0s", "the product is back",
-			"UNSTEADY shaky                           0.0s  called=shaky-2\n    it failed before: it was made to fail",
-		}},
-		"twice": {fails: 2, want: "e2e suite=s passed=2 failed=1 skipped=0 seconds=0 unsteady=0", wantErr: "1 cases failed: shaky", lines: []string{
-			"FAILED   shaky                           0.0s  called=shaky\n    it was made to fail\n    events of shaky",
-			"ok       other                           0.0s", "ok       uninstall                       0.0s", "the product is back",
-			"FAILED   shaky                           0.0s  called=shaky-2\n    it failed before: it was made to fail\n    it was made to fail\n    events of shaky-2",
-		}},
 	}
-	for name, tc := range tests {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
-				var lines []string
-				pass := func(context.Context, *Report) error { return nil }
-				s := Run(t.Context(), Options{
-					Name: "s", Patience: time.Minute,
-					Finished: func(r Result) { lines = append(lines, r.String()) },
-					Again:    func(context.Context) error { lines = append(lines, "the product is back"); return nil },
-				}, []Case{fails("shaky", tc.fails), {Name: "other", Run: pass}, {Name: "uninstall", Alone: true, Run: pass}})
-				if diff := cmp.Diff(tc.want, s.String()); diff != "" {
-					t.Errorf("summary (-want +got):\n%s", diff)
-				}
-				if diff := cmp.Diff(tc.lines, lines); diff != "" {
-					t.Errorf("lines (-want +got):\n%s", diff)
-				}
-				got := ""
-				if err := s.Err(); err != nil {
-					got = err.Error()
-				}
-				if got != tc.wantErr {
-					t.Errorf("error %q, want %q", got, tc.wantErr)
-				}
-			})
-		})
-	}
-}
-
-func TestFailuresStandWhereARepetitionWouldShowNothing(t *testing.T) {
-	t.Parallel()
-	var many []Case
-	for i := range maxSecondRuns + 1 {
-		many = append(many, fails(string(rune('a'+i)), 1))
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	interrupted := Case{Name: "interrupted", Run: func(context.Context, *Report) error { cancel(); return errors.New("interrupted") }}
-	tests := map[string]struct {
-		ctx   context.Context
-		o     Options
-		cases []Case
-	}{
-		"too many failed": {ctx: t.Context(), cases: many},
-		"interrupted":     {ctx: ctx, cases: []Case{interrupted}},
-		"the product does not come back": {ctx: t.Context(), cases: []Case{fails("shaky", 1)},
-			o: Options{Again: func(context.Context) error { return errors.New("no node is ready") }}},
-	}
-	for name, tc := range tests {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			tc.o.Patience = time.Minute
-			if s := Run(tc.ctx, tc.o, tc.cases); s.Failed != len(tc.cases) || len(s.Unsteady) != 0 {
-				t.Errorf("%d failed and %d are unsteady, want all %d to fail", s.Failed, len(s.Unsteady), len(tc.cases))
-			}
-		})
+	var printed string
+	s := Run(t.Context(), Options{Patience: time.Minute, Finished: func(r Result) { printed += r.String() }}, Failing([]Case{shaky}, "shaky"))
+	if runs != 1 || s.Err() == nil || !strings.Contains(printed, "it was made to fail\n    events of shaky") {
+		t.Errorf("%d runs ended with %v, and printed:\n%s", runs, s.Err(), printed)
 	}
 }
 

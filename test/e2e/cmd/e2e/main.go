@@ -11,8 +11,7 @@
 //
 //	e2e suite=.. passed=.. failed=.. skipped=.. seconds=.. unsteady=..
 //
-// Its exit status is not 0 if a case failed or was skipped. A case that fails runs a second time, alone,
-// after all others. If it passes then, it counts as passed and as unsteady.
+// Its exit status is not 0 if a case failed or was skipped.
 package main
 
 import (
@@ -59,9 +58,8 @@ type settings struct {
 	logs     string
 	verbose  bool
 	list     bool
-	// failCase is made to fail failTimes times.
-	failCase  string
-	failTimes int
+	// failCase is made to fail.
+	failCase string
 }
 
 func main() {
@@ -114,7 +112,7 @@ func parse(args []string) (settings, error) {
 	flags.BoolVar(&s.verbose, "v", false, "show what the cluster and the installation say")
 	flags.BoolVar(&s.list, "list", false, "list the cases and stop")
 	flags.StringVar(&s.failCase, "fail", "", "have this case fail, to see what the suite makes of it")
-	flags.IntVar(&s.failTimes, "times", 1, "how often it fails: 1 is unsteady, 2 is red")
+	flags.Int("times", 1, "deprecated: a case runs only once")
 	if err := flags.Parse(args); err != nil {
 		return s, err
 	}
@@ -180,19 +178,14 @@ func runSuite(ctx context.Context, s settings, name string) (summary suite.Summa
 	options := suite.Options{
 		Name: name, Parallel: s.parallel, Patience: s.patience,
 		Finished: func(r suite.Result) { fmt.Println(r) },
-		Again:    func(ctx context.Context) error { return install(ctx, plan, lab) },
 	}
-	summary = suite.Run(ctx, options, suite.Failing(cases, s.failCase, s.failTimes))
-	options.Again = nil // this case only reads a log
+	summary = suite.Run(ctx, options, suite.Failing(cases, s.failCase))
 	summary.Add(suite.Run(ctx, options, []suite.Case{nothingDenied(lab)}))
 	summary.Took = time.Since(began)
 	err = summary.Err()
-	if (err != nil || len(summary.Unsteady) > 0) && ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil {
 		lab.Cluster.KeepLogs()
 		fmt.Printf("logs are kept in %s\n", lab.Cluster.LogsDir())
-	}
-	if len(summary.Unsteady) > 0 {
-		fmt.Printf("unsteady, red once and green when run again: %s\n", strings.Join(summary.Unsteady, ", "))
 	}
 	fmt.Println(summary)
 	return summary, err
