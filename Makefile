@@ -14,7 +14,7 @@ help: ## list the targets
 
 .PHONY: build
 build: ## the binaries, into bin/
-	$(GO) build -trimpath -o bin/ ./cmd/...
+	$(GO) build -o bin/ ./cmd/...
 
 .PHONY: image
 image: ## the controller's image for every platform, into dist/
@@ -25,24 +25,26 @@ dist: ## all that is published, into dist/: image, plugin, manifests, chart, wha
 	$(GO) run ./release/cmd/release $(if $(VERSION),-version $(VERSION)) $(if $(KEY),-key $(KEY))
 
 .PHONY: check
-check: ## vet, lint and unit tests
+check: ## the quick tests of every package; LONG=1 adds the long campaigns
+	$(GO) test -vet=off -timeout 30m $(if $(LONG),,-short) ./...
+
+.PHONY: lint
+lint: ## gofmt, vet and staticcheck
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'not gofmted:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
-	$(GO) test -vet=off -timeout 30m ./...
-	cd test/upstream && CGO_ENABLED=0 $(GO) test ./... # what Pace believes of other software
 
 .PHONY: test
-test: ## check, a real browser, and on a real cluster what no change may break; what cannot run fails
-	$(MAKE) check
+test: lint ## lint, all unit tests, a real browser, and on a real cluster what no change may break; what cannot run fails
+	$(MAKE) check LONG=1
+	cd test/upstream && $(GO) test ./... # what Pace believes of other software
 	CI=true $(GO) test -count=1 -timeout 10m ./test/browser/...
 	$(MAKE) e2e SUITE=promises
 
-# Only the demo may take an older Kubernetes from conda-forge. Tests run on the newest. The controller's image is built
-# with -trimpath, so all else is too: otherwise a first run compiles the Kubernetes client twice.
+# Only the demo may take an older Kubernetes from conda-forge. Tests run on the newest.
 .PHONY: demo
 demo: ## what Pace gains: simulated at once, then on a real local cluster
-	PACE_CLUSTER_CONDA=$${PACE_CLUSTER_CONDA:-1} GOFLAGS="$$($(GO) env GOFLAGS) -trimpath" $(GO) run ./test/demo
+	PACE_CLUSTER_CONDA=$${PACE_CLUSTER_CONDA:-1} $(GO) run ./test/demo
 
 .PHONY: demo-simulated
 demo-simulated: ## what Pace gains, simulated: no cluster, no root
@@ -71,9 +73,10 @@ chaos: ## a randomised fault campaign on the real cluster; SEED repeats one
 	$(GO) run ./test/chaos $(if $(SEED),-seed $(SEED))
 
 .PHONY: corpus
-corpus: ## days of plain and of ordinary workloads, simulated with and without Pace; DAYS=401-600 takes others
+corpus: ## days of plain workloads, ordinary workloads and scale-ups, simulated with and without Pace; DAYS=401-600 takes others
 	$(GO) run ./test/corpus -days $(or $(DAYS),1-100)
 	$(GO) run ./test/corpus -ordinary $(or $(DAYS),1-192)
+	$(GO) run ./test/corpus -surges $(or $(DAYS),1-60)
 
 .PHONY: vuln
 vuln: ## known vulnerabilities in the binaries; VULNDB=file://... for a copy of the database

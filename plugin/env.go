@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"net/http"
@@ -128,8 +129,15 @@ func compileController(ctx context.Context, version, architecture string) ([]byt
 	}
 	file := filepath.Join(scratch, "pacer")
 	target := []string{"CGO_ENABLED=0", "GOOS=linux", "GOARCH=" + architecture}
-	_, err = runGo(ctx, target, "-C", source, "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w -X main.stamp="+version, "-o", file, "./cmd/pacer")
+	_, err = runGo(ctx, target, "-C", source, "build", fmt.Sprint("-trimpath=", hasTrimmedPaths()), "-buildvcs=false", "-ldflags=-s -w -X main.stamp="+version, "-o", file, "./cmd/pacer")
 	return readProgram(file, err)
+}
+
+// hasTrimmedPaths reports whether this program was built with -trimpath. The controller is built in the same way, because otherwise
+// Go compiles their common dependencies again.
+func hasTrimmedPaths() bool {
+	info, known := debug.ReadBuildInfo()
+	return known && slices.Contains(info.Settings, debug.BuildSetting{Key: "-trimpath", Value: "true"})
 }
 
 // sourceFolder returns the folder with the source of this program: the checkout that it runs in if it was built from one, and

@@ -113,6 +113,8 @@ const modulePath = "github.com/pullpace/pace"
 // Tree is a checkout of the repository.
 type Tree struct {
 	Root string // the folder of the module
+	// KeepPaths builds without -trimpath. The result is not reproducible, but shares the build cache of go build and go test.
+	KeepPaths bool
 }
 
 // Find returns the repository that the working folder is in.
@@ -157,7 +159,7 @@ func (t Tree) Build(ctx context.Context, folder string, p Platform, s Stamp) ([]
 	}
 	defer os.RemoveAll(dir)
 	out := filepath.Join(dir, "program")
-	output, err := t.goCommand(ctx, p, "build", "-trimpath", "-buildvcs=false", "-ldflags", s.flags(), "-o", out, "./"+folder).CombinedOutput()
+	output, err := t.goCommand(ctx, p, "build", fmt.Sprint("-trimpath=", !t.KeepPaths), "-buildvcs=false", "-ldflags", s.flags(), "-o", out, "./"+folder).CombinedOutput()
 	if err != nil {
 		return nil, fmt.Errorf("building %s for %s: %w\n%s", folder, p, err, output)
 	}

@@ -44,7 +44,7 @@ func SourceAt(ctx context.Context, commit, dir string) (release.Tree, error) {
 	if err != nil {
 		return release.Tree{}, err
 	}
-	source := release.Tree{Root: filepath.Join(dir, "source")}
+	source := release.Tree{Root: filepath.Join(dir, "source"), KeepPaths: true}
 	packed := filepath.Join(dir, "source.tar")
 	archive := exec.CommandContext(ctx, "git", "archive", "-o", packed, commit)
 	archive.Dir = here.Root

@@ -187,6 +187,7 @@ func (g *Ground) Publish(ctx context.Context, version string) (string, error) {
 
 func (g *Ground) publish(ctx context.Context, tree release.Tree, version string) (string, error) {
 	commit := release.Commit{Version: version, At: time.Unix(0, 0)}
+	tree.KeepPaths = true
 	image, err := tree.Image(ctx, commit, machine())
 	if err != nil {
 		return "", err

@@ -46,8 +46,7 @@ func fromGoInstall(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		tree := release.Tree{Root: clone}
 		env := []string{"GOBIN=" + filepath.Join(clone, "bin"), "GOPRIVATE=" + module, "GIT_ALLOW_PROTOCOL=file",
 			"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + clone + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module}
-		// With -trimpath the dependencies are compiled already.
-		return "--push " + ground.Infra, runLocally(ctx, env, "go", "install", "-trimpath", module+"/cmd/kubectl-pace@"+tree.Commit(ctx).Revision)
+		return "--push " + ground.Infra, runLocally(ctx, env, "go", "install", module+"/cmd/kubectl-pace@"+tree.Commit(ctx).Revision)
 	})
 }
 
@@ -60,7 +59,7 @@ func fromARelease(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		}
 		_, digest, _ := strings.Cut(image, "@")
 		here := release.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH}
-		archive, err := release.Tree{Root: clone}.Plugin(ctx, here, release.Stamp{Version: nextVersion, Digest: digest}, time.Unix(0, 0))
+		archive, err := release.Tree{Root: clone, KeepPaths: true}.Plugin(ctx, here, release.Stamp{Version: nextVersion, Digest: digest}, time.Unix(0, 0))
 		bin, file := filepath.Join(clone, "bin"), filepath.Join(clone, "plugin.tar.gz")
 		if err := errors.Join(err, os.WriteFile(file, archive, 0o600), os.Mkdir(bin, 0o755)); err != nil {
 			return "", err

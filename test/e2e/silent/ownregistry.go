@@ -48,6 +48,7 @@ func (s *scene) pushPace(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	tree.KeepPaths = true
 	image, err := tree.Image(ctx, release.Commit{Version: "dev", At: time.Unix(0, 0)}, release.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH})
 	if err != nil {
 		return "", err
