@@ -92,7 +92,7 @@ var reasons = []ReasonInfo{
 	{NotLeader, Held, "this replica is not the leader; try again", ""},
 	{Warm, Released, "its nodes have the images", ""},
 	{Budget, Released, "there is enough quota for its pulls", ""},
-	{Repair, Released, "the pod may be replacing a lost pod, and Pace never delays such replacements", ""},
+	{Repair, Released, "the pod may be replacing a lost pod, or its owner may not wait, so Pace does not delay it", ""},
 	{Rollback, Released, "it rolls back to an earlier revision", ""},
 	{Override, Released, "a user released it", ""},
 	{HoldExpired, Released, "it has waited for maxHold, the longest time allowed", ""},

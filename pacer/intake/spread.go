@@ -55,6 +55,7 @@ func SpreadOf(rules []SpreadRule) (s Spread) {
 			s.EachZone = true
 		default:
 			s.Unpredictable = true
+			s.OncePerNode = s.OncePerNode || (antiAffinity && r.OwnPods) // a node lies within one domain
 		}
 	}
 	return s
@@ -63,13 +64,17 @@ func SpreadOf(rules []SpreadRule) (s Spread) {
 // Follow adapts what a policy wishes to pods that spread in this way. It returns nil if they do not go to nodes that have
 // their image. deployed says that they belong to a Deployment, and serves that their workload runs for good.
 //
-// Only pods of a Deployment go there against preferences of their own. Others have better reasons to be apart: copies of a
-// database, for one.
+// Pods that serve and are not of a Deployment have good reasons to be apart: copies of a database, for one. Their preferred
+// anti-affinity counts as required.
 func (s Spread) Follow(wished *engine.Follow, deployed, serves bool) *engine.Follow {
-	if wished == nil || s.Unpredictable || s.OtherScheduler {
+	if wished == nil || s.OtherScheduler {
 		return nil
 	}
-	if s.HasPreference && !(deployed && s.Nominable) { // only a nomination overrides their preferences
+	if s.HasPreference && !s.Nominable { // only a nomination overrides their preferences
+		return nil
+	}
+	wished.KeepsApart = serves && !deployed && s.HasPreference && s.PrefersApart
+	if wished.KeepsApart && s.EachZone { // zones are counted for each revision alone
 		return nil
 	}
 	wished.PerNode = s.MaxSkew
@@ -82,8 +87,15 @@ func (s Spread) Follow(wished *engine.Follow, deployed, serves bool) *engine.Fol
 	wished.Rebalance = wished.Rebalance && deployed
 	// Autoscalers choose nodes and zones for strict rules, and Pace cannot tell which pod they meant for which node.
 	wished.NewNodes = wished.NewNodes && !s.OncePerNode && !s.EachZone && s.MaxSkew == 0
-	if s.OncePerNode {
+	if s.OncePerNode || wished.KeepsApart {
 		wished.PerNode = 1
+	}
+	if s.Unpredictable { // a guess is worth a pull, and neither an eviction nor a node
+		wished.Unsure = true
+		wished.Lasting = true
+		wished.Spare = false
+		wished.Rebalance = false
+		wished.NewNodes = false
 	}
 	return wished
 }

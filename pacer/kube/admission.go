@@ -104,6 +104,7 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 		return Verdict{Reason: core.NotOptedIn}
 	}
 	policy := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels)
+	holdable = holdable && !r.OnlyPlaces(c.Pod, c.Namespace)
 	switch {
 	case policy == nil:
 		return Verdict{Reason: core.NotOptedIn}
@@ -186,10 +187,40 @@ func (c Case) PodsToStart() int {
 // sendsToImage reports whether a pod that never waits for the limit is still sent to nodes that
 // have its image.
 func (p *policy) sendsToImage(c Case) bool {
-	if KindOf(OwnerOf(c.Pod).Kind).Hold != Led || p.spec.Mode != v1alpha1.Enforce {
+	if !p.onlyPlaces(c.Pod) || p.spec.Mode != v1alpha1.Enforce {
 		return false
 	}
+	if hasUnknownDeadline(c.Pod) {
+		if _, target := podConstraints(&c.Pod.Spec); target != "" || hasOtherScheduler(c.Pod) || gate.ForeignGate(c.Pod) {
+			return false // somebody else chooses where or when it starts
+		}
+	}
 	return p.spec.EngineFollow() != nil && c.Gated < int(*p.spec.MaxGatedPerNamespace)
+}
+
+// onlyPlaces reports whether a pod may have the gate only for as long as it takes to choose its node. By mapping its PriorityClass,
+// an administrator says that a pod without an owner may wait.
+func (p *policy) onlyPlaces(pod *corev1.Pod) bool {
+	if metav1.GetControllerOfNoCopy(pod) == nil && OwnerOf(pod).Kind == podKind && p != nil && p.spec.Maps(pod.Spec.PriorityClassName) {
+		return false
+	}
+	return KindOf(OwnerOf(pod).Kind).Hold == Led || hasUnknownDeadline(pod)
+}
+
+// hasUnknownDeadline reports whether a program that Pace does not know waits for a pod. That is its owner, such as a Tekton TaskRun or
+// Spark's driver, or whoever has created a task without an owner, as GitLab Runner and Airflow do. Some give up after two minutes.
+func hasUnknownDeadline(pod *corev1.Pod) bool {
+	owner := metav1.GetControllerOfNoCopy(pod)
+	if owner == nil {
+		return runsToCompletion(pod)
+	}
+	return owner.Kind == podKind || (KindOf(owner.Kind).Short == "" && !OnlyPulls(pod))
+}
+
+// OnlyPlaces reports whether a pod belongs to a program that Pace does not know, and so is never held. Admission leaves no mark on
+// such a pod, unless it gates it.
+func (r *Rules) OnlyPlaces(pod *corev1.Pod, namespace *corev1.Namespace) bool {
+	return hasUnknownDeadline(pod) && policyFor(r.policies, namespace.Labels, pod.Labels).onlyPlaces(pod)
 }
 
 // refuses returns why pods of a Deployment are not held because of how it replaces them, or

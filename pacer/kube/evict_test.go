@@ -80,6 +80,8 @@ func TestPodsInBackOffAreRenewedWhenUnitsAreFree(t *testing.T) {
 func TestARefusedPodMovesBeforeItsStatusSaysBackOff(t *testing.T) {
 	t.Parallel()
 	tr, e := makeTracker(t), engine.New(engine.Config{})
+	rebalances := func(p *v1alpha1.PacePolicy) { p.Spec.Placement = &v1alpha1.Placement{Rebalance: true} } // one 429 is not worth lasting packing
+	tr.Rules(mustRules(t, []v1alpha1.PullBudget{makeBudget("hub", "docker.io")}, makePolicy("default", rebalances)))
 	tr.Pod(start, makePod("v1", 1, running("n2")))
 	tr.Node(start, makeNode("n2", func(n *corev1.Node) {
 		n.Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse("10")}

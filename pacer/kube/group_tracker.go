@@ -99,7 +99,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	if policy != nil {
 		policy.spec.ApplyTo(&g, groupKindOf(p, ns))
 		if g.Follow != nil {
-			g.Follow = spreadRulesOf(p.object, spec.Affinity, ns.labels).followWishes(g.Follow, p.owner.Kind)
+			g.Follow = spreadRulesOf(p.object, spec.Affinity, ns.labels).followWishes(g.Follow, p.object)
 		}
 		if g.Follow != nil && willBeProtected(policy, p.object) {
 			g.Follow.Lasting = true
@@ -123,7 +123,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 
 // groupKindOf returns whether image-aware placement may choose nodes for a pod and others like it.
 func groupKindOf(p *trackedPod, ns *trackedNamespace) v1alpha1.GroupKind {
-	if !ns.paced || neverHeld(p.object) || KindOf(p.owner.Kind).Hold == NeverHeld {
+	if !ns.paced || neverHeld(p.object) || (KindOf(p.owner.Kind).Hold == NeverHeld && !hasUnknownDeadline(p.object)) {
 		return v1alpha1.UnplaceablePods
 	}
 	return v1alpha1.PlaceablePods

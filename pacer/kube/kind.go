@@ -41,7 +41,7 @@ type Kind struct {
 type Hold int
 
 const (
-	// NeverHeld pods start at once, as do those of kinds that we do not know.
+	// NeverHeld pods start at once. Those of kinds that we do not know are treated as Led, and never evicted.
 	NeverHeld Hold = iota
 	// HeldSingly pods wait one by one.
 	HeldSingly

@@ -49,6 +49,8 @@ func spreadOver(key string, skew int32, when corev1.UnsatisfiableConstraintActio
 func TestHowPodsFollowTheirImage(t *testing.T) {
 	t.Parallel()
 	others := &metav1.LabelSelector{MatchLabels: map[string]string{"app": "cache"}}
+	unsure := func() *engine.Follow { return &engine.Follow{MinNodes: 3, Unsure: true} }
+	ofOperator := func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "Cluster" }
 	ofJob := func(p *corev1.Pod) { p.OwnerReferences[0].Kind, p.OwnerReferences[0].Name = jobKind, "load" }
 	for name, tc := range map[string]struct {
 		edit []func(*corev1.Pod)
@@ -56,16 +58,16 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 	}{
 		"nothing said":                      {nil, &engine.Follow{MinNodes: 3}},
 		"never two on a node":               {[]func(*corev1.Pod){mustNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3, PerNode: 1}},
-		"never in a zone with another":      {[]func(*corev1.Pod){mustNot(apart(corev1.LabelTopologyZone, likeIt()))}, nil},
-		"never beside others":               {[]func(*corev1.Pod){mustNot(apart(corev1.LabelHostname, others))}, nil},
+		"never in a zone with another":      {[]func(*corev1.Pod){mustNot(apart(corev1.LabelTopologyZone, likeIt()))}, &engine.Follow{MinNodes: 3, PerNode: 1, Unsure: true}},
+		"never beside others":               {[]func(*corev1.Pod){mustNot(apart(corev1.LabelHostname, others))}, unsure()},
 		"rather not two on a node":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3, PrefersApart: true}},
 		"rather not two in a zone":          {[]func(*corev1.Pod){wouldRatherNot(apart(corev1.LabelTopologyZone, likeIt()))}, &engine.Follow{MinNodes: 3, PrefersApart: true, EachZone: true}},
-		"a Job that would rather be spread": {[]func(*corev1.Pod){ofJob, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},
+		"a Job that would rather be spread": {[]func(*corev1.Pod){ofJob, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3, Transient: true, PrefersApart: true}},
 		"a Job":                             {[]func(*corev1.Pod){ofJob}, &engine.Follow{MinNodes: 3, Transient: true}},
 		"even over nodes and zones": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 2, corev1.DoNotSchedule), spreadOver(corev1.LabelTopologyZone, 1, corev1.DoNotSchedule)},
 			&engine.Follow{MinNodes: 3, PerNode: 2, EachZone: true}},
 		"even over nodes if it can be": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 1, corev1.ScheduleAnyway)}, &engine.Follow{MinNodes: 3, PrefersApart: true}},
-		"even over racks":              {[]func(*corev1.Pod){spreadOver("rack", 1, corev1.DoNotSchedule)}, nil},
+		"even over racks":              {[]func(*corev1.Pod){spreadOver("rack", 1, corev1.DoNotSchedule)}, unsure()},
 		"a port of the node": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.Containers[0].Ports = []corev1.ContainerPort{{HostPort: 80}} }},
 			&engine.Follow{MinNodes: 3, PerNode: 1}},
 		"rather some nodes": {[]func(*corev1.Pod){func(p *corev1.Pod) {
@@ -73,20 +75,24 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		}}, &engine.Follow{MinNodes: 3}},
 		"beside others": {[]func(*corev1.Pod){func(p *corev1.Pod) {
 			p.Spec.Affinity = &corev1.Affinity{PodAffinity: &corev1.PodAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{apart(corev1.LabelHostname, others)}}}
-		}}, nil},
+		}}, unsure()},
 		"a GPU": {[]func(*corev1.Pod){func(p *corev1.Pod) {
 			p.Spec.Containers[0].Resources.Requests = corev1.ResourceList{"nvidia.com/gpu": resource.MustParse("1")}
-		}}, nil},
+		}}, unsure()},
 		"a volume": {[]func(*corev1.Pod){func(p *corev1.Pod) {
 			p.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}}}
-		}}, nil},
+		}}, unsure()},
 		"another scheduler": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.SchedulerName = "volcano" }}, nil},
 		"GKE's scheduler": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.SchedulerName = "gke.io/optimize-utilization-scheduler" }},
 			&engine.Follow{MinNodes: 3}},
 		"never preempts": {[]func(*corev1.Pod){neverPreempts}, &engine.Follow{MinNodes: 3}},
 		"never preempts, and would rather be spread": {[]func(*corev1.Pod){neverPreempts, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},
 		"a StatefulSet": {[]func(*corev1.Pod){ofStatefulSet}, &engine.Follow{MinNodes: 3}},
-		"a StatefulSet that would rather be spread": {[]func(*corev1.Pod){ofStatefulSet, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, nil},
+		"a StatefulSet that would rather be spread": {[]func(*corev1.Pod){ofStatefulSet, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))},
+			&engine.Follow{MinNodes: 3, PerNode: 1, PrefersApart: true, KeepsApart: true}},
+		"a StatefulSet that would rather be in other zones": {[]func(*corev1.Pod){ofStatefulSet, wouldRatherNot(apart(corev1.LabelTopologyZone, likeIt()))}, nil},
+		"an operator's server":                              {[]func(*corev1.Pod){ofOperator}, &engine.Follow{MinNodes: 3}},
+		"an operator's task":                                {[]func(*corev1.Pod){ofOperator, func(p *corev1.Pod) { p.Spec.RestartPolicy = corev1.RestartPolicyNever }}, &engine.Follow{MinNodes: 3, Transient: true}},
 	} {
 		tr := makeTracker(t)
 		groups := groupsOf(tr.Pod(start, makePod("v1", 1, tc.edit...)))
@@ -95,6 +101,7 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		}
 		if tc.want != nil {
 			tc.want.Nominate = !strings.Contains(name, "never preempts")
+			tc.want.NewNodes = !tc.want.Unsure && !tc.want.EachZone && (tc.want.PerNode == 0 || tc.want.KeepsApart)
 			tc.want.Lasting = true // the policy does not rebalance
 		}
 		if diff := cmp.Diff(tc.want, groups[0].Follow); diff != "" {

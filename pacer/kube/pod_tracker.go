@@ -137,7 +137,7 @@ func (t *podTracker) countLive(p *trackedPod, live bool) {
 
 // decideLane decides once what a pod is for: a rollout, a rollback or a repair.
 func (t *podTracker) decideLane(p *trackedPod) {
-	if KindOf(p.owner.Kind).Hold == Led && p.step == nil && gate.Gated(p.object) {
+	if p.step == nil && gate.Gated(p.object) && t.groupTracker.policies.podPolicy(p.object).onlyPlaces(p.object) {
 		p.lane = engine.LaneRepair // such pods never wait, whatever they are for
 		p.laneKnown = true
 	}

@@ -60,12 +60,13 @@ func (r *Rules) Terms(t Template) Terms {
 	if terms.Hold || (terms.Lead && t.Owner.Kind != rollouts.Kind) {
 		group := engine.Group{Namespace: t.Namespace.Name}
 		policy.spec.ApplyTo(&group, v1alpha1.PlaceablePods)
-		terms.Follow = spreadRulesOf(pod, pod.Spec.Affinity, t.Namespace.Labels).followWishes(group.Follow, t.Owner.Kind)
+		terms.Follow = spreadRulesOf(pod, pod.Spec.Affinity, t.Namespace.Labels).followWishes(group.Follow, pod)
 	}
 	if terms.Follow != nil && willBeProtected(policy, pod) {
 		terms.Follow.Lasting = true
 	}
-	if ForbidsPacking(pod.Annotations) || (t.Deployment != nil && ForbidsPacking(t.Deployment.Annotations)) {
+	unsure := terms.Follow != nil && (terms.Follow.Unsure || terms.Follow.KeepsApart) // a price is an upper bound
+	if unsure || ForbidsPacking(pod.Annotations) || (t.Deployment != nil && ForbidsPacking(t.Deployment.Annotations)) {
 		terms.Follow = nil
 	}
 	return terms

@@ -28,7 +28,7 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 		placement := fmt.Sprintf("%d pulls instead of 12: %d pods join nodes that have the image", pulls, 12-pulls)
 		return answer{v1alpha1.Range{Min: pulls, Max: pulls}, placement, packing, verdict}
 	}
-	inPairs := pullsOf(6, "", "allow")
+	sound := pullsOf(4, "", "allow") // a quarter of the pods on each node
 	forAWhile := func(pods int) string {
 		return fmt.Sprintf("packed for a while: up to %d pods share a node, and some restart later to spread out", pods)
 	}
@@ -39,8 +39,8 @@ func TestQuoteOfPodsThatFollowTheirImage(t *testing.T) {
 		node func(i int, n *corev1.Node)
 		want answer
 	}{
-		"past half":            {free: 50, want: inPairs},
-		"of a Deployment":      {free: 50, edit: func(q *ToQuote) { q.Follow.Nominate = true }, want: inPairs},
+		"past half":            {free: 50, want: sound},
+		"of a Deployment":      {free: 50, edit: func(q *ToQuote) { q.Follow.Nominate = true }, want: sound},
 		"half would be left":   {free: 512, want: spreadOut("allow")},
 		"just less":            {free: 510, want: pullsOf(10, "", "allow")}, // 500 are left then
 		"others wait already":  {free: 512, edit: func(q *ToQuote) { q.Budgets[0].Status.Accounts[0].Demand = 2 }, want: pullsOf(10, "", "allow")},

@@ -44,32 +44,32 @@ func TestRoom(t *testing.T) {
 		"by CPU": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("3500m", "8Gi", "10")))
-		}, &engine.Room{Pods: 3, Nodes: 1}},
+		}, &engine.Room{Pods: 3, Nodes: 1, PerNode: 3}},
 		"by memory": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("8", "2Gi", "10")))
-		}, &engine.Room{Pods: 2, Nodes: 1}},
+		}, &engine.Room{Pods: 2, Nodes: 1, PerNode: 2}},
 		"by pods": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("8", "8Gi", "1")))
-		}, &engine.Room{Pods: 1, Nodes: 1}},
+		}, &engine.Room{Pods: 1, Nodes: 1, PerNode: 1}},
 		"less what others take": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10")))
 			tr.Pod(start, other(1, "n1", asking("2500m", "1Gi")))
-		}, &engine.Room{Pods: 1, Nodes: 1}},
+		}, &engine.Room{Pods: 1, Nodes: 1, PerNode: 4}},
 		"again when they are gone": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10")))
 			tr.Pod(start, other(1, "n1", asking("2500m", "1Gi")))
 			tr.Advance(start)
 			tr.PodGone(PodID(other(1, "n1", asking("2500m", "1Gi"))))
-		}, &engine.Room{Pods: 4, Nodes: 1}},
+		}, &engine.Room{Pods: 4, Nodes: 1, PerNode: 4}},
 		"on two nodes": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10")))
 			tr.Node(start, makeNode("n2", allocatable("2", "8Gi", "10")))
-		}, &engine.Room{Pods: 6, Nodes: 2}},
+		}, &engine.Room{Pods: 6, Nodes: 2, PerNode: 4}},
 		"none that it may not use": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10"), func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{noSchedule("dedicated")} }))
@@ -77,31 +77,31 @@ func TestRoom(t *testing.T) {
 		"none that is not ready any more": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10"), func(n *corev1.Node) { n.Status.Conditions = nil }))
-		}, &engine.Room{}},
+		}, &engine.Room{PerNode: 4}},
 		"one that is coming": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.DaemonSetGone(start, "kube-system", "agent")
 			tr.NodeClaim(start, makeClaim("c"))
-		}, &engine.Room{Pods: 4, Nodes: 1, Coming: 4}},
+		}, &engine.Room{Pods: 4, Nodes: 1, Coming: 4, PerNode: 4}},
 		"one that is coming, less what its DaemonSets take": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.NodeClaim(start, makeClaim("c"))
-		}, &engine.Room{Pods: 3, Nodes: 1, Coming: 3}},
+		}, &engine.Room{Pods: 3, Nodes: 1, Coming: 3, PerNode: 3}},
 		"one that starts": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.Node(start, makeNode("n7", allocatable("2", "8Gi", "10"), joining))
-		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1}},
+		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1, PerNode: 2}},
 		"one that starts, on which a DaemonSet's pod is already": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.Node(start, makeNode("n7", allocatable("2", "8Gi", "10"), joining))
 			tr.Pod(start, makePod("v0", 7, asking("1", "0"), running("n7"), func(p *corev1.Pod) {
 				p.Namespace, p.OwnerReferences = "kube-system", []metav1.OwnerReference{{Kind: "DaemonSet", Name: "agent", Controller: new(true)}}
 			}))
-		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1}},
+		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1, PerNode: 2}},
 		"one that starts, and is full with its DaemonSet": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.Node(start, makeNode("n7", allocatable("1", "8Gi", "10"), joining))
-		}, &engine.Room{}},
+		}, &engine.Room{PerNode: 1}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -160,7 +160,7 @@ func TestGrowth(t *testing.T) {
 			tr.Node(start, makeNode("n7", func(n *corev1.Node) { n.Labels["kind"] = "x" }))
 			tr.NodeGone("n7")
 		}, &engine.Growth{}},
-		"a NodePool that fits":     {func(tr *Tracker) { tr.NodePool(start, makeNodePool("a", labelled("x"))) }, &engine.Growth{Bundle: bundle}},
+		"a NodePool that fits":     {func(tr *Tracker) { tr.NodePool(start, makeNodePool("a", labelled("x"))) }, &engine.Growth{Bundle: bundle, Announced: true}},
 		"a NodePool of other kind": {func(tr *Tracker) { tr.NodePool(start, makeNodePool("a", labelled("y"))) }, &engine.Growth{}},
 		"one that is gone": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("a", labelled("x")))
@@ -174,17 +174,17 @@ func TestGrowth(t *testing.T) {
 			tr.NodePool(start, makeNodePool("general", labelled("x")))
 			tr.Node(start, makeNode("new", joining, lists("acme/base:1")))
 			tr.Advance(start)
-		}, &engine.Growth{Images: []core.Image{"docker.io/acme/base:1"}, Bundle: bundle}},
+		}, &engine.Growth{Images: []core.Image{"docker.io/acme/base:1"}, Bundle: bundle, Announced: true}},
 		"with a node that first lists what a pod pulled too": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", labelled("x")))
 			tr.Node(start, makeNode("new", joining, lists("acme/base:1", "acme/web:v1")))
 			tr.Pod(start, makePod("v1", 1, bound("new"), func(p *corev1.Pod) { p.Spec.NodeSelector = map[string]string{"kind": "x"} }))
 			tr.Advance(start)
-		}, &engine.Growth{Images: []core.Image{"docker.io/acme/base:1"}, Bundle: bundle}},
+		}, &engine.Growth{Images: []core.Image{"docker.io/acme/base:1"}, Bundle: bundle, Announced: true}},
 		"without DaemonSets": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("a", labelled("x")))
 			tr.DaemonSetGone(start, "kube-system", "agent")
-		}, &engine.Growth{}},
+		}, &engine.Growth{Announced: true}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

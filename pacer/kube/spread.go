@@ -118,10 +118,19 @@ func usesHostPort(p corev1.ContainerPort) bool { return p.HostPort != 0 }
 // so each one counts.
 func limitsNodes(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil }
 
-// followWishes returns how pods with these rules go to nodes that have their image, as their policy
-// wishes. nil: they do not.
-func (r spreadRules) followWishes(wished *engine.Follow, kind string) *engine.Follow {
-	return intake.Spread(r).Follow(wished, kind == deploymentKind, KindOf(kind).Serves)
+// followWishes returns how a pod with these rules goes to nodes that have its image, as its policy wishes. nil: it does not.
+func (r spreadRules) followWishes(wished *engine.Follow, p *corev1.Pod) *engine.Follow {
+	kind := KindOf(OwnerOf(p).Kind)
+	ofOperator := kind.Hold == NeverHeld && !runsToCompletion(p) && !ofCI(metav1.GetControllerOf(p))
+	follow := intake.Spread(r).Follow(wished, kind.Name == deploymentKind, kind.Serves || ofOperator)
+	if follow != nil && ofOperator {
+		follow.Spare = false
+	}
+	return follow
+}
+
+func runsToCompletion(p *corev1.Pod) bool {
+	return p.Spec.RestartPolicy == corev1.RestartPolicyNever || p.Spec.RestartPolicy == corev1.RestartPolicyOnFailure
 }
 
 // FillsRoom reports whether a pod uses any room that there is. Others may find none although there

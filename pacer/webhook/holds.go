@@ -46,7 +46,9 @@ func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Resp
 	if earlier == notAsked || verdict.Hold && earlier != gated {
 		w.Admitted(verdict)
 	}
-	if verdict.Passes() {
+	rules := w.rules.Load()
+	unmarked := ns != nil && rules != nil && rules.OnlyPlaces(pod, ns)
+	if verdict.Passes() && !unmarked {
 		gate.Pass(pod, now, string(verdict.Reason))
 	}
 	if dryRun && ns != nil {
@@ -61,6 +63,7 @@ func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Resp
 		w.explain(pod, ns)
 	case verdict.Lead:
 		gate.Hold(pod, now, verdict.MaxHold)
+	case unmarked:
 	case ns == nil || ns.Labels[v1alpha1.LabelPace] == v1alpha1.LabelPaceEnabled:
 		// Pods without this mark never passed the webhook, and are counted. The API server sends only pods of
 		// namespaces that are opted in, so one that is not in the cache yet is opted in too.

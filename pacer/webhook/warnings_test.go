@@ -168,13 +168,13 @@ func TestWarningsAreShort(t *testing.T) {
 	}
 }
 
-// Twelve pods, twelve nodes with room and 50 of 100 pulls left: the pods may stand in pairs.
+// Twelve pods, twelve nodes with room and 50 of 100 pulls left: a quarter of the pods may share a node.
 func TestAWarningSaysWherePodsGo(t *testing.T) {
 	t.Parallel()
 	never := shop.Policy()
 	never.Spec.Placement = &v1alpha1.Placement{Follow: v1alpha1.FollowNever}
 	for want, policy := range map[string]*v1alpha1.PacePolicy{
-		"pace: deploy/web needs 6 pulls instead of 12: 6 pods join nodes that have the image. Docker Hub has 50 left, so all its pods start now.": shop.Policy(),
+		"pace: deploy/web needs 4 pulls instead of 12: 8 pods join nodes that have the image. Docker Hub has 50 left, so all its pods start now.": shop.Policy(),
 		"pace: deploy/web needs 1-12 pulls. Docker Hub has 50 left, so all its pods start now.":                                                   never,
 	} {
 		budget := readBudget(50)

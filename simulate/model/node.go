@@ -25,11 +25,12 @@ type pool struct {
 	daemonSets []*image
 	scaler     *scaler // nil without an autoscaler
 
-	size    int32 // nodes that exist
-	made    int32 // nodes so far, which numbers the next one
-	booting int32
-	held    int32 // existing nodes that take no pods yet
-	free    int32 // how many more pods its nodes take
+	size      int32 // nodes that exist
+	made      int32 // nodes so far, which numbers the next one
+	booting   int32
+	unnoticed int32 // new nodes that waiting pods have not tried yet
+	held      int32 // existing nodes that take no pods yet
+	free      int32 // how many more pods its nodes take
 }
 
 // node has the fields that each request of a pull reads at its beginning. Its first pull and the first elements of two lists
@@ -167,7 +168,9 @@ func (n *node) unhold(w *World) {
 func (n *node) takesPods(w *World) {
 	n.startDaemonSets(w)
 	if c := n.pool.plane; len(c.crowdedOut) > 0 && w.now < c.retryAt {
+		n.pool.unnoticed++
 		w.queueAction(c.retryAt, func() {
+			n.pool.unnoticed--
 			c.retryAt = w.after(podBackOff)
 			n.offerRoom(w)
 		})

@@ -134,7 +134,7 @@ func (p *pool) shortage(w *World) (pods int32) {
 			nodesForRules = max(nodesForRules, nodes)
 		}
 	}
-	pods = max(pods+p.markedWithoutRoom(w), nodesForRules*p.room)
+	pods = max(max(pods-p.unnoticed*p.room, 0)+p.markedWithoutRoom(w), (nodesForRules-p.unnoticed)*p.room)
 	for _, other := range w.pools {
 		if other.plane == p.plane {
 			pods -= (other.booting + other.held) * other.room

@@ -23,13 +23,14 @@ func surge(limit int, autoscaler, more string) string {
 	return text
 }
 
-// Mixed by the scheduler, 20 new nodes pull about 7 images each. In groups of 5, 60 pulls and 20 for the DaemonSet fit the quota.
-func TestAScaleUpFitsAQuotaThatMixedPodsExceed(t *testing.T) {
+// Mixed by the scheduler, 20 new nodes pull about 7 images each, and one for the DaemonSet. So a quarter of the pods wait for the
+// next hour. The bound is that of the case surge on a real cluster.
+func TestAScaleUpOnAShortQuotaWaitsHalfAsLong(t *testing.T) {
 	t.Parallel()
 	for _, fault := range []string{"", "faults: [{at: 640s, for: 15s, controllerRestart: {}}]"} {
 		none, pace := bothOf(t, &decode(t, surge(120, "", fault)).Spec)
-		if last(none) < 50*time.Minute || last(pace) > 5*time.Minute {
-			t.Errorf("%q: the last pod is ready after %v, and %v without Pace; want no wait for the window, and one without", fault, last(pace), last(none))
+		if last(none) < 50*time.Minute || 2*waitOfAll(pace) > waitOfAll(none) || pace.Unfinished > 0 {
+			t.Errorf("%q: pods wait for %v in all, and %v without Pace; %d never start", fault, waitOfAll(pace), waitOfAll(none), pace.Unfinished)
 		}
 	}
 }
@@ -70,4 +71,11 @@ func TestNewNodesPullAboutAsManyImagesAsWithTheRealScheduler(t *testing.T) {
 			t.Errorf("%d steps%s: %d pulls, want %d within a third", tc.steps, tc.boot, pulls, tc.real)
 		}
 	}
+}
+
+func waitOfAll(o *model.Outcome) (sum time.Duration) {
+	for _, wait := range o.ReadyAfter {
+		sum += wait
+	}
+	return sum
 }

@@ -3,6 +3,7 @@
 //
 //	go run ./test/corpus [-days 1-100] [-worst 10] [-budget FIELDS] [-peers SIDE] [-keep DIR] [-v]
 //	go run ./test/corpus -ordinary 1-192 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
+//	go run ./test/corpus -surges 1-60 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -odd 1-900 [-worst 10] [-keep DIR] [-v]
 //
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
@@ -14,6 +15,8 @@
 //
 // With -ordinary the workloads have few replicas, sidecars and volumes, and the registry has one of eight troubles. Beside the
 // waits, it prints their price in spread, outages and restarts. Pace is tuned on days 1 to 192.
+//
+// With -surges an autoscaler multiplies the nodes of a nearly full pool. Pace is tuned on days 1 to 120.
 //
 // With -odd the days are unusual: slow starts, hourly Jobs, DaemonSets that are replaced, nodes that come and go,
 // faults, others who use up the whole limit. It lists the days on which pods are ready later than without Pace, by the
@@ -45,6 +48,7 @@ import (
 type settings struct {
 	days         string
 	ordinaryDays string
+	surgeDays    string
 	oddDays      string
 	worst        uint
 	budget       string
@@ -60,10 +64,11 @@ func main() {
 	s := settings{}
 	flag.StringVar(&s.days, "days", "1-100", "their `seeds`, as 12,101-300")
 	flag.StringVar(&s.ordinaryDays, "ordinary", "", "take days of ordinary workloads instead, by their `seeds`, as 1-192")
+	flag.StringVar(&s.surgeDays, "surges", "", "take autoscaled scale-ups instead, by their `seeds`, as 1-60")
 	flag.StringVar(&s.oddDays, "odd", "", "take unusual days instead, by their `seeds`, as 1-900")
 	flag.UintVar(&s.worst, "worst", 10, "how many of the worst days to print")
 	flag.StringVar(&s.budget, "budget", "", "`fields` of the paced side's PullBudget, as 'reserve: {percent: 10}'")
-	flag.StringVar(&s.policy, "policy", "", "with -ordinary, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
+	flag.StringVar(&s.policy, "policy", "", "with -ordinary or -surges, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
 	flag.StringVar(&s.peers, "peers", "", "have nodes serve each other on a `side`: paced, or both")
 	flag.StringVar(&s.keep, "keep", "", "`folder` that keeps the days, as scenarios for kubectl pace simulate")
 	flag.BoolVar(&s.verbose, "v", false, "print each day when it is done, and how long it took")
@@ -103,10 +108,10 @@ func parseSeeds(text string) ([]int, error) {
 
 // checkFlags refuses a flag that the chosen kind of day would ignore.
 func (s settings) checkFlags() error {
-	if s.policy != "" && s.ordinaryDays == "" {
-		return errors.New("-policy needs -ordinary")
+	if s.policy != "" && s.ordinaryDays == "" && s.surgeDays == "" {
+		return errors.New("-policy needs -ordinary or -surges")
 	}
-	if (s.budget != "" || s.peers != "") && (s.ordinaryDays != "" || s.oddDays != "") {
+	if (s.budget != "" || s.peers != "") && (s.ordinaryDays != "" || s.oddDays != "" || s.surgeDays != "") {
 		return errors.New("-budget and -peers apply only to -days")
 	}
 	return nil
@@ -116,7 +121,7 @@ func run(ctx context.Context, s settings) error {
 	if err := s.checkFlags(); err != nil {
 		return err
 	}
-	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.oddDays, s.days))
+	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.oddDays, s.days))
 	if err != nil {
 		return fmt.Errorf("reading which days: %w", err)
 	}
@@ -127,6 +132,9 @@ func run(ctx context.Context, s settings) error {
 	}
 	if s.ordinaryDays != "" {
 		return s.runOrdinary(ctx, seeds)
+	}
+	if s.surgeDays != "" {
+		return s.runSurges(ctx, seeds)
 	}
 	days, failed := s.compare(ctx, seeds)
 	if ctx.Err() != nil {

@@ -64,6 +64,8 @@ type ordinaryDay struct {
 	template template
 	trouble  trouble
 	occasion occasion
+	// draw changes what the simulator leaves to chance, and not the day.
+	draw int
 	// local says that the pods have a local volume.
 	local bool
 	// untroubled leaves the trouble and Pace out, and nothing else.

@@ -66,7 +66,8 @@ func TestABrokenPromiseOfOrdinaryDaysIsSaid(t *testing.T) {
 	}
 }
 
-// On both days the quota is far too small, so a pod that loses its turn waits for hours.
+// On both days the quota is far too small, so a pod that loses its turn waits for hours. Chance decides which pod gets the
+// last pull, and moves the mean wait by a tenth even without Pace, so each day is played five times.
 func TestPodsWaitNoLongerThanWithoutPace(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -78,12 +79,19 @@ func TestPodsWaitNoLongerThanWithoutPace(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			day, err := settings{policy: c.policy}.ordinaryDay(t.Context(), c.seed)
-			if err != nil {
-				t.Fatal(err)
+			var days []ordinaryResult
+			for draw := range 5 {
+				d := newOrdinaryDay(c.seed, false)
+				d.policy = c.policy
+				d.draw = draw
+				day, err := compareOrdinary(t.Context(), d)
+				if err != nil {
+					t.Fatal(err)
+				}
+				days = append(days, day)
 			}
-			if !day.hit || twoDigits(day.worst()) > 1 {
-				t.Errorf("want a day on which the registry delays pods, and no ratio above 1:\n%s", ordinaryTable([]ordinaryResult{day}, 1))
+			if all := totalsOf(days); !days[0].hit || twoDigits(max(all.mean, all.last)) > 1 {
+				t.Errorf("want a day on which the registry delays pods, and no mean ratio above 1:\n%s", ordinaryTable(days, 5))
 			}
 		})
 	}

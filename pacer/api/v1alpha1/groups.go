@@ -73,7 +73,7 @@ func (s *PacePolicySpec) follow() *engine.Follow {
 		Nominate:  true,
 		Spare:     s.Placement.SpareCopies && enforced,
 		Rebalance: s.Placement.Rebalance && enforced,
-		NewNodes:  s.Placement.NewNodes != FollowNever && enforced,
+		NewNodes:  s.Placement.NewNodes != FollowNever,
 		Lasting:   !s.Placement.Rebalance,
 	}
 }

@@ -102,6 +102,11 @@ func (c *cluster) accountsOfNewNode(growth *Growth, u *ImageUse) []core.AccountI
 		return nil
 	}
 	var out []core.AccountID
+	if len(u.Accounts) > 0 {
+		if a := c.accounts[u.Accounts[0]]; a != nil && a.Egress == "" {
+			return u.Accounts[:1:1] // the usual case needs no memory
+		}
+	}
 	left := slices.Clone(growth.Egress)
 	for _, id := range u.Accounts {
 		a := c.accounts[id]

@@ -219,18 +219,19 @@ func (r *revision) runs() bool {
 
 // servesElsewhere reports whether pods of another revision of the same workload run.
 func (c *cluster) servesElsewhere(r *revision) bool {
+	return slices.ContainsFunc(c.revisionsBeside(r), func(other *revision) bool { return other != r && other.runs() })
+}
+
+// revisionsBeside returns all revisions of the workload of one.
+func (c *cluster) revisionsBeside(r *revision) []*revision {
 	revisions := c.sortedRevisions()
 	prefix := r.name[:len(r.workload)+1]
 	first, _ := slices.BinarySearchFunc(revisions, prefix, func(other *revision, name string) int { return cmp.Compare(other.name, name) })
-	for _, other := range revisions[first:] {
-		if other.workload != r.workload {
-			break
-		}
-		if other != r && other.runs() {
-			return true
-		}
+	end := first
+	for end < len(revisions) && revisions[end].workload == r.workload {
+		end++
 	}
-	return false
+	return revisions[first:end]
 }
 
 // setPool replaces a pool, or removes it if p is nil.

@@ -114,9 +114,10 @@ func (t *turn) freeFor(a *accountState, class core.Class, units core.Units) core
 // leastFree returns how many units must be free before a candidate may start: normally its price.
 //
 // Example: an image may cost 1 or 2 units, and others take each unit as soon as it comes back. There are never 2 at
-// once. Once 2 are overdue, 1 is enough.
+// once. Once 2 are overdue, 1 is enough. It also is if the pulls so far have cost 1, although that is not proven yet.
 func (t *turn) leastFree(c *candidate, a *accountState, units core.Units) core.Units {
 	var least core.Units
+	observed := true
 	for i := range c.charges {
 		switch ask := &c.charges[i].ask; {
 		case c.charges[i].account != a.account || !ask.Pulls():
@@ -124,12 +125,14 @@ func (t *turn) leastFree(c *candidate, a *accountState, units core.Units) core.U
 			least += ask.Price
 		default:
 			least += min(ask.Price, 1)
+			observed = observed && t.snapshot.prices.meanPrice(ask.Image, a.account) <= 1
 		}
 	}
 	if least >= units || t.snapshot.free(a, c.group.Class) < least {
 		return units
 	}
 	switch overdue := a.ledger.Overdue(units); {
+	case observed && !c.group.Whole:
 	case overdue.IsZero():
 		return units
 	case overdue.After(t.now):

@@ -246,6 +246,10 @@ type Follow struct {
 	PrefersApart bool `json:"prefersApart,omitempty"`
 	// NewNodes says that they may stay gated while they wait for an autoscaler; see [Hold.NodesFor].
 	NewNodes bool `json:"newNodes,omitempty"`
+	// Unsure says that the scheduler may reject their node for a reason that Pace cannot see, such as a device or a volume.
+	Unsure bool `json:"unsure,omitempty"`
+	// KeepsApart says that they are sent to no node that has a pod of their workload, of any revision.
+	KeepsApart bool `json:"keepsApart,omitempty"`
 	// Wide is in older traces. It changes nothing: all repairs spread as long as units last.
 	Wide bool `json:"wide,omitempty"`
 }

@@ -81,6 +81,9 @@ func (x evictionPlanner) freeRestricted() {
 // starts there without a pull, whatever the quota and the circuit breaker say.
 func (x evictionPlanner) moveToCachedImages() {
 	t := x.turn
+	if !slices.ContainsFunc(t.cluster.sortedGroups(), func(g *group) bool { return g.Owner.Replaces && len(g.bound.pods) > 0 }) {
+		return // thousands of throttled Job pods need no look
+	}
 	mayEvict := func(p *pod) bool { return x.obstacleTo(EvictToCachedImage, p) == "" }
 	for _, rescue := range planRescues(t, stuckPods(&t.snapshot, mayEvict)) {
 		x.evict(rescue)
@@ -94,7 +97,7 @@ func stuckPods(s *snapshot, match func(*pod) bool) []waitingPod {
 	var stuck []waitingPod
 	for _, g := range s.cluster.sortedGroups() {
 		mayBeStuck := g.failing > 0 || (stalls && len(g.bound.pods) > 0)
-		if !mayBeStuck || !s.cluster.canPlace(g) || !s.hasCachedPlace(g) {
+		if !mayBeStuck || !s.cluster.canPlace(g) || g.Follow.Unsure || !s.hasCachedPlace(g) {
 			continue
 		}
 		for _, p := range g.bound.pods {
@@ -221,7 +224,7 @@ func (x evictionPlanner) retryPulls() {
 					Pull:     evictions.Pull{Node: p.node.Name(), Image: last.image},
 					Account:  last.account,
 					FailedAt: last.failedAt.Time(),
-					Scatters: !t.cluster.canPlace(g),
+					Scatters: !t.cluster.canPlace(g) || g.Follow.Unsure,
 				})
 			}
 		}

@@ -265,7 +265,13 @@ type imageAccount struct {
 
 // nodeRequests is how autoscalers have answered the marks on gated pods. A turn replaces the fields, and changes none.
 type nodeRequests struct {
-	asking          []core.PoolID             // those with marked pods
 	unansweredSince map[core.PoolID]time.Time // since when marked pods fit nowhere, and no node is coming
 	ignored         []IgnoredRequest
+	marks           map[core.PoolID]marks // the pools whose pods wait for nodes behind their gate
+}
+
+// marks is how many pods of a pool ask for nodes, and when the quota last covered all of them.
+type marks struct {
+	pods      int
+	coveredAt time.Time
 }

@@ -147,7 +147,7 @@ func (p *placer) exceedShare(c *candidate, filter placement.Filter) bool {
 
 // releaseTo releases one pod to a node where it causes no pull. It returns false if there is no such node.
 func (p *placer) releaseTo(c *candidate, to *placement.Node) bool {
-	if to == nil {
+	if to == nil || !p.mayGuess(c) {
 		return false
 	}
 	if a := p.turn.headThrottledOn(c, to, nil); a != nil {
@@ -160,6 +160,29 @@ func (p *placer) releaseTo(c *candidate, to *placement.Node) bool {
 	p.turn.release(c, 1, c.freeReason())
 	c.next = nil
 	return true
+}
+
+// mayGuess reports whether one more pod may go to a node that the scheduler may reject, which would cost a pull. That is so if the
+// quota covers all open guesses. Otherwise one pod tries, and the next follows only if that needed no pull.
+//
+// Example: no quota is left, and the node with the image has 2 GPUs for 10 pods. Two start, one is throttled, and 7 stay gated.
+func (p *placer) mayGuess(c *candidate) bool {
+	g := c.group
+	if !g.Follow.Unsure || g.Lane == LaneRepair {
+		return true
+	}
+	open := g.inboundPods() + c.placed
+	if open == 0 && !slices.ContainsFunc(g.bound.pods, func(bound *pod) bool { return len(bound.pulls) > 0 }) {
+		return true
+	}
+	var costs []Cost
+	for _, charge := range c.charges {
+		costs = addCost(costs, Cost{charge.ask.Account, core.Units(open+1) * charge.ask.Price})
+	}
+	return !slices.ContainsFunc(costs, func(cost Cost) bool {
+		a := p.turn.snapshot.named(cost.Account)
+		return a.blocked || !a.supply.Serves() || p.turn.snapshot.free(a, g.Class) < cost.Units
+	})
 }
 
 // preferWarm names nodes that have the images in the releases, if pods would wait for pulls and there are enough of them.

@@ -64,7 +64,7 @@ func (t *turn) followsImage(c *candidate) bool {
 	if len(c.throttledNodes) > 0 && !t.cluster.coversPool(g, c.throttledNodes) {
 		return true // only some accounts answer its HEAD
 	}
-	if c.awaitsNodes && slices.Contains(t.cluster.nodeRequests.asking, g.Pool) {
+	if c.awaitsNodes && t.cluster.nodeRequests.marks[g.Pool].pods > 0 {
 		return true // released pods would take the new nodes from older ones that are still gated
 	}
 	if c.allPullsFree() {

@@ -58,6 +58,14 @@ func (p prices) isSure(image core.Image, a *account) bool {
 	return a.ledger.Sure(image.Host(), p.cluster.images.manifests(image))
 }
 
+// leastPrice returns what a pull costs if the registry charges for each pull, unless it is known not to.
+func (p prices) leastPrice(image core.Image, a *account) core.Units {
+	if p.isSure(image, a) {
+		return p.price(image, a)
+	}
+	return min(p.price(image, a), 1)
+}
+
 // othersServe reports whether other nodes or a mirror serve an image.
 func (p prices) othersServe(image core.Image, a *account) bool {
 	return p.othersServeFrom(image, a) <= p.now

@@ -15,7 +15,7 @@ func (s *snapshot) rollbackNeed() []core.Units {
 		}
 		uses := s.cluster.resolveUses(g.Back)
 		pods := g.startingPods() + len(g.pulled.pods) + g.podsToCome()
-		if g.Follow != nil {
+		if g.Follow != nil && !g.Follow.Unsure {
 			pods = s.rollbackNodes(g, uses, pods)
 		}
 		charges = s.prices.appendImageCharges(charges[:0], uses, s.cluster.poolNodes(g.Pool), pods)

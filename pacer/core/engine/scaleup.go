@@ -34,11 +34,18 @@ func (t *turn) findGrowth() {
 	lowest := map[core.PoolID]int32{}
 	for _, c := range t.candidates {
 		g := c.group
-		if g.Follow == nil || !g.Follow.NewNodes || !g.Follow.Nominate || g.Lane != LaneNormal || g.Owner.NeverPack || !t.mayAskForNodes(c) || t.ignoresMarks(g.Pool) {
+		if g.Follow == nil || !g.Follow.NewNodes || !g.Follow.Nominate || g.Mode == Shadow || g.Lane != LaneNormal || g.Owner.NeverPack || !t.mayAskForNodes(c) || t.ignoresMarks(g.Pool) {
 			continue
 		}
 		if !slices.ContainsFunc(c.accounts, func(a *accountState) bool { return a.supply.State != supply.Healthy && !a.ledger.Shares() }) {
 			continue // behind a mirror it does not matter how many nodes pull an image
+		}
+		if g.Room.PerNode == 0 && !t.cluster.pools[g.Pool].Growth.Announced {
+			continue // the pool is empty, and nothing shows that an autoscaler serves it
+		}
+		isRepair := func(other groupPods) bool { return other.group.Pool == g.Pool && other.group.Lane == LaneRepair }
+		if _, begun := t.cluster.nodeRequests.marks[g.Pool]; !begun && slices.ContainsFunc(taking, isRepair) {
+			continue // replacements have no gate, so they would spread over the new nodes, and use the quota that these were to have
 		}
 		if _, known := lowest[g.Pool]; !known {
 			lowest[g.Pool] = t.cluster.lowestPriority(g.Pool)
@@ -112,13 +119,22 @@ func (t *turn) askForNodes() {
 	if t.unbound.pending.growing {
 		taking := t.podsTakingRoom()
 		var bill nodeBill
+		bill.addHeldNodes(t)
+		waiting := map[core.PoolID][]*candidate{}
 		for _, c := range t.releaseOrder() {
+			if c.awaitsNodes {
+				waiting[c.group.Pool] = append(waiting[c.group.Pool], c)
+			}
 			switch {
 			case !t.mayAskForNodes(c):
 			case c.awaitsNodes && t.requestNodes(c, &bill):
 			case c.awaitsNodes || roomAfter(c.group, c.group.Room.Pods, taking) < 0:
 				t.release(c, min(t.mayGo(c), c.wave.pulls), core.Budget)
 			}
+		}
+		t.nodeRequests.marks = map[core.PoolID]marks{}
+		for pool, candidates := range waiting {
+			t.nodeRequests.marks[pool] = t.keepMarks(pool, candidates)
 		}
 	}
 	t.decision.IgnoredRequests = t.nodeRequests.ignored
@@ -148,10 +164,31 @@ func (t *turn) requestNodes(c *candidate, bill *nodeBill) bool {
 		c.hold(core.WaitingForNode, g.firstAccount())
 	}
 	c.nodesFor = covered
-	if covered > 0 && !slices.Contains(t.nodeRequests.asking, g.Pool) {
-		t.nodeRequests.asking = append(t.nodeRequests.asking, g.Pool)
-	}
 	return true
+}
+
+// keepMarks lets marks outlast a dip of the quota, or the autoscaler would remove the empty nodes. The quota dips while nodes start,
+// because running pulls are booked at their highest price.
+//
+// Example: 150 pods were marked, 10 are released now, and the quota seems to cover 50. Another 90 keep their mark.
+func (t *turn) keepMarks(pool core.PoolID, waiting []*candidate) marks {
+	kept := t.cluster.nodeRequests.marks[pool]
+	covered := 0
+	for _, c := range waiting {
+		kept.pods -= c.granted
+		covered += c.nodesFor
+	}
+	if covered >= kept.pods || t.now.Sub(kept.coveredAt) >= nodesAhead {
+		return marks{pods: covered, coveredAt: t.now}
+	}
+	for _, c := range waiting {
+		if t.mayAskForNodes(c) {
+			more := max(0, min(min(kept.pods, c.group.Room.Pods)-covered, t.mayGo(c)-c.nodesFor))
+			c.nodesFor += more
+			covered += more
+		}
+	}
+	return marks{pods: covered, coveredAt: kept.coveredAt}
 }
 
 // awaitAnswer reports whether a node may still be announced for the marked pods of a group.
@@ -200,11 +237,18 @@ func (b *nodeBill) add(t *turn, a *accountState, image core.Image, pulls float64
 	if b.units == nil {
 		b.units = map[*accountState]float64{}
 	}
-	price := t.snapshot.prices.price(image, a.account)
-	if !t.snapshot.prices.isSure(image, a.account) {
-		price = min(price, 1)
+	b.units[a] += float64(pulls * float64(t.snapshot.prices.leastPrice(image, a.account)))
+}
+
+// addHeldNodes adds the DaemonSets of nodes that are tainted, which no ledger counts yet.
+func (b *nodeBill) addHeldNodes(t *turn) {
+	for _, c := range t.candidates {
+		if c.group.Pinned && !c.group.prePulls() {
+			for _, charge := range c.charges {
+				b.add(t, t.snapshot.of(charge.account), charge.ask.Image, float64(min(charge.ask.Cold, c.stillHeld)))
+			}
+		}
 	}
-	b.units[a] += float64(pulls * float64(price))
 }
 
 // addPull adds the images of a candidate on one more node, and reports whether the quota covers that in time. Accounts of single
@@ -213,13 +257,24 @@ func (b *nodeBill) addPull(t *turn, c *candidate) bool {
 	for _, charge := range c.charges {
 		if a := t.snapshot.of(charge.account); a.account.Egress == "" {
 			b.add(t, a, charge.ask.Image, 1)
-			if charge.ask.Price > 0 && !a.supply.Covers(a.used+core.Units(b.units[a]), nodesAhead) {
+			if charge.ask.Price > 0 && !a.supply.Covers(a.used+core.Units(b.units[a]), t.leadTime(c.group, a)) {
 				b.short = a
 				return false
 			}
 		}
 	}
 	return true
+}
+
+// leadTime returns how long before their quota the pods of a group ask for nodes. DaemonSets that start ahead of it are throttled,
+// which is worth it only if the window is so short that booting would take much of it.
+func (t *turn) leadTime(g *group, a *accountState) time.Duration {
+	growth := t.cluster.pools[g.Pool].Growth
+	isCharged := func(u ImageUse) bool { return slices.Contains(t.cluster.accountsOfNewNode(growth, &u), a.account.ID) }
+	if a.ledger.Window() >= 10*nodesAhead && slices.ContainsFunc(growth.Bundle, isCharged) {
+		return 0
+	}
+	return nodesAhead
 }
 
 // addNodes adds the DaemonSets of the nodes that some pods need. The ledgers already count those of nodes that exist or are coming.

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -63,5 +64,25 @@ func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 		if d := m.decide(); (len(d.Holds) == 0) != (released > 0) {
 			t.Errorf("room for %d is coming: the next pod has the holds %+v", coming, d.Holds)
 		}
+	}
+}
+
+// An autoscaler removes an empty node that no pod asks for.
+func TestMarksOutlastADipOfTheQuota(t *testing.T) {
+	t.Parallel()
+	m := scalingUp(100, 20, func(g *Group) { g.Room = &Room{Pods: 40, Coming: 40, PerNode: 10} })
+	m.decide()
+	m.observe(Event{Group: &Group{ID: "logs", Workload: "logs", Pool: "all", Images: []ImageUse{hubUse("logs")}}})
+	for i := range 20 {
+		id := core.NodeID(fmt.Sprint("new-", i))
+		m.observe(Event{Node: &Node{ID: id}})
+		m.observe(Event{Pod: &Pod{ID: core.PodID(id), Group: "logs", Phase: PodBound, Node: id}})
+	}
+	for _, want := range []int{40, 0} {
+		if d := m.decide(); d.NodeRequests()["web"] != want {
+			t.Errorf("%v are marked, want %d", d.NodeRequests(), want)
+		}
+		m.advance(nodesAhead)
+		m.probe()
 	}
 }

@@ -373,6 +373,10 @@ func (s *snapshot) takes(n *node, size Size) int {
 
 // roomOn returns how many more pods of a group fit on a node that has that many of its workload.
 func (s *snapshot) roomOn(g *group, n *node, pods int) int {
+	runsThere := func(r *revision) bool { return r.podsOn(n) > 0 }
+	if g.Follow != nil && g.Follow.KeepsApart && slices.ContainsFunc(s.cluster.revisionsBeside(g.revision), runsThere) {
+		return 0
+	}
 	room := s.takes(n, g.Size)
 	if g.Follow != nil && g.Follow.PerNode > 0 {
 		room = min(room, g.Follow.PerNode-pods)

@@ -257,7 +257,8 @@ func (e Evidence) verdict() Fault {
 	e.add(LoggedIn, e.Login != "")
 	e.add(LoginRefused, e.Failure.LoginRefused)
 	e.add(NoRegistry, strings.HasPrefix(string(e.Image), core.DockerHub+"/library/"))
-	e.add(TwoRegistries, twoRegistries(string(e.Image)))
+	_, path, _ := strings.Cut(string(e.Image)[:strings.LastIndexByte(string(e.Image), '/')+1], "/") // a second host has a dot
+	e.add(TwoRegistries, strings.Contains(path, ".") && twoRegistries(string(e.Image)))
 	e.add(exists, has(ImageServed) || has(Runs) || has(Has) && e.Class == ShortName)
 	e.add(pushedOnly, has(Origin) || has(NewServed|Settled) && !has(Cached))
 	e.add(mirrored, e.Mirrored)

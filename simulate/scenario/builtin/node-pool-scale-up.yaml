@@ -1,8 +1,8 @@
 # A service grows to more than three times its size, and Karpenter adds 45 nodes. Each pulls three
 # DaemonSet images and two service images, which makes 225 pulls from a registry that allows 75 per
-# hour. Without pacing, all nodes start at once and are throttled. With node waves, Pace releases
-# pods only as fast as the quota covers the nodes that they need, and holds each new node until
-# there is quota for its images.
+# hour. Without pacing, all nodes start at once and are throttled. Pace asks for nodes only as fast
+# as the quota covers their images. With node waves, it also holds each new node until there is
+# quota for its DaemonSets.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: node-pool-scale-up, story: nodes join no faster than the quota allows}

@@ -95,23 +95,26 @@ func (s *scene) awaitServices(ctx context.Context, want int, goal string, match 
 	return pods, err
 }
 
-// finishSurge waits until all pods are ready.
+// finishSurge waits until all pods are ready. Without Pace, back-offs drag on for many windows, so there a pod counts as ready one
+// minute after the first window. That favors the run without Pace.
 func (s *scene) finishSurge(ctx context.Context, want int) (o surgeOutcome, err error) {
 	marked := map[types.UID]bool{}
 	pods, err := s.awaitServices(ctx, want, "ready", func(p *corev1.Pod) bool {
 		if gate.RequestsNode(p) {
 			marked[p.UID] = true
 		}
-		return stage.Ready(p)
+		return stage.Ready(p) || (s.Options.NotPaced && p.Spec.NodeName != "" && time.Since(p.CreationTimestamp.Time) > s.Options.Window+time.Minute)
 	})
 	pairs := map[[2]string]bool{}
 	for _, p := range pods {
 		pairs[[2]string{p.Spec.NodeName, p.Spec.Containers[0].Image}] = true
+		readyAt := time.Now()
 		for _, c := range p.Status.Conditions {
-			if c.Type == corev1.PodReady {
-				o.meanWait += c.LastTransitionTime.Sub(p.CreationTimestamp.Time) / time.Duration(len(pods))
+			if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
+				readyAt = c.LastTransitionTime.Time
 			}
 		}
+		o.meanWait += readyAt.Sub(p.CreationTimestamp.Time) / time.Duration(len(pods))
 	}
 	if left := stage.Count(pods, gate.RequestsNode); left > 0 {
 		err = errors.Join(err, fmt.Errorf("%d pods still have the mark", left))

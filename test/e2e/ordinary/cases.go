@@ -18,6 +18,11 @@ func Plan(lab *stage.Lab) stage.Plan {
 	return stage.Plan{Machines: nodes, Cases: []suite.Case{
 		HealthyRegistry(lab),
 		FreeSlots(lab),
+		newCase(lab, "tasks", onePullLeft(), startTasks),
+		newCase(lab, "tasks-on-a-full-node", onePullLeft(), startTasksBesideAFullNode),
+		newCase(lab, "tasks-with-ample-quota", stage.Options{Limit: 10_000, Window: time.Hour}, startTasksWithAmpleQuota),
+		newCase(lab, "devices", onePullLeft(), startWithDevices),
+		newCase(lab, "volumes", onePullLeft(), startWithVolumes),
 		alone(newCase(lab, "outage", stage.Options{Unlimited: true}, scaleUpInOutage)),
 		alone(newCase(lab, "small-services", smallQuota(), rollOutSmallServices)),
 		alone(newCase(lab, "without-events", stage.Options{Unlimited: true}, withoutEvents)),

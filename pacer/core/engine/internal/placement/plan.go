@@ -2,7 +2,6 @@ package placement
 
 import (
 	"slices"
-	"sort"
 
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/plan"
@@ -75,7 +74,13 @@ func (p *Plan) Widen() {
 // lowerShare finds the lowest share at which as many pods have a place as now.
 func (p *Plan) lowerShare() {
 	pods := max(1, min(p.ToPlace, p.placesAt(p.Share)))
-	p.Share = sort.Search(p.Share, func(share int) bool { return p.placesAt(share) >= pods })
+	for lowest := 0; lowest < p.Share; {
+		if middle := (lowest + p.Share) / 2; p.placesAt(middle) >= pods {
+			p.Share = middle
+		} else {
+			lowest = middle + 1
+		}
+	}
 	p.shortOfRoom = pods - p.placesAt(p.Share-1)
 }
 

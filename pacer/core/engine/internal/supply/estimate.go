@@ -65,9 +65,9 @@ type Estimate struct {
 	evidence Evidence
 	hasQuota bool
 	// These are computed on demand, because most decisions ask for neither.
-	left                    core.Units
-	returns                 quota.Outlook
-	leftKnown, returnsKnown bool
+	left, owed                         core.Units
+	returns                            quota.Outlook
+	leftKnown, owedKnown, returnsKnown bool
 }
 
 // New weighs the evidence.
@@ -124,9 +124,19 @@ func (e *Estimate) Wait(d Demand) (wait time.Duration) {
 	return max(wait, e.evidence.History.unknownWait())
 }
 
-// Covers reports whether the quota gives that many units within some time. Without a stated quota, nothing says that it does not.
+// Covers reports whether the quota gives that many units within some time, after the pulls that are due already. Without a stated
+// quota, nothing says that it does not.
 func (e *Estimate) Covers(units core.Units, within time.Duration) bool {
-	return !e.hasQuota || e.waitForUnits(units) <= within
+	if !e.hasQuota {
+		return true
+	}
+	if !e.owedKnown && e.evidence.Ledger.Usable(e.evidence.Now) {
+		// The ledger lets held pods that starve go ahead of ungated pulls, which still need their units.
+		books := e.evidence.Ledger.Books(e.evidence.Now, quota.Demand{})
+		e.owed = max(0, min(e.unitsLeft(), quota.MaxPerPull)-(books.Remaining-books.Ungated))
+		e.owedKnown = true
+	}
+	return units+e.owed <= e.unitsLeft() || (within > 0 && e.waitForUnits(units+e.owed) <= within)
 }
 
 // WaitAfter429 returns the least wait of a pod that was throttled at some time. Whatever probes say, only a served pull shows that
