@@ -36,6 +36,7 @@ const Updates = "pacer-updates"
 
 //go:embed kustomization.yaml crd admission rbac controller failsafe samples Chart.yaml values.yaml values.schema.json templates
 //go:embed templates/*.tpl charts monitoring/podmonitors.yaml monitoring/rules.yaml monitoring/dashboard.json
+//go:embed integrations/argo-rollouts/*.yaml
 var files embed.FS
 
 // Files returns the base, the samples, and the files of the Helm chart.

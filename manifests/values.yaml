@@ -40,6 +40,9 @@ registries: null
 # The permission to taint new nodes until the quota covers their DaemonSets. It also sets nodes.hold in the policy.
 # With cluster-autoscaler, first pass it --startup-taint=pullpace.dev/held.
 nodeWaves: false
+# The ClusterAnalysisTemplates with which Argo Rollouts asks Pace, and the permission to update the status of Rollouts.
+# They need the CRDs of Argo Rollouts 1.8 or later.
+argoRollouts: false
 # The size of the in-memory trace of the controller's decisions, such as 64Mi. If it is empty, there is no trace.
 trace: ""
 

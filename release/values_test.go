@@ -4,6 +4,7 @@ package release_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -109,6 +111,25 @@ func TestChartHasTheMonitoringOfKustomize(t *testing.T) {
 	}
 }
 
+// A released chart has the embedded files, and a checkout has those that .helmignore leaves.
+func TestChartHasTheAnalysisTemplatesOfKustomize(t *testing.T) {
+	t.Parallel()
+	embedded := t.TempDir()
+	if err := os.CopyFS(embedded, manifests.Files()); err != nil {
+		t.Fatal(err)
+	}
+	want := objects(t, rendered(t))
+	maps.Copy(want, objects(t, kustomize(t, "../manifests/integrations/argo-rollouts")))
+	for major, helm := range helms(t) {
+		for _, chart := range []string{"../manifests", embedded} {
+			got := objects(t, run(t, helm, "template", "pace", chart, "--kube-version", "1.37", "--set", "argoRollouts=true"))
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("Helm %s with %s (-kustomize +helm):\n%s", major, chart, diff)
+			}
+		}
+	}
+}
+
 func TestChartRestrictsWhoReadsOfOtherTenants(t *testing.T) {
 	t.Parallel()
 	all := withValues(t, `
@@ -179,6 +200,9 @@ func TestExamplesForGitOps(t *testing.T) {
 		return spec, all
 	}
 	argo, _ := example("argocd/application.yaml", "Application", "source", "helm", "valuesObject")
+	if _, set, _ := unstructured.NestedBool(argo, "source", "helm", "valuesObject", "registries"); !set {
+		t.Error("the Application does not set registries, as docs/install.md says it must")
+	}
 	flux, all := example("flux/helmrelease.yaml", "HelmRelease", "values")
 
 	config := decoded[admissionv1.MutatingWebhookConfiguration](t, all, "MutatingWebhookConfiguration pacer")

@@ -18,6 +18,10 @@ spec:
         image: registry.example.com/pace/pacer:v0.3.0
         policy:
           mode: Shadow
+        # Argo CD renders every sync as a new installation, so state whether Pace may create PullBudgets.
+        registries: true
+        # Set this to true if Argo Rollouts is installed.
+        argoRollouts: false
   destination:
     server: https://kubernetes.default.svc
     namespace: pullpace-system
