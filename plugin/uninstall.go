@@ -46,7 +46,7 @@ func newUninstall(s *session) *cobra.Command {
 	o := &uninstallOptions{s: s}
 	cmd := &cobra.Command{
 		Use:   "uninstall [--dry-run] [--crds] [--now] [--print]",
-		Short: "Remove Pace from the cluster and leave nothing behind",
+		Short: "Release all held pods and remove Pace from the cluster",
 		Long: "Remove Pace from the cluster, and delete everything that `install` created. Held pods are\n" +
 			"released first, as the quota allows, or all at once with --now. CRDs and their objects are\n" +
 			"kept unless you pass --crds. If the command is interrupted, run it again.\n\n" +

@@ -155,7 +155,7 @@ func upgradedByPlugin(commit string) stage.Play {
 }
 
 // upgradedByHelm upgrades with the values of the installation, whose mode is out of date. Then the release adopts the
-// policy as docs/install.md says, and changes its mode.
+// policy as docs/upgrade-pace.md says, and changes its mode.
 func upgradedByHelm(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	earlier, err := s.Earlier(ctx, lastHookVersion)
 	if err != nil {

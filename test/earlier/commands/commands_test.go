@@ -87,8 +87,8 @@ func TestWhatBreaksScriptsIsFound(t *testing.T) {
 		"the case new is not recorded for first: see doc.go",
 		"the case held is gone since second",
 		"the case broken exits with code 1, want 0 as at first",
-		"the case misquoted did not exit with code 0 at second, as compatibility.md says",
-		"the case relapsed exits with code 0, want 1 as compatibility.md says",
+		"the case misquoted did not exit with code 0 at second, as test/earlier/README.md says",
+		"the case relapsed exits with code 0, want 1 as test/earlier/README.md says",
 		"the case usage exits with code 1, want 2 as at first",
 		"the case usage exits with code 1, want 2 as at second",
 	}
@@ -125,7 +125,7 @@ func compare(earlier map[string]behaviour, now behaviour, corrections map[string
 	}
 	for name := range corrections {
 		if _, exists := now.Runs[name]; !exists {
-			problems = append(problems, fmt.Sprintf("compatibility.md names the case %s, which does not exist", name))
+			problems = append(problems, fmt.Sprintf("test/earlier/README.md names the case %s, which does not exist", name))
 		}
 	}
 	return problems
@@ -188,10 +188,10 @@ type correction struct {
 
 func (c correction) check(name string, codes map[string]int, now int) (problems []string) {
 	if code, recorded := codes[c.commit]; !recorded || code != c.before {
-		problems = append(problems, fmt.Sprintf("the case %s did not exit with code %d at %s, as compatibility.md says", name, c.before, c.commit))
+		problems = append(problems, fmt.Sprintf("the case %s did not exit with code %d at %s, as test/earlier/README.md says", name, c.before, c.commit))
 	}
 	if now != c.now {
-		problems = append(problems, fmt.Sprintf("the case %s exits with code %d, want %d as compatibility.md says", name, now, c.now))
+		problems = append(problems, fmt.Sprintf("the case %s exits with code %d, want %d as test/earlier/README.md says", name, now, c.now))
 	}
 	return problems
 }
@@ -202,7 +202,7 @@ var correctionRow = regexp.MustCompile("(?m)\\| `(\\w+)` \\| (\\d) \\| (\\d) \\|
 // readCorrections returns the documented changes, by case.
 func readCorrections(t *testing.T) map[string]correction {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/reference/compatibility.md")
+	page, err := os.ReadFile("../README.md")
 	if err != nil {
 		t.Fatal(err)
 	}

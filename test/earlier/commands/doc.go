@@ -8,6 +8,6 @@
 //
 // A recording copies this folder into that commit and runs it there, so this package may use only names that the commit exports.
 //
-// If you correct a result and its exit code changes, add a row to "Changed exit codes" in docs/reference/compatibility.md. The
+// If you correct a result and its exit code changes, add a row to "Changed exit codes" in test/earlier/README.md. The
 // tests read that table.
 package commands
