@@ -4,7 +4,6 @@ package release_test
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -118,8 +117,7 @@ func TestChartHasTheAnalysisTemplatesOfKustomize(t *testing.T) {
 	if err := os.CopyFS(embedded, manifests.Files()); err != nil {
 		t.Fatal(err)
 	}
-	want := objects(t, rendered(t))
-	maps.Copy(want, objects(t, kustomize(t, "../manifests/integrations/argo-rollouts")))
+	want := objects(t, slices.Concat(kustomized(t, nil), []byte("---\n"), kustomize(t, "../manifests/integrations/argo-rollouts")))
 	for major, helm := range helms(t) {
 		for _, chart := range []string{"../manifests", embedded} {
 			got := objects(t, run(t, helm, "template", "pace", chart, "--kube-version", "1.37", "--set", "argoRollouts=true"))
