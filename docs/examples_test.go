@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The suite argo runs the sample, so the page must not differ from it.
+// The tests of package manifests check the sample, so the page must not differ from it.
 func TestTheRolloutsPageShowsTheWholeSample(t *testing.T) {
 	t.Parallel()
 	sample, err := os.ReadFile("../manifests/integrations/argo-rollouts/samples/canary.yaml")
