@@ -62,7 +62,7 @@ func TestErrorsOfTheGuideAreWhatIsSaid(t *testing.T) {
 	}
 }
 
-// The guide links to a file that shows most fields. It must run, and miss both goals, as the guide says.
+// The guide links to a file that shows most fields. It must run, and miss its goal for the wait, as the guide says.
 func TestTheFileWithMostFieldsRuns(t *testing.T) {
 	t.Parallel()
 	want, err := os.ReadFile("../simulate/scenario/testdata/black-friday.yaml")
@@ -81,7 +81,7 @@ func TestTheFileWithMostFieldsRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if result.Missed() != 2 || *result.Policies[0].Bound.Seconds != 6*3600 {
-		t.Errorf("%d goals are missed and the bound is %v s, want 2 and six hours as the guide says", result.Missed(), *result.Policies[0].Bound.Seconds)
+	if result.Missed() != 1 || *result.Policies[0].Bound.Seconds != 6*3600 {
+		t.Errorf("%d goals are missed and the bound is %v s, want 1 and six hours as the guide says", result.Missed(), *result.Policies[0].Bound.Seconds)
 	}
 }

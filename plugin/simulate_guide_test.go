@@ -117,7 +117,7 @@ func showsWhatIsPrinted(t *testing.T, guide string) {
 			continue
 		}
 		h.expect(h.run(c.args...), ExitOK)
-		if regexp.MustCompile(`(?m)^Pace .*makes this worse`).Match(h.out.Bytes()) { // the first promise holds in our own examples too
+		if strings.Contains(h.out.String(), "makes this worse") { // the first promise holds in our own examples too
 			t.Errorf("%s: pods wait longer with Pace", strings.Join(c.args, " "))
 		}
 		if alike(c.said, h.out.String()) {

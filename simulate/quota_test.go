@@ -109,7 +109,7 @@ func TestMirrorsForAFleet(t *testing.T) {
 }
 
 // TestQuotaForNodesThatAreAsked does the same with 500 nodes that Karpenter adds, each with a pod of both applications.
-// Pods are released as fast as their new nodes can pull, and that takes no more units than the pulls need.
+// The new nodes are released as fast as they can pull, and that takes no more units than the pulls need.
 func TestQuotaForNodesThatAreAsked(t *testing.T) {
 	t.Parallel()
 	asked := []scenario.Edit{

@@ -90,7 +90,7 @@ spec:
                   failurePercent:
                     description: |-
                       FailurePercent is the percentage of pulls that must fail to open the circuit breaker. Defaults
-                      to 20. At 20 or more, 5xx errors and timeouts must also hit five attempts in a row.
+                      to 20. At 20 or more, 5xx errors and timeouts must also outnumber the served pulls by five.
                     format: int32
                     maximum: 100
                     minimum: 1
@@ -400,9 +400,8 @@ spec:
                   Mirrors lists the hosts that nodes try before the registry, as in containerd's hosts.toml. Pulls
                   that a mirror serves use no quota. If the mirror is not listed, Pace can mistake those pulls for
                   pulls with other credentials. Pace measures a mirror's hit rate from the quota usage, even if
-                  the mirror is not listed. If Pace cannot probe the quota, as with a Fixed limit, it assumes that
-                  a listed mirror serves every image that some node already has. Pace stops relying on the mirror
-                  if more than a few pulls of such images are throttled.
+                  the mirror is not listed. Pace assumes that a listed mirror serves every image that some node
+                  already has, until more than a few pulls of such images are charged or throttled.
                 items:
                   maxLength: 253
                   pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:[0-9]{1,5})?$

@@ -265,7 +265,7 @@ spec:
   workloads:
   - %s
   timeline:
-`, d.seed, d.template, d.trouble, d.occasion, d.seed, ordinaryHorizon, d.ownRegistry, rtt, d.publicRegistry, rtt, d.pool,
+`, d.seed, d.template, d.trouble, d.occasion, d.seed+d.draw, ordinaryHorizon, d.ownRegistry, rtt, d.publicRegistry, rtt, d.pool,
 		strings.Join(d.images, "\n  - "), strings.Join(d.workloads, "\n  - "))
 	inOrder := func(a, b event) int { return cmp.Or(a.second-b.second, strings.Compare(a.action, b.action)) }
 	for _, e := range slices.SortedFunc(slices.Values(d.timeline), inOrder) {

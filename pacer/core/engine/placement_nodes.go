@@ -148,6 +148,9 @@ func (p *placer) releaseHopelessNodes(c *candidate) {
 // neededAtOnce returns the held nodes that pods wait for, and that lack an image which nobody pulls yet and the registry
 // will not give soon. They should start: the pods there get their own images mostly from other nodes, and would wait with them.
 func (p *placer) neededAtOnce(c *candidate) []*pod {
+	if !slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.account.ledger.Shares() }) {
+		return nil
+	}
 	return slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool {
 		return !p.turn.onNeededNode(held) || !slices.ContainsFunc(p.pullsOf(c, held), func(pull Pull) bool { return p.pullsInVain(c, pull) })
 	})

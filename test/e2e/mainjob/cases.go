@@ -121,7 +121,8 @@ func (b *builder) cases() []suite.Case {
 		withPatience(alone(b.newCase(stage.Mutated+"controller-gone", heldForAMinute, refusedWithoutController)), 8*time.Minute),
 		alone(b.newCase("page-of-removal", used, removedByHand)),
 		alone(b.newCase("upgraded-mid-hold", stage.Options{}, upgraded)),
-		withPatience(alone(b.newCase("back-and-forth", used, backAndForth)), 15*time.Minute), // it builds another version
+		withPatience(alone(b.newCase("back-and-forth", used, backAndForthTo(firstVersion))), 15*time.Minute), // it builds another version
+		withPatience(alone(b.newCase("stored-format", used, backAndForthTo(storedFormatVersion))), 15*time.Minute),
 		alone(b.newCase("webhook-unreachable", stage.Options{}, webhookUnreachable)),
 		alone(b.newCase("certificate-expired", stage.Options{}, certificateExpired)),
 		alone(b.newCase("removed", used, removed)),

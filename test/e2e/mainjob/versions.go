@@ -71,10 +71,19 @@ func awaitVersion(ctx context.Context, s *stage.Stage, version string) error {
 // understand its marks on objects, and the reverse.
 const firstVersion = "644fd24"
 
-// backAndForth installs the first version and then today's again while pods wait. No pod may start
+// storedFormatVersion is the last commit whose stored objects must open whole.
+const storedFormatVersion = "4e9af97f"
+
+func backAndForthTo(commit string) stage.Play {
+	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+		return backAndForth(ctx, s, r, commit)
+	}
+}
+
+// backAndForth installs an earlier version and then today's again while pods wait. No pod may start
 // before there are pulls, whichever version held it. Afterwards all must start.
-func backAndForth(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-	earlier, err := s.Earlier(ctx, firstVersion)
+func backAndForth(ctx context.Context, s *stage.Stage, r *suite.Report, commit string) error {
+	earlier, err := s.Earlier(ctx, commit)
 	if err != nil {
 		return err
 	}

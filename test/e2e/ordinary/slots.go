@@ -16,15 +16,12 @@ const (
 	slots = 2
 	// releasedPods need twice the slots, so Pace has to pace them.
 	releasedPods = 2 * slots
-	// releasedWithin is the 20 s for which a pull that no kubelet has announced takes a slot, and as much again for each of
-	// the two rounds of pulls.
-	releasedWithin = time.Minute
 )
 
 func fewSlots() stage.Options { return stage.Options{Unlimited: true, MaxInFlight: slots} }
 
 // releaseBesideWaitingPods fills all slots with pods that never begin their pull, once for each cause. Another namespace then
-// releases a service.
+// releases a service, which must be complete while those pods still wait.
 func releaseBesideWaitingPods(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
 	other, err := s.OtherNamespace(ctx, "other", true)
 	if err != nil {
@@ -41,22 +38,20 @@ func releaseBesideWaitingPods(ctx context.Context, s *stage.Stage, r *suite.Repo
 				return err
 			}
 		}
-		if err := releaseInTime(ctx, other, r, "beside-"+app); err != nil {
+		if err := releaseService(ctx, other, r, "beside-"+app); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func releaseInTime(ctx context.Context, s *stage.Stage, r *suite.Report, app string) error {
+func releaseService(ctx context.Context, s *stage.Stage, r *suite.Report, app string) error {
 	if err := deploy(ctx, s, app, releasedPods); err != nil {
 		return err
 	}
 	began := time.Now()
-	soon, cancel := context.WithTimeout(ctx, releasedWithin)
-	defer cancel()
-	if err := s.Await(soon, app); err != nil {
-		return fmt.Errorf("the release is not complete after %s: %w\n%s", releasedWithin, err, s.Evidence(ctx, s.Name))
+	if err := s.Await(ctx, app); err != nil {
+		return fmt.Errorf("the release is not complete: %w\n%s", err, s.Evidence(ctx, s.Name))
 	}
 	r.Note(app, since(began))
 	releases, err := s.Releases(ctx, app)

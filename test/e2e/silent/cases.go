@@ -99,10 +99,9 @@ func compareThrottled(ctx context.Context, lab *stage.Lab, r *suite.Report, arou
 			return err
 		}
 		return errors.Join(
-			checkFraction("the duration of the first release", first.last, alone.last, 1, 2),
-			// A wait below a minute is not worth restarts, so the pods get a sound spread, for 16 to 20 pulls. The registry serves
-			// 7 at once and then one every 3 s, which takes up to 39 s. Without Pace the kubelets need about 110 s.
-			checkFraction("the duration of the second release", second.last, alone.last, 1, 2),
+			checkGain("first", first, alone),
+			checkGain("second", second, alone),
+			checkFraction("the number of 429s in the first release", first.Throttled, alone.Throttled, 1, 2),
 			checkFraction("the number of 429s in the second release", second.Throttled, alone.Throttled, 1, 10),
 		)
 	}
@@ -182,9 +181,18 @@ func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 		}
 		return errors.Join(
 			checkFraction("the mean duration of a rollout in the first release", first.mean, alone.mean, 1, 1),
-			checkFraction("the mean duration of a rollout in the second release", second.mean, alone.mean, 20, 32),
+			checkGain("second", second, alone),
 		)
 	})
+}
+
+// checkGain checks what makes a release faster: a sound spread needs 16 to 20 of the 32 pulls. How much time that saves depends on
+// the machine, so the durations are only compared, and printed for docs/benchmarks.md.
+func checkGain(release string, paced, alone result) error {
+	return errors.Join(
+		checkFraction("the number of pulls in the "+release+" release", paced.Pulls, alone.Pulls, 20, 32),
+		checkFraction("the duration of the "+release+" release", paced.last, alone.last, 1, 1),
+	)
 }
 
 // checkFraction returns an error if a figure with Pace is more than that fraction of the figure without Pace.

@@ -318,6 +318,15 @@ spec:
                     format: int32
                     minimum: 1
                     type: integer
+                  newNodes:
+                    description: |-
+                      NewNodes is Auto or Never. With Auto, the default, pods that fit on no node stay gated while pulls
+                      are short. Pace marks them as unschedulable, so that the autoscaler adds nodes, and then fills
+                      each new node with few images. With Never, Pace releases such pods at once.
+                    enum:
+                    - Auto
+                    - Never
+                    type: string
                   rebalance:
                     description: |-
                       Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there
