@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -95,12 +96,12 @@ func TestARefusedPodGivesUpOnlyWhatIsRefused(t *testing.T) {
 		user     int64
 		requests []string // CPU, of each container
 	}{
-		"nothing is refused":         {nil, nobody, []string{"0", "0"}},
-		"a minimum":                  {[]rule{minimumCPU(corev1.LimitTypeContainer, "50m")}, nobody, []string{"50m", "50m"}},
-		"a minimum of the pod":       {[]rule{minimumCPU(corev1.LimitTypePod, "1")}, nobody, []string{"1", "10m"}},
-		"a ratio":                    {[]rule{ratio}, nobody, []string{"10m", "10m"}},
-		"two LimitRanges":            {[]rule{ratio, minimumCPU(corev1.LimitTypeContainer, "50m")}, nobody, []string{"50m", "50m"}},
-		"a policy of its own":        {[]rule{ownWords}, nobody, []string{"2", "2"}},
+		"nothing is refused":         {nil, pullpod.Nobody, []string{"0", "0"}},
+		"a minimum":                  {[]rule{minimumCPU(corev1.LimitTypeContainer, "50m")}, pullpod.Nobody, []string{"50m", "50m"}},
+		"a minimum of the pod":       {[]rule{minimumCPU(corev1.LimitTypePod, "1")}, pullpod.Nobody, []string{"1", "10m"}},
+		"a ratio":                    {[]rule{ratio}, pullpod.Nobody, []string{"10m", "10m"}},
+		"two LimitRanges":            {[]rule{ratio, minimumCPU(corev1.LimitTypeContainer, "50m")}, pullpod.Nobody, []string{"50m", "50m"}},
+		"a policy of its own":        {[]rule{ownWords}, pullpod.Nobody, []string{"2", "2"}},
 		"the user":                   {[]rule{assignsUsers}, 1000, []string{"0", "0"}},
 		"the user, and then minimum": {[]rule{assignsUsers, minimumCPU(corev1.LimitTypeContainer, "50m")}, 1000, []string{"50m", "50m"}},
 	} {

@@ -1,30 +1,18 @@
 package prepull
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 )
-
-// notRun is where a container that only brings its image has a file with the pod's name.
-const notRun = "/pullpace.dev"
-
-// command is that of every such container. That file is no program, so the container ends right after the pull,
-// and nothing of the image runs. It must exist: where a program is missing, CRI-O makes no container at all (cri-o:
-// server/container_create.go, 2026-08), and then no kubelet counts the image as used.
-const command = notRun + "/not-run"
-
-// nobody is the user of these containers. The image need not have it.
-const nobody = 65534
 
 // imagesOf returns the images that pods pull, as the pods name them, each once.
 func imagesOf(spec *corev1.PodSpec) (images []string) {
@@ -39,38 +27,18 @@ func imagesOf(spec *corev1.PodSpec) (images []string) {
 // pod returns the pod that brings the images of a plan to a node. It requests nothing, so a full node takes it. The
 // strictest rules for pods allow it, and it waits at our gate like every other pod.
 func (p *plan) pod(prePull *v1alpha1.PrePull, node string, now time.Time) *corev1.Pod {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-		Namespace: prePull.Namespace, Name: p.podName(prePull, node),
-		Labels:          map[string]string{v1alpha1.LabelPrePull: labelOf(prePull)},
-		Annotations:     map[string]string{"cluster-autoscaler.kubernetes.io/safe-to-evict": "true"}, // no node is kept for it
-		OwnerReferences: []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Name: prePull.Name, UID: prePull.UID, Controller: new(true)}},
-	}}
-	pod.Spec = corev1.PodSpec{
-		RestartPolicy: corev1.RestartPolicyNever, TerminationGracePeriodSeconds: new(int64(0)),
-		AutomountServiceAccountToken: new(false), EnableServiceLinks: new(false),
-		ServiceAccountName: p.pods.ServiceAccountName, ImagePullSecrets: p.pods.ImagePullSecrets, Tolerations: p.pods.Tolerations,
-		SecurityContext: &corev1.PodSecurityContext{
-			RunAsNonRoot: new(true), RunAsUser: new(int64(nobody)), SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
-		},
-		Affinity: &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
-			NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchFields: []corev1.NodeSelectorRequirement{
-				{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node}}}}}}}},
-		Volumes: []corev1.Volume{{Name: "not-run", VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{
-			{Path: "not-run", FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.name"}, Mode: new(int32(0o555))}}}}}},
-	}
-	for i, image := range p.images {
-		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{
-			Name: fmt.Sprintf("image-%d", i), Image: image, ImagePullPolicy: corev1.PullIfNotPresent, Command: []string{command},
-			VolumeMounts: []corev1.VolumeMount{{Name: "not-run", MountPath: notRun, ReadOnly: true}},
-			// A ResourceQuota may demand requests and limits. Nothing runs, so any limit is enough.
-			Resources: corev1.ResourceRequirements{
-				Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("0"), corev1.ResourceMemory: resource.MustParse("0")},
-				Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("16Mi")},
-			},
-			SecurityContext: &corev1.SecurityContext{AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}}},
-		})
-	}
-	declineInjection(pod)
+	pod := pullpod.New(p.images...)
+	pod.Namespace = prePull.Namespace
+	pod.Name = p.podName(prePull, node)
+	pod.Labels[v1alpha1.LabelPrePull] = labelOf(prePull)
+	pod.Annotations["cluster-autoscaler.kubernetes.io/safe-to-evict"] = "true" // no node is kept for it
+	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Name: prePull.Name, UID: prePull.UID, Controller: new(true)}}
+	pod.Spec.ServiceAccountName = p.pods.ServiceAccountName
+	pod.Spec.ImagePullSecrets = p.pods.ImagePullSecrets
+	pod.Spec.Tolerations = p.pods.Tolerations
+	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
+		NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchFields: []corev1.NodeSelectorRequirement{
+			{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node}}}}}}}}
 	gate.Hold(pod, now, v1alpha1.DefaultMaxHold)
 	return pod
 }

@@ -21,6 +21,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/intake"
@@ -197,7 +198,7 @@ func TestImagesComeToAsManyNodesAsTheNextPodsStandOn(t *testing.T) {
 	runs := false
 	for _, p := range pods {
 		runs = runs || kube.TargetOf(p) == "n005"
-		if !gate.Gated(p) || !kube.OnlyPulls(p) || p.Spec.Containers[0].Image != "acme/web:2" || p.Spec.Containers[0].Command[0] != command {
+		if !gate.Gated(p) || !kube.OnlyPulls(p) || p.Spec.Containers[0].Image != "acme/web:2" || p.Spec.Containers[0].Command[0] != pullpod.Command {
 			t.Errorf("pod %+v: want one of the next image that waits at our gate and runs nothing", p.Spec)
 		}
 		w.release(p)

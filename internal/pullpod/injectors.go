@@ -1,4 +1,4 @@
-package prepull
+package pullpod
 
 import (
 	"maps"
@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// declineInjection marks a pod so that service meshes and monitoring agents add no container to it. Our admission policy would
+// declineInjection marks a pod so that service meshes and monitoring agents add no container to it. Pace's admission policy would
 // deny the pod, because such a container runs. Only injectors that can be turned on for a whole namespace or cluster are listed:
 // the others, such as those of Vault and Dapr, wait for an annotation that this pod does not have.
 func declineInjection(pod *corev1.Pod) {
