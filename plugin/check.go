@@ -16,14 +16,14 @@ import (
 func newCheck(s *session) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "check",
-		Short:   "Check whether a rollout or a scale-up fits into the rate limits now (for scripts)",
-		Example: s.examples("check rollout deploy/api -n shop", "check scaleup general --nodes 40"),
+		Short:   "Check whether a rollout or a scale-up fits into the rate limits, or nodes use a mirror",
+		Example: s.examples("check rollout deploy/api -n shop", "check scaleup general --nodes 40", "check mirror --dry-run"),
 		Args:    argCount(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return usagef("specify what to check; usage: %s rollout TYPE/NAME, or %[1]s scaleup NODEPOOL --nodes N", cmd.CommandPath())
+			return usagef("specify what to check; usage: %s rollout TYPE/NAME, %[1]s scaleup NODEPOOL --nodes N, or %[1]s mirror", cmd.CommandPath())
 		},
 	}
-	cmd.AddCommand(newCheckRollout(s), newCheckScaleUp(s))
+	cmd.AddCommand(newCheckRollout(s), newCheckScaleUp(s), newCheckMirror(s))
 	return cmd
 }
 

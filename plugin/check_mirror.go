@@ -1,0 +1,186 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/doctor"
+	"github.com/pullpace/pace/plugin/internal/mirror"
+	"github.com/pullpace/pace/plugin/view"
+)
+
+type checkMirrorOptions struct {
+	s           *session
+	out         output
+	dry         dryRun
+	pool, label string
+	perPool     int
+	cache       bool
+	images      []string
+	registry    string
+}
+
+func newCheckMirror(s *session) *cobra.Command {
+	o := &checkMirrorOptions{s: s}
+	cmd := &cobra.Command{
+		Use:   "mirror [NODEPOOL]",
+		Short: "Test whether nodes pull through the registry mirror",
+		Long: "Test whether the nodes of each pool pull through a mirror, and name those that bypass it.\n\n" +
+			"The test uses quota, and first says how much. It creates one pod at a time, which pulls an\n" +
+			"image without running it, and deletes the pod even if you interrupt the test.\n\n" +
+			"Spegel and the embedded mirror of k3s and RKE2 need one image, and work without Pace. Other\n" +
+			"mirrors need two images, and Pace's controller, which probes the quota after each pull.\n\n" +
+			"Exit codes: 0 all tested nodes use the mirror, 1 error, 2 invalid usage, 3 some nodes bypass\n" +
+			"the mirror, 4 interrupted, 5 the test cannot tell.",
+		Example: s.examples("check mirror --dry-run", "check mirror general --nodes 50", "check mirror --image quay.io/acme/tiny:1 --image quay.io/acme/tiny:2"),
+		Args:    argCount(0, 1),
+		PreRunE: o.complete,
+		RunE:    s.withCluster(o.run),
+	}
+	o.dry.add(cmd)
+	o.out.add(cmd, "table")
+	flags := cmd.Flags()
+	flags.IntVar(&o.perPool, "nodes", 10, "how many nodes of each pool to test, the newest first")
+	flags.StringArrayVar(&o.images, "image", nil, "small public image that the nodes do not have; may be repeated; defaults to old busybox tags from Docker Hub")
+	flags.BoolVar(&o.cache, "cache", false, "measure the quota even if Spegel runs, for a registry that only a pull-through cache mirrors")
+	flags.StringVar(&o.label, "pool-label", "", "node label whose value is the pool's name; defaults to the labels of Karpenter, EKS, GKE, AKS, Cluster API and kOps")
+	return cmd
+}
+
+func (o *checkMirrorOptions) complete(_ *cobra.Command, args []string) error {
+	if o.perPool < 1 {
+		return usagef("--nodes must be at least 1")
+	}
+	for i, ref := range o.images {
+		image, host, ok := kube.NormalImage(ref)
+		o.registry = cmp.Or(o.registry, host)
+		switch {
+		case !ok:
+			return usagef("--image %q is not a valid image reference", ref)
+		case host != o.registry || slices.Contains(o.images[:i], string(image)):
+			return usagef("--image must name different images of one registry")
+		}
+		o.images[i] = string(image)
+	}
+	o.registry = cmp.Or(o.registry, core.DockerHub)
+	for _, arg := range args {
+		t, err := cluster.ParseTarget(asPool(arg))
+		if err != nil || t.Kind != cluster.NodePool {
+			return usagef("%q is not a node pool", arg)
+		}
+		o.pool = t.Name
+	}
+	return nil
+}
+
+func (o *checkMirrorOptions) run(ctx context.Context, c *cluster.Cluster) error {
+	snapshot, err := o.read(ctx, c)
+	if err != nil {
+		return err
+	}
+	trial, err := o.plan(snapshot)
+	if err != nil {
+		return err
+	}
+	if err = o.feasible(trial, snapshot); err == nil {
+		err = o.execute(ctx, c, trial)
+	}
+	unknown, undecided := errors.AsType[mirror.UnknownError](err)
+	switch {
+	case ctx.Err() != nil && errors.Is(err, ctx.Err()):
+		o.s.notef("interrupted; no test pod is left")
+		return &exitError{code: ExitPaused}
+	case err != nil && !undecided:
+		return err
+	case err == nil && o.dry.on():
+		return show(o.s, o.out, trial.Report(snapshot.Nodes, "this was a dry run, so nothing was created"), view.MirrorCheckPage)
+	}
+	report := trial.Report(snapshot.Nodes, unknown)
+	err = exitIf(show(o.s, o.out, report, view.MirrorCheckPage), report.Verdict == view.MirrorBypassed, ExitHold)
+	return exitIf(err, report.Verdict == view.MirrorUnknown, ExitUnknown)
+}
+
+// read returns the pods, the PullBudgets, and the nodes that the user asked about.
+func (o *checkMirrorOptions) read(ctx context.Context, c *cluster.Cluster) (*doctor.Snapshot, error) {
+	r := o.s.newSnapshot(c.Client)
+	r.Nodes = readPart[corev1.Node](ctx, r, doctor.Nodes, &corev1.NodeList{}, 0)
+	r.Pods = readPart[corev1.Pod](ctx, r, doctor.Pods, &corev1.PodList{}, 0)
+	r.readBudgets(ctx)
+	if denied := cmp.Or(r.Unread[doctor.Nodes], r.Unread[doctor.Pods]); denied != "" {
+		return nil, errors.New(denied)
+	}
+	if r.err != nil || o.pool == "" {
+		return r.Snapshot, r.err
+	}
+	pool, err := cluster.PoolOf(ctx, c.Client, o.pool, o.label)
+	r.Nodes = pool.Nodes
+	return r.Snapshot, err
+}
+
+func (o *checkMirrorOptions) plan(s *doctor.Snapshot) (*mirror.Trial, error) {
+	t := &mirror.Trial{Mirror: mirror.FindAgents(s.Nodes, s.Pods).For(o.registry, s.Budgets), Images: o.images, Nodes: mirror.Sample(s.Nodes, o.label, o.perPool)}
+	if o.cache || t.Mirror.Kind == "" {
+		t.Mirror.Kind = mirror.Cache
+	}
+	if len(t.Images) == 0 {
+		t.Images = mirror.DefaultImages(s.Nodes)
+	}
+	switch {
+	case t.Mirror.FindsByDigest():
+		t.Images = t.Images[:1]
+	case len(t.Images) < 2:
+		return nil, usagef("give --image twice, because the node that puts the first image into a cache is tested with the second")
+	default:
+		t.Images = t.Images[:2]
+	}
+	return t, nil
+}
+
+// feasible keeps the test from spending quota without a result, or quota that workloads need.
+func (o *checkMirrorOptions) feasible(t *mirror.Trial, s *doctor.Snapshot) error {
+	if len(t.Nodes) < 2 {
+		return mirror.UnknownError("the test needs at least two Ready Linux nodes, because the first only fills the mirror")
+	}
+	if t.Mirror.FindsByDigest() {
+		return nil
+	}
+	if why := s.Unread[doctor.Budgets]; why != "" && why != doctor.NotInstalled {
+		return errors.New(why)
+	}
+	remaining, _, err := mirror.Quota(s.Budgets, o.registry)
+	if err != nil {
+		return err
+	}
+	if _, pulls := t.Cost(); int64(2*pulls) > remaining {
+		return mirror.UnknownError(fmt.Sprintf("the test may use %d pulls, which is over half of the %d that remain. Lower --nodes, name one pool, or wait for more quota", pulls, remaining))
+	}
+	return cluster.Working(s.Controller, s.Now, o.s.env.program())
+}
+
+// execute states what the test creates and costs, and then runs it unless this is a dry run.
+func (o *checkMirrorOptions) execute(ctx context.Context, c *cluster.Cluster, t *mirror.Trial) error {
+	pods, pulls := t.Cost()
+	o.s.notef("The test of %s creates up to %d pods in namespace %s, one at a time, and deletes them.", view.Noun(len(t.Nodes), "node"), pods, c.Namespace)
+	o.s.notef("It uses up to %d pulls from %s, and leaves %s on the nodes.", pulls, o.registry, strings.Join(t.Images, " and "))
+	if !t.Mirror.FindsByDigest() {
+		o.s.notef("After each pull, it waits up to 5 minutes for the controller's next probe.")
+	}
+	live := mirror.Live{Client: c.Client, Namespace: c.Namespace, Registry: o.registry, Now: o.s.env.Now, Every: o.s.every, Notef: o.s.notef}
+	switch o.dry {
+	case "client":
+		return nil
+	case "server":
+		return o.dry.client(c.Client).Create(ctx, live.Pod(t.Nodes[0].Name, t.Images[0], corev1.PullIfNotPresent))
+	}
+	return t.Run(ctx, live)
+}

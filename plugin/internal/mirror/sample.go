@@ -1,0 +1,53 @@
+package mirror
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/view"
+)
+
+// Sample returns up to perPool nodes of each pool. It prefers new nodes, because they show what the pool's next nodes will do.
+// label names the pool, and may be empty.
+func Sample(nodes []corev1.Node, label string, perPool int) []view.MirrorNode {
+	usable := view.Where(nodes, func(n corev1.Node) bool {
+		return kube.TakesPods(&n) && !gate.NodeHeld(&n) && n.DeletionTimestamp == nil && n.Status.NodeInfo.OperatingSystem != "windows"
+	})
+	slices.SortFunc(usable, func(a, b corev1.Node) int {
+		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	sample := []view.MirrorNode{}
+	taken := map[string]int{}
+	for _, n := range usable {
+		pool := cmp.Or(n.Labels[label], kube.PoolName(n.Labels))
+		taken[pool]++
+		if taken[pool] <= perPool {
+			sample = append(sample, view.MirrorNode{Name: n.Name, Pool: pool, Architecture: n.Status.NodeInfo.Architecture, Result: view.MirrorUnknown, Evidence: "not tested"})
+		}
+	}
+	slices.SortFunc(sample, func(a, b view.MirrorNode) int {
+		return cmp.Or(cmp.Compare(a.Architecture, b.Architecture), cmp.Compare(a.Pool, b.Pool), cmp.Compare(a.Name, b.Name))
+	})
+	return sample
+}
+
+// DefaultImages returns small images of Docker Hub, first those that no node lists.
+func DefaultImages(nodes []corev1.Node) []string {
+	listed := map[string]int{}
+	for i := range nodes {
+		for _, image := range nodes[i].Status.Images {
+			for _, name := range image.Names {
+				listed[name]++
+			}
+		}
+	}
+	tags := []string{"1.36.0", "1.35.0", "1.34.1", "1.34.0", "1.33.1", "1.33.0", "1.32.1", "1.32.0", "1.31.1", "1.31.0"}
+	images := view.Each(tags, func(tag string) string { return core.DockerHub + "/library/busybox:" + tag })
+	slices.SortStableFunc(images, func(a, b string) int { return cmp.Compare(listed[a], listed[b]) })
+	return images
+}

@@ -1,0 +1,101 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/plugin/view"
+)
+
+// fakeCluster has one letter for each node: g uses the mirror, w goes to the registry, d has a dead Spegel, f has a full disk,
+// p already has the images, m's Spegel misses the manifest, and n uses the mirror, but its first pull is disturbed.
+type fakeCluster struct {
+	nodes       []byte
+	peers       bool
+	mirrored    map[string]bool
+	pods, pulls int
+}
+
+func (c *fakeCluster) Pull(_ context.Context, node, image string, _ corev1.PullPolicy) (Pull, error) {
+	c.pods++
+	kind := c.nodes[node[0]-'0']
+	if kind == 'n' {
+		c.nodes[node[0]-'0'] = 'g'
+	}
+	switch alias := image == "hub.test:5000/a-pace-mirror-test@sha256:aa"; {
+	case kind == 'f':
+		return Pull{Problem: "no space", Failure: feedback.Failure{Class: feedback.Disk}}, nil
+	case alias && kind == 'm':
+		c.pulls++
+		return Pull{Problem: "failed to copy: content at http://127.0.0.1:5000/v2/a/manifests/sha256:aa not found", Failure: feedback.Failure{Class: feedback.Localhost}}, nil
+	case kind == 'p':
+		return Pull{Present: true}, nil
+	case alias && (kind != 'g' || len(c.mirrored) == 0):
+		return Pull{Problem: "not found", Failure: feedback.Failure{Class: feedback.NotFound}}, nil
+	case !alias && (kind != 'g' || !c.mirrored[image]):
+		c.pulls++
+	}
+	if kind == 'g' || c.peers && kind != 'd' {
+		c.mirrored[image] = true
+	}
+	return Pull{Digest: "sha256:aa"}, nil
+}
+
+func (c *fakeCluster) Remaining(context.Context, time.Time) (int64, error) {
+	return int64(100 - c.pulls), nil
+}
+
+func (c *fakeCluster) Pause(context.Context) error { return nil }
+
+func TestOnlyNodesThatBypassTheMirrorAreNamed(t *testing.T) {
+	t.Parallel()
+	signs := map[string]string{view.MirrorUsed: "+", view.MirrorBypassed: "-", view.MirrorUnknown: "?"}
+	for kind, cases := range map[Kind]map[string]string{
+		Spegel: {"ggg": "+++", "wgg": "-++", "gwg": "+-+", "dgg": "-++", "www": "---", "gww": "+--", "gng": "+++", "fgg": "?++", "dg": "-+", "gmm": "+++"},
+		Cache:  {"ggg": "+++", "wgg": "-++", "gwg": "+-+", "ggw": "++-", "www": "---", "ggn": "+++", "gfg": "+?+", "gpg": "+?+", "gp": "??"},
+	} {
+		for nodes, want := range cases {
+			trial := &Trial{Mirror: Mirror{Kind: kind}, Images: []string{"hub.test:5000/a:1", "hub.test:5000/b:1"}}
+			for i := range nodes {
+				trial.Nodes = append(trial.Nodes, view.MirrorNode{Name: fmt.Sprint(i), Result: view.MirrorUnknown})
+			}
+			c := &fakeCluster{nodes: []byte(nodes), peers: kind == Spegel, mirrored: map[string]bool{}}
+			err := trial.Run(t.Context(), c)
+			got := strings.Join(view.Each(trial.Nodes, func(n view.MirrorNode) string { return signs[n.Result] }), "")
+			if pods, pulls := trial.Cost(); got != want || err != nil || c.pods > pods || c.pulls > pulls {
+				t.Errorf("%s on %s: %s (%v), want %s; %d of %d pods and %d of %d pulls", kind, nodes, got, err, want, c.pods, pods, c.pulls, pulls)
+			}
+		}
+	}
+}
+
+func TestFreePullsAloneProveNoMirror(t *testing.T) {
+	t.Parallel()
+	trial := &Trial{Mirror: Mirror{Kind: Cache}, Images: []string{"a", "b"}, Nodes: []view.MirrorNode{{Name: "0"}, {Name: "1"}}}
+	err := trial.Run(t.Context(), &fakeCluster{nodes: []byte("gg"), mirrored: map[string]bool{"a": true}})
+	if _, unknown := errors.AsType[UnknownError](err); !unknown || len(trial.With(view.MirrorUsed)) > 0 {
+		t.Errorf("%v, %+v; want no verdict, because the pulls may count against another account", err, trial.Nodes)
+	}
+}
+
+func TestTheReportHasTheConfigurationOfTheBypassingNodes(t *testing.T) {
+	t.Parallel()
+	nodes := []corev1.Node{{ObjectMeta: metav1.ObjectMeta{Name: "a"}}, {ObjectMeta: metav1.ObjectMeta{Name: "b"}}}
+	nodes[1].Status.NodeInfo.ContainerRuntimeVersion = "cri-o://1.34.1"
+	trial := &Trial{Mirror: Mirror{Cache, "docker.io", "cache.corp"}, Nodes: []view.MirrorNode{{Name: "a", Result: view.MirrorUsed}, {Name: "b", Result: view.MirrorBypassed}}}
+	var page strings.Builder
+	err := view.MirrorCheckPage(&page, trial.Report(nodes, ""), view.Style{})
+	for words, want := range map[string]bool{"FAIL  1 of 2 tested nodes bypasses the pull-through cache for docker.io: b": true, `location = "cache.corp"`: true, "hosts.toml": false} {
+		if err != nil || strings.Contains(page.String(), words) != want {
+			t.Errorf("%v; want %q in the page: %t\n%s", err, words, want, &page)
+		}
+	}
+}
