@@ -99,7 +99,7 @@ func (o *doctorOptions) complete(cmd *cobra.Command, args []string) (err error) 
 		o.statedLimit = &doctor.Limit{Pulls: n, Window: d}
 	}
 	for _, arg := range args {
-		o.target, err = parseTarget(arg, "doctor", cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.ReplicaSet, cluster.Job, cluster.Pod, cluster.Node)
+		o.target, err = parseTarget(arg, "doctor", cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.ReplicaSet, cluster.Job, cluster.CronJob, cluster.Pod, cluster.Node)
 	}
 	return err
 }
@@ -111,7 +111,7 @@ func (o *doctorOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if err != nil {
 		return err
 	}
-	snapshot, err := o.s.snapshot(ctx, c)
+	snapshot, err := o.s.snapshot(ctx, c, o.target.Kind)
 	if err != nil {
 		return err
 	}
@@ -255,7 +255,7 @@ func (r *snapshotReader) readPulls(ctx context.Context, namespace string) {
 }
 
 // snapshot reads what a diagnosis needs.
-func (s *session) snapshot(ctx context.Context, c *cluster.Cluster) (*doctor.Snapshot, error) {
+func (s *session) snapshot(ctx context.Context, c *cluster.Cluster, target cluster.Kind) (*doctor.Snapshot, error) {
 	r := s.newSnapshot(c.Client)
 	r.Context = c.Context
 	if v, err := c.Version(); err == nil {
@@ -269,6 +269,7 @@ func (s *session) snapshot(ctx context.Context, c *cluster.Cluster) (*doctor.Sna
 	}
 	r.Deployments = readPart[appsv1.Deployment](ctx, r, doctor.Deployments, &appsv1.DeploymentList{}, 0)
 	r.ReplicaSets = readPart[metav1.PartialObjectMetadata](ctx, r, doctor.ReplicaSets, cluster.Metadata(appsv1.SchemeGroupVersion, "ReplicaSetList"), 0)
+	r.readWorkloads(ctx, target)
 	// Only names of pull secrets are read, never their content.
 	for _, kind := range []corev1.SecretType{corev1.SecretTypeDockerConfigJson, corev1.SecretTypeDockercfg} {
 		for _, s := range readPart[metav1.PartialObjectMetadata](ctx, r, doctor.Secrets, cluster.Metadata(corev1.SchemeGroupVersion, "SecretList"), 0, client.MatchingFields{"type": string(kind)}) {
@@ -292,6 +293,7 @@ func (s *session) snapshot(ctx context.Context, c *cluster.Cluster) (*doctor.Sna
 		return nil, err
 	}
 	r.readKubelets(ctx, c)
+	r.readSpegel(ctx, c)
 	return r.Snapshot, nil
 }
 

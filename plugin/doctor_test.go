@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -182,7 +183,7 @@ func TestDoctorLooksAtOneThing(t *testing.T) {
 	h.expect(h.run("doctor", "deploy/api"), ExitHold, "(3 pods, 3 nodes, 1 workload)")
 	h.expect(h.run("doctor", "deploy/absent"), ExitError, `deploy/absent is not in namespace "shop"`)
 	h.expect(h.run("doctor", "node/absent"), ExitError, "node/absent is not in the cluster")
-	h.expect(h.run("doctor", "cronjob/api"), ExitUsage, "doctor supports deploy")
+	h.expect(h.run("doctor", "budget/api"), ExitUsage, "doctor supports deploy")
 	h.expect(h.run("doctor", "api"), ExitUsage, "is not TYPE/NAME")
 }
 
@@ -210,4 +211,18 @@ func TestDoctorBuildsNoScenarioWhenTheTimeIsUp(t *testing.T) {
 	if want := "the simulation timed out; use `kubectl pace simulate import` to run it separately"; diagnosis.Replay.Not != want {
 		t.Errorf("doctor says %q, want %q", diagnosis.Replay.Not, want)
 	}
+}
+
+func TestDoctorFindsAndPinsTheJobsOfACronJob(t *testing.T) {
+	t.Parallel()
+	spec := corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "acme/report:1.2.3", ImagePullPolicy: corev1.PullAlways}}}
+	childOf := func(kind, parent, name string) metav1.ObjectMeta {
+		return metav1.ObjectMeta{Namespace: "shop", Name: name, OwnerReferences: []metav1.OwnerReference{{Kind: kind, Name: parent, Controller: new(true)}}}
+	}
+	report := &batchv1.CronJob{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "report"}}
+	report.Spec.JobTemplate.Spec.Template.Spec = spec
+	h := newHarness(t, noCRDs(), report, &batchv1.Job{ObjectMeta: childOf("CronJob", "report", "manual")}, &corev1.Pod{ObjectMeta: childOf("Job", "manual", "manual-1"), Spec: spec})
+	h.expect(h.run("doctor", "cronjob/report", "--fix", "1", "--dry-run"), ExitOK,
+		`patch cronjob report -n shop -p '{"spec":{"jobTemplate":{"spec":{"template":{"spec":{"containers":[{"name":"app","imagePullPolicy":"IfNotPresent"}]}}}}}}'`)
+	h.expect(h.run("doctor", "job/manual"), ExitHold, "always-asks")
 }

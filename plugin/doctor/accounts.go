@@ -57,6 +57,9 @@ func takeATenth(othersPerHour float64, a v1alpha1.AccountStatus) bool {
 // describeThrottling completes a finding about a registry that refuses pulls: whose account is used up, and by what.
 func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failure) {
 	f.Severity, f.Limiter, f.Text = fail, strings.ToLower(string(s.kind)), s.host+strings.TrimPrefix(s.cause, "the registry")
+	if failures[0].ofSandbox() {
+		f.Text = s.subject + ": " + s.cause
+	}
 	accounts, unpaced := e.accountsOf(s.host, failures)
 	source := Pods
 	if len(accounts) > 0 {

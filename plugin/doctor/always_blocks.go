@@ -28,7 +28,7 @@ func (e checks) checkAlwaysBlocks() {
 	if len(down) == 0 {
 		return
 	}
-	holders := remembering(e.nodesWith)
+	rules := remembering(enforcingRules)
 	var blocked []affectedPod
 	containers := map[string]int{}
 	hosts := sets.New[string]()
@@ -42,10 +42,12 @@ func (e checks) checkAlwaysBlocks() {
 				continue
 			}
 			// Without Pace, a pod stays on its node, so an image on another node would not help it.
-			nodes := holders(pull.Image)
-			if nodes.Has(p.Spec.NodeName) || len(nodes) > 0 && e.Controller.Installed {
-				blocked = append(blocked, affected(p))
-				containers[fmt.Sprintf("%s of %s", c.Name, workloadName(kube.OwnerOf(p)))]++
+			nodes := e.holders(pull.Image)
+			movable := e.Controller.Installed && (gate.Gated(p) || e.treatmentOf(p, rules(pull.Host)) != leftAlone)
+			if nodes.Has(p.Spec.NodeName) || len(nodes) > 0 && movable {
+				blocked = append(blocked, e.affected(p))
+				containers[fmt.Sprintf("%s of %s", c.Name, workloadName(e.workloadOf(p)))]++
+				e.blockedByAlways.Insert(e.workloadOf(p))
 				hosts.Insert(pull.Host)
 			}
 		}
@@ -86,13 +88,9 @@ func (e *exam) unavailableRegistries() sets.Set[string] {
 
 // nodesWith returns the nodes that list an image or have run it. A node lists only its largest images.
 func (e *exam) nodesWith(image core.Image) sets.Set[string] {
-	nodes := sets.New(e.running[image]...)
-	for i := range e.Nodes {
-		for _, listed := range e.Nodes[i].Status.Images {
-			if slices.ContainsFunc(listed.Names, func(name string) bool { return e.imageOf(name).Image == image }) {
-				nodes.Insert(e.Nodes[i].Name)
-			}
-		}
+	nodes := nodesUnder(e.runningPods[image])
+	for _, l := range e.listings()[image] {
+		nodes.Insert(l.node)
 	}
 	return nodes
 }

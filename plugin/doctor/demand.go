@@ -46,7 +46,7 @@ func (e *exam) waveOf(host string, failures []failure) wave {
 		}
 		w.pods = append(w.pods, p)
 		w.from = quota.Earlier(w.from, p.CreationTimestamp.Time)
-		if kube.Started(p) {
+		if kube.Started(p) && !kube.PullFails(p) {
 			w.withImage++
 		} else if refusedPod {
 			w.refused++
@@ -90,7 +90,7 @@ func (e *exam) causes(pods []*corev1.Pod) []view.Cause {
 	}
 	found, began := map[key][]*corev1.Pod{}, map[key]time.Time{}
 	for _, p := range pods {
-		owner, ref, created := kube.OwnerOf(p), metav1.GetControllerOf(p), p.CreationTimestamp.Time
+		owner, ref, created := e.workloadOf(p), metav1.GetControllerOf(p), p.CreationTimestamp.Time
 		k, since := key{"Recreated", owner}, created
 		var setBegan time.Time // when the pod's ReplicaSet was created; zero if it is not known
 		if ref != nil && ref.Kind == "ReplicaSet" {

@@ -57,7 +57,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 func (e checks) runChecks() {
 	for _, check := range []func(){
 		e.checkFailures, e.checkAlwaysBlocks, e.checkStuckPods, e.checkWaitingPods, e.checkLogins, e.checkAccounts, e.checkAlwaysAsking, e.checkMovedTags,
-		e.checkPrunedCaches, e.checkShortImageLists, e.checkCostlyRuntimes, e.checkSlowPulls,
+		e.checkPrunedCaches, e.checkShortImageLists, e.checkCostlyRuntimes, e.checkSlowPulls, e.checkMirrors,
 		e.checkHeldNodes, e.checkUndeclaredTaint, e.checkToleratedTaint, e.checkLongNodeHolds, e.checkPausedDisruption, e.checkHoldsLeft,
 	} {
 		check()
@@ -154,6 +154,12 @@ func (e *exam) evidence() []view.Evidence {
 	add(ServiceAccounts, len(e.ServiceAccounts))
 	add(Budgets, len(e.Budgets))
 	add(Kubelets, len(e.Kubelets))
+	if e.SpegelMetrics != nil {
+		add(SpegelMetrics, len(e.SpegelMetrics))
+	}
+	if len(e.Workloads) > 0 || !e.wasRead(Workloads) {
+		add(Workloads, len(e.Workloads))
+	}
 	if e.HoldsNodes() {
 		add(DaemonSets, len(e.DaemonSets))
 		add(NodePools, len(e.NodePools))
@@ -199,8 +205,8 @@ func (e *exam) unknown() []view.UnknownCheck {
 	if e.scope.wholeCluster() {
 		needs(NodePools, CheckDisruption)
 	}
-	if !slices.ContainsFunc(e.Budgets, mirrorKnown) {
-		out = append(out, view.UnknownCheck{Check: CheckMirrorInUse, Why: "the API server does not expose the nodes' mirror configuration"})
+	if why := e.mirrors.whyUnknown(); why != "" {
+		out = append(out, view.UnknownCheck{Check: CheckMirrorInUse, Why: why})
 	}
 	needsLimits(CheckWindow)
 	if e.scope.wholeCluster() {
@@ -214,17 +220,6 @@ func (e *exam) unknown() []view.UnknownCheck {
 func limitKnown(b v1alpha1.PullBudget) bool {
 	return slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
 		return a.Limit > 0 || a.Unlimited || a.Grade == "Never"
-	})
-}
-
-// mirrorKnown reports whether other hosts serve the images of a registry: the budget declares them, or the controller
-// has seen it.
-func mirrorKnown(b v1alpha1.PullBudget) bool {
-	elsewhere := func(c v1alpha1.ChargePerPull) bool {
-		return c.Host != "" && kube.Host(c.Host) != kube.Host(b.Spec.Registry)
-	}
-	return len(b.Spec.Mirrors) > 0 || slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
-		return a.Peers || slices.ContainsFunc(a.ChargePerPull, elsewhere)
 	})
 }
 
@@ -286,7 +281,7 @@ var checkOrder = []string{
 }
 
 // neverClear are the checks that only ever say what could not be found out. They are never listed as fine.
-var neverClear = []string{CheckMirrorInUse, CheckWindow, CheckManyAtOnce, CheckKubeletConfig}
+var neverClear = []string{CheckWindow, CheckManyAtOnce, CheckKubeletConfig}
 
 // Checks returns the names of all checks, in the order of the output.
 func Checks() []string { return slices.Clone(checkOrder) }

@@ -213,6 +213,7 @@ var planted = map[string]struct {
 			b.Nodes[0].Status.Images = append(b.Nodes[0].Status.Images, corev1.ContainerImage{SizeBytes: 1})
 		}
 	}, CheckCacheUnknown, "", "", 0},
+	"peers bypassed": {withSpegel(allFail(hubLimit, webImage)), CheckMirrorInUse, "", "", 2},
 	"slow source":    {congested, CheckSlowSource, "", "", 0},
 	"slow node":      {oneSlowNode, CheckSlowNode, "", "", 0},
 	"slow queue":     {queuedBehindAModel, CheckSlowQueue, "", "", 0},

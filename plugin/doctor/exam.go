@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -24,28 +26,38 @@ type podKey struct{ namespace, name string }
 // exam is a diagnosis in progress: the snapshot, indexes of it, and the findings so far.
 type exam struct {
 	*Snapshot
-	scope Scope
-	nodes map[string]*corev1.Node
+	scope     Scope
+	nodes     map[string]*corev1.Node
+	workloads map[kube.Owner]Workload
 
-	activePods   []*corev1.Pod           // pods in scope that may still pull
-	scopeNodes   sets.Set[string]        // the node of the scope, or the nodes of all pods in it
-	pullingPods  []*corev1.Pod           // scheduled pods in scope that pull, or are about to
-	waits        []wait                  // scheduled pods in scope that wait for something else
-	failures     []failure               // those in scope
-	allFailures  []failure               // those of the whole cluster
-	beside       feedback.Pulls          // what happens beside each failure
-	running      map[core.Image][]string // the nodes where each image runs
-	held         map[string]int          // how many pods in scope Pace holds, by Reason
-	heldForImage sets.Set[kube.Owner]    // workloads that Pace holds because of their image
+	activePods   []*corev1.Pod                // pods in scope that may still pull
+	scopeNodes   sets.Set[string]             // the node of the scope, or the nodes of all pods in it
+	pullingPods  []*corev1.Pod                // scheduled pods in scope that pull, or are about to
+	waits        []wait                       // scheduled pods in scope that wait for something else
+	failures     []failure                    // those in scope
+	allFailures  []failure                    // those of the whole cluster
+	beside       feedback.Pulls               // what happens beside each failure
+	runningPods  map[core.Image][]*corev1.Pod // the pods that got each image
+	held         map[string]int               // how many pods in scope Pace holds, by Reason
+	heldForImage sets.Set[kube.Owner]         // workloads that Pace holds because of their image
 	findings     []view.Finding
 
 	uncompared    string // why slow pulls could not be blamed on their source, nor the source be cleared
 	parallelPulls int    // maxParallelImagePulls of the node with the longest queue; 0 if it is serial or unknown
 	tooManyPulls  int    // how many images the slow nodes pulled at once; 0 if that is not why they were slow
 
-	// Both remember their answers: a cluster has thousands of pods with the same images.
-	pullsOf func(*corev1.Pod) []kube.Pull
-	imageOf func(ref string) kube.Pull // empty if the reference is not valid
+	blockedByAlways sets.Set[kube.Owner] // workloads that only their pull policy keeps from starting
+	pins            pinPlan
+	mirrors         mirrorUse
+
+	// These remember their answers: a cluster has thousands of pods with the same images.
+	pullsOf           func(*corev1.Pod) []kube.Pull
+	imageOf           func(ref string) kube.Pull // empty if the reference is not valid
+	holders           func(core.Image) sets.Set[string]
+	helped            func(host string) []failure
+	onePublisherFails func(host string) bool
+	listings          func() map[core.Image][]listing
+	deployments       func() map[kube.Owner]*appsv1.Deployment
 }
 
 // checks adds findings to an exam.
@@ -55,18 +67,25 @@ type checks struct{ *exam }
 type remedies struct{ *exam }
 
 func newExam(s *Snapshot, scope Scope) *exam {
-	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, scopeNodes: sets.New(scope.Node), running: map[core.Image][]string{}, held: map[string]int{}, heldForImage: sets.New[kube.Owner]()}
+	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, scopeNodes: sets.New(scope.Node), runningPods: map[core.Image][]*corev1.Pod{}, held: map[string]int{}, heldForImage: sets.New[kube.Owner]()}
 	e.pullsOf = remembering(func(p *corev1.Pod) []kube.Pull { return kube.Pulls(&p.Spec) })
 	e.imageOf = remembering(func(ref string) kube.Pull {
 		image, host, _ := kube.NormalImage(ref)
 		return kube.Pull{Image: image, Host: host}
 	})
+	e.holders = remembering(e.nodesWith)
+	e.helped = remembering(e.helpedByPace)
+	e.onePublisherFails = remembering(e.deniesOnePublisher)
+	e.listings = sync.OnceValue(e.indexListings)
+	e.deployments = sync.OnceValue(e.indexDeployments)
+	e.workloads = s.indexWorkloads()
+	e.blockedByAlways = sets.New[kube.Owner]()
 	for i := range s.Pods {
 		p := &s.Pods[i]
 		if gate.Gated(p) && cluster.HoldOf(p).Reason == string(core.ImageFailing) {
-			e.heldForImage.Insert(kube.OwnerOf(p))
+			e.heldForImage.Insert(e.workloadOf(p))
 		}
-		if !scope.contains(p) {
+		if !e.podInScope(p) {
 			continue
 		}
 		e.scopeNodes.Insert(p.Spec.NodeName)

@@ -14,6 +14,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/internal/mirror"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -38,6 +39,7 @@ type failure struct {
 	image    core.Image  // the full name; empty if the name is not valid
 	host     string      // the registry of the image
 	from, to time.Time   // when the failure was first and last seen; zero if no event tells
+	reason   string      // of the waiting container, or of the Event
 	ongoing  bool        // a container still waits for this pull
 }
 
@@ -51,12 +53,12 @@ func (f failure) secrets() []Secret {
 
 // lostItsLogin reports whether a registry refuses a pull as anonymous although the pod names a pull secret.
 func (f failure) lostItsLogin() bool {
-	throttled := f.ongoing && f.Class == feedback.Throttled
+	throttled := f.ongoing && f.Class == feedback.Throttled && !f.ofSandbox()
 	return throttled && len(f.secrets()) > 0 && kube.RefusedAsAnonymous(f.message)
 }
 
-func affected(p *corev1.Pod) affectedPod {
-	return affectedPod{p.Namespace, p.Name, p.Spec.NodeName, kube.OwnerOf(p)}
+func (e *exam) affected(p *corev1.Pod) affectedPod {
+	return affectedPod{p.Namespace, p.Name, p.Spec.NodeName, e.workloadOf(p)}
 }
 
 // pullKey tells the pulls of a pod apart. Pods of the same name have different UIDs.
@@ -75,6 +77,8 @@ func (e *exam) findFailures() {
 		}
 	}
 	e.allFailures = slices.AppendSeq(e.allFailures, maps.Values(fromEvents))
+	e.allFailures = slices.DeleteFunc(e.allFailures, func(f failure) bool { return strings.HasPrefix(f.pod, mirror.PodPrefix) })
+	e.correctShortNames()
 	e.markSuspects()
 	slices.SortFunc(e.allFailures, func(a, b failure) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.pod, b.pod), cmp.Compare(a.image, b.image), a.to.Compare(b.to), cmp.Compare(a.message, b.message))
@@ -86,8 +90,8 @@ func (e *exam) findFailures() {
 func (e *exam) addFailuresOf(p *corev1.Pod, fromEvents map[pullKey]failure) {
 	for _, w := range kube.Failing(p) {
 		f := failure{
-			Failure: w.Failure, affectedPod: affected(p), kubeletMessage: kubeletMessage{w.Message, Pods},
-			named: p, image: w.Image, host: w.Host, ongoing: true,
+			Failure: w.Failure, affectedPod: e.affected(p), kubeletMessage: kubeletMessage{w.Message, Pods},
+			named: p, image: w.Image, host: w.Host, reason: w.Reason, ongoing: true,
 		}
 		key := pullKey{p.UID, f.image}
 		if event, ok := fromEvents[key]; ok {
@@ -130,7 +134,7 @@ func (e *exam) failureInScope(f failure) bool {
 	if e.scope.wholeCluster() || e.scope.Node != "" && f.node == e.scope.Node {
 		return true
 	}
-	return f.named != nil && e.scope.contains(f.named)
+	return f.named != nil && e.podInScope(f.named)
 }
 
 // failuresFromEvents returns the newest failure of each pull that events know. The pull may have succeeded since.
@@ -142,7 +146,7 @@ func (e *exam) failuresFromEvents() map[pullKey]failure {
 	latest, owners := map[pullKey]failure{}, e.knownOwners()
 	for i := range e.Events {
 		ev := &e.Events[i]
-		image, failed := kube.FailedPull(ev.Reason, ev.Message)
+		image, failed := failedImage(ev)
 		if !failed || ev.InvolvedObject.Kind != "Pod" {
 			continue
 		}
@@ -151,10 +155,11 @@ func (e *exam) failuresFromEvents() map[pullKey]failure {
 			Failure:        feedback.Classify("", ev.Message, name.Host),
 			affectedPod:    affectedPod{pod.Namespace, pod.Name, ev.Source.Host, owners.of(pod.Namespace, pod.Name)},
 			kubeletMessage: kubeletMessage{ev.Message, Events}, named: pods[podKey{pod.Namespace, pod.Name}], image: name.Image, host: name.Host,
+			reason: ev.Reason,
 		}
 		f.from, f.to = kube.EventTimes(ev)
 		if p := f.named; p != nil && p.UID == pod.UID { // else the pod is gone, or another has its name
-			f.owner, f.node = kube.OwnerOf(p), cmp.Or(p.Spec.NodeName, f.node)
+			f.owner, f.node = e.workloadOf(p), cmp.Or(p.Spec.NodeName, f.node)
 			f.ongoing = e.stillTries(p, f.to)
 		}
 		key := pullKey{pod.UID, name.Image}
@@ -211,7 +216,7 @@ func Verdicts(s *Snapshot) []Verdict {
 	for _, f := range e.failures {
 		if f.ongoing {
 			evidence := e.evidenceOf(f)
-			out = append(out, Verdict{f.namespace, string(f.image), evidence, evidence.Judge()})
+			out = append(out, Verdict{f.namespace, string(f.image), evidence, e.faultOf(f)})
 		}
 	}
 	return out
@@ -220,14 +225,16 @@ func Verdicts(s *Snapshot) []Verdict {
 // findPulls collects what failed and what succeeded, so that each failure can be judged by what happens beside it.
 func (e *exam) findPulls() {
 	for _, f := range e.allFailures {
-		e.beside.Failed(e.failingSince(f), f.attempt())
+		if !f.neverPulls() {
+			e.beside.Failed(e.failingSince(f), f.attempt())
+		}
 	}
 	cached := e.podsWithoutPull()
 	firstSeen := map[core.Image]time.Time{}
 	for i := range e.Pods {
 		for _, image := range e.imagesServed(&e.Pods[i]) {
 			firstSeen[image] = quota.Earlier(firstSeen[image], e.Pods[i].CreationTimestamp.Time)
-			e.running[image] = append(e.running[image], e.Pods[i].Spec.NodeName)
+			e.runningPods[image] = append(e.runningPods[image], &e.Pods[i])
 		}
 	}
 	for i := range e.Pods {
@@ -236,7 +243,7 @@ func (e *exam) findPulls() {
 			continue
 		}
 		for _, image := range e.imagesServed(p) {
-			served := feedback.Attempt{Pod: core.PodID(p.Namespace + "/" + p.Name), Image: image, Workload: kube.OwnerOf(p).String(), Node: core.NodeID(p.Spec.NodeName), Login: kube.LoginOf(p)}
+			served := feedback.Attempt{Pod: core.PodID(p.Namespace + "/" + p.Name), Image: image, Workload: e.workloadOf(p).String(), Node: core.NodeID(p.Spec.NodeName), Login: kube.LoginOf(p)}
 			e.beside.Succeeded(began, served, !firstSeen[image].Before(began))
 		}
 	}
@@ -262,7 +269,7 @@ func (f failure) attempt() feedback.Attempt {
 func (e *exam) evidenceOf(f failure) feedback.Evidence {
 	pull := f.attempt()
 	evidence := feedback.Evidence{Failure: f.Failure, Beside: e.beside.Beside(e.Now, pull), Image: pull.Image, Host: f.host, Node: pull.Node, Login: pull.Login}
-	if slices.ContainsFunc(e.running[f.image], func(node string) bool { return node != f.node }) {
+	if slices.ContainsFunc(e.runningPods[f.image], func(p *corev1.Pod) bool { return p.Spec.NodeName != f.node }) {
 		evidence.Facts |= feedback.Runs
 	}
 	if e.heldForImage.Has(f.owner) {

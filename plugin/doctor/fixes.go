@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/internal/mirror"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -42,19 +43,27 @@ const (
 func (e remedies) fixes() []view.Fix {
 	out, registry := []view.Fix{}, ""
 	add := func(kind, title string, change ...string) {
-		if len(change) > 0 {
+		// A registry with several findings gets each fix once.
+		offered := slices.ContainsFunc(out, func(fix view.Fix) bool { return fix.Kind == kind && fix.Registry == registry })
+		if len(change) > 0 && !offered {
 			out = append(out, view.Fix{Number: len(out) + 1, Kind: kind, Registry: registry, Title: title, Change: strings.Join(change, "\n") + "\n"})
 		}
 	}
 	has := func(check string) bool {
 		return slices.ContainsFunc(e.findings, func(f view.Finding) bool { return f.Check == check })
 	}
+	const pinTitle = "set imagePullPolicy to IfNotPresent"
+	if has(CheckAlwaysBlocks) { // the pods then start without any pull
+		add(Pin, pinTitle, e.pins.commands()...)
+	}
 	patches := e.useSecretCommands()
-	add(UseSecret, fmt.Sprintf("use the existing pull secret (%s)", view.Noun(len(patches), "patch")), patches...)
+	add(UseSecret, fmt.Sprintf("use the existing pull secret (%s)", view.Noun(len(patches), "patch")), e.thenRecreateBarePods(patches)...)
 	add(Undo, "roll back to the previous revision", e.undoCommands()...)
-	add(MakeSecret, "create a pull secret with valid credentials", e.makeSecretCommands()...)
-	if has(CheckAlways) {
-		add(Pin, "set imagePullPolicy to IfNotPresent", e.pinCommands()...)
+	registry, commands := e.makeSecretCommands()
+	add(MakeSecret, "create a pull secret with valid credentials", commands...)
+	registry = ""
+	if !has(CheckAlwaysBlocks) {
+		add(Pin, pinTitle, e.pins.commands()...)
 	}
 	if has(CheckKubeletQPS) {
 		add(KubeletQPS, "raise the kubelets' own pull rate limit",
@@ -78,38 +87,31 @@ func (e remedies) fixes() []view.Fix {
 	if has(CheckDisruption) {
 		add(Resume, "let Karpenter replace nodes again", commandsFor(e.poolsLeftPaused(), func(p cluster.KarpenterPool) (string, []string) { return p.Name, []string{p.Resume()} })...)
 	}
+	for _, b := range e.mirrors.bypassed {
+		registry = b.Registry
+		kind := Peers
+		if b.Kind == mirror.Cache {
+			kind = Mirror
+		}
+		title, change := e.repairMirror(b)
+		add(kind, title, change...)
+	}
 	for _, f := range e.findings {
-		// A registry that is both throttled and slow gets its fixes once. Throttling comes first in the findings.
-		offered := slices.ContainsFunc(out, func(fix view.Fix) bool { return fix.Registry == f.Registry })
-		cacheHelps := f.Check == CheckThrottled && f.Limiter != "foreign" || f.Check == CheckSlowSource && !offered
+		cacheHelps := f.Check == CheckThrottled && f.Limiter != "foreign" || f.Check == CheckSlowSource
 		if !cacheHelps || !safeHost.MatchString(f.Registry) {
 			continue
 		}
 		registry = f.Registry
-		title, change := e.peerCommands(f.Registry)
-		add(Peers, title, change...)
-		add(Mirror, "put a pull-through cache (mirror) in front of "+f.Registry, mirrorSettings(f.Registry)...)
-		if f.Limiter == "pull" || f.Limiter == "unsaid" {
-			add(Pace, "let Pace keep pulls from "+f.Registry+" within the rate limit, and change nothing else", e.paceManifests(f.Registry)...)
+		if !slices.ContainsFunc(e.mirrors.bypassed, func(b bypass) bool { return b.Registry == registry }) {
+			title, change := e.peerCommands(f.Registry)
+			add(Peers, title, change...)
+			add(Mirror, "put a pull-through cache (mirror) in front of "+f.Registry, mirrorSettings(mirror.Mirror{Kind: mirror.Cache, Registry: f.Registry}, e.Nodes)...)
+		}
+		if (f.Limiter == "pull" || f.Limiter == "unsaid") && e.paceHelps(f.Registry) {
+			add(Pace, e.paceTitle(f.Registry), e.paceManifests(f.Registry)...)
 		}
 	}
 	return out
-}
-
-// mirrorSettings returns containerd's configuration for a pull-through cache in front of a registry.
-func mirrorSettings(host string) []string {
-	server := host
-	if host == dockerHub {
-		server = "registry-1.docker.io" // docker.io serves no images, and containerd falls back to server as it is written
-	}
-	return []string{
-		"# On every containerd node, create /etc/containerd/certs.d/" + host + "/hosts.toml. Replace MIRROR with a pull-through cache that you run.",
-		"# If the file exists, keep its server, mirrors and CAs, and add only the host table, above any other host table.",
-		"# containerd sends the pull secrets for " + host + " to a mirror that asks for credentials.",
-		`server = "https://` + server + `"`,
-		`[host."https://MIRROR"]`,
-		`  capabilities = ["pull", "resolve"]`,
-	}
 }
 
 const dockerHub = "docker.io"
@@ -154,7 +156,7 @@ func (e remedies) undoCommands() []string {
 	out := sets.New[string]()
 	revisions := e.indexRevisions()
 	for _, f := range e.failures {
-		wrongImage := f.ongoing && slices.Contains([]feedback.Class{feedback.NotFound, feedback.WrongPlatform}, f.Class) && e.evidenceOf(f).Judge().Part == feedback.AtImage
+		wrongImage := f.ongoing && slices.Contains([]feedback.Class{feedback.NotFound, feedback.WrongPlatform}, f.Class) && e.faultOf(f).Part == feedback.AtImage
 		if !wrongImage || f.owner.Kind != "Deployment" || !safe(f.owner.Namespace, f.owner.Name) {
 			continue
 		}
@@ -202,46 +204,12 @@ func (r revisionIndex) of(f failure) (failing int, all []int) {
 	return failing, slices.Sorted(maps.Values(r[f.owner]))
 }
 
-// pinCommands set imagePullPolicy IfNotPresent for Deployments that name a version but ask at every start.
-func (e remedies) pinCommands() []string {
-	out := []string{"# Each of these commands starts a rollout, which restarts the pods. Skip a Deployment whose tag you push again, because nodes would keep the old image."}
-	for i := range e.Deployments {
-		d := &e.Deployments[i]
-		owner := kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}
-		inScope := e.scope.wholeCluster() || e.scope.Owner == owner
-		if !inScope || !safe(d.Namespace, d.Name) || len(out) > maxPatches {
-			continue
-		}
-		spec := &d.Spec.Template.Spec
-		if lists := slices.Concat(pinPatch("initContainers", spec.InitContainers), pinPatch("containers", spec.Containers)); len(lists) > 0 {
-			out = append(out, shell.Command(`kubectl patch deployment %s -n %s -p {"spec":{"template":{"spec":{%s}}}}`, d.Name, d.Namespace, strings.Join(lists, ",")))
-		}
-	}
-	if len(out) == 1 {
-		return nil
-	}
-	return out
+// comment returns one line that a shell ignores, whatever the values contain.
+func comment(format string, values ...any) string {
+	return "# " + notInComment.ReplaceAllString(fmt.Sprintf(format, values...), "?")
 }
 
-// pinPatch returns the field of a patch that pins a list of containers, or nothing if none of them needs it.
-func pinPatch(field string, containers []corev1.Container) []string {
-	var patches []string
-	for _, c := range containers {
-		if c.ImagePullPolicy == corev1.PullAlways && namesVersion(c.Image) && safe(c.Name) {
-			patches = append(patches, fmt.Sprintf(`{"name":%q,"imagePullPolicy":"IfNotPresent"}`, c.Name))
-		}
-	}
-	if len(patches) == 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf("%q:[%s]", field, strings.Join(patches, ","))}
-}
-
-// namesVersion reports whether an image has another tag than latest, or a digest.
-func namesVersion(ref string) bool {
-	image, _, ok := kube.NormalImage(ref)
-	return ok && !strings.HasSuffix(string(image), ":latest")
-}
+var notInComment = regexp.MustCompile(`[^\w .,:/@()*-]`)
 
 // paceManifests returns a PullBudget for the registry, and the commands that make Pace use it.
 func (e remedies) paceManifests(host string) []string {
@@ -256,8 +224,8 @@ func (e remedies) paceManifests(host string) []string {
 		out = append(out, "apiVersion: "+v1alpha1.GroupVersion().String(), "kind: PullBudget",
 			"metadata: {name: "+name+"}", "spec: {registry: "+fmt.Sprintf("%q", host)+"}")
 	}
-	for _, f := range e.failures {
-		if f.host == host && safe(f.namespace) {
+	for _, f := range e.helped(host) {
+		if safe(f.namespace) {
 			out = view.AppendNew(out, shell.Command("# kubectl label namespace %s %s=%s", f.namespace, v1alpha1.LabelPace, v1alpha1.LabelPaceEnabled))
 		}
 	}
@@ -275,13 +243,13 @@ const spegelRuntime = "2.2.0"
 // peerCommands returns how nodes can serve each other the images of a registry. It returns nothing if some node is not
 // able to, or if they do already.
 func (e remedies) peerCommands(host string) (title string, change []string) {
-	if slices.ContainsFunc(e.Nodes, func(n corev1.Node) bool { return kube.HasEmbeddedMirror(&n) }) || slices.ContainsFunc(e.Pods, func(p corev1.Pod) bool { return kube.RunsSpegel(&p.Spec) }) {
+	if e.mirrors.agents.Kind != "" {
 		return "", nil
 	}
 	embedded, spegel, distribution := len(e.Nodes) > 1, len(e.Nodes) > 1, ""
 	for i := range e.Nodes {
 		info := e.Nodes[i].Status.NodeInfo
-		distribution = distributions.FindString(info.KubeletVersion)
+		distribution = mirror.Distribution(info)
 		embedded = embedded && distribution != "" && offersMirror(info.KubeletVersion)
 		spegel = spegel && takesSpegel(info)
 	}
@@ -293,23 +261,21 @@ func (e remedies) peerCommands(host string) (title string, change []string) {
 			"# On every server, add this to " + folder + "/config.yaml, then restart " + distribution + ":", "embedded-registry: true",
 			"# On every node, add this to " + folder + "/registries.yaml, then restart " + distribution + ". Nodes must reach each other on TCP 5001:", "mirrors:", "  " + host + ":",
 		}
-	case spegel:
-		return "share images between nodes with Spegel", []string{
+	case spegel && !slices.ContainsFunc(e.failures, e.precedesPods):
+		return "share images between nodes with Spegel", append([]string{
 			"# Warning: Spegel moves everything in /etc/containerd/certs.d to a backup, including the mirrors and CAs of other registries.",
 			"# Pulls that need those settings then fail. Check that directory on your nodes first. Mirrors are kept only for the registries",
 			"# in spegel.mirroredRegistries. To keep all files, add --set spegel.containerdMirrorAdd=false and add Spegel to them yourself.",
 			shell.Command("helm install spegel oci://ghcr.io/spegel-org/helm-charts/spegel --namespace spegel --create-namespace --set spegel.mirroredRegistries={https://%s} --set spegel.prependExisting=true", host),
-			"# On every node, merge this into the configuration of containerd, then restart containerd. It does not start if a table is",
-			"# repeated, or if registry.mirrors is set beside config_path. If config_path names another directory, its files stop applying.",
-			`[plugins."io.containerd.cri.v1.images"]`, "  discard_unpacked_layers = false",
-			`[plugins."io.containerd.cri.v1.images".registry]`, `  config_path = "/etc/containerd/certs.d"`,
-		}
+		}, mirror.SpegelRuntimeSettings()...)
 	}
 	return "", nil
 }
 
-// distributions finds k3s or rke2 in the version of a kubelet, as v1.34.2+k3s1.
-var distributions = regexp.MustCompile(`k3s|rke2`)
+// precedesPods reports whether a node needs a pull before it can run a pod such as Spegel's: for its sandbox or its network.
+func (e *exam) precedesPods(f failure) bool {
+	return f.ongoing && (f.ofSandbox() || isNotReady(e.nodes[f.node]))
+}
 
 func offersMirror(kubelet string) bool {
 	v, err := version.ParseGeneric(kubelet)

@@ -7,12 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/shell"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -40,7 +38,31 @@ func (e remedies) useSecretCommands() []string {
 	return out
 }
 
-func serviceAccountOf(p *corev1.Pod) string { return cmp.Or(p.Spec.ServiceAccountName, "default") }
+const recreateNote = "# Only new pods get the pull secret. Rerun failing Jobs and pipelines, and delete any other pod that keeps failing."
+
+// thenRecreateBarePods completes the patches of useSecretCommands, because the pull secrets of an existing pod cannot change.
+func (e remedies) thenRecreateBarePods(patches []string) []string {
+	unused, _ := e.unusedSecrets()
+	patched := sets.New(view.Each(unused, func(s Secret) string { return s.Namespace })...)
+	recreations := sets.New[string]()
+	for _, f := range append(view.Where(e.failures, e.failsAsAnonymous), e.heldAsAnonymous()...) {
+		if f.ongoing && f.takesPullSecrets() && patched.Has(f.namespace) && len(recreations) < maxPatches {
+			recreations.Insert(recreateCommand(f.named))
+		}
+	}
+	if len(patches) == 0 || len(recreations) == 0 {
+		return patches
+	}
+	return []string{recreateNote, strings.Join(slices.Concat(patches, sets.List(recreations.Delete(""))), " &&\n")}
+}
+
+// serviceAccountOf assumes the default for a pod that is gone.
+func serviceAccountOf(p *corev1.Pod) string {
+	if p == nil {
+		return "default"
+	}
+	return kube.ServiceAccountOf(&p.Spec)
+}
 
 func (e remedies) secretsOfAccount(namespace, name string) []corev1.LocalObjectReference {
 	for i := range e.ServiceAccounts {
@@ -67,20 +89,21 @@ func joinEach(format string, names []string) string {
 
 // newSecret is a pull secret to create.
 type newSecret struct {
-	host    string   // empty if its pods pull from several registries
-	patches []string // the commands that make pods use it
-	manual  []string // the workloads for which there is no such command
+	host        string    // empty if its pods pull from several registries
+	pulls       []failure // those that need it
+	recreations []string  // the commands that replace pods which have not started
+	patches     []string  // the commands that make pods use it
+	manual      []string  // the workloads for which there is no such command
 }
 
-// makeSecretCommands create the pull secrets that are missing, and a further one for pods whose pull secrets do not work.
-func (e remedies) makeSecretCommands() []string {
+// makeSecretCommands create the pull secrets that are missing, and a further one for pods that need credentials. registry is
+// empty unless all of these Secrets are for the same one.
+func (e remedies) makeSecretCommands() (registry string, out []string) {
 	planned := e.planMissingSecrets()
 	existing := sets.New(e.Secrets...)
-	for _, f := range e.failures {
-		refused := f.Class == feedback.Auth && f.ongoing && e.evidenceOf(f).Judge().Part == feedback.AtLogin
-		needsCredentials := refused && len(f.secrets()) > 0 || f.lostItsLogin()
+	for _, f := range e.needCredentials() {
 		served := slices.ContainsFunc(f.secrets(), func(s Secret) bool { return planned[s] != nil && planned[s].host == f.host })
-		if !needsCredentials || served || !safeHost.MatchString(f.host) || !safe(f.namespace) {
+		if served || !safeHost.MatchString(f.host) || !safe(f.namespace) {
 			continue
 		}
 		name := freeName("pull-"+budgetName.ReplaceAllString(f.host, "-"), func(name string) bool {
@@ -89,17 +112,29 @@ func (e remedies) makeSecretCommands() []string {
 		})
 		secret := cmp.Or(planned[Secret{f.namespace, name}], &newSecret{host: f.host})
 		planned[Secret{f.namespace, name}] = secret
-		if patch := e.addToPods(f, name); patch != "" {
-			secret.patches = view.AppendNew(secret.patches, patch)
-		} else if safe(strings.ToLower(f.owner.Kind), f.owner.Name) {
-			secret.manual = view.AppendNew(secret.manual, f.owner.Kind+" "+f.owner.Name)
-		}
+		secret.pulls = append(secret.pulls, f)
 	}
-	var out []string
+	hosts := sets.New[string]()
+	added := map[podKey][]string{}
 	for _, s := range slices.SortedFunc(maps.Keys(planned), compareSecrets) {
+		for _, f := range slices.CompactFunc(slices.Clone(planned[s].pulls), sameRevision) {
+			e.addToPods(f, s.Name, planned[s], added)
+		}
 		out = append(out, planned[s].commands(s)...)
+		hosts.Insert(planned[s].host)
 	}
-	return out
+	if len(hosts) == 1 {
+		registry = sets.List(hosts)[0]
+	}
+	return registry, out
+}
+
+// sameRevision reports whether the same commands serve two pulls. A workload can have thousands of failing pods.
+func sameRevision(a, b failure) bool {
+	if a.named == nil || b.named == nil || a.owner != b.owner || a.ongoing != b.ongoing || a.named.Status.Phase != b.named.Status.Phase {
+		return false
+	}
+	return a.named.Labels[revisionLabel(a.named)] != "" && maps.Equal(a.named.Labels, b.named.Labels) && slices.Equal(a.secrets(), b.secrets())
 }
 
 func compareSecrets(a, b Secret) int {
@@ -128,27 +163,43 @@ func (e remedies) planMissingSecrets() map[Secret]*newSecret {
 	return planned
 }
 
-// addToPods returns the command that gives the successors of a failing pod a further pull secret, or "" if there is none.
-func (e remedies) addToPods(f failure, secret string) string {
-	account := serviceAccountOf(f.named)
-	inherited := slices.Equal(f.named.Spec.ImagePullSecrets, e.secretsOfAccount(f.namespace, account)) && e.templateHasNoSecrets(f.owner)
-	if inherited && safe(account) {
-		return e.addToAccount(f.namespace, account, secret)
+// addToPods plans how the successors of a failing pod get a further pull secret. added has the Secrets that earlier commands of the
+// fix give to each ServiceAccount.
+func (e remedies) addToPods(f failure, name string, secret *newSecret, added map[podKey][]string) {
+	account := podKey{f.namespace, serviceAccountOf(f.named)}
+	// A patch of the template repeats the pod's secrets, because a pod that names any no longer inherits those of its ServiceAccount.
+	names := append(view.Each(f.secrets(), func(s Secret) string { return s.Name }), name)
+	patch := patchTemplate(f.owner, `"imagePullSecrets":[`+joinEach(`{"name":%q}`, names)+"]")
+	rollsOut := f.owner.Kind != "StatefulSet" // it waits for its failing pod
+	switch {
+	case e.inheritsSecrets(f) && safe(account.name):
+		if len(e.secretsOfAccount(f.namespace, account.name)) > 0 {
+			delete(added, account) // the patch appends, so it need not repeat them
+		}
+		added[account] = view.AppendNew(added[account], name)
+		patch = e.addToAccount(f.namespace, account.name, added[account]...)
+		rollsOut = false
+	case patch == "" || f.named == nil || !safe(f.owner.Name) || !safe(names...):
+		secret.manual = view.AppendNew(secret.manual, f.owner.Kind+" "+f.owner.Name)
+		return
 	}
-	// The patch repeats the pod's secrets, because a pod that names any no longer inherits those of its ServiceAccount.
-	names := append(view.Each(f.secrets(), func(s Secret) string { return s.Name }), secret)
-	if !slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, f.owner.Kind) || !safe(f.owner.Name) || !safe(names...) {
-		return ""
+	secret.patches = view.AppendNew(secret.patches, patch)
+	if command := recreateCommand(f.named); command != "" && f.ongoing && !rollsOut && len(secret.recreations) < maxPatches {
+		secret.recreations = view.AppendNew(secret.recreations, command)
 	}
-	return shell.Command(`kubectl patch %s %s -n %s -p {"spec":{"template":{"spec":{"imagePullSecrets":[%s]}}}}`,
-		strings.ToLower(f.owner.Kind), f.owner.Name, f.namespace, joinEach(`{"name":%q}`, names))
 }
 
-// templateHasNoSecrets reports whether a workload is known to name no pull secret itself. Only Deployments are read.
-func (e remedies) templateHasNoSecrets(owner kube.Owner) bool {
-	return owner.Kind == "Deployment" && slices.ContainsFunc(e.Deployments, func(d appsv1.Deployment) bool {
-		return d.Namespace == owner.Namespace && d.Name == owner.Name && len(d.Spec.Template.Spec.ImagePullSecrets) == 0
-	})
+// inheritsSecrets reports whether a pod is known to get its pull secrets from its ServiceAccount. An unread ServiceAccount is
+// never patched, because the patch could replace its list.
+func (e remedies) inheritsSecrets(f failure) bool {
+	w, read := e.workloads[f.owner]
+	switch {
+	case !e.wasRead(Secrets) || !e.wasRead(ServiceAccounts) || read && len(w.Pods.ImagePullSecrets) > 0:
+		return false
+	case len(f.secrets()) == 0:
+		return true
+	}
+	return read && slices.Equal(f.named.Spec.ImagePullSecrets, e.secretsOfAccount(f.namespace, serviceAccountOf(f.named)))
 }
 
 // commands returns the lines that create the Secret and then use it. The credentials come from variables, so that they stay out
@@ -161,18 +212,18 @@ func (n *newSecret) commands(s Secret) []string {
 		server = fmt.Sprintf(`"${REGISTRY_%s:?}"`, suffix)
 		out = append(out, fmt.Sprintf("# Set REGISTRY_%s to the host of the registry that this Secret is for.", suffix))
 	}
-	if len(n.patches)+len(n.manual) > 0 {
+	if slices.ContainsFunc(n.pulls, func(f failure) bool { return len(f.secrets()) > 0 }) {
 		out = append(out, "# The existing pull secrets stay, because they may serve other registries. If one is only for "+n.host+", you can renew it instead.")
 	}
 	if len(n.patches) > 0 {
-		out = append(out, "# Patching a workload restarts its pods. After patching a ServiceAccount, delete the failing pods.")
+		out = append(out, "# Patching a workload restarts its pods. Patching a ServiceAccount does not.", recreateNote)
 	}
 	create := shell.Command("kubectl create secret docker-registry %s -n %s", s.Name, s.Namespace) +
 		fmt.Sprintf(` --docker-server=%s --docker-username="${USER_%s:?}" --docker-password="${TOKEN_%[2]s:?}"`, server, suffix)
-	out = append(out, strings.Join(append([]string{create}, n.patches...), " &&\n"))
+	out = append(out, strings.Join(slices.Concat([]string{create}, n.patches, n.recreations), " &&\n"))
 	if len(n.manual) > 0 {
 		out = append(out, fmt.Sprintf("# Then add %s beside the current pull secrets of these workloads, in the template or ServiceAccount that lists them,", s.Name),
-			"# and recreate the failing pods: "+view.Few(n.manual, 5))
+			comment("and recreate the failing pods: %s", view.Few(n.manual, 5)))
 	}
 	return out
 }

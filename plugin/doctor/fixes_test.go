@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/internal/mirror"
 )
 
 // change returns the text of the first fix of a kind, or "".
@@ -63,7 +64,7 @@ func TestFixesOnlyAddPullSecrets(t *testing.T) {
 		"taken for anonymous": {func(b builder) { b.failsWith(hubLimit, "ghcr") }, create(added) + patch("deployment", "ghcr", added)},
 		"rejected":            {func(b builder) { b.failsWith(noPassword, "ghcr") }, create(added) + patch("deployment", "ghcr", added)},
 		"missing":             {func(b builder) { b.failsWith(hubLimit, "hub") }, create("hub")},
-		"a StatefulSet":       {ownedBy("StatefulSet"), create(added) + patch("statefulset", "ghcr", added)},
+		"a StatefulSet":       {ownedBy("StatefulSet"), create(added) + patch("statefulset", "ghcr", added) + "delete pod -n shop --field-selector metadata.name=web-two-12,status.phase=Pending\n"},
 		"a custom resource":   {ownedBy("EphemeralRunner"), create(added)},
 		"the name is taken": {func(b builder) {
 			b.secret("shop", added, "other")
@@ -72,7 +73,8 @@ func TestFixesOnlyAddPullSecrets(t *testing.T) {
 		"from the ServiceAccount": {func(b builder) {
 			b.Deployments = []appsv1.Deployment{{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}}}
 			b.failsWith(hubLimit, "ghcr")
-		}, create(added) + `patch serviceaccount default -n shop --type json -p [{"op":"add","path":"/imagePullSecrets/-","value":{"name":"pull-docker-io"}}]` + "\n"},
+		}, create(added) + `patch serviceaccount default -n shop --type json -p [{"op":"add","path":"/imagePullSecrets/-","value":{"name":"pull-docker-io"}}]` +
+			"\ndelete pod -n shop -l pod-template-hash=two --field-selector status.phase=Pending\n"},
 	} {
 		b := healthy()
 		b.secret("shop", "ghcr", "default")
@@ -142,7 +144,7 @@ func TestMirrorFixesKeepTheNodesSettings(t *testing.T) {
 	beforeHelm, _, _ := strings.Cut(b.change(Peers), "helm install")
 	for want, text := range map[string]string{
 		`server = "https://registry-1.docker.io"`: b.change(Mirror),
-		`server = "https://quay.io"`:              strings.Join(mirrorSettings("quay.io"), "\n"),
+		`server = "https://quay.io"`:              strings.Join(mirrorSettings(mirror.Mirror{Kind: mirror.Cache, Registry: "quay.io"}, nil), "\n"),
 		"If the file exists":                      b.change(Mirror),
 		"mirrors and CAs of other registries":     beforeHelm,
 		"--set spegel.prependExisting=true":       b.change(Peers),

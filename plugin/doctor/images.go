@@ -14,25 +14,22 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// checkAlwaysAsking finds workloads that ask the registry at every start, because of their imagePullPolicy or because
-// of the tag latest.
+func (e *exam) alwaysAsks(p *corev1.Pod) bool {
+	return !isStatic(p) && slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Always })
+}
+
+// checkAlwaysAsking finds workloads that ask the registry at every start. The tag latest only makes that policy the default.
 func (e checks) checkAlwaysAsking() {
 	var asking []affectedPod
-	policy, latest, crio := 0, 0, sets.New[string]()
+	crio := sets.New[string]()
 	hosts := sets.New[string]()
-	for _, p := range e.activePods {
-		asks := slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Always })
-		floats := slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return strings.HasSuffix(string(pull.Image), ":latest") })
-		if _, static := p.Annotations[corev1.MirrorPodAnnotationKey]; static || !asks && !floats {
-			continue
-		}
-		asking = append(asking, affected(p))
+	for _, p := range view.Where(e.activePods, e.alwaysAsks) {
+		asking = append(asking, e.affected(p))
 		for _, pull := range e.pullsOf(p) {
-			if pull.Always || strings.HasSuffix(string(pull.Image), ":latest") {
+			if pull.Always {
 				hosts.Insert(pull.Host)
 			}
 		}
-		policy, latest = policy+oneIf(asks), latest+oneIf(floats)
 		if n := e.nodes[p.Spec.NodeName]; n != nil && strings.HasPrefix(n.Status.NodeInfo.ContainerRuntimeVersion, "cri-o://") {
 			crio.Insert(n.Name)
 		}
@@ -43,6 +40,8 @@ func (e checks) checkAlwaysAsking() {
 	f := view.Finding{Check: CheckAlways, Facts: optionalFact("when it is down", "if the registry is down, these pods cannot start, even on nodes that have the image", Pods),
 		Fix: "use a version tag or a digest, and set imagePullPolicy to IfNotPresent"}
 	countReach(&f, asking)
+	e.pins = e.planPins()
+	f.Facts = append(f.Facts, optionalFact("cannot be pinned", firstThree(e.pins.refusals), Pods)...)
 	cost := "containerd sends a HEAD request"
 	if slices.ContainsFunc(hosts.UnsortedList(), e.hasQuota) {
 		cost += ", which uses no quota"
@@ -50,8 +49,8 @@ func (e checks) checkAlwaysAsking() {
 	if len(crio) > 0 {
 		cost += fmt.Sprintf(". On %s, CRI-O requests 1 - 2 manifests even if the image is present", view.Noun(len(crio), "node"))
 	}
-	f.Text = fmt.Sprintf("the kubelet contacts the registry whenever it starts a container of %s (%s with imagePullPolicy Always, %s with the tag latest or no tag). For each start, %s",
-		view.Noun(f.Workloads, "workload"), view.Noun(policy, "pod"), view.Noun(latest, "pod"), cost)
+	f.Text = fmt.Sprintf("the kubelet contacts the registry whenever it starts a container of %s (%s with imagePullPolicy Always, which is the default for the tag latest). For each start, %s",
+		view.Noun(f.Workloads, "workload"), view.Noun(f.Pods, "pod"), cost)
 	e.addWarning(f)
 }
 
@@ -87,7 +86,7 @@ func (e checks) checkStuckPods() {
 				continue
 			}
 			hosts.Insert(pull.Host)
-			stuck, messages = append(stuck, affected(p)), append(messages, kubeletMessage{s.State.Waiting.Message, Pods})
+			stuck, messages = append(stuck, e.affected(p)), append(messages, kubeletMessage{s.State.Waiting.Message, Pods})
 			if n := e.nodes[p.Spec.NodeName]; n != nil { // an hour has 240 to 360 syncs
 				each := ptr.Deref(runtimeCost(n.Status.NodeInfo.ContainerRuntimeVersion, 1).WarmAlways, view.Units{})
 				units.Min, units.Max = units.Min+240*each.Min, units.Max+360*each.Max
@@ -129,7 +128,7 @@ func (e checks) checkMovedTags() {
 			if image == "" || strings.Contains(image, "@") {
 				continue
 			}
-			owners[image] = append(owners[image], kube.OwnerOf(p))
+			owners[image] = append(owners[image], e.workloadOf(p))
 			k := tagged{image, platform}
 			if digests[k] = cmp.Or(digests[k], digest); digests[k] != digest {
 				images.Insert(image)

@@ -128,7 +128,7 @@ func (e checks) checkMissingSecrets() {
 
 func secretFacts(failures []failure) []view.Fact {
 	named := map[string]int{}
-	for _, f := range failures {
+	for _, f := range view.Where(failures, failure.takesPullSecrets) {
 		secrets := f.secrets()
 		if f.named != nil && len(secrets) == 0 {
 			named["none"]++

@@ -27,11 +27,12 @@ func stemOf(name string) string { return madeUpName.ReplaceAllString(name, "$1")
 type ownerIndex struct {
 	byStem  map[podKey]kube.Owner // by the stem of the names of their pods
 	rollout map[podKey]bool       // the names of Argo Rollouts, whose pods are named like those of Deployments
+	parent  func(job kube.Owner) kube.Owner
 }
 
 // knownOwners indexes the workloads that ReplicaSets and remaining pods belong to.
 func (e *exam) knownOwners() ownerIndex {
-	index := ownerIndex{byStem: map[podKey]kube.Owner{}, rollout: map[podKey]bool{}}
+	index := ownerIndex{byStem: map[podKey]kube.Owner{}, rollout: map[podKey]bool{}, parent: e.parentOfJob}
 	for i := range e.ReplicaSets {
 		rs := &e.ReplicaSets[i]
 		ref := cmp.Or(metav1.GetControllerOf(rs), &metav1.OwnerReference{Kind: "ReplicaSet", Name: rs.Name})
@@ -39,8 +40,8 @@ func (e *exam) knownOwners() ownerIndex {
 		index.add(stem[:min(len(stem), 58)], kube.Owner{Kind: ref.Kind, Namespace: rs.Namespace, Name: ref.Name})
 	}
 	for i := range e.Pods {
-		if p := &e.Pods[i]; metav1.GetControllerOf(p) != nil {
-			index.add(stemOf(p.Name), kube.OwnerOf(p))
+		if p := &e.Pods[i]; metav1.GetControllerOf(p) != nil || generatedName.MatchString(p.Name) {
+			index.add(stemOf(p.Name), e.workloadOf(p))
 		}
 	}
 	return index
@@ -69,7 +70,7 @@ func (x ownerIndex) of(namespace, pod string) kube.Owner {
 		return kube.Owner{Kind: "Deployment", Namespace: namespace, Name: m[1]}
 	}
 	if m := scheduledPod.FindStringSubmatch(pod); m != nil {
-		return kube.Owner{Kind: "Job", Namespace: namespace, Name: m[1]}
+		return x.parent(kube.Owner{Kind: "Job", Namespace: namespace, Name: m[1]})
 	}
 	return kube.Owner{Kind: "Pod", Namespace: namespace, Name: stem + "*"} // a DaemonSet, a StatefulSet or a Job
 }

@@ -105,7 +105,7 @@ func (e *exam) timedPullOf(ev *corev1.Event, named *corev1.Pod, owners ownerInde
 		queued: report.Queued, bytes: report.Bytes, mayBeWarm: true,
 	}
 	if named != nil && named.UID == about.UID {
-		p.affectedPod = affected(named)
+		p.affectedPod = e.affected(named)
 		p.mayBeWarm = !slices.ContainsFunc(e.pullsOf(named), func(pull kube.Pull) bool { return pull.Image == p.image && !pull.Always })
 	}
 	if n := e.nodes[p.node]; n != nil {

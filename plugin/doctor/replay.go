@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -46,7 +48,7 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 		return r, nil
 	}
 	r.Registry = d.Findings[i].Registry
-	w := e.waveOf(r.Registry, slices.DeleteFunc(e.allFailures, func(f failure) bool { return f.Class != feedback.Throttled || f.host != r.Registry }))
+	w := e.waveOf(r.Registry, view.Where(e.allFailures, func(f failure) bool { return f.Class == feedback.Throttled && f.host == r.Registry }))
 	if len(w.pods) == 0 {
 		r.Not = "the throttled pods no longer exist"
 		return r, nil
@@ -86,6 +88,9 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 			add(f.Number, world.scenario("unpaced", nil, "peers"))
 		case Pace:
 			add(f.Number, world.scenario("pace", nil, ""))
+			if world.unplaced {
+				r.Assumed = append(r.Assumed, "pods of CI systems and operators keep their nodes, although Pace may place them on nodes that have their images")
+			}
 		}
 	}
 	return r, runs
@@ -117,23 +122,27 @@ func (e *exam) limitOf(host string, w wave, declared *Limit) (Limit, string) {
 type world struct {
 	host      string
 	limit     Limit
-	nodes     int              // how many nodes the wave reached
-	room      int              // how many pods fit on a node
-	addresses int              // how many addresses the registry sees
-	groups    map[podGroup]int // how many pods each group has
+	nodes     int                           // how many nodes the wave reached
+	room      int                           // how many pods fit on a node
+	addresses int                           // how many addresses the registry sees
+	groups    map[podGroup]int              // how many pods each group has
+	bound     map[podGroup]sets.Set[string] // the nodes of the groups that Pace leaves alone
+	unplaced  bool                          // some bound pods are of a kind that Pace would place
 }
 
 type object = map[string]any
 
 // podGroup is what a group of similar pods has in common.
 type podGroup struct {
-	owner  kube.Owner
-	images string // separated by spaces
-	bare   bool   // the pods name no pull secret
+	owner     kube.Owner
+	images    string // separated by spaces
+	bare      bool   // the pods name no pull secret
+	treatment treatment
+	apart     bool // no two of the pods can share a node
 }
 
 func (e *exam) newWorld(host string, w wave, limit Limit) *world {
-	out := &world{host: host, limit: limit, nodes: len(nodesUnder(w.pods)), room: len(w.pods), groups: map[podGroup]int{}}
+	out := &world{host: host, limit: limit, nodes: len(nodesUnder(w.pods)), room: len(w.pods), groups: map[podGroup]int{}, bound: map[podGroup]sets.Set[string]{}}
 	for name := range nodesUnder(w.pods) {
 		if n := e.nodes[name]; n != nil && !n.Status.Allocatable.Pods().IsZero() {
 			out.room = min(out.room, int(n.Status.Allocatable.Pods().Value()))
@@ -143,6 +152,7 @@ func (e *exam) newWorld(host string, w wave, limit Limit) *world {
 	for _, a := range e.accounts(host) { // the name of an address's account has an @
 		out.addresses += oneIf(strings.Contains(a.Account, "@"))
 	}
+	rules := enforcingRules(host)
 	for _, p := range w.pods {
 		var images []string
 		for _, pull := range e.pullsOf(p) {
@@ -150,9 +160,80 @@ func (e *exam) newWorld(host string, w wave, limit Limit) *world {
 				images = append(images, string(pull.Image))
 			}
 		}
-		out.groups[podGroup{kube.OwnerOf(p), strings.Join(images, " "), len(p.Spec.ImagePullSecrets) == 0}]++
+		g := podGroup{kube.OwnerOf(p), strings.Join(images, " "), len(p.Spec.ImagePullSecrets) == 0, e.treatmentOf(p, rules), needsOwnNode(p)}
+		// The simulator would rescue a throttled pod by evicting it, which Pace does only for the pods of services.
+		if g.treatment == placedOnly && !kube.KindOf(g.owner.Kind).Serves {
+			g.treatment = leftAlone
+			out.unplaced = true
+		}
+		if g.treatment == leftAlone {
+			g.owner = kube.Owner{Namespace: p.Namespace} // only the images on each node matter
+			if out.bound[g] == nil {
+				out.bound[g] = sets.New[string]()
+			}
+			out.bound[g].Insert(p.Spec.NodeName)
+		}
+		out.groups[g]++
 	}
 	return out
+}
+
+// needsOwnNode reports whether a host port or a required anti-affinity may keep a pod away from its siblings.
+func needsOwnNode(p *corev1.Pod) bool {
+	if a := p.Spec.Affinity; a != nil && a.PodAntiAffinity != nil && len(a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.Ports, func(port corev1.ContainerPort) bool { return port.HostPort != 0 })
+	})
+}
+
+func (w *world) sortedGroups() []podGroup {
+	return slices.SortedFunc(maps.Keys(w.groups), func(a, b podGroup) int {
+		return cmp.Or(cmp.Compare(a.owner.String(), b.owner.String()), cmp.Compare(a.images, b.images), cmp.Compare(oneIf(a.bare), oneIf(b.bare)),
+			cmp.Compare(a.treatment, b.treatment), cmp.Compare(oneIf(a.apart), oneIf(b.apart)))
+	})
+}
+
+// pools divides the nodes by the groups that are bound to them, and returns the pools of each such group. A DaemonSet on these
+// pools then pulls on exactly the nodes of its group, whatever the policy.
+func (w *world) pools(groups []podGroup) (pools []object, ofGroup map[podGroup][]string) {
+	onNode := map[string][]int{}
+	for i, g := range groups {
+		for node := range w.bound[g] {
+			onNode[node] = append(onNode[node], i)
+		}
+	}
+	sizes := map[string]int{"nodes": w.nodes - len(onNode)}
+	names := map[string]string{}
+	ofGroup = map[podGroup][]string{}
+	for _, node := range slices.Sorted(maps.Keys(onNode)) {
+		key := fmt.Sprint(onNode[node])
+		if names[key] == "" {
+			names[key] = fmt.Sprint("bound-", len(names)+1)
+			for _, i := range onNode[node] {
+				ofGroup[groups[i]] = append(ofGroup[groups[i]], names[key])
+			}
+		}
+		sizes[names[key]]++
+	}
+	for _, name := range slices.Sorted(maps.Keys(sizes)) {
+		if sizes[name] > 0 {
+			pools = append(pools, object{"name": name, "nodes": sizes[name], "egress": "nat", "podsPerNode": w.room})
+		}
+	}
+	return pools, ofGroup
+}
+
+// workload returns a workload of a kind that Pace treats as it treats the pods of the group.
+func (w *world) workload(g podGroup, pools []string) object {
+	switch g.treatment {
+	case leftAlone:
+		return object{"kind": scenario.DaemonSet, "nodePools": pools}
+	case placedOnly:
+		return object{"kind": scenario.StatefulSet, "podManagementPolicy": "Parallel", "replicas": w.groups[g], "neverPack": g.apart}
+	}
+	return object{"replicas": w.groups[g], "neverPack": g.apart}
 }
 
 // scenario returns the wave with a policy and its defaults. Pods beside a pull secret in loggedIn use it, so they pull
@@ -167,9 +248,9 @@ func (w *world) scenario(policy string, loggedIn []Secret, mirror string) object
 	}
 	var workloads, images []object
 	imageNames := map[string]string{}
-	for i, g := range slices.SortedFunc(maps.Keys(w.groups), func(a, b podGroup) int {
-		return cmp.Or(cmp.Compare(a.owner.String(), b.owner.String()), cmp.Compare(a.images, b.images), cmp.Compare(oneIf(a.bare), oneIf(b.bare)))
-	}) {
+	groups := w.sortedGroups()
+	pools, poolsOf := w.pools(groups)
+	for i, g := range groups {
 		registry := w.host
 		if g.bare && slices.ContainsFunc(loggedIn, func(s Secret) bool { return s.Namespace == g.owner.Namespace }) {
 			registry = "login"
@@ -183,11 +264,13 @@ func (w *world) scenario(policy string, loggedIn []Secret, mirror string) object
 			}
 			names = append(names, imageNames[key])
 		}
-		workloads = append(workloads, object{"name": fmt.Sprintf("wave-%d", i+1), "images": names, "replicas": w.groups[g], "namespace": g.owner.Namespace, "cold": true})
+		workload := object{"name": fmt.Sprintf("wave-%d", i+1), "images": names, "namespace": g.owner.Namespace, "cold": true}
+		maps.Copy(workload, w.workload(g, poolsOf[g]))
+		workloads = append(workloads, workload)
 	}
 	spec := object{
 		"seed": replaySeed, "horizon": "24h", "registries": registries, "egress": []object{{"name": "nat", "ips": max(w.addresses, 1)}},
-		"nodePools": []object{{"name": "nodes", "nodes": w.nodes, "egress": "nat", "podsPerNode": w.room}},
+		"nodePools": pools,
 		"images":    images, "workloads": workloads, "policies": []object{{"name": policy, policy: object{}}},
 	}
 	if mirror != "" {

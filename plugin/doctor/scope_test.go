@@ -126,7 +126,7 @@ func TestDeletedPodsCountWithTheirWorkload(t *testing.T) {
 		"of an owner that is gone":        {[]string{"web-seed-x2lqp", "web-seed-b7kkz"}, []string{"shop/pod/web-seed-*"}},
 		"of a Deployment that is gone":    {[]string{"api-79f69654f-x2lqp", "api-79f69654f-24567", "api-5d8b7c9f64-b7kkz"}, []string{"shop/api"}},
 		"of a ReplicaSet that is gone":    {[]string{"web-79f69654f-x2lqp", "web-one-x2lqp"}, []string{"shop/web"}},
-		"of a CronJob's Job that is gone": {[]string{"backup-29541000-x2lqp", "backup-29541000-b7kkz"}, []string{"shop/job/backup-29541000"}},
+		"of a CronJob's Job that is gone": {[]string{"backup-29541000-x2lqp", "backup-29541000-b7kkz"}, []string{"shop/cronjob/backup"}},
 		"made by hand":                    {[]string{"web-debug", "web-shell"}, []string{"shop/pod/web-debug", "shop/pod/web-shell"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -110,6 +111,15 @@ func nodesOfPulls(pulls []timedPull) []string {
 
 func pullFact(name, format string, args ...any) view.Fact {
 	return view.Fact{Name: name, Text: fmt.Sprintf(format, args...), Source: string(Events)}
+}
+
+// largestImages names the largest images among the downloads that shared a link.
+func largestImages(groups [][]timedPull, onLink func(timedPull) bool) []view.Fact {
+	sized := view.Where(slices.Concat(groups...), func(p timedPull) bool { return p.bytes > 0 && onLink(p) })
+	images := groupPulls(sized, func(p timedPull) core.Image { return p.image })
+	slices.SortStableFunc(images, func(a, b []timedPull) int { return cmp.Compare(b[0].bytes, a[0].bytes) })
+	names := view.Each(images, func(pulls []timedPull) string { return imageAndSize(pulls[0]) + " on " + view.Noun(len(pulls), "node") })
+	return optionalFact("largest images", firstThree(names), Events)
 }
 
 func imageAndSize(p timedPull) string {

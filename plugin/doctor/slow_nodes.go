@@ -105,12 +105,12 @@ func (e checks) checkSlowNodes(groups [][]timedPull, outrun []lag) {
 		seen.Insert(l.imageOnNode())
 	}
 	if len(others) > 0 {
-		f, pulls := slowNodeFinding(others)
+		f, pulls := slowNodeFinding(others, groups)
 		f.Fix = "cordon the slow " + view.ByCount(len(nodesOfPulls(pulls)), "node, then check its", "nodes, then check their") + " disk, CPU and network"
 		e.addSlow(f, pulls)
 	}
 	if len(crowded) > 0 {
-		f, pulls := slowNodeFinding(crowded)
+		f, pulls := slowNodeFinding(crowded, groups)
 		e.tooManyPulls = median(pulls, parallelOf)
 		f.Text += fmt.Sprintf(", because %d pulls at once share a node's disk and link", e.tooManyPulls)
 		f.Fix = "lower the kubelet's maxParallelImagePulls so that the first pods start sooner, or use faster disks"
@@ -118,7 +118,7 @@ func (e checks) checkSlowNodes(groups [][]timedPull, outrun []lag) {
 	}
 }
 
-func slowNodeFinding(lags []lag) (view.Finding, []timedPull) {
+func slowNodeFinding(lags []lag, groups [][]timedPull) (view.Finding, []timedPull) {
 	pulls := view.Each(lags, func(l lag) timedPull { return l.timedPull })
 	worst := slices.MaxFunc(lags, func(a, b lag) int { return cmp.Compare(a.took(), b.took()) })
 	nodes := nodesOfPulls(pulls)
@@ -135,5 +135,7 @@ func slowNodeFinding(lags []lag) (view.Finding, []timedPull) {
 	if w := worst.witness; w != nil {
 		f.Facts = append(f.Facts, pullFact("meanwhile", "%s served %s in %s, so it kept up, and a cache would not help", w.host, w.node, rounded(w.took())))
 	}
+	slow := sets.New(nodes...)
+	f.Facts = append(f.Facts, largestImages(groups, func(p timedPull) bool { return slow.Has(p.node) })...)
 	return f, pulls
 }

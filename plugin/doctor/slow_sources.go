@@ -98,7 +98,12 @@ func (e checks) checkSlowSources(groups [][]timedPull) (outrun []lag) {
 		}
 	}
 	for _, pulls := range groupPulls(slow, func(p timedPull) string { return p.host }) {
-		e.addSlow(worst[pulls[0].host].finding(), pulls)
+		f := worst[pulls[0].host].finding()
+		f.Facts = append(f.Facts, largestImages(groups, func(p timedPull) bool { return p.host == f.Registry })...)
+		if slices.ContainsFunc(pulls, func(p timedPull) bool { return mayBeHeld(p.owner) }) {
+			f.Fix += ", or set waves.size in the PacePolicy so that fewer nodes pull at once"
+		}
+		e.addSlow(f, pulls)
 	}
 	if len(slow) > 0 {
 		e.uncompared = "" // the check has an answer
@@ -120,7 +125,7 @@ func (c contrast) finding() view.Finding {
 			pullFact("under load", "%s", figures(c.busy)),
 			pullFact("otherwise", "%s", figures(c.quiet)),
 		},
-		Fix: "add a cache near the nodes, or set waves.size in the PacePolicy so that fewer nodes pull at once",
+		Fix: "shrink the largest images or add a cache near the nodes",
 	}
 	cause := "the registry, its cache or the network link is saturated"
 	if !c.quiet[0].began.Before(first.began) {

@@ -31,6 +31,8 @@ const (
 	Kubelets        Part = "kubelets"
 	DaemonSets      Part = "daemonsets"
 	NodePools       Part = "nodepools"
+	Workloads       Part = "workloads"
+	SpegelMetrics   Part = "metrics of Spegel"
 )
 
 // Snapshot is what was read from a cluster at one moment. The diagnosis does not change it.
@@ -52,6 +54,8 @@ type Snapshot struct {
 	DaemonSets      []appsv1.DaemonSet // only read if a policy holds nodes
 	NodePools       []cluster.KarpenterPool
 	Kubelets        map[string]capture.Kubelet // configurations of some kubelets, by node
+	Workloads       []Workload                 // only of the kinds that a fix may change
+	SpegelMetrics   map[string]string          // in Prometheus' text format, by node
 
 	Unread map[Part]string // why a part could not be read
 	Cut    map[Part]string // what was left out of a part because it is too large

@@ -18,26 +18,27 @@ import (
 
 // symptom groups failures: those with the same symptom make one finding.
 type symptom struct {
-	class feedback.Class
-	host  string
-	kind  feedback.Kind
-	part  feedback.Part
-	cause string
+	class   feedback.Class
+	host    string
+	kind    feedback.Kind
+	part    feedback.Part
+	cause   string
+	subject string
 }
 
 // checkFailures reports the pulls that fail or failed.
 func (e checks) checkFailures() {
 	bySymptom := map[symptom][]failure{}
 	for _, f := range e.failures {
-		fault := e.evidenceOf(f).Judge()
-		s := symptom{f.Class, f.host, f.Kind, fault.Part, fault.Cause}
+		fault := e.faultOf(f)
+		s := symptom{f.Class, f.host, f.Kind, fault.Part, fault.Cause, f.subject()}
 		bySymptom[s] = append(bySymptom[s], f)
 	}
 	for _, s := range slices.SortedFunc(maps.Keys(bySymptom), func(a, b symptom) int {
-		return cmp.Or(compareChecks(checkFor(a.class), checkFor(b.class)), cmp.Compare(len(bySymptom[b]), len(bySymptom[a])), cmp.Compare(a.host, b.host), cmp.Compare(a.kind, b.kind), cmp.Compare(a.cause, b.cause))
+		return cmp.Or(compareChecks(checkFor(a.class), checkFor(b.class)), cmp.Compare(len(bySymptom[b]), len(bySymptom[a])), cmp.Compare(a.host, b.host), cmp.Compare(a.kind, b.kind), cmp.Compare(a.cause, b.cause), cmp.Compare(a.subject, b.subject))
 	}) {
 		e.addFinding(e.describe(s, bySymptom[s]))
-		if s.class != feedback.Throttled { // a registry that throttles refuses the latest pulls, on any node
+		if s.class != feedback.Throttled && !bySymptom[s][0].neverPulls() { // a registry that throttles refuses the latest pulls, on any node
 			e.compareNodes(s.host, bySymptom[s])
 		}
 	}
@@ -115,12 +116,16 @@ func (e *exam) imagesServed(p *corev1.Pod) (images []core.Image) {
 // describe makes the finding for all failures with a symptom.
 func (e checks) describe(s symptom, failures []failure) view.Finding {
 	evidence := e.evidenceOf(failures[0])
-	fault := evidence.Judge()
+	fault := e.faultOf(failures[0])
 	f := view.Finding{Check: checkFor(s.class), Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy, Facts: kubeletSays(view.Each(failures, func(f failure) kubeletMessage { return f.kubeletMessage }))}
-	f.Text = "pulling from " + cmp.Or(s.host, "an unknown registry") + " failed: " + fault.Cause
+	f.Text = s.subject + ": " + fault.Cause
 	setReach(&f, failures)
 	othersMatter := slices.Contains([]feedback.Part{feedback.AtRegistry, feedback.AtLogin, feedback.Unclear}, s.part)
 	switch {
+	case failures[0].neverPulls():
+		f.Registry = ""
+	case failures[0].ofSandbox():
+		f.Facts = append(f.Facts, optionalFact("sandbox image", string(failures[0].image), Events)...)
 	case othersMatter && evidence.Images > 1:
 		f.Text = evidence.Tell(fault)
 	case othersMatter:
@@ -143,7 +148,8 @@ func (e checks) describe(s symptom, failures []failure) view.Finding {
 	case feedback.Auth, feedback.NoLogin, feedback.NotFound:
 		f.Facts = append(f.Facts, secretFacts(failures)...)
 	}
-	if nodes := nodesOf(failures); len(nodes) > 0 && s.part == feedback.AtNode {
+	e.adviseOnLastCopies(&f, failures)
+	if nodes := nodesOf(failures); len(nodes) > 0 && (s.part == feedback.AtNode || failures[0].ofSandbox()) {
 		f.Facts = append(f.Facts, optionalFact("where", "on "+firstThree(sets.List(nodes)), Pods)...)
 	}
 	return f

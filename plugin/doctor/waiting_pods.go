@@ -40,7 +40,7 @@ func (e checks) checkWaitingPods() {
 			continue
 		}
 		f := view.Finding{Check: CheckWaiting, Fix: o.fix, To: e.Now}
-		countReach(&f, view.Each(waits, func(w wait) affectedPod { return affected(w.pod) }))
+		countReach(&f, view.Each(waits, func(w wait) affectedPod { return e.affected(w.pod) }))
 		for _, w := range waits {
 			f.From = quota.Earlier(f.From, scheduledAt(w.pod))
 		}

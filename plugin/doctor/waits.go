@@ -3,7 +3,6 @@ package doctor
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -107,14 +106,18 @@ func withLatest(times map[string]time.Time, key string, t time.Time) map[string]
 // findWaits divides the scheduled pods that have not started into those that pull and those that wait for something else.
 func (e *exam) findWaits() {
 	failing := sets.New[*corev1.Pod]()
+	unpulled := sets.New[*corev1.Pod]() // they have their own finding
 	for _, f := range e.failures {
-		if f.ongoing && (f.source == Pods || strings.Contains(f.message, "sandbox image")) {
+		if f.neverPulls() {
+			unpulled.Insert(f.named)
+		}
+		if f.ongoing && (f.source == Pods || f.ofSandbox()) {
 			failing.Insert(f.named)
 		}
 	}
 	events := e.eventsByPod()
 	for _, p := range e.activePods {
-		if p.Spec.NodeName == "" {
+		if p.Spec.NodeName == "" || unpulled.Has(p) {
 			continue
 		}
 		if w := e.waitOf(p, events[p.UID]); w.obstacle != "" && !failing.Has(p) && !kube.PullFails(p) {

@@ -438,7 +438,9 @@ func (p *page) replay(r DiagnosisReplay, fixes []Fix) {
 			p.line("Fix %d alone is enough: no pull is throttled when nodes share their images.", f.Number)
 		}
 	}
-	if slices.ContainsFunc(simulated, func(f Fix) bool { return f.Kind == "Pace" && !f.Replay.fasterThan(*r.AsItIs) }) {
+	if slices.ContainsFunc(simulated, func(f Fix) bool {
+		return f.Kind == "Pace" && f.Replay.Throttled == 0 && !f.Replay.fasterThan(*r.AsItIs)
+	}) {
 		p.line("With Pace alone, the last pod is not ready any sooner, but the 429s stop and urgent pods start first.")
 	}
 	p.repeated("assumed", r.Assumed, faint)

@@ -1,0 +1,170 @@
+package doctor
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/view"
+)
+
+// Package feedback judges a failure by the pulls beside it. This file adds what only a snapshot shows: who asked for the
+// image, whether a pull was tried at all, and which nodes still have the image.
+
+// sandboxPull finds the sandbox image in the messages of CRI-O and cri-dockerd, which do not call it that.
+var sandboxPull = regexp.MustCompile(`(?:initializing source docker://|failed pulling image ")([^\s"]*[^\s":])`)
+
+const reasonSandbox = "FailedCreatePodSandBox"
+
+// failedImage returns the image whose pull failed, if an Event is about that.
+func failedImage(ev *corev1.Event) (image string, failed bool) {
+	image, failed = kube.FailedPull(ev.Reason, ev.Message)
+	if image == "" && ev.Reason == reasonSandbox {
+		if m := sandboxPull.FindStringSubmatch(ev.Message); m != nil {
+			return m[1], true
+		}
+	}
+	return image, failed
+}
+
+func (f failure) ofSandbox() bool { return f.reason == reasonSandbox }
+
+func (f failure) neverPulls() bool { return f.reason == "ErrImageNeverPull" }
+
+func (f failure) denied() bool { return f.Class == feedback.Auth || f.Class == feedback.NoLogin }
+
+// subject says what failed, as the beginning of a finding.
+func (f failure) subject() string {
+	host := cmp.Or(f.host, "an unknown registry")
+	switch {
+	case f.neverPulls() || f.reason == "InvalidImageName":
+		return "nothing was pulled"
+	case f.ofSandbox():
+		return "the container runtime's sandbox (pause) image is missing, and pulling it from " + host + " failed"
+	}
+	return "pulling from " + host + " failed"
+}
+
+const (
+	restoreSandbox = "restore the sandbox image on these nodes (`crictl pull --creds`, or `ctr -n k8s.io images import`), then pin it against garbage collection: " +
+		"`ctr -n k8s.io images label IMAGE io.cri-containerd.pinned=pinned`, or pinned_images in CRI-O"
+	replaceDeleted = "check with `docker manifest inspect IMAGE` whether the images still exist. If not, switch to another publisher or push your own copies"
+)
+
+// faultOf says who is at fault for a failure.
+func (e *exam) faultOf(f failure) feedback.Fault {
+	fault := e.evidenceOf(f).Judge()
+	missing := f.Class == feedback.NotFound
+	unexplained := fault.Part == feedback.AtRegistry || fault.Part == feedback.Unclear
+	switch {
+	case f.neverPulls():
+		fault.Part = feedback.AtNode
+		fault.Cause = "the image is not on the node, and imagePullPolicy is Never"
+		fault.Remedy = "load the image onto the node (`ctr -n k8s.io images import FILE`), or push it to a registry and change imagePullPolicy to IfNotPresent"
+	case f.ofSandbox() && (f.denied() || missing):
+		fault.Part = feedback.AtNode
+		fault.Cause = "the registry denies the image or does not have it, and pull secrets do not apply to it"
+		fault.Remedy = restoreSandbox + ". If the image's name is wrong, correct it in the runtime's configuration"
+	case f.ofSandbox() && f.Class == feedback.Throttled:
+		fault.Remedy = "pull secrets do not apply to this image, so " + restoreSandbox
+	case f.ofSandbox():
+		fault.Remedy += ". Until then, " + restoreSandbox
+	case unexplained && f.denied() && isOfficial(f.image) && len(f.secrets()) == 0 && !f.LoginRefused:
+		fault.Part = feedback.AtRegistry
+		if !e.othersFail(f) {
+			fault.Cause = "the image is public, so the registry, or a cache in front of it, is the likely cause"
+			fault.Remedy = "check the status page of " + f.host + ", and the nodes' mirrors"
+		}
+	case unexplained && missing && e.othersFail(f) && registries.WellKnown(f.host):
+		fault.Part = feedback.Unclear
+		fault.Cause = "the images may have been deleted or moved, or a mirror cannot fetch them"
+		fault.Remedy = replaceDeleted
+	case fault.Part == feedback.AtRegistry && missing:
+		fault.Cause += ", but the images may also have been deleted"
+		fault.Remedy = "contact the owner of " + f.host + ", and ask whether a retention policy has deleted the images"
+	case fault.Part == feedback.AtRegistry && f.denied() && e.onePublisherFails(f.host):
+		fault.Part = feedback.Unclear
+		fault.Cause = "all belong to one publisher, so the images may have been deleted or made private, or the registry is failing"
+		fault.Remedy = replaceDeleted + ". Private images need a pull secret"
+	case f.Class == feedback.Throttled && !e.paceHelps(f.host):
+		fault.Remedy = strings.TrimSuffix(fault.Remedy, ", or let Pace pace the pulls")
+	}
+	return fault
+}
+
+func (e *exam) othersFail(f failure) bool { return e.evidenceOf(f).Facts&feedback.OthersFail != 0 }
+
+// deniesOnePublisher reports whether a public registry denies only images below one path, such as docker.io/acme. These
+// registries answer for a deleted repository as for a private one.
+func (e *exam) deniesOnePublisher(host string) bool {
+	publishers := sets.New[string]()
+	for _, f := range e.allFailures {
+		if f.host == host && f.denied() {
+			publisher, _, _ := strings.Cut(strings.TrimPrefix(string(f.image), host+"/"), "/")
+			publishers.Insert(publisher)
+		}
+	}
+	return registries.WellKnown(host) && len(publishers) == 1 && !publishers.Has("library")
+}
+
+// adviseOnLastCopies tells people to keep the nodes that have images which their registry may have lost.
+func (e *exam) adviseOnLastCopies(f *view.Finding, failures []failure) {
+	nodes := sets.New[string]()
+	seen := sets.New[core.Image]()
+	for _, x := range failures {
+		gone := slices.Contains([]feedback.Class{feedback.NotFound, feedback.Retired, feedback.Incomplete}, x.Class)
+		hidden := x.denied() && f.Fault == string(feedback.Unclear)
+		if (gone || hidden || x.neverPulls()) && x.ongoing && !seen.Has(x.image) {
+			seen.Insert(x.image)
+			maps.Copy(nodes, e.holders(x.image))
+		}
+	}
+	if failures[0].neverPulls() {
+		f.Facts = append(f.Facts, optionalFact("copies on", firstThree(sets.List(nodes.Difference(nodesOf(failures)))), Nodes)...)
+	} else if len(nodes) > 0 && f.Fault != string(feedback.AtNode) && f.Fault != string(feedback.AtLimit) {
+		f.Facts = append(f.Facts, optionalFact("copies on", view.Few(sets.List(nodes), 10), Nodes)...)
+		f.Fix += ". Keep the nodes that have copies, which may be the last, and export the images there: `ctr -n k8s.io images export FILE IMAGE`"
+	}
+}
+
+const officialPrefix = core.DockerHub + "/library/"
+
+func isOfficial(image core.Image) bool { return strings.HasPrefix(string(image), officialPrefix) }
+
+// popularImage matches Docker Official Images that nobody would mistake for an image of their own.
+var popularImage = regexp.MustCompile(`/library/(alpine|busybox|debian|docker|golang|haproxy|httpd|mariadb|memcached|mongo|mysql|nginx|node|postgres|python|rabbitmq|redis|traefik|ubuntu)[:@]`)
+
+// correctShortNames handles a Docker Hub that denies everything. Its denial of "api:1" usually means that the name lacks a
+// registry, but proves nothing while it also denies an image that it is known to have.
+func (e *exam) correctShortNames() {
+	exists := remembering(func(image core.Image) bool {
+		return popularImage.MatchString(string(image)) || len(e.listedDigests(image)) > 0
+	})
+	corrected := map[int]feedback.Failure{}
+	deniesExisting := false
+	for i, f := range e.allFailures {
+		if f.Class != feedback.ShortName || !isOfficial(f.image) {
+			continue
+		}
+		f.Failure = feedback.Classify(f.reason, strings.ReplaceAll(f.message, officialPrefix, core.DockerHub+"/official/"), f.host)
+		if f.denied() {
+			corrected[i] = f.Failure
+			deniesExisting = deniesExisting || exists(f.image)
+		}
+	}
+	if !deniesExisting {
+		return
+	}
+	for i, denial := range corrected {
+		e.allFailures[i].Failure = denial
+	}
+}

@@ -1,0 +1,98 @@
+package doctor
+
+import (
+	"fmt"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/view"
+)
+
+// treatment is the most that Pace would do for a pod.
+type treatment int
+
+const (
+	leftAlone treatment = iota
+	placedOnly
+	heldAndPlaced
+)
+
+// enforcingRules returns the rules of a default installation in Enforce mode that paces a registry.
+func enforcingRules(host string) *kube.Rules {
+	budget := v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: v1alpha1.PullBudgetSpec{Registry: host}}
+	policy := v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Spec: v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce}}
+	rules, _ := kube.NewRules([]v1alpha1.PullBudget{budget}, []v1alpha1.PacePolicy{policy}) // an invalid host is not paced
+	return rules
+}
+
+// treatmentOf asks the admission webhook's own rules about a pod as it was created, so that doctor promises nothing else.
+func (e *exam) treatmentOf(p *corev1.Pod, rules *kube.Rules) treatment {
+	owner := kube.OwnerOf(p)
+	created := &corev1.Pod{ObjectMeta: p.ObjectMeta, Spec: p.Spec}
+	if w, read := e.workloads[owner]; read {
+		created.Spec.NodeName = w.Pods.NodeName
+	} else if !strings.Contains(p.Annotations[corev1.LastAppliedConfigAnnotation], `"nodeName":`) {
+		created.Spec.NodeName = ""
+	}
+	optedIn := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace, Labels: map[string]string{v1alpha1.LabelPace: v1alpha1.LabelPaceEnabled}}}
+	c := kube.Case{Pod: created, Namespace: optedIn, Deployment: e.deployments()[owner]}
+	if owner.Kind == "Job" {
+		c.Job = &batchv1.Job{}
+	}
+	switch verdict := rules.Judge(c); {
+	case verdict.Hold:
+		return heldAndPlaced
+	case verdict.Lead:
+		return placedOnly
+	}
+	return leftAlone
+}
+
+func (e *exam) indexDeployments() map[kube.Owner]*appsv1.Deployment {
+	index := map[kube.Owner]*appsv1.Deployment{}
+	for i := range e.Deployments {
+		d := &e.Deployments[i]
+		index[kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}] = d
+	}
+	return index
+}
+
+// helpedByPace returns the throttled pulls of a registry that Pace could have prevented.
+func (e *exam) helpedByPace(host string) []failure {
+	rules := enforcingRules(host)
+	return view.Where(e.failures, func(f failure) bool {
+		switch {
+		case f.host != host || f.Class != feedback.Throttled || f.ofSandbox():
+			return false
+		case f.named == nil:
+			return mayBeHeld(f.owner)
+		}
+		t := e.treatmentOf(f.named, rules)
+		return t == heldAndPlaced || t == placedOnly && len(e.holders(f.image)) > 0 && !e.holders(f.image).Has(f.node)
+	})
+}
+
+// mayBeHeld judges by the workload alone, for pods that may be gone.
+func mayBeHeld(owner kube.Owner) bool {
+	return owner.Namespace != metav1.NamespaceSystem && (owner.Kind == "CronJob" || kube.KindOf(owner.Kind).Hold == kube.HeldSingly)
+}
+
+func (e *exam) paceHelps(host string) bool { return len(e.helped(host)) > 0 }
+
+// paceTitle names the fix, and says if it leaves some throttled pods as they are.
+func (e *exam) paceTitle(host string) string {
+	var all, helped view.Finding
+	setReach(&all, view.Where(e.failures, func(f failure) bool { return f.host == host && f.Class == feedback.Throttled }))
+	setReach(&helped, e.helped(host))
+	if helped.Pods < all.Pods {
+		return fmt.Sprintf("let Pace hold or place pods that pull from %s, which helps only %d of the %d throttled pods", host, helped.Pods, all.Pods)
+	}
+	return "let Pace keep pulls from " + host + " within the rate limit, and change nothing else"
+}
