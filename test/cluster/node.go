@@ -227,7 +227,7 @@ func (n *Node) writeDisk() error {
 		"hosts":           "127.0.0.1 localhost\n",
 		"boot_id":         n.bootID + "\n",
 		"machine-id":      fmt.Sprintf("%032x\n", n.number+1),
-		"containerd.toml": runtimeFile(n.cluster.path("registries"), n.cluster.bin, n.path("net.d")),
+		"containerd.toml": runtimeFile(n.path("registries"), n.cluster.bin, n.path("net.d")),
 	}
 	if n.options.Network == nil {
 		files[podNetworkFile] = network
@@ -235,7 +235,7 @@ func (n *Node) writeDisk() error {
 	for name, value := range kernelSettings() {
 		files[filepath.Base(name)] = value + "\n"
 	}
-	for _, dir := range []string{"lib", "log", "net.d"} {
+	for _, dir := range []string{"lib", "log", "net.d", "registries"} {
 		if err := os.MkdirAll(n.path(dir), 0o755); err != nil {
 			return fmt.Errorf("making the disk of %s: %w", n.options.Name, err)
 		}
@@ -245,7 +245,20 @@ func (n *Node) writeDisk() error {
 			return fmt.Errorf("writing the disk of %s: %w", n.options.Name, err)
 		}
 	}
+	for host, registry := range n.cluster.registries() {
+		if err := n.SetHostsFile(host, hostsFile(host, registry)); err != nil {
+			return err
+		}
+	}
 	return nil
+}
+
+// SetHostsFile replaces the node's hosts.toml for a registry. containerd reads the file for each pull.
+func (n *Node) SetHostsFile(host, content string) error {
+	if err := os.MkdirAll(n.path("registries", host), 0o755); err != nil {
+		return fmt.Errorf("making the folder of a registry: %w", err)
+	}
+	return os.WriteFile(n.path("registries", host, "hosts.toml"), []byte(content), 0o644)
 }
 
 // podNetworkFile tells the runtime that pods have a network.

@@ -57,7 +57,7 @@ func (n *Node) startSpegel(ctx context.Context) error {
 	}
 	return n.launch(ctx, spegelName, []string{
 		n.cluster.path(spegelName, "spegel"), "registry", "--log-level=DEBUG", fmt.Sprintf("--registry-addr=:%d", spegelPort),
-		"--data-dir=/var/lib/spegel", "--containerd-registry-config-path=" + n.cluster.path("registries"),
+		"--data-dir=/var/lib/spegel", "--containerd-registry-config-path=" + n.path("registries"),
 		"--bootstrap-kind=dns", "--dns-bootstrap-domain=" + known.String(),
 	}, nil)
 }

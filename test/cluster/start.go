@@ -88,21 +88,11 @@ func (c *Cluster) join(ctx context.Context, nodes []*Node) error {
 	return group.Wait()
 }
 
-// writeShared writes what all nodes read: trusted certificates, how to reach registries, and an
-// archive of the initial images.
+// writeShared writes what all nodes read: trusted certificates, and an archive of the initial images.
 func (c *Cluster) writeShared(ctx context.Context) error {
 	bundle := append(slices.Clone(c.ca.pem), c.options.RegistryCA...)
 	if err := os.WriteFile(c.path("trusted.crt"), bundle, 0o644); err != nil {
 		return fmt.Errorf("writing trusted certificates: %w", err)
-	}
-	for host, registry := range c.registries() {
-		file := c.path("registries", host, "hosts.toml")
-		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-			return fmt.Errorf("making the folder of a registry: %w", err)
-		}
-		if err := os.WriteFile(file, []byte(hostsFile(host, registry)), 0o644); err != nil {
-			return fmt.Errorf("writing how a registry is reached: %w", err)
-		}
 	}
 	return c.writeArchive(ctx)
 }

@@ -32,6 +32,10 @@ http:
   addr: {{.Dir}}/distribution.sock
   relativeurls: true
   secret: only-for-tests
+{{- if .Upstream}}
+proxy:
+  remoteurl: https://{{.Upstream}}
+{{- end}}
 `
 
 // nginxConfig runs nginx as a single process, so no worker outlives it.

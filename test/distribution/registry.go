@@ -37,6 +37,9 @@ type Options struct {
 	Certificate *tls.Certificate
 	// LogsDir receives the logs of both programs.
 	LogsDir string
+	// Upstream makes the registry a pull-through cache of a host that listens on port 443 of Address. UpstreamCA is its CA in PEM format.
+	Upstream   string
+	UpstreamCA []byte
 }
 
 // Registry is a running registry.
@@ -44,6 +47,7 @@ type Registry struct {
 	options  Options
 	dir      string
 	address  netip.AddrPort
+	env      []string
 	cleanups []func() error
 }
 
@@ -69,7 +73,7 @@ func (r *Registry) start(ctx context.Context) error {
 	if r.address, err = freePort(r.options.Address); err != nil {
 		return err
 	}
-	err = errors.Join(r.writeCertificate(), r.writeConfig("distribution.yaml", distributionConfig), r.writeConfig("nginx.conf", nginxConfig))
+	err = errors.Join(r.reachUpstream(), r.writeCertificate(), r.writeConfig("distribution.yaml", distributionConfig), r.writeConfig("nginx.conf", nginxConfig))
 	if err != nil {
 		return err
 	}
@@ -174,7 +178,7 @@ func (r *Registry) writeConfig(name, text string) error {
 		return err
 	}
 	var content strings.Builder
-	values := map[string]any{"Dir": r.dir, "Address": r.address, "AccessLog": accessLog, "PerMinute": PerMinute, "Burst": Burst}
+	values := map[string]any{"Dir": r.dir, "Address": r.address, "AccessLog": accessLog, "PerMinute": PerMinute, "Burst": Burst, "Upstream": r.options.Upstream}
 	if err := template.Must(template.New(name).Parse(text)).Execute(&content, values); err != nil {
 		return err
 	}
@@ -190,7 +194,7 @@ func (r *Registry) launch(ctx context.Context, network, address, program string,
 	}
 	defer log.Close()
 	cmd := exec.Command(program, args...)
-	cmd.Env = []string{} // Distribution reads settings from its environment
+	cmd.Env = append([]string{}, r.env...) // Distribution reads settings from its environment
 	cmd.Stdout = log
 	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/registry"
 )
 
 const nodes = 8
@@ -25,6 +26,8 @@ func Plan(lab *stage.Lab) stage.Plan {
 		c.Alone, c.Patience = true, 10*time.Minute
 		return c
 	}
+	unpaced := stage.Options{Limit: 1000, NotPaced: true, NoBudget: true}
+	hubLike := stage.Options{Limit: 100, Window: 6 * time.Hour, Counts: registry.CountsPull}
 	return stage.Plan{
 		Peers: true, Machines: nodes,
 		Ready: func(ctx context.Context) error {
@@ -37,6 +40,13 @@ func Plan(lab *stage.Lab) stage.Plan {
 			newCase("seeded", stage.Options{Limit: 1000, NotPaced: true, NoBudget: true}, seeded),
 			newCase("one-pull", stage.Options{Limit: 12, Window: 10 * time.Minute}, onePull),
 			newCase("peers-lost", stage.Options{Limit: lostPulls - 2, Window: 75 * time.Second}, peersLost),
+			newCase("spegel-checked", hubLike, spegelChecked),
+			newCase("spegel-observed", unpaced, spegelObserved),
+			newCase("cache-checked", hubLike, cacheChecked),
+			newCase("check-interrupted", unpaced, checkInterrupted),
+			newCase("fix-credentials", unpaced, fixByCredentials),
+			newCase("fix-pinning", unpaced, fixByPinning),
+			newCase("fix-mirror", stage.Options{Limit: 1, Taken: 1, Window: time.Hour, NotPaced: true, NoBudget: true}, fixByMirror),
 			newCase("nodes-join", stage.Options{Limit: 2 * agents, Window: 10 * time.Minute}, nodesJoin),
 		},
 	}
@@ -64,15 +74,20 @@ func seeded(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		if err := s.Deploy(ctx, app, 1); err != nil {
 			return err
 		}
-		if err := s.Await(ctx, app); err != nil {
-			return err
-		}
-		if out := s.Kubectl(ctx, "scale", "deploy/"+app, "-n", s.Name, fmt.Sprintf("--replicas=%d", nodes)); out.Code != 0 {
-			return fmt.Errorf("scaling up: %s", out)
-		}
-		if err := s.Await(ctx, app); err != nil {
+		if err := spread(ctx, s, app); err != nil {
 			return err
 		}
 	}
 	return checkCharged(s, images, nodes)
+}
+
+// spread waits for the first pod of a Deployment, and then runs one on every node.
+func spread(ctx context.Context, s *stage.Stage, app string) error {
+	if err := s.Await(ctx, app); err != nil {
+		return err
+	}
+	if out := s.Kubectl(ctx, "scale", "deploy/"+app, "-n", s.Name, fmt.Sprintf("--replicas=%d", nodes)); out.Code != 0 {
+		return fmt.Errorf("scaling up: %s", out)
+	}
+	return s.Await(ctx, app)
 }
