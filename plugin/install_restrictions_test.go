@@ -17,6 +17,9 @@ import (
 )
 
 func TestInstallDoesNotGrantAWithheldPermissionAgain(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	for role, flag := range map[string]string{manifests.Evictions: "--without-evictions", manifests.PrePulls: "--without-prepulls"} {
 		t.Run(role, func(t *testing.T) {

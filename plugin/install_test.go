@@ -133,6 +133,9 @@ func TestInstallRevokesThePermissionToEvict(t *testing.T) {
 // A new installation holds new nodes, unless the user or a cluster-autoscaler is against it. An existing one stays as
 // it is, also if its mode changes.
 func TestInstallHoldsNewNodesWhereItIsNew(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	scaler := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "cluster-autoscaler-status"}}
 	older := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: defaultPolicyName}, Spec: v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce}}
@@ -174,6 +177,9 @@ func TestInstallHoldsNewNodesWhereItIsNew(t *testing.T) {
 
 // install does not end as long as the API server's answer shows that the webhook does not work.
 func TestInstallEndsWhenTheGateIsProven(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	h := newHarness(t, readyDeployments())
 	h.expect(h.run("install"), ExitOK, "the admission webhook gated a dry-run pod in", "(timeout 5 s, failurePolicy Ignore, port 10250)",
@@ -234,6 +240,9 @@ func TestInstallSaysWhyItsImageIsNotPulled(t *testing.T) {
 }
 
 func TestInstallWarnsOfAnImageFromAnAccountThatItPaces(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	matched := budget(5)
 	matched.Spec.Match = &v1alpha1.BudgetMatch{PullSecretNames: []string{"hub"}}

@@ -92,6 +92,9 @@ func TestSimulate(t *testing.T) {
 
 // A reader of the first five lines learns what was simulated, whether Pace helps, and at what price.
 func TestBuiltInAnswersFitTheFirstScreen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	stories, err := scenario.BuiltIn()
 	if err != nil {

@@ -309,6 +309,9 @@ func TestChartRefusesMistakes(t *testing.T) {
 // helms returns the programs of Helm 3 and Helm 4.
 func helms(t *testing.T) map[string]string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("builds Helm; make test runs it")
+	}
 	builder, err := binaries.New(t.Context(), t.Output())
 	if err != nil {
 		t.Fatal(err)

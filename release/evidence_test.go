@@ -22,6 +22,9 @@ import (
 )
 
 func TestMaterialsAreWhatIsBuiltIn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	tree, err := Find(t.Context())
 	if err != nil {

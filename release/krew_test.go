@@ -128,6 +128,9 @@ func TestManifestNamesEveryArchive(t *testing.T) {
 
 // The real krew installs the archive for this machine, and the program that it links runs.
 func TestKrewInstallsThePlugin(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	ctx, dir := t.Context(), t.TempDir()
 	tree, err := Find(ctx)

@@ -17,6 +17,9 @@ import (
 // `go install` fetches the plugin by its address, which leads git to this checkout. The plugin must run without any
 // file of the repository. The test is not parallel, because it leaves the checkout.
 func TestInstalledFromOutside(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	ctx, dir := t.Context(), t.TempDir()
 	tree, err := Find(ctx)
 	if err != nil {

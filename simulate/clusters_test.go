@@ -46,6 +46,9 @@ func TestGreedyClustersAreNotFair(t *testing.T) {
 // TestBlindClustersShareAWindowEvenly: the clusters do not see each other, and still share the first window fairly,
 // whatever each of them wants.
 func TestBlindClustersShareAWindowEvenly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	least := 1.0
 	for seed := 1; seed <= 20; seed++ {
@@ -64,6 +67,9 @@ func TestBlindClustersShareAWindowEvenly(t *testing.T) {
 // spend a tenth of what a reading shows, less 3. The bound for 197 units a window is (ceil(1100/197)-1) windows of 21,600 s,
 // the same as for 200.
 func TestFourBlindClusters(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	const bound = 108_000.0
 	s := blind(t, scenario.Edit{Path: "horizon", Value: "31h"}, scenario.Edit{Path: "replications", Value: "40"})

@@ -13,6 +13,9 @@ import (
 // With Pace the last pod is ready as soon as without, to one part in a hundred. A cap that a person sets is kept, even
 // if that takes longer.
 func TestNobodyWaitsLongerThanLeftAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	sample, err := os.ReadFile("scenario/testdata/black-friday.yaml")
 	if err != nil {

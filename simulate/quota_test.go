@@ -75,6 +75,9 @@ func solve(t *testing.T, text, path, within, policy, goal string, edits ...scena
 // TestQuotaForADeadline: 2,500 units within 20 minutes need a limit of 2,500 if the window is longer than that, or a
 // bucket of 100 with (2500-100)/1200 = 2 a second.
 func TestQuotaForADeadline(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	const limit, rate = "registries[hub].limiters[0].limit", "registries[hub].limiters[0].rate"
 	for name, tc := range map[string]struct {
@@ -111,6 +114,9 @@ func TestMirrorsForAFleet(t *testing.T) {
 // TestQuotaForNodesThatAreAsked does the same with 500 nodes that Karpenter adds, each with a pod of both applications.
 // The new nodes are released as fast as they can pull, and that takes no more units than the pulls need.
 func TestQuotaForNodesThatAreAsked(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	asked := []scenario.Edit{
 		{Path: "nodePools[general].nodes", Value: "0"}, {Path: "nodePools[general].cold", Value: "false"}, {Path: "nodePools[general].podsPerNode", Value: "1"},

@@ -91,6 +91,9 @@ func undone(t *testing.T, rollbackAt time.Duration, percent int) (rollout, rollb
 // always stay unused: 85, 85 and 80. A rollback of 15 pulls then starts at once at any time in the first window. Without
 // a reserve it has to wait for the end of that window, half a window on average.
 func TestReserveMakesRollbacksWaitForNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	const window = 6 * time.Hour
 	if rollout, _, out := undone(t, 0, 5); !twoWindows(rollout) || out.Throttled != 0 || out.Unfinished != 0 {

@@ -11,6 +11,9 @@ import (
 
 // TestStoriesTeachWhatTheySay runs every built-in scenario. Each goal checks something that its story claims.
 func TestStoriesTeachWhatTheySay(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	all, err := scenario.BuiltIn()
 	if err != nil {
@@ -52,6 +55,9 @@ func show(v *float64) any {
 
 // Demand is twice the quota for twelve windows, and Pace gives up after six.
 func TestDemandAboveSupplyIsReported(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	notes := run(t, story(t, "demand-above-supply"), simulate.Options{}).Policies[1].Notes
 	if !strings.Contains(strings.Join(notes, "\n"), "demand exceeded the registry's rate limit") {

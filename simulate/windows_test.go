@@ -46,6 +46,9 @@ spec:
 // They arise only with late statuses and several platforms: until the price is proven,
 // each pull is reserved as two units. Lower them when prices are proven sooner.
 func TestWindowsOfMinutes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	const limit, floor, status = 100, time.Second, time.Second
 	unprovenPrice := map[string]map[time.Duration]float64{ // seconds

@@ -85,6 +85,9 @@ func TestStoriesKeepToTheSchema(t *testing.T) {
 // TestSchemaKnowsNoOtherFields adds an unknown field to every mapping of every built-in scenario. The schema and the
 // decoder must both refuse it.
 func TestSchemaKnowsNoOtherFields(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	v := validator(t)
 	tried := 0

@@ -45,6 +45,9 @@ func stories(t *testing.T) []story {
 
 // promtool runs the stories with the rules that are installed. Another test checks the texts of the alerts.
 func TestAlertsFireWhenTheyShould(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	dir, all := t.TempDir(), alerts(t)
 	var bare []group

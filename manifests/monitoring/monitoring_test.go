@@ -84,6 +84,9 @@ func read(t *testing.T, file string, into any) {
 // promtool runs Prometheus' own tool, built from its Go module.
 func promtool(t *testing.T, args ...string) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("builds promtool; make test runs it")
+	}
 	builder, err := binaries.New(t.Context(), t.Output())
 	if err != nil {
 		t.Fatal(err)

@@ -173,6 +173,9 @@ func TestNothingGoesWhileTheControllerMayComeBack(t *testing.T) {
 }
 
 func TestEverythingGoesEvenlyWithinFiveMinutesOfTheLastTurn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	for _, n := range []int{1, 5, 100} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {

@@ -264,6 +264,9 @@ func (s *scaleUps) check(t *rapid.T) {
 // people interfere. In the end every node is free, no units are reserved, and nothing is
 // remembered.
 func TestNodesComeAndGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := newScaleUps(t)

@@ -52,6 +52,9 @@ func (e *twins) Brief(now time.Time) (engine.Decision, bool) {
 
 // Forty services get a new image at once, and the limit allows a part of the pulls.
 func TestABriefDecisionLetsGoWhomAWholeOneWould(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	s := decode(t, services(40, 100, 300))
 	pacer, err := New(&s.Spec, s.Spec.Policies[1])

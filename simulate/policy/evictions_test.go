@@ -83,6 +83,9 @@ func TestProtectedPodsAreNotRebalanced(t *testing.T) {
 }
 
 func TestOutsideEnforcePodsStartAsWithoutPace(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	stories, err := scenario.BuiltIn()
 	if err != nil {

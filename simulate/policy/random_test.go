@@ -73,6 +73,9 @@ spec:
 // TestAnyWorldCanBePaced runs each policy twice through random worlds, and checks the invariants of the world at every
 // event. Nothing panics, no invariant breaks, and both runs are the same.
 func TestAnyWorldCanBePaced(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		file := drawWorld(t)

@@ -83,6 +83,9 @@ func TestTooFewNodesAreNamedWhereUnitsWereLeft(t *testing.T) {
 // TestPromisesHoldOnAFewDays simulates a few days that are quick and together have everything that happens on a day. The
 // command runs all.
 func TestPromisesHoldOnAFewDays(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	seeds := []int{
 		8, 64, 100, // without Pace the limit is just enough

@@ -9,6 +9,9 @@ import (
 
 // Every odd day must be a valid scenario.
 func TestOddDaysAreScenarios(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	for seed := 1; seed <= 900; seed++ {
 		if _, err := scenario.Decode([]byte(oddDay(seed, 1))); err != nil {

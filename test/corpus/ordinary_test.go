@@ -69,6 +69,9 @@ func TestABrokenPromiseOfOrdinaryDaysIsSaid(t *testing.T) {
 // On both days the quota is far too small, so a pod that loses its turn waits for hours. Chance decides which pod gets the
 // last pull, and moves the mean wait by a tenth even without Pace, so each day is played five times.
 func TestPodsWaitNoLongerThanWithoutPace(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	for name, c := range map[string]struct {
 		seed   int

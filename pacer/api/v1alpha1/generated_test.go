@@ -13,6 +13,9 @@ import (
 // This test runs each go:generate line of the package into a temporary directory, and compares the result with the
 // committed files. A stale DeepCopy method still compiles, and shares the memory of a new field with the cache.
 func TestGeneratedFilesAreCurrent(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	// The go command reuses a cached result unless something that the test read has changed, and markers are only comments.
 	if _, err := os.ReadDir("."); err != nil {

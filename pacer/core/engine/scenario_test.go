@@ -10,6 +10,9 @@ import (
 // TestScenarios plays the files of testdata. Rewrite them with -rewrite, and
 // commit what changes only if you understand why it changed.
 func TestScenarios(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
 	t.Parallel()
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {

@@ -135,11 +135,6 @@ func withMorePatience(c suite.Case) suite.Case {
 	return c
 }
 
-// inLane puts the two largest cases into a lane, so they do not run at the same time.
-func inLane(c suite.Case) suite.Case {
-	c.Lane = "in turn"
-	return withPatience(c)
-}
 
 func (b *builder) cases() []suite.Case {
 	// Nothing is left here. The window is short enough that nodes really wait: a node that would
@@ -147,8 +142,7 @@ func (b *builder) cases() []suite.Case {
 	full := stage.Options{Limit: 100, Taken: 100, Window: 10 * time.Minute}
 	releasesAtOnce := &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: &v1alpha1.Placement{NewNodes: v1alpha1.FollowNever}}
 	return []suite.Case{
-		inLane(b.poolCase("scale-up", stage.Options{Window: window}, scaledUp, v1alpha1.Taint)),
-		inLane(b.fleetCase("many-nodes", stage.Options{Limit: 100}, manyNodes)),
+		withPatience(b.poolCase("scale-up", stage.Options{Window: window}, scaledUp, v1alpha1.Taint)),
 		b.poolCase("waves", stage.Options{Window: 20 * time.Second}, waves, v1alpha1.Taint),
 		b.poolCase("packed", stage.Options{Limit: 4, Window: 20 * time.Second}, packed, v1alpha1.Taint),
 		withPatience(b.poolCase("scale-up-at-once", stage.Options{Window: controlWindow, Policy: releasesAtOnce}, askedAtOnce)),
@@ -170,6 +164,8 @@ func (b *builder) cases() []suite.Case {
 		aloneCase(withMorePatience(b.poolCase("surge", stage.Options{Limit: 100, Window: 4 * time.Minute}, surged))),
 		aloneCase(withPatience(b.poolCase("surge-kubelets", stage.Options{Limit: 8, Window: 2 * time.Minute}, surgedOnKubelets))),
 		aloneCase(withPatience(b.poolCase("surge-failed-over", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeFailedOver))),
+		// The scheduler takes a minute for its pods, during which Karpenter would drain other pools onto nodes that only look empty.
+		aloneCase(withPatience(b.fleetCase("many-nodes", stage.Options{Limit: 100}, manyNodes))),
 		aloneCase(b.fleetCase(stage.Mutated+"nodes", stage.Options{}, labelledOnUpdate)),
 		aloneCase(b.fleetCase("failed-over", stage.Options{}, failedOver)),
 		aloneCase(b.fleetCase("all-let-go", stage.Options{}, allLetGo)),

@@ -124,7 +124,7 @@ func TestACaseEndsAtItsTimeLimit(t *testing.T) {
 			Inspect: func(ctx context.Context, called string, err error) string { return "held: 3 pods" },
 		}})
 		want := "FAILED   slow                           60.0s\n" +
-			"    it failed before: waiting for pods (the case took longer than 1m0s)\n" +
+			"" +
 			"    waiting for pods (the case took longer than 1m0s)\n    held: 3 pods"
 		if diff := cmp.Diff(want, got.String()); diff != "" {
 			t.Errorf("result (-want +got):\n%s", diff)

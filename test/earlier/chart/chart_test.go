@@ -228,6 +228,9 @@ func (r renderer) mustRender(t *testing.T, input string) sets.Set[string] {
 
 func helm(t *testing.T) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("builds Helm; make test runs it")
+	}
 	builder, err := binaries.New(t.Context(), t.Output())
 	if err != nil {
 		t.Fatal(err)
