@@ -55,6 +55,7 @@ type settings struct {
 	policy       string
 	peers        string
 	keep         string
+	mirror       bool
 	verbose      bool
 }
 
@@ -71,6 +72,7 @@ func main() {
 	flag.StringVar(&s.policy, "policy", "", "with -ordinary or -surges, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
 	flag.StringVar(&s.peers, "peers", "", "have nodes serve each other on a `side`: paced, or both")
 	flag.StringVar(&s.keep, "keep", "", "`folder` that keeps the days, as scenarios for kubectl pace simulate")
+	flag.BoolVar(&s.mirror, "mirror", false, "with -ordinary or -surges, try a pull-through cache with the running images in place of Pace")
 	flag.BoolVar(&s.verbose, "v", false, "print each day when it is done, and how long it took")
 	flag.Parse()
 	if err := run(ctx, s); err != nil {
@@ -110,6 +112,9 @@ func parseSeeds(text string) ([]int, error) {
 func (s settings) checkFlags() error {
 	if s.policy != "" && s.ordinaryDays == "" && s.surgeDays == "" {
 		return errors.New("-policy needs -ordinary or -surges")
+	}
+	if s.mirror && (s.policy != "" || s.ordinaryDays+s.surgeDays == "") {
+		return errors.New("-mirror needs -ordinary or -surges, and takes no -policy")
 	}
 	if (s.budget != "" || s.peers != "") && (s.ordinaryDays != "" || s.oddDays != "" || s.surgeDays != "") {
 		return errors.New("-budget and -peers apply only to -days")
@@ -158,6 +163,9 @@ func (s settings) runOrdinary(ctx context.Context, seeds []int) error {
 	all := summarizeOrdinary(days, failed)
 	fmt.Print(ordinaryTable(days, s.worst), troubleTable(days))
 	fmt.Println(all)
+	if s.mirror && failed == 0 {
+		return nil // the promises are those of Pace
+	}
 	return errorOf(all.brokenPromises())
 }
 
@@ -235,6 +243,7 @@ func (s settings) keepScenario(seed int, text string) error {
 func (s settings) ordinaryDay(ctx context.Context, seed int) (ordinaryResult, error) {
 	d := newOrdinaryDay(seed, false)
 	d.policy = s.policy
+	d.mirror = s.mirror
 	if err := s.keepScenario(seed, d.scenario()); err != nil {
 		return ordinaryResult{}, err
 	}

@@ -66,6 +66,8 @@ type ordinaryDay struct {
 	occasion occasion
 	// draw changes what the simulator leaves to chance, and not the day.
 	draw int
+	// mirror compares the day with a pull-through cache, in place of Pace.
+	mirror bool
 	// local says that the pods have a local volume.
 	local bool
 	// untroubled leaves the trouble and Pace out, and nothing else.
@@ -274,6 +276,8 @@ spec:
 	fmt.Fprintf(&b, "  faults: [%s]\n  policies: [{name: none, unpaced: {}}", strings.Join(d.faults, ", "))
 	switch {
 	case d.untroubled:
+	case d.mirror:
+		b.WriteString("]\n  options: [mirror")
 	case d.policy == "":
 		b.WriteString(", {name: pace, pace: {}}")
 	default:

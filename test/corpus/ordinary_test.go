@@ -112,3 +112,12 @@ func TestAFlagThatWouldBeIgnoredIsRefused(t *testing.T) {
 		}
 	}
 }
+
+// On this day a cache starts empty, so its first pulls are charged.
+func TestNodeHoldsDelayNoScaleUpBehindAMirror(t *testing.T) {
+	t.Parallel()
+	day, err := settings{policy: "nodes: {hold: true}"}.surgeDay(t.Context(), 41)
+	if err != nil || day.trouble != mirroredQuota || day.worst() > maxSurgeRatio {
+		t.Errorf("%v: %s, want a mirror and no ratio above %v", err, day, maxSurgeRatio)
+	}
+}

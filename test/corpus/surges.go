@@ -20,10 +20,10 @@ const (
 	mirroredQuota trouble = "mirror" // Docker Hub behind a pull-through cache, or peers
 )
 
-// Pace promises this for surges. The means need a full round of days.
+// Pace promises this for surges. The means need enough days.
 const (
 	maxSurgeRatio      = 1.15 // on every day
-	minSurgeDays       = 60
+	minSurgeDays       = 10   // of a kind
 	maxQuotaWait       = 0.55
 	maxQuotaThrottled  = 0.25
 	maxMinuteLimitWait = 0.85
@@ -33,8 +33,8 @@ func surgeTrouble(seed int) trouble {
 	return []trouble{quotaTrouble, minuteTrouble, quotaTrouble, ampleQuota, quotaTrouble, mirroredQuota}[seed%6]
 }
 
-// surgeScenario draws a day. policy has the fields of the paced side.
-func surgeScenario(seed int, policy string) string {
+// surgeScenario draws a day, without its policies.
+func surgeScenario(seed int) string {
 	r := newRandom(uint32(seed*104729 + 13))
 	autoscaler := choice(r, "Karpenter", "ClusterAutoscaler")
 	replicas := make([]int, r.between(8, 30))
@@ -89,8 +89,7 @@ spec:
   images:%s
   workloads:%s
   timeline:%s
-  policies: [{name: none, unpaced: {}}, {name: pace, pace: {%s}}]
-`, seed, seed, ordinaryHorizon, registries, nodes, room, autoscaler, 2*needed+nodes, list(images), list(workloads), list(timeline), policy)
+`, seed, seed, ordinaryHorizon, registries, nodes, room, autoscaler, 2*needed+nodes, list(images), list(workloads), list(timeline))
 }
 
 // surgeRegistries draws the registries and mirrors. ample is a quota that covers the day.
@@ -112,11 +111,15 @@ func surgeRegistries(r *random, t trouble, ample int) string {
 }
 
 func (s settings) surgeDay(ctx context.Context, seed int) (ordinaryResult, error) {
-	policy := ""
-	if s.policy != "" {
-		policy = "policy: {" + s.policy + "}"
+	text := surgeScenario(seed) + "  policies:\n  - {name: none, unpaced: {}}\n"
+	switch {
+	case s.mirror:
+		text += "  options: [mirror]\n"
+	case s.policy != "":
+		text += "  - {name: pace, pace: {policy: {" + s.policy + "}}}\n"
+	default:
+		text += "  - {name: pace, pace: {}}\n"
 	}
-	text := surgeScenario(seed, policy)
 	if err := s.keepScenario(seed, text); err != nil {
 		return ordinaryResult{}, err
 	}
@@ -153,7 +156,7 @@ func (s settings) runSurges(ctx context.Context, seeds []int) error {
 		broken = append(broken, fmt.Sprintf("%d days could not be simulated", failed))
 	}
 	check := func(what string, ratio, bound float64) {
-		if twoDigits(ratio) > bound {
+		if twoDigits(ratio) > bound && !s.mirror {
 			broken = append(broken, fmt.Sprintf("%s is %.2f of that without Pace, want at most %.2f", what, ratio, bound))
 		}
 	}
@@ -162,7 +165,7 @@ func (s settings) runSurges(ctx context.Context, seeds []int) error {
 		check(fmt.Sprint("the wait on day ", day.seed), day.worst(), maxSurgeRatio)
 		byTrouble[day.trouble] = append(byTrouble[day.trouble], day)
 	}
-	if len(days) >= minSurgeDays {
+	if min(len(byTrouble[quotaTrouble]), len(byTrouble[minuteTrouble])) >= minSurgeDays {
 		check("the wait for a quota", totalsOf(byTrouble[quotaTrouble]).mean, maxQuotaWait)
 		check("the number of 429s", totalsOf(byTrouble[quotaTrouble]).throttled, maxQuotaThrottled)
 		check("the wait for a limit per minute", totalsOf(byTrouble[minuteTrouble]).mean, maxMinuteLimitWait)

@@ -122,6 +122,10 @@ func (p *placer) releaseHopelessNodes(c *candidate) {
 		t.releaseThese(c, needed, core.Hopeless)
 		return
 	}
+	if mirrored := p.neededBehindMirror(c); len(mirrored) > 0 {
+		t.releaseThese(c, mirrored, core.Budget)
+		return
+	}
 	need := map[core.AccountID]core.Units{}
 	for _, held := range c.heldNodes.oldestFirst() {
 		if held.holdUntil == stamp.None {
@@ -143,6 +147,22 @@ func (p *placer) releaseHopelessNodes(c *candidate) {
 			}
 		}
 	}
+}
+
+// neededBehindMirror returns the held nodes that pods wait for, and whose images a mirror has. While a cache fills, pulls are booked at
+// their full price, so the reservations of those pods would keep their own nodes tainted.
+func (p *placer) neededBehindMirror(c *candidate) []*pod {
+	t := p.turn
+	mayBeThrottled := func(charge charge) bool {
+		a := t.snapshot.of(charge.account)
+		served := a.ledger.Shares() && t.snapshot.prices.othersServe(charge.ask.Image, a.account)
+		return a.account.Paused || !a.supply.Serves() || (!a.unlimited && !served)
+	}
+	if c.reason != core.WaitingForBudget || slices.ContainsFunc(c.charges, mayBeThrottled) {
+		return nil
+	}
+	needed := slices.DeleteFunc(c.heldNodes.oldestFirst(), func(held *pod) bool { return !t.onNeededNode(held) })
+	return needed[:min(len(needed), max(t.mayGo(c), 0))]
 }
 
 // neededAtOnce returns the held nodes that pods wait for, and that lack an image which nobody pulls yet and the registry

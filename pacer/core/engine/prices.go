@@ -12,7 +12,7 @@ import (
 )
 
 // ServedAfter is how long after an image came to its first node the other nodes find it there. Spegel announces it at
-// once, and waiting longer made no difference in tests (docs/one-pull.md).
+// once, and waiting longer made no difference in tests.
 const ServedAfter = time.Second
 
 // mirrorKeepsAfter is how long after the first pull begins a mirror has the manifests, which are what a registry
