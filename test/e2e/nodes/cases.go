@@ -135,7 +135,6 @@ func withMorePatience(c suite.Case) suite.Case {
 	return c
 }
 
-
 func (b *builder) cases() []suite.Case {
 	// Nothing is left here. The window is short enough that nodes really wait: a node that would
 	// have to wait for longer than allowed joins at once.
