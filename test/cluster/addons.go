@@ -55,6 +55,9 @@ const (
 // AnnotationReadyAfter is a duration: how long after its creation such a node becomes Ready.
 const AnnotationReadyAfter = "pace.test/ready-after"
 
+// AnnotationReadyBy is a longer duration. With it, the node becomes Ready at a random time between the two.
+const AnnotationReadyBy = "pace.test/ready-by"
+
 // kwokStages tells kwok what to do for such nodes: make them Ready after a moment and keep them so.
 // It removes deleted pods and does nothing else for pods.
 //

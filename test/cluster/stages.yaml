@@ -13,6 +13,7 @@ spec:
   delay:
     durationMilliseconds: 2000
     durationFrom: {expressionFrom: '.metadata.annotations["pace.test/ready-after"]'}
+    jitterDurationFrom: {expressionFrom: '.metadata.annotations["pace.test/ready-by"]'}
   next:
     statusTemplate: |
       {{ $now := Now }}

@@ -29,7 +29,9 @@ const (
 	surgeSteps  = 5
 	podsPerStep = 3
 	stepEvery   = 5 * time.Second
-	bootTime    = 30 * time.Second
+	// Machines that are requested together do not become ready in the same second.
+	fastestBoot = 20 * time.Second
+	slowestBoot = 40 * time.Second
 )
 
 // surgeOutcome is what a surge has cost.
@@ -52,7 +54,8 @@ func (s *scene) patchPool(ctx context.Context, spec string) error {
 
 // startSurge grows that many services from nothing, on nodes that run a DaemonSet.
 func (s *scene) startSurge(ctx context.Context, services int) error {
-	boot := fmt.Sprintf(`{"template":{"metadata":{"annotations":{%q:%q}}}}`, cluster.AnnotationReadyAfter, bootTime)
+	boot := fmt.Sprintf(`{"template":{"metadata":{"annotations":{%q:%q,%q:%q}}}}`,
+		cluster.AnnotationReadyAfter, fastestBoot, cluster.AnnotationReadyBy, slowestBoot)
 	if err := errors.Join(s.patchPool(ctx, boot), s.RunAgent(ctx, labelPool)); err != nil {
 		return err
 	}
@@ -173,11 +176,11 @@ kind: Scenario
 metadata: {name: surge}
 spec:
   registries: [{name: own, host: registry.example}]
-  nodePools: [{name: general, nodes: 0, podsPerNode: 15, autoscaler: {type: Karpenter, max: 100, boot: {constant: %s}}}]
+  nodePools: [{name: general, nodes: 0, podsPerNode: 15, autoscaler: {type: Karpenter, max: 100, boot: {uniform: {min: %s, max: %s}}}}]
   workloads: [{name: service, count: %d, replicas: 0}]
   policies: [{name: none, unpaced: {}}]
   timeline:
-`, bootTime, services)
+`, fastestBoot, slowestBoot, services)
 	for step := range surgeSteps {
 		text = fmt.Appendf(text, "  - {at: %s, scale: {workload: service, replicas: %d}}\n", time.Duration(step)*stepEvery, (step+1)*podsPerStep)
 	}
