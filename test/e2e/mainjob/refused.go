@@ -59,8 +59,8 @@ func holdBarePodAndJob(ctx context.Context, s *stage.Stage) error {
 		return err
 	}
 	template := d.Spec.Template
-	template.Spec.RestartPolicy = corev1.RestartPolicyNever
 	bare := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "bare", Labels: template.Labels}, Spec: template.Spec}
+	template.Spec.RestartPolicy = corev1.RestartPolicyNever // a bare pod with this policy is a task, which is not held
 	job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "batch"}, Spec: batchv1.JobSpec{Template: template}}
 	if err := errors.Join(s.Client.Create(ctx, bare), s.Client.Create(ctx, job)); err != nil {
 		return fmt.Errorf("creating a pod and a Job: %w", err)
