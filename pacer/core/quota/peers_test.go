@@ -75,6 +75,24 @@ func TestWhatNodesServedIsCounted(t *testing.T) {
 	}
 }
 
+// A mirror with a login of its own makes even the first pull of an image free. Every rollout mixes that pull with shared ones.
+func TestThePriceOfFirstPullsIsLearnedAmongSharedOnes(t *testing.T) {
+	t.Parallel()
+	for _, charged := range []core.Units{0, 1} {
+		l := makeLab(Settings{Mirrored: true}, false, 100)
+		for range minBatches {
+			for _, id := range []string{"first of web", "first of api"} {
+				l.Set(clock(l.now+1), id, Claim{Units: 1, Manifests: 1, Host: "hub"})
+				l.Close(clock(l.now+2), id, Pulled)
+			}
+			l.shared(6, 2*charged)
+		}
+		if first, shared := l.PerPull("hub", 1), l.PerSharedPull("hub", 1); first != charged || shared != 0 {
+			t.Errorf("a first pull costs %d and a shared one %d, want %d and 0", first, shared, charged)
+		}
+	}
+}
+
 // If nodes do not serve each other, each of them pays for the image.
 func TestWithoutPeersASharedPullIsAPull(t *testing.T) {
 	t.Parallel()

@@ -91,22 +91,33 @@ func (l *Ledger) Sharing() (pulls int, proven bool) {
 // Charges lists the learned prices, by host, fewest manifests first.
 func (l *Ledger) Charges() []Charge { return l.prices.charges() }
 
-// onlyShared returns the current batch without the pulls that no node could serve, if it has pulls of both sorts. The
-// price of those is known, so the rest of the fall belongs to the shared ones.
-func (l *Ledger) onlyShared() batch {
-	b := l.batch
-	kinds := maps.Clone(b.kinds)
-	maps.DeleteFunc(kinds, func(kind pullKind, _ int) bool { return !kind.shared })
-	if len(kinds) == 0 || len(kinds) == len(b.kinds) {
-		return b
+// batchOfOneSort returns the part of the current batch that a probe result tells about, if it has both shared pulls and first
+// pulls of an image. What the first pulls do not explain belongs to the shared ones. If `remaining` fell by less, the first
+// pulls cost less than assumed, as behind a mirror with a login of its own.
+func (l *Ledger) batchOfOneSort(obs Observation) batch {
+	first := l.batch.only(false)
+	shared := l.batch.only(true)
+	if first.pulls == 0 || shared.pulls == 0 {
+		return l.batch
 	}
+	for kind, pulls := range first.kinds {
+		shared.from.Header.Remaining -= core.Units(pulls) * l.priceOf(kind)
+	}
+	if shared.from.Header.Remaining < obs.Header.Remaining {
+		return first
+	}
+	return shared
+}
+
+// only returns the batch with just its shared pulls, or just the others.
+func (b batch) only(shared bool) batch {
+	b.kinds = maps.Clone(b.kinds)
 	for kind, pulls := range b.kinds {
-		if !kind.shared {
-			b.from.Header.Remaining -= core.Units(pulls) * l.priceOf(kind)
+		if kind.shared != shared {
 			b.pulls -= pulls
+			delete(b.kinds, kind)
 		}
 	}
-	b.kinds = kinds
 	return b
 }
 
@@ -116,7 +127,7 @@ func (l *Ledger) onlyShared() batch {
 // Example: 10 pulls ended, and 90 of 100 remain. If nothing else was in flight, a pull costs 1. Otherwise it costs at
 // most 1, which is still worth knowing if the price was assumed to be 2.
 func (l *Ledger) evaluateBatch(obs Observation) (over bool) {
-	b := l.onlyShared()
+	b := l.batchOfOneSort(obs)
 	fall := b.from.Header.Remaining - obs.Header.Remaining
 	if fall < 0 || !l.comparable(b.from, obs) {
 		return true
