@@ -38,7 +38,9 @@ func mirror(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		if err := s.Await(ctx, name); err != nil {
 			return err
 		}
-		if err := s.AwaitAccount(ctx, "its pulls to be covered", func(a v1alpha1.AccountStatus) bool { return a.Reserved+a.Open == 0 }); err != nil {
+		// Once the price is known, the next probe is minutes away.
+		covered := func(a v1alpha1.AccountStatus) bool { return a.Reserved+a.Open == 0 || learnedFree(a) }
+		if err := s.AwaitAccount(ctx, "its pulls to be covered", covered); err != nil {
 			return err
 		}
 	}
