@@ -26,6 +26,9 @@ import (
 	"github.com/pullpace/pace/test/ground"
 )
 
+// slowWhenThrottled is the baseline for days with very many 429s.
+const slowWhenThrottled = "4e9af97f"
+
 // measurement is one scenario for one plugin.
 type measurement struct {
 	name     string
@@ -68,7 +71,17 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	current, earlier, err := buildPlugins(ctx, commit, dir)
+	here, err := release.Find(ctx)
+	if err != nil {
+		return err
+	}
+	current := filepath.Join(dir, "current")
+	earlier := filepath.Join(dir, "earlier")
+	slow := filepath.Join(dir, "slow")
+	if err := errors.Join(build(ctx, here, current), buildAt(ctx, commit, earlier), buildAt(ctx, slowWhenThrottled, slow)); err != nil {
+		return err
+	}
+	sale, err := os.ReadFile(filepath.Join(here.Root, "simulate/testdata/planning/sale.yaml"))
 	if err != nil {
 		return err
 	}
@@ -79,8 +92,12 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 		manyUnpaced    = &measurement{name: "1,800 services, unpaced", plugin: current, scenario: services(manyServices, unpaced)}
 		few            = &measurement{name: "50 services", plugin: current, scenario: services(50, both)}
 		tenfold        = &measurement{name: "500 services", plugin: current, scenario: services(500, both)}
+		saleNow        = &measurement{name: "a sale", plugin: current, scenario: string(sale)}
+		saleEarlier    = &measurement{name: "a sale, " + slowWhenThrottled, plugin: slow, scenario: string(sale)}
+		jobPaced       = &measurement{name: "a throttled Job, paced", plugin: current, scenario: throttledJob(paced)}
+		jobUnpaced     = &measurement{name: "a throttled Job, unpaced", plugin: current, scenario: throttledJob(unpaced)}
 	)
-	all := []*measurement{millionPods, millionEarlier, manyPaced, manyUnpaced, few, tenfold}
+	all := []*measurement{millionPods, millionEarlier, manyPaced, manyUnpaced, few, tenfold, saleNow, saleEarlier, jobPaced, jobUnpaced}
 	for round := range rounds {
 		fmt.Fprintf(os.Stderr, "round %d of %d\n", round+1, rounds)
 		for _, m := range all {
@@ -100,6 +117,8 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 		{of: millionPods, to: millionEarlier, goal: "CPU at most 1.15, in 400 MiB"},
 		{of: manyPaced, to: manyUnpaced, goal: "CPU at most 4"},
 		{of: tenfold, to: few, goal: "none"},
+		{of: saleNow, to: saleEarlier, goal: "CPU at most 0.1"},
+		{of: jobPaced, to: jobUnpaced, goal: "CPU at most 3"},
 	} {
 		cpu := r.of.cpu.Seconds() / r.to.cpu.Seconds()
 		memory := float64(r.of.peakKiB) / float64(r.to.peakKiB)
@@ -108,27 +127,27 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 	return table.Flush()
 }
 
-// buildPlugins builds the plugin of the checkout and that of a commit into dir.
-func buildPlugins(ctx context.Context, commit, dir string) (current, earlier string, err error) {
-	here, err := release.Find(ctx)
+// buildAt builds the plugin of a commit. Its source is put beside the plugin.
+func buildAt(ctx context.Context, commit, plugin string) error {
+	dir := plugin + "-source"
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
+	source, err := ground.SourceAt(ctx, commit, dir)
 	if err != nil {
-		return "", "", err
+		return err
 	}
-	then, err := ground.SourceAt(ctx, commit, dir)
-	if err != nil {
-		return "", "", err
+	return build(ctx, source, plugin)
+}
+
+func build(ctx context.Context, source release.Tree, plugin string) error {
+	cmd := exec.CommandContext(ctx, "go", "build", "-o", plugin, "./cmd/kubectl-pace")
+	cmd.Dir = source.Root
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("building the plugin in %s: %w\n%s", source.Root, err, out)
 	}
-	current = filepath.Join(dir, "current")
-	earlier = filepath.Join(dir, "earlier")
-	for plugin, source := range map[string]release.Tree{current: here, earlier: then} {
-		build := exec.CommandContext(ctx, "go", "build", "-o", plugin, "./cmd/kubectl-pace")
-		build.Dir = source.Root
-		build.Env = append(os.Environ(), "CGO_ENABLED=0")
-		if out, err := build.CombinedOutput(); err != nil {
-			return "", "", fmt.Errorf("building the plugin in %s: %w\n%s", source.Root, err, out)
-		}
-	}
-	return current, earlier, nil
+	return nil
 }
 
 // run simulates the scenario once, and keeps the figures if they are the lowest so far.
