@@ -97,8 +97,6 @@ func (d *distribution) nodesWithImages(pulling bool) bitset.Set {
 	return d.have
 }
 
-func (d *distribution) pool() bitset.Set { return d.snapshot.cluster.poolNodes(d.group.Pool) }
-
 // withRoom yields those of a set of nodes that take more pods of the workload, and how many. Discouraged nodes are left out:
 // they may be about to be removed.
 func (d *distribution) withRoom(nodes bitset.Set) iter.Seq2[int, int] {
