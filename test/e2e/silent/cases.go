@@ -99,10 +99,10 @@ func compareThrottled(ctx context.Context, lab *stage.Lab, r *suite.Report, arou
 			return err
 		}
 		return errors.Join(
-			// The first release starts before any limit is known, and the proxy serves it another pull every 3 s. So its pulls
-			// measure the machine: 14 in 27 s, or 24 in 57 s on a busy one.
+			// Time is lost in the back-off after a 429, so those are bounded. Pulls are not: the proxy serves another every 3 s,
+			// and Pace uses them to spread pods. That makes 14 in 27 s, and 24 in 57 s on a busy machine.
 			checkFraction("the duration of the first release", first.last, alone.last, 1, 1),
-			checkGain(second, alone),
+			checkFraction("the duration of the second release", second.last, alone.last, 1, 1),
 			checkFraction("the number of 429s in the first release", first.Throttled, alone.Throttled, 1, 2),
 			checkFraction("the number of 429s in the second release", second.Throttled, alone.Throttled, 1, 10),
 		)
@@ -183,18 +183,11 @@ func narrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 		}
 		return errors.Join(
 			checkFraction("the mean duration of a rollout in the first release", first.mean, alone.mean, 1, 1),
-			checkGain(second, alone),
+			checkFraction("the duration of the second release", second.last, alone.last, 1, 1),
+			// A sound spread needs 16 to 20 of the 32 pulls. How much time that saves depends on the machine.
+			checkFraction("the number of pulls in the second release", second.Pulls, alone.Pulls, 20, 32),
 		)
 	})
-}
-
-// checkGain checks what makes the second release faster: a sound spread needs 16 to 20 of the 32 pulls. How much time that saves depends on
-// the machine, so the durations are only compared, and printed for docs/benchmarks.md.
-func checkGain(paced, alone result) error {
-	return errors.Join(
-		checkFraction("the number of pulls in the second release", paced.Pulls, alone.Pulls, 20, 32),
-		checkFraction("the duration of the second release", paced.last, alone.last, 1, 1),
-	)
 }
 
 // checkFraction returns an error if a figure with Pace is more than that fraction of the figure without Pace.
