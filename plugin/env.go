@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"net/http"
@@ -129,7 +128,11 @@ func compileController(ctx context.Context, version, architecture string) ([]byt
 	}
 	file := filepath.Join(scratch, "pacer")
 	target := []string{"CGO_ENABLED=0", "GOOS=linux", "GOARCH=" + architecture}
-	_, err = runGo(ctx, target, "-C", source, "build", fmt.Sprint("-trimpath=", hasTrimmedPaths()), "-buildvcs=false", "-ldflags=-s -w -X main.stamp="+version, "-o", file, "./cmd/pacer")
+	args := []string{"-C", source, "build", "-buildvcs=false", "-ldflags=-s -w -X main.stamp=" + version, "-o", file}
+	if hasTrimmedPaths() { // otherwise GOFLAGS decides
+		args = append(args, "-trimpath")
+	}
+	_, err = runGo(ctx, target, append(args, "./cmd/pacer")...)
 	return readProgram(file, err)
 }
 
