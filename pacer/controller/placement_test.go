@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -93,5 +94,40 @@ func TestPodsThatCannotBePlacedArePricedOneByOne(t *testing.T) {
 				t.Errorf("%d pods are released, %d of them to a node; want %d and %d", released, placed, tc.released, tc.placed)
 			}
 		})
+	}
+}
+
+// Three units are left, and the first pull is booked at two. A slow turn learns at once that the pull is over, and that the image
+// has one manifest. The other two units then pay for two more nodes.
+func TestAPullThatEndsDuringASlowTurnGetsItsTruePrice(t *testing.T) {
+	t.Parallel()
+	budget := shop.Budget(0)
+	budget.Spec.Limit = nil
+	b := makeBench(t, interceptor.Funcs{}, budget, rebalancingPolicy(), shop.Namespace(nil), readyNode("a"), readyNode("b"), readyNode("c"), readyNode("d"))
+	b.registry.answer = quota.Observation{Status: 200, Header: quota.Header{Limit: 3, HasLimit: true, Remaining: 3, HasRemaining: true, Window: time.Hour}}
+	for range 3 {
+		b.mustTake(10 * time.Second)
+	}
+	for i := range 8 {
+		if err := b.client.Create(t.Context(), shop.Pod(i, func(p *corev1.Pod) { p.CreationTimestamp.Time = b.clock.Now() })); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b.see()
+	b.mustTake(0)
+	first := b.pod(0)
+	first.Spec.NodeName = first.Status.NominatedNodeName
+	first.Status.Phase = corev1.PodRunning
+	first.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name: first.Spec.Containers[0].Name, ImageID: "id", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+	}}
+	b.turn.feed.put(first, false)
+	b.mustTake(4 * time.Second)
+	pods := map[string]int{}
+	for i := range 8 {
+		pods[b.pod(i).Status.NominatedNodeName]++
+	}
+	if len(pods) != 3 || pods[""] > 0 {
+		t.Errorf("pods by node: %v, want all 8 on 3 nodes", pods)
 	}
 }

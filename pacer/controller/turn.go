@@ -230,6 +230,13 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 func (t *Turn) observe(ctx context.Context, now time.Time) {
 	tracker := t.objects.tracker
 	changes := t.feed.take()
+	// A pull that has ended keeps its price, so what is known of its image must come first.
+	answers := t.prober.Take()
+	for _, ev := range answers {
+		if ev.Shape != nil {
+			t.engines.observe(now, ev)
+		}
+	}
 	for _, seen := range t.feed.takePulls() {
 		t.engines.observe(now, tracker.PullEvent(now, seen)...)
 	}
@@ -239,7 +246,7 @@ func (t *Turn) observe(ctx context.Context, now time.Time) {
 	for range len(t.hinter.hints) {
 		t.observePulls(ctx, now, tracker.Hint(now, <-t.hinter.hints))
 	}
-	for _, ev := range t.prober.Take() {
+	for _, ev := range slices.DeleteFunc(answers, func(ev engine.Event) bool { return ev.Shape != nil }) {
 		if r := ev.Reading; r != nil && r.Status == http.StatusTooManyRequests {
 			tracker.Throttled(now, r.Account)
 		}
