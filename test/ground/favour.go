@@ -57,8 +57,8 @@ func favourThreads(pid int) error {
 	return nil
 }
 
-// favourGroups sets the share of the control group of a process and of all groups around it. Its whole node gets more
-// time than the API server, which is in none of them.
+// favourGroups sets the share of the control group of a process and of the groups around it, up to its node. The
+// outermost group has all nodes. With a larger share, containers that start would stall the API server for seconds.
 func favourGroups(pid int) error {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
 	if err != nil {
@@ -69,7 +69,7 @@ func favourGroups(pid int) error {
 	if hierarchy != "" {
 		file, share = "cpu.shares", favouredShares
 	}
-	for ; len(group) > 1; group = path.Dir(group) {
+	for ; len(path.Dir(group)) > 1; group = path.Dir(group) {
 		err := os.WriteFile(filepath.Join("/sys/fs/cgroup", hierarchy, group, file), []byte(share), 0o644)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // in version 2 some groups have no share
 			return err
