@@ -20,6 +20,18 @@ type failures struct {
 	shown map[model.PodID][]engine.PullFailed
 }
 
+// failedAttempt is what the status of a pod shows of a pull. The zero value is none.
+type failedAttempt struct {
+	image   model.ImageID
+	cause   model.Cause
+	fetched bool
+	failed  bool
+}
+
+func attemptOf(e model.Event) failedAttempt {
+	return failedAttempt{image: e.Image, cause: e.Cause, fetched: e.Fetched, failed: true}
+}
+
 // classes is what the controller would read out of the kubelet's message. A registry that answers 5xx counts as a
 // failure on the way.
 var classes = [...]feedback.Class{
@@ -41,7 +53,10 @@ func (r *failures) failed(e model.Event) {
 	r.signal()
 	if e.Pod != model.None {
 		f.Pod = r.pods.name(e.Pod)
-		r.show(e.Pod, append(r.withoutImage(e.Pod, e.Image), f))
+		if last := &r.pods.states[e.Pod].lastFailure; *last != attemptOf(e) { // most retries change no status
+			r.show(e.Pod, append(r.withoutImage(e.Pod, e.Image), f))
+			*last = attemptOf(e)
+		}
 		r.pullNews = append(r.pullNews, engine.Event{Failed: &f})
 		return
 	}
@@ -66,6 +81,7 @@ func (r *failures) withoutImage(id model.PodID, image model.ImageID) []engine.Pu
 
 // show sets the failures in the status of a pod.
 func (r *failures) show(id model.PodID, failures []engine.PullFailed) {
+	r.pods.states[id].lastFailure = failedAttempt{}
 	if change := min(len(failures), 1) - min(len(r.shown[id]), 1); change != 0 {
 		r.admission.siblings.CountFailing(r.pods.group(id).owner(), change)
 	}

@@ -103,5 +103,6 @@ func (f *feed) tellAll(queue *[]engine.Event) {
 	for _, event := range *queue {
 		f.tell(event)
 	}
-	*queue = nil
+	clear(*queue)
+	*queue = (*queue)[:0]
 }

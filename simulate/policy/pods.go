@@ -33,6 +33,8 @@ type podState struct {
 	noRoom   bool // the scheduler found no node
 	placed   bool // we chose its node
 	moved    bool // it replaces a pod that moved away from others, or is to move itself
+
+	lastFailure failedAttempt
 }
 
 func (p *pods) reset() {

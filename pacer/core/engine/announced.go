@@ -107,7 +107,8 @@ func (n *node) announcedImages() (images int) {
 // takesSlot reports whether a pull counts as in flight. An announced one does for longest at most: its end may have been lost,
 // or the Event forged. The later images of a pod count while the kubelet pulls an earlier one.
 func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
-	if p.over || p.key.node.Coming {
+	inBackOff := p.failedOnce && p.hasFailed()
+	if p.over || (inBackOff && len(p.key.node.announced) == 0) || p.key.node.Coming {
 		return false
 	}
 	for i := range p.key.node.announced {
@@ -117,7 +118,7 @@ func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
 		}
 	}
 	inherited := p.inherited && p.key.account.MaxInFlight > 0 && !p.pods[0].ran && now < p.pods[0].boundSince().Add(inheritedFor)
-	return (inherited || now.Sub(p.expectedAt) < expectedFor) && !(p.failedOnce && p.hasFailed())
+	return (inherited || now.Sub(p.expectedAt) < expectedFor) && !inBackOff
 }
 
 // isDelayed reports whether a pull has lost its slot before it began, and may begin at any moment.

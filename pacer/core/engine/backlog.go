@@ -109,7 +109,7 @@ func (s *snapshot) waitsForFirstPull(g *group) (backlogged, bool) {
 			return entry, false
 		}
 		entry.account = a
-		if u.nodes == nil && u.pulling[0].IsEmpty() {
+		if u.nodes == nil && u.pulling[0].all.IsEmpty() {
 			entry.price += a.ledger.PerPull(u.image.Host(), u.manifests)
 		}
 	}

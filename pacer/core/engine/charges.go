@@ -51,7 +51,7 @@ func (p prices) appendImageCharges(out []charge, uses []use, nodes bitset.Set, p
 		var earlier bitset.Set
 		for k, a := range u.accounts {
 			charged := table.behind(a.Egress)
-			cold := nodes.CountUpTo(pods, charged, has, *u.pulling[k], earlier)
+			cold := nodes.CountUpTo(pods, charged, has, u.pulling[k].all, earlier)
 			ask := plan.Ask{Account: a.ID, Image: u.image, Price: p.price(u.image, a), Cold: cold}
 			if len(table.asksByGet) > 0 && nodes.And(table.asksByGet).CountUpTo(1, charged, has, earlier) > 0 {
 				ask.EachPod = true

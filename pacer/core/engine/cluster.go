@@ -32,7 +32,7 @@ type cluster struct {
 	groupRefs         ref.Table[core.GroupID, group]
 	revisions         map[string]*revision // those with groups, and those that fail
 	pods              podTable
-	pullingNodes      map[imageAccount]*bitset.Set // the nodes that pull an image on an account
+	pullingNodes      map[imageAccount]*pullingNodes
 	nodeRequests      nodeRequests
 	beliefsReviewedAt time.Time
 
@@ -56,7 +56,7 @@ func (c *cluster) reset() {
 	c.groupRefs = ref.Table[core.GroupID, group]{}
 	c.revisions = map[string]*revision{}
 	c.pods = podTable{named: map[core.PodID]*pod{}, number: c.pods.number}
-	c.pullingNodes = map[imageAccount]*bitset.Set{}
+	c.pullingNodes = map[imageAccount]*pullingNodes{}
 	c.groupList = nil
 	c.revisionList = nil
 	c.spareIndexes = map[podKind]*spareIndex{}
@@ -83,7 +83,7 @@ func (c *cluster) removeAccount(id core.AccountID) {
 	for _, running := range slices.Clone(gone.pulls) {
 		running.unlink()
 	}
-	maps.DeleteFunc(c.pullingNodes, func(key imageAccount, _ *bitset.Set) bool { return key.account == gone })
+	maps.DeleteFunc(c.pullingNodes, func(key imageAccount, _ *pullingNodes) bool { return key.account == gone })
 }
 
 func (c *cluster) sortAccounts() {
@@ -264,7 +264,7 @@ func (c *cluster) coversPool(g *group, nodes bitset.Set) bool {
 	return c.poolNodes(g.Pool).CountUpTo(1, c.nodes.alive, nodes) == 0
 }
 
-// forgetNodeIndexes drops the caches that hold node indices, because a node came or went.
+// forgetNodeIndexes drops the caches that hold node indices, because a node came, went or changed its zone.
 func (c *cluster) forgetNodeIndexes() {
 	clear(c.spareIndexes)
 	for _, p := range c.pools {
@@ -418,15 +418,25 @@ func (c *cluster) nodesHavingImages(nodes bitset.Set, g *group, uses []use, pull
 		if !pulling || (u.always && len(c.nodes.asksByGet) > 0) {
 			pulls = nil
 		}
-		if len(has) == 0 && !slices.ContainsFunc(pulls, func(set *bitset.Set) bool { return len(*set) > 0 }) {
+		if len(has) == 0 && !slices.ContainsFunc(pulls, func(set *pullingNodes) bool { return len(set.all) > 0 }) {
 			return nodes[:0]
 		}
 		for w := range nodes {
 			word := has.Word(w)
 			for _, set := range pulls {
-				word |= set.Word(w)
+				word |= set.all.Word(w)
 			}
 			nodes[w] &= word
+		}
+	}
+	return nodes
+}
+
+// nodesFailingToPull returns the nodes where pods wait in back-off for an image of a group.
+func (c *cluster) nodesFailingToPull(g *group) (nodes bitset.Set) {
+	for _, u := range c.uses(g) {
+		for _, pulling := range u.pulling {
+			nodes.AddAll(pulling.failed)
 		}
 	}
 	return nodes

@@ -22,6 +22,8 @@ type Decision struct {
 	Accounts []View    `json:"accounts,omitempty"`
 	// Failing lists the workload revisions and nodes that are to blame for failing pulls, sorted.
 	Failing []Failing `json:"failing,omitempty"`
+	// FailingPods is how many pods wait on their node after a failed pull. It is in no trace.
+	FailingPods int `json:"-"`
 	// Evictions are carried out after the releases.
 	Evictions []Eviction `json:"evictions,omitempty"`
 	// Copies are the images to pre-pull, so that workloads can be spread again or lose a node.

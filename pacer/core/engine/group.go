@@ -188,6 +188,10 @@ func (p *podCounts) add(n *node, pods int32) {
 	for len(p.perNode) <= n.index {
 		p.perNode = append(p.perNode, 0)
 	}
+	for len(p.perZone) <= n.zoneNumber {
+		p.perZone = append(p.perZone, 0)
+	}
+	p.perZone[n.zoneNumber] += int(pods)
 	p.perNode[n.index] += pods
 	if p.perNode[n.index] > 0 {
 		p.nodes.Add(n.index)

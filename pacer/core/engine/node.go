@@ -33,11 +33,6 @@ func (n *node) pullingSince(g *group) stamp.Time {
 	return since
 }
 
-// failsToPull reports whether pods on the node wait in back-off for an image of the group.
-func (n *node) failsToPull(g *group) bool {
-	return slices.ContainsFunc(n.pulls, func(p *pull) bool { return g.use(p.key.image) != nil && p.hasFailed() })
-}
-
 // explained notes that we know how an image came to the node.
 func (n *node) explained(image core.Image) { delete(n.unexplained, image) }
 

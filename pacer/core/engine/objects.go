@@ -70,8 +70,9 @@ type node struct {
 	// Each turn reads these of all nodes, so they share a cache line.
 	index      int
 	zoneNumber int
-	inbound    Spare // the capacity that pods on their way to the node will take
-	spare      Spare // the capacity that the node has for more pods
+	announced  []announcedPull // the oldest first
+	inbound    Spare           // the capacity that pods on their way to the node will take
+	spare      Spare           // the capacity that the node has for more pods
 
 	Node
 	listed   []core.Image             // what the node says it has, sorted
@@ -81,8 +82,7 @@ type node struct {
 	unexplained map[core.Image]stamp.Time
 
 	pulls     []*pull
-	firstPull [1]*pull        // memory for pulls: most nodes have one at a time
-	announced []announcedPull // the oldest first
+	firstPull [1]*pull // memory for pulls: most nodes have one at a time
 
 	openedAt time.Time         // when it first had room; zero: it has had none
 	breaker  *feedback.Breaker // set while the node is to blame for failures
@@ -156,6 +156,7 @@ type podSet struct{ pods []*pod }
 type podCounts struct {
 	counted bool
 	perNode []int32
+	perZone []int // by zone number
 	nodes   bitset.Set
 }
 
@@ -163,13 +164,19 @@ type podCounts struct {
 // than all the rest.
 type use struct {
 	image     core.Image
-	alone     []core.Image  // a list of that image, which pods share
-	manifests int           // how many a cold pull requests
-	always    bool          // every start asks the registry
-	paced     bool          // it names accounts, known or not
-	accounts  []*account    // the known ones, in order of preference
-	pulling   []*bitset.Set // for each of these accounts, the nodes that pull the image
-	nodes     *bitset.Set   // the nodes that have the image; nil: none
+	alone     []core.Image    // a list of that image, which pods share
+	manifests int             // how many a cold pull requests
+	always    bool            // every start asks the registry
+	paced     bool            // it names accounts, known or not
+	accounts  []*account      // the known ones, in order of preference
+	pulling   []*pullingNodes // for each of these accounts
+	nodes     *bitset.Set     // the nodes that have the image; nil: none
+}
+
+// pullingNodes are the nodes that pull an image on one account.
+type pullingNodes struct {
+	all    bitset.Set
+	failed bitset.Set // where the last attempt of a waiting pod has failed
 }
 
 // pod is what is remembered of a Pod.
@@ -223,6 +230,7 @@ type failure struct {
 // pull is one expected or running pull, and the pods that wait for it.
 type pull struct {
 	key        pullKey
+	nodes      *pullingNodes // of its image and account
 	claimID    string
 	joinersID  string        // the claim for the pods after the first, on nodes where each is charged; empty: there is none
 	index      int32         // its place among the pulls of its account

@@ -58,9 +58,10 @@ func (o *observer) addAccount(now time.Time, a Account) {
 }
 
 func (o *observer) observeNode(now time.Time, n Node) {
-	known := o.cluster.nodes.find(n.ID) != nil
+	before := o.cluster.nodes.find(n.ID)
+	isNewToZone := before == nil || before.Zone != n.Zone
 	o.cluster.nodes.observe(now, n, o.cluster.replacing)
-	if !known {
+	if isNewToZone {
 		o.cluster.forgetNodeIndexes()
 		o.fileStrays(now)
 	}

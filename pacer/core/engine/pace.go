@@ -14,18 +14,20 @@ const (
 	TurnIdle     = 5 * time.Second
 )
 
-// A turn looks at every group that waits, which takes the controller about 12 µs each. A pause that grows with their number
-// keeps a backlog of hours from occupying it.
+// A turn looks at every group that waits, which takes the controller about 12 µs each. It also looks at every pod in back-off,
+// whose every retry asks for a turn. A pause that grows with their number keeps a backlog of hours from occupying it.
 const (
-	debouncePerHold = 250 * time.Microsecond
-	longestDebounce = 500 * time.Millisecond
+	debouncePerHold       = 250 * time.Microsecond
+	debouncePerFailingPod = 100 * time.Microsecond
+	longestDebounce       = 500 * time.Millisecond
 )
 
 // Debounce returns how long the next turn collects changes.
 //
 // Example: while up to 200 groups wait it is 50 ms. While 1,000 wait it is 250 ms, and turns take a twentieth of the time.
 func (d *Decision) Debounce() time.Duration {
-	return min(max(time.Duration(len(d.Holds))*debouncePerHold, TurnDebounce), longestDebounce)
+	pause := time.Duration(len(d.Holds))*debouncePerHold + time.Duration(d.FailingPods)*debouncePerFailingPod
+	return min(max(pause, TurnDebounce), longestDebounce)
 }
 
 // SparedAfter is how long after its last pod went a rollout may go on at its user's pace; see [Release.Rest]. When

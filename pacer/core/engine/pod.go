@@ -7,6 +7,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // observe takes in what is seen of a pod. A release mark stays, once seen.
@@ -84,18 +85,27 @@ func (p *pod) failureOf(image core.Image) *failure {
 	return nil
 }
 
+// isThrottledAgain reports whether an attempt got a 429 like the one before, and was not charged.
+func (p *pod) isThrottledAgain(f PullFailed) bool {
+	last := p.failureOf(f.Image)
+	return last != nil && last.throttled && last.account == f.Account && f.Class == feedback.Throttled && !f.Fetched
+}
+
 // lastFailure returns the newest of a pod's failures. It must have one.
 func (p *pod) lastFailure() failure {
 	return slices.MaxFunc(p.failures, func(a, b failure) int { return cmp.Compare(a.failedAt, b.failedAt) })
 }
 
-// setFailures replaces the failures of a pod, and keeps the count of its group right.
+// setFailures replaces the failures of a pod, and keeps its group and its pulls up to date.
 func (p *pod) setFailures(failures []failure) {
 	g := p.group.Get()
 	if g != nil && (p.set == &g.bound || p.set == &g.pulled) {
 		g.failing += min(len(failures), 1) - min(len(p.failures), 1)
 	}
 	p.failures = failures
+	for _, running := range p.pulls {
+		running.reviewFailures()
+	}
 }
 
 // waitsInBackOff reports whether the last attempt to pull one of the pod's images failed because the registry throttled it or

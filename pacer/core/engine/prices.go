@@ -99,7 +99,7 @@ func (c *cluster) pullsOf(image core.Image, a *account) iter.Seq[*pull] {
 		if set == nil {
 			return
 		}
-		for n := range c.nodes.each(*set) {
+		for n := range c.nodes.each(set.all) {
 			if !yield(pullKey{image: image, account: a, node: n}.find()) {
 				return
 			}

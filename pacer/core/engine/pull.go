@@ -16,6 +16,7 @@ func (k pullKey) find() *pull {
 func (p *pull) link() {
 	a := p.key.account
 	p.key.node.pulls = append(p.key.node.pulls, p)
+	p.nodes.all.Add(p.key.node.index)
 	p.index = int32(len(a.pulls))
 	a.pulls = append(a.pulls, p)
 }
@@ -24,6 +25,8 @@ func (p *pull) link() {
 func (p *pull) unlink() {
 	isThis := func(q *pull) bool { return q == p }
 	p.key.node.pulls = slices.DeleteFunc(p.key.node.pulls, isThis)
+	p.nodes.all.Remove(p.key.node.index)
+	p.nodes.failed.Remove(p.key.node.index)
 	for _, waiting := range p.pods {
 		waiting.pulls = slices.DeleteFunc(waiting.pulls, isThis)
 	}
@@ -36,8 +39,15 @@ func (p *pull) unlink() {
 }
 
 // hasFailed reports whether the last attempt of a pod that waits for the pull has failed.
-func (p *pull) hasFailed() bool {
-	return slices.ContainsFunc(p.pods, func(waiting *pod) bool { return waiting.failureOf(p.key.image) != nil })
+func (p *pull) hasFailed() bool { return p.nodes.failed.Has(p.key.node.index) }
+
+// reviewFailures keeps hasFailed true to the pods. Call it when they, or their failures, have come or gone.
+func (p *pull) reviewFailures() {
+	if slices.ContainsFunc(p.pods, func(waiting *pod) bool { return waiting.failureOf(p.key.image) != nil }) {
+		p.nodes.failed.Add(p.key.node.index)
+	} else {
+		p.nodes.failed.Remove(p.key.node.index)
+	}
 }
 
 // accountOn returns the account that a pull to the node is charged to, or nil.

@@ -33,6 +33,7 @@ func (t *pullTracker) join(now time.Time, key pullKey, p *pod) {
 	if !slices.Contains(p.pulls, running) {
 		running.pods = append(running.pods, p)
 		p.pulls = append(p.pulls, running)
+		running.reviewFailures()
 	}
 	t.book(now, running, false)
 }
@@ -41,6 +42,7 @@ func (t *pullTracker) begin(now time.Time, key pullKey, first *pod) *pull {
 	having := t.cluster.nodes.imageNodes[key.image]
 	running := &pull{
 		key:        key,
+		nodes:      ensure(t.cluster.pullingNodes, imageAccount{key.image, key.account}),
 		claimID:    t.newClaimID(key),
 		startedAt:  stamp.Of(now),
 		expectedAt: stamp.Of(now),
@@ -54,7 +56,6 @@ func (t *pullTracker) begin(now time.Time, key pullKey, first *pod) *pull {
 	if g := first.group.Get(); g != nil && !g.prePulls() && !running.wasPresent {
 		key.account.workloadPulledAt = now
 	}
-	ensure(t.cluster.pullingNodes, imageAccount{key.image, key.account}).Add(key.node.index)
 	return running
 }
 
@@ -149,7 +150,6 @@ func (t *pullTracker) endFor(now time.Time, key pullKey, u *use, started *pod) {
 func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
 	key := running.key
 	a := key.account
-	ensure(t.cluster.pullingNodes, imageAccount{key.image, a}).Remove(key.node.index)
 	if outcome == quota.Pulled {
 		t.book(now, running, true)
 	}
@@ -173,6 +173,7 @@ func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
 func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome) {
 	for _, running := range slices.Clone(p.pulls) {
 		running.pods = slices.DeleteFunc(running.pods, func(q *pod) bool { return q == p })
+		running.reviewFailures()
 		if len(running.pods) == 0 {
 			t.end(now, running, end(running.key.node))
 		}
@@ -305,19 +306,25 @@ func (t *pullTracker) bookAskedAgain(now time.Time, key pullKey, g *group, times
 func (t *pullTracker) observeFailed(now time.Time, f PullFailed) {
 	f.At = quota.NoLaterThan(f.At, now) // another clock may be ahead of ours
 	p := t.cluster.pods.find(f.Pod)
+	again := p != nil && p.isThrottledAgain(f)
 	switch {
 	case p == nil:
 		p = &pod{} // the failure still counts for its account
-	case !t.noteFailure(now, p, f):
+	case !t.noteFailure(now, p, f, again):
 		return
 	}
 	a := t.cluster.accounts[f.Account]
-	if a != nil && !f.OfWorkload() && a.excuses(now, f.Pod) {
+	if a != nil && a.excuses(now, f.Pod) && !f.OfWorkload() {
 		delete(a.excused, f.Pod)
 		return
 	}
 	if a != nil && f.Class == feedback.Throttled && !f.Mirrored && f.tellsOfAccount() {
 		t.noteThrottled(now, a, p, f)
+		// Thousands of kubelets may retry for hours. Their 429s keep the circuit breaker open, and need no new verdict.
+		if again && !a.breaker.Closed() && a.trial.pod != f.Pod {
+			a.breaker.Open(f.At, a.breaker.Cause, feedback.Wait{Told: min(f.RetryAfter, quota.MaxRetryAfter)})
+			return
+		}
 	}
 	t.breakers.blame(now, p, f)
 }
@@ -347,7 +354,7 @@ func (t *pullTracker) sentOnlyHead(p *pod, image core.Image) bool {
 }
 
 // noteFailure keeps a failure with its pod. It returns false if it was known already, or the image has started since.
-func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
+func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed, again bool) bool {
 	if p.phase == PodPulled || slices.Contains(p.started, f.Image) {
 		return false
 	}
@@ -388,6 +395,9 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed) bool {
 		if !running.failedOnce && f.Class != feedback.KubeletQPS {
 			running.failedOnce = true
 			t.noteFirstFailure(now, running, p, f)
+		}
+		if again && p != running.pods[0] {
+			continue // the attempts of one pod keep the price up to date
 		}
 		t.book(now, running, false)
 		if f.Fetched && !t.cluster.replacing { // this attempt was charged, and the next one will be too

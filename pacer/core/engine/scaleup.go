@@ -67,7 +67,7 @@ func (t *turn) findGrowth() {
 			t.wakeAt(until)
 		}
 	}
-	var bill nodeBill
+	bill := newNodeBill()
 	for _, c := range t.candidates {
 		if c.awaitsNodes {
 			bill.addNodes(t, c.group, c.podsWanted())
@@ -118,7 +118,7 @@ func (t *turn) mayAskForNodes(c *candidate) bool {
 func (t *turn) askForNodes() {
 	if t.unbound.pending.growing {
 		taking := t.podsTakingRoom()
-		var bill nodeBill
+		bill := newNodeBill()
 		bill.addHeldNodes(t)
 		waiting := map[core.PoolID][]*candidate{}
 		for _, c := range t.releaseOrder() {
@@ -224,20 +224,22 @@ func (t *turn) mayJoinSoon(pool core.PoolID) bool {
 	return false
 }
 
-// nodeBill adds up the least that new nodes and their pods will cost. The zero value is empty.
+// nodeBill adds up the least that new nodes and their pods will cost.
 //
 // Example: 30 pods go in fives onto nodes for 15 that run 2 DaemonSets. That is 6 pulls for the pods and 4 for the nodes.
 type nodeBill struct {
-	units map[*accountState]float64
-	nodes map[core.PoolID]float64 // how many the pods fill
-	short *accountState           // the last account that could not pay
+	units   map[*accountState]float64
+	nodes   map[core.PoolID]float64 // how many the pods fill
+	perNode map[core.PoolID][]Cost  // cache of what the DaemonSets of one node cost
+	short   *accountState           // the last account that could not pay
 }
 
-func (b *nodeBill) add(t *turn, a *accountState, image core.Image, pulls float64) {
-	if b.units == nil {
-		b.units = map[*accountState]float64{}
-	}
-	b.units[a] += float64(pulls * float64(t.snapshot.prices.leastPrice(image, a.account)))
+func newNodeBill() nodeBill {
+	return nodeBill{units: map[*accountState]float64{}, nodes: map[core.PoolID]float64{}, perNode: map[core.PoolID][]Cost{}}
+}
+
+func (b *nodeBill) add(t *turn, a *accountState, image core.Image, pulls int) {
+	b.units[a] += float64(core.Units(pulls) * t.snapshot.prices.leastPrice(image, a.account))
 }
 
 // addHeldNodes adds the DaemonSets of nodes that are tainted, which no ledger counts yet.
@@ -245,7 +247,7 @@ func (b *nodeBill) addHeldNodes(t *turn) {
 	for _, c := range t.candidates {
 		if c.group.Pinned && !c.group.prePulls() {
 			for _, charge := range c.charges {
-				b.add(t, t.snapshot.of(charge.account), charge.ask.Image, float64(min(charge.ask.Cold, c.stillHeld)))
+				b.add(t, t.snapshot.of(charge.account), charge.ask.Image, min(charge.ask.Cold, c.stillHeld))
 			}
 		}
 	}
@@ -282,16 +284,24 @@ func (b *nodeBill) addNodes(t *turn, g *group, pods int) {
 	if g.Room.PerNode == 0 {
 		return
 	}
-	if b.nodes == nil {
-		b.nodes = map[core.PoolID]float64{}
-	}
 	filled := float64(pods) / float64(g.Room.PerNode)
 	b.nodes[g.Pool] += filled
 	more := min(filled, b.nodes[g.Pool]-float64(g.Room.Pods)/float64(g.Room.PerNode))
-	growth := t.cluster.pools[g.Pool].Growth
-	for i := range growth.Bundle {
-		for _, id := range t.cluster.accountsOfNewNode(growth, &growth.Bundle[i]) {
-			b.add(t, t.snapshot.named(id), growth.Bundle[i].Image, max(more, 0))
-		}
+	for _, cost := range b.costOfNode(t, g.Pool) {
+		b.units[t.snapshot.named(cost.Account)] += float64(max(more, 0) * float64(cost.Units))
 	}
+}
+
+func (b *nodeBill) costOfNode(t *turn, pool core.PoolID) []Cost {
+	costs, known := b.perNode[pool]
+	if !known {
+		growth := t.cluster.pools[pool].Growth
+		for i := range growth.Bundle {
+			for _, id := range t.cluster.accountsOfNewNode(growth, &growth.Bundle[i]) {
+				costs = addCost(costs, Cost{id, t.snapshot.prices.leastPrice(growth.Bundle[i].Image, t.cluster.accounts[id])})
+			}
+		}
+		b.perNode[pool] = costs
+	}
+	return costs
 }

@@ -96,6 +96,7 @@ func (s *scheduler) queue(ahead map[core.AccountID]core.Units) {
 	}
 	var waiting []*group
 	for _, g := range t.cluster.sortedGroups() {
+		t.decision.FailingPods += g.failing
 		if len(g.held.pods) > 0 {
 			waiting = append(waiting, g)
 		}

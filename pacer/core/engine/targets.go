@@ -44,9 +44,11 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 		x.listed.Add(n.index) // the pods on their way will pull there
 	}
 	discouraged := c.discouragedNodes(g)
-	for n := range c.nodes.eachOf(x.listed, x.withRoom.all, throttled) {
+	failing := c.nodesFailingToPull(g)
+	failing.AddAll(throttled)
+	for n := range c.nodes.eachOf(x.listed, x.withRoom.all, failing) {
 		// Only a nomination brings a pod to a discouraged node: the scheduler weighs the taint higher than a preference.
-		if s.usable(n) && s.takes(n, g.Size) > 0 && !n.failsToPull(g) && (g.Follow.Nominate || !discouraged.Has(n.index)) {
+		if s.usable(n) && s.takes(n, g.Size) > 0 && (g.Follow.Nominate || !discouraged.Has(n.index)) {
 			x.addWarm(n, discouraged.Has(n.index) || (avoidsLeaving && s.leaves(n)))
 		}
 	}
@@ -77,8 +79,12 @@ func (x *targets) countPlaced(avoidsLeaving bool) {
 	for _, member := range r.groups {
 		used.AddAll(member.occupiedNodes())
 		x.plan.Placed += member.podsOnNodes() + member.inboundPods()
-		for n := range member.inbound {
+		for zone, pods := range member.podCounts.perZone {
+			x.plan.PodsInZone[zone] += pods
+		}
+		for n, pods := range member.inbound {
 			used.Add(n.index)
+			x.plan.PodsInZone[n.zoneNumber] += pods
 		}
 		for _, p := range member.terminating { // the scheduler does not count them in a zone
 			if n := p.node.Get(); n != nil {
@@ -87,10 +93,13 @@ func (x *targets) countPlaced(avoidsLeaving bool) {
 		}
 	}
 	pool := x.snapshot.cluster.poolNodes(x.group.Pool)
-	for n := range x.snapshot.cluster.nodes.each(used) {
-		x.plan.PodsInZone[n.zoneNumber] += r.podsOn(n)
-		if pool.Has(n.index) && !(avoidsLeaving && x.snapshot.leaves(n)) {
-			x.plan.NodesUsed++
+	x.plan.NodesUsed = used.Count(pool)
+	if !avoidsLeaving {
+		return
+	}
+	for n := range x.snapshot.cluster.nodes.eachOf(used, pool, nil) {
+		if x.snapshot.leaves(n) {
+			x.plan.NodesUsed--
 		}
 	}
 }

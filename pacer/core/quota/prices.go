@@ -139,7 +139,7 @@ func (l *Ledger) evaluateBatch(obs Observation) (over bool) {
 	hidden := l.refillPossible(obs, b.pulls, maxRefillShare)
 	if !alone && (hidden || b.pulls < minPulls) {
 		// Wait for the pulls that are in flight, unless a refill may hide even the larger batch.
-		return l.refillPossible(obs, max(minPulls, b.pulls+l.pullsInFlight()), maxRefillShare)
+		return l.refillHidesAll(obs, b.pulls)
 	}
 	return hidden || l.learnFrom(b, fall, alone, obs)
 }
@@ -149,14 +149,22 @@ func (l *Ledger) comparable(from, to Observation) bool {
 	return !from.SentAt.IsZero() && l.probes.usable && from.Header.Limit == to.Header.Limit
 }
 
-// pullsInFlight counts the pulls that began in this batch and that no probe result covers yet.
-func (l *Ledger) pullsInFlight() (pulls int) {
+// refillHidesAll reports whether a refill may hide what some pulls cost, together with those that began in this batch and that no
+// probe result covers yet. There may be thousands of these, so it counts only as many as it takes.
+func (l *Ledger) refillHidesAll(obs Observation, pulls int) bool {
+	hides := func(pulls int) bool { return l.refillPossible(obs, max(minPulls, pulls), maxRefillShare) }
+	if !hides(pulls) || hides(pulls+len(l.claims.byID)) {
+		return hides(pulls)
+	}
 	for _, c := range l.claims.byID {
 		if c.Manifests > 0 && l.batch.beganBefore(c) {
 			pulls++
+			if !hides(pulls) {
+				return false
+			}
 		}
 	}
-	return pulls
+	return true
 }
 
 // learnFrom learns what the pulls of a batch cost, given how far `remaining` fell. alone says that nothing else can

@@ -18,6 +18,9 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
 	"syscall"
 	"text/tabwriter"
 	"time"
@@ -37,6 +40,7 @@ type measurement struct {
 
 	cpu     time.Duration
 	peakKiB int64
+	events  float64 // as the plugin prints them
 }
 
 // ratio compares two measurements of the same run, so it says more than either on a busy machine.
@@ -94,10 +98,11 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 		tenfold        = &measurement{name: "500 services", plugin: current, scenario: services(500, both)}
 		saleNow        = &measurement{name: "a sale", plugin: current, scenario: string(sale)}
 		saleEarlier    = &measurement{name: "a sale, " + slowWhenThrottled, plugin: slow, scenario: string(sale)}
-		jobPaced       = &measurement{name: "a throttled Job, paced", plugin: current, scenario: throttledJob(paced)}
-		jobUnpaced     = &measurement{name: "a throttled Job, unpaced", plugin: current, scenario: throttledJob(unpaced)}
+		jobPaced       = &measurement{name: "a throttled Job, paced", plugin: current, scenario: throttledJob(1, paced)}
+		jobTenfold     = &measurement{name: "ten times its pods and nodes", plugin: current, scenario: throttledJob(10, paced)}
+		jobUnpaced     = &measurement{name: "a throttled Job, unpaced", plugin: current, scenario: throttledJob(1, unpaced)}
 	)
-	all := []*measurement{millionPods, millionEarlier, manyPaced, manyUnpaced, few, tenfold, saleNow, saleEarlier, jobPaced, jobUnpaced}
+	all := []*measurement{millionPods, millionEarlier, manyPaced, manyUnpaced, few, tenfold, saleNow, saleEarlier, jobPaced, jobUnpaced, jobTenfold}
 	for round := range rounds {
 		fmt.Fprintf(os.Stderr, "round %d of %d\n", round+1, rounds)
 		for _, m := range all {
@@ -112,17 +117,18 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 	for _, m := range all {
 		fmt.Fprintf(table, "%s\t%.2f s\t%d MiB\n", m.name, m.cpu.Seconds(), m.peakKiB/1024)
 	}
-	fmt.Fprintln(table, "\nRATIO\tCPU\tMEMORY\tGOAL")
+	fmt.Fprintln(table, "\nRATIO\tCPU\tMEMORY\tEVENTS\tGOAL")
 	for _, r := range []ratio{
 		{of: millionPods, to: millionEarlier, goal: "CPU at most 1.15, in 400 MiB"},
 		{of: manyPaced, to: manyUnpaced, goal: "CPU at most 4"},
 		{of: tenfold, to: few, goal: "none"},
 		{of: saleNow, to: saleEarlier, goal: "CPU at most 0.1"},
 		{of: jobPaced, to: jobUnpaced, goal: "CPU at most 3"},
+		{of: jobTenfold, to: jobPaced, goal: "CPU and memory at most as the events"},
 	} {
 		cpu := r.of.cpu.Seconds() / r.to.cpu.Seconds()
 		memory := float64(r.of.peakKiB) / float64(r.to.peakKiB)
-		fmt.Fprintf(table, "%s / %s\t%.2f\t%.2f\t%s\n", r.of.name, r.to.name, cpu, memory, r.goal)
+		fmt.Fprintf(table, "%s / %s\t%.2f\t%.2f\t%.2f\t%s\n", r.of.name, r.to.name, cpu, memory, r.of.events/r.to.events, r.goal)
 	}
 	return table.Flush()
 }
@@ -158,7 +164,11 @@ func (m *measurement) run(ctx context.Context, dir string) error {
 	}
 	cmd := exec.CommandContext(ctx, m.plugin, "simulate", file)
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1")
-	if out, err := cmd.CombinedOutput(); err != nil {
+	out, err := cmd.CombinedOutput()
+	if err == nil {
+		m.events, err = eventsIn(string(out))
+	}
+	if err != nil {
 		return fmt.Errorf("simulating %s: %w\n%s", m.name, err, out)
 	}
 	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
@@ -170,4 +180,12 @@ func (m *measurement) run(ctx context.Context, dir string) error {
 	m.cpu = min(m.cpu, cpu)
 	m.peakKiB = min(m.peakKiB, peakKiB)
 	return nil
+}
+
+func eventsIn(output string) (float64, error) {
+	match := regexp.MustCompile(`([\d,]+)\s+events`).FindStringSubmatch(output)
+	if match == nil {
+		return 0, errors.New("the output does not count the events")
+	}
+	return strconv.ParseFloat(strings.ReplaceAll(match[1], ",", ""), 64)
 }

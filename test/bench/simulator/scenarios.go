@@ -39,18 +39,18 @@ spec:
 }
 
 // throttledJob returns a scenario with more pods than maxGatedPerNamespace, so that Pace too sees their 429s for three hours.
-func throttledJob(policies string) string {
+func throttledJob(scale int, policies string) string {
 	return fmt.Sprintf(`apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: throttled-job}
 spec:
   horizon: 3h
   registries: [{name: hub, host: reg.test, limiters: [{type: RollingLog, limit: 10, window: 1h}]}]
-  nodePools: [{name: general, nodes: 500, podsPerNode: 30}]
+  nodePools: [{name: general, nodes: %d, podsPerNode: 30}]
   workloads: [{name: job, kind: Job, replicas: 0}]
-  timeline: [{at: 1s, scale: {workload: job, replicas: 12000}}]
+  timeline: [{at: 1s, scale: {workload: job, replicas: %d}}]
   policies: [%s]
-`, policies)
+`, 500*scale, 12000*scale, policies)
 }
 
 // million starts a million pods on 100,000 nodes. Responses take a random time, and downloads share a link.

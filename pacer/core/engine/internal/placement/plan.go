@@ -52,7 +52,11 @@ func (p *Plan) Begin(minNodes int) {
 // ExpectNodes begins again with as many empty nodes as the pods want, each with that much room. None needs to take more than its
 // even part of minNodes.
 func (p *Plan) ExpectNodes(room, minNodes int) {
-	p.ColdRoom = slices.Repeat([]int{min(room, max(1, (p.Placed+p.ToPlace)/max(minNodes, 1)))}, p.ToPlace)
+	room = min(room, max(1, (p.Placed+p.ToPlace)/max(minNodes, 1)))
+	p.ColdRoom = p.ColdRoom[:0]
+	for range p.ToPlace {
+		p.ColdRoom = append(p.ColdRoom, room)
+	}
 	p.Begin(minNodes)
 }
 
