@@ -155,6 +155,11 @@ func TestAJobThatWasHeldAsAWholeIsHeldByItsPods(t *testing.T) {
 	suspended := shop.Job(1, func(j *batchv1.Job) { gate.Suspend(j, shop.Start, time.Hour) })
 	b := makeBench(t, interceptor.Funcs{}, onThreeNodes(pausedBudget(), suspended)...)
 	b.mustTake(0)
+	if !*b.job().Spec.Suspend {
+		t.Error("the Job was resumed while an old replica may still admit its pods without a gate")
+	}
+	b.clock.Step(upgradeTakes)
+	b.mustTake(0)
 	if j := b.job(); *j.Spec.Suspend || j.Labels[v1alpha1.LabelHeld] != "" || j.Annotations[v1alpha1.AnnotationSaved] != "" || *j.Spec.ActiveDeadlineSeconds != 60 {
 		t.Errorf("suspend %v, labels %v, annotations %v: want it to make its pods, and our marks off", *j.Spec.Suspend, j.Labels, j.Annotations)
 	}

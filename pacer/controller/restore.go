@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"time"
@@ -28,6 +29,9 @@ import (
 // restoreAgain is how long a workload rests after the API server refused to change it.
 const restoreAgain = 10 * time.Second
 
+// upgradeTakes is how long replicas of an earlier version may still answer admission after a new one has begun to lead.
+const upgradeTakes = time.Minute
+
 // priceFunc quotes what it takes to start so many pods of a template now.
 type priceFunc func(ctx context.Context, template kube.Template, pods int) (v1alpha1.PodQuote, error)
 
@@ -47,6 +51,8 @@ type restorer struct {
 	resting map[types.UID]*appsv1.Deployment
 	// spared says of a workload that all its remaining pods could start together with the last one that did.
 	spared map[kube.Owner]bool
+	// leadsSince is the time of the first turn.
+	leadsSince time.Time
 }
 
 func newRestorer(c client.Client, events recorder.EventRecorder, price priceFunc, suspensions *suspensions) *restorer {
@@ -93,7 +99,11 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 			return patch(ctx, r.client, replicaSet, next)
 		})
 	}
+	r.leadsSince = cmp.Or(r.leadsSince, now)
 	for _, job := range tracker.DueJobs(now) {
+		if gate.Suspended(job.Job) && now.Sub(r.leadsSince) < upgradeTakes {
+			continue // the version that suspended the Job would not gate its pods
+		}
 		add(job.Job, func() error {
 			next := job.DeepCopy()
 			job.Settle(next, now)
