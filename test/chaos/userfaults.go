@@ -108,6 +108,7 @@ func userFaults() []fault {
 		}),
 		on("a bare pod", 2, func(ctx context.Context, r *round, s *stage.Stage, _ string, dice *rand.Rand) (string, error) {
 			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, GenerateName: "bare-"}, Spec: template(s.Image(randomElement(dice, images()))).Spec}
+			pod.Spec.RestartPolicy = corev1.RestartPolicyAlways // a task without an owner is never held
 			return pod.Spec.Containers[0].Image, r.lab.Client.Create(ctx, pod)
 		}),
 		on("edit the PullBudget", 2, func(ctx context.Context, r *round, s *stage.Stage, _ string, dice *rand.Rand) (string, error) {

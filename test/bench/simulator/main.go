@@ -14,6 +14,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -165,12 +166,10 @@ func (m *measurement) run(ctx context.Context, dir string) error {
 	cmd := exec.CommandContext(ctx, m.plugin, "simulate", file)
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1")
 	out, err := cmd.CombinedOutput()
-	if err == nil {
-		m.events, err = eventsIn(string(out))
-	}
 	if err != nil {
 		return fmt.Errorf("simulating %s: %w\n%s", m.name, err, out)
 	}
+	m.events = eventsIn(string(out))
 	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 	peakKiB := int64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
 	if m.cpu == 0 {
@@ -182,10 +181,12 @@ func (m *measurement) run(ctx context.Context, dir string) error {
 	return nil
 }
 
-func eventsIn(output string) (float64, error) {
-	match := regexp.MustCompile(`([\d,]+)\s+events`).FindStringSubmatch(output)
-	if match == nil {
-		return 0, errors.New("the output does not count the events")
+// eventsIn returns NaN if the output does not count the events.
+func eventsIn(output string) float64 {
+	count := regexp.MustCompile(`[\d,]+ events`).FindString(output)
+	events, err := strconv.ParseFloat(strings.NewReplacer(",", "", " events", "").Replace(count), 64)
+	if err != nil {
+		return math.NaN()
 	}
-	return strconv.ParseFloat(strings.ReplaceAll(match[1], ",", ""), 64)
+	return events
 }
