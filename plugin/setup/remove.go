@@ -98,7 +98,8 @@ func Stopped(ctx context.Context, c client.Reader, pods ...client.ListOption) er
 // AwaitStopped waits until all pods of the deleted controller have ended: they could still release something.
 func AwaitStopped(ctx context.Context, c client.Reader, progressf func(format string, args ...any), pods ...client.ListOption) error {
 	// 30 seconds are enough. If a node is lost, its pod stays in the API, but releases nothing.
-	err := wait.PollUntilContextTimeout(ctx, poll, 30*time.Second, true, func(ctx context.Context) (bool, error) {
+	// Requests do not get that deadline: client-go's rate limiter would fail the last one with an error of its own.
+	err := wait.PollUntilContextTimeout(ctx, poll, 30*time.Second, true, func(context.Context) (bool, error) {
 		left, err := cluster.List[corev1.Pod](ctx, c, "the controller's pods", &corev1.PodList{}, nil, pods...)
 		if len(left) > 0 {
 			progressf("%s of the controller still terminating", view.Noun(len(left), "pod"))
