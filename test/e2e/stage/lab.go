@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -43,6 +44,8 @@ type Lab struct {
 	Client client.Client
 	// Address is the address that registries see for every node.
 	Address string
+
+	favours atomic.Bool // FavourControllers was called
 }
 
 // Open starts a lab without Pace. It has Nodes nodes unless the options say otherwise.
@@ -127,13 +130,18 @@ func (l *Lab) connect(ctx context.Context) error {
 // the webhook does not answer in time. If the machine cannot do it, the cases run all
 // the same.
 func (l *Lab) FavourControllers(ctx context.Context) {
+	l.favours.Store(true)
+	if err := l.favourControllers(ctx); err != nil {
+		fmt.Fprintln(os.Stderr, "e2e: the controller shares its time with all others:", err)
+	}
+}
+
+func (l *Lab) favourControllers(ctx context.Context) error {
 	pods, err := l.Controllers(ctx)
 	for _, p := range pods {
 		err = errors.Join(err, l.Favour(ctx, p.Namespace, p.Name))
 	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "e2e: the controller shares its time with all others:", err)
-	}
+	return err
 }
 
 // Controllers returns the pods of the controller. It is an error if there are none.
