@@ -48,7 +48,7 @@ func Case(name string, o Options, p Play, lab func(context.Context) (*Lab, error
 			if err != nil {
 				return err
 			}
-			if l.favours.Load() {
+			if l.favours {
 				_ = l.favourControllers(ctx) // an earlier case may have restarted the replicas, or removed them
 			}
 			s, err := l.New(ctx, r.Called, o)

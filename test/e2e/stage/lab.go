@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -45,7 +44,7 @@ type Lab struct {
 	// Address is the address that registries see for every node.
 	Address string
 
-	favours atomic.Bool // FavourControllers was called
+	favours bool // FavourControllers was called
 }
 
 // Open starts a lab without Pace. It has Nodes nodes unless the options say otherwise.
@@ -130,7 +129,9 @@ func (l *Lab) connect(ctx context.Context) error {
 // the webhook does not answer in time. If the machine cannot do it, the cases run all
 // the same.
 func (l *Lab) FavourControllers(ctx context.Context) {
-	l.favours.Store(true)
+	if !l.favours { // only the first call, before any case runs, may write
+		l.favours = true
+	}
 	if err := l.favourControllers(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "e2e: the controller shares its time with all others:", err)
 	}
