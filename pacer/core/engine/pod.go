@@ -108,6 +108,15 @@ func (p *pod) setFailures(failures []failure) {
 	}
 }
 
+// reviewFailures keeps hasFailed true to the pods. Call it when they, or their failures, have come or gone.
+func (p *pull) reviewFailures() {
+	if slices.ContainsFunc(p.pods, func(waiting *pod) bool { return waiting.failureOf(p.key.image) != nil }) {
+		p.nodes.failed.Add(p.key.node.index)
+	} else {
+		p.nodes.failed.Remove(p.key.node.index)
+	}
+}
+
 // waitsInBackOff reports whether the last attempt to pull one of the pod's images failed because the registry throttled it or
 // was down.
 func (p *pod) waitsInBackOff() bool {

@@ -41,15 +41,6 @@ func (p *pull) unlink() {
 // hasFailed reports whether the last attempt of a pod that waits for the pull has failed.
 func (p *pull) hasFailed() bool { return p.nodes.failed.Has(p.key.node.index) }
 
-// reviewFailures keeps hasFailed true to the pods. Call it when they, or their failures, have come or gone.
-func (p *pull) reviewFailures() {
-	if slices.ContainsFunc(p.pods, func(waiting *pod) bool { return waiting.failureOf(p.key.image) != nil }) {
-		p.nodes.failed.Add(p.key.node.index)
-	} else {
-		p.nodes.failed.Remove(p.key.node.index)
-	}
-}
-
 // accountOn returns the account that a pull to the node is charged to, or nil.
 func (u *use) accountOn(n *node) *account {
 	for _, a := range u.accounts {
