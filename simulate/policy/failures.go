@@ -18,6 +18,8 @@ type failures struct {
 	admission  *admission
 	// shown has the failures in the status of each pod of a workload, by image.
 	shown map[model.PodID][]engine.PullFailed
+	// queued is the memory for the failures in pullNews. A day may have millions, so each turn reuses it.
+	queued []engine.PullFailed
 }
 
 // failedAttempt is what the status of a pod shows of a pull. The zero value is none.
@@ -57,17 +59,26 @@ func (r *failures) failed(e model.Event) {
 			r.show(e.Pod, append(r.withoutImage(e.Pod, e.Image), f))
 			*last = attemptOf(e)
 		}
-		r.pullNews = append(r.pullNews, engine.Event{Failed: &f})
+		r.queue(f)
 		return
 	}
 	pulling := r.errands.pulling(e.Node, e.Image)
 	if len(pulling) == 0 {
-		r.pullNews = append(r.pullNews, engine.Event{Failed: &f}) // it still counts for its account
+		r.queue(f) // it still counts for its account
 	}
 	for _, errand := range pulling {
 		f.Pod = errand.ID
-		r.pullNews = append(r.pullNews, engine.Event{Failed: new(f)})
+		r.queue(f)
 	}
+}
+
+// queue has the next turn tell of a failure.
+func (r *failures) queue(f engine.PullFailed) {
+	if len(r.pullNews) == 0 {
+		r.queued = r.queued[:0]
+	}
+	r.queued = append(r.queued, f)
+	r.pullNews = append(r.pullNews, engine.Event{Failed: &r.queued[len(r.queued)-1]})
 }
 
 // started takes in that a container of a pod has its image.

@@ -72,8 +72,10 @@ func (t *pullTracker) book(now time.Time, running *pull, succeeded bool) {
 	claim := quota.Claim{Ungated: true, Again: running.wasPresent}
 	notCharged := !succeeded
 	for _, p := range running.pods {
-		f := p.failureOf(image)
-		notCharged = notCharged && f != nil && f.free
+		if notCharged {
+			f := p.failureOf(image)
+			notCharged = f != nil && f.free
+		}
 		claim.Ungated = claim.Ungated && !p.wasReleased()
 	}
 	if !notCharged && !t.cluster.images.isExempt(image, a) {

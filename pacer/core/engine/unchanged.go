@@ -11,6 +11,8 @@ import (
 // announced it and there are no units. Call it before the event is taken in.
 func (t *turn) survives(ev Event) bool {
 	switch {
+	case t.snapshot.breakerOpen: // Brief repeats no such decision anyway
+		return false
 	case ev.Reading != nil:
 		a := t.cluster.accounts[ev.Reading.Account]
 		return a == nil || a.ledger.Repeats(ev.Reading.Observation)
