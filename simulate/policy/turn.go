@@ -47,7 +47,8 @@ func (a *actor) Evict(eviction engine.Eviction) { a.controller.evict(eviction) }
 
 func (a *actor) PrePull(copies engine.Copies) { a.controller.prePull(copies) }
 
-// tellChanges tells what became known since the last turn, in the order of the real controller.
+// tellChanges tells what became known since the last turn, in the order of the real controller. Only answers about images
+// differ: the controller takes them in first, because one of its turns may outlast a pull.
 func (c *controller) tellChanges() {
 	c.prePulls.start()
 	c.tellPullEnds()

@@ -67,7 +67,7 @@ type trial struct {
 
 // node is a Node, and what we believe of its image cache.
 type node struct {
-	// Each turn reads these of all nodes, so they share a cache line.
+	// Each turn reads these of all nodes, so they lie together in memory.
 	index      int
 	zoneNumber int
 	announced  []announcedPull // the oldest first

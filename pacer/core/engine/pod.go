@@ -108,7 +108,7 @@ func (p *pod) setFailures(failures []failure) {
 	}
 }
 
-// reviewFailures keeps hasFailed true to the pods. Call it when they, or their failures, have come or gone.
+// reviewFailures updates hasFailed. Call it after the pods of the pull, or their failures, have changed.
 func (p *pull) reviewFailures() {
 	if slices.ContainsFunc(p.pods, func(waiting *pod) bool { return waiting.failureOf(p.key.image) != nil }) {
 		p.nodes.failed.Add(p.key.node.index)

@@ -356,6 +356,7 @@ func (t *pullTracker) sentOnlyHead(p *pod, image core.Image) bool {
 }
 
 // noteFailure keeps a failure with its pod. It returns false if it was known already, or the image has started since.
+// again is the result of [pod.isThrottledAgain].
 func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed, again bool) bool {
 	if p.phase == PodPulled || slices.Contains(p.started, f.Image) {
 		return false

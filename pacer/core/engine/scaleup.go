@@ -298,7 +298,7 @@ func (b *nodeBill) costOfNode(t *turn, pool core.PoolID) []Cost {
 		growth := t.cluster.pools[pool].Growth
 		for i := range growth.Bundle {
 			for _, id := range t.cluster.accountsOfNewNode(growth, &growth.Bundle[i]) {
-				costs = addCost(costs, Cost{id, t.snapshot.prices.leastPrice(growth.Bundle[i].Image, t.cluster.accounts[id])})
+				costs = addCost(costs, Cost{Account: id, Units: t.snapshot.prices.leastPrice(growth.Bundle[i].Image, t.cluster.accounts[id])})
 			}
 		}
 		b.perNode[pool] = costs
