@@ -69,7 +69,13 @@ func (c *candidate) leavesMostElsewhere(n *placement.Node) bool {
 // node while it sees room.
 func (p *placer) useRoomLeft(c *candidate) {
 	now := p.turn.snapshot.prices.now
-	takesMore := func(n *placement.Node) bool { return n.OpensAt(now) <= now && c.leavesMostElsewhere(n) }
+	takesMore := func(n *placement.Node) bool {
+		opensAt := n.OpensAt(now)
+		if opensAt > now {
+			p.turn.wakeAt(opensAt.Time())
+		}
+		return opensAt <= now && c.leavesMostElsewhere(n)
+	}
 	for c.awaitsNodes && p.turn.mayGo(c) > 0 {
 		if !p.exceedShare(c, takesMore) {
 			return
