@@ -1,21 +1,25 @@
 package policy
 
 import (
+	"os"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/simulate/model"
 )
 
 // twins are two engines that hear the same events. One makes brief decisions where it can, the other always a full one.
 type twins struct {
 	*engine.Engine
-	whole *engine.Engine
-	t     *testing.T
-	brief int // how many decisions were brief
+	paused int // how many decisions were brief while a circuit breaker was open
+	whole  *engine.Engine
+	t      *testing.T
+	brief  int // how many decisions were brief
 }
 
 func (e *twins) Observe(now time.Time, ev engine.Event) {
@@ -47,6 +51,9 @@ func (e *twins) Brief(now time.Time) (engine.Decision, bool) {
 		e.t.Errorf("%v: in brief\n%+v\ngo, and when all are asked\n%+v", sinceStart(now), d.Releases, whole.Releases)
 	}
 	e.brief++
+	if d.Accounts[0].Breaker.State == feedback.Paused {
+		e.paused++
+	}
 	return d, true
 }
 
@@ -56,7 +63,30 @@ func TestABriefDecisionLetsGoWhomAWholeOneWould(t *testing.T) {
 		t.Skip("takes long; make test runs it")
 	}
 	t.Parallel()
-	s := decode(t, services(40, 100, 300))
+	if both := playTwins(t, services(40, 100, 300)); both.brief == 0 {
+		t.Error("no decision was brief")
+	}
+}
+
+// The DaemonSets of new nodes get 429s, so the circuit breaker is open for hours while pods wait for the quota.
+func TestDecisionsAreBriefWhileASpentQuotaKeepsTheBreakerOpen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
+	t.Parallel()
+	sale, err := os.ReadFile("../testdata/planning/sale.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, spec, _ := strings.Cut(string(sale), "\nspec:")
+	if both := playTwins(t, spec); both.paused == 0 {
+		t.Errorf("none of %d brief decisions had an open circuit breaker", both.brief)
+	}
+}
+
+func playTwins(t *testing.T, text string) *twins {
+	t.Helper()
+	s := decode(t, text)
 	pacer, err := New(&s.Spec, s.Spec.Policies[1])
 	if err != nil {
 		t.Fatal(err)
@@ -67,9 +97,7 @@ func TestABriefDecisionLetsGoWhomAWholeOneWould(t *testing.T) {
 		return both
 	}
 	model.Run(&s.Spec, 0, pacer)
-	if both.brief == 0 {
-		t.Error("no decision was brief")
-	}
+	return both
 }
 
 // byName is an engine that finds all pods in its map.

@@ -16,9 +16,10 @@ func (e *Engine) Brief(now time.Time) (Decision, bool) {
 	if !e.last.repeats || acted || !now.Before(t.moreAt) || e.mayRebalance(now) {
 		return Decision{}, false
 	}
-	mayChange := t.snapshot.breakerOpen || len(e.breakers.openRevisions)+len(e.breakers.failingNodes) > 0
+	mayChange := len(e.breakers.openRevisions)+len(e.breakers.failingNodes) > 0
 	for i := range t.snapshot.accounts {
-		mayChange = mayChange || t.snapshot.accounts[i].givesMore(now)
+		a := &t.snapshot.accounts[i]
+		mayChange = mayChange || a.givesMore(now) || a.breakerMoves(now)
 	}
 	e.last.current = false
 	if mayChange {

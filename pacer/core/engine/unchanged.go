@@ -5,17 +5,19 @@ import (
 	"encoding/json"
 	"slices"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // survives reports whether an event leaves the decision of a turn as it is. One more waiting pod does, if its group
 // announced it and there are no units. Call it before the event is taken in.
 func (t *turn) survives(ev Event) bool {
 	switch {
-	case t.snapshot.breakerOpen: // Brief repeats no such decision anyway
-		return false
 	case ev.Reading != nil:
 		a := t.cluster.accounts[ev.Reading.Account]
 		return a == nil || a.ledger.Repeats(ev.Reading.Observation)
+	case t.snapshot.breakerOpen: // pods may then start without units, on nodes that have their images
+		return false
 	case ev.Group != nil:
 		return t.survivesGroup(ev.Group)
 	case ev.Pod != nil:
@@ -64,4 +66,16 @@ func (a *accountState) givesMore(now time.Time) bool {
 		return true
 	}
 	return slices.ContainsFunc(a.allowances, func(last allowance) bool { return ledger.Available(now, last.class, a.demand) > last.units })
+}
+
+// breakerMoves reports whether the circuit breaker of an account may answer otherwise than in its turn. It brings the breaker up to
+// now. Only one that waits for a spent quota stays as it is: trials end without an event, and the expected wait grows in an outage.
+func (a *accountState) breakerMoves(now time.Time) bool {
+	if a.breaker.Closed() {
+		return false
+	}
+	a.breaker = a.account.breaker
+	a.breaker.Turn(now, a.account.headTells(now))
+	waitsForQuota := a.breaker.State == feedback.Paused && a.breaker.Cause.Class == feedback.Throttled && a.ledger.Exhausted(now)
+	return !waitsForQuota || a.account.trial.pod != ""
 }

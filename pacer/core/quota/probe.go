@@ -1,9 +1,6 @@
 package quota
 
-import (
-	"slices"
-	"time"
-)
+import "time"
 
 // NextProbe returns when the registry should be asked next. waiting says that pods wait for the answer. jitter, from
 // -0.1 to 0.1, spreads the regular interval. Zero: never, because the limit is declared.
@@ -79,15 +76,22 @@ func (l *Ledger) nextCovered(soon time.Time) time.Time {
 // it covers a closed claim, or when units of ours have left a rolling window.
 func (l *Ledger) nextChange(soon time.Time) time.Time {
 	window := l.Window()
-	spentAt := slices.Clone(l.log.lastSpent)
-	for _, s := range l.log.spent {
-		spentAt = append(spentAt, s.End, s.End.Add(-window/logBuckets))
-	}
-	first := l.nextCovered(soon)
-	for _, t := range spentAt {
-		if returnsAt := t.Add(window); returnsAt.After(l.probes.lastAttempt) {
-			first = Earlier(first, Later(returnsAt, soon))
+	seenUpTo := l.probes.lastAttempt.Add(-window) // units that were spent by then had returned before the last probe
+	var oldest time.Time
+	note := func(spentAt time.Time) {
+		if spentAt.After(seenUpTo) {
+			oldest = Earlier(oldest, spentAt)
 		}
 	}
-	return first
+	for _, spentAt := range l.log.lastSpent {
+		note(spentAt)
+	}
+	for _, s := range l.log.spent {
+		note(s.End)
+		note(s.End.Add(-window / logBuckets))
+	}
+	if oldest.IsZero() {
+		return l.nextCovered(soon)
+	}
+	return Earlier(l.nextCovered(soon), Later(oldest.Add(window), soon))
 }
