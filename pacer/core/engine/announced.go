@@ -33,10 +33,14 @@ func (n *node) announce(now time.Time, p *pod, image core.Image, a *account, byt
 	if n.announcedBy(p, image) != nil {
 		return
 	}
-	if a != nil && !n.pullsFrom(a) {
-		a.pullingNodes++
+	announced := announcedPull{pod: p, image: image, account: a, bytes: bytes, since: stamp.Of(now), runsSince: stamp.Of(now)}
+	if a != nil {
+		announced.endedBefore = a.endedPulls
+		if !n.pullsFrom(a) {
+			a.pullingNodes++
+		}
 	}
-	n.announced = append(n.announced, announcedPull{pod: p, image: image, account: a, bytes: bytes, since: stamp.Of(now), runsSince: stamp.Of(now)})
+	n.announced = append(n.announced, announced)
 	images := int32(n.announcedImages())
 	for i := range n.announced {
 		n.announced[i].onNode = max(n.announced[i].onNode, images)

@@ -37,8 +37,8 @@ func (a *account) learnedLimit(now time.Time) *feedback.LearnedLimit {
 }
 
 // learnFromFailure takes in the first failed attempt of a pull. Later ones come from the kubelet's back-off, which no bound
-// paces.
-func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullFailed) {
+// paces. attempt is nil if the kubelet has not announced it.
+func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullFailed, attempt *announcedPull) {
 	throttled := f.Class == feedback.Throttled
 	if !a.learns(now) || !(throttled || (f.Class.OfRoute() && !a.history.FailsAtRandom(a.pullingNodes))) {
 		return
@@ -49,7 +49,10 @@ func (a *account) learnFromFailure(now time.Time, running *pull, p *pod, f PullF
 		FailedAt:   f.At,
 		Throttled:  throttled,
 		RetryAfter: f.RetryAfter,
-		Beside:     a.pullingNodes,
+	}
+	if attempt != nil {
+		failure.Announced = true
+		failure.Beside = a.pullingNodes + a.endedPulls - attempt.endedBefore
 	}
 	if g := p.group.Get(); throttled && g != nil && g.Login != "" {
 		failure.Tenant = g.Namespace

@@ -36,6 +36,7 @@ type account struct {
 	pulls        []*pull    // in no order
 	lastPulled   []Pulled   // the oldest first
 	pullingNodes int        // on how many nodes a kubelet has announced a pull from it
+	endedPulls   int        // how many have succeeded so far
 	peaks        []loadPeak // see peakLoadSince
 
 	history supply.History
@@ -255,6 +256,7 @@ type announcedPull struct {
 	bytes   int64    // 0: not known
 	// since is when it was announced, runsSince when it became the first on its node.
 	since, runsSince stamp.Time
+	endedBefore      int   // account.endedPulls when it was announced
 	onNode           int32 // the most images that the node pulled meanwhile
 }
 

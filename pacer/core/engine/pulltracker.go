@@ -160,6 +160,9 @@ func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
 	if outcome == quota.Pulled {
 		kept := a.lastPulled[max(0, len(a.lastPulled)+1-maxUnlisted):]
 		a.lastPulled = append(kept, Pulled{key.node.ID, key.image, now})
+		if !running.over { // the Event is late or lost
+			a.endedPulls++
+		}
 		t.breakers.pullSucceeded(now, running)
 		if !t.cluster.replacing {
 			a.learnFromSuccess(now, running)
@@ -231,6 +234,7 @@ func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
 	}
 	if running != nil && !running.over {
 		running.over = true
+		payer.endedPulls++
 		running.took = seen.Took
 		t.cluster.learnFromTransfer(now, running, p, seen)
 	}
@@ -383,7 +387,11 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed, again boo
 	case next.outage:
 		a.history.Unanswered(f.At)
 	}
+	var attempt *announcedPull
 	if n := p.node.Get(); n != nil {
+		if announced := n.announcedBy(p, f.Image); announced != nil {
+			attempt = new(*announced)
+		}
 		n.endAnnounced(now, p, f.Image)
 	}
 	ofRevision := f.Class != feedback.KubeletQPS && f.Class != feedback.Throttled
@@ -397,7 +405,7 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed, again boo
 		}
 		if !running.failedOnce && f.Class != feedback.KubeletQPS {
 			running.failedOnce = true
-			t.noteFirstFailure(now, running, p, f)
+			t.noteFirstFailure(now, running, p, f, attempt)
 		}
 		if again && p != running.pods[0] {
 			continue // the attempts of one pod keep the price up to date
@@ -412,7 +420,7 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed, again boo
 }
 
 // noteFirstFailure takes in the first failed attempt of a pull.
-func (t *pullTracker) noteFirstFailure(now time.Time, running *pull, p *pod, f PullFailed) {
+func (t *pullTracker) noteFirstFailure(now time.Time, running *pull, p *pod, f PullFailed, attempt *announcedPull) {
 	if t.cluster.replacing || f.Unproven {
 		return
 	}
@@ -420,7 +428,7 @@ func (t *pullTracker) noteFirstFailure(now time.Time, running *pull, p *pod, f P
 	if f.throttlesOtherAccount() {
 		f.RetryAfter = min(f.RetryAfter, longestForeignWait)
 	}
-	a.learnFromFailure(now, running, p, f)
+	a.learnFromFailure(now, running, p, f, attempt)
 	// A declared limit counts the attempt like a pull. If it were free, each 429 would release the next pod at once.
 	if f.throttlesOtherAccount() && a.Settings.Fixed != nil {
 		t.chargeAttempt(now, running)

@@ -77,7 +77,10 @@ type Failure struct {
 	FailedAt   time.Time
 	Throttled  bool // with 429; otherwise with 5xx or a timeout
 	RetryAfter time.Duration
-	Beside     int // how many other pulls are in flight and have not failed
+	// Beside is how many other pulls ran at some time during the attempt and have not failed. It is known only if the kubelet has
+	// Announced the attempt.
+	Beside    int
+	Announced bool
 	// Tenant is the namespace of a throttled pull that has pull secrets, and otherwise empty. Several secrets of one namespace
 	// are no evidence about other namespaces.
 	Tenant string
@@ -135,12 +138,12 @@ func (l *Learner) Failed(f Failure) {
 	l.confirm(now, strain)
 	l.limit.Failed++
 	l.notBefore = quota.Later(l.notBefore, now.Add(min(f.RetryAfter, quota.MaxRetryAfter)))
-	if strain == feedback.StrainRecovering || !f.BeganAt.After(l.limit.Since) {
+	if strain == feedback.StrainRecovering || (!f.BeganAt.After(l.limit.Since) && !f.showsRate()) {
 		return // it began before there was a bound
 	}
 	l.exceededAt = now
 	// Fewer pulls at a time do not help against a rate, so each step down would cost another 429.
-	if l.bound >= 2 && !l.showsRate(f) {
+	if l.bound >= 2 && !f.showsRate() && !(f.Throttled && l.isRate()) {
 		l.bound--
 		return
 	}
@@ -155,13 +158,8 @@ func (l *Learner) Failed(f Failure) {
 // isRate reports whether even one pull at a time was refused.
 func (l *Learner) isRate() bool { return !l.loweredAt.IsZero() || l.limit.Interval > 0 }
 
-// showsRate reports whether a failure comes from a rate, and not from a limit on connections. A pull that is refused beside no
-// other shows that, with two exceptions. Under a high bound the others may just have ended. And where kubelets report no pulls,
-// every pull seems to be alone.
-func (l *Learner) showsRate(f Failure) bool {
-	alone := f.Beside == 0 && int(l.bound) <= firstBound && l.recent > 0
-	return f.Throttled && (l.isRate() || alone)
-}
+// showsRate reports whether a failure comes from a rate. A limit of two or more connections would have accepted the pull.
+func (f Failure) showsRate() bool { return f.Throttled && f.Announced && f.Beside <= 1 }
 
 // rateInterval returns the time between two pulls that a rate allows, or 0 if none is known.
 func (l *Learner) rateInterval() time.Duration {

@@ -71,7 +71,7 @@ func TestTheBoundFollowsALimitOnConnections(t *testing.T) {
 			started := limitAt(t, l, second).InFlight
 			served = min(started, slots)
 			for i := served; i < started; i++ {
-				l.Failed(Failure{Node: core.NodeID(fmt.Sprint(i)), BeganAt: at(second), FailedAt: at(second + 1), Throttled: true, Beside: served})
+				l.Failed(Failure{Node: core.NodeID(fmt.Sprint(i)), BeganAt: at(second), FailedAt: at(second + 1), Throttled: true, Beside: served, Announced: true})
 			}
 			for range served {
 				l.Served(at(second+3), Pull{Took: 3 * time.Second}, true)

@@ -15,19 +15,21 @@ func serve(l *Learner, second, pulls int) {
 func TestAPullThatIsRefusedAloneShowsARate(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		bound, beside int
-		took          time.Duration
-		want          int
+		bound, beside, began int
+		unannounced          bool
+		want                 int
 	}{
-		"alone":                        {bound: 4, took: time.Second, want: 1},
-		"beside others":                {bound: 4, beside: 2, took: time.Second, want: 3},
-		"the last of many":             {bound: 50, took: time.Second, want: 49},
-		"where kubelets report no end": {bound: 4, want: 3},
+		"alone":                                {bound: 4, began: 3, want: 1},
+		"alone under a high bound":             {bound: 50, began: 3, want: 1},
+		"alone, from before the bound":         {bound: 4, want: 1},
+		"beside one other":                     {bound: 4, beside: 1, began: 3, want: 1},
+		"beside others":                        {bound: 4, beside: 2, began: 3, want: 3},
+		"beside others, from before the bound": {bound: 4, beside: 2, want: 4},
+		"where kubelets report no pulls":       {bound: 4, began: 3, unannounced: true, want: 3},
 	} {
 		l := throttled()
 		l.bound = float64(c.bound)
-		l.Served(at(2), Pull{Took: c.took}, false)
-		l.Failed(Failure{Node: "a", BeganAt: at(3), FailedAt: at(4), Throttled: true, Beside: c.beside})
+		l.Failed(Failure{Node: "a", BeganAt: at(c.began), FailedAt: at(4), Throttled: true, Beside: c.beside, Announced: !c.unannounced})
 		if limit := limitAt(t, l, 4); limit.InFlight != c.want || (limit.Interval > 0) != (c.want == 1) {
 			t.Errorf("%s: %d pulls in flight, %v apart, want %d", name, limit.InFlight, limit.Interval, c.want)
 		}
@@ -41,7 +43,7 @@ func TestTheBoundRisesSlowlySoonAfterARateWasExceeded(t *testing.T) {
 	for second, want := range map[int]int{60: 1, 200: 4} {
 		l := throttled()
 		serve(l, 2, 1)
-		throttle(l, 4, 1)
+		l.Failed(Failure{Node: "a", BeganAt: at(3), FailedAt: at(4), Throttled: true, Announced: true})
 		serve(l, 6, 1) // ends the spacing
 		serve(l, second, 7)
 		if got := limitAt(t, l, second).InFlight; got != want {
@@ -58,7 +60,7 @@ func TestSpacingEndsSoonAfterARest(t *testing.T) {
 		serve(l, 0, 20)
 		throttle(l, 1, 1)
 		throttle(l, 1, 2)
-		throttle(l, 4, 1)
+		l.Failed(Failure{Node: "a", BeganAt: at(3), FailedAt: at(4), Throttled: true, Announced: true})
 		serve(l, second, 1)
 		if got := limitAt(t, l, second).Interval; got != want {
 			t.Errorf("pulls are %v apart after one at second %d, want %v", got, second, want)
