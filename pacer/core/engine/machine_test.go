@@ -57,10 +57,9 @@ func (r *rolling) left(now time.Time) core.Units {
 
 type machinePod struct {
 	Pod
-	image   core.Image
-	to      core.NodeID // where a place is kept for it
-	sent    bool        // its pull was sent
-	granted bool
+	image core.Image
+	to    core.NodeID // where a place is kept for it
+	sent  bool        // its pull was sent
 }
 
 const hub core.AccountID = "hub"
@@ -230,9 +229,9 @@ func (m *machine) bindUnseen(id core.PodID, node core.NodeID) {
 		p.sent = true
 		first, there := m.arrived[p.image]
 		if m.peers && there && !m.now.Before(first.Add(ServedAfter)) {
-			p.granted, m.cached[name] = true, true
+			m.cached[name] = true
 		} else if m.remaining() > 0 {
-			m.charged, p.granted, m.cached[name] = append(m.charged, m.now), true, true
+			m.charged, m.cached[name] = append(m.charged, m.now), true
 		} else {
 			m.denied++
 		}
@@ -242,7 +241,7 @@ func (m *machine) bindUnseen(id core.PodID, node core.NodeID) {
 func (m *machine) finish(id core.PodID) {
 	p := m.pods[id]
 	p.Phase = PodPulled
-	if m.arrived[p.image].IsZero() && p.granted {
+	if m.arrived[p.image].IsZero() && m.cached[string(p.Node)+"/"+string(p.image)] { // also if it joined the pull of another
 		m.arrived[p.image] = m.now
 	}
 	m.see(p)

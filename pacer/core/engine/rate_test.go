@@ -7,6 +7,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // Four pulls are served and two get a 429, before any limit is known. A pod's status shows a 429 seconds late, when the pulls that
@@ -14,7 +15,7 @@ import (
 func TestPullsThatEndedDuringAThrottledOneCountAsBesideIt(t *testing.T) {
 	t.Parallel()
 	for _, overlap := range []bool{false, true} {
-		m := followed(1000, 1000, 6, 9)
+		m := newMachine(1000, time.Hour, 6, quota.Settings{})
 		m.reportNoLimit()
 		m.observe(Event{Account: &Account{ID: hub, Host: "docker.io", Learn: true}})
 		var pulls []PullSeen
@@ -31,7 +32,7 @@ func TestPullsThatEndedDuringAThrottledOneCountAsBesideIt(t *testing.T) {
 				seen.Ended = ended
 				m.observe(Event{Pull: &seen})
 			}
-			m.advance(time.Second)
+			m.now = m.now.Add(time.Second)
 		}
 		report(served, false)
 		if overlap {
