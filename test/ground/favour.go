@@ -27,12 +27,22 @@ const (
 // Favour gives the processes of a pod processor time before others, as if they had processors of their own. Without it a
 // measurement on a small machine includes the time that a program waits for the rest of the cluster.
 func (g *Ground) Favour(ctx context.Context, namespace, name string) error {
+	return g.favour(ctx, namespace, name, false)
+}
+
+// FavourOverControlPlane is Favour, and also puts the nodes before the API server. Use it only if no other containers start, because
+// they would stall the API server for seconds.
+func (g *Ground) FavourOverControlPlane(ctx context.Context, namespace, name string) error {
+	return g.favour(ctx, namespace, name, true)
+}
+
+func (g *Ground) favour(ctx context.Context, namespace, name string, allNodes bool) error {
 	pids, err := g.podProcesses(ctx, namespace, name)
 	if err != nil {
 		return fmt.Errorf("favouring pod %s/%s: %w", namespace, name, err)
 	}
 	for _, pid := range pids {
-		if err := errors.Join(favourThreads(pid), favourGroups(pid)); err != nil {
+		if err := errors.Join(favourThreads(pid), favourGroups(pid, allNodes)); err != nil {
 			return fmt.Errorf("favouring process %d of pod %s/%s: %w", pid, namespace, name, err)
 		}
 	}
@@ -57,9 +67,9 @@ func favourThreads(pid int) error {
 	return nil
 }
 
-// favourGroups sets the share of the control group of a process and of the groups around it, up to its node. The
-// outermost group has all nodes. With a larger share, containers that start would stall the API server for seconds.
-func favourGroups(pid int) error {
+// favourGroups sets the share of the control group of a process and of the groups around it, up to its node or
+// up to the outermost group, which has all nodes.
+func favourGroups(pid int, allNodes bool) error {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
 	if err != nil {
 		return err
@@ -69,7 +79,7 @@ func favourGroups(pid int) error {
 	if hierarchy != "" {
 		file, share = "cpu.shares", favouredShares
 	}
-	for ; len(path.Dir(group)) > 1; group = path.Dir(group) {
+	for ; len(path.Dir(group)) > 1 || (allNodes && len(group) > 1); group = path.Dir(group) {
 		err := os.WriteFile(filepath.Join("/sys/fs/cgroup", hierarchy, group, file), []byte(share), 0o644)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // in version 2 some groups have no share
 			return err

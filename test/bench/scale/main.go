@@ -146,7 +146,7 @@ func (b *bench) favourController(ctx context.Context, lab *stage.Lab) error {
 		return fmt.Errorf("listing the controller's pods: %w", err)
 	}
 	for _, p := range pods.Items {
-		if err := lab.Favour(ctx, p.Namespace, p.Name); err != nil {
+		if err := lab.FavourOverControlPlane(ctx, p.Namespace, p.Name); err != nil {
 			return err
 		}
 	}
