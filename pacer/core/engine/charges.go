@@ -8,12 +8,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/plan"
 )
 
-// charge is what pods of a group may cost for one image, and the account that pays.
-type charge struct {
-	ask     plan.Ask
-	account *account
-}
-
 // pullsFor returns how many pulls that many pods may begin, after those of some earlier pods.
 func (c *charge) pullsFor(earlier, pods int) int {
 	ask := c.ask
@@ -80,15 +74,26 @@ func (p prices) appendGrowth(charges []charge, g *group, pending *pendingPods) [
 		ask.Room = room
 		ask.Grows = slices.Contains(p.cluster.accountsOfNewNode(growth, g.use(ask.Image)), ask.Account)
 	}
+	if pending.bundles[growth] == nil {
+		pending.bundles[growth] = p.bundleCharges(growth)
+	}
+	for _, bundled := range pending.bundles[growth] {
+		if g.use(bundled.ask.Image) == nil { // otherwise it is the same pull
+			bundled.ask.Room = room
+			charges = append(charges, bundled)
+		}
+	}
+	return charges
+}
+
+// bundleCharges returns what the DaemonSets of a new node pull.
+func (p prices) bundleCharges(growth *Growth) (charges []charge) {
 	for i := range growth.Bundle {
 		u := &growth.Bundle[i]
-		if g.use(u.Image) != nil {
-			continue // the same pull
-		}
 		charged := p.cluster.accountsOfNewNode(growth, u)
 		for _, id := range u.Accounts {
 			if a := p.cluster.accounts[id]; a != nil {
-				ask := plan.Ask{Account: id, Image: u.Image, Price: p.price(u.Image, a), Grows: slices.Contains(charged, id), Room: room}
+				ask := plan.Ask{Account: id, Image: u.Image, Price: p.price(u.Image, a), Grows: slices.Contains(charged, id)}
 				charges = append(charges, charge{ask, a})
 			}
 		}

@@ -353,9 +353,10 @@ func (c *cluster) canPlace(g *group) bool {
 func (c *cluster) unbound(g *group, now time.Time) (released, ungated int) {
 	released = g.released
 	ungated = g.ungated
+	at := stamp.Of(now)
 	for _, p := range g.unschedulable {
 		switch {
-		case !c.parked(p, now):
+		case !c.parked(p, at):
 		case p.wasReleased():
 			released--
 		default:
@@ -366,8 +367,8 @@ func (c *cluster) unbound(g *group, now time.Time) (released, ungated int) {
 }
 
 // parked reports whether a pod has found no node for so long that its cost no longer blocks others.
-func (c *cluster) parked(p *pod, now time.Time) bool {
-	return p.unschedulableSince != 0 && stamp.Of(now).Sub(p.unschedulableSince) >= c.cfg.ParkAfter
+func (c *cluster) parked(p *pod, now stamp.Time) bool {
+	return p.unschedulableSince != 0 && now.Sub(p.unschedulableSince) >= c.cfg.ParkAfter
 }
 
 // uses returns the images of a group. It looks their names up again after an account came or went, an image came to its

@@ -65,8 +65,7 @@ func (x evictionPlanner) freeRestricted() {
 	var stuck []*pod
 	for _, g := range t.cluster.sortedGroups() {
 		for _, p := range g.unschedulable {
-			waited := stamp.Of(t.now).Sub(p.unschedulableSince)
-			if p.restricted && waited >= restrictedFor && x.obstacleTo(EvictUnschedulable, p) == "" {
+			if p.restricted && stamp.Of(t.now).Sub(p.unschedulableSince) >= restrictedFor && x.obstacleTo(EvictUnschedulable, p) == "" {
 				stuck = append(stuck, p)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/plan"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -265,6 +266,12 @@ type pullKey struct {
 	image   core.Image
 	account *account // pays for it
 	node    *node
+}
+
+// charge is what pods of a group may cost for one image, and the account that pays.
+type charge struct {
+	ask     plan.Ask
+	account *account
 }
 
 // imageAccount is an image on the account that pays for it.

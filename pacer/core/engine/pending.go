@@ -9,7 +9,8 @@ import (
 // some pool, because only then does a lack of capacity cause pulls.
 type pendingPods struct {
 	growing bool
-	groups  []groupPods // sorted by group id
+	groups  []groupPods          // sorted by group id
+	bundles map[*Growth][]charge // cache of what the DaemonSets of their new nodes cost
 }
 
 // groupPods is a number of pods of a group.
@@ -27,6 +28,7 @@ func (p *pendingPods) count(c *cluster, now time.Time) {
 	if !p.growing {
 		return
 	}
+	p.bundles = map[*Growth][]charge{}
 	for _, g := range c.sortedGroups() {
 		if released, ungated := c.unbound(g, now); released+ungated > 0 {
 			p.groups = append(p.groups, groupPods{g, released + ungated})

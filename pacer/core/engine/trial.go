@@ -3,6 +3,7 @@ package engine
 import (
 	"time"
 
+	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
@@ -18,7 +19,7 @@ func (c *cluster) trialRuns(now time.Time, t trial) bool {
 	if p == nil || p.isHeld() || p.phase == PodPulled {
 		return false
 	}
-	return !c.parked(p, now) && now.Sub(t.startedAt) < trialFor
+	return !c.parked(p, stamp.Of(now)) && now.Sub(t.startedAt) < trialFor
 }
 
 // trialServedAt returns when the running trial of an account will show that the registry serves it, so that others

@@ -66,7 +66,10 @@ func (l *Ledger) nextCovered(soon time.Time) time.Time {
 	var first time.Time
 	for c := range l.claims.closed() {
 		if coveredAt := c.closed.Add(l.Lag()); coveredAt.After(l.probes.lastAttempt) {
-			first = Earlier(first, Later(coveredAt, soon))
+			if !coveredAt.After(soon) {
+				return soon
+			}
+			first = Earlier(first, coveredAt)
 		}
 	}
 	return first
