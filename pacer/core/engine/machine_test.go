@@ -231,7 +231,8 @@ func (m *machine) bindUnseen(id core.PodID, node core.NodeID) {
 		if m.peers && there && !m.now.Before(first.Add(ServedAfter)) {
 			m.cached[name] = true
 		} else if m.remaining() > 0 {
-			m.charged, m.cached[name] = append(m.charged, m.now), true
+			m.charged = append(m.charged, m.now)
+			m.cached[name] = true
 		} else {
 			m.denied++
 		}

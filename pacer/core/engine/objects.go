@@ -37,7 +37,7 @@ type account struct {
 	pulls        []*pull    // in no order
 	lastPulled   []Pulled   // the oldest first
 	pullingNodes int        // on how many nodes a kubelet has announced a pull from it
-	endedPulls   int        // how many have succeeded so far
+	endedPulls   int        // how many of its pulls have succeeded so far
 	peaks        []loadPeak // see peakLoadSince
 
 	history supply.History

@@ -22,7 +22,7 @@ type LearnedLimit struct {
 	Strain Strain `json:"strain"`
 	// InFlight is how many pulls may run at once. 0: any number, and pods only share nodes so that fewer pulls are needed.
 	InFlight int `json:"inFlight,omitempty"`
-	// Interval is the least time between two pulls, where even one at a time is too many.
+	// Interval is the least time between two pulls, where the registry limits a rate.
 	Interval time.Duration `json:"interval,omitempty"`
 	// OnlyFor is a namespace if only its pulls were slow, or only pulls with its pull secrets were throttled. The limit then
 	// applies only to such pods.

@@ -2,7 +2,7 @@
 //
 // It bounds the pulls in flight as TCP bounds packets. Each pull that is refused lowers the bound by one, so the bound falls to
 // the number that the registry accepted. Each pull that is served while the bound is in use raises it a little, so a raised
-// limit is found. Where even one pull at a time is refused, pulls are spaced out. One rule so follows a rate, a window and a
+// limit is found. Where even two pulls at a time are too many, pulls are spaced out. One rule so follows a rate, a window and a
 // limit on connections, which a controller cannot tell apart from a few dozen samples.
 //
 // Slow pulls alone set no bound. They do once a pull of the same image was much faster beside few others.
@@ -139,11 +139,12 @@ func (l *Learner) Failed(f Failure) {
 	l.limit.Failed++
 	l.notBefore = quota.Later(l.notBefore, now.Add(min(f.RetryAfter, quota.MaxRetryAfter)))
 	if strain == feedback.StrainRecovering || (!f.BeganAt.After(l.limit.Since) && !f.showsRate()) {
-		return // it began before there was a bound
+		return // it says nothing about the bound
 	}
 	l.exceededAt = now
 	// Fewer pulls at a time do not help against a rate, so each step down would cost another 429.
-	if l.bound >= 2 && !f.showsRate() && !(f.Throttled && l.isRate()) {
+	exceedsRate := f.showsRate() || (f.Throttled && l.isRate())
+	if l.bound >= 2 && !exceedsRate {
 		l.bound--
 		return
 	}
@@ -155,7 +156,7 @@ func (l *Learner) Failed(f Failure) {
 	}
 }
 
-// isRate reports whether even one pull at a time was refused.
+// isRate reports whether a failure has shown a rate, or has come at a bound of one.
 func (l *Learner) isRate() bool { return !l.loweredAt.IsZero() || l.limit.Interval > 0 }
 
 // showsRate reports whether a failure comes from a rate. A limit of two or more connections would have accepted the pull.
@@ -216,8 +217,8 @@ func within(times []time.Time, now time.Time, span time.Duration) []time.Time {
 
 // PerPull returns the time between two served pulls while the registry is kept busy.
 //
-// Example: 5 pulls may be in flight and each takes 3 s, so one ends every 0.6 s. If even one pull at a time was refused, the
-// limit is a rate, and the best minute tells it.
+// Example: 5 pulls may be in flight and each takes 3 s, so one ends every 0.6 s. If the limit is a rate, the best minute
+// tells it.
 func (l *Learner) PerPull() time.Duration {
 	took := max(l.recent, time.Second)
 	if l.limit.Strain == feedback.StrainSlow {
