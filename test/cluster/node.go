@@ -222,8 +222,8 @@ func (n *Node) writeDisk() error {
 	}
 	n.bootID = newUUID()
 	files := map[string]string{
-		// The timeout is short, so that lookups without a name server fail while a test waits.
-		"resolv.conf":     "nameserver " + dnsService().String() + "\noptions timeout:1 attempts:1\n",
+		// Lookups without a name server must fail while a test waits, but one late answer on a busy machine must not fail a pull.
+		"resolv.conf":     "nameserver " + dnsService().String() + "\noptions timeout:2 attempts:2\n",
 		"hosts":           "127.0.0.1 localhost\n",
 		"boot_id":         n.bootID + "\n",
 		"machine-id":      fmt.Sprintf("%032x\n", n.number+1),

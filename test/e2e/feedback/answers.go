@@ -21,11 +21,13 @@ import (
 
 // answerCases returns the cases about how far a pull got and who answered.
 func answerCases(b builder) []suite.Case {
+	load := b.newCase("not-loaded", stage.Options{}, notLoaded)
+	load.Alone = true // the plugin gives kubelets 10 s, which the pods of other cases can use up
 	return []suite.Case{
 		b.newCase("speaks-http", stage.Options{}, explains(speakHTTP, feedback.PlainHTTP, "serves HTTP")),
 		b.newCase("not-an-image", stage.Options{}, explains(pushArtifact, feedback.NotAnImage, "cannot unpack")),
 		b.newCase(stage.MirrorLost, stage.Options{}, mirrorLost),
-		b.newCase("not-loaded", stage.Options{}, notLoaded),
+		load,
 	}
 }
 

@@ -25,8 +25,9 @@ const (
 )
 
 // diskFull fills the disk of a node, so that pulls fail after the registry has sent the manifests.
-// containerd drops these at once. So each try is charged again: once for a plain image, twice for
-// one with several platforms. Pace must count the same.
+// containerd's garbage collector drops these, so each try is charged again: once for a plain image, twice for one with
+// several platforms. On a busy node a retry can come before the collector, and is free. No pod status shows that, so Pace
+// must count every try, and never less than the registry.
 func diskFull(ctx context.Context, s *scene, r *suite.Report) error {
 	node, err := nodeWithoutController(ctx, s)
 	if err != nil {
@@ -58,15 +59,18 @@ func diskFull(ctx context.Context, s *scene, r *suite.Report) error {
 			return err
 		}
 		counted := s.Charges(app)
-		r.Note(app+"_tries", s.Registry.Log().Count(tries))
+		tried := int64(s.Registry.Log().Count(tries))
+		r.Note(app+"_tries", tried)
 		r.Note(app+"_counted", counted)
-		if manifests := int64(1 + len(platforms)); counted < 2*manifests {
+		manifests := int64(1 + len(platforms))
+		if counted < 2*manifests {
 			return fmt.Errorf("the registry counted %d for %s: no failed try was charged, and nothing is proved", counted, app)
 		}
+		want := max(counted, tried*manifests)
 		waiting, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
-		if err := s.AwaitAccount(waiting, fmt.Sprintf("%d units to be booked for %s, as the registry counts", counted, app), func(a v1alpha1.AccountStatus) bool {
-			return unitsOf(a, "Deployment/"+s.Name+"/"+app) == counted
+		if err := s.AwaitAccount(waiting, fmt.Sprintf("%d units to be booked for %s", want, app), func(a v1alpha1.AccountStatus) bool {
+			return unitsOf(a, "Deployment/"+s.Name+"/"+app) == want
 		}); err != nil {
 			return err
 		}

@@ -23,6 +23,8 @@ type refusal struct {
 	// The registry refused from began to ended. The account was paused in the turn at pausedByTurn,
 	// which was over when that was seen, at seenPaused.
 	began, ended, pausedByTurn, seenPaused time.Time
+	// firstRefused is when the first request met the fault. On a busy machine that is long after began.
+	firstRefused time.Time
 }
 
 // awaitPaused waits until the account is in one of the states.
@@ -51,13 +53,24 @@ func refuseSecondWave(ctx context.Context, s *scene, apps int, inject func(regis
 	if _, err := s.AwaitCharged(ctx, stage.Limit+1); err != nil {
 		return nil, nil, err
 	}
+	// The promised end counts from the first refusal, or it could pass before a slow node pulls.
+	first := how(time.Time{})
+	first.Name = "first refusal of " + s.Name
+	first.Answer.RetryAfter.After = cmp.Or(first.Answer.RetryAfter.After, throttledFor)
 	st.began = time.Now()
+	liftFirst := inject(first)
+	defer liftFirst()
+	refused, err := s.Registry.Log().Wait(ctx, 1, registry.Filter{Fault: first.Name})
+	if err != nil {
+		return nil, nil, fmt.Errorf("waiting for the first refusal: %w", err)
+	}
+	st.firstRefused = refused[0].Time
 	return st, inject(how(st.saidEnd())), nil
 }
 
 // saidEnd is when the registry has promised to serve again. On a busy machine the fault may end
 // later, and then it says nothing.
-func (st *refusal) saidEnd() time.Time { return st.began.Add(throttledFor) }
+func (st *refusal) saidEnd() time.Time { return st.firstRefused.Add(throttledFor) }
 
 // end waits until the promised end and ends the fault.
 func (st *refusal) end(ctx context.Context, lift func()) error {

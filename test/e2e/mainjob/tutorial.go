@@ -72,7 +72,7 @@ func followTutorial(ctx context.Context, s *stage.Stage, _ *suite.Report) (err e
 	if err := s.Kubectl(ctx, "pace", "uninstall", "--crds").Tells(0); err != nil {
 		return err
 	}
-	checks := tutorial{own: &stage.Stage{Lab: s.Lab, Name: "pace-tutorial", Host: s.Host}, neighbour: s}.checks()
+	checks := tutorial{own: &stage.Stage{Lab: s.Lab, Name: "pace-tutorial", Host: s.Host}, neighbour: s, authority: authority}.checks()
 	for _, step := range tutorialSteps(string(page)) {
 		bash := exec.CommandContext(ctx, "bash", "-euc", step.script)
 		bash.Env, bash.WaitDelay = env, slack
@@ -89,7 +89,11 @@ func followTutorial(ctx context.Context, s *stage.Stage, _ *suite.Report) (err e
 }
 
 // tutorial checks what the page tells its reader to expect. The neighbour is opted in, and pulls from the same registry.
-type tutorial struct{ own, neighbour *stage.Stage }
+type tutorial struct {
+	own, neighbour *stage.Stage
+	// authority is the file with the test registry's CA.
+	authority string
+}
 
 // checks returns the check that follows each step, by heading.
 func (t tutorial) checks() map[string]func(ctx context.Context, output string) error {
@@ -106,6 +110,10 @@ func (t tutorial) checks() map[string]func(ctx context.Context, output string) e
 
 // neighbourHasBudget prepares a game day, on which Pace already has a PullBudget for the tutorial's registry.
 func (t tutorial) neighbourHasBudget(ctx context.Context, _ string) error {
+	// The reader's registry has a public certificate. Without this CA, probes fail and `status` reports a problem.
+	if err := t.neighbour.Kubectl(ctx, "pace", "install", "--ca-bundle", t.authority).Tells(0); err != nil {
+		return err
+	}
 	if err := t.neighbour.Deploy(ctx, "before", 1); err != nil {
 		return err
 	}
