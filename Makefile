@@ -7,6 +7,9 @@ SUITE ?= all
 export CGO_ENABLED := 0
 # Property tests draw the same cases in every run. RAPID_SEED=0 draws new ones.
 export RAPID_SEED ?= 1
+# A first run is mostly compiling, and the compiler spends much of it collecting garbage.
+# Benchmarks and the programs of the test cluster keep Go's default.
+check demo-simulated: export GOGC ?= 400
 
 .PHONY: help
 help: ## list the targets
