@@ -25,7 +25,7 @@ func Plan(lab *stage.Lab) stage.Plan {
 		return c
 	}
 	inTurn := newCase("drained-in-turn", 90*time.Second, drainInTurn)
-	inTurn.Patience = 6 * time.Minute // two windows, after a release and six drains
+	inTurn.Patience = 8 * time.Minute // two windows and a pause, after a release and six drains
 	protected := stage.Case("protected", stage.Options{Limit: 100, Window: protectedWindow}, protectedStay, func(context.Context) (*stage.Lab, error) { return lab, nil })
 	protected.Alone = true
 	protected.Patience = 8 * time.Minute // a sixth of a window, then a minute until the next look, and 15 s for each move
