@@ -16,9 +16,10 @@ import (
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// emptyAccount is how long the account has no pulls. Kubelets ask at 0, 10, 30 and 70 s, and then
-// not for another 80 s.
-const emptyAccount = 90 * time.Second
+// emptyAccount is how long the account has no pulls. It must end between two attempts of the kubelets. They back off for 10, 20,
+// 40 and 80 s, and each time wait up to 15 s more for the pod's next sync. So the fourth attempt comes after 70 to 115 s, and the
+// fifth not before 150 s.
+const emptyAccount = 120 * time.Second
 
 // backOffEnds starts a DaemonSet, whose pods never wait, while nothing is left. In the end its
 // kubelets ask only rarely. When pulls are free again, Pace must replace the pods, and the new ones
