@@ -24,8 +24,10 @@ func Plan(lab *stage.Lab) stage.Plan {
 		c.Alone = true
 		return c
 	}
-	inTurn := newCase("drained-in-turn", 90*time.Second, drainInTurn)
-	inTurn.Patience = 8 * time.Minute // two windows and a pause, after a release and six drains
+	// The drains must end over 30 s before the quota returns, because Pace does not pack pods to avoid a shorter wait. The window also
+	// outlasts the 2 minutes for which rebalancing pauses if a drain undoes a move.
+	inTurn := newCase("drained-in-turn", 3*time.Minute, drainInTurn)
+	inTurn.Patience = 8 * time.Minute // a window and the moves, after a release and six drains
 	protected := stage.Case("protected", stage.Options{Limit: 100, Window: protectedWindow}, protectedStay, func(context.Context) (*stage.Lab, error) { return lab, nil })
 	protected.Alone = true
 	protected.Patience = 8 * time.Minute // a sixth of a window, then a minute until the next look, and 15 s for each move

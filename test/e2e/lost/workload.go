@@ -123,15 +123,10 @@ func podsByNode(pods []corev1.Pod) map[string]int {
 }
 
 // checkSpreadAgain returns an error unless `status` names the crowded workload, and its 8 pods stand in pairs at most
-// within two windows. They move one at a time.
-//
-// A drain may undo a move before Pace has checked its result. Pace then pauses, as docs/evictions.md says, and the pause is
-// allowed only if an Event reports it.
+// within a window and 90 s. The quota returns within the window, and then four pods move, one about every 20 s.
 func (w *workload) checkSpreadAgain(ctx context.Context) error {
-	const pauseAfterUselessMove = 2 * time.Minute
 	began := time.Now()
-	within := 2 * w.Options.Window
-	soon, cancel := context.WithTimeout(ctx, within+pauseAfterUselessMove)
+	soon, cancel := context.WithTimeout(ctx, w.Options.Window+90*time.Second)
 	defer cancel()
 	err := stage.Poll(soon, "status to name the crowded workload", func(ctx context.Context) (bool, string, error) {
 		out := w.Kubectl(ctx, "pace", "status")
@@ -148,12 +143,6 @@ func (w *workload) checkSpreadAgain(ctx context.Context) error {
 	})
 	w.report.Note("spread", standing)
 	w.report.Note("spread_after", time.Since(began).Round(time.Second))
-	if err == nil && time.Since(began) > within {
-		events := w.Kubectl(ctx, "get", "events", "-n", w.Name, "--field-selector", "reason=NotEvicted")
-		if unexplained := events.Tells(0, "the last eviction did not help"); unexplained != nil {
-			err = fmt.Errorf("spreading took over %s without a pause: %w", within, unexplained)
-		}
-	}
 	if n := w.Throttled(began); fewestReady < replicas-1 || n > 0 {
 		err = errors.Join(err, fmt.Errorf("%d pods were ready at the worst and %d requests refused, want %d and none", fewestReady, n, replicas-1))
 	}
