@@ -147,7 +147,13 @@ func ownSteps(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 // scaledMidHold scales Deployments up and down while their pods wait.
 func scaledMidHold(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	for app, replicas := range map[string]int32{"steady": stage.Nodes, "grows": 2, "shrinks": stage.Nodes, "stops": stage.Nodes, "late": stage.Nodes} {
-		if err := s.Deploy(ctx, app, replicas); err != nil {
+		d, err := s.Deployment(ctx, app, replicas)
+		if err != nil {
+			return err
+		}
+		// Without a grace period, a deleted pod and its reservation are gone while a slow kubelet may still pull for it.
+		d.Spec.Template.Spec.TerminationGracePeriodSeconds = new(int64(1))
+		if err := s.Create(ctx, d); err != nil {
 			return err
 		}
 	}
