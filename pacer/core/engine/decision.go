@@ -30,6 +30,8 @@ type Decision struct {
 	Copies []Copies `json:"copies,omitempty"`
 	// IgnoredRequests are the pools whose autoscaler added no node for gated pods, the oldest first.
 	IgnoredRequests []IgnoredRequest `json:"ignoredRequests,omitempty"`
+	// ScaleUps are the pools that grow while pulls are short, or did lately, sorted. They are in no trace.
+	ScaleUps []ScaleUp `json:"-"`
 	// Spread is the result of the last look at how workloads are spread. It is in no trace.
 	Spread SpreadCheck `json:"-"`
 }

@@ -143,6 +143,8 @@ type Spare struct {
 type Pool struct {
 	ID    core.PoolID   `json:"id"`
 	Nodes []core.NodeID `json:"nodes"`
+	// Name is what people call these nodes, such as the name of their NodePool. Several pools may have the same.
+	Name string `json:"name,omitempty"`
 	// Discouraged are those of Nodes with a PreferNoSchedule taint that the pods do not tolerate. cluster-autoscaler puts
 	// such a taint on the nodes that it is about to remove.
 	Discouraged []core.NodeID `json:"discouraged,omitempty"`
@@ -161,6 +163,12 @@ type Growth struct {
 	Held bool `json:"held,omitempty"`
 	// Announced says that they are seen as coming within seconds of the request, as Karpenter's NodeClaims are.
 	Announced bool `json:"announced,omitempty"`
+	// Counted says that the autoscaler reports within a minute how many it has requested, as cluster-autoscaler does in its
+	// status. Nodes that are neither announced nor counted are seen only once they register.
+	Counted bool `json:"counted,omitempty"`
+	// Requested is how many are on their way without being in [Room.Coming], because their size is not known: those in the
+	// status of cluster-autoscaler, and NodeClaims that are not launched yet.
+	Requested int `json:"requested,omitempty"`
 }
 
 // Room is how many more pods of a group fit on the nodes of its pool, with the nodes that are coming. Pods without a
@@ -170,7 +178,7 @@ type Room struct {
 	Nodes int `json:"nodes"` // on how many nodes they fit
 	// Coming is how many of Pods fit on nodes that take no pods yet.
 	Coming int `json:"coming,omitempty"`
-	// PerNode is how many of them fit on the largest node when it is empty; 0: not known.
+	// PerNode is how many of them fit on an empty node like those that the autoscaler adds; 0: not known.
 	PerNode int `json:"perNode,omitempty"`
 }
 
@@ -227,6 +235,8 @@ type Follow struct {
 	// PerNode is how many of them may share a node by their own rules; 0: any number.
 	PerNode  int  `json:"perNode,omitempty"`
 	EachZone bool `json:"eachZone,omitempty"` // their own rules keep the zones even
+	// ZoneSkew is how many more of them one zone may have than another, if the scheduler enforces that; 0: it does not.
+	ZoneSkew int `json:"zoneSkew,omitempty"`
 	// Nominate says that the scheduler is told the node of each pod, and tries that node first. Without it the pods only
 	// prefer their node, which fails on large clusters and on discouraged nodes.
 	Nominate bool `json:"nominate,omitempty"`
@@ -462,11 +472,14 @@ type Served struct {
 	Cost   []Cost      `json:"cost,omitempty"`
 }
 
-// EitherOf combines several possible kinds of new nodes into the worst case: only the images that all kinds have, and
-// the largest bundle.
+// EitherOf combines several possible kinds of new nodes into the worst case: only the images that all kinds have, the
+// largest bundle, and the slowest answer. It adds up the requested nodes.
 func EitherOf(kinds []Growth) *Growth {
 	out := &Growth{}
+	isReported := len(kinds) > 0
 	for i, kind := range kinds {
+		isReported = isReported && (kind.Announced || kind.Counted)
+		out.Requested += kind.Requested
 		if i == 0 {
 			out.Images = slices.Clone(kind.Images)
 		}
@@ -477,6 +490,7 @@ func EitherOf(kinds []Growth) *Growth {
 			out.Bundle = kind.Bundle
 		}
 	}
+	out.Counted = isReported && !out.Announced
 	slices.Sort(out.Egress)
 	out.Egress = slices.Compact(out.Egress)
 	return out

@@ -25,6 +25,8 @@ type State struct {
 	Revisions []RevisionState `json:"revisions,omitempty"`
 	// Evictions are the workloads with recent evictions, sorted. Store them before an eviction is requested.
 	Evictions []EvictionRecord `json:"evictions,omitempty"`
+	// ScaleUps are [Decision.ScaleUps] of the last decision. With them, a change of leader lengthens no wait for a node.
+	ScaleUps []ScaleUp `json:"scaleUps,omitempty"`
 }
 
 // AccountState is what survives of one account.
