@@ -134,7 +134,7 @@ func addPools(w *World) {
 			p.pulls = 1
 		}
 		if a := s.Autoscaler; a != nil {
-			p.scaler = &scaler{spec: a, bootTimes: w.streams.Stream(uint64(i), "boot")}
+			p.scaler = &scaler{spec: a, bootTimes: w.streams.Stream(uint64(i), "boot"), zoneOrder: w.streams.Stream(uint64(i), "zones")}
 		}
 		zones := s.Zones
 		if len(zones) == 0 {

@@ -25,12 +25,11 @@ type pool struct {
 	daemonSets []*image
 	scaler     *scaler // nil without an autoscaler
 
-	size      int32 // nodes that exist
-	made      int32 // nodes so far, which numbers the next one
-	booting   int32
-	unnoticed int32 // new nodes that waiting pods have not tried yet
-	held      int32 // existing nodes that take no pods yet
-	free      int32 // how many more pods its nodes take
+	size    int32    // nodes that exist
+	made    int32    // nodes so far, which numbers the next one
+	ordered []*group // the zones of the nodes that boot, in the order in which they will join
+	held    int32    // existing nodes that take no pods yet
+	free    int32    // how many more pods its nodes take
 }
 
 // node has the fields that each request of a pull reads at its beginning. Its first pull and the first elements of two lists
@@ -75,10 +74,13 @@ func (p *pool) nodes(w *World) []*node {
 	return slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return n.pool != p || n.gone })
 }
 
+// groupOfNext returns the zone whose turn it is after so many other new nodes.
+func (p *pool) groupOfNext(others int32) *group { return p.groups[int(p.made+others)%len(p.groups)] }
+
 // addNode creates a node in a zone, or with nil in the next one. It has only the images that come with the pool's nodes.
 func (p *pool) addNode(w *World, g *group) *node {
 	if g == nil {
-		g = p.groups[int(p.made)%len(p.groups)]
+		g = p.groupOfNext(0)
 	}
 	n := &node{
 		id: NodeID(len(w.nodes)), pool: p, group: g, place: int32(len(g.nodes)), address: p.egress.address(p.made),
@@ -168,9 +170,7 @@ func (n *node) unhold(w *World) {
 func (n *node) takesPods(w *World) {
 	n.startDaemonSets(w)
 	if c := n.pool.plane; len(c.crowdedOut) > 0 && w.now < c.retryAt {
-		n.pool.unnoticed++
 		w.queueAction(c.retryAt, func() {
-			n.pool.unnoticed--
 			c.retryAt = w.after(podBackOff)
 			n.offerRoom(w)
 		})

@@ -35,12 +35,12 @@ func (w *parts) Node(id NodeID) Node {
 // Pool returns the state of a node pool.
 func (w *parts) Pool(id PoolID) Pool {
 	p := w.pools[id]
-	out := Pool{Nodes: int(p.size), Coming: int(p.booting), Held: int(p.held), Places: int(p.free)}
+	out := Pool{Nodes: int(p.size), Coming: int(p.booting()), Held: int(p.held), Places: int(p.free)}
 	for _, g := range p.groups {
 		out.Open += int(g.count)
 	}
 	if p.scaler != nil {
-		out.More = int(max(int32(p.scaler.spec.Max)-p.size-p.booting, 0))
+		out.More = int(max(int32(p.scaler.spec.Max)-p.size-p.booting(), 0))
 	}
 	return out
 }
@@ -49,6 +49,11 @@ func (w *parts) Pool(id PoolID) Pool {
 func (w *parts) AddressOfNext(id PoolID, others int) AddressID {
 	p := w.pools[id]
 	return p.egress.address(p.made + int32(others))
+}
+
+// ZoneOfComing returns the zone of the node that is on its way to a pool, and joins after so many others.
+func (w *parts) ZoneOfComing(id PoolID, others int) string {
+	return w.pools[id].ordered[others].zoneName
 }
 
 // Addresses returns how many public addresses all egress groups have.

@@ -66,12 +66,13 @@ func (c *plane) schedule(w *World) {
 		if n == nil {
 			l.full = true
 			if queue != &c.queue { // it waits already
-				if l.rules != nil {
-					l.askForNodes(w) // the nodes that came may be too few, or in other zones
-				}
+				l.askForNodes(w) // the nodes that came may be too few, or in other zones
 				continue
 			}
 			c.queue = c.queue[1:]
+			if to := c.destinations[id]; to.nominated { // the scheduler clears a nomination that fails, and the preference stays
+				c.destinations[id] = destination{prefer: to.prefer}
+			}
 			if len(l.waiting) == 0 {
 				c.crowdedOut = append(c.crowdedOut, l)
 			}

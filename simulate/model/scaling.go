@@ -1,7 +1,6 @@
 package model
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
@@ -13,6 +12,7 @@ import (
 type scaler struct {
 	spec      *scenario.Autoscaler
 	bootTimes kernel.Stream
+	zoneOrder kernel.Stream
 	batching  bool        // a batch has begun, and its end is queued
 	rescans   bool        // another look at marked pods is queued
 	firstAt   kernel.Time // when the batch began
@@ -59,26 +59,6 @@ func (id PodID) mark(w *World, marked bool) {
 	}
 }
 
-// markedWithoutRoom returns how many marked pods the pool could take, less the free room on which the autoscaler expects them.
-func (p *pool) markedWithoutRoom(w *World) (pods int32) {
-	var askers []*workload
-	for _, l := range w.workloads {
-		if l.marked > 0 && l.allows(p) && !p.scaler.spec.IgnoresGatedPods {
-			pods += l.marked
-			askers = append(askers, l)
-		}
-	}
-	if pods > 0 {
-		pods += int32(len(p.plane.queue)) // they are about to take some of that room
-	}
-	for _, other := range w.pools {
-		if slices.ContainsFunc(askers, func(l *workload) bool { return l.allows(other) }) {
-			pods -= other.free
-		}
-	}
-	return max(pods, 0)
-}
-
 // endBatch adds nodes for a batch of pods. It waits longer if a pod came meanwhile.
 func (p *pool) endBatch(w *World) {
 	s := p.scaler
@@ -87,8 +67,8 @@ func (p *pool) endBatch(w *World) {
 		return
 	}
 	s.batching = false
-	for need := p.shortage(w); need > 0 && p.size+p.booting < int32(s.spec.Max); need -= p.room {
-		p.request(w, nil)
+	for _, zone := range p.provision(w) {
+		p.request(w, zone, nil)
 	}
 	for _, l := range w.workloads { // other pods may still take the room that was counted for marked ones
 		if l.marked > 0 && l.allows(p) && !s.rescans {
@@ -101,47 +81,23 @@ func (p *pool) endBatch(w *World) {
 	}
 }
 
-// request has a new node join. A pool with an autoscaler has to boot it first.
-func (p *pool) request(w *World, replaces *successor) {
+// request has a new node join in a zone. A pool with an autoscaler has to boot it first.
+func (p *pool) request(w *World, zone *group, replaces *successor) {
 	if p.scaler == nil {
-		p.join(w, replaces)
+		p.joinIn(w, zone, replaces)
 		return
 	}
-	p.booting++
+	p.ordered = append(p.ordered, zone)
 	w.observe(Event{Kind: NodeComing, Pool: p.id, Pod: None, Node: None})
 	w.queueAction(w.after(delay(p.scaler.spec.Boot).Draw(&p.scaler.bootTimes)), func() {
-		p.booting--
-		if replaces != nil {
-			p.join(w, replaces)
-			return
-		}
-		p.joinIn(w, p.neededGroup(), nil)
+		next := p.ordered[0]
+		p.ordered = p.ordered[1:]
+		p.joinIn(w, next, replaces)
 	})
 }
 
-// shortage returns how many waiting pods the pool could take, less the room that is under way in the cluster. Held nodes
-// count as under way, because autoscalers are told that their taint goes away.
-func (p *pool) shortage(w *World) (pods int32) {
-	nodesForRules := int32(0) // different workloads share these
-	for _, l := range p.plane.crowdedOut {
-		switch {
-		case !l.allows(p):
-		case l.rules == nil:
-			pods += int32(len(l.waiting))
-		default:
-			nodes := l.nodesFor(w, p)
-			pods += min(int32(len(l.waiting)), nodes*p.room)
-			nodesForRules = max(nodesForRules, nodes)
-		}
-	}
-	pods = max(max(pods-p.unnoticed*p.room, 0)+p.markedWithoutRoom(w), (nodesForRules-p.unnoticed)*p.room)
-	for _, other := range w.pools {
-		if other.plane == p.plane {
-			pods -= (other.booting + other.held) * other.room
-		}
-	}
-	return pods
-}
+// booting returns how many nodes are on their way.
+func (p *pool) booting() int32 { return int32(len(p.ordered)) }
 
 // NodeReplacer is a Pacer that may slow down how nodes of a pool are replaced.
 type NodeReplacer interface {
@@ -200,7 +156,7 @@ func (r *replacement) step(w *World) {
 		if r.spec.LostFirst {
 			old.leave(w)
 		}
-		r.pool.request(w, &successor{r, old})
+		r.pool.request(w, r.pool.groupOfNext(r.pool.booting()), &successor{r, old})
 	}
 }
 

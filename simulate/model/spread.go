@@ -45,6 +45,9 @@ func spreadRulesOf(s *scenario.Workload) *spreadRules {
 	return &r
 }
 
+// isZonal reports whether the scheduler enforces a rule about zones. r may be nil.
+func (r *spreadRules) isZonal() bool { return r != nil && (r.zoneSkew > 0 || r.oncePerZone) }
+
 // uncount takes a deleted pod out of the counts for its node and zone. It is called at the deletion, and again when the pod has
 // exited: required anti-affinity counts a terminating pod, and topology spread does not.
 func (l *workload) uncount(w *World, n *node, exited bool) {
@@ -137,38 +140,4 @@ func (l *workload) reconsider() {
 		l.full = false
 		l.plane.roomGained = true
 	}
-}
-
-// nodesFor returns how many new nodes of a pool the waiting pods of a workload with rules need. It is zero if the pool has no
-// zone that takes them.
-func (l *workload) nodesFor(w *World, p *pool) int32 {
-	pods, perNode, r := int32(len(l.waiting)), p.room, l.rules
-	c, zones := l.ceiling(w), int32(0)
-	for _, g := range p.groups {
-		if l.byZone[g.zone] <= c.inZone {
-			zones++
-		}
-	}
-	switch {
-	case zones == 0:
-		return 0
-	case r.oncePerZone:
-		return min(pods, zones)
-	case r.oncePerNode:
-		perNode = 1
-	case r.nodeSkew > 0: // autoscalers assume that an empty node can always be added
-		perNode = min(perNode, r.nodeSkew)
-	}
-	return min((pods+perNode-1)/perNode, int32(p.scaler.spec.Max), math.MaxInt32/p.room)
-}
-
-// neededGroup returns the zone in which an autoscaler adds a node for pods with a rule about zones: the one with the fewest of
-// them. It returns nil if no such pods wait.
-func (p *pool) neededGroup() *group {
-	for _, l := range p.plane.crowdedOut {
-		if r := l.rules; r != nil && (r.zoneSkew > 0 || r.oncePerZone) && l.allows(p) && len(l.waiting) > 0 {
-			return slices.MinFunc(p.groups, func(a, b *group) int { return int(l.byZone[a.zone] - l.byZone[b.zone]) })
-		}
-	}
-	return nil
 }

@@ -149,7 +149,7 @@ func (w *World) pacerWants() bool {
 func (w *World) isOver() bool {
 	return w.notReady == 0 && w.entriesLeft == 0 && w.statusesDue == 0 && !w.pacerWants() &&
 		!slices.ContainsFunc(w.planes, func(c *plane) bool { return len(c.creating) > 0 }) &&
-		!slices.ContainsFunc(w.pools, func(p *pool) bool { return p.booting > 0 || p.held > 0 }) &&
+		!slices.ContainsFunc(w.pools, func(p *pool) bool { return p.booting() > 0 || p.held > 0 }) &&
 		!slices.ContainsFunc(w.workloads, (*workload).underway)
 }
 

@@ -136,7 +136,7 @@ func (c *controller) Observe(e model.Event) {
 	case model.ControllerBack:
 		c.restart()
 	case model.ControllerLost:
-		c.saved, c.engine = c.engine.Export(), nil
+		c.stop()
 	case model.TimerFired:
 		if e.Timer == c.timer {
 			c.turn()
@@ -152,8 +152,7 @@ func (c *controller) Observe(e model.Event) {
 		c.errands.nodeGone(e.Node)
 		c.signal()
 	case model.NodeComing:
-		c.nodes.tellComing(e.Pool)
-		c.signal()
+		c.nodes.ordered(e.Pool)
 	case model.NodePurged, model.OrphanPulled, model.PullFinished:
 		c.nodes.reportLater(e.Node)
 	case model.PullBegan:

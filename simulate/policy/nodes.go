@@ -10,7 +10,6 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/plan"
-	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -43,14 +42,17 @@ func nodeNumber(name core.NodeID) model.NodeID {
 // nodes tells the engine of nodes, of pools and of the room there.
 type nodes struct {
 	*feed
-	registries *registries
-	names      []core.NodeID // by node, those of other clusters included
-	pools      []*pool
-	listed     []bool // by image: a node has listed it
-	coming     map[model.PoolID]coming
-	reports    []report       // due soon, in order
-	reporting  []bool         // by node: it has a report due
-	filled     []model.NodeID // where pods came or went since the last turn
+	registries  *registries
+	names       []core.NodeID // by node, those of other clusters included
+	pools       []*pool
+	listed      []bool         // by image: a node has listed it
+	claims      []claims       // by node pool
+	statuses    []groupStatus  // by node pool
+	pollAt      time.Duration  // when the controller sees the next change of those
+	roomChanged bool           // for a pool, since groups were last told of it
+	reports     []report       // due soon, in order
+	reporting   []bool         // by node: it has a report due
+	filled      []model.NodeID // where pods came or went since the last turn
 
 	maxHold   time.Duration // how long a new node is held at most; 0: none is held
 	byDefault bool          // the policy does not mention nodes, so those of autoscalers are not held
@@ -61,14 +63,15 @@ type nodes struct {
 type pool struct {
 	id      core.PoolID
 	names   []string // of the scenario's node pools; nil: all
+	name    string   // for people
 	members []model.PoolID
-	scales  bool         // an autoscaler adds nodes to it
-	room    *engine.Room // of its nodes, held and coming ones too; nil unless the pool scales
-	changed bool         // nodes came or went since the last turn
+	grows   bool         // the engine was told of a Growth
+	room    *engine.Room // nil unless it grows
+	changed bool         // its nodes or its growth changed since the last turn
 }
 
-// coming numbers the nodes that an autoscaler has asked for: from the first that is not there yet to the next to be asked for.
-type coming struct{ first, next int }
+// claims numbers the NodeClaims of a node pool: from the first whose node is not there yet to the next to be made.
+type claims struct{ first, next int }
 
 // report is the update of a node's status in which it lists new images.
 type report struct {
@@ -77,7 +80,12 @@ type report struct {
 }
 
 func (n *nodes) reset() {
-	n.names, n.coming = nil, map[model.PoolID]coming{}
+	n.names = nil
+	n.claims, n.statuses = make([]claims, len(n.spec.NodePools)), make([]groupStatus, len(n.spec.NodePools))
+	n.pollAt = 0
+	for _, p := range n.pools {
+		p.changed = true
+	}
 	n.reports, n.reporting, n.filled = nil, nil, nil
 	n.listed = make([]bool, len(n.registries.images))
 }
@@ -90,12 +98,14 @@ func (n *nodes) pool(names []string) *pool {
 		}
 	}
 	p := &pool{id: core.PoolID("nodes/" + strings.Join(names, ",")), names: names, changed: true}
+	var memberNames []string
 	for i := range n.spec.NodePools {
 		member := &n.spec.NodePools[i]
 		if member.Cluster == n.cluster && (len(names) == 0 || slices.Contains(names, member.Name)) {
-			p.members, p.scales = append(p.members, model.PoolID(i)), p.scales || member.Autoscaler != nil
+			p.members, memberNames = append(p.members, model.PoolID(i)), append(memberNames, member.Name)
 		}
 	}
+	p.name = strings.Join(memberNames, ",")
 	n.pools = append(n.pools, p)
 	return p
 }
@@ -116,8 +126,8 @@ func (n *nodes) in(p *pool) []core.NodeID {
 		}
 	}
 	for _, id := range p.members {
-		for c := n.coming[id]; c.first < c.next; c.first++ {
-			out = append(out, comingName(id, c.first))
+		for c := n.claims[id]; c.first < c.next; c.first++ {
+			out = append(out, claimName(id, c.first))
 		}
 	}
 	return out
@@ -134,13 +144,15 @@ func (n *nodes) meet() {
 // join takes in a new node.
 func (n *nodes) join(id model.NodeID) {
 	n.meet()
-	n.tellComing(n.world.Node(id).Pool)
+	n.tellClaims(n.world.Node(id).Pool)
+	n.pollSoon(n.world.Node(id).Pool)
 	n.filled = append(n.filled, id)
 	n.nodeNews = append(n.nodeNews, n.status(id))
 }
 
 func (n *nodes) gone(id model.NodeID) {
 	n.poolChanged(n.world.Node(id).Pool)
+	n.pollSoon(n.world.Node(id).Pool)
 	n.nodeNews = append(n.nodeNews, engine.Event{NodeGone: n.names[id]})
 }
 
@@ -197,74 +209,53 @@ func (n *nodes) tellRoom() {
 	})
 }
 
-// tellPools tells of the pools whose nodes changed, and looks how much room there is in those that scale.
+// tellPools tells of the pools that changed, and looks how much room there is in those that grow.
 // What new nodes will pull changes with the images of DaemonSets.
 func (n *nodes) tellPools(daemonSetsChanged bool) {
+	n.pollStatus()
 	for _, p := range n.pools {
-		if p.scales {
-			room := engine.Room{}
-			for _, id := range p.members {
-				member := n.world.Pool(id)
-				coming := member.Coming + member.Held
-				room.Nodes += member.Open + coming
-				room.Coming += coming * n.spec.NodePools[id].PodsPerNode
-				room.Pods += member.Places
-				room.PerNode = max(room.PerNode, n.spec.NodePools[id].PodsPerNode)
-			}
-			room.Pods += room.Coming
-			if p.room == nil || *p.room != room {
-				p.room = &room
-			}
+		if p.changed || p.grows && daemonSetsChanged {
+			nodes := n.in(p)
+			growth := n.growth(p, len(nodes) == 0)
+			p.changed, p.grows = false, growth != nil
+			n.tell(engine.Event{Pool: &engine.Pool{ID: p.id, Name: p.name, Nodes: nodes, Growth: growth}})
 		}
-		if p.changed || p.scales && daemonSetsChanged {
-			p.changed = false
-			n.tell(engine.Event{Pool: &engine.Pool{ID: p.id, Nodes: n.in(p), Growth: n.growth(p)}})
+		before := p.room
+		if !p.grows {
+			p.room = nil
+		} else if room := n.room(p); before == nil || *before != room {
+			p.room = new(room)
 		}
+		n.roomChanged = n.roomChanged || p.room != before
 	}
 }
 
-// growth returns what autoscalers can still add to a pool.
-func (n *nodes) growth(p *pool) *engine.Growth {
-	var kinds []engine.Growth
-	for _, id := range p.members {
-		member := &n.spec.NodePools[id]
-		if member.Autoscaler == nil || n.world.Pool(id).More == 0 {
-			continue
-		}
-		kind := engine.Growth{Egress: n.registries.exitsOf(member.Egress), Bundle: n.registries.uses(n.daemonImages(id)), Held: n.policyHolds(id)}
-		kind.Announced = true
-		for i := range n.spec.Images {
-			if slices.Contains(member.Warm, n.spec.Images[i].Name) {
-				kind.Images = append(kind.Images, n.registries.images[i])
-			}
-		}
-		kinds = append(kinds, kind)
+// tellClaims tells of the nodes that Karpenter has launched, and of the images that each will pull for itself.
+func (n *nodes) tellClaims(id model.PoolID) {
+	n.poolChanged(id)
+	if !hasClaims(&n.spec.NodePools[id]) {
+		return
 	}
-	return intake.Growth(kinds, false)
-}
-
-// tellComing tells of the nodes that an autoscaler has asked for, and of the images that each will pull for itself.
-func (n *nodes) tellComing(id model.PoolID) {
-	c, count := n.coming[id], n.world.Pool(id).Coming
+	c, count := n.claims[id], n.world.Pool(id).Coming
 	for ; c.next-c.first > count; c.first++ { // it has arrived, and has another name now
-		name := comingName(id, c.first)
+		name := claimName(id, c.first)
 		n.nodeNews = append(n.nodeNews, engine.Event{NodeGone: name}, engine.Event{PodGone: core.PodID(name)})
 	}
 	for ; c.next-c.first < count; c.next++ {
-		name := comingName(id, c.next)
+		name := claimName(id, c.next)
 		egress := n.registries.exit(n.world.AddressOfNext(id, c.next-c.first))
-		n.nodeNews = append(n.nodeNews, engine.Event{Node: &engine.Node{ID: name, Egress: egress, Coming: true}})
+		zone := n.world.ZoneOfComing(id, c.next-c.first)
+		n.nodeNews = append(n.nodeNews, engine.Event{Node: &engine.Node{ID: name, Zone: zone, Egress: egress, Coming: true}})
 		if group := n.bundle(id); len(n.daemonImages(id)) > 0 {
 			group.Images = n.registries.uses(n.daemonImages(id))
 			n.nodeNews = append(n.nodeNews, engine.Event{Group: &group},
 				engine.Event{Pod: &engine.Pod{ID: core.PodID(name), Group: group.ID, Phase: engine.PodBound, Created: n.now(), Node: name}})
 		}
 	}
-	n.coming[id] = c
-	n.poolChanged(id)
+	n.claims[id] = c
 }
 
-func comingName(pool model.PoolID, number int) core.NodeID {
+func claimName(pool model.PoolID, number int) core.NodeID {
 	return core.NodeID(fmt.Sprintf("claim-%03d-%06d", pool, number))
 }
 

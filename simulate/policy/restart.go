@@ -35,6 +35,15 @@ func (c *controller) Begin(w *model.World) {
 	c.signal()
 }
 
+// stop ends the controller. Only what it has written into PullBudgets remains.
+func (c *controller) stop() {
+	c.saved, c.engine = c.engine.Export(), nil
+	c.saved.ScaleUps = slices.Clone(c.saved.ScaleUps)
+	for i := range c.saved.ScaleUps {
+		c.saved.ScaleUps[i].CoveredAt = time.Time{} // it is not written
+	}
+}
+
 // restart brings the controller back. The new one reads what the last one wrote into PullBudgets, and the cluster as it
 // is now.
 func (c *controller) restart() {
@@ -60,7 +69,7 @@ func (c *controller) start() engine.World {
 	c.nodes.meet()
 	for i, pool := range c.spec.NodePools {
 		if pool.Cluster == c.cluster {
-			c.nodes.tellComing(model.PoolID(i))
+			c.nodes.tellClaims(model.PoolID(i))
 		}
 	}
 	c.workloads.meetAgain()

@@ -160,7 +160,7 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	if due := d.NextTurn(clock(now), released, probing); !due.IsZero() {
 		next = min(next, sinceStart(due))
 	}
-	next = min(next, c.rebalancer.nextLook())
+	next = min(next, c.rebalancer.nextLook(), c.nodes.pollAt)
 	if c.admission.holdsPods() || len(c.errands.byNode) > 0 {
 		next = min(next, now+engine.TurnIdle)
 	}

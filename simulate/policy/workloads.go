@@ -249,9 +249,10 @@ func (l *workloads) tellGroups() {
 		}
 	}
 	l.changed = l.changed[:0]
-	if !slices.ContainsFunc(l.nodes.pools, func(p *pool) bool { return p.scales }) {
-		return // only those have a Room
+	if !l.nodes.roomChanged {
+		return
 	}
+	l.nodes.roomChanged = false
 	for _, g := range l.groups {
 		if g.known && g.announced.Room != g.workload.pool.room {
 			l.tellGroup(g)

@@ -117,6 +117,9 @@ type Autoscaler struct {
 	ScanInterval time.Duration `json:"scanInterval,omitempty" want:"0..24h" for:"ClusterAutoscaler"`
 	// IgnoresGatedPods simulates an autoscaler that adds no node for a gated pod, even if Pace marks the pod as unschedulable.
 	IgnoresGatedPods bool `json:"ignoresGatedPods,omitempty"`
+	// StatusUnavailable simulates a managed cluster that does not offer the ConfigMap cluster-autoscaler-status. Pace then
+	// does not know that the pool has an autoscaler.
+	StatusUnavailable bool `json:"statusUnavailable,omitempty" for:"ClusterAutoscaler"`
 }
 
 // Image is what a registry serves.

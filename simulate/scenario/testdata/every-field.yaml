@@ -39,7 +39,7 @@ spec:
     runtime:
       {type: containerd, attemptsOn429: 2, maxConcurrentDownloads: 3, unpack: 100MBps, disk: 200MBps, sandbox: {uniform: {min: 1s, max: 2s}}, start: {exponential: {mean: 1s}}}
     autoscaler: {type: Karpenter, max: 20, boot: {constant: 1m}, batchIdle: 1s, batchMax: 10s}
-  - {name: spare, cluster: my-cluster, egress: my-nat, autoscaler: {type: ClusterAutoscaler, max: 2, scanInterval: 10s, ignoresGatedPods: true}}
+  - {name: spare, cluster: my-cluster, egress: my-nat, autoscaler: {type: ClusterAutoscaler, max: 2, scanInterval: 10s, ignoresGatedPods: true, statusUnavailable: true}}
   images:
   - {name: my-image, registry: my-hub, multiArch: true, exempt: false, layers: [{digest: base, size: 30Mi}]}
   - {name: tool, count: 2, registry: my-hub}
