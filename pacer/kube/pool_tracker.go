@@ -27,7 +27,8 @@ type poolTracker struct {
 type trackedPool struct {
 	id          core.PoolID
 	constraints constraints
-	groups      int // how many groups use it
+	name        string // what people call its nodes
+	groups      int    // how many groups use it
 	nodes       map[core.NodeID]bool
 	discouraged map[core.NodeID]bool // those of nodes with a PreferNoSchedule taint that the pods do not tolerate
 	growth      *engine.Growth       // what an autoscaler would add; nil: nothing

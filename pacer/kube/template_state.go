@@ -66,3 +66,14 @@ func (s *templateState) nodeGroup(template NodeTemplate) (nodes engine.Group, da
 	nodes.ID = core.GroupID("nodes/" + Digest(identity))
 	return nodes, daemonsTake
 }
+
+// setAdditions takes in what was read at once, before any node or pod.
+func (s *templateState) setAdditions(a Additions) {
+	s.autoscaler = a.Autoscaler
+	for _, template := range a.NodePools {
+		s.nodePools[template.Labels[LabelNodePool]] = template
+	}
+	for _, set := range a.DaemonSets {
+		s.nodes.daemonSets[set.Namespace+"/"+set.Name] = set
+	}
+}
