@@ -120,6 +120,7 @@ func anySpec(t *rapid.T) *scenario.Spec {
 		}
 		if l.Kind != scenario.DaemonSet {
 			anyRules(t, &l)
+			l.Priority = oneOf[int32](t, "priority", 0, 0, 0, -20, -1, 5)
 		}
 		if rapid.Bool().Draw(t, "two images") {
 			l.Images = []string{image("first"), image("second")}

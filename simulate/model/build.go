@@ -67,7 +67,8 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 		w.out.Clusters[i].LastPullStart = -1
 		w.planes = append(w.planes, &plane{
 			index: i, creator: newPace(spec.Cluster.CreateQPS, spec.Cluster.CreateBurst), binder: newPace(spec.Cluster.BindQPS, spec.Cluster.BindBurst),
-			releases: newPace(300, 500), probes: w.streams.Stream(uint64(i), "probes"), destinations: map[PodID]destination{}, out: &w.out.Clusters[i],
+			releases: newPace(300, 500), probes: w.streams.Stream(uint64(i), "probes"), destinations: map[PodID]destination{},
+			preemptors: map[PodID]PodID{}, out: &w.out.Clusters[i],
 		})
 	}
 	for i := range spec.Egress {
@@ -186,11 +187,9 @@ func addWorkloads(w *World) {
 			}
 		}
 		for j, p := range w.pools {
-			l.pools[j] = len(s.NodePools) == 0 && p.spec.Cluster == s.Cluster
+			l.pools[j] = s.MayUse(p.spec)
 		}
-		for _, p := range all(w.names.pool, s.NodePools) {
-			l.pools[p.id] = true
-		}
+		l.plane.hasPriorities = l.plane.hasPriorities || s.Priority != 0
 		l.current = l.addSet(w, containersOf(w, s))
 		l.last = l.current
 		w.workloads = append(w.workloads, l)

@@ -237,8 +237,7 @@ func (id PodID) ungate(w *World) {
 	w.held--
 	id.mark(w, false)
 	w.record(recReleased, int32(id), 0)
-	c := w.sets[p.set].workload.plane
-	c.queue = append(c.queue, id)
+	p.plane(w).enqueue(w, id)
 }
 
 // Probe sends one HEAD to a registry from an address, for the pacer of a cluster. Answer brings the reading.

@@ -12,7 +12,7 @@ import (
 // plane is the control plane of a cluster: controllers, scheduler, and the pacer's client. Clusters share nothing but
 // the network.
 //
-// The scheduler binds pods in the order in which they come, as fast as its client may. Pods without room wait by
+// The scheduler binds pods by priority, then in the order in which they come, as fast as its client may. Pods without room wait by
 // workload: if one pod finds no node, the others of its workload find none either.
 type plane struct {
 	index    int
@@ -22,16 +22,18 @@ type plane struct {
 	releases pace          // rate of writes by the pacer's client
 	probes   kernel.Stream // how long answers to the pacer take
 
-	queue        []PodID     // pods to bind
-	crowdedOut   []*workload // with pods that wait for room
-	roomGained   bool        // some node has room again
-	turns        int64       // how many pods were bound after a wait for room
-	retryAt      kernel.Time // when waiting pods notice the next new node
-	binder       pace
-	binding      kernel.Ticket
-	destinations map[PodID]destination // where a release sent a pod, until it is bound
-	searchFrom   float64               // where in its list of nodes the scheduler begins to search; see sample
-	out          *ClusterOutcome
+	queue         []PodID     // pods to bind
+	crowdedOut    []*workload // with pods that wait for room
+	roomGained    bool        // some node has room again
+	turns         int64       // how many pods were bound after a wait for room
+	retryAt       kernel.Time // when waiting pods notice the next new node
+	binder        pace
+	binding       kernel.Ticket
+	destinations  map[PodID]destination // where a release sent a pod, until it is bound
+	searchFrom    float64               // where in its list of nodes the scheduler begins to search; see sample
+	hasPriorities bool                  // a workload has a priority other than 0
+	preemptors    map[PodID]PodID       // by victim, until that has exited
+	out           *ClusterOutcome
 }
 
 // act creates or binds pods if that is due. It returns false if nothing was to do.
@@ -64,21 +66,14 @@ func (c *plane) schedule(w *World) {
 		l := w.sets[w.pods[id].set].workload
 		n := l.schedule(w, c.destinations[id])
 		if n == nil {
+			l.hasNoVictim = l.hasNoVictim && l.full
 			l.full = true
-			if queue != &c.queue { // it waits already
-				l.askForNodes(w) // the nodes that came may be too few, or in other zones
-				continue
+			if queue == &c.queue {
+				c.queue = c.queue[1:]
+				c.crowdOut(w, l, id)
 			}
-			c.queue = c.queue[1:]
-			if to := c.destinations[id]; to.nominated { // the scheduler clears a nomination that fails, and the preference stays
-				c.destinations[id] = destination{prefer: to.prefer}
-			}
-			if len(l.waiting) == 0 {
-				c.crowdedOut = append(c.crowdedOut, l)
-			}
-			l.waiting = append(l.waiting, id)
-			id.tell(w, Event{Kind: PodUnschedulable})
-			l.askForNodes(w)
+			c.preempt(w, l)
+			l.askForNodes(w) // also if the pod has waited: the nodes that came may be too few, or in other zones
 			continue
 		}
 		*queue = (*queue)[1:]
@@ -89,7 +84,7 @@ func (c *plane) schedule(w *World) {
 		delete(c.destinations, id)
 		c.binder.take(w.now)
 		cause := report.ForNode
-		if queue == &c.queue { // it found room at its first turn
+		if queue == &c.queue && w.pods[id].flags&podNominated == 0 { // it found room at its first turn
 			cause = report.ForControlPlane
 		}
 		w.pods[id].waited(w, cause, w.now.Sub(w.pods[id].created)-w.pods[id].heldFor)
@@ -99,23 +94,44 @@ func (c *plane) schedule(w *World) {
 	}
 }
 
+// crowdOut has a pod wait for room. The scheduler clears a nomination that fails, and the pod's preference stays.
+func (c *plane) crowdOut(w *World, l *workload, id PodID) {
+	if to := c.destinations[id]; to.nominated {
+		c.destinations[id] = destination{prefer: to.prefer}
+	}
+	w.pods[id].flags &^= podNominated
+	if len(l.waiting) == 0 {
+		c.crowdedOut = append(c.crowdedOut, l)
+	}
+	l.waiting = append(l.waiting, id)
+	id.tell(w, Event{Kind: PodUnschedulable})
+}
+
 // mixedWorkloads is how many workloads take turns in the scheduler's queue. The ReplicaSet controller creates the pods of that many
 // at once (--concurrent-replicaset-syncs), and pods that wait for a node keep that order.
 //
 // Example: 20 services grow by 30 pods, and a new node takes 15. It gets 3 pods each of 5 services, and so pulls 5 images.
 const mixedWorkloads = 5
 
-// pick returns the next pod to bind and its queue: new pods first, then those without room if there is room again. The queue is
-// nil if there is no such pod.
+// pick returns the next pod to bind and its queue. Of the same priority, new pods come first, then those without room if there
+// is room again. The queue is nil if there is no such pod.
 func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
-	for ; len(c.queue) > 0; c.queue = c.queue[1:] {
-		if id = c.queue[0]; w.pods[id].phase == PodPending {
-			return id, &c.queue
+	for len(c.queue) > 0 && w.pods[c.queue[0]].phase != PodPending {
+		c.queue = c.queue[1:]
+	}
+	if c.roomGained && (len(c.queue) == 0 || c.hasPriorities) {
+		if l := c.nextCrowdedOut(w); l != nil && (len(c.queue) == 0 || l.spec.Priority > w.pods[c.queue[0]].priority(w)) {
+			return l.waiting[0], &l.waiting
 		}
 	}
-	if !c.roomGained {
+	if len(c.queue) == 0 {
 		return None, nil
 	}
+	return c.queue[0], &c.queue
+}
+
+// nextCrowdedOut returns the workload whose turn it is among those that wait and may find room, or nil.
+func (c *plane) nextCrowdedOut(w *World) *workload {
 	still := c.crowdedOut[:0]
 	oldest := make([]*workload, 0, mixedWorkloads+1)
 	for _, l := range c.crowdedOut {
@@ -126,17 +142,20 @@ func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
 			continue
 		}
 		still = append(still, l)
-		if !l.full {
-			i, _ := slices.BinarySearchFunc(oldest, l, func(a, b *workload) int { return int(a.waiting[0] - b.waiting[0]) })
-			oldest = slices.Insert(oldest, i, l)[:min(len(oldest)+1, mixedWorkloads)]
+		if l.full || len(oldest) > 0 && l.spec.Priority < oldest[0].spec.Priority {
+			continue
 		}
+		if len(oldest) > 0 && l.spec.Priority > oldest[0].spec.Priority {
+			oldest = oldest[:0]
+		}
+		i, _ := slices.BinarySearchFunc(oldest, l, func(a, b *workload) int { return int(a.waiting[0] - b.waiting[0]) })
+		oldest = slices.Insert(oldest, i, l)[:min(len(oldest)+1, mixedWorkloads)]
 	}
 	c.crowdedOut, c.roomGained = still, len(oldest) > 0
 	if !c.roomGained {
-		return None, nil
+		return nil
 	}
-	next := slices.MinFunc(oldest, func(a, b *workload) int { return cmp.Compare(a.lastTurn, b.lastTurn) })
-	return next.waiting[0], &next.waiting
+	return slices.MinFunc(oldest, func(a, b *workload) int { return cmp.Compare(a.lastTurn, b.lastTurn) })
 }
 
 // pace is the rate limit of a client: a burst at once, then one request every so often. Without an interval there is no

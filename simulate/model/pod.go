@@ -43,6 +43,7 @@ const (
 	podReplacement                      // it replaces a pod that was evicted, or lost with its node
 	podMarked                           // it is gated, and marked as unschedulable
 	podRolledOut                        // it replaces a pod of another revision
+	podNominated                        // it has preempted a pod, and waits for its place
 )
 
 // counted reports whether a pod counts in the figures of the outcome.
@@ -266,6 +267,9 @@ func (id PodID) exit(w *World) {
 		}
 		if n.room == 1 { // it was full before
 			n.offerRoom(w)
+		}
+		if c := n.pool.plane; c.hasPriorities {
+			c.handOver(w, id)
 		}
 	}
 	w.record(recGone, int32(id), 1)

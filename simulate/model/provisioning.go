@@ -3,6 +3,8 @@ package model
 import (
 	"math"
 	"slices"
+
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // provisioning is what an autoscaler computes before it orders nodes for a pool. It schedules the pods that ask for a node on
@@ -34,9 +36,10 @@ func (p *pool) provision(w *World) []*group {
 		return nil
 	}
 	plan := provisioning{pool: p, byZone: make([][]*paperNode, len(w.names.zones))}
+	expendable := p.scaler.expendablePods(w)
 	for _, other := range w.pools {
 		if other.plane == p.plane {
-			plan.addNodesOf(other)
+			plan.addNodesOf(other, expendable)
 		}
 	}
 	for _, d := range demands {
@@ -57,13 +60,13 @@ type demand struct {
 	pods     int32
 }
 
-// demands returns the pods of the cluster that the autoscaler sees. Those with the fewest choices come first, so that others do
-// not take their room: pods that cannot use this pool, then pods with rules.
+// demands returns the pods of the cluster that the autoscaler sees, which nominated pods are not. Those with the fewest choices
+// come first, so that others do not take their room: pods that cannot use this pool, then pods with rules.
 func (p *pool) demands(w *World) (all []demand) {
 	pods, anyMarked := make([]int32, len(w.workloads)), false
 	count := func(ids []PodID) {
 		for _, id := range ids {
-			if pod := &w.pods[id]; pod.phase == PodPending {
+			if pod := &w.pods[id]; pod.phase == PodPending && pod.flags&podNominated == 0 {
 				pods[w.sets[pod.set].workload.id]++
 			}
 		}
@@ -82,7 +85,7 @@ func (p *pool) demands(w *World) (all []demand) {
 		count(p.plane.queue) // they are about to take some of the room on which marked pods are expected
 	}
 	for _, l := range w.workloads {
-		if pods[l.id] > 0 {
+		if pods[l.id] > 0 && !p.scaler.findsExpendable(l) {
 			all = append(all, demand{workload: l, pods: pods[l.id]})
 		}
 	}
@@ -99,19 +102,44 @@ func (p *pool) demands(w *World) (all []demand) {
 	return all
 }
 
+// expendableBelow is the default of cluster-autoscaler's --expendable-pods-priority-cutoff. Karpenter has no such limit.
+const expendableBelow = -10
+
+// findsExpendable reports whether the autoscaler adds no node for the pods of a workload, and regards their places as free.
+func (s *scaler) findsExpendable(l *workload) bool {
+	return s.spec.Type == scenario.ClusterAutoscaler && l.spec.Priority < expendableBelow
+}
+
+// expendablePods counts such pods by node.
+func (s *scaler) expendablePods(w *World) map[NodeID]int32 {
+	pods := map[NodeID]int32{}
+	for _, set := range w.sets {
+		if !s.findsExpendable(set.workload) {
+			continue
+		}
+		for _, id := range [...]PodID{set.pending.first, set.ready.first} {
+			for ; id != None; id = w.pods[id].neighbours.after {
+				pods[w.pods[id].node]++
+			}
+		}
+	}
+	return pods
+}
+
 // addNodesOf adds the nodes of a pool that have room or will have. Held nodes count, because autoscalers are told that their
 // taint goes away.
-func (plan *provisioning) addNodesOf(p *pool) {
+func (plan *provisioning) addNodesOf(p *pool, expendable map[NodeID]int32) {
 	for _, g := range p.groups {
-		if g.count == 0 && p.held == 0 {
+		if g.count == 0 && p.held == 0 && len(expendable) == 0 {
 			continue
 		}
 		for _, n := range g.nodes {
-			switch {
-			case n.held:
-				plan.add(g, n, p.room)
-			case n.room > 0:
-				plan.add(g, n, n.room)
+			room := n.room + expendable[n.id]
+			if n.held {
+				room = p.room
+			}
+			if room > 0 {
+				plan.add(g, n, room)
 			}
 		}
 	}

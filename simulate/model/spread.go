@@ -105,8 +105,11 @@ func (s *podCounts) fewest(g *group) int32 {
 }
 
 // fits reports whether the scheduler may put a pod of the workload on a node.
-func (l *workload) fits(n *node, c ceiling) bool {
-	if n.room <= 0 || !l.allows(n.pool) {
+func (l *workload) fits(n *node, c ceiling) bool { return n.room > 0 && l.mayRunOn(n, c) }
+
+// mayRunOn is fits for a node that has room.
+func (l *workload) mayRunOn(n *node, c ceiling) bool {
+	if !l.allows(n.pool) {
 		return false
 	}
 	return l.rules == nil || l.byZone[n.group.zone] <= c.inZone && l.byGroup[n.group.id].pods(n.place) <= c.onNode

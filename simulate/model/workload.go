@@ -238,5 +238,5 @@ func (s *set) createPod(w *World) {
 		w.held++
 		return
 	}
-	s.workload.plane.queue = append(s.workload.plane.queue, id)
+	s.workload.plane.enqueue(w, id)
 }

@@ -49,7 +49,7 @@ type decider interface {
 	Restore(now time.Time, s engine.State)
 }
 
-// newController reads the policy and the budgets. It refuses selectors: nothing in a scenario has labels.
+// newController reads the policy and the budgets. It refuses selectors: pods and namespaces of a scenario have no labels.
 func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controller, error) {
 	policy := *p.Policy.DeepCopy()
 	if policy.NamespaceSelector != nil || policy.PodSelector != nil {

@@ -124,7 +124,7 @@ func (e *errands) pulling(node model.NodeID, image model.ImageID) (found []*erra
 // nothing else in a scenario shows that. A pod that Pace may evict always gets an errand of its own.
 func (e *errands) daemonPulls(pull model.Event) {
 	name := "DaemonSet/" + systemNamespace + "/" + e.spec.Images[pull.Image].Name
-	group := engine.Group{Namespace: systemNamespace, Class: core.ClassNodeCritical, Pool: e.nodes.pool(nil).id}
+	group := engine.Group{Namespace: systemNamespace, Class: core.ClassNodeCritical, Pool: e.nodes.allNodes().id}
 	pod := engine.Pod{Phase: engine.PodBound}
 	if id := e.world.Pod(pull.Puller).Workload; id != model.None && !ownerOf(&e.spec.Workloads[id]).System {
 		w := &e.spec.Workloads[id]

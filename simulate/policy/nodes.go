@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -62,8 +63,8 @@ type nodes struct {
 // pool is the nodes that pods with the same constraints may use.
 type pool struct {
 	id      core.PoolID
-	names   []string // of the scenario's node pools; nil: all
-	name    string   // for people
+	user    *scenario.Workload // one that has these constraints
+	name    string             // for people
 	members []model.PoolID
 	grows   bool         // the engine was told of a Growth
 	room    *engine.Room // nil unless it grows
@@ -90,18 +91,24 @@ func (n *nodes) reset() {
 	n.listed = make([]bool, len(n.registries.images))
 }
 
-// pool returns the pool of these node pools; nil: of all.
-func (n *nodes) pool(names []string) *pool {
+// allNodes returns the pool of pods that may use every node of the cluster.
+func (n *nodes) allNodes() *pool { return n.poolOf(&scenario.Workload{Cluster: n.cluster}) }
+
+// poolOf returns the pool of a workload's pods.
+func (n *nodes) poolOf(w *scenario.Workload) *pool {
 	for _, p := range n.pools {
-		if slices.Equal(p.names, names) {
+		if slices.Equal(p.user.NodePools, w.NodePools) && maps.Equal(p.user.NodeSelector, w.NodeSelector) {
 			return p
 		}
 	}
-	p := &pool{id: core.PoolID("nodes/" + strings.Join(names, ",")), names: names, changed: true}
+	p := &pool{id: core.PoolID("nodes/" + strings.Join(w.NodePools, ",")), user: w, changed: true}
+	for _, key := range slices.Sorted(maps.Keys(w.NodeSelector)) {
+		p.id += core.PoolID(";" + key + "=" + w.NodeSelector[key])
+	}
 	var memberNames []string
 	for i := range n.spec.NodePools {
 		member := &n.spec.NodePools[i]
-		if member.Cluster == n.cluster && (len(names) == 0 || slices.Contains(names, member.Name)) {
+		if w.MayUse(member) {
 			p.members, memberNames = append(p.members, model.PoolID(i)), append(memberNames, member.Name)
 		}
 	}
@@ -264,7 +271,7 @@ const bundlePrefix = "NodePool/"
 // bundle returns the group for what new nodes of a pool pull for themselves, without its images.
 func (n *nodes) bundle(id model.PoolID) engine.Group {
 	name := bundlePrefix + n.spec.NodePools[id].Name
-	group := engine.Group{ID: core.GroupID(name), Workload: name, Class: core.ClassNodeCritical, Pinned: true, Pool: n.pool(nil).id}
+	group := engine.Group{ID: core.GroupID(name), Workload: name, Class: core.ClassNodeCritical, Pinned: true, Pool: n.allNodes().id}
 	n.policy.ApplyTo(&group, v1alpha1.NewNodes)
 	return group
 }
@@ -278,8 +285,7 @@ func (n *nodes) daemonImages(id model.PoolID) []model.ImageID {
 	}
 	for i := range n.spec.Workloads {
 		w := &n.spec.Workloads[i]
-		usesPool := len(w.NodePools) == 0 || slices.Contains(w.NodePools, pool.Name)
-		if w.Kind == scenario.DaemonSet && w.Cluster == n.cluster && usesPool {
+		if w.Kind == scenario.DaemonSet && w.MayUse(pool) {
 			out = append(out, n.world.Images(model.WorkloadID(i), n.world.Workload(model.WorkloadID(i)).Revision)...)
 		}
 	}
@@ -295,7 +301,7 @@ func (n *nodes) mayHold(id model.NodeID) bool {
 	}
 	own := n.world.Pool(node.Pool)
 	standing := plan.Standing{Pool: own.Nodes, Held: own.Held, Others: -1} // this node is in the sum below
-	for _, id := range n.pool(nil).members {
+	for _, id := range n.allNodes().members {
 		member := n.world.Pool(id)
 		standing.Others += member.Nodes - member.Held
 	}

@@ -92,7 +92,7 @@ func (l *workloads) meet() {
 			continue
 		}
 		w := &workload{id: model.WorkloadID(i), spec: spec, name: fmt.Sprintf("%s/%s/%s", spec.Kind, spec.Namespace, spec.Name),
-			class: l.policy.ClassOf(""), pool: l.nodes.pool(spec.NodePools)}
+			class: l.policy.ClassOf(""), pool: l.nodes.poolOf(spec)}
 		if spec.Class != "" {
 			w.class = spec.Class.Core()
 		}
@@ -198,7 +198,7 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	g := &group{workload: w, revision: revision, lane: lane, images: l.world.Images(w.id, revision)}
 	g.announced = engine.Group{
 		ID: core.GroupID(fmt.Sprintf("%s/%d%s", w.name, revision, lane)), Namespace: w.spec.Namespace, Workload: w.name,
-		Revision: strconv.Itoa(int(revision)), Class: w.class, Lane: lane,
+		Revision: strconv.Itoa(int(revision)), Class: w.class, Priority: w.spec.Priority, Lane: lane,
 		Whole: w.spec.Kind == scenario.Rollout && lane != engine.LaneRepair, Pool: w.pool.id,
 	}
 	kind := v1alpha1.PlaceablePods

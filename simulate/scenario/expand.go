@@ -109,6 +109,9 @@ func (d *decoder) copyFor(groups groups, field string, n *yaml.Node, number int)
 // groupOf returns which groups apply to a field of a mapping. The name of a container is numbered as the timeline's
 // references to it are, and those may be names of images.
 func groupOf(holder, field string) string {
+	if holder == "nodeSelector" { // a label may be called name or image
+		return holder
+	}
 	if field == "name" && (holder == "containers" || holder == "initContainers") {
 		return "container"
 	}

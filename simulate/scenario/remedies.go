@@ -187,7 +187,7 @@ func (s *Spec) bake() (isNew bool) {
 func (s *Spec) runningImages(p *NodePool) []string {
 	images := slices.Clone(p.DaemonSets)
 	for i := range s.Workloads {
-		if w := &s.Workloads[i]; !w.Cold && (w.Replicas > 0 || w.Kind == DaemonSet) && w.mayUse(p) {
+		if w := &s.Workloads[i]; !w.Cold && (w.Replicas > 0 || w.Kind == DaemonSet) && w.MayUse(p) {
 			for _, c := range w.AllContainers() {
 				images = append(images, c.Image)
 			}

@@ -108,6 +108,7 @@ func (m *Mirror) check(d *decoder, path string) {
 func (p *NodePool) check(d *decoder, path string) {
 	d.checkCluster(path+".cluster", p.Cluster)
 	d.collect(path+".zones", "zone", reflect.ValueOf(p.Zones))
+	p.checkLabels(d, path+".labels")
 	d.require(!p.Cold || len(p.Warm) == 0, path+".warm", "cannot be combined with cold, which starts nodes without images")
 	d.nodesAtMost += p.Nodes
 	if a := p.Autoscaler; a != nil {
@@ -165,12 +166,13 @@ func (w *Workload) check(d *decoder, path string) {
 			d.require(poolCluster == w.Cluster, itemPath(path+".nodePools", i), "is %q in cluster %q, but the workload is in %q", n, poolCluster, w.Cluster)
 		}
 	}
+	w.checkNodeSelector(d, path+".nodeSelector")
 	if w.Kind != DaemonSet && w.RunsAtStart() && !d.broken[path] {
 		d.running[w.Cluster] += w.Replicas
-		room := d.roomOf(w.Cluster, nil)
+		room := d.roomFor(&Workload{Cluster: w.Cluster})
 		d.require(d.running[w.Cluster] <= room, path+".replicas", "makes %d pods that run at the start, but the nodes have capacity for %d: "+
 			"add nodes, or set cold: true for pods that start as pending", d.running[w.Cluster], room)
-		own := d.roomOf(w.Cluster, w.NodePools)
+		own := d.roomFor(w)
 		d.require(w.Replicas <= own, path+".replicas", "is %d, but the workload's node pools have capacity for %d", w.Replicas, own)
 	}
 }
@@ -187,11 +189,11 @@ func (d *decoder) checkCluster(path, cluster string) {
 	}
 }
 
-// roomOf returns how many pods fit on some node pools of a cluster. nil: on all of them.
-func (d *decoder) roomOf(cluster string, pools []string) int {
+// roomFor returns how many pods fit on the node pools that a workload may use.
+func (d *decoder) roomFor(w *Workload) int {
 	room := 0
 	for _, p := range d.NodePools {
-		if p.Cluster == cluster && (len(pools) == 0 || slices.Contains(pools, p.Name)) {
+		if w.MayUse(&p) {
 			room += p.Nodes * p.PodsPerNode
 		}
 	}

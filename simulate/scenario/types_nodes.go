@@ -17,6 +17,9 @@ type NodePool struct {
 	Egress string `json:"egress,omitempty" of:"egress"`
 	// Zones lists the zones that the nodes are spread over.
 	Zones []string `json:"zones,omitempty" want:"0..100"`
+	// Labels are the labels of the nodes, which workloads select with nodeSelector. In a pool with an autoscaler, a label can
+	// list several allowed values, such as [spot, on-demand]. All simulated nodes then get the first value.
+	Labels map[string]Names `json:"labels,omitempty"`
 	// NIC is the network bandwidth of each node. 0 means unlimited.
 	NIC Bandwidth `json:"nic,omitempty"`
 	// PodsPerNode is the number of pods that fit on a node, not counting DaemonSet pods.
@@ -222,6 +225,9 @@ type Workload struct {
 	// Class is the pods' priority in the queue for pulls. In a real cluster, a PacePolicy maps PriorityClasses to these
 	// classes.
 	Class Class `json:"class,omitempty"`
+	// Priority is the pods' priority in the scheduler, which is the value of their PriorityClass. A pod that fits on no node
+	// preempts a pod of lower priority. cluster-autoscaler adds no node for a priority below -10.
+	Priority int32 `json:"priority,omitempty" want:"-2147483648..1000000000" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
 	// Namespace is the namespace of the pods.
 	Namespace string `json:"namespace,omitempty"`
 	// Cold makes the pods start as Pending, with their images not cached on any node.
@@ -253,6 +259,8 @@ type Workload struct {
 	TrafficRouting *TrafficRouting `json:"trafficRouting,omitempty" for:"Rollout"`
 	// NodePools lists the node pools that the pods can run on. Defaults to all pools of the cluster.
 	NodePools []string `json:"nodePools,omitempty" of:"nodePools"`
+	// NodeSelector limits the pods to the node pools that have all of these labels.
+	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
 	// TopologySpreadConstraints spread the workload's pods over nodes or zones. The rule counts the pods of all of the
 	// workload's revisions together.
 	TopologySpreadConstraints []SpreadConstraint `json:"topologySpreadConstraints,omitempty" want:"0..4" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
@@ -264,7 +272,18 @@ type Workload struct {
 // RunsAtStart reports whether the workload's replicas are Ready when the run begins.
 func (w *Workload) RunsAtStart() bool { return !w.Cold && w.Kind != CronJob }
 
-func (w *Workload) mayUse(p *NodePool) bool {
+// MayUse reports whether the workload's pods can run on the nodes of a pool.
+func (w *Workload) MayUse(p *NodePool) bool {
+	for key, value := range w.NodeSelector {
+		if values := p.Labels[key]; len(values) == 0 || values[0] != value {
+			return false
+		}
+	}
+	return w.names(p)
+}
+
+// names reports whether the workload's cluster and nodePools include a pool.
+func (w *Workload) names(p *NodePool) bool {
 	return p.Cluster == w.Cluster && (len(w.NodePools) == 0 || slices.Contains(w.NodePools, p.Name))
 }
 

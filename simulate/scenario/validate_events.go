@@ -64,7 +64,7 @@ func (d *decoder) validateTimeline() {
 // addDaemonSet notes the pools of a DaemonSet, and returns how many pods it has at the start.
 func (d *decoder) addDaemonSet(w *Workload, state *timelineState) (pods int) {
 	for i := range d.NodePools {
-		if p := &d.NodePools[i]; w.mayUse(p) {
+		if p := &d.NodePools[i]; w.MayUse(p) {
 			state.daemons[p.Name]++
 			pods += p.Nodes
 		}

@@ -24,6 +24,6 @@ func (w *Workload) checkSpread(d *decoder, path string) {
 // requireZones refuses a rule about zones if the workload may run on nodes without a zone, which would all count as one.
 func (w *Workload) requireZones(d *decoder, path string) {
 	for _, p := range d.NodePools {
-		d.require(!w.mayUse(&p) || len(p.Zones) > 0, path, "spreads pods over zones, but node pool %q has none: add zones, such as zones: [a, b, c]", p.Name)
+		d.require(!w.MayUse(&p) || len(p.Zones) > 0, path, "spreads pods over zones, but node pool %q has none: add zones, such as zones: [a, b, c]", p.Name)
 	}
 }

@@ -30,6 +30,7 @@ spec:
     nodes: 10
     egress: my-nat
     zones: [a, b]
+    labels: {karpenter.sh/capacity-type: [spot, on-demand], team: shop}
     nic: 10Gbps
     podsPerNode: 30
     cold: false
@@ -72,6 +73,8 @@ spec:
     - setCanaryScale: {matchTrafficWeight: true}
     - pause: {duration: 1m}
     nodePools: [my-pool]
+    nodeSelector: {team: shop}
+    priority: 100
     topologySpreadConstraints: [{topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway}]
     podAntiAffinity: [{topologyKey: kubernetes.io/hostname, preferred: true}]
   - {name: web, count: 2, cluster: my-cluster, image: my-image, imagePullPolicy: Always, podDisruptionBudget: {maxUnavailable: 1}}
