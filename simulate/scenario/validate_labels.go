@@ -25,6 +25,8 @@ func (w *Workload) checkNodeSelector(d *decoder, path string) {
 	for _, key := range slices.Sorted(maps.Keys(w.NodeSelector)) {
 		full, value := path+"["+key+"]", w.NodeSelector[key]
 		d.checkLabel(full, key, value)
+		isKnown := slices.ContainsFunc(d.NodePools, func(p NodePool) bool { return p.Labels[key] != nil })
+		d.require(isKnown || d.broken["spec.nodePools"], full, "selects nodes, but there is no such label in nodePools[].labels")
 		for i := range d.NodePools {
 			if p := &d.NodePools[i]; w.couldAskFor(p) {
 				d.require(p.Labels[key][0] == value, full, "is %q, but the simulated nodes of pool %q all get its first value, %q: "+
