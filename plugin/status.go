@@ -36,7 +36,8 @@ func newStatus(s *session) *cobra.Command {
 		Short: "Show which pods are held and whether Pace is healthy",
 		Long: "Show which pods and nodes Pace is holding and why, the remaining quota of each registry, and\n" +
 			"whether Pace's controller and admission webhook are healthy. The output also warns about\n" +
-			"workloads that would have to wait for quota if a node were lost.\n\n" +
+			"workloads that would have to wait for quota if a node were lost. For each pool that grows while\n" +
+			"pulls are short, it shows the state of the scale-up, and why pods passed it unguarded.\n\n" +
 			"With --shadow, show which pods Pace would have held in Enforce mode, and how many throttled\n" +
 			"pulls (429) Enforce mode would have prevented.",
 		Example: s.examples(
@@ -146,6 +147,9 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	model.Namespaces, model.HeldNodes, model.Accounts = append([]string{}, model.Namespaces...), append([]view.HeldNode{}, model.HeldNodes...), cluster.RowsAt(budgets, s.env.Now())
 	model.AtRisk, model.Crowded = workloadsAtRisk(budgets), crowdedWorkloads(budgets)
 	model.NotEvicted = notEvictedWorkloads(budgets)
+	if !clues.controllerDown { // otherwise no deadline is kept
+		model.ScaleUps = scaleUpsOf(budgets)
+	}
 	for i := range policies {
 		addPolicy(&model, &policies[i])
 	}

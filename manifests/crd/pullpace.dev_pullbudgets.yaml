@@ -1238,8 +1238,9 @@ spec:
                 - worst
                 type: object
               conditions:
-                description: Conditions are Ready, Reading, Flowing, OwnImageApart,
-                  Sufficient, PullSecretsPaced and Unused.
+                description: |-
+                  Conditions are Ready, Reading, Flowing, OwnImageApart, Sufficient, PullSecretsPaced, NodesRequested
+                  and Unused.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -1586,6 +1587,104 @@ spec:
                   - reason
                   type: object
                 maxItems: 10
+                type: array
+              scaleUps:
+                description: |-
+                  ScaleUps lists the pools that grow while this PullBudget is short of pulls. A finished scale-up
+                  stays for an hour if pods passed unguarded. The next leader continues from this list.
+                items:
+                  description: |-
+                    ScaleUpStatus is the state of a pool that grows while pulls are short. A pool is the set of nodes
+                    that pods with the same node selector, node affinity and tolerations can use.
+                  properties:
+                    account:
+                      description: Account is an account that is short of pulls, and
+                        that the pods use.
+                      type: string
+                    awaitedSince:
+                      description: AwaitedSince is when pods began to wait for the
+                        next node. A repeated request does not reset it.
+                      format: date-time
+                      type: string
+                    deadline:
+                      description: Deadline is when the state ends at the latest.
+                      format: date-time
+                      type: string
+                    marked:
+                      description: |-
+                        Marked is how many of the waiting pods are marked as unschedulable, so that the autoscaler adds
+                        nodes for them.
+                      format: int32
+                      type: integer
+                    name:
+                      description: |-
+                        Name is the name of the pool's NodePool or node group, if that is known. Several pools can have
+                        the same name.
+                      maxLength: 253
+                      type: string
+                    pool:
+                      description: Pool is Pace's identifier for the pool.
+                      type: string
+                    since:
+                      description: Since is when the state began.
+                      format: date-time
+                      type: string
+                    state:
+                      description: |-
+                        State is WaitingForQuota, NodesRequested, NodesComing, Unanswered, MarksIgnored, Unguarded or
+                        Finished.
+                      pattern: ^[A-Za-z]{1,64}$
+                      type: string
+                    timesIgnored:
+                      description: TimesIgnored is how many times in a row the autoscaler
+                        added no node for gated pods.
+                      format: int32
+                      type: integer
+                    unguarded:
+                      description: |-
+                        Unguarded counts, by reason, the pods of this scale-up that asked for nodes without a scheduling
+                        gate. Pace could not group them to save pulls.
+                      items:
+                        description: UnguardedPods counts the pods that passed a scale-up
+                          unguarded for one reason.
+                        properties:
+                          pods:
+                            description: Pods is the number of pods.
+                            format: int32
+                            type: integer
+                          reason:
+                            description: |-
+                              Reason is NotOptedIn, ShadowMode, NeverHeld, NotPlaced, OnePodPerNode, Unpredictable, TurnedOff,
+                              AutoscalerUnknown, NoNodeCame, Preempts or ReleasedEarlier.
+                            pattern: ^[A-Za-z]{1,64}$
+                            type: string
+                          workload:
+                            description: Workload identifies one of their workloads
+                              as Kind/namespace/name.
+                            maxLength: 600
+                            type: string
+                        required:
+                        - pods
+                        - reason
+                        type: object
+                      maxItems: 16
+                      type: array
+                    waiting:
+                      description: Waiting is the number of gated pods that wait for
+                        a node.
+                      format: int32
+                      type: integer
+                    workload:
+                      description: Workload identifies one of the waiting workloads
+                        as Kind/namespace/name.
+                      maxLength: 600
+                      type: string
+                  required:
+                  - account
+                  - pool
+                  - state
+                  type: object
+                maxItems: 100
                 type: array
             type: object
         required:

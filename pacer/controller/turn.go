@@ -169,6 +169,7 @@ func (t *Turn) begin(ctx context.Context) error {
 	for i := range budgets.Items {
 		state.Accounts = append(state.Accounts, budgets.Items[i].States()...)
 		state.Evictions = append(state.Evictions, budgets.Items[i].EvictionRecords()...)
+		state.ScaleUps = append(state.ScaleUps, budgets.Items[i].ScaleUpRecords()...)
 	}
 	t.engines.shadow.restore(policies.Items)
 	now := t.clock.Now()

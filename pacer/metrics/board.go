@@ -42,6 +42,8 @@ type board struct {
 	heldPods                   series
 	unpacedPods                series
 	slippedPods                series
+	scaleUpState               series
+	scaleUpUnguardedPods       series
 	// These two silence alerts about pods that are not ready.
 	workloadHeldPods       series
 	workloadHoldExpiryTime series
@@ -86,6 +88,8 @@ func newBoard() *board {
 	b.heldPods = b.gauge("held_pods", "Pods held now.", "reason", "class")
 	b.unpacedPods = b.gauge("unpaced_pods", "Pods in opted-in namespaces that are throttled (429) by a registry that has no PullBudget.")
 	b.slippedPods = b.gauge("slipped_pods", "Existing pods that the policy covers but that bypassed the admission webhook.", "policy")
+	b.scaleUpState = b.gauge("scale_up_state", "The state of a pool that grows while pulls are short: 1 for the current state, or the sum if pods with different node constraints use pools of the same name. Series beyond the first 200 are summed up as (other).", "pool", "state")
+	b.scaleUpUnguardedPods = b.gauge("scale_up_unguarded_pods", "Pods that passed the current or last scale-up of a pool unguarded, by reason; absent an hour after the scale-up. Series beyond the first 200 are summed up as (other).", "pool", "reason")
 	b.workloadHeldPods = b.gauge("workload_held_pods", "Pods of a workload that are held now. Workloads beyond the first 200 are summed up as (other).", "namespace", "kind", "workload", "class")
 	b.workloadHoldExpiryTime = b.gauge("workload_hold_expiry_timestamp_seconds", "When the first hold of the workload's pods expires.", "namespace", "kind", "workload", "class")
 	b.shadowPods = b.counter("shadow_pods_total", "Pods that would have been held.", "policy")
@@ -126,8 +130,9 @@ func (b *board) declare(kind prometheus.ValueType, name, help string, labels []s
 type snapshot struct {
 	samples []prometheus.Metric
 	// Workloads are ranked when Prometheus scrapes, because turns are far more frequent than scrapes.
-	held []heldGroup
-	used []usedUnits
+	held     []heldGroup
+	used     []usedUnits
+	scaleUps []engine.ScaleUp
 }
 
 func (s *snapshot) add(of series, value float64, labels ...string) {
@@ -152,6 +157,7 @@ func (b *board) Collect(out chan<- prometheus.Metric) {
 	}
 	b.collectUsed(out, shown.used)
 	b.collectHeld(out, shown.held)
+	b.collectScaleUps(out, shown.scaleUps)
 }
 
 // Turn is what a turn knew.
@@ -170,7 +176,7 @@ type Turn struct {
 func (m *Metrics) Show(t Turn) {
 	m.heldNodes.Set(float64(t.Tracker.WornNodes()))
 	b := m.board
-	next := &snapshot{}
+	next := &snapshot{scaleUps: t.State.ScaleUps}
 	for _, a := range t.Decision.Accounts {
 		m.throttledPulls.WithLabelValues(string(a.Account)) // it begins with 0, so that the first 429 shows as a rise
 		b.account(next, a)

@@ -25,11 +25,11 @@ import (
 	"github.com/pullpace/pace/pacer/kube"
 )
 
-// bookEvery is the least time between two writes of a status, unless releases wait for it.
+// bookEvery is the least time between two writes of a status, unless releases wait for it or a scale-up changes its state.
 const bookEvery = 2 * time.Second
 
-// inFlightEvery is the least time between two writes that only change the number of pulls in flight. That number changes
-// with every pull, and only people read it.
+// inFlightEvery is the least time between two writes that only change the number of pulls in flight, or the counts
+// of a scale-up. These numbers change with every pod, and no decision depends on them.
 const inFlightEvery = 30 * time.Second
 
 // Books writes the statuses of PullBudgets and PacePolicies. Only the controller's turns use it, so it has no lock.
@@ -58,6 +58,9 @@ func (w *writtenStatus) isCurrent(now time.Time, next v1alpha1.PullBudgetStatus)
 		next.Accounts = slices.Clone(next.Accounts)
 		for i := range next.Accounts {
 			next.Accounts[i].InFlight = w.status.Accounts[i].InFlight
+		}
+		if sameScaleUpStates(w.status.ScaleUps, next.ScaleUps) {
+			next = keepScaleUps(next, w.status)
 		}
 	}
 	return equality.Semantic.DeepEqual(next, w.status)
@@ -92,6 +95,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		notEvicted[name] = append(notEvicted[name], blocked)
 	}
 	evictions := evictionsByBudget(t)
+	scaleUps := scaleUpsByBudget(t)
 	ownImages := ownImagesOf(ctx, b.client, t)
 	foundInUse := sync.OnceValue(t.Tracker.FoundInUse)
 	var group errgroup.Group
@@ -103,12 +107,13 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 			last = &writtenStatus{uid: budget.UID, status: budget.Status}
 			b.written[name] = last
 		}
-		if !booked && now.Sub(last.writtenAt) < bookEvery {
+		scaleUpStatuses := v1alpha1.NewScaleUpStatuses(scaleUps[name])
+		if !booked && now.Sub(last.writtenAt) < bookEvery && sameScaleUpStates(last.status.ScaleUps, scaleUpStatuses) {
 			continue
 		}
 		next := v1alpha1.PullBudgetStatus{ObservedGeneration: budget.Generation, Conditions: slices.Clone(last.status.Conditions), Overrides: b.orders.overrides[name],
 			AtRisk: v1alpha1.AtRiskOf(t.Risks[name]), Crowded: v1alpha1.NewCrowdedStatus(crowded[name]),
-			NotEvicted: v1alpha1.NewNotEvictedStatus(notEvicted[name]), Evictions: evictions[name]}
+			NotEvicted: v1alpha1.NewNotEvictedStatus(notEvicted[name]), Evictions: evictions[name], ScaleUps: scaleUpStatuses}
 		for _, id := range t.Tracker.Accounts(name) {
 			view := views[id]
 			view.Account = id
@@ -117,7 +122,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		setConditions(&next.Conditions, budget.Generation, now, readyCondition("PullBudget", name, t), readingCondition(next.Accounts, budget, t.Tracker.Anonymous(name)),
 			flowingCondition(next.Accounts), sufficientCondition(next.Accounts), ownImageCondition(ownImages[name]))
 		setPullSecrets(&next, last.status.AnonymousPullSecrets, budget, now, t)
-		setNodeRequests(&next, budget, now, t)
+		setNodeRequests(&next, now, scaleUps[name])
 		setUnused(&next, budget, now, kube.MayExpire(budget) && !foundInUse().Has(name))
 		group.Go(func() error {
 			errs <- b.writeBudget(ctx, now, name, last, next)
@@ -177,19 +182,6 @@ func setUnused(next *v1alpha1.PullBudgetStatus, budget *v1alpha1.PullBudget, now
 	setConditions(&next.Conditions, budget.Generation, now, newCondition(v1alpha1.ConditionUnused, "True", "NoPods", message))
 }
 
-// setNodeRequests has the condition only while a pool is not asked for nodes.
-func setNodeRequests(next *v1alpha1.PullBudgetStatus, budget *v1alpha1.PullBudget, now time.Time, t *Turn) {
-	i := slices.IndexFunc(t.Decision.IgnoredRequests, func(r engine.IgnoredRequest) bool { return t.Tracker.BudgetOf(r.Account) == budget.Name })
-	if i < 0 {
-		meta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionNodesRequested)
-		return
-	}
-	ignored := t.Decision.IgnoredRequests[i]
-	message := fmt.Sprintf("No node came for the gated pods of %s: the autoscaler is at its limit, or ignores gated pods. Until %s, Pace releases pods that need such nodes at once",
-		ignored.Workload, ignored.Until.UTC().Format("Jan 2 15:04 UTC"))
-	setConditions(&next.Conditions, budget.Generation, now, newCondition(v1alpha1.ConditionNodesRequested, "False", "NoNodeCame", message))
-}
-
 func setConditions(list *[]metav1.Condition, generation int64, now time.Time, conditions ...metav1.Condition) {
 	for _, c := range conditions {
 		c.ObservedGeneration, c.LastTransitionTime = generation, metav1.NewTime(now)
@@ -208,7 +200,8 @@ func (b *Books) writeBudget(ctx context.Context, now time.Time, name string, las
 		AnonymousPullSecrets []v1alpha1.AnonymousPullSecret `json:"anonymousPullSecrets"`
 		NotEvicted           *v1alpha1.NotEvictedStatus     `json:"notEvicted"`
 		Evictions            []v1alpha1.WorkloadEvictions   `json:"evictions"`
-	}{next, next.Accounts, next.AnonymousPullSecrets, next.NotEvicted, next.Evictions}})))
+		ScaleUps             []v1alpha1.ScaleUpStatus       `json:"scaleUps"`
+	}{next, next.Accounts, next.AnonymousPullSecrets, next.NotEvicted, next.Evictions, next.ScaleUps}})))
 	target := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	err := b.client.Status().Patch(ctx, target, patch, client.FieldOwner(v1alpha1.FieldManager))
 	switch {

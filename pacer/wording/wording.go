@@ -125,8 +125,7 @@ func Hold(thing string, h engine.Hold, cause string) string {
 	case cause != "":
 		text = cause
 	case h.Account != "":
-		text = remaining(h)
-		text += fmt.Sprintf("; needed: up to %s for %s", Plural(h.Need, "pull"), Plural(h.Count, thing))
+		text = remaining(h) + "; " + needed(thing, h)
 		if h.Ahead > 0 {
 			text += fmt.Sprintf("; ahead: %s", Plural(h.Ahead, thing))
 		}
@@ -135,6 +134,15 @@ func Hold(thing string, h engine.Hold, cause string) string {
 		text += First
 	}
 	return text
+}
+
+// needed says what the things of a hold may cost. The engine prices pulls on the nodes that it knows, so pods that need a new node
+// may wait for quota and have no price yet.
+func needed(thing string, h engine.Hold) string {
+	if h.Need == 0 {
+		return "waiting: " + Plural(h.Count, thing)
+	}
+	return fmt.Sprintf("needed: up to %s for %s", Plural(h.Need, "pull"), Plural(h.Count, thing))
 }
 
 // awaitsNodes says for how many pods of a hold Pace has asked for nodes, and what limits them.

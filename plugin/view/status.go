@@ -45,6 +45,7 @@ type Status struct {
 	AtRisk     AtRisk       `json:"atRisk"`              // workloads that would wait for pulls if one node were lost
 	Crowded    Crowded      `json:"crowded"`             // workloads that run on fewer nodes than without Pace
 	NotEvicted NotEvicted   `json:"notEvicted,omitzero"` // workloads whose waiting pods Pace does not replace
+	ScaleUps   []ScaleUp    `json:"scaleUps,omitempty"`  // pools that grow while pulls are short, first those that need action
 	Blocked    []Blocked    `json:"blocked,omitempty"`   // workloads that cannot start while a registry is down
 	Suspended  []Suspension `json:"suspended,omitempty"` // where Pace holds nothing, because releases are rejected
 	Stuck      []StuckHold  `json:"stuck,omitempty"`     // holds that only a person can end
@@ -274,6 +275,7 @@ func StatusPage(w io.Writer, s Status, st Style) error {
 	if s.onlyShadows() && slices.ContainsFunc(s.Accounts, func(b Budget) bool { return b.Learned != nil }) {
 		p.field("shadow", "%s", painted{"Shadow mode holds no pods. To see what Pace would have held, run `" + st.command("status", "--shadow") + "`.", warn})
 	}
+	p.scaleUps(s.ScaleUps)
 	p.held(s)
 	p.section(rows([]string{"ACCOUNT", ">LIMIT", ">REMAINING", ">AVAILABLE", "?>PROBED", "STATE"}, s.Accounts, func(b Budget) []any {
 		return []any{b.Name, b.limit(), b.left(), b.free(), st.age(b.ReadAt), b.state(s.Controller, st).label}
@@ -282,6 +284,9 @@ func StatusPage(w io.Writer, s Status, st Style) error {
 	p.blank()
 	p.health(s)
 	for _, c := range s.Problems {
+		if c.Type == scaleUpCondition && len(s.ScaleUps) > 0 {
+			continue // the scale-ups above say the same
+		}
 		p.field("problem", "%s: %s", painted{c.Reason, warn}, c.Message)
 	}
 	describeWorst(p, "not evicted", s.NotEvicted.Worst, s.NotEvicted.Workloads)

@@ -58,6 +58,7 @@ func screens() map[string]screen {
 		"status":               drawn(sampleStatus(), StatusPage),
 		"status-idle":          drawn(idleStatus(), StatusPage),
 		"status-risks":         drawn(riskyStatus(), StatusPage),
+		"status-scale-ups":     drawn(growingStatus(), StatusPage),
 		"status-none":          drawn(Status{}, StatusPage),
 		"status-dead":          drawn(deadStatus(), StatusPage),
 		"status-guarded":       drawn(guardedStatus(), StatusPage),
@@ -140,7 +141,7 @@ func TestGolden(t *testing.T) {
 // TestJSON protects the field names, because scripts read them.
 func TestJSON(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"audit", "budget", "cost-hold", "cost-follow", "status", "explain-held", "explain-failing", "explain-steps", "rollout-held", "rollout-steps", "check", "cost-nodes", "check-nodes", "upgrade", "prepull", "uninstall-blocked", "version", "order", "install", "uninstall", "shadow", "simulate", "sweep", "solve", "defaults", "stories", "replay-differs", "prediction", "doctor", "doctor-fix"} {
+	for _, name := range []string{"audit", "budget", "cost-hold", "cost-follow", "status", "status-scale-ups", "explain-held", "explain-failing", "explain-steps", "rollout-held", "rollout-steps", "check", "cost-nodes", "check-nodes", "upgrade", "prepull", "uninstall-blocked", "version", "order", "install", "uninstall", "shadow", "simulate", "sweep", "solve", "defaults", "stories", "replay-differs", "prediction", "doctor", "doctor-fix"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var out bytes.Buffer

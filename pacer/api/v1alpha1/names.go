@@ -100,7 +100,8 @@ const (
 	// ConditionPullSecretsPaced of the PullBudget that Pace made for Docker Hub is false if pods pull from there with
 	// pull secrets that no PullBudget covers.
 	ConditionPullSecretsPaced = "PullSecretsPaced"
-	// ConditionNodesRequested is False on a PullBudget while Pace asks for no nodes in some pool, because none came. Otherwise it is absent.
+	// ConditionNodesRequested is on a PullBudget while its status lists a scale-up. It is False if no node came for gated pods, or if
+	// pods passed unguarded for a reason that the user can change.
 	ConditionNodesRequested = "NodesRequested"
 	// ConditionUnused is on a PullBudget that Pace made while no pod uses it. Pace deletes the PullBudget if that lasts.
 	ConditionUnused = "Unused"

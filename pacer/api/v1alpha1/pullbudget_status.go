@@ -29,12 +29,17 @@ type PullBudgetStatus struct {
 	// leader.
 	// +kubebuilder:validation:MaxItems=2000
 	Evictions []WorkloadEvictions `json:"evictions,omitempty"`
+	// ScaleUps lists the pools that grow while this PullBudget is short of pulls. A finished scale-up
+	// stays for an hour if pods passed unguarded. The next leader continues from this list.
+	// +kubebuilder:validation:MaxItems=100
+	ScaleUps []ScaleUpStatus `json:"scaleUps,omitempty"`
 	// AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a
 	// secret when Docker Hub throttles a pod that uses it as an anonymous client. Pace's automatic
 	// PullBudget for Docker Hub covers pods that have no pull secrets, or only secrets from this list.
 	// +kubebuilder:validation:MaxItems=256
 	AnonymousPullSecrets []AnonymousPullSecret `json:"anonymousPullSecrets,omitempty"`
-	// Conditions are Ready, Reading, Flowing, OwnImageApart, Sufficient, PullSecretsPaced and Unused.
+	// Conditions are Ready, Reading, Flowing, OwnImageApart, Sufficient, PullSecretsPaced, NodesRequested
+	// and Unused.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
