@@ -169,8 +169,9 @@ func newTurn(c turnConfig) *Turn {
 	return &Turn{
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		standby: &standby{cache: c.cache, served: map[types.UID]*appsv1.ReplicaSet{}},
-		cache:   c.cache, feed: feed, objects: objects, rights: rights, autoscaler: c.autoscaler,
-		prober: readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
+		cache:   c.cache, feed: feed, objects: objects, rights: rights,
+		autoscaler: &autoscalerWatch{live: c.live, clock: c.clock, wake: feed.wake, ranBefore: c.autoscaler},
+		prober:     readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, suspensions: suspensions},
 		nodes: nodes, restorer: restorer, suspensions: suspensions,

@@ -55,7 +55,7 @@ type Turn struct {
 	prober     *readings.Prober
 	hinter     *hinter
 	rights     *rights
-	autoscaler func() bool       // reports whether a cluster-autoscaler runs
+	autoscaler *autoscalerWatch
 	mayGate    func() bool       // reports whether new pods get the gate; nil: they do
 	abilities  *engine.Abilities // as the engines last observed them
 
@@ -121,6 +121,8 @@ func (t *Turn) Start(ctx context.Context) error {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}
+	t.autoscaler.start(ctx)
+	defer t.autoscaler.running.Wait()
 	defer t.prober.Wait()
 	defer t.hinter.running.Wait()
 	defer t.evictor.running.Wait()
@@ -176,6 +178,7 @@ func (t *Turn) begin(ctx context.Context) error {
 	t.engines.acting.Restore(now, state)
 	t.rights.check(ctx, now)
 	t.objects.tracker.NodesHoldable(now, t.rights.holdNodes)
+	t.autoscaler.readIfDue(ctx)
 	changes := t.feed.take()
 	t.standby.handOver(t.objects.tracker, changes)
 	t.engines.acting.Replace(now, engine.World{Events: t.objects.observe(now, changes)})
@@ -197,6 +200,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	t.prober.LookAt(ctx, t.objects.tracker.NewImages(), t.objects.budgetOf)
 	d := t.engines.acting.Decide(now)
 	t.debounce = d.Debounce()
+	t.autoscaler.setUrgent(t.objects.tracker.PodsAskForNodes() || isScalingUp(d))
 	acted := actor{ctx: ctx, turn: t}
 	intake.CarryOut(d, &acted)
 	released := acted.released
@@ -258,7 +262,7 @@ func (t *Turn) observe(ctx context.Context, now time.Time) {
 	t.recordOrders(now)
 	t.suspensions.expire(ctx, now)
 	t.rights.check(ctx, now)
-	t.engines.observe(now, slices.Concat(tracker.NodesHoldable(now, t.rights.holdNodes), tracker.ClusterAutoscaler(now, t.autoscaler()),
+	t.engines.observe(now, slices.Concat(tracker.NodesHoldable(now, t.rights.holdNodes), tracker.AutoscalerStatus(now, t.autoscaler.status()),
 		t.evictor.takeFailures(), t.changedAbilities(), tracker.Advance(now))...)
 }
 

@@ -14,9 +14,10 @@ import (
 
 // arrivalState stores the new nodes, and the nodes that are being provisioned.
 type arrivalState struct {
-	byNode  map[core.NodeID]*arrival        // the nodes that are new
-	bundles map[core.GroupID]*trackedBundle // new nodes, grouped by what they pull for themselves
-	claims  map[core.NodeID]*trackedClaim   // Karpenter's NodeClaims that have no node yet, by claimNode
+	byNode     map[core.NodeID]*arrival        // the nodes that are new
+	bundles    map[core.GroupID]*trackedBundle // new nodes, grouped by what they pull for themselves
+	claims     map[core.NodeID]*trackedClaim   // Karpenter's launched NodeClaims that have no node yet, by claimNode
+	unlaunched map[core.NodeID]bool            // the NodeClaims that have no machine yet, by claimNode
 }
 
 // maxPullTime is how long a released node may take to pull for itself. Later its pods tell of their pulls.

@@ -78,7 +78,7 @@ func (t *arrivalTracker) updateArrival(now time.Time, n *trackedNode) {
 	a.hadTaint = a.hadTaint || stage == stageHeld
 	a.releasing = a.releasing && (stage == stageHeld || stage == stageHoldable)
 	var group engine.Group
-	group, a.daemonsTake = t.templates.nodeGroup(TemplateOfNode(n.object))
+	group, a.daemonsTake = t.templates.nodeGroup(TemplateOfNode(n.settled))
 	if stage == stagePulling && t.onlyDaemonsPull(n, group.Images) {
 		n.daemonsTell = true
 		t.endArrival(id)

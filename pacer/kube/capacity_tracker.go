@@ -1,6 +1,8 @@
 package kube
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -11,11 +13,12 @@ import (
 // capacityTracker announces the free capacity of nodes, and how many more pods of each group fit. It computes
 // both once per reconcile, in Advance.
 type capacityTracker struct {
-	events   *eventQueue
-	nodes    *nodeState
-	arrivals *arrivalState
-	groups   *groupState
-	pools    *poolTracker
+	events    *eventQueue
+	nodes     *nodeState
+	arrivals  *arrivalState
+	groups    *groupState
+	templates *templateState
+	pools     *poolTracker
 
 	podsTake    map[core.NodeID]engine.Spare // the requests of the pods on each node
 	groupsDirty bool                         // the capacity for groups may have changed since it was announced
@@ -48,8 +51,7 @@ func (t *capacityTracker) announceGroupCapacity() {
 		return
 	}
 	t.groupsDirty = false
-	type spares struct{ open, coming, empty []engine.Spare }
-	rooms := map[core.PoolID]spares{}
+	rooms := map[core.PoolID]poolCapacity{}
 	for _, g := range inOrder(t.groups.byID) {
 		next := g.announced
 		next.Room = nil
@@ -58,27 +60,104 @@ func (t *capacityTracker) announceGroupCapacity() {
 		if grows && (len(g.held) > 0 || g.hasUnplaced()) {
 			left, ok := rooms[g.announced.Pool]
 			if !ok {
-				for id := range p.nodes {
-					if whole := t.allocatable(id); !slices.Contains(left.empty, whole) {
-						left.empty = append(left.empty, whole)
-					}
-					if n := t.nodes.byID[id]; n != nil && isOpen(n.object) {
-						left.open = append(left.open, t.spareOn(id))
-					} else {
-						left.coming = append(left.coming, t.spareOn(id))
-					}
-				}
+				left = t.capacityOf(p)
 				rooms[g.announced.Pool] = left
 			}
 			next.Room = intake.RoomSoon(left.open, left.coming, g.announced.Size)
-			for _, whole := range left.empty {
-				next.Room.PerNode = max(next.Room.PerNode, whole.Takes(g.announced.Size))
-			}
+			next.Room.PerNode = left.newNode.Takes(g.announced.Size)
 		}
 		if update(&g.announced.Room, next.Room) {
 			t.events.emit(engine.Event{Group: &next})
 		}
 	}
+}
+
+// poolCapacity is what the nodes of a pool have left.
+type poolCapacity struct {
+	open, coming []engine.Spare
+	// newNode is what a node that the autoscaler adds has left after its DaemonSets. Zero: not known.
+	newNode engine.Spare
+}
+
+func (t *capacityTracker) capacityOf(p *trackedPool) poolCapacity {
+	var out poolCapacity
+	var arriving []core.NodeID
+	for id := range p.nodes {
+		n := t.nodes.byID[id]
+		if n != nil && n.isOpen() {
+			out.open = append(out.open, t.spareOn(id))
+			continue
+		}
+		out.coming = append(out.coming, t.spareOn(id))
+		if n == nil || t.arrivals.byNode[id] != nil {
+			arriving = append(arriving, id)
+		}
+	}
+	if len(arriving) == 0 {
+		arriving = t.addedBefore(p)
+	}
+	out.newNode = t.emptyCapacity(t.typical(arriving))
+	return out
+}
+
+// addedBefore returns the existing nodes that show best what the autoscaler of a pool adds.
+func (t *capacityTracker) addedBefore(p *trackedPool) []core.NodeID {
+	var inPool, elsewhere, unidentified []core.NodeID
+	for id, n := range t.nodes.byID {
+		nodePool := n.settled.Labels[LabelNodePool]
+		added := slices.Contains(p.nodePools, nodePool) || slices.Contains(p.nodeGroups, n.nodeGroup)
+		switch {
+		case added && p.nodes[id]:
+			inPool = append(inPool, id)
+		case added:
+			elsewhere = append(elsewhere, id)
+		case p.nodes[id] && nodePool == "" && n.nodeGroup == "":
+			unidentified = append(unidentified, id)
+		}
+	}
+	switch {
+	case len(inPool) > 0:
+		return inPool
+	case len(elsewhere) > 0 || len(p.nodePools) > 0:
+		return elsewhere
+	}
+	return unidentified // cluster-autoscaler may have added any of them
+}
+
+// typical returns a node of the median size, or nothing. Of two it returns the smaller: small nodes need more pulls for
+// their DaemonSets.
+func (t *capacityTracker) typical(nodes []core.NodeID) core.NodeID {
+	counts := map[engine.Spare]int{}
+	first := map[engine.Spare]core.NodeID{}
+	total := 0
+	for _, id := range nodes {
+		if size := t.allocatable(id); size.Pods > 0 { // else its kubelet has not reported yet
+			total++
+			counts[size]++
+			first[size] = min(id, cmp.Or(first[size], id))
+		}
+	}
+	sizes := slices.SortedFunc(maps.Keys(counts), func(a, b engine.Spare) int {
+		return cmp.Or(cmp.Compare(a.MilliCPU, b.MilliCPU), cmp.Compare(a.Memory, b.Memory), cmp.Compare(a.Pods, b.Pods))
+	})
+	passed := 0
+	for _, size := range sizes {
+		passed += counts[size]
+		if 2*passed >= total {
+			return first[size]
+		}
+	}
+	return ""
+}
+
+// emptyCapacity returns what a node, or one that is coming, has left with only its DaemonSet pods.
+func (t *capacityTracker) emptyCapacity(id core.NodeID) engine.Spare {
+	n := t.nodes.byID[id]
+	if n == nil {
+		return t.spareOn(id)
+	}
+	_, daemonsTake := t.templates.nodeGroup(TemplateOfNode(n.settled))
+	return t.allocatable(id).Plus(daemonsTake, -1)
 }
 
 // announceNodeCapacity emits the free capacity of nodes where it changed.
@@ -88,7 +167,11 @@ func (t *capacityTracker) announceNodeCapacity() {
 		if n == nil {
 			continue // the node is gone, or was not seen yet
 		}
-		if next := spareOf(n.object, t.spareOn(id)); update(&n.spare, next) {
+		next := engine.Spare{Node: id}
+		if n.isOpen() {
+			next = spareOf(n.object, t.spareOn(id))
+		}
+		if update(&n.spare, next) {
 			t.events.emit(engine.Event{Spare: &next})
 		}
 	}
@@ -102,6 +185,9 @@ func (t *capacityTracker) spareOn(id core.NodeID) engine.Spare {
 		a := t.arrivals.byNode[id]
 		if !TakesPods(n.object) && a == nil {
 			return engine.Spare{}
+		}
+		if n.starting && a != nil { // only the DaemonSet pods that tolerate its startup taint are there yet
+			return capacity(n.object.Status.Allocatable).Plus(a.daemonsTake, -1)
 		}
 		left := capacity(n.object.Status.Allocatable).Plus(t.podsTake[id], -1)
 		if a != nil && len(n.daemonPods) == 0 { // DaemonSet pods all come at once
@@ -120,7 +206,7 @@ func (t *capacityTracker) allocatable(id core.NodeID) engine.Spare {
 	if n := t.nodes.byID[id]; n != nil {
 		return capacity(n.object.Status.Allocatable)
 	}
-	return t.spareOn(id)
+	return t.arrivals.claims[id].template.Capacity
 }
 
 // invalidateGroups notes that the capacity for any group may have changed.

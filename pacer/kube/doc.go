@@ -12,5 +12,6 @@
 // controller answers.
 //
 // The files use each other without cycles: docs/architecture.md has the layers. The package talks
-// to no API server, apart from [ReadAdditions] and [Watch], and never decides when a pod is released.
+// to no API server, apart from [ReadAdditions], [ReadAutoscalerStatus] and [Watch], and never
+// decides when a pod is released.
 package kube

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -95,6 +96,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	g = engine.Group{
 		Namespace: p.object.Namespace, Workload: p.owner.String(), Revision: revisionOf(p.object),
 		Class: policy.classOf(p.object), Lane: p.lane, Whole: p.belongsToStep(), Pinned: OnlyPulls(p.object), Size: p.requests.Size,
+		Priority: ptr.Deref(spec.Priority, 0),
 	}
 	if policy != nil {
 		policy.spec.ApplyTo(&g, groupKindOf(p, ns))
@@ -113,9 +115,6 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
 	g.Owner.Ordered = p.owner.Kind == statefulKind
 	g.LaterImages = laterImages(spec)
-	if spec.Priority != nil {
-		g.Priority = *spec.Priority
-	}
 	g.Login = LoginOf(p.object)
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
 	return g, identity

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,6 +23,9 @@ const (
 	// taintUnregistered is on a node until Karpenter has registered it.
 	taintUnregistered = "karpenter.sh/unregistered"
 )
+
+// taintUninitialized is on a node until the cloud controller has labelled it with its zone and instance type.
+const taintUninitialized = "node.cloudprovider.kubernetes.io/uninitialized"
 
 // ListedImages is how many images a kubelet lists by default (nodeStatusMaxImages). A list of that
 // length may be incomplete: it has the largest images.
@@ -87,12 +91,33 @@ func TakesPods(n *corev1.Node) bool {
 func isStartupTaint(key string) bool {
 	switch key {
 	case corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable, corev1.TaintNodeNetworkUnavailable,
-		"node.cloudprovider.kubernetes.io/uninitialized", taintUnregistered, v1alpha1.Taint:
+		taintUninitialized, taintUnregistered, v1alpha1.Taint:
 		return true
 	}
 	// The first is of node-readiness-controller. The second tells cluster-autoscaler that a node
 	// starts.
 	return strings.HasPrefix(key, "readiness.k8s.io/") || strings.HasPrefix(key, "startup-taint.cluster-autoscaler.kubernetes.io/")
+}
+
+// awaitsCloudLabels reports whether a node may still get labels from the cloud controller.
+func awaitsCloudLabels(n *corev1.Node) bool {
+	return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == taintUninitialized })
+}
+
+// isPassingTaint reports whether a taint says that one node is drained or in trouble. The next node of its group will not have it.
+func isPassingTaint(t corev1.Taint) bool {
+	return strings.HasPrefix(t.Key, "node.kubernetes.io/") || t.Key == "ToBeDeletedByClusterAutoscaler"
+}
+
+func hasPassingTaint(n *corev1.Node) bool {
+	return n.Spec.Unschedulable || slices.ContainsFunc(n.Spec.Taints, isPassingTaint)
+}
+
+func withoutPassingTaints(n *corev1.Node) *corev1.Node {
+	healthy := *n
+	healthy.Spec.Unschedulable = false
+	healthy.Spec.Taints = slices.DeleteFunc(slices.Clone(n.Spec.Taints), isPassingTaint)
+	return &healthy
 }
 
 // ReadsSchema1 reports whether a node can pull images of Docker's schema 1, and whether its next
@@ -115,13 +140,19 @@ func PoolLabels() []string {
 }
 
 // PoolName returns the name that people use for the pool of a node.
-func PoolName(labels map[string]string) string {
+func PoolName(labels map[string]string) string { return cmp.Or(poolLabel(labels), unnamedPool) }
+
+// unnamedPool is the name for nodes without any of [PoolLabels].
+const unnamedPool = "nodes"
+
+// poolLabel returns the value of the label that names the pool of a node, or nothing.
+func poolLabel(labels map[string]string) string {
 	for _, key := range PoolLabels() {
 		if name := labels[key]; name != "" {
 			return name
 		}
 	}
-	return "nodes"
+	return ""
 }
 
 // isOpen reports whether a new pod may go to a node now: we do not hold it, and nobody drains it.

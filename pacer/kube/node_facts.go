@@ -92,7 +92,7 @@ func (t *Tracker) Waiting(d engine.Decision) (hold, exempt []WaitingNode) {
 	ready := 0
 	for _, n := range t.nodes.byID {
 		poolSizes[PoolName(n.object.Labels)]++
-		if isOpen(n.object) {
+		if n.isOpen() {
 			ready++
 		}
 	}

@@ -15,10 +15,13 @@ import (
 type nodeState struct {
 	byID       map[core.NodeID]*trackedNode
 	untold     map[core.NodeID]bool         // nodes whose status does not say yet that they were released
+	starting   map[core.NodeID]bool         // nodes that still have a startup taint that Karpenter declares
 	daemonSets map[string]*appsv1.DaemonSet // by namespace/name
 	// imageSizes has the size in bytes of the images that nodes list, or listed a while ago.
 	imageSizes map[core.Image]int64
 	keptSizes  int // how many it had when it was last built anew
+
+	seenAt time.Time // when something was last seen, for changes that come without a time
 }
 
 // noteImageSizes takes in the images that a node lists. It forgets those that no node lists whenever their number has doubled.
@@ -49,6 +52,12 @@ type trackedNode struct {
 	announced engine.Node
 	spare     engine.Spare
 
+	// settled is object as it will be once Karpenter has initialized it. It decides which pools have the node.
+	settled   *corev1.Node
+	starting  bool   // it still has a startup taint that its NodePool or NodeClaim declares
+	poolLabel string // see poolLabel
+	nodeGroup string // the ID of its group in cluster-autoscaler. Empty: not known
+
 	wasReady    bool                // it took pods once
 	rebooted    bool                // its boot ID changed
 	daemonsTell bool                // its DaemonSet pods tell of all its pulls, so nothing stands in for it
@@ -63,7 +72,7 @@ func (n *trackedNode) noteBoot(last *corev1.Node) {
 		n.daemonsTell = false
 		last = nil
 	}
-	n.wasReady = n.wasReady || (TakesPods(n.object) && !gate.NodeHeld(n.object))
+	n.wasReady = n.wasReady || (n.takesPods() && !gate.NodeHeld(n.object))
 	if last != nil {
 		n.rebooted = n.rebooted || isOtherBoot(last.Status.NodeInfo.BootID, n.object.Status.NodeInfo.BootID)
 	}
@@ -78,11 +87,19 @@ const maxNewAge = 10 * time.Minute
 // isNew reports whether the node has yet to become ready for the first time. A node that reboots
 // is not new: its object is old, it was seen ready, or its boot ID changed.
 func (n *trackedNode) isNew(now time.Time) bool {
-	created := n.object.CreationTimestamp
-	young := !created.IsZero() && now.Sub(created.Time) < maxNewAge
-	tookPods := n.wasReady || n.rebooted || TakesPods(n.object)
-	return young && !tookPods
+	tookPods := n.wasReady || n.rebooted || n.takesPods()
+	return isYoung(now, n.object) && !tookPods
 }
+
+func isYoung(now time.Time, n *corev1.Node) bool {
+	return !n.CreationTimestamp.IsZero() && now.Sub(n.CreationTimestamp.Time) < maxNewAge
+}
+
+// takesPods is [TakesPods] with the startup taints that Karpenter declares.
+func (n *trackedNode) takesPods() bool { return TakesPods(n.object) && !n.starting }
+
+// isOpen reports whether a new pod may go to the node now.
+func (n *trackedNode) isOpen() bool { return isOpen(n.object) && !n.starting }
 
 // unreachable reports whether the node of a pod is not ready.
 func (s *nodeState) unreachable(p *trackedPod) bool {

@@ -8,6 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -20,6 +21,7 @@ import (
 type nodeTracker struct {
 	events         *eventQueue
 	nodes          *nodeState
+	nodeGroups     *nodeGroupState
 	arrivals       *arrivalState
 	pods           *podState
 	policies       *policyState
@@ -31,7 +33,6 @@ type nodeTracker struct {
 	arrivalTracker *arrivalTracker
 
 	firstLists []*corev1.Node // new nodes when they first listed images, since the last Advance
-	seenAt     time.Time      // when something was last seen, for changes that come without a time
 }
 
 // updateNode implements [Tracker.Node].
@@ -40,9 +41,10 @@ func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 	known := keep(t.nodes.byID, id, trackedNode{})
 	last := known.object
 	known.object = n
+	t.nodes.seenAt = now
+	moved := t.settle(now, known)
 	known.noteBoot(last)
-	relabelled := last == nil || !maps.Equal(last.Labels, n.Labels)
-	if relabelled {
+	if last == nil || !maps.Equal(last.Labels, n.Labels) {
 		t.accounts.invalidate()
 	}
 	if last == nil || !sameCapacity(last, n) {
@@ -54,20 +56,54 @@ func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 	}
 	t.announceNode(known, next)
 	note(t.nodes.untold, id, true, !hasCondition(n, v1alpha1.ConditionPullBudgetGranted))
-	if relabelled || last.Spec.Unschedulable != n.Spec.Unschedulable || !reflect.DeepEqual(last.Spec.Taints, n.Spec.Taints) {
-		t.pools.refitPools(id, n)
+	if moved {
+		t.pools.refitPools(id, known.settled)
 	}
 	if last != nil && notReady(last) && !notReady(n) { // failures were not announced meanwhile
 		for pod := range inOrder(t.failures.failing[id]) {
 			t.failures.announceFailures(now, t.pods.byID[pod])
 		}
 	}
-	t.seenAt = now
 	t.notePreloaded(now, known, last)
 	t.arrivalTracker.updateArrival(now, known)
 	for claim, c := range inOrder(t.arrivals.claims) {
 		if c.isFor(n) { // the node stands for itself now
 			t.removeClaim(claim)
+		}
+	}
+}
+
+// settle notes what a node will be once it has started, and reports whether that may change its pools.
+func (t *nodeTracker) settle(now time.Time, n *trackedNode) (moved bool) {
+	last := n.settled
+	settled, starting := t.templates.settled(now, n.object)
+	n.settled = settled
+	if update(&n.starting, starting) {
+		note(t.nodes.starting, core.NodeID(settled.Name), true, starting)
+		t.capacity.invalidateGroups()
+	}
+	if last == nil || !maps.Equal(last.Labels, settled.Labels) {
+		n.poolLabel = poolLabel(settled.Labels)
+		t.nodeGroups.noteNode(n)
+		return true
+	}
+	return last.Spec.Unschedulable != settled.Spec.Unschedulable || !equality.Semantic.DeepEqual(last.Spec.Taints, settled.Spec.Taints)
+}
+
+// resettle looks at a node again after its NodePool, its NodeClaim or the time changed.
+func (t *nodeTracker) resettle(now time.Time, n *trackedNode) {
+	wasStarting := n.starting
+	if t.settle(now, n) || wasStarting != n.starting {
+		t.pools.refitPools(n.announced.ID, n.settled)
+		t.arrivalTracker.updateArrival(now, n)
+	}
+}
+
+// expireStartups stops counting on nodes that have kept a startup taint for too long.
+func (t *nodeTracker) expireStartups(now time.Time) {
+	for id := range inOrder(t.nodes.starting) {
+		if n := t.nodes.byID[id]; !isYoung(now, n.object) {
+			t.resettle(now, n)
 		}
 	}
 }
@@ -84,7 +120,9 @@ func (t *nodeTracker) removeNode(name string) {
 		return
 	}
 	t.arrivalTracker.endArrival(id)
+	t.nodeGroups.forgetNode(t.nodes.byID[id])
 	delete(t.nodes.byID, id)
+	delete(t.nodes.starting, id)
 	delete(t.nodes.untold, id)
 	t.capacity.invalidateGroups()
 	t.accounts.invalidate()
@@ -135,22 +173,30 @@ func (t *nodeTracker) updateNewNodes(now time.Time) {
 
 // updateNodePool implements [Tracker.NodePool].
 func (t *nodeTracker) updateNodePool(now time.Time, u *unstructured.Unstructured) {
-	t.seenAt = now
-	template, err := NodePoolTemplate(u)
+	t.nodes.seenAt = now
+	template, offer, err := readNodePool(u)
 	if err != nil {
 		t.removeNodePool(now, u.GetName()) // we cannot read it, so we hold none of its nodes
 		return
 	}
-	if known, ok := t.templates.nodePools[u.GetName()]; ok && reflect.DeepEqual(known, template) {
+	known, ok := t.templates.nodePools[u.GetName()]
+	if ok && reflect.DeepEqual(known, template) && reflect.DeepEqual(t.templates.offers[u.GetName()], offer) {
 		return // only its status changed, as with each new node
 	}
 	t.templates.nodePools[u.GetName()] = template
+	t.templates.offers[u.GetName()] = offer
+	for _, n := range inOrder(t.nodes.byID) {
+		if n.poolLabel == u.GetName() {
+			t.resettle(now, n)
+		}
+	}
 	t.updateNewNodes(now)
 }
 
 // removeNodePool implements [Tracker.NodePoolGone].
 func (t *nodeTracker) removeNodePool(now time.Time, name string) {
 	delete(t.templates.nodePools, name)
+	delete(t.templates.offers, name)
 	t.updateNewNodes(now)
 }
 
@@ -194,10 +240,16 @@ func (t *nodeTracker) learnPreloaded() {
 
 // updateNodeClaim implements [Tracker.NodeClaim].
 func (t *nodeTracker) updateNodeClaim(now time.Time, u *unstructured.Unstructured) {
-	t.seenAt = now
+	t.nodes.seenAt = now
 	id := claimNode(u.GetName())
 	template, err := NodeClaimTemplate(u)
 	if err != nil || u.GetDeletionTimestamp() != nil {
+		t.removeNodeClaim(u.GetName())
+		return
+	}
+	t.templates.noteLaunched(id, template)
+	t.noteUnlaunched(id, !template.isLaunched())
+	if !template.isLaunched() {
 		t.removeClaim(id)
 		return
 	}
@@ -212,7 +264,18 @@ func (t *nodeTracker) updateNodeClaim(now time.Time, u *unstructured.Unstructure
 
 // removeNodeClaim implements [Tracker.NodeClaimGone].
 func (t *nodeTracker) removeNodeClaim(name string) {
-	t.removeClaim(claimNode(name))
+	id := claimNode(name)
+	t.templates.noteLaunched(id, NodeTemplate{})
+	t.noteUnlaunched(id, false)
+	t.removeClaim(id)
+}
+
+// noteUnlaunched notes whether a NodeClaim waits for its machine. Until then it is only a request, and no coming node.
+func (t *nodeTracker) noteUnlaunched(id core.NodeID, unlaunched bool) {
+	if t.arrivals.unlaunched[id] != unlaunched {
+		note(t.arrivals.unlaunched, id, true, unlaunched)
+		t.pools.invalidatePools()
+	}
 }
 
 // updateClaim brings what the engine knows of a coming node up to date. Its pulls are demand from
@@ -222,6 +285,7 @@ func (t *nodeTracker) updateClaim(id core.NodeID) {
 	c := t.arrivals.claims[id]
 	for _, n := range t.nodes.byID {
 		if c.isFor(n.object) {
+			t.resettle(t.nodes.seenAt, n)
 			t.removeClaim(id)
 			return
 		}
@@ -258,14 +322,13 @@ func (t *nodeTracker) removeClaim(id core.NodeID) {
 	}
 }
 
-// setAutoscaler implements [Tracker.ClusterAutoscaler].
-func (t *nodeTracker) setAutoscaler(now time.Time, runs bool) {
-	t.seenAt = now
-	if t.templates.autoscaler != runs {
-		t.templates.autoscaler = runs
+// setAutoscaler implements [Tracker.AutoscalerStatus].
+func (t *nodeTracker) setAutoscaler(now time.Time, status AutoscalerStatus) {
+	t.nodes.seenAt = now
+	if t.nodeGroups.setStatus(status) {
 		t.pools.updateAllGrowth()
 	}
 }
 
 // noteTime keeps the time for changes that come without one, such as new rules.
-func (t *nodeTracker) noteTime(now time.Time) { t.seenAt = now }
+func (t *nodeTracker) noteTime(now time.Time) { t.nodes.seenAt = now }

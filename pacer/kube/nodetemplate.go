@@ -15,6 +15,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/kube/internal/nodepools"
 )
 
 // NodeTemplate describes a node, existing or to come, as far as it decides what runs there and what
@@ -85,26 +86,47 @@ type claimSpec struct {
 	Taints        []corev1.Taint                   `json:"taints"`
 	StartupTaints []corev1.Taint                   `json:"startupTaints"`
 	ExpireAfter   string                           `json:"expireAfter"`
+	NodeClass     nodepools.NodeClass              `json:"nodeClassRef"`
 }
 
 // NodePoolTemplate describes the nodes that a NodePool makes. It includes labels that can have one
 // value only. If the NodePool leaves them open, the operating system is linux and the platform
 // amd64.
 func NodePoolTemplate(pool *unstructured.Unstructured) (NodeTemplate, error) {
+	template, _, err := readNodePool(pool)
+	return template, err
+}
+
+// nodePoolOffer says for which pods a NodePool creates nodes.
+type nodePoolOffer struct {
+	requirements nodepools.Requirements
+	// ignoresPods says that it creates none for pods, because it has a fixed number of nodes or is being deleted.
+	ignoresPods bool
+}
+
+func readNodePool(pool *unstructured.Unstructured) (NodeTemplate, nodePoolOffer, error) {
 	var o struct {
 		Spec struct {
-			Nodes struct {
+			Replicas *int64 `json:"replicas"`
+			Nodes    struct {
 				Metadata metav1.ObjectMeta `json:"metadata"`
 				Spec     claimSpec         `json:"spec"`
 			} `json:"template"`
 		} `json:"spec"`
 	}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(pool.Object, &o); err != nil {
-		return NodeTemplate{}, fmt.Errorf("reading NodePool %q: %w", pool.GetName(), err)
+		return NodeTemplate{}, nodePoolOffer{}, fmt.Errorf("reading NodePool %q: %w", pool.GetName(), err)
 	}
-	t := o.Spec.Nodes.Spec.template(o.Spec.Nodes.Metadata.Labels)
+	nodes := o.Spec.Nodes
+	t := nodes.Spec.template(nodes.Metadata.Labels)
 	t.Labels[LabelNodePool] = pool.GetName()
-	return t, nil
+	labels := nodepools.AddedLabels(nodes.Spec.NodeClass)
+	maps.Copy(labels, nodes.Metadata.Labels)
+	labels[LabelNodePool] = pool.GetName()
+	return t, nodePoolOffer{
+		requirements: nodepools.New(labels, nodes.Spec.Requirements),
+		ignoresPods:  o.Spec.Replicas != nil || pool.GetDeletionTimestamp() != nil,
+	}, nil
 }
 
 // NodeClaimTemplate describes the node that a NodeClaim asks for. It has a name once the node has
@@ -125,6 +147,9 @@ func NodeClaimTemplate(claim *unstructured.Unstructured) (NodeTemplate, error) {
 	t.Name, t.Provider, t.Capacity = o.Status.NodeName, o.Status.ProviderID, capacity(o.Status.Allocatable)
 	return t, nil
 }
+
+// isLaunched reports whether the cloud has chosen a machine for a NodeClaim. Only then are its size and labels known.
+func (t NodeTemplate) isLaunched() bool { return t.Capacity != engine.Spare{} }
 
 func (s claimSpec) template(labels map[string]string) NodeTemplate {
 	t := NodeTemplate{Taints: s.Taints, StartupTaints: s.StartupTaints,

@@ -13,8 +13,9 @@ import (
 
 // podState stores the pods and their namespaces.
 type podState struct {
-	byID       map[core.PodID]*trackedPod
-	namespaces map[string]*trackedNamespace
+	byID        map[core.PodID]*trackedPod
+	namespaces  map[string]*trackedNamespace
+	askForNodes map[core.PodID]bool // the pods that are unschedulable, or marked as such
 }
 
 // groupState stores the groups of pods.

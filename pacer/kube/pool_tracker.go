@@ -1,23 +1,28 @@
 package kube
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/kube/internal/nodegroups"
 )
 
 // poolTracker announces which nodes the pods of a group may use, and which nodes may be added for them.
 type poolTracker struct {
-	events    *eventQueue
-	nodes     *nodeState
-	arrivals  *arrivalState
-	policies  *policyState
-	accounts  *accountTracker
-	templates *templateState
+	events     *eventQueue
+	nodes      *nodeState
+	nodeGroups *nodeGroupState
+	arrivals   *arrivalState
+	policies   *policyState
+	accounts   *accountTracker
+	templates  *templateState
 
 	byID    map[core.PoolID]*trackedPool
 	changed bool // a pool was added, or its growth changed, since takeChanged was called
@@ -32,6 +37,9 @@ type trackedPool struct {
 	nodes       map[core.NodeID]bool
 	discouraged map[core.NodeID]bool // those of nodes with a PreferNoSchedule taint that the pods do not tolerate
 	growth      *engine.Growth       // what an autoscaler would add; nil: nothing
+	// nodePools and nodeGroups would add it. They are the names of NodePools, and the IDs of node groups.
+	nodePools, nodeGroups []string
+	stale                 bool // its growth or name may have changed. refreshPools computes them once per reconcile
 }
 
 // refitPools checks for every pool whether it has the node. nil: the node is gone.
@@ -39,6 +47,8 @@ func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
 	for _, p := range inOrder(t.byID) {
 		fits := n != nil && p.constraints.fits(n)
 		discouraged := fits && p.constraints.discourages(n)
+		// A node outside the pool can show that its node group does not serve the pool.
+		p.stale = p.stale || fits || p.nodes[id] || t.nodeGroups.status.parsed != nil
 		if fits == p.nodes[id] && discouraged == p.discouraged[id] {
 			continue
 		}
@@ -54,7 +64,7 @@ func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
 
 func (t *poolTracker) announcePool(p *trackedPool) {
 	t.events.emit(engine.Event{Pool: &engine.Pool{
-		ID: p.id, Nodes: slices.Sorted(maps.Keys(p.nodes)), Discouraged: slices.Sorted(maps.Keys(p.discouraged)), Growth: p.growth,
+		ID: p.id, Name: p.name, Nodes: slices.Sorted(maps.Keys(p.nodes)), Discouraged: slices.Sorted(maps.Keys(p.discouraged)), Growth: p.growth,
 	}})
 }
 
@@ -65,14 +75,14 @@ func (t *poolTracker) usePool(c constraints) core.PoolID {
 	if p == nil {
 		p = &trackedPool{id: id, constraints: c, nodes: map[core.NodeID]bool{}, discouraged: map[core.NodeID]bool{}}
 		for nodeID, n := range t.nodes.byID {
-			fits := c.fits(n.object)
+			fits := c.fits(n.settled)
 			note(p.nodes, nodeID, true, fits)
-			note(p.discouraged, nodeID, true, fits && c.discourages(n.object))
+			note(p.discouraged, nodeID, true, fits && c.discourages(n.settled))
 		}
 		for nodeID, claim := range t.arrivals.claims {
 			note(p.nodes, nodeID, true, c.fits(claim.future))
 		}
-		p.growth = t.growthFor(p)
+		t.updateGrowth(p)
 		t.changed = true
 		t.byID[id] = p
 		t.announcePool(p)
@@ -99,30 +109,87 @@ func (t *poolTracker) updateAllGrowth() {
 	}
 }
 
-// updateGrowth computes again what would be added to a pool, and reports whether that changed.
-func (t *poolTracker) updateGrowth(p *trackedPool) bool {
-	grows := update(&p.growth, t.growthFor(p))
-	t.changed = t.changed || grows
-	return grows
+// invalidatePools notes that the growth of any pool may have changed.
+func (t *poolTracker) invalidatePools() {
+	for _, p := range t.byID {
+		p.stale = true
+	}
 }
 
-// growthFor returns what would be added to a pool for pods that find no capacity, or nil. An empty pool
-// always grows before its pods pull: by an autoscaler whose objects were not seen yet, or by a
-// person.
-func (t *poolTracker) growthFor(p *trackedPool) *engine.Growth {
-	var present []*corev1.Node
-	for id := range inOrder(p.nodes) {
-		if n := t.nodes.byID[id]; n != nil {
-			present = append(present, n.object)
-			break
+// refreshPools announces the stale pools whose growth or name changed.
+func (t *poolTracker) refreshPools() {
+	for _, p := range inOrder(t.byID) {
+		if p.stale && t.updateGrowth(p) {
+			t.announcePool(p)
 		}
 	}
+}
+
+// updateGrowth computes again what would be added to a pool for pods that find no capacity, and what the pool is called.
+// It reports whether either changed. An empty pool always grows before its pods pull: by an autoscaler whose objects were
+// not seen yet, or by a person.
+func (t *poolTracker) updateGrowth(p *trackedPool) bool {
 	additions := t.templates.additions()
-	for name, template := range inOrder(t.templates.nodePools) {
-		template.Images = t.templates.preloaded[name]
-		additions.NodePools = append(additions.NodePools, template)
+	added := additions.fromKarpenter(p.constraints)
+	// Karpenter provisions nothing while any NodeClaim is not launched (Synced in its pkg/controllers/state/cluster.go).
+	added.requested = len(t.arrivals.unlaunched)
+	var groups []servingGroup
+	if len(added.kinds) == 0 {
+		groups = t.nodeGroups.serving(t.nodes.seenAt, p.constraints, p.nodes)
+		added = additions.fromAutoscaler(p.constraints, firstIn(p.nodes, t.nodes.byID), groups)
 	}
-	return additions.growth(p.constraints, present, len(p.nodes) == 0, t.policies.rules, t.accounts.accountsFor)
+	var groupIDs []string
+	for _, g := range groups {
+		groupIDs = append(groupIDs, g.ID)
+	}
+	p.stale = false
+	otherPools := update(&p.nodePools, added.nodePools)
+	otherGroups := update(&p.nodeGroups, groupIDs)
+	renamed := update(&p.name, joinNames(t.namesOf(p, groups)))
+	grows := update(&p.growth, additions.growthOf(added, len(p.nodes) == 0, t.policies.rules, t.accounts.accountsFor))
+	t.changed = t.changed || grows || otherPools || otherGroups
+	return grows || renamed
+}
+
+// namesOf returns what people call the nodes of a pool: their NodePools, else the pools or node groups of its nodes, else
+// the node groups that may serve it.
+func (t *poolTracker) namesOf(p *trackedPool, serving []servingGroup) sets.Set[string] {
+	names := sets.New(p.nodePools...)
+	if len(names) > 0 {
+		return names
+	}
+	groupIDs := sets.New[string]()
+	for id := range p.nodes {
+		switch n := t.nodes.byID[id]; {
+		case n == nil: // it is a NodeClaim
+		case n.poolLabel == "" && n.nodeGroup != "":
+			groupIDs.Insert(n.nodeGroup)
+		default:
+			names.Insert(cmp.Or(n.poolLabel, unnamedPool))
+		}
+	}
+	for id := range groupIDs {
+		names.Insert(nodegroups.Group{ID: id}.Name())
+	}
+	if len(names) == 0 {
+		for _, g := range serving {
+			names.Insert(g.Name())
+		}
+	}
+	return names
+}
+
+// maxPoolName is how many bytes the name of a pool has at most. It appears in messages and in labels of metrics.
+const maxPoolName = 100
+
+// joinNames returns names in order, separated by commas. It cuts off what is too long.
+func joinNames(names sets.Set[string]) string {
+	const more = "..."
+	joined := strings.Join(sets.List(names), ",")
+	if len(joined) <= maxPoolName {
+		return joined
+	}
+	return strings.ToValidUTF8(joined[:maxPoolName-len(more)], "") + more
 }
 
 // takeChanged reports whether a pool was added, or its growth changed, since the last call.

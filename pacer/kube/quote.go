@@ -387,7 +387,7 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 	pool := engine.Pool{ID: askedName}
 	if !in.EachNode {
 		c, _ := podConstraints(spec)
-		pool.Growth = in.Adds.growth(c, objects, false, in.Rules, func(host string, spec *corev1.PodSpec, labels map[string]string) []core.AccountID {
+		pool.Growth = in.Adds.growth(c, objects, in.Rules, func(host string, spec *corev1.PodSpec, labels map[string]string) []core.AccountID {
 			return q.imageUse(Pull{Host: host}, spec, labels).Accounts
 		})
 	}

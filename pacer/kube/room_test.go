@@ -30,7 +30,7 @@ func asking(cpu, memory string) func(*corev1.Pod) {
 	}
 }
 
-// TestRoom counts how many pods with 1 CPU and 1 GiB fit.
+// TestRoom counts how many pods with 1 CPU and 1 GiB fit. PerNode is what remains after a DaemonSet pod with 1 CPU.
 func TestRoom(t *testing.T) {
 	t.Parallel()
 	other := func(i int, node string, size func(*corev1.Pod)) *corev1.Pod {
@@ -44,7 +44,7 @@ func TestRoom(t *testing.T) {
 		"by CPU": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("3500m", "8Gi", "10")))
-		}, &engine.Room{Pods: 3, Nodes: 1, PerNode: 3}},
+		}, &engine.Room{Pods: 3, Nodes: 1, PerNode: 2}},
 		"by memory": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("8", "2Gi", "10")))
@@ -52,24 +52,24 @@ func TestRoom(t *testing.T) {
 		"by pods": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("8", "8Gi", "1")))
-		}, &engine.Room{Pods: 1, Nodes: 1, PerNode: 1}},
+		}, &engine.Room{Pods: 1, Nodes: 1}},
 		"less what others take": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10")))
 			tr.Pod(start, other(1, "n1", asking("2500m", "1Gi")))
-		}, &engine.Room{Pods: 1, Nodes: 1, PerNode: 4}},
+		}, &engine.Room{Pods: 1, Nodes: 1, PerNode: 3}},
 		"again when they are gone": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10")))
 			tr.Pod(start, other(1, "n1", asking("2500m", "1Gi")))
 			tr.Advance(start)
 			tr.PodGone(PodID(other(1, "n1", asking("2500m", "1Gi"))))
-		}, &engine.Room{Pods: 4, Nodes: 1, PerNode: 4}},
+		}, &engine.Room{Pods: 4, Nodes: 1, PerNode: 3}},
 		"on two nodes": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10")))
 			tr.Node(start, makeNode("n2", allocatable("2", "8Gi", "10")))
-		}, &engine.Room{Pods: 6, Nodes: 2, PerNode: 4}},
+		}, &engine.Room{Pods: 6, Nodes: 2, PerNode: 1}},
 		"none that it may not use": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10"), func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{noSchedule("dedicated")} }))
@@ -77,7 +77,7 @@ func TestRoom(t *testing.T) {
 		"none that is not ready any more": {func(tr *Tracker) {
 			tr.ClusterAutoscaler(start, true)
 			tr.Node(start, makeNode("n1", allocatable("4", "8Gi", "10"), func(n *corev1.Node) { n.Status.Conditions = nil }))
-		}, &engine.Room{PerNode: 4}},
+		}, &engine.Room{PerNode: 3}},
 		"one that is coming": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.DaemonSetGone(start, "kube-system", "agent")
@@ -90,18 +90,18 @@ func TestRoom(t *testing.T) {
 		"one that starts": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.Node(start, makeNode("n7", allocatable("2", "8Gi", "10"), joining))
-		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1, PerNode: 2}},
+		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1, PerNode: 1}},
 		"one that starts, on which a DaemonSet's pod is already": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.Node(start, makeNode("n7", allocatable("2", "8Gi", "10"), joining))
 			tr.Pod(start, makePod("v0", 7, asking("1", "0"), running("n7"), func(p *corev1.Pod) {
 				p.Namespace, p.OwnerReferences = "kube-system", []metav1.OwnerReference{{Kind: "DaemonSet", Name: "agent", Controller: new(true)}}
 			}))
-		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1, PerNode: 2}},
+		}, &engine.Room{Pods: 1, Nodes: 1, Coming: 1, PerNode: 1}},
 		"one that starts, and is full with its DaemonSet": {func(tr *Tracker) {
 			tr.NodePool(start, makeNodePool("general", nil))
 			tr.Node(start, makeNode("n7", allocatable("1", "8Gi", "10"), joining))
-		}, &engine.Room{PerNode: 1}},
+		}, &engine.Room{}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

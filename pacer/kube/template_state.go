@@ -1,6 +1,10 @@
 package kube
 
 import (
+	"maps"
+	"slices"
+	"time"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
@@ -8,23 +12,34 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/kube/internal/nodepools"
 )
 
 // templateState stores what autoscalers would add, and computes what such a node pulls for itself.
 type templateState struct {
-	nodes    *nodeState
-	pods     *podState
-	groups   *groupState
-	policies *policyState
-	accounts *accountTracker
+	nodes      *nodeState
+	nodeGroups *nodeGroupState
+	pods       *podState
+	groups     *groupState
+	policies   *policyState
+	accounts   *accountTracker
 
-	nodePools  map[string]NodeTemplate // Karpenter's NodePools, by name
-	preloaded  map[string][]core.Image // the images that nodes of a NodePool have from the start
-	autoscaler bool                    // a cluster-autoscaler runs
+	nodePools  map[string]NodeTemplate  // Karpenter's NodePools, by name
+	preloaded  map[string][]core.Image  // the images that nodes of a NodePool have from the start
+	offers     map[string]nodePoolOffer // for which pods each NodePool creates nodes
+	launched   map[string]NodeTemplate  // the launched NodeClaims, with or without a node, by provider ID
+	providerOf map[core.NodeID]string   // their provider IDs, by claimNode
 }
 
 func (s *templateState) additions() Additions {
-	a := Additions{Autoscaler: s.autoscaler, NamespaceLabels: func(name string) map[string]string { return s.pods.namespace(name).labels }}
+	a := Additions{
+		Autoscaler: s.nodeGroups.status.Runs, nodeGroups: s.nodeGroups.status.parsed, offers: s.offers,
+		NamespaceLabels: func(name string) map[string]string { return s.pods.namespace(name).labels },
+	}
+	for name, template := range inOrder(s.nodePools) {
+		template.Images = s.preloaded[name]
+		a.NodePools = append(a.NodePools, template)
+	}
 	for _, set := range s.nodes.daemonSets {
 		a.DaemonSets = append(a.DaemonSets, s.withSecrets(set))
 	}
@@ -69,11 +84,41 @@ func (s *templateState) nodeGroup(template NodeTemplate) (nodes engine.Group, da
 
 // setAdditions takes in what was read at once, before any node or pod.
 func (s *templateState) setAdditions(a Additions) {
-	s.autoscaler = a.Autoscaler
+	s.nodeGroups.setStatus(AutoscalerStatus{Runs: a.Autoscaler, parsed: a.nodeGroups})
 	for _, template := range a.NodePools {
 		s.nodePools[template.Labels[LabelNodePool]] = template
+		s.offers[template.Labels[LabelNodePool]] = a.offerOf(template)
 	}
 	for _, set := range a.DaemonSets {
 		s.nodes.daemonSets[set.Namespace+"/"+set.Name] = set
 	}
+}
+
+// noteLaunched stores what a NodeClaim declares of its node. The zero template forgets it.
+func (s *templateState) noteLaunched(id core.NodeID, template NodeTemplate) {
+	delete(s.launched, s.providerOf[id])
+	note(s.providerOf, id, template.Provider, template.Provider != "")
+	note(s.launched, template.Provider, template, template.Provider != "")
+}
+
+// settled returns a node as it will be once Karpenter has initialized it, and whether a declared startup taint still keeps
+// pods away. Karpenter counts on such a node, and creates no other for the pods that fit there.
+func (s *templateState) settled(now time.Time, n *corev1.Node) (settled *corev1.Node, starting bool) {
+	claim, isClaimed := s.launched[n.Spec.ProviderID]
+	ofKarpenter := isClaimed || n.Labels[LabelNodePool] != ""
+	if !ofKarpenter || !isYoung(now, n) || n.Labels[nodepools.LabelInitialized] == "true" {
+		return n, false
+	}
+	settled = new(*n)
+	if isClaimed && unregistered(n) { // registration copies these from the claim
+		settled.Labels = maps.Clone(claim.Labels)
+		maps.Copy(settled.Labels, n.Labels)
+		settled.Spec.Taints = slices.Concat(n.Spec.Taints, claim.Taints)
+	}
+	declared := slices.Concat(claim.StartupTaints, s.nodePools[settled.Labels[LabelNodePool]].StartupTaints)
+	isDeclared := func(taint corev1.Taint) bool {
+		return repels(&taint) && slices.ContainsFunc(declared, func(d corev1.Taint) bool { return d.MatchTaint(&taint) })
+	}
+	settled.Spec.Taints = slices.DeleteFunc(slices.Clone(settled.Spec.Taints), isDeclared)
+	return settled, slices.ContainsFunc(n.Spec.Taints, isDeclared)
 }

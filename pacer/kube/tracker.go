@@ -30,6 +30,7 @@ type Tracker struct {
 	steps     *stepState
 
 	// Each of these parts has one job, and may use the fields above it.
+	nodeGroups     *nodeGroupState
 	policies       *policyState
 	accounts       *accountTracker
 	templates      *templateState
@@ -54,17 +55,20 @@ func NewTracker() *Tracker {
 	t.nodes = &nodeState{
 		byID:       map[core.NodeID]*trackedNode{},
 		untold:     map[core.NodeID]bool{},
+		starting:   map[core.NodeID]bool{},
 		daemonSets: map[string]*appsv1.DaemonSet{},
 		imageSizes: map[core.Image]int64{},
 	}
 	t.arrivals = &arrivalState{
-		byNode:  map[core.NodeID]*arrival{},
-		bundles: map[core.GroupID]*trackedBundle{},
-		claims:  map[core.NodeID]*trackedClaim{},
+		byNode:     map[core.NodeID]*arrival{},
+		bundles:    map[core.GroupID]*trackedBundle{},
+		claims:     map[core.NodeID]*trackedClaim{},
+		unlaunched: map[core.NodeID]bool{},
 	}
 	t.pods = &podState{
-		byID:       map[core.PodID]*trackedPod{},
-		namespaces: map[string]*trackedNamespace{},
+		byID:        map[core.PodID]*trackedPod{},
+		namespaces:  map[string]*trackedNamespace{},
+		askForNodes: map[core.PodID]bool{},
 	}
 	t.groups = &groupState{
 		byID:    map[core.GroupID]*trackedGroup{},
@@ -79,6 +83,7 @@ func NewTracker() *Tracker {
 		timedJobs: map[Owner]bool{},
 	}
 	t.steps = &stepState{byRollout: map[Owner]*intake.Steps[rollouts.Step]{}}
+	t.nodeGroups = &nodeGroupState{nodes: t.nodes, members: Index[string, core.NodeID, *trackedNode]{}, unseen: map[string]int{}}
 	t.policies = &policyState{pods: t.pods, workloads: t.workloads, rules: &Rules{}}
 	t.accounts = &accountTracker{
 		events: t.events, nodes: t.nodes, policies: t.policies,
@@ -90,18 +95,21 @@ func NewTracker() *Tracker {
 	}
 	t.templates = &templateState{
 		nodes: t.nodes, pods: t.pods, groups: t.groups, policies: t.policies,
-		accounts:  t.accounts,
-		nodePools: map[string]NodeTemplate{},
-		preloaded: map[string][]core.Image{},
+		accounts: t.accounts, nodeGroups: t.nodeGroups,
+		nodePools:  map[string]NodeTemplate{},
+		preloaded:  map[string][]core.Image{},
+		offers:     map[string]nodePoolOffer{},
+		launched:   map[string]NodeTemplate{},
+		providerOf: map[core.NodeID]string{},
 	}
 	t.pools = &poolTracker{
 		events: t.events, nodes: t.nodes, arrivals: t.arrivals, policies: t.policies,
-		accounts: t.accounts, templates: t.templates,
+		accounts: t.accounts, templates: t.templates, nodeGroups: t.nodeGroups,
 		byID: map[core.PoolID]*trackedPool{},
 	}
 	t.capacity = &capacityTracker{
 		events: t.events, nodes: t.nodes, arrivals: t.arrivals, groups: t.groups,
-		pools:      t.pools,
+		pools: t.pools, templates: t.templates,
 		podsTake:   map[core.NodeID]engine.Spare{},
 		dirtyNodes: map[core.NodeID]bool{},
 	}
@@ -132,7 +140,7 @@ func NewTracker() *Tracker {
 	t.nodeTracker = &nodeTracker{
 		events: t.events, nodes: t.nodes, arrivals: t.arrivals, pods: t.pods,
 		policies: t.policies, accounts: t.accounts, templates: t.templates, pools: t.pools,
-		capacity: t.capacity, failures: t.failures, arrivalTracker: t.arrivalTracker,
+		capacity: t.capacity, failures: t.failures, arrivalTracker: t.arrivalTracker, nodeGroups: t.nodeGroups,
 	}
 	t.stepTracker = &stepTracker{
 		pods: t.pods, workloads: t.workloads, steps: t.steps, policies: t.policies,
@@ -160,7 +168,7 @@ func (t *Tracker) Rules(r *Rules) []engine.Event {
 			t.nodeTracker.announceNode(n, next)
 		}
 		t.groupTracker.translateAll()
-		t.nodeTracker.updateNewNodes(t.nodeTracker.seenAt)
+		t.nodeTracker.updateNewNodes(t.nodes.seenAt)
 	}
 	return t.events.take()
 }
@@ -174,6 +182,7 @@ func (t *Tracker) Advance(now time.Time) []engine.Event {
 	if t.accounts.egressDirty {
 		t.groupTracker.translateAll()
 	}
+	t.nodeTracker.expireStartups(now)
 	for id, a := range inOrder(t.arrivals.byNode) {
 		if s := t.arrivalTracker.stageOf(now, t.nodes.byID[id]); s == stageOver || (s == stagePulling && a.standIn.Phase == engine.PodGated) {
 			t.arrivalTracker.updateArrival(now, t.nodes.byID[id])
@@ -181,6 +190,7 @@ func (t *Tracker) Advance(now time.Time) []engine.Event {
 	}
 	t.pullEvents.announceEarly(now)
 	t.nodeTracker.learnPreloaded()
+	t.pools.refreshPools()
 	t.capacity.announceGroupCapacity()
 	t.capacity.announceNodeCapacity()
 	return t.events.take()

@@ -39,6 +39,9 @@ func (t *Tracker) NodeRequests(d engine.Decision) (writes []NodeRequest) {
 	return writes
 }
 
+// PodsAskForNodes reports whether any pod is unschedulable, or marked as such.
+func (t *Tracker) PodsAskForNodes() bool { return len(t.pods.askForNodes) > 0 }
+
 // NodeRequestRefused takes in that the API server rejects the mark. The pods of the group are then released if they find no room.
 func (t *Tracker) NodeRequestRefused(id core.GroupID) []engine.Event {
 	if g := t.groups.byID[id]; g != nil && g.announced.Follow != nil && g.announced.Follow.NewNodes {

@@ -76,8 +76,13 @@ func (t *Tracker) NodeClaimGone(name string) []engine.Event {
 	return t.events.take()
 }
 
-// ClusterAutoscaler notes whether a cluster-autoscaler runs.
+// ClusterAutoscaler notes whether a cluster-autoscaler runs, of which nothing else is known.
 func (t *Tracker) ClusterAutoscaler(now time.Time, runs bool) []engine.Event {
-	t.nodeTracker.setAutoscaler(now, runs)
+	return t.AutoscalerStatus(now, AutoscalerStatus{Runs: runs})
+}
+
+// AutoscalerStatus takes in the status of cluster-autoscaler. One that says the same as the last costs nothing.
+func (t *Tracker) AutoscalerStatus(now time.Time, status AutoscalerStatus) []engine.Event {
+	t.nodeTracker.setAutoscaler(now, status)
 	return t.events.take()
 }
