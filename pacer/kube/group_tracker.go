@@ -136,12 +136,12 @@ func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c constraints,
 		known = &trackedGroup{owner: p.owner, set: p.set, announced: g, pods: map[core.PodID]*trackedPod{p.id: p},
 			held: map[core.PodID]*trackedPod{}, marked: map[core.PodID]bool{}}
 		t.groups.byID[id] = known
-		t.capacity.invalidateGroups()
 		t.groups.byOwner.Note(p.owner, id, known, true)
 		known.announced = t.currentGroup(known)
 		t.events.emit(engine.Event{Group: new(known.announced)})
 		t.accounts.notePacedImages(g)
 	}
+	t.capacity.invalidateGroups() // a group whose pods all have a node has no Room until now
 	known.pods[p.id] = p
 	p.group = id
 }
