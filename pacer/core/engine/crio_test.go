@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // onCRIO is a machine with three CRI-O nodes, and that many of 100 units left.
@@ -71,6 +72,27 @@ func TestOnCRIOEachPodThatJoinsIsBookedOnce(t *testing.T) {
 		}
 		if spent, open := m.engine.cluster.accounts[hub].ledger.Spent(); spent != 4 || open {
 			t.Errorf("always %t: %d units are spent, more open: %t; want 4 and none", always, spent, open)
+		}
+	}
+}
+
+// The kubelet refuses the fourth of four pods for its own rate limit. With IfNotPresent that pod will find the image, and with Always
+// it will send its GET after all.
+func TestOnCRIOAPostponedPullIsBookedIfItAlwaysAsks(t *testing.T) {
+	t.Parallel()
+	for always, want := range map[bool]core.Units{false: 3, true: 4} {
+		m := onCRIO(100)
+		m.observe(Event{Shape: &ImageShape{Image: "web", Manifests: 1}})
+		use := ImageUse{Image: "web", Accounts: []core.AccountID{hub}, Always: always}
+		m.observe(Event{Group: &Group{ID: "web", Pool: "all", Images: []ImageUse{use}}})
+		var last core.PodID
+		for range 4 {
+			last = m.create("web")
+			m.bind(last, "n0")
+		}
+		m.observe(Event{Failed: &PullFailed{Pod: last, Image: "web", Account: hub, At: m.now, Failure: feedback.Failure{Class: feedback.KubeletQPS}}})
+		if got := m.decide().Accounts[0].Ungated; got != want {
+			t.Errorf("always %t: %d units are booked, want %d", always, got, want)
 		}
 	}
 }

@@ -74,7 +74,7 @@ func (t *pullTracker) book(now time.Time, running *pull, succeeded bool) {
 	for _, p := range running.pods {
 		if notCharged {
 			f := p.failureOf(image)
-			notCharged = f != nil && f.free
+			notCharged = f != nil && f.free && !running.chargesNextAttempt(p)
 		}
 		claim.Ungated = claim.Ungated && !p.wasReleased()
 	}
@@ -106,11 +106,23 @@ func (t *pullTracker) bookJoiners(now time.Time, running *pull, first quota.Clai
 	}
 	claim := quota.Claim{Ungated: first.Ungated, By: first.By, Again: first.Again}
 	for i, p := range running.pods {
-		if i > 0 && p.failureOf(running.key.image) == nil {
+		if i > 0 && (p.failureOf(running.key.image) == nil || running.chargesNextAttempt(p)) {
 			claim.Units += first.Units
 		}
 	}
 	running.key.account.ledger.Set(now, running.joinersID, claim)
+}
+
+// chargesNextAttempt reports whether a pod whose kubelet has postponed a pull will be charged although the image is there by then.
+// That is so with imagePullPolicy Always on CRI-O.
+func (running *pull) chargesNextAttempt(p *pod) bool {
+	f := p.failureOf(running.key.image)
+	g := p.group.Get()
+	if !running.key.node.AlwaysCosts || f == nil || !f.postponed || g == nil {
+		return false
+	}
+	u := g.use(running.key.image)
+	return u != nil && u.Always
 }
 
 // bookAgain books the running pulls of an image again, because its price may have changed.
@@ -368,6 +380,7 @@ func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed, again boo
 	next := failure{image: f.Image, account: f.Account, failedAt: stamp.Of(f.At), free: f.Free(), throttled: f.Class == feedback.Throttled}
 	next.free = next.free || f.throttlesOtherAccount() // otherwise one tenant's back-off would keep the quota of all reserved
 	next.outage = f.Class.OfRoute()
+	next.postponed = f.Class == feedback.KubeletQPS
 	next.movable = next.throttled
 	if a := t.cluster.accounts[f.Account]; a != nil && a.Learn && f.Class.OfRoute() && !f.Unproven {
 		next.movable = true
