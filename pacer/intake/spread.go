@@ -28,6 +28,7 @@ type Spread struct {
 	OncePerNode    bool // no two of them share a node
 	MaxSkew        int  // how many more of them one node may have than another. Zero: any number
 	EachZone       bool // they spread evenly over zones
+	ZoneSkew       int  // how many more of them the scheduler lets one zone have than another. Zero: any number
 	HasPreference  bool // their own preferences would outweigh ours, so the scheduler must be told where they go
 	PrefersApart   bool // a rule that the scheduler may break keeps them apart
 	Unpredictable  bool // where they can go depends on more than nodes, room and each other
@@ -53,6 +54,7 @@ func SpreadOf(rules []SpreadRule) (s Spread) {
 			s.MaxSkew = min(cmp.Or(s.MaxSkew, r.MaxSkew), r.MaxSkew)
 		case byZone && !antiAffinity:
 			s.EachZone = true
+			s.ZoneSkew = min(cmp.Or(s.ZoneSkew, r.MaxSkew), r.MaxSkew)
 		default:
 			s.Unpredictable = true
 			s.OncePerNode = s.OncePerNode || (antiAffinity && r.OwnPods) // a node lies within one domain
@@ -79,14 +81,13 @@ func (s Spread) Follow(wished *engine.Follow, deployed, serves bool) *engine.Fol
 	}
 	wished.PerNode = s.MaxSkew
 	wished.EachZone = s.EachZone
+	wished.ZoneSkew = s.ZoneSkew
 	wished.Nominate = s.Nominable
 	wished.PrefersApart = s.PrefersApart
 	wished.Transient = !serves
 	wished.Lasting = wished.Lasting || !deployed
 	wished.Spare = wished.Spare && serves
 	wished.Rebalance = wished.Rebalance && deployed
-	// Autoscalers choose nodes and zones for strict rules, and Pace cannot tell which pod they meant for which node.
-	wished.NewNodes = wished.NewNodes && !s.OncePerNode && !s.EachZone && s.MaxSkew == 0
 	if s.OncePerNode || wished.KeepsApart {
 		wished.PerNode = 1
 	}
@@ -95,7 +96,6 @@ func (s Spread) Follow(wished *engine.Follow, deployed, serves bool) *engine.Fol
 		wished.Lasting = true
 		wished.Spare = false
 		wished.Rebalance = false
-		wished.NewNodes = false
 	}
 	return wished
 }

@@ -65,7 +65,7 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		"a Job that would rather be spread": {[]func(*corev1.Pod){ofJob, wouldRatherNot(apart(corev1.LabelHostname, likeIt()))}, &engine.Follow{MinNodes: 3, Transient: true, PrefersApart: true}},
 		"a Job":                             {[]func(*corev1.Pod){ofJob}, &engine.Follow{MinNodes: 3, Transient: true}},
 		"even over nodes and zones": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 2, corev1.DoNotSchedule), spreadOver(corev1.LabelTopologyZone, 1, corev1.DoNotSchedule)},
-			&engine.Follow{MinNodes: 3, PerNode: 2, EachZone: true}},
+			&engine.Follow{MinNodes: 3, PerNode: 2, EachZone: true, ZoneSkew: 1}},
 		"even over nodes if it can be": {[]func(*corev1.Pod){spreadOver(corev1.LabelHostname, 1, corev1.ScheduleAnyway)}, &engine.Follow{MinNodes: 3, PrefersApart: true}},
 		"even over racks":              {[]func(*corev1.Pod){spreadOver("rack", 1, corev1.DoNotSchedule)}, unsure()},
 		"a port of the node": {[]func(*corev1.Pod){func(p *corev1.Pod) { p.Spec.Containers[0].Ports = []corev1.ContainerPort{{HostPort: 80}} }},
@@ -101,7 +101,7 @@ func TestHowPodsFollowTheirImage(t *testing.T) {
 		}
 		if tc.want != nil {
 			tc.want.Nominate = !strings.Contains(name, "never preempts")
-			tc.want.NewNodes = !tc.want.Unsure && !tc.want.EachZone && (tc.want.PerNode == 0 || tc.want.KeepsApart)
+			tc.want.NewNodes = true
 			tc.want.Lasting = true // the policy does not rebalance
 		}
 		if diff := cmp.Diff(tc.want, groups[0].Follow); diff != "" {

@@ -34,6 +34,9 @@ func (b *bookings) book(now time.Time, booking Booking) {
 	p.booked = true
 	p.released = true
 	p.promisedNode = b.cluster.nodes.find(booking.Node)
+	if n := p.promisedNode; n != nil && g != nil {
+		p.preempts = n.spare.Plus(n.inbound, -1).Takes(g.Size) == 0
+	}
 	b.observer.file(now, p)
 	if g != nil {
 		b.noteServed(now, g, p, booking)

@@ -7,6 +7,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
+	"github.com/pullpace/pace/pacer/core/engine/internal/scaleup"
 )
 
 // candidate is a group with held pods, as a turn sees it.
@@ -40,7 +41,7 @@ type candidate struct {
 	targets       *targets
 	packing       placement.Packing // set with targets
 	targetMemory  *targets
-	awaitsNodes   bool            // its pods stay gated until new nodes are there; see findGrowth
+	scaleUp       *growingPool    // set if its pods stay gated until new nodes are there; see findGrowth
 	nodesFor      int             // see Hold.NodesFor
 	noColdNode    bool            // no node that would have to pull has capacity
 	noTargets     bool            // no node at all has: the scheduler may find one
@@ -68,6 +69,20 @@ type wave struct {
 	// pulls is how many more nodes may begin to pull, for pods that follow their image. Only the canary then bounds places,
 	// because pods that share a node are one pull.
 	pulls int
+}
+
+// growingPool is a pool in a scale-up, as a turn sees it.
+type growingPool struct {
+	record  ScaleUp // as of the last decision, until askForNodes
+	seen    scaleup.Observation
+	waiting []*candidate // those that await its nodes, in the order of release
+}
+
+func (c *candidate) awaitsNodes() bool { return c.scaleUp != nil }
+
+// expectsNodes reports whether it is worth waiting for nodes that are on their way.
+func (c *candidate) expectsNodes() bool {
+	return c.awaitsNodes() && c.scaleUp.seen.Coming && !c.scaleUp.record.ReleasesMarked()
 }
 
 // hasNextNodes reports whether the nodes are chosen on which the next pods start.

@@ -12,7 +12,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/evictions"
 	"github.com/pullpace/pace/pacer/core/engine/internal/hash"
 	"github.com/pullpace/pace/pacer/core/engine/internal/ref"
+	"github.com/pullpace/pace/pacer/core/engine/internal/scaleup"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // cluster is what there is: accounts, nodes, pools, and groups with their pods.
@@ -33,7 +35,8 @@ type cluster struct {
 	revisions         map[string]*revision // those with groups, and those that fail
 	pods              podTable
 	pullingNodes      map[imageAccount]*pullingNodes
-	nodeRequests      nodeRequests
+	scaleUps          []ScaleUp // as of the last decision, sorted by pool
+	lastOpenedAt      time.Time // when a node last had room for the first time
 	beliefsReviewedAt time.Time
 
 	// These are caches.
@@ -255,8 +258,53 @@ func (c *cluster) poolNodes(id core.PoolID) bitset.Set {
 		if len(p.Discouraged) > 0 {
 			p.discouragedSet = c.nodes.setOf(p.Discouraged)
 		}
+		p.zones = nil
+		p.lastJoined = time.Time{}
+		for n := range c.nodes.each(p.nodeSet) {
+			if n.Coming {
+				continue
+			}
+			p.lastJoined = quota.Later(p.lastJoined, n.Created)
+			if n.Zone != "" && !slices.Contains(p.zones, n.zoneNumber) {
+				p.zones = append(p.zones, n.zoneNumber)
+			}
+		}
 	}
 	return p.nodeSet
+}
+
+// zonesOf returns the numbers of the zones in which a pool has a node. Callers must not change the list.
+func (c *cluster) zonesOf(id core.PoolID) []int {
+	if c.poolNodes(id) == nil {
+		return nil
+	}
+	return c.pools[id].zones
+}
+
+// lastJoined returns when the newest node of a pool registered.
+func (c *cluster) lastJoined(id core.PoolID) time.Time {
+	if c.poolNodes(id) == nil {
+		return time.Time{}
+	}
+	return c.pools[id].lastJoined
+}
+
+// scaleUpOf returns the scale-up of a pool as of the last decision.
+func (c *cluster) scaleUpOf(id core.PoolID) ScaleUp {
+	if i := slices.IndexFunc(c.scaleUps, func(r ScaleUp) bool { return r.Pool == id }); i >= 0 {
+		return c.scaleUps[i]
+	}
+	return ScaleUp{}
+}
+
+// restoreScaleUps takes back the scale-ups of the last leader, whose clock may be ahead of ours.
+func (c *cluster) restoreScaleUps(now time.Time, records []ScaleUp) {
+	c.scaleUps = nil
+	for _, r := range records {
+		if c.scaleUpOf(r.Pool).State == "" { // one that was moving to another PullBudget may be stored twice
+			c.scaleUps = append(c.scaleUps, r.Restored(now))
+		}
+	}
 }
 
 // coversPool reports whether a set has every node of the group's pool.
@@ -304,6 +352,7 @@ func (c *cluster) observeSpare(now time.Time, s Spare) {
 	n.spare = s
 	if s.Pods > 0 && n.openedAt.IsZero() {
 		n.openedAt = now
+		c.lastOpenedAt = now
 	}
 }
 
@@ -328,6 +377,19 @@ func (c *cluster) addsNodes(g *group) bool {
 	}
 	p := c.pools[g.Pool]
 	return p != nil && p.Growth != nil
+}
+
+// whyUnguarded is [WhyUnguarded] for a group of the cluster.
+func (c *cluster) whyUnguarded(g *group) UnguardedReason {
+	var growth *Growth
+	if p := c.pools[g.Pool]; p != nil {
+		growth = p.Growth
+	}
+	// An empty pool is expected to grow, but only an autoscaler that reports its requests shows that one serves it.
+	if growth != nil && !growth.Announced && !growth.Counted && (g.Room == nil || g.Room.PerNode == 0) {
+		growth = nil
+	}
+	return WhyUnguarded(&g.Group, growth)
 }
 
 // allScoredUpTo is the number of feasible nodes up to which the scheduler scores all of them. Beyond that it scores a
@@ -366,9 +428,27 @@ func (c *cluster) unbound(g *group, now time.Time) (released, ungated int) {
 	return released, ungated
 }
 
-// parked reports whether a pod has found no node for so long that its cost no longer blocks others.
+// parked reports whether a pod has found no node for so long that its cost no longer blocks others. A pod whose node is on its way
+// keeps its quota, or the same units would be granted again every few minutes.
 func (c *cluster) parked(p *pod, now stamp.Time) bool {
-	return p.unschedulableSince != 0 && now.Sub(p.unschedulableSince) >= c.cfg.ParkAfter
+	if p.unschedulableSince == 0 {
+		return false
+	}
+	waited := now.Sub(p.unschedulableSince)
+	if waited < c.cfg.ParkAfter {
+		return false
+	}
+	g := p.group.Get()
+	mayBindNow := c.addsNodes(g) && now.Sub(stamp.Of(c.lastOpenedAt)) < longestSchedulerBackOff
+	return waited >= scaleup.NodeWithin || !(c.nodesComing(g) || mayBindNow)
+}
+
+// longestSchedulerBackOff is how long kube-scheduler may take to try a pod again: the default of podMaxBackoffSeconds.
+const longestSchedulerBackOff = 10 * time.Second
+
+// nodesComing reports whether nodes for the pods of a group are on their way.
+func (c *cluster) nodesComing(g *group) bool {
+	return c.addsNodes(g) && (g.Room.Coming > 0 || c.pools[g.Pool].Growth.Requested > 0)
 }
 
 // uses returns the images of a group. It looks their names up again after an account came or went, an image came to its

@@ -255,7 +255,11 @@ func (e *Engine) commit(t *turn) {
 		e.cluster.reviewEvictions(t.now)
 	}
 	e.spread = t.decision.Spread
-	e.cluster.nodeRequests = t.nodeRequests
+	e.cluster.scaleUps = t.decision.ScaleUps
+	for _, p := range t.unguarded {
+		p.reported = true
+	}
+	e.cluster.endPreemptions(t.now)
 	e.bookings.fair = t.fair
 	e.bookings.lastDecision = t.decision
 }

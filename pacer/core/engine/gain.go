@@ -33,7 +33,7 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 		return wait
 	}
 	// The steps of a scale-up add up while its nodes boot, so that series needs no forecast.
-	inSeries := !c.awaitsNodes && t.snapshot.continuesSeries(a, c.group.revision)
+	inSeries := !c.awaitsNodes() && t.snapshot.continuesSeries(a, c.group.revision)
 	return max(wait, a.supply.Forecast(asked.Units, inSeries || t.repairsBlindly(c, a)))
 }
 

@@ -95,6 +95,8 @@ type pool struct {
 	Pool
 	nodeSet        bitset.Set // cache
 	discouragedSet bitset.Set // cache, filled with nodeSet
+	zones          []int      // cache, filled with nodeSet; see zonesOf
+	lastJoined     time.Time  // cache, filled with nodeSet: when its newest node registered
 }
 
 // revision is what the groups of one revision of a workload share. It outlives its pods while it fails, so that new
@@ -216,6 +218,8 @@ type pod struct {
 	restricted  bool // an earlier version of Pace restricted its nodes
 	terminating bool
 	foreignGate bool
+	preempts    bool // its place on promisedNode is free only once the scheduler has preempted other pods
+	reported    bool // a scale-up has counted it as unguarded
 }
 
 // failure is the last failed attempt of a pod to pull an image.
@@ -279,17 +283,4 @@ type charge struct {
 type imageAccount struct {
 	image   core.Image
 	account *account
-}
-
-// nodeRequests is how autoscalers have answered the marks on gated pods. A turn replaces the fields, and changes none.
-type nodeRequests struct {
-	unansweredSince map[core.PoolID]time.Time // since when marked pods fit nowhere, and no node is coming
-	ignored         []IgnoredRequest
-	marks           map[core.PoolID]marks // the pools whose pods wait for nodes behind their gate
-}
-
-// marks is how many pods of a pool ask for nodes, and when the quota last covered all of them.
-type marks struct {
-	pods      int
-	coveredAt time.Time
 }

@@ -193,6 +193,9 @@ func (o *observer) file(now time.Time, p *pod) {
 		g.addHeld(now, p)
 	case p.isUnbound() && !g.Pinned:
 		g.add(&g.unbound, p)
+		if o.cluster.replacing && p.phase == PodUnschedulable && o.cluster.scaleUpOf(g.Pool).State != "" {
+			p.reported = true // by the last leader
+		}
 	case p.phase == PodBound || p.isUnbound():
 		g.add(&g.bound, p)
 		o.trackPulls(now, g, p)

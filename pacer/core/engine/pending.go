@@ -3,14 +3,18 @@ package engine
 import (
 	"slices"
 	"time"
+
+	"github.com/pullpace/pace/pacer/core"
 )
 
 // pendingPods are the pods without a node, which will take capacity. They are counted only if an autoscaler adds nodes to
 // some pool, because only then does a lack of capacity cause pulls.
 type pendingPods struct {
+	cluster *cluster
 	growing bool
 	groups  []groupPods          // sorted by group id
 	bundles map[*Growth][]charge // cache of what the DaemonSets of their new nodes cost
+	shared  map[sharedPlaces]int // cache; see placesSharedWith
 }
 
 // groupPods is a number of pods of a group.
@@ -21,7 +25,7 @@ type groupPods struct {
 
 // count counts the pods without a node again.
 func (p *pendingPods) count(c *cluster, now time.Time) {
-	*p = pendingPods{groups: p.groups[:0]}
+	*p = pendingPods{cluster: c, groups: p.groups[:0]}
 	for _, pool := range c.pools {
 		p.growing = p.growing || pool.Growth != nil
 	}
@@ -29,6 +33,7 @@ func (p *pendingPods) count(c *cluster, now time.Time) {
 		return
 	}
 	p.bundles = map[*Growth][]charge{}
+	p.shared = map[sharedPlaces]int{}
 	for _, g := range c.sortedGroups() {
 		if released, ungated := c.unbound(g, now); released+ungated > 0 {
 			p.groups = append(p.groups, groupPods{g, released + ungated})
@@ -50,36 +55,63 @@ func (p *pendingPods) add(g *group, pods int) {
 
 // roomFor returns how many pods of a group find capacity after those of all other groups.
 func (p *pendingPods) roomFor(g *group) int {
-	room := g.Room.Pods
-	for _, other := range p.groups {
-		if other.group != g {
-			room -= other.pods * g.Size.placesTakenBy(other.group.Size)
-		}
-	}
-	return max(room, 0)
+	return max(0, g.Room.Pods-p.placesTaken(g, p.groups, g))
 }
 
 // takingRoom lists the pods that will take capacity in pools that grow. Pods take none if they wait for a node that nobody
 // has asked for yet.
-func (p *pendingPods) takingRoom(c *cluster) (taking []groupPods) {
+func (p *pendingPods) takingRoom() (taking []groupPods) {
 	var waiting []groupPods
 	for _, entry := range p.groups {
 		g := entry.group
-		if !c.addsNodes(g) {
+		if !p.cluster.addsNodes(g) {
 			continue
 		}
-		missing := max(0, len(g.unschedulable)-max(0, roomAfter(g, g.Room.Coming, waiting)))
+		missing := max(0, len(g.unschedulable)-max(0, g.Room.Coming-p.placesTaken(g, waiting, nil)))
 		taking = append(taking, groupPods{g, entry.pods - missing})
 		waiting = append(waiting, groupPods{g, len(g.unschedulable)})
 	}
 	return taking
 }
 
-// roomAfter returns how many pods of a group have capacity after others have taken theirs. It is negative if not even
-// all of those others have.
-func roomAfter(g *group, room int, taking []groupPods) int {
-	for _, other := range taking {
-		room -= other.pods * g.Size.placesTakenBy(other.group.Size)
+// placesTaken returns how many of the places for pods of a group are taken by some pods, without those of one group. The pods of
+// another pool take at most the places on the nodes that both pools have.
+//
+// Example: the group has 30 places, 4 of them on spot nodes. 300 pods that select spot nodes take 4.
+func (p *pendingPods) placesTaken(g *group, pods []groupPods, except *group) (places int) {
+	var byPool map[core.PoolID]int
+	for _, other := range pods {
+		switch wanted := other.pods * g.Size.placesTakenBy(other.group.Size); {
+		case other.group == except:
+		case other.group.Pool == g.Pool:
+			places += wanted
+		default:
+			if byPool == nil {
+				byPool = map[core.PoolID]int{}
+			}
+			byPool[other.group.Pool] += wanted
+		}
 	}
-	return room
+	for pool, wanted := range byPool {
+		places += min(wanted, p.placesSharedWith(g, pool))
+	}
+	return places
+}
+
+// placesSharedWith returns how many pods of a group fit now on nodes that are in another pool too.
+func (p *pendingPods) placesSharedWith(g *group, pool core.PoolID) int {
+	key := sharedPlaces{kind: podKind{g.Pool, g.Size}, with: pool}
+	places, known := p.shared[key]
+	if !known {
+		for n := range p.cluster.nodes.eachOf(p.cluster.nodesWithRoom(g.Pool, g.Size).all, p.cluster.poolNodes(pool), nil) {
+			places += n.spare.Takes(g.Size)
+		}
+		p.shared[key] = places
+	}
+	return places
+}
+
+type sharedPlaces struct {
+	kind podKind
+	with core.PoolID
 }

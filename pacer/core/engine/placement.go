@@ -32,7 +32,7 @@ func (p *placer) rollbackFollows(c *candidate) bool {
 func (p *placer) place(c *candidate) (core.Units, bool) {
 	t := p.turn
 	plan := &c.targets.plan
-	if t.firstNodesOnly && plan.NodesUsed >= min(plan.Nodes(), placement.FewestNodes) {
+	if t.hasFirstNodes(c) {
 		return 0, false
 	}
 	now := t.snapshot.prices.now
@@ -50,7 +50,7 @@ func (p *placer) place(c *candidate) (core.Units, bool) {
 	}
 	if plan.Pulls > 0 {
 		if units, ok := p.pull(c); ok || t.firstNodesOnly {
-			if ok && c.awaitsNodes { // before other workloads take the room
+			if ok && c.awaitsNodes() { // before other workloads take the room
 				p.fillShares(c, isOpen)
 			}
 			return units, ok
@@ -68,7 +68,7 @@ func (p *placer) place(c *candidate) (core.Units, bool) {
 			return units, true
 		}
 	}
-	if c.awaitsNodes {
+	if c.awaitsNodes() {
 		return 0, false // see useRoomLeft
 	}
 	if p.exceedShare(c, isOpen) {
@@ -83,6 +83,12 @@ func (p *placer) place(c *candidate) (core.Units, bool) {
 	}
 	c.noTargets = true // we know no node with capacity, but the scheduler may find one
 	return p.constraints.releaseAnywhere(t, c)
+}
+
+// hasFirstNodes reports whether a candidate has to let other workloads get their first nodes before it gets more.
+func (t *turn) hasFirstNodes(c *candidate) bool {
+	plan := &c.targets.plan
+	return t.firstNodesOnly && plan.NodesUsed >= min(plan.Nodes(), placement.FewestNodes)
 }
 
 // placeWithoutPull releases pods to nodes that have their images, while pulls fail.
@@ -101,7 +107,7 @@ func (p *placer) pull(c *candidate) (core.Units, bool) {
 	next := c.targets.chooseCold(c.targets.plan.KeepsZonesEven)
 	c.noColdNode = next == nil
 	if c.noColdNode {
-		if !c.awaitsNodes {
+		if !c.awaitsNodes() {
 			c.targets.plan.Pulls = 0
 		}
 		return 0, false
@@ -127,7 +133,7 @@ func (p *placer) exceedShare(c *candidate, filter placement.Filter) bool {
 	t := p.turn
 	plan := &c.targets.plan
 	next := c.targets.chooseWarm(plan.KeepsZonesEven, filter)
-	if next == nil || (c.noColdNode && !(c.awaitsNodes && c.group.Room.Coming > 0)) {
+	if next == nil || (c.noColdNode && !c.expectsNodes()) {
 		return p.releaseTo(c, next)
 	}
 	together := next.Pods + 1

@@ -28,7 +28,10 @@ func (t *turn) planPlacement() {
 	for _, c := range t.candidates {
 		t.findSeeds(c)
 		if !t.followsImage(c) {
-			c.awaitsNodes = false
+			// Pods that pay on any node save nothing by sharing one, but each must still wait for its quota.
+			if c.awaitsNodes() && (!t.paysEverywhere(c) || c.gainIfSpread <= placement.PriceOfSoundSpread) {
+				c.scaleUp = nil
+			}
 			continue
 		}
 		t.addDemand(c, -1)
@@ -64,7 +67,7 @@ func (t *turn) followsImage(c *candidate) bool {
 	if len(c.throttledNodes) > 0 && !t.cluster.coversPool(g, c.throttledNodes) {
 		return true // only some accounts answer its HEAD
 	}
-	if c.awaitsNodes && t.cluster.nodeRequests.marks[g.Pool].pods > 0 {
+	if c.awaitsNodes() && c.scaleUp.record.Marked > 0 {
 		return true // released pods would take the new nodes from older ones that are still gated
 	}
 	if c.allPullsFree() {
@@ -77,7 +80,7 @@ func (t *turn) followsImage(c *candidate) bool {
 		return g.Follow.Transient && c.gainIfSpread > placement.PriceOfTransient
 	}
 	p := t.rules.packingOf(g)
-	return c.awaitsNodes || p.Pods == 1 || c.gainIfSpread > p.Price(2) || t.hasUnusedWarmNode(g)
+	return c.awaitsNodes() || p.Pods == 1 || c.gainIfSpread > p.Price(2) || t.hasUnusedWarmNode(g)
 }
 
 // hasUnusedWarmNode reports whether a node has the images of a group, capacity, and no pod of it. Such a node costs nothing.
@@ -96,7 +99,16 @@ func (t *turn) paysEverywhere(c *candidate) bool {
 		u := c.group.use(charge.ask.Image)
 		return u != nil && u.Always
 	})
-	return always && t.cluster.coversPool(c.group, t.cluster.nodes.asksByGet)
+	if !always {
+		return false
+	}
+	nodes := &t.cluster.nodes
+	for n := range nodes.eachOf(t.cluster.poolNodes(c.group.Pool), nodes.alive, nodes.asksByGet) {
+		if !n.Coming { // the runtime of a node is known only once it registers
+			return false
+		}
+	}
+	return true
 }
 
 // avoidsRefusals reports whether pods of a group follow their image although none would cause a pull. That is so during a

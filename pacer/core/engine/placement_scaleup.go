@@ -10,18 +10,44 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
 )
 
-// fillNewNodes serves the candidates that lack room and not quota. As in the scheduler's queue, the oldest pod goes first, but it
-// takes its share of siblings along.
+// podQueue is the pods of a candidate that wait for room.
+type podQueue struct {
+	candidate *candidate
+	created   []stamp.Time // sorted
+}
+
+// nextInLine returns the queue that gets the next room. As in the scheduler's queue, that is the oldest pod of the highest priority.
+// Among pods of about the same age, the workload with the most goes first. Otherwise the last workload would get the last node to
+// itself.
+//
+// Example: 20 workloads each need 15 pods, on nodes for 15. Each places 9 first, so the last node is shared by several.
+func nextInLine(queues []*podQueue) *podQueue {
+	oldest := slices.MinFunc(queues, func(a, b *podQueue) int {
+		return cmp.Or(cmp.Compare(b.candidate.group.Priority, a.candidate.group.Priority), cmp.Compare(a.created[0], b.created[0]))
+	})
+	until := oldest.created[0].Add(sameEventWithin)
+	next := oldest
+	for _, q := range queues {
+		if q.candidate.group.Priority == oldest.candidate.group.Priority && q.podsUpTo(until) > next.podsUpTo(until) {
+			next = q
+		}
+	}
+	return next
+}
+
+func (q *podQueue) podsUpTo(created stamp.Time) int {
+	pods, _ := slices.BinarySearch(q.created, created)
+	return pods
+}
+
+// fillNewNodes serves the candidates that lack room and not quota. The pod that is next takes its share of siblings along.
 func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Units, bool)) {
 	t := p.turn
-	type queue struct {
-		candidate *candidate
-		created   []stamp.Time // of the pods without a place, sorted
-	}
-	var queues []*queue
+	var queues []*podQueue
 	for _, c := range line {
-		if c.awaitsNodes && c.targets.withRoom.nodes > 0 && t.mayGo(c) > 0 && t.gain(c) <= supply.LongestForecast {
-			q := &queue{candidate: c}
+		hasRoom := c.targets != nil && (c.targets.withRoom.nodes > 0 || len(c.targets.victims) > 0)
+		if c.awaitsNodes() && hasRoom && t.mayGo(c) > 0 && t.gain(c) <= supply.LongestForecast {
+			q := &podQueue{candidate: c}
 			for _, held := range c.group.held.pods {
 				q.created = append(q.created, held.created)
 			}
@@ -31,7 +57,7 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 		}
 	}
 	for len(queues) > 0 {
-		q := slices.MinFunc(queues, func(a, b *queue) int { return cmp.Compare(a.created[0], b.created[0]) })
+		q := nextInLine(queues)
 		c := q.candidate
 		before := c.targets.plan.ToPlace
 		if _, ok := grant(c); !ok && c.noColdNode {
@@ -40,7 +66,7 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 		if placed := before - c.targets.plan.ToPlace; placed > 0 && placed < len(q.created) {
 			q.created = q.created[placed:]
 		} else {
-			queues = slices.DeleteFunc(queues, func(other *queue) bool { return other == q })
+			queues = slices.DeleteFunc(queues, func(other *podQueue) bool { return other == q })
 		}
 	}
 }
@@ -49,7 +75,7 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 // place is kept, or other workloads would each pull for a part of it.
 func (p *placer) joinSiblings(c *candidate) {
 	t := p.turn
-	switch n := c.targets.chooseWarm(c.leavesMostElsewhere); {
+	switch n := c.targets.chooseWarm(c.leavesMostElsewhere, c.targets.plan.KeepsZonesEven); {
 	case n == nil:
 	case n.OpensAt(t.snapshot.prices.now) > t.snapshot.prices.now:
 		t.wakeAt(n.OpensAt(t.snapshot.prices.now).Time())
@@ -62,23 +88,95 @@ func (p *placer) joinSiblings(c *candidate) {
 
 // leavesMostElsewhere passes the nodes that may exceed their share of a scale-up. While more are coming, none gets most of a workload.
 func (c *candidate) leavesMostElsewhere(n *placement.Node) bool {
-	return 2*(n.Pods+1) <= c.packing.Pods || c.group.Room.Coming == 0
+	return 2*(n.Pods+1) <= c.packing.Pods || !c.expectsNodes()
 }
 
 // useRoomLeft lets pods that wait for new nodes exceed their share, once all workloads have had their turn. An autoscaler adds no
 // node while it sees room.
 func (p *placer) useRoomLeft(c *candidate) {
-	now := p.turn.snapshot.prices.now
-	takesMore := func(n *placement.Node) bool {
-		opensAt := n.OpensAt(now)
-		if opensAt > now {
-			p.turn.wakeAt(opensAt.Time())
-		}
-		return opensAt <= now && c.leavesMostElsewhere(n)
-	}
-	for c.awaitsNodes && p.turn.mayGo(c) > 0 {
+	takesMore := func(n *placement.Node) bool { return p.turn.takesPodNow(n) && c.leavesMostElsewhere(n) }
+	for c.awaitsNodes() && c.targets != nil && p.turn.mayGo(c) > 0 {
 		if !p.exceedShare(c, takesMore) {
 			return
 		}
+	}
+}
+
+// takesPodNow passes the nodes whose kubelet would begin the pulls of one more pod. It asks for a decision when another does.
+func (t *turn) takesPodNow(n *placement.Node) bool {
+	now := t.snapshot.prices.now
+	opensAt := n.OpensAt(now)
+	if opensAt > now {
+		t.wakeAt(opensAt.Time())
+	}
+	return opensAt <= now
+}
+
+// fillZones places the pods of a candidate whose zones must stay even. It fills one node of each zone together, because no zone can
+// get ahead of the others. While nodes are coming it begins no pull until each zone has room: that pull would start a single pod.
+//
+// Example: 12 pods have a skew of 1, and only zone a has a new node. They wait for nodes in b and c, and then go in fours.
+func (p *placer) fillZones(c *candidate) (units core.Units, placed bool) {
+	t := p.turn
+	if t.hasFirstNodes(c) {
+		return 0, false
+	}
+	plan := &c.targets.plan
+	mayPull := !c.expectsNodes() || t.snapshot.hasRoomInEachZone(c.group, t.justOpened)
+	for t.mayGo(c) > 0 {
+		if p.releaseTo(c, c.targets.chooseWarm(plan.BelowShare, plan.KeepsZonesEven, t.takesPodNow)) {
+			placed = true
+			continue
+		}
+		warm := c.targets.chooseWarm(plan.KeepsZonesEven)
+		if mayPull && (plan.Pulls > 0 || warm == nil) {
+			if cost, ok := p.pull(c); ok {
+				units += cost
+				placed = true
+				continue
+			}
+			if !c.noColdNode {
+				break
+			}
+		}
+		if warm == nil || !t.takesPodNow(warm) || !c.leavesMostElsewhere(warm) || !p.releaseTo(c, warm) {
+			break
+		}
+		placed = true
+	}
+	return units, placed
+}
+
+// preempt sends pods that fit nowhere to the nodes of pods with a lower priority, the highest priority first. The scheduler preempts
+// only for a pod that has no other place, so this comes after all room was given away.
+func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, bool)) {
+	t := p.turn
+	type kind struct {
+		pods     podKind
+		priority int32
+	}
+	victims := map[kind]map[*node]Spare{}
+	var preempting []*candidate
+	for _, c := range line {
+		g := c.group
+		if !c.awaitsNodes() || t.mayGo(c) <= 0 || t.hasJustOpened(g.Pool) || !t.fitsNowhere(c) {
+			continue
+		}
+		key := kind{pods: podKind{g.Pool, g.Size}, priority: g.Priority}
+		if _, known := victims[key]; !known {
+			victims[key] = t.snapshot.victimsOf(g)
+		}
+		if len(victims[key]) > 0 && c.targets != nil {
+			c.targets.addVictims(victims[key])
+			preempting = append(preempting, c)
+		}
+	}
+	slices.SortStableFunc(preempting, func(a, b *candidate) int { return cmp.Compare(b.group.Priority, a.group.Priority) })
+	p.fillNewNodes(preempting, grant)
+	for _, c := range preempting {
+		for granted := true; granted && t.mayGo(c) > 0; {
+			_, granted = grant(c)
+		}
+		p.useRoomLeft(c)
 	}
 }

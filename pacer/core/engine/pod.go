@@ -31,7 +31,7 @@ func (p *pod) observe(now time.Time, seen *Pod) {
 	if p.phase != PodGated {
 		p.booked = false
 	}
-	if p.phase != PodUnbound && !p.booked {
+	if awaitsVictims := p.preempts && p.phase == PodUnschedulable; p.phase != PodUnbound && !p.booked && !awaitsVictims {
 		p.promisedNode = nil
 	}
 	if p.phase != PodUnschedulable {

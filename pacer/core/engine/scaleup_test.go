@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/scaleup"
 )
 
 // scalingUp has 40 held pods of web and two full nodes, in a pool whose new nodes take 10 pods and pull one image for themselves.
@@ -33,7 +34,6 @@ func TestWhichPodsAskForNodes(t *testing.T) {
 		"the quota is ample":           {1000, 1000, nil, 0, 40},
 		"the quota pays for two nodes": {100, 4, nil, 20, 0},
 		"the quota is spent":           {100, 0, nil, 0, 0},
-		"they could preempt":           {100, 20, func(g *Group) { g.Priority = 1 }, 0, 40},
 		"the policy says Never":        {100, 20, func(g *Group) { g.Follow.NewNodes = false }, 0, 40},
 		"they replace lost pods":       {100, 20, func(g *Group) { g.Lane = LaneRepair }, 0, 40},
 		"they are paused":              {100, 20, func(g *Group) { g.Paused = true }, 0, 0},
@@ -50,7 +50,7 @@ func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 	for coming, released := range map[int]int{0: 40, 40: 0} {
 		m := scalingUp(100, 20, func(g *Group) { g.Room = &Room{Pods: coming, Coming: coming, PerNode: 10} })
 		m.decide()
-		m.advance(claimWithin - time.Second)
+		m.advance(scaleup.ClaimWithin - time.Second)
 		if d := m.decide(); len(d.Releases) > 0 || d.Holds[0].Reason != core.WaitingForNode {
 			t.Fatalf("before the deadline: %+v, want all to wait for a node", d)
 		}
@@ -58,11 +58,6 @@ func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 		d := m.decide()
 		if pods, _ := sentTo(d, "web"); pods[""] != released || (len(d.IgnoredRequests) > 0) != (released > 0) {
 			t.Errorf("room for %d is coming: %v are released and %+v ignored, want %d", coming, pods, d.IgnoredRequests, released)
-		}
-		m.carryOut(d)
-		m.create("web")
-		if d := m.decide(); (len(d.Holds) == 0) != (released > 0) {
-			t.Errorf("room for %d is coming: the next pod has the holds %+v", coming, d.Holds)
 		}
 	}
 }

@@ -71,6 +71,7 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 	for _, c := range line {
 		s.placer.useRoomLeft(c)
 	}
+	s.placer.preempt(line, s.grant)
 	t.askForNodes()
 	for _, c := range t.candidates {
 		s.placer.releaseHopelessNodes(c)
@@ -148,7 +149,7 @@ func (s *scheduler) releaseUnheld(c *candidate) {
 		}
 		return
 	}
-	if c.targets != nil && (c.awaitsNodes || c.allPullsFree() || len(c.throttledNodes) > 0) {
+	if c.targets != nil && (c.awaitsNodes() || c.allPullsFree() || len(c.throttledNodes) > 0) {
 		return // where they go matters all the same; see followsImage
 	}
 	n := t.releasable(c)
@@ -271,8 +272,12 @@ func (s *scheduler) grant(c *candidate) (core.Units, bool) {
 		return s.placer.grantNode(c)
 	case c.group.Whole:
 		return s.constraints.release(t, c, t.releasable(c))
+	case c.targets != nil && c.targets.plan.ZoneSkew > 0:
+		return s.placer.fillZones(c)
 	case c.targets != nil && !c.noTargets:
 		return s.placer.place(c)
+	case c.awaitsNodes() && !t.hasOpenRoom(c):
+		return 0, false
 	}
 	return s.constraints.releaseAnywhere(t, c)
 }

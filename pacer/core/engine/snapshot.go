@@ -298,6 +298,11 @@ func (s *snapshot) delayedPullsOf(a *accountState, g *group) int {
 	return max(a.delayed.byRevision[g.revision], a.delayed.byNamespace[g.Namespace]-a.account.MaxInFlight)
 }
 
+// limitsNewNodes reports whether it matters how many nodes pull an image. Behind a mirror it does not.
+func (a *accountState) limitsNewNodes() bool {
+	return a.supply.State != supply.Healthy && !a.ledger.Shares()
+}
+
 // needsTrying reports whether only a pod that tries finds out if the account has quota.
 func (a *accountState) needsTrying() bool { return a.opened || a.contested || a.unexplained }
 
@@ -373,13 +378,29 @@ func (s *snapshot) takes(n *node, size Size) int {
 
 // roomOn returns how many more pods of a group fit on a node that has that many of its workload.
 func (s *snapshot) roomOn(g *group, n *node, pods int) int {
+	return s.withinOwnRules(g, n, pods, s.takes(n, g.Size))
+}
+
+// withinOwnRules returns how much of some room on such a node the rules of the pods let them use.
+func (s *snapshot) withinOwnRules(g *group, n *node, pods, room int) int {
 	runsThere := func(r *revision) bool { return r.podsOn(n) > 0 }
 	if g.Follow != nil && g.Follow.KeepsApart && slices.ContainsFunc(s.cluster.revisionsBeside(g.revision), runsThere) {
 		return 0
 	}
-	room := s.takes(n, g.Size)
 	if g.Follow != nil && g.Follow.PerNode > 0 {
 		room = min(room, g.Follow.PerNode-pods)
 	}
 	return room
+}
+
+// hasRoomInEachZone reports whether one more pod of a group fits into each zone of its pool, without some nodes.
+func (s *snapshot) hasRoomInEachZone(g *group, except bitset.Set) bool {
+	var zones bitset.Set
+	withRoom := s.cluster.nodesWithRoom(g.Pool, g.Size).all
+	for n := range s.cluster.nodes.eachOf(withRoom, withRoom, except) {
+		if !zones.Has(n.zoneNumber) && s.takes(n, g.Size) > 0 {
+			zones.Add(n.zoneNumber)
+		}
+	}
+	return !slices.ContainsFunc(s.cluster.zonesOf(g.Pool), func(zone int) bool { return !zones.Has(zone) })
 }

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -22,7 +24,8 @@ type targets struct {
 	// those that must not begin a pull.
 	cold      []placement.Node
 	listed    bitset.Set
-	preferred []core.NodeID // see preferredNodes
+	preferred []core.NodeID   // see preferredNodes
+	victims   map[*node]Spare // see addVictims
 }
 
 // find makes x the targets of that many more pods of a group, and reuses its memory. throttled are the nodes where the HEAD
@@ -72,6 +75,49 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 	x.plan.Begin(min(g.Follow.MinNodes, placement.FewestNodes))
 }
 
+// expectNodes plans for pods that get new nodes. The scheduler counts full zones too, so these must get a node before the pods
+// exceed their skew.
+func (x *targets) expectNodes(minNodes int) {
+	g := x.group
+	if g.Follow.ZoneSkew > 0 {
+		x.plan.EvenZones = x.snapshot.cluster.zonesOf(g.Pool)
+		x.plan.ZoneSkew = g.Follow.ZoneSkew
+	}
+	room := cmp.Or(g.Room.PerNode, x.plan.ToPlace)
+	x.plan.ExpectNodes(min(room, cmp.Or(g.Follow.PerNode, room)), minNodes)
+}
+
+// addVictims adds the nodes on which the pods have room once the scheduler has preempted others. victims is what those request.
+func (x *targets) addVictims(victims map[*node]Spare) {
+	s := x.snapshot
+	x.victims = victims
+	warm := s.cluster.nodesHavingImages(nil, x.group, s.cluster.uses(x.group), true)
+	failing := s.cluster.nodesFailingToPull(x.group)
+	for _, n := range slices.SortedFunc(maps.Keys(victims), func(a, b *node) int { return a.index - b.index }) {
+		isListed := func(target placement.Node) bool { return target.Index == n.index }
+		if i := slices.IndexFunc(x.plan.Warm, isListed); i >= 0 {
+			x.plan.Warm[i].Room = x.roomOn(n, x.plan.Warm[i].Pods)
+			continue
+		}
+		x.cold = slices.DeleteFunc(x.cold, isListed)
+		switch {
+		case !s.usable(n) || failing.Has(n.index):
+		case warm.Has(n.index) || x.group.inbound[n] > 0:
+			x.addWarm(n, false)
+		default:
+			x.addCold(n)
+		}
+	}
+}
+
+// roomOn returns how many more pods of the group fit on a node that has that many of its workload.
+func (x *targets) roomOn(n *node, pods int) int {
+	if freed, preempts := x.victims[n]; preempts {
+		return x.snapshot.withinOwnRules(x.group, n, pods, x.snapshot.spareOn(n).Plus(freed, 1).Takes(x.group.Size))
+	}
+	return x.snapshot.roomOn(x.group, n, pods)
+}
+
 // countPlaced finds the pods of the revision that have a node or are on their way to one.
 func (x *targets) countPlaced(avoidsLeaving bool) {
 	r := x.group.revision
@@ -107,7 +153,7 @@ func (x *targets) countPlaced(avoidsLeaving bool) {
 func (x *targets) describe(n *node) placement.Node {
 	s := x.snapshot
 	target := placement.Node{Index: n.index, Zone: n.zoneNumber, Pods: x.group.revision.podsOn(n), Leaving: s.leaves(n)}
-	target.Room = s.roomOn(x.group, n, target.Pods)
+	target.Room = x.roomOn(n, target.Pods)
 	uses := s.cluster.uses(x.group)
 	for i := range uses {
 		if uses[i].paced && !uses[i].presentOn(n) {
@@ -140,15 +186,20 @@ func (x *targets) listCold(more int) bool {
 		if len(x.cold) >= before+more {
 			break
 		}
-		x.listed.Add(n.index)
-		if target := x.describe(n); target.Room > 0 && s.usable(n) {
-			target.PullingSince = stamp.Never
-			target.Busy = len(n.pulls) + s.podsComingTo(n)
-			target.Tiebreak = hash.Word(x.group.nameHash, uint64(n.index))
-			x.cold = append(x.cold, target)
-		}
+		x.addCold(n)
 	}
 	return len(x.cold) > before
+}
+
+func (x *targets) addCold(n *node) {
+	s := x.snapshot
+	x.listed.Add(n.index)
+	if target := x.describe(n); target.Room > 0 && s.usable(n) {
+		target.PullingSince = stamp.Never
+		target.Busy = len(n.pulls) + s.podsComingTo(n)
+		target.Tiebreak = hash.Word(x.group.nameHash, uint64(n.index))
+		x.cold = append(x.cold, target)
+	}
 }
 
 // chooseWarm returns a node where the next pod causes no new pull, or nil.
@@ -174,7 +225,7 @@ func (x *targets) choose(nodes []placement.Node, filters ...placement.Filter) *p
 		if best == nil {
 			return nil
 		}
-		taken := best.Room - x.snapshot.roomOn(x.group, x.node(best), best.Pods)
+		taken := best.Room - x.roomOn(x.node(best), best.Pods)
 		if taken <= 0 {
 			return best
 		}

@@ -35,8 +35,9 @@ type turn struct {
 	evictedFrom []string // the workload of each eviction in the decision
 	rules       evictionRules
 
-	justOpened   bitset.Set // new nodes whose room pods will get in a moment; see settlesWithin
-	nodeRequests nodeRequests
+	growing    map[core.PoolID]*growingPool // the pools in a scale-up
+	justOpened bitset.Set                   // new nodes whose room pods will get in a moment; see settlesWithin
+	unguarded  []*pod                       // the pods that this turn has counted as unguarded
 
 	decision Decision
 	moreAt   time.Time // when more pods may be released without an event; zero: not known
@@ -110,6 +111,17 @@ func (t *turn) candidateOf(id core.GroupID) *candidate {
 	return t.candidates[i]
 }
 
+// growingPool returns the scale-up of a pool in this turn, and adds it if need be.
+func (t *turn) growingPool(id core.PoolID) *growingPool {
+	if t.growing == nil {
+		t.growing = map[core.PoolID]*growingPool{}
+	}
+	if t.growing[id] == nil {
+		t.growing[id] = &growingPool{record: t.cluster.scaleUpOf(id)}
+	}
+	return t.growing[id]
+}
+
 // findTargets gives a candidate its targets for that many pods.
 func (t *turn) findTargets(c *candidate, pods int) {
 	if c.targetMemory == nil {
@@ -121,13 +133,13 @@ func (t *turn) findTargets(c *candidate, pods int) {
 	if len(throttled) > 0 && t.cluster.coversPool(c.group, throttled) {
 		throttled = nil // the plan is for when the quota is back
 	}
-	if c.awaitsNodes && len(t.justOpened) > 0 {
+	if c.awaitsNodes() && len(t.justOpened) > 0 {
 		throttled = slices.Clone(throttled)
 		throttled.AddAll(t.justOpened)
 	}
 	c.targets.find(&t.snapshot, c.group, pods, throttled)
-	if c.awaitsNodes {
-		c.targets.plan.ExpectNodes(cmp.Or(c.group.Room.PerNode, pods), min(c.packing.MinNodes, placement.FewestNodes))
+	if c.awaitsNodes() {
+		c.targets.expectNodes(min(c.packing.MinNodes, placement.FewestNodes))
 	}
 }
 

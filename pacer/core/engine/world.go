@@ -101,7 +101,7 @@ func (e *Engine) takeIn(now time.Time, events []Event) {
 func (e *Engine) Export() State {
 	var unbound estimate
 	unbound.update(e.cluster, e.now)
-	s := State{Evictions: e.cluster.evictions.Sorted()}
+	s := State{Evictions: e.cluster.evictions.Sorted(), ScaleUps: slices.Clone(e.cluster.scaleUps)}
 	for _, a := range e.cluster.accountList {
 		ledger := a.ledgerWith(unbound.accounts[a.index].units)
 		s.Accounts = append(s.Accounts, AccountState{
@@ -147,6 +147,7 @@ func (e *Engine) Restore(now time.Time, s State) {
 			e.cluster.evictions[r.Workload] = r
 		}
 	}
+	e.cluster.restoreScaleUps(now, s.ScaleUps)
 	for _, r := range s.Revisions {
 		known := e.cluster.revisionNamed(r.Workload, r.Revision)
 		known.breaker.Restore(now, r.Breaker)

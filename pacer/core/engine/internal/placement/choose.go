@@ -81,5 +81,5 @@ func (p *Plan) BelowShare(n *Node) bool { return n.Pods < p.Share && !n.LastReso
 
 // KeepsZonesEven passes the nodes in zones where the scheduler takes another pod of the workload.
 func (p *Plan) KeepsZonesEven(n *Node) bool {
-	return !slices.ContainsFunc(p.EvenZones, func(zone int) bool { return p.PodsInZone[zone] < p.PodsInZone[n.Zone] })
+	return !slices.ContainsFunc(p.EvenZones, func(zone int) bool { return p.PodsInZone[n.Zone]-p.PodsInZone[zone] >= max(p.ZoneSkew, 1) })
 }

@@ -18,6 +18,8 @@ type Plan struct {
 	PodsInZone []int
 	// EvenZones are the zones with room, if the workload's own rules keep zones even.
 	EvenZones []int
+	// ZoneSkew is how many more pods one of these zones may have than another; 0 counts as 1.
+	ZoneSkew int
 
 	ToPlace   int // how many pods still need a node
 	Placed    int // how many have one
@@ -50,9 +52,12 @@ func (p *Plan) Begin(minNodes int) {
 }
 
 // ExpectNodes begins again with as many empty nodes as the pods want, each with that much room. None needs to take more than its
-// even part of minNodes.
+// even part of minNodes, and none can take more than the part of its zone.
 func (p *Plan) ExpectNodes(room, minNodes int) {
 	room = min(room, max(1, (p.Placed+p.ToPlace)/max(minNodes, 1)))
+	if p.ZoneSkew > 0 {
+		room = min(room, max(1, PerNode(p.ToPlace, len(p.EvenZones))))
+	}
 	p.ColdRoom = p.ColdRoom[:0]
 	for range p.ToPlace {
 		p.ColdRoom = append(p.ColdRoom, room)

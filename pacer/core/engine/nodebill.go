@@ -1,0 +1,152 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+const (
+	// nodesAhead is how long before their quota pods ask for nodes. Nearly all nodes boot in less.
+	nodesAhead = 5 * time.Minute
+	// assumedPerNode is how many pods a new node is taken to hold until one is seen. It is low, because pods that ask for
+	// too few nodes can ask again, whereas a node that was started pulls for its DaemonSets.
+	assumedPerNode = 10
+)
+
+// nodeBill adds up the least that new nodes and their pods will cost.
+//
+// Example: 30 pods go in fives onto nodes for 15 that run 2 DaemonSets. That is 6 pulls for the pods and 4 for the nodes.
+type nodeBill struct {
+	units   map[*accountState]float64
+	nodes   map[core.PoolID]float64    // how many the pods fill
+	perNode map[core.PoolID][]meanCost // cache of what the DaemonSets of one node cost
+	short   *accountState              // the last account that could not pay
+}
+
+func newNodeBill() nodeBill {
+	return nodeBill{units: map[*accountState]float64{}, nodes: map[core.PoolID]float64{}, perNode: map[core.PoolID][]meanCost{}}
+}
+
+func (b *nodeBill) add(t *turn, a *accountState, image core.Image, pulls int) {
+	b.units[a] += float64(core.Units(pulls) * t.snapshot.prices.leastPrice(image, a.account))
+}
+
+// addHeldNodes adds the DaemonSets of nodes that are tainted, which no ledger counts yet.
+func (b *nodeBill) addHeldNodes(t *turn) {
+	for _, c := range t.candidates {
+		if c.group.Pinned && !c.group.prePulls() {
+			for _, charge := range c.charges {
+				b.add(t, t.snapshot.of(charge.account), charge.ask.Image, min(charge.ask.Cold, c.stillHeld))
+			}
+		}
+	}
+}
+
+// addPull adds the images of a candidate on one more node, and reports whether the quota covers that in time.
+func (b *nodeBill) addPull(t *turn, c *candidate) bool {
+	for i := range c.group.Images {
+		image := c.group.Images[i].Image
+		a := b.payerOnNewNode(t, c, image)
+		if a == nil {
+			continue
+		}
+		isFirst := b.units[a] == 0
+		b.add(t, a, image, 1)
+		if t.snapshot.prices.price(image, a.account) == 0 || b.isCovered(t, c, a) {
+			continue
+		}
+		// If only a pull can show whether there is quota, one node is needed to try it.
+		if !isFirst || !a.needsTrying() || !t.mayDrip(a, core.Units(b.units[a])) {
+			b.short = a
+			return false
+		}
+	}
+	return true
+}
+
+// payerOnNewNode returns the account that a new node charges for an image, or nil. If the node may be in one of several egress
+// groups, these take turns. If its egress group does not exist yet, it has a quota of its own.
+func (b *nodeBill) payerOnNewNode(t *turn, c *candidate, image core.Image) (payer *accountState) {
+	growth := t.cluster.pools[c.group.Pool].Growth
+	for i := range c.charges {
+		charge := &c.charges[i]
+		if charge.ask.Image != image || !charge.ask.Grows || (charge.account.Egress != "" && len(growth.Egress) == 0) {
+			continue
+		}
+		if a := t.snapshot.of(charge.account); payer == nil || b.left(t, c, a) > b.left(t, c, payer) {
+			payer = a
+		}
+	}
+	return payer
+}
+
+func (b *nodeBill) left(t *turn, c *candidate, a *accountState) core.Units {
+	return t.snapshot.free(a, c.group.Class) - core.Units(b.units[a])
+}
+
+// isCovered reports whether an account pays the bill in time, without the reserve that the candidate's class may not spend.
+func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState) bool {
+	reserve := t.snapshot.free(a, core.ClassNodeCritical) - t.snapshot.free(a, c.group.Class)
+	return a.supply.Covers(a.used+reserve+core.Units(b.units[a]), t.leadTime(c.group, a))
+}
+
+// leadTime returns how long before their quota the pods of a group ask for nodes. DaemonSets that start ahead of it are throttled,
+// which is worth it only if the window is so short that booting would take much of it.
+func (t *turn) leadTime(g *group, a *accountState) time.Duration {
+	growth := t.cluster.pools[g.Pool].Growth
+	isCharged := func(u ImageUse) bool { return slices.Contains(t.cluster.accountsOfNewNode(growth, &u), a.account.ID) }
+	if a.ledger.Window() >= 10*nodesAhead && slices.ContainsFunc(growth.Bundle, isCharged) {
+		return 0
+	}
+	return nodesAhead
+}
+
+// addNodes adds the DaemonSets of the nodes that some pods need. The ledgers already count those of nodes that exist or are coming.
+func (b *nodeBill) addNodes(t *turn, g *group, pods int) {
+	perNode := float64(cmp.Or(g.Room.PerNode, assumedPerNode))
+	filled := float64(pods) / perNode
+	b.nodes[g.Pool] += filled
+	more := min(filled, b.nodes[g.Pool]-float64(g.Room.Pods)/perNode)
+	for _, cost := range b.costOfNode(t, g.Pool) {
+		b.units[cost.account] += float64(max(more, 0) * cost.units)
+	}
+}
+
+// addSplits adds the pulls that a plan does not foresee. The last pods that a node takes are seldom a whole share, and the rest of
+// that share needs another pull. That is up to one pull for each node.
+func (b *nodeBill) addSplits(t *turn, c *candidate) {
+	nodes := float64(c.podsWanted()) / float64(cmp.Or(c.group.Room.PerNode, assumedPerNode))
+	for i := range c.group.Images {
+		image := c.group.Images[i].Image
+		if a := b.payerOnNewNode(t, c, image); a != nil {
+			b.units[a] += float64(nodes * float64(t.snapshot.prices.leastPrice(image, a.account)))
+		}
+	}
+}
+
+// costOfNode returns what the DaemonSets of a new node cost on average. Each of its possible egress groups is as likely.
+func (b *nodeBill) costOfNode(t *turn, pool core.PoolID) []meanCost {
+	costs, known := b.perNode[pool]
+	if known {
+		return costs
+	}
+	growth := t.cluster.pools[pool].Growth
+	for i := range growth.Bundle {
+		payers := t.cluster.accountsOfNewNode(growth, &growth.Bundle[i])
+		for _, id := range payers {
+			a := t.snapshot.named(id)
+			price := t.snapshot.prices.leastPrice(growth.Bundle[i].Image, a.account)
+			costs = append(costs, meanCost{account: a, units: float64(price) / float64(len(payers))})
+		}
+	}
+	b.perNode[pool] = costs
+	return costs
+}
+
+type meanCost struct {
+	account *accountState
+	units   float64
+}
