@@ -439,7 +439,7 @@ func (c *cluster) parked(p *pod, now stamp.Time) bool {
 		return false
 	}
 	g := p.group.Get()
-	mayBindNow := c.addsNodes(g) && now.Sub(stamp.Of(c.lastOpenedAt)) < longestSchedulerBackOff
+	mayBindNow := c.addsNodes(g) && now.Time().Sub(c.lastOpenedAt) < longestSchedulerBackOff
 	return waited >= scaleup.NodeWithin || !(c.nodesComing(g) || mayBindNow)
 }
 

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -50,6 +51,13 @@ func (g *group) startingPods() int { return len(g.held.pods) + len(g.unbound.pod
 
 // podsToCome returns how many pods of the group are still to be created.
 func (g *group) podsToCome() int { return max(g.More, 0) }
+
+// assumedPerNode is how many pods a new node is taken to hold until one is seen. It is low, because pods that ask for too few nodes
+// can ask again, whereas a node that was started pulls for its DaemonSets.
+const assumedPerNode = 10
+
+// podsPerNewNode returns how many pods of the group fit on a node that an autoscaler adds.
+func (g *group) podsPerNewNode() int { return cmp.Or(g.Room.PerNode, assumedPerNode) }
 
 func (g *group) addHeld(now time.Time, p *pod) {
 	if len(g.held.pods) == 0 {

@@ -1,20 +1,14 @@
 package engine
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 )
 
-const (
-	// nodesAhead is how long before their quota pods ask for nodes. Nearly all nodes boot in less.
-	nodesAhead = 5 * time.Minute
-	// assumedPerNode is how many pods a new node is taken to hold until one is seen. It is low, because pods that ask for
-	// too few nodes can ask again, whereas a node that was started pulls for its DaemonSets.
-	assumedPerNode = 10
-)
+// nodesAhead is how long before their quota pods ask for nodes. Nearly all nodes boot in less.
+const nodesAhead = 5 * time.Minute
 
 // nodeBill adds up the least that new nodes and their pods will cost.
 //
@@ -106,7 +100,7 @@ func (t *turn) leadTime(g *group, a *accountState) time.Duration {
 
 // addNodes adds the DaemonSets of the nodes that some pods need. The ledgers already count those of nodes that exist or are coming.
 func (b *nodeBill) addNodes(t *turn, g *group, pods int) {
-	perNode := float64(cmp.Or(g.Room.PerNode, assumedPerNode))
+	perNode := float64(g.podsPerNewNode())
 	filled := float64(pods) / perNode
 	b.nodes[g.Pool] += filled
 	more := min(filled, b.nodes[g.Pool]-float64(g.Room.Pods)/perNode)
@@ -118,7 +112,7 @@ func (b *nodeBill) addNodes(t *turn, g *group, pods int) {
 // addSplits adds the pulls that a plan does not foresee. The last pods that a node takes are seldom a whole share, and the rest of
 // that share needs another pull. That is up to one pull for each node.
 func (b *nodeBill) addSplits(t *turn, c *candidate) {
-	nodes := float64(c.podsWanted()) / float64(cmp.Or(c.group.Room.PerNode, assumedPerNode))
+	nodes := float64(c.podsWanted()) / float64(c.group.podsPerNewNode())
 	for i := range c.group.Images {
 		image := c.group.Images[i].Image
 		if a := b.payerOnNewNode(t, c, image); a != nil {

@@ -270,7 +270,7 @@ func (t *turn) keepMarks(pool *growingPool) (marked int, coveredAt time.Time) {
 	}
 	for _, c := range pool.waiting {
 		if t.mayAskForNodes(c) {
-			room := c.group.Room.Pods + t.cluster.pools[c.group.Pool].Growth.Requested*cmp.Or(c.group.Room.PerNode, assumedPerNode)
+			room := c.group.Room.Pods + t.cluster.pools[c.group.Pool].Growth.Requested*c.group.podsPerNewNode()
 			more := max(0, min(min(kept, room)-marked, t.mayGo(c)-c.nodesFor))
 			c.nodesFor += more
 			marked += more

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -79,5 +80,125 @@ func TestMarksOutlastADipOfTheQuota(t *testing.T) {
 		}
 		m.advance(nodesAhead)
 		m.probe()
+	}
+}
+
+// The 5 pods of low priority on n0 make room for 5 of the 40. The others have no victim, and stay gated.
+func TestOnlyPodsWithAVictimAreReleasedToPreempt(t *testing.T) {
+	t.Parallel()
+	m := scalingUp(100, 20, nil)
+	m.observe(Event{Group: &Group{ID: "filler", Workload: "filler", Pool: "all", Priority: -1}})
+	for i := range 5 {
+		m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("filler-", i)), Group: "filler", Phase: PodPulled, Node: "n0"}})
+	}
+	d := m.decide()
+	if pods, units := sentTo(d, "web"); pods["n0"] != 5 || len(pods) != 1 || units != 1 || d.NodeRequests()["web"] != 35 {
+		t.Fatalf("%v are released for %d units and %v marked, want 5 to n0 for 1, and 35", pods, units, d.NodeRequests())
+	}
+	m.carryOut(d)
+	for _, id := range m.phase(PodUnbound, every) { // as they are until the victims have gone
+		m.pods[id].Phase = PodUnschedulable
+		m.see(m.pods[id])
+	}
+	if d := m.decide(); len(d.Releases) > 0 || len(d.ScaleUps[0].Unguarded) > 0 {
+		t.Errorf("%+v are released and %+v unguarded, want that the victims count once", d.Releases, d.ScaleUps[0].Unguarded)
+	}
+}
+
+// addNode adds an empty node for 10 pods, and lets it settle.
+func (m *machine) addNode(zone string) core.NodeID {
+	pool := m.engine.cluster.pools["all"].Pool
+	id := core.NodeID(fmt.Sprint("n", len(pool.Nodes)))
+	pool.Nodes = append(slices.Clone(pool.Nodes), id)
+	m.observe(Event{Node: &Node{ID: id, Zone: zone, Created: m.now}})
+	m.observe(Event{Pool: &pool})
+	m.spare(id, 10)
+	m.advance(settlesWithin)
+	return id
+}
+
+// With a skew of 1, a node in one of two zones could start a single pod.
+func TestPodsWithAZoneConstraintFillOneNodeOfEachZone(t *testing.T) {
+	t.Parallel()
+	m := scalingUp(100, 8, func(g *Group) {
+		g.Follow.EachZone = true
+		g.Follow.ZoneSkew = 1
+		g.Room = &Room{Pods: 40, Coming: 40, PerNode: 10}
+	})
+	first := m.addNode("a")
+	if d := m.decide(); len(d.Releases) > 0 || d.Holds[0].Reason != core.WaitingForNode {
+		t.Fatalf("with room in one zone, %+v are released and %+v held, want all to wait for a node", d.Releases, d.Holds)
+	}
+	second := m.addNode("b")
+	if pods, units := sentTo(m.decide(), "web"); pods[first] != 10 || pods[second] != 10 || units != 2 {
+		t.Errorf("%v are released for %d units, want 10 on each node for 2", pods, units)
+	}
+}
+
+// 10 pods that may each pull keep 10 units. Without a node on its way they lose them after ParkAfter.
+func TestPodsKeepTheirQuotaWhileTheirNodeIsComing(t *testing.T) {
+	t.Parallel()
+	for requested, want := range map[int]core.Units{0: 0, 1: 10} {
+		m := followed(100, 20, 0, 0)
+		m.observe(Event{Pool: &Pool{ID: "all", Growth: &Growth{Counted: true, Requested: requested}}})
+		m.groupAs(Group{ID: "gpu", Workload: "gpu", Room: &Room{}}, 10)
+		m.carryOut(m.decide())
+		for _, id := range m.phase(PodUnbound, every) {
+			m.pods[id].Phase = PodUnschedulable
+			m.see(m.pods[id])
+		}
+		m.advance(7 * time.Minute)
+		if got := m.decide().Accounts[0].Reserved; got != want {
+			t.Errorf("%d nodes are requested: %d units are reserved, want %d", requested, got, want)
+		}
+	}
+}
+
+// Until a node is seen it is taken to hold 10 pods. Each costs a pull of web and one of its DaemonSet, so 4 units pay for 2.
+func TestTheDaemonSetsOfAnEmptyPoolAreNotFree(t *testing.T) {
+	t.Parallel()
+	m := scalingUp(100, 4, func(g *Group) { g.Room = &Room{} })
+	d := m.decide()
+	if marked := d.NodeRequests()["web"]; marked != 20 {
+		t.Errorf("%d pods are marked, want 20", marked)
+	}
+}
+
+func TestUnguardedPodsAreCountedOnceWithTheirReason(t *testing.T) {
+	t.Parallel()
+	for want, edit := range map[UnguardedReason]func(*Group){
+		UnguardedTurnedOff:     func(g *Group) { g.Follow.NewNodes = false },
+		UnguardedOnePodPerNode: func(g *Group) { g.Follow.PerNode = 1 },
+		UnguardedUnpredictable: func(g *Group) { g.Follow.Unsure = true },
+		UnguardedNotPlaced:     func(g *Group) { g.Follow.Nominate = false },
+		UnguardedNeverHeld:     func(g *Group) { g.Lane = LaneRepair },
+		UnguardedNoNodeCame:    nil,
+	} {
+		m := scalingUp(100, 20, edit)
+		m.carryOut(m.decide())
+		m.advance(scaleup.ClaimWithin)
+		m.carryOut(m.decide())
+		for _, id := range m.phase(PodUnbound, every) {
+			m.pods[id].Phase = PodUnschedulable
+			m.see(m.pods[id])
+		}
+		m.decide()
+		d := m.decide()
+		if len(d.ScaleUps) != 1 || d.ScaleUps[0].Account != hub || !slices.Equal(d.ScaleUps[0].Unguarded, []UnguardedPods{{Reason: want, Pods: 40, Workload: "web"}}) {
+			t.Errorf("the scale-ups are %+v, want one with 40 pods that are %s", d.ScaleUps, want)
+		}
+	}
+}
+
+func TestNoScaleUpIsReportedWhereNothingIsShort(t *testing.T) {
+	t.Parallel()
+	m := scalingUp(1000, 1000, nil)
+	m.carryOut(m.decide())
+	for _, id := range m.phase(PodUnbound, every) {
+		m.pods[id].Phase = PodUnschedulable
+		m.see(m.pods[id])
+	}
+	if d := m.decide(); len(d.ScaleUps) > 0 {
+		t.Errorf("the scale-ups are %+v, want none", d.ScaleUps)
 	}
 }

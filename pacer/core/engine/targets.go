@@ -83,7 +83,7 @@ func (x *targets) expectNodes(minNodes int) {
 		x.plan.EvenZones = x.snapshot.cluster.zonesOf(g.Pool)
 		x.plan.ZoneSkew = g.Follow.ZoneSkew
 	}
-	room := cmp.Or(g.Room.PerNode, x.plan.ToPlace)
+	room := g.podsPerNewNode()
 	x.plan.ExpectNodes(min(room, cmp.Or(g.Follow.PerNode, room)), minNodes)
 }
 
