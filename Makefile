@@ -80,6 +80,7 @@ corpus: ## days of plain workloads, ordinary workloads and scale-ups, simulated 
 	$(GO) run ./test/corpus -days $(or $(DAYS),1-100)
 	$(GO) run ./test/corpus -ordinary $(or $(DAYS),1-192)
 	$(GO) run ./test/corpus -surges $(or $(DAYS),1-60)
+	for shape in zones database zero slow placeholder; do $(GO) run ./test/corpus -surges $(or $(DAYS),1-60) -shape $$shape; done
 
 .PHONY: vuln
 vuln: ## known vulnerabilities in the binaries; VULNDB=file://... for a copy of the database

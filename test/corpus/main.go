@@ -3,7 +3,7 @@
 //
 //	go run ./test/corpus [-days 1-100] [-worst 10] [-budget FIELDS] [-peers SIDE] [-keep DIR] [-v]
 //	go run ./test/corpus -ordinary 1-192 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
-//	go run ./test/corpus -surges 1-60 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
+//	go run ./test/corpus -surges 1-60 [-shape NAME] [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -odd 1-900 [-worst 10] [-keep DIR] [-v]
 //
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
@@ -16,7 +16,8 @@
 // With -ordinary the workloads have few replicas, sidecars and volumes, and the registry has one of eight troubles. Beside the
 // waits, it prints their price in spread, outages and restarts. Pace is tuned on days 1 to 192.
 //
-// With -surges an autoscaler multiplies the nodes of a nearly full pool. Pace is tuned on days 1 to 120.
+// With -surges an autoscaler multiplies the nodes of a nearly full pool. Pace is tuned on days 1 to 120. With -shape, only the
+// days with a quota run, in a cluster with one more ordinary fact, such as a zone constraint.
 //
 // With -odd the days are unusual: slow starts, hourly Jobs, DaemonSets that are replaced, nodes that come and go,
 // faults, others who use up the whole limit. It lists the days on which pods are ready later than without Pace, by the
@@ -49,6 +50,7 @@ type settings struct {
 	days         string
 	ordinaryDays string
 	surgeDays    string
+	shape        string
 	oddDays      string
 	worst        uint
 	budget       string
@@ -66,6 +68,7 @@ func main() {
 	flag.StringVar(&s.days, "days", "1-100", "their `seeds`, as 12,101-300")
 	flag.StringVar(&s.ordinaryDays, "ordinary", "", "take days of ordinary workloads instead, by their `seeds`, as 1-192")
 	flag.StringVar(&s.surgeDays, "surges", "", "take autoscaled scale-ups instead, by their `seeds`, as 1-60")
+	flag.StringVar(&s.shape, "shape", "", "with -surges, the `name` of one more fact about the cluster: "+shapesInUsage)
 	flag.StringVar(&s.oddDays, "odd", "", "take unusual days instead, by their `seeds`, as 1-900")
 	flag.UintVar(&s.worst, "worst", 10, "how many of the worst days to print")
 	flag.StringVar(&s.budget, "budget", "", "`fields` of the paced side's PullBudget, as 'reserve: {percent: 10}'")
@@ -112,6 +115,9 @@ func parseSeeds(text string) ([]int, error) {
 func (s settings) checkFlags() error {
 	if s.policy != "" && s.ordinaryDays == "" && s.surgeDays == "" {
 		return errors.New("-policy needs -ordinary or -surges")
+	}
+	if s.shape != "" && (s.surgeDays == "" || !shape(s.shape).isKnown()) {
+		return errors.New("-shape needs -surges, and is " + shapesInUsage)
 	}
 	if s.mirror && (s.policy != "" || s.ordinaryDays+s.surgeDays == "") {
 		return errors.New("-mirror needs -ordinary or -surges, and takes no -policy")

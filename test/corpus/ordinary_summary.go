@@ -53,6 +53,8 @@ type ordinaryResult struct {
 	seed    int
 	story   string
 	trouble trouble
+	// autoscaler is set for surges.
+	autoscaler string
 	// hit says that pods without Pace wait half as long again as on the same day without trouble.
 	hit bool
 	// mean and last are the waits of pods with Pace, divided by those without.

@@ -24,19 +24,35 @@ const (
 const (
 	maxSurgeRatio      = 1.15 // on every day
 	minSurgeDays       = 10   // of a kind
-	maxQuotaWait       = 0.55
+	maxQuotaWait       = 0.45
 	maxQuotaThrottled  = 0.25
 	maxMinuteLimitWait = 0.85
 )
+
+// shape is one more ordinary fact about the cluster of a surge.
+type shape string
+
+const (
+	strictZones   shape = "zones"       // DoNotSchedule over the three zones
+	waitingDB     shape = "database"    // the pod of a StatefulSet waits for a node when the surge begins
+	emptyPool     shape = "zero"        // the pool starts empty
+	slowNodes     shape = "slow"        // nodes take 3 to 7 minutes
+	placeholders  shape = "placeholder" // pods of low priority keep one node free
+	shapesInUsage       = "zones, database, zero, slow or placeholder"
+)
+
+func (s shape) isKnown() bool {
+	return slices.Contains([]shape{"", strictZones, waitingDB, emptyPool, slowNodes, placeholders}, s)
+}
 
 func surgeTrouble(seed int) trouble {
 	return []trouble{quotaTrouble, minuteTrouble, quotaTrouble, ampleQuota, quotaTrouble, mirroredQuota}[seed%6]
 }
 
-// surgeScenario draws a day, without its policies.
-func surgeScenario(seed int) string {
+// surgeScenario draws a day, without its policies, and returns it with the type of its autoscaler.
+func surgeScenario(seed int, with shape) (text, autoscaler string) {
 	r := newRandom(uint32(seed*104729 + 13))
-	autoscaler := choice(r, "Karpenter", "ClusterAutoscaler")
+	autoscaler = choice(r, "Karpenter", "ClusterAutoscaler")
 	replicas := make([]int, r.between(8, 30))
 	pods := 0
 	for i := range replicas {
@@ -67,9 +83,33 @@ func surgeScenario(seed int) string {
 		}
 		addImage(fmt.Sprint("agent", i), registry, 50)
 	}
+	rule := ""
+	boot := ""
+	most := 2*needed + nodes
+	switch with {
+	case strictZones:
+		rule = ", topologySpreadConstraints: [{topologyKey: topology.kubernetes.io/zone}]"
+	case waitingDB:
+		addImage("db", "cloud", 100)
+		workloads = append(workloads, "{name: db, kind: StatefulSet, podManagementPolicy: Parallel, replicas: 0}")
+		timeline = append(timeline, fmt.Sprintf("{at: %4ds, scale: {workload: db, replicas: %d}}", ordinaryStart-5, nodes*room-pods+1))
+	case emptyPool:
+		nodes = 0
+	case slowNodes:
+		boot = ", boot: {uniform: {min: 3m, max: 7m}}"
+	case placeholders:
+		addImage("pause", "cloud", 1)
+		workloads = append(workloads, fmt.Sprintf("{name: placeholder, image: pause, priority: -1, replicas: %d}", room))
+		nodes++
+	}
 	for i, n := range replicas {
 		addImage(fmt.Sprint("s", i), "own", r.logUniform(20, 400))
-		workloads = append(workloads, fmt.Sprintf("{name: s%d, containers: [{image: s%d}%s], localStorage: %t, replicas: %d, namespace: t%d, startup: {constant: 10s}}", i, i, sidecar, local, n, i%4))
+		atFirst := n
+		if with == emptyPool {
+			atFirst = 0
+		}
+		workloads = append(workloads, fmt.Sprintf("{name: s%d, containers: [{image: s%d}%s], localStorage: %t, replicas: %d, namespace: t%d, startup: {constant: 10s}%s}",
+			i, i, sidecar, local, atFirst, i%4, rule))
 		begin := ordinaryStart + r.between(0, 14)
 		for step := range surgeSteps {
 			more := (n*(growth-1)*(step+1) + surgeSteps - 1) / surgeSteps
@@ -85,11 +125,11 @@ spec:
   seed: %d
   horizon: %ds
   %s
-  nodePools: [{name: p, nodes: %d, podsPerNode: %d, nic: 10Gbps, zones: [a, b, c], daemonSets: [agent0, agent1, agent2, agent3], autoscaler: {type: %s, max: %d}}]
+  nodePools: [{name: p, nodes: %d, podsPerNode: %d, nic: 10Gbps, zones: [a, b, c], daemonSets: [agent0, agent1, agent2, agent3], autoscaler: {type: %s, max: %d%s}}]
   images:%s
   workloads:%s
   timeline:%s
-`, seed, seed, ordinaryHorizon, registries, nodes, room, autoscaler, 2*needed+nodes, list(images), list(workloads), list(timeline))
+`, seed, seed, ordinaryHorizon, registries, nodes, room, autoscaler, most, boot, list(images), list(workloads), list(timeline)), autoscaler
 }
 
 // surgeRegistries draws the registries and mirrors. ample is a quota that covers the day.
@@ -111,7 +151,8 @@ func surgeRegistries(r *random, t trouble, ample int) string {
 }
 
 func (s settings) surgeDay(ctx context.Context, seed int) (ordinaryResult, error) {
-	text := surgeScenario(seed) + "  policies:\n  - {name: none, unpaced: {}}\n"
+	text, autoscaler := surgeScenario(seed, shape(s.shape))
+	text += "  policies:\n  - {name: none, unpaced: {}}\n"
 	switch {
 	case s.mirror:
 		text += "  options: [mirror]\n"
@@ -133,6 +174,7 @@ func (s settings) surgeDay(ctx context.Context, seed int) (ordinaryResult, error
 	}
 	day := ordinaryResult{
 		seed: seed, story: fmt.Sprintf("%-9s %-7s %-7s", "", surgeTrouble(seed), "surge"), trouble: surgeTrouble(seed), hit: true,
+		autoscaler:     autoscaler,
 		mean:           wait(paced.PodReadySeconds.Mean) / wait(alone.PodReadySeconds.Mean),
 		last:           wait(paced.PodReadySeconds.Max) / wait(alone.PodReadySeconds.Max),
 		throttledAlone: alone.Throttled, throttledPaced: paced.Throttled,
@@ -146,6 +188,9 @@ func (s settings) surgeDay(ctx context.Context, seed int) (ordinaryResult, error
 }
 
 func (s settings) runSurges(ctx context.Context, seeds []int) error {
+	if s.shape != "" {
+		seeds = slices.DeleteFunc(seeds, func(seed int) bool { return surgeTrouble(seed) != quotaTrouble })
+	}
 	days, failed := simulateAll(ctx, seeds, s.verbose, s.surgeDay)
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -165,9 +210,17 @@ func (s settings) runSurges(ctx context.Context, seeds []int) error {
 		check(fmt.Sprint("the wait on day ", day.seed), day.worst(), maxSurgeRatio)
 		byTrouble[day.trouble] = append(byTrouble[day.trouble], day)
 	}
-	if min(len(byTrouble[quotaTrouble]), len(byTrouble[minuteTrouble])) >= minSurgeDays {
+	for _, autoscaler := range []string{"Karpenter", "ClusterAutoscaler"} {
+		own := slices.DeleteFunc(slices.Clone(byTrouble[quotaTrouble]), func(day ordinaryResult) bool { return day.autoscaler != autoscaler })
+		if len(own) > 0 {
+			fmt.Println(autoscaler, totalsOf(own).figures("quota"))
+		}
+	}
+	if len(byTrouble[quotaTrouble]) >= minSurgeDays {
 		check("the wait for a quota", totalsOf(byTrouble[quotaTrouble]).mean, maxQuotaWait)
 		check("the number of 429s", totalsOf(byTrouble[quotaTrouble]).throttled, maxQuotaThrottled)
+	}
+	if len(byTrouble[minuteTrouble]) >= minSurgeDays {
 		check("the wait for a limit per minute", totalsOf(byTrouble[minuteTrouble]).mean, maxMinuteLimitWait)
 	}
 	return errorOf(broken)
