@@ -77,7 +77,7 @@ func newCheckRollout(s *session) *cobra.Command {
 }
 
 func newCheckScaleUp(s *session) *cobra.Command {
-	var nodes nodeFlags
+	nodes := nodeFlags{guard: true}
 	var out output
 	var pool string
 	cmd := &cobra.Command{
@@ -89,6 +89,8 @@ func newCheckScaleUp(s *session) *cobra.Command {
 			"Cluster API or kOps. The output is one JSON object with the verdict fields of `check rollout`.\n" +
 			"It also has the fields `pool`, `nodes` (how many you asked for), `now` (how many can start now) and\n" +
 			"`binds` (the account that is the bottleneck).\n\n" +
+			"If Pace would not guard some workloads on the new nodes, the field `guard` lists them, with the\n" +
+			"reason and what to change. This is advice, and does not change the exit code.\n\n" +
 			"Exit codes: 0 all nodes can start now (allow), 1 error, 2 invalid usage, 3 some nodes would wait (hold).",
 		Example: s.examples("check scaleup general --nodes 40", "check scaleup workers --nodes 10 --pool-label example.com/pool"),
 		Args:    argCount(1, 1),
@@ -109,7 +111,7 @@ func newCheckScaleUp(s *session) *cobra.Command {
 			}
 			model := view.NodesCheck{
 				Reason: cost.Reason, Need: cost.Total(), Free: cost.Least(), Expected: cost.Finish,
-				Pool: cost.NodePool, Nodes: cost.Nodes, Now: cost.Now, Binds: cost.Binds, Unknown: cost.Unknown,
+				Pool: cost.NodePool, Nodes: cost.Nodes, Now: cost.Now, Binds: cost.Binds, Unknown: cost.Unknown, Guard: cost.Guard,
 			}
 			model.Decision, model.RetryAfterSeconds = s.gateAnswer(cost.Verdict, cost.Finish)
 			return exitIf(show(s, out, model, view.NodesCheckPage), model.Decision == "hold", ExitHold)

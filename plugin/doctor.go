@@ -48,7 +48,8 @@ func newDoctor(s *session) *cobra.Command {
 			"was exceeded, for which account, and which workloads used the quota. It also detects DNS,\n" +
 			"TLS, timeout, disk, tag, platform and credential errors. For slow pulls, it reports whether\n" +
 			"the cause is the registry, one node, or the kubelet's pull queue. If pods wait for a volume,\n" +
-			"a sandbox or an init container instead of a pull, doctor says so.\n\n" +
+			"a sandbox or an init container instead of a pull, doctor says so. If the cluster has an\n" +
+			"autoscaler, doctor lists the workloads that Pace would not guard in a scale-up.\n\n" +
 			"doctor only reads from the API server. It never reads the contents of Secrets and never\n" +
 			"contacts a registry. It skips the checks for which you lack permissions, and says so. It\n" +
 			"lists fixes with the cheapest first and simulates their effect, but does not apply them.\n\n" +
@@ -292,6 +293,7 @@ func (s *session) snapshot(ctx context.Context, c *cluster.Cluster, target clust
 	} else if err != nil {
 		return nil, err
 	}
+	r.readScaleUps(ctx)
 	r.readKubelets(ctx, c)
 	r.readSpegel(ctx, c)
 	return r.Snapshot, nil

@@ -24,6 +24,7 @@ type nodeFlags struct {
 	nodes   int
 	label   string
 	upgrade bool // the new nodes replace those of the pool
+	guard   bool // also find the workloads that Pace would not guard on them
 }
 
 func (f *nodeFlags) add(flags *pflag.FlagSet) {
@@ -95,6 +96,9 @@ func (s *session) priceNodes(ctx context.Context, c client.Client, name string, 
 	cost.Images, cost.Accounts = view.Each(q.Images, imageView), accountViews(q.Accounts)
 	for i := range cost.Images {
 		cost.Images[i].Workloads = q.Workloads[i]
+	}
+	if flags.guard {
+		cost.Guard = s.guardOfPool(ctx, c, pool, in)
 	}
 	if flags.upgrade {
 		read, err := readCluster(ctx, c, in.Pods)

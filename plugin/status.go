@@ -251,10 +251,14 @@ func hasWebhook(ctx context.Context, c client.Reader) (bool, error) {
 }
 
 func optedInNamespaces(ctx context.Context, c client.Reader) ([]string, error) {
-	list, err := cluster.List(ctx, c, "namespaces", &corev1.NamespaceList{}, func(ns *corev1.Namespace) bool {
+	list, err := listOptedIn(ctx, c)
+	return view.Each(list, func(ns corev1.Namespace) string { return ns.Name }), err
+}
+
+func listOptedIn(ctx context.Context, c client.Reader) ([]corev1.Namespace, error) {
+	return cluster.List(ctx, c, "namespaces", &corev1.NamespaceList{}, func(ns *corev1.Namespace) bool {
 		return ns.Annotations[v1alpha1.LabelPace] != v1alpha1.AnnotationPaceOff
 	}, client.MatchingLabels{v1alpha1.LabelPace: v1alpha1.LabelPaceEnabled})
-	return view.Each(list, func(ns corev1.Namespace) string { return ns.Name }), err
 }
 
 // addPolicy adds a policy, whether its gate works, and the pods that started without a gate.

@@ -1591,7 +1591,8 @@ spec:
               scaleUps:
                 description: |-
                   ScaleUps lists the pools that grow while this PullBudget is short of pulls. A finished scale-up
-                  stays for an hour if pods passed unguarded. The next leader continues from this list.
+                  stays for an hour if pods passed unguarded, and longer if the autoscaler ignored gated pods. The
+                  next leader continues from this list.
                 items:
                   description: |-
                     ScaleUpStatus is the state of a pool that grows while pulls are short. A pool is the set of nodes

@@ -83,7 +83,7 @@ var reasons = []ReasonInfo{
 	{RegistryBusy, Held, "as many pulls are in flight as the registry can serve", "wait, because the next pod starts when a pull ends. `kubectl pace budget` shows how many pulls may run at once, as measured by Pace or set in limit.maxInFlight"},
 	{Reserve, Held, "the remaining quota is reserved for more urgent work", "wait for more quota, or lower reserve.percent"},
 	{NodeHeld, Held, "a new node needs the next available quota for its DaemonSets", "wait until the new node has pulled its images"},
-	{WaitingForNode, Held, "no node has room, so Pace has asked the autoscaler for nodes and will choose which images each one pulls", "wait for the new nodes. If none is coming, Pace releases the pods by itself"},
+	{WaitingForNode, Held, "no node has capacity, so Pace has asked the autoscaler for nodes and will choose which images each one pulls", "wait for the new nodes. `kubectl pace status` shows whether they are coming, and when Pace releases the pods if none comes"},
 	{ImageFailing, Held, "an image of this revision cannot be pulled, and waiting does not change that", "correct the image or its pull secret. Pace then continues by itself. To continue now: `kubectl pace resume --reason`"},
 	{Paused, Held, "a user paused it", "`kubectl pace resume --reason`"},
 	{ForeignGate, Held, "the pod has another controller's scheduling gate", "wait for the other controller to remove its scheduling gate"},

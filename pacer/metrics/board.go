@@ -89,7 +89,7 @@ func newBoard() *board {
 	b.unpacedPods = b.gauge("unpaced_pods", "Pods in opted-in namespaces that are throttled (429) by a registry that has no PullBudget.")
 	b.slippedPods = b.gauge("slipped_pods", "Existing pods that the policy covers but that bypassed the admission webhook.", "policy")
 	b.scaleUpState = b.gauge("scale_up_state", "The state of a pool that grows while pulls are short: 1 for the current state, or the sum if pods with different node constraints use pools of the same name. Series beyond the first 200 are summed up as (other).", "pool", "state")
-	b.scaleUpUnguardedPods = b.gauge("scale_up_unguarded_pods", "Pods that passed the current or last scale-up of a pool unguarded, by reason; absent an hour after the scale-up. Series beyond the first 200 are summed up as (other).", "pool", "reason")
+	b.scaleUpUnguardedPods = b.gauge("scale_up_unguarded_pods", "Pods that passed the current or last scale-up of a pool unguarded, by reason; absent once the PullBudget no longer lists the scale-up. Series beyond the first 200 are summed up as (other).", "pool", "reason")
 	b.workloadHeldPods = b.gauge("workload_held_pods", "Pods of a workload that are held now. Workloads beyond the first 200 are summed up as (other).", "namespace", "kind", "workload", "class")
 	b.workloadHoldExpiryTime = b.gauge("workload_hold_expiry_timestamp_seconds", "When the first hold of the workload's pods expires.", "namespace", "kind", "workload", "class")
 	b.shadowPods = b.counter("shadow_pods_total", "Pods that would have been held.", "policy")

@@ -20,7 +20,7 @@ func ScaleUp(s engine.ScaleUp, clock func(time.Time) string) string {
 	}
 	switch s.State {
 	case engine.ScaleUpWaitingForQuota:
-		return fmt.Sprintf("%s for new nodes. Pace requests the nodes once %s has quota for their pulls. The first hold expires at %s. "+
+		return fmt.Sprintf("%s for new nodes. Pace requests the nodes once %s has quota for their pulls. The first hold expires by %s. "+
 			"To start sooner, use credentials with a higher rate limit, or a mirror.", waiting, registry, deadline)
 	case engine.ScaleUpNodesRequested:
 		return fmt.Sprintf("%s for new nodes, and Pace has asked the autoscaler for %s. If no node is on its way by %s, Pace releases the pods.%s",
@@ -64,7 +64,7 @@ type UnguardedText struct {
 	Cause string
 	// Advice says in whole sentences what to change.
 	Advice string
-	// ByDesign says that no setting and no change to the workload would have the pods guarded.
+	// ByDesign says that Pace lets such pods pass on purpose, so the reader has nothing to correct.
 	ByDesign bool
 }
 
@@ -83,13 +83,13 @@ func Unguarded(reason engine.UnguardedReason) UnguardedText {
 		}
 	case engine.UnguardedNeverHeld:
 		return UnguardedText{
-			Cause:    "Pace never delays rollbacks, replacements of lost pods, or pods of kinds such as StatefulSets, Argo Rollouts and pipelines",
+			Cause:    "Pace never holds StatefulSets, Argo Rollouts, CI pods, Recreate or maxSurge: 0 Deployments, rollbacks, or replacements of lost pods",
 			Advice:   "To save their pulls, use a mirror.",
 			ByDesign: true,
 		}
 	case engine.UnguardedNotPlaced:
 		return UnguardedText{
-			Cause:  "Pace cannot choose nodes for pods with another scheduler, preemptionPolicy: Never or placement.follow: Never",
+			Cause:  "Pace cannot choose the pods' nodes, usually due to another scheduler, preemptionPolicy: Never or placement.follow: Never",
 			Advice: "Remove that setting from the pods or the PacePolicy, or use a mirror.",
 		}
 	case engine.UnguardedOnePodPerNode:

@@ -50,6 +50,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 	d.Clear = slices.DeleteFunc(Checks(), notClear.Has)
 	d.Verdict, d.Summary = e.verdict()
 	d.Fixes = remedies{e}.fixes()
+	d.Guard = e.scaleUpGuard()
 	return d
 }
 

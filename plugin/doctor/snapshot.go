@@ -31,6 +31,8 @@ const (
 	Kubelets        Part = "kubelets"
 	DaemonSets      Part = "daemonsets"
 	NodePools       Part = "nodepools"
+	Namespaces      Part = "namespaces"
+	Autoscalers     Part = "autoscalers"
 	Workloads       Part = "workloads"
 	SpegelMetrics   Part = "metrics of Spegel"
 )
@@ -56,6 +58,8 @@ type Snapshot struct {
 	Kubelets        map[string]capture.Kubelet // configurations of some kubelets, by node
 	Workloads       []Workload                 // only of the kinds that a fix may change
 	SpegelMetrics   map[string]string          // in Prometheus' text format, by node
+	Namespaces      []corev1.Namespace         // only those that opted in, and only read if Pace is installed
+	Additions       kube.Additions             `json:"-"` // what autoscalers add; only read if Pace is installed
 
 	Unread map[Part]string // why a part could not be read
 	Cut    map[Part]string // what was left out of a part because it is too large

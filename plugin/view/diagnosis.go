@@ -48,6 +48,34 @@ type Diagnosis struct {
 	// Upgrade is the simulated outcome of replacing all nodes. It is absent if no rate limit is known, or if only part
 	// of the cluster was examined.
 	Upgrade *Upgrade `json:"upgrade,omitempty"`
+	// Guard lists the workloads that Pace would not guard in a scale-up. It is advice, and changes neither the verdict nor
+	// the exit code. It is absent if all workloads would be guarded, or if there is no sign of an autoscaler.
+	Guard *ScaleUpGuard `json:"guard,omitempty"`
+}
+
+// ScaleUpGuard says which workloads would ask for new nodes without a scheduling gate, so that Pace could not group their pods.
+type ScaleUpGuard struct {
+	// Workloads is the number of workloads that were examined: those of opted-in namespaces that may get new nodes, and
+	// that pull from a rate-limited registry without a mirror.
+	Workloads int `json:"workloads"`
+	// Unguarded groups the workloads that would not be guarded by reason.
+	Unguarded []UnguardedWorkloads `json:"unguarded"`
+	// Unknown explains why the answer is incomplete, for example because of a missing permission.
+	Unknown string `json:"unknown,omitempty"`
+}
+
+// UnguardedWorkloads are the workloads that a scale-up would not guard for one reason.
+type UnguardedWorkloads struct {
+	// Reason is NotOptedIn, ShadowMode, NeverHeld, NotPlaced, OnePodPerNode, Unpredictable, TurnedOff or AutoscalerUnknown.
+	Reason string `json:"reason"`
+	// Workloads is the number of workloads with this reason.
+	Workloads int `json:"workloads"`
+	// Objects names up to ten of the workloads.
+	Objects []string `json:"objects"`
+	// Cause is the reason in human-readable form.
+	Cause string `json:"cause"`
+	// Advice describes what to change.
+	Advice string `json:"advice"`
 }
 
 // DiagnosedCluster is the cluster of a diagnosis.
@@ -312,12 +340,16 @@ func (p *page) observations(d Diagnosis) {
 	if d.Upgrade.refuses() {
 		p.entry(painted{text: "next"}, "node upgrade", d.Upgrade.String())
 	}
+	p.guardEntries(d.Guard)
 	if len(d.Clear) > 0 {
 		names := cmp.Or(when(p.style.Wide, strings.Join(d.Clear, ", ")), "found no problem; -o wide lists them")
 		p.entry(painted{"ok", good}, Noun(len(d.Clear), "check"), names)
 	}
 	for _, u := range d.Unknown {
 		p.entry(painted{"skip", faint}, u.Check, u.Why)
+	}
+	if d.Guard != nil && d.Guard.Unknown != "" {
+		p.entry(painted{"skip", faint}, "scale-up", d.Guard.Unknown)
 	}
 }
 

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -31,6 +32,8 @@ type NodeCost struct {
 	// Steps say when the limits pay for how many of the replaced nodes.
 	Steps   []UpgradeStep `json:"steps,omitempty"`
 	Unknown []string      `json:"unknown,omitempty"`
+	// Guard has the workloads that Pace would not guard on the new nodes. Only `check scaleup` asks for it.
+	Guard *ScaleUpGuard `json:"-"`
 }
 
 // NodeImage is the price of one image on all new nodes.
@@ -148,6 +151,8 @@ type NodesCheck struct {
 	Now               *int32   `json:"now"`             // how many of them may come now; null: not known
 	Binds             string   `json:"binds,omitempty"` // the account that allows the fewest
 	Unknown           []string `json:"unknown,omitempty"`
+	// Guard has the workloads that Pace would not guard on the new nodes. It does not change the decision.
+	Guard *ScaleUpGuard `json:"guard,omitempty"`
 }
 
 // NodesCheckPage writes the answer in one line, and what limits it.
@@ -159,5 +164,7 @@ func NodesCheckPage(w io.Writer, c NodesCheck, st Style) error {
 	p.line("%s  %s  now %s of %s, need %s, free %s, expected %s", c.Decision, dash(c.Reason), allowedNow, Noun(c.Nodes, "node"), c.Need, number(c.Free), st.expected(c.Expected))
 	p.optional("binds", c.Binds)
 	p.repeated("unknown", c.Unknown, warn)
-	return p.flush(w)
+	advice := fitted(st) // scripts read the lines above, so only these are wrapped
+	advice.guardFields(c.Guard)
+	return errors.Join(p.flush(w), advice.flush(w))
 }

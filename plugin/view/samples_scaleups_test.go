@@ -23,3 +23,25 @@ func growingStatus() Status {
 	}
 	return s
 }
+
+func sampleGuard() *ScaleUpGuard {
+	apart := wording.Unguarded(engine.UnguardedOnePodPerNode)
+	names := []string{"shop/api", "shop/edge", "shop/proxy", "shop/web"}
+	return &ScaleUpGuard{
+		Workloads: 16,
+		Unguarded: []UnguardedWorkloads{{Reason: "OnePodPerNode", Workloads: len(names), Objects: names, Cause: apart.Cause, Advice: apart.Advice}},
+		Unknown:   "cannot tell whether Pace sees an autoscaler: you may not get configmaps in kube-system",
+	}
+}
+
+func unguardedDiagnosis() Diagnosis {
+	d := quietDiagnosis()
+	d.Guard = sampleGuard()
+	return d
+}
+
+func unguardedNodesCheck() NodesCheck {
+	c := sampleNodesCheck()
+	c.Guard = sampleGuard()
+	return c
+}

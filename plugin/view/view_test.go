@@ -86,6 +86,8 @@ func screens() map[string]screen {
 		"doctor":               drawn(sampleDiagnosis(), DiagnosisPage),
 		"doctor-workload":      drawn(narrowDiagnosis(), DiagnosisPage),
 		"doctor-healthy":       drawn(quietDiagnosis(), DiagnosisPage),
+		"doctor-scale-up":      drawn(unguardedDiagnosis(), DiagnosisPage),
+		"check-nodes-guard":    drawn(unguardedNodesCheck(), NodesCheckPage),
 		"doctor-fix":           drawn(sampleDiagnosis().Fixes[0], FixPage),
 		"check":                drawn(sampleCheck(), CheckPage),
 		"replay":               drawn(sampleReplay(), ReplayPage),
@@ -141,7 +143,7 @@ func TestGolden(t *testing.T) {
 // TestJSON protects the field names, because scripts read them.
 func TestJSON(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"audit", "budget", "cost-hold", "cost-follow", "status", "status-scale-ups", "explain-held", "explain-failing", "explain-steps", "rollout-held", "rollout-steps", "check", "cost-nodes", "check-nodes", "upgrade", "prepull", "uninstall-blocked", "version", "order", "install", "uninstall", "shadow", "simulate", "sweep", "solve", "defaults", "stories", "replay-differs", "prediction", "doctor", "doctor-fix"} {
+	for _, name := range []string{"audit", "budget", "cost-hold", "cost-follow", "status", "status-scale-ups", "explain-held", "explain-failing", "explain-steps", "rollout-held", "rollout-steps", "check", "cost-nodes", "check-nodes", "check-nodes-guard", "upgrade", "prepull", "uninstall-blocked", "version", "order", "install", "uninstall", "shadow", "simulate", "sweep", "solve", "defaults", "stories", "replay-differs", "prediction", "doctor", "doctor-fix"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var out bytes.Buffer

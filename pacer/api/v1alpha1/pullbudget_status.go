@@ -30,7 +30,8 @@ type PullBudgetStatus struct {
 	// +kubebuilder:validation:MaxItems=2000
 	Evictions []WorkloadEvictions `json:"evictions,omitempty"`
 	// ScaleUps lists the pools that grow while this PullBudget is short of pulls. A finished scale-up
-	// stays for an hour if pods passed unguarded. The next leader continues from this list.
+	// stays for an hour if pods passed unguarded, and longer if the autoscaler ignored gated pods. The
+	// next leader continues from this list.
 	// +kubebuilder:validation:MaxItems=100
 	ScaleUps []ScaleUpStatus `json:"scaleUps,omitempty"`
 	// AnonymousPullSecrets lists pull secrets that contain no credentials for Docker Hub. Pace adds a
