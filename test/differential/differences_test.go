@@ -179,6 +179,15 @@ func mistakesOfTheSimulator() []difference {
 			return slices.ContainsFunc(m.simulated.(engine.Decision).Holds, func(h engine.Hold) bool { return h.Reason == core.WaitingForReading })
 		},
 	}, {
+		name:   "order of holds",
+		reason: "The simulator repeats its last decision, although the groups that wait have changed places. None of them is released either way.",
+		fields: []string{staleDecision},
+		when: func(m mismatch, _ *cluster) bool {
+			sorted := func(d any) []string { return slices.Sorted(strings.Lines(actions(d.(engine.Decision)))) }
+			return slices.Equal(sorted(m.simulated), sorted(m.tracked))
+		},
+		rare: true,
+	}, {
 		name:   "late retry",
 		reason: "The simulator repeats its last decision, although a throttled pod is due for a retry. The pod is evicted in the next full turn.",
 		fields: []string{staleDecision},
