@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -68,18 +69,29 @@ func (n *nodes) pollStatus() {
 	}
 }
 
-// seemsToGrow reports whether the controller expects an autoscaler to add nodes to a node pool.
-func (n *nodes) seemsToGrow(id model.PoolID) bool {
-	return hasClaims(&n.spec.NodePools[id]) || n.statuses[id].grows
+// suppliers returns the node pools from which the controller expects new nodes for a pool. Where a NodePool matches, it does not
+// look at cluster-autoscaler. The status shows no labels, so a node group without nodes seems to suit all pods.
+func (n *nodes) suppliers(p *pool) (ids []model.PoolID) {
+	for _, id := range p.members {
+		if hasClaims(&n.spec.NodePools[id]) {
+			ids = append(ids, id)
+		}
+	}
+	if len(ids) > 0 {
+		return ids
+	}
+	for id := range model.PoolID(len(n.statuses)) {
+		if n.statuses[id].grows && (slices.Contains(p.members, id) || n.world.Pool(id).Nodes == 0) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // growth returns what autoscalers seem able to add to a pool.
 func (n *nodes) growth(p *pool, isEmpty bool) *engine.Growth {
 	var kinds []engine.Growth
-	for _, id := range p.members {
-		if !n.seemsToGrow(id) {
-			continue
-		}
+	for _, id := range p.suppliers {
 		member := &n.spec.NodePools[id]
 		kind := engine.Growth{
 			Egress: n.registries.exitsOf(member.Egress), Bundle: n.registries.uses(n.daemonImages(id)), Held: n.policyHolds(id),
@@ -97,21 +109,50 @@ func (n *nodes) growth(p *pool, isEmpty bool) *engine.Growth {
 
 // room returns how many more pods fit on the nodes of a pool, with those that are held or have a NodeClaim.
 func (n *nodes) room(p *pool) engine.Room {
-	room, nodes := engine.Room{}, 0
+	room := engine.Room{PerNode: n.placesOfNewNode(p)}
 	for _, id := range p.members {
-		member, perNode := n.world.Pool(id), n.spec.NodePools[id].PodsPerNode
-		claims := n.claims[id].next - n.claims[id].first
-		nodes += member.Nodes + claims
-		room.Nodes += member.Open + member.Held + claims
-		room.Coming += (member.Held + claims) * perNode
+		member := n.world.Pool(id)
+		coming := member.Held + n.claims[id].count()
+		room.Nodes += member.Open + coming
+		room.Coming += coming * n.spec.NodePools[id].PodsPerNode
 		room.Pods += member.Places
-		if n.seemsToGrow(id) {
-			room.PerNode = max(room.PerNode, perNode)
-		}
 	}
 	room.Pods += room.Coming
-	if nodes == 0 {
-		room.PerNode = 0 // only a node or a NodeClaim shows the size
-	}
 	return room
+}
+
+// placesOfNewNode returns how many pods a new node of a pool seems to take, or 0. Only a node or a NodeClaim shows a size: at best
+// one that is on its way, else one from the same supplier.
+func (n *nodes) placesOfNewNode(p *pool) int {
+	arriving := func(id model.PoolID) int { return n.world.Pool(id).Held + n.claims[id].count() }
+	existing := func(id model.PoolID) int { return n.world.Pool(id).Nodes }
+	if places := cmp.Or(n.medianPlaces(p.members, arriving), n.medianPlaces(p.suppliers, existing)); places > 0 {
+		return places
+	}
+	if len(p.suppliers) > 0 && hasClaims(&n.spec.NodePools[p.suppliers[0]]) {
+		return 0
+	}
+	return n.medianPlaces(p.members, func(id model.PoolID) int {
+		if hasStatus(&n.spec.NodePools[id]) {
+			return 0
+		}
+		return existing(id) // it is in no known node group, so it may be like the new ones
+	})
+}
+
+// medianPlaces returns the median size of some nodes of these node pools, or 0 if there are none. Of two it returns the smaller.
+func (n *nodes) medianPlaces(ids []model.PoolID, count func(model.PoolID) int) (median int) {
+	for _, id := range ids {
+		places, upToThis, all := n.spec.NodePools[id].PodsPerNode, 0, 0
+		for _, other := range ids {
+			all += count(other)
+			if n.spec.NodePools[other].PodsPerNode <= places {
+				upToThis += count(other)
+			}
+		}
+		if upToThis > 0 && 2*upToThis >= all {
+			median = min(places, cmp.Or(median, places))
+		}
+	}
+	return median
 }

@@ -119,6 +119,42 @@ func TestTheEngineSeesOnlyWhatTheAutoscalerShows(t *testing.T) {
 	}
 }
 
+// The surge begins at 600 s, and its nodes take five minutes. The controller is away from 700 s to 715 s.
+func TestAScaleUpOutlastsTheController(t *testing.T) {
+	t.Parallel()
+	var before, after []engine.ScaleUp
+	tapped(t, surge(120, ", boot: {constant: 5m}", "faults: [{at: 700s, for: 15s, controllerRestart: {}}]"), func(r engine.Record, d *engine.Decision) {
+		switch {
+		case d == nil:
+		case sinceStart(r.At) <= 700*time.Second:
+			before = slices.Clone(d.ScaleUps)
+		case after == nil:
+			after = slices.Clone(d.ScaleUps)
+		}
+	})
+	if len(before) != 1 || len(after) != 1 || after[0].State != engine.ScaleUpNodesComing || !after[0].AwaitedSince.Equal(before[0].AwaitedSince) {
+		t.Errorf("the scale-ups are %+v before the restart and %+v after it, want one that awaits its nodes since the same time", before, after)
+	}
+}
+
+// The pods of the pool fixed cannot use the group spare, but its status does not say so until it has a node.
+func TestAnEmptyNodeGroupSeemsToServeAllPods(t *testing.T) {
+	t.Parallel()
+	for nodes, want := range []bool{true, false} {
+		grows := false
+		tapped(t, fmt.Sprintf(`
+  nodePools: [{name: fixed, nodes: 1}, {name: spare, nodes: %d, autoscaler: {type: ClusterAutoscaler, max: 5}}]
+  workloads: [{name: web, replicas: 1, nodePools: [fixed]}]`, nodes), func(r engine.Record, _ *engine.Decision) {
+			for _, e := range eventsOf(r) {
+				grows = grows || e.Pool != nil && e.Pool.Name == "fixed" && e.Pool.Growth != nil
+			}
+		})
+		if grows != want {
+			t.Errorf("beside a group of %d nodes, the pool seems to grow: %v, want %v", nodes, grows, want)
+		}
+	}
+}
+
 func eventsOf(r engine.Record) []engine.Event {
 	switch {
 	case r.Replace != nil:

@@ -35,7 +35,8 @@ type feed struct {
 
 	nodeNews []engine.Event    // nodes and errands: told first in a turn
 	pullEnds []engine.PullSeen // told before the pods
-	pullNews []engine.Event    // answers of registries and failed pulls: told last
+	pullNews []engine.Event    // answers about images and failed pulls: told after the pods
+	readings []engine.Event    // told last
 
 	signalled bool          // something changed since the last turn
 	debounce  time.Duration // how long a turn waits for more changes
@@ -55,6 +56,7 @@ func (f *feed) reset() {
 	f.nodeNews = nil
 	f.pullEnds = nil
 	f.pullNews = nil
+	f.readings = nil
 	f.signalled = false
 	f.turnAt = never
 }

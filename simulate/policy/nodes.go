@@ -62,17 +62,20 @@ type nodes struct {
 
 // pool is the nodes that pods with the same constraints may use.
 type pool struct {
-	id      core.PoolID
-	user    *scenario.Workload // one that has these constraints
-	name    string             // for people
-	members []model.PoolID
-	grows   bool         // the engine was told of a Growth
-	room    *engine.Room // nil unless it grows
-	changed bool         // its nodes or its growth changed since the last turn
+	id        core.PoolID
+	user      *scenario.Workload // one that has these constraints
+	name      string             // for people
+	members   []model.PoolID
+	suppliers []model.PoolID // the node pools that seem to add nodes to it
+	grows     bool           // the engine was told of a Growth
+	room      *engine.Room   // nil unless it grows
+	changed   bool           // its nodes or its growth changed since the last turn
 }
 
 // claims numbers the NodeClaims of a node pool: from the first whose node is not there yet to the next to be made.
 type claims struct{ first, next int }
+
+func (c claims) count() int { return c.next - c.first }
 
 // report is the update of a node's status in which it lists new images.
 type report struct {
@@ -117,10 +120,10 @@ func (n *nodes) poolOf(w *scenario.Workload) *pool {
 	return p
 }
 
-// poolChanged notes that nodes of a node pool came or went.
+// poolChanged notes that nodes of a node pool came or went. A node group of cluster-autoscaler may seem to serve any pool.
 func (n *nodes) poolChanged(id model.PoolID) {
 	for _, p := range n.pools {
-		p.changed = p.changed || slices.Contains(p.members, id)
+		p.changed = p.changed || slices.Contains(p.members, id) || hasStatus(&n.spec.NodePools[id])
 	}
 }
 
@@ -151,10 +154,10 @@ func (n *nodes) meet() {
 // join takes in a new node.
 func (n *nodes) join(id model.NodeID) {
 	n.meet()
+	n.nodeNews = append(n.nodeNews, n.status(id))
 	n.tellClaims(n.world.Node(id).Pool)
 	n.pollSoon(n.world.Node(id).Pool)
 	n.filled = append(n.filled, id)
-	n.nodeNews = append(n.nodeNews, n.status(id))
 }
 
 func (n *nodes) gone(id model.NodeID) {
@@ -223,6 +226,7 @@ func (n *nodes) tellPools(daemonSetsChanged bool) {
 	for _, p := range n.pools {
 		if p.changed || p.grows && daemonSetsChanged {
 			nodes := n.in(p)
+			p.suppliers = n.suppliers(p)
 			growth := n.growth(p, len(nodes) == 0)
 			p.changed, p.grows = false, growth != nil
 			n.tell(engine.Event{Pool: &engine.Pool{ID: p.id, Name: p.name, Nodes: nodes, Growth: growth}})
@@ -244,14 +248,14 @@ func (n *nodes) tellClaims(id model.PoolID) {
 		return
 	}
 	c, count := n.claims[id], n.world.Pool(id).Coming
-	for ; c.next-c.first > count; c.first++ { // it has arrived, and has another name now
+	for ; c.count() > count; c.first++ { // it has arrived, and has another name now
 		name := claimName(id, c.first)
 		n.nodeNews = append(n.nodeNews, engine.Event{NodeGone: name}, engine.Event{PodGone: core.PodID(name)})
 	}
-	for ; c.next-c.first < count; c.next++ {
+	for ; c.count() < count; c.next++ {
 		name := claimName(id, c.next)
-		egress := n.registries.exit(n.world.AddressOfNext(id, c.next-c.first))
-		zone := n.world.ZoneOfComing(id, c.next-c.first)
+		egress := n.registries.exit(n.world.AddressOfNext(id, c.count()))
+		zone := n.world.ZoneOfComing(id, c.count())
 		n.nodeNews = append(n.nodeNews, engine.Event{Node: &engine.Node{ID: name, Zone: zone, Egress: egress, Coming: true}})
 		if group := n.bundle(id); len(n.daemonImages(id)) > 0 {
 			group.Images = n.registries.uses(n.daemonImages(id))

@@ -286,7 +286,7 @@ func (r *registries) answered(reading model.Reading) {
 		r.probe(a)
 		return
 	}
-	r.pullNews = append(r.pullNews, a.answers...)
+	r.readings = append(r.readings, a.answers...)
 	a.probing, a.answers = false, nil
 	r.signal()
 }

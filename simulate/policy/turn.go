@@ -19,15 +19,24 @@ func (c *controller) turn() {
 	}
 	c.signalled, c.turnAt = false, never
 	c.tellChanges()
-	d, brief := c.engine.Brief(clock(now))
-	if !brief || len(c.steps.Claims) > 0 { // steps are told until when they wait, which a brief decision does not find out anew
-		d = c.engine.Decide(clock(now))
-	}
+	d := c.decide()
+	c.awaitsNodes = slices.ContainsFunc(d.ScaleUps, func(s engine.ScaleUp) bool { return s.Waiting > 0 })
 	c.rebalancer.check = d.Spread
 	c.intervened = c.intervened || len(d.Holds) > 0 || c.rebalancer.narrowed
 	acted := actor{controller: c}
 	intake.CarryOut(d, &acted)
 	c.finish(d, acted.released)
+}
+
+// decide repeats the last decision if that is enough, which saves time. A brief decision does not find out anew for how many
+// pods to request nodes, or until when steps wait.
+func (c *controller) decide() engine.Decision {
+	if !c.awaitsNodes {
+		if d, brief := c.engine.Brief(c.now()); brief && len(c.steps.Claims) == 0 {
+			return d
+		}
+	}
+	return c.engine.Decide(c.now())
 }
 
 // actor carries out the decision of one turn in the simulated world. It implements intake.Actor.
@@ -59,6 +68,7 @@ func (c *controller) tellChanges() {
 	c.pods.tellChanged()
 	c.steps.tellClaims()
 	c.tellAll(&c.pullNews)
+	c.tellAll(&c.readings)
 }
 
 // release books what a decision lets go, and writes it. A turn writes only so much at a time, and the next one decides
@@ -187,5 +197,5 @@ func (c *controller) offerHeadroom(d engine.Decision) {
 
 // hasNews reports whether the engine has something to hear.
 func (c *controller) hasNews() bool {
-	return len(c.pods.changed)+len(c.workloads.changed)+len(c.nodeNews)+len(c.pullNews)+len(c.steps.asked) > 0
+	return len(c.pods.changed)+len(c.workloads.changed)+len(c.nodeNews)+len(c.pullNews)+len(c.readings)+len(c.steps.asked) > 0
 }
