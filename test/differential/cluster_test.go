@@ -18,7 +18,9 @@ type cluster struct {
 	world   *model.World
 	rules   *kube.Rules
 	tracker *kube.Tracker // nil: the next watch begins with a list of all objects
+	tracked *view         // what the tracker has said, in the simulator's names
 
+	autoscalers *autoscalers // nil before the first watch
 	deployments map[model.WorkloadID]*deployment
 	pods        map[model.PodID]*pod
 	nextPod     model.PodID           // the first that has no object yet
@@ -49,6 +51,10 @@ func (c *cluster) observe(e model.Event) {
 	switch e.Kind {
 	case model.PodReady, model.WorkloadChanged: // a status that lasts only a moment may decide a later lane
 		c.followWorkloads()
+	case model.NodeComing:
+		c.autoscalers.follow(e.Pool)
+	case model.NodeAdded, model.NodeGone:
+		c.autoscalers.follow(c.world.Node(e.Node).Pool)
 	case model.PodUnschedulable:
 		c.pods[e.Pod].unschedulable = true
 		c.pods[e.Pod].changed = true
@@ -96,12 +102,16 @@ func (c *cluster) watch() (events []engine.Event) {
 		clear(c.nodes)
 		c.pullEvents = nil
 		events = append(events, c.tracker.Rules(c.rules)...)
+		c.autoscalers = newAutoscalers(c.world)
+		events = append(events, c.autoscalers.listNodePools(c.tracker)...)
 		for _, workload := range c.world.Spec().Workloads {
 			events = append(events, c.tracker.Namespace(namespaceObject(workload.Namespace))...)
 		}
 	}
 	events = append(events, c.watchPullEvents()...)
+	events = append(events, c.watchClaims()...)
 	events = append(events, c.watchNodes()...)
+	events = append(events, c.autoscalers.readStatus(c.tracker)...)
 	c.followWorkloads()
 	for id := range model.WorkloadID(len(c.world.Spec().Workloads)) {
 		if d := c.deployments[id]; d != nil {
@@ -126,16 +136,21 @@ func (c *cluster) watchPullEvents() (events []engine.Event) {
 
 func (c *cluster) watchNodes() (events []engine.Event) {
 	for id := range model.NodeID(c.world.Nodes()) {
-		gone := c.world.Node(id).Gone
-		switch {
-		case gone && c.nodes[id]:
-			events = append(events, c.tracker.NodeGone(nodeName(id))...)
-		case !gone && (!c.nodes[id] || c.reporting[id]):
-			events = append(events, c.tracker.Node(clock(c.world.Now()), nodeObject(c.world, id))...)
-		}
-		c.nodes[id] = !gone
+		events = append(events, c.watchNode(id)...)
 	}
-	clear(c.reporting)
+	return events
+}
+
+func (c *cluster) watchNode(id model.NodeID) (events []engine.Event) {
+	gone := c.world.Node(id).Gone
+	switch {
+	case gone && c.nodes[id]:
+		events = c.tracker.NodeGone(nodeName(id))
+	case !gone && (!c.nodes[id] || c.reporting[id]):
+		events = c.tracker.Node(clock(c.world.Now()), nodeObject(c.world, id))
+	}
+	c.nodes[id] = !gone
+	delete(c.reporting, id)
 	return events
 }
 

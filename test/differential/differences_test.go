@@ -75,6 +75,27 @@ func differencesInEvents() []difference {
 		fields: []string{"Node.Egress"},
 		when:   func(m mismatch, _ *cluster) bool { return m.tracked == "" },
 	}, {
+		name:   "egress of new nodes",
+		reason: "The same holds for the nodes that an autoscaler may add.",
+		fields: []string{"Pool.Growth.Egress"},
+		when:   func(m mismatch, _ *cluster) bool { return len(m.tracked.([]string)) == 0 },
+	}, {
+		name:   "capacity that no pod needs",
+		reason: "The simulator tells the capacity for each group of a pool that grows. The tracker tells it only while a pod of the group has no node.",
+		fields: []string{"Group.Room"},
+		when: func(m mismatch, c *cluster) bool {
+			return m.tracked.(*engine.Room) == nil && !c.hasPodWithoutNode(m.subject)
+		},
+	}, {
+		name: "name of a pool",
+		reason: "The simulator names all node pools that the pods may use. The tracker prefers NodePools, and knows no name for an empty " +
+			"pool without an autoscaler. Only messages to people use the name.",
+		fields: []string{"Pool.Name"},
+		when: func(m mismatch, _ *cluster) bool {
+			all := strings.Split(m.simulated.(string), ",")
+			return !slices.ContainsFunc(strings.Split(m.tracked.(string), ","), func(name string) bool { return name != "" && !slices.Contains(all, name) })
+		},
+	}, {
 		name:   "time of a failure",
 		reason: "The simulator notes when the status is written, and the controller when its next turn reads it. That changes the order of rescues.",
 		fields: []string{"PullFailed.At"},
@@ -242,8 +263,12 @@ func differencesOutOfSight() []difference {
 		reason: "The simulator has no pods for DaemonSets and pre-pulls, and tells the engine of their pulls instead. Pre-pulls take no " +
 			"place on a node. Both engines hear the simulator's events about them.",
 	}, {
+		name: "autoscalers",
+		reason: "A simulated NodeClaim is launched at once, and a node is ready when it registers. The status of cluster-autoscaler is " +
+			"always current, and is read every 5 s. The real one is written once in each scan, and is read more often while pods wait.",
+	}, {
 		name:   "not rendered",
-		reason: "The worlds have no DaemonSets, Argo Rollouts, autoscalers, mirrors, topology spread or system pods, and only one account.",
+		reason: "The worlds have no DaemonSets, Argo Rollouts, mirrors, anti-affinity or system pods, and only one account. Marks on pods are not written.",
 	}}
 }
 
@@ -272,6 +297,16 @@ func (c *cluster) hasStartedUnseen(name string) bool {
 	p := c.podNamed(name)
 	simulated := c.world.Pod(p.id)
 	return (simulated.Pulled > 0 && !p.hasRun()) || (simulated.Working && !p.works())
+}
+
+// hasPodWithoutNode reports whether the tracker has a pod without a node in a group.
+func (c *cluster) hasPodWithoutNode(group string) bool {
+	for _, p := range c.tracked.pods {
+		if string(p.Group) == group && p.Node == "" {
+			return true
+		}
+	}
+	return false
 }
 
 // workloadOf returns the workload of a group.

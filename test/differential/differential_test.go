@@ -12,7 +12,23 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-var worlds = flag.Int("worlds", 90, "how many worlds to compare")
+var worlds = flag.Int("worlds", 90, "how many worlds to compare, and three times the number of scale-ups")
+
+// generated is a world or a scale-up.
+type generated interface {
+	String() string
+	scenario() string
+}
+
+func allWorlds() (all []generated) {
+	for n := range *worlds {
+		all = append(all, worldNumber(n))
+	}
+	for n := range *worlds / 3 {
+		all = append(all, scaleUpNumber(n))
+	}
+	return all
+}
 
 // run simulates a scenario beside a cluster. distort may be nil.
 func run(t *testing.T, yaml string, distort func(*engine.Event)) *findings {
@@ -39,8 +55,7 @@ func TestTheSimulatorAgreesWithTheController(t *testing.T) {
 	t.Parallel()
 	met := map[string]int{}
 	ran := 0
-	for n := range *worlds {
-		w := worldNumber(n)
+	for _, w := range allWorlds() {
 		t.Run(w.String(), func(t *testing.T) {
 			ran++
 			found := run(t, w.scenario(), nil)
@@ -52,7 +67,7 @@ func TestTheSimulatorAgreesWithTheController(t *testing.T) {
 			}
 		})
 	}
-	if ran < *worlds {
+	if ran < len(allWorlds()) {
 		return // -run chose some
 	}
 	for _, name := range situations() {
@@ -71,6 +86,7 @@ func TestAWrongTranslationIsFound(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		distort   func(*engine.Event)
+		inScaleUp bool
 		wantFault string
 	}{
 		"a pod is never protected": {
@@ -89,6 +105,24 @@ func TestAWrongTranslationIsFound(t *testing.T) {
 			},
 			wantFault: "Group.Owner.Replaces of Job/",
 		},
+		"cluster-autoscaler is taken for Karpenter": {
+			distort: func(e *engine.Event) {
+				if e.Pool != nil && e.Pool.Growth != nil {
+					e.Pool.Growth.Announced = true
+				}
+			},
+			inScaleUp: true,
+			wantFault: "Pool.Growth.Announced of",
+		},
+		"no node is on its way": {
+			distort: func(e *engine.Event) {
+				if e.Group != nil && e.Group.Room != nil {
+					e.Group.Room.Coming = 0
+				}
+			},
+			inScaleUp: true,
+			wantFault: "Group.Room.Coming of",
+		},
 		"the second engine may not evict": {
 			distort: func(e *engine.Event) {
 				if e.Abilities != nil {
@@ -102,8 +136,8 @@ func TestAWrongTranslationIsFound(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			isWanted := func(fault string) bool { return strings.Contains(fault, tc.wantFault) }
-			for n := range *worlds {
-				if slices.ContainsFunc(run(t, worldNumber(n).scenario(), tc.distort).faults, isWanted) {
+			for _, w := range allWorlds() {
+				if _, scales := w.(scaleUp); scales == tc.inScaleUp && slices.ContainsFunc(run(t, w.scenario(), tc.distort).faults, isWanted) {
 					return
 				}
 			}

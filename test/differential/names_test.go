@@ -18,6 +18,9 @@ const imageTag = ":1"
 
 func nodeName(id model.NodeID) string { return fmt.Sprintf("node-%06d", id) }
 
+// claimName returns the name of a NodeClaim. The simulator calls its node "claim-" and that name.
+func claimName(pool model.PoolID, number int) string { return fmt.Sprintf("%03d-%06d", pool, number) }
+
 func podName(id model.PodID) string { return fmt.Sprintf("pod-%08d", id) }
 
 func templateHash(revision int32) string { return strconv.Itoa(int(revision)) }
@@ -33,8 +36,26 @@ func nodeNumber(name core.NodeID) model.NodeID {
 	return model.NodeID(number)
 }
 
-// names has the simulator's name for each of the tracker's groups.
-type names map[core.GroupID]core.GroupID
+// names has the simulator's name for each of the tracker's groups and pools.
+type names struct {
+	groups map[core.GroupID]core.GroupID
+	pools  map[core.PoolID]core.PoolID
+	// poolOf has the simulator's pool for each workload.
+	poolOf map[string]core.PoolID
+}
+
+func newNames() names {
+	return names{groups: map[core.GroupID]core.GroupID{}, pools: map[core.PoolID]core.PoolID{}, poolOf: map[string]core.PoolID{}}
+}
+
+// learnPools finds the names of the pools in some events of the tracker. A pool is announced before the group that tells its name.
+func (n names) learnPools(events []engine.Event) {
+	for _, e := range events {
+		if e.Group != nil {
+			n.pools[e.Group.Pool] = n.poolOf[e.Group.Workload]
+		}
+	}
+}
 
 // translate returns a copy of a tracker's event with the simulator's names.
 func (n names) translate(event engine.Event) engine.Event {
@@ -43,7 +64,7 @@ func (n names) translate(event engine.Event) engine.Event {
 		if g.Revision == "" { // a Job has no hash
 			g.Revision = templateHash(0)
 		}
-		n[g.ID] = core.GroupID(g.Workload + "/" + g.Revision + string(g.Lane))
+		n.groups[g.ID] = core.GroupID(g.Workload + "/" + g.Revision + string(g.Lane))
 		event.Group = &g
 	}
 	return copyEvent(event, n.rename)
@@ -54,7 +75,11 @@ func (n names) rename(value any) any {
 	case core.PodID: // namespace/name/UID
 		return name[strings.LastIndex(string(name), "/")+1:]
 	case core.GroupID:
-		return n[name]
+		return n.groups[name]
+	case core.PoolID:
+		return n.pools[name]
+	case core.NodeID:
+		return core.NodeID(strings.Replace(string(name), "claim/", "claim-", 1))
 	case core.Image:
 		return core.Image(strings.TrimSuffix(string(name), imageTag))
 	}

@@ -59,7 +59,9 @@ func nodeObject(w *model.World, id model.NodeID) *corev1.Node {
 	node := w.Node(id)
 	name := nodeName(id)
 	out := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name)}}
-	out.Labels = map[string]string{corev1.LabelHostname: name, corev1.LabelTopologyZone: node.ZoneName}
+	out.Labels = poolLabels(&spec.NodePools[node.Pool])
+	out.Labels[corev1.LabelHostname] = name
+	out.Labels[corev1.LabelTopologyZone] = node.ZoneName
 	if node.Joined >= 0 {
 		out.CreationTimestamp = timestamp(node.Joined)
 	}
@@ -80,6 +82,16 @@ func templateOf(w *model.World, id model.WorkloadID, revision int32) corev1.PodT
 	workload := &w.Spec().Workloads[id]
 	out := corev1.PodTemplateSpec{}
 	out.Labels = map[string]string{"app": workload.Name}
+	out.Spec.Priority = new(workload.Priority)
+	out.Spec.NodeSelector = workload.NodeSelector
+	for _, c := range workload.TopologySpreadConstraints {
+		out.Spec.TopologySpreadConstraints = append(out.Spec.TopologySpreadConstraints, corev1.TopologySpreadConstraint{
+			TopologyKey:       string(c.TopologyKey),
+			MaxSkew:           int32(c.MaxSkew),
+			WhenUnsatisfiable: corev1.UnsatisfiableConstraintAction(c.WhenUnsatisfiable),
+			LabelSelector:     &metav1.LabelSelector{MatchLabels: map[string]string{"app": workload.Name}},
+		})
+	}
 	if workload.DoNotDisrupt {
 		out.Annotations = map[string]string{"karpenter.sh/do-not-disrupt": "true"}
 	}

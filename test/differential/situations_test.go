@@ -10,6 +10,7 @@ func situations() []string {
 	return []string{
 		"hold", "release to a node", "pre-pull", "rejected eviction", "restart", "announced pull", "reported pull",
 		"terminating pod", "protected pod", "pod that has run and still pulls",
+		"marked pod", "NodeClaim", "node in the status of cluster-autoscaler", "size of new nodes not known", "priority", "skew over zones",
 		string(engine.EvictToCachedImage), string(engine.EvictToRetryPull), string(engine.EvictToRebalance),
 		string(engine.LaneRepair), string(engine.LaneRollback),
 		string(feedback.Throttled), string(feedback.Timeout), string(feedback.Reset),
@@ -25,6 +26,7 @@ func noteSituations(met map[string]int, call engine.Record, d *engine.Decision) 
 	}
 	note("restart", call.Restore != nil)
 	note("hold", d != nil && len(d.Holds) > 0)
+	note("marked pod", d != nil && len(d.NodeRequests()) > 0)
 	note("pre-pull", d != nil && len(d.Copies) > 0)
 	switch e := call.Event; {
 	case e == nil:
@@ -43,6 +45,13 @@ func noteSituations(met map[string]int, call engine.Record, d *engine.Decision) 
 		met[string(e.Evicting.Reason)]++
 	case e.Group != nil:
 		met[string(e.Group.Lane)]++
+		note("size of new nodes not known", e.Group.Room != nil && e.Group.Room.PerNode == 0)
+		note("priority", e.Group.Priority != 0)
+		note("skew over zones", e.Group.Follow != nil && e.Group.Follow.EachZone)
+	case e.Node != nil:
+		note("NodeClaim", e.Node.Coming)
+	case e.Pool != nil:
+		note("node in the status of cluster-autoscaler", e.Pool.Growth != nil && e.Pool.Growth.Requested > 0)
 	case e.Failed != nil:
 		met[string(e.Failed.Class)]++
 	}

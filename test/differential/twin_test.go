@@ -2,6 +2,7 @@ package differential
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -33,9 +34,10 @@ func (t *twin) hear(call engine.Record, d *engine.Decision) {
 	case call.Begin != nil:
 		t.engine = engine.New(call.Begin.Config)
 		t.cluster.tracker = nil
-		t.names = names{}
+		t.names = newNames()
 		t.simulated = newView()
 		t.tracked = newView()
+		t.cluster.tracked = t.tracked
 		t.aligner = &aligner{simulated: t.simulated, tracked: t.tracked}
 		t.shared = nil
 	case call.Restore != nil:
@@ -86,9 +88,11 @@ func (t *twin) observe(now time.Time, event engine.Event) {
 	case event.Reading != nil, event.Shape != nil, event.Abilities != nil, event.NotEvicted != nil, isOfPrePull(event):
 		t.shared = append(t.shared, event)
 		return
-	case event.Pool != nil: // pre-pulls name it
+	case event.Pool != nil: // see collect
 		t.shared = append(t.shared, event)
-	case event.Node != nil:
+	case event.Group != nil:
+		t.names.poolOf[event.Group.Workload] = event.Group.Pool
+	case event.Node != nil && !event.Node.Coming:
 		t.cluster.reporting[nodeNumber(event.Node.ID)] = true
 	}
 	if !t.simulated.observe(event) {
@@ -117,13 +121,20 @@ func isOfPrePull(e engine.Event) bool {
 // collect has the tracker look at the cluster, compares its events with the simulator's, and returns those for the twin's engine.
 func (t *twin) collect() []engine.Event {
 	var events []engine.Event
-	for _, event := range t.cluster.watch() {
+	watched := t.cluster.watch()
+	t.names.learnPools(watched)
+	for _, event := range watched {
 		event = t.names.translate(event)
 		if !t.tracked.observe(event) {
 			t.findings.fail("the test does not know the tracker's event %s", describe(event))
 		}
+		if event.PoolGone != "" {
+			event = engine.Event{Pool: new(t.simulated.pools[event.PoolGone])}
+		}
 		events = append(events, event)
 	}
+	// Pre-pulls may name a pool that the tracker does not know, because no pod uses it.
+	t.shared = slices.DeleteFunc(t.shared, func(e engine.Event) bool { return e.Pool != nil && t.tracked.pools[e.Pool.ID].ID != "" })
 	if t.simulated.changed || t.tracked.changed {
 		var decisive []mismatch
 		for _, m := range compareViews(t.simulated, t.tracked) {
@@ -150,20 +161,23 @@ func (t *twin) compareDecisions(simulated, tracked engine.Decision) {
 	}
 }
 
-// actions returns what a decision releases, holds, evicts and pre-pulls.
+// actions returns what a decision releases, holds, marks, evicts and pre-pulls, and the states of its scale-ups.
 func actions(d engine.Decision) string {
 	var out strings.Builder
 	for _, r := range d.Releases {
 		fmt.Fprintf(&out, "  release %s\n", describe(r))
 	}
 	for _, h := range d.Holds {
-		fmt.Fprintf(&out, "  hold %d of %s: %s\n", h.Count, h.Group, h.Reason)
+		fmt.Fprintf(&out, "  hold %d of %s: %s, and ask for nodes for %d\n", h.Count, h.Group, h.Reason, h.NodesFor)
 	}
 	for _, e := range d.Evictions {
 		fmt.Fprintf(&out, "  evict %s\n", describe(e))
 	}
 	for _, c := range d.Copies {
 		fmt.Fprintf(&out, "  pre-pull %s\n", describe(c))
+	}
+	for _, s := range d.ScaleUps {
+		fmt.Fprintf(&out, "  scale-up of %s: %s\n", s.Pool, s.State)
 	}
 	return out.String()
 }

@@ -111,8 +111,6 @@ func compareViews(simulated, tracked *view) []mismatch {
 		b := tracked.groups[group]
 		poolA := simulated.pools[a.Pool]
 		poolB := tracked.pools[b.Pool]
-		b.Pool = a.Pool // the tracker names a pool by a hash
-		poolB.ID = poolA.ID
 		found = append(found, compareFields("Group", string(group), reflect.ValueOf(a), reflect.ValueOf(b))...)
 		found = append(found, compareFields("Pool", string(group), reflect.ValueOf(poolA), reflect.ValueOf(poolB))...)
 	}
@@ -136,6 +134,9 @@ func compareAll[K ~string, V any](kind string, simulated, tracked map[K]V) (foun
 
 // compareFields uses reflection, so a field that is added to an event is compared without a change here.
 func compareFields(path, subject string, simulated, tracked reflect.Value) (found []mismatch) {
+	if simulated.Kind() == reflect.Pointer && !simulated.IsNil() && !tracked.IsNil() {
+		return compareFields(path, subject, simulated.Elem(), tracked.Elem())
+	}
 	if simulated.Kind() == reflect.Struct && simulated.Type() != reflect.TypeFor[time.Time]() {
 		for i := range simulated.NumField() {
 			if a, b := simulated.Field(i), tracked.Field(i); !a.IsZero() || !b.IsZero() {
@@ -156,6 +157,8 @@ func isSame(a, b any) bool {
 		return a.Equal(b.(time.Time))
 	case []core.Image: // the engine reads these lists as sets
 		return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b.([]core.Image))))
+	case []core.NodeID:
+		return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b.([]core.NodeID))))
 	}
 	return reflect.DeepEqual(a, b)
 }
