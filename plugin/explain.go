@@ -153,7 +153,7 @@ func (e *explainer) explainPod(pod *corev1.Pod) {
 			e.Placement = "This pod prefers nodes that have its image or are pulling it."
 		}
 		if kube.Unschedulable(pod) && e.s.env.Now().Sub(release.Time) >= engine.ParkAfter {
-			e.Message = "parked: the scheduler has found no node for it. Until this pod is scheduled, other pods may use the quota that was reserved for it"
+			e.Message = "parked: the scheduler has found no node for it. Unless a node is on its way, other pods may use the quota that was reserved for this pod"
 		}
 	case pod.Annotations[v1alpha1.AnnotationSeen] != "":
 		e.Answer, e.Message = answerNotHeld, "the admission webhook admitted the pod without holding it"

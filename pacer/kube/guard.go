@@ -63,8 +63,7 @@ func Guards(in ToGuard) []Guard {
 		}
 		pod := w.nextPod(in.Now)
 		t.Pod(in.Now, pod)
-		group := new(t.groups.byID[t.pods.byID[PodID(pod)].group].announced)
-		group.Owner.System = group.Owner.System || !group.Owner.Gated // admission would not gate the pod, as with Recreate
+		group := &t.groups.byID[t.pods.byID[PodID(pod)].group].announced
 		pool := t.pools.byID[group.Pool]
 		guards[i] = Guard{Pool: pool.name, Growth: pool.growth, Unguarded: engine.WhyUnguarded(group, pool.growth)}
 	}

@@ -26,18 +26,18 @@ func TestPoolsOfOneNameAreSummedUpAndGoWithTheirRecords(t *testing.T) {
 	t.Parallel()
 	registry := prometheus.NewPedanticRegistry()
 	m := New(registry)
-	preempting := func(pods int) []engine.UnguardedPods {
-		return []engine.UnguardedPods{{Reason: engine.UnguardedPreempts, Pods: pods}}
+	early := func(pods int) []engine.UnguardedPods {
+		return []engine.UnguardedPods{{Reason: engine.UnguardedReleasedEarlier, Pods: pods}}
 	}
 	got := scrapeScaleUps(m, registry,
-		engine.ScaleUp{Pool: "a", Name: "general", State: engine.ScaleUpNodesComing, Unguarded: preempting(2)},
-		engine.ScaleUp{Pool: "b", Name: "general", State: engine.ScaleUpNodesComing, Unguarded: preempting(3)},
+		engine.ScaleUp{Pool: "a", Name: "general", State: engine.ScaleUpNodesComing, Unguarded: early(2)},
+		engine.ScaleUp{Pool: "b", Name: "general", State: engine.ScaleUpNodesComing, Unguarded: early(3)},
 		engine.ScaleUp{Pool: "c", State: engine.ScaleUpMarksIgnored},
 	)
 	want := map[string]float64{
-		"pullpace_scale_up_state{pool=general,state=NodesComing}":        2,
-		"pullpace_scale_up_state{pool=(unknown),state=MarksIgnored}":     1,
-		"pullpace_scale_up_unguarded_pods{pool=general,reason=Preempts}": 2 + 3,
+		"pullpace_scale_up_state{pool=general,state=NodesComing}":               2,
+		"pullpace_scale_up_state{pool=(unknown),state=MarksIgnored}":            1,
+		"pullpace_scale_up_unguarded_pods{pool=general,reason=ReleasedEarlier}": 2 + 3,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

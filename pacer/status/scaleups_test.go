@@ -164,12 +164,12 @@ func TestTheConditionIsFalseOnlyIfThereIsSomethingToChange(t *testing.T) {
 			[]engine.ScaleUp{coming},
 			"True", "NodesComing", []string{"general (NodesComing)", "40 pods", coming.Deadline.UTC().Format("15:04:05 UTC")},
 		},
-		"preemption": {
-			[]engine.ScaleUp{scaleUp("general", engine.ScaleUpNodesRequested, passed(3, engine.UnguardedPreempts))},
-			"True", "NodesRequested", []string{"3 pods passed unguarded", "preempt"},
+		"pods that were released earlier": {
+			[]engine.ScaleUp{scaleUp("general", engine.ScaleUpNodesRequested, passed(3, engine.UnguardedReleasedEarlier))},
+			"True", "NodesRequested", []string{"3 pods passed unguarded", "had released the pods before"},
 		},
 		"few pods that can be helped, beside many that cannot": {
-			[]engine.ScaleUp{scaleUp("general", engine.ScaleUpNodesComing, passed(50, engine.UnguardedPreempts), passed(2, engine.UnguardedShadowMode))},
+			[]engine.ScaleUp{scaleUp("general", engine.ScaleUpNodesComing, passed(50, engine.UnguardedReleasedEarlier), passed(2, engine.UnguardedShadowMode))},
 			"False", "ShadowMode", []string{"52 unguarded pods", "2 pods passed unguarded", "Deployment/shop/api", "Set mode: Enforce"},
 		},
 		"trouble in the second pool": {

@@ -117,12 +117,6 @@ func Unguarded(reason engine.UnguardedReason) UnguardedText {
 			Cause:  "the autoscaler added no node while the pods were gated",
 			Advice: "Check the autoscaler's log and the pool's limits.",
 		}
-	case engine.UnguardedPreempts:
-		return UnguardedText{
-			Cause:    "a gated pod cannot preempt pods of lower priority",
-			Advice:   "No action is needed.",
-			ByDesign: true,
-		}
 	case engine.UnguardedReleasedEarlier:
 		return UnguardedText{
 			Cause:    "Pace had released the pods before pulls or capacity ran short",

@@ -32,7 +32,7 @@ func fullScaleUp() engine.ScaleUp {
 		Workload:     "Deployment/shop/web",
 		Waiting:      40,
 		Marked:       30,
-		Unguarded:    []engine.UnguardedPods{{Reason: engine.UnguardedPreempts, Pods: 3, Workload: "Deployment/shop/api"}},
+		Unguarded:    []engine.UnguardedPods{{Reason: engine.UnguardedReleasedEarlier, Pods: 3, Workload: "Deployment/shop/api"}},
 	}
 }
 

@@ -35,7 +35,6 @@ const (
 	UnguardedTurnedOff         = scaleup.TurnedOff
 	UnguardedAutoscalerUnknown = scaleup.AutoscalerUnknown
 	UnguardedNoNodeCame        = scaleup.NoNodeCame
-	UnguardedPreempts          = scaleup.Preempts
 	UnguardedReleasedEarlier   = scaleup.ReleasedEarlier
 )
 
@@ -47,9 +46,9 @@ func WhyUnguarded(g *Group, growth *Growth) UnguardedReason {
 		return scaleup.NotOptedIn
 	case g.Mode == Shadow:
 		return scaleup.ShadowMode
-	case g.Lane != LaneNormal, g.Owner.System:
+	case g.Lane != LaneNormal, g.Whole, g.Owner.System, g.Mode == Enforce && !g.Owner.Gated:
 		return scaleup.NeverHeld
-	case g.Follow == nil, !g.Follow.Nominate, g.Whole:
+	case g.Follow == nil, !g.Follow.Nominate:
 		return scaleup.NotPlaced
 	case g.Follow.Unsure:
 		return scaleup.Unpredictable

@@ -58,8 +58,6 @@ const (
 	AutoscalerUnknown Reason = "AutoscalerUnknown"
 	// NoNodeCame is for pods that were released in the states Unanswered and MarksIgnored.
 	NoNodeCame Reason = "NoNodeCame"
-	// Preempts is for pods that were released to preempt pods of lower priority.
-	Preempts Reason = "Preempts"
 	// ReleasedEarlier is for pods that had lost their gate before pulls were short, or before the pool lacked capacity.
 	ReleasedEarlier Reason = "ReleasedEarlier"
 )
