@@ -294,6 +294,16 @@ func TestPerNodeGoesByWhatTheAutoscalerAdds(t *testing.T) {
 	expect("a node group has a node with 16 CPUs", 15)
 }
 
+func TestRoomFollowsANodeThatLeavesItsPool(t *testing.T) {
+	t.Parallel()
+	g := makeGrowing(t)
+	g.see(g.NodePool(start, makeNodePool("general", nil)), g.Node(start, makeNode("a", withCPUs("4"))), g.Node(start, makeNode("b", withCPUs("4"))))
+	g.see(g.Node(start, makeNode("b", withCPUs("4"), withTaint("dedicated"))))
+	if got := g.group.Room.Pods; got != 4 {
+		t.Errorf("room for %d pods, want the 4 of the node without a taint", got)
+	}
+}
+
 func TestAPoolIsNamedAfterItsNodes(t *testing.T) {
 	t.Parallel()
 	g := makeGrowing(t)
@@ -340,5 +350,33 @@ func TestRunningPodsReachTheEngineWithPriorityAndSize(t *testing.T) {
 	}
 	if !slices.Equal(got, priorities) {
 		t.Errorf("priorities %v, want %v", got, priorities)
+	}
+}
+
+// BenchmarkAutoscalerStatus polls the status with 5,000 nodes in 50 node groups, and 20 pools that have all nodes.
+func BenchmarkAutoscalerStatus(b *testing.B) {
+	tr := NewTracker()
+	var groups []nodeGroupStatus
+	for i := range 50 {
+		groups = append(groups, nodeGroupStatus{name: fmt.Sprint("group", i), registered: 100, target: 100, max: 200})
+		for j := range 100 {
+			tr.Node(start, makeNode(fmt.Sprintf("group%d-%d", i, j), withCPUs("4")))
+		}
+	}
+	for i := range 20 {
+		tr.Pod(start, makePod("v1", i, func(p *corev1.Pod) { p.Spec.Tolerations = []corev1.Toleration{{Key: fmt.Sprint("team", i)}} }))
+	}
+	idle := autoscalerSays(groups...)
+	idleAgain := autoscalerSays(groups...)
+	groups[0].target++
+	for name, statuses := range map[string][2]AutoscalerStatus{"unchanged": {idle, idleAgain}, "changed": {idle, autoscalerSays(groups...)}} {
+		b.Run(name, func(b *testing.B) {
+			tr.AutoscalerStatus(start, statuses[1])
+			tr.Advance(start)
+			for i := 0; b.Loop(); i++ {
+				tr.AutoscalerStatus(start, statuses[i%2])
+				tr.Advance(start)
+			}
+		})
 	}
 }

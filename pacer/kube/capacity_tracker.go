@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
@@ -23,6 +25,9 @@ type capacityTracker struct {
 	podsTake    map[core.NodeID]engine.Spare // the requests of the pods on each node
 	groupsDirty bool                         // the capacity for groups may have changed since it was announced
 	dirtyNodes  map[core.NodeID]bool         // nodes whose free capacity may have changed since it was announced
+	// addedSize has the empty capacity of the nodes that were added to each pool. Unlike free capacity, it does not change
+	// with each pod.
+	addedSize map[core.PoolID]engine.Spare
 }
 
 // countOnNode counts the requests of a pod on its node, and no longer on the node before. Empty: on
@@ -51,6 +56,9 @@ func (t *capacityTracker) announceGroupCapacity() {
 		return
 	}
 	t.groupsDirty = false
+	if poolsChanged {
+		clear(t.addedSize)
+	}
 	rooms := map[core.PoolID]poolCapacity{}
 	for _, g := range inOrder(t.groups.byID) {
 		next := g.announced
@@ -93,19 +101,24 @@ func (t *capacityTracker) capacityOf(p *trackedPool) poolCapacity {
 			arriving = append(arriving, id)
 		}
 	}
-	if len(arriving) == 0 {
-		arriving = t.addedBefore(p)
+	if len(arriving) > 0 {
+		out.newNode = t.emptyCapacity(t.typical(arriving))
+		return out
 	}
-	out.newNode = t.emptyCapacity(t.typical(arriving))
+	if _, known := t.addedSize[p.id]; !known {
+		t.addedSize[p.id] = t.emptyCapacity(t.typical(t.addedBefore(p)))
+	}
+	out.newNode = t.addedSize[p.id]
 	return out
 }
 
 // addedBefore returns the existing nodes that show best what the autoscaler of a pool adds.
 func (t *capacityTracker) addedBefore(p *trackedPool) []core.NodeID {
 	var inPool, elsewhere, unidentified []core.NodeID
+	nodeGroups := sets.New(p.nodeGroups...)
 	for id, n := range t.nodes.byID {
 		nodePool := n.settled.Labels[LabelNodePool]
-		added := slices.Contains(p.nodePools, nodePool) || slices.Contains(p.nodeGroups, n.nodeGroup)
+		added := slices.Contains(p.nodePools, nodePool) || nodeGroups.Has(n.nodeGroup)
 		switch {
 		case added && p.nodes[id]:
 			inPool = append(inPool, id)
@@ -210,7 +223,10 @@ func (t *capacityTracker) allocatable(id core.NodeID) engine.Spare {
 }
 
 // invalidateGroups notes that the capacity for any group may have changed.
-func (t *capacityTracker) invalidateGroups() { t.groupsDirty = true }
+func (t *capacityTracker) invalidateGroups() {
+	t.groupsDirty = true
+	clear(t.addedSize)
+}
 
 // invalidateNode notes that the free capacity of a node may have changed.
 func (t *capacityTracker) invalidateNode(id core.NodeID) { t.dirtyNodes[id] = true }

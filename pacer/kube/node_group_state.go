@@ -102,7 +102,7 @@ func (s *nodeGroupState) serving(now time.Time, c constraints, pool map[core.Nod
 func firstIn(pool map[core.NodeID]bool, nodes map[core.NodeID]*trackedNode) *corev1.Node {
 	var first *corev1.Node
 	for id, n := range nodes {
-		if pool[id] && (first == nil || n.settled.Name < first.Name) {
+		if (first == nil || string(id) < first.Name) && pool[id] {
 			first = n.settled
 		}
 	}

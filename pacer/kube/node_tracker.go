@@ -47,7 +47,7 @@ func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 	if last == nil || !maps.Equal(last.Labels, n.Labels) {
 		t.accounts.invalidate()
 	}
-	if last == nil || !sameCapacity(last, n) {
+	if last == nil || moved || !sameCapacity(last, n) {
 		t.capacity.invalidateGroups()
 	}
 	next := engineNode(n, nodeEgress(t.policies.rules.budgets, n))
@@ -94,6 +94,7 @@ func (t *nodeTracker) settle(now time.Time, n *trackedNode) (moved bool) {
 func (t *nodeTracker) resettle(now time.Time, n *trackedNode) {
 	wasStarting := n.starting
 	if t.settle(now, n) || wasStarting != n.starting {
+		t.capacity.invalidateGroups()
 		t.pools.refitPools(n.announced.ID, n.settled)
 		t.arrivalTracker.updateArrival(now, n)
 	}

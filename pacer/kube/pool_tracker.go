@@ -25,7 +25,7 @@ type poolTracker struct {
 	templates  *templateState
 
 	byID    map[core.PoolID]*trackedPool
-	changed bool // a pool was added, or its growth changed, since takeChanged was called
+	changed bool // a pool was added, or who adds its nodes changed, since takeChanged was called
 }
 
 // trackedPool is the nodes that pods with the same constraints may use.
@@ -136,7 +136,7 @@ func (t *poolTracker) updateGrowth(p *trackedPool) bool {
 	var groups []servingGroup
 	if len(added.kinds) == 0 {
 		groups = t.nodeGroups.serving(t.nodes.seenAt, p.constraints, p.nodes)
-		added = additions.fromAutoscaler(p.constraints, firstIn(p.nodes, t.nodes.byID), groups)
+		added = additions.fromAutoscaler(p.constraints, t.anyNodeIfNeeded(p, groups), groups)
 	}
 	var groupIDs []string
 	for _, g := range groups {
@@ -146,9 +146,21 @@ func (t *poolTracker) updateGrowth(p *trackedPool) bool {
 	otherPools := update(&p.nodePools, added.nodePools)
 	otherGroups := update(&p.nodeGroups, groupIDs)
 	renamed := update(&p.name, joinNames(t.namesOf(p, groups)))
+	grewBefore := p.growth != nil
 	grows := update(&p.growth, additions.growthOf(added, len(p.nodes) == 0, t.policies.rules, t.accounts.accountsFor))
-	t.changed = t.changed || grows || otherPools || otherGroups
+	t.changed = t.changed || grewBefore != (p.growth != nil) || otherPools || otherGroups
 	return grows || renamed
+}
+
+// anyNodeIfNeeded returns a node of the pool to stand for those that cluster-autoscaler adds, or nil. It spares the search
+// where every group has a node of its own to show.
+func (t *poolTracker) anyNodeIfNeeded(p *trackedPool, groups []servingGroup) *corev1.Node {
+	status := t.nodeGroups.status
+	groupsUnknown := status.Runs && status.parsed == nil
+	if groupsUnknown || slices.ContainsFunc(groups, func(g servingGroup) bool { return g.sample == nil }) {
+		return firstIn(p.nodes, t.nodes.byID)
+	}
+	return nil
 }
 
 // namesOf returns what people call the nodes of a pool: their NodePools, else the pools or node groups of its nodes, else
@@ -192,7 +204,7 @@ func joinNames(names sets.Set[string]) string {
 	return strings.ToValidUTF8(joined[:maxPoolName-len(more)], "") + more
 }
 
-// takeChanged reports whether a pool was added, or its growth changed, since the last call.
+// takeChanged reports whether a pool was added, or who adds its nodes changed, since the last call.
 func (t *poolTracker) takeChanged() bool {
 	changed := t.changed
 	t.changed = false

@@ -112,6 +112,7 @@ func NewTracker() *Tracker {
 		pools: t.pools, templates: t.templates,
 		podsTake:   map[core.NodeID]engine.Spare{},
 		dirtyNodes: map[core.NodeID]bool{},
+		addedSize:  map[core.PoolID]engine.Spare{},
 	}
 	t.failures = &failureTracker{
 		events: t.events, nodes: t.nodes, pods: t.pods, accounts: t.accounts,

@@ -1,7 +1,7 @@
 // Package nodepools finds the labels of a node that a Karpenter NodePool would create for a pod.
 //
-// It follows pkg/scheduling of Karpenter, and test/upstream compares the two. It does not know which instance types a cloud
-// offers, so it accepts every combination of values that the NodePool allows.
+// It follows the rules in pkg/scheduling of Karpenter. It does not know which instance types a cloud offers, so it accepts
+// every combination of values that the NodePool allows.
 package nodepools
 
 import (
