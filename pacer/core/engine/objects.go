@@ -86,8 +86,10 @@ type node struct {
 	pulls     []*pull
 	firstPull [1]*pull // memory for pulls: most nodes have one at a time
 
-	openedAt time.Time         // when it first had room; zero: it has had none
-	breaker  *feedback.Breaker // set while the node is to blame for failures
+	openedAt time.Time // when it first had room; zero: it has had none
+	// notPreemptedAt is when a pod that was to preempt others there last went elsewhere, or waited in vain.
+	notPreemptedAt time.Time
+	breaker        *feedback.Breaker // set while the node is to blame for failures
 }
 
 // pool is a Pool with its nodes as sets.

@@ -138,6 +138,9 @@ func (o *observer) observePod(now time.Time, seen *Pod) {
 	if seen.Terminating {
 		o.moves.noteLeaving(now, p)
 	}
+	if n := p.promisedNode; n != nil && p.preempts && seen.Node != "" && seen.Node != n.ID {
+		n.notPreemptedAt = now
+	}
 	p.group.Get().remove(p)
 	if p.group != nil && p.group.Name() != seen.Group {
 		o.pulls.leave(now, p, (*node).abandoned)

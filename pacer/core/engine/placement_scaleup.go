@@ -172,6 +172,9 @@ func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, 
 		}
 	}
 	slices.SortStableFunc(preempting, func(a, b *candidate) int { return cmp.Compare(b.group.Priority, a.group.Priority) })
+	for _, c := range preempting { // a victim's place is often too small to be worth a pull
+		p.useRoomLeft(c)
+	}
 	p.fillNewNodes(preempting, grant)
 	for _, c := range preempting {
 		for granted := true; granted && t.mayGo(c) > 0; {

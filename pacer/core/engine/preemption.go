@@ -29,7 +29,8 @@ func (s *snapshot) victimsOf(g *group) map[*node]Spare {
 		}
 	}
 	for n, freed := range victims {
-		if s.spareOn(n).Plus(freed, 1).Takes(g.Size) == 0 {
+		// The scheduler does not preempt while it sees room elsewhere. Otherwise one pod after the other would go there and pull.
+		if s.spareOn(n).Plus(freed, 1).Takes(g.Size) == 0 || s.now.Sub(n.notPreemptedAt) < victimsGoneWithin {
 			delete(victims, n)
 		}
 	}
@@ -44,6 +45,7 @@ func (c *cluster) endPreemptions(now time.Time) {
 		}
 		for _, p := range slices.Clone(g.unschedulable) {
 			if p.promisedNode != nil && stamp.Of(now).Sub(p.unschedulableSince) >= victimsGoneWithin {
+				p.promisedNode.notPreemptedAt = now
 				g.count(p, -1)
 				p.promisedNode = nil
 				g.count(p, 1)

@@ -105,6 +105,19 @@ func TestOnlyPodsWithAVictimAreReleasedToPreempt(t *testing.T) {
 	}
 }
 
+// The scheduler binds a pod elsewhere if it sees room that Pace does not. The victim then stays, and must not draw the next pod.
+func TestAVictimThatWasSparedDrawsNoFurtherPods(t *testing.T) {
+	t.Parallel()
+	m := scalingUp(100, 20, nil)
+	m.observe(Event{Group: &Group{ID: "filler", Workload: "filler", Pool: "all", Priority: -1}})
+	m.observe(Event{Pod: &Pod{ID: "filler", Group: "filler", Phase: PodPulled, Node: "n0"}})
+	m.carryOut(m.decide())
+	m.bind(m.phase(PodUnbound, every)[0], "n1")
+	if d := m.decide(); len(d.Releases) > 0 {
+		t.Errorf("%+v are released, want none", d.Releases)
+	}
+}
+
 // addNode adds an empty node for 10 pods, and lets it settle.
 func (m *machine) addNode(zone string) core.NodeID {
 	pool := m.engine.cluster.pools["all"].Pool
