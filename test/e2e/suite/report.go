@@ -36,6 +36,7 @@ type Result struct {
 	Case    string
 	Err     error
 	Skipped bool
+	NotRun  bool // see [Case.Lacks]
 	Took    time.Duration
 	Notes   string
 	// Evidence helps to understand a failure.
@@ -48,6 +49,8 @@ func (r Result) String() string {
 	switch {
 	case r.Skipped:
 		verdict = "skipped"
+	case r.NotRun:
+		verdict = "not run"
 	case r.Err != nil:
 		verdict = "FAILED"
 	}
@@ -69,6 +72,7 @@ func indent(text string) string {
 type Summary struct {
 	Suite                   string
 	Passed, Failed, Skipped int
+	NotRun                  int
 	Took                    time.Duration
 	failed                  []string
 }
@@ -77,6 +81,8 @@ func (s *Summary) add(r Result) {
 	switch {
 	case r.Skipped:
 		s.Skipped++
+	case r.NotRun:
+		s.NotRun++
 	case r.Err != nil:
 		s.Failed++
 		s.failed = append(s.failed, r.Case)
@@ -90,13 +96,18 @@ func (s *Summary) Add(other Summary) {
 	s.Passed += other.Passed
 	s.Failed += other.Failed
 	s.Skipped += other.Skipped
+	s.NotRun += other.NotRun
 	s.Took += other.Took
 	s.failed = append(s.failed, other.failed...)
 }
 
-// String returns the last line of a run. No case is retried; the last key stays for scripts that read it.
+// String returns the last line of a run. No case is retried; the key unsteady stays for scripts that read it.
 func (s Summary) String() string {
-	return fmt.Sprintf("e2e suite=%s passed=%d failed=%d skipped=%d seconds=%.0f unsteady=0", s.Suite, s.Passed, s.Failed, s.Skipped, s.Took.Seconds())
+	line := fmt.Sprintf("e2e suite=%s passed=%d failed=%d skipped=%d seconds=%.0f unsteady=0", s.Suite, s.Passed, s.Failed, s.Skipped, s.Took.Seconds())
+	if s.NotRun > 0 {
+		line += fmt.Sprintf(" not_run=%d", s.NotRun)
+	}
+	return line
 }
 
 // Err returns an error if a case failed, a case was skipped, or none was run.

@@ -26,6 +26,9 @@ type Case struct {
 	// Apart cases of a lane run on something of their own, so they disturb nobody. They take no
 	// slot, and Alone cases do not wait for them. They come last in their lane.
 	Apart bool
+	// Lacks names something optional that the case needs and this machine does not have. The case is
+	// then reported as not run, which fails no suite.
+	Lacks string
 	// Patience is the time limit of the case. 0 means that of the suite.
 	Patience time.Duration
 	// Run returns an error if the case failed. Its context ends at the time limit, and when the
@@ -159,6 +162,11 @@ func runCase(ctx context.Context, o Options, c Case) Result {
 	r := Result{Case: c.Name}
 	if ctx.Err() != nil {
 		r.Skipped = true
+		return r
+	}
+	if c.Lacks != "" {
+		r.NotRun = true
+		r.Notes = "needs " + c.Lacks
 		return r
 	}
 	began := time.Now()

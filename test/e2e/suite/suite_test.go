@@ -19,6 +19,7 @@ func TestRunCountsWhatBecameOfCases(t *testing.T) {
 	pass := Case{Name: "pass", Run: func(context.Context, *Report) error { return nil }}
 	fail := Case{Name: "fail", Run: func(context.Context, *Report) error { return errors.New("429 seen") }}
 	crash := Case{Name: "crash", Run: func(context.Context, *Report) error { panic("no pod") }}
+	lacking := Case{Name: "lacking", Lacks: "a program", Run: fail.Run}
 	tests := map[string]struct {
 		cases   []Case
 		want    string
@@ -27,6 +28,7 @@ func TestRunCountsWhatBecameOfCases(t *testing.T) {
 		"all pass":         {cases: []Case{pass}, want: "e2e suite=s passed=1 failed=0 skipped=0 seconds=0 unsteady=0"},
 		"one fails":        {cases: []Case{pass, fail}, want: "e2e suite=s passed=1 failed=1 skipped=0 seconds=0 unsteady=0", wantErr: "1 cases failed: fail"},
 		"a panic fails":    {cases: []Case{crash, pass}, want: "e2e suite=s passed=1 failed=1 skipped=0 seconds=0 unsteady=0", wantErr: "1 cases failed: crash"},
+		"one is not run":   {cases: []Case{pass, lacking}, want: "e2e suite=s passed=1 failed=0 skipped=0 seconds=0 unsteady=0 not_run=1"},
 		"nothing selected": {want: "e2e suite=s passed=0 failed=0 skipped=0 seconds=0 unsteady=0", wantErr: "no case was run"},
 	}
 	for name, tc := range tests {

@@ -11,7 +11,8 @@
 //
 //	e2e suite=.. passed=.. failed=.. skipped=.. seconds=.. unsteady=..
 //
-// Its exit status is not 0 if a case failed or was skipped.
+// Its exit status is not 0 if a case failed or was skipped. A case that lacks an optional program is
+// reported as not run, and counted in a further key, not_run.
 package main
 
 import (
