@@ -120,11 +120,6 @@ type crdSource struct{ module, path, pattern string }
 // applyCRDs applies the CRDs, which have a file each, and waits until the API server serves them.
 // It uses server-side apply, since some are larger than an annotation may be.
 func (c *Cluster) applyCRDs(ctx context.Context, sources ...crdSource) error {
-	client, err := dynamic.NewForConfig(c.rest)
-	if err != nil {
-		return fmt.Errorf("making a client: %w", err)
-	}
-	crds := client.Resource(apiextensionsv1.SchemeGroupVersion.WithResource("customresourcedefinitions"))
 	for _, s := range sources {
 		dir, err := c.builder.Source(ctx, s.module, s.path)
 		if err != nil {
@@ -135,7 +130,11 @@ func (c *Cluster) applyCRDs(ctx context.Context, sources ...crdSource) error {
 			return fmt.Errorf("looking for CRDs of %s: %d files are like %q: %w", s.path, len(files), s.pattern, err)
 		}
 		for _, file := range files {
-			if err := c.applyCRD(ctx, crds, file); err != nil {
+			content, err := os.ReadFile(file)
+			if err != nil {
+				return fmt.Errorf("reading a CRD: %w", err)
+			}
+			if err := c.applyCRD(ctx, content); err != nil {
 				return fmt.Errorf("applying %s: %w", filepath.Base(file), err)
 			}
 		}
@@ -143,11 +142,12 @@ func (c *Cluster) applyCRDs(ctx context.Context, sources ...crdSource) error {
 	return nil
 }
 
-func (c *Cluster) applyCRD(ctx context.Context, crds dynamic.ResourceInterface, file string) error {
-	content, err := os.ReadFile(file)
+func (c *Cluster) applyCRD(ctx context.Context, content []byte) error {
+	client, err := dynamic.NewForConfig(c.rest)
 	if err != nil {
-		return err
+		return fmt.Errorf("making a client: %w", err)
 	}
+	crds := client.Resource(apiextensionsv1.SchemeGroupVersion.WithResource("customresourcedefinitions"))
 	var crd unstructured.Unstructured
 	if err := yaml.Unmarshal(content, &crd.Object); err != nil {
 		return err

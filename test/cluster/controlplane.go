@@ -65,7 +65,12 @@ func (c *Cluster) launchOther(ctx context.Context, name string, args []string, e
 // StopControllers kills the controller manager. Unlike a frozen one, the next lists all objects before it acts on any. So it
 // does not add pods to a ReplicaSet whose pods it has not seen yet.
 func (c *Cluster) StopControllers(ctx context.Context) error {
-	p, err := c.find(controllerManager)
+	return c.stopOther(ctx, controllerManager)
+}
+
+// stopOther kills a process that launchOther started.
+func (c *Cluster) stopOther(ctx context.Context, name string) error {
+	p, err := c.find(name)
 	if err != nil {
 		return err
 	}

@@ -163,6 +163,11 @@ func (b *builder) cases() []suite.Case {
 		aloneCase(withMorePatience(b.poolCase("surge", stage.Options{Limit: 100, Window: 4 * time.Minute}, surged))),
 		aloneCase(withPatience(b.poolCase("surge-kubelets", stage.Options{Limit: 8, Window: 2 * time.Minute}, surgedOnKubelets))),
 		aloneCase(withPatience(b.poolCase("surge-failed-over", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeFailedOver))),
+		b.guardCase("guard-placeholder", withPlaceholder()),
+		b.guardCase("guard-zones", withZones()),
+		b.guardCase("guard-spot", withSpot()),
+		b.guardCase("guard-slow-nodes", withSlowNodes()),
+		b.guardCase("guard-empty-group", withEmptyGroup()),
 		// The scheduler takes a minute for its pods, during which Karpenter would drain other pools onto nodes that only look empty.
 		aloneCase(withPatience(b.fleetCase("many-nodes", stage.Options{Limit: 100}, manyNodes))),
 		aloneCase(b.fleetCase(stage.Mutated+"nodes", stage.Options{}, labelledOnUpdate)),

@@ -21,6 +21,9 @@ import (
 // labelPool is on every node and NodeClaim of a NodePool.
 const labelPool = "karpenter.sh/nodepool"
 
+// instanceType has 4 CPUs.
+const instanceType = "c-4x-amd64-linux"
+
 const nodeClass = `apiVersion: karpenter.kwok.sh/v1alpha1
 kind: KWOKNodeClass
 metadata: {name: default}
@@ -51,9 +54,9 @@ spec:
       - {key: %[2]s, value: %[1]s, effect: NoSchedule}%[3]s
       requirements:
       - {key: karpenter.sh/capacity-type, operator: In, values: [on-demand]}
-      - {key: node.kubernetes.io/instance-type, operator: In, values: [c-4x-amd64-linux]}
+      - {key: node.kubernetes.io/instance-type, operator: In, values: [%[4]s]}
   disruption: {consolidationPolicy: WhenEmpty, consolidateAfter: Never}
-`, s.Name, stage.PoolTaint, startup))
+`, s.Name, stage.PoolTaint, startup, instanceType))
 }
 
 // clear deletes the NodePool and its nodes. After a failure it leaves them for inspection.

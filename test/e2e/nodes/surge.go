@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -164,7 +166,7 @@ func surged(ctx context.Context, s *scene, r *suite.Report) error {
 		return err
 	case 10*paced.pulls > 6*alone.pulls || 2*paced.meanWait > alone.meanWait || 10*paced.nodes > 11*alone.nodes:
 		return fmt.Errorf("with Pace %s and without %s, want at most 0.6 of the pulls and half the wait, on at most a tenth more nodes", paced, alone)
-	case 3*max(simulated-alone.pulls, alone.pulls-simulated) > alone.pulls:
+	case !isWithinAThird(simulated, alone.pulls):
 		return fmt.Errorf("the simulator has %d pulls without Pace, want %d within a third", simulated, alone.pulls)
 	}
 	return errors.Join(control.Clear(ctx), control.clear(ctx, nil))
@@ -224,10 +226,19 @@ func surgeIgnored(ctx context.Context, s *scene, r *suite.Report) error {
 	}
 	o, err := s.finishSurge(ctx, fewPods)
 	r.Note("paced", o)
-	if status := s.Kubectl(ctx, "pace", "status").String(); !strings.Contains(status, "No node came") {
-		err = errors.Join(err, fmt.Errorf("status does not say that no node came: %s", status))
-	}
-	return err
+	return errors.Join(err, s.awaitState(ctx, engine.ScaleUpMarksIgnored))
+}
+
+// awaitState waits until kubectl pace status shows the pool in a state. It gives up after the time in which a node boots, because
+// the state has then passed.
+func (s *scene) awaitState(ctx context.Context, state engine.ScaleUpState) error {
+	ctx, cancel := context.WithTimeout(ctx, slowestBoot)
+	defer cancel()
+	line := regexp.MustCompile(fmt.Sprintf(`pool %s \(\S+\): %s`, regexp.QuoteMeta(s.Name), state))
+	return stage.PollEvery(ctx, 2*time.Second, fmt.Sprintf("status to show the state %s", state), func(ctx context.Context) (bool, string, error) {
+		out := s.Kubectl(ctx, "pace", "status")
+		return line.MatchString(out.Unwrapped()), out.String(), nil
+	})
 }
 
 // surgeFailedOver kills the leader while pods are marked.

@@ -16,8 +16,13 @@ const pollEvery = 200 * time.Millisecond
 // Poll calls check until it reports done. Its error contains the last state. An error of check does
 // not end the polling: the API server may be restarting.
 func Poll(ctx context.Context, goal string, check func(ctx context.Context) (done bool, state string, err error)) error {
+	return PollEvery(ctx, pollEvery, goal, check)
+}
+
+// PollEvery is like Poll, for checks that read so much that they would slow the cluster down.
+func PollEvery(ctx context.Context, interval time.Duration, goal string, check func(ctx context.Context) (done bool, state string, err error)) error {
 	last := "nothing known"
-	err := wait.PollUntilContextCancel(ctx, pollEvery, true, func(ctx context.Context) (bool, error) {
+	err := wait.PollUntilContextCancel(ctx, interval, true, func(ctx context.Context) (bool, error) {
 		done, state, err := check(ctx)
 		if err != nil {
 			state = err.Error()
