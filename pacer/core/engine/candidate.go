@@ -42,9 +42,11 @@ type candidate struct {
 	packing       placement.Packing // set with targets
 	targetMemory  *targets
 	scaleUp       *growingPool    // set if its pods stay gated until new nodes are there; see findGrowth
+	lacksRoom     bool            // the open nodes do not take its pods and those that compete with them
 	nodesFor      int             // see Hold.NodesFor
 	noColdNode    bool            // no node that would have to pull has capacity
 	noTargets     bool            // no node at all has: the scheduler may find one
+	placesKept    int             // how many pods have a place, and follow once their siblings are bound; see keepPlace
 	placed        int             // how many pods got a node
 	next          *placement.Node // the node of the next pod
 	releaseTo     map[int]int     // by node index, the Release that goes there
@@ -80,9 +82,10 @@ type growingPool struct {
 
 func (c *candidate) awaitsNodes() bool { return c.scaleUp != nil }
 
-// expectsNodes reports whether it is worth waiting for nodes that are on their way.
+// expectsNodes reports whether it is worth waiting for nodes that are on their way. Pods that all have room do not wait for a node that
+// is coming for others.
 func (c *candidate) expectsNodes() bool {
-	return c.awaitsNodes() && c.scaleUp.seen.Coming && !c.scaleUp.record.ReleasesMarked()
+	return c.awaitsNodes() && c.lacksRoom && c.scaleUp.seen.Coming && !c.scaleUp.record.ReleasesMarked()
 }
 
 // hasNextNodes reports whether the nodes are chosen on which the next pods start.

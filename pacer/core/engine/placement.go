@@ -112,6 +112,9 @@ func (p *placer) pull(c *candidate) (core.Units, bool) {
 		}
 		return 0, false
 	}
+	if p.keepPlace(c, next) {
+		return 0, true
+	}
 	t.aimAt(c, next)
 	units, ok := p.constraints.release(t, c, 1)
 	c.next = nil
@@ -161,10 +164,24 @@ func (p *placer) releaseTo(c *candidate, to *placement.Node) bool {
 		c.hold(v.Reason, v.Account)
 		return false
 	}
+	if p.keepPlace(c, to) {
+		return true
+	}
 	c.next = to
 	c.nextPulls = nil
 	p.turn.release(c, 1, c.freeReason())
 	c.next = nil
+	return true
+}
+
+// keepPlace keeps a place for a pod that the scheduler would not accept there yet, so that no other workload pulls for it. It returns
+// false if the pod can go now.
+func (p *placer) keepPlace(c *candidate, n *placement.Node) bool {
+	if c.targets.plan.AcceptedNow(n) {
+		return false
+	}
+	c.targets.take(n)
+	c.placesKept++
 	return true
 }
 

@@ -14,6 +14,8 @@ import (
 type podQueue struct {
 	candidate *candidate
 	created   []stamp.Time // sorted
+	// continues says that earlier turns have begun to fill nodes with these pods. They go first, to find their places again.
+	continues bool
 }
 
 // nextInLine returns the queue that gets the next room. As in the scheduler's queue, that is the oldest pod of the highest priority.
@@ -22,6 +24,9 @@ type podQueue struct {
 //
 // Example: 20 workloads each need 15 pods, on nodes for 15. Each places 9 first, so the last node is shared by several.
 func nextInLine(queues []*podQueue) *podQueue {
+	if i := slices.IndexFunc(queues, func(q *podQueue) bool { return q.continues }); i >= 0 {
+		return queues[i]
+	}
 	oldest := slices.MinFunc(queues, func(a, b *podQueue) int {
 		return cmp.Or(cmp.Compare(b.candidate.group.Priority, a.candidate.group.Priority), cmp.Compare(a.created[0], b.created[0]))
 	})
@@ -47,7 +52,7 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 	for _, c := range line {
 		hasRoom := c.targets != nil && (c.targets.withRoom.nodes > 0 || len(c.targets.victims) > 0)
 		if c.awaitsNodes() && hasRoom && t.mayGo(c) > 0 && t.gain(c) <= supply.LongestForecast {
-			q := &podQueue{candidate: c}
+			q := &podQueue{candidate: c, continues: c.targets.plan.ZoneSkew > 0 && len(c.targets.plan.Warm) > 0}
 			for _, held := range c.group.held.pods {
 				q.created = append(q.created, held.created)
 			}
@@ -56,8 +61,10 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 			queues = append(queues, q)
 		}
 	}
+	slices.SortStableFunc(queues, func(a, b *podQueue) int { return cmp.Compare(len(a.created), len(b.created)) })
 	for len(queues) > 0 {
 		q := nextInLine(queues)
+		q.continues = false
 		c := q.candidate
 		before := c.targets.plan.ToPlace
 		if _, ok := grant(c); !ok && c.noColdNode {
@@ -115,7 +122,7 @@ func (t *turn) takesPodNow(n *placement.Node) bool {
 // fillZones places the pods of a candidate whose zones must stay even. It fills one node of each zone together, because no zone can
 // get ahead of the others. While nodes are coming it begins no pull until each zone has room: that pull would start a single pod.
 //
-// Example: 12 pods have a skew of 1, and only zone a has a new node. They wait for nodes in b and c, and then go in fours.
+// Example: 12 pods have a skew of 1, and only zone a has a new node. They wait for nodes in b and c, and then 4 go to each.
 func (p *placer) fillZones(c *candidate) (units core.Units, placed bool) {
 	t := p.turn
 	if t.hasFirstNodes(c) {

@@ -29,7 +29,11 @@ func (t *turn) findGrowth() {
 	taking = append(taking, t.heldPodsTakingRoom()...)
 	for _, c := range t.candidates {
 		g := c.group
-		if !t.mayGuard(c) || !t.lacksOpenRoom(g, taking) {
+		if !t.mayGuard(c) {
+			continue
+		}
+		c.lacksRoom = t.lacksOpenRoom(g, taking)
+		if !c.lacksRoom && !t.cluster.scaleUpOf(g.Pool).AwaitsNodes() { // the last nodes are filled like the first
 			continue
 		}
 		c.scaleUp = t.growingPool(g.Pool)
@@ -69,13 +73,9 @@ func (t *turn) mayGuard(c *candidate) bool {
 	return slices.ContainsFunc(c.accounts, (*accountState).limitsNewNodes)
 }
 
-// lacksOpenRoom reports whether some of the pods that compete with a group need a new node. Pods that have room do not wait for a
-// node that is coming for others, unless their pool's scale-up has begun.
+// lacksOpenRoom reports whether some of the pods that compete with a group need a new node.
 func (t *turn) lacksOpenRoom(g *group, taking []groupPods) bool {
-	switch {
-	case t.cluster.scaleUpOf(g.Pool).State == scaleup.NodesComing && t.cluster.nodesComing(g):
-		return true
-	case g.Follow.ZoneSkew > 0 && !t.snapshot.hasRoomInEachZone(g, nil):
+	if g.Follow.ZoneSkew > 0 && !t.snapshot.hasRoomInEachZone(g, nil) {
 		return true
 	}
 	return t.unbound.pending.placesTaken(g, taking, nil) > g.Room.Pods-g.Room.Coming
@@ -155,13 +155,17 @@ func (t *turn) requestNodes(c *candidate, bill *nodeBill) {
 		t.wakeAt(t.now.Add(time.Minute)) // the quota comes closer without an event
 	}
 	switch {
-	case c.nodesFor == 0 && c.reason == "" && bill.short != nil:
+	case c.nodesFor+c.placesKept == 0 && c.reason == "" && bill.short != nil:
 		c.hold(core.WaitingForBudget, bill.short.account.ID)
 	case c.nodesFor > 0 && t.fitsNowhere(c):
 		c.scaleUp.seen.NeedsNode = true
 		c.hold(core.WaitingForNode, g.firstAccount())
-	case c.nodesFor > 0 && c.reason == "" && c.expectsNodes():
+	case c.placesKept > 0, c.nodesFor > 0 && c.reason == "" && c.expectsNodes():
 		c.hold(core.WaitingForNode, g.firstAccount())
+	}
+	if c.placesKept > 0 { // they stay marked, or the autoscaler would count their places for other pods
+		c.nodesFor += c.placesKept
+		c.scaleUp.seen.Coming = true
 	}
 }
 
@@ -271,7 +275,7 @@ func (t *turn) keepMarks(pool *growingPool) (marked int, coveredAt time.Time) {
 	for _, c := range pool.waiting {
 		if t.mayAskForNodes(c) {
 			room := c.group.Room.Pods + t.cluster.pools[c.group.Pool].Growth.Requested*c.group.podsPerNewNode()
-			more := max(0, min(min(kept, room)-marked, t.mayGo(c)-c.nodesFor))
+			more := max(0, min(min(kept, room)-marked, t.mayGo(c)+c.placesKept-c.nodesFor))
 			c.nodesFor += more
 			marked += more
 		}

@@ -143,8 +143,22 @@ func TestPodsWithAZoneConstraintFillOneNodeOfEachZone(t *testing.T) {
 		t.Fatalf("with room in one zone, %+v are released and %+v held, want all to wait for a node", d.Releases, d.Holds)
 	}
 	second := m.addNode("b")
-	if pods, units := sentTo(m.decide(), "web"); pods[first] != 10 || pods[second] != 10 || units != 2 {
-		t.Errorf("%v are released for %d units, want 10 on each node for 2", pods, units)
+	// The scheduler counts the pods that are nominated for a node against its zone, so it accepts only one in each zone at a time.
+	var paid core.Units
+	for round := range 10 {
+		d := m.decide()
+		pods, units := sentTo(d, "web")
+		if paid += units; pods[first] != 1 || pods[second] != 1 || len(pods) != 2 || paid != 2 {
+			t.Fatalf("round %d: %v are released for %d units so far, want one to each node for 2", round, pods, paid)
+		}
+		m.carryOut(d)
+		if d := m.decide(); len(d.Releases) > 0 {
+			t.Fatalf("round %d: %+v follow before their siblings are bound", round, d.Releases)
+		}
+		for _, id := range m.phase(PodUnbound, every) {
+			m.bind(id, m.pods[id].to)
+			m.spare(m.pods[id].to, 9-round)
+		}
 	}
 }
 
@@ -213,5 +227,24 @@ func TestNoScaleUpIsReportedWhereNothingIsShort(t *testing.T) {
 	}
 	if d := m.decide(); len(d.ScaleUps) > 0 {
 		t.Errorf("the scale-ups are %+v, want none", d.ScaleUps)
+	}
+}
+
+// The pods of web wait for a node in zone b. Zone a has room for all of api, which must share its one node.
+func TestPodsWithRoomDoNotWaitForTheNodeOfOthers(t *testing.T) {
+	t.Parallel()
+	room := &Room{Pods: 90, Nodes: 2, Coming: 40, PerNode: 10}
+	m := scalingUp(100, 20, func(g *Group) {
+		g.Follow.ZoneSkew = 1
+		g.Room = room
+	})
+	m.spare("n0", 50)
+	m.advance(settlesWithin)
+	if d := m.decide(); len(d.ScaleUps) != 1 || d.ScaleUps[0].State != ScaleUpNodesComing {
+		t.Fatalf("the scale-ups are %+v, want that nodes are coming", d.ScaleUps)
+	}
+	m.groupAs(Group{ID: "api", Workload: "api", Class: core.ClassRollout, Room: room, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}, 3)
+	if pods, _ := sentTo(m.decide(), "api"); pods["n0"] != 3 {
+		t.Errorf("the pods of api go to %v, want all three to n0", pods)
 	}
 }

@@ -82,9 +82,25 @@ func (x *targets) expectNodes(minNodes int) {
 	if g.Follow.ZoneSkew > 0 {
 		x.plan.EvenZones = x.snapshot.cluster.zonesOf(g.Pool)
 		x.plan.ZoneSkew = g.Follow.ZoneSkew
+		x.plan.FewestBound = x.fewestBound()
 	}
 	room := g.podsPerNewNode()
 	x.plan.ExpectNodes(min(room, cmp.Or(g.Follow.PerNode, room)), minNodes)
+}
+
+// fewestBound returns how many pods of the revision are bound in the even zone that has the fewest.
+func (x *targets) fewestBound() int {
+	bound := slices.Clone(x.plan.PodsInZone)
+	for _, member := range x.group.revision.groups {
+		for n, pods := range member.inbound {
+			bound[n.zoneNumber] -= pods
+		}
+	}
+	fewest := Unbounded
+	for _, zone := range x.plan.EvenZones {
+		fewest = min(fewest, bound[zone])
+	}
+	return fewest
 }
 
 // addVictims adds the nodes on which the pods have room once the scheduler has preempted others. victims is what those request.

@@ -152,8 +152,10 @@ func (t *turn) releasable(c *candidate) int {
 	return c.stillHeld - c.group.foreignGated
 }
 
-// mayGo is releasable within the wave.
-func (t *turn) mayGo(c *candidate) int { return min(t.releasable(c), c.wave.places-c.granted) }
+// mayGo is releasable within the wave, without the pods that have a place already.
+func (t *turn) mayGo(c *candidate) int {
+	return min(t.releasable(c), c.wave.places-c.granted) - c.placesKept
+}
 
 // addDemand adds the cost of a candidate to the demand of its accounts, or takes it off again if times is -1.
 func (t *turn) addDemand(c *candidate, times core.Units) {

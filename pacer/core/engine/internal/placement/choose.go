@@ -83,3 +83,11 @@ func (p *Plan) BelowShare(n *Node) bool { return n.Pods < p.Share && !n.LastReso
 func (p *Plan) KeepsZonesEven(n *Node) bool {
 	return !slices.ContainsFunc(p.EvenZones, func(zone int) bool { return p.PodsInZone[n.Zone]-p.PodsInZone[zone] >= max(p.ZoneSkew, 1) })
 }
+
+// AcceptedNow passes the nodes for which the scheduler accepts one more nominated pod, in whichever order it takes the pods. It counts
+// the pods that are nominated for the same node, but not those in other zones.
+//
+// Example: with a skew of 1 and three empty zones, one pod may go to each. The next three must wait until those are bound.
+func (p *Plan) AcceptedNow(n *Node) bool {
+	return p.ZoneSkew == 0 || p.PodsInZone[n.Zone]-p.FewestBound < p.ZoneSkew
+}

@@ -20,6 +20,8 @@ type Plan struct {
 	EvenZones []int
 	// ZoneSkew is how many more pods one of these zones may have than another; 0 counts as 1.
 	ZoneSkew int
+	// FewestBound is how many pods are bound in the zone that has the fewest. It is set with ZoneSkew.
+	FewestBound int
 
 	ToPlace   int // how many pods still need a node
 	Placed    int // how many have one

@@ -85,7 +85,7 @@ func Next(r Record, o Observation) Record {
 // but the pods are released at 15 min unless a node has registered.
 func (r Record) awaitNode(o Observation) Record {
 	switch {
-	case r.State != NodesRequested && r.State != NodesComing:
+	case !r.AwaitsNodes():
 		r.AwaitedSince = o.Now
 	case o.LastJoined.After(r.AwaitedSince):
 		r.AwaitedSince = o.LastJoined
@@ -142,6 +142,9 @@ func (r Record) stayOrEnter(state State, now time.Time, lasts time.Duration) Rec
 	}
 	return r.enter(state, now, lasts)
 }
+
+// AwaitsNodes reports whether gated pods wait for the autoscaler.
+func (r Record) AwaitsNodes() bool { return r.State == NodesRequested || r.State == NodesComing }
 
 // IsPaused reports whether no pod of the pool may wait behind its gate.
 func (r Record) IsPaused(now time.Time) bool {
