@@ -256,6 +256,9 @@ func (e *Engine) commit(t *turn) {
 	}
 	e.spread = t.decision.Spread
 	e.cluster.scaleUps = t.decision.ScaleUps
+	for _, c := range t.candidates {
+		c.group.keepsPlaces = c.placesKept > 0
+	}
 	for _, p := range t.unguarded {
 		p.reported = true
 	}

@@ -19,30 +19,33 @@ type podQueue struct {
 }
 
 // nextInLine returns the queue that gets the next room. As in the scheduler's queue, that is the oldest pod of the highest priority.
-// Among pods of about the same age, the workload with the most goes first. Otherwise the last workload would get the last node to
-// itself.
-//
-// Example: 20 workloads each need 15 pods, on nodes for 15. Each places 9 first, so the last node is shared by several.
 func nextInLine(queues []*podQueue) *podQueue {
 	if i := slices.IndexFunc(queues, func(q *podQueue) bool { return q.continues }); i >= 0 {
 		return queues[i]
 	}
-	oldest := slices.MinFunc(queues, func(a, b *podQueue) int {
-		return cmp.Or(cmp.Compare(b.candidate.group.Priority, a.candidate.group.Priority), cmp.Compare(a.created[0], b.created[0]))
-	})
-	until := oldest.created[0].Add(sameEventWithin)
-	next := oldest
+	pods := 0
 	for _, q := range queues {
-		if q.candidate.group.Priority == oldest.candidate.group.Priority && q.podsUpTo(until) > next.podsUpTo(until) {
-			next = q
-		}
+		pods += len(q.created)
 	}
-	return next
+	return slices.MinFunc(queues, func(a, b *podQueue) int {
+		return cmp.Or(
+			cmp.Compare(b.candidate.group.Priority, a.candidate.group.Priority),
+			cmp.Compare(b.podsForLastNode(pods), a.podsForLastNode(pods)),
+			cmp.Compare(a.created[0], b.created[0]),
+		)
+	})
 }
 
-func (q *podQueue) podsUpTo(created stamp.Time) int {
-	pods, _ := slices.BinarySearch(q.created, created)
-	return pods
+// podsForLastNode returns the pods of a queue if they might get the last node to themselves, and are most of their workload. Such a
+// queue goes first once all waiting pods fit on two nodes.
+//
+// Example: two workloads of 18 each need 15 pods, on nodes for 15. They place 9 and 6 on the first node, and the rest on the second.
+func (q *podQueue) podsForLastNode(allPods int) int {
+	perNode := q.candidate.group.podsPerNewNode()
+	if allPods > 2*perNode || 2*len(q.created) <= max(perNode, q.candidate.packing.Pods) {
+		return 0
+	}
+	return len(q.created)
 }
 
 // fillNewNodes serves the candidates that lack room and not quota. The pod that is next takes its share of siblings along.
@@ -52,7 +55,7 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 	for _, c := range line {
 		hasRoom := c.targets != nil && (c.targets.withRoom.nodes > 0 || len(c.targets.victims) > 0)
 		if c.awaitsNodes() && hasRoom && t.mayGo(c) > 0 && t.gain(c) <= supply.LongestForecast {
-			q := &podQueue{candidate: c, continues: c.targets.plan.ZoneSkew > 0 && len(c.targets.plan.Warm) > 0}
+			q := &podQueue{candidate: c, continues: c.group.keepsPlaces}
 			for _, held := range c.group.held.pods {
 				q.created = append(q.created, held.created)
 			}
@@ -61,7 +64,6 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 			queues = append(queues, q)
 		}
 	}
-	slices.SortStableFunc(queues, func(a, b *podQueue) int { return cmp.Compare(len(a.created), len(b.created)) })
 	for len(queues) > 0 {
 		q := nextInLine(queues)
 		q.continues = false
