@@ -66,7 +66,7 @@ func withPlaceholder() guardCluster {
 // makes the scheduler mix the services even more, so that it needs about 140.
 func withZones() guardCluster {
 	c := ordinaryCluster()
-	c.zones = []string{"test-zone-a", "test-zone-b", "test-zone-c"}
+	c.zones = poolZones()
 	c.limit = 105
 	return c
 }

@@ -51,14 +51,11 @@ func (r *guardRun) nodePoolRequirements() []corev1.NodeSelectorRequirement {
 	if r.setup.selectsSpot {
 		capacityTypes = append(capacityTypes, "spot")
 	}
-	requirements := []corev1.NodeSelectorRequirement{
+	return []corev1.NodeSelectorRequirement{
 		{Key: corev1.LabelInstanceTypeStable, Operator: corev1.NodeSelectorOpIn, Values: []string{instanceType}},
 		{Key: labelCapacityType, Operator: corev1.NodeSelectorOpIn, Values: capacityTypes},
+		{Key: corev1.LabelTopologyZone, Operator: corev1.NodeSelectorOpIn, Values: poolZones()},
 	}
-	if len(r.setup.zones) > 0 {
-		requirements = append(requirements, corev1.NodeSelectorRequirement{Key: corev1.LabelTopologyZone, Operator: corev1.NodeSelectorOpIn, Values: r.setup.zones})
-	}
-	return requirements
 }
 
 // addFirstNodes leaves empty nodes, one in each zone, by running pods that need a node each. For the first pods of the services

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -23,6 +24,10 @@ const labelPool = "karpenter.sh/nodepool"
 
 // instanceType has 4 CPUs.
 const instanceType = "c-4x-amd64-linux"
+
+// poolZones returns the zones of every NodePool. Karpenter counts the zones of all NodePools as spread domains, so a fourth zone
+// in one pool would keep pods with a zone constraint from getting nodes in another.
+func poolZones() []string { return []string{"test-zone-a", "test-zone-b", "test-zone-c"} }
 
 const nodeClass = `apiVersion: karpenter.kwok.sh/v1alpha1
 kind: KWOKNodeClass
@@ -55,8 +60,9 @@ spec:
       requirements:
       - {key: karpenter.sh/capacity-type, operator: In, values: [on-demand]}
       - {key: node.kubernetes.io/instance-type, operator: In, values: [%[4]s]}
+      - {key: topology.kubernetes.io/zone, operator: In, values: [%[5]s]}
   disruption: {consolidationPolicy: WhenEmpty, consolidateAfter: Never}
-`, s.Name, stage.PoolTaint, startup, instanceType))
+`, s.Name, stage.PoolTaint, startup, instanceType, strings.Join(poolZones(), ", ")))
 }
 
 // clear deletes the NodePool and its nodes. After a failure it leaves them for inspection.
