@@ -75,6 +75,7 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 		if placed := before - c.targets.plan.ToPlace; placed > 0 && placed < len(q.created) {
 			q.created = q.created[placed:]
 		} else {
+			p.reserveZones(c)
 			queues = slices.DeleteFunc(queues, func(other *podQueue) bool { return other == q })
 		}
 	}
@@ -121,8 +122,30 @@ func (t *turn) takesPodNow(n *placement.Node) bool {
 	return opensAt <= now
 }
 
+// awaitsZone reports whether the pods of a candidate wait until each zone has room. A pull before that would start a single pod.
+func (t *turn) awaitsZone(c *candidate) bool {
+	return c.targets.plan.ZoneSkew > 0 && c.expectsNodes() && !t.snapshot.hasRoomInEachZone(c.group, t.justOpened)
+}
+
+// reserveZones keeps room in the other zones for pods that wait for a zone. Otherwise younger pods without a constraint would fill
+// each node as it comes, and the zones would never have room at the same time.
+func (p *placer) reserveZones(c *candidate) {
+	t := p.turn
+	if !t.awaitsZone(c) {
+		return
+	}
+	perZone := placement.PerNode(t.mayGo(c), len(c.targets.plan.EvenZones))
+	reserved := map[int]int{}
+	for n := range t.cluster.nodes.roomiest(c.targets.withRoom, nil) {
+		for reserved[n.zoneNumber] < perZone && t.snapshot.takes(n, c.group.Size) > 0 {
+			t.snapshot.promise(n, c.group.Size)
+			reserved[n.zoneNumber]++
+		}
+	}
+}
+
 // fillZones places the pods of a candidate whose zones must stay even. It fills one node of each zone together, because no zone can
-// get ahead of the others. While nodes are coming it begins no pull until each zone has room: that pull would start a single pod.
+// get ahead of the others.
 //
 // Example: 12 pods have a skew of 1, and only zone a has a new node. They wait for nodes in b and c, and then 4 go to each.
 func (p *placer) fillZones(c *candidate) (units core.Units, placed bool) {
@@ -131,7 +154,7 @@ func (p *placer) fillZones(c *candidate) (units core.Units, placed bool) {
 		return 0, false
 	}
 	plan := &c.targets.plan
-	mayPull := !c.expectsNodes() || t.snapshot.hasRoomInEachZone(c.group, t.justOpened)
+	mayPull := !t.awaitsZone(c)
 	for t.mayGo(c) > 0 {
 		if p.releaseTo(c, c.targets.chooseWarm(plan.BelowShare, plan.KeepsZonesEven, t.takesPodNow)) {
 			placed = true

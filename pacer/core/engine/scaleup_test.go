@@ -162,6 +162,22 @@ func TestPodsWithAZoneConstraintFillOneNodeOfEachZone(t *testing.T) {
 	}
 }
 
+// The 40 older pods of web need 20 places in zone a, so the new node there is not for api.
+func TestPodsThatWaitForAZoneKeepTheirRoomInTheOthers(t *testing.T) {
+	t.Parallel()
+	room := &Room{Pods: 80, Coming: 70, PerNode: 10}
+	m := scalingUp(100, 20, func(g *Group) {
+		g.Follow.ZoneSkew = 1
+		g.Room = room
+	})
+	m.advance(time.Second)
+	m.groupAs(Group{ID: "api", Workload: "api", Class: core.ClassRollout, Room: room, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}, 40)
+	m.addNode("a")
+	if d := m.decide(); len(d.Releases) > 0 {
+		t.Errorf("%+v are released, want none", d.Releases)
+	}
+}
+
 // 10 pods that may each pull keep 10 units. Without a node on its way they lose them after ParkAfter.
 func TestPodsKeepTheirQuotaWhileTheirNodeIsComing(t *testing.T) {
 	t.Parallel()
