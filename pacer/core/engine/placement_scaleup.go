@@ -19,6 +19,8 @@ type podQueue struct {
 }
 
 // nextInLine returns the queue that gets the next room. As in the scheduler's queue, that is the oldest pod of the highest priority.
+// Pods with a zone constraint go before others, because the autoscaler has chosen the zones of the nodes for them. If others took
+// that room, they would wait for another node to boot.
 func nextInLine(queues []*podQueue) *podQueue {
 	if i := slices.IndexFunc(queues, func(q *podQueue) bool { return q.continues }); i >= 0 {
 		return queues[i]
@@ -30,6 +32,7 @@ func nextInLine(queues []*podQueue) *podQueue {
 	return slices.MinFunc(queues, func(a, b *podQueue) int {
 		return cmp.Or(
 			cmp.Compare(b.candidate.group.Priority, a.candidate.group.Priority),
+			cmp.Compare(min(b.candidate.targets.plan.ZoneSkew, 1), min(a.candidate.targets.plan.ZoneSkew, 1)),
 			cmp.Compare(b.podsForLastNode(pods), a.podsForLastNode(pods)),
 			cmp.Compare(a.created[0], b.created[0]),
 		)
@@ -122,24 +125,31 @@ func (t *turn) takesPodNow(n *placement.Node) bool {
 	return opensAt <= now
 }
 
-// awaitsZone reports whether the pods of a candidate wait until each zone has room. A pull before that would start a single pod.
+// awaitsZone reports whether the pods of a candidate wait until each zone that must get some has room. A pull before that would start
+// a single pod.
 func (t *turn) awaitsZone(c *candidate) bool {
-	return c.targets.plan.ZoneSkew > 0 && c.expectsNodes() && !t.snapshot.hasRoomInEachZone(c.group, t.justOpened)
+	plan := &c.targets.plan
+	if plan.ZoneSkew == 0 || !c.expectsNodes() {
+		return false
+	}
+	withRoom := t.snapshot.zonesWithRoom(c.group, t.justOpened)
+	fewest, _ := plan.PerZone()
+	return slices.ContainsFunc(plan.EvenZones, func(zone int) bool { return plan.PodsInZone[zone] < fewest && !withRoom.Has(zone) })
 }
 
-// reserveZones keeps room in the other zones for pods that wait for a zone. Otherwise younger pods without a constraint would fill
+// reserveZones keeps room in the other zones for pods that wait for a zone. Otherwise pods without a constraint would fill
 // each node as it comes, and the zones would never have room at the same time.
 func (p *placer) reserveZones(c *candidate) {
 	t := p.turn
 	if !t.awaitsZone(c) {
 		return
 	}
-	perZone := placement.PerNode(t.mayGo(c), len(c.targets.plan.EvenZones))
-	reserved := map[int]int{}
+	_, most := c.targets.plan.PerZone()
+	pods := slices.Clone(c.targets.plan.PodsInZone)
 	for n := range t.cluster.nodes.roomiest(c.targets.withRoom, nil) {
-		for reserved[n.zoneNumber] < perZone && t.snapshot.takes(n, c.group.Size) > 0 {
+		for pods[n.zoneNumber] < most && t.snapshot.takes(n, c.group.Size) > 0 {
 			t.snapshot.promise(n, c.group.Size)
-			reserved[n.zoneNumber]++
+			pods[n.zoneNumber]++
 		}
 	}
 }

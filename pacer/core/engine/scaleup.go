@@ -75,8 +75,11 @@ func (t *turn) mayGuard(c *candidate) bool {
 
 // lacksOpenRoom reports whether some of the pods that compete with a group need a new node.
 func (t *turn) lacksOpenRoom(g *group, taking []groupPods) bool {
-	if g.Follow.ZoneSkew > 0 && !t.snapshot.hasRoomInEachZone(g, nil) {
-		return true
+	if g.Follow.ZoneSkew > 0 {
+		withRoom := t.snapshot.zonesWithRoom(g, nil)
+		if slices.ContainsFunc(t.cluster.zonesOf(g.Pool), func(zone int) bool { return !withRoom.Has(zone) }) {
+			return true
+		}
 	}
 	return t.unbound.pending.placesTaken(g, taking, nil) > g.Room.Pods-g.Room.Coming
 }

@@ -162,7 +162,7 @@ func TestPodsWithAZoneConstraintFillOneNodeOfEachZone(t *testing.T) {
 	}
 }
 
-// The 40 older pods of web need 20 places in zone a, so the new node there is not for api.
+// The 40 pods of web need 20 places in zone a, so the new node there is not for api, whose pods are as old.
 func TestPodsThatWaitForAZoneKeepTheirRoomInTheOthers(t *testing.T) {
 	t.Parallel()
 	room := &Room{Pods: 80, Coming: 70, PerNode: 10}
@@ -170,7 +170,6 @@ func TestPodsThatWaitForAZoneKeepTheirRoomInTheOthers(t *testing.T) {
 		g.Follow.ZoneSkew = 1
 		g.Room = room
 	})
-	m.advance(time.Second)
 	m.groupAs(Group{ID: "api", Workload: "api", Class: core.ClassRollout, Room: room, Follow: &Follow{MinNodes: 3, Nominate: true, NewNodes: true}}, 40)
 	m.addNode("a")
 	if d := m.decide(); len(d.Releases) > 0 {

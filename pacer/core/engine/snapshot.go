@@ -393,14 +393,13 @@ func (s *snapshot) withinOwnRules(g *group, n *node, pods, room int) int {
 	return room
 }
 
-// hasRoomInEachZone reports whether one more pod of a group fits into each zone of its pool, without some nodes.
-func (s *snapshot) hasRoomInEachZone(g *group, except bitset.Set) bool {
-	var zones bitset.Set
+// zonesWithRoom returns the numbers of the zones in which one more pod of a group fits, without some nodes.
+func (s *snapshot) zonesWithRoom(g *group, except bitset.Set) (zones bitset.Set) {
 	withRoom := s.cluster.nodesWithRoom(g.Pool, g.Size).all
 	for n := range s.cluster.nodes.eachOf(withRoom, withRoom, except) {
 		if !zones.Has(n.zoneNumber) && s.takes(n, g.Size) > 0 {
 			zones.Add(n.zoneNumber)
 		}
 	}
-	return !slices.ContainsFunc(s.cluster.zonesOf(g.Pool), func(zone int) bool { return !zones.Has(zone) })
+	return zones
 }

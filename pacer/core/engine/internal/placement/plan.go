@@ -70,6 +70,12 @@ func (p *Plan) ExpectNodes(room, minNodes int) {
 // Nodes returns on how many nodes the workload will run.
 func (p *Plan) Nodes() int { return p.NodesUsed + min(p.ToPlace, p.UnusedWarm+p.Pulls) }
 
+// PerZone returns how many pods the emptiest and the fullest of the even zones will have.
+func (p *Plan) PerZone() (fewest, most int) {
+	pods := p.Placed + p.ToPlace
+	return pods / max(len(p.EvenZones), 1), PerNode(pods, len(p.EvenZones))
+}
+
 // CanWiden reports whether there is a node and a pod for one more pull.
 func (p *Plan) CanWiden() bool { return p.Pulls < min(len(p.ColdRoom), p.ToPlace-p.UnusedWarm) }
 
