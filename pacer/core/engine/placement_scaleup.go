@@ -137,8 +137,8 @@ func (t *turn) awaitsZone(c *candidate) bool {
 	return slices.ContainsFunc(plan.EvenZones, func(zone int) bool { return plan.PodsInZone[zone] < fewest && !withRoom.Has(zone) })
 }
 
-// reserveZones keeps room in the other zones for pods that wait for a zone. Otherwise pods without a constraint would fill
-// each node as it comes, and the zones would never have room at the same time.
+// reserveZones keeps room in the other zones for pods that wait for a zone. Otherwise pods without a constraint would fill each node
+// as it comes, and the zones would never have room at the same time.
 func (p *placer) reserveZones(c *candidate) {
 	t := p.turn
 	if !t.awaitsZone(c) {

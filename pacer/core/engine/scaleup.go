@@ -242,24 +242,12 @@ func (t *turn) observePool(pool *growingPool) {
 func (t *turn) answerWithin(id core.PoolID) time.Duration {
 	switch pool := t.cluster.pools[id]; {
 	case pool == nil || pool.Growth == nil:
-	case pool.Growth.Announced && !t.mayJoinSoon(id):
+	case pool.Growth.Announced:
 		return scaleup.ClaimWithin
-	case pool.Growth.Counted && !t.mayJoinSoon(id):
+	case pool.Growth.Counted:
 		return scaleup.StatusWithin
 	}
 	return ParkAfter
-}
-
-// mayJoinSoon reports whether a node outside a pool has just registered. A startup taint that nobody has declared may keep it out.
-func (t *turn) mayJoinSoon(pool core.PoolID) bool {
-	nodes := &t.cluster.nodes
-	for n := range nodes.eachOf(nodes.alive, nodes.alive, t.cluster.poolNodes(pool)) {
-		if t.now.Sub(n.Created) < time.Minute {
-			t.wakeAt(n.Created.Add(time.Minute))
-			return true
-		}
-	}
-	return false
 }
 
 // keepMarks lets marks outlast a dip of the quota, or the autoscaler would remove the empty nodes. The quota dips while nodes start,

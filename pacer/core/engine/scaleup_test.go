@@ -51,6 +51,7 @@ func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 	for coming, released := range map[int]int{0: 40, 40: 0} {
 		m := scalingUp(100, 20, func(g *Group) { g.Room = &Room{Pods: coming, Coming: coming, PerNode: 10} })
 		m.decide()
+		m.observe(Event{Node: &Node{ID: "of-another-pool", Created: m.now}})
 		m.advance(scaleup.ClaimWithin - time.Second)
 		if d := m.decide(); len(d.Releases) > 0 || d.Holds[0].Reason != core.WaitingForNode {
 			t.Fatalf("before the deadline: %+v, want all to wait for a node", d)
