@@ -73,7 +73,7 @@ func (s *set) remove(w *World, id PodID) {
 		s.backlog.add(p.wanted, 1)
 	case s.total() <= s.wants(): // neither a rollout nor a scale-down takes it
 		l.restarts++
-		if !nodeGone {
+		if _, preempted := l.plane.preemptors[id]; !nodeGone && !preempted {
 			s.backlog.add(noWait, 1)
 		}
 	}
