@@ -20,7 +20,7 @@ func (c *controller) turn() {
 	c.signalled, c.turnAt = false, never
 	c.tellChanges()
 	d := c.decide()
-	c.awaitsNodes = slices.ContainsFunc(d.ScaleUps, func(s engine.ScaleUp) bool { return s.Waiting > 0 })
+	c.awaitsNodes = slices.ContainsFunc(d.ScaleUps, func(s engine.ScaleUp) bool { return s.Marked > 0 || s.ReleasesMarked() })
 	c.rebalancer.check = d.Spread
 	c.intervened = c.intervened || len(d.Holds) > 0 || c.rebalancer.narrowed
 	acted := actor{controller: c}
@@ -28,8 +28,8 @@ func (c *controller) turn() {
 	c.finish(d, acted.released)
 }
 
-// decide repeats the last decision if that is enough, which saves time. A brief decision does not find out anew for how many
-// pods to request nodes, or until when steps wait.
+// decide repeats the last decision if that is enough, which saves time. A brief decision does not find out anew how many
+// pods stay marked, or until when steps wait.
 func (c *controller) decide() engine.Decision {
 	if !c.awaitsNodes {
 		if d, brief := c.engine.Brief(c.now()); brief && len(c.steps.Claims) == 0 {

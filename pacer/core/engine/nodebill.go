@@ -84,7 +84,16 @@ func (b *nodeBill) left(t *turn, c *candidate, a *accountState) core.Units {
 // isCovered reports whether an account pays the bill in time, without the reserve that the candidate's class may not spend.
 func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState) bool {
 	reserve := t.snapshot.free(a, core.ClassNodeCritical) - t.snapshot.free(a, c.group.Class)
-	return a.supply.Covers(a.used+reserve+core.Units(b.units[a]), t.leadTime(c.group, a))
+	units := a.used + reserve + core.Units(b.units[a])
+	lead := t.leadTime(c.group, a)
+	if a.supply.Covers(units, lead) {
+		return true
+	}
+	t.wakeAt(t.now.Add(time.Minute)) // the quota comes closer without an event
+	if lead > 0 && a.supply.Covers(units, lead+time.Minute) {
+		t.moreAt = t.now // the answer changes before then, so no decision may be repeated
+	}
+	return false
 }
 
 // leadTime returns how long before their quota the pods of a group ask for nodes. DaemonSets that start ahead of it are throttled,

@@ -154,9 +154,6 @@ func (t *turn) requestNodes(c *candidate, bill *nodeBill) {
 		bill.addNodes(t, g, pods)
 		c.nodesFor += pods
 	}
-	if c.nodesFor < t.mayGo(c) {
-		t.wakeAt(t.now.Add(time.Minute)) // the quota comes closer without an event
-	}
 	switch {
 	case c.nodesFor+c.placesKept == 0 && c.reason == "" && bill.short != nil:
 		c.hold(core.WaitingForBudget, bill.short.account.ID)

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -96,7 +97,7 @@ func (x *targets) fewestBound() int {
 			bound[n.zoneNumber] -= pods
 		}
 	}
-	fewest := Unbounded
+	fewest := math.MaxInt
 	for _, zone := range x.plan.EvenZones {
 		fewest = min(fewest, bound[zone])
 	}
