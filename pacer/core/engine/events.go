@@ -163,7 +163,7 @@ type Growth struct {
 	Held bool `json:"held,omitempty"`
 	// Announced says that they are seen as coming within seconds of the request, as Karpenter's NodeClaims are.
 	Announced bool `json:"announced,omitempty"`
-	// Counted says that the autoscaler reports within a minute how many it has requested, as cluster-autoscaler does in its
+	// Counted says that the autoscaler reports after each scan how many it has requested, as cluster-autoscaler does in its
 	// status. Nodes that are neither announced nor counted are seen only once they register.
 	Counted bool `json:"counted,omitempty"`
 	// Requested is how many are on their way without being in [Room.Coming], because their size is not known: those in the

@@ -10,8 +10,9 @@ import (
 const (
 	// ClaimWithin is for Karpenter, which collects pods for up to 10 s, and looks again every 10 s.
 	ClaimWithin = 25 * time.Second
-	// StatusWithin is for cluster-autoscaler, which scans every 10 s by default, and writes its status after each scan.
-	StatusWithin = time.Minute
+	// StatusWithin is for cluster-autoscaler, which grows one node group in a scan, and may show that only after the next. Scans
+	// are 10 s apart by default, and more on a busy machine, so this leaves time for several other groups to go first.
+	StatusWithin = 2 * time.Minute
 )
 
 // NodeWithin is how long pods wait for the next node that is on its way. By default both autoscalers give up on a node then.
