@@ -1656,7 +1656,7 @@ spec:
                           reason:
                             description: |-
                               Reason is NotOptedIn, ShadowMode, NeverHeld, NotPlaced, OnePodPerNode, Unpredictable, TurnedOff,
-                              AutoscalerUnknown, NoNodeCame or ReleasedEarlier.
+                              AutoscalerUnknown, NoNodeCame, AmongReplacements or ReleasedEarlier.
                             pattern: ^[A-Za-z]{1,64}$
                             type: string
                           workload:

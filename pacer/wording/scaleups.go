@@ -117,6 +117,12 @@ func Unguarded(reason engine.UnguardedReason) UnguardedText {
 			Cause:  "the autoscaler added no node while the pods were gated",
 			Advice: "Check the autoscaler's log and the pool's limits.",
 		}
+	case engine.UnguardedAmongReplacements:
+		return UnguardedText{
+			Cause:    "many replacements of lost pods were waiting for the same nodes, and would have used the quota of gated pods",
+			Advice:   "To save their pulls, use a mirror.",
+			ByDesign: true,
+		}
 	case engine.UnguardedReleasedEarlier:
 		return UnguardedText{
 			Cause:    "Pace had released the pods before pulls or capacity ran short",

@@ -53,7 +53,7 @@ type ScaleUpStatus struct {
 // UnguardedPods counts the pods that passed a scale-up unguarded for one reason.
 type UnguardedPods struct {
 	// Reason is NotOptedIn, ShadowMode, NeverHeld, NotPlaced, OnePodPerNode, Unpredictable, TurnedOff,
-	// AutoscalerUnknown, NoNodeCame or ReleasedEarlier.
+	// AutoscalerUnknown, NoNodeCame, AmongReplacements or ReleasedEarlier.
 	// +kubebuilder:validation:Pattern=`^[A-Za-z]{1,64}$`
 	Reason string `json:"reason"`
 	// Pods is the number of pods.

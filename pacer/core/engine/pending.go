@@ -74,6 +74,17 @@ func (p *pendingPods) takingRoom() (taking []groupPods) {
 	return taking
 }
 
+// replacementsFillANode reports whether more replacements of lost pods wait in the pool of a group than a new node takes.
+func (p *pendingPods) replacementsFillANode(g *group) bool {
+	pods := 0
+	for _, other := range p.groups {
+		if other.group.Pool == g.Pool && other.group.Lane == LaneRepair {
+			pods += other.pods
+		}
+	}
+	return p.cluster.addsNodes(g) && pods > g.podsPerNewNode()
+}
+
 // placesTaken returns how many of the places for pods of a group are taken by some pods, without those of one group. The pods of
 // another pool take at most the places on the nodes that both pools have.
 //

@@ -67,7 +67,12 @@ func (t *turn) findGrowth() {
 // mayGuard reports whether the pods of a candidate can wait for nodes behind their gate, and whether that may save pulls.
 func (t *turn) mayGuard(c *candidate) bool {
 	g := c.group
-	if !t.mayAskForNodes(c) || t.cluster.whyUnguarded(g) != "" || t.cluster.scaleUpOf(g.Pool).IsPaused(t.now) {
+	last := t.cluster.scaleUpOf(g.Pool)
+	if !t.mayAskForNodes(c) || t.cluster.whyUnguarded(g) != "" || last.IsPaused(t.now) {
+		return false
+	}
+	// Replacements have no gate. Many of them would fill the new nodes, and use the quota that these pods would share without Pace.
+	if last.Waiting == 0 && t.unbound.pending.replacementsFillANode(g) {
 		return false
 	}
 	return slices.ContainsFunc(c.accounts, (*accountState).limitsNewNodes)

@@ -39,6 +39,9 @@ func (t *turn) findUnguarded() map[core.PoolID][]UnguardedPods {
 		if pool.record.ReleasesMarked() {
 			reason = cmp.Or(reason, scaleup.NoNodeCame)
 		}
+		if reason == "" && t.unbound.pending.replacementsFillANode(g) {
+			reason = scaleup.AmongReplacements
+		}
 		if passed == nil {
 			passed = map[core.PoolID][]UnguardedPods{}
 		}

@@ -264,3 +264,18 @@ func TestPodsWithRoomDoNotWaitForTheNodeOfOthers(t *testing.T) {
 		t.Errorf("the pods of api go to %v, want all three to n0", pods)
 	}
 }
+
+// A new node takes 10 pods.
+func TestOnlyManyReplacementsTurnTheGuardOff(t *testing.T) {
+	t.Parallel()
+	for replacements, isGuarded := range map[int]bool{1: true, 11: false} {
+		m := scalingUp(100, 30, nil)
+		m.groupAs(Group{ID: "lost", Workload: "lost", Lane: LaneRepair, Room: &Room{PerNode: 10}}, 0)
+		for i := range replacements {
+			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("lost-", i)), Group: "lost", Phase: PodUnschedulable}})
+		}
+		if pods, _ := sentTo(m.decide(), "web"); (pods[""] == 0) != isGuarded {
+			t.Errorf("beside %d replacements, %v are released", replacements, pods)
+		}
+	}
+}

@@ -35,6 +35,7 @@ const (
 	UnguardedTurnedOff         = scaleup.TurnedOff
 	UnguardedAutoscalerUnknown = scaleup.AutoscalerUnknown
 	UnguardedNoNodeCame        = scaleup.NoNodeCame
+	UnguardedAmongReplacements = scaleup.AmongReplacements
 	UnguardedReleasedEarlier   = scaleup.ReleasedEarlier
 )
 

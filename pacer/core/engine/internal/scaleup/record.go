@@ -58,6 +58,8 @@ const (
 	AutoscalerUnknown Reason = "AutoscalerUnknown"
 	// NoNodeCame is for pods that were released in the states Unanswered and MarksIgnored.
 	NoNodeCame Reason = "NoNodeCame"
+	// AmongReplacements is for pods whose scale-up began while many replacements of lost pods waited for nodes.
+	AmongReplacements Reason = "AmongReplacements"
 	// ReleasedEarlier is for pods that had lost their gate before pulls were short, or before the pool lacked capacity.
 	ReleasedEarlier Reason = "ReleasedEarlier"
 )
