@@ -187,6 +187,9 @@ func AskKubelets(ctx context.Context, c *cluster.Cluster, nodes []string) (map[s
 	return known, nil
 }
 
+// UsableNodes returns how many nodes of a cluster accept ordinary pods. A scenario has only these.
+func UsableNodes(c Cluster) int { return len(newCapture(c, Plain()).nodes) }
+
 // Samples returns one node of each pool. The kubelets of a pool have the same configuration.
 func Samples(c Cluster) []string {
 	return view.Each(newCapture(c, Plain()).pools, func(p *pool) string { return p.nodes[0].Name })

@@ -77,6 +77,9 @@ type Spec struct {
 	// Goals lists assertions about the result. Each goal must be met in every run (see replications) and in every variant
 	// of the scenario (see options).
 	Goals []Goal `json:"goals,omitempty" want:"0..1000"`
+	// Assumptions lists what the scenario lacks or assumes, so that every result can show it. `simulate import` writes this
+	// list. Remove an entry when you have corrected the scenario.
+	Assumptions []Assumption `json:"assumptions,omitempty" want:"0..1000"`
 }
 
 // Option is a variant of a scenario, with a name and the fields of spec that differ. List entries are matched by name.

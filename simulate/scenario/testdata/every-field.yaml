@@ -104,5 +104,7 @@ spec:
   - {name: my-policy, pace: {policy: {mode: Enforce}, budgets: {my-hub: {registry: docker.io}}}}
   goals:
   - {policy: my-policy, metric: throttled, op: "<=", value: 0}
+  assumptions:
+  - {code: UnrenderedCharts, weight: NotCounted, message: One chart is not counted., objects: [HelmRelease/web], action: Render it., command: helm template web}
   options:
   - {name: sooner, horizon: 3h}

@@ -1,0 +1,169 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/plugin/capture"
+	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// importer has the flags of the commands that make a scenario from manifests or from the cluster. A command calls flags
+// when it is built, complete as its PreRunE, and then read.
+type importer struct {
+	s         *session
+	name      string
+	anonymize bool
+	manifests manifestReader
+	nodes     int
+	plan      capture.Plan // what the flags ask for
+}
+
+// maxImportedNodes is the most that a scenario accepts.
+const maxImportedNodes = 500_000
+
+func newImporter(s *session) *importer {
+	return &importer{s: s, manifests: manifestReader{disruptionBudgets: true}}
+}
+
+func (o *importer) flags(cmd *cobra.Command) {
+	o.manifests.flags(cmd, "to simulate")
+	flags := cmd.Flags()
+	flags.BoolVar(&o.anonymize, "anonymize", false, "replace every name with a salted hash")
+	flags.StringVar(&o.name, "name", "imported", "name of the scenario")
+	flags.IntVar(&o.nodes, "nodes", 0, "number of nodes that run the manifests now; required with -f and -k")
+	flags.IntVar(&o.plan.GrowTo, "grow-to", 0, "grow to this number of nodes, and scale the workloads with them")
+	flags.Float64Var(&o.plan.GrowBy, "grow-by", 0, "multiply the nodes by this factor, and scale the workloads with them")
+	flags.BoolVar(&o.plan.ReplaceNodes, "replace-nodes", false, "replace all nodes within an hour")
+	flags.BoolVar(&o.plan.RollOut, "roll-out", false, "roll out a new image of every workload")
+	flags.StringSliceVar(&o.plan.Outages, "outage", nil, "host of a registry that is down for the first hour; may be repeated")
+	flags.StringSliceVar(&o.plan.Mirrors, "mirror", nil, "host of a registry for which you have a pull-through cache, such as docker.io; may be repeated")
+	flags.StringVar((*string)(&o.plan.Login), "login", "", "pods pull from Docker Hub with credentials; write --login=paid for a plan without a rate limit")
+	flags.Lookup("login").NoOptDefVal = string(capture.FreeLogin)
+}
+
+func (o *importer) complete(cmd *cobra.Command, _ []string) error {
+	given := cmd.Flags().Changed
+	switch {
+	case o.manifests.given() && (o.nodes < 1 || o.nodes > maxImportedNodes):
+		return usagef("manifests do not say how many nodes run them now: set --nodes to a number from 1 to %d", maxImportedNodes)
+	case !o.manifests.given() && given("nodes"):
+		return usagef("--nodes requires -f or -k; to add nodes to the cluster, use --grow-to")
+	case given("grow-to") && given("grow-by"):
+		return usagef("--grow-to and --grow-by cannot be combined")
+	case given("grow-to") && (o.plan.GrowTo < 1 || o.plan.GrowTo > maxImportedNodes):
+		return usagef("--grow-to is %d: want 1 to %d nodes", o.plan.GrowTo, maxImportedNodes)
+	case given("grow-by") && !(o.plan.GrowBy > 1 && o.plan.GrowBy <= maxImportedNodes):
+		return usagef("--grow-by is %v: want a factor above 1, such as 1.5", o.plan.GrowBy)
+	case given("login"):
+		if err := oneOf("--login", string(o.plan.Login), string(capture.FreeLogin), string(capture.PaidLogin)); err != nil {
+			return err
+		}
+	}
+	// Scripts fill in the empty timeline of a plain import, so that gets no event.
+	if !o.plan.HasEvent() && (o.manifests.given() || slices.ContainsFunc([]string{"outage", "mirror", "login"}, given)) {
+		o.plan.GrowBy = 2
+		o.s.notef("assuming that the cluster doubles; for another event, use --grow-to, --grow-by, --replace-nodes or --roll-out")
+	}
+	return nil
+}
+
+// imported is what an importer has read. It gives the scenario of any plan without reading again.
+type imported struct {
+	// nodes is the number of nodes that run ordinary pods before the plan's events.
+	nodes int
+	// mistakes has the errors in the manifests. The scenario lacks the objects that have one.
+	mistakes error
+	write    func(capture.Plan) ([]byte, error)
+}
+
+// read reads the manifests, or the cluster if the flags name none.
+func (o *importer) read(ctx context.Context) (*imported, error) {
+	names := capture.Plain()
+	if o.anonymize {
+		names = capture.Anonymous([]byte(rand.Text()))
+	}
+	if o.manifests.given() {
+		files, err := o.readManifests()
+		if err != nil {
+			return nil, err
+		}
+		write := func(plan capture.Plan) ([]byte, error) { return capture.FromManifests(files, o.name, names, plan) }
+		return &imported{nodes: o.nodes, mistakes: o.manifests.err(), write: write}, nil
+	}
+	c, err := o.s.connect()
+	if err != nil {
+		return nil, err
+	}
+	live, err := o.readLive(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	write := func(plan capture.Plan) ([]byte, error) { return capture.Planned(live, o.name, names, plan) }
+	return &imported{nodes: capture.UsableNodes(live), write: write}, nil
+}
+
+// text returns the scenario file of a plan.
+func (i *imported) text(plan capture.Plan) ([]byte, error) {
+	text, err := i.write(plan)
+	if err != nil {
+		return nil, cmp.Or(i.mistakes, usagef("%v", err))
+	}
+	return text, nil
+}
+
+// decodeImported reads the text of an imported scenario.
+func decodeImported(text []byte) (*scenario.Scenario, error) {
+	decoded, err := scenario.Decode(text)
+	if err != nil {
+		return nil, fmt.Errorf("the file needs an edit before it can be simulated:\n%w", err)
+	}
+	return decoded, nil
+}
+
+func (o *importer) readManifests() (capture.Manifests, error) {
+	o.manifests.command = fmt.Sprint("simulate import --nodes ", o.nodes)
+	if err := o.manifests.readAll(o.s, nil, noOwnedPods); err != nil {
+		return capture.Manifests{}, err
+	}
+	namespace := *o.s.flags.Namespace
+	return capture.Manifests{Files: o.manifests.reader.Result(namespace), Namespace: cmp.Or(namespace, metav1.NamespaceDefault), Nodes: o.nodes}, nil
+}
+
+func (o *importer) readLive(ctx context.Context, c *cluster.Cluster) (capture.Cluster, error) {
+	read, err := readCluster(ctx, c.Client, nil)
+	if err != nil {
+		return read, err
+	}
+	read.Now = o.s.env.Now()
+	read.DaemonSets, err = cluster.List[appsv1.DaemonSet](ctx, c.Client, "daemonsets", &appsv1.DaemonSetList{}, nil)
+	if err := cluster.Unseen(err, &read.Unread, "the update strategies of DaemonSets, which requires list on daemonsets.apps."); err != nil {
+		return read, err
+	}
+	read.DisruptionBudgets, err = cluster.List[policyv1.PodDisruptionBudget](ctx, c.Client, "poddisruptionbudgets", &policyv1.PodDisruptionBudgetList{}, nil)
+	if err := cluster.Unseen(err, &read.Unread, "PodDisruptionBudgets, which requires list on poddisruptionbudgets.policy."); err != nil {
+		return read, err
+	}
+	read.StatefulSets, err = cluster.List[appsv1.StatefulSet](ctx, c.Client, "statefulsets", &appsv1.StatefulSetList{}, nil)
+	if err := cluster.Unseen(err, &read.Unread, "the pod management of StatefulSets, which requires list on statefulsets.apps."); err != nil {
+		return read, err
+	}
+	read.CronJobs, err = cluster.List[batchv1.CronJob](ctx, c.Client, "cronjobs", &batchv1.CronJobList{}, nil)
+	if err := cluster.Unseen(err, &read.Unread, "CronJobs, which requires list on cronjobs.batch."); err != nil {
+		return read, err
+	}
+	if read.Kubelets, err = capture.AskKubelets(ctx, c, capture.Samples(read)); err != nil {
+		read.Unread = append(read.Unread, "the configuration of some kubelets, which requires the get permission on nodes/proxy.")
+	}
+	return read, nil
+}
