@@ -22,7 +22,7 @@ type accountTracker struct {
 	budgetOf     map[core.AccountID]string         // the PullBudget that declares an account
 	egress       map[string][]string               // the egress groups of each PullBudget, sorted
 	accountLists map[string]accountList            // by the names of the PullBudgets that a pull draws on
-	peers        bool                              // nodes serve each other images
+	peers        peerMirrors
 
 	nodesDirty  bool // nodes or DaemonSets changed since the accounts were computed
 	egressDirty bool // egress groups changed since the pods were translated
@@ -55,15 +55,18 @@ func (t *accountTracker) refreshAccounts() {
 		return
 	}
 	t.nodesDirty = false
-	peers := false
-	for _, set := range t.nodes.daemonSets {
-		peers = peers || isSpegel(set)
+	var peers peerMirrors
+	for _, set := range inOrder(t.nodes.daemonSets) {
+		if isSpegel(set) {
+			peers.spegels = append(peers.spegels, &set.Spec.Template.Spec)
+		}
 	}
 	for _, n := range t.nodes.byID {
-		peers = peers || HasEmbeddedMirror(n.object)
+		peers.embedded = peers.embedded || HasEmbeddedMirror(n.object)
 	}
-	if peers != t.peers || slices.ContainsFunc(t.policies.rules.budgets, func(b *budget) bool { return b.perNode }) {
-		t.peers = peers
+	changed := !reflect.DeepEqual(peers, t.peers)
+	t.peers = peers
+	if changed || slices.ContainsFunc(t.policies.rules.budgets, func(b *budget) bool { return b.perNode }) {
 		t.announceAccounts()
 	}
 }
@@ -81,8 +84,9 @@ func (t *accountTracker) announceAccounts() {
 	}
 	for _, b := range t.policies.rules.budgets {
 		t.egress[b.name] = b.groups(nodes)
+		served := t.peers.serve(b.hosts)
 		for _, group := range t.egress[b.name] {
-			a := b.account(group, t.peers)
+			a := b.account(group, served)
 			if _, taken := next[a.ID]; !taken {
 				next[a.ID] = a
 				t.budgetOf[a.ID] = b.name

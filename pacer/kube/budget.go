@@ -165,7 +165,7 @@ func (b *budget) accountID(egress string) core.AccountID {
 }
 
 // account returns the account of an egress group. peers: nodes were found to serve each other
-// images.
+// the images of its registry.
 func (b *budget) account(egress string, peers bool) engine.Account {
 	a := b.accountTemplate
 	a.ID, a.Egress = b.accountID(egress), egress

@@ -172,9 +172,3 @@ func hasHoldMarks(n *corev1.Node) bool {
 	_, labelled := n.Labels[v1alpha1.LabelHeld]
 	return labelled && gate.NodeHeld(n) && !gate.HoldUntil(n).IsZero()
 }
-
-// HasEmbeddedMirror reports whether k3s or RKE2 runs its registry mirror on a node. Source:
-// pkg/spegel of k3s, which RKE2 uses too.
-func HasEmbeddedMirror(n *corev1.Node) bool {
-	return n.Labels["p2p.k3s.cattle.io/enabled"] == "true" || n.Labels["p2p.rke2.cattle.io/enabled"] == "true"
-}

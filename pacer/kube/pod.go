@@ -1,11 +1,9 @@
 package kube
 
 import (
-	"path"
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -129,30 +127,6 @@ func LoginOf(p *corev1.Pod) string {
 	}
 	slices.Sort(names)
 	return strings.Join(names, ", ")
-}
-
-// RunsSpegel reports whether pods like this are those of Spegel.
-func RunsSpegel(spec *corev1.PodSpec) bool {
-	return slices.ContainsFunc(spec.Containers, func(c corev1.Container) bool {
-		name, _, _ := strings.Cut(path.Base(c.Image), "@")
-		name, _, _ = strings.Cut(name, ":")
-		return name == "spegel"
-	})
-}
-
-// isSpegel reports whether a DaemonSet is Spegel. The name of an image proves nothing, because any tenant can choose it. So
-// the DaemonSet must be where operators install Spegel, or have been admitted with a directory of the node: Spegel needs
-// containerd's socket, and whoever may mount that controls the node anyway.
-func isSpegel(set *appsv1.DaemonSet) bool {
-	spec := &set.Spec.Template.Spec
-	if !RunsSpegel(spec) {
-		return false
-	}
-	if set.Namespace == "spegel" || set.Namespace == metav1.NamespaceSystem {
-		return true
-	}
-	admitted := set.Status.ObservedGeneration == set.Generation && set.Status.UpdatedNumberScheduled > 0
-	return admitted && slices.ContainsFunc(spec.Volumes, func(v corev1.Volume) bool { return v.HostPath != nil })
 }
 
 // releaseOrder is what was announced of a person's orders to release a pod.

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/spegel"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
@@ -187,7 +188,7 @@ func (e *exam) pullsPastSpegel() map[string][]affectedPod {
 	for _, p := range pullsInScope(e.timedPulls()) {
 		requests, read := e.mirrors.requests[p.node]
 		agent := e.mirrors.agents.Pods[p.node]
-		if !read || agent == nil || p.mayBeWarm || skipsMirror(p.image) || mirror.Omits(agent, p.host) {
+		if !read || agent == nil || p.mayBeWarm || skipsMirror(p.image) || omits(agent, p.host) {
 			continue
 		}
 		if p.began.After(readySince(agent, e.Now)) && requests[p.host] == (mirror.Requests{}) {
@@ -195,6 +196,12 @@ func (e *exam) pullsPastSpegel() map[string][]affectedPod {
 		}
 	}
 	return past
+}
+
+// omits reports whether a pod of Spegel is known not to mirror a registry.
+func omits(agent *corev1.Pod, host string) bool {
+	coverage := spegel.CoverageOf(&agent.Spec, host)
+	return coverage == spegel.Unlisted || coverage == spegel.Filtered
 }
 
 // readySince returns now for a pod that is not Ready.
@@ -217,8 +224,10 @@ func (e *exam) agentFacts(m mirror.Mirror, nodes []string) []view.Fact {
 		switch agent := e.mirrors.agents.Pods[node]; {
 		case agent == nil || readySince(agent, e.Now).Equal(e.Now):
 			absent = append(absent, node)
-		case mirror.Omits(agent, m.Registry):
+		case spegel.CoverageOf(&agent.Spec, m.Registry) == spegel.Unlisted:
 			return optionalFact("likely cause", "spegel.mirroredRegistries does not list "+m.Registry, Pods)
+		case spegel.CoverageOf(&agent.Spec, m.Registry) == spegel.Filtered:
+			return optionalFact("likely cause", "spegel.registryFilters excludes "+m.Registry, Pods)
 		}
 	}
 	return optionalFact("no Ready Spegel on", firstThree(absent), Pods)

@@ -44,6 +44,7 @@ func TestMirrorInUseFollowsTheEvidence(t *testing.T) {
 	bypassed := allFail(hubLimit, webImage)
 	checkIncidents(t, map[string]incident{
 		"Spegel is bypassed":   {withSpegel(bypassed), []string{"FAIL mirror-in-use Spegel runs", "bypass the mirror: new-0", "config_path"}, []string{"put a pull-through cache"}},
+		"a filtered registry":  {withSpegel(bypassed, "--registry-filters", "^docker.io/"), []string{"excludes docker.io"}, nil},
 		"an unlisted registry": {withSpegel(bypassed, "--mirrored-registries", "https://ghcr.io"), []string{"does not list docker.io"}, nil},
 		"k3s": {func(b builder) {
 			bypassed(b)

@@ -100,9 +100,10 @@ type PullBudgetSpec struct {
 	// +listType=set
 	Mirrors []string `json:"mirrors,omitempty"`
 
-	// Peers states whether nodes share this registry's images peer-to-peer: Auto (detect Spegel and
-	// the embedded mirror of k3s and RKE2), Always or Never. If nodes share images and quota is low,
-	// one node pulls a new image first, and the other nodes fetch it from that node. Defaults to Auto.
+	// Peers states whether nodes share this registry's images peer-to-peer: Auto, Always or Never.
+	// Auto detects the registries that Spegel mirrors, and assumes that the embedded mirror of k3s and
+	// RKE2 serves only Docker Hub. If nodes share images and quota is low, one node pulls a new image
+	// first, and the other nodes fetch it from that node. Defaults to Auto.
 	Peers Peers `json:"peers,omitempty"`
 
 	// Match restricts the PullBudget to some pods. Without match, this is the registry's default

@@ -2,7 +2,6 @@ package mirror
 
 import (
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -53,21 +52,4 @@ func MetricsPort(p *corev1.Pod) int32 {
 		}
 	}
 	return 0
-}
-
-// Omits reports whether a pod of Spegel has a list of mirrored registries that lacks a registry.
-func Omits(p *corev1.Pod, registry string) bool {
-	var listed []string
-	for _, c := range p.Spec.Containers {
-		flag := ""
-		for _, value := range c.Args {
-			if strings.HasPrefix(value, "--") {
-				flag, value, _ = strings.Cut(value, "=")
-			}
-			if _, host, isURL := strings.Cut(value, "://"); isURL && (flag == "--mirrored-registries" || flag == "--registries") {
-				listed = append(listed, kube.Host(host))
-			}
-		}
-	}
-	return len(listed) > 0 && !slices.Contains(listed, registry) && !slices.Contains(listed, "*")
 }
