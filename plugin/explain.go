@@ -23,6 +23,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/view"
@@ -157,8 +158,16 @@ func (e *explainer) explainPod(pod *corev1.Pod) {
 		}
 	case pod.Annotations[v1alpha1.AnnotationSeen] != "":
 		e.Answer, e.Message = answerNotHeld, "the admission webhook admitted the pod without holding it"
+		e.addExemption(pod)
 	default:
 		e.Answer, e.Reason, e.Message = answerNotHeld, string(core.NotOptedIn), "the pod bypassed the admission webhook, because its namespace is not opted in or Pace was down when it was created"
+	}
+}
+
+// addExemption says why Pace never holds pods like this one, if that is so.
+func (e *explainer) addExemption(pod *corev1.Pod) {
+	if reason := kube.WhyNeverHeld(pod); reason != "" {
+		e.Reason, e.Message = string(reason), wording.Reason(reason)
 	}
 }
 
@@ -187,13 +196,16 @@ func (e *explainer) explainPods(ctx context.Context, owner client.Object) error 
 	}
 	e.addFailing(pods)
 	e.Placement = placementText(pods)
+	if !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return gate.Gated(&p) }) {
+		e.Answer, e.Message = answerNotHeld, "none of its pods is held"
+		if len(pods) > 0 {
+			e.addExemption(&pods[0])
+		}
+		return nil
+	}
 	pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool { return !gate.Gated(&p) })
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	e.Groups = cluster.Groups(pods)
-	if len(pods) == 0 {
-		e.Answer, e.Message = answerNotHeld, "none of its pods is held"
-		return nil
-	}
 	explained := view.Where(e.Groups, func(g view.HeldGroup) bool { return g.Reason != "" })
 	if len(explained) == 0 {
 		explained = e.Groups

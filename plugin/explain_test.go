@@ -72,6 +72,18 @@ func TestExplain(t *testing.T) {
 	}
 }
 
+func TestExplainSaysWhyAPodIsNeverHeld(t *testing.T) {
+	t.Parallel()
+	pod := heldPod("api-1", "api")
+	pod.Spec.SchedulingGates = nil
+	pod.Annotations = map[string]string{v1alpha1.AnnotationSeen: now.Format(time.RFC3339)}
+	pod.Labels["serving.knative.dev/revision"] = "api-00001"
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(budget(0), pod)...)
+	for _, object := range []string{"pod/api-1", "deploy/api"} {
+		h.expect(h.run("explain", object), ExitOK, "NOT HELD  Knative", "marks a revision as failed")
+	}
+}
+
 func TestExplainDoesNotCallAPodParkedThatMayStillBeScheduled(t *testing.T) {
 	t.Parallel()
 	pod := heldPod("api-9", "api")

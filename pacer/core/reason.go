@@ -57,6 +57,8 @@ const (
 	NotOptedIn Reason = "NotOptedIn"
 	Recreate   Reason = "Recreate"
 	Excluded   Reason = "Excluded"
+	Knative    Reason = "Knative"
+	Gang       Reason = "Gang"
 	Hopeless   Reason = "Hopeless"
 
 	HoldsSuspended Reason = "HoldsSuspended"
@@ -103,6 +105,8 @@ var reasons = []ReasonInfo{
 	{NotOptedIn, NotHeld, "its namespace is not opted in", "label the namespace pullpace.dev/pace=enabled"},
 	{Recreate, NotHeld, "its Deployment deletes all old pods first", "use strategy RollingUpdate"},
 	{Excluded, NotHeld, "Pace never holds pods of this kind", ""},
+	{Knative, NotHeld, "Knative marks a revision as failed if its pod has a scheduling gate", "pre-pull its images, or use credentials or a mirror"},
+	{Gang, NotHeld, "it belongs to a gang, whose pods start only together", "pre-pull its images, or use credentials or a mirror"},
 	{Hopeless, NotHeld, "the registry cannot supply these pulls in time, so waiting would not help", "use credentials or a mirror, or pin images"},
 	{HoldsSuspended, NotHeld, "the API server rejected a release in its namespace or of a node, so Pace has suspended holds there", "exempt Pace's service accounts from the policy that the ReleaseRefused Event names"},
 }

@@ -3,7 +3,6 @@ package kube
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -97,7 +96,7 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 	if OnlyPulls(c.Pod) { // a PrePull always waits, whatever is paced here
 		return Verdict{Hold: true, MaxHold: v1alpha1.DefaultMaxHold}
 	}
-	if c.Pod.Spec.NodeName != "" || gate.Gated(c.Pod) || neverHeld(c.Pod) {
+	if c.Pod.Spec.NodeName != "" || gate.Gated(c.Pod) || WhyNeverHeld(c.Pod) == core.Excluded {
 		return Verdict{Reason: core.Excluded}
 	}
 	if c.Namespace == nil || !optedIn(c.Namespace) || switchedOff(c.Namespace) {
@@ -108,6 +107,10 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 	switch {
 	case policy == nil:
 		return Verdict{Reason: core.NotOptedIn}
+	case neverHeld(c.Pod):
+		return Verdict{Reason: WhyNeverHeld(c.Pod)}
+	case c.workloadIsGang():
+		return Verdict{Reason: core.Gang}
 	case !holdable && !policy.sendsToImage(c):
 		return Verdict{Reason: core.Excluded}
 	case len(r.Budgeted(&c.Pod.Spec, c.Namespace.Labels)) == 0:
@@ -163,6 +166,14 @@ func (c Case) heldSingly() bool {
 		return false // another pod controls it, as Spark's driver does, and we do not know how long that waits
 	}
 	return kind.Hold == HeldSingly
+}
+
+// workloadIsGang reports whether the workload of the pod declares a gang.
+func (c Case) workloadIsGang() bool {
+	if c.Deployment != nil {
+		return declaresGang(c.Deployment.Annotations)
+	}
+	return c.Job != nil && declaresGang(c.Job.Annotations)
 }
 
 // isPaused reports whether a person paused the workload of the pod.
@@ -239,26 +250,6 @@ func (p *policy) refuses(d *appsv1.Deployment) core.Reason {
 		return core.Excluded
 	}
 	return ""
-}
-
-// neverHeld reports whether a pod is never held, whatever the policies say: it keeps the cluster
-// alive, belongs to Pace, or waits for somebody else.
-func neverHeld(p *corev1.Pod) bool {
-	_, mirror := p.Annotations[corev1.MirrorPodAnnotationKey]
-	inSystemNamespace := p.Namespace == metav1.NamespaceSystem || p.Namespace == v1alpha1.Namespace
-	critical := mirror || strings.HasPrefix(p.Spec.PriorityClassName, "system-")
-	return critical || inSystemNamespace || ofKueue(p)
-}
-
-// ofKueue reports whether Kueue decides when pods start. Then they, or their Job, have one of its
-// labels: a person chose a queue, or Kueue added the label.
-func ofKueue(o metav1.Object) bool {
-	for label := range o.GetLabels() {
-		if strings.HasPrefix(label, "kueue.x-k8s.io/") {
-			return true
-		}
-	}
-	return false
 }
 
 // jobController manages the Jobs that no other controller does.
