@@ -14,8 +14,8 @@ route:
 receivers:
 - name: nobody
 inhibit_rules:
-# The very pod: one that no scheduler has looked at, or that only brings an image. Another
-# pod that is on a node, or that no node has room for, pages as ever.
+# The very pod: an unscheduled one of a held workload, or one that only brings an image. A
+# pod that is on a node, or that belongs to another workload, pages as ever.
 - source_matchers: ['alertname="PaceHoldingPod"']
   target_matchers: ['alertname="KubePodNotReady"']
   equal: [cluster, namespace, pod]

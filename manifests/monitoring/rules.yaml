@@ -197,18 +197,25 @@ spec:
           {{ $labels.namespace }}/{{ $labels.workload }} has expired, it inhibits the alerts that the holds cause for
           that workload.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHolding.md
+    # kube-state-metrics cannot tell a held pod from one that fits nowhere, so pods are matched by their workload: the
+    # Deployment of their ReplicaSet, their Job, or the pod itself.
     - alert: PaceHoldingPod
       expr: |
+        max by (namespace, pod) (kube_pod_status_scheduled{condition="false"}) == 1
+        and on (namespace, pod)
         (
-          max by (namespace, pod) (kube_pod_status_scheduled{condition="false"}) == 1
-          unless on (namespace, pod)
-          max by (namespace, pod) (kube_pod_status_unschedulable) == 1
-        )
-        and on (namespace)
-        (
-          sum by (namespace) (pullpace_workload_held_pods) > 0
-          and on (namespace)
-          min by (namespace) (pullpace_workload_hold_expiry_timestamp_seconds) > time()
+          (
+            label_replace(label_replace(kube_pod_owner{owner_kind="ReplicaSet"},
+              "workload", "$1", "owner_name", "(.+)-[^-]+"), "kind", "Deployment", "", "")
+            or
+            label_replace(label_replace(kube_pod_owner{owner_kind="Job"},
+              "workload", "$1", "owner_name", "(.+)"), "kind", "Job", "", "")
+            or
+            label_replace(label_replace(kube_pod_owner{owner_is_controller!="true"},
+              "workload", "$1", "pod", "(.+)"), "kind", "Pod", "", "")
+          )
+          and on (namespace, kind, workload)
+          min by (namespace, kind, workload) (pullpace_workload_hold_expiry_timestamp_seconds) > time()
         )
         or
         max by (namespace, pod) (kube_pod_owner{owner_kind="PrePull"}) == 1
@@ -217,8 +224,8 @@ spec:
       annotations:
         summary: 'Pod {{ $labels.namespace }}/{{ $labels.pod }} is held behind a scheduling gate, or only pre-pulls an image.'
         description: >-
-          Do not route this alert to people. It inhibits alerts about two kinds of pods: unscheduled pods in a
-          namespace where Pace holds pods and no hold has expired, and pre-pull pods, which never become ready.
+          Do not route this alert to people. It inhibits alerts about two kinds of pods: unscheduled pods of a
+          workload that Pace holds, until one of its holds expires, and pre-pull pods, which never become ready.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHoldingPod.md
   - name: pullpace.controller
     rules:

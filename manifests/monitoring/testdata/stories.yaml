@@ -157,16 +157,43 @@ stories:
   - {series: 'pullpace_workload_hold_expiry_timestamp_seconds{namespace="shop",kind="Deployment",workload="web",class="rollout",pod="pacer-1"}', values: '1800x60'}
   - {series: 'pullpace_workload_held_pods{namespace="ci",kind="Job",workload="build",class="batch",pod="pacer-1"}', values: '1x30 stale _x30'}
   - {series: 'pullpace_workload_hold_expiry_timestamp_seconds{namespace="ci",kind="Job",workload="build",class="batch",pod="pacer-1"}', values: '86400x30 stale _x30'}
-  - {series: 'kube_pod_status_scheduled{namespace="shop",pod="web-1",condition="false",uid="1"}', values: '1x60'} # held
-  - {series: 'kube_pod_status_scheduled{namespace="shop",pod="web-0",condition="false",uid="0"}', values: '0x60'} # on a node
-  - {series: 'kube_pod_status_scheduled{namespace="shop",pod="big-1",condition="false",uid="2"}', values: '1x60'} # no node has room
-  - {series: 'kube_pod_status_unschedulable{namespace="shop",pod="big-1",uid="2"}', values: '1x60'}
-  - {series: 'kube_pod_status_scheduled{namespace="other",pod="gated-1",condition="false",uid="3"}', values: '1x60'} # of another gate
-  - {series: 'kube_pod_owner{namespace="calm",pod="pre-pull-1",owner_kind="PrePull",uid="4"}', values: '1x30 stale _x30'} # brings an image
+  - {series: 'pullpace_workload_held_pods{namespace="shop",kind="Pod",workload="debug",class="ci",pod="pacer-1"}', values: '1x30 stale _x30'}
+  - {series: 'pullpace_workload_hold_expiry_timestamp_seconds{namespace="shop",kind="Pod",workload="debug",class="ci",pod="pacer-1"}', values: '86400x30 stale _x30'}
+  # kube-state-metrics calls every pod with PodScheduled=False unschedulable, whether it is gated or no node has room
+  # (createPodStatusUnschedulableFamilyGenerator in its internal/store/pod.go).
+  # held
+  - {series: 'kube_pod_status_scheduled{namespace="shop",pod="web-1",condition="false"}', values: '1x60'}
+  - {series: 'kube_pod_status_unschedulable{namespace="shop",pod="web-1"}', values: '1x60'}
+  - {series: 'kube_pod_owner{namespace="shop",pod="web-1",owner_kind="ReplicaSet",owner_name="web-5d8f7c9b6",owner_is_controller="true"}', values: '1x60'}
+  # held
+  - {series: 'kube_pod_status_scheduled{namespace="ci",pod="build-1",condition="false"}', values: '1x60'}
+  - {series: 'kube_pod_status_unschedulable{namespace="ci",pod="build-1"}', values: '1x60'}
+  - {series: 'kube_pod_owner{namespace="ci",pod="build-1",owner_kind="Job",owner_name="build",owner_is_controller="true"}', values: '1x60'}
+  # held, without an owner
+  - {series: 'kube_pod_status_scheduled{namespace="shop",pod="debug",condition="false"}', values: '1x60'}
+  - {series: 'kube_pod_status_unschedulable{namespace="shop",pod="debug"}', values: '1x60'}
+  - {series: 'kube_pod_owner{namespace="shop",pod="debug"}', values: '1x60'}
+  # on a node
+  - {series: 'kube_pod_status_scheduled{namespace="shop",pod="web-0",condition="false"}', values: '0x60'}
+  - {series: 'kube_pod_owner{namespace="shop",pod="web-0",owner_kind="ReplicaSet",owner_name="web-7b9c4d5f8",owner_is_controller="true"}', values: '1x60'}
+  # of another Deployment, and no node has room
+  - {series: 'kube_pod_status_scheduled{namespace="shop",pod="big-1",condition="false"}', values: '1x60'}
+  - {series: 'kube_pod_status_unschedulable{namespace="shop",pod="big-1"}', values: '1x60'}
+  - {series: 'kube_pod_owner{namespace="shop",pod="big-1",owner_kind="ReplicaSet",owner_name="web-big-6c7d8f9b5",owner_is_controller="true"}', values: '1x60'}
+  # of a Job with the name of the Deployment
+  - {series: 'kube_pod_status_scheduled{namespace="shop",pod="web-job-1",condition="false"}', values: '1x60'}
+  - {series: 'kube_pod_status_unschedulable{namespace="shop",pod="web-job-1"}', values: '1x60'}
+  - {series: 'kube_pod_owner{namespace="shop",pod="web-job-1",owner_kind="Job",owner_name="web",owner_is_controller="true"}', values: '1x60'}
+  # has the gate of another controller
+  - {series: 'kube_pod_status_scheduled{namespace="other",pod="gated-1",condition="false"}', values: '1x60'}
+  - {series: 'kube_pod_status_unschedulable{namespace="other",pod="gated-1"}', values: '1x60'}
+  - {series: 'kube_pod_owner{namespace="other",pod="gated-1",owner_kind="ReplicaSet",owner_name="web-5d8f7c9b6",owner_is_controller="true"}', values: '1x60'}
+  - {series: 'kube_pod_owner{namespace="calm",pod="pre-pull-1",owner_kind="PrePull",owner_is_controller="true",uid="4"}', values: '1x30 stale _x30'} # brings an image
   at:
     29m:
-      PaceHolding: [{namespace: shop, kind: Deployment, workload: web, deployment: web}, {namespace: ci, kind: Job, workload: build, job_name: build}]
-      PaceHoldingPod: [{namespace: shop, pod: web-1}, {namespace: calm, pod: pre-pull-1}]
+      PaceHolding: [{namespace: shop, kind: Deployment, workload: web, deployment: web}, {namespace: ci, kind: Job, workload: build, job_name: build},
+        {namespace: shop, kind: Pod, workload: debug}]
+      PaceHoldingPod: [{namespace: shop, pod: web-1}, {namespace: ci, pod: build-1}, {namespace: shop, pod: debug}, {namespace: calm, pod: pre-pull-1}]
     40m: {}
 - name: nobody calls the webhook
   interval: 1m
