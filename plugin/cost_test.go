@@ -62,6 +62,7 @@ func TestCost(t *testing.T) {
 		"all cold, short":        {[]client.Object{budget(2), node("a", 0), node("b", 0), node("c", 0)}, ExitHold, "hold", view.Units{Min: 1, Max: 3}, []string{"WaitingForBudget", "helm --wait"}},
 		"all warm":               {[]client.Object{budget(0), node("a", 0, image), node("b", 0, image)}, ExitOK, "allow", view.Units{}, nil},
 		"one has it":             {[]client.Object{budget(9), node("a", 0, image), node("b", 0)}, ExitOK, "allow", view.Units{Max: 1}, []string{"depends on where the scheduler puts the pods"}},
+		"cut list on GKE":        {[]client.Object{budget(9), onGKE(node("a", 25))}, ExitOK, "allow", view.Units{Max: 1}, []string{"some nodes list only their 25 largest images"}},
 		"cut list":               {[]client.Object{budget(9), node("a", 50)}, ExitOK, "allow", view.Units{Max: 1}, []string{"some nodes list only their 50 largest images"}},
 		"other name of the host": {[]client.Object{budget(0), node("a", 0, "index.docker.io/acme/api:1")}, ExitOK, "allow", view.Units{}, nil},
 		"nodes that do not fit":  {[]client.Object{budget(1), node("a", 0), tainted, cordoned}, ExitOK, "allow", view.Units{Min: 1, Max: 1}, nil},
@@ -300,4 +301,9 @@ func TestCheckPaused(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, annotated(v1alpha1.AnnotationPaused, `{"by":"kim","reason":"leaks"}`)...)
 	h.expect(h.run("check", "rollout", "deploy/api"), ExitPaused, `"decision": "hold"`, `"reason": "Paused"`)
 	h.expect(h.run("check"), ExitUsage, "specify what to check")
+}
+
+func onGKE(n *corev1.Node) *corev1.Node {
+	metav1.SetMetaDataLabel(&n.ObjectMeta, "cloud.google.com/gke-nodepool", "default")
+	return n
 }

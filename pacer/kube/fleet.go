@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/imagelist"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
@@ -22,6 +23,7 @@ type Fleet struct {
 	pods  map[core.PodID]startedPod
 	large atomic.Bool           // it has more than maxSearched nodes
 	names map[string]core.Image // the images of references that nodes list. Many nodes list the same ones
+	caps  imagelist.Caps
 }
 
 // maxNames is how many references a Fleet remembers.
@@ -31,6 +33,7 @@ const maxNames = 1 << 16
 type fleetNode struct {
 	object        *corev1.Node // nil: only pods of it were seen yet
 	images        []core.Image // those that it lists, sorted
+	truncated     bool         // it may have more
 	checksSecrets bool         // its kubelet checks a pull secret that was not used for the image before
 	started       map[core.Image]int
 	podsTake      engine.Spare // the requests of its pods
@@ -76,6 +79,8 @@ func (f *Fleet) Node(n *corev1.Node) {
 		slices.Sort(known.images)
 	}
 	known.object = n
+	f.caps.Node(n)
+	known.truncated = mayHaveMoreImages(n, &f.caps)
 	known.checksSecrets = checksSecrets.MatchString(n.Status.NodeInfo.KubeletVersion)
 }
 
@@ -115,6 +120,7 @@ func (f *Fleet) NodeGone(name string) {
 	if n == nil {
 		return
 	}
+	f.caps.NodeGone(name)
 	if n.object = nil; n.podsTake.Pods == 0 {
 		f.drop(name)
 	}
@@ -157,6 +163,15 @@ func (f *Fleet) replace(id core.PodID, next startedPod) {
 		f.count(next, 1)
 	}
 	note(f.pods, id, next, next.node != "")
+	if last.running != nil {
+		f.caps.PodGone(last.running)
+	}
+	if next.running != nil {
+		f.caps.Pod(next.running)
+		if n := f.nodes[next.node]; n.object != nil {
+			n.truncated = mayHaveMoreImages(n.object, &f.caps)
+		}
+	}
 }
 
 // count adds a pod to its node, or removes it if times is -1.
@@ -227,7 +242,7 @@ func (f *Fleet) Places(spec *corev1.PodSpec) []Place {
 			takes = 0 // the scheduler avoids the node, and an autoscaler may be about to remove it
 		}
 		out = append(out, Place{
-			Node: n.object.Name, Hostname: n.object.Labels[corev1.LabelHostname], Unsure: mayHaveMoreImages(n.object),
+			Node: n.object.Name, Hostname: n.object.Labels[corev1.LabelHostname], Unsure: n.truncated,
 			Has:  !slices.ContainsFunc(pulls, func(p Pull) bool { return !n.has(p.Image) }),
 			Zone: n.object.Labels[corev1.LabelTopologyZone], Takes: takes, Barred: isBarred(n.object, left),
 		})
@@ -273,7 +288,7 @@ const (
 // KubeletEnsureSecretPulledImages, pkg/kubelet/images/pullmanager.
 func (n *fleetNode) pullOf(image Pull, secret bool) pullChance {
 	switch present := n.has(image.Image); {
-	case !present && mayHaveMoreImages(n.object):
+	case !present && n.truncated:
 		return pullPossible
 	case !present, image.Always && runsCRIO(n.object):
 		return pullSure

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/imagelist"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
@@ -29,9 +30,12 @@ const taintUninitialized = "node.cloudprovider.kubernetes.io/uninitialized"
 
 // ListedImages is how many images a kubelet lists by default (nodeStatusMaxImages). A list of that
 // length may be incomplete: it has the largest images.
-const ListedImages = 50
+const ListedImages = imagelist.DefaultCap
 
-func mayHaveMoreImages(n *corev1.Node) bool { return len(n.Status.Images) >= ListedImages }
+// mayHaveMoreImages reports whether a node may have images that it does not list.
+func mayHaveMoreImages(n *corev1.Node, caps *imagelist.Caps) bool {
+	return len(n.Status.Images) > ListedImages || caps.AtCap(n)
+}
 
 // checksSecrets matches kubelets that check pull secrets even for images that the node has. That is
 // the default since 1.35 (KubeletEnsureSecretPulledImages in pkg/features/kube_features.go).

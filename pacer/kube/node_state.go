@@ -6,6 +6,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/imagelist"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
@@ -20,6 +21,7 @@ type nodeState struct {
 	// imageSizes has the size in bytes of the images that nodes list, or listed a while ago.
 	imageSizes map[core.Image]int64
 	keptSizes  int // how many it had when it was last built anew
+	imageCaps  imagelist.Caps
 
 	seenAt time.Time // when something was last seen, for changes that come without a time
 }

@@ -50,7 +50,8 @@ func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 	if last == nil || moved || !sameCapacity(last, n) {
 		t.capacity.invalidateGroups()
 	}
-	next := engineNode(n, nodeEgress(t.policies.rules.budgets, n))
+	t.nodes.imageCaps.Node(n)
+	next := engineNode(n, nodeEgress(t.policies.rules.budgets, n), &t.nodes.imageCaps)
 	if !slices.Equal(next.Images, known.announced.Images) {
 		t.nodes.noteImageSizes(n)
 	}
@@ -125,6 +126,7 @@ func (t *nodeTracker) removeNode(name string) {
 	delete(t.nodes.byID, id)
 	delete(t.nodes.starting, id)
 	delete(t.nodes.untold, id)
+	t.nodes.imageCaps.NodeGone(name)
 	t.capacity.invalidateGroups()
 	t.accounts.invalidate()
 	t.pools.refitPools(id, nil)
@@ -136,6 +138,20 @@ func (t *nodeTracker) announceNode(known *trackedNode, next engine.Node) {
 		t.events.emit(engine.Event{Node: &next})
 	}
 }
+
+// notePod takes in a pod, which may show that its node lists only some of its images.
+func (t *nodeTracker) notePod(p *corev1.Pod) {
+	t.nodes.imageCaps.Pod(p)
+	known := t.nodes.byID[core.NodeID(p.Spec.NodeName)]
+	if known != nil && !known.announced.Truncated && t.nodes.imageCaps.AtCap(known.object) {
+		next := known.announced
+		next.Truncated = true
+		t.announceNode(known, next)
+	}
+}
+
+// forgetPod takes in the end of a pod.
+func (t *nodeTracker) forgetPod(p *corev1.Pod) { t.nodes.imageCaps.PodGone(p) }
 
 // updateDaemonSet implements [Tracker.DaemonSet].
 func (t *nodeTracker) updateDaemonSet(now time.Time, d *appsv1.DaemonSet) {

@@ -313,7 +313,7 @@ func (q *nodesQuoting) pullOf(pull Pull) pullChance {
 		case n == nil || len(n.images) == 0 || !samePlatform(n.object.Labels, q.nodes.Node.Labels):
 		case pull.Always && runsCRIO(n.object):
 			return pullSure // the runtime asks the registry even if the image is there
-		case !n.has(pull.Image) && !mayHaveMoreImages(n.object):
+		case !n.has(pull.Image) && !n.truncated:
 			return pullSure
 		case n.has(pull.Image) && n.started[pull.Image] == 0 && q.nodes.Now.Sub(n.object.CreationTimestamp.Time) < youngNode:
 			known = pullNever

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/pullpace/pace/internal/imagelist"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -40,7 +41,7 @@ type NodeTemplate struct {
 
 // TemplateOfNode describes an existing node.
 func TemplateOfNode(n *corev1.Node) NodeTemplate {
-	t := NodeTemplate{Name: n.Name, Labels: n.Labels, Images: nodeImages(n), Truncated: mayHaveMoreImages(n),
+	t := NodeTemplate{Name: n.Name, Labels: n.Labels, Images: nodeImages(n), Truncated: mayHaveMoreImages(n, &imagelist.Caps{}),
 		AlwaysCosts: runsCRIO(n)}
 	for _, taint := range n.Spec.Taints {
 		if isStartupTaint(taint.Key) {
@@ -165,14 +166,14 @@ func (s claimSpec) template(labels map[string]string) NodeTemplate {
 }
 
 // engineNode returns a node as the engine sees it.
-func engineNode(n *corev1.Node, egress string) engine.Node {
+func engineNode(n *corev1.Node, egress string, caps *imagelist.Caps) engine.Node {
 	return engine.Node{
 		ID:           core.NodeID(n.Name),
 		Egress:       egress,
 		Zone:         n.Labels[corev1.LabelTopologyZone],
 		BootID:       n.Status.NodeInfo.BootID,
 		Images:       nodeImages(n),
-		Truncated:    mayHaveMoreImages(n),
+		Truncated:    mayHaveMoreImages(n, caps),
 		DiskPressure: hasCondition(n, corev1.NodeDiskPressure),
 		AlwaysCosts:  runsCRIO(n),
 		Created:      n.CreationTimestamp.Time,

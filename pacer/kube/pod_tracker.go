@@ -26,6 +26,7 @@ type podTracker struct {
 	ungated        *ungatedTracker
 	groupTracker   *groupTracker
 	arrivalTracker *arrivalTracker
+	nodeTracker    *nodeTracker
 }
 
 // updatePod takes in a pod. With a step it is one that stands in for a pod of that step.
@@ -73,6 +74,7 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	t.groupTracker.noteOverride(known)
 	t.capacity.countOnNode(known, core.NodeID(p.Spec.NodeName))
 	t.arrivalTracker.noteDaemonPod(now, known, true)
+	t.nodeTracker.notePod(p)
 	if known.owner.Kind == rollouts.Kind && step == nil {
 		t.steps.check(now, known.owner)
 	}
@@ -111,6 +113,7 @@ func (t *podTracker) removePod(id core.PodID) {
 	t.countLive(p, false)
 	t.capacity.countOnNode(p, "")
 	t.arrivalTracker.noteDaemonPod(time.Time{}, p, false)
+	t.nodeTracker.forgetPod(p.object)
 	t.failures.forget(p)
 	t.events.emit(engine.Event{PodGone: id})
 	t.groupTracker.leaveGroup(p.group, id)

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -166,13 +167,24 @@ func (c census) row(pulls, perPull plan.Span) PriceRow {
 	case c.rechecking > 0:
 		r.Why = WhySecret
 	case r.Unknown > 0:
-		r.Why = WhyTruncated
+		r.Why = whyTruncated(c.shortestList)
 	case pulls.Exact():
 		r.Why = WhyManifests
 	default:
 		r.Why = WhyPlacement
 	}
 	return r
+}
+
+// whyTruncated is [WhyTruncated] for any length of the list.
+func whyTruncated(listed int) string {
+	switch {
+	case listed == 0:
+		return "some nodes list none of their images"
+	case listed < ListedImages:
+		return fmt.Sprintf("some nodes list only their %d largest images", listed)
+	}
+	return WhyTruncated
 }
 
 // census is a row without its units: the nodes of one account, by whether they have one image.
@@ -182,6 +194,8 @@ type census struct {
 	rechecking int       // how many have it, and may ask the registry for the sake of a pull secret
 	eachPod    bool      // a node that may pull it runs CRI-O
 	exempt     bool      // the rate limit does not apply to the image
+	// shortestList is the fewest images that a node lists which may have this one unlisted.
+	shortestList int
 }
 
 // countNodes counts nodes by account, and by whether they have the image. budgets are those that
@@ -190,7 +204,7 @@ func countNodes(image Pull, secret bool, nodes []*fleetNode, budgets []*budget) 
 	var out []census
 	index := map[core.AccountID]int{}
 	for _, n := range nodes {
-		entry := census{PriceRow: PriceRow{Image: image.Image}}
+		entry := census{PriceRow: PriceRow{Image: image.Image}, shortestList: ListedImages}
 		if b, group := budgetOnNode(budgets, n.object); b != nil {
 			entry.Account, entry.Budget = b.accountID(group), b.name
 		}
@@ -208,6 +222,7 @@ func countNodes(image Pull, secret bool, nodes []*fleetNode, budgets []*budget) 
 			out[i].Cold++
 		case pullPossible:
 			out[i].Unknown++
+			out[i].shortestList = min(out[i].shortestList, len(n.object.Status.Images))
 		case pullForSecret:
 			out[i].Unknown++
 			out[i].rechecking++

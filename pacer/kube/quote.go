@@ -399,7 +399,7 @@ func (q *quoting) askAboutPods(nodes []*fleetNode) {
 	q.question.World.Events = slices.Grow(q.question.World.Events, 2*len(nodes)+1)
 	for _, n := range nodes {
 		node := engine.Node{ID: core.NodeID(n.object.Name), Egress: nodeEgress(in.Rules.budgets, n.object), Zone: n.object.Labels[corev1.LabelTopologyZone],
-			Truncated: mayHaveMoreImages(n.object), AlwaysCosts: runsCRIO(n.object)}
+			Truncated: n.truncated, AlwaysCosts: runsCRIO(n.object)}
 		for _, use := range group.Images {
 			if n.has(use.Image) {
 				node.Images = append(node.Images, use.Image)

@@ -133,15 +133,15 @@ func NewTracker() *Tracker {
 		policies: t.policies, accounts: t.accounts, templates: t.templates, pools: t.pools,
 		capacity: t.capacity, failures: t.failures,
 	}
-	t.podTracker = &podTracker{
-		events: t.events, pods: t.pods, groups: t.groups, workloads: t.workloads,
-		steps: t.steps, accounts: t.accounts, capacity: t.capacity, failures: t.failures,
-		ungated: t.ungated, groupTracker: t.groupTracker, arrivalTracker: t.arrivalTracker,
-	}
 	t.nodeTracker = &nodeTracker{
 		events: t.events, nodes: t.nodes, arrivals: t.arrivals, pods: t.pods,
 		policies: t.policies, accounts: t.accounts, templates: t.templates, pools: t.pools,
 		capacity: t.capacity, failures: t.failures, arrivalTracker: t.arrivalTracker, nodeGroups: t.nodeGroups,
+	}
+	t.podTracker = &podTracker{
+		events: t.events, pods: t.pods, groups: t.groups, workloads: t.workloads,
+		steps: t.steps, accounts: t.accounts, capacity: t.capacity, failures: t.failures,
+		ungated: t.ungated, groupTracker: t.groupTracker, arrivalTracker: t.arrivalTracker, nodeTracker: t.nodeTracker,
 	}
 	t.stepTracker = &stepTracker{
 		pods: t.pods, workloads: t.workloads, steps: t.steps, policies: t.policies,

@@ -213,6 +213,12 @@ var planted = map[string]struct {
 			b.Nodes[0].Status.Images = append(b.Nodes[0].Status.Images, corev1.ContainerImage{SizeBytes: 1})
 		}
 	}, CheckCacheUnknown, "", "", 0},
+	"truncated list on GKE": {func(b builder) {
+		b.Nodes[0].Labels = map[string]string{"cloud.google.com/gke-nodepool": "default"}
+		for len(b.Nodes[0].Status.Images) < 25 {
+			b.Nodes[0].Status.Images = append(b.Nodes[0].Status.Images, corev1.ContainerImage{SizeBytes: 1})
+		}
+	}, CheckCacheUnknown, "", "", 0},
 	"peers bypassed": {withSpegel(allFail(hubLimit, webImage)), CheckMirrorInUse, "", "", 2},
 	"slow source":    {congested, CheckSlowSource, "", "", 0},
 	"slow node":      {oneSlowNode, CheckSlowNode, "", "", 0},

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/imagelist"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
@@ -52,9 +53,24 @@ func tellsOfPruning(ev *corev1.Event) bool {
 
 // checkShortImageLists finds nodes that list only their largest images. They may have others too.
 func (e checks) checkShortImageLists() {
-	if nodes := e.nodesInScope(func(n *corev1.Node) bool { return len(n.Status.Images) == kube.ListedImages }); len(nodes) > 0 {
+	var caps imagelist.Caps
+	for i := range e.Nodes {
+		caps.Node(&e.Nodes[i])
+	}
+	for i := range e.Pods {
+		caps.Pod(&e.Pods[i])
+	}
+	longest := 0
+	nodes := e.nodesInScope(func(n *corev1.Node) bool {
+		isCut := len(n.Status.Images) > 0 && caps.AtCap(n) // a virtual node lists nothing, and has no kubelet to configure
+		if isCut {
+			longest = max(longest, len(n.Status.Images))
+		}
+		return isCut
+	})
+	if len(nodes) > 0 {
 		e.addWarning(view.Finding{Check: CheckCacheUnknown, Nodes: len(nodes), Objects: nodes,
-			Text: fmt.Sprintf("the kubelet reports only its %d largest images on %s, so Pace can only estimate how many pulls are needed", kube.ListedImages, view.Noun(len(nodes), "node")),
+			Text: fmt.Sprintf("the kubelet reports only its %d largest images on %s, so Pace can only estimate how many pulls are needed", longest, view.Noun(len(nodes), "node")),
 			Fix:  "set nodeStatusMaxImages to -1 in the kubelet configuration"})
 	}
 }
