@@ -4,6 +4,7 @@
 //	go run ./test/corpus [-days 1-100] [-worst 10] [-budget FIELDS] [-peers SIDE] [-keep DIR] [-v]
 //	go run ./test/corpus -ordinary 1-192 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -surges 1-60 [-shape NAME] [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
+//	go run ./test/corpus -mixed 1-600 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -odd 1-900 [-worst 10] [-keep DIR] [-v]
 //
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
@@ -18,6 +19,9 @@
 //
 // With -surges an autoscaler multiplies the nodes of a nearly full pool. Pace is tuned on days 1 to 120. With -shape, only the
 // days with a quota run, in a cluster with one more ordinary fact, such as a zone constraint.
+//
+// With -mixed the pools, workloads, scheduling rules and events of a small cluster are drawn independently. These days look for
+// harm, and measure no gain. Each harmful day is written to a file for kubectl pace simulate.
 //
 // With -odd the days are unusual: slow starts, hourly Jobs, DaemonSets that are replaced, nodes that come and go,
 // faults, others who use up the whole limit. It lists the days on which pods are ready later than without Pace, by the
@@ -51,6 +55,7 @@ type settings struct {
 	ordinaryDays string
 	surgeDays    string
 	shape        string
+	mixedDays    string
 	oddDays      string
 	worst        uint
 	budget       string
@@ -69,10 +74,11 @@ func main() {
 	flag.StringVar(&s.ordinaryDays, "ordinary", "", "take days of ordinary workloads instead, by their `seeds`, as 1-192")
 	flag.StringVar(&s.surgeDays, "surges", "", "take autoscaled scale-ups instead, by their `seeds`, as 1-60")
 	flag.StringVar(&s.shape, "shape", "", "with -surges, the `name` of one more fact about the cluster: "+shapesInUsage)
+	flag.StringVar(&s.mixedDays, "mixed", "", "search mixed days for harm instead, by their `seeds`, as 1-600")
 	flag.StringVar(&s.oddDays, "odd", "", "take unusual days instead, by their `seeds`, as 1-900")
 	flag.UintVar(&s.worst, "worst", 10, "how many of the worst days to print")
 	flag.StringVar(&s.budget, "budget", "", "`fields` of the paced side's PullBudget, as 'reserve: {percent: 10}'")
-	flag.StringVar(&s.policy, "policy", "", "with -ordinary or -surges, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
+	flag.StringVar(&s.policy, "policy", "", "with -ordinary, -surges or -mixed, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
 	flag.StringVar(&s.peers, "peers", "", "have nodes serve each other on a `side`: paced, or both")
 	flag.StringVar(&s.keep, "keep", "", "`folder` that keeps the days, as scenarios for kubectl pace simulate")
 	flag.BoolVar(&s.mirror, "mirror", false, "with -ordinary or -surges, try a pull-through cache with the running images in place of Pace")
@@ -113,8 +119,8 @@ func parseSeeds(text string) ([]int, error) {
 
 // checkFlags refuses a flag that the chosen kind of day would ignore.
 func (s settings) checkFlags() error {
-	if s.policy != "" && s.ordinaryDays == "" && s.surgeDays == "" {
-		return errors.New("-policy needs -ordinary or -surges")
+	if s.policy != "" && s.ordinaryDays+s.surgeDays+s.mixedDays == "" {
+		return errors.New("-policy needs -ordinary, -surges or -mixed")
 	}
 	if s.shape != "" && (s.surgeDays == "" || !shape(s.shape).isKnown()) {
 		return errors.New("-shape needs -surges, and is " + shapesInUsage)
@@ -122,7 +128,7 @@ func (s settings) checkFlags() error {
 	if s.mirror && (s.policy != "" || s.ordinaryDays+s.surgeDays == "") {
 		return errors.New("-mirror needs -ordinary or -surges, and takes no -policy")
 	}
-	if (s.budget != "" || s.peers != "") && (s.ordinaryDays != "" || s.oddDays != "" || s.surgeDays != "") {
+	if (s.budget != "" || s.peers != "") && s.ordinaryDays+s.surgeDays+s.mixedDays+s.oddDays != "" {
 		return errors.New("-budget and -peers apply only to -days")
 	}
 	return nil
@@ -132,7 +138,7 @@ func run(ctx context.Context, s settings) error {
 	if err := s.checkFlags(); err != nil {
 		return err
 	}
-	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.oddDays, s.days))
+	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.mixedDays, s.oddDays, s.days))
 	if err != nil {
 		return fmt.Errorf("reading which days: %w", err)
 	}
@@ -146,6 +152,9 @@ func run(ctx context.Context, s settings) error {
 	}
 	if s.surgeDays != "" {
 		return s.runSurges(ctx, seeds)
+	}
+	if s.mixedDays != "" {
+		return s.runMixed(ctx, seeds, os.Stdout)
 	}
 	days, failed := s.compare(ctx, seeds)
 	if ctx.Err() != nil {
@@ -243,7 +252,11 @@ func (s settings) keepScenario(seed int, text string) error {
 	if s.keep == "" {
 		return nil
 	}
-	return os.WriteFile(filepath.Join(s.keep, fmt.Sprintf("day-%d.yaml", seed)), []byte(text), 0o644)
+	return os.WriteFile(s.keptFile(seed), []byte(text), 0o644)
+}
+
+func (s settings) keptFile(seed int) string {
+	return filepath.Join(s.keep, fmt.Sprintf("day-%d.yaml", seed))
 }
 
 func (s settings) ordinaryDay(ctx context.Context, seed int) (ordinaryResult, error) {

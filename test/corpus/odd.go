@@ -72,8 +72,6 @@ func oddDay(seed int, draws uint64) string {
 	return b.String()
 }
 
-func (d *oddScenario) chance(p float64) bool { return d.float() < p }
-
 // scale draws between two numbers on a logarithmic scale: from 1 to 100, half of the numbers are below 10.
 func (d *oddScenario) scale(from, to float64) int {
 	return int(math.Round(math.Exp(d.uniform(math.Log(from), math.Log(to)))))

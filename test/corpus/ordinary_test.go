@@ -105,6 +105,7 @@ func TestAFlagThatWouldBeIgnoredIsRefused(t *testing.T) {
 	for name, s := range map[string]settings{
 		"a policy on plain days":    {days: "1", policy: "waves: {size: 1}"},
 		"a budget on ordinary days": {ordinaryDays: "1", budget: "reserve: {percent: 10}"},
+		"peers on mixed days":       {mixedDays: "1", peers: "both"},
 		"peers on odd days":         {oddDays: "1", peers: "both"},
 	} {
 		if err := run(t.Context(), s); err == nil {

@@ -76,6 +76,9 @@ func (r *random) float() float64 {
 	return (float64(high)*(1<<26) + float64(low)) / (1 << 53)
 }
 
+// chance reports true with a probability.
+func (r *random) chance(probability float64) bool { return r.float() < probability }
+
 func (r *random) uniform(from, to float64) float64 { return from + float64((to-from)*r.float()) }
 
 // logUniform draws a whole number whose logarithm is uniform.
