@@ -134,3 +134,21 @@ func TestAHarmfulDayIsWrittenAsAScenarioWithTheSameResult(t *testing.T) {
 		t.Errorf("the command gives %+v and %+v, want %+v and %+v", alone, paced, day.alone, day.paced)
 	}
 }
+
+// The first days take under 15 s of CPU. They are chosen by their number, and not by their result. The command plays all.
+func TestPromisesHoldOnTheFirstMixedDays(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
+	t.Parallel()
+	const days = "1-48"
+	seeds, err := parseSeeds(days)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var printed bytes.Buffer
+	if err := (settings{worst: 10}).runMixed(t.Context(), seeds, &printed); err != nil {
+		t.Errorf("go run ./test/corpus -mixed %s: %v", days, err)
+	}
+	t.Log(printed.String())
+}
