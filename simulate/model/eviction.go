@@ -31,7 +31,7 @@ func (id PodID) evict(w *World, hadRun bool) {
 		id.tell(w, Event{Kind: EvictionRefused})
 	case !p.mayBeDisrupted(w):
 		id.tell(w, Event{Kind: EvictionRefused, ByBudget: true})
-	case p.flags&podDaemon != 0 && p.phase == PodBinding:
+	case p.flags&podDaemon != 0:
 		id.renewDaemon(w)
 	default:
 		p.countEviction(w)
@@ -69,11 +69,12 @@ func (p *pod) mayBeDisrupted(w *World) bool {
 const daemonRenewal = 4 * time.Second
 
 // renewDaemon has a pod of a DaemonSet begin again without its back-off, as its successor on the same node would. A pull that
-// is under way goes on, and the successor would only wait for it.
+// is under way goes on, and the successor would only wait for it. If the last image came while the eviction was on its way, the
+// successor has nothing to pull, and the pod goes on in its place.
 func (id PodID) renewDaemon(w *World) {
 	p := &w.pods[id]
 	p.countEviction(w)
-	if p.timer == kernel.NoTicket {
+	if p.phase != PodBinding || p.timer == kernel.NoTicket {
 		return
 	}
 	p.endBackOff(w)

@@ -94,3 +94,17 @@ func TestATerminatingPodKeepsItsPlace(t *testing.T) {
 		}
 	}
 }
+
+// The eviction reaches a pod of a new node after its pull, while it starts.
+func TestAnEvictedDaemonSetPodHasASuccessor(t *testing.T) {
+	t.Parallel()
+	o := play(t, spec(func(s *scenario.Spec) {
+		l := &s.Workloads[0]
+		l.Kind, l.Replicas, l.Cold, l.Startup = scenario.DaemonSet, 0, false, constant(time.Minute)
+		s.NodePools[0].Nodes = 0
+		s.Timeline = []scenario.Entry{{AddNodes: &scenario.AddNodes{Pool: "general", Count: 1}}}
+	}), &evictor{pods: 1})
+	if o.Workloads[0].Evictions != 1 || o.NodesReady < time.Minute || len(o.ReadyAt) != 1 {
+		t.Errorf("after %d evictions, the node is ready after %v with %d pods; want 1 eviction, a minute and 1 pod", o.Workloads[0].Evictions, o.NodesReady, len(o.ReadyAt))
+	}
+}

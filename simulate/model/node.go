@@ -44,6 +44,7 @@ type node struct {
 	gone    bool
 	idle    bool
 	held    bool // the pacer keeps pods away
+	doomed  bool // a replacement that is under way will take it
 	// These are set while the queue or the slots are being served, because serving them can lead back here.
 	servingQueue, fillingSlots bool
 	cache                      cache

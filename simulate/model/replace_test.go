@@ -76,3 +76,20 @@ func TestNodesAreReplacedInSteps(t *testing.T) {
 		})
 	}
 }
+
+// kube-scheduler sends a pod whose node goes to a random node. If a share x of the nodes is still old, the pod restarts
+// f(x) = 1 + ∫f = e^x times on average, which is between 1 and 3.
+func TestPodsDoNotRunAheadOfAReplacement(t *testing.T) {
+	t.Parallel()
+	const replicas = 3
+	for _, nodes := range []int{12, 36, 96, 240} { // of 240 nodes, the scheduler scores a sample
+		o := play(t, spec(func(s *scenario.Spec) {
+			s.NodePools[0].Nodes, s.NodePools[0].Zones = nodes, []string{"a", "b", "c"}
+			s.Workloads[0].Replicas, s.Workloads[0].Cold = replicas, false
+			s.Timeline = []scenario.Entry{{ReplaceNodes: &scenario.ReplaceNodes{Pool: "general", Step: nodes / 12, Every: 5 * time.Minute}}}
+		}), nil)
+		if restarts := o.Workloads[0].Restarts; restarts < replicas || restarts > 3*replicas {
+			t.Errorf("on %d nodes, %d pods restart %d times, want 1 to 3 times each", nodes, replicas, restarts)
+		}
+	}
+}

@@ -127,6 +127,9 @@ func (w *World) replaceNodes(spec *scenario.ReplaceNodes) {
 	r := &replacement{spec: spec, pool: w.names.pool[spec.Pool]}
 	r.old = r.pool.nodes(w)
 	r.old = r.old[:spec.Count(len(r.old))]
+	for _, n := range r.old {
+		n.doomed = true
+	}
 	w.entriesLeft++
 	r.step(w)
 }
