@@ -71,11 +71,18 @@ func (o *importer) complete(cmd *cobra.Command, _ []string) error {
 		}
 	}
 	// Scripts fill in the empty timeline of a plain import, so that gets no event.
-	if !o.plan.HasEvent() && (o.manifests.given() || slices.ContainsFunc([]string{"outage", "mirror", "login"}, given)) {
+	if o.manifests.given() || slices.ContainsFunc([]string{"outage", "mirror", "login"}, given) {
+		o.assumeAnEvent()
+	}
+	return nil
+}
+
+// assumeAnEvent lets the cluster double, unless a flag starts pods.
+func (o *importer) assumeAnEvent() {
+	if !o.plan.HasEvent() {
 		o.plan.GrowBy = 2
 		o.s.notef("assuming that the cluster doubles; for another event, use --grow-to, --grow-by, --replace-nodes or --roll-out")
 	}
-	return nil
 }
 
 // imported is what an importer has read. It gives the scenario of any plan without reading again.
@@ -85,6 +92,8 @@ type imported struct {
 	// mistakes has the errors in the manifests. The scenario lacks the objects that have one.
 	mistakes error
 	write    func(capture.Plan) ([]byte, error)
+	// resized returns the same manifests on another number of nodes. It is nil for a cluster.
+	resized func(nodes int) *imported
 }
 
 // read reads the manifests, or the cluster if the flags name none.
@@ -98,8 +107,7 @@ func (o *importer) read(ctx context.Context) (*imported, error) {
 		if err != nil {
 			return nil, err
 		}
-		write := func(plan capture.Plan) ([]byte, error) { return capture.FromManifests(files, o.name, names, plan) }
-		return &imported{nodes: o.nodes, mistakes: o.manifests.err(), write: write}, nil
+		return o.onNodes(files, names, o.nodes), nil
 	}
 	c, err := o.s.connect()
 	if err != nil {
@@ -111,6 +119,16 @@ func (o *importer) read(ctx context.Context) (*imported, error) {
 	}
 	write := func(plan capture.Plan) ([]byte, error) { return capture.Planned(live, o.name, names, plan) }
 	return &imported{nodes: capture.UsableNodes(live), write: write}, nil
+}
+
+func (o *importer) onNodes(files capture.Manifests, names capture.Names, nodes int) *imported {
+	files.Nodes = nodes
+	return &imported{
+		nodes:    nodes,
+		mistakes: o.manifests.err(),
+		write:    func(plan capture.Plan) ([]byte, error) { return capture.FromManifests(files, o.name, names, plan) },
+		resized:  func(nodes int) *imported { return o.onNodes(files, names, nodes) },
+	}
 }
 
 // text returns the scenario file of a plan.

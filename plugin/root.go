@@ -102,6 +102,8 @@ func rootCommand(s *session) *cobra.Command {
 		Example: s.examples(
 			"# Find out why image pulls fail or are slow; this works without installing anything",
 			"doctor",
+			"# Find out whether the pulls hold if 40 nodes grow to 200; this needs no cluster",
+			"plan -f manifests/ --nodes 40 --grow-to 200",
 			"# Install Pace in Shadow mode, in which it holds no pods",
 			"install",
 			"# Show which pods are held, and why",
@@ -133,7 +135,7 @@ func rootCommand(s *session) *cobra.Command {
 	})
 	s.flags.AddFlags(root.PersistentFlags())
 	addGroup(root, "Diagnose", newDoctor(s), newStatus(s), newExplain(s), newBudget(s), newAudit(s))
-	addGroup(root, "Plan", newCost(s), newCheck(s), newSimulate(s))
+	addGroup(root, "Plan", newPlan(s), newCost(s), newCheck(s), newSimulate(s))
 	addGroup(root, "Operate", newRollout(s), newPrePull(s), newDrain(s), newWait(s), newPause(s), newResume(s), newExpedite(s))
 	addGroup(root, "Install", newInstall(s), newUninstall(s), newVersion(s), newCompletion(s))
 	root.SetUsageTemplate(usageTemplate(root))

@@ -48,7 +48,8 @@ func newSimulate(s *session) *cobra.Command {
 			"describes a cluster, its registries with their rate limits, and a timeline of events.\n\n" +
 			"FILE is a file, - for standard input, or the name of a built-in scenario (--list).\n" +
 			"The simulator uses the controller's own decision code, and contacts no cluster or\n" +
-			"registry. The same file, seed and version give the same result.\n\n" +
+			"registry. The same file, seed and version give the same result. To start from manifests or from\n" +
+			"a cluster, use `plan`.\n\n" +
 			"Exit codes: 0 all goals are met, 1 error, 2 invalid usage or file, 3 a goal is missed.",
 		Example: s.examples("simulate release", "simulate --list release > release.yaml", "simulate release.yaml --replications 20 --html report.html",
 			"simulate release.yaml --policy pace -o json", "simulate --explain release.yaml"),
@@ -93,7 +94,7 @@ func (o *simulateOptions) run(ctx context.Context, files []string) error {
 	missed := 0
 	for i, sc := range all {
 		o.s.noteMemory(sc.Metadata.Name, memoryFor(sc))
-		result, err := o.s.runScenario(ctx, sc, o.trials())
+		result, err := o.s.runScenario(ctx, sc, simulate.Options{Trials: o.trials(), Verdict: true})
 		if err != nil {
 			return err
 		}
@@ -118,21 +119,35 @@ func (o *simulateOptions) trials() simulate.Trials {
 }
 
 func (o *simulateOptions) showResult(result report.Result, sc *scenario.Scenario, file string) error {
-	if o.html != "" {
-		var page bytes.Buffer
-		if err := report.HTML(&page, result); err != nil {
-			return err
-		}
-		if o.html == "-" {
-			_, err := page.WriteTo(o.s.env.Out)
-			return err
-		}
-		if err := o.s.env.WriteFile(o.html, page.Bytes()); err != nil {
-			return fmt.Errorf("writing %s: %w", o.html, err)
-		}
-		o.s.notef("wrote %s", o.html)
+	if err := o.s.writeReport(o.html, result); err != nil || o.html == "-" {
+		return err
 	}
 	return show(o.s, o.out, view.Simulation{Result: result, Next: o.nextCommand(result, sc, file)}, view.SimulationPage)
+}
+
+// writeReport writes the page about a result to a file, to standard output for "-", or nowhere without a name.
+func (s *session) writeReport(file string, result report.Result) error {
+	if file == "" {
+		return nil
+	}
+	result.Date = s.env.Now().In(cmp.Or(s.env.Location, time.UTC))
+	var page bytes.Buffer
+	if err := report.HTML(&page, result); err != nil {
+		return err
+	}
+	if file == "-" {
+		_, err := page.WriteTo(s.env.Out)
+		return err
+	}
+	return s.save(file, page.Bytes())
+}
+
+func (s *session) save(file string, content []byte) error {
+	if err := s.env.WriteFile(file, content); err != nil {
+		return fmt.Errorf("writing %s: %w", file, err)
+	}
+	s.notef("wrote %s", file)
+	return nil
 }
 
 // nextCommand returns a command that the user may want next. If a goal is missed, it finds the smallest limit that meets
@@ -379,7 +394,7 @@ func (s *session) noteMemory(what string, need int64) {
 }
 
 // runScenario runs a scenario. If that takes long, it says how far it is.
-func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, trials simulate.Trials) (report.Result, error) {
+func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, o simulate.Options) (report.Result, error) {
 	defer memory.Settle(&sc.Spec, min(runtime.GOMAXPROCS(0), max(sc.Spec.Replications, 1)))()
 	var ended, runs atomic.Int64
 	var position atomic.Pointer[runPosition]
@@ -399,10 +414,14 @@ func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, trials
 			return false, nil
 		})
 	})
-	return simulate.Run(ctx, sc, simulate.Options{Version: s.env.Version, Now: s.env.Now, Trials: trials, Reached: reached, Progress: func(done, total int) {
+	o.Version = s.env.Version
+	o.Now = s.env.Now
+	o.Reached = reached
+	o.Progress = func(done, total int) {
 		runs.Store(int64(total))
 		ended.Store(int64(done))
-	}})
+	}
+	return simulate.Run(ctx, sc, o)
 }
 
 // runPosition is how far a run is. A single run may take minutes, so the count of runs alone would stand still.

@@ -14,7 +14,7 @@ import (
 var updateGuide = flag.Bool("update-guide", false, "rewrite what the guides show of commands")
 
 // guides are the pages that show commands of the simulator.
-var guides = []string{"../docs/simulate.md", "../docs/scenarios.md", "../docs/plan.md"}
+var guides = []string{"../docs/simulate.md", "../docs/scenarios.md", "../docs/plan.md", "../README.md"}
 
 // shownCommand is a command in the guide, with the output that the guide shows.
 type shownCommand struct {
@@ -85,6 +85,17 @@ func shortened(shown, printed string) string {
 	return printed
 }
 
+// exitCodeOf returns the exit code that goes with the output of a command. Only `plan` exits with its verdict.
+func exitCodeOf(command, printed string) int {
+	switch {
+	case command == "plan" && strings.HasPrefix(printed, "The pulls do not hold"):
+		return ExitHold
+	case command == "plan" && strings.HasPrefix(printed, "Cannot tell"):
+		return ExitUnknown
+	}
+	return ExitOK
+}
+
 // The test runs every command that a guide shows, on the first scenario of that page.
 func TestTheGuideShowsWhatIsPrinted(t *testing.T) {
 	t.Parallel()
@@ -116,7 +127,8 @@ func showsWhatIsPrinted(t *testing.T, guide string) {
 			files[c.args[i+1]] = h.out.String()
 			continue
 		}
-		h.expect(h.run(c.args...), ExitOK)
+		code := h.run(c.args...)
+		h.expect(code, exitCodeOf(c.args[0], h.out.String()))
 		if strings.Contains(h.out.String(), "makes this worse") { // the first promise holds in our own examples too
 			t.Errorf("%s: pods wait longer with Pace", strings.Join(c.args, " "))
 		}

@@ -92,7 +92,7 @@ func (o *sweepOptions) run(ctx context.Context, file string) error {
 		if err != nil {
 			return err
 		}
-		r, err := o.s.runScenario(ctx, sc, simulate.NoTrials)
+		r, err := o.s.runScenario(ctx, sc, simulate.Options{})
 		if err != nil {
 			return err
 		}
@@ -199,7 +199,7 @@ func (o *solveOptions) run(ctx context.Context, file string) error {
 		sc.Spec.Options = nil
 		sc.Spec.Goals = []scenario.Goal{{Policy: goal.Policy, Metric: goal.Metric, Op: goal.Op, Value: scenario.Value{Number: goal.Value}}}
 		o.s.noteMemory(o.path+" = "+value, memoryFor(sc))
-		r, err := o.s.runScenario(ctx, sc, simulate.NoTrials)
+		r, err := o.s.runScenario(ctx, sc, simulate.Options{})
 		if err != nil {
 			return search.Try{}, err
 		}

@@ -285,19 +285,6 @@ func ofPods(spec *scenario.Spec) []relaxation {
 				w.PodManagementPolicy = scenario.Parallel
 			}
 		}),
-	}, {
-		limit:  "the nodes' capacity",
-		change: "with ten times as many pods per node",
-		advice: "more or larger nodes (`nodePools[].nodes`, `podsPerNode`, `autoscaler.max`)",
-		apply:  eachPool(func(p *scenario.NodePool) { p.PodsPerNode *= tenfold }),
-	}, {
-		limit:  "the rules that keep pods apart",
-		change: "without them",
-		advice: "more nodes, or preferred instead of required spreading (`podAntiAffinity`)",
-		apply: eachWorkload(func(w *scenario.Workload) {
-			w.PodAntiAffinity = nil
-			w.TopologySpreadConstraints = nil
-		}),
 	}}
 	if !slices.ContainsFunc(spec.Timeline, func(e scenario.Entry) bool { return e.SetImage != nil }) {
 		return all
@@ -308,6 +295,36 @@ func ofPods(spec *scenario.Spec) []relaxation {
 		advice: "a higher `maxSurge` or `maxUnavailable`, or fewer canary steps",
 		apply:  eachWorkload(replaceAtOnce),
 	})
+}
+
+// ofScheduling returns nothing unless pods wait for nodes. Looser rules also let pods stay on nodes that have their images,
+// which would be credited with the time of the pulls.
+func ofScheduling(base report.Policy) []relaxation {
+	if !base.Unschedulable && base.Waits[report.ForNode] < slices.Max(base.Waits[:]) {
+		return nil
+	}
+	return []relaxation{{
+		limit:  "the nodes' capacity",
+		change: "with ten times the capacity",
+		advice: "more or larger nodes (`nodePools[].nodes`, `podsPerNode`, `autoscaler.max`)",
+		apply: eachPool(func(p *scenario.NodePool) {
+			if p.Autoscaler == nil {
+				p.PodsPerNode *= tenfold
+				return
+			}
+			// Below its maximum, an autoscaled pool has all the capacity that pods ask for.
+			p.Autoscaler = new(*p.Autoscaler)
+			p.Autoscaler.Max = tenfold * max(p.Autoscaler.Max, 1)
+		}),
+	}, {
+		limit:  "the rules that keep pods apart",
+		change: "without them",
+		advice: "more nodes, or preferred instead of required spreading (`podAntiAffinity`)",
+		apply: eachWorkload(func(w *scenario.Workload) {
+			w.PodAntiAffinity = nil
+			w.TopologySpreadConstraints = nil
+		}),
+	}}
 }
 
 func replaceAtOnce(w *scenario.Workload) {

@@ -36,9 +36,26 @@ func withRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o O
 	}
 	variants := append(spec.Variants(), remedies...)
 	r, err := withOtherWindow(ctx, r, variants[0], baseline, o)
-	if i := slices.IndexFunc(variants, isBest); i >= 0 && err == nil {
-		return withOtherWindow(ctx, r, variants[i], best, o)
+	i := slices.IndexFunc(variants, isBest)
+	if i < 0 || err != nil {
+		return r, err
 	}
+	if r, err = withOtherWindow(ctx, r, variants[i], best, o); err != nil {
+		return r, err
+	}
+	return withRealMirror(ctx, r, variants[i], best, o)
+}
+
+// withRealMirror repeats the run of a standard remedy whose pull-through cache has unlimited bandwidth, with one network card.
+func withRealMirror(ctx context.Context, r report.Result, remedy scenario.Option, assumed report.Policy, o Options) (report.Result, error) {
+	const tenGbps = 10e9
+	i := slices.IndexFunc(remedy.Spec.Mirrors, func(m scenario.Mirror) bool { return len(m.For) > 0 && !m.Peers && m.Bandwidth == 0 })
+	if i < 0 || remedy.Action == "" {
+		return r, nil
+	}
+	edit.At(&remedy.Spec.Mirrors, i, func(m *scenario.Mirror) { m.Bandwidth = tenGbps })
+	otherwise, err := runOnce(ctx, remedy, r.Baseline().Name, o)
+	r.Doubts = append(r.Doubts, report.Doubt{Condition: "the mirror delivers 10 Gbit/s", Assumed: assumed, Otherwise: otherwise})
 	return r, err
 }
 

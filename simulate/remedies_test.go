@@ -103,13 +103,3 @@ func TestARunReportsItsSimulatedTime(t *testing.T) {
 		t.Errorf("the reported times are %v", times)
 	}
 }
-
-func TestTheAnswerSaysWhetherThePullsHold(t *testing.T) {
-	t.Parallel()
-	const spec = "nodePools: [{name: p, nodes: 1}], workloads: [{name: w, replicas: 1, cold: true, startup: {constant: 1m}}]"
-	for faults, want := range map[string]bool{"": true, ", faults: [{at: 0s, for: 1h, outage: {registry: hub, mode: Reset}}]": false} {
-		if answer := answerTo(t, spec+faults); strings.Contains(answer, "No registry throttles or fails") != want {
-			t.Errorf("with %q, the answer is\n%s", faults, answer)
-		}
-	}
-}

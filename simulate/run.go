@@ -32,6 +32,8 @@ type Options struct {
 	Now func() time.Time
 	// Trials says whether the scenario is run again to find what limits its result.
 	Trials Trials
+	// Verdict asks whether the pulls hold, which may take one more run. Trials include this.
+	Verdict bool
 }
 
 // Run runs all policies of a scenario from scenario.Decode. If the context ends, it returns early with the cause.
@@ -49,10 +51,11 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, e
 	if err != nil {
 		return report.Result{}, err
 	}
+	asItIs := unpacedRuns(all)
 	r := report.Result{
 		Scenario: s.Metadata.Name, ScenarioSHA256: fmt.Sprintf("%x", sha256.Sum256(text)), Version: o.Version,
 		Seed: s.Spec.Seed, Replications: replications(&s.Spec), HorizonSeconds: s.Spec.Horizon.Seconds(),
-		Policies: []report.Policy{}, Goals: []report.Goal{}, Setting: setting(&s.Spec),
+		Policies: []report.Policy{}, Goals: []report.Goal{}, Setting: setting(&s.Spec), Assumptions: assumptionsOf(s),
 		NoJobs: !slices.ContainsFunc(s.Spec.Workloads, func(w scenario.Workload) bool { return w.IsBatch() || w.Class.Core() == core.ClassCI }),
 	}
 	log := sha256.New()
@@ -83,7 +86,16 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, e
 	if r.WallSeconds > 0 {
 		r.EventsPerSecond = float64(r.Events) / r.WallSeconds
 	}
-	return withTrials(ctx, r, &s.Spec, o)
+	if len(asItIs) > 0 && (o.Verdict || o.Trials != NoTrials) {
+		if r, err = withVerdict(ctx, r, asItIs, o); err != nil {
+			return report.Result{}, err
+		}
+	}
+	if r, err = withTrials(ctx, r, &s.Spec, o); err != nil {
+		return report.Result{}, err
+	}
+	r.Assumptions = append(r.Assumptions, assumptionsOfRemedies(r)...)
+	return r, nil
 }
 
 // Check returns an error for each policy that cannot be simulated.
@@ -108,6 +120,7 @@ type job struct {
 	policy      scenario.Policy
 	replication int
 	figures     report.Policy
+	due         []model.Due
 	digest      [sha256.Size]byte
 }
 
@@ -159,9 +172,13 @@ func (j *job) play(reached func(string, time.Duration)) {
 		}
 	})
 	j.figures, j.digest = figuresOf(j.spec, j.policy, out), out.Digest
+	if j.policy.Unpaced != nil && j.variant.Name == "" {
+		j.due = out.Due
+	}
 	if j.replication == 0 {
 		j.figures.Series = series(j.spec, out)
 		j.figures.Action = j.variant.Action
+		j.figures.Assumes = j.variant.Assumes
 		j.figures.Sources = sourcesOf(j.spec, out)
 		j.figures.NewNodes = out.NewNodes
 		j.figures.Steps = stepsOf(j.spec, out)

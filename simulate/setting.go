@@ -160,19 +160,29 @@ func faultName(f scenario.Fault) string {
 func rateLimits(spec *scenario.Spec) string {
 	limited := limitedRegistries(spec)
 	if len(limited) == 0 {
-		return "no registry has a rate limit"
+		return "no rate limit is simulated"
 	}
 	others := -1
 	for _, r := range limited {
 		others += len(r.Limiters)
 	}
 	first := limited[0].Limiters[0]
-	unit := map[scenario.Counting]string{scenario.CountManifestGET: "manifest request", scenario.CountRequest: "request"}[first.Counts]
-	text := registryName(limited[0]) + " allows " + allowance(first, func(n int64) string { return counted(int(n), cmp.Or(unit, "pull")) })
+	text := registryName(limited[0]) + " allows " + allowance(first, func(n int64) string { return counted(int(n), unitOf(first)) })
 	if others > 0 {
 		text += " (" + counted(others, "more limit") + ")"
 	}
 	return text
+}
+
+// unitOf returns what a limiter counts.
+func unitOf(l scenario.Limiter) string {
+	switch l.Counts {
+	case scenario.CountManifestGET:
+		return "manifest request"
+	case scenario.CountRequest:
+		return "request"
+	}
+	return "pull"
 }
 
 // limitInWords says whose limit it is, how much it allows, and who shares it.

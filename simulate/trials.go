@@ -42,8 +42,11 @@ func isCheap(spec *scenario.Spec, p report.Policy) bool {
 // withTrials returns a result with the trials that show what limits it, and with the remedies.
 func withTrials(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
 	base, waits := r.TrialPolicy()
-	if o.Trials == NoTrials || !waits {
+	if o.Trials == NoTrials {
 		return r, nil
+	}
+	if !waits {
+		return withoutWaits(ctx, r, spec, o)
 	}
 	if o.Trials == CheapTrials && !isCheap(spec, base) {
 		base = r.Baseline()
@@ -59,6 +62,19 @@ func withTrials(ctx context.Context, r report.Result, spec *scenario.Spec, o Opt
 		return report.Result{}, err
 	}
 	return withRemedies(ctx, s.result, spec, o)
+}
+
+// withoutWaits completes a result in which no wait needs an explanation. Pulls may still be throttled briefly, or hold only
+// in the shorter of Docker Hub's two windows.
+func withoutWaits(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
+	base := r.Baseline()
+	switch {
+	case !base.Alone || o.Trials == CheapTrials && !isCheap(spec, base):
+		return r, nil
+	case base.Troubled():
+		return withRemedies(ctx, r, spec, o)
+	}
+	return withOtherWindow(ctx, r, scenario.Option{Spec: *spec}, base, o)
 }
 
 // trialSearch adds trials to a result, as few as it can.
@@ -82,7 +98,7 @@ func (s *trialSearch) run(ctx context.Context, base report.Policy) error {
 	if best, found := s.result.Bottleneck(); found && removesMostOfTheWait(best.Outcome, base) {
 		return nil
 	}
-	for _, group := range [][]relaxation{ofMirrors(base), ofNodes(), ofNetwork(), ofPods(&s.spec), last} {
+	for _, group := range [][]relaxation{ofMirrors(base), ofNodes(), ofNetwork(), ofPods(&s.spec), ofScheduling(base), last} {
 		if err := s.tryGroup(ctx, applicable(&s.spec, group)); err != nil {
 			return err
 		}

@@ -47,7 +47,7 @@ func TestTrialsFindWhatLimits(t *testing.T) {
 		"booting nodes":        {"nodePools: [{name: p, nodes: 0, autoscaler: {type: ClusterAutoscaler, max: 5}}], " + cold, "how long new nodes take to boot"},
 		"sandboxes":            {"nodePools: [{name: p, nodes: 5, runtime: {sandbox: {constant: 90s}}}], " + cold, "how long sandboxes and containers take to start"},
 		"volumes":              {nodes + "workloads: [{name: app, replicas: 5, cold: true, volumeWait: {uniform: {min: 1m, max: 2m}}}]", "how long volumes take to mount"},
-		"a large scale-up":     {nodes + "workloads: [{name: app}], timeline: [{at: 0s, scale: {workload: app, replicas: 500}}]", "how fast the control plane"},
+		"a large scale-up":     {"nodePools: [{name: p, nodes: 20}], workloads: [{name: app}], timeline: [{at: 0s, scale: {workload: app, replicas: 2000}}]", "how fast the control plane"},
 		"slow applications":    {nodes + "workloads: [{name: app, replicas: 5, cold: true, startup: {constant: 3m}}]", "how long the applications take"},
 		"an outage":            {nodes + cold + ", faults: [{at: 0s, for: 30m, outage: {registry: hub, mode: Timeout}}]", "the registry outage"},
 		"a rate limit of zero": {nodes + cold + ", horizon: 1h, registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 0, window: 1h}]}]", "the rate limit of Docker Hub"},

@@ -27,6 +27,7 @@ func TestPagesAreCurrent(t *testing.T) {
 
 		"api.md":    reference.API(crds(t)),
 		"result.md": result(t),
+		"plan.md":   plan(t),
 		"doctor.md": diagnosis(t),
 
 		"scenario.md":          reference.Scenario(scenarioSchema(t)),
@@ -64,6 +65,23 @@ func result(t *testing.T) string {
 		t.Fatal(err)
 	}
 	page, err := reference.Result(source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return page
+}
+
+func plan(t *testing.T) string {
+	t.Helper()
+	var sources [][]byte
+	for _, file := range []string{"plan.go", "verdict.go", "assumptions.go"} {
+		source, err := os.ReadFile("../../simulate/report/" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sources = append(sources, source)
+	}
+	page, err := pages.Plan(sources...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ Scripts should use ` + "`-o json`" + ` or ` + "`-o yaml`" + `, whose field names
 | 0 | The command succeeded, or the change is allowed. |
 | 1 | An error occurred. Nothing was changed unless the message says so. |
 | 2 | The command line is invalid. |
-| 3 | Pods would be held, there are findings, or a goal was missed. |
+| 3 | Pods would be held, the pulls of a plan do not hold, there are findings, or a goal was missed. |
 | 4 | The workload is paused, or the command timed out. |
 | 5 | No problem was found, but some checks were inconclusive. |
 

@@ -46,14 +46,21 @@ type Story struct {
 	Story string `json:"story"`
 }
 
-// SimulationPage shows the answer in sentences, then the figures of each policy and the goals. Small differences, the meaning
-// of the columns, the goals that are met and the hash are left to `-o wide`.
+// SimulationPage shows the verdict and the answer in sentences, then the figures of each policy and the goals. Small differences,
+// the meaning of the columns, the goals that are met and the hash are left to `-o wide`.
 func SimulationPage(w io.Writer, s Simulation, st Style) error {
 	p := fitted(st)
+	p.summary(s.Result)
+	for _, a := range s.Missing() {
+		p.assumption(a, true)
+	}
+	if s.Verdict != nil || len(s.Missing()) > 0 {
+		p.blank()
+	}
 	for _, text := range s.Answer() {
 		p.unabridged(text)
 	}
-	s.remedies(p)
+	compared := s.remedies(p)
 	p.blank()
 	s.policies(p)
 	s.clusters(p)
@@ -63,6 +70,7 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 		s.trials(p)
 		s.workloads(p)
 	}
+	s.assumptions(p, compared)
 	p.blank()
 	p.line("%s: %s", s.Scenario, s.verdict())
 	s.goals(p)
@@ -82,14 +90,27 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 }
 
 // remedies compares all runs, if there are more than the table of policies has. If none helps, only `-o wide` shows them.
-func (s Simulation) remedies(p *page) {
+func (s Simulation) remedies(p *page) (shown bool) {
 	choices := s.Choices()
-	if len(s.Remedies) == 0 || !p.style.Wide && !slices.ContainsFunc(choices, func(c report.Choice) bool { return c.Recommended }) {
-		return
+	if len(s.Remedies) == 0 || !p.style.Wide && !hasRecommendation(choices) {
+		return false
 	}
-	p.section(rows([]string{"REMEDY", ">LONGEST WAIT", ">MEAN WAIT", "?>THROTTLED"}, choices, func(c report.Choice) []any {
-		return withFigures([]any{c.Name + when(c.Recommended, " (do first)")}, c.Run, "podReadySeconds.max", "podReadySeconds.mean", "throttledAttempts")
-	}))
+	p.section(remedyTable(choices))
+	return true
+}
+
+// assumptions lists those that neither the verdict nor the table of remedies has shown.
+func (s Simulation) assumptions(p *page, compared bool) {
+	hasOptions := slices.ContainsFunc(s.Policies, func(run report.Policy) bool { return run.Option != "" })
+	rest := Where(s.Assumptions, func(a report.Assumption) bool {
+		return a.Weight != report.NotCounted && (a.Remedy == "" || hasOptions && !compared)
+	})
+	if len(rest) > 0 {
+		p.blank()
+	}
+	for _, a := range rest {
+		p.assumption(a, p.style.Wide)
+	}
 }
 
 // goals lists the goals that are missed, and with `-o wide` all.
@@ -120,10 +141,19 @@ func (s Simulation) trials(p *page) {
 	p.section(rows(heads, s.Trials, func(t report.Trial) []any { return []any{t.Limit, t.Change, t.Outcome.Told("podReadySeconds.max")} }))
 }
 
-// unabridged adds a line of any length. Each argument of a line is cut if it is long, which would hide something worse.
-func (p *page) unabridged(text string) {
-	words := Each(strings.Split(text, " "), func(word string) any { return word })
-	p.line("%s"+strings.Repeat(" %s", len(words)-1), words...)
+// unabridged adds a line of any length.
+func (p *page) unabridged(text string) { p.write(minIndent, p.whole(painted{text: text})) }
+
+// unabridgedField adds a field of any length, unless its text is empty.
+func (p *page) unabridgedField(name, text string) {
+	if text != "" {
+		p.write(fieldWidth, p.named(name, "")+p.whole(painted{text: text}))
+	}
+}
+
+// whole cleans and paints a text word by word. A long argument of a line is cut, which would hide something worse.
+func (p *page) whole(text painted) string {
+	return strings.Join(Each(strings.Split(text.text, " "), func(word string) string { return p.style.render(painted{word, text.paint}) }), " ")
 }
 
 // policies shows the figures of each policy, and with `-o wide` what each column means.

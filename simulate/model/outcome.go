@@ -22,6 +22,8 @@ type Outcome struct {
 	Began time.Duration
 	// Unfinished counts wanted pods that did not become Ready, whether or not they were created.
 	Unfinished int
+	// StillWaiting counts the pods that exist and are not Ready at the end, by what they wait for.
+	StillWaiting [len(report.Waits{})]int
 	// NodesReady is when the last node that joined in the run had all pods of its DaemonSets. It is zero if no node
 	// joined, and negative if one still lacks some.
 	NodesReady time.Duration
@@ -155,6 +157,7 @@ type Due struct {
 	Limiter  int // index in the registry's list
 	Units    []int64
 	Accounts []Demand // Units has the sums of their waves
+	Use      Use
 }
 
 // Demand is what was needed from an account. It has a new wave when pods were created after everything before had been
@@ -351,7 +354,7 @@ func (w *World) outcome() *Outcome {
 	}
 	for i, r := range w.registries {
 		for j, l := range r.limiters {
-			due := Due{Registry: RegistryID(i), Limiter: j, Units: make([]int64, len(l.due)), Accounts: l.due}
+			due := Due{Registry: RegistryID(i), Limiter: j, Units: make([]int64, len(l.due)), Accounts: l.due, Use: l.use}
 			for account, d := range l.due {
 				for _, wave := range d.Waves {
 					due.Units[account] += wave.Units
@@ -372,6 +375,7 @@ func (w *World) outcome() *Outcome {
 
 // countUnfinished counts a pod that is not Ready when the run ends.
 func (p *pod) countUnfinished(w *World) {
+	w.out.StillWaiting[p.waitsOn(w)]++
 	w.out.Waits[p.waitsOn(w)] += w.horizon.Sub(p.created).Seconds()
 	if p.wanted != noWait {
 		p.noteWait(w)

@@ -58,6 +58,7 @@ type limits struct {
 	refusal  verdict  // for requests above the limit
 	accounts []*limiter.Limiter
 	due      []Demand // by account
+	use      Use
 }
 
 func addRegistry(w *World, s *scenario.Registry) {
@@ -69,6 +70,7 @@ func addRegistry(w *World, s *scenario.Registry) {
 	}
 	for i, spec := range s.Limiters {
 		l := &limits{config: spec.Config(), units: [4]int64{reqFirst: 1}, refusal: verdictOf(spec.Status, throttled), due: make([]Demand, 1)}
+		l.use.Limit = l.config.Limit
 		switch spec.Counts {
 		case scenario.CountManifestGET:
 			l.units[reqMore] = 1
@@ -135,8 +137,10 @@ func (r *registry) ask(w *World, asker imageOnNode, address AddressID, kind requ
 		case units == 0:
 		case refused:
 			account.Deny(w.now, units)
+			l.use.refused(account, w.now)
 		default:
 			account.Charge(w.now, units)
+			l.use.charged(account, w.now, units)
 			if d := l.demand(address); kind == reqFirst {
 				d.Others = d.Taken
 			}

@@ -7,22 +7,29 @@ import (
 
 // Answer returns the main results in sentences: what was simulated, whether Pace helps, at what price, where the pulls come
 // from, what limits the result, what the other policies and the options lead to, and what to do first. [Result.Details] has the
-// small differences.
+// small differences. Readers need [Result.Summary] before these sentences, and the assumptions beside them.
 func (r Result) Answer() []string {
 	a := r.answer()
-	return nonEmpty(slices.Concat([]string{a.Setting}, a.Verdict, []string{a.Origins, a.Limit}, a.Others, a.Advice, []string{a.Uncertainty})...)
+	return nonEmpty(slices.Concat([]string{a.Setting}, a.Effect, []string{a.Origins, a.Limit}, a.Others, a.Advice, []string{a.Uncertainty})...)
 }
 
 // answer has the sentences by their role, because the terminal and the page arrange them differently.
 type answer struct {
 	Setting, Origins, Limit, Uncertainty string
-	Verdict, Others, Advice              []string
+	Effect, Others, Advice               []string
 }
 
 func (r Result) answer() (a answer) {
+	a.Limit = r.limit()
+	tuning := r.advice()
+	leftOut := ""
+	if pods := r.unschedulable(); pods > 0 {
+		leftOut = "The waits leave out " + countOf(pods, "pod") + " for which no node is found."
+	}
+	r = r.schedulable()
 	index := r.mainIndex()
 	if index < 0 {
-		return a
+		return answer{}
 	}
 	main := r.Policies[index]
 	if r.Setting != "" {
@@ -30,21 +37,20 @@ func (r Result) answer() (a answer) {
 	}
 	alone := r.alone("")
 	if alone == nil || main.Alone {
-		a.Verdict = []string{r.outcome(main)}
+		a.Effect = []string{r.outcome(main)}
 	} else {
 		c := r.compare(main, *alone)
-		a.Verdict = nonEmpty(c.result(), c.price())
+		a.Effect = nonEmpty(c.result(), c.price())
 	}
-	others := []string{r.caveat(main), r.kubeletRefusals(main, alone), r.urgent(main, alone)}
+	others := []string{leftOut, r.caveat(main), r.kubeletRefusals(main, alone), r.urgent(main, alone)}
 	for i, p := range r.Policies {
 		if p.Option == "" && i != index && !p.Alone {
 			others = append(others, "With "+r.displayName(p)+": "+r.briefly(p)+".")
 		}
 	}
 	a.Origins = r.Baseline().origins()
-	a.Limit = r.limit()
 	a.Others = nonEmpty(slices.Concat(others, r.options(), []string{r.harms()})...)
-	a.Advice = nonEmpty(r.firstStep(), r.advice())
+	a.Advice = nonEmpty(r.firstStep(), tuning)
 	a.Uncertainty = r.uncertainty()
 	return a
 }
@@ -193,7 +199,7 @@ func (r Result) options() (out []string) {
 			case first == nil:
 				first = &same
 				text = "With " + p.Option + ": " + r.briefly(same)
-			case r.compare(same, *first).verdict() != noGain:
+			case r.compare(same, *first).effect() != noGain:
 				text += "; with " + r.displayName(same) + " too: " + r.briefly(same)
 			}
 		}

@@ -58,6 +58,7 @@ type mark struct {
 // charted returns the runs that get curves. More than a few would hide each other.
 func (r Result) charted() []Policy {
 	const few = 4
+	r = r.schedulable()
 	shown := slices.DeleteFunc(slices.Clone(r.Policies), func(p Policy) bool { return p.Option != "" && len(r.Policies) > few })
 	if best, found := r.recommended(); found && !slices.ContainsFunc(shown, func(p Policy) bool { return p.Name == best.Name }) {
 		shown = append(shown, best)
@@ -67,6 +68,35 @@ func (r Result) charted() []Policy {
 
 func class(i int) string { return fmt.Sprintf("c%d", i%8) }
 
+// colour returns the class of a run among the charted ones. The first colour is red, which a run gets only if its pulls do
+// not hold and pods wait for them.
+func (r Result) colour(charted []Policy, p Policy) string {
+	i := slices.IndexFunc(charted, func(shown Policy) bool { return shown.Name == p.Name })
+	if i < 0 || i == 0 && (p.Holds() || r.longestWait(p) < worthwhile) {
+		return grey
+	}
+	return class(i)
+}
+
+// mainCharts divides the panels into the two that answer the question, and the others. These two show when pods are ready,
+// and the tightest quota.
+func (r Result) mainCharts(all []panel) (main, others []panel) {
+	second := slices.IndexFunc(all, func(pn panel) bool {
+		return pn.kind == Remaining && (r.Verdict == nil || len(r.Verdict.Quotas) == 0 || pn.name == r.Verdict.Quotas[0].Curve)
+	})
+	if second < 0 {
+		second = slices.IndexFunc(all, func(pn panel) bool { return pn.kind != Ready })
+	}
+	for i, pn := range all {
+		if pn.kind == Ready || i == second {
+			main = append(main, pn)
+		} else {
+			others = append(others, pn)
+		}
+	}
+	return main, others
+}
+
 // isFlat reports whether all curves have one value throughout.
 func (pn panel) isFlat() bool {
 	return !slices.ContainsFunc(pn.Curves, func(c curve) bool {
@@ -75,7 +105,7 @@ func (pn panel) isFlat() bool {
 }
 
 func panels(r Result) []panel {
-	order := []Kind{Nodes, Serving, Remaining, Ready, Throttled, InFlight}
+	order := []Kind{Ready, Remaining, Nodes, Serving, Throttled, InFlight}
 	titles := map[Kind]string{
 		Nodes: "Nodes with all DaemonSet pods ready", Serving: "Ready pods, without DaemonSets", Remaining: "Remaining quota",
 		Ready: "New pods ready, with DaemonSets", Throttled: "Throttled pulls so far", InFlight: "Pulls in flight",
@@ -84,7 +114,7 @@ func panels(r Result) []panel {
 	shown.Policies = r.charted()
 	end := lastTime(shown)
 	var out []panel
-	for policy, p := range shown.Policies {
+	for _, p := range shown.Policies {
 		for _, s := range p.Series {
 			i := slices.IndexFunc(out, func(pn panel) bool { return pn.kind == s.Kind && pn.name == s.Name })
 			if i < 0 {
@@ -95,7 +125,7 @@ func panels(r Result) []panel {
 			if last := len(s.Points) - 1; last >= 0 && (s.Kind == Nodes || s.Kind == Serving) { // they stay when the run has ended
 				s.Points = append(slices.Clip(s.Points), Point{Seconds: max(end, s.Points[last].Seconds), Value: s.Points[last].Value})
 			}
-			out[i].Curves = append(out[i].Curves, curve{Policy: p.Name, Class: class(policy), points: s.Points})
+			out[i].Curves = append(out[i].Curves, curve{Policy: r.runName(p), Class: r.colour(shown.Policies, p), points: s.Points})
 			for _, pt := range s.Points {
 				out[i].top = max(out[i].top, pt.Value)
 			}
@@ -160,7 +190,7 @@ func bounds(r Result, end float64) []mark {
 		for _, b := range []struct {
 			seconds *float64
 			text    string
-		}{{p.Bound.Seconds, "bound"}, {p.Bound.WithReserveSeconds, "with reserve"}} {
+		}{{p.Bound.Seconds, "best case"}, {p.Bound.WithReserveSeconds, "with reserve"}} {
 			if b.seconds == nil || *b.seconds <= 0 || *b.seconds > end {
 				continue
 			}

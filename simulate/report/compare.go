@@ -129,11 +129,11 @@ func (c comparison) slower(all []loss) measure {
 	return ""
 }
 
-// verdict is what a policy does on the whole.
-type verdict int
+// effect is what a policy does on the whole.
+type effect int
 
 const (
-	noGain verdict = iota
+	noGain effect = iota
 	sooner
 	later
 	mixed // some pods are ready sooner, and others later
@@ -142,8 +142,8 @@ const (
 	prePulls
 )
 
-// verdict weighs time above refusals: a throttled pull does its harm by delaying a pod.
-func (c comparison) verdict() verdict {
+// effect weighs time above refusals: a throttled pull does its harm by delaying a pod.
+func (c comparison) effect() effect {
 	gains := c.slower(c.gains) != ""
 	loses := c.slower(c.losses) != ""
 	// A limiter may answer 429 or 503, so the two kinds count together.
@@ -175,7 +175,7 @@ func (c comparison) result() string {
 	name = capitalized(name)
 	time := c.time(c.run.measure())
 	refused := refusals(c.with, c.without)
-	switch c.verdict() {
+	switch c.effect() {
 	case prePulls:
 		clause, _ := c.run.timing(c.with, byLastPod)
 		return name + " pre-pulls the images: " + clause + ", and " + refusals(c.with, c.with) + "."

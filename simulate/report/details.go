@@ -8,6 +8,10 @@ import (
 // Details returns what [Result.Answer] leaves out, in sentences: each kind of figure that is worse with a policy than without
 // pacing, even slightly, and then which pod waited longest under each policy.
 func (r Result) Details() []string {
+	return r.details(func(p Policy) string { return "Policy " + p.Name })
+}
+
+func (r Result) details(nameOf func(Policy) string) []string {
 	var out []string
 	for _, p := range r.Policies {
 		if alone := r.alone(p.Option); alone != nil && !p.Alone {
@@ -16,7 +20,7 @@ func (r Result) Details() []string {
 	}
 	for _, p := range r.Policies {
 		if text := strings.TrimSpace(p.Nodes() + " " + p.Waited()); text != "" {
-			out = append(out, "Policy "+p.Name+": "+text)
+			out = append(out, nameOf(p)+": "+text)
 		}
 	}
 	return nonEmpty(out...)

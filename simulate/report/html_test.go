@@ -9,6 +9,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,6 +35,9 @@ func sample() Result {
 			raw.Took, raw.ReadyAt, raw.LastPull = append(raw.Took, seconds), append(raw.ReadyAt, seconds), seconds
 		}
 		p := NewPolicy(name, raw, bound)
+		p.Alone = name == "none"
+		p.Paced = name == "pace"
+		p.ThrottledAttempts = raw.Throttled / 5
 		p.Notes = []string{"as in a sample"}
 		p.Clusters = []Cluster{
 			{Name: "east", Pulls: 150, UnitsCharged: 150, Throttled: raw.Throttled, ThrottledAttempts: raw.Throttled, LastPullStartSeconds: ptr(43200)},
@@ -55,6 +59,13 @@ func sample() Result {
 		}
 		r.Goals = append(r.Goals, checked)
 	}
+	r.Date = time.Date(2026, time.March, 2, 14, 10, 0, 0, time.UTC)
+	r.Assumptions = []Assumption{
+		{Code: "Charts", Weight: NotCounted, Message: "6 charts are not counted.", Objects: strings.Fields("a b c d e f"), Action: "Render them.", Command: "helm template a"},
+		{Code: "ImageSize", Weight: Assumed, Message: "Each image has 100 MB."},
+	}
+	quota := Quota{Registry: "Docker Hub", Unit: "pull", Needed: 250, Total: 250, Allowed: 100, WindowSeconds: 21600, Allowance: "100 in 6 hours", Curve: bound.LimitedBy}
+	r.Verdict = r.Judge(r.Policies[0], []Quota{quota}, nil)
 	return r
 }
 
@@ -115,10 +126,42 @@ func TestPageSaysEverything(t *testing.T) {
 		"1 of 2 goals missed", "black-friday", "seed 42", "v0.3.0", "73,931", "12h00m", "registries[hub].limiters[0]",
 		"podReadySeconds.p95 &lt;= 25m00s", "MISSED: 12h", strings.Repeat("5c", 32), strings.Repeat("7be1", 16),
 		"<td class=\"text\">east</td><td>73,931</td>", "<td class=\"text\">west</td><td>0</td><td class=\"num\">6h00m</td>",
-		"New pods ready", "Remaining quota", "Throttled pulls", "Pulls in flight", "bound 12h00m",
+		"New pods ready", "Remaining quota", "Throttled pulls", "Pulls in flight", "best case 12h00m",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page does not say %q", want)
+		}
+	}
+}
+
+func TestPageBeginsWithTheAnswerAndFoldsTheRestAway(t *testing.T) {
+	t.Parallel()
+	open, _, _ := strings.Cut(drawn(t, sample()), "\n<details>")
+	rest := open
+	for _, want := range []string{"2 March 2026", "The pulls do not hold: 250 are needed", "6 charts are not counted", "helm template a", "Remedies", "Pulls by cause", "Each image has 100 MB", "Over time"} {
+		_, after, found := strings.Cut(rest, want)
+		if !found {
+			t.Fatalf("%q is missing or out of order", want)
+		}
+		rest = after
+	}
+	if charts := strings.Count(open, "<figure>"); charts != 2 || strings.Contains(open, `id="policies"`) {
+		t.Errorf("%d charts are open, want two and no table of figures", charts)
+	}
+}
+
+func TestOnlyALongWaitForARegistryGetsARedBar(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		run  Policy
+		want []bar
+	}{
+		"8 seconds":            {ran("none", 8, 0), nil},
+		"a minute of startup":  {ran("none", 60, 0), []bar{{Name: "no change", Class: grey, Text: "1 minute", Note: "0 throttled", Wide: 10}}},
+		"an hour of back-offs": {ran("none", 3600, 90), []bar{{Name: "no change", Class: "c0", Text: "1 hour", Note: "90 throttled", Wide: 100}}},
+	} {
+		if diff := cmp.Diff(tc.want, newPage(resultOf(tc.run)).Waits); diff != "" {
+			t.Errorf("%s (-want +got)\n%s", name, diff)
 		}
 	}
 }
@@ -132,12 +175,15 @@ func TestPageOnlyShowsWhatScenariosSay(t *testing.T) {
 	for i := range r.Policies {
 		r.Policies[i].Name, r.Policies[i].Bound.LimitedBy, r.Policies[i].Notes = hostile, hostile, []string{hostile}
 		r.Policies[i].Steps[0].Workload, r.Policies[i].Steps[0].Image, r.Policies[i].Steps[0].Held = hostile, hostile, hostile
-		r.Policies[i].Clusters[0].Name, r.Policies[i].Clusters[1].Name = hostile, hostile
+		r.Policies[i].Clusters[0].Name, r.Policies[i].Clusters[1].Name = hostile, hostile+"2"
 		r.Policies[i].Sources[0].Workload, r.Policies[i].Sources[0].Registry = hostile, hostile
 		for j := range r.Policies[i].Series {
 			r.Policies[i].Series[j].Name = hostile
 		}
 	}
+	r.Verdict.Quotas[0].Registry = hostile
+	r.Verdict.Quotas[0].Curve = hostile
+	r.Assumptions[0] = Assumption{Code: hostile, Weight: NotCounted, Message: hostile, Objects: slices.Repeat([]string{hostile}, 6), Action: hostile, Command: hostile}
 	for i := range r.Goals {
 		r.Goals[i].Policy, r.Goals[i].Metric, r.Goals[i].Op = hostile, hostile, hostile
 	}
@@ -317,7 +363,7 @@ func TestChartsShowThePoliciesAndTheBestOption(t *testing.T) {
 			got = append(got, c.Policy)
 		}
 	}
-	if diff := cmp.Diff([]string{"09:30", "none", "pace", "none, peers"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"09:30", "no change", "Pace", "peers"}, got); diff != "" {
 		t.Errorf("last tick and curves (-want +got)\n%s", diff)
 	}
 }

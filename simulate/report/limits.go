@@ -46,18 +46,19 @@ type Trial struct {
 }
 
 // TrialPolicy returns the policy whose waits need an explanation: the one that the answer is about, unless it has removed
-// nine tenths of the wait. Then the question is what it got around. The flag is false if no pod waits noticeably.
+// nine tenths of the wait. Then the question is what it got around. The flag is false if no pod waits long enough
+// for any change to be worthwhile.
 func (r Result) TrialPolicy() (Policy, bool) {
 	p := r.Main()
 	if alone := r.alone(""); alone != nil && (r.TrialsUnpaced || p.end() != nil && r.longestWait(p) <= r.longestWait(*alone)/10 || r.onlyWaits(*alone, p)) {
 		p = *alone
 	}
-	return p, len(r.Policies) > 0 && r.longestWait(p) >= noticeable
+	return p, len(r.Policies) > 0 && r.longestWait(p) >= worthwhile
 }
 
-// onlyWaits reports whether pods wait noticeably in one run, and not in another.
+// onlyWaits reports whether pods wait long in one run, and not in another.
 func (r Result) onlyWaits(p, other Policy) bool {
-	return r.longestWait(p) >= noticeable && r.longestWait(other) < noticeable
+	return r.longestWait(p) >= worthwhile && r.longestWait(other) < worthwhile
 }
 
 // Bottleneck returns the trial that helped most, if any shortened the longest wait by a fifth.
@@ -120,8 +121,10 @@ func (r Result) limit() string {
 	}
 	best, found := r.Bottleneck()
 	switch {
+	case !waits && (r.Verdict != nil || r.isIncomplete()):
+		return "" // pods that do not wait may still use the whole quota, or be missing from the scenario
 	case !waits:
-		return label + "nothing, because no pod waits as long as " + Lasting(noticeable) + "."
+		return label + "nothing, because no pod waits as long as " + Lasting(worthwhile) + "."
 	case found:
 		m := r.measure()
 		if !r.inOneBurst(best.Outcome) {
@@ -152,11 +155,17 @@ func (p Policy) mostWaitedFor() string {
 	return " Pods wait mostly for " + causes[cause] + "."
 }
 
-// advice says how to relieve the bottleneck, unless the recommended remedy does about as well.
+const tryNext = "Try next: "
+
+// advice says how to relieve the bottleneck, unless that saves little, or the recommended remedy does about as well.
 func (r Result) advice() string {
 	trial, found := r.Bottleneck()
-	if best, recommended := r.recommended(); !found || recommended && !r.isWorthIt(trial.Outcome, best) {
+	if base, _ := r.TrialPolicy(); !found || !r.isWorthIt(trial.Outcome, base) {
 		return ""
 	}
-	return "Try next: " + trial.Advice + "."
+	// No remedy for pulls finds a node for a pod.
+	if best, recommended := r.recommended(); recommended && r.unschedulable() == 0 && !r.isWorthIt(trial.Outcome, best) {
+		return ""
+	}
+	return tryNext + trial.Advice + "."
 }

@@ -26,7 +26,7 @@ func TestTheLimitIsWhatHelpedMostWhenRelaxed(t *testing.T) {
 		"finishing counts most": {
 			Result{HorizonSeconds: 3600, Policies: []Policy{ran("none", 0, 0, unfinished(50))}, Trials: []Trial{trial("quota", 0, unfinished(1)), trial("nodes", 3540)}},
 			"What limits you: nodes. Relaxed, the last pod is ready after 59 minutes."},
-		"no wait": {Result{Policies: []Policy{ran("none", 9, 0)}}, "What limits you: nothing, because no pod waits as long as 10 seconds."},
+		"no wait": {Result{Policies: []Policy{ran("none", 9, 0)}}, "What limits you: nothing, because no pod waits as long as 30 seconds."},
 		"no cause is named without a trial": {
 			Result{TooLargeForTrials: true, Policies: []Policy{ran("none", 97, 0, func(p *Policy) { p.Waits = Waits{ForControlPlane: 900, ForStart: 90} })}},
 			"What limits you: not tested, because the scenario is large. Pods wait mostly for the control plane."},

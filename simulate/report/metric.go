@@ -261,14 +261,14 @@ func NewPolicy(name string, raw Raw, bound Bound) Policy {
 		NodesReadySeconds:     Seconds(raw.NodesReady),
 		FirstPullStartSeconds: Seconds(raw.FirstPull),
 		LastPullStartSeconds:  Seconds(raw.LastPull),
-		PodReadySeconds: Quantiles{
-			P50: took.quantile(0.50), P90: took.quantile(0.90), P95: took.quantile(0.95), P99: took.quantile(0.99),
-			Max: took.quantile(1), Mean: took.mean(),
-		},
-		HalfReadySeconds: readyAt.quantile(0.5),
-		Pulls:            raw.Pulls, UnitsCharged: raw.UnitsCharged, Throttled: raw.Throttled, ThrottledAttempts: raw.ThrottledAttempts,
+		PodReadySeconds:       took.quantiles(),
+		HalfReadySeconds:      readyAt.quantile(0.5),
+		Pulls:                 raw.Pulls, UnitsCharged: raw.UnitsCharged, Throttled: raw.Throttled, ThrottledAttempts: raw.ThrottledAttempts,
 		ForeignThrottled: raw.ForeignThrottled, UnfinishedPods: int64(raw.Unfinished), HeldNeverCharged: raw.HeldNeverCharged,
 		IdleNodeHours: raw.IdleNode.Hours(), Bound: bound, Events: raw.Events,
+	}
+	if raw.Unfinished > 0 {
+		p.Started = &Started{MakespanSeconds: times{reached: raw.ReadyAt}.quantile(1), PodReadySeconds: times{reached: raw.Took}.quantiles()}
 	}
 	if b := bound.Seconds; b != nil && *b > 0 && p.LastPullStartSeconds != nil {
 		p.RatioToBound = new(*p.LastPullStartSeconds / *b)
@@ -292,6 +292,10 @@ func (s times) quantile(q float64) *float64 {
 		return Seconds(s.reached[i])
 	}
 	return nil
+}
+
+func (s times) quantiles() Quantiles {
+	return Quantiles{P50: s.quantile(0.50), P90: s.quantile(0.90), P95: s.quantile(0.95), P99: s.quantile(0.99), Max: s.quantile(1), Mean: s.mean()}
 }
 
 func (s times) mean() *float64 {
@@ -329,7 +333,7 @@ type Breakdown struct {
 func (r Result) Breakdowns() []Breakdown {
 	tables := []Breakdown{
 		{Title: "READY", Meaning: "The table shows when all pods of each workload were ready. 0s means that the workload never lacked a ready pod."},
-		{Title: "NODES", Meaning: "The table shows how many nodes run each workload at the end, and the largest share of its pods on a single node."},
+		{Title: "NODES", Meaning: "The table shows how many nodes run each workload at the end, and the largest share of its pods on a single node. DaemonSets are left out."},
 		{Title: "RESTARTS", Meaning: "The table shows how many ready pods of each workload had to start again, because they were evicted or their node was lost."},
 		{Title: "LOWEST AVAILABILITY", Meaning: "The table shows the percentage of each workload's pods that were ready at its worst moment. Pods from a scale-up are ignored while they start, and count as unavailable if they are still not ready when the run ends."},
 	}
@@ -347,11 +351,15 @@ func (r Result) Breakdowns() []Breakdown {
 		for _, w := range p.Workloads {
 			if row, ok := rowOf[w.Name]; ok {
 				tables[0].Rows[row][1+i] = p.clock(w.ReadySeconds)
-				tables[1].Rows[row][1+i] = fmt.Sprintf("%d (%.0f%%)", p.NodesPerWorkload[w.Name], 100*p.FullestNode[w.Name])
+				if nodes := p.NodesPerWorkload[w.Name]; nodes > 0 {
+					tables[1].Rows[row][1+i] = fmt.Sprintf("%d (%.0f%%)", nodes, 100*p.FullestNode[w.Name])
+				}
 				tables[2].Rows[row][1+i] = Grouped(w.Restarts)
 				tables[3].Rows[row][1+i] = w.availability()
 			}
 		}
 	}
-	return tables
+	// DaemonSets have no such figure, and finished Jobs run nowhere.
+	tables[1].Rows = slices.DeleteFunc(tables[1].Rows, func(row []string) bool { return slices.Max(row[1:]) == "-" })
+	return slices.DeleteFunc(tables, func(b Breakdown) bool { return len(b.Rows) == 0 })
 }

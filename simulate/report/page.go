@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -15,25 +16,82 @@ var pageText string
 // HTML writes a page that needs no other file: no script, and no style, font or picture from elsewhere. Its content
 // security policy forbids them. Text from the scenario is always shown as text.
 func HTML(w io.Writer, r Result) error {
-	charted := r.charted()
-	colour := func(p Policy) string {
-		if i := slices.IndexFunc(charted, func(shown Policy) bool { return shown.Name == p.Name }); i >= 0 {
-			return class(i)
-		}
-		return grey
-	}
 	t := template.Must(template.New("page").Funcs(template.FuncMap{
-		"span": Span, "since": func(seconds float64) string { return Span(&seconds) }, "grouped": Grouped,
-		"panels": panels, "class": colour, "odd": func(i int) bool { return i%2 == 1 },
-		"lower": strings.ToLower, "split": strings.Split, "answer": r.answer,
-		"waits":      func() []bar { return waitBars(r, colour) },
-		"causes":     func() []bar { return shareBars(shares(r.Baseline().downloads(), occasionOf)) },
-		"registries": func() []bar { return shareBars(shares(r.Baseline().downloads(), registryOf)) },
+		"span":    Span,
+		"since":   func(seconds float64) string { return Span(&seconds) },
+		"grouped": Grouped,
+		"odd":     func(i int) bool { return i%2 == 1 },
+		"lower":   strings.ToLower,
+		"split":   strings.Split,
 	}).Parse(pageText))
-	if err := t.Execute(w, r); err != nil {
+	if err := t.Execute(w, newPage(r)); err != nil {
 		return fmt.Errorf("writing the page: %w", err)
 	}
 	return nil
+}
+
+// page has what the template shows.
+type page struct {
+	Result
+	Headline, Detail, DoFirst string
+	Sentences                 answer
+	Waits, Causes, Registries []bar
+	Charts                    []panel
+	// FoldedCharts and Differences are shown on request, like the tables of the result.
+	FoldedCharts []panel
+	Differences  []string
+
+	chartedRuns []Policy
+}
+
+func newPage(r Result) page {
+	p := page{Result: r, DoFirst: r.doFirst(), Sentences: r.answer(), chartedRuns: r.charted()}
+	p.Headline, p.Detail = r.Summary()
+	p.Waits = p.waitBars()
+	p.Causes = shareBars(shares(r.Baseline().downloads(), occasionOf))
+	p.Registries = shareBars(shares(r.Baseline().downloads(), registryOf))
+	p.Charts, p.FoldedCharts = r.mainCharts(panels(r))
+	p.Differences = r.details(func(run Policy) string { return capitalized(r.runName(run)) })
+	return p
+}
+
+// Name returns what the page calls a run everywhere.
+func (p page) Name(run Policy) string { return p.runName(run) }
+
+// NameOfGoal returns the name of the run that a goal is about.
+func (p page) NameOfGoal(g Goal) string {
+	if i := slices.IndexFunc(p.Policies, func(run Policy) bool { return run.Name == g.Policy }); i >= 0 {
+		return p.runName(p.Policies[i])
+	}
+	return g.Policy
+}
+
+// Class returns the colour of a run.
+func (p page) Class(run Policy) string { return p.colour(p.chartedRuns, run) }
+
+// Table names rate limits in words, because the reader of a page may not have the scenario.
+func (p page) Table() []Column {
+	r := p.Result
+	r.Policies = slices.Clone(r.Policies)
+	for i, run := range r.Policies {
+		r.Policies[i].Bound.LimitedBy = cmp.Or(run.Bound.Limit, run.Bound.LimitedBy)
+	}
+	return r.Table()
+}
+
+// Repeats returns the sentence about requests that the bars of causes lack.
+func (p page) Repeats() string { return p.Baseline().repeats() }
+
+// Tuning returns the advice beyond the remedies.
+func (p page) Tuning() string { return p.advice() }
+
+// Guesses returns the assumptions that the summary has not shown. Those of the remedies stand beside their bars, and only that
+// of the recommended one is repeated.
+func (p page) Guesses() []Assumption {
+	best, _ := p.recommended()
+	return slices.DeleteFunc(slices.Clone(p.Assumptions), func(a Assumption) bool {
+		return a.Weight == NotCounted || a.Remedy != "" && a.Remedy != best.Option
+	})
 }
 
 // Gated reports whether a policy has results about gates of Rollouts.
@@ -53,36 +111,43 @@ type bar struct {
 	Strong                  bool
 }
 
-// scaled turns the values of bars into percentages.
-func scaled(all []bar) []bar {
-	longest := 1e-9
+// scaled turns the values of bars into percentages of the longest, or of a full scale if that is longer.
+func scaled(all []bar, full float64) []bar {
 	for _, b := range all {
-		longest = max(longest, b.Wide)
+		full = max(full, b.Wide)
 	}
 	for i := range all {
-		all[i].Wide = min(max(100*all[i].Wide/longest, 0.5), 100)
+		all[i].Wide = min(max(100*all[i].Wide/full, 0.5), 100)
 	}
 	return all
 }
 
-// waitBars compares the longest waits of all runs.
-func waitBars(r Result, colour func(Policy) string) (all []bar) {
-	for _, c := range r.Choices() {
-		wait := r.longestWait(c.Run)
-		b := bar{Name: c.Name, Class: colour(c.Run), Text: Lasting(wait), Note: Grouped(c.Run.ThrottledAttempts) + " throttled", Wide: wait, Strong: c.Recommended}
+// waitBars compares the longest waits of all runs. There are none if no pod waits long in any run.
+func (p page) waitBars() (all []bar) {
+	const tenMinutes = 600 // so that a wait of 40 seconds looks short, even if it is the longest
+	for _, c := range p.Choices() {
+		wait := p.longestWait(c.Run)
+		b := bar{Name: c.Name, Class: p.Class(c.Run), Text: Lasting(wait), Wide: wait, Strong: c.Recommended}
 		if c.Run.end() == nil {
 			b.Text = "over " + b.Text
 		}
+		b.Note = Grouped(c.Run.ThrottledAttempts) + " throttled"
+		if c.Run.Assumes != "" {
+			b.Note += "; assumes " + c.Run.Assumes
+		}
 		all = append(all, b)
 	}
-	return scaled(all)
+	if !slices.ContainsFunc(all, func(b bar) bool { return b.Wide >= worthwhile || b.Strong }) {
+		return nil
+	}
+	return scaled(all, tenMinutes)
 }
 
 func shareBars(sums []share) (all []bar) {
 	for _, s := range sums {
 		all = append(all, bar{Name: s.Name, Class: grey, Text: Grouped(s.Pulls), Note: s.Who(), Wide: float64(s.Pulls)})
 	}
-	return scaled(all)
+	return scaled(all, 1)
 }
 
 // grey is the class of everything that has no curve.

@@ -54,15 +54,15 @@ func manyMore(now, before float64) bool { return now-before >= max(10, before/10
 
 // price says what is worse with the policy, apart from what the result has said. It is empty if the policy changes nothing.
 func (c comparison) price() string {
-	verdict := c.verdict()
+	effect := c.effect()
 	var phrases []string
 	for _, all := range byTopic(c.losses) {
-		if !c.isInResult(all[0], verdict) {
+		if !c.isInResult(all[0], effect) {
 			phrases = append(phrases, c.pricePhrase(all))
 		}
 	}
 	phrases = nonEmpty(append(phrases, c.bill())...)
-	lost := verdict == later || verdict == mixed || verdict == moreRefusals
+	lost := effect == later || effect == mixed || effect == moreRefusals
 	switch {
 	case len(phrases) > 0 && lost:
 		return "Further price: " + strings.Join(phrases, "; ") + "."
@@ -70,19 +70,19 @@ func (c comparison) price() string {
 		return "Price: " + strings.Join(phrases, "; ") + "."
 	case lost || c.with.sameAs(c.without):
 		return ""
-	case verdict != prePulls && len(losses(c.with, c.without, worseBy)) > 0:
+	case effect != prePulls && len(losses(c.with, c.without, worseBy)) > 0:
 		return "Price: nothing significant."
 	}
 	return "Price: none."
 }
 
 // isInResult reports whether the sentence about the result has covered the topic of a loss.
-func (c comparison) isInResult(l loss, v verdict) bool {
+func (c comparison) isInResult(l loss, e effect) bool {
 	switch l.rule.topic {
 	case ofUnfinished, ofWaits, ofLastPod, ofWorkloads:
-		return v == later || v == mixed
+		return e == later || e == mixed
 	case ofRefusals, ofFailures:
-		return v != mixed && l.id.subject == "" && l.id.runs == ""
+		return e != mixed && l.id.subject == "" && l.id.runs == ""
 	}
 	return false
 }

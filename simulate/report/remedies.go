@@ -27,12 +27,29 @@ func (r Result) runsThat(match func(Policy) bool) []Policy {
 func isUnpacedOption(p Policy) bool { return p.Alone && p.Option != "" }
 
 // BestUnpaced returns the best option or remedy that needs no pacing, if any is worth setting up.
-func (r Result) BestUnpaced() (Policy, bool) { return r.bestOf(r.runsThat(isUnpacedOption)) }
+func (r Result) BestUnpaced() (Policy, bool) {
+	r = r.schedulable()
+	return r.bestOf(r.runsThat(isUnpacedOption))
+}
 
 // recommended returns the run to aim for. Pace has to beat the other remedies clearly, and so has a combination.
 func (r Result) recommended() (Policy, bool) {
+	r = r.schedulable()
 	paced := r.runsThat(func(p Policy) bool { return p.Paced || !p.Alone && !r.Main().Paced })
-	return r.bestOf(append(r.runsThat(isUnpacedOption), paced...))
+	if best, found := r.bestOf(append(r.runsThat(isUnpacedOption), paced...)); found {
+		return best, true
+	}
+	return r.firstThatHolds()
+}
+
+// firstThatHolds returns a remedy for pulls that do not hold, although they cost pods little time.
+func (r Result) firstThatHolds() (Policy, bool) {
+	base := r.Baseline()
+	cures := r.runsThat(func(p Policy) bool { return isUnpacedOption(p) && !p.Troubled() && r.bySpeed(p, base) <= 0 })
+	if !base.Troubled() || len(cures) == 0 {
+		return Policy{}, false
+	}
+	return cures[0], true
 }
 
 // bestOf returns the first run that is nearly as fast as the fastest. Example: pods wait for 11 hours, for 297 s behind a
@@ -51,13 +68,21 @@ func (r Result) isWorthIt(p, instead Policy) bool {
 	return r.helps(p, instead) && (instead.UnfinishedPods > 0 || r.longestWait(instead)-r.longestWait(p) >= worthwhile)
 }
 
-// firstStep says which remedy to set up, what it leads to, and what Pace adds to it.
+// firstStep says what to do first, or that no remedy helps.
 func (r Result) firstStep() string {
+	switch step := r.bestRemedy(); {
+	case step != "":
+		return "Do first: " + step
+	case len(r.Remedies) > 0:
+		return "No remedy that was tried cuts the longest wait by a fifth and by " + Lasting(worthwhile) + "."
+	}
+	return ""
+}
+
+// bestRemedy says which remedy to set up, what it leads to, and what Pace adds to it. It is empty if none helps.
+func (r Result) bestRemedy() string {
 	best, found := r.recommended()
-	switch {
-	case !found && len(r.Remedies) > 0:
-		return r.Baseline().allClear() + "No remedy that was tried cuts the longest wait by a fifth and by " + Lasting(worthwhile) + "."
-	case !found:
+	if !found {
 		return ""
 	}
 	action := cmp.Or(best.Action, `use the option "`+best.Option+`"`)
@@ -67,15 +92,11 @@ func (r Result) firstStep() string {
 	case !best.Alone:
 		action += ", together with " + r.displayName(best)
 	}
-	return "Do first: " + action + ". Then " + r.compare(best, r.Baseline()).time(byLongestWait) + "." + r.paceOnTop(best)
-}
-
-// allClear answers the question whether the pulls hold, if they do.
-func (p Policy) allClear() string {
-	if p.ThrottledAttempts+p.FailedAttempts > 0 || p.Waits[ForRegistry] > 0 {
-		return ""
+	gain := r.compare(best, r.Baseline()).time(byLongestWait)
+	if !r.isWorthIt(best, r.Baseline()) {
+		gain = refusals(best, r.Baseline()) + ", and " + gain
 	}
-	return "No registry throttles or fails a pull. "
+	return action + ". Then " + gain + "." + r.paceOnTop(best)
 }
 
 // paceOnTop says what Pace changes beside a remedy that works without it.
@@ -85,7 +106,7 @@ func (r Result) paceOnTop(remedy Policy) string {
 		return ""
 	}
 	c := r.compare(both[0], remedy)
-	if c.verdict() == noGain {
+	if c.effect() == noGain {
 		return " You do not need Pace on top of that."
 	}
 	return " On top of that, " + c.result()
@@ -115,23 +136,33 @@ type Choice struct {
 	Run Policy
 	// Recommended is set for the choice that the answer says to make first.
 	Recommended bool
+	// Minor is set for a remedy that does not help, and for a combination that is not recommended. A short answer omits it.
+	Minor bool
 }
 
 // Choices returns all runs side by side: the policies, the options and the standard remedies.
 func (r Result) Choices() (all []Choice) {
+	r = r.schedulable()
+	base := r.Baseline()
 	best, found := r.recommended()
 	for _, p := range r.runs() {
-		name := r.displayName(p)
-		switch {
-		case p.Alone:
-			name = cmp.Or(p.Option, "no change")
-		case p.Option != "":
-			name = p.Option + " and " + name
-		}
 		p.Spread = nil // remedies run once, so the first runs are compared
-		all = append(all, Choice{Name: name, Run: p, Recommended: found && p.Name == best.Name})
+		c := Choice{Name: r.runName(p), Run: p, Recommended: found && p.Name == best.Name}
+		c.Minor = p.Option != "" && !c.Recommended && (!p.Alone || !r.isWorthIt(p, base))
+		all = append(all, c)
 	}
 	return all
+}
+
+// runName says what differs in a run from the cluster as it is.
+func (r Result) runName(p Policy) string {
+	switch {
+	case p.Alone:
+		return cmp.Or(p.Option, "no change")
+	case p.Option != "":
+		return p.Option + " and " + r.displayName(p)
+	}
+	return r.displayName(p)
 }
 
 // Doubt is a run that was repeated with another value for a fact that the user cannot be sure of.

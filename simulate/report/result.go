@@ -1,6 +1,9 @@
 package report
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 // Result contains the measurements for each simulated policy. If the simulation runs several times (`replications`), the
 // values come from the first run, and a policy's `spread` gives their range over all runs. A value is null if it does
@@ -18,6 +21,12 @@ type Result struct {
 	Replications int `json:"replications"`
 	// HorizonSeconds is the simulated time at which a run ends, even if some pods are not Ready yet.
 	HorizonSeconds float64 `json:"horizonSeconds,omitempty"`
+	// Verdict says whether the pulls hold without Pace. It has the same fields as [the verdict of `plan`](plan.md), and is
+	// absent if no policy is `unpaced`.
+	Verdict *Verdict `json:"verdict,omitempty"`
+	// Assumptions lists what is not counted, left out or assumed, the weightiest first. Its entries have the same fields as
+	// [those of `plan`](plan.md).
+	Assumptions []Assumption `json:"assumptions,omitempty"`
 	// Policies lists the results of each policy, in the same order as in the scenario.
 	Policies []Policy `json:"policies"`
 	// Goals lists the scenario's goals in order, and whether each was met.
@@ -47,6 +56,8 @@ type Result struct {
 	Doubts []Doubt `json:"-"`
 	// NoJobs means that no workload is a Job or a CI task.
 	NoJobs bool `json:"-"`
+	// Date is when the result was computed. The page shows it, unless it is zero.
+	Date time.Time `json:"-"`
 }
 
 // Policy has the figures of one policy.
@@ -57,6 +68,12 @@ type Policy struct {
 	Option string `json:"option,omitempty"`
 	// Action says what an operator does to get the option, if that is a standard remedy.
 	Action string `json:"-"`
+	// Assumes says what the simulation of that remedy takes for granted.
+	Assumes string `json:"-"`
+	// Unschedulable means that some pods never got a node, and that no other pod was still waiting at the end.
+	Unschedulable bool `json:"-"`
+	// Started has the times of only those pods that became Ready. It is nil if all did.
+	Started *Started `json:"-"`
 	// Sources says who caused the pulls, the largest first.
 	Sources []Source `json:"-"`
 	// SettledSeconds is when all pods but those of CronJobs were ready. It is nil without CronJobs, or if it is not known.

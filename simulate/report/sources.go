@@ -36,13 +36,7 @@ type share struct {
 }
 
 // Who names the largest workloads.
-func (s share) Who() string {
-	const most = 3
-	if len(s.workloads) <= most {
-		return strings.Join(s.workloads, ", ")
-	}
-	return strings.Join(s.workloads[:most], ", ") + " and " + Grouped(int64(len(s.workloads)-most)) + " more"
-}
+func (s share) Who() string { return few(s.workloads, 3) }
 
 func occasionOf(s Source) string { return string(s.Occasion) }
 func registryOf(s Source) string { return s.Registry }
@@ -75,13 +69,8 @@ func (p Policy) downloads() []Source {
 // origins says where the pulls of a run come from.
 func (p Policy) origins() string {
 	var parts, sentences []string
-	repeats := ""
-	for _, s := range shares(p.Sources, occasionOf) {
-		if s.Name == string(ByPullPolicy) {
-			repeats = "`" + s.Name + "` adds " + countOf(s.Pulls, "request") + " for images that the node already has (" + s.Who() + ")."
-		} else {
-			parts = append(parts, Grouped(s.Pulls)+" for "+s.Name+" ("+s.Who()+")")
-		}
+	for _, s := range shares(p.downloads(), occasionOf) {
+		parts = append(parts, Grouped(s.Pulls)+" for "+s.Name+" ("+s.Who()+")")
 	}
 	if len(parts) > 0 {
 		total := countOf(p.Pulls, "pull")
@@ -96,5 +85,15 @@ func (p Policy) origins() string {
 	if registries := shares(p.downloads(), registryOf); len(registries) > 1 {
 		sentences = append(sentences, "The most used registry is "+registries[0].Name+", with "+countOf(registries[0].Pulls, "pull")+".")
 	}
-	return strings.Join(nonEmpty(append(sentences, repeats)...), " ")
+	return strings.Join(nonEmpty(append(sentences, p.repeats())...), " ")
+}
+
+// repeats says how many requests the pull policy adds, if any.
+func (p Policy) repeats() string {
+	for _, s := range shares(p.Sources, occasionOf) {
+		if s.Name == string(ByPullPolicy) {
+			return "`" + s.Name + "` adds " + countOf(s.Pulls, "request") + " for images that the node already has (" + s.Who() + ")."
+		}
+	}
+	return ""
 }

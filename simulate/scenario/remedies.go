@@ -23,6 +23,7 @@ const (
 // remedy is an option that a word stands for.
 type remedy struct {
 	word, name, action string
+	assumes            string
 	needsHub           bool
 	// apply changes a shallow copy of a spec, and replaces the lists that it edits. It returns false if the scenario has
 	// that remedy already, or nothing for it to act on.
@@ -31,20 +32,51 @@ type remedy struct {
 
 // remedies returns the standard remedies, the least work first.
 func remedies() []remedy {
-	return []remedy{
-		{word: "IfNotPresent", name: "IfNotPresent", action: "replace `imagePullPolicy: Always` by `IfNotPresent`", apply: (*Spec).PullIfNotPresent},
-		{word: "login", name: "a login", action: "pull from Docker Hub with credentials", needsHub: true, apply: (*Spec).logIn},
-		{word: "mirror", name: "a mirror", action: "set up a pull-through cache, and fill it with the running images", apply: (*Spec).addCache},
-		{word: "peers", name: "peers", action: "let nodes serve images to each other, for example with Spegel", apply: (*Spec).addPeers},
-		{word: "paid", name: "a paid login", action: "pull with a paid Docker Hub plan, which has no rate limit", needsHub: true, apply: (*Spec).pay},
-		{word: "baked", name: "baked images", action: "bake the running images into the machine image, and use `IfNotPresent`", apply: (*Spec).bake},
-	}
+	return []remedy{{
+		word:    "IfNotPresent",
+		name:    "IfNotPresent",
+		action:  "replace `imagePullPolicy: Always` by `IfNotPresent`",
+		assumes: "tags that are never overwritten",
+		apply:   (*Spec).PullIfNotPresent,
+	}, {
+		word:     "login",
+		name:     "a login",
+		action:   "pull from Docker Hub with credentials",
+		assumes:  "an account that nobody else uses",
+		needsHub: true,
+		apply:    (*Spec).logIn,
+	}, {
+		word:    "mirror",
+		name:    "a mirror",
+		action:  "set up a pull-through cache, and fill it with the running images",
+		assumes: "unlimited bandwidth and a warm cache",
+		apply:   (*Spec).addCache,
+	}, {
+		word:    "peers",
+		name:    "peers",
+		action:  "let nodes serve images to each other, for example with Spegel",
+		assumes: "unlimited bandwidth and a startup taint",
+		apply:   (*Spec).addPeers,
+	}, {
+		word:     "paid",
+		name:     "a paid login",
+		action:   "pull with a paid Docker Hub plan, which has no rate limit",
+		assumes:  "no abuse rate limit",
+		needsHub: true,
+		apply:    (*Spec).pay,
+	}, {
+		word:    "baked",
+		name:    "baked images",
+		action:  "bake the running images into the machine image, and use `IfNotPresent`",
+		assumes: "an up-to-date machine image",
+		apply:   (*Spec).bake,
+	}}
 }
 
 func (r remedy) option(s Spec) (o Option, isNew bool) {
 	s.Options = nil
 	isNew = r.apply(&s)
-	return Option{Name: r.name, Action: r.action, Spec: s}, isNew
+	return Option{Name: r.name, Action: r.action, Assumes: r.assumes, Spec: s}, isNew
 }
 
 // Remedies returns the standard remedies that apply to the scenario and are not among its options, the least work first.

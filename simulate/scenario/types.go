@@ -91,6 +91,8 @@ type Option struct {
 	Spec Spec `json:"spec"`
 	// Action says what an operator does to get a standard remedy. It is empty for other options.
 	Action string `json:"-"`
+	// Assumes says in a few words what the simulation of a standard remedy takes for granted. It is empty for other options.
+	Assumes string `json:"-"`
 }
 
 // Variants are the file as it stands, without a name, and its options.

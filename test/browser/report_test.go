@@ -40,6 +40,9 @@ func result(name string) report.Result {
 			}
 		}
 		p := report.NewPolicy(policy, raw, report.Bound{Seconds: ptr(7200), WithReserveSeconds: ptr(10800), LimitedBy: "registries[hub].limiters[0]"})
+		p.Alone = i == 0
+		p.Paced = i == 2
+		p.ThrottledAttempts = raw.Throttled / 5
 		for _, kind := range []report.Kind{report.Remaining, report.Ready, report.Throttled, report.InFlight} {
 			s := report.Series{Kind: kind, Points: curves[kind]}
 			if kind == report.Remaining {
@@ -50,6 +53,12 @@ func result(name string) report.Result {
 		r.Policies = append(r.Policies, p)
 	}
 	r.Goals = []report.Goal{{Policy: "pace", Metric: "throttled", Op: "==", Actual: ptr(0), Met: true}, {Policy: name, Metric: "throttled", Op: "==", Actual: ptr(8000), MissedIn: 1}}
+	r.Assumptions = []report.Assumption{
+		{Weight: report.NotCounted, Message: "A chart is not counted.", Objects: []string{name}, Action: "Render it.", Command: "helm template " + strings.Repeat("long", 40)},
+		{Weight: report.Assumed, Message: "Each image has 100 MB."},
+	}
+	quota := report.Quota{Registry: name, Unit: "pull", Needed: 300, Total: 300, Allowed: 100, WindowSeconds: 3600, Allowance: "100 an hour", Curve: "registries[hub].limiters[0]"}
+	r.Verdict = r.Judge(r.Policies[0], []report.Quota{quota}, nil)
 	return r
 }
 
@@ -90,13 +99,16 @@ func start(t *testing.T) (context.Context, *browser.Browser) {
 // shownPage is what the browser shows.
 type shownPage struct {
 	Title, Heading, Verdict string
-	Answer, Bars            []string
-	Policies                []string
-	Goals                   []string
-	Plots                   []plot
-	Overflow                float64
-	Scripts, Images         int
-	Background              string
+	Headline                string
+	// OpenPlots counts the pictures that are shown before anything is unfolded.
+	OpenPlots       int
+	Answer, Bars    []string
+	Policies        []string
+	Goals           []string
+	Plots           []plot
+	Overflow        float64
+	Scripts, Images int
+	Background      string
 	// Text and Curves are their lowest contrast with the background.
 	Text, Curves float64
 }
@@ -117,6 +129,9 @@ type plot struct {
 }
 
 const inspection = `(() => {
+  const open = [...document.querySelectorAll('figure')].filter(f => f.checkVisibility()).length;
+  const folded = [...document.querySelectorAll('details')];
+  folded.forEach(d => d.open = true);
   const text = s => [...document.querySelectorAll(s)].map(e => e.innerText.trim());
   const luminance = c => { const [r, g, b] = c.match(/[0-9.]+/g).slice(0, 3).map(v => v / 255).map(v => v <= .03928 ? v / 12.92 : ((v + .055) / 1.055) ** 2.4); return .2126 * r + .7152 * g + .0722 * b; };
   const contrast = (a, b) => { const [h, l] = [luminance(a), luminance(b)].sort((x, y) => y - x); return (h + .05) / (l + .05); };
@@ -138,16 +153,18 @@ const inspection = `(() => {
       Ticks: svg.querySelectorAll(':scope > text:not(.mark)').length,
     };
   });
-  return {
-    Answer: text('.answer'), Bars: text('.bars span:nth-of-type(even)'),
+  const seen = {
+    OpenPlots: open, Headline: text('.headline').join(), Answer: text('.summary .answer'), Bars: text('.bars span:nth-of-type(even)'),
     Title: document.title, Heading: document.querySelector('h1').innerText, Verdict: document.querySelector('.verdict').innerText,
     Policies: text('#policies tbody tr td:first-child'), Goals: text('#goals tbody tr td:last-child'), Plots: plots,
     Overflow: document.documentElement.scrollWidth - document.documentElement.clientWidth,
     Scripts: document.scripts.length, Images: document.images.length, Background: back,
-    Text: Math.min(...[...document.querySelectorAll('h1, h2, td, th, .facts span, .verdict')].map(e => contrast(getComputedStyle(e).color, back)),
-      ...[...document.querySelectorAll('figcaption span, svg text')].map(e => contrast(e.matches('text') ? getComputedStyle(e).fill : getComputedStyle(e).color, card))),
+    Text: Math.min(...[...document.querySelectorAll('h1, h2, td, th, .facts span, .verdict, small, dt')].map(e => contrast(getComputedStyle(e).color, back)),
+      ...[...document.querySelectorAll('figcaption span, svg text, .summary dt, .summary small')].map(e => contrast(e.matches('text') ? getComputedStyle(e).fill : getComputedStyle(e).color, card))),
     Curves: Math.min(...[...document.querySelectorAll('svg.plot polyline')].map(e => contrast(getComputedStyle(e).stroke, card))),
   };
+  folded.forEach(d => d.open = false);
+  return seen;
 })()`
 
 // TestReportInABrowser checks that the page has the right text, that curves are inside their axes, that it is readable
@@ -176,11 +193,11 @@ func TestReportInABrowser(t *testing.T) {
 		}
 	}
 	var shown []string
-	noError(t, page.Point(ctx, "figure:nth-of-type(2) .at:nth-of-type(12) rect"))
+	noError(t, page.Point(ctx, "figure .at:nth-of-type(12) rect"))
 	noError(t, page.Evaluate(ctx, `[...document.querySelectorAll(".at text")].filter(e => getComputedStyle(e).visibility == "visible").map(e => e.textContent)`, &shown))
 	// The axis is 3 % longer than the bound of 3 hours and has 48 parts. The pointer is in the middle of the twelfth,
 	// at 44 minutes. The first 100 of 300 pods are ready then.
-	if diff := cmp.Diff([]string{"44m25snone: 99black-friday: 99pace: 99"}, shown); diff != "" {
+	if diff := cmp.Diff([]string{"44m25sno change: 99policy black-friday: 99Pace: 99"}, shown); diff != "" {
 		t.Errorf("under the pointer (-want +seen)\n%s", diff)
 	}
 	if len(backgrounds) != 2 {
@@ -199,10 +216,13 @@ func wantSeen(t *testing.T, s shownPage, name string) {
 	if s.Heading != name || !strings.Contains(s.Title, name) || s.Verdict != "1 of 2 goals missed" {
 		t.Errorf("heading %q, title %q, verdict %q", s.Heading, s.Title, s.Verdict)
 	}
-	if diff := cmp.Diff([]string{"none", name, "pace"}, s.Policies); diff != "" {
+	if diff := cmp.Diff([]string{"no change", "policy " + name, "Pace"}, s.Policies); diff != "" {
 		t.Errorf("policies (-want +seen)\n%s", diff)
 	}
-	if len(s.Answer) != 4 || !strings.Contains(s.Answer[0], "the last pod is ready after 2 hours") || len(s.Bars) != 3 {
+	if want := "The pulls do not hold: 300 are needed, and " + name + " allows 100 an hour."; s.Headline != want || s.OpenPlots != 2 {
+		t.Errorf("the headline is %q, and %d pictures are open; want %q and 2", s.Headline, s.OpenPlots, want)
+	}
+	if len(s.Answer) != 1 || !strings.Contains(s.Answer[0], "The longest wait of a pod is 2 hours") || len(s.Bars) != 3 {
 		t.Errorf("the page begins with %q and compares %q", s.Answer, s.Bars)
 	}
 	if diff := cmp.Diff([]string{"met: 0", "MISSED: 8,000"}, s.Goals); diff != "" {
@@ -223,11 +243,11 @@ func wantSeen(t *testing.T, s shownPage, name string) {
 		if p.Width < 300 || p.Height < 50 || p.Ticks < 6 {
 			t.Errorf("%s is %.0f by %.0f px with %d numbers at its axes", p.Title, p.Width, p.Height, p.Ticks)
 		}
-		if diff := cmp.Diff([]string{"bound 2h00m", "with reserve 3h00m"}, p.Bounds); diff != "" {
+		if diff := cmp.Diff([]string{"best case 2h00m", "with reserve 3h00m"}, p.Bounds); diff != "" {
 			t.Errorf("%s: bounds (-want +seen)\n%s", p.Title, diff)
 		}
 	}
-	want := []string{"Remaining quota: registries[hub].limiters[0]", "New pods ready, with DaemonSets", "Throttled pulls so far", "Pulls in flight"}
+	want := []string{"New pods ready, with DaemonSets", "Remaining quota: registries[hub].limiters[0]", "Throttled pulls so far", "Pulls in flight"}
 	if diff := cmp.Diff(want, titles); diff != "" {
 		t.Errorf("pictures (-want +seen)\n%s", diff)
 	}

@@ -14,7 +14,7 @@ import (
 
 // Result returns the page about results of simulations. source is the file that declares their types.
 func Result(source []byte) (string, error) {
-	b, err := typePage(source, reflect.TypeFor[report.Result](), "This is the output of `simulate FILE` with `-o json` or `-o yaml`. %s")
+	b, err := typePage(reflect.TypeFor[report.Result](), "This is the output of `simulate FILE` with `-o json` or `-o yaml`. %s", source)
 	b.WriteString("\n## Metrics\n\nYou can use these metrics in goals, `sweep` and `solve`. A goal counts as missed if its metric is null.\n\n| metric | unit |\n| --- | --- |\n")
 	for _, m := range report.Metrics() {
 		unit := cmp.Or(m.Unit, "a ratio")
@@ -26,17 +26,23 @@ func Result(source []byte) (string, error) {
 	return b.String(), err
 }
 
+// Plan returns the page about the JSON of plan. sources are the files that declare its types.
+func Plan(sources ...[]byte) (string, error) {
+	b, err := typePage(reflect.TypeFor[report.Plan](), "This is the output of `plan` with `-o json` or `-o yaml`. %s See [Plan a scale-up](../plan.md).", sources...)
+	return b.String(), err
+}
+
 // Diagnosis returns the page about the JSON of doctor. source is the file that declares its types.
 func Diagnosis(source []byte) (string, error) {
-	b, err := typePage(source, reflect.TypeFor[view.Diagnosis](), "This is the output of `doctor` with `-o json` or `-o yaml`. %s To fix a finding, see [the doctor guide](../doctor.md).")
+	b, err := typePage(reflect.TypeFor[view.Diagnosis](), "This is the output of `doctor` with `-o json` or `-o yaml`. %s To fix a finding, see [the doctor guide](../doctor.md).", source)
 	b.WriteString("\n## Checks\n\n`findings[].check`, `clear[]` and `unknown[].check` contain these check names, in this order: ")
 	b.WriteString("`" + strings.Join(doctor.Checks(), "`, `") + "`.\n")
 	return b.String(), err
 }
 
 // typePage begins a page about a type with a text and a table of the fields. The type's comment replaces %s in the text.
-func typePage(source []byte, t reflect.Type, text string) (*strings.Builder, error) {
-	s, err := sourceOf(source)
+func typePage(t reflect.Type, text string, sources ...[]byte) (*strings.Builder, error) {
+	s, err := sourceOf(sources...)
 	b := &strings.Builder{}
 	fmt.Fprintf(b, generated+"# "+t.Name()+"\n\n"+text+"\n\n| field | type | meaning |\n| --- | --- | --- |\n", s.Comment(t.Name(), ""))
 	s.rows(b, t, "")

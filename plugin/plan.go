@@ -1,0 +1,157 @@
+package plugin
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate"
+	"github.com/pullpace/pace/simulate/report"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+type planOptions struct {
+	*importer
+	out  output
+	html string
+	save string
+}
+
+func newPlan(s *session) *cobra.Command {
+	o := &planOptions{importer: newImporter(s)}
+	cmd := &cobra.Command{
+		Use:   "plan [-f PATH --nodes N] [--grow-to N]",
+		Short: "Find out whether image pulls hold during a scale-up, a node replacement or a rollout",
+		Long: "Simulate an event in the cluster as it is, without Pace, and say whether the pulls hold. They hold\n" +
+			"if no registry throttles or fails a pull, and no pod waits 10 minutes for downloads. The answer has\n" +
+			"the margin, what to do first, the causes, the remedies, and what was assumed or not counted.\n\n" +
+			"With -f or -k, the workloads come from manifests, and no cluster is contacted. Otherwise the\n" +
+			"command reads the cluster, and changes nothing. It never contacts a registry.\n\n" +
+			"--grow-to, --grow-by, --replace-nodes, --roll-out and --outage say what happens, and can be\n" +
+			"combined. --login and --mirror say what you already have. If no flag starts any pods, the\n" +
+			"cluster doubles.\n\n" +
+			"Exit codes:\n" +
+			"  0  the pulls hold\n" +
+			"  1  error\n" +
+			"  2  invalid usage\n" +
+			"  3  the pulls do not hold\n" +
+			"  5  cannot tell, because some workloads or images are not counted",
+		Example: s.examples(
+			"# Will the pulls hold if 40 nodes grow to 200?",
+			"plan -f manifests/ --nodes 40 --grow-to 200",
+			"# Replace all nodes of the current cluster, and write a report",
+			"plan --replace-nodes --html report.html",
+			"# Keep the scenario, to correct its assumptions and run it with simulate",
+			"plan -k overlays/production --nodes 40 --grow-by 3 --save friday.yaml",
+		),
+		Args:    argCount(0, 0),
+		PreRunE: o.complete,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context()) },
+	}
+	o.flags(cmd)
+	o.out.add(cmd, "table")
+	cmd.Flags().StringVar(&o.html, "html", "", `also write a self-contained HTML report to this file; with "-", print the report instead of the answer`)
+	cmd.Flags().StringVar(&o.save, "save", "", "also write the scenario to this file, which you can edit and simulate")
+	return cmd
+}
+
+func (o *planOptions) complete(cmd *cobra.Command, args []string) error {
+	switch {
+	case o.save == "-":
+		return usagef("--save requires a file; to print the scenario, use `%s simulate import`", o.s.env.program())
+	case o.save != "" && filepath.Clean(o.save) == filepath.Clean(o.html):
+		return usagef("--save and --html name the same file")
+	}
+	for _, file := range []string{o.save, o.html} {
+		if o.hasManifests(file) {
+			return usagef("%s contains Kubernetes manifests, and is not overwritten; name another file", file)
+		}
+	}
+	if err := o.importer.complete(cmd, args); err != nil {
+		return err
+	}
+	o.assumeAnEvent()
+	return nil
+}
+
+// hasManifests reports whether a file that is about to be written holds manifests, as after a slip between -f and --save.
+func (o *planOptions) hasManifests(file string) bool {
+	if !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(file)) {
+		return false // reading a pipe or a device could block
+	}
+	text, err := o.s.readInput(file)
+	return err == nil && areManifests(text)
+}
+
+func (o *planOptions) run(ctx context.Context) error {
+	source, err := o.read(ctx)
+	if err != nil {
+		return err
+	}
+	if source.mistakes != nil {
+		return source.mistakes
+	}
+	text, err := source.text(o.plan)
+	if err != nil {
+		return err
+	}
+	if o.save != "" {
+		if err := o.s.save(o.save, text); err != nil {
+			return err
+		}
+	}
+	sc, err := decodeImported(text)
+	if err != nil {
+		return err
+	}
+	result, err := o.simulate(ctx, sc)
+	if err != nil {
+		return err
+	}
+	if err := o.sizeSearch(source, sc).addMarginInNodes(ctx, result.Verdict, sc); err != nil {
+		return err
+	}
+	if err := o.show(result); err != nil {
+		return err
+	}
+	if result.Verdict.Result == report.CannotTell {
+		return &exitError{code: ExitUnknown}
+	}
+	return exitIf(nil, result.Verdict.Result == report.DoNotHold, ExitHold)
+}
+
+// maxPairsWithPace bounds workloads times nodes. Beyond it, a run with Pace can take minutes, and the verdict does not need it.
+const maxPairsWithPace = 20_000
+
+func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario) (report.Result, error) {
+	if len(sc.Spec.Workloads)*(nodesOf(sc)+sc.Spec.NewNodes()) > maxPairsWithPace {
+		withoutPace(sc)
+		sc.Spec.Assumptions = slices.Insert(sc.Spec.Assumptions, 0, scenario.Assumption{
+			Code:    "PaceNotSimulated",
+			Weight:  scenario.LeftOut,
+			Message: "Pace is not among the remedies, because it takes long to simulate in a cluster of this size.",
+			Action:  "Write the scenario with --save, and run `simulate`.",
+		})
+	}
+	o.s.noteMemory(sc.Metadata.Name, memoryFor(sc))
+	return o.s.runScenario(ctx, sc, simulate.Options{Trials: simulate.CheapTrials})
+}
+
+func withoutPace(sc *scenario.Scenario) {
+	sc.Spec.Policies = view.Where(sc.Spec.Policies, func(p scenario.Policy) bool { return p.Unpaced != nil })
+	sc.Spec.Goals = nil
+}
+
+func nodesOf(sc *scenario.Scenario) int {
+	return view.Sum(sc.Spec.NodePools, func(p scenario.NodePool) int { return p.Nodes })
+}
+
+func (o *planOptions) show(result report.Result) error {
+	if err := o.s.writeReport(o.html, result); err != nil || o.html == "-" {
+		return err
+	}
+	return show(o.s, o.out, view.Plan{Plan: result.Plan(), Result: result}, view.PlanPage)
+}

@@ -1,0 +1,138 @@
+package plugin
+
+import (
+	"context"
+	"slices"
+
+	"github.com/pullpace/pace/simulate"
+	"github.com/pullpace/pace/simulate/report"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// The search for the margin ends at the first of these sizes. They count work and not time, so that every machine gives the
+// same answer.
+const (
+	maxMarginFactor = 10        // times the size that was asked about
+	maxMarginNodes  = 5000      // the largest cluster that Kubernetes supports
+	maxMarginPairs  = 1_000_000 // workloads times nodes
+)
+
+// sizeSearch finds the number of nodes up to which the pulls hold. It imports and simulates each size as `plan` would if
+// the user gave that size in the flag.
+type sizeSearch struct {
+	flag string
+	// least is the largest size that the flag does not accept, and asked the size of the user's event.
+	least, asked int
+	text         func(nodes int) ([]byte, error)
+	verdicts     map[int]*report.Verdict
+}
+
+// sizeSearch varies the size after a scale-up. Without one, it varies the size that manifests leave to the user. A live
+// cluster has a given size, so it grows.
+func (o *planOptions) sizeSearch(source *imported, sc *scenario.Scenario) sizeSearch {
+	added := 0
+	for _, e := range sc.Spec.Timeline {
+		if e.AddNodes != nil {
+			added += e.AddNodes.Count
+		}
+	}
+	if added == 0 && source.resized != nil {
+		text := func(nodes int) ([]byte, error) { return source.resized(nodes).text(o.plan) }
+		return sizeSearch{flag: "--nodes", asked: source.nodes, text: text}
+	}
+	text := func(nodes int) ([]byte, error) {
+		plan := o.plan
+		plan.GrowBy = 0
+		plan.GrowTo = nodes
+		return source.text(plan)
+	}
+	return sizeSearch{flag: "--grow-to", least: source.nodes, asked: source.nodes + added, text: text}
+}
+
+// addMarginInNodes completes the margin of a verdict.
+func (s sizeSearch) addMarginInNodes(ctx context.Context, v *report.Verdict, sc *scenario.Scenario) error {
+	affordable := maxMarginPairs / max(len(sc.Spec.Workloads), 1)
+	limited := slices.ContainsFunc(sc.Spec.Registries, func(r scenario.Registry) bool { return len(r.Limiters) > 0 })
+	if v.Result == report.CannotTell || v.Result == report.Hold && !limited || s.asked > affordable {
+		return nil
+	}
+	s.verdicts = map[int]*report.Verdict{s.asked: v}
+	holds := func(nodes int) (bool, error) { return s.holds(ctx, nodes) }
+	low := s.least
+	high := s.asked - 1
+	if v.Result == report.Hold {
+		low = s.asked
+		high = max(s.asked, min(maxMarginFactor*s.asked, maxMarginNodes, affordable))
+	}
+	nodes, err := lastThatHolds(low, high, holds)
+	if err != nil || nodes == s.least {
+		return err
+	}
+	beyond := s.verdicts[nodes+1]
+	if s.verdicts[nodes].LongestWaitSeconds == nil || beyond == nil && nodes == s.asked {
+		return nil // the simulation ended before the pulls did, or no larger size was tried
+	}
+	v.Margin.Nodes = nodes
+	v.Margin.Flag = s.flag
+	v.Margin.AtLeast = beyond == nil
+	if beyond != nil {
+		v.Margin.Beyond = &beyond.Run
+	}
+	return nil
+}
+
+// holds reports whether the counted pulls hold with a number of nodes.
+func (s sizeSearch) holds(ctx context.Context, nodes int) (bool, error) {
+	text, err := s.text(nodes)
+	if err != nil {
+		return false, err
+	}
+	sc, err := decodeImported(text)
+	if err != nil {
+		return false, err
+	}
+	withoutPace(sc)
+	result, err := simulate.Run(ctx, sc, simulate.Options{Verdict: true})
+	if err != nil {
+		return false, err
+	}
+	s.verdicts[nodes] = result.Verdict
+	return result.Verdict.Result != report.DoNotHold, nil
+}
+
+// lastThatHolds returns a number from low to high that holds, and is either high or followed by one that does not hold. It
+// takes for granted that low holds.
+//
+// It steps up from below, because a run takes the longer the more pulls are throttled. From 40, it tries 41, 43, 47, 55, 71
+// and 103. If that fails, it halves the gap between 71 and 103.
+func lastThatHolds(low, high int, holds func(int) (bool, error)) (int, error) {
+	for step := 1; low < high; step = min(2*step, high-low) {
+		next := low + step
+		ok, err := holds(next)
+		switch {
+		case err != nil:
+			return 0, err
+		case ok:
+			low = next
+		default:
+			return bisect(low, next, holds)
+		}
+	}
+	return low, nil
+}
+
+func bisect(good, bad int, holds func(int) (bool, error)) (int, error) {
+	for bad-good > 1 {
+		middle := (good + bad) / 2
+		ok, err := holds(middle)
+		switch {
+		case err != nil:
+			return 0, err
+		case ok:
+			good = middle
+		default:
+			bad = middle
+		}
+	}
+	return good, nil
+}

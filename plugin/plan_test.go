@@ -1,0 +1,209 @@
+package plugin
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/pullpace/pace/simulate/report"
+)
+
+func daemonSetOf(name, image string) string {
+	return fmt.Sprintf("---\n{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: %s}, spec: {template: {spec: {containers: [{name: main, image: %q}]}}}}\n", name, image)
+}
+
+// planFiles has manifests for `plan`. In agents.yaml, each node needs two pulls from Docker Hub.
+func planFiles() map[string]string {
+	return map[string]string{
+		"agents.yaml": daemonSetOf("logs", "acme/logs:1") + daemonSetOf("metrics", "acme/metrics:1"),
+		"web.yaml":    `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 40, template: {spec: {containers: [{name: web, image: "ghcr.io/acme/web:1"}]}}}}`,
+		"friday.yaml": `{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: "*/5 * * * FRI",
+			jobTemplate: {spec: {template: {spec: {containers: [{name: main, image: "acme/report:1"}]}}}}}}`,
+	}
+}
+
+// said returns the output as one line, so that a test need not know where it wraps.
+func said(h *harness) string { return strings.Join(strings.Fields(h.out.String()), " ") }
+
+func planned(t *testing.T, h *harness, flags string) (plan report.Plan, code int) {
+	t.Helper()
+	code = h.run(strings.Fields("plan -o json " + flags)...)
+	if err := json.Unmarshal(h.out.Bytes(), &plan); err != nil {
+		t.Fatalf("%s: exit code %d, %v: %s", flags, code, err, &h.err)
+	}
+	return plan, code
+}
+
+func TestPlanAnswersFirstAndFitsOneScreen(t *testing.T) {
+	t.Parallel()
+	for flags, tc := range map[string]struct {
+		code  int
+		first string
+		later []string
+	}{
+		"-f agents.yaml --nodes 40 --grow-to 90": {ExitOK, "The pulls hold: the event uses 100 of 100 pulls at Docker Hub, which leaves no margin.",
+			[]string{"The pulls hold up to 90 nodes; with 91, the longest wait of a pod is 1 hour"}},
+		"-f agents.yaml --nodes 40 --grow-to 200": {ExitHold, "The pulls do not hold: 320 are needed, and Docker Hub allows 100 an hour per egress IP.",
+			[]string{"up to 90 nodes", "do first Set up a pull-through cache", "320 for DaemonSets (logs, metrics)", "unlimited bandwidth"}},
+		"-f agents.yaml --nodes 40 --grow-to 200 --mirror docker.io":                    {ExitOK, "The pulls hold: the event needs 320 pulls", []string{"still hold with 2,000 nodes"}},
+		"-f agents.yaml -f friday.yaml --nodes 10":                                      {ExitUnknown, "Cannot tell whether the pulls hold", []string{"never due", "(report)", "uses 20 of 100 pulls"}},
+		"-f docs/samples/shop -f friday.yaml --nodes 40 --grow-to 120 --outage quay.io": {ExitHold, "The pulls do not hold", []string{"quay.io, which is down", "never due"}},
+	} {
+		t.Run(flags, func(t *testing.T) {
+			t.Parallel()
+			h := repositoryHarness(t, planFiles())
+			h.expect(h.run(strings.Fields("plan "+flags)...), tc.code)
+			if lines := strings.Count(h.out.String(), "\n"); !strings.HasPrefix(said(h), tc.first) || lines > 36 {
+				t.Errorf("want at most 36 lines that begin with %q, got %d:\n%s", tc.first, lines, &h.out)
+			}
+			for _, text := range tc.later {
+				if !strings.Contains(said(h), text) {
+					t.Errorf("want %q in\n%s", text, &h.out)
+				}
+			}
+		})
+	}
+}
+
+func TestTheMarginInNodesIsTrueWhenTried(t *testing.T) {
+	t.Parallel()
+	for flags, want := range map[string]string{ // want is empty if only the simulation knows the size
+		"-f agents.yaml --nodes 40 --grow-to 50":          "--grow-to 90",  // 50 new nodes take 100 pulls
+		"-f agents.yaml --nodes 40 --grow-to 400 --login": "--grow-to 140", // 100 take 200
+		"-f agents.yaml --nodes 20 --replace-nodes":       "--nodes 50",
+		"-f docs/samples/shop --nodes 40 --grow-to 100":   "",
+		"-f docs/samples/shop --nodes 10 --roll-out":      "",
+	} {
+		t.Run(flags, func(t *testing.T) {
+			t.Parallel()
+			h := repositoryHarness(t, planFiles())
+			plan, _ := planned(t, h, flags)
+			margin := plan.Verdict.Margin
+			if got := fmt.Sprint(margin.Flag, " ", margin.Nodes); margin.Nodes == 0 || margin.AtLeast || want != "" && got != want {
+				t.Fatalf("the margin is %+v, want %s", margin, want)
+			}
+			for nodes, want := range map[int]int{margin.Nodes - 1: ExitOK, margin.Nodes: ExitOK, margin.Nodes + 1: ExitHold} {
+				if _, code := planned(t, h, fmt.Sprint(flags, " ", margin.Flag, " ", nodes)); code != want { // the last value of a flag counts
+					t.Errorf("%d nodes exit with code %d, want %d", nodes, code, want)
+				}
+			}
+		})
+	}
+}
+
+func TestLastThatHoldsFindsEveryBoundary(t *testing.T) {
+	t.Parallel()
+	const low, high = 7, 80
+	for boundary := low; boundary <= high+1; boundary++ {
+		var tried []int
+		got, err := lastThatHolds(low, high, func(n int) (bool, error) {
+			tried = append(tried, n)
+			return n <= boundary, nil
+		})
+		if err != nil || got != min(boundary, high) || slices.Min(tried) <= low || slices.Max(tried) > high || got < high && !slices.Contains(tried, got+1) {
+			t.Errorf("boundary %d: got %d, %v after trying %v", boundary, got, err, tried)
+		}
+	}
+}
+
+func TestPlanHasItsAnswerInJSON(t *testing.T) {
+	t.Parallel()
+	plan, code := planned(t, repositoryHarness(t, planFiles()), "-f agents.yaml --nodes 40 --grow-by 3")
+	want := &report.Verdict{
+		Result: report.DoNotHold,
+		Margin: report.Margin{Pulls: new(int64(-60)), Nodes: 90, Flag: "--grow-to"},
+		Quotas: []report.Quota{{Registry: "Docker Hub", Unit: "pull", Needed: 160, Allowed: 100, WindowSeconds: 3600, Total: 160}},
+		Pulls:  160,
+		// These follow from the kubelets' back-offs.
+		ThrottledPulls:     plan.Remedies[0].ThrottledPulls,
+		LongestWaitSeconds: plan.Remedies[0].LongestWaitSeconds,
+	}
+	if diff := cmp.Diff(want, plan.Verdict); diff != "" || code != ExitHold || *plan.Verdict.LongestWaitSeconds < 3600 {
+		t.Errorf("exit code %d (-want +got)\n%s", code, diff)
+	}
+	if i := slices.IndexFunc(plan.Remedies, func(r report.Remedy) bool { return r.Recommended }); i < 0 || plan.Remedies[i].Name != "a login" {
+		t.Errorf("a login allows 200 pulls and is least work, but the remedies are %+v", plan.Remedies)
+	}
+	if !slices.ContainsFunc(plan.Assumptions, func(a report.Assumption) bool {
+		return a.Remedy == "a mirror" && strings.Contains(a.Message, "bandwidth")
+	}) {
+		t.Errorf("the mirror's bandwidth is not among %+v", plan.Assumptions)
+	}
+}
+
+func TestASavedScenarioGivesTheSameVerdict(t *testing.T) {
+	t.Parallel()
+	const flags = " -f agents.yaml -f friday.yaml --nodes 40 --grow-to 100"
+	files := planFiles()
+	h := repositoryHarness(t, files)
+	h.expect(h.run(strings.Fields("plan --save saved.yaml --html report.html"+flags)...), ExitHold, "wrote saved.yaml", "wrote report.html")
+	headline, _, _ := strings.Cut(h.out.String(), "\n")
+	for _, text := range []string{headline, "up to 90 nodes", "never due"} {
+		if !strings.Contains(files["report.html"], text) {
+			t.Errorf("the report lacks %q", text)
+		}
+	}
+	h.expect(h.run(strings.Fields("simulate import"+flags)...), ExitOK)
+	if diff := cmp.Diff(h.out.String(), files["saved.yaml"]); diff != "" {
+		t.Errorf("(-imported +saved)\n%s", diff)
+	}
+	h.expect(h.run("simulate", "saved.yaml"), ExitOK, headline, "never due")
+	h.expect(h.run("simulate", "saved.yaml", "-o", "json"), ExitOK, `"result": "DoNotHold"`, `"code": "CronJobsNeverDue"`)
+}
+
+func TestPlanOverwritesNoManifests(t *testing.T) {
+	t.Parallel()
+	for flags, want := range map[string]string{
+		"--save agents.yaml":      "is not overwritten",
+		"--html web.yaml":         "is not overwritten",
+		"--save out --html ./out": "the same file",
+		"--save -":                "simulate import",
+	} {
+		files := planFiles()
+		h := repositoryHarness(t, files)
+		h.expect(h.run(strings.Fields("plan -f agents.yaml --nodes 4 "+flags)...), ExitUsage, want)
+		if diff := cmp.Diff(planFiles(), files); diff != "" {
+			t.Errorf("%s changed files (-before +after)\n%s", flags, diff)
+		}
+	}
+}
+
+func TestPlanGivesNoVerdictOnManifestsWithMistakes(t *testing.T) {
+	t.Parallel()
+	files := planFiles()
+	files["web.yaml"] = strings.Replace(files["web.yaml"], "replicas", "replica", 1)
+	h := repositoryHarness(t, files)
+	h.expect(h.run(strings.Fields("plan -f agents.yaml -f web.yaml --nodes 4")...), ExitError, "replica")
+	if h.out.Len() > 0 {
+		t.Errorf("it printed\n%s", &h.out)
+	}
+}
+
+// The cluster has two nodes.
+func TestPlanReadsTheCluster(t *testing.T) {
+	t.Parallel()
+	h := importHarness(t, interceptor.Funcs{})
+	plan, _ := planned(t, h, "")
+	if !strings.Contains(plan.Event, "2 nodes join") || !strings.Contains(h.err.String(), "doubles") || plan.Verdict.Pulls == 0 {
+		t.Errorf("%d pulls for the event %q, with the notes %q", plan.Verdict.Pulls, plan.Event, &h.err)
+	}
+}
+
+func TestPlanLeavesPaceOutOfALargeCluster(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{}
+	for i := range 11 {
+		files["many.yaml"] += daemonSetOf(fmt.Sprint("agent-", i), fmt.Sprint("acme/agent:", i))
+	}
+	plan, code := planned(t, repositoryHarness(t, files), "-f many.yaml --nodes 2000 --grow-to 2001")
+	hasPace := slices.ContainsFunc(plan.Remedies, func(r report.Remedy) bool { return r.Name == "Pace" })
+	saysSo := slices.ContainsFunc(plan.Assumptions, func(a report.Assumption) bool { return a.Code == "PaceNotSimulated" })
+	if code != ExitOK || plan.Verdict.Margin.Nodes != 2009 || hasPace || !saysSo { // 9 new nodes take 99 pulls
+		t.Errorf("exit code %d: %+v", code, plan)
+	}
+}

@@ -1,0 +1,114 @@
+package report
+
+import "strings"
+
+// Plan answers whether the pulls of an event hold, and what to do if they do not.
+type Plan struct {
+	// Scenario is the name of the scenario.
+	Scenario string `json:"scenario"`
+	// Version is the version of Pace that ran the simulation.
+	Version string `json:"version,omitempty"`
+	// Summary is the verdict in sentences. Its wording may change.
+	Summary string `json:"summary"`
+	// Verdict says whether the pulls hold without Pace, and with what margin.
+	Verdict *Verdict `json:"verdict"`
+	// DoFirst is the first step in sentences, or is absent if nothing needs to be done.
+	DoFirst string `json:"doFirst,omitempty"`
+	// Event says what was simulated.
+	Event string `json:"event"`
+	// Causes lists the pulls by workload and registry, the largest first.
+	Causes []PullCause `json:"causes"`
+	// Remedies lists the cluster as it is ("no change"), Pace, and the standard remedies if pods wait or pulls are throttled.
+	Remedies []Remedy `json:"remedies"`
+	// Assumptions lists what is not counted, left out or assumed, the weightiest first.
+	Assumptions []Assumption `json:"assumptions"`
+	// Origins, Limit and Uncertainty are sentences of [Result.Answer], or empty.
+	Origins     string `json:"-"`
+	Limit       string `json:"-"`
+	Uncertainty string `json:"-"`
+}
+
+// PullCause counts the pulls of one workload from one registry.
+type PullCause struct {
+	// Cause is DaemonSets, new replicas, rollouts, replaced pods, Jobs, pre-pulls, or "imagePullPolicy: Always" for requests
+	// for images that the node already has.
+	Cause string `json:"cause"`
+	// Workload is the workload's name in the scenario.
+	Workload string `json:"workload"`
+	// Registry is the registry's host, or "Docker Hub".
+	Registry string `json:"registry"`
+	// Pulls is the number of pulls.
+	Pulls int64 `json:"pulls"`
+}
+
+// Remedy is the result of the event after one change.
+type Remedy struct {
+	// Name says what differs from the cluster as it is, such as "a mirror".
+	Name string `json:"name"`
+	// Action says what an operator does to get a standard remedy.
+	Action string `json:"action,omitempty"`
+	// Recommended is true for the remedy to set up first.
+	Recommended bool `json:"recommended"`
+	// ThrottledPulls counts the kubelets' pull attempts that failed with a 429.
+	ThrottledPulls int64 `json:"throttledPulls"`
+	// LongestWaitSeconds is the longest time that a pod took to become Ready, or null if a pod was still waiting at the end.
+	// Pods that fit on no node are left out.
+	LongestWaitSeconds *float64 `json:"longestWaitSeconds"`
+	// MeanWaitSeconds is the average of the same times.
+	MeanWaitSeconds *float64 `json:"meanWaitSeconds"`
+}
+
+// Plan returns the short answer of a result that has a verdict.
+func (r Result) Plan() Plan {
+	a := r.answer()
+	headline, detail := r.Summary()
+	plan := Plan{
+		Scenario:    r.Scenario,
+		Version:     r.Version,
+		Summary:     strings.TrimSpace(headline + " " + detail),
+		Verdict:     r.Verdict,
+		DoFirst:     r.doFirst(),
+		Event:       r.Setting,
+		Causes:      []PullCause{},
+		Assumptions: append([]Assumption{}, r.Assumptions...),
+		Origins:     a.Origins,
+		Uncertainty: a.Uncertainty,
+	}
+	// If a registry is to blame, the headline has said so. Waits that no remedy shortens are not about pulls.
+	if _, found := r.recommended(); !r.Baseline().Troubled() && (found || !r.Baseline().Holds()) {
+		plan.Limit = a.Limit
+	}
+	for _, s := range r.Baseline().Sources {
+		plan.Causes = append(plan.Causes, PullCause{Cause: string(s.Occasion), Workload: s.Workload, Registry: s.Registry, Pulls: s.Pulls})
+	}
+	for _, c := range r.Choices() {
+		plan.Remedies = append(plan.Remedies, Remedy{
+			Name:               c.Name,
+			Action:             c.Run.Action,
+			Recommended:        c.Recommended,
+			ThrottledPulls:     c.Run.ThrottledAttempts,
+			LongestWaitSeconds: c.Run.PodReadySeconds.Max,
+			MeanWaitSeconds:    c.Run.PodReadySeconds.Mean,
+		})
+	}
+	return plan
+}
+
+// doFirst returns the best remedy. If the verdict is open, completing the scenario comes before any remedy.
+func (r Result) doFirst() string {
+	if r.Verdict != nil && r.Verdict.Result == CannotTell {
+		for _, a := range r.Missing() {
+			if a.Action != "" {
+				return a.Action
+			}
+		}
+		return "Add what is not counted to the scenario."
+	}
+	if step := r.schedulable().bestRemedy(); step != "" {
+		return capitalized(step)
+	}
+	if tuning := r.advice(); tuning != "" && !r.Baseline().Holds() {
+		return "Try this: " + strings.TrimPrefix(tuning, tryNext)
+	}
+	return ""
+}

@@ -1,0 +1,154 @@
+package report
+
+import (
+	"slices"
+	"strings"
+)
+
+// Summary returns the verdict in words: a headline, and a few sentences about waits and margins. Both are empty without a
+// verdict.
+func (r Result) Summary() (headline, detail string) {
+	v := r.Verdict
+	if v == nil {
+		return "", ""
+	}
+	wait, _ := r.timing(v.Run, byLongestWait)
+	var sentences []string
+	switch v.Result {
+	case DoNotHold:
+		headline = "The pulls do not hold: " + v.shortage() + "."
+		sentences = []string{capitalized(wait) + ".", r.reach(), v.otherQuotas()}
+	case CannotTell:
+		headline = "Cannot tell whether the pulls hold, because some workloads or images are not counted."
+		sentences = []string{"The counted part " + v.use() + "."}
+	default:
+		headline = "The pulls hold: the event " + v.use() + v.spare() + "."
+		sentences = []string{r.reach(), v.otherQuotas()}
+		if r.longestWait(v.Run) > 0 {
+			sentences = slices.Insert(sentences, 0, capitalized(wait)+".")
+		}
+	}
+	return headline, strings.Join(nonEmpty(sentences...), " ")
+}
+
+// shortage says why the pulls do not hold.
+func (v *Verdict) shortage() string {
+	var reasons []string
+	if len(v.Quotas) > 0 && v.Quotas[0].isExceeded() {
+		q := v.Quotas[0]
+		reasons = append(reasons, q.demand()+", and "+q.Registry+" allows "+q.Allowance)
+	}
+	for _, s := range shares(v.Run.Sources, registryOf) {
+		if slices.Contains(v.Outages, s.Name) {
+			reasons = append(reasons, needed(s.Pulls, "pull")+" from "+s.Name+", which is down")
+		}
+	}
+	switch {
+	case len(reasons) > 0:
+		return strings.Join(reasons, "; ")
+	case len(v.Outages) > 0: // no pull ever got through
+		return "pods cannot pull from " + few(v.Outages, 3)
+	case v.Run.ThrottledAttempts+v.Run.FailedAttempts > 0:
+		return refusals(v.Run, v.Run)
+	case v.Run.Troubled():
+		return "pods wait for " + causes[ForRegistry]
+	}
+	return "none is throttled, but downloads keep pods waiting for over " + Lasting(progressDeadline)
+}
+
+// demand says what is needed of a quota. It names the window if the event does not need everything in one.
+func (q Quota) demand() string {
+	text := needed(q.Needed, q.Unit)
+	switch {
+	case q.WindowSeconds == 0:
+		text += " at a time"
+	case q.Total > q.Needed:
+		text += " within " + Lasting(q.WindowSeconds)
+	}
+	if q.Total > q.Needed {
+		text += " (" + Grouped(q.Total) + " in total)"
+	}
+	return text + q.others()
+}
+
+// needed omits the unit if it is the pull, which the headline has just named.
+func needed(n int64, unit string) string {
+	amount := countOf(n, unit)
+	if unit == "pull" {
+		amount = Grouped(n)
+	}
+	if n == 1 {
+		return amount + " is needed"
+	}
+	return amount + " are needed"
+}
+
+func (q Quota) others() string {
+	if q.Shared {
+		return " together with other clients"
+	}
+	return ""
+}
+
+// use says what the event takes of the tightest quota, as a predicate.
+func (v *Verdict) use() string {
+	switch {
+	case len(v.Quotas) > 0:
+		q := v.Quotas[0]
+		text := "uses " + Grouped(q.Needed) + " of " + countOf(q.Allowed, q.Unit) + " at " + q.Registry + q.others()
+		if q.Total > q.Needed {
+			text += " at its peak (" + Grouped(q.Total) + " in total)"
+		}
+		return text
+	case v.Pulls == 0:
+		return "needs no pull"
+	}
+	return "needs " + countOf(v.Pulls, "pull") + ", and no known rate limit counts them"
+}
+
+func (v *Verdict) spare() string {
+	switch spare := v.Margin.Pulls; {
+	case spare == nil:
+		return ""
+	case *spare <= 0:
+		return ", which leaves no margin"
+	default:
+		return ", which leaves a margin of " + Grouped(*spare)
+	}
+}
+
+// otherQuotas gives the figures of the rate limits that the headline does not name.
+func (v *Verdict) otherQuotas() string {
+	label := "Quotas: "
+	others := v.Quotas
+	if len(others) > 0 && (v.Result == Hold || others[0].isExceeded()) {
+		label = "Other quotas: "
+		others = others[1:]
+	}
+	var texts []string
+	for _, q := range others {
+		texts = append(texts, Grouped(q.Needed)+" needed and "+Grouped(q.Allowed)+" allowed at "+q.Registry)
+	}
+	if len(texts) == 0 {
+		return ""
+	}
+	return label + few(texts, 2) + "."
+}
+
+// reach gives the margin in nodes.
+func (r Result) reach() string {
+	m := r.Verdict.Margin
+	nodes := countOf(int64(m.Nodes), "node")
+	switch {
+	case m.Nodes == 0:
+		return ""
+	case m.AtLeast:
+		return "The pulls still hold with " + nodes + ", the most that was tried."
+	case r.isIncomplete():
+		return "The counted pulls alone would hold up to " + nodes + "."
+	case r.Verdict.Result == DoNotHold || m.Beyond == nil:
+		return "The pulls hold up to " + nodes + "."
+	}
+	wait, _ := r.timing(*m.Beyond, byLongestWait)
+	return "The pulls hold up to " + nodes + "; with " + Grouped(int64(m.Nodes+1)) + ", " + wait + "."
+}

@@ -1,0 +1,123 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Verdict says whether the pulls hold in the cluster as it is, without Pace and without a remedy.
+type Verdict struct {
+	// Result is DoNotHold if a registry throttles or fails a pull, or if downloads keep a pod waiting for 10 minutes.
+	// Otherwise it is CannotTell if an assumption has the weight NotCounted, and Hold if none has.
+	Result Finding `json:"result"`
+	// Margin says how far the event is from a rate limit.
+	Margin Margin `json:"margin"`
+	// Quotas lists the rate limits that the event uses, the tightest first.
+	Quotas []Quota `json:"quotas"`
+	// Outages lists the registries that are down while pods need them.
+	Outages []string `json:"outages,omitempty"`
+	// Pulls counts successful pulls of images that were not cached on the node, from all registries.
+	Pulls int64 `json:"pulls"`
+	// ThrottledPulls counts the kubelets' pull attempts that failed with a 429.
+	ThrottledPulls int64 `json:"throttledPulls"`
+	// LongestWaitSeconds is the longest time that a pod took to become Ready. Pods that fit on no node are left out. It is
+	// null if another pod was still waiting at the end of the simulation.
+	LongestWaitSeconds *float64 `json:"longestWaitSeconds"`
+	// Run has all figures of the run that was judged.
+	Run Policy `json:"-"`
+}
+
+// Finding is one of the three answers to the question whether the pulls hold.
+type Finding string
+
+// The findings.
+const (
+	Hold       Finding = "Hold"
+	DoNotHold  Finding = "DoNotHold"
+	CannotTell Finding = "CannotTell"
+)
+
+// Margin says how much larger an event could be, or how much smaller it has to be.
+type Margin struct {
+	// Pulls is what remains of the tightest quota, or is negative by what the quota lacks. It is null if the event uses no
+	// rate limit, or the result is CannotTell.
+	Pulls *int64 `json:"pulls"`
+	// Nodes is the size of the cluster up to which the counted pulls hold. Only `plan` searches for it. It is absent if they
+	// hold at no size, or the result is CannotTell.
+	Nodes int `json:"nodes,omitempty"`
+	// Flag is the flag of `plan` that was varied to find that size: --grow-to, or --nodes for manifests without a scale-up.
+	Flag string `json:"flag,omitempty"`
+	// AtLeast is true if the search ended at that size, and the pulls may hold with more nodes too.
+	AtLeast bool `json:"atLeast,omitempty"`
+	// Beyond is the run with one more node, or nil.
+	Beyond *Policy `json:"-"`
+}
+
+// Quota compares what an event needs with one rate limit.
+type Quota struct {
+	// Registry is the registry's host, or "Docker Hub".
+	Registry string `json:"registry"`
+	// Unit is what the rate limit counts: pull, manifest request or request.
+	Unit string `json:"unit"`
+	// Needed is the most that the event needs within one window, from one egress IP or account. It includes what other clients
+	// use.
+	Needed int64 `json:"needed"`
+	// Allowed is the quota of one window, or the burst of a token bucket.
+	Allowed int64 `json:"allowed"`
+	// WindowSeconds is the window, or the time in which a token bucket refills. It is 0 for a limit on concurrent requests.
+	WindowSeconds float64 `json:"windowSeconds"`
+	// Total is what the whole event needs, over all windows, egress IPs and accounts.
+	Total int64 `json:"total"`
+	// Allowance is the limit in words, such as "100 an hour per egress IP".
+	Allowance string `json:"-"`
+	// Shared means that other clients use the quota too.
+	Shared bool `json:"-"`
+	// Curve is the name of the series that shows the remaining quota.
+	Curve string `json:"-"`
+}
+
+func (q Quota) isExceeded() bool { return q.Needed > q.Allowed }
+
+// Troubled reports whether a registry throttled or failed a pull of the run.
+func (p Policy) Troubled() bool {
+	return p.ThrottledAttempts+p.FailedAttempts > 0 || p.Waits[ForRegistry] > 0
+}
+
+// progressDeadline is the number of seconds after which Kubernetes reports a Deployment as failed, by default.
+const progressDeadline = 600
+
+// Holds reports whether the pulls of a run hold. The time before a pod exists does not count: a DaemonSet that rolls out on
+// 200 nodes, one at a time, takes an hour although each pull takes seconds.
+func (p Policy) Holds() bool {
+	w := p.LongestWait
+	slow := w != nil && w.WaitedSeconds-w.BeforeCreationSeconds >= progressDeadline && p.Waits.longest() == ForImages && !p.Unschedulable
+	return !slow && !p.Troubled()
+}
+
+// Judge returns the verdict on a run without pacing. The result must have all its assumptions.
+func (r Result) Judge(run Policy, quotas []Quota, outages []string) *Verdict {
+	if run.Unschedulable {
+		run = run.without(run.UnfinishedPods)
+	}
+	v := &Verdict{
+		Result:             Hold,
+		Quotas:             append([]Quota{}, quotas...),
+		Outages:            outages,
+		Pulls:              run.Pulls,
+		ThrottledPulls:     run.ThrottledAttempts,
+		LongestWaitSeconds: run.PodReadySeconds.Max,
+		Run:                run,
+	}
+	load := func(q Quota) float64 { return float64(q.Needed) / float64(q.Allowed) } // +Inf for a limit of 0
+	slices.SortStableFunc(v.Quotas, func(a, b Quota) int { return cmp.Compare(load(b), load(a)) })
+	switch {
+	case !run.Holds(): // what is not counted can only add pulls
+		v.Result = DoNotHold
+	case r.isIncomplete():
+		v.Result = CannotTell
+	}
+	if len(v.Quotas) > 0 && v.Result != CannotTell {
+		v.Margin.Pulls = new(v.Quotas[0].Allowed - v.Quotas[0].Needed)
+	}
+	return v
+}
