@@ -102,11 +102,14 @@ func (t *Tracker) HeldByPolicy() map[string]int {
 func (t *Tracker) Enforced(owner Owner) bool {
 	for _, g := range t.groups.byOwner[owner] {
 		if p := t.policies.groupPolicy(g); p != nil && p.spec.Mode == v1alpha1.Enforce {
-			return true
+			return t.OptedIn(owner.Namespace)
 		}
 	}
 	return false
 }
+
+// OptedIn reports whether a namespace is opted in, and not switched off.
+func (t *Tracker) OptedIn(namespace string) bool { return t.pods.namespace(namespace).paced }
 
 // Policies returns the names of the PacePolicies, the oldest first.
 func (t *Tracker) Policies() []string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -134,6 +135,7 @@ func (a *Alarms) tellAccount(t *Turn, id core.AccountID, before, now feedback.Vi
 
 func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
 	now := map[culprit]feedback.View{}
+	ourNodes := sync.OnceValue(func() map[core.NodeID]bool { return nodesFailingOptedInPods(t.Tracker) })
 	for _, f := range t.Decision.Failing {
 		owner, ok := kube.ParseOwner(f.Workload)
 		if f.Node != "" {
@@ -143,6 +145,9 @@ func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
 		}
 		key := culprit{owner, f.Revision}
 		before, known := a.failing[key]
+		if f.Node != "" && !known && !ourNodes()[f.Node] {
+			continue
+		}
 		isTold := known && before.Cause.Class == f.Cause.Class
 		// If the object is not in the cache yet, a later turn records the Event.
 		if isTold || a.tellFails(ctx, t, key, f.View) {
@@ -155,6 +160,17 @@ func (a *Alarms) tellFailing(ctx context.Context, t *Turn) {
 		}
 	}
 	a.failing = now
+}
+
+// nodesFailingOptedInPods returns the nodes on which a pull fails for a pod of an opted-in namespace. Other nodes get no Event.
+func nodesFailingOptedInPods(t *kube.Tracker) map[core.NodeID]bool {
+	nodes := map[core.NodeID]bool{}
+	for _, f := range t.FailingPulls() {
+		if t.OptedIn(f.Pod.Namespace) {
+			nodes[core.NodeID(f.Pod.Spec.NodeName)] = true
+		}
+	}
+	return nodes
 }
 
 // tellFails records that pulls of a revision or a node fail. It returns false if the object is not in the cache yet.
@@ -206,6 +222,9 @@ func (a *Alarms) tellWarnings(ctx context.Context, t *Turn) {
 	told := map[warning]bool{}
 	reasons := map[string]string{"Deployment": string(core.IdentityMismatch), "PullBudget": probesCharged}
 	for key, note := range now {
+		if key.Namespace != "" && !t.Tracker.OptedIn(key.Namespace) {
+			continue // the condition of the PullBudget names the workload
+		}
 		told[key] = a.warnings[key] || reasons[key.Kind] == "" || a.record(ctx, t, key.Owner, corev1.EventTypeWarning, reasons[key.Kind], note)
 	}
 	a.warnings = told
