@@ -38,6 +38,7 @@ prePulls: true
 # it, and an upgrade leaves it as it is. Argo CD renders every sync as a new installation.
 registries: null
 # The permission to taint new nodes until the quota covers their DaemonSets. It also sets nodes.hold in the policy.
+# Node holds apply to all nodes, whichever namespaces are opted in.
 # With cluster-autoscaler, first pass it --startup-taint=pullpace.dev/held.
 nodeWaves: false
 # The ClusterAnalysisTemplates with which Argo Rollouts asks Pace, and the permission to update the status of Rollouts.

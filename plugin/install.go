@@ -66,6 +66,8 @@ func newInstall(s *session) *cobra.Command {
 		Long: "Install or upgrade Pace, and wait until it is ready.\n\n" +
 			"The command does not opt in any namespace, so no pod waits yet. A new PacePolicy\n" +
 			"starts in Shadow mode, in which Pace only reports, unless you pass --enforce.\n" +
+			"To change the mode later, use the command `mode`. Pace acts only in opted-in namespaces,\n" +
+			"unless you pass --node-waves, which applies to all nodes.\n\n" +
 			"An existing PacePolicy is kept, and a permission that you have withheld is not granted\n" +
 			"again. Repeat the flags for the proxy, the CA bundle and the trace on each run.\n" +
 			"--dry-run=client -o yaml prints the manifests, and -o wide lists what was applied.\n\n" +
@@ -98,7 +100,7 @@ func newInstall(s *session) *cobra.Command {
 	flags.StringVar(&o.override.Egress.NoProxy, "no-proxy", "", "comma-separated hosts, domains and networks that are reached without the proxy")
 	flags.StringVar(&o.caBundleFile, "ca-bundle", "", "file with a CA bundle for registries, in PEM format")
 	flags.StringVar(&o.override.Trace, "trace", "", "how much memory the controller may use to record its events and decisions, such as 64Mi; simulate record --decisions fetches this trace; off by default")
-	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to keep new nodes tainted until there is quota for their pulls; on by default in a new installation, unless cluster-autoscaler runs or --dry-run=client is set")
+	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to keep new nodes tainted until there is quota for their pulls, and turn that on in a new PacePolicy; this applies to all nodes, whichever namespaces are opted in")
 	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces pods whose pulls are throttled nor restarts pods to spread them over more nodes")
 	flags.BoolVar(&o.override.WithoutPrePulls, "without-prepulls", false, "omit the permission to create and delete pods, so that Pace pre-pulls no images")
 	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, in which Pace only reports and no pod waits (the default for a new installation)")
@@ -177,12 +179,9 @@ func defaultPolicyObject(spec v1alpha1.PacePolicySpec) *unstructured.Unstructure
 	return setup.Object("PacePolicy", "", defaultPolicyName, fields)
 }
 
-// decideExtras decides whether Pace holds new nodes and makes spare copies of images. A new installation does both, and
-// an existing one stays as it is, unless the user says otherwise. Pace finds registries unless the user says no, now or
+// decideExtras decides whether Pace holds new nodes and makes spare copies of images. A new installation only makes copies,
+// and an existing one stays as it is, unless the user says otherwise. Pace finds registries unless the user says no, now or
 // at an earlier install.
-//
-// It does not hold nodes where the cluster-autoscaler runs. If that does not know Pace's taint, it takes a held node for
-// full and adds another one.
 func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
 	var existing v1alpha1.PacePolicy
 	err := c.Client.Get(ctx, client.ObjectKey{Name: defaultPolicyName}, &existing)
@@ -195,29 +194,28 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 	if !o.budgetsGiven && controller.Annotations[setup.AnnotationBudgets] == "none" {
 		o.budgets, o.override.WithoutRegistries = "none", true
 	}
-	switch {
-	case o.nodeWavesGiven:
-	case !fresh: // keep the role if it is there; uninstall took it, and left the policy that needs it
-		_, holds := existing.Spec.HoldsNodes()
-		o.override.NodeWaves = holds && !installed || c.Client.Get(ctx, client.ObjectKey{Name: nodeWavesRole}, &rbacv1.ClusterRole{}) == nil
-	default:
-		additions, err := kube.ReadAdditions(ctx, c.Client)
-		if err != nil {
-			return err
-		}
-		o.override.NodeWaves = !additions.Autoscaler
-		if additions.Autoscaler {
-			model.Notes = append(model.Notes, "Pace does not taint new nodes, because cluster-autoscaler must first be configured for Pace's taint (docs/integrations/cluster-autoscaler.md)")
-		}
-	}
-	if fresh {
-		o.policySpec = newPolicy(o.mode(), o.override.NodeWaves)
-	} else {
+	if !fresh {
 		o.policySpec = v1alpha1.PacePolicySpec{Mode: o.mode(), Nodes: existing.Spec.Nodes, Placement: existing.Spec.Placement}
 		o.existingMode = cmp.Or(existing.Spec.Mode, v1alpha1.Enforce)
 	}
+	holds := o.policySpec.Nodes != nil && o.policySpec.Nodes.Hold
+	if !o.nodeWavesGiven { // keep the role if it is there; uninstall took it, and left the policy that needs it
+		o.override.NodeWaves = holds && !installed || c.Client.Get(ctx, client.ObjectKey{Name: nodeWavesRole}, &rbacv1.ClusterRole{}) == nil
+	}
 	o.objects, err = setup.Render(manifestSource(), o.override)
 	return err
+}
+
+// nodeHoldNotes says that node holds reach beyond the opted-in namespaces, or that --node-waves has not turned them on.
+func (o *installOptions) nodeHoldNotes() []string {
+	const reach = "apply to all nodes, whichever namespaces are opted in"
+	switch {
+	case o.policySpec.Nodes != nil && o.policySpec.Nodes.Hold:
+		return []string{"node holds are on, and " + reach + ". In Enforce mode, Pace's taint on a new node can delay any pod"}
+	case o.nodeWavesGiven && o.override.NodeWaves:
+		return []string{"Pace may hold nodes, but the existing PacePolicy does not set nodes.hold: true. Node holds " + reach}
+	}
+	return nil
 }
 
 // nodeWavesRole is the name of the ClusterRole in manifests.NodeWaves.
@@ -256,6 +254,7 @@ func (o *installOptions) preview(ctx context.Context) error {
 		objects = append(objects, defaultPolicyObject(o.policySpec))
 	}
 	model.FindsNone = o.override.WithoutRegistries
+	model.Notes = append(model.Notes, o.nodeHoldNotes()...)
 	model.Objects = view.Each(objects, func(obj *unstructured.Unstructured) view.Applied { return setup.Applied(obj, "would apply") })
 	return show(o.s, o.out, model, view.InstallPage)
 }
@@ -299,6 +298,7 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 		return err
 	}
 	model.Namespaces, model.FindsNone = len(namespaces), o.override.WithoutRegistries
+	model.Notes = append(model.Notes, o.nodeHoldNotes()...)
 	return show(o.s, o.out, model, view.InstallPage)
 }
 

@@ -163,7 +163,7 @@ func TestInstallRemembersWhetherToFindRegistries(t *testing.T) {
 		finds   bool
 		budgets int
 	}{
-		{[]string{"install", "--budgets=none"}, false, 0},
+		{[]string{"install", "--budgets=none", "--node-waves"}, false, 0},
 		{[]string{"install", "--enforce"}, false, 0},
 		{[]string{"install", "--budgets=write"}, true, 3},
 		{[]string{"install", "--budgets=none", "--dry-run=server"}, true, 3},

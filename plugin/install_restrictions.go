@@ -105,7 +105,7 @@ func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ 
 	return nil
 }
 
-// explainRBAC lists the permissions that a new installation gets with the given flags.
+// explainRBAC lists the permissions that a new installation gets with the given flags, and those that --node-waves would add.
 func (o *installOptions) explainRBAC() error {
 	o.override.NodeWaves = o.override.NodeWaves || !o.nodeWavesGiven
 	objects, err := setup.Render(manifestSource(), o.override)

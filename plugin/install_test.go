@@ -110,9 +110,10 @@ func TestInstallListsObjectsOnlyOnRequest(t *testing.T) {
 func TestDryRunShowsWhatDependsOnTheCluster(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, readyDeployments())
-	h.expect(h.run("install", "--dry-run"), ExitOK, "clusterrole/"+nodeWavesRole, "pacepolicy/default")
-	h.expect(h.run("install", "--enforce"), ExitOK)
-	h.expect(h.run("install", "--dry-run", "--budgets=none"), ExitOK, "Enforce, 0 namespaces")
+	h.expect(h.run("install", "--dry-run"), ExitOK, "pacepolicy/default")
+	h.expectNone(nodeWavesRole)
+	h.expect(h.run("install", "--enforce", "--node-waves"), ExitOK)
+	h.expect(h.run("install", "--dry-run", "--budgets=none"), ExitOK, "Enforce, 0 namespaces", "clusterrole/"+nodeWavesRole)
 	if !findsRegistries(h) {
 		t.Error("a dry run revoked a role")
 	}
@@ -130,40 +131,55 @@ func TestInstallRevokesThePermissionToEvict(t *testing.T) {
 	}
 }
 
-// A new installation holds new nodes, unless the user or a cluster-autoscaler is against it. An existing one stays as
-// it is, also if its mode changes.
-func TestInstallHoldsNewNodesWhereItIsNew(t *testing.T) {
+// A new installation holds new nodes only if the user asks for it. An existing one stays as it is, also if its mode changes.
+func TestInstallHoldsNewNodesOnlyWhereAskedTo(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes long; make test runs it")
 	}
 	t.Parallel()
-	scaler := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "cluster-autoscaler-status"}}
-	older := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: defaultPolicyName}, Spec: v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce}}
+	const reach = "node holds are on, and apply to all nodes"
+	policy := func(mode v1alpha1.Mode, nodes *v1alpha1.Nodes) client.Object {
+		return &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: defaultPolicyName}, Spec: v1alpha1.PacePolicySpec{Mode: mode, Nodes: nodes}}
+	}
+	installed := func(policy client.Object) []client.Object {
+		return []client.Object{
+			policy, &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: nodeWavesRole}},
+			&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: cluster.ControllerName}},
+		}
+	}
 	for name, tc := range map[string]struct {
 		there       []client.Object
 		args        []string
 		holds, role bool
+		says        string
 	}{
-		"new":                          {nil, nil, true, true},
-		"new, and not wanted":          {nil, []string{"--node-waves=false"}, false, false},
-		"beside a cluster-autoscaler":  {[]client.Object{scaler}, nil, false, false},
-		"an older one":                 {[]client.Object{older}, nil, false, false},
-		"an older one, to be enforced": {[]client.Object{older}, []string{"--enforce"}, false, false},
-		"an older one that may":        {[]client.Object{older}, []string{"--node-waves"}, false, true},
+		"new":                          {},
+		"new, to be enforced":          {args: []string{"--enforce"}},
+		"new, and not wanted":          {args: []string{"--node-waves=false"}},
+		"new, and wanted":              {args: []string{"--node-waves"}, holds: true, role: true, says: reach},
+		"an older one":                 {there: []client.Object{policy(v1alpha1.Enforce, nil)}},
+		"an older one, to be enforced": {there: []client.Object{policy(v1alpha1.Enforce, nil)}, args: []string{"--enforce"}},
+		"an older one that may":        {there: []client.Object{policy(v1alpha1.Enforce, nil)}, args: []string{"--node-waves"}, role: true, says: "does not set nodes.hold: true"},
+		"an older one that holds":      {there: installed(policy(v1alpha1.Enforce, v1alpha1.InstalledNodes())), holds: true, role: true, says: reach},
+		"an older one that holds, to Shadow mode": {
+			there: installed(policy(v1alpha1.Enforce, v1alpha1.InstalledNodes())), args: []string{"--shadow"}, holds: true, role: true, says: reach,
+		},
+		"the policy that uninstall left in Shadow mode": {
+			there: []client.Object{policy(v1alpha1.Shadow, v1alpha1.InstalledNodes())}, holds: true, role: true, says: reach,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var there []client.Object
-			for _, o := range tc.there {
-				there = append(there, o.DeepCopyObject().(client.Object))
+			h := newHarness(t, readyDeployments(), tc.there...)
+			h.expect(h.run(append([]string{"install"}, tc.args...)...), ExitOK, "Installed.", tc.says)
+			if tc.says == "" {
+				h.expectNone("all nodes")
 			}
-			h := newHarness(t, readyDeployments(), there...)
-			h.expect(h.run(append([]string{"install"}, tc.args...)...), ExitOK, "Installed.")
 			for range 2 { // the second time an installation exists
 				policy := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: defaultPolicyName}})
 				holds := policy.Spec.Nodes != nil && policy.Spec.Nodes.Hold
 				role := h.client.Get(t.Context(), client.ObjectKey{Name: nodeWavesRole}, &rbacv1.ClusterRole{}) == nil
-				if fresh := len(tc.there) == 0 || tc.there[0] == client.Object(scaler); (policy.Spec.Placement != nil) != fresh {
+				if fresh := len(tc.there) == 0; (policy.Spec.Placement != nil) != fresh {
 					t.Errorf("placement %+v of an installation that is new: %t", policy.Spec.Placement, fresh)
 				}
 				if holds != tc.holds || role != tc.role {

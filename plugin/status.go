@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
@@ -277,6 +278,9 @@ func addPolicy(model *view.Status, p *v1alpha1.PacePolicy) {
 	model.Slipped.Newest = append(model.Slipped.Newest, p.Status.NewestSlipped[:min(room, len(p.Status.NewestSlipped))]...)
 	if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionUnpaced); c != nil {
 		model.Unpaced = c.Message
+	}
+	if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionNodesHeld); c != nil && c.Reason == string(core.TaintUnknown) {
+		model.Problems = append(model.Problems, view.Condition{Type: c.Type, Reason: c.Reason, Message: c.Message})
 	}
 	if c := meta.FindStatusCondition(p.Status.Conditions, "Overlapped"); c != nil && c.Status == metav1.ConditionTrue {
 		model.Problems = append(model.Problems, view.Condition{Type: c.Type, Reason: c.Reason, Message: p.Name + ": " + c.Message})

@@ -205,10 +205,17 @@ spec:
                   DaemonSet images. Tainting nodes requires the permissions that `kubectl pace install
                   --node-waves` grants. If several policies enable node holds, the oldest policy applies.
                 properties:
+                  autoscalerKnowsTaint:
+                    description: |-
+                      AutoscalerKnowsTaint declares that cluster-autoscaler runs with --startup-taint=pullpace.dev/held.
+                      Set it only if Pace cannot read that flag from the autoscaler's pod. Otherwise Pace holds no nodes
+                      while a cluster-autoscaler may lack the flag, because it would add a node for each held one.
+                    type: boolean
                   hold:
                     description: |-
                       Hold keeps pods off a new node until there is enough quota for the images of its DaemonSets.
-                      Pace taints the node before it becomes ready, unless the node registers with the taint.
+                      Pace taints the node before it becomes ready, unless the node registers with the taint. Hold
+                      applies to all nodes, whichever namespaces are opted in or selected by the policy.
                     type: boolean
                   maxHold:
                     description: |-

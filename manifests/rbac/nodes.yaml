@@ -1,5 +1,5 @@
-# The permissions for holding new nodes. `kubectl pace install` grants them by default, unless it finds a
-# cluster-autoscaler. Without them the controller holds only pods, and the status of a PacePolicy says so.
+# The permissions for holding new nodes. `kubectl pace install` grants them only with --node-waves.
+# Without them the controller holds only pods, and the status of a PacePolicy says so.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	// The status of cluster-autoscaler is read at the first interval while pods wait for nodes, and otherwise at the second.
+	// The status of cluster-autoscaler is read at the first interval while pods wait for nodes or nodes are held, and otherwise
+	// at the second.
 	autoscalerUrgentInterval = 2 * time.Second
 	autoscalerIdleInterval   = 30 * time.Second
 	// autoscalerTick is how often the watch checks whether a read is due.
@@ -55,7 +56,7 @@ func (w *autoscalerWatch) start(ctx context.Context) {
 	w.running.Go(func() { wait.UntilWithContext(ctx, w.readIfDue, autoscalerTick) })
 }
 
-// setUrgent notes whether pods wait for nodes.
+// setUrgent notes whether pods wait for nodes, or nodes are held.
 func (w *autoscalerWatch) setUrgent(urgent bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

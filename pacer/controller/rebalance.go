@@ -37,7 +37,10 @@ func createCopies(ctx context.Context, c client.Writer, copies engine.Copies) {
 	owner, _ := kube.ParseOwner(copies.Workload)
 	name := kube.Digest([]string{copies.Workload, copies.Revision, strconv.Itoa(copies.Nodes)})
 	err := c.Create(ctx, &v1alpha1.PrePull{
-		ObjectMeta: metav1.ObjectMeta{Namespace: owner.Namespace, Name: "spare-" + name},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: owner.Namespace, Name: "spare-" + name,
+			Labels: map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedByPace},
+		},
 		Spec: v1alpha1.PrePullSpec{
 			Workload: &v1alpha1.PrePullWorkload{Kind: owner.Kind, Name: owner.Name}, Nodes: new(intstr.FromInt(copies.Nodes)),
 			TTLSecondsAfterFinished: new(int32(engine.CopiesLast / time.Second)),

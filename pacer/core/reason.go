@@ -62,6 +62,7 @@ const (
 	Hopeless   Reason = "Hopeless"
 
 	HoldsSuspended Reason = "HoldsSuspended"
+	TaintUnknown   Reason = "TaintUnknown"
 )
 
 // ReasonInfo documents one Reason.
@@ -100,7 +101,7 @@ var reasons = []ReasonInfo{
 	{HoldExpired, Released, "it has waited for maxHold, the longest time allowed", ""},
 	{FailOpen, Released, "Pace no longer knows the registry's rate limit", "see the conditions of the PullBudget"},
 	{Failsafe, Released, "the controller was down, so the failsafe released it", "check Pace's controller pods in the namespace pullpace-system"},
-	{Shadow, NotHeld, "the policy is in Shadow mode", "set mode to Enforce in the PacePolicy"},
+	{Shadow, NotHeld, "the policy is in Shadow mode", "`kubectl pace mode enforce --dry-run` lists what Enforce mode would change"},
 	{NoBudget, NotHeld, "no PullBudget matches its images", "`kubectl pace budget` shows which registries are paced"},
 	{NotOptedIn, NotHeld, "its namespace is not opted in", "label the namespace pullpace.dev/pace=enabled"},
 	{Recreate, NotHeld, "its Deployment deletes all old pods first", "use strategy RollingUpdate"},
@@ -109,6 +110,7 @@ var reasons = []ReasonInfo{
 	{Gang, NotHeld, "it belongs to a gang, whose pods start only together", "pre-pull its images, or use credentials or a mirror"},
 	{Hopeless, NotHeld, "the registry cannot supply these pulls in time, so waiting would not help", "use credentials or a mirror, or pin images"},
 	{HoldsSuspended, NotHeld, "the API server rejected a release in its namespace or of a node, so Pace has suspended holds there", "exempt Pace's service accounts from the policy that the ReleaseRefused Event names"},
+	{TaintUnknown, NotHeld, "cluster-autoscaler may not know Pace's taint, and would add a node for each held one", "pass --startup-taint=pullpace.dev/held to cluster-autoscaler, or turn node holds off"},
 }
 
 // Reasons returns the closed list in the order of the reference page.

@@ -16,18 +16,48 @@ import (
 
 // arrivalTracker decides which stage a new node is in, and announces the pod that stands in for it.
 type arrivalTracker struct {
-	events    *eventQueue
-	nodes     *nodeState
-	arrivals  *arrivalState
-	pods      *podState
-	policies  *policyState
-	accounts  *accountTracker
-	templates *templateState
-	pools     *poolTracker
-	capacity  *capacityTracker
-	failures  *failureTracker
+	events     *eventQueue
+	nodes      *nodeState
+	arrivals   *arrivalState
+	pods       *podState
+	policies   *policyState
+	accounts   *accountTracker
+	templates  *templateState
+	pools      *poolTracker
+	capacity   *capacityTracker
+	failures   *failureTracker
+	nodeGroups *nodeGroupState
 
 	nodesHoldable bool // the API server lets us hold nodes
+	// taintUnknown says why cluster-autoscaler keeps us from holding nodes. Empty: it does not.
+	taintUnknown string
+}
+
+// checkAutoscaler stops node holds while a cluster-autoscaler may not know our taint, and resumes them afterwards.
+func (t *arrivalTracker) checkAutoscaler(now time.Time) {
+	why := ""
+	if p := t.policies.nodePolicy(); p != nil && !p.spec.Nodes.AutoscalerKnowsTaint {
+		var pods []*corev1.Pod
+		for _, pod := range inOrder(t.pods.autoscalers) {
+			pods = append(pods, pod)
+		}
+		why = whyTaintUnknown(pods, t.nodeGroups.status.Runs)
+	}
+	if t.taintUnknown != why {
+		t.taintUnknown = why
+		t.updateArrivals(now)
+	}
+}
+
+// whyNoHolds returns why no node may be held now. It is empty if nodes may be held.
+func (t *arrivalTracker) whyNoHolds() core.Reason {
+	switch {
+	case t.policies.nodePolicy() == nil:
+		return core.NotOptedIn
+	case t.taintUnknown != "":
+		return core.TaintUnknown
+	}
+	return ""
 }
 
 // setNodesHoldable implements [Tracker.NodesHoldable].
@@ -270,7 +300,7 @@ func (t *arrivalTracker) stageOf(now time.Time, n *trackedNode) arrivalStage {
 // puts our taint, if their NodePool declares it. If we added a taint that is not declared,
 // Karpenter would take the node for full and make another one.
 func (t *arrivalTracker) mayHoldNode(n *corev1.Node) bool {
-	if t.policies.nodePolicy() == nil || !t.nodesHoldable {
+	if t.whyNoHolds() != "" || !t.nodesHoldable {
 		return false
 	}
 	pool, ofKarpenter := n.Labels[LabelNodePool]

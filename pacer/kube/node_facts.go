@@ -23,6 +23,9 @@ func (t *Tracker) NodePolicy() string {
 	return ""
 }
 
+// TaintUnknown says why cluster-autoscaler keeps Pace from holding nodes. It is empty if it does not.
+func (t *Tracker) TaintUnknown() string { return t.arrivalTracker.taintUnknown }
+
 // PausesDisruption reports whether a policy lets Karpenter replace only as many nodes as the limits
 // pay for.
 func (t *Tracker) PausesDisruption() bool {
@@ -36,14 +39,15 @@ type NodeRelease struct {
 }
 
 // FreedNodes returns held nodes that must be released at once, whatever the engine decides, as no
-// policy holds nodes any more. The oldest is first.
+// node may be held any more. The oldest is first.
 func (t *Tracker) FreedNodes() []NodeRelease {
-	if t.policies.nodePolicy() != nil || !t.arrivalTracker.nodesHoldable {
+	reason := t.arrivalTracker.whyNoHolds()
+	if reason == "" || !t.arrivalTracker.nodesHoldable {
 		return nil
 	}
 	var out []NodeRelease
 	for _, n := range t.arrivals.waitingNodes(func(a *arrival) bool { return gate.NodeHeld(a.node) }) {
-		out = append(out, NodeRelease{Node: n, Reason: core.NotOptedIn})
+		out = append(out, NodeRelease{Node: n, Reason: reason})
 	}
 	return out
 }
@@ -149,6 +153,8 @@ func (t *Tracker) WhyNotHeld(name string) string {
 		return "the API server rejected the release of a node, so Pace has suspended node holds"
 	case a != nil && a.notHeldFor != "":
 		return "the API server rejected the taint"
+	case a != nil && t.TaintUnknown() != "":
+		return t.TaintUnknown()
 	case ofKarpenter && !t.templates.nodePools[pool].DeclaresHold():
 		return "startupTaints of NodePool " + pool + " do not name the taint " + v1alpha1.Taint
 	}

@@ -16,6 +16,8 @@ type podState struct {
 	byID        map[core.PodID]*trackedPod
 	namespaces  map[string]*trackedNamespace
 	askForNodes map[core.PodID]bool // the pods that are unschedulable, or marked as such
+	// autoscalers are the pods that run cluster-autoscaler.
+	autoscalers map[core.PodID]*corev1.Pod
 }
 
 // groupState stores the groups of pods.

@@ -59,6 +59,7 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	t.failures.noteRestarts(before, known.running)
 	note(t.pods.namespace(p.Namespace).gated, id, true, gate.Gated(p))
 	note(t.pods.askForNodes, id, true, Unschedulable(p) || gate.RequestsNode(p))
+	note(t.pods.autoscalers, id, p, runsAutoscaler(p))
 	t.countLive(known, p.DeletionTimestamp == nil)
 	if !gate.Gated(p) {
 		known.releasing = false
@@ -107,6 +108,7 @@ func (t *podTracker) removePod(id core.PodID) {
 	}
 	delete(t.pods.byID, id)
 	delete(t.pods.askForNodes, id)
+	delete(t.pods.autoscalers, id)
 	delete(t.pods.namespace(p.object.Namespace).pods, id)
 	delete(t.pods.namespace(p.object.Namespace).gated, id)
 	t.ungated.forget(id)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -69,6 +70,7 @@ func NewTracker() *Tracker {
 		byID:        map[core.PodID]*trackedPod{},
 		namespaces:  map[string]*trackedNamespace{},
 		askForNodes: map[core.PodID]bool{},
+		autoscalers: map[core.PodID]*corev1.Pod{},
 	}
 	t.groups = &groupState{
 		byID:    map[core.GroupID]*trackedGroup{},
@@ -131,7 +133,7 @@ func NewTracker() *Tracker {
 	t.arrivalTracker = &arrivalTracker{
 		events: t.events, nodes: t.nodes, arrivals: t.arrivals, pods: t.pods,
 		policies: t.policies, accounts: t.accounts, templates: t.templates, pools: t.pools,
-		capacity: t.capacity, failures: t.failures,
+		capacity: t.capacity, failures: t.failures, nodeGroups: t.nodeGroups,
 	}
 	t.nodeTracker = &nodeTracker{
 		events: t.events, nodes: t.nodes, arrivals: t.arrivals, pods: t.pods,

@@ -82,7 +82,9 @@ func (t *Tracker) ClusterAutoscaler(now time.Time, runs bool) []engine.Event {
 }
 
 // AutoscalerStatus takes in the status of cluster-autoscaler. One that says the same as the last costs nothing.
+// It also decides, by the pods and policies seen so far, whether nodes may be held beside that autoscaler.
 func (t *Tracker) AutoscalerStatus(now time.Time, status AutoscalerStatus) []engine.Event {
 	t.nodeTracker.setAutoscaler(now, status)
+	t.arrivalTracker.checkAutoscaler(now)
 	return t.events.take()
 }

@@ -76,10 +76,15 @@ func trimContainers(containers []corev1.Container, volumes []corev1.Volume) []co
 				mounts = append(mounts, corev1.VolumeMount{Name: m.Name, ReadOnly: m.ReadOnly})
 			}
 		}
-		out = append(out, corev1.Container{
+		trimmed := corev1.Container{
 			Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Resources: c.Resources, RestartPolicy: c.RestartPolicy, Ports: ports,
 			VolumeMounts: mounts,
-		})
+		}
+		if isAutoscaler(c) { // its flags tell whether nodes may be held
+			trimmed.Command = c.Command
+			trimmed.Args = c.Args
+		}
+		out = append(out, trimmed)
 	}
 	return slices.Clip(out)
 }

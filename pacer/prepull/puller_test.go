@@ -428,3 +428,33 @@ func TestOneNodeIsSingular(t *testing.T) {
 		}
 	}
 }
+
+// Copies that Pace made end with Enforce mode. A person's PrePull goes on in every mode.
+func TestUnfinishedCopiesEndWithEnforceMode(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		mode       v1alpha1.Mode
+		madeByPace bool
+		stays      bool
+	}{
+		"copies in Enforce mode":    {mode: v1alpha1.Enforce, madeByPace: true, stays: true},
+		"copies in Shadow mode":     {mode: v1alpha1.Shadow, madeByPace: true},
+		"copies in Off mode":        {mode: v1alpha1.Off, madeByPace: true},
+		"a person's in Shadow mode": {mode: v1alpha1.Shadow, stays: true},
+	} {
+		policy := shop.Policy()
+		policy.Spec.Mode = tc.mode
+		prePull := makePrePull()
+		if tc.madeByPace {
+			prePull.Labels = map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedByPace}
+		}
+		w := makeWorld(t, append(nodes(3), policy, shop.Deployment(), prePull)...)
+		if err := w.puller.look(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		err := w.client.Get(t.Context(), client.ObjectKeyFromObject(prePull), prePull)
+		if pods := len(w.pods()); (err == nil) != tc.stays || (pods > 0) != tc.stays {
+			t.Errorf("%s: reading the PrePull: %v, and it has %d pods; want that it stays: %t", name, err, pods, tc.stays)
+		}
+	}
+}

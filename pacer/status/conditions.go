@@ -58,6 +58,10 @@ func nodesCondition(policy string, t *Turn) metav1.Condition {
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", "OlderRules", fmt.Sprintf("PacePolicy %q is older and determines how nodes are held", ruling))
 	case t.NodesBarred != "":
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", "Forbidden", "nodes are never held: "+t.NodesBarred)
+	case t.Tracker.TaintUnknown() != "":
+		return newCondition(v1alpha1.ConditionNodesHeld, "False", core.TaintUnknown,
+			fmt.Sprintf("no node is held, because %s. It would add a node for each held one. Pass it --startup-taint=%s, or set nodes.hold: false. If it has that flag already, set nodes.autoscalerKnowsTaint: true",
+				t.Tracker.TaintUnknown(), v1alpha1.Taint))
 	case len(undeclared) > 0:
 		return newCondition(v1alpha1.ConditionNodesHeld, "False", "TaintNotDeclared",
 			fmt.Sprintf("new nodes of NodePool %s are never held, so their pulls may be throttled. To hold them, add %s:NoSchedule to its startupTaints; otherwise Karpenter would create another node for each held one",

@@ -79,7 +79,7 @@ func Unguarded(reason engine.UnguardedReason) UnguardedText {
 	case engine.UnguardedShadowMode:
 		return UnguardedText{
 			Cause:  "the PacePolicy is in Shadow mode",
-			Advice: "Set mode: Enforce in the PacePolicy.",
+			Advice: "Set mode: Enforce with `kubectl pace mode enforce`.",
 		}
 	case engine.UnguardedNeverHeld:
 		return UnguardedText{

@@ -179,7 +179,7 @@ func RBACPage(w io.Writer, all Permissions, st Style) error {
 		return []any{r.Who, r.Where, r.Resource, strings.Join(r.Verbs, " "), dash(r.Without)}
 	}))
 	p.blank()
-	p.line("A new installation grants all of these. If it finds cluster-autoscaler, it omits pacer-node-waves.")
+	p.line("A new installation grants all of these, but pacer-node-waves only with --node-waves.")
 	return p.flush(w)
 }
 

@@ -1,4 +1,5 @@
 # Holds new nodes, like `kubectl pace install --node-waves`. List it after shadow or enforce.
+# Node holds apply to all nodes, whichever namespaces are opted in.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -52,7 +52,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 		"NamespaceSelector", "PodSelector", "MaxHold", "MaxGatedPerNamespace", "DeleteFirst", // admission reads these
 		"Placement.EvictWithEmptyDir", // its effect depends on the pod
 		"DefaultClass", "Classes",     // the class depends on the pod
-		"Nodes.Hold", "Nodes.MaxHold", "Nodes.PauseDisruption", "Rollouts.AbortBadImage", // the controller acts on these
+		"Nodes.Hold", "Nodes.AutoscalerKnowsTaint", "Nodes.MaxHold", "Nodes.PauseDisruption", "Rollouts.AbortBadImage", // the controller acts on these
 	}
 	for _, field := range settingsOf(reflect.TypeFor[spec](), "") {
 		setting, listed := settings[field]

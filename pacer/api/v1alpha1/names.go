@@ -36,7 +36,7 @@ const (
 	AnnotationPaceOff = "off"
 	// LabelHeld with the value "true" is on every held object, so that people can find and free them without Pace.
 	LabelHeld = "pullpace.dev/held"
-	// LabelManagedBy with the value ManagedByPace is on PullBudgets that Pace made for registries that had none.
+	// LabelManagedBy with the value ManagedByPace is on the PullBudgets and PrePulls that Pace made unasked.
 	LabelManagedBy = "app.kubernetes.io/managed-by"
 	ManagedByPace  = "pace"
 	// LabelPrePull names the PrePull for which a pod brings images.

@@ -213,8 +213,13 @@ type Waves struct {
 // Nodes configures whether new nodes are held.
 type Nodes struct {
 	// Hold keeps pods off a new node until there is enough quota for the images of its DaemonSets.
-	// Pace taints the node before it becomes ready, unless the node registers with the taint.
+	// Pace taints the node before it becomes ready, unless the node registers with the taint. Hold
+	// applies to all nodes, whichever namespaces are opted in or selected by the policy.
 	Hold bool `json:"hold,omitempty"`
+	// AutoscalerKnowsTaint declares that cluster-autoscaler runs with --startup-taint=pullpace.dev/held.
+	// Set it only if Pace cannot read that flag from the autoscaler's pod. Otherwise Pace holds no nodes
+	// while a cluster-autoscaler may lack the flag, because it would add a node for each held one.
+	AutoscalerKnowsTaint bool `json:"autoscalerKnowsTaint,omitempty"`
 	// Size is the number of new nodes that pull at the same time. With 0, only the registry's rate
 	// limit applies.
 	// +kubebuilder:validation:Minimum=0
