@@ -136,7 +136,7 @@ func rootCommand(s *session) *cobra.Command {
 	s.flags.AddFlags(root.PersistentFlags())
 	addGroup(root, "Diagnose", newDoctor(s), newStatus(s), newExplain(s), newBudget(s), newAudit(s))
 	addGroup(root, "Plan", newPlan(s), newCost(s), newCheck(s), newSimulate(s))
-	addGroup(root, "Operate", newRollout(s), newPrePull(s), newDrain(s), newWait(s), newPause(s), newResume(s), newExpedite(s))
+	addGroup(root, "Operate", newMode(s), newRollout(s), newPrePull(s), newDrain(s), newWait(s), newPause(s), newResume(s), newExpedite(s))
 	addGroup(root, "Install", newInstall(s), newUninstall(s), newVersion(s), newCompletion(s))
 	root.SetUsageTemplate(usageTemplate(root))
 	return root

@@ -13,7 +13,7 @@ import (
 // The subcommands that reach a cluster. They tell a command from prose such as "kubectl and Helm".
 const (
 	kubectlVerbs = "annotate|apply|cordon|create|delete|describe|edit|get|label|logs|patch|rollout|taint|wait|argo rollouts \\w+"
-	pluginVerbs  = "audit|budget|check|cost|doctor|drain|expedite|explain|install|pause|plan|prepull|resume|rollout|simulate import|status|uninstall|wait"
+	pluginVerbs  = "audit|budget|check|cost|doctor|drain|expedite|explain|install|mode (?:shadow|enforce|off)|mode|pause|plan|prepull|resume|rollout|simulate import|status|uninstall|wait"
 )
 
 // inSameCluster adds the flags with which the user chose a cluster to each command in a text. Pasted without them, advice about

@@ -166,7 +166,7 @@ func TestStatusShadow(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(shadowPolicy())...)
 	h.expect(h.run("status", "--shadow"), ExitOK, "37 pods in 4 rollouts, 0 nodes; longest 22m (shop/deploy/api); nothing in kube-system",
-		"90 of 100 throttled pulls (429)", "1 pod (", "KubePodNotReady 2x", `kubectl patch pacepolicy watching --type merge -p '{"spec":{"mode":"Enforce"}}'`)
+		"90 of 100 throttled pulls (429)", "1 pod (", "KubePodNotReady 2x", "kubectl pace mode enforce --policy watching")
 	h.expect(h.run("status", "--shadow", "--since", "2h"), ExitOK, "7 pods in 1 rollout", "10 of 10 throttled pulls", "longest 5m (shop/deploy/api)")
 	h.expect(h.run("status", "--shadow", "--since", "200h"), ExitOK, "100 pods in 9 rollouts", "480 of 500 throttled pulls", "longest 2h (shop/deploy/old)", "(2d ago)")
 	h.expect(h.run("status", "--shadow", "-o", "name"), ExitOK, "pacepolicy.pullpace.dev/watching")

@@ -30,16 +30,28 @@ func Blocked(ctx context.Context, c *cluster.Cluster) (view.Blockers, error) {
 	}
 	b := blockerSearch{cluster: c, nodes: nodes}
 	policies := schema.GroupVersionKind{Group: "admissionregistration.k8s.io", Version: "v1", Kind: "MutatingAdmissionPolicy"}
-	rules := schema.GroupVersionKind{Group: "readiness.node.x-k8s.io", Version: "v1alpha1", Kind: "NodeReadinessRule"}
 	err = cmp.Or(b.addNodePools(ctx),
 		b.addMentions(ctx, policies, "pullpace-hold-nodes", v1alpha1.Taint, "puts "+v1alpha1.Taint+" on every new node, so without Pace new nodes stay unschedulable"))
 	b.addRegisteredNodes()
 	b.addKubelets(ctx)
 	taints := len(b.blockers.Blocked) // all so far are about the taint, which the failsafe takes off too
-	err = cmp.Or(err, b.addMentions(ctx, rules, "pull-budget", v1alpha1.ConditionPullBudgetGranted,
+	err = cmp.Or(err, b.addMentions(ctx, readinessRuleKind(), "pull-budget", v1alpha1.ConditionPullBudgetGranted,
 		"waits for the condition "+v1alpha1.ConditionPullBudgetGranted+", which only Pace sets, so without Pace new nodes stay unschedulable"), b.addRollouts(ctx))
 	b.blockers.FailsafeFrees = taints > 0 && taints == len(b.blockers.Blocked)
 	return b.blockers, err
+}
+
+func readinessRuleKind() schema.GroupVersionKind {
+	return schema.GroupVersionKind{Group: "readiness.node.x-k8s.io", Version: "v1alpha1", Kind: "NodeReadinessRule"}
+}
+
+// ReadinessRules returns the names of the NodeReadinessRules that wait for Pace's node condition, as far as the user may list them.
+func ReadinessRules(ctx context.Context, c *cluster.Cluster) (names []string, err error) {
+	b := blockerSearch{cluster: c}
+	err = b.eachMention(ctx, readinessRuleKind(), v1alpha1.ConditionPullBudgetGranted, func(rule *unstructured.Unstructured) {
+		names = append(names, rule.GetName())
+	})
+	return names, err
 }
 
 // blockerSearch collects what Blocked returns.

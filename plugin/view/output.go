@@ -116,6 +116,10 @@ func (f Fix) Names() []string { return []string{fmt.Sprintf("%d/%s", f.Number, f
 
 func (i Install) Names() []string { return Each(i.Objects, Applied.name) }
 
+func (m Mode) Names() []string {
+	return Each(m.Policies, func(p PolicyMode) string { return "pacepolicy.pullpace.dev/" + p.Name })
+}
+
 func (c NodeCost) Names() []string { return []string{"nodepool/" + c.NodePool} }
 
 func (c NodesCheck) Names() []string { return []string{"nodepool/" + c.Pool} }

@@ -6,8 +6,6 @@ import (
 	"io"
 	"strings"
 	"time"
-
-	"github.com/pullpace/pace/internal/shell"
 )
 
 // Shadow is the answer of `status --shadow`: what Pace would have done in mode Enforce.
@@ -84,8 +82,8 @@ func ShadowPage(w io.Writer, s Shadow, st Style) error {
 		p.nextCommand("%s", st.command("status"))
 	}
 	for _, policy := range s.Watching {
-		p.commandField("to enforce", "%s", shell.Command(`kubectl patch pacepolicy %s --type merge -p '{"spec":{"mode":"Enforce"}}'`, policy))
+		p.commandField("to enforce", "%s", st.quotedCommand("mode enforce --policy %s --dry-run", policy))
 	}
-	p.optional("", when(len(s.Watching) > 0, "If Helm or GitOps manages the PacePolicy, set the mode there instead."))
+	p.optional("", when(len(s.Watching) > 0, "That lists what would change. To switch, run it again without --dry-run."))
 	return p.flush(w)
 }

@@ -2,6 +2,7 @@ package view
 
 import (
 	"bytes"
+	"errors"
 	"flag"
 	"io"
 	"os"
@@ -62,6 +63,11 @@ func screens() map[string]screen {
 		"status-none":          drawn(Status{}, StatusPage),
 		"status-dead":          drawn(deadStatus(), StatusPage),
 		"status-guarded":       drawn(guardedStatus(), StatusPage),
+		"mode":                 drawn(managedMode(), ModePage),
+		"mode-enforce-plan":    drawn(enforcingMode(), ModePlanPage),
+		"mode-enforce":         drawn(enforcingMode(), ModeResultPage),
+		"mode-shadow-plan":     drawn(managedMode(), ModePlanPage),
+		"mode-managed":         drawn(managedMode(), ModeResultPage),
 		"shadow":               drawn(sampleShadow(), ShadowPage),
 		"shadow-wide":          drawn(sampleShadow(), ShadowPage),
 		"shadow-none":          drawn(Shadow{}, ShadowPage),
@@ -143,7 +149,7 @@ func TestGolden(t *testing.T) {
 // TestJSON protects the field names, because scripts read them.
 func TestJSON(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"audit", "budget", "cost-hold", "cost-follow", "status", "status-scale-ups", "explain-held", "explain-failing", "explain-steps", "rollout-held", "rollout-steps", "check", "cost-nodes", "check-nodes", "check-nodes-guard", "upgrade", "prepull", "uninstall-blocked", "version", "order", "install", "uninstall", "shadow", "simulate", "sweep", "solve", "defaults", "stories", "replay-differs", "prediction", "doctor", "doctor-fix"} {
+	for _, name := range []string{"audit", "budget", "cost-hold", "cost-follow", "mode-enforce", "mode-managed", "status", "status-scale-ups", "explain-held", "explain-failing", "explain-steps", "rollout-held", "rollout-steps", "check", "cost-nodes", "check-nodes", "check-nodes-guard", "upgrade", "prepull", "uninstall-blocked", "version", "order", "install", "uninstall", "shadow", "simulate", "sweep", "solve", "defaults", "stories", "replay-differs", "prediction", "doctor", "doctor-fix"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var out bytes.Buffer
@@ -233,6 +239,8 @@ func redraw(name string, model any, w io.Writer) error {
 		return PriceFields(w, m, st)
 	case Status:
 		return StatusPage(w, m, st)
+	case Mode:
+		return errors.Join(ModePage(w, m, st), ModePlanPage(w, m, st), ModeResultPage(w, m, st))
 	case Shadow:
 		return ShadowPage(w, m, st)
 	case Explanation:

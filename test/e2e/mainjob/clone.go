@@ -122,9 +122,6 @@ func followReadme(ctx context.Context, s *stage.Stage, r *suite.Report, getPlugi
 	began := time.Now()
 	for _, line := range commands {
 		line = names.Replace(line)
-		if strings.Contains(line, "--enforce") && strings.HasPrefix(imageFlag, "--image-registry") {
-			line += " " + imageFlag // a released plugin would return to the published image
-		}
 		cmd := exec.CommandContext(ctx, "bash", "-c", line)
 		cmd.Dir = folder // outside the checkout
 		cmd.Env = append(os.Environ(), "KUBECONFIG="+s.Cluster.Kubeconfig(), "PATH="+filepath.Join(clone, "bin")+":"+s.Bin()+":"+os.Getenv("PATH"),
@@ -159,7 +156,7 @@ func firstCommands(readme string) (commands []string, err error) {
 	}
 	for block := range strings.SplitSeq(string(text), "```console\n") {
 		block, _, _ = strings.Cut(block, "```")
-		if strings.HasPrefix(block, "kubectl pace install") {
+		if strings.HasPrefix(block, "kubectl pace install") || strings.HasPrefix(block, "kubectl pace mode") {
 			commands = append(commands, strings.Split(strings.TrimSpace(block), "\n")...)
 		}
 	}

@@ -228,7 +228,7 @@ func heldForNothing(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 	if err != nil {
 		return err
 	}
-	return s.Says(ctx, 0, []string{"kubectl patch pacepolicy " + s.Name}, "pace", "status", "--shadow")
+	return s.Says(ctx, 0, []string{"kubectl pace mode enforce --policy " + s.Name}, "pace", "status", "--shadow")
 }
 
 // checkNeverHeld returns an error if a pod of the stage ever waited.

@@ -1,0 +1,59 @@
+package view
+
+import "cmp"
+
+// Effects is what a PacePolicy does in Enforce mode, given its settings and the controller's permissions.
+type Effects struct {
+	Registries       []string `json:"registries"`  // those that have a PullBudget now
+	SelectsPods      bool     `json:"selectsPods"` // it applies only to the pods that its podSelector matches
+	MaxHoldSeconds   int64    `json:"maxHoldSeconds"`
+	DeleteFirst      string   `json:"deleteFirst"`
+	Steers           bool     `json:"steers"`        // pods are sent to nodes that have their image
+	RequestsNodes    bool     `json:"requestsNodes"` // gated pods ask the autoscaler for nodes
+	Evicts           bool     `json:"evicts"`        // pods that have not started are replaced
+	Rebalances       bool     `json:"rebalances"`    // running pods are restarted
+	SpareCopies      bool     `json:"spareCopies"`
+	RebalanceCopies  bool     `json:"rebalanceCopies"` // images are pre-pulled before running pods are restarted
+	HoldsNodes       bool     `json:"holdsNodes"`
+	NodeHoldSeconds  int64    `json:"nodeHoldSeconds,omitempty"`
+	PausesDisruption bool     `json:"pausesDisruption"`
+	AbortsRollouts   bool     `json:"abortsRollouts"`
+}
+
+// namespacesListed keeps the line below the length at which a page cuts a text.
+const namespacesListed = 8
+
+// effects lists what a policy changes in Enforce mode.
+func (p *page) effects(r PolicyMode) {
+	e := r.Effects
+	p.line("In Enforce mode, PacePolicy %s changes this:", r.Name)
+	if r.Namespaces != nil && len(r.Namespaces) == 0 {
+		p.field("namespaces", "%s", painted{"none yet. The policy applies to no namespace with the label pullpace.dev/pace=enabled", warn})
+	} else {
+		p.field("namespaces", "%s%s%s", r.namespaces(namespacesListed), when(len(r.Namespaces) > namespacesListed, " (-o json lists all)"),
+			when(e.SelectsPods, "; only the pods that its podSelector matches"))
+	}
+	p.field("registries", "%s", cmp.Or(Few(e.Registries, namespacesListed), "none has a PullBudget yet"))
+	p.field("pods", "while pulls are short, new pods wait for up to %s%s", seconds(e.MaxHoldSeconds), when(e.Steers, ", or are packed onto nodes that have their image"))
+	p.optional("deployments", map[string]string{
+		"SurgeOnly": "maxUnavailable and progressDeadlineSeconds are overridden while new pods wait",
+		"Pause":     "a rollout is paused until there is quota for its first pods, and progressDeadlineSeconds is overridden",
+		"Never":     "those that delete old pods first are left alone; in others, progressDeadlineSeconds is overridden while new pods wait",
+	}[e.DeleteFirst])
+	p.field("jobs", "activeDeadlineSeconds grows by the time that their pods wait")
+	p.optional("rollouts", when(e.AbortsRollouts, "an Argo Rollout is aborted if its image cannot be pulled"), warn)
+	switch {
+	case e.Rebalances:
+		p.field("evictions", "pods that are stuck in a pull are replaced, and %s to spread packed workloads again", painted{"running pods are restarted", warn})
+	case e.Evicts:
+		p.field("evictions", "pods that are stuck in a pull are replaced; no running pod is restarted to rebalance")
+	default:
+		p.field("evictions", "none, because Pace lacks the permission")
+	}
+	purposes := joined(" and ", when(e.SpareCopies, "as spare copies"), when(e.RebalanceCopies, "before rebalancing"))
+	p.field("pre-pulls", "%s", cmp.Or(when(purposes != "", "short-lived pods in these namespaces pull images onto more nodes, "+purposes), "none"))
+	p.optional("scale-ups", when(e.RequestsNodes, "waiting pods that fit on no node are marked Unschedulable, so that the autoscaler adds nodes"))
+	p.optional("nodes", when(e.HoldsNodes, "any new node of the cluster may be tainted for up to "+seconds(e.NodeHoldSeconds)+", which delays the pods of all namespaces"), warn)
+	p.optional("nodes", when(e.PausesDisruption, "any Karpenter NodePool may get a disruption budget that slows the replacement of its nodes"), warn)
+	p.optional("nodes", when(!e.HoldsNodes && !e.PausesDisruption, "none is changed"))
+}
