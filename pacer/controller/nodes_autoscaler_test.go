@@ -138,7 +138,9 @@ func TestNodeHoldsResumeWhenTheAutoscalerGetsTheFlag(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.turn.feed.put(old, true)
-	b.create(append(fourNewNodes(), systemPod(t, "kube-system", "new", autoscalerImage, "./cluster-autoscaler", startupTaint))...)
+	b.create(systemPod(t, "kube-system", "new", autoscalerImage, "./cluster-autoscaler", startupTaint))
+	b.takeTurns(1)
+	b.create(fourNewNodes()...)
 	b.takeTurns(2)
 	b.wantHeldNodes("with the flag", "new-1", "new-2", "new-3")
 	if c := b.nodesHeldCondition(); c.Status != metav1.ConditionTrue {

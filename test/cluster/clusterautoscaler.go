@@ -37,6 +37,16 @@ spec:
     subresources: {scale: {specReplicasPath: .spec.replicas, statusReplicasPath: .status.replicas}}
 `
 
+// AddMachineKinds adds the kinds in which cluster-autoscaler looks for node groups.
+func (c *Cluster) AddMachineKinds(ctx context.Context) error {
+	for _, kind := range []string{"Machine", "MachineSet", "MachinePool"} {
+		if err := c.applyCRD(ctx, fmt.Appendf(nil, machineCRD, kind, strings.ToLower(kind)+"s")); err != nil {
+			return fmt.Errorf("applying the CRD of %s: %w", kind, err)
+		}
+	}
+	return nil
+}
+
 // StartClusterAutoscaler starts the cluster-autoscaler at a path, with its default settings. It raises the replicas of
 // MachinePools, and the caller must add their nodes.
 //
@@ -53,10 +63,8 @@ func (c *Cluster) StartClusterAutoscaler(ctx context.Context, path string) error
 	if err != nil {
 		return fmt.Errorf("finding the program that %s names: %w", ClusterAutoscalerVariable, err)
 	}
-	for _, kind := range []string{"Machine", "MachineSet", "MachinePool"} {
-		if err := c.applyCRD(ctx, fmt.Appendf(nil, machineCRD, kind, strings.ToLower(kind)+"s")); err != nil {
-			return fmt.Errorf("applying the CRD of %s: %w", kind, err)
-		}
+	if err := c.AddMachineKinds(ctx); err != nil {
+		return err
 	}
 	return c.fail(c.launchOther(ctx, clusterAutoscaler, []string{
 		program, "--cloud-provider=clusterapi", "--kubeconfig=" + c.kubeconfig, "--leader-elect=false",

@@ -44,13 +44,17 @@ type builder struct {
 
 // prepare starts the autoscaler, and the agent that pulls on its nodes. They all leave the network
 // by the same address as the others.
-func (b *builder) prepare(ctx context.Context) (err error) {
+func (b *builder) prepare(ctx context.Context) error {
 	if err := b.lab.Cluster.StartAutoscaler(ctx); err != nil {
 		return err
 	}
 	if err := b.lab.Apply(ctx, nodeClass); err != nil {
 		return err
 	}
+	return b.startAgent(ctx)
+}
+
+func (b *builder) startAgent(ctx context.Context) (err error) {
 	b.agent, err = puller.Start(ctx, puller.Options{
 		Client: b.lab.Cluster.Client(), Selector: cluster.LabelUnrun + "=" + cluster.LabelUnrunValue,
 		Registry: func(*corev1.Node) *http.Client { return b.lab.Registry.Client(b.lab.Address) },

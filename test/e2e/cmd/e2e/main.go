@@ -85,8 +85,8 @@ func suites() map[string]func(*stage.Lab) stage.Plan {
 	return map[string]func(*stage.Lab) stage.Plan{
 		"promises": mainjob.Promises, "main": mainjob.Plan, "feedback": stage.Plain(feedback.Cases), "nodes": nodes.Plan, "argo": argo.Plan,
 		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan, "silent": silent.Plan, "ordinary": ordinary.Plan,
-		"evictions": evictions.Plan,
-		"fidelity":  func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
+		"evictions": evictions.Plan, "enforce": nodes.EnforcePlan,
+		"fidelity": func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
 	}
 }
 
@@ -95,7 +95,7 @@ const allSuites = "all"
 
 // suitesOfAll returns their names. The promises are left out: the main suite has them too.
 func suitesOfAll() []string {
-	return []string{"main", "feedback", "nodes", "lost", "large", "silent", "ordinary", "evictions", "argo", "peers", "fidelity"}
+	return []string{"main", "feedback", "nodes", "enforce", "lost", "large", "silent", "ordinary", "evictions", "argo", "peers", "fidelity"}
 }
 
 // sideBySide is how many cases run at once. With a fourth the API server, kubelets and controller
@@ -202,7 +202,7 @@ func buildPrograms(ctx context.Context, name string) error {
 	switch name {
 	case "main", "promises":
 		sets = append(sets, builder.Helm)
-	case "nodes":
+	case "nodes", "enforce":
 		sets = append(sets, builder.Autoscaler)
 	case "argo", "large":
 		sets = append(sets, builder.Argo)
