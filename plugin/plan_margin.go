@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/pullpace/pace/simulate"
@@ -65,6 +66,12 @@ func (s sizeSearch) addMarginInNodes(ctx context.Context, v *report.Verdict, sc 
 		high = max(s.asked, min(maxMarginFactor*s.asked, maxMarginNodes, affordable))
 	}
 	nodes, err := lastThatHolds(low, high, holds)
+	if err != nil {
+		return err
+	}
+	if nodes < high || v.Result != report.Hold {
+		nodes, err = belowChance(low, nodes, holds)
+	}
 	if err != nil || nodes == s.least {
 		return err
 	}
@@ -83,21 +90,28 @@ func (s sizeSearch) addMarginInNodes(ctx context.Context, v *report.Verdict, sc 
 
 // holds reports whether the counted pulls hold with a number of nodes.
 func (s sizeSearch) holds(ctx context.Context, nodes int) (bool, error) {
+	if s.verdicts[nodes] == nil {
+		verdict, err := s.judge(ctx, nodes)
+		if err != nil {
+			return false, fmt.Errorf("trying %s %d for the margin: %w", s.flag, nodes, err)
+		}
+		s.verdicts[nodes] = verdict
+	}
+	return s.verdicts[nodes].Result != report.DoNotHold, nil
+}
+
+func (s sizeSearch) judge(ctx context.Context, nodes int) (*report.Verdict, error) {
 	text, err := s.text(nodes)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	sc, err := decodeImported(text)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	withoutPace(sc)
 	result, err := simulate.Run(ctx, sc, simulate.Options{Verdict: true})
-	if err != nil {
-		return false, err
-	}
-	s.verdicts[nodes] = result.Verdict
-	return result.Verdict.Result != report.DoNotHold, nil
+	return result.Verdict, err
 }
 
 // lastThatHolds returns a number from low to high that holds, and is either high or followed by one that does not hold. It
@@ -119,6 +133,22 @@ func lastThatHolds(low, high int, holds func(int) (bool, error)) (int, error) {
 		}
 	}
 	return low, nil
+}
+
+// belowChance lowers a number that holds until the few numbers before it hold too, but not below low. Where pods land is
+// partly chance: 50, 51 and 52 nodes may need 99, 101 and 100 pulls. With a quota of 100, the pulls hold up to 50.
+func belowChance(low, last int, holds func(int) (bool, error)) (int, error) {
+	const few = 6
+	for n := last - 1; n > low && n >= last-few; n-- {
+		ok, err := holds(n)
+		if err != nil {
+			return 0, err
+		}
+		if !ok {
+			last = n - 1
+		}
+	}
+	return last, nil
 }
 
 func bisect(good, bad int, holds func(int) (bool, error)) (int, error) {

@@ -22,8 +22,10 @@ func planFiles() map[string]string {
 	return map[string]string{
 		"agents.yaml": daemonSetOf("logs", "acme/logs:1") + daemonSetOf("metrics", "acme/metrics:1"),
 		"web.yaml":    `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 40, template: {spec: {containers: [{name: web, image: "ghcr.io/acme/web:1"}]}}}}`,
-		"friday.yaml": `{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: "*/5 * * * FRI",
-			jobTemplate: {spec: {template: {spec: {containers: [{name: main, image: "acme/report:1"}]}}}}}}`,
+		// Manifests are assumed to run in three zones, so the fourth replica gets no node.
+		"zones.yaml": `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {replicas: 4, template: {metadata: {labels: {app: db}}, spec: {
+			affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: topology.kubernetes.io/zone, labelSelector: {matchLabels: {app: db}}}]}},
+			containers: [{name: main, image: "ghcr.io/acme/db:1"}]}}}}`,
 	}
 }
 
@@ -50,9 +52,9 @@ func TestPlanAnswersFirstAndFitsOneScreen(t *testing.T) {
 			[]string{"The pulls hold up to 90 nodes; with 91, the longest wait of a pod is 1 hour"}},
 		"-f agents.yaml --nodes 40 --grow-to 200": {ExitHold, "The pulls do not hold: 320 are needed, and Docker Hub allows 100 an hour per egress IP.",
 			[]string{"up to 90 nodes", "do first Set up a pull-through cache", "320 for DaemonSets (logs, metrics)", "unlimited bandwidth"}},
-		"-f agents.yaml --nodes 40 --grow-to 200 --mirror docker.io":                    {ExitOK, "The pulls hold: the event needs 320 pulls", []string{"still hold with 2,000 nodes"}},
-		"-f agents.yaml -f friday.yaml --nodes 10":                                      {ExitUnknown, "Cannot tell whether the pulls hold", []string{"never due", "(report)", "uses 20 of 100 pulls"}},
-		"-f docs/samples/shop -f friday.yaml --nodes 40 --grow-to 120 --outage quay.io": {ExitHold, "The pulls do not hold", []string{"quay.io, which is down", "never due"}},
+		"-f agents.yaml --nodes 40 --grow-to 200 --mirror docker.io":                   {ExitOK, "The pulls hold: the event needs 320 pulls", []string{"still hold with 2,000 nodes"}},
+		"-f agents.yaml -f zones.yaml --nodes 10":                                      {ExitUnknown, "Cannot tell whether the pulls hold", []string{"No node is found", "(db)", "do first Check the number", "uses 20 of 100 pulls"}},
+		"-f docs/samples/shop -f zones.yaml --nodes 40 --grow-to 120 --outage quay.io": {ExitHold, "The pulls do not hold", []string{"quay.io, which is down", "No node is found"}},
 	} {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
@@ -111,6 +113,16 @@ func TestLastThatHoldsFindsEveryBoundary(t *testing.T) {
 	}
 }
 
+func TestAMarginIsNotOwedToChance(t *testing.T) {
+	t.Parallel()
+	for want, failing := range map[int][]int{52: nil, 50: {51}, 44: {45, 46, 51}, 40: {41, 46, 51}} {
+		got, err := belowChance(40, 52, func(n int) (bool, error) { return !slices.Contains(failing, n), nil })
+		if err != nil || got != want {
+			t.Errorf("if %v fail, got %d, %v; want %d", failing, got, err, want)
+		}
+	}
+}
+
 func TestPlanHasItsAnswerInJSON(t *testing.T) {
 	t.Parallel()
 	plan, code := planned(t, repositoryHarness(t, planFiles()), "-f agents.yaml --nodes 40 --grow-by 3")
@@ -138,12 +150,12 @@ func TestPlanHasItsAnswerInJSON(t *testing.T) {
 
 func TestASavedScenarioGivesTheSameVerdict(t *testing.T) {
 	t.Parallel()
-	const flags = " -f agents.yaml -f friday.yaml --nodes 40 --grow-to 100"
+	const flags = " -f agents.yaml -f zones.yaml --nodes 40 --grow-to 100"
 	files := planFiles()
 	h := repositoryHarness(t, files)
 	h.expect(h.run(strings.Fields("plan --save saved.yaml --html report.html"+flags)...), ExitHold, "wrote saved.yaml", "wrote report.html")
 	headline, _, _ := strings.Cut(h.out.String(), "\n")
-	for _, text := range []string{headline, "up to 90 nodes", "never due"} {
+	for _, text := range []string{headline, "up to 90 nodes", "No node is found"} {
 		if !strings.Contains(files["report.html"], text) {
 			t.Errorf("the report lacks %q", text)
 		}
@@ -152,8 +164,8 @@ func TestASavedScenarioGivesTheSameVerdict(t *testing.T) {
 	if diff := cmp.Diff(h.out.String(), files["saved.yaml"]); diff != "" {
 		t.Errorf("(-imported +saved)\n%s", diff)
 	}
-	h.expect(h.run("simulate", "saved.yaml"), ExitOK, headline, "never due")
-	h.expect(h.run("simulate", "saved.yaml", "-o", "json"), ExitOK, `"result": "DoNotHold"`, `"code": "CronJobsNeverDue"`)
+	h.expect(h.run("simulate", "saved.yaml"), ExitOK, headline, "No node is found")
+	h.expect(h.run("simulate", "saved.yaml", "-o", "json"), ExitOK, `"result": "DoNotHold"`, `"code": "UnschedulablePods"`)
 }
 
 func TestPlanOverwritesNoManifests(t *testing.T) {

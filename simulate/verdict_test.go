@@ -61,7 +61,7 @@ func TestTheVerdictComparesNeededWithAllowed(t *testing.T) {
 			"40 are needed, and Docker Hub allows 10 after its rate limit changes.", new(int64(-30))},
 		"an outage": {hubAllows("") + "faults: [{at: 0s, for: 1h, outage: {registry: hub, mode: Reset}}], " + twoAgents + joining("5"), report.DoNotHold,
 			"10 are needed from Docker Hub, which is down.", nil},
-		"no rate limit": {hubAllows("") + twoAgents + joining("5"), report.Hold, "needs 10 pulls, and no known rate limit counts them.", nil},
+		"no rate limit": {hubAllows("") + twoAgents + joining("5"), report.Hold, "needs 10 pulls, for which no rate limit is assumed.", nil},
 		// 100 images of 100 MB are 80 Gbit, which take 800 s.
 		"slow downloads": {hubAllows("") + "egress: [{name: default, bandwidth: 100Mbps}], " + twoAgents + joining("50"), report.DoNotHold,
 			"none is throttled, but downloads keep pods waiting for over 10 minutes.", nil},

@@ -35,16 +35,16 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	p := fitted(st)
 	p.summary(plan.Result)
 	p.blank()
-	missing := plan.Result.Missing()
-	explained := len(missing)
+	explained := len(plan.Missing)
 	if !st.Wide {
 		explained = min(explained, maxMissing)
 	}
-	for _, a := range missing[:explained] {
+	for _, a := range plan.Missing[:explained] {
 		p.assumption(a, true)
 	}
-	if plan.Verdict.Result != report.CannotTell { // otherwise the lines above have said it
-		p.unabridgedField("do first", plan.DoFirst)
+	p.unabridgedField("do first", plan.DoFirst)
+	if plan.DoFirstCommand != "" {
+		p.commandField("", "%s", plan.DoFirstCommand)
 	}
 	p.unabridgedField("event", plan.Event+".")
 	p.unabridgedField("causes", strings.TrimPrefix(plan.Origins, "Causes of "))

@@ -33,7 +33,8 @@ func HTML(w io.Writer, r Result) error {
 // page has what the template shows.
 type page struct {
 	Result
-	Headline, Detail, DoFirst string
+	Headline, Detail          string
+	Brief                     Plan
 	Sentences                 answer
 	Waits, Causes, Registries []bar
 	Charts                    []panel
@@ -45,7 +46,7 @@ type page struct {
 }
 
 func newPage(r Result) page {
-	p := page{Result: r, DoFirst: r.doFirst(), Sentences: r.answer(), chartedRuns: r.charted()}
+	p := page{Result: r, Brief: r.Plan(), Sentences: r.answer(), chartedRuns: r.charted()}
 	p.Headline, p.Detail = r.Summary()
 	p.Waits = p.waitBars()
 	p.Causes = shareBars(shares(r.Baseline().downloads(), occasionOf))

@@ -1,6 +1,9 @@
 package report
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Plan answers whether the pulls of an event hold, and what to do if they do not.
 type Plan struct {
@@ -14,6 +17,8 @@ type Plan struct {
 	Verdict *Verdict `json:"verdict"`
 	// DoFirst is the first step in sentences, or is absent if nothing needs to be done.
 	DoFirst string `json:"doFirst,omitempty"`
+	// DoFirstCommand is a shell command that carries out the first step, if there is one.
+	DoFirstCommand string `json:"doFirstCommand,omitempty"`
 	// Event says what was simulated.
 	Event string `json:"event"`
 	// Causes lists the pulls by workload and registry, the largest first.
@@ -22,6 +27,8 @@ type Plan struct {
 	Remedies []Remedy `json:"remedies"`
 	// Assumptions lists what is not counted, left out or assumed, the weightiest first.
 	Assumptions []Assumption `json:"assumptions"`
+	// Missing has the assumptions that forbid an all-clear, without an action that DoFirst has already.
+	Missing []Assumption `json:"-"`
 	// Origins, Limit and Uncertainty are sentences of [Result.Answer], or empty.
 	Origins     string `json:"-"`
 	Limit       string `json:"-"`
@@ -58,7 +65,7 @@ type Remedy struct {
 	MeanWaitSeconds *float64 `json:"meanWaitSeconds"`
 }
 
-// Plan returns the short answer of a result that has a verdict.
+// Plan returns the short answer of a result.
 func (r Result) Plan() Plan {
 	a := r.answer()
 	headline, detail := r.Summary()
@@ -68,11 +75,15 @@ func (r Result) Plan() Plan {
 		Summary:     strings.TrimSpace(headline + " " + detail),
 		Verdict:     r.Verdict,
 		DoFirst:     r.doFirst(),
+		Missing:     r.Missing(),
 		Event:       r.Setting,
 		Causes:      []PullCause{},
 		Assumptions: append([]Assumption{}, r.Assumptions...),
 		Origins:     a.Origins,
 		Uncertainty: a.Uncertainty,
+	}
+	if r.Verdict != nil && r.Verdict.Result == CannotTell {
+		plan.completeFirst()
 	}
 	// If a registry is to blame, the headline has said so. Waits that no remedy shortens are not about pulls.
 	if _, found := r.recommended(); !r.Baseline().Troubled() && (found || !r.Baseline().Holds()) {
@@ -94,16 +105,20 @@ func (r Result) Plan() Plan {
 	return plan
 }
 
-// doFirst returns the best remedy. If the verdict is open, completing the scenario comes before any remedy.
-func (r Result) doFirst() string {
-	if r.Verdict != nil && r.Verdict.Result == CannotTell {
-		for _, a := range r.Missing() {
-			if a.Action != "" {
-				return a.Action
-			}
-		}
-		return "Add what is not counted to the scenario."
+// completeFirst puts the way to a complete scenario before any remedy.
+func (p *Plan) completeFirst() {
+	p.DoFirst = "Add what is not counted to the scenario."
+	if i := slices.IndexFunc(p.Missing, func(a Assumption) bool { return a.Action != "" }); i >= 0 {
+		first := &p.Missing[i]
+		p.DoFirst = first.Action
+		p.DoFirstCommand = first.Command
+		first.Action = ""
+		first.Command = ""
 	}
+}
+
+// doFirst returns the best remedy, or else other advice if the pulls do not hold.
+func (r Result) doFirst() string {
 	if step := r.schedulable().bestRemedy(); step != "" {
 		return capitalized(step)
 	}

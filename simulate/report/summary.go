@@ -103,7 +103,7 @@ func (v *Verdict) use() string {
 	case v.Pulls == 0:
 		return "needs no pull"
 	}
-	return "needs " + countOf(v.Pulls, "pull") + ", and no known rate limit counts them"
+	return "needs " + countOf(v.Pulls, "pull") + ", for which no rate limit is assumed"
 }
 
 func (v *Verdict) spare() string {
