@@ -1385,11 +1385,25 @@ spec:
                     one workload.
                   properties:
                     count:
-                      description: |-
-                        Count is the number of pods whose eviction Pace has requested. It starts again after an hour
-                        without a request.
+                      description: Count is the number of pods whose eviction Pace
+                        requested in the hour up to Last.
                       format: int32
                       type: integer
+                    earlier:
+                      description: Earlier tells when those requests were made. Without
+                        it, all count until an hour after Last.
+                      properties:
+                        counts:
+                          description: Counts has the requests of each period before
+                            that of the latest request, the latest period first.
+                          items:
+                            format: int32
+                            type: integer
+                          maxItems: 12
+                          type: array
+                      required:
+                      - counts
+                      type: object
                     last:
                       description: Last is the time of the latest request.
                       format: date-time

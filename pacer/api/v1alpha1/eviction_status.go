@@ -14,15 +14,23 @@ type WorkloadEvictions struct {
 	// Workload identifies the workload as Kind/namespace/name.
 	// +kubebuilder:validation:MaxLength=600
 	Workload string `json:"workload"`
-	// Count is the number of pods whose eviction Pace has requested. It starts again after an hour
-	// without a request.
+	// Count is the number of pods whose eviction Pace requested in the hour up to Last.
 	Count int32 `json:"count"`
 	// Last is the time of the latest request.
 	Last metav1.Time `json:"last"`
+	// Earlier tells when those requests were made. Without it, all count until an hour after Last.
+	Earlier *EarlierEvictions `json:"earlier,omitempty"`
 	// Pods is the size of the workload, which sets the limit for Count.
 	Pods int32 `json:"pods"`
 	// Rebalancing records whether restarts have improved the workload's spread.
 	Rebalancing *RebalancingStatus `json:"rebalancing,omitempty"`
+}
+
+// EarlierEvictions divides a workload's recent evictions into periods of five minutes.
+type EarlierEvictions struct {
+	// Counts has the requests of each period before that of the latest request, the latest period first.
+	// +kubebuilder:validation:MaxItems=12
+	Counts []int32 `json:"counts"`
 }
 
 // RebalancingStatus records whether restarts have improved the spread of one revision.
@@ -84,6 +92,13 @@ func NewNotEvictedStatus(blocked []engine.BlockedEviction) *NotEvictedStatus {
 func NewWorkloadEvictions(record engine.EvictionRecord) WorkloadEvictions {
 	last := record.Last.Add(time.Second - 1).Truncate(time.Second)
 	out := WorkloadEvictions{Workload: record.Workload, Count: int32(record.Count), Last: metav1.NewTime(last), Pods: int32(record.Pods)}
+	var counts []int32
+	for i, count := range record.Earlier {
+		counts = append(counts, int32(count))
+		if count > 0 {
+			out.Earlier = &EarlierEvictions{Counts: counts[:i+1]}
+		}
+	}
 	if r := record.Rebalancing; r.Before.Pods > 0 {
 		out.Rebalancing = &RebalancingStatus{
 			Revision: r.Revision, Pod: string(r.Pod), Node: string(r.Node), Pods: int32(r.Before.Pods), Pairs: int64(r.Before.Pairs),
@@ -99,6 +114,11 @@ func (b *PullBudget) EvictionRecords() (records []engine.EvictionRecord) {
 		record := engine.EvictionRecord{Workload: w.Workload, Count: int(w.Count), First: w.Last.Time, Last: w.Last.Time, Pods: int(w.Pods)}
 		if len(b.Status.Accounts) > 0 {
 			record.Account = core.AccountID(b.Status.Accounts[0].Account)
+		}
+		if w.Earlier != nil {
+			for i := range min(len(w.Earlier.Counts), len(record.Earlier)) {
+				record.Earlier[i] = int(w.Earlier.Counts[i])
+			}
 		}
 		if r := w.Rebalancing; r != nil {
 			record.Rebalancing = engine.Rebalancing{

@@ -56,7 +56,23 @@ func (c *cluster) rebalancingOf(r *revision) Rebalancing {
 	if evicted != nil || slices.ContainsFunc(r.groups, incomplete) {
 		return last
 	}
-	return last.Finish(spreadOf(r))
+	spread := spreadOf(r)
+	if spread.Pairs >= last.Before.Pairs && c.wasUndone(r, last.Node, c.evictions[r.workload].Last) {
+		return last.Cancel()
+	}
+	return last.Finish(spread)
+}
+
+// wasUndone reports whether a restart is not to blame if the spread is no better: the node for its successor was drained or lost, or
+// the successor runs there, so that other pods must have moved.
+func (c *cluster) wasUndone(r *revision, target core.NodeID, evictedAt time.Time) bool {
+	n := c.nodes.find(target)
+	if n == nil || !slices.ContainsFunc(r.groups, func(g *group) bool { return c.poolNodes(g.Pool).Has(n.index) }) {
+		return true
+	}
+	since := evictedAt.Add(-time.Second) // the API keeps whole seconds
+	isSuccessor := func(p *pod) bool { return p.node.Get() == n && !p.created.Time().Before(since) }
+	return slices.ContainsFunc(r.groups, func(g *group) bool { return slices.ContainsFunc(g.pulled.pods, isSuccessor) })
 }
 
 // awaitsResult reports whether a pod has left for rebalancing, and it is not known yet whether that helped. If the pod is still

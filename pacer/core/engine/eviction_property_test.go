@@ -170,6 +170,46 @@ func TestRebalancingStopsIfSuccessorsAreNoBetterOff(t *testing.T) {
 	}
 }
 
+// Four pods run on n0, and one is evicted for another node. A drain makes the spread as bad as before, until Pace looks again.
+func TestADrainIsNoUselessRestart(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		drainsTarget, movesSibling bool
+		failures                   int
+	}{
+		"the scheduler refuses the node":   {failures: 1},
+		"the node is drained":              {drainsTarget: true},
+		"the node of a sibling is drained": {movesSibling: true},
+	} {
+		c := newWilfulCluster(4, 4, "n0", "n0", "n0", "n1")
+		m := c.machine
+		var target core.NodeID
+		c.schedule = func(nominated core.NodeID) core.NodeID {
+			target = nominated
+			if tc.movesSibling {
+				return nominated
+			}
+			return "n0"
+		}
+		for len(c.evicted) == 0 {
+			c.step()
+		}
+		if tc.drainsTarget {
+			open := slices.DeleteFunc(slices.Clone(c.nodes), func(id core.NodeID) bool { return id == target })
+			m.observe(Event{Pool: &Pool{ID: "all", Nodes: open}})
+		}
+		for _, id := range m.phase(PodPulled, func(p *machinePod) bool { return tc.movesSibling && p.Node == "n1" }) {
+			delete(m.pods, id)
+			m.observe(Event{PodGone: id})
+			c.bind(m.create("web"), "n0")
+		}
+		got := m.engine.cluster.rebalancingOf(m.engine.cluster.groups["web"].revision)
+		if got.Pod != "" || got.Failures != tc.failures {
+			t.Errorf("%s: %+v, want %d useless restarts", name, got, tc.failures)
+		}
+	}
+}
+
 func TestTheLimitIsReportedAndEndsAnHourAfterTheLastEviction(t *testing.T) {
 	t.Parallel()
 	c := newWilfulCluster(2, 1, "n1")

@@ -12,9 +12,10 @@ import (
 )
 
 const (
-	// Window is how long a workload must have had no eviction before its count starts again. No period of that length therefore
-	// has more evictions than the limit.
+	// Window is how long an eviction counts. No span of that length has more evictions than the limit.
 	Window = time.Hour
+	// Period is how exactly the time of an eviction is kept. An eviction counts as if it came at the end of its period.
+	Period = 5 * time.Minute
 	// MaxWorkloads bounds the history, which has to fit into one object of the API server.
 	MaxWorkloads = 2000
 )
@@ -32,12 +33,65 @@ type Record struct {
 	Count int       `json:"count"`
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
+	// Earlier has how many of them were asked in each period before that of Last, the latest period first.
+	Earlier [Window / Period]int `json:"earlier,omitzero"`
 	// Pods is the largest size of the workload in that time. Evicted pods are missing for a while, which must not lower the limit.
 	Pods        int         `json:"pods"`
 	Rebalancing Rebalancing `json:"rebalancing,omitzero"`
 }
 
 func (r Record) expired(now time.Time) bool { return now.Sub(r.Last) >= Window }
+
+// endOfEarlier returns when the period of Earlier[i] ended.
+func (r Record) endOfEarlier(i int) time.Time {
+	return r.Last.Truncate(Period).Add(-time.Duration(i) * Period)
+}
+
+// at returns the record without the requests that no longer count.
+func (r Record) at(now time.Time) Record {
+	if r.expired(now) {
+		return Record{Workload: r.Workload, First: now, Last: now, Rebalancing: r.Rebalancing}
+	}
+	for i, count := range slices.Backward(r.Earlier[:]) {
+		if end := r.endOfEarlier(i); count > 0 && now.Sub(end) >= Window {
+			r.Count -= count
+			r.Earlier[i] = 0
+			r.First = end
+		}
+	}
+	return r
+}
+
+// nextExpiry returns when the oldest requests stop counting.
+func (r Record) nextExpiry() time.Time {
+	for i, count := range slices.Backward(r.Earlier[:]) {
+		if count > 0 {
+			return r.endOfEarlier(i).Add(Window)
+		}
+	}
+	return r.Last.Add(Window)
+}
+
+// withLast returns the record with a later Last, and the requests so far in the periods before it.
+//
+// Example: 2 pods were asked at 10:01, and 3 at 10:07. At 10:16, Earlier is 0, 3, 2.
+func (r Record) withLast(now time.Time) Record {
+	shift := periodsBetween(r.Last, now)
+	if shift > 0 {
+		latest := r.Count
+		for _, count := range r.Earlier {
+			latest -= count
+		}
+		counts := slices.Concat(make([]int, shift-1), []int{latest}, r.Earlier[:])
+		copy(r.Earlier[:], counts)
+	}
+	r.Last = now
+	return r
+}
+
+func periodsBetween(earlier, later time.Time) int {
+	return int(later.Truncate(Period).Sub(earlier.Truncate(Period)) / Period)
+}
 
 // History has the records by workload.
 type History map[string]Record
@@ -56,16 +110,16 @@ func (q Request) counts(r Record) bool { return q.Earlier.Before(r.First) }
 
 // Note counts a request. It counts even if it fails, because the API server may carry out a request that has timed out.
 func (h History) Note(now time.Time, q Request) {
-	r := h[q.Workload]
-	if r.expired(now) {
-		r = Record{Workload: q.Workload, First: now, Rebalancing: r.Rebalancing}
-	}
-	if q.counts(r) {
+	r := h[q.Workload].at(now).withLast(now)
+	switch i := periodsBetween(q.Earlier, now) - 1; {
+	case q.counts(r):
 		r.Count++
+	case i >= 0 && i < len(r.Earlier) && r.Earlier[i] > 0:
+		r.Earlier[i]-- // the pod is still there, so its hour begins now
 	}
+	r.Workload = q.Workload
 	r.Account = q.Account
 	r.Pods = max(r.Pods, q.Pods)
-	r.Last = now
 	h[q.Workload] = r
 }
 
@@ -76,16 +130,14 @@ func (h History) LimitedUntil(now time.Time, q Request, planned []string) time.T
 	if !known && len(h)+len(planned) >= MaxWorkloads {
 		return now.Truncate(Window).Add(Window) // an eviction that is not remembered would not be bounded
 	}
-	if r.expired(now) {
-		r = Record{First: now, Last: now}
-	}
+	r = r.at(now)
 	for _, workload := range planned {
 		if workload == q.Workload {
 			r.Count++
 		}
 	}
 	if q.counts(r) && r.Count >= Limit(max(r.Pods, q.Pods)) {
-		return r.Last.Add(Window)
+		return r.nextExpiry()
 	}
 	return time.Time{}
 }
