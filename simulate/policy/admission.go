@@ -4,6 +4,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/simulate/model"
 )
 
 // admission decides which pods are held, and counts them.
@@ -51,6 +52,11 @@ func (a *admission) pass(g *group) bool {
 	w := g.workload
 	coming := max(0, w.Replicas-w.revision(g.revision).Live) + g.held + 1
 	return a.mayPass() && !a.siblings.NeedGate(a.now(), g.owner()) && a.passes.Start(a.now(), coming, a.registries.needs(w.id, g.revision))
+}
+
+// passNode reports whether a new node starts its DaemonSets without a turn, and counts it if so.
+func (a *admission) passNode(bundle engine.Group, images []model.ImageID) bool {
+	return !a.engine.NeedsGate(&bundle) && a.passes.Start(a.now(), 1, a.registries.needsOf(images))
 }
 
 // fits reports whether no pod of a workload would wait if all were made now.

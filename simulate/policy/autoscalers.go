@@ -94,7 +94,7 @@ func (n *nodes) growth(p *pool, isEmpty bool) *engine.Growth {
 	for _, id := range p.suppliers {
 		member := &n.spec.NodePools[id]
 		kind := engine.Growth{
-			Egress: n.registries.exitsOf(member.Egress), Bundle: n.registries.uses(n.daemonImages(id)), Held: n.policyHolds(id),
+			Egress: n.registries.exitsOf(member.Egress), Bundle: n.registries.uses(n.daemonImages(id)), Held: n.maxHold > 0,
 			Announced: hasClaims(member), Counted: hasStatus(member), Requested: n.statuses[id].requested,
 		}
 		for i := range n.spec.Images { // only a NodePool says what its nodes have from the start

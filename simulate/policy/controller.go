@@ -59,10 +59,6 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	if policy.DeleteFirst == v1alpha1.PauseRollout {
 		return nil, fmt.Errorf("reading the policy: deleteFirst %s is not simulated", v1alpha1.PauseRollout)
 	}
-	defaultNodes := policy.Nodes == nil
-	if defaultNodes {
-		policy.Nodes = v1alpha1.InstalledNodes()
-	}
 	if policy.Placement == nil {
 		policy.Placement = v1alpha1.InstalledPlacement()
 	}
@@ -77,7 +73,7 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	if err := c.registries.readBudgets(p.Budgets); err != nil {
 		return nil, err
 	}
-	c.nodes = &nodes{feed: f, registries: c.registries, byDefault: defaultNodes}
+	c.nodes = &nodes{feed: f, registries: c.registries}
 	if maxHold, holds := policy.HoldsNodes(); holds {
 		c.nodes.maxHold = maxHold
 	}
@@ -122,8 +118,15 @@ func (c *controller) Gate(id model.PodID) bool {
 	return c.pods.states[id].held
 }
 
-// GateNode decides whether a node that joins is held.
-func (c *controller) GateNode(id model.NodeID) bool { return c.nodes.mayHold(id) }
+// GateNode decides whether a node that joins is held. The controller decides while a node gets ready, and taints none that may
+// start. A simulated node is ready at once, so even a hold of one turn would send waiting pods to other nodes.
+func (c *controller) GateNode(id model.NodeID) bool {
+	if c.nodes.maxHold == 0 {
+		return false
+	}
+	pool := c.world.Node(id).Pool
+	return !c.admission.passNode(c.nodes.bundle(pool), c.nodes.daemonImages(pool)) && c.nodes.mayHold(id)
+}
 
 // AskStep answers the gate of a Rollout, now or later.
 func (c *controller) AskStep(s model.Step) { c.steps.ask(s) }

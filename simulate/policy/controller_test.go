@@ -124,15 +124,14 @@ func TestDaemonSetsCountAgainstTheBudget(t *testing.T) {
 	}
 }
 
-// TestNewNodesDoNotTakeTheUnitsOfPods: by default, nodes that join by themselves are held, so that 60 pods with one pull
-// each start at once. Nodes of an autoscaler are not held.
-func TestNewNodesDoNotTakeTheUnitsOfPods(t *testing.T) {
+func TestNodesAreHeldOnlyIfThePolicySaysSo(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		pace, scaler string
 		held         bool
 	}{
-		"by themselves":              {"", "", true},
+		"by themselves":              {"", "", false},
+		"by themselves, with holds":  {"policy: {nodes: {hold: true}}", "", true},
 		"by an autoscaler":           {"", ", autoscaler: {type: Karpenter, max: 70}", false},
 		"an autoscaler that knows":   {"policy: {nodes: {hold: true}}", ", autoscaler: {type: Karpenter, max: 70}", true},
 		"the policy holds no others": {"policy: {nodes: {}}", "", false},

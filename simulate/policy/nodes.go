@@ -55,9 +55,8 @@ type nodes struct {
 	reporting   []bool         // by node: it has a report due
 	filled      []model.NodeID // where pods came or went since the last turn
 
-	maxHold   time.Duration // how long a new node is held at most; 0: none is held
-	byDefault bool          // the policy does not mention nodes, so those of autoscalers are not held
-	notHeld   int           // new nodes, because too many others were held
+	maxHold time.Duration // how long a new node is held at most; 0: none is held
+	notHeld int           // new nodes, because too many others were held
 }
 
 // pool is the nodes that pods with the same constraints may use.
@@ -300,7 +299,7 @@ func (n *nodes) daemonImages(id model.PoolID) []model.ImageID {
 // mayHold decides whether a node that joins is held until its images may be pulled.
 func (n *nodes) mayHold(id model.NodeID) bool {
 	node := n.world.Node(id)
-	if !n.owns(node) || !n.policyHolds(node.Pool) || len(n.daemonImages(node.Pool)) == 0 {
+	if !n.owns(node) || len(n.daemonImages(node.Pool)) == 0 {
 		return false
 	}
 	own := n.world.Pool(node.Pool)
@@ -314,11 +313,4 @@ func (n *nodes) mayHold(id model.NodeID) bool {
 		return false
 	}
 	return true
-}
-
-// policyHolds reports whether the policy holds new nodes of a pool. Autoscalers know our taint only if somebody told
-// them, so that their nodes are held only where the policy says so.
-func (n *nodes) policyHolds(id model.PoolID) bool {
-	scales := n.spec.NodePools[id].Autoscaler != nil
-	return n.maxHold > 0 && !(n.byDefault && scales)
 }

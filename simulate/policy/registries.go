@@ -214,8 +214,12 @@ func (r *registries) hopeless(workload model.WorkloadID, revision int32) bool {
 }
 
 // needs returns what a pod of a workload may cost each account that may pay for it.
-func (r *registries) needs(workload model.WorkloadID, revision int32) (needs []intake.Need[*account]) {
-	for _, image := range r.world.Images(workload, revision) {
+func (r *registries) needs(workload model.WorkloadID, revision int32) []intake.Need[*account] {
+	return r.needsOf(r.world.Images(workload, revision))
+}
+
+func (r *registries) needsOf(images []model.ImageID) (needs []intake.Need[*account]) {
+	for _, image := range images {
 		for _, a := range r.payers[image] {
 			needs = intake.AddNeed(needs, a, quota.MaxPerPull)
 		}
