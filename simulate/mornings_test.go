@@ -13,6 +13,7 @@ import (
 
 // morning returns a cluster whose services grow at once or in steps, while an autoscaler adds nodes. On every fourth one a
 // mirror keeps the limit away. On those before it nodes have room and Pace may use 20 pulls an hour in waves, so that pods are later.
+// On those before these nodes have room too, so that Pace packs pods and restarts them later.
 func morning(seed uint64) string {
 	draw := rand.New(rand.NewPCG(seed, 1))
 	between := func(low, high int) int { return low + draw.IntN(high-low+1) }
@@ -29,8 +30,10 @@ func morning(seed uint64) string {
 		option = "  mirrors: [{name: cache, for: [hub], singleFlight: true}]\n"
 	}
 	few := pods/room*5/4 + 3
-	if seed%4 == 3 {
+	if seed%4 >= 2 {
 		few += pods * growth / room
+	}
+	if seed%4 == 3 {
 		option = "  policies: [{name: none, unpaced: {}}, {name: pace, pace: {policy: {waves: {size: 1}, placement: {follow: Never}}, budgets: {hub: {share: {maxPerWindow: 20}}}}}]\n"
 	}
 	return fmt.Sprintf(`

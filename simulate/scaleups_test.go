@@ -12,7 +12,18 @@ import (
 // Each scenario is a scale-up at an edge of the guard. Its story gives the reason for its goals.
 func TestScaleUpsMeetTheirGoals(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("testdata/scaleups/*.yaml")
+	meetTheirGoals(t, "testdata/scaleups/*.yaml")
+}
+
+// Each scenario is a day on which a wrong decision would make Pace worse than no Pace.
+func TestPaceDoesNoHarm(t *testing.T) {
+	t.Parallel()
+	meetTheirGoals(t, "testdata/harm/*.yaml")
+}
+
+func meetTheirGoals(t *testing.T, pattern string) {
+	t.Helper()
+	files, err := filepath.Glob(pattern)
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found %d scenarios: %v", len(files), err)
 	}

@@ -33,7 +33,7 @@ func anyScenario(seed uint64) string {
 			"removeNodes: {pool: p, count: 1}",
 			"replaceNodes: {pool: p, step: 2}")))
 	}
-	pace := oneOf("{}", "{}", "{policy: {mode: Shadow}}", "{policy: {waves: {size: 1}}}", "{policy: {placement: {follow: Never}}}",
+	pace := oneOf("{}", "{policy: {nodes: {hold: true}}}", "{policy: {mode: Shadow}}", "{policy: {waves: {size: 1}}}", "{policy: {placement: {follow: Never}}}",
 		"{budgets: {hub: {share: {maxPerWindow: 3}}}}")
 	return fmt.Sprintf(`
 apiVersion: pullpace.dev/v1alpha1
@@ -137,7 +137,7 @@ func isWorse(path string, with, without float64) bool {
 func TestNoFigureIsWorseWithPaceUnlessTheDetailsSaySo(t *testing.T) {
 	t.Parallel()
 	seen, unchanged := map[string]bool{}, 0
-	for seed := range uint64(90) {
+	for seed := range uint64(180) {
 		r := run(t, decoded(t, anyScenario(seed)), simulate.Options{})
 		details := strings.Join(r.Details(), "\n")
 		changesNothing := strings.Contains(strings.Join(r.Answer(), " "), "changes nothing")

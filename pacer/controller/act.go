@@ -150,7 +150,7 @@ func (r *releaser) destination(release engine.Release) gate.Letting {
 // releaseMark returns the mark for one of the pods that share a release. Each bears its part of the cost,
 // rounded up: 5 units for 3 pods are 2 on each.
 func releaseMark(d engine.Decision, release engine.Release, sharing int) v1alpha1.ReleaseMark {
-	mark := v1alpha1.ReleaseMark{Decision: d.ID, Time: d.At.UTC(), Reason: string(release.Reason)}
+	mark := v1alpha1.ReleaseMark{Decision: d.ID, Time: d.At.UTC(), Reason: string(release.Reason), Unpacked: release.Unpacked}
 	pods := core.Units(max(sharing, 1))
 	for _, cost := range release.Cost {
 		mark.Cost = append(mark.Cost, v1alpha1.MarkCost{Account: string(cost.Account), Units: int64((cost.Units + pods - 1) / pods)})

@@ -13,6 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/shop"
@@ -129,5 +131,17 @@ func TestAPullThatEndsDuringASlowTurnGetsItsTruePrice(t *testing.T) {
 	}
 	if len(pods) != 3 || pods[""] > 0 {
 		t.Errorf("pods by node: %v, want all 8 on 3 nodes", pods)
+	}
+}
+
+func TestTheMarkOfAnUnpackedPodKeepsItFromBeingRebalanced(t *testing.T) {
+	t.Parallel()
+	for _, unpacked := range []bool{false, true} {
+		mark := releaseMark(engine.Decision{ID: "d", At: shop.Start}, engine.Release{Unpacked: unpacked}, 1)
+		mark.Nominated = true
+		p := shop.Pod(0, func(p *corev1.Pod) { p.Annotations = map[string]string{v1alpha1.AnnotationRelease: mark.String()} })
+		if !gate.Placed(p) || gate.Packed(p) == unpacked {
+			t.Errorf("with the mark %s, the pod is placed: %t, and packed: %t", mark, gate.Placed(p), gate.Packed(p))
+		}
 	}
 }

@@ -68,7 +68,7 @@ type fieldWrite struct {
 
 // settle brings the fields of all Deployments and Jobs to what they should be now. It returns what follows from
 // refusals. Other writes that fail are tried again in a later turn.
-func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Tracker, failing []engine.Failing) (events []engine.Event) {
+func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Tracker, d engine.Decision) (events []engine.Event) {
 	maps.DeleteFunc(r.retryAt, func(_ types.UID, retryAt time.Time) bool { return !now.Before(retryAt) })
 	var writes []*fieldWrite
 	add := func(object client.Object, write func() error) {
@@ -76,7 +76,7 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 			writes = append(writes, &fieldWrite{object: object, write: write})
 		}
 	}
-	deployments := r.altered(tracker, failing)
+	deployments := r.altered(tracker, d)
 	resting := make([]bool, len(deployments))
 	for i, altered := range deployments {
 		resting[i] = r.rests(altered)
@@ -139,14 +139,15 @@ func isDeployment(object client.Object) bool {
 
 // altered returns the Deployments whose fields were changed. If the image of one fails, its old pods stay, and its
 // deadline runs although new pods are held: the Deployment must report the failure.
-func (r *restorer) altered(tracker *kube.Tracker, failing []engine.Failing) []kube.Altered {
+func (r *restorer) altered(tracker *kube.Tracker, d engine.Decision) []kube.Altered {
 	deployments := tracker.Altered()
 	failingOwners := map[kube.Owner]bool{}
-	for _, f := range failing {
+	for _, f := range d.Failing {
 		if owner, ok := kube.ParseOwner(f.Workload); ok {
 			failingOwners[owner] = true
 		}
 	}
+	lackOnlyRoom := tracker.LackOnlyRoom(d.Holds)
 	spared := map[kube.Owner]bool{}
 	for i := range deployments {
 		altered := &deployments[i]
@@ -155,6 +156,7 @@ func (r *restorer) altered(tracker *kube.Tracker, failing []engine.Failing) []ku
 		if fails && altered.Held {
 			*altered = tracker.Unheld(*altered)
 		}
+		altered.LacksOnlyRoom = lackOnlyRoom[owner] && !fails
 		if r.spared[owner] {
 			spared[owner] = true
 			altered.Spared = !fails
@@ -166,7 +168,7 @@ func (r *restorer) altered(tracker *kube.Tracker, failing []engine.Failing) []ku
 
 // rests reports whether a Deployment has not changed since it needed no write.
 func (r *restorer) rests(altered kube.Altered) bool {
-	return altered.May && altered.Held && r.resting[altered.Deployment.UID] == altered.Deployment
+	return altered.May && altered.Held && !altered.LacksOnlyRoom && r.resting[altered.Deployment.UID] == altered.Deployment
 }
 
 // noteError logs and tells a failure. An object that is gone or has changed is left to the next turn.

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/webhook"
@@ -145,7 +146,7 @@ func (c *simulation) turn() {
 	for _, p := range c.pods {
 		tracker.Pod(c.now, p)
 	}
-	newRestorer(c.client, events.NewFakeRecorder(1000), nil, &suspensions{}).settle(context.Background(), c.now, tracker, nil)
+	newRestorer(c.client, events.NewFakeRecorder(1000), nil, &suspensions{}).settle(context.Background(), c.now, tracker, engine.Decision{})
 }
 
 // makeSimulation returns a cluster whose webhook also sees the writes of the leader.

@@ -47,6 +47,24 @@ func TestOldPodsStayWhenNewOnesWait(t *testing.T) {
 	}
 }
 
+// On full nodes, a rollout makes room by deleting old pods. With maxUnavailable at 0 it would wait for the autoscaler.
+func TestARolloutThatLacksOnlyRoomGetsItsMaxUnavailableBack(t *testing.T) {
+	t.Parallel()
+	for _, lacksOnlyRoom := range []bool{false, true} {
+		held := shop.HeldDeployment(func(d *appsv1.Deployment) {
+			d.Annotations["deployment.kubernetes.io/revision"], d.Status.ObservedGeneration = "1", 1
+		})
+		b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), held, shop.Pod(1), shop.ReplicaSet("v1", 1))
+		d := engine.Decision{Holds: []engine.Hold{{Group: webGroup(b), Count: 1, NodesFor: 1, Rest: lacksOnlyRoom}}}
+		b.turn.restorer.settle(t.Context(), shop.Start, b.turn.objects.tracker, d)
+		web := shop.Web(t, b.client)
+		saved, isHeld := gate.SavedOf(web)
+		if !isHeld || saved.Strategy() == lacksOnlyRoom || *web.Spec.ProgressDeadlineSeconds != gate.Lifted {
+			t.Errorf("lacks only room: %t. The Deployment has %s, and must keep the deadline of a hold", lacksOnlyRoom, shop.Fields(web))
+		}
+	}
+}
+
 func TestTheTurnPutsFieldsBack(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
@@ -172,7 +190,7 @@ func TestARolloutThatFailsMissesItsDeadline(t *testing.T) {
 		})
 		b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), web,
 			shop.ReplicaSet("v1", 1, func(rs *appsv1.ReplicaSet) { rs.Spec.Replicas = new(int32(1)) }), shop.Pod(1))
-		b.turn.restorer.settle(t.Context(), shop.Start.Add(time.Minute), b.turn.objects.tracker, tc.failing)
+		b.turn.restorer.settle(t.Context(), shop.Start.Add(time.Minute), b.turn.objects.tracker, engine.Decision{Failing: tc.failing})
 		if got := *shop.Web(t, b.client).Spec.ProgressDeadlineSeconds; got != tc.want {
 			t.Errorf("%s: a deadline of %d s, want %d", name, got, tc.want)
 		}
@@ -269,6 +287,6 @@ func BenchmarkSettleHeld(b *testing.B) {
 		b.Fatalf("%d Deployments are altered", len(all))
 	}
 	for b.Loop() {
-		r.settle(b.Context(), shop.Start, tracker, nil)
+		r.settle(b.Context(), shop.Start, tracker, engine.Decision{})
 	}
 }

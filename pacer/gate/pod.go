@@ -56,6 +56,12 @@ func MovingSince(p *corev1.Pod) time.Time { return timeMark(p, v1alpha1.Annotati
 // Placed reports whether a release chose nodes for a pod.
 func Placed(p *corev1.Pod) bool { return releaseMark(p).Placed() }
 
+// Packed reports whether a release may have put a pod closer to its siblings than the scheduler would.
+func Packed(p *corev1.Pod) bool {
+	mark := releaseMark(p)
+	return mark.Placed() && !mark.Unpacked
+}
+
 // Letting is what a release writes on a pod.
 type Letting struct {
 	Mark v1alpha1.ReleaseMark

@@ -37,6 +37,9 @@ type Altered struct {
 	// Spared says that all pods that are still to come could start when the last one was released.
 	// To keep the old pods would only delay the rollout then.
 	Spared bool
+	// LacksOnlyRoom says that its held pods wait for nodes, and that the quota covers the whole rollout. Old pods that
+	// leave make room for them, as they would without Pace.
+	LacksOnlyRoom bool
 	// Released is when the last of its pods was released. Zero: none was, or the pod is gone.
 	Released time.Time
 	// Began is when the ReplicaSet of its newest template was made. Its first pods come a moment
@@ -62,6 +65,8 @@ func (a Altered) Next(now time.Time) (gate.Over, *int32) {
 			return gate.OverPause, nil
 		}
 		return "", nil
+	case a.Held && a.LacksOnlyRoom && saved.Strategy():
+		return gate.OverStrategy, nil
 	case a.Held:
 		return "", nil
 	case isComplete(a.Deployment):

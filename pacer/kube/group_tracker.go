@@ -166,7 +166,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 	next := engine.Pod{
 		ID: p.id, Group: p.group, Phase: podPhase(p.object), Created: p.object.CreationTimestamp.Time,
 		Node: cmp.Or(core.NodeID(p.object.Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object), p.stepReleasedAt),
-		Placed: gate.Placed(p.object), Moved: !gate.MovingSince(p.object).IsZero(), Terminating: p.object.DeletionTimestamp != nil,
+		Placed: gate.Packed(p.object), Moved: !gate.MovingSince(p.object).IsZero(), Terminating: p.object.DeletionTimestamp != nil,
 		Protected: protectionUnder(t.policies.podPolicy(p.object), p.object) != "",
 	}
 	note(t.groups.byID[p.group].held, p.id, p, next.Phase == engine.PodGated)

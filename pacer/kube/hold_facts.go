@@ -40,6 +40,17 @@ func (t *Tracker) OtherHostnames(id core.GroupID, given []core.NodeID) (names []
 	return names, len(names) <= gate.MaxExcluded
 }
 
+// LackOnlyRoom returns the workloads whose rollout waits for nodes and not for quota; see [engine.Hold.Rest].
+func (t *Tracker) LackOnlyRoom(holds []engine.Hold) map[Owner]bool {
+	owners := map[Owner]bool{}
+	for i := range holds {
+		if g := t.groups.byID[holds[i].Group]; holds[i].Rest && g != nil {
+			owners[g.owner] = true
+		}
+	}
+	return owners
+}
+
 // WhyNotPlaced returns why the pods of a hold are not sent to nodes that have their image, although their policy asks for
 // it. It is empty if they are, or if their own scheduling constraints are the reason.
 func (t *Tracker) WhyNotPlaced(h engine.Hold) string {

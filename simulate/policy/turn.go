@@ -50,6 +50,7 @@ func (a *actor) Observe(event engine.Event) { a.controller.tell(event) }
 func (a *actor) Release(d engine.Decision) {
 	a.released = a.controller.release(d)
 	a.controller.requestNodes(d)
+	a.controller.workloads.restoreForRoom(d.Holds)
 }
 
 func (a *actor) Evict(eviction engine.Eviction) { a.controller.evict(eviction) }
@@ -114,7 +115,7 @@ func (c *controller) release(d engine.Decision) (released bool) {
 		c.rebalancer.narrowed = c.rebalancer.narrowed || len(prefer) > 0
 		for _, id := range c.pods.choose(g, r, limit-written) {
 			c.pods.unhold(id)
-			c.pods.states[id].released, c.pods.states[id].placed = now, len(prefer) > 0
+			c.pods.states[id].released, c.pods.states[id].placed = now, len(prefer) > 0 && !r.Unpacked
 			booking.Pod = c.pods.name(id)
 			c.tell(engine.Event{Released: &booking})
 			switch {

@@ -165,6 +165,20 @@ func (l *workloads) restoreBounds() (next time.Duration) {
 	return next
 }
 
+// restoreForRoom gives rollouts back their own maxUnavailable if their held pods lack only room.
+func (l *workloads) restoreForRoom(holds []engine.Hold) {
+	for i := range holds {
+		if !holds[i].Rest {
+			continue
+		}
+		for _, g := range l.groups {
+			if g.announced.ID == holds[i].Group && g.workload.keepsOld {
+				l.restore(g.workload)
+			}
+		}
+	}
+}
+
 // watchBounds has restoreBounds look at a workload. Call it when ownBoundsAt is set or noRoom rises.
 func (l *workloads) watchBounds(w *workload) {
 	i, found := slices.BinarySearchFunc(l.mayRestore, w, func(a, b *workload) int { return cmp.Compare(a.id, b.id) })

@@ -54,7 +54,7 @@ func newPod(w *model.World, id model.PodID) *pod {
 
 // book remembers a release. Its write may have to wait for others.
 func (p *pod) book(now time.Time, r engine.Release) {
-	p.release = &gate.Letting{Mark: v1alpha1.ReleaseMark{Time: now, Reason: string(r.Reason)}, First: r.Node != "", Node: string(r.Node), Only: r.Only}
+	p.release = &gate.Letting{Mark: v1alpha1.ReleaseMark{Time: now, Reason: string(r.Reason), Unpacked: r.Unpacked}, First: r.Node != "", Node: string(r.Node), Only: r.Only}
 	if r.Node != "" {
 		p.release.Hostnames = []string{string(r.Node)}
 	}

@@ -44,6 +44,8 @@ type candidate struct {
 	scaleUp       *growingPool    // set if its pods stay gated until new nodes are there; see findGrowth
 	lacksRoom     bool            // the open nodes do not take its pods and those that compete with them
 	nodesFor      int             // see Hold.NodesFor
+	needsOnlyRoom bool            // see Hold.Rest
+	unpacked      bool            // see Release.Unpacked
 	noColdNode    bool            // no node that would have to pull has capacity
 	noTargets     bool            // no node at all has: the scheduler may find one
 	placesKept    int             // how many pods have a place, and follow once their siblings are bound; see keepPlace

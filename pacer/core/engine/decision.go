@@ -80,6 +80,9 @@ type Release struct {
 	Cost []Cost `json:"cost,omitempty"`
 	// Lasting says that the pods concentrate their workload on Node, and cannot be evicted to spread it again. It is in no trace.
 	Lasting bool `json:"-"`
+	// Unpacked says that the pods share Node only because the cluster has no other room, as they would without Pace. They are not
+	// [Pod.Placed], so they are never rebalanced. It is in no trace.
+	Unpacked bool `json:"-"`
 	// Rest says that pods of the group that are still to be created could go now too. Its rollout may then
 	// replace as many pods at a time as its user wants. It is in no trace.
 	Rest bool `json:"-"`
@@ -110,6 +113,9 @@ type Hold struct {
 	// NotPlaced says that the scheduler alone chooses the nodes of the pods, so that each is priced as if it pulled. It is
 	// in no trace.
 	NotPlaced bool `json:"-"`
+	// Rest says that the pods of a rollout lack only room, and that the quota covers all of it; see [Release.Rest]. Old pods that
+	// leave make room sooner than an autoscaler does. It is in no trace.
+	Rest bool `json:"-"`
 }
 
 // NodeRequests returns [Hold.NodesFor] of the groups that have any. No other pod may be marked.

@@ -258,6 +258,7 @@ func (e *Engine) commit(t *turn) {
 	e.cluster.scaleUps = t.decision.ScaleUps
 	for _, c := range t.candidates {
 		c.group.keepsPlaces = c.placesKept > 0
+		c.group.marked = c.nodesFor
 	}
 	for _, p := range t.unguarded {
 		p.reported = true

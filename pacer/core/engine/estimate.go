@@ -16,9 +16,10 @@ type estimate struct {
 }
 
 type accountEstimate struct {
-	units     unboundUnits
-	pulls     int // how many pulls these pods may begin
-	fromPeers int // how many of the released ones will get an image from other nodes
+	units      unboundUnits
+	pulls      int        // how many pulls these pods may begin
+	onNewNodes core.Units // how many of the units are for pods that find no room
+	fromPeers  int        // how many of the released ones will get an image from other nodes
 }
 
 // update makes the estimate for the cluster as it is now.
@@ -48,6 +49,7 @@ func (e *estimate) update(c *cluster, now time.Time) {
 			known := released + core.Units(inbound+unseenPulls(c, now, g, charge))*ask.Price
 			sum.units.released += max(0, min(known, core.Units(pods)*ask.Price))
 			sum.units.ungated += max(0, ask.UpTo(anywhere+ungatedPods)-released)
+			sum.onNewNodes += ask.OnNewNodes(anywhere + ungatedPods)
 			sum.pulls += inbound + charge.pullsFor(0, anywhere+ungatedPods)
 		}
 	}

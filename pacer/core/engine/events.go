@@ -359,7 +359,7 @@ type Pod struct {
 	// Started are the images of its containers that have started on Node.
 	Started     []core.Image `json:"started,omitempty"`
 	ForeignGate bool         `json:"foreignGate,omitempty"` // another owner's gate is on it
-	Placed      bool         `json:"placed,omitempty"`      // Pace chose its node
+	Placed      bool         `json:"placed,omitempty"`      // Pace chose its node, to save pulls
 	Moved       bool         `json:"moved,omitempty"`       // it replaces a pod that was evicted to rebalance
 	Terminating bool         `json:"terminating,omitempty"` // it is being deleted, and its owner no longer counts it
 	Protected   bool         `json:"protected,omitempty"`   // it must not be evicted: its owner says so, or it would lose data

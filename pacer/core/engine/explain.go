@@ -116,6 +116,10 @@ func breakerView(now time.Time, a *accountState, next time.Time) feedback.View {
 func (x explainer) markRest() {
 	t := x.turn
 	for _, c := range t.candidates {
+		if c.stillHeld > 0 {
+			c.needsOnlyRoom = x.awaitsRoom(c) && x.paysForRest(c)
+			continue
+		}
 		if len(c.releases) == 0 || c.group.Pinned || !x.paysForRest(c) {
 			continue
 		}
@@ -125,11 +129,25 @@ func (x explainer) markRest() {
 	}
 }
 
-// paysForRest reports whether all pods of a candidate start and its accounts can pay for those that are still to come.
+// awaitsRoom reports whether the held pods of a rollout have all waited for new nodes, for as long as other rollouts need to ask for
+// their share of the quota.
+func (x explainer) awaitsRoom(c *candidate) bool {
+	t := x.turn
+	if c.reason != core.WaitingForNode || c.nodesFor < c.stillHeld || !t.cluster.servesElsewhere(c.group.revision) {
+		return false
+	}
+	if due := c.group.revision.burstAt.Add(SparedAfter).Time(); t.now.Before(due) {
+		t.wakeAt(due)
+		return false
+	}
+	return true
+}
+
+// paysForRest reports whether the accounts of a candidate can pay for its pods that are held or still to come.
 // It keeps these units from other groups that ask the same.
 func (x explainer) paysForRest(c *candidate) bool {
 	t := x.turn
-	if reason, _ := t.stoppedBy(c); reason != "" || c.stillHeld > 0 {
+	if reason, _ := t.stoppedBy(c); reason != "" {
 		return false
 	}
 	if len(c.seedImages) > 0 || c.wave.places-c.granted < c.group.More {
@@ -140,7 +158,7 @@ func (x explainer) paysForRest(c *candidate) bool {
 	}
 	var more []Cost
 	for i := range c.charges {
-		if need := c.need(&c.charges[i], c.group.podsToCome()); need > 0 {
+		if need := c.need(&c.charges[i], c.podsWanted()); need > 0 {
 			more = addCost(more, Cost{c.charges[i].ask.Account, need})
 		}
 	}
@@ -261,6 +279,7 @@ func (x explainer) holdOf(c *candidate) Hold {
 		NodesFor:  c.nodesFor,
 		First:     g.goFirst > 0,
 		NotPlaced: !g.Pinned && !t.cluster.canPlace(g),
+		Rest:      c.needsOnlyRoom,
 	}
 	for i := range c.charges {
 		charge := &c.charges[i]

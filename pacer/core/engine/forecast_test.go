@@ -8,7 +8,8 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 )
 
-// The quota covers the five pods in each case. The gains are those of docs/reference/placement.md for a window of an hour.
+// The quota covers the five pods in each case. The gains are those of docs/reference/placement.md for a window of an hour. A series
+// that has spent 20 with these pods may ask for 40 more, and 80 are left. One that has spent 35 may ask for 70, and 65 are left.
 func TestASeriesThatHasSpentHalfOfTheQuotaCountsForMore(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -18,7 +19,8 @@ func TestASeriesThatHasSpentHalfOfTheQuotaCountsForMore(t *testing.T) {
 	}{
 		"plenty is left":      {100, 0, 0},
 		"past half":           {50, 0, 30 * time.Second},
-		"a series":            {85, 2, 90 * time.Second},
+		"a series that fits":  {85, 2, 0},
+		"a series":            {70, 2, 90 * time.Second},
 		"a series, past half": {50, 2, 3 * time.Minute},
 	} {
 		m := followed(100, tc.left, 15, 30)
@@ -37,7 +39,7 @@ func TestASeriesThatHasSpentHalfOfTheQuotaCountsForMore(t *testing.T) {
 	}
 }
 
-// Three workloads get five new pods in the same second, and 85 of 100 units are left. A rising load adds more pods a minute later.
+// Three workloads get five new pods in the same second, and 75 of 100 units are left. A rising load adds more pods a minute later.
 // Three first releases do not.
 func TestScaleUpsThatBeginTogetherAreASeries(t *testing.T) {
 	t.Parallel()
@@ -48,7 +50,7 @@ func TestScaleUpsThatBeginTogetherAreASeries(t *testing.T) {
 		"first releases": {0, 0},
 		"scale-ups":      {1, 90 * time.Second},
 	} {
-		m := followed(100, 85, 15, 30)
+		m := followed(100, 75, 15, 30)
 		apps := []string{"a", "b", "c"}
 		for _, app := range apps {
 			m.follower(app, Follow{MinNodes: 3}, 0)

@@ -29,12 +29,19 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 		asked.Units++ // see keepsLastUnit
 	}
 	wait := a.waitOf(c.group, asked)
+	if c.group.Lane == LaneRepair && a.supply.LacksNow(asked.Units) {
+		// A replacement does not wait at its gate. It would be throttled, and then be evicted; see gainOfRescue.
+		wait = max(wait, a.supply.WaitAfter429(t.now))
+	}
 	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) {
 		return wait
 	}
-	// The steps of a scale-up add up while its nodes boot, so that series needs no forecast.
-	inSeries := !c.awaitsNodes() && t.snapshot.continuesSeries(a, c.group.revision)
-	return max(wait, a.supply.Forecast(asked.Units, inSeries || t.repairsBlindly(c, a)))
+	if c.awaitsNodes() { // the steps of a scale-up add up while its nodes boot, so that series needs no forecast
+		return max(wait, a.supply.Forecast(asked.Units, false))
+	}
+	// Pods without room are priced as if each got a node to itself, which is many times what they will cost.
+	inSeries := t.snapshot.continuesSeries(a, c.group.revision) || t.repairsBlindly(c, a)
+	return max(wait, a.supply.Forecast(asked.Units-a.onNewNodes, inSeries))
 }
 
 // seldomCharged reports whether an account is not charged for every pull of a candidate's images, as

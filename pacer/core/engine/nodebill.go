@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -15,16 +16,25 @@ const nodesAhead = 5 * time.Minute
 // Example: 30 pods go in fives onto nodes for 15 that run 2 DaemonSets. That is 6 pulls for the pods and 4 for the nodes.
 type nodeBill struct {
 	units   map[*accountState]float64
-	nodes   map[core.PoolID]float64    // how many the pods fill
+	filled  map[core.PoolID]float64    // how many nodes the pods fill
+	nodes   map[core.PoolID]int        // how many new ones are on the bill
 	perNode map[core.PoolID][]meanCost // cache of what the DaemonSets of one node cost
+	charged map[*accountState]bool     // it pays for more than the DaemonSets of new nodes
 	short   *accountState              // the last account that could not pay
 }
 
 func newNodeBill() nodeBill {
-	return nodeBill{units: map[*accountState]float64{}, nodes: map[core.PoolID]float64{}, perNode: map[core.PoolID][]meanCost{}}
+	return nodeBill{
+		units:   map[*accountState]float64{},
+		charged: map[*accountState]bool{},
+		filled:  map[core.PoolID]float64{},
+		nodes:   map[core.PoolID]int{},
+		perNode: map[core.PoolID][]meanCost{},
+	}
 }
 
 func (b *nodeBill) add(t *turn, a *accountState, image core.Image, pulls int) {
+	b.charged[a] = b.charged[a] || pulls > 0
 	b.units[a] += float64(core.Units(pulls) * t.snapshot.prices.leastPrice(image, a.account))
 }
 
@@ -39,17 +49,19 @@ func (b *nodeBill) addHeldNodes(t *turn) {
 	}
 }
 
-// addPull adds the images of a candidate on one more node, and reports whether the quota covers that in time.
-func (b *nodeBill) addPull(t *turn, c *candidate) bool {
+// addPods adds pods of a candidate, their pulls, and the nodes that they need. It reports whether the quota covers that in
+// time. The DaemonSets of a node pull first, so a node that only they can pay for would start no pod.
+func (b *nodeBill) addPods(t *turn, c *candidate, pods, pulls int) bool {
+	b.addNodes(t, c.group, pods)
 	for i := range c.group.Images {
 		image := c.group.Images[i].Image
 		a := b.payerOnNewNode(t, c, image)
 		if a == nil {
 			continue
 		}
-		isFirst := b.units[a] == 0
-		b.add(t, a, image, 1)
-		if t.snapshot.prices.price(image, a.account) == 0 || b.isCovered(t, c, a) {
+		isFirst := !b.charged[a]
+		b.add(t, a, image, pulls)
+		if t.snapshot.prices.price(image, a.account) == 0 || b.isCovered(t, c, a, isFirst) {
 			continue
 		}
 		// If only a pull can show whether there is quota, one node is needed to try it.
@@ -81,10 +93,15 @@ func (b *nodeBill) left(t *turn, c *candidate, a *accountState) core.Units {
 	return t.snapshot.free(a, c.group.Class) - core.Units(b.units[a])
 }
 
-// isCovered reports whether an account pays the bill in time, without the reserve that the candidate's class may not spend.
-func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState) bool {
+// isCovered reports whether an account pays the bill in time, without the reserve that the candidate's class may not spend. The first
+// pods wait for three quarters of the limit at most, because their nodes may cost more than the account ever has.
+func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState, isFirst bool) bool {
+	bill := core.Units(b.units[a])
+	if isFirst {
+		bill = min(bill, a.ledger.Limit()-a.ledger.Limit()/4)
+	}
 	reserve := t.snapshot.free(a, core.ClassNodeCritical) - t.snapshot.free(a, c.group.Class)
-	units := a.used + reserve + core.Units(b.units[a])
+	units := a.used + reserve + bill
 	lead := t.leadTime(c.group, a)
 	if a.supply.Covers(units, lead) {
 		return true
@@ -110,12 +127,33 @@ func (t *turn) leadTime(g *group, a *accountState) time.Duration {
 // addNodes adds the DaemonSets of the nodes that some pods need. The ledgers already count those of nodes that exist or are coming.
 func (b *nodeBill) addNodes(t *turn, g *group, pods int) {
 	perNode := float64(g.podsPerNewNode())
-	filled := float64(pods) / perNode
-	b.nodes[g.Pool] += filled
-	more := min(filled, b.nodes[g.Pool]-float64(g.Room.Pods)/perNode)
-	for _, cost := range b.costOfNode(t, g.Pool) {
-		b.units[cost.account] += float64(max(more, 0) * cost.units)
+	b.filled[g.Pool] += float64(pods) / perNode
+	// The tolerance keeps three thirds of a node from being two.
+	needed := int(math.Ceil(b.filled[g.Pool] - float64(g.Room.Pods)/perNode - 1e-9))
+	if g.Follow != nil && g.Follow.ZoneSkew > 0 {
+		needed = max(needed, min(pods, t.zonesLackingRoom(g)))
 	}
+	more := max(0, needed-b.nodes[g.Pool])
+	b.nodes[g.Pool] += more
+	for _, cost := range b.costOfNode(t, g.Pool) {
+		b.units[cost.account] += float64(float64(more) * cost.units)
+	}
+}
+
+// zonesLackingRoom counts the zones in which a pod of a group has no place, and no node is known to come.
+func (t *turn) zonesLackingRoom(g *group) (zones int) {
+	withRoom := t.snapshot.zonesWithRoom(g, nil)
+	for n := range t.cluster.nodes.each(t.cluster.poolNodes(g.Pool)) {
+		if n.Coming {
+			withRoom.Add(n.zoneNumber)
+		}
+	}
+	for _, zone := range t.cluster.zonesOf(g.Pool) {
+		if !withRoom.Has(zone) {
+			zones++
+		}
+	}
+	return zones
 }
 
 // addSplits adds the pulls that a plan does not foresee. The last pods that a node takes are seldom a whole share, and the rest of

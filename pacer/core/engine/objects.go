@@ -140,6 +140,7 @@ type group struct {
 	terminating  []*pod    // the pods on nodes that are being deleted
 	failing      int       // how many of the pods on nodes have a failed pull
 	keepsPlaces  bool      // the last decision kept places for some of its held pods
+	marked       int       // how many of its pods the last decision showed to autoscalers
 	pastPulls    int       // the most pods that had pulled everything at once
 	heldSince    time.Time // since when it has held pods, by our own clock
 	oldestHeld   stamp.Time

@@ -51,7 +51,7 @@ func (p *placer) place(c *candidate) (core.Units, bool) {
 	if plan.Pulls > 0 {
 		if units, ok := p.pull(c); ok || t.firstNodesOnly {
 			if ok && c.awaitsNodes() { // before other workloads take the room
-				p.fillShares(c, isOpen)
+				p.claimShares(c, isOpen)
 			}
 			return units, ok
 		}
@@ -130,6 +130,34 @@ func (p *placer) fillShares(c *candidate, filter placement.Filter) (placed bool)
 	return placed
 }
 
+// claimShares fills the shares of a candidate on the nodes that have or pull its images. Where pods may join only after the pull, as on
+// CRI-O, it keeps their places.
+//
+// Example: 5 workloads need 15 places each, on 5 nodes for 15. That takes 5 pulls, and 25 if each node gets one pod of each first.
+func (p *placer) claimShares(c *candidate, isOpen placement.Filter) {
+	p.fillShares(c, isOpen)
+	plan := &c.targets.plan
+	joinsLater := func(n *placement.Node) bool { return n.JoinCosts && !p.turn.takesPodNow(n) }
+	for p.turn.mayGo(c) > 0 && plan.ToPlace > plan.Pulls {
+		n := c.targets.chooseWarm(plan.BelowShare, plan.KeepsZonesEven, joinsLater)
+		if n == nil {
+			return
+		}
+		c.targets.take(n)
+		c.placesKept++
+	}
+}
+
+// takesPodNow passes the nodes whose kubelet would begin the pulls of one more pod. It asks for a decision when another does.
+func (t *turn) takesPodNow(n *placement.Node) bool {
+	now := t.snapshot.prices.now
+	opensAt := n.OpensAt(now)
+	if opensAt > now {
+		t.wakeAt(opensAt.Time())
+	}
+	return opensAt <= now
+}
+
 // exceedShare releases one more pod to a warm node, if its wait for a pull is above the price or no other node has room. The
 // time that it has waited counts too, in case the estimate is wrong.
 func (p *placer) exceedShare(c *candidate, filter placement.Filter) bool {
@@ -151,6 +179,7 @@ func (p *placer) exceedShare(c *candidate, filter placement.Filter) bool {
 		t.wakeAt(until)
 		return false
 	}
+	c.unpacked = c.unpacked && c.noColdNode
 	return p.releaseTo(c, next)
 }
 

@@ -30,7 +30,9 @@ func (t *turn) planPlacement() {
 		if !t.followsImage(c) {
 			// Pods that pay on any node save nothing by sharing one, but each must still wait for its quota.
 			if c.awaitsNodes() && (!t.paysEverywhere(c) || c.gainIfSpread <= placement.PriceOfSoundSpread) {
+				t.addDemand(c, -1)
 				c.scaleUp = nil
+				t.addDemand(c, 1)
 			}
 			continue
 		}
@@ -42,13 +44,29 @@ func (t *turn) planPlacement() {
 			t.neededNodes.AddAll(t.cluster.poolNodes(c.group.Pool))
 		}
 	}
-	t.widen(following)
+	t.widen(slices.Clone(following))
+	for _, c := range following {
+		c.unpacked = t.plansNoPacking(c)
+	}
 	for _, g := range t.cluster.sortedGroups() {
 		if len(g.unschedulable) > 0 {
 			t.neededNodes.AddAll(t.cluster.poolNodes(g.Pool))
 			t.moreAt = t.now // such pods are parked after a while, without an event
 		}
 	}
+}
+
+// plansNoPacking reports whether nothing is short for the plan of a candidate, so that its pods share nodes only for lack of others.
+// Pods follow their image by the most that they may cost, which is often much more than their plan.
+//
+// Example: 60 pods may cost 60 pulls while their nodes boot, and 90 are left. Two nodes come, and each gets 30 pods, as without Pace.
+func (t *turn) plansNoPacking(c *candidate) bool {
+	plan := &c.targets.plan
+	usesAllNodes := !plan.CanWiden() && t.snapshot.leavesBefore.IsZero()
+	if c.awaitsNodes() { // the plan counts on any number of nodes
+		usesAllNodes = !c.packing.Concentrates(plan.Share)
+	}
+	return usesAllNodes && t.gain(c) <= placement.PriceOfMissingPod
 }
 
 // followsImage reports whether the pods of a candidate go where their image is. They do if the wait is worth the least

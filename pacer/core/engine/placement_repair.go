@@ -91,6 +91,7 @@ func (p *placer) placeSuccessors(c *candidate) {
 	if t.rescued == nil {
 		t.rescued = map[*revision]int{}
 	}
+	c.unpacked = false // a successor gets a node with its images, whatever the plan says
 	for _, id := range kept {
 		hasImages := (*placement.Node).HasImages
 		next := c.targets.chooseWarm(hasImages, func(n *placement.Node) bool { return c.targets.node(n).ID == id })

@@ -84,6 +84,16 @@ func (p *placer) fillNewNodes(line []*candidate, grant func(*candidate) (core.Un
 	}
 }
 
+// claimKeptPlaces gives a candidate the places that the last decision kept for it, before other workloads pull there.
+func (p *placer) claimKeptPlaces(c *candidate) {
+	if !c.group.keepsPlaces || !c.awaitsNodes() || c.targets == nil || c.targets.plan.ZoneSkew > 0 || c.group.Paused {
+		return
+	}
+	if p.constraints.allow(Request{turn: p.turn, candidate: c}).Pods > 0 {
+		p.claimShares(c, p.turn.takesPodNow)
+	}
+}
+
 // joinSiblings puts a pod where the scheduler would: on the only nodes with room. If the kubelet there takes no more pods yet, the
 // place is kept, or other workloads would each pull for a part of it.
 func (p *placer) joinSiblings(c *candidate) {
@@ -113,16 +123,6 @@ func (p *placer) useRoomLeft(c *candidate) {
 			return
 		}
 	}
-}
-
-// takesPodNow passes the nodes whose kubelet would begin the pulls of one more pod. It asks for a decision when another does.
-func (t *turn) takesPodNow(n *placement.Node) bool {
-	now := t.snapshot.prices.now
-	opensAt := n.OpensAt(now)
-	if opensAt > now {
-		t.wakeAt(opensAt.Time())
-	}
-	return opensAt <= now
 }
 
 // awaitsZone reports whether the pods of a candidate wait until each zone that must get some has room. A pull before that would start

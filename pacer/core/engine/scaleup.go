@@ -36,9 +36,9 @@ func (t *turn) findGrowth() {
 		if !c.lacksRoom && !t.cluster.scaleUpOf(g.Pool).AwaitsNodes() { // the last nodes are filled like the first
 			continue
 		}
+		t.addDemand(c, -1)
 		c.scaleUp = t.growingPool(g.Pool)
 		// The DaemonSets of a node pull once, not for each pod; see nodeBill.
-		t.addDemand(c, -1)
 		c.charges = slices.DeleteFunc(c.charges, func(charge charge) bool { return g.use(charge.ask.Image) == nil })
 		t.addDemand(c, 1)
 	}
@@ -61,6 +61,7 @@ func (t *turn) findGrowth() {
 	}
 	for a, units := range bill.units {
 		a.ofPods.Units += core.Units(units)
+		a.onNewNodes += core.Units(units)
 	}
 }
 
@@ -125,7 +126,7 @@ func (t *turn) askForNodes() {
 		taking := append(t.unbound.pending.takingRoom(), t.heldPodsTakingRoom()...)
 		bill := newNodeBill()
 		bill.addHeldNodes(t)
-		for _, c := range t.releaseOrder() {
+		for _, c := range markedFirst(t.releaseOrder()) {
 			if c.awaitsNodes() {
 				c.scaleUp.waiting = append(c.scaleUp.waiting, c)
 			}
@@ -147,16 +148,30 @@ func (t *turn) askForNodes() {
 	}
 }
 
+// markedFirst sorts the candidates whose nodes were requested before the others. A newcomer that took over their quota would ask for
+// other nodes, and the DaemonSets of both would use it up.
+func markedFirst(line []*candidate) []*candidate {
+	return slices.SortedStableFunc(slices.Values(line), func(a, b *candidate) int {
+		return cmp.Or(cmp.Compare(b.group.goFirst, a.group.goFirst), cmp.Compare(min(b.group.marked, 1), min(a.group.marked, 1)))
+	})
+}
+
 // requestNodes marks the pods of a candidate whose pulls the quota will cover, because idle nodes cost money.
 func (t *turn) requestNodes(c *candidate, bill *nodeBill) {
 	g := c.group
 	podsPerPull := 1
+	nodesAtOnce := 1
 	if c.targets != nil {
 		podsPerPull = max(c.targets.plan.Share, 1)
+		if c.targets.plan.ZoneSkew > 0 { // no zone can get ahead of the others
+			nodesAtOnce = max(len(c.targets.plan.EvenZones), 1)
+		}
 	}
-	for c.nodesFor < t.mayGo(c) && bill.addPull(t, c) {
-		pods := min(podsPerPull, t.mayGo(c)-c.nodesFor)
-		bill.addNodes(t, g, pods)
+	for c.nodesFor < t.mayGo(c) {
+		pods := min(nodesAtOnce*podsPerPull, t.mayGo(c)-c.nodesFor)
+		if !bill.addPods(t, c, pods, min(nodesAtOnce, pods)) {
+			break
+		}
 		c.nodesFor += pods
 	}
 	switch {

@@ -46,6 +46,33 @@ func TestWhichPodsAskForNodes(t *testing.T) {
 	}
 }
 
+// A node costs one pull for its DaemonSet, however few pods it takes. Pods that keep three zones even need three nodes and three pulls.
+func TestNodesAreRequestedOnlyIfTheirPodsCanPullToo(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		left   core.Units
+		zones  bool
+		marked bool
+	}{
+		"one unit":                   {left: 1},
+		"two units":                  {left: 2, marked: true},
+		"five units for three zones": {left: 5, zones: true},
+		"six units for three zones":  {left: 6, zones: true, marked: true},
+	} {
+		m := scalingUp(100, tc.left, func(g *Group) {
+			if tc.zones {
+				g.Room.PerNode = 20
+				g.Follow.EachZone = true
+				g.Follow.ZoneSkew = 1
+			}
+		})
+		m.spare(m.addNode("c"), 0)
+		if d := m.decide(); (d.NodeRequests()["web"] > 0) != tc.marked {
+			t.Errorf("%s: %v are marked, want some: %t", name, d.NodeRequests(), tc.marked)
+		}
+	}
+}
+
 func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 	t.Parallel()
 	for coming, released := range map[int]int{0: 40, 40: 0} {

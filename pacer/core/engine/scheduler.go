@@ -36,7 +36,7 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 	}
 
 	// 3. Repairs, rollbacks, pods that cost nothing and pods that a person wants now do not wait.
-	for _, c := range t.candidates {
+	for _, c := range t.repairOrder() {
 		s.releaseUnheld(c)
 	}
 
@@ -56,6 +56,7 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 	// spreads over more.
 	var byClass [classIdle + 1][]*candidate
 	for _, c := range line {
+		s.placer.claimKeptPlaces(c)
 		class := t.unitClass(c)
 		byClass[class] = append(byClass[class], c)
 	}

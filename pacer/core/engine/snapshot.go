@@ -73,6 +73,7 @@ type accountState struct {
 	// A turn finds these before it releases anything.
 	demand      quota.Demand
 	ofPods      supply.Demand // the part of it that is not for pre-pulls, which pods need not wait for
+	onNewNodes  core.Units    // what of that and of the reservations is for nodes that do not exist yet, and so is an upper bound
 	awaited     bool          // something waits for it
 	short       bool          // it will not soon have the units for all that is held
 	guessed     bool          // the demand includes pulls whose price is a guess
@@ -178,6 +179,7 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 		allowances:    state.allowances[:0],
 		pullsToStart:  unbound.pulls,
 		pullsRunning:  -1,
+		onNewNodes:    unbound.onNewNodes,
 	}
 	state.hasFreePulls = a.ledger.HasFreePulls() || len(s.cluster.images.exemptions) > 0
 	state.learned = a.learnedLimit(s.now)

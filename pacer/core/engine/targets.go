@@ -213,7 +213,10 @@ func (x *targets) addCold(n *node) {
 	x.listed.Add(n.index)
 	if target := x.describe(n); target.Room > 0 && s.usable(n) {
 		target.PullingSince = stamp.Never
-		target.Busy = len(n.pulls) + s.podsComingTo(n)
+		// Replacements go to the emptiest node, as the scheduler would send them. That is the newest, which is lost last.
+		if x.group.Lane != LaneRepair {
+			target.Busy = len(n.pulls) + s.podsComingTo(n)
+		}
 		target.Tiebreak = hash.Word(x.group.nameHash, uint64(n.index))
 		x.cold = append(x.cold, target)
 	}

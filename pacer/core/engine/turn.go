@@ -168,6 +168,12 @@ func (t *turn) addDemand(c *candidate, times core.Units) {
 			a.ofPods.Units += units
 			a.ofPods.Pulls += int(units / max(charge.ask.Price, 1))
 		}
+		switch before := c.podsAnywhere(); {
+		case c.awaitsNodes():
+			a.onNewNodes += units
+		case c.targets == nil:
+			a.onNewNodes += times * (charge.ask.OnNewNodes(before+c.podsWanted()) - charge.ask.OnNewNodes(before))
+		}
 	}
 }
 
@@ -239,7 +245,8 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 		c.releaseTo[c.next.Index] = index
 		c.placed++
 		c.targets.take(c.next)
-		r.Lasting = r.Lasting || (c.packing.Lasting && c.packing.Concentrates(c.next.Pods))
+		r.Unpacked = c.unpacked
+		r.Lasting = r.Lasting || (c.packing.Lasting && !c.unpacked && c.packing.Concentrates(c.next.Pods))
 	case c.group.Pinned:
 		r.Pods = append(r.Pods, ids(c.heldNodes.next)...)
 		c.heldNodes.removeNext()

@@ -87,6 +87,14 @@ func (a Ask) UpTo(n int) core.Units {
 	return core.Units(min(n-withoutRoom, a.Cold)+withoutRoom) * a.Price
 }
 
+// OnNewNodes returns the part of UpTo that is for pods without room.
+func (a Ask) OnNewNodes(n int) core.Units {
+	if !a.Grows {
+		return 0
+	}
+	return core.Units(max(0, n-a.Room)) * a.Price
+}
+
 // More returns what more pods may add to the cost of n.
 func (a Ask) More(n, more int) core.Units { return a.UpTo(n+more) - a.UpTo(n) }
 

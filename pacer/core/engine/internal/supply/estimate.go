@@ -139,6 +139,11 @@ func (e *Estimate) Covers(units core.Units, within time.Duration) bool {
 	return units+e.owed <= e.unitsLeft() || (within > 0 && e.waitForUnits(units+e.owed) <= within)
 }
 
+// LacksNow reports whether a stated quota has fewer than that many units left.
+func (e *Estimate) LacksNow(units core.Units) bool {
+	return e.hasQuota && units > 0 && units > e.unitsLeft()
+}
+
 // WaitAfter429 returns the least wait of a pod that was throttled at some time. Whatever probes say, only a served pull shows that
 // its next attempt can succeed.
 func (e *Estimate) WaitAfter429(at time.Time) time.Duration {
@@ -204,22 +209,26 @@ const (
 	LongestForecast = shortestUnknownWait
 )
 
+// seriesAsksAgain is how many times as much as was spent in a window a series of rollouts or scale-ups is expected to ask for.
+const seriesAsksAgain = 2
+
 // Forecast returns what a later shortage counts for, if that many units are spent now. As much as was spent in this window may be
-// asked for again before units return. During a series of rollouts or scale-ups it is often many times as much.
+// asked for again before units return, and more during a series. Nothing is forecast if the rest of the quota covers that.
 //
 // Example: the limit is 100 pulls in 6 hours, and a pipeline deploys 40 services in 10 minutes. If the first 15 took all the
-// quota, the others would wait for hours. So that wait counts for 90 s once a tenth is gone, and for 3 minutes once half is
+// quota, the others would wait for hours. So that wait counts for 90 s once a third is gone, and for 3 minutes once half is
 // gone. With a window of one minute it counts for 6 s.
 func (e *Estimate) Forecast(units core.Units, inSeries bool) time.Duration {
-	limit := e.evidence.Ledger.Limit()
-	if !e.hasQuota || plan.Headroom(e.unitsLeft(), limit) >= units {
+	if !e.hasQuota {
 		return 0
 	}
+	limit := e.evidence.Ledger.Limit()
+	left := e.unitsLeft() - units
 	var wait time.Duration
 	switch pastHalf := plan.PastHalf(e.unitsLeft(), units, limit); {
 	case inSeries && pastHalf:
 		wait = LongestForecast
-	case inSeries:
+	case inSeries && limit-left > left/seriesAsksAgain:
 		wait = forecastInSeries
 	case pastHalf:
 		wait = forecastPastHalf
