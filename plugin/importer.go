@@ -9,7 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -29,11 +31,10 @@ type importer struct {
 	plan      capture.Plan // what the flags ask for
 }
 
-// maxImportedNodes is the most that a scenario accepts.
-const maxImportedNodes = 500_000
+const maxImportedNodes = capture.MaxNodes
 
 func newImporter(s *session) *importer {
-	return &importer{s: s, manifests: manifestReader{disruptionBudgets: true}}
+	return &importer{s: s, manifests: manifestReader{forScenario: true}}
 }
 
 func (o *importer) flags(cmd *cobra.Command) {
@@ -50,6 +51,8 @@ func (o *importer) flags(cmd *cobra.Command) {
 	flags.StringSliceVar(&o.plan.Mirrors, "mirror", nil, "host of a registry for which you have a pull-through cache, such as docker.io; may be repeated")
 	flags.StringVar((*string)(&o.plan.Login), "login", "", "pods pull from Docker Hub with credentials; write --login=paid for a plan without a rate limit")
 	flags.Lookup("login").NoOptDefVal = string(capture.FreeLogin)
+	flags.Lookup("grow-to").Annotations = map[string][]string{wantAnnotation: {"a number of nodes, such as 200; for a factor, use --grow-by"}}
+	flags.Lookup("grow-by").Annotations = map[string][]string{wantAnnotation: {"a factor without a unit, such as 2 for twice as many nodes"}}
 }
 
 func (o *importer) complete(cmd *cobra.Command, _ []string) error {
@@ -64,7 +67,7 @@ func (o *importer) complete(cmd *cobra.Command, _ []string) error {
 	case given("grow-to") && (o.plan.GrowTo < 1 || o.plan.GrowTo > maxImportedNodes):
 		return usagef("--grow-to is %d: want 1 to %d nodes", o.plan.GrowTo, maxImportedNodes)
 	case given("grow-by") && !(o.plan.GrowBy > 1 && o.plan.GrowBy <= maxImportedNodes):
-		return usagef("--grow-by is %v: want a factor above 1, such as 1.5", o.plan.GrowBy)
+		return usagef("--grow-by is %v: want a factor above 1 that gives at most %d nodes, such as 1.5", o.plan.GrowBy, maxImportedNodes)
 	case given("login"):
 		if err := oneOf("--login", string(o.plan.Login), string(capture.FreeLogin), string(capture.PaidLogin)); err != nil {
 			return err
@@ -81,6 +84,7 @@ func (o *importer) complete(cmd *cobra.Command, _ []string) error {
 func (o *importer) assumeAnEvent() {
 	if !o.plan.HasEvent() {
 		o.plan.GrowBy = 2
+		o.plan.Guessed = true
 		o.s.notef("assuming that the cluster doubles; for another event, use --grow-to, --grow-by, --replace-nodes or --roll-out")
 	}
 }
@@ -150,8 +154,8 @@ func decodeImported(text []byte) (*scenario.Scenario, error) {
 }
 
 func (o *importer) readManifests() (capture.Manifests, error) {
-	o.manifests.command = fmt.Sprint("simulate import --nodes ", o.nodes)
 	if err := o.manifests.readAll(o.s, nil, noOwnedPods); err != nil {
+		o.manifests.printNotes() // no scenario will have them
 		return capture.Manifests{}, err
 	}
 	namespace := *o.s.flags.Namespace
@@ -177,7 +181,15 @@ func (o *importer) readLive(ctx context.Context, c *cluster.Cluster) (capture.Cl
 		return read, err
 	}
 	read.CronJobs, err = cluster.List[batchv1.CronJob](ctx, c.Client, "cronjobs", &batchv1.CronJobList{}, nil)
-	if err := cluster.Unseen(err, &read.Unread, "CronJobs, which requires list on cronjobs.batch."); err != nil {
+	if err := cluster.Unseen(err, &read.UnreadWorkloads, "CronJobs, which requires list on cronjobs.batch."); err != nil {
+		return read, err
+	}
+	read.Autoscalers, err = cluster.List[autoscalingv2.HorizontalPodAutoscaler](ctx, c.Client, "horizontalpodautoscalers", &autoscalingv2.HorizontalPodAutoscalerList{}, nil)
+	if err := cluster.Unseen(err, &read.Unread, "the maximum replicas of workloads, which requires list on horizontalpodautoscalers.autoscaling."); err != nil {
+		return read, err
+	}
+	read.Claims, err = cluster.List[corev1.PersistentVolumeClaim](ctx, c.Client, "persistentvolumeclaims", &corev1.PersistentVolumeClaimList{}, nil)
+	if err := cluster.Unseen(err, &read.Unread, "the access modes of volumes, which requires list on persistentvolumeclaims."); err != nil {
 		return read, err
 	}
 	if read.Kubelets, err = capture.AskKubelets(ctx, c, capture.Samples(read)); err != nil {

@@ -18,15 +18,16 @@ type manifestReader struct {
 	recursive bool
 	validate  string
 
-	disruptionBudgets bool // the command uses them
+	forScenario bool // see [manifest.Options.Scenario]
 
-	command string // the name of the command
-	s       *session
-	reader  *manifest.Reader // nil until files are read
+	cmd    *cobra.Command
+	s      *session
+	notes  []string         // for a scenario, they are kept and not printed
+	reader *manifest.Reader // nil until files are read
 }
 
 func (m *manifestReader) flags(cmd *cobra.Command, purpose string) {
-	m.command = cmd.Name()
+	m.cmd = cmd
 	cmd.Flags().StringSliceVarP(&m.files, "filename", "f", nil, "file, directory or pattern with workloads "+purpose+"; - is standard input; may be repeated")
 	cmd.Flags().StringVarP(&m.kustomize, "kustomize", "k", "", "kustomization directory with workloads "+purpose)
 	cmd.Flags().BoolVarP(&m.recursive, "recursive", "R", false, "also read the subdirectories of each directory in -f")
@@ -52,12 +53,22 @@ func (m *manifestReader) validation() manifest.Validation {
 
 // readAll reads all files. It returns an error if there is no workload in them, or if they exceed a limit.
 func (m *manifestReader) readAll(s *session, images map[string]string, owned manifest.OwnedPods) error {
-	command := s.env.program() + " " + m.command
-	m.s = s
-	m.reader = manifest.NewReader(manifest.Options{
+	namesFiles := func(flag string) bool { return flag == "filename" || flag == "kustomize" || flag == "recursive" }
+	// A suggested command keeps the user's question. The format of an estimate is no part of that.
+	asks := func(flag string) bool { return !namesFiles(flag) && (flag != "output" || m.forScenario) }
+	command := m.cmd.CommandPath() + typedFlags(m.cmd, asks)
+	options := manifest.Options{
 		Program: s.env.program(), Command: command, Validation: m.validation(), NewImages: images, Owned: owned,
-		ReadText: s.readText, ReadDir: s.env.ReadDir, Notef: s.notef, DisruptionBudgets: m.disruptionBudgets,
-	})
+		ReadText: s.readText, ReadDir: s.env.ReadDir, Notef: s.notef, Scenario: m.forScenario,
+	}
+	if m.forScenario {
+		options.Notef = func(format string, args ...any) { m.notes = append(m.notes, fmt.Sprintf(format, args...)) }
+	}
+	if m.forScenario && !slices.Contains(m.files, "-") {
+		options.Sources = typedFlags(m.cmd, namesFiles)
+	}
+	m.s = s
+	m.reader = manifest.NewReader(options)
 	for _, name := range m.files {
 		m.reader.Read(name, m.recursive)
 	}
@@ -71,8 +82,19 @@ func (m *manifestReader) readAll(s *session, images map[string]string, owned man
 	if err != nil {
 		return fmt.Errorf("building the kustomization in %s: %w", m.kustomize, err)
 	}
-	m.reader.Add(m.kustomize, text)
+	m.reader.AddBuilt(m.kustomize, text)
 	return m.reader.Finish(append(slices.Clone(m.files), m.kustomize))
+}
+
+// printNotes prints the first notes of a scenario's files. Its assumptions say the same in fewer words.
+func (m *manifestReader) printNotes() {
+	const most = 10
+	for _, note := range m.notes[:min(len(m.notes), most)] {
+		m.s.notef("%s", note)
+	}
+	if more := len(m.notes) - most; more > 0 {
+		m.s.notef("and %s", view.Noun(more, "more note"))
+	}
 }
 
 // err returns the mistakes in the files. They do not stop a command from handling the other objects.

@@ -138,6 +138,7 @@ func rootCommand(s *session) *cobra.Command {
 	addGroup(root, "Plan", newPlan(s), newCost(s), newCheck(s), newSimulate(s))
 	addGroup(root, "Operate", newMode(s), newRollout(s), newPrePull(s), newDrain(s), newWait(s), newPause(s), newResume(s), newExpedite(s))
 	addGroup(root, "Install", newInstall(s), newUninstall(s), newVersion(s), newCompletion(s))
+	readNumbersAsTyped(root)
 	root.SetUsageTemplate(usageTemplate(root))
 	return root
 }
@@ -206,7 +207,7 @@ func argCount(minimum, maximum int) cobra.PositionalArgs {
 		case len(args) < minimum:
 			return usagef("an argument is missing; usage: %s", cmd.UseLine())
 		case len(args) > maximum:
-			return usagef("too many arguments (%q); usage: %s", args[maximum], cmd.UseLine())
+			return usagef("too many arguments (%q)%s; usage: %s", args[maximum], detachedValueHint(cmd, args[maximum]), cmd.UseLine())
 		}
 		return nil
 	}

@@ -27,7 +27,8 @@ func newImport(s *session) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import [-f PATH --nodes N] > FILE",
 		Short: "Write a scenario for the simulator from manifests or from the cluster",
-		Long: "Write a scenario that `simulate` runs as it is. Comments mark each assumption.\n\n" +
+		Long: "Write a scenario that `simulate` runs as it is. Its list spec.assumptions says what is not\n" +
+			"counted, left out or assumed, and every result shows that list.\n\n" +
 			"With -f or -k, the workloads come from manifests, and no cluster is contacted. Otherwise the\n" +
 			"command reads the cluster's nodes, images, workloads, PullBudgets and PacePolicies, and\n" +
 			"changes nothing.\n\n" +
@@ -36,7 +37,7 @@ func newImport(s *session) *cobra.Command {
 			"cluster doubles. A cluster that is imported without any of these flags gets an empty timeline.\n\n" +
 			"With --anonymize, every name (namespaces, workloads, images, registries, pools,\n" +
 			"zones) is replaced by a hash with a random salt that is not stored.\n" +
-			"Numbers and sizes are kept.",
+			"Numbers, sizes and the alphabetical order of names are kept.",
 		Example: s.examples("simulate import -f manifests/ --nodes 40 --grow-to 200 > friday.yaml",
 			"simulate import --replace-nodes --outage quay.io --login > upgrade.yaml", "simulate import --anonymize --name monday > monday.yaml"),
 		Args:    argCount(0, 0),
@@ -46,6 +47,7 @@ func newImport(s *session) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			o.manifests.printNotes()
 			text, err := source.text(o.plan)
 			if err != nil {
 				return err
@@ -76,8 +78,7 @@ func readCluster(ctx context.Context, c client.Client, pods []corev1.Pod) (read 
 		return read, err
 	}
 	if read.Budgets, err = cluster.Budgets(ctx, c); meta.IsNoMatchError(err) {
-		read.Unread = append(read.Unread, "PullBudgets and PacePolicies: Pace is not installed.")
-		return read, nil
+		return read, nil // Pace is not installed
 	} else if err != nil {
 		return read, err
 	}

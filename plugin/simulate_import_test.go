@@ -47,7 +47,7 @@ func (h *harness) scenario() *scenario.Scenario {
 func TestImportWritesAScenarioThatIsReadStrictly(t *testing.T) {
 	t.Parallel()
 	h := importHarness(t, interceptor.Funcs{})
-	h.expect(h.run("simulate", "import", "--name", "monday"), ExitOK, "Not read: the configuration of some kubelets", "kubelet: its configuration was not readable")
+	h.expect(h.run("simulate", "import", "--name", "monday"), ExitOK, "Not read: the configuration of some kubelets", "code: KubeletDefaults")
 	s := h.scenario()
 	if w := s.Spec.Workloads[0]; s.Metadata.Name != "monday" || w.Name != "shop/api" || w.Replicas != 3 || w.Image != "docker.io/acme/api:1" {
 		t.Errorf("scenario %s with %+v, want monday with three replicas of shop/api", s.Metadata.Name, w)
@@ -129,7 +129,7 @@ func TestImportReadsRollouts(t *testing.T) {
 		says  string
 	}{
 		"read":   {interceptor.Funcs{}, 4, "steps: [{gate: {}}, {setWeight: 10}, {gate: {}}, {setWeight: 50}]"},
-		"denied": {denied, 0, "# Not read: the steps of Rollouts, which requires list on rollouts.argoproj.io."},
+		"denied": {denied, 0, "Not read: the steps of Rollouts, which requires list on rollouts.argoproj.io."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

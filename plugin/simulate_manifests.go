@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
 // objectKind matches the kind of an object in YAML or JSON. Workloads in a scenario have kinds too, so a scenario is told by
@@ -41,7 +42,7 @@ func (s *session) rejectDirectory(path string) error {
 		return nil
 	case has("Chart.yaml"):
 		return s.notAScenario(path, "is a Helm chart", shell.Command("helm template %s | ", path), "-f -")
-	case has("kustomization.yaml"), has("kustomization.yml"):
+	case slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return manifest.IsKustomization(e.Name()) }):
 		return s.notAScenario(path, "is a kustomization", "", shell.Command("-k %s", path))
 	case slices.ContainsFunc(entries, fs.DirEntry.IsDir):
 		return s.notAScenario(path, "is a directory", "", shell.Command("-R -f %s", path))

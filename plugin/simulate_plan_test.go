@@ -112,7 +112,7 @@ func TestNamesInManifestsStayTextInAScenario(t *testing.T) {
 	t.Parallel()
 	const odd = `{apiVersion: example.com/v1, kind: Cache, metadata: {name: "a\nspec: {}\u2028b: c"}, spec: {image: "localhost/cache:1"}}`
 	h := repositoryHarness(t, map[string]string{"odd.yaml": odd})
-	h.expect(h.run("simulate", "import", "-f", "odd.yaml", "--nodes", "2", "--roll-out"), ExitOK, "# Unknown: the number of pods")
+	h.expect(h.run("simulate", "import", "-f", "odd.yaml", "--nodes", "2", "--roll-out"), ExitOK, "code: PodCounts")
 }
 
 func TestImportRejectsAPlanThatDoesNotFit(t *testing.T) {

@@ -1,6 +1,6 @@
 // Package capture turns the objects of a cluster, or of manifests, into a scenario file that a person edits and commits. It is pure:
-// objects in, text out. The file says in comments what the cluster does not tell, and the scenario's defaults apply
-// there. The timeline has the events of a [Plan].
+// objects in, text out. What the objects do not tell, and what they tell but a scenario cannot express, becomes an entry
+// in the scenario's assumptions. The timeline has the events of a [Plan].
 package capture
 
 import (
@@ -11,9 +11,11 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -34,27 +36,36 @@ type Cluster struct {
 	CronJobs          []batchv1.CronJob
 	Rollouts          []unstructured.Unstructured // Rollouts of Argo, if the cluster has them
 	DisruptionBudgets []policyv1.PodDisruptionBudget
+	Autoscalers       []autoscalingv2.HorizontalPodAutoscaler
+	Claims            []corev1.PersistentVolumeClaim
 	Budgets           []v1alpha1.PullBudget
 	Policies          []v1alpha1.PacePolicy // the oldest first
 	Kubelets          map[string]Kubelet    // configurations of some kubelets, by node
 	Unread            []string              // what could not be read, in words
+	UnreadWorkloads   []string              // the same for objects whose pods the scenario then lacks
 	Now               time.Time             // when it was read
 }
 
 // capture collects what the file will say about a cluster.
 type capture struct {
 	Cluster
-	names         Names
-	rules         *kube.Rules
-	pools         []*pool // pools of the nodes that ordinary pods may use
-	nodes         map[string]*pool
-	unusableNodes int            // how many nodes have taints or are cordoned
-	addresses     map[string]int // how many public addresses each egress has, by its name in the file
-	images        map[core.Image]*image
-	workloads     map[kube.Owner]*workload
-	pending       int
-	plan          Plan
-	timeline      []string // lines of entries and comments; without any it is empty, to be edited
+	names             Names
+	rules             *kube.Rules
+	pools             []*pool // pools of the nodes that ordinary pods may use
+	nodes             map[string]*pool
+	unusableNodes     []*corev1.Node // they have taints or are cordoned
+	addresses         map[string]int // how many public addresses each egress has, by its name in the file
+	images            map[core.Image]*image
+	workloads         map[kube.Owner]*workload
+	objects           map[kube.Owner]metav1.Object // of workloads, and those that their pods name
+	namesakes         map[kube.Owner]int           // how many further workloads have come from objects of one name
+	disruptionBudgets map[podLabel][]disruptionBudget
+	pending           sets.Set[kube.Owner] // the owners of pods without a node
+	suspended         []string             // workloads that start no pods until they are resumed
+	rescheduled       []string             // CronJobs that would never be due
+	assumptions       []scenario.Assumption
+	plan              Plan
+	timeline          []string // lines of entries and comments; without any it is empty, to be edited
 }
 
 type image struct {
@@ -63,7 +74,11 @@ type image struct {
 }
 
 func newCapture(c Cluster, names Names) *capture {
-	s := &capture{Cluster: c, names: names, nodes: map[string]*pool{}, addresses: map[string]int{}, images: map[core.Image]*image{}, workloads: map[kube.Owner]*workload{}}
+	s := &capture{
+		Cluster: c, names: names, nodes: map[string]*pool{}, addresses: map[string]int{}, images: map[core.Image]*image{},
+		workloads: map[kube.Owner]*workload{}, objects: map[kube.Owner]metav1.Object{}, namesakes: map[kube.Owner]int{},
+		disruptionBudgets: map[podLabel][]disruptionBudget{}, pending: sets.New[kube.Owner](),
+	}
 	// Invalid budgets and policies are skipped, as the controller does.
 	s.rules, _ = kube.NewRules(c.Budgets, c.Policies)
 	s.readNodes()
@@ -71,22 +86,34 @@ func newCapture(c Cluster, names Names) *capture {
 }
 
 // Scenario returns the cluster as a scenario file. name is the name of the scenario.
-func Scenario(c Cluster, name string, names Names) []byte { return read(c, names).write(name) }
+func Scenario(c Cluster, name string, names Names) []byte {
+	text, _ := Planned(c, name, names, Plan{}) // an empty plan fits any cluster
+	return text
+}
 
 // Planned is Scenario with the events of a plan. The error says why the plan does not fit the cluster.
 func Planned(c Cluster, name string, names Names, plan Plan) ([]byte, error) {
-	s := read(c, names)
-	if err := s.adopt(plan); err != nil {
-		return nil, err
-	}
-	return s.write(name), nil
+	return names.inOrder(func(names Names) ([]byte, error) {
+		s := read(c, names)
+		if err := s.adopt(plan); err != nil {
+			return nil, err
+		}
+		return s.write(name), nil
+	})
 }
 
 // read collects what a cluster runs.
 func read(c Cluster, names Names) *capture {
 	s := newCapture(c, names)
+	s.readObjects()
 	s.readPods()
 	s.readCronJobs()
+	s.suspendJobs()
+	for _, a := range s.Autoscalers {
+		if w := s.workloads[kube.Owner{Kind: a.Spec.ScaleTargetRef.Kind, Namespace: a.Namespace, Name: a.Spec.ScaleTargetRef.Name}]; w != nil {
+			w.ceiling = max(w.ceiling, int(a.Spec.MaxReplicas))
+		}
+	}
 	for i := range s.Nodes {
 		for _, listed := range s.Nodes[i].Status.Images {
 			for _, ref := range listed.Names {
@@ -105,7 +132,7 @@ func (s *capture) hosts() []string {
 	for _, i := range s.images {
 		seen.Insert(i.host)
 	}
-	return slices.SortedFunc(maps.Keys(seen), func(a, b string) int { return cmp.Compare(s.names.host(a), s.names.host(b)) })
+	return slices.SortedFunc(maps.Keys(seen), func(a, b string) int { return cmp.Compare(s.names.registry(a), s.names.registry(b)) })
 }
 
 // upgradeSteps is how many steps an upgrade takes. A step begins every 5 min, the default of replaceNodes, so all nodes

@@ -12,8 +12,6 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-const daemonSetKind = "DaemonSet"
-
 // covers reports whether the pods of a DaemonSet run on most nodes of the pool. A scenario runs it on all of them or on none.
 func (p *pool) covers(daemons []*corev1.Pod) bool { return 2*len(daemons) > len(p.nodes) }
 
@@ -22,7 +20,7 @@ func (p *pool) covers(daemons []*corev1.Pod) bool { return 2*len(daemons) > len(
 func (s *capture) readDaemonSets() {
 	for _, pool := range s.pools {
 		for owner, pods := range pool.daemons {
-			if !pool.covers(pods) || objectOf(s.DaemonSets, owner) == nil {
+			if !pool.covers(pods) || s.objects[owner] == nil {
 				continue
 			}
 			for _, p := range pods {

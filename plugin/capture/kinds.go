@@ -1,11 +1,9 @@
 package capture
 
 import (
-	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -16,27 +14,56 @@ import (
 )
 
 const (
-	statefulSetKind = "StatefulSet"
-	cronJobKind     = "CronJob"
+	cronJobKind        = "CronJob"
+	daemonSetKind      = "DaemonSet"
+	deploymentKind     = "Deployment"
+	jobKind            = "Job"
+	podKind            = "Pod"
+	statefulSetKind    = "StatefulSet"
+	claimKind          = "PersistentVolumeClaim"
+	serviceAccountKind = "ServiceAccount"
 )
 
-// objectOf returns the object of an owner, or nil.
-func objectOf[T any, P interface {
-	*T
-	metav1.Object
-}](list []T, owner kube.Owner) *T {
-	for i := range list {
-		if o := P(&list[i]); o.GetNamespace() == owner.Namespace && o.GetName() == owner.Name {
-			return o
+// readObjects lets objectOf find the objects of a cluster.
+func (s *capture) readObjects() {
+	index(s, deploymentKind, s.Deployments)
+	index(s, daemonSetKind, s.DaemonSets)
+	index(s, statefulSetKind, s.StatefulSets)
+	index(s, cronJobKind, s.CronJobs)
+	index(s, claimKind, s.Claims)
+	for i := range s.Rollouts {
+		if r, err := kube.ReadRollout(&s.Rollouts[i]); err == nil {
+			s.objects[kube.Owner{Kind: kube.RolloutKind, Namespace: r.Namespace, Name: r.Name}] = r.Typed
 		}
 	}
-	return nil
+	for i := range s.DisruptionBudgets {
+		s.addDisruptionBudget(&s.DisruptionBudgets[i])
+	}
+}
+
+// object is a pointer to an object of type T.
+type object[T any] interface {
+	*T
+	metav1.Object
+}
+
+func index[T any, P object[T]](s *capture, kind string, list []T) {
+	for i := range list {
+		o := P(&list[i])
+		s.objects[kube.Owner{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()}] = o
+	}
+}
+
+// objectOf returns the object with a kind and a name, or nil.
+func objectOf[T any, P object[T]](s *capture, key kube.Owner) *T {
+	o, _ := s.objects[key].(P)
+	return o
 }
 
 // statefulSetFields returns the fields that only a StatefulSet has, and names what it left out.
 func (s *capture) statefulSetFields(owner kube.Owner) (fields, leftOut []string) {
 	fields = []string{"kind: " + statefulSetKind}
-	set := objectOf(s.StatefulSets, owner)
+	set := objectOf[appsv1.StatefulSet](s, owner)
 	if set == nil {
 		return fields, nil
 	}
@@ -50,56 +77,33 @@ func (s *capture) statefulSetFields(owner kube.Owner) (fields, leftOut []string)
 	return fields, leftOut
 }
 
-func (s *capture) cronJobFields(owner kube.Owner) []string {
-	fields := []string{"kind: " + cronJobKind}
-	job := objectOf(s.CronJobs, owner)
-	if job == nil {
-		return fields
-	}
-	// Older clusters accept a time zone before the schedule. A scenario has none.
-	schedule := slices.DeleteFunc(strings.Fields(job.Spec.Schedule), func(word string) bool { return strings.Contains(word, "TZ=") })
-	if len(schedule) > 0 {
-		fields = append(fields, "schedule: "+quote(strings.Join(schedule, " ")))
-	}
-	if policy := job.Spec.ConcurrencyPolicy; policy == batchv1.ForbidConcurrent || policy == batchv1.ReplaceConcurrent {
-		fields = append(fields, "concurrencyPolicy: "+string(policy))
-	}
-	return fields
-}
-
-func isSuspended(job *batchv1.CronJob) bool { return ptr.Deref(job.Spec.Suspend, false) }
-
-// readCronJobs makes workloads of the CronJobs of a cluster, which mostly have no pod to be found by.
-func (s *capture) readCronJobs() {
-	for i := range s.CronJobs {
-		if job := &s.CronJobs[i]; !isSuspended(job) {
-			template, pods := kube.TemplateOf(&batchv1.Job{Spec: job.Spec.JobTemplate.Spec})
-			s.addTemplate(kube.Owner{Kind: cronJobKind, Namespace: job.Namespace, Name: job.Name}, template, pods)
-		}
-	}
-}
-
 // addTemplate adds a workload that is known by its pod template. It may run in every pool.
 func (s *capture) addTemplate(owner kube.Owner, template *corev1.PodTemplateSpec, replicas int) *workload {
 	template = template.DeepCopy()
 	sample := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
 	sample.Namespace = owner.Namespace
-	defaultPullPolicies(sample.Spec.InitContainers)
-	defaultPullPolicies(sample.Spec.Containers)
+	fillDefaults(sample.Spec.InitContainers, sample.Spec.HostNetwork)
+	fillDefaults(sample.Spec.Containers, sample.Spec.HostNetwork)
 	w := &workload{
 		name: s.names.called("workload", fullName(owner)), owner: owner, replicas: replicas, sample: sample,
 		pools: sets.New(view.Each(s.pools, func(p *pool) string { return p.name })...),
 	}
 	s.workloads[owner] = w
-	s.addImages(sample)
+	w.pulls = s.addImages(sample)
 	return w
 }
 
-// defaultPullPolicies does what the API server does: an image without a tag, or with the tag latest, is pulled always.
-func defaultPullPolicies(containers []corev1.Container) {
+// fillDefaults does what the API server does. An image without a tag, or with the tag latest, is pulled always. In the
+// node's network, every port is a host port.
+func fillDefaults(containers []corev1.Container, hostNetwork bool) {
 	for i, c := range containers {
 		if image, _, _ := kube.NormalImage(c.Image); c.ImagePullPolicy == "" && strings.HasSuffix(string(image), ":latest") {
 			containers[i].ImagePullPolicy = corev1.PullAlways
+		}
+		for j, port := range c.Ports {
+			if hostNetwork {
+				c.Ports[j].HostPort = port.ContainerPort
+			}
 		}
 	}
 }

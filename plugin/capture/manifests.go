@@ -7,11 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/internal/manifest"
@@ -33,24 +34,56 @@ const kubeletMaxPods = 110
 
 // FromManifests returns a scenario in which the workloads of some files run on one pool of nodes.
 func FromManifests(m Manifests, name string, names Names, plan Plan) ([]byte, error) {
-	s := newCapture(Cluster{}, names)
-	s.pools = []*pool{{name: "nodes", size: m.Nodes, zones: sets.New([]string{"a", "b", "c"}[:min(m.Nodes, 3)]...)}}
-	for _, b := range m.Files.DisruptionBudgets {
-		b.Namespace = cmp.Or(b.Namespace, m.Namespace)
-		s.DisruptionBudgets = append(s.DisruptionBudgets, b)
+	return names.inOrder(func(names Names) ([]byte, error) {
+		s := newCapture(Cluster{}, names)
+		s.plan = plan
+		s.pools = []*pool{{name: "nodes", size: m.Nodes, zones: sets.New([]string{"a", "b", "c"}[:min(m.Nodes, 3)]...)}}
+		s.assumeOmissions(m.Files)
+		s.surround(m.Files.Surroundings, m.Namespace)
+		for _, w := range m.Files.Workloads {
+			s.declare(w, cmp.Or(w.Deployment.Namespace, m.Namespace))
+		}
+		if len(s.images) == 0 {
+			return nil, errors.New("no workload in the files names an image to pull")
+		}
+		s.shortenNames()
+		s.suspendJobs()
+		s.dropDaemonSetsOfOtherNodes()
+		s.assumeOperators(m.Files)
+		s.assumeInjections(m.Files.Surroundings.Namespaces)
+		if err := s.adopt(plan); err != nil {
+			return nil, err
+		}
+		s.assumeDaemonSets()
+		return s.writeAssumed(name), nil
+	})
+}
+
+// surround adds the objects that start no pods. namespace is that of those which name none.
+func (s *capture) surround(with manifest.Surroundings, namespace string) {
+	for _, b := range with.DisruptionBudgets {
+		b.Namespace = cmp.Or(b.Namespace, namespace)
+		s.addDisruptionBudget(&b)
 	}
-	s.Unread = append(view.Each(m.Files.Unpriced, manifest.Unpriced.String), m.Files.LeftOut...)
-	for _, w := range m.Files.Workloads {
-		s.declare(w, cmp.Or(w.Deployment.Namespace, m.Namespace))
+	for i, c := range with.Claims {
+		s.objects[kube.Owner{Kind: claimKind, Namespace: cmp.Or(c.Namespace, namespace), Name: c.Name}] = &with.Claims[i]
 	}
-	if len(s.images) == 0 {
-		return nil, errors.New("no workload in the files names an image to pull")
+	for i, a := range with.ServiceAccounts {
+		s.objects[kube.Owner{Kind: serviceAccountKind, Namespace: cmp.Or(a.Namespace, namespace), Name: a.Name}] = &with.ServiceAccounts[i]
 	}
-	s.shortenNames()
-	if err := s.adopt(plan); err != nil {
-		return nil, err
+	var invalid []string
+	isValid := func(subject string, errs field.ErrorList) bool {
+		if len(errs) > 0 {
+			invalid = append(invalid, subject+": "+errs[0].Error())
+		}
+		return len(errs) == 0
 	}
-	return s.writeAssumed(name), nil
+	s.Budgets = view.Where(with.Budgets, func(b v1alpha1.PullBudget) bool { return isValid("PullBudget "+b.Name, b.Spec.Validate()) })
+	s.Policies = view.Where(with.Policies, func(p v1alpha1.PacePolicy) bool { return isValid("PacePolicy "+p.Name, p.Spec.Validate()) })
+	s.assumeOfPrivate("object", scenario.Assumption{
+		Code: "InvalidPaceObjects", Weight: scenario.LeftOut, Objects: invalid,
+		Message: "The scenario leaves out %s that Pace would reject.",
+	})
 }
 
 // declare adds a workload of a file, and its object as if a cluster had it.
@@ -58,37 +91,29 @@ func (s *capture) declare(w manifest.Workload, namespace string) {
 	d := w.Deployment
 	name := cmp.Or(strings.TrimRight(d.Name, "-."), "unnamed") // a generateName ends with a dash
 	owner := kube.Owner{Kind: d.Kind, Namespace: namespace, Name: name}
-	for i := 2; s.workloads[owner] != nil; i++ { // one custom resource may have several kinds of pods
-		owner.Name = fmt.Sprint(name, "-", i)
+	for first := owner; s.workloads[owner] != nil; { // one custom resource may have several kinds of pods
+		s.namesakes[first]++
+		owner.Name = fmt.Sprint(name, "-", s.namesakes[first]+1)
 	}
-	meta := metav1.ObjectMeta{Namespace: namespace, Name: owner.Name, Annotations: d.Annotations}
-	switch o := w.Object.(type) {
-	case *appsv1.Deployment:
-		s.Deployments = append(s.Deployments, appsv1.Deployment{ObjectMeta: meta, Spec: o.Spec})
-	case *appsv1.DaemonSet:
-		s.DaemonSets = append(s.DaemonSets, appsv1.DaemonSet{ObjectMeta: meta, Spec: o.Spec})
-	case *appsv1.StatefulSet:
-		s.StatefulSets = append(s.StatefulSets, appsv1.StatefulSet{ObjectMeta: meta, Spec: o.Spec})
-	case *batchv1.CronJob:
-		if isSuspended(o) {
-			s.Unread = append(s.Unread, "when the suspended CronJob "+name+" will run, so it is left out")
-			return
-		}
-		s.CronJobs = append(s.CronJobs, batchv1.CronJob{ObjectMeta: meta, Spec: o.Spec})
+	if job, ok := w.Object.(*batchv1.CronJob); ok && isSuspended(job) {
+		s.suspended = append(s.suspended, s.names.called("workload", fullName(owner)))
+		return
+	}
+	if object, ok := w.Object.(metav1.Object); ok {
+		s.objects[owner] = object
 	}
 	if w.Argo != nil {
-		rollout := w.Argo.Object.DeepCopy()
-		rollout.SetNamespace(namespace)
-		s.Rollouts = append(s.Rollouts, *rollout)
+		s.objects[owner] = w.Argo.Typed
 	}
 	added := s.addTemplate(owner, &d.Spec.Template, int(cluster.Replicas(d)))
-	if w.Unscaled != nil && owner.Kind != daemonSetKind && owner.Kind != cronJobKind {
+	switch {
+	case !w.Autoscaled || owner.Kind == daemonSetKind || owner.Kind == cronJobKind:
+	case w.Unscaled == nil: // it starts above the maximum
+		added.ceiling = added.replicas
+	default:
 		added.maximum = added.replicas
 		added.replicas = int(*w.Unscaled)
-	} else {
-		s.Unread = append(s.Unread, w.Unknown()...)
 	}
-	s.Unread = append(s.Unread, view.Each(w.Unpriced, manifest.Unpriced.String)...)
 }
 
 // shortenNames calls each workload by the name in its manifest, unless another has that name too. Custom resources keep
@@ -105,44 +130,49 @@ func (s *capture) shortenNames() {
 	}
 }
 
+// assumeDaemonSets says that only the DaemonSets of the files run. That matters most if the files have none, and nodes join.
+func (s *capture) assumeDaemonSets() {
+	a := scenario.Assumption{
+		Code: "OtherDaemonSets", Weight: scenario.Assumed,
+		Message: "No DaemonSets are assumed to run besides those in the manifests.",
+		Action:  "Add the manifests of your CNI, logging and monitoring agents with another -f, or " + readTheCluster,
+	}
+	none := len(s.namesOf(func(w *workload) bool { return w.owner.Kind == daemonSetKind })) == 0
+	if !none || s.pools[0].added == 0 && !s.plan.ReplaceNodes {
+		s.assume(a)
+		return
+	}
+	a.Code = "NoDaemonSets"
+	a.Weight = scenario.LeftOut
+	a.Message = "The manifests have no DaemonSet for these nodes, although a cluster's DaemonSets pull on every new node, and often cause most pulls."
+	s.assumptions = slices.Insert(s.assumptions, 0, a)
+}
+
 // writeAssumed writes a scenario whose nodes and image sizes are assumed, and leaves the rest to the defaults.
 func (s *capture) writeAssumed(name string) []byte {
 	p, pool, workloads := &page{}, s.pools[0], s.sortedWorkloads()
-	p.linef("# From manifests: %s with %s. Correct the assumptions that do not fit your cluster.", view.Noun(len(workloads), "workload"), view.Noun(len(s.images), "image"))
-	if s.names.hidden() && len(s.Unread) > 0 {
-		s.Unread = []string{"some pods or images, which are named only without --anonymize"}
-	}
-	for _, unknown := range slices.Compact(s.Unread) {
-		p.linef("# Unknown: %s.", view.Clean(unknown))
-	}
-	p.header(name)
 	s.writeRegistries(p)
-	p.linef("  egress: [{name: %s, ips: 1}]   # Assumed: all nodes share one public IP, as behind a NAT gateway.", scenario.DefaultEgress)
-	p.linef("  # Assumed: every pod may run on every node.")
-	p.linef("  # Assumed: no other DaemonSets run. List the images of your CNI, logging and monitoring agents in daemonSets.")
+	p.linef("  egress: [{name: %s, ips: 1}]", scenario.DefaultEgress)
+	s.assumeOneEgressIP()
 	pods := view.Sum(workloads, func(w *workload) int { return max(w.replicas, w.maximum) })
-	room, assumed := pool.tightRoom, assumedFull
-	if room == 0 {
-		room = max(kubeletMaxPods, divideUp(2*pods, pool.size)) // twice, so that rollouts can surge
-		assumed = "Assumed: CPU and memory suffice for this many pods (podsPerNode)."
-	}
-	p.linef("  # %s", assumed)
+	room := cmp.Or(pool.tightRoom, max(kubeletMaxPods, divideUp(2*pods, pool.size))) // twice, so that rollouts can surge
 	p.linef("  nodePools: [{name: %s, nodes: %d, zones: %s, podsPerNode: %d, daemonSets: []}]",
 		pool.name, pool.size, quoteAll(sets.List(pool.zones)), room)
-	p.linef("  # Assumed: each image has 100 MB, and a pod is ready 5 seconds after its start.")
+	s.assume(scenario.Assumption{
+		Code: "Nodes", Weight: scenario.Assumed,
+		Message: "The nodes are assumed to be alike, in " + view.Noun(len(pool.zones), "zone") + ", and to pull one image at a time. The pods of the manifests, Jobs included, already run there.",
+		Action:  "Edit the scenario's `nodePools`, or " + readTheCluster,
+	})
 	if !s.namesTellRegistries() {
 		p.linef("  images:")
-		s.writeImages(p, "")
+		s.writeImages(p, 100e6, "") // as a scenario has an image that it does not list
 	}
-	if len(s.CronJobs) > 0 {
-		p.linef("  # Assumed: the run starts at midnight (start), and the pods of CronJobs run for 30 seconds (runs).")
-	}
-	p.linef("  workloads:")
-	for _, w := range workloads {
-		s.writeWorkload(p, w)
-	}
+	s.writeWorkloads(p)
 	s.writePlan(p)
-	return []byte(p.String())
+	if len(s.Budgets)+len(s.Policies) > 0 {
+		s.writePolicies(p)
+	}
+	return s.file(name, p, fmt.Sprintf("From manifests: %s with %s.", view.Noun(len(workloads), "workload"), view.Noun(len(s.images), "image")))
 }
 
 // namesTellRegistries reports whether a scenario finds the registry of each image without a list of images.

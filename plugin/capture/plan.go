@@ -1,9 +1,7 @@
 package capture
 
 import (
-	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -11,7 +9,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
-	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -26,6 +23,8 @@ type Plan struct {
 	Outages, Mirrors []string
 	// Login is empty for anonymous pulls.
 	Login Login
+	// Guessed says that nobody asked for the growth. It stands in for an event.
+	Guessed bool
 }
 
 // Login is a kind of Docker Hub account.
@@ -51,8 +50,18 @@ func (s *capture) adopt(plan Plan) error {
 		}
 	}
 	s.plan = plan
+	if plan.Guessed {
+		s.assume(scenario.Assumption{
+			Code: "Event", Weight: scenario.Assumed,
+			Message: "No event was given, so the cluster is assumed to double.",
+			Action:  "Use --grow-to, --grow-by, --replace-nodes or --roll-out.",
+		})
+	}
 	if plan.ReplaceNodes { // before any growth, so that only the old nodes are replaced
-		s.notef("Assumed: all nodes are replaced within an hour, in one batch every 5 minutes.")
+		s.assume(scenario.Assumption{
+			Code: "Replacement", Weight: scenario.Assumed, Action: editTimeline,
+			Message: "All nodes are assumed to be replaced within an hour, in one batch every 5 minutes, whatever PodDisruptionBudgets allow.",
+		})
 		for _, p := range s.pools {
 			s.replaceNodes(p, p.size)
 		}
@@ -65,6 +74,8 @@ func (s *capture) adopt(plan Plan) error {
 	}
 	return nil
 }
+
+const editTimeline = "Edit the scenario's `timeline`."
 
 func (s *capture) notef(format string, args ...any) {
 	s.timeline = append(s.timeline, "# "+fmt.Sprintf(format, args...))
@@ -81,77 +92,15 @@ func (s *capture) replaceNodes(p *pool, nodes int) {
 func divideUp(a, b int) int { return (a + b - 1) / b }
 
 func (s *capture) rollOut() {
-	s.notef("Assumed: the first container of each workload gets a new image. Jobs and bare pods keep theirs.")
+	s.assume(scenario.Assumption{
+		Code: "Rollout", Weight: scenario.Assumed, Action: editTimeline,
+		Message: "The first container of each workload is assumed to get a new image. Jobs and bare pods keep theirs.",
+	})
 	for _, w := range s.sortedWorkloads() {
-		if !slices.Contains([]string{"Job", cronJobKind, "Pod"}, w.owner.Kind) {
+		if !slices.Contains([]string{jobKind, cronJobKind, podKind}, w.owner.Kind) {
 			s.eventf("setImage: {workload: %s}", quote(w.name))
 		}
 	}
-}
-
-// grow adds nodes to all pools in proportion, and pods for them to run.
-func (s *capture) grow() error {
-	from := view.Sum(s.pools, func(p *pool) int { return p.size })
-	to := cmp.Or(s.plan.GrowTo, int(math.Round(float64(from)*s.plan.GrowBy)))
-	if to <= from || from == 0 {
-		return fmt.Errorf("a cluster of %s cannot grow to %d", view.Noun(from, "usable node"), to)
-	}
-	s.notef("The cluster grows from %d to %d nodes. Assumed: they join at once, without images.", from, to)
-	seen, added := 0, 0
-	for _, p := range s.pools { // rounding the running total makes the pools add up
-		seen += p.size
-		if count := seen*(to-from)/from - added; count > 0 {
-			s.eventf("addNodes: {pool: %s, count: %d}", quote(p.name), count)
-			added += count
-		}
-	}
-	s.notef("Assumed: Deployments and Rollouts grow by the same factor, and other workloads keep their size.")
-	before, after := 0, 0 // pods
-	for _, w := range s.sortedWorkloads() {
-		replicas := w.maximum
-		if replicas == 0 && (w.owner.Kind == "Deployment" || w.owner.Kind == kube.RolloutKind) {
-			replicas = divideUp(w.replicas*to, from)
-		}
-		if w.owner.Kind != daemonSetKind {
-			before += w.replicas
-			after += max(replicas, w.replicas)
-		}
-		if replicas <= w.replicas {
-			continue
-		}
-		s.eventf("scale: {workload: %s, replicas: %d}", quote(w.name), replicas)
-		if w.maximum > 0 {
-			s.timeline[len(s.timeline)-1] += "   # the maximum of its autoscaler"
-		}
-	}
-	s.fillNodes(max(divideUp(before, from), divideUp(after, to)))
-	return nil
-}
-
-const assumedFull = "Assumed: the cluster grows because its nodes are nearly full (podsPerNode)."
-
-// fillNodes leaves each node one spare place. With the kubelet's maximum of pods, Pace would seem to need no pull at all: it
-// would put every new pod on the old nodes, which in truth lack the CPU and memory.
-func (s *capture) fillNodes(meanPods int) {
-	if s.plan.RollOut { // old and new pods may run side by side
-		meanPods *= 2
-	}
-	for _, p := range s.pools {
-		p.tightRoom = max(p.fullestNode, meanPods) + 1
-	}
-}
-
-// hubLimiters returns Docker Hub's published limit for the plan's login. Its comments do not name the registry, because the
-// file may be anonymous.
-func (s *capture) hubLimiters() string {
-	window := report.Short(scenario.HubWindow)
-	switch s.plan.Login {
-	case PaidLogin:
-		return "[]   # A paid plan has no rate limit."
-	case FreeLogin:
-		return fmt.Sprintf("[{type: RollingLog, per: Account, limit: %d, window: %s}]   # Assumed: all pods use one login, and nobody else does.", scenario.HubLoginLimit, window)
-	}
-	return fmt.Sprintf("[{type: RollingLog, limit: %d, window: %s}]   # Assumed: anonymous pulls (see --login), and a full quota.", scenario.HubLimit, window)
 }
 
 // writePlan writes the mirror, the faults and the timeline.
@@ -163,14 +112,20 @@ func (s *capture) writePlan(p *page) {
 				warm.Insert(i.name)
 			}
 		}
-		p.linef("  mirrors:   # Assumed: it has all current images, and enough bandwidth.")
-		p.linef("  - {name: mirror, for: %s, singleFlight: true, warm: %s}", quoteAll(view.Each(s.plan.Mirrors, s.names.host)), quoteAll(sets.List(warm)))
+		p.linef("  mirrors:")
+		p.linef("  - {name: mirror, for: %s, rtt: %s, singleFlight: true, warm: %s}", quoteAll(view.Each(s.plan.Mirrors, s.names.registry)), roundTrip, quoteAll(sets.List(warm)))
+		s.assume(scenario.Assumption{
+			Code: "Mirror", Weight: scenario.Assumed,
+			Message: "The pull-through cache is assumed to have all current images, and unlimited bandwidth.",
+			Action:  "Set `warm` and `bandwidth` in the scenario's `mirrors`.",
+		})
 	}
 	if len(s.plan.Outages) > 0 {
-		p.linef("  faults:   # Assumed: the outage lasts an hour.")
+		p.linef("  faults:")
+		s.assume(scenario.Assumption{Code: "Outage", Weight: scenario.Assumed, Message: "The outage is assumed to last an hour.", Action: "Edit the scenario's `faults`."})
 	}
 	for _, host := range s.plan.Outages {
-		p.linef(`  - {at: 0s, for: 1h, outage: {registry: %s, mode: "503"}}`, quote(s.names.host(host)))
+		p.linef(`  - {at: 0s, for: 1h, outage: {registry: %s, mode: "503"}}`, quote(s.names.registry(host)))
 	}
 	if len(s.timeline) == 0 {
 		p.linef("  # Add the events to test, such as {at: 1m, scale: {workload: NAME, replicas: 100}}, or import again with --grow-by 2.")

@@ -3,6 +3,7 @@ package capture
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -111,7 +112,7 @@ func evictionFields(p *corev1.Pod) (fields []string) {
 
 // disruptionBudgetOf returns the PodDisruptionBudget of a workload as a scenario has it, or nothing.
 func (s *capture) disruptionBudgetOf(w *workload) string {
-	budgets := view.Where(s.DisruptionBudgets, func(b policyv1.PodDisruptionBudget) bool { return selects(&b, w.sample) })
+	budgets := s.disruptionBudgetsOf(w)
 	if len(budgets) == 0 {
 		return ""
 	}
@@ -129,10 +130,36 @@ func (s *capture) disruptionBudgetOf(w *workload) string {
 	return "{minAvailable: " + v1alpha1.Mark(spec.MinAvailable) + "}"
 }
 
-func selects(b *policyv1.PodDisruptionBudget, p *corev1.Pod) bool {
-	if b.Namespace != p.Namespace {
-		return false
-	}
+// disruptionBudget is a PodDisruptionBudget whose selector is parsed.
+type disruptionBudget struct {
+	*policyv1.PodDisruptionBudget
+	selector labels.Selector
+}
+
+// podLabel is a label that a pod must have for a budget to select it. Without a key, it stands for all pods of the namespace.
+type podLabel struct{ namespace, key, value string }
+
+// addDisruptionBudget files a budget under the label that the fewest others need, so that a pod is compared with few budgets.
+func (s *capture) addDisruptionBudget(b *policyv1.PodDisruptionBudget) {
 	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
-	return err == nil && selector.Matches(labels.Set(p.Labels))
+	if err != nil || b.Spec.Selector == nil { // it selects no pod
+		return
+	}
+	rarest := podLabel{namespace: b.Namespace}
+	for key, value := range b.Spec.Selector.MatchLabels {
+		label := podLabel{namespace: b.Namespace, key: key, value: value}
+		if rarest.key == "" || len(s.disruptionBudgets[label]) < len(s.disruptionBudgets[rarest]) {
+			rarest = label
+		}
+	}
+	s.disruptionBudgets[rarest] = append(s.disruptionBudgets[rarest], disruptionBudget{PodDisruptionBudget: b, selector: selector})
+}
+
+// disruptionBudgetsOf returns the budgets that select the pods of a workload, in no order.
+func (s *capture) disruptionBudgetsOf(w *workload) []disruptionBudget {
+	candidates := slices.Clone(s.disruptionBudgets[podLabel{namespace: w.sample.Namespace}])
+	for key, value := range w.sample.Labels {
+		candidates = append(candidates, s.disruptionBudgets[podLabel{namespace: w.sample.Namespace, key: key, value: value}]...)
+	}
+	return slices.DeleteFunc(candidates, func(b disruptionBudget) bool { return !b.selector.Matches(labels.Set(w.sample.Labels)) })
 }

@@ -33,6 +33,7 @@ type pool struct {
 	egressName  string         // how the file calls its egress
 	nodes       []*corev1.Node // none if the pool is assumed for manifests
 	size        int
+	added       int // by the plan
 	zones       sets.Set[string]
 	pods        map[string]int // how many pods of workloads each node runs
 	tightRoom   int            // how many pods a node takes if the plan implies that nodes are full; otherwise 0
@@ -45,7 +46,7 @@ func (s *capture) readNodes() {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		if n.Spec.Unschedulable || slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }) {
-			s.unusableNodes++
+			s.unusableNodes = append(s.unusableNodes, n)
 			continue
 		}
 		egress, ownAddress := s.rules.EgressOf(n)
@@ -93,30 +94,26 @@ func (s *capture) readNodes() {
 
 func (s *capture) writePools(p *page) {
 	p.linef("  nodePools:")
-	if s.unusableNodes > 0 {
-		p.linef("  # Omitted: %d with taints or cordoned.", s.unusableNodes)
-	}
+	var guessed []string // pools whose kubelets were not read
 	for _, pool := range s.pools {
 		p.linef("  - name: %s\n    nodes: %d\n    egress: %s", quote(pool.name), len(pool.nodes), quote(pool.egressName))
 		if len(pool.zones) > 0 {
-			p.linef("    zones: %s   # nodes are spread evenly", quoteAll(sets.List(pool.zones)))
+			p.linef("    zones: %s", quoteAll(sets.List(pool.zones)))
 		}
-		if pool.tightRoom > 0 {
-			p.linef("    podsPerNode: %d   # %s", pool.tightRoom, assumedFull)
-		} else {
-			// DaemonSets take some of the pods that the kubelet allows. The rest is never less than what runs now.
-			p.linef("    podsPerNode: %d          # The kubelet's maximum; the fullest node runs %d. How many do CPU and memory allow?",
-				max(int(pool.room)-len(pool.daemons), pool.fullestNode, 1), pool.fullestNode)
+		// DaemonSets take some of the pods that the kubelet allows. The rest is never less than what runs now.
+		room := cmp.Or(pool.tightRoom, max(int(pool.room)-len(pool.daemons), pool.fullestNode, 1))
+		p.linef("    podsPerNode: %d   # The fullest node runs %d.", room, pool.fullestNode)
+		k, known := s.Kubelets[pool.nodes[0].Name]
+		if provider := providerOf(pool.nodes[0]); !known && provider != "" {
+			p.linef("    kubelet: {provider: %s}", provider)
 		}
-		if k, known := s.Kubelets[pool.nodes[0].Name]; known {
+		if known {
 			p.linef("    kubelet: {%s}", k.fields())
-		} else if provider := providerOf(pool.nodes[0]); provider != "" {
-			p.linef("    kubelet: {provider: %s}   # Its configuration was not readable; the provider's defaults are assumed.", provider)
 		} else {
-			p.linef("    # kubelet: its configuration was not readable; the defaults of Kubernetes are assumed.")
+			guessed = append(guessed, pool.name)
 		}
 		kind := map[bool]scenario.RuntimeType{true: scenario.CRIO, false: scenario.Containerd}[strings.HasPrefix(pool.runtime, "cri-o://")]
-		p.linef("    runtime: {type: %s, attemptsOn429: %d}   # How fast do its disks unpack, and how fast is its network (nic)?", kind, cmp.Or(kube.AttemptsOn429(pool.runtime), 5))
+		p.linef("    runtime: {type: %s, attemptsOn429: %d}", kind, cmp.Or(kube.AttemptsOn429(pool.runtime), 5))
 		daemons := sets.New[string]()
 		for owner, pods := range pool.daemons {
 			if pool.covers(pods) && s.workloads[owner] == nil {
@@ -124,10 +121,17 @@ func (s *capture) writePools(p *page) {
 			}
 		}
 		p.linef("    daemonSets: %s", quoteAll(sets.List(daemons)))
-		if pool.label != "" {
-			p.linef("    # If an autoscaler adds nodes, set autoscaler: {type: Karpenter or ClusterAutoscaler, max: N}.")
-		}
 	}
+	s.assumeOf("pool", scenario.Assumption{
+		Code: "KubeletDefaults", Weight: scenario.Assumed, Objects: guessed,
+		Message: "The kubelet configuration of %s was not readable, so the defaults of Kubernetes or of the provider are assumed.",
+		Action:  "Set `kubelet` in the scenario's `nodePools`.",
+	})
+	s.assume(scenario.Assumption{
+		Code: "NodeAutoscaler", Weight: scenario.Assumed,
+		Message: "Nodes are spread evenly over their zones, and no autoscaler adds any for pods that do not fit.",
+		Action:  "Set `autoscaler: {type: Karpenter or ClusterAutoscaler, max: N}` in the scenario's `nodePools`.",
+	})
 }
 
 // providerOf returns the managed service whose kubelet defaults a node has, or nothing. AKS pulls in parallel from 1.31 on.

@@ -14,7 +14,7 @@ import (
 // scenario cannot express. The names say nothing of the cluster, because the file may be anonymous.
 func (s *capture) spreadFields(w *workload) (fields, leftOut []string) {
 	zoneless := slices.ContainsFunc(s.pools, func(p *pool) bool {
-		return len(p.zones) == 0 && (w.pools.Has(p.name) || !choosesNodes(&w.sample.Spec))
+		return len(p.zones) == 0 && w.mayUse(p)
 	})
 	var constraints, terms []string
 	for _, r := range kube.SpreadRules(w.sample) {

@@ -11,16 +11,15 @@ import (
 	rollouts "github.com/argoproj/argo-rollouts/pkg/apis/rollouts/v1alpha1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // workload is a group of running pods with the same owner.
@@ -28,10 +27,16 @@ type workload struct {
 	name     string
 	owner    kube.Owner
 	replicas int
-	maximum  int         // of its autoscaler; 0: none is known
+	maximum  int         // what an autoscaler in the manifests takes it to in a scale-up; 0: none
+	ceiling  int         // an autoscaler lets it grow no further; 0: none
+	observed bool        // sample is a pod that runs, and not a template
 	sample   *corev1.Pod // the newest pod; its images and settings stand for all
+	pulls    []kube.Pull // of sample
 	pools    sets.Set[string]
 }
+
+// mayUse reports whether the scenario lets the workload's pods run in a pool.
+func (w *workload) mayUse(p *pool) bool { return w.pools.Has(p.name) || !choosesNodes(&w.sample.Spec) }
 
 // readPods assigns the running pods to DaemonSets and workloads.
 func (s *capture) readPods() {
@@ -41,26 +46,30 @@ func (s *capture) readPods() {
 		if kube.Finished(p) || p.DeletionTimestamp != nil || static {
 			continue
 		}
+		owner := kube.OwnerOf(p)
 		if p.Spec.NodeName == "" {
-			s.pending++
+			if !s.belongsToCronJob(owner) && owner.Kind != daemonSetKind {
+				s.pending.Insert(owner)
+			}
 			continue
 		}
 		pool := s.nodes[p.Spec.NodeName]
 		if pool == nil {
 			continue
 		}
-		owner := kube.OwnerOf(p)
 		if owner.Kind == daemonSetKind {
 			pool.daemons[owner] = append(pool.daemons[owner], p)
 			continue
 		}
 		pool.pods[p.Spec.NodeName]++
 		pool.fullestNode = max(pool.fullestNode, pool.pods[p.Spec.NodeName])
-		s.addPod(owner, p, pool)
+		if !s.belongsToCronJob(owner) {
+			s.addPod(owner, p, pool)
+		}
 	}
 	s.readDaemonSets()
 	for _, w := range s.workloads {
-		s.addImages(w.sample)
+		w.pulls = s.addImages(w.sample)
 	}
 	for _, p := range s.pools {
 		for _, pods := range p.daemons {
@@ -69,17 +78,20 @@ func (s *capture) readPods() {
 	}
 }
 
-func (s *capture) addImages(p *corev1.Pod) {
-	for _, pull := range kube.Pulls(&p.Spec) {
+// addImages adds the images that a pod pulls, and returns them.
+func (s *capture) addImages(p *corev1.Pod) []kube.Pull {
+	pulls := kube.Pulls(&p.Spec)
+	for _, pull := range pulls {
 		if s.images[pull.Image] == nil {
 			s.images[pull.Image] = &image{name: s.names.called("image", string(pull.Image)), host: pull.Host}
 		}
 	}
+	return pulls
 }
 
 // fullName returns a name that no workload of another namespace or kind has.
 func fullName(owner kube.Owner) string {
-	if owner.Kind == "Deployment" {
+	if owner.Kind == deploymentKind {
 		return owner.Namespace + "/" + owner.Name
 	}
 	return owner.Namespace + "/" + owner.Name + "/" + strings.ToLower(owner.Kind)
@@ -88,14 +100,14 @@ func fullName(owner kube.Owner) string {
 // sortedWorkloads returns the workloads that pull an image, by their names in the file.
 func (s *capture) sortedWorkloads() []*workload {
 	all := slices.SortedFunc(maps.Values(s.workloads), func(a, b *workload) int { return cmp.Compare(a.name, b.name) })
-	return slices.DeleteFunc(all, func(w *workload) bool { return len(kube.Pulls(&w.sample.Spec)) == 0 })
+	return slices.DeleteFunc(all, func(w *workload) bool { return len(w.pulls) == 0 })
 }
 
 // addPod counts a running pod for its workload.
 func (s *capture) addPod(owner kube.Owner, p *corev1.Pod, pool *pool) {
 	w := s.workloads[owner]
 	if w == nil {
-		w = &workload{name: s.names.called("workload", fullName(owner)), owner: owner, sample: p, pools: sets.New[string]()}
+		w = &workload{name: s.names.called("workload", fullName(owner)), owner: owner, sample: p, observed: true, pools: sets.New[string]()}
 		s.workloads[owner] = w
 	}
 	if p.CreationTimestamp.After(w.sample.CreationTimestamp.Time) {
@@ -109,23 +121,39 @@ func (s *capture) imageNames(p *corev1.Pod) []string {
 	return view.Each(kube.Pulls(&p.Spec), func(pull kube.Pull) string { return s.images[pull.Image].name })
 }
 
-func (s *capture) writeWorkload(p *page, w *workload) {
+// writeWorkloads writes all workloads, and names the rules of theirs that a scenario cannot express.
+func (s *capture) writeWorkloads(p *page) {
+	var objects []string
+	p.linef("  workloads:")
+	for _, w := range s.sortedWorkloads() {
+		if leftOut := s.writeWorkload(p, w); len(leftOut) > 0 {
+			objects = append(objects, w.name+": "+strings.Join(leftOut, ", "))
+		}
+	}
+	s.assumeJobs()
+	s.assumeOf("workload", scenario.Assumption{
+		Code: "UnsupportedRules", Weight: scenario.LeftOut, Objects: objects,
+		Message: "The scenario cannot express some rules of %s.",
+	})
+}
+
+func (s *capture) writeWorkload(p *page, w *workload) (leftOut []string) {
 	containers, spec := s.containerFields(w.sample), &w.sample.Spec
 	fields := []string{"name: " + quote(w.name)}
-	var leftOut []string
 	switch w.owner.Kind {
-	case "Job":
+	case jobKind:
 		fields = append(fields, "kind: Job")
 	case statefulSetKind:
 		more, without := s.statefulSetFields(w.owner)
 		fields, leftOut = append(fields, more...), without
 	case cronJobKind:
-		fields = append(fields, s.cronJobFields(w.owner)...)
+		more, without := s.cronJobFields(w)
+		fields, leftOut = append(fields, more...), without
 	case kube.RolloutKind:
 		more, without := s.rolloutFields(w.owner)
 		fields, leftOut = append(fields, more...), without
 	case daemonSetKind:
-		more, without := daemonSetFields(objectOf(s.DaemonSets, w.owner))
+		more, without := daemonSetFields(objectOf[appsv1.DaemonSet](s, w.owner))
 		fields, leftOut = append(fields, more...), without
 	}
 	fields = append(fields, containers...)
@@ -139,7 +167,7 @@ func (s *capture) writeWorkload(p *page, w *workload) {
 		policy = s.Policies[0].Spec // the oldest policy decides the class
 	}
 	class := policy.ClassOf(spec.PriorityClassName)
-	if w.owner.Kind == "Pod" {
+	if w.owner.Kind == podKind {
 		class = core.ClassCI
 	}
 	if class != core.ClassRollout {
@@ -158,44 +186,36 @@ func (s *capture) writeWorkload(p *page, w *workload) {
 	if (isDaemonSet || choosesNodes(spec)) && len(w.pools) < len(s.pools) {
 		fields = append(fields, "nodePools: "+quoteAll(sets.List(w.pools)))
 	}
-	if !isDaemonSet {
-		more, without := s.spreadFields(w)
-		fields, leftOut = append(fields, more...), append(leftOut, without...)
+	spread, without := s.spreadFields(w)
+	leftOut = append(leftOut, without...)
+	if !isDaemonSet { // it has one pod on each node anyway
+		fields = append(fields, spread...)
 	}
 	comment := ""
 	if len(leftOut) > 0 {
 		comment = "   # Left out: " + strings.Join(leftOut, ", ") + "."
 	}
 	p.linef("  - {%s}%s", strings.Join(fields, ", "), comment)
+	return leftOut
 }
 
-// choosesNodes reports whether a pod may only run on some nodes.
-func choosesNodes(spec *corev1.PodSpec) bool {
-	if len(spec.NodeSelector) > 0 {
-		return true
-	}
-	affinity := ptr.Deref(spec.Affinity, corev1.Affinity{}).NodeAffinity
-	return affinity != nil && affinity.RequiredDuringSchedulingIgnoredDuringExecution != nil
-}
-
-// forbidsPacking reports whether the pods of a workload, or their Deployment, have the annotation against packing.
+// forbidsPacking reports whether the pods of a workload, or its object, have the annotation against packing.
 func (s *capture) forbidsPacking(w *workload) bool {
-	return kube.ForbidsPacking(w.sample.Annotations) || slices.ContainsFunc(s.Deployments, func(d appsv1.Deployment) bool {
-		return w.owner == kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name} && kube.ForbidsPacking(d.Annotations)
-	})
+	o := s.objects[w.owner]
+	return kube.ForbidsPacking(w.sample.Annotations) || o != nil && kube.ForbidsPacking(o.GetAnnotations())
 }
 
 // strategyOf returns how a workload replaces its pods. It is empty if it uses the default of Deployments or does not
 // replace them.
 func (s *capture) strategyOf(w *workload) string {
 	switch w.owner.Kind {
-	case "Job", kube.RolloutKind, daemonSetKind, statefulSetKind, cronJobKind:
+	case jobKind, kube.RolloutKind, daemonSetKind, statefulSetKind, cronJobKind:
 		return ""
-	case "Deployment":
+	case deploymentKind:
 	default:
 		return "{maxSurge: 0, maxUnavailable: 1}"
 	}
-	d := objectOf(s.Deployments, w.owner)
+	d := objectOf[appsv1.Deployment](s, w.owner)
 	if d == nil {
 		return ""
 	}
@@ -213,19 +233,13 @@ func (s *capture) strategyOf(w *workload) string {
 // rolloutFields returns the fields of a Rollout in a scenario, and names the steps that it left out.
 func (s *capture) rolloutFields(owner kube.Owner) (fields, leftOut []string) {
 	fields = []string{"kind: Rollout"}
-	i := slices.IndexFunc(s.Rollouts, func(u unstructured.Unstructured) bool {
-		return u.GetNamespace() == owner.Namespace && u.GetName() == owner.Name
-	})
-	if i < 0 {
+	r := objectOf[rollouts.Rollout](s, owner)
+	if r == nil {
 		return fields, []string{"its steps, which were not readable"}
 	}
-	r, err := kube.ReadRollout(&s.Rollouts[i])
-	if err != nil {
-		return fields, []string{"its steps, which were not understood"}
-	}
-	c := r.Typed.Spec.Strategy.Canary
+	c := r.Spec.Strategy.Canary
 	switch {
-	case r.Typed.Spec.Strategy.BlueGreen != nil:
+	case r.Spec.Strategy.BlueGreen != nil:
 		return append(fields, `strategy: {maxSurge: "100%", maxUnavailable: 0}`), []string{"its blue-green strategy; the scenario replaces all pods at once"}
 	case c == nil:
 		return fields, nil

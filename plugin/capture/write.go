@@ -2,20 +2,17 @@ package capture
 
 import (
 	"cmp"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/base32"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
-	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -31,166 +28,102 @@ func quote(word string) string {
 	if plainWord.MatchString(word) && !slices.Contains([]string{"true", "false", "null", "yes", "no", "on", "off", "y", "n"}, word) {
 		return word
 	}
-	return v1alpha1.Mark(word) // JSON is also YAML
+	var text strings.Builder
+	encoder := json.NewEncoder(&text) // JSON is also YAML
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(word) // this cannot fail for a string
+	return strings.TrimSuffix(text.String(), "\n")
 }
 
 func quoteAll(words []string) string {
 	return "[" + strings.Join(view.Each(words, quote), ", ") + "]"
 }
 
+// write returns the file of a live cluster.
 func (s *capture) write(name string) []byte {
 	p := &page{}
-	p.linef("# A cluster as it was at %s: %s in %s, %s, %s.", s.Now.UTC().Format("2006-01-02T15:04Z"),
-		view.Noun(len(s.nodes), "node"), view.Noun(len(s.pools), "pool"), view.Noun(len(s.workloads), "workload"), view.Noun(len(s.images), "image"))
-	p.linef("# Questions mark values that cannot be read from a cluster.")
-	for _, unread := range s.Unread {
-		p.linef("# Not read: %s", unread)
-	}
-	p.header(name)
+	s.assumeUnread()
 	s.writeRegistries(p)
-	p.linef("  egress:                    # What is the bandwidth, and do other clients pull from the same egress IPs?")
+	p.linef("  egress:")
 	for _, exit := range slices.Sorted(maps.Keys(s.addresses)) {
 		p.linef("  - {name: %s, ips: %d}", quote(exit), s.addresses[exit])
 	}
+	if s.addresses[scenario.DefaultEgress] > 0 {
+		s.assumeOneEgressIP()
+	}
 	s.writePools(p)
-	p.linef("  images:                    # Nodes report sizes but not layers, so each image has one layer here. Multi-platform images are assumed.")
-	s.writeImages(p, "   # No node lists it: how large is it?")
-	p.linef("  workloads:                 # How long do pods take to be ready (startup), and to mount volumes (volumeWait)? Do they exit before their grace period ends?")
-	if s.pending > 0 {
-		p.linef("  # Omitted: %d unscheduled pods.", s.pending)
-	}
-	for _, w := range s.sortedWorkloads() {
-		s.writeWorkload(p, w)
-	}
+	p.linef("  images:")
+	s.writeImages(p, 100<<20, "multiArch: true, ")
+	s.assume(scenario.Assumption{
+		Code: "ImageLayers", Weight: scenario.Assumed,
+		Message: "Nodes report no layers, so each image is assumed to have one layer of its own, and to serve several platforms.",
+	})
+	s.writeWorkloads(p)
 	s.writePlan(p)
-	p.linef("  policies:\n  - {name: none, unpaced: {}}\n  - name: pace")
-	var spec v1alpha1.PacePolicySpec
-	if len(s.Policies) > 0 {
-		p.linef("    # The oldest PacePolicy, without its label selectors. It is enforced here whatever its mode is.")
-		spec = s.policy(s.Policies[0].Spec)
-	}
-	p.linef("    pace:\n      policy: %s", v1alpha1.Mark(spec))
-	p.linef("      budgets:%s", map[bool]string{true: " {}"}[len(s.Budgets) == 0])
-	for _, host := range s.hosts() {
-		if budgets := s.budgetsOf(host); len(budgets) > 0 {
-			p.linef("        %s: %s", quote(s.names.host(host)), v1alpha1.Mark(s.budget(budgets[0].Spec)))
-		}
-	}
+	s.writePolicies(p)
 	if !s.plan.HasEvent() { // a plan asks a question, and a missed goal would make its answer an error
 		p.linef("  goals:\n" + `  - {policy: pace, metric: throttled, op: "==", value: 0}`)
 	}
-	return []byte(p.String())
+	return s.file(name, p, fmt.Sprintf("A cluster as it was at %s: %s in %s, %s, %s.", s.Now.UTC().Format("2006-01-02T15:04Z"),
+		view.Noun(len(s.nodes), "node"), view.Noun(len(s.pools), "pool"), view.Noun(len(s.workloads), "workload"), view.Noun(len(s.images), "image")))
 }
 
-func (p *page) header(name string) {
-	p.linef("apiVersion: %s\nkind: %s\nmetadata: {name: %s}\nspec:\n  horizon: 24h", v1alpha1.GroupVersion(), scenario.Kind, quote(name))
+// file puts the assumptions before the rest of a spec. Writing that rest has collected most of them.
+func (s *capture) file(name string, spec *page, title string) []byte {
+	s.assumePullSecrets()
+	s.assumeSettings()
+	s.assumeCapacity()
+	s.assumeDurations()
+	p := &page{}
+	p.linef("# %s", title)
+	p.linef("apiVersion: %s\nkind: %s\nmetadata: {name: %s}\nspec:", v1alpha1.GroupVersion(), scenario.Kind, quote(name))
+	s.writeAssumptions(p)
+	p.linef("  horizon: %gh", horizon.Hours())
+	return []byte(p.String() + spec.String())
 }
 
-func (s *capture) writeRegistries(p *page) {
-	p.linef("  registries:")
-	for _, host := range s.hosts() {
-		registry := quote(s.names.host(host))
-		p.linef("  - name: %s\n    host: %s", registry, registry)
-		budgets := s.budgetsOf(host)
-		if host == core.DockerHub && (s.plan.Login != "" || s.plan.HasEvent() && len(budgets) == 0) {
-			p.linef("    limiters: %s", s.hubLimiters())
-			continue
-		}
-		if len(budgets) == 0 {
-			p.linef("    limiters: []   # Assumed: no rate limit, because no PullBudget gives one.")
-			continue
-		}
-		if len(budgets) > 1 {
-			p.linef("    # This host has %d PullBudgets, and the first is shown. Do pods pull with different accounts?", len(budgets))
-		}
-		p.limiter(&budgets[0])
-	}
-}
+// horizon is the length of every imported run.
+const horizon = 24 * time.Hour
 
-// writeImages lists the images. unsized is the comment for one of unknown size.
-func (s *capture) writeImages(p *page, unsized string) {
-	// Sorted by the names in the file: another order could give away anonymous names.
-	for _, i := range slices.SortedFunc(maps.Values(s.images), func(a, b *image) int { return cmp.Compare(a.name, b.name) }) {
-		size, note := scenario.Size(i.size), ""
-		if i.size <= 0 { // a node lists only 50 images
-			size, note = 100<<20, unsized
-		}
-		text, _ := size.MarshalText()
-		p.linef("  - {name: %s, registry: %s, multiArch: true, layers: [{digest: %s, size: %s}]}%s",
-			quote(i.name), quote(s.names.host(i.host)), quote(i.name), text, note)
-	}
-}
-
-// Names decides what things are called in the file. The same thing always gets the same name.
-type Names struct {
-	salt []byte // the key of the hashes; nil keeps the real names
-}
-
-// Plain keeps the names of the cluster.
-func Plain() Names { return Names{} }
-
-// Anonymous replaces names by hashes. The caller forgets the salt, so nobody can find a name by trying.
-func Anonymous(salt []byte) Names { return Names{salt: salt} }
-
-func (n Names) hidden() bool { return n.salt != nil }
-
-func (n Names) called(kind, name string) string {
-	if n.hidden() || len(name) > 253 || notInNames.MatchString(name) {
-		return kind + "-" + n.hash(kind, name)
-	}
-	return name
-}
-
-func (n Names) host(host string) string {
-	if n.hidden() {
-		return "registry-" + n.hash("registry", host) + ".invalid"
-	}
-	return host
-}
-
-// notInNames matches characters that a scenario does not allow in names.
-var notInNames = regexp.MustCompile(`[^A-Za-z0-9._/:@-]|^[._/:@-]|[._/:@-]$`)
-
-func (n Names) hash(kind, name string) string {
-	mac := hmac.New(sha256.New, n.salt)
-	mac.Write([]byte(kind + "\x00" + name))
-	// 13 characters have 65 bits: no two names of a cluster get the same hash.
-	return strings.ToLower(base32.StdEncoding.EncodeToString(mac.Sum(nil)))[:13]
-}
-
-// budgetsOf returns the valid PullBudgets of a registry, those for all pods first.
-func (s *capture) budgetsOf(host string) []v1alpha1.PullBudget {
-	valid := view.Where(s.Budgets, func(b v1alpha1.PullBudget) bool {
-		return kube.Host(b.Spec.Registry) == host && len(b.Spec.Validate()) == 0
+func (s *capture) assumeOneEgressIP() {
+	s.assume(scenario.Assumption{
+		Code: "EgressIP", Weight: scenario.Assumed,
+		Message: "The nodes are assumed to share one egress IP, as behind a NAT gateway.",
+		Action:  "Set `ips` in the scenario's `egress`, and `foreign` if other clients pull from there too.",
 	})
-	forAllPods := func(b v1alpha1.PullBudget) bool { return b.Spec.Match == nil }
-	first := view.Where(valid, forAllPods)
-	return append(first, slices.DeleteFunc(valid, forAllPods)...)
 }
 
-// limiter writes the limit that a budget declares, or else the one that the controller read.
-func (p *page) limiter(b *v1alpha1.PullBudget) {
-	per := scenario.PerEgressIP
-	if b.Spec.Identity == v1alpha1.Credentials || b.Spec.Identity == v1alpha1.NodeCredentials {
-		per = scenario.PerAccount
+func (s *capture) sortedImages() []*image {
+	return slices.SortedFunc(maps.Values(s.images), func(a, b *image) int { return cmp.Compare(a.name, b.name) })
+}
+
+// writeImages lists the images. unsized stands in for a size that no node lists, and fields are the same for all.
+func (s *capture) writeImages(p *page, unsized scenario.Size, fields string) {
+	for _, i := range s.sortedImages() {
+		size, _ := cmp.Or(scenario.Size(max(i.size, 0)), unsized).MarshalText()
+		p.linef("  - {name: %s, registry: %s, %slayers: [{digest: %s, size: %s}]}", quote(i.name), quote(s.names.registry(i.host)), fields, quote(i.name), size)
 	}
-	if l := b.Spec.Limit; l != nil && l.Source == v1alpha1.Fixed {
-		p.linef("    limiters:                # as the PullBudget declares it")
-		if l.Rate != nil {
-			p.linef("    - {type: TokenBucket, per: %s, counts: Pull, rate: %s/s, burst: %d, headers: false}", per, l.Rate.AsDec().String(), l.Burst)
-			return
+}
+
+// writePolicies writes a run without Pace, and one with the PacePolicy and the PullBudgets.
+func (s *capture) writePolicies(p *page) {
+	p.linef("  policies:\n  - {name: none, unpaced: {}}\n  - name: pace\n    pace:")
+	var spec v1alpha1.PacePolicySpec
+	if len(s.Policies) > 0 {
+		spec = s.policy(s.Policies[0].Spec)
+		s.assume(scenario.Assumption{
+			Code: "PacePolicy", Weight: scenario.Assumed,
+			Message: "The run with Pace enforces the first PacePolicy for all pods, whatever its mode and its selectors are.",
+		})
+	}
+	p.linef("      policy: %s", v1alpha1.Mark(spec))
+	var lines []string
+	for _, host := range s.hosts() {
+		if budgets := s.budgetsOf(host); len(budgets) > 0 {
+			lines = append(lines, fmt.Sprintf("\n        %s: %s", quote(s.names.registry(host)), v1alpha1.Mark(s.budget(budgets[0].Spec))))
 		}
-		p.linef("    - {type: RollingLog, per: %s, counts: Pull, limit: %d, window: %s, headers: false}", per, l.Pulls, report.Short(l.Window.Duration))
-		return
 	}
-	i := slices.IndexFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool { return a.Limit > 0 && a.Window.Duration > 0 })
-	if i < 0 {
-		p.linef("    limiters: []   # The PullBudget has found no rate limit. Does the registry have one?")
-		return
-	}
-	a := b.Status.Accounts[i]
-	p.linef("    # Probed from the registry, with %d remaining; a simulation starts with a full quota. Registries do not report the type of window.", a.Remaining)
-	p.linef("    limiters:\n    - {type: RollingLog, per: %s, counts: Pull, limit: %d, window: %s}", per, a.Limit, report.Short(a.Window.Duration))
+	p.linef("      budgets:%s", cmp.Or(strings.Join(lines, ""), " {}"))
 }
 
 // policy returns the part of a PacePolicy that a scenario supports. It has no labels and no PriorityClasses.

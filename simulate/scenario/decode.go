@@ -98,7 +98,7 @@ func decode(root *yaml.Node) (*Scenario, error) {
 	d := &decoder{
 		Spec: &s.Spec, names: map[string]*names{}, hosts: map[string]string{}, sizes: map[string]Size{}, running: map[string]int{},
 		wrong: map[string]bool{}, broken: map[string]bool{}, lines: map[string]int{}, fields: map[reflect.Type][]structField{}, defaults: parsedDefaults(),
-		copies: map[string]copyOf{}, start: textOf(spec, "start"), timesStart: anyHas(fieldOf(spec, "nodePools"), "runtime", "start"),
+		rowAt: map[string]int{}, copies: map[string]copyOf{}, start: textOf(spec, "start"), timesStart: anyHas(fieldOf(spec, "nodePools"), "runtime", "start"),
 		limitsNetwork: anyHas(fieldOf(spec, "registries"), "bandwidth") || anyHas(fieldOf(spec, "egress"), "bandwidth") || anyHas(fieldOf(spec, "nodePools"), "nic"),
 	}
 	if d.expand(spec); d.nodes <= maxNodes {

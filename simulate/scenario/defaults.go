@@ -251,9 +251,9 @@ func (d *decoder) fillDaemonSetStrategy(path string, s *Strategy) {
 func (d *decoder) replaceDefault(strategy, field, condition string, value *Portion) {
 	path := child(strategy, field)
 	shown, _ := d.pathInFile(path)
-	row := slices.IndexFunc(d.rows, func(r Row) bool { return r.Path == shown })
+	row, defaulted := d.rowAt[shown]
 	for _, def := range d.defaults["workloads[].strategy."+field] {
-		if row >= 0 && def.If == condition && value.UnmarshalText([]byte(def.Value)) == nil {
+		if defaulted && def.If == condition && value.UnmarshalText([]byte(def.Value)) == nil {
 			d.rows[row].Value, d.rows[row].Source = def.Value, def.Source
 		}
 	}
@@ -262,6 +262,7 @@ func (d *decoder) replaceDefault(strategy, field, condition string, value *Porti
 // noteDefault notes the value of a field that the file left out.
 func (d *decoder) noteDefault(path, value, source string) {
 	if shown, again := d.pathInFile(path); !again {
+		d.rowAt[shown] = len(d.rows)
 		d.rows = append(d.rows, Row{Path: shown, Value: value, Source: source})
 	}
 }

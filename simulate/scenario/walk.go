@@ -38,6 +38,7 @@ type decoder struct {
 	limitsNetwork, timesStart bool
 	// rows has the defaults that were used. fillingDefault is set while one is being read.
 	rows           []Row
+	rowAt          map[string]int // by path
 	fillingDefault bool
 
 	declaredRegistries int // without those that only images name

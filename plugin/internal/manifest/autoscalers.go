@@ -82,6 +82,7 @@ func replicasAt(u *unstructured.Unstructured, paths ...string) (replicas int64, 
 // scale raises a workload to the maximum of the autoscaler. If the workload starts with more replicas, or another autoscaler
 // allows more, that number stays: those pods pull too.
 func (a autoscaler) scale(w *Workload) {
+	w.Autoscaled = true
 	pods := min(a.maximum*int64(max(w.perReplica, 1)), math.MaxInt32)
 	if pods < int64(cluster.Replicas(w.Deployment)) {
 		return

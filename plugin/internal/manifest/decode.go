@@ -58,6 +58,20 @@ func (k knownTypes) of(u *unstructured.Unstructured) reflect.Type {
 	return goType
 }
 
+// current returns a workload of an old API version, such as a CronJob of batch/v1beta1, as one of the current version. Their
+// fields have the same names. Any other decoded object is returned as it is.
+func (k knownTypes) current(u *unstructured.Unstructured, typed any) any {
+	goType := k[strings.ToLower(u.GetKind())]
+	if typed == nil || goType == nil || k.of(u) == goType {
+		return typed
+	}
+	converted := reflect.New(goType).Interface()
+	if decode(u.Object, converted) != nil {
+		return typed
+	}
+	return converted
+}
+
 // similarKind returns the built-in kind that an object of an unknown kind probably means, or "". A kind that resembles none may
 // be one of an older or newer Kubernetes.
 func similarKind(u *unstructured.Unstructured) string {

@@ -10,7 +10,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 	corev1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/pacer/kube"
@@ -70,10 +69,11 @@ func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured)
 	if o.subject == "" {
 		o.subject = fmt.Sprintf("the object that begins in line %d", at.linesAbove+n.Line)
 	}
-	if advice := r.adviceFor(o, u); advice != "" {
-		r.foreign = append(r.foreign, foreign{source: o, advice: advice})
+	if f := r.asForeign(o, u); f != nil {
+		r.foreign = append(r.foreign, *f)
 		return
 	}
+	r.rendered[releaseOf(u)] = true
 	switch u.GetKind() {
 	case "Secret": // nothing of it may be printed
 		o.skipped = true
@@ -151,12 +151,20 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 		r.unrendered = append(r.unrendered, toRender)
 		return true, nil
 	}
+	if installs(u) {
+		r.omitInstalled(o)
+	}
 	if u.GetKind() == "" {
 		return false, nil // no object of Kubernetes, such as the values of a chart
 	}
-	if budget, ok := typed.(*policyv1.PodDisruptionBudget); ok && r.options.DisruptionBudgets {
-		r.disruptionBudgets = append(r.disruptionBudgets, *budget)
-		return true, nil
+	if r.options.Scenario {
+		kept, err := r.surroundings.add(u)
+		if kept {
+			return true, nil
+		}
+		if err != nil && r.types.of(u) == nil { // validate has reported the mistakes of built-in kinds
+			r.omit(Omission{Cause: Tolerated, Subject: o.subject + ": " + err.Error()}, "")
+		}
 	}
 	if isAutoscaler(u) {
 		scaler, err := parseAutoscaler(o, u)
@@ -172,9 +180,9 @@ func (r *Reader) interpret(o *object, u *unstructured.Unstructured, typed any) (
 	if url := textAt(u, "spec", "url"); url != "" {
 		r.chartURLs[u.GetKind()+" "+u.GetName()] = url
 	}
-	o.workloads, err = parseWorkloads(u, typed, r.options.Owned)
+	o.workloads, err = parseWorkloads(u, r.types.current(u, typed), r.options.Owned)
 	if _, known := workloadKind(u.GetKind()); known && typed != nil && err == nil && len(o.workloads) == 0 {
-		r.leftOut = append(r.leftOut, fmt.Sprintf("the pods of %s in %s, which has no containers", o.subject, o.at.file))
+		r.omit(Omission{Cause: UnknownPods, Subject: o.subject + ": has no containers"}, fmt.Sprintf("the pods of %s in %s, which has no containers", o.subject, o.at.file))
 	}
 	return len(o.workloads) > 0, err
 }
@@ -205,7 +213,7 @@ func (r *Reader) checkImages(o *object, n *yaml.Node, w Workload) bool {
 			if !setAtRunTime.MatchString(c.Image) {
 				return false
 			}
-			r.leaveOut(o, fmt.Sprintf("image %s is not counted, because it is set at run time", c.Image))
+			r.leaveOut(UnknownPods, o, fmt.Sprintf("image %s is not counted, because it is set at run time", c.Image))
 			removed = true
 			return true
 		})
@@ -227,12 +235,6 @@ func (r *Reader) checkImages(o *object, n *yaml.Node, w Workload) bool {
 		}
 	}
 	return true
-}
-
-// leaveOut says why pods of an object are missing from the price.
-func (r *Reader) leaveOut(o *object, why string) {
-	r.options.Notef("%s: %s: %s", o.at.file, o.subject, why)
-	r.leftOut = append(r.leftOut, o.subject+": "+why)
 }
 
 // textAt returns a field of an object as text, whatever its type. It is empty if the field is missing.

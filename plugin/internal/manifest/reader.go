@@ -15,8 +15,6 @@ import (
 	"slices"
 	"strings"
 
-	policyv1 "k8s.io/api/policy/v1"
-
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/view"
@@ -25,7 +23,8 @@ import (
 // Options are what a Reader needs of its command.
 type Options struct {
 	Program    string // what is typed to run the plugin, such as "kubectl pace"
-	Command    string // what is typed to read files, such as "kubectl pace cost"
+	Command    string // what was typed but for the files, such as "kubectl pace cost -n shop"
+	Sources    string // the flags that named the files, such as " -f apps", if a command can repeat them
 	Validation Validation
 	NewImages  map[string]string // by container: what the files say of these images need not be valid
 	Owned      OwnedPods
@@ -33,7 +32,7 @@ type Options struct {
 	ReadDir    func(name string) ([]fs.DirEntry, error)
 	Notef      func(format string, args ...any)
 
-	DisruptionBudgets bool // the command uses PodDisruptionBudgets, so they are not skipped
+	Scenario bool // the command simulates a whole cluster: it uses the Surroundings, and cares for what a folder has besides manifests
 }
 
 // Reader collects the objects of several files. It goes on after a document with a mistake, and keeps an error with its line.
@@ -52,9 +51,14 @@ type Reader struct {
 	unrendered  []unrendered
 	foreign     []foreign
 	chartURLs   map[string]string // of Flux's sources, by kind and name
-	leftOut     []string          // pods that no workload stands for
+	rendered    map[release]bool  // the input has objects of these
+	built       string            // the kustomization whose output is among the files
+	visited     map[string]bool   // the paths that were named or found
+	passedOver  []passedOver
+	omissions   []Omission
+	leftOut     []string // pods that no workload stands for
 
-	disruptionBudgets []policyv1.PodDisruptionBudget
+	surroundings Surroundings
 
 	errs       []error
 	moreErrors int   // beyond maxErrors
@@ -69,7 +73,10 @@ type Reader struct {
 
 // NewReader returns a Reader without objects.
 func NewReader(options Options) *Reader {
-	return &Reader{options: options, types: newKnownTypes(), fields: fieldTables{}, chartURLs: map[string]string{}}
+	return &Reader{
+		options: options, types: newKnownTypes(), fields: fieldTables{},
+		chartURLs: map[string]string{}, rendered: map[release]bool{}, visited: map[string]bool{},
+	}
 }
 
 // Read reads a file, standard input for "-", the manifests in a folder, or all that a pattern such as apps/*.yaml matches.
@@ -80,26 +87,6 @@ func (r *Reader) Read(name string, recursive bool) {
 	}
 	for _, name := range names {
 		r.readPath(name, recursive)
-	}
-}
-
-func (r *Reader) readPath(name string, recursive bool) {
-	entries, err := r.options.ReadDir(name)
-	if err != nil || name == "-" {
-		r.readFile(name)
-		return
-	}
-	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == chartFile }) {
-		r.readFile(filepath.Join(name, chartFile)) // the other files are templates
-		return
-	}
-	for _, e := range entries {
-		isManifest := slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(e.Name())))
-		if e.IsDir() && recursive {
-			r.readPath(filepath.Join(name, e.Name()), recursive)
-		} else if !e.IsDir() && isManifest { // a link to a folder is not followed, because links can form a ring
-			r.readFile(filepath.Join(name, e.Name()))
-		}
 	}
 }
 
@@ -144,6 +131,13 @@ func (r *Reader) Add(name string, text []byte) {
 		r.refuse(name, exceeds(maxSeparators, "keys and list items"))
 	}
 	r.unparsed = append(r.unparsed, file{name: name, text: text})
+}
+
+// AddBuilt is Add for the output of the kustomization in a folder.
+func (r *Reader) AddBuilt(folder string, text []byte) {
+	r.built = folder
+	r.visited[filepath.Clean(folder)] = true
+	r.Add(folder, text)
 }
 
 func (r *Reader) parse(f file) {
@@ -246,9 +240,11 @@ func (r *Reader) remedy(file, text string) string {
 	pipe := " | " + r.options.Command + " -f -"
 	switch {
 	case strings.Contains(text, "${{"): // of OpenShift
-		return ": it is a template. Run: " + shell.Command("oc process --local -f %s", file) + pipe
+		return ": it is a template. Run: " + r.reading(file, "oc process --local -f") + pipe
 	case strings.Contains(text, "{{"):
 		return ": it is a template. Run: helm template " + chartOf(file) + pipe
+	case strings.Contains(text, "${") && r.isPiped(file):
+		return ": it has variables. Run: " + r.pipeFrom(file) + "envsubst" + pipe
 	case strings.Contains(text, "${"):
 		return ": it has variables. Run: " + shell.Command("envsubst < %s", file) + pipe
 	}
@@ -284,21 +280,18 @@ func (r *Reader) Finish(names []string) error {
 		return r.refusal
 	}
 	hasWorkloads := slices.ContainsFunc(r.objects, func(o *object) bool { return len(o.workloads) > 0 })
-	for _, u := range r.unrendered {
-		how := u.source.at.errorAt(u.source.line, "must be rendered first. Run: "+u.command(r.options.Command, r.chartURLs))
-		if hasWorkloads {
-			r.options.Notef("%v", how)
-			r.leftOut = append(r.leftOut, fmt.Sprintf("the pods from line %d of %s, which must be rendered first", u.source.at.linesAbove+u.source.line, u.source.at.file))
-		} else {
-			r.addError(how)
-		}
-	}
+	r.omitPassedOver()
+	r.omitUnknownKinds()
+	r.omitUnrendered(hasWorkloads)
 	for _, f := range r.foreign {
-		advice := f.source.at.errorAt(f.source.line, f.advice)
-		if hasWorkloads {
-			r.options.Notef("%v", advice)
-		} else {
+		advice := f.source.at.errorAt(f.source.line, f.advice())
+		if !hasWorkloads {
 			r.addError(advice)
+			continue
+		}
+		r.options.Notef("%v", advice)
+		if f.describesPods {
+			r.omit(Omission{Cause: Unrendered, Subject: f.source.at.file, Command: f.command}, "")
 		}
 	}
 	if hasWorkloads {

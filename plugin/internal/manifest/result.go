@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	policyv1 "k8s.io/api/policy/v1"
-
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 )
@@ -15,8 +13,10 @@ import (
 // Result is what all files together would start.
 type Result struct {
 	Workloads []Workload
-	// DisruptionBudgets change no count, but limit evictions in a simulation.
-	DisruptionBudgets []policyv1.PodDisruptionBudget
+	// Surroundings is empty unless Options.Scenario is set.
+	Surroundings Surroundings
+	// Omissions has all of the input that may change pulls or waits, and that the other fields lack.
+	Omissions []Omission
 	// Unpriced are the images that objects without pods mention, such as ConfigMaps, and that no workload runs.
 	Unpriced []Unpriced
 	// LeftOut describes pods that no workload stands for.
@@ -55,11 +55,14 @@ func (r *Reader) Result(namespace string) Result {
 	}
 	r.linkRollouts(index)
 	r.applyAutoscalers(index)
-	result := Result{Unpriced: r.findUnpriced(), DisruptionBudgets: r.disruptionBudgets}
+	result := Result{Unpriced: r.findUnpriced(), Surroundings: r.surroundings}
 	for _, o := range r.objects {
 		result.Workloads = append(result.Workloads, o.workloads...)
 	}
-	result.LeftOut = r.leftOut
+	result.LeftOut, result.Omissions = r.leftOut, r.omissions
+	for _, err := range r.errs {
+		result.Omissions = append(result.Omissions, Omission{Cause: Rejected, Subject: err.Error()})
+	}
 	mayPullMore := func(w Workload) bool { return w.mayPullMore() || len(w.Unpriced) > 0 }
 	result.More = len(r.errs)+len(result.LeftOut)+len(result.Unpriced) > 0 || slices.ContainsFunc(result.Workloads, mayPullMore)
 	return result
@@ -81,7 +84,7 @@ func (r *Reader) dropReplaced(namespace string) {
 		id.key.Namespace = cmp.Or(o.key.Namespace, namespace)
 		if earlier := last[id]; earlier != nil {
 			earlier.workloads = nil
-			r.leaveOut(earlier, fmt.Sprintf("is defined again in line %d of %s, and only that definition is counted", o.at.linesAbove+o.line, o.at.file))
+			r.leaveOut(Redefined, earlier, fmt.Sprintf("is defined again in line %d of %s, and only that definition is counted", o.at.linesAbove+o.line, o.at.file))
 		}
 		last[id] = o
 	}
@@ -130,7 +133,8 @@ func (r *Reader) linkRollouts(index workloadIndex) {
 				w.Deployment.Spec.Template = sources[0].Deployment.Spec.Template
 			}
 			if len(w.Deployment.Spec.Template.Spec.Containers) == 0 {
-				r.leftOut = append(r.leftOut, fmt.Sprintf("the images of %s, whose pod template is not in the files", o.subject))
+				omission := Omission{Cause: UnknownPods, Subject: o.subject + ": its pod template is not in the files"}
+				r.omit(omission, fmt.Sprintf("the images of %s, whose pod template is not in the files", o.subject))
 			}
 		}
 	}
@@ -145,9 +149,9 @@ func (r *Reader) applyAutoscalers(index workloadIndex) {
 		target := a.target.Kind + " " + strings.TrimPrefix(index.normal(a.target).Namespace+"/"+a.target.Name, "/")
 		switch {
 		case len(targets) == 0:
-			r.leaveOut(a.source, fmt.Sprintf("is not counted, because it scales %s, which is not in the files", target))
+			r.leaveOut(UnusedAutoscaler, a.source, fmt.Sprintf("is not counted, because it scales %s, which is not in the files", target))
 		case a.maximum == 0:
-			r.leaveOut(a.source, fmt.Sprintf("is not counted, because it scales %s and sets no maximum that Pace can read", target))
+			r.leaveOut(UnusedAutoscaler, a.source, fmt.Sprintf("is not counted, because it scales %s and sets no maximum that Pace can read", target))
 		case !scaled[targets[0]] || !scaled[targets[len(targets)-1]]:
 			for _, w := range targets {
 				a.scale(w)
@@ -180,7 +184,8 @@ func (r *Reader) findUnpriced() (others []Unpriced) {
 			unpriced := Unpriced{Image: ref.image, Registry: ref.registry, Where: o.subject}
 			switch {
 			case priced[ref.image]:
-				r.leftOut = append(r.leftOut, fmt.Sprintf("whether more pods run %s: %s mentions this image outside of an image field", ref.image, o.subject))
+				omission := Omission{Cause: MorePods, Subject: ref.image + " in " + o.subject}
+				r.omit(omission, fmt.Sprintf("whether more pods run %s: %s mentions this image outside of an image field", ref.image, o.subject))
 			case len(o.workloads) > 0:
 				o.workloads[0].Unpriced = append(o.workloads[0].Unpriced, unpriced)
 			default:

@@ -60,6 +60,7 @@ func (r *Reader) report(s severity, err error) bool {
 	}
 	if r.options.Validation != Ignore {
 		r.options.Notef("Warning: %v", err)
+		r.omit(Omission{Cause: Tolerated, Subject: err.Error()}, "")
 	}
 	return true
 }

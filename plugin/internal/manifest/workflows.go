@@ -94,7 +94,7 @@ func (r *Reader) addRun(o *object, run *workflowRun) {
 		return
 	}
 	for _, why := range slices.Sorted(maps.Keys(run.uncounted)) {
-		r.leaveOut(o, why)
+		r.leaveOut(UnknownPods, o, why)
 	}
 	for _, set := range merged(run.sets) {
 		w := Workload{Deployment: &appsv1.Deployment{}, countedBy: run.countedBy}

@@ -26,6 +26,8 @@ type Workload struct {
 	Object runtime.Object
 	// Unscaled is the number of pods before an autoscaler adds any, or nil without one. Deployment has the maximum.
 	Unscaled *int32
+	// Autoscaled says that an autoscaler sets the number of pods. It is also set if the object starts above the maximum.
+	Autoscaled bool
 
 	countedBy  string // what the number of pods depends on; empty if the object sets it
 	chosenBy   string // who chooses an image that the object does not name; empty if it names all
@@ -37,6 +39,12 @@ type Workload struct {
 func (w Workload) Unknown() []string {
 	return slices.DeleteFunc([]string{w.countedBy, w.chosenBy}, func(text string) bool { return text == "" })
 }
+
+// CountedBy says what the number of pods depends on. It is empty if the object sets it.
+func (w Workload) CountedBy() string { return w.countedBy }
+
+// ChosenBy says who chooses an image that the object does not name. It is empty if the object names all.
+func (w Workload) ChosenBy() string { return w.chosenBy }
 
 // mayPullMore reports whether there may be more pulls than the workload describes. Operators add pods and images of their own.
 func (w Workload) mayPullMore() bool {

@@ -1,0 +1,116 @@
+package capture
+
+import (
+	"slices"
+	"strings"
+
+	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+func isSuspended(job *batchv1.CronJob) bool { return ptr.Deref(job.Spec.Suspend, false) }
+
+// isSuspendedJob reports whether an owner is a Job that starts no pods until it is resumed, or a CronJob that makes such Jobs.
+func (s *capture) isSuspendedJob(owner kube.Owner) bool {
+	switch o := s.objects[owner].(type) {
+	case *batchv1.Job:
+		return ptr.Deref(o.Spec.Suspend, false)
+	case *batchv1.CronJob:
+		return ptr.Deref(o.Spec.JobTemplate.Spec.Suspend, false)
+	}
+	return false
+}
+
+// suspendJobs takes the pods from the Jobs that are suspended.
+func (s *capture) suspendJobs() {
+	for _, w := range s.sortedWorkloads() {
+		if s.isSuspendedJob(w.owner) {
+			w.replicas = 0
+			s.suspended = append(s.suspended, w.name)
+		}
+	}
+}
+
+// readCronJobs makes workloads of the CronJobs of a cluster, which mostly have no pod to be found by.
+func (s *capture) readCronJobs() {
+	for i := range s.CronJobs {
+		job := &s.CronJobs[i]
+		owner := kube.Owner{Kind: cronJobKind, Namespace: job.Namespace, Name: job.Name}
+		if isSuspended(job) {
+			s.suspended = append(s.suspended, s.names.called("workload", fullName(owner)))
+			continue
+		}
+		template, pods := kube.TemplateOf(&batchv1.Job{Spec: job.Spec.JobTemplate.Spec})
+		s.addTemplate(owner, template, pods)
+	}
+}
+
+// belongsToCronJob reports whether a CronJob of the scenario stands for a Job. It names its Jobs after itself and a minute.
+func (s *capture) belongsToCronJob(job kube.Owner) bool {
+	name, found := strings.CutSuffix(strings.TrimRight(job.Name, "0123456789"), "-")
+	cronJob := objectOf[batchv1.CronJob](s, kube.Owner{Kind: cronJobKind, Namespace: job.Namespace, Name: name})
+	return job.Kind == jobKind && found && cronJob != nil && !isSuspended(cronJob)
+}
+
+// cronJobFields returns the fields that only a CronJob has, and names what it left out.
+func (s *capture) cronJobFields(w *workload) (fields, leftOut []string) {
+	fields = []string{"kind: " + cronJobKind}
+	job := objectOf[batchv1.CronJob](s, w.owner)
+	if job == nil {
+		return fields, nil
+	}
+	// Older clusters accept a time zone before the schedule. A scenario has none.
+	words := slices.DeleteFunc(strings.Fields(job.Spec.Schedule), func(word string) bool { return strings.Contains(word, "TZ=") })
+	if strings.Contains(job.Spec.Schedule, "TZ=") {
+		leftOut = append(leftOut, "the time zone in its schedule")
+	}
+	schedule := strings.Join(words, " ")
+	if daily := everyDay(words); s.plan.HasEvent() && !isDue(schedule) && isDue(daily) {
+		schedule = daily
+		s.rescheduled = append(s.rescheduled, w.name)
+	}
+	if schedule == "" {
+		leftOut = append(leftOut, "its missing schedule: it runs hourly here")
+	} else {
+		fields = append(fields, "schedule: "+quote(schedule))
+	}
+	if policy := job.Spec.ConcurrencyPolicy; policy == batchv1.ForbidConcurrent || policy == batchv1.ReplaceConcurrent {
+		fields = append(fields, "concurrencyPolicy: "+string(policy))
+	}
+	return fields, leftOut
+}
+
+// isDue reports whether a schedule starts a Job in an imported run.
+func isDue(schedule string) bool {
+	spec := scenario.Spec{Horizon: horizon}
+	for range spec.JobTimes(&scenario.Workload{Schedule: schedule}) {
+		return true
+	}
+	return false
+}
+
+// everyDay returns a schedule with the same times of day, on every day. The event may happen on the day of a weekly CronJob.
+func everyDay(schedule []string) string {
+	switch {
+	case len(schedule) == 5:
+		return schedule[0] + " " + schedule[1] + " * * *"
+	case slices.Equal(schedule, []string{"@weekly"}):
+		return "@daily"
+	}
+	return ""
+}
+
+func (s *capture) assumeJobs() {
+	s.assumeOf("CronJob", scenario.Assumption{
+		Code: "CronJobDays", Weight: scenario.LeftOut, Objects: s.rescheduled,
+		Message: "The simulated day is a Monday, on which the schedule of %s is never due. Such Jobs run here as they do on their own day.",
+	})
+	s.assumeOf("workload", scenario.Assumption{
+		Code: "Suspended", Weight: scenario.LeftOut, Objects: s.suspended,
+		Message: "No pods start for %s with `suspend: true`.",
+		Action:  "To count the pods of a Job that will be resumed, add a `scale` event to the scenario's `timeline`.",
+	})
+}

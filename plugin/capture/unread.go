@@ -1,0 +1,76 @@
+package capture
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// assumeUnread names the parts of a live cluster that its scenario lacks.
+func (s *capture) assumeUnread() {
+	for _, what := range s.UnreadWorkloads {
+		s.assume(scenario.Assumption{Code: "UnreadWorkloads", Weight: scenario.NotCounted, Message: "Not read: " + what})
+	}
+	for _, what := range s.Unread {
+		s.assume(scenario.Assumption{Code: "Unread", Weight: scenario.LeftOut, Message: "Not read: " + what})
+	}
+	s.assumePendingPods()
+	s.assumeUnusableNodes()
+	partial := sets.New[string]()
+	for _, p := range s.pools {
+		for owner, pods := range p.daemons {
+			if !p.covers(pods) {
+				partial.Insert(s.names.called("workload", fullName(owner)))
+			}
+		}
+	}
+	s.assumeOf("DaemonSet", scenario.Assumption{
+		Code: "PartialDaemonSets", Weight: scenario.NotCounted, Objects: sets.List(partial),
+		Message: "The pulls of %s are not counted in a pool where at most half of the nodes run one.",
+		Action:  "Give those nodes a pool of their own in the scenario, with the images in `daemonSets`.",
+	})
+}
+
+func (s *capture) assumePendingPods() {
+	var missing, smaller []string
+	for owner := range s.pending {
+		if w := s.workloads[owner]; w != nil {
+			smaller = append(smaller, w.name)
+		} else {
+			missing = append(missing, s.names.called("workload", fullName(owner)))
+		}
+	}
+	slices.Sort(missing)
+	slices.Sort(smaller)
+	s.assumeOf("workload", scenario.Assumption{
+		Code: "UnscheduledWorkloads", Weight: scenario.NotCounted, Objects: missing,
+		Message: "The pulls of %s are not counted, because no pod of such a workload has a node yet.",
+		Action:  "Read the cluster again when these pods run, or add them to the scenario with `cold: true`.",
+	})
+	s.assumeOf("workload", scenario.Assumption{
+		Code: "UnscheduledPods", Weight: scenario.LeftOut, Objects: smaller,
+		Message: "The scenario leaves out the unscheduled pods of %s.",
+	})
+}
+
+// assumeUnusableNodes names the nodes that are in no pool. They pull nothing if other nodes join, but they do in a rollout or
+// a replacement. The control plane is left to its own upgrade.
+func (s *capture) assumeUnusableNodes() {
+	isWorker := func(n *corev1.Node) bool {
+		return !slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return strings.HasPrefix(t.Key, "node-role.kubernetes.io/") })
+	}
+	weight := scenario.LeftOut
+	if (s.plan.RollOut || s.plan.ReplaceNodes) && slices.ContainsFunc(s.unusableNodes, isWorker) {
+		weight = scenario.NotCounted
+	}
+	s.assumeOfPrivate("tainted or cordoned node", scenario.Assumption{
+		Code: "TaintedNodes", Weight: weight, Objects: view.Each(s.unusableNodes, func(n *corev1.Node) string { return n.Name }),
+		Message: "The scenario leaves out %s, and the pods there.",
+		Action:  "Add such nodes to the scenario's `nodePools`, and their pods to `workloads`.",
+	})
+}
