@@ -87,10 +87,23 @@ const (
 	longestCommand = 1000
 )
 
+// decisiveFirst puts the assumptions that can overturn a verdict before the others of their weight. A short answer shows only
+// the first few.
+func decisiveFirst(a, b scenario.Assumption) int {
+	rank := func(of scenario.Assumption) int {
+		decisive := []string{
+			"NoDaemonSets", "PullSecrets", "KnownRateLimits", "Event", "AnonymousPulls", "Login", "PaidLogin", "EgressIP", "OtherDaemonSets",
+			"NoRateLimit", "ImageSize",
+		}
+		return slices.Index(append(decisive, of.Code), of.Code)
+	}
+	return rank(a) - rank(b)
+}
+
 // writeAssumptions writes the assumptions, the weightiest first.
 func (s *capture) writeAssumptions(p *page) {
 	p.linef("  assumptions:   # Every result shows these. Remove an entry when you have corrected the scenario.")
-	for _, a := range scenario.ByWeight(s.assumptions) {
+	for _, a := range scenario.ByWeight(slices.SortedStableFunc(slices.Values(s.assumptions), decisiveFirst)) {
 		p.linef("  - code: %s\n    weight: %s\n    message: %s", a.Code, a.Weight, quote(a.Message))
 		objects := view.Each(a.Objects[:min(len(a.Objects), mostObjects)], view.Clean)
 		if more := len(a.Objects) - mostObjects; more > 0 {

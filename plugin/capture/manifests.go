@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -138,14 +137,12 @@ func (s *capture) assumeDaemonSets() {
 		Action:  "Add the manifests of your CNI, logging and monitoring agents with another -f, or " + readTheCluster,
 	}
 	none := len(s.namesOf(func(w *workload) bool { return w.owner.Kind == daemonSetKind })) == 0
-	if !none || s.pools[0].added == 0 && !s.plan.ReplaceNodes {
-		s.assume(a)
-		return
+	if none && (s.pools[0].added > 0 || s.plan.ReplaceNodes) {
+		a.Code = "NoDaemonSets"
+		a.Weight = scenario.LeftOut
+		a.Message = "The manifests have no DaemonSet for these nodes, although a cluster's DaemonSets pull on every new node, and often cause most pulls."
 	}
-	a.Code = "NoDaemonSets"
-	a.Weight = scenario.LeftOut
-	a.Message = "The manifests have no DaemonSet for these nodes, although a cluster's DaemonSets pull on every new node, and often cause most pulls."
-	s.assumptions = slices.Insert(s.assumptions, 0, a)
+	s.assume(a)
 }
 
 // writeAssumed writes a scenario whose nodes and image sizes are assumed, and leaves the rest to the defaults.
