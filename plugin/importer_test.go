@@ -111,3 +111,17 @@ func TestNumbersInFlagsAreReadAsTyped(t *testing.T) {
 	code, _ := run(web + "010 --grow-to 019")
 	h.expect(code, ExitOK, "nodes: 10,", "count: 9}")
 }
+
+func TestPlanCannotTellFromChartsAlone(t *testing.T) {
+	t.Parallel()
+	const set = "{apiVersion: argoproj.io/v1alpha1, kind: ApplicationSet, metadata: {name: shop}, spec: {}}"
+	for _, text := range []string{shopRelease, set} {
+		for _, event := range []string{"--grow-to 200", "--roll-out", "--replace-nodes --login"} {
+			h, run := folderHarness(t, map[string]string{"shop.yaml": text})
+			code, _ := run("plan -f DIR --nodes 40 " + event)
+			h.expect(code, ExitUnknown, "Cannot tell", "shop")
+			code, _ = run("simulate import -f DIR --nodes 40 " + event)
+			h.expect(code, ExitError)
+		}
+	}
+}

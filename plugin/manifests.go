@@ -19,6 +19,7 @@ type manifestReader struct {
 	validate  string
 
 	forScenario bool // see [manifest.Options.Scenario]
+	partial     bool // see [manifest.Options.Partial]
 
 	cmd    *cobra.Command
 	s      *session
@@ -59,7 +60,7 @@ func (m *manifestReader) readAll(s *session, images map[string]string, owned man
 	command := m.cmd.CommandPath() + typedFlags(m.cmd, asks)
 	options := manifest.Options{
 		Program: s.env.program(), Command: command, Validation: m.validation(), NewImages: images, Owned: owned,
-		ReadText: s.readText, ReadDir: s.env.ReadDir, Notef: s.notef, Scenario: m.forScenario,
+		ReadText: s.readText, ReadDir: s.env.ReadDir, Notef: s.notef, Scenario: m.forScenario, Partial: m.partial,
 	}
 	if m.forScenario {
 		options.Notef = func(format string, args ...any) { m.notes = append(m.notes, fmt.Sprintf(format, args...)) }

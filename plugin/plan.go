@@ -52,6 +52,7 @@ func newPlan(s *session) *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context()) },
 	}
 	o.flags(cmd)
+	o.manifests.partial = true // the answer to a repository of charts is that it cannot tell
 	o.out.add(cmd, "table")
 	cmd.Flags().StringVar(&o.html, "html", "", `also write a self-contained HTML report to this file; with "-", print the report instead of the answer`)
 	cmd.Flags().StringVar(&o.save, "save", "", "also write the scenario to this file, which you can edit and simulate")

@@ -84,6 +84,7 @@ func defaultOf(field string) string {
 // These keep the assumptions within the limits of a scenario file.
 const (
 	mostObjects    = 200
+	mostUncounted  = 2000
 	longestCommand = 1000
 )
 
@@ -105,8 +106,12 @@ func (s *capture) writeAssumptions(p *page) {
 	p.linef("  assumptions:   # Every result shows these. Remove an entry when you have corrected the scenario.")
 	for _, a := range scenario.ByWeight(slices.SortedStableFunc(slices.Values(s.assumptions), decisiveFirst)) {
 		p.linef("  - code: %s\n    weight: %s\n    message: %s", a.Code, a.Weight, quote(a.Message))
-		objects := view.Each(a.Objects[:min(len(a.Objects), mostObjects)], view.Clean)
-		if more := len(a.Objects) - mostObjects; more > 0 {
+		most := mostObjects
+		if a.Weight == scenario.NotCounted {
+			most = mostUncounted
+		}
+		objects := view.Each(a.Objects[:min(len(a.Objects), most)], view.Clean)
+		if more := len(a.Objects) - most; more > 0 {
 			objects = append(objects, report.Grouped(int64(more))+" more")
 		}
 		if len(objects) > 0 {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -42,7 +43,7 @@ func FromManifests(m Manifests, name string, names Names, plan Plan) ([]byte, er
 		for _, w := range m.Files.Workloads {
 			s.declare(w, cmp.Or(w.Deployment.Namespace, m.Namespace))
 		}
-		if len(s.images) == 0 {
+		if len(s.images) == 0 && !slices.ContainsFunc(m.Files.Omissions, manifest.Omission.IsUnrendered) {
 			return nil, errors.New("no workload in the files names an image to pull")
 		}
 		s.shortenNames()

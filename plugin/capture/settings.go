@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/kube"
-	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -35,7 +34,7 @@ func (uses fieldUses) settingsIn(found []setting, v reflect.Value, path string) 
 				found = uses.settingsIn(found, value, path)
 			case f.use == searched:
 				found = uses.settingsIn(found, value, path+f.name+".")
-			case f.neutral == "" || fmt.Sprint(reflect.Indirect(value)) != f.neutral:
+			case f.neutral == nil || !slices.Contains(f.neutral, fmt.Sprint(reflect.Indirect(value))):
 				if s := (setting{path: path + f.name, topic: f.topic}); !slices.Contains(found, s) {
 					found = append(found, s)
 				}
@@ -97,16 +96,25 @@ func (s *capture) assumeSettings() {
 			fields[found.topic] = addOnce(fields[found.topic], found.name())
 		}
 		for t, all := range paths {
-			objects[t] = append(objects[t], w.name+": "+strings.Join(all, " and "))
+			objects[t] = append(objects[t], w.name+": "+enumerate(all))
 		}
 	}
 	for _, t := range topicWordings() {
 		s.assumeOf("workload", scenario.Assumption{
 			Code: t.code, Weight: scenario.LeftOut, Objects: objects[t.topic], Action: t.action,
-			Message: "The scenario leaves out " + view.Few(fields[t.topic], len(fields[t.topic])) + " of %s" + t.consequence + ".",
+			Message: "The scenario leaves out " + enumerate(fields[t.topic]) + " of %s" + t.consequence + ".",
 		})
 	}
 }
 
 // name returns the last part of the path.
 func (s setting) name() string { return s.path[strings.LastIndex(s.path, ".")+1:] }
+
+// enumerate joins words as in "a, b and c".
+func enumerate(words []string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " and " + words[last]
+}

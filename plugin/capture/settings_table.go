@@ -51,7 +51,7 @@ type declaration struct {
 	topics map[topic]string
 	rest   topic
 	// neutral has the values that say nothing, as fmt prints them. The API server fills in most of these.
-	neutral map[string]string
+	neutral map[string][]string
 }
 
 func declarations() map[reflect.Type]declaration {
@@ -70,7 +70,7 @@ func declarations() map[reflect.Type]declaration {
 			topics:   map[topic]string{startupTopic: "volumeClaimTemplates"}, rest: rolloutTopic,
 		},
 		reflect.TypeFor[appsv1.StatefulSetUpdateStrategy]():        {used: "type", searched: "rollingUpdate", rest: rolloutTopic},
-		reflect.TypeFor[appsv1.RollingUpdateStatefulSetStrategy](): {used: "partition", rest: rolloutTopic, neutral: map[string]string{"maxUnavailable": "{0 1 }"}},
+		reflect.TypeFor[appsv1.RollingUpdateStatefulSetStrategy](): {used: "partition", rest: rolloutTopic, neutral: map[string][]string{"maxUnavailable": {"{0 1 }"}}},
 		reflect.TypeFor[batchv1.CronJobSpec](): {
 			used: "schedule concurrencyPolicy suspend", searched: "jobTemplate", harmless: "successfulJobsHistoryLimit failedJobsHistoryLimit", rest: jobTopic,
 		},
@@ -102,9 +102,9 @@ func declarations() map[reflect.Type]declaration {
 				capacityTopic:  "resources overhead resourceClaims",
 				jobTopic:       "activeDeadlineSeconds",
 			},
-			neutral: map[string]string{
-				"nodeSelector": "map[kubernetes.io/os:linux]", "os": "{linux}",
-				"schedulerName": corev1.DefaultSchedulerName, "priority": "0", "preemptionPolicy": string(corev1.PreemptLowerPriority),
+			neutral: map[string][]string{
+				"nodeSelector": {"map[kubernetes.io/os:linux]", "map[beta.kubernetes.io/os:linux]"}, "os": {"{linux}"},
+				"schedulerName": {corev1.DefaultSchedulerName}, "priority": {"0"}, "preemptionPolicy": {string(corev1.PreemptLowerPriority)},
 			},
 		},
 		reflect.TypeFor[corev1.Container](): {
@@ -144,7 +144,7 @@ type fieldUse struct {
 	name    string // empty for a struct that is inlined
 	use     use
 	topic   topic
-	neutral string
+	neutral []string
 }
 
 // fieldUses applies the declarations to the fields of types, once for each type.

@@ -4,6 +4,11 @@ kind: Scenario
 metadata: {name: monday}
 spec:
   assumptions:   # Every result shows these. Remove an entry when you have corrected the scenario.
+  - code: KnownRateLimits
+    weight: LeftOut
+    message: "No rate limit is assumed for 1 registry host, although one is published that a cluster can reach."
+    objects: [quay.io]
+    action: "Declare the limit in a PullBudget or in the scenario's `limiters`. docs/registries.md lists known limits."
   - code: UnscheduledPods
     weight: LeftOut
     message: "The scenario leaves out the unscheduled pods of 1 workload."
@@ -13,11 +18,6 @@ spec:
     message: "The scenario leaves out 1 tainted or cordoned node, and the pods there."
     objects: [master-1]
     action: "Add such nodes to the scenario's `nodePools`, and their pods to `workloads`."
-  - code: KnownRateLimits
-    weight: LeftOut
-    message: "No rate limit is assumed for 1 registry host, although one is published that a cluster can reach."
-    objects: [quay.io]
-    action: "Declare the limit in a PullBudget or in the scenario's `limiters`. docs/registries.md lists known limits."
   - code: PullBudgetSettings
     weight: LeftOut
     message: "One PullBudget stands for all pulls from 2 registry hosts, whatever its selectors, its mirrors and other PullBudgets say."
@@ -27,19 +27,24 @@ spec:
     message: "The scenario leaves out priorityClassName of 1 workload, whose pods may run on other nodes or start in another order."
     objects: ["shop/web/statefulset: priorityClassName"]
     action: "Set `nodePools`, `nodeSelector` and `priority` in the scenario."
+  - code: EgressIP
+    weight: Assumed
+    message: "The nodes are assumed to share one egress IP, as behind a NAT gateway."
+    action: "Set `ips` in the scenario's `egress`, and `foreign` if other clients pull from there too."
   - code: NoRateLimit
     weight: Assumed
     message: "No rate limit is assumed for 1 registry host, because no PullBudget gives one."
     objects: [ghcr.io]
     action: "Declare the limit in a PullBudget or in the scenario's `limiters`. docs/registries.md lists known limits."
+  - code: ImageSize
+    weight: Assumed
+    message: "An image size of 100 MB is assumed for 3 images."
+    objects: ["ghcr.io/acme/proxy:1", "quay.io/acme/db:15", "registry.corp:5000/ml/train:latest"]
+    action: "Give the real sizes in the scenario's `images`."
   - code: ProbedRateLimits
     weight: Assumed
     message: "The probed rate limit of 1 registry host is assumed to be a rolling window, with a full quota at the start."
     objects: [docker.io]
-  - code: EgressIP
-    weight: Assumed
-    message: "The nodes are assumed to share one egress IP, as behind a NAT gateway."
-    action: "Set `ips` in the scenario's `egress`, and `foreign` if other clients pull from there too."
   - code: KubeletDefaults
     weight: Assumed
     message: "The kubelet configuration of 1 pool was not readable, so the defaults of Kubernetes or of the provider are assumed."
@@ -59,11 +64,6 @@ spec:
     weight: Assumed
     message: "CPU and memory are assumed to suffice for as many pods as a kubelet allows."
     action: "Set `podsPerNode` in the scenario. With more capacity, Pace can put more pods on nodes that have their images."
-  - code: ImageSize
-    weight: Assumed
-    message: "An image size of 100 MB is assumed for 3 images."
-    objects: ["ghcr.io/acme/proxy:1", "quay.io/acme/db:15", "registry.corp:5000/ml/train:latest"]
-    action: "Give the real sizes in the scenario's `images`."
   - code: Network
     weight: Assumed
     message: "The assumed bandwidth is 10Gbps for a shared egress IP and 5Gbps for a node. A round trip takes 100 ms, and a node unpacks 100MBps."

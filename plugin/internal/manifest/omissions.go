@@ -17,6 +17,9 @@ type Omission struct {
 	Command string
 }
 
+// IsUnrendered reports whether another tool makes manifests of what is omitted.
+func (o Omission) IsUnrendered() bool { return o.Cause == UnrenderedChart || o.Cause == Unrendered }
+
 // Cause says why something is omitted.
 type Cause int
 

@@ -33,6 +33,7 @@ type Options struct {
 	Notef      func(format string, args ...any)
 
 	Scenario bool // the command simulates a whole cluster: it uses the Surroundings, and cares for what a folder has besides manifests
+	Partial  bool // the command has an answer even if all workloads must be rendered first
 }
 
 // Reader collects the objects of several files. It goes on after a document with a mistake, and keeps an error with its line.
@@ -280,6 +281,9 @@ func (r *Reader) Finish(names []string) error {
 		return r.refusal
 	}
 	hasWorkloads := slices.ContainsFunc(r.objects, func(o *object) bool { return len(o.workloads) > 0 })
+	if r.options.Partial && (len(r.unrendered) > 0 || slices.ContainsFunc(r.omissions, Omission.IsUnrendered)) {
+		hasWorkloads = true // although none can be counted yet
+	}
 	r.omitPassedOver()
 	r.omitUnknownKinds()
 	r.omitUnrendered(hasWorkloads)

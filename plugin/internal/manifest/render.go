@@ -168,10 +168,10 @@ func (r *Reader) fluxBuild(u unrendered) string {
 }
 
 // fluxPath returns the folder of a Kustomization as seen from here. Its path begins at the root of its repository, which is some
-// folder above its file.
+// folder above its file. Other sources than Git have their own layout.
 func (r *Reader) fluxPath(u unrendered) string {
 	path := cmp.Or(u.text("spec", "path"), ".")
-	if _, err := r.options.ReadDir(path); err == nil {
+	if _, err := r.options.ReadDir(path); err == nil || cmp.Or(u.text("spec", "sourceRef", "kind"), "GitRepository") != "GitRepository" {
 		return path
 	}
 	for root := u.source.at.file; root != filepath.Dir(root); root = filepath.Dir(root) {
