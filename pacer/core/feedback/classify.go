@@ -50,13 +50,7 @@ func Classify(reason, message, host string) Failure {
 	if reason == "InvalidImageName" || reason == "ErrImageNeverPull" {
 		return Failure{Class: reasons[reason]} // no registry was asked, and the message repeats a name that can be any text
 	}
-	all, classes := []try(nil), Classes()
-	for _, text := range tries(strings.ToLower(message[:min(len(message), maxText)])) {
-		all = append(all, readTry(text, host))
-	}
-	slices.SortStableFunc(all, func(a, b try) int {
-		return cmp.Or(cmp.Compare(b.reached, a.reached), cmp.Compare(slices.Index(classes, a.Class), slices.Index(classes, b.Class)))
-	})
+	all := rankedTries(message, host)
 	f := all[0].Failure
 	for _, other := range all[1:] {
 		switch {
@@ -71,6 +65,23 @@ func Classify(reason, message, host string) Failure {
 		f.Class = cmp.Or(told, f.Class)
 	}
 	return f
+}
+
+// DecidingTry returns the part of a message from which [Classify] takes the class.
+func DecidingTry(message, host string) string { return rankedTries(message, host)[0].text }
+
+// rankedTries returns the tries of a message, first the one that got furthest.
+func rankedTries(message, host string) []try {
+	all, classes := []try(nil), Classes()
+	for _, text := range tries(message[:min(len(message), maxText)]) {
+		t := readTry(strings.ToLower(text), host)
+		t.text = text
+		all = append(all, t)
+	}
+	slices.SortStableFunc(all, func(a, b try) int {
+		return cmp.Or(cmp.Compare(b.reached, a.reached), cmp.Compare(slices.Index(classes, a.Class), slices.Index(classes, b.Class)))
+	})
+	return all
 }
 
 var reasons = map[string]Class{"SignatureValidationFailed": Policy, "RegistryUnavailable": Reset, "InvalidImageName": ShortName, "ErrImageNeverPull": NodeStore}
@@ -91,6 +102,7 @@ const (
 type try struct {
 	Failure
 	reached step
+	text    string
 }
 
 // readTry reads the message of one try, in lower case.
@@ -104,7 +116,7 @@ func readTry(text, host string) try {
 	}); i >= 0 {
 		known = rules[i]
 	}
-	t := try{Failure{Class: known.class, Host: asked.host}, known.reached}
+	t := try{Failure: Failure{Class: known.class, Host: asked.host}, reached: known.reached}
 	if status != "" {
 		t.reached = max(t.reached, login)
 	}

@@ -221,6 +221,9 @@ func (e Evidence) Judge() Fault {
 	if limit, known := limits[e.Kind]; known {
 		info.Text, info.Remedy = "the registry is throttling pulls: "+limit[0], limit[1]
 	}
+	if e.Kind == KindUnsaid && slices.Contains(moreWithLogins, e.Host) {
+		info.Remedy = limits[KindPull][1]
+	}
 	if e.Canceled {
 		info.Text = "the container runtime's own timeout ended the pull, because the download or the node's disk made no progress"
 		info.Remedy = raiseTimeout + ". If small images fail too, check the network path to {who}"
@@ -310,6 +313,8 @@ var (
 	// origins are registries that serve only what was pushed to them. Others may be caches: Harbor, Artifactory, Nexus,
 	// and the private registries of clouds.
 	origins = []string{core.DockerHub, "ghcr.io", "quay.io", "registry.k8s.io", "k8s.gcr.io", "gcr.io", "public.ecr.aws", "mcr.microsoft.com", "registry.gitlab.com"}
+	// moreWithLogins are registries that are known to allow more pulls with credentials.
+	moreWithLogins = []string{core.DockerHub, "public.ecr.aws"}
 	// withoutLogins are registries that know no logins for pulls.
 	withoutLogins = []string{"registry.k8s.io", "k8s.gcr.io", "mcr.microsoft.com"}
 )

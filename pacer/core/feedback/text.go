@@ -11,7 +11,7 @@ import (
 // separator stands between the messages of several tries. A kubelet tries one login after the other and lists all
 // errors, with or without their codes. Runtimes do the same with mirrors. Source: kuberuntime_image.go, and how
 // messages of containerd and containers/image begin.
-var separator = regexp.MustCompile(`\][ ,\n]*\[|\]\): |; artifact err: |, (rpc error: |failed to (?:pull|resolve|fetch|copy|authorize|do request)\b|unable to pull |initializing source |` +
+var separator = regexp.MustCompile(`(?i)\][ ,\n]*\[|\]\): |; artifact err: |, (rpc error: |failed to (?:pull|resolve|fetch|copy|authorize|do request)\b|unable to pull |initializing source |` +
 	`reading manifest |choosing image |copying system image |pinging container registry |parsing image |registryunavailable: |signaturevalidationfailed: )`)
 
 // tries returns the message of each try.
