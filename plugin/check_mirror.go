@@ -88,6 +88,7 @@ func (o *checkMirrorOptions) run(ctx context.Context, c *cluster.Cluster) error 
 	if err != nil {
 		return err
 	}
+	o.noteMissingLabel(snapshot.Nodes)
 	trial, err := o.plan(snapshot)
 	if err != nil {
 		return err
@@ -127,13 +128,28 @@ func (o *checkMirrorOptions) read(ctx context.Context, c *cluster.Cluster) (*doc
 	return r.Snapshot, err
 }
 
+// noteMissingLabel warns that --pool-label does not divide the nodes as the user expects, so that whole pools may go untested.
+func (o *checkMirrorOptions) noteMissingLabel(nodes []corev1.Node) {
+	unlabeled := len(view.Where(nodes, func(n corev1.Node) bool { return n.Labels[o.label] == "" }))
+	const instead = "grouped by the default pool labels, or else count as one pool"
+	switch {
+	case o.label == "" || unlabeled == 0:
+	case unlabeled == len(nodes):
+		o.s.notef("No node has the label %q of --pool-label, so the nodes are %s. List their labels with `kubectl get nodes --show-labels`.", o.label, instead)
+	default:
+		o.s.notef("The label %q of --pool-label is missing on %d of %d nodes. Those are %s.", o.label, unlabeled, len(nodes), instead)
+	}
+}
+
 func (o *checkMirrorOptions) plan(s *doctor.Snapshot) (*mirror.Trial, error) {
 	t := &mirror.Trial{Mirror: mirror.FindAgents(s.Nodes, s.Pods).For(o.registry, s.Budgets), Images: o.images, Nodes: mirror.Sample(s.Nodes, o.label, o.perPool)}
 	if o.cache || t.Mirror.Kind == "" {
 		t.Mirror.Kind = mirror.Cache
 	}
+	t.Holders = mirror.FindHolders(s.Nodes, s.Pods)
 	if len(t.Images) == 0 {
-		t.Images = mirror.DefaultImages(s.Nodes)
+		t.Images = mirror.DefaultImages(t.Holders)
+		t.Spare = t.Images[2:]
 	}
 	switch {
 	case t.Mirror.FindsByDigest():
@@ -172,6 +188,9 @@ func (o *checkMirrorOptions) execute(ctx context.Context, c *cluster.Cluster, t 
 	pods, pulls := t.Cost()
 	o.s.notef("The test of %s creates up to %d pods in namespace %s, one at a time, and deletes them.", view.Noun(len(t.Nodes), "node"), pods, c.Namespace)
 	o.s.notef("It uses up to %d pulls from %s, and leaves %s on the nodes.", pulls, o.registry, strings.Join(t.Images, " and "))
+	if len(t.Spare) > 0 {
+		o.s.notef("If an earlier test has used these tags, it takes others.")
+	}
 	if !t.Mirror.FindsByDigest() {
 		o.s.notef("After each pull, it waits up to 5 minutes for the controller's next probe.")
 	}

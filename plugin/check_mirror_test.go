@@ -30,7 +30,7 @@ func mirrorCluster(t *testing.T, labels map[string]string, objects ...client.Obj
 func TestCheckMirrorSpendsNothingInADryRunOrWithoutAResult(t *testing.T) {
 	t.Parallel()
 	h := mirrorCluster(t, map[string]string{"p2p.k3s.cattle.io/enabled": "true"})
-	h.expect(h.run("check", "mirror", "--dry-run", "--nodes", "2"), ExitOK, "up to 14 pods in namespace shop", "up to 4 pulls from docker.io", "busybox", "1 node: not Ready")
+	h.expect(h.run("check", "mirror", "--dry-run", "--nodes", "2"), ExitOK, "up to 18 pods in namespace shop", "up to 4 pulls from docker.io", "busybox", "1 node: not Ready")
 	h.expect(h.run("check", "mirror", "--nodes", "1"), ExitUnknown, "at least two")
 	h.expect(h.run("check", "mirror", "--cache"), ExitUnknown, "CANNOT TELL", "Install Pace", "access log")
 	h.expect(h.run("check", "mirror", "absent"), ExitError, "no node has a known pool label")
@@ -39,4 +39,15 @@ func TestCheckMirrorSpendsNothingInADryRunOrWithoutAResult(t *testing.T) {
 	}
 	h = mirrorCluster(t, nil, budget(5))
 	h.expect(h.run("check", "mirror"), ExitUnknown, "may use 6 pulls")
+}
+
+func TestCheckMirrorNamesAPoolLabelThatNoNodeHas(t *testing.T) {
+	t.Parallel()
+	h := mirrorCluster(t, map[string]string{"p2p.k3s.cattle.io/enabled": "true", "example.com/pool": "a"})
+	h.expect(h.run("check", "mirror", "--dry-run", "--pool-label", "nosuch"), ExitOK, `No node has the label "nosuch"`)
+	if got := fmt.Sprint(h.run("check", "mirror", "--dry-run", "--pool-label", "example.com/pool")); strings.Contains(got, "of --pool-label") {
+		t.Errorf("a label of all nodes gets a warning: %s", got)
+	}
+	h = mirrorCluster(t, map[string]string{"p2p.k3s.cattle.io/enabled": "true", "example.com/pool": "a"}, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "odd"}})
+	h.expect(h.run("check", "mirror", "--dry-run", "--pool-label", "example.com/pool"), ExitOK, "is missing on 1 of 4 nodes")
 }

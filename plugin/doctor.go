@@ -35,6 +35,7 @@ type doctorOptions struct {
 	limit       string
 	statedLimit *doctor.Limit // limit, parsed; nil if not given
 	replay      bool
+	all         bool
 }
 
 func newDoctor(s *session) *cobra.Command {
@@ -46,10 +47,10 @@ func newDoctor(s *session) *cobra.Command {
 			"one workload, pod or node. Pace does not have to be installed.\n\n" +
 			"If a registry is throttling pulls (429, toomanyrequests), doctor reports which rate limit\n" +
 			"was exceeded, for which account, and which workloads used the quota. It also detects DNS,\n" +
-			"TLS, timeout, disk, tag, platform and credential errors. For slow pulls, it reports whether\n" +
-			"the cause is the registry, one node, or the kubelet's pull queue. If pods wait for a volume,\n" +
-			"a sandbox or an init container instead of a pull, doctor says so. If the cluster has an\n" +
-			"autoscaler, doctor lists the workloads that Pace would not guard in a scale-up.\n\n" +
+			"TLS, timeout, disk, tag, platform and credential errors. For slow pulls, it reports the time,\n" +
+			"the image, the nodes and what would shorten the pulls. If pods wait for a volume, a sandbox\n" +
+			"or an init container instead of a pull, doctor says so. If the cluster has an autoscaler,\n" +
+			"doctor lists the workloads that Pace would not guard in a scale-up.\n\n" +
 			"doctor only reads from the API server. It never reads the contents of Secrets and never\n" +
 			"contacts a registry. It skips the checks for which you lack permissions, and says so. It\n" +
 			"lists fixes with the cheapest first and simulates their effect, but does not apply them.\n\n" +
@@ -75,6 +76,7 @@ func newDoctor(s *session) *cobra.Command {
 	}
 	o.dry.add(cmd)
 	o.out.add(cmd, "table")
+	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "check all namespaces, which is the default without an argument")
 	cmd.Flags().IntVar(&o.fix, "fix", 0, "print the commands for fix `N` without applying them; requires --dry-run")
 	cmd.Flags().StringVar(&o.limit, "limit", "", "rate limit to simulate, such as 100/1h; defaults to the limit that Pace read from the registry")
 	cmd.Flags().BoolVar(&o.replay, "replay", true, "simulate the effect of each fix")
@@ -101,6 +103,9 @@ func (o *doctorOptions) complete(cmd *cobra.Command, args []string) (err error) 
 	}
 	for _, arg := range args {
 		o.target, err = parseTarget(arg, "doctor", cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.ReplicaSet, cluster.Job, cluster.CronJob, cluster.Pod, cluster.Node)
+		if err == nil && o.all && o.target.Kind != cluster.Node {
+			return usagef("%s is in one namespace, so use -n instead of --all-namespaces", o.target)
+		}
 	}
 	return err
 }

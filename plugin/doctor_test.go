@@ -226,3 +226,11 @@ func TestDoctorFindsAndPinsTheJobsOfACronJob(t *testing.T) {
 		`patch cronjob report -n shop -p '{"spec":{"jobTemplate":{"spec":{"template":{"spec":{"containers":[{"name":"app","imagePullPolicy":"IfNotPresent"}]}}}}}}'`)
 	h.expect(h.run("doctor", "job/manual"), ExitHold, "always-asks")
 }
+
+func TestDoctorAcceptsAllNamespaces(t *testing.T) {
+	t.Parallel()
+	h := throttledCluster(t, interceptor.Funcs{})
+	h.expect(h.run("doctor", "-A", "-n", "other", "--replay=false"), ExitHold, "RATE LIMITED", "shop/api")
+	h.expect(h.run("doctor", "--all-namespaces", "node/node-1", "--replay=false"), ExitHold, "RATE LIMITED")
+	h.expect(h.run("doctor", "-A", "deploy/api"), ExitUsage, "use -n instead")
+}

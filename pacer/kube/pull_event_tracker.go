@@ -37,10 +37,6 @@ const (
 	maxEarlyPulls = 4096
 )
 
-// pullingMessage matches the Event that a kubelet writes when a pull enters its queue. Source:
-// pkg/kubelet/images/image_manager.go of kubelet 1.37.
-var pullingMessage = regexp.MustCompile(`^(?:\(combined from similar events\): )?Pulling image "([!#-~]+)"`)
-
 // ReadPullEvent returns what an Event says of a pull, and false if the Event is about something else.
 func ReadPullEvent(e *corev1.Event) (engine.PullSeen, bool) {
 	about := e.InvolvedObject
@@ -51,8 +47,8 @@ func ReadPullEvent(e *corev1.Event) (engine.PullSeen, bool) {
 		seen.Ended = true
 		seen.Took = report.Took
 		seen.Bytes = report.Bytes
-	} else if match := pullingMessage.FindStringSubmatch(e.Message); match != nil && e.Reason == "Pulling" {
-		reference = match[1]
+	} else if started, ok := pulled.Started(e); ok {
+		reference = started
 	}
 	image, _, valid := NormalImage(reference)
 	seen.Image = image

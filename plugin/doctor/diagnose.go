@@ -49,7 +49,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 		Insert(view.Each(d.Unknown, func(u view.UnknownCheck) string { return u.Check })...)
 	d.Clear = slices.DeleteFunc(Checks(), notClear.Has)
 	d.Verdict, d.Summary = e.verdict()
-	d.Fixes = remedies{e}.fixes()
+	d.Fixes, d.Unavailable = remedies{e}.fixes()
 	d.Guard = e.scaleUpGuard()
 	return d
 }
@@ -191,9 +191,9 @@ func (e *exam) unknown() []view.UnknownCheck {
 	}
 	needsLimits(CheckEgress)
 	needs(Nodes, CheckNodesDiffer, CheckCachePruned, CheckCacheUnknown, CheckRuntime, CheckNodesHeld)
-	needs(Events, CheckSlowSource, CheckSlowNode, CheckSlowQueue)
+	needs(Events, CheckSlowSource, CheckSlowNode, CheckSlowPull, CheckSlowQueue)
 	if e.wasRead(Events) {
-		needs(Pulled, CheckSlowSource, CheckSlowNode, CheckSlowQueue)
+		needs(Pulled, CheckSlowSource, CheckSlowNode, CheckSlowPull, CheckSlowQueue)
 	}
 	if e.uncompared != "" {
 		out = append(out, view.UnknownCheck{Check: CheckSlowSource, Why: e.uncompared})
@@ -250,6 +250,7 @@ const (
 	CheckSlowSource    = "slow-source"
 	CheckSlowNode      = "slow-node"
 	CheckSlowQueue     = "slow-queue"
+	CheckSlowPull      = "slow-pull"
 	CheckAlways        = "always-asks"
 	CheckMoved         = "tag-moved"
 	CheckCachePruned   = "cache-pruned"
@@ -277,7 +278,7 @@ const (
 var checkOrder = []string{
 	CheckThrottled, CheckKubeletQPS, CheckAuth, CheckBadTag, CheckPlatform, CheckDNS, CheckTLS, CheckTimeout, CheckUnreachable, CheckDisk,
 	CheckMirror, CheckPolicy, CheckRejected, CheckUnclassified, CheckNodesDiffer, CheckAlwaysBlocks, CheckForever, CheckWaiting, CheckDemand, CheckAnonymous, CheckEgress,
-	CheckSlowSource, CheckSlowNode, CheckSlowQueue, CheckAlways, CheckMoved, CheckCachePruned,
+	CheckSlowSource, CheckSlowNode, CheckSlowPull, CheckSlowQueue, CheckAlways, CheckMoved, CheckCachePruned,
 	CheckCacheUnknown, CheckRuntime, CheckNodesHeld, CheckTaint, CheckTolerates, CheckNodeHold, CheckDisruption, CheckHoldLeft, CheckMirrorInUse, CheckWindow, CheckManyAtOnce, CheckKubeletConfig,
 }
 

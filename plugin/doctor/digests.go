@@ -44,6 +44,7 @@ func (e *exam) listedDigests(image core.Image) []imageCopy {
 type listing struct {
 	node  string
 	names []string
+	bytes int64
 }
 
 func (e *exam) indexListings() map[core.Image][]listing {
@@ -52,7 +53,7 @@ func (e *exam) indexListings() map[core.Image][]listing {
 		for _, listed := range e.Nodes[i].Status.Images {
 			for _, name := range listed.Names {
 				image := e.imageOf(name).Image
-				index[image] = append(index[image], listing{e.Nodes[i].Name, listed.Names})
+				index[image] = append(index[image], listing{node: e.Nodes[i].Name, names: listed.Names, bytes: listed.SizeBytes})
 			}
 		}
 	}

@@ -222,7 +222,9 @@ var planted = map[string]struct {
 	"peers bypassed": {withSpegel(allFail(hubLimit, webImage)), CheckMirrorInUse, "", "", 2},
 	"slow source":    {congested, CheckSlowSource, "", "", 0},
 	"slow node":      {oneSlowNode, CheckSlowNode, "", "", 0},
-	"slow queue":     {queuedBehindAModel, CheckSlowQueue, "", "", 0},
+	"slow queue":     {queuedBehindAModel, CheckSlowQueue, "", "", 2},
+	"slow new nodes": {slowNewNodes, CheckSlowPull, "", "", 0},
+	"proxy not up":   {proxyNotUp, CheckMirror, "Localhost", "", 0},
 	"costly runtime": {func(b builder) { b.Nodes[0].Status.NodeInfo.ContainerRuntimeVersion = "cri-o://1.33.2" }, CheckRuntime, "", "", 0},
 }
 

@@ -46,6 +46,9 @@ type exam struct {
 	parallelPulls int    // maxParallelImagePulls of the node with the longest queue; 0 if it is serial or unknown
 	tooManyPulls  int    // how many images the slow nodes pulled at once; 0 if that is not why they were slow
 
+	explained   sets.Set[imageOnNode] // slow pulls that already have a finding
+	slowSources sets.Set[string]      // registries whose slow pulls a mirror may shorten
+
 	blockedByAlways sets.Set[kube.Owner] // workloads that only their pull policy keeps from starting
 	pins            pinPlan
 	mirrors         mirrorUse
@@ -56,6 +59,8 @@ type exam struct {
 	holders           func(core.Image) sets.Set[string]
 	helped            func(host string) []failure
 	onePublisherFails func(host string) bool
+	servedLocally     func(host string) bool
+	unreadyAgents     func() map[string][]*corev1.Pod
 	listings          func() map[core.Image][]listing
 	deployments       func() map[kube.Owner]*appsv1.Deployment
 }
@@ -76,6 +81,10 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	e.holders = remembering(e.nodesWith)
 	e.helped = remembering(e.helpedByPace)
 	e.onePublisherFails = remembering(e.deniesOnePublisher)
+	e.servedLocally = remembering(e.hasServedLocally)
+	e.unreadyAgents = sync.OnceValue(e.indexUnreadyAgents)
+	e.explained = sets.New[imageOnNode]()
+	e.slowSources = sets.New[string]()
 	e.listings = sync.OnceValue(e.indexListings)
 	e.deployments = sync.OnceValue(e.indexDeployments)
 	e.workloads = s.indexWorkloads()

@@ -187,21 +187,6 @@ func OwnLimits(s *Snapshot) []string {
 	return nodes[:min(len(nodes), 2)]
 }
 
-// lastCause returns the end of a message, which names the actual cause.
-func lastCause(message string) string {
-	const limit = 240
-	message = strings.Join(strings.Fields(strings.ToValidUTF8(message, "?")), " ")
-	for _, prefix := range []string{`ErrImagePull: `, `failed to pull and unpack image `, `failed to resolve reference `, `failed to resolve image: `} {
-		if _, rest, ok := strings.Cut(message, prefix); ok && rest != "" {
-			message = rest
-		}
-	}
-	if runes := []rune(message); len(runes) > limit {
-		message = "..." + string(runes[len(runes)-limit:])
-	}
-	return cmp.Or(message, "(nothing)")
-}
-
 // Verdict is who is at fault for an image that pods of a namespace cannot pull.
 type Verdict struct {
 	Namespace, Image string

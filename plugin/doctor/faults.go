@@ -78,6 +78,8 @@ func (e *exam) faultOf(f failure) feedback.Fault {
 		fault.Remedy = "pull secrets do not apply to this image, so " + restoreSandbox
 	case f.ofSandbox():
 		fault.Remedy += ". Until then, " + restoreSandbox
+	case f.askedLocalProxy():
+		fault = e.judgeLocalProxy(f, fault)
 	case unexplained && f.denied() && isOfficial(f.image) && len(f.secrets()) == 0 && !f.LoginRefused:
 		fault.Part = feedback.AtRegistry
 		if !e.othersFail(f) {
@@ -95,6 +97,8 @@ func (e *exam) faultOf(f failure) feedback.Fault {
 		fault.Part = feedback.Unclear
 		fault.Cause = "all belong to one publisher, so the images may have been deleted or made private, or the registry is failing"
 		fault.Remedy = replaceDeleted + ". Private images need a pull secret"
+	case strings.Contains(fault.Remedy, "kubectl pace budget") && len(e.accounts(f.host)) == 0: // that command would show nothing
+		fault.Remedy = "use a mirror, or ask the owner of " + f.host + " for its rate limit and whether credentials raise it"
 	case f.Class == feedback.Throttled && !e.paceHelps(f.host):
 		fault.Remedy = strings.TrimSuffix(fault.Remedy, ", or let Pace pace the pulls")
 	}

@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -12,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -39,79 +37,104 @@ const (
 	Pace       = "Pace"
 )
 
+// fixList collects fixes in the order of their numbers.
+type fixList struct {
+	offered     []view.Fix
+	unavailable []view.UnavailableFix // they would help, but Pace does not have them for these nodes
+}
+
+// add offers a fix unless it changes nothing. A registry with several findings gets each fix once.
+func (l *fixList) add(kind, registry, title string, change ...string) {
+	known := slices.ContainsFunc(l.offered, func(fix view.Fix) bool { return fix.Kind == kind && fix.Registry == registry })
+	if len(change) > 0 && !known {
+		l.offered = append(l.offered, view.Fix{Number: len(l.offered) + 1, Kind: kind, Registry: registry, Title: title, Change: strings.Join(change, "\n") + "\n"})
+	}
+}
+
+// lack notes why a fix is not offered, unless why is empty.
+func (l *fixList) lack(kind, title, why string) {
+	if why != "" {
+		l.unavailable = view.AppendNew(l.unavailable, view.UnavailableFix{Kind: kind, Title: title, Why: why})
+	}
+}
+
+func (e *exam) found(check string) bool {
+	return slices.ContainsFunc(e.findings, func(f view.Finding) bool { return f.Check == check })
+}
+
 // fixes returns what a person can do about the findings. The same snapshot always gives the same numbers.
-func (e remedies) fixes() []view.Fix {
-	out, registry := []view.Fix{}, ""
-	add := func(kind, title string, change ...string) {
-		// A registry with several findings gets each fix once.
-		offered := slices.ContainsFunc(out, func(fix view.Fix) bool { return fix.Kind == kind && fix.Registry == registry })
-		if len(change) > 0 && !offered {
-			out = append(out, view.Fix{Number: len(out) + 1, Kind: kind, Registry: registry, Title: title, Change: strings.Join(change, "\n") + "\n"})
-		}
-	}
-	has := func(check string) bool {
-		return slices.ContainsFunc(e.findings, func(f view.Finding) bool { return f.Check == check })
-	}
+func (e remedies) fixes() ([]view.Fix, []view.UnavailableFix) {
+	list := &fixList{offered: []view.Fix{}}
 	const pinTitle = "set imagePullPolicy to IfNotPresent"
-	if has(CheckAlwaysBlocks) { // the pods then start without any pull
-		add(Pin, pinTitle, e.pins.commands()...)
+	if e.found(CheckAlwaysBlocks) { // the pods then start without any pull
+		list.add(Pin, "", pinTitle, e.pins.commands()...)
 	}
 	patches := e.useSecretCommands()
-	add(UseSecret, fmt.Sprintf("use the existing pull secret (%s)", view.Noun(len(patches), "patch")), e.thenRecreateBarePods(patches)...)
-	add(Undo, "roll back to the previous revision", e.undoCommands()...)
+	list.add(UseSecret, "", fmt.Sprintf("use the existing pull secret (%s)", view.Noun(len(patches), "patch")), e.thenRecreateBarePods(patches)...)
+	list.add(Undo, "", "roll back to the previous revision", e.undoCommands()...)
 	registry, commands := e.makeSecretCommands()
-	add(MakeSecret, "create a pull secret with valid credentials", commands...)
-	registry = ""
-	if !has(CheckAlwaysBlocks) {
-		add(Pin, pinTitle, e.pins.commands()...)
+	list.add(MakeSecret, registry, "create a pull secret with valid credentials", commands...)
+	if !e.found(CheckAlwaysBlocks) {
+		list.add(Pin, "", pinTitle, e.pins.commands()...)
 	}
-	if has(CheckKubeletQPS) {
-		add(KubeletQPS, "raise the kubelets' own pull rate limit",
-			"# Set these fields in the KubeletConfiguration of the affected nodes, then restart their kubelets:", "registryPullQPS: 50", "registryBurst: 100")
-	}
-	if has(CheckSlowQueue) {
-		add(Parallel, "let kubelets pull more images in parallel", e.parallelPullSettings()...)
-	} else if e.tooManyPulls > 0 {
-		add(Parallel, "let kubelets pull fewer images in parallel",
-			"# Set this field in the KubeletConfiguration of the affected nodes, then restart their kubelets:", fmt.Sprint("maxParallelImagePulls: ", e.tooManyPulls/2))
-	}
-	add(FreeNodes, "remove Pace's taint from the nodes that have had it for too long", commandsFor(e.nodesInScope(e.overdue), func(name string) (string, []string) {
+	e.addKubeletFixes(list)
+	list.add(FreeNodes, "", "remove Pace's taint from the nodes that have had it for too long", commandsFor(e.nodesInScope(e.overdue), func(name string) (string, []string) {
 		return name, []string{shell.Command("kubectl taint node %s %s-", name, v1alpha1.Taint)}
 	})...)
-	if has(CheckTaint) {
-		add(Declare, "declare the startup taint in Karpenter, so that Pace can delay pulls on new nodes", commandsFor(e.undeclaredPools(), func(p cluster.KarpenterPool) (string, []string) {
+	if e.found(CheckTaint) {
+		list.add(Declare, "", "declare the startup taint in Karpenter, so that Pace can delay pulls on new nodes", commandsFor(e.undeclaredPools(), func(p cluster.KarpenterPool) (string, []string) {
 			return p.Name, []string{fmt.Sprintf("# NodePool %s: Karpenter would mark %s as drifted. When you are ready to have them replaced, remove only the disruption budget that this adds.", p.Name, view.Noun(len(p.Among(e.Nodes)), "node")),
 				p.StopDrift() + " &&", p.Declare()}
 		})...)
 	}
-	if has(CheckDisruption) {
-		add(Resume, "let Karpenter replace nodes again", commandsFor(e.poolsLeftPaused(), func(p cluster.KarpenterPool) (string, []string) { return p.Name, []string{p.Resume()} })...)
+	if e.found(CheckDisruption) {
+		list.add(Resume, "", "let Karpenter replace nodes again", commandsFor(e.poolsLeftPaused(), func(p cluster.KarpenterPool) (string, []string) { return p.Name, []string{p.Resume()} })...)
 	}
+	e.addMirrorRepairs(list)
+	e.addRegistryFixes(list)
+	return list.offered, list.unavailable
+}
+
+// addMirrorRepairs adds the fixes for the mirrors that nodes bypass.
+func (e remedies) addMirrorRepairs(list *fixList) {
 	for _, b := range e.mirrors.bypassed {
-		registry = b.Registry
 		kind := Peers
 		if b.Kind == mirror.Cache {
 			kind = Mirror
 		}
-		title, change := e.repairMirror(b)
-		add(kind, title, change...)
+		nodes := b.nodesOf(e.Nodes)
+		title, change := b.repair(nodes)
+		if why := b.WhyNoRepair(nodes); why != "" {
+			list.lack(kind, title, why)
+			list.addCache(b.Registry, nodes)
+		} else {
+			list.add(kind, b.Registry, title, change...)
+		}
 	}
+}
+
+// addRegistryFixes adds what takes load off the registries that throttle or are slow.
+func (e remedies) addRegistryFixes(list *fixList) {
 	for _, f := range e.findings {
-		cacheHelps := f.Check == CheckThrottled && f.Limiter != "foreign" || f.Check == CheckSlowSource
+		cacheHelps := f.Check == CheckThrottled && f.Limiter != "foreign" || e.slowSources.Has(f.Registry)
 		if !cacheHelps || !safeHost.MatchString(f.Registry) {
 			continue
 		}
-		registry = f.Registry
-		if !slices.ContainsFunc(e.mirrors.bypassed, func(b bypass) bool { return b.Registry == registry }) {
-			title, change := e.peerCommands(f.Registry)
-			add(Peers, title, change...)
-			add(Mirror, "put a pull-through cache (mirror) in front of "+f.Registry, mirrorSettings(mirror.Mirror{Kind: mirror.Cache, Registry: f.Registry}, e.Nodes)...)
+		if !slices.ContainsFunc(e.mirrors.bypassed, func(b bypass) bool { return b.Registry == f.Registry }) {
+			const share = "share images between nodes"
+			peers := e.peerSetup(f.Registry)
+			list.add(Peers, f.Registry, share+" with "+peers.Name, peers.Steps...)
+			list.lack(Peers, share, peers.WhyNot)
+			list.addCache(f.Registry, e.Nodes)
 		}
 		if (f.Limiter == "pull" || f.Limiter == "unsaid") && e.paceHelps(f.Registry) {
-			add(Pace, e.paceTitle(f.Registry), e.paceManifests(f.Registry)...)
+			list.add(Pace, f.Registry, e.paceTitle(f.Registry), e.paceManifests(f.Registry)...)
 		}
 	}
-	return out
+}
+
+func (l *fixList) addCache(registry string, nodes []corev1.Node) {
+	l.add(Mirror, registry, "put a pull-through cache (mirror) in front of "+registry, mirrorSettings(mirror.Mirror{Kind: mirror.Cache, Registry: registry}, nodes)...)
 }
 
 const dockerHub = "docker.io"
@@ -234,60 +257,20 @@ func (e remedies) paceManifests(host string) []string {
 
 var budgetName = regexp.MustCompile(`[^a-z0-9]+`)
 
-// embeddedSince has the first release of each minor version in which the mirror of k3s and RKE2 is stable. Spegel needs
-// containerd from spegelRuntime on. Their sources are in docs/one-pull.md.
-var embeddedSince = map[uint]string{29: "1.29.12", 30: "1.30.8", 31: "1.31.4"}
-
-const spegelRuntime = "2.2.0"
-
-// peerCommands returns how nodes can serve each other the images of a registry. It returns nothing if some node is not
-// able to, or if they do already.
-func (e remedies) peerCommands(host string) (title string, change []string) {
-	if e.mirrors.agents.Kind != "" {
-		return "", nil
+// peerSetup returns how nodes can serve each other the images of a registry. It is empty if they do already, or if that
+// would not help.
+func (e remedies) peerSetup(host string) mirror.PeerSetup {
+	if e.mirrors.agents.Kind != "" || len(e.Nodes) < 2 {
+		return mirror.PeerSetup{}
 	}
-	embedded, spegel, distribution := len(e.Nodes) > 1, len(e.Nodes) > 1, ""
-	for i := range e.Nodes {
-		info := e.Nodes[i].Status.NodeInfo
-		distribution = mirror.Distribution(info)
-		embedded = embedded && distribution != "" && offersMirror(info.KubeletVersion)
-		spegel = spegel && takesSpegel(info)
+	setup := mirror.SetUpPeers(host, e.Nodes)
+	if setup.Name == string(mirror.Spegel) && slices.ContainsFunc(e.failures, e.precedesPods) {
+		return mirror.PeerSetup{}
 	}
-	switch {
-	case embedded:
-		folder := "/etc/rancher/" + distribution
-		return "share images between nodes with the embedded mirror of " + distribution, []string{
-			"# Keep the existing settings of both files. If a key exists, merge into it instead of repeating it.",
-			"# On every server, add this to " + folder + "/config.yaml, then restart " + distribution + ":", "embedded-registry: true",
-			"# On every node, add this to " + folder + "/registries.yaml, then restart " + distribution + ". Nodes must reach each other on TCP 5001:", "mirrors:", "  " + host + ":",
-		}
-	case spegel && !slices.ContainsFunc(e.failures, e.precedesPods):
-		return "share images between nodes with Spegel", append([]string{
-			"# Warning: Spegel moves everything in /etc/containerd/certs.d to a backup, including the mirrors and CAs of other registries.",
-			"# Pulls that need those settings then fail. Check that directory on your nodes first. Mirrors are kept only for the registries",
-			"# in spegel.mirroredRegistries. To keep all files, add --set spegel.containerdMirrorAdd=false and add Spegel to them yourself.",
-			shell.Command("helm install spegel oci://ghcr.io/spegel-org/helm-charts/spegel --namespace spegel --create-namespace --set spegel.mirroredRegistries={https://%s} --set spegel.prependExisting=true", host),
-		}, mirror.SpegelRuntimeSettings()...)
-	}
-	return "", nil
+	return setup
 }
 
 // precedesPods reports whether a node needs a pull before it can run a pod such as Spegel's: for its sandbox or its network.
 func (e *exam) precedesPods(f failure) bool {
 	return f.ongoing && (f.ofSandbox() || isNotReady(e.nodes[f.node]))
-}
-
-func offersMirror(kubelet string) bool {
-	v, err := version.ParseGeneric(kubelet)
-	if err != nil {
-		return false
-	}
-	since := cmp.Or(embeddedSince[v.Minor()], embeddedSince[31]) // all later versions have it, and no earlier one
-	return v.AtLeast(version.MustParseGeneric(since))
-}
-
-func takesSpegel(info corev1.NodeSystemInfo) bool {
-	number, isContainerd := strings.CutPrefix(info.ContainerRuntimeVersion, "containerd://")
-	v, err := version.ParseGeneric(number)
-	return isContainerd && err == nil && v.AtLeast(version.MustParseGeneric(spegelRuntime))
 }

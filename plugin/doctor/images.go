@@ -96,7 +96,7 @@ func (e checks) checkStuckPods() {
 	if len(stuck) == 0 {
 		return
 	}
-	f := view.Finding{Check: CheckForever, Severity: fail, Registry: sets.List(hosts)[0], Facts: kubeletSays(messages),
+	f := view.Finding{Check: CheckForever, Severity: fail, Registry: sets.List(hosts)[0], Facts: kubeletSays(messages, lastCause),
 		Fix: "create or correct the object that the kubelet's error names. Until then, scale the workload to 0, or set imagePullPolicy to IfNotPresent"}
 	countReach(&f, stuck)
 	f.Text = fmt.Sprintf("%s cannot start: %s. Until that is fixed, each pod requests its image from %s every 10 to 15 seconds. That adds up to %d - %d requests per hour",

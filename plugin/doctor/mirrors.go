@@ -241,11 +241,14 @@ func (u mirrorUse) whyUnknown() string {
 	return fmt.Sprintf("no pull shows whether nodes use %s; `%s` tests it", cmp.Or(u.agents.Kind, "a mirror"), mirrorTest(dockerHub))
 }
 
-// repairMirror returns the fix for a mirror that nodes bypass.
-func (e remedies) repairMirror(b bypass) (title string, change []string) {
-	nodes := e.Nodes
+// nodesOf returns the nodes that bypass a mirror, or all if the evidence does not name them.
+func (b bypass) nodesOf(all []corev1.Node) []corev1.Node {
+	return view.Where(all, func(n corev1.Node) bool { return len(b.nodes) == 0 || b.nodes.Has(n.Name) })
+}
+
+// repair returns the fix for a mirror that some nodes bypass.
+func (b bypass) repair(nodes []corev1.Node) (title string, change []string) {
 	if len(b.nodes) > 0 {
-		nodes = view.Where(nodes, func(n corev1.Node) bool { return b.nodes.Has(n.Name) })
 		change = []string{comment("These nodes bypass the mirror: %s", view.Few(sets.List(b.nodes), maxPatches))}
 	}
 	return fmt.Sprintf("make the nodes pull from %s through %s", b.Registry, b.Kind), append(change, mirrorSettings(b.Mirror, nodes)...)
@@ -253,5 +256,8 @@ func (e remedies) repairMirror(b bypass) (title string, change []string) {
 
 // mirrorSettings returns the nodes' configuration for a mirror, and how to test it.
 func mirrorSettings(m mirror.Mirror, nodes []corev1.Node) []string {
+	if !m.ConfiguresAny(nodes) { // references that name a cache cannot bypass it
+		return m.Settings(nodes)
+	}
 	return append(m.Settings(nodes), "# Then test it: "+mirrorTest(m.Registry))
 }

@@ -29,7 +29,7 @@ const (
 	maxManifestCheck = 5 * time.Second
 )
 
-// timedPull is a successful pull, as its kubelet reported it.
+// timedPull is a successful or a running pull, as its kubelet reported it.
 type timedPull struct {
 	affectedPod
 	image        core.Image
@@ -39,6 +39,7 @@ type timedPull struct {
 	bytes        int64
 	inScope      bool
 	onNewNode    bool
+	running      bool    // the pull has not ended, so ended is now, and its time includes that in the queue
 	mayBeWarm    bool    // the pod is gone or has imagePullPolicy Always, so its node may have had the image
 	overlap      float64 // how many nodes pulled from the registry during this pull on average, its own included
 	parallel     float64 // how many images its node pulled during this pull on average, its own included
@@ -108,14 +109,20 @@ func (e *exam) timedPullOf(ev *corev1.Event, named *corev1.Pod, owners ownerInde
 		p.affectedPod = e.affected(named)
 		p.mayBeWarm = !slices.ContainsFunc(e.pullsOf(named), func(pull kube.Pull) bool { return pull.Image == p.image && !pull.Always })
 	}
-	if n := e.nodes[p.node]; n != nil {
-		p.onNewNode = p.began.Sub(n.CreationTimestamp.Time) < newNodeFor
-	}
+	p.onNewNode = e.wasNew(p.node, p.began)
 	p.inScope = e.failureInScope(failure{affectedPod: p.affectedPod, named: named}) || owner == e.scope.Owner
 	return p, p.image != "" && safe(p.node) && len(p.node) <= validation.DNS1123SubdomainMaxLength
 }
 
+// wasNew reports whether a node had only just joined the cluster at some time.
+func (e *exam) wasNew(node string, at time.Time) bool {
+	n := e.nodes[node]
+	return n != nil && at.Sub(n.CreationTimestamp.Time) < newNodeFor
+}
+
 func nodeOfPull(p timedPull) string { return p.node }
+
+func imageOfPull(p timedPull) core.Image { return p.image }
 
 // imageOnNode is the key of the pulls of one image on one node.
 type imageOnNode struct {
@@ -141,6 +148,15 @@ func comparableDownloads(pulls []timedPull) [][]timedPull {
 	}
 	downloads := view.Each(slices.Sorted(maps.Values(longest)), func(i int) timedPull { return pulls[i] })
 	return groupPulls(view.Where(downloads, timedPull.downloaded), func(p timedPull) kind { return kind{p.image, p.onNewNode} })
+}
+
+// groupsByImage joins the downloads of each image on new and on old nodes.
+func groupsByImage(groups [][]timedPull) map[core.Image][]timedPull {
+	byImage := map[core.Image][]timedPull{}
+	for _, group := range groups {
+		byImage[group[0].image] = append(byImage[group[0].image], group...)
+	}
+	return byImage
 }
 
 // groupPulls groups pulls by a key. It keeps their order, within groups and between them.

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -32,13 +31,14 @@ const (
 	poorRate = 3e6
 )
 
-// checkSlowPulls says why successful pulls were slow. A long pull alone is no finding, because the image may be large
-// or a cache cold: it takes a wait that the kubelet reports, or a faster pull of the same image.
+// checkSlowPulls says why pulls were slow. It blames the registry or a node only if a faster pull of the same image shows
+// that. Other pulls need to be much longer for a finding.
 func (e checks) checkSlowPulls() {
 	pulls := e.timedPulls()
 	groups := comparableDownloads(pulls)
 	outrun := e.checkSlowSources(groups)
 	e.checkSlowNodes(groups, outrun)
+	e.checkLongPulls(pulls, groups)
 	e.checkQueues(pulls)
 }
 
@@ -82,7 +82,6 @@ func (e checks) checkQueues(pulls []timedPull) {
 // parallelPullSettings returns the kubelet configuration that shortens queues.
 func (e remedies) parallelPullSettings() []string {
 	return []string{
-		"# Set these fields in the KubeletConfiguration of the affected nodes, then restart their kubelets.",
 		"# Parallel pulls put more load on the registry and on the node's disk.",
 		"serializeImagePulls: false",
 		fmt.Sprint("maxParallelImagePulls: ", max(5, 2*e.parallelPulls)),
@@ -95,6 +94,7 @@ func (e checks) addSlow(f view.Finding, pulls []timedPull) {
 	for _, p := range pulls {
 		f.From = quota.Earlier(f.From, p.began.Add(-p.queued))
 		f.To = quota.Later(f.To, p.ended)
+		e.explained.Insert(p.imageOnNode())
 	}
 	f.Severity = warn
 	f.Now = e.Now.Sub(f.To) < slowIsOverAfter
@@ -116,7 +116,7 @@ func pullFact(name, format string, args ...any) view.Fact {
 // largestImages names the largest images among the downloads that shared a link.
 func largestImages(groups [][]timedPull, onLink func(timedPull) bool) []view.Fact {
 	sized := view.Where(slices.Concat(groups...), func(p timedPull) bool { return p.bytes > 0 && onLink(p) })
-	images := groupPulls(sized, func(p timedPull) core.Image { return p.image })
+	images := groupPulls(sized, imageOfPull)
 	slices.SortStableFunc(images, func(a, b []timedPull) int { return cmp.Compare(b[0].bytes, a[0].bytes) })
 	names := view.Each(images, func(pulls []timedPull) string { return imageAndSize(pulls[0]) + " on " + view.Noun(len(pulls), "node") })
 	return optionalFact("largest images", firstThree(names), Events)

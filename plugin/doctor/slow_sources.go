@@ -103,6 +103,7 @@ func (e checks) checkSlowSources(groups [][]timedPull) (outrun []lag) {
 		if slices.ContainsFunc(pulls, func(p timedPull) bool { return mayBeHeld(p.owner) }) {
 			f.Fix += ", or set waves.size in the PacePolicy so that fewer nodes pull at once"
 		}
+		e.slowSources.Insert(f.Registry)
 		e.addSlow(f, pulls)
 	}
 	if len(slow) > 0 {

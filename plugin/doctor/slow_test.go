@@ -112,7 +112,7 @@ func TestSlowPullsAreBlamedOnlyWithEvidence(t *testing.T) {
 				b.burst(app, 300, 200)
 			}
 		}, "slow-source"},
-		"one large pull":            {func(b builder) { b.pulled("model", 1, 0, 600, 0) }, ""},
+		"one large pull":            {func(b builder) { b.pulled("model", 1, 0, 600, 0) }, "slow-pull"},
 		"a burst and nothing else":  {func(b builder) { b.burst("web", 0, 90) }, "slow-source?"},
 		"one image, missing layers": {oneImage(60), ""},
 		"one image at a trickle":    {oneImage(400), "slow-node"},
@@ -169,11 +169,11 @@ func TestSlowPullsAreBlamedOnlyWithEvidence(t *testing.T) {
 			for node := range 4 {
 				b.pulled("api", node+1, 500, 10, 0)
 			}
-		}, ""},
+		}, "slow-pull"},
 		"replicas wait for their own image": {func(b builder) {
 			b.pulled("model", 1, 0, 200, 0)
 			b.pulled("model", 1, 200, 0.4, 199)
-		}, ""},
+		}, "slow-pull"},
 		"a short queue": {func(b builder) {
 			b.pulled("api", 1, 0, 20, 0)
 			b.pulled("web", 1, 20, 2, 20)
@@ -188,7 +188,7 @@ func TestSlowPullsAreBlamedOnlyWithEvidence(t *testing.T) {
 			b.pulled("web", 1, 0, 3, 190).Source.Host = "x; reboot"
 			b.Pods = nil
 		}, ""},
-		"events may not be read": {func(b builder) { b.Unread[Events] = "forbidden" }, "slow-source? slow-node? slow-queue?"},
+		"events may not be read": {func(b builder) { b.Unread[Events] = "forbidden" }, "slow-source? slow-node? slow-pull? slow-queue?"},
 	} {
 		b := healthy()
 		tc.plant(b)
@@ -206,7 +206,7 @@ func TestSlowPullsOfAScopeAreComparedWithTheWholeCluster(t *testing.T) {
 	}{
 		{congested, "node-11", "slow-source"}, {congested, "node-1", ""},
 		{oneSlowNode, "node-3", "slow-node"}, {oneSlowNode, "node-1", ""},
-		{queuedBehindAModel, "node-1", "slow-queue"}, {queuedBehindAModel, "node-2", ""},
+		{queuedBehindAModel, "node-1", "slow-pull slow-queue"}, {queuedBehindAModel, "node-2", ""},
 	} {
 		b := healthy()
 		tc.plant(b)

@@ -117,7 +117,12 @@ func (e *exam) imagesServed(p *corev1.Pod) (images []core.Image) {
 func (e checks) describe(s symptom, failures []failure) view.Finding {
 	evidence := e.evidenceOf(failures[0])
 	fault := e.faultOf(failures[0])
-	f := view.Finding{Check: checkFor(s.class), Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy, Facts: kubeletSays(view.Each(failures, func(f failure) kubeletMessage { return f.kubeletMessage }))}
+	f := view.Finding{Check: checkFor(s.class), Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy}
+	messages := view.Each(failures, func(f failure) kubeletMessage { return f.kubeletMessage })
+	f.Facts = kubeletSays(messages, func(message string) string { return decidingCause(message, s.host) })
+	if also := failures[0].Also; also != "" {
+		f.Facts = append(f.Facts, optionalFact("another try", fmt.Sprintf("failed as %s, with other credentials or through a mirror, and got no further", also), failures[0].source)...)
+	}
 	f.Text = s.subject + ": " + fault.Cause
 	setReach(&f, failures)
 	othersMatter := slices.Contains([]feedback.Part{feedback.AtRegistry, feedback.AtLogin, feedback.Unclear}, s.part)
@@ -140,6 +145,8 @@ func (e checks) describe(s symptom, failures []failure) view.Finding {
 	case feedback.KubeletQPS:
 		f.Limiter = "kubelet"
 		f.Facts = append(f.Facts, optionalFact("limit", e.kubeletLimits(failures), Kubelets)...)
+	case feedback.Localhost:
+		f.Facts = append(f.Facts, e.unreadyAgentFacts(failures)...)
 	case feedback.WrongPlatform:
 		platforms := e.countNodes(nodesOf(failures), func(n *corev1.Node) string {
 			return n.Status.NodeInfo.OperatingSystem + "/" + n.Status.NodeInfo.Architecture
@@ -153,21 +160,6 @@ func (e checks) describe(s symptom, failures []failure) view.Finding {
 		f.Facts = append(f.Facts, optionalFact("where", "on "+firstThree(sets.List(nodes)), Pods)...)
 	}
 	return f
-}
-
-// kubeletSays returns the most frequent message, and how many others there are.
-func kubeletSays(messages []kubeletMessage) []view.Fact {
-	counts, sources := map[string]int{}, map[string]Part{}
-	for _, m := range messages {
-		text := lastCause(m.message)
-		counts[text]++
-		sources[text] = m.source
-	}
-	text, more := byFrequency(counts)[0].Name, ""
-	if len(counts) > 1 {
-		more = fmt.Sprintf(" (and %d other messages)", len(counts)-1)
-	}
-	return optionalFact("kubelet says", text+more, sources[text])
 }
 
 // kubeletLimits returns the limit in the configuration of a failing node's kubelet. It is empty if none was read.

@@ -71,7 +71,7 @@ func waitFacts(waits []wait) []view.Fact {
 	}
 	facts := optionalFact("container", firstThree(sets.List(containers.Delete(""))), Pods)
 	if len(messages) > 0 {
-		facts = append(facts, kubeletSays(messages)...)
+		facts = append(facts, kubeletSays(messages, lastCause)...)
 	}
 	return append(facts, optionalFact("where", "on "+firstThree(sets.List(nodes)), Pods)...)
 }

@@ -45,6 +45,8 @@ type Diagnosis struct {
 	Replay *DiagnosisReplay `json:"replay,omitempty"`
 	// Fixes lists the suggested fixes, cheapest first.
 	Fixes []Fix `json:"fixes"`
+	// Unavailable lists the fixes that would help, but that Pace does not have for the system or runtime of these nodes.
+	Unavailable []UnavailableFix `json:"unavailable,omitempty"`
 	// Upgrade is the simulated outcome of replacing all nodes. It is absent if no rate limit is known, or if only part
 	// of the cluster was examined.
 	Upgrade *Upgrade `json:"upgrade,omitempty"`
@@ -245,6 +247,16 @@ type Fix struct {
 	Replay *Replayed `json:"replay,omitempty"`
 }
 
+// UnavailableFix is a fix that doctor does not offer for these nodes.
+type UnavailableFix struct {
+	// Kind has the same values as the kind of a suggested fix.
+	Kind string `json:"kind"`
+	// Title describes the fix in one line.
+	Title string `json:"title"`
+	// Why explains why the fix is not offered.
+	Why string `json:"why"`
+}
+
 // DiagnosisReplay describes the simulation of the throttled pulls.
 type DiagnosisReplay struct {
 	// Registry is the host of the registry whose rate limit was simulated.
@@ -429,7 +441,7 @@ func (p *page) finding(f Finding) {
 }
 
 func (p *page) fixes(d Diagnosis) {
-	if d.Replay == nil && len(d.Fixes) == 0 {
+	if d.Replay == nil && len(d.Fixes)+len(d.Unavailable) == 0 {
 		return
 	}
 	p.blank()
@@ -439,6 +451,9 @@ func (p *page) fixes(d Diagnosis) {
 	for _, f := range d.Fixes {
 		number := fmt.Sprintf("  %d  ", f.Number)
 		p.write(len(number), number+Clean(f.Title))
+	}
+	for _, f := range d.Unavailable {
+		p.line("Not offered: %s. %s.", f.Title, f.Why)
 	}
 	switch r := d.Replay; {
 	case r == nil:

@@ -1,5 +1,5 @@
-// Package pulled reads the Event that a kubelet writes after an image pull: how long the pull took, how long it was
-// queued on the node, and how large the image is.
+// Package pulled reads the Events that a kubelet writes about an image pull: that it began, how long it took, how long it
+// was queued on the node, and how large the image is.
 //
 // Anybody who may create Events in a namespace can write such a message. The package bounds what it returns, but it
 // cannot tell whether a message is true.
@@ -61,4 +61,16 @@ func Read(e *corev1.Event) (Report, bool) {
 		size = 0
 	}
 	return Report{Image: match[1], Took: took, Queued: max(total-took, 0), Bytes: size}, true
+}
+
+// startMessage is also from pkg/kubelet/images/image_manager.go.
+var startMessage = regexp.MustCompile(`^(?:\(combined from similar events\): )?Pulling image "([!#-~]+)"`)
+
+// Started returns the image whose pull an Event announces. Kubelets write that Event before the pull enters their queue.
+func Started(e *corev1.Event) (image string, ok bool) {
+	match := startMessage.FindStringSubmatch(e.Message)
+	if e.Reason != "Pulling" || match == nil {
+		return "", false
+	}
+	return match[1], true
 }

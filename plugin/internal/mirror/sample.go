@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
@@ -36,18 +37,46 @@ func Sample(nodes []corev1.Node, label string, perPool int) []view.MirrorNode {
 	return sample
 }
 
-// DefaultImages returns small images of Docker Hub, first those that no node lists.
-func DefaultImages(nodes []corev1.Node) []string {
-	listed := map[string]int{}
+// Holders has the nodes that are known to have each image. Nodes list only their largest images, so others may have it too.
+type Holders map[string]sets.Set[string]
+
+// FindHolders reads which images nodes list, and which their pods use.
+func FindHolders(nodes []corev1.Node, pods []corev1.Pod) Holders {
+	byRef := Holders{}
 	for i := range nodes {
 		for _, image := range nodes[i].Status.Images {
 			for _, name := range image.Names {
-				listed[name]++
+				byRef.add(name, nodes[i].Name)
 			}
 		}
 	}
+	for i := range pods {
+		for _, s := range slices.Concat(pods[i].Status.InitContainerStatuses, pods[i].Status.ContainerStatuses) {
+			if s.ImageID != "" {
+				byRef.add(s.Image, pods[i].Spec.NodeName)
+			}
+		}
+	}
+	holders := Holders{}
+	for ref, names := range byRef {
+		if image, _, ok := kube.NormalImage(ref); ok {
+			holders.add(string(image), names.UnsortedList()...)
+		}
+	}
+	return holders
+}
+
+func (h Holders) add(image string, nodes ...string) {
+	if h[image] == nil {
+		h[image] = sets.New[string]()
+	}
+	h[image].Insert(nodes...)
+}
+
+// DefaultImages returns small images of Docker Hub, first those that no node is known to have.
+func DefaultImages(holders Holders) []string {
 	tags := []string{"1.36.0", "1.35.0", "1.34.1", "1.34.0", "1.33.1", "1.33.0", "1.32.1", "1.32.0", "1.31.1", "1.31.0"}
 	images := view.Each(tags, func(tag string) string { return core.DockerHub + "/library/busybox:" + tag })
-	slices.SortStableFunc(images, func(a, b string) int { return cmp.Compare(listed[a], listed[b]) })
+	slices.SortStableFunc(images, func(a, b string) int { return cmp.Compare(holders[a].Len(), holders[b].Len()) })
 	return images
 }

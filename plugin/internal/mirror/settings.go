@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,21 +11,16 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// placeholder stands for the address of a cache that Pace does not know.
-const placeholder = "MIRROR"
-
-var (
-	plainHost = regexp.MustCompile(`^[a-z0-9]([a-z0-9.:-]*[a-z0-9])?$`)
-	// distributions finds k3s or rke2 in the version of a kubelet, as v1.34.2+k3s1.
-	distributions = regexp.MustCompile(`k3s|rke2`)
+const (
+	// placeholder stands for the address of a cache that Pace does not know.
+	placeholder = "MIRROR"
+	guide       = "https://github.com/pullpace/pace/blob/main/docs/one-pull.md"
+	certsDir    = "/etc/containerd/certs.d"
 )
 
-// Distribution returns k3s or rke2 for their nodes, and otherwise "".
-func Distribution(info corev1.NodeSystemInfo) string {
-	return distributions.FindString(info.KubeletVersion)
-}
+var plainHost = regexp.MustCompile(`^[a-z0-9]([a-z0-9.:-]*[a-z0-9])?$`)
 
-// Settings returns the configuration with which nodes use the mirror, once for each runtime among them.
+// Settings returns the configuration with which nodes use the mirror, once for each platform among them.
 func (m Mirror) Settings(nodes []corev1.Node) []string {
 	if !plainHost.MatchString(m.Registry) {
 		return nil
@@ -33,55 +29,129 @@ func (m Mirror) Settings(nodes []corev1.Node) []string {
 	if !plainHost.MatchString(m.Address) {
 		m.Address = placeholder
 	}
-	if m.Kind == Cache && m.Address == placeholder {
+	if m.Kind == Cache && m.Address == placeholder && m.ConfiguresAny(nodes) {
 		lines = append(lines, "# Replace "+placeholder+" with a pull-through cache that you run.")
 		if m.Registry == core.DockerHub {
 			lines = append(lines, "# Without one, try mirror.gcr.io, which has only popular public images and may serve outdated tags.")
 		}
 	}
-	if len(nodes) == 0 { // they could not be read, so assume containerd
-		nodes = make([]corev1.Node, 1)
-	}
-	for i := range nodes {
-		lines = view.AppendNew(lines, strings.Join(m.settingsOf(nodes[i].Status.NodeInfo), "\n"))
+	for _, p := range PlatformsOf(nodes) {
+		lines = view.AppendNew(lines, strings.Join(m.settingsOf(p), "\n"))
 	}
 	return lines
 }
 
-func (m Mirror) settingsOf(info corev1.NodeSystemInfo) []string {
-	switch distribution := Distribution(info); {
+// ConfiguresAny reports whether Pace has settings that send the pulls of some of the nodes to the mirror. On other nodes,
+// the image references must name a cache.
+func (m Mirror) ConfiguresAny(nodes []corev1.Node) bool {
+	return slices.ContainsFunc(PlatformsOf(nodes), m.configures)
+}
+
+func (m Mirror) configures(p Platform) bool {
+	return !p.IsManaged() && p != Windows && (p != Docker || m.Registry == core.DockerHub)
+}
+
+func (m Mirror) settingsOf(p Platform) []string {
+	switch {
 	case m.Kind == Dragonfly || m.Kind == Peers:
 		return []string{"# Configure the runtime to pull " + m.Registry + " through the mirror's agent on the node. For Dragonfly, enable client.dfinit in its chart."}
-	case distribution != "" && m.Kind != Spegel: // they overwrite containerd's files when they start
-		lines := []string{"# Merge this into /etc/rancher/" + distribution + "/registries.yaml, then restart " + distribution + ".", "mirrors:", "  " + m.Registry + ":"}
-		if m.Kind == Cache {
-			return append(lines, `    endpoint: ["https://`+m.Address+`"]`, m.credentialsWarning())
-		}
-		return append(lines, "# Nodes must reach each other on TCP port 5001.")
-	case strings.HasPrefix(info.ContainerRuntimeVersion, "cri-o://") && m.Kind != Cache:
-		return []string{"# Spegel does not support CRI-O. Use a pull-through cache for those nodes."}
-	case m.Kind != Cache:
-		return append([]string{
-			"# Check that Spegel is Ready on the node, and that spegel.mirroredRegistries is empty or lists https://" + m.Registry + ".",
-			"# A hosts.toml in /etc/containerd/certs.d/" + m.Registry + " takes precedence over the one in _default, so it must name Spegel too.",
-		}, SpegelRuntimeSettings()...)
-	case strings.HasPrefix(info.ContainerRuntimeVersion, "cri-o://"):
+	case m.Kind == Cache:
+		return m.cacheSettings(p)
+	case m.Kind == Embedded && p.embedsMirror():
+		return embeddedSettings(p, m.Registry)
+	case p.whyNoSpegel() != "":
+		return []string{"# " + p.whyNoSpegel() + ".", "# Use a pull-through cache for those nodes: " + guide}
+	}
+	return append([]string{
+		"# Check that Spegel is Ready on the node, and that spegel.mirroredRegistries is empty or lists https://" + m.Registry + ".",
+		"# A hosts.toml in " + p.hostsDir() + "/" + m.Registry + " takes precedence over the one in _default, so it must name Spegel too.",
+	}, p.spegelRepair()...)
+}
+
+// cacheSettings returns what sends the pulls of a platform through a cache.
+func (m Mirror) cacheSettings(p Platform) []string {
+	if !m.configures(p) {
+		return m.renaming(p)
+	}
+	endpoints := `["https://` + m.Address + `"]`
+	switch p {
+	case K3s, RKE2: // they overwrite containerd's files when they start
+		return append(registriesFile(p, m.Registry), "    endpoint: "+endpoints, m.credentialsWarning())
+	case Talos:
 		return []string{
-			"# On CRI-O nodes, create a file in /etc/containers/registries.conf.d, then reload CRI-O.",
+			"# On Talos nodes, apply this patch to the machine configuration with talosctl patch machineconfig.",
+			m.credentialsWarning(),
+			"machine:", "  registries:", "    mirrors:", "      " + m.Registry + ":", "        endpoints: " + endpoints,
+		}
+	case Bottlerocket:
+		return []string{
+			"# On Bottlerocket nodes, add this to the user data of the launch template or EC2NodeClass, then replace the nodes.",
+			m.credentialsWarning(),
+			"[[settings.container-registry.mirrors]]", `registry = "` + m.Registry + `"`, "endpoint = " + endpoints,
+		}
+	case OpenShift:
+		return slices.Concat(
+			[]string{"# On OpenShift, apply these objects. The Machine Config Operator then updates the nodes, and may drain them."},
+			m.mirrorSet("Tag"), []string{"---"}, m.mirrorSet("Digest"))
+	case CRIO:
+		return []string{
+			"# On CRI-O nodes, create /etc/containers/registries.conf.d/" + m.objectName() + ".conf, then reload CRI-O. It ignores files that do not end in .conf.",
 			"# If another file has an entry for " + m.Registry + ", add only the mirror there.",
 			"[[registry]]", `location = "` + m.Registry + `"`, "[[registry.mirror]]", `location = "` + m.Address + `"`,
 		}
+	case Docker:
+		return []string{"# On nodes with Docker Engine, merge this into /etc/docker/daemon.json, then reload Docker.", `{"registry-mirrors": ` + endpoints + `}`}
 	}
-	return m.hostsFile()
+	return m.hostsFile(p)
 }
 
-func (m Mirror) hostsFile() []string {
+// renaming returns the way to a cache that needs no change on the nodes.
+func (m Mirror) renaming(p Platform) []string {
+	cache := "a pull-through cache for " + m.Registry + " near the nodes"
+	section := ""
+	switch {
+	case m.Address != placeholder:
+		return []string{"# Pace has no mirror settings for " + string(p) + " nodes. In the image references, replace " + m.Registry + " with " + m.Address + "."}
+	case p == GKE:
+		cache = "an Artifact Registry remote repository for " + m.Registry + " in the cluster's region"
+		section = "#google-artifact-registry"
+	case p == AutoMode || p == Fargate:
+		cache = "an ECR pull-through cache rule for " + m.Registry + " in the cluster's region"
+		section = "#amazon-ecr"
+	}
+	return []string{
+		"# Pace has no mirror settings for " + string(p) + " nodes. These steps need no change on the nodes:",
+		"# 1. Create " + cache + ", or copy the images to a registry there.",
+		"# 2. In the image references, replace " + m.Registry + " with the new location.",
+		"# See " + guide + section,
+	}
+}
+
+// mirrorSet returns OpenShift's object for the pulls by Tag or by Digest. Neither covers the other's pulls.
+func (m Mirror) mirrorSet(by string) []string {
+	return []string{
+		"apiVersion: config.openshift.io/v1", "kind: Image" + by + "MirrorSet", "metadata:", "  name: " + m.objectName(),
+		"spec:", "  image" + by + "Mirrors:", `  - source: "` + m.Registry + `"`, `    mirrors: ["` + m.Address + `"]`,
+	}
+}
+
+// objectName names the file or object for the registry: mirror-docker-io.
+func (m Mirror) objectName() string {
+	return "mirror-" + strings.NewReplacer(".", "-", ":", "-").Replace(m.Registry)
+}
+
+func (m Mirror) hostsFile(p Platform) []string {
 	server := m.Registry
 	if server == core.DockerHub {
 		server = "registry-1.docker.io" // docker.io serves no images, and containerd falls back to server as it is written
 	}
+	where := "# On " + string(p) + " nodes, create " + p.hostsDir() + "/" + m.Registry + "/hosts.toml. containerd's config_path must name " + p.hostsDir() + "."
+	if p == K0s {
+		where += "\n# Set config_path in a file in /etc/k0s/containerd.d, because k0s rewrites containerd's main file."
+	}
 	return []string{
-		"# On containerd nodes, create /etc/containerd/certs.d/" + m.Registry + "/hosts.toml. containerd's config_path must name /etc/containerd/certs.d.",
+		where,
+		"# If nodes are replaced or added, create the file in their image or startup script.",
 		"# If the file exists, keep its server, mirrors and CAs, and add only the host table, above any other host table.",
 		m.credentialsWarning(),
 		`server = "https://` + server + `"`,
@@ -90,16 +160,22 @@ func (m Mirror) hostsFile() []string {
 	}
 }
 
+// hostsDir returns the directory in which containerd looks for hosts.toml files.
+func (p Platform) hostsDir() string {
+	switch p {
+	case Talos:
+		return "/etc/cri/conf.d/hosts"
+	case MicroK8s:
+		return "/var/snap/microk8s/current/args/certs.d"
+	}
+	return certsDir
+}
+
 func (m Mirror) credentialsWarning() string {
 	return "# containerd sends the pull secrets for " + m.Registry + " to a mirror that asks for credentials."
 }
 
-// SpegelRuntimeSettings returns what Spegel requires of containerd.
-func SpegelRuntimeSettings() []string {
-	return []string{
-		"# On every node, merge this into the configuration of containerd, then restart containerd. It does not start if a table is",
-		"# repeated, or if registry.mirrors is set beside config_path. If config_path names another directory, its files stop applying.",
-		`[plugins."io.containerd.cri.v1.images"]`, "  discard_unpacked_layers = false",
-		`[plugins."io.containerd.cri.v1.images".registry]`, `  config_path = "/etc/containerd/certs.d"`,
-	}
+// registriesFile returns the entry for a registry in the configuration of k3s or RKE2.
+func registriesFile(p Platform, registry string) []string {
+	return []string{"# On every node, merge this into /etc/rancher/" + p.program() + "/registries.yaml, then restart " + p.program() + ".", "mirrors:", "  " + registry + ":"}
 }

@@ -3,6 +3,7 @@ package mirror
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -42,7 +43,16 @@ type Trial struct {
 	Mirror Mirror
 	Images []string          // one for Spegel, and otherwise two
 	Nodes  []view.MirrorNode // sorted by architecture
+	// Spare are pairs of images that replace Images if an earlier test has used those. A test of Spegel also takes a
+	// pair, and pulls only its first image, so that the first image of a pair tells whether any test has used the pair.
+	Spare   []string
+	Holders Holders
 }
+
+// errUsedBefore means that the first node already has the first image. Finding that out uses no quota.
+var errUsedBefore = errors.New("an earlier test has used the images")
+
+const pair = 2
 
 // byArchitecture splits the test, because nodes of different architectures share no layers. The parts write to t.Nodes.
 func (t *Trial) byArchitecture() []*Trial {
@@ -50,7 +60,7 @@ func (t *Trial) byArchitecture() []*Trial {
 	start := 0
 	for i, n := range t.Nodes {
 		if i+1 == len(t.Nodes) || t.Nodes[i+1].Architecture != n.Architecture {
-			parts = append(parts, &Trial{t.Mirror, t.Images, t.Nodes[start : i+1]})
+			parts = append(parts, &Trial{Mirror: t.Mirror, Nodes: t.Nodes[start : i+1], Holders: t.Holders})
 			start = i + 1
 		}
 	}
@@ -59,26 +69,40 @@ func (t *Trial) byArchitecture() []*Trial {
 
 // Cost returns the most pods that the test creates, and the most pulls that count against the registry's quota.
 func (t *Trial) Cost() (pods, pulls int) {
+	retries := len(t.Spare) / pair
 	if t.Mirror.FindsByDigest() {
 		seeded := seeds * len(t.byArchitecture())
 		// If Spegel misses a manifest, the node requests it from the registry, which may count that request.
-		return seeded + seeds*attempts*len(t.Nodes), seeded + len(t.Nodes)
+		return retries + seeded + seeds*attempts*len(t.Nodes), seeded + len(t.Nodes)
 	}
-	return 2 * len(t.Nodes), 2 * len(t.Nodes)
+	return retries + 2*len(t.Nodes), 2 * len(t.Nodes)
 }
 
 // Run tests the nodes. After an error, the results so far remain valid.
 func (t *Trial) Run(ctx context.Context, c Cluster) error {
 	for _, part := range t.byArchitecture() {
-		run := part.byQuota
-		if t.Mirror.FindsByDigest() {
-			run = part.byDigest
-		}
-		if err := run(ctx, c); err != nil {
+		if err := t.runPart(ctx, c, part); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// runPart tests some of the nodes, with the first images that they have not been tested with before.
+func (t *Trial) runPart(ctx context.Context, c Cluster, part *Trial) error {
+	run := part.byQuota
+	if t.Mirror.FindsByDigest() {
+		run = part.byDigest
+	}
+	for {
+		part.Images = t.Images
+		part.Spare = t.Spare
+		if err := run(ctx, c); !errors.Is(err, errUsedBefore) {
+			return err
+		}
+		t.Images = t.Spare[:len(t.Images)]
+		t.Spare = t.Spare[pair:]
+	}
 }
 
 // Report sums up the results. nodes are those that the sample was taken from, and unknown may be empty.
@@ -105,6 +129,10 @@ func (t *Trial) Report(nodes []corev1.Node, unknown UnknownError) view.MirrorChe
 func (t *Trial) With(result string) []string {
 	matching := view.Where(t.Nodes, func(n view.MirrorNode) bool { return n.Result == result })
 	return view.Each(matching, func(n view.MirrorNode) string { return n.Name })
+}
+
+func alreadyHas(image string) string {
+	return "it already has " + image + "; choose another with --image"
 }
 
 func record(n *view.MirrorNode, result, evidence string) {

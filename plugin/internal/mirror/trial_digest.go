@@ -26,10 +26,14 @@ const (
 // byDigest pulls the image on one node. Every node then asks for its digest under a repository that does not exist, so only
 // a peer can answer. Other pulls cannot disturb the result.
 func (t *Trial) byDigest(ctx context.Context, c Cluster) error {
+	seeded := false
 	for seed := range min(seeds, len(t.Nodes)) {
 		first, err := c.Pull(ctx, t.Nodes[seed].Name, t.Images[0], corev1.PullIfNotPresent)
 		if err != nil {
 			return err
+		}
+		if seed == 0 && first.Present && len(t.Spare) >= pair {
+			return errUsedBefore
 		}
 		if first.Digest == "" {
 			if t.Nodes[seed].Result == view.MirrorUnknown {
@@ -37,12 +41,13 @@ func (t *Trial) byDigest(ctx context.Context, c Cluster) error {
 			}
 			continue
 		}
+		seeded = true
 		shared, err := t.askAll(ctx, c, seed, aliasOf(t.Images[0], first.Digest))
 		if shared || err != nil {
 			return err
 		}
 	}
-	if len(t.With(view.MirrorUnknown)) == len(t.Nodes) {
+	if !seeded {
 		return UnknownError("no node could pull the test image. If the quota is exhausted, name a public image that " + t.Nodes[0].Name + " already has with --image")
 	}
 	return nil
@@ -54,6 +59,10 @@ func (t *Trial) askAll(ctx context.Context, c Cluster, seed int, alias string) (
 		n := &t.Nodes[i]
 		// A second seed keeps its failure, because serving itself does not show that it reaches a peer.
 		if n.Result == view.MirrorUsed || i == seed && n.Result == view.MirrorBypassed {
+			continue
+		}
+		if i != seed && n.Result == view.MirrorUnknown && t.Holders[t.Images[0]].Has(n.Name) { // its Spegel would answer from the node's own store
+			record(n, view.MirrorUnknown, alreadyHas(t.Images[0]))
 			continue
 		}
 		if err := ask(ctx, c, n, alias); err != nil {
@@ -76,10 +85,13 @@ func (t *Trial) askAll(ctx context.Context, c Cluster, seed int, alias string) (
 
 func ask(ctx context.Context, c Cluster, n *view.MirrorNode, alias string) error {
 	for attempt := 1; ; attempt++ {
-		pull, err := c.Pull(ctx, n.Name, alias, corev1.PullAlways)
+		pull, err := c.Pull(ctx, n.Name, alias, corev1.PullIfNotPresent)
 		switch {
 		case err != nil:
 			return err
+		case pull.Present: // only an earlier test can have left this name
+			record(n, view.MirrorUnknown, alreadyHas("the image from an earlier test"))
+			return nil
 		case pull.Problem == "":
 			record(n, view.MirrorUsed, "got an image that only the mirror can serve")
 			return nil

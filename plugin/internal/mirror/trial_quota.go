@@ -21,6 +21,7 @@ const maxCharge = 4
 type meter struct {
 	cluster   Cluster
 	remaining int64
+	mayRetry  bool // nothing has been pulled yet, and there are spare images
 }
 
 // byQuota compares the registry's remaining quota before and after each pull. A node whose pull is free uses the mirror.
@@ -31,7 +32,7 @@ func (t *Trial) byQuota(ctx context.Context, c Cluster) error {
 	if err != nil {
 		return err
 	}
-	m := &meter{c, remaining}
+	m := &meter{cluster: c, remaining: remaining, mayRetry: len(t.Spare) >= pair}
 	var all []*view.MirrorNode
 	for i := range t.Nodes {
 		all = append(all, &t.Nodes[i])
@@ -74,8 +75,12 @@ func (m *meter) pullOn(ctx context.Context, nodes []*view.MirrorNode, image stri
 		if err != nil {
 			return free, charged, err
 		}
+		if pull.Present && m.mayRetry {
+			return nil, nil, errUsedBefore
+		}
+		m.mayRetry = false
 		if pull.Present {
-			record(n, view.MirrorUnknown, "it already has "+image+"; choose another with --image")
+			record(n, view.MirrorUnknown, alreadyHas(image))
 			continue
 		}
 		if pull.Problem != "" {

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/plugin/view"
@@ -97,5 +98,91 @@ func TestTheReportHasTheConfigurationOfTheBypassingNodes(t *testing.T) {
 		if err != nil || strings.Contains(page.String(), words) != want {
 			t.Errorf("%v; want %q in the page: %t\n%s", err, words, want, &page)
 		}
+	}
+}
+
+// storingCluster remembers the images of its nodes between tests. Each node's Spegel answers from the node's own store,
+// and reaches its peers only if shares is set. A cache serves all that was pulled before.
+type storingCluster struct {
+	shares      bool
+	names       sets.Set[string] // node and image
+	digests     sets.Set[string] // node and digest, and each digest by itself
+	pods, pulls int
+}
+
+func (c *storingCluster) Pull(_ context.Context, node, image string, policy corev1.PullPolicy) (Pull, error) {
+	c.pods++
+	_, digest, isAlias := strings.Cut(image, "@")
+	if !isAlias {
+		digest = "sha256:" + image
+	}
+	switch {
+	case policy == corev1.PullIfNotPresent && c.names.Has(node+image):
+		return Pull{Digest: digest, Present: true}, nil
+	case c.digests.Has(node+digest) || c.shares && c.digests.Has(digest):
+	case isAlias:
+		return Pull{Problem: "not found", Failure: feedback.Failure{Class: feedback.NotFound}}, nil
+	default:
+		c.pulls++
+	}
+	c.names.Insert(node + image)
+	c.digests.Insert(node+digest, digest)
+	return Pull{Digest: digest}, nil
+}
+
+func (c *storingCluster) Remaining(context.Context, time.Time) (int64, error) {
+	return int64(100 - c.pulls), nil
+}
+
+func (c *storingCluster) Pause(context.Context) error { return nil }
+
+// verdict tests three nodes that list none of their images, and checks the stated cost.
+func (c *storingCluster) verdict(t *testing.T, trial Trial) string {
+	t.Helper()
+	for _, name := range []string{"a", "b", "c"} {
+		trial.Nodes = append(trial.Nodes, view.MirrorNode{Name: name, Result: view.MirrorUnknown})
+	}
+	pods, pulls := trial.Cost()
+	pods += c.pods
+	pulls += c.pulls
+	if err := trial.Run(t.Context(), c); err != nil || c.pods > pods || c.pulls > pulls {
+		t.Errorf("%v; %d of %d pods and %d of %d pulls", err, c.pods, pods, c.pulls, pulls)
+	}
+	return trial.Report(nil, "").Verdict
+}
+
+func TestARepeatedTestProvesAsMuchAsTheFirst(t *testing.T) {
+	t.Parallel()
+	images := DefaultImages(nil)
+	for kind, used := range map[Kind]int{Spegel: 1, Cache: 2} {
+		c := &storingCluster{names: sets.New[string](), digests: sets.New[string]()}
+		for run, want := range []string{view.MirrorUsed, view.MirrorUsed, view.MirrorBypassed, view.MirrorUsed} {
+			c.shares = want == view.MirrorUsed
+			if got := c.verdict(t, Trial{Mirror: Mirror{Kind: kind}, Images: images[:used], Spare: images[pair:]}); got != want {
+				t.Errorf("%s, run %d: %s, want %s", kind, run+1, got, want)
+			}
+		}
+	}
+}
+
+func TestANodesOwnCopyProvesNoPeer(t *testing.T) {
+	t.Parallel()
+	const image = "docker.io/library/busybox:1.36.0"
+	trial := Trial{Mirror: Mirror{Kind: Spegel}, Images: []string{image}}
+	c := &storingCluster{shares: true, names: sets.New[string](), digests: sets.New[string]()}
+	c.verdict(t, trial)
+	c.shares = false
+	if got := c.verdict(t, trial); got != view.MirrorUnknown {
+		t.Errorf("with the image of an earlier test: %s, want no verdict", got)
+	}
+
+	c.names = sets.New[string]()
+	pods := view.Each([]string{"a", "b", "c"}, func(node string) corev1.Pod {
+		status := corev1.ContainerStatus{Image: "busybox:1.36.0", ImageID: "sha256:aa"}
+		return corev1.Pod{Spec: corev1.PodSpec{NodeName: node}, Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{status}}}
+	})
+	trial.Holders = FindHolders(nil, pods)
+	if got := c.verdict(t, trial); got != view.MirrorUnknown || DefaultImages(trial.Holders)[0] == image {
+		t.Errorf("with an image that pods use: %s, want no verdict, and another default image", got)
 	}
 }

@@ -1,0 +1,69 @@
+package doctor
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/kube/pulled"
+)
+
+// runningPulls returns the pulls in scope that began and have neither ended nor failed. ended are the successful pulls.
+func (e *exam) runningPulls(ended []timedPull) []timedPull {
+	if !e.wasRead(Pulled) || e.Cut[Pulled] != "" { // the end of a pull may be among the Events that were not read
+		return nil
+	}
+	pods := map[types.UID]*corev1.Pod{}
+	for _, p := range e.pullingPods {
+		pods[p.UID] = p
+	}
+	// A pull that failed has its own finding, and its time is mostly back-off.
+	over := sets.New[pullKey]()
+	for _, f := range e.failures {
+		if f.named != nil {
+			over.Insert(pullKey{f.named.UID, f.image})
+		}
+	}
+	sizes := e.listedSizes()
+	arrived := sets.New[imageOnNode]()
+	for _, p := range ended {
+		sizes[p.image] = cmp.Or(p.bytes, sizes[p.image])
+		arrived.Insert(p.imageOnNode())
+	}
+	var running []timedPull
+	for i := range e.Events {
+		ev := &e.Events[i]
+		pod := pods[ev.InvolvedObject.UID]
+		ref, announced := pulled.Started(ev)
+		if pod == nil || !announced {
+			continue
+		}
+		name := e.imageOf(ref)
+		p := timedPull{affectedPod: e.affected(pod), image: name.Image, host: name.Host, bytes: sizes[name.Image], ended: e.Now, inScope: true, running: true}
+		p.began, _ = kube.EventTimes(ev)
+		p.onNewNode = e.wasNew(p.node, p.began)
+		needed := slices.ContainsFunc(e.pullsOf(pod), func(pull kube.Pull) bool { return pull.Image == p.image })
+		onNode := arrived.Has(p.imageOnNode()) || e.holders(p.image).Has(p.node)
+		if needed && !onNode && !over.Has(pullKey{pod.UID, p.image}) && !p.began.Before(pod.CreationTimestamp.Add(-maxClockSkew)) {
+			running = append(running, p)
+		}
+	}
+	return running
+}
+
+// listedSizes returns the sizes of the images that nodes list, in bytes.
+func (e *exam) listedSizes() map[core.Image]int64 {
+	sizes := map[core.Image]int64{}
+	if len(e.pullingPods) == 0 {
+		return sizes
+	}
+	for image, listings := range e.listings() {
+		sizes[image] = listings[0].bytes
+	}
+	return sizes
+}
