@@ -124,13 +124,17 @@ func (o *planOptions) run(ctx context.Context) error {
 	return exitIf(nil, result.Verdict.Result == report.DoNotHold, ExitHold)
 }
 
-// maxPairsWithPace bounds workloads times nodes. Beyond it, a run with Pace can take minutes, and the verdict does not need it.
-const maxPairsWithPace = 20_000
+// Beyond these sizes, a run with Pace can take minutes, and the verdict does not need it.
+const (
+	maxNodesWithPace = 500
+	maxPairsWithPace = 20_000 // workloads times nodes
+)
 
 func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario) (report.Result, error) {
-	if len(sc.Spec.Workloads)*(nodesOf(sc)+sc.Spec.NewNodes()) > maxPairsWithPace {
+	nodes := view.Sum(sc.Spec.NodePools, func(p scenario.NodePool) int { return p.Nodes }) + sc.Spec.NewNodes()
+	if nodes > maxNodesWithPace || nodes*len(sc.Spec.Workloads) > maxPairsWithPace {
 		withoutPace(sc)
-		sc.Spec.Assumptions = slices.Insert(sc.Spec.Assumptions, 0, scenario.Assumption{
+		sc.Spec.Assumptions = append(sc.Spec.Assumptions, scenario.Assumption{
 			Code:    "PaceNotSimulated",
 			Weight:  scenario.LeftOut,
 			Message: "Pace is not among the remedies, because it takes long to simulate in a cluster of this size.",
@@ -144,10 +148,6 @@ func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario) (repo
 func withoutPace(sc *scenario.Scenario) {
 	sc.Spec.Policies = view.Where(sc.Spec.Policies, func(p scenario.Policy) bool { return p.Unpaced != nil })
 	sc.Spec.Goals = nil
-}
-
-func nodesOf(sc *scenario.Scenario) int {
-	return view.Sum(sc.Spec.NodePools, func(p scenario.NodePool) int { return p.Nodes })
 }
 
 func (o *planOptions) show(result report.Result) error {
