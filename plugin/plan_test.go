@@ -49,7 +49,7 @@ func TestPlanAnswersFirstAndFitsOneScreen(t *testing.T) {
 		later []string
 	}{
 		"-f agents.yaml --nodes 40 --grow-to 90": {ExitOK, "The pulls hold: the event uses 100 of 100 pulls at Docker Hub, which leaves no margin.",
-			[]string{"The pulls hold up to 90 nodes; with 91, the longest wait of a pod is 1 hour"}},
+			[]string{"The pulls hold up to 90 nodes; with 91, the longest wait of a pod is 1 hour", "do first Widen the margin"}},
 		"-f agents.yaml --nodes 40 --grow-to 200": {ExitHold, "The pulls do not hold: 320 are needed, and Docker Hub allows 100 an hour per egress IP.",
 			[]string{"up to 90 nodes", "do first Set up a pull-through cache", "320 for DaemonSets (logs, metrics)", "unlimited bandwidth"}},
 		"-f agents.yaml --nodes 40 --grow-to 200 --mirror docker.io":                   {ExitOK, "The pulls hold: the event needs 320 pulls", []string{"still hold with 2,000 nodes"}},
@@ -67,6 +67,58 @@ func TestPlanAnswersFirstAndFitsOneScreen(t *testing.T) {
 				if !strings.Contains(said(h), text) {
 					t.Errorf("want %q in\n%s", text, &h.out)
 				}
+			}
+		})
+	}
+}
+
+func deploymentOf(fields, container string) string {
+	return fmt.Sprintf("---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 40, template: {%s spec: {containers: [{name: web, %s}]}}}}\n", fields, container)
+}
+
+func helmReleaseOf(name string) string {
+	return fmt.Sprintf("---\n{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: %s}, spec: {chart: {spec: {chart: %[1]s}}}}\n", name)
+}
+
+// What the import knows must reach `plan`, its report, and `simulate` on the scenario alone.
+func TestEveryAnswerSaysWhatItDoesNotKnow(t *testing.T) {
+	t.Parallel()
+	web := deploymentOf("", "image: ghcr.io/acme/web:1")
+	for name, tc := range map[string]struct {
+		manifests string
+		code      int
+		want      []string
+	}{
+		"charts":              {web + helmReleaseOf("shop") + helmReleaseOf("logs") + helmReleaseOf("network"), ExitUnknown, []string{"3 Helm charts are not counted", "the live cluster"}},
+		"images in arguments": {deploymentOf("", "image: ghcr.io/acme/web:1, args: [--engine-image, docker.io/acme/engine:1]"), ExitUnknown, []string{"not counted", "acme/engine:1"}},
+		"a service mesh":      {deploymentOf(`metadata: {labels: {sidecar.istio.io/inject: "true"}},`, "image: ghcr.io/acme/web:1"), ExitUnknown, []string{"injected sidecars"}},
+		"no DaemonSet":        {web, ExitOK, []string{"no DaemonSet"}},
+		"a published limit":   {daemonSetOf("cni", "public.ecr.aws/acme/cni:1"), ExitOK, []string{"No rate limit is assumed", "public.ecr.aws"}},
+		"a CronJob of Friday": {`{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: "0 6 * * FRI",
+			jobTemplate: {spec: {template: {spec: {containers: [{name: main, image: "acme/report:1"}]}}}}}}`, ExitOK, []string{"never due", "(report)"}},
+		"a mirror": {daemonSetOf("logs", "acme/logs:1") + daemonSetOf("metrics", "acme/metrics:1"), ExitHold, []string{"unlimited bandwidth", "anonymous"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			files := map[string]string{"in.yaml": tc.manifests}
+			h := repositoryHarness(t, files)
+			h.expect(h.run(strings.Fields("plan -f in.yaml --nodes 40 --grow-to 150 --save saved.yaml --html report.html")...), tc.code)
+			answers := map[string]string{"plan": said(h), "the report": files["report.html"]}
+			h.expect(h.run("simulate", "saved.yaml"), ExitOK, "100 MB")
+			answers["simulate"] = said(h)
+			for where, answer := range answers {
+				for _, text := range tc.want {
+					if !strings.Contains(answer, text) {
+						t.Errorf("%s does not say %q:\n%.4000s", where, text, answer)
+					}
+				}
+				allClear := strings.Contains(answer, "The pulls hold:") || strings.Contains(answer, "What limits you: nothing")
+				if allClear != (tc.code == ExitOK) || name == "no DaemonSet" && strings.Contains(answer, "Try next") {
+					t.Errorf("%s does not fit the exit code %d, or gives advice for a short wait:\n%.4000s", where, tc.code, answer)
+				}
+			}
+			if !strings.Contains(answers["the report"], "100 MB") {
+				t.Error("the report does not state the size of images")
 			}
 		})
 	}
@@ -194,6 +246,10 @@ func TestPlanGivesNoVerdictOnManifestsWithMistakes(t *testing.T) {
 	if h.out.Len() > 0 {
 		t.Errorf("it printed\n%s", &h.out)
 	}
+	// A pipe from `simulate import` loses the exit code, so the scenario itself has to tell.
+	h.expect(h.run(strings.Fields("simulate import -f agents.yaml -f web.yaml --nodes 4")...), ExitError)
+	files["saved.yaml"] = h.out.String()
+	h.expect(h.run("simulate", "saved.yaml"), ExitOK, "Cannot tell whether the pulls hold", "spec.replica")
 }
 
 // The cluster has two nodes.

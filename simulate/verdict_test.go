@@ -146,7 +146,7 @@ func TestUnschedulablePodsHideNoRemedy(t *testing.T) {
 					t.Errorf("the longest wait with %s is never", c.Name)
 				}
 			}
-			if missing := r.Missing(); len(missing) != 1 || missing[0].Sentence(3) != "No node is found for 4 pods (db)." {
+			if missing := r.Missing(); len(missing) != 1 || missing[0].Sentence(60) != "No node is found for 4 pods (db)." {
 				t.Errorf("missing: %+v", missing)
 			}
 		})

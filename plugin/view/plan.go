@@ -1,8 +1,9 @@
 package view
 
 import (
-	"fmt"
+	"cmp"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -19,14 +20,15 @@ type Plan struct {
 func (p Plan) Names() []string { return []string{p.Scenario} }
 
 const (
-	// screenLines is the height that the answer of `plan` fills with assumptions.
+	// screenLines is the height up to which the answer of `plan` gets assumptions.
 	screenLines = 32
-	// maxMissing is how many kinds of uncounted things the short answer explains, and minGuesses how many other assumptions it
-	// shows even on a full screen.
+	// maxMissing is how many kinds of uncounted things the short answer names.
 	maxMissing = 3
+	// The short answer has so many other assumptions, depending on its room.
 	minGuesses = 2
-	// fewObjects is how many of its objects an assumption names in a short answer.
-	fewObjects = 3
+	maxGuesses = 6
+	// roomForObjects is how many characters the objects of an assumption get in a short answer.
+	roomForObjects = 60
 )
 
 // PlanPage shows the verdict, what to do first, the causes, the remedies and the weightiest assumptions. `-o wide` adds all other
@@ -35,12 +37,12 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	p := fitted(st)
 	p.summary(plan.Result)
 	p.blank()
-	explained := len(plan.Missing)
+	missing := plan.Missing
 	if !st.Wide {
-		explained = min(explained, maxMissing)
+		missing = missing[:min(len(missing), maxMissing)]
 	}
-	for _, a := range plan.Missing[:explained] {
-		p.assumption(a, true)
+	for i, a := range missing {
+		p.assumption(a, st.Wide || i == 0)
 	}
 	p.unabridgedField("do first", plan.DoFirst)
 	if plan.DoFirstCommand != "" {
@@ -54,31 +56,40 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 		p.section(remedyTable(Where(choices, func(c report.Choice) bool { return st.Wide || !c.Minor })))
 	}
 	p.blank()
-	hidden := p.fillWith(Where(plan.Assumptions[explained:], func(a report.Assumption) bool { return a.Remedy == "" }))
+	guesses := Where(plan.Assumptions, func(a report.Assumption) bool { return a.Weight != report.NotCounted && a.Remedy == "" })
+	shown := p.thatFit(guesses)
+	for _, a := range shown {
+		p.assumption(a, st.Wide)
+	}
 	if !st.Wide {
-		p.field("more", "-o wide shows %s; --html FILE writes a report", inWideOutput(hidden))
+		hidden := len(plan.Missing) - len(missing) + len(guesses) - len(shown)
+		p.field("more", "-o wide shows %s; --html FILE writes a report", cmp.Or(when(hidden > 0, Noun(hidden, "more assumption")), "all details"))
 	}
 	return p.flush(w)
 }
 
-func inWideOutput(hidden int) string {
-	if hidden == 0 {
-		return "how to replace each assumption with facts"
+// thatFit returns the assumptions for which the screen has room, with a line to spare. The two weights take turns, so that
+// many settings that are left out do not hide that pulls are assumed to be anonymous.
+func (p *page) thatFit(all []report.Assumption) []report.Assumption {
+	if p.style.Wide {
+		return all
 	}
-	return fmt.Sprintf("%s, and how to replace each with facts", Noun(hidden, "more assumption"))
-}
-
-// fillWith adds assumptions while the screen has room for them and one more line. It returns how many are left.
-func (p *page) fillWith(assumptions []report.Assumption) int {
-	for i, a := range assumptions {
-		next := fitted(p.style)
-		next.assumption(a, p.style.Wide)
-		if !p.style.Wide && i >= minGuesses && p.height()+next.height() >= screenLines {
-			return len(assumptions) - i
+	leftOut := Where(all, func(a report.Assumption) bool { return a.Weight == report.LeftOut })
+	assumed := all[len(leftOut):]
+	var fitting []report.Assumption
+	for count := 1; count <= min(len(all), maxGuesses); count++ {
+		first := min(len(leftOut), max((count+1)/2, count-len(assumed)))
+		candidates := slices.Concat(leftOut[:first], assumed[:count-first])
+		trial := fitted(p.style)
+		for _, a := range candidates {
+			trial.assumption(a, false)
 		}
-		p.text.WriteString(next.text.String())
+		if count > minGuesses && p.height()+trial.height() >= screenLines {
+			break
+		}
+		fitting = candidates
 	}
-	return 0
+	return fitting
 }
 
 func (p *page) height() int { return strings.Count(p.text.String(), "\n") }
@@ -98,11 +109,11 @@ func (p *page) summary(r report.Result) {
 
 // assumption adds an assumption under its weight, and if wanted the way to replace it with facts.
 func (p *page) assumption(a report.Assumption, withAction bool) {
-	objects := fewObjects
+	room := roomForObjects
 	if p.style.Wide {
-		objects = len(a.Objects)
+		room = math.MaxInt
 	}
-	p.unabridgedField(a.Weight.Label(), strings.TrimSpace(a.Sentence(objects)+when(withAction, " "+a.Action)))
+	p.unabridgedField(a.Weight.Label(), strings.TrimSpace(a.Sentence(room)+when(withAction, " "+a.Action)))
 	if withAction && a.Command != "" {
 		p.commandField("", "%s", a.Command)
 	}

@@ -45,12 +45,28 @@ func (w Weight) Label() string {
 	return "assumed"
 }
 
-// Sentence returns the message, with the first few objects in parentheses.
-func (a Assumption) Sentence(objects int) string {
+// Sentence returns the message, with its first objects in parentheses: as many as fit into a number of characters, and at
+// least one.
+func (a Assumption) Sentence(room int) string {
 	if len(a.Objects) == 0 {
 		return a.Message
 	}
-	return strings.TrimSuffix(a.Message, ".") + " (" + few(a.Objects, objects) + ")."
+	named := a.ObjectsIn(room)
+	names := strings.Join(a.Objects[:named], ", ")
+	if named < len(a.Objects) {
+		names += " and others"
+	}
+	return strings.TrimSuffix(a.Message, ".") + " (" + names + ")."
+}
+
+// ObjectsIn returns how many objects [Assumption.Sentence] names.
+func (a Assumption) ObjectsIn(room int) int {
+	for i, name := range a.Objects {
+		if room -= len(name) + len(", "); room < 0 {
+			return max(i, 1)
+		}
+	}
+	return len(a.Objects)
 }
 
 // few returns the first names, and counts the others.

@@ -61,7 +61,7 @@ func sample() Result {
 	}
 	r.Date = time.Date(2026, time.March, 2, 14, 10, 0, 0, time.UTC)
 	r.Assumptions = []Assumption{
-		{Code: "Charts", Weight: NotCounted, Message: "6 charts are not counted.", Objects: strings.Fields("a b c d e f"), Action: "Render them.", Command: "helm template a"},
+		{Code: "Charts", Weight: NotCounted, Message: "6 charts are not counted.", Objects: slices.Repeat([]string{"HelmRelease monitoring"}, 6), Action: "Render them.", Command: "helm template a"},
 		{Code: "ImageSize", Weight: Assumed, Message: "Each image has 100 MB."},
 	}
 	quota := Quota{Registry: "Docker Hub", Unit: "pull", Needed: 250, Total: 250, Allowed: 100, WindowSeconds: 21600, Allowance: "100 in 6 hours", Curve: bound.LimitedBy}

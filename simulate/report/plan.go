@@ -82,11 +82,12 @@ func (r Result) Plan() Plan {
 		Origins:     a.Origins,
 		Uncertainty: a.Uncertainty,
 	}
-	if r.Verdict != nil && r.Verdict.Result == CannotTell {
+	_, hasRemedy := r.recommended()
+	switch base := r.Baseline(); {
+	case r.finds(CannotTell):
 		plan.completeFirst()
-	}
-	// If a registry is to blame, the headline has said so. Waits that no remedy shortens are not about pulls.
-	if _, found := r.recommended(); !r.Baseline().Troubled() && (found || !r.Baseline().Holds()) {
+	case base.Troubled(): // the headline has named the limit
+	case hasRemedy || !base.Holds(): // other waits are not about pulls
 		plan.Limit = a.Limit
 	}
 	for _, s := range r.Baseline().Sources {
@@ -117,13 +118,19 @@ func (p *Plan) completeFirst() {
 	}
 }
 
-// doFirst returns the best remedy, or else other advice if the pulls do not hold.
+// doFirst returns the best remedy, or else other advice if the pulls do not hold or barely hold.
 func (r Result) doFirst() string {
-	if step := r.schedulable().bestRemedy(); step != "" {
-		return capitalized(step)
-	}
-	if tuning := r.advice(); tuning != "" && !r.Baseline().Holds() {
-		return "Try this: " + strings.TrimPrefix(tuning, tryNext)
+	remedy := r.schedulable().bestRemedy()
+	tuning := strings.TrimPrefix(r.advice(), tryNext)
+	switch holds := r.finds(Hold); {
+	case holds && len(r.Verdict.Quotas) > 0 && r.Verdict.Quotas[0].isTight():
+		return "Widen the margin, for example with a pull-through cache. All other pulls in the same window use that quota too."
+	case holds && remedy != "":
+		return "Nothing is required. For shorter waits, " + remedy
+	case remedy != "":
+		return capitalized(remedy)
+	case tuning != "" && !r.Baseline().Holds():
+		return "Try this: " + tuning
 	}
 	return ""
 }

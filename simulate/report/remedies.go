@@ -145,6 +145,7 @@ func (r Result) Choices() (all []Choice) {
 	r = r.schedulable()
 	base := r.Baseline()
 	best, found := r.recommended()
+	found = found && !r.finds(CannotTell) // completing the scenario comes first
 	for _, p := range r.runs() {
 		p.Spread = nil // remedies run once, so the first runs are compared
 		c := Choice{Name: r.runName(p), Run: p, Recommended: found && p.Name == best.Name}

@@ -37,6 +37,8 @@ const (
 	CannotTell Finding = "CannotTell"
 )
 
+func (r Result) finds(f Finding) bool { return r.Verdict != nil && r.Verdict.Result == f }
+
 // Margin says how much larger an event could be, or how much smaller it has to be.
 type Margin struct {
 	// Pulls is what remains of the tightest quota, or is negative by what the quota lacks. It is null if the event uses no
@@ -77,6 +79,9 @@ type Quota struct {
 }
 
 func (q Quota) isExceeded() bool { return q.Needed > q.Allowed }
+
+// isTight reports whether less than a tenth of a quota remains.
+func (q Quota) isTight() bool { return 10*q.Needed > 9*q.Allowed }
 
 // Troubled reports whether a registry throttled or failed a pull of the run.
 func (p Policy) Troubled() bool {
