@@ -1462,6 +1462,78 @@ spec:
                   type: object
                 maxItems: 2000
                 type: array
+              holds:
+                description: |-
+                  Holds says why the pods of each workload are held. Holds that concern no account are listed in
+                  the PullBudget whose name sorts first.
+                properties:
+                  changedAt:
+                    description: ChangedAt is when Entries last changed. A pod's condition
+                      that is newer takes precedence.
+                    format: date-time
+                    type: string
+                  entries:
+                    description: |-
+                      Entries has one entry for each of the first 100 held workloads, in the order of release. The
+                      remaining workloads share one entry for each account and reason.
+                    items:
+                      description: HoldEntry describes pods that are held for the
+                        same reason.
+                      properties:
+                        account:
+                          description: Account is the account that the pods wait for,
+                            if they wait for one.
+                          type: string
+                        expected:
+                          description: Expected is when the last of the pods is expected
+                            to start.
+                          properties:
+                            from:
+                              description: From is the earliest time.
+                              format: date-time
+                              type: string
+                            to:
+                              description: To is the latest time.
+                              format: date-time
+                              type: string
+                          required:
+                          - from
+                          - to
+                          type: object
+                        message:
+                          description: |-
+                            Message explains the hold of a single workload with current figures. Errors that concern only
+                            the workload are left to the conditions of its pods.
+                          type: string
+                        pods:
+                          description: Pods is the number of held pods.
+                          format: int32
+                          type: integer
+                        reason:
+                          description: Reason is why the pods are held, such as WaitingForBudget.
+                          maxLength: 64
+                          type: string
+                        unnamed:
+                          description: Unnamed is the number of further workloads,
+                            for whose names the status has no room.
+                          format: int32
+                          type: integer
+                        workloads:
+                          description: Workloads identifies the pods' workloads as
+                            Kind/namespace/name.
+                          items:
+                            type: string
+                          type: array
+                      required:
+                      - pods
+                      - reason
+                      type: object
+                    maxItems: 200
+                    type: array
+                required:
+                - changedAt
+                - entries
+                type: object
               images:
                 description: Images reports whether the images that run in this cluster
                   can still be pulled.

@@ -96,6 +96,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 	}
 	evictions := evictionsByBudget(t)
 	scaleUps := scaleUpsByBudget(t)
+	holds := sync.OnceValue(func() map[string][]workloadHold { return holdsByBudget(t) })
 	ownImages := ownImagesOf(ctx, b.client, t)
 	foundInUse := sync.OnceValue(t.Tracker.FoundInUse)
 	var group errgroup.Group
@@ -114,6 +115,7 @@ func (b *Books) Write(ctx context.Context, now time.Time, t *Turn, booked bool) 
 		next := v1alpha1.PullBudgetStatus{ObservedGeneration: budget.Generation, Conditions: slices.Clone(last.status.Conditions), Overrides: b.orders.overrides[name],
 			AtRisk: v1alpha1.AtRiskOf(t.Risks[name]), Crowded: v1alpha1.NewCrowdedStatus(crowded[name]),
 			NotEvicted: v1alpha1.NewNotEvictedStatus(notEvicted[name]), Evictions: evictions[name], ScaleUps: scaleUpStatuses}
+		next.Holds = holdsStatus(now, t, holds()[name], last.status.Holds)
 		for _, id := range t.Tracker.Accounts(name) {
 			view := views[id]
 			view.Account = id
@@ -145,7 +147,7 @@ func evictionsByBudget(t *Turn) map[string][]v1alpha1.WorkloadEvictions {
 	if len(t.State.Evictions) == 0 || len(t.Budgets) == 0 {
 		return nil
 	}
-	first := slices.Min(slices.Collect(maps.Keys(t.Budgets)))
+	first := t.firstBudget()
 	byBudget := map[string][]v1alpha1.WorkloadEvictions{}
 	for _, record := range t.State.Evictions {
 		name := cmp.Or(t.Tracker.BudgetOf(record.Account), first)
@@ -201,7 +203,8 @@ func (b *Books) writeBudget(ctx context.Context, now time.Time, name string, las
 		NotEvicted           *v1alpha1.NotEvictedStatus     `json:"notEvicted"`
 		Evictions            []v1alpha1.WorkloadEvictions   `json:"evictions"`
 		ScaleUps             []v1alpha1.ScaleUpStatus       `json:"scaleUps"`
-	}{next, next.Accounts, next.AnonymousPullSecrets, next.NotEvicted, next.Evictions, next.ScaleUps}})))
+		Holds                *v1alpha1.HoldsStatus          `json:"holds"`
+	}{next, next.Accounts, next.AnonymousPullSecrets, next.NotEvicted, next.Evictions, next.ScaleUps, next.Holds}})))
 	target := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	err := b.client.Status().Patch(ctx, target, patch, client.FieldOwner(v1alpha1.FieldManager))
 	switch {

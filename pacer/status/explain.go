@@ -48,6 +48,9 @@ type Explainer struct {
 
 	mu               sync.Mutex // guards the maps below
 	pending, written map[core.PodID]explanation
+	// oldest has the pending pods that are the oldest of their hold. They are written first, so that users who may not read
+	// PullBudgets soon find a Reason in every workload.
+	oldest map[core.PodID]bool
 }
 
 type explanation struct {
@@ -66,20 +69,19 @@ type essence struct {
 	reason   core.Reason
 	account  core.AccountID
 	first    bool
-	nodesFor int
 	from, to int64  // the expected start, in whole minutes as Unix time
 	failures string // the kinds of failing pulls
 }
 
 func essenceOf(h engine.Hold, failures string) essence {
 	expected := h.Expected.Minutes()
-	return essence{reason: h.Reason, account: h.Account, first: h.First, nodesFor: h.NodesFor, from: expected.From.Unix(), to: expected.To.Unix(), failures: failures}
+	return essence{reason: h.Reason, account: h.Account, first: h.First, from: expected.From.Unix(), to: expected.To.Unix(), failures: failures}
 }
 
 // NewExplainer returns an explainer that has written nothing.
 func NewExplainer(c client.Client, events recorder.EventRecorder, clk clock.PassiveClock) *Explainer {
 	return &Explainer{client: c, events: events, clock: clk, pending: map[core.PodID]explanation{}, written: map[core.PodID]explanation{},
-		refusals: map[core.GroupID]string{}, workloads: map[kube.Owner]core.Reason{}}
+		oldest: map[core.PodID]bool{}, refusals: map[core.GroupID]string{}, workloads: map[kube.Owner]core.Reason{}}
 }
 
 // explainedHold has the parts of a hold that decide which pods get which explanation.
@@ -176,8 +178,10 @@ func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []
 			return
 		}
 		if !whys[i].held {
-			why := wording.Cut(holdText(t, thing, h, causes[i]), maxMessage)
-			whys[i] = explanation{reason: h.Reason, essence: essence, message: wording.Timed(why, h.Expected), note: e.note(why, h), held: true, quiet: quiet}
+			// A condition stays while other pods come and go, so only the Event has figures.
+			lasting := wording.Cut(wording.Cause(h, causes[i])+whyNotPlaced(t, h), maxMessage)
+			note := e.note(holdText(t, thing, h, causes[i]), h)
+			whys[i] = explanation{reason: h.Reason, essence: essence, message: wording.Timed(lasting, h.Expected), note: note, held: true, quiet: quiet}
 		}
 		e.tell(objectID, object, whys[i])
 	}
@@ -201,9 +205,21 @@ func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []
 			if given[i] < h.Count && (h.Reason == core.ForeignGate) == gate.ForeignGate(pod) {
 				given[i]++
 				explain(kube.PodID(pod), pod, i, quiet)
+				if given[i] == 1 {
+					e.putFirst(kube.PodID(pod))
+				}
 				break
 			}
 		}
+	}
+}
+
+// putFirst moves the pending explanation of a pod ahead of the others, if it has a new Reason.
+func (e *Explainer) putFirst(id core.PodID) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if x, queued := e.pending[id]; queued && x.reason != e.written[id].reason {
+		e.oldest[id] = true
 	}
 }
 
@@ -220,11 +236,15 @@ func (e *Explainer) isExplained(id core.PodID, essence essence) bool {
 
 // holdText says why pods or nodes wait, and why they need a pull each if Pace cannot choose their nodes.
 func holdText(t *kube.Tracker, thing string, h engine.Hold, cause string) string {
-	text := wording.Hold(thing, h, cause)
+	return wording.Hold(thing, h, cause) + whyNotPlaced(t, h)
+}
+
+// whyNotPlaced returns a clause to add to the text of a hold, or nothing.
+func whyNotPlaced(t *kube.Tracker, h engine.Hold) string {
 	if why := t.WhyNotPlaced(h); why != "" && h.Account != "" {
-		text += "; each pod counts as a pull, because " + why
+		return "; each pod counts as a pull, because " + why
 	}
-	return text
+	return ""
 }
 
 // Refused records why the API server refused a release. The whole group waits then.
@@ -312,19 +332,38 @@ func (e *Explainer) Flush(ctx context.Context) {
 	}
 }
 
-// next writes one of the pending explanations, and prefers those of held things, or of others if held is false. So a tool
-// that waits for a released node does not wait behind thousands of held pods. It returns false if none is pending.
-func (e *Explainer) next(ctx context.Context, held bool) bool {
+// take removes one of the pending explanations, and prefers those of held things, or of others if held is false. So a tool
+// that waits for a released node does not wait behind thousands of held pods. The id is empty if none is pending.
+func (e *Explainer) take(held bool) (id core.PodID, x explanation) {
 	e.mu.Lock()
-	var id core.PodID
-	var x explanation
+	defer e.mu.Unlock()
 	for id, x = range e.pending {
 		if x.held == held {
 			break
 		}
 	}
+	if x.held {
+		id = cmp.Or(e.takeOldest(), id)
+		x = e.pending[id]
+	}
 	delete(e.pending, id)
-	e.mu.Unlock()
+	return id, x
+}
+
+// takeOldest returns a pending pod that is the oldest of its hold, or nothing. The caller has the lock.
+func (e *Explainer) takeOldest() core.PodID {
+	for id := range e.oldest {
+		delete(e.oldest, id)
+		if e.pending[id].held {
+			return id
+		}
+	}
+	return ""
+}
+
+// next writes one of the pending explanations. It returns false if none is pending.
+func (e *Explainer) next(ctx context.Context, held bool) bool {
+	id, x := e.take(held)
 	if id == "" || ctx.Err() != nil {
 		return false
 	}
@@ -376,7 +415,7 @@ func (e *Explainer) Causes(t *kube.Tracker, d engine.Decision, holds []engine.Ho
 		kinds += string(breaker.Cause.Class) + string(strain)
 		switch {
 		case strain != "":
-			causes[i] = wording.Registry(string(h.Account)) + " " + wording.Learned(strain, true)
+			causes[i] = strainCause(d, h)
 		case h.Reason == core.ReleaseRefused:
 			causes[i] = e.refusals[h.Group]
 		case h.Reason == core.BreakerOpen && found:
@@ -390,6 +429,15 @@ func (e *Explainer) Causes(t *kube.Tracker, d engine.Decision, holds []engine.Ho
 		}
 	}
 	return causes, kinds
+}
+
+// strainCause describes the strain that causes a hold. It is empty for all other holds.
+func strainCause(d engine.Decision, h engine.Hold) string {
+	strain := strainOf(d, h)
+	if strain == "" {
+		return ""
+	}
+	return wording.Registry(string(h.Account)) + " " + wording.Learned(strain, true)
 }
 
 // strainOf returns the strain from which Pace learned the limit that causes a hold. It is empty for all other holds.

@@ -16,6 +16,21 @@ import (
 	"github.com/pullpace/pace/test/shop"
 )
 
+// A user who may not read PullBudgets needs one explained pod in each workload.
+func TestTheOldestPodOfAHoldIsToldFirst(t *testing.T) {
+	t.Parallel()
+	e := NewExplainer(nil, nil, clocktesting.NewFakePassiveClock(shop.Start))
+	for i := range 500 {
+		pod := shop.Pod(i)
+		e.tell(kube.PodID(pod), pod, explanation{reason: core.WaitingForBudget, held: true})
+	}
+	oldest := kube.PodID(shop.Pod(7))
+	e.putFirst(oldest)
+	if id, _ := e.take(false); id != oldest {
+		t.Errorf("told first is %s, want %s", id, oldest)
+	}
+}
+
 // Some tools let a node take pods only when its condition says that it was released. Held pods by the hundred must not
 // delay that.
 func TestAReleasedNodeIsToldBeforeHeldPods(t *testing.T) {

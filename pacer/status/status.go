@@ -7,6 +7,8 @@ package status
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -44,6 +46,14 @@ type Turn struct {
 // budgetOf returns the PullBudget that declares an account. It returns nil if that is gone.
 func (t *Turn) budgetOf(id core.AccountID) *v1alpha1.PullBudget {
 	return t.Budgets[t.Tracker.BudgetOf(id)]
+}
+
+// firstBudget returns the name of the PullBudget that stores what belongs to no account. It is empty if there is none.
+func (t *Turn) firstBudget() string {
+	if len(t.Budgets) == 0 {
+		return ""
+	}
+	return slices.Min(slices.Collect(maps.Keys(t.Budgets)))
 }
 
 // ToldOn reports whether Events about pods of a workload are recorded on the workload.

@@ -136,6 +136,43 @@ func Hold(thing string, h engine.Hold, cause string) string {
 	return text
 }
 
+// Cause is [Hold] without figures. It stays true while pods come and go and the quota changes, for as long as the Reason does.
+func Cause(h engine.Hold, cause string) string {
+	name := Registry(string(h.Account))
+	text := Reason(h.Reason)
+	switch {
+	case h.Reason == core.RegistryBusy && h.Account != "":
+		text = cmp.Or(cause, name+atItsLimit) + "; pods start as other pulls finish" + showsTheLimit
+	case h.Reason == core.WaitingForNode:
+		text = "no node has room; Pace has asked the autoscaler for nodes, and will group the pods there to save pulls from " + name
+	case cause != "":
+		text = cause
+	case h.Account == "":
+	case h.Reason == core.WaitingForBudget && h.Free > 0:
+		text = name + " has too little quota left"
+	case h.Reason == core.WaitingForBudget, h.Reason == core.WaitingForReading:
+		text = remaining(h)
+	default:
+		text = name + ": " + text
+	}
+	if h.First {
+		text += First
+	}
+	return text
+}
+
+// WithoutDemand returns a text of [Hold] up to the figures of what waits, so that it is the same for all who wait for one account.
+func WithoutDemand(text string) string {
+	text, _, _ = strings.Cut(text, "; needed: ")
+	text, _, _ = strings.Cut(text, "; waiting: ")
+	return text
+}
+
+const (
+	atItsLimit    = " is at its limit of concurrent pulls"
+	showsTheLimit = "; `kubectl pace budget` shows the limit"
+)
+
 // needed says what the things of a hold may cost. The engine prices pulls on the nodes that it knows, so pods that need a new node
 // may wait for quota and have no price yet.
 func needed(thing string, h engine.Hold) string {
@@ -158,12 +195,12 @@ func awaitsNodes(h engine.Hold) string {
 // busy explains a hold by the bound on pulls in flight. It names no quota and no time, because the wait ends when another
 // pull does.
 func busy(thing string, h engine.Hold, cause string) string {
-	text := cmp.Or(cause, Registry(string(h.Account))+" is at its limit of concurrent pulls")
+	text := cmp.Or(cause, Registry(string(h.Account))+atItsLimit)
 	text += fmt.Sprintf("; %s %s as other pulls finish", Plural(h.Count, thing), ByCount(h.Count, "starts", "start"))
 	if h.Ahead > 0 {
 		text += fmt.Sprintf("; ahead: %s", Plural(h.Ahead, thing))
 	}
-	return text + "; `kubectl pace budget` shows the limit"
+	return text + showsTheLimit
 }
 
 // Strain says how a registry showed its limit. It follows the name of the registry, and is in the past tense because a

@@ -18,6 +18,9 @@ type PullBudgetStatus struct {
 	Overrides []OverrideRecord `json:"overrides,omitempty"`
 	// Images reports whether the images that run in this cluster can still be pulled.
 	Images *ImagesStatus `json:"images,omitempty"`
+	// Holds says why the pods of each workload are held. Holds that concern no account are listed in
+	// the PullBudget whose name sorts first.
+	Holds *HoldsStatus `json:"holds,omitempty"`
 	// AtRisk lists the workloads whose pods would have to wait for quota if one node were lost.
 	AtRisk *AtRiskStatus `json:"atRisk,omitempty"`
 	// Crowded lists the workloads that Pace concentrated on fewer nodes because the registry was close
