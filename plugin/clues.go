@@ -14,8 +14,8 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// holdClues is what can be known about a held pod before the controller records its reason. The controller writes only
-// a few reasons per second, so the pods of a large rollout go without one for minutes. The clues are facts from other
+// holdClues is what can be known about a held pod whose reason neither its condition nor a PullBudget gives: the pod is new,
+// the controller is down, or the user may not read PullBudgets. The clues are facts from other
 // objects. They do not replace the reason, which only the engine decides.
 type holdClues struct {
 	groups         []view.HeldGroup

@@ -36,6 +36,7 @@ type Env struct {
 	Err       io.Writer
 	Terminal  bool       // In and Out are terminals
 	Width     func() int // columns of the terminal; 0 without one
+	Height    func() int // lines of the terminal; 0 or nil without one
 	Now       func() time.Time
 	Location  *time.Location // the user's time zone
 	ReadFile  func(name string) ([]byte, error)
@@ -78,6 +79,10 @@ func System() Env {
 		Width: func() int {
 			width, _, _ := term.GetSize(int(os.Stdout.Fd()))
 			return max(width, 0)
+		},
+		Height: func() int {
+			_, height, _ := term.GetSize(int(os.Stdout.Fd()))
+			return max(height, 0)
 		},
 		Now: time.Now, Location: time.Local,
 		Tick: func(d time.Duration) (<-chan time.Time, func()) {

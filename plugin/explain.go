@@ -42,6 +42,8 @@ type explainer struct {
 	s      *session
 	c      client.Reader
 	target cluster.Target
+	// reasons is empty for a user who may not read PullBudgets.
+	reasons holdReasons
 }
 
 func newExplain(s *session) *cobra.Command {
@@ -89,7 +91,8 @@ func (s *session) explainTarget(ctx context.Context, c *cluster.Cluster, t clust
 	if err != nil {
 		return nil, nil, err
 	}
-	e := &explainer{view.Explanation{Object: t.String(), Namespace: obj.GetNamespace()}, s, c.Client, t}
+	budgets, _ := cluster.Budgets(ctx, c.Client) // addAccounts reports this error
+	e := &explainer{Explanation: view.Explanation{Object: t.String(), Namespace: obj.GetNamespace()}, s: s, c: c.Client, target: t, reasons: newHoldReasons(budgets)}
 	return obj, e, e.explain(ctx, obj)
 }
 
@@ -124,7 +127,7 @@ func (e *explainer) explain(ctx context.Context, obj client.Object) error {
 		if !gate.Suspended(obj) {
 			return e.explainPods(ctx, obj)
 		}
-		hold := cluster.JobGroup(obj)
+		hold := e.reasons.ofJob(obj)
 		e.Workload, e.Groups = e.Object, []view.HeldGroup{hold}
 		e.setHeld(hold)
 	default:
@@ -143,7 +146,7 @@ func (e *explainer) explainPod(pod *corev1.Pod) {
 	release, released := cluster.ReleaseOf(pod)
 	switch {
 	case gate.Gated(pod):
-		e.setHeld(cluster.HoldOf(pod))
+		e.setHeld(e.reasons.withFigures(e.reasons.ofPod(pod)))
 	case released:
 		e.Answer, e.Reason, e.Decision = answerReleased, release.Reason, release.Decision
 		switch {
@@ -205,7 +208,7 @@ func (e *explainer) explainPods(ctx context.Context, owner client.Object) error 
 	}
 	pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool { return !gate.Gated(&p) })
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
-	e.Groups = cluster.Groups(pods)
+	e.Groups = e.reasons.groups(pods)
 	explained := view.Where(e.Groups, func(g view.HeldGroup) bool { return g.Reason != "" })
 	if len(explained) == 0 {
 		explained = e.Groups

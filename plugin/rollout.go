@@ -53,8 +53,8 @@ func newRollout(s *session) *cobra.Command {
 			"the command pre-pulls the new image first, so that no pod is down during a pull.\n\n" +
 			"The command does not edit workloads that Argo CD, Flux or Helm manage. Change such a workload\n" +
 			"at its source, and use --follow to watch the rollout.\n\n" +
-			"On a terminal, progress is shown live. Otherwise, each change is printed as a line of\n" +
-			"key=value pairs. Ctrl-C stops watching, but the rollout continues.\n\n" +
+			"On a terminal, progress is shown live, as a tree of nodes and pods. Otherwise, each change is\n" +
+			"printed as a line of key=value pairs. Ctrl-C stops watching, but the rollout continues.\n\n" +
 			"Exit codes:\n" +
 			"  0  The rollout is complete.\n" +
 			"  1  An error occurred.\n" +
@@ -305,6 +305,9 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, obj client.Object) error {
 	model, shown := view.InPlace{Workload: o.target.String(), Started: o.s.env.Now(), State: view.Progressing}, view.InPlace{}
 	wait := patience{started: model.Started, timeout: o.maxWait, flag: "--max-wait", remark: "the rollout continues"}
+	if o.s.env.Terminal {
+		return o.drawInPlace(ctx, c, obj, wait)
+	}
 	return o.s.waitUntilDone(ctx, c.Client, obj, wait, func() (string, error) {
 		current := false
 		model.New, model.Ready, model.Wanted, current = podCounts(obj)
@@ -319,6 +322,26 @@ func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, o
 			return model.State, nil
 		}
 		shown = model
-		return model.State, showProgress(o.s, model, view.InPlacePage, view.InPlaceLine)
+		return model.State, view.InPlaceLine(o.s.env.Out, model, o.s.style())
+	})
+}
+
+// drawInPlace is watchInPlace on a terminal.
+func (o *rolloutOptions) drawInPlace(ctx context.Context, c *cluster.Cluster, obj client.Object, wait patience) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	reader := o.s.newTreeReader(c, o.target)
+	pods, err := reader.watchPodsOf(ctx, obj)
+	if err == nil {
+		err = reader.watchNodes(ctx)
+	}
+	if err != nil {
+		return o.s.stoppedWatching(ctx, wait.remark, err)
+	}
+	screen := liveScreen{s: o.s}
+	return o.s.waitUntilDone(ctx, c.Client, obj, wait, func() (string, error) {
+		reader.refresh(ctx)
+		tree := reader.ofInPlace(obj, pods)
+		return tree.State, screen.drawTree(tree)
 	})
 }

@@ -18,16 +18,15 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
-// liveRollout watches a rollout and shows how far it is: as a screen on a terminal, else as a line for each change.
+// liveRollout watches a rollout and shows how far it is: as a tree on a terminal, else as a line for each change.
 type liveRollout struct {
 	*rolloutOptions
-	cluster     *cluster.Cluster
-	watch       *progress.Watch
-	started     time.Time
-	readAt      time.Time    // when the accounts were read last
-	heldSince   time.Time    // since when something of it waits; zero: nothing does
-	shown       view.Rollout // shown last
-	screenLines int          // lines of the last screen, which the next one replaces
+	cluster   *cluster.Cluster
+	watch     *progress.Watch
+	reader    *treeReader
+	screen    liveScreen
+	heldSince time.Time    // since when something of it waits; zero: nothing does
+	shown     view.Rollout // shown last
 }
 
 // firstListsWithin is the least time for the first lists, so that even a tiny --max-wait reports a rollout that is done.
@@ -36,13 +35,12 @@ const firstListsWithin = 10 * time.Second
 func (o *rolloutOptions) watch(ctx context.Context, c *cluster.Cluster, w workload) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	l := &liveRollout{rolloutOptions: o, cluster: c, started: o.s.env.Now()}
+	l := &liveRollout{rolloutOptions: o, cluster: c, reader: o.s.newTreeReader(c, o.target), screen: liveScreen{s: o.s}}
 	// The first lists are retried until they succeed, so --max-wait must end them too.
 	giveUp := time.AfterFunc(max(o.maxWait, firstListsWithin), cancel)
-	if w.argo != nil {
-		l.watch, err = progress.StartArgo(ctx, c.Client, w.argo)
-	} else {
-		l.watch, err = progress.Start(ctx, c.Client, w.Deployment)
+	l.watch, err = w.startWatch(ctx, c.Client)
+	if err == nil && o.s.env.Terminal { // lines of key=value pairs say nothing of nodes
+		err = l.reader.watchNodes(ctx)
 	}
 	if !giveUp.Stop() {
 		o.s.notef("%s and its pods could not be listed within --max-wait %s; %s", o.target, o.maxWait, l.stillRunning())
@@ -67,7 +65,7 @@ func (l *liveRollout) stillRunning() string {
 
 // run shows every change until the rollout ends. On a terminal it draws at most twice a second.
 func (l *liveRollout) run(ctx context.Context, keys <-chan byte) error {
-	tick, stop := l.s.env.Tick(500 * time.Millisecond)
+	tick, stop := l.s.env.Tick(redrawEvery)
 	defer stop()
 	changed := l.watch.Changed
 	for {
@@ -98,69 +96,49 @@ func (l *liveRollout) update(ctx context.Context) (bool, error) {
 	if !ok {
 		return true, fmt.Errorf("%s was deleted", l.target)
 	}
-	now := l.s.env.Now()
-	world.Accounts = l.shown.Accounts
-	if now.Sub(l.readAt) >= 10*time.Second {
-		l.readAt = now
-		// A user who may not read PullBudgets sees no accounts.
-		if rows, err := accountsFor(ctx, l.cluster.Client, world.Deployment, now); err == nil {
-			world.Accounts = view.Each(rows, cluster.Account)
-		}
-	}
-	r := world.State(now)
-	r.Started, r.HeldMax, r.Log = l.started, l.shown.HeldMax, l.shown.Log
+	l.reader.refresh(ctx)
+	tree := l.reader.ofRollout(world)
+	r, now := tree.Rollout, tree.At
+	r.HeldMax = l.shown.HeldMax
 	if r.New.Held == 0 && !r.Steps.Held() {
 		l.heldSince = time.Time{}
 	} else {
 		l.heldSince = cmp.Or(l.heldSince, now)
 		r.HeldMax = max(r.HeldMax, now.Sub(l.heldSince))
 	}
-	r.Message = l.s.inSameCluster(r.Message)
-	if err := l.show(r); err != nil {
+	if !l.s.env.Terminal { // the screen does this for its whole page
+		r.Message = l.s.inSameCluster(r.Message)
+	}
+	if err := l.show(tree); err != nil {
 		return true, err
 	}
-	return l.s.waitVerdict(r.State, patience{started: l.started, timeout: l.maxWait, flag: "--max-wait", remark: l.stillRunning()})
+	return l.s.waitVerdict(r.State, patience{started: l.reader.started, timeout: l.maxWait, flag: "--max-wait", remark: l.stillRunning()})
 }
 
-// show draws the screen, or prints a line if something changed. The screen lists the last 4 changes of the state.
-func (l *liveRollout) show(r view.Rollout) error {
+// show draws the tree, or prints a line if something changed.
+func (l *liveRollout) show(tree view.Tree) error {
 	before := l.shown
-	if before.State != "" && (before.State != r.State || before.Reason != r.Reason) {
-		entry := r.At.In(l.s.env.Location).Format("15:04:05") + " " + r.State
-		if r.Reason != "" {
-			entry += ": " + r.Reason
-		}
-		r.Log = append(r.Log, entry)
-		r.Log = r.Log[max(len(r.Log)-4, 0):]
-	}
-	l.shown = r
+	l.shown = *tree.Rollout
 	switch {
 	case l.s.env.Terminal:
-		return l.draw(r)
-	case before.Same(r):
+		return l.draw(tree)
+	case before.Same(l.shown):
 		return nil
 	}
-	return view.RolloutLine(l.s.env.Out, r, l.s.style())
+	return view.RolloutLine(l.s.env.Out, l.shown, l.s.style())
 }
 
-// draw replaces the last screen. A terminal that sends single keys needs \r\n at the end of a line.
-func (l *liveRollout) draw(r view.Rollout) error {
-	var screen bytes.Buffer
+// draw draws the tree, and below it the keys.
+func (l *liveRollout) draw(tree view.Tree) error {
+	var page strings.Builder
 	style := l.s.style()
-	if err := errors.Join(view.RolloutScreen(&screen, r, style), view.Keys(&screen, style)); err != nil {
+	if style.Height > 0 {
+		style.Height--
+	}
+	if err := errors.Join(view.TreePage(&page, tree, style), view.Keys(&page, style)); err != nil {
 		return err
 	}
-	var out strings.Builder
-	if l.screenLines > 0 {
-		fmt.Fprintf(&out, "\x1b[%dA", l.screenLines)
-	}
-	l.screenLines = 0
-	for line := range strings.Lines(screen.String()) {
-		out.WriteString("\x1b[2K" + view.Cut(strings.TrimSuffix(line, "\n"), style.Width) + "\r\n")
-		l.screenLines++
-	}
-	_, err := io.WriteString(l.s.env.Out, out.String()+"\x1b[J") // clear what is left of a longer screen
-	return err
+	return l.screen.draw(page.String())
 }
 
 // press does what a key stands for. quit is true if the user wants to stop watching.
@@ -192,7 +170,7 @@ func (l *liveRollout) press(ctx context.Context, key byte, keys <-chan byte) (qu
 
 // notef prints a remark that stays: the next screen is drawn below it.
 func (l *liveRollout) notef(format string, args ...any) {
-	l.screenLines = 0
+	l.screen.keep()
 	fmt.Fprintf(l.s.env.Out, "%s\r\n", l.s.inSameCluster(view.Clean(fmt.Sprintf(format, args...))))
 }
 
@@ -204,7 +182,7 @@ func (l *liveRollout) printExplanation(ctx context.Context) {
 	}
 	var page bytes.Buffer
 	_ = view.ExplanationPage(&page, e.Explanation, l.s.style()) // writing to a buffer cannot fail
-	l.screenLines = 0
+	l.screen.keep()
 	_, _ = io.WriteString(l.s.env.Out, strings.ReplaceAll(l.s.inSameCluster(page.String()), "\n", "\r\n"))
 }
 

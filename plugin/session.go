@@ -53,6 +53,9 @@ func (s *session) style() view.Style {
 	style := view.Style{Program: s.env.program(), Now: s.env.Now(), Location: s.env.Location, PoolLabel: s.poolLabel}
 	if s.env.Terminal {
 		style.Width, style.Color = s.env.Width(), s.env.Vars["NO_COLOR"] == "" && s.env.Vars["TERM"] != "dumb"
+		if s.env.Height != nil {
+			style.Height = s.env.Height()
+		}
 	}
 	return style
 }
@@ -113,22 +116,27 @@ func (s *session) every(ctx context.Context, interval time.Duration, f func() (d
 func (s *session) runWithWatch(cmd *cobra.Command, run func(context.Context, *cluster.Cluster) error) {
 	watch := cmd.Flags().BoolP("watch", "w", false, "refresh the output every 5 seconds until interrupted")
 	cmd.RunE = s.withCluster(func(ctx context.Context, c *cluster.Cluster) error {
-		between := ""
-		err := s.every(ctx, 5*time.Second, func() (bool, error) {
-			_, err := io.WriteString(s.env.Out, between)
-			if between = "\n"; s.env.Terminal {
-				between = "\x1b[H\x1b[2J" // clear the screen
-			}
-			if err == nil {
-				err = run(ctx, c)
-			}
-			return !*watch, err
-		})
-		if *watch && ctx.Err() != nil {
-			return nil
-		}
-		return err
+		return s.repeatIf(ctx, *watch, func() error { return run(ctx, c) })
 	})
+}
+
+// repeatIf calls run once, or with watch every 5 seconds on a cleared screen until ctx ends.
+func (s *session) repeatIf(ctx context.Context, watch bool, run func() error) error {
+	between := ""
+	err := s.every(ctx, 5*time.Second, func() (bool, error) {
+		_, err := io.WriteString(s.env.Out, between)
+		if between = "\n"; s.env.Terminal {
+			between = "\x1b[H\x1b[2J" // clear the screen
+		}
+		if err == nil {
+			err = run()
+		}
+		return !watch, err
+	})
+	if watch && ctx.Err() != nil {
+		return nil
+	}
+	return err
 }
 
 // pollInterval is the time between two looks at something that a command waits for.

@@ -28,17 +28,27 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
+type statusOptions struct {
+	out    output
+	target cluster.Target // zero: the whole cluster
+	watch  bool
+	shadow bool
+	since  time.Duration
+}
+
 func newStatus(s *session) *cobra.Command {
-	var out output
-	var shadow bool
-	var since time.Duration
+	o := &statusOptions{}
 	cmd := &cobra.Command{
-		Use:   "status [--shadow [--since 24h]]",
+		Use:   "status [TYPE/NAME | --shadow [--since 24h]]",
 		Short: "Show which pods are held and whether Pace is healthy",
-		Long: "Show which pods and nodes Pace is holding and why, the remaining quota of each registry, and\n" +
-			"whether Pace's controller and admission webhook are healthy. The output also warns about\n" +
-			"workloads that would have to wait for quota if a node were lost. For each pool that grows while\n" +
-			"pulls are short, it shows the state of the scale-up, and why pods passed it unguarded.\n\n" +
+		Long: "Show how many pods and nodes Pace is holding, why, until when, and what to do. The remaining\n" +
+			"quota, Pace's own health, and the workloads that have waited longest follow. The output fits one\n" +
+			"screen, and -o wide lists everything. It also warns about workloads that would have to wait for\n" +
+			"quota if a node were lost. For each pool that grows while pulls are short, it shows the state of\n" +
+			"the scale-up, and why pods passed it unguarded.\n\n" +
+			"With a Deployment, Argo Rollout, StatefulSet, DaemonSet or node pool, show its nodes and pods as a\n" +
+			"tree. With --watch, the tree is redrawn until all pods are ready. The command then exits with\n" +
+			"code 0, or with code 1 if the rollout has failed.\n\n" +
 			"With --shadow, show which pods Pace would have held in Enforce mode, and how many throttled\n" +
 			"pulls (429) Enforce mode would have prevented.",
 		Example: s.examples(
@@ -46,39 +56,67 @@ func newStatus(s *session) *cobra.Command {
 			"status",
 			"# Refresh the output until you press Ctrl-C",
 			"status -w",
+			"# Watch a rollout, or a node pool in a scale-up, node by node",
+			"status deploy/api -n shop -w",
+			"status nodepool/general -w",
 			"# Review a day in Shadow mode before you switch to Enforce mode",
 			"status --shadow --since 24h",
 		),
-		Args: argCount(0, 0),
-		PreRunE: func(cmd *cobra.Command, _ []string) error {
-			switch {
-			case !shadow && cmd.Flags().Changed("since"):
-				return usagef("--since requires --shadow")
-			case since <= 0:
-				return usagef("--since must be a duration above zero, not %s", since)
+		Args:    argCount(0, 1),
+		PreRunE: o.parse,
+		RunE: s.withCluster(func(ctx context.Context, c *cluster.Cluster) error {
+			if o.target.Name != "" {
+				return s.showTree(ctx, c, o)
 			}
-			return nil
-		},
+			return s.repeatIf(ctx, o.watch, func() error { return s.showStatus(ctx, c, o) })
+		}),
 	}
-	s.runWithWatch(cmd, func(ctx context.Context, c *cluster.Cluster) error {
-		if shadow {
-			model, err := s.readShadow(ctx, c.Client, since)
-			if err != nil {
-				return err
-			}
-			return show(s, out, model, view.ShadowPage)
-		}
-		model, err := s.readStatus(ctx, c.Client, c.Namespace)
+	o.out.add(cmd, "table")
+	flags := cmd.Flags()
+	flags.BoolVarP(&o.watch, "watch", "w", false, "refresh the output until interrupted; with TYPE/NAME, until all its pods are ready")
+	flags.BoolP("all-namespaces", "A", false, "show all namespaces, which is the default")
+	flags.String("pool-label", "", "node label whose value is the pool's name; defaults to the labels of Karpenter, EKS, GKE, AKS, Cluster API and kOps")
+	flags.BoolVar(&o.shadow, "shadow", false, "show what Pace would have held while in Shadow mode")
+	flags.DurationVar(&o.since, "since", shadowDay, "with --shadow, the period to report; a value above 24h reports everything since counting began")
+	return cmd
+}
+
+func (o *statusOptions) parse(cmd *cobra.Command, args []string) (err error) {
+	if len(args) > 0 {
+		o.target, err = parseTarget(args[0], "status", cluster.Deployment, cluster.Rollout, cluster.StatefulSet, cluster.DaemonSet, cluster.NodePool)
+	}
+	isPool := o.target.Kind == cluster.NodePool
+	switch given := cmd.Flags().Changed; {
+	case err != nil:
+		return err
+	case !o.shadow && given("since"):
+		return usagef("--since requires --shadow")
+	case o.since <= 0:
+		return usagef("--since must be a duration above zero, not %s", o.since)
+	case o.shadow && len(args) > 0:
+		return usagef("--shadow reports on the whole cluster, so it cannot be combined with %s", o.target)
+	case given("pool-label") && !isPool:
+		return usagef("--pool-label requires nodepool/NAME")
+	case given("all-namespaces") && len(args) > 0 && !isPool:
+		return usagef("%s is in one namespace; name it with -n instead of --all-namespaces", o.target)
+	}
+	return nil
+}
+
+func (s *session) showStatus(ctx context.Context, c *cluster.Cluster, o *statusOptions) error {
+	if o.shadow {
+		model, err := s.readShadow(ctx, c.Client, o.since)
 		if err != nil {
 			return err
 		}
-		s.warnOfSkew(model.Controller)
-		return show(s, out, model, view.StatusPage)
-	})
-	out.add(cmd, "table")
-	cmd.Flags().BoolVar(&shadow, "shadow", false, "show what Pace would have held while in Shadow mode")
-	cmd.Flags().DurationVar(&since, "since", shadowDay, "with --shadow, the period to report; a value above 24h reports everything since counting began")
-	return cmd
+		return show(s, o.out, model, view.ShadowPage)
+	}
+	model, err := s.readStatus(ctx, c.Client, c.Namespace)
+	if err != nil {
+		return err
+	}
+	s.warnOfSkew(model.Controller)
+	return show(s, o.out, model, view.StatusPage)
 }
 
 // readInto returns a function that stores in field what read returns.
@@ -140,8 +178,9 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 		}
 	}
 	// Empty lists are [] in JSON, not null.
-	model.Held = append([]view.HeldGroup{}, cluster.Groups(pods)...)
-	model.Held = append(model.Held, view.Each(jobs, func(j batchv1.Job) view.HeldGroup { return cluster.JobGroup(&j) })...)
+	reasons := newHoldReasons(budgets)
+	model.Held = reasons.groups(pods)
+	model.Held = append(model.Held, view.Each(jobs, func(j batchv1.Job) view.HeldGroup { return reasons.ofJob(&j) })...)
 	model.Held = append(model.Held, steps...)
 	clues := holdClues{groups: model.Held, budgets: budgets, now: s.env.Now(), controllerDown: !model.Controller.Alive(s.env.Now()) && controllerRead}
 	clues.complete(model.Held, pods)

@@ -11,7 +11,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/wording"
@@ -46,26 +45,11 @@ func heldObjects[T any, P object[T]](ctx context.Context, c client.Reader, noun 
 
 // Groups counts held pods by workload and reason. The groups are sorted by namespace, workload and reason.
 func Groups(pods []corev1.Pod) []view.HeldGroup {
-	var list []view.HeldGroup
+	holds := make([]view.HeldGroup, len(pods))
 	for i := range pods {
-		hold := HoldOf(&pods[i])
-		n := slices.IndexFunc(list, func(g view.HeldGroup) bool {
-			return g.Namespace == hold.Namespace && g.Workload == hold.Workload && g.Reason == hold.Reason
-		})
-		if n < 0 {
-			list = append(list, hold)
-			continue
-		}
-		g := &list[n]
-		g.Pods, g.Since, g.Until = g.Pods+1, quota.Earlier(g.Since, hold.Since), quota.Later(g.Until, hold.Until)
-		if !hold.Said.Before(g.Said) { // the newest message of all pods counts
-			g.Message, g.Expected, g.Said = hold.Message, hold.Expected, hold.Said
-		}
+		holds[i] = HoldOf(&pods[i])
 	}
-	slices.SortFunc(list, func(a, b view.HeldGroup) int {
-		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Workload, b.Workload), cmp.Compare(a.Reason, b.Reason))
-	})
-	return list
+	return view.MergeHeld(holds)
 }
 
 // JobGroup returns a held Job as a group of the pods that it would run.

@@ -15,8 +15,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -25,6 +23,7 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/internal/informer"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -37,15 +36,34 @@ type World struct {
 	Sets       []appsv1.ReplicaSet
 	Pods       []corev1.Pod
 	Accounts   []view.Account // empty if the user may not read PullBudgets
+	// HoldOf returns the hold of a gated pod. nil: [cluster.HoldOf].
+	HoldOf func(*corev1.Pod) cluster.Hold
+}
+
+// revisions returns the ReplicaSets of the newest template and of the one before. Either is nil if it does not exist.
+func (w World) revisions() (current, previous *appsv1.ReplicaSet) {
+	current, previous = cluster.Current(w.Deployment, w.Sets)
+	if w.unobserved() {
+		return nil, current
+	}
+	return current, previous
+}
+
+// NewPods returns the pods of the newest revision that are not being deleted.
+func (w World) NewPods() (pods []*corev1.Pod) {
+	current, _ := w.revisions()
+	for i := range w.Pods {
+		if pod := &w.Pods[i]; current != nil && pod.DeletionTimestamp == nil && metav1.IsControlledBy(pod, current) {
+			pods = append(pods, pod)
+		}
+	}
+	return pods
 }
 
 // State returns how far the rollout is.
 func (w World) State(now time.Time) view.Rollout {
 	d := w.Deployment
-	current, previous := cluster.Current(d, w.Sets)
-	if w.unobserved() {
-		current, previous = nil, current // the new revision does not exist yet
-	}
+	current, previous := w.revisions()
 	r := view.Rollout{
 		Namespace: d.Namespace, Workload: cluster.WorkloadOf(d).String(), At: now,
 		Replicas: cluster.Replicas(d), Ready: d.Status.ReadyReplicas, Accounts: w.Accounts, Steps: w.Steps,
@@ -109,6 +127,10 @@ func (w World) unobserved() bool {
 func (w World) countPods(r *view.Rollout, current *appsv1.ReplicaSet) {
 	reasons := map[string]int{}
 	var saidAt time.Time
+	holdOf := w.HoldOf
+	if holdOf == nil {
+		holdOf = cluster.HoldOf
+	}
 	for i := range w.Pods {
 		pod := &w.Pods[i]
 		ready := cluster.Ready(pod)
@@ -120,7 +142,7 @@ func (w World) countPods(r *view.Rollout, current *appsv1.ReplicaSet) {
 			}
 		case gate.Gated(pod):
 			r.New.Held++
-			hold := cluster.HoldOf(pod)
+			hold := holdOf(pod)
 			reasons[hold.Reason]++
 			if n, best := reasons[hold.Reason], reasons[r.Reason]; n > best || n == best && hold.Reason <= r.Reason {
 				r.Reason, r.Message = hold.Reason, hold.Message
@@ -231,13 +253,9 @@ func (w *Watch) start(ctx context.Context, c client.WithWatch, d *appsv1.Deploym
 	labelled := client.MatchingLabelsSelector{Selector: selector}
 	var synced []cache.InformerSynced
 	watch := func(kind client.ObjectList, opts ...client.ListOption) {
-		store, informer := cache.NewInformerWithOptions(cache.InformerOptions{
-			ListerWatcher: newListWatch(c, kind, append(opts, client.InNamespace(d.Namespace))),
-			Handler:       cache.ResourceEventHandlerFuncs{AddFunc: func(any) { notify() }, UpdateFunc: func(any, any) { notify() }, DeleteFunc: func(any) { notify() }},
-		})
+		store, hasSynced := informer.Start(ctx, c, kind, notify, append(opts, client.InNamespace(d.Namespace))...)
 		w.stores[len(synced)] = store
-		synced = append(synced, informer.HasSynced)
-		go informer.RunWithContext(ctx)
+		synced = append(synced, hasSynced)
 	}
 	watch(workload, client.MatchingFields{"metadata.name": d.Name})
 	watch(&appsv1.ReplicaSetList{}, labelled)
@@ -274,32 +292,6 @@ func (w *Watch) World() (World, bool) {
 	return world, true
 }
 
-func itemsOf[T any](store cache.Store) (out []T) {
-	for _, obj := range store.List() {
-		if item, ok := obj.(*T); ok {
-			out = append(out, *item)
-		}
-	}
-	return out
-}
-
-// listWatch makes client-go list first and watch then, which every API server can do.
-type listWatch struct{ *cache.ListWatch }
-
-// IsWatchListSemanticsUnSupported tells client-go not to use streaming lists.
-func (listWatch) IsWatchListSemanticsUnSupported() bool { return true }
-
-func newListWatch(c client.WithWatch, kind client.ObjectList, opts []client.ListOption) listWatch {
-	listOptions := func(o metav1.ListOptions) []client.ListOption {
-		return append(slices.Clone(opts), &client.ListOptions{Raw: &o, Limit: o.Limit, Continue: o.Continue})
-	}
-	return listWatch{&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-			list := kind.DeepCopyObject().(client.ObjectList)
-			return list, c.List(ctx, list, listOptions(o)...)
-		},
-		WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-			return c.Watch(ctx, kind, listOptions(o)...)
-		},
-	}}
+func itemsOf[T any](store cache.Store) []T {
+	return view.Each(informer.Items[T](store), func(item *T) T { return *item })
 }

@@ -19,7 +19,7 @@ func expectToFit(t *testing.T, name, screen string, width int) {
 
 func TestGoldenScreensFit(t *testing.T) {
 	t.Parallel()
-	fitting := regexp.MustCompile(`^(status|shadow|budget|explain|doctor|audit|order|cost)`)
+	fitting := regexp.MustCompile(`^(status|tree|shadow|budget|explain|doctor|audit|order|cost)`)
 	for name, sc := range screens() {
 		if !fitting.MatchString(name) {
 			continue
@@ -46,8 +46,8 @@ func TestLongNamesFit(t *testing.T) {
 	budgets.Items[0].Breaker = Breaker{State: "paused", Cause: "Throttled"}
 	status.Accounts = budgets.Items
 	for want, sc := range map[string]screen{
-		"\n  starts: between 14:31 and 14:52\n": drawn(status, StatusPage),
-		"\n  seen as: 203.0.113.42\n":           drawn(budgets, BudgetTable),
+		"\n  reason: WaitingForBudget\n": drawn(status, StatusPage),
+		"\n  seen as: 203.0.113.42\n":    drawn(budgets, BudgetTable),
 	} {
 		var out strings.Builder
 		if err := sc.draw(&out, Style{Now: now}); err != nil {

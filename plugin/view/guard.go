@@ -49,3 +49,6 @@ func (p *page) guardFields(g *ScaleUpGuard) {
 	}
 	p.optional("unknown", g.Unknown, warn)
 }
+
+// maxDescribed is how many objects the page names. It only counts the others.
+const maxDescribed = 3

@@ -23,6 +23,8 @@ type page struct {
 	style Style
 	text  strings.Builder
 	width int // the columns that the page has to fit; 0 if it is not wrapped
+	// omitted counts what did not fit the screen, such as "3 more accounts".
+	omitted []string
 }
 
 // table has columns as wide as their widest cell. A heading that starts with '>' aligns its column to the right.

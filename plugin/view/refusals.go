@@ -21,16 +21,15 @@ type StuckHold struct {
 }
 
 // refusals adds the stuck holds, each with its command, and then the suspensions.
-func (p *page) refusals(s Status) {
-	stuck := s.Stuck[:min(len(s.Stuck), maxDescribed)]
+func (p *page) refusals(s Status, limit int) {
+	stuck := shownOf(p, s.Stuck, limit, "stuck hold")
 	for _, hold := range stuck {
 		p.field("stuck", "%s", painted{hold.Object + when(hold.Namespace != "", " in "+hold.Namespace) + " cannot be released or replaced by Pace. To end the hold, run:", bad})
 		p.commandField("", "%s", hold.Command)
 	}
-	if more := len(s.Stuck) - len(stuck); more > 0 {
-		p.field("", "and %d more, which `%s` lists", more, p.style.command("status", "-o", "yaml"))
+	for _, suspension := range shownOf(p, s.Suspended, limit, "suspension") {
+		p.field("suspended", "%s", painted{suspension.sentence(p.style), warn})
 	}
-	describeWorst(p, "suspended", s.Suspended, len(s.Suspended))
 }
 
 func (s Suspension) sentence(st Style) string {

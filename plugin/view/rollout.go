@@ -97,27 +97,25 @@ func RolloutLine(w io.Writer, r Rollout, st Style) error {
 	return l.write(w, r.At, st)
 }
 
-// RolloutScreen shows a rollout on a terminal that is redrawn.
+// RolloutScreen shows the heading of a [TreePage] for a rollout whose nodes are not known.
 func RolloutScreen(w io.Writer, r Rollout, st Style) error {
-	p, title := page{style: st}, when(r.To != "", "  rev "+dash(r.From)+" -> "+r.To)
-	for _, change := range r.Images {
-		title += "  " + change.Container + " " + shortTag(change.From) + " -> " + shortTag(change.To)
-	}
-	p.line("%s  %s%s  %s  +%s", painted{r.Workload, bold}, r.Namespace, title, st.clock(r.At), duration(r.At.Sub(r.Started)))
-	p.field("state", "%s", r.verdict())
-	p.field("serving", "%d of %d ready     (the rollout strategy requires at least %d)", r.Ready, r.Replicas, r.Least)
-	p.field("new", "%s %d ready   %d pulling   %d held   %d not yet created", r.bar(st), r.New.Ready, r.New.Pulling, r.New.Held, r.New.ToCome)
-	p.field("old", "%d ready", r.OldReady)
-	p.steps(r.Steps)
-	p.accounts(r.Accounts)
+	t := Tree{Namespace: r.Namespace, Object: r.Workload, State: r.State, Wanted: int(r.Replicas), Rollout: &r, Accounts: r.Accounts, Started: r.Started, At: r.At}
 	if r.New.Held > 0 {
-		p.field("held", "%s: %s", painted{dash(r.Reason), warn}, dash(r.Message))
-		p.field("next", "%s, at the latest %s", st.starts(r.Reason, r.Next), st.clock(r.Until))
+		t.Held = []HeldGroup{{Workload: r.Workload, Pods: int(r.New.Held), Reason: r.Reason, Message: r.Message, Until: r.Until, Expected: r.Next}}
 	}
-	p.field("pulls", "throttled %d   failed %d", r.Errors.Throttled, r.Errors.Pull)
-	p.optional("kubelet", r.Errors.Words, bad)
+	p := fitted(st)
+	p.treeHeading(t)
 	p.repeated("", r.Log, faint)
 	return p.flush(w)
+}
+
+// change returns "rev 41 -> 42  api 2.4.0 -> 2.4.1".
+func (r Rollout) change() string {
+	text := when(r.To != "", "rev "+when(r.From != "", r.From+" -> ")+r.To)
+	for _, change := range r.Images {
+		text += "  " + change.Container + " " + shortTag(change.From) + " -> " + shortTag(change.To)
+	}
+	return text
 }
 
 // shortTag returns the tag of an image, or the start of its digest.
@@ -133,34 +131,18 @@ func shortTag(image string) string {
 
 func (r Rollout) verdict() painted {
 	return choose([]phrase{
-		{r.State == Done, "done in " + duration(r.At.Sub(r.Started)), good},
-		{r.State == HeldState, "held: " + dash(r.Reason), warn},
+		{r.State == Done, "done" + when(r.At.Sub(r.Started) >= time.Second, " in "+duration(r.At.Sub(r.Started))), good},
+		{r.State == HeldState, joined(": ", "held", r.Reason), warn},
 		{r.State == PausedState, "paused: " + r.Message, warn},
 		{r.State == Failed, "failed: " + r.Message, bad},
 		{true, "progressing", good},
 	})
 }
 
-// bar draws the pods of the new revision: # is ready, + pulls, - is held, . is still to come.
-func (r Rollout) bar(st Style) string {
-	width := 50
-	if st.Width > 0 {
-		width = min(max(st.Width-70, 10), 50)
-	}
-	parts := []int32{r.New.Ready, r.New.Pulling, r.New.Held, r.New.ToCome}
-	total := int(max(parts[0]+parts[1]+parts[2]+parts[3], 1))
-	bar, done := "", 0
-	for i, n := range parts {
-		done += int(n)
-		bar += strings.Repeat("#+-."[i:i+1], done*width/total-len(bar))
-	}
-	return fmt.Sprintf("[%-*s]", width, bar)
-}
-
 // Keys shows what a reader can press.
 func Keys(w io.Writer, st Style) error {
 	p := page{style: st}
-	p.field("keys", "e explain   u undo   r expedite (asks for a reason)   q stop watching")
+	p.field("keys", "e explain   u undo   r expedite   q stop watching")
 	return p.flush(w)
 }
 

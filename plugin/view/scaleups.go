@@ -50,33 +50,40 @@ type UnguardedPods struct {
 }
 
 // scaleUps adds the first pools, each with its unguarded pods.
-func (p *page) scaleUps(all []ScaleUp) {
-	if len(all) == 0 {
+func (p *page) scaleUps(all []ScaleUp, limit statusLimits) {
+	shown := shownOf(p, all, limit.pools, "pool")
+	if len(shown) == 0 {
 		return
 	}
 	p.blank()
 	section := statesSection
-	shown := all[:min(len(all), maxDescribed)]
 	for _, s := range shown {
-		var colour paint
-		if s.NeedsAction {
-			colour = warn
-		}
-		p.field("scale-up", "%s", painted{s.heading(p.style), cmp.Or(colour, bold)})
-		p.optional("", s.sentence(p.style), colour)
-		for _, pods := range s.Unguarded[:min(len(s.Unguarded), maxDescribed)] {
-			p.field("  unguarded", "%s", painted{pods.sentence(), colour})
+		p.scaleUp(s)
+		if len(s.Unguarded) > 0 {
 			section = clustersSection
 		}
-		if rest := s.Unguarded[min(len(s.Unguarded), maxDescribed):]; len(rest) > 0 {
-			pods := Sum(rest, func(u UnguardedPods) int { return u.Pods })
-			p.field("  unguarded", "%s, which `%s` lists", Noun(pods, "more pod"), p.style.command("status", "-o", "yaml"))
+		described := firstOf(s.Unguarded, limit.unguarded)
+		for _, pods := range described {
+			p.field("  unguarded", "%s", painted{pods.sentence(), s.colour()})
+		}
+		if pods := Sum(s.Unguarded[len(described):], func(u UnguardedPods) int { return u.Pods }); pods > 0 {
+			p.omitted = append(p.omitted, Noun(pods, when(len(described) > 0, "more ")+"unguarded pod"))
 		}
 	}
-	if more := len(all) - len(shown); more > 0 {
-		p.field("scale-up", "%s, which `%s` lists", Noun(more, "more pool"), p.style.command("status", "-o", "yaml"))
-	}
 	p.field("see", "%s", section)
+}
+
+// scaleUp adds the state of one pool.
+func (p *page) scaleUp(s ScaleUp) {
+	p.field("scale-up", "%s", painted{s.heading(p.style), cmp.Or(s.colour(), bold)})
+	p.optional("", s.sentence(p.style), s.colour())
+}
+
+func (s ScaleUp) colour() paint {
+	if s.NeedsAction {
+		return warn
+	}
+	return ""
 }
 
 // heading returns "pool general (shop/deploy/web): NodesComing for 40s". Pools of the same name differ in their workloads.

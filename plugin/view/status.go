@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -97,6 +96,7 @@ type HeldGroup struct {
 	Pods    int       `json:"pods"`
 	Reason  string    `json:"reason"`
 	Message string    `json:"message"`
+	Account string    `json:"account,omitempty"` // the account that the pods wait for, if that is known
 	Since   time.Time `json:"since"`
 	Until   time.Time `json:"until,omitzero"` // the end of the longest wait
 	// Expected is when the last pod starts. The controller estimated that at Said.
@@ -216,19 +216,6 @@ func (w NotEvictedWorkload) sentence(s Style) string {
 	return w.Namespace + "/" + w.Workload + ": " + wording.NotReplaced(int(w.Pods), engine.Obstacle(w.Obstacle), s.Now, w.BlockedUntil, s.zone())
 }
 
-// maxDescribed is how many workloads at risk the page describes, and how many crowded ones. It only counts the others.
-const maxDescribed = 3
-
-func describeWorst[T interface{ sentence(Style) string }](p *page, field string, worst []T, all int) {
-	shown := worst[:min(len(worst), maxDescribed)]
-	for _, one := range shown {
-		p.field(field, "%s", painted{one.sentence(p.style), warn})
-	}
-	if more := all - len(shown); more > 0 {
-		p.field("", "and %d more", more)
-	}
-}
-
 // Alive reports whether the controller completed a turn recently. Only then does it hold and release pods.
 func (c Controller) Alive(now time.Time) bool {
 	return c.Installed && now.Sub(c.Heartbeat) < heartbeat.Fresh
@@ -262,80 +249,6 @@ func (s Status) HeldPods() int {
 	return Sum(s.Held, func(g HeldGroup) int { return g.Pods })
 }
 
-// StatusPage shows what Pace holds, the quota of each account, and whether Pace is healthy.
-func StatusPage(w io.Writer, s Status, st Style) error {
-	p := fitted(st)
-	if s.Controller.Alive(st.Now) || s.hidden("controller") { // otherwise the accounts are out of date
-		p.troubles(s.Accounts)
-	}
-	p.line("%s", s.verdict(st))
-	p.refusals(s)
-	p.cannotStart(s.Blocked)
-	p.concurrencies(s.Accounts)
-	if s.onlyShadows() && slices.ContainsFunc(s.Accounts, func(b Budget) bool { return b.Learned != nil }) {
-		p.field("shadow", "%s", painted{"Shadow mode holds no pods. To see what Pace would have held, run `" + st.command("status", "--shadow") + "`.", warn})
-	}
-	p.scaleUps(s.ScaleUps)
-	p.held(s)
-	p.section(rows([]string{"ACCOUNT", ">LIMIT", ">REMAINING", ">AVAILABLE", "?>PROBED", "STATE"}, s.Accounts, func(b Budget) []any {
-		return []any{b.Name, b.limit(), b.left(), b.free(), st.age(b.ReadAt), b.state(s.Controller, st).label}
-	}))
-	p.accountNotes(s.Accounts, s.Controller)
-	p.blank()
-	p.health(s)
-	for _, c := range s.Problems {
-		if c.Type == scaleUpCondition && len(s.ScaleUps) > 0 {
-			continue // the scale-ups above say the same
-		}
-		p.field("problem", "%s: %s", painted{c.Reason, warn}, c.Message)
-	}
-	describeWorst(p, "not evicted", s.NotEvicted.Worst, s.NotEvicted.Workloads)
-	describeWorst(p, "at risk", s.AtRisk.Worst, s.AtRisk.Workloads)
-	describeWorst(p, "concentrated", s.Crowded.Worst, s.Crowded.Workloads)
-	p.repeated("unknown", s.Unknown, warn)
-	p.nextCommand("%s", s.next(st))
-	return p.flush(w)
-}
-
-// held adds the held workloads and nodes, each with the controller's message below it.
-func (p *page) held(s Status) {
-	st := p.style
-	workloads := rows([]string{"NAMESPACE", "WORKLOAD", ">PODS", "?REASON", ">HELD FOR", "?STARTS"}, s.Held, func(g HeldGroup) []any {
-		name, pods := g.nameAndPods()
-		return []any{g.Namespace, name, pods, painted{dash(g.Reason), warn}, st.age(g.Since), st.starts(g.Reason, g.Expected)}
-	})
-	p.section(workloads.withNotes(Each(s.Held, func(g HeldGroup) string { return g.Message })))
-	nodes := rows([]string{"NODE", "?REASON", ">HELD FOR", "?STARTS"}, s.HeldNodes, func(n HeldNode) []any {
-		return []any{n.Name, painted{dash(n.Reason), warn}, st.age(n.Since), st.starts(n.Reason, n.Expected)}
-	})
-	p.section(nodes.withNotes(Each(s.HeldNodes, func(n HeldNode) string { return n.Message })))
-}
-
-// health adds the state of Pace's own components, and what it is configured to pace.
-func (p *page) health(s Status) {
-	st := p.style
-	unlessHidden := func(part string, text painted) painted {
-		if s.hidden(part) {
-			return painted{"not known, because you lack the permission to read it", warn}
-		}
-		return text
-	}
-	p.field("controller", "%s%s", unlessHidden("controller", s.Controller.verdict(st)), when(s.Controller.Installed, fmt.Sprintf(" (%d/%d ready)", s.Controller.Ready, s.Controller.Wanted)))
-	p.field("failsafe", "%s%s", unlessHidden("failsafe", s.Failsafe.verdict(st)), when(s.Failsafe.Wanted > 0, fmt.Sprintf(" (%d/%d ready)", s.Failsafe.Ready, s.Failsafe.Wanted)))
-	p.field("webhook", "%s", unlessHidden("webhook", choose([]phrase{
-		{s.Webhook, "registered, fails open", good},
-		{true, "not registered, so new pods start without being paced", warn},
-	})))
-	p.field("gate", "%s", s.gate(st))
-	if s.Slipped.Pods > 0 {
-		names := strings.Join(s.Slipped.Newest, ", ") + when(s.Slipped.Pods > len(s.Slipped.Newest), ", ...")
-		p.field("bypassed", "%s", painted{Noun(s.Slipped.Pods, "pod") + " bypassed the admission webhook and started without being paced: " + names, warn})
-	}
-	modes := Each(s.Policies, func(p Policy) string { return fmt.Sprintf("%s (policy %s)", p.Mode, p.Name) })
-	p.field("mode", "%s", unlessHidden("policies", painted{text: cmp.Or(strings.Join(modes, ", "), "there is no PacePolicy, so nothing is held")}))
-	p.field("opted in", "%s", unlessHidden("namespaces", painted{text: Noun(len(s.Namespaces), "namespace") + when(len(s.Namespaces) > 0, ": "+Few(s.Namespaces, 8))}))
-}
-
 // optIn is the command that makes Pace pace a namespace.
 const optIn = "kubectl label namespace NAME pullpace.dev/pace=enabled"
 
@@ -347,7 +260,8 @@ func (s Status) next(st Style) string {
 	case len(s.Stuck) > 0:
 		return s.Stuck[0].Command
 	case len(s.Held) > 0:
-		return st.quotedCommand("explain %s -n %s", s.Held[0].Workload, s.Held[0].Namespace)
+		oldest := slices.MinFunc(s.Held, func(a, b HeldGroup) int { return a.Since.Compare(b.Since) })
+		return st.quotedCommand("explain %s -n %s", oldest.Workload, oldest.Namespace)
 	case len(s.HeldNodes) > 0:
 		return st.quotedCommand("explain node/%s", s.HeldNodes[0].Name)
 	case len(s.Namespaces) == 0:

@@ -39,12 +39,8 @@ type Blocked struct {
 	Waiting   int    `json:"waiting"`          // how many of its pods are held or fail to pull now
 }
 
-const (
-	// strainIsNews is how long after its last evidence a strain counts as going on. A kubelet retries within that time.
-	strainIsNews = 5 * time.Minute
-	// maxBlocked is how many workloads that cannot start the page names.
-	maxBlocked = 10
-)
+// strainIsNews is how long after its last evidence a strain counts as going on. A kubelet retries within that time.
+const strainIsNews = 5 * time.Minute
 
 // bound returns how many pulls may run at once, or 0 for any number.
 func (c Concurrency) bound() int32 {
@@ -84,14 +80,16 @@ func (b Budget) trouble(st Style) string {
 }
 
 // troubles adds a headline for each registry in trouble, outages first.
-func (p *page) troubles(accounts []Budget) {
+func (p *page) troubles(accounts []Budget) { p.firstTroubles(accounts, len(accounts)) }
+
+func (p *page) firstTroubles(accounts []Budget, limit int) {
 	var headlines []string
 	for _, b := range append(Where(accounts, Budget.Down), accounts...) {
 		if text := b.trouble(p.style); text != "" {
 			headlines = AppendNew(headlines, text)
 		}
 	}
-	for _, text := range headlines {
+	for _, text := range shownOf(p, headlines, limit, "failing registry") {
 		p.line("%s", painted{text, bad})
 	}
 }
@@ -132,9 +130,9 @@ func (p *page) concurrencies(accounts []Budget) {
 }
 
 // cannotStart names the workloads that cannot start during an outage.
-func (p *page) cannotStart(all []Blocked) {
+func (p *page) cannotStart(all []Blocked, limit int) {
 	always := false
-	for _, b := range all[:min(len(all), maxBlocked)] {
+	for _, b := range shownOf(p, all, limit, "blocked workload") {
 		why := "the image must be pulled"
 		if b.Always {
 			why = "imagePullPolicy is Always"
@@ -145,9 +143,6 @@ func (p *page) cannotStart(all []Blocked) {
 			what = Noun(b.Waiting, "pod") + ByCount(b.Waiting, " is", " are") + " waiting"
 		}
 		p.sentence("cannot start", fmt.Sprintf("%s/%s: %s, because %s", b.Namespace, b.Workload, what, why), bad)
-	}
-	if more := len(all) - maxBlocked; more > 0 {
-		p.field("", "and %d more; -o json lists them all", more)
 	}
 	if always {
 		p.sentence("fix", "With imagePullPolicy IfNotPresent, pods can start on nodes that have their image.", "")

@@ -19,6 +19,7 @@ type Style struct {
 	Color    bool           // the terminal shows colours
 	Wide     bool           // the reader asked for `-o wide`
 	Width    int            // the number of columns; 0 is unlimited
+	Height   int            // the number of lines; 0 is not known
 	Now      time.Time      // ages are counted back from here
 	Location *time.Location // the reader's time zone; nil is UTC
 	// PoolLabel is the reader's --pool-label. Without it, a suggested command may find another pool of the same name.

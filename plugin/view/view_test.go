@@ -57,6 +57,9 @@ func screens() map[string]screen {
 		"prepull-failed":       drawn(failedPrePull(), PrePullPage),
 		"prepull-failed-lines": drawn(failedPrePull(), PrePullLine),
 		"status":               drawn(sampleStatus(), StatusPage),
+		"status-incident":      drawn(incidentStatus(100), StatusPage),
+		"tree-rollout":         drawn(sampleTree(), TreePage),
+		"tree-pool":            drawn(poolTree(40), TreePage),
 		"status-idle":          drawn(idleStatus(), StatusPage),
 		"status-risks":         drawn(riskyStatus(), StatusPage),
 		"status-scale-ups":     drawn(growingStatus(), StatusPage),
@@ -149,7 +152,7 @@ func TestGolden(t *testing.T) {
 // TestJSON protects the field names, because scripts read them.
 func TestJSON(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"audit", "budget", "cost-hold", "cost-follow", "mode-enforce", "mode-managed", "status", "status-scale-ups", "explain-held", "explain-failing", "explain-steps", "rollout-held", "rollout-steps", "check", "cost-nodes", "check-nodes", "check-nodes-guard", "upgrade", "prepull", "uninstall-blocked", "version", "order", "install", "uninstall", "shadow", "simulate", "sweep", "solve", "defaults", "stories", "replay-differs", "prediction", "doctor", "doctor-fix"} {
+	for _, name := range []string{"audit", "budget", "cost-hold", "cost-follow", "mode-enforce", "mode-managed", "status", "status-scale-ups", "tree-rollout", "explain-held", "explain-failing", "explain-steps", "rollout-held", "rollout-steps", "check", "cost-nodes", "check-nodes", "check-nodes-guard", "upgrade", "prepull", "uninstall-blocked", "version", "order", "install", "uninstall", "shadow", "simulate", "sweep", "solve", "defaults", "stories", "replay-differs", "prediction", "doctor", "doctor-fix"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var out bytes.Buffer
@@ -241,6 +244,8 @@ func redraw(name string, model any, w io.Writer) error {
 		return StatusPage(w, m, st)
 	case Mode:
 		return errors.Join(ModePage(w, m, st), ModePlanPage(w, m, st), ModeResultPage(w, m, st))
+	case Tree:
+		return TreePage(w, m, st)
 	case Shadow:
 		return ShadowPage(w, m, st)
 	case Explanation:
