@@ -26,7 +26,7 @@ func commands(ctx context.Context, a argoStage, _ *suite.Report) error {
 		a.updates(images...),
 		a.awaitsAnswer(`"hold"`, `"Paused"`),
 		a.reads(0, []string{"HELD", "Paused", "2.0 leaks", "1 of 5: analysis pull-budget"}, "explain", rolloutArg),
-		a.reads(0, []string{"rollout step", rolloutArg + " step 1", "2.0 leaks (admin)"}, "status"),
+		a.reads(0, []string{"rollout step", rolloutArg + " step 1", "2.0 leaks (admin)"}, "status", "-o", "wide"),
 		a.reads(4, []string{`"decision": "hold"`, `"reason": "Paused"`, "2.0 leaks"}, "check", "rollout", rolloutArg),
 		a.reads(4, []string{"state=paused", "step=1/5", "2.0 leaks"}, "rollout", rolloutArg, "--follow"),
 		// One step is released by a person. The next waits as before.
@@ -38,7 +38,7 @@ func commands(ctx context.Context, a argoStage, _ *suite.Report) error {
 		a.waitsAt(4),
 		a.awaitsAnswer(`"hold"`, `"WaitingForBudget"`, `"need":6`),
 		a.reads(0, []string{"HELD", "WaitingForBudget", "5 of 5: analysis pull-budget", "needs 6", "; more "}, "explain", rolloutArg),
-		a.reads(0, []string{rolloutArg + " step 5", a.Host.Name() + " has 2 pulls left; needed: up to 6 pulls"}, "status"),
+		a.reads(0, []string{rolloutArg + " step 5", a.Host.Name() + " has 2 pulls left; needed: up to 6 pulls"}, "status", "-o", "wide"),
 		a.reads(3, []string{rolloutArg, a.Image("front"), "available"}, "cost", rolloutArg),
 		a.reads(3, []string{`"decision": "hold"`, `"workload": "` + rolloutArg + `"`}, "check", "rollout", rolloutArg),
 		a.reads(4, []string{"state=held", "step=5/5", "reason=WaitingForBudget", "next="}, "rollout", rolloutArg, "--follow", "--max-wait", "2s"),

@@ -96,7 +96,7 @@ func blueGreen(ctx context.Context, a argoStage, _ *suite.Report) error {
 		a.Pause, a.rollOutSecond, a.awaitsAnswer(`"hold"`, `"Paused"`, needs(stage.Nodes-1)), a.hasNewPods(1),
 		a.awaits("the first revision to stay active", func(s state) bool { return s.active == before.hash && s.hash != before.hash }),
 		a.reads(0, []string{"HELD", "Paused", "analysis pull-budget, before promotion"}, "explain", rolloutArg),
-		a.reads(0, []string{rolloutArg + " promotion"}, "status"),
+		a.reads(0, []string{rolloutArg + " promotion"}, "status", "-o", "wide"),
 		a.reads(4, []string{"state=held", "step=prePromotion", "reason=Paused"}, "rollout", rolloutArg, "--follow", "--max-wait", "1s"),
 		a.Resume,
 		a.awaits("the second revision to serve", func(s state) bool { return healthy(s) && s.hash != before.hash && s.active == s.hash }),

@@ -87,7 +87,7 @@ func throttledMidCanary(ctx context.Context, a argoStage, r *suite.Report) error
 	}
 	if err := inOrder(ctx,
 		a.reads(0, []string{"HELD", "BreakerOpen", "429", "resumes the Rollout at this step"}, "explain", rolloutArg),
-		a.reads(0, []string{rolloutArg + " frozen"}, "status"),
+		a.reads(0, []string{rolloutArg + " frozen"}, "status", "-o", "wide"),
 		a.reads(4, []string{"state=held", "reason=BreakerOpen", "own_429=1", "kubelet="}, "rollout", rolloutArg, "--follow", "--max-wait", "1s"),
 	); err != nil {
 		return err

@@ -152,7 +152,7 @@ func rebalanceAgainstTheScheduler(ctx context.Context, s *stage.Stage, r *suite.
 	why := []string{"two restarts in a row did not improve the spread"}
 	return errors.Join(
 		s.Says(ctx, 0, why, "get", "events", "-n", s.Name, "--field-selector", "reason=NotEvicted,type=Warning"),
-		s.Says(ctx, 0, why, "pace", "status"),
+		s.Says(ctx, 0, why, "pace", "status", "-o", "wide"),
 	)
 }
 

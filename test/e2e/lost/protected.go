@@ -84,7 +84,7 @@ func protectedStay(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	}
 	return errors.Join(err, checkNamedAsProtected(ctx, s),
 		s.Says(ctx, 0, []string{"pod/" + unprotected + "-"}, "get", "events", "-n", s.Name, "--field-selector", "reason="+string(v1alpha1.EvictedToRebalance)),
-		s.Says(ctx, 0, []string{"Pace does not evict pods that have a do-not-evict annotation or local storage"}, "pace", "status"),
+		s.Says(ctx, 0, []string{"Pace does not evict pods that have a do-not-evict annotation or local storage"}, "pace", "status", "-o", "wide"),
 	)
 }
 

@@ -129,7 +129,7 @@ func (w *workload) checkSpreadAgain(ctx context.Context) error {
 	soon, cancel := context.WithTimeout(ctx, w.Options.Window+90*time.Second)
 	defer cancel()
 	err := stage.Poll(soon, "status to name the crowded workload", func(ctx context.Context) (bool, string, error) {
-		out := w.Kubectl(ctx, "pace", "status")
+		out := w.Kubectl(ctx, "pace", "status", "-o", "wide")
 		return strings.Contains(out.Unwrapped(), w.Name+"/deploy/"+app+": to save pulls"), out.String(), nil
 	})
 	if err != nil {

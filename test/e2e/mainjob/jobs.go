@@ -123,7 +123,7 @@ func awaitHeldJobs(ctx context.Context, s *stage.Stage) error {
 	return errors.Join(
 		s.Says(ctx, 0, []string{"HELD", string(core.Paused)}, "pace", "explain", "job/timed", "-n", s.Name),
 		s.Says(ctx, 0, []string{"HELD", string(core.Paused)}, "pace", "explain", "job/plain", "-n", s.Name),
-		s.Says(ctx, 0, []string{"job/timed", string(core.Paused)}, "pace", "status"),
+		s.Says(ctx, 0, []string{"job/timed", string(core.Paused)}, "pace", "status", "-o", "wide"),
 	)
 }
 

@@ -164,6 +164,7 @@ func (b *builder) cases() []suite.Case {
 		b.fleetCase("rebooted", stage.Options{}, rebooted),
 		withPatience(b.poolCase("surge-ample", stage.Options{Limit: 10_000, Window: time.Hour}, surgedWithAmpleQuota)),
 		withPatience(b.poolCase("surge-ignored", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeIgnored)),
+		withPatience(b.poolCase("surge-tree", stage.Options{Limit: 30, Window: 10 * time.Minute}, treeOfASurge)),
 		aloneCase(withMorePatience(b.poolCase("surge", stage.Options{Limit: 100, Window: 4 * time.Minute}, surged))),
 		aloneCase(withPatience(b.poolCase("surge-kubelets", stage.Options{Limit: 8, Window: 2 * time.Minute}, surgedOnKubelets))),
 		aloneCase(withPatience(b.poolCase("surge-failed-over", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeFailedOver))),

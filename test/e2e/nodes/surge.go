@@ -236,7 +236,7 @@ func (s *scene) awaitState(ctx context.Context, state engine.ScaleUpState) error
 	defer cancel()
 	line := regexp.MustCompile(fmt.Sprintf(`pool %s \(\S+\): %s`, regexp.QuoteMeta(s.Name), state))
 	return stage.PollEvery(ctx, 2*time.Second, fmt.Sprintf("status to show the state %s", state), func(ctx context.Context) (bool, string, error) {
-		out := s.Kubectl(ctx, "pace", "status")
+		out := s.Kubectl(ctx, "pace", "status", "-o", "wide")
 		return line.MatchString(out.Unwrapped()), out.String(), nil
 	})
 }

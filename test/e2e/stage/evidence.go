@@ -22,7 +22,7 @@ func (l *Lab) Evidence(ctx context.Context, name string) string {
 	run("get", "pacepolicy", "-o", "jsonpath={range .items[*]}{.metadata.name}: {.status.slipped} pods slipped by the webhook, the newest {.status.newestSlipped}{'\\n'}{end}")
 	run("get", "events", "-n", name, "--sort-by=.lastTimestamp")
 	run("pace", "budget", name, "--spent")
-	run("pace", "status", "-n", name)
+	run("pace", "status", "-o", "wide", "-n", name)
 	for _, d := range strings.Fields(l.Kubectl(ctx, "get", "deployments", "-n", name, "-o", "name").Stdout) {
 		run("pace", "explain", "deploy/"+d[strings.Index(d, "/")+1:], "-n", name)
 	}
