@@ -1,9 +1,7 @@
 package policy
 
 import (
-	"os"
 	"reflect"
-	"strings"
 	"testing"
 	"time"
 
@@ -74,11 +72,15 @@ func TestDecisionsAreBriefWhileASpentQuotaKeepsTheBreakerOpen(t *testing.T) {
 		t.Skip("takes long; make test runs it")
 	}
 	t.Parallel()
-	sale, err := os.ReadFile("../testdata/planning/sale.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, spec, _ := strings.Cut(string(sale), "\nspec:")
+	const spec = `
+  horizon: 8h
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 40, window: 3h}]}]
+  nodePools: [{name: general, nodes: 6, podsPerNode: 10, daemonSets: [logs], autoscaler: {type: Karpenter, max: 80}}]
+  workloads: [{name: web, count: 20, replicas: 3}]
+  timeline:
+  - {at: 1m, addNodes: {pool: general, count: 45}}
+  - {at: 5m, scale: {workload: web, replicas: 12}}
+`
 	if both := playTwins(t, spec); both.paused == 0 {
 		t.Errorf("none of %d brief decisions had an open circuit breaker", both.brief)
 	}
