@@ -154,6 +154,7 @@ func ModeResultPage(w io.Writer, m Mode, st Style) error {
 		switch {
 		case r.Manager != nil:
 			p.field("note", "%s", painted{fmt.Sprintf("%s may change the mode back, or fail with a conflict, until you set %s", r.Manager.name(), r.Manager.setting(r.Mode)), warn})
+			p.optional("note", when(r.Manager.Tool == "Helm", "Helm 4 needs --force-conflicts the next time that it changes the mode"), warn)
 		case r.Applied:
 			p.field("note", "%s", painted{"change spec.mode in your manifest too, or the next `kubectl apply` changes the mode back", warn})
 		}

@@ -38,8 +38,12 @@ func keepsNodeHolds(ctx context.Context, s *stage.Stage, _ *suite.Report) error 
 			func() error { return errors.Join(upgrade("--reuse-values"), awaitVersion(ctx, s, "dev")) },
 			func() error { return mode(3, `policy.mode: "Shadow" in the chart's values`, "shadow") },
 			func() error { // the steps for an emergency, and back
-				return errors.Join(mode(0, "Shadow mode", "shadow", "--force"), upgrade("--reuse-values", "--set", "policy.mode=Shadow"),
-					checkMode(ctx, s, v1alpha1.Shadow), upgrade("--reuse-values", "--set", "policy.mode=Enforce"))
+				back := []string{"--reuse-values", "--set", "policy.mode=Enforce"}
+				if isHelm4(ctx, s) {
+					back = append(back, "--force-conflicts")
+				}
+				return errors.Join(mode(0, "Helm 4 needs --force-conflicts", "shadow", "--force"), upgrade("--reuse-values", "--set", "policy.mode=Shadow"),
+					checkMode(ctx, s, v1alpha1.Shadow), upgrade(back...))
 			})
 	})
 }
