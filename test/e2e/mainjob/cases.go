@@ -182,7 +182,7 @@ const pulls = 24
 
 // Plan returns the whole suite.
 func Plan(lab *stage.Lab) stage.Plan {
-	return stage.Plan{Cases: (&builder{lab: lab}).cases(), Helm: true}
+	return stage.Plan{Cases: (&builder{lab: lab}).cases(), Helm: true, Installed: grantNodeRole(lab)}
 }
 
 // promised names the cases that no change may break. A rollout is paced. When quota is short, pods go where
@@ -199,7 +199,7 @@ func promised() []string {
 
 // Promises returns only those cases, all on one cluster.
 func Promises(lab *stage.Lab) stage.Plan {
-	plan := stage.Plan{Helm: true}
+	plan := stage.Plan{Helm: true, Installed: grantNodeRole(lab)}
 	for _, c := range (&builder{lab: lab, other: lab}).cases() {
 		if !slices.Contains(promised(), c.Name) {
 			continue

@@ -29,7 +29,7 @@ func Plan(lab *stage.Lab) stage.Plan {
 	unpaced := stage.Options{Limit: 1000, NotPaced: true, NoBudget: true}
 	hubLike := stage.Options{Limit: 100, Window: 6 * time.Hour, Counts: registry.CountsPull}
 	return stage.Plan{
-		Peers: true, Machines: nodes,
+		Peers: true, Flags: []string{"--node-waves"}, Machines: nodes,
 		Ready: func(ctx context.Context) error {
 			if out := lab.Kubectl(ctx, "label", "nodes", "--all", labelEmbedded+"=true"); out.Code != 0 {
 				return fmt.Errorf("labelling nodes: %s", out)

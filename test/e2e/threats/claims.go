@@ -278,7 +278,7 @@ func (t *targets) probe(label string, change func(*corev1.PodSpec)) attempt {
 func (t *targets) permitted() map[string][]attempt {
 	unchanged := func(*corev1.PodSpec) {}
 	return map[string][]attempt{
-		controller:        append(holds(t.in), evict(t.in.pod), t.prePull(unchanged), t.probe("pacer-probe", unchanged)),
+		controller:        append(holds(t.in), patch(t.node, `{}`), evict(t.in.pod), t.prePull(unchanged), t.probe("pacer-probe", unchanged)),
 		failsafe:          {patch(t.out.pod, `{}`), remove(t.heldPod)},
 		probe:             {read(t.settings)},
 		t.tenant():        {patch(t.in.pod, holdMarks)},
