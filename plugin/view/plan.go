@@ -56,40 +56,33 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 		p.section(remedyTable(Where(choices, func(c report.Choice) bool { return st.Wide || !c.Minor })))
 	}
 	p.blank()
-	guesses := Where(plan.Assumptions, func(a report.Assumption) bool { return a.Weight != report.NotCounted && a.Remedy == "" })
-	shown := p.thatFit(guesses)
+	shown, rest := plan.Result.Guesses(p.roomForGuesses(plan.Result))
 	for _, a := range shown {
 		p.assumption(a, st.Wide)
 	}
 	if !st.Wide {
-		hidden := len(plan.Missing) - len(missing) + len(guesses) - len(shown)
+		hidden := len(plan.Missing) - len(missing) + len(rest)
 		p.field("more", "-o wide shows %s; --html FILE writes a report", cmp.Or(when(hidden > 0, Noun(hidden, "more assumption")), "all details"))
 	}
 	return p.flush(w)
 }
 
-// thatFit returns the assumptions for which the screen has room, with a line to spare. The two weights take turns, so that
-// many settings that are left out do not hide that pulls are assumed to be anonymous.
-func (p *page) thatFit(all []report.Assumption) []report.Assumption {
+// roomForGuesses returns how many assumptions fit on the screen, with a line to spare.
+func (p *page) roomForGuesses(r report.Result) int {
 	if p.style.Wide {
-		return all
+		return len(r.Assumptions)
 	}
-	leftOut := Where(all, func(a report.Assumption) bool { return a.Weight == report.LeftOut })
-	assumed := all[len(leftOut):]
-	var fitting []report.Assumption
-	for count := 1; count <= min(len(all), maxGuesses); count++ {
-		first := min(len(leftOut), max((count+1)/2, count-len(assumed)))
-		candidates := slices.Concat(leftOut[:first], assumed[:count-first])
+	for count := maxGuesses; count > minGuesses; count-- {
 		trial := fitted(p.style)
-		for _, a := range candidates {
+		first, _ := r.Guesses(count)
+		for _, a := range first {
 			trial.assumption(a, false)
 		}
-		if count > minGuesses && p.height()+trial.height() >= screenLines {
-			break
+		if p.height()+trial.height() < screenLines {
+			return count
 		}
-		fitting = candidates
 	}
-	return fitting
+	return minGuesses
 }
 
 func (p *page) height() int { return strings.Count(p.text.String(), "\n") }

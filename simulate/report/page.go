@@ -37,13 +37,18 @@ type page struct {
 	Brief                     Plan
 	Sentences                 answer
 	Waits, Causes, Registries []bar
+	Assumed                   []Assumption
 	Charts                    []panel
-	// FoldedCharts and Differences are shown on request, like the tables of the result.
-	FoldedCharts []panel
-	Differences  []string
+	// These are shown on request, like the tables of the result.
+	FoldedAssumed []Assumption
+	FoldedCharts  []panel
+	Differences   []string
 
 	chartedRuns []Policy
 }
+
+// openGuesses is how many of the scenario's assumptions the page shows without a click.
+const openGuesses = 6
 
 func newPage(r Result) page {
 	p := page{Result: r, Brief: r.Plan(), Sentences: r.answer(), chartedRuns: r.charted()}
@@ -51,6 +56,13 @@ func newPage(r Result) page {
 	p.Waits = p.waitBars()
 	p.Causes = shareBars(shares(r.Baseline().downloads(), occasionOf))
 	p.Registries = shareBars(shares(r.Baseline().downloads(), registryOf))
+	p.Assumed, p.FoldedAssumed = r.Guesses(openGuesses)
+	best, _ := r.recommended()
+	for _, a := range r.Assumptions { // those of the other remedies stand only beside their bars
+		if a.Remedy != "" && a.Remedy == best.Option {
+			p.Assumed = append(p.Assumed, a)
+		}
+	}
 	p.Charts, p.FoldedCharts = r.mainCharts(panels(r))
 	p.Differences = r.details(func(run Policy) string { return capitalized(r.runName(run)) })
 	return p
@@ -85,15 +97,6 @@ func (p page) Repeats() string { return p.Baseline().repeats() }
 
 // Tuning returns the advice beyond the remedies.
 func (p page) Tuning() string { return p.advice() }
-
-// Guesses returns the assumptions that the summary has not shown. Those of the remedies stand beside their bars, and only that
-// of the recommended one is repeated.
-func (p page) Guesses() []Assumption {
-	best, _ := p.recommended()
-	return slices.DeleteFunc(slices.Clone(p.Assumptions), func(a Assumption) bool {
-		return a.Weight == NotCounted || a.Remedy != "" && a.Remedy != best.Option
-	})
-}
 
 // Gated reports whether a policy has results about gates of Rollouts.
 func (r Result) Gated() bool {
