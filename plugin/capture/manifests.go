@@ -43,7 +43,7 @@ func FromManifests(m Manifests, name string, names Names, plan Plan) ([]byte, er
 		for _, w := range m.Files.Workloads {
 			s.declare(w, cmp.Or(w.Deployment.Namespace, m.Namespace))
 		}
-		if len(s.images) == 0 && !slices.ContainsFunc(m.Files.Omissions, manifest.Omission.IsUnrendered) {
+		if len(s.images) == 0 && !slices.ContainsFunc(m.Files.Omissions, manifest.Omission.MayHaveWorkloads) {
 			return nil, errors.New("no workload in the files names an image to pull")
 		}
 		s.shortenNames()

@@ -17,8 +17,10 @@ type Omission struct {
 	Command string
 }
 
-// IsUnrendered reports whether another tool makes manifests of what is omitted.
-func (o Omission) IsUnrendered() bool { return o.Cause == UnrenderedChart || o.Cause == Unrendered }
+// MayHaveWorkloads reports whether what is omitted gives manifests once it is rendered or read.
+func (o Omission) MayHaveWorkloads() bool {
+	return o.Cause == UnrenderedChart || o.Cause == Unrendered || o.Cause == Unread
+}
 
 // Cause says why something is omitted.
 type Cause int

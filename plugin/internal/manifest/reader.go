@@ -281,10 +281,10 @@ func (r *Reader) Finish(names []string) error {
 		return r.refusal
 	}
 	hasWorkloads := slices.ContainsFunc(r.objects, func(o *object) bool { return len(o.workloads) > 0 })
-	if r.options.Partial && (len(r.unrendered) > 0 || slices.ContainsFunc(r.omissions, Omission.IsUnrendered)) {
+	r.omitPassedOver()
+	if r.options.Partial && (len(r.unrendered) > 0 || slices.ContainsFunc(r.omissions, Omission.MayHaveWorkloads)) {
 		hasWorkloads = true // although none can be counted yet
 	}
-	r.omitPassedOver()
 	r.omitUnknownKinds()
 	r.omitUnrendered(hasWorkloads)
 	for _, f := range r.foreign {
