@@ -90,7 +90,7 @@ func TestSimulate(t *testing.T) {
 	}
 }
 
-// A reader of the first five lines learns what was simulated, whether Pace helps, and at what price.
+// After the verdict, a reader of five lines learns what was simulated, whether Pace helps, and at what price.
 func TestBuiltInAnswersFitTheFirstScreen(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes long; make test runs it")
@@ -109,11 +109,12 @@ func TestBuiltInAnswersFitTheFirstScreen(t *testing.T) {
 			if text := h.out.String(); !strings.Contains(text, "Do first: ") && !strings.Contains(text, "Try next: ") {
 				t.Errorf("the answer has no advice:\n%s", text)
 			}
-			lines := strings.Split(h.out.String(), "\n")
-			if first := strings.Join(lines[:5], "\n"); !opening.MatchString(first) {
-				t.Errorf("the answer begins with\n%s", first)
+			verdict, rest, _ := strings.Cut(h.out.String(), "\n\n")
+			first := strings.Join(strings.Split(rest, "\n")[:5], "\n")
+			if !strings.HasPrefix(verdict, "The pulls ") || strings.Count(verdict, "\n") > 3 || !opening.MatchString(first) {
+				t.Errorf("the answer begins with\n%s\n\n%s", verdict, first)
 			}
-			for _, line := range lines {
+			for line := range strings.SplitSeq(h.out.String(), "\n") {
 				if len(line) > 100 {
 					t.Errorf("%d columns: %s", len(line), line)
 				}

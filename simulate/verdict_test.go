@@ -107,6 +107,13 @@ func TestOnlyARunWithoutPacingIsJudged(t *testing.T) {
 	}
 }
 
+func TestAVerdictOnAPrePullSaysThatItLacksThePrePull(t *testing.T) {
+	t.Parallel()
+	if _, detail := run(t, decoded(t, imagesOnly), simulate.Options{Verdict: true}).Summary(); !strings.Contains(detail, "pre-pulls nothing") {
+		t.Errorf("the verdict goes on with %q", detail)
+	}
+}
+
 // 1 January 2024 is a Monday.
 func TestAssumptionsComeByWeightAndNameIdleCronJobs(t *testing.T) {
 	t.Parallel()

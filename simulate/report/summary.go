@@ -27,6 +27,9 @@ func (r Result) Summary() (headline, detail string) {
 		if r.longestWait(v.Run) > 0 {
 			sentences = slices.Insert(sentences, 0, capitalized(wait)+".")
 		}
+		if v.Pulls == 0 && r.Main().bringsOnly() {
+			sentences = append(sentences, "This verdict is about the cluster without Pace, which pre-pulls nothing.")
+		}
 	}
 	return headline, strings.Join(nonEmpty(sentences...), " ")
 }
@@ -39,7 +42,11 @@ func (v *Verdict) shortage() string {
 		reasons = append(reasons, q.demand()+", and "+q.Registry+" allows "+q.Allowance)
 	}
 	for _, s := range shares(v.Run.Sources, registryOf) {
-		if slices.Contains(v.Outages, s.Name) {
+		switch {
+		case !slices.Contains(v.Outages, s.Name):
+		case len(reasons) > 0:
+			reasons = append(reasons, s.Name+" is also down")
+		default:
 			reasons = append(reasons, needed(s.Pulls, "pull")+" from "+s.Name+", which is down")
 		}
 	}
