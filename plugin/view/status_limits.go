@@ -52,7 +52,7 @@ func fitStatus(draw func(statusLimits) *page, lines int) *page {
 		{&l.health, 0}, {&l.accounts, 5}, {&l.learned, 1}, {&l.blocked, 3}, {&l.warnings, 1}, {&l.nodes, 1}, {&l.warnings, 0},
 		{&l.accounts, 3}, {&l.workloads, 3}, {&l.learned, 0}, {&l.remedies, 1}, {&l.pools, 2}, {&l.unguarded, 1}, {&l.problems, 2},
 		{&l.accounts, 1}, {&l.nodes, 0}, {&l.pools, 1}, {&l.causes, 2}, {&l.text, 240}, {&l.blocked, 1}, {&l.problems, 1},
-		{&l.troubles, 1}, {&l.stuck, 1}, {&l.accounts, 0}, {&l.workloads, 1}, {&l.causes, 1}, {&l.unguarded, 0}, {&l.problems, 0},
+		{&l.troubles, 1}, {&l.stuck, 1}, {&l.workloads, 1}, {&l.accounts, 0}, {&l.causes, 1}, {&l.unguarded, 0}, {&l.problems, 0},
 		{&l.pools, 0}, {&l.blocked, 0}, {&l.text, 100}, {&l.remedies, 0}, {&l.workloads, 0},
 	}
 	best := draw(l)

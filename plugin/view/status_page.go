@@ -194,7 +194,7 @@ func (p *page) briefHealth(s Status, limit statusLimits) {
 		modes = AppendNew(modes, policy.Mode)
 	}
 	mode := cmp.Or(when(len(modes) > 0, strings.Join(modes, " and ")+" mode"), when(!s.hidden("policies"), noPolicy))
-	p.optional("health", joined("; ", when(len(well) > 0, "ok: "+strings.Join(well, ", ")), mode))
+	p.optional(cmp.Or(when(len(well) > 0, "health"), "mode"), joined("; ", when(len(well) > 0, "ok: "+strings.Join(well, ", ")), mode))
 	p.bypassed(s.Slipped, limit)
 	if s.hidden("namespaces") {
 		p.optedIn(s)

@@ -55,10 +55,14 @@ func (p *page) branches(t Tree, lines int) {
 			break
 		}
 	}
-	nameWidth := columns(slices.MaxFunc(drawn, func(a, b branch) int { return cmp.Compare(columns(a.name), columns(b.name)) }).name)
-	const stateWidth, minDetails = len(TreeThrottled), 26
-	if !p.style.Wide {
-		nameWidth = min(nameWidth, p.width-stateWidth-minDetails-2*len(gap))
+	const stateWidth, minNameWidth = len(TreeThrottled), 28
+	nameWidth, detailsWidth := 0, 0
+	for _, b := range drawn {
+		nameWidth = max(nameWidth, columns(b.name))
+		detailsWidth = max(detailsWidth, columns(Clean(b.details)))
+	}
+	if !p.style.Wide { // names give way to the counts
+		nameWidth = min(nameWidth, max(p.width-stateWidth-detailsWidth-2*len(gap), minNameWidth))
 	}
 	for _, b := range drawn {
 		name := shortened(b.name, nameWidth)

@@ -89,7 +89,7 @@ func parse(text string) (drawing, error) {
 	for _, line := range lines {
 		if branch := branchLine.FindStringSubmatch(line); branch != nil {
 			node = d.addBranch(branch[1], branch[2], branch[3])
-		} else if leaf := leafLine.FindStringSubmatch(line); leaf != nil && !strings.Contains(leaf[1], "...") {
+		} else if leaf := leafLine.FindStringSubmatch(line); leaf != nil && !isShortened(node) && !isShortened(leaf[0]) {
 			d.leaves[leaf[1]] = pod{node: node, state: coarse(leaf[2])}
 		}
 	}
@@ -107,9 +107,13 @@ func (d drawing) addBranch(name, state, details string) string {
 	if strings.Contains(name, " ") {
 		return ""
 	}
-	d.nodes[name] = drawnNode{state: state, pods: pods}
+	if !isShortened(name) {
+		d.nodes[name] = drawnNode{state: state, pods: pods}
+	}
 	return name
 }
+
+func isShortened(name string) bool { return strings.Contains(name, "...") }
 
 func coarse(state string) string {
 	if state == held || state == ready || state == throttled {

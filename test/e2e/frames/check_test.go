@@ -3,10 +3,42 @@
 package frames
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pullpace/pace/plugin/view"
 )
+
+// The check must understand whole trees and folded ones, with short names and shortened ones.
+func TestTheFramesOfThePluginAreUnderstood(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 3, 2, 14, 10, 0, 0, time.UTC)
+	for _, nodes := range []int{1, 2, 4, 50} {
+		for _, prefix := range []string{"n", strings.Repeat("long-", 10)} {
+			tree := view.Tree{Object: "nodepool/general", At: now, Started: now}
+			pods := map[string]pod{"waits": {state: held}}
+			tree.Pending = []view.TreePod{{Namespace: "shop", Name: "waits", State: view.TreeHeld, Reason: "WaitingForNode"}}
+			for i := range nodes {
+				node := view.TreeNode{Name: fmt.Sprint(prefix, i), State: view.TreePulling}
+				for _, state := range []view.TreeState{view.TreePulling, view.TreeStarting, view.TreeReady} {
+					name := fmt.Sprint(prefix, state, i)
+					node.Pods = append(node.Pods, view.TreePod{Namespace: "shop", Name: name, State: state})
+					pods[name] = pod{node: node.Name, state: coarse(string(state))}
+				}
+				tree.Nodes = append(tree.Nodes, node)
+			}
+			var text strings.Builder
+			if err := view.TreePage(&text, tree, view.Style{Now: now, Width: columns, Height: rows}); err != nil {
+				t.Fatal(err)
+			}
+			if err := check([]Frame{{At: now, Text: text.String()}}, []moment{{since: now, pods: pods}}); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+}
 
 func TestAWrongFrameIsFound(t *testing.T) {
 	t.Parallel()
