@@ -171,7 +171,7 @@ func treeOfARollout(ctx context.Context, s *stage.Stage, r *suite.Report) error 
 			return err
 		}
 		refusal := registry.Refusing(registry.HubDenial(), registry.ManifestGET)
-		refusal.Times = 1
+		refusal.Times = 5 // containerd sends that many requests before a pull fails
 		defer s.Host.Inject(refusal)()
 		var err error
 		ofStatus, err = frames.Record(recording, s, s.Name+"-status", "status", "deploy/"+app, "-n", s.Name, "-w")
