@@ -144,12 +144,21 @@ func (p *page) treeHeading(t Tree) {
 		p.field("scale-up", "%s", painted{s.heading(st), s.colour()})
 		p.optional("", when(s.NeedsAction, "Some pods are not guarded. `"+st.command("status")+"` says why."), warn)
 	}
-	p.optional("kubelet", wording.Cut(r.Errors.Words, maxHeadingText), bad)
+	p.optional("kubelet", endOf(r.Errors.Words), bad)
 	p.repeated("unknown", t.Unknown, warn)
 }
 
 // maxHeadingText keeps a message within three lines of 80 columns.
 const maxHeadingText = 160
+
+// endOf shortens a kubelet's message from the front, because each layer wraps the cause in words of its own.
+func endOf(message string) string {
+	const more = "..."
+	if len(message) > maxHeadingText {
+		message = more + strings.ToValidUTF8(message[len(message)-maxHeadingText+len(more):], "")
+	}
+	return wording.Cut(message, maxHeadingText)
+}
 
 // treeQuota adds a line for each of the first accounts, and says if it is paused.
 func (p *page) treeQuota(all []Account) {

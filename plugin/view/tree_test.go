@@ -82,3 +82,12 @@ func TestAFoldedTreeFitsAndCountsEveryPod(t *testing.T) {
 		}
 	}
 }
+
+func TestALongMessageOfAKubeletKeepsItsCause(t *testing.T) {
+	t.Parallel()
+	const cause = "429 Too Many Requests"
+	got := endOf(strings.Repeat("failed to copy é: ", 20) + cause)
+	if !strings.HasPrefix(got, "...") || !strings.HasSuffix(got, cause) || len(got) > maxHeadingText {
+		t.Errorf("got %q, want at most %d bytes that end with %q", got, maxHeadingText, cause)
+	}
+}
