@@ -163,8 +163,8 @@ func (t *turn) requestNodes(c *candidate, bill *nodeBill) {
 	nodesAtOnce := 1
 	if c.targets != nil {
 		podsPerPull = max(c.targets.plan.Share, 1)
-		if c.targets.plan.ZoneSkew > 0 { // no zone can get ahead of the others
-			nodesAtOnce = max(len(c.targets.plan.EvenZones), 1)
+		if c.targets.plan.ZoneSkew > 0 { // no zone can get ahead of the others, so each full one needs its node
+			nodesAtOnce = max(t.zonesLackingRoom(g), 1)
 		}
 	}
 	for c.nodesFor < t.mayGo(c) {
