@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/registry"
@@ -21,6 +22,7 @@ const labelEmbedded = "p2p.k3s.cattle.io/enabled"
 // Plan returns the suite for a lab whose nodes serve each other.
 func Plan(lab *stage.Lab) stage.Plan {
 	newCase := func(name string, o stage.Options, play stage.Play) suite.Case {
+		o.Peers = v1alpha1.PeersAlways // Pace assumes that an embedded mirror serves only Docker Hub
 		c := stage.Case(name, o, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
 		// Beside other cases nodes answer each other too late, and one case stops what serves them.
 		c.Alone, c.Patience = true, 10*time.Minute

@@ -45,6 +45,7 @@ type Options struct {
 	Strict  bool
 	Share   *v1alpha1.Share
 	Breaker *v1alpha1.Breaker
+	Peers   v1alpha1.Peers
 	// PullSecrets are the names of further pull secrets that log in to the account.
 	PullSecrets []string
 }
@@ -192,6 +193,7 @@ func (s *Stage) Budget() *v1alpha1.PullBudget {
 			Probe:    &v1alpha1.Probe{Repository: "probe:1", CABundle: string(s.Registry.CA().PEM())},
 			Share:    s.Options.Share,
 			Breaker:  s.Options.Breaker,
+			Peers:    s.Options.Peers,
 		},
 	}
 	if s.Options.Fixed {
