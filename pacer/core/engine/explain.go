@@ -112,7 +112,7 @@ func breakerView(now time.Time, a *accountState, next time.Time) feedback.View {
 	return v
 }
 
-// markRest sets Rest on releases whose group could send its remaining pods now too.
+// markRest finds the groups whose remaining pods the quota covers; see [Release.Rest] and [Hold.Rest].
 func (x explainer) markRest() {
 	t := x.turn
 	for _, c := range t.candidates {
@@ -129,8 +129,8 @@ func (x explainer) markRest() {
 	}
 }
 
-// awaitsRoom reports whether the held pods of a rollout have all waited for new nodes, for as long as other rollouts need to ask for
-// their share of the quota.
+// awaitsRoom reports whether all held pods of a rollout wait for new nodes. It is false for the first SparedAfter of the rollout,
+// so that rollouts which begin together all get to ask for quota.
 func (x explainer) awaitsRoom(c *candidate) bool {
 	t := x.turn
 	if c.reason != core.WaitingForNode || c.nodesFor < c.stillHeld || !t.cluster.servesElsewhere(c.group.revision) {

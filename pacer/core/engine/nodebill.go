@@ -17,7 +17,7 @@ const nodesAhead = 5 * time.Minute
 type nodeBill struct {
 	units   map[*accountState]float64
 	filled  map[core.PoolID]float64    // how many nodes the pods fill
-	nodes   map[core.PoolID]int        // how many new ones are on the bill
+	nodes   map[core.PoolID]int        // how many new nodes are on the bill
 	perNode map[core.PoolID][]meanCost // cache of what the DaemonSets of one node cost
 	charged map[*accountState]bool     // it pays for more than the DaemonSets of new nodes
 	short   *accountState              // the last account that could not pay

@@ -14,7 +14,7 @@ import (
 const (
 	// Window is how long an eviction counts. No span of that length has more evictions than the limit.
 	Window = time.Hour
-	// Period is how exactly the time of an eviction is kept. An eviction counts as if it came at the end of its period.
+	// Period is the resolution of the history. An eviction counts as if it came at the end of its period.
 	Period = 5 * time.Minute
 	// MaxWorkloads bounds the history, which has to fit into one object of the API server.
 	MaxWorkloads = 2000
