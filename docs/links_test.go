@@ -62,9 +62,9 @@ func TestSearchTermsLeadToThePageThatHelps(t *testing.T) {
 	t.Parallel()
 	all := documents(t)
 	for term, pages := range map[string][]string{
-		"imagepullbackoff":  {"README.md", "docs/troubleshooting.md", "docs/refused-pulls.md"},
-		"toomanyrequests":   {"README.md", "docs/troubleshooting.md", "docs/refused-pulls.md"},
-		"rate limit":        {"README.md", "docs/refused-pulls.md", "docs/registries.md"},
+		"imagepullbackoff":  {"README.md", "docs/troubleshooting.md"},
+		"toomanyrequests":   {"README.md", "docs/troubleshooting.md"},
+		"rate limit":        {"README.md", "docs/troubleshooting.md", "docs/registries.md"},
 		"circuit breaker":   {"docs/concepts.md", "docs/reasons/BreakerOpen.md"},
 		"admission webhook": {"docs/concepts.md", "docs/troubleshooting.md"},
 		"slow image pull":   {"README.md", "docs/troubleshooting.md"},

@@ -9,17 +9,17 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// firstFile returns the first scenario of scenarios.md, and the whole page.
+// firstFile returns the first scenario of simulate.md, and the whole page.
 func firstFile(t *testing.T) (file, page string) {
 	t.Helper()
-	text, err := os.ReadFile("scenarios.md")
+	text, err := os.ReadFile("simulate.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, found := strings.Cut(string(text), "```yaml\n")
 	file, _, closed := strings.Cut(rest, "```")
 	if !found || !closed {
-		t.Fatal("scenarios.md has no file to begin with")
+		t.Fatal("simulate.md has no file to begin with")
 	}
 	return file, string(text)
 }
@@ -57,7 +57,7 @@ func TestErrorsOfTheGuideAreWhatIsSaid(t *testing.T) {
 	}
 	for line := range strings.Lines(err.Error()) {
 		if want := "first.yaml: " + strings.TrimSpace(line) + "\n"; !strings.Contains(page, want) {
-			t.Errorf("scenarios.md does not show %q", want)
+			t.Errorf("simulate.md does not show %q", want)
 		}
 	}
 }
@@ -71,7 +71,7 @@ func TestTheFileWithMostFieldsRuns(t *testing.T) {
 	}
 	_, page := firstFile(t)
 	if !strings.Contains(page, "](../simulate/scenario/testdata/black-friday.yaml)") {
-		t.Fatal("scenarios.md does not lead to simulate/scenario/testdata/black-friday.yaml")
+		t.Fatal("simulate.md does not lead to simulate/scenario/testdata/black-friday.yaml")
 	}
 	s, err := scenario.Decode(want)
 	if err != nil {

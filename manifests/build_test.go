@@ -265,7 +265,7 @@ func TestWebhookFailsOpenAndSparesTheSystem(t *testing.T) {
 		}
 		timeout := int32(2)
 		if hook.Name == "pods.pullpace.dev" {
-			timeout = 5 // as docs/holds.md promises
+			timeout = 5 // as docs/reference/holds.md promises
 		}
 		if *hook.FailurePolicy != admissionv1.Ignore || *hook.TimeoutSeconds != timeout || *hook.SideEffects != admissionv1.SideEffectClassNone {
 			t.Errorf("%s: failurePolicy %s, timeout %d, sideEffects %s", hook.Name, *hook.FailurePolicy, *hook.TimeoutSeconds, *hook.SideEffects)

@@ -14,7 +14,7 @@ import (
 var updateGuide = flag.Bool("update-guide", false, "rewrite what the guides show of commands")
 
 // guides are the pages that show commands of the simulator.
-var guides = []string{"../docs/simulate.md", "../docs/scenarios.md", "../docs/plan.md", "../README.md"}
+var guides = []string{"../docs/simulate.md", "../docs/plan.md", "../README.md"}
 
 // shownCommand is a command in the guide, with the output that the guide shows.
 type shownCommand struct {
@@ -28,6 +28,7 @@ func captures(page string) []shownCommand {
 	var all []shownCommand
 	for _, part := range strings.Split(page, "```console\n")[1:] {
 		block, _, _ := strings.Cut(part, "```")
+		block = strings.ReplaceAll(block, "CGO_ENABLED=0 go run ./cmd/kubectl-pace ", "kubectl pace ") // before the plugin is built
 		for _, shown := range strings.Split("\n"+block, "\n$ kubectl pace ")[1:] {
 			line, said, _ := strings.Cut(shown, "\n")
 			said = strings.TrimSuffix(said, "\n") + "\n"

@@ -118,7 +118,7 @@ func wordsFor(path string) string {
 	return regexp.QuoteMeta(path)
 }
 
-// isWorse applies the rule of docs/simulate.md: more than 5 %, and for times at least a second.
+// isWorse applies the rule of docs/reference/simulate.md: more than 5 %, and for times at least a second.
 func isWorse(path string, with, without float64) bool {
 	switch {
 	case strings.HasSuffix(path, "lowestAvailability") || strings.HasPrefix(path, "nodesPerWorkload"):

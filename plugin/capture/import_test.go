@@ -383,7 +383,7 @@ func BenchmarkImport(b *testing.B) {
 
 func TestTheManualListsEveryCode(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile("../../docs/scenarios.md")
+	manual, err := os.ReadFile("../../docs/reference/manifests.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -396,7 +396,7 @@ func TestTheManualListsEveryCode(t *testing.T) {
 		}
 		for _, found := range code.FindAllSubmatch(source, -1) {
 			if !strings.Contains(string(manual), "`"+string(found[1])+"`") {
-				t.Errorf("docs/scenarios.md lacks the code %s of %s", found[1], name)
+				t.Errorf("docs/reference/manifests.md lacks the code %s of %s", found[1], name)
 			}
 		}
 	}

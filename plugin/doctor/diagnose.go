@@ -224,7 +224,7 @@ func limitKnown(b v1alpha1.PullBudget) bool {
 	})
 }
 
-// The names of the checks. They are API: docs/doctor.md describes them.
+// The names of the checks. They are API: docs/reference/checks.md describes them.
 const (
 	CheckThrottled     = "throttled"
 	CheckKubeletQPS    = "kubelet-qps"

@@ -173,7 +173,7 @@ type Cause struct {
 
 // Finding is a current, past or potential problem.
 type Finding struct {
-	// Check is the name of the check that found the problem. docs/doctor.md describes all checks.
+	// Check is the name of the check that found the problem. docs/reference/checks.md describes all checks.
 	Check string `json:"check"`
 	// Severity is FAIL (pulls are failing or have failed) or WARN.
 	Severity string `json:"severity"`

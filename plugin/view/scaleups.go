@@ -12,7 +12,7 @@ import (
 
 // The sections of the manual that explain the states of a scale-up, and the reasons for unguarded pods.
 const (
-	scaleUpsPage    = "docs/scale-ups.md"
+	scaleUpsPage    = "docs/reference/scale-ups.md"
 	statesSection   = scaleUpsPage + "#states"
 	clustersSection = scaleUpsPage + "#where-the-guard-works"
 )

@@ -20,7 +20,7 @@ func TestADeclaredConcurrencyLimitHoldsForPullsThatPaceDoesNotSee(t *testing.T) 
 	}{
 		"a slow sandbox":     {pool: slowSandbox, workloads: oneWorkload, atOnce: 2},
 		"a change of leader": {workloads: oneWorkload, faults: "{at: 30s, for: 2s, controllerRestart: {}}", atOnce: 2},
-		// docs/measured-limits.md allows a namespace twice the limit.
+		// docs/reference/measured-limits.md allows a namespace twice the limit.
 		"slow sandboxes of several workloads": {pool: slowSandbox, workloads: "{name: web, count: 6, image: web, replicas: 1, cold: true}", atOnce: 4},
 	} {
 		s := decode(t, `

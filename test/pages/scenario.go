@@ -25,7 +25,7 @@ func Scenario(schema apiextensionsv1.JSONSchemaProps) string {
 
 A scenario is the YAML file that ` + "`kubectl pace simulate`" + ` runs. Unknown fields, missing units and references to unknown names are
 errors, which are all reported at once with their line numbers. Editors can use the [JSON schema](scenario.schema.json).
-To learn how to write a scenario, see [Scenarios](../scenarios.md).
+To learn how to write a scenario, see [the guide](../simulate.md).
 
 - Sizes and bandwidths have a decimal or binary prefix, from k to T: 30Mi, 500MB, 1.5G; 10Gbps, 10 Gbit/s, 1.25GB/s. In a bandwidth, b is a
   bit and B is a byte. Durations are written as 90s, 25m, 6h, 1d, 1w or 1 hour 30 min. A rate is a count per period (10/s, 100/6h), or a
@@ -39,8 +39,7 @@ To learn how to write a scenario, see [Scenarios](../scenarios.md).
 - At the start, all replicas are Running and Ready, nodes have the images of their pods and DaemonSets, and no quota has been used.
 - ` + "`policies[].pace.policy`" + ` is the spec of a PacePolicy, and ` + "`policies[].pace.budgets`" + ` maps registry names to PullBudget specs. These specs
   are validated [as in a cluster](api.md), except that a PullBudget's ` + "`registry`" + ` is optional.
-- If a policy omits ` + "`nodes`" + `, Pace taints each new node until there is quota for its DaemonSet images, as in a new
-  installation. This default excludes nodes that an autoscaler adds. To taint no nodes at all, set ` + "`nodes: {}`" + `.
+- As in a new installation, Pace taints new nodes only if a policy sets ` + "`nodes: {hold: true}`" + `.
 - If a policy omits ` + "`placement`" + `, Pace pre-pulls each workload's images onto spare nodes, as in a new installation. To turn
   these pre-pulls off, set ` + "`placement: {}`" + `.
 

@@ -96,7 +96,7 @@ func (c *wilfulCluster) mostInAnHour() (most int) {
 	return most
 }
 
-// The bound is that of docs/evictions.md: twice the replicas in any hour, and 6 for smaller workloads.
+// The bound is that of docs/reference/evictions.md: twice the replicas in any hour, and 6 for smaller workloads.
 func TestEvictionsStayWithinTheirLimitWhateverTheSchedulerDoes(t *testing.T) {
 	t.Parallel()
 	reachedLimit := false

@@ -84,7 +84,7 @@ func TestSpegelSettingsTakeEffectInContainerd(t *testing.T) {
 	}
 	containerd := filepath.Join(programs, "containerd")
 
-	manual, err := os.ReadFile("../../../docs/one-pull.md")
+	manual, err := os.ReadFile("../../../docs/mirrors.md")
 	if err != nil {
 		t.Fatal(err)
 	}

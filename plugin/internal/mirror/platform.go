@@ -9,7 +9,7 @@ import (
 )
 
 // Platform decides where the container runtime of a node is configured, and whether users may do that. The values are
-// the names that people know. docs/one-pull.md has the sources.
+// the names that people know. docs/mirrors.md has the sources.
 type Platform string
 
 // The platforms. Nodes of any other run containerd with its usual paths.

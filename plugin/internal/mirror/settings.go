@@ -14,7 +14,7 @@ import (
 const (
 	// placeholder stands for the address of a cache that Pace does not know.
 	placeholder = "MIRROR"
-	guide       = "https://github.com/pullpace/pace/blob/main/docs/one-pull.md"
+	guide       = "https://github.com/pullpace/pace/blob/main/docs/mirrors.md"
 	certsDir    = "/etc/containerd/certs.d"
 )
 
