@@ -60,9 +60,10 @@ func Write(folder string, files fs.FS) error {
 			return err
 		}
 	}
-	pictures, globErr := fs.Glob(files, "docs/*.svg")
-	err = errors.Join(err, globErr)
-	for _, name := range pictures {
+	drawings, svgErr := fs.Glob(files, "docs/*.svg")
+	screenshots, pngErr := fs.Glob(files, "docs/*.png")
+	err = errors.Join(err, svgErr, pngErr)
+	for _, name := range slices.Concat(drawings, screenshots) {
 		drawn, readErr := fs.ReadFile(files, name)
 		err = errors.Join(err, readErr, os.WriteFile(filepath.Join(folder, path.Base(name)), drawn, 0o644))
 	}

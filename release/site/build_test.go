@@ -91,3 +91,29 @@ func TestTheMenuIsInTheOrderOfTheReadme(t *testing.T) {
 		t.Errorf("the menu is %s", got)
 	}
 }
+
+func TestEveryPictureOfTheSiteIsWritten(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	repository := os.DirFS("../..")
+	if err := Write(folder, repository); err != nil {
+		t.Fatal(err)
+	}
+	pages, err := build(repository)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pictures := regexp.MustCompile(`<img src="([^"]+)"`)
+	shown := 0
+	for _, p := range pages {
+		for _, m := range pictures.FindAllStringSubmatch(string(p.html), -1) {
+			shown++
+			if _, err := os.Stat(path.Join(folder, path.Dir(p.Path), m[1])); err != nil {
+				t.Errorf("%s shows %s: %v", p.Path, m[1], err)
+			}
+		}
+	}
+	if shown == 0 {
+		t.Error("no page has a picture, so the test checks nothing")
+	}
+}
