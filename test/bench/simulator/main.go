@@ -1,10 +1,10 @@
 //go:build linux
 
-// Command simulator measures the CPU time and memory of `kubectl pace simulate` on large scenarios, side by side with the
-// plugin of an earlier commit.
+// Command simulator measures how the CPU time and memory of `kubectl pace simulate`, `plan` and `simulate import` grow with the
+// cluster. It simulates a scale-up, a release and a node replacement at two sizes, with Pace and without.
 //
-//	go run ./test/bench/simulator [-against COMMIT] [-rounds 3]
-//	go run ./test/bench/simulator -print services > services.yaml
+//	go run ./test/bench/simulator [-nodes 2000] [-rounds 1] [-against COMMIT]
+//	go run ./test/bench/simulator -print release > release.yaml
 //
 // Every run gets one core. Each figure is the lowest of all rounds, because other programs can only add to it.
 package main
@@ -14,55 +14,37 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"math"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
-	"regexp"
-	"strconv"
-	"strings"
 	"syscall"
-	"text/tabwriter"
-	"time"
 
 	"github.com/pullpace/pace/release"
-	"github.com/pullpace/pace/test/ground"
 )
 
-// slowWhenThrottled is the baseline for days with very many 429s.
-const slowWhenThrottled = "4e9af97f"
+const (
+	// growth is the factor between the two sizes.
+	growth = 10
+	// minNodes leaves the smaller cluster three workloads.
+	minNodes = 200
+)
 
-// measurement is one scenario for one plugin.
-type measurement struct {
-	name     string
-	plugin   string
-	scenario string
-
-	cpu     time.Duration
-	peakKiB int64
-	events  float64 // as the plugin prints them
-}
-
-// ratio compares two measurements of the same run, so it says more than either on a busy machine.
-type ratio struct {
-	of   *measurement
-	to   *measurement
-	goal string
+type options struct {
+	nodes   int
+	rounds  int
+	against string
+	print   string
 }
 
 func main() {
-	against := flag.String("against", "715aefe1", "the commit to compare with")
-	rounds := flag.Int("rounds", 3, "how often each scenario runs")
-	show := flag.String("print", "", "print a scenario and measure nothing: million or services")
+	var o options
+	flag.IntVar(&o.nodes, "nodes", 2000, "the nodes of the larger cluster; the smaller one has a tenth")
+	flag.IntVar(&o.rounds, "rounds", 1, "how often each command runs")
+	flag.StringVar(&o.against, "against", "", "also compare the run of a million pods with the plugin of this commit")
+	flag.StringVar(&o.print, "print", "", "print a scenario and measure nothing: "+scenarioNames)
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	var err error
-	if *show != "" {
-		err = printScenario(*show)
-	} else {
-		err = compare(ctx, *against, max(*rounds, 1))
-	}
+	err := o.run(ctx)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "error:", err)
@@ -70,7 +52,10 @@ func main() {
 	}
 }
 
-func compare(ctx context.Context, commit string, rounds int) (err error) {
+func (o options) run(ctx context.Context) (err error) {
+	if o.nodes < minNodes {
+		return fmt.Errorf("-nodes is %d, want %d or more", o.nodes, minNodes)
+	}
 	dir, err := os.MkdirTemp("", "pace-bench-")
 	if err != nil {
 		return err
@@ -80,113 +65,101 @@ func compare(ctx context.Context, commit string, rounds int) (err error) {
 	if err != nil {
 		return err
 	}
-	current := filepath.Join(dir, "current")
-	earlier := filepath.Join(dir, "earlier")
-	slow := filepath.Join(dir, "slow")
-	if err := errors.Join(build(ctx, here, current), buildAt(ctx, commit, earlier), buildAt(ctx, slowWhenThrottled, slow)); err != nil {
+	current := plugin(filepath.Join(dir, "current"))
+	if err := current.build(ctx, here); err != nil {
 		return err
 	}
-	sale, err := os.ReadFile(filepath.Join(here.Root, "simulate/testdata/planning/sale.yaml"))
-	if err != nil {
+	if o.print != "" {
+		return printScenario(ctx, current, o.print, o.nodes)
+	}
+	var b benchmark
+	for _, s := range shapes() {
+		if err := b.addShape(ctx, current, s, o.nodes); err != nil {
+			return err
+		}
+	}
+	b.addImport(current, o.nodes)
+	if err := b.addMillion(ctx, current, o.against); err != nil {
 		return err
 	}
-	var (
-		millionPods    = &measurement{name: "a million pods", plugin: current, scenario: million}
-		millionEarlier = &measurement{name: "a million pods, " + commit, plugin: earlier, scenario: million}
-		manyPaced      = &measurement{name: "1,800 services, paced", plugin: current, scenario: services(manyServices, paced)}
-		manyUnpaced    = &measurement{name: "1,800 services, unpaced", plugin: current, scenario: services(manyServices, unpaced)}
-		few            = &measurement{name: "50 services", plugin: current, scenario: services(50, both)}
-		tenfold        = &measurement{name: "500 services", plugin: current, scenario: services(500, both)}
-		saleNow        = &measurement{name: "a sale", plugin: current, scenario: string(sale)}
-		saleEarlier    = &measurement{name: "a sale, " + slowWhenThrottled, plugin: slow, scenario: string(sale)}
-		jobPaced       = &measurement{name: "a throttled Job, paced", plugin: current, scenario: throttledJob(1, paced)}
-		jobTenfold     = &measurement{name: "ten times its pods and nodes", plugin: current, scenario: throttledJob(10, paced)}
-		jobUnpaced     = &measurement{name: "a throttled Job, unpaced", plugin: current, scenario: throttledJob(1, unpaced)}
-	)
-	all := []*measurement{millionPods, millionEarlier, manyPaced, manyUnpaced, few, tenfold, saleNow, saleEarlier, jobPaced, jobUnpaced, jobTenfold}
+	rounds := max(o.rounds, 1)
 	for round := range rounds {
-		fmt.Fprintf(os.Stderr, "round %d of %d\n", round+1, rounds)
-		for _, m := range all {
-			if err := m.run(ctx, dir); err != nil {
+		for _, m := range b.measurements {
+			fmt.Fprintf(os.Stderr, "round %d of %d: %s\n", round+1, rounds, m.name)
+			if err := m.run(ctx); err != nil {
 				return err
 			}
 		}
 	}
-
-	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "SCENARIO\tCPU\tMEMORY")
-	for _, m := range all {
-		fmt.Fprintf(table, "%s\t%.2f s\t%d MiB\n", m.name, m.cpu.Seconds(), m.peakKiB/1024)
-	}
-	fmt.Fprintln(table, "\nRATIO\tCPU\tMEMORY\tEVENTS\tGOAL")
-	for _, r := range []ratio{
-		{of: millionPods, to: millionEarlier, goal: "CPU at most 1.15, in 400 MiB"},
-		{of: manyPaced, to: manyUnpaced, goal: "CPU at most 4"},
-		{of: tenfold, to: few, goal: "none"},
-		{of: saleNow, to: saleEarlier, goal: "CPU at most 0.1"},
-		{of: jobPaced, to: jobUnpaced, goal: "CPU at most 3"},
-		{of: jobTenfold, to: jobPaced, goal: "CPU and memory at most as the events"},
-	} {
-		cpu := r.of.cpu.Seconds() / r.to.cpu.Seconds()
-		memory := float64(r.of.peakKiB) / float64(r.to.peakKiB)
-		fmt.Fprintf(table, "%s / %s\t%.2f\t%.2f\t%.2f\t%s\n", r.of.name, r.to.name, cpu, memory, r.of.events/r.to.events, r.goal)
-	}
-	return table.Flush()
+	return b.print(os.Stdout)
 }
 
-// buildAt builds the plugin of a commit. Its source is put beside the plugin.
-func buildAt(ctx context.Context, commit, plugin string) error {
-	dir := plugin + "-source"
-	if err := os.Mkdir(dir, 0o700); err != nil {
-		return err
+// singleRun simulates one policy of a scenario. With JSON output, the plugin tries no remedies and makes no trials.
+func singleRun(scenario, policy string) command {
+	return command{args: []string{"simulate", "-", "--policy", policy, "-o", "json"}, input: scenario}
+}
+
+// pair is one scenario without Pace and with it.
+type pair struct {
+	unpaced *measurement
+	paced   *measurement
+}
+
+func (b *benchmark) addPair(ctx context.Context, p plugin, s shape, nodes int) (pair, error) {
+	scenario, _, err := p.run(ctx, s.command(nodes, "simulate", "import"))
+	if err != nil {
+		return pair{}, err
 	}
-	source, err := ground.SourceAt(ctx, commit, dir)
+	name := fmt.Sprintf("%s, %d nodes", s.name, nodes)
+	return pair{
+		unpaced: b.measure(name+", without Pace", p, singleRun(string(scenario), "none")),
+		paced:   b.measure(name+", with Pace", p, singleRun(string(scenario), "pace")),
+	}, nil
+}
+
+func (b *benchmark) addShape(ctx context.Context, p plugin, s shape, nodes int) error {
+	small, err := b.addPair(ctx, p, s, nodes/growth)
 	if err != nil {
 		return err
 	}
-	return build(ctx, source, plugin)
-}
-
-func build(ctx context.Context, source release.Tree, plugin string) error {
-	cmd := exec.CommandContext(ctx, "go", "build", "-o", plugin, "./cmd/kubectl-pace")
-	cmd.Dir = source.Root
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("building the plugin in %s: %w\n%s", source.Root, err, out)
+	large, err := b.addPair(ctx, p, s, nodes)
+	if err != nil {
+		return err
 	}
+	plan := b.measure(fmt.Sprintf("%s, %d nodes, plan", s.name, nodes), p, s.command(nodes, "plan"))
+	b.ratios = append(b.ratios,
+		ratio{name: s.name + ": with Pace / without", of: large.paced, to: large.unpaced, goal: cpuAtMost(5)},
+		ratio{name: s.name + ": plan / one run without Pace", of: plan, to: large.unpaced, goal: cpuAtMost(20)},
+		ratio{name: s.name + ": ten times the size, without Pace", of: large.unpaced, to: small.unpaced, goal: asTheEvents()},
+		ratio{name: s.name + ": ten times the size, with Pace", of: large.paced, to: small.paced, goal: asTheEvents()},
+	)
 	return nil
 }
 
-// run simulates the scenario once, and keeps the figures if they are the lowest so far.
-func (m *measurement) run(ctx context.Context, dir string) error {
-	file := filepath.Join(dir, "scenario.yaml")
-	if err := os.WriteFile(file, []byte(m.scenario), 0o600); err != nil {
-		return err
+// addImport imports 50 times the workloads of the scale-up, because the start of the process would hide the time for fewer.
+func (b *benchmark) addImport(p plugin, nodes int) {
+	const factor = 50
+	scaleUp := shapes()[0]
+	importOf := func(nodes int) *measurement {
+		workloads := factor * workloadsOn(nodes)
+		c := scaleUp.command(nodes, "simulate", "import")
+		c.input = manifests(workloads, scaleUp.replicas)
+		return b.measure(fmt.Sprintf("import of %d workloads", workloads), p, c)
 	}
-	cmd := exec.CommandContext(ctx, m.plugin, "simulate", file)
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=1")
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("simulating %s: %w\n%s", m.name, err, out)
-	}
-	m.events = eventsIn(string(out))
-	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-	peakKiB := int64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
-	if m.cpu == 0 {
-		m.cpu = cpu
-		m.peakKiB = peakKiB
-	}
-	m.cpu = min(m.cpu, cpu)
-	m.peakKiB = min(m.peakKiB, peakKiB)
-	return nil
+	small := importOf(nodes / growth)
+	large := importOf(nodes)
+	b.ratios = append(b.ratios, ratio{name: "import: ten times the workloads", of: large, to: small, goal: cpuAtMost(growth)})
 }
 
-// eventsIn returns NaN if the output does not count the events.
-func eventsIn(output string) float64 {
-	count := regexp.MustCompile(`[\d,]+ events`).FindString(output)
-	events, err := strconv.ParseFloat(strings.NewReplacer(",", "", " events", "").Replace(count), 64)
-	if err != nil {
-		return math.NaN()
+// addMillion measures a million pods without Pace, also at an earlier commit if there is one.
+func (b *benchmark) addMillion(ctx context.Context, current plugin, commit string) error {
+	const name = "a million pods, without Pace"
+	now := b.measure(name, current, singleRun(million, "none"))
+	if commit == "" {
+		return nil
 	}
-	return events
+	earlier := current + "-earlier"
+	before := b.measure(name+", at "+commit, earlier, now.command)
+	b.ratios = append(b.ratios, ratio{name: "a million pods: now / at " + commit, of: now, to: before, goal: cpuAtMost(1.15)})
+	return earlier.buildAt(ctx, commit)
 }

@@ -2,56 +2,44 @@
 
 package main
 
-import "fmt"
-
-// The policies of a scenario.
-const (
-	unpaced = "{name: none, unpaced: {}}"
-	paced   = "{name: pace, pace: {}}"
-	both    = unpaced + ", " + paced
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
 )
 
-// manyServices is how many services are simulated with Pace and without.
-const manyServices = 1800
+const scenarioNames = "scale-up, release, replacement, million or services"
 
 // printScenario prints a scenario, for example to profile it.
-func printScenario(name string) error {
-	text, known := map[string]string{"million": million, "services": services(manyServices, both)}[name]
-	if !known {
-		return fmt.Errorf("unknown scenario %q: use million or services", name)
+func printScenario(ctx context.Context, p plugin, name string, nodes int) error {
+	if text, known := map[string]string{"million": million, "services": services}[name]; known {
+		_, err := fmt.Print(text)
+		return err
 	}
-	_, err := fmt.Print(text)
+	i := slices.IndexFunc(shapes(), func(s shape) bool { return s.name == name })
+	if i < 0 {
+		return fmt.Errorf("unknown scenario %q: use %s", name, scenarioNames)
+	}
+	text, _, err := p.run(ctx, shapes()[i].command(nodes, "simulate", "import"))
+	if err != nil {
+		return err
+	}
+	_, err = os.Stdout.Write(text)
 	return err
 }
 
-// services returns a scenario in which that many services of five pods get a new image at once.
-func services(count int, policies string) string {
-	return fmt.Sprintf(`apiVersion: pullpace.dev/v1alpha1
+// services gives 1,800 services of five pods a new image at once.
+const services = `apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
 metadata: {name: services}
 spec:
   registries: [{name: hub, host: reg.test, limiters: [{type: RollingLog, limit: 100, window: 1h}]}]
   nodePools: [{name: general, nodes: 300}]
-  workloads: [{name: service, count: %d, replicas: 5}]
+  workloads: [{name: service, count: 1800, replicas: 5}]
   timeline: [{at: 0s, setImage: {workload: service}}]
-  policies: [%s]
-`, count, policies)
-}
-
-// throttledJob returns a scenario with more pods than maxGatedPerNamespace, so that Pace too sees their 429s for three hours.
-func throttledJob(scale int, policies string) string {
-	return fmt.Sprintf(`apiVersion: pullpace.dev/v1alpha1
-kind: Scenario
-metadata: {name: throttled-job}
-spec:
-  horizon: 3h
-  registries: [{name: hub, host: reg.test, limiters: [{type: RollingLog, limit: 10, window: 1h}]}]
-  nodePools: [{name: general, nodes: %d, podsPerNode: 30}]
-  workloads: [{name: job, kind: Job, replicas: 0}]
-  timeline: [{at: 1s, scale: {workload: job, replicas: %d}}]
-  policies: [%s]
-`, 500*scale, 12000*scale, policies)
-}
+  policies: [{name: none, unpaced: {}}, {name: pace, pace: {}}]
+`
 
 // million starts a million pods on 100,000 nodes. Responses take a random time, and downloads share a link.
 const million = `apiVersion: pullpace.dev/v1alpha1
@@ -70,5 +58,5 @@ spec:
   nodePools: [{name: p, nodes: 100000, egress: nat, nic: 10Gbps, podsPerNode: 20}]
   images: [{name: app, registry: reg, multiArch: true, layers: [{digest: a, size: 30Mi}, {digest: b, size: 40Mi}]}]
   workloads: [{name: api, kind: Deployment, image: app, replicas: 1000000, cold: true, startup: {constant: 1s}}]
-  policies: [` + unpaced + `]
+  policies: [{name: none, unpaced: {}}]
 `
