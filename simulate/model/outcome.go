@@ -87,12 +87,18 @@ type Outcome struct {
 	StepsLeftOut int
 }
 
-// waited counts how long a pod waited for something else than images. becomeReady counts the whole wait there.
+// waited counts how long a pod waited for something else than images. becomeReady counts the rest there.
 func (p *pod) waited(w *World, cause report.Cause, d time.Duration) {
 	if p.counted() {
 		w.out.Waits[cause] += d.Seconds()
-		w.out.Waits[report.ForImages] -= d.Seconds()
+		p.explained += d
 	}
+}
+
+// unexplained returns the part of a pod's wait until a time that is not counted yet. A start is counted when it begins, and
+// may last beyond that time.
+func (p *pod) unexplained(until kernel.Time) time.Duration {
+	return max(until.Sub(p.created)-p.explained, 0)
 }
 
 // endBackOff counts how long a pod was in back-off. It comes before the kubelet does something for the pod.
@@ -376,7 +382,7 @@ func (w *World) outcome() *Outcome {
 // countUnfinished counts a pod that is not Ready when the run ends.
 func (p *pod) countUnfinished(w *World) {
 	w.out.StillWaiting[p.waitsOn(w)]++
-	w.out.Waits[p.waitsOn(w)] += w.horizon.Sub(p.created).Seconds()
+	w.out.Waits[p.waitsOn(w)] += p.unexplained(w.horizon).Seconds()
 	if p.wanted != noWait {
 		p.noteWait(w)
 	}

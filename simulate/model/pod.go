@@ -13,8 +13,10 @@ import (
 type pod struct {
 	created kernel.Time
 	heldFor time.Duration // how long the gate held it
-	timer   kernel.Ticket
-	set     int32 // its ReplicaSet; None for the node pool's own DaemonSets
+	// explained is the part of its wait that has another cause than images.
+	explained time.Duration
+	timer     kernel.Ticket
+	set       int32 // its ReplicaSet; None for the node pool's own DaemonSets
 	// ordinal is its number in its workload, or the image for the node pool's own DaemonSets.
 	ordinal    int32
 	node       NodeID
@@ -184,7 +186,7 @@ func (id PodID) becomeReady(w *World) {
 		s.workload.markDirty(w)
 	}
 	if p.counted() {
-		w.out.Waits[report.ForImages] += w.now.Sub(p.created).Seconds()
+		w.out.Waits[report.ForImages] += p.unexplained(w.now).Seconds()
 		w.out.Waits[report.ForLimit] += p.heldWithNode(w).Seconds()
 	}
 	if p.isAwaited() {
