@@ -221,7 +221,7 @@ func parseTarget(arg, command string, kinds ...cluster.Kind) (cluster.Target, er
 	}
 	if !slices.Contains(kinds, target.Kind) {
 		known := view.Each(kinds, func(k cluster.Kind) string { return strings.TrimSuffix(cluster.Target{Kind: k}.String(), "/") })
-		return target, usagef("%s: %s supports %s", target, command, enumerate(known, "and"))
+		return target, usagef("%s: %s supports %s", target, command, view.Enumerate(known, "and"))
 	}
 	return target, nil
 }
@@ -232,12 +232,6 @@ func asPool(arg string) string {
 		return arg
 	}
 	return cluster.Target{Kind: cluster.NodePool, Name: arg}.String()
-}
-
-// enumerate joins words as in "a, b and c".
-func enumerate(words []string, conjunction string) string {
-	last := len(words) - 1
-	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
 }
 
 // checkFirst makes cmd call check before its other checks.
@@ -256,5 +250,5 @@ func oneOf(name, value string, allowed ...string) error {
 	if slices.Contains(allowed, value) {
 		return nil
 	}
-	return usagef("unknown %s %q; use %s", name, value, enumerate(allowed, "or"))
+	return usagef("unknown %s %q; use %s", name, value, view.Enumerate(allowed, "or"))
 }

@@ -20,51 +20,61 @@ type omissionWording struct {
 func omissionWordings() []omissionWording {
 	const render = "Add the rendered manifests with another -f, or " + readTheCluster
 	return []omissionWording{
-		{manifest.Rejected, "error", scenario.Assumption{
-			Code: "InvalidManifests", Weight: scenario.NotCounted,
+		{cause: manifest.Rejected, noun: "error", Assumption: scenario.Assumption{
+			Code:    "InvalidManifests",
+			Weight:  scenario.NotCounted,
 			Message: "Some objects are not counted, because the manifests have %s.",
 			Action:  "Correct the manifests, and import them again.",
 		}},
-		{manifest.UnrenderedChart, "Helm chart", scenario.Assumption{
-			Code: "UnrenderedCharts", Weight: scenario.NotCounted,
+		{cause: manifest.UnrenderedChart, noun: "Helm chart", Assumption: scenario.Assumption{
+			Code:    "UnrenderedCharts",
+			Weight:  scenario.NotCounted,
 			Message: "The pods of %s are not counted, because charts must be rendered first.",
 			Action:  render,
 		}},
-		{manifest.Unrendered, "object", scenario.Assumption{
-			Code: "UnrenderedManifests", Weight: scenario.NotCounted,
+		{cause: manifest.Unrendered, noun: "object", Assumption: scenario.Assumption{
+			Code:    "UnrenderedManifests",
+			Weight:  scenario.NotCounted,
 			Message: "The pods of %s are not counted, because another tool must render their manifests first.",
 			Action:  render,
 		}},
-		{manifest.Unread, "path", scenario.Assumption{
-			Code: "UnreadFiles", Weight: scenario.NotCounted,
+		{cause: manifest.Unread, noun: "path", Assumption: scenario.Assumption{
+			Code:    "UnreadFiles",
+			Weight:  scenario.NotCounted,
 			Message: "The pods in %s are not counted, because -f passes over subdirectories, links to directories, and templates.",
 			Action:  "Add -R for subdirectories, another -f for a link, and the rendered output of a template. To leave them out, name the files, as in -f 'DIR/*.yaml'.",
 		}},
-		{manifest.UnknownPods, "place", scenario.Assumption{
-			Code: "UnknownPods", Weight: scenario.NotCounted,
+		{cause: manifest.UnknownPods, noun: "place", Assumption: scenario.Assumption{
+			Code:    "UnknownPods",
+			Weight:  scenario.NotCounted,
 			Message: "Some pods are not counted, because the manifests leave their images or their number open in %s.",
 			Action:  "Complete these objects, or " + readTheCluster,
 		}},
-		{manifest.MorePods, "image", scenario.Assumption{
-			Code: "MorePods", Weight: scenario.LeftOut,
+		{cause: manifest.MorePods, noun: "image", Assumption: scenario.Assumption{
+			Code:    "MorePods",
+			Weight:  scenario.LeftOut,
 			Message: "An operator may start more pods with %s that the manifests also mention outside of an image field.",
 			Action:  "To count the pods that run, " + readTheCluster,
 		}},
-		{manifest.Redefined, "workload", scenario.Assumption{
-			Code: "RedefinedWorkloads", Weight: scenario.LeftOut,
+		{cause: manifest.Redefined, noun: "workload", Assumption: scenario.Assumption{
+			Code:    "RedefinedWorkloads",
+			Weight:  scenario.LeftOut,
 			Message: "A later definition replaces that of %s.",
 			Action:  "Import the manifests of one cluster at a time.",
 		}},
-		{manifest.UnusedAutoscaler, "autoscaler", scenario.Assumption{
-			Code: "UnusedAutoscalers", Weight: scenario.LeftOut,
+		{cause: manifest.UnusedAutoscaler, noun: "autoscaler", Assumption: scenario.Assumption{
+			Code:    "UnusedAutoscalers",
+			Weight:  scenario.LeftOut,
 			Message: "The scenario leaves out %s without a known target or maximum.",
 		}},
-		{manifest.Tolerated, "mistake", scenario.Assumption{
-			Code: "ManifestWarnings", Weight: scenario.LeftOut,
+		{cause: manifest.Tolerated, noun: "mistake", Assumption: scenario.Assumption{
+			Code:    "ManifestWarnings",
+			Weight:  scenario.LeftOut,
 			Message: "The import passed over %s in the manifests.",
 		}},
-		{manifest.UnknownKind, "kind", scenario.Assumption{
-			Code: "OtherKinds", Weight: scenario.LeftOut,
+		{cause: manifest.UnknownKind, noun: "kind", Assumption: scenario.Assumption{
+			Code:    "OtherKinds",
+			Weight:  scenario.LeftOut,
 			Message: "Objects of %s are not simulated, and are assumed to start no pods and to change none.",
 		}},
 	}
@@ -101,22 +111,26 @@ func (s *capture) assumeOperators(files manifest.Result) {
 		}
 	}
 	s.assumeOfPrivate("image", scenario.Assumption{
-		Code: "UncountedImages", Weight: scenario.NotCounted,
+		Code:    "UncountedImages",
+		Weight:  scenario.NotCounted,
 		Objects: view.Each(unpriced, func(u manifest.Unpriced) string { return u.Image }),
 		Message: "The pulls of %s are not counted, because the manifests mention such an image, but no pod template uses it.",
 		Action:  "Add a manifest for the pods that run each image, or " + readTheCluster,
 	})
 	s.assumeOfPrivate("object", scenario.Assumption{
-		Code: "OperatorImages", Weight: scenario.NotCounted, Objects: slices.Compact(chosen),
+		Code:   "OperatorImages",
+		Weight: scenario.NotCounted, Objects: slices.Compact(chosen),
 		Message: "Some images of %s are not counted, because an operator chooses them.",
 		Action:  "Set the images in these objects, or " + readTheCluster,
 	})
 	s.assumeOfPrivate("workload", scenario.Assumption{
-		Code: "PodCounts", Weight: scenario.LeftOut, Objects: slices.Compact(counted),
+		Code:   "PodCounts",
+		Weight: scenario.LeftOut, Objects: slices.Compact(counted),
 		Message: "More pods may run than are counted for %s, as for a Job with more completions than parallelism.",
 	})
 	s.assumeOf("custom resource", scenario.Assumption{
-		Code: "CustomResources", Weight: scenario.LeftOut,
+		Code:    "CustomResources",
+		Weight:  scenario.LeftOut,
 		Objects: s.namesOf(func(w *workload) bool { return kube.KindOf(w.owner.Kind).Short == "" }),
 		Message: "Only the pods and images of %s are simulated, without other settings or the pods that an operator adds.",
 	})

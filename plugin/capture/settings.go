@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -93,28 +94,19 @@ func (s *capture) assumeSettings() {
 		paths := map[topic][]string{}
 		for _, found := range s.settingsOf(w, uses) {
 			paths[found.topic] = append(paths[found.topic], found.path)
-			fields[found.topic] = addOnce(fields[found.topic], found.name())
+			fields[found.topic] = view.AppendNew(fields[found.topic], found.name())
 		}
 		for t, all := range paths {
-			objects[t] = append(objects[t], w.name+": "+enumerate(all))
+			objects[t] = append(objects[t], w.name+": "+view.Enumerate(all, "and"))
 		}
 	}
 	for _, t := range topicWordings() {
 		s.assumeOf("workload", scenario.Assumption{
 			Code: t.code, Weight: scenario.LeftOut, Objects: objects[t.topic], Action: t.action,
-			Message: "The scenario leaves out " + enumerate(fields[t.topic]) + " of %s" + t.consequence + ".",
+			Message: "The scenario leaves out " + view.Enumerate(fields[t.topic], "and") + " of %s" + t.consequence + ".",
 		})
 	}
 }
 
 // name returns the last part of the path.
 func (s setting) name() string { return s.path[strings.LastIndex(s.path, ".")+1:] }
-
-// enumerate joins words as in "a, b and c".
-func enumerate(words []string) string {
-	last := len(words) - 1
-	if last < 1 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:last], ", ") + " and " + words[last]
-}

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/view"
 )
 
 // spreadFields returns the topology spread constraints and the anti-affinity of a workload, and names the rules that a
@@ -20,19 +21,19 @@ func (s *capture) spreadFields(w *workload) (fields, leftOut []string) {
 	for _, r := range kube.SpreadRules(w.sample) {
 		switch {
 		case !r.OwnPods:
-			leftOut = addOnce(leftOut, "a spread rule about other pods")
+			leftOut = view.AppendNew(leftOut, "a spread rule about other pods")
 		case r.TopologyKey != corev1.LabelHostname && r.TopologyKey != corev1.LabelTopologyZone:
-			leftOut = addOnce(leftOut, "a spread rule with a topology key other than hostname and zone")
+			leftOut = view.AppendNew(leftOut, "a spread rule with a topology key other than hostname and zone")
 		case r.TopologyKey == corev1.LabelTopologyZone && r.Required && zoneless:
-			leftOut = addOnce(leftOut, "a spread rule over zones, because some nodes have no zone")
+			leftOut = view.AppendNew(leftOut, "a spread rule over zones, because some nodes have no zone")
 		case r.MaxSkew > 0 && r.Required:
-			constraints = addOnce(constraints, fmt.Sprintf("{topologyKey: %s, maxSkew: %d}", r.TopologyKey, r.MaxSkew))
+			constraints = view.AppendNew(constraints, fmt.Sprintf("{topologyKey: %s, maxSkew: %d}", r.TopologyKey, r.MaxSkew))
 		case r.MaxSkew > 0:
-			constraints = addOnce(constraints, fmt.Sprintf("{topologyKey: %s, maxSkew: %d, whenUnsatisfiable: ScheduleAnyway}", r.TopologyKey, r.MaxSkew))
+			constraints = view.AppendNew(constraints, fmt.Sprintf("{topologyKey: %s, maxSkew: %d, whenUnsatisfiable: ScheduleAnyway}", r.TopologyKey, r.MaxSkew))
 		case r.Required:
-			terms = addOnce(terms, fmt.Sprintf("{topologyKey: %s}", r.TopologyKey))
+			terms = view.AppendNew(terms, fmt.Sprintf("{topologyKey: %s}", r.TopologyKey))
 		default:
-			terms = addOnce(terms, fmt.Sprintf("{topologyKey: %s, preferred: true}", r.TopologyKey))
+			terms = view.AppendNew(terms, fmt.Sprintf("{topologyKey: %s, preferred: true}", r.TopologyKey))
 		}
 	}
 	if len(constraints) > 0 {
@@ -42,11 +43,4 @@ func (s *capture) spreadFields(w *workload) (fields, leftOut []string) {
 		fields = append(fields, "podAntiAffinity: ["+strings.Join(terms, ", ")+"]")
 	}
 	return fields, leftOut
-}
-
-func addOnce(list []string, text string) []string {
-	if slices.Contains(list, text) {
-		return list
-	}
-	return append(list, text)
 }

@@ -141,6 +141,15 @@ func Sum[T any, N int | int64](list []T, figure func(T) N) (sum N) {
 	return sum
 }
 
+// Enumerate joins words as in "a, b and c".
+func Enumerate(words []string, conjunction string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
+}
+
 // AppendNew appends the items that a list does not have yet.
 func AppendNew[T comparable](list []T, items ...T) []T {
 	for _, item := range items {
