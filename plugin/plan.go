@@ -33,9 +33,10 @@ func newPlan(s *session) *cobra.Command {
 			"--grow-to, --grow-by, --replace-nodes, --roll-out and --outage say what happens, and can be\n" +
 			"combined. --login and --mirror say what you already have. If no flag starts any pods, the\n" +
 			"cluster doubles.\n\n" +
+			"A large cluster can take minutes. If you interrupt the command, it prints the results so far.\n\n" +
 			"Exit codes:\n" +
 			"  0  the pulls hold\n" +
-			"  1  error\n" +
+			"  1  error, or interrupted\n" +
 			"  2  invalid usage\n" +
 			"  3  the pulls do not hold\n" +
 			"  5  cannot tell, because some workloads or images are not counted",
@@ -108,12 +109,12 @@ func (o *planOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	result, err := o.simulate(ctx, sc)
+	o.s.noteMemory(sc.Metadata.Name, memoryFor(sc))
+	progress := o.s.followSimulation(ctx, sc)
+	result, err := o.simulate(ctx, source, sc, progress)
+	progress.stop()
 	if err != nil {
-		return err
-	}
-	if err := o.sizeSearch(source, sc).addMarginInNodes(ctx, result.Verdict, sc); err != nil {
-		return err
+		return progress.showPartial(ctx, err, o.show)
 	}
 	if err := o.show(result); err != nil {
 		return err
@@ -124,30 +125,26 @@ func (o *planOptions) run(ctx context.Context) error {
 	return exitIf(nil, result.Verdict.Result == report.DoNotHold, ExitHold)
 }
 
-// Beyond these sizes, a run with Pace can take minutes, and the verdict does not need it.
-const (
-	maxNodesWithPace = 500
-	maxPairsWithPace = 20_000 // workloads times nodes
-)
-
-func (o *planOptions) simulate(ctx context.Context, sc *scenario.Scenario) (report.Result, error) {
-	nodes := view.Sum(sc.Spec.NodePools, func(p scenario.NodePool) int { return p.Nodes }) + sc.Spec.NewNodes()
-	if nodes > maxNodesWithPace || nodes*len(sc.Spec.Workloads) > maxPairsWithPace {
-		withoutPace(sc)
-		sc.Spec.Assumptions = append(sc.Spec.Assumptions, scenario.Assumption{
-			Code:    "PaceNotSimulated",
-			Weight:  scenario.LeftOut,
-			Message: "Pace is not among the remedies, because it takes long to simulate in a cluster of this size.",
-			Action:  "Write the scenario with --save, and run `simulate`.",
+func (o *planOptions) simulate(ctx context.Context, source *imported, sc *scenario.Scenario, progress *simulationProgress) (report.Result, error) {
+	trials := simulate.PlanTrials
+	if o.html != "" {
+		trials = simulate.CheapTrials // the report always says what limits the result
+	}
+	result, err := progress.run(ctx, simulate.Options{Trials: trials})
+	if err != nil {
+		return result, err
+	}
+	if result.TooLargeForTrials && len(result.Remedies) == 0 {
+		result = withLeftOut(result, report.Assumption{
+			Code:    "RemediesNotSimulated",
+			Message: "Remedies other than Pace are not simulated, because the event is very large.",
+			Action:  "Write the scenario with --save, and run `simulate --find-limit`.",
 		})
 	}
-	o.s.noteMemory(sc.Metadata.Name, memoryFor(sc))
-	return o.s.runScenario(ctx, sc, simulate.Options{Trials: simulate.CheapTrials})
-}
-
-func withoutPace(sc *scenario.Scenario) {
-	sc.Spec.Policies = view.Where(sc.Spec.Policies, func(p scenario.Policy) bool { return p.Unpaced != nil })
-	sc.Spec.Goals = nil
+	progress.searchesMargin(result)
+	verdict := *result.Verdict // the progress lines still read the original
+	result.Verdict = &verdict
+	return result, o.sizeSearch(source, sc).addMarginInNodes(ctx, result.Verdict, sc)
 }
 
 func (o *planOptions) show(result report.Result) error {

@@ -2,21 +2,26 @@ package plugin
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
+	"github.com/pullpace/pace/internal/effort"
+	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// The search for the margin ends at the first of these sizes. They count work and not time, so that every machine gives the
-// same answer.
+// The search for the margin ends at the first of these sizes, or when it has spent its effort.
 const (
-	maxMarginFactor = 10        // times the size that was asked about
-	maxMarginNodes  = 5000      // the largest cluster that Kubernetes supports
-	maxMarginPairs  = 1_000_000 // workloads times nodes
+	maxMarginFactor = 10   // times the size that was asked about
+	maxMarginNodes  = 5000 // the largest cluster that Kubernetes supports
 )
+
+// importCost is how many simulated events take as long as the import of one workload.
+const importCost = 500
 
 // sizeSearch finds the number of nodes up to which the pulls hold. It imports and simulates each size as `plan` would if
 // the user gave that size in the flag.
@@ -26,11 +31,12 @@ type sizeSearch struct {
 	least, asked int
 	text         func(nodes int) ([]byte, error)
 	verdicts     map[int]*report.Verdict
+	effort       effort.Meter
 }
 
 // sizeSearch varies the size after a scale-up. Without one, it varies the size that manifests leave to the user. A live
 // cluster has a given size, so it grows.
-func (o *planOptions) sizeSearch(source *imported, sc *scenario.Scenario) sizeSearch {
+func (o *planOptions) sizeSearch(source *imported, sc *scenario.Scenario) *sizeSearch {
 	added := 0
 	for _, e := range sc.Spec.Timeline {
 		if e.AddNodes != nil {
@@ -39,7 +45,7 @@ func (o *planOptions) sizeSearch(source *imported, sc *scenario.Scenario) sizeSe
 	}
 	if added == 0 && source.resized != nil {
 		text := func(nodes int) ([]byte, error) { return source.resized(nodes).text(o.plan) }
-		return sizeSearch{flag: "--nodes", asked: source.nodes, text: text}
+		return &sizeSearch{flag: "--nodes", asked: source.nodes, text: text}
 	}
 	text := func(nodes int) ([]byte, error) {
 		plan := o.plan
@@ -47,30 +53,23 @@ func (o *planOptions) sizeSearch(source *imported, sc *scenario.Scenario) sizeSe
 		plan.GrowTo = nodes
 		return source.text(plan)
 	}
-	return sizeSearch{flag: "--grow-to", least: source.nodes, asked: source.nodes + added, text: text}
+	return &sizeSearch{flag: "--grow-to", least: source.nodes, asked: source.nodes + added, text: text}
 }
 
 // addMarginInNodes completes the margin of a verdict.
-func (s sizeSearch) addMarginInNodes(ctx context.Context, v *report.Verdict, sc *scenario.Scenario) error {
-	affordable := maxMarginPairs / max(len(sc.Spec.Workloads), 1)
+func (s *sizeSearch) addMarginInNodes(ctx context.Context, v *report.Verdict, sc *scenario.Scenario) error {
 	limited := slices.ContainsFunc(sc.Spec.Registries, func(r scenario.Registry) bool { return len(r.Limiters) > 0 })
-	if v.Result == report.CannotTell || v.Result == report.Hold && !limited || s.asked > affordable {
+	if v.Result == report.CannotTell || v.Result == report.Hold && !limited {
 		return nil
 	}
 	s.verdicts = map[int]*report.Verdict{s.asked: v}
-	holds := func(nodes int) (bool, error) { return s.holds(ctx, nodes) }
-	low := s.least
-	high := s.asked - 1
-	if v.Result == report.Hold {
-		low = s.asked
-		high = max(s.asked, min(maxMarginFactor*s.asked, maxMarginNodes, affordable))
-	}
-	nodes, err := lastThatHolds(low, high, holds)
-	if err != nil {
-		return err
-	}
-	if nodes < high || v.Result != report.Hold {
-		nodes, err = belowChance(low, nodes, holds)
+	nodes, err := s.search(ctx)
+	if errors.Is(err, effort.ErrSpent) {
+		if slices.ContainsFunc(slices.Collect(maps.Values(s.verdicts)), doesNotHold) {
+			return nil // the margin is somewhere below that size
+		}
+		nodes = slices.Max(slices.Collect(maps.Keys(s.verdicts)))
+		err = nil
 	}
 	if err != nil || nodes == s.least {
 		return err
@@ -88,8 +87,27 @@ func (s sizeSearch) addMarginInNodes(ctx context.Context, v *report.Verdict, sc 
 	return nil
 }
 
+func doesNotHold(v *report.Verdict) bool { return v.Result == report.DoNotHold }
+
+// search returns the largest size that holds, or s.least if none does.
+func (s *sizeSearch) search(ctx context.Context) (int, error) {
+	holds := func(nodes int) (bool, error) { return s.holds(ctx, nodes) }
+	askedHolds := !doesNotHold(s.verdicts[s.asked])
+	low := s.least
+	high := s.asked - 1
+	if askedHolds {
+		low = s.asked
+		high = max(s.asked, min(maxMarginFactor*s.asked, maxMarginNodes))
+	}
+	nodes, err := lastThatHolds(low, high, holds)
+	if err != nil || askedHolds && nodes == high {
+		return nodes, err
+	}
+	return belowChance(low, nodes, holds)
+}
+
 // holds reports whether the counted pulls hold with a number of nodes.
-func (s sizeSearch) holds(ctx context.Context, nodes int) (bool, error) {
+func (s *sizeSearch) holds(ctx context.Context, nodes int) (bool, error) {
 	if s.verdicts[nodes] == nil {
 		verdict, err := s.judge(ctx, nodes)
 		if err != nil {
@@ -97,10 +115,13 @@ func (s sizeSearch) holds(ctx context.Context, nodes int) (bool, error) {
 		}
 		s.verdicts[nodes] = verdict
 	}
-	return s.verdicts[nodes].Result != report.DoNotHold, nil
+	return !doesNotHold(s.verdicts[nodes]), nil
 }
 
-func (s sizeSearch) judge(ctx context.Context, nodes int) (*report.Verdict, error) {
+func (s *sizeSearch) judge(ctx context.Context, nodes int) (*report.Verdict, error) {
+	if err := s.effort.Check(); err != nil {
+		return nil, err
+	}
 	text, err := s.text(nodes)
 	if err != nil {
 		return nil, err
@@ -111,7 +132,13 @@ func (s sizeSearch) judge(ctx context.Context, nodes int) (*report.Verdict, erro
 	}
 	withoutPace(sc)
 	result, err := simulate.Run(ctx, sc, simulate.Options{Verdict: true})
+	s.effort.Add(result.Events + importCost*int64(len(sc.Spec.Workloads)))
 	return result.Verdict, err
+}
+
+func withoutPace(sc *scenario.Scenario) {
+	sc.Spec.Policies = view.Where(sc.Spec.Policies, func(p scenario.Policy) bool { return p.Unpaced != nil })
+	sc.Spec.Goals = nil
 }
 
 // lastThatHolds returns a number from low to high that holds, and is either high or followed by one that does not hold. It

@@ -263,7 +263,7 @@ func TestPlanReadsTheCluster(t *testing.T) {
 	}
 }
 
-func TestPlanLeavesPaceOutOfALargeCluster(t *testing.T) {
+func TestPlanSimulatesPaceInALargeCluster(t *testing.T) {
 	t.Parallel()
 	files := map[string]string{}
 	for i := range 11 {
@@ -271,8 +271,7 @@ func TestPlanLeavesPaceOutOfALargeCluster(t *testing.T) {
 	}
 	plan, code := planned(t, repositoryHarness(t, files), "-f many.yaml --nodes 2000 --grow-to 2001")
 	hasPace := slices.ContainsFunc(plan.Remedies, func(r report.Remedy) bool { return r.Name == "Pace" })
-	saysSo := slices.ContainsFunc(plan.Assumptions, func(a report.Assumption) bool { return a.Code == "PaceNotSimulated" })
-	if code != ExitOK || plan.Verdict.Margin.Nodes != 2009 || hasPace || !saysSo { // 9 new nodes take 99 pulls
+	if code != ExitOK || plan.Verdict.Margin.Nodes != 2009 || !hasPace { // 9 new nodes take 99 pulls
 		t.Errorf("exit code %d: %+v", code, plan)
 	}
 }

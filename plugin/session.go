@@ -25,6 +25,7 @@ type session struct {
 	flags        *genericclioptions.ConfigFlags
 	poolLabel    string    // the flag --pool-label, if the command has it
 	lastProgress time.Time // when progressf last printed something
+	simulating   progressSchedule
 }
 
 func (s *session) connect() (*cluster.Cluster, error) {

@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -94,12 +92,17 @@ func (o *simulateOptions) run(ctx context.Context, files []string) error {
 	missed := 0
 	for i, sc := range all {
 		o.s.noteMemory(sc.Metadata.Name, memoryFor(sc))
-		result, err := o.s.runScenario(ctx, sc, simulate.Options{Trials: o.trials(), Verdict: true})
-		if err != nil {
-			return err
+		showIt := func(result report.Result) error {
+			o.s.separator(o.out, i)
+			return o.showResult(result, sc, files[i])
 		}
-		o.s.separator(o.out, i)
-		if err := o.showResult(result, sc, files[i]); err != nil {
+		progress := o.s.followSimulation(ctx, sc)
+		result, err := progress.run(ctx, simulate.Options{Trials: o.trials(), Verdict: true})
+		progress.stop()
+		if err != nil {
+			return progress.showPartial(ctx, err, showIt)
+		}
+		if err := showIt(result); err != nil {
 			return err
 		}
 		missed += result.Missed()
@@ -391,63 +394,4 @@ func (s *session) noteMemory(what string, need int64) {
 	if need >= muchMemory {
 		s.notef("%s needs up to about %.1f GiB of memory", what, float64(need)/(1<<30))
 	}
-}
-
-// runScenario runs a scenario. If that takes long, it says how far it is.
-func (s *session) runScenario(ctx context.Context, sc *scenario.Scenario, o simulate.Options) (report.Result, error) {
-	defer memory.Settle(&sc.Spec, min(runtime.GOMAXPROCS(0), max(sc.Spec.Replications, 1)))()
-	var ended, runs atomic.Int64
-	var position atomic.Pointer[runPosition]
-	reached := func(run string, simulated time.Duration) {
-		position.Store(&runPosition{run, simulated})
-	}
-	var telling sync.WaitGroup
-	defer telling.Wait()
-	running, end := context.WithCancel(ctx)
-	defer end()
-	began := s.env.Now()
-	telling.Go(func() {
-		_ = s.every(running, 2*time.Second, func() (bool, error) {
-			if since := s.env.Now().Sub(began).Round(time.Second); since > 0 {
-				s.notef("%s: %s%s", sc.Metadata.Name, progressText(since, ended.Load(), runs.Load()), position.Load().clause())
-			}
-			return false, nil
-		})
-	})
-	o.Version = s.env.Version
-	o.Now = s.env.Now
-	o.Reached = reached
-	o.Progress = func(done, total int) {
-		runs.Store(int64(total))
-		ended.Store(int64(done))
-	}
-	return simulate.Run(ctx, sc, o)
-}
-
-// runPosition is how far a run is. A single run may take minutes, so the count of runs alone would stand still.
-type runPosition struct {
-	run       string
-	simulated time.Duration
-}
-
-func (p *runPosition) clause() string {
-	if p == nil {
-		return ""
-	}
-	return fmt.Sprintf("; run %q is at %s of simulated time", p.run, report.Span(new(p.simulated.Seconds())))
-}
-
-func progressText(since time.Duration, ended, runs int64) string {
-	text := fmt.Sprintf("running for %s", since)
-	if ended > 0 {
-		text += fmt.Sprintf(", %d of %d runs done", ended, runs)
-	}
-	if ended > 0 && ended == runs {
-		return text + ", now trying remedies"
-	}
-	if ended >= 10 { // the first few may all be runs of the fastest policy
-		left := since * time.Duration(runs-ended) / time.Duration(ended)
-		text += fmt.Sprintf(", about %s remaining", left.Round(time.Second))
-	}
-	return text
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pullpace/pace/plugin/view"
-	"github.com/pullpace/pace/simulate"
 	"github.com/pullpace/pace/simulate/memory"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -92,7 +91,7 @@ func (o *sweepOptions) run(ctx context.Context, file string) error {
 		if err != nil {
 			return err
 		}
-		r, err := o.s.runScenario(ctx, sc, simulate.Options{})
+		r, err := o.s.runScenario(ctx, sc)
 		if err != nil {
 			return err
 		}
@@ -199,7 +198,7 @@ func (o *solveOptions) run(ctx context.Context, file string) error {
 		sc.Spec.Options = nil
 		sc.Spec.Goals = []scenario.Goal{{Policy: goal.Policy, Metric: goal.Metric, Op: goal.Op, Value: scenario.Value{Number: goal.Value}}}
 		o.s.noteMemory(o.path+" = "+value, memoryFor(sc))
-		r, err := o.s.runScenario(ctx, sc, simulate.Options{})
+		r, err := o.s.runScenario(ctx, sc)
 		if err != nil {
 			return search.Try{}, err
 		}

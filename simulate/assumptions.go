@@ -107,8 +107,9 @@ func unfinishedPods(run report.Policy, horizon float64) (a report.Assumption, so
 	return a, true
 }
 
-// assumptionsOfRemedies returns what each standard remedy that ran takes for granted.
-func assumptionsOfRemedies(r report.Result) (all []report.Assumption) {
+// withAssumptionsOfRemedies adds what each standard remedy that ran takes for granted.
+func withAssumptionsOfRemedies(r report.Result) report.Result {
+	all := slices.Clip(r.Assumptions)
 	for _, p := range slices.Concat(r.Policies, r.Remedies) {
 		if p.Assumes == "" || slices.ContainsFunc(all, func(a report.Assumption) bool { return a.Remedy == p.Option }) {
 			continue
@@ -120,5 +121,6 @@ func assumptionsOfRemedies(r report.Result) (all []report.Assumption) {
 			Remedy:  p.Option,
 		})
 	}
-	return all
+	r.Assumptions = all
+	return r
 }

@@ -10,21 +10,34 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// withRemedies adds the standard remedies that the scenario does not list. Each runs without pacing, which is quick, and only
-// the best also runs with Pace.
-func withRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
-	baseline := r.Baseline()
-	if !baseline.Alone {
+// withUnpacedRemedies adds a run without pacing for each standard remedy that the scenario does not list, unless the result has
+// these runs.
+func withUnpacedRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
+	if len(r.Remedies) > 0 {
 		return r, nil
 	}
-	remedies := spec.Remedies()
-	for _, remedy := range remedies {
-		outcome, err := runOnce(ctx, remedy, baseline.Name, o)
+	for _, remedy := range spec.Remedies() {
+		outcome, err := runOnce(ctx, remedy, r.Baseline().Name, o)
 		if err != nil {
 			return r, err
 		}
 		r.Remedies = append(r.Remedies, outcome)
 	}
+	o.share(r)
+	return r, nil
+}
+
+// withRemedies adds the standard remedies. Each runs without pacing, which is quick, and only the best also runs with Pace.
+func withRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
+	baseline := r.Baseline()
+	if !baseline.Alone {
+		return r, nil
+	}
+	r, err := withUnpacedRemedies(ctx, r, spec, o)
+	if err != nil {
+		return r, err
+	}
+	remedies := spec.Remedies()
 	best, found := r.BestUnpaced()
 	isBest := func(v scenario.Option) bool { return found && v.Name == best.Option }
 	if i := slices.IndexFunc(remedies, isBest); i >= 0 && r.Main().Paced {
@@ -32,10 +45,10 @@ func withRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o O
 		if err != nil {
 			return r, err
 		}
-		r.Remedies = slices.Insert(r.Remedies, i+1, outcome)
+		r.Remedies = slices.Insert(slices.Clip(r.Remedies), i+1, outcome)
 	}
 	variants := append(spec.Variants(), remedies...)
-	r, err := withOtherWindow(ctx, r, variants[0], baseline, o)
+	r, err = withOtherWindow(ctx, r, variants[0], baseline, o)
 	i := slices.IndexFunc(variants, isBest)
 	if i < 0 || err != nil {
 		return r, err

@@ -70,10 +70,11 @@ func TestASaleNamesItsDaemonSets(t *testing.T) {
 	}
 }
 
-// 200 workloads on 300 nodes are too many for trials with Pace. Their 200 pulls need a second window, unless there is a login.
+// The events of 20,000 pods are too many for trials with Pace. The 200 pulls of the others need a second window, unless there is a login.
 func TestALargeScenarioIsExplainedWithoutPace(t *testing.T) {
 	t.Parallel()
-	r := withRemedies(t, withSpec(t, "nodePools: [{name: p, nodes: 300}], workloads: [{name: app, count: 200, replicas: 1, cold: true}]"))
+	r := withRemedies(t, withSpec(t, `cluster: {createQPS: 0, bindQPS: 0}, nodePools: [{name: p, nodes: 300, warm: [cached]}],
+		workloads: [{name: app, count: 200, replicas: 1, cold: true}, {name: cached, replicas: 20000, cold: true}]`))
 	wantInAnswer(t, r, "What limits you without Pace: the rate limit of Docker Hub", "Do first: pull from Docker Hub with credentials",
 		"Uncertain: if Docker Hub counts pulls over 6 hours, as its documentation says, the longest wait of a pod is 6 hours")
 	if !slices.ContainsFunc(r.Choices(), func(c report.Choice) bool { return c.Name == "a login and Pace" }) {

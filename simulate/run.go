@@ -8,11 +8,9 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -34,68 +32,173 @@ type Options struct {
 	Trials Trials
 	// Verdict asks whether the pulls hold, which may take one more run. Trials include this.
 	Verdict bool
+	// Partial is called with the result so far whenever a group of runs has ended: first with the verdict, before any run with
+	// Pace starts. A caller can show the last one if the context ends.
+	Partial func(report.Result)
+}
+
+// share hands out the result so far.
+func (o Options) share(r report.Result) {
+	if o.Partial != nil {
+		o.Partial(withAssumptionsOfRemedies(r))
+	}
 }
 
 // Run runs all policies of a scenario from scenario.Decode. If the context ends, it returns early with the cause.
 func Run(ctx context.Context, s *scenario.Scenario, o Options) (report.Result, error) {
-	if o.Now == nil {
-		o.Now = time.Now
-	}
-	began := o.Now()
 	if err := Check(s); err != nil {
 		return report.Result{}, err
 	}
-	text, _ := json.Marshal(s) // this cannot fail for a decoded scenario
-	variants := s.Spec.Variants()
-	all, err := runAll(ctx, variants, o)
-	if err != nil {
-		return report.Result{}, err
-	}
-	asItIs := unpacedRuns(all)
-	r := report.Result{
-		Scenario: s.Metadata.Name, ScenarioSHA256: fmt.Sprintf("%x", sha256.Sum256(text)), Version: o.Version,
-		Seed: s.Spec.Seed, Replications: replications(&s.Spec), HorizonSeconds: s.Spec.Horizon.Seconds(),
-		Policies: []report.Policy{}, Goals: []report.Goal{}, Setting: setting(&s.Spec), Assumptions: assumptionsOf(s),
-		NoJobs: !slices.ContainsFunc(s.Spec.Workloads, func(w scenario.Workload) bool { return w.IsBatch() || w.Class.Core() == core.ClassCI }),
-	}
-	log := sha256.New()
-	for _, v := range variants {
-		figures := map[string][]report.Policy{}
-		for _, p := range v.Spec.Policies {
-			for _, run := range all[:replications(&v.Spec)] {
-				figures[p.Name] = append(figures[p.Name], run.figures)
-				r.Events += run.figures.Events
-				log.Write(run.digest[:])
-			}
-			all = all[replications(&v.Spec):]
-			r.Policies = append(r.Policies, report.Over(figures[p.Name]).With(v.Name))
-		}
-		for i, g := range v.Spec.Goals {
-			if figures[g.Policy] == nil {
-				return report.Result{}, fmt.Errorf("goals[%d]: there is no policy %q", i, g.Policy)
-			}
-			checked, err := report.Goal{Policy: report.Named(g.Policy, v.Name), Metric: g.Metric, Op: g.Op, Value: g.Value.Number}.Check(figures[g.Policy])
-			if err != nil {
-				return report.Result{}, fmt.Errorf("goals[%d]: %w", i, err)
-			}
-			r.Goals = append(r.Goals, checked)
-		}
-	}
-	r.LogSHA256 = fmt.Sprintf("%x", log.Sum(nil))
-	r.WallSeconds = o.Now().Sub(began).Seconds()
-	if r.WallSeconds > 0 {
-		r.EventsPerSecond = float64(r.Events) / r.WallSeconds
-	}
-	if len(asItIs) > 0 && (o.Verdict || o.Trials != NoTrials) {
-		if r, err = withVerdict(ctx, r, asItIs, o); err != nil {
+	sim := newSimulation(s, o)
+	if o.Verdict || o.Trials != NoTrials {
+		if err := sim.judge(ctx); err != nil {
 			return report.Result{}, err
 		}
 	}
-	if r, err = withTrials(ctx, r, &s.Spec, o); err != nil {
+	if err := sim.play(ctx, func(*job) bool { return true }); err != nil {
 		return report.Result{}, err
 	}
-	r.Assumptions = append(r.Assumptions, assumptionsOfRemedies(r)...)
-	return r, nil
+	if err := sim.checkGoals(); err != nil {
+		return report.Result{}, err
+	}
+	o.share(sim.result)
+	r, err := withReruns(ctx, sim.result, &s.Spec, o)
+	if err != nil {
+		return report.Result{}, err
+	}
+	return withAssumptionsOfRemedies(r), nil
+}
+
+// simulation has the runs that a scenario asks for, and the result of those that have ended.
+type simulation struct {
+	spec     *scenario.Spec
+	variants []scenario.Option
+	options  Options
+	jobs     []*job
+	played   map[*job]bool
+	result   report.Result
+}
+
+func newSimulation(s *scenario.Scenario, o Options) *simulation {
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	if o.Workers <= 0 {
+		o.Workers = runtime.GOMAXPROCS(0)
+	}
+	text, _ := json.Marshal(s) // this cannot fail for a decoded scenario
+	variants := s.Spec.Variants()
+	isJob := func(w scenario.Workload) bool { return w.IsBatch() || w.Class.Core() == core.ClassCI }
+	return &simulation{
+		spec:     &s.Spec,
+		variants: variants,
+		options:  o,
+		jobs:     jobsOf(variants),
+		played:   map[*job]bool{},
+		result: report.Result{
+			Scenario:       s.Metadata.Name,
+			ScenarioSHA256: fmt.Sprintf("%x", sha256.Sum256(text)),
+			Version:        o.Version,
+			Seed:           s.Spec.Seed,
+			Replications:   replications(&s.Spec),
+			HorizonSeconds: s.Spec.Horizon.Seconds(),
+			Goals:          []report.Goal{},
+			Setting:        setting(&s.Spec),
+			Assumptions:    assumptionsOf(s),
+			NoJobs:         !slices.ContainsFunc(s.Spec.Workloads, isJob),
+		},
+	}
+}
+
+// judge finds out all that needs no run with Pace: the verdict, and the remedies for throttled pulls.
+func (s *simulation) judge(ctx context.Context) error {
+	asItIs := s.jobsThat((*job).isAsItIs)
+	if len(asItIs) == 0 {
+		return nil
+	}
+	err := s.play(ctx, (*job).isAsItIs)
+	if err != nil {
+		return err
+	}
+	if s.result, err = withVerdict(ctx, s.result, asItIs, s.options); err != nil {
+		return err
+	}
+	s.options.share(s.result)
+	if baseline := s.result.Baseline(); baseline.Troubled() && s.options.Trials.affords(leastCost(baseline)) {
+		s.result, err = withUnpacedRemedies(ctx, s.result, s.spec, s.options)
+	}
+	return err
+}
+
+func (s *simulation) jobsThat(match func(*job) bool) []*job {
+	return slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool { return !match(j) })
+}
+
+// play runs the matching jobs that have not run yet, and updates the result.
+func (s *simulation) play(ctx context.Context, match func(*job) bool) error {
+	began := s.options.Now()
+	jobs := s.jobsThat(func(j *job) bool { return match(j) && !s.played[j] })
+	done := len(s.played)
+	all := runner{workers: s.options.Workers, reached: s.options.Reached, ended: func() {
+		done++
+		if s.options.Progress != nil {
+			s.options.Progress(done, len(s.jobs))
+		}
+	}}
+	if err := all.play(ctx, jobs); err != nil {
+		return err
+	}
+	for _, j := range jobs {
+		s.played[j] = true
+	}
+	s.summarize()
+	s.result.WallSeconds += s.options.Now().Sub(began).Seconds()
+	if s.result.WallSeconds > 0 {
+		s.result.EventsPerSecond = float64(s.result.Events) / s.result.WallSeconds
+	}
+	return nil
+}
+
+// summarize sets the figures of the result from the jobs that have run.
+func (s *simulation) summarize() {
+	r := &s.result
+	r.Policies = []report.Policy{}
+	r.Events = 0
+	log := sha256.New()
+	var figures []report.Policy
+	for _, j := range s.jobsThat(func(j *job) bool { return s.played[j] }) {
+		r.Events += j.figures.Events
+		log.Write(j.digest[:])
+		figures = append(figures, j.figures)
+		if len(figures) == replications(j.spec) {
+			r.Policies = append(r.Policies, report.Over(figures).With(j.variant.Name))
+			figures = nil
+		}
+	}
+	r.LogSHA256 = fmt.Sprintf("%x", log.Sum(nil))
+}
+
+// checkGoals adds the goals to the result. All jobs must have run.
+func (s *simulation) checkGoals() error {
+	figures := map[string][]report.Policy{}
+	for _, j := range s.jobs {
+		name := report.Named(j.policy.Name, j.variant.Name)
+		figures[name] = append(figures[name], j.figures)
+	}
+	for _, v := range s.variants {
+		for i, g := range v.Spec.Goals {
+			name := report.Named(g.Policy, v.Name)
+			if figures[name] == nil {
+				return fmt.Errorf("goals[%d]: there is no policy %q", i, g.Policy)
+			}
+			checked, err := report.Goal{Policy: name, Metric: g.Metric, Op: g.Op, Value: g.Value.Number}.Check(figures[name])
+			if err != nil {
+				return fmt.Errorf("goals[%d]: %w", i, err)
+			}
+			s.result.Goals = append(s.result.Goals, checked)
+		}
+	}
+	return nil
 }
 
 // Check returns an error for each policy that cannot be simulated.
@@ -112,85 +215,3 @@ func Check(s *scenario.Scenario) error {
 }
 
 func replications(spec *scenario.Spec) int { return max(spec.Replications, 1) }
-
-// job is one run of a policy, and its result.
-type job struct {
-	spec        *scenario.Spec
-	variant     *scenario.Option
-	policy      scenario.Policy
-	replication int
-	figures     report.Policy
-	due         []model.Due
-	digest      [sha256.Size]byte
-}
-
-// runAll runs all policies of all variants, each as often as the scenario says, and returns them in that order. If the
-// context ends, it returns at once. Runs under way then end by themselves, and their results are dropped.
-func runAll(ctx context.Context, variants []scenario.Option, o Options) ([]job, error) {
-	var jobs []job
-	for i := range variants {
-		spec := &variants[i].Spec
-		for _, p := range spec.Policies {
-			for n := range replications(spec) {
-				jobs = append(jobs, job{spec: spec, variant: &variants[i], policy: p, replication: n})
-			}
-		}
-	}
-	total := len(jobs)
-	if o.Workers <= 0 {
-		o.Workers = runtime.GOMAXPROCS(0)
-	}
-	ended := make(chan struct{}, total) // with room for all, so that no run blocks when nobody listens any more
-	var next atomic.Int64
-	for range o.Workers {
-		go func() {
-			for i := int(next.Add(1)) - 1; i < total && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
-				jobs[i].play(o.Reached)
-				ended <- struct{}{}
-			}
-		}()
-	}
-	for done := range total {
-		select {
-		case <-ended:
-			if o.Progress != nil {
-				o.Progress(done+1, total)
-			}
-		case <-ctx.Done():
-			return nil, fmt.Errorf("simulating: %w", context.Cause(ctx))
-		}
-	}
-	return jobs, nil
-}
-
-func (j *job) play(reached func(string, time.Duration)) {
-	pacer, _ := policy.New(j.spec, j.policy) // Check has found no error
-	name := report.Named(j.policy.Name, j.variant.Name)
-	out := model.RunWatched(j.spec, j.replication, pacer, func(simulated time.Duration) {
-		if reached != nil {
-			reached(name, simulated)
-		}
-	})
-	j.figures, j.digest = figuresOf(j.spec, j.policy, out), out.Digest
-	if j.policy.Unpaced != nil && j.variant.Name == "" {
-		j.due = out.Due
-	}
-	if j.replication == 0 {
-		j.figures.Series = series(j.spec, out)
-		j.figures.Action = j.variant.Action
-		j.figures.Assumes = j.variant.Assumes
-		j.figures.Sources = sourcesOf(j.spec, out)
-		j.figures.NewNodes = out.NewNodes
-		j.figures.Steps = stepsOf(j.spec, out)
-		if pace, ok := pacer.(interface {
-			Notes() []string
-			Idle() string
-			Capped() string
-		}); ok {
-			j.figures.Notes, j.figures.Idle, j.figures.Capped = pace.Notes(), pace.Idle(), pace.Capped()
-		}
-		if out.StepsLeftOut > 0 {
-			j.figures.Notes = append(j.figures.Notes, fmt.Sprintf("%d further steps of Rollouts are not listed", out.StepsLeftOut))
-		}
-	}
-}

@@ -2,8 +2,10 @@ package simulate
 
 import (
 	"context"
+	"errors"
 	"slices"
 
+	"github.com/pullpace/pace/internal/effort"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -14,67 +16,80 @@ type Trials int
 const (
 	// NoTrials runs only the scenario itself.
 	NoTrials Trials = iota
-	// CheapTrials runs trials unless the scenario is large.
+	// CheapTrials runs as many trials as the size of the scenario allows.
 	CheapTrials
 	// AllTrials runs trials however long they take.
 	AllTrials
+	// PlanTrials is CheapTrials without the trials that cannot change [report.Result.Plan].
+	PlanTrials
 )
 
-// Up to these sizes, one trial takes less than about a second. They count work and not time, so that every machine gives the
-// same answer. An event costs more with Pace, whose scheduling cycles also grow with the workloads and the nodes.
 const (
-	maxUnpacedEvents = 1_000_000
-	maxPacedEvents   = 60_000
-	maxUnpacedPairs  = 1_000_000 // workloads times nodes
-	maxPacedPairs    = 50_000
-	retriesPerEvent  = 20 // without Pace, the events of a throttled pull are nearly free
+	// runsOfASearch is about how many trials it takes to try everything.
+	runsOfASearch = 20
+	// pacedEventCost is how many events without Pace take as long as one event with its scheduling cycles.
+	pacedEventCost = 16
 )
 
-func isCheap(spec *scenario.Spec, p report.Policy) bool {
-	pairs := len(spec.Workloads) * (nodesAtStart(spec) + spec.NewNodes())
+// cost returns the size of a run, in events without Pace.
+func cost(p report.Policy) int64 {
 	if p.Paced {
-		return pairs <= maxPacedPairs && p.Events <= maxPacedEvents
+		return pacedEventCost * p.Events
 	}
-	retries := p.Throttled + 2*p.ThrottledAttempts // each attempt also begins and fails
-	return pairs <= maxUnpacedPairs && p.Events-retries+retries/retriesPerEvent <= maxUnpacedEvents
+	return p.Events
 }
 
-// withTrials returns a result with the trials that show what limits it, and with the remedies.
-func withTrials(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
-	base, waits := r.TrialPolicy()
-	if o.Trials == NoTrials {
+// leastCost returns the cost of a run without the retries of throttled pulls. Most remedies and the first trials end the
+// throttling, so this is what they cost: on 2,000 nodes, 30,000 of 18 million events.
+func leastCost(p report.Policy) int64 {
+	p.Events -= p.Throttled + 2*p.ThrottledAttempts // each attempt also begins and fails
+	return cost(p)
+}
+
+// affords reports whether a whole search may consist of runs of this cost.
+func (t Trials) affords(cost int64) bool {
+	return t == AllTrials || t != NoTrials && runsOfASearch*cost <= effort.Limit
+}
+
+// withReruns returns a result with the remedies, and with the trials that show what limits it.
+func withReruns(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
+	baseline := r.Baseline()
+	_, waits := r.TrialPolicy()
+	needsRemedy := waits || baseline.Alone && baseline.Troubled()
+	switch {
+	case o.Trials == NoTrials || !needsRemedy && !baseline.Alone:
 		return r, nil
+	case !o.Trials.affords(leastCost(baseline)):
+		r.TooLargeForTrials = needsRemedy
+		return r, nil
+	case !needsRemedy: // the pulls may still hold only in the shorter of Docker Hub's two windows
+		return withOtherWindow(ctx, r, scenario.Option{Spec: *spec}, baseline, o)
 	}
-	if !waits {
-		return withoutWaits(ctx, r, spec, o)
+	r, err := withRemedies(ctx, r, spec, o)
+	if err != nil || !waits || o.Trials == PlanTrials && !r.PlanShowsTrials() {
+		return r, err
 	}
-	if o.Trials == CheapTrials && !isCheap(spec, base) {
-		base = r.Baseline()
-		if !isCheap(spec, base) {
-			r.TooLargeForTrials = true
-			return r, nil
-		}
+	o.share(r)
+	return withTrials(ctx, r, spec, o)
+}
+
+// withTrials adds the trials. If those with Pace could not all run, it explains the run without Pace instead.
+func withTrials(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
+	base, _ := r.TrialPolicy()
+	if baseline := r.Baseline(); base.Name != baseline.Name && !o.Trials.affords(cost(base)) {
+		base = baseline
 		r.TrialsUnpaced = true
 	}
-	r.Tried = true
 	s := trialSearch{result: r, spec: oneRun(spec, base.Name), options: o}
-	if err := s.run(ctx, base); err != nil {
+	switch err := s.run(ctx, base); {
+	case errors.Is(err, effort.ErrSpent):
+		s.result.TooLargeForTrials = true
+	case err != nil:
 		return report.Result{}, err
+	default:
+		s.result.Tried = true
 	}
-	return withRemedies(ctx, s.result, spec, o)
-}
-
-// withoutWaits completes a result in which no wait needs an explanation. Pulls may still be throttled briefly, or hold only
-// in the shorter of Docker Hub's two windows.
-func withoutWaits(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
-	base := r.Baseline()
-	switch {
-	case !base.Alone || o.Trials == CheapTrials && !isCheap(spec, base):
-		return r, nil
-	case base.Troubled():
-		return withRemedies(ctx, r, spec, o)
-	}
-	return withOtherWindow(ctx, r, scenario.Option{Spec: *spec}, base, o)
+	return s.result, nil
 }
 
 // trialSearch adds trials to a result, as few as it can.
@@ -82,6 +97,7 @@ type trialSearch struct {
 	result  report.Result
 	spec    scenario.Spec
 	options Options
+	effort  effort.Meter
 }
 
 func (s *trialSearch) run(ctx context.Context, base report.Policy) error {
@@ -139,12 +155,16 @@ func (s *trialSearch) tryEach(ctx context.Context, all []relaxation) error {
 
 // with returns the result with one more trial.
 func (s *trialSearch) with(ctx context.Context, x relaxation) (report.Result, error) {
+	if err := s.effort.Check(); err != nil && s.options.Trials != AllTrials {
+		return report.Result{}, err
+	}
 	spec := s.spec
 	x.apply(&spec)
 	outcome, err := runOnce(ctx, scenario.Option{Spec: spec}, spec.Policies[0].Name, s.options)
 	if err != nil {
 		return report.Result{}, err
 	}
+	s.effort.Add(cost(outcome))
 	r := s.result
 	if r.Baseline().Alone {
 		x.advice = beyondRemedies(x.advice)
@@ -155,12 +175,18 @@ func (s *trialSearch) with(ctx context.Context, x relaxation) (report.Result, er
 
 // runOnce runs one policy of a variant, outside of the runs that the scenario asks for.
 func runOnce(ctx context.Context, variant scenario.Option, policy string, o Options) (report.Policy, error) {
-	variant.Spec = oneRun(&variant.Spec, policy)
-	jobs, err := runAll(ctx, []scenario.Option{variant}, Options{Workers: 1, Reached: o.Reached})
+	run, err := playOnce(ctx, variant, policy, o)
 	if err != nil {
 		return report.Policy{}, err
 	}
-	return jobs[0].figures.With(variant.Name), nil
+	return run.figures.With(variant.Name), nil
+}
+
+func playOnce(ctx context.Context, variant scenario.Option, policy string, o Options) (*job, error) {
+	variant.Spec = oneRun(&variant.Spec, policy)
+	jobs := jobsOf([]scenario.Option{variant})
+	once := runner{workers: 1, reached: o.Reached}
+	return jobs[0], once.play(ctx, jobs)
 }
 
 // oneRun returns the scenario with one policy, run once.

@@ -1,12 +1,16 @@
 package simulate_test
 
 import (
+	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pullpace/pace/simulate"
+	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
@@ -85,14 +89,71 @@ func TestTrialsChangeNeitherTheScenarioNorItsFigures(t *testing.T) {
 	}
 }
 
-// 200 workloads on 300 nodes are 60,000 pairs, and the bound with Pace is 50,000.
+// A search affords 20 runs of 62,500 events with Pace. Each of 20,000 pods is created, bound, started and becomes Ready.
 func TestLargeScenariosGetTrialsOnlyOnRequest(t *testing.T) {
 	t.Parallel()
-	s := withSpec(t, "nodePools: [{name: p, nodes: 300}], workloads: [{name: app, count: 200, replicas: 1, cold: true}], policies: [{name: pace, pace: {}}]")
-	if r := run(t, s, simulate.Options{Trials: simulate.CheapTrials}); r.Tried || !r.TooLargeForTrials {
-		t.Errorf("%d trials were made", len(r.Trials))
+	s := withSpec(t, `nodePools: [{name: p, nodes: 200, warm: [app]}], workloads: [{name: app, replicas: 20000, cold: true}],
+		faults: [{at: 0s, for: 1s, quota: {registry: hub, limit: 50}}], policies: [{name: pace, pace: {}}]`)
+	if r := run(t, s, simulate.Options{Trials: simulate.CheapTrials}); r.Tried || !r.TooLargeForTrials || len(r.Trials) > 0 {
+		t.Errorf("%d trials were made after %d events", len(r.Trials), r.Events)
 	}
-	if best, _ := run(t, s, simulate.Options{Trials: simulate.AllTrials}).Bottleneck(); best.Limit != "the rate limit of Docker Hub" {
-		t.Errorf("200 pulls at 100 an hour are limited by %q", best.Limit)
+	if testing.Short() {
+		return
+	}
+	if best, _ := run(t, s, simulate.Options{Trials: simulate.AllTrials}).Bottleneck(); !strings.Contains(best.Limit, "control plane") {
+		t.Errorf("20,000 pods with cached images are limited by %q", best.Limit)
+	}
+}
+
+const (
+	// 150 nodes need a pull each, and the quota is 100.
+	throttledAgents = "nodePools: [{name: p, nodes: 1, daemonSets: [agent]}], timeline: [{at: 0s, addNodes: {pool: p, count: 150}}]"
+	slowStarts      = "nodePools: [{name: p, nodes: 5}], workloads: [{name: app, replicas: 5, cold: true, startup: {constant: 5m}}]"
+	slowDownloads   = `images: [{name: llm, layers: [{digest: weights, size: 13GB}]}], nodePools: [{name: p, nodes: 5, nic: 100Mbps}],
+		workloads: [{name: llm, replicas: 5, cold: true}]`
+)
+
+func TestPlanTrialsAreThoseThatChangeThePlan(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		spec      string
+		wantTried bool
+	}{
+		"a remedy ends the throttling":    {spec: throttledAgents},
+		"the waits are not about pulls":   {spec: slowStarts},
+		"downloads keep the pods waiting": {spec: slowDownloads, wantTried: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			all := run(t, withSpec(t, tc.spec), simulate.Options{Trials: simulate.AllTrials})
+			few := run(t, withSpec(t, tc.spec), simulate.Options{Trials: simulate.PlanTrials})
+			if diff := cmp.Diff(all.Plan(), few.Plan()); diff != "" {
+				t.Errorf("the plan differs (-all trials +plan trials)\n%s", diff)
+			}
+			if !all.Tried || few.Tried != tc.wantTried {
+				t.Errorf("tried: %t with all trials and %t for a plan, want true and %t", all.Tried, few.Tried, tc.wantTried)
+			}
+		})
+	}
+}
+
+func TestVerdictAndRemediesComeBeforeAnyRunWithPace(t *testing.T) {
+	t.Parallel()
+	var latest, beforePace report.Result
+	var paceStarts sync.Once
+	whole := run(t, withSpec(t, throttledAgents), simulate.Options{
+		Trials:  simulate.PlanTrials,
+		Partial: func(r report.Result) { latest = r },
+		Reached: func(run string, _ time.Duration) {
+			if strings.HasPrefix(run, "pace") {
+				paceStarts.Do(func() { beforePace = latest })
+			}
+		},
+	})
+	want := whole.Plan()
+	want.Remedies = slices.DeleteFunc(want.Remedies, func(r report.Remedy) bool { return strings.Contains(r.Name, "Pace") })
+	got := beforePace.Plan()
+	if diff := cmp.Diff(want.Remedies, got.Remedies); diff != "" || got.Summary != want.Summary || len(got.Remedies) < 2 {
+		t.Errorf("summary %q, want %q; remedies (-at the end +before Pace)\n%s", got.Summary, want.Summary, diff)
 	}
 }

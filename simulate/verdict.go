@@ -11,27 +11,19 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// unpacedRuns returns the runs of the cluster as it is: without pacing, and without an option.
-func unpacedRuns(all []job) (runs []job) {
-	for _, j := range all {
-		if j.policy.Unpaced != nil && j.variant.Name == "" {
-			runs = append(runs, j)
-		}
-	}
-	return runs
-}
+// isAsItIs reports whether a run is of the cluster as it is: without pacing, and without an option.
+func (j *job) isAsItIs() bool { return j.policy.Unpaced != nil && j.variant.Name == "" }
 
 // withVerdict adds the verdict to a result. The pulls hold only if they hold in every replication.
-func withVerdict(ctx context.Context, r report.Result, runs []job, o Options) (report.Result, error) {
-	judged := runs[max(0, slices.IndexFunc(runs, func(j job) bool { return !j.figures.Holds() }))]
+func withVerdict(ctx context.Context, r report.Result, runs []*job, o Options) (report.Result, error) {
+	judged := runs[max(0, slices.IndexFunc(runs, func(j *job) bool { return !j.figures.Holds() }))]
 	free := judged
 	if judged.figures.Troubled() {
 		// A throttled run shows only what was allowed. What was needed takes a run in which the limits count but never refuse.
-		jobs, err := runAll(ctx, []scenario.Option{{Spec: metered(oneRun(judged.spec, judged.policy.Name))}}, Options{Workers: 1, Reached: o.Reached})
-		if err != nil {
+		var err error
+		if free, err = playOnce(ctx, scenario.Option{Spec: metered(*judged.spec)}, judged.policy.Name, o); err != nil {
 			return r, err
 		}
-		free = jobs[0]
 	}
 	if unfinished, some := unfinishedPods(free.figures, r.HorizonSeconds); some {
 		r.Assumptions = slices.Insert(r.Assumptions, len(r.Missing()), unfinished)
@@ -56,7 +48,7 @@ func metered(spec scenario.Spec) scenario.Spec {
 }
 
 // quotas compares the demand of the free run with the limits that the judged run met.
-func quotas(judged, free job) (all []report.Quota) {
+func quotas(judged, free *job) (all []report.Quota) {
 	spec := judged.spec
 	shared := slices.ContainsFunc(spec.Egress, func(e scenario.Egress) bool { return e.Foreign.Per+e.Foreign.PerWindow > 0 })
 	for i, due := range judged.due {
@@ -87,7 +79,7 @@ func quotas(judged, free job) (all []report.Quota) {
 }
 
 // outages returns the registries that are down, if pods wait for any.
-func outages(run job) (names []string) {
+func outages(run *job) (names []string) {
 	if run.figures.Waits[report.ForRegistry] == 0 {
 		return nil
 	}

@@ -189,6 +189,7 @@ func withFigures(cells []any, p report.Policy, metrics ...string) []any {
 func (s Simulation) verdict() painted {
 	missed := s.Missed()
 	return choose([]phrase{
+		{len(s.Goals) == 0 && s.Interrupted, "no goal was checked", ""},
 		{len(s.Goals) == 0, "no goals are set", ""},
 		{missed > 0, fmt.Sprintf("%d of %s missed", missed, Noun(len(s.Goals), "goal")), bad},
 		{len(s.Goals) == 1, "its goal is met", good},

@@ -82,12 +82,10 @@ func (r Result) Plan() Plan {
 		Origins:     a.Origins,
 		Uncertainty: a.Uncertainty,
 	}
-	_, hasRemedy := r.recommended()
-	switch base := r.Baseline(); {
+	switch {
 	case r.finds(CannotTell):
 		plan.completeFirst()
-	case base.Troubled(): // the headline has named the limit
-	case hasRemedy || !base.Holds(): // other waits are not about pulls
+	case r.PlanShowsTrials() && !r.Baseline().Troubled(): // otherwise the headline has named the limit
 		plan.Limit = a.Limit
 	}
 	for _, s := range r.Baseline().Sources {
@@ -104,6 +102,19 @@ func (r Result) Plan() Plan {
 		})
 	}
 	return plan
+}
+
+// PlanShowsTrials reports whether trials can change [Result.Plan]. The result must have its remedies.
+func (r Result) PlanShowsTrials() bool {
+	_, hasRemedy := r.recommended()
+	switch base := r.Baseline(); {
+	case r.finds(CannotTell):
+		return false
+	case base.Troubled():
+		return !hasRemedy // the first step is then the advice of a trial
+	default:
+		return hasRemedy || !base.Holds() // other waits are not about pulls
+	}
 }
 
 // completeFirst puts the way to a complete scenario before any remedy.

@@ -44,12 +44,14 @@ type Result struct {
 	Setting string `json:"-"`
 	// Trials has the further runs that were made to find what limits the result. They count in no other field.
 	Trials []Trial `json:"-"`
-	// Tried means that trials were made. Trials leaves out those that only served to rule out a group of causes.
+	// Tried means that all trials were made. Trials leaves out those that only served to rule out a group of causes.
 	Tried bool `json:"-"`
-	// TooLargeForTrials means that the trials were left out, because they would take long.
+	// TooLargeForTrials means that some or all trials were left out, because they would take long.
 	TooLargeForTrials bool `json:"-"`
 	// TrialsUnpaced means that the trials ran without pacing, because they would take long with it.
 	TrialsUnpaced bool `json:"-"`
+	// Interrupted means that the result has only the runs that had ended by then.
+	Interrupted bool `json:"-"`
 	// Remedies has a run for each standard remedy that the scenario does not list. They count in no other field.
 	Remedies []Policy `json:"-"`
 	// Doubts has runs that were repeated with another value for an uncertain fact.
