@@ -8,6 +8,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/internal/packed"
 )
 
 const (
@@ -35,7 +37,7 @@ type Caps struct {
 
 type node struct {
 	object *corev1.Node // nil: only its pods were seen yet
-	pods   []*corev1.Pod
+	pods   []packed.Ref
 	// isCut stays when the pod that showed it ends, because only then may the kubelet delete the image unseen.
 	isCut bool
 }
@@ -66,14 +68,18 @@ func (c *Caps) NodeGone(name string) {
 }
 
 // Pod takes in a pod.
-func (c *Caps) Pod(p *corev1.Pod) {
+func (c *Caps) Pod(p *corev1.Pod) { c.PackedPod(packed.Whole(p)) }
+
+// PackedPod is [Caps.Pod] for a pod that may be packed.
+func (c *Caps) PackedPod(ref packed.Ref) {
+	p := ref.Unpack()
 	if p.Spec.NodeName == "" {
 		return
 	}
 	known := c.keep(p.Spec.NodeName)
 	known.remove(p)
-	known.pods = append(known.pods, p)
-	known.check(p)
+	known.pods = append(known.pods, ref)
+	known.check(ref)
 }
 
 // PodGone takes in the end of a pod.
@@ -101,13 +107,13 @@ func (c *Caps) dropIfEmpty(name string) {
 }
 
 func (n *node) remove(p *corev1.Pod) {
-	n.pods = slices.DeleteFunc(n.pods, func(other *corev1.Pod) bool {
-		return other.UID == p.UID && other.Name == p.Name && other.Namespace == p.Namespace
+	n.pods = slices.DeleteFunc(n.pods, func(other packed.Ref) bool {
+		return other.GetUID() == p.UID && other.GetName() == p.Name && other.GetNamespace() == p.Namespace
 	})
 }
 
 // check notes whether one of the pods shows that the list is cut.
-func (n *node) check(pods ...*corev1.Pod) {
+func (n *node) check(pods ...packed.Ref) {
 	if n.isCut || n.object == nil || AtUsualCap(n.object) {
 		return
 	}
@@ -117,7 +123,8 @@ func (n *node) check(pods ...*corev1.Pod) {
 		running := s.State.Running
 		return running != nil && !running.StartedAt.IsZero() && running.StartedAt.Time.Before(listsUntil) && !lists(n.object, &s)
 	}
-	n.isCut = slices.ContainsFunc(pods, func(p *corev1.Pod) bool {
+	n.isCut = slices.ContainsFunc(pods, func(ref packed.Ref) bool {
+		p := ref.Unpack()
 		// The status of a pod that is being deleted may be older than its containers' end.
 		return p.DeletionTimestamp == nil &&
 			(slices.ContainsFunc(p.Status.ContainerStatuses, isMissing) || slices.ContainsFunc(p.Status.InitContainerStatuses, isMissing))

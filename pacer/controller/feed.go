@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
@@ -40,8 +41,9 @@ type changeKey struct {
 
 type change struct {
 	changeKey
-	object client.Object
+	object client.Object // a pod may be packed
 	gone   bool
+	gated  bool // it is a held pod
 	// mostServed is the state of a ReplicaSet in which most of its pods were ready, among those since the last turn. Without
 	// it, a drain right after a rollout would hide that all pods had served, and their successors would wait as new pods do.
 	mostServed *appsv1.ReplicaSet
@@ -73,19 +75,20 @@ func (f *feed) see(before, after client.Object) {
 
 func (f *feed) put(object client.Object, gone bool) {
 	key := changeKey{kind: kube.KindName(object), namespace: object.GetNamespace(), name: object.GetName()}
-	if _, isPod := object.(*corev1.Pod); isPod {
-		key.uid = string(object.GetUID())
+	next := change{changeKey: key, object: object, gone: gone}
+	if pod, isPod := packed.RefOf(object); isPod {
+		next.uid = string(object.GetUID())
+		next.gated = gate.Gated(pod.Unpack())
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !gone && status.Ordered(object) {
-		f.ordered = append(f.ordered, object)
+		f.ordered = append(f.ordered, packed.Unpacked(object))
 	}
-	next := change{changeKey: key, object: object, gone: gone}
 	if set, isSet := object.(*appsv1.ReplicaSet); isSet && !gone {
 		next.mostServed = mostServed(f.changes[key].mostServed, set)
 	}
-	f.changes[key] = next
+	f.changes[next.changeKey] = next
 }
 
 // maxPullsInFeed bounds what a flood of Events can make the controller keep between two turns.
@@ -138,8 +141,8 @@ func (f *feed) take() []change {
 func withLastStates(changes []change) []change {
 	out := make([]change, 0, len(changes))
 	for _, c := range changes {
-		if pod, isPod := c.object.(*corev1.Pod); isPod && c.gone && kube.OnlyPulls(pod) && kube.Started(pod) {
-			out = append(out, change{changeKey: c.changeKey, object: pod})
+		if pod, isPod := packed.RefOf(c.object); isPod && c.gone && kube.OnlyPulls(pod.Unpack()) && kube.Started(pod.Unpack()) {
+			out = append(out, change{changeKey: c.changeKey, object: c.object})
 		}
 		out = append(out, c)
 	}
@@ -149,21 +152,21 @@ func withLastStates(changes []change) []change {
 // comparePods puts deleted pods first, then those that run or start, then held ones, each by age: whether a held
 // pod may start depends on the others.
 func comparePods(a, b change) int {
-	podA, isPodA := a.object.(*corev1.Pod)
-	podB, isPodB := b.object.(*corev1.Pod)
+	podA, isPodA := packed.RefOf(a.object)
+	podB, isPodB := packed.RefOf(b.object)
 	if !isPodA || !isPodB {
 		return 0
 	}
-	rank := func(c change, pod *corev1.Pod) int {
+	rank := func(c change) int {
 		switch {
 		case c.gone:
 			return 0
-		case gate.Gated(pod):
+		case c.gated:
 			return 2
 		}
 		return 1
 	}
-	return cmp.Or(cmp.Compare(rank(a, podA), rank(b, podB)), podA.CreationTimestamp.Compare(podB.CreationTimestamp.Time))
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), podA.GetCreationTimestamp().Compare(podB.GetCreationTimestamp().Time))
 }
 
 // isNews reports whether a turn may decide otherwise after a change. It ignores heartbeats of nodes, as a large cluster

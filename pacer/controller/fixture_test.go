@@ -26,6 +26,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/readings"
 	"github.com/pullpace/pace/pacer/registry"
@@ -50,6 +51,7 @@ type bench struct {
 	rollouts *argo.Watch
 	trace    *tape.Tape
 	metrics  *prometheus.Registry
+	trimmer  *kube.Trimmer
 }
 
 // missingImage is how a registry says that it has no such image.
@@ -113,7 +115,7 @@ func startBench(t *testing.T, c client.WithWatch, clk *clocktesting.FakeClock) *
 	})
 	turn.rights.client, turn.budgets.Client = allowing{c}, allowing{c}
 	rollouts := argo.NewWatch(turn.steps.questions.Allowed, m.Bypassed)
-	b := &bench{t: t, turn: turn, client: c, clock: clk, events: recorder, registry: registry, trace: trace, metrics: metricsRegistry,
+	b := &bench{t: t, turn: turn, client: c, clock: clk, events: recorder, registry: registry, trace: trace, metrics: metricsRegistry, trimmer: kube.NewTrimmer(),
 		rollouts: rollouts, gate: argo.NewGate(turn.steps.questions, rollouts, c, m.GateAnswered)}
 	t.Cleanup(b.playBack)
 	b.see()
@@ -128,9 +130,23 @@ func (b *bench) see() {
 	b.t.Helper()
 	for _, kind := range watchedKinds() {
 		for _, object := range b.list(kind) {
-			b.turn.feed.put(object, false)
+			b.turn.feed.put(b.cached(object), false)
 		}
 	}
+}
+
+// cached returns an object as the controller's cache stores it.
+func (b *bench) cached(object client.Object) client.Object {
+	b.t.Helper()
+	transform := b.trimmer.PackedPod
+	if _, isNode := object.(*corev1.Node); isNode {
+		transform = b.trimmer.Node
+	}
+	stored, err := transform(object)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	return stored.(client.Object)
 }
 
 // list returns copies of all objects of a kind.

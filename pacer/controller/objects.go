@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -93,6 +94,12 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 		return o.observeOptional(now, c, untyped)
 	}
 	tracker := o.tracker
+	if pod, isPod := packed.RefOf(c.object); isPod {
+		if c.gone {
+			return tracker.PodGone(core.PodID(pod.Key()))
+		}
+		return tracker.PackedPod(now, pod)
+	}
 	if c.gone {
 		switch object := c.object.(type) {
 		case *corev1.Namespace:
@@ -107,8 +114,6 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 			return tracker.ReplicaSetGone(object.Namespace, object.Name)
 		case *batchv1.Job:
 			return tracker.JobGone(object.Namespace, object.Name)
-		case *corev1.Pod:
-			return tracker.PodGone(kube.PodID(object))
 		}
 	}
 	switch object := c.object.(type) {
@@ -128,8 +133,6 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 		return append(events, tracker.ReplicaSet(object)...)
 	case *batchv1.Job:
 		return tracker.Job(now, object)
-	case *corev1.Pod:
-		return tracker.Pod(now, object)
 	}
 	return nil
 }

@@ -27,6 +27,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/internal/access"
 	"github.com/pullpace/pace/pacer/kube"
@@ -78,14 +79,18 @@ func BypassProxy(config *rest.Config) {
 
 func managerOptions(o Options, scheme *runtime.Scheme, certificate *webhook.Certificate) manager.Options {
 	ownNamespace := map[string]cache.Config{o.Namespace: {}}
+	trimmer := kube.NewTrimmer()
 	return manager.Options{
-		Scheme: scheme,
+		Scheme:   scheme,
+		NewCache: packed.NewCache,
 		Cache: cache.Options{
+			NewInformer:      pagingInformers(trimmer),
 			DefaultTransform: cache.TransformStripManagedFields(),
 			ByObject: map[client.Object]cache.ByObject{
 				// Only the managed fields of a namespace tell when it was opted in.
 				&corev1.Namespace{}: {Transform: kube.TrimNamespace},
-				&corev1.Pod{}:       {Transform: kube.NewTrimmer().Pod},
+				&corev1.Pod{}:       {Transform: trimmer.PackedPod},
+				&corev1.Node{}:      {Transform: trimmer.Node},
 				&corev1.Secret{}:    {Namespaces: ownNamespace},
 				&corev1.ConfigMap{}: {Namespaces: ownNamespace, Label: readings.Questions()},
 				&coordinationv1.Lease{}: {Namespaces: map[string]cache.Config{o.Namespace: {

@@ -147,6 +147,16 @@ func (s *apiServer) object(w http.ResponseWriter, r *http.Request, path string, 
 	}
 }
 
+func freePort(t testing.TB) int {
+	t.Helper()
+	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	return listener.Addr().(*net.TCPAddr).Port
+}
+
 // All parts run together, against an API server that has only the configuration of the webhook.
 func TestTheControllerStartsAnswersAndEnds(t *testing.T) {
 	const beat, hook = "apis/coordination.k8s.io/v1/namespaces/pullpace-system/leases/" + v1alpha1.Heartbeat, "apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/pacer"
@@ -155,12 +165,7 @@ func TestTheControllerStartsAnswersAndEnds(t *testing.T) {
 		hook: []byte(`{"apiVersion":"admissionregistration.k8s.io/v1","kind":"MutatingWebhookConfiguration","metadata":{"name":"pacer","resourceVersion":"1"},"webhooks":[{"name":"pods.pullpace.dev","clientConfig":{}}]}`)}}
 	server := httptest.NewServer(api)
 	defer server.Close()
-	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	port := listener.Addr().(*net.TCPAddr).Port
-	_ = listener.Close()
+	port := freePort(t)
 	o := Options{MetricsAddress: "0", HealthAddress: "0", GateAddress: "127.0.0.1:0", TraceAddress: "127.0.0.1:0", Trace: 1 << 20, Registerer: prometheus.NewRegistry()}.withDefaults()
 	scheme, err := Scheme()
 	if err != nil {

@@ -187,7 +187,7 @@ const lookEvery = time.Minute
 func (t *accountTracker) lookAgain(now time.Time, p *trackedPod, f engine.PullFailed) {
 	if f.Account != "" && f.OfWorkload() && now.Sub(t.askedAt[f.Image]) >= lookEvery {
 		t.askedAt[f.Image] = now
-		t.newImages = append(t.newImages, PacedImage{f.Image, f.Account, len(p.object.Spec.ImagePullSecrets) > 0})
+		t.newImages = append(t.newImages, PacedImage{f.Image, f.Account, len(p.object().Spec.ImagePullSecrets) > 0})
 	}
 }
 

@@ -216,10 +216,10 @@ func (t *arrivalTracker) leaveBundle(id core.GroupID) {
 // noteDaemonPod notes that a DaemonSet pod runs on a new node, or does not any more. The images
 // that it started from need no pull there.
 func (t *arrivalTracker) noteDaemonPod(now time.Time, p *trackedPod, running bool) {
-	if p.owner.Kind != daemonKind || p.object.Spec.NodeName == "" {
+	if p.owner().Kind != daemonKind || p.object().Spec.NodeName == "" {
 		return
 	}
-	n := t.nodes.byID[core.NodeID(p.object.Spec.NodeName)]
+	n := t.nodes.byID[core.NodeID(p.object().Spec.NodeName)]
 	switch {
 	case n == nil:
 	case !running:
@@ -238,7 +238,7 @@ func (t *arrivalTracker) noteDaemonPod(now time.Time, p *trackedPod, running boo
 func (t *arrivalTracker) imagesOn(n *trackedNode) sets.Set[core.Image] {
 	images := sets.New(n.announced.Images...)
 	for id := range n.daemonPods {
-		images.Insert(startedImages(t.pods.byID[id].running)...)
+		images.Insert(startedImages(t.pods.byID[id].running())...)
 	}
 	return images
 }
@@ -252,7 +252,7 @@ func (t *arrivalTracker) onlyDaemonsPull(n *trackedNode, pulls []engine.ImageUse
 	for id := range n.daemonPods {
 		p := t.pods.byID[id]
 		fails = fails || len(t.failures.failuresIn(p)) > 0
-		for _, pull := range Pulls(&p.object.Spec) {
+		for _, pull := range Pulls(&p.object().Spec) {
 			pulledByPods[pull.Image] = true
 		}
 	}

@@ -33,7 +33,7 @@ func (t *Tracker) Stuck(now time.Time, limit int) ([]*corev1.Pod, []engine.Event
 		waited := p.announced.Restricted && !p.unschedulableSince.IsZero() && now.Sub(p.unschedulableSince) >= stuckFor
 		if waited && len(out) < limit && t.earlier.allowed && t.mayEvict(engine.EvictUnschedulable, p) {
 			p.unschedulableSince = now
-			out = append(out, p.object)
+			out = append(out, p.object())
 		}
 	}
 	return out, nil
@@ -80,10 +80,10 @@ func (t *Tracker) NotEvicted(id core.PodID) { t.earlier.moves.Cancel(id) }
 // Deprecated: use [engine.Decision.Evictions] and [Tracker.PodObject].
 func (t *Tracker) RunningPod(id core.PodID) *corev1.Pod {
 	p := t.pods.byID[id]
-	if p == nil || !isMadeAgain(p.object) || p.announced.Terminating || !t.workloads.knownWorkload(p.owner).Settled {
+	if p == nil || !isMadeAgain(p.object()) || p.announced.Terminating || !t.workloads.knownWorkload(p.owner()).Settled {
 		return nil
 	}
-	return p.object
+	return p.object()
 }
 
 func (t *Tracker) mayEvict(reason engine.EvictionReason, p *trackedPod) bool {
@@ -92,7 +92,7 @@ func (t *Tracker) mayEvict(reason engine.EvictionReason, p *trackedPod) bool {
 
 func (t *Tracker) objectsOf(pods []engine.Refused) (out []*corev1.Pod) {
 	for _, p := range pods {
-		out = append(out, t.pods.byID[p.Pod].object)
+		out = append(out, t.pods.byID[p.Pod].object())
 	}
 	return out
 }

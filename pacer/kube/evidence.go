@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 )
@@ -65,6 +66,18 @@ func asRun(last, next *corev1.Pod) *corev1.Pod {
 		p.Spec.Containers = mains
 	}
 	return &p
+}
+
+// refAsRun is [asRun] for pods that may be packed.
+func refAsRun(last, next packed.Ref) packed.Ref {
+	if last == nil {
+		return next
+	}
+	pod := next.Unpack()
+	if running := asRun(last.Unpack(), pod); running != pod {
+		return packed.Whole(running)
+	}
+	return next
 }
 
 // keepImages returns a copy of next in which containers that have not got their new image have the last one. It returns nil

@@ -27,7 +27,7 @@ type failureTracker struct {
 // ready are announced when the node is back: until then its pods show an old state, and how many
 // they are says nothing of the registry.
 func (t *failureTracker) noteFailures(now time.Time, p *trackedPod) {
-	found := Failing(p.object)
+	found := Failing(p.object())
 	before := t.failuresIn(p)
 	if len(found) == 0 && len(before) == 0 {
 		return
@@ -40,7 +40,7 @@ func (t *failureTracker) noteFailures(now time.Time, p *trackedPod) {
 		}
 		seen[f.Container] = next
 	}
-	t.failing.Note(core.NodeID(p.object.Spec.NodeName), p.id, seen, len(seen) > 0)
+	t.failing.Note(core.NodeID(p.object().Spec.NodeName), p.id, seen, len(seen) > 0)
 	t.announceFailures(now, p)
 }
 
@@ -50,8 +50,8 @@ func (t *failureTracker) markSuspect(now time.Time, p *trackedPod, f PullFailure
 	if f.Unproven {
 		return f.Failure
 	}
-	if hasPullSecrets(&p.object.Spec) && !RefusedAsAnonymous(f.Message) {
-		own := t.pods.keepNamespace(p.object.Namespace).recent.See(now, f.Host, f.Failure)
+	if hasPullSecrets(&p.object().Spec) && !RefusedAsAnonymous(f.Message) {
+		own := t.pods.keepNamespace(p.object().Namespace).recent.See(now, f.Host, f.Failure)
 		if own.Suspect || own.Class == feedback.Throttled {
 			return own
 		}
@@ -110,7 +110,7 @@ func (t *failureTracker) takeUnexplained(now time.Time, limit int) []*corev1.Pod
 			for _, f := range failures {
 				f.askedAt = now
 			}
-			out = append(out, t.pods.byID[id].object)
+			out = append(out, t.pods.byID[id].object())
 		}
 	}
 	return out
@@ -146,7 +146,7 @@ func (t *failureTracker) applyHint(now time.Time, h Hint) {
 
 // failuresIn returns the failed pulls of a pod.
 func (t *failureTracker) failuresIn(p *trackedPod) podFailures {
-	return t.failing[core.NodeID(p.object.Spec.NodeName)][p.id]
+	return t.failing[core.NodeID(p.object().Spec.NodeName)][p.id]
 }
 
 // accountOf returns the account that a failed pull was charged to, or nothing if no PullBudget
@@ -156,10 +156,10 @@ func (t *failureTracker) accountOf(p *trackedPod, failure PullFailure) core.Acco
 		return ""
 	}
 	egress := ""
-	if n := t.nodes.byID[core.NodeID(p.object.Spec.NodeName)]; n != nil {
+	if n := t.nodes.byID[core.NodeID(p.object().Spec.NodeName)]; n != nil {
 		egress = n.announced.Egress
 	}
-	for _, id := range t.accounts.accountsFor(failure.Host, &p.object.Spec, t.pods.namespace(p.object.Namespace).labels) {
+	for _, id := range t.accounts.accountsFor(failure.Host, &p.object().Spec, t.pods.namespace(p.object().Namespace).labels) {
 		if a := t.accounts.byID[id]; a.Egress == "" || a.Egress == egress {
 			return id
 		}
@@ -173,12 +173,12 @@ func (t *failureTracker) hasUnknownCredentials(p *trackedPod, f PullFailure, id 
 	if !paced || (!account.Credentials && RefusedAsAnonymous(f.Message)) {
 		return false
 	}
-	spec := &p.object.Spec
-	budgets := t.accounts.policies.rules.budgetsFor(f.Host, spec, t.pods.namespace(p.object.Namespace).labels)
+	spec := &p.object().Spec
+	budgets := t.accounts.policies.rules.budgetsFor(f.Host, spec, t.pods.namespace(p.object().Namespace).labels)
 	return !slices.ContainsFunc(budgets, func(b *budget) bool { return b.accountID(account.Egress) == id && b.knowsCredentials(spec) })
 }
 
 // forget drops the failures of a pod that is gone.
 func (t *failureTracker) forget(p *trackedPod) {
-	t.failing.Note(core.NodeID(p.object.Spec.NodeName), p.id, nil, false)
+	t.failing.Note(core.NodeID(p.object().Spec.NodeName), p.id, nil, false)
 }

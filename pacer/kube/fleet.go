@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/internal/imagelist"
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
@@ -26,7 +27,7 @@ type Fleet struct {
 	caps  imagelist.Caps
 }
 
-// maxNames is how many references a Fleet remembers.
+// maxNames is how many references a Fleet or a Trimmer remembers.
 const maxNames = 1 << 16
 
 // fleetNode is a node with its images.
@@ -44,7 +45,7 @@ type startedPod struct {
 	node     string
 	images   []core.Image
 	requests engine.Spare
-	running  *corev1.Pod // see asRun
+	running  packed.Ref // see asRun
 }
 
 // NewFleet returns a fleet that knows nothing.
@@ -127,14 +128,18 @@ func (f *Fleet) NodeGone(name string) {
 }
 
 // Pod takes in a pod.
-func (f *Fleet) Pod(p *corev1.Pod) {
+func (f *Fleet) Pod(p *corev1.Pod) { f.PackedPod(packed.Whole(p)) }
+
+// PackedPod is [Fleet.Pod] for a pod from the controller's cache. The fleet keeps it packed.
+func (f *Fleet) PackedPod(ref packed.Ref) {
 	var next startedPod
-	id := PodID(p)
+	p := ref.Unpack()
+	id := core.PodID(ref.Key())
 	if p.Spec.NodeName != "" && !Finished(p) {
 		next.node, next.requests = p.Spec.NodeName, podTakes(p)
-		next.running = asRun(f.lastRunning(id), p)
+		next.running = refAsRun(f.lastRunning(id), ref)
 		if !OnlyPulls(p) { // such a pod is deleted when the node lists the image
-			next.images = startedImages(next.running)
+			next.images = startedImages(next.running.Unpack())
 		}
 	}
 	f.mu.Lock()
@@ -142,7 +147,7 @@ func (f *Fleet) Pod(p *corev1.Pod) {
 	f.replace(id, next)
 }
 
-func (f *Fleet) lastRunning(id core.PodID) *corev1.Pod {
+func (f *Fleet) lastRunning(id core.PodID) packed.Ref {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.pods[id].running
@@ -164,10 +169,10 @@ func (f *Fleet) replace(id core.PodID, next startedPod) {
 	}
 	note(f.pods, id, next, next.node != "")
 	if last.running != nil {
-		f.caps.PodGone(last.running)
+		f.caps.PodGone(last.running.Unpack())
 	}
 	if next.running != nil {
-		f.caps.Pod(next.running)
+		f.caps.PackedPod(next.running)
 		if n := f.nodes[next.node]; n.object != nil {
 			n.truncated = mayHaveMoreImages(n.object, &f.caps)
 		}

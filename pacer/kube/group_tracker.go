@@ -65,8 +65,8 @@ func (t *groupTracker) translateAll() {
 // translate announces a pod, and moves it to another group if it differs from its group now.
 func (t *groupTracker) translate(p *trackedPod) {
 	t.ungated.noteSlipped(p)
-	spec := p.running.Spec
-	spec.Affinity = gate.Affinity(p.object) // without what a release added, so that the pod stays in its group
+	spec := p.running().Spec
+	spec.Affinity = gate.Affinity(p.object()) // without what a release added, so that the pod stays in its group
 	c, target := podConstraints(&spec)
 	g, identity := t.groupOf(p, &spec)
 	groupID := core.GroupID(Digest(struct {
@@ -91,38 +91,38 @@ func (t *groupTracker) translate(p *trackedPod) {
 // groupOf returns the group of a pod, without what can change while the group exists. identity is
 // the same with short lists of accounts, for the name of the group.
 func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity engine.Group) {
-	ns := t.pods.namespace(p.object.Namespace)
-	policy := t.policies.podPolicy(p.object)
+	ns := t.pods.namespace(p.object().Namespace)
+	policy := t.policies.podPolicy(p.object())
 	g = engine.Group{
-		Namespace: p.object.Namespace, Workload: p.owner.String(), Revision: revisionOf(p.object),
-		Class: policy.classOf(p.object), Lane: p.lane, Whole: p.belongsToStep(), Pinned: OnlyPulls(p.object), Size: p.requests.Size,
+		Namespace: p.object().Namespace, Workload: p.owner().String(), Revision: revisionOf(p.object()),
+		Class: policy.classOf(p.object()), Lane: p.lane, Whole: p.belongsToStep(), Pinned: OnlyPulls(p.object()), Size: p.requests.Size,
 		Priority: ptr.Deref(spec.Priority, 0),
 	}
 	if policy != nil {
 		policy.spec.ApplyTo(&g, groupKindOf(p, ns))
 		if g.Follow != nil {
-			g.Follow = spreadRulesOf(p.object, spec.Affinity, ns.labels).followWishes(g.Follow, p.object)
+			g.Follow = spreadRulesOf(p.object(), spec.Affinity, ns.labels).followWishes(g.Follow, p.object())
 		}
-		if g.Follow != nil && willBeProtected(policy, p.object) {
+		if g.Follow != nil && willBeProtected(policy, p.object()) {
 			g.Follow.Lasting = true
 		}
 	}
 	if !ns.paced {
 		g.Mode = ""
 	}
-	g.Owner = engine.Owner{Replaces: isMadeAgain(p.object), System: neverHeld(p.object)}
+	g.Owner = engine.Owner{Replaces: isMadeAgain(p.object()), System: neverHeld(p.object())}
 	identity = g
 	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
-	g.Owner.Ordered = p.owner.Kind == statefulKind
+	g.Owner.Ordered = p.owner().Kind == statefulKind
 	g.LaterImages = laterImages(spec)
-	g.Login = LoginOf(p.object)
+	g.Login = LoginOf(p.object())
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
 	return g, identity
 }
 
 // groupKindOf returns whether image-aware placement may choose nodes for a pod and others like it.
 func groupKindOf(p *trackedPod, ns *trackedNamespace) v1alpha1.GroupKind {
-	if !ns.paced || neverHeld(p.object) || (KindOf(p.owner.Kind).Hold == NeverHeld && !hasUnknownDeadline(p.object)) {
+	if !ns.paced || neverHeld(p.object()) || (KindOf(p.owner().Kind).Hold == NeverHeld && !hasUnknownDeadline(p.object())) {
 		return v1alpha1.UnplaceablePods
 	}
 	return v1alpha1.PlaceablePods
@@ -133,10 +133,10 @@ func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c constraints,
 	if known == nil {
 		g.ID = id
 		g.Pool = t.pools.usePool(c)
-		known = &trackedGroup{owner: p.owner, set: p.set, announced: g, pods: map[core.PodID]*trackedPod{p.id: p},
+		known = &trackedGroup{owner: p.owner(), set: p.set(), announced: g, pods: map[core.PodID]*trackedPod{p.id: p},
 			held: map[core.PodID]*trackedPod{}, marked: map[core.PodID]bool{}}
 		t.groups.byID[id] = known
-		t.groups.byOwner.Note(p.owner, id, known, true)
+		t.groups.byOwner.Note(p.owner(), id, known, true)
 		known.announced = t.currentGroup(known)
 		t.events.emit(engine.Event{Group: new(known.announced)})
 		t.accounts.notePacedImages(g)
@@ -164,23 +164,23 @@ func (t *groupTracker) leaveGroup(id core.GroupID, pod core.PodID) {
 
 func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 	next := engine.Pod{
-		ID: p.id, Group: p.group, Phase: podPhase(p.object), Created: p.object.CreationTimestamp.Time,
-		Node: cmp.Or(core.NodeID(p.object.Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object), p.stepReleasedAt),
-		Placed: gate.Packed(p.object), Moved: !gate.MovingSince(p.object).IsZero(), Terminating: p.object.DeletionTimestamp != nil,
-		Protected: protectionUnder(t.policies.podPolicy(p.object), p.object) != "",
+		ID: p.id, Group: p.group, Phase: podPhase(p.object()), Created: p.object().CreationTimestamp.Time,
+		Node: cmp.Or(core.NodeID(p.object().Spec.NodeName), target), ReleasedAt: cmp.Or(gate.ReleasedAt(p.object()), p.stepReleasedAt),
+		Placed: gate.Packed(p.object()), Moved: !gate.MovingSince(p.object()).IsZero(), Terminating: p.object().DeletionTimestamp != nil,
+		Protected: protectionUnder(t.policies.podPolicy(p.object()), p.object()) != "",
 	}
 	note(t.groups.byID[p.group].held, p.id, p, next.Phase == engine.PodGated)
-	note(t.groups.byID[p.group].marked, p.id, true, next.Phase == engine.PodGated && gate.RequestsNode(p.object))
+	note(t.groups.byID[p.group].marked, p.id, true, next.Phase == engine.PodGated && gate.RequestsNode(p.object()))
 	switch next.Phase {
 	case engine.PodGated:
 		next.HoldUntil = t.holdEnd(p)
-		next.ForeignGate = gate.ForeignGate(p.object)
+		next.ForeignGate = gate.ForeignGate(p.object())
 	case engine.PodBound:
-		next.Started = startedImages(p.running)
-		next.Ran = works(p.object)
-		next.Retrying = showsFailedAttempt(p.object)
+		next.Started = startedImages(p.running())
+		next.Ran = works(p.object())
+		next.Retrying = showsFailedAttempt(p.object())
 	case engine.PodUnschedulable:
-		next.Restricted = gate.Only(p.object) && len(p.object.Spec.SchedulingGates) == 0
+		next.Restricted = gate.Only(p.object()) && len(p.object().Spec.SchedulingGates) == 0
 	case engine.PodPulled:
 		next.Ran = true
 	}
@@ -193,11 +193,11 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 //
 // A Job started at 10:00, and its deadline of 60 s cannot be lengthened: the hold ends at 10:00:30.
 func (t *groupTracker) holdEnd(p *trackedPod) time.Time {
-	if OnlyPulls(p.object) {
+	if OnlyPulls(p.object()) {
 		return time.Time{} // it may wait for ever, so that it never takes units that others need
 	}
-	until := gate.HoldUntil(p.object)
-	w := t.workloads.knownWorkload(p.owner)
+	until := gate.HoldUntil(p.object())
+	w := t.workloads.knownWorkload(p.owner())
 	job := w.job
 	if !w.deadlineFixed || !HasDeadline(job) {
 		return until
@@ -225,7 +225,7 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Resumed = w.resumedAt
 	next.Owner.Gated = t.isGated(g, w)
 	next.Owner.Settled = false
-	next.Owner.NeverPack = w.neverPack || ForbidsPacking(g.anyPod().object.Annotations)
+	next.Owner.NeverPack = w.neverPack || ForbidsPacking(g.anyPod().object().Annotations)
 	if r := t.workloads.sets[g.set]; r != nil {
 		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.availablePods, r.Live)) // the status may still count an evicted pod
 		more, last := w.Ahead(&r.setRevision, next.Lane)
@@ -251,7 +251,7 @@ func (t *groupTracker) notePlacementRefused(id core.GroupID, nomination bool) {
 		return
 	}
 	g.placementRefused = true
-	if nomination && !spreadRulesOf(g.anyPod().object, gate.Affinity(g.anyPod().object), nil).HasPreference {
+	if nomination && !spreadRulesOf(g.anyPod().object(), gate.Affinity(g.anyPod().object()), nil).HasPreference {
 		follow := *g.announced.Follow
 		follow.Nominate = false
 		g.announced.Follow = &follow
@@ -305,7 +305,7 @@ func (t *groupTracker) announceOrder(owner Owner, text string) {
 	o, err := v1alpha1.ParseOrder(text)
 	for _, g := range inOrder(t.groups.byOwner[owner]) {
 		for _, p := range inOrder(g.held) {
-			if err != nil || o.At.IsZero() || !p.object.CreationTimestamp.After(o.At) {
+			if err != nil || o.At.IsZero() || !p.object().CreationTimestamp.After(o.At) {
 				t.announceOverride(p, o.Now)
 			}
 		}
@@ -315,17 +315,17 @@ func (t *groupTracker) announceOrder(owner Owner, text string) {
 // noteOverride emits a person's order to release the pod. An order on the pod itself applies at
 // once. One on its workload counts if it is newer than the pod.
 func (t *groupTracker) noteOverride(p *trackedPod) {
-	if p.object.Annotations[v1alpha1.AnnotationOverride] != "" {
+	if p.object().Annotations[v1alpha1.AnnotationOverride] != "" {
 		t.announceOverride(p, true)
-	} else if override := t.workloads.knownWorkload(p.owner).override; override != "" {
-		if o, err := v1alpha1.ParseOrder(override); err == nil && o.At.After(p.object.CreationTimestamp.Time) {
+	} else if override := t.workloads.knownWorkload(p.owner()).override; override != "" {
+		if o, err := v1alpha1.ParseOrder(override); err == nil && o.At.After(p.object().CreationTimestamp.Time) {
 			t.announceOverride(p, o.Now)
 		}
 	}
 }
 
 func (t *groupTracker) announceOverride(p *trackedPod, atOnce bool) {
-	if gate.Gated(p.object) && p.order.add(atOnce) {
+	if gate.Gated(p.object()) && p.order.add(atOnce) {
 		t.events.emit(engine.Event{Override: &engine.Override{Pod: p.id, Now: atOnce}})
 	}
 }

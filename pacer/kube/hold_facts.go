@@ -61,7 +61,7 @@ func (t *Tracker) WhyNotPlaced(h engine.Hold) string {
 	if policy := t.policies.groupPolicy(g); policy == nil || policy.spec.EngineFollow() == nil {
 		return ""
 	}
-	switch pod := g.anyPod().object; {
+	switch pod := g.anyPod().object(); {
 	case g.placementRefused:
 		return "the API server does not let Pace choose their nodes"
 	case hasOtherScheduler(pod):
@@ -85,12 +85,12 @@ func (t *Tracker) Freed() []Freed {
 	for _, g := range t.groups.byID {
 		reason := core.Reason("") // the same for all pods of a group
 		for _, p := range g.held {
-			reason = cmp.Or(reason, t.policies.freeReason(p.object))
+			reason = cmp.Or(reason, t.policies.freeReason(p.object()))
 			if reason == "" {
 				break
 			}
-			if !p.releasing && !gate.ForeignGate(p.object) {
-				freed = append(freed, Freed{Pod: p.object, Reason: reason})
+			if !p.releasing && !gate.ForeignGate(p.object()) {
+				freed = append(freed, Freed{Pod: p.object(), Reason: reason})
 			}
 		}
 	}
@@ -138,9 +138,9 @@ func (t *Tracker) Overlapped() map[string]string {
 	overlap := map[pair]bool{}
 	out := map[string]string{}
 	for p, ns := range t.onePodPerGroup {
-		first := t.policies.podPolicy(p.object)
+		first := t.policies.podPolicy(p.object())
 		for i, other := range t.policies.rules.policies {
-			if other != first && ns.paced && policyFor(t.policies.rules.policies[i:i+1], ns.labels, p.object.Labels) != nil {
+			if other != first && ns.paced && policyFor(t.policies.rules.policies[i:i+1], ns.labels, p.object().Labels) != nil {
 				overlap[pair{other, first}] = true
 			}
 		}
@@ -174,13 +174,13 @@ func (t *Tracker) ShadowHold(id core.PodID) (ShadowHold, bool) {
 		return ShadowHold{}, false
 	}
 	policy := t.WatchedBy(id)
-	return ShadowHold{Policy: policy, HoldUntil: p.shadowUntil, ForeignGate: gate.ForeignGate(p.object)}, policy != ""
+	return ShadowHold{Policy: policy, HoldUntil: p.shadowUntil, ForeignGate: gate.ForeignGate(p.object())}, policy != ""
 }
 
 // WatchedBy returns the PacePolicy in Shadow mode that applies to a pod, or nothing.
 func (t *Tracker) WatchedBy(id core.PodID) string {
-	if p := t.pods.byID[id]; p != nil && t.pods.namespace(p.object.Namespace).paced {
-		if policy := t.policies.podPolicy(p.object); policy != nil && policy.spec.Mode == v1alpha1.Shadow {
+	if p := t.pods.byID[id]; p != nil && t.pods.namespace(p.object().Namespace).paced {
+		if policy := t.policies.podPolicy(p.object()); policy != nil && policy.spec.Mode == v1alpha1.Shadow {
 			return policy.name
 		}
 	}
@@ -220,7 +220,7 @@ func (t *Tracker) HeldPods(id core.GroupID) []*corev1.Pod {
 	var pods []*corev1.Pod
 	for _, p := range inOrder(g.held) {
 		if !p.releasing {
-			pods = append(pods, p.object)
+			pods = append(pods, p.object())
 		}
 	}
 	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
@@ -293,7 +293,7 @@ func (t *Tracker) NewestSlipped(policy string) []string {
 	var all []*corev1.Pod
 	for id, policyName := range t.ungated.slipped {
 		if policyName == policy {
-			all = append(all, t.pods.byID[id].object)
+			all = append(all, t.pods.byID[id].object())
 		}
 	}
 	slices.SortFunc(all, func(a, b *corev1.Pod) int {

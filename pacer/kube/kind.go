@@ -66,7 +66,7 @@ func KindName(object client.Object) string {
 	if untyped, ok := object.(*unstructured.Unstructured); ok {
 		return untyped.GetKind()
 	}
-	return reflect.TypeOf(object).Elem().Name()
+	return reflect.TypeOf(object).Elem().Name() // a packed.Pod is a Pod too
 }
 
 // TemplateOf returns the pod template of a workload and how many pods it wants: 1 if each node

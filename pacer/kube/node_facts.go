@@ -215,8 +215,8 @@ func (t *Tracker) QuoteUpgrade(now time.Time, pool string, budgets []v1alpha1.Pu
 	}
 	in.Count = len(in.Present)
 	for _, p := range t.pods.byID {
-		if n := t.nodes.byID[core.NodeID(p.object.Spec.NodeName)]; n != nil && n.object.Labels[LabelNodePool] == pool {
-			in.Pods = append(in.Pods, *p.object)
+		if n := t.nodes.byID[p.announced.Node]; n != nil && n.object.Labels[LabelNodePool] == pool && p.object().Spec.NodeName != "" {
+			in.Pods = append(in.Pods, *p.object())
 		}
 	}
 	in.DaemonSets = t.templates.additions().DaemonSets

@@ -105,6 +105,6 @@ func (n *trackedNode) isOpen() bool { return isOpen(n.object) && !n.starting }
 
 // unreachable reports whether the node of a pod is not ready.
 func (s *nodeState) unreachable(p *trackedPod) bool {
-	n := s.byID[core.NodeID(p.object.Spec.NodeName)]
+	n := s.byID[core.NodeID(p.object().Spec.NodeName)]
 	return n != nil && notReady(n.object)
 }

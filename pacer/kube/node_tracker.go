@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -140,9 +141,9 @@ func (t *nodeTracker) announceNode(known *trackedNode, next engine.Node) {
 }
 
 // notePod takes in a pod, which may show that its node lists only some of its images.
-func (t *nodeTracker) notePod(p *corev1.Pod) {
-	t.nodes.imageCaps.Pod(p)
-	known := t.nodes.byID[core.NodeID(p.Spec.NodeName)]
+func (t *nodeTracker) notePod(p packed.Ref) {
+	t.nodes.imageCaps.PackedPod(p)
+	known := t.nodes.byID[core.NodeID(p.Unpack().Spec.NodeName)]
 	if known != nil && !known.announced.Truncated && t.nodes.imageCaps.AtCap(known.object) {
 		next := known.announced
 		next.Truncated = true
@@ -235,8 +236,8 @@ func (t *nodeTracker) learnPreloaded() {
 	for _, first := range t.firstLists {
 		pulled := map[core.Image]bool{}
 		for _, p := range t.pods.byID {
-			if p.object.Spec.NodeName == first.Name {
-				for _, pull := range Pulls(&p.object.Spec) {
+			if string(p.announced.Node) == first.Name && p.object().Spec.NodeName == first.Name {
+				for _, pull := range Pulls(&p.object().Spec) {
 					pulled[pull.Image] = true
 				}
 			}

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -15,7 +16,7 @@ import (
 
 // PodID returns the ID of a pod in the engine.
 func PodID(p *corev1.Pod) core.PodID {
-	return core.PodID(p.Namespace + "/" + p.Name + "/" + string(p.UID))
+	return core.PodID(packed.Whole(p).Key())
 }
 
 // PrePullKind is the kind of the owner of pods that only bring images to nodes.

@@ -2,9 +2,11 @@ package kube
 
 import (
 	"time"
+	"unique"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -40,10 +42,9 @@ type trackedNamespace struct {
 // trackedPod is a pod with what was last announced of it.
 type trackedPod struct {
 	id        core.PodID
-	object    *corev1.Pod
-	running   *corev1.Pod // object with the images that its containers really have; see asRun
-	owner     Owner
-	set       Owner // its ReplicaSet. Zero: it has none
+	ref       packed.Ref
+	asRun     packed.Ref // ref with the images that its containers really have
+	owners    unique.Handle[podOwners]
 	group     core.GroupID
 	announced engine.Pod
 
@@ -64,10 +65,29 @@ type trackedPod struct {
 	countedOn   core.NodeID  // the node where its requests are counted
 }
 
-func (p *trackedPod) setObject(object *corev1.Pod) {
-	p.object = object
-	p.running = asRun(p.running, object)
+// podOwners is the same for many pods, so they share it.
+type podOwners struct{ workload, set Owner }
+
+func ownersOf(p *corev1.Pod) unique.Handle[podOwners] {
+	return unique.Make(podOwners{workload: OwnerOf(p), set: replicaSetOf(p)})
 }
+
+// owner returns the workload of the pod.
+func (p *trackedPod) owner() Owner { return p.owners.Value().workload }
+
+// set returns the ReplicaSet of the pod. Zero: it has none.
+func (p *trackedPod) set() Owner { return p.owners.Value().set }
+
+func (p *trackedPod) setObject(ref packed.Ref) {
+	p.ref = ref
+	p.asRun = refAsRun(p.asRun, ref)
+}
+
+// object returns the pod. It may have to be unpacked, so a loop over all pods looks at announced first.
+func (p *trackedPod) object() *corev1.Pod { return p.ref.Unpack() }
+
+// running returns the pod with the images that its containers really have.
+func (p *trackedPod) running() *corev1.Pod { return p.asRun.Unpack() }
 
 // belongsToStep reports whether a step of a Rollout pays for the pod's pulls, wherever the scheduler puts it.
 func (p *trackedPod) belongsToStep() bool { return p.step != nil || !p.stepReleasedAt.IsZero() }
@@ -79,15 +99,21 @@ type trackedGroup struct {
 	set       Owner
 	pods      map[core.PodID]*trackedPod
 	held      map[core.PodID]*trackedPod
+	sample    *trackedPod // see anyPod
 
 	placementRefused bool // the API server refused to nominate its pods, or to change their node affinity
 	// marked are the held pods that ask for a node.
 	marked map[core.PodID]bool
 }
 
-// anyPod returns a pod of the group. All are alike for every rule, and a group without pods is gone.
+// anyPod returns a pod of the group. All are alike for every rule, and a group without pods is gone. It returns the same
+// pod for as long as it can, so that only one has to be unpacked.
 func (g *trackedGroup) anyPod() *trackedPod {
+	if g.sample != nil && g.pods[g.sample.id] == g.sample {
+		return g.sample
+	}
 	for _, p := range g.pods {
+		g.sample = p
 		return p
 	}
 	return nil

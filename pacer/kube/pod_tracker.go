@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
@@ -30,12 +31,13 @@ type podTracker struct {
 }
 
 // updatePod takes in a pod. With a step it is one that stands in for a pod of that step.
-func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step) {
+func (t *podTracker) updatePod(now time.Time, ref packed.Ref, step *rollouts.Step) {
 	t.accounts.refreshAccounts()
-	id := PodID(p)
+	p := ref.Unpack()
+	id := core.PodID(ref.Key())
 	if Finished(p) {
 		if known := t.pods.byID[id]; known != nil && Started(p) { // it may have pulled since we last saw it
-			known.setObject(p)
+			known.setObject(ref)
 			t.groupTracker.translate(known)
 		}
 		t.removePod(id)
@@ -43,7 +45,7 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	}
 	known := t.pods.byID[id]
 	if known == nil {
-		known = &trackedPod{id: id, object: p, owner: OwnerOf(p), set: replicaSetOf(p), step: step}
+		known = &trackedPod{id: id, ref: ref, owners: ownersOf(p), step: step}
 		t.pods.byID[id] = known
 		t.pods.keepNamespace(p.Namespace).pods[id] = known
 		known.shadowUntil = t.ungated.wouldHold(known)
@@ -54,9 +56,9 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	}
 	t.noteOwner(known, p)
 	t.noteResize(known, p)
-	before := known.object
-	known.setObject(p)
-	t.failures.noteRestarts(before, known.running)
+	before := known.object()
+	known.setObject(ref)
+	t.failures.noteRestarts(before, known.running())
 	note(t.pods.namespace(p.Namespace).gated, id, true, gate.Gated(p))
 	note(t.pods.askForNodes, id, true, Unschedulable(p) || gate.RequestsNode(p))
 	note(t.pods.autoscalers, id, p, runsAutoscaler(p))
@@ -75,24 +77,23 @@ func (t *podTracker) updatePod(now time.Time, p *corev1.Pod, step *rollouts.Step
 	t.groupTracker.noteOverride(known)
 	t.capacity.countOnNode(known, core.NodeID(p.Spec.NodeName))
 	t.arrivalTracker.noteDaemonPod(now, known, true)
-	t.nodeTracker.notePod(p)
-	if known.owner.Kind == rollouts.Kind && step == nil {
-		t.steps.check(now, known.owner)
+	t.nodeTracker.notePod(ref)
+	if known.owner().Kind == rollouts.Kind && step == nil {
+		t.steps.check(now, known.owner())
 	}
 }
 
 // noteOwner moves a pod to another workload if a controller has adopted or orphaned it.
 func (t *podTracker) noteOwner(known *trackedPod, next *corev1.Pod) {
-	if owner, set := OwnerOf(next), replicaSetOf(next); owner != known.owner || set != known.set {
+	if owners := ownersOf(next); owners != known.owners {
 		t.countLive(known, false)
-		known.owner = owner
-		known.set = set
+		known.owners = owners
 	}
 }
 
 // noteResize counts the requests of a pod anew if it was resized in place.
 func (t *podTracker) noteResize(known *trackedPod, next *corev1.Pod) {
-	if known.object.Generation == next.Generation && !isResizing(known.object) && !isResizing(next) {
+	if known.object().Generation == next.Generation && !isResizing(known.object()) && !isResizing(next) {
 		return
 	}
 	if requests := podTakes(next); requests != known.requests {
@@ -109,13 +110,13 @@ func (t *podTracker) removePod(id core.PodID) {
 	delete(t.pods.byID, id)
 	delete(t.pods.askForNodes, id)
 	delete(t.pods.autoscalers, id)
-	delete(t.pods.namespace(p.object.Namespace).pods, id)
-	delete(t.pods.namespace(p.object.Namespace).gated, id)
+	delete(t.pods.namespace(p.object().Namespace).pods, id)
+	delete(t.pods.namespace(p.object().Namespace).gated, id)
 	t.ungated.forget(id)
 	t.countLive(p, false)
 	t.capacity.countOnNode(p, "")
 	t.arrivalTracker.noteDaemonPod(time.Time{}, p, false)
-	t.nodeTracker.forgetPod(p.object)
+	t.nodeTracker.forgetPod(p.object())
 	t.failures.forget(p)
 	t.events.emit(engine.Event{PodGone: id})
 	t.groupTracker.leaveGroup(p.group, id)
@@ -124,47 +125,47 @@ func (t *podTracker) removePod(id core.PodID) {
 // countLive counts a pod among the live pods of its ReplicaSet, or no longer. A pod that is being
 // deleted is not live, since its ReplicaSet has already replaced it.
 func (t *podTracker) countLive(p *trackedPod, live bool) {
-	if p.countedLive == live || p.set == (Owner{}) || p.step != nil {
+	if p.countedLive == live || p.set() == (Owner{}) || p.step != nil {
 		return
 	}
 	p.countedLive = live
-	r := keep(t.workloads.sets, p.set, replicaSet{owner: p.owner})
+	r := keep(t.workloads.sets, p.set(), replicaSet{owner: p.owner()})
 	if live {
 		r.Live++
 	} else {
 		r.Live--
 	}
 	if r.deleted && r.Live <= 0 {
-		delete(t.workloads.sets, p.set)
+		delete(t.workloads.sets, p.set())
 	}
-	if slices.Contains(t.workloads.knownWorkload(p.owner).Revisions, &r.setRevision) {
-		t.groupTracker.updateGroups(p.owner)
+	if slices.Contains(t.workloads.knownWorkload(p.owner()).Revisions, &r.setRevision) {
+		t.groupTracker.updateGroups(p.owner())
 	}
 }
 
 // decideLane decides once what a pod is for: a rollout, a rollback or a repair.
 func (t *podTracker) decideLane(p *trackedPod) {
-	if p.step == nil && gate.Gated(p.object) && t.groupTracker.policies.podPolicy(p.object).onlyPlaces(p.object) {
+	if p.step == nil && gate.Gated(p.object()) && t.groupTracker.policies.podPolicy(p.object()).onlyPlaces(p.object()) {
 		p.lane = engine.LaneRepair // such pods never wait, whatever they are for
 		p.laneKnown = true
 	}
-	if p.laneKnown || p.set == (Owner{}) {
+	if p.laneKnown || p.set() == (Owner{}) {
 		return
 	}
 	p.laneKnown = true
-	switch r := t.workloads.sets[p.set]; {
-	case r == nil, podPhase(p.object) == engine.PodPulled: // it may have served before we saw it
+	switch r := t.workloads.sets[p.set()]; {
+	case r == nil, podPhase(p.object()) == engine.PodPulled: // it may have served before we saw it
 	case p.step != nil: // it is never a repair, however few pods live
-		p.lane = t.workloads.knownWorkload(p.owner).laneOf(r, math.MaxInt)
-	case gate.Gated(p.object) || !p.shadowUntil.IsZero():
-		p.lane = t.workloads.knownWorkload(p.owner).laneOf(r, r.Live)
+		p.lane = t.workloads.knownWorkload(p.owner()).laneOf(r, math.MaxInt)
+	case gate.Gated(p.object()) || !p.shadowUntil.IsZero():
+		p.lane = t.workloads.knownWorkload(p.owner()).laneOf(r, r.Live)
 	}
 }
 
 // updateStandIn updates the pod that stands for pod i of a step, or removes it.
 func (t *podTracker) updateStandIn(now time.Time, c *stepClaim, i int, _, exists bool) {
 	if exists {
-		t.updatePod(now, t.withServiceAccountSecrets(t.workloads.stepPod(c, i)), &c.Step)
+		t.updatePod(now, packed.Whole(t.withServiceAccountSecrets(t.workloads.stepPod(c, i))), &c.Step)
 	} else {
 		t.removePod(PodID(standInPod(c.Step, i)))
 	}
@@ -175,7 +176,7 @@ func (t *podTracker) updateStandIn(now time.Time, c *stepClaim, i int, _, exists
 func (t *podTracker) withServiceAccountSecrets(standIn *corev1.Pod) *corev1.Pod {
 	for _, g := range inOrder(t.groups.byOwner[OwnerOf(standIn)]) {
 		sibling := g.anyPod()
-		if secrets := ServiceAccountSecrets(&standIn.Spec, sibling.object); sibling.step == nil && len(secrets) > 0 {
+		if secrets := ServiceAccountSecrets(&standIn.Spec, sibling.object()); sibling.step == nil && len(secrets) > 0 {
 			standIn.Spec.ImagePullSecrets = secrets
 		}
 	}
@@ -186,6 +187,6 @@ func (t *podTracker) withServiceAccountSecrets(standIn *corev1.Pod) *corev1.Pod 
 // none.
 func (t *podTracker) stepReleasedAt(p *trackedPod) time.Time {
 	// Creation times are whole seconds, so the pod may have been made up to a second later.
-	created := p.object.CreationTimestamp.Add(time.Second - 1)
-	return t.steps.releaseOf(p.set, created)
+	created := p.object().CreationTimestamp.Add(time.Second - 1)
+	return t.steps.releaseOf(p.set(), created)
 }

@@ -21,7 +21,7 @@ func (s *policyState) podPolicy(p *corev1.Pod) *policy {
 }
 
 // groupPolicy returns the policy that applies to a group, or nil. All its pods have the same one.
-func (s *policyState) groupPolicy(g *trackedGroup) *policy { return s.podPolicy(g.anyPod().object) }
+func (s *policyState) groupPolicy(g *trackedGroup) *policy { return s.podPolicy(g.anyPod().object()) }
 
 // nodePolicy returns the oldest policy that holds nodes, or nil.
 func (s *policyState) nodePolicy() *policy { return s.rules.nodePolicy() }

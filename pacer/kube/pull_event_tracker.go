@@ -81,7 +81,7 @@ func (t *pullEventTracker) announce(seen engine.PullSeen) bool {
 		return false
 	}
 	n := t.nodes.byID[p.announced.Node]
-	if (n != nil && lacksSandbox(p.object, n.object)) || !mayPull(p.object, seen.Image) {
+	if (n != nil && lacksSandbox(p.object(), n.object)) || !mayPull(p.object(), seen.Image) {
 		return false
 	}
 	seen.Bytes = t.nodes.imageSizes[seen.Image]

@@ -31,8 +31,8 @@ func (t *Tracker) Anonymous(budget string) []Owner {
 			continue
 		}
 		for p, ns := range t.onePodPerGroup {
-			if b.lacksLogin(&p.object.Spec, ns.labels) {
-				owners[p.owner] = true
+			if b.lacksLogin(&p.object().Spec, ns.labels) {
+				owners[p.owner()] = true
 			}
 		}
 	}
@@ -79,7 +79,7 @@ func (t *Tracker) failuresOf(pods map[core.PodID]*trackedPod) (out []FailingPull
 	for _, p := range inOrder(pods) {
 		for _, failure := range inOrder(t.failures.failuresIn(p)) {
 			pull := failure.FailingPull
-			pull.Pod = p.object
+			pull.Pod = p.object()
 			pull.Account = t.failures.accountOf(p, failure.PullFailure)
 			pull.Unreachable = t.nodes.unreachable(p)
 			out = append(out, pull)
@@ -115,7 +115,7 @@ func (t *Tracker) Registries() map[string]*RegistryUse {
 		}
 		for _, use := range g.announced.Images {
 			if p := t.answered(g, use.Image); p != nil {
-				keep(uses, use.Image.Host(), RegistryUse{}).AddIn(p.object.Namespace, len(g.pods), p.object.Spec.ImagePullSecrets)
+				keep(uses, use.Image.Host(), RegistryUse{}).AddIn(p.object().Namespace, len(g.pods), p.object().Spec.ImagePullSecrets)
 			}
 		}
 	}
@@ -128,7 +128,7 @@ func (t *Tracker) answered(g *trackedGroup, image core.Image) *trackedPod {
 		return nil
 	}
 	for _, p := range g.pods {
-		if ServedBy(p.running, image.Host()) || t.nodeLists(p, image) {
+		if ServedBy(p.running(), image.Host()) || t.nodeLists(p, image) {
 			return p
 		}
 		for _, failure := range t.failures.failuresIn(p) {
@@ -143,7 +143,7 @@ func (t *Tracker) answered(g *trackedGroup, image core.Image) *trackedPod {
 // nodeLists reports whether the node of a pod lists an image. The status of the pod may lack it: it does not name image
 // volumes, and has only one name of an image that came from several registries.
 func (t *Tracker) nodeLists(p *trackedPod, image core.Image) bool {
-	n := t.nodes.byID[core.NodeID(p.object.Spec.NodeName)]
+	n := t.nodes.byID[core.NodeID(p.object().Spec.NodeName)]
 	return n != nil && slices.Contains(n.announced.Images, image)
 }
 

@@ -74,12 +74,12 @@ func (t *Tracker) UnpacedPullSecrets(name string) []string {
 	only := t.policies.rules.budgets[i].anonymousOnly
 	secrets := sets.New[string]()
 	for p, ns := range t.onePodPerGroup {
-		spec := &p.object.Spec
+		spec := &p.object().Spec
 		if !ns.paced || len(spec.ImagePullSecrets) == 0 || len(t.policies.rules.budgetsFor(core.DockerHub, spec, ns.labels)) > 0 {
 			continue
 		}
 		for _, use := range t.groups.byID[p.group].announced.Images {
-			secrets.Insert(only.excludedBy(use.Image.Host(), p.object.Namespace, spec)...)
+			secrets.Insert(only.excludedBy(use.Image.Host(), p.object().Namespace, spec)...)
 		}
 	}
 	return sets.List(secrets)

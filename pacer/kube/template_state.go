@@ -54,7 +54,7 @@ func (s *templateState) withSecrets(set *appsv1.DaemonSet) *appsv1.DaemonSet {
 	}
 	for _, g := range s.groups.byOwner[Owner{Kind: daemonKind, Namespace: set.Namespace, Name: set.Name}] {
 		complete := *set
-		complete.Spec.Template.Spec.ImagePullSecrets = g.anyPod().object.Spec.ImagePullSecrets
+		complete.Spec.Template.Spec.ImagePullSecrets = g.anyPod().object().Spec.ImagePullSecrets
 		return &complete
 	}
 	return set

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
@@ -31,6 +32,11 @@ func (t *Tracker) PlacementRefused(id core.GroupID, nomination bool) []engine.Ev
 
 // Pod takes in a pod that was seen at now.
 func (t *Tracker) Pod(now time.Time, p *corev1.Pod) []engine.Event {
+	return t.PackedPod(now, packed.Whole(p))
+}
+
+// PackedPod is [Tracker.Pod] for a pod from the controller's cache. The tracker keeps it packed.
+func (t *Tracker) PackedPod(now time.Time, p packed.Ref) []engine.Event {
 	t.podTracker.updatePod(now, p, nil)
 	return t.events.take()
 }

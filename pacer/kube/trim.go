@@ -1,49 +1,63 @@
 package kube
 
 import (
-	"reflect"
 	"slices"
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
-// Trimmer makes pods small for an informer's cache. It keeps what we read: images, constraints,
-// local volumes, requests, marks and state. Pods of one owner share what is equal. A trimmed pod may be patched
+// Trimmer makes pods and nodes small for an informer's cache. It keeps what we read: of a pod its images, constraints,
+// local volumes, requests, marks and state. Objects share what is equal. A trimmed object may be patched
 // with the difference between two versions of it, but never written as a whole. A Trimmer is safe
 // for concurrent use.
 type Trimmer struct {
-	mu       sync.Mutex
-	lastPods map[types.UID]*corev1.Pod // the newest pod of each owner, which the next one shares with
+	packer packed.Packer
+
+	mu         sync.Mutex
+	lastNode   *corev1.Node        // the next node shares memory with it
+	imageNames map[string][]string // the names of each image that nodes list, by the first of them
 }
 
-// maxShared is how many owners a Trimmer remembers.
-const maxShared = 1 << 14
-
-// NewTrimmer returns a Trimmer that has seen no pods.
-func NewTrimmer() *Trimmer { return &Trimmer{lastPods: map[types.UID]*corev1.Pod{}} }
+// NewTrimmer returns a Trimmer that has seen no objects.
+func NewTrimmer() *Trimmer {
+	return &Trimmer{lastNode: &corev1.Node{}, imageNames: map[string][]string{}}
+}
 
 // Pod trims a pod that nobody else uses yet. It leaves other objects alone.
 func (t *Trimmer) Pod(object any) (any, error) {
-	p, ok := object.(*corev1.Pod)
-	if !ok {
-		return object, nil
+	if p, ok := object.(*corev1.Pod); ok {
+		return t.packer.Pack(trimPod(p)).Unpack(), nil
 	}
+	return object, nil
+}
+
+// PackedPod is [Trimmer.Pod] for the controller's cache, which stores pods packed.
+func (t *Trimmer) PackedPod(object any) (any, error) {
+	if p, ok := object.(*corev1.Pod); ok {
+		return t.packer.Pack(trimPod(p)), nil
+	}
+	return object, nil
+}
+
+// trimPod changes no slice in place. Informers transform an object twice, and by then it shares
+// its slices with pods that others read.
+func trimPod(p *corev1.Pod) *corev1.Pod {
 	p.ManagedFields = nil
 	delete(p.Annotations, corev1.LastAppliedConfigAnnotation)
 	trimSpec(&p.Spec)
-	trimStatus(&p.Status, isResizing(p))
-	t.share(p)
-	return p, nil
+	p.Status = trimmedStatus(p)
+	return p
 }
 
 func trimSpec(spec *corev1.PodSpec) {
 	spec.InitContainers, spec.Containers = trimContainers(spec.InitContainers, spec.Volumes), trimContainers(spec.Containers, spec.Volumes)
+	spec.EphemeralContainers = slices.Clone(spec.EphemeralContainers)
 	for i, c := range spec.EphemeralContainers {
 		spec.EphemeralContainers[i] = corev1.EphemeralContainer{EphemeralContainerCommon: corev1.EphemeralContainerCommon{
 			Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy}}
@@ -59,6 +73,7 @@ func trimSpec(spec *corev1.PodSpec) {
 	}
 	spec.Volumes = volumes
 	spec.SecurityContext, spec.HostAliases, spec.DNSConfig = nil, nil, nil
+	spec.Hostname = "" // it differs for each pod of a StatefulSet or an indexed Job
 }
 
 func trimContainers(containers []corev1.Container, volumes []corev1.Volume) []corev1.Container {
@@ -89,62 +104,104 @@ func trimContainers(containers []corev1.Container, volumes []corev1.Volume) []co
 	return slices.Clip(out)
 }
 
-// trimStatus keeps the resources in the status only while the pod is resized in place. Otherwise they repeat the spec.
-func trimStatus(status *corev1.PodStatus, resizing bool) {
-	var conditions []corev1.PodCondition
-	for _, c := range status.Conditions {
+// trimmedStatus returns the status of a pod without the addresses, IDs and times that would keep its siblings from sharing it.
+func trimmedStatus(p *corev1.Pod) corev1.PodStatus {
+	status := corev1.PodStatus{
+		Phase: p.Status.Phase, NominatedNodeName: p.Status.NominatedNodeName,
+		InitContainerStatuses:      trimmedContainerStatuses(p, p.Status.InitContainerStatuses),
+		ContainerStatuses:          trimmedContainerStatuses(p, p.Status.ContainerStatuses),
+		EphemeralContainerStatuses: trimmedContainerStatuses(p, p.Status.EphemeralContainerStatuses),
+	}
+	if OnlyPulls(p) {
+		status.StartTime = p.Status.StartTime
+	}
+	for _, c := range p.Status.Conditions {
 		lacksSandbox := c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionFalse
-		if lacksSandbox || c.Type == corev1.PodScheduled || c.Type == corev1.PodResizePending || c.Type == v1alpha1.ConditionHeld {
-			conditions = append(conditions, c)
+		lacksNode := c.Type == corev1.PodScheduled && c.Status != corev1.ConditionTrue
+		if lacksSandbox || lacksNode || c.Type == corev1.PodResizePending || c.Type == v1alpha1.ConditionHeld {
+			status.Conditions = append(status.Conditions, c)
 		}
 	}
-	status.Conditions, status.PodIPs, status.HostIPs = conditions, nil, nil
-	for _, statuses := range [][]corev1.ContainerStatus{status.InitContainerStatuses, status.ContainerStatuses, status.EphemeralContainerStatuses} {
-		for i := range statuses {
-			s := &statuses[i]
-			s.AllocatedResourcesStatus, s.VolumeMounts, s.User = nil, nil, nil
-			if !resizing {
-				s.AllocatedResources, s.Resources = nil, nil
-			}
-		}
-	}
+	return status
 }
 
-// share lets a pod use the memory of another pod of the same owner, where they are equal.
-func (t *Trimmer) share(p *corev1.Pod) {
-	owner := metav1.GetControllerOf(p)
-	if owner == nil {
-		return
+func trimmedContainerStatuses(p *corev1.Pod, statuses []corev1.ContainerStatus) []corev1.ContainerStatus {
+	if len(statuses) == 0 {
+		return nil
+	}
+	resizing := isResizing(p)
+	onlyPulls := OnlyPulls(p)
+	out := make([]corev1.ContainerStatus, len(statuses))
+	for i, s := range statuses {
+		out[i] = corev1.ContainerStatus{Name: s.Name, Image: s.Image, ImageID: s.ImageID, State: s.State, RestartCount: s.RestartCount}
+		if ended := s.State.Terminated; onlyPulls { // it counts for a while after its containers were created
+			out[i].ContainerID = s.ContainerID
+		} else if ended != nil {
+			out[i].State.Terminated = &corev1.ContainerStateTerminated{ExitCode: ended.ExitCode, Reason: ended.Reason}
+		}
+		if s.RestartCount == 0 && s.LastTerminationState.Terminated != nil { // nothing else may tell that it ran
+			out[i].LastTerminationState.Terminated = &corev1.ContainerStateTerminated{}
+		}
+		if resizing { // otherwise they repeat the spec
+			out[i].AllocatedResources = s.AllocatedResources
+			out[i].Resources = s.Resources
+		}
+	}
+	return out
+}
+
+// Node trims a node that nobody else uses yet. It leaves other objects alone. Labels, annotations, taints and conditions stay
+// whole, because patches are computed from them.
+func (t *Trimmer) Node(object any) (any, error) {
+	n, ok := object.(*corev1.Node)
+	if !ok {
+		return object, nil
 	}
 	t.mu.Lock()
-	other := t.lastPods[owner.UID]
-	if len(t.lastPods) >= maxShared {
-		clear(t.lastPods)
+	defer t.mu.Unlock()
+	info := n.Status.NodeInfo
+	n.ManagedFields = nil
+	n.Status = corev1.NodeStatus{
+		Capacity: n.Status.Capacity, Allocatable: n.Status.Allocatable,
+		Conditions: sharedConditions(n.Status.Conditions, t.lastNode.Status.Conditions), Images: t.sharedImages(n.Status.Images),
+		NodeInfo: corev1.NodeSystemInfo{BootID: info.BootID, KubeletVersion: info.KubeletVersion, ContainerRuntimeVersion: info.ContainerRuntimeVersion},
 	}
-	t.lastPods[owner.UID] = p
-	t.mu.Unlock()
-	if other == nil {
-		return
-	}
-	p.Namespace = other.Namespace
-	shareEqual(&p.Labels, other.Labels)
-	shareEqual(&p.OwnerReferences, other.OwnerReferences)
-	shareEqual(&p.Spec.InitContainers, other.Spec.InitContainers)
-	shareEqual(&p.Spec.Containers, other.Spec.Containers)
-	shareEqual(&p.Spec.Volumes, other.Spec.Volumes)
-	shareEqual(&p.Spec.NodeSelector, other.Spec.NodeSelector)
-	shareEqual(&p.Spec.Affinity, other.Spec.Affinity)
-	shareEqual(&p.Spec.TopologySpreadConstraints, other.Spec.TopologySpreadConstraints)
-	shareEqual(&p.Spec.Tolerations, other.Spec.Tolerations)
-	shareEqual(&p.Spec.ImagePullSecrets, other.Spec.ImagePullSecrets)
-	shareEqual(&p.Spec.SchedulingGates, other.Spec.SchedulingGates)
+	packed.ShareEntries(&n.Labels, t.lastNode.Labels)
+	packed.ShareEntries(&n.Annotations, t.lastNode.Annotations)
+	packed.ShareEqual(&n.Status.Capacity, t.lastNode.Status.Capacity)
+	packed.ShareEqual(&n.Status.Allocatable, t.lastNode.Status.Allocatable)
+	t.lastNode = n
+	return n, nil
 }
 
-// shareEqual replaces a value with an equal one, so that both use the same memory.
-func shareEqual[T any](value *T, other T) {
-	if reflect.DeepEqual(*value, other) {
-		*value = other
+// sharedConditions returns a copy of conditions that shares its texts with those of another node.
+func sharedConditions(conditions, others []corev1.NodeCondition) []corev1.NodeCondition {
+	conditions = slices.Clone(conditions)
+	for i := range min(len(conditions), len(others)) {
+		packed.ShareEqual(&conditions[i].Type, others[i].Type)
+		packed.ShareEqual(&conditions[i].Reason, others[i].Reason)
+		packed.ShareEqual(&conditions[i].Message, others[i].Message)
 	}
+	return conditions
+}
+
+// sharedImages returns a copy of a node's images that shares their names with all other nodes.
+func (t *Trimmer) sharedImages(images []corev1.ContainerImage) []corev1.ContainerImage {
+	images = slices.Clone(images)
+	for i, image := range images {
+		if len(image.Names) == 0 {
+			continue
+		}
+		if known := t.imageNames[image.Names[0]]; slices.Equal(known, image.Names) {
+			images[i].Names = known
+			continue
+		}
+		if len(t.imageNames) >= maxNames {
+			clear(t.imageNames)
+		}
+		t.imageNames[image.Names[0]] = image.Names
+	}
+	return images
 }
 
 // TrimNamespace removes from a namespace what an informer need not keep: all managed fields but

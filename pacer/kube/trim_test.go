@@ -57,11 +57,28 @@ func fatPod(i int, edit ...func(*corev1.Pod)) *corev1.Pod {
 	return p
 }
 
+// runOnNode puts a pod on a node, where its containers are in the state of status.
+func runOnNode(p *corev1.Pod, status corev1.ContainerStatus) {
+	p.Spec.NodeName = "a"
+	p.Status = corev1.PodStatus{Phase: corev1.PodRunning, StartTime: &p.CreationTimestamp, PodIP: "10.0.0.1",
+		Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionTrue}}}
+	statusFor := func(c corev1.Container) []corev1.ContainerStatus {
+		status.Name, status.Image, status.ImageID, status.ContainerID = c.Name, c.Image, "sha256:1", "containerd://"+p.Name
+		return []corev1.ContainerStatus{status}
+	}
+	p.Status.InitContainerStatuses = statusFor(p.Spec.InitContainers[0])
+	p.Status.ContainerStatuses = statusFor(p.Spec.Containers[0])
+}
+
 // TestATrimmedPodMeansTheSame: everybody who reads a trimmed pod learns the same.
 func TestATrimmedPodMeansTheSame(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 3, 1, 13, 0, 0, 0, time.UTC)
 	trimmer := NewTrimmer()
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(now)}}
+	ended := func(reason string, code int32) corev1.ContainerState {
+		return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: reason, ExitCode: code, ContainerID: "containerd://1"}}
+	}
 	for name, edit := range map[string]func(*corev1.Pod){
 		"waits to be scheduled": func(*corev1.Pod) {},
 		"held":                  func(p *corev1.Pod) { gate.Hold(p, now, time.Hour) },
@@ -72,6 +89,22 @@ func TestATrimmedPodMeansTheSame(t *testing.T) {
 		"has a volume": func(p *corev1.Pod) {
 			p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{Name: "data", VolumeSource: corev1.VolumeSource{
 				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "data-1"}}})
+		},
+		"runs": func(p *corev1.Pod) { runOnNode(p, corev1.ContainerStatus{State: running, RestartCount: 2}) },
+		"lost its container in a reboot": func(p *corev1.Pod) {
+			p.Annotations[karpenterDoNotDisrupt] = "true"
+			p.Spec.NodeName = "a"
+			p.Status.ContainerStatuses[0].LastTerminationState = ended("Error", 137)
+		},
+		"failed to initialize": func(p *corev1.Pod) {
+			p.Spec.NodeName = "a"
+			p.Spec.InitContainers[0].RestartPolicy = nil
+			p.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "mesh", State: ended("Error", 1)}}
+		},
+		"was deleted during a pull": func(p *corev1.Pod) {
+			p.Spec.NodeName = "a"
+			p.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "mesh", State: running}}
+			p.Status.ContainerStatuses[0].State = ended(neverFound, 137)
 		},
 		"is spread": func(p *corev1.Pod) {
 			p.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{TopologyKey: corev1.LabelHostname, MaxSkew: 1,
@@ -92,6 +125,7 @@ func TestATrimmedPodMeansTheSame(t *testing.T) {
 		for subject, read := range map[string]func(*corev1.Pod) any{
 			"events": events, "pulls": func(p *corev1.Pod) any { return Pulls(&p.Spec) }, "failures": func(p *corev1.Pod) any { return Failing(p) },
 			"size": func(p *corev1.Pod) any { return podTakes(p) }, "bound": func(p *corev1.Pod) any { return gate.HoldUntil(p) },
+			"protection": func(p *corev1.Pod) any { return Protection(p) }, "registry": func(p *corev1.Pod) any { return ServedBy(p, "docker.io") },
 		} {
 			if diff := cmp.Diff(read(whole), read(p)); diff != "" {
 				t.Errorf("%s, %s of a whole pod and of a trimmed one:\n%s", name, subject, diff)
@@ -124,10 +158,72 @@ func TestTrimmedPodsShareWhatIsTheSame(t *testing.T) {
 	}
 }
 
+// A pre-pull pod counts for a while after its containers were created, which these fields tell.
+func TestATrimmedPrePullPodKeepsItsTimes(t *testing.T) {
+	t.Parallel()
+	prePull := func(p *corev1.Pod) {
+		p.OwnerReferences[0].APIVersion, p.OwnerReferences[0].Kind = v1alpha1.GroupVersion().String(), PrePullKind
+		runOnNode(p, corev1.ContainerStatus{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: p.CreationTimestamp}}})
+	}
+	trimmed, err := NewTrimmer().Pod(fatPod(1, prePull))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, want := trimmed.(*corev1.Pod).Status, fatPod(1, prePull).Status
+	if diff := cmp.Diff(want.ContainerStatuses, got.ContainerStatuses) + cmp.Diff(want.StartTime, got.StartTime); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// fatNode returns node number i. All have the image web, and each has a tag of its own for the image base.
+func fatNode(i int) *corev1.Node {
+	name := fmt.Sprint("node-", i)
+	room := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(fmt.Sprint(i)), corev1.ResourceEphemeralStorage: resource.MustParse("100")}
+	return &corev1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name, "pool": "web"}, Annotations: map[string]string{name: "own"}},
+		Spec:       corev1.NodeSpec{ProviderID: name, Taints: []corev1.Taint{{Key: "dedicated", Effect: corev1.TaintEffectNoSchedule}}},
+		Status: corev1.NodeStatus{
+			Capacity: room, Allocatable: room,
+			Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, Message: name, LastHeartbeatTime: metav1.Unix(int64(i), 0)}},
+			NodeInfo:   corev1.NodeSystemInfo{BootID: name, KubeletVersion: "v1.37.2", ContainerRuntimeVersion: "cri-o://1.37.0"},
+			Images: []corev1.ContainerImage{
+				{Names: []string{"acme/web:1", "acme/web:latest"}, SizeBytes: int64(i)},
+				{Names: []string{"acme/base:1", "acme/base:" + name}, SizeBytes: 90},
+				{SizeBytes: 1},
+			},
+		},
+	}
+}
+
+func TestTrimmedNodesKeepWhatIsReadAndShareImageNames(t *testing.T) {
+	t.Parallel()
+	trimmer := NewTrimmer()
+	var nodes []*corev1.Node
+	for i := range 3 {
+		node := fatNode(i)
+		node.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "kubelet"}}
+		node.Status.NodeInfo.OSImage = "Linux"
+		node.Status.VolumesInUse = []corev1.UniqueVolumeName{"data"}
+		trimmed, err := trimmer.Node(node)
+		if err != nil {
+			t.Fatal(err)
+		}
+		nodes = append(nodes, trimmed.(*corev1.Node))
+	}
+	for i, node := range nodes {
+		if diff := cmp.Diff(fatNode(i), node); diff != "" {
+			t.Errorf("node %d:\n%s", i, diff)
+		}
+	}
+	if &nodes[0].Status.Images[0].Names[0] != &nodes[2].Status.Images[0].Names[0] {
+		t.Error("the names of an image are there twice")
+	}
+}
+
 // BenchmarkTrimmedPod measures how much memory a cached pod takes, whole and trimmed.
 func BenchmarkTrimmedPod(b *testing.B) {
 	trimmer := NewTrimmer()
-	for name, keep := range map[string]func(any) (any, error){"whole": func(o any) (any, error) { return o, nil }, "trimmed": trimmer.Pod} {
+	for name, keep := range map[string]func(any) (any, error){"whole": func(o any) (any, error) { return o, nil }, "trimmed": trimmer.Pod, "packed": trimmer.PackedPod} {
 		b.Run(name, func(b *testing.B) {
 			const pods = 10_000
 			var before, after runtime.MemStats

@@ -45,12 +45,12 @@ func (t *ungatedTracker) recheckSlipped(owner Owner) {
 // slippedBy returns the PacePolicy that would have held a pod that the webhook never saw. Empty:
 // the webhook saw it, or no policy would have held it.
 func (t *ungatedTracker) slippedBy(p *trackedPod) string {
-	a := p.object.Annotations
-	if a[v1alpha1.AnnotationSeen] != "" || a[v1alpha1.AnnotationRelease] != "" || p.object.DeletionTimestamp != nil {
+	a := p.object().Annotations
+	if a[v1alpha1.AnnotationSeen] != "" || a[v1alpha1.AnnotationRelease] != "" || p.object().DeletionTimestamp != nil {
 		return ""
 	}
-	ns := t.pods.namespace(p.object.Namespace)
-	created := p.object.CreationTimestamp.Time
+	ns := t.pods.namespace(p.object().Namespace)
+	created := p.object().CreationTimestamp.Time
 	if !ns.paced || ns.since.IsZero() || !created.After(ns.since.Add(slipMargin)) {
 		return ""
 	}
@@ -67,9 +67,9 @@ func (t *ungatedTracker) slippedBy(p *trackedPod) string {
 // false if we cannot tell who chose the node: the webhook does not see pods that are created with
 // one, and only the template of a Job or a Deployment tells.
 func (t *ungatedTracker) caseAsCreated(p *trackedPod) (Case, bool) {
-	created := *p.object
-	w := t.workloads.knownWorkload(p.owner)
-	set := t.workloads.sets[p.set]
+	created := *p.object()
+	w := t.workloads.knownWorkload(p.owner())
+	set := t.workloads.sets[p.set()]
 	created.Spec.NodeName = ""
 	switch {
 	case w.job != nil:
@@ -78,7 +78,7 @@ func (t *ungatedTracker) caseAsCreated(p *trackedPod) (Case, bool) {
 		created.Spec.NodeName = set.Template.Spec.NodeName
 	}
 	c := Case{Pod: &created, Namespace: t.pods.namespace(created.Namespace).object, Deployment: w.deployment, Job: w.job}
-	return c, w.job != nil || p.owner.Kind == deploymentKind
+	return c, w.job != nil || p.owner().Kind == deploymentKind
 }
 
 // slippedBy returns the PacePolicy that would have held a pod created at that time, or nothing.
@@ -102,8 +102,8 @@ func (r *Rules) slippedBy(c Case, created time.Time) string {
 // would not, or admission never saw the pod. It is asked when the pod is first seen, and judges the
 // pod as it was created.
 func (t *ungatedTracker) wouldHold(known *trackedPod) (until time.Time) {
-	p := known.object
-	ns := t.pods.namespace(known.object.Namespace)
+	p := known.object()
+	ns := t.pods.namespace(known.object().Namespace)
 	wasHeld := gate.Gated(p) || gate.ReleasedAt(p) != (time.Time{})
 	if ns.object == nil || p.Annotations[v1alpha1.AnnotationSeen] == "" || wasHeld {
 		return until

@@ -102,8 +102,8 @@ func (t *Tracker) DueJobs(now time.Time) []DueJob {
 		for _, g := range t.groups.byOwner[owner] {
 			for _, p := range g.held {
 				if !p.releasing {
-					d.Since = quota.Earlier(d.Since, p.object.CreationTimestamp.Time)
-					d.Until = quota.Later(d.Until, gate.HoldUntil(p.object))
+					d.Since = quota.Earlier(d.Since, p.object().CreationTimestamp.Time)
+					d.Until = quota.Later(d.Until, gate.HoldUntil(p.object()))
 				}
 			}
 		}
@@ -124,7 +124,7 @@ func (t *Tracker) DueJobs(now time.Time) []DueJob {
 // PodObject returns a pod as it was last seen, or nil.
 func (t *Tracker) PodObject(id core.PodID) *corev1.Pod {
 	if p := t.pods.byID[id]; p != nil {
-		return p.object
+		return p.object()
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
 )
@@ -150,15 +151,10 @@ func (p *Puller) findNewNodes(ctx context.Context, namespace string, now time.Ti
 	if len(nodes) == 0 {
 		return nodes, nil, nil
 	}
-	var pods corev1.PodList
-	if err := p.Client.List(ctx, &pods, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, nil, fmt.Errorf("listing pods: %w", err)
-	}
 	counts := map[usage]int{}
-	for i := range pods.Items {
-		pod := &pods.Items[i]
+	err := packed.Each(ctx, p.Client, func(pod *corev1.Pod) {
 		if pod.Spec.NodeName == "" || kube.OnlyPulls(pod) || kube.Finished(pod) {
-			continue
+			return
 		}
 		if node := nodes[pod.Spec.NodeName]; node != nil && !kube.Started(pod) && len(kube.Failing(pod)) == 0 {
 			node.podsStart = true
@@ -167,6 +163,9 @@ func (p *Puller) findNewNodes(ctx context.Context, namespace string, now time.Ti
 		if kind := kube.KindOf(owner.Kind); pod.Namespace == namespace && kind.Serves && kind.Object != nil {
 			counts[usage{workload: owner, pool: poolOf[pod.Spec.NodeName]}]++
 		}
+	})
+	if err != nil {
+		return nil, nil, fmt.Errorf("listing pods: %w", err)
 	}
 	usages := slices.SortedFunc(maps.Keys(counts), func(a, b usage) int {
 		return cmp.Or(cmp.Compare(counts[b], counts[a]), strings.Compare(a.workload.Name, b.workload.Name), strings.Compare(a.pool, b.pool))

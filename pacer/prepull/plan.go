@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
@@ -125,16 +126,14 @@ func (p *Puller) readWorkload(ctx context.Context, namespace, kind, name string)
 
 // nodesOf returns the names of the nodes on which pods of a workload run.
 func (p *Puller) nodesOf(ctx context.Context, owner kube.Owner) (map[string]bool, error) {
-	var pods corev1.PodList
-	if err := p.Client.List(ctx, &pods, client.InNamespace(owner.Namespace), client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("listing the pods of %s: %w", owner, err)
-	}
 	nodes := map[string]bool{}
-	for i := range pods.Items {
-		pod := &pods.Items[i]
+	err := packed.Each(ctx, p.Client, func(pod *corev1.Pod) {
 		if runs(pod) && kube.OwnerOf(pod) == owner {
 			nodes[pod.Spec.NodeName] = true
 		}
+	}, client.InNamespace(owner.Namespace))
+	if err != nil {
+		return nil, fmt.Errorf("listing the pods of %s: %w", owner, err)
 	}
 	return nodes, nil
 }

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -104,9 +105,8 @@ func (a *Audit) look(ctx context.Context) error {
 // that run it have one.
 func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map[string][]kube.Budgeted, error) {
 	rules, _ := kube.NewRules(budgets, nil) // invalid ones pace nothing
-	var pods corev1.PodList
 	var namespaces corev1.NamespaceList
-	if err := errors.Join(a.client.List(ctx, &namespaces), a.client.List(ctx, &pods, client.UnsafeDisableDeepCopy)); err != nil {
+	if err := a.client.List(ctx, &namespaces); err != nil {
 		return nil, fmt.Errorf("listing what runs: %w", err)
 	}
 	labels := map[string]map[string]string{}
@@ -114,14 +114,16 @@ func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map
 		labels[namespaces.Items[i].Name] = namespaces.Items[i].Labels
 	}
 	running := map[kube.Budgeted]bool{}
-	for i := range pods.Items {
-		p := &pods.Items[i]
+	err := packed.Each(ctx, a.client, func(p *corev1.Pod) {
 		if p.Status.Phase != corev1.PodRunning {
-			continue
+			return
 		}
 		for _, image := range rules.Auditable(&p.Spec, labels[p.Namespace]) {
 			running[image] = true
 		}
+	})
+	if err != nil {
+		return nil, fmt.Errorf("listing what runs: %w", err)
 	}
 	byBudget := map[string][]kube.Budgeted{}
 	for _, image := range slices.SortedFunc(maps.Keys(running), func(a, b kube.Budgeted) int { return cmp.Compare(a.Image, b.Image) }) {

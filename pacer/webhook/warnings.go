@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -68,16 +69,14 @@ func (w *Webhook) addServiceAccountSecrets(ctx context.Context, t kube.Template)
 	if len(t.Pods.Spec.ImagePullSecrets) > 0 {
 		return
 	}
-	var pods corev1.PodList
-	if !tryList(ctx, w.Client, &pods, client.InNamespace(t.Owner.Namespace), client.UnsafeDisableDeepCopy) {
-		return // the template is priced as it is written
-	}
 	var newest *corev1.Pod
-	for i := range pods.Items {
-		pod := &pods.Items[i]
+	err := packed.Each(ctx, w.Client, func(pod *corev1.Pod) {
 		if kube.OwnerOf(pod) == t.Owner && (newest == nil || pod.CreationTimestamp.After(newest.CreationTimestamp.Time)) {
 			newest = pod
 		}
+	}, client.InNamespace(t.Owner.Namespace))
+	if err != nil {
+		log.FromContext(ctx).Error(err, "pods not listed, so the template is priced as it is written")
 	}
 	if newest != nil {
 		t.Pods.Spec.ImagePullSecrets = kube.ServiceAccountSecrets(&t.Pods.Spec, newest)

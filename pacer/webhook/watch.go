@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
@@ -44,7 +45,7 @@ func (w *Webhook) Start(ctx context.Context) error {
 // see takes in a change of an object. after is nil if the object is gone.
 func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 	gone := after == nil
-	switch o := cmp.Or(after, before).(type) {
+	switch o := packed.Unpacked(cmp.Or(after, before)).(type) {
 	case *corev1.Node:
 		if gone {
 			w.fleet.NodeGone(o.Name)
@@ -52,13 +53,13 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 			w.fleet.Node(o)
 		}
 	case *corev1.Pod:
-		if gone {
-			w.fleet.PodGone(kube.PodID(o))
+		if pod, exists := packed.RefOf(after); exists {
+			w.fleet.PackedPod(pod)
 		} else {
-			w.fleet.Pod(o)
+			w.fleet.PodGone(kube.PodID(o))
 		}
 		w.held.count(o, gone)
-		w.passes.seePod(before, after)
+		w.passes.seePod(packed.Unpacked(before), packed.Unpacked(after))
 	default: // a PullBudget or a PacePolicy; most changes are of the status, and change no rule
 		if budget, ok := o.(*v1alpha1.PullBudget); ok {
 			w.passes.seeBudget(budget, gone)
