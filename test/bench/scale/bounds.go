@@ -12,7 +12,7 @@ import (
 const (
 	maxTurn     = 1000. // ms at p99
 	maxWebhook  = 10.   // ms at p99
-	maxMemory   = 600.  // MB, of a replica
+	maxMemory   = 350.  // MB, of a replica
 	minReleases = 100.  // a second
 )
 

@@ -4,10 +4,11 @@
 // a kubelet: how long turns and the webhook take, how fast pods are released, how much memory the controller
 // needs, and how many Events it writes.
 //
-//	go run ./test/bench/scale [-nodes 5000] [-pods 50000] [-held 5000]
+//	go run ./test/bench/scale [-nodes 5000] [-pods 50000] [-held 5000] [-against COMMIT]
 //	go run ./test/bench/scale -answers -nodes 1000 -pods 30000 -each 30 -share 3
 //
-// The second form measures how long people wait for commands that only read.
+// The first form runs twice, each time on a new cluster: with this tree's controller, and with that of the baseline commit,
+// which must not release pods faster. The second form measures how long people wait for commands that only read.
 //
 // It prints a line with key=value for each measurement. Its exit status is not 0 if a bound is missed. The
 // controller's replicas get CPU time before everything else on the machine, as if they had their own nodes.
@@ -21,6 +22,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"syscall"
 	"time"
 
@@ -48,7 +50,11 @@ type settings struct {
 	favour            bool
 	rest              time.Duration
 	logs              string
+	baseline          string // a commit. Empty: none
 }
+
+// beforePacking is a commit whose controller kept whole pods in memory. Saving that memory must not slow releases down.
+const beforePacking = "b3f96ffe"
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -66,6 +72,7 @@ func main() {
 	flag.BoolVar(&s.favour, "favour", true, "give the controller time before all others on this machine")
 	flag.DurationVar(&s.rest, "rest", time.Minute, "how long to measure at rest")
 	flag.StringVar(&s.logs, "logs", "", "folder that keeps the logs of all processes")
+	flag.StringVar(&s.baseline, "against", beforePacking, "commit whose controller must not release pods faster; empty: run only this tree's")
 	flag.Parse()
 	measure := run
 	if s.answers {
@@ -85,17 +92,42 @@ type bench struct {
 	*stage.Stage
 	// fast is a client without a rate limit.
 	fast kubernetes.Interface
+	// releaseRate is how many pods were released in a second.
+	releaseRate float64
 }
 
-func run(ctx context.Context, s settings) (err error) {
+func run(ctx context.Context, s settings) error {
+	current := &bench{settings: s}
+	if err := current.measureController(ctx, ""); err != nil {
+		return err
+	}
+	if s.baseline == "" {
+		return current.bounds.err()
+	}
+	fmt.Printf("baseline commit=%s\n", s.baseline)
+	baseline := &bench{settings: s}
+	if s.logs != "" {
+		baseline.logs = filepath.Join(s.logs, "baseline")
+	}
+	if err := baseline.measureController(ctx, s.baseline); err != nil {
+		return errors.Join(current.bounds.err(), fmt.Errorf("measuring the baseline: %w", err))
+	}
+	ratio := current.releaseRate / baseline.releaseRate
+	fmt.Printf("compared per_second=%.0f baseline_per_second=%.0f ratio=%.2f\n", current.releaseRate, baseline.releaseRate, ratio)
+	current.atLeast("releases_against_baseline", ratio, 1)
+	return current.bounds.err()
+}
+
+// measureController starts a cluster, and measures the controller of a commit there. Without a commit it is that of this tree.
+func (b *bench) measureController(ctx context.Context, commit string) (err error) {
 	lab, err := stage.Open(ctx, ground.Options{
-		LogsDir: s.logs, Nodes: stage.Machines(2),
+		LogsDir: b.logs, Nodes: stage.Machines(2),
 		ControllerManagerArgs: []string{
 			// Fake nodes send no heartbeat.
 			"--node-monitor-grace-period=2h",
 			// Pods are created evenly and not in bursts. Otherwise the API server would be the
 			// bottleneck.
-			fmt.Sprint("--kube-api-qps=", s.rate), fmt.Sprint("--kube-api-burst=", max(1, s.rate/10)),
+			fmt.Sprint("--kube-api-qps=", b.rate), fmt.Sprint("--kube-api-burst=", max(1, b.rate/10)),
 		},
 		// These are the defaults. How fast pods get nodes is not measured.
 		SchedulerArgs: []string{"--kube-api-qps=50", "--kube-api-burst=100"},
@@ -104,7 +136,10 @@ func run(ctx context.Context, s settings) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, lab.Stop()) }()
-	b := &bench{settings: s}
+	install, err := installer(ctx, lab.Ground, commit)
+	if err != nil {
+		return err
+	}
 	if err := b.populate(ctx, lab.Ground); err != nil {
 		return err
 	}
@@ -112,7 +147,7 @@ func run(ctx context.Context, s settings) (err error) {
 		return err
 	}
 	began := time.Now()
-	if err := lab.Install(ctx, "--enforce"); err != nil {
+	if err := install(ctx, "--enforce"); err != nil {
 		return err
 	}
 	fmt.Printf("installed seconds=%.0f\n", time.Since(began).Seconds())
@@ -129,10 +164,21 @@ func run(ctx context.Context, s settings) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(b.atRest(ctx), b.holdAndRelease(ctx)); err != nil {
-		return err
+	return errors.Join(b.atRest(ctx), b.holdAndRelease(ctx))
+}
+
+// installer returns a function that installs Pace as of a commit, or without one as of this tree.
+func installer(ctx context.Context, lab *ground.Ground, commit string) (func(ctx context.Context, flags ...string) error, error) {
+	if commit == "" {
+		return lab.Install, nil
 	}
-	return b.bounds.err()
+	earlier, err := lab.Earlier(ctx, commit)
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context, flags ...string) error {
+		return earlier.Install(ctx, lab, flags...)
+	}, nil
 }
 
 // favourController gives the controller's replicas the CPU time that they would have on nodes with

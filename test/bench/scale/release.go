@@ -102,9 +102,9 @@ func (b *bench) release(ctx context.Context, pods *podCounts) (err error) {
 	}
 	b.show("letting_go", before, after)
 	took := pods.releaseTime()
-	rate := float64(b.held) / took.Seconds()
-	fmt.Printf("released pods=%d seconds=%.1f per_second=%.0f\n", b.held, took.Seconds(), rate)
-	b.atLeast("releases_per_second", rate, minReleases)
+	b.releaseRate = float64(b.held) / took.Seconds()
+	fmt.Printf("released pods=%d seconds=%.1f per_second=%.0f\n", b.held, took.Seconds(), b.releaseRate)
+	b.atLeast("releases_per_second", b.releaseRate, minReleases)
 	return nil
 }
 
