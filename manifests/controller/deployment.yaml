@@ -78,7 +78,9 @@ spec:
           # With the default of 1 s, a busy node takes a replica out of the Service that still answers admission in time.
           timeoutSeconds: 5
         resources:
-          requests: {cpu: 50m, memory: 64Mi}
+          # A replica needs 50 MB, and 5 kB for each pod of the cluster. The request covers
+          # 15,000 pods, and the limit the 150,000 that Kubernetes supports.
+          requests: {cpu: 50m, memory: 128Mi}
           limits: {memory: 1Gi}
         securityContext:
           allowPrivilegeEscalation: false
