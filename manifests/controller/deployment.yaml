@@ -45,9 +45,9 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: POD_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-        # What a large cluster makes most of is objects that stay: half as much again for
-        # those that do not is enough.
-        - {name: GOGC, value: "50"}
+        # In a large cluster, most of the heap is cached objects that stay. Another 40% is
+        # enough for garbage.
+        - {name: GOGC, value: "40"}
         # How probes leave the cluster, where not directly. `install` makes the
         # ConfigMap for --https-proxy, --no-proxy and --ca-bundle.
         - name: HTTPS_PROXY
@@ -78,8 +78,8 @@ spec:
           # With the default of 1 s, a busy node takes a replica out of the Service that still answers admission in time.
           timeoutSeconds: 5
         resources:
-          # A replica needs 50 MB, and 5 kB for each pod of the cluster. The request covers
-          # 15,000 pods, and the limit the 150,000 that Kubernetes supports.
+          # A replica needs 50 MB, and up to 6 kB for each pod of the cluster. The request
+          # covers 14,000 pods, and the limit the 150,000 that Kubernetes supports.
           requests: {cpu: 50m, memory: 128Mi}
           limits: {memory: 1Gi}
         securityContext:

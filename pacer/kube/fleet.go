@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"unique"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -22,8 +23,10 @@ type Fleet struct {
 	mu    sync.RWMutex
 	nodes map[string]*fleetNode
 	pods  map[core.PodID]startedPod
-	large atomic.Bool           // it has more than maxSearched nodes
-	names map[string]core.Image // the images of references that nodes list. Many nodes list the same ones
+	large atomic.Bool // it has more than maxSearched nodes
+	// names has the images of references that nodes list. Many nodes list the same ones. For as long as a handle is kept,
+	// [NormalImage] returns the same memory for the image to all its callers.
+	names map[string]unique.Handle[core.Image]
 	caps  imagelist.Caps
 }
 
@@ -50,7 +53,7 @@ type startedPod struct {
 
 // NewFleet returns a fleet that knows nothing.
 func NewFleet() *Fleet {
-	return &Fleet{nodes: map[string]*fleetNode{}, pods: map[core.PodID]startedPod{}, names: map[string]core.Image{}}
+	return &Fleet{nodes: map[string]*fleetNode{}, pods: map[core.PodID]startedPod{}, names: map[string]unique.Handle[core.Image]{}}
 }
 
 // FleetOf returns a fleet of listed objects.
@@ -87,15 +90,16 @@ func (f *Fleet) Node(n *corev1.Node) {
 
 // normalImage returns the image that a reference means, or nothing.
 func (f *Fleet) normalImage(reference string) core.Image {
-	image, known := f.names[reference]
+	handle, known := f.names[reference]
 	if !known {
-		image, _, _ = NormalImage(reference)
+		image, _, _ := NormalImage(reference)
+		handle = unique.Make(image)
 		if len(f.names) >= maxNames {
 			clear(f.names)
 		}
-		f.names[reference] = image
+		f.names[reference] = handle
 	}
-	return image
+	return handle.Value()
 }
 
 func (f *Fleet) node(name string) *fleetNode {
