@@ -101,9 +101,9 @@ func (s *Summary) Add(other Summary) {
 	s.failed = append(s.failed, other.failed...)
 }
 
-// String returns the last line of a run. No case is retried; the key unsteady stays for scripts that read it.
+// String returns the last line of a run.
 func (s Summary) String() string {
-	line := fmt.Sprintf("e2e suite=%s passed=%d failed=%d skipped=%d seconds=%.0f unsteady=0", s.Suite, s.Passed, s.Failed, s.Skipped, s.Took.Seconds())
+	line := fmt.Sprintf("e2e suite=%s passed=%d failed=%d skipped=%d seconds=%.0f", s.Suite, s.Passed, s.Failed, s.Skipped, s.Took.Seconds())
 	if s.NotRun > 0 {
 		line += fmt.Sprintf(" not_run=%d", s.NotRun)
 	}

@@ -25,11 +25,11 @@ func TestRunCountsWhatBecameOfCases(t *testing.T) {
 		want    string
 		wantErr string
 	}{
-		"all pass":         {cases: []Case{pass}, want: "e2e suite=s passed=1 failed=0 skipped=0 seconds=0 unsteady=0"},
-		"one fails":        {cases: []Case{pass, fail}, want: "e2e suite=s passed=1 failed=1 skipped=0 seconds=0 unsteady=0", wantErr: "1 cases failed: fail"},
-		"a panic fails":    {cases: []Case{crash, pass}, want: "e2e suite=s passed=1 failed=1 skipped=0 seconds=0 unsteady=0", wantErr: "1 cases failed: crash"},
-		"one is not run":   {cases: []Case{pass, lacking}, want: "e2e suite=s passed=1 failed=0 skipped=0 seconds=0 unsteady=0 not_run=1"},
-		"nothing selected": {want: "e2e suite=s passed=0 failed=0 skipped=0 seconds=0 unsteady=0", wantErr: "no case was run"},
+		"all pass":         {cases: []Case{pass}, want: "e2e suite=s passed=1 failed=0 skipped=0 seconds=0"},
+		"one fails":        {cases: []Case{pass, fail}, want: "e2e suite=s passed=1 failed=1 skipped=0 seconds=0", wantErr: "1 cases failed: fail"},
+		"a panic fails":    {cases: []Case{crash, pass}, want: "e2e suite=s passed=1 failed=1 skipped=0 seconds=0", wantErr: "1 cases failed: crash"},
+		"one is not run":   {cases: []Case{pass, lacking}, want: "e2e suite=s passed=1 failed=0 skipped=0 seconds=0 not_run=1"},
+		"nothing selected": {want: "e2e suite=s passed=0 failed=0 skipped=0 seconds=0", wantErr: "no case was run"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

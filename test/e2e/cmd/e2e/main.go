@@ -9,7 +9,7 @@
 //
 // It prints a line for each case and ends with
 //
-//	e2e suite=.. passed=.. failed=.. skipped=.. seconds=.. unsteady=..
+//	e2e suite=.. passed=.. failed=.. skipped=.. seconds=..
 //
 // Its exit status is not 0 if a case failed or was skipped. A case that lacks an optional program is
 // reported as not run, and counted in a further key, not_run.
