@@ -47,6 +47,10 @@ func (c *Cluster) mountSpegel(ctx context.Context) error {
 
 // startSpegel starts the node's Spegel. It finds the others through the first node, and the first
 // node through the second.
+//
+// Spegel lets the runtime go to the registry if it has not found a peer within 20 ms, or the peer has not answered within 100 ms.
+// Those limits suit a node with its own processors. Here all nodes share a few, so the first limit is raised. The second has no
+// flag, so Spegel gets processor time before the node's other processes.
 func (n *Node) startSpegel(ctx context.Context) error {
 	if !n.cluster.options.Peers {
 		return nil
@@ -56,7 +60,8 @@ func (n *Node) startSpegel(ctx context.Context) error {
 		known = n.cluster.plan.node(1)
 	}
 	return n.launch(ctx, spegelName, []string{
-		n.cluster.path(spegelName, "spegel"), "registry", "--log-level=DEBUG", fmt.Sprintf("--registry-addr=:%d", spegelPort),
+		"nice", "-n", "-20", n.cluster.path(spegelName, "spegel"), "registry", "--mirror-resolve-timeout=2s",
+		"--log-level=DEBUG", fmt.Sprintf("--registry-addr=:%d", spegelPort),
 		"--data-dir=/var/lib/spegel", "--containerd-registry-config-path=" + n.path("registries"),
 		"--bootstrap-kind=dns", "--dns-bootstrap-domain=" + known.String(),
 	}, nil)
