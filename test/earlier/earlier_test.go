@@ -78,7 +78,7 @@ func Clean()`
 	}
 }
 
-// compiled returns the paths of the packages in the folders, and what imports them as they are now.
+// compiled returns the paths of the packages in the folders that other modules can import, and what imports them as they are now.
 func compiled(t *testing.T, folders ...string) (packages []string, current types.Importer) {
 	t.Helper()
 	list := exec.Command("go", "list", "-export", "-deps", "-f", "{{with .Export}}{{$.ImportPath}} {{$.DepOnly}} {{.}}{{end}}")
@@ -94,7 +94,7 @@ func compiled(t *testing.T, folders ...string) (packages []string, current types
 	files := map[string]string{}
 	for line := range strings.Lines(string(out)) {
 		words := strings.Fields(line)
-		if words[1] == "false" {
+		if words[1] == "false" && !strings.Contains(words[0]+"/", "/internal/") {
 			packages = append(packages, words[0])
 		}
 		files[words[0]] = words[2]
