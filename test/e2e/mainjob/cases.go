@@ -89,6 +89,8 @@ func (b *builder) cases() []suite.Case {
 		b.newCase("rollback-first", stage.Options{Limit: 2 * stage.Limit, Window: anHour}, rollbackFirst),
 		b.newCase("fair-share", stage.Options{Limit: stage.Nodes, Window: 2 * stage.Window, Taken: stage.Nodes}, fairShare),
 		b.newCase("scaled-mid-hold", stage.Options{}, scaledMidHold),
+		b.newCase("deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(30, 0)),
+		b.newCase("force-deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(0, deletedPods)),
 		b.newCase(stage.Mutated+"releases", pausing, mutatedReleases),
 		b.newCase("foreign-gate", stage.Options{}, foreignGate),
 		b.newCase("follow-the-image", followingStage, followTheImage),

@@ -151,7 +151,7 @@ func scaledMidHold(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		if err != nil {
 			return err
 		}
-		// Without a grace period, a deleted pod and its reservation are gone while a slow kubelet may still pull for it.
+		// Pods without a grace period may cost others a 429, which deletedMidPull bounds.
 		d.Spec.Template.Spec.TerminationGracePeriodSeconds = new(int64(1))
 		if err := s.Create(ctx, d); err != nil {
 			return err

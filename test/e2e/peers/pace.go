@@ -100,13 +100,9 @@ func peersLost(ctx context.Context, s *stage.Stage, r *suite.Report) (err error)
 	if err := s.Await(ctx, "next"); err != nil {
 		return err
 	}
-	failed, err := w.Sights(func(seen stage.Sight) bool { return seen.Waiting == "ErrImagePull" })
+	refused, err := w.FailedPods()
 	if err != nil {
 		return err
-	}
-	refused := map[string]bool{}
-	for _, seen := range failed {
-		refused[seen.Pod] = true
 	}
 	r.Note("refused_pods", len(refused))
 	if len(refused) > 2 {

@@ -140,6 +140,17 @@ func (w *Witness) Releases() ([]Release, error) {
 	return out, errors.Join(err, w.err)
 }
 
+// FailedPods returns the sorted names of the pods for which a pull has failed.
+func (w *Witness) FailedPods() ([]string, error) {
+	failed, err := w.Sights(func(seen Sight) bool { return seen.Waiting == "ErrImagePull" || seen.Waiting == "ImagePullBackOff" })
+	var names []string
+	for _, seen := range failed {
+		names = append(names, seen.Pod)
+	}
+	slices.Sort(names)
+	return slices.Compact(names), err
+}
+
 // Sights returns the changes that match, the oldest first. It returns an error too if the watch
 // missed something.
 func (w *Witness) Sights(match func(Sight) bool) ([]Sight, error) {
