@@ -148,7 +148,7 @@ func (b *builder) cases() []suite.Case {
 		withPatience(alone(b.newCase("from-0996a1be-with-helm", used, upgradedByHelm)), 15*time.Minute),
 		withPatience(alone(b.newCase("from-715aefe1", used, upgradedByPlugin("715aefe1"))), 15*time.Minute),
 		withPatience(alone(b.newCase("from-715aefe1-with-helm", used, upgradedWithItsPolicy("715aefe1"))), 15*time.Minute),
-		withPatience(alone(b.newCase("from-"+lastHoldingVersion, stage.Options{NoBudget: true}, keepsNodeHolds)), 15*time.Minute),
+		withPatience(alone(b.newCase("from-"+stage.LastHoldingVersion, stage.Options{NoBudget: true}, keepsNodeHolds)), 15*time.Minute),
 		withPatience(alone(b.newCase("tutorial", stage.Options{Unlimited: true, NoBudget: true}, followTutorial)), 10*time.Minute),
 		alone(b.newCase("saved-in-a-hold", used, savedManifests)),
 		alone(b.newCase("uninstall", stage.Options{}, uninstall)),

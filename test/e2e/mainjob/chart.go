@@ -23,7 +23,7 @@ import (
 // installs it again.
 func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 	defer func() { err = errors.Join(err, s.Install(ctx, stage.Enforcing()...)) }()
-	if err := removeWithCRDs(ctx, s); err != nil {
+	if err := s.RemoveWithCRDs(ctx); err != nil {
 		return err
 	}
 	chart, err := writeChart()
@@ -84,14 +84,6 @@ func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 		return fmt.Errorf("%w after %s", err, out)
 	}
 	return nil
-}
-
-// removeWithCRDs leaves a cluster that has never seen Pace.
-func removeWithCRDs(ctx context.Context, s *stage.Stage) error {
-	if err := s.Kubectl(ctx, "pace", "uninstall", "--now", "--crds").Tells(0); err != nil {
-		return err
-	}
-	return s.Kubectl(ctx, "wait", "--for=delete", "namespace/"+v1alpha1.Namespace, "crd/pullbudgets.pullpace.dev", "crd/pacepolicies.pullpace.dev", "--timeout=2m").Tells(0)
 }
 
 // writeChart writes the chart into a new folder, which the caller removes.

@@ -50,7 +50,7 @@ func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(
 	defer func() { // the next case finds no PullBudget of this one, whatever failed
 		err = errors.Join(err, s.Kubectl(ctx, "delete", "pullbudgets", "--all").Tells(0), s.Install(ctx, stage.Enforcing()...))
 	}()
-	if err := removeWithCRDs(ctx, s); err != nil {
+	if err := s.RemoveWithCRDs(ctx); err != nil {
 		return err
 	}
 	if err := play(n); err != nil {
@@ -139,7 +139,7 @@ func upgradedFrom(commit string) stage.Play {
 			if err := errors.Join(s.Deploy(ctx, "waits", stage.Nodes), awaitHeld(ctx, s, "waits", stage.Nodes)); err != nil {
 				return err
 			}
-			if err := errors.Join(n.install(ctx, nil, "wrote 0 PullBudgets"), awaitVersion(ctx, s, "dev"), n.useLaterRegistry(ctx)); err != nil {
+			if err := errors.Join(n.install(ctx, nil, "wrote 0 PullBudgets"), s.AwaitVersion(ctx, "dev"), n.useLaterRegistry(ctx)); err != nil {
 				return err
 			}
 			pods, err := s.Pods(ctx, "waits")

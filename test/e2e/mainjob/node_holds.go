@@ -12,12 +12,9 @@ import (
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// lastHoldingVersion is the last version whose plugin turned node holds on by default.
-const lastHoldingVersion = "b3f96ffe"
-
 // keepsNodeHolds upgrades installations that hold nodes, one of the plugin and one of Helm, and changes their mode.
 func keepsNodeHolds(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	earlier, err := s.Earlier(ctx, lastHoldingVersion)
+	earlier, err := s.Earlier(ctx, stage.LastHoldingVersion)
 	if err != nil {
 		return err
 	}
@@ -28,14 +25,14 @@ func keepsNodeHolds(ctx context.Context, s *stage.Stage, _ *suite.Report) error 
 		upgrade := func(flags ...string) error { return helmRelease(ctx, s, chart, s.Ground.Image(), flags...).Tells(0) }
 		return holdsNodesAfterEach(ctx, s,
 			func() error { return earlier.Install(ctx, s.Ground, "--enforce") },
-			func() error { return errors.Join(s.Install(ctx), awaitVersion(ctx, s, "dev")) },
+			func() error { return errors.Join(s.Install(ctx), s.AwaitVersion(ctx, "dev")) },
 			func() error { return errors.Join(mode(0, "Shadow mode", "shadow"), mode(0, "any new node", "enforce")) },
 			func() error { return errors.Join(mode(0, "Off mode", "off"), s.Install(ctx, "--enforce")) },
 			func() error {
-				removed := removeWithCRDs(ctx, s)
+				removed := s.RemoveWithCRDs(ctx)
 				return errors.Join(removed, helmRelease(ctx, s, earlier.Chart, earlier.Image, "--set", "policy.mode=Enforce,nodeWaves=true").Tells(0))
 			},
-			func() error { return errors.Join(upgrade("--reuse-values"), awaitVersion(ctx, s, "dev")) },
+			func() error { return errors.Join(upgrade("--reuse-values"), s.AwaitVersion(ctx, "dev")) },
 			func() error { return mode(3, `policy.mode: "Shadow" in the chart's values`, "shadow") },
 			func() error { // the steps for an emergency, and back
 				back := []string{"--reuse-values", "--set", "policy.mode=Enforce"}

@@ -42,7 +42,7 @@ func chartNames(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		if err := installAndUpgrade(ctx, beside, "policy.mode"); err != nil {
 			return err
 		}
-		if err := removeWithCRDs(ctx, s); err != nil {
+		if err := s.RemoveWithCRDs(ctx); err != nil {
 			return err
 		}
 		elsewhere := helmUser{stage: s, chart: chart, name: "pace", namespace: s.Name}
@@ -120,7 +120,7 @@ func chartUpgrades(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 				return err
 			}
 		}
-		if err := removeWithCRDs(ctx, s); err != nil {
+		if err := s.RemoveWithCRDs(ctx); err != nil {
 			return err
 		}
 		// Without the subcharts, the cluster learns the kind of the policy only from the release.

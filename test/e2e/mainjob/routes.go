@@ -29,8 +29,8 @@ func withoutPace(ctx context.Context, s *stage.Stage, play func(chart string) er
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, removeWithCRDs(ctx, s), s.Install(ctx, stage.Enforcing()...)) }()
-	if err := removeWithCRDs(ctx, s); err != nil {
+	defer func() { err = errors.Join(err, s.RemoveWithCRDs(ctx), s.Install(ctx, stage.Enforcing()...)) }()
+	if err := s.RemoveWithCRDs(ctx); err != nil {
 		return err
 	}
 	return play(chart)
@@ -221,7 +221,7 @@ func upgradeLosesNothing(ctx context.Context, s *stage.Stage, steps ...func() er
 			return err
 		}
 		var after v1alpha1.PacePolicy
-		if err := errors.Join(awaitVersion(ctx, s, "dev"), s.Client.Get(ctx, client.ObjectKey{Name: "default"}, &after)); err != nil {
+		if err := errors.Join(s.AwaitVersion(ctx, "dev"), s.Client.Get(ctx, client.ObjectKey{Name: "default"}, &after)); err != nil {
 			return err
 		}
 		if after.UID != before.UID || !reflect.DeepEqual(after.Spec, before.Spec) {

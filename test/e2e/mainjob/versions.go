@@ -10,12 +10,10 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -38,7 +36,7 @@ func upgraded(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if out.Code != 0 {
 		return fmt.Errorf("upgrading: %s", out)
 	}
-	if err := awaitVersion(ctx, s, nextVersion); err != nil {
+	if err := s.AwaitVersion(ctx, nextVersion); err != nil {
 		return err
 	}
 	pods, err := s.Pods(ctx, "")
@@ -55,16 +53,6 @@ func upgraded(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		return err
 	}
 	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(pulls))
-}
-
-// awaitVersion waits until a controller of that version has completed the last turn.
-func awaitVersion(ctx context.Context, s *stage.Stage, version string) error {
-	return stage.Poll(ctx, "a turn of "+version, func(ctx context.Context) (bool, string, error) {
-		var beat coordinationv1.Lease
-		err := s.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: v1alpha1.Heartbeat}, &beat)
-		found := beat.Annotations[v1alpha1.AnnotationVersion]
-		return found == version, "the last turn was of " + found, err
-	})
 }
 
 // firstVersion is the commit of the first version that people may run. Every later version must
@@ -104,7 +92,7 @@ func backAndForth(ctx context.Context, s *stage.Stage, r *suite.Report, commit s
 	if err := earlier.Install(ctx, s.Ground, "--enforce"); err != nil {
 		return err
 	}
-	if err := errors.Join(awaitVersion(ctx, s, earlier.Version), v.checkAllWait(ctx, "going back")); err != nil {
+	if err := errors.Join(s.AwaitVersion(ctx, earlier.Version), v.checkAllWait(ctx, "going back")); err != nil {
 		return err
 	}
 	if err := v.startBatch(ctx, "earlier"); err != nil {
@@ -114,7 +102,7 @@ func backAndForth(ctx context.Context, s *stage.Stage, r *suite.Report, commit s
 		return err
 	}
 	s.FavourControllers(ctx)
-	if err := errors.Join(awaitVersion(ctx, s, "dev"), v.checkAllWait(ctx, "going forward")); err != nil {
+	if err := errors.Join(s.AwaitVersion(ctx, "dev"), v.checkAllWait(ctx, "going forward")); err != nil {
 		return err
 	}
 	r.Note("held", time.Since(began).Round(time.Second))

@@ -13,8 +13,8 @@ import (
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// EnforcePlan is the suite on what Enforce mode reaches, and on leaving it. Pace is installed with its defaults, which only the
-// first case keeps.
+// EnforcePlan is the suite on what Enforce mode reaches, on leaving it, and on keeping it in an upgrade. Pace is installed with its
+// defaults, which only the first case keeps.
 func EnforcePlan(lab *stage.Lab) stage.Plan {
 	b := &builder{lab: lab}
 	// Nothing is left, and the window is short enough that nodes really wait for it.
@@ -32,6 +32,7 @@ func EnforcePlan(lab *stage.Lab) stage.Plan {
 		aloneCase(b.fleetCase("mode-off", spent, leftMidHold("off", controllerRuns))),
 		aloneCase(withPatience(b.fleetCase("mode-without-controller", spent, leftMidHold("shadow", removeController, "the controller is down")))),
 		aloneCase(later),
+		aloneCase(withMorePatience(b.fleetCase("from-"+stage.LastHoldingVersion+"-mid-hold", stage.Options{NoBudget: true}, upgradedMidHold))), // it builds that version
 	}
 	return stage.Plan{Cases: cases, Machines: machines, Ready: b.prepareWithoutKarpenter}
 }
