@@ -1,105 +1,118 @@
 package policy
 
 import (
-	"reflect"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// twins are two engines that hear the same events. One makes brief decisions where it can, the other always a full one.
-type twins struct {
+// counting is an engine that counts its decisions. With alwaysAnew it repeats none, like the controller in a cluster.
+type counting struct {
 	*engine.Engine
-	paused int // how many decisions were brief while a circuit breaker was open
-	whole  *engine.Engine
-	t      *testing.T
-	brief  int // how many decisions were brief
+	alwaysAnew     bool
+	anew, repeated int
 }
 
-func (e *twins) Observe(now time.Time, ev engine.Event) {
-	e.Engine.Observe(now, ev)
-	e.whole.Observe(now, ev)
-}
-
-func (e *twins) Replace(now time.Time, w engine.World) {
-	e.Engine.Replace(now, w)
-	e.whole.Replace(now, w)
-}
-
-func (e *twins) Restore(now time.Time, s engine.State) {
-	e.Engine.Restore(now, s)
-	e.whole.Restore(now, s)
-}
-
-func (e *twins) Decide(now time.Time) engine.Decision {
-	e.whole.Decide(now)
+func (e *counting) Decide(now time.Time) engine.Decision {
+	e.anew++
 	return e.Engine.Decide(now)
 }
 
-func (e *twins) Brief(now time.Time) (engine.Decision, bool) {
-	d, brief := e.Engine.Brief(now)
-	if !brief {
-		return d, false
+func (e *counting) Brief(now time.Time) (engine.Decision, bool) {
+	if e.alwaysAnew {
+		return engine.Decision{}, false
 	}
-	if whole := e.whole.Decide(now); !reflect.DeepEqual(d.Releases, whole.Releases) {
-		e.t.Errorf("%v: in brief\n%+v\ngo, and when all are asked\n%+v", sinceStart(now), d.Releases, whole.Releases)
+	d, stands := e.Engine.Brief(now)
+	if stands {
+		e.repeated++
 	}
-	e.brief++
-	if d.Accounts[0].Breaker.State == feedback.Paused {
-		e.paused++
-	}
-	return d, true
+	return d, stands
 }
 
-// Forty services get a new image at once, and the limit allows a part of the pulls.
-func TestABriefDecisionLetsGoWhomAWholeOneWould(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long; make test runs it")
+// playCounting returns the outcome of a run, and the counts of its last engine.
+func playCounting(spec *scenario.Spec, p scenario.Policy, alwaysAnew bool) (*model.Outcome, *counting, error) {
+	pacer, err := New(spec, p)
+	if err != nil {
+		return nil, nil, err
 	}
-	t.Parallel()
-	if both := playTwins(t, services(40, 100, 300)); both.brief == 0 {
-		t.Error("no decision was brief")
+	var last *counting
+	pacer.(*controller).newEngine = func(seed uint64) decider {
+		last = &counting{Engine: engine.New(engine.Config{Seed: seed}), alwaysAnew: alwaysAnew}
+		return last
 	}
+	return model.Run(spec, 0, pacer), last, nil
 }
 
-// The DaemonSets of new nodes get 429s, so the circuit breaker is open for hours while pods wait for the quota.
-func TestDecisionsAreBriefWhileASpentQuotaKeepsTheBreakerOpen(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long; make test runs it")
-	}
-	t.Parallel()
-	const spec = `
-  horizon: 8h
-  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 40, window: 3h}]}]
-  nodePools: [{name: general, nodes: 6, podsPerNode: 10, daemonSets: [logs], autoscaler: {type: Karpenter, max: 80}}]
-  workloads: [{name: web, count: 20, replicas: 3}]
+// throttledAgents has DaemonSets that get 429s on new nodes, so the circuit breaker is open for hours while pods wait for the quota.
+const throttledAgents = `
+  horizon: 4h
+  registries: [{name: hub, host: docker.io, limiters: [{type: RollingLog, limit: 40, window: 1h}]}]
+  nodePools: [{name: general, nodes: 20, podsPerNode: 4}]
+  workloads: [{name: web, count: 20, replicas: 3}, {name: logs, kind: DaemonSet}]
   timeline:
-  - {at: 1m, addNodes: {pool: general, count: 45}}
-  - {at: 5m, scale: {workload: web, replicas: 12}}
+  - {at: 0s, addNodes: {pool: general, count: 200}}
+  - {at: 0s, scale: {workload: web, replicas: 12}}
 `
-	if both := playTwins(t, spec); both.paused == 0 {
-		t.Errorf("none of %d brief decisions had an open circuit breaker", both.brief)
+
+// The digest covers every event of the world, so a pod that starts a millisecond later changes it.
+func TestStandingDecisionsChangeNoRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long; make test runs it")
+	}
+	t.Parallel()
+	scenarios := map[string]*scenario.Scenario{
+		"a release":            decode(t, services(40, 100, 300)),
+		"throttled DaemonSets": decode(t, throttledAgents),
+	}
+	files, err := filepath.Glob("../testdata/*/*.yaml")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found the scenarios %v: %v", files, err)
+	}
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if scenarios[file], err = scenario.Decode(data); err != nil {
+			t.Fatalf("%s: %v", file, err)
+		}
+	}
+	for name, s := range scenarios {
+		for _, p := range s.Spec.Policies {
+			if p.Pace == nil || len(s.Spec.Clusters) > 1 {
+				continue
+			}
+			t.Run(name+"/"+p.Name, func(t *testing.T) {
+				t.Parallel()
+				standing, _, err := playCounting(&s.Spec, p, false)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if anew, _, _ := playCounting(&s.Spec, p, true); standing.Digest != anew.Digest {
+					t.Errorf("%d events, and %d other ones if each decision is made anew", standing.Events, anew.Events)
+				}
+			})
+		}
 	}
 }
 
-func playTwins(t *testing.T, text string) *twins {
-	t.Helper()
-	s := decode(t, text)
-	pacer, err := New(&s.Spec, s.Spec.Policies[1])
+// Quota returns once an hour, and a minute later the pulls for it are over. Retries and probes cause turns all the time.
+func TestMostDecisionsStandWhileKubeletsRetry(t *testing.T) {
+	t.Parallel()
+	s := decode(t, throttledAgents)
+	_, counts, err := playCounting(&s.Spec, s.Spec.Policies[1], false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var both *twins
-	pacer.(*controller).newEngine = func(seed uint64) decider {
-		both = &twins{Engine: engine.New(engine.Config{Seed: seed}), whole: engine.New(engine.Config{Seed: seed}), t: t}
-		return both
+	if counts.anew*5 > counts.repeated {
+		t.Errorf("%d decisions were made anew and %d repeated, want at most one in six anew", counts.anew, counts.repeated)
 	}
-	model.Run(&s.Spec, 0, pacer)
-	return both
 }
 
 // byName is an engine that finds all pods in its map.

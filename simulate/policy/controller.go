@@ -33,7 +33,6 @@ type controller struct {
 	saved        engine.State // what the last controller wrote into PullBudgets
 	writes       engine.Writes
 	mayHaveMarks bool // see requestNodes
-	awaitsNodes  bool // in the last decision, held pods asked for new nodes
 	intervened   bool // a decision has held a pod or chosen a node
 }
 

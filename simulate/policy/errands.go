@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // errands tells the engine of images that come to a node without a pod of a workload: those that a new node pulls
@@ -20,6 +22,14 @@ type errands struct {
 	nodes      *nodes
 	byNode     map[model.NodeID][]*errand // not done yet
 	byGroup    map[core.GroupID][]*errand // the same
+	pulls      [][]errandPull             // by node: the images of the errands that are released
+}
+
+// errandPull is one image of an errand. Each of millions of attempts looks it up, so it has all that they need.
+type errandPull struct {
+	image     model.ImageID
+	pod       core.PodID
+	daemonSet *scenario.Workload
 }
 
 // errand is images on their way to one node. For the engine it is a pod.
@@ -27,8 +37,10 @@ type errand struct {
 	engine.Pod
 	group  engine.Group // without its images
 	images []model.ImageID
-	index  int         // its place in byGroup
-	puller model.PodID // the pod of a DaemonSet that it stands for, if its owner replaces it
+	index  int // its place in byGroup
+	// puller is the pod that it stands for, and daemonSet its owner if Pace may evict it.
+	puller    model.PodID
+	daemonSet *scenario.Workload
 }
 
 // isNewNode reports whether a group stands for what new nodes pull for themselves.
@@ -70,6 +82,7 @@ func (e *errands) forgetNode(id model.NodeID) {
 		e.leaveGroup(errand)
 	}
 	delete(e.byNode, id)
+	e.indexPulls(id)
 }
 
 // leaveGroup takes an errand out of its group, whose order means nothing.
@@ -94,6 +107,7 @@ func (e *errands) update(node model.NodeID, changed *errand) {
 	if changed.Phase == engine.PodPulled {
 		e.end(node, changed)
 	}
+	e.indexPulls(node)
 	e.signal()
 }
 
@@ -110,24 +124,50 @@ func (e *errands) updateAll(node model.NodeID) {
 	}
 }
 
-// pulling returns the errands that pull an image to a node.
-func (e *errands) pulling(node model.NodeID, image model.ImageID) (found []*errand) {
+// indexPulls lists the pulls of a node anew. Call it after its errands have changed.
+func (e *errands) indexPulls(node model.NodeID) {
+	e.pulls = append(e.pulls, make([][]errandPull, max(0, int(node)+1-len(e.pulls)))...)
+	var pulls []errandPull
 	for _, known := range e.byNode[node] {
-		if known.Phase == engine.PodBound && slices.Contains(known.images, image) {
-			found = append(found, known)
+		for i, image := range known.images {
+			if known.Phase == engine.PodBound && !slices.Contains(known.images[:i], image) {
+				pulls = append(pulls, errandPull{image: image, pod: known.ID, daemonSet: known.daemonSet})
+			}
 		}
 	}
-	return found
+	e.pulls[node] = pulls
+}
+
+// pulling yields the errands that pull an image to a node.
+func (e *errands) pulling(node model.NodeID, image model.ImageID) iter.Seq[errandPull] {
+	return func(yield func(errandPull) bool) {
+		if int(node) >= len(e.pulls) {
+			return
+		}
+		for _, pull := range e.pulls[node] {
+			if pull.image == image && !yield(pull) {
+				return
+			}
+		}
+	}
 }
 
 // daemonPulls takes in that a pod of a DaemonSet pulls. If no errand explains it, the DaemonSet has another image:
 // nothing else in a scenario shows that. A pod that Pace may evict always gets an errand of its own.
 func (e *errands) daemonPulls(pull model.Event) {
+	var evictable *scenario.Workload
+	if id := e.world.Pod(pull.Puller).Workload; id != model.None && !ownerOf(&e.spec.Workloads[id]).System {
+		evictable = &e.spec.Workloads[id]
+	}
+	for known := range e.pulling(pull.Node, pull.Image) {
+		if evictable == nil || known.daemonSet == evictable {
+			return
+		}
+	}
 	name := "DaemonSet/" + systemNamespace + "/" + e.spec.Images[pull.Image].Name
 	group := engine.Group{Namespace: systemNamespace, Class: core.ClassNodeCritical, Pool: e.nodes.allNodes().id}
 	pod := engine.Pod{Phase: engine.PodBound}
-	if id := e.world.Pod(pull.Puller).Workload; id != model.None && !ownerOf(&e.spec.Workloads[id]).System {
-		w := &e.spec.Workloads[id]
+	if w := evictable; w != nil {
 		name = "DaemonSet/" + w.Namespace + "/" + w.Name + "/" + e.spec.Images[pull.Image].Name
 		group.Namespace = w.Namespace
 		group.Owner = ownerOf(w)
@@ -136,10 +176,10 @@ func (e *errands) daemonPulls(pull model.Event) {
 	}
 	group.ID = core.GroupID(name)
 	group.Workload = name
-	explains := func(known *errand) bool { return !group.Owner.Replaces || known.Group == group.ID }
-	if !slices.ContainsFunc(e.pulling(pull.Node, pull.Image), explains) {
-		e.begin(pod, group, pull.Node, []model.ImageID{pull.Image}).puller = pull.Puller
-	}
+	added := e.begin(pod, group, pull.Node, []model.ImageID{pull.Image})
+	added.puller = pull.Puller
+	added.daemonSet = evictable
+	e.indexPulls(pull.Node)
 }
 
 // evict evicts the pod of a DaemonSet that an errand stands for. Its successor gets another errand when it pulls.
@@ -149,6 +189,7 @@ func (e *errands) evict(id core.PodID) {
 	evicted := e.byNode[node][i]
 	e.world.Evict(evicted.puller)
 	e.end(node, evicted)
+	e.indexPulls(node)
 	e.signal()
 }
 

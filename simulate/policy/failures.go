@@ -62,13 +62,12 @@ func (r *failures) failed(e model.Event) {
 		r.queue(f)
 		return
 	}
-	pulling := r.errands.pulling(e.Node, e.Image)
-	if len(pulling) == 0 {
-		r.queue(f) // it still counts for its account
-	}
-	for _, errand := range pulling {
-		f.Pod = errand.ID
+	for errand := range r.errands.pulling(e.Node, e.Image) {
+		f.Pod = errand.pod
 		r.queue(f)
+	}
+	if f.Pod == "" {
+		r.queue(f) // it still counts for its account
 	}
 }
 

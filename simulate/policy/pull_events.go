@@ -18,11 +18,13 @@ func (c *controller) pullEvent(e model.Event) {
 		if !seen.Ended {
 			c.errands.daemonPulls(e)
 		}
-		pulling := c.errands.pulling(e.Node, e.Image)
-		if len(pulling) == 0 {
+		for first := range c.errands.pulling(e.Node, e.Image) {
+			seen.Pod = first.pod
+			break
+		}
+		if seen.Pod == "" {
 			return
 		}
-		seen.Pod = pulling[0].ID
 	}
 	if seen.Ended { // a status that shows the start comes later, but may come in the same turn
 		c.pullEnds = append(c.pullEnds, seen)

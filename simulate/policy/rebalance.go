@@ -27,10 +27,8 @@ func (r *rebalancer) nextLook() time.Duration {
 	now := r.world.Now()
 	switch placement := r.policy.Placement; {
 	case !placement.SpareCopies && !placement.Rebalance:
-	case now < r.changedAt+engine.QuietFor+engine.CopiesEvery && sinceStart(r.check.Next) > now:
-		return sinceStart(r.check.Next)
 	case now < r.changedAt+engine.QuietFor+engine.CopiesEvery:
-		return now + engine.CopiesEvery // a brief turn left the look out, because all accounts were busy
+		return sinceStart(r.check.Next)
 	case r.check.Unsettled:
 		return now + engine.QuietFor
 	}

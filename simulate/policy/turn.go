@@ -20,7 +20,6 @@ func (c *controller) turn() {
 	c.signalled, c.turnAt = false, never
 	c.tellChanges()
 	d := c.decide()
-	c.awaitsNodes = slices.ContainsFunc(d.ScaleUps, func(s engine.ScaleUp) bool { return s.Marked > 0 || s.ReleasesMarked() })
 	c.rebalancer.check = d.Spread
 	c.intervened = c.intervened || len(d.Holds) > 0 || c.rebalancer.narrowed
 	acted := actor{controller: c}
@@ -28,11 +27,10 @@ func (c *controller) turn() {
 	c.finish(d, acted.released)
 }
 
-// decide repeats the last decision if that is enough, which saves time. A brief decision does not find out anew how many
-// pods stay marked, or until when steps wait.
+// decide repeats the last decision while it stands. Steps of Rollouts are told how long they will wait, which only a new one finds out.
 func (c *controller) decide() engine.Decision {
-	if !c.awaitsNodes {
-		if d, brief := c.engine.Brief(c.now()); brief && len(c.steps.Claims) == 0 {
+	if len(c.steps.Claims) == 0 {
+		if d, brief := c.engine.Brief(c.now()); brief {
 			return d
 		}
 	}

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
@@ -29,7 +30,7 @@ const delayedFor = 5 * time.Minute
 const inheritedFor = 15 * time.Minute
 
 // announce notes that the kubelet has queued a pull. a is nil if no account pays for it: it takes the node's time all the same.
-func (n *node) announce(now time.Time, p *pod, image core.Image, a *account, bytes int64) {
+func (t *nodeTable) announce(now time.Time, n *node, p *pod, image core.Image, a *account, bytes int64) {
 	if n.announcedBy(p, image) != nil {
 		return
 	}
@@ -41,6 +42,8 @@ func (n *node) announce(now time.Time, p *pod, image core.Image, a *account, byt
 		}
 	}
 	n.announced = append(n.announced, announced)
+	t.announcing.Add(n.index)
+	p.announced++
 	images := int32(n.announcedImages())
 	for i := range n.announced {
 		n.announced[i].onNode = max(n.announced[i].onNode, images)
@@ -48,19 +51,23 @@ func (n *node) announce(now time.Time, p *pod, image core.Image, a *account, byt
 }
 
 // endAnnounced drops the announced pull of an image for a pod, or all of the pod's ("").
-func (n *node) endAnnounced(now time.Time, p *pod, image core.Image) {
+func (t *nodeTable) endAnnounced(now time.Time, n *node, p *pod, image core.Image) {
 	for i := len(n.announced) - 1; i >= 0; i-- {
 		ended := n.announced[i]
 		if ended.pod != p || (image != "" && ended.image != image) {
 			continue
 		}
 		n.announced = slices.Delete(n.announced, i, i+1)
+		p.announced--
 		if a := ended.account; a != nil && !n.pullsFrom(a) {
 			a.lowerLoad(now)
 		}
 		if i == 0 && len(n.announced) > 0 {
 			n.announced[0].runsSince = stamp.Of(now)
 		}
+	}
+	if len(n.announced) == 0 {
+		t.announcing.Remove(n.index)
 	}
 }
 
@@ -108,11 +115,31 @@ func (n *node) announcedImages() (images int) {
 	return images
 }
 
+// activePulls yields the pulls of an account that may take a slot. One in back-off does only while its kubelet tries again.
+func (c *cluster) activePulls(a *account) iter.Seq[*pull] {
+	return func(yield func(*pull) bool) {
+		for _, p := range a.pulls[a.inBackOff:] {
+			if !yield(p) {
+				return
+			}
+		}
+		if a.inBackOff == 0 {
+			return
+		}
+		for n := range c.nodes.each(c.nodes.announcing) {
+			for _, p := range n.pulls {
+				if p.key.account == a && p.isInBackOff() && !yield(p) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // takesSlot reports whether a pull counts as in flight. An announced one does for longest at most: its end may have been lost,
 // or the Event forged. The later images of a pod count while the kubelet pulls an earlier one.
 func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
-	inBackOff := p.failedOnce && p.hasFailed()
-	if p.over || (inBackOff && len(p.key.node.announced) == 0) || p.key.node.Coming {
+	if p.over || p.key.node.Coming {
 		return false
 	}
 	for i := range p.key.node.announced {
@@ -122,7 +149,7 @@ func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
 		}
 	}
 	inherited := p.inherited && p.key.account.MaxInFlight > 0 && !p.pods[0].ran && now < p.pods[0].boundSince().Add(inheritedFor)
-	return (inherited || now.Sub(p.expectedAt) < expectedFor) && !inBackOff
+	return (inherited || now.Sub(p.expectedAt) < expectedFor) && !p.isInBackOff()
 }
 
 // isDelayed reports whether a pull has lost its slot before it began, and may begin at any moment.

@@ -12,8 +12,8 @@ import (
 // When thousands of workloads wait for one account, a turn can serve only the first few. Those far behind are its backlog:
 // the turn counts and explains them, and looks for no nodes.
 //
-// Example: 2,000 workloads of a namespace wait for a first pull, and 3 units are free. Each needs a unit, so only the first 4
-// in the order of release can change. The turn plans 35 of them, and 1,965 are backlog.
+// Example: 2,000 workloads of a namespace wait, and no node with room has their images. 3 units are free. Each needs a unit, so
+// only the first 4 in the order of release can change. The turn plans 35 of them, and 1,965 are backlog.
 
 // plannedBeyondQuota is how many more groups of a queue are planned than there are free units.
 const plannedBeyondQuota = 32
@@ -27,13 +27,19 @@ type backlogged struct {
 	account    *accountState
 	oldestHeld stamp.Time
 	price      core.Units // of its images on one node
+	room       int        // how many of its pods the roomiest node takes; 0: none has room
+	firstNodes int        // how many more nodes it needs before any workload spreads further
 	// unitsPerPod estimates the rank that it would have as a candidate. It is 0 once only its age counts.
 	unitsPerPod float64
 }
 
 // need returns what that many pods of the group cost on the fewest nodes.
 func (b *backlogged) need(pods int) core.Units {
-	return core.Units(min(pods, b.group.Follow.MinNodes, placement.FewestNodes)) * b.price
+	nodes := max(b.firstNodes, 1)
+	if b.room > 0 {
+		nodes = max(nodes, placement.PerNode(pods, b.room))
+	}
+	return core.Units(min(pods, nodes)) * b.price
 }
 
 // queueKey identifies groups that are served one after the other.
@@ -41,6 +47,7 @@ type queueKey struct {
 	account   *accountState
 	class     core.Class
 	namespace string
+	first     bool // they need their first nodes
 }
 
 // splitBacklog takes the backlog out of the waiting groups, which are sorted by id. It returns the others in that order, and
@@ -52,7 +59,7 @@ func (s *snapshot) splitBacklog(waiting []*group, backlog []backlogged) ([]*grou
 	}
 	planned := waiting[:0]
 	for _, g := range waiting {
-		if entry, ok := s.waitsForFirstPull(g); ok {
+		if entry, ok := s.waitsForUnits(g); ok {
 			backlog = append(backlog, entry)
 		} else {
 			planned = append(planned, g)
@@ -68,7 +75,7 @@ func (s *snapshot) splitBacklog(waiting []*group, backlog []backlogged) ([]*grou
 	var lastKey queueKey
 	var left *core.Units
 	backlog = slices.DeleteFunc(backlog, func(b backlogged) bool {
-		if key := (queueKey{b.account, b.group.Class, b.group.Namespace}); key != lastKey {
+		if key := (queueKey{account: b.account, class: b.group.Class, namespace: b.group.Namespace, first: b.firstNodes > 0}); key != lastKey {
 			lastKey = key
 			if places[key] == nil {
 				places[key] = new(max(0, b.account.ledger.Available(s.now, core.ClassNodeCritical, b.account.demand)) + plannedBeyondQuota)
@@ -86,8 +93,8 @@ func (s *snapshot) splitBacklog(waiting []*group, backlog []backlogged) ([]*grou
 	return planned, backlog
 }
 
-// waitsForFirstPull reports whether nothing but units of one account can let a pod of a group start.
-func (s *snapshot) waitsForFirstPull(g *group) (backlogged, bool) {
+// waitsForUnits reports whether nothing but units of one account can let a pod of a group start.
+func (s *snapshot) waitsForUnits(g *group) (backlogged, bool) {
 	entry := backlogged{group: g, oldestHeld: g.oldestHeld}
 	if g.oldestHeld == stamp.None || !waitsPlainly(g) || g.holdsEnded(s.now) || s.now.Before(g.refusedUntil) {
 		return entry, false
@@ -95,6 +102,8 @@ func (s *snapshot) waitsForFirstPull(g *group) (backlogged, bool) {
 	if s.openBreakerOf(g.revision) != nil || !s.cluster.canPlace(g) || s.cluster.addsNodes(g) {
 		return entry, false
 	}
+	pool := s.cluster.poolNodes(g.Pool)
+	withRoom := s.cluster.nodesWithRoom(g.Pool, g.Size)
 	uses := s.cluster.uses(g)
 	for i := range uses {
 		u := &uses[i]
@@ -109,9 +118,20 @@ func (s *snapshot) waitsForFirstPull(g *group) (backlogged, bool) {
 			return entry, false
 		}
 		entry.account = a
-		if u.nodes == nil && u.pulling[0].all.IsEmpty() {
+		has := s.cluster.nodes.having(u)
+		pulling := u.pulling[0]
+		hasPlace := has.CountUpTo(1, withRoom.all)+pulling.all.CountUpTo(1, withRoom.all, pulling.failed) > 0
+		if !hasPlace && pool.CountUpTo(1, pool, has, pulling.all) > 0 {
 			entry.price += a.ledger.PerPull(u.image.Host(), u.manifests)
 		}
+	}
+	entry.room = withRoom.mostRoom()
+	if g.Follow.PerNode > 0 {
+		entry.room = min(entry.room, g.Follow.PerNode)
+	}
+	entry.firstNodes = min(g.Follow.MinNodes, placement.FewestNodes)
+	for _, member := range g.revision.groups {
+		entry.firstNodes -= member.occupiedNodes().CountUpTo(placement.FewestNodes, pool)
 	}
 	if s.prices.now.Sub(g.oldestHeld) < s.cluster.cfg.Aged {
 		entry.unitsPerPod = float64(entry.need(len(g.held.pods))) / float64(len(g.held.pods))
@@ -119,10 +139,10 @@ func (s *snapshot) waitsForFirstPull(g *group) (backlogged, bool) {
 	return entry, entry.price > 0
 }
 
-// waitsPlainly reports whether all pods of a group are held, and no person, wave or lane has a say in when they start.
+// waitsPlainly reports whether no pod of a group is on its way to a node, and no person, wave or lane has a say in when the next starts.
 func waitsPlainly(g *group) bool {
 	if g.Lane != LaneNormal || g.Whole || g.Paused || g.Waves.Size+g.Waves.Canary > 0 {
 		return false
 	}
-	return g.goNow+g.goFirst+g.foreignGated+len(g.unbound.pods)+len(g.bound.pods)+len(g.pulled.pods) == 0
+	return g.goNow+g.goFirst+g.foreignGated+len(g.unbound.pods) == 0
 }

@@ -56,3 +56,53 @@ func TestABacklogIsServedByAgeAndExplained(t *testing.T) {
 		}
 	}
 }
+
+// 100 workloads each run on two full nodes, and grow by 12 pods. The other nodes take 4 pods each, so a workload needs 3 pulls. The
+// quota is spent.
+func TestScaleUpsWithoutAPlaceAreBacklog(t *testing.T) {
+	t.Parallel()
+	const workloads, pods, pulls = 100, 12, 3
+	m := newMachine(1, time.Hour, 8, quota.Settings{})
+	for i := 2; i < 8; i++ {
+		m.observe(Event{Spare: &Spare{Node: core.NodeID(fmt.Sprint("n", i)), Pods: 4}})
+	}
+	for _, node := range []core.NodeID{"n0", "n1"} {
+		m.observe(Event{Spare: &Spare{Node: node}})
+	}
+	for i := range workloads {
+		name := fmt.Sprintf("g%03d", i)
+		events := m.groupEvents(name, "shop", core.ClassRollout)
+		events[1].Group.Workload = "Deployment/shop/" + name
+		events[1].Group.Follow = &Follow{MinNodes: 3, Nominate: true}
+		m.observe(events[0])
+		m.observe(events[1])
+		for _, node := range []core.NodeID{"n0", "n1"} {
+			m.observe(Event{Pod: &Pod{ID: core.PodID(name + "-" + string(node)), Group: core.GroupID(name), Node: node, Phase: PodPulled}})
+		}
+		for range pods {
+			m.create(name)
+		}
+		m.advance(time.Second)
+	}
+	m.advance(11 * time.Minute)
+	m.observe(Event{Reading: &Reading{Account: hub, Observation: quota.Observation{SentAt: m.now, Status: 200,
+		Header: quota.Header{Limit: 1, HasLimit: true, HasRemaining: true, Window: time.Hour}}}})
+	d := m.decide()
+
+	if got, want := len(m.engine.last.turn.backlog), workloads-plannedBeyondQuota; got != want {
+		t.Errorf("%d groups are in the backlog, want %d", got, want)
+	}
+	if len(d.Holds) != workloads {
+		t.Fatalf("%d groups are held, want %d", len(d.Holds), workloads)
+	}
+	for _, h := range d.Holds {
+		if h.Need != pulls {
+			t.Fatalf("%s needs %d units, want %d whether it is planned or not", h.Group, h.Need, pulls)
+		}
+	}
+
+	m.observe(Event{Spare: &Spare{Node: "n0", Pods: 1}})
+	if m.decide(); len(m.engine.last.turn.backlog) > 0 {
+		t.Errorf("%d groups are in the backlog although a node with their images has room", len(m.engine.last.turn.backlog))
+	}
+}

@@ -13,12 +13,12 @@ const (
 	reviewBeliefsEvery = 10 * time.Minute
 )
 
-// reviewBeliefs forgets the images that kubelets may have deleted unseen.
-func (c *cluster) reviewBeliefs(now time.Time) {
-	if now.Sub(c.beliefsReviewedAt) < reviewBeliefsEvery {
-		return
+// reviewBeliefs forgets the images that kubelets may have deleted unseen. It returns false if it has forgotten none.
+func (c *cluster) reviewBeliefs(now time.Time) (mayHaveForgotten bool) {
+	if now.Before(c.reviewBeliefsAt) {
+		return false
 	}
-	c.beliefsReviewedAt = now
+	c.reviewBeliefsAt = now.Add(reviewBeliefsEvery)
 	var truncated bitset.Set
 	for n := range c.nodes.each(c.nodes.alive) {
 		if n.Truncated {
@@ -26,7 +26,7 @@ func (c *cluster) reviewBeliefs(now time.Time) {
 		}
 	}
 	if truncated.IsEmpty() {
-		return
+		return false
 	}
 	for _, g := range c.sortedGroups() {
 		for n := range c.nodes.eachOf(g.occupiedNodes(), truncated, nil) {
@@ -40,4 +40,5 @@ func (c *cluster) reviewBeliefs(now time.Time) {
 	for n := range c.nodes.each(truncated) {
 		c.nodes.forgetBeliefs(n, now, unusedImageFor)
 	}
+	return true
 }

@@ -54,7 +54,17 @@ func (b *breakers) reset() {
 	}
 }
 
-// evidence returns all that is known of a new failure.
+// record keeps a failure as evidence about others.
+func (b *breakers) record(p *pod, f PullFailed) {
+	if g, n := p.group.Get(), p.node.Get(); g != nil && n != nil {
+		failed := attempt(p, g, n, f.Image)
+		failed.Failure = f.Failure
+		b.beside.Failed(f.At, failed)
+		g.revision.rate.Fail(f.At, f.Pod, feedback.Where{Node: n.ID, Revision: g.revision.name, Egress: n.Egress}, f.Class)
+	}
+}
+
+// evidence returns all that is known of a failure that is on record.
 func (b *breakers) evidence(now time.Time, p *pod, f PullFailed) feedback.Evidence {
 	e := feedback.Evidence{Failure: f.Failure, Image: f.Image, Host: f.Image.Host()}
 	n := p.node.Get()
@@ -66,7 +76,6 @@ func (b *breakers) evidence(now time.Time, p *pod, f PullFailed) feedback.Eviden
 	e.Login = g.Login
 	failed := attempt(p, g, n, f.Image)
 	failed.Failure = f.Failure
-	b.beside.Failed(f.At, failed)
 	e.Beside = b.beside.Beside(now, failed)
 	if nodes := b.cluster.nodes.imageNodes[f.Image]; nodes != nil {
 		var here bitset.Set
@@ -91,16 +100,24 @@ func attempt(p *pod, g *group, n *node, image core.Image) feedback.Attempt {
 	return feedback.Attempt{Pod: p.id, Image: image, Workload: g.Workload, Node: n.ID, Login: g.Login}
 }
 
-// blame finds out what is to blame for a new failure, and pauses that.
-func (b *breakers) blame(now time.Time, p *pod, f PullFailed) {
+// blame finds out what is to blame for a failure, and pauses that. a is the account that the failure names, or nil.
+func (b *breakers) blame(now time.Time, a *account, p *pod, f PullFailed, isNew bool) {
+	// A 429 is the account's whatever happens beside it, so a circuit breaker that is open needs no verdict on it.
+	staysOpen := a != nil && f.throttlesAccount() && !a.breaker.Closed() && a.trial.pod != f.Pod
+	if isNew || !staysOpen {
+		b.record(p, f)
+	}
+	if staysOpen {
+		a.breaker.Open(f.At, a.breaker.Cause, feedback.Wait{Told: min(f.RetryAfter, quota.MaxRetryAfter)})
+		return
+	}
 	e := b.evidence(now, p, f)
 	fault := e.Judge()
 	cause := feedback.CauseOf(e, fault)
-	a := b.cluster.accounts[f.Account]
 	if a != nil && a.trial.pod == f.Pod && !(fault.PausesAccount() && f.tellsOfAccount()) && f.Class != feedback.KubeletQPS {
 		a.trial = trial{} // it told nothing about the account
 	}
-	if g := p.group.Get(); g != nil && b.blameRevision(now, g.revision, p, f, fault, cause) {
+	if g := p.group.Get(); g != nil && b.blameRevision(now, g.revision, f, fault, cause) {
 		return
 	}
 	// A rate tells whether one node has lost its route to the registry, or all have. Such failures also pass by themselves.
@@ -133,9 +150,10 @@ func (b *breakers) hearImage(now time.Time, s ImageShape) {
 			continue
 		}
 		f := PullFailed{Pod: p.id, Image: s.Image, Account: last.account, At: last.failedAt.Time(), Failure: failing.Failure}
+		b.record(p, f)
 		e := b.evidence(now, p, f)
 		if fault := e.Judge(); fault.HoldsRevision() {
-			b.blameRevision(now, g.revision, p, f, fault, feedback.CauseOf(e, fault))
+			b.blameRevision(now, g.revision, f, fault, feedback.CauseOf(e, fault))
 		}
 	}
 }
@@ -245,10 +263,7 @@ func (b *breakers) blameNode(n *node, f PullFailed, cause feedback.Cause) {
 
 // blameRevision holds a revision if its image is shown to be at fault, and starts it again if something else is. It
 // returns false if the failure may say something about others.
-func (b *breakers) blameRevision(now time.Time, r *revision, p *pod, f PullFailed, fault feedback.Fault, cause feedback.Cause) bool {
-	if n := p.node.Get(); n != nil {
-		r.rate.Fail(f.At, f.Pod, feedback.Where{Node: n.ID, Revision: r.name, Egress: n.Egress}, f.Class)
-	}
+func (b *breakers) blameRevision(now time.Time, r *revision, f PullFailed, fault feedback.Fault, cause feedback.Cause) bool {
 	isHeld := !r.breaker.Closed()
 	switch {
 	case fault.HoldsRevision() && f.Class == feedback.Unknown && !isHeld:

@@ -1,46 +1,46 @@
 package engine
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// Brief repeats the last decision with the accounts as they are now, if Decide would release and evict no pod either. Its cost does
-// not depend on how many pods wait. If it returns false, call Decide.
+// Brief is Decide while the last decision stands, without a look at the pods that are held. It describes the accounts as they are
+// now, and repeats the holds as they were explained. If it returns false, call Decide.
+//
+// It is for callers that take many turns and show no holds to people, such as a simulation.
 func (e *Engine) Brief(now time.Time) (Decision, bool) {
-	now = quota.Later(now, e.now)
+	until := e.standing.until
+	if !quota.Later(now, e.now).Before(until) {
+		return Decision{}, false
+	}
 	t := &e.last.turn
-	acted := len(t.decision.Releases)+len(t.decision.Evictions)+len(t.decision.Copies) > 0
-	if !e.last.repeats || acted || !now.Before(t.moreAt) || e.mayRebalance(now) {
+	if !e.repeat(t, e.advance(now)) {
 		return Decision{}, false
 	}
-	mayChange := len(e.breakers.openRevisions)+len(e.breakers.failingNodes) > 0
-	for i := range t.snapshot.accounts {
-		a := &t.snapshot.accounts[i]
-		mayChange = mayChange || a.givesMore(now) || a.breakerMoves(now)
-	}
-	e.last.current = false
-	if mayChange {
-		e.last.repeats = false
-		return Decision{}, false
-	}
-	for i := range t.snapshot.accounts {
-		a := &t.snapshot.accounts[i]
-		a.account.ledger.Asked(now, a.awaited)
-		a.account.ledger.Watch(now, a.demand.Held)
-	}
-	t.now = now
-	t.snapshot.now = now
-	explainer{turn: t, constraints: e.constraints}.tellAccounts()
-	d := t.decision
-	d.Wake = t.moreAt
-	return d, true
+	e.standing.until = quota.Earlier(until, t.firstDeadline())
+	e.commitAccounts(t)
+	e.commitSpread(t)
+	return t.decision, true
 }
 
-// mayRebalance reports whether a look at how workloads are spread is due, and may find something to do.
-func (e *Engine) mayRebalance(now time.Time) bool {
-	isIdle := func(a *account) bool { return !isBusy(a) }
-	return e.abilities != nil && !now.Before(e.spread.Next) && slices.ContainsFunc(e.cluster.accountList, isIdle)
+// repeat brings the turn of the standing decision up to now. It returns false if a new decision may differ.
+func (e *Engine) repeat(t *turn, now time.Time) bool {
+	t.now = now
+	t.rules = e.evictionRules(now)
+	t.snapshot.take(e.cluster, e.breakers, now, &t.unbound)
+	if !e.standing.resume(t, e.breakers) {
+		return false
+	}
+	t.decision.At = now
+	explainer{turn: t, constraints: e.constraints}.explainAgain()
+	if e.abilities != nil {
+		planner := evictionPlanner{turn: t, retries: &e.bookings.retries}
+		planner.replaceWaitingAgain()
+		if !now.Before(e.spread.Next) {
+			planner.rebalance()
+		}
+	}
+	return !t.decision.acts()
 }

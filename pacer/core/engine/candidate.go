@@ -20,12 +20,11 @@ type candidate struct {
 	wave        wave
 	firstInLine []*pod // the pods that a person put first, while these are served
 
-	stillHeld     int   // how many pods this turn has not released
-	granted       int   // how many it has
-	paid          int   // how many of those needed units
-	allowed       int   // how many more the constraints allowed when they were last asked
-	releases      []int // where the released ones are in the decision
-	createdUnseen int   // how many pods were created since the turn and not seen yet; see Engine.Brief
+	stillHeld int   // how many pods this turn has not released
+	granted   int   // how many it has
+	paid      int   // how many of those needed units
+	allowed   int   // how many more the constraints allowed when they were last asked
+	releases  []int // where the released ones are in the decision
 
 	// aged and unitsPerPod order the candidates; see rank.
 	aged        bool

@@ -28,16 +28,17 @@ type cluster struct {
 	images         imageFacts
 	evictions      evictions.History
 
-	nodes             nodeTable
-	pools             map[core.PoolID]*pool
-	groups            map[core.GroupID]*group
-	groupRefs         ref.Table[core.GroupID, group]
-	revisions         map[string]*revision // those with groups, and those that fail
-	pods              podTable
-	pullingNodes      map[imageAccount]*pullingNodes
-	scaleUps          []ScaleUp // as of the last decision, sorted by pool
-	lastOpenedAt      time.Time // when a node last had room for the first time
-	beliefsReviewedAt time.Time
+	nodes           nodeTable
+	pools           map[core.PoolID]*pool
+	groups          map[core.GroupID]*group
+	groupRefs       ref.Table[core.GroupID, group]
+	revisions       map[string]*revision // those with groups, and those that fail
+	workloads       map[string]*workload // those with such a revision
+	pods            podTable
+	pullingNodes    map[imageAccount]*pullingNodes
+	scaleUps        []ScaleUp // as of the last decision, sorted by pool
+	lastOpenedAt    time.Time // when a node last had room for the first time
+	reviewBeliefsAt time.Time
 
 	// These are caches.
 	groupList    []*group    // sorted by id; nil: has to be sorted again
@@ -58,6 +59,7 @@ func (c *cluster) reset() {
 	c.groups = map[core.GroupID]*group{}
 	c.groupRefs = ref.Table[core.GroupID, group]{}
 	c.revisions = map[string]*revision{}
+	c.workloads = map[string]*workload{}
 	c.pods = podTable{named: map[core.PodID]*pod{}, number: c.pods.number}
 	c.pullingNodes = map[imageAccount]*pullingNodes{}
 	c.groupList = nil
@@ -65,6 +67,7 @@ func (c *cluster) reset() {
 	c.spareIndexes = map[podKind]*spareIndex{}
 	for _, a := range c.accountList {
 		a.pulls = nil
+		a.inBackOff = 0
 		a.pullingNodes = 0
 	}
 }
@@ -152,10 +155,14 @@ func (c *cluster) leaveRevision(g *group) {
 
 // forgetIfUnused forgets a revision that has no groups and does not fail.
 func (c *cluster) forgetIfUnused(r *revision) {
-	if len(r.groups) > 0 || !r.breaker.Closed() {
+	if len(r.groups) > 0 || !r.breaker.Closed() || c.revisions[r.name] != r {
 		return
 	}
 	delete(c.revisions, r.name)
+	r.owner.revisions = slices.DeleteFunc(r.owner.revisions, func(other *revision) bool { return other == r })
+	if len(r.owner.revisions) == 0 {
+		delete(c.workloads, r.workload)
+	}
 	if i, found := slices.BinarySearchFunc(c.revisionList, r, byRevisionName); found {
 		c.revisionList = slices.Delete(c.revisionList, i, i+1)
 	}
@@ -181,6 +188,8 @@ func (c *cluster) revisionNamed(workload, name string) *revision {
 
 func (c *cluster) addRevision(r *revision) {
 	c.revisions[r.name] = r
+	r.owner = ensure(c.workloads, r.workload)
+	r.owner.revisions = append(r.owner.revisions, r)
 	if c.revisionList != nil {
 		i, _ := slices.BinarySearchFunc(c.revisionList, r, byRevisionName)
 		c.revisionList = slices.Insert(c.revisionList, i, r)
@@ -222,19 +231,7 @@ func (r *revision) runs() bool {
 
 // servesElsewhere reports whether pods of another revision of the same workload run.
 func (c *cluster) servesElsewhere(r *revision) bool {
-	return slices.ContainsFunc(c.revisionsBeside(r), func(other *revision) bool { return other != r && other.runs() })
-}
-
-// revisionsBeside returns all revisions of the workload of one.
-func (c *cluster) revisionsBeside(r *revision) []*revision {
-	revisions := c.sortedRevisions()
-	prefix := r.name[:len(r.workload)+1]
-	first, _ := slices.BinarySearchFunc(revisions, prefix, func(other *revision, name string) int { return cmp.Compare(other.name, name) })
-	end := first
-	for end < len(revisions) && revisions[end].workload == r.workload {
-		end++
-	}
-	return revisions[first:end]
+	return slices.ContainsFunc(r.owner.revisions, func(other *revision) bool { return other != r && other.runs() })
 }
 
 // setPool replaces a pool, or removes it if p is nil.
@@ -441,6 +438,11 @@ func (c *cluster) parked(p *pod, now stamp.Time) bool {
 	g := p.group.Get()
 	mayBindNow := c.addsNodes(g) && now.Time().Sub(c.lastOpenedAt) < longestSchedulerBackOff
 	return waited >= scaleup.NodeWithin || !(c.nodesComing(g) || mayBindNow)
+}
+
+// parkedForGood reports whether a pod stays parked whatever nodes are coming.
+func (c *cluster) parkedForGood(p *pod, now stamp.Time) bool {
+	return p.unschedulableSince != 0 && now.Sub(p.unschedulableSince) >= max(c.cfg.ParkAfter, scaleup.NodeWithin)
 }
 
 // longestSchedulerBackOff is how long kube-scheduler may take to try a pod again: the default of podMaxBackoffSeconds.

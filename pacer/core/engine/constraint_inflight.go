@@ -35,6 +35,7 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 		// Pods that need more pulls than the bound start when nothing else is in flight.
 		if inFlight := t.snapshot.pullsInFlight(a) + t.snapshot.delayedPullsOf(a, r.candidate.group); inFlight > 0 && inFlight+next.Pulls > bound {
 			hold.RetryAt = t.now.Add(TurnIdle) // stuck pulls stop counting without an event
+			t.expireAt(t.now)
 			return hold
 		}
 	}

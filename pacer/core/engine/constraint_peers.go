@@ -104,7 +104,7 @@ func (t *turn) findSeeds(c *candidate) {
 			continue
 		}
 		if from := prices.othersServeFrom(ask.Image, a); from != stamp.Never && from > prices.now {
-			t.moreAt = quota.Earlier(t.moreAt, from.Time()) // pulls are cheaper from then on
+			t.expireAt(from.Time()) // pulls are cheaper from then on
 		}
 		state := t.snapshot.of(a)
 		if c.group.Whole || state.unlimited || !ask.Pulls() {

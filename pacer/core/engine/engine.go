@@ -24,7 +24,8 @@
 //	explainer        says why the rest waits, and when to look again
 //	evictionPlanner  says which pods to evict; see [Obstacle]
 //
-// The engine plans groups, not pods: the caller chooses which pod of a group starts.
+// The engine plans groups, not pods: the caller chooses which pod of a group starts. It plans only those that the next units of
+// quota may reach; see backlog.go. A decision that starts no pod stands until something comes that it waits for; see standing.go.
 //
 // What it does not do: no I/O, no clock, no goroutine. An Engine is not safe for concurrent use.
 package engine
@@ -58,15 +59,15 @@ type Engine struct {
 	// ahead is what others wait for and get first. Only Quote sets it: there the others are no pods of this engine.
 	ahead map[core.AccountID]core.Units
 
-	last    lastTurn
-	unbound estimate // memory for bookEstimate
+	last     lastTurn
+	standing standingDecision
+	unbound  estimate // memory for bookEstimate
 }
 
 // lastTurn is the turn of the last call of Decide, and what has happened since.
 type lastTurn struct {
 	turn    turn
 	current bool // nothing was observed since
-	repeats bool // nothing was observed since that may give pods another answer
 }
 
 // New returns an engine that knows nothing.
@@ -97,17 +98,23 @@ func (e *Engine) NumberPods(number func(core.PodID) int) { e.cluster.pods.number
 func (e *Engine) advance(now time.Time) time.Time {
 	e.now = quota.Later(now, e.now)
 	e.last.current = false
-	e.last.repeats = false
+	e.standing.until = time.Time{}
 	return e.now
 }
 
 // Observe takes in one event.
 func (e *Engine) Observe(now time.Time, ev Event) {
-	repeats := e.last.repeats && e.last.turn.survives(ev)
+	standsUntil := e.standing.until
 	now = e.advance(now)
-	e.last.repeats = repeats
 	e.events++
-	e.cluster.reviewBeliefs(now)
+	forgotImages := e.cluster.reviewBeliefs(now)
+	if changed := e.apply(now, &ev); !changed && !forgotImages {
+		e.standing.until = standsUntil
+	}
+}
+
+// apply returns false if the event has changed nothing but what an account offers.
+func (e *Engine) apply(now time.Time, ev *Event) (changed bool) {
 	switch {
 	case ev.Pod != nil:
 		e.observer.observePod(now, ev.Pod)
@@ -140,9 +147,10 @@ func (e *Engine) Observe(now time.Time, ev Event) {
 	case ev.AccountGone != "":
 		e.cluster.removeAccount(ev.AccountGone)
 	case ev.Failed != nil:
-		e.pulls.observeFailed(now, *ev.Failed)
+		return e.pulls.observeFailed(now, *ev.Failed)
 	case ev.Pull != nil:
 		e.pulls.observeSeen(now, *ev.Pull)
+		return ev.Pull.Ended
 	case ev.Again != nil:
 		e.pulls.observeAgain(now, *ev.Again)
 	case ev.Shape != nil:
@@ -154,19 +162,23 @@ func (e *Engine) Observe(now time.Time, ev Event) {
 	case ev.NotEvicted != nil:
 		e.bookings.cancelEviction(now, *ev.NotEvicted)
 	case ev.Reading != nil:
-		e.observeReading(now, ev.Reading)
+		return e.observeReading(now, ev.Reading)
 	}
+	return true
 }
 
-func (e *Engine) observeReading(now time.Time, r *Reading) {
+// observeReading reports whether the result may have changed what pulls cost.
+func (e *Engine) observeReading(now time.Time, r *Reading) (changed bool) {
 	a := e.cluster.accounts[r.Account]
 	if a == nil {
-		return
+		return false
 	}
+	changed = !a.ledger.Repeats(r.Observation)
 	e.bookEstimate(now) // pods without a node may explain what the result shows
 	a.ledger.Read(now, r.Observation)
 	a.hearHead(r.Observation)
 	a.learnFromProbe(now, r.Observation)
+	return changed
 }
 
 // bookEstimate puts into the ledgers what the pods without a node may cost.
@@ -187,9 +199,9 @@ func (e *Engine) Ask(now time.Time) Decision {
 func (e *Engine) Decide(now time.Time) Decision {
 	t := &e.last.turn
 	e.decide(t, e.advance(now))
+	e.standing.begin(t, e.breakers)
 	e.commit(t)
 	e.last.current = true
-	e.last.repeats = true
 	return t.decision
 }
 
@@ -207,6 +219,7 @@ func (e *Engine) decide(t *turn, now time.Time) {
 	s.schedule(e.ahead)
 	explainer{turn: t, constraints: e.constraints}.explain(e.breakers)
 	e.planEvictions(t)
+	t.expireAt(e.observer.moves.nextEnd(now))
 }
 
 // planEvictions completes the decision of a turn.
@@ -225,6 +238,35 @@ func (e *Engine) planEvictions(t *turn) {
 // commit keeps what follows from the decision of a turn.
 func (e *Engine) commit(t *turn) {
 	t.unbound.book(e.cluster, t.now)
+	e.commitAccounts(t)
+	// Circuit breakers that closed need no more attention.
+	e.breakers.openRevisions = slices.DeleteFunc(e.breakers.openRevisions, func(r *revision) bool {
+		r.breaker = *t.snapshot.revisions[r]
+		e.cluster.forgetIfUnused(r)
+		return r.breaker.Closed()
+	})
+	e.breakers.failingNodes = slices.DeleteFunc(e.breakers.failingNodes, func(n *node) bool {
+		if !t.snapshot.avoids(n) {
+			n.breaker = nil
+		}
+		return n.breaker == nil
+	})
+	e.commitSpread(t)
+	e.cluster.scaleUps = t.decision.ScaleUps
+	for _, c := range t.candidates {
+		c.group.keepsPlaces = c.placesKept > 0
+		c.group.marked = c.nodesFor
+	}
+	for _, p := range t.unguarded {
+		p.reported = true
+	}
+	e.cluster.endPreemptions(t.now)
+	e.observer.moves.forgetEnded(t.now)
+	e.bookings.fair = t.fair
+	e.bookings.lastDecision = t.decision
+}
+
+func (e *Engine) commitAccounts(t *turn) {
 	for i := range t.snapshot.accounts {
 		state := &t.snapshot.accounts[i]
 		a := state.account
@@ -239,33 +281,13 @@ func (e *Engine) commit(t *turn) {
 			a.trial = trial{}
 		}
 	}
-	// Circuit breakers that closed need no more attention.
-	e.breakers.openRevisions = slices.DeleteFunc(e.breakers.openRevisions, func(r *revision) bool {
-		r.breaker = *t.snapshot.revisions[r]
-		e.cluster.forgetIfUnused(r)
-		return r.breaker.Closed()
-	})
-	e.breakers.failingNodes = slices.DeleteFunc(e.breakers.failingNodes, func(n *node) bool {
-		if !t.snapshot.avoids(n) {
-			n.breaker = nil
-		}
-		return n.breaker == nil
-	})
+}
+
+func (e *Engine) commitSpread(t *turn) {
 	if t.decision.Spread.At.Equal(t.now) {
 		e.cluster.reviewEvictions(t.now)
 	}
 	e.spread = t.decision.Spread
-	e.cluster.scaleUps = t.decision.ScaleUps
-	for _, c := range t.candidates {
-		c.group.keepsPlaces = c.placesKept > 0
-		c.group.marked = c.nodesFor
-	}
-	for _, p := range t.unguarded {
-		p.reported = true
-	}
-	e.cluster.endPreemptions(t.now)
-	e.bookings.fair = t.fair
-	e.bookings.lastDecision = t.decision
 }
 
 // decisionID identifies a decision by its time and its events. It is short because people read it out.

@@ -434,6 +434,11 @@ func (f PullFailed) tellsOfAccount() bool {
 	return !f.Unproven && (!f.UnknownCredentials || f.Class.OfRoute())
 }
 
+// throttlesAccount reports whether the registry itself answered the credentials of the account with a 429.
+func (f PullFailed) throttlesAccount() bool {
+	return f.Class == feedback.Throttled && !f.Mirrored && f.tellsOfAccount()
+}
+
 // throttlesOtherAccount reports whether the registry throttled credentials that are not those of the account.
 func (f PullFailed) throttlesOtherAccount() bool {
 	return f.UnknownCredentials && f.Class == feedback.Throttled

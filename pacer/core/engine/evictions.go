@@ -32,6 +32,9 @@ func (x evictionPlanner) obstacleTo(reason EvictionReason, p *pod) Obstacle {
 	if !until.IsZero() {
 		t.wakeAt(until)
 	}
+	if obstacle == ObstacleHasRun && !p.ran { // it ends with the attempt; see mayRunUnreported
+		t.expireAt(t.now)
+	}
 	return obstacle
 }
 
@@ -54,6 +57,14 @@ func (x evictionPlanner) replaceWaiting() {
 	x.freeRestricted()
 	x.moveToCachedImages()
 	x.retryPulls()
+}
+
+// replaceWaitingAgain is replaceWaiting while the last decision stands. Only retries depend on each probe result, and on when attempts failed.
+func (x evictionPlanner) replaceWaitingAgain() {
+	if x.turn.rules.abilities.Evict {
+		x.turn.rules.moves.reserve(&x.turn.snapshot, nil)
+		x.retryPulls()
+	}
 }
 
 // restrictedFor is how long a pod may look for capacity on the nodes that an earlier version of Pace restricted it to.
@@ -152,6 +163,7 @@ func planRescues(t *turn, stuck []waitingPod) (rescues []Eviction) {
 			price := max(packing.Price(to.Pods+1), placement.PriceOfSoundSpread)
 			if gain <= price && price != placement.NeverWorthIt {
 				t.wakeAt(waiting.pod.boundSince().Add(price + time.Second).Time())
+				t.expireAt(t.now) // each failed attempt changes the gain
 			}
 			return gain > price
 		}
@@ -201,7 +213,7 @@ func alwaysAsksInVain(s *snapshot, g *group) bool {
 // successor pulls at once.
 func (x evictionPlanner) retryPulls() {
 	t := x.turn
-	if !slices.ContainsFunc(t.cluster.sortedGroups(), func(g *group) bool { return g.failing > 0 }) {
+	if t.decision.FailingPods == 0 {
 		return
 	}
 	free := x.retries.freeUnits(t.decision.Accounts)
@@ -229,7 +241,7 @@ func (x evictionPlanner) retryPulls() {
 		}
 	}
 	if len(throttled) > 0 {
-		t.wakeAt(t.now.Add(TurnIdle)) // their pauses end without an event
+		t.lookAgain(t.now.Add(TurnIdle)) // their pauses end without an event
 	}
 	price := func(image core.Image, id core.AccountID) core.Units {
 		return t.snapshot.prices.price(image, t.cluster.accounts[id])

@@ -14,9 +14,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// fullTurnEvery is how long [Engine.Brief] repeats a decision at most.
-const fullTurnEvery = 5 * time.Minute
-
 // explainer completes the decision of a turn: why pods are held, how the accounts are, and when to decide again.
 type explainer struct {
 	turn        *turn
@@ -24,15 +21,28 @@ type explainer struct {
 }
 
 func (x explainer) explain(b *breakers) {
-	t := x.turn
 	x.markRest()
 	x.tellHolds()
 	x.tellAccounts()
 	x.tellFailing(b)
-	if len(t.decision.Holds) > 0 {
+	x.boundSleep()
+}
+
+// explainAgain renews what a standing decision says of the accounts and of the next turn.
+func (x explainer) explainAgain() {
+	t := x.turn
+	t.decision.Wake = time.Time{}
+	if !t.dueAt.IsZero() {
+		t.lookAgain(t.dueAt)
+	}
+	x.tellAccounts()
+	x.boundSleep()
+}
+
+func (x explainer) boundSleep() {
+	if t := x.turn; len(t.decision.Holds) > 0 {
 		t.lookAgain(t.now.Add(maxSleep))
 	}
-	t.moreAt = quota.Earlier(t.now.Add(fullTurnEvery), t.moreAt)
 }
 
 // tellAccounts describes the accounts and says when to probe each next.
@@ -54,15 +64,15 @@ func (x explainer) tellAccounts() {
 		view.Forecast = a.forecast
 		view.InFlight = t.snapshot.pullsInFlight(a)
 		if a.stalled {
-			t.wakeAt(t.now.Add(TurnIdle)) // stalled pods may move after a while
+			t.lookAgain(t.now.Add(TurnIdle)) // stalled pods may move after a while
 		} else if !a.stallsAt.IsZero() {
-			t.wakeAt(a.stallsAt)
+			t.lookAgain(a.stallsAt)
 		}
 		// Throttled pods wait too, although nothing holds them: their kubelets ask ever less often.
 		throttled := !a.breaker.Closed() && view.Ungated+view.Reserved > 0
 		waiting := a.podsAhead > 0 || throttled
 		if nextUnit := a.ledger.NextUnit(t.now); waiting && !nextUnit.IsZero() {
-			t.wakeAt(nextUnit)
+			t.lookAgain(nextUnit)
 		}
 		next := a.ledger.NotBefore()
 		// A probe tells nothing of a measured limit, and such a limit may count it.
@@ -75,11 +85,11 @@ func (x explainer) tellAccounts() {
 			next = probeAt
 		}
 		if a.trialServedAt.After(t.now) {
-			t.wakeAt(a.trialServedAt)
+			t.lookAgain(a.trialServedAt)
 		}
 		view.Breaker = breakerView(t.now, a, next)
 		if waiting && a.breaker.Until.After(t.now) {
-			t.wakeAt(a.breaker.Until)
+			t.lookAgain(a.breaker.Until)
 		}
 		t.decision.Accounts = append(t.decision.Accounts, view)
 	}

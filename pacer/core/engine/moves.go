@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // movePlaceFor is how long a place is kept for a successor. If no pod comes, its workload may need fewer by now.
@@ -64,12 +65,30 @@ type rejection struct {
 	backOff time.Duration
 }
 
-// lasts reports whether a move still counts. If the pod has not left after an idle turn, the request was probably lost.
-func (m *move) lasts(now time.Time) bool {
+// lasts reports whether a move still counts.
+func (m *move) lasts(now time.Time) bool { return !(m.left && m.replaced) && now.Before(m.endsAt()) }
+
+// endsAt returns when a move stops counting. If the pod has not left after an idle turn, the request was probably lost.
+func (m *move) endsAt() time.Time {
 	if m.left {
-		return !m.replaced && now.Sub(m.since) < movePlaceFor
+		return m.since.Add(movePlaceFor)
 	}
-	return now.Sub(m.since) < TurnIdle
+	return m.since.Add(TurnIdle)
+}
+
+// nextEnd returns when the next move stops counting without an event, or zero.
+func (m *moves) nextEnd(now time.Time) (end time.Time) {
+	for i := range m.underWay {
+		if u := &m.underWay[i]; u.lasts(now) {
+			end = quota.Earlier(end, u.endsAt())
+		}
+	}
+	return end
+}
+
+// forgetEnded drops the moves that are over. One whose pod has not left may still go on, if the request was only slow.
+func (m *moves) forgetEnded(now time.Time) {
+	m.underWay = slices.DeleteFunc(m.underWay, func(u move) bool { return u.left && !u.lasts(now) })
 }
 
 // awaitsSuccessor reports whether the next pod of a revision is to go to a node that has its images.

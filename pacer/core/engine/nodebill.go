@@ -106,9 +106,12 @@ func (b *nodeBill) isCovered(t *turn, c *candidate, a *accountState, isFirst boo
 	if a.supply.Covers(units, lead) {
 		return true
 	}
-	t.wakeAt(t.now.Add(time.Minute)) // the quota comes closer without an event
-	if lead > 0 && a.supply.Covers(units, lead+time.Minute) {
-		t.moreAt = t.now // the answer changes before then, so no decision may be repeated
+	switch { // the quota comes closer without an event
+	case lead == 0:
+	case a.supply.Covers(units, lead+time.Minute):
+		t.expireAt(t.now)
+	default:
+		t.expireAt(t.now.Add(time.Minute))
 	}
 	return false
 }

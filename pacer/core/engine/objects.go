@@ -34,7 +34,8 @@ type account struct {
 	// workloadPulledAt is when the last pull began that was no pre-pull, or when the account became known: earlier pulls were not seen.
 	workloadPulledAt time.Time
 
-	pulls        []*pull    // in no order
+	pulls        []*pull    // those in back-off first, and in no other order
+	inBackOff    int        // how many of them are in back-off
 	lastPulled   []Pulled   // the oldest first
 	pullingNodes int        // on how many nodes a kubelet has announced a pull from it
 	endedPulls   int        // how many of its pulls have succeeded so far
@@ -101,12 +102,18 @@ type pool struct {
 	lastJoined     time.Time  // cache, filled with nodeSet: when its newest node registered
 }
 
+// workload is the revisions of one workload.
+type workload struct {
+	revisions []*revision // in no order
+}
+
 // revision is what the groups of one revision of a workload share. It outlives its pods while it fails, so that new
 // pods do not fail all over again.
 type revision struct {
 	workload, revision string
 	name               string // both
-	reschedules        bool   // a pod that is lost comes back on another node
+	owner              *workload
+	reschedules        bool // a pod that is lost comes back on another node
 	groups             []*group
 	running            map[int]int          // cache; see runningPods
 	sizes              map[core.Image]int64 // of its images, as the Events of its pods tell
@@ -207,8 +214,9 @@ type pod struct {
 	unschedulableSince stamp.Time // 0: the scheduler may find a node
 
 	// set is the set of its group that holds it, and setIndex its place there.
-	set      *podSet
-	setIndex int32
+	set       *podSet
+	setIndex  int32
+	announced int16 // how many of its pulls its kubelet has announced
 
 	booked      bool // a release was decided, and is being written
 	released    bool // it was released
@@ -236,7 +244,12 @@ type failure struct {
 	outage    bool // the registry did not answer, or answered with an error
 	postponed bool // the kubelet's own rate limit refused it, so the next attempt follows within seconds
 	movable   bool // the registry throttled it or was down, so that the pod would start on a node that has the image
+	// price and sharedPrice are what such a pull cost then. The pull is booked anew if the next attempt finds others.
+	// The price is notBooked while the pod waits for a pull that has not failed yet.
+	price, sharedPrice int16
 }
+
+const notBooked = -1
 
 // pull is one expected or running pull, and the pods that wait for it.
 type pull struct {

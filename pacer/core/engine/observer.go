@@ -76,7 +76,7 @@ func (o *observer) dropNode(now time.Time, id core.NodeID) {
 		o.pulls.end(now, running, n.abandoned())
 	}
 	for len(n.announced) > 0 {
-		n.endAnnounced(now, n.announced[0].pod, "")
+		o.cluster.nodes.endAnnounced(now, n, n.announced[0].pod, "")
 	}
 	o.cluster.nodes.drop(n)
 	if !n.Coming {
@@ -173,7 +173,7 @@ func (o *observer) dropPod(now time.Time, id core.PodID) {
 	o.breakers.forgetFailures(now, p, "")
 	o.pulls.leave(now, p, (*node).abandoned)
 	if n := p.node.Get(); n != nil {
-		n.endAnnounced(now, p, "")
+		o.cluster.nodes.endAnnounced(now, n, p, "")
 	}
 	delete(o.strays, id)
 	o.cluster.groupRefs.Release(p.group)
@@ -232,7 +232,7 @@ func (o *observer) trackPulls(now time.Time, g *group, p *pod) {
 		case p.phase == PodPulled || slices.Contains(p.started, u.image):
 			o.startUnseen(now, key, u, p)
 			o.pulls.endFor(now, key, u, p)
-			n.endAnnounced(now, p, u.image)
+			o.cluster.nodes.endAnnounced(now, n, p, u.image)
 			o.breakers.forgetFailures(now, p, u.image)
 			o.cluster.nodes.believe(now, n, u.image)
 		case needsPull(p, key, u):

@@ -145,7 +145,7 @@ func (x evictionRules) untimedObstacleTo(reason EvictionReason, p *pod) Obstacle
 		return ObstacleNoGate
 	case reason != EvictUnschedulable && slices.Contains(x.abilities.SuspendedIn, g.Namespace):
 		return ObstacleNoGate
-	case x.moves.isUnderWay(x.now, p.id), x.cluster.awaitsResult(rebalancing):
+	case p.evictedAt != 0 && x.moves.isUnderWay(x.now, p.id), x.cluster.awaitsResult(rebalancing):
 		return ObstacleUnderWay
 	}
 	return ""
@@ -188,6 +188,9 @@ func (x evictionRules) packingOf(g *group) placement.Packing {
 // one container after the other, and writes the status only after the last. Source: SyncPod in pkg/kubelet/kubelet.go of
 // Kubernetes 1.37.
 func (p *pod) mayRunUnreported() bool {
+	if p.announced == 0 {
+		return false
+	}
 	n := p.node.Get()
 	if n == nil {
 		return false

@@ -109,6 +109,23 @@ func (p *pendingPods) placesTaken(g *group, pods []groupPods, except *group) (pl
 	return places
 }
 
+// sumByKind adds up the pods that take the same places, so that hundreds of groups need not each look at all others. The first group of a
+// kind stands for the rest. It overwrites pods.
+func sumByKind(pods []groupPods) []groupPods {
+	sums := pods[:0]
+	index := map[podKind]int{}
+	for _, entry := range pods {
+		kind := podKind{pool: entry.group.Pool, size: entry.group.Size}
+		if i, known := index[kind]; known {
+			sums[i].pods += entry.pods
+			continue
+		}
+		index[kind] = len(sums)
+		sums = append(sums, entry)
+	}
+	return sums
+}
+
 // placesSharedWith returns how many pods of a group fit now on nodes that are in another pool too.
 func (p *pendingPods) placesSharedWith(g *group, pool core.PoolID) int {
 	key := sharedPlaces{kind: podKind{g.Pool, g.Size}, with: pool}

@@ -51,9 +51,17 @@ func (t *turn) planPlacement() {
 	for _, g := range t.cluster.sortedGroups() {
 		if len(g.unschedulable) > 0 {
 			t.neededNodes.AddAll(t.cluster.poolNodes(g.Pool))
-			t.moreAt = t.now // such pods are parked after a while, without an event
+		}
+		if t.hasPodsOnTheirWay(g) { // what they may cost changes without an event
+			t.expireAt(t.now)
 		}
 	}
+}
+
+// hasPodsOnTheirWay reports whether pods of a group without a node still count for the quota, or may again; see [cluster.parked].
+func (t *turn) hasPodsOnTheirWay(g *group) bool {
+	mayCount := func(p *pod) bool { return !t.cluster.parkedForGood(p, t.snapshot.prices.now) }
+	return len(g.unbound.pods) > len(g.unschedulable) || slices.ContainsFunc(g.unschedulable, mayCount)
 }
 
 // plansNoPacking reports whether nothing is short for the plan of a candidate, so that its pods share nodes only for lack of others.

@@ -61,6 +61,7 @@ func (p *placer) awaitsProbe(c *candidate) bool {
 		due := a.ledger.NextProbe(true, probeJitter)
 		if !a.unlimited && !due.IsZero() && due.Before(until) && p.turn.now.Before(until) && a.ledger.LastAttempt().Before(c.group.heldSince) {
 			p.turn.wakeAt(until)
+			p.turn.expireAt(p.turn.now) // any probe result ends the wait
 			c.hold(core.WaitingForReading, a.account.ID)
 			c.awaitsReading = true
 		}

@@ -201,14 +201,14 @@ func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, 
 	var preempting []*candidate
 	for _, c := range line {
 		g := c.group
-		if !c.awaitsNodes() || t.mayGo(c) <= 0 || t.hasJustOpened(g.Pool) || !t.fitsNowhere(c) {
+		if !c.awaitsNodes() || t.mayGo(c) <= 0 || t.hasJustOpened(g.Pool) {
 			continue
 		}
 		key := kind{pods: podKind{g.Pool, g.Size}, priority: g.Priority}
 		if _, known := victims[key]; !known {
 			victims[key] = t.snapshot.victimsOf(g)
 		}
-		if len(victims[key]) > 0 && c.targets != nil {
+		if len(victims[key]) > 0 && c.targets != nil && t.fitsNowhere(c) {
 			c.targets.addVictims(victims[key])
 			preempting = append(preempting, c)
 		}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
-	"github.com/pullpace/pace/pacer/core/feedback"
 )
 
 // observe takes in what is seen of a pod. A release mark stays, once seen.
@@ -79,16 +78,31 @@ func (p *pod) nodeExists() bool {
 
 // failureOf returns the last failed attempt at an image, or nil.
 func (p *pod) failureOf(image core.Image) *failure {
-	if i := slices.IndexFunc(p.failures, func(f failure) bool { return f.image == image }); i >= 0 {
-		return &p.failures[i]
+	for i := range p.failures {
+		if p.failures[i].image == image {
+			return &p.failures[i]
+		}
 	}
 	return nil
 }
 
-// isThrottledAgain reports whether an attempt got a 429 like the one before, and was not charged.
-func (p *pod) isThrottledAgain(f PullFailed) bool {
-	last := p.failureOf(f.Image)
-	return last != nil && last.throttled && last.account == f.Account && f.Class == feedback.Throttled && !f.Fetched
+// hasFailedSince reports whether an attempt at an image is known that failed at some time or later.
+func (p *pod) hasFailedSince(image core.Image, since stamp.Time) bool {
+	last := p.failureOf(image)
+	return last != nil && last.failedAt >= since
+}
+
+// keepFailure replaces the last failed attempt at an image. It returns false if only its time differs.
+func (p *pod) keepFailure(next failure) (changed bool) {
+	last := p.failureOf(next.image)
+	if last == nil {
+		p.setFailures(append(p.failures, next))
+		return true
+	}
+	last.failedAt = next.failedAt
+	changed = *last != next
+	*last = next
+	return changed
 }
 
 // lastFailure returns the newest of a pod's failures. It must have one.
@@ -108,13 +122,14 @@ func (p *pod) setFailures(failures []failure) {
 	}
 }
 
-// reviewFailures updates hasFailed. Call it after the pods of the pull, or their failures, have changed.
+// reviewFailures updates hasFailed and isInBackOff. Call it after the pods of the pull, or their failures, have changed.
 func (p *pull) reviewFailures() {
 	if slices.ContainsFunc(p.pods, func(waiting *pod) bool { return waiting.failureOf(p.key.image) != nil }) {
 		p.nodes.failed.Add(p.key.node.index)
 	} else {
 		p.nodes.failed.Remove(p.key.node.index)
 	}
+	p.setBackOff(p.failedOnce && p.hasFailed())
 }
 
 // waitsInBackOff reports whether the last attempt to pull one of the pod's images failed because the registry throttled it or

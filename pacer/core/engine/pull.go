@@ -31,11 +31,37 @@ func (p *pull) unlink() {
 		waiting.pulls = slices.DeleteFunc(waiting.pulls, isThis)
 	}
 	a := p.key.account
+	p.setBackOff(false)
 	last := len(a.pulls) - 1
-	a.pulls[last].index = p.index
-	a.pulls[p.index] = a.pulls[last]
+	p.moveTo(last)
 	a.pulls[last] = nil
 	a.pulls = a.pulls[:last]
+}
+
+// setBackOff moves a pull to its part of the account's list. Thousands may be in back-off for hours, and a turn counts only the others.
+func (p *pull) setBackOff(backsOff bool) {
+	switch a := p.key.account; {
+	case backsOff == p.isInBackOff():
+	case backsOff:
+		p.moveTo(a.inBackOff)
+		a.inBackOff++
+	default:
+		a.inBackOff--
+		p.moveTo(a.inBackOff)
+	}
+}
+
+// isInBackOff reports whether the registry has failed the last attempt of a pod that waits for the pull.
+func (p *pull) isInBackOff() bool { return int(p.index) < p.key.account.inBackOff }
+
+// moveTo swaps a pull with another in the account's list.
+func (p *pull) moveTo(index int) {
+	pulls := p.key.account.pulls
+	other := pulls[index]
+	other.index = p.index
+	pulls[other.index] = other
+	p.index = int32(index)
+	pulls[index] = p
 }
 
 // hasFailed reports whether the last attempt of a pod that waits for the pull has failed.

@@ -8,7 +8,6 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/bitset"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -34,6 +33,9 @@ func (t *pullTracker) join(now time.Time, key pullKey, p *pod) {
 		running.pods = append(running.pods, p)
 		p.pulls = append(p.pulls, running)
 		running.reviewFailures()
+		if last := p.failureOf(key.image); last != nil {
+			last.price = notBooked
+		}
 	}
 	t.book(now, running, false)
 }
@@ -240,7 +242,7 @@ func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
 	}
 	if !seen.Ended {
 		if p.phase == PodBound && !slices.Contains(p.started, seen.Image) && (running == nil || !running.over) {
-			n.announce(now, p, seen.Image, payer, seen.Bytes)
+			t.cluster.nodes.announce(now, n, p, seen.Image, payer, seen.Bytes)
 		}
 		return
 	}
@@ -250,7 +252,7 @@ func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
 		running.took = seen.Took
 		t.cluster.learnFromTransfer(now, running, p, seen)
 	}
-	n.endAnnounced(now, p, seen.Image)
+	t.cluster.nodes.endAnnounced(now, n, p, seen.Image)
 }
 
 // unusedImagesKept is of how many images that nothing uses the registry's answer is remembered at least.
@@ -319,137 +321,4 @@ func (t *pullTracker) bookAskedAgain(now time.Time, key pullKey, g *group, times
 		ledger.Set(now, id, claim)
 		ledger.Close(now, id, quota.Pulled)
 	}
-}
-
-func (t *pullTracker) observeFailed(now time.Time, f PullFailed) {
-	f.At = quota.NoLaterThan(f.At, now) // another clock may be ahead of ours
-	p := t.cluster.pods.find(f.Pod)
-	again := p != nil && p.isThrottledAgain(f)
-	switch {
-	case p == nil:
-		p = &pod{} // the failure still counts for its account
-	case !t.noteFailure(now, p, f, again):
-		return
-	}
-	a := t.cluster.accounts[f.Account]
-	if a != nil && a.excuses(now, f.Pod) && !f.OfWorkload() {
-		delete(a.excused, f.Pod)
-		return
-	}
-	if a != nil && f.Class == feedback.Throttled && !f.Mirrored && f.tellsOfAccount() {
-		t.noteThrottled(now, a, p, f)
-		// Thousands of kubelets may retry for hours. Their 429s keep the circuit breaker open, and need no new verdict.
-		if again && !a.breaker.Closed() && a.trial.pod != f.Pod {
-			a.breaker.Open(f.At, a.breaker.Cause, feedback.Wait{Told: min(f.RetryAfter, quota.MaxRetryAfter)})
-			return
-		}
-	}
-	t.breakers.blame(now, p, f)
-}
-
-// noteThrottled tells the ledger of an account what an answer of 429 proves.
-func (t *pullTracker) noteThrottled(now time.Time, a *account, p *pod, f PullFailed) {
-	if slices.ContainsFunc(p.pulls, func(running *pull) bool { return running.key.image == f.Image && running.fromPeer }) {
-		a.ledger.Missed(f.At)
-	}
-	if t.cluster.images.revokeExemption(now, f.Image) {
-		t.bookAgain(now, f.Image)
-	}
-	if t.sentOnlyHead(p, f.Image) {
-		a.ledger.HeadThrottled()
-	}
-	a.ledger.Throttled(f.At, f.RetryAfter)
-}
-
-// sentOnlyHead reports whether a pod's attempt at an image needed nothing but a HEAD request.
-func (t *pullTracker) sentOnlyHead(p *pod, image core.Image) bool {
-	g := p.group.Get()
-	n := p.node.Get()
-	if g == nil || n == nil {
-		return false
-	}
-	return slices.ContainsFunc(t.cluster.uses(g), func(u use) bool { return u.image == image && u.always && u.presentOn(n) })
-}
-
-// noteFailure keeps a failure with its pod. It returns false if it was known already, or the image has started since.
-// again is the result of [pod.isThrottledAgain].
-func (t *pullTracker) noteFailure(now time.Time, p *pod, f PullFailed, again bool) bool {
-	if p.phase == PodPulled || slices.Contains(p.started, f.Image) {
-		return false
-	}
-	next := failure{image: f.Image, account: f.Account, failedAt: stamp.Of(f.At), free: f.Free(), throttled: f.Class == feedback.Throttled}
-	next.free = next.free || f.throttlesOtherAccount() // otherwise one tenant's back-off would keep the quota of all reserved
-	next.outage = f.Class.OfRoute()
-	next.postponed = f.Class == feedback.KubeletQPS
-	next.movable = next.throttled
-	if a := t.cluster.accounts[f.Account]; a != nil && a.Learn && f.Class.OfRoute() && !f.Unproven {
-		next.movable = true
-	}
-	switch known := p.failureOf(f.Image); {
-	case known == nil:
-		p.setFailures(append(p.failures, next))
-	case known.failedAt >= next.failedAt:
-		return false
-	default:
-		*known = next
-	}
-	switch a := t.cluster.accounts[f.Account]; {
-	case a == nil || !f.tellsOfAccount():
-	case next.throttled:
-		a.history.Throttled(f.At)
-	case next.outage:
-		a.history.Unanswered(f.At)
-	}
-	var attempt *announcedPull
-	if n := p.node.Get(); n != nil {
-		if announced := n.announcedBy(p, f.Image); announced != nil {
-			attempt = new(*announced)
-		}
-		n.endAnnounced(now, p, f.Image)
-	}
-	ofRevision := f.Class != feedback.KubeletQPS && f.Class != feedback.Throttled
-	if g := p.group.Get(); g != nil && ofRevision && p.failingRevision == nil {
-		p.failingRevision = g.revision
-		g.revision.failingPods++
-	}
-	for _, running := range p.pulls {
-		if running.key.image != f.Image {
-			continue
-		}
-		if !running.failedOnce && f.Class != feedback.KubeletQPS {
-			running.failedOnce = true
-			t.noteFirstFailure(now, running, p, f, attempt)
-		}
-		if again && p != running.pods[0] {
-			continue // the attempts of one pod keep the price up to date
-		}
-		t.book(now, running, false)
-		if f.Fetched && !t.cluster.replacing { // this attempt was charged, and the next one will be too
-			t.chargeAttempt(now, running)
-			t.book(now, running, false)
-		}
-	}
-	return true
-}
-
-// noteFirstFailure takes in the first failed attempt of a pull.
-func (t *pullTracker) noteFirstFailure(now time.Time, running *pull, p *pod, f PullFailed, attempt *announcedPull) {
-	if t.cluster.replacing || f.Unproven {
-		return
-	}
-	a := running.key.account
-	if f.throttlesOtherAccount() {
-		f.RetryAfter = min(f.RetryAfter, longestForeignWait)
-	}
-	a.learnFromFailure(now, running, p, f, attempt)
-	// A declared limit counts the attempt like a pull. If it were free, each 429 would release the next pod at once.
-	if f.throttlesOtherAccount() && a.Settings.Fixed != nil {
-		t.chargeAttempt(now, running)
-	}
-}
-
-// chargeAttempt closes the claim of a pull that goes on. The next attempt needs another one.
-func (t *pullTracker) chargeAttempt(now time.Time, running *pull) {
-	running.key.account.ledger.Close(now, running.claimID, quota.Failed)
-	running.claimID = t.newClaimID(running.key)
 }

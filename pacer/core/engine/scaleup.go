@@ -26,7 +26,7 @@ func (t *turn) findGrowth() {
 	for i := range taking { // a pod that the scheduler could not place takes none of the room that is open
 		taking[i].pods = max(0, taking[i].pods-len(taking[i].group.unschedulable))
 	}
-	taking = append(taking, t.heldPodsTakingRoom()...)
+	taking = sumByKind(append(taking, t.heldPodsTakingRoom()...))
 	for _, c := range t.candidates {
 		g := c.group
 		if !t.mayGuard(c) {
@@ -123,7 +123,7 @@ func (t *turn) mayAskForNodes(c *candidate) bool {
 // askForNodes lets autoscalers see the held pods of pools that lack room, or nodes would come later than without Pace.
 func (t *turn) askForNodes() {
 	if t.unbound.pending.growing {
-		taking := append(t.unbound.pending.takingRoom(), t.heldPodsTakingRoom()...)
+		taking := sumByKind(append(t.unbound.pending.takingRoom(), t.heldPodsTakingRoom()...))
 		bill := newNodeBill()
 		bill.addHeldNodes(t)
 		for _, c := range markedFirst(t.releaseOrder()) {
@@ -225,6 +225,10 @@ func (t *turn) advanceScaleUp(id core.PoolID, passed []UnguardedPods) {
 	}
 	if pool.seen.Waiting > 0 {
 		t.wakeAt(next.Deadline)
+	}
+	t.expireAt(next.Deadline)
+	if next.Marked > 0 || next.ReleasesMarked() { // see keepMarks
+		t.expireAt(t.now)
 	}
 	t.decision.ScaleUps = append(t.decision.ScaleUps, next)
 }

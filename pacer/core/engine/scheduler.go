@@ -116,9 +116,7 @@ func (s *scheduler) queue(ahead map[core.AccountID]core.Units) {
 	for i := range t.snapshot.accounts {
 		a := &t.snapshot.accounts[i]
 		a.awaited = a.awaited || a.demand.Held != 0
-		a.ledger.Asked(t.now, a.awaited)
-		a.contested = a.ledger.Contested(t.now)
-		a.unexplained = a.ledger.Unexplained(t.now)
+		a.noteWaiting(t.now)
 	}
 }
 

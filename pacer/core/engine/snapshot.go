@@ -142,6 +142,13 @@ func (s *snapshot) take(c *cluster, b *breakers, now time.Time, unbound *estimat
 	}
 }
 
+// noteWaiting tells the ledger whether something waits for it, which decides whether only trying gets a unit.
+func (a *accountState) noteWaiting(now time.Time) {
+	a.ledger.Asked(now, a.awaited)
+	a.contested = a.ledger.Contested(now)
+	a.unexplained = a.ledger.Unexplained(now)
+}
+
 // soonEnough is how long pods wait at most for units in place of another way to start.
 const soonEnough = time.Minute
 
@@ -265,7 +272,7 @@ func (s *snapshot) pullsInFlight(a *accountState) int {
 		if a.learned != nil && a.learned.Strain != feedback.StrainSlow {
 			countsFor = a.account.learner.CountsFor()
 		}
-		for _, running := range a.account.pulls {
+		for running := range s.cluster.activePulls(a.account) {
 			if running.takesSlot(s.prices.now, countsFor) && (a.learned == nil || a.account.MaxInFlight > 0 || limitApplies(a.learned, running.pods[0].group.Get())) {
 				a.pullsRunning++
 			}
@@ -386,7 +393,7 @@ func (s *snapshot) roomOn(g *group, n *node, pods int) int {
 // withinOwnRules returns how much of some room on such a node the rules of the pods let them use.
 func (s *snapshot) withinOwnRules(g *group, n *node, pods, room int) int {
 	runsThere := func(r *revision) bool { return r.podsOn(n) > 0 }
-	if g.Follow != nil && g.Follow.KeepsApart && slices.ContainsFunc(s.cluster.revisionsBeside(g.revision), runsThere) {
+	if g.Follow != nil && g.Follow.KeepsApart && slices.ContainsFunc(g.revision.owner.revisions, runsThere) {
 		return 0
 	}
 	if g.Follow != nil && g.Follow.PerNode > 0 {

@@ -49,6 +49,9 @@ func (x *spareIndex) move(n *node, from, to int) {
 	}
 }
 
+// mostRoom returns how many pods the roomiest node takes.
+func (x *spareIndex) mostRoom() int { return max(len(x.byRoom)-1, 0) }
+
 // roomiest yields the nodes of an index that are not in except, those with most capacity first.
 func (t *nodeTable) roomiest(index *spareIndex, except bitset.Set) iter.Seq[*node] {
 	return func(yield func(*node) bool) {

@@ -39,8 +39,9 @@ type turn struct {
 	justOpened bitset.Set                   // new nodes whose room pods will get in a moment; see settlesWithin
 	unguarded  []*pod                       // the pods that this turn has counted as unguarded
 
-	decision Decision
-	moreAt   time.Time // when more pods may be released without an event; zero: not known
+	decision  Decision
+	dueAt     time.Time // see wakeAt; zero: never
+	expiresAt time.Time // see expireAt; zero: never
 }
 
 // firstPulls is how far an image is that nodes will serve each other.
@@ -343,9 +344,15 @@ const (
 
 // wakeAt asks for a decision at a time when more pods may be released.
 func (t *turn) wakeAt(when time.Time) {
-	t.moreAt = quota.Earlier(t.moreAt, when)
+	t.dueAt = quota.Earlier(t.dueAt, when)
 	t.lookAgain(when)
 }
+
+// expireAt says that the decision does not stand beyond some time. The usual pace of turns is soon enough for the next.
+func (t *turn) expireAt(when time.Time) { t.expiresAt = quota.Earlier(t.expiresAt, when) }
+
+// firstDeadline returns until when the decision stands at most, or zero.
+func (t *turn) firstDeadline() time.Time { return quota.Earlier(t.dueAt, t.expiresAt) }
 
 // lookAgain asks for a decision at a time when more may be known.
 func (t *turn) lookAgain(when time.Time) {

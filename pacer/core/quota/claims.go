@@ -55,7 +55,6 @@ func (c *claim) isFree() bool { return c.Manifests > 0 && c.Units == 0 }
 type sums struct {
 	reserved, ungated, open core.Units
 	spentAtStart            core.Units // the part of open that was spent when pulls began
-	closedClaims            int        // claims that wait for a probe result
 	freePulls               int        // pulls that are assumed to cost nothing
 	sharedPulls             int        // those of freePulls that other nodes should serve
 }
@@ -71,8 +70,6 @@ func (s *sums) count(c *claim, sign int) {
 	if c.closed.IsZero() {
 		s.open += units
 		s.spentAtStart += core.Units(sign) * c.spentAtStart
-	} else {
-		s.closedClaims += sign
 	}
 	if c.isFree() {
 		s.freePulls += sign
@@ -85,19 +82,24 @@ func (s *sums) count(c *claim, sign int) {
 // claimSet holds the units that are set aside and that no probe result shows yet. A claim is open while its pull may
 // still happen. It is then closed, and dropped once a probe result covers it.
 type claimSet struct {
-	byID map[string]*claim
-	sums sums
+	byID      map[string]*claim
+	uncovered map[*claim]struct{} // the closed ones; thousands may be open
+	sums      sums
 	// shown is how many of the units of the claims a probe result shows already, if nobody else uses the account.
 	shown core.Units
 }
 
-func newClaimSet() claimSet { return claimSet{byID: map[string]*claim{}} }
+func newClaimSet() claimSet {
+	return claimSet{byID: map[string]*claim{}, uncovered: map[*claim]struct{}{}}
+}
 
 // fork returns an independent set with copies of the closed claims.
 func (s *claimSet) fork() claimSet {
 	forked := newClaimSet()
 	for c := range s.closed() {
-		forked.byID[c.id] = new(*c)
+		copied := new(*c)
+		forked.byID[c.id] = copied
+		forked.uncovered[copied] = struct{}{}
 		forked.sums.count(c, 1)
 	}
 	return forked
@@ -105,6 +107,7 @@ func (s *claimSet) fork() claimSet {
 
 func (s *claimSet) reset() {
 	clear(s.byID)
+	clear(s.uncovered)
 	s.sums = sums{}
 	s.shown = 0
 }
@@ -114,38 +117,45 @@ func (s *claimSet) change(c *claim, edit func()) {
 	s.sums.count(c, -1)
 	edit()
 	s.sums.count(c, 1)
+	if c.closed.IsZero() {
+		delete(s.uncovered, c)
+	} else {
+		s.uncovered[c] = struct{}{}
+	}
 }
 
 func (s *claimSet) drop(c *claim) {
 	s.sums.count(c, -1)
 	delete(s.byID, c.id)
+	delete(s.uncovered, c)
 	s.shown = min(s.shown, s.sums.reserved+s.sums.ungated)
 }
 
 // closed lists the claims that wait for a probe result to cover them.
-func (s *claimSet) closed() iter.Seq[*claim] {
-	return func(yield func(*claim) bool) {
-		if s.sums.closedClaims == 0 {
-			return
-		}
-		for _, c := range s.byID {
-			if !c.closed.IsZero() && !yield(c) {
-				return
-			}
+func (s *claimSet) closed() iter.Seq[*claim] { return maps.Keys(s.uncovered) }
+
+// byAge lists the claims that match, oldest first, and those of the same age by id.
+func (s *claimSet) byAge(match func(*claim) bool) (claims []*claim) {
+	for _, c := range s.byID {
+		if match(c) {
+			claims = append(claims, c)
 		}
 	}
-}
-
-// byAge lists the claims, oldest first, and those of the same age by id.
-func (s *claimSet) byAge() []*claim {
-	return slices.SortedFunc(maps.Values(s.byID), func(a, b *claim) int {
-		return cmp.Or(a.opened.Compare(b.opened), cmp.Compare(a.id, b.id))
+	slices.SortFunc(claims, func(a, b *claim) int {
+		if order := a.opened.Compare(b.opened); order != 0 {
+			return order
+		}
+		return cmp.Compare(a.id, b.id)
 	})
+	return claims
 }
 
 // explain attributes a fall of `remaining` to the claims, oldest first, and returns the part that no claim explains.
 func (s *claimSet) explain(fall core.Units) core.Units {
-	for _, c := range s.byAge() {
+	for _, c := range s.byAge(func(c *claim) bool { return c.unexplained > 0 }) {
+		if fall == 0 {
+			break
+		}
 		explained := min(fall, c.unexplained)
 		c.unexplained -= explained
 		fall -= explained
@@ -163,7 +173,7 @@ func (s *claimSet) restoreExplanations(units core.Units) core.Units {
 	if units <= 0 {
 		return 0
 	}
-	for _, c := range s.byAge() {
+	for _, c := range s.byAge(func(c *claim) bool { return c.unexplained != c.Units }) {
 		restored := min(units, c.Units-c.unexplained)
 		c.unexplained += restored
 		units -= restored

@@ -10,8 +10,8 @@ import (
 // Repeats reports whether a probe result holds no news, because it equals the last one and no closed claim waits to be
 // covered.
 func (l *Ledger) Repeats(obs Observation) bool {
-	sameAnswer := l.probes.usable && obs.Header == l.probes.last.Header && obs.Status == l.probes.last.Status
-	return sameAnswer && l.claims.sums.closedClaims == 0
+	sameAnswer := l.probes.last != nil && obs.Header == l.probes.last.Header && obs.Status == l.probes.last.Status
+	return sameAnswer && len(l.claims.uncovered) == 0
 }
 
 // Read records the outcome of one probe.

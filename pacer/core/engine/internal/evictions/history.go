@@ -53,7 +53,10 @@ func (r Record) at(now time.Time) Record {
 		return Record{Workload: r.Workload, First: now, Last: now, Rebalancing: r.Rebalancing}
 	}
 	for i, count := range slices.Backward(r.Earlier[:]) {
-		if end := r.endOfEarlier(i); count > 0 && now.Sub(end) >= Window {
+		if count == 0 {
+			continue
+		}
+		if end := r.endOfEarlier(i); now.Sub(end) >= Window {
 			r.Count -= count
 			r.Earlier[i] = 0
 			r.First = end

@@ -66,7 +66,7 @@ func (r *Retries) Choose(now time.Time, free map[core.AccountID]core.Units, pods
 		}
 		free[p.Account] -= units
 		if !rests { // otherwise the unit is left for the kubelet's next attempt, which starts several pods there
-			out = append(out, p)
+			out = append(out, *p)
 		}
 	}
 	return out
@@ -76,30 +76,41 @@ const maxRetries = 16 // in one decision
 
 // waitingPull is the pod that has waited longest for a throttled pull, and how many wait for it.
 type waitingPull struct {
-	first ThrottledPod
+	first *ThrottledPod
 	pods  int
 }
 
-// mostPodsFirst lists throttled pulls by how many pods each would start, then by how long ago they failed. It sorts pods.
-func mostPodsFirst(pods []ThrottledPod) (pulls []waitingPull) {
-	slices.SortFunc(pods, func(a, b ThrottledPod) int {
-		if a.FailedAt.Equal(b.FailedAt) {
-			return cmp.Compare(a.ID, b.ID)
-		}
-		return a.FailedAt.Compare(b.FailedAt)
-	})
-	index := map[Pull]int{}
-	for _, p := range pods {
-		i, known := index[p.Pull]
+// mostPodsFirst lists throttled pulls by how many pods each would start, then by how long ago they failed.
+func mostPodsFirst(pods []ThrottledPod) []waitingPull {
+	pulls := make([]waitingPull, 0, len(pods))
+	index := make(map[Pull]int, len(pods))
+	for i := range pods {
+		p := &pods[i]
+		k, known := index[p.Pull]
 		if !known {
-			i = len(pulls)
-			pulls = append(pulls, waitingPull{first: p})
-			index[p.Pull] = i
+			index[p.Pull] = len(pulls)
+			pulls = append(pulls, waitingPull{first: p, pods: 1})
+			continue
 		}
-		pulls[i].pods++
+		pulls[k].pods++
+		if failedEarlier(p, pulls[k].first) < 0 {
+			pulls[k].first = p
+		}
 	}
-	slices.SortStableFunc(pulls, func(a, b waitingPull) int { return b.pods - a.pods })
+	slices.SortFunc(pulls, func(a, b waitingPull) int {
+		if a.pods != b.pods {
+			return b.pods - a.pods
+		}
+		return failedEarlier(a.first, b.first)
+	})
 	return pulls
+}
+
+func failedEarlier(a, b *ThrottledPod) int {
+	if order := a.FailedAt.Compare(b.FailedAt); order != 0 {
+		return order
+	}
+	return cmp.Compare(a.ID, b.ID)
 }
 
 // Note takes in that a pod is replaced for a pull.

@@ -18,6 +18,8 @@ const (
 	priceOfRollout = time.Minute
 	// priceOfLasting applies if the pods stay until their next rollout.
 	priceOfLasting = 10 * time.Minute
+	// HighestPrice applies to most of a workload whose pods prefer to be apart, and stay. Any longer wait is worth the same packing.
+	HighestPrice = 4 * priceOfLasting
 	// NeverWorthIt is higher than any wait.
 	NeverWorthIt = time.Duration(math.MaxInt64)
 )
