@@ -193,27 +193,12 @@ func mistakesOfTheSimulator() []difference {
 		},
 		changesDecisions: true,
 	}, {
-		name:   "repair after a probe",
-		reason: "The simulator repeats its last decision if a probe result brings no news, although a repair waits for that result. The repair starts up to 2 s late.",
-		fields: []string{staleDecision},
-		when: func(m mismatch, _ *cluster) bool {
-			return slices.ContainsFunc(m.simulated.(engine.Decision).Holds, func(h engine.Hold) bool { return h.Reason == core.WaitingForReading })
-		},
-	}, {
 		name:   "order of holds",
 		reason: "The simulator repeats its last decision, although the groups that wait have changed places. None of them is released either way.",
 		fields: []string{staleDecision},
 		when: func(m mismatch, _ *cluster) bool {
 			sorted := func(d any) []string { return slices.Sorted(strings.Lines(actions(d.(engine.Decision)))) }
 			return slices.Equal(sorted(m.simulated), sorted(m.tracked))
-		},
-		rare: true,
-	}, {
-		name:   "late retry",
-		reason: "The simulator repeats its last decision, although a throttled pod is due for a retry. The pod is evicted in the next full turn.",
-		fields: []string{staleDecision},
-		when: func(m mismatch, _ *cluster) bool {
-			return slices.ContainsFunc(m.tracked.(engine.Decision).Evictions, func(e engine.Eviction) bool { return e.Reason == engine.EvictToRetryPull })
 		},
 		rare: true,
 	}}

@@ -63,16 +63,12 @@ const staleDecision = "Decision"
 
 // decide compares with a full decision, even where the simulator saves that by repeating its last one.
 func (t *twin) decide(call engine.Record, simulated engine.Decision) {
-	if repeated := !call.Decide; repeated && !t.diverged {
-		if full := t.engine.Ask(call.At); actions(simulated) != actions(full) {
-			t.findings.judge(mismatch{field: staleDecision, subject: "a brief turn", simulated: simulated, tracked: full}, t.cluster)
-			return
-		}
-		if _, repeats := t.engine.Brief(call.At); repeats { // a full decision would shift the next look for rebalancing
-			return
-		}
+	full := t.engine.Decide(call.At)
+	if repeated := !call.Decide; repeated && !t.diverged && actions(simulated) != actions(full) {
+		t.findings.judge(mismatch{field: staleDecision, subject: "a brief turn", simulated: simulated, tracked: full}, t.cluster)
+		return
 	}
-	t.compareDecisions(simulated, t.engine.Decide(call.At))
+	t.compareDecisions(simulated, full)
 }
 
 // observe takes in an event of the simulator.
