@@ -196,27 +196,29 @@ type pullingNodes struct {
 
 // pod is what is remembered of a Pod.
 type pod struct {
-	id        core.PodID
+	// Each retry of a pull reads these, so they lie together in memory.
 	group     *ref.Ref[core.GroupID, group]
+	started   []core.Image // images that have started on its node
+	failures  []failure
+	phase     PodPhase
+	announced int16 // how many of its pulls its kubelet has announced
+
+	id        core.PodID
 	node      *ref.Ref[core.NodeID, node]
 	created   stamp.Time
 	holdUntil stamp.Time // when its hold ends; once it is released: when that was
-	phase     PodPhase
 
-	started      []core.Image // images that have started on its node
-	notedStarts  []core.Image // the same, as far as startUnseen looked at them
+	notedStarts  []core.Image // those of started that startUnseen has looked at
 	pulls        []*pull      // the pulls that it waits for
-	failures     []failure
-	promisedNode *node // the node that keeps a place for it
+	promisedNode *node        // the node that keeps a place for it
 
 	failingRevision    *revision  // the revision that counts it as failing
 	evictedAt          stamp.Time // when its eviction was last requested; 0: never
 	unschedulableSince stamp.Time // 0: the scheduler may find a node
 
 	// set is the set of its group that holds it, and setIndex its place there.
-	set       *podSet
-	setIndex  int32
-	announced int16 // how many of its pulls its kubelet has announced
+	set      *podSet
+	setIndex int32
 
 	booked      bool // a release was decided, and is being written
 	released    bool // it was released

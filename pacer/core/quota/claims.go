@@ -134,28 +134,36 @@ func (s *claimSet) drop(c *claim) {
 // closed lists the claims that wait for a probe result to cover them.
 func (s *claimSet) closed() iter.Seq[*claim] { return maps.Keys(s.uncovered) }
 
-// byAge lists the claims that match, oldest first, and those of the same age by id.
-func (s *claimSet) byAge(match func(*claim) bool) (claims []*claim) {
+// oldest lists up to n claims that match, the oldest first, and those of the same age by id. A probe result concerns a few of
+// thousands, so the others are not sorted.
+func (s *claimSet) oldest(n core.Units, match func(*claim) bool) (claims []*claim) {
+	if n <= 0 {
+		return nil
+	}
 	for _, c := range s.byID {
-		if match(c) {
-			claims = append(claims, c)
+		isFull := core.Units(len(claims)) >= n
+		if !match(c) || (isFull && olderFirst(c, claims[len(claims)-1]) > 0) {
+			continue
+		}
+		i, _ := slices.BinarySearchFunc(claims, c, olderFirst)
+		claims = slices.Insert(claims, i, c)
+		if isFull {
+			claims = claims[:n]
 		}
 	}
-	slices.SortFunc(claims, func(a, b *claim) int {
-		if order := a.opened.Compare(b.opened); order != 0 {
-			return order
-		}
-		return cmp.Compare(a.id, b.id)
-	})
 	return claims
+}
+
+func olderFirst(a, b *claim) int {
+	if order := a.opened.Compare(b.opened); order != 0 {
+		return order
+	}
+	return cmp.Compare(a.id, b.id)
 }
 
 // explain attributes a fall of `remaining` to the claims, oldest first, and returns the part that no claim explains.
 func (s *claimSet) explain(fall core.Units) core.Units {
-	for _, c := range s.byAge(func(c *claim) bool { return c.unexplained > 0 }) {
-		if fall == 0 {
-			break
-		}
+	for _, c := range s.oldest(fall, func(c *claim) bool { return c.unexplained > 0 }) {
 		explained := min(fall, c.unexplained)
 		c.unexplained -= explained
 		fall -= explained
@@ -173,7 +181,7 @@ func (s *claimSet) restoreExplanations(units core.Units) core.Units {
 	if units <= 0 {
 		return 0
 	}
-	for _, c := range s.byAge(func(c *claim) bool { return c.unexplained != c.Units }) {
+	for _, c := range s.oldest(units, func(c *claim) bool { return c.unexplained < c.Units }) {
 		restored := min(units, c.Units-c.unexplained)
 		c.unexplained += restored
 		units -= restored
