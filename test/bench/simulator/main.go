@@ -17,6 +17,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"strconv"
 	"syscall"
 
 	"github.com/pullpace/pace/release"
@@ -78,7 +79,7 @@ func (o options) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	b.addImport(current, o.nodes)
+	b.addImport(current)
 	if err := b.addMillion(ctx, current, o.against); err != nil {
 		return err
 	}
@@ -136,18 +137,18 @@ func (b *benchmark) addShape(ctx context.Context, p plugin, s shape, nodes int) 
 	return nil
 }
 
-// addImport imports 50 times the workloads of the scale-up, because the start of the process would hide the time for fewer.
-func (b *benchmark) addImport(p plugin, nodes int) {
-	const factor = 50
-	scaleUp := shapes()[0]
-	importOf := func(nodes int) *measurement {
-		workloads := factor * workloadsOn(nodes)
-		c := scaleUp.command(nodes, "simulate", "import")
-		c.input = manifests(workloads, scaleUp.replicas)
+// addImport imports nearly as many workloads as a scenario can hold, because the start of the process would hide the time for few.
+func (b *benchmark) addImport(p plugin) {
+	const workloads = 12_000
+	importOf := func(workloads int) *measurement {
+		c := command{
+			args:  []string{"simulate", "import", "-f", "-", "--nodes", strconv.Itoa(workloads / 12), "--grow-by", "2"},
+			input: manifests(workloads, 3),
+		}
 		return b.measure(fmt.Sprintf("import of %d workloads", workloads), p, c)
 	}
-	small := importOf(nodes / growth)
-	large := importOf(nodes)
+	small := importOf(workloads / growth)
+	large := importOf(workloads)
 	b.ratios = append(b.ratios, ratio{name: "import: ten times the workloads", of: large, to: small, goal: cpuAtMost(growth)})
 }
 

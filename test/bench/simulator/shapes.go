@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// shape is an event in a cluster of many workloads.
+// shape is an event in a cluster with 3 workloads for every 20 nodes.
 type shape struct {
 	name string
 	// replicas is the size of each Deployment before the event.
@@ -36,13 +36,11 @@ func shapes() []shape {
 	}}
 }
 
-func workloadsOn(nodes int) int { return nodes * 3 / 20 }
-
 // command returns a command of the plugin that reads the cluster's manifests from standard input.
 func (s shape) command(nodes int, words ...string) command {
 	return command{
 		args:  slices.Concat(words, []string{"-f", "-"}, s.event(nodes)),
-		input: manifests(workloadsOn(nodes), s.replicas),
+		input: manifests(nodes*3/20, s.replicas),
 	}
 }
 
