@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pullpace/pace/simulate/memory"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/report"
@@ -52,6 +53,7 @@ func (r runner) play(ctx context.Context, jobs []*job) error {
 		go func() {
 			for i := int(next.Add(1)) - 1; i < len(jobs) && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
 				jobs[i].play(r.reached)
+				memory.Collect(jobs[i].spec)
 				ended <- struct{}{}
 			}
 		}()

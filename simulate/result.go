@@ -38,7 +38,7 @@ func figuresOf(spec *scenario.Spec, p scenario.Policy, out *model.Outcome) repor
 	figures.Alone, figures.Paced = p.Unpaced != nil, p.Pace != nil
 	figures.Start, figures.Waits, figures.BroughtSeconds = spec.Start, out.Waits, report.Seconds(out.Brought)
 	if out.Longest.WaitedSeconds > 0 {
-		figures.LongestWait = &out.Longest
+		figures.LongestWait = new(out.Longest) // a pointer into the outcome would keep the whole simulated cluster in memory
 	}
 	figures.NodesPerWorkload, figures.FullestNode, figures.Workloads = out.Nodes, out.FullestNode, out.Workloads
 	for i, c := range out.Clusters {

@@ -4,6 +4,7 @@ package memory
 
 import (
 	"math"
+	"runtime"
 	"runtime/debug"
 
 	"github.com/pullpace/pace/simulate/scenario"
@@ -46,6 +47,13 @@ func Settle(spec *scenario.Spec, atATime int) (restore func()) {
 	return func() {
 		debug.SetMemoryLimit(limit)
 		debug.SetGCPercent(percent)
+	}
+}
+
+// Collect frees what a large run has left. Otherwise [Settle] would let the next run add to that garbage, and double the peak.
+func Collect(spec *scenario.Spec) {
+	if withGarbage(Kept(spec)) > minLimit {
+		runtime.GC()
 	}
 }
 
