@@ -68,8 +68,8 @@ func Ready(ctx context.Context, c client.Reader, key client.ObjectKey) (view.Rep
 	return AwaitReady(ctx, c, key, func(string, ...any) {})
 }
 
-// AwaitReady waits until all replicas of a Deployment are available. If their image cannot be pulled, it says so in the
-// words of the kubelet. It gives up if waiting does not help.
+// AwaitReady waits until all replicas of a Deployment are up to date and available. If their image cannot be pulled, it says so
+// in the words of the kubelet. It gives up if waiting does not help.
 func AwaitReady(ctx context.Context, c client.Reader, key client.ObjectKey, progressf func(format string, args ...any)) (view.Replicas, error) {
 	var replicas view.Replicas
 	state := ""
@@ -81,7 +81,10 @@ func AwaitReady(ctx context.Context, c client.Reader, key client.ObjectKey, prog
 		replicas = view.Replicas{Ready: d.Status.AvailableReplicas, Wanted: cluster.Replicas(&d)}
 		state = fmt.Sprintf("%d of %d ready", replicas.Ready, replicas.Wanted)
 		upToDate := d.Status.ObservedGeneration >= d.Generation && d.Status.UpdatedReplicas == replicas.Wanted
-		if upToDate && replicas.Ready >= replicas.Wanted {
+		// Available replicas include old ones, and an old one may still be the leader.
+		if old := d.Status.Replicas - d.Status.UpdatedReplicas; old > 0 {
+			state += ", " + view.Noun(int(old), "old replica") + " not replaced yet"
+		} else if upToDate && replicas.Ready >= replicas.Wanted {
 			return true, nil
 		}
 		failing, err := cluster.List(ctx, c, "pods", &corev1.PodList{}, func(p *corev1.Pod) bool {

@@ -117,7 +117,8 @@ func (t tutorial) neighbourHasBudget(ctx context.Context, _ string) error {
 	if err := t.neighbour.Deploy(ctx, "before", 1); err != nil {
 		return err
 	}
-	return t.neighbour.Says(ctx, 0, nil, "get", "pullbudget", t.neighbour.Host.Name())
+	// A replica without the CA may have sent the first probe while it shut down.
+	return t.neighbour.Says(ctx, 0, []string{"Never"}, "get", "pullbudget", t.neighbour.Host.Name(), "-o", "jsonpath={.status.accounts[0].grade}")
 }
 
 func (t tutorial) packed(ctx context.Context, _ string) error {
