@@ -348,14 +348,22 @@ func TestAnAnonymousScenarioGivesTheSameResult(t *testing.T) {
 	t.Parallel()
 	q := question{nodes: 10, plan: Plan{GrowTo: 60}}
 	q.manifests = web(20, "") + app("Deployment", "checkout", "replicas: 6,", "") + app("DaemonSet", "logs", "", "") + app("DaemonSet", "zipper", "", "")
-	alone, paced := runs(t, q.scenario(t))
+	named := q.text(t)
 	for _, salt := range []string{"a", "b", "c"} {
 		q.names = Anonymous([]byte(salt))
-		hiddenAlone, hiddenPaced := runs(t, q.scenario(t))
+		hidden := q.scenario(t)
+		// Probes get their jitter from the registry's host, as from a seed. It decides whether a probe finds all of the returning
+		// quota or only a part, and so how far Pace packs. Both runs therefore use the same host.
+		plain, err := scenario.Decode([]byte(strings.ReplaceAll(named, "docker.io", hidden.Spec.Registries[0].Host)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		alone, paced := runs(t, plain)
+		hiddenAlone, hiddenPaced := runs(t, hidden)
 		if hiddenAlone.Waits != alone.Waits || hiddenAlone.Throttled != alone.Throttled {
 			t.Errorf("salt %s: without Pace, the waits are %v, want %v", salt, hiddenAlone.Waits, alone.Waits)
 		}
-		// Pace derives its jitter and its choice among equal nodes from names, which moves a release by seconds.
+		// Pace derives its choice among equal nodes from names, which moves a release by seconds.
 		if hiddenPaced.Pulls != paced.Pulls || math.Abs(*hiddenPaced.MakespanSeconds-*paced.MakespanSeconds) > 60 {
 			t.Errorf("salt %s: with Pace, %d pulls take %s, want %d in %s", salt, hiddenPaced.Pulls, report.Span(hiddenPaced.MakespanSeconds), paced.Pulls, report.Span(paced.MakespanSeconds))
 		}
