@@ -13,7 +13,7 @@ const (
 	reviewBeliefsEvery = 10 * time.Minute
 )
 
-// reviewBeliefs forgets the images that kubelets may have deleted unseen. It returns false if it has forgotten none.
+// reviewBeliefs forgets the images that kubelets may have deleted unseen. It returns false if it has looked at no node.
 func (c *cluster) reviewBeliefs(now time.Time) (mayHaveForgotten bool) {
 	if now.Before(c.reviewBeliefsAt) {
 		return false

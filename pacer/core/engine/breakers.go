@@ -101,6 +101,7 @@ func attempt(p *pod, g *group, n *node, image core.Image) feedback.Attempt {
 }
 
 // blame finds out what is to blame for a failure, and pauses that. a is the account that the failure names, or nil.
+// isNew is false if the pod has failed in the same way before.
 func (b *breakers) blame(now time.Time, a *account, p *pod, f PullFailed, isNew bool) {
 	// A 429 is the account's whatever happens beside it, so a circuit breaker that is open needs no verdict on it.
 	staysOpen := a != nil && f.throttlesAccount() && !a.breaker.Closed() && a.trial.pod != f.Pod

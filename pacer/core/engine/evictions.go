@@ -59,7 +59,8 @@ func (x evictionPlanner) replaceWaiting() {
 	x.retryPulls()
 }
 
-// replaceWaitingAgain is replaceWaiting while the last decision stands. Only retries depend on each probe result, and on when attempts failed.
+// replaceWaitingAgain is replaceWaiting while the last decision stands. Only retries depend on each probe result,
+// and on when attempts failed.
 func (x evictionPlanner) replaceWaitingAgain() {
 	if x.turn.rules.abilities.Evict {
 		x.turn.rules.moves.reserve(&x.turn.snapshot, nil)

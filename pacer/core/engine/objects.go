@@ -247,10 +247,10 @@ type failure struct {
 	postponed bool // the kubelet's own rate limit refused it, so the next attempt follows within seconds
 	movable   bool // the registry throttled it or was down, so that the pod would start on a node that has the image
 	// price and sharedPrice are what such a pull cost then. The pull is booked anew if the next attempt finds others.
-	// The price is notBooked while the pod waits for a pull that has not failed yet.
 	price, sharedPrice int16
 }
 
+// notBooked is the price in the failure of a pod that has joined another pull since. Its next failure then books that pull.
 const notBooked = -1
 
 // pull is one expected or running pull, and the pods that wait for it.

@@ -14,8 +14,8 @@ const (
 	TurnIdle     = 5 * time.Second
 )
 
-// A turn looks at every group that waits, which takes the controller about 12 µs each. It also looks at every pod in back-off,
-// whose every retry asks for a turn. A pause that grows with their number keeps a backlog of hours from occupying it.
+// A turn looks at every group that waits, which takes the controller about 12 µs each. Every retry of a pod in back-off asks for
+// a turn too. A pause that grows with their number keeps a backlog of hours from occupying it.
 const (
 	debouncePerHold       = 250 * time.Microsecond
 	debouncePerFailingPod = 100 * time.Microsecond
