@@ -79,7 +79,7 @@ spec:
           timeoutSeconds: 5
         resources:
           # A replica needs 50 MB, and up to 6 kB for each pod of the cluster. The request
-          # covers 14,000 pods, and the limit the 150,000 that Kubernetes supports.
+          # covers 14,000 pods. docs/operations.md has the values for larger clusters.
           requests: {cpu: 50m, memory: 128Mi}
           limits: {memory: 1Gi}
         securityContext:
