@@ -40,6 +40,8 @@ type cluster struct {
 	lastOpenedAt    time.Time // when a node last had room for the first time
 	reviewBeliefsAt time.Time
 
+	markedReleases map[core.GroupID]markedRelease // of the last decision
+
 	// These are caches.
 	groupList    []*group    // sorted by id; nil: has to be sorted again
 	revisionList []*revision // sorted by name; nil: has to be sorted again

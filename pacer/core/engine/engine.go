@@ -253,6 +253,7 @@ func (e *Engine) commit(t *turn) {
 	})
 	e.commitSpread(t)
 	e.cluster.scaleUps = t.decision.ScaleUps
+	e.cluster.markedReleases = t.markedReleases
 	for _, c := range t.candidates {
 		c.group.keepsPlaces = c.placesKept > 0
 		c.group.marked = c.nodesFor

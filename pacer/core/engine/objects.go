@@ -303,3 +303,8 @@ type imageAccount struct {
 	image   core.Image
 	account *account
 }
+
+// markedRelease is how many held pods of a group a decision released because no node came for them, and how many it kept.
+type markedRelease struct {
+	released, kept int
+}

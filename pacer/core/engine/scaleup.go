@@ -212,10 +212,7 @@ func (t *turn) advanceScaleUp(id core.PoolID, passed []UnguardedPods) {
 	}
 	if next.ReleasesMarked() {
 		for _, c := range pool.waiting {
-			pods := min(c.nodesFor, c.wave.pulls)
-			t.release(c, pods, core.Budget)
-			c.nodesFor = 0
-			next.Waiting -= max(pods, 0)
+			next.Waiting -= t.releaseMarked(c)
 		}
 		next.Marked = 0
 		t.decision.IgnoredRequests = append(t.decision.IgnoredRequests,
@@ -231,6 +228,24 @@ func (t *turn) advanceScaleUp(id core.PoolID, passed []UnguardedPods) {
 		t.expireAt(t.now)
 	}
 	t.decision.ScaleUps = append(t.decision.ScaleUps, next)
+}
+
+// releaseMarked releases the pods of a candidate that ask for nodes, and returns how many. These include the ones that the last turn
+// had no time to write, although the quota may no longer cover them.
+//
+// Example: 20 units cover 40 pods in fives. A turn writes 16, which are booked at a pull each, because the scheduler now chooses
+// their nodes. The other 24 would lose their mark, and ask for no node until that booking ends.
+func (t *turn) releaseMarked(c *candidate) int {
+	last := t.cluster.markedReleases[c.group.ID]
+	unwritten := min(last.released, c.stillHeld-last.kept, t.mayGo(c))
+	pods := max(0, min(max(c.nodesFor, unwritten), c.wave.pulls))
+	t.release(c, pods, core.Budget)
+	c.nodesFor = 0
+	if t.markedReleases == nil {
+		t.markedReleases = map[core.GroupID]markedRelease{}
+	}
+	t.markedReleases[c.group.ID] = markedRelease{released: pods, kept: c.stillHeld}
+	return pods
 }
 
 // observePool completes what the turn has seen of a pool.

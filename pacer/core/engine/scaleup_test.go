@@ -91,6 +91,39 @@ func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 	}
 }
 
+// A turn releases only 16 pods if the API server is slow. These are booked at a pull each, which leaves no quota for the other marked
+// pods. Of 40 pods, 20 units cover all, and 4 units cover the 20 that fill two nodes.
+func TestUnansweredPodsAreAllReleasedHoweverFewATurnWrites(t *testing.T) {
+	t.Parallel()
+	for left, marked := range map[core.Units]int{20: 40, 4: 20} {
+		for _, writes := range []int{1, minWrites, MostWrites} {
+			m := scalingUp(100, left, nil)
+			m.decide()
+			m.advance(scaleup.ClaimWithin)
+			for range marked + 1 {
+				m.carryOutFirst(m.decide(), writes)
+				m.advance(TurnDebounce)
+			}
+			if released := 40 - len(m.held("web")); released != marked {
+				t.Errorf("%d units and %d writes a turn: %d pods are released, want the %d that were marked", left, writes, released, marked)
+			}
+		}
+	}
+}
+
+func TestPodsThatFollowAnUnansweredRequestWaitForQuota(t *testing.T) {
+	t.Parallel()
+	m := scalingUp(100, 20, nil)
+	m.decide()
+	m.advance(scaleup.ClaimWithin)
+	m.carryOut(m.decide())
+	m.decide()
+	m.create("web")
+	if d := m.decide(); len(d.Releases) > 0 {
+		t.Errorf("%+v are released, although 40 earlier pods have booked the 20 units", d.Releases)
+	}
+}
+
 // An autoscaler removes an empty node that no pod asks for.
 func TestMarksOutlastADipOfTheQuota(t *testing.T) {
 	t.Parallel()

@@ -39,6 +39,8 @@ type turn struct {
 	justOpened bitset.Set                   // new nodes whose room pods will get in a moment; see settlesWithin
 	unguarded  []*pod                       // the pods that this turn has counted as unguarded
 
+	markedReleases map[core.GroupID]markedRelease // see releaseMarked
+
 	decision  Decision
 	dueAt     time.Time // see wakeAt; zero: never
 	expiresAt time.Time // see expireAt; zero: never
