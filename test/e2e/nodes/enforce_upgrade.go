@@ -132,8 +132,8 @@ func checkStillLearned(ctx context.Context, silent *stage.Stage, want *v1alpha1.
 
 // holdForSpentQuota spends a declared limit, and then starts a rollout and adds nodes.
 func holdForSpentQuota(ctx context.Context, s *stage.Stage) (*fleet, error) {
-	// The window is as long as a node may be held. With a longer one, nodes would join at once.
-	spent, err := s.New(ctx, s.Name+"-spent", stage.Options{Fixed: true, Window: v1alpha1.DefaultNodeHold})
+	// A node joins at once unless the quota returns well before its hold would expire.
+	spent, err := s.New(ctx, s.Name+"-spent", stage.Options{Fixed: true, Window: v1alpha1.DefaultNodeHold - 2*time.Minute})
 	if err != nil {
 		return nil, err
 	}
@@ -145,6 +145,13 @@ func holdForSpentQuota(ctx context.Context, s *stage.Stage) (*fleet, error) {
 		return nil, err
 	}
 	f, err := newFleet(ctx, spent, stage.Limit)
+	if err != nil {
+		return nil, err
+	}
+	// The old version books a pull for each warm node, and cannot tell when that quota returns until those pulls have ended.
+	err = spent.AwaitAccount(ctx, "its pulls to end", func(a v1alpha1.AccountStatus) bool {
+		return spentUnits(a) >= stage.Limit && a.Open == 0
+	})
 	if err != nil {
 		return nil, err
 	}
