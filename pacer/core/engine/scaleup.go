@@ -233,12 +233,13 @@ func (t *turn) advanceScaleUp(id core.PoolID, passed []UnguardedPods) {
 // releaseMarked releases the pods of a candidate that ask for nodes, and returns how many. These include the ones that the last turn
 // had no time to write, although the quota may no longer cover them.
 //
-// Example: 20 units cover 40 pods in fives. A turn writes 16, which are booked at a pull each, because the scheduler now chooses
-// their nodes. The other 24 would lose their mark, and ask for no node until that booking ends.
+// Example: 20 units cover 40 pods that share their pulls. A turn releases 16, which are booked at a pull each, because the
+// scheduler now chooses their nodes. The other 24 would lose their mark, and ask for no node until that booking ends.
 func (t *turn) releaseMarked(c *candidate) int {
 	last := t.cluster.markedReleases[c.group.ID]
 	unwritten := min(last.released, c.stillHeld-last.kept, t.mayGo(c))
-	pods := max(0, min(max(c.nodesFor, unwritten), c.wave.pulls))
+	marked := max(c.nodesFor, unwritten)
+	pods := max(0, min(marked, c.wave.pulls))
 	t.release(c, pods, core.Budget)
 	c.nodesFor = 0
 	if t.markedReleases == nil {

@@ -91,7 +91,7 @@ func TestMarkedPodsAreReleasedUnlessANodeIsComing(t *testing.T) {
 	}
 }
 
-// A turn releases only 16 pods if the API server is slow. These are booked at a pull each, which leaves no quota for the other marked
+// A turn may release only 16 pods if the API server is slow. These are booked at a pull each, which leaves no quota for the other marked
 // pods. Of 40 pods, 20 units cover all, and 4 units cover the 20 that fill two nodes.
 func TestUnansweredPodsAreAllReleasedHoweverFewATurnWrites(t *testing.T) {
 	t.Parallel()

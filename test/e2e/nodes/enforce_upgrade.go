@@ -148,7 +148,7 @@ func holdForSpentQuota(ctx context.Context, s *stage.Stage) (*fleet, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The old version books a pull for each warm node, and cannot tell when that quota returns until those pulls have ended.
+	// The old version books a pull for each warm node. These must end first, or it may release a new node as Hopeless.
 	err = spent.AwaitAccount(ctx, "its pulls to end", func(a v1alpha1.AccountStatus) bool {
 		return spentUnits(a) >= stage.Limit && a.Open == 0
 	})
