@@ -48,9 +48,11 @@ func diskFull(ctx context.Context, s *scene, r *suite.Report) error {
 		if err := s.Create(ctx, d); err != nil {
 			return err
 		}
-		tries := registry.Filter{Host: s.Host.Name(), Repo: app, Kind: registry.ManifestHEAD, UserAgent: stage.Runtime}
-		if _, err := s.Registry.Log().Wait(ctx, 2, tries); err != nil {
-			return fmt.Errorf("waiting for a second try: %w", err)
+		// The disk stays full through free retries, which would not show that a failed try is charged.
+		manifests := 1 + len(platforms)
+		charged := registry.Filter{Host: s.Host.Name(), Repo: app, Kind: registry.ManifestGET, Charged: true, UserAgent: stage.Runtime}
+		if _, err := s.Registry.Log().Wait(ctx, 2*manifests, charged); err != nil {
+			return fmt.Errorf("waiting for a second charged try of %s: %w", app, err)
 		}
 		if err := node.SetImageRoom(ctx, roomForAll); err != nil {
 			return err
@@ -59,14 +61,10 @@ func diskFull(ctx context.Context, s *scene, r *suite.Report) error {
 			return err
 		}
 		counted := s.Charges(app)
-		tried := int64(s.Registry.Log().Count(tries))
+		tried := s.Registry.Log().Count(registry.Filter{Host: s.Host.Name(), Repo: app, Kind: registry.ManifestHEAD, UserAgent: stage.Runtime})
 		r.Note(app+"_tries", tried)
 		r.Note(app+"_counted", counted)
-		manifests := int64(1 + len(platforms))
-		if counted < 2*manifests {
-			return fmt.Errorf("the registry counted %d for %s: no failed try was charged, and nothing is proved", counted, app)
-		}
-		want := max(counted, tried*manifests)
+		want := max(counted, int64(tried*manifests))
 		waiting, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 		if err := s.AwaitAccount(waiting, fmt.Sprintf("%d units to be booked for %s", want, app), func(a v1alpha1.AccountStatus) bool {
