@@ -14,7 +14,7 @@ const (
 	TurnIdle     = 5 * time.Second
 )
 
-// A turn looks at every group that waits, which takes the controller about 12 µs each. Every retry of a pod in back-off asks for
+// A turn looks at every group that waits, which takes the controller tens of µs each. Every retry of a pod in back-off asks for
 // a turn too. A pause that grows with their number keeps a backlog of hours from occupying it.
 const (
 	debouncePerHold       = 250 * time.Microsecond
