@@ -23,6 +23,21 @@ func (l *Ledger) AvailableAfterWait(now time.Time, class core.Class) core.Units 
 	return waited.Available(now, class, Demand{})
 }
 
+// LeftByLastProbe returns what the last probe result leaves after this cluster's pulls, even if nothing may be granted on it.
+// A restart drops the claims of pulls that have ended, so the log stands in for them. The bucket of the probe does not count,
+// because the result may show its pulls already.
+//
+// Example: 2 remained, and two pulls ended in later buckets. A new leader has no claim for them, but none is left.
+func (l *Ledger) LeftByLastProbe() core.Units {
+	claimed := l.claims.sums.reserved + l.claims.sums.ungated
+	if l.probes.last == nil {
+		return -claimed
+	}
+	answered := Later(l.probes.last.SentAt, l.probes.lastAnswer)
+	spentSince := l.log.spent.after(bucketEnd(answered, l.logWindow())).sum()
+	return l.probes.last.Header.Remaining - max(claimed, l.claims.sums.open+spentSince)
+}
+
 // freeByLastProbe returns what a class could spend if the last probe result still held, however old it is.
 func (l *Ledger) freeByLastProbe(now time.Time, class core.Class, d Demand) core.Units {
 	if l.Unlimited(now) {

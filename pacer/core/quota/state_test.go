@@ -107,3 +107,29 @@ func TestFollow(t *testing.T) {
 func forkReading(sentAt time.Time, remaining core.Units) Observation {
 	return Observation{SentAt: sentAt, Status: 200, Header: Header{Limit: 100, HasLimit: true, Remaining: remaining, HasRemaining: true, Window: time.Hour}}
 }
+
+// The limit is 100 an hour, so a bucket of the log lasts 56.25 s. The probe shows the first pull, and not the second.
+func TestPullsSinceTheLastProbeCountOnceBeforeAndAfterARestart(t *testing.T) {
+	t.Parallel()
+	pull := func(l *Ledger, seconds float64, id string, units core.Units) {
+		l.Set(clock(seconds), id, Claim{Units: units})
+		l.Close(clock(seconds), id, Pulled)
+	}
+	l := New(epoch, Settings{}, false)
+	pull(l, 1, "shown", 30)
+	read(l, says(10, 70))
+	pull(l, 120, "since", 20)
+	restored := New(clock(130), Settings{}, false)
+	restored.Restore(clock(130), l.Export(clock(130)))
+
+	for name, ledger := range map[string]*Ledger{"before": l, "after": restored} {
+		ledger.Set(clock(130), "open", Claim{Units: 5})
+		if got := ledger.LeftByLastProbe(); got != 45 {
+			t.Errorf("%s the restart: %d units are left, want 70 - 20 - 5", name, got)
+		}
+		read(ledger, says(140, 50))
+		if got := ledger.LeftByLastProbe(); got != 45 {
+			t.Errorf("%s the restart: the next probe leaves %d units, want 50 - 5", name, got)
+		}
+	}
+}

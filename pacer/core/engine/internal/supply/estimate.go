@@ -162,8 +162,7 @@ func (e *Estimate) unitsLeft() core.Units {
 	case ledger.TooOld(now):
 		e.left = ledger.Limit()
 	default:
-		books := ledger.Books(now, quota.Demand{})
-		e.left = books.Remaining - books.Reserved - books.Ungated
+		e.left = ledger.LeftByLastProbe()
 	}
 	e.leftKnown = true
 	return e.left
