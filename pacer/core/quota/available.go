@@ -24,8 +24,8 @@ func (l *Ledger) AvailableAfterWait(now time.Time, class core.Class) core.Units 
 }
 
 // LeftByLastProbe returns what the last probe result leaves after this cluster's pulls, even if nothing may be granted on it.
-// A restart drops the claims of pulls that have ended, so the log stands in for them. The bucket of the probe does not count,
-// because the result may show its pulls already.
+// A restart drops the claims of pulls that have ended, but the spend log still has their units. Both count the same pulls, so
+// the larger sum applies. The log's bucket that contains the probe is left out, because the result may include its pulls.
 //
 // Example: 2 remained, and two pulls ended in later buckets. A new leader has no claim for them, but none is left.
 func (l *Ledger) LeftByLastProbe() core.Units {
