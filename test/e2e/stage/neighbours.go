@@ -37,7 +37,7 @@ const (
 const neighbourPolicy = `
 apiVersion: admissionregistration.k8s.io/v1
 kind: %[1]sAdmissionPolicy
-metadata: {name: %[2]s, labels: {pace.test/stage: %[3]s}}
+metadata: {name: %[2]s}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -49,7 +49,7 @@ spec:
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: %[1]sAdmissionPolicyBinding
-metadata: {name: %[2]s, labels: {pace.test/stage: %[3]s}}
+metadata: {name: %[2]s}
 spec: {policyName: %[2]s%[8]s}
 `
 
@@ -63,7 +63,9 @@ func (s *Stage) Bind(ctx context.Context, n Neighbour, object string) error {
 		rule = fmt.Sprintf("reinvocationPolicy: IfNeeded\n  mutations: [{patchType: JSONPatch, jsonPatch: {expression: %q}}]", n.Mutation)
 		actions = ""
 	}
-	if err := s.Apply(ctx, fmt.Sprintf(neighbourPolicy, kind, s.Name+"-"+n.Name, s.Name, n.Selector, n.Group, n.Resource, rule, actions)); err != nil {
+	name := s.Name + "-" + n.Name
+	s.neighbourObjects = append(s.neighbourObjects, kind+"AdmissionPolicyBinding/"+name, kind+"AdmissionPolicy/"+name)
+	if err := s.Apply(ctx, fmt.Sprintf(neighbourPolicy, kind, name, s.Name, n.Selector, n.Group, n.Resource, rule, actions)); err != nil {
 		return err
 	}
 	return Poll(ctx, "the policy "+n.Name+" to be in force", func(ctx context.Context) (bool, string, error) {
@@ -74,8 +76,13 @@ func (s *Stage) Bind(ctx context.Context, n Neighbour, object string) error {
 	})
 }
 
-// Unbind deletes the policies of all neighbours of the stage.
+// Unbind deletes the policies of all neighbours of the stage. It names only the kinds that were used, because Kubernetes serves
+// MutatingAdmissionPolicy by default only since 1.36.
 func (s *Stage) Unbind(ctx context.Context) error {
-	const kinds = "validatingadmissionpolicybindings,validatingadmissionpolicies,mutatingadmissionpolicybindings,mutatingadmissionpolicies"
-	return s.Kubectl(context.WithoutCancel(ctx), "delete", kinds, "-l", "pace.test/stage="+s.Name).Tells(0)
+	if len(s.neighbourObjects) == 0 {
+		return nil
+	}
+	args := append([]string{"delete"}, s.neighbourObjects...)
+	s.neighbourObjects = nil
+	return s.Kubectl(context.WithoutCancel(ctx), args...).Tells(0)
 }

@@ -65,6 +65,9 @@ type Stage struct {
 	// Tokens is the token service of the host, or nil if nobody logs in.
 	Tokens  *registry.TokenService
 	Options Options
+
+	// neighbourObjects are the policies and bindings that Bind has applied, as kind/name.
+	neighbourObjects []string
 }
 
 // New creates a stage. If it has a PullBudget, New waits for the first reading.
