@@ -44,7 +44,7 @@ test: lint ## lint, all unit tests, a real browser, and on a real cluster what n
 	CI=true $(GO) test -count=1 -timeout 10m ./test/browser/...
 	$(MAKE) e2e SUITE=promises
 
-# Only the demo may take an older Kubernetes from conda-forge. Tests run on the newest.
+# The demo takes an older Kubernetes from conda-forge to start sooner. Tests run on the newest by default.
 .PHONY: demo
 demo: ## what Pace gains: simulated at once, then on a real local cluster
 	PACE_CLUSTER_CONDA=$${PACE_CLUSTER_CONDA:-1} $(GO) run ./test/demo

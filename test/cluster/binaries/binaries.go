@@ -4,8 +4,8 @@
 // and keeps them in the user's cache folder.
 //
 // Every component is a Go module, pinned in a small nested module under
-// test/cluster/modules, so the main module never sees k8s.io/kubernetes. Only
-// the demo downloads built programs: see Conda. The package does not run what it builds.
+// test/cluster/modules, so the main module never sees k8s.io/kubernetes. Built
+// programs are downloaded only on request: see Conda. The package does not run what it builds.
 package binaries
 
 import (
