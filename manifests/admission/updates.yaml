@@ -71,7 +71,7 @@ spec:
   - name: ownAnnotations
     expression: >-
       ['pullpace.dev/hold-until', 'pullpace.dev/hold-reason', 'pullpace.dev/release', 'pullpace.dev/saved',
-      'pullpace.dev/wave', 'pullpace.dev/moving', 'pullpace.dev/disruption-paused']
+      'pullpace.dev/wave', 'pullpace.dev/moving', 'pullpace.dev/disruption-paused', 'pullpace.dev/deletion']
   - name: gated
     expression: "variables.oldSpec.?schedulingGates.orValue([]).exists(g, g.name == 'pullpace.dev/budget')"
   - name: held

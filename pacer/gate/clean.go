@@ -48,12 +48,12 @@ func strip(marks map[string]string) int {
 	return before - len(marks)
 }
 
-// Blocks reports whether Pace keeps an object from starting: a gated pod, a tainted node, a paused Deployment or a
-// suspended Job. A Deployment that only has Pace's strategy is not blocked.
+// Blocks reports whether Pace keeps an object from starting or from being replaced: a gated or kept pod, a tainted node, a
+// paused Deployment or a suspended Job. A Deployment that only has Pace's strategy is not blocked.
 func Blocks(obj client.Object) bool {
 	switch o := obj.(type) {
 	case *corev1.Pod:
-		return Gated(o)
+		return Gated(o) || Kept(o)
 	case *corev1.Node:
 		return NodeHeld(o)
 	case *appsv1.Deployment:
@@ -84,7 +84,7 @@ func Lift(obj client.Object, mark v1alpha1.ReleaseMark) bool {
 	_, lifted := obj.GetLabels()[v1alpha1.LabelHeld]
 	switch o := obj.(type) {
 	case *corev1.Pod:
-		lifted = Release(o, Letting{Mark: mark}) || lifted
+		lifted = Release(o, Letting{Mark: mark}) || Unkeep(o) || lifted
 	case *batchv1.Job:
 		lifted = Resume(o, mark) || lifted
 	case *corev1.Node:

@@ -43,6 +43,7 @@ func Anew(p *corev1.Pod) {
 	delete(p.Annotations, v1alpha1.AnnotationRelease)
 	delete(p.Annotations, v1alpha1.AnnotationWave)
 	delete(p.Annotations, v1alpha1.AnnotationMoving)
+	delete(p.Annotations, v1alpha1.AnnotationDeletion)
 }
 
 // MarkMoving marks a pod that is evicted to spread its workload, or the one that replaces it.

@@ -46,13 +46,14 @@ func layers() []layer {
 		{"simulate/kernel", nil, "it is an event queue and needs no registries"},
 		{"simulate/report", nil, "scenarios and the plugin both use it, so it depends on neither"},
 		{"simulate/search", []string{"simulate/report"}, "it varies a scenario, and its caller runs it"},
-		{"simulate", []string{"pacer/core", "pacer/api", "pacer/intake"}, "the simulator uses the same engine as the controller, and no cluster"},
+		{"simulate", []string{"pacer/core", "pacer/api", "pacer/intake", "internal/pullfirst"}, "the simulator uses the same engine as the controller, and no cluster"},
 		{"plugin/view", []string{"simulate/report", "simulate/search", "pacer/core", "pacer/heartbeat", "pacer/wording"},
 			"a view turns a model into text: results of simulations are models, and signs of life and times read as in the controller"},
 		{"plugin", []string{"simulate", "pacer/core", "pacer/kube", "pacer/api", "pacer/gate", "pacer/registry", "pacer/proof", "pacer/wording", "manifests", "docs"},
 			"the plugin talks to the API server, not to the controller's code"},
 		{"release", []string{"plugin", "manifests"}, "a release is built from the sources, with the manifests that the plugin installs"},
 		{"cmd", []string{"plugin", "pacer/program"}, "commands only put packages together"},
+		{"internal/pullfirst", []string{"pacer/core", "pacer/intake"}, "the controller and the simulator both use it, so it depends on neither"},
 		{"internal", nil, "every program may use these packages, so they depend on none"},
 		{"manifests", nil, "embedded files"},
 		{"docs/reference", []string{"test/pages"}, "the pages that test/pages writes from the code"},
@@ -108,7 +109,7 @@ var pureImports = []string{
 }
 
 // pureFolders must be pure: no I/O, no clock, no goroutines, no globals.
-var pureFolders = []string{"pacer/core", "pacer/intake", "pacer/shadow", "simulate/kernel", "simulate/identify", "simulate/limiter", "simulate/model", "simulate/policy"}
+var pureFolders = []string{"pacer/core", "pacer/intake", "internal/pullfirst", "pacer/shadow", "simulate/kernel", "simulate/identify", "simulate/limiter", "simulate/model", "simulate/policy"}
 
 // modelImports are further packages for the simulator, which needs hashes of its event logs.
 var modelImports = []string{"crypto/sha256", "encoding/binary", "encoding/hex", "hash"}

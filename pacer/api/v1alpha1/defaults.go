@@ -25,6 +25,7 @@ func Defaults() []Default {
 		{"maxHold", "24h (class ci: 2m)"},
 		{"maxGatedPerNamespace", "10000"},
 		{"deleteFirst", "SurgeOnly (or Pause, Never)"},
+		{"pullFirst", "rollouts WhenAtRisk if created by install or in a scenario; Never if written by hand (or Always)"},
 		{"placement", "follow Auto (pods share nodes that have their image if that saves a wait; or Never), minNodes 3"},
 		{"waves", "by Node, size 0 (the quota decides), canary 0"},
 		{"nodes", "hold false, size 0, maxHold 10m"},
@@ -72,6 +73,8 @@ func (s *PacePolicySpec) Default() {
 	setDefault(&s.DeleteFirst, SurgeOnly)
 	setDefault(&s.DefaultClass, "rollout")
 	setDefaultPointer(&s.MaxGatedPerNamespace, DefaultMaxGatedPerNamespace)
+	setDefaultPointer(&s.PullFirst, PullFirst{})
+	setDefault(&s.PullFirst.Rollouts, PullFirstNever)
 	setDefaultPointer(&s.Placement, Placement{})
 	setDefault(&s.Placement.Follow, FollowAuto)
 	setDefault(&s.Placement.NewNodes, FollowAuto)

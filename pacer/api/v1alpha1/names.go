@@ -42,10 +42,17 @@ const (
 	// LabelPrePull names the PrePull for which a pod brings images.
 	LabelPrePull = "pullpace.dev/pre-pull"
 
+	// LabelPullsFirst with the value "true" is on a pod that pulls for the replacement of the pod that owns it.
+	LabelPullsFirst = "pullpace.dev/pulls-first"
+
 	// AnnotationPack with the value AnnotationPackNever, on a workload or its pod template, keeps Pace from putting two of its
 	// pods on one node.
 	AnnotationPack      = "pullpace.dev/pack"
 	AnnotationPackNever = "never"
+	// AnnotationPullFirst on a workload overrides pullFirst.rollouts of its PacePolicy.
+	AnnotationPullFirst = "pullpace.dev/pull-first"
+	// AnnotationDeletion is on a running pod whose deletion is held, or was released a moment ago. Its value is a DeletionMark.
+	AnnotationDeletion = "pullpace.dev/deletion"
 	// AnnotationSeen says that the webhook saw a pod.
 	AnnotationSeen = "pullpace.dev/seen"
 	// AnnotationHoldUntil is when a hold ends at the latest, in RFC 3339.

@@ -61,6 +61,32 @@ const (
 	NeverHold    DeleteFirst = "Never"
 )
 
+// PullFirstWhen determines when Pace keeps a running pod until its replacement's images are pulled.
+//
+// +kubebuilder:validation:Enum=Never;WhenAtRisk;Always
+type PullFirstWhen string
+
+const (
+	// PullFirstNever lets every deletion pass.
+	PullFirstNever PullFirstWhen = "Never"
+	// PullFirstWhenAtRisk holds a deletion if the replacement's pull is expected to fail or to wait.
+	PullFirstWhenAtRisk PullFirstWhen = "WhenAtRisk"
+	// PullFirstAlways holds a deletion whenever the replacement would have to download an image.
+	PullFirstAlways PullFirstWhen = "Always"
+)
+
+// PullFirst configures when a running pod is kept until the images of its replacement are pulled.
+type PullFirst struct {
+	// Rollouts applies to rollouts that delete a pod before they start its replacement: those of
+	// StatefulSets, of DaemonSets, and of Deployments with strategy Recreate or maxSurge 0. With
+	// WhenAtRisk, Pace holds the deletion if the quota is short, the registry fails or the image is
+	// missing, and pre-pulls meanwhile. With Always, Pace also does so when nothing is short, which
+	// takes the download out of the downtime. Defaults to Never. `kubectl pace install` and the Helm
+	// chart create their policy with WhenAtRisk. The annotation pullpace.dev/pull-first on a workload
+	// overrides this field.
+	Rollouts PullFirstWhen `json:"rollouts,omitempty"`
+}
+
 // Follow turns image-aware placement on or off.
 //
 // +kubebuilder:validation:Enum=Auto;Never
@@ -100,6 +126,8 @@ type PacePolicySpec struct {
 	// pauses the Deployment until there is enough quota for its first pods. With Never, Pace leaves
 	// the Deployment unchanged.
 	DeleteFirst DeleteFirst `json:"deleteFirst,omitempty"`
+	// PullFirst configures when a running pod is kept until the images of its replacement are pulled.
+	PullFirst *PullFirst `json:"pullFirst,omitempty"`
 	// Placement configures image-aware placement, which prefers nodes that already have a pod's image.
 	Placement *Placement `json:"placement,omitempty"`
 	// Waves limits how many nodes pull a workload's images at the same time.

@@ -1,7 +1,9 @@
 package v1alpha1
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -152,6 +154,28 @@ func InstalledNodes() *Nodes { return &Nodes{Hold: true} }
 // InstalledPlacement returns the setting of a new installation: Pace brings images to spare nodes, and spreads workloads
 // again.
 func InstalledPlacement() *Placement { return &Placement{SpareCopies: true, Rebalance: true} }
+
+// InstalledPullFirst returns the setting of a new installation. In a policy without this field, no deletion is held.
+func InstalledPullFirst() *PullFirst { return &PullFirst{Rollouts: PullFirstWhenAtRisk} }
+
+// PullFirstFor returns the setting for the rollouts of a workload with these annotations. The annotation's case does not matter,
+// and a value that is no setting is ignored.
+func (s *PacePolicySpec) PullFirstFor(annotations map[string]string) PullFirstWhen {
+	if when, valid := ParsePullFirst(annotations[AnnotationPullFirst]); valid {
+		return when
+	}
+	return cmp.Or(ptr.Deref(s.PullFirst, PullFirst{}).Rollouts, PullFirstNever)
+}
+
+// ParsePullFirst reads the value of AnnotationPullFirst.
+func ParsePullFirst(value string) (when PullFirstWhen, valid bool) {
+	for _, when := range []PullFirstWhen{PullFirstNever, PullFirstWhenAtRisk, PullFirstAlways} {
+		if strings.EqualFold(strings.TrimSpace(value), string(when)) {
+			return when, true
+		}
+	}
+	return "", false
+}
 
 // ClassOf returns the class of pods with this PriorityClass.
 func (s *PacePolicySpec) ClassOf(priorityClass string) core.Class {

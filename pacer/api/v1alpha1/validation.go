@@ -210,6 +210,7 @@ func (s *PacePolicySpec) Validate() field.ErrorList {
 	spec.field("podSelector").selector(s.PodSelector)
 	oneOf(spec.field("mode"), s.Mode, Shadow, Enforce, Off)
 	oneOf(spec.field("deleteFirst"), s.DeleteFirst, SurgeOnly, PauseRollout, NeverHold)
+	oneOf(spec.field("pullFirst").field("rollouts"), s.PullFirst.Rollouts, PullFirstNever, PullFirstWhenAtRisk, PullFirstAlways)
 	spec.field("maxHold").between(s.MaxHold, 10*time.Second, 7*24*time.Hour)
 	spec.field("maxGatedPerNamespace").atLeastOne(*s.MaxGatedPerNamespace)
 	oneOf(spec.field("placement").field("follow"), s.Placement.Follow, FollowAuto, FollowNever)

@@ -23,7 +23,7 @@ func (inFlightConstraint) Allow(r Request) Verdict {
 		bound := a.supply.MaxInFlight
 		// A held node keeps all its pods from starting, which a limit that is only measured does not justify.
 		g := r.candidate.group
-		learned := limitApplies(a.learned, g) && (!g.Pinned || g.prePulls())
+		learned := limitApplies(a.learned, g) && !g.standsForNodes()
 		if bound == 0 || (a.account.MaxInFlight == 0 && !learned) {
 			continue
 		}

@@ -38,7 +38,7 @@ func (quotaConstraint) Allow(r Request) Verdict {
 				refusal = Verdict{Reason: t.whyShort(c, a, cost.Units), Account: cost.Account}
 			}
 			a.blocked = true
-			a.blockedByNode = a.blockedByNode || c.group.Pinned
+			a.blockedByNode = a.blockedByNode || (c.group.Pinned && !c.group.PullsFirst)
 		case why != core.Budget:
 			reason = why
 		}
@@ -154,7 +154,7 @@ func (t *turn) whyShort(c *candidate, a *accountState, units core.Units) core.Re
 		return core.BreakerOpen
 	case !a.usable:
 		return core.WaitingForReading
-	case a.blockedByNode && !c.group.Pinned:
+	case a.blockedByNode && (!c.group.Pinned || c.group.PullsFirst):
 		return core.NodeHeld
 	case t.snapshot.free(a, core.ClassNodeCritical) >= units && !t.keepsLastUnit(a, units):
 		return core.Reserve

@@ -304,11 +304,14 @@ type Group struct {
 	Whole bool `json:"whole,omitempty"`
 	// Pinned says that the pods stand for held nodes. Each can only go to the node that it names, and costs what
 	// that node pulls. Pool names these nodes, and Release.Pods says which of them go.
-	Pinned bool        `json:"pinned,omitempty"`
-	Images []ImageUse  `json:"images"` // the distinct images of a pod, init containers first
-	Pool   core.PoolID `json:"pool"`
-	Room   *Room       `json:"room,omitempty"` // nil: not known, taken as enough
-	Size   Size        `json:"size,omitzero"`  // what one of its pods requests
+	Pinned bool `json:"pinned,omitempty"`
+	// PullsFirst says that the pinned pods stand for held deletions. Each pulls the images of a running pod's replacement, so
+	// it waits in the class of its workload.
+	PullsFirst bool        `json:"pullsFirst,omitempty"`
+	Images     []ImageUse  `json:"images"` // the distinct images of a pod, init containers first
+	Pool       core.PoolID `json:"pool"`
+	Room       *Room       `json:"room,omitempty"` // nil: not known, taken as enough
+	Size       Size        `json:"size,omitzero"`  // what one of its pods requests
 	// Priority is that of its pods in the scheduler.
 	Priority int32 `json:"priority,omitempty"`
 	// LaterImages are those of the containers after the first, not counting init containers.
@@ -368,6 +371,11 @@ type Pod struct {
 	Retrying bool `json:"retrying,omitempty"`
 	// Restricted says that an earlier version of Pace added a required node affinity to it.
 	Restricted bool `json:"restricted,omitempty"`
+	// Prepared is the node that has pulled first for this gated pod. The pod is released to it at once.
+	Prepared core.NodeID `json:"prepared,omitempty"`
+	// AwaitsPredecessor says that the gated pod must not run beside the pod that it replaces, which is still there. The engine
+	// leaves it alone until that changes.
+	AwaitsPredecessor bool `json:"awaitsPredecessor,omitempty"`
 }
 
 // Pulled is an image that came to a node.

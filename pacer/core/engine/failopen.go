@@ -16,6 +16,9 @@ func (t *turn) releaseExpired(c *candidate) {
 	if !g.holdsEnded(t.now) || t.releasable(c) <= 0 {
 		return
 	}
+	if g.PullsFirst && g.revision.failingPods > 0 {
+		return // one node shows that the replacements could not start, so the others need not try
+	}
 	ended := g.held.matching(func(p *pod) bool { return p.holdEnded(t.now) && !p.foreignGate && !p.goNow })
 	slices.SortStableFunc(ended, func(p, q *pod) int {
 		return cmp.Or(cmp.Compare(p.holdUntil, q.holdUntil), cmp.Compare(p.created, q.created))

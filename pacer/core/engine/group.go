@@ -129,6 +129,9 @@ func (g *group) countHeld(p *pod, delta int) {
 	if p.goFirst {
 		g.goFirst += delta
 	}
+	if p.prepared != nil {
+		g.prepared += delta
+	}
 }
 
 func (g *group) countUnbound(p *pod, delta int) {
@@ -263,7 +266,10 @@ func (r *revision) runningPods() map[int]int {
 }
 
 // prePulls reports whether the pods of the group only bring images to nodes before pods need them.
-func (g *group) prePulls() bool { return g.Pinned && g.Class >= core.ClassBatch }
+func (g *group) prePulls() bool { return g.Pinned && !g.PullsFirst && g.Class >= core.ClassBatch }
+
+// standsForNodes reports whether the pods of the group stand for held nodes.
+func (g *group) standsForNodes() bool { return g.Pinned && !g.PullsFirst && !g.prePulls() }
 
 func (r *revision) noteSize(image core.Image, bytes int64) {
 	if r.sizes == nil {

@@ -27,12 +27,16 @@ func (t *turn) keepsLastUnit(a *accountState, units core.Units) bool {
 	if !outlook.NeedsQuota || outlook.Finally-a.used > units {
 		return false
 	}
+	if t.now.Before(a.account.headDueUntil) {
+		t.wakeAt(a.account.headDueUntil)
+		return true
+	}
 	return slices.ContainsFunc(t.cluster.sortedGroups(), func(g *group) bool { return t.awaitsHeads(g, a) })
 }
 
 // awaitsHeads reports whether pods of a group are about to send a HEAD to an account without a pull of their own.
 func (t *turn) awaitsHeads(g *group, a *accountState) bool {
-	if g.Pinned || g.startingPods()+g.podsToCome() == 0 {
+	if (g.Pinned && !g.PullsFirst) || g.startingPods()+g.podsToCome() == 0 {
 		return false
 	}
 	always := false
@@ -44,6 +48,8 @@ func (t *turn) awaitsHeads(g *group, a *accountState) bool {
 		}
 	}
 	switch {
+	case g.PullsFirst:
+		return always // each replacement asks again for the image that was pulled for it
 	case (always || joins) && joinsPulls(g):
 		return true
 	case !always:

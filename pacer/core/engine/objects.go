@@ -33,6 +33,8 @@ type account struct {
 
 	// workloadPulledAt is when the last pull began that was no pre-pull, or when the account became known: earlier pulls were not seen.
 	workloadPulledAt time.Time
+	// headDueUntil is until when a replacement may send a HEAD for an image that was pulled first; see keepsLastUnit.
+	headDueUntil time.Time
 
 	pulls        []*pull    // those in back-off first, and in no other order
 	inBackOff    int        // how many of them are in back-off
@@ -140,6 +142,7 @@ type group struct {
 	// Among the held pods: those with another owner's gate too, those that a person released or put first, and those
 	// that replace a pod which was evicted to rebalance.
 	foreignGated, goNow, goFirst, moved int
+	prepared                            int // the held pods for which a node has pulled first
 	// Among the unbound pods: those that we released, those that we never held, and those without a node to go to.
 	released, ungated int
 	unschedulable     []*pod
@@ -149,6 +152,7 @@ type group struct {
 	keepsPlaces  bool      // the last decision kept places for some of its held pods
 	marked       int       // how many of its pods the last decision showed to autoscalers
 	pastPulls    int       // the most pods that had pulled everything at once
+	pulledFirst  int       // how many of its pods have pulled for a held deletion so far
 	heldSince    time.Time // since when it has held pods, by our own clock
 	oldestHeld   stamp.Time
 	firstHoldEnd stamp.Time
@@ -211,6 +215,7 @@ type pod struct {
 	notedStarts  []core.Image // those of started that startUnseen has looked at
 	pulls        []*pull      // the pulls that it waits for
 	promisedNode *node        // the node that keeps a place for it
+	prepared     *node        // the node that has pulled first for it
 
 	failingRevision    *revision  // the revision that counts it as failing
 	evictedAt          stamp.Time // when its eviction was last requested; 0: never
@@ -232,6 +237,7 @@ type pod struct {
 	restricted  bool // an earlier version of Pace restricted its nodes
 	terminating bool
 	foreignGate bool
+	standsBy    bool // see Pod.AwaitsPredecessor
 	preempts    bool // its place on promisedNode is free only once the scheduler has preempted other pods
 	reported    bool // a scale-up has counted it as unguarded
 }

@@ -152,6 +152,10 @@ func (o *observer) observePod(now time.Time, seen *Pod) {
 	p.group = c.groupRefs.Change(p.group, seen.Group)
 	p.node = c.nodes.refs.Change(p.node, seen.Node)
 	p.observe(now, seen)
+	p.prepared = nil
+	if seen.Prepared != "" {
+		p.prepared = c.nodes.find(seen.Prepared)
+	}
 	o.file(now, p)
 }
 
@@ -191,6 +195,7 @@ func (o *observer) file(now time.Time, p *pod) {
 	}
 	g.remove(p) // it may be a stray that has a group
 	switch {
+	case p.isHeld() && p.standsBy:
 	case p.isHeld():
 		o.pulls.leave(now, p, (*node).abandoned)
 		g.addHeld(now, p)
@@ -205,6 +210,9 @@ func (o *observer) file(now time.Time, p *pod) {
 	case p.phase == PodPulled:
 		g.add(&g.pulled, p)
 		g.pastPulls = max(g.pastPulls, len(g.pulled.pods))
+		if g.PullsFirst {
+			o.cluster.notePulledFirst(now, g, p)
+		}
 		o.trackPulls(now, g, p)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
-// The pods of a pinned group stand for held nodes or for pre-pulls. Each has its node, so only their order is chosen.
+// The pods of a pinned group stand for held nodes, held deletions or pre-pulls. Each has its node, so only their order is chosen.
 
 // grantNode releases the next held node that the constraints allow. A node that waits for one egress group does not
 // stop those of another.
@@ -112,7 +112,7 @@ func (p *placer) pullsOf(c *candidate, held *pod) []Pull {
 // time. Such nodes start one at each refill from the beginning, and not all at once when their holds end.
 func (p *placer) releaseHopelessNodes(c *candidate) {
 	t := p.turn
-	if !c.group.Pinned || c.group.Paused {
+	if !c.group.Pinned || c.group.PullsFirst || c.group.Paused {
 		return
 	}
 	if t.releasable(c) <= 0 || t.outOfReach(c) {

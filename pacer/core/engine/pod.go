@@ -15,6 +15,7 @@ func (p *pod) observe(now time.Time, seen *Pod) {
 	p.created = stamp.Of(seen.Created)
 	p.phase = seen.Phase
 	p.foreignGate = seen.ForeignGate
+	p.standsBy = seen.AwaitsPredecessor
 	p.placed = seen.Placed
 	p.moved = seen.Moved
 	p.terminating = seen.Terminating

@@ -132,6 +132,7 @@ func (s *scheduler) releaseUnheld(c *candidate) {
 			t.releaseThese(c, pods, core.Override)
 		}
 	}
+	t.releasePrepared(c)
 	s.placer.placeSuccessors(c)
 	switch {
 	case g.Lane == LaneRepair:

@@ -189,7 +189,7 @@ func (t *turn) unitClass(c *candidate) core.Class {
 	switch {
 	case len(c.firstInLine) > 0:
 		return core.ClassNodeCritical
-	case g.Pinned && !slices.ContainsFunc(g.held.pods, t.onNeededNode):
+	case g.Pinned && !g.PullsFirst && !slices.ContainsFunc(g.held.pods, t.onNeededNode):
 		return classIdle
 	case g.Lane == LaneRollback:
 		return min(g.Class, core.ClassRollback)

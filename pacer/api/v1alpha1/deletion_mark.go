@@ -1,0 +1,53 @@
+package v1alpha1
+
+import (
+	"errors"
+	"time"
+)
+
+// DeletionState is how far the hold of a deletion is.
+//
+// +kubebuilder:object:generate=false
+type DeletionState string
+
+const (
+	// DeletionQueued says that the pull for the replacement waits in the queue, for example for quota.
+	DeletionQueued DeletionState = "Queued"
+	// DeletionPulling says that a node pulls the replacement's images, or has them and waits for the nodes of other pods.
+	DeletionPulling DeletionState = "Pulling"
+	// DeletionFailing says that a node fails to pull an image of the replacement, and not because of a rate limit. The hold has no
+	// deadline meanwhile.
+	DeletionFailing DeletionState = "Failing"
+	// DeletionReleased says that the deletion passes.
+	DeletionReleased DeletionState = "Released"
+)
+
+// DeletionMark is the value of AnnotationDeletion. The webhook writes it before it denies a deletion, and the controller keeps it
+// current.
+//
+// +kubebuilder:object:generate=false
+type DeletionMark struct {
+	// Revision identifies the pod template of the replacement. The mark says nothing about a deletion for another template.
+	Revision string `json:"revision"`
+	// Since is when the deletion was first denied.
+	Since time.Time     `json:"since"`
+	State DeletionState `json:"state"`
+	// Node pulls for the replacement. It is empty until the controller has chosen one.
+	Node string `json:"node,omitempty"`
+	// Reason says why the deletion was released.
+	Reason string `json:"reason,omitempty"`
+	// WokenAt is when the controller last changed the mark so that the pod's owner tries the deletion again.
+	WokenAt time.Time `json:"wokenAt,omitzero"`
+}
+
+func (m DeletionMark) String() string { return Mark(m) }
+
+// ParseDeletionMark reads the value of an annotation. With an error the mark is zero.
+func ParseDeletionMark(value string) (DeletionMark, error) {
+	return parseMark("deletion mark", value, func(m DeletionMark) error {
+		if m.Revision == "" || m.Since.IsZero() {
+			return errors.New("it has no revision or no time")
+		}
+		return nil
+	})
+}

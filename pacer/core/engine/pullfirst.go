@@ -1,0 +1,53 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// Some workloads delete a pod before they create its replacement. While such a deletion is held, a pod of a pinned group stands
+// for it, and its release lets a node pull the replacement's images. The replacement then goes to that node.
+
+// replacementWithin is how long after such a pull the replacement usually starts: the default grace period of the old pod, and as
+// much again.
+const replacementWithin = time.Minute
+
+// notePulledFirst takes in that a node has the images for a held deletion. Call it before the pulls of the pod end.
+func (c *cluster) notePulledFirst(now time.Time, g *group, p *pod) {
+	if len(p.pulls) > 0 {
+		g.pulledFirst++
+		g.pastPulls = max(g.pastPulls, g.pulledFirst) // these pods do not stay, so the canaries are never there at once
+	}
+	for _, u := range c.uses(g) {
+		if !u.always {
+			continue
+		}
+		for _, a := range u.accounts {
+			a.headDueUntil = now.Add(replacementWithin)
+		}
+	}
+}
+
+// releasePrepared releases replacements to the nodes that have pulled first for them. No constraint applies: their pulls have
+// waited already, and their predecessors are gone.
+func (t *turn) releasePrepared(c *candidate) {
+	g := c.group
+	if g.prepared == 0 {
+		return
+	}
+	for _, p := range g.held.matching(func(p *pod) bool { return p.prepared != nil && !p.foreignGate && !p.goNow }) {
+		n := t.cluster.nodes.find(p.prepared.ID)
+		if n == nil || t.releasable(c) <= 0 {
+			continue
+		}
+		t.snapshot.promise(n, g.Size)
+		t.addRelease(c, Release{
+			Group: g.ID, Count: 1, Reason: core.Warm, Pods: []core.PodID{p.id},
+			Node: n.ID, Nodes: []core.NodeID{n.ID}, Only: true, Unpacked: true,
+		})
+		c.granted++
+		c.placed++
+		c.stillHeld--
+	}
+}
