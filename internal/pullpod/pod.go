@@ -1,6 +1,6 @@
-// Package pullpod describes a pod that pulls images and runs nothing of them.
+// Package pullpod describes a pod that pulls images and runs nothing of them, and creates it in a form that its namespace accepts.
 //
-// It creates no pod, and chooses no node.
+// It chooses no node.
 package pullpod
 
 import (
@@ -47,5 +47,18 @@ func New(images ...string) *corev1.Pod {
 		})
 	}
 	declineInjection(pod)
+	return pod
+}
+
+// For returns a pod that pulls images to one node, with the credentials and tolerations of the pods that will run them.
+func For(pods *corev1.PodSpec, node string, images []string) *corev1.Pod {
+	pod := New(images...)
+	pod.Annotations["cluster-autoscaler.kubernetes.io/safe-to-evict"] = "true" // no node is kept for it
+	pod.Spec.ServiceAccountName = pods.ServiceAccountName
+	pod.Spec.ImagePullSecrets = pods.ImagePullSecrets
+	pod.Spec.Tolerations = pods.Tolerations
+	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
+		NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchFields: []corev1.NodeSelectorRequirement{
+			{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node}}}}}}}}
 	return pod
 }

@@ -225,7 +225,7 @@ func hasUnknownDeadline(pod *corev1.Pod) bool {
 	if owner == nil {
 		return runsToCompletion(pod)
 	}
-	return owner.Kind == podKind || (KindOf(owner.Kind).Short == "" && !OnlyPulls(pod))
+	return (owner.Kind == podKind || KindOf(owner.Kind).Short == "") && !OnlyPulls(pod)
 }
 
 // OnlyPlaces reports whether a pod belongs to a program that Pace does not know, and so is never held. Admission leaves no mark on

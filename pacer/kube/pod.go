@@ -24,8 +24,14 @@ const PrePullKind = "PrePull"
 
 // OnlyPulls reports whether a pod only brings its images to a node, and runs nothing.
 func OnlyPulls(p *corev1.Pod) bool {
-	owner := metav1.GetControllerOf(p)
-	return owner != nil && owner.Kind == PrePullKind && owner.APIVersion == v1alpha1.GroupVersion().String()
+	owner := metav1.GetControllerOfNoCopy(p)
+	return owner != nil && owner.Kind == PrePullKind && owner.APIVersion == v1alpha1.GroupVersion().String() || PullsFirst(p)
+}
+
+// PullsFirst reports whether a pod pulls the images for the replacement of the pod that owns it.
+func PullsFirst(p *corev1.Pod) bool {
+	owner := metav1.GetControllerOfNoCopy(p)
+	return owner != nil && owner.Kind == podKind && p.Labels[v1alpha1.LabelPullsFirst] != ""
 }
 
 // Finished reports whether a pod has ended.

@@ -1,12 +1,14 @@
 package prepull
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -27,20 +29,19 @@ func imagesOf(spec *corev1.PodSpec) (images []string) {
 // pod returns the pod that brings the images of a plan to a node. It requests nothing, so a full node takes it. The
 // strictest rules for pods allow it, and it waits at our gate like every other pod.
 func (p *plan) pod(prePull *v1alpha1.PrePull, node string, now time.Time) *corev1.Pod {
-	pod := pullpod.New(p.images...)
+	pod := pullpod.For(&p.pods, node, p.images)
 	pod.Namespace = prePull.Namespace
 	pod.Name = p.podName(prePull, node)
 	pod.Labels[v1alpha1.LabelPrePull] = labelOf(prePull)
-	pod.Annotations["cluster-autoscaler.kubernetes.io/safe-to-evict"] = "true" // no node is kept for it
 	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Name: prePull.Name, UID: prePull.UID, Controller: new(true)}}
-	pod.Spec.ServiceAccountName = p.pods.ServiceAccountName
-	pod.Spec.ImagePullSecrets = p.pods.ImagePullSecrets
-	pod.Spec.Tolerations = p.pods.Tolerations
-	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
-		NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchFields: []corev1.NodeSelectorRequirement{
-			{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node}}}}}}}}
 	gate.Hold(pod, now, v1alpha1.DefaultMaxHold)
 	return pod
+}
+
+// create creates a pod. It is no error if the pod exists: the cache may not know it yet.
+func (p *Puller) create(ctx context.Context, pod *corev1.Pod) error {
+	_, err := pullpod.Create(ctx, client.WithFieldOwner(p.Client, v1alpha1.FieldManager), pod)
+	return client.IgnoreAlreadyExists(err)
 }
 
 // podName returns the name of the pod that brings the images of a plan to a node. The images are in the name, so

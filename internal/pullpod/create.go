@@ -1,4 +1,4 @@
-package prepull
+package pullpod
 
 import (
 	"context"
@@ -11,54 +11,53 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
-
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
 // ownPolicy is how the API server names the admission policy of manifests/rbac/prepulls.yaml in a denial.
 const ownPolicy = "ValidatingAdmissionPolicy 'pacer-prepulls'"
 
-// create creates a pod. A cluster may refuse its resources, as a LimitRange does, or its user, as OpenShift does. The user is
-// given up last: only a cluster that refuses a user fills in another, and without one the kubelet creates no container from an
-// image that runs as root.
-func (p *Puller) create(ctx context.Context, pod *corev1.Pod) error {
-	refusal := p.createWithAnyResources(ctx, pod)
+// Create creates a pod, and returns it as the API server has stored it. A cluster may refuse its resources, as a LimitRange does, or
+// its user, as OpenShift does. The user is given up last: only a cluster that refuses a user fills in another, and without one the
+// kubelet creates no container from an image that runs as root.
+func Create(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
+	created, refusal := createWithAnyResources(ctx, c, pod)
 	if !mayAdapt(refusal) {
-		return refusal
+		return created, refusal
 	}
-	if err := p.createWithAnyResources(ctx, withoutUser(pod)); !mayAdapt(err) {
-		return err
+	if created, err := createWithAnyResources(ctx, c, withoutUser(pod)); !mayAdapt(err) {
+		return created, err
 	}
-	return refusal
+	return nil, refusal
 }
 
 // createWithAnyResources creates a pod with the smallest requests that its namespace allows, so that it fits on nodes that are
 // nearly full. The defaults of the namespace come last, because they are sized for containers that run.
-func (p *Puller) createWithAnyResources(ctx context.Context, pod *corev1.Pod) error {
-	refusal := p.tryCreate(ctx, pod)
+func createWithAnyResources(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
+	created, refusal := tryCreate(ctx, c, pod)
 	if !mayAdapt(refusal) {
-		return refusal
+		return created, refusal
 	}
 	// A refusal names the rules of one LimitRange, and a namespace may have several.
 	raised := pod.DeepCopy()
 	for err := refusal; raiseToMinimum(raised, err); {
-		if err = p.tryCreate(ctx, raised); !mayAdapt(err) {
-			return err
+		if created, err = tryCreate(ctx, c, raised); !mayAdapt(err) {
+			return created, err
 		}
 	}
-	if err := p.tryCreate(ctx, withoutResources(pod)); !mayAdapt(err) {
-		return err
+	if created, err := tryCreate(ctx, c, withoutResources(pod)); !mayAdapt(err) {
+		return created, err
 	}
-	return refusal
+	return nil, refusal
 }
 
-// tryCreate sends a copy of a pod to the API server. It is no error if the pod exists: the cache may not know it yet.
-func (p *Puller) tryCreate(ctx context.Context, pod *corev1.Pod) error {
-	err := client.IgnoreAlreadyExists(p.Client.Create(ctx, pod.DeepCopy(), client.FieldOwner(v1alpha1.FieldManager)))
-	if err != nil { // the status of the PrePull shows only one error
+// tryCreate sends a copy of a pod to the API server.
+func tryCreate(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
+	created := pod.DeepCopy()
+	if err := c.Create(ctx, created); err != nil { // the caller gets only one error
 		log.FromContext(ctx).V(1).Info("pre-pull pod not accepted", "pod", client.ObjectKeyFromObject(pod).String(), "cause", err.Error())
+		return nil, err
 	}
-	return err
+	return created, nil
 }
 
 // mayAdapt reports whether a pod with other resources or another user may succeed after an error. Our own policy looks at

@@ -1,0 +1,242 @@
+package kube
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
+)
+
+// DeletesBeforeCreating reports whether the rollouts of a workload delete each pod before they start its replacement.
+func DeletesBeforeCreating(workload client.Object) bool {
+	switch w := workload.(type) {
+	case *appsv1.StatefulSet:
+		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType
+	case *appsv1.DaemonSet:
+		rolling := w.Spec.UpdateStrategy.RollingUpdate
+		surges := rolling != nil && rolling.MaxSurge != nil && !gate.IsZero(rolling.MaxSurge)
+		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && !surges
+	case *appsv1.Deployment:
+		rolling := w.Spec.Strategy.RollingUpdate
+		return recreates(w) || rolling != nil && gate.IsZero(rolling.MaxSurge)
+	}
+	return false
+}
+
+func recreates(d *appsv1.Deployment) bool {
+	return d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType
+}
+
+// PullFirst returns the setting for the rollouts of a workload, and the mode of its policy. The mode is empty and the setting is
+// Never if Pace leaves the workload alone.
+func (r *Rules) PullFirst(workload client.Object, namespace *corev1.Namespace) (v1alpha1.PullFirstWhen, v1alpha1.Mode) {
+	policy := r.pullFirstPolicy(workload, namespace)
+	if policy == nil {
+		return v1alpha1.PullFirstNever, ""
+	}
+	return policy.spec.PullFirstFor(workload.GetAnnotations()), policy.spec.Mode
+}
+
+// pullFirstPolicy returns the policy that decides whether deletions of a workload are held, or nil if none can be.
+func (r *Rules) pullFirstPolicy(workload client.Object, namespace *corev1.Namespace) *policy {
+	if !DeletesBeforeCreating(workload) || namespace == nil || !optedIn(namespace) || switchedOff(namespace) {
+		return nil
+	}
+	template, _ := TemplateOf(workload)
+	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
+	pod.Namespace = namespace.Name
+	policy := policyFor(r.policies, namespace.Labels, pod.Labels)
+	if policy == nil || policy.spec.Mode == v1alpha1.Off || neverHeld(pod) || declaresGang(workload.GetAnnotations()) {
+		return nil
+	}
+	if d, isDeployment := workload.(*appsv1.Deployment); isDeployment && policy.refuses(d) == "" {
+		return nil // deleteFirst: Pause keeps its old pods
+	}
+	return policy
+}
+
+// pullsFirst reports whether deletions of a workload are held if that is needed.
+func (r *Rules) pullsFirst(workload client.Object, namespace *corev1.Namespace) bool {
+	when, mode := r.PullFirst(workload, namespace)
+	return when != v1alpha1.PullFirstNever && mode == v1alpha1.Enforce
+}
+
+// Deletion is a request to delete a pod, with what is known around it.
+type Deletion struct {
+	// User is the name under which the API server knows the caller.
+	User      string
+	Pod       *corev1.Pod
+	Namespace *corev1.Namespace
+	// Node runs the pod. nil: not known.
+	Node *corev1.Node
+	// Workload is the pod's StatefulSet, DaemonSet or Deployment. Sets are the ReplicaSets of a Deployment. A controller deletes a
+	// pod right after it has read the change, so a cache may not have that yet.
+	Workload client.Object
+	Sets     []appsv1.ReplicaSet
+}
+
+// Replacement is the pod that a rollout starts in place of one that it deletes.
+type Replacement struct {
+	Owner Owner
+	// Revision identifies its template.
+	Revision string
+	Spec     *corev1.PodSpec
+	// FitsNode says that it may run on the node of the deleted pod.
+	FitsNode bool
+	// Together is how many pods the rollout deletes before it starts any.
+	Together int
+
+	// These are the terms of its policy.
+	When    v1alpha1.PullFirstWhen
+	Mode    v1alpha1.Mode
+	MaxHold time.Duration
+	// Paused says that a person paused the workload, and Waves that the policy limits how many nodes pull at once.
+	Paused, Waves bool
+}
+
+// controllerManager is the user of all controllers, unless each has its own service account.
+const controllerManager = "system:kube-controller-manager"
+
+// ByOwnController reports whether a user is the controller that Kubernetes runs for the owner of a pod. Of the other controllers in
+// the same program, those that delete running pods are the garbage collector and the eviction for taints. [Rules.ReplacementOf] tells
+// their deletions apart by the state of the workload and the pod.
+func ByOwnController(user string, pod *corev1.Pod) bool {
+	owner := metav1.GetControllerOfNoCopy(pod)
+	if owner == nil || owner.APIVersion != appsv1.SchemeGroupVersion.String() {
+		return false
+	}
+	accounts := map[string]string{statefulKind: "statefulset-controller", daemonKind: "daemon-set-controller", replicaSetKind: "replicaset-controller"}
+	account, known := accounts[owner.Kind]
+	return known && (user == controllerManager || user == "system:serviceaccount:kube-system:"+account)
+}
+
+// Serves reports whether a pod is Ready, and nobody has begun to remove it. It needs the whole status, which caches do not keep.
+func Serves(pod *corev1.Pod) bool {
+	isTrue := func(kind corev1.PodConditionType) bool {
+		return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind && c.Status == corev1.ConditionTrue })
+	}
+	return pod.DeletionTimestamp == nil && !Finished(pod) && isTrue(corev1.PodReady) && !isTrue(corev1.DisruptionTarget)
+}
+
+// ReplacementOf returns the pod that follows a deleted one. It returns false for all deletions that are never held: only the
+// workload's own controller is held, when it deletes a Ready pod in a rollout, and pullFirst is on for the workload.
+func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
+	if d.Workload == nil || d.Workload.GetDeletionTimestamp() != nil || d.Node == nil || d.Namespace == nil || d.Namespace.DeletionTimestamp != nil {
+		return Replacement{}, false
+	}
+	if !ByOwnController(d.User, d.Pod) || !Serves(d.Pod) || neverHeld(d.Pod) {
+		return Replacement{}, false
+	}
+	next, on := r.NextPod(d.Workload, d.Namespace, d.Pod)
+	if !on {
+		return Replacement{}, false
+	}
+	next.FitsNode = fitsNode(next.Spec, d.Node)
+	switch w := d.Workload.(type) {
+	case *appsv1.StatefulSet:
+		return next, metav1.IsControlledBy(d.Pod, w) && updatesOrdinal(w, d.Pod)
+	case *appsv1.DaemonSet:
+		isCurrent := d.Pod.Labels[templateGenerationLabel] == w.Annotations[appsv1.DeprecatedTemplateGeneration]
+		return next, metav1.IsControlledBy(d.Pod, w) && !isCurrent && next.FitsNode
+	case *appsv1.Deployment:
+		next.Together = replacedAtOnce(w, d.Pod, d.Sets)
+		return next, next.Together > 0
+	}
+	return Replacement{}, false
+}
+
+// NextPod returns the next pod of a workload, or false if pullFirst is off for it. sibling is another of its pods, and shows what
+// admission adds to them.
+func (r *Rules) NextPod(workload client.Object, namespace *corev1.Namespace, sibling *corev1.Pod) (Replacement, bool) {
+	policy := r.pullFirstPolicy(workload, namespace)
+	if policy == nil {
+		return Replacement{}, false
+	}
+	template, _ := TemplateOf(workload)
+	group := engine.Group{Namespace: namespace.Name}
+	policy.spec.ApplyTo(&group, v1alpha1.UnplaceablePods)
+	next := Replacement{
+		Owner:    Owner{Kind: KindName(workload), Namespace: namespace.Name, Name: workload.GetName()},
+		Revision: Digest(template),
+		Spec:     nextSpec(workload, sibling),
+		Together: 1,
+		When:     policy.spec.PullFirstFor(workload.GetAnnotations()),
+		Mode:     policy.spec.Mode,
+		MaxHold:  policy.spec.HoldFor(policy.classOf(sibling)),
+		Paused:   workload.GetAnnotations()[v1alpha1.AnnotationPaused] != "",
+		Waves:    engine.NeedsGate(&group),
+	}
+	return next, next.When != v1alpha1.PullFirstNever
+}
+
+// nextSpec returns the template of a workload with what its controller and admission will add. It shares memory with the template.
+func nextSpec(workload client.Object, sibling *corev1.Pod) *corev1.PodSpec {
+	template, _ := TemplateOf(workload)
+	spec := template.Spec
+	spec.ServiceAccountName = ServiceAccountOf(&spec)
+	if secrets := ServiceAccountSecrets(&spec, sibling); len(secrets) > 0 {
+		spec.ImagePullSecrets = secrets
+	}
+	// These are the tolerations for conditions of nodes. A DaemonSet's pods also get the one for cordoned nodes.
+	spec.Tolerations = slices.Clone(spec.Tolerations)
+	for _, t := range sibling.Spec.Tolerations {
+		if strings.HasPrefix(t.Key, "node.kubernetes.io/") {
+			spec.Tolerations = append(spec.Tolerations, t)
+		}
+	}
+	return &spec
+}
+
+func fitsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
+	c, target := podConstraints(spec)
+	named := []string{"", node.Name}
+	return slices.Contains(named, spec.NodeName) && slices.Contains(named, string(target)) && c.fits(node)
+}
+
+// templateGenerationLabel is on the pods of a DaemonSet. Source: IsPodUpdated in pkg/controller/daemon/util of Kubernetes 1.37.
+const templateGenerationLabel = "pod-template-generation"
+
+// updatesOrdinal reports whether a StatefulSet replaces a pod that it deletes. It deletes a Ready pod either for that, or because the
+// ordinal is no longer wanted. The revisions in its status do not tell, since it writes them after the deletion.
+func updatesOrdinal(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
+	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod.Name, s.Name+"-"))
+	first := int(ptr.Deref(s.Spec.Ordinals, appsv1.StatefulSetOrdinals{}).Start)
+	isCurrent := s.Status.ObservedGeneration >= s.Generation && pod.Labels[appsv1.StatefulSetRevisionLabel] == s.Status.UpdateRevision
+	return err == nil && !isCurrent && ordinal >= first && ordinal < first+int(ptr.Deref(s.Spec.Replicas, 1))
+}
+
+// replacedAtOnce returns how many pods a Deployment deletes together with this one, to replace them. It is 0 if the pod is deleted
+// for another reason, such as a scale-down.
+func replacedAtOnce(d *appsv1.Deployment, pod *corev1.Pod, sets []appsv1.ReplicaSet) int {
+	wanted := int(ptr.Deref(d.Spec.Replicas, 1))
+	surplus, serving := 0, 0
+	for i := range sets {
+		set := &sets[i]
+		if !metav1.IsControlledBy(set, d) {
+			continue
+		}
+		serving += int(set.Status.ReadyReplicas)
+		if metav1.IsControlledBy(pod, set) && set.DeletionTimestamp == nil && !SameTemplate(d, &set.Spec.Template) {
+			// Its status may still count a pod that is gone, or lack one that is there.
+			surplus = max(int(set.Status.Replicas-ptr.Deref(set.Spec.Replicas, 1)), 1)
+			if recreates(d) && ptr.Deref(set.Spec.Replicas, 1) > 0 {
+				return 0
+			}
+		}
+	}
+	// A rolling update of 5 replicas that still has 7 Ready pods is being scaled down. Recreate deletes all pods in any case.
+	if wanted == 0 || d.Spec.Paused || !recreates(d) && serving > wanted {
+		return 0
+	}
+	return surplus
+}

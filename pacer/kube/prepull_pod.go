@@ -1,0 +1,70 @@
+package kube
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/internal/pullpod"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/gate"
+)
+
+// The pull for a held deletion waits in the queue as a stand-in, a gated pod that exists only in the tracker. When the engine
+// releases it, the controller creates the same pod on its node. So nothing is created while the quota is short, and the queue works
+// without the permission to create pods.
+
+// standInUID tells a stand-in from the real pod of the same name.
+const standInUID = "stand-in"
+
+// pullStandIn returns the stand-in that pulls the images of a replacement to a node.
+func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionMark, until time.Time) *corev1.Pod {
+	var images []string
+	always := map[string]bool{}
+	for _, c := range ImageUsers(next) {
+		if c.Image != "" && c.ImagePullPolicy != corev1.PullNever && !slices.Contains(images, c.Image) {
+			images = append(images, c.Image)
+		}
+		always[c.Image] = always[c.Image] || c.ImagePullPolicy == corev1.PullAlways
+	}
+	pod := pullpod.For(next, mark.Node, images)
+	for i := range pod.Spec.Containers {
+		if c := &pod.Spec.Containers[i]; always[c.Image] { // the replacement will ask the registry, so it must answer
+			c.ImagePullPolicy = corev1.PullAlways
+		}
+	}
+	pod.Namespace = kept.Namespace
+	pod.Name = "pre-pull-" + strings.TrimRight(kept.Name[:min(len(kept.Name), 36)], "-.") + "-" + Digest([]string{string(kept.UID), mark.Revision})
+	pod.UID = standInUID
+	pod.CreationTimestamp = metav1.NewTime(mark.Since)
+	pod.Labels[v1alpha1.LabelPullsFirst] = "true"
+	pod.Labels[appsv1.ControllerRevisionHashLabelKey] = mark.Revision
+	// The garbage collector removes it with the kept pod, even if Pace is gone by then.
+	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: podKind, Name: kept.Name, UID: kept.UID, Controller: new(true)}}
+	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: v1alpha1.Gate}}
+	gate.MarkHeld(pod, until)
+	return pod
+}
+
+// PrePullPod returns the pod to create for a stand-in that was released. It names its node, because it requests nothing and must also
+// start on a node that is cordoned.
+func PrePullPod(standIn *corev1.Pod, mark v1alpha1.ReleaseMark) *corev1.Pod {
+	pod := standIn.DeepCopy()
+	pod.UID = ""
+	pod.CreationTimestamp = metav1.Time{}
+	pod.Spec.NodeName = TargetOf(pod)
+	gate.Release(pod, gate.Letting{Mark: mark})
+	delete(pod.Annotations, v1alpha1.AnnotationHoldUntil)
+	return pod
+}
+
+// keptPodOf returns the pod for whose replacement a pod pulls first.
+func keptPodOf(puller *corev1.Pod) core.PodID {
+	owner := metav1.GetControllerOfNoCopy(puller)
+	return PodID(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: puller.Namespace, Name: owner.Name, UID: owner.UID}})
+}
