@@ -266,7 +266,7 @@ func (id PodID) runsAlready(w *World, n *node) {
 	w.notReady--
 	s.pending.remove(w, id)
 	s.ready.add(w, id)
-	s.workload.noteAvailability()
+	s.workload.noteAvailability(w.now)
 	for i, c := range s.containers {
 		p.states(&w.parts)[i].started = true
 		if !n.pool.spec.Cold {

@@ -182,7 +182,7 @@ func (id PodID) becomeReady(w *World) {
 		if s.workload.cron != nil {
 			s.workload.planCompletion(w, id)
 		}
-		s.workload.noteAvailability()
+		s.workload.noteAvailability(w.now)
 		s.workload.markDirty(w)
 	}
 	if p.counted() {

@@ -38,16 +38,3 @@ func (l *workload) syncStatefulSet(w *World) {
 		}
 	}
 }
-
-// awaitExit keeps the successor of a deleted pod from being created until that pod has left its node.
-func (l *workload) awaitExit(w *World, p *pod) {
-	grace := p.gracePeriod(w)
-	if grace == 0 {
-		return
-	}
-	l.stateful.terminating++
-	w.expect(w.after(grace)+1, func() {
-		l.stateful.terminating--
-		l.markDirty(w)
-	})
-}

@@ -63,7 +63,7 @@ func (l *workload) switchTo(w *World, s *set) {
 func (l *workload) noteChange(w *World) {
 	l.changedAt = w.now
 	l.current.updateBacklog(w)
-	l.noteAvailability()
+	l.noteAvailability(w.now)
 	l.markDirty(w)
 	w.observe(Event{Kind: WorkloadChanged, Workload: l.id, Pod: None, Node: None})
 }

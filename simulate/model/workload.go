@@ -50,6 +50,7 @@ type set struct {
 	backlog         backlog
 	lost, toRollOut int32  // how many of its next pods replace one of its own, and one of another revision
 	outdatedSince   moment // of a DaemonSet: when another revision became the current one
+	terminating     int32  // of a Recreate Deployment: deleted pods that have not exited
 }
 
 func (s *set) total() int32 { return s.pending.count + s.ready.count }
@@ -65,7 +66,10 @@ func (s *set) remove(w *World, id PodID) {
 		s.lost++
 	}
 	if l.stateful != nil {
-		l.awaitExit(w, p)
+		l.awaitExit(w, p, &l.stateful.terminating)
+	}
+	if l.recreates() {
+		l.awaitExit(w, p, &s.terminating)
 	}
 	switch {
 	case l.daemon != nil, p.flags&podCompleted != 0:
@@ -83,8 +87,21 @@ func (s *set) remove(w *World, id PodID) {
 		s.pending.remove(w, id)
 	}
 	s.updateBacklog(w)
-	l.noteAvailability()
+	l.noteAvailability(w.now)
 	l.markDirty(w)
+}
+
+// awaitExit counts a deleted pod until it has left its node. Its successor is not created before then.
+func (l *workload) awaitExit(w *World, p *pod, terminating *int32) {
+	grace := p.gracePeriod(w)
+	if grace == 0 {
+		return
+	}
+	*terminating++
+	w.expect(w.after(grace)+1, func() {
+		*terminating--
+		l.markDirty(w)
+	})
 }
 
 func (l *workload) allows(p *pool) bool { return l.pools[p.id] }
@@ -136,6 +153,8 @@ func (l *workload) missing() (*set, int32) {
 		return l.current, 0
 	case l.stateful != nil:
 		return l.current, l.statefulPodsMissing()
+	case l.recreates():
+		return l.current, l.recreatedPodsMissing()
 	case l.canary != nil:
 		if stable := l.oldStable(); stable != nil && stable.want > stable.total() { // the stable set comes first
 			return stable, stable.want - stable.total()
@@ -154,6 +173,8 @@ func (l *workload) sync(w *World) {
 		l.syncDaemonSet(w)
 	case l.stateful != nil:
 		l.syncStatefulSet(w)
+	case l.recreates():
+		l.syncRecreate(w)
 	case l.canary != nil:
 		l.syncRollout(w)
 		for _, s := range l.sets {

@@ -98,7 +98,7 @@ func (l *workloads) meet() {
 		}
 		l.all[i] = w
 		l.observe(w)
-		deletesFirst := spec.Kind == scenario.Deployment && spec.Strategy.MaxUnavailable.Number > 0
+		deletesFirst := spec.Kind == scenario.Deployment && (spec.Strategy.MaxUnavailable.Number > 0 || spec.Strategy.Type == scenario.Recreate)
 		if l.enforce && deletesFirst {
 			w.neverHeld = l.policy.DeleteFirst == v1alpha1.NeverHold || spec.Strategy.MaxSurge.Number == 0
 			w.surgeOnly = !w.neverHeld

@@ -227,6 +227,13 @@ type Workload struct {
 	LowestReadyPods int64 `json:"lowestReadyPods"`
 	// LowestReadyOf is the number of pods that should have been Ready when availability was lowest.
 	LowestReadyOf int64 `json:"lowestReadyOf"`
+	// DownSeconds is how long the workload had no Ready pod, although it had one before and still wanted one. A cold start and
+	// a scale to zero do not count. An outage that is not over counts until the horizon.
+	DownSeconds float64 `json:"downSeconds"`
+	// MissingPodSeconds is the sum over time of the Ready pods that the workload lacked, compared with the most that it has had
+	// and still wants. For example, 2 of 10 pods that are not Ready for 30 s are 60 pod-seconds. Pods added by a cold start or
+	// a scale-up count only once they first become Ready. Pods that are still missing count until the horizon.
+	MissingPodSeconds float64 `json:"missingPodSeconds"`
 }
 
 // Wait is how long a pod was waited for, from when it was wanted, and why.

@@ -50,6 +50,8 @@ const (
 	ifStart       = "a node pool has runtime.start"
 )
 
+const ifRolling = "type is not Recreate"
+
 // The strategy of a DaemonSet is filled in after the whole workload is read, because its kind may come last.
 const (
 	ifDaemonSet = "kind is DaemonSet"
@@ -108,8 +110,8 @@ func Defaults() []Default {
 		{Field: "workloads[].namespace", Value: "default", Source: sourceScenario},
 		{Field: "workloads[].startup", Value: "{constant: 5s}", Source: sourceAssumed, If: ifNoStart},
 		{Field: "workloads[].startup", Value: "{constant: 0s}", Source: sourceScenario, If: ifStart},
-		{Field: "workloads[].strategy.maxSurge", Value: "25%", Source: sourceDeployment},
-		{Field: "workloads[].strategy.maxUnavailable", Value: "25%", Source: sourceDeployment},
+		{Field: "workloads[].strategy.maxSurge", Value: "25%", Source: sourceDeployment, If: ifRolling},
+		{Field: "workloads[].strategy.maxUnavailable", Value: "25%", Source: sourceDeployment, If: ifRolling},
 		{Field: "workloads[].strategy.maxSurge", Value: "0", Source: sourceDaemonSet, If: ifDaemonSet},
 		{Field: "workloads[].strategy.maxUnavailable", Value: "1", Source: sourceDaemonSet, If: ifDaemonSet},
 		{Field: "workloads[].strategy.maxUnavailable", Value: "0", Source: sourceScenario, If: ifSurging},
@@ -134,6 +136,8 @@ func (d *decoder) applies(def Default, given map[string]string) bool {
 		return !d.limitsNetwork && cmp.Or(given["ips"], "1") == "1"
 	case def.If == ifStart || def.If == ifNoStart:
 		return d.timesStart == (def.If == ifStart)
+	case def.If == ifRolling:
+		return given["type"] != string(Recreate)
 	case want == "not above 1":
 		n, _ := strconv.Atoi(given[field])
 		return n <= 1

@@ -152,14 +152,7 @@ func (w *Workload) check(d *decoder, path string) {
 		d.require(s.SetCanaryScale == nil || w.TrafficRouting != nil, itemPath(path+".steps", i)+".setCanaryScale", "requires trafficRouting, as in Argo Rollouts")
 	}
 	w.checkSpread(d, path)
-	surge, unavailable := w.Strategy.MaxSurge, w.Strategy.MaxUnavailable
-	rolls := w.Kind == Deployment || w.Kind == Rollout || w.Kind == DaemonSet
-	if w.Kind == DaemonSet {
-		d.require(surge.Number == 0 || unavailable.Number == 0, path+".strategy", "has maxSurge and maxUnavailable above 0: Kubernetes allows a DaemonSet only one of them")
-		d.require(!surge.Percent || surge.Number <= 100, path+".strategy.maxSurge", "is %d%%, want at most 100%%", surge.Number)
-	}
-	d.require(!unavailable.Percent || unavailable.Number <= 100, path+".strategy.maxUnavailable", "is %d%%, want at most 100%%", unavailable.Number)
-	d.require(!rolls || surge.Number > 0 || unavailable.Number > 0, path+".strategy", "has maxSurge and maxUnavailable 0, so a rollout could never progress")
+	w.checkStrategy(d, path+".strategy")
 	for i, n := range w.NodePools {
 		if p, ok := d.names["nodePools"].index[n]; ok && len(d.Clusters) > 0 {
 			poolCluster := d.NodePools[p].Cluster
@@ -175,6 +168,24 @@ func (w *Workload) check(d *decoder, path string) {
 		own := d.roomFor(w)
 		d.require(w.Replicas <= own, path+".replicas", "is %d, but the workload's node pools have capacity for %d", w.Replicas, own)
 	}
+}
+
+func (w *Workload) checkStrategy(d *decoder, path string) {
+	surge, unavailable := w.Strategy.MaxSurge, w.Strategy.MaxUnavailable
+	if w.Strategy.Type == Recreate {
+		const onlyRolling = "is only for type RollingUpdate: Recreate replaces all pods at once"
+		d.require(w.Kind == Deployment, path+".type", "is Recreate, which only a Deployment can have")
+		d.require(surge.Number == 0, path+".maxSurge", onlyRolling)
+		d.require(unavailable.Number == 0, path+".maxUnavailable", onlyRolling)
+		return
+	}
+	rolls := w.Kind == Deployment || w.Kind == Rollout || w.Kind == DaemonSet
+	if w.Kind == DaemonSet {
+		d.require(surge.Number == 0 || unavailable.Number == 0, path, "has maxSurge and maxUnavailable above 0: Kubernetes allows a DaemonSet only one of them")
+		d.require(!surge.Percent || surge.Number <= 100, path+".maxSurge", "is %d%%, want at most 100%%", surge.Number)
+	}
+	d.require(!unavailable.Percent || unavailable.Number <= 100, path+".maxUnavailable", "is %d%%, want at most 100%%", unavailable.Number)
+	d.require(!rolls || surge.Number > 0 || unavailable.Number > 0, path, "has maxSurge and maxUnavailable 0, so a rollout could never progress")
 }
 
 // checkCluster checks the cluster of something. It is needed only if the scenario names clusters.

@@ -250,7 +250,7 @@ type Workload struct {
 	TerminationGracePeriod time.Duration `json:"terminationGracePeriod,omitempty" want:"0..24h"`
 	// PodDisruptionBudget limits Pace's evictions of running pods. Removed and replaced nodes ignore it.
 	PodDisruptionBudget PodDisruptionBudget `json:"podDisruptionBudget,omitzero" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
-	// Strategy limits how many pods a rolling update replaces at a time.
+	// Strategy says how a rollout replaces the pods, and how many at a time.
 	Strategy Strategy `json:"strategy,omitempty" for:"Deployment, DaemonSet, Rollout"`
 	// Steps lists the canary steps of an Argo Rollout.
 	Steps []Step `json:"steps,omitempty" want:"0..100" for:"Rollout"`
@@ -290,9 +290,21 @@ func (w *Workload) names(p *NodePool) bool {
 // IsBatch reports whether the workload's pods belong to Jobs.
 func (w *Workload) IsBatch() bool { return w.Kind == Job || w.Kind == CronJob }
 
-// Strategy is how a workload replaces its pods. A DaemonSet uses one of the two fields, and
+// StrategyType is the kind of a rollout.
+type StrategyType string
+
+// The choices of Kubernetes.
+const (
+	RollingUpdate StrategyType = "RollingUpdate"
+	Recreate      StrategyType = "Recreate"
+)
+
+// Strategy is how a workload replaces its pods. A DaemonSet uses either maxSurge or maxUnavailable, and
 // its percentages are of its nodes.
 type Strategy struct {
+	// Type is RollingUpdate, which is the default, or Recreate. Only a Deployment can have Recreate. It then deletes all old
+	// pods, and creates the new ones when the old ones have exited.
+	Type StrategyType `json:"type,omitempty" want:"RollingUpdate, Recreate"`
 	// MaxSurge is how many pods can exist above the desired replicas during a rollout. The value is a number, or a
 	// percentage that is rounded up.
 	MaxSurge Portion `json:"maxSurge,omitempty"`

@@ -63,7 +63,7 @@ spec:
     neverPack: true
     terminationGracePeriod: 30s
     podDisruptionBudget: {minAvailable: 1}
-    strategy: {maxSurge: 25%, maxUnavailable: 1}
+    strategy: {type: RollingUpdate, maxSurge: 25%, maxUnavailable: 1}
     trafficRouting: {}
     steps:
     - gate: {interval: 10s}
