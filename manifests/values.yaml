@@ -8,6 +8,11 @@ policy:
     spareCopies: true
     # Restart pods to spread a workload again after Pace has concentrated it on few nodes.
     rebalance: true
+  pullFirst:
+    # When Pace keeps the old pod of a StatefulSet, a DaemonSet or a Recreate Deployment until the new images are pulled:
+    # Never, WhenAtRisk or Always. If it is empty, a new PacePolicy has WhenAtRisk, and an existing one keeps its setting.
+    # With Argo CD, an empty value means Never, because the chart cannot see whether the policy is new.
+    rollouts: ""
 
 # Deprecated: use policy.mode. If the cluster has no PacePolicy "default", Helm creates it in this mode.
 mode: ""

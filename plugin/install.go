@@ -151,7 +151,7 @@ func (o *installOptions) mode() v1alpha1.Mode {
 
 // newPolicy returns the default policy of a new installation. The chart and the kustomize components have the same.
 func newPolicy(mode v1alpha1.Mode, holdNodes bool) v1alpha1.PacePolicySpec {
-	spec := v1alpha1.PacePolicySpec{Mode: mode, Placement: v1alpha1.InstalledPlacement()}
+	spec := v1alpha1.PacePolicySpec{Mode: mode, Placement: v1alpha1.InstalledPlacement(), PullFirst: v1alpha1.InstalledPullFirst()}
 	if holdNodes {
 		spec.Nodes = v1alpha1.InstalledNodes()
 	}
@@ -179,9 +179,9 @@ func defaultPolicyObject(spec v1alpha1.PacePolicySpec) *unstructured.Unstructure
 	return setup.Object("PacePolicy", "", defaultPolicyName, fields)
 }
 
-// decideExtras decides whether Pace holds new nodes and makes spare copies of images. A new installation only makes copies,
-// and an existing one stays as it is, unless the user says otherwise. Pace finds registries unless the user says no, now or
-// at an earlier install.
+// decideExtras decides whether Pace holds new nodes, makes spare copies of images and pulls first. A new installation does the
+// last two, and an existing one stays as it is, unless the user says otherwise. Pace finds registries unless the user says no,
+// now or at an earlier install.
 func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, model *view.Install) error {
 	var existing v1alpha1.PacePolicy
 	err := c.Client.Get(ctx, client.ObjectKey{Name: defaultPolicyName}, &existing)
@@ -195,7 +195,7 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 		o.budgets, o.override.WithoutRegistries = "none", true
 	}
 	if !fresh {
-		o.policySpec = v1alpha1.PacePolicySpec{Mode: o.mode(), Nodes: existing.Spec.Nodes, Placement: existing.Spec.Placement}
+		o.policySpec = v1alpha1.PacePolicySpec{Mode: o.mode(), Nodes: existing.Spec.Nodes, Placement: existing.Spec.Placement, PullFirst: existing.Spec.PullFirst}
 		o.existingMode = cmp.Or(existing.Spec.Mode, v1alpha1.Enforce)
 	}
 	holds := o.policySpec.Nodes != nil && o.policySpec.Nodes.Hold

@@ -191,6 +191,35 @@ func TestInstallHoldsNewNodesOnlyWhereAskedTo(t *testing.T) {
 	}
 }
 
+// --enforce applies the policy again, and server-side apply removes each field of its own that it does not repeat.
+func TestOnlyANewPolicyBeginsToPullFirst(t *testing.T) {
+	t.Parallel()
+	existing := func(pullFirst *v1alpha1.PullFirst) []client.Object {
+		return []client.Object{&v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: defaultPolicyName},
+			Spec: v1alpha1.PacePolicySpec{Mode: v1alpha1.Shadow, PullFirst: pullFirst}}}
+	}
+	for name, tc := range map[string]struct {
+		there []client.Object
+		want  v1alpha1.PullFirstWhen
+	}{
+		"new":               {nil, v1alpha1.PullFirstWhenAtRisk},
+		"without the field": {existing(nil), v1alpha1.PullFirstNever},
+		"with Always":       {existing(&v1alpha1.PullFirst{Rollouts: v1alpha1.PullFirstAlways}), v1alpha1.PullFirstAlways},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newHarness(t, readyDeployments(), tc.there...)
+			for _, command := range []string{"install", "install --enforce", "mode shadow"} {
+				h.expect(h.run(strings.Fields(command+" --wait=false")...), ExitOK)
+				policy := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: defaultPolicyName}})
+				if got := policy.Spec.PullFirstFor(nil); got != tc.want {
+					t.Errorf("after %s, pullFirst.rollouts is %s, want %s", command, got, tc.want)
+				}
+			}
+		})
+	}
+}
+
 // install does not end as long as the API server's answer shows that the webhook does not work.
 func TestInstallEndsWhenTheGateIsProven(t *testing.T) {
 	if testing.Short() {

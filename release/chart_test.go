@@ -291,10 +291,11 @@ func TestChartRefusesMistakes(t *testing.T) {
 	t.Parallel()
 	helm := helms(t)["v4"]
 	for value, want := range map[string]string{
-		"replicas=3":               "additional properties 'replicas' not allowed",
-		"trace=lots":               "/trace",
-		"policy.mode=shadow":       "/policy/mode",
-		"webhook.hostNetwork=true": "the kubelet listens on 10250",
+		"replicas=3":                     "additional properties 'replicas' not allowed",
+		"trace=lots":                     "/trace",
+		"policy.mode=shadow":             "/policy/mode",
+		"policy.pullFirst.rollouts=true": "/policy/pullFirst/rollouts",
+		"webhook.hostNetwork=true":       "the kubelet listens on 10250",
 		"metrics.secure=true,monitoring.podMonitors=true": "needs metrics.tokenSecret",
 		"egress.httpsProxy=http://kim:secret@proxy":       "/egress/httpsProxy",
 		"egress.authorities=-----BEGIN PRIVATE KEY----":   "/egress/authorities",

@@ -4,6 +4,7 @@ kind: PacePolicy
 metadata: {name: default}
 spec:
   mode: Enforce
+  pullFirst: {rollouts: WhenAtRisk}
   classes:
   - {priorityClass: serving, class: serving}
   - {priorityClass: batch, class: batch}

@@ -49,6 +49,26 @@ an existing one may have been switched by hand. A new installation also takes ba
 {{- end }}
 
 {{- /*
+pullFirst.rollouts of the release's PacePolicy, or nothing. Without the value, a new policy has WhenAtRisk, and an existing
+one keeps what it has. Argo CD renders every sync as a new installation and cannot look at the cluster, so there only the
+value counts. Unlike a plain `helm template`, it passes the kinds that the cluster serves.
+*/ -}}
+{{- define "pace.pullFirst" }}
+{{- $value := ((.Values.policy | default dict).pullFirst | default dict).rollouts }}
+{{- $existing := dict }}
+{{- if lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "pacepolicies.pullpace.dev" }}
+{{- $existing = lookup "pullpace.dev/v1alpha1" "PacePolicy" "" "default" }}
+{{- end }}
+{{- if $value }}
+{{- $value }}
+{{- else if $existing }}
+{{- dig "spec" "pullFirst" "rollouts" "" $existing }}
+{{- else if or (lookup "v1" "Namespace" "" "kube-system") (and .Release.IsInstall (not (.Capabilities.APIVersions.Has "apps/v1/Deployment"))) }}
+{{- "WhenAtRisk" }}
+{{- end }}
+{{- end }}
+
+{{- /*
 How the release treats .object, which a subchart may have created. The subcharts cannot know the name of the release, so
 their objects belong to pullpace-system/pace, and Helm refuses them in any other release. The result is:
 

@@ -1,6 +1,14 @@
 {{- with include "pace.mode" . }}
 {{- $spec := deepCopy ($.Values.policy | default dict) }}
 {{- $_ := set $spec "mode" . }}
+{{- $pullFirst := omit ($spec.pullFirst | default dict) "rollouts" }}
+{{- with include "pace.pullFirst" $ }}
+{{- $_ := set $pullFirst "rollouts" . }}
+{{- end }}
+{{- $_ := unset $spec "pullFirst" }}
+{{- with $pullFirst }}
+{{- $_ := set $spec "pullFirst" . }}
+{{- end }}
 {{- /* `helm upgrade --reuse-values` does not have the defaults of values.yaml. */}}
 {{- $defaults := dict "placement" (dict "spareCopies" true "rebalance" true) }}
 {{- if $.Values.nodeWaves }}

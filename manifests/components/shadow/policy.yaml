@@ -5,3 +5,4 @@ metadata:
 spec:
   mode: Shadow
   placement: {spareCopies: true, rebalance: true}
+  pullFirst: {rollouts: WhenAtRisk}
