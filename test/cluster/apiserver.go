@@ -117,8 +117,8 @@ func (c *site) admissionArgs() ([]string, error) {
 	return []string{"--admission-control-config-file=" + config}, nil
 }
 
-// auditPolicy makes the API server log writes that can hold an order for Pace, and the writes of Pace
-// that its admission policies validate.
+// auditPolicy makes the API server log writes that can hold an order for Pace, the writes of Pace
+// that its admission policies validate, and the deletions of pods that Pace may deny.
 const auditPolicy = `apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [RequestReceived]
@@ -143,6 +143,14 @@ rules:
   - {group: pullpace.dev, resources: [pullbudgets]}
   - {group: karpenter.sh}
   - {group: argoproj.io}
+- level: Metadata
+  users:
+  - system:serviceaccount:kube-system:daemon-set-controller
+  - system:serviceaccount:kube-system:replicaset-controller
+  - system:serviceaccount:kube-system:statefulset-controller
+  verbs: [delete]
+  resources:
+  - {group: "", resources: [pods]}
 - level: None
 `
 

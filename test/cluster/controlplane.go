@@ -80,13 +80,14 @@ func (c *Cluster) stopOther(ctx context.Context, name string) error {
 	return p.kill(ctx)
 }
 
-// StartControllers starts the controller manager after StopControllers.
+// StartControllers starts the controller manager after StopControllers. Each of its controllers acts as its own service account,
+// as with kubeadm, so admission sees the users that it would see in production.
 func (c *Cluster) StartControllers(ctx context.Context) error {
 	if err := c.checkControl(); err != nil {
 		return err
 	}
 	manager := append([]string{
-		controllerManager, "--kubeconfig=" + c.path("admin.kubeconfig"), "--leader-elect=false",
+		controllerManager, "--kubeconfig=" + c.path(managerKubeconfig), "--use-service-account-credentials", "--leader-elect=false",
 		"--bind-address=127.0.0.1", "--root-ca-file=" + c.path("pki", "ca.crt"),
 		"--service-account-private-key-file=" + c.path("pki", "accounts.key"),
 		"--kube-api-qps=200", "--kube-api-burst=300",
@@ -137,7 +138,9 @@ const (
 	kwok              = "kwok"
 )
 
-// writeKeys writes certificates, keys and the administrator's kubeconfig.
+const managerKubeconfig = "controller-manager.kubeconfig"
+
+// writeKeys writes certificates, keys, and the kubeconfigs of the administrator and the controller manager.
 func (c *site) writeKeys() error {
 	holders := map[string]identity{
 		"admin": {user: "admin", groups: []string{"system:masters"}},
@@ -159,6 +162,13 @@ func (c *site) writeKeys() error {
 		if err := os.WriteFile(file, content, 0o600); err != nil {
 			return fmt.Errorf("writing keys: %w", err)
 		}
+	}
+	manager, err := c.ca.issue(identity{user: "system:kube-controller-manager"})
+	if err != nil {
+		return err
+	}
+	if err := c.writeKubeconfig(c.path(managerKubeconfig), c.plan.world(), manager); err != nil {
+		return err
 	}
 	admin := certificatePair{files[c.path("pki", "admin.crt")], files[c.path("pki", "admin.key")]}
 	c.kubeconfig = c.path("admin.kubeconfig")
