@@ -44,6 +44,41 @@ webhooks:
     expression: "!has(object.spec.priorityClassName) || !object.spec.priorityClassName.startsWith('system-')"
   - name: not-of-kueue
     expression: "!has(object.metadata.labels) || !object.metadata.labels.exists(label, label.startsWith('kueue.x-k8s.io/'))"
+# Denies one thing: a workload's own controller deletes a Ready pod, and its replacement could not
+# pull. It only validates. It is in this configuration so that whatever removes or disables the
+# other webhooks also ends these holds.
+- name: deletions.pullpace.dev
+  admissionReviewVersions: [v1]
+  clientConfig:
+    service: {name: pacer, namespace: pullpace-system, path: /validate-deletions, port: 443}
+  failurePolicy: Ignore
+  # It marks the pod before it denies the deletion.
+  sideEffects: NoneOnDryRun
+  timeoutSeconds: 5
+  matchPolicy: Equivalent
+  reinvocationPolicy: Never
+  rules:
+  - apiGroups: [""]
+    apiVersions: [v1]
+    operations: [DELETE]
+    resources: [pods]
+    scope: Namespaced
+  namespaceSelector:
+    matchLabels: {pullpace.dev/pace: enabled}
+    matchExpressions:
+    - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, pullpace-system]}
+  matchConditions:
+  - name: by-a-workload-controller
+    expression: >-
+      request.userInfo.?username.orValue('') in ['system:kube-controller-manager',
+      'system:serviceaccount:kube-system:statefulset-controller', 'system:serviceaccount:kube-system:daemon-set-controller',
+      'system:serviceaccount:kube-system:replicaset-controller']
+  - name: ready
+    expression: >-
+      !has(oldObject.metadata.deletionTimestamp) &&
+      oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
+  - name: not-system-critical
+    expression: "!oldObject.spec.?priorityClassName.orValue('').startsWith('system-')"
 # Keeps the time that holds added to the deadline of a Job when somebody writes the deadline
 # again, as tools do that compare the cluster with Git. A Job that is created from a manifest
 # which was saved after such a hold gets its own deadline back.
@@ -112,7 +147,7 @@ webhooks:
   - apiGroups: [apps]
     apiVersions: [v1]
     operations: [CREATE, UPDATE]
-    resources: [deployments]
+    resources: [deployments, statefulsets, daemonsets]
     scope: Namespaced
   - apiGroups: [batch]
     apiVersions: [v1]

@@ -9,7 +9,8 @@ kind: ClusterRole
 metadata:
   name: pacer
 rules:
-# Take off our gate, and add to the node affinity where the pod goes in the same patch.
+# Take off our gate, and add to the node affinity where the pod goes in the same patch. Mark a
+# running pod whose deletion is held.
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, patch]
@@ -27,9 +28,9 @@ rules:
 - apiGroups: [apps]
   resources: [deployments, replicasets]
   verbs: [get, list, watch, patch]
-# What a new node pulls for itself.
+# What a new node pulls for itself, and what the replacement of a running pod will pull.
 - apiGroups: [apps]
-  resources: [daemonsets]
+  resources: [daemonsets, statefulsets]
   verbs: [get, list, watch]
 # Which nodes are to come, and which taints they start with, where Karpenter is.
 - apiGroups: [karpenter.sh]

@@ -1,8 +1,10 @@
 # The permissions for pre-pulling. RBAC cannot limit which pods an account creates, so a policy does, and it is applied
-# before the role. Without this file, PrePulls make no progress and report that in their status.
+# before the role. Without this file, PrePulls make no progress and report that in their status, and a
+# held deletion passes as soon as there is quota for the replacement.
 #
-# The controller creates and deletes only pods of PrePulls. They wait at Pace's scheduling gate and run nothing, because
-# their command is a file with the pod's name. The policy cannot inspect an image, so it also denies these pods all
+# The controller creates and deletes only pre-pull pods: those of PrePulls, which wait at Pace's scheduling gate, and
+# those that pull for the replacement of a running pod, which have waited before they are created. They run nothing,
+# because their command is a file with the pod's name. The policy cannot inspect an image, so it also denies these pods all
 # privileges. Requests of other users are not validated.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -25,9 +27,20 @@ spec:
   variables:
   - name: pod
     expression: "request.operation == 'DELETE' ? dyn(oldObject) : dyn(object)"
+  - name: pullsFirst
+    expression: >-
+      variables.pod.metadata.?labels[?'pullpace.dev/pulls-first'].hasValue() &&
+      variables.pod.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'Pod' && o.apiVersion == 'v1' && o.?controller.orValue(false)) &&
+      variables.pod.spec.containers.all(c, c.?command.orValue([]) == ['/pullpace.dev/not-run'])
   validations:
-  - expression: "variables.pod.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'PrePull' && o.apiVersion.startsWith('pullpace.dev/') && o.?controller.orValue(false))"
-    message: "Pace may make and delete pods of PrePulls only."
+  - expression: >-
+      variables.pullsFirst ||
+      variables.pod.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'PrePull' && o.apiVersion.startsWith('pullpace.dev/') && o.?controller.orValue(false))
+    message: "Pace may make and delete pods of PrePulls only, and pods that pull for a replacement."
+  - expression: >-
+      request.operation == 'DELETE' || !variables.pullsFirst || !(request.namespace in ['kube-system', 'pullpace-system']) &&
+      namespaceObject.metadata.?labels[?'pullpace.dev/pace'].orValue('') == 'enabled'
+    message: "Pace may pull for a replacement only in a namespace that is opted in."
   - expression: >-
       request.operation == 'DELETE' ||
       variables.pod.spec.containers.all(c, c.?command.orValue([]) == ['/pullpace.dev/not-run'] && !has(c.lifecycle) &&
@@ -47,7 +60,7 @@ spec:
   # The lists include fields that admission plugins and common webhooks fill in.
   - expression: >-
       request.operation == 'DELETE' ||
-      variables.pod.spec.all(k, k in ['activeDeadlineSeconds', 'affinity', 'automountServiceAccountToken', 'containers',
+      variables.pod.spec.all(k, k == 'nodeName' && variables.pullsFirst || k in ['activeDeadlineSeconds', 'affinity', 'automountServiceAccountToken', 'containers',
       'dnsConfig', 'dnsPolicy', 'enableServiceLinks', 'hostAliases', 'hostUsers', 'imagePullSecrets', 'nodeSelector', 'os',
       'overhead', 'preemptionPolicy', 'priority', 'priorityClassName', 'readinessGates', 'resources', 'restartPolicy',
       'runtimeClassName', 'schedulerName', 'schedulingGates', 'securityContext', 'serviceAccount', 'serviceAccountName',
@@ -65,7 +78,7 @@ spec:
     message: "A pre-pull pod has no privileges, no token for the API server, no Secrets and no access to its node."
   - expression: "request.namespace != 'pullpace-system' || variables.pod.metadata.?labels[?'app.kubernetes.io/name'].orValue('') != 'pacer'"
     message: "A pre-pull pod may not have the label by which the Service selects the controller."
-  - expression: "request.operation == 'DELETE' || variables.pod.spec.?schedulingGates.orValue([]).exists(g, g.name == 'pullpace.dev/budget')"
+  - expression: "request.operation == 'DELETE' || variables.pullsFirst || variables.pod.spec.?schedulingGates.orValue([]).exists(g, g.name == 'pullpace.dev/budget')"
     message: "Pace may make pods that wait for their turn only."
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -98,10 +111,6 @@ rules:
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list]
-# What the next pods of a StatefulSet pull.
-- apiGroups: [apps]
-  resources: [statefulsets]
-  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -45,8 +45,8 @@ func (t *Turn) release(ctx context.Context, d engine.Decision) (int, error) {
 	return t.releaser.release(ctx, starts), nil
 }
 
-// releaser releases what a decision lets start: pods that wait at their gate, new nodes with our taint, and
-// steps of Argo Rollouts.
+// releaser releases what a decision lets start: pods that wait at their gate, new nodes with our taint, steps of Argo Rollouts, and
+// the pulls for held deletions.
 type releaser struct {
 	clock     clock.PassiveClock
 	writer    *writer
@@ -58,6 +58,7 @@ type releaser struct {
 	metrics   *metrics.Metrics
 	wake      func() // asks for another turn soon
 
+	rights      *rights
 	suspensions *suspensions
 	// unseenMarks has the pods that were just marked or unmarked, with the outdated version that the cache still has.
 	unseenMarks map[core.PodID]string
@@ -74,8 +75,10 @@ type start struct {
 	letting gate.Letting
 	// together counts the pods of its group that start for the same reason, in this turn or the next ones.
 	together int
-	tried    bool
-	err      error
+	// created is the pre-pull pod that was made for the stand-in of a held deletion. nil: none can be made.
+	created *corev1.Pod
+	tried   bool
+	err     error
 }
 
 // choose returns what starts in this turn: everything that nobody may hold any more, excess nodes, and what the
@@ -200,6 +203,9 @@ func (r *releaser) release(ctx context.Context, starts []*start) int {
 func (r *releaser) write(ctx context.Context, s *start) error {
 	switch object := s.object.(type) {
 	case *corev1.Pod:
+		if kube.IsStandIn(object) {
+			return r.pullFirst(ctx, s, object)
+		}
 		return r.writer.releasePod(ctx, object, s.letting)
 	case *corev1.Node:
 		return r.writer.releaseNode(ctx, object, s.letting.Mark)
@@ -223,6 +229,10 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 				notPlaced[s.release.Group] = true
 				r.notePlacementRefused(ctx, s, placement)
 			}
+		case s.err == nil && s.pullsFirst():
+			started++
+			logRelease(decisions, s)
+			r.engines.observe(r.clock.Now(), r.engines.tracker.PullsFirstAs(r.clock.Now(), s.ids[0], s.created)...)
 		case s.err == nil:
 			started += len(s.ids)
 			logRelease(decisions, s)

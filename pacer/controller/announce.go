@@ -61,8 +61,8 @@ const reasonPackedUntilRollout core.Reason = "PackedUntilRollout"
 // warnAgainAfter is how long one warning stands for all pods of a group. The API server keeps an Event that long.
 const warnAgainAfter = time.Hour
 
-// workloadOf returns the object on which a pod's owner looks for Events. Pace does not watch StatefulSets, but the pod's reference
-// is enough to address one.
+// workloadOf returns the object on which a pod's owner looks for Events. For a kind that Pace does not watch, the pod's reference is
+// enough to address one.
 func (a *announcer) workloadOf(ctx context.Context, pod *corev1.Pod) client.Object {
 	if workload, _ := status.Find(ctx, a.client, a.tracker, kube.OwnerOf(pod)); workload != nil {
 		return workload

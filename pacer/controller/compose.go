@@ -55,7 +55,8 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 		Beating:   func() bool { return !removal.underWay(ctx) && watchdog.turnsComplete() },
 		Beat:      watchdog.heartbeat.Renewed,
 		Refusals:  watchdog.heartbeat.Refusals,
-		Manifests: images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted})
+		Manifests: images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
+		Writer: c, Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
 	puller := prepull.New(prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price})
 	prover := status.NewProver(c, live, o.Namespace, o.Identity, o.WebhookConfig, metrics, clock)
@@ -173,9 +174,10 @@ func newTurn(c turnConfig) *Turn {
 		autoscaler: &autoscalerWatch{live: c.live, clock: c.clock, wake: feed.wake, ranBefore: c.autoscaler},
 		prober:     readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
-			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, suspensions: suspensions},
+			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions},
 		nodes: nodes, restorer: restorer, suspensions: suspensions,
-		evictor: evictor, disruption: newDisruption(c.client, c.events),
+		deletions: &deletions{writer: writer, announcer: announcer, metrics: c.metrics, suspensions: suspensions, written: map[types.UID]lastWrite{}},
+		evictor:   evictor, disruption: newDisruption(c.client, c.events),
 		registries: &registries{client: c.client, logins: c.logins},
 		steps: &rolloutSteps{client: c.client, events: c.events, questions: argo.NewQuestions(c.clock, feed.wake), objects: objects,
 			engines: engines, explainer: explainer, patchedAt: map[rolloutPatch]time.Time{}},

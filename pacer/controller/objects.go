@@ -108,6 +108,8 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 			return tracker.NodeGone(object.Name)
 		case *appsv1.DaemonSet:
 			return tracker.DaemonSetGone(now, object.Namespace, object.Name)
+		case *appsv1.StatefulSet:
+			return tracker.StatefulSetGone(object.Namespace, object.Name)
 		case *appsv1.Deployment:
 			return tracker.DeploymentGone(object.Namespace, object.Name)
 		case *appsv1.ReplicaSet:
@@ -123,6 +125,8 @@ func (o *objects) observeObject(now time.Time, c change) []engine.Event {
 		return tracker.Node(now, object)
 	case *appsv1.DaemonSet:
 		return tracker.DaemonSet(now, object)
+	case *appsv1.StatefulSet:
+		return tracker.StatefulSet(object)
 	case *appsv1.Deployment:
 		return tracker.Deployment(object)
 	case *appsv1.ReplicaSet:

@@ -67,6 +67,7 @@ type Turn struct {
 	disruption *disruption
 	registries *registries
 	steps      *rolloutSteps
+	deletions  *deletions
 
 	// suspensions tells those that act where Pace holds nothing, because releases are rejected.
 	suspensions *suspensions
@@ -196,6 +197,8 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	began := t.clock.Now()
 	now := began
 	t.observe(ctx, now)
+	held, events := t.objects.tracker.Deletions(now)
+	t.engines.observe(now, events...)
 	// Until the registry has answered, the price of a new image is a guess. The writes below may take seconds.
 	t.prober.LookAt(ctx, t.objects.tracker.NewImages(), t.objects.budgetOf)
 	d := t.engines.acting.Decide(now)
@@ -215,6 +218,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	d = t.engines.decideShadow(now, d, t.objects.policies)
 	t.prober.Ask(ctx, now, d.Probes, t.objects.budgetOf)
 	t.engines.observe(now, t.restorer.settle(ctx, now, t.objects.tracker, d)...)
+	t.deletions.settle(ctx, now, held)
 	t.disruption.settle(ctx, now, t.objects, d, t.engines.acting.Price)
 	t.obstacles.update(ctx, now, t.engines.acting.Engine, t.concentration.crowded)
 	t.registries.find(ctx, now, t.objects)
@@ -228,7 +232,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 		return now.Add(time.Second), err
 	}
 	next := d.NextTurn(now, released > 0, func(p engine.Probe) bool { return t.prober.Busy(p.Account, now) })
-	return quota.Earlier(next, now.Add(engine.TurnIdle)), nil
+	return quota.Earlier(quota.Earlier(next, held.RecheckAt), now.Add(engine.TurnIdle)), nil
 }
 
 // observe tells the engines everything that became known since the last turn.

@@ -127,7 +127,7 @@ func (f *Failsafe) handleRefusal(ctx context.Context, now time.Time, o client.Ob
 		return
 	}
 	obstacle := "Pace cannot replace it"
-	if pod, isPod := o.(*corev1.Pod); isPod {
+	if pod, isPod := o.(*corev1.Pod); isPod && gate.Gated(pod) { // a pod whose deletion is held is running
 		var settled bool
 		if obstacle, settled = f.replace(ctx, pod, cause); !settled {
 			f.resting[o.GetUID()] = now.Add(restOnce)

@@ -31,6 +31,9 @@ func (s *Siblings[O]) CountFailing(owner O, change int) {
 	}
 }
 
+// Fails reports whether a pod of an owner fails to pull.
+func (s *Siblings[O]) Fails(owner O) bool { return s.failing[owner] > 0 }
+
 // SeeMark takes in a pod with a moving mark. The controller marks a pod before it evicts that pod, and admission copies the
 // mark to the successor. A pod that is no older than its mark is therefore the successor.
 func (s *Siblings[O]) SeeMark(owner O, markedAt, created time.Time) {

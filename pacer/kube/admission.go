@@ -117,7 +117,9 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 		return Verdict{Reason: core.NoBudget}
 	}
 	v := Verdict{Reason: core.Excluded, Lead: true, MaxHold: leadWithin}
-	if holdable {
+	if r.leadsRecreated(c, policy) {
+		v.Reason = core.Recreate
+	} else if holdable {
 		v = r.judgeHold(c, policy)
 	}
 	if c.Passes != nil && r.MayPass(c, v) {
@@ -126,6 +128,32 @@ func (r *Rules) judge(c Case, holdable bool) Verdict {
 		}
 	}
 	return v
+}
+
+// leadsRecreated reports whether a pod of a Recreate Deployment is sent to a node that has its images. Its old pods were not held if
+// their nodes had the images, so the scheduler must not choose a node that would be throttled.
+func (r *Rules) leadsRecreated(c Case, policy *policy) bool {
+	if c.Deployment == nil || !recreates(c.Deployment) || !r.pullsFirst(c.Deployment, c.Namespace) {
+		return false
+	}
+	return policy.spec.EngineFollow() != nil && c.Gated < int(*policy.spec.MaxGatedPerNamespace)
+}
+
+// JudgeReplacement decides about a new pod of a workload whose deletions are held or were a moment ago. It gets the gate even if
+// quota is plentiful, to be sent to the node that has pulled for it. It waits only for its predecessor.
+func (r *Rules) JudgeReplacement(c Case) (v Verdict, gated bool) {
+	if c.Namespace == nil || !optedIn(c.Namespace) || switchedOff(c.Namespace) || c.Pod.Spec.NodeName != "" || neverHeld(c.Pod) {
+		return Verdict{}, false
+	}
+	policy := policyFor(r.policies, c.Namespace.Labels, c.Pod.Labels)
+	if policy == nil || policy.spec.Mode != v1alpha1.Enforce || c.Deployment != nil && !r.pullsFirst(c.Deployment, c.Namespace) {
+		return Verdict{}, false
+	}
+	v = Verdict{Reason: core.Excluded, Lead: true, MaxHold: leadWithin}
+	if c.Deployment != nil && !recreates(c.Deployment) {
+		v.MaxHold += policy.spec.HoldFor(policy.classOf(c.Pod))
+	}
+	return v, true
 }
 
 // judgeHold decides about a pod that can be held, and that the policy selects.

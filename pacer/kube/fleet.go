@@ -307,6 +307,25 @@ func (n *fleetNode) pullOf(image Pull, secret bool) pullChance {
 	return pullNever
 }
 
+// NodeNamed returns a node, or nil if it is not known.
+func (f *Fleet) NodeNamed(name string) *corev1.Node {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	if n := f.nodes[name]; n != nil {
+		return n.object
+	}
+	return nil
+}
+
+// Lacking returns the images of such pods that are not known to be on all of some nodes.
+func (f *Fleet) Lacking(nodes []string, spec *corev1.PodSpec) []Pull {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	return slices.DeleteFunc(Pulls(spec), func(p Pull) bool {
+		return !slices.ContainsFunc(nodes, func(name string) bool { return f.nodes[name] == nil || !f.nodes[name].has(p.Image) })
+	})
+}
+
 // maxSearched is how many nodes a new pod is compared with. More would delay its admission by
 // milliseconds, and images are hardly ever on that many.
 const maxSearched = 1000

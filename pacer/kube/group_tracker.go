@@ -68,6 +68,9 @@ func (t *groupTracker) translate(p *trackedPod) {
 	spec := p.running().Spec
 	spec.Affinity = gate.Affinity(p.object()) // without what a release added, so that the pod stays in its group
 	c, target := podConstraints(&spec)
+	if p.pullsFor != nil {
+		c = constraints{} // what admission adds to the real pod must not move it out of its stand-in's group
+	}
 	g, identity := t.groupOf(p, &spec)
 	groupID := core.GroupID(Digest(struct {
 		Group       engine.Group
@@ -92,11 +95,16 @@ func (t *groupTracker) translate(p *trackedPod) {
 // the same with short lists of accounts, for the name of the group.
 func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity engine.Group) {
 	ns := t.pods.namespace(p.object().Namespace)
-	policy := t.policies.podPolicy(p.object())
+	policy := t.policies.podPolicy(p.subject())
 	g = engine.Group{
 		Namespace: p.object().Namespace, Workload: p.owner().String(), Revision: revisionOf(p.object()),
-		Class: policy.classOf(p.object()), Lane: p.lane, Whole: p.belongsToStep(), Pinned: OnlyPulls(p.object()), Size: p.requests.Size,
+		Class: policy.classOf(p.subject()), Lane: p.lane, Whole: p.belongsToStep(), Pinned: OnlyPulls(p.object()), Size: p.requests.Size,
 		Priority: ptr.Deref(spec.Priority, 0),
+	}
+	if p.pullsFor != nil {
+		g.PullsFirst = true
+		g.Size = engine.Size{}
+		g.Priority = 0
 	}
 	if policy != nil {
 		policy.spec.ApplyTo(&g, groupKindOf(p, ns))
@@ -113,7 +121,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 	g.Owner = engine.Owner{Replaces: isMadeAgain(p.object()), System: neverHeld(p.object())}
 	identity = g
 	identity.Mode = "" // pods keep their group when a policy goes from Shadow to Enforce
-	g.Owner.Ordered = p.owner().Kind == statefulKind
+	g.Owner.Ordered = p.owner().Kind == statefulKind && p.pullsFor == nil
 	g.LaterImages = laterImages(spec)
 	g.Login = LoginOf(p.object())
 	g.Images, identity.Images = t.accounts.imageUses(spec, ns.labels)
@@ -122,7 +130,7 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 
 // groupKindOf returns whether image-aware placement may choose nodes for a pod and others like it.
 func groupKindOf(p *trackedPod, ns *trackedNamespace) v1alpha1.GroupKind {
-	if !ns.paced || neverHeld(p.object()) || (KindOf(p.owner().Kind).Hold == NeverHeld && !hasUnknownDeadline(p.object())) {
+	if !ns.paced || neverHeld(p.object()) || p.pullsFor != nil || (KindOf(p.owner().Kind).Hold == NeverHeld && !hasUnknownDeadline(p.object())) {
 		return v1alpha1.UnplaceablePods
 	}
 	return v1alpha1.PlaceablePods
@@ -175,6 +183,10 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 	case engine.PodGated:
 		next.HoldUntil = t.holdEnd(p)
 		next.ForeignGate = gate.ForeignGate(p.object())
+		next.AwaitsPredecessor = p.awaitsPredecessor
+		if !t.groups.byID[p.group].placementRefused {
+			next.Prepared = p.prepared
+		}
 	case engine.PodBound:
 		next.Started = startedImages(p.running())
 		next.Ran = works(p.object())
@@ -193,7 +205,7 @@ func (t *groupTracker) announcePod(p *trackedPod, target core.NodeID) {
 //
 // A Job started at 10:00, and its deadline of 60 s cannot be lengthened: the hold ends at 10:00:30.
 func (t *groupTracker) holdEnd(p *trackedPod) time.Time {
-	if OnlyPulls(p.object()) {
+	if OnlyPulls(p.object()) && p.pullsFor == nil {
 		return time.Time{} // it may wait for ever, so that it never takes units that others need
 	}
 	until := gate.HoldUntil(p.object())
@@ -247,10 +259,18 @@ func (t *groupTracker) isGated(g *trackedGroup, w *trackedWorkload) bool {
 // notePlacementRefused implements [Tracker.PlacementRefused].
 func (t *groupTracker) notePlacementRefused(id core.GroupID, nomination bool) {
 	g := t.groups.byID[id]
-	if g == nil || g.announced.Follow == nil {
+	if g == nil {
 		return
 	}
 	g.placementRefused = true
+	for _, p := range inOrder(g.held) {
+		if p.prepared != "" {
+			t.translate(p)
+		}
+	}
+	if g.announced.Follow == nil {
+		return
+	}
 	if nomination && !spreadRulesOf(g.anyPod().object(), gate.Affinity(g.anyPod().object()), nil).HasPreference {
 		follow := *g.announced.Follow
 		follow.Nominate = false

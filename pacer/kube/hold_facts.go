@@ -85,7 +85,7 @@ func (t *Tracker) Freed() []Freed {
 	for _, g := range t.groups.byID {
 		reason := core.Reason("") // the same for all pods of a group
 		for _, p := range g.held {
-			reason = cmp.Or(reason, t.policies.freeReason(p.object()))
+			reason = cmp.Or(reason, t.policies.freeReason(p.object(), g.announced.Lane))
 			if reason == "" {
 				break
 			}
@@ -242,9 +242,14 @@ func (t *Tracker) FirstExpiry(id core.GroupID) time.Time {
 // hold.
 func (t *Tracker) Choose(r engine.Release) []*corev1.Pod {
 	pods := slices.DeleteFunc(t.HeldPods(r.Group), func(p *corev1.Pod) bool {
-		return gate.ForeignGate(p) || (len(r.Pods) > 0 && !slices.Contains(r.Pods, PodID(p)))
+		return t.waitsForOthers(p) || (len(r.Pods) > 0 && !slices.Contains(r.Pods, PodID(p)))
 	})
 	return pods[:min(r.Count, len(pods))]
+}
+
+// waitsForOthers reports whether a held pod could not start if we released it, or must not.
+func (t *Tracker) waitsForOthers(p *corev1.Pod) bool {
+	return gate.ForeignGate(p) || t.pods.byID[PodID(p)].awaitsPredecessor
 }
 
 // Choosing returns a function that chooses the pods of each release of a decision, like Choose. It
@@ -264,7 +269,7 @@ func (t *Tracker) Choosing(d engine.Decision, released map[core.PodID]bool) func
 		pods, known := remaining[r.Group]
 		if !known {
 			pods = slices.DeleteFunc(t.HeldPods(r.Group), func(p *corev1.Pod) bool {
-				return gate.ForeignGate(p) || released[PodID(p)] || namedPods[PodID(p)]
+				return t.waitsForOthers(p) || released[PodID(p)] || namedPods[PodID(p)]
 			})
 		}
 		n := min(r.Count, len(pods))

@@ -23,7 +23,7 @@ var kinds = [...]Kind{
 	{Name: replicaSetKind, Short: "rs", Group: "apps", Object: &appsv1.ReplicaSet{}, Watched: true, Replaces: true},
 	{Name: jobKind, Short: "job", Group: "batch", Object: &batchv1.Job{}, Watched: true, Hold: HeldSingly, Eventful: true},
 	{Name: cronJobKind, Short: "cronjob", Also: "cj", Group: "batch"},
-	{Name: statefulKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Hold: Led, Serves: true, Replaces: true},
+	{Name: statefulKind, Short: "sts", Group: "apps", Object: &appsv1.StatefulSet{}, Watched: true, Hold: Led, Serves: true, Replaces: true},
 	// OpenShift's DeploymentConfigs run their pods by these, and give a release up after a deadline: so no pod waits.
 	{Name: "ReplicationController", Short: "rc", Hold: Led, Serves: true, Replaces: true},
 	// A Rollout waits at its analysis steps, and its pods never do.

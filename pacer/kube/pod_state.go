@@ -60,6 +60,10 @@ type trackedPod struct {
 	step           *rollouts.Step // it stands in for a pod of this step of a Rollout. nil: it is a real pod
 	stepReleasedAt time.Time      // when the step that made it was released. Zero: no such step
 
+	pullsFor          *trackedPod // it pulls for the replacement of this pod. nil: it does not
+	prepared          core.NodeID // the node that has pulled for it, as a replacement
+	awaitsPredecessor bool        // it stays gated while the pod that it replaces is there
+
 	countedLive bool         // it counts among the live pods of its ReplicaSet
 	requests    engine.Spare // what it takes from its node
 	countedOn   core.NodeID  // the node where its requests are counted
@@ -88,6 +92,14 @@ func (p *trackedPod) object() *corev1.Pod { return p.ref.Unpack() }
 
 // running returns the pod with the images that its containers really have.
 func (p *trackedPod) running() *corev1.Pod { return p.asRun.Unpack() }
+
+// subject returns the pod whose policy and class apply: itself, or the one whose replacement it pulls for.
+func (p *trackedPod) subject() *corev1.Pod {
+	if p.pullsFor != nil {
+		return p.pullsFor.object()
+	}
+	return p.object()
+}
 
 // belongsToStep reports whether a step of a Rollout pays for the pod's pulls, wherever the scheduler puts it.
 func (p *trackedPod) belongsToStep() bool { return p.step != nil || !p.stepReleasedAt.IsZero() }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"time"
+	"unique"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -46,6 +47,9 @@ func (t *podTracker) updatePod(now time.Time, ref packed.Ref, step *rollouts.Ste
 	known := t.pods.byID[id]
 	if known == nil {
 		known = &trackedPod{id: id, ref: ref, owners: ownersOf(p), step: step}
+		if PullsFirst(p) {
+			t.notePullsFor(known, t.pods.byID[keptPodOf(p)])
+		}
 		t.pods.byID[id] = known
 		t.pods.keepNamespace(p.Namespace).pods[id] = known
 		known.shadowUntil = t.ungated.wouldHold(known)
@@ -83,9 +87,17 @@ func (t *podTracker) updatePod(now time.Time, ref packed.Ref, step *rollouts.Ste
 	}
 }
 
+// notePullsFor counts a pod that pulls first to the workload of the kept pod, so that it obeys the orders for that workload.
+func (t *podTracker) notePullsFor(puller, kept *trackedPod) {
+	if kept != nil && !OnlyPulls(kept.object()) {
+		puller.pullsFor = kept
+		puller.owners = unique.Make(podOwners{workload: kept.owner()})
+	}
+}
+
 // noteOwner moves a pod to another workload if a controller has adopted or orphaned it.
 func (t *podTracker) noteOwner(known *trackedPod, next *corev1.Pod) {
-	if owners := ownersOf(next); owners != known.owners {
+	if owners := ownersOf(next); owners != known.owners && known.pullsFor == nil {
 		t.countLive(known, false)
 		known.owners = owners
 	}
@@ -145,7 +157,7 @@ func (t *podTracker) countLive(p *trackedPod, live bool) {
 
 // decideLane decides once what a pod is for: a rollout, a rollback or a repair.
 func (t *podTracker) decideLane(p *trackedPod) {
-	if p.step == nil && gate.Gated(p.object()) && t.groupTracker.policies.podPolicy(p.object()).onlyPlaces(p.object()) {
+	if p.step == nil && gate.Gated(p.object()) && t.groupTracker.policies.neverWaits(p.object()) {
 		p.lane = engine.LaneRepair // such pods never wait, whatever they are for
 		p.laneKnown = true
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 )
 
 // policyState stores the current rules, and finds the PacePolicy that applies to a pod or to new nodes.
@@ -21,13 +22,22 @@ func (s *policyState) podPolicy(p *corev1.Pod) *policy {
 }
 
 // groupPolicy returns the policy that applies to a group, or nil. All its pods have the same one.
-func (s *policyState) groupPolicy(g *trackedGroup) *policy { return s.podPolicy(g.anyPod().object()) }
+func (s *policyState) groupPolicy(g *trackedGroup) *policy { return s.podPolicy(g.anyPod().subject()) }
 
 // nodePolicy returns the oldest policy that holds nodes, or nil.
 func (s *policyState) nodePolicy() *policy { return s.rules.nodePolicy() }
 
-// freeReason returns why a pod must not be held any more. Empty: it may be held.
-func (s *policyState) freeReason(p *corev1.Pod) core.Reason {
+// neverWaits reports whether a pod has the gate only so that its node can be chosen.
+func (s *policyState) neverWaits(p *corev1.Pod) bool {
+	if s.podPolicy(p).onlyPlaces(p) {
+		return true
+	}
+	d := s.workloads.knownWorkload(OwnerOf(p)).deployment
+	return d != nil && s.rules.pullsFirst(d, s.pods.namespace(p.Namespace).object)
+}
+
+// freeReason returns why a pod in a lane must not be held any more. Empty: it may be held.
+func (s *policyState) freeReason(p *corev1.Pod, lane engine.Lane) core.Reason {
 	ns := s.pods.namespace(p.Namespace)
 	if ns.object == nil || OnlyPulls(p) {
 		return "" // the namespace was not seen yet, or nobody waits for the pod
@@ -38,6 +48,9 @@ func (s *policyState) freeReason(p *corev1.Pod) core.Reason {
 	}
 	if policy.spec.Mode != v1alpha1.Enforce {
 		return core.Shadow
+	}
+	if lane == engine.LaneRepair && s.neverWaits(p) {
+		return "" // the engine releases it at once, to its node
 	}
 	return policy.refuses(s.workloads.knownWorkload(OwnerOf(p)).deployment)
 }

@@ -22,6 +22,9 @@ import (
 // standInUID tells a stand-in from the real pod of the same name.
 const standInUID = "stand-in"
 
+// IsStandIn reports whether a pod stands for the pull of a held deletion, and does not exist in the cluster.
+func IsStandIn(p *corev1.Pod) bool { return p.UID == standInUID }
+
 // pullStandIn returns the stand-in that pulls the images of a replacement to a node.
 func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionMark, until time.Time) *corev1.Pod {
 	var images []string

@@ -225,9 +225,14 @@ func (r *Rules) budgetsPerImage(spec *corev1.PodSpec, namespaceLabels map[string
 }
 
 // Needs returns what a pod may cost each PullBudget that may pay for it.
-func (r *Rules) Needs(spec *corev1.PodSpec, namespaceLabels map[string]string) (needs []intake.Need[string]) {
-	for _, budgets := range r.budgetsPerImage(spec, namespaceLabels) {
-		for _, b := range budgets {
+func (r *Rules) Needs(spec *corev1.PodSpec, namespaceLabels map[string]string) []intake.Need[string] {
+	return r.NeedsOf(Pulls(spec), spec, namespaceLabels)
+}
+
+// NeedsOf is [Rules.Needs] for some of the pod's images.
+func (r *Rules) NeedsOf(images []Pull, spec *corev1.PodSpec, namespaceLabels map[string]string) (needs []intake.Need[string]) {
+	for _, image := range images {
+		for _, b := range r.budgetsFor(image.Host, spec, namespaceLabels) {
 			needs = intake.AddNeed(needs, b.name, quota.MaxPerPull)
 		}
 	}

@@ -29,22 +29,26 @@ type Tracker struct {
 	groups    *groupState
 	workloads *workloadState
 	steps     *stepState
+	deletions *deletionState
 
 	// Each of these parts has one job, and may use the fields above it.
-	nodeGroups     *nodeGroupState
-	policies       *policyState
-	accounts       *accountTracker
-	templates      *templateState
-	pools          *poolTracker
-	capacity       *capacityTracker
-	failures       *failureTracker
-	pullEvents     *pullEventTracker
-	ungated        *ungatedTracker
-	groupTracker   *groupTracker
-	arrivalTracker *arrivalTracker
-	podTracker     *podTracker
-	nodeTracker    *nodeTracker
-	stepTracker    *stepTracker
+	nodeGroups      *nodeGroupState
+	policies        *policyState
+	accounts        *accountTracker
+	templates       *templateState
+	pools           *poolTracker
+	capacity        *capacityTracker
+	failures        *failureTracker
+	pullEvents      *pullEventTracker
+	ungated         *ungatedTracker
+	groupTracker    *groupTracker
+	arrivalTracker  *arrivalTracker
+	podTracker      *podTracker
+	nodeTracker     *nodeTracker
+	stepTracker     *stepTracker
+	pullers         *pullerTracker
+	deletionTracker *deletionTracker
+	replacements    *replacementTracker
 
 	earlier earlierEvictions
 }
@@ -85,6 +89,7 @@ func NewTracker() *Tracker {
 		timedJobs: map[Owner]bool{},
 	}
 	t.steps = &stepState{byRollout: map[Owner]*intake.Steps[rollouts.Step]{}}
+	t.deletions = newDeletionState()
 	t.nodeGroups = &nodeGroupState{nodes: t.nodes, members: Index[string, core.NodeID, *trackedNode]{}, unseen: map[string]int{}}
 	t.policies = &policyState{pods: t.pods, workloads: t.workloads, rules: &Rules{}}
 	t.accounts = &accountTracker{
@@ -151,6 +156,12 @@ func NewTracker() *Tracker {
 		runs:         map[[2]string]bool{},
 		unsure:       map[rollouts.Step]rollouts.Run{},
 	}
+	t.pullers = &pullerTracker{
+		events: t.events, nodes: t.nodes, pods: t.pods, deletions: t.deletions,
+		failures: t.failures, podTracker: t.podTracker,
+	}
+	t.deletionTracker = &deletionTracker{pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions, pullers: t.pullers}
+	t.replacements = &replacementTracker{pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions, groupTracker: t.groupTracker}
 	t.steps.progress = t.workloads.stepProgress
 	// This is the only call from a part to one that is built after it: a step adds and removes its stand-in pods.
 	t.steps.stand = t.podTracker.updateStandIn

@@ -43,12 +43,16 @@ func (t *Tracker) NodeGone(name string) []engine.Event {
 // DaemonSet takes in a DaemonSet.
 func (t *Tracker) DaemonSet(now time.Time, d *appsv1.DaemonSet) []engine.Event {
 	t.nodeTracker.updateDaemonSet(now, d)
+	owner := Owner{Kind: daemonKind, Namespace: d.Namespace, Name: d.Name}
+	t.workloads.keepWorkload(owner).set = d
+	t.groupTracker.takeOrders(owner, d)
 	return t.events.take()
 }
 
 // DaemonSetGone takes in the end of a DaemonSet.
 func (t *Tracker) DaemonSetGone(now time.Time, namespace, name string) []engine.Event {
 	t.nodeTracker.removeDaemonSet(now, namespace, name)
+	delete(t.workloads.byOwner, Owner{Kind: daemonKind, Namespace: namespace, Name: name})
 	return t.events.take()
 }
 

@@ -46,7 +46,7 @@ func (t *ungatedTracker) recheckSlipped(owner Owner) {
 // the webhook saw it, or no policy would have held it.
 func (t *ungatedTracker) slippedBy(p *trackedPod) string {
 	a := p.object().Annotations
-	if a[v1alpha1.AnnotationSeen] != "" || a[v1alpha1.AnnotationRelease] != "" || p.object().DeletionTimestamp != nil {
+	if a[v1alpha1.AnnotationSeen] != "" || a[v1alpha1.AnnotationRelease] != "" || p.object().DeletionTimestamp != nil || p.pullsFor != nil {
 		return ""
 	}
 	ns := t.pods.namespace(p.object().Namespace)

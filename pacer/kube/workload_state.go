@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -31,17 +32,42 @@ type workloadState struct {
 	timedJobs map[Owner]bool               // Jobs whose deadline runs, or that Pace changed
 }
 
-// trackedWorkload is what is known of a Deployment, a Rollout or a Job.
+// trackedWorkload is what is known of a workload.
 type trackedWorkload struct {
 	intake.Workload[*corev1.PodTemplateSpec]
 	deployment    *appsv1.Deployment // nil: it is none, or was not seen yet
 	job           *batchv1.Job       // nil: it is none, or was not seen yet
+	set           client.Object      // its StatefulSet or DaemonSet. nil: it is neither, or was not seen yet
 	deadlineFixed bool               // the API server does not let us lengthen the deadline of the Job
 	paused        bool
 	neverPack     bool
 	resumedAt     time.Time // when a person last resumed it
 	override      string    // a person's order to release its pods, as written
 	judged        judged
+
+	// digest identifies the pod template of digested, which is the object as it was when that was last needed.
+	digest   string
+	digested client.Object
+	// mayAwait says that some of its gated pods have waited for their predecessors.
+	mayAwait bool
+}
+
+// object returns the StatefulSet, DaemonSet or Deployment, or nil.
+func (w *trackedWorkload) object() client.Object {
+	if w.deployment != nil {
+		return w.deployment
+	}
+	return w.set
+}
+
+// surplusPods counts the pods that the ReplicaSets of earlier templates have and no longer want.
+func (w *trackedWorkload) surplusPods() (pods int) {
+	for _, r := range w.Revisions {
+		if r.Live > r.Wanted && w.deployment != nil && r.Template != nil && !SameTemplate(w.deployment, r.Template) {
+			pods += r.Live - r.Wanted
+		}
+	}
+	return pods
 }
 
 // judged is the last answer of mayHold, and what it was for.

@@ -43,6 +43,9 @@ type Metrics struct {
 	breakerTransitions *prometheus.CounterVec // by account and to
 	gateBypasses       *prometheus.CounterVec // by kind
 	gateAnswers        *prometheus.CounterVec // by decision
+	deniedDeletions    *prometheus.CounterVec // by risk
+	shadowDeletions    *prometheus.CounterVec // by risk
+	heldDeletions      *prometheus.GaugeVec   // by state
 	heldNodes          prometheus.Gauge
 	suspensions        prometheus.Gauge
 	lastTurnTime       prometheus.Gauge
@@ -87,6 +90,9 @@ func New(r prometheus.Registerer) *Metrics {
 		TurnErrors:         counter("turn_errors_total", "Reconciles that did not complete."),
 		NodeHolds:          counter("node_holds_total", "New nodes that Pace tainted so that they wait for quota."),
 		NodeHoldErrors:     counter("node_hold_errors_total", "New nodes that Pace failed to taint, and that started without being paced."),
+		deniedDeletions:    counterVec("deletions_denied_total", "Requests of a workload's controller to delete a Ready pod that Pace denied, by the risk to the replacement's pull. A controller repeats its request.", "risk"),
+		shadowDeletions:    counterVec("deletions_would_hold_total", "Deletions that Pace would have held in Enforce mode, by the risk to the replacement's pull.", "risk"),
+		heldDeletions:      gaugeVec("deletions_held", "Running pods that are kept until their replacement can pull, by state: Queued, Pulling or Failing.", "state"),
 		heldNodes:          gauge("held_nodes", "New nodes that Pace keeps tainted until there is quota for their images."),
 		suspensions:        gauge("hold_suspensions", "Namespaces in which Pace holds nothing because the API server rejected a release. Suspended node holds count as one."),
 		lastTurnTime:       gauge("last_turn_timestamp_seconds", "When the last reconcile completed."),
@@ -119,6 +125,22 @@ var breakerStates = map[feedback.State]string{feedback.OK: "closed", feedback.Pa
 // Lost sets how many running images of a PullBudget cannot be pulled again.
 func (m *Metrics) Lost(budget string, images int) {
 	m.lostImages.WithLabelValues(budget).Set(float64(images))
+}
+
+// DeletionJudged counts a deletion that was denied, or that Enforce mode would have denied.
+func (m *Metrics) DeletionJudged(mode v1alpha1.Mode, risk string) {
+	if mode == v1alpha1.Enforce {
+		m.deniedDeletions.WithLabelValues(risk).Inc()
+	} else {
+		m.shadowDeletions.WithLabelValues(risk).Inc()
+	}
+}
+
+// HeldDeletions sets how many deletions are held.
+func (m *Metrics) HeldDeletions(byState map[v1alpha1.DeletionState]int) {
+	for _, state := range []v1alpha1.DeletionState{v1alpha1.DeletionQueued, v1alpha1.DeletionPulling, v1alpha1.DeletionFailing} {
+		m.heldDeletions.WithLabelValues(string(state)).Set(float64(byState[state]))
+	}
 }
 
 // Suspended sets in how many places holds are suspended.

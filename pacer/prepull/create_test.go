@@ -134,7 +134,7 @@ func TestTheStatusNamesTheRefusalThatRemains(t *testing.T) {
 	t.Parallel()
 	always := func(words string) rule { return func(*corev1.Pod) error { return errors.New(words) } }
 	for want, rules := range map[string][]rule{
-		"adds containers": {assignsUsers, always(ownPolicy + " denied request: a webhook adds containers")},
+		"adds containers": {assignsUsers, always("ValidatingAdmissionPolicy 'pacer-prepulls' denied request: a webhook adds containers")},
 		"minimum cpu":     {always("minimum cpu usage per Container is 50m, but request is 0")}, // whatever is tried
 	} {
 		w := makeWorld(t, node("n1"), shop.Deployment(), makePrePull())

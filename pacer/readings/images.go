@@ -118,9 +118,13 @@ func (q *Images) look(ctx context.Context, image kube.Budgeted, s *shape) {
 // registry, as the same identity and through no mirror: some registries hide what a client may not see. Others
 // throttle with such an answer, but then pulls fail too.
 func believed(image kube.Budgeted, b *v1alpha1.PullBudget) bool {
-	sameIdentity := b.Spec.Credentials != nil || b.Spec.Identity != v1alpha1.NodeCredentials && !image.Login
 	sameRegistry := len(b.Spec.Mirrors) == 0 && strings.HasPrefix(string(image.Image), kube.Host(b.Spec.Registry)+"/")
-	return sameIdentity && sameRegistry && !slices.ContainsFunc(b.Status.Accounts, pullsFail)
+	return asksAsKubelet(image, b) && sameRegistry && !slices.ContainsFunc(b.Status.Accounts, pullsFail)
+}
+
+// asksAsKubelet reports whether a probe has the same identity as the kubelet that pulls the image.
+func asksAsKubelet(image kube.Budgeted, b *v1alpha1.PullBudget) bool {
+	return b.Spec.Credentials != nil || b.Spec.Identity != v1alpha1.NodeCredentials && !image.Login
 }
 
 func pullsFail(a v1alpha1.AccountStatus) bool {

@@ -191,7 +191,7 @@ func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []
 		}
 	}
 	pods := t.HeldPods(id)
-	if len(pods) == 0 {
+	if len(pods) == 0 || kube.IsStandIn(pods[0]) { // a held deletion is explained on the pod that is kept
 		return
 	}
 	if _, _, step := t.StepOf(kube.PodID(pods[0])); step {

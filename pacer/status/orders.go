@@ -73,7 +73,10 @@ func (o *Orders) Observe(now time.Time, object client.Object) {
 }
 
 // shortKinds has the kinds that take orders, with their names in a record.
-var shortKinds = map[string]string{"Deployment": "deploy", "Job": "job", "Pod": "pod", "Node": "node", "PullBudget": "budget", kube.RolloutKind: "rollout"}
+var shortKinds = map[string]string{
+	"Deployment": "deploy", "StatefulSet": "sts", "DaemonSet": "ds", "Job": "job", kube.RolloutKind: "rollout",
+	"Pod": "pod", "Node": "node", "PullBudget": "budget",
+}
 
 // budgetsOf returns the PullBudgets that an order on this object affects: those for the images of its pods.
 func (o *Orders) budgetsOf(object client.Object) []string {

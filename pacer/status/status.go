@@ -71,7 +71,7 @@ func Find(ctx context.Context, reader client.Reader, t *kube.Tracker, owner kube
 		return nil, true
 	}
 	switch kind := kube.KindOf(owner.Kind); {
-	case owner.Kind == "Pod", kind.Watched && !kind.EachNode: // DaemonSets get no Events, as their pods never wait
+	case owner.Kind == "Pod", kind.Watched:
 		object = kind.Object.DeepCopyObject().(client.Object)
 	case owner.Kind == "Node":
 		object = &corev1.Node{}

@@ -172,6 +172,9 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 		return kube.Verdict{Reason: core.NotOptedIn}
 	}
 	c, rules := w.caseOf(ctx, pod, ns), w.rules.Load()
+	if verdict, gated := w.judgeReplacement(ctx, rules, c); gated {
+		return verdict
+	}
 	verdict := rules.Judge(c)
 	if w.Beat == nil || !rules.MayPass(c, verdict) {
 		return verdict

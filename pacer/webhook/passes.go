@@ -79,6 +79,13 @@ func (p *passes) needsTurn(now time.Time, pod *corev1.Pod) bool {
 	return p.siblings.NeedGate(now, ownerUID(pod))
 }
 
+// siblingFails reports whether another pod of a pod's controller fails to pull.
+func (p *passes) siblingFails(pod *corev1.Pod) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.siblings.Fails(ownerUID(pod))
+}
+
 // startFar starts a pod if all PullBudgets that may pay for it stay far from their limits, whatever its workload costs.
 // beat is when the controller last completed a turn.
 func (p *passes) startFar(now, beat time.Time, c kube.Case, needs []intake.Need[string]) bool {

@@ -29,15 +29,17 @@ const maxWarnings = 3
 // warn tells whoever writes a workload how many pulls its pods need, whether they wait, and until when. People
 // without the plugin see nothing else of Pace. It changes nothing.
 func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Response {
-	next, pods, err := w.readTemplate(req, req.Object)
-	old, oldPods, errOld := w.readTemplate(req, req.OldObject)
+	object, next, pods, err := w.readTemplate(req, req.Object)
+	_, old, oldPods, errOld := w.readTemplate(req, req.OldObject)
 	if err := errors.Join(err, errOld); err != nil {
 		log.FromContext(ctx).Error(err, "object not decoded, admitted unchanged", "kind", req.Kind.Kind)
 		return admission.Allowed("")
 	}
-	if apiequality.Semantic.DeepEqual(next.Pods, old.Pods) {
+	sameTemplate := apiequality.Semantic.DeepEqual(next.Pods, old.Pods)
+	if sameTemplate {
 		pods -= oldPods
 	}
+	rollsOut := !sameTemplate && oldPods > 0
 	if pods <= 0 {
 		return admission.Allowed("")
 	}
@@ -56,7 +58,11 @@ func (w *Webhook) warn(ctx context.Context, req admission.Request) admission.Res
 		log.FromContext(ctx).V(1).Info("not warned", "workload", next.Owner.String(), "cause", err.Error())
 		return admission.Allowed("")
 	}
-	texts := warnings(kube.KindOf(req.Kind.Kind).Short+"/"+req.Name, quote)
+	workload := kube.KindOf(req.Kind.Kind).Short + "/" + req.Name
+	texts := warnings(workload, quote)
+	if rollsOut && len(texts) > 0 && w.pullsFirst(ctx, object) {
+		texts = pullFirstWarnings(workload, quote)
+	}
 	if d := next.Deployment; d != nil && d.Annotations["meta.helm.sh/release-name"] != "" {
 		texts = append(texts, helmGivesUp(quote)...)
 	}
@@ -93,19 +99,20 @@ func helmGivesUp(q v1alpha1.PodQuote) []string {
 	return []string{"pace: Helm waits 5 minutes by default, and with --rollback-on-failure (--atomic) it then rolls back. Set --timeout " + kube.HelmTimeout(wait) + "."}
 }
 
-// readTemplate returns the pod template of a written workload, and how many pods it wants. It returns 0 pods for
+// readTemplate returns a written workload, its pod template, and how many pods it wants. It returns 0 pods for
 // kinds that get no warnings, and if there is no object.
-func (w *Webhook) readTemplate(req admission.Request, raw runtime.RawExtension) (t kube.Template, pods int, err error) {
+func (w *Webhook) readTemplate(req admission.Request, raw runtime.RawExtension) (object client.Object, t kube.Template, pods int, err error) {
 	kind := kube.KindOf(req.Kind.Kind)
 	if warned := kind.Serves || kind.EachNode; len(raw.Raw) == 0 || !warned {
-		return t, 0, nil
+		return nil, t, 0, nil
 	}
-	object := kind.Object.DeepCopyObject().(client.Object)
+	object = kind.Object.DeepCopyObject().(client.Object)
 	err = w.decoder.DecodeRaw(raw, object)
+	object.SetNamespace(req.Namespace)
 	t.Owner, t.EachNode = kube.Owner{Kind: kind.Name, Namespace: req.Namespace, Name: req.Name}, kind.EachNode
 	t.Deployment, _ = object.(*appsv1.Deployment)
 	t.Pods, pods = kube.TemplateOf(object)
-	return t, pods, err
+	return object, t, pods, err
 }
 
 // warnings says what a quote means: one line for each account that is charged, the scarcest first.
@@ -138,6 +145,23 @@ func warnings(workload string, q v1alpha1.PodQuote) (out []string) {
 		out = append(out, wording.Warning(fmt.Sprintf("pace: At most %s per namespace can be held, and %d already are, so the rest of %s starts now.", wording.Plural(int(q.MaxGated), "pod"), q.Gated, workload)))
 	}
 	return out
+}
+
+// pullFirstWarnings is warnings for a rollout whose old pods are kept until the new ones can pull.
+func pullFirstWarnings(workload string, q v1alpha1.PodQuote) (out []string) {
+	for _, missing := range q.Missing() {
+		out = append(out, wording.Warning(fmt.Sprintf("pace: %s. New pods of %s cannot start, so Pace keeps the old ones running.", missing, workload)))
+	}
+	if len(out) > 0 {
+		return out[:min(len(out), maxWarnings)]
+	}
+	for _, a := range q.Accounts {
+		if !a.Unlimited && a.Needs.Max > 0 && (a.Free == nil || *a.Free < a.Needs.Max || a.ReadingTooOld) {
+			out = append(out, wording.Warning(fmt.Sprintf("pace: %s needs %s. %s, so Pace keeps each old pod running until its replacement's images are pulled.",
+				workload, pullsNeeded(a, q), remaining(a, q.At))))
+		}
+	}
+	return out[:min(len(out), maxWarnings)]
 }
 
 // isPriced reports whether a quote has numbers, and Pace paces these pods at all.

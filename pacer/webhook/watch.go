@@ -59,10 +59,12 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 			w.fleet.PodGone(kube.PodID(o))
 		}
 		w.held.count(o, gone)
+		w.rollouts.seePod(w.Clock.Now(), o, gone)
 		w.passes.seePod(packed.Unpacked(before), packed.Unpacked(after))
 	default: // a PullBudget or a PacePolicy; most changes are of the status, and change no rule
 		if budget, ok := o.(*v1alpha1.PullBudget); ok {
 			w.passes.seeBudget(budget, gone)
+			w.rollouts.seeBudget(budget, gone)
 		}
 		if gone || before == nil || before.GetGeneration() != after.GetGeneration() || kube.SelectsOtherPods(before, after) {
 			if err := w.ReadRules(ctx); err != nil && ctx.Err() == nil {

@@ -1,7 +1,8 @@
 // Package webhook answers admission requests. It puts the gate on pods, makes Deployments keep their old pods while
-// new ones wait, records who gave an order, warns what starting pods costs, and keeps foreign mutations out of releases.
+// new ones wait, holds the deletion of a pod whose replacement could not pull, records who gave an order, warns what starting pods
+// costs, and keeps foreign mutations out of releases.
 //
-// It refuses nothing, lets nothing go, and changes nothing when it is in doubt.
+// It refuses nothing but such a deletion, lets nothing go, and changes nothing when it is in doubt.
 package webhook
 
 import (
@@ -23,8 +24,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/recorder"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/kube"
 )
@@ -54,6 +58,14 @@ type Options struct {
 	Exempt func(kube.Budgeted) bool
 	// Admitted is called for each new pod.
 	Admitted func(kube.Verdict)
+
+	// Writer marks the pods whose deletion is held. If it is nil, no deletion is held, and the fields below are not used.
+	Writer client.Writer
+	Events recorder.EventRecorder
+	// Probe returns what the registry of an image answers now, if that puts a pull at risk. download is false if the node has the image.
+	Probe func(ctx context.Context, image kube.Budgeted, download bool) pullfirst.Risk
+	// DeletionJudged is called for each deletion that is denied, or that Enforce mode would deny.
+	DeletionJudged func(mode v1alpha1.Mode, risk string)
 }
 
 // Webhook answers on every replica, not only on the leader. It is safe for concurrent use.
@@ -61,14 +73,15 @@ type Webhook struct {
 	Options
 	decoder admission.Decoder
 	// rules are the PullBudgets and PacePolicies. Nil: not read yet. reading lets one goroutine read them at a time.
-	rules   atomic.Pointer[kube.Rules]
-	reading sync.Mutex
-	held    heldCount
-	passes  *passes
-	fleet   *kube.Fleet
-	adds    atomic.Pointer[kube.Additions] // the nodes that autoscalers may add; nil: not known
-	seen    atomic.Bool                    // held and fleet have all pods and nodes
-	prices  chan struct{}                  // has one element for each price that is being computed
+	rules    atomic.Pointer[kube.Rules]
+	reading  sync.Mutex
+	held     heldCount
+	passes   *passes
+	rollouts *heldRollouts
+	fleet    *kube.Fleet
+	adds     atomic.Pointer[kube.Additions] // the nodes that autoscalers may add; nil: not known
+	seen     atomic.Bool                    // held and fleet have all pods and nodes
+	prices   chan struct{}                  // has one element for each price that is being computed
 
 	suspensions *suspensions
 }
@@ -80,6 +93,7 @@ func New(o Options) *Webhook {
 		decoder:     admission.NewDecoder(o.Scheme),
 		held:        heldCount{pods: kube.Index[string, types.UID, bool]{}},
 		passes:      newPasses(),
+		rollouts:    newHeldRollouts(),
 		fleet:       kube.NewFleet(),
 		prices:      make(chan struct{}, 2),
 		suspensions: &suspensions{read: o.Refusals, triedAt: map[string]time.Time{}},
@@ -91,7 +105,8 @@ func (w *Webhook) Handlers() map[string]admission.Handler {
 	return map[string]admission.Handler{
 		"/mutate-pods": admission.HandlerFunc(w.pod), "/mutate-jobs": admission.HandlerFunc(w.job),
 		"/mutate-deployments": admission.HandlerFunc(w.deployment), "/mutate-orders": admission.HandlerFunc(w.order),
-		"/revert-mutations": admission.HandlerFunc(w.revert),
+		"/revert-mutations":   admission.HandlerFunc(w.revert),
+		"/validate-deletions": admission.HandlerFunc(w.deletion),
 		// Warnings have a path of their own, so that a price never delays a change of a Deployment.
 		"/warn-workloads": admission.HandlerFunc(w.warn),
 	}

@@ -58,7 +58,7 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 	strategy, deadline := saved.Strategy(), saved.Deadline
 	if old == nil || !kube.SameTemplate(old, &next.Spec.Template) {
 		verdict := w.judgeRollout(ctx, next)
-		if verdict.Reason == core.Recreate {
+		if verdict.Reason == core.Recreate && !w.pullsFirst(ctx, next) {
 			warnings = append(warnings, fmt.Sprintf("pace: deploy/%s has strategy Recreate, which deletes all pods first. Pace therefore never holds the new pods, and the registry may throttle their pulls.", next.Name))
 		}
 		if verdict.Hold && w.Beating() && !w.goesBack(ctx, next) {

@@ -32,6 +32,8 @@ type DeletionMark struct {
 	// Since is when the deletion was first denied.
 	Since time.Time     `json:"since"`
 	State DeletionState `json:"state"`
+	// Risk says why the webhook held the deletion, such as QuotaShort.
+	Risk string `json:"risk,omitempty"`
 	// Node pulls for the replacement. It is empty until the controller has chosen one.
 	Node string `json:"node,omitempty"`
 	// Reason says why the deletion was released.

@@ -1,0 +1,148 @@
+package controller
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/pullpace/pace/internal/pullpod"
+	"github.com/pullpace/pace/internal/refusal"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
+	"github.com/pullpace/pace/pacer/status"
+	"github.com/pullpace/pace/pacer/wording"
+)
+
+// The reasons of Events about held deletions.
+const (
+	reasonReplacementFailing = "ReplacementFailing"
+	reasonNotPrePulled       = "NotPrePulled"
+)
+
+// writeAgainAfter is how long a pod rests after a write, unless the cache shows a change sooner.
+const writeAgainAfter = 10 * time.Second
+
+// deletions writes the marks of held deletions, and removes the pods that have pulled for them. Only the turn uses it.
+type deletions struct {
+	writer      *writer
+	announcer   *announcer
+	metrics     *metrics.Metrics
+	suspensions *suspensions
+	written     map[types.UID]lastWrite
+}
+
+// lastWrite is the version of a pod for which something was written.
+type lastWrite struct {
+	version string
+	at      time.Time
+}
+
+// settle carries out what the tracker found. What fails or finds no time is found again in a later turn.
+func (d *deletions) settle(ctx context.Context, now time.Time, held kube.Deletions) {
+	d.metrics.HeldDeletions(held.Held)
+	for _, failing := range held.Failing {
+		d.warnOfFailure(ctx, failing)
+	}
+	maps.DeleteFunc(d.written, func(_ types.UID, last lastWrite) bool { return now.Sub(last.at) >= writeAgainAfter })
+	var writes []*fieldWrite
+	add := func(pod *corev1.Pod, write func() error) {
+		if last, known := d.written[pod.UID]; (!known || last.version != pod.ResourceVersion) && len(writes) < engine.MostWrites {
+			d.written[pod.UID] = lastWrite{version: pod.ResourceVersion, at: now}
+			writes = append(writes, &fieldWrite{object: pod, write: write})
+		}
+	}
+	for _, change := range held.Marks {
+		add(change.Pod, func() error { return d.writeMark(ctx, change) })
+	}
+	for _, pod := range held.Spent {
+		add(pod, func() error {
+			return client.IgnoreNotFound(d.writer.client.Delete(ctx, pod.DeepCopy(), client.Preconditions{UID: &pod.UID}))
+		})
+	}
+	workqueue.ParallelizeUntil(ctx, patchesInFlight, len(writes), func(i int) { writes[i].err = writes[i].write() })
+	for _, w := range writes {
+		if w.err != nil && !errors.Is(w.err, errGone) {
+			log.FromContext(ctx).Error(w.err, "held deletion not updated", "pod", client.ObjectKeyFromObject(w.object).String())
+			d.suspensions.refused(ctx, now, w.object, w.err) // the webhook then lets deletions pass there
+		}
+	}
+}
+
+// writeMark changes the mark of a pod, unless somebody else has changed it meanwhile.
+func (d *deletions) writeMark(ctx context.Context, change kube.MarkChange) error {
+	doing := "marking pod " + client.ObjectKeyFromObject(change.Pod).String()
+	return edit(ctx, d.writer, doing, change.Pod, func(pod *corev1.Pod, _ bool) error {
+		if pod.Annotations[v1alpha1.AnnotationDeletion] != change.Pod.Annotations[v1alpha1.AnnotationDeletion] {
+			return errGone
+		}
+		switch mark := change.Mark; mark.State {
+		case v1alpha1.DeletionReleased:
+			gate.LetDelete(pod, mark)
+		case v1alpha1.DeletionQueued:
+			gate.Keep(pod, mark, gate.HoldUntil(pod), wording.QueuedDeletion(mark.Risk))
+		case v1alpha1.DeletionPulling:
+			gate.Keep(pod, mark, gate.HoldUntil(pod), wording.PullingDeletion(mark.Node))
+		case v1alpha1.DeletionFailing:
+			f := change.Failure
+			gate.Keep(pod, mark, gate.HoldUntil(pod), wording.FailingDeletion(string(f.Node), imageOf(f.Failure), causeOf(f.Failure)))
+		default:
+			gate.Unkeep(pod)
+		}
+		return nil
+	})
+}
+
+func imageOf(f kube.PullFailure) string { return cmp.Or(string(f.Image), "an image") }
+
+func causeOf(f kube.PullFailure) string {
+	return feedback.Evidence{Failure: f.Failure, Image: f.Image, Host: f.Host}.Judge().Cause
+}
+
+func (d *deletions) warnOfFailure(ctx context.Context, f kube.FailingReplacement) {
+	if workload, _ := status.Find(ctx, d.announcer.client, d.announcer.tracker, f.Owner); workload != nil {
+		name := kube.KindOf(f.Owner.Kind).Short + "/" + f.Owner.Name
+		note := wording.FailingReplacement(name, f.Owner.Namespace, string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
+		d.announcer.events.Eventf(workload, nil, corev1.EventTypeWarning, reasonReplacementFailing, "Hold", "%s", note)
+	}
+}
+
+// pullsFirst reports whether what starts is the pull for a held deletion.
+func (s *start) pullsFirst() bool {
+	pod, isPod := s.object.(*corev1.Pod)
+	return isPod && kube.IsStandIn(pod)
+}
+
+// pullFirst creates the pod that a released stand-in stood for. If that is not permitted, the release still counts: the deletion then
+// passes, and the replacement has the quota.
+func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod) error {
+	if !r.rights.deletePods {
+		return nil
+	}
+	created, err := pullpod.Create(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), kube.PrePullPod(standIn, s.letting.Mark))
+	switch {
+	case err == nil:
+		s.created = created
+	case refusal.Is(err) && !apierrors.IsAlreadyExists(err):
+		owner := standIn.OwnerReferences[0]
+		kept := &corev1.ObjectReference{APIVersion: owner.APIVersion, Kind: owner.Kind, Namespace: standIn.Namespace, Name: owner.Name, UID: owner.UID}
+		r.announcer.events.Eventf(kept, nil, corev1.EventTypeWarning, reasonNotPrePulled, "PrePull", "%s",
+			wording.Event("The deletion passes without a pre-pull, because the pre-pull pod was rejected: "+err.Error()))
+	default:
+		return fmt.Errorf("creating a pre-pull pod: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,42 @@
+package kube
+
+import (
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+)
+
+// Deletions takes every held deletion one step further, and returns what the controller must write for that. Call it once per
+// reconcile, before the engine decides.
+func (t *Tracker) Deletions(now time.Time) (Deletions, []engine.Event) {
+	out := Deletions{Held: map[v1alpha1.DeletionState]int{}}
+	t.deletionTracker.advance(now, &out)
+	t.replacements.advance(now, &out)
+	return out, t.events.take()
+}
+
+// PullsFirstAs takes in the pod that was created for a stand-in which the engine has released. It is nil if none can be created. The
+// deletion then passes on the quota alone.
+func (t *Tracker) PullsFirstAs(now time.Time, standIn core.PodID, pod *corev1.Pod) []engine.Event {
+	t.pullers.created(now, standIn, pod)
+	return t.events.take()
+}
+
+// StatefulSet takes in a StatefulSet.
+func (t *Tracker) StatefulSet(s *appsv1.StatefulSet) []engine.Event {
+	owner := Owner{Kind: statefulKind, Namespace: s.Namespace, Name: s.Name}
+	t.workloads.keepWorkload(owner).set = s
+	t.groupTracker.takeOrders(owner, s)
+	return t.events.take()
+}
+
+// StatefulSetGone takes in the end of a StatefulSet.
+func (t *Tracker) StatefulSetGone(namespace, name string) []engine.Event {
+	delete(t.workloads.byOwner, Owner{Kind: statefulKind, Namespace: namespace, Name: name})
+	return nil
+}

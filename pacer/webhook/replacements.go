@@ -1,0 +1,51 @@
+package webhook
+
+import (
+	"context"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/kube"
+)
+
+// judgeReplacement decides about a new pod that replaces one whose deletion was held, or is about to be. It returns false for all
+// other pods.
+func (w *Webhook) judgeReplacement(ctx context.Context, rules *kube.Rules, c kube.Case) (kube.Verdict, bool) {
+	owner := kube.OwnerOf(c.Pod)
+	if w.Writer == nil || owner.Kind != "StatefulSet" && c.Deployment == nil {
+		return kube.Verdict{}, false
+	}
+	if !w.rollouts.heldLately(w.Clock.Now(), owner) && !w.willHoldPredecessor(ctx, rules, c) {
+		return kube.Verdict{}, false
+	}
+	return rules.JudgeReplacement(c)
+}
+
+// willHoldPredecessor reports whether a pod of a rolling update without surge would start beside an old pod that is kept. Its
+// Deployment asks for the deletion and for the new pod at the same time, so the old one may not be marked yet.
+func (w *Webhook) willHoldPredecessor(ctx context.Context, rules *kube.Rules, c kube.Case) bool {
+	d := c.Deployment
+	if d == nil || d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType || !kube.DeletesBeforeCreating(d) || !w.pullsFirst(ctx, d) {
+		return false
+	}
+	var sets appsv1.ReplicaSetList
+	if !tryList(ctx, w.Client, &sets, client.InNamespace(d.Namespace), client.UnsafeDisableDeepCopy) {
+		return false
+	}
+	next, _ := rules.NextPod(d, c.Namespace, c.Pod)
+	for i := range sets.Items {
+		old := &sets.Items[i]
+		if !metav1.IsControlledBy(old, d) || old.Status.ReadyReplicas == 0 || old.UID == ownerUID(c.Pod) || kube.SameTemplate(d, &old.Spec.Template) {
+			continue
+		}
+		running := kube.Pulls(&old.Spec.Template.Spec)
+		lacking := slices.DeleteFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool {
+			return slices.ContainsFunc(running, func(other kube.Pull) bool { return other.Image == p.Image })
+		})
+		return w.riskOf(ctx, rules, c.Namespace, c.Pod, next, lacking) != ""
+	}
+	return false
+}

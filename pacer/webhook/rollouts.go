@@ -1,0 +1,153 @@
+package webhook
+
+import (
+	"maps"
+	"math"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/kube"
+)
+
+const (
+	// replacedWithin is how long after a marked pod has gone its replacement may be created.
+	replacedWithin = time.Minute
+	// riskSharedFor is how long the requests that a Deployment makes at the same time get the same answer.
+	riskSharedFor = 5 * time.Second
+)
+
+// heldRollouts is what admission knows of the deletions in each rollout. It is safe for concurrent use.
+type heldRollouts struct {
+	mu       sync.Mutex
+	marked   kube.Index[kube.Owner, types.UID, bool]
+	kept     kube.Index[rollout, types.UID, bool]
+	rollouts map[types.UID]rollout    // of the marked pods
+	goneAt   map[kube.Owner]time.Time // when a marked pod was last deleted
+	quota    pullfirst.Quota[string, rollout]
+	risks    map[rollout]sharedRisk
+}
+
+// rollout is the change of a workload to a revision.
+type rollout struct {
+	owner    kube.Owner
+	revision string
+}
+
+func rolloutOf(next kube.Replacement) rollout {
+	return rollout{owner: next.Owner, revision: next.Revision}
+}
+
+type sharedRisk struct {
+	askedAt time.Time
+	risk    func() pullfirst.Risk
+}
+
+func newHeldRollouts() *heldRollouts {
+	return &heldRollouts{
+		marked:   kube.Index[kube.Owner, types.UID, bool]{},
+		kept:     kube.Index[rollout, types.UID, bool]{},
+		rollouts: map[types.UID]rollout{},
+		goneAt:   map[kube.Owner]time.Time{},
+		risks:    map[rollout]sharedRisk{},
+	}
+}
+
+// seePod takes in a pod.
+func (h *heldRollouts) seePod(now time.Time, pod *corev1.Pod, gone bool) {
+	mark, marked := gate.DeletionOf(pod)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if before, known := h.rollouts[pod.UID]; known {
+		h.marked.Note(before.owner, pod.UID, true, false)
+		h.kept.Note(before, pod.UID, true, false)
+		delete(h.rollouts, pod.UID)
+	}
+	if !marked {
+		return
+	}
+	next := rollout{owner: kube.OwnerOf(pod), revision: mark.Revision}
+	if gone {
+		maps.DeleteFunc(h.goneAt, func(_ kube.Owner, at time.Time) bool { return now.Sub(at) >= replacedWithin })
+		h.goneAt[next.owner] = now
+		return
+	}
+	h.rollouts[pod.UID] = next
+	h.marked.Note(next.owner, pod.UID, true, true)
+	h.kept.Note(next, pod.UID, true, gate.Kept(pod))
+}
+
+// seeBudget takes in a PullBudget. Any of its accounts may pay for a pull, so the one with the least to spare counts. One without
+// accounts has not been probed yet.
+func (h *heldRollouts) seeBudget(b *v1alpha1.PullBudget, gone bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if gone || len(b.Status.Accounts) == 0 {
+		h.quota.Gone(b.Name)
+		return
+	}
+	spare := core.Units(math.MaxInt64)
+	for i := range b.Status.Accounts {
+		spare = min(spare, accountOf(b, &b.Status.Accounts[i]).Spare())
+	}
+	h.quota.Offer(b.Name, spare)
+}
+
+func accountOf(b *v1alpha1.PullBudget, status *v1alpha1.AccountStatus) pullfirst.Account {
+	account := pullfirst.Account{
+		Stopped:   b.Annotations[v1alpha1.AnnotationPaused] != "" || status.Breaker != nil && status.Breaker.State != string(feedback.OK),
+		Unlimited: status.Unlimited,
+		Held:      int(status.Held),
+		Headroom:  core.Units(status.Headroom),
+	}
+	for _, available := range status.Available {
+		if available.Class == core.ClassCI.String() {
+			account.Free = core.Units(available.Units)
+		}
+	}
+	return account
+}
+
+// holds reports whether a deletion of a rollout is held.
+func (h *heldRollouts) holds(next kube.Replacement) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return len(h.kept[rolloutOf(next)]) > 0
+}
+
+// heldLately reports whether a new pod of a workload may replace one whose deletion was held.
+func (h *heldRollouts) heldLately(now time.Time, owner kube.Owner) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	goneAt, gone := h.goneAt[owner]
+	return len(h.marked[owner]) > 0 || gone && now.Sub(goneAt) < replacedWithin
+}
+
+// covers reports whether the quota covers a replacement. beat is when the controller last completed a turn.
+func (h *heldRollouts) covers(now, beat time.Time, next kube.Replacement, needs []intake.Need[string]) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.quota.Booked(beat.Add(-intake.BookedWithin))
+	return h.quota.Covers(now, rolloutOf(next), next.Together, needs)
+}
+
+// sharedRisk returns what judge says, or has said of the same rollout a moment ago.
+func (h *heldRollouts) sharedRisk(now time.Time, next kube.Replacement, judge func() pullfirst.Risk) pullfirst.Risk {
+	h.mu.Lock()
+	maps.DeleteFunc(h.risks, func(_ rollout, shared sharedRisk) bool { return now.Sub(shared.askedAt) >= riskSharedFor })
+	shared, known := h.risks[rolloutOf(next)]
+	if !known {
+		shared = sharedRisk{askedAt: now, risk: sync.OnceValue(judge)}
+		h.risks[rolloutOf(next)] = shared
+	}
+	h.mu.Unlock()
+	return shared.risk()
+}

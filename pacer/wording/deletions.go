@@ -1,0 +1,73 @@
+package wording
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/internal/shell"
+)
+
+// risk completes the sentence "The deletion is held, because ...".
+func risk(name string) string {
+	switch pullfirst.Risk(name) {
+	case pullfirst.ImageMissing:
+		return "the registry does not have an image of its replacement"
+	case pullfirst.RegistryFails:
+		return "the registry of its replacement's images fails or does not answer"
+	case pullfirst.QuotaShort:
+		return "the registry's quota is too low for its replacement, or pulls from that registry are failing"
+	case pullfirst.Paused:
+		return "a user paused the workload"
+	case pullfirst.Waves:
+		return "the PacePolicy limits how many nodes pull at once"
+	case pullfirst.Always:
+		return "pullFirst is set to Always"
+	}
+	return "other pods of this rollout are waiting for the same images"
+}
+
+// QueuedDeletion is the hold reason of a pod whose replacement's pull is queued.
+func QueuedDeletion(riskName string) string {
+	return fmt.Sprintf("Queued: This pod keeps running, because %s. Pace pre-pulls the new images when it is this pod's turn.", risk(riskName))
+}
+
+// PullingDeletion is the hold reason of a pod whose replacement's images are being pulled.
+func PullingDeletion(node string) string {
+	return fmt.Sprintf("Pulling: This pod keeps running until the images of its replacement are on node %s.", node)
+}
+
+// FailingDeletion is the hold reason of a pod whose replacement cannot pull.
+func FailingDeletion(node, image, cause string) string {
+	return "Failing: This pod keeps running, because " + cannotPull(node, image, cause)
+}
+
+// FailingReplacement is the note of the Event on a workload whose new pods cannot pull.
+func FailingReplacement(workload, namespace, node, image, cause string) string {
+	return Event("The old pods keep running, because " + cannotPull(node, image, cause) + " " + untilItPulls + " " + overrideAdvice(workload, namespace))
+}
+
+func cannotPull(node, image, cause string) string {
+	return fmt.Sprintf("node %s cannot pull %s: %s.", node, Cut(image, 200), Cut(cause, 200))
+}
+
+const untilItPulls = "The rollout continues when the pull succeeds, and ends if you roll back."
+
+// DeniedDeletion tells the owner of a pod what waits, until when, and how to override the hold. until is zero if the hold has no
+// deadline.
+func DeniedDeletion(workload, namespace, why string, until time.Time) string {
+	end := untilItPulls
+	if !until.IsZero() {
+		end = fmt.Sprintf("The rollout continues when they are pulled, or at %s unless the pull fails.", until.UTC().Format(time.RFC3339))
+	}
+	return fmt.Sprintf("%s %s %s", Cut(why, 500), end, overrideAdvice(workload, namespace))
+}
+
+func overrideAdvice(workload, namespace string) string {
+	return "To replace the pods now, run: " + shell.Command("kubectl pace expedite %s -n %s --now --reason TEXT", workload, namespace)
+}
+
+// WouldHoldDeletion is the note of the Event about a deletion that passed in Shadow mode.
+func WouldHoldDeletion(riskName string) string {
+	return fmt.Sprintf("In Enforce mode, Pace would have kept a running pod until its replacement could pull, because %s.", risk(riskName))
+}
