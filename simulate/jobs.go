@@ -84,6 +84,7 @@ func (j *job) play(reached func(string, time.Duration)) {
 		j.due = out.Due
 	}
 	if j.replication == 0 {
+		j.figures.Downtime = downtimeOf(j.spec, j.policy, j.figures)
 		j.figures.Series = series(j.spec, out)
 		j.figures.Action = j.variant.Action
 		j.figures.Assumes = j.variant.Assumes

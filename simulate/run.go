@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -88,7 +87,7 @@ func newSimulation(s *scenario.Scenario, o Options) *simulation {
 	}
 	text, _ := json.Marshal(s) // this cannot fail for a decoded scenario
 	variants := s.Spec.Variants()
-	isJob := func(w scenario.Workload) bool { return w.IsBatch() || w.Class.Core() == core.ClassCI }
+	isJob := func(w scenario.Workload) bool { return isTask(&w) }
 	return &simulation{
 		spec:     &s.Spec,
 		variants: variants,

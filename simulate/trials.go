@@ -66,6 +66,10 @@ func withReruns(ctx context.Context, r report.Result, spec *scenario.Spec, o Opt
 		return withOtherWindow(ctx, r, scenario.Option{Spec: *spec}, baseline, o)
 	}
 	r, err := withRemedies(ctx, r, spec, o)
+	if err != nil {
+		return r, err
+	}
+	r, err = withSafeguards(ctx, r, spec, o)
 	if err != nil || !waits || o.Trials == PlanTrials && !r.PlanShowsTrials() {
 		return r, err
 	}

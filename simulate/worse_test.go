@@ -94,7 +94,8 @@ func wordsFor(path string) string {
 	for _, figure := range [][2]string{
 		{`^events$|^bound\.|^ratioToBound$|PullStartSeconds$|^heldNeverCharged$|evictions$|^concentration$|^crowdedSeconds$|^longestWait\.|\.lowestReady(Pods|Of)$`, ""},
 		{`^unfinishedPods$`, `pods? never ready`},
-		{`lowestAvailability$`, `less available`},
+		{`downSeconds$`, `down for longer`},
+		{`lowestAvailability$|missingPodSeconds$`, `less available`},
 		{`^makespanSeconds$`, `the last pod is`},
 		{`^halfReadySeconds$`, `the last pod is|half of the pods are`},
 		{`^podReadySeconds\.`, `wait of a pod`},

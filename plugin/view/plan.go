@@ -48,6 +48,7 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	if plan.DoFirstCommand != "" {
 		p.commandField("", "%s", plan.DoFirstCommand)
 	}
+	p.unabridgedField("downtime", strings.Join(plan.AgainstDowntime, " "))
 	p.unabridgedField("event", plan.Event+".")
 	p.unabridgedField("causes", strings.TrimPrefix(plan.Origins, "Causes of "))
 	p.unabridgedField("waits", plan.Limit)
@@ -93,6 +94,9 @@ func (p *page) summary(r report.Result) {
 		return
 	}
 	colours := map[report.Finding]paint{report.Hold: good, report.DoNotHold: bad, report.CannotTell: warn}
+	if r.HasDowntime() {
+		colours[report.Hold] = warn
+	}
 	headline, detail := r.Summary()
 	p.write(minIndent, p.whole(painted{headline, colours[r.Verdict.Result]}))
 	if detail != "" {
@@ -117,8 +121,17 @@ func hasRecommendation(choices []report.Choice) bool {
 }
 
 func remedyTable(choices []report.Choice) table {
-	return rows([]string{"REMEDY", ">LONGEST WAIT", ">MEAN WAIT", "?>THROTTLED", "?ASSUMES"}, choices, func(c report.Choice) []any {
-		figures := withFigures([]any{c.Name + when(c.Recommended, " (do first)")}, c.Run, "podReadySeconds.max", "podReadySeconds.mean", "throttledAttempts")
-		return append(figures, when(c.Run.Alone, c.Run.Assumes))
+	heads := []string{"REMEDY", ">LONGEST WAIT", ">MEAN WAIT", "?>THROTTLED", "?ASSUMES"}
+	hasDowntime := slices.ContainsFunc(choices, func(c report.Choice) bool { return c.Downtime != "" })
+	if hasDowntime {
+		heads = []string{"REMEDY", ">DOWNTIME", ">LONGEST WAIT", "+>MEAN WAIT", "?>THROTTLED", "?ASSUMES"}
+	}
+	return rows(heads, choices, func(c report.Choice) []any {
+		cells := []any{c.Name + when(c.Recommended, " (do first)")}
+		if hasDowntime {
+			cells = append(cells, c.Downtime)
+		}
+		cells = withFigures(cells, c.Run, "podReadySeconds.max", "podReadySeconds.mean", "throttledAttempts")
+		return append(cells, when(c.Run.Alone, c.Run.Assumes))
 	})
 }

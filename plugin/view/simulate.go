@@ -92,7 +92,7 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 // remedies compares all runs, if there are more than the table of policies has. If none helps, only `-o wide` shows them.
 func (s Simulation) remedies(p *page) (shown bool) {
 	choices := s.Choices()
-	if len(s.Remedies) == 0 || !p.style.Wide && !hasRecommendation(choices) {
+	if len(s.Remedies)+len(s.Safeguards) == 0 || !p.style.Wide && !hasRecommendation(choices) {
 		return false
 	}
 	p.section(remedyTable(choices))

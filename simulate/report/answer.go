@@ -10,13 +10,14 @@ import (
 // small differences. Readers need [Result.Summary] before these sentences, and the assumptions beside them.
 func (r Result) Answer() []string {
 	a := r.answer()
-	return nonEmpty(slices.Concat([]string{a.Setting}, a.Effect, []string{a.Origins, a.Limit}, a.Others, a.Advice, []string{a.Uncertainty})...)
+	return nonEmpty(slices.Concat([]string{a.Setting}, a.Effect, []string{a.Origins, a.Limit}, a.Others, a.Advice, a.AgainstDowntime, []string{a.Uncertainty})...)
 }
 
 // answer has the sentences by their role, because the terminal and the page arrange them differently.
 type answer struct {
 	Setting, Origins, Limit, Uncertainty string
 	Effect, Others, Advice               []string
+	AgainstDowntime                      []string
 }
 
 func (r Result) answer() (a answer) {
@@ -42,6 +43,9 @@ func (r Result) answer() (a answer) {
 		c := r.compare(main, *alone)
 		a.Effect = nonEmpty(c.result(), c.price())
 	}
+	if r.Verdict == nil { // otherwise the summary has these sentences
+		a.Effect = append(r.downtime(), a.Effect...)
+	}
 	others := []string{leftOut, r.caveat(main), r.kubeletRefusals(main, alone), r.urgent(main, alone)}
 	for i, p := range r.Policies {
 		if p.Option == "" && i != index && !p.Alone {
@@ -51,6 +55,7 @@ func (r Result) answer() (a answer) {
 	a.Origins = r.Baseline().origins()
 	a.Others = nonEmpty(slices.Concat(others, r.options(), []string{r.harms()})...)
 	a.Advice = nonEmpty(r.firstStep(), tuning)
+	a.AgainstDowntime = r.againstDowntime()
 	a.Uncertainty = r.uncertainty()
 	return a
 }
@@ -199,7 +204,7 @@ func (r Result) options() (out []string) {
 			case first == nil:
 				first = &same
 				text = "With " + p.Option + ": " + r.briefly(same)
-			case r.compare(same, *first).effect() != noGain:
+			case r.compare(same, *first).differs():
 				text += "; with " + r.displayName(same) + " too: " + r.briefly(same)
 			}
 		}
@@ -215,6 +220,9 @@ func (r Result) briefly(p Policy) string {
 	refused := ", " + Grouped(p.ThrottledAttempts) + " throttled"
 	if p.FailedAttempts > 0 {
 		refused += ", " + Grouped(p.FailedAttempts) + " failed"
+	}
+	if downtime := r.downtimeFigure(p); downtime != "" {
+		refused += ", downtime " + downtime
 	}
 	switch {
 	case p.MakespanSeconds == nil:

@@ -166,11 +166,17 @@ func (c comparison) effect() effect {
 	return noGain
 }
 
+// differs reports whether the policy changes waits, throttled pulls or downtime by enough to act on.
+func (c comparison) differs() bool { return c.effect() != noGain || byDowntime(c.with, c.without) != 0 }
+
 // result says whether the policy helps, with the figures that show it.
 func (c comparison) result() string {
 	name := c.run.displayName(c.with)
 	if c.with.Paced && name != "Pace" {
 		name = "Pace (" + name + ")"
+	}
+	if text := c.downtimeResult(name); text != "" {
+		return text
 	}
 	name = capitalized(name)
 	time := c.time(c.run.measure())
@@ -195,6 +201,37 @@ func (c comparison) result() string {
 		return name + " changes nothing: " + clause + ", and " + refusals(c.with, c.with) + "."
 	}
 	return name + " does not help: " + time + ", and " + refused + "."
+}
+
+// downtimeResult is the result if the downtime decides it, or else empty.
+func (c comparison) downtimeResult(name string) string {
+	effect := c.effect()
+	change := byDowntime(c.with, c.without)
+	figures := c.time(c.run.measure()) + ", and " + refusals(c.with, c.without) + "."
+	switch {
+	case effect == sooner || effect == mixed || effect == prePulls:
+		return ""
+	case change < 0 && effect == later:
+		return c.downtimeGain(name) + ", but pods are ready later: " + c.time(c.slower(c.losses)) + ", and " + refusals(c.with, c.without) + "."
+	case change < 0:
+		return c.downtimeGain(name) + ", but saves little or no time: " + figures
+	case change > 0 && effect != later:
+		return capitalized(name) + " makes this worse: the downtime is longer, " + figures
+	case effect == noGain && c.with.hasDowntime():
+		return capitalized(name) + " does not shorten the downtime: " + figures
+	}
+	return ""
+}
+
+func (c comparison) downtimeGain(name string) string {
+	gain := " shortens the downtime"
+	if !c.with.hasDowntime() {
+		gain = " avoids nearly all downtime"
+	}
+	if c.with.pullsFirst() && len(c.without.Downtime.InRollouts()) > len(c.with.Downtime.InRollouts()) {
+		gain += " by pulling first"
+	}
+	return capitalized(name) + gain
 }
 
 // time compares how long the two runs took.

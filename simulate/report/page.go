@@ -136,6 +136,9 @@ func (p page) waitBars() (all []bar) {
 			b.Text = "over " + b.Text
 		}
 		b.Note = Grouped(c.Run.ThrottledAttempts) + " throttled"
+		if c.Downtime != "" {
+			b.Note = "downtime " + c.Downtime + "; " + b.Note
+		}
 		if c.Run.Assumes != "" {
 			b.Note += "; assumes " + c.Run.Assumes
 		}

@@ -15,15 +15,21 @@ type Plan struct {
 	Summary string `json:"summary"`
 	// Verdict says whether the pulls hold without Pace, and with what margin.
 	Verdict *Verdict `json:"verdict"`
+	// Downtime lists the services that go down, and the DaemonSets that lack pods, for longer than a restart usually takes. It does
+	// not change the verdict or the exit code.
+	Downtime []PlannedDowntime `json:"downtime"`
 	// DoFirst is the first step in sentences, or is absent if nothing needs to be done.
 	DoFirst string `json:"doFirst,omitempty"`
 	// DoFirstCommand is a shell command that carries out the first step, if there is one.
 	DoFirstCommand string `json:"doFirstCommand,omitempty"`
+	// AgainstDowntime lists further steps that shorten the downtime, in sentences. It is absent if there are none.
+	AgainstDowntime []string `json:"againstDowntime,omitempty"`
 	// Event says what was simulated.
 	Event string `json:"event"`
 	// Causes lists the pulls by workload and registry, the largest first.
 	Causes []PullCause `json:"causes"`
-	// Remedies lists the cluster as it is ("no change"), Pace, and the standard remedies if pods wait or pulls are throttled.
+	// Remedies lists the cluster as it is ("no change"), Pace, the standard remedies if pods wait or pulls are throttled,
+	// and the settings that were tried against downtime.
 	Remedies []Remedy `json:"remedies"`
 	// Assumptions lists what is not counted, left out or assumed, the weightiest first.
 	Assumptions []Assumption `json:"assumptions"`
@@ -63,6 +69,8 @@ type Remedy struct {
 	LongestWaitSeconds *float64 `json:"longestWaitSeconds"`
 	// MeanWaitSeconds is the average of the same times.
 	MeanWaitSeconds *float64 `json:"meanWaitSeconds"`
+	// LongestDownSeconds is the longest time for which a service had no Ready pod, however short.
+	LongestDownSeconds float64 `json:"longestDownSeconds"`
 }
 
 // Plan returns the short answer of a result.
@@ -70,17 +78,19 @@ func (r Result) Plan() Plan {
 	a := r.answer()
 	headline, detail := r.Summary()
 	plan := Plan{
-		Scenario:    r.Scenario,
-		Version:     r.Version,
-		Summary:     strings.TrimSpace(headline + " " + detail),
-		Verdict:     r.Verdict,
-		DoFirst:     r.doFirst(),
-		Missing:     r.Missing(),
-		Event:       r.Setting,
-		Causes:      []PullCause{},
-		Assumptions: append([]Assumption{}, r.Assumptions...),
-		Origins:     a.Origins,
-		Uncertainty: a.Uncertainty,
+		Scenario:        r.Scenario,
+		Version:         r.Version,
+		Summary:         strings.TrimSpace(headline + " " + detail),
+		Verdict:         r.Verdict,
+		Downtime:        r.plannedDowntime(),
+		DoFirst:         r.doFirst(),
+		AgainstDowntime: a.AgainstDowntime,
+		Missing:         r.Missing(),
+		Event:           r.Setting,
+		Causes:          []PullCause{},
+		Assumptions:     append([]Assumption{}, r.Assumptions...),
+		Origins:         a.Origins,
+		Uncertainty:     a.Uncertainty,
 	}
 	switch {
 	case r.finds(CannotTell):
@@ -99,6 +109,7 @@ func (r Result) Plan() Plan {
 			ThrottledPulls:     c.Run.ThrottledAttempts,
 			LongestWaitSeconds: c.Run.PodReadySeconds.Max,
 			MeanWaitSeconds:    c.Run.PodReadySeconds.Mean,
+			LongestDownSeconds: c.Run.downtimes().services().longest(),
 		})
 	}
 	return plan
@@ -131,9 +142,11 @@ func (p *Plan) completeFirst() {
 
 // doFirst returns the best remedy, or else other advice if the pulls do not hold or barely hold.
 func (r Result) doFirst() string {
-	remedy := r.schedulable().bestRemedy()
+	remedy := r.schedulable().bestStep()
 	tuning := strings.TrimPrefix(r.advice(), tryNext)
 	switch holds := r.finds(Hold); {
+	case r.HasDowntime() && remedy != "":
+		return capitalized(remedy)
 	case holds && len(r.Verdict.Quotas) > 0 && r.Verdict.Quotas[0].isTight():
 		return "Widen the margin, for example with a pull-through cache. All other pulls in the same window use that quota too."
 	case holds && remedy != "":

@@ -39,6 +39,8 @@ func (l loss) matters() bool {
 	switch l.rule.scale {
 	case asWait, asMoment:
 		return more >= max(60, l.before/5)
+	case asPodSeconds:
+		return more >= max(600, l.before/5) // each restart of a pod adds a few seconds
 	case asShare:
 		return more >= 0.1
 	case asCount:

@@ -70,13 +70,25 @@ func (r Result) isWorthIt(p, instead Policy) bool {
 
 // firstStep says what to do first, or that no remedy helps.
 func (r Result) firstStep() string {
-	switch step := r.bestRemedy(); {
+	switch step := r.bestStep(); {
 	case step != "":
 		return "Do first: " + step
 	case len(r.Remedies) > 0:
 		return "No remedy that was tried cuts the longest wait by a fifth and by " + Lasting(worthwhile) + "."
 	}
 	return ""
+}
+
+// bestStep is bestRemedy, after the cure for downtime if that comes first.
+func (r Result) bestStep() string {
+	remedy := r.bestRemedy()
+	switch cure, first := r.cureComesFirst(); {
+	case first && remedy != "":
+		return r.cureStep(cure) + " For shorter waits, " + remedy
+	case first:
+		return r.cureStep(cure)
+	}
+	return remedy
 }
 
 // bestRemedy says which remedy to set up, what it leads to, and what Pace adds to it. It is empty if none helps.
@@ -106,7 +118,7 @@ func (r Result) paceOnTop(remedy Policy) string {
 		return ""
 	}
 	c := r.compare(both[0], remedy)
-	if c.effect() == noGain {
+	if !c.differs() {
 		return " You do not need Pace on top of that."
 	}
 	return " On top of that, " + c.result()
@@ -134,22 +146,27 @@ type Choice struct {
 	Name string
 	// Run has the figures.
 	Run Policy
+	// Downtime is the longest downtime of a service, or else the pod-time that DaemonSets lack. It is empty for all choices
+	// unless [Result.HasDowntime].
+	Downtime string
 	// Recommended is set for the choice that the answer says to make first.
 	Recommended bool
 	// Minor is set for a remedy that does not help, and for a combination that is not recommended. A short answer omits it.
 	Minor bool
 }
 
-// Choices returns all runs side by side: the policies, the options and the standard remedies.
+// Choices returns all runs side by side: the policies, the options, the standard remedies and the safeguards.
 func (r Result) Choices() (all []Choice) {
 	r = r.schedulable()
 	base := r.Baseline()
-	best, found := r.recommended()
+	best, found := r.firstChoice()
 	found = found && !r.finds(CannotTell) // completing the scenario comes first
-	for _, p := range r.runs() {
+	cure, _ := r.cure()
+	for _, p := range append(r.runs(), r.Safeguards...) {
 		p.Spread = nil // remedies run once, so the first runs are compared
-		c := Choice{Name: r.runName(p), Run: p, Recommended: found && p.Name == best.Name}
-		c.Minor = p.Option != "" && !c.Recommended && (!p.Alone || !r.isWorthIt(p, base))
+		c := Choice{Name: r.runName(p), Run: p, Downtime: r.downtimeFigure(p), Recommended: found && p.Name == best.Name}
+		helps := p.Name == cure.Name || p.Alone && (r.isWorthIt(p, base) || byDowntime(p, base) < 0)
+		c.Minor = p.Option != "" && !c.Recommended && !helps
 		all = append(all, c)
 	}
 	return all

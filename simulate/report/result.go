@@ -54,6 +54,8 @@ type Result struct {
 	Interrupted bool `json:"-"`
 	// Remedies has a run for each standard remedy that the scenario does not list. They count in no other field.
 	Remedies []Policy `json:"-"`
+	// Safeguards has a run for each setting that was tried against downtime. They count in no other field.
+	Safeguards []Policy `json:"-"`
 	// Doubts has runs that were repeated with another value for an uncertain fact.
 	Doubts []Doubt `json:"-"`
 	// NoJobs means that no workload is a Job or a CI task.
@@ -102,6 +104,8 @@ type Policy struct {
 	BroughtSeconds *float64 `json:"-"`
 	// Waits has how long all pods together waited for each cause.
 	Waits Waits `json:"-"`
+	// Downtime says which workloads lose their pods for longer than a restart usually takes.
+	Downtime Downtime `json:"-"`
 	// MakespanSeconds is when the last pod became Ready, including DaemonSet pods. Pods that were already running at the
 	// start do not count.
 	MakespanSeconds *float64 `json:"makespanSeconds"`

@@ -10,19 +10,20 @@ import (
 type scale int
 
 const (
-	asNumber    scale = iota
-	asCount           // of things
-	asWait            // seconds
-	asMoment          // seconds since the start of the run
-	asShare           // from 0 to 1
-	asNodeHours       // hours, summed over nodes
+	asNumber     scale = iota
+	asCount            // of things
+	asWait             // seconds
+	asMoment           // seconds since the start of the run
+	asShare            // from 0 to 1
+	asPodSeconds       // seconds, summed over pods
+	asNodeHours        // hours, summed over nodes
 )
 
 // negligible returns the difference below which two values are the same. Pace adds a fraction of a second to each pod that
 // it looks at, which is 10 % of a wait of one second.
 func (s scale) negligible() float64 {
 	switch s {
-	case asWait, asMoment:
+	case asWait, asMoment, asPodSeconds:
 		return 1
 	case asNodeHours:
 		return 1.0 / 3600
@@ -41,6 +42,8 @@ func (s scale) write(v float64, decimals int) string {
 		return "0 seconds"
 	case s == asWait || s == asMoment:
 		return Lasting(v)
+	case s == asPodSeconds:
+		return countOf(int64(math.Round(v)), "pod-second")
 	case s == asShare:
 		return fmt.Sprintf("%.*f%%", decimals-1, math.Floor(v*math.Pow10(decimals+1)+1e-9)/math.Pow10(decimals-1)) // rounded down, as in the table
 	}
@@ -53,6 +56,7 @@ type topic int
 // The topics, the most serious first.
 const (
 	ofUnfinished topic = iota
+	ofDowntime
 	ofAvailability
 	ofWaits
 	ofLastPod
@@ -73,6 +77,8 @@ const (
 // affected says of one workload, and of several, what is worse for them. It is empty for topics of the whole run.
 func (t topic) affected() (one, several string) {
 	switch t {
+	case ofDowntime:
+		return "is down for longer", "are down for longer"
 	case ofAvailability:
 		return "is less available", "are less available"
 	case ofWorkloads:
@@ -100,6 +106,8 @@ type rule struct {
 var rules = map[string]rule{
 	"unfinishedPods":                 {topic: ofUnfinished, scale: asCount, words: "%s pod(s) never ready"},
 	"clusters[].unfinishedPods":      {topic: ofUnfinished, scale: asCount, words: "%s pod(s) never ready"},
+	"workloads[].downSeconds":        {topic: ofDowntime, scale: asWait, words: "%s"},
+	"workloads[].missingPodSeconds":  {topic: ofAvailability, scale: asPodSeconds, words: "lacks %s", secondary: true},
 	"workloads[].lowestAvailability": {topic: ofAvailability, scale: asShare, words: "lowest availability %s", lowerIsWorse: true},
 	"makespanSeconds":                {topic: ofLastPod, scale: asMoment, words: "the last pod is ready after %s"},
 	"halfReadySeconds":               {topic: ofLastPod, scale: asMoment, words: "half of the pods are ready after %s", secondary: true},

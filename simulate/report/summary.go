@@ -6,14 +6,23 @@ import (
 )
 
 // Summary returns the verdict in words: a headline, and a few sentences about waits and margins. Both are empty without a
-// verdict.
+// verdict. If services go down although the pulls hold, the headline says that.
 func (r Result) Summary() (headline, detail string) {
-	v := r.Verdict
-	if v == nil {
+	if r.Verdict == nil {
 		return "", ""
 	}
+	headline, sentences := r.verdictInWords()
+	downtime := r.downtime()
+	if len(downtime) > 0 && r.finds(Hold) {
+		sentences = slices.Concat(downtime[1:], []string{headline}, sentences)
+		return downtime[0], strings.Join(sentences, " ")
+	}
+	return headline, strings.Join(append(downtime, sentences...), " ")
+}
+
+func (r Result) verdictInWords() (headline string, sentences []string) {
+	v := r.Verdict
 	wait, _ := r.timing(v.Run, byLongestWait)
-	var sentences []string
 	switch v.Result {
 	case DoNotHold:
 		headline = "The pulls do not hold: " + v.shortage() + "."
@@ -31,7 +40,7 @@ func (r Result) Summary() (headline, detail string) {
 			sentences = append(sentences, "This verdict is about the cluster without Pace, which pre-pulls nothing.")
 		}
 	}
-	return headline, strings.Join(nonEmpty(sentences...), " ")
+	return headline, nonEmpty(sentences...)
 }
 
 // shortage says why the pulls do not hold.

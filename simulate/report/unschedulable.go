@@ -37,8 +37,9 @@ func (r Result) schedulable() Result {
 	}
 	r.Policies = slices.Clone(r.Policies)
 	r.Remedies = slices.Clone(r.Remedies)
+	r.Safeguards = slices.Clone(r.Safeguards)
 	r.Doubts = slices.Clone(r.Doubts)
-	for _, runs := range [][]Policy{r.Policies, r.Remedies} {
+	for _, runs := range [][]Policy{r.Policies, r.Remedies, r.Safeguards} {
 		for i := range runs {
 			runs[i] = runs[i].without(pods)
 		}

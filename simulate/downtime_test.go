@@ -1,0 +1,129 @@
+package simulate_test
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pullpace/pace/simulate"
+	"github.com/pullpace/pace/simulate/report"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+func downtimeCase(t *testing.T, name string, edits ...scenario.Edit) report.Result {
+	t.Helper()
+	text, err := os.ReadFile("testdata/downtime/" + name + ".yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return withRemedies(t, decoded(t, string(text), edits...))
+}
+
+func firstLines(r report.Result) string {
+	headline, detail := r.Summary()
+	return headline + "\n" + detail
+}
+
+func wholeAnswer(r report.Result) string {
+	return firstLines(r) + "\n" + strings.Join(r.Answer(), "\n")
+}
+
+func wantMatches(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(text) {
+			t.Errorf("nothing matches %q in:\n%s", pattern, text)
+		}
+	}
+}
+
+func wantNoMatch(t *testing.T, text, pattern string) {
+	t.Helper()
+	if found := regexp.MustCompile(pattern).FindString(text); found != "" {
+		t.Errorf("%q should not be in:\n%s", found, text)
+	}
+}
+
+func pullFirst(when string) scenario.Edit {
+	return scenario.Edit{Path: "policies", Value: "[{name: none, unpaced: {}}, {name: pace, pace: {policy: {pullFirst: {rollouts: " + when + "}}}}]"}
+}
+
+// 30 nodes that pull at once get 8/30 of 1 Gbit/s, so their 60 GB take 30 minutes, or 15 pod-hours. In batches of 8, they take
+// 8 minutes, and each of the 4 batches unpacks for 20 s and starts for 5 s.
+func TestAHerdOfDaemonSetPodsIsToldToUseSmallerBatches(t *testing.T) {
+	t.Parallel()
+	r := downtimeCase(t, "daemonset-herd")
+	wantMatches(t, firstLines(r), `ithout Pace, the DaemonSet warmer lacks up to 30 of 30 pods \(15 pod-hours in total\)`)
+	wantInAnswer(t, r, "set `maxUnavailable: 8` for warmer", "the last pod is ready after 9 minutes 40 seconds instead of 30 minutes 25 seconds")
+	wantNoMatch(t, wholeAnswer(r), "changes nothing")
+	if !slices.ContainsFunc(r.Plan().Remedies, func(remedy report.Remedy) bool { return remedy.Name == "maxUnavailable: 8" }) {
+		t.Errorf("the plan does not list that remedy: %+v", r.Plan().Remedies)
+	}
+}
+
+func TestServicesThatLoseAllPodsInAnUpgradeComeBeforeTheAllClear(t *testing.T) {
+	t.Parallel()
+	r := downtimeCase(t, "upgrade-outruns-pulls")
+	none := r.Baseline()
+	down := len(slices.DeleteFunc(slices.Clone(none.Workloads), func(w report.Workload) bool { return w.LowestReadyPods > 0 }))
+	wantMatches(t, firstLines(r), `^With or without Pace, `+report.Grouped(int64(down))+` of 50 services \(.* more\) lose all their pods`, `\nThe pulls hold`)
+	wantInAnswer(t, r, "Pace does not shorten the downtime", "`kubectl pace drain`")
+	plan := r.Plan()
+	wantNoMatch(t, wholeAnswer(r)+plan.DoFirst, "changes nothing|Nothing is required")
+	wantMatches(t, strings.Join(plan.AgainstDowntime, " "), "kubectl pace drain")
+	if r.Verdict.Result != report.Hold || len(plan.Downtime) != down {
+		t.Errorf("the verdict is %s, and %d services are down; want Hold and %d", r.Verdict.Result, len(plan.Downtime), down)
+	}
+	var page strings.Builder
+	if err := report.HTML(&page, r); err != nil {
+		t.Fatal(err)
+	}
+	summary, _, _ := strings.Cut(page.String(), "</section>")
+	wantMatches(t, summary, `class="summary Hold down"`, `class="headline">With or without Pace, \d+ of 50 services`, "<code>kubectl pace drain</code>")
+}
+
+func TestOrdinaryRestartsAreNoDowntime(t *testing.T) {
+	t.Parallel()
+	const once = "{at: 1m, setImage: {workload: app}}"
+	often := strings.Repeat("{at: 1m, setImage: {workload: app}}, ", 10)
+	for minute := range 10 {
+		often = strings.Replace(often, "at: 1m,", "at: 1"+report.Grouped(int64(minute))+"m,", 1)
+	}
+	for name, tc := range map[string]struct{ workload, timeline string }{
+		"one pod":                   {"kind: StatefulSet, replicas: 1", once},
+		"one pod, ten times":        {"kind: StatefulSet, replicas: 1", often},
+		"a grace period":            {"kind: StatefulSet, replicas: 1, terminationGracePeriod: 30s", once},
+		"Recreate":                  {"replicas: 3, strategy: {type: Recreate}", once},
+		"a DaemonSet":               {"kind: DaemonSet", once},
+		"a slow DaemonSet":          {"kind: DaemonSet, startup: {constant: 3m}", once},
+		"a slow cold start":         {"replicas: 1, cold: true, startup: {constant: 3m}", ""},
+		"a pod that loses its node": {"replicas: 1", "{at: 1m, replaceNodes: {pool: p, every: 1m}}"},
+		"a Job that loses its node": {"kind: Job, replicas: 1, startup: {constant: 3m}", "{at: 1m, replaceNodes: {pool: p}}"},
+	} {
+		r := withRemedies(t, withSpec(t, "nodePools: [{name: p, nodes: 20}], workloads: [{name: app, "+tc.workload+"}], timeline: ["+tc.timeline+"]"))
+		if text := wholeAnswer(r); !strings.HasPrefix(text, "The pulls hold") || strings.Contains(text, "downtime") {
+			t.Errorf("%s:\n%s", name, text)
+		}
+	}
+}
+
+// The registry is down for an hour from the start of the rollout, and kubelets retry every 5 minutes.
+const registryIsDown = `registries: [{name: own, host: registry.example.com}], images: [{name: app, registry: own}],
+	faults: [{at: 1m, for: 1h, outage: {registry: own, mode: "503"}}], timeline: [{at: 1m, setImage: {workload: app}}], `
+
+// The hour of one node adds 18 s to the average of 200.
+func TestOneStalledNodeOfALargeDaemonSetIsNamed(t *testing.T) {
+	t.Parallel()
+	r := run(t, withSpec(t, registryIsDown+"nodePools: [{name: p, nodes: 200}], workloads: [{name: app, kind: DaemonSet}], policies: [{name: none, unpaced: {}}]"),
+		simulate.Options{Verdict: true})
+	wantMatches(t, firstLines(r), `\nWithout Pace, the DaemonSet app lacks up to 1 of 200 pods`)
+}
+
+func TestDowntimeIsNamedWithoutAVerdict(t *testing.T) {
+	t.Parallel()
+	r := withRemedies(t, withSpec(t, registryIsDown+`nodePools: [{name: p, nodes: 3}], workloads: [{name: app, kind: StatefulSet, replicas: 1}],
+		policies: [{name: pace, pace: {policy: {pullFirst: {rollouts: Never}}}}]`))
+	wantInAnswer(t, r, "With Pace, app is down for 1 hour")
+}

@@ -1,0 +1,144 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Downtime says for how long the services of a run have no Ready pod, and for how long its DaemonSets lack pods.
+type Downtime struct {
+	// Workloads has all workloads but Jobs and CI tasks, in the same order as in the scenario.
+	Workloads []WorkloadDowntime
+	// PullFirst is pullFirst.rollouts of a run with Pace.
+	PullFirst string
+}
+
+// WorkloadDowntime is what one service or DaemonSet loses in a run.
+type WorkloadDowntime struct {
+	Workload  string
+	DaemonSet bool
+	// Seconds is how long a service has no Ready pod, or the pod-seconds that a DaemonSet lacks. Usual is how many of them its
+	// restarts may take when nothing is wrong.
+	Seconds, Usual float64
+	// MissingPods is how many of its Pods it lacks at the worst moment.
+	MissingPods, Pods int64
+	// DeletesFirst says that it has a rollout that deletes a pod before it starts the replacement.
+	DeletesFirst bool
+	// Drained says that it loses pods with nodes that are replaced.
+	Drained bool
+}
+
+// isLong reports whether the downtime is worth a sentence.
+func (d WorkloadDowntime) isLong() bool { return d.Seconds > d.Usual }
+
+// downtimes has some workloads of one run.
+type downtimes []WorkloadDowntime
+
+func (all downtimes) where(match func(WorkloadDowntime) bool) downtimes {
+	return slices.DeleteFunc(slices.Clone(all), func(d WorkloadDowntime) bool { return !match(d) })
+}
+
+func (all downtimes) long() downtimes { return all.where(WorkloadDowntime.isLong) }
+
+func (all downtimes) services() downtimes {
+	return all.where(func(d WorkloadDowntime) bool { return !d.DaemonSet })
+}
+
+func (all downtimes) daemonSets() downtimes {
+	return all.where(func(d WorkloadDowntime) bool { return d.DaemonSet })
+}
+
+func (all downtimes) names() (names []string) {
+	for _, d := range all {
+		names = append(names, d.Workload)
+	}
+	return names
+}
+
+func (all downtimes) total() (seconds float64) {
+	for _, d := range all {
+		seconds += d.Seconds
+	}
+	return seconds
+}
+
+func (all downtimes) longest() (seconds float64) {
+	for _, d := range all {
+		seconds = max(seconds, d.Seconds)
+	}
+	return seconds
+}
+
+// InRollouts returns the workloads that have a long downtime, and a rollout that deletes first.
+func (d Downtime) InRollouts() []WorkloadDowntime {
+	return downtimes(d.Workloads).where(func(w WorkloadDowntime) bool { return w.isLong() && w.DeletesFirst })
+}
+
+// pullsFirst reports whether the run is one with Pace that may hold deletions.
+func (p Policy) pullsFirst() bool { return p.Paced && p.Downtime.PullFirst != "Never" }
+
+func (p Policy) downtimes() downtimes { return p.Downtime.Workloads }
+
+// hasDowntime reports whether a service of the run is down, or a DaemonSet lacks pods, for longer than restarts usually take.
+func (p Policy) hasDowntime() bool {
+	return slices.ContainsFunc(p.downtimes(), WorkloadDowntime.isLong)
+}
+
+// downtimesLike returns the run's figures for the workloads that have a long downtime in any of some runs.
+func (p Policy) downtimesLike(runs ...Policy) downtimes {
+	isLong := map[string]bool{}
+	for _, run := range runs {
+		for _, d := range run.downtimes().long() {
+			isLong[d.Workload] = true
+		}
+	}
+	return p.downtimes().where(func(d WorkloadDowntime) bool { return isLong[d.Workload] })
+}
+
+// byDowntime is negative if a has clearly less downtime than b, and positive if it has clearly more. Services weigh more than
+// DaemonSets. As with waits, less than a fifth may be chance.
+func byDowntime(a, b Policy) int {
+	clearly := func(x, y float64) int {
+		if min(x, y) > 0.8*max(x, y) || max(x, y)-min(x, y) < noticeable {
+			return 0
+		}
+		return cmp.Compare(x, y)
+	}
+	ofA := a.downtimesLike(a, b)
+	ofB := b.downtimesLike(a, b)
+	return cmp.Or(clearly(ofA.services().total(), ofB.services().total()), clearly(ofA.daemonSets().total(), ofB.daemonSets().total()))
+}
+
+// HasDowntime reports whether the first lines of the answer name a service that goes down, or a DaemonSet that lacks pods.
+func (r Result) HasDowntime() bool { return r.Baseline().hasDowntime() || r.Main().hasDowntime() }
+
+// PlannedDowntime is a service that goes down, or a DaemonSet that lacks pods, for longer than a restart usually takes.
+type PlannedDowntime struct {
+	// Workload is the workload's name in the scenario.
+	Workload string `json:"workload"`
+	// Figure says what the two numbers count: downSeconds for a service, and missingPodSeconds for a DaemonSet. Both are defined
+	// as in [the result of `simulate`](result.md).
+	Figure string `json:"figure"`
+	// WithoutPace is that figure in the cluster as it is.
+	WithoutPace float64 `json:"withoutPace"`
+	// WithPace is that figure with Pace. It is null if the plan was interrupted before Pace had run.
+	WithPace *float64 `json:"withPace"`
+}
+
+func (r Result) plannedDowntime() []PlannedDowntime {
+	alone := r.Baseline()
+	main := r.Main()
+	paced := main.downtimesLike(alone, main)
+	all := []PlannedDowntime{}
+	for i, d := range alone.downtimesLike(alone, main) {
+		planned := PlannedDowntime{Workload: d.Workload, Figure: "downSeconds", WithoutPace: d.Seconds}
+		if d.DaemonSet {
+			planned.Figure = "missingPodSeconds"
+		}
+		if main.Paced {
+			planned.WithPace = new(paced[i].Seconds)
+		}
+		all = append(all, planned)
+	}
+	return all
+}

@@ -1,0 +1,143 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+)
+
+// maxNamed is how many workloads a sentence about downtime names.
+const maxNamed = 3
+
+// downtime says which services go down and for how long, without Pace and with it. It is empty if all restarts are short.
+func (r Result) downtime() (sentences []string) {
+	alone := r.Baseline()
+	main := r.Main()
+	name := r.displayName(main)
+	switch {
+	case !r.HasDowntime():
+		return nil
+	case main.Alone:
+		return []string{"Without Pace, " + main.whatIsDown() + "."}
+	case !alone.Alone:
+		return []string{"With " + name + ", " + main.whatIsDown() + "."}
+	case alone.whatIsDown() == main.whatIsDown():
+		return []string{"With or without " + name + ", " + alone.whatIsDown() + "."}
+	case hasSimilarDowntime(main, alone):
+		return []string{"Without " + name + ", " + alone.whatIsDown() + ".", "With " + name + ", that is about the same."}
+	case !alone.hasDowntime():
+		return []string{"With " + name + ", " + main.whatIsDown() + ".", "Without " + name + ", " + alone.downtimeBeside(main) + "."}
+	}
+	return []string{"Without " + name + ", " + alone.whatIsDown() + ".", "With " + name + ", " + main.downtimeBeside(alone) + "."}
+}
+
+// hasSimilarDowntime reports whether the same workloads have a long downtime in two runs, and for about as long.
+func hasSimilarDowntime(a, b Policy) bool {
+	return slices.EqualFunc(a.downtimes().long(), b.downtimes().long(), func(x, y WorkloadDowntime) bool {
+		return x.Workload == y.Workload && areSimilar(x.Seconds, y.Seconds)
+	})
+}
+
+func areSimilar(a, b float64) bool { return math.Abs(a-b) <= worseBy*max(a, b) }
+
+// whatIsDown names the long downtimes of a run in a clause.
+func (p Policy) whatIsDown() string { return p.downtimeBeside(Policy{}) }
+
+// downtimeBeside is whatIsDown for a reader who has just read that of another run. It also says how short those downtimes are here.
+func (p Policy) downtimeBeside(other Policy) string {
+	all := p.downtimesLike(p, other)
+	var clauses []string
+	if services := all.services(); len(services) > 0 {
+		clauses = append(clauses, p.servicesDown(services))
+	}
+	if daemonSets := all.daemonSets(); len(daemonSets) > 0 {
+		clauses = append(clauses, daemonSetsLack(daemonSets))
+	}
+	return strings.Join(clauses, ", and ")
+}
+
+// servicesDown speaks of the long downtimes among some services, or of all if none is long.
+func (p Policy) servicesDown(services downtimes) string {
+	long := services.long()
+	slices.SortStableFunc(long, func(a, b WorkloadDowntime) int { return cmp.Compare(math.Round(b.Seconds), math.Round(a.Seconds)) })
+	only := ""
+	if len(long) < len(services) {
+		only = "only "
+	}
+	longest := Lasting(services.longest())
+	switch {
+	case services.longest() == 0 && len(services) == 1:
+		return services[0].Workload + " stays up"
+	case services.longest() == 0:
+		return "no service goes down"
+	case len(services) == 1:
+		return services[0].Workload + " is down for " + longest
+	case len(long) == 0:
+		return "each service is down for at most " + longest
+	case len(long) > maxNamed:
+		count := Grouped(int64(len(long))) + " of " + countOf(int64(len(p.downtimes().services())), "service")
+		return count + " (" + few(long.names(), maxNamed) + ") lose all their pods, and are down for up to " + longest
+	case len(long) > 1 && areSimilar(long[0].Seconds, long[len(long)-1].Seconds):
+		return only + enumerate(services.long().names()) + " are down for about " + Lasting(long[0].Seconds)
+	}
+	each := []string{long[0].Workload + " is down for " + Lasting(long[0].Seconds)}
+	for _, d := range long[1:] {
+		each = append(each, d.Workload+" for "+Lasting(d.Seconds))
+	}
+	return only + enumerate(each)
+}
+
+// daemonSetsLack says how many pods some DaemonSets lack, and for how long in total.
+func daemonSetsLack(all downtimes) string {
+	subject := "the DaemonSets " + enumerate(all.names()) + " lack"
+	switch {
+	case len(all) == 1:
+		subject = "the DaemonSet " + all[0].Workload + " lacks"
+	case len(all) > maxNamed:
+		subject = countOf(int64(len(all)), "DaemonSet") + " (" + few(all.names(), maxNamed) + ") lack"
+	}
+	var missing, pods int64
+	for _, d := range all {
+		missing += d.MissingPods
+		pods += d.Pods
+	}
+	if all.total() == 0 {
+		return subject + " no pod"
+	}
+	return subject + " up to " + Grouped(missing) + " of " + countOf(pods, "pod") + " (" + podTime(all.total()) + " in total)"
+}
+
+// podTime writes pod-seconds in the largest unit of which there are at least two.
+func podTime(seconds float64) string {
+	switch {
+	case seconds >= 2*3600:
+		return countOf(int64(math.Round(seconds/3600)), "pod-hour")
+	case seconds >= 2*60:
+		return countOf(int64(math.Round(seconds/60)), "pod-minute")
+	}
+	return countOf(int64(math.Round(seconds)), "pod-second")
+}
+
+// enumerate joins words as in "a, b and c".
+func enumerate(words []string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " and " + words[last]
+}
+
+// downtimeFigure sums up a run's downtime, for a comparison with the other runs of the result: the longest of any service, or
+// else the pod-time of the DaemonSets. It is empty if the first lines of the answer name no downtime.
+func (r Result) downtimeFigure(p Policy) string {
+	named := r.Baseline().downtimesLike(r.Baseline(), r.Main())
+	all := p.downtimesLike(p, r.Baseline(), r.Main())
+	switch {
+	case len(named) == 0:
+		return ""
+	case len(named.services()) > 0:
+		return Span(new(all.services().longest()))
+	}
+	return podTime(all.daemonSets().total())
+}
