@@ -71,7 +71,8 @@ func (s *capture) statefulSetFields(owner kube.Owner) (fields, leftOut []string)
 		fields = append(fields, "podManagementPolicy: Parallel")
 	}
 	strategy := set.Spec.UpdateStrategy
-	if r := strategy.RollingUpdate; strategy.Type == appsv1.OnDeleteStatefulSetStrategyType || r != nil && ptr.Deref(r.Partition, 0) > 0 {
+	rolls := strategy.Type == "" || strategy.Type == appsv1.RollingUpdateStatefulSetStrategyType
+	if r := strategy.RollingUpdate; !rolls || r != nil && ptr.Deref(r.Partition, 0) > 0 {
 		leftOut = []string{"its update strategy: a new image replaces every pod here, one at a time"}
 	}
 	return fields, leftOut

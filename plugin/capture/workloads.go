@@ -221,7 +221,7 @@ func (s *capture) strategyOf(w *workload) string {
 	}
 	strategy := d.Spec.Strategy
 	if strategy.Type == appsv1.RecreateDeploymentStrategyType {
-		return `{maxSurge: 0, maxUnavailable: "100%"}`
+		return "{type: Recreate}"
 	}
 	if r := strategy.RollingUpdate; r != nil {
 		quarter := new(intstr.FromString("25%")) // the default, which manifests may leave out

@@ -71,6 +71,7 @@ func (s *capture) write(name string) []byte {
 // file puts the assumptions before the rest of a spec. Writing that rest has collected most of them.
 func (s *capture) file(name string, spec *page, title string) []byte {
 	s.assumePullSecrets()
+	s.assumePullFirst()
 	s.assumeSettings()
 	s.assumeCapacity()
 	s.assumeDurations()
@@ -136,6 +137,7 @@ func (s *capture) policy(original v1alpha1.PacePolicySpec) v1alpha1.PacePolicySp
 	// Without these fields a scenario gets the settings of a new installation, which this cluster does not have.
 	spec.Nodes = cmp.Or(spec.Nodes, &v1alpha1.Nodes{})
 	spec.Placement = cmp.Or(spec.Placement, &v1alpha1.Placement{})
+	spec.PullFirst = &v1alpha1.PullFirst{Rollouts: spec.PullFirstFor(nil)}
 	for i := range spec.Weights {
 		spec.Weights[i].Namespace = s.names.called("namespace", spec.Weights[i].Namespace)
 	}
