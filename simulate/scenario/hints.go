@@ -89,7 +89,11 @@ func (d *decoder) wrongKind(path string, n *yaml.Node, t reflect.Type, want stri
 	if n.Kind == yaml.MappingNode && len(n.Content) > 0 {
 		first = n.Content[0]
 	}
-	switch advice := input.MissingPunctuation(first.Value, d.fieldNames(t)); {
+	names := d.fieldNames(t)
+	if key, _, hasMore := strings.Cut(first.Value, " "); t.Kind() == reflect.Map && hasMore {
+		names = []string{key} // any word can be the key of a map
+	}
+	switch advice := input.MissingPunctuation(first.Value, names); {
 	case advice != "" && (n.Kind == yaml.ScalarNode || strings.HasPrefix(first.Value, "-")):
 		d.failAt(path, first.Line, "%s: %s", problem, advice)
 	case n.Kind == yaml.MappingNode && n.Line > d.lines[path]:
