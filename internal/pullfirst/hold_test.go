@@ -1,0 +1,80 @@
+package pullfirst
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+)
+
+var began = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// held returns a hold that began at began, lasts an hour at most, and whose pull was released after some time.
+func held(pull Pull, releasedAfter time.Duration) Hold {
+	return Hold{Pull: pull, Since: began, Until: began.Add(time.Hour), ReleasedAt: began.Add(releasedAfter)}
+}
+
+// moment returns a time after began, or the zero time for 0.
+func moment(after time.Duration) time.Time {
+	if after == 0 {
+		return time.Time{}
+	}
+	return began.Add(after)
+}
+
+func TestWhenAHoldEnds(t *testing.T) {
+	t.Parallel()
+	const minute, hour, week = time.Minute, time.Hour, 7 * 24 * time.Hour
+	for name, tc := range map[string]struct {
+		hold    Hold
+		now     time.Duration
+		want    core.Reason
+		recheck time.Duration
+	}{
+		"the node has the images":                        {hold: held(Done, minute), now: minute, want: core.Warm},
+		"a queued pull is for the engine to release":     {hold: held(Queued, 0), now: week},
+		"a failing pull has no deadline":                 {hold: held(Failing, minute), now: week},
+		"no pre-pull, with quota":                        {hold: held(Skipped, minute), now: minute, want: core.Budget},
+		"no pre-pull, at the deadline":                   {hold: held(Skipped, hour), now: hour, want: core.HoldExpired},
+		"a pod that has just been created":               {hold: held(Starting, minute), now: 2 * minute, recheck: minute + TriesWithin},
+		"a pod that does not begin to pull":              {hold: held(Starting, minute), now: minute + TriesWithin, want: core.Budget},
+		"a pull before the deadline":                     {hold: held(Running, minute), now: 30 * minute, recheck: hour},
+		"a pull that outlasts the deadline":              {hold: held(Running, minute), now: hour, want: core.HoldExpired},
+		"a pull that begins at the deadline gets a try":  {hold: held(Running, hour), now: hour, recheck: hour + TriesWithin},
+		"that try is bounded":                            {hold: held(Running, hour), now: hour + TriesWithin, want: core.HoldExpired},
+		"a throttled pull before the deadline":           {hold: held(Throttled, minute), now: 2 * minute, recheck: hour},
+		"a throttled pull gets no try past the deadline": {hold: held(Throttled, hour), now: hour, want: core.HoldExpired},
+	} {
+		reason, recheckAt := tc.hold.End(began.Add(tc.now))
+		if reason != tc.want || !recheckAt.Equal(moment(tc.recheck)) {
+			t.Errorf("%s: ends with %q and is rechecked at %v, want %q and %v", name, reason, recheckAt, tc.want, moment(tc.recheck))
+		}
+	}
+}
+
+func TestWhichHoldsOfARolloutEnd(t *testing.T) {
+	t.Parallel()
+	done, running, failing, expired := held(Done, 0), held(Running, 0), held(Failing, 0), held(Throttled, 0)
+	later := done
+	later.Since = began.Add(10 * time.Second)
+	for name, tc := range map[string]struct {
+		rollout Rollout
+		now     time.Duration
+		want    []core.Reason
+		recheck time.Duration
+	}{
+		"each by itself":              {Rollout{Holds: []Hold{done, running}}, time.Minute, []core.Reason{core.Warm, ""}, time.Hour},
+		"none before the last":        {Rollout{Holds: []Hold{done, running}, Together: true}, time.Minute, []core.Reason{"", ""}, time.Hour},
+		"all, each for its reason":    {Rollout{Holds: []Hold{done, expired}, Together: true}, time.Hour, []core.Reason{core.Warm, core.HoldExpired}, 0},
+		"none while one is failing":   {Rollout{Holds: []Hold{expired, failing}, Together: true}, 2 * time.Hour, []core.Reason{"", ""}, 0},
+		"none while more are to come": {Rollout{Holds: []Hold{later, done}, Together: true, Unasked: 1}, AskedWithin, []core.Reason{"", ""}, 10*time.Second + AskedWithin},
+		"all if those do not come":    {Rollout{Holds: []Hold{done}, Together: true, Unasked: 1}, AskedWithin, []core.Reason{core.Warm}, 0},
+		"a DaemonSet waits for none":  {Rollout{Holds: []Hold{done}, Unasked: 1}, time.Second, []core.Reason{core.Warm}, 0},
+	} {
+		reasons, recheckAt := tc.rollout.Ends(began.Add(tc.now))
+		if !slices.Equal(reasons, tc.want) || !recheckAt.Equal(moment(tc.recheck)) {
+			t.Errorf("%s: end with %q and are rechecked at %v, want %q and %v", name, reasons, recheckAt, tc.want, moment(tc.recheck))
+		}
+	}
+}
