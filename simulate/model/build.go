@@ -56,6 +56,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 		series:  recorder{step: kernel.Time(time.Second), next: kernel.Time(time.Second)},
 		now:     -1, // before the start
 		moments: []kernel.Time{0},
+		kept:    map[PodID]*keptPod{}, pullsFor: map[PodID]PodID{},
 	}}
 	seed := w.streams.Stream(0, "kubelets")
 	w.lookSeed = seed.Uint64()
@@ -68,7 +69,7 @@ func newWorld(spec *scenario.Spec, replication int, pacer Pacer) *World {
 		w.planes = append(w.planes, &plane{
 			index: i, creator: newPace(spec.Cluster.CreateQPS, spec.Cluster.CreateBurst), binder: newPace(spec.Cluster.BindQPS, spec.Cluster.BindBurst),
 			releases: newPace(300, 500), probes: w.streams.Stream(uint64(i), "probes"), destinations: map[PodID]destination{},
-			preemptors: map[PodID]PodID{}, out: &w.out.Clusters[i],
+			heads: w.streams.Stream(uint64(i), "heads"), preemptors: map[PodID]PodID{}, out: &w.out.Clusters[i],
 		})
 	}
 	for i := range spec.Egress {

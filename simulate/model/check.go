@@ -36,6 +36,7 @@ func (c *checker) after(w *World) {
 // sums are totals that a world keeps up to date as it runs.
 type sums struct {
 	open, there  int
+	marked       int // kept pods, which are Ready and outdated
 	held, pulls  int64
 	free, closed []int32 // free places and held nodes, by pool
 }
@@ -70,6 +71,14 @@ func (c *checker) look(w *World) {
 		}
 		if (p.node == None) != (p.phase < PodBinding) && p.phase != PodDeleted {
 			c.fail(w, "pod %d is in phase %d on node %d", i, p.phase, p.node)
+		}
+	}
+	for _, l := range w.workloads {
+		kept.marked += int(l.kept.count)
+	}
+	for id := range w.kept {
+		if p := &w.pods[id]; p.phase == PodRunning && w.sets[p.set] != w.sets[p.set].workload.current {
+			counted.marked++
 		}
 	}
 	for _, k := range w.links {

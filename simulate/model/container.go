@@ -78,10 +78,13 @@ func backoff(level uint8) time.Duration { return min(backoffFirst<<(level-1), ba
 
 // containers returns the containers of a pod in the order in which they start.
 func (p *pod) containers(w *parts) []container {
-	if p.set == None {
-		return w.images[p.ordinal].alone[:]
+	switch {
+	case p.set != None:
+		return w.sets[p.set].containers
+	case p.flags&podPullsFirst != 0:
+		return w.sets[p.ordinal].pullOnly
 	}
-	return w.sets[p.set].containers
+	return w.images[p.ordinal].alone[:]
 }
 
 // states returns the states of a pod's containers, in the same order.

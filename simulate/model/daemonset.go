@@ -42,6 +42,13 @@ func (l *workload) syncDaemonSet(w *World) {
 	}
 	surge := int32(l.spec.Strategy.MaxSurge.OfUp(int(d.nodes)))
 	unavailable := int32(max(l.spec.Strategy.MaxUnavailable.OfUp(int(d.nodes)), 1))
+	for l.current.pending.count < unavailable {
+		old := l.nextDeletable(w)
+		if old == None {
+			break
+		}
+		l.replaceDaemon(w, old, w.sets[w.pods[old].set].outdatedSince)
+	}
 	for len(d.outdated) > 0 {
 		old := d.outdated[0]
 		p := w.pods[old]
@@ -54,7 +61,9 @@ func (l *workload) syncDaemonSet(w *World) {
 			w.pods[fresh].flags |= podSurge
 			fresh.startOn(w, w.nodes[p.node])
 		case surge == 0 && l.current.pending.count < unavailable:
-			l.replaceDaemon(w, old, since)
+			if !l.keeps(w, old) { // after a denial, the controller picks another node
+				l.replaceDaemon(w, old, since)
+			}
 		default:
 			return
 		}
@@ -122,7 +131,7 @@ func (l *workload) daemonLeaves(w *World, p *pod) {
 
 // countOutdated counts the nodes that a rollout has not reached when the run ends.
 func (l *workload) countOutdated(w *World) {
-	for _, id := range l.daemon.outdated {
+	for _, id := range slices.Concat(l.daemon.outdated, l.kept.all) {
 		if p := &w.pods[id]; p.phase != PodDeleted {
 			l.countUncreated(w, batch{w.sets[p.set].outdatedSince, 1})
 		}

@@ -29,7 +29,7 @@ type Outcome struct {
 	NodesReady time.Duration
 	// Brought is when the last image that came ahead was on its node. It is negative if the pacer was not done.
 	Brought time.Duration
-	// LongestHold is how long the pacer held a pod or a node at most.
+	// LongestHold is how long the pacer held a pod, a deletion or a node at most.
 	LongestHold time.Duration
 	// Pulls counts successful cold pulls.
 	Pulls int
@@ -312,6 +312,11 @@ func (w *World) outcome() *Outcome {
 		}
 		if p.counted() && p.phase != PodRunning && p.phase != PodDeleted {
 			p.countUnfinished(w)
+		}
+	}
+	for _, mark := range w.kept {
+		if !mark.released {
+			o.LongestHold = max(o.LongestHold, w.now.Sub(mark.since))
 		}
 	}
 	if w.pacerWants() {

@@ -93,6 +93,9 @@ const (
 	// World.WatchPullEvents.
 	PullQueued
 	PullReported
+	// PodUnkept: Pod on Node has lost the mark of a denied deletion, because it is being deleted or its workload wants another
+	// revision. Pod is set for pods of DaemonSets too. See DeletionGate.
+	PodUnkept
 )
 
 // Cause is why a pull failed.

@@ -251,11 +251,22 @@ func (w *World) ProbeImage(cluster int, id ImageID, address AddressID, ref int32
 	w.probe(cluster, RegistryID(slices.Index(w.registries, im.registry)), im, address, ref)
 }
 
-func (w *World) probe(cluster int, registry RegistryID, im *image, address AddressID, ref int32) {
-	r := w.registries[registry]
+// Head sends one HEAD for an image, as a webhook does while a request waits for it. It returns the answer at once, although that
+// arrives only at Reading.At.
+func (w *World) Head(cluster int, id ImageID, address AddressID) Reading {
+	im := w.images[id]
+	reading := w.sendHead(im.registry, im, address, &w.planes[cluster].heads)
+	reading.Cluster = cluster
+	if reading.Status == 200 {
+		im.registry.releaseFor(w, im, address, reqHead, false)
+	}
+	return reading
+}
+
+func (w *World) sendHead(r *registry, im *image, address AddressID, times *kernel.Stream) Reading {
 	v := r.askFor(w, imageOnNode{image: im}, address, reqHead, &ClusterOutcome{}) // a cluster's figures count only requests of its nodes
-	wait := r.stretch(r.rtt.Draw(&w.planes[cluster].probes))
-	p := Reading{Cluster: cluster, Registry: registry, Address: address, Ref: ref, SentAt: w.Now()}
+	wait := r.stretch(r.rtt.Draw(times))
+	p := Reading{Registry: r.id, Address: address, SentAt: w.Now()}
 	switch {
 	case v == accepted:
 		p.Status = 200
@@ -275,8 +286,15 @@ func (w *World) probe(cluster int, registry RegistryID, im *image, address Addre
 		p.Exempt = known && im != nil && im.exempt
 	}
 	p.At = time.Duration(w.after(wait))
+	return p
+}
+
+func (w *World) probe(cluster int, registry RegistryID, im *image, address AddressID, ref int32) {
+	r := w.registries[registry]
+	p := w.sendHead(r, im, address, &w.planes[cluster].probes)
+	p.Cluster, p.Ref = cluster, ref
 	w.record(recProbe, int32(registry), p.Remaining)
-	w.actions[w.queue.Push(w.after(wait), dueProbe, 0)] = func() {
+	w.actions[w.queue.Push(kernel.Time(p.At), dueProbe, 0)] = func() {
 		if p.Status == 200 {
 			r.releaseFor(w, im, address, reqHead, false)
 		}

@@ -21,6 +21,7 @@ type plane struct {
 	creation kernel.Ticket
 	releases pace          // rate of writes by the pacer's client
 	probes   kernel.Stream // how long answers to the pacer take
+	heads    kernel.Stream // the same for its webhook
 
 	queue         []PodID     // pods to bind
 	crowdedOut    []*workload // with pods that wait for room

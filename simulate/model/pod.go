@@ -17,7 +17,7 @@ type pod struct {
 	explained time.Duration
 	timer     kernel.Ticket
 	set       int32 // its ReplicaSet; None for the node pool's own DaemonSets
-	// ordinal is its number in its workload, or the image for the node pool's own DaemonSets.
+	// ordinal is its number in its workload, the image for the node pool's own DaemonSets, or the set that it pulls first for.
 	ordinal    int32
 	node       NodeID
 	wanted     moment // when the wait for it began, or for the pod that it replaces
@@ -46,6 +46,7 @@ const (
 	podMarked                           // it is gated, and marked as unschedulable
 	podRolledOut                        // it replaces a pod of another revision
 	podNominated                        // it has preempted a pod, and waits for its place
+	podPullsFirst                       // it pulls for the replacement of a kept pod; it also has podDaemon and podAhead
 )
 
 // counted reports whether a pod counts in the figures of the outcome.
@@ -59,12 +60,23 @@ func (p *pod) heldWithNode(w *World) time.Duration {
 	return 0
 }
 
+// workload returns the workload that a pod pulls for, or nil if it brings a single image to its node.
+func (p *pod) workload(w *World) *workload {
+	switch {
+	case p.set != None:
+		return w.sets[p.set].workload
+	case p.flags&podPullsFirst != 0:
+		return w.sets[p.ordinal].workload
+	}
+	return nil
+}
+
 // name returns the name of a pod's workload, or of the image that a node pool's own DaemonSet runs.
 func (p *pod) name(w *World) string {
-	if p.set == None {
-		return w.spec.Images[p.ordinal].Name
+	if l := p.workload(w); l != nil {
+		return l.spec.Name
 	}
-	return w.sets[p.set].workload.spec.Name
+	return w.spec.Images[p.ordinal].Name
 }
 
 // plane returns the control plane of a pod's cluster.
@@ -79,8 +91,8 @@ func (p *pod) plane(w *World) *plane {
 // DaemonSets any change counts.
 func (p *pod) lastChange(w *World) kernel.Time {
 	since := w.changedAt
-	if p.set != None {
-		since = w.sets[p.set].workload.changedAt
+	if l := p.workload(w); l != nil {
+		since = l.changedAt
 	}
 	return max(0, min(since, p.created))
 }
@@ -104,6 +116,9 @@ func (id PodID) about(w *World, e Event) Event {
 // key identifies a pod for random numbers, by its number in its workload or by its node. Its PodID would not do:
 // policies create pods in different orders.
 func (p *pod) key(w *World) uint64 {
+	if p.flags&podPullsFirst != 0 {
+		return 3<<62 | uint64(p.node)<<32 | uint64(p.ordinal)
+	}
 	if p.set == None {
 		return 1<<63 | uint64(p.node)<<16 | uint64(p.ordinal)
 	}
@@ -193,6 +208,7 @@ func (id PodID) becomeReady(w *World) {
 		p.endWait(w)
 	}
 	switch n := w.nodes[p.node]; {
+	case p.flags&podPullsFirst != 0:
 	case p.flags&podAhead != 0:
 		w.out.Brought = time.Duration(w.now)
 	case p.flags&podDaemon == 0:
@@ -212,6 +228,9 @@ func (id PodID) deletePod(w *World) {
 	phase := p.phase
 	if phase == PodDeleted {
 		return
+	}
+	if len(w.kept) > 0 {
+		id.unkeep(w)
 	}
 	switch {
 	case p.set != None:

@@ -10,11 +10,19 @@ func (l *workload) recreates() bool { return l.spec.Strategy.Type == scenario.Re
 // syncRecreate scales down, and deletes all pods of other revisions.
 func (l *workload) syncRecreate(w *World) {
 	l.current.trim(w, l.current.total()-l.replicas)
+	l.deleteReleased(w)
+	outdated := int32(0)
 	for _, s := range l.sets {
-		if s != l.current {
+		if s == l.current {
+			continue
+		}
+		s.trim(w, s.pending.count)
+		if l.replicas == 0 {
 			s.trim(w, s.total())
 		}
+		outdated += s.total()
 	}
+	l.replaceReady(w, outdated-l.kept.count)
 }
 
 // recreatedPodsMissing returns how many pods may be created now. That is none until all pods of other revisions have exited.

@@ -13,6 +13,10 @@ type Source struct {
 // occasion returns why a pod exists.
 func (p *pod) occasion(w *World) report.Occasion {
 	switch {
+	case p.flags&podPullsFirst != 0 && p.workload(w).daemon != nil: // the pull is the rollout's own
+		return report.ByDaemonSet
+	case p.flags&podPullsFirst != 0:
+		return report.ByRollout
 	case p.flags&podAhead != 0:
 		return report.ByPrePull
 	case p.flags&podDaemon != 0:

@@ -32,9 +32,9 @@ func (l *workload) syncStatefulSet(w *World) {
 	if _, ready := l.existing(); ready < l.replicas {
 		return
 	}
-	for _, s := range l.sets {
-		if s != l.current && s.trim(w, 1) > 0 {
-			return
-		}
+	if l.kept.count == 0 {
+		l.replaceReady(w, 1)
+	} else if id := l.nextDeletable(w); id != None {
+		id.deletePod(w)
 	}
 }

@@ -47,6 +47,7 @@ func (l *workload) switchTo(w *World, s *set) {
 	if s == l.current {
 		return
 	}
+	l.unkeepAll(w)
 	l.last, l.current = l.current, s
 	s.toRollOut = l.replicas - s.total()
 	if l.canary != nil {
@@ -155,16 +156,19 @@ func (w *World) loseController() {
 	w.observe(Event{Kind: ControllerLost}) // if it was away already, nobody hears this
 	w.controllerAway, w.awaySince, w.checkedPods = true, w.now, 0
 	w.queueAction(w.after(v1alpha1.FailsafeAfter), w.letGoAnyway)
+	for _, l := range w.workloads {
+		l.planRetry(w)
+	}
 }
 
-// letGoAnyway lets go of one held node or pod, as the failsafe does, and of the next so much later that the last one
+// letGoAnyway lets go of one held node, pod or deletion, as the failsafe does, and of the next so much later that the last one
 // goes in time. Example: 60 pods and 180 s left make one pod every 3 s.
 func (w *World) letGoAnyway() {
 	away := w.now.Sub(w.awaySince)
 	if !w.controllerAway || away < v1alpha1.FailsafeAfter {
 		return // the controller came back
 	}
-	held := w.held
+	held := w.held + int64(len(w.kept))
 	for _, p := range w.pools {
 		held += int64(p.held)
 	}
@@ -173,7 +177,7 @@ func (w *World) letGoAnyway() {
 	}
 }
 
-// letOneGo lets go of the next held node, or else the next held pod. It reports whether there was one.
+// letOneGo lets go of the next held node, or else the next gated or kept pod. It reports whether there was one.
 func (w *World) letOneGo() bool {
 	for _, n := range w.nodes {
 		if n.held {
@@ -184,6 +188,10 @@ func (w *World) letOneGo() bool {
 	for ; int(w.checkedPods) < len(w.pods); w.checkedPods++ {
 		if w.pods[w.checkedPods].phase == PodGated {
 			w.checkedPods.ungate(w)
+			return true
+		}
+		if marked, released := w.Kept(w.checkedPods); marked && !released {
+			w.checkedPods.letDelete(w)
 			return true
 		}
 	}

@@ -33,6 +33,7 @@ type workload struct {
 	stateful     *statefulSet // only for StatefulSets
 	cron         *cronJob     // only for CronJobs
 	availability availability
+	kept         keptPods
 	spread
 	crowding
 }
@@ -43,7 +44,8 @@ type set struct {
 	workload       *workload
 	revision       int32
 	containers     []container
-	pending, ready podList // pending pods are all that are not Ready
+	pullOnly       []container // of a pod that pulls first for it
+	pending, ready podList     // pending pods are all that are not Ready
 	// want is how many pods a Rollout wants here. Until keepUntil none are deleted.
 	want            int32
 	keepUntil       kernel.Time
@@ -122,6 +124,9 @@ func (l *workload) addSet(w *World, containers []container) *set {
 	}
 	empty := podList{first: None, last: None}
 	s := &set{id: int32(len(w.sets)), workload: l, revision: int32(len(l.sets)), containers: containers, pending: empty, ready: empty}
+	if l.deletesFirst() {
+		s.pullOnly = pullOnly(containers)
+	}
 	w.sets, l.sets = append(w.sets, s), append(l.sets, s)
 	return s
 }
@@ -163,7 +168,7 @@ func (l *workload) missing() (*set, int32) {
 	}
 	all, _ := l.existing()
 	upper, _ := l.bounds()
-	return l.current, min(l.replicas-l.current.total(), upper-all)
+	return l.current, min(l.replicas-l.current.total(), upper-all+l.kept.count) // the ReplicaSet of a kept pod is scaled down already
 }
 
 // sync does what the workload's controllers do: delete pods at once, and queue the workload if pods are to be created.
@@ -193,24 +198,25 @@ func (l *workload) sync(w *World) {
 // retireOldSets deletes pods of older sets as the Deployment controller does. Pods that are not Ready go first, then
 // Ready ones as long as enough others are Ready.
 func (l *workload) retireOldSets(w *World) {
+	l.deleteReleased(w)
 	all, _ := l.existing()
 	if all == l.current.total() {
 		return
 	}
 	_, lower := l.bounds()
-	down := all - lower - l.current.pending.count
+	down := all - l.kept.count - lower - l.current.pending.count
 	for _, s := range l.sets {
 		if s != l.current {
 			down -= s.trim(w, min(down, s.pending.count))
 		}
 	}
 	_, ready := l.existing()
-	down = ready - lower
 	for _, s := range l.sets {
 		if s != l.current {
-			down -= s.trim(w, down)
+			ready -= s.trim(w, ready-l.replicas) // nothing replaces these
 		}
 	}
+	l.replaceReady(w, ready-l.kept.count-lower)
 }
 
 // trim deletes up to n pods of a set, those that are not Ready first, the youngest first. It returns how many it

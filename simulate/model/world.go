@@ -80,6 +80,8 @@ type parts struct {
 	// containerStates has those of all pods, so that a pod needs no pointer.
 	containerStates []containerState
 	dirty           []*workload
+	kept            map[PodID]*keptPod
+	pullsFor        map[PodID]PodID     // the kept pod of each pod that has pulled first
 	prePulls        []*scenario.PrePull // that the timeline has asked for
 
 	planes      []*plane          // by cluster
@@ -147,7 +149,7 @@ func (w *World) pacerWants() bool {
 
 // isOver reports whether nothing can change any more.
 func (w *World) isOver() bool {
-	return w.notReady == 0 && w.entriesLeft == 0 && w.statusesDue == 0 && !w.pacerWants() &&
+	return w.notReady == 0 && w.entriesLeft == 0 && w.statusesDue == 0 && len(w.kept) == 0 && !w.pacerWants() &&
 		!slices.ContainsFunc(w.planes, func(c *plane) bool { return len(c.creating) > 0 }) &&
 		!slices.ContainsFunc(w.pools, func(p *pool) bool { return p.booting() > 0 || p.held > 0 }) &&
 		!slices.ContainsFunc(w.workloads, (*workload).underway)
@@ -267,4 +269,5 @@ const (
 	recLetGo
 	recStep
 	recBroken
+	recKept
 )

@@ -18,16 +18,18 @@ import (
 // in the feed. Turns tell it to the engine and carry out what the engine decides.
 type controller struct {
 	*feed
-	registries *registries
-	nodes      *nodes
-	errands    *errands
-	workloads  *workloads
-	pods       *pods
-	admission  *admission
-	prePulls   *prePulls
-	steps      *steps
-	failures   *failures
-	rebalancer *rebalancer
+	registries        *registries
+	nodes             *nodes
+	errands           *errands
+	workloads         *workloads
+	pods              *pods
+	admission         *admission
+	prePulls          *prePulls
+	steps             *steps
+	failures          *failures
+	rebalancer        *rebalancer
+	deletions         *deletions
+	deletionAdmission *deletionAdmission
 
 	newEngine    func(seed uint64) decider
 	saved        engine.State // what the last controller wrote into PullBudgets
@@ -61,6 +63,9 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	if policy.Placement == nil {
 		policy.Placement = v1alpha1.InstalledPlacement()
 	}
+	if policy.PullFirst == nil {
+		policy.PullFirst = v1alpha1.InstalledPullFirst()
+	}
 	policy.Default()
 	f := &feed{spec: spec, index: index, policy: policy, enforce: policy.Mode == v1alpha1.Enforce, debounce: engine.TurnDebounce}
 	if len(spec.Clusters) > 0 {
@@ -80,20 +85,29 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.admission = &admission{feed: f, registries: c.registries, maxHeld: int(*policy.MaxGatedPerNamespace)}
 	policy.ApplyTo(&c.admission.group, v1alpha1.PlaceablePods)
 	c.workloads = &workloads{feed: f, registries: c.registries, nodes: c.nodes, admission: c.admission}
-	c.pods = &pods{feed: f, nodes: c.nodes, workloads: c.workloads, admission: c.admission}
+	c.pods = &pods{feed: f, nodes: c.nodes, workloads: c.workloads, admission: c.admission, successors: map[model.PodID]successor{}}
 	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.pods.stepReleasedAt = c.steps.releasedAt
-	c.failures = &failures{feed: f, registries: c.registries, pods: c.pods, errands: c.errands, admission: c.admission}
+	c.deletions = &deletions{feed: f, registries: c.registries, nodes: c.nodes, workloads: c.workloads, pods: c.pods, byPod: map[model.PodID]*heldDeletion{}}
+	c.deletionAdmission = &deletionAdmission{feed: f, registries: c.registries, deletions: c.deletions,
+		answers: map[model.ImageID]model.Reading{}, failing: map[replicaSet]map[model.PodID]bool{}}
+	c.failures = &failures{feed: f, registries: c.registries, pods: c.pods, errands: c.errands, admission: c.admission, deletions: c.deletions}
 	c.rebalancer = &rebalancer{feed: f, asked: map[engine.Copies]time.Duration{}}
 	return c, nil
 }
 
 // Gate is admission: it holds pods that the policy rules and a budget paces.
 func (c *controller) Gate(id model.PodID) bool {
+	replacesKept := c.deletions.adopt(id)
+	if replacesKept {
+		c.pods.successors[id] = successor{awaits: true, prepared: model.None}
+	}
 	w, revision := c.pods.meet(id), c.world.Pod(id).Revision
 	g := c.pods.group(id)
 	switch {
+	case replacesKept:
+		c.pods.hold(id)
 	case w.spec.Kind == scenario.Rollout && g.lane != engine.LaneRepair: // its step was held, and pays
 		c.steps.markPod(id)
 	case w.spec.Kind == scenario.Rollout, w.spec.Kind == scenario.StatefulSet: // it is held only until a turn has chosen its node
@@ -115,6 +129,16 @@ func (c *controller) Gate(id model.PodID) bool {
 	}
 	c.pods.markChanged(id)
 	return c.pods.states[id].held
+}
+
+// Keep is admission for deletions: it holds those of a rollout whose replacements could not pull now.
+func (c *controller) Keep(pods []model.PodID) bool {
+	w := c.workloads.all[c.world.Pod(pods[0]).Workload]
+	if !c.deletionAdmission.holds(w, pods) {
+		return false
+	}
+	c.deletions.hold(w, pods)
+	return true
 }
 
 // GateNode decides whether a node that joins is held. The controller decides while a node gets ready, and taints none that may
@@ -159,7 +183,7 @@ func (c *controller) Observe(e model.Event) {
 	case model.NodePurged, model.OrphanPulled, model.PullFinished:
 		c.nodes.reportLater(e.Node)
 	case model.PullBegan:
-		if e.Pod == model.None { // of a DaemonSet
+		if e.Pod == model.None && !c.pullsFirst(e) { // of a DaemonSet
 			c.errands.daemonPulls(e)
 		}
 	case model.PullQueued, model.PullReported:
@@ -168,14 +192,13 @@ func (c *controller) Observe(e model.Event) {
 	case model.FailureShown:
 		c.pods.noteInitMayHaveEnded(e.Pod)
 		c.failures.failed(e)
+		c.deletionAdmission.noteFailure(e.Puller)
 	case model.StartShown:
-		if e.Pod == model.None {
-			c.errands.pulled(e.Node, e.Image)
-		} else {
-			c.failures.started(e.Pod, e.Image)
-			c.pods.observe(e)
-		}
+		c.startShown(e)
+	case model.PodUnkept:
+		c.deletions.unkept(e.Pod)
 	case model.PodGone:
+		c.deletions.exited(e.Pod)
 		c.failures.show(e.Pod, nil)
 		c.pods.observe(e)
 	case model.PodBound, model.PodUnschedulable, model.PodReady, model.PodTerminating:
@@ -185,7 +208,21 @@ func (c *controller) Observe(e model.Event) {
 	case model.WorkloadChanged, model.StepTaken:
 		c.workloads.changed = append(c.workloads.changed, e.Workload)
 		c.workloads.observe(c.workloads.all[e.Workload])
+		c.deletions.workloadChanged(c.workloads.all[e.Workload])
 		c.signal()
+	}
+}
+
+// startShown takes in that the status of a pod shows a container that has its image.
+func (c *controller) startShown(e model.Event) {
+	if e.Pod != model.None {
+		c.failures.started(e.Pod, e.Image)
+		c.pods.observe(e)
+		return
+	}
+	c.errands.pulled(e.Node, e.Image)
+	if h := c.deletions.pulling(e.Puller); h != nil {
+		c.deletions.started(h, e.Image)
 	}
 }
 

@@ -16,6 +16,7 @@ type failures struct {
 	pods       *pods
 	errands    *errands
 	admission  *admission
+	deletions  *deletions
 	// shown has the failures in the status of each pod of a workload, by image.
 	shown map[model.PodID][]engine.PullFailed
 	// queued is the memory for the failures in pullNews. A day may have millions, so each turn reuses it.
@@ -58,6 +59,14 @@ func (r *failures) failed(e model.Event) {
 		if last := &r.pods.states[e.Pod].lastFailure; *last != attemptOf(e) { // most retries change no status
 			r.show(e.Pod, append(r.withoutImage(e.Pod, e.Image), f))
 			*last = attemptOf(e)
+		}
+		r.queue(f)
+		return
+	}
+	if r.pullsFirst(e) {
+		if h := r.deletions.pulling(e.Puller); h != nil {
+			f.Pod = h.standIn
+			r.deletions.showFailure(h, e.Image, new(f))
 		}
 		r.queue(f)
 		return

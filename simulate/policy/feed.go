@@ -51,6 +51,9 @@ type feed struct {
 // owns reports whether a node belongs to this cluster.
 func (f *feed) owns(n model.Node) bool { return f.spec.NodePools[n.Pool].Cluster == f.cluster }
 
+// pullsFirst reports whether an event of a pull is about a pod that pulls for a held deletion.
+func (f *feed) pullsFirst(e model.Event) bool { return f.world.PullsFor(e.Puller) != model.None }
+
 // reset forgets what a controller has only in memory.
 func (f *feed) reset() {
 	f.nodeNews = nil

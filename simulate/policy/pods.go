@@ -22,6 +22,13 @@ type pods struct {
 	changed   []model.PodID
 	// stepReleasedAt returns when the step of a Rollout was released that pays for a pod. Zero: none does.
 	stepReleasedAt func(model.PodID) time.Time
+	successors     map[model.PodID]successor
+}
+
+// successor is a pod that has the gate only because it replaces a kept pod.
+type successor struct {
+	awaits   bool         // its predecessor is still there
+	prepared model.NodeID // has pulled first for it; None: no node has
 }
 
 // podState is what the controller knows of a pod besides what the world shows.
@@ -74,8 +81,11 @@ func (p *pods) meet(id model.PodID) *workload {
 	w := p.workloads.all[pod.Workload]
 	lane := engine.LaneNormal
 	isNew := pod.Created >= 0 && pod.Phase < model.PodBinding
+	_, replacesKept := p.successors[id]
 	switch {
 	case !isNew || !p.enforce:
+	case replacesKept:
+		lane = engine.LaneRepair
 	case w.spec.Kind == scenario.CronJob: // each of its Jobs is new, and repairs nothing
 	case w.spec.Kind == scenario.StatefulSet:
 		lane = engine.LaneRepair // its pods never wait
@@ -133,7 +143,16 @@ func (p *pods) hold(id model.PodID) {
 	p.admission.count(g.workload, 1)
 }
 
+// prepare lets the engine release a successor, to a node unless that is None.
+func (p *pods) prepare(id model.PodID, node model.NodeID) {
+	p.successors[id] = successor{prepared: node}
+	g := p.group(id)
+	g.line = append(g.line, id) // choose may have dropped it
+	p.markChanged(id)
+}
+
 func (p *pods) unhold(id model.PodID) {
+	delete(p.successors, id)
 	if state := &p.states[id]; state.held {
 		state.held = false
 		p.group(id).held--
@@ -220,6 +239,12 @@ func (p *pods) tellState(id model.PodID) {
 	switch pod.Phase {
 	case model.PodGated:
 		out.Phase, out.HoldUntil = engine.PodGated, clock(pod.Created+p.policy.HoldFor(g.workload.class))
+		if s, replacesKept := p.successors[id]; replacesKept {
+			out.AwaitsPredecessor = s.awaits
+			if s.prepared != model.None {
+				out.Prepared = p.nodes.names[s.prepared]
+			}
+		}
 	case model.PodPending:
 		out.Phase = engine.PodUnbound
 		if state.noRoom {
@@ -261,7 +286,7 @@ func (p *pods) choose(g *group, r engine.Release, limit int) (out []model.PodID)
 		return out
 	}
 	for len(out) < limit && g.line.first(p.world) != model.None {
-		if id := g.line.pop(); p.states[id].held {
+		if id := g.line.pop(); p.states[id].held && !p.successors[id].awaits {
 			out = append(out, id)
 		}
 	}

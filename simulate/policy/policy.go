@@ -76,6 +76,12 @@ func (c *clusters) Begin(w *model.World) {
 // Gate asks the pacer of the pod's cluster.
 func (c *clusters) Gate(pod model.PodID) bool { return c.ofPod(pod).Gate(pod) }
 
+// Keep asks the pacer of the pods' cluster, if that one holds deletions at all.
+func (c *clusters) Keep(pods []model.PodID) bool {
+	g, ok := c.ofPod(pods[0]).(model.DeletionGate)
+	return ok && g.Keep(pods)
+}
+
 // GateNode asks the pacer of the node's cluster, if that one holds nodes at all.
 func (c *clusters) GateNode(node model.NodeID) bool {
 	g, ok := c.ofPool(c.world.Node(node).Pool).(model.NodeGate)

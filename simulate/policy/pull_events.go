@@ -12,9 +12,14 @@ func (c *controller) pullEvent(e model.Event) {
 	if seen.Ended || c.nodes.listed[e.Image] {
 		seen.Bytes = c.world.ImageSize(e.Image)
 	}
-	if e.Pod != model.None {
+	switch {
+	case e.Pod != model.None:
 		seen.Pod = c.pods.name(e.Pod)
-	} else {
+	case c.pullsFirst(e):
+		if h := c.deletions.pulling(e.Puller); h != nil {
+			seen.Pod = h.standIn
+		}
+	default:
 		if !seen.Ended {
 			c.errands.daemonPulls(e)
 		}
@@ -22,9 +27,9 @@ func (c *controller) pullEvent(e model.Event) {
 			seen.Pod = first.pod
 			break
 		}
-		if seen.Pod == "" {
-			return
-		}
+	}
+	if seen.Pod == "" {
+		return
 	}
 	if seen.Ended { // a status that shows the start comes later, but may come in the same turn
 		c.pullEnds = append(c.pullEnds, seen)

@@ -54,9 +54,10 @@ type account struct {
 	answers   []engine.Event // to the probes under way
 
 	// These are as of the last turn.
-	hopeless bool // demand exceeds supply
-	purse    intake.Purse
-	outage   intake.Outage
+	hopeless     bool // demand exceeds supply
+	headsCharged bool
+	purse        intake.Purse
+	outage       intake.Outage
 }
 
 func (r *registries) reset() {
@@ -123,8 +124,11 @@ func (r *registries) findExits() {
 
 // exit returns the name of the exit that an address belongs to.
 func (r *registries) exit(address model.AddressID) string {
-	i := slices.IndexFunc(r.exits, func(e exit) bool { return slices.Contains(e.addresses, address) })
-	return r.exits[i].name
+	return r.exits[r.exitIndex(address)].name
+}
+
+func (r *registries) exitIndex(address model.AddressID) int {
+	return slices.IndexFunc(r.exits, func(e exit) bool { return slices.Contains(e.addresses, address) })
 }
 
 // declaredByAddress returns the egress groups that have an account for each of their addresses.
@@ -318,6 +322,7 @@ func (r *registries) fullReading(a *account, sentAt time.Duration) model.Reading
 // note keeps what a decision says of the account.
 func (a *account) note(view *engine.View) {
 	a.hopeless = !view.Flow.Hopeless.IsZero()
+	a.headsCharged = !view.HeadsCharged.IsZero()
 	a.outage.Note(view.Breaker, a.Learn)
 	a.purse = intake.Purse{Unlimited: view.Unlimited, Waiting: view.Held, Free: view.Available[core.ClassRollout], Limit: view.Limit}
 }

@@ -93,6 +93,7 @@ func (c *controller) start() engine.World {
 			c.errands.updateAll(id)
 		}
 	}
+	c.deletions.meetAgain()
 	c.prePulls.nodesChanged()
 	c.tellChanges()
 	c.steps.asked = asked // the next turn answers them

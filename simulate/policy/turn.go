@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/intake"
@@ -59,6 +60,7 @@ func (a *actor) PrePull(copies engine.Copies) { a.controller.prePull(copies) }
 // differ: the controller takes them in first, because one of its turns may outlast a pull.
 func (c *controller) tellChanges() {
 	c.prePulls.start()
+	c.deletions.advance()
 	c.tellPullEnds()
 	c.tellAll(&c.nodeNews)
 	c.nodes.tellReports()
@@ -93,7 +95,12 @@ func (c *controller) release(d engine.Decision) (released bool) {
 		i := slices.IndexFunc(c.workloads.groups, func(g *group) bool { return g.announced.ID == r.Group })
 		if i < 0 { // not pods of a workload
 			for _, id := range r.Pods {
-				if written < limit {
+				if written >= limit {
+					break
+				}
+				if h := c.deletions.ofStandIn(id); h != nil {
+					wrote(c.deletions.release(h, r, d.ID))
+				} else {
 					c.errands.release(r, id, d.ID, wrote)
 				}
 			}
@@ -158,7 +165,8 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	c.debounce = d.Debounce()
 	c.offerHeadroom(d)
 	c.admission.passes.Booked(clock(now).Add(-intake.BookedWithin))
-	next := c.workloads.restoreBounds()
+	c.deletionAdmission.quota.Booked(clock(now).Add(-intake.BookedWithin))
+	next := min(c.workloads.restoreBounds(), c.deletions.nextTurn())
 	for _, p := range d.Probes {
 		if a := c.registries.account(p.Account); !a.probing && sinceStart(p.At) <= now {
 			a.pair = p.Twice
@@ -191,6 +199,7 @@ func (c *controller) offerHeadroom(d engine.Decision) {
 		a := c.registries.account(d.Accounts[i].Account)
 		a.note(&d.Accounts[i])
 		c.admission.passes.Offer(a, d.Accounts[i].Headroom)
+		c.deletionAdmission.quota.Offer(a, pullfirst.AccountOf(&d.Accounts[i]).Spare())
 	}
 }
 

@@ -252,6 +252,9 @@ type Workload struct {
 	PodDisruptionBudget PodDisruptionBudget `json:"podDisruptionBudget,omitzero" for:"Deployment, Job, Rollout, StatefulSet, CronJob"`
 	// Strategy says how a rollout replaces the pods, and how many at a time.
 	Strategy Strategy `json:"strategy,omitempty" for:"Deployment, DaemonSet, Rollout"`
+	// PullFirst gives the workload the annotation pullpace.dev/pull-first, which overrides the policy's pullFirst.rollouts. It is
+	// Never, WhenAtRisk or Always.
+	PullFirst PullFirstWhen `json:"pullFirst,omitempty" want:"Never, WhenAtRisk, Always" for:"Deployment, DaemonSet, StatefulSet"`
 	// Steps lists the canary steps of an Argo Rollout.
 	Steps []Step `json:"steps,omitempty" want:"0..100" for:"Rollout"`
 	// TrafficRouting simulates an Argo Rollout with a traffic router. Canary pods are added on top of the old pods, which
@@ -289,6 +292,9 @@ func (w *Workload) names(p *NodePool) bool {
 
 // IsBatch reports whether the workload's pods belong to Jobs.
 func (w *Workload) IsBatch() bool { return w.Kind == Job || w.Kind == CronJob }
+
+// PullFirstWhen is a value of a PacePolicy's pullFirst.rollouts.
+type PullFirstWhen string
 
 // StrategyType is the kind of a rollout.
 type StrategyType string

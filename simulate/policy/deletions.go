@@ -1,0 +1,227 @@
+package policy
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// deletions follows each held deletion from its denial to its release. Package pullfirst has the rules, and the engine decides when a
+// node may pull.
+type deletions struct {
+	*feed
+	registries *registries
+	nodes      *nodes
+	workloads  *workloads
+	pods       *pods
+
+	rollouts []*heldRollout // sorted by workload
+	byPod    map[model.PodID]*heldDeletion
+}
+
+// heldRollout is the rollout to one revision, since its first deletion was held.
+type heldRollout struct {
+	workload *workload
+	revision int32
+	images   []model.ImageID
+	group    engine.Group // of its stand-ins
+	standIns int          // how many the engine knows
+	lines    []standInLine
+
+	held      int             // deletions that are not released
+	active    []*heldDeletion // those whose pull the engine has released; it may have some that have ended since
+	changed   []*heldDeletion // those among them whose pull has changed since the last turn
+	recheckAt time.Time
+
+	replacements
+}
+
+// heldDeletion is the hold of one pod's deletion.
+type heldDeletion struct {
+	pullfirst.Hold
+	rollout *heldRollout
+	pod     model.PodID
+	node    model.NodeID
+	ended   core.Reason // empty: it is still held
+	dropped bool        // its pod has lost the mark
+
+	standIn  core.PodID // empty: the engine knows none
+	failures []engine.PullFailed
+}
+
+func (h *heldDeletion) isOver() bool { return h.ended != "" || h.dropped }
+
+func (r *heldRollout) endsTogether() bool { return r.workload.spec.Kind == scenario.Deployment }
+
+func (d *deletions) find(w *workload) (index int, found bool) {
+	return slices.BinarySearchFunc(d.rollouts, w.id, func(r *heldRollout, id model.WorkloadID) int { return int(r.workload.id - id) })
+}
+
+// rolloutOf returns the rollout to the current revision of a workload, or nil if none of its deletions was held.
+func (d *deletions) rolloutOf(w *workload) *heldRollout {
+	if i, found := d.find(w); found && d.rollouts[i].revision == d.world.Workload(w.id).Revision {
+		return d.rollouts[i]
+	}
+	return nil
+}
+
+func (d *deletions) beginRollout(w *workload) *heldRollout {
+	revision := d.world.Workload(w.id).Revision
+	r := &heldRollout{workload: w, revision: revision, images: d.world.Images(w.id, revision), lines: make([]standInLine, len(d.registries.exits))}
+	name := "first-" + strconv.Itoa(int(revision))
+	r.group = engine.Group{
+		ID: core.GroupID(w.name + "/" + name), Namespace: w.spec.Namespace, Workload: w.name, Revision: name, Class: w.class,
+		Pinned: true, PullsFirst: true, Pool: w.pool.id,
+	}
+	d.policy.ApplyTo(&r.group, v1alpha1.UnplaceablePods)
+	if i, found := d.find(w); found {
+		d.rollouts[i] = r
+	} else {
+		d.rollouts = slices.Insert(d.rollouts, i, r)
+	}
+	return r
+}
+
+// hold begins the holds of pods whose deletion was denied.
+func (d *deletions) hold(w *workload, pods []model.PodID) {
+	r := d.rolloutOf(w)
+	if r == nil {
+		r = d.beginRollout(w)
+	}
+	now := d.now()
+	for _, id := range pods {
+		h := &heldDeletion{Hold: pullfirst.Hold{Since: now, Until: now.Add(d.policy.HoldFor(w.class))}, rollout: r, pod: id, node: d.world.Pod(id).Node}
+		d.byPod[id] = h
+		r.held++
+		r.predecessors++
+		line := d.lineOf(h)
+		line.waiting = append(line.waiting, h)
+	}
+	d.signal()
+}
+
+// unkept takes in that a pod has lost its mark, because it is being deleted or its rollout is no longer wanted.
+func (d *deletions) unkept(id model.PodID) {
+	h := d.byPod[id]
+	if h == nil || h.dropped {
+		return
+	}
+	if h.ended == "" {
+		h.rollout.held--
+		h.rollout.recheckAt = d.now() // the others may have waited for it
+	}
+	h.dropped = true
+	d.dropStandIn(h)
+	if h.rollout.workload.spec.Kind == scenario.DaemonSet { // nothing tells when its pod has exited, and nothing waits for that
+		d.exited(id)
+	}
+	d.signal()
+}
+
+// exited takes in that a pod has left its node.
+func (d *deletions) exited(id model.PodID) {
+	h := d.byPod[id]
+	if h == nil {
+		return
+	}
+	delete(d.byPod, id)
+	r := h.rollout
+	r.predecessors--
+	if h.ended == core.Warm && r.workload.spec.Kind != scenario.DaemonSet {
+		r.prepared = append(r.prepared, h.node)
+	}
+}
+
+// workloadChanged forgets a rollout that another has superseded. Its pods have lost their marks before.
+func (d *deletions) workloadChanged(w *workload) {
+	if i, found := d.find(w); found && d.rolloutOf(w) == nil {
+		d.rollouts = slices.Delete(d.rollouts, i, i+1)
+	}
+}
+
+// advance ends the holds that are over, queues the next pulls, and places replacements. Call it once in a turn, before the engine decides.
+func (d *deletions) advance() {
+	for _, r := range d.rollouts {
+		d.endHolds(r)
+		d.queueStandIns(r)
+		d.placeReplacements(r)
+	}
+}
+
+// endHolds looks only at the pulls that have changed, unless a deadline has come. A DaemonSet may have thousands under way.
+func (d *deletions) endHolds(r *heldRollout) {
+	now := d.now()
+	due := !r.recheckAt.IsZero() && !now.Before(r.recheckAt)
+	if len(r.changed) == 0 && !due {
+		return
+	}
+	holds := r.changed
+	r.changed = nil
+	if due || r.endsTogether() {
+		r.active = slices.DeleteFunc(r.active, (*heldDeletion).isOver)
+		r.recheckAt = time.Time{}
+		holds = r.active
+	}
+	rule := pullfirst.Rollout{Together: r.endsTogether()}
+	for _, h := range holds {
+		rule.Holds = append(rule.Holds, h.Hold)
+	}
+	if rule.Together && len(holds) < r.held {
+		rule.Holds = append(rule.Holds, pullfirst.Hold{Pull: pullfirst.Queued}) // one stands for all that are queued
+	}
+	reasons, recheckAt := rule.Ends(now)
+	r.recheckAt = quota.Earlier(r.recheckAt, recheckAt)
+	for i, h := range holds {
+		if reasons[i] != "" && !h.isOver() {
+			d.end(h, reasons[i])
+			d.writtenAt = max(d.writtenAt, d.world.LetDelete(h.pod))
+		}
+	}
+}
+
+func (d *deletions) end(h *heldDeletion, reason core.Reason) {
+	h.ended = reason
+	h.rollout.held--
+	d.dropStandIn(h)
+}
+
+// nextTurn returns when a turn is due for held deletions.
+func (d *deletions) nextTurn() time.Duration {
+	next := never
+	for _, r := range d.rollouts {
+		if r.held > 0 {
+			next = min(next, d.world.Now()+engine.TurnIdle)
+		}
+		if r.held > 0 && !r.recheckAt.IsZero() {
+			next = min(next, sinceStart(r.recheckAt))
+		}
+	}
+	return next
+}
+
+// meetAgain has a new controller read the marks. Meanwhile pods may have been deleted, and the failsafe may have released others.
+func (d *deletions) meetAgain() {
+	for _, id := range slices.Sorted(maps.Keys(d.byPod)) {
+		h := d.byPod[id]
+		switch marked, released := d.world.Kept(id); {
+		case !marked:
+			d.unkept(id)
+		case released && h.ended == "":
+			d.end(h, core.FailOpen)
+		}
+		if isGone(d.world.Pod(id)) {
+			d.exited(id)
+		}
+	}
+	d.rollouts = slices.DeleteFunc(d.rollouts, func(r *heldRollout) bool { return r.revision != d.world.Workload(r.workload.id).Revision })
+	d.tellAgain()
+}

@@ -1,0 +1,175 @@
+package policy
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/simulate/model"
+)
+
+// The pull for a held deletion waits in the engine's queue as a stand-in, a gated pod on the node of the kept pod. After its release,
+// it stands for the pod that pulls there.
+
+// standInPrefix and the number of the kept pod make the name of a stand-in.
+const standInPrefix = "first-"
+
+// standInLine is the queued pulls of a rollout on the nodes of one exit, which the same accounts pay for.
+type standInLine struct {
+	gated   int             // how many of them the engine knows
+	waiting []*heldDeletion // the others, the oldest first
+}
+
+// mostGated is how many stand-ins of a line the engine knows at a time. Each turn sorts all that it knows, and releases no more than
+// this many. With all of them, the run of a DaemonSet would be quadratic in its nodes.
+const mostGated = engine.MostWrites
+
+func (d *deletions) lineOf(h *heldDeletion) *standInLine {
+	return &h.rollout.lines[d.registries.exitIndex(d.world.Node(h.node).Address)]
+}
+
+// queueStandIns tells the engine of the next queued pulls.
+func (d *deletions) queueStandIns(r *heldRollout) {
+	for i := range r.lines {
+		line := &r.lines[i]
+		for ; len(line.waiting) > 0 && line.gated < mostGated; line.waiting = line.waiting[1:] {
+			if h := line.waiting[0]; !h.isOver() {
+				line.gated++
+				d.addStandIn(h)
+			}
+		}
+	}
+}
+
+func (d *deletions) addStandIn(h *heldDeletion) {
+	r := h.rollout
+	if r.standIns == 0 {
+		d.tellGroup(r)
+	}
+	r.standIns++
+	h.standIn = core.PodID(standInPrefix + strconv.Itoa(int(h.pod)))
+	d.tellStandIn(h)
+}
+
+func (d *deletions) tellGroup(r *heldRollout) {
+	r.group.Images = d.workloads.uses(r.workload, r.revision)
+	d.nodeNews = append(d.nodeNews, engine.Event{Group: new(r.group)})
+}
+
+// tellStandIn tells how far the pull for a deletion is, as the status of the pre-pull pod shows it.
+func (d *deletions) tellStandIn(h *heldDeletion) {
+	r := h.rollout
+	pod := engine.Pod{ID: h.standIn, Group: r.group.ID, Created: h.Since, Node: d.nodes.names[h.node], Phase: engine.PodGated, HoldUntil: h.Until}
+	if h.Pull != pullfirst.Queued {
+		pod.Phase, pod.HoldUntil, pod.ReleasedAt = engine.PodBound, time.Time{}, h.ReleasedAt
+		pod = intake.Brings(pod, r.group.Images, func(image core.Image) bool { return d.hasPulled(h, image) })
+		r.changed = append(r.changed, h)
+	}
+	d.nodeNews = append(d.nodeNews, engine.Event{Pod: &pod})
+	if pod.Phase == engine.PodPulled {
+		h.Pull = pullfirst.Done
+		d.dropStandIn(h)
+	}
+}
+
+func (d *deletions) hasPulled(h *heldDeletion, name core.Image) bool {
+	puller := d.world.Puller(h.pod)
+	return puller != model.None && slices.ContainsFunc(h.rollout.images, func(image model.ImageID) bool {
+		_, started := d.world.Started(puller, image)
+		return started && d.registries.images[image] == name
+	})
+}
+
+func (d *deletions) dropStandIn(h *heldDeletion) {
+	if h.standIn == "" {
+		return
+	}
+	d.nodeNews = append(d.nodeNews, engine.Event{PodGone: h.standIn})
+	h.standIn = ""
+	if h.Pull == pullfirst.Queued {
+		d.lineOf(h).gated--
+	}
+	r := h.rollout
+	r.standIns--
+	if r.standIns == 0 {
+		d.nodeNews = append(d.nodeNews, engine.Event{GroupGone: r.group.ID})
+	}
+}
+
+// ofStandIn returns the deletion that a pod of the engine stands in for, or nil if it is no stand-in.
+func (d *deletions) ofStandIn(name core.PodID) *heldDeletion {
+	return d.byPod[model.PodID(numberIn(string(name), standInPrefix))]
+}
+
+// release creates the pre-pull pod for a stand-in, and returns when that is done.
+func (d *deletions) release(h *heldDeletion, r engine.Release, decision string) time.Duration {
+	d.tell(engine.Event{Released: new(r.Booking(h.standIn, decision))})
+	d.lineOf(h).gated--
+	h.Pull, h.ReleasedAt = pullfirst.Running, d.now()
+	h.rollout.active = append(h.rollout.active, h)
+	d.tellStandIn(h)
+	return d.world.PullFirst(h.pod)
+}
+
+// pulling returns the deletion that waits for a pre-pull pod, or nil if none does any more.
+func (d *deletions) pulling(puller model.PodID) *heldDeletion {
+	kept := d.world.PullsFor(puller)
+	if h := d.byPod[kept]; h != nil && h.standIn != "" && d.world.Puller(kept) == puller {
+		return h
+	}
+	return nil
+}
+
+// showFailure sets what the status of a pre-pull pod says of an image. failure is nil if the node has the image.
+func (d *deletions) showFailure(h *heldDeletion, image model.ImageID, failure *engine.PullFailed) {
+	h.failures = slices.DeleteFunc(h.failures, func(f engine.PullFailed) bool { return f.Image == d.registries.images[image] })
+	if failure != nil {
+		h.failures = append(h.failures, *failure)
+	}
+	before := h.Pull
+	h.Pull = pullfirst.Running
+	for _, f := range h.failures {
+		if f.Class != feedback.Throttled && f.Class != feedback.KubeletQPS {
+			h.Pull = pullfirst.Failing
+			break
+		}
+		h.Pull = pullfirst.Throttled
+	}
+	if h.Pull != before {
+		h.rollout.changed = append(h.rollout.changed, h)
+	}
+}
+
+// started takes in that a pre-pull pod has one of its images.
+func (d *deletions) started(h *heldDeletion, image model.ImageID) {
+	d.showFailure(h, image, nil)
+	d.tellStandIn(h)
+	d.signal()
+}
+
+// tellAgain tells a new engine of all stand-ins, and of the failures that pre-pull pods still show.
+func (d *deletions) tellAgain() {
+	for _, r := range d.rollouts {
+		if r.standIns > 0 {
+			d.tellGroup(r)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(d.byPod)) {
+		h := d.byPod[id]
+		if h.standIn == "" {
+			continue
+		}
+		h.failures = slices.DeleteFunc(h.failures, func(f engine.PullFailed) bool { return d.hasPulled(h, f.Image) })
+		for _, f := range h.failures {
+			f.At = d.now()
+			d.pullNews = append(d.pullNews, engine.Event{Failed: &f})
+		}
+		d.tellStandIn(h)
+	}
+}
