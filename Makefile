@@ -76,11 +76,13 @@ chaos: ## a randomised fault campaign on the real cluster; SEED repeats one
 	$(GO) run ./test/chaos $(if $(SEED),-seed $(SEED))
 
 .PHONY: corpus
-corpus: ## days of plain workloads, ordinary workloads, scale-ups and mixed days, simulated with and without Pace; DAYS=401-600 takes others
+corpus: ## days of plain workloads, ordinary workloads, scale-ups, outages and mixed days, simulated with and without Pace; DAYS=401-600 takes others
 	$(GO) run ./test/corpus -days $(or $(DAYS),1-100)
 	$(GO) run ./test/corpus -ordinary $(or $(DAYS),1-192)
 	$(GO) run ./test/corpus -surges $(or $(DAYS),1-60)
 	for shape in zones database zero slow placeholder; do $(GO) run ./test/corpus -surges $(or $(DAYS),1-60) -shape $$shape; done
+	$(GO) run ./test/corpus -outages $(or $(DAYS),1-100)
+	$(GO) run ./test/corpus -outages $(or $(DAYS),1-100) -policy 'pullFirst: {rollouts: Always}'
 	$(GO) run ./test/corpus -mixed $(or $(DAYS),1-600)
 
 .PHONY: vuln

@@ -5,6 +5,7 @@
 //	go run ./test/corpus -ordinary 1-192 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -surges 1-60 [-shape NAME] [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -mixed 1-600 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
+//	go run ./test/corpus -outages 1-100 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -odd 1-900 [-worst 10] [-keep DIR] [-v]
 //
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
@@ -22,6 +23,9 @@
 //
 // With -mixed the pools, workloads, scheduling rules and events of a small cluster are drawn independently. These days look for
 // harm, and measure no gain. Each harmful day is written to a file for kubectl pace simulate.
+//
+// With -outages, DaemonSets, StatefulSets and Recreate Deployments get new images while the quota is short, the registry is down, the
+// images are large, or nothing is wrong. These days measure how long running services are missing, and not how long new pods wait.
 //
 // With -odd the days are unusual: slow starts, hourly Jobs, DaemonSets that are replaced, nodes that come and go,
 // faults, others who use up the whole limit. It lists the days on which pods are ready later than without Pace, by the
@@ -56,6 +60,7 @@ type settings struct {
 	surgeDays    string
 	shape        string
 	mixedDays    string
+	outageDays   string
 	oddDays      string
 	worst        uint
 	budget       string
@@ -75,10 +80,11 @@ func main() {
 	flag.StringVar(&s.surgeDays, "surges", "", "take autoscaled scale-ups instead, by their `seeds`, as 1-60")
 	flag.StringVar(&s.shape, "shape", "", "with -surges, the `name` of one more fact about the cluster: "+shapesInUsage)
 	flag.StringVar(&s.mixedDays, "mixed", "", "search mixed days for harm instead, by their `seeds`, as 1-600")
+	flag.StringVar(&s.outageDays, "outages", "", "take rollouts that delete pods first instead, by their `seeds`, as 1-100")
 	flag.StringVar(&s.oddDays, "odd", "", "take unusual days instead, by their `seeds`, as 1-900")
 	flag.UintVar(&s.worst, "worst", 10, "how many of the worst days to print")
 	flag.StringVar(&s.budget, "budget", "", "`fields` of the paced side's PullBudget, as 'reserve: {percent: 10}'")
-	flag.StringVar(&s.policy, "policy", "", "with -ordinary, -surges or -mixed, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
+	flag.StringVar(&s.policy, "policy", "", "with -ordinary, -surges, -mixed or -outages, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
 	flag.StringVar(&s.peers, "peers", "", "have nodes serve each other on a `side`: paced, or both")
 	flag.StringVar(&s.keep, "keep", "", "`folder` that keeps the days, as scenarios for kubectl pace simulate")
 	flag.BoolVar(&s.mirror, "mirror", false, "with -ordinary or -surges, try a pull-through cache with the running images in place of Pace")
@@ -119,8 +125,8 @@ func parseSeeds(text string) ([]int, error) {
 
 // checkFlags refuses a flag that the chosen kind of day would ignore.
 func (s settings) checkFlags() error {
-	if s.policy != "" && s.ordinaryDays+s.surgeDays+s.mixedDays == "" {
-		return errors.New("-policy needs -ordinary, -surges or -mixed")
+	if s.policy != "" && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays == "" {
+		return errors.New("-policy needs -ordinary, -surges, -mixed or -outages")
 	}
 	if s.shape != "" && (s.surgeDays == "" || !shape(s.shape).isKnown()) {
 		return errors.New("-shape needs -surges, and is " + shapesInUsage)
@@ -128,7 +134,7 @@ func (s settings) checkFlags() error {
 	if s.mirror && (s.policy != "" || s.ordinaryDays+s.surgeDays == "") {
 		return errors.New("-mirror needs -ordinary or -surges, and takes no -policy")
 	}
-	if (s.budget != "" || s.peers != "") && s.ordinaryDays+s.surgeDays+s.mixedDays+s.oddDays != "" {
+	if (s.budget != "" || s.peers != "") && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays+s.oddDays != "" {
 		return errors.New("-budget and -peers apply only to -days")
 	}
 	return nil
@@ -138,7 +144,7 @@ func run(ctx context.Context, s settings) error {
 	if err := s.checkFlags(); err != nil {
 		return err
 	}
-	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.mixedDays, s.oddDays, s.days))
+	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.mixedDays, s.outageDays, s.oddDays, s.days))
 	if err != nil {
 		return fmt.Errorf("reading which days: %w", err)
 	}
@@ -155,6 +161,9 @@ func run(ctx context.Context, s settings) error {
 	}
 	if s.mixedDays != "" {
 		return s.runMixed(ctx, seeds, os.Stdout)
+	}
+	if s.outageDays != "" {
+		return s.runOutages(ctx, seeds)
 	}
 	days, failed := s.compare(ctx, seeds)
 	if ctx.Err() != nil {

@@ -1,0 +1,182 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+)
+
+// On a day of outages, DaemonSets, StatefulSets and Recreate Deployments get new images, so old pods go before new ones pull. A
+// cluster has 6 to 120 nodes, and about half of its workloads change within an hour.
+const (
+	outageStart   = 900
+	outageHorizon = 48 * 3600
+)
+
+// hardship is what the rollouts of such a day meet.
+type hardship string
+
+const (
+	shortQuota   hardship = "quota" // 0.3 to 0.9 of the pulls that the day needs, in 1 or 6 hours
+	registryDown hardship = "down"  // for 45 minutes, from a minute before the first hour
+	largeImages  hardship = "large" // 1 to 4 GB on links of 500 Mbit/s
+	noHardship   hardship = "calm"
+)
+
+// outageWorkload is a workload of such a day.
+type outageWorkload struct {
+	name      string
+	fields    string
+	pods      int // a DaemonSet has one on each node
+	megabytes int
+	changesAt int // 0: it keeps its image
+}
+
+func (w outageWorkload) isDaemonSet() bool { return strings.HasPrefix(w.name, "agent") }
+
+// stopsFirst reports whether it is a StatefulSet or a Recreate Deployment.
+func (w outageWorkload) stopsFirst() bool {
+	return strings.HasPrefix(w.name, "store") || strings.HasPrefix(w.name, "tool")
+}
+
+type outageDay struct {
+	seed      int
+	hardship  hardship
+	nodes     int
+	workloads []outageWorkload
+	limiter   string
+	faults    string
+}
+
+// newOutageDay draws a day. The day of a seed changes if this code draws more or fewer random numbers, or in another order.
+func newOutageDay(seed int) outageDay {
+	r := newRandom(uint32(seed*104729 + 23))
+	d := outageDay{seed: seed, hardship: []hardship{shortQuota, shortQuota, registryDown, largeImages, noHardship}[seed%5]}
+	d.nodes = r.logUniform(6, 120)
+	d.drawWorkloads(r)
+	demand := 0
+	for _, w := range d.workloads {
+		if w.changesAt > 0 {
+			demand += min(w.pods, d.nodes)
+		}
+	}
+	share := 10.0
+	if d.hardship == shortQuota {
+		share = r.uniform(0.3, 0.9)
+	}
+	limit := max(5, int(math.RoundToEven(float64(demand)*share)))
+	d.limiter = fmt.Sprintf("{type: RollingLog, limit: %d, window: %s}", limit, choice(r, "1h", "6h"))
+	if d.hardship == registryDown {
+		d.faults = fmt.Sprintf("{at: %ds, for: 45m, outage: {registry: hub, mode: %q}}", outageStart-60, choice(r, "503", "Timeout"))
+	}
+	return d
+}
+
+func (d *outageDay) drawWorkloads(r *random) {
+	add := func(name string, number, pods int, fields string) {
+		d.workloads = append(d.workloads, outageWorkload{name: fmt.Sprint(name, number), pods: pods, fields: fields})
+	}
+	for i := range r.between(2, 4) {
+		add("agent", i, d.nodes, "kind: DaemonSet, strategy: {maxUnavailable: "+choice(r, "1", "2", "10%", "25%")+"}")
+	}
+	firstStore := len(d.workloads)
+	for i := range r.between(2, 8) {
+		pods := choice(r, 1, 1, 3)
+		add("store", i, pods, fmt.Sprint("kind: StatefulSet, replicas: ", pods))
+	}
+	for i := range r.between(2, 8) {
+		add("tool", i, 1, "replicas: 1, strategy: {type: Recreate}")
+	}
+	for i := range r.between(3, 10) {
+		pods := choice(r, 2, 3, 6)
+		add("web", i, pods, fmt.Sprint("replicas: ", pods))
+	}
+	least, most := 30, 300
+	if d.hardship == largeImages {
+		least, most = 1000, 4000
+	}
+	for i := range d.workloads {
+		d.workloads[i].megabytes = r.between(least, most)
+	}
+	for i := range d.workloads {
+		if r.chance(0.5) {
+			d.workloads[i].changesAt = outageStart + r.between(0, 3600)
+		}
+	}
+	if !slices.ContainsFunc(d.workloads, func(w outageWorkload) bool { return w.changesAt > 0 }) {
+		d.workloads[firstStore].changesAt = outageStart
+	}
+}
+
+// scenario returns the day as YAML. policy has fields of the PacePolicy.
+func (d outageDay) scenario(policy string) string {
+	var images, workloads, timeline []string
+	for i, w := range d.workloads {
+		images = append(images, fmt.Sprintf("{name: %[1]s, layers: [{digest: %[1]s, size: %[2]dMB}]}", w.name, w.megabytes))
+		workloads = append(workloads, fmt.Sprintf("{name: %s, namespace: t%d, %s}", w.name, i%4, w.fields))
+	}
+	for _, w := range slices.SortedStableFunc(slices.Values(d.workloads), func(a, b outageWorkload) int { return cmp.Compare(a.changesAt, b.changesAt) }) {
+		if w.changesAt > 0 {
+			timeline = append(timeline, fmt.Sprintf("{at: %ds, setImage: {workload: %s}}", w.changesAt, w.name))
+		}
+	}
+	nic := "10Gbps"
+	if d.hardship == largeImages {
+		nic = "500Mbps"
+	}
+	list := func(items []string) string { return "\n  - " + strings.Join(items, "\n  - ") }
+	return fmt.Sprintf(`apiVersion: pullpace.dev/v1alpha1
+kind: Scenario
+metadata: {name: outages-%d}
+spec:
+  seed: %d
+  horizon: %ds
+  registries: [{name: hub, host: docker.io, rtt: {constant: 30ms}, limiters: [%s]}]
+  nodePools: [{name: p, nodes: %d, podsPerNode: 40, nic: %s}]
+  images:%s
+  workloads:%s
+  timeline:%s
+  faults: [%s]
+  policies:
+  - {name: none, unpaced: {}}
+  - {name: pace, pace: {policy: {%s}}}
+`, d.seed, d.seed, outageHorizon, d.limiter, d.nodes, nic, list(images), list(workloads), list(timeline), d.faults, policy)
+}
+
+func (s settings) outageDay(ctx context.Context, seed int) (outageResult, error) {
+	d := newOutageDay(seed)
+	text := d.scenario(s.policy)
+	if err := s.keepScenario(seed, text); err != nil {
+		return outageResult{}, err
+	}
+	spec, result, err := simulated(ctx, text)
+	if err != nil {
+		return outageResult{}, err
+	}
+	return outageResult{
+		seed: seed, hardship: d.hardship, alone: d.figures(result.Policies[0]), paced: d.figures(result.Policies[1]),
+		always: spec.Spec.Policies[1].Pace.Policy.PullFirstFor(nil) == v1alpha1.PullFirstAlways,
+	}, nil
+}
+
+func (s settings) runOutages(ctx context.Context, seeds []int) error {
+	days, failed := simulateAll(ctx, seeds, s.verbose, s.outageDay)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	fmt.Print(outageTable(days, s.worst))
+	var broken []string
+	if failed > 0 {
+		broken = append(broken, fmt.Sprintf("%d days could not be simulated", failed))
+	}
+	for _, sum := range sumOutages(days) {
+		fmt.Println(sum)
+		broken = append(broken, sum.brokenPromises()...)
+	}
+	return errorOf(broken)
+}
