@@ -50,7 +50,8 @@ func newDoctor(s *session) *cobra.Command {
 			"TLS, timeout, disk, tag, platform and credential errors. For slow pulls, it reports the time,\n" +
 			"the image, the nodes and what would shorten the pulls. If pods wait for a volume, a sandbox\n" +
 			"or an init container instead of a pull, doctor says so. If the cluster has an autoscaler,\n" +
-			"doctor lists the workloads that Pace would not guard in a scale-up.\n\n" +
+			"doctor lists the workloads that Pace would not guard in a scale-up. If a PacePolicy does\n" +
+			"not pull first, doctor lists the workloads that the setting would protect.\n\n" +
 			"doctor only reads from the API server. It never reads the contents of Secrets and never\n" +
 			"contacts a registry. It skips the checks for which you lack permissions, and says so. It\n" +
 			"lists fixes with the cheapest first and simulates their effect, but does not apply them.\n\n" +
@@ -125,6 +126,9 @@ func (o *doctorOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if !o.out.forPeople() { // pages get the flags when they are printed
 		for i, fix := range diagnosis.Fixes {
 			diagnosis.Fixes[i].Change = o.s.inSameCluster(fix.Change)
+		}
+		for i, u := range diagnosis.Unprotected {
+			diagnosis.Unprotected[i].Command = o.s.inSameCluster(u.Command)
 		}
 	}
 	switch {
@@ -286,9 +290,7 @@ func (s *session) snapshot(ctx context.Context, c *cluster.Cluster, target clust
 		r.ServiceAccounts = readPart[corev1.ServiceAccount](ctx, r, doctor.ServiceAccounts, &corev1.ServiceAccountList{}, 0)
 	}
 	r.readBudgets(ctx)
-	if r.HoldsNodes() { // some DaemonSets run on held nodes all the same, and pull there
-		r.DaemonSets = readPart[appsv1.DaemonSet](ctx, r, doctor.DaemonSets, &appsv1.DaemonSetList{}, 0)
-	}
+	r.readPullFirst(ctx)
 	if r.err != nil {
 		return nil, r.err
 	}

@@ -22,8 +22,10 @@ func (r *snapshotReader) readScaleUps(ctx context.Context) {
 		return
 	}
 	var err error
-	r.Namespaces, err = listOptedIn(ctx, r.c)
-	r.noteUnread(doctor.Namespaces, err)
+	if r.Namespaces == nil {
+		r.Namespaces, err = listOptedIn(ctx, r.c)
+		r.noteUnread(doctor.Namespaces, err)
+	}
 	reader := &denialRecorder{Reader: r.c}
 	r.Additions, err = kube.ReadAdditions(ctx, reader)
 	r.noteUnread(doctor.Autoscalers, cmp.Or(err, reader.denied))

@@ -50,16 +50,20 @@ func newExplain(s *session) *cobra.Command {
 	var out output
 	var target cluster.Target
 	cmd := &cobra.Command{
-		Use:   "explain POD|pod/NAME|node/NAME|deploy/NAME|rollout/NAME|job/NAME",
+		Use:   "explain POD|pod/NAME|node/NAME|deploy/NAME|sts/NAME|ds/NAME|rollout/NAME|job/NAME",
 		Short: "Explain why a pod, workload or node is held, and until when",
 		Long: "Explain why Pace is holding a pod, workload or node, when it is expected to start, and how\n" +
-			"to start it sooner. For an object that is not held, the command explains why not, and\n" +
-			"reports its failing image pulls. You need only the `view` role in the namespace.",
+			"to start it sooner. If Pace keeps an old pod running until its replacement can pull, the\n" +
+			"command says what the pull waits for, and how to override the hold. For an object that is\n" +
+			"not held, it explains why not, and reports its failing image pulls. You need only the\n" +
+			"`view` role in the namespace.",
 		Example: s.examples(
 			"# Explain a pod that is SchedulingGated",
 			"explain pod/api-7d9f8c6b5-x2lqp -n shop",
 			"# Explain all pods of a Deployment",
 			"explain deploy/api -n shop",
+			"# Explain why the rollout of a StatefulSet does not go on",
+			"explain sts/db -n shop",
 			"# Explain a new node that has Pace's taint",
 			"explain node/worker-7",
 		),
@@ -69,7 +73,7 @@ func newExplain(s *session) *cobra.Command {
 			if !strings.Contains(word, "/") {
 				word = "pod/" + word
 			}
-			target, err = parseTarget(word, "explain", cluster.Pod, cluster.Node, cluster.Deployment, cluster.Rollout, cluster.Job)
+			target, err = parseTarget(word, "explain", cluster.Pod, cluster.Node, cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout, cluster.Job)
 			return err
 		},
 		RunE: s.withCluster(func(ctx context.Context, c *cluster.Cluster) error {
@@ -109,6 +113,9 @@ func (e *explainer) addDetails(ctx context.Context, obj client.Object) {
 	if info, ok := core.Reason(e.Reason).Info(); ok {
 		e.Meaning, e.Remedy = info.Text, info.Remedy
 	}
+	if d := e.HeldDeletion; d != nil && (d.Failure != nil || d.State != string(v1alpha1.DeletionQueued)) {
+		e.Remedy = "" // the failing pull has its own fix, and one in progress needs none
+	}
 	if e.Aborted {
 		e.Remedy = "fix the new revision and roll it out again, or retry it with `" + shell.Command("kubectl argo rollouts retry rollout %s -n %s", obj.GetName(), e.Namespace) + "`"
 	}
@@ -119,6 +126,7 @@ func (e *explainer) explain(ctx context.Context, obj client.Object) error {
 	case *corev1.Pod:
 		e.explainPod(obj)
 		e.addFailing([]corev1.Pod{*obj})
+		e.addDeletion(ctx, []corev1.Pod{*obj})
 	case *corev1.Node:
 		e.explainNode(obj)
 	case *unstructured.Unstructured:
@@ -144,7 +152,14 @@ func (e *explainer) setHeld(hold view.HeldGroup) {
 func (e *explainer) explainPod(pod *corev1.Pod) {
 	e.Workload = cluster.OwnerOf(pod)
 	release, released := cluster.ReleaseOf(pod)
+	deletion, _ := gate.DeletionOf(pod)
 	switch {
+	case kube.PullsFirst(pod):
+		e.Answer = answerNotHeld
+		e.Message = "this pod only pulls the images for the replacement of " + e.Workload + ", which Pace keeps running meanwhile"
+	case deletion.State == v1alpha1.DeletionReleased:
+		e.Answer, e.Reason = answerReleased, deletion.Reason
+		e.Message = "Pace no longer holds the deletion of this pod, so its rollout may replace it"
 	case gate.Gated(pod):
 		e.setHeld(e.reasons.withFigures(e.reasons.ofPod(pod)))
 	case released:
@@ -190,7 +205,7 @@ func (e *explainer) explainNode(node *corev1.Node) {
 	}
 }
 
-// explainPods explains a workload from its held pods. The largest group with a recorded reason gives the answer.
+// explainPods explains a workload from its held pods and deletions.
 func (e *explainer) explainPods(ctx context.Context, owner client.Object) error {
 	e.Workload = e.Object
 	pods, err := cluster.PodsOf(ctx, e.c, owner.GetNamespace(), e.target)
@@ -199,12 +214,38 @@ func (e *explainer) explainPods(ctx context.Context, owner client.Object) error 
 	}
 	e.addFailing(pods)
 	e.Placement = placementText(pods)
+	e.explainGated(owner, slices.Clone(pods))
+	e.addDeletion(ctx, pods)
+	return nil
+}
+
+// addDeletion makes a held deletion the answer, if one of the pods is kept. Gated pods of the same workload only wait for that.
+func (e *explainer) addDeletion(ctx context.Context, pods []corev1.Pod) {
+	d := deletionOfOne(ctx, e.c, pods, e.reasons)
+	if d == nil {
+		return
+	}
+	if d.Rollback == "" {
+		kept := &pods[slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.Name == d.Pod })]
+		d.Rollback = cluster.RollbackTo(kept, cluster.RevisionOfPod(ctx, e.c, kept))
+	}
+	if d.Failure != nil {
+		e.Failing = append(e.Failing, *d.Failure)
+	}
+	e.setHeld(view.HeldGroup{Reason: d.Reason, Message: d.Message, Pods: e.Pods, Since: d.Since, Until: d.Until, Expected: d.Expected})
+	e.HeldDeletion = d
+	e.Decision, e.Placement = "", "" // they are about the start of the old pods
+	noteSuccessors(e.Groups, []view.HeldDeletion{*d})
+}
+
+// explainGated explains a workload from its gated pods. The largest group with a recorded reason gives the answer.
+func (e *explainer) explainGated(owner client.Object, pods []corev1.Pod) {
 	if !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return gate.Gated(&p) }) {
 		e.Answer, e.Message = answerNotHeld, "none of its pods is held"
 		if len(pods) > 0 {
 			e.addExemption(&pods[0])
 		}
-		return nil
+		return
 	}
 	pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool { return !gate.Gated(&p) })
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
@@ -218,7 +259,6 @@ func (e *explainer) explainPods(ctx context.Context, owner client.Object) error 
 	if why := cluster.PausedBy(owner); why != "" {
 		e.Reason, e.Message, e.Expected = string(core.Paused), why, view.Window{}
 	}
-	return nil
 }
 
 // placementText says how many pods went to nodes that have their image. It is empty if none did.
@@ -271,7 +311,7 @@ func (e *explainer) addAccounts(ctx context.Context, obj client.Object) error {
 
 // addClues adds what else is known about held pods whose reason the controller has not recorded.
 func (e *explainer) addClues(ctx context.Context, obj client.Object) error {
-	if e.Answer != answerHeld || e.Reason != "" || e.Workload == "" {
+	if e.Answer != answerHeld || e.Reason != "" || e.Workload == "" || e.HeldDeletion != nil {
 		return nil
 	}
 	pods, err := cluster.HeldPods(ctx, e.c, e.Namespace)

@@ -58,7 +58,7 @@ func TestExplain(t *testing.T) {
 		"node by itself": {"node/plain", ExitOK, []string{"NOT HELD", "does not carry the taint"}},
 		"node of nobody": {"node/orphan", ExitOK, []string{"HELD", "registered with the taint", "the taint stays until you remove it"}},
 		"unknown kind":   {"thing/x", ExitUsage, []string{"unknown kind"}},
-		"other kind":     {"sts/x", ExitUsage, []string{"explain supports"}},
+		"other kind":     {"cronjob/x", ExitUsage, []string{"explain supports"}},
 		"missing object": {"pod/none", ExitError, []string{"is not in namespace"}},
 	}
 	for name, tc := range tests {

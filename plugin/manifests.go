@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/plugin/internal/manifest"
 	"github.com/pullpace/pace/plugin/view"
@@ -118,5 +119,6 @@ func (m *manifestReader) workloadsIn(namespace string) []workload {
 }
 
 func workloadFromFile(w manifest.Workload) workload {
-	return workload{Deployment: w.Deployment, argo: w.Argo, unknown: append(w.Unknown(), view.Each(w.Unpriced, manifest.Unpriced.String)...)}
+	object, _ := w.Object.(client.Object)
+	return workload{Deployment: w.Deployment, argo: w.Argo, object: object, unknown: append(w.Unknown(), view.Each(w.Unpriced, manifest.Unpriced.String)...)}
 }

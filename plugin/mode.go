@@ -47,11 +47,13 @@ func newMode(s *session) *cobra.Command {
 		Use:   "mode [shadow|enforce|off] [--dry-run] [--policy NAME]",
 		Short: "Show the mode, switch Enforce mode on, or stop it",
 		Long: "Show or change the mode of the PacePolicies. In Shadow mode Pace only reports which pods\n" +
-			"would wait, in Enforce mode it holds and evicts pods, and in Off mode it does neither.\n\n" +
+			"would wait, in Enforce mode it holds pods and their deletions and evicts pods, and in Off mode\n" +
+			"it does neither.\n\n" +
 			"`mode enforce` first lists what will change in this cluster. With --dry-run it stops there.\n\n" +
 			"`mode shadow` and `mode off` release all held pods and nodes at once, so their pulls may be\n" +
-			"throttled. They wait until nothing is held and the fields of Deployments are restored. If the\n" +
-			"controller is down, the command does that itself, with your permissions. Both apply to every\n" +
+			"throttled. Held rollouts then delete their old pods, even if the new ones cannot pull. Both\n" +
+			"commands wait until nothing is held and the fields of Deployments are restored. If the\n" +
+			"controller is down, they do that themselves, with your permissions. Both apply to every\n" +
 			"PacePolicy unless you pass --policy.\n\n" +
 			"If Helm, Argo CD or Flux manages a PacePolicy, the command changes nothing, and prints the\n" +
 			"value to set there. In an emergency, pass --force.\n\n" +

@@ -41,6 +41,8 @@ func (o *modeOptions) planEffects(ctx context.Context) error {
 			HoldsNodes:       granted[nodeWavesRole] && spec.Nodes.Hold,
 			PausesDisruption: granted[nodeWavesRole] && spec.Nodes.PauseDisruption,
 			AbortsRollouts:   spec.Rollouts != nil && spec.Rollouts.AbortBadImage,
+			PullFirst:        string(spec.PullFirstFor(nil)),
+			PullsFirst:       granted[manifests.PrePulls],
 		}
 		if effects.HoldsNodes {
 			effects.NodeHoldSeconds = int64(spec.Nodes.MaxHold.Seconds())

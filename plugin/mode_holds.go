@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -104,6 +106,7 @@ func hasForeignGate(obj client.Object) bool {
 func (o *modeOptions) findEndingHolds(ctx context.Context) (endingHolds, error) {
 	after := withMode(o.policies, o.wanted, o.isSelected)
 	search := holdSearch{c: o.c.Client, rules: rulesWith(o.policies, o.wanted, o.isSelected), namespaces: map[string]*corev1.Namespace{}}
+	search.controllerWorks = o.model.ControllerWorks
 	for i := range o.namespaces {
 		search.namespaces[o.namespaces[i].Name] = &o.namespaces[i]
 	}
@@ -120,6 +123,7 @@ func (o *modeOptions) findEndingHolds(ctx context.Context) (endingHolds, error) 
 		{name: "held nodes", stays: slices.ContainsFunc(after, holdsNodes), add: search.addNodes},
 		{name: "paused NodePools", stays: slices.ContainsFunc(after, pausesDisruption), add: search.addNodePools},
 		{name: "spare copies", add: search.addCopies},
+		{name: "held pods", add: search.addKeptPods},
 		{name: "held pods", add: search.addPods},
 		{name: "held Jobs", add: search.addJobs},
 		{name: "overridden Deployments", add: search.addDeployments},
@@ -142,8 +146,9 @@ type holdSearch struct {
 	rules      *kube.Rules                  // as they are after the change
 	namespaces map[string]*corev1.Namespace // those that are opted in
 	// ownPrePulls has the PrePulls that people made.
-	ownPrePulls []client.ObjectKey
-	found       endingHolds
+	ownPrePulls     []client.ObjectKey
+	controllerWorks bool
+	found           endingHolds
 }
 
 func (s *holdSearch) add(obj client.Object, count *int) {
@@ -185,6 +190,28 @@ func (s *holdSearch) addCopies(ctx context.Context) error {
 			s.ownPrePulls = append(s.ownPrePulls, client.ObjectKeyFromObject(p))
 		case p.IsUnfinishedCopy() && (ns == nil || len(s.rules.EnforcedBy(ns)) == 0):
 			s.add(p, &s.found.counts.Copies)
+		}
+	}
+	return err
+}
+
+// addKeptPods adds the pods whose deletion is held. Without a controller, it also adds the pods that pull for their replacements.
+func (s *holdSearch) addKeptPods(ctx context.Context) error {
+	pods, err := cluster.KeptPods(ctx, s.c, "")
+	ending := sets.New[types.UID]()
+	for i := range pods {
+		if p := &pods[i]; !s.stays(p.Namespace, p.Labels) {
+			s.add(p, &s.found.counts.Deletions)
+			ending.Insert(p.UID)
+		}
+	}
+	if err != nil || len(ending) == 0 || s.controllerWorks {
+		return err
+	}
+	pullers, err := cluster.FirstPullers(ctx, s.c, "")
+	for i := range pullers {
+		if ending.Has(metav1.GetControllerOf(&pullers[i]).UID) {
+			s.found.objects = append(s.found.objects, &pullers[i])
 		}
 	}
 	return err
@@ -240,6 +267,9 @@ func (o *modeOptions) endHolds(ctx context.Context, objects []client.Object) (fi
 }
 
 func endOneHold(ctx context.Context, c client.Client, obj client.Object, mark v1alpha1.ReleaseMark) error {
+	if pod, isPod := obj.(*corev1.Pod); isPod && kube.PullsFirst(pod) {
+		return c.Delete(ctx, pod, client.Preconditions{UID: &pod.UID})
+	}
 	before := obj.DeepCopyObject().(client.Object)
 	switch obj := obj.(type) {
 	case *v1alpha1.PrePull:

@@ -95,9 +95,11 @@ func newPause(s *session) *cobra.Command {
 	return o.asCommand(&cobra.Command{
 		Use:   "pause TYPE/NAME --reason TEXT",
 		Short: "Pause the release of held pods for a workload or registry account",
-		Long: "Pause a Deployment, an Argo Rollout or a registry account (budget/NAME). Its held pods or Rollout\n" +
-			"steps keep waiting until you run `resume`. Pods that were already released are not affected.\n" +
-			"Paused pods are still released when the maximum hold time (maxHold) expires.",
+		Long: "Pause a Deployment, StatefulSet, DaemonSet, Argo Rollout or registry account (budget/NAME). Its held\n" +
+			"pods, deletions or Rollout steps keep waiting until you run `resume`. Pods that were already released\n" +
+			"are not affected. Paused holds still end when the maximum hold time (maxHold) expires.\n\n" +
+			"A rollout that deletes its pods first stops only if pullFirst is on for the workload, and only on\n" +
+			"nodes that have yet to pull the new images.",
 		Example: s.examples(
 			"# Pause a rollout",
 			`pause deploy/api -n shop --reason "2.4.1 leaks memory"`,
@@ -105,6 +107,9 @@ func newPause(s *session) *cobra.Command {
 			`pause budget/hub --reason "registry maintenance"`,
 		),
 	}, func(ctx context.Context, t cluster.Target, obj client.Object) error {
+		if (deletesFirst(t.Kind) || isRecreate(obj)) && pullFirstOf(ctx, o.cluster.Client, obj) == "" {
+			s.notef("Warning: pullFirst is not in effect for %s, so the pause does not stop its rollout", t)
+		}
 		return o.patch(ctx, t, obj, "paused", func(obj client.Object) bool {
 			cluster.SetOrder(obj, v1alpha1.AnnotationPaused, o.annotation())
 			return true
@@ -117,7 +122,7 @@ func newResume(s *session) *cobra.Command {
 	return o.asCommand(&cobra.Command{
 		Use:   "resume TYPE/NAME --reason TEXT",
 		Short: "Resume a workload or registry account after a manual pause or pull failures",
-		Long: "Resume a Deployment, an Argo Rollout or a registry account (budget/NAME) after `pause`.\n\n" +
+		Long: "Resume a Deployment, StatefulSet, DaemonSet, Argo Rollout or registry account (budget/NAME) after `pause`.\n\n" +
 			"If Pace paused the workload or account because pulls failed, this command discards the\n" +
 			"recorded failures and closes the circuit breaker.\n" +
 			"Pods then start as the quota allows.",
@@ -134,7 +139,7 @@ func newResume(s *session) *cobra.Command {
 func (o *orderOptions) asCommand(cmd *cobra.Command, carryOut func(context.Context, cluster.Target, client.Object) error) *cobra.Command {
 	cmd.Args = argCount(1, 1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		t, err := parseTarget(args[0], o.verb, cluster.Deployment, cluster.Rollout, cluster.PullBudget)
+		t, err := parseTarget(args[0], o.verb, cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout, cluster.PullBudget)
 		if err != nil {
 			return err
 		}

@@ -76,6 +76,12 @@ func (s *session) price(ctx context.Context, c *cluster.Cluster, w workload) (vi
 	if expected := expectedStart(ctx, c.Client, d); !expected.IsZero() {
 		cost.Finish = expected
 	}
+	if controller.Alive(s.env.Now()) {
+		cost.PullFirst = string(w.pullFirst(ctx, c.Client))
+	}
+	if cost.PullFirst != "" && (cost.NotHeld == string(core.Recreate) || cost.NotHeld == string(core.Excluded)) {
+		cost.NotHeld = "" // the new pods get no gate, but their pulls wait all the same
+	}
 	s.addClocks(ctx, c.Client, &cost, d, quote.DeleteFirst)
 	s.addQuotas(ctx, c.Client, &cost, d, quote.DeleteFirst)
 	switch { // the steps of an Argo Rollout may wait, its pods never do
@@ -289,7 +295,7 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 	if seconds := d.Spec.ProgressDeadlineSeconds; seconds != nil {
 		limit := time.Duration(*seconds) * time.Second
 		breaks, why := breaksAfter(limit), ""
-		if deleteFirst == string(v1alpha1.SurgeOnly) && cost.NotHeld == "" {
+		if deleteFirst == string(v1alpha1.SurgeOnly) && cost.NotHeld == "" && cost.PullFirst == "" {
 			breaks, why = "no", "Pace extends this deadline while pods are held"
 		}
 		add("progressDeadlineSeconds", limit.String(), breaks, why)

@@ -27,6 +27,8 @@ type releaseOptions struct {
 	all bool
 	// controllerWorks: the controller carries the order out. If not, the plugin can only do it itself, with --now.
 	controllerWorks bool
+	// kept counts the held deletions of each workload. Only --all sets it.
+	kept map[workloadKey]int
 }
 
 func newExpedite(s *session) *cobra.Command {
@@ -35,17 +37,21 @@ func newExpedite(s *session) *cobra.Command {
 		Use:     "expedite [TYPE/NAME | --all] [--now] --reason TEXT",
 		Aliases: []string{"release"},
 		Short:   "Move held pods to the front of the queue, or release them now",
-		Long: "Move a held Deployment, Argo Rollout step, Job, pod or node to the front of the queue, so\n" +
-			"that it gets the next available quota. The command prints the expected start time.\n\n" +
+		Long: "Move a held workload, Argo Rollout step, pod or node to the front of the queue, so that it\n" +
+			"gets the next available quota. The command prints the expected start time.\n\n" +
 			"With --now, the pods are released immediately, even if the controller is down. The registry\n" +
 			"may then throttle their pulls (429), which opens the circuit breaker for every workload that\n" +
 			"uses the same account. The command waits until the holds have ended. If the controller does\n" +
 			"not end them, the command does, with your permissions, or exits with code 1.\n\n" +
+			"--now also ends the held deletions of a StatefulSet, DaemonSet or Deployment. Its rollout then\n" +
+			"deletes the old pods, and the workload may be down until the new pods have pulled.\n\n" +
 			"`release` is the deprecated former name of this command.",
 		Example: s.examples(
 			"# Move a Deployment, or one pod, to the front of the queue",
 			`expedite deploy/api -n shop --reason "customers are waiting"`,
 			`expedite pod/api-7d9f8c6b5-x2lqp -n shop --reason "needed for the demo"`,
+			"# Let a StatefulSet delete its old pod although the new one cannot pull yet",
+			`expedite sts/db -n shop --now --reason "the old version corrupts data"`,
 			"# Release everything immediately, regardless of the quota",
 			`expedite --all --now --reason "incident 4711"`,
 		),
@@ -57,7 +63,7 @@ func newExpedite(s *session) *cobra.Command {
 			if o.all {
 				return o.releaseAll(cmd.Context())
 			}
-			t, err := parseTarget(args[0], cmd.CalledAs(), cluster.Deployment, cluster.Rollout, cluster.Job, cluster.Pod, cluster.Node)
+			t, err := parseTarget(args[0], cmd.CalledAs(), cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.Rollout, cluster.Job, cluster.Pod, cluster.Node)
 			if err != nil {
 				return err
 			}
@@ -89,14 +95,23 @@ func (o *releaseOptions) releaseOne(ctx context.Context, t cluster.Target) error
 	if err != nil {
 		return err
 	}
-	if e.Answer != answerHeld && t.Kind != cluster.Deployment && t.Kind != cluster.Rollout {
+	if e.Answer != answerHeld && !rollsOut(t.Kind) && t.Kind != cluster.Rollout {
 		return fmt.Errorf("%s is not held; nothing was changed", t)
+	}
+	if d := e.HeldDeletion; d != nil && t.Kind == cluster.Pod && !o.atOnce { // a single kept pod has no place of its own in the queue
+		return fmt.Errorf("%s is running, and its replacement's pull waits with the rest of its rollout. Expedite %s instead, or pass --now to let only this pod be deleted; nothing was changed", t, d.Workload)
+	} else if d != nil && d.Failing > 0 && !o.atOnce {
+		o.s.notef("Warning: a node cannot pull the new images of %s, and the front of the queue does not change that. With --now, the old pods are deleted anyway", t)
 	}
 	if err := o.checkController(); err != nil {
 		return err
 	}
-	if o.controllerWorks {
-		return o.releaseObject(ctx, t, obj)
+	if o.controllerWorks || t.Kind == cluster.Pod {
+		err := o.releaseObject(ctx, t, obj)
+		if err == nil && e.HeldDeletion != nil {
+			o.result.Objects[0].Deletions = e.HeldDeletion.Pods
+		}
+		return err
 	}
 	job, isJob := obj.(*batchv1.Job)
 	switch {
@@ -107,11 +122,14 @@ func (o *releaseOptions) releaseOne(ctx context.Context, t cluster.Target) error
 			return err
 		}
 		return o.releasePods(ctx, obj.GetNamespace(), t.String())
-	case t.Kind == cluster.Deployment, isJob && !gate.Suspended(job): // its pods are held one by one
+	case rollsOut(t.Kind), isJob && !gate.Suspended(job): // its pods are held one by one
 		return o.releasePods(ctx, obj.GetNamespace(), t.String())
 	}
 	return o.releaseObject(ctx, t, obj)
 }
+
+// rollsOut reports whether a kind replaces its pods by itself, so that an order on it applies to its pods and deletions.
+func rollsOut(k cluster.Kind) bool { return k == cluster.Deployment || deletesFirst(k) }
 
 // addExpectedStart adds when the object starts now that it is first in line. With --now that is the time which it
 // would have waited for. The controller needs a moment to write it down.
@@ -124,7 +142,8 @@ func (o *releaseOptions) addExpectedStart(ctx context.Context, t cluster.Target)
 		}
 		o.result.Objects[0].Expected = e.Expected
 		tries++
-		known := e.Answer != answerHeld || strings.Contains(e.Message, wording.First)
+		waitsForNoQuota := e.HeldDeletion != nil && e.HeldDeletion.State != string(v1alpha1.DeletionQueued)
+		known := e.Answer != answerHeld || waitsForNoQuota || strings.Contains(e.Message, wording.First)
 		return o.atOnce || known || tries == quoteTries, nil
 	})
 }
@@ -183,6 +202,7 @@ func (o *releaseOptions) releaseAll(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		o.result.Objects[len(o.result.Objects)-1].Deletions = o.kept[workloadKey{namespace: group.Namespace, name: group.Workload}]
 	}
 	if !o.controllerWorks {
 		if err := o.releasePods(ctx, "", ""); err != nil {
@@ -196,13 +216,13 @@ func (o *releaseOptions) releaseAll(ctx context.Context) error {
 }
 
 // heldGroups returns held nodes, Jobs and steps of Argo Rollouts. If the controller works, it also returns the owners of
-// held pods: the controller then releases those pods.
+// gated and kept pods: the controller then releases those pods.
 func (o *releaseOptions) heldGroups(ctx context.Context) ([]view.HeldGroup, error) {
 	c := o.cluster.Client
 	nodes, nodesErr := cluster.HeldNodes(ctx, c)
 	jobs, jobsErr := cluster.HeldJobs(ctx, c, "")
 	steps, stepsErr := cluster.HeldSteps(ctx, c, "")
-	pods, err := cluster.HeldPods(ctx, c, "")
+	pods, err := keptAndGatedPods(ctx, c, "")
 	if err := cmp.Or(o.skipForbidden("held nodes", nodesErr), o.skipForbidden("held jobs", jobsErr), o.skipForbidden("steps of rollouts that wait", stepsErr), err); err != nil {
 		return nil, err
 	}
@@ -220,9 +240,12 @@ func (o *releaseOptions) heldGroups(ctx context.Context) ([]view.HeldGroup, erro
 	if !o.controllerWorks {
 		return groups, nil
 	}
+	o.kept = map[workloadKey]int{}
 	for i := range pods {
 		group := cluster.HoldOf(&pods[i])
-		if !strings.HasPrefix(group.Workload, "deploy/") {
+		if gate.Kept(&pods[i]) {
+			o.kept[workloadKey{namespace: group.Namespace, name: group.Workload}]++
+		} else if !strings.HasPrefix(group.Workload, "deploy/") {
 			group.Workload = "pod/" + pods[i].Name
 		}
 		known := slices.ContainsFunc(groups, func(g view.HeldGroup) bool { return g.Namespace == group.Namespace && g.Workload == group.Workload })
@@ -247,10 +270,10 @@ func skipStepHint(t cluster.Target, namespace string) string {
 	return "its analysis step retries until the controller responds; to skip the step, run `" + shell.Command("kubectl argo rollouts promote %s -n %s", t.Name, namespace) + "`"
 }
 
-// releasePods releases the held pods of a workload, or all if workload is empty. It goes on after a pod that somebody
+// releasePods releases the kept and the gated pods of a workload, or all if workload is empty. It goes on after a pod that somebody
 // else changes at the same time, and says so.
 func (o *releaseOptions) releasePods(ctx context.Context, namespace, workload string) error {
-	pods, err := cluster.HeldPods(ctx, o.cluster.Client, namespace)
+	pods, err := keptAndGatedPods(ctx, o.cluster.Client, namespace)
 	if err != nil {
 		return err
 	}
@@ -259,7 +282,11 @@ func (o *releaseOptions) releasePods(ctx context.Context, namespace, workload st
 		if workload != "" && cluster.OwnerOf(pod) != workload {
 			continue
 		}
+		wasKept := gate.Kept(pod)
 		err := o.releaseObject(ctx, cluster.Target{Kind: cluster.Pod, Name: pod.Name}, pod)
+		if err == nil && wasKept {
+			o.result.Objects[len(o.result.Objects)-1].Deletions = 1
+		}
 		if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 			o.result.Objects = append(o.result.Objects, view.Ordered{Namespace: pod.Namespace, Object: "pod/" + pod.Name, Change: "unchanged", Note: "another client changed it at the same time"})
 		} else if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
@@ -65,7 +66,7 @@ func (o *releaseOptions) confirmReleases(ctx context.Context) error {
 	return nil
 }
 
-// heldParts returns what keeps a target from starting: its own hold, and its held pods.
+// heldParts returns what keeps a target from starting: its own hold, and its kept and gated pods.
 func (o *releaseOptions) heldParts(ctx context.Context, namespace string, t cluster.Target) ([]client.Object, error) {
 	obj, err := cluster.Empty(t)
 	if err != nil {
@@ -78,10 +79,10 @@ func (o *releaseOptions) heldParts(ctx context.Context, namespace string, t clus
 	if gate.Blocks(obj) {
 		held = append(held, obj)
 	}
-	if t.Kind != cluster.Deployment && t.Kind != cluster.Job {
+	if !rollsOut(t.Kind) && t.Kind != cluster.Job {
 		return held, nil
 	}
-	pods, err := cluster.HeldPods(ctx, o.cluster.Client, namespace)
+	pods, err := keptAndGatedPods(ctx, o.cluster.Client, namespace)
 	for i := range pods {
 		if cluster.OwnerOf(&pods[i]) == t.String() {
 			held = append(held, &pods[i])
@@ -138,11 +139,15 @@ func (o *releaseOptions) releaseAsUser(ctx context.Context, namespace string, t 
 	return fmt.Errorf("%s is still held after %d attempts to release it; run `%s status` for the cause", t, tries, o.s.env.program())
 }
 
-// endHold takes off what keeps an object from starting. A Deployment keeps Pace's strategy, so that its old pods serve
-// until the new ones have pulled.
+// endHold takes off what keeps an object from starting or from being deleted. A Deployment keeps Pace's strategy, so that its
+// old pods serve until the new ones have pulled.
 func endHold(obj client.Object) {
 	if d, isDeployment := obj.(*appsv1.Deployment); isDeployment {
 		d.Spec.Paused = false
+		return
+	}
+	if pod, isPod := obj.(*corev1.Pod); isPod && gate.Kept(pod) {
+		cluster.EndDeletionHold(pod, string(core.Override))
 		return
 	}
 	gate.Clean(obj)

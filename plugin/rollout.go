@@ -49,8 +49,10 @@ func newRollout(s *session) *cobra.Command {
 		Long: "Change the image of a workload, or restart it, and watch the rollout. The command first\n" +
 			"estimates how many pulls the rollout needs. It does not start a rollout that would take\n" +
 			"longer than --max-wait, or whose image is missing from the registry.\n\n" +
-			"DaemonSets and StatefulSets delete each pod before they start its replacement. For these kinds,\n" +
-			"the command pre-pulls the new image first, so that no pod is down during a pull.\n\n" +
+			"DaemonSets, StatefulSets and Recreate Deployments delete each pod before they start its replacement.\n" +
+			"If pullFirst is in effect for the workload, Pace holds those deletions as for any other rollout, and\n" +
+			"the command shows them. Otherwise, it pre-pulls the new image of a DaemonSet or StatefulSet first,\n" +
+			"so that no pod is down during a pull.\n\n" +
 			"The command does not edit workloads that Argo CD, Flux or Helm manage. Change such a workload\n" +
 			"at its source, and use --follow to watch the rollout.\n\n" +
 			"On a terminal, progress is shown live, as a tree of nodes and pods. Otherwise, each change is\n" +
@@ -130,31 +132,36 @@ func (o *rolloutOptions) start(ctx context.Context, c *cluster.Cluster, w worklo
 	if w.argo != nil && !w.argo.Gated {
 		o.s.notef("Warning: no step of %s is %q, so its pulls are counted but not paced", o.target, gateStep)
 	}
-	if w.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
-		o.s.notef("Warning: strategy Recreate deletes every pod first, so Pace never holds this rollout")
+	if isRecreate(changed) && pullFirstOf(ctx, c.Client, changed) == "" {
+		o.s.notef("Warning: strategy Recreate deletes every pod first, and pullFirst is not in effect, so Pace does not hold this rollout")
 	}
 	o.findRegistries(ctx, c.Client, changed)
-	cost, err := o.s.price(ctx, c, workload{Deployment: changed, argo: w.argo})
-	if apierrors.IsForbidden(err) { // a user who may not list nodes can still start a rollout
-		cost.Unknown = append(cost.Unknown, fmt.Sprintf("the cost: %v", o.s.explainError(err)))
-	} else if err != nil {
+	if err := o.checkPrice(ctx, c, workload{Deployment: changed, argo: w.argo}); err != nil || o.dry.on() {
 		return false, err
-	}
-	if missing := strings.Join(cost.Missing, "; "); missing != "" && !o.allowMissing {
-		return false, fmt.Errorf("%s; pods of %s could not start, so nothing was changed. Push the image, or correct its name; --allow-missing starts the rollout anyway", missing, o.target)
-	}
-	late := !cost.Finish.IsZero() && cost.Finish.To.After(o.s.env.Now().Add(o.maxWait))
-	o.announce(cost, late)
-	if late {
-		return false, &exitError{code: ExitHold}
-	}
-	if o.dry.on() {
-		return false, nil
 	}
 	if err := cluster.PatchLocked(ctx, c.Client, before, after); err != nil {
 		return false, fmt.Errorf("starting the rollout: %w", err)
 	}
 	return true, nil
+}
+
+// checkPrice prints the price of a changed workload. It returns an error if an image is missing, or the rollout would take too long.
+func (o *rolloutOptions) checkPrice(ctx context.Context, c *cluster.Cluster, w workload) error {
+	cost, err := o.s.price(ctx, c, w)
+	if apierrors.IsForbidden(err) { // a user who may not list nodes can still start a rollout
+		cost.Unknown = append(cost.Unknown, fmt.Sprintf("the cost: %v", o.s.explainError(err)))
+	} else if err != nil {
+		return err
+	}
+	if missing := strings.Join(cost.Missing, "; "); missing != "" && !o.allowMissing {
+		return fmt.Errorf("%s; pods of %s could not start, so nothing was changed. Push the image, or correct its name; --allow-missing starts the rollout anyway", missing, o.target)
+	}
+	late := !cost.Finish.IsZero() && cost.Finish.To.After(o.s.env.Now().Add(o.maxWait))
+	o.announce(cost, late)
+	if late {
+		return &exitError{code: ExitHold}
+	}
+	return nil
 }
 
 // registryWithin is how long a rollout waits until Pace has read the limit of a registry that is new to it.
@@ -218,9 +225,13 @@ func (o *rolloutOptions) announce(cost view.Cost, late bool) {
 	outcome := "started; Ctrl-C stops watching, not the rollout"
 	switch {
 	case late:
+		details := shell.Command("cost %s -n %s", o.target, cost.Namespace)
+		if deletesFirst(o.target.Kind) { // cost takes these kinds only from files
+			details = shell.Command("prepull %s -n %s --dry-run", o.target, cost.Namespace)
+		}
 		outcome = fmt.Sprintf("not started: it would take longer than --max-wait %s. To speed it up, authenticate with a pull secret and add a PullBudget for it, "+
 			"mirror the registry, or pin images that nodes already have. `%s %s` shows the pulls that it needs. To start it anyway, raise --max-wait. Nothing was changed",
-			o.maxWait, o.s.env.program(), shell.Command("cost %s -n %s", o.target, cost.Namespace))
+			o.maxWait, o.s.env.program(), details)
 	case o.dry.on():
 		outcome = "dry run: nothing was changed"
 	}
@@ -250,8 +261,8 @@ func podCounts(obj client.Object) (updated, ready, wanted int32, current bool) {
 	return 0, 0, 0, false
 }
 
-// runInPlace changes a workload that deletes pods first. It brings the images to the nodes before that, so each pod is
-// away for seconds and not for a pull.
+// runInPlace changes a workload that deletes pods first. Unless Pace holds its deletions, it pre-pulls the images before that, so each
+// pod is away for seconds and not for a pull.
 func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) error {
 	obj, err := getObject(ctx, c.Client, c.Namespace, o.target)
 	switch {
@@ -270,6 +281,7 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 		onDelete = w.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
 	case *appsv1.StatefulSet:
 		asDeployment.ObjectMeta, template = w.ObjectMeta, &w.Spec.Template
+		asDeployment.Spec.Replicas = w.Spec.Replicas
 		onDelete = w.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType
 		if w.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType {
 			o.s.notef("Warning: strategy Recreate deletes every pod first, so %s is unavailable until a new pod is ready", o.target)
@@ -281,7 +293,11 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 	}
 	*template = asDeployment.Spec.Template
 	o.findRegistries(ctx, c.Client, asDeployment)
-	if len(o.images) > 0 && !o.allowMissing {
+	if pullFirstOf(ctx, c.Client, obj) != "" {
+		if err := o.checkPrice(ctx, c, workload{Deployment: withClaims(asDeployment, obj), object: obj}); err != nil {
+			return err
+		}
+	} else if len(o.images) > 0 && !o.allowMissing {
 		prePull := &prePullOptions{workloadArgs: o.workloadArgs, s: o.s, out: "table", dry: o.dry, wait: true, timeout: o.maxWait}
 		if err := prePull.run(ctx, c); err != nil || ctx.Err() != nil {
 			o.s.notef("%s was not changed, because its nodes do not have the images yet", o.target)
@@ -301,6 +317,24 @@ func (o *rolloutOptions) runInPlace(ctx context.Context, c *cluster.Cluster) err
 	return o.watchInPlace(ctx, c, obj)
 }
 
+// withClaims returns the description of a workload with the volumes that a StatefulSet adds to its pods. Without them, the API server
+// rejects the dry-run pod that asks for the price.
+func withClaims(described *appsv1.Deployment, workload client.Object) *appsv1.Deployment {
+	set, isSet := workload.(*appsv1.StatefulSet)
+	if !isSet {
+		return described
+	}
+	described = described.DeepCopy()
+	pod := &described.Spec.Template.Spec
+	for _, claim := range set.Spec.VolumeClaimTemplates {
+		if !slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == claim.Name }) {
+			source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name + "-" + set.Name + "-0"}}
+			pod.Volumes = append(pod.Volumes, corev1.Volume{Name: claim.Name, VolumeSource: source})
+		}
+	}
+	return described
+}
+
 // watchInPlace shows every change until all pods are updated and ready.
 func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, obj client.Object) error {
 	model, shown := view.InPlace{Workload: o.target.String(), Started: o.s.env.Now(), State: view.Progressing}, view.InPlace{}
@@ -315,8 +349,14 @@ func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, o
 		if !current {
 			return model.State, nil
 		}
-		if model.New >= model.Wanted && model.Ready >= model.Wanted {
+		model.HeldDeletion = o.heldDeletion(ctx, c)
+		switch {
+		case model.New >= model.Wanted && model.Ready >= model.Wanted:
 			model.State = view.Done
+		case model.HeldDeletion != nil:
+			model.State = stateOfHeldDeletion(obj)
+		default:
+			model.State = view.Progressing
 		}
 		if shown.Same(model) {
 			return model.State, nil
@@ -324,6 +364,17 @@ func (o *rolloutOptions) watchInPlace(ctx context.Context, c *cluster.Cluster, o
 		shown = model
 		return model.State, view.InPlaceLine(o.s.env.Out, model, o.s.style())
 	})
+}
+
+// heldDeletion returns the held deletions of the workload, or nil if there are none or the user may not list pods.
+func (o *rolloutOptions) heldDeletion(ctx context.Context, c *cluster.Cluster) *view.HeldDeletion {
+	kept, _ := cluster.KeptPods(ctx, c.Client, c.Namespace)
+	kept = view.Where(kept, func(p corev1.Pod) bool { return cluster.OwnerOf(&p) == o.target.String() })
+	if len(kept) == 0 {
+		return nil
+	}
+	budgets, _ := cluster.Budgets(ctx, c.Client) // without them, the marks of the pods give the reason
+	return deletionOfOne(ctx, c.Client, kept, newHoldReasons(budgets))
 }
 
 // drawInPlace is watchInPlace on a terminal.
@@ -341,7 +392,7 @@ func (o *rolloutOptions) drawInPlace(ctx context.Context, c *cluster.Cluster, ob
 	screen := liveScreen{s: o.s}
 	return o.s.waitUntilDone(ctx, c.Client, obj, wait, func() (string, error) {
 		reader.refresh(ctx)
-		tree := reader.ofInPlace(obj, pods)
+		tree := reader.ofInPlace(ctx, obj, pods)
 		return tree.State, screen.drawTree(tree)
 	})
 }

@@ -97,10 +97,10 @@ func (l *liveRollout) update(ctx context.Context) (bool, error) {
 		return true, fmt.Errorf("%s was deleted", l.target)
 	}
 	l.reader.refresh(ctx)
-	tree := l.reader.ofRollout(world)
+	tree := l.reader.ofRollout(ctx, world)
 	r, now := tree.Rollout, tree.At
 	r.HeldMax = l.shown.HeldMax
-	if r.New.Held == 0 && !r.Steps.Held() {
+	if r.New.Held == 0 && !r.Steps.Held() && r.HeldDeletion == nil {
 		l.heldSince = time.Time{}
 	} else {
 		l.heldSince = cmp.Or(l.heldSince, now)

@@ -41,16 +41,17 @@ func newStatus(s *session) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [TYPE/NAME | --shadow [--since 24h]]",
 		Short: "Show which pods are held and whether Pace is healthy",
-		Long: "Show how many pods and nodes Pace is holding, why, until when, and what to do. The remaining\n" +
-			"quota, Pace's own health, and the workloads that have waited longest follow. The output fits one\n" +
-			"screen, and -o wide lists everything. It also warns about workloads that would have to wait for\n" +
-			"quota if a node were lost. For each pool that grows while pulls are short, it shows the state of\n" +
-			"the scale-up, and why pods passed it unguarded.\n\n" +
+		Long: "Show the services that are down because of an image pull, whether Pace holds their pods or not.\n" +
+			"Then show the pods, deletions and nodes that Pace holds, why, until when, and what to do.\n" +
+			"The remaining quota, Pace's own health, and the workloads that have waited longest follow. The\n" +
+			"output fits one screen, and -o wide lists everything. It also warns about workloads that would have\n" +
+			"to wait for quota if a node were lost. For each pool that grows while pulls are short, it shows the\n" +
+			"state of the scale-up, and why pods passed it unguarded.\n\n" +
 			"With a Deployment, Argo Rollout, StatefulSet, DaemonSet or node pool, show its nodes and pods as a\n" +
 			"tree. With --watch, the tree is redrawn until all pods are ready. The command then exits with\n" +
 			"code 0, or with code 1 if the rollout has failed.\n\n" +
-			"With --shadow, show which pods Pace would have held in Enforce mode, and how many throttled\n" +
-			"pulls (429) Enforce mode would have prevented.",
+			"With --shadow, show which pods and deletions Pace would have held in Enforce mode, and how many\n" +
+			"throttled pulls (429) Enforce mode would have prevented.",
 		Example: s.examples(
 			"# Show the current state",
 			"status",
@@ -105,7 +106,7 @@ func (o *statusOptions) parse(cmd *cobra.Command, args []string) (err error) {
 
 func (s *session) showStatus(ctx context.Context, c *cluster.Cluster, o *statusOptions) error {
 	if o.shadow {
-		model, err := s.readShadow(ctx, c.Client, o.since)
+		model, err := s.readShadow(ctx, c.Client, c.Namespace, o.since)
 		if err != nil {
 			return err
 		}
@@ -184,6 +185,14 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	model.Held = append(model.Held, steps...)
 	clues := holdClues{groups: model.Held, budgets: budgets, now: s.env.Now(), controllerDown: !model.Controller.Alive(s.env.Now()) && controllerRead}
 	clues.complete(model.Held, pods)
+	deletions, err := allOrOwn(own, func(ctx context.Context, c client.Reader, namespace string) ([]view.HeldDeletion, error) {
+		return readDeletions(ctx, c, namespace, reasons)
+	})(ctx, c)
+	if err != nil && !apierrors.IsForbidden(err) { // held pods need the same permission, and have noted its lack
+		return model, err
+	}
+	model.HeldDeletions = deletions
+	noteSuccessors(model.Held, deletions)
 	model.Namespaces, model.HeldNodes, model.Accounts = append([]string{}, model.Namespaces...), append([]view.HeldNode{}, model.HeldNodes...), cluster.RowsAt(budgets, s.env.Now())
 	model.AtRisk, model.Crowded = workloadsAtRisk(budgets), crowdedWorkloads(budgets)
 	model.NotEvicted = notEvictedWorkloads(budgets)
@@ -198,6 +207,8 @@ func (s *session) readStatus(ctx context.Context, c client.Reader, own string) (
 	}
 	model.AtRisk = withoutOldRisks(model.AtRisk, model.Accounts)
 	model.Problems = append(model.Problems, fullNamespaces(model)...)
+	s.addDown(ctx, c, own, reasons, &model)
+	s.addShadowDeletions(ctx, c, own, &model)
 	return model, nil
 }
 
@@ -330,7 +341,7 @@ func addPolicy(model *view.Status, p *v1alpha1.PacePolicy) {
 const shadowDay = 24 * time.Hour
 
 // readShadow sums up what policies in mode Shadow counted during the last span.
-func (s *session) readShadow(ctx context.Context, c client.Reader, span time.Duration) (view.Shadow, error) {
+func (s *session) readShadow(ctx context.Context, c client.Reader, own string, span time.Duration) (view.Shadow, error) {
 	model := view.Shadow{Policies: []string{}, Watching: []string{}, Holds: []view.ShadowHold{}, Workloads: []view.ShadowWorkload{}}
 	policies, err := cluster.Policies(ctx, c)
 	if err != nil {
@@ -351,7 +362,13 @@ func (s *session) readShadow(ctx context.Context, c client.Reader, span time.Dur
 	}
 	namespaces, err := optedInNamespaces(ctx, c)
 	model.Namespaces = len(namespaces)
-	return model, err
+	if err != nil || len(model.Policies) == 0 || len(namespaces) == 0 {
+		return model, err
+	}
+	if model.Deletions, err = readShadowDeletions(ctx, c, namespaces, own, s.env.Now().Add(-span)); err != nil {
+		model.Unknown = append(model.Unknown, fmt.Sprintf("deletions: %v", s.explainError(err)))
+	}
+	return model, nil
 }
 
 func addShadowCounts(model *view.Shadow, status *v1alpha1.ShadowStatus, now time.Time, span time.Duration) {

@@ -92,7 +92,7 @@ func (r *treeReader) openRollout(ctx context.Context) (treeSource, error) {
 		if !exists {
 			return view.Tree{}, fmt.Errorf("%s was deleted", r.target)
 		}
-		return r.ofRollout(world), nil
+		return r.ofRollout(ctx, world), nil
 	}, r.watchNodes(ctx)
 }
 
@@ -118,7 +118,7 @@ func (r *treeReader) openInPlace(ctx context.Context) (treeSource, error) {
 		if err != nil {
 			return view.Tree{}, err
 		}
-		return r.ofInPlace(workload, pods), nil
+		return r.ofInPlace(ctx, workload, pods), nil
 	}, r.watchNodes(ctx)
 }
 

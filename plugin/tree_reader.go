@@ -126,10 +126,21 @@ func (r *treeReader) ofWorkload(template *corev1.PodSpec, pods []*corev1.Pod, wa
 	return t
 }
 
+// addKept adds the old pods whose deletion is held. pods may include those of other workloads with the same labels.
+func (r *treeReader) addKept(ctx context.Context, t *view.Tree, pods []corev1.Pod) {
+	kept := view.Where(pods, func(p corev1.Pod) bool { return gate.Kept(&p) && cluster.OwnerOf(&p) == r.target.String() })
+	if t.HeldDeletion = deletionOfOne(ctx, r.c.Client, kept, r.reasons); t.HeldDeletion != nil {
+		tree.AddKept(&t.Branches, kept)
+		noteSuccessors(t.Held, []view.HeldDeletion{*t.HeldDeletion})
+	}
+}
+
 // ofRollout returns the tree of a Deployment or an Argo Rollout.
-func (r *treeReader) ofRollout(world progress.World) view.Tree {
+func (r *treeReader) ofRollout(ctx context.Context, world progress.World) view.Tree {
 	template := &world.Deployment.Spec.Template.Spec
 	t := r.ofWorkload(template, world.NewPods(), int(cluster.Replicas(world.Deployment)))
+	r.addKept(ctx, &t, world.Pods)
+	world.HeldDeletion = t.HeldDeletion
 	world.Accounts = t.Accounts
 	world.HoldOf = r.reasons.ofPod
 	rollout := world.State(r.now)
@@ -160,17 +171,30 @@ func (r *treeReader) watchPodsOf(ctx context.Context, workload client.Object) (c
 }
 
 // ofInPlace returns the tree of a StatefulSet or a DaemonSet.
-func (r *treeReader) ofInPlace(workload client.Object, pods cache.Store) view.Tree {
+func (r *treeReader) ofInPlace(ctx context.Context, workload client.Object, pods cache.Store) view.Tree {
 	updated, ready, wanted, current := podCounts(workload)
 	newPods := view.Where(informer.Items[corev1.Pod](pods), func(pod *corev1.Pod) bool {
 		return metav1.IsControlledBy(pod, workload) && pod.DeletionTimestamp == nil && isUpdated(workload, pod)
 	})
 	t := r.ofWorkload(kube.PodsIn(workload), newPods, int(wanted))
+	kept := view.Where(informer.Items[corev1.Pod](pods), gate.Kept)
+	r.addKept(ctx, &t, view.Each(kept, func(pod *corev1.Pod) corev1.Pod { return *pod }))
 	t.State = stateOfBranches(t.Branches)
+	if t.HeldDeletion != nil {
+		t.State = stateOfHeldDeletion(workload)
+	}
 	if current && updated >= wanted && ready >= wanted {
 		t.State = view.Done
 	}
 	return t
+}
+
+// stateOfHeldDeletion returns the state of a StatefulSet or a DaemonSet whose old pods Pace keeps.
+func stateOfHeldDeletion(workload client.Object) string {
+	if cluster.PausedBy(workload) != "" {
+		return view.PausedState
+	}
+	return view.HeldState
 }
 
 // isUpdated reports whether a pod of a StatefulSet or a DaemonSet has the newest template.

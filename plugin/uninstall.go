@@ -50,6 +50,8 @@ func newUninstall(s *session) *cobra.Command {
 		Long: "Remove Pace from the cluster, and delete everything that `install` created. Held pods are\n" +
 			"released first, as the quota allows, or all at once with --now. CRDs and their objects are\n" +
 			"kept unless you pass --crds. If the command is interrupted, run it again.\n\n" +
+			"Held deletions end at once, so their rollouts delete the old pods even if the new ones\n" +
+			"cannot pull. --dry-run counts them.\n\n" +
 			"If something still depends on Pace, the command changes nothing and prints what to edit.\n" +
 			"Such dependencies are node configurations that add Pace's startup taint or wait for its node\n" +
 			"condition, and Argo Rollouts that use Pace's analysis step. If the startup taint is the only\n" +
@@ -152,9 +154,11 @@ func (o *uninstallOptions) keepFailsafe(ctx context.Context) error {
 // preview shows what a removal would change.
 func (o *uninstallOptions) preview(ctx context.Context) error {
 	found, err := setup.Search(ctx, o.c)
-	if err := cmp.Or(err, o.addFoundBudgets(ctx)); err != nil {
+	kept, keptErr := cluster.KeptPods(ctx, o.c, "")
+	if err := cmp.Or(err, keptErr, o.addFoundBudgets(ctx)); err != nil {
 		return err
 	}
+	o.model.Deletions = len(kept)
 	o.model.Released, o.model.Untainted, o.model.Restored = found.Left.Gates, found.Left.Taints, found.Left.Pauses
 	o.model.Stripped, o.model.Searched = len(found.Marked), found.Searched
 	for _, obj := range o.objects {
@@ -174,11 +178,13 @@ func (o *uninstallOptions) remove(ctx context.Context, budgets []v1alpha1.PullBu
 	deadline := o.s.env.Now().Add(o.timeout)
 	for _, step := range []func() error{
 		func() error { return o.delete(ctx, setup.StageWebhook) },
+		func() error { return o.endDeletionHolds(ctx) },
 		func() error { return o.leaveToController(ctx, deadline) },
 		func() error { return o.delete(ctx, setup.StageController) },
 		func() error {
 			return setup.AwaitStopped(ctx, o.c, o.s.progressf, client.InNamespace(v1alpha1.Namespace), client.MatchingLabels{"app.kubernetes.io/name": cluster.ControllerName})
 		},
+		func() error { return o.endDeletionHolds(ctx) }, // an API server may have called the webhook once more
 		func() error { return setup.DropPrePulls(ctx, o.c) },
 		func() error { return o.releaseSlowly(ctx, budgets, deadline) },
 		func() error { return o.cleanUp(ctx) },
@@ -195,6 +201,14 @@ func (o *uninstallOptions) remove(ctx context.Context, budgets []v1alpha1.PullBu
 		}
 	}
 	return setup.Remains(ctx, o.c, o.objects, &o.model.Left)
+}
+
+// endDeletionHolds lets held rollouts go on. They cannot wait for quota as gated pods do, because nothing denies a deletion once the
+// webhook is gone.
+func (o *uninstallOptions) endDeletionHolds(ctx context.Context) error {
+	ended, err := setup.EndDeletionHolds(ctx, o.c)
+	o.model.Deletions += ended
+	return err
 }
 
 // cleanUp removes Pace's marks from all objects. It searches again until nothing is left, since others may change an
@@ -297,7 +311,7 @@ func (o *uninstallOptions) countHeld(ctx context.Context) (int, error) {
 // resumePaused ends all pauses that people ordered: the controller releases nothing of what is paused.
 func (o *uninstallOptions) resumePaused(ctx context.Context) error {
 	var paused []client.Object
-	for _, list := range []client.ObjectList{&appsv1.DeploymentList{}, &batchv1.JobList{}, &v1alpha1.PullBudgetList{}} {
+	for _, list := range []client.ObjectList{&appsv1.DeploymentList{}, &appsv1.StatefulSetList{}, &appsv1.DaemonSetList{}, &batchv1.JobList{}, &v1alpha1.PullBudgetList{}} {
 		err := cluster.Each(ctx, o.c, list, func(obj client.Object) {
 			if cluster.PausedBy(obj) != "" {
 				paused = append(paused, obj)

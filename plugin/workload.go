@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -76,6 +77,29 @@ type workload struct {
 	*appsv1.Deployment
 	argo    *cluster.Argo // set if it is an Argo Rollout
 	unknown []string      // what its manifest leaves to others, such as the number of pods
+	// object is the StatefulSet or DaemonSet that it describes, if that is known.
+	object client.Object
+}
+
+// pullFirst returns when Pace holds the deletions of the workload, or nothing. A workload that does not exist yet deletes no pod.
+func (w workload) pullFirst(ctx context.Context, c client.Reader) v1alpha1.PullFirstWhen {
+	target := cluster.WorkloadOf(w.Deployment)
+	described := client.Object(w.Deployment)
+	switch {
+	case deletesFirst(target.Kind) && w.object != nil:
+		described = w.object.DeepCopyObject().(client.Object)
+		described.SetNamespace(w.Namespace)
+	case target.Kind != cluster.Deployment:
+		return ""
+	}
+	when := pullFirstOf(ctx, c, described)
+	if when == "" || w.UID != "" {
+		return when
+	}
+	if _, err := getObject(ctx, c, w.Namespace, target); err != nil {
+		return ""
+	}
+	return when
 }
 
 // readWorkload reads a Deployment or an Argo Rollout.

@@ -35,6 +35,25 @@ func EventsOf(ctx context.Context, c client.Reader, obj client.Object) ([]events
 	return events, err
 }
 
+// fewNamespaces is how many namespaces are searched one by one. For more, one search of the cluster is faster.
+const fewNamespaces = 10
+
+// eventsWithReason lists the Events with a reason that are in some namespaces, or in all if there are none. It may return others too.
+func eventsWithReason(ctx context.Context, c client.Reader, namespaces []string, reason string) ([]corev1.Event, error) {
+	if len(namespaces) == 0 || len(namespaces) > fewNamespaces {
+		namespaces = []string{metav1.NamespaceAll}
+	}
+	var all []corev1.Event
+	for _, namespace := range namespaces {
+		events, err := List[corev1.Event](ctx, c, "events", &corev1.EventList{}, nil, client.InNamespace(namespace), client.MatchingFields{"reason": reason})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, events...)
+	}
+	return all, nil
+}
+
 // EventTime returns when an Event last happened.
 func EventTime(e *eventsv1.Event) time.Time {
 	if e.Series != nil {

@@ -23,9 +23,10 @@ func PodsOf(ctx context.Context, c client.Reader, namespace string, owner Target
 	}, client.InNamespace(namespace))
 }
 
-// HeldPods lists the pods that Pace holds, oldest first; namespace "" is all.
+// HeldPods lists the gated pods, oldest first; namespace "" is all. A pod that pulls first belongs to a held deletion, and is left
+// out, as are the running pods of [KeptPods].
 func HeldPods(ctx context.Context, c client.Reader, namespace string) ([]corev1.Pod, error) {
-	return heldObjects(ctx, c, "pods", &corev1.PodList{}, namespace, gate.Gated)
+	return heldObjects(ctx, c, "pods", &corev1.PodList{}, namespace, func(p *corev1.Pod) bool { return gate.Gated(p) && !kube.PullsFirst(p) })
 }
 
 // HeldJobs lists the Jobs that Pace suspended, oldest first; namespace "" is all.

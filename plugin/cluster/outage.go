@@ -47,7 +47,7 @@ func Blocked(ctx context.Context, c client.Reader, namespace string, budgets []v
 
 // blockedPod reports whether a pod waits for a registry that is down, or would have to after a restart.
 func blockedPod(pod *corev1.Pod, down []v1alpha1.PullBudget) (view.Blocked, bool) {
-	if pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+	if pod.DeletionTimestamp != nil || kube.Finished(pod) || kube.PullsFirst(pod) {
 		return view.Blocked{}, false
 	}
 	out := view.Blocked{Namespace: pod.Namespace, Workload: OwnerOf(pod)}

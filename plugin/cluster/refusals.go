@@ -31,7 +31,7 @@ func Suspensions(ctx context.Context, c client.Reader) ([]view.Suspension, error
 }
 
 // StuckHolds reads which holds only a person can end; namespace "" is all, and the nodes. The held pods of a
-// Deployment or a Job count as one hold.
+// Deployment or a Job count as one hold, as do the kept pods of a workload.
 func StuckHolds(ctx context.Context, c client.Reader, namespace string) ([]view.StuckHold, error) {
 	lease, err := readHeartbeat(ctx, c, v1alpha1.FailsafeHeartbeat)
 	stuck := sets.New(refusal.Parse(lease.Annotations[refusal.Annotation]).Stuck...)
@@ -66,7 +66,7 @@ func StuckHolds(ctx context.Context, c client.Reader, namespace string) ([]view.
 // expediteTarget returns the name by which `expedite` releases an object.
 func expediteTarget(obj client.Object) string {
 	if pod, isPod := obj.(*corev1.Pod); isPod {
-		if owner, err := ParseTarget(OwnerOf(pod)); err == nil && (owner.Kind == Deployment || owner.Kind == Job) {
+		if owner, err := ParseTarget(OwnerOf(pod)); err == nil && (owner.Kind == Deployment || owner.Kind == Job || gate.Kept(pod)) {
 			return owner.String()
 		}
 	}

@@ -117,7 +117,8 @@ func (t Target) Paced() error {
 	case Deployment, Rollout:
 		return nil
 	case StatefulSet, DaemonSet:
-		why = fmt.Sprintf("a %s deletes each pod before it starts the next, so `%s` pre-pulls the image first", t.Kind, shell.Command("kubectl pace rollout %s --image ... -n NAMESPACE", t))
+		why = fmt.Sprintf("a %s deletes each pod before it starts the next, so Pace pulls first if pullFirst is on, and `%s` does in any case", t.Kind, shell.Command("kubectl pace rollout %s --image ... -n NAMESPACE", t))
+		return fmt.Errorf("%s: this command takes deploy/NAME or rollout/NAME; %s", t, why)
 	case Job, CronJob:
 		why = fmt.Sprintf("a %s has no rollout, and its pods are paced automatically if its namespace is opted in", t.Kind)
 	case NodePool:

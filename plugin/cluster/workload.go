@@ -17,6 +17,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
@@ -56,6 +57,10 @@ func Current(d *appsv1.Deployment, sets []appsv1.ReplicaSet) (current, previous 
 		case n < newest && (previous == nil || n > Revision(previous)):
 			previous = set
 		}
+	}
+	// With Recreate, the new template gets its revision only when the old pods are gone.
+	if current != nil && d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType && !kube.SameTemplate(d, &current.Spec.Template) {
+		return nil, current
 	}
 	return current, previous
 }
@@ -114,15 +119,15 @@ func PausedByFailures(ctx context.Context, c client.Reader, obj client.Object) (
 		return slices.ContainsFunc(o.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
 			return a.Learned != nil || (a.Breaker != nil && a.Breaker.State != "ok" && a.Breaker.Cause != string(core.Paused))
 		}), nil
-	case *appsv1.Deployment:
-	case *unstructured.Unstructured:
-		owner.Kind = Kind(o.GetKind())
+	case *appsv1.Deployment, *appsv1.StatefulSet, *appsv1.DaemonSet, *unstructured.Unstructured:
+		owner.Kind = Kind(kube.KindName(o))
 	default:
 		return false, nil
 	}
 	pods, err := PodsOf(ctx, c, obj.GetNamespace(), owner)
 	return slices.ContainsFunc(pods, func(p corev1.Pod) bool {
-		return HoldOf(&p).Reason == string(core.ImageFailing) || len(kube.Failing(&p)) > 0
+		mark, _ := gate.DeletionOf(&p)
+		return HoldOf(&p).Reason == string(core.ImageFailing) || len(kube.Failing(&p)) > 0 || mark.State == v1alpha1.DeletionFailing
 	}), err
 }
 

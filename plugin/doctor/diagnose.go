@@ -51,6 +51,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 	d.Verdict, d.Summary = e.verdict()
 	d.Fixes, d.Unavailable = remedies{e}.fixes()
 	d.Guard = e.scaleUpGuard()
+	d.Unprotected = e.unprotected()
 	return d
 }
 
@@ -60,6 +61,7 @@ func (e checks) runChecks() {
 		e.checkFailures, e.checkAlwaysBlocks, e.checkStuckPods, e.checkWaitingPods, e.checkLogins, e.checkAccounts, e.checkAlwaysAsking, e.checkMovedTags,
 		e.checkPrunedCaches, e.checkShortImageLists, e.checkCostlyRuntimes, e.checkSlowPulls, e.checkMirrors,
 		e.checkHeldNodes, e.checkUndeclaredTaint, e.checkToleratedTaint, e.checkLongNodeHolds, e.checkPausedDisruption, e.checkHoldsLeft,
+		e.checkFailingReplacements, e.checkPullFirstAnnotations,
 	} {
 		check()
 	}
@@ -199,6 +201,9 @@ func (e *exam) unknown() []view.UnknownCheck {
 		out = append(out, view.UnknownCheck{Check: CheckSlowSource, Why: e.uncompared})
 	}
 	needs(Deployments, CheckHoldLeft)
+	if why := cmp.Or(e.Unread[Deployments], e.Unread[StatefulSets], e.Unread[DaemonSets]); why != "" && len(e.Policies) > 0 {
+		out = append(out, view.UnknownCheck{Check: CheckPullFirst, Why: why})
+	}
 	if e.HoldsNodes() {
 		needs(NodePools, CheckTaint)
 		needs(DaemonSets, CheckTolerates)
@@ -262,6 +267,8 @@ const (
 	CheckNodeHold      = "node-hold-too-long"
 	CheckDisruption    = "disruption-left"
 	CheckHoldLeft      = "hold-left"
+	CheckReplacement   = "replacement-failing"
+	CheckPullFirst     = "pull-first-ignored"
 	CheckMirrorInUse   = "mirror-in-use"
 	CheckWindow        = "limit"
 	CheckManyAtOnce    = "many-at-once"
@@ -277,9 +284,9 @@ const (
 // checkOrder is the order in which the output lists checks.
 var checkOrder = []string{
 	CheckThrottled, CheckKubeletQPS, CheckAuth, CheckBadTag, CheckPlatform, CheckDNS, CheckTLS, CheckTimeout, CheckUnreachable, CheckDisk,
-	CheckMirror, CheckPolicy, CheckRejected, CheckUnclassified, CheckNodesDiffer, CheckAlwaysBlocks, CheckForever, CheckWaiting, CheckDemand, CheckAnonymous, CheckEgress,
+	CheckMirror, CheckPolicy, CheckRejected, CheckUnclassified, CheckReplacement, CheckNodesDiffer, CheckAlwaysBlocks, CheckForever, CheckWaiting, CheckDemand, CheckAnonymous, CheckEgress,
 	CheckSlowSource, CheckSlowNode, CheckSlowPull, CheckSlowQueue, CheckAlways, CheckMoved, CheckCachePruned,
-	CheckCacheUnknown, CheckRuntime, CheckNodesHeld, CheckTaint, CheckTolerates, CheckNodeHold, CheckDisruption, CheckHoldLeft, CheckMirrorInUse, CheckWindow, CheckManyAtOnce, CheckKubeletConfig,
+	CheckCacheUnknown, CheckRuntime, CheckNodesHeld, CheckTaint, CheckTolerates, CheckNodeHold, CheckDisruption, CheckHoldLeft, CheckPullFirst, CheckMirrorInUse, CheckWindow, CheckManyAtOnce, CheckKubeletConfig,
 }
 
 // neverClear are the checks that only ever say what could not be found out. They are never listed as fine.

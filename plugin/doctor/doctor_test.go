@@ -164,6 +164,14 @@ var planted = map[string]struct {
 		}
 		gate.Hold(b.pod("shop", "bare", "one", "docker.io/acme/bare:1", "", 5*time.Minute), now, time.Hour)
 	}, CheckHoldLeft, "", "", 0},
+	"replacement failing": {func(b builder) { b.keeps("web", "docker.io/acme/web:typo", noTag) }, CheckReplacement, "", "", 2},
+	"pull first ignored": {func(b builder) {
+		wrong, misplaced, right := statefulSet("db"), statefulSet("queue"), statefulSet("cache")
+		wrong.Annotations = map[string]string{v1alpha1.AnnotationPullFirst: "true"}
+		misplaced.Spec.Template.Annotations = map[string]string{v1alpha1.AnnotationPullFirst: "Always"}
+		right.Annotations = map[string]string{v1alpha1.AnnotationPullFirst: "always"}
+		b.StatefulSets = append(b.StatefulSets, wrong, misplaced, right)
+	}, CheckPullFirst, "", "", 0},
 	"demand above supply": {func(b builder) {
 		since := metav1.NewTime(now.Add(-time.Hour))
 		b.account(v1alpha1.AccountStatus{Account: "docker.io/anonymous", Grade: "OK", Limit: 100, Window: metav1.Duration{Duration: time.Hour},

@@ -9,6 +9,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -29,6 +30,7 @@ type exam struct {
 	scope     Scope
 	nodes     map[string]*corev1.Node
 	workloads map[kube.Owner]Workload
+	kept      map[types.UID]*corev1.Pod // the pods whose deletion is held, or was a moment ago
 
 	activePods   []*corev1.Pod                // pods in scope that may still pull
 	scopeNodes   sets.Set[string]             // the node of the scope, or the nodes of all pods in it
@@ -88,6 +90,7 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	e.listings = sync.OnceValue(e.indexListings)
 	e.deployments = sync.OnceValue(e.indexDeployments)
 	e.workloads = s.indexWorkloads()
+	e.kept = s.indexKeptPods()
 	e.blockedByAlways = sets.New[kube.Owner]()
 	for i := range s.Pods {
 		p := &s.Pods[i]

@@ -180,6 +180,11 @@ func (e remedies) undoCommands() []string {
 	revisions := e.indexRevisions()
 	for _, f := range e.failures {
 		wrongImage := f.ongoing && slices.Contains([]feedback.Class{feedback.NotFound, feedback.WrongPlatform}, f.Class) && e.faultOf(f).Part == feedback.AtImage
+		if kept := e.keptFor(f.named); wrongImage && kept != nil && safe(f.owner.Namespace, f.owner.Name) {
+			running, _ := revisions.of(failure{affectedPod: f.affectedPod, named: kept})
+			out.Insert(cluster.RollbackTo(kept, int64(running)))
+			continue
+		}
 		if !wrongImage || f.owner.Kind != "Deployment" || !safe(f.owner.Namespace, f.owner.Name) {
 			continue
 		}
@@ -193,7 +198,7 @@ func (e remedies) undoCommands() []string {
 			out.Insert(fmt.Sprint(command, " --to-revision=", all[i-1]))
 		}
 	}
-	return sets.List(out)
+	return sets.List(out.Delete(""))
 }
 
 // revisionIndex has the revisions of each Deployment, by the names of its ReplicaSets.

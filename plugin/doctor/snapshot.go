@@ -30,6 +30,7 @@ const (
 	Budgets         Part = "pullbudgets"
 	Kubelets        Part = "kubelets"
 	DaemonSets      Part = "daemonsets"
+	StatefulSets    Part = "statefulsets"
 	NodePools       Part = "nodepools"
 	Namespaces      Part = "namespaces"
 	Autoscalers     Part = "autoscalers"
@@ -53,7 +54,8 @@ type Snapshot struct {
 	Budgets         []v1alpha1.PullBudget
 	Policies        []v1alpha1.PacePolicy
 	Controller      view.Controller
-	DaemonSets      []appsv1.DaemonSet // only read if a policy holds nodes
+	DaemonSets      []appsv1.DaemonSet   // only read if there is a policy
+	StatefulSets    []appsv1.StatefulSet // the same
 	NodePools       []cluster.KarpenterPool
 	Kubelets        map[string]capture.Kubelet // configurations of some kubelets, by node
 	Workloads       []Workload                 // only of the kinds that a fix may change

@@ -58,7 +58,7 @@ var (
 
 // workloadOf returns what a person edits to change a pod: the CronJob, for example, and not each of its Jobs.
 func (e *exam) workloadOf(p *corev1.Pod) kube.Owner {
-	owner := kube.OwnerOf(p)
+	owner := kube.OwnerOf(cmp.Or(e.keptFor(p), p))
 	if kind := kube.KindOf(owner.Kind); kind.Serves || kind.Replaces {
 		return owner
 	}
@@ -96,7 +96,8 @@ func (e *exam) parentOfJob(owner kube.Owner) kube.Owner {
 }
 
 func (e *exam) podInScope(p *corev1.Pod) bool {
-	return e.scope.contains(p) || e.scope.Owner.Kind == "CronJob" && e.workloadOf(p) == e.scope.Owner
+	kept := e.keptFor(p)
+	return e.scope.contains(p) || kept != nil && e.scope.Node == "" && e.scope.contains(kept) || e.scope.Owner.Kind == "CronJob" && e.workloadOf(p) == e.scope.Owner
 }
 
 // patchTemplate returns the command that merges fields into a workload's pod spec. It returns "" for kinds whose template is

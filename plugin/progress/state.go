@@ -38,13 +38,15 @@ type World struct {
 	Accounts   []view.Account // empty if the user may not read PullBudgets
 	// HoldOf returns the hold of a gated pod. nil: [cluster.HoldOf].
 	HoldOf func(*corev1.Pod) cluster.Hold
+	// HeldDeletion sums up the old pods that Pace keeps running; nil if there are none.
+	HeldDeletion *view.HeldDeletion
 }
 
 // revisions returns the ReplicaSets of the newest template and of the one before. Either is nil if it does not exist.
 func (w World) revisions() (current, previous *appsv1.ReplicaSet) {
 	current, previous = cluster.Current(w.Deployment, w.Sets)
 	if w.unobserved() {
-		return nil, current
+		return nil, cmp.Or(current, previous)
 	}
 	return current, previous
 }
@@ -66,7 +68,7 @@ func (w World) State(now time.Time) view.Rollout {
 	current, previous := w.revisions()
 	r := view.Rollout{
 		Namespace: d.Namespace, Workload: cluster.WorkloadOf(d).String(), At: now,
-		Replicas: cluster.Replicas(d), Ready: d.Status.ReadyReplicas, Accounts: w.Accounts, Steps: w.Steps,
+		Replicas: cluster.Replicas(d), Ready: d.Status.ReadyReplicas, Accounts: w.Accounts, Steps: w.Steps, HeldDeletion: w.HeldDeletion,
 	}
 	if _, unavailable := kube.Bounds(d); d.Spec.Strategy.Type != appsv1.RecreateDeploymentStrategyType {
 		r.Least = r.Replicas - unavailable
@@ -86,6 +88,8 @@ func (w World) State(now time.Time) view.Rollout {
 	}
 	w.countPods(&r, current)
 	switch {
+	case w.HeldDeletion != nil:
+		r.Reason, r.Message = w.HeldDeletion.Reason, w.HeldDeletion.Message
 	case r.New.Held > 0:
 	case w.Steps.Held():
 		r.Reason, r.Message = w.Steps.Gate.Reason, w.Steps.Gate.Message
@@ -185,7 +189,9 @@ func (w World) verdict(r view.Rollout) (state, message string) {
 		return view.PausedState, cluster.PausedBy(d)
 	case d.Spec.Paused:
 		return view.PausedState, "spec.paused is set"
-	case failed >= 0 && r.New.Held == 0:
+	case w.HeldDeletion != nil && r.New.Pulling == 0: // the progress deadline may pass meanwhile, and the rollout still goes on
+		return view.HeldState, r.Message
+	case failed >= 0 && w.HeldDeletion == nil && r.New.Held == 0:
 		return view.Failed, d.Status.Conditions[failed].Message
 	case allWait(r):
 		return view.HeldState, r.Message

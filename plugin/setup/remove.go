@@ -20,6 +20,7 @@ import (
 
 	"github.com/pullpace/pace/manifests"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
@@ -82,12 +83,31 @@ func Delete(ctx context.Context, c client.Client, objects []*unstructured.Unstru
 // DropPrePulls deletes the pods that only bring images to nodes. Nobody waits for them.
 func DropPrePulls(ctx context.Context, c client.Client) error {
 	pods, err := cluster.List(ctx, c, "pre-pull pods", &corev1.PodList{}, kube.OnlyPulls, client.HasLabels{v1alpha1.LabelPrePull})
-	for _, pod := range pods {
+	if err != nil {
+		return err
+	}
+	first, err := cluster.FirstPullers(ctx, c, "")
+	for _, pod := range append(pods, first...) {
 		if err := c.Delete(ctx, &pod); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("deleting pod %s/%s: %w", pod.Namespace, pod.Name, err)
 		}
 	}
 	return err
+}
+
+// EndDeletionHolds lets all held deletions pass, and returns how many there were. The change of its pod wakes each workload's
+// controller, which may otherwise not try again for 1,000 s.
+func EndDeletionHolds(ctx context.Context, c client.Client) (int, error) {
+	pods, err := cluster.KeptPods(ctx, c, "")
+	for i := range pods {
+		pod := &pods[i]
+		before := pod.DeepCopy()
+		cluster.EndDeletionHold(pod, string(core.Override))
+		if err := c.Patch(ctx, pod, client.MergeFrom(before), client.FieldOwner(cluster.FieldManager)); client.IgnoreNotFound(err) != nil {
+			return i, fmt.Errorf("releasing the deletion of pod %s/%s: %w", pod.Namespace, pod.Name, err)
+		}
+	}
+	return len(pods), err
 }
 
 // Stopped is AwaitStopped without progress messages.

@@ -41,6 +41,17 @@ type Cost struct {
 	Breaks    []Clock   `json:"breaks,omitempty"`    // timeouts that a long wait could exceed
 	Surge     int32     `json:"surge,omitempty"`     // how many more pods than before exist while the new ones wait
 	Quotas    []Quota   `json:"quotas,omitempty"`    // what the surge pods use of the namespace's ResourceQuotas
+
+	// PullFirst is WhenAtRisk or Always if Pace keeps the old pods running until their replacements can pull.
+	PullFirst string `json:"pullFirst,omitempty"`
+}
+
+// keepsOldPods says what Pace does for a workload that deletes its pods first, or nothing.
+func (c Cost) keepsOldPods() string {
+	return map[string]string{
+		"WhenAtRisk": "If a pull would wait or fail, Pace keeps the old pods running until the new images are pulled.",
+		"Always":     "Pace keeps the old pods running until the new images are pulled.",
+	}[c.PullFirst]
 }
 
 // Image is the price of one image, for a workload or for new nodes.
@@ -153,6 +164,7 @@ func CostPage(w io.Writer, c Cost, st Style) error {
 	p.table(t)
 	p.blank()
 	p.accounts(c.Accounts)
+	p.optional("old pods", c.keepsOldPods())
 	if c.NotHeld != "" {
 		p.field("not held", "%s: %s", painted{c.NotHeld, warn}, wording.Reason(core.Reason(c.NotHeld)))
 	} else {
@@ -278,6 +290,7 @@ func PriceLine(w io.Writer, m Priced, st Style) error {
 	p.field("cost", "%s", m.Cost.summary(st))
 	p.optional("", m.Cost.Placement, good)
 	p.optional("", m.Cost.Packing)
+	p.optional("", m.Cost.keepsOldPods())
 	p.field("", "%s", m.Outcome)
 	p.accounts(m.Cost.Accounts)
 	p.repeated("unknown", m.Cost.Unknown, "")
@@ -293,6 +306,7 @@ func PriceFields(w io.Writer, m Priced, st Style) error {
 		l.add("pulls", scriptRange(m.Cost.Pulls.String()), "alone", scriptRange(m.Cost.Alone.String()))
 	}
 	l.free(m.Cost.Accounts)
+	l.add("pull_first", m.Cost.PullFirst)
 	l.add("done", when(!m.Cost.Finish.IsZero(), st.scriptWindow(m.Cost.Finish)), "message", m.Outcome)
 	return l.write(w, st.Now, st)
 }

@@ -53,6 +53,25 @@ type Diagnosis struct {
 	// Guard lists the workloads that Pace would not guard in a scale-up. It is advice, and changes neither the verdict nor
 	// the exit code. It is absent if all workloads would be guarded, or if there is no sign of an autoscaler.
 	Guard *ScaleUpGuard `json:"guard,omitempty"`
+	// Unprotected lists, for each PacePolicy that does not pull first, the workloads that the setting would protect. It is
+	// advice, and changes neither the verdict nor the exit code.
+	Unprotected []UnprotectedWorkloads `json:"unprotected,omitempty"`
+}
+
+// UnprotectedWorkloads are the workloads of one PacePolicy whose rollouts delete a pod even if its replacement cannot pull.
+type UnprotectedWorkloads struct {
+	// Policy is the name of the PacePolicy, whose pullFirst.rollouts is Never or not set.
+	Policy string `json:"policy"`
+	// Mode is the mode of the policy. Pace holds deletions only in Enforce mode.
+	Mode string `json:"mode"`
+	// Workloads is the number of workloads.
+	Workloads int `json:"workloads"`
+	// Objects names all of the workloads.
+	Objects []string `json:"objects"`
+	// Command sets pullFirst.rollouts of the policy to WhenAtRisk.
+	Command string `json:"command"`
+	// ManagedBy is Helm, Argo CD or Flux if that tool manages the policy, and may undo the command.
+	ManagedBy string `json:"managedBy,omitempty"`
 }
 
 // ScaleUpGuard says which workloads would ask for new nodes without a scheduling gate, so that Pace could not group their pods.
@@ -353,6 +372,7 @@ func (p *page) observations(d Diagnosis) {
 		p.entry(painted{text: "next"}, "node upgrade", d.Upgrade.String())
 	}
 	p.guardEntries(d.Guard)
+	p.unprotectedEntries(d.Unprotected)
 	if len(d.Clear) > 0 {
 		names := cmp.Or(when(p.style.Wide, strings.Join(d.Clear, ", ")), "found no problem; -o wide lists them")
 		p.entry(painted{"ok", good}, Noun(len(d.Clear), "check"), names)
@@ -510,6 +530,9 @@ func (p *page) diagnosisNext(d Diagnosis) {
 	again := p.style.command("doctor")
 	if d.Scope != "cluster" {
 		again = p.style.quotedCommand("doctor %s", d.Scope) + inNamespace(d.Namespace)
+	}
+	for _, u := range d.Unprotected {
+		p.commandField("to protect", "%s", u.Command)
 	}
 	switch {
 	case len(d.Fixes) > 0:

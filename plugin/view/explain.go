@@ -36,6 +36,9 @@ type Explanation struct {
 	Failsafe  *Failsafe     `json:"failsafe,omitempty"` // it ends the wait if the controller is gone; nil: not looked at
 	Aborted   bool          `json:"aborted,omitempty"`  // an Argo Rollout went back; Reason is set if Pace caused it
 	Unknown   []string      `json:"unknown,omitempty"`  // parts that could not be read, each with the reason
+
+	// HeldDeletion is set if Pace keeps the pod, or old pods of the workload, running. The fields above then describe that hold.
+	HeldDeletion *HeldDeletion `json:"heldDeletion,omitempty"`
 }
 
 // FailingPull is a pull that fails in one or more pods.
@@ -66,8 +69,12 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 	p.line("%s", e.verdict(st))
 	p.field("object", "%s%s%s%s", e.Object, when(e.Namespace != "", " in "+e.Namespace),
 		when(e.Workload != "" && e.Workload != e.Object, ", owned by "+e.Workload), when(e.Decision != "", ", decision "+e.Decision))
-	p.optional("reason", e.Meaning)
-	p.optional("details", when(!e.Steps.Held() && !e.Steps.Frozen(), e.Message))
+	if d := e.HeldDeletion; d != nil {
+		p.field("reason", "Pace is %s: %s.", keeping(d.Pods), d.waitsFor(maxText))
+	} else {
+		p.optional("reason", e.Meaning)
+		p.optional("details", when(!e.Steps.Held() && !e.Steps.Frozen(), e.Message))
+	}
 	p.optional("placement", e.Placement)
 	p.steps(e.Steps)
 	for _, g := range e.Groups {
@@ -76,7 +83,7 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 			when(known, ", starting "+st.starts(g.Reason, g.Expected)), when(g.Message != e.Message && g.Message != "", ": "+g.Message))
 	}
 	for _, f := range e.Failing {
-		p.failing(f)
+		p.failing(f, e.HeldDeletion == nil)
 	}
 	p.accounts(e.Accounts)
 	for _, a := range e.Accounts {
@@ -93,14 +100,20 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 
 // deadline says when a hold expires, and whether it does so without the controller.
 func (p *page) deadline(e Explanation) {
+	if d := e.HeldDeletion; d != nil && d.State == deletionFailing {
+		p.field("deadline", "%s", d.end(p.style))
+	}
 	if e.Answer != "Held" || e.Until.IsZero() {
 		return
 	}
 	text := "At the latest, Pace ends this hold at " + when(!e.waitsForPulls(), "the first quota refill after ") + p.style.clock(e.Until) + "."
+	if e.HeldDeletion != nil {
+		text = "The hold expires at " + p.style.clock(e.Until) + ". The node then tries the pull, and the old pods stay only if it fails for a reason other than a rate limit."
+	}
 	switch {
 	case e.Failsafe == nil:
 	case e.Failsafe.Alive(p.style.Now):
-		text += " This deadline applies even if the controller is down (failsafe " + e.Failsafe.verdict(p.style).text + ")."
+		text += cmp.Or(when(e.HeldDeletion != nil, " The hold also ends"), " This deadline applies even") + " if the controller is down (failsafe " + e.Failsafe.verdict(p.style).text + ")."
 	default:
 		text += " Pace's failsafe is not running, so nothing enforces this deadline if the controller is down."
 	}
@@ -110,12 +123,13 @@ func (p *page) deadline(e Explanation) {
 // waitsForPulls reports whether the object waits for other pulls to finish, and not for quota.
 func (e Explanation) waitsForPulls() bool { return e.Reason == string(core.RegistryBusy) }
 
-func (p *page) failing(f FailingPull) {
+// failing adds a failing pull. Its effect is left out if the page has said what Pace does.
+func (p *page) failing(f FailingPull, withEffect bool) {
 	class := f.Class + when(f.Kind != "", " ("+f.Kind+")")
 	p.field("failing", "%s  %s  %s, container %s", painted{class, bad}, dash(f.Image), Noun(f.Pods, "pod"), f.Container)
 	p.field("cause", "%s", f.Text)
 	p.optional("", when(f.Also != "", "Another attempt, with other credentials or through a mirror, failed with "+f.Also+"."))
-	p.field("effect", "%s", f.effect())
+	p.optional("effect", when(withEffect, f.effect()))
 	p.optional("kubelet", f.Words)
 	p.field("fix", "%s", f.Remedy)
 }
@@ -149,6 +163,12 @@ func (p *page) breaker(a Account) {
 func (e Explanation) verdict(st Style) painted {
 	text, colour := "", good
 	switch {
+	case e.HeldDeletion != nil:
+		text = joined("  ", "DELETION HELD"+when(!e.Since.IsZero(), " "+st.age(e.Since)), cmp.Or(e.Reason, e.HeldDeletion.State), when(!e.Expected.IsZero(), "the pull starts "+st.expected(e.Expected)))
+		if e.HeldDeletion.State == deletionFailing {
+			return painted{text, bad}
+		}
+		return painted{text, warn}
 	case e.Answer == "Held":
 		text = "HELD" + when(!e.Since.IsZero(), " "+st.age(e.Since)) + when(e.Reason != "", "  "+e.Reason)
 		return painted{text + when(!e.Expected.IsZero() || e.waitsForPulls(), "  starts "+st.starts(e.Reason, e.Expected)), warn}
@@ -167,6 +187,10 @@ func (e Explanation) verdict(st Style) painted {
 
 func (p *page) howToStartSooner(e Explanation) {
 	p.optional("remedy", e.Remedy)
+	if e.HeldDeletion != nil {
+		p.waysToEnd(*e.HeldDeletion)
+		return
+	}
 	if e.Answer != "Held" || e.Steps.Frozen() {
 		return // expediting does not fix failing pulls
 	}

@@ -18,10 +18,23 @@ type Effects struct {
 	NodeHoldSeconds  int64    `json:"nodeHoldSeconds,omitempty"`
 	PausesDisruption bool     `json:"pausesDisruption"`
 	AbortsRollouts   bool     `json:"abortsRollouts"`
+	PullFirst        string   `json:"pullFirst,omitempty"`  // the setting for rollouts that delete first: Never, WhenAtRisk or Always
+	PullsFirst       bool     `json:"pullsFirst,omitempty"` // Pace may pre-pull for a held deletion
 }
 
 // namespacesListed keeps the line below the length at which a page cuts a text.
 const namespacesListed = 8
+
+// deletions names Pace's power over rollouts that delete a pod before they start its replacement.
+func (e *Effects) deletions() string {
+	const power = "Pace may deny the deletion of a Ready pod by its StatefulSet, DaemonSet or Deployment in a rollout that deletes first, and marks that pod, "
+	unbounded := when(e.PullsFirst, ". The hold has no deadline while a node fails to pull the new image")
+	return map[string]string{
+		"Never":      "pullFirst.rollouts is Never, so Pace denies a controller's deletion of a Ready pod only if its workload asks for that with the annotation pullpace.dev/pull-first",
+		"WhenAtRisk": power + "if the replacement's pull would wait or fail" + unbounded,
+		"Always":     power + "until the replacement's images are pulled" + unbounded,
+	}[e.PullFirst]
+}
 
 // effects lists what a policy changes in Enforce mode.
 func (p *page) effects(r PolicyMode) {
@@ -40,6 +53,7 @@ func (p *page) effects(r PolicyMode) {
 		"Pause":     "a rollout is paused until there is quota for its first pods, and progressDeadlineSeconds is overridden",
 		"Never":     "those that delete old pods first are left alone; in others, progressDeadlineSeconds is overridden while new pods wait",
 	}[e.DeleteFirst])
+	p.optional("deletions", e.deletions(), warn)
 	p.field("jobs", "activeDeadlineSeconds grows by the time that their pods wait")
 	p.optional("rollouts", when(e.AbortsRollouts, "an Argo Rollout is aborted if its image cannot be pulled"), warn)
 	switch {
@@ -50,7 +64,9 @@ func (p *page) effects(r PolicyMode) {
 	default:
 		p.field("evictions", "none, because Pace lacks the permission")
 	}
-	purposes := joined(" and ", when(e.SpareCopies, "as spare copies"), when(e.RebalanceCopies, "before rebalancing"))
+	forDeletions := e.PullsFirst && e.PullFirst != "Never"
+	purposes := Enumerate(Where([]string{when(e.SpareCopies, "as spare copies"), when(e.RebalanceCopies, "before rebalancing"), when(forDeletions, "for held deletions")},
+		func(purpose string) bool { return purpose != "" }), "and")
 	p.field("pre-pulls", "%s", cmp.Or(when(purposes != "", "short-lived pods in these namespaces pull images onto more nodes, "+purposes), "none"))
 	p.optional("scale-ups", when(e.RequestsNodes, "waiting pods that fit on no node are marked Unschedulable, so that the autoscaler adds nodes"))
 	p.optional("nodes", when(e.HoldsNodes, "any new node of the cluster may be tainted for up to "+seconds(e.NodeHoldSeconds)+", which delays the pods of all namespaces"), warn)

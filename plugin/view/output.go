@@ -149,7 +149,8 @@ func (s Shadow) Names() []string {
 func (s Solution) Names() []string { return strings.Fields(s.Answer) }
 
 func (s Status) Names() []string {
-	return Each(s.Held, func(g HeldGroup) string { return g.Namespace + "/" + g.Workload })
+	names := Each(s.Held, func(g HeldGroup) string { return g.Namespace + "/" + g.Workload })
+	return AppendNew(names, Each(s.HeldDeletions, func(d HeldDeletion) string { return d.Namespace + "/" + d.Workload })...)
 }
 
 func (s Stories) Names() []string { return Each(s.Items, func(s Story) string { return s.Name }) }

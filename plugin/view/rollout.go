@@ -41,6 +41,8 @@ type Rollout struct {
 	At        time.Time     `json:"at"`
 	HeldMax   time.Duration `json:"-"` // how long a pod waited at most
 	Log       []string      `json:"-"` // the last changes, oldest first
+
+	HeldDeletion *HeldDeletion `json:"heldDeletion,omitempty"` // set while Pace keeps old pods running
 }
 
 // ImageChange is the old and the new image of a container.
@@ -68,7 +70,7 @@ type Failures struct {
 // Same reports whether next has no news for a reader of rollout lines. Messages of kubelets are no news: they differ at
 // every try.
 func (r Rollout) Same(next Rollout) bool {
-	sameState := r.State == next.State && r.Reason == next.Reason && r.Steps.same(next.Steps)
+	sameState := r.State == next.State && r.Reason == next.Reason && r.Steps.same(next.Steps) && r.HeldDeletion.same(next.HeldDeletion)
 	samePods := r.Replicas == next.Replicas && r.OldReady == next.OldReady && r.New == next.New
 	sameErrors := r.Errors.Throttled == next.Errors.Throttled && r.Errors.Pull == next.Errors.Pull
 	return sameState && samePods && sameErrors
@@ -81,6 +83,7 @@ func RolloutLine(w io.Writer, r Rollout, st Style) error {
 	if r.State != Done {
 		l.add("pulling", r.New.Pulling, "held", r.New.Held, "to_come", r.New.ToCome, "old", r.OldReady)
 	}
+	r.HeldDeletion.addTo(&l, st)
 	if r.Steps != nil && r.Steps.Name != "" {
 		l.add("step", cmp.Or(when(r.Steps.Of > 0, fmt.Sprintf("%d/%d", r.Steps.Number, r.Steps.Of)), prePromotion))
 	}
@@ -133,7 +136,7 @@ func (r Rollout) verdict() painted {
 	return choose([]phrase{
 		{r.State == Done, "done" + when(r.At.Sub(r.Started) >= time.Second, " in "+duration(r.At.Sub(r.Started))), good},
 		{r.State == HeldState, joined(": ", "held", r.Reason), warn},
-		{r.State == PausedState, "paused: " + r.Message, warn},
+		{r.State == PausedState, joined(": ", "paused", r.Message), warn},
 		{r.State == Failed, "failed: " + r.Message, bad},
 		{true, "progressing", good},
 	})
@@ -173,18 +176,21 @@ type InPlace struct {
 	State              string // as in a Rollout
 	New, Ready, Wanted int32  // New pods run the new template; Ready pods serve, old or new
 	Started, At        time.Time
+	HeldDeletion       *HeldDeletion // set while Pace keeps old pods running
 }
 
 // Same reports whether next has no news but the time.
 func (p InPlace) Same(next InPlace) bool {
-	p.Workload, p.Started, p.At = next.Workload, next.Started, next.At
-	return p == next
+	sameHold := p.HeldDeletion.same(next.HeldDeletion)
+	p.Workload, p.Started, p.At, p.HeldDeletion = next.Workload, next.Started, next.At, next.HeldDeletion
+	return p == next && sameHold
 }
 
 // InPlaceLine writes the time of day and then key=value pairs.
 func InPlaceLine(w io.Writer, m InPlace, st Style) error {
 	var l line
 	l.add("state", m.State, "new", fmt.Sprintf("%d/%d", m.New, m.Wanted), "ready", m.Ready, "took", when(m.State == Done, duration(m.At.Sub(m.Started))))
+	m.HeldDeletion.addTo(&l, st)
 	return l.write(w, m.At, st)
 }
 

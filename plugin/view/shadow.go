@@ -26,6 +26,10 @@ type Shadow struct {
 	Holds           []ShadowHold     `json:"holds"`                     // what would wait now
 	Workloads       []ShadowWorkload `json:"workloads"`                 // those with most pods since counting began
 	Namespaces      int              `json:"namespaces"`                // how many are opted in
+
+	// Deletions has the rollouts whose old pods Pace would have kept running, as far back as the cluster keeps Events.
+	Deletions []ShadowDeletion `json:"deletions,omitempty"`
+	Unknown   []string         `json:"unknown,omitempty"` // parts that could not be read, each with the reason
 }
 
 // ShadowHold counts the pods of a workload that would wait now.
@@ -66,6 +70,19 @@ func ShadowPage(w io.Writer, s Shadow, st Style) error {
 	row("would have alerted", "%s", cmp.Or(when(s.Paged > 0, fmt.Sprintf("KubePodNotReady %dx (held for 15 min)", s.Paged)), "no alerts"))
 	if s.Evicted > 0 {
 		row("would have evicted", "%s that had not started, so that their replacements start sooner", Noun(s.Evicted, "pod"))
+	}
+	deletions := firstOf(s.Deletions, 5)
+	if st.Wide {
+		deletions = s.Deletions
+	}
+	for _, d := range deletions {
+		row("would have kept", "the old pods of %s", d.sentence(st, maxText))
+	}
+	if more := len(s.Deletions) - len(deletions); more > 0 {
+		row("", "and those of %s (-o wide lists all)", Noun(more, "more rollout"))
+	}
+	for _, text := range s.Unknown {
+		row("unknown", "%s", painted{text, warn})
 	}
 	row("counted", "since %s (%s ago) by policy %s; %s opted in", st.clock(s.Since), st.age(s.Since), strings.Join(s.Policies, ", "), Noun(s.Namespaces, "namespace"))
 	p.section(rows([]string{"NAMESPACE", "WORKLOAD", ">WOULD HOLD NOW", "?REASON", ">FOR", "?WOULD START"}, s.Holds, func(h ShadowHold) []any {

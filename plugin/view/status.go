@@ -50,6 +50,10 @@ type Status struct {
 	Stuck      []StuckHold  `json:"stuck,omitempty"`     // holds that only a person can end
 	Problems   []Condition  `json:"problems,omitempty"`
 	Unknown    []string     `json:"unknown,omitempty"` // parts that could not be read, each with the reason
+
+	Down               []Down           `json:"down,omitempty"`               // services that are down because of a pull
+	HeldDeletions      []HeldDeletion   `json:"heldDeletions,omitempty"`      // rollouts whose old pods Pace keeps running
+	WouldHoldDeletions []ShadowDeletion `json:"wouldHoldDeletions,omitempty"` // in Shadow mode: those of the last hour for which it would have
 }
 
 // Gate is the result of the last dry-run pod: the controller sends one every minute to see whether pods get a gate.
@@ -255,10 +259,16 @@ const optIn = "kubectl label namespace NAME pullpace.dev/pace=enabled"
 // next returns the command that a reader most likely needs now.
 func (s Status) next(st Style) string {
 	switch {
+	case len(s.Stuck) > 0 && (s.Controller.Installed || s.hidden("controller")):
+		return s.Stuck[0].Command
+	case len(s.Down) > 0 && s.Down[0].Cause != DownHeld && !strings.HasPrefix(s.Down[0].Workload, "rollout/"): // doctor takes no Rollout
+		return st.quotedCommand("doctor %s -n %s", s.Down[0].Workload, s.Down[0].Namespace)
 	case !s.Controller.Installed && !s.hidden("controller"):
 		return st.command("install", "--shadow", "--dry-run")
-	case len(s.Stuck) > 0:
-		return s.Stuck[0].Command
+	case len(s.Down) > 0:
+		return st.quotedCommand("explain %s -n %s", s.Down[0].Workload, s.Down[0].Namespace)
+	case len(s.HeldDeletions) > 0:
+		return st.quotedCommand("explain %s -n %s", s.HeldDeletions[0].Workload, s.HeldDeletions[0].Namespace)
 	case len(s.Held) > 0:
 		oldest := slices.MinFunc(s.Held, func(a, b HeldGroup) int { return a.Since.Compare(b.Since) })
 		return st.quotedCommand("explain %s -n %s", oldest.Workload, oldest.Namespace)
@@ -290,27 +300,31 @@ func (s Status) hidden(part string) bool {
 }
 
 func (s Status) verdict(st Style) painted {
-	pods := s.HeldPods()
+	gated, kept := s.HeldPods(), keptPods(s.HeldDeletions)
+	holds := gated + kept
 	hidden := s.hidden("controller") || s.hidden("held pods")
-	stillHeld := Noun(pods, "pod") + ByCount(pods, " is", " are") + " still held."
-	them := ByCount(pods, "it", "them")
+	counts := joined(" and ", when(gated > 0, Noun(gated, "pod")), when(kept > 0, Noun(kept, "deletion")))
+	stillHeld := counts + ByCount(holds, " is", " are") + " still held."
+	them := ByCount(holds, "it", "them")
+	noneWaits := len(s.Held) == 0 && len(s.HeldNodes) == 0
 	rescue := fmt.Sprintf("To release %s, run `%s`.", them, st.command("expedite", "--all", "--now", "--reason", "TEXT"))
 	if s.Failsafe.Alive(st.Now) {
 		rescue = "The failsafe releases " + them + " within 5m of the controller's last reconcile."
 	}
 	const unpaced = ", so new pods start without being paced."
 	return choose([]phrase{
-		{hidden && pods == 0, "Nothing that you have permission to see is held.", warn},
-		{hidden, "Pace is holding " + Noun(pods, "pod") + " that you have permission to see.", warn},
-		{!s.Controller.Installed && pods > 0, fmt.Sprintf("Pace is not installed, but %s To release %s, run `%s`.", stillHeld, them, st.command("uninstall")), bad},
+		{hidden && holds == 0, "Nothing that you have permission to see is held.", warn},
+		{hidden, "Pace is holding " + counts + " that you have permission to see.", warn},
+		{!s.Controller.Installed && holds > 0, fmt.Sprintf("Pace is not installed, but %s To release %s, run `%s`.", stillHeld, them, st.command("uninstall")), bad},
 		{!s.Controller.Installed, "Pace is not installed.", warn},
 		{len(s.Stuck) > 0, Noun(len(s.Stuck), "hold") + " cannot end without you, because the API server rejects Pace's releases.", bad},
-		{!s.Controller.Alive(st.Now), "The controller is down" + unpaced + when(pods > 0, " "+stillHeld+" "+rescue), bad},
-		{s.Gate.State == GateBroken, "The admission webhook is not gating pods" + unpaced + when(pods > 0, " "+stillHeld), bad},
+		{!s.Controller.Alive(st.Now), "The controller is down" + unpaced + when(holds > 0, " "+stillHeld+" "+rescue), bad},
+		{s.Gate.State == GateBroken, "The admission webhook is not gating pods" + unpaced + when(holds > 0, " "+stillHeld), bad},
 		{len(s.Suspended) > 0, "The API server rejects Pace's releases, so some pods or nodes start without being paced.", bad},
 		{s.Unpaced != "", s.Unpaced, bad},
-		{len(s.Held) == 0 && len(s.HeldNodes) == 0, "Nothing is held.", good},
-		{true, "Pace is holding " + s.heldCounts() + ".", warn},
+		{noneWaits && kept > 0, "Pace is " + keeping(kept) + ".", warn},
+		{noneWaits, "Nothing is held.", goodIf(len(s.Down) == 0, "")},
+		{true, "Pace is holding " + s.heldCounts() + when(kept > 0, ", and "+keeping(kept)) + ".", warn},
 	})
 }
 

@@ -34,7 +34,7 @@ func (s statusContent) draw(st Style, limit statusLimits) *page {
 	if limit.accounts > 0 { // otherwise every line counts
 		p.blank()
 	}
-	if holding := len(s.causes) > 0; st.Wide || limit.health > 0 && !holding {
+	if holding := len(s.causes)+len(s.HeldDeletions) > 0; st.Wide || limit.health > 0 && !holding {
 		p.health(s.Status, limit)
 	} else {
 		p.briefHealth(s.Status, limit)
@@ -57,12 +57,15 @@ func (s statusContent) draw(st Style, limit statusLimits) *page {
 
 // situation adds what happens, why, until when, and what to do.
 func (p *page) situation(s statusContent, limit statusLimits) {
+	p.down(s.Down, limit)
 	if s.Controller.Alive(p.style.Now) || s.hidden("controller") { // otherwise the accounts are out of date
 		p.firstTroubles(s.Accounts, limit.troubles)
 	}
 	p.line("%s", s.verdict(p.style))
 	p.refusals(s.Status, limit.stuck)
+	p.deletions(s.HeldDeletions, limit)
 	p.causes(s.causes, limit)
+	p.shadowDeletions(s.WouldHoldDeletions, limit)
 	p.cannotStart(s.Blocked, limit.blocked)
 	bounded := Where(s.Accounts, func(b Budget) bool { return b.Learned != nil || b.MaxInFlight > 0 })
 	p.concurrencies(firstOf(bounded, limit.learned)) // the table of accounts has the limits too

@@ -21,6 +21,7 @@ const (
 	TreeFailing   TreeState = "failing"   // a pull failed for another reason
 	TreePulling   TreeState = "pulling"
 	TreeHeld      TreeState = "held"
+	TreeKept      TreeState = "kept"      // the pod is old and runs, and Pace holds its deletion
 	TreePending   TreeState = "pending"   // the pod is not held, and has no node yet
 	TreeStarting  TreeState = "starting"  // the pod has its images, and is not ready
 	TreeNotReady  TreeState = "not ready" // the node takes no pods
@@ -31,14 +32,14 @@ const (
 
 // treeStates are in the order of what needs attention.
 var treeStates = []TreeState{
-	TreeThrottled, TreeFailing, TreePulling, TreeHeld, TreePending, TreeStarting, TreeNotReady, TreeNext, TreeHasImage, TreeReady,
+	TreeThrottled, TreeFailing, TreePulling, TreeHeld, TreeKept, TreePending, TreeStarting, TreeNotReady, TreeNext, TreeHasImage, TreeReady,
 }
 
 func (s TreeState) colour() paint {
 	switch s {
 	case TreeThrottled, TreeFailing:
 		return bad
-	case TreeHeld, TreePending, TreeNotReady:
+	case TreeHeld, TreeKept, TreePending, TreeNotReady:
 		return warn
 	case TreeHasImage, TreeReady:
 		return good
@@ -56,17 +57,19 @@ type Tree struct {
 	Wanted    int      `json:"wanted"`            // how many pods there are to be
 	Rollout   *Rollout `json:"rollout,omitempty"` // set for a Deployment or an Argo Rollout
 	Branches
-	Held           []HeldGroup `json:"held,omitempty"`
-	HeldNodes      []HeldNode  `json:"heldNodes,omitempty"`
-	Accounts       []Account   `json:"accounts,omitempty"`
-	ScaleUps       []ScaleUp   `json:"scaleUps,omitempty"`
-	ControllerDown bool        `json:"controllerDown,omitempty"`
-	Unknown        []string    `json:"unknown,omitempty"` // parts that could not be read, each with the reason
-	Started        time.Time   `json:"started"`           // when the watch began
-	At             time.Time   `json:"at"`
+	Held           []HeldGroup   `json:"held,omitempty"`
+	HeldDeletion   *HeldDeletion `json:"heldDeletion,omitempty"`
+	HeldNodes      []HeldNode    `json:"heldNodes,omitempty"`
+	Accounts       []Account     `json:"accounts,omitempty"`
+	ScaleUps       []ScaleUp     `json:"scaleUps,omitempty"`
+	ControllerDown bool          `json:"controllerDown,omitempty"`
+	Unknown        []string      `json:"unknown,omitempty"` // parts that could not be read, each with the reason
+	Started        time.Time     `json:"started"`           // when the watch began
+	At             time.Time     `json:"at"`
 }
 
-// Branches are the nodes and pods of a [Tree]. Of a workload, they have only the pods of the newest revision.
+// Branches are the nodes and pods of a [Tree]. Of a workload, they have only the pods of the newest revision, and apart from
+// those the kept ones.
 type Branches struct {
 	Nodes   []TreeNode `json:"nodes"`
 	Pending []TreePod  `json:"pending"` // the pods without a node
@@ -79,6 +82,7 @@ type TreeNode struct {
 	Reason       string    `json:"reason,omitempty"`       // why it is held
 	WasThrottled bool      `json:"wasThrottled,omitempty"` // at any time since the watch began
 	Pods         []TreePod `json:"pods"`
+	Kept         []TreePod `json:"kept,omitempty"` // old pods whose deletion is held
 }
 
 // TreePod is a pod of a [Tree].
@@ -95,11 +99,16 @@ func (b Branches) Pods() []TreePod {
 	return slices.Concat(append(Each(b.Nodes, func(n TreeNode) []TreePod { return n.Pods }), b.Pending)...)
 }
 
+// kept returns the old pods whose deletion is held.
+func (b Branches) kept() []TreePod {
+	return slices.Concat(Each(b.Nodes, func(n TreeNode) []TreePod { return n.Kept })...)
+}
+
 // Same reports whether next has no news but the time and the quota.
 func (t Tree) Same(next Tree) bool {
 	sameRollout := t.Rollout == nil || next.Rollout == nil || t.Rollout.Same(*next.Rollout)
 	return t.State == next.State && t.Wanted == next.Wanted && t.ControllerDown == next.ControllerDown &&
-		sameRollout && reflect.DeepEqual(t.Branches, next.Branches)
+		sameRollout && t.HeldDeletion.same(next.HeldDeletion) && reflect.DeepEqual(t.Branches, next.Branches)
 }
 
 // Names returns what `-o name` prints.
@@ -134,9 +143,10 @@ func (p *page) treeHeading(t Tree) {
 	p.field("state", "%s", r.verdict())
 	progress := t.progress()
 	p.field("pods", "%s %d of %d ready%s", progress.bar(), progress.Ready, t.Wanted, when(progress.ToCome > 0, fmt.Sprintf(", %d not yet created", progress.ToCome)))
-	if t.Rollout != nil && r.OldReady > 0 {
+	if t.Rollout != nil && r.OldReady > 0 && t.HeldDeletion == nil {
 		p.field("old", "%d ready (the rollout strategy keeps at least %s ready)", r.OldReady, Noun(r.Least, "pod"))
 	}
+	p.deletionOfOne(t.HeldDeletion)
 	p.steps(r.Steps)
 	p.treeQuota(t.Accounts)
 	p.causes(causesOf(Status{Held: t.Held, HeldNodes: t.HeldNodes}), statusLimits{causes: 1, text: maxHeadingText})

@@ -104,6 +104,9 @@ func flatten(b branch, own, inherited string) []branch {
 // root returns the whole tree. Nodes come in the order of a wave: those that are done, those that pull, and those that are next.
 func (t Tree) root(f folding, st Style) branch {
 	root := branch{name: t.Object, details: Noun(len(t.Nodes), "node") + ", " + Noun(len(t.Pods()), "pod")}
+	if kept := len(t.kept()); kept > 0 {
+		root.details = joined(", ", Noun(len(t.Nodes), "node"), Noun(len(t.Pods()), "new pod"), fmt.Sprint(kept, " kept"))
+	}
 	for _, state := range []TreeState{TreeReady, TreeHasImage, TreePulling, TreeThrottled, TreeFailing, TreeNext, TreeHeld, TreeNotReady} {
 		nodes := Where(t.Nodes, func(n TreeNode) bool { return n.State == state })
 		limit := f.busyNodes
@@ -124,12 +127,13 @@ func (t Tree) nodeBranches(nodes []TreeNode, limit int, f folding, st Style) []b
 	var branches []branch
 	shown := firstOf(nodes, limit)
 	for _, n := range shown {
-		pods := Where(n.Pods, func(p TreePod) bool { return f.readyPods || p.State != TreeReady })
+		all := slices.Concat(n.Pods, n.Kept)
+		pods := Where(all, func(p TreePod) bool { return f.readyPods || p.State != TreeReady })
 		wasThrottled := when(n.WasThrottled && n.State != TreeThrottled, "was throttled")
 		branches = append(branches, branch{
 			name:     n.Name,
 			state:    n.State,
-			details:  joined("; ", countPods(n.Pods), n.Reason, wasThrottled),
+			details:  joined("; ", countPods(all), n.Reason, wasThrottled),
 			children: t.podBranches(pods, f.pods, st),
 		})
 	}
@@ -139,7 +143,7 @@ func (t Tree) nodeBranches(nodes []TreeNode, limit int, f folding, st Style) []b
 		branches = append(branches, branch{
 			name:    Noun(len(rest), when(len(shown) > 0, "more ")+"node"),
 			state:   rest[0].State,
-			details: joined("; ", countPods(Branches{Nodes: rest}.Pods()), wereThrottled),
+			details: joined("; ", countPods(append(Branches{Nodes: rest}.Pods(), Branches{Nodes: rest}.kept()...)), wereThrottled),
 		})
 	}
 	return branches
@@ -171,7 +175,7 @@ func (t Tree) podBranches(pods []TreePod, limit int, st Style) []branch {
 	}
 	shown := firstOf(pods, limit)
 	branches := Each(shown, func(p TreePod) branch {
-		age := when(p.State != TreeReady && !p.Created.IsZero(), "age "+st.age(p.Created))
+		age := when(p.State != TreeReady && p.State != TreeKept && !p.Created.IsZero(), "age "+st.age(p.Created))
 		return branch{name: when(t.Namespace == "", p.Namespace+"/") + p.Name, state: p.State, details: joined(", ", p.Reason, age)}
 	})
 	if more := len(pods) - len(shown); more > 0 {

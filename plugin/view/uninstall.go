@@ -9,11 +9,12 @@ import (
 // Uninstall is the answer of `uninstall`.
 type Uninstall struct {
 	DryRun    bool      `json:"dryRun,omitempty"`
-	Released  int       `json:"released"`          // pods whose gate was removed
-	Restored  int       `json:"restored"`          // workloads that got their original fields back
-	Untainted int       `json:"untainted"`         // nodes whose taint was removed
-	Stripped  int       `json:"stripped"`          // objects whose annotations were removed
-	Resumed   int       `json:"resumed,omitempty"` // NodePools that Karpenter may disrupt again
+	Released  int       `json:"released"`            // pods whose gate was removed
+	Restored  int       `json:"restored"`            // workloads that got their original fields back
+	Untainted int       `json:"untainted"`           // nodes whose taint was removed
+	Stripped  int       `json:"stripped"`            // objects whose annotations were removed
+	Resumed   int       `json:"resumed,omitempty"`   // NodePools that Karpenter may disrupt again
+	Deletions int       `json:"deletions,omitempty"` // held deletions that were ended
 	Deleted   []Applied `json:"deleted"`
 	Blockers
 	Left     Left     `json:"leftBehind"`
@@ -72,6 +73,7 @@ func UninstallPage(w io.Writer, u Uninstall, st Style) error {
 		p.line("%s", painted{"Dry run: nothing was changed.", warn})
 	}
 	p.field("gates", "%s %sreleased", Noun(u.Released, "pod"), would)
+	p.optional("deletions", when(u.Deletions > 0, Noun(u.Deletions, "held deletion")+" "+would+"released. Services may be down until their new pods can pull"), warn)
 	p.field("settings", "%s %srestored", Noun(u.Restored, "workload"), would)
 	p.field("taints", "%s %suntainted", Noun(u.Untainted, "node"), would)
 	p.field("annotations", "%s %scleaned", Noun(u.Stripped, "object"), would)

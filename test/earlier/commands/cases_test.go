@@ -143,6 +143,7 @@ func (in inputs) connect(t *testing.T, parts string) *cluster.Cluster {
 	builder.WithIndex(&appsv1.Deployment{}, "metadata.name", byName)
 	builder.WithIndex(kube.NewRollout(), "metadata.name", byName)
 	builder.WithIndex(&corev1.Pod{}, "spec.nodeName", func(o client.Object) []string { return []string{o.(*corev1.Pod).Spec.NodeName} })
+	builder.WithIndex(&corev1.Pod{}, "status.phase", func(o client.Object) []string { return []string{string(o.(*corev1.Pod).Status.Phase)} })
 	builder.WithIndex(&corev1.Event{}, "type", func(o client.Object) []string { return []string{o.(*corev1.Event).Type} })
 	builder.WithIndex(&corev1.Event{}, "reason", func(o client.Object) []string { return []string{o.(*corev1.Event).Reason} })
 	builder.WithIndex(&corev1.Secret{}, "type", func(client.Object) []string { return nil }) // no cluster has a Secret

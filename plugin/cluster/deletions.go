@@ -1,0 +1,99 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/view"
+)
+
+// KeptPods lists the running pods whose deletion Pace holds, oldest first; namespace "" is all.
+func KeptPods(ctx context.Context, c client.Reader, namespace string) ([]corev1.Pod, error) {
+	return heldObjects(ctx, c, "pods", &corev1.PodList{}, namespace, gate.Kept)
+}
+
+// FirstPullers lists the pods that pull the images for the replacements of kept pods; namespace "" is all.
+func FirstPullers(ctx context.Context, c client.Reader, namespace string) ([]corev1.Pod, error) {
+	return List(ctx, c, "pre-pull pods", &corev1.PodList{}, kube.PullsFirst, client.InNamespace(namespace), client.HasLabels{v1alpha1.LabelPullsFirst})
+}
+
+// DeletionHold reads why the deletion of a kept pod is held, and its state. A mark that cannot be read counts as queued. The hold
+// has no Reason, because only PullBudgets say what a pull waits for.
+func DeletionHold(pod *corev1.Pod) (Hold, v1alpha1.DeletionState) {
+	mark, _ := gate.DeletionOf(pod)
+	hold := Hold{Namespace: pod.Namespace, Workload: OwnerOf(pod), Pods: 1, Since: mark.Since, Until: gate.HoldUntil(pod)}
+	// The annotation speaks of one pod: "Queued: This pod keeps running, because CAUSE. ..." Only the cause is true of its rollout.
+	_, cause, _ := strings.Cut(pod.Annotations[v1alpha1.AnnotationHoldReason], ", because ")
+	hold.Message, _, _ = strings.Cut(strings.TrimSuffix(cause, "."), ". ")
+	return hold, cmp.Or(mark.State, v1alpha1.DeletionQueued)
+}
+
+// EndDeletionHold lets the deletion of a kept pod pass. If the marks were only removed, the webhook would judge the deletion anew,
+// and might deny it again.
+func EndDeletionHold(pod *corev1.Pod, reason string) {
+	mark, valid := gate.DeletionOf(pod)
+	if !valid {
+		gate.Unkeep(pod)
+		return
+	}
+	mark.Reason = reason
+	gate.LetDelete(pod, mark)
+}
+
+// RollbackTo returns the command that returns a workload to the template of its kept pod. revision is that of the pod's
+// ReplicaSet. For a Deployment, it returns nothing without one: a Recreate Deployment has no ReplicaSet for its new template while
+// old pods run, so a plain undo would skip the running revision.
+func RollbackTo(kept *corev1.Pod, revision int64) string {
+	command := shell.Command("kubectl rollout undo %s -n %s", OwnerOf(kept), kept.Namespace)
+	switch {
+	case Kind(kube.OwnerOf(kept).Kind) != Deployment:
+		return command
+	case revision > 0:
+		return command + shell.Command(" --to-revision=%d", revision)
+	}
+	return ""
+}
+
+// RevisionOfPod returns the revision of the ReplicaSet of a pod, or 0 if that cannot be read.
+func RevisionOfPod(ctx context.Context, c client.Reader, pod *corev1.Pod) int64 {
+	owner := metav1.GetControllerOf(pod)
+	var set appsv1.ReplicaSet
+	if owner == nil || Kind(owner.Kind) != ReplicaSet || c.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: owner.Name}, &set) != nil {
+		return 0
+	}
+	return Revision(&set)
+}
+
+// wouldHoldDeletion is the reason of the Event that the webhook records on a workload in Shadow mode.
+const wouldHoldDeletion = "WouldHoldDeletion"
+
+// ShadowDeletions reads which deletions Pace would have held since a time, by workload, the newest first. namespaces has those to
+// look in, or is empty for all.
+func ShadowDeletions(ctx context.Context, c client.Reader, namespaces []string, since time.Time) ([]view.ShadowDeletion, error) {
+	events, err := eventsWithReason(ctx, c, namespaces, wouldHoldDeletion)
+	newest := map[workloadKey]view.ShadowDeletion{}
+	for i := range events {
+		event := &events[i]
+		_, at := kube.EventTimes(event)
+		key := workloadKey{event.InvolvedObject.Namespace, Target{Kind(event.InvolvedObject.Kind), event.InvolvedObject.Name}}
+		if !at.Before(since) && !at.Before(newest[key].At) {
+			newest[key] = view.ShadowDeletion{Namespace: key.namespace, Workload: key.target.String(), At: at, Message: event.Message}
+		}
+	}
+	return slices.SortedFunc(maps.Values(newest), func(a, b view.ShadowDeletion) int {
+		return cmp.Or(b.At.Compare(a.At), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Workload, b.Workload))
+	}), err
+}

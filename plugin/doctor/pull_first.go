@@ -1,0 +1,144 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/internal/shell"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/view"
+)
+
+func (s *Snapshot) indexKeptPods() map[types.UID]*corev1.Pod {
+	index := map[types.UID]*corev1.Pod{}
+	for i := range s.Pods {
+		if p := &s.Pods[i]; p.Annotations[v1alpha1.AnnotationDeletion] != "" {
+			index[p.UID] = p
+		}
+	}
+	return index
+}
+
+// keptFor returns the kept pod for whose replacement a pod pulls, or nil if it is no such pod.
+func (e *exam) keptFor(p *corev1.Pod) *corev1.Pod {
+	if p == nil || !kube.PullsFirst(p) {
+		return nil
+	}
+	return e.kept[metav1.GetControllerOf(p).UID]
+}
+
+// checkFailingReplacements finds old pods that Pace keeps without a deadline, because a node fails to pull for their replacement.
+func (e checks) checkFailingReplacements() {
+	f := view.Finding{Check: CheckReplacement, Severity: fail, To: e.Now}
+	var kept []affectedPod
+	for _, p := range e.activePods {
+		if mark, _ := gate.DeletionOf(p); gate.Kept(p) && mark.State == v1alpha1.DeletionFailing {
+			kept = append(kept, e.affected(p))
+			f.From = quota.Earlier(f.From, mark.Since)
+		}
+	}
+	if len(kept) == 0 {
+		return
+	}
+	countReach(&f, kept)
+	owner := kept[0].owner
+	f.Text = fmt.Sprintf("Pace keeps %s of %s running with no deadline, because a node cannot pull the new images", view.Noun(f.Pods, "old pod"), firstThree(f.Objects))
+	f.Fix = "correct the image or its pull secret, or roll back. To see the error and how to override the hold, run `" +
+		shell.Command("kubectl pace explain %s -n %s", cluster.Target{Kind: cluster.Kind(owner.Kind), Name: owner.Name}, owner.Namespace) + "`"
+	e.addWarning(f)
+}
+
+// rolledOut returns the Deployments, StatefulSets and DaemonSets in scope.
+func (e *exam) rolledOut() []client.Object {
+	var all []client.Object
+	for i := range e.Deployments {
+		all = append(all, &e.Deployments[i])
+	}
+	for i := range e.StatefulSets {
+		all = append(all, &e.StatefulSets[i])
+	}
+	for i := range e.DaemonSets {
+		all = append(all, &e.DaemonSets[i])
+	}
+	return view.Where(all, func(w client.Object) bool { return e.scope.wholeCluster() || e.scope.Owner == ownerFor(w) })
+}
+
+func ownerFor(w client.Object) kube.Owner {
+	return kube.Owner{Kind: kube.KindName(w), Namespace: w.GetNamespace(), Name: w.GetName()}
+}
+
+// checkPullFirstAnnotations finds annotations that Pace ignores: those with an invalid value, and those on a pod template.
+func (e checks) checkPullFirstAnnotations() {
+	const key = v1alpha1.AnnotationPullFirst
+	f := view.Finding{Check: CheckPullFirst, Fix: "set " + key + " to Never, WhenAtRisk or Always in the metadata of the workload itself, or remove it"}
+	for _, w := range e.rolledOut() {
+		template, _ := kube.TemplateOf(w)
+		value, isSet := w.GetAnnotations()[key]
+		_, isValid := v1alpha1.ParsePullFirst(value)
+		_, onTemplate := template.Annotations[key]
+		name := workloadName(ownerFor(w))
+		switch {
+		case isSet && !isValid:
+			f.Facts = append(f.Facts, optionalFact("annotation", fmt.Sprintf("%s has the value %q", name, value), Workloads)...)
+		case !isSet && onTemplate:
+			f.Facts = append(f.Facts, optionalFact("annotation", name+" has it on its pod template", Workloads)...)
+		default:
+			continue
+		}
+		f.Objects = append(f.Objects, name)
+	}
+	if f.Workloads = len(f.Objects); f.Workloads > 0 {
+		f.Facts = f.Facts[:min(len(f.Facts), 3)]
+		f.Text = fmt.Sprintf("Pace ignores the annotation %s of %s, so the setting of the PacePolicy applies", key, view.Noun(f.Workloads, "workload"))
+		e.addWarning(f)
+	}
+}
+
+// unprotected returns for each policy that does not pull first the workloads in scope that the setting would protect.
+func (e *exam) unprotected() []view.UnprotectedWorkloads {
+	namespaces := map[string]*corev1.Namespace{}
+	for i := range e.Namespaces {
+		namespaces[e.Namespaces[i].Name] = &e.Namespaces[i]
+	}
+	workloads := view.Where(e.rolledOut(), kube.DeletesBeforeCreating)
+	protectedWith := func(policies []v1alpha1.PacePolicy) sets.Set[kube.Owner] {
+		rules, _ := kube.NewRules(nil, policies) // the controller leaves out invalid ones too
+		owners := sets.New[kube.Owner]()
+		for _, w := range workloads {
+			if when, _ := rules.PullFirst(w, namespaces[w.GetNamespace()]); when != v1alpha1.PullFirstNever {
+				owners.Insert(ownerFor(w))
+			}
+		}
+		return owners
+	}
+	protected := protectedWith(e.Policies)
+	var all []view.UnprotectedWorkloads
+	for i, p := range e.Policies {
+		changed := slices.Clone(e.Policies)
+		changed[i].Spec.PullFirst = v1alpha1.InstalledPullFirst()
+		names := workloadNames(protectedWith(changed).Difference(protected))
+		if len(names) == 0 {
+			continue
+		}
+		all = append(all, view.UnprotectedWorkloads{
+			Policy:    p.Name,
+			Mode:      string(cmp.Or(p.Spec.Mode, v1alpha1.Enforce)),
+			Workloads: len(names),
+			Objects:   names,
+			ManagedBy: cluster.ManagedBy(&p).Tool,
+			Command:   shell.Command(`kubectl patch pacepolicy %s --type merge -p '{"spec":{"pullFirst":{"rollouts":"WhenAtRisk"}}}'`, p.Name),
+		})
+	}
+	return all
+}

@@ -1,0 +1,190 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/wording"
+)
+
+// HeldDeletion describes the old pods of a workload that Pace keeps running until their replacements can pull.
+type HeldDeletion struct {
+	Namespace string `json:"namespace"`
+	Workload  string `json:"workload"`
+	// State is Failing if a node fails to pull, else Queued if a pull waits, else Pulling.
+	State string `json:"state"`
+	// Pods counts the kept pods, and the next three count them by state.
+	Pods    int `json:"pods"`
+	Queued  int `json:"queued"`
+	Pulling int `json:"pulling"`
+	Failing int `json:"failing"`
+	// Pod is one of the kept pods in State. Node pulls for its replacement; empty if none is chosen yet.
+	Pod  string `json:"pod"`
+	Node string `json:"node,omitempty"`
+	// Reason says what a queued pull waits for, if that is known.
+	Reason   string       `json:"reason,omitempty"`
+	Message  string       `json:"message,omitempty"`
+	Account  string       `json:"account,omitempty"` // the account that the pulls wait for, if that is known
+	Since    time.Time    `json:"since,omitzero"`
+	Until    time.Time    `json:"until,omitzero"`     // when the last hold expires; absent while a node fails to pull
+	Expected Window       `json:"expected,omitzero"`  // when the last pull starts
+	Failure  *FailingPull `json:"failure,omitempty"`  // how a pre-pull fails
+	Rollback string       `json:"rollback,omitempty"` // the command that returns to the running revision
+}
+
+// The states of a [HeldDeletion], as in the marks of its pods.
+const (
+	deletionQueued  = "Queued"
+	deletionPulling = "Pulling"
+	deletionFailing = "Failing"
+)
+
+// ShadowDeletion is a rollout whose deletions Pace would have held in Enforce mode.
+type ShadowDeletion struct {
+	Namespace string    `json:"namespace"`
+	Workload  string    `json:"workload"`
+	At        time.Time `json:"at"` // of the last such deletion
+	Message   string    `json:"message"`
+}
+
+func keptPods(all []HeldDeletion) int { return Sum(all, func(d HeldDeletion) int { return d.Pods }) }
+
+// keeping returns "keeping 2 old pods running until their replacements can pull".
+func keeping(pods int) string {
+	return "keeping " + Noun(pods, "old pod") + " running until " + ByCount(pods, "its replacement", "their replacements") + " can pull"
+}
+
+// waitsFor says what the deletions wait for.
+func (d HeldDeletion) waitsFor(textLimit int) string {
+	message := wording.Cut(wording.WithoutDemand(d.Message), textLimit)
+	switch {
+	case d.State == deletionFailing && d.Failure != nil:
+		return fmt.Sprintf("%s cannot pull %s (%s)", cmp.Or(d.Node, "a node"), cmp.Or(d.Failure.Image, "the new image"), d.Failure.Class)
+	case d.State == deletionFailing:
+		return cmp.Or(message, "a node cannot pull the new images")
+	case d.State == deletionPulling:
+		nodes := cmp.Or(when(d.Pods == 1, d.Node), Noun(d.Pods, "node"))
+		return nodes + ByCount(d.Pods, " is", " are") + " pulling the new images" + when(d.Failure != nil, ", and the last attempt failed")
+	}
+	return Noun(d.Queued, "pull") + ByCount(d.Queued, " waits", " wait") + when(d.Pulling > 0, fmt.Sprintf(" behind %d in progress", d.Pulling)) +
+		when(d.Reason != "", " ("+d.Reason+")") + when(message != "", ": "+message)
+}
+
+// end says until when the deletions are held.
+func (d HeldDeletion) end(st Style) string {
+	if d.State == deletionFailing {
+		return "This hold has no deadline. It ends when the pull succeeds, or when you roll back."
+	}
+	pull := "The " + when(d.Queued > 1, "last ") + "pull is expected to start " + st.expected(d.Expected) + "."
+	return joined(" ", when(!d.Expected.IsZero(), pull), when(d.Until.After(st.Now), "The hold expires at "+st.clock(d.Until)+"."))
+}
+
+func (d HeldDeletion) sentence(st Style, textLimit int) painted {
+	text := Noun(d.Pods, "old pod") + ByCount(d.Pods, " has", " have") + " been kept for " + st.age(d.Since) + ", because " + d.waitsFor(textLimit) + "."
+	if d.State == deletionFailing {
+		return painted{joined(" ", text, d.end(st)), bad}
+	}
+	return painted{joined(" ", text, d.end(st)), warn}
+}
+
+func (d HeldDeletion) overrideCommand(st Style) string {
+	return st.quotedCommand("expedite %s -n %s", d.Workload, d.Namespace) + ` --now --reason "..."`
+}
+
+// deletionDetails adds why a pre-pull fails, and the commands that end the hold.
+func (p *page) deletionDetails(d HeldDeletion) {
+	if d.Failure != nil {
+		p.optional("  kubelet", endOf(d.Failure.Words))
+	}
+	if d.State == deletionFailing && d.Rollback != "" {
+		p.commandField("  roll back", "%s", d.Rollback)
+	}
+	if d.Reason == string(core.Paused) {
+		p.commandField("  resume", `%s --reason "..."`, p.style.quotedCommand("resume %s -n %s", d.Workload, d.Namespace))
+	}
+	p.field("  override", "To delete the old pods now, even if the service goes down, run:")
+	p.commandField("", "%s", d.overrideCommand(p.style))
+}
+
+// deletions adds the held deletions of the first workloads.
+func (p *page) deletions(all []HeldDeletion, limit statusLimits) {
+	for i, d := range shownOf(p, all, limit.deletions, "held rollout") {
+		sentence := d.sentence(p.style, limit.text)
+		p.field("kept", "%s: %s", painted{d.Namespace + "/" + d.Workload, bold}, sentence)
+		if i < limit.deletionDetails {
+			p.deletionDetails(d)
+		}
+	}
+}
+
+// deletionOfOne adds the held deletions of the workload that a tree is about.
+func (p *page) deletionOfOne(d *HeldDeletion) {
+	if d != nil {
+		p.field("kept", "%s", d.sentence(p.style, maxHeadingText))
+		p.deletionDetails(*d)
+	}
+}
+
+// waysToEnd adds to an explanation how a person ends a held deletion.
+func (p *page) waysToEnd(d HeldDeletion) {
+	if d.Rollback != "" {
+		p.commandField("roll back", "%s", d.Rollback)
+	}
+	if d.State == deletionQueued {
+		p.commandField("expedite", `%s --reason "..."`, p.style.quotedCommand("expedite %s -n %s", d.Workload, d.Namespace))
+		p.field("", "This command moves the pulls to the front of the queue. The old pods keep running meanwhile.")
+	}
+	p.commandField("override", "%s", d.overrideCommand(p.style))
+	p.field("", "This command lets the rollout delete its old pods now, so %s may be down until the new pods have pulled. Pace never holds a deletion that a person requests.", d.Workload)
+}
+
+// shadowDeletions adds the rollouts whose deletions Pace would have held.
+func (p *page) shadowDeletions(all []ShadowDeletion, limit statusLimits) {
+	for _, d := range shownOf(p, all, limit.deletions, "rollout") {
+		p.field("would keep", "%s", painted{d.sentence(p.style, limit.text), warn})
+	}
+}
+
+func (d ShadowDeletion) sentence(st Style, textLimit int) string {
+	return d.Namespace + "/" + d.Workload + ", " + st.age(d.At) + " ago: " + wording.Cut(d.Message, textLimit)
+}
+
+// addTo adds the held deletions to a line for scripts.
+func (d *HeldDeletion) addTo(l *line, st Style) {
+	if d == nil {
+		return
+	}
+	l.add("kept", d.Pods, "deletion", d.State, "deletion_reason", d.Reason, "pull_starts", when(d.Expected.To.After(st.Now), st.scriptWindow(d.Expected)))
+	if d.Failure != nil {
+		l.add("pre_pull_error", d.Failure.Words)
+	}
+}
+
+// same reports whether next has no news but times and messages.
+func (d *HeldDeletion) same(next *HeldDeletion) bool {
+	if d == nil || next == nil {
+		return d == next
+	}
+	return d.State == next.State && d.Reason == next.Reason && d.Pods == next.Pods && (d.Failure == nil) == (next.Failure == nil)
+}
+
+// unprotectedEntries adds to a diagnosis the workloads that pullFirst would protect.
+func (p *page) unprotectedEntries(all []UnprotectedWorkloads) {
+	const listed = 8
+	for _, u := range all {
+		p.entry(painted{text: "next"}, "rollout", fmt.Sprintf("%s %s down in a rollout whose pull fails or waits, because the old pod is deleted first. With pullFirst.rollouts: WhenAtRisk in PacePolicy %s, Pace would keep the old pod running%s.",
+			Noun(u.Workloads, "workload"), ByCount(u.Workloads, "goes", "go"), u.Policy, when(u.Mode != "Enforce", " in Enforce mode")))
+		if p.style.Wide {
+			for _, name := range u.Objects {
+				p.entry(painted{}, "unprotected", name)
+			}
+		} else {
+			p.entry(painted{}, "unprotected", Few(u.Objects, listed)+when(len(u.Objects) > listed, " (-o wide lists all)"))
+		}
+		if u.ManagedBy != "" {
+			p.entry(painted{}, "note", u.ManagedBy+" manages the policy, so set the field there. In Pace's chart, the value is policy.pullFirst.rollouts.")
+		}
+	}
+}
