@@ -267,7 +267,12 @@ func TestWebhookFailsOpenAndSparesTheSystem(t *testing.T) {
 		if hook.Name == "pods.pullpace.dev" {
 			timeout = 5 // as docs/reference/holds.md promises
 		}
-		if *hook.FailurePolicy != admissionv1.Ignore || *hook.TimeoutSeconds != timeout || *hook.SideEffects != admissionv1.SideEffectClassNone {
+		sideEffects := admissionv1.SideEffectClassNone
+		if hook.Name == "deletions.pullpace.dev" { // it asks a registry, and marks the pod
+			timeout = 5
+			sideEffects = admissionv1.SideEffectClassNoneOnDryRun
+		}
+		if *hook.FailurePolicy != admissionv1.Ignore || *hook.TimeoutSeconds != timeout || *hook.SideEffects != sideEffects {
 			t.Errorf("%s: failurePolicy %s, timeout %d, sideEffects %s", hook.Name, *hook.FailurePolicy, *hook.TimeoutSeconds, *hook.SideEffects)
 		}
 		if len(hook.ClientConfig.CABundle) > 0 {

@@ -62,6 +62,10 @@ func TestMatchConditions(t *testing.T) {
 	}
 	retry := write(controllerUser, refusal.RetryManager)
 	const heldPod = `{metadata: {labels: {pullpace.dev/held: "true"}}, spec: {}}`
+	deletes := func(user string) string { return `{operation: DELETE, userInfo: {username: "` + user + `"}}` }
+	byController := deletes("system:serviceaccount:kube-system:statefulset-controller")
+	const ready = `status: {conditions: [{type: Ready, status: "True"}]}`
+	const readyPod = `{metadata: {}, spec: {}, ` + ready + `}`
 	tests := map[string]struct {
 		hook                 string
 		request, object, old string
@@ -78,6 +82,13 @@ func TestMatchConditions(t *testing.T) {
 		"our own pod":                             {"pods", `{operation: CREATE, namespace: pullpace-system}`, `{metadata: {}, spec: {}}`, `null`, false},
 		"our own pod, said not to be a dry run":   {"pods", `{operation: CREATE, namespace: pullpace-system, dryRun: false}`, `{metadata: {}, spec: {}}`, `null`, false},
 		"the dry-run pod that proves the gate":    {"pods", `{operation: CREATE, namespace: pullpace-system, dryRun: true}`, `{metadata: {}, spec: {}}`, `null`, true},
+		"a controller deletes a Ready pod":        {"deletions", byController, `null`, readyPod, true},
+		"controllers that share a user":           {"deletions", deletes("system:kube-controller-manager"), `null`, readyPod, true},
+		"a person deletes a Ready pod":            {"deletions", deletes(otherUser), `null`, readyPod, false},
+		"the garbage collector does":              {"deletions", deletes("system:serviceaccount:kube-system:generic-garbage-collector"), `null`, readyPod, false},
+		"a controller deletes a pending pod":      {"deletions", byController, `null`, `{metadata: {}, spec: {}, status: {}}`, false},
+		"a controller deletes a pod again":        {"deletions", byController, `null`, `{metadata: {deletionTimestamp: x}, spec: {}, ` + ready + `}`, false},
+		"a controller deletes a system pod":       {"deletions", byController, `null`, `{metadata: {}, spec: {priorityClassName: system-node-critical}, ` + ready + `}`, false},
 		"our namespace is deleted":                {"removal", `{operation: DELETE, name: pullpace-system}`, `null`, `{metadata: {}}`, true},
 		"another namespace is deleted":            {"removal", `{operation: DELETE, name: shop}`, `null`, `{metadata: {}}`, false},
 		"a Job, its deadline written again":       {"jobs", update, `{metadata: {}, spec: {activeDeadlineSeconds: 60}}`, `{metadata: {annotations: {pullpace.dev/saved: x}}, spec: {activeDeadlineSeconds: 90}}`, true},

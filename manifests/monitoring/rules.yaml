@@ -169,6 +169,18 @@ spec:
           The API server rejects Pace's release. To end the hold, run `kubectl pace expedite {{ $labels.object }}{{ if
           $labels.object_namespace }} -n {{ $labels.object_namespace }}{{ end }} --now --reason stuck`.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceHoldStuck.md
+    - alert: PaceReplacementFailing
+      expr: |
+        max by (namespace, kind, workload) (pullpace_workload_replacement_failing) > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: 'The rollout of {{ $labels.namespace }}/{{ $labels.workload }} is stopped, because its new pods cannot pull.'
+        description: >-
+          Pace keeps the old pods of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload }} running, because a
+          node fails to pull the new images. This hold has no deadline. Correct the image, or roll back.
+        runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceReplacementFailing.md
     - alert: PacePodsSlippedBy
       expr: |
         max by (policy) (pullpace_slipped_pods) > 0

@@ -24,6 +24,10 @@ spec:
   # Every minute the controller tests its webhook with the dry run of a pod.
   - name: not-the-proof
     expression: "request.namespace != 'pullpace-system' || request.operation != 'CREATE' || !request.?dryRun.orValue(false)"
+  # The dry run of a replacement shows which sidecars it will get. It stores nothing.
+  - name: not-a-replacement
+    expression: >-
+      request.operation != 'CREATE' || !request.?dryRun.orValue(false) || object.metadata.?generateName.orValue('') != 'pace-dry-run-'
   variables:
   - name: pod
     expression: "request.operation == 'DELETE' ? dyn(oldObject) : dyn(object)"

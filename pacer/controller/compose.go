@@ -176,7 +176,7 @@ func newTurn(c turnConfig) *Turn {
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions},
 		nodes: nodes, restorer: restorer, suspensions: suspensions,
-		deletions: &deletions{writer: writer, announcer: announcer, metrics: c.metrics, suspensions: suspensions, written: map[types.UID]lastWrite{}},
+		deletions: &deletions{writer: writer, announcer: announcer, suspensions: suspensions, written: map[types.UID]lastWrite{}},
 		evictor:   evictor, disruption: newDisruption(c.client, c.events),
 		registries: &registries{client: c.client, logins: c.logins},
 		steps: &rolloutSteps{client: c.client, events: c.events, questions: argo.NewQuestions(c.clock, feed.wake), objects: objects,

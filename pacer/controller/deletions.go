@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -22,7 +23,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
-	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -40,9 +40,9 @@ const writeAgainAfter = 10 * time.Second
 type deletions struct {
 	writer      *writer
 	announcer   *announcer
-	metrics     *metrics.Metrics
 	suspensions *suspensions
 	written     map[types.UID]lastWrite
+	last        kube.Deletions // as of the last turn
 }
 
 // lastWrite is the version of a pod for which something was written.
@@ -53,10 +53,12 @@ type lastWrite struct {
 
 // settle carries out what the tracker found. What fails or finds no time is found again in a later turn.
 func (d *deletions) settle(ctx context.Context, now time.Time, held kube.Deletions) {
-	d.metrics.HeldDeletions(held.Held)
 	for _, failing := range held.Failing {
-		d.warnOfFailure(ctx, failing)
+		if !slices.ContainsFunc(d.last.Failing, func(f kube.FailingReplacement) bool { return f.Owner == failing.Owner }) {
+			d.warnOfFailure(ctx, failing)
+		}
 	}
+	d.last = held
 	maps.DeleteFunc(d.written, func(_ types.UID, last lastWrite) bool { return now.Sub(last.at) >= writeAgainAfter })
 	var writes []*fieldWrite
 	add := func(pod *corev1.Pod, write func() error) {

@@ -59,7 +59,7 @@ type apiServer struct {
 // kindsServed returns the kinds by group and version. Those in capitals have no namespace.
 func kindsServed() map[string][]string {
 	return map[string][]string{
-		"v1": {"NAMESPACES Namespace", "NODES Node", "pods Pod", "secrets Secret", "configmaps ConfigMap"}, "apps/v1": {"deployments Deployment", "replicasets ReplicaSet", "daemonsets DaemonSet"},
+		"v1": {"NAMESPACES Namespace", "NODES Node", "pods Pod", "secrets Secret", "configmaps ConfigMap"}, "apps/v1": {"deployments Deployment", "replicasets ReplicaSet", "daemonsets DaemonSet", "statefulsets StatefulSet"},
 		"batch/v1": {"jobs Job"}, "coordination.k8s.io/v1": {"leases Lease"}, "events.k8s.io/v1": {"events Event"},
 		"admissionregistration.k8s.io/v1": {"MUTATINGWEBHOOKCONFIGURATIONS MutatingWebhookConfiguration"},
 		"authorization.k8s.io/v1":         {"SELFSUBJECTACCESSREVIEWS SelfSubjectAccessReview"}, "pullpace.dev/v1alpha1": {"PULLBUDGETS PullBudget", "PACEPOLICIES PacePolicy"},

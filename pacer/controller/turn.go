@@ -326,7 +326,7 @@ func (t *Turn) report(ctx context.Context, now time.Time, d engine.Decision) err
 	t.steps.resumePaused(ctx, now)
 	t.steps.abortFailing(ctx, now, d)
 	shadow := &t.engines.shadow
-	t.metrics.Show(metrics.Turn{Decision: d, State: summary.State, Tracker: tracker, Shadows: shadow.record, WouldHold: shadow.held(), Risks: t.risks.byBudget, Crowded: len(t.concentration.crowded)})
+	t.metrics.Show(metrics.Turn{Decision: d, State: summary.State, Tracker: tracker, Deletions: t.deletions.last, Shadows: shadow.record, WouldHold: shadow.held(), Risks: t.risks.byBudget, Crowded: len(t.concentration.crowded)})
 	return t.books.Write(ctx, now, summary, false)
 }
 

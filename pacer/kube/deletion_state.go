@@ -45,7 +45,6 @@ type heldRollout struct {
 	prepared []*preparedNode
 	// overridden says that a person wants the rest of the rollout now.
 	overridden bool
-	failing    bool      // people were told that a node fails to pull
 	wokenAt    time.Time // when a released pod of a DaemonSet was last touched
 	activeAt   time.Time // when it last had a marked pod
 }
@@ -146,7 +145,7 @@ type Deletions struct {
 	Marks []MarkChange
 	// Spent are pre-pull pods that are not needed any more.
 	Spent []*corev1.Pod
-	// Failing has the rollouts of which a node has just begun to fail a pull.
+	// Failing has one failure for each rollout that waits for a node which cannot pull, sorted by workload.
 	Failing []FailingReplacement
 	// Held counts the deletions that stay held.
 	Held map[v1alpha1.DeletionState]int

@@ -195,10 +195,9 @@ func (t *deletionTracker) end(rollout *heldRollout, id core.PodID, p *markedPod,
 // mark lists the pods whose marks are out of date.
 func (t *deletionTracker) mark(now time.Time, owner Owner, rollout *heldRollout, out *Deletions) {
 	failure, fails := firstFailure(owner, rollout)
-	if fails && !rollout.failing {
+	if fails {
 		out.Failing = append(out.Failing, failure)
 	}
-	rollout.failing = fails
 	for id, d := range inOrder(rollout.deletions) {
 		p := t.deletions.marked[owner][id]
 		if p == nil || p.terminating {

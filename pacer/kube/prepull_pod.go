@@ -46,6 +46,7 @@ func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionM
 	pod.UID = standInUID
 	pod.CreationTimestamp = metav1.NewTime(mark.Since)
 	pod.Labels[v1alpha1.LabelPullsFirst] = "true"
+	pod.Labels[v1alpha1.LabelPrePull] = "" // people exempt pre-pull pods from their webhooks by this label
 	pod.Labels[appsv1.ControllerRevisionHashLabelKey] = mark.Revision
 	// The garbage collector removes it with the kept pod, even if Pace is gone by then.
 	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: podKind, Name: kept.Name, UID: kept.UID, Controller: new(true)}}

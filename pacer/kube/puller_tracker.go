@@ -46,7 +46,7 @@ func (t *pullerTracker) follow(now time.Time, workload client.Object, rollout *h
 	d.node = t.chooseNode(spec, kept, rollout)
 	d.hold.Pull = pullfirst.Queued
 	mark.Node = string(d.node)
-	standIn := pullStandIn(kept.object(), spec, mark, d.hold.Until)
+	standIn := pullStandIn(kept.object(), WithImages(spec, mark.Images), mark, d.hold.Until)
 	d.puller = PodID(standIn)
 	t.podTracker.updatePod(now, packed.Whole(standIn), nil)
 }

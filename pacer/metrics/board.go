@@ -40,6 +40,8 @@ type board struct {
 	crowdedWorkloads           series
 	workloadsAtRisk            series
 	heldPods                   series
+	heldDeletions              series
+	workloadReplacementFailing series
 	unpacedPods                series
 	slippedPods                series
 	scaleUpState               series
@@ -92,6 +94,8 @@ func newBoard() *board {
 	b.scaleUpUnguardedPods = b.gauge("scale_up_unguarded_pods", "Pods that passed the current or last scale-up of a pool unguarded, by reason; absent once the PullBudget no longer lists the scale-up. Series beyond the first 200 are summed up as (other).", "pool", "reason")
 	b.workloadHeldPods = b.gauge("workload_held_pods", "Pods of a workload that are held now. Workloads beyond the first 200 are summed up as (other).", "namespace", "kind", "workload", "class")
 	b.workloadHoldExpiryTime = b.gauge("workload_hold_expiry_timestamp_seconds", "When the first hold of the workload's pods expires.", "namespace", "kind", "workload", "class")
+	b.heldDeletions = b.gauge("deletions_held", "Running pods that are kept until their replacement can pull, by state: Queued, Pulling or Failing.", "state")
+	b.workloadReplacementFailing = b.gauge("workload_replacement_failing", "1 for a workload whose old pods are kept without a deadline, because a node cannot pull the new images. At most 200 workloads are listed.", "namespace", "kind", "workload")
 	b.shadowPods = b.counter("shadow_pods_total", "Pods that would have been held.", "policy")
 	b.shadowRollouts = b.counter("shadow_rollouts_total", "Revisions of workloads with pods that would have been held.", "policy")
 	b.shadowHeldForNothing = b.counter("shadow_held_for_nothing_total", "Pods that would have been held although their pulls used no quota.", "policy")
@@ -162,9 +166,10 @@ func (b *board) Collect(out chan<- prometheus.Metric) {
 
 // Turn is what a turn knew.
 type Turn struct {
-	Decision engine.Decision
-	State    engine.State
-	Tracker  *kube.Tracker
+	Decision  engine.Decision
+	State     engine.State
+	Tracker   *kube.Tracker
+	Deletions kube.Deletions
 	// Shadows is what was counted for policies that only watch. WouldHold counts the pods that they would hold now.
 	Shadows   shadow.Record
 	WouldHold map[core.Reason]int
@@ -183,6 +188,7 @@ func (m *Metrics) Show(t Turn) {
 	}
 	b.spent(next, t.State)
 	b.holds(next, t.Decision, t.Tracker)
+	b.deletions(next, t.Deletions)
 	unpaced := 0
 	for _, pods := range t.Tracker.Unpaced() {
 		unpaced += pods

@@ -45,7 +45,6 @@ type Metrics struct {
 	gateAnswers        *prometheus.CounterVec // by decision
 	deniedDeletions    *prometheus.CounterVec // by risk
 	shadowDeletions    *prometheus.CounterVec // by risk
-	heldDeletions      *prometheus.GaugeVec   // by state
 	heldNodes          prometheus.Gauge
 	suspensions        prometheus.Gauge
 	lastTurnTime       prometheus.Gauge
@@ -92,7 +91,6 @@ func New(r prometheus.Registerer) *Metrics {
 		NodeHoldErrors:     counter("node_hold_errors_total", "New nodes that Pace failed to taint, and that started without being paced."),
 		deniedDeletions:    counterVec("deletions_denied_total", "Requests of a workload's controller to delete a Ready pod that Pace denied, by the risk to the replacement's pull. A controller repeats its request.", "risk"),
 		shadowDeletions:    counterVec("deletions_would_hold_total", "Deletions that Pace would have held in Enforce mode, by the risk to the replacement's pull.", "risk"),
-		heldDeletions:      gaugeVec("deletions_held", "Running pods that are kept until their replacement can pull, by state: Queued, Pulling or Failing.", "state"),
 		heldNodes:          gauge("held_nodes", "New nodes that Pace keeps tainted until there is quota for their images."),
 		suspensions:        gauge("hold_suspensions", "Namespaces in which Pace holds nothing because the API server rejected a release. Suspended node holds count as one."),
 		lastTurnTime:       gauge("last_turn_timestamp_seconds", "When the last reconcile completed."),
@@ -133,13 +131,6 @@ func (m *Metrics) DeletionJudged(mode v1alpha1.Mode, risk string) {
 		m.deniedDeletions.WithLabelValues(risk).Inc()
 	} else {
 		m.shadowDeletions.WithLabelValues(risk).Inc()
-	}
-}
-
-// HeldDeletions sets how many deletions are held.
-func (m *Metrics) HeldDeletions(byState map[v1alpha1.DeletionState]int) {
-	for _, state := range []v1alpha1.DeletionState{v1alpha1.DeletionQueued, v1alpha1.DeletionPulling, v1alpha1.DeletionFailing} {
-		m.heldDeletions.WithLabelValues(string(state)).Set(float64(byState[state]))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -104,6 +105,16 @@ func (b *board) holds(next *snapshot, d engine.Decision, t *kube.Tracker) {
 			continue
 		}
 		next.held = append(next.held, heldGroup{workload: g.Workload, class: g.Class, reason: h.Reason, pods: h.Count, expiry: t.FirstExpiry(h.Group)})
+	}
+}
+
+// deletions records the held deletions.
+func (b *board) deletions(next *snapshot, held kube.Deletions) {
+	for _, state := range []v1alpha1.DeletionState{v1alpha1.DeletionQueued, v1alpha1.DeletionPulling, v1alpha1.DeletionFailing} {
+		next.add(b.heldDeletions, float64(held.Held[state]), string(state))
+	}
+	for _, f := range held.Failing[:min(len(held.Failing), maxNamed)] {
+		next.add(b.workloadReplacementFailing, 1, f.Owner.Namespace, f.Owner.Kind, f.Owner.Name)
 	}
 }
 

@@ -3,11 +3,9 @@ package webhook
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -17,7 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
@@ -49,16 +46,54 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 	if !replaces {
 		return admission.Allowed("")
 	}
-	if mark, marked := gate.DeletionOf(&pod); marked && mark.Revision == next.Revision && next.Mode == v1alpha1.Enforce {
-		overdue := mark.State != v1alpha1.DeletionFailing && w.Clock.Since(gate.HoldUntil(&pod)) > overdueAfter
-		if mark.State == v1alpha1.DeletionReleased || gate.Kept(&pod) && overdue {
-			return admission.Allowed("")
-		}
-		if gate.Kept(&pod) {
-			return w.deny(&pod, next, mark)
-		}
+	if response, decided := w.answerMarked(&pod, next); decided {
+		return response
 	}
-	risk := w.riskOf(ctx, rules, d.Namespace, &pod, next, w.lacking(ctx, d, next))
+	// What follows writes. Anybody who reaches this port can make up a request, so the pod must really be such a pod.
+	d.Pod = w.currentPod(ctx, &pod)
+	if d.Pod == nil {
+		return admission.Allowed("")
+	}
+	d.Node = w.fleet.NodeNamed(d.Pod.Spec.NodeName)
+	if next, replaces = rules.ReplacementOf(d); !replaces {
+		return admission.Allowed("")
+	}
+	if response, decided := w.answerMarked(d.Pod, next); decided {
+		return response
+	}
+	return w.judgeDeletion(ctx, rules, d, next)
+}
+
+// answerMarked answers by the mark of a pod. It returns false if the pod has none that applies.
+func (w *Webhook) answerMarked(pod *corev1.Pod, next kube.Replacement) (admission.Response, bool) {
+	mark, marked := gate.DeletionOf(pod)
+	overdue := mark.State != v1alpha1.DeletionFailing && w.Clock.Since(gate.HoldUntil(pod)) > overdueAfter
+	switch {
+	case !marked || mark.Revision != next.Revision || next.Mode != v1alpha1.Enforce:
+	case mark.State == v1alpha1.DeletionReleased, gate.Kept(pod) && overdue:
+		return admission.Allowed(""), true
+	case gate.Kept(pod):
+		return w.deny(pod, next, mark), true
+	}
+	return admission.Response{}, false
+}
+
+// currentPod returns a pod as the API server has it, or nil.
+func (w *Webhook) currentPod(ctx context.Context, named *corev1.Pod) *corev1.Pod {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	var pod corev1.Pod
+	if !tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKeyFromObject(named), &pod) || pod.UID != named.UID {
+		return nil
+	}
+	return &pod
+}
+
+// judgeDeletion decides about a deletion that is not held yet.
+func (w *Webhook) judgeDeletion(ctx context.Context, rules *kube.Rules, d kube.Deletion, next kube.Replacement) admission.Response {
+	images := w.imagesAfterAdmission(ctx, d, next)
+	next.Spec = kube.WithImages(next.Spec, images)
+	risk := w.riskOf(ctx, rules, d.Namespace, d.Pod, next, w.lacking(ctx, d, next))
 	switch {
 	case risk == "":
 		return admission.Allowed("")
@@ -67,12 +102,13 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 		w.Events.Eventf(d.Workload, nil, corev1.EventTypeWarning, reasonWouldHold, "Delete", "%s", wording.WouldHoldDeletion(string(risk)))
 		return admission.Allowed("")
 	}
-	mark, err := w.keep(ctx, &pod, next, risk)
-	if err != nil {
-		log.FromContext(ctx).Error(err, "pod not marked, deletion admitted", "pod", client.ObjectKeyFromObject(&pod).String())
+	now := w.Clock.Now().UTC().Truncate(time.Second)
+	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now, State: v1alpha1.DeletionQueued, Risk: string(risk), Images: images}
+	if err := w.keep(ctx, d.Pod, mark, now.Add(next.MaxHold)); err != nil {
+		log.FromContext(ctx).Error(err, "pod not marked, deletion admitted", "pod", client.ObjectKeyFromObject(d.Pod).String())
 		return admission.Allowed("")
 	}
-	return w.deny(&pod, next, mark)
+	return w.deny(d.Pod, next, mark)
 }
 
 // mayHoldDeletions reports whether somebody would end a hold in a namespace.
@@ -116,87 +152,15 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 	return d
 }
 
-// lacking returns the images that must be downloaded for a replacement. For pods that are deleted together, it is those that any of
-// their nodes lacks.
-func (w *Webhook) lacking(ctx context.Context, d kube.Deletion, next kube.Replacement) []kube.Pull {
-	if !next.FitsNode {
-		return kube.Pulls(next.Spec)
-	}
-	nodes := []string{d.Node.Name}
-	if deployment, isDeployment := d.Workload.(*appsv1.Deployment); isDeployment && deployment.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
-		err := packed.Each(ctx, w.Client, func(sibling *corev1.Pod) {
-			if ownerUID(sibling) == ownerUID(d.Pod) && sibling.Spec.NodeName != "" && !kube.Finished(sibling) {
-				nodes = append(nodes, sibling.Spec.NodeName)
-			}
-		}, client.InNamespace(d.Pod.Namespace))
-		if err != nil {
-			log.FromContext(ctx).Error(err, "pods not listed, so only the node of this one is looked at")
-		}
-	}
-	return w.fleet.Lacking(nodes, next.Spec)
-}
-
-// riskOf returns why the deletion for a replacement is held, or nothing. sibling is a pod of the workload.
-func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Namespace, sibling *corev1.Pod, next kube.Replacement, lacking []kube.Pull) pullfirst.Risk {
-	invalid := slices.ContainsFunc(kube.ImageUsers(next.Spec), func(c corev1.Container) bool {
-		_, _, valid := kube.NormalImage(c.Image)
-		return !valid
-	})
-	facts := pullfirst.Deletion{
-		Lacks:      invalid || len(lacking) > 0,
-		Asks:       slices.ContainsFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool { return p.Always }),
-		Always:     next.When == v1alpha1.PullFirstAlways,
-		Paused:     next.Paused,
-		Waves:      next.Waves,
-		OthersHeld: w.rollouts.holds(next) || len(lacking) > 0 && w.passes.siblingFails(sibling),
-		Probe: func() pullfirst.Risk {
-			if invalid {
-				return pullfirst.ImageMissing
-			}
-			return w.probe(ctx, rules.Auditable(next.Spec, ns.Labels), kube.Pulls(next.Spec), lacking)
-		},
-		Covered: func() bool {
-			var beat time.Time
-			if w.Beat != nil {
-				beat = w.Beat()
-			}
-			return w.rollouts.covers(w.Clock.Now(), beat, next, rules.NeedsOf(lacking, next.Spec, ns.Labels))
-		},
-	}
-	if next.Owner.Kind == "Deployment" && facts.Lacks && !facts.OthersHeld {
-		return w.rollouts.sharedRisk(w.Clock.Now(), next, facts.Judge)
-	}
-	return facts.Judge()
-}
-
-// probe asks the registries for all images that the replacement would request, at the same time.
-func (w *Webhook) probe(ctx context.Context, images []kube.Budgeted, pulls, lacking []kube.Pull) pullfirst.Risk {
-	risks := make([]pullfirst.Risk, min(len(images), maxImages))
-	var asking sync.WaitGroup
-	for i, image := range images[:len(risks)] {
-		download := slices.ContainsFunc(lacking, func(p kube.Pull) bool { return p.Image == image.Image })
-		if download || slices.ContainsFunc(pulls, func(p kube.Pull) bool { return p.Image == image.Image && p.Always }) {
-			asking.Go(func() { risks[i] = w.Probe(ctx, image, download) })
-		}
-	}
-	asking.Wait()
-	return cmp.Or(risks...)
-}
-
 // keep marks a pod whose deletion is about to be denied.
-func (w *Webhook) keep(ctx context.Context, pod *corev1.Pod, next kube.Replacement, risk pullfirst.Risk) (v1alpha1.DeletionMark, error) {
-	now := w.Clock.Now().UTC().Truncate(time.Second)
-	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now, State: v1alpha1.DeletionQueued, Risk: string(risk)}
+func (w *Webhook) keep(ctx context.Context, pod *corev1.Pod, mark v1alpha1.DeletionMark, until time.Time) error {
 	before := pod.DeepCopy()
 	before.UID = "" // the patch then names the UID, and fails on a newer pod of the same name
-	gate.Keep(pod, mark, now.Add(next.MaxHold), wording.QueuedDeletion(string(risk)))
+	gate.Keep(pod, mark, until, wording.QueuedDeletion(mark.Risk))
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	// The patch has only our keys, so it needs no lock. With one, a kubelet's write of the status would let the deletion pass.
-	if err := w.Writer.Patch(ctx, pod.DeepCopy(), client.MergeFrom(before), client.FieldOwner(v1alpha1.FieldManager)); err != nil {
-		return mark, fmt.Errorf("marking the pod: %w", err)
-	}
-	return mark, nil
+	return w.Writer.Patch(ctx, pod.DeepCopy(), client.MergeFrom(before), client.FieldOwner(v1alpha1.FieldManager))
 }
 
 // deny answers with 429, as a PodDisruptionBudget does. The pod's owner shows the message in an Event, and tries again.

@@ -18,12 +18,8 @@ import (
 	"github.com/pullpace/pace/pacer/kube"
 )
 
-const (
-	// replacedWithin is how long after a marked pod has gone its replacement may be created.
-	replacedWithin = time.Minute
-	// riskSharedFor is how long the requests that a Deployment makes at the same time get the same answer.
-	riskSharedFor = 5 * time.Second
-)
+// replacedWithin is how long after a marked pod has gone its replacement may be created.
+const replacedWithin = time.Minute
 
 // heldRollouts is what admission knows of the deletions in each rollout. It is safe for concurrent use.
 type heldRollouts struct {
@@ -33,7 +29,6 @@ type heldRollouts struct {
 	rollouts map[types.UID]rollout    // of the marked pods
 	goneAt   map[kube.Owner]time.Time // when a marked pod was last deleted
 	quota    pullfirst.Quota[string, rollout]
-	risks    map[rollout]sharedRisk
 }
 
 // rollout is the change of a workload to a revision.
@@ -46,18 +41,12 @@ func rolloutOf(next kube.Replacement) rollout {
 	return rollout{owner: next.Owner, revision: next.Revision}
 }
 
-type sharedRisk struct {
-	askedAt time.Time
-	risk    func() pullfirst.Risk
-}
-
 func newHeldRollouts() *heldRollouts {
 	return &heldRollouts{
 		marked:   kube.Index[kube.Owner, types.UID, bool]{},
 		kept:     kube.Index[rollout, types.UID, bool]{},
 		rollouts: map[types.UID]rollout{},
 		goneAt:   map[kube.Owner]time.Time{},
-		risks:    map[rollout]sharedRisk{},
 	}
 }
 
@@ -137,17 +126,4 @@ func (h *heldRollouts) covers(now, beat time.Time, next kube.Replacement, needs 
 	defer h.mu.Unlock()
 	h.quota.Booked(beat.Add(-intake.BookedWithin))
 	return h.quota.Covers(now, rolloutOf(next), next.Together, needs)
-}
-
-// sharedRisk returns what judge says, or has said of the same rollout a moment ago.
-func (h *heldRollouts) sharedRisk(now time.Time, next kube.Replacement, judge func() pullfirst.Risk) pullfirst.Risk {
-	h.mu.Lock()
-	maps.DeleteFunc(h.risks, func(_ rollout, shared sharedRisk) bool { return now.Sub(shared.askedAt) >= riskSharedFor })
-	shared, known := h.risks[rolloutOf(next)]
-	if !known {
-		shared = sharedRisk{askedAt: now, risk: sync.OnceValue(judge)}
-		h.risks[rolloutOf(next)] = shared
-	}
-	h.mu.Unlock()
-	return shared.risk()
 }

@@ -84,6 +84,9 @@ type Webhook struct {
 	prices   chan struct{}                  // has one element for each price that is being computed
 
 	suspensions *suspensions
+
+	risks          recent[pullfirst.Risk] // of the rollouts of Deployments, whose pods are all kept or all deleted
+	admittedImages recent[[]v1alpha1.AdmittedImage]
 }
 
 // New returns a webhook that knows no objects yet; see [Webhook.Start].

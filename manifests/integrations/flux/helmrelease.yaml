@@ -46,3 +46,4 @@ spec:
       - /webhooks/5/clientConfig/caBundle
       - /webhooks/6/clientConfig/caBundle
       - /webhooks/7/clientConfig/caBundle
+      - /webhooks/8/clientConfig/caBundle

@@ -140,6 +140,15 @@ stories:
     3m: {}
     7m: {PaceHoldStuck: [{object: node/worker}, {object_namespace: shop, object: pod/debug}]}
     20m: {}
+- name: a rollout to a missing tag keeps its old pods until it is rolled back
+  interval: 1m
+  only: [PaceReplacementFailing]
+  series:
+  - {series: 'pullpace_workload_replacement_failing{namespace="shop",kind="StatefulSet",workload="db",pod="pacer-1"}', values: '_x5 1x20 stale'}
+  at:
+    8m: {}
+    12m: {PaceReplacementFailing: [{namespace: shop, kind: StatefulSet, workload: db}]}
+    30m: {}
 - name: pods slipped by while the webhook was not reached
   interval: 1m
   only: [PacePodsSlippedBy]

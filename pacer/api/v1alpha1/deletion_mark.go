@@ -34,12 +34,23 @@ type DeletionMark struct {
 	State DeletionState `json:"state"`
 	// Risk says why the webhook held the deletion, such as QuotaShort.
 	Risk string `json:"risk,omitempty"`
+	// Images are those of the replacement, if admission webhooks make them differ from its template's.
+	Images []AdmittedImage `json:"images,omitempty"`
 	// Node pulls for the replacement. It is empty until the controller has chosen one.
 	Node string `json:"node,omitempty"`
 	// Reason says why the deletion was released.
 	Reason string `json:"reason,omitempty"`
 	// WokenAt is when the controller last changed the mark so that the pod's owner tries the deletion again.
 	WokenAt time.Time `json:"wokenAt,omitzero"`
+}
+
+// AdmittedImage is an image of a pod after admission.
+//
+// +kubebuilder:object:generate=false
+type AdmittedImage struct {
+	Image string `json:"image"`
+	// Always says that its imagePullPolicy is Always.
+	Always bool `json:"always,omitempty"`
 }
 
 func (m DeletionMark) String() string { return Mark(m) }

@@ -49,7 +49,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 		"Weights":               {func(s *spec) { s.Weights = []v1alpha1.NamespaceWeight{{Namespace: "shop", Weight: 7}} }, pods},
 	}
 	notOfGroups := []string{
-		"NamespaceSelector", "PodSelector", "MaxHold", "MaxGatedPerNamespace", "DeleteFirst", // admission reads these
+		"NamespaceSelector", "PodSelector", "MaxHold", "MaxGatedPerNamespace", "DeleteFirst", "PullFirst.Rollouts", // admission reads these
 		"Placement.EvictWithEmptyDir", // its effect depends on the pod
 		"DefaultClass", "Classes",     // the class depends on the pod
 		"Nodes.Hold", "Nodes.AutoscalerKnowsTaint", "Nodes.MaxHold", "Nodes.PauseDisruption", "Rollouts.AbortBadImage", // the controller acts on these

@@ -1,0 +1,59 @@
+package failsafe
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/gate"
+)
+
+// kept makes a pod a running one whose deletion is held.
+func kept(state v1alpha1.DeletionState) func(*corev1.Pod) {
+	return func(p *corev1.Pod) {
+		ofReplicaSet(p)
+		p.Spec.SchedulingGates = nil
+		p.Spec.NodeName = "a"
+		gate.Keep(p, v1alpha1.DeletionMark{Revision: "r", Since: p.CreationTimestamp.AddDate(1, 0, 0), State: state}, gate.HoldUntil(p), "")
+	}
+}
+
+func TestADeletionWithoutADeadlineIsWokenOnlyOnceTheControllerIsGone(t *testing.T) {
+	t.Parallel()
+	b := makeBench(t, pod(0, time.Second, kept(v1alpha1.DeletionFailing)))
+	b.pass(time.Minute, true)
+	b.pass(time.Minute, false)
+	if _, marked := gate.DeletionOf(b.onlyPod()); !marked {
+		t.Fatal("the mark is removed while the controller may come back")
+	}
+	b.pass(v1alpha1.FailsafeWithin-time.Minute, false)
+	after := b.onlyPod()
+	if _, marked := gate.DeletionOf(after); marked || gate.Kept(after) {
+		t.Errorf("the pod is still marked: %v", after.ObjectMeta)
+	}
+}
+
+func (b *bench) onlyPod() *corev1.Pod {
+	b.t.Helper()
+	var pods corev1.PodList
+	if err := b.client.List(b.t.Context(), &pods); err != nil || len(pods.Items) != 1 {
+		b.t.Fatalf("%d pods: %v", len(pods.Items), err)
+	}
+	return &pods.Items[0]
+}
+
+func TestARunningPodIsNeverReplacedIfItsMarkCannotBeRemoved(t *testing.T) {
+	t.Parallel()
+	running := pod(0, aDay, kept(v1alpha1.DeletionQueued))
+	b := refusingBench(t, running)
+	b.pass(10*time.Minute, false)
+	if !slices.Equal(b.podNames(), []string{running.Name}) {
+		t.Error("the pod was deleted")
+	}
+	if len(b.reportedStuck()) != 1 {
+		t.Error("its hold is not reported as stuck")
+	}
+}

@@ -1,0 +1,104 @@
+package webhook
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/pullpace/pace/internal/packed"
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube"
+)
+
+// imagesAfterAdmission returns the images of a replacement if other webhooks change them. It returns nil if they do not, or if the dry
+// run fails, as it does without the permission to pre-pull. The template's images count then.
+func (w *Webhook) imagesAfterAdmission(ctx context.Context, d kube.Deletion, next kube.Replacement) []v1alpha1.AdmittedImage {
+	if !kube.ChangedByAdmission(&d.Pod.Spec, next.Spec) {
+		return nil
+	}
+	return w.admittedImages.get(w.Clock.Now(), rolloutOf(next), func() []v1alpha1.AdmittedImage {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		pod := kube.DryRunPod(d.Workload, d.Pod)
+		if err := w.Writer.Create(ctx, pod, client.DryRunAll); err != nil {
+			log.FromContext(ctx).V(1).Info("dry run of a replacement failed", "workload", next.Owner.String(), "cause", err.Error())
+			return nil
+		}
+		return kube.AdmittedImages(&pod.Spec, next.Spec)
+	})
+}
+
+// lacking returns the images that must be downloaded for a replacement. For pods that are deleted together, it is those that any of
+// their nodes lacks.
+func (w *Webhook) lacking(ctx context.Context, d kube.Deletion, next kube.Replacement) []kube.Pull {
+	if !next.FitsNode {
+		return kube.Pulls(next.Spec)
+	}
+	nodes := []string{d.Node.Name}
+	if deployment, isDeployment := d.Workload.(*appsv1.Deployment); isDeployment && deployment.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
+		err := packed.Each(ctx, w.Client, func(sibling *corev1.Pod) {
+			if ownerUID(sibling) == ownerUID(d.Pod) && sibling.Spec.NodeName != "" && !kube.Finished(sibling) {
+				nodes = append(nodes, sibling.Spec.NodeName)
+			}
+		}, client.InNamespace(d.Pod.Namespace))
+		if err != nil {
+			log.FromContext(ctx).Error(err, "pods not listed, so only the node of this one is looked at")
+		}
+	}
+	return w.fleet.Lacking(nodes, next.Spec)
+}
+
+// riskOf returns why the deletion for a replacement is held, or nothing. sibling is a pod of the workload.
+func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Namespace, sibling *corev1.Pod, next kube.Replacement, lacking []kube.Pull) pullfirst.Risk {
+	invalid := slices.ContainsFunc(kube.ImageUsers(next.Spec), func(c corev1.Container) bool {
+		_, _, valid := kube.NormalImage(c.Image)
+		return !valid
+	})
+	facts := pullfirst.Deletion{
+		Lacks:      invalid || len(lacking) > 0,
+		Asks:       slices.ContainsFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool { return p.Always }),
+		Always:     next.When == v1alpha1.PullFirstAlways,
+		Paused:     next.Paused,
+		Waves:      next.Waves,
+		OthersHeld: w.rollouts.holds(next) || len(lacking) > 0 && w.passes.siblingFails(sibling),
+		Probe: func() pullfirst.Risk {
+			if invalid {
+				return pullfirst.ImageMissing
+			}
+			return w.probe(ctx, rules.Auditable(next.Spec, ns.Labels), kube.Pulls(next.Spec), lacking)
+		},
+		Covered: func() bool {
+			var beat time.Time
+			if w.Beat != nil {
+				beat = w.Beat()
+			}
+			return w.rollouts.covers(w.Clock.Now(), beat, next, rules.NeedsOf(lacking, next.Spec, ns.Labels))
+		},
+	}
+	if next.Owner.Kind == "Deployment" && facts.Lacks && !facts.OthersHeld {
+		return w.risks.get(w.Clock.Now(), rolloutOf(next), facts.Judge)
+	}
+	return facts.Judge()
+}
+
+// probe asks the registries for all images that the replacement would request, at the same time.
+func (w *Webhook) probe(ctx context.Context, images []kube.Budgeted, pulls, lacking []kube.Pull) pullfirst.Risk {
+	risks := make([]pullfirst.Risk, min(len(images), maxImages))
+	var asking sync.WaitGroup
+	for i, image := range images[:len(risks)] {
+		download := slices.ContainsFunc(lacking, func(p kube.Pull) bool { return p.Image == image.Image })
+		if download || slices.ContainsFunc(pulls, func(p kube.Pull) bool { return p.Image == image.Image && p.Always }) {
+			asking.Go(func() { risks[i] = w.Probe(ctx, image, download) })
+		}
+	}
+	asking.Wait()
+	return cmp.Or(risks...)
+}
