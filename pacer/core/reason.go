@@ -104,7 +104,7 @@ var reasons = []ReasonInfo{
 	{Shadow, NotHeld, "the policy is in Shadow mode", "`kubectl pace mode enforce --dry-run` lists what Enforce mode would change"},
 	{NoBudget, NotHeld, "no PullBudget matches its images", "`kubectl pace budget` shows which registries are paced"},
 	{NotOptedIn, NotHeld, "its namespace is not opted in", "label the namespace pullpace.dev/pace=enabled"},
-	{Recreate, NotHeld, "its Deployment deletes all old pods first", "use strategy RollingUpdate"},
+	{Recreate, NotHeld, "its Deployment deletes all old pods first", "turn on pullFirst.rollouts in the PacePolicy, or use strategy RollingUpdate"},
 	{Excluded, NotHeld, "Pace never holds pods of this kind", ""},
 	{Knative, NotHeld, "Knative marks a revision as failed if its pod has a scheduling gate", "pre-pull its images, or use credentials or a mirror"},
 	{Gang, NotHeld, "it belongs to a gang, whose pods start only together", "pre-pull its images, or use credentials or a mirror"},
