@@ -41,6 +41,29 @@ func planned(t *testing.T, h *harness, flags string) (plan report.Plan, code int
 	return plan, code
 }
 
+// The manifests of db and wiki delete first. With the registry down, their new pods wait for the assumed hour of the outage.
+func TestPlanSaysWhichServicesGoDown(t *testing.T) {
+	t.Parallel()
+	const flags = "-f apps.yaml --nodes 5 --roll-out --outage ghcr.io"
+	files := map[string]string{"apps.yaml": `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {template: {spec: {containers: [{name: c, image: "ghcr.io/acme/db:1"}]}}}}
+---
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: wiki}, spec: {replicas: 2, strategy: {type: Recreate}, template: {spec: {containers: [{name: c, image: "ghcr.io/acme/wiki:1"}]}}}}`}
+	h := repositoryHarness(t, files)
+	h.expect(h.run(strings.Fields("plan "+flags)...), ExitHold)
+	for _, text := range []string{"Without Pace, db and wiki are down for about 1 hour", "With Pace, each service is down for at most", "do first Use Pace with `pullFirst.rollouts: WhenAtRisk`", "REMEDY DOWNTIME"} {
+		if !strings.Contains(said(h), text) {
+			t.Errorf("want %q in\n%s", text, &h.out)
+		}
+	}
+	plan, _ := planned(t, repositoryHarness(t, files), flags)
+	isCured := func(d report.PlannedDowntime) bool {
+		return d.WithoutPace >= 3600 && d.WithPace != nil && *d.WithPace < 10
+	}
+	if len(plan.Downtime) != 2 || !isCured(plan.Downtime[0]) || !isCured(plan.Downtime[1]) {
+		t.Errorf("want an hour without Pace and the 5 s of a start with it, got %+v", plan.Downtime)
+	}
+}
+
 func TestPlanAnswersFirstAndFitsOneScreen(t *testing.T) {
 	t.Parallel()
 	for flags, tc := range map[string]struct {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/simulate/report"
@@ -35,6 +37,8 @@ func downtimeOf(spec *scenario.Spec, policy scenario.Policy, run report.Policy) 
 			Pods:         figures.LowestReadyOf,
 			MissingPods:  figures.LowestReadyOf - figures.LowestReadyPods,
 			DeletesFirst: rollouts[w.Name] > 0 && deletesFirst(w),
+			System:       isSystem(w),
+			OwnPullFirst: string(w.PullFirst),
 		}
 		if lost.DaemonSet {
 			lost.Seconds = figures.MissingPodSeconds
@@ -54,6 +58,11 @@ func downtimeOf(spec *scenario.Spec, policy scenario.Policy, run report.Policy) 
 
 // isTask reports whether a workload's pods run to completion, and so serve nobody.
 func isTask(w *scenario.Workload) bool { return w.IsBatch() || w.Class.Core() == core.ClassCI }
+
+// isSystem reports whether the cluster or Pace itself depends on a workload.
+func isSystem(w *scenario.Workload) bool {
+	return w.Namespace == metav1.NamespaceSystem || w.Namespace == v1alpha1.Namespace || w.Class.Core() == core.ClassNodeCritical
+}
 
 // usualDowntime returns the seconds for which a service may be down when nothing is wrong. A single pod is down in each restart.
 // Several pods are down together only in a rollout that replaces all at once.

@@ -57,6 +57,7 @@ func TestAHerdOfDaemonSetPodsIsToldToUseSmallerBatches(t *testing.T) {
 	r := downtimeCase(t, "daemonset-herd")
 	wantMatches(t, firstLines(r), `ithout Pace, the DaemonSet warmer lacks up to 30 of 30 pods \(15 pod-hours in total\)`)
 	wantInAnswer(t, r, "set `maxUnavailable: 8` for warmer", "the last pod is ready after 9 minutes 40 seconds instead of 30 minutes 25 seconds")
+	wantInAnswer(t, r, "set `waves.size: 8` in the PacePolicy. Then the DaemonSet warmer lacks pods only while they restart")
 	wantNoMatch(t, wholeAnswer(r), "changes nothing")
 	if !slices.ContainsFunc(r.Plan().Remedies, func(remedy report.Remedy) bool { return remedy.Name == "maxUnavailable: 8" }) {
 		t.Errorf("the plan does not list that remedy: %+v", r.Plan().Remedies)
@@ -126,4 +127,58 @@ func TestDowntimeIsNamedWithoutAVerdict(t *testing.T) {
 	r := withRemedies(t, withSpec(t, registryIsDown+`nodePools: [{name: p, nodes: 3}], workloads: [{name: app, kind: StatefulSet, replicas: 1}],
 		policies: [{name: pace, pace: {policy: {pullFirst: {rollouts: Never}}}}]`))
 	wantInAnswer(t, r, "With Pace, app is down for 1 hour")
+}
+
+// logs and net use up the quota of 100 pulls at 15 to 20 minutes. db and wiki roll out at 30 minutes, and the first quota
+// returns at 6 hours 15 minutes. With the image on its node, a pod starts in 5 s.
+func TestPullingFirstKeepsServicesUpInAPlatformUpgrade(t *testing.T) {
+	t.Parallel()
+	r := downtimeCase(t, "platform-upgrade")
+	wantMatches(t, firstLines(r), `\nWithout Pace, db and wiki are down for about 5 hours 4\d minutes`, `With Pace, each service is down for at most \d seconds`)
+	wantInAnswer(t, r, "Pace avoids nearly all downtime by pulling first, but saves little or no time")
+	if len(r.Safeguards) > 0 && r.Safeguards[len(r.Safeguards)-1].Paced {
+		t.Error("a further setting of Pace was tried, although no downtime is left")
+	}
+}
+
+func TestAPolicyThatNeverPullsFirstIsToldTheSetting(t *testing.T) {
+	t.Parallel()
+	r := downtimeCase(t, "platform-upgrade", pullFirst("Never"))
+	wantMatches(t, wholeAnswer(r), "set `pullFirst.rollouts: WhenAtRisk` in the PacePolicy. Then each service is down for at most \\d seconds")
+	wantNoMatch(t, wholeAnswer(r), "Always|by pulling first")
+}
+
+// The node unpacks 10 GB at 100 MB/s, which no mirror shortens.
+const largeImage = `registries: [{name: own, host: registry.example.com}], nodePools: [{name: p, nodes: 3}],
+	images: [{name: db, registry: own, layers: [{digest: all, size: 10GB}]}], timeline: [{at: 1m, setImage: {workload: db}}], `
+
+func TestALargeDownloadIsToldToAlwaysPullFirst(t *testing.T) {
+	t.Parallel()
+	r := withRemedies(t, withSpec(t, largeImage+"workloads: [{name: db, kind: StatefulSet, replicas: 1}]"))
+	wantMatches(t, firstLines(r), `^With or without Pace, db is down for \d minutes?`)
+	wantMatches(t, r.Plan().DoFirst, "^Let Pace pull first: set `pullFirst.rollouts: Always` in the PacePolicy. Then db is down for \\d seconds")
+	choices := r.Choices()
+	if i := slices.IndexFunc(choices, func(c report.Choice) bool { return c.Recommended }); i < 0 || choices[i].Name != "pullFirst: Always and Pace" {
+		t.Errorf("that run is not the recommended one, but number %d", i)
+	}
+}
+
+func TestASettingThatDoesNotApplyIsNotAdvised(t *testing.T) {
+	t.Parallel()
+	for field, want := range map[string]string{
+		"namespace: kube-system": "Pace never pulls first for system workloads (db).",
+		"pullFirst: Never":       "The policy is overridden by `pullFirst: Never` of db.",
+	} {
+		r := withRemedies(t, withSpec(t, largeImage+"workloads: [{name: db, kind: StatefulSet, replicas: 1, "+field+"}]"))
+		wantInAnswer(t, r, want)
+		wantNoMatch(t, wholeAnswer(r), "pullFirst.rollouts")
+	}
+}
+
+// No mirror has an image that never ran, so Pace is the only help, although the rollout ends no sooner.
+func TestPaceComesFirstIfOnlyItKeepsAServiceUp(t *testing.T) {
+	t.Parallel()
+	r := withRemedies(t, withSpec(t, registryIsDown+"nodePools: [{name: p, nodes: 3}], workloads: [{name: app, replicas: 2, strategy: {type: Recreate}}]"))
+	wantMatches(t, firstLines(r), `Without Pace, app is down for 1 hour.* With Pace, app is down for \d seconds`)
+	wantInAnswer(t, r, "Do first: use Pace with `pullFirst.rollouts: WhenAtRisk`")
 }

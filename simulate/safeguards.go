@@ -25,7 +25,7 @@ func withSafeguards(ctx context.Context, r report.Result, spec *scenario.Spec, o
 	}
 	last := r.Main()
 	for _, setting := range pullFirstSettings(spec, r.Main(), batch) {
-		if len(last.Downtime.InRollouts()) == 0 {
+		if !slices.ContainsFunc(last.Downtime.InRollouts(), report.WorkloadDowntime.FollowsPolicy) {
 			break // a run with Pace is slow, and a further setting would cost the user more
 		}
 		var err error
@@ -109,7 +109,7 @@ func pullFirstSettings(spec *scenario.Spec, run report.Policy, batch int) (all [
 		alsoSet = " and " + field(enabled)
 		add("pullFirst: "+string(enabled), field(enabled), enabled, pace.Policy.Waves)
 	}
-	if waves := cmp.Or(pace.Policy.Waves, &v1alpha1.Waves{}); batch > 0 && waves.Size == 0 {
+	if waves := cmp.Or(pace.Policy.Waves, &v1alpha1.Waves{}); batch > 0 && waves.Size == 0 && cmp.Or(waves.By, "Node") == "Node" {
 		name := fmt.Sprintf("waves.size: %d", batch)
 		add(name, "`"+name+"`"+alsoSet, enabled, &v1alpha1.Waves{Size: int32(batch), Canary: waves.Canary})
 	}

@@ -1,6 +1,7 @@
 package capture
 
 import (
+	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -8,44 +9,56 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// assumePullFirst names the workloads that a real Pace treats otherwise than pullFirst of the scenario's policy says.
-func (s *capture) assumePullFirst() {
-	simulated := v1alpha1.InstalledPullFirst().Rollouts
-	if len(s.Policies) > 0 {
-		simulated = s.Policies[0].Spec.PullFirstFor(nil)
-	}
-	var objects []string
-	for _, w := range s.sortedWorkloads() {
-		if own, why := s.ownPullFirst(w); why != "" && own != simulated {
-			objects = append(objects, w.name+": "+why)
-		}
-	}
-	s.assumeOf("workload", scenario.Assumption{
-		Code: "PullFirstExceptions", Weight: scenario.LeftOut, Objects: objects,
-		Message: "The run with Pace applies `pullFirst.rollouts: " + string(simulated) + "` even to %s with another setting, so the real downtime may differ.",
-		Action:  "To see their downtime, set `pullFirst.rollouts` in the scenario's policy.",
-	})
-}
-
-// ownPullFirst returns the setting of a workload that does not follow its policy, and why. why is empty for other workloads, and
-// for those whose simulated rollout starts new pods first.
-func (s *capture) ownPullFirst(w *workload) (own v1alpha1.PullFirstWhen, why string) {
-	switch w.owner.Kind {
-	case jobKind, cronJobKind, podKind, kube.RolloutKind:
-		return "", ""
-	case deploymentKind, daemonSetKind, statefulSetKind:
-	default:
-		return v1alpha1.PullFirstNever, "Never, because of its kind"
+// pullFirstOf returns the setting of a workload that does not follow its PacePolicy. It is empty for other workloads.
+func (s *capture) pullFirstOf(w *workload) v1alpha1.PullFirstWhen {
+	if s.isNeverKept(w) {
+		return v1alpha1.PullFirstNever
 	}
 	object, wasRead := s.objects[w.owner].(client.Object)
-	if !wasRead || !kube.DeletesBeforeCreating(object) { // UnsupportedRules names the strategy OnDelete
-		return "", ""
+	if !wasRead || !kube.DeletesBeforeCreating(object) {
+		return ""
 	}
-	if kube.WhyNeverHeld(w.sample) != "" {
-		return v1alpha1.PullFirstNever, "Never, because its pods are exempt"
+	own, _ := v1alpha1.ParsePullFirst(object.GetAnnotations()[v1alpha1.AnnotationPullFirst])
+	return own
+}
+
+// isNeverKept reports whether the scenario's rollout of a workload deletes first, and Pace would hold none of these deletions in
+// a cluster, whatever its settings are.
+func (s *capture) isNeverKept(w *workload) bool {
+	switch w.owner.Kind {
+	case jobKind, cronJobKind, podKind, kube.RolloutKind:
+		return false
+	case deploymentKind, daemonSetKind, statefulSetKind:
+	default:
+		return true // the scenario has it as a Deployment with maxSurge 0
 	}
-	if own, valid := v1alpha1.ParsePullFirst(object.GetAnnotations()[v1alpha1.AnnotationPullFirst]); valid {
-		return own, string(own) + ", by its annotation"
+	object, wasRead := s.objects[w.owner].(client.Object)
+	switch {
+	case !wasRead:
+		return w.owner.Kind != deploymentKind && kube.WhyNeverHeld(w.sample) != ""
+	case updatesOnDelete(object):
+		return true // a person or an operator deletes the pods
 	}
-	return "", ""
+	return kube.DeletesBeforeCreating(object) && kube.WhyNeverHeld(w.sample) != ""
+}
+
+func updatesOnDelete(workload client.Object) bool {
+	switch w := workload.(type) {
+	case *appsv1.StatefulSet:
+		return w.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType
+	case *appsv1.DaemonSet:
+		return w.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
+	}
+	return false
+}
+
+// assumeNeverKept says why the scenario gives some workloads pullFirst: Never. That matters only in a rollout.
+func (s *capture) assumeNeverKept() {
+	if !s.plan.RollOut {
+		return
+	}
+	s.assumeOf("workload", scenario.Assumption{
+		Code: "NeverPullsFirst", Weight: scenario.Assumed, Objects: s.namesOf(s.isNeverKept),
+		Message: "The scenario sets `pullFirst: Never` for %s. Pace cannot pull first for system pods, other kinds or the strategy OnDelete.",
+	})
 }

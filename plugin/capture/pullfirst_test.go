@@ -45,24 +45,29 @@ func TestAnImportedPolicyKeepsItsPullFirst(t *testing.T) {
 	}
 }
 
-func TestExceptionsToPullFirstAreNamed(t *testing.T) {
+func TestAWorkloadKeepsItsOwnPullFirst(t *testing.T) {
 	t.Parallel()
-	annotated := func(kind, value string) string {
-		return strings.Replace(app(kind, "db", "", ""), "name: db", "name: db, annotations: {pullpace.dev/pull-first: "+value+"}", 1)
+	annotated := func(kind, value, pod string) string {
+		return strings.Replace(app(kind, "db", "", pod), "name: db", "name: db, annotations: {pullpace.dev/pull-first: "+value+"}", 1)
 	}
 	for name, tc := range map[string]struct {
 		manifests string
-		want      []string
+		want      scenario.PullFirstWhen
+		named     bool
 	}{
-		"no annotation":           {app("StatefulSet", "db", "", ""), nil},
-		"another setting":         {annotated("StatefulSet", "never"), []string{"db: Never, by its annotation"}},
-		"the same setting":        {annotated("StatefulSet", "WhenAtRisk"), nil},
-		"an older policy":         {annotated("StatefulSet", "WhenAtRisk") + pacePolicy(""), []string{"db: WhenAtRisk, by its annotation"}},
-		"new pods start first":    {annotated("Deployment", "Always"), nil},
-		"a system-critical agent": {app("DaemonSet", "cni", "", "priorityClassName: system-node-critical,"), []string{"cni: Never, because its pods are exempt"}},
+		"no annotation":        {manifests: app("StatefulSet", "db", "", "")},
+		"Always":               {manifests: annotated("StatefulSet", "Always", ""), want: "Always"},
+		"lower case":           {manifests: annotated("DaemonSet", "never", ""), want: "Never"},
+		"no setting":           {manifests: annotated("StatefulSet", "sometimes", "")},
+		"new pods start first": {manifests: annotated("Deployment", "Always", "")},
+		"system-critical":      {manifests: annotated("DaemonSet", "Always", "priorityClassName: system-node-critical,"), want: "Never", named: true},
+		"OnDelete":             {manifests: app("StatefulSet", "db", "updateStrategy: {type: OnDelete},", ""), want: "Never", named: true},
+		"another kind":         {manifests: app("ReplicaSet", "db", "", ""), want: "Never", named: true},
 	} {
-		if got := assumed(question{manifests: tc.manifests}.scenario(t), "PullFirstExceptions").Objects; !slices.Equal(got, tc.want) {
-			t.Errorf("%s: the exceptions are %q, want %q", name, got, tc.want)
+		s := question{manifests: tc.manifests, plan: Plan{RollOut: true}}.scenario(t)
+		named := slices.Contains(assumed(s, "NeverPullsFirst").Objects, "db")
+		if got := s.Spec.Workloads[0].PullFirst; got != tc.want || named != tc.named {
+			t.Errorf("%s: pullFirst is %q, and an assumption names it: %t; want %q and %t", name, got, named, tc.want, tc.named)
 		}
 	}
 }

@@ -80,6 +80,7 @@ func changes() []change {
 		{"do-not-disrupt", "doNotDisrupt", "", inPodMetadata, "annotations: {karpenter.sh/do-not-disrupt: 'true'}"},
 		{"pack", "neverPack", "", inPodMetadata, "annotations: {pullpace.dev/pack: never}"},
 		{"pack", "neverPack", "Deployment StatefulSet Rollout", inMetadata, "annotations: {pullpace.dev/pack: never}"},
+		{"pull-first", "pullFirst strategy", "StatefulSet DaemonSet", inMetadata, "annotations: {pullpace.dev/pull-first: Always}"},
 		{"image", "image", "", inContainer, "image: 'acme/web:2'"},
 		{"imagePullPolicy", "imagePullPolicy", "", inContainer, "imagePullPolicy: Always"},
 		{"hostPort", "podAntiAffinity", scheduled, inContainer, "ports: [{containerPort: 81, hostPort: 81}]"},

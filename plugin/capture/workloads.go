@@ -183,6 +183,9 @@ func (s *capture) writeWorkload(p *page, w *workload) (leftOut []string) {
 	if strategy := s.strategyOf(w); strategy != "" {
 		fields = append(fields, "strategy: "+strategy)
 	}
+	if when := s.pullFirstOf(w); when != "" {
+		fields = append(fields, "pullFirst: "+string(when))
+	}
 	if (isDaemonSet || choosesNodes(spec)) && len(w.pools) < len(s.pools) {
 		fields = append(fields, "nodePools: "+quoteAll(sets.List(w.pools)))
 	}

@@ -71,7 +71,7 @@ func (s *capture) write(name string) []byte {
 // file puts the assumptions before the rest of a spec. Writing that rest has collected most of them.
 func (s *capture) file(name string, spec *page, title string) []byte {
 	s.assumePullSecrets()
-	s.assumePullFirst()
+	s.assumeNeverKept()
 	s.assumeSettings()
 	s.assumeCapacity()
 	s.assumeDurations()

@@ -24,12 +24,19 @@ type WorkloadDowntime struct {
 	MissingPods, Pods int64
 	// DeletesFirst says that it has a rollout that deletes a pod before it starts the replacement.
 	DeletesFirst bool
+	// System says that the cluster depends on it, so that Pace holds none of its deletions.
+	System bool
+	// OwnPullFirst is its setting if that overrides the policy.
+	OwnPullFirst string
 	// Drained says that it loses pods with nodes that are replaced.
 	Drained bool
 }
 
 // isLong reports whether the downtime is worth a sentence.
 func (d WorkloadDowntime) isLong() bool { return d.Seconds > d.Usual }
+
+// FollowsPolicy reports whether pullFirst of the PacePolicy applies to the workload.
+func (d WorkloadDowntime) FollowsPolicy() bool { return !d.System && d.OwnPullFirst == "" }
 
 // downtimes has some workloads of one run.
 type downtimes []WorkloadDowntime

@@ -102,8 +102,11 @@ func daemonSetsLack(all downtimes) string {
 		missing += d.MissingPods
 		pods += d.Pods
 	}
-	if all.total() == 0 {
+	switch {
+	case all.total() == 0:
 		return subject + " no pod"
+	case len(all.long()) == 0:
+		return subject + " pods only while they restart (" + podTime(all.total()) + " in total)"
 	}
 	return subject + " up to " + Grouped(missing) + " of " + countOf(pods, "pod") + " (" + podTime(all.total()) + " in total)"
 }

@@ -56,18 +56,37 @@ func (r Result) step(action string, safeguard Policy) string {
 func (r Result) againstDowntime() (steps []string) {
 	r = r.schedulable()
 	if cure, first := r.cureComesFirst(); cure.Option != "" && !first {
-		steps = append(steps, "To shorten the downtime, "+r.cureStep(cure))
+		steps = append(steps, "Alternatively, "+r.cureStep(cure))
 	}
 	for _, p := range r.Safeguards {
 		if p.Alone && byDowntime(p, r.Baseline()) < 0 {
 			steps = append(steps, r.step("To lose fewer pods without Pace, "+p.Action, p))
 		}
 	}
+	steps = append(steps, r.beyondThePolicy()...)
 	isDrained := func(d WorkloadDowntime) bool { return d.isLong() && d.Drained }
 	if slices.ContainsFunc(r.Main().downtimes(), isDrained) || slices.ContainsFunc(r.Baseline().downtimes(), isDrained) {
 		steps = append(steps, drainAdvice)
 	}
 	return steps
+}
+
+// beyondThePolicy names the workloads that are down in a rollout with Pace, and that no setting of the PacePolicy can help.
+func (r Result) beyondThePolicy() (sentences []string) {
+	if !r.Main().Paced {
+		return nil
+	}
+	down := downtimes(r.Main().Downtime.InRollouts())
+	if system := down.where(func(d WorkloadDowntime) bool { return d.System }); len(system) > 0 {
+		sentences = append(sentences, "Pace never pulls first for system workloads ("+few(system.names(), maxNamed)+").")
+	}
+	for _, setting := range []string{"Never", "WhenAtRisk"} {
+		if own := down.where(func(d WorkloadDowntime) bool { return !d.System && d.OwnPullFirst == setting }); len(own) > 0 {
+			sentences = append(sentences, "The policy is overridden by `pullFirst: "+setting+"` of "+few(own.names(), maxNamed)+
+				". In a cluster, the annotation `pullpace.dev/pull-first` does that.")
+		}
+	}
+	return sentences
 }
 
 const drainAdvice = "To keep services up while nodes are replaced, use `kubectl pace drain`. It pre-pulls a node's images onto the new " +
