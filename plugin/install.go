@@ -218,6 +218,14 @@ func (o *installOptions) nodeHoldNotes() []string {
 	return nil
 }
 
+// pullFirstNotes tells the owner of a policy from before pullFirst that the setting exists.
+func (o *installOptions) pullFirstNotes() []string {
+	if o.policySpec.PullFirst != nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("the existing PacePolicy does not set pullFirst, so a rollout that deletes its old pods first does that even if the new ones cannot pull. `%s doctor` lists the workloads that the setting would protect", o.s.env.program())}
+}
+
 // nodeWavesRole is the name of the ClusterRole in manifests.NodeWaves.
 const nodeWavesRole = "pacer-node-waves"
 
@@ -254,7 +262,7 @@ func (o *installOptions) preview(ctx context.Context) error {
 		objects = append(objects, defaultPolicyObject(o.policySpec))
 	}
 	model.FindsNone = o.override.WithoutRegistries
-	model.Notes = append(model.Notes, o.nodeHoldNotes()...)
+	model.Notes = slices.Concat(model.Notes, o.nodeHoldNotes(), o.pullFirstNotes())
 	model.Objects = view.Each(objects, func(obj *unstructured.Unstructured) view.Applied { return setup.Applied(obj, "would apply") })
 	return show(o.s, o.out, model, view.InstallPage)
 }
@@ -298,7 +306,7 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 		return err
 	}
 	model.Namespaces, model.FindsNone = len(namespaces), o.override.WithoutRegistries
-	model.Notes = append(model.Notes, o.nodeHoldNotes()...)
+	model.Notes = slices.Concat(model.Notes, o.nodeHoldNotes(), o.pullFirstNotes())
 	return show(o.s, o.out, model, view.InstallPage)
 }
 

@@ -211,6 +211,9 @@ func TestOnlyANewPolicyBeginsToPullFirst(t *testing.T) {
 			h := newHarness(t, readyDeployments(), tc.there...)
 			for _, command := range []string{"install", "install --enforce", "mode shadow"} {
 				h.expect(h.run(strings.Fields(command+" --wait=false")...), ExitOK)
+				if notes := strings.Contains(h.out.String(), "does not set pullFirst"); command != "mode shadow" && notes != (tc.want == v1alpha1.PullFirstNever) {
+					t.Errorf("%s notes the missing field: %t", command, notes)
+				}
 				policy := read(h, &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: defaultPolicyName}})
 				if got := policy.Spec.PullFirstFor(nil); got != tc.want {
 					t.Errorf("after %s, pullFirst.rollouts is %s, want %s", command, got, tc.want)
