@@ -41,7 +41,7 @@ func (l *workload) syncDaemonSet(w *World) {
 		l.findOutdated(w)
 	}
 	surge := int32(l.spec.Strategy.MaxSurge.OfUp(int(d.nodes)))
-	unavailable := int32(max(l.spec.Strategy.MaxUnavailable.OfUp(int(d.nodes)), 1))
+	unavailable := l.daemonsAtOnce()
 	for l.current.pending.count < unavailable {
 		old := l.nextDeletable(w)
 		if old == None {
@@ -69,6 +69,19 @@ func (l *workload) syncDaemonSet(w *World) {
 		}
 		d.outdated = d.outdated[1:]
 	}
+}
+
+// daemonsAtOnce returns how many nodes may lack their pod during a rollout without surge.
+func (l *workload) daemonsAtOnce() int32 {
+	return int32(max(l.spec.Strategy.MaxUnavailable.OfUp(int(l.daemon.nodes)), 1))
+}
+
+// DaemonsAtOnce returns how many pods a DaemonSet without surge replaces at a time, or 0 for another workload.
+func (w *parts) DaemonsAtOnce(id WorkloadID) int {
+	if l := w.workloads[id]; l.daemon != nil {
+		return int(l.daemonsAtOnce())
+	}
+	return 0
 }
 
 // findOutdated lists the Ready pods of other revisions. Those that are not Ready serve nobody, and go at once.

@@ -120,6 +120,17 @@ func TestOldPodsRunUntilTheirReplacementsCanPull(t *testing.T) {
 	}
 }
 
+// A DaemonSet is denied the deletion of all its pods, but only as many nodes may try as would without Pace.
+func TestAFailingRegistryGetsNoMoreAttemptsThanWithoutPace(t *testing.T) {
+	t.Parallel()
+	u := upgrade{workload: "kind: DaemonSet", faults: "{at: 9m59s, for: 50m1s, outage: {registry: hub, mode: HeadOnly429}}"}
+	out, seen := u.play(t)
+	// Chance moves the attempts of a node by a few seconds, so one more may fit in.
+	if alone := play(t, u.decode(t), "unpaced"); seen.kept != 6 || out.ThrottledAttempts > alone.ThrottledAttempts+1 {
+		t.Errorf("%d pods are kept, and %d attempts are throttled; want 6, and %d as without Pace", seen.kept, out.ThrottledAttempts, alone.ThrottledAttempts)
+	}
+}
+
 func TestWithoutTroubleNothingIsHeld(t *testing.T) {
 	t.Parallel()
 	for workload := range kindsThatDeleteFirst() {

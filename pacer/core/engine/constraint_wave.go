@@ -41,6 +41,10 @@ func (waveConstraint) Gates(g *Group) bool { return g.Waves.Size+g.Waves.Canary 
 func (t *turn) waveOf(c *candidate) wave {
 	g := c.group
 	w := wave{places: Unbounded, pulls: Unbounded}
+	if g.AtOnce > 0 && g.Waves.Size <= 0 {
+		w.places = max(0, g.AtOnce-g.prePullPods())
+		w.reason = core.WaveFull
+	}
 	if g.Whole || g.Lane == LaneRollback || (g.Waves.Size <= 0 && g.Waves.Canary <= 0) {
 		return w
 	}

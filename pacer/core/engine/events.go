@@ -307,11 +307,14 @@ type Group struct {
 	Pinned bool `json:"pinned,omitempty"`
 	// PullsFirst says that the pinned pods stand for held deletions. Each pulls the images of a running pod's replacement, so
 	// it waits in the class of its workload.
-	PullsFirst bool        `json:"pullsFirst,omitempty"`
-	Images     []ImageUse  `json:"images"` // the distinct images of a pod, init containers first
-	Pool       core.PoolID `json:"pool"`
-	Room       *Room       `json:"room,omitempty"` // nil: not known, taken as enough
-	Size       Size        `json:"size,omitzero"`  // what one of its pods requests
+	PullsFirst bool `json:"pullsFirst,omitempty"`
+	// AtOnce is how many pods the rollout of such a group replaces at a time; 0: any number. No more of its nodes pull at once,
+	// unless Waves has a size.
+	AtOnce int         `json:"atOnce,omitempty"`
+	Images []ImageUse  `json:"images"` // the distinct images of a pod, init containers first
+	Pool   core.PoolID `json:"pool"`
+	Room   *Room       `json:"room,omitempty"` // nil: not known, taken as enough
+	Size   Size        `json:"size,omitzero"`  // what one of its pods requests
 	// Priority is that of its pods in the scheduler.
 	Priority int32 `json:"priority,omitempty"`
 	// LaterImages are those of the containers after the first, not counting init containers.

@@ -51,3 +51,11 @@ func (t *turn) releasePrepared(c *candidate) {
 		c.stillHeld--
 	}
 }
+
+// prePullPods counts the pods that pull for held deletions now. A stand-in that got no pod only keeps a unit for the replacement.
+//
+// A DaemonSet asks for the deletion of all its pods, because after each denial it picks another. If all those nodes pulled, a registry
+// that fails would get the attempts of 100 nodes where the rollout alone makes those of one.
+func (g *group) prePullPods() int {
+	return len(g.bound.matching(func(p *pod) bool { return p.phase == PodBound && p.nodeExists() }))
+}

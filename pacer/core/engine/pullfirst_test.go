@@ -88,18 +88,22 @@ func TestAHeldDeletionWaitsInTheClassOfItsWorkload(t *testing.T) {
 func TestHeldDeletionsPullInWaves(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		waves Waves
-		want  []int
+		waves  Waves
+		atOnce int
+		want   []int
 	}{
-		"no waves":                 {Waves{}, []int{7}},
-		"three nodes at a time":    {Waves{By: "Node", Size: 3}, []int{3, 3, 1}},
-		"a canary before the rest": {Waves{By: "Node", Canary: 2}, []int{2, 5}},
-		"more canaries than a wave, though stand-ins do not stay": {Waves{By: "Node", Canary: 3, Size: 2}, []int{2, 1, 2, 2}},
+		"no waves":              {Waves{}, 0, []int{7}},
+		"three nodes at a time": {Waves{By: "Node", Size: 3}, 0, []int{3, 3, 1}},
+		"as many as the rollout replaces at once":                 {Waves{}, 2, []int{2, 2, 2, 1}},
+		"a canary, and then as many":                              {Waves{By: "Node", Canary: 1}, 4, []int{1, 4, 2}},
+		"the size of the policy comes first":                      {Waves{By: "Node", Size: 5}, 1, []int{5, 2}},
+		"a canary before the rest":                                {Waves{By: "Node", Canary: 2}, 0, []int{2, 5}},
+		"more canaries than a wave, though stand-ins do not stay": {Waves{By: "Node", Canary: 3, Size: 2}, 0, []int{2, 1, 2, 2}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := followed(100, 100, 7, 9)
-			m.holdDeletions(Group{ID: "agent", Class: core.ClassRollout, Waves: tc.waves}, 7)
+			m.holdDeletions(Group{ID: "agent", Class: core.ClassRollout, Waves: tc.waves, AtOnce: tc.atOnce}, 7)
 			var waves []int
 			for wave := m.pullFirst(); len(wave) > 0; wave = m.pullFirst() {
 				if more := m.pullFirst(); len(more) > 0 {
@@ -112,6 +116,20 @@ func TestHeldDeletionsPullInWaves(t *testing.T) {
 				t.Errorf("waves of %v nodes, want %v", waves, tc.want)
 			}
 		})
+	}
+}
+
+// Without the permission to create pods, a released stand-in stays booked until its pod is replaced.
+func TestHeldDeletionsThatGetNoPrePullDoNotFillTheWave(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 100, 3, 9)
+	m.holdDeletions(Group{ID: "agent", Class: core.ClassRollout, AtOnce: 1}, 3)
+	for i := range 3 {
+		d := m.decide()
+		if releasedOf(d, "agent") != 1 {
+			t.Fatalf("decision %d released %+v, want the next node", i+1, d.Releases)
+		}
+		m.observe(Event{Released: new(d.Releases[0].Booking(d.Releases[0].Pods[0], d.ID))})
 	}
 }
 
