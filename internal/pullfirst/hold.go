@@ -1,6 +1,7 @@
 package pullfirst
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -43,6 +44,7 @@ const (
 // Hold is a held deletion.
 type Hold struct {
 	Pull Pull
+	Risk Risk
 	// Since is when the hold began, and Until is when maxHold ends.
 	Since, Until time.Time
 	// ReleasedAt is when the engine released the pull.
@@ -71,6 +73,11 @@ func (h Hold) End(now time.Time) (reason core.Reason, recheckAt time.Time) {
 	return "", time.Time{}
 }
 
+// doubtsImage reports whether quota alone may not be enough for the replacement to pull.
+func (h Hold) doubtsImage() bool {
+	return h.Pull == Failing || h.Pull != Done && (h.Risk == ImageMissing || h.Risk == RegistryFails)
+}
+
 func endsAt(now, deadline time.Time, reason core.Reason) (core.Reason, time.Time) {
 	if now.Before(deadline) {
 		return "", deadline
@@ -92,7 +99,11 @@ func (r Rollout) Ends(now time.Time) (reasons []core.Reason, recheckAt time.Time
 	reasons = make([]core.Reason, len(r.Holds))
 	allEnd := true
 	var newest time.Time
+	needsProof := slices.ContainsFunc(r.Holds, Hold.doubtsImage)
 	for i, h := range r.Holds {
+		if needsProof && h.Pull == Starting {
+			h.Pull = Running // a slow node must not lose its pod for an image that is not there
+		}
 		var due time.Time
 		reasons[i], due = h.End(now)
 		recheckAt = quota.Earlier(recheckAt, due)

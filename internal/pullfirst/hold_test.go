@@ -56,6 +56,8 @@ func TestWhenAHoldEnds(t *testing.T) {
 func TestWhichHoldsOfARolloutEnd(t *testing.T) {
 	t.Parallel()
 	done, running, failing, expired := held(Done, 0), held(Running, 0), held(Failing, 0), held(Throttled, 0)
+	starting, doubted := held(Starting, 0), held(Starting, 0)
+	doubted.Risk = ImageMissing
 	later := done
 	later.Since = began.Add(10 * time.Second)
 	for name, tc := range map[string]struct {
@@ -64,13 +66,16 @@ func TestWhichHoldsOfARolloutEnd(t *testing.T) {
 		want    []core.Reason
 		recheck time.Duration
 	}{
-		"each by itself":              {Rollout{Holds: []Hold{done, running}}, time.Minute, []core.Reason{core.Warm, ""}, time.Hour},
-		"none before the last":        {Rollout{Holds: []Hold{done, running}, Together: true}, time.Minute, []core.Reason{"", ""}, time.Hour},
-		"all, each for its reason":    {Rollout{Holds: []Hold{done, expired}, Together: true}, time.Hour, []core.Reason{core.Warm, core.HoldExpired}, 0},
-		"none while one is failing":   {Rollout{Holds: []Hold{expired, failing}, Together: true}, 2 * time.Hour, []core.Reason{"", ""}, 0},
-		"none while more are to come": {Rollout{Holds: []Hold{later, done}, Together: true, Unasked: 1}, AskedWithin, []core.Reason{"", ""}, 10*time.Second + AskedWithin},
-		"all if those do not come":    {Rollout{Holds: []Hold{done}, Together: true, Unasked: 1}, AskedWithin, []core.Reason{core.Warm}, 0},
-		"a DaemonSet waits for none":  {Rollout{Holds: []Hold{done}, Unasked: 1}, time.Second, []core.Reason{core.Warm}, 0},
+		"each by itself":                   {Rollout{Holds: []Hold{done, running}}, time.Minute, []core.Reason{core.Warm, ""}, time.Hour},
+		"a slow node, with quota":          {Rollout{Holds: []Hold{starting}}, TriesWithin, []core.Reason{core.Budget}, 0},
+		"slow nodes, without the image":    {Rollout{Holds: []Hold{starting, doubted}}, TriesWithin, []core.Reason{"", ""}, time.Hour},
+		"a slow node beside a failing one": {Rollout{Holds: []Hold{starting, failing}}, TriesWithin, []core.Reason{"", ""}, time.Hour},
+		"none before the last":             {Rollout{Holds: []Hold{done, running}, Together: true}, time.Minute, []core.Reason{"", ""}, time.Hour},
+		"all, each for its reason":         {Rollout{Holds: []Hold{done, expired}, Together: true}, time.Hour, []core.Reason{core.Warm, core.HoldExpired}, 0},
+		"none while one is failing":        {Rollout{Holds: []Hold{expired, failing}, Together: true}, 2 * time.Hour, []core.Reason{"", ""}, 0},
+		"none while more are to come":      {Rollout{Holds: []Hold{later, done}, Together: true, Unasked: 1}, AskedWithin, []core.Reason{"", ""}, 10*time.Second + AskedWithin},
+		"all if those do not come":         {Rollout{Holds: []Hold{done}, Together: true, Unasked: 1}, AskedWithin, []core.Reason{core.Warm}, 0},
+		"a DaemonSet waits for none":       {Rollout{Holds: []Hold{done}, Unasked: 1}, time.Second, []core.Reason{core.Warm}, 0},
 	} {
 		reasons, recheckAt := tc.rollout.Ends(began.Add(tc.now))
 		if !slices.Equal(reasons, tc.want) || !recheckAt.Equal(moment(tc.recheck)) {

@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -173,6 +174,7 @@ func gatedReplacement(owner client.Object, i int) *corev1.Pod {
 
 func threeKeptAgents() (*appsv1.DaemonSet, []*corev1.Pod, []client.Object) {
 	agent := shop.DaemonSet()
+	agent.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = new(intstr.FromInt(3))
 	pods := []*corev1.Pod{keptPod(agent, agent, 0, "a"), keptPod(agent, agent, 1, "b"), keptPod(agent, agent, 2, "c")}
 	return agent, pods, []client.Object{agent, pods[0], pods[1], pods[2]}
 }
@@ -230,19 +232,18 @@ func TestADaemonSetIsPulledAsTheQuotaAllowsAndListedUnderItsName(t *testing.T) {
 func TestAFailingPullKeepsThePodsBeyondTheDeadlineUntilARollback(t *testing.T) {
 	t.Parallel()
 	agent, pods, objects := threeKeptAgents()
-	b := pullFirstBench(t, 1, nil, objects...)
+	agent.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = new(intstr.FromInt(1))
+	b := pullFirstBench(t, 10, nil, objects...)
 	b.takeTurns(3)
 	b.kubelet("a", noSuchTag)
-	b.wantStates("after one failure, which may be the node's", pods, failing, pulling, queued)
-	b.kubelet("b", noSuchTag)
-	b.wantStates("after two failures", pods, failing, failing, queued)
+	b.wantStates("after the failure, with one pod replaced at a time", pods, failing, queued, queued)
 	if said := b.newEventsAbout(reasonReplacementFailing); len(said) != 1 || !strings.Contains(said[0], "node a cannot pull docker.io/acme/web:v2") {
 		t.Errorf("Events: %q", said)
 	}
 	b.mustTake(3 * time.Hour)
 	b.takeTurns(3)
 	b.wantStates("after the deadline", pods, failing, failing, failing)
-	b.wantPullers("after the deadline", "a", "b")
+	b.wantPullers("after the deadline", "a")
 	if shop.Scrape(b.metrics)["pullpace_workload_replacement_failing{kind=DaemonSet,namespace=shop,workload=agent}"] != 1 {
 		t.Error("the metric of the alert is not set")
 	}

@@ -130,7 +130,7 @@ func (t *deletionTracker) hold(now time.Time, w *trackedWorkload, rollout *heldR
 		return nil
 	}
 	if d == nil {
-		d = &heldDeletion{hold: pullfirst.Hold{Since: p.mark.Since, Until: p.until}}
+		d = &heldDeletion{hold: pullfirst.Hold{Risk: pullfirst.Risk(p.mark.Risk), Since: p.mark.Since, Until: p.until}}
 		rollout.deletions[id] = d
 	}
 	rollout.overridden = rollout.overridden || ordersNow(w.override, p.mark.Since)
@@ -274,11 +274,16 @@ func (t *deletionTracker) forget(rollout *heldRollout, id core.PodID) {
 	rollout.prepared = slices.DeleteFunc(rollout.prepared, func(n *preparedNode) bool { return n.predecessor == id })
 }
 
-// wakeDaemonSet touches a released pod while the DaemonSet may delete another one.
-func wakeDaemonSet(now time.Time, set *appsv1.DaemonSet, rollout *heldRollout, marked map[core.PodID]*markedPod, out *Deletions) {
+// replacedAtOnce returns how many nodes may lack their pod while a DaemonSet without surge rolls out.
+func replacedAtOnce(set *appsv1.DaemonSet) int {
 	bound := ptr.Deref(set.Spec.UpdateStrategy.RollingUpdate, appsv1.RollingUpdateDaemonSet{}).MaxUnavailable
 	allowed, _ := intstr.GetScaledValueFromIntOrPercent(bound, int(set.Status.DesiredNumberScheduled), true) // 0 with an error
-	if int(set.Status.NumberUnavailable) >= max(allowed, 1) {
+	return max(allowed, 1)
+}
+
+// wakeDaemonSet touches a released pod while the DaemonSet may delete another one.
+func wakeDaemonSet(now time.Time, set *appsv1.DaemonSet, rollout *heldRollout, marked map[core.PodID]*markedPod, out *Deletions) {
+	if int(set.Status.NumberUnavailable) >= replacedAtOnce(set) {
 		return // its next pod that becomes Ready wakes it
 	}
 	for _, id := range slices.Sorted(maps.Keys(rollout.deletions)) {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -238,6 +239,9 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Owner.Gated = t.isGated(g, w)
 	next.Owner.Settled = false
 	next.Owner.NeverPack = w.neverPack || ForbidsPacking(g.anyPod().object().Annotations)
+	if set, isDaemonSet := w.object().(*appsv1.DaemonSet); isDaemonSet && next.PullsFirst {
+		next.AtOnce = replacedAtOnce(set)
+	}
 	if r := t.workloads.sets[g.set]; r != nil {
 		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.availablePods, r.Live)) // the status may still count an evicted pod
 		more, last := w.Ahead(&r.setRevision, next.Lane)
