@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
@@ -40,6 +41,14 @@ const (
 	// rejects the pod, or the node is full. The replacement pulls for itself, with the quota that is reserved for it.
 	Skipped
 )
+
+// After returns the state of a pull if one more of its images has failed. It is Running until then.
+func (p Pull) After(failure feedback.Class) Pull {
+	if p != Failing && (failure == feedback.Throttled || failure == feedback.KubeletQPS) {
+		return Throttled
+	}
+	return Failing
+}
 
 // Hold is a held deletion.
 type Hold struct {

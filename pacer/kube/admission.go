@@ -262,24 +262,6 @@ func (r *Rules) OnlyPlaces(pod *corev1.Pod, namespace *corev1.Namespace) bool {
 	return hasUnknownDeadline(pod) && policyFor(r.policies, namespace.Labels, pod.Labels).onlyPlaces(pod)
 }
 
-// refuses returns why pods of a Deployment are not held because of how it replaces them, or
-// nothing. Pace keeps the old pods while new ones wait, which takes an extra pod. A Deployment that
-// never makes an extra pod may not tolerate one.
-func (p *policy) refuses(d *appsv1.Deployment) core.Reason {
-	if d == nil {
-		return ""
-	}
-	if d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType {
-		return core.Recreate
-	}
-	r := d.Spec.Strategy.RollingUpdate
-	replacesInPlace := p.spec.DeleteFirst != v1alpha1.PauseRollout && r != nil && gate.IsZero(r.MaxSurge)
-	if replacesInPlace || p.spec.DeleteFirst == v1alpha1.NeverHold && DeletesFirst(d) {
-		return core.Excluded
-	}
-	return ""
-}
-
 // jobController manages the Jobs that no other controller does.
 const jobController = "kubernetes.io/job-controller"
 

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -274,16 +272,9 @@ func (t *deletionTracker) forget(rollout *heldRollout, id core.PodID) {
 	rollout.prepared = slices.DeleteFunc(rollout.prepared, func(n *preparedNode) bool { return n.predecessor == id })
 }
 
-// replacedAtOnce returns how many nodes may lack their pod while a DaemonSet without surge rolls out.
-func replacedAtOnce(set *appsv1.DaemonSet) int {
-	bound := ptr.Deref(set.Spec.UpdateStrategy.RollingUpdate, appsv1.RollingUpdateDaemonSet{}).MaxUnavailable
-	allowed, _ := intstr.GetScaledValueFromIntOrPercent(bound, int(set.Status.DesiredNumberScheduled), true) // 0 with an error
-	return max(allowed, 1)
-}
-
 // wakeDaemonSet touches a released pod while the DaemonSet may delete another one.
 func wakeDaemonSet(now time.Time, set *appsv1.DaemonSet, rollout *heldRollout, marked map[core.PodID]*markedPod, out *Deletions) {
-	if int(set.Status.NumberUnavailable) >= replacedAtOnce(set) {
+	if int(set.Status.NumberUnavailable) >= daemonsAtOnce(set) {
 		return // its next pod that becomes Ready wakes it
 	}
 	for _, id := range slices.Sorted(maps.Keys(rollout.deletions)) {

@@ -240,7 +240,7 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Owner.Settled = false
 	next.Owner.NeverPack = w.neverPack || ForbidsPacking(g.anyPod().object().Annotations)
 	if set, isDaemonSet := w.object().(*appsv1.DaemonSet); isDaemonSet && next.PullsFirst {
-		next.AtOnce = replacedAtOnce(set)
+		next.AtOnce = daemonsAtOnce(set)
 	}
 	if r := t.workloads.sets[g.set]; r != nil {
 		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.availablePods, r.Live)) // the status may still count an evicted pod

@@ -12,7 +12,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 )
 
@@ -77,20 +76,15 @@ func (t *pullerTracker) observe(d *heldDeletion, pod *corev1.Pod) {
 	if tracked == nil {
 		return
 	}
-	throttled := false
+	if d.hold.Pull != pullfirst.Starting || len(tracked.announced.Started) > 0 {
+		d.hold.Pull = pullfirst.Running
+	}
 	for _, f := range inOrder(t.failures.failuresIn(tracked)) {
-		if f.Class != feedback.Throttled && f.Class != feedback.KubeletQPS {
-			d.hold.Pull = pullfirst.Failing
+		d.hold.Pull = d.hold.Pull.After(f.Class)
+		if d.hold.Pull == pullfirst.Failing {
 			d.failure = f.PullFailure
 			return
 		}
-		throttled = true
-	}
-	switch {
-	case throttled:
-		d.hold.Pull = pullfirst.Throttled
-	case d.hold.Pull != pullfirst.Starting || len(tracked.announced.Started) > 0:
-		d.hold.Pull = pullfirst.Running
 	}
 }
 

@@ -90,6 +90,13 @@ func DeletesFirst(d *appsv1.Deployment) bool {
 	return r != nil && r.MaxUnavailable != nil && !gate.IsZero(r.MaxUnavailable)
 }
 
+// daemonsAtOnce returns how many nodes may lack their pod while a DaemonSet without surge rolls out.
+func daemonsAtOnce(set *appsv1.DaemonSet) int {
+	bound := ptr.Deref(set.Spec.UpdateStrategy.RollingUpdate, appsv1.RollingUpdateDaemonSet{}).MaxUnavailable
+	allowed, _ := intstr.GetScaledValueFromIntOrPercent(bound, int(set.Status.DesiredNumberScheduled), true) // 0 with an error
+	return max(allowed, 1)
+}
+
 // Bounds returns how many pods a rolling update may add, and how many it may remove, at once. It
 // goes by what the user wrote, and not by what Pace changed while pods are held.
 func Bounds(d *appsv1.Deployment) (surge, unavailable int32) {

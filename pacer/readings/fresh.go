@@ -18,12 +18,8 @@ import (
 	"github.com/pullpace/pace/pacer/kube"
 )
 
+// freshPerSecond and freshAtOnce bound the requests that tenants can cause. One upgrade of a large chart must fit.
 const (
-	// freshFor is how long an answer stands for all deletions of a rollout.
-	freshFor = 3 * time.Second
-	// answersWithin is how long a registry may take before it counts as not answering. The API server waits 5 s for the webhook.
-	answersWithin = 2500 * time.Millisecond
-	// freshPerSecond and freshAtOnce bound the requests that tenants can cause. One upgrade of a large chart must fit.
 	freshPerSecond = 20
 	freshAtOnce    = 200
 )
@@ -43,11 +39,8 @@ type FreshProbes struct {
 
 type freshProbe struct {
 	sentAt time.Time
-	answer func() freshAnswer // waits for the registry
+	answer func() pullfirst.Answer // waits for the registry
 }
-
-// freshAnswer is the risk for a node that has the image and only asks again, and for one that must download it.
-type freshAnswer struct{ head, download pullfirst.Risk }
 
 // NewFreshProbes returns a FreshProbes that has asked nothing.
 func NewFreshProbes(open Open, reader client.Reader, now func() time.Time) *FreshProbes {
@@ -58,13 +51,10 @@ func NewFreshProbes(open Open, reader client.Reader, now func() time.Time) *Fres
 // unless the registry charges for that.
 func (f *FreshProbes) Risk(ctx context.Context, image kube.Budgeted, download bool) pullfirst.Risk {
 	probe := f.probeOf(ctx, image)
-	switch {
-	case probe == nil:
+	if probe == nil {
 		return ""
-	case download:
-		return probe.answer().download
 	}
-	return probe.answer().head
+	return probe.answer().Risk(download)
 }
 
 // probeOf returns the recent probe of an image, or begins one. It returns nil if too many were sent.
@@ -72,55 +62,51 @@ func (f *FreshProbes) probeOf(ctx context.Context, image kube.Budgeted) *freshPr
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	now := f.now()
-	maps.DeleteFunc(f.recent, func(_ kube.Budgeted, p *freshProbe) bool { return now.Sub(p.sentAt) >= freshFor })
+	maps.DeleteFunc(f.recent, func(_ kube.Budgeted, p *freshProbe) bool { return now.Sub(p.sentAt) >= pullfirst.AnswerValidFor })
 	if f.recent[image] == nil && f.pace.AllowN(now, 1) {
 		shared := context.WithoutCancel(ctx) // other requests wait for the same answer
-		f.recent[image] = &freshProbe{sentAt: now, answer: sync.OnceValue(func() freshAnswer { return f.ask(shared, image) })}
+		f.recent[image] = &freshProbe{sentAt: now, answer: sync.OnceValue(func() pullfirst.Answer { return f.ask(shared, image) })}
 	}
 	return f.recent[image]
 }
 
-func (f *FreshProbes) ask(ctx context.Context, image kube.Budgeted) freshAnswer {
-	ctx, cancel := context.WithTimeout(ctx, answersWithin)
+func (f *FreshProbes) ask(ctx context.Context, image kube.Budgeted) pullfirst.Answer {
+	ctx, cancel := context.WithTimeout(ctx, pullfirst.AnswerWithin)
 	defer cancel()
 	logger := log.FromContext(ctx).V(1).WithValues("image", image.Image, "budget", image.Budget)
 	var budget v1alpha1.PullBudget
 	if err := f.reader.Get(ctx, client.ObjectKey{Name: image.Budget}, &budget); err != nil {
 		logger.Info("image not probed", "cause", err.Error())
-		return freshAnswer{}
+		return pullfirst.Answer{}
 	}
 	if budget.ProbesCharged() {
-		return freshAnswer{}
+		return pullfirst.Answer{}
 	}
 	asker, err := f.open(ctx, &budget)
 	if err != nil {
 		logger.Info("image not probed", "cause", err.Error())
-		return freshAnswer{}
+		return pullfirst.Answer{}
 	}
 	seen, err := asker.Probe(ctx, string(image.Image))
 	if err != nil {
 		logger.Info("probe of an image failed", "cause", err.Error())
 		if seen.SentAt.IsZero() { // no request was sent, as for an image that is named by its mirror
-			return freshAnswer{}
+			return pullfirst.Answer{}
 		}
 	}
-	return riskOf(seen, image, &budget)
+	return answerOf(seen, image, &budget)
 }
 
-// riskOf returns what an answer means for a kubelet. A wrong guess of a risk costs a few seconds, because the pre-pull then
-// succeeds. But a refusal is no risk: Pace usually lacks the pod's credentials, and would hold every rollout of a private image.
-func riskOf(seen quota.Observation, image kube.Budgeted, budget *v1alpha1.PullBudget) freshAnswer {
+// answerOf returns what a probe shows of a kubelet's pull.
+func answerOf(seen quota.Observation, image kube.Budgeted, budget *v1alpha1.PullBudget) pullfirst.Answer {
+	// If Pace has never reached the registry, only the nodes may have a route to it.
 	wasReached := slices.ContainsFunc(budget.Status.Accounts, func(a v1alpha1.AccountStatus) bool { return a.SentAt != nil })
-	switch {
-	case seen.Status == http.StatusNotFound:
-		return freshAnswer{head: pullfirst.ImageMissing, download: pullfirst.ImageMissing}
-	case seen.Status >= http.StatusInternalServerError, seen.Status == 0 && wasReached: // otherwise only the nodes may have a route
-		return freshAnswer{head: pullfirst.RegistryFails, download: pullfirst.RegistryFails}
-	case !asksAsKubelet(image, budget):
-	case seen.Status == http.StatusTooManyRequests:
-		return freshAnswer{head: pullfirst.QuotaShort, download: pullfirst.QuotaShort}
-	case seen.Header.HasRemaining && seen.Header.Remaining < quota.MaxPerPull:
-		return freshAnswer{download: pullfirst.QuotaShort}
+	sameAccount := asksAsKubelet(image, budget)
+	return pullfirst.Answer{
+		Missing:   seen.Status == http.StatusNotFound,
+		Fails:     seen.Status >= http.StatusInternalServerError || seen.Status == 0 && wasReached,
+		Throttled: sameAccount && seen.Status == http.StatusTooManyRequests,
+		Remaining: seen.Header.Remaining,
+		Counted:   sameAccount && seen.Header.HasRemaining,
 	}
-	return freshAnswer{}
 }

@@ -76,7 +76,7 @@ func TestTheDeletionsOfOneMomentShareAProbe(t *testing.T) {
 		probes.Risk(t.Context(), image, true)
 	}
 	registry.answer.Status = 503
-	now = now.Add(freshFor)
+	now = now.Add(pullfirst.AnswerValidFor)
 	if risk := probes.Risk(t.Context(), image, true); risk != pullfirst.RegistryFails || registry.probes != 2 {
 		t.Errorf("risk %q after %d probes, want RegistryFails after 2", risk, registry.probes)
 	}

@@ -2,13 +2,11 @@ package policy
 
 import (
 	"slices"
-	"time"
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/simulate/model"
 )
 
@@ -23,12 +21,6 @@ type deletionAdmission struct {
 	// failing has the new pods whose status has shown a failed pull, for each rollout that has deleted a pod.
 	failing map[replicaSet]map[model.PodID]bool
 }
-
-// The webhook waits for a registry for headWithin, and reuses its answer for headValidFor.
-const (
-	headWithin   = 2500 * time.Millisecond
-	headValidFor = 3 * time.Second
-)
 
 // setting returns when the deletions of a workload are held.
 func (a *deletionAdmission) setting(w *workload) v1alpha1.PullFirstWhen {
@@ -77,28 +69,24 @@ func (a *deletionAdmission) probe(images, lacking []model.ImageID) pullfirst.Ris
 			continue
 		}
 		answer, known := a.answers[image]
-		if !known || a.world.Now()-answer.SentAt >= headValidFor {
+		if !known || a.world.Now()-answer.SentAt >= pullfirst.AnswerValidFor {
 			answer = a.world.Head(a.index, image, payers[0].addresses[0])
 			a.answers[image] = answer
 		}
-		if risk := riskOf(answer, slices.Contains(lacking, image)); risk != "" {
+		if risk := answerOf(answer).Risk(slices.Contains(lacking, image)); risk != "" {
 			return risk
 		}
 	}
 	return ""
 }
 
-// riskOf returns what an answer means for a kubelet that downloads the image, or only asks for it.
-func riskOf(answer model.Reading, downloads bool) pullfirst.Risk {
-	switch {
-	case answer.At-answer.SentAt > headWithin, answer.Status == 0, answer.Status >= 500:
-		return pullfirst.RegistryFails
-	case answer.Status == 429:
-		return pullfirst.QuotaShort
-	case downloads && answer.Known && !answer.Exempt && core.Units(answer.Remaining) < quota.MaxPerPull:
-		return pullfirst.QuotaShort
+func answerOf(head model.Reading) pullfirst.Answer {
+	return pullfirst.Answer{
+		Fails:     head.At-head.SentAt > pullfirst.AnswerWithin || head.Status == 0 || head.Status >= 500,
+		Throttled: head.Status == 429,
+		Remaining: core.Units(head.Remaining),
+		Counted:   head.Known && !head.Exempt,
 	}
-	return ""
 }
 
 // hasFailingPod reports whether a new pod of a rollout fails to pull. Failures are collected from the first call on.

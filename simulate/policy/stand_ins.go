@@ -9,7 +9,6 @@ import (
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/simulate/model"
 )
@@ -136,11 +135,7 @@ func (d *deletions) showFailure(h *heldDeletion, image model.ImageID, failure *e
 	before := h.Pull
 	h.Pull = pullfirst.Running
 	for _, f := range h.failures {
-		if f.Class != feedback.Throttled && f.Class != feedback.KubeletQPS {
-			h.Pull = pullfirst.Failing
-			break
-		}
-		h.Pull = pullfirst.Throttled
+		h.Pull = h.Pull.After(f.Class)
 	}
 	if h.Pull != before {
 		h.rollout.changed = append(h.rollout.changed, h)
