@@ -10,6 +10,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/ordinary"
+	"github.com/pullpace/pace/test/e2e/pullfirst"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -73,6 +74,7 @@ func (b *builder) cases() []suite.Case {
 		withPatience(b.twoClusters("two-clusters"), 5*time.Minute), // it starts a cluster
 		ordinary.HealthyRegistry(b.lab),
 		ordinary.FreeSlots(b.lab),
+		pullfirst.MissingTag(b.lab),
 		b.newCase("mid-hold", used, midHold),
 		b.newCase("told-once", stage.Options{Window: 3 * time.Minute}, toldOnce),
 		b.newCase("first-in-line", stage.Options{Window: 2 * time.Minute}, firstInLine),
@@ -191,10 +193,10 @@ func Plan(lab *stage.Lab) stage.Plan {
 // their image is. People can work as usual while pods wait. A killed controller forgets nothing.
 // Without the controller nothing waits for ever, nor if a policy rejects releases. Uninstalling leaves nothing behind.
 // The API server refuses what the threat model says it does. Pods that wait for a volume or an init container cost
-// nobody anything.
+// nobody anything. A mistyped tag stops no running pod.
 func promised() []string {
 	return []string{
-		"paced", "follow-the-image", "healthy-registry", "free-slots", "mid-hold", "threat-model", "controller-killed",
+		"paced", "follow-the-image", "healthy-registry", "free-slots", "missing-tag", "mid-hold", "threat-model", "controller-killed",
 		"api-server-restarted", "controller-gone", "release-denied", "uninstall",
 	}
 }

@@ -44,6 +44,7 @@ import (
 	"github.com/pullpace/pace/test/e2e/nodes"
 	"github.com/pullpace/pace/test/e2e/ordinary"
 	"github.com/pullpace/pace/test/e2e/peers"
+	"github.com/pullpace/pace/test/e2e/pullfirst"
 	"github.com/pullpace/pace/test/e2e/silent"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
@@ -85,7 +86,7 @@ func suites() map[string]func(*stage.Lab) stage.Plan {
 	return map[string]func(*stage.Lab) stage.Plan{
 		"promises": mainjob.Promises, "main": mainjob.Plan, "feedback": stage.Plain(feedback.Cases), "nodes": nodes.Plan, "argo": argo.Plan,
 		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan, "silent": silent.Plan, "ordinary": ordinary.Plan,
-		"evictions": evictions.Plan, "enforce": nodes.EnforcePlan,
+		"evictions": evictions.Plan, "enforce": nodes.EnforcePlan, "pull-first": pullfirst.Plan,
 		"fidelity": func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
 	}
 }
@@ -95,7 +96,7 @@ const allSuites = "all"
 
 // suitesOfAll returns their names. The promises are left out: the main suite has them too.
 func suitesOfAll() []string {
-	return []string{"main", "feedback", "nodes", "enforce", "lost", "large", "silent", "ordinary", "evictions", "argo", "peers", "fidelity"}
+	return []string{"main", "feedback", "nodes", "enforce", "lost", "large", "silent", "ordinary", "evictions", "pull-first", "argo", "peers", "fidelity"}
 }
 
 // sideBySide is how many cases run at once. With a fourth the API server, kubelets and controller
@@ -200,7 +201,7 @@ func buildPrograms(ctx context.Context, name string) error {
 	}
 	sets := []func(context.Context) (string, error){builder.Components}
 	switch name {
-	case "main", "promises":
+	case "main", "promises", "pull-first":
 		sets = append(sets, builder.Helm)
 	case "nodes", "enforce":
 		sets = append(sets, builder.Autoscaler)

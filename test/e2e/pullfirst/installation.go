@@ -1,0 +1,165 @@
+//go:build linux
+
+package pullfirst
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/test/e2e/stage"
+	"github.com/pullpace/pace/test/e2e/suite"
+)
+
+// startHeld installs a service for each controller, and returns when their rollouts are held for quota.
+func startHeld(ctx context.Context, s *stage.Stage) (*release, error) {
+	r, err := install(ctx, s, oneOfEachController()...)
+	if err != nil {
+		return nil, err
+	}
+	return r, r.holdForQuota(ctx)
+}
+
+// leaveEnforce switches to Shadow mode during a hold. Pace then only reports what it would hold.
+func leaveEnforce(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
+	r, err := startHeld(ctx, s)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Says(ctx, 0, []string{"Enforce mode"}, "pace", "mode", "enforce")) }()
+	began := time.Now()
+	said := s.Kubectl(ctx, "pace", "mode", "shadow")
+	fmt.Printf("%s\n\n", said)
+	if err := errors.Join(said.Tells(0), r.awaitDeletions(ctx, time.Now().Add(promptly), r.services...)); err != nil {
+		return err
+	}
+	report.Note("went_on_after", seconds(time.Since(began)))
+	said, err = r.awaitWords(ctx, []string{queue().name}, eventsOf(queue(), "WouldHoldDeletion")...)
+	fmt.Printf("%s\n\n", said)
+	return errors.Join(err, r.awaitClean(ctx))
+}
+
+// loseLeader kills the leader during a hold. The next one must end the hold when the quota returns.
+func loseLeader(ctx context.Context, s *stage.Stage, report *suite.Report) error {
+	r, err := startHeld(ctx, s)
+	if err != nil {
+		return err
+	}
+	var lease coordinationv1.Lease
+	if err := s.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: "pullpace-leader"}, &lease); err != nil {
+		return fmt.Errorf("asking for the leader: %w", err)
+	}
+	leader, _, _ := strings.Cut(*lease.Spec.HolderIdentity, "_")
+	if err := s.KillPod(ctx, v1alpha1.Namespace, leader); err != nil {
+		return err
+	}
+	return errors.Join(r.finishWithQuota(ctx, report), s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer"))
+}
+
+// finishWithQuota waits for the end of rollouts that were held for quota. They must go on within doneMargin after it returns.
+func (r *release) finishWithQuota(ctx context.Context, report *suite.Report) error {
+	all, err := r.awaitDone(ctx)
+	if err != nil {
+		return err
+	}
+	for _, s := range r.services {
+		report.Note(s.name+"_went_on_after", seconds(all[s].firstDeletion))
+		report.Note(s.name+"_down", seconds(all[s].down))
+		if late := all[s].firstDeletion - r.Options.Window; late > doneMargin {
+			err = errors.Join(err, fmt.Errorf("%s went on %s after the quota returned, want at most %s", s, seconds(late), doneMargin))
+		}
+	}
+	return errors.Join(err, r.awaitClean(ctx))
+}
+
+// freeWithin is how long the failsafe may take to release everything after the controller's last scheduling cycle. promptly is
+// added for its next look.
+const freeWithin = 5*time.Minute + promptly
+
+// loseController removes the controller during a hold. The webhook then denies nothing, but only the failsafe wakes the
+// workloads' controllers.
+func loseController(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
+	r, err := startHeld(ctx, s)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, scaleController(ctx, s, 2)) }()
+	if err := errors.Join(scaleController(ctx, s, 0), s.ControllerGone(ctx)); err != nil {
+		return err
+	}
+	gone := time.Now()
+	if err := r.awaitDeletions(ctx, gone.Add(freeWithin), r.services...); err != nil {
+		return err
+	}
+	report.Note("went_on_after", seconds(time.Since(gone)))
+	within, cancel := context.WithDeadline(ctx, gone.Add(freeWithin))
+	defer cancel()
+	_, err = s.AwaitPods(within, "", "no pod to be kept", func(pods []corev1.Pod) bool { return stage.Count(pods, gate.Kept) == 0 })
+	report.Note("free_after", seconds(time.Since(gone)))
+	return err
+}
+
+func scaleController(ctx context.Context, s *stage.Stage, replicas int) error {
+	if err := s.Kubectl(ctx, "scale", "deploy/pacer", "-n", v1alpha1.Namespace, fmt.Sprint("--replicas=", replicas)).Tells(0); err != nil {
+		return err
+	}
+	return s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer")
+}
+
+// holdWithoutPrePulls takes away the permission to create pods. The old pods must still run until the quota returns.
+func holdWithoutPrePulls(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
+	defer func() {
+		err = errors.Join(err, s.Install(ctx, append(stage.Enforcing(), "--without-prepulls=false")...))
+	}()
+	if err := s.Install(ctx, append(stage.Enforcing(), "--without-prepulls")...); err != nil {
+		return err
+	}
+	r, err := startHeld(ctx, s)
+	if err != nil {
+		return err
+	}
+	if err := r.finishWithQuota(ctx, report); err != nil {
+		return err
+	}
+	h, err := r.recorder.history()
+	if n := h.prePulls(); n > 0 {
+		err = errors.Join(err, fmt.Errorf("%d pre-pull pods were created, so the case proves nothing", n))
+	}
+	return errors.Join(err, s.CheckNoneRefused(), r.checkKeptUntilQuota())
+}
+
+// checkKeptUntilQuota returns an error if a service lost a pod while the quota was spent.
+func (r *release) checkKeptUntilQuota() error {
+	all, err := r.outcomes()
+	for s, o := range all {
+		if o.firstDeletion < r.Options.Window {
+			err = errors.Join(err, fmt.Errorf("%s lost a pod after %s, but the quota returned after %s", s, seconds(o.firstDeletion), r.Options.Window))
+		}
+	}
+	return err
+}
+
+// uninstall removes Pace during a hold. As with gates, it lets the rollouts go on as the quota allows. It must be the last case.
+func uninstall(ctx context.Context, s *stage.Stage, report *suite.Report) error {
+	r, err := startHeld(ctx, s)
+	if err != nil {
+		return err
+	}
+	said := s.Kubectl(ctx, "pace", "uninstall")
+	fmt.Printf("%s\n\n", said)
+	if err := said.Tells(0); err != nil {
+		return err
+	}
+	if err := r.finishWithQuota(ctx, report); err != nil {
+		return err
+	}
+	return errors.Join(s.CheckNoneRefused(), r.checkKeptUntilQuota(), s.NothingLeft(ctx, stage.KeptCRDs))
+}
