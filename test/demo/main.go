@@ -1,5 +1,6 @@
 // Command demo shows what Pace gains. It plays the same rollout without Pace and with it, against a registry
-// that allows few pulls, and then loses a node: first in a simulation, then on a real cluster on this machine.
+// that allows few pulls. It then loses a node, and upgrades a database whose registry is down: first in a
+// simulation, then on a real cluster on this machine.
 //
 //	go run ./test/demo [-simulated] [-nodes N] [-limit N] [-window D] [-logs DIR]
 //

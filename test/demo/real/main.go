@@ -1,8 +1,8 @@
 //go:build linux
 
 // Command real plays the demo's case on a real local cluster: the same rollout twice,
-// left to the kubelets and paced, each on an account of its own at one registry, and then
-// the loss of a node. Command demo builds and runs it.
+// left to the kubelets and paced, each on an account of its own at one registry, then
+// the loss of a node, and a database's rollout while its registry is down. Command demo builds and runs it.
 package main
 
 import (
@@ -51,8 +51,8 @@ func run(ctx context.Context, args []string) error {
 	return d.ground.Stop()
 }
 
-// play rolls out without Pace and then with it, loses a node, and prints the results. It returns an error if they are not
-// what Pace promises.
+// play rolls out without Pace and then with it, loses a node, upgrades a database, and prints the results. It returns an error
+// if they are not what Pace promises.
 func (d *demo) play(ctx context.Context, simulated scene.Played) (err error) {
 	var played scene.Played
 	if played.Alone, err = d.leftAlone(ctx); err != nil {
@@ -64,12 +64,33 @@ func (d *demo) play(ctx context.Context, simulated scene.Played) (err error) {
 	if err := d.loseNode(ctx, &played); err != nil {
 		return err
 	}
+	upgrades, err := d.playDatabase(ctx)
+	if err != nil {
+		return err
+	}
 	d.out.Say("\n%d nodes, %d pods, %d pulls in any %s\n", d.Nodes, d.Pods(), d.Limit, d.Window)
 	if err := scene.Table(d.out, scene.Column{Name: "SIMULATED", Played: simulated}, scene.Column{Name: "REAL", Played: played}); err != nil {
 		return err
 	}
 	d.out.Say("\n%s", d.Line(simulated, played))
-	return played.Verdict()
+	return errors.Join(played.Verdict(), upgrades.Verdict())
+}
+
+// playDatabase plays the last part, and prints its results beside the simulated ones.
+func (d *demo) playDatabase(ctx context.Context) (played scene.Upgrades, err error) {
+	db, err := scene.ReadDatabase()
+	if err != nil {
+		return played, err
+	}
+	simulated, err := db.Simulate(ctx)
+	if err != nil {
+		return played, err
+	}
+	if played, err = d.upgradeDatabases(ctx, db); err != nil {
+		return played, err
+	}
+	d.out.Say("")
+	return played, scene.UpgradeTable(d.out, scene.UpgradeColumn{Name: "SIMULATED", Upgrades: simulated}, scene.UpgradeColumn{Name: "REAL", Upgrades: played})
 }
 
 // failed keeps the logs, the state of the cluster and the trace of decisions, and adds to the error where they are.

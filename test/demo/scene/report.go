@@ -82,11 +82,11 @@ type Column struct {
 
 // Table prints the results side by side.
 func Table(w io.Writer, columns ...Column) error {
-	t := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
-	for i, c := range columns {
-		fmt.Fprint(t, strings.Repeat("\t", min(i, 1)+1), c.Name)
+	var names []string
+	for _, c := range columns {
+		names = append(names, c.Name)
 	}
-	fmt.Fprintln(t)
+	t := newTable(w, names)
 	row := func(name string, cells func(Column) (alone, paced string)) {
 		fmt.Fprint(t, name)
 		for _, c := range columns {
@@ -95,7 +95,6 @@ func Table(w io.Writer, columns ...Column) error {
 		}
 		fmt.Fprintln(t)
 	}
-	row("", func(Column) (string, string) { return "without Pace", "with Pace" })
 	row("all pods ready after", func(c Column) (string, string) { return span(c.Alone.Took), span(c.Paced.Took) })
 	row("pulls", func(c Column) (string, string) {
 		return strconv.FormatInt(c.Alone.Pulls, 10), strconv.FormatInt(c.Paced.Pulls, 10)
@@ -108,6 +107,14 @@ func Table(w io.Writer, columns ...Column) error {
 		return strconv.Itoa(c.Alone.Lost.Refused), strconv.Itoa(c.Paced.Lost.Refused)
 	})
 	return t.Flush()
+}
+
+// newTable begins a table that has, for each name, a column without Pace and one with it.
+func newTable(w io.Writer, names []string) *tabwriter.Writer {
+	t := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
+	fmt.Fprintln(t, "\t"+strings.Join(names, "\t\t"))
+	fmt.Fprintln(t, strings.Repeat("\twithout Pace\twith Pace", len(names)))
+	return t
 }
 
 // nodes returns how many nodes a workload runs on, or the range if they differ.

@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -41,8 +42,26 @@ func run(ctx context.Context, args []string) error {
 	}
 	fmt.Printf("\nWith Pace all pods are ready %.1f times as fast.\n", played.Faster())
 	fmt.Printf("Change the case and play it again: kubectl pace simulate %s\n", scene.File)
+	upgrades, err := simulateDatabase(ctx)
+	if err != nil {
+		return err
+	}
 	if *only {
-		return played.Verdict()
+		return errors.Join(played.Verdict(), upgrades.Verdict())
 	}
 	return nil // the real cluster is judged
+}
+
+// simulateDatabase plays and prints the last part.
+func simulateDatabase(ctx context.Context) (scene.Upgrades, error) {
+	db, err := scene.ReadDatabase()
+	if err != nil {
+		return scene.Upgrades{}, err
+	}
+	upgrades, err := db.Simulate(ctx)
+	if err != nil {
+		return upgrades, err
+	}
+	fmt.Printf("\n%s\nPace keeps the old pod running until the node has the new image.\n\n", db.Story())
+	return upgrades, scene.UpgradeTable(os.Stdout, scene.UpgradeColumn{Name: "SIMULATED", Upgrades: upgrades})
 }
