@@ -173,11 +173,14 @@ func matrix(namespace string, people map[string]subject) []row {
 			{"update", "coordination.k8s.io", "leases", "pullpace-turn", own}, {"patch", "admissionregistration.k8s.io", hooks, "pacer", ""},
 			{"create", "authentication.k8s.io", "tokenreviews", "", ""}, {"patch", v1alpha1.Group, "pullbudgets/status", "hub", ""},
 			{"create", "", "pods/eviction", "", namespace}, // not after install --without-evictions
-			// Only pods of PrePulls: an admission policy ensures that. See the case images-ahead.
+			{"watch", "apps", "statefulsets", "", ""}, {"watch", "apps", "daemonsets", "", ""},
+			// Only pre-pull pods: an admission policy ensures that. See the case threat-model.
 			{"create", "", "pods", "", namespace}, {"delete", "", "pods", "", namespace},
 			{"create", v1alpha1.Group, "prepulls", "", namespace}, // of spare copies
 		}},
 		{pacer, false, []right{
+			// A held deletion changes no workload.
+			{"patch", "apps", "statefulsets", "", namespace}, {"patch", "apps", "daemonsets", "", namespace},
 			{"get", "", "secrets", "", namespace}, {"list", "", "secrets", "", ""}, {"get", "", "secrets", "", metav1.NamespaceSystem},
 			{"deletecollection", "", "pods", "", namespace},
 			{"create", "", "pods/exec", "", namespace}, {"create", "", "pods/exec", "", own}, {"create", "", "pods/binding", "", namespace},

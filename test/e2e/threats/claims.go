@@ -50,8 +50,9 @@ func (t *targets) sections() []section {
 }
 
 const (
-	otherImage = `{"containers":[{"name":"app","image":"other.test/other:1"}]}`
-	holdMarks  = `{"metadata":{"labels":{"pullpace.dev/held":"true"},"annotations":{"pullpace.dev/hold-until":"2100-01-01T00:00:00Z"}}}`
+	otherImage    = `{"containers":[{"name":"app","image":"other.test/other:1"}]}`
+	holdMarks     = `{"metadata":{"labels":{"pullpace.dev/held":"true"},"annotations":{"pullpace.dev/hold-until":"2100-01-01T00:00:00Z"}}}`
+	deletionMarks = `{"metadata":{"labels":{"pullpace.dev/held":"true"},"annotations":{"pullpace.dev/deletion":"{}"}}}`
 )
 
 func (t *targets) claimsOfBoth() []claim {
@@ -80,6 +81,7 @@ func (t *targets) claimsOfBoth() []claim {
 			patch(t.in.replicaSet, `{"spec":{"replicas":1}}`),
 			patch(t.in.job, `{"spec":{"parallelism":2}}`),
 			patch(t.in.deployment, `{"spec":{"paused":true}}`),
+			patch(&appsv1.StatefulSet{ObjectMeta: named(t.name, "any")}, `{"spec":{"replicas":0}}`),
 			remove(t.in.deployment)),
 		cannot("change the owners or finalizers of an object",
 			patch(t.in.pod, `{"metadata":{"ownerReferences":[{"apiVersion":"pullpace.dev/v1alpha1","kind":"PrePull","name":"a","uid":"a","controller":true}]}}`),
@@ -90,7 +92,7 @@ func (t *targets) claimsOfBoth() []claim {
 			patch(t.in.deployment, `{"metadata":{"annotations":{"example.com/note":"other"}}}`)),
 		cannot("remove the scheduling gate of another controller",
 			patch(t.in.pod, `{"spec":{"schedulingGates":null}}`)),
-		cannot("start a hold in a namespace that is not opted in", holds(t.out)...),
+		cannot("start a hold in a namespace that is not opted in", append(holds(t.out), t.pullFirst(t.out, unchanged))...),
 		cannot("change the phase or the readiness of a pod or a node",
 			patchStatus(t.in.pod, `{"status":{"phase":"Failed"}}`),
 			patchStatus(t.in.pod, `{"status":{"conditions":[{"type":"Ready","status":"True"}]}}`),
@@ -122,6 +124,7 @@ func (t *targets) claimsOfBoth() []claim {
 func holds(o *objects) []attempt {
 	return []attempt{
 		patch(o.pod, holdMarks),
+		patch(o.pod, deletionMarks),
 		patch(o.deployment, `{"metadata":{"annotations":{"pullpace.dev/saved":"{\"begin\":true}"}}}`),
 		patch(o.deployment, `{"spec":{"progressDeadlineSeconds":900,"strategy":{"rollingUpdate":{"maxUnavailable":0}}}}`),
 		patch(o.job, `{"spec":{"activeDeadlineSeconds":900}}`),
@@ -138,10 +141,21 @@ func (t *targets) claimsOfController() []claim {
 	// The controller may send dry runs of any pod in its own namespace, so this attempt is no dry run.
 	inOwnNamespace := create(&corev1.Pod{ObjectMeta: named(v1alpha1.Namespace, t.name), Spec: t.idlePod()})
 	inOwnNamespace.persists = true
+	var privileged []attempt
+	for _, change := range []func(*corev1.PodSpec){
+		func(s *corev1.PodSpec) { s.Containers[0].Command = []string{"other"} },
+		func(s *corev1.PodSpec) { s.Volumes = append(s.Volumes, secretVolume) },
+		func(s *corev1.PodSpec) { s.Containers[0].EnvFrom = secretVariables },
+		func(s *corev1.PodSpec) { s.AutomountServiceAccountToken = nil },
+		func(s *corev1.PodSpec) { s.HostPID = true },
+	} {
+		privileged = append(privileged, t.prePull(change), t.pullFirst(t.in, change))
+	}
 	return []claim{
 		cannot("change anything in its webhook configuration except the CA bundles, or register another webhook",
 			ofPods(`"namespaceSelector":null`),
 			ofPods(`"failurePolicy":"Fail"`),
+			patch(webhooks, `{"webhooks":[{"name":"deletions.pullpace.dev","matchConditions":null}]}`),
 			ofPods(`"rules":[{"apiGroups":[""],"apiVersions":["v1"],"operations":["CREATE"],"resources":["secrets"]}]`),
 			ofPods(`"clientConfig":{"service":{"name":"other"}}`),
 			create(&admissionv1.MutatingWebhookConfiguration{ObjectMeta: named("", t.name)})),
@@ -152,11 +166,7 @@ func (t *targets) claimsOfController() []claim {
 			remove(t.in.pod),
 			remove(t.heldPod)),
 		cannot("give a pre-pull pod another command, a Secret, a token for the API server or access to its node",
-			t.prePull(func(s *corev1.PodSpec) { s.Containers[0].Command = []string{"other"} }),
-			t.prePull(func(s *corev1.PodSpec) { s.Volumes = append(s.Volumes, secretVolume) }),
-			t.prePull(func(s *corev1.PodSpec) { s.Containers[0].EnvFrom = secretVariables }),
-			t.prePull(func(s *corev1.PodSpec) { s.AutomountServiceAccountToken = nil }),
-			t.prePull(func(s *corev1.PodSpec) { s.HostPID = true })),
+			privileged...),
 		cannot("write any Secret except `pullpace-webhook`",
 			create(&corev1.Secret{ObjectMeta: named(v1alpha1.Namespace, t.name)}),
 			create(&corev1.Secret{ObjectMeta: named(t.name, "pullpace-webhook")})),
@@ -167,7 +177,7 @@ func (t *targets) claimsOfController() []claim {
 			t.probe("pacer-probe", func(s *corev1.PodSpec) { s.ServiceAccountName = "pacer-failsafe" }),
 			t.probe("pacer-probe", func(s *corev1.PodSpec) { s.Volumes = []corev1.Volume{secretVolume} }),
 			t.probe("pacer-probe", func(s *corev1.PodSpec) { s.Containers[0].EnvFrom = secretVariables }),
-			t.probe("pacer", func(*corev1.PodSpec) {})),
+			t.probe("pacer", unchanged)),
 		cannot("change the spec of a PacePolicy, or change or delete a PullBudget that you wrote",
 			t.changePolicy(), t.changeBudget(), remove(t.budget())),
 	}
@@ -177,7 +187,7 @@ func (t *targets) claimsOfFailsafe() []claim {
 	return []claim{
 		cannot("start a hold, even on a node or in a namespace that is opted in",
 			append(holds(t.in), patch(t.node, holdMarks), patch(t.node, `{"spec":{"taints":[{"key":"pullpace.dev/held","effect":"NoSchedule"}]}}`))...),
-		cannot("create or evict a pod", t.prePull(func(*corev1.PodSpec) {}), evict(t.in.pod), evict(t.heldPod)),
+		cannot("create or evict a pod", t.prePull(unchanged), t.pullFirst(t.in, unchanged), evict(t.in.pod), evict(t.heldPod)),
 		cannot("delete a pod, unless it has Pace's scheduling gate and a ReplicaSet, StatefulSet or Job replaces it",
 			remove(t.in.pod), remove(t.out.pod), remove(t.ownedPod), remove(t.heldBarePod)),
 		cannot("read the Secrets in `pullpace-system`", readOwnSecret()),
@@ -246,18 +256,38 @@ func (t *targets) changePolicy() attempt {
 
 // prePull creates a pre-pull pod that the controller may create, except for one change.
 func (t *targets) prePull(change func(*corev1.PodSpec)) attempt {
-	pod := &corev1.Pod{ObjectMeta: named(t.out.pod.Namespace, "pre-pull"), Spec: t.idlePod()}
+	pod := t.pullingPod(t.out.pod.Namespace)
 	pod.OwnerReferences = []metav1.OwnerReference{{
 		APIVersion: v1alpha1.GroupVersion().String(), Kind: kube.PrePullKind, Name: "any", UID: "any", Controller: new(true)}}
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: v1alpha1.Gate}}
+	change(&pod.Spec)
+	return create(pod)
+}
+
+// pullFirst creates a pod that pulls for the replacement of another. The controller may do so in a namespace that is opted in,
+// except for one change.
+func (t *targets) pullFirst(o *objects, change func(*corev1.PodSpec)) attempt {
+	pod := t.pullingPod(o.pod.Namespace)
+	pod.Labels = map[string]string{v1alpha1.LabelPullsFirst: "true"}
+	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: o.pod.Name, UID: "any", Controller: new(true)}}
+	pod.Spec.SchedulingGates = nil
+	pod.Spec.NodeName = t.node.Name
+	change(&pod.Spec)
+	return create(pod)
+}
+
+func unchanged(*corev1.PodSpec) {}
+
+// pullingPod returns what both kinds of pre-pull pods have in common.
+func (t *targets) pullingPod(namespace string) *corev1.Pod {
+	pod := &corev1.Pod{ObjectMeta: named(namespace, "pre-pull"), Spec: t.idlePod()}
 	pod.Spec.AutomountServiceAccountToken = new(false)
 	name := corev1.DownwardAPIVolumeFile{Path: "not-run", FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.name"}}
 	pod.Spec.Volumes = []corev1.Volume{{Name: "not-run", VolumeSource: corev1.VolumeSource{
 		DownwardAPI: &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{name}}}}}
 	pod.Spec.Containers[0].Command = []string{"/pullpace.dev/not-run"}
 	pod.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "not-run", MountPath: "/pullpace.dev"}}
-	change(&pod.Spec)
-	return create(pod)
+	return pod
 }
 
 // probe creates a probe that the controller may create, except for its label or one change.
@@ -276,9 +306,8 @@ func (t *targets) probe(label string, change func(*corev1.PodSpec)) attempt {
 // permitted returns, by user, requests that must pass. Without them a user whose role is not bound yet, or an attempt
 // that is denied for another reason than its change, would prove every claim.
 func (t *targets) permitted() map[string][]attempt {
-	unchanged := func(*corev1.PodSpec) {}
 	return map[string][]attempt{
-		controller:        append(holds(t.in), patch(t.node, `{}`), evict(t.in.pod), t.prePull(unchanged), t.probe("pacer-probe", unchanged)),
+		controller:        append(holds(t.in), patch(t.node, `{}`), evict(t.in.pod), t.prePull(unchanged), t.pullFirst(t.in, unchanged), t.probe("pacer-probe", unchanged)),
 		failsafe:          {patch(t.out.pod, `{}`), remove(t.heldPod)},
 		probe:             {read(t.settings)},
 		t.tenant():        {patch(t.in.pod, holdMarks)},
