@@ -30,6 +30,23 @@ func Create(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod,
 	return nil, refusal
 }
 
+// urgentCPU is a limit under which a container starts at full speed. The limit also applies to the runtime's own setup of the
+// container, which takes seconds with that of [New].
+const urgentCPU = "500m"
+
+// CreateUrgent is [Create] for a pod that a rollout waits for. It asks for a higher CPU limit first, which a ResourceQuota or a
+// LimitRange may refuse.
+func CreateUrgent(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
+	urgent := pod.DeepCopy()
+	for i := range urgent.Spec.Containers {
+		urgent.Spec.Containers[i].Resources.Limits[corev1.ResourceCPU] = resource.MustParse(urgentCPU)
+	}
+	if created, err := tryCreate(ctx, c, urgent); !mayAdapt(err) {
+		return created, err
+	}
+	return Create(ctx, c, pod)
+}
+
 // createWithAnyResources creates a pod with the smallest requests that its namespace allows, so that it fits on nodes that are
 // nearly full. The defaults of the namespace come last, because they are sized for containers that run.
 func createWithAnyResources(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
