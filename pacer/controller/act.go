@@ -77,8 +77,10 @@ type start struct {
 	together int
 	// created is the pre-pull pod that was made for the stand-in of a held deletion. nil: none can be made.
 	created *corev1.Pod
-	tried   bool
-	err     error
+	// testsQuota says that it is released only to find out whether an account that is reported as empty has quota.
+	testsQuota bool
+	tried      bool
+	err        error
 }
 
 // choose returns what starts in this turn: everything that nobody may hold any more, excess nodes, and what the
@@ -100,6 +102,7 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 			chosen[id] = true
 		}
 		s.letting.Mark = releaseMark(d, s.release, sharing)
+		s.testsQuota = testsQuota(d, s.release)
 		starts = append(starts, &s)
 	}
 	for _, freed := range append(tracker.FreedNodes(), excess...) {
@@ -229,6 +232,9 @@ func (r *releaser) finish(ctx context.Context, starts []*start) int {
 				notPlaced[s.release.Group] = true
 				r.notePlacementRefused(ctx, s, placement)
 			}
+		case s.err == nil && s.pullsFirst() && s.created == nil && s.testsQuota:
+			// Without a pre-pull, the test would cost a running pod.
+			r.engines.observe(r.clock.Now(), r.engines.tracker.QueuePullAgain(s.ids[0])...)
 		case s.err == nil && s.pullsFirst():
 			started++
 			logRelease(decisions, s)

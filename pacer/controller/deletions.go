@@ -19,6 +19,7 @@ import (
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
@@ -128,23 +129,30 @@ func (s *start) pullsFirst() bool {
 	return isPod && kube.IsStandIn(pod)
 }
 
+// testsQuota reports whether a release is an attempt on an account that the registry reports as empty.
+func testsQuota(d engine.Decision, release engine.Release) bool {
+	return release.Reason == core.Hopeless && slices.ContainsFunc(d.Accounts, func(v engine.View) bool {
+		return v.Remaining == 0 && slices.ContainsFunc(release.Cost, func(c engine.Cost) bool { return c.Account == v.Account })
+	})
+}
+
 // pullFirst creates the pod that a released stand-in stood for. If that is not permitted, the release still counts: the deletion then
 // passes, and the replacement has the quota.
 func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod) error {
 	if !r.rights.deletePods {
 		return nil
 	}
-	created, err := pullpod.Create(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), kube.PrePullPod(standIn, s.letting.Mark))
+	created, err := pullpod.CreateUrgent(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), kube.PrePullPod(standIn, s.letting.Mark))
 	switch {
 	case err == nil:
 		s.created = created
-	case refusal.Is(err) && !apierrors.IsAlreadyExists(err):
+	case !refusal.Is(err) || apierrors.IsAlreadyExists(err):
+		return fmt.Errorf("creating a pre-pull pod: %w", err)
+	case !s.testsQuota:
 		owner := standIn.OwnerReferences[0]
 		kept := &corev1.ObjectReference{APIVersion: owner.APIVersion, Kind: owner.Kind, Namespace: standIn.Namespace, Name: owner.Name, UID: owner.UID}
 		r.announcer.events.Eventf(kept, nil, corev1.EventTypeWarning, reasonNotPrePulled, "PrePull", "%s",
 			wording.Event("The deletion passes without a pre-pull, because the pre-pull pod was rejected: "+err.Error()))
-	default:
-		return fmt.Errorf("creating a pre-pull pod: %w", err)
 	}
 	return nil
 }

@@ -287,6 +287,46 @@ func TestWithoutAPrePullHoldsRestOnTheQuota(t *testing.T) {
 	}
 }
 
+// The engine lets one pull try when others have emptied an account at once, because the registry may be wrong.
+func TestOnlyAPrePullTriesAnAccountThatIsReportedAsEmpty(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		reject error
+		want   v1alpha1.DeletionState
+	}{
+		"with a pre-pull": {nil, pulling},
+		"without":         {apierrors.NewForbidden(corev1.Resource("pods"), "", fmt.Errorf("exceeded quota")), queued},
+	} {
+		db := shop.StatefulSet()
+		pods := []*corev1.Pod{keptPod(db, db, 2, "c")}
+		b := pullFirstBench(t, 10, tc.reject, db)
+		rewrite(b, shop.Budget(0), func(budget *v1alpha1.PullBudget) {
+			budget.Spec.Limit = nil
+			budget.Generation++
+		})
+		probeFor := func(remaining core.Units, turns int) {
+			for range turns {
+				b.setRemaining(remaining)
+				b.mustTake(settled)
+			}
+		}
+		probeFor(10, 3)
+		b.mustTake(time.Hour) // soon after a start, the pulls of an earlier leader would explain the empty account
+		probeFor(10, 3)
+		b.mustTake(time.Minute) // the next probe of an idle account is minutes away
+		b.setRemaining(0)
+		b.createPods(pods[0])
+		b.takeTurns(3)
+		b.wantStates(name+", on a probe result from before the hold", pods, queued)
+		probeFor(0, 10)
+		b.wantStates(name, pods, tc.want)
+		if tc.reject != nil {
+			probeFor(10, 10)
+			b.wantStates("when the quota is back", pods, released)
+		}
+	}
+}
+
 func TestARecreateDeploymentLosesItsPodsTogether(t *testing.T) {
 	t.Parallel()
 	web, old := shop.Replacing(shop.Recreate)

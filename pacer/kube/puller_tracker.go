@@ -155,6 +155,13 @@ func (t *pullerTracker) created(now time.Time, standIn core.PodID, pod *corev1.P
 	t.events.emit(engine.Event{Released: &engine.Booking{Pod: d.puller, Served: &engine.Served{}}})
 }
 
+// withdraw implements [Tracker.QueuePullAgain].
+func (t *pullerTracker) withdraw(standIn core.PodID) {
+	if d := t.deletions.deletionOf(t.pods.byID[standIn]); d != nil {
+		t.drop(d)
+	}
+}
+
 // drop ends the pull for a deletion. A real pod stays known until it is deleted; see spent.
 func (t *pullerTracker) drop(d *heldDeletion) {
 	if p := t.pods.byID[d.puller]; p != nil && IsStandIn(p.object()) {

@@ -27,6 +27,12 @@ func (t *Tracker) PullsFirstAs(now time.Time, standIn core.PodID, pod *corev1.Po
 	return t.events.take()
 }
 
+// QueuePullAgain takes back the release of a stand-in. Its deletion stays held, and gets another stand-in.
+func (t *Tracker) QueuePullAgain(standIn core.PodID) []engine.Event {
+	t.pullers.withdraw(standIn)
+	return t.events.take()
+}
+
 // StatefulSet takes in a StatefulSet.
 func (t *Tracker) StatefulSet(s *appsv1.StatefulSet) []engine.Event {
 	owner := Owner{Kind: statefulKind, Namespace: s.Namespace, Name: s.Name}

@@ -53,20 +53,28 @@ func (p *placer) repairPulls(c *candidate, warm *placement.Node) bool {
 	return p.turn.gain(c) <= c.packing.Price(max(warm.Pods+1, plan.Share))
 }
 
-// awaitsProbe holds repairs for a probe that is due within readingWithin, unless one was sent since they were created. An idle
-// account is probed every 5 minutes, and others may have taken the last units since.
+// awaitsProbe holds repairs for the probes that are about to be sent.
 func (p *placer) awaitsProbe(c *candidate) bool {
-	until := c.group.heldSince.Add(readingWithin)
 	for _, a := range c.accounts {
-		due := a.ledger.NextProbe(true, probeJitter)
-		if !a.unlimited && !due.IsZero() && due.Before(until) && p.turn.now.Before(until) && a.ledger.LastAttempt().Before(c.group.heldSince) {
-			p.turn.wakeAt(until)
-			p.turn.expireAt(p.turn.now) // any probe result ends the wait
+		if p.turn.waitsForProbe(c, a) {
 			c.hold(core.WaitingForReading, a.account.ID)
 			c.awaitsReading = true
 		}
 	}
 	return c.awaitsReading
+}
+
+// waitsForProbe reports whether a probe is due within readingWithin, and none was sent since the candidate's pods were created. An
+// idle account is probed every 5 minutes, and others may have taken the last units since.
+func (t *turn) waitsForProbe(c *candidate, a *accountState) bool {
+	until := c.group.heldSince.Add(readingWithin)
+	due := a.ledger.NextProbe(true, probeJitter)
+	waits := !a.unlimited && !due.IsZero() && due.Before(until) && t.now.Before(until) && a.ledger.LastAttempt().Before(c.group.heldSince)
+	if waits {
+		t.wakeAt(until)
+		t.expireAt(t.now) // any probe result ends the wait
+	}
+	return waits
 }
 
 // placeSuccessors releases the successors of moved pods to nodes that have their images. They need no pull there, so no
