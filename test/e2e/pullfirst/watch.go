@@ -80,6 +80,7 @@ func isPrePull(p *corev1.Pod) bool { return p.Labels[v1alpha1.LabelPullsFirst] !
 
 // touched reports whether a pod has anything that must go when a hold ends.
 func touched(p *corev1.Pod) bool {
+	hasDeadline := p.Annotations[v1alpha1.AnnotationHoldUntil] != "" && !stage.Released(p) // a pod that was gated keeps it as a record
 	return isPrePull(p) || stage.Held(p) || p.Labels[v1alpha1.LabelHeld] != "" ||
-		p.Annotations[v1alpha1.AnnotationDeletion] != "" || p.Annotations[v1alpha1.AnnotationHoldUntil] != ""
+		p.Annotations[v1alpha1.AnnotationDeletion] != "" || hasDeadline
 }

@@ -22,7 +22,7 @@ func (r *release) showWords(ctx context.Context, s service) error {
 	}{
 		{eventsOf(s, "FailedDelete"), []string{webhook, "expedite"}},
 		{[]string{"pace", "explain", s.String()}, []string{s.name, "expedite"}},
-		{[]string{"pace", "status"}, []string{s.String()}},
+		{[]string{"pace", "status"}, []string{"kept", "expedite"}},
 	} {
 		said, err := r.awaitWords(ctx, place.words, place.args...)
 		fmt.Fprintf(&text, "%s\n\n", said)
