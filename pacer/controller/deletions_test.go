@@ -350,6 +350,26 @@ func TestARecreateDeploymentLosesItsPodsTogether(t *testing.T) {
 	}
 }
 
+func TestAfterARollbackAPodIsKeptUntilItsReplicaSetWantsIt(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]func(*bench, *appsv1.ReplicaSet){
+		"it is scaled up": func(b *bench, old *appsv1.ReplicaSet) {
+			rewrite(b, old, func(set *appsv1.ReplicaSet) { set.Spec.Replicas = new(int32(2)) })
+		},
+		"it never is": func(b *bench, _ *appsv1.ReplicaSet) { b.mustTake(30 * time.Second) },
+	} {
+		web, old := shop.Replacing(shop.Surge(0))
+		pods := []*corev1.Pod{keptPod(web, old, 0, "a"), keptPod(web, old, 1, "c")}
+		b := pullFirstBench(t, 10, nil, web, old, pods[0], pods[1])
+		b.takeTurns(3)
+		rewrite(b, web, shop.Tag("v1"))
+		b.wantStates("after the rollback", pods, pulling, pulling)
+		b.wantPullers("after the rollback")
+		end(b, old)
+		b.wantStates(name, pods, "", "")
+	}
+}
+
 func TestWithoutSurgeANewPodStartsOnlyAfterTheOldOneHasGone(t *testing.T) {
 	t.Parallel()
 	web, old := shop.Replacing(shop.Surge(0))

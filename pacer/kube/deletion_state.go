@@ -40,6 +40,7 @@ type markedPod struct {
 // heldRollout is the rollout to one revision, since its first deletion was held.
 type heldRollout struct {
 	revision  string
+	revisedAt time.Time // when the revision was first seen
 	deletions map[core.PodID]*heldDeletion
 	// prepared has the nodes that wait for a replacement, the oldest first.
 	prepared []*preparedNode

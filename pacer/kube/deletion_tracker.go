@@ -44,7 +44,7 @@ func (t *deletionTracker) advance(now time.Time, out *Deletions) {
 			for _, d := range inOrder(rollout.deletions) {
 				t.pullers.drop(d)
 			}
-			*rollout = heldRollout{revision: revision, deletions: map[core.PodID]*heldDeletion{}}
+			*rollout = heldRollout{revision: revision, revisedAt: now, deletions: map[core.PodID]*heldDeletion{}}
 		}
 		t.advanceRollout(now, owner, rollout, out)
 		if len(rollout.deletions)+len(t.deletions.marked[owner]) == 0 && now.Sub(rollout.activeAt) > releasedFor {
@@ -79,7 +79,7 @@ func (t *deletionTracker) advanceRollout(now time.Time, owner Owner, rollout *he
 	for id, p := range inOrder(marked) {
 		rollout.activeAt = now
 		switch {
-		case p.terminating:
+		case p.terminating, t.awaitsScaleUp(now, w, rollout, p, out):
 		case !t.stillApplies(now, w, rollout, p):
 			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
 			t.forget(rollout, id)

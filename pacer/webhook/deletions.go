@@ -42,6 +42,9 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 	}
 	rules := w.rules.Load()
 	d := w.deletionOf(ctx, rules, req.UserInfo.Username, &pod)
+	if rules.RollsBack(d) {
+		return denied(wording.RolledBackDeletion)
+	}
 	next, replaces := rules.ReplacementOf(d)
 	if !replaces {
 		return admission.Allowed("")
@@ -171,7 +174,11 @@ func (w *Webhook) deny(pod *corev1.Pod, next kube.Replacement, mark v1alpha1.Del
 		until = time.Time{}
 	}
 	_, why, _ := strings.Cut(pod.Annotations[v1alpha1.AnnotationHoldReason], ": ")
-	response := admission.Denied(wording.DeniedDeletion(kube.KindOf(next.Owner.Kind).Short+"/"+next.Owner.Name, pod.Namespace, why, until))
+	return denied(wording.DeniedDeletion(kube.KindOf(next.Owner.Kind).Short+"/"+next.Owner.Name, pod.Namespace, why, until))
+}
+
+func denied(message string) admission.Response {
+	response := admission.Denied(message)
 	response.Result.Code = http.StatusTooManyRequests
 	response.Result.Reason = metav1.StatusReasonTooManyRequests
 	return response

@@ -137,6 +137,31 @@ func TestADeniedDeletionSaysWhatWaitsUntilWhenAndHowToOverrideIt(t *testing.T) {
 	}
 }
 
+func TestARollbackRestartsNoKeptPodOfADeployment(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		wasHeld  bool
+		replicas int32
+		allowed  bool
+	}{
+		"its ReplicaSet is not scaled up yet": {true, 2, false},
+		"the rollback also scales down":       {true, 1, true},
+		"the deletion was never held":         {false, 2, true},
+	} {
+		web, old := shop.Replacing(shop.Surge(0))
+		pod := shop.OutdatedPod(old, 0, "a")
+		if tc.wasHeld {
+			mark := v1alpha1.DeletionMark{Revision: kube.Digest(&web.Spec.Template), Since: shop.Start, State: v1alpha1.DeletionFailing}
+			gate.Keep(pod, mark, shop.Start, "")
+		}
+		shop.Tag("v1")(web)
+		web.Spec.Replicas = &tc.replicas
+		if answer := makeDeleting(t, interceptor.Funcs{}, web, old, pod).ask(replicaSetController, pod); answer.Allowed != tc.allowed {
+			t.Errorf("%s: allowed %v, want %v", name, answer.Allowed, tc.allowed)
+		}
+	}
+}
+
 func TestOnlyAPullAtRiskHoldsADeletion(t *testing.T) {
 	t.Parallel()
 	always := shop.PullFirstPolicy(v1alpha1.PullFirstAlways)

@@ -67,6 +67,9 @@ func overrideAdvice(workload, namespace string) string {
 	return "To replace the pods now, run: " + shell.Command("kubectl pace expedite %s -n %s --now --reason TEXT", workload, namespace)
 }
 
+// RolledBackDeletion answers a ReplicaSet that its Deployment has not yet scaled up after a rollback.
+const RolledBackDeletion = "This pod keeps running, because its Deployment was rolled back to it. No action is needed."
+
 // WouldHoldDeletion is the note of the Event about a deletion that passed in Shadow mode.
 func WouldHoldDeletion(riskName string) string {
 	return fmt.Sprintf("In Enforce mode, Pace would have kept a running pod until its replacement could pull, because %s.", risk(riskName))
