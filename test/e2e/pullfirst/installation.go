@@ -34,7 +34,7 @@ func leaveEnforce(ctx context.Context, s *stage.Stage, report *suite.Report) (er
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.Says(ctx, 0, []string{"Enforce mode"}, "pace", "mode", "enforce")) }()
+	defer func() { err = errors.Join(err, s.Says(ctx, 0, []string{"Enforce mode"}, "pace", "mode", "enforce", "--policy", "default")) }()
 	began := time.Now()
 	said := s.Kubectl(ctx, "pace", "mode", "shadow")
 	fmt.Printf("%s\n\n", said)
@@ -42,7 +42,7 @@ func leaveEnforce(ctx context.Context, s *stage.Stage, report *suite.Report) (er
 		return err
 	}
 	report.Note("went_on_after", seconds(time.Since(began)))
-	said, err = r.awaitWords(ctx, []string{queue().name}, eventsOf(queue(), "WouldHoldDeletion")...)
+	said, err = r.awaitWords(ctx, []string{"would have kept"}, eventsOf(queue(), "WouldHoldDeletion")...)
 	fmt.Printf("%s\n\n", said)
 	return errors.Join(err, r.awaitClean(ctx))
 }
