@@ -34,7 +34,9 @@ func leaveEnforce(ctx context.Context, s *stage.Stage, report *suite.Report) (er
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.Says(ctx, 0, []string{"Enforce mode"}, "pace", "mode", "enforce", "--policy", "default")) }()
+	defer func() {
+		err = errors.Join(err, s.Says(ctx, 0, []string{"Enforce mode"}, "pace", "mode", "enforce", "--policy", "default"))
+	}()
 	began := time.Now()
 	said := s.Kubectl(ctx, "pace", "mode", "shadow")
 	fmt.Printf("%s\n\n", said)
