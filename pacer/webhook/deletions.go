@@ -28,6 +28,10 @@ const reasonWouldHold = "WouldHoldDeletion"
 // overdueAfter is how long after its deadline a hold ends without the controller, which may be unable to change the pod.
 const overdueAfter = pullfirst.TriesWithin + time.Minute
 
+// neededWithin limits the requests without which a deletion cannot be held. Giving up sooner than the API server, which waits 5 s for
+// the webhook, would only delete the pod sooner.
+const neededWithin = 5 * time.Second
+
 // deletion denies the deletion of a running pod until its replacement can pull. The pod is marked first, so the controller, the
 // failsafe and the plugin find every held deletion. When they end the hold, their change of the mark wakes the pod's owner.
 func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission.Response {
@@ -83,7 +87,7 @@ func (w *Webhook) answerMarked(pod *corev1.Pod, next kube.Replacement) (admissio
 
 // currentPod returns a pod as the API server has it, or nil.
 func (w *Webhook) currentPod(ctx context.Context, named *corev1.Pod) *corev1.Pod {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	ctx, cancel := context.WithTimeout(ctx, neededWithin)
 	defer cancel()
 	var pod corev1.Pod
 	if !tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKeyFromObject(named), &pod) || pod.UID != named.UID {
@@ -126,7 +130,7 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 	if !slices.Contains([]string{"StatefulSet", "DaemonSet", "Deployment"}, owner.Kind) {
 		return d
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	live, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	key := client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}
 	empty := func() client.Object { return kube.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object) }
@@ -137,18 +141,20 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 			return d
 		}
 	}
-	// The controller may have read the new template a moment ago, before our cache has it.
+	// The controller may have read the new template a moment ago, before our cache has it. If the API server is slow, the cache
+	// must do: it knows every rollout that is already held.
 	reader := cmp.Or(w.Live, w.Client)
 	current := empty()
-	if !tryGet(ctx, reader, key, current) {
-		reader = w.Client
+	if !tryGet(live, reader, key, current) {
 		current = cached
 	}
 	d.Workload = current
 	if deployment, isDeployment := current.(*appsv1.Deployment); isDeployment && deployment.Spec.Selector != nil {
 		var sets appsv1.ReplicaSetList
 		if when, _ := rules.PullFirst(current, d.Namespace); when != v1alpha1.PullFirstNever {
-			tryList(ctx, reader, &sets, client.InNamespace(owner.Namespace), client.MatchingLabels(deployment.Spec.Selector.MatchLabels))
+			if !tryList(live, reader, &sets, client.InNamespace(owner.Namespace), client.MatchingLabels(deployment.Spec.Selector.MatchLabels)) {
+				tryList(ctx, w.Client, &sets, client.InNamespace(owner.Namespace))
+			}
 		}
 		d.Sets = sets.Items
 	}
@@ -160,7 +166,7 @@ func (w *Webhook) keep(ctx context.Context, pod *corev1.Pod, mark v1alpha1.Delet
 	before := pod.DeepCopy()
 	before.UID = "" // the patch then names the UID, and fails on a newer pod of the same name
 	gate.Keep(pod, mark, until, wording.QueuedDeletion(mark.Risk))
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	ctx, cancel := context.WithTimeout(ctx, neededWithin)
 	defer cancel()
 	// The patch has only our keys, so it needs no lock. With one, a kubelet's write of the status would let the deletion pass.
 	return w.Writer.Patch(ctx, pod.DeepCopy(), client.MergeFrom(before), client.FieldOwner(v1alpha1.FieldManager))

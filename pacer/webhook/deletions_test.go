@@ -137,6 +137,24 @@ func TestADeniedDeletionSaysWhatWaitsUntilWhenAndHowToOverrideIt(t *testing.T) {
 	}
 }
 
+func TestASlowAPIServerEndsNoHold(t *testing.T) {
+	t.Parallel()
+	web, old := shop.Replacing(shop.Recreate)
+	pod := shop.OutdatedPod(old, 0, "a")
+	d := makeDeleting(t, interceptor.Funcs{}, web, old, pod)
+	if d.ask(replicaSetController, pod).Allowed {
+		t.Fatal("the deletion is not held")
+	}
+	d.webhook.Live = shop.Cluster(web).WithInterceptorFuncs(interceptor.Funcs{
+		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error {
+			return context.DeadlineExceeded
+		},
+	}).Build()
+	if d.ask(replicaSetController, pod).Allowed {
+		t.Error("the deletion passes, because the ReplicaSets could not be listed in time")
+	}
+}
+
 func TestARollbackRestartsNoKeptPodOfADeployment(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
