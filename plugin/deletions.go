@@ -69,7 +69,7 @@ func describeDeletions(ctx context.Context, c client.Reader, namespace string, k
 	for pods := range maps.Values(byWorkload) {
 		d, pod := reasons.deletionOf(pods, failures)
 		if d.Failing > 0 {
-			d.Rollback = cluster.RollbackTo(pod, cluster.RevisionOfPod(ctx, c, pod))
+			d.Rollback = cluster.RollbackFor(ctx, c, pod)
 		}
 		all = append(all, d)
 	}

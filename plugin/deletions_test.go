@@ -176,6 +176,21 @@ func TestAFailingDeletionHasTheErrorAndNoDeadline(t *testing.T) {
 	}
 }
 
+func TestTheRollbackOfAHeldDeletionSuitsTheToolThatDeploys(t *testing.T) {
+	t.Parallel()
+	db := database()
+	db.Annotations = map[string]string{"meta.helm.sh/release-name": "store", "meta.helm.sh/release-namespace": "releases"}
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(db, keptDatabase(v1alpha1.DeletionFailing), failingPuller())...)
+	h.expect(h.run("explain", "sts/db"), ExitOK, "helm rollback store -n releases")
+	h.lacks("rollout undo")
+
+	db = database()
+	db.Annotations = map[string]string{"argocd.argoproj.io/tracking-id": "store:apps/StatefulSet:shop/db"}
+	h = newHarness(t, interceptor.Funcs{}, pacedCluster(db, keptDatabase(v1alpha1.DeletionFailing), failingPuller())...)
+	h.expect(h.run("status"), ExitOK, "or when you roll back")
+	h.lacks("rollout undo", "helm rollback")
+}
+
 func TestTheMarksAloneSayWhyADeletionIsHeld(t *testing.T) {
 	t.Parallel()
 	for state, want := range map[v1alpha1.DeletionState]string{

@@ -227,7 +227,7 @@ func (e *explainer) addDeletion(ctx context.Context, pods []corev1.Pod) {
 	}
 	if d.Rollback == "" {
 		kept := &pods[slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.Name == d.Pod })]
-		d.Rollback = cluster.RollbackTo(kept, cluster.RevisionOfPod(ctx, e.c, kept))
+		d.Rollback = cluster.RollbackFor(ctx, e.c, kept)
 	}
 	if d.Failure != nil {
 		e.Failing = append(e.Failing, *d.Failure)

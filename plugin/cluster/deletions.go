@@ -67,8 +67,24 @@ func RollbackTo(kept *corev1.Pod, revision int64) string {
 	return ""
 }
 
-// RevisionOfPod returns the revision of the ReplicaSet of a pod, or 0 if that cannot be read.
-func RevisionOfPod(ctx context.Context, c client.Reader, pod *corev1.Pod) int64 {
+// RollbackFor is [RollbackTo] for the tool that manages the workload. It returns nothing for Argo CD and Flux, which would undo any
+// command: their rollback is a commit.
+func RollbackFor(ctx context.Context, c client.Reader, kept *corev1.Pod) string {
+	owner := kube.OwnerOf(kept)
+	workload := Kind(owner.Kind).Metadata()
+	_ = c.Get(ctx, client.ObjectKey{Namespace: kept.Namespace, Name: owner.Name}, workload) // without it, no tool is known
+	notes := workload.GetAnnotations()
+	switch tool, release := ManagedBy(workload).Tool, notes["meta.helm.sh/release-name"]; {
+	case tool == "Helm" && release != "" && !strings.HasPrefix(release, "-"):
+		return shell.Command("helm rollback %s -n %s", release, cmp.Or(notes["meta.helm.sh/release-namespace"], kept.Namespace))
+	case tool == "Helm", tool == "":
+		return RollbackTo(kept, revisionOfPod(ctx, c, kept))
+	}
+	return ""
+}
+
+// revisionOfPod returns the revision of the ReplicaSet of a pod, or 0 if that cannot be read.
+func revisionOfPod(ctx context.Context, c client.Reader, pod *corev1.Pod) int64 {
 	owner := metav1.GetControllerOf(pod)
 	var set appsv1.ReplicaSet
 	if owner == nil || Kind(owner.Kind) != ReplicaSet || c.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: owner.Name}, &set) != nil {

@@ -397,6 +397,25 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-map-type: atomic
+              pullFirst:
+                description: PullFirst configures when a running pod is kept until
+                  the images of its replacement are pulled.
+                properties:
+                  rollouts:
+                    description: |-
+                      Rollouts applies to rollouts that delete a pod before they start its replacement: those of
+                      StatefulSets, of DaemonSets, and of Deployments with strategy Recreate or maxSurge 0. With
+                      WhenAtRisk, Pace holds the deletion if the quota is short, the registry fails or the image is
+                      missing, and pre-pulls meanwhile. With Always, Pace also does so when nothing is short, which
+                      takes the download out of the downtime. Defaults to Never. `kubectl pace install` and the Helm
+                      chart create their policy with WhenAtRisk. The annotation pullpace.dev/pull-first on a workload
+                      overrides this field.
+                    enum:
+                    - Never
+                    - WhenAtRisk
+                    - Always
+                    type: string
+                type: object
               rollouts:
                 description: |-
                   Rollouts configures how Pace acts on Argo Rollouts, apart from answering the queries of their
