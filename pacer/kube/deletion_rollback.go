@@ -2,14 +2,11 @@ package kube
 
 import (
 	"slices"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/pullpace/pace/internal/pullfirst"
-	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/gate"
 )
 
@@ -34,19 +31,4 @@ func (r *Rules) RollsBack(d Deletion) bool {
 // wantsAll reports whether a Deployment will keep that many pods of its current template.
 func wantsAll(d *appsv1.Deployment, pods int) bool {
 	return !d.Spec.Paused && pods <= int(ptr.Deref(d.Spec.Replicas, 1))
-}
-
-// awaitsScaleUp reports whether a pod stays kept after a rollback, because its ReplicaSet does not want it yet. Removing the mark
-// would wake that ReplicaSet.
-func (t *deletionTracker) awaitsScaleUp(now time.Time, w *trackedWorkload, rollout *heldRollout, p *markedPod, out *Deletions) bool {
-	until := rollout.revisedAt.Add(pullfirst.AskedWithin)
-	if w.deployment == nil || !p.kept || rollout.revision == "" || p.mark.Revision == rollout.revision || !now.Before(until) {
-		return false
-	}
-	set := t.workloads.sets[replicaSetOf(p.ref.Unpack())]
-	if set == nil || set.Template == nil || set.Live <= set.Wanted || !SameTemplate(w.deployment, set.Template) || !wantsAll(w.deployment, set.Live) {
-		return false
-	}
-	out.RecheckAt = quota.Earlier(out.RecheckAt, until)
-	return true
 }

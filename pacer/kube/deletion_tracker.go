@@ -99,6 +99,21 @@ func (t *deletionTracker) advanceRollout(now time.Time, owner Owner, rollout *he
 	}
 }
 
+// awaitsScaleUp reports whether a pod stays kept after a rollback, because its ReplicaSet does not want it yet. Removing the mark
+// would wake that ReplicaSet.
+func (t *deletionTracker) awaitsScaleUp(now time.Time, w *trackedWorkload, rollout *heldRollout, p *markedPod, out *Deletions) bool {
+	until := rollout.revisedAt.Add(pullfirst.AskedWithin)
+	if w.deployment == nil || !p.kept || rollout.revision == "" || p.mark.Revision == rollout.revision || !now.Before(until) {
+		return false
+	}
+	set := t.workloads.sets[replicaSetOf(p.ref.Unpack())]
+	if set == nil || set.Template == nil || set.Live <= set.Wanted || !SameTemplate(w.deployment, set.Template) || !wantsAll(w.deployment, set.Live) {
+		return false
+	}
+	out.RecheckAt = quota.Earlier(out.RecheckAt, until)
+	return true
+}
+
 // stillApplies reports whether the mark of a pod is about the rollout that is under way.
 func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollout *heldRollout, p *markedPod) bool {
 	if rollout.revision == "" || p.mark.Revision != rollout.revision {

@@ -52,9 +52,6 @@ func (t *turn) seldomCharged(c *candidate, a *account) bool {
 	})
 }
 
-// readingWithin is how long a repair waits for a probe result at most. A pull takes longer than that.
-const readingWithin = 2 * time.Second
-
 // repairsBlindly reports whether repairs have to start on a probe result that may be out of date. Whoever has used the quota so far
 // may have taken the rest, as in a series.
 func (t *turn) repairsBlindly(c *candidate, a *accountState) bool {

@@ -8,8 +8,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 )
 
-const probeJitter = 0.1 // accounts and clusters differ by so much of the interval, so that they do not all ask at once
-
 // repair releases all pods of a candidate, which replace lost ones. During a shortage they go where their image is. If no
 // such node has capacity, a few nodes pull for all: 8 pods then need 2 pulls instead of 8.
 func (p *placer) repair(c *candidate) {
@@ -62,19 +60,6 @@ func (p *placer) awaitsProbe(c *candidate) bool {
 		}
 	}
 	return c.awaitsReading
-}
-
-// waitsForProbe reports whether a probe is due within readingWithin, and none was sent since the candidate's pods were created. An
-// idle account is probed every 5 minutes, and others may have taken the last units since.
-func (t *turn) waitsForProbe(c *candidate, a *accountState) bool {
-	until := c.group.heldSince.Add(readingWithin)
-	due := a.ledger.NextProbe(true, probeJitter)
-	waits := !a.unlimited && !due.IsZero() && due.Before(until) && t.now.Before(until) && a.ledger.LastAttempt().Before(c.group.heldSince)
-	if waits {
-		t.wakeAt(until)
-		t.expireAt(t.now) // any probe result ends the wait
-	}
-	return waits
 }
 
 // placeSuccessors releases the successors of moved pods to nodes that have their images. They need no pull there, so no

@@ -360,3 +360,21 @@ func (t *turn) firstDeadline() time.Time { return quota.Earlier(t.dueAt, t.expir
 func (t *turn) lookAgain(when time.Time) {
 	t.decision.Wake = quota.Earlier(t.decision.Wake, quota.Later(t.now.Add(minSleep), when))
 }
+
+const probeJitter = 0.1 // accounts and clusters differ by so much of the interval, so that they do not all ask at once
+
+// readingWithin is how long a repair or a held deletion waits for a probe result at most. A pull takes longer than that.
+const readingWithin = 2 * time.Second
+
+// waitsForProbe reports whether a probe is due within readingWithin, and none was sent since the candidate's pods were created. An
+// idle account is probed every 5 minutes, and others may have taken the last units since.
+func (t *turn) waitsForProbe(c *candidate, a *accountState) bool {
+	until := c.group.heldSince.Add(readingWithin)
+	due := a.ledger.NextProbe(true, probeJitter)
+	waits := !a.unlimited && !due.IsZero() && due.Before(until) && t.now.Before(until) && a.ledger.LastAttempt().Before(c.group.heldSince)
+	if waits {
+		t.wakeAt(until)
+		t.expireAt(t.now) // any probe result ends the wait
+	}
+	return waits
+}
