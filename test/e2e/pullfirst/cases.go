@@ -25,7 +25,7 @@ func Plan(lab *stage.Lab) stage.Plan {
 		alone(newCase(lab, "leader-lost", smallQuota(shortWindow), loseLeader)),
 		alone(newCase(lab, "controller-lost", smallQuota(time.Hour), loseController)),
 		alone(newCase(lab, "without-prepulls", smallQuota(shortWindow), holdWithoutPrePulls)),
-		alone(newCase(lab, "uninstall", smallQuota(shortWindow), uninstall)),
+		alone(newCase(lab, "uninstall", smallQuota(time.Hour), uninstall)),
 	}}
 }
 

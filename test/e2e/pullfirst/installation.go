@@ -149,19 +149,20 @@ func (r *release) checkKeptUntilQuota() error {
 	return err
 }
 
-// uninstall removes Pace during a hold. As with gates, it lets the rollouts go on as the quota allows. It must be the last case.
+// uninstall removes Pace during a hold. Nothing denies a deletion without the webhook, so the rollouts go on at once, as the command's
+// help says. It must be the last case.
 func uninstall(ctx context.Context, s *stage.Stage, report *suite.Report) error {
 	r, err := startHeld(ctx, s)
 	if err != nil {
 		return err
 	}
-	said := s.Kubectl(ctx, "pace", "uninstall")
-	fmt.Printf("%s\n\n", said)
-	if err := said.Tells(0); err != nil {
+	began := time.Now()
+	if err := s.Kubectl(ctx, "pace", "uninstall").Tells(0, "held deletions released"); err != nil {
 		return err
 	}
-	if err := r.finishWithQuota(ctx, report); err != nil {
+	if err := r.awaitDeletions(ctx, time.Now().Add(promptly), r.services...); err != nil {
 		return err
 	}
-	return errors.Join(s.CheckNoneRefused(), r.checkKeptUntilQuota(), s.NothingLeft(ctx, stage.KeptCRDs))
+	report.Note("went_on_after", seconds(time.Since(began)))
+	return s.NothingLeft(ctx, stage.KeptCRDs)
 }
