@@ -45,6 +45,7 @@ func neverGated(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error
 		"of-system":    func(d *appsv1.Deployment) { d.Namespace = metav1.NamespaceSystem },
 		"recreate": func(d *appsv1.Deployment) {
 			d.Spec.Strategy = appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType}
+			d.Annotations = withoutPullFirst() // with it, the pods are gated for a moment, to be placed
 		},
 		"singleton": func(d *appsv1.Deployment) { // two copies may not run at once
 			none, one := intstr.FromInt32(0), intstr.FromInt32(1)
@@ -80,6 +81,11 @@ func neverGated(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error
 		}
 	}
 	return nil
+}
+
+// withoutPullFirst returns the annotations of a workload whose deletions are never held, as under a policy without pullFirst.
+func withoutPullFirst() map[string]string {
+	return map[string]string{v1alpha1.AnnotationPullFirst: string(v1alpha1.PullFirstNever)}
 }
 
 // labelNamespace sets the namespace's label, or removes it if the value is empty.

@@ -187,6 +187,7 @@ func daemonsAhead(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	like := deploymentOf(s.Name, "agent", stage.Unmetered)
 	set := &appsv1.DaemonSet{ObjectMeta: like.ObjectMeta, Spec: appsv1.DaemonSetSpec{Selector: like.Spec.Selector, Template: like.Spec.Template}}
 	set.Spec.Template.Spec.TopologySpreadConstraints = nil // a DaemonSet has one on each node anyway
+	set.Annotations = withoutPullFirst()                   // otherwise the command leaves the pre-pull to held deletions
 	if err := s.Client.Create(ctx, set); err != nil {
 		return fmt.Errorf("making a DaemonSet: %w", err)
 	}
