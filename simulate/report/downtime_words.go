@@ -49,7 +49,7 @@ func (p Policy) downtimeBeside(other Policy) string {
 	all := p.downtimesLike(p, other)
 	var clauses []string
 	if services := all.services(); len(services) > 0 {
-		clauses = append(clauses, p.servicesDown(services))
+		clauses = append(clauses, p.servicesDown(services, other))
 	}
 	if daemonSets := all.daemonSets(); len(daemonSets) > 0 {
 		clauses = append(clauses, daemonSetsLack(daemonSets))
@@ -57,8 +57,9 @@ func (p Policy) downtimeBeside(other Policy) string {
 	return strings.Join(clauses, ", and ")
 }
 
-// servicesDown speaks of the long downtimes among some services, or of all if none is long.
-func (p Policy) servicesDown(services downtimes) string {
+// servicesDown speaks of the long downtimes among some services, or of all if none is long. It only counts them if the
+// sentence about the other run has listed many already.
+func (p Policy) servicesDown(services downtimes, other Policy) string {
 	long := services.long()
 	slices.SortStableFunc(long, func(a, b WorkloadDowntime) int { return cmp.Compare(math.Round(b.Seconds), math.Round(a.Seconds)) })
 	only := ""
@@ -75,6 +76,8 @@ func (p Policy) servicesDown(services downtimes) string {
 		return services[0].Workload + " is down for " + longest
 	case len(long) == 0:
 		return "each service is down for at most " + longest
+	case len(long) > maxNamed && len(other.downtimes().services().long()) > maxNamed:
+		return countOf(int64(len(long)), "service") + " are down for up to " + longest
 	case len(long) > maxNamed:
 		count := Grouped(int64(len(long))) + " of " + countOf(int64(len(p.downtimes().services())), "service")
 		return count + " (" + few(long.names(), maxNamed) + ") lose all their pods, and are down for up to " + longest
