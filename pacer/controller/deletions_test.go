@@ -248,8 +248,15 @@ func TestAFailingPullKeepsThePodsBeyondTheDeadlineUntilARollback(t *testing.T) {
 		t.Error("the metric of the alert is not set")
 	}
 	rewrite(b, agent, func(d *appsv1.DaemonSet) { d.Spec.Template.Spec.Containers[0].Image = "acme/web:v1" })
-	b.wantStates("after the rollback", pods, "", "", "")
+	b.wantStates("after the rollback", pods, failing, failing, failing)
 	b.wantPullers("after the rollback")
+	agent.Status.ObservedGeneration = agent.Generation
+	if err := b.client.Status().Update(t.Context(), agent); err != nil {
+		t.Fatal(err)
+	}
+	b.see()
+	b.takeTurns(3)
+	b.wantStates("when the DaemonSet's controller has seen the rollback", pods, "", "", "")
 }
 
 func TestAHoldForQuotaEndsAtItsDeadline(t *testing.T) {

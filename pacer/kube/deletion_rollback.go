@@ -6,26 +6,46 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// A Deployment scales its old ReplicaSet down before a deletion is held. After a rollback it scales that ReplicaSet up again, but
-// only when the new one is scaled down. Until then, the ReplicaSet still asks to delete the kept pod, and would create the same pod
-// a moment later. So the pod stays kept through that moment.
+// After a rollback, a controller may still ask to delete the kept pod, and would create the same pod a moment later. So the pod stays
+// kept through that moment:
+//
+//   - A StatefulSet or DaemonSet retries a denied deletion, and may do so before its cache has the rollback.
+//   - A Deployment has scaled its old ReplicaSet down, and scales it up again only when the new one is scaled down.
 
-// RollsBack reports whether the deletion of a kept pod is left over from a rollout that was rolled back.
+// RollsBack reports whether the deletion of a kept pod may be left over from a rollout that was rolled back.
 func (r *Rules) RollsBack(d Deletion) bool {
-	deployment, isDeployment := d.Workload.(*appsv1.Deployment)
-	if !isDeployment || deployment.DeletionTimestamp != nil || !gate.Kept(d.Pod) || !r.pullsFirst(deployment, d.Namespace) {
+	if d.Workload == nil || d.Workload.GetDeletionTimestamp() != nil || !gate.Kept(d.Pod) || !r.pullsFirst(d.Workload, d.Namespace) {
 		return false
 	}
-	if mark, marked := gate.DeletionOf(d.Pod); !marked || mark.Revision == Digest(&deployment.Spec.Template) {
+	template, _ := TemplateOf(d.Workload)
+	if mark, marked := gate.DeletionOf(d.Pod); !marked || mark.Revision == Digest(template) {
 		return false
 	}
-	return slices.ContainsFunc(d.Sets, func(set appsv1.ReplicaSet) bool {
-		return metav1.IsControlledBy(d.Pod, &set) && SameTemplate(deployment, &set.Spec.Template) && wantsAll(deployment, int(set.Status.Replicas))
-	})
+	switch w := d.Workload.(type) {
+	case *appsv1.Deployment:
+		return slices.ContainsFunc(d.Sets, func(set appsv1.ReplicaSet) bool {
+			return metav1.IsControlledBy(d.Pod, &set) && SameTemplate(w, &set.Spec.Template) && wantsAll(w, int(set.Status.Replicas))
+		})
+	case *appsv1.StatefulSet:
+		return isUnobserved(w) && updatesOrdinal(w, d.Pod)
+	}
+	return isUnobserved(d.Workload)
+}
+
+// isUnobserved reports whether the controller of a StatefulSet or DaemonSet has yet to act on its latest spec.
+func isUnobserved(workload client.Object) bool {
+	switch w := workload.(type) {
+	case *appsv1.StatefulSet:
+		return w.Status.ObservedGeneration < w.Generation
+	case *appsv1.DaemonSet:
+		return w.Status.ObservedGeneration < w.Generation
+	}
+	return false
 }
 
 // wantsAll reports whether a Deployment will keep that many pods of its current template.

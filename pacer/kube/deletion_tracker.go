@@ -79,7 +79,7 @@ func (t *deletionTracker) advanceRollout(now time.Time, owner Owner, rollout *he
 	for id, p := range inOrder(marked) {
 		rollout.activeAt = now
 		switch {
-		case p.terminating, t.awaitsScaleUp(now, w, rollout, p, out):
+		case p.terminating, t.awaitsRollback(now, w, rollout, p, out):
 		case !t.stillApplies(now, w, rollout, p):
 			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
 			t.forget(rollout, id)
@@ -99,19 +99,21 @@ func (t *deletionTracker) advanceRollout(now time.Time, owner Owner, rollout *he
 	}
 }
 
-// awaitsScaleUp reports whether a pod stays kept after a rollback, because its ReplicaSet does not want it yet. Removing the mark
-// would wake that ReplicaSet.
-func (t *deletionTracker) awaitsScaleUp(now time.Time, w *trackedWorkload, rollout *heldRollout, p *markedPod, out *Deletions) bool {
+// awaitsRollback reports whether a pod stays kept after a rollback, because its controller may still want to delete it. Removing the
+// mark would wake that controller.
+func (t *deletionTracker) awaitsRollback(now time.Time, w *trackedWorkload, rollout *heldRollout, p *markedPod, out *Deletions) bool {
 	until := rollout.revisedAt.Add(pullfirst.AskedWithin)
-	if w.deployment == nil || !p.kept || rollout.revision == "" || p.mark.Revision == rollout.revision || !now.Before(until) {
+	if !p.kept || rollout.revision == "" || p.mark.Revision == rollout.revision || !now.Before(until) {
 		return false
 	}
-	set := t.workloads.sets[replicaSetOf(p.ref.Unpack())]
-	if set == nil || set.Template == nil || set.Live <= set.Wanted || !SameTemplate(w.deployment, set.Template) || !wantsAll(w.deployment, set.Live) {
-		return false
+	waits := isUnobserved(w.object())
+	if set := t.workloads.sets[replicaSetOf(p.ref.Unpack())]; w.deployment != nil && set != nil && set.Template != nil {
+		waits = (set.Live > set.Wanted || set.unobserved) && SameTemplate(w.deployment, set.Template) && wantsAll(w.deployment, set.Live)
 	}
-	out.RecheckAt = quota.Earlier(out.RecheckAt, until)
-	return true
+	if waits {
+		out.RecheckAt = quota.Earlier(out.RecheckAt, until)
+	}
+	return waits
 }
 
 // stillApplies reports whether the mark of a pod is about the rollout that is under way.

@@ -84,6 +84,7 @@ type replicaSet struct {
 	owner         Owner
 	reportedPods  int  // how many pods its status reports
 	availablePods int  // how many of those have been ready for minReadySeconds
+	unobserved    bool // its controller has yet to act on its latest spec
 	deleted       bool // it was deleted, but its pods still exist
 }
 
@@ -104,6 +105,7 @@ func (r *replicaSet) observe(rs *appsv1.ReplicaSet) {
 	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
 	r.Served = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted)
 	r.reportedPods = int(rs.Status.Replicas)
+	r.unobserved = rs.Status.ObservedGeneration < rs.Generation
 	r.availablePods = int(rs.Status.ReadyReplicas)
 	if rs.Spec.MinReadySeconds > 0 {
 		r.availablePods = int(rs.Status.AvailableReplicas)

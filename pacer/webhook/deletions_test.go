@@ -25,6 +25,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/wording"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -152,6 +153,32 @@ func TestASlowAPIServerEndsNoHold(t *testing.T) {
 	}).Build()
 	if d.ask(replicaSetController, pod).Allowed {
 		t.Error("the deletion passes, because the ReplicaSets could not be listed in time")
+	}
+}
+
+func TestARollbackRestartsNoKeptPodWhoseControllerHasNotSeenIt(t *testing.T) {
+	t.Parallel()
+	awaitsRollback := func(answer admission.Response) bool {
+		return !answer.Allowed && answer.Result.Message == wording.RolledBackDeletion
+	}
+	db, agent := shop.StatefulSet(), shop.DaemonSet()
+	for user, workload := range map[string]client.Object{statefulSetController: db, daemonSetController: agent} {
+		pod := shop.OutdatedPod(workload, 0, "a")
+		template, _ := kube.TemplateOf(workload)
+		gate.Keep(pod, v1alpha1.DeletionMark{Revision: kube.Digest(template), Since: shop.Start, State: v1alpha1.DeletionFailing}, shop.Start, "")
+		template.Spec.Containers[0].Image = pod.Spec.Containers[0].Image
+		if answer := makeDeleting(t, interceptor.Funcs{}, workload, pod).ask(user, pod); !awaitsRollback(answer) {
+			t.Errorf("%s is not told to wait for the rollback: %+v", user, answer.Result)
+		}
+		db.Status.ObservedGeneration = db.Generation
+		agent.Status.ObservedGeneration = agent.Generation
+		workload.SetResourceVersion("")
+		pod.ResourceVersion = ""
+		if answer := makeDeleting(t, interceptor.Funcs{}, workload, pod).ask(user, pod); awaitsRollback(answer) {
+			t.Errorf("%s has seen the rollback, and is still told to wait for it", user)
+		}
+		db.Status.ObservedGeneration = 0
+		agent.Status.ObservedGeneration = 0
 	}
 }
 

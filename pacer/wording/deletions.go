@@ -67,8 +67,8 @@ func overrideAdvice(workload, namespace string) string {
 	return "To replace the pods now, run: " + shell.Command("kubectl pace expedite %s -n %s --now --reason TEXT", workload, namespace)
 }
 
-// RolledBackDeletion answers a ReplicaSet that its Deployment has not yet scaled up after a rollback.
-const RolledBackDeletion = "This pod keeps running, because its Deployment was rolled back to it. No action is needed."
+// RolledBackDeletion answers a controller that may not know of a rollback yet.
+const RolledBackDeletion = "This pod keeps running for a moment, because its rollout was just rolled back or changed. No action is needed."
 
 // WouldHoldDeletion is the note of the Event about a deletion that passed in Shadow mode.
 func WouldHoldDeletion(riskName string) string {
