@@ -30,8 +30,11 @@ rules:
   verbs: [get, list, watch, patch]
 # What a new node pulls for itself, and what the replacement of a running pod will pull.
 - apiGroups: [apps]
-  resources: [daemonsets, statefulsets]
+  resources: [daemonsets]
   verbs: [get, list, watch]
+- apiGroups: [apps]
+  resources: [statefulsets]
+  verbs: [list, watch]
 # Which nodes are to come, and which taints they start with, where Karpenter is.
 - apiGroups: [karpenter.sh]
   resources: [nodepools, nodeclaims]

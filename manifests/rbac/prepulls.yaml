@@ -115,6 +115,10 @@ rules:
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list]
+# What the next pods of a StatefulSet pull.
+- apiGroups: [apps]
+  resources: [statefulsets]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -145,7 +145,7 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 	// must do: it knows every rollout that is already held.
 	reader := cmp.Or(w.Live, w.Client)
 	current := empty()
-	if !tryGet(live, reader, key, current) {
+	if !tryGet(live, reader, key, current) && !tryListOne(live, reader, key, current) {
 		current = cached
 	}
 	d.Workload = current
@@ -198,4 +198,16 @@ func (w *Webhook) pullsFirst(ctx context.Context, workload client.Object) bool {
 	}
 	when, mode := rules.PullFirst(workload, w.namespace(ctx, workload.GetNamespace()))
 	return when != v1alpha1.PullFirstNever && mode == v1alpha1.Enforce
+}
+
+// tryListOne reads a StatefulSet with a list, because an installation without pre-pulls may watch StatefulSets but not get them. It
+// returns false for other kinds.
+func tryListOne(ctx context.Context, reader client.Reader, key client.ObjectKey, into client.Object) bool {
+	set, isSet := into.(*appsv1.StatefulSet)
+	var found appsv1.StatefulSetList
+	if !isSet || !tryList(ctx, reader, &found, client.InNamespace(key.Namespace), client.MatchingFields{"metadata.name": key.Name}) || len(found.Items) != 1 {
+		return false
+	}
+	*set = found.Items[0]
+	return true
 }

@@ -156,6 +156,39 @@ func TestASlowAPIServerEndsNoHold(t *testing.T) {
 	}
 }
 
+// listsOnly is the API server for an installation without pre-pulls.
+type listsOnly struct {
+	reader client.Reader
+	set    *appsv1.StatefulSet
+}
+
+func (r listsOnly) Get(ctx context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	if _, isSet := into.(*appsv1.StatefulSet); isSet {
+		return errors.New("forbidden")
+	}
+	return r.reader.Get(ctx, key, into)
+}
+
+func (r listsOnly) List(_ context.Context, into client.ObjectList, _ ...client.ListOption) error {
+	into.(*appsv1.StatefulSetList).Items = []appsv1.StatefulSet{*r.set}
+	return nil
+}
+
+func TestAStatefulSetThatIsNewerThanTheCacheIsSeenWithoutThePermissionToGetIt(t *testing.T) {
+	t.Parallel()
+	cached := shop.StatefulSet()
+	cached.Generation = cached.Status.ObservedGeneration
+	pod := shop.OutdatedPod(cached, 0, "a")
+	d := makeDeleting(t, interceptor.Funcs{}, cached, pod)
+	if !d.ask(statefulSetController, pod).Allowed {
+		t.Fatal("the cache alone shows a rollout")
+	}
+	d.webhook.Live = listsOnly{reader: d.webhook.Client, set: shop.StatefulSet()}
+	if d.ask(statefulSetController, pod).Allowed {
+		t.Error("the deletion passes")
+	}
+}
+
 func TestARollbackRestartsNoKeptPodWhoseControllerHasNotSeenIt(t *testing.T) {
 	t.Parallel()
 	awaitsRollback := func(answer admission.Response) bool {
