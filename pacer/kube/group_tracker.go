@@ -29,6 +29,8 @@ type groupTracker struct {
 	pools     *poolTracker
 	capacity  *capacityTracker
 	ungated   *ungatedTracker
+
+	separations *separationState
 }
 
 // updateNamespace implements [Tracker.Namespace].
@@ -45,6 +47,9 @@ func (t *groupTracker) updateNamespace(n *corev1.Namespace) {
 	if !same {
 		for _, p := range inOrder(ns.pods) {
 			t.translate(p)
+		}
+		for _, g := range inOrder(t.groups.byNamespace[n.Name]) {
+			t.recount(g)
 		}
 	}
 }
@@ -144,7 +149,9 @@ func (t *groupTracker) joinGroup(id core.GroupID, g engine.Group, c constraints,
 		g.Pool = t.pools.usePool(c)
 		known = &trackedGroup{owner: p.owner(), set: p.set(), announced: g, pods: map[core.PodID]*trackedPod{p.id: p},
 			held: map[core.PodID]*trackedPod{}, marked: map[core.PodID]bool{}}
+		t.separate(known, p)
 		t.groups.byID[id] = known
+		t.groups.byNamespace.Note(g.Namespace, id, known, true)
 		t.groups.byOwner.Note(p.owner(), id, known, true)
 		known.announced = t.currentGroup(known)
 		t.events.emit(engine.Event{Group: new(known.announced)})
@@ -167,7 +174,49 @@ func (t *groupTracker) leaveGroup(id core.GroupID, pod core.PodID) {
 		delete(t.groups.byID, id)
 		t.groups.byOwner.Note(g.owner, id, g, false)
 		t.events.emit(engine.Event{GroupGone: id})
+		t.groups.byNamespace.Note(g.announced.Namespace, id, g, false)
 		t.pools.leavePool(g.announced.Pool)
+		t.useSelectors(g, -1)
+	}
+}
+
+// separate relates a new group to the others, by the rules of its pods and theirs.
+func (t *groupTracker) separate(g *trackedGroup, first *trackedPod) {
+	if g.announced.Pinned { // such pods are gone within seconds
+		return
+	}
+	g.separated = separatedPodsOf(first.object())
+	t.useSelectors(g, 1)
+	g.announced.Separations = g.separated.rules
+	g.announced.CountedAs = t.separations.countedAs(g.separated, t.pods.namespace(g.announced.Namespace).labels)
+}
+
+// useSelectors counts the selectors of a group, or no longer if delta is -1. It announces the groups for which that changes something.
+func (t *groupTracker) useSelectors(g *trackedGroup, delta int) {
+	if g.separated == nil {
+		return
+	}
+	for _, selector := range t.separations.use(g.separated, delta) {
+		groups := t.groups.byNamespace[selector.namespace]
+		if selector.isWide() {
+			groups = t.groups.byID
+		}
+		selected := map[core.GroupID]*trackedGroup{}
+		for id, other := range groups {
+			if other.separated != nil && selector.selects(other.separated, t.pods.namespace(other.announced.Namespace).labels) {
+				selected[id] = other
+			}
+		}
+		for _, other := range inOrder(selected) {
+			t.recount(other)
+		}
+	}
+}
+
+// recount announces a group if other rules count its pods than before.
+func (t *groupTracker) recount(g *trackedGroup) {
+	if g.separated != nil && update(&g.announced.CountedAs, t.separations.countedAs(g.separated, t.pods.namespace(g.announced.Namespace).labels)) {
+		t.events.emit(engine.Event{Group: new(g.announced)})
 	}
 }
 

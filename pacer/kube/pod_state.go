@@ -24,8 +24,9 @@ type podState struct {
 
 // groupState stores the groups of pods.
 type groupState struct {
-	byID    map[core.GroupID]*trackedGroup
-	byOwner Index[Owner, core.GroupID, *trackedGroup]
+	byID        map[core.GroupID]*trackedGroup
+	byOwner     Index[Owner, core.GroupID, *trackedGroup]
+	byNamespace Index[string, core.GroupID, *trackedGroup]
 }
 
 // trackedNamespace is what is known of a Namespace.
@@ -112,6 +113,7 @@ type trackedGroup struct {
 	pods      map[core.PodID]*trackedPod
 	held      map[core.PodID]*trackedPod
 	sample    *trackedPod // see anyPod
+	separated *separatedPods
 
 	placementRefused bool // the API server refused to nominate its pods, or to change their node affinity
 	// marked are the held pods that ask for a node.

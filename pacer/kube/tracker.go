@@ -77,8 +77,9 @@ func NewTracker() *Tracker {
 		autoscalers: map[core.PodID]*corev1.Pod{},
 	}
 	t.groups = &groupState{
-		byID:    map[core.GroupID]*trackedGroup{},
-		byOwner: Index[Owner, core.GroupID, *trackedGroup]{},
+		byID:        map[core.GroupID]*trackedGroup{},
+		byOwner:     Index[Owner, core.GroupID, *trackedGroup]{},
+		byNamespace: Index[string, core.GroupID, *trackedGroup]{},
 	}
 	t.workloads = &workloadState{
 		byOwner:   map[Owner]*trackedWorkload{},
@@ -133,7 +134,7 @@ func NewTracker() *Tracker {
 	t.groupTracker = &groupTracker{
 		events: t.events, pods: t.pods, groups: t.groups, workloads: t.workloads,
 		policies: t.policies, accounts: t.accounts, pools: t.pools,
-		capacity: t.capacity, ungated: t.ungated,
+		capacity: t.capacity, ungated: t.ungated, separations: newSeparationState(),
 	}
 	t.arrivalTracker = &arrivalTracker{
 		events: t.events, nodes: t.nodes, arrivals: t.arrivals, pods: t.pods,

@@ -226,6 +226,7 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	if follow := g.announced.Follow; follow != nil {
 		follow.Lasting = follow.Lasting || l.keepsData(w.spec) || w.spec.DoNotDisrupt
 	}
+	g.announced.Separations, g.announced.CountedAs = separationsOf(w.spec)
 	g.announced.Images = l.uses(w, revision)
 	for _, image := range l.world.LaterImages(w.id, revision) {
 		g.announced.LaterImages = append(g.announced.LaterImages, l.registries.images[image])
@@ -235,6 +236,19 @@ func (l *workloads) group(w *workload, revision int32, lane engine.Lane) int {
 	l.groups = append(l.groups, g)
 	w.groups = append(w.groups, len(l.groups)-1)
 	return len(l.groups) - 1
+}
+
+// separationsOf returns the required rules of a workload, and what they call its pods. Each counts the pods of all revisions, as
+// one does that selects the label app.
+func separationsOf(w *scenario.Workload) (rules []engine.Separation, countedAs []string) {
+	pods := w.Namespace + "/app=" + w.Name
+	for _, rule := range w.SpreadRules() {
+		if rule.Required {
+			rules = append(rules, engine.Separation{Pods: pods, Zones: rule.TopologyKey == intake.ZoneKey, MaxSkew: rule.MaxSkew})
+			countedAs = []string{pods}
+		}
+	}
+	return rules, countedAs
 }
 
 func (l *workloads) uses(w *workload, revision int32) []engine.ImageUse {

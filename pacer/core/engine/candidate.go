@@ -48,6 +48,7 @@ type candidate struct {
 	noColdNode    bool            // no node that would have to pull has capacity
 	noTargets     bool            // no node at all has: the scheduler may find one
 	placesKept    int             // how many pods have a place, and follow once their siblings are bound; see keepPlace
+	toPreempt     int             // how many pods need no new node, because they preempt once they have quota
 	placed        int             // how many pods got a node
 	next          *placement.Node // the node of the next pod
 	releaseTo     map[int]int     // by node index, the Release that goes there

@@ -46,6 +46,7 @@ type cluster struct {
 	groupList    []*group    // sorted by id; nil: has to be sorted again
 	revisionList []*revision // sorted by name; nil: has to be sorted again
 	spareIndexes map[podKind]*spareIndex
+	separations  *separationIndex // nil: has to be built again
 }
 
 func newCluster(cfg Config) *cluster {
@@ -66,6 +67,7 @@ func (c *cluster) reset() {
 	c.pullingNodes = map[imageAccount]*pullingNodes{}
 	c.groupList = nil
 	c.revisionList = nil
+	c.separations = nil
 	c.spareIndexes = map[podKind]*spareIndex{}
 	for _, a := range c.accountList {
 		a.pulls = nil
@@ -111,6 +113,7 @@ func (c *cluster) addGroup(spec Group) *group {
 		nameHash:     hash.Name(c.cfg.Seed, string(spec.ID)),
 	}
 	c.joinRevision(g)
+	c.noteSeparations(&Group{}, &g.Group)
 	c.groups[g.ID] = g
 	c.groupRefs.Set(g.ID, g)
 	if c.groupList != nil {
@@ -122,11 +125,27 @@ func (c *cluster) addGroup(spec Group) *group {
 
 func (c *cluster) removeGroup(g *group) {
 	c.leaveRevision(g)
+	c.noteSeparations(&g.Group, &Group{})
 	delete(c.groups, g.ID)
 	c.groupRefs.Set(g.ID, nil)
 	if i, found := slices.BinarySearchFunc(c.groupList, g, byGroupID); found {
 		c.groupList = slices.Delete(c.groupList, i, i+1)
 	}
+}
+
+// noteSeparations drops the index of separations if a change of a group affects it.
+func (c *cluster) noteSeparations(before, after *Group) {
+	if !slices.Equal(before.Separations, after.Separations) || !slices.Equal(before.CountedAs, after.CountedAs) {
+		c.separations = nil
+	}
+}
+
+// findNeighbours returns what other pods leave to those of a group.
+func (c *cluster) findNeighbours(g *group) *neighbours {
+	if c.separations == nil {
+		c.separations = newSeparationIndex(c.sortedGroups())
+	}
+	return c.separations.neighboursOf(g, &c.nodes, c.poolNodes(g.Pool))
 }
 
 func byGroupID(a, b *group) int { return cmp.Compare(a.ID, b.ID) }

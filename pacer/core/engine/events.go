@@ -264,6 +264,17 @@ type Follow struct {
 	Wide bool `json:"wide,omitempty"`
 }
 
+// Separation is a rule by which the scheduler keeps a pod apart from other pods: a term of required anti-affinity, a host port, or
+// a topology spread constraint that says DoNotSchedule and counts the pod itself.
+type Separation struct {
+	// Pods names the pods that the rule counts; see [Group.CountedAs].
+	Pods string `json:"pods"`
+	// Zones says that it counts them in each zone, and not on each node.
+	Zones bool `json:"zones,omitempty"`
+	// MaxSkew is that of a topology spread constraint; 0: one such pod excludes the node or zone.
+	MaxSkew int `json:"maxSkew,omitempty"`
+}
+
 // Mode is that of the policy that applies to a group. It is empty if there is none, or if the policy is off.
 type Mode string
 
@@ -317,6 +328,10 @@ type Group struct {
 	Size   Size        `json:"size,omitzero"`  // what one of its pods requests
 	// Priority is that of its pods in the scheduler.
 	Priority int32 `json:"priority,omitempty"`
+	// Separations are the rules of its pods about other pods.
+	Separations []Separation `json:"separations,omitempty"`
+	// CountedAs has the [Separation.Pods] of each rule in the cluster that counts its pods.
+	CountedAs []string `json:"countedAs,omitempty"`
 	// LaterImages are those of the containers after the first, not counting init containers.
 	LaterImages []core.Image `json:"laterImages,omitempty"`
 	// Back are the images that a rollback would run instead, while a rollout of the group is under way. A reserve for

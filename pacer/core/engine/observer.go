@@ -99,6 +99,7 @@ func (o *observer) observeGroup(now time.Time, g Group) {
 	if moved {
 		o.cluster.leaveRevision(known)
 	}
+	o.cluster.noteSeparations(&known.Group, &g)
 	known.Group = g
 	known.uses = nil
 	if moved {

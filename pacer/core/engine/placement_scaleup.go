@@ -199,6 +199,7 @@ func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, 
 	}
 	victims := map[kind]map[*node]Spare{}
 	var preempting []*candidate
+	scattered := map[core.PoolID]int{}
 	for _, c := range line {
 		g := c.group
 		if !c.awaitsNodes() || t.mayGo(c) <= 0 || t.hasJustOpened(g.Pool) {
@@ -208,9 +209,13 @@ func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, 
 		if _, known := victims[key]; !known {
 			victims[key] = t.snapshot.victimsOf(g)
 		}
-		if len(victims[key]) > 0 && c.targets != nil && t.fitsNowhere(c) {
+		switch {
+		case len(victims[key]) == 0 || c.targets == nil || !t.fitsNowhere(c):
+		case t.snapshot.preemptsPredictably(g, victims[key]):
 			c.targets.addVictims(victims[key])
 			preempting = append(preempting, c)
+		default:
+			scattered[g.Pool] += p.preemptAnywhere(c, t.snapshot.placesOfVictims(g, victims[key])-scattered[g.Pool])
 		}
 	}
 	slices.SortStableFunc(preempting, func(a, b *candidate) int { return cmp.Compare(b.group.Priority, a.group.Priority) })
@@ -224,4 +229,33 @@ func (p *placer) preempt(line []*candidate, grant func(*candidate) (core.Units, 
 		}
 		p.useRoomLeft(c)
 	}
+}
+
+// preemptAnywhere releases pods whose victims may be on any node, and returns how many of the places they will take. Each pays for
+// a pull of its own. If that would make pods wait for quota, they wait for new nodes instead.
+//
+// Example: 12 pods can preempt on 12 nodes, and 3 pulls are left. Three would start that way, and all 12 on three new nodes.
+func (p *placer) preemptAnywhere(c *candidate, places int) int {
+	t := p.turn
+	pods := min(places, t.mayGo(c))
+	if pods <= 0 {
+		return 0
+	}
+	makesWait := func(cost Cost) bool {
+		a := t.snapshot.named(cost.Account)
+		return a.waitOf(c.group, supply.Demand{Units: a.ofPods.Units + a.scattered + cost.Units, Pulls: a.ofPods.Pulls + pods}) > soonEnough
+	}
+	if slices.ContainsFunc(c.costOf(pods), makesWait) && !t.snapshot.mustPreempt(c.group) {
+		return 0
+	}
+	for c.toPreempt = pods; c.toPreempt > 0; c.toPreempt-- {
+		costs := slices.Clone(c.costOf(1))
+		if _, ok := p.constraints.release(t, c, 1); !ok {
+			break
+		}
+		for _, cost := range costs {
+			t.snapshot.named(cost.Account).scattered += cost.Units
+		}
+	}
+	return pods
 }

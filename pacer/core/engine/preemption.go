@@ -7,11 +7,15 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 )
 
-// A gated pod cannot preempt. So the room that pods of lower priority take is room for it too: it is nominated for that node and
-// released, and the scheduler preempts them.
+// A gated pod cannot preempt. So the room that pods of lower priority take is room for it too: it is released, and the scheduler
+// preempts them. The scheduler chooses the victims by its own ranking, and overwrites a nomination.
 
 // victimsGoneWithin is how long a node keeps a place for a pod that preempts. It is twice the default grace period.
 const victimsGoneWithin = time.Minute
+
+// expendableBelow is the priority below which cluster-autoscaler takes a pod's place for free: the default of its
+// --expendable-pods-priority-cutoff.
+const expendableBelow = -10
 
 // victimsOf returns, for the nodes on which preemption makes room for a pod of a group, what the pods of lower priority request.
 func (s *snapshot) victimsOf(g *group) map[*node]Spare {
@@ -35,6 +39,54 @@ func (s *snapshot) victimsOf(g *group) map[*node]Spare {
 		}
 	}
 	return victims
+}
+
+// preemptsPredictably reports whether the scheduler's choice of victims changes nothing for the pulls of a group: they are all on one
+// node, or on nodes that have its images.
+func (s *snapshot) preemptsPredictably(g *group, victims map[*node]Spare) bool {
+	if len(victims) == 1 {
+		return true
+	}
+	warm := s.nodesWithImages(nil, g, false)
+	for n := range victims {
+		if !warm.Has(n.index) {
+			return false
+		}
+	}
+	return true
+}
+
+// placesOfVictims returns how many more pods of a group can preempt, after those that have lost their gate.
+func (s *snapshot) placesOfVictims(g *group, victims map[*node]Spare) (places int) {
+	for n, freed := range victims {
+		places += s.withinRules(g, n, g.revision.podsOn(n), s.spareOn(n).Plus(freed, 1).Takes(g.Size))
+	}
+	for _, other := range s.cluster.sortedGroups() {
+		if other.Pool == g.Pool && other.Priority >= g.Priority {
+			places -= len(other.unbound.pods) - other.inboundPods()
+		}
+	}
+	return places
+}
+
+// mustPreempt reports whether new nodes are no alternative for the pods of a group. Pods of lower priority that wait without a gate
+// would fill them, and cluster-autoscaler adds none while it sees expendable pods.
+func (s *snapshot) mustPreempt(g *group) bool {
+	pool := s.cluster.poolNodes(g.Pool)
+	isKarpenter := s.cluster.pools[g.Pool].Growth.Announced
+	waiting := 0
+	for _, other := range s.cluster.sortedGroups() {
+		if other.Priority >= g.Priority || other.Pinned {
+			continue
+		}
+		if other.Priority < expendableBelow && !isKarpenter && other.occupiedNodes().CountUpTo(1, pool) > 0 {
+			return true
+		}
+		if s.cluster.poolNodes(other.Pool).CountUpTo(1, pool) > 0 {
+			waiting += len(other.unschedulable) * g.Size.placesTakenBy(other.Size)
+		}
+	}
+	return waiting > g.podsPerNewNode()
 }
 
 // endPreemptions frees the places of pods whose victims have not gone in time.

@@ -41,7 +41,7 @@ func (t *turn) releasePrepared(c *candidate) {
 		if n == nil || t.releasable(c) <= 0 {
 			continue
 		}
-		t.snapshot.promise(n, g.Size)
+		t.snapshot.send(g, n)
 		t.addRelease(c, Release{
 			Group: g.ID, Count: 1, Reason: core.Warm, Pods: []core.PodID{p.id},
 			Node: n.ID, Nodes: []core.NodeID{n.ID}, Only: true, Unpacked: true,

@@ -167,8 +167,8 @@ func (t *turn) requestNodes(c *candidate, bill *nodeBill) {
 			nodesAtOnce = max(t.zonesLackingRoom(g), 1)
 		}
 	}
-	for c.nodesFor < t.mayGo(c) {
-		pods := min(nodesAtOnce*podsPerPull, t.mayGo(c)-c.nodesFor)
+	for lackNodes := t.mayGo(c) - c.toPreempt; c.nodesFor < lackNodes; {
+		pods := min(nodesAtOnce*podsPerPull, lackNodes-c.nodesFor)
 		if !bill.addPods(t, c, pods, min(nodesAtOnce, pods)) {
 			break
 		}

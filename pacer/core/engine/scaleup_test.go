@@ -166,6 +166,40 @@ func TestOnlyPodsWithAVictimAreReleasedToPreempt(t *testing.T) {
 	}
 }
 
+// With victims on both nodes the scheduler chooses the node, so each of the 10 pods that can preempt may cause a pull.
+func TestPodsWithVictimsOnSeveralNodesPayForAPullEach(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		left     core.Units
+		pending  int // pods of low priority that wait for a node
+		released int
+	}{
+		"the quota covers all":                 {left: 40, released: 10},
+		"new nodes need less quota":            {left: 9},
+		"others would fill the new nodes":      {left: 9, pending: 11, released: 9},
+		"others would fill only one such node": {left: 9, pending: 10},
+	} {
+		m := scalingUp(100, tc.left, nil)
+		m.observe(Event{Group: &Group{ID: "filler", Workload: "filler", Pool: "all", Priority: -1}})
+		for i := range 10 + tc.pending {
+			p := Pod{ID: core.PodID(fmt.Sprint("filler-", i)), Group: "filler", Phase: PodUnschedulable}
+			if i < 10 {
+				p.Phase = PodPulled
+				p.Node = core.NodeID(fmt.Sprint("n", i%2))
+			}
+			m.observe(Event{Pod: &p})
+		}
+		d := m.decide()
+		if pods, units := sentTo(d, "web"); pods[""] != tc.released || pods["n0"]+pods["n1"] > 0 || int(units) != tc.released {
+			t.Errorf("%s: %v are released for %d units, want %d to any node for a unit each", name, pods, units, tc.released)
+		}
+		m.carryOut(d)
+		if again := m.decide(); len(again.Releases) > 0 {
+			t.Errorf("%s: %+v are released next, want that the victims count once", name, again.Releases)
+		}
+	}
+}
+
 // The scheduler binds a pod elsewhere if it sees room that Pace does not. The victim then stays, and must not draw the next pod.
 func TestAVictimThatWasSparedDrawsNoFurtherPods(t *testing.T) {
 	t.Parallel()

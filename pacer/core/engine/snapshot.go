@@ -38,6 +38,9 @@ type snapshot struct {
 
 	promised   []Spare // by node index: the capacity that released pods take
 	promisedOn []int   // the indexes where that is not zero
+
+	sent       []sentPod              // those of the released pods that a Separation concerns
+	neighbours map[*group]*neighbours // cache; see neighboursOf
 }
 
 // accountState is an account in a snapshot.
@@ -82,6 +85,7 @@ type accountState struct {
 
 	// These change as the turn releases pods.
 	used          core.Units    // what the turn gave away
+	scattered     core.Units    // what of that is for pods that preempt on any node, which no plan foresaw
 	pullsToStart  int           // the pulls that pods without a node may begin, released ones included
 	pullsRunning  int           // see pullsInFlight; -1: not counted yet
 	delayed       *delayedPulls // see delayedPullsOf; nil: not counted yet
@@ -358,6 +362,30 @@ func (s *snapshot) promise(n *node, size Size) {
 	s.promisedOn = append(s.promisedOn, n.index)
 }
 
+// send notes that a released pod of a group goes to a node.
+func (s *snapshot) send(g *group, n *node) {
+	s.promise(n, g.Size)
+	if g.isSeparated() {
+		s.sent = append(s.sent, sentPod{group: g, node: n})
+	}
+}
+
+// neighboursOf returns what other pods leave to those of a group, released ones included.
+func (s *snapshot) neighboursOf(g *group) *neighbours {
+	found := s.neighbours[g]
+	if found == nil {
+		if s.neighbours == nil {
+			s.neighbours = map[*group]*neighbours{}
+		}
+		found = s.cluster.findNeighbours(g)
+		s.neighbours[g] = found
+	}
+	if found.sent < len(s.sent) {
+		found.catchUp(s.sent, s.cluster.poolNodes(g.Pool))
+	}
+	return found
+}
+
 // podsComingTo returns how many pods are on their way to a node, released ones included.
 func (s *snapshot) podsComingTo(n *node) int {
 	if len(s.promisedOn) == 0 {
@@ -387,17 +415,20 @@ func (s *snapshot) takes(n *node, size Size) int {
 
 // roomOn returns how many more pods of a group fit on a node that has that many of its workload.
 func (s *snapshot) roomOn(g *group, n *node, pods int) int {
-	return s.withinOwnRules(g, n, pods, s.takes(n, g.Size))
+	return s.withinRules(g, n, pods, s.takes(n, g.Size))
 }
 
-// withinOwnRules returns how much of some room on such a node the rules of the pods let them use.
-func (s *snapshot) withinOwnRules(g *group, n *node, pods, room int) int {
+// withinRules returns how much of some room on such a node the rules of all pods let those of a group use.
+func (s *snapshot) withinRules(g *group, n *node, pods, room int) int {
 	runsThere := func(r *revision) bool { return r.podsOn(n) > 0 }
 	if g.Follow != nil && g.Follow.KeepsApart && slices.ContainsFunc(g.revision.owner.revisions, runsThere) {
 		return 0
 	}
 	if g.Follow != nil && g.Follow.PerNode > 0 {
 		room = min(room, g.Follow.PerNode-pods)
+	}
+	if room > 0 && g.isSeparated() {
+		room = min(room, s.neighboursOf(g).roomOn(n, pods))
 	}
 	return room
 }

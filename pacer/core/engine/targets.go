@@ -72,6 +72,7 @@ func (x *targets) find(s *snapshot, g *group, pods int, throttled bitset.Set) {
 			zones.Add(n.zoneNumber)
 		}
 		x.plan.EvenZones = slices.Collect(zones.Each(zones, nil))
+		x.plan.OthersInZone = s.neighboursOf(g).inZones()
 	}
 	x.plan.Begin(min(g.Follow.MinNodes, placement.FewestNodes))
 }
@@ -89,7 +90,7 @@ func (x *targets) expectNodes(minNodes int) {
 	x.plan.ExpectNodes(min(room, cmp.Or(g.Follow.PerNode, room)), minNodes)
 }
 
-// fewestBound returns how many pods of the revision are bound in the even zone that has the fewest.
+// fewestBound returns how many pods are bound in the even zone that has the fewest.
 func (x *targets) fewestBound() int {
 	bound := slices.Clone(x.plan.PodsInZone)
 	for _, member := range x.group.revision.groups {
@@ -99,7 +100,7 @@ func (x *targets) fewestBound() int {
 	}
 	fewest := math.MaxInt
 	for _, zone := range x.plan.EvenZones {
-		fewest = min(fewest, bound[zone])
+		fewest = min(fewest, bound[zone]+x.plan.OthersInZone[zone])
 	}
 	return fewest
 }
@@ -130,7 +131,7 @@ func (x *targets) addVictims(victims map[*node]Spare) {
 // roomOn returns how many more pods of the group fit on a node that has that many of its workload.
 func (x *targets) roomOn(n *node, pods int) int {
 	if freed, preempts := x.victims[n]; preempts {
-		return x.snapshot.withinOwnRules(x.group, n, pods, x.snapshot.spareOn(n).Plus(freed, 1).Takes(x.group.Size))
+		return x.snapshot.withinRules(x.group, n, pods, x.snapshot.spareOn(n).Plus(freed, 1).Takes(x.group.Size))
 	}
 	return x.snapshot.roomOn(x.group, n, pods)
 }
@@ -260,7 +261,7 @@ func (x *targets) node(target *placement.Node) *node {
 
 // take notes that one more pod goes to a node.
 func (x *targets) take(target *placement.Node) {
-	x.snapshot.promise(x.node(target), x.group.Size)
+	x.snapshot.send(x.group, x.node(target))
 	x.plan.Take(target, x.snapshot.prices.now)
 }
 

@@ -81,13 +81,15 @@ func (p *Plan) BelowShare(n *Node) bool { return n.Pods < p.Share && !n.LastReso
 
 // KeepsZonesEven passes the nodes in zones where the scheduler takes another pod of the workload.
 func (p *Plan) KeepsZonesEven(n *Node) bool {
-	return !slices.ContainsFunc(p.EvenZones, func(zone int) bool { return p.PodsInZone[n.Zone]-p.PodsInZone[zone] >= max(p.ZoneSkew, 1) })
+	return !slices.ContainsFunc(p.EvenZones, func(zone int) bool { return p.countedIn(n.Zone)-p.countedIn(zone) >= max(p.ZoneSkew, 1) })
 }
+
+func (p *Plan) countedIn(zone int) int { return p.PodsInZone[zone] + p.OthersInZone[zone] }
 
 // AcceptedNow passes the nodes for which the scheduler accepts one more nominated pod, in whichever order it takes the pods. It counts
 // the pods that are nominated for the same node, but not those in other zones.
 //
 // Example: with a skew of 1 and three empty zones, one pod may go to each. The next three must wait until those are bound.
 func (p *Plan) AcceptedNow(n *Node) bool {
-	return p.ZoneSkew == 0 || p.PodsInZone[n.Zone]-p.FewestBound < p.ZoneSkew
+	return p.ZoneSkew == 0 || p.countedIn(n.Zone)-p.FewestBound < p.ZoneSkew
 }

@@ -16,6 +16,8 @@ type Plan struct {
 	// ColdRoom is the room on each of the other nodes, the largest first.
 	ColdRoom   []int
 	PodsInZone []int
+	// OthersInZone are the pods that the scheduler also counts for the skew over zones, such as those of the old revision.
+	OthersInZone map[int]int
 	// EvenZones are the zones with room, if the workload's own rules keep zones even.
 	EvenZones []int
 	// ZoneSkew is how many more pods one of these zones may have than another; 0 counts as 1.

@@ -1,0 +1,170 @@
+package kube
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/selection"
+
+	"github.com/pullpace/pace/pacer/core/engine"
+)
+
+// podSelector is the pods that a term of anti-affinity or a topology spread constraint counts.
+type podSelector struct {
+	name      string // see engine.Separation.Pods
+	namespace string // that of the pod with the rule
+	pods      labels.Selector
+	// Without these two it selects in its own namespace.
+	namespaces        []string
+	namespaceSelector labels.Selector
+}
+
+// newPodSelector returns what a term of a pod selects, or nil if that is nothing. The API server adds matchLabelKeys to the
+// selector only in recent versions, and never in a template.
+func newPodSelector(p *corev1.Pod, term corev1.PodAffinityTerm) *podSelector {
+	pods, err := metav1.LabelSelectorAsSelector(term.LabelSelector)
+	if err != nil || term.LabelSelector == nil {
+		return nil
+	}
+	narrow := func(keys []string, operator selection.Operator) {
+		for _, key := range keys {
+			value, has := p.Labels[key]
+			if r, err := labels.NewRequirement(key, operator, []string{value}); has && err == nil {
+				pods = pods.Add(*r)
+			}
+		}
+	}
+	narrow(term.MatchLabelKeys, selection.In)
+	narrow(term.MismatchLabelKeys, selection.NotIn)
+	s := &podSelector{name: p.Namespace + "/" + pods.String(), namespace: p.Namespace, pods: pods, namespaces: term.Namespaces}
+	if term.NamespaceSelector != nil {
+		if s.namespaceSelector, err = metav1.LabelSelectorAsSelector(term.NamespaceSelector); err != nil {
+			return nil
+		}
+	}
+	if s.isWide() {
+		s.name += " in " + Digest(corev1.PodAffinityTerm{Namespaces: term.Namespaces, NamespaceSelector: term.NamespaceSelector})
+	}
+	return s
+}
+
+// isWide reports whether it may select in other namespaces.
+func (s *podSelector) isWide() bool { return len(s.namespaces) > 0 || s.namespaceSelector != nil }
+
+func (s *podSelector) selects(p *separatedPods, namespaceLabels map[string]string) bool {
+	covers := p.namespace == s.namespace
+	if s.isWide() {
+		selected := s.namespaceSelector != nil && s.namespaceSelector.Matches(labels.Set(namespaceLabels))
+		covers = selected || slices.Contains(s.namespaces, p.namespace)
+	}
+	return covers && s.pods.Matches(p.labels)
+}
+
+// separatedPods is what keeps the pods of a group apart from other pods. The first pod of the group stands for all.
+type separatedPods struct {
+	namespace string
+	labels    labels.Set
+	rules     []engine.Separation
+	selectors []*podSelector // those that the rules name
+	ports     []string       // the names under which rules about host ports count these pods
+}
+
+// separatedPodsOf reads the rules that the scheduler enforces over nodes and zones.
+func separatedPodsOf(p *corev1.Pod) *separatedPods {
+	out := &separatedPods{namespace: p.Namespace, labels: p.Labels}
+	add := func(term corev1.PodAffinityTerm, maxSkew int) {
+		zones := term.TopologyKey == corev1.LabelTopologyZone
+		if !zones && term.TopologyKey != corev1.LabelHostname {
+			return
+		}
+		if s := newPodSelector(p, term); s != nil && (maxSkew == 0 || s.selects(out, nil)) {
+			out.rules = append(out.rules, engine.Separation{Pods: s.name, Zones: zones, MaxSkew: maxSkew})
+			out.selectors = append(out.selectors, s)
+		}
+	}
+	for _, c := range p.Spec.TopologySpreadConstraints {
+		if c.WhenUnsatisfiable == corev1.DoNotSchedule {
+			add(corev1.PodAffinityTerm{TopologyKey: c.TopologyKey, LabelSelector: c.LabelSelector, MatchLabelKeys: c.MatchLabelKeys}, max(int(c.MaxSkew), 1))
+		}
+	}
+	if a := p.Spec.Affinity; a != nil && a.PodAntiAffinity != nil {
+		for _, term := range a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
+			add(term, 0)
+		}
+	}
+	eachContainer(p, func(c *corev1.Container, _ *corev1.ContainerStatus) {
+		for _, port := range c.Ports {
+			if usesHostPort(port) {
+				out.addHostPort(port)
+			}
+		}
+	})
+	return out
+}
+
+// addHostPort excludes the pods with the same port. A port on one address counts as that port too, so it excludes and is
+// excluded by the port on all addresses, but not by that on another.
+func (s *separatedPods) addHostPort(port corev1.ContainerPort) {
+	name := fmt.Sprintf("port %d/%s", port.HostPort, cmp.Or(port.Protocol, corev1.ProtocolTCP))
+	s.ports = append(s.ports, name)
+	if port.HostIP != "" && port.HostIP != "0.0.0.0" {
+		name += " of " + port.HostIP
+		s.ports = append(s.ports, name)
+	}
+	s.rules = append(s.rules, engine.Separation{Pods: name})
+}
+
+// maxWideSelectors is how many selectors of one namespace count pods in others. Each is compared with every group of the
+// cluster, so a tenant with thousands could slow the controller for all.
+const maxWideSelectors = 32
+
+// separationState stores the selectors that rules of pods have.
+type separationState struct {
+	local, wide Index[string, string, *podSelector] // by the namespace of the rule, and by name
+	users       map[string]int                      // by name
+}
+
+func newSeparationState() *separationState {
+	return &separationState{local: Index[string, string, *podSelector]{}, wide: Index[string, string, *podSelector]{}, users: map[string]int{}}
+}
+
+// use counts one more user of each selector of some pods, or one less if delta is -1. It returns the selectors that came or went.
+func (s *separationState) use(p *separatedPods, delta int) (changed []*podSelector) {
+	for _, selector := range p.selectors {
+		users := s.users[selector.name] + delta
+		note(s.users, selector.name, users, users > 0)
+		index := s.local
+		if selector.isWide() {
+			index = s.wide
+		}
+		_, known := index[selector.namespace][selector.name]
+		isFull := selector.isWide() && len(index[selector.namespace]) >= maxWideSelectors
+		if known != (users > 0) && (known || !isFull) {
+			index.Note(selector.namespace, selector.name, selector, users > 0)
+			changed = append(changed, selector)
+		}
+	}
+	return changed
+}
+
+// countedAs returns [engine.Group.CountedAs] for some pods.
+func (s *separationState) countedAs(p *separatedPods, namespaceLabels map[string]string) []string {
+	names := slices.Clone(p.ports)
+	add := func(selectors map[string]*podSelector) {
+		for name, selector := range selectors {
+			if selector.selects(p, namespaceLabels) {
+				names = append(names, name)
+			}
+		}
+	}
+	add(s.local[p.namespace])
+	for _, selectors := range s.wide {
+		add(selectors)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
