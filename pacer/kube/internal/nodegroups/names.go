@@ -1,6 +1,7 @@
 package nodegroups
 
 import (
+	"maps"
 	"regexp"
 	"strings"
 )
@@ -27,14 +28,28 @@ type Index map[string]string
 func NewIndex(groups []Group) Index {
 	index := Index{}
 	for _, g := range groups {
+		index.add(g.Name(), g.ID)
+	}
+	// kOps calls a group GROUP.CLUSTER on AWS, and labels its nodes with GROUP. Both parts may contain dots.
+	prefixes := Index{}
+	for _, g := range groups {
 		name := g.Name()
-		if _, taken := index[name]; taken {
-			index[name] = ""
-		} else if name != "" {
-			index[name] = g.ID
+		for end, letter := range name {
+			if _, taken := index[name[:end]]; letter == '.' && !taken {
+				prefixes.add(name[:end], g.ID)
+			}
 		}
 	}
+	maps.Copy(index, prefixes)
 	return index
+}
+
+func (x Index) add(name, id string) {
+	if _, taken := x[name]; taken {
+		x[name] = ""
+	} else if name != "" {
+		x[name] = id
+	}
 }
 
 // GroupOf returns the ID of a node's group, or nothing. pool is the value of the label that names the node's pool.

@@ -52,9 +52,11 @@ func TestGroupOf(t *testing.T) {
 		eks     = "eks-api-0ac5e1f2-1b2c-3d4e-5f60-123456789abc"
 		eksctl  = "eksctl-shop-nodegroup-batch-NodeGroup-1A2B3C"
 		cluster = "MachineDeployment/default/shop-md-0"
+		kops    = "nodes-eu-west-1a.shop.k8s.local"
+		dotted  = "m5.large.shop.k8s.local"
 	)
 	var groups []Group
-	for _, id := range []string{gke, aks, eks, eksctl, cluster, "web", "web-large", "MachineSet/a/twin", "MachineSet/b/twin"} {
+	for _, id := range []string{gke, aks, eks, eksctl, cluster, kops, dotted, "m5.xlarge.shop.k8s.local", "web.shop.k8s.local", "web", "web-large", "MachineSet/a/twin", "MachineSet/b/twin"} {
 		groups = append(groups, Group{ID: id})
 	}
 	index := NewIndex(groups)
@@ -67,6 +69,9 @@ func TestGroupOf(t *testing.T) {
 		{"shop-md-0-7d9f8-x7k2p", "", cluster},
 		{"web-x7k2p", "", "web"},
 		{"web-large-x7k2p", "", "web-large"},
+		{"i-0a1b2c3d", "nodes-eu-west-1a", kops},
+		{"i-0a1b2c3e", "m5.large", dotted},
+		{"i-0a1b2c3f", "m5", ""},
 		{"webserver", "", ""},
 		{"twin-x7k2p", "", ""},
 	} {
