@@ -43,7 +43,7 @@ rules:
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, watch, patch]
-# Whether a cluster-autoscaler adds nodes.
+# Whether a cluster-autoscaler adds nodes, in whichever namespace it runs.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [cluster-autoscaler-status]
@@ -66,6 +66,7 @@ rules:
   resources: [tokenreviews]
   verbs: [create]
 # Whether a caller may read /metrics or /v1/budgets, with --metrics-secure or --authorize-budgets.
+# Whether a cluster-autoscaler outside kube-system is the real one.
 - apiGroups: [authorization.k8s.io]
   resources: [subjectaccessreviews]
   verbs: [create]

@@ -2,10 +2,14 @@ package controller
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -27,14 +31,17 @@ const (
 	// autoscalerRestart is how long a status outlasts its ConfigMap while pods wait for nodes. cluster-autoscaler deletes
 	// the ConfigMap when it exits, and the nodes that it has requested still come.
 	autoscalerRestart = time.Minute
+	// autoscalerAccountsPerRead bounds the requests that pods of tenants can cause.
+	autoscalerAccountsPerRead = 5
 )
 
 // autoscalerWatch polls the status of cluster-autoscaler for the leader. An informer would need the permissions list and
-// watch in kube-system. It is safe for concurrent use.
+// watch. It is safe for concurrent use.
 type autoscalerWatch struct {
-	live  client.Reader
-	clock clock.PassiveClock
-	wake  func()
+	live    client.Reader
+	reviews client.Writer
+	clock   clock.PassiveClock
+	wake    func()
 	// ranBefore reports whether this replica saw a cluster-autoscaler before it led. It counts until a read succeeds.
 	ranBefore func() bool
 	running   sync.WaitGroup
@@ -44,6 +51,9 @@ type autoscalerWatch struct {
 	last    *kube.AutoscalerStatus // nil: no read has succeeded yet
 	triedAt time.Time
 	foundAt time.Time // when the ConfigMap last existed
+
+	accounts []types.NamespacedName // see setAccounts
+	examined int                    // see nextAccounts
 }
 
 // isScalingUp reports whether any pool waits for nodes.
@@ -80,7 +90,7 @@ func (w *autoscalerWatch) readIfDue(ctx context.Context) {
 	}
 	soon, cancel := context.WithTimeout(ctx, autoscalerTimeout)
 	defer cancel()
-	status, err := kube.ReadAutoscalerStatus(soon, w.live)
+	status, err := w.read(soon)
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("status of cluster-autoscaler not read", "cause", err.Error())
 		return
@@ -90,6 +100,68 @@ func (w *autoscalerWatch) readIfDue(ctx context.Context) {
 	if !w.status().Equal(before) {
 		w.wake()
 	}
+}
+
+// read looks for the status where it was last, and then beside the pods that seem to run cluster-autoscaler.
+func (w *autoscalerWatch) read(ctx context.Context) (status kube.AutoscalerStatus, err error) {
+	w.mu.Lock()
+	last := w.last
+	w.mu.Unlock()
+	if last == nil { // the last leader may have found it
+		status, err = kube.ReadAutoscalerStatus(ctx, w.live)
+	} else {
+		status, err = kube.ReadAutoscalerStatusIn(ctx, w.live, metav1.NamespaceSystem)
+	}
+	if !status.Runs && err == nil && last != nil && last.Runs && last.Namespace != metav1.NamespaceSystem {
+		status, err = kube.ReadAutoscalerStatusIn(ctx, w.live, last.Namespace)
+	}
+	if status.Runs || err != nil {
+		return status, err
+	}
+	for _, account := range w.nextAccounts() {
+		if status, err := w.readStatusOf(ctx, account); status.Runs || err != nil {
+			return status, err
+		}
+	}
+	return kube.AutoscalerStatus{}, nil
+}
+
+// readStatusOf returns the status in the namespace of a ServiceAccount, if that may update nodes as cluster-autoscaler must. A
+// tenant can name a pod and a ConfigMap like those of the autoscaler, but cannot grant itself that permission.
+func (w *autoscalerWatch) readStatusOf(ctx context.Context, account types.NamespacedName) (kube.AutoscalerStatus, error) {
+	status, err := kube.ReadAutoscalerStatusIn(ctx, w.live, account.Namespace)
+	if !status.Runs {
+		return status, err
+	}
+	review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
+		User:               "system:serviceaccount:" + account.Namespace + ":" + account.Name,
+		ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: "update", Resource: "nodes"},
+	}}
+	if err := w.reviews.Create(ctx, review); err != nil {
+		return kube.AutoscalerStatus{}, fmt.Errorf("asking whether the ServiceAccount %s may update nodes: %w", account, err)
+	}
+	if !review.Status.Allowed {
+		return kube.AutoscalerStatus{}, nil
+	}
+	return status, nil
+}
+
+// setAccounts notes the ServiceAccounts of the pods that seem to run cluster-autoscaler.
+func (w *autoscalerWatch) setAccounts(accounts []types.NamespacedName) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.accounts = accounts
+}
+
+// nextAccounts returns the accounts that one read examines. They take turns, so that a tenant's pods cannot hide the real one.
+func (w *autoscalerWatch) nextAccounts() (next []types.NamespacedName) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for range min(len(w.accounts), autoscalerAccountsPerRead) {
+		w.examined++
+		next = append(next, w.accounts[w.examined%len(w.accounts)])
+	}
+	return next
 }
 
 // beginRead reports whether a read is due, and starts the next interval if so.

@@ -3,14 +3,18 @@ package controller
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
 
@@ -49,6 +53,45 @@ func TestTheAutoscalerStatusIsReadOftenOnlyWhilePodsWaitForNodes(t *testing.T) {
 		b.poll(autoscalerIdleInterval)
 		if !b.turn.autoscaler.status().Runs {
 			t.Errorf("a pod waits: %v; the status is never seen", waits)
+		}
+	}
+}
+
+// Both namespaces have a pod and a status that look like those of cluster-autoscaler. RBAC tells them apart.
+func TestTheAutoscalerIsFoundOutsideKubeSystemButCannotBeForged(t *testing.T) {
+	t.Parallel()
+	for _, trusted := range []string{"autoscaling", ""} {
+		objects := []client.Object{shop.Namespace(nil), &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "other"}}}
+		add := func(namespace string) {
+			status := autoscalerConfigMap()
+			status.Namespace = namespace
+			pod := systemPod(t, namespace, "autoscaler-"+namespace, autoscalerImage)
+			pod.Spec.ServiceAccountName = "ca"
+			objects = append(objects, status, pod)
+		}
+		add("autoscaling")
+		for i := range 2 * autoscalerAccountsPerRead {
+			add(fmt.Sprint("a-tenant-", i))
+		}
+		b := makeBench(t, interceptor.Funcs{Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
+			review, isReview := o.(*authorizationv1.SubjectAccessReview)
+			if !isReview {
+				return c.Create(ctx, o, opts...)
+			}
+			review.Status.Allowed = review.Spec.User == "system:serviceaccount:"+trusted+":ca" && review.Spec.ResourceAttributes.Resource == "nodes"
+			return nil
+		}}, objects...)
+		for range 4 { // 11 accounts take three reads
+			if _, err := b.turn.take(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			b.poll(autoscalerIdleInterval)
+		}
+		if got := b.turn.autoscaler.status(); got.Namespace != trusted || got.Runs != (trusted != "") {
+			t.Errorf("the controller has the status %+v, want that in %q", got, trusted)
+		}
+		if got, err := kube.ReadAutoscalerStatus(t.Context(), b.client); err != nil || got.Namespace != trusted {
+			t.Errorf("the plugin, the webhook and the next leader have the status %+v (%v), want that in %q", got, err, trusted)
 		}
 	}
 }

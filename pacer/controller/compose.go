@@ -171,7 +171,7 @@ func newTurn(c turnConfig) *Turn {
 		clock: c.clock, metrics: c.metrics, engines: engines,
 		standby: &standby{cache: c.cache, served: map[types.UID]*appsv1.ReplicaSet{}},
 		cache:   c.cache, feed: feed, objects: objects, rights: rights,
-		autoscaler: &autoscalerWatch{live: c.live, clock: c.clock, wake: feed.wake, ranBefore: c.autoscaler},
+		autoscaler: &autoscalerWatch{live: c.live, reviews: c.client, clock: c.clock, wake: feed.wake, ranBefore: c.autoscaler},
 		prober:     readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions},

@@ -203,6 +203,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	t.prober.LookAt(ctx, t.objects.tracker.NewImages(), t.objects.budgetOf)
 	d := t.engines.acting.Decide(now)
 	t.debounce = d.Debounce()
+	t.autoscaler.setAccounts(t.objects.tracker.AutoscalerAccounts())
 	t.autoscaler.setUrgent(t.objects.tracker.PodsAskForNodes() || isScalingUp(d) || t.objects.tracker.WornNodes() > 0)
 	acted := actor{ctx: ctx, turn: t}
 	intake.CarryOut(d, &acted)

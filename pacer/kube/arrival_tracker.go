@@ -41,7 +41,7 @@ func (t *arrivalTracker) checkAutoscaler(now time.Time) {
 		for _, pod := range inOrder(t.pods.autoscalers) {
 			pods = append(pods, pod)
 		}
-		why = whyTaintUnknown(pods, t.nodeGroups.status.Runs)
+		why = whyTaintUnknown(pods, t.nodeGroups.status)
 	}
 	if t.taintUnknown != why {
 		t.taintUnknown = why

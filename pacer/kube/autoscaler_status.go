@@ -9,8 +9,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube/internal/nodegroups"
 )
 
@@ -18,6 +20,8 @@ import (
 type AutoscalerStatus struct {
 	// Runs says that the ConfigMap exists.
 	Runs bool
+	// Namespace is that of the ConfigMap.
+	Namespace string
 	// parsed is nil if its content is not understood.
 	parsed *nodegroups.Status
 }
@@ -25,13 +29,32 @@ type AutoscalerStatus struct {
 // AutoscalerStatusOf returns what the ConfigMap of cluster-autoscaler says.
 func AutoscalerStatusOf(c *corev1.ConfigMap) AutoscalerStatus {
 	parsed, _ := nodegroups.Parse(c.Data["status"]) // any other content still shows that the autoscaler runs
-	return AutoscalerStatus{Runs: true, parsed: parsed}
+	return AutoscalerStatus{Runs: true, Namespace: c.Namespace, parsed: parsed}
 }
 
-// ReadAutoscalerStatus reads the status of cluster-autoscaler. It is no error if that does not exist or may not be read.
+// ReadAutoscalerStatus reads the status of cluster-autoscaler in kube-system, or else in the namespace where the controller has
+// found it. It is no error if that does not exist or may not be read.
 func ReadAutoscalerStatus(ctx context.Context, c client.Reader) (AutoscalerStatus, error) {
+	status, err := ReadAutoscalerStatusIn(ctx, c, metav1.NamespaceSystem)
+	if status.Runs || err != nil {
+		return status, err
+	}
+	var policies v1alpha1.PacePolicyList
+	if err := c.List(ctx, &policies); err != nil && !isUnavailable(err) && !runtime.IsNotRegisteredError(err) {
+		return status, fmt.Errorf("finding the namespace of cluster-autoscaler: %w", err)
+	}
+	for i := range policies.Items {
+		if namespace := policies.Items[i].Status.AutoscalerNamespace; namespace != "" && namespace != metav1.NamespaceSystem {
+			return ReadAutoscalerStatusIn(ctx, c, namespace)
+		}
+	}
+	return status, nil
+}
+
+// ReadAutoscalerStatusIn is [ReadAutoscalerStatus] for one namespace. Any tenant can write such a ConfigMap in its own.
+func ReadAutoscalerStatusIn(ctx context.Context, c client.Reader, namespace string) (AutoscalerStatus, error) {
 	var status corev1.ConfigMap
-	err := c.Get(ctx, client.ObjectKey{Namespace: metav1.NamespaceSystem, Name: "cluster-autoscaler-status"}, &status)
+	err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "cluster-autoscaler-status"}, &status)
 	switch {
 	case isUnavailable(err):
 		return AutoscalerStatus{}, nil

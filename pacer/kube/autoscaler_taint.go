@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -45,18 +46,18 @@ func knowsTaint(c corev1.Container) bool {
 }
 
 // whyTaintUnknown says why a cluster-autoscaler may take a held node for a full one, and order another. It is empty if there
-// is no such autoscaler. pods are those that run one, and hasStatus says that kube-system has the status of one.
+// is no such autoscaler. pods are those that run one.
 //
-// Only a pod in kube-system answers for that status. Otherwise any tenant could vouch for the autoscaler of a managed cluster.
-func whyTaintUnknown(pods []*corev1.Pod, hasStatus bool) string {
+// Only a pod in its namespace answers for the status. Otherwise any tenant could vouch for the autoscaler of a managed cluster.
+func whyTaintUnknown(pods []*corev1.Pod, status AutoscalerStatus) string {
 	lacksFlag := func(c corev1.Container) bool { return isAutoscaler(c) && !knowsTaint(c) }
 	for _, p := range pods {
 		if slices.ContainsFunc(p.Spec.Containers, lacksFlag) {
 			return "cluster-autoscaler (pod " + p.Namespace + "/" + p.Name + ") does not know Pace's taint"
 		}
 	}
-	inKubeSystem := func(p *corev1.Pod) bool { return p.Namespace == metav1.NamespaceSystem }
-	if hasStatus && !slices.ContainsFunc(pods, inKubeSystem) {
+	writesStatus := func(p *corev1.Pod) bool { return p.Namespace == cmp.Or(status.Namespace, metav1.NamespaceSystem) }
+	if status.Runs && !slices.ContainsFunc(pods, writesStatus) {
 		return "a cluster-autoscaler whose flags Pace cannot see may not know Pace's taint"
 	}
 	return ""

@@ -1,12 +1,14 @@
 package kube
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -25,6 +27,19 @@ func (t *Tracker) NodePolicy() string {
 
 // TaintUnknown says why cluster-autoscaler keeps Pace from holding nodes. It is empty if it does not.
 func (t *Tracker) TaintUnknown() string { return t.arrivalTracker.taintUnknown }
+
+// AutoscalerNamespace returns where cluster-autoscaler writes its status, or nothing.
+func (t *Tracker) AutoscalerNamespace() string { return t.nodeGroups.status.Namespace }
+
+// AutoscalerAccounts returns the ServiceAccounts of the pods that seem to run cluster-autoscaler, sorted.
+func (t *Tracker) AutoscalerAccounts() []types.NamespacedName {
+	var accounts []types.NamespacedName
+	for _, p := range t.pods.autoscalers {
+		accounts = append(accounts, types.NamespacedName{Namespace: p.Namespace, Name: p.Spec.ServiceAccountName})
+	}
+	slices.SortFunc(accounts, func(a, b types.NamespacedName) int { return cmp.Compare(a.String(), b.String()) })
+	return slices.Compact(accounts)
+}
 
 // PausesDisruption reports whether a policy lets Karpenter replace only as many nodes as the limits
 // pay for.

@@ -228,6 +228,7 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 		s := &next.Status
 		s.Held, s.ObservedGeneration = int32(min(held[name], math.MaxInt32)), policy.Generation
 		s.Slipped, s.NewestSlipped = int32(min(slipped[name], math.MaxInt32)), t.Tracker.NewestSlipped(name)
+		s.AutoscalerNamespace = t.Tracker.AutoscalerNamespace()
 		if watched := t.Shadows[name]; watched != nil {
 			s.Shadow = watched
 		}

@@ -110,7 +110,7 @@ func Unguarded(reason engine.UnguardedReason) UnguardedText {
 	case engine.UnguardedAutoscalerUnknown:
 		return UnguardedText{
 			Cause:  "Pace sees no Karpenter NodePool and no node group of cluster-autoscaler that can grow for the pods",
-			Advice: "Check that a NodePool matches the pods, or that cluster-autoscaler writes the ConfigMap kube-system/cluster-autoscaler-status. Otherwise, use a mirror.",
+			Advice: "Check that a NodePool matches the pods, or that cluster-autoscaler writes the ConfigMap cluster-autoscaler-status, in kube-system or in the namespace of its pod. Otherwise, use a mirror.",
 		}
 	case engine.UnguardedNoNodeCame:
 		return UnguardedText{

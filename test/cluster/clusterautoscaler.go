@@ -16,7 +16,7 @@ import (
 // ClusterAutoscalerVariable is the environment variable for the path of a cluster-autoscaler with the Cluster API provider.
 const ClusterAutoscalerVariable = "PACE_CLUSTER_AUTOSCALER"
 
-// ClusterAutoscalerStatus is the ConfigMap in kube-system to which cluster-autoscaler writes its status.
+// ClusterAutoscalerStatus is the ConfigMap to which cluster-autoscaler writes its status.
 const ClusterAutoscalerStatus = "cluster-autoscaler-status"
 
 const clusterAutoscaler = "cluster-autoscaler"
@@ -53,6 +53,11 @@ func (c *Cluster) AddMachineKinds(ctx context.Context) error {
 // Its kwok provider would need no such help, but takes the number of registered nodes for the target size. Its status would
 // therefore never show that a node is on its way.
 func (c *Cluster) StartClusterAutoscaler(ctx context.Context, path string) error {
+	return c.StartClusterAutoscalerIn(ctx, path, metav1.NamespaceSystem)
+}
+
+// StartClusterAutoscalerIn is [Cluster.StartClusterAutoscaler] with the status in a namespace, which must exist.
+func (c *Cluster) StartClusterAutoscalerIn(ctx context.Context, path, namespace string) error {
 	if err := c.checkControl(); err != nil {
 		return err
 	}
@@ -68,7 +73,7 @@ func (c *Cluster) StartClusterAutoscaler(ctx context.Context, path string) error
 	}
 	return c.fail(c.launchOther(ctx, clusterAutoscaler, []string{
 		program, "--cloud-provider=clusterapi", "--kubeconfig=" + c.kubeconfig, "--leader-elect=false",
-		"--address=127.0.0.1:18085", "--v=2",
+		"--address=127.0.0.1:18085", "--v=2", "--namespace=" + namespace,
 	}))
 }
 
@@ -77,9 +82,15 @@ func (c *Cluster) StopClusterAutoscaler(ctx context.Context) error {
 	if err := c.stopOther(ctx, clusterAutoscaler); err != nil {
 		return err
 	}
-	err := c.client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Delete(ctx, ClusterAutoscalerStatus, metav1.DeleteOptions{})
-	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("deleting the status of cluster-autoscaler: %w", err)
+	statuses, err := c.client.CoreV1().ConfigMaps(metav1.NamespaceAll).List(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + ClusterAutoscalerStatus})
+	if err != nil {
+		return fmt.Errorf("finding the status of cluster-autoscaler: %w", err)
+	}
+	for _, status := range statuses.Items {
+		err := c.client.CoreV1().ConfigMaps(status.Namespace).Delete(ctx, status.Name, metav1.DeleteOptions{})
+		if err != nil && !apierrors.IsNotFound(err) {
+			return fmt.Errorf("deleting the status of cluster-autoscaler: %w", err)
+		}
 	}
 	return nil
 }

@@ -309,6 +309,8 @@ type PacePolicyStatus struct {
 	// GateAskedAt is when Pace last created a dry-run pod to check that the admission webhook adds the
 	// scheduling gate.
 	GateAskedAt *metav1.Time `json:"gateAskedAt,omitempty"`
+	// AutoscalerNamespace is the namespace in which Pace has found the status of cluster-autoscaler.
+	AutoscalerNamespace string `json:"autoscalerNamespace,omitempty"`
 	// Conditions are Ready, GateActive and NoneSlipped. The NodesHeld condition is added if the policy
 	// taints new nodes. The Overlapped condition is added if an older policy applies to some of this
 	// policy's pods.

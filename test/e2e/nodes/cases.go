@@ -173,6 +173,7 @@ func (b *builder) cases() []suite.Case {
 		b.guardCase("guard-spot", withSpot()),
 		b.guardCase("guard-slow-nodes", withSlowNodes()),
 		b.guardCase("guard-empty-group", withEmptyGroup()),
+		b.guardCase("guard-own-namespace", withAutoscalerInOwnNamespace()),
 		// The scheduler takes a minute for its pods, during which Karpenter would drain other pools onto nodes that only look empty.
 		aloneCase(withPatience(b.fleetCase("many-nodes", stage.Options{Limit: 100}, manyNodes))),
 		aloneCase(b.fleetCase(stage.Mutated+"nodes", stage.Options{}, labelledOnUpdate)),

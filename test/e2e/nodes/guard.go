@@ -25,8 +25,20 @@ func (b *builder) guardCase(name string, c guardCluster) suite.Case {
 		if err := stopHoldingNodes(ctx, s); err != nil {
 			return err
 		}
+		if c.autoscalerNamespace != "" {
+			if err := s.AddAutoscalerPod(ctx, c.autoscalerNamespace); err != nil {
+				return err
+			}
+			defer func() {
+				remove := func(ctx context.Context) error { return s.RemoveAutoscalerPod(ctx, c.autoscalerNamespace) }
+				err = errors.Join(err, evenAfterTimeout(ctx, remove))
+			}()
+			if err := s.LetAutoscalerUpdateNodes(ctx, c.autoscalerNamespace); err != nil {
+				return err
+			}
+		}
 		if c.usesClusterAutoscaler {
-			if err := s.Cluster.StartClusterAutoscaler(ctx, program); err != nil {
+			if err := s.Cluster.StartClusterAutoscalerIn(ctx, program, c.statusNamespace()); err != nil {
 				return err
 			}
 			defer func() { err = errors.Join(err, evenAfterTimeout(ctx, b.stopClusterAutoscaler)) }()

@@ -2,7 +2,12 @@
 
 package nodes
 
-import "time"
+import (
+	"cmp"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // In each cluster, 16 services grow by 10 pods in five steps. A node takes 15 pods, and runs a DaemonSet from the same registry.
 const (
@@ -25,7 +30,9 @@ type bootTime struct{ fastest, slowest time.Duration }
 type guardCluster struct {
 	// usesClusterAutoscaler replaces Karpenter.
 	usesClusterAutoscaler bool
-	boot                  bootTime
+	// autoscalerNamespace is where cluster-autoscaler runs, if not in kube-system.
+	autoscalerNamespace string
+	boot                bootTime
 	// firstReplicas is how many pods each service has before the scale-up.
 	firstReplicas int
 	// limit is the registry's rate limit. The first pods and their nodes use up to 35 pulls of it.
@@ -38,6 +45,10 @@ type guardCluster struct {
 	selectsSpot bool
 	// checksStatus also requires that kubectl pace status names the state of the pool.
 	checksStatus bool
+}
+
+func (c guardCluster) statusNamespace() string {
+	return cmp.Or(c.autoscalerNamespace, metav1.NamespaceSystem)
 }
 
 // firstNodes returns how many nodes the first pods need.
@@ -64,6 +75,9 @@ func withPlaceholder() guardCluster {
 
 // withZones leaves 70 pulls, because each service needs a node in each zone: 48 pulls, and 12 for the DaemonSet. The constraint
 // makes the scheduler mix the services even more, so that it needs about 140.
+//
+// Up to a third of the quota goes to the first step, which passes while the quota looks plentiful. That saves its services none
+// of their three pulls, so up to three of them can be left short: 70 - 22 for the first step - 9 for the DaemonSet is 13 times 3.
 func withZones() guardCluster {
 	c := ordinaryCluster()
 	c.zones = poolZones()
@@ -93,5 +107,12 @@ func withEmptyGroup() guardCluster {
 	c.boot = bootTime{fastest: 40 * time.Second, slowest: time.Minute}
 	c.firstReplicas = 0
 	c.limit = 55
+	return c
+}
+
+// withAutoscalerInOwnNamespace is as the Helm chart installs it. Without its status, Pace guards no pod of an empty group.
+func withAutoscalerInOwnNamespace() guardCluster {
+	c := withEmptyGroup()
+	c.autoscalerNamespace = "autoscaling"
 	return c
 }

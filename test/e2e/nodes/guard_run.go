@@ -73,7 +73,7 @@ func (r *guardRun) removePool(ctx context.Context) error {
 // startServices returns when the first pods run.
 func (r *guardRun) startServices(ctx context.Context) error {
 	if r.group != nil {
-		if err := r.group.awaitDiscovered(ctx); err != nil {
+		if err := r.group.awaitDiscovered(ctx, r.setup.statusNamespace()); err != nil {
 			return err
 		}
 	}

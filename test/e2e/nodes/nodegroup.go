@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -80,10 +79,10 @@ func (g *nodeGroup) targetSize(ctx context.Context) (int, error) {
 }
 
 // awaitDiscovered waits until the status of cluster-autoscaler lists the group, and Pace has read that.
-func (g *nodeGroup) awaitDiscovered(ctx context.Context) error {
+func (g *nodeGroup) awaitDiscovered(ctx context.Context, namespace string) error {
 	err := stage.Poll(ctx, "cluster-autoscaler to find the node group", func(ctx context.Context) (bool, string, error) {
 		var status corev1.ConfigMap
-		err := g.fleet.Client.Get(ctx, client.ObjectKey{Namespace: metav1.NamespaceSystem, Name: cluster.ClusterAutoscalerStatus}, &status)
+		err := g.fleet.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: cluster.ClusterAutoscalerStatus}, &status)
 		return strings.Contains(status.Data["status"], "MachinePool/"+g.fleet.Name+"/"), status.Data["status"], err
 	})
 	if err != nil {

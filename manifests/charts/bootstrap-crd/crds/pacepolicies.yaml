@@ -489,6 +489,10 @@ spec:
           status:
             description: PacePolicyStatus is the observed state of a PacePolicy.
             properties:
+              autoscalerNamespace:
+                description: AutoscalerNamespace is the namespace in which Pace has
+                  found the status of cluster-autoscaler.
+                type: string
               conditions:
                 description: |-
                   Conditions are Ready, GateActive and NoneSlipped. The NodesHeld condition is added if the policy
