@@ -23,8 +23,10 @@ func Plan(lab *stage.Lab) stage.Plan {
 		newCase(lab, "tasks-with-ample-quota", stage.Options{Limit: 10_000, Window: time.Hour}, startTasksWithAmpleQuota),
 		newCase(lab, "devices", onePullLeft(), startWithDevices),
 		newCase(lab, "volumes", onePullLeft(), startWithVolumes),
+		newCase(lab, "anti-affinity", stage.Options{Limit: 2, Window: time.Hour}, restartBesideOldPods),
 		alone(newCase(lab, "outage", stage.Options{Unlimited: true}, scaleUpInOutage)),
 		alone(newCase(lab, "small-services", smallQuota(), rollOutSmallServices)),
+		alone(newCase(lab, "autoscaler-namespace", stage.Options{Unlimited: true}, findAutoscaler)),
 		alone(newCase(lab, "without-events", stage.Options{Unlimited: true}, withoutEvents)),
 	}}
 }
