@@ -34,6 +34,8 @@ const (
 	// Machines that are requested together do not become ready in the same second.
 	fastestBoot = 20 * time.Second
 	slowestBoot = 40 * time.Second
+	// claimWithin is how long Pace waits for an answer of Karpenter, as docs/reference/scale-ups.md says.
+	claimWithin = 25 * time.Second
 )
 
 // surgeOutcome is what a surge has cost.
@@ -142,6 +144,18 @@ func (s *scene) unpaced(ctx context.Context) (*scene, error) {
 	return &scene{Stage: other}, err
 }
 
+// surgeAlone repeats a surge without Pace, in a pool of its own.
+func (s *scene) surgeAlone(ctx context.Context, services int) (control *scene, o surgeOutcome, err error) {
+	if control, err = s.unpaced(ctx); err != nil {
+		return nil, o, err
+	}
+	if err := control.addPool(ctx, nil); err != nil {
+		return nil, o, err
+	}
+	o, err = control.surge(ctx, services)
+	return control, o, err
+}
+
 // surged grows 20 services on a short quota, with Pace and without. The simulator must foresee the pulls without Pace within a third.
 func surged(ctx context.Context, s *scene, r *suite.Report) error {
 	const services = 20
@@ -150,14 +164,7 @@ func surged(ctx context.Context, s *scene, r *suite.Report) error {
 	if err != nil {
 		return err
 	}
-	control, err := s.unpaced(ctx)
-	if err != nil {
-		return err
-	}
-	if err := control.addPool(ctx, nil); err != nil {
-		return err
-	}
-	alone, err := control.surge(ctx, services)
+	control, alone, err := s.surgeAlone(ctx, services)
 	r.Note("alone", alone)
 	simulated, simulationErr := simulatedPulls(ctx, services)
 	r.Note("simulated_pulls", simulated)
@@ -213,20 +220,36 @@ func surgedWithAmpleQuota(ctx context.Context, s *scene, r *suite.Report) error 
 	return err
 }
 
-// surgeIgnored plays an autoscaler that ignores the mark: the NodePool may grow only once all pods have lost their gate.
+// surgeIgnored plays an autoscaler that ignores the mark: the NodePool may grow only once Pace has given up on an answer. The
+// control shows that the quota suffices, so no pod may stay gated for longer than it takes to find that out.
 func surgeIgnored(ctx context.Context, s *scene, r *suite.Report) error {
 	if err := errors.Join(s.patchPool(ctx, `{"limits":{"cpu":"0"}}`), s.startSurge(ctx, fewServices)); err != nil {
 		return err
 	}
-	if _, err := s.awaitServices(ctx, fewPods, "released", func(p *corev1.Pod) bool { return !gate.Gated(p) }); err != nil {
+	if err := s.awaitState(ctx, engine.ScaleUpUnanswered); err != nil {
 		return err
 	}
-	if err := s.patchPool(ctx, `{"limits":null}`); err != nil {
+	if err := errors.Join(s.patchPool(ctx, `{"limits":null}`), s.awaitState(ctx, engine.ScaleUpMarksIgnored)); err != nil {
 		return err
 	}
-	o, err := s.finishSurge(ctx, fewPods)
-	r.Note("paced", o)
-	return errors.Join(err, s.awaitState(ctx, engine.ScaleUpMarksIgnored))
+	paced, err := s.finishSurge(ctx, fewPods)
+	r.Note("paced", paced)
+	if err != nil {
+		return err
+	}
+	control, alone, err := s.surgeAlone(ctx, fewServices)
+	r.Note("alone", alone)
+	// Pace waits once for an answer to its marks, and once for an answer to the released pods.
+	allowed := alone.meanWait + 2*claimWithin + slowestBoot - fastestBoot
+	switch {
+	case err != nil:
+		return err
+	case alone.throttled > 0:
+		return fmt.Errorf("without Pace %s, want a quota that suffices", alone)
+	case paced.throttled > 0 || paced.meanWait > allowed:
+		return fmt.Errorf("with Pace %s and without %s, want no 429 and a wait of at most %s", paced, alone, allowed)
+	}
+	return errors.Join(control.Clear(ctx), control.clear(ctx, nil))
 }
 
 // awaitState waits until kubectl pace status shows the pool in a state. It gives up after the time in which a node boots, because
