@@ -45,6 +45,9 @@ func TestABrokenPromiseIsSaid(t *testing.T) {
 		"not sooner":               {days: hundred(comparison{last: 0.29}), want: 1},
 		"not sooner where limited": {days: hundred(comparison{last: 0.03, alone: refused}), want: 1},
 	} {
+		for i := range c.days {
+			c.days[i].harms = c.days[i].shownHarms()
+		}
 		if broken := summarize(c.days, c.failed).brokenPromises(); len(broken) != c.want {
 			t.Errorf("%s: %d promises are broken, want %d: %q", name, len(broken), c.want, broken)
 		}

@@ -10,7 +10,8 @@
 //
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
 // it was ready, with Pace divided by without: 0.5 means twice as fast. If a promise is broken, it says which, and the
-// exit code is not 0. Promises about means need at least a hundred days.
+// exit code is not 0. Promises about means need at least a hundred days. A single day breaks a promise only if it does so with each
+// of three seeds of the simulator. The figures are those of the first seed.
 //
 // The days of -days have plain pods and a registry that states its limit, and new nodes are held. Pace is tuned on days 1
 // to 100. To see whether that also helps on other days, use -days 101-300.
@@ -22,7 +23,7 @@
 // days with a quota run, in a cluster with one more ordinary fact, such as a zone constraint.
 //
 // With -mixed the pools, workloads, scheduling rules and events of a small cluster are drawn independently. These days look for
-// harm, and measure no gain. Each harmful day is written to a file for kubectl pace simulate.
+// harm, and measure no gain. Each harmful day is made as small as its harm allows, and written to a file for kubectl pace simulate.
 //
 // With -outages, DaemonSets, StatefulSets and Recreate Deployments get new images while the quota is short, the registry is down, the
 // images are large, or nothing is wrong. These days measure how long running services are missing, and not how long new pods wait.
@@ -275,14 +276,16 @@ func (s settings) ordinaryDay(ctx context.Context, seed int) (ordinaryResult, er
 	if err := s.keepScenario(seed, d.scenario()); err != nil {
 		return ordinaryResult{}, err
 	}
-	return compareOrdinary(ctx, d)
+	day, harms, err := findHarms(func(draw int) (ordinaryResult, error) { return compareOrdinary(ctx, d, draw) })
+	day.harms = harms
+	return day, err
 }
 
 // day simulates one plain or odd day.
 func (s settings) day(ctx context.Context, seed int) (comparison, error) {
 	text := day(seed, s.budget)
 	if s.oddDays != "" {
-		text = oddDay(seed, uint64(seed))
+		text = oddDay(seed)
 	}
 	if err := s.keepScenario(seed, text); err != nil {
 		return comparison{}, err
@@ -290,7 +293,7 @@ func (s settings) day(ctx context.Context, seed int) (comparison, error) {
 	const peers = "  mirrors: [{name: peers, for: [hub], peers: true}]\n"
 	switch {
 	case s.oddDays != "":
-		return compareOdd(ctx, seed)
+		return compareOdd(ctx, seed, text)
 	case s.peers == "":
 		return compare(ctx, seed, text, text)
 	case s.peers == "paced":

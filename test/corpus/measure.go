@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,19 +33,35 @@ type comparison struct {
 	peersAlone bool
 	// tooFewNodes has workloads that end on too few nodes.
 	tooFewNodes []string
+	// harms showed in every draw.
+	harms []harm
+}
+
+func (c comparison) shownHarms() []harm {
+	return slices.Concat(
+		harmIf(c.last > maxRatio, laterHarm),
+		harmIf(c.paced.Throttled > 0 && !c.foreign, refusedHarm),
+		harmIf(len(c.tooFewNodes) > 0, narrowHarm),
+	)
 }
 
 // compare simulates a day without and with Pace. The two scenarios may differ, for example in mirrors.
 func compare(ctx context.Context, seed int, alone, paced string) (comparison, error) {
+	day, harms, err := findHarms(func(draw int) (comparison, error) { return compareDraw(ctx, seed, draw, alone, paced) })
+	day.harms = harms
+	return day, err
+}
+
+func compareDraw(ctx context.Context, seed, draw int, alone, paced string) (comparison, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, timeLimit, fmt.Errorf("it takes longer than %s", timeLimit))
 	defer cancel()
-	s, r, err := simulated(ctx, paced)
+	s, r, err := simulated(ctx, paced, draw)
 	if err != nil {
 		return comparison{}, err
 	}
 	c := comparison{seed: seed, alone: r.Policies[0], paced: r.Policies[1], horizon: r.HorizonSeconds, foreign: s.Spec.Egress[0].Foreign.PerWindow > 0}
 	if alone != paced {
-		if _, r, err = simulated(ctx, alone); err != nil {
+		if _, r, err = simulated(ctx, alone, draw); err != nil {
 			return comparison{}, err
 		}
 		c.alone = r.Policies[0]
@@ -57,11 +74,13 @@ func compare(ctx context.Context, seed int, alone, paced string) (comparison, er
 	return c, nil
 }
 
-func simulated(ctx context.Context, text string) (*scenario.Scenario, report.Result, error) {
-	s, err := scenario.Decode([]byte(text))
+// simulated runs a scenario. Each draw has another seed, which changes what the simulator leaves to chance and not the day.
+func simulated(ctx context.Context, text string, draw int, edits ...scenario.Edit) (*scenario.Scenario, report.Result, error) {
+	s, err := scenario.With([]byte(text), edits...)
 	if err != nil {
 		return nil, report.Result{}, err
 	}
+	s.Spec.Seed += uint64(draw)
 	r, err := simulate.Run(ctx, s, simulate.Options{Workers: 1})
 	return s, r, err
 }

@@ -23,31 +23,42 @@ var (
 	supplies    = []supply{shortSupply, tightSupply, ampleSupply}
 )
 
-// mixedPool is a node pool. fields has the rest of it as YAML.
+// mixedPool is a node pool. options has the fields that it can do without, as YAML.
 type mixedPool struct {
 	name        string
 	nodes       int
 	podsPerNode int
 	autoscaled  bool
-	fields      string
+	daemonSets  []string
+	options     []string
 }
 
-// mixedWorkload is a workload. fields has the rest of it as YAML.
+// mixedWorkload is a workload. options has the fields that it can do without, as YAML.
 type mixedWorkload struct {
-	name     string
-	kind     string
-	pool     *mixedPool
-	replicas int
-	fields   string
+	name         string
+	kind         string
+	pool         string
+	replicas     int
+	namespace    int
+	images       []string
+	localStorage bool
+	options      []string
+}
+
+// mixedEvent is a line of the timeline, with the name of the workload or pool that it changes.
+type mixedEvent struct {
+	second int
+	target string
+	action string
 }
 
 // mixedDay is such a day. Its methods add to it what they draw.
 type mixedDay struct {
 	random    *random
 	seed      int
-	pools     []*mixedPool
+	pools     []mixedPool
 	workloads []mixedWorkload
-	timeline  []event
+	timeline  []mixedEvent
 
 	supply  supply
 	share   float64 // the quota, divided by the demand
@@ -65,15 +76,15 @@ func newMixedDay(seed int) *mixedDay {
 	for i := range r.between(6, 30) {
 		d.drawWorkload(fmt.Sprint("w", i))
 	}
-	for _, pool := range d.pools {
-		d.drawNodes(pool)
+	for i := range d.pools {
+		d.drawNodes(&d.pools[i])
 	}
 	at := ordinaryStart
 	for range r.between(1, 3) {
 		d.drawEvent(at)
 		at += choice(r, 60, 1200, 3600)
 	}
-	slices.SortStableFunc(d.timeline, func(a, b event) int { return a.second - b.second })
+	slices.SortStableFunc(d.timeline, func(a, b mixedEvent) int { return a.second - b.second })
 	d.share = r.uniform(d.supply.from, d.supply.to)
 	d.window = choice(r, "1h", "6h")
 	d.headers = r.chance(0.75)
@@ -82,11 +93,10 @@ func newMixedDay(seed int) *mixedDay {
 
 func (d *mixedDay) drawPool(name string) {
 	r := d.random
-	pool := &mixedPool{name: name, podsPerNode: choice(r, 8, 15, 30)}
-	daemonSets := []string{"logs", "metrics"}[:r.between(0, 2)]
-	pool.fields = fmt.Sprintf("zones: [a, b, c], daemonSets: [%s]", strings.Join(daemonSets, ", "))
+	pool := mixedPool{name: name, podsPerNode: choice(r, 8, 15, 30)}
+	pool.daemonSets = []string{"logs", "metrics"}[:r.between(0, 2)]
 	if r.chance(0.2) {
-		pool.fields += ", runtime: {type: CRI-O}"
+		pool.options = append(pool.options, "runtime: {type: CRI-O}")
 	}
 	pool.autoscaled = r.chance(0.75)
 	if pool.autoscaled {
@@ -95,44 +105,43 @@ func (d *mixedDay) drawPool(name string) {
 		if r.chance(0.2) {
 			boot = ", boot: {uniform: {min: 3m, max: 7m}}"
 		}
-		pool.fields += fmt.Sprintf(", autoscaler: {type: %s, max: 150%s}", autoscaler, boot)
+		pool.options = append(pool.options, fmt.Sprintf("autoscaler: {type: %s, max: 150%s}", autoscaler, boot))
 	}
 	d.pools = append(d.pools, pool)
 }
 
 func (d *mixedDay) drawWorkload(name string) {
 	kinds := []string{"Deployment", "StatefulSet", "Rollout", "Job", "CronJob"}
-	rules := []string{
-		"",
-		", podAntiAffinity: [{topologyKey: kubernetes.io/hostname, preferred: true}]",
-		", neverPack: true",
-		", topologySpreadConstraints: [{topologyKey: topology.kubernetes.io/zone}]",
+	rules := [][]string{
+		nil,
+		{"podAntiAffinity: [{topologyKey: kubernetes.io/hostname, preferred: true}]"},
+		{"neverPack: true"},
+		{"topologySpreadConstraints: [{topologyKey: topology.kubernetes.io/zone}]"},
 	}
 	r := d.random
-	w := mixedWorkload{name: name, kind: kinds[r.weighted(14, 2, 1, 1, 1)]}
-	namespace := r.below(4)
-	w.pool = choice(r, d.pools...)
-	images := name
+	w := mixedWorkload{name: name, kind: kinds[r.weighted(14, 2, 1, 1, 1)], images: []string{name}}
+	w.namespace = r.below(4)
+	w.pool = choice(r, d.pools...).name
 	if r.chance(0.4) {
-		images += ", proxy"
+		w.images = append(w.images, "proxy")
 	}
 	sizes := []int{1, 2, 3, r.between(4, 9), r.between(10, 25)}
 	w.replicas = sizes[r.weighted(31, 20, 24, 15, 10)]
-	w.fields = fmt.Sprintf("namespace: t%d, images: [%s], localStorage: %t", namespace, images, r.chance(0.35))
+	w.localStorage = r.chance(0.35)
 	if r.chance(0.15) {
-		w.fields += ", imagePullPolicy: Always"
+		w.options = append(w.options, "imagePullPolicy: Always")
 	}
 	switch w.kind {
 	case "Job":
 		w.replicas = 0
 	case "CronJob":
 		w.replicas = 1
-		w.fields += ", schedule: '0 * * * *'"
+		w.options = append(w.options, "schedule: '0 * * * *'")
 	default:
-		w.fields += rules[r.weighted(10, 3, 1, 2)]
+		w.options = append(w.options, rules[r.weighted(10, 3, 1, 2)]...)
 	}
 	if w.kind == "Deployment" && w.replicas > 1 && r.chance(0.25) {
-		w.fields += ", podDisruptionBudget: {maxUnavailable: 1}"
+		w.options = append(w.options, "podDisruptionBudget: {maxUnavailable: 1}")
 	}
 	d.workloads = append(d.workloads, w)
 }
@@ -142,7 +151,7 @@ func (d *mixedDay) drawNodes(pool *mixedPool) {
 	const zones = 3
 	pods := 0
 	for _, w := range d.workloads {
-		if w.pool == pool {
+		if w.pool == pool.name {
 			pods += w.replicas
 		}
 	}
@@ -162,20 +171,20 @@ func (d *mixedDay) drawEvent(at int) {
 	case "release":
 		for _, w := range d.drawAffected() {
 			if w.kind != "Job" {
-				d.addEvent(at+r.between(0, 120), "setImage: {workload: %s}", w.name)
+				d.addEvent(at+r.between(0, 120), w.name, "setImage: {workload: "+w.name+"}")
 			}
 		}
 	case "surge":
 		for _, w := range d.drawAffected() {
-			if w.pool.autoscaled {
-				d.addEvent(at+r.between(0, 120), "scale: {workload: %s, replicas: %d}", w.name, max(w.replicas, 2)*r.between(2, 5))
+			if slices.ContainsFunc(d.pools, func(p mixedPool) bool { return p.name == w.pool && p.autoscaled }) {
+				d.addEvent(at+r.between(0, 120), w.name, fmt.Sprintf("scale: {workload: %s, replicas: %d}", w.name, max(w.replicas, 2)*r.between(2, 5)))
 			}
 		}
 	case "replace":
-		d.addEvent(at, "replaceNodes: {pool: %s, step: %d, every: %s, lostFirst: %t}", pool.name, quarter, choice(r, "3m", "20m"), r.chance(0.5))
+		d.addEvent(at, pool.name, fmt.Sprintf("replaceNodes: {pool: %s, step: %d, every: %s, lostFirst: %t}", pool.name, quarter, choice(r, "3m", "20m"), r.chance(0.5)))
 	case "lose":
 		if pool.autoscaled {
-			d.addEvent(at, "removeNodes: {pool: %s, count: %d}", pool.name, quarter)
+			d.addEvent(at, pool.name, fmt.Sprintf("removeNodes: {pool: %s, count: %d}", pool.name, quarter))
 		}
 	}
 }
@@ -191,8 +200,8 @@ func (d *mixedDay) drawAffected() []mixedWorkload {
 	return affected
 }
 
-func (d *mixedDay) addEvent(second int, format string, args ...any) {
-	d.timeline = append(d.timeline, event{second: second, action: fmt.Sprintf(format, args...)})
+func (d *mixedDay) addEvent(second int, target, action string) {
+	d.timeline = append(d.timeline, mixedEvent{second: second, target: target, action: action})
 }
 
 // unlimitedScenario returns the day without a rate limit and without Pace. Its pulls are the day's demand.
@@ -203,26 +212,28 @@ func (d *mixedDay) unlimitedScenario() string {
 `
 }
 
-// scenario returns the day with the quota for a demand. draw changes what the simulator leaves to chance, and policy has the
-// fields of the PacePolicy.
-func (d *mixedDay) scenario(demand int64, draw int, policy string) string {
+// scenario returns the day with the quota for a demand. policy has the fields of the PacePolicy.
+func (d *mixedDay) scenario(demand int64, policy string) string {
 	limit := max(10, int(math.RoundToEven(float64(demand)*d.share)))
-	return d.scenarioWithoutRegistry() + fmt.Sprintf(`  seed: %d
+	return d.scenarioWithoutRegistry() + fmt.Sprintf(`  seed: 1
   horizon: %ds
   registries: [{name: hub, host: docker.io, rtt: {constant: 30ms}, limiters: [{type: RollingLog, limit: %d, window: %s, headers: %t}]}]
   policies: [{name: none, unpaced: {}}, {name: pace, pace: {policy: {%s}}}]
-`, draw, ordinaryHorizon, limit, d.window, d.headers, policy)
+`, ordinaryHorizon, limit, d.window, d.headers, policy)
 }
 
 func (d *mixedDay) scenarioWithoutRegistry() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: mixed-%d}\nspec:\n  nodePools:\n", d.seed)
 	for _, p := range d.pools {
-		fmt.Fprintf(&b, "  - {name: %s, nodes: %d, podsPerNode: %d, %s}\n", p.name, p.nodes, p.podsPerNode, p.fields)
+		fields := fmt.Sprintf("name: %s, nodes: %d, podsPerNode: %d, zones: [a, b, c], daemonSets: [%s]", p.name, p.nodes, p.podsPerNode, strings.Join(p.daemonSets, ", "))
+		fmt.Fprintf(&b, "  - {%s}\n", strings.Join(append([]string{fields}, p.options...), ", "))
 	}
 	b.WriteString("  workloads:\n")
 	for _, w := range d.workloads {
-		fmt.Fprintf(&b, "  - {name: %s, kind: %s, replicas: %d, nodePools: [%s], %s}\n", w.name, w.kind, w.replicas, w.pool.name, w.fields)
+		fields := fmt.Sprintf("name: %s, kind: %s, replicas: %d, nodePools: [%s], namespace: t%d, images: [%s], localStorage: %t",
+			w.name, w.kind, w.replicas, w.pool, w.namespace, strings.Join(w.images, ", "), w.localStorage)
+		fmt.Fprintf(&b, "  - {%s}\n", strings.Join(append([]string{fields}, w.options...), ", "))
 	}
 	b.WriteString("  timeline:\n")
 	for _, e := range d.timeline {

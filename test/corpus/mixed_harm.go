@@ -6,15 +6,7 @@ import (
 	"slices"
 
 	"github.com/pullpace/pace/simulate/report"
-)
-
-// harm is a way in which a day is worse with Pace than without.
-type harm string
-
-const (
-	laterHarm    harm = "later"   // the mean or the longest wait is longer
-	refusedHarm  harm = "refused" // more pull attempts are throttled
-	meddlingHarm harm = "meddles" // Pace evicts a pod although nothing is short
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 const (
@@ -24,8 +16,6 @@ const (
 	forgivenWait      = 60 // seconds
 	forgivenThrottled = 20
 
-	// harmDraws is with how many seeds of the simulator a harm must show. With fewer it may be chance.
-	harmDraws = 3
 	// minDemand is the fewest pulls of a day that says something about pacing.
 	minDemand = 15
 )
@@ -56,28 +46,13 @@ func outcomeOf(p report.Policy) outcome {
 	}
 }
 
-func harmsOf(alone, paced outcome, s supply) []harm {
-	var harms []harm
-	if paced.meanWait > harmfulRatio*alone.meanWait+forgivenWait || paced.longestWait > harmfulRatio*alone.longestWait+forgivenWait {
-		harms = append(harms, laterHarm)
-	}
-	if float64(paced.throttled) > harmfulRatio*float64(alone.throttled)+forgivenThrottled {
-		harms = append(harms, refusedHarm)
-	}
-	if s == ampleSupply && alone.throttled == 0 && paced.evictions > 0 {
-		harms = append(harms, meddlingHarm)
-	}
-	return harms
-}
-
 // mixedResult is a mixed day with Pace beside the same day without it.
 type mixedResult struct {
 	seed int
 	// skipped says that the day has hardly any pulls, or lacks capacity even without a rate limit.
-	skipped bool
-	supply  supply
-	headers bool
-	// scenario is the day with the first draw, and alone and paced are its outcomes.
+	skipped  bool
+	supply   supply
+	headers  bool
 	scenario string
 	alone    outcome
 	paced    outcome
@@ -85,45 +60,46 @@ type mixedResult struct {
 	harms []harm
 }
 
-// compareMixed measures the demand of a day, and then simulates it with its quota.
-func compareMixed(ctx context.Context, d *mixedDay, policy string) (mixedResult, error) {
+func (r mixedResult) shownHarms() []harm {
+	isLater := func(alone, paced float64) bool { return paced > harmfulRatio*alone+forgivenWait }
+	return slices.Concat(
+		harmIf(isLater(r.alone.meanWait, r.paced.meanWait) || isLater(r.alone.longestWait, r.paced.longestWait), laterHarm),
+		harmIf(float64(r.paced.throttled) > harmfulRatio*float64(r.alone.throttled)+forgivenThrottled, refusedHarm),
+		harmIf(r.supply == ampleSupply && r.alone.throttled == 0 && r.paced.evictions > 0, meddlingHarm),
+	)
+}
+
+// compareMixed measures the demand of a day, and then simulates it with its quota. It skips a day with fewer pulls than leastDemand.
+func compareMixed(ctx context.Context, d *mixedDay, policy string, leastDemand int64) (mixedResult, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, timeLimit, fmt.Errorf("it takes longer than %s", timeLimit))
 	defer cancel()
 	if len(d.timeline) == 0 {
 		return mixedResult{seed: d.seed, skipped: true}, nil
 	}
-	_, unlimited, err := simulated(ctx, d.unlimitedScenario())
+	_, unlimited, err := simulated(ctx, d.unlimitedScenario(), 0)
 	if err != nil {
 		return mixedResult{}, err
 	}
 	demand := unlimited.Policies[0].Pulls
-	if unlimited.Policies[0].UnfinishedPods > 0 || demand < minDemand {
+	if unlimited.Policies[0].UnfinishedPods > 0 || demand < leastDemand {
 		return mixedResult{seed: d.seed, skipped: true}, nil
 	}
-	r := mixedResult{seed: d.seed, supply: d.supply, headers: d.headers, scenario: d.scenario(demand, 1, policy)}
-	err = r.findHarms(func(draw int) (alone, paced outcome, err error) {
-		_, result, err := simulated(ctx, d.scenario(demand, draw, policy))
-		if err != nil {
-			return outcome{}, outcome{}, err
-		}
-		return outcomeOf(result.Policies[0]), outcomeOf(result.Policies[1]), nil
-	})
-	return r, err
+	day := mixedResult{seed: d.seed, supply: d.supply, headers: d.headers, scenario: d.scenario(demand, policy)}
+	day, harms, err := findHarms(day.player(ctx))
+	day.harms = harms
+	return day, err
 }
 
-// findHarms plays the day with one draw after the other, for as long as a harm has shown in all of them.
-func (r *mixedResult) findHarms(play func(draw int) (alone, paced outcome, err error)) (err error) {
-	if r.alone, r.paced, err = play(1); err != nil {
-		return err
-	}
-	r.harms = harmsOf(r.alone, r.paced, r.supply)
-	for draw := 2; draw <= harmDraws && len(r.harms) > 0; draw++ {
-		alone, paced, err := play(draw)
+// player returns a function that simulates the day in a draw.
+func (r mixedResult) player(ctx context.Context, edits ...scenario.Edit) func(draw int) (mixedResult, error) {
+	return func(draw int) (mixedResult, error) {
+		_, result, err := simulated(ctx, r.scenario, draw, edits...)
 		if err != nil {
-			return err
+			return mixedResult{}, err
 		}
-		again := harmsOf(alone, paced, r.supply)
-		r.harms = slices.DeleteFunc(r.harms, func(h harm) bool { return !slices.Contains(again, h) })
+		played := r
+		played.alone = outcomeOf(result.Policies[0])
+		played.paced = outcomeOf(result.Policies[1])
+		return played, nil
 	}
-	return nil
 }

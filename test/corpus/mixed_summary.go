@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/pullpace/pace/internal/shell"
 )
@@ -19,11 +21,11 @@ func (s settings) runMixed(ctx context.Context, seeds []int, out io.Writer) erro
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	return s.reportMixed(days, failed, out)
+	return s.reportMixed(ctx, days, failed, out)
 }
 
 func (s settings) mixedDay(ctx context.Context, seed int) (mixedResult, error) {
-	day, err := compareMixed(ctx, newMixedDay(seed), s.policy)
+	day, err := compareMixed(ctx, newMixedDay(seed), s.policy, minDemand)
 	if err != nil || day.skipped {
 		return day, err
 	}
@@ -31,13 +33,13 @@ func (s settings) mixedDay(ctx context.Context, seed int) (mixedResult, error) {
 }
 
 // reportMixed prints the harmful days and the figures, and returns an error if a promise is broken.
-func (s settings) reportMixed(days []mixedResult, failed int, out io.Writer) error {
+func (s settings) reportMixed(ctx context.Context, days []mixedResult, failed int, out io.Writer) error {
 	played := slices.DeleteFunc(slices.Clone(days), func(day mixedResult) bool { return day.skipped })
 	harmful := slices.DeleteFunc(slices.Clone(played), func(day mixedResult) bool { return len(day.harms) == 0 })
 	slices.SortStableFunc(harmful, func(a, b mixedResult) int { return cmp.Compare(b.worst(), a.worst()) })
-	if len(harmful) > 0 {
-		if err := s.reportHarmful(harmful, out); err != nil {
-			return fmt.Errorf("writing the harmful days: %w", err)
+	if len(harmful) > 0 && s.worst > 0 {
+		if err := s.reportHarmful(ctx, harmful[:min(s.worst, uint(len(harmful)))], out); err != nil {
+			return fmt.Errorf("shrinking the harmful days: %w", err)
 		}
 	}
 	for _, supply := range supplies {
@@ -49,10 +51,10 @@ func (s settings) reportMixed(days []mixedResult, failed int, out io.Writer) err
 	return errorOf(brokenMixedPromises(days, failed))
 }
 
-// reportHarmful lists the worst days, and writes all to files. Without -keep, these are in a new temporary folder.
-func (s settings) reportHarmful(days []mixedResult, out io.Writer) (err error) {
+// reportHarmful lists some days, makes each small, and writes that to a file. Without -keep, the files are in a new temporary folder.
+func (s settings) reportHarmful(ctx context.Context, days []mixedResult, out io.Writer) (err error) {
 	fmt.Fprintln(out, "seed  supply headers    mean wait, s     longest wait, s        throttled  evictions  harm")
-	for _, day := range days[:min(s.worst, uint(len(days)))] {
+	for _, day := range days {
 		fmt.Fprintln(out, day)
 	}
 	if s.keep == "" {
@@ -60,12 +62,19 @@ func (s settings) reportHarmful(days []mixedResult, out io.Writer) (err error) {
 			return err
 		}
 	}
-	fmt.Fprintln(out, "To simulate the harmful days:")
+	fmt.Fprintln(out, "The same days, as small as their harm allows:")
 	for _, day := range days {
-		if err := s.keepScenario(day.seed, day.scenario); err != nil {
+		small, err := shrinkHarmful(ctx, day, s.policy)
+		if err != nil {
 			return err
 		}
-		fmt.Fprintln(out, " ", shell.Command("kubectl pace simulate %s", s.keptFile(day.seed)))
+		file := filepath.Join(s.keep, fmt.Sprintf("small-%d.yaml", day.seed))
+		if err := os.WriteFile(file, []byte(small.result.scenario), 0o644); err != nil {
+			return err
+		}
+		fmt.Fprintln(out, small.result)
+		fmt.Fprintf(out, "      workloads: %d, events: %d, the harm ends without: %s\n", small.workloads, small.events, cmp.Or(strings.Join(small.needs, "; "), "no single feature"))
+		fmt.Fprintln(out, "     ", shell.Command("kubectl pace simulate %s", file))
 	}
 	return nil
 }

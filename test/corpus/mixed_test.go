@@ -11,6 +11,7 @@ import (
 
 	"github.com/pullpace/pace/plugin"
 	"github.com/pullpace/pace/simulate/report"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // The days of a seed must never change, because results are compared over years.
@@ -18,7 +19,7 @@ func TestMixedDaysAreThoseOfTheirSeeds(t *testing.T) {
 	t.Parallel()
 	h := sha256.New()
 	for seed := 1; seed <= 600; seed++ {
-		h.Write([]byte(newMixedDay(seed).scenario(100, 1, "")))
+		h.Write([]byte(newMixedDay(seed).scenario(100, "")))
 	}
 	const want = "d38b2bba856f77e28e369cac2d20d19291d952064dbb36e0b811959212be07ac"
 	if got := hex.EncodeToString(h.Sum(nil)); got != want {
@@ -46,7 +47,7 @@ func TestHarmBeginsAboveWhatIsForgiven(t *testing.T) {
 		"five 429s for each attempt":   {supply: shortSupply, paced: outcomeOf(report.Policy{Throttled: 100, ThrottledAttempts: 20})},
 		"no new pod":                   {supply: shortSupply, paced: outcomeOf(report.Policy{})},
 	} {
-		if got := harmsOf(tc.alone, tc.paced, tc.supply); !slices.Equal(got, tc.want) {
+		if got := (mixedResult{supply: tc.supply, alone: tc.alone, paced: tc.paced}).shownHarms(); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: %v, want %v", name, got, tc.want)
 		}
 	}
@@ -66,10 +67,9 @@ func TestHarmCountsOnlyIfItShowsInEveryDraw(t *testing.T) {
 		"another one each time": {draws: []outcome{later, refused}},
 		"one of two":            {draws: []outcome{both, both, refused}, want: []harm{refusedHarm}},
 	} {
-		var r mixedResult
-		err := r.findHarms(func(draw int) (alone, paced outcome, err error) { return outcome{}, tc.draws[draw-1], nil })
-		if err != nil || !slices.Equal(r.harms, tc.want) || r.paced != tc.draws[0] {
-			t.Errorf("%s: %v with %+v (%v), want %v with the first draw", name, r.harms, r.paced, err, tc.want)
+		r, harms, err := findHarms(func(draw int) (mixedResult, error) { return mixedResult{paced: tc.draws[draw]}, nil })
+		if err != nil || !slices.Equal(harms, tc.want) || r.paced != tc.draws[0] {
+			t.Errorf("%s: %v with %+v (%v), want %v with the first draw", name, harms, r.paced, err, tc.want)
 		}
 	}
 }
@@ -100,18 +100,71 @@ func TestABrokenPromiseOfMixedDaysIsSaid(t *testing.T) {
 	}
 }
 
+// The harm of this made-up fault needs two workloads, an event of the first and the sidecar of the second.
+func TestADayShrinksToWhatItsHarmNeeds(t *testing.T) {
+	t.Parallel()
+	for seed := 1; seed <= 30; seed++ {
+		day := newMixedDay(seed)
+		changed := slices.IndexFunc(day.timeline, func(e mixedEvent) bool { return strings.HasPrefix(e.target, "w") })
+		if changed < 0 {
+			continue
+		}
+		event := day.timeline[changed]
+		withSidecar := slices.IndexFunc(day.workloads, func(w mixedWorkload) bool { return len(w.images) > 1 && w.name != event.target })
+		if withSidecar < 0 {
+			continue
+		}
+		sidecar := "images: [" + day.workloads[withSidecar].name + ", proxy]"
+		before := day.unlimitedScenario()
+		small := shrink(day, func(d *mixedDay) bool {
+			return slices.Contains(d.timeline, event) && strings.Contains(d.unlimitedScenario(), sidecar)
+		})
+		text := small.unlimitedScenario()
+		if len(small.workloads) != 2 || len(small.timeline) != 1 || len(small.pools) > 2 || strings.Count(text, "proxy") != 1 ||
+			strings.Contains(text, "autoscaler") || strings.Contains(text, "localStorage: true") || strings.Contains(text, "Always") {
+			t.Errorf("day %d keeps more than %q and %q:\n%s", seed, event.action, sidecar, text)
+		}
+		if day.unlimitedScenario() != before {
+			t.Errorf("shrinking has changed day %d itself", seed)
+		}
+	}
+}
+
+func TestEachFeatureIsTurnedOffAlone(t *testing.T) {
+	t.Parallel()
+	for _, f := range features() {
+		s, err := scenario.With([]byte(newMixedDay(3).scenario(100, "")), f.edits("")...)
+		if err != nil {
+			t.Fatalf("%s: %v", f.name, err)
+		}
+		policy := s.Spec.Policies[1].Pace.Policy
+		off := map[string]bool{
+			"spare copies":  !policy.Placement.SpareCopies,
+			"rebalancing":   !policy.Placement.Rebalance,
+			"packing":       policy.Placement.Follow == "Never",
+			"the guard":     policy.Placement.NewNodes == "Never",
+			"pulling first": policy.PullFirst != nil && policy.PullFirst.Rollouts == "Never",
+		}
+		for name, isOff := range off {
+			if isOff != (name == f.name) {
+				t.Errorf("without %s, %s is off: %t", f.name, name, isOff)
+			}
+		}
+	}
+}
+
 func TestAHarmfulDayIsWrittenAsAScenarioWithTheSameResult(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes long; make test runs it")
 	}
 	t.Setenv("TMPDIR", t.TempDir())
-	day, err := compareMixed(t.Context(), newMixedDay(3), "")
+	day, err := compareMixed(t.Context(), newMixedDay(3), "", minDemand)
 	if err != nil || day.alone.throttled == 0 || day.alone == day.paced {
 		t.Fatalf("the day must meet its limit, or the test proves nothing: %s (%v)", day, err)
 	}
 	day.harms = []harm{meddlingHarm} // so that the test needs no fault in the engine
 	var printed bytes.Buffer
-	if err := (settings{worst: 1}).reportMixed([]mixedResult{day}, 0, &printed); err == nil {
+	if err := (settings{worst: 1}).reportMixed(t.Context(), []mixedResult{day}, 0, &printed); err == nil {
 		t.Error("a day with meddling is no error")
 	}
 	_, rest, found := strings.Cut(printed.String(), "kubectl pace simulate ")

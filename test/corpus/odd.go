@@ -29,9 +29,8 @@ type oddScenario struct {
 
 // oddDay returns the scenario for a seed: slow starts, all ways to replace pods, Jobs and DaemonSets, several
 // registries with tiny and huge limits, others on the account, faults, nodes that come and go. It changes if this code
-// draws more or fewer random numbers, or in another order. draws is the seed for what is random while the day is
-// simulated.
-func oddDay(seed int, draws uint64) string {
+// draws more or fewer random numbers, or in another order.
+func oddDay(seed int) string {
 	d := &oddScenario{random: newRandom(uint32(seed))}
 	for i := range choice(d.random, 1, 1, 1, 2, 3) {
 		d.drawRegistry(i)
@@ -53,7 +52,7 @@ func oddDay(seed int, draws uint64) string {
 	policy := choice(d.random, "nodes: {hold: true}", "nodes: {hold: true}", "", "deleteFirst: Never")
 	slices.SortStableFunc(d.timeline, func(a, b event) int { return cmp.Compare(a.second, b.second) })
 	var b strings.Builder
-	fmt.Fprintf(&b, "apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: odd-%d}\nspec:\n  seed: %d\n  horizon: %dh\n", seed, draws, oddHours)
+	fmt.Fprintf(&b, "apiVersion: pullpace.dev/v1alpha1\nkind: Scenario\nmetadata: {name: odd-%d}\nspec:\n  seed: %d\n  horizon: %dh\n", seed, seed, oddHours)
 	for _, list := range []struct {
 		name  string
 		items []string
@@ -264,37 +263,29 @@ func (d *oddScenario) drawFault() {
 // toleratedRatio is how much later than without Pace an odd day may end by chance.
 const toleratedRatio = 1.02
 
-// redraws is how often a day that ended later is simulated again with other random numbers. If it is later most times,
-// Pace is to blame. If not it was chance, such as the order in which pulls were refused.
-const redraws = 8
+// laterByMean is the harm of an odd day on which the mean wait is longer. Its laterHarm is that of the last pod.
+const laterByMean harm = "later by the mean"
 
-// compareOdd compares an odd day. If it ended later with Pace, the ratios are the medians of several simulations.
-func compareOdd(ctx context.Context, seed int) (comparison, error) {
-	var first comparison
-	var last, mean []float64
-	for n := range uint64(1 + redraws) {
-		text := oddDay(seed, uint64(seed)+1000*n)
-		c, err := compare(ctx, seed, text, text)
-		if err != nil {
-			return comparison{}, err
-		}
+// oddDraw is an odd day in one draw.
+type oddDraw struct{ day comparison }
+
+func (d oddDraw) shownHarms() []harm {
+	return slices.Concat(harmIf(d.day.last > toleratedRatio, laterHarm), harmIf(d.day.mean > toleratedRatio, laterByMean))
+}
+
+func compareOdd(ctx context.Context, seed int, text string) (comparison, error) {
+	first, harms, err := findHarms(func(draw int) (oddDraw, error) {
+		c, err := compareDraw(ctx, seed, draw, text, text)
 		if c.waited(c.paced.PodReadySeconds.Max) <= c.waited(c.alone.PodReadySeconds.Max)+graceSeconds {
 			c.last = min(c.last, 1)
 		}
 		if c.alone.UnfinishedPods > 0 && c.paced.UnfinishedPods > 0 { // no side has a last pod, so compare how many are missing
 			c.last = float64(c.paced.UnfinishedPods) / float64(c.alone.UnfinishedPods)
 		}
-		if last, mean = append(last, c.last), append(mean, c.mean); n == 0 {
-			first = c
-		}
-		if n == 0 && c.last <= toleratedRatio && c.mean <= toleratedRatio {
-			return c, nil
-		}
-	}
-	slices.Sort(last)
-	slices.Sort(mean)
-	first.last, first.mean = last[redraws/2], mean[redraws/2]
-	return first, nil
+		return oddDraw{day: c}, err
+	})
+	first.day.harms = harms
+	return first.day, err
 }
 
 // oddTable lists the days on which pods are ready later than without Pace: by the last pod, then by the mean.
@@ -303,9 +294,10 @@ func oddTable(days []comparison, failed int, rows uint) string {
 	figures := fmt.Sprintf("odd days=%d failed=%d", len(days), failed)
 	for _, figure := range []struct {
 		name  string
+		harm  harm
 		value func(comparison) float64
-	}{{"LAST", func(c comparison) float64 { return c.last }}, {"MEAN", func(c comparison) float64 { return c.mean }}} {
-		later := slices.DeleteFunc(slices.Clone(days), func(c comparison) bool { return figure.value(c) <= toleratedRatio })
+	}{{"LAST", laterHarm, func(c comparison) float64 { return c.last }}, {"MEAN", laterByMean, func(c comparison) float64 { return c.mean }}} {
+		later := slices.DeleteFunc(slices.Clone(days), func(c comparison) bool { return !slices.Contains(c.harms, figure.harm) })
 		slices.SortStableFunc(later, func(a, b comparison) int { return cmp.Compare(figure.value(b), figure.value(a)) })
 		figures += fmt.Sprintf(" %s_later=%d %s_ratio=%.2f", strings.ToLower(figure.name), len(later), strings.ToLower(figure.name), geometric(days, figure.value))
 		out += fmt.Sprintf("%s later: %d days\n", figure.name, len(later))

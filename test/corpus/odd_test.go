@@ -14,8 +14,8 @@ func TestOddDaysAreScenarios(t *testing.T) {
 	}
 	t.Parallel()
 	for seed := 1; seed <= 900; seed++ {
-		if _, err := scenario.Decode([]byte(oddDay(seed, 1))); err != nil {
-			t.Fatalf("day %d: %v\n%s", seed, err, oddDay(seed, 1))
+		if _, err := scenario.Decode([]byte(oddDay(seed))); err != nil {
+			t.Fatalf("day %d: %v\n%s", seed, err, oddDay(seed))
 		}
 	}
 }
@@ -23,7 +23,11 @@ func TestOddDaysAreScenarios(t *testing.T) {
 // On day 7 the last pod is later, on day 8 the mean.
 func TestLaterDaysAreListedByEach(t *testing.T) {
 	t.Parallel()
-	got := oddTable([]comparison{{seed: 7, last: 1.5, mean: 1}, {seed: 8, last: 1, mean: 1.1}, {seed: 9, last: 1.02, mean: 0.5}}, 0, 10)
+	days := []comparison{{seed: 7, last: 1.5, mean: 1}, {seed: 8, last: 1, mean: 1.1}, {seed: 9, last: 1.02, mean: 0.5}}
+	for i := range days {
+		days[i].harms = oddDraw{day: days[i]}.shownHarms()
+	}
+	got := oddTable(days, 0, 10)
 	last, mean, _ := strings.Cut(got, "MEAN later: 1 days\n")
 	if !strings.HasPrefix(last, "LAST later: 1 days\n   7 ") || !strings.HasPrefix(mean, "   8 ") || !strings.Contains(mean, "last_later=1 ") {
 		t.Errorf("listed are\n%s", got)

@@ -64,8 +64,6 @@ type ordinaryDay struct {
 	template template
 	trouble  trouble
 	occasion occasion
-	// draw changes what the simulator leaves to chance, and not the day.
-	draw int
 	// mirror compares the day with a pull-through cache, in place of Pace.
 	mirror bool
 	// local says that the pods have a local volume.
@@ -267,7 +265,7 @@ spec:
   workloads:
   - %s
   timeline:
-`, d.seed, d.template, d.trouble, d.occasion, d.seed+d.draw, ordinaryHorizon, d.ownRegistry, rtt, d.publicRegistry, rtt, d.pool,
+`, d.seed, d.template, d.trouble, d.occasion, d.seed, ordinaryHorizon, d.ownRegistry, rtt, d.publicRegistry, rtt, d.pool,
 		strings.Join(d.images, "\n  - "), strings.Join(d.workloads, "\n  - "))
 	inOrder := func(a, b event) int { return cmp.Or(a.second-b.second, strings.Compare(a.action, b.action)) }
 	for _, e := range slices.SortedFunc(slices.Values(d.timeline), inOrder) {

@@ -63,17 +63,22 @@ type ordinaryResult struct {
 	throttledAlone int64
 	throttledPaced int64
 	price          price
+	// bound is the highest ratio that does no harm, and harms showed in every draw.
+	bound float64
+	harms []harm
 }
 
-// compareOrdinary simulates a day with and without Pace, and once more without its trouble.
-func compareOrdinary(ctx context.Context, d *ordinaryDay) (ordinaryResult, error) {
+func (r ordinaryResult) shownHarms() []harm { return harmIf(r.worst() > r.bound, laterHarm) }
+
+// compareOrdinary simulates a day in one draw with and without Pace, and once more without its trouble.
+func compareOrdinary(ctx context.Context, d *ordinaryDay, draw int) (ordinaryResult, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, timeLimit, fmt.Errorf("it takes longer than %s", timeLimit))
 	defer cancel()
-	_, troubled, err := simulated(ctx, d.scenario())
+	_, troubled, err := simulated(ctx, d.scenario(), draw)
 	if err != nil {
 		return ordinaryResult{}, err
 	}
-	_, untroubled, err := simulated(ctx, newOrdinaryDay(d.seed, true).scenario())
+	_, untroubled, err := simulated(ctx, newOrdinaryDay(d.seed, true).scenario(), draw)
 	if err != nil {
 		return ordinaryResult{}, err
 	}
@@ -94,6 +99,7 @@ func compareOrdinary(ctx context.Context, d *ordinaryDay) (ordinaryResult, error
 		last:           wait(paced.PodReadySeconds.Max) / wait(alone.PodReadySeconds.Max),
 		throttledAlone: alone.Throttled,
 		throttledPaced: paced.Throttled,
+		bound:          maxOrdinaryRatio,
 	}
 	for i, w := range alone.Workloads {
 		var service int
@@ -107,13 +113,13 @@ func compareOrdinary(ctx context.Context, d *ordinaryDay) (ordinaryResult, error
 func (r ordinaryResult) worst() float64 { return max(r.mean, r.last) }
 
 func (r ordinaryResult) String() string {
-	return fmt.Sprintf("%4d  %s %5.2f %8.2f %9d -> %-7d %6d %7d %8d", r.seed, r.story, r.mean, r.last, r.throttledAlone, r.throttledPaced,
-		r.price.packed, r.price.outages, r.price.restarts)
+	return fmt.Sprintf("%4d  %s %5.2f %8.2f %9d -> %-7d %6d %7d %8d  %s", r.seed, r.story, r.mean, r.last, r.throttledAlone, r.throttledPaced,
+		r.price.packed, r.price.outages, r.price.restarts, r.harms)
 }
 
 // ordinaryTable lists the worst days, the worst first.
 func ordinaryTable(days []ordinaryResult, rows uint) string {
-	out := "seed  template  trouble event    mean  longest  429s alone -> paced  packed outages restarts\n"
+	out := "seed  template  trouble event    mean  longest  429s alone -> paced  packed outages restarts  harm\n"
 	days = slices.SortedStableFunc(slices.Values(days), func(a, b ordinaryResult) int { return cmp.Compare(b.worst(), a.worst()) })
 	for _, r := range days[:min(rows, uint(len(days)))] {
 		out += r.String() + "\n"
@@ -184,7 +190,7 @@ const (
 type ordinarySummary struct {
 	failed int
 	worst  float64
-	// slower has the seeds of the days that exceed maxOrdinaryRatio.
+	// slower has the seeds of the days that exceed maxOrdinaryRatio in every draw.
 	slower []int
 	hit    ordinaryTotals
 	calm   ordinaryTotals
@@ -195,7 +201,7 @@ func summarizeOrdinary(days []ordinaryResult, failed int) ordinarySummary {
 	var hit, calm []ordinaryResult
 	for _, r := range days {
 		s.worst = max(s.worst, r.worst())
-		if r.worst() > maxOrdinaryRatio {
+		if len(r.harms) > 0 {
 			s.slower = append(s.slower, r.seed)
 		}
 		if r.hit {

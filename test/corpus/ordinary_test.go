@@ -60,6 +60,10 @@ func TestABrokenPromiseOfOrdinaryDaysIsSaid(t *testing.T) {
 		"packed when calm":  {days: round(ordinaryResult{mean: 1, last: 1, price: price{services: 99, packed: 1}}), want: 1},
 		"restarts for none": {days: round(ordinaryResult{mean: 1, last: 1, price: price{restarts: 3}}), want: 1},
 	} {
+		for i := range c.days {
+			c.days[i].bound = maxOrdinaryRatio
+			c.days[i].harms = c.days[i].shownHarms()
+		}
 		if broken := summarizeOrdinary(c.days, 0).brokenPromises(); len(broken) != c.want {
 			t.Errorf("%s: %d promises are broken, want %d: %q", name, len(broken), c.want, broken)
 		}
@@ -86,8 +90,7 @@ func TestPodsWaitNoLongerThanWithoutPace(t *testing.T) {
 			for draw := range 5 {
 				d := newOrdinaryDay(c.seed, false)
 				d.policy = c.policy
-				d.draw = draw
-				day, err := compareOrdinary(t.Context(), d)
+				day, err := compareOrdinary(t.Context(), d, draw)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -154,12 +154,18 @@ func (s settings) outageDay(ctx context.Context, seed int) (outageResult, error)
 	if err := s.keepScenario(seed, text); err != nil {
 		return outageResult{}, err
 	}
-	spec, result, err := simulated(ctx, text)
+	day, harms, err := findHarms(func(draw int) (outageResult, error) { return d.compare(ctx, text, draw) })
+	day.harms = harms
+	return day, err
+}
+
+func (d outageDay) compare(ctx context.Context, text string, draw int) (outageResult, error) {
+	spec, result, err := simulated(ctx, text, draw)
 	if err != nil {
 		return outageResult{}, err
 	}
 	return outageResult{
-		seed: seed, hardship: d.hardship, alone: d.figures(result.Policies[0]), paced: d.figures(result.Policies[1]),
+		seed: d.seed, hardship: d.hardship, alone: d.figures(result.Policies[0]), paced: d.figures(result.Policies[1]),
 		always: spec.Spec.Policies[1].Pace.Policy.PullFirstFor(nil) == v1alpha1.PullFirstAlways,
 	}, nil
 }

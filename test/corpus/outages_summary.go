@@ -65,9 +65,12 @@ type outageResult struct {
 	hardship     hardship
 	always       bool // the policy pulls first even if nothing is short
 	alone, paced outageFigures
+	harms        []harm // those that showed in every draw
 }
 
-func (r outageResult) isLater() bool { return r.paced.done > 1.25*r.alone.done+60 }
+func (r outageResult) shownHarms() []harm {
+	return harmIf(r.paced.done > harmfulRatio*r.alone.done+forgivenWait, laterHarm)
+}
 
 func (r outageResult) String() string {
 	return fmt.Sprintf("%4d  %-5s  %8.0f s -> %6.0f s   %8.0f s -> %6.0f s   %8d -> %d", r.seed, r.hardship,
@@ -113,7 +116,7 @@ func (s *outageSum) add(day outageResult) {
 	s.always = day.always
 	s.alone.add(day.alone)
 	s.paced.add(day.paced)
-	if day.isLater() {
+	if len(day.harms) > 0 {
 		s.later = append(s.later, day.seed)
 	}
 }

@@ -23,6 +23,7 @@ func TestABrokenPromiseOfOutagesIsSaid(t *testing.T) {
 		"calm":                 {outageResult{hardship: noHardship, paced: outageFigures{down: 101, missing: 101, done: 1010}}, minOutageDays, 3},
 	} {
 		c.day.alone = alone
+		c.day.harms = c.day.shownHarms()
 		if broken := sumOutages(slices.Repeat([]outageResult{c.day}, c.days))[0].brokenPromises(); len(broken) != c.want {
 			t.Errorf("%s: %d promises are broken, want %d: %q", name, len(broken), c.want, broken)
 		}

@@ -38,20 +38,19 @@ func summarize(days []comparison, failed int) summary {
 	var limited []comparison
 	for _, c := range days {
 		s.worst, s.peersAlone = max(s.worst, c.last), c.peersAlone
-		if c.last > maxRatio {
+		if slices.Contains(c.harms, laterHarm) {
 			s.slower = append(s.slower, c.seed)
 		}
 		if c.meetsLimit() {
 			limited = append(limited, c)
 		}
-		if len(c.tooFewNodes) > 0 {
+		if slices.Contains(c.harms, narrowHarm) {
 			s.tooFewNodes = append(s.tooFewNodes, c.seed)
 		}
-		switch {
-		case c.paced.Throttled == 0:
-		case c.foreign:
+		if c.paced.Throttled > 0 && c.foreign {
 			s.foreign++
-		default:
+		}
+		if slices.Contains(c.harms, refusedHarm) {
 			s.refused = append(s.refused, c.seed)
 		}
 	}

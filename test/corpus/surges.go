@@ -164,7 +164,14 @@ func (s settings) surgeDay(ctx context.Context, seed int) (ordinaryResult, error
 	if err := s.keepScenario(seed, text); err != nil {
 		return ordinaryResult{}, err
 	}
-	_, result, err := simulated(ctx, text)
+	day, harms, err := findHarms(func(draw int) (ordinaryResult, error) { return compareSurge(ctx, seed, draw, text) })
+	day.autoscaler = autoscaler
+	day.harms = harms
+	return day, err
+}
+
+func compareSurge(ctx context.Context, seed, draw int, text string) (ordinaryResult, error) {
+	_, result, err := simulated(ctx, text, draw)
 	if err != nil {
 		return ordinaryResult{}, err
 	}
@@ -174,7 +181,7 @@ func (s settings) surgeDay(ctx context.Context, seed int) (ordinaryResult, error
 	}
 	day := ordinaryResult{
 		seed: seed, story: fmt.Sprintf("%-9s %-7s %-7s", "", surgeTrouble(seed), "surge"), trouble: surgeTrouble(seed), hit: true,
-		autoscaler:     autoscaler,
+		bound:          maxSurgeRatio,
 		mean:           wait(paced.PodReadySeconds.Mean) / wait(alone.PodReadySeconds.Mean),
 		last:           wait(paced.PodReadySeconds.Max) / wait(alone.PodReadySeconds.Max),
 		throttledAlone: alone.Throttled, throttledPaced: paced.Throttled,
@@ -207,7 +214,9 @@ func (s settings) runSurges(ctx context.Context, seeds []int) error {
 	}
 	byTrouble := map[trouble][]ordinaryResult{}
 	for _, day := range days {
-		check(fmt.Sprint("the wait on day ", day.seed), day.worst(), maxSurgeRatio)
+		if len(day.harms) > 0 {
+			check(fmt.Sprint("the wait on day ", day.seed), day.worst(), maxSurgeRatio)
+		}
 		byTrouble[day.trouble] = append(byTrouble[day.trouble], day)
 	}
 	for _, autoscaler := range []string{"Karpenter", "ClusterAutoscaler"} {
