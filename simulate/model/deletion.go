@@ -85,14 +85,12 @@ func (l *workload) deleteReleased(w *World) {
 	}
 }
 
-// replaceReady deletes up to n Ready pods of other revisions that have no mark, the youngest first, unless the pacer keeps them.
+// replaceReady deletes up to n Ready pods of other revisions that have no mark, unless the pacer keeps them.
 func (l *workload) replaceReady(w *World, n int32) {
 	var pods []PodID
 	for _, s := range l.sets {
-		for id := s.ready.last; s != l.current && id != None && int32(len(pods)) < n; id = w.pods[id].neighbours.before {
-			if w.kept[id] == nil {
-				pods = append(pods, id)
-			}
+		if more := int(n) - len(pods); s != l.current && more > 0 {
+			pods = append(pods, s.nextToDelete(w, more, func(id PodID) bool { return w.kept[id] == nil })...)
 		}
 	}
 	if len(pods) == 0 || l.keeps(w, pods...) {

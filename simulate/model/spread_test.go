@@ -141,3 +141,22 @@ func TestAutoscalersAddNodesForRules(t *testing.T) {
 		})
 	}
 }
+
+// Four pods run on three nodes, so the youngest shares its node with the oldest.
+func TestADeploymentOverZonesDeletesOnItsFullestNodeFirst(t *testing.T) {
+	t.Parallel()
+	s := spec(func(s *scenario.Spec) {
+		s.NodePools[0].Nodes = 3
+		s.NodePools[0].Zones = []string{"a", "b", "c"}
+		s.Workloads[0].Replicas = 4
+		s.Workloads[0].TopologySpreadConstraints = []scenario.SpreadConstraint{{TopologyKey: scenario.ZoneKey, MaxSkew: 1}}
+	})
+	w := newWorld(s, 0, nil)
+	w.begin()
+	w.run()
+	set := w.workloads[0].current
+	order := set.nextToDelete(w, 4, func(PodID) bool { return true })
+	if len(order) != 4 || w.pods[order[0]].node != w.pods[order[1]].node || order[0] < order[1] || order[2] < order[3] {
+		t.Errorf("pods are deleted in the order %v, want the two on one node first, and else the youngest first", order)
+	}
+}

@@ -219,18 +219,46 @@ func (l *workload) retireOldSets(w *World) {
 	l.replaceReady(w, ready-l.kept.count-lower)
 }
 
-// trim deletes up to n pods of a set, those that are not Ready first, the youngest first. It returns how many it
-// deleted.
+// trim deletes up to n pods of a set, those that are not Ready first. It returns how many it deleted.
 func (s *set) trim(w *World, n int32) int32 {
 	n = max(0, min(n, s.total()))
-	for range n {
-		victim := s.pending.last
-		if victim == None {
-			victim = s.ready.last
-		}
-		victim.deletePod(w)
+	left := n
+	for ; left > 0 && s.pending.last != None; left-- {
+		s.pending.last.deletePod(w)
+	}
+	for _, id := range s.nextToDelete(w, int(left), func(PodID) bool { return true }) {
+		id.deletePod(w)
 	}
 	return n
+}
+
+// nextToDelete returns up to n matching Ready pods of a set, the youngest first.
+//
+// A ReplicaSet first deletes the pods whose nodes have most pods of their Deployment. That decides which zones take the next new pod,
+// so it is modelled where the scheduler enforces a rule about zones. Source: getPodsRankedByRelatedPodsOnSameNode in Kubernetes.
+func (s *set) nextToDelete(w *World, n int, match func(PodID) bool) []PodID {
+	if n == 0 {
+		return nil
+	}
+	l := s.workload
+	ranked := l.spec.Kind == scenario.Deployment && l.rules.isZonal()
+	byRank := make([][]PodID, 1)
+	for id := s.ready.last; id != None && len(byRank[0]) < n; id = w.pods[id].neighbours.before {
+		if !match(id) {
+			continue
+		}
+		rank := 0
+		if on := w.nodes[w.pods[id].node]; ranked {
+			rank = int(l.byGroup[on.group.id].pods(on.place))
+		}
+		for len(byRank) <= rank {
+			byRank = append(byRank, nil)
+		}
+		byRank[rank] = append(byRank[rank], id)
+	}
+	slices.Reverse(byRank)
+	pods := slices.Concat(byRank...)
+	return pods[:min(len(pods), n)]
 }
 
 // create creates missing pods, as fast as the controllers' client may.
