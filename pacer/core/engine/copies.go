@@ -70,6 +70,8 @@ type spareUnits map[core.AccountID]*spareAccount
 type spareAccount struct {
 	free  core.Units
 	limit core.Units // 0: the registry reports none
+	// rollout is what new images for all running pods would cost, on as many nodes as now.
+	rollout core.Units
 }
 
 // copiesWithoutLimit is how many units one look spends on a registry that reports no limit. Workloads are concentrated there
@@ -94,7 +96,27 @@ func spareUnitsOf(s *snapshot) spareUnits {
 			spare[a.ID] = &spareAccount{free: a.ledger.AvailableAfterWait(s.now, core.ClassCI), limit: a.ledger.Limit()}
 		}
 	}
+	if len(spare) > 0 {
+		spare.priceRollout(s)
+	}
 	return spare
+}
+
+func (s spareUnits) priceRollout(snap *snapshot) {
+	cluster := snap.cluster
+	for _, g := range cluster.sortedGroups() {
+		if g.Pinned {
+			continue
+		}
+		for _, u := range cluster.uses(g) {
+			for _, a := range u.accounts {
+				if spare := s[a.ID]; spare != nil && spare.rollout < spare.free { // a higher sum changes nothing
+					nodes := g.occupiedNodes().Count(cluster.nodes.behind(a.Egress))
+					spare.rollout += core.Units(nodes) * snap.prices.leastPrice(u.image, a)
+				}
+			}
+		}
+	}
 }
 
 // mayPay reports whether an account of a group has the units for a copy, or charges none. It saves the search for a node.
@@ -127,7 +149,8 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 	return copies
 }
 
-// pulls returns how often one of so many parts of a limit pays a cost.
+// pulls returns how often one of so many parts of a limit pays a cost. Spare copies are only a precaution, so they also leave enough
+// for a rollout of everything. Otherwise pods might wait for hours for the units that the copies took.
 //
 // Example: 56 of 100 are left, and a pull costs 2. A half pays for 3 pulls, a tenth for none.
 func (s spareUnits) pulls(cost Cost, parts core.Units) int {
@@ -138,5 +161,9 @@ func (s spareUnits) pulls(cost Cost, parts core.Units) int {
 	if a == nil || a.limit/parts < leastToSpare {
 		return 0
 	}
-	return int((a.free - (a.limit - a.limit/parts)) / cost.Units)
+	kept := a.limit - a.limit/parts
+	if parts == partsForSpare {
+		kept = max(kept, a.rollout)
+	}
+	return int((a.free - kept) / cost.Units)
 }

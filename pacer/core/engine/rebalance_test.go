@@ -414,6 +414,27 @@ func TestSpareCopiesNeedCapacityForHalfAsManyPodsAgain(t *testing.T) {
 	}
 }
 
+// A rollout of everything costs a pull for web, and one for each node of agent. All 100 pulls are left, and a copy costs one.
+func TestSpareCopiesLeaveEnoughForARolloutOfEverything(t *testing.T) {
+	t.Parallel()
+	for agents, want := range map[int]int{98: 1, 99: 0} {
+		m := followed(100, 100, agents, 30)
+		m.observe(Event{Node: &Node{ID: "n0", Zone: "a", Images: []core.Image{"web"}}})
+		m.follower("web", Follow{MinNodes: 3, Spare: true}, 0)
+		m.follower("agent", Follow{MinNodes: 3}, 0)
+		created := m.now.Add(-time.Hour)
+		m.observe(Event{Pod: &Pod{ID: "web-0", Group: "web", Phase: PodPulled, Created: created, Node: "n0"}})
+		for i := range agents {
+			m.observe(Event{Pod: &Pod{ID: core.PodID(fmt.Sprint("agent-", i)), Group: "agent", Phase: PodPulled, Created: created, Node: core.NodeID(fmt.Sprint("n", i))}})
+		}
+		m.advance(spareAfterPulls)
+		m.probe()
+		if copies, _ := m.engine.Rebalance(m.now); len(copies) != want {
+			t.Errorf("with agent on %d nodes: copies %+v, want %d", agents, copies, want)
+		}
+	}
+}
+
 // A controller that has just started cannot know whether pulls went on a moment ago.
 func TestSpareCopiesWaitAfterAStart(t *testing.T) {
 	t.Parallel()
