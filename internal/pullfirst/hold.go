@@ -37,8 +37,9 @@ const (
 	Failing
 	// Done says that the node has the images.
 	Done
-	// Skipped says that the engine has released the pull, and that Pace cannot pre-pull: it lacks the permission, the namespace
-	// rejects the pod, or the node is full. The replacement pulls for itself, with the quota that is reserved for it.
+	// Skipped says that the engine has released the pull, and that Pace does not pre-pull: it lacks the permission, the namespace
+	// rejects the pod, the node is full, or the replacement would pay again. The replacement pulls for itself, with the quota that is
+	// reserved for it.
 	Skipped
 )
 
@@ -103,12 +104,15 @@ type Rollout struct {
 	Unasked int
 }
 
+// NeedsProof reports whether only a node's own pull can show that a replacement gets its images.
+func (r Rollout) NeedsProof() bool { return slices.ContainsFunc(r.Holds, Hold.doubtsImage) }
+
 // Ends returns for each hold why it ends now, or nothing. recheckAt is when the answer may change without an event, or zero.
 func (r Rollout) Ends(now time.Time) (reasons []core.Reason, recheckAt time.Time) {
 	reasons = make([]core.Reason, len(r.Holds))
 	allEnd := true
 	var newest time.Time
-	needsProof := slices.ContainsFunc(r.Holds, Hold.doubtsImage)
+	needsProof := r.NeedsProof()
 	for i, h := range r.Holds {
 		if needsProof && h.Pull == Starting {
 			h.Pull = Running // a slow node must not lose its pod for an image that is not there

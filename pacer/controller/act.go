@@ -79,8 +79,10 @@ type start struct {
 	created *corev1.Pod
 	// testsQuota says that it is released only to find out whether an account that is reported as empty has quota.
 	testsQuota bool
-	tried      bool
-	err        error
+	// reservesOnly says that a stand-in gets no pre-pull pod; see [engine.Release.ReservesOnly].
+	reservesOnly bool
+	tried        bool
+	err          error
 }
 
 // choose returns what starts in this turn: everything that nobody may hold any more, excess nodes, and what the
@@ -103,6 +105,7 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 		}
 		s.letting.Mark = releaseMark(d, s.release, sharing)
 		s.testsQuota = testsQuota(d, s.release)
+		s.reservesOnly = s.release.ReservesOnly && !tracker.NeedsProof(id)
 		starts = append(starts, &s)
 	}
 	for _, freed := range append(tracker.FreedNodes(), excess...) {

@@ -136,10 +136,10 @@ func testsQuota(d engine.Decision, release engine.Release) bool {
 	})
 }
 
-// pullFirst creates the pod that a released stand-in stood for. If that is not permitted, the release still counts: the deletion then
-// passes, and the replacement has the quota.
+// pullFirst creates the pod that a released stand-in stood for. If that is not permitted or not wanted, the release still counts: the
+// deletion then passes, and the replacement has the quota.
 func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod) error {
-	if !r.rights.deletePods {
+	if !r.rights.deletePods || s.reservesOnly {
 		return nil
 	}
 	created, err := pullpod.CreateUrgent(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), kube.PrePullPod(standIn, s.letting.Mark))

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
@@ -291,6 +292,42 @@ func TestWithoutAPrePullHoldsRestOnTheQuota(t *testing.T) {
 	}
 	if b.turn.suspensions.has("shop") {
 		t.Error("a rejected pre-pull pod has suspended the holds of its namespace")
+	}
+}
+
+// CRI-O charges each replacement again. Another node has pulled the new image, and the third pull leaves under half of the quota.
+func TestOnCRIOADeletionPassesOnItsQuotaUnlessItsImageIsInDoubt(t *testing.T) {
+	t.Parallel()
+	for risk, last := range map[pullfirst.Risk]v1alpha1.DeletionState{pullfirst.QuotaShort: released, pullfirst.ImageMissing: pulling} {
+		agent, _, _ := threeKeptAgents()
+		container := &agent.Spec.Template.Spec.Containers[0]
+		container.ImagePullPolicy = corev1.PullAlways
+		other := readyNode("d")
+		other.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/" + container.Image}}}
+		b := pullFirstBench(t, 4, nil, agent, other)
+		var pods []*corev1.Pod
+		for i, name := range []string{"a", "b", "c"} {
+			node := readyNode(name)
+			if err := b.client.Get(t.Context(), client.ObjectKeyFromObject(node), node); err != nil {
+				t.Fatal(err)
+			}
+			node.Status.NodeInfo.ContainerRuntimeVersion = "cri-o://1.34.0"
+			if err := b.client.Status().Update(t.Context(), node); err != nil {
+				t.Fatal(err)
+			}
+			pod := keptPod(agent, agent, i, name)
+			mark, _ := gate.DeletionOf(pod)
+			mark.Risk = string(pullfirst.OthersHeld)
+			if i == 0 {
+				mark.Risk = string(risk)
+			}
+			gate.Keep(pod, mark, gate.HoldUntil(pod), "Queued: -")
+			pods = append(pods, pod)
+		}
+		b.createPods(pods...)
+		b.see()
+		b.takeTurns(5)
+		b.wantStates(string(risk), pods, pulling, pulling, last)
 	}
 }
 

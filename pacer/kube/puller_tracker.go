@@ -155,6 +155,21 @@ func (t *pullerTracker) created(now time.Time, standIn core.PodID, pod *corev1.P
 	t.events.emit(engine.Event{Released: &engine.Booking{Pod: d.puller, Served: &engine.Served{}}})
 }
 
+// needsProof implements [Tracker.NeedsProof].
+func (t *pullerTracker) needsProof(standIn core.PodID) bool {
+	p := t.pods.byID[standIn]
+	if t.deletions.deletionOf(p) == nil {
+		return false
+	}
+	var rule pullfirst.Rollout
+	for _, d := range t.deletions.rollouts[p.owner()].deletions {
+		if d.ended == "" {
+			rule.Holds = append(rule.Holds, d.hold)
+		}
+	}
+	return rule.NeedsProof()
+}
+
 // withdraw implements [Tracker.QueuePullAgain].
 func (t *pullerTracker) withdraw(standIn core.PodID) {
 	if d := t.deletions.deletionOf(t.pods.byID[standIn]); d != nil {

@@ -33,6 +33,9 @@ func (t *Tracker) QueuePullAgain(standIn core.PodID) []engine.Event {
 	return t.events.take()
 }
 
+// NeedsProof reports whether the deletion of a stand-in must not pass on its quota alone, because its rollout's images are in doubt.
+func (t *Tracker) NeedsProof(standIn core.PodID) bool { return t.pullers.needsProof(standIn) }
+
 // StatefulSet takes in a StatefulSet.
 func (t *Tracker) StatefulSet(s *appsv1.StatefulSet) []engine.Event {
 	owner := Owner{Kind: statefulKind, Namespace: s.Namespace, Name: s.Name}

@@ -134,10 +134,11 @@ func (c *controller) Gate(id model.PodID) bool {
 // Keep is admission for deletions: it holds those of a rollout whose replacements could not pull now.
 func (c *controller) Keep(pods []model.PodID) bool {
 	w := c.workloads.all[c.world.Pod(pods[0]).Workload]
-	if !c.deletionAdmission.holds(w, pods) {
+	risk := c.deletionAdmission.judge(w, pods)
+	if risk == "" {
 		return false
 	}
-	c.deletions.hold(w, pods)
+	c.deletions.hold(w, pods, risk)
 	return true
 }
 

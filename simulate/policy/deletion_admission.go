@@ -30,11 +30,11 @@ func (a *deletionAdmission) setting(w *workload) v1alpha1.PullFirstWhen {
 	return a.policy.PullFirstFor(map[string]string{v1alpha1.AnnotationPullFirst: string(w.spec.PullFirst)})
 }
 
-// holds reports whether the deletion of pods is denied, which their workload replaces together.
-func (a *deletionAdmission) holds(w *workload, pods []model.PodID) bool {
+// judge returns why the deletion of pods is denied, which their workload replaces together. Empty: it passes.
+func (a *deletionAdmission) judge(w *workload, pods []model.PodID) pullfirst.Risk {
 	when := a.setting(w)
 	if when == v1alpha1.PullFirstNever {
-		return false
+		return ""
 	}
 	next := replicaSet{w.id, a.world.Workload(w.id).Revision}
 	var lacking, asked []model.ImageID
@@ -58,7 +58,7 @@ func (a *deletionAdmission) holds(w *workload, pods []model.PodID) bool {
 		OthersHeld: a.hasFailingPod(next) || (rollout != nil && rollout.held > 0),
 		Probe:      func() pullfirst.Risk { return a.probe(asked, lacking) },
 		Covered:    func() bool { return a.quota.Covers(a.now(), next, len(pods), a.registries.needsOf(lacking)) },
-	}.Judge() != ""
+	}.Judge()
 }
 
 // probe returns the first risk that the registries' answers show for some images. A registry that charges for a HEAD is not asked.

@@ -26,6 +26,8 @@ type deletions struct {
 
 	rollouts []*heldRollout // sorted by workload
 	byPod    map[model.PodID]*heldDeletion
+	// reserving are the deletions without a pre-pull whose pods have exited, the oldest first. Their stand-ins still keep a unit.
+	reserving []*heldDeletion
 }
 
 // heldRollout is the rollout to one revision, since its first deletion was held.
@@ -53,12 +55,16 @@ type heldDeletion struct {
 	node    model.NodeID
 	ended   core.Reason // empty: it is still held
 	dropped bool        // its pod has lost the mark
+	goneAt  time.Time   // when its pod exited
 
 	standIn  core.PodID // empty: the engine knows none
 	failures []engine.PullFailed
 }
 
 func (h *heldDeletion) isOver() bool { return h.ended != "" || h.dropped }
+
+// reserves reports whether its stand-in keeps the unit for a replacement that pulls for itself.
+func (h *heldDeletion) reserves() bool { return h.ended != "" && h.Pull == pullfirst.Skipped }
 
 func (r *heldRollout) endsTogether() bool { return r.workload.spec.Kind == scenario.Deployment }
 
@@ -92,14 +98,14 @@ func (d *deletions) beginRollout(w *workload) *heldRollout {
 }
 
 // hold begins the holds of pods whose deletion was denied.
-func (d *deletions) hold(w *workload, pods []model.PodID) {
+func (d *deletions) hold(w *workload, pods []model.PodID, risk pullfirst.Risk) {
 	r := d.rolloutOf(w)
 	if r == nil {
 		r = d.beginRollout(w)
 	}
 	now := d.now()
 	for _, id := range pods {
-		h := &heldDeletion{Hold: pullfirst.Hold{Since: now, Until: now.Add(d.policy.HoldFor(w.class))}, rollout: r, pod: id, node: d.world.Pod(id).Node}
+		h := &heldDeletion{Hold: pullfirst.Hold{Risk: risk, Since: now, Until: now.Add(d.policy.HoldFor(w.class))}, rollout: r, pod: id, node: d.world.Pod(id).Node}
 		d.byPod[id] = h
 		r.held++
 		r.predecessors++
@@ -120,7 +126,9 @@ func (d *deletions) unkept(id model.PodID) {
 		h.rollout.recheckAt = d.now() // the others may have waited for it
 	}
 	h.dropped = true
-	d.dropStandIn(h)
+	if !h.reserves() {
+		d.dropStandIn(h)
+	}
 	if h.rollout.workload.spec.Kind == scenario.DaemonSet { // nothing tells when its pod has exited, and nothing waits for that
 		d.exited(id)
 	}
@@ -136,8 +144,12 @@ func (d *deletions) exited(id model.PodID) {
 	delete(d.byPod, id)
 	r := h.rollout
 	r.predecessors--
-	if h.ended == core.Warm && r.workload.spec.Kind != scenario.DaemonSet {
+	if (h.ended == core.Warm || h.ended == core.Budget) && r.workload.spec.Kind != scenario.DaemonSet {
 		r.prepared = append(r.prepared, h.node)
+	}
+	if h.reserves() {
+		h.goneAt = d.now()
+		d.reserving = append(d.reserving, h)
 	}
 }
 
@@ -150,6 +162,9 @@ func (d *deletions) workloadChanged(w *workload) {
 
 // advance ends the holds that are over, queues the next pulls, and places replacements. Call it once in a turn, before the engine decides.
 func (d *deletions) advance() {
+	for ; len(d.reserving) > 0 && d.now().Sub(d.reserving[0].goneAt) >= pullfirst.ReplacedWithin; d.reserving = d.reserving[1:] {
+		d.dropStandIn(d.reserving[0])
+	}
 	for _, r := range d.rollouts {
 		d.endHolds(r)
 		d.queueStandIns(r)
@@ -191,12 +206,17 @@ func (d *deletions) endHolds(r *heldRollout) {
 func (d *deletions) end(h *heldDeletion, reason core.Reason) {
 	h.ended = reason
 	h.rollout.held--
-	d.dropStandIn(h)
+	if !h.reserves() {
+		d.dropStandIn(h)
+	}
 }
 
 // nextTurn returns when a turn is due for held deletions.
 func (d *deletions) nextTurn() time.Duration {
 	next := never
+	if len(d.reserving) > 0 {
+		next = sinceStart(d.reserving[0].goneAt.Add(pullfirst.ReplacedWithin))
+	}
 	for _, r := range d.rollouts {
 		if r.held > 0 {
 			next = min(next, d.world.Now()+engine.TurnIdle)

@@ -90,6 +90,9 @@ func (d *deletions) dropStandIn(h *heldDeletion) {
 	if h.standIn == "" {
 		return
 	}
+	if h.Pull == pullfirst.Skipped { // it has sent no request, so its unit is free again
+		d.nodeNews = append(d.nodeNews, engine.Event{Withdrawn: h.standIn})
+	}
 	d.nodeNews = append(d.nodeNews, engine.Event{PodGone: h.standIn})
 	h.standIn = ""
 	if h.Pull == pullfirst.Queued {
@@ -113,8 +116,25 @@ func (d *deletions) release(h *heldDeletion, r engine.Release, decision string) 
 	d.lineOf(h).gated--
 	h.Pull, h.ReleasedAt = pullfirst.Running, d.now()
 	h.rollout.active = append(h.rollout.active, h)
+	if r.ReservesOnly && !h.rollout.needsProof() {
+		h.Pull = pullfirst.Skipped
+		h.rollout.changed = append(h.rollout.changed, h)
+		h.rollout.recheckAt = d.now()
+		return d.world.Now()
+	}
 	d.tellStandIn(h)
 	return d.world.PullFirst(h.pod)
+}
+
+// needsProof looks at the released pulls only. A queued one that is in doubt is older than the others, and so was released first.
+func (r *heldRollout) needsProof() bool {
+	var rule pullfirst.Rollout
+	for _, h := range r.active {
+		if !h.isOver() {
+			rule.Holds = append(rule.Holds, h.Hold)
+		}
+	}
+	return rule.NeedsProof()
 }
 
 // pulling returns the deletion that waits for a pre-pull pod, or nil if none does any more.
@@ -158,7 +178,7 @@ func (d *deletions) tellAgain() {
 	}
 	for _, id := range slices.Sorted(maps.Keys(d.byPod)) {
 		h := d.byPod[id]
-		if h.standIn == "" {
+		if h.standIn == "" || h.Pull == pullfirst.Skipped { // no pod shows that reservation
 			continue
 		}
 		h.failures = slices.DeleteFunc(h.failures, func(f engine.PullFailed) bool { return d.hasPulled(h, f.Image) })

@@ -126,7 +126,7 @@ func (c *controller) release(d engine.Decision) (released bool) {
 			switch {
 			case r.Only:
 				wrote(c.world.ReleaseTo(id, nodeNumber(r.Node)))
-			case placing:
+			case placing, r.Early:
 				wrote(c.world.Release(id, prefer))
 			default:
 				anywhere, written = append(anywhere, id), written+1

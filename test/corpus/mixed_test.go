@@ -5,6 +5,8 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -185,6 +187,30 @@ func TestAHarmfulDayIsWrittenAsAScenarioWithTheSameResult(t *testing.T) {
 	}
 	if alone, paced := outcomeOf(result.Policies[0]), outcomeOf(result.Policies[1]); alone != day.alone || paced != day.paced {
 		t.Errorf("the command gives %+v and %+v, want %+v and %+v", alone, paced, day.alone, day.paced)
+	}
+}
+
+// Each scenario is a mixed day that was made small. Its story names the decision on which it depends.
+func TestSmallDaysAtTheEdgeOfAQuotaShowNoHarm(t *testing.T) {
+	t.Parallel()
+	files, err := filepath.Glob("testdata/harm/*.yaml")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found %d scenarios: %v", len(files), err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			play := mixedResult{scenario: string(text), supply: tightSupply}.player(t.Context())
+			for draw := range harmDraws {
+				if day, err := play(draw); err != nil || len(day.shownHarms()) > 0 {
+					t.Errorf("draw %d: %v, %+v without Pace and %+v with it (%v)", draw, day.shownHarms(), day.alone, day.paced, err)
+				}
+			}
+		})
 	}
 }
 

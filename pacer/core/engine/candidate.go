@@ -45,10 +45,12 @@ type candidate struct {
 	nodesFor      int             // see Hold.NodesFor
 	needsOnlyRoom bool            // see Hold.Rest
 	unpacked      bool            // see Release.Unpacked
+	early         bool            // see Release.Early
 	noColdNode    bool            // no node that would have to pull has capacity
 	noTargets     bool            // no node at all has: the scheduler may find one
 	placesKept    int             // how many pods have a place, and follow once their siblings are bound; see keepPlace
 	toPreempt     int             // how many pods need no new node, because they preempt once they have quota
+	pullsKept     int             // how many of those places are on nodes that have yet to pull
 	placed        int             // how many pods got a node
 	next          *placement.Node // the node of the next pod
 	releaseTo     map[int]int     // by node index, the Release that goes there

@@ -83,6 +83,11 @@ type Release struct {
 	// Unpacked says that the pods share Node only because the cluster has no other room, as they would without Pace. They are not
 	// [Pod.Placed], so they are never rebalanced. It is in no trace.
 	Unpacked bool `json:"-"`
+	// Early says that the pods must reach the scheduler before those of later releases, which could take their room. It is in no trace.
+	Early bool `json:"-"`
+	// ReservesOnly says that the stand-ins of held deletions should not pre-pull, because the replacements would pay for their images
+	// again. It is in no trace.
+	ReservesOnly bool `json:"-"`
 	// Rest says that pods of the group that are still to be created could go now too. Its rollout may then
 	// replace as many pods at a time as its user wants. It is in no trace.
 	Rest bool `json:"-"`

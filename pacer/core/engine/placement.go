@@ -113,12 +113,31 @@ func (p *placer) pull(c *candidate) (core.Units, bool) {
 		return 0, false
 	}
 	if p.keepPlace(c, next) {
+		c.pullsKept++
 		return 0, true
 	}
 	t.aimAt(c, next)
-	units, ok := p.constraints.release(t, c, 1)
-	c.next = nil
-	return units, ok
+	defer func() { c.next = nil }()
+	if a := p.keptFrom(c); a != nil {
+		c.hold(core.WaitingForBudget, a.account.ID)
+		return 0, false
+	}
+	return p.constraints.release(t, c, 1)
+}
+
+// keptFrom returns an account whose units for the next pull are kept for others, or nil. They are kept only from pods for which no
+// nodes were requested; see [turn.keepQuotaForZones].
+func (p *placer) keptFrom(c *candidate) *accountState {
+	if !c.awaitsNodes() || c.group.marked > 0 || len(c.firstInLine) > 0 {
+		return nil
+	}
+	s := &p.turn.snapshot
+	for _, cost := range c.costOf(1) {
+		if a := s.named(cost.Account); a.keptForZones > 0 && !a.unlimited && s.free(a, c.group.Class)-a.keptForZones < cost.Units {
+			return a
+		}
+	}
+	return nil
 }
 
 // fillShares releases pods to warm nodes up to their share. It keeps one pod back for each pull that is still planned.

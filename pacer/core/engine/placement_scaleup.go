@@ -154,6 +154,25 @@ func (p *placer) reserveZones(c *candidate) {
 	}
 }
 
+// keepQuotaForZones keeps the units of pods whose zones must stay even, and of the nodes that were requested for them. If one zone
+// lacked its pull, the pods could not start in the others either.
+//
+// Example: 6 pulls are left. 11 pods need 3 of them, and the DaemonSets of two more nodes need 2. A newcomer must not take 2.
+func (t *turn) keepQuotaForZones() {
+	if len(t.growing) == 0 {
+		return
+	}
+	bill := newNodeBill()
+	for _, c := range t.candidates {
+		if c.awaitsNodes() && c.targets != nil && c.targets.plan.ZoneSkew > 0 && c.group.marked > 0 {
+			bill.addPods(t, c, c.group.marked, min(c.group.marked, c.targets.plan.Pulls))
+		}
+	}
+	for a, units := range bill.units {
+		a.keptForZones = core.Units(units)
+	}
+}
+
 // fillZones places the pods of a candidate whose zones must stay even. It fills one node of each zone together, because no zone can
 // get ahead of the others.
 //

@@ -167,6 +167,9 @@ func (t *turn) requestNodes(c *candidate, bill *nodeBill) {
 			nodesAtOnce = max(t.zonesLackingRoom(g), 1)
 		}
 	}
+	if c.pullsKept > 0 {
+		bill.addPods(t, c, 0, c.pullsKept)
+	}
 	for lackNodes := t.mayGo(c) - c.toPreempt; c.nodesFor < lackNodes; {
 		pods := min(nodesAtOnce*podsPerPull, lackNodes-c.nodesFor)
 		if !bill.addPods(t, c, pods, min(nodesAtOnce, pods)) {

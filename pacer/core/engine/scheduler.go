@@ -54,6 +54,7 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 
 	// 6. The most urgent class gets units first. Within it each workload gets the nodes that it needs before any
 	// spreads over more.
+	t.keepQuotaForZones()
 	var byClass [classIdle + 1][]*candidate
 	for _, c := range line {
 		s.placer.claimKeptPlaces(c)
@@ -69,7 +70,7 @@ func (s *scheduler) schedule(ahead map[core.AccountID]core.Units) {
 	}
 
 	// 7. Pods and nodes that would wait for nothing start too.
-	for _, c := range line {
+	for _, c := range t.finishingFirst(line) {
 		s.placer.useRoomLeft(c)
 	}
 	s.placer.preempt(line, s.grant)

@@ -90,6 +90,7 @@ type accountState struct {
 	pullsRunning  int           // see pullsInFlight; -1: not counted yet
 	delayed       *delayedPulls // see delayedPullsOf; nil: not counted yet
 	keptForRest   core.Units    // what Release.Rest has promised to pods that are still to come
+	keptForZones  core.Units    // what pods need whose zones must stay even, and whose nodes were requested
 	blocked       bool          // a group waits for its units: those behind it must leave them
 	blockedByNode bool          // that group is held nodes
 	dripped       bool          // a pod was released without quota
@@ -442,4 +443,15 @@ func (s *snapshot) zonesWithRoom(g *group, except bitset.Set) (zones bitset.Set)
 		}
 	}
 	return zones
+}
+
+// hasZoneWithLessRoom reports whether some zone takes pods of a group, but fewer than that many.
+func (s *snapshot) hasZoneWithLessRoom(g *group, pods int) bool {
+	room := make([]int, len(s.cluster.nodes.zoneNumbers))
+	for n := range s.cluster.nodes.each(s.cluster.nodesWithRoom(g.Pool, g.Size).all) {
+		if room[n.zoneNumber] < pods && s.usable(n) {
+			room[n.zoneNumber] += min(s.takes(n, g.Size), pods)
+		}
+	}
+	return slices.ContainsFunc(room, func(places int) bool { return places > 0 && places < pods })
 }

@@ -67,15 +67,42 @@ func (p *Plan) ExpectNodes(room, minNodes int) {
 		p.ColdRoom = append(p.ColdRoom, room)
 	}
 	p.Begin(minNodes)
+	if p.ZoneSkew > 0 { // room in one zone is of no use to the pods of another
+		p.Pulls = max(p.Pulls, min(p.coldZones(), p.ToPlace))
+		p.lowerShare()
+	}
 }
 
 // Nodes returns on how many nodes the workload will run.
 func (p *Plan) Nodes() int { return p.NodesUsed + min(p.ToPlace, p.UnusedWarm+p.Pulls) }
 
+// WarmRoom returns how many more pods fit on the nodes where they cause no new pull.
+func (p *Plan) WarmRoom() (pods int) {
+	for i := range p.Warm {
+		pods += p.Warm[i].Room
+	}
+	return pods
+}
+
 // PerZone returns how many pods the emptiest and the fullest of the even zones will have.
 func (p *Plan) PerZone() (fewest, most int) {
 	pods := p.Placed + p.ToPlace
 	return pods / max(len(p.EvenZones), 1), PerNode(pods, len(p.EvenZones))
+}
+
+// coldZones returns in how many of the even zones a node must pull, because the warm nodes there cannot take the zone's part.
+func (p *Plan) coldZones() (zones int) {
+	places := slices.Clone(p.PodsInZone)
+	for i := range p.Warm {
+		places[p.Warm[i].Zone] += p.Warm[i].Room
+	}
+	fewest, _ := p.PerZone()
+	for _, zone := range p.EvenZones {
+		if places[zone] < fewest {
+			zones++
+		}
+	}
+	return zones
 }
 
 // CanWiden reports whether there is a node and a pod for one more pull.
