@@ -295,10 +295,10 @@ func TestWithoutAPrePullHoldsRestOnTheQuota(t *testing.T) {
 	}
 }
 
-// CRI-O charges each replacement again. Another node has pulled the new image, and the third pull leaves under half of the quota.
+// CRI-O charges each replacement again. Another node has pulled the new image, and each pull takes a quarter of the quota.
 func TestOnCRIOADeletionPassesOnItsQuotaUnlessItsImageIsInDoubt(t *testing.T) {
 	t.Parallel()
-	for risk, last := range map[pullfirst.Risk]v1alpha1.DeletionState{pullfirst.QuotaShort: released, pullfirst.ImageMissing: pulling} {
+	for risk, want := range map[pullfirst.Risk]v1alpha1.DeletionState{pullfirst.QuotaShort: released, pullfirst.ImageMissing: pulling} {
 		agent, _, _ := threeKeptAgents()
 		container := &agent.Spec.Template.Spec.Containers[0]
 		container.ImagePullPolicy = corev1.PullAlways
@@ -327,7 +327,7 @@ func TestOnCRIOADeletionPassesOnItsQuotaUnlessItsImageIsInDoubt(t *testing.T) {
 		b.createPods(pods...)
 		b.see()
 		b.takeTurns(5)
-		b.wantStates(string(risk), pods, pulling, pulling, last)
+		b.wantStates(string(risk), pods, want, want, want)
 	}
 }
 

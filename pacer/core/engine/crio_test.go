@@ -97,29 +97,29 @@ func TestOnCRIOAPostponedPullIsBookedIfItAlwaysAsks(t *testing.T) {
 	}
 }
 
-// The replacement of a held deletion pays for its image again, so a pre-pull doubles the price. Node n2 may have pulled that image.
+// The replacement of a held deletion pays for its image again, so a pre-pull doubles the price.
 func TestOnCRIOHeldDeletionsPrePullOnlyIfThatIsCheapOrProvesSomething(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		left                  core.Units
-		containerd, ifMissing bool
-		pulledElsewhere       bool
-		reservesOnly          bool
+		left                           core.Units
+		containerd, ifMissing, unknown bool
+		reservesOnly                   bool
 	}{
-		"under half would be left":     {left: 50, pulledElsewhere: true, reservesOnly: true},
-		"half would be left":           {left: 51, pulledElsewhere: true},
-		"no node has pulled the image": {left: 50},
-		"containerd sends only a HEAD": {left: 50, pulledElsewhere: true, containerd: true},
-		"IfNotPresent":                 {left: 50, pulledElsewhere: true, ifMissing: true},
+		"under nine tenths would be left": {left: 90, reservesOnly: true},
+		"nine tenths would be left":       {left: 91},
+		"the last unit":                   {left: 1, reservesOnly: true},
+		"the image may not exist":         {left: 50, unknown: true},
+		"containerd sends only a HEAD":    {left: 50, containerd: true},
+		"IfNotPresent":                    {left: 50, ifMissing: true},
 	} {
 		m := onCRIO(tc.left)
 		m.observe(Event{Node: &Node{ID: "n0", AlwaysCosts: !tc.containerd}})
-		if tc.pulledElsewhere {
-			m.observe(Event{Node: &Node{ID: "n2", AlwaysCosts: true, Images: []core.Image{"db"}}})
+		images := []ImageUse{hubUse("db")}
+		images[0].Always = !tc.ifMissing
+		if tc.unknown { // the registry answers only for the first
+			images = append(images, hubUse("sidecar"))
 		}
-		use := hubUse("db")
-		use.Always = !tc.ifMissing
-		m.holdDeletions(Group{ID: "db", Class: core.ClassRollout, Images: []ImageUse{use}}, 1)
+		m.holdDeletions(Group{ID: "db", Class: core.ClassRollout, Images: images}, 1)
 		m.probe()
 		if d := m.decide(); len(d.Releases) != 1 || d.Releases[0].ReservesOnly != tc.reservesOnly || len(d.Releases[0].Cost) != 1 {
 			t.Errorf("%s: released %+v, want one stand-in with its cost, and ReservesOnly %t", name, d.Releases, tc.reservesOnly)

@@ -43,6 +43,9 @@ func (f *imageFacts) manifests(image core.Image) int {
 	return cmp.Or(f.manifestCounts[image], maxManifests)
 }
 
+// exists reports whether the registry has answered that it has an image.
+func (f *imageFacts) exists(image core.Image) bool { return f.manifestCounts[image] > 0 }
+
 // isExempt reports whether pulls of an image do not count for an account. A declared limit counts every pull: it is not
 // the one that the headers are about.
 func (f *imageFacts) isExempt(image core.Image, a *account) bool {

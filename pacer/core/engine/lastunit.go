@@ -49,7 +49,9 @@ func (t *turn) awaitsHeads(g *group, a *accountState) bool {
 	}
 	switch {
 	case g.PullsFirst:
-		return always // each replacement asks again for the image that was pulled for it
+		// Each replacement asks again for the image that was pulled for it.
+		prePulls := func(standIn *pod) bool { return !t.snapshot.wastesPrePull(standIn) }
+		return always && (g.prePullPods() > 0 || slices.ContainsFunc(g.held.pods, prePulls))
 	case (always || joins) && joinsPulls(g):
 		return true
 	case !always:

@@ -44,6 +44,7 @@ func (t *turn) planPlacement() {
 			t.neededNodes.AddAll(t.cluster.poolNodes(c.group.Pool))
 		}
 	}
+	t.narrow(following)
 	t.widen(slices.Clone(following))
 	for _, c := range following {
 		c.unpacked = t.plansNoPacking(c)
@@ -146,6 +147,24 @@ func (t *turn) avoidsRefusals(g *group) bool {
 			return t.snapshot.of(a).waitOf(g, supply.Demand{Units: 1, Pulls: 1}) > 0
 		})
 	})
+}
+
+// narrow lets scale-ups put all their new pods on one new node, for as long as the quota does not cover the plans. Their running pods
+// are on another node already. A forecast is not enough for that.
+//
+// Example: a workload with a sidecar grows from 1 to 4 pods, beside another that needs the last 8 of 10 pulls. It takes 2 pulls, not 4.
+func (t *turn) narrow(line []*candidate) {
+	for _, c := range line {
+		plan := &c.targets.plan
+		if !c.awaitsNodes() || plan.NodesUsed == 0 || plan.ZoneSkew > 0 || plan.Pulls == 0 {
+			continue
+		}
+		if t.gain(c) > max(c.packing.Price(c.packing.Pods-1), supply.LongestForecast) {
+			t.addDemand(c, -1)
+			c.targets.expectNodes(1)
+			t.addDemand(c, 1)
+		}
+	}
 }
 
 // widen spreads workloads over more nodes for as long as the wait for these pulls is below the price of doing without. Those on

@@ -297,7 +297,7 @@ func (t *turn) releaseIndex(c *candidate, reason core.Reason) int {
 	sameNaming := func(r *Release) bool { return (len(r.Pods) > 0) == named }
 	next := Release{Group: c.group.ID, Reason: reason, Nodes: c.wave.nodes, Early: c.early}
 	if c.next == nil {
-		next.ReservesOnly = reason == core.Budget && t.wastesPrePull(c)
+		next.ReservesOnly = reason == core.Budget && c.group.PullsFirst && len(c.heldNodes.next) == 1 && t.snapshot.wastesPrePull(c.heldNodes.next[0])
 		for _, i := range c.releases {
 			r := &t.decision.Releases[i]
 			if r.Reason == reason && r.Node == "" && r.ReservesOnly == next.ReservesOnly && (c.group.Pinned || sameNaming(r)) {
@@ -378,31 +378,4 @@ func (t *turn) waitsForProbe(c *candidate, a *accountState) bool {
 		t.expireAt(t.now) // any probe result ends the wait
 	}
 	return waits
-}
-
-// wastesPrePull reports whether the next held deletion of a candidate had better pass on its quota alone. CRI-O charges a replacement
-// with imagePullPolicy Always even for an image that its node has. If other nodes have pulled that image and nothing fails, a pre-pull
-// proves little, and is not worth a second unit once half of the quota is spent.
-//
-// Example: a StatefulSet has 16 pods left to replace, and 20 of 50 pulls are left. With pre-pulls, the quota would cover 10 pods.
-func (t *turn) wastesPrePull(c *candidate) bool {
-	g := c.group
-	if !g.PullsFirst || len(c.heldNodes.next) != 1 {
-		return false
-	}
-	n := c.heldNodes.next[0].node.Get()
-	paysAgain := func(pull Pull) bool {
-		a := t.snapshot.named(pull.Account)
-		return g.use(pull.Image).Always && pull.Units > 0 && !a.unlimited && plan.PastHalf(t.snapshot.free(a, g.Class), pull.Units, a.ledger.Limit())
-	}
-	mayFail := func(pull Pull) bool {
-		a := t.snapshot.named(pull.Account)
-		_, wasPulled := t.cluster.nodes.firstSeen[pull.Image]
-		return !wasPulled || !a.breaker.Closed() || !a.supply.Serves()
-	}
-	fails := func(r *revision) bool {
-		return slices.ContainsFunc(r.groups, func(member *group) bool { return member.failing > 0 })
-	}
-	return n != nil && n.AlwaysCosts && slices.ContainsFunc(c.nextPulls, paysAgain) &&
-		!slices.ContainsFunc(c.nextPulls, mayFail) && !slices.ContainsFunc(g.revision.owner.revisions, fails)
 }
