@@ -20,18 +20,42 @@ import (
 	"github.com/pullpace/pace/simulate/report"
 )
 
-// checkAccounts finds accounts whose demand exceeds supply, that others use too, or that are really several accounts.
-func (e checks) checkAccounts() {
+// whyNoLimits says why no rate limit is known, or returns "" if one is.
+func (e *exam) whyNoLimits() string {
+	if slices.ContainsFunc(e.Budgets, limitKnown) {
+		return ""
+	}
+	states := map[string]string{"absent": "is not installed", "silent": "is down", "working": "has not read a registry's rate limit yet"}
+	return "needs Pace's controller, which " + states[e.controller()]
+}
+
+// limitKnown reports whether the controller has found out the limit of an account, or that it has none.
+func limitKnown(b v1alpha1.PullBudget) bool {
+	return slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
+		return a.Limit > 0 || a.Unlimited || a.Grade == "Never"
+	})
+}
+
+// checkDemand finds accounts whose demand exceeds supply.
+func (e checks) checkDemand() {
 	for _, b := range e.Budgets {
 		for _, a := range b.Status.Accounts {
 			if flow := a.Flow; flow != nil && flow.HopelessSince != nil {
-				e.addWarning(view.Finding{Check: CheckDemand, Severity: fail, Registry: b.Spec.Registry, Objects: []string{a.Account}, From: flow.HopelessSince.Time, To: e.Now,
+				e.addWarning(view.Finding{Severity: fail, Registry: b.Spec.Registry, Objects: []string{a.Account}, From: flow.HopelessSince.Time, To: e.Now,
 					Text:  fmt.Sprintf("over the last %s, pods needed %s pulls per hour but the account %s allowed only %s per hour, so pacing cannot help", report.Short(flow.Over.Duration), flow.AskedPerHour, a.Account, flow.GivenPerHour),
 					Facts: optionalFact("flow", fmt.Sprintf("demand %s/h, supply %s/h", flow.AskedPerHour, flow.GivenPerHour), Budgets),
 					Fix:   "pull less (IfNotPresent, digests, images baked into nodes), use a mirror, or use an account with a higher rate limit"})
 			}
+		}
+	}
+}
+
+// checkEgress finds accounts that others use too, or that are really several accounts.
+func (e checks) checkEgress() {
+	for _, b := range e.Budgets {
+		for _, a := range b.Status.Accounts {
 			others, err := strconv.ParseFloat(a.ForeignPerHour, 64)
-			f := view.Finding{Check: CheckEgress, Registry: b.Spec.Registry, Objects: []string{a.Account}}
+			f := view.Finding{Registry: b.Spec.Registry, Objects: []string{a.Account}}
 			switch {
 			case err == nil && takeATenth(others, a):
 				f.Text = fmt.Sprintf("other clients on the same egress IP make %s pulls per hour, which count against the rate limit of %s (%d pulls per %s)", a.ForeignPerHour, a.Account, a.Limit, report.Short(a.Window.Duration))

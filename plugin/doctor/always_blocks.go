@@ -25,9 +25,6 @@ func (e checks) checkAlwaysBlocks() {
 		}
 	}
 	down := e.unavailableRegistries()
-	if len(down) == 0 {
-		return
-	}
 	rules := remembering(enforcingRules)
 	var blocked []affectedPod
 	containers := map[string]int{}
@@ -57,7 +54,7 @@ func (e checks) checkAlwaysBlocks() {
 	}
 	names := view.Each(byFrequency(containers), func(c view.Counted) string { return c.Name })
 	f := view.Finding{
-		Check: CheckAlwaysBlocks, Severity: fail, Registry: sets.List(hosts)[0],
+		Severity: fail, Registry: sets.List(hosts)[0],
 		Text: fmt.Sprintf("imagePullPolicy Always keeps %s %s from starting while pulls from %s fail, although nodes have the image",
 			view.ByCount(len(names), "container", "containers"), firstThree(names), firstThree(sets.List(hosts))),
 		Facts: optionalFact("container", view.Few(names, 10), Pods),
@@ -65,6 +62,11 @@ func (e checks) checkAlwaysBlocks() {
 	}
 	countReach(&f, blocked)
 	e.addWarning(f)
+}
+
+// mayHaveOutage reports whether a registry fails or throttles pulls now, or whether that could be hidden.
+func (e *exam) mayHaveOutage() bool {
+	return len(e.unavailableRegistries()) > 0 || len(e.held) > 0 && e.lacks(Budgets) || len(e.failures) > 0 && e.lacks(Events)
 }
 
 func isOutage(c feedback.Class) bool { return c == feedback.Throttled || c.OfRoute() }

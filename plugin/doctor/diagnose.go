@@ -12,10 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/sets"
-
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
@@ -43,31 +39,13 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 		d.Verdict, d.Summary = Unknown, "pods could not be read, so no diagnosis is possible: "+s.Unread[Pods]
 		return d
 	}
-	checks{e}.runChecks()
-	d.Findings, d.Unknown = append(d.Findings, e.findings...), e.unknown()
-	notClear := sets.New(neverClear...).Insert(view.Each(d.Findings, func(f view.Finding) string { return f.Check })...).
-		Insert(view.Each(d.Unknown, func(u view.UnknownCheck) string { return u.Check })...)
-	d.Clear = slices.DeleteFunc(Checks(), notClear.Has)
+	d.Clear, d.Unknown = e.runChecks()
+	d.Findings = append(d.Findings, e.findings...)
 	d.Verdict, d.Summary = e.verdict()
 	d.Fixes, d.Unavailable = remedies{e}.fixes()
 	d.Guard = e.scaleUpGuard()
 	d.Unprotected = e.unprotected()
 	return d
-}
-
-// runChecks fills e.findings, the worst first.
-func (e checks) runChecks() {
-	for _, check := range []func(){
-		e.checkFailures, e.checkAlwaysBlocks, e.checkStuckPods, e.checkWaitingPods, e.checkLogins, e.checkAccounts, e.checkAlwaysAsking, e.checkMovedTags,
-		e.checkPrunedCaches, e.checkShortImageLists, e.checkCostlyRuntimes, e.checkSlowPulls, e.checkMirrors,
-		e.checkHeldNodes, e.checkUndeclaredTaint, e.checkToleratedTaint, e.checkLongNodeHolds, e.checkPausedDisruption, e.checkHoldsLeft,
-		e.checkFailingReplacements, e.checkPullFirstAnnotations,
-	} {
-		check()
-	}
-	slices.SortStableFunc(e.findings, func(a, b view.Finding) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), compareChecks(a.Check, b.Check))
-	})
 }
 
 // rank is 0 for what fails now, 1 for what failed, and 2 for warnings.
@@ -86,6 +64,8 @@ func (e *exam) verdict() (word, text string) {
 	inScope := ""
 	if !e.scope.wholeCluster() {
 		inScope = " of " + e.scope.Name
+	} else if e.Only != "" {
+		inScope = " in namespace " + e.Only
 	}
 	for _, verdict := range []struct {
 		word, begins string
@@ -104,7 +84,11 @@ func (e *exam) verdict() (word, text string) {
 		}
 	}
 	if len(e.findings) == 0 {
-		return Healthy, "no pull" + inScope + " is failing, and no problems were found"
+		text = "no pull" + inScope + " is failing, and no problems were found"
+		if blind := view.Where(allChecks, e.lacksDataFor); len(blind) > 0 {
+			text += ", but the data for " + view.Noun(len(blind), "check") + " could not be read"
+		}
+		return Healthy, text
 	}
 	text = "no pull" + inScope + " is failing now; " + e.findings[0].Text
 	if n := len(e.findings); n > 1 {
@@ -170,144 +154,8 @@ func (e *exam) evidence() []view.Evidence {
 	return out
 }
 
-// unknown lists the checks that this snapshot does not allow, each with the reason.
-func (e *exam) unknown() []view.UnknownCheck {
-	out := []view.UnknownCheck{}
-	needs := func(part Part, checks ...string) {
-		for _, check := range checks {
-			if !e.wasRead(part) {
-				out = append(out, view.UnknownCheck{Check: check, Why: e.Unread[part]})
-			}
-		}
-	}
-	limitsKnown := slices.ContainsFunc(e.Budgets, limitKnown)
-	controller := map[string]string{"absent": "is not installed", "silent": "is down", "working": "has not read a registry's rate limit yet"}[e.controller()]
-	needsLimits := func(check string) {
-		if !limitsKnown {
-			out = append(out, view.UnknownCheck{Check: check, Why: "needs Pace's controller, which " + controller})
-		}
-	}
-	needsLimits(CheckDemand)
-	if needs(Secrets, CheckAnonymous); e.wasRead(Secrets) {
-		needs(ServiceAccounts, CheckAnonymous)
-	}
-	needsLimits(CheckEgress)
-	needs(Nodes, CheckNodesDiffer, CheckCachePruned, CheckCacheUnknown, CheckRuntime, CheckNodesHeld)
-	needs(Events, CheckSlowSource, CheckSlowNode, CheckSlowPull, CheckSlowQueue)
-	if e.wasRead(Events) {
-		needs(Pulled, CheckSlowSource, CheckSlowNode, CheckSlowPull, CheckSlowQueue)
-	}
-	if e.uncompared != "" {
-		out = append(out, view.UnknownCheck{Check: CheckSlowSource, Why: e.uncompared})
-	}
-	needs(Deployments, CheckHoldLeft)
-	if why := cmp.Or(e.Unread[Deployments], e.Unread[StatefulSets], e.Unread[DaemonSets]); why != "" && len(e.Policies) > 0 {
-		out = append(out, view.UnknownCheck{Check: CheckPullFirst, Why: why})
-	}
-	if e.HoldsNodes() {
-		needs(NodePools, CheckTaint)
-		needs(DaemonSets, CheckTolerates)
-	}
-	if e.scope.wholeCluster() {
-		needs(NodePools, CheckDisruption)
-	}
-	if why := e.mirrors.whyUnknown(); why != "" {
-		out = append(out, view.UnknownCheck{Check: CheckMirrorInUse, Why: why})
-	}
-	needsLimits(CheckWindow)
-	if e.scope.wholeCluster() {
-		needs(ReplicaSets, CheckManyAtOnce)
-		needs(Kubelets, CheckKubeletConfig)
-	}
-	return out
-}
-
-// limitKnown reports whether the controller has found out the limit of an account, or that it has none.
-func limitKnown(b v1alpha1.PullBudget) bool {
-	return slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
-		return a.Limit > 0 || a.Unlimited || a.Grade == "Never"
-	})
-}
-
-// The names of the checks. They are API: docs/reference/checks.md describes them.
-const (
-	CheckThrottled     = "throttled"
-	CheckKubeletQPS    = "kubelet-qps"
-	CheckAuth          = "auth"
-	CheckBadTag        = "bad-tag"
-	CheckPlatform      = "wrong-platform"
-	CheckDNS           = "dns"
-	CheckTLS           = "tls"
-	CheckTimeout       = "timeout"
-	CheckUnreachable   = "unreachable"
-	CheckDisk          = "disk"
-	CheckMirror        = "mirror"
-	CheckPolicy        = "policy"
-	CheckRejected      = "rejected"
-	CheckUnclassified  = "unclassified"
-	CheckNodesDiffer   = "nodes-differ"
-	CheckForever       = "asks-for-ever"
-	CheckAlwaysBlocks  = "always-blocks"
-	CheckWaiting       = "waiting-pods"
-	CheckAnonymous     = "silently-anonymous"
-	CheckDemand        = "demand-above-supply"
-	CheckEgress        = "shared-egress"
-	CheckSlowSource    = "slow-source"
-	CheckSlowNode      = "slow-node"
-	CheckSlowQueue     = "slow-queue"
-	CheckSlowPull      = "slow-pull"
-	CheckAlways        = "always-asks"
-	CheckMoved         = "tag-moved"
-	CheckCachePruned   = "cache-pruned"
-	CheckCacheUnknown  = "cache-unknown"
-	CheckRuntime       = "runtime-cost"
-	CheckNodesHeld     = "nodes-held"
-	CheckTaint         = "taint-undeclared"
-	CheckTolerates     = "taint-tolerated"
-	CheckNodeHold      = "node-hold-too-long"
-	CheckDisruption    = "disruption-left"
-	CheckHoldLeft      = "hold-left"
-	CheckReplacement   = "replacement-failing"
-	CheckPullFirst     = "pull-first-ignored"
-	CheckMirrorInUse   = "mirror-in-use"
-	CheckWindow        = "limit"
-	CheckManyAtOnce    = "many-at-once"
-	CheckKubeletConfig = "kubelet-config"
-)
-
 // The severities of a finding.
 const (
 	fail = "FAIL"
 	warn = "WARN"
 )
-
-// checkOrder is the order in which the output lists checks.
-var checkOrder = []string{
-	CheckThrottled, CheckKubeletQPS, CheckAuth, CheckBadTag, CheckPlatform, CheckDNS, CheckTLS, CheckTimeout, CheckUnreachable, CheckDisk,
-	CheckMirror, CheckPolicy, CheckRejected, CheckUnclassified, CheckReplacement, CheckNodesDiffer, CheckAlwaysBlocks, CheckForever, CheckWaiting, CheckDemand, CheckAnonymous, CheckEgress,
-	CheckSlowSource, CheckSlowNode, CheckSlowPull, CheckSlowQueue, CheckAlways, CheckMoved, CheckCachePruned,
-	CheckCacheUnknown, CheckRuntime, CheckNodesHeld, CheckTaint, CheckTolerates, CheckNodeHold, CheckDisruption, CheckHoldLeft, CheckPullFirst, CheckMirrorInUse, CheckWindow, CheckManyAtOnce, CheckKubeletConfig,
-}
-
-// neverClear are the checks that only ever say what could not be found out. They are never listed as fine.
-var neverClear = []string{CheckWindow, CheckManyAtOnce, CheckKubeletConfig}
-
-// Checks returns the names of all checks, in the order of the output.
-func Checks() []string { return slices.Clone(checkOrder) }
-
-func compareChecks(a, b string) int {
-	return cmp.Compare(slices.Index(checkOrder, a), slices.Index(checkOrder, b))
-}
-
-// checkFor returns the check that reports a class of failed pulls.
-func checkFor(c feedback.Class) string {
-	return cmp.Or(map[feedback.Class]string{
-		feedback.Throttled: CheckThrottled, feedback.KubeletQPS: CheckKubeletQPS, feedback.Auth: CheckAuth, feedback.NotFound: CheckBadTag,
-		feedback.WrongPlatform: CheckPlatform, feedback.DNS: CheckDNS, feedback.TLS: CheckTLS, feedback.Timeout: CheckTimeout,
-		feedback.Reset: CheckUnreachable, feedback.Disk: CheckDisk, feedback.Mirror: CheckMirror, feedback.Policy: CheckPolicy,
-		feedback.OldImage: CheckPlatform, feedback.NodeStore: CheckDisk, feedback.Storage: CheckUnreachable, feedback.Retired: CheckBadTag, feedback.ShortName: CheckBadTag, feedback.NoLogin: CheckAuth,
-		feedback.Full: CheckMirror, feedback.Payment: CheckMirror, feedback.NodeNetwork: CheckUnreachable, feedback.Blocked: CheckUnreachable,
-		feedback.NotAnImage: CheckPlatform, feedback.Localhost: CheckMirror, feedback.Upstream: CheckMirror, feedback.PlainHTTP: CheckTLS,
-		feedback.NodeConfig: CheckUnreachable, feedback.Incomplete: CheckBadTag, feedback.NodeTimeout: CheckTimeout, feedback.Rejected: CheckRejected,
-	}[c], CheckUnclassified)
-}

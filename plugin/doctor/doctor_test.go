@@ -276,12 +276,13 @@ func TestEveryCheckIsAccountedFor(t *testing.T) {
 		found[tc.check] = true
 	}
 	d := Diagnose(healthy().Snapshot, Scope{})
-	for _, check := range Checks() {
-		if !found[check] && !slices.Contains(neverClear, check) {
+	for _, c := range view.Where(allChecks, func(c check) bool { return c.run != nil }) {
+		check := c.name
+		if !found[check] {
 			t.Errorf("no planted fault is found by %s", check)
 		}
 		unknown := slices.ContainsFunc(d.Unknown, func(u view.UnknownCheck) bool { return u.Check == check })
-		if !slices.Contains(d.Clear, check) && !unknown && !slices.Contains(neverClear, check) {
+		if !slices.Contains(d.Clear, check) && !unknown {
 			t.Errorf("a healthy cluster says nothing of %s", check)
 		}
 	}

@@ -48,6 +48,7 @@ type exam struct {
 	parallelPulls int    // maxParallelImagePulls of the node with the longest queue; 0 if it is serial or unknown
 	tooManyPulls  int    // how many images the slow nodes pulled at once; 0 if that is not why they were slow
 
+	outrun      []lag                 // slow pulls whose registry served another node quickly meanwhile
 	explained   sets.Set[imageOnNode] // slow pulls that already have a finding
 	slowSources sets.Set[string]      // registries whose slow pulls a mirror may shorten
 
@@ -62,13 +63,19 @@ type exam struct {
 	helped            func(host string) []failure
 	onePublisherFails func(host string) bool
 	servedLocally     func(host string) bool
+	symptoms          func() []symptomGroup
+	timedPulls        func() []timedPull
+	downloads         func() [][]timedPull
 	unreadyAgents     func() map[string][]*corev1.Pod
 	listings          func() map[core.Image][]listing
 	deployments       func() map[kube.Owner]*appsv1.Deployment
 }
 
-// checks adds findings to an exam.
-type checks struct{ *exam }
+// checks adds the findings of one check to an exam.
+type checks struct {
+	*exam
+	name string
+}
 
 // remedies writes the commands that help with the findings of an exam.
 type remedies struct{ *exam }
@@ -85,6 +92,9 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	e.onePublisherFails = remembering(e.deniesOnePublisher)
 	e.servedLocally = remembering(e.hasServedLocally)
 	e.unreadyAgents = sync.OnceValue(e.indexUnreadyAgents)
+	e.symptoms = sync.OnceValue(e.groupBySymptom)
+	e.timedPulls = sync.OnceValue(e.readTimedPulls)
+	e.downloads = sync.OnceValue(func() [][]timedPull { return comparableDownloads(e.timedPulls()) })
 	e.explained = sets.New[imageOnNode]()
 	e.slowSources = sets.New[string]()
 	e.listings = sync.OnceValue(e.indexListings)
@@ -142,6 +152,8 @@ func (e *exam) nodesInScope(matches func(n *corev1.Node) bool) []string {
 	return names
 }
 
+func (e *exam) ofWholeCluster() bool { return e.scope.wholeCluster() }
+
 func (e *exam) nodeInScope(name string) bool {
 	return e.scope.wholeCluster() || e.scopeNodes.Has(name)
 }
@@ -176,14 +188,15 @@ func (e *exam) countNodes(names sets.Set[string], trait func(*corev1.Node) strin
 	return out
 }
 
-func (e *exam) addFinding(f view.Finding) {
+func (e checks) addFinding(f view.Finding) {
+	f.Check = e.name
 	f.Facts = append([]view.Fact{}, f.Facts...)
 	f.Objects = append([]string{}, f.Objects[:min(len(f.Objects), 10)]...)
 	e.findings = append(e.findings, f)
 }
 
 // addWarning adds a current problem. Its severity is WARN unless the finding sets another.
-func (e *exam) addWarning(f view.Finding) {
+func (e checks) addWarning(f view.Finding) {
 	f.Severity, f.Now = cmp.Or(f.Severity, warn), true
 	e.addFinding(f)
 }

@@ -122,7 +122,7 @@ func (e *exam) markSuspects() {
 		return f.to
 	}
 	slices.SortFunc(e.allFailures, func(a, b failure) int {
-		return cmp.Or(seenAt(a).Compare(seenAt(b)), compareChecks(checkFor(a.Class), checkFor(b.Class)))
+		return cmp.Or(seenAt(a).Compare(seenAt(b)), oneIf(b.Class == feedback.Throttled)-oneIf(a.Class == feedback.Throttled))
 	})
 	var recent feedback.Recent
 	for i, f := range e.allFailures {

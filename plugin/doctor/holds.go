@@ -38,7 +38,7 @@ func (e checks) checkHeldNodes() {
 	if len(held) == 0 {
 		return
 	}
-	f := view.Finding{Check: CheckNodesHeld, Nodes: len(held), Objects: held, To: e.Now,
+	f := view.Finding{Nodes: len(held), Objects: held, To: e.Now,
 		Text: fmt.Sprintf("Pace has tainted %s to keep pods from starting there until the registry can serve their pulls", view.Noun(len(held), "new node")),
 		Fix:  "wait, or run `kubectl pace expedite node/NAME --reason ...`. For details, run `kubectl pace explain node/NAME`"}
 	var last time.Time
@@ -61,23 +61,28 @@ func (e checks) checkHeldNodes() {
 // poolsLeftPaused returns the NodePools that Pace keeps Karpenter from disrupting, although no policy asks for that any
 // more or no controller would end it.
 func (e *exam) poolsLeftPaused() []cluster.KarpenterPool {
-	asked := e.Controller.Alive(e.Now) && slices.ContainsFunc(e.Policies, func(p v1alpha1.PacePolicy) bool { return p.Spec.PausesDisruption() })
+	asked := e.lacks(Budgets) || e.Controller.Alive(e.Now) && slices.ContainsFunc(e.Policies, func(p v1alpha1.PacePolicy) bool { return p.Spec.PausesDisruption() })
 	return view.Where(e.NodePools, func(p cluster.KarpenterPool) bool { return p.Paused && !asked })
 }
 
 // checkPausedDisruption finds NodePools with a disruption budget that Pace left behind.
 func (e checks) checkPausedDisruption() {
 	pools := e.poolsLeftPaused()
-	if !e.scope.wholeCluster() || len(pools) == 0 {
+	if len(pools) == 0 {
 		return
 	}
-	f := view.Finding{Check: CheckDisruption, Facts: optionalFact("controller", e.controller(), Budgets),
+	f := view.Finding{Facts: optionalFact("controller", e.controller(), Budgets),
 		Text: fmt.Sprintf("Pace left a disruption budget behind in %s, which slows or stops Karpenter's replacement of nodes", view.Noun(len(pools), "NodePool")),
 		Fix:  "remove the disruption budget and the annotation " + v1alpha1.AnnotationDisruption}
 	for _, p := range pools {
 		f.Nodes, f.Objects = f.Nodes+len(p.Among(e.Nodes)), append(f.Objects, p.Name)
 	}
 	e.addWarning(f)
+}
+
+// mayHoldNodes reports whether the whole cluster is examined, and has a policy that holds new nodes or that could not be read.
+func (e *exam) mayHoldNodes() bool {
+	return e.scope.wholeCluster() && (e.HoldsNodes() || e.lacks(Budgets))
 }
 
 func (e *exam) undeclaredPools() []cluster.KarpenterPool {
@@ -88,11 +93,10 @@ func (e *exam) undeclaredPools() []cluster.KarpenterPool {
 // Karpenter would think that a tainted node is full and create another. So Pace holds no node there.
 func (e checks) checkUndeclaredTaint() {
 	pools := e.undeclaredPools()
-	if !e.HoldsNodes() || !e.scope.wholeCluster() || len(pools) == 0 {
+	if !e.HoldsNodes() || len(pools) == 0 {
 		return
 	}
-	f := view.Finding{Check: CheckTaint,
-		Fix: `add a disruption budget with nodes: "0" and the reason Drifted to the NodePool, then declare the startup taint. Remove that budget when you are ready to have the nodes replaced. You can also leave the NodePool unchanged`}
+	f := view.Finding{Fix: `add a disruption budget with nodes: "0" and the reason Drifted to the NodePool, then declare the startup taint. Remove that budget when you are ready to have the nodes replaced. You can also leave the NodePool unchanged`}
 	for _, p := range pools {
 		n := len(p.Among(e.Nodes))
 		f.Nodes, f.Objects = f.Nodes+n, append(f.Objects, p.Name)
@@ -105,9 +109,6 @@ func (e checks) checkUndeclaredTaint() {
 
 // checkToleratedTaint finds DaemonSets with paced images that start even on held nodes.
 func (e checks) checkToleratedTaint() {
-	if !e.HoldsNodes() || !e.scope.wholeCluster() {
-		return
-	}
 	paced := func(namespace string, spec *corev1.PodSpec) bool {
 		return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return kube.CoversPod(&b, namespace, spec) })
 	}
@@ -119,7 +120,7 @@ func (e checks) checkToleratedTaint() {
 	}
 	slices.Sort(names)
 	if len(names) > 0 {
-		e.addWarning(view.Finding{Check: CheckTolerates, Workloads: len(names), Objects: names, Facts: optionalFact("daemonsets", firstThree(names), DaemonSets),
+		e.addWarning(view.Finding{Workloads: len(names), Objects: names, Facts: optionalFact("daemonsets", firstThree(names), DaemonSets),
 			Text: fmt.Sprintf("the pods of %s tolerate the taint %s, so Pace cannot delay their pulls on new nodes", view.Noun(len(names), "DaemonSet"), v1alpha1.Taint),
 			Fix:  "make the DaemonSets tolerate specific taints instead of all taints (operator Exists without a key), or bake their images into the nodes. Pace counts the DaemonSets' pulls in any case"})
 	}
@@ -128,12 +129,12 @@ func (e checks) checkToleratedTaint() {
 // checkLongNodeHolds finds policies that may hold a node for longer than cluster-autoscaler waits for it.
 func (e checks) checkLongNodeHolds() {
 	others := e.nodesInScope(func(n *corev1.Node) bool { return n.Labels[kube.LabelNodePool] == "" })
-	if len(others) == 0 || !e.scope.wholeCluster() {
+	if len(others) == 0 {
 		return
 	}
 	for _, p := range e.policiesThatHoldNodes() {
 		if longest, _ := p.Spec.HoldsNodes(); longest >= AutoscalerPatience {
-			e.addWarning(view.Finding{Check: CheckNodeHold, Objects: []string{p.Name},
+			e.addWarning(view.Finding{Objects: []string{p.Name},
 				Text:  fmt.Sprintf("PacePolicy %s may keep a new node tainted for %s, but cluster-autoscaler waits only %s for a node. The autoscaler then adds another node, and removes the tainted node 5m later", p.Name, report.Short(longest), report.Short(AutoscalerPatience)),
 				Facts: optionalFact("nodes", view.Noun(len(others), "node")+" not managed by Karpenter, which has no such timeout", Nodes),
 				Fix:   "set nodes.maxHold below 15m, or raise cluster-autoscaler's --max-node-provision-time and --max-node-startup-time above nodes.maxHold"})
@@ -141,14 +142,11 @@ func (e checks) checkLongNodeHolds() {
 	}
 }
 
-// NotInstalled is the reason in Snapshot.Unread for Pace's own objects if the cluster has no Pace.
-const NotInstalled = "Pace is not installed"
-
 // checkHoldsLeft finds Deployments and pods with marks of a hold that nobody will end. That happens if somebody saves a
 // manifest during a hold, and applies it in a cluster without Pace or without the annotation that Pace needs to undo it.
 func (e checks) checkHoldsLeft() {
-	withoutPace := !e.Controller.Installed && (e.wasRead(Budgets) || e.Unread[Budgets] == NotInstalled)
-	f := view.Finding{Check: CheckHoldLeft, Fix: "apply the original manifests, without the " + v1alpha1.Group + "/* annotations. If Pace is not installed, `kubectl pace uninstall` cleans up for you"}
+	withoutPace := !e.Controller.Installed && !e.lacks(Budgets)
+	f := view.Finding{Fix: "apply the original manifests, without the " + v1alpha1.Group + "/* annotations. If Pace is not installed, `kubectl pace uninstall` cleans up for you"}
 	for i := range e.Deployments {
 		d := &e.Deployments[i]
 		inScope := e.scope.wholeCluster() || e.scope.Owner == kube.Owner{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}

@@ -37,7 +37,7 @@ func (e checks) checkAlwaysAsking() {
 	if len(asking) == 0 {
 		return
 	}
-	f := view.Finding{Check: CheckAlways, Facts: optionalFact("when it is down", "if the registry is down, these pods cannot start, even on nodes that have the image", Pods),
+	f := view.Finding{Facts: optionalFact("when it is down", "if the registry is down, these pods cannot start, even on nodes that have the image", Pods),
 		Fix: "use a version tag or a digest, and set imagePullPolicy to IfNotPresent"}
 	countReach(&f, asking)
 	e.pins = e.planPins()
@@ -96,7 +96,7 @@ func (e checks) checkStuckPods() {
 	if len(stuck) == 0 {
 		return
 	}
-	f := view.Finding{Check: CheckForever, Severity: fail, Registry: sets.List(hosts)[0], Facts: kubeletSays(messages, lastCause),
+	f := view.Finding{Severity: fail, Registry: sets.List(hosts)[0], Facts: kubeletSays(messages, lastCause),
 		Fix: "create or correct the object that the kubelet's error names. Until then, scale the workload to 0, or set imagePullPolicy to IfNotPresent"}
 	countReach(&f, stuck)
 	f.Text = fmt.Sprintf("%s cannot start: %s. Until that is fixed, each pod requests its image from %s every 10 to 15 seconds. That adds up to %d - %d requests per hour",
@@ -140,7 +140,7 @@ func (e checks) checkMovedTags() {
 		all.Insert(owners[image]...)
 	}
 	if len(names) > 0 {
-		e.addWarning(view.Finding{Check: CheckMoved, Workloads: len(all), Objects: names, Facts: optionalFact("workloads", firstThree(workloadNames(all)), Pods),
+		e.addWarning(view.Finding{Workloads: len(all), Objects: names, Facts: optionalFact("workloads", firstThree(workloadNames(all)), Pods),
 			Text: fmt.Sprintf("the tag of %s was overwritten, so nodes run different images under the same tag. The next pod may pull yet another image", firstThree(names)),
 			Fix:  "use digests (image@sha256:...)"})
 	}

@@ -17,7 +17,7 @@ func (e checks) checkLogins() {
 	e.checkUnusedSecrets()
 	e.checkMissingSecrets()
 	if list := view.Where(e.failures, failure.lostItsLogin); len(list) > 0 {
-		f := view.Finding{Check: CheckAnonymous, Severity: fail, Registry: list[0].host, Facts: secretFacts(list),
+		f := view.Finding{Severity: fail, Registry: list[0].host, Facts: secretFacts(list),
 			// The login is not just wrong: then the registry would answer 401. The kubelet sent none, which it does only if
 			// no secret is for the registry. Source: kubelet 1.37, PullImage in pkg/kubelet/kuberuntime.
 			Text: fmt.Sprintf("pods have a pull secret, but %s treats them as anonymous, so the Secret is missing or is for another registry", list[0].host),
@@ -34,7 +34,7 @@ func (e checks) checkLogins() {
 			case "Unseen":
 				text = "the remaining quota does not drop when pods pull"
 			}
-			e.addWarning(view.Finding{Check: CheckAnonymous, Registry: b.Spec.Registry, Objects: []string{a.Account}, Facts: optionalFact("doubt", a.Doubt, Budgets),
+			e.addWarning(view.Finding{Registry: b.Spec.Registry, Objects: []string{a.Account}, Facts: optionalFact("doubt", a.Doubt, Budgets),
 				Text: fmt.Sprintf("for the account %s, %s, so the pods are using a different account and are probably anonymous", a.Account, text),
 				Fix:  "check that the pods reference the pull secret of this account, and that the registry accepts it"})
 		}
@@ -48,7 +48,7 @@ func (e checks) checkUnusedSecrets() {
 		return
 	}
 	spaces := sets.New[string]()
-	f := view.Finding{Check: CheckAnonymous, Fix: "add the Secret to imagePullSecrets in the pods' ServiceAccount, so that new pods authenticate",
+	f := view.Finding{Fix: "add the Secret to imagePullSecrets in the pods' ServiceAccount, so that new pods authenticate",
 		Facts: optionalFact("for which registry", "doctor does not read the contents of Secrets. To see which registry a Secret is for, run `kubectl get secret NAME -n NAMESPACE -o json | jq '.data[]|@base64d|fromjson|.auths//.|keys'`", Secrets)}
 	for _, s := range secrets {
 		f.Objects = append(f.Objects, s.Namespace+"/"+s.Name)
@@ -112,8 +112,7 @@ func (e *exam) missingSecrets() map[Secret]int {
 // checkMissingSecrets finds pull secrets that do not exist. Kubelets ignore that silently.
 func (e checks) checkMissingSecrets() {
 	names, spaces := sets.New[string](), sets.New[string]()
-	f := view.Finding{Check: CheckAnonymous,
-		Fix: "create the Secret with `kubectl create secret docker-registry`"}
+	f := view.Finding{Fix: "create the Secret with `kubectl create secret docker-registry`"}
 	for s, n := range e.missingSecrets() {
 		names.Insert(s.Namespace + "/" + s.Name)
 		spaces.Insert(s.Namespace)

@@ -71,7 +71,7 @@ func (e checks) checkMirror(m mirror.Mirror, unasked []affectedPod) {
 	if m.Kind == "" {
 		return
 	}
-	f := view.Finding{Check: CheckMirrorInUse, Registry: m.Registry}
+	f := view.Finding{Registry: m.Registry}
 	affected := unasked
 	switch unserved := e.unservedFailures(m); {
 	case len(unserved) > 0:

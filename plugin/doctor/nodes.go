@@ -25,7 +25,7 @@ func (e checks) checkPrunedCaches() {
 			return c.Type == corev1.NodeDiskPressure && c.Status == corev1.ConditionTrue
 		})
 	})
-	f := view.Finding{Check: CheckCachePruned, Severity: warn, Now: len(full) > 0,
+	f := view.Finding{Severity: warn, Now: len(full) > 0,
 		Fix: "use larger disks, a higher imageGCHighThresholdPercent, or fewer images per node"}
 	if f.Now {
 		f.Facts = optionalFact("disk pressure", view.Noun(len(full), "node")+" now", Nodes)
@@ -69,7 +69,7 @@ func (e checks) checkShortImageLists() {
 		return isCut
 	})
 	if len(nodes) > 0 {
-		e.addWarning(view.Finding{Check: CheckCacheUnknown, Nodes: len(nodes), Objects: nodes,
+		e.addWarning(view.Finding{Nodes: len(nodes), Objects: nodes,
 			Text: fmt.Sprintf("the kubelet reports only its %d largest images on %s, so Pace can only estimate how many pulls are needed", longest, view.Noun(len(nodes), "node")),
 			Fix:  "set nodeStatusMaxImages to -1 in the kubelet configuration"})
 	}
@@ -80,7 +80,7 @@ func (e checks) checkCostlyRuntimes() {
 	nodes := e.nodesInScope(func(n *corev1.Node) bool { return asksTwice(parseRuntime(n.Status.NodeInfo.ContainerRuntimeVersion)) })
 	versions := e.countNodes(sets.New(nodes...), func(n *corev1.Node) string { return n.Status.NodeInfo.ContainerRuntimeVersion })
 	if len(nodes) > 0 {
-		e.addWarning(view.Finding{Check: CheckRuntime, Nodes: len(nodes), Objects: nodes,
+		e.addWarning(view.Finding{Nodes: len(nodes), Objects: nodes,
 			Text:  fmt.Sprintf("CRI-O 1.33.0 - 1.33.3 on %s requests up to 4 manifests per pull. With imagePullPolicy Always, CRI-O requests them even if the node already has the image", view.Noun(len(nodes), "node")),
 			Facts: optionalFact("runtimes", frequencies(versions), Nodes), Fix: "update CRI-O to 1.33.4 or later"})
 	}

@@ -40,7 +40,7 @@ func (e *exam) keptFor(p *corev1.Pod) *corev1.Pod {
 
 // checkFailingReplacements finds old pods that Pace keeps without a deadline, because a node fails to pull for their replacement.
 func (e checks) checkFailingReplacements() {
-	f := view.Finding{Check: CheckReplacement, Severity: fail, To: e.Now}
+	f := view.Finding{Severity: fail, To: e.Now}
 	var kept []affectedPod
 	for _, p := range e.activePods {
 		if mark, _ := gate.DeletionOf(p); gate.Kept(p) && mark.State == v1alpha1.DeletionFailing {
@@ -81,7 +81,7 @@ func ownerFor(w client.Object) kube.Owner {
 // checkPullFirstAnnotations finds annotations that Pace ignores: those with an invalid value, and those on a pod template.
 func (e checks) checkPullFirstAnnotations() {
 	const key = v1alpha1.AnnotationPullFirst
-	f := view.Finding{Check: CheckPullFirst, Fix: "set " + key + " to Never, WhenAtRisk or Always in the metadata of the workload itself, or remove it"}
+	f := view.Finding{Fix: "set " + key + " to Never, WhenAtRisk or Always in the metadata of the workload itself, or remove it"}
 	for _, w := range e.rolledOut() {
 		template, _ := kube.TemplateOf(w)
 		value, isSet := w.GetAnnotations()[key]

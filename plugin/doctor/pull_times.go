@@ -61,9 +61,9 @@ func (p timedPull) downloaded() bool {
 	return p.took() > 0 && !onlyChecked && p.rate() <= maxDownloadRate
 }
 
-// timedPulls returns the recent pulls of the whole cluster in the order in which they began. Pulls outside the scope
+// readTimedPulls returns the recent pulls of the whole cluster in the order in which they began. Pulls outside the scope
 // are needed for comparison.
-func (e *exam) timedPulls() []timedPull {
+func (e *exam) readTimedPulls() []timedPull {
 	pods := map[podKey]*corev1.Pod{}
 	for i := range e.Pods {
 		pods[podKey{e.Pods[i].Namespace, e.Pods[i].Name}] = &e.Pods[i]

@@ -56,6 +56,14 @@ func (e *exam) runningPulls(ended []timedPull) []timedPull {
 	return running
 }
 
+// whyNoRunningPulls says why the pulls in progress cannot be timed, or returns "" if they can.
+func (e *exam) whyNoRunningPulls() string {
+	if cut := cmp.Or(e.Cut[Pulled], e.Cut[Pulling]); cut != "" && len(e.pullingPods) > 0 {
+		return "cannot time the pulls in progress, because doctor read " + cut + " Events of pulls"
+	}
+	return ""
+}
+
 // listedSizes returns the sizes of the images that nodes list, in bytes.
 func (e *exam) listedSizes() map[core.Image]int64 {
 	sizes := map[core.Image]int64{}

@@ -14,6 +14,8 @@ import (
 	"github.com/pullpace/pace/plugin/view"
 )
 
+// The checks of slow pulls blame the registry or a node only if a faster pull of the same image shows that. Other pulls need to be
+// much longer for a finding.
 const (
 	// slowFrom is the shortest pull or wait that is worth a finding.
 	slowFrom = 30 * time.Second
@@ -31,19 +33,9 @@ const (
 	poorRate = 3e6
 )
 
-// checkSlowPulls says why pulls were slow. It blames the registry or a node only if a faster pull of the same image shows
-// that. Other pulls need to be much longer for a finding.
-func (e checks) checkSlowPulls() {
-	pulls := e.timedPulls()
-	groups := comparableDownloads(pulls)
-	outrun := e.checkSlowSources(groups)
-	e.checkSlowNodes(groups, outrun)
-	e.checkLongPulls(pulls, groups)
-	e.checkQueues(pulls)
-}
-
 // checkQueues reports pulls that spent most of their time waiting for other images on their node.
-func (e checks) checkQueues(pulls []timedPull) {
+func (e checks) checkQueues() {
+	pulls := e.timedPulls()
 	sameImage := loadsBy(pulls, timedPull.imageOnNode, nodeOfPull)
 	stuck := view.Where(pullsInScope(pulls), func(p timedPull) bool {
 		// Pods that wait for the pull of their own image would start no sooner with parallel pulls.
@@ -56,8 +48,7 @@ func (e checks) checkQueues(pulls []timedPull) {
 	worst := slices.MaxFunc(stuck, func(a, b timedPull) int { return cmp.Compare(a.queued, b.queued) })
 	typical := median(stuck, func(p timedPull) time.Duration { return p.queued })
 	f := view.Finding{
-		Check: CheckSlowQueue,
-		Text:  fmt.Sprintf("%s waited in the kubelet's queue behind other images", view.Noun(len(stuck), "pull")),
+		Text: fmt.Sprintf("%s waited in the kubelet's queue behind other images", view.Noun(len(stuck), "pull")),
 		Facts: []view.Fact{
 			pullFact("where", "on %s", firstThree(nodesOfPulls(stuck))),
 			pullFact("median", "%s in the queue, for a pull that then took %s", rounded(typical), rounded(median(stuck, timedPull.took))),

@@ -90,11 +90,12 @@ func lagsOfCrowdedNodes(groups [][]timedPull) []lag {
 	return lags
 }
 
-// checkSlowNodes reports the nodes that are slow by themselves. outrun are pulls for which the registry was cleared.
-func (e checks) checkSlowNodes(groups [][]timedPull, outrun []lag) {
+// checkSlowNodes reports the nodes that are slow by themselves.
+func (e checks) checkSlowNodes() {
+	groups := e.downloads()
 	var crowded, others []lag
 	seen := sets.New[imageOnNode]()
-	for _, l := range slices.Concat(outrun, lagsOfSlowNodes(groups), lagsOfCrowdedNodes(groups)) {
+	for _, l := range slices.Concat(e.outrun, lagsOfSlowNodes(groups), lagsOfCrowdedNodes(groups)) {
 		switch {
 		case !l.inScope || seen.Has(l.imageOnNode()):
 		case l.crowded():
@@ -123,8 +124,7 @@ func slowNodeFinding(lags []lag, groups [][]timedPull) (view.Finding, []timedPul
 	worst := slices.MaxFunc(lags, func(a, b lag) int { return cmp.Compare(a.took(), b.took()) })
 	nodes := nodesOfPulls(pulls)
 	f := view.Finding{
-		Check: CheckSlowNode,
-		Text:  fmt.Sprintf("pulls take much longer on %s than on the others", view.Noun(len(nodes), "node")),
+		Text: fmt.Sprintf("pulls take much longer on %s than on the others", view.Noun(len(nodes), "node")),
 		Facts: []view.Fact{
 			pullFact("where", "on %s", firstThree(nodes)),
 			pullFact("image", "%s", imageAndSize(worst.timedPull)),

@@ -41,8 +41,9 @@ func filledCache(p timedPull, sameImage []timedPull) bool {
 }
 
 // checkLongPulls reports, for each registry, the long pulls whose cause no comparison has found.
-func (e checks) checkLongPulls(pulls []timedPull, groups [][]timedPull) {
-	downloads := groupsByImage(groups)
+func (e checks) checkLongPulls() {
+	pulls := e.timedPulls()
+	downloads := groupsByImage(e.downloads())
 	long := view.Where(pullsInScope(slices.Concat(pulls, e.runningPulls(pulls))), func(p timedPull) bool {
 		awaited := !strings.HasPrefix(p.pod, prePullPrefix)
 		return p.isLong() && awaited && !e.explained.Has(p.imageOnNode()) && !filledCache(p, downloads[p.image])
@@ -52,7 +53,7 @@ func (e checks) checkLongPulls(pulls []timedPull, groups [][]timedPull) {
 		ofImage := view.Where(ofRegistry, func(p timedPull) bool { return p.image == worst.image })
 		faster := view.Where(downloads[worst.image], func(p timedPull) bool { return slowFactor*p.took() <= worst.took() })
 		cause := causeOfLongPulls(ofImage, faster)
-		f := view.Finding{Check: CheckSlowPull, Registry: worst.host, Text: describeLongPulls(ofImage), Fix: cause.fix}
+		f := view.Finding{Registry: worst.host, Text: describeLongPulls(ofImage), Fix: cause.fix}
 		f.Facts = append(longPullFacts(ofRegistry, faster), pullFact("likely cause", "%s", cause.text))
 		if cause.ofSource {
 			e.slowSources.Insert(worst.host)

@@ -71,9 +71,10 @@ func (c contrast) lagsBehind(witness timedPull) []lag {
 	return lags
 }
 
-// checkSlowSources reports the registries from which an image took much longer while many nodes pulled. It returns the
+// checkSlowSources reports the registries from which an image took much longer while many nodes pulled. It notes the
 // slow pulls for which another node's fast pull clears the registry.
-func (e checks) checkSlowSources(groups [][]timedPull) (outrun []lag) {
+func (e checks) checkSlowSources() {
+	groups := e.downloads()
 	contrasts := view.Where(view.Each(groups, contrastOf), func(c contrast) bool { return len(c.busy) >= manyNodes })
 	witnesses := slices.Concat(view.Each(contrasts, contrast.witnesses)...)
 	var slow []timedPull
@@ -85,7 +86,7 @@ func (e checks) checkSlowSources(groups [][]timedPull) (outrun []lag) {
 		switch host := c.busy[0].host; {
 		case len(ours) == 0 || min(took, median(ours, timedPull.took)) < slowFrom:
 		case cleared:
-			outrun = append(outrun, c.lagsBehind(witness)...)
+			e.outrun = append(e.outrun, c.lagsBehind(witness)...)
 		case len(c.quiet) == 0:
 			e.uncompared = cmp.Or(e.uncompared, fmt.Sprintf("%d concurrent pulls of one image took %s, but no node pulled that image at a quiet time, so there is nothing to compare with", len(c.busy), rounded(took)))
 		case median(c.busy, timedPull.tookAlone) >= slowFactor*median(c.quiet, timedPull.took):
@@ -109,7 +110,6 @@ func (e checks) checkSlowSources(groups [][]timedPull) (outrun []lag) {
 	if len(slow) > 0 {
 		e.uncompared = "" // the check has an answer
 	}
-	return outrun
 }
 
 func (c contrast) finding() view.Finding {
@@ -119,8 +119,8 @@ func (c contrast) finding() view.Finding {
 	}
 	first := c.busy[0]
 	f := view.Finding{
-		Check: CheckSlowSource, Registry: first.host,
-		Text: "pulls from " + first.host + " slow down when many nodes pull at once",
+		Registry: first.host,
+		Text:     "pulls from " + first.host + " slow down when many nodes pull at once",
 		Facts: []view.Fact{
 			pullFact("image", "%s", imageAndSize(first)),
 			pullFact("under load", "%s", figures(c.busy)),

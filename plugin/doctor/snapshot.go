@@ -68,10 +68,16 @@ type Snapshot struct {
 	Only   string          // the only namespace that was read; empty for all
 }
 
+// NotInstalled is the reason in Snapshot.Unread for Pace's own objects if the cluster has no Pace.
+const NotInstalled = "Pace is not installed"
+
 // Secret is a pull secret by name.
 type Secret struct{ Namespace, Name string }
 
 func (s *Snapshot) wasRead(p Part) bool { return s.Unread[p] == "" }
+
+// lacks reports whether a part may have objects that were not read. A cluster without Pace has none of Pace's.
+func (s *Snapshot) lacks(p Part) bool { return !s.wasRead(p) && s.Unread[p] != NotInstalled }
 
 // HoldsNodes reports whether a policy holds new nodes.
 func (s *Snapshot) HoldsNodes() bool { return len(s.policiesThatHoldNodes()) > 0 }

@@ -3,7 +3,6 @@ package doctor
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -26,20 +25,45 @@ type symptom struct {
 	subject string
 }
 
-// checkFailures reports the pulls that fail or failed.
-func (e checks) checkFailures() {
+// symptomGroup has the failures of one finding.
+type symptomGroup struct {
+	symptom
+	failures []failure
+}
+
+// groupBySymptom returns the failures in scope, the most frequent symptom first.
+func (e *exam) groupBySymptom() []symptomGroup {
 	bySymptom := map[symptom][]failure{}
 	for _, f := range e.failures {
 		fault := e.faultOf(f)
-		s := symptom{f.Class, f.host, f.Kind, fault.Part, fault.Cause, f.subject()}
+		s := symptom{class: f.Class, host: f.host, kind: f.Kind, part: fault.Part, cause: fault.Cause, subject: f.subject()}
 		bySymptom[s] = append(bySymptom[s], f)
 	}
-	for _, s := range slices.SortedFunc(maps.Keys(bySymptom), func(a, b symptom) int {
-		return cmp.Or(compareChecks(checkFor(a.class), checkFor(b.class)), cmp.Compare(len(bySymptom[b]), len(bySymptom[a])), cmp.Compare(a.host, b.host), cmp.Compare(a.kind, b.kind), cmp.Compare(a.cause, b.cause), cmp.Compare(a.subject, b.subject))
-	}) {
-		e.addFinding(e.describe(s, bySymptom[s]))
-		if s.class != feedback.Throttled && !bySymptom[s][0].neverPulls() { // a registry that throttles refuses the latest pulls, on any node
-			e.compareNodes(s.host, bySymptom[s])
+	var groups []symptomGroup
+	for s, failures := range bySymptom {
+		groups = append(groups, symptomGroup{symptom: s, failures: failures})
+	}
+	slices.SortFunc(groups, func(a, b symptomGroup) int {
+		return cmp.Or(cmp.Compare(len(b.failures), len(a.failures)), cmp.Compare(a.host, b.host), cmp.Compare(a.kind, b.kind),
+			cmp.Compare(a.cause, b.cause), cmp.Compare(a.subject, b.subject), cmp.Compare(a.class, b.class))
+	})
+	return groups
+}
+
+// checkFailures reports the pulls that fail or failed with one of some classes.
+func (e checks) checkFailures(classes []feedback.Class) {
+	for _, g := range e.symptoms() {
+		if slices.Contains(classes, g.class) {
+			e.addFinding(e.describe(g.symptom, g.failures))
+		}
+	}
+}
+
+// checkDifferingNodes finds failures that only one kind of node has.
+func (e checks) checkDifferingNodes() {
+	for _, g := range e.symptoms() {
+		if g.class != feedback.Throttled && !g.failures[0].neverPulls() { // a registry that throttles refuses the latest pulls, on any node
+			e.compareNodes(g.host, g.failures)
 		}
 	}
 }
@@ -68,7 +92,7 @@ func (e checks) compareNodes(host string, failures []failure) {
 			continue
 		}
 		others := view.Each(byFrequency(good), func(c view.Counted) string { return fmt.Sprintf("%d with %s", c.Count, c.Name) })
-		f := view.Finding{Check: CheckNodesDiffer, Registry: host, Severity: fail,
+		f := view.Finding{Registry: host, Severity: fail,
 			Text: fmt.Sprintf("all %d nodes on which the pull fails have %s, while other nodes can pull the same image (%s)", common[0].Count, common[0].Name, firstThree(others)),
 			Fix:  "find out how the failing nodes differ from the others. Until then, cordon them or use a node selector to keep pods on the other nodes"}
 		setReach(&f, failures)
@@ -117,7 +141,7 @@ func (e *exam) imagesServed(p *corev1.Pod) (images []core.Image) {
 func (e checks) describe(s symptom, failures []failure) view.Finding {
 	evidence := e.evidenceOf(failures[0])
 	fault := e.faultOf(failures[0])
-	f := view.Finding{Check: checkFor(s.class), Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy}
+	f := view.Finding{Severity: warn, Class: string(s.class), Registry: s.host, Fault: string(s.part), Fix: fault.Remedy}
 	messages := view.Each(failures, func(f failure) kubeletMessage { return f.kubeletMessage })
 	f.Facts = kubeletSays(messages, func(message string) string { return decidingCause(message, s.host) })
 	if also := failures[0].Also; also != "" {

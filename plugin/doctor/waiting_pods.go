@@ -39,7 +39,7 @@ func (e checks) checkWaitingPods() {
 		if len(waits) == 0 {
 			continue
 		}
-		f := view.Finding{Check: CheckWaiting, Fix: o.fix, To: e.Now}
+		f := view.Finding{Fix: o.fix, To: e.Now}
 		countReach(&f, view.Each(waits, func(w wait) affectedPod { return e.affected(w.pod) }))
 		for _, w := range waits {
 			f.From = quota.Earlier(f.From, scheduledAt(w.pod))

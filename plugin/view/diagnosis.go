@@ -38,7 +38,7 @@ type Diagnosis struct {
 	Findings []Finding `json:"findings"`
 	// Clear lists the checks that ran and found no problem.
 	Clear []string `json:"clear"`
-	// Unknown lists the checks that could not run.
+	// Unknown lists the checks that could not run, or that lacked some of their data.
 	Unknown []UnknownCheck `json:"unknown"`
 	// Replay describes a simulation of the throttled pulls, which doctor uses to compare the fixes. It is absent if there
 	// was nothing to simulate.
@@ -377,11 +377,25 @@ func (p *page) observations(d Diagnosis) {
 		names := cmp.Or(when(p.style.Wide, strings.Join(d.Clear, ", ")), "found no problem; -o wide lists them")
 		p.entry(painted{"ok", good}, Noun(len(d.Clear), "check"), names)
 	}
-	for _, u := range d.Unknown {
-		p.entry(painted{"skip", faint}, u.Check, u.Why)
-	}
+	p.skipped(d.Unknown)
 	if d.Guard != nil && d.Guard.Unknown != "" {
 		p.entry(painted{"skip", faint}, "scale-up", d.Guard.Unknown)
+	}
+}
+
+// skipped adds a line for each check that has no answer. Many checks with one reason share a line: over 20 need Events.
+func (p *page) skipped(unknown []UnknownCheck) {
+	const many = 12
+	byReason := map[string][]string{}
+	for _, u := range unknown {
+		byReason[u.Why] = append(byReason[u.Why], u.Check)
+	}
+	for _, u := range unknown {
+		if checks := byReason[u.Why]; len(checks) < many {
+			p.entry(painted{"skip", faint}, u.Check, u.Why)
+		} else if u.Check == checks[0] {
+			p.entry(painted{"skip", faint}, Noun(len(checks), "check"), u.Why+" ("+strings.Join(checks, ", ")+")")
+		}
 	}
 }
 
