@@ -123,19 +123,29 @@ func TestFixesFitTheNodes(t *testing.T) {
 		bottlerocket = info{OSImage: "Bottlerocket OS 1.56.0 (aws-k8s-1.34)"}
 		talos        = info{OSImage: "Talos (v1.12.1)"}
 		files        = []string{"helm install", "/etc/containerd"}
+		aks          = "kubernetes.azure.com/cluster=MC_shop"
+		nodeChanges  = []string{"startup script", "restart containerd", "config.toml"}
 		nothing      = append([]string{"MIRROR", "mirror.gcr.io", "Then test it"}, files...)
 	)
 	noSpegel := func(platform string) string {
 		return fmt.Sprintf("Not offered: share images between nodes. Spegel does not support %s nodes.", platform)
 	}
 	checkIncidents(t, map[string]incident{
-		"GKE":           {on(gke, "", limited), []string{noSpegel("GKE"), "2 put a pull-through cache", "Artifact Registry remote repository"}, nothing},
-		"Spegel on GKE": {on(gke, "", withSpegel(allFail(hubLimit, webImage))), []string{"Spegel does not support GKE", "Artifact Registry remote repository"}, nothing},
-		"Auto Mode":     {on(info{OSImage: "Bottlerocket (EKS Auto, Standard) 2026.10.9"}, "", limited), []string{noSpegel("EKS Auto Mode"), "ECR pull-through"}, append(nothing, "user data")},
-		"Fargate":       {on(info{}, "eks.amazonaws.com/compute-type=fargate", limited), []string{noSpegel("Fargate"), "ECR pull-through"}, nothing},
-		"DigitalOcean":  {on(info{}, "doks.digitalocean.com/node-pool=a", limited), []string{noSpegel("DigitalOcean"), "In the image references"}, nothing},
-		"Windows":       {on(info{OperatingSystem: "windows"}, "", limited), []string{noSpegel("Windows")}, nothing},
-		"Bottlerocket":  {on(bottlerocket, "", limited), []string{"no Spegel settings for Bottlerocket", `[[settings.container-registry.mirrors]] registry = "docker.io"`}, files},
+		"GKE": {on(gke, "", limited), []string{
+			noSpegel("GKE"), "2 put a pull-through cache", `registryHosts: - server: "docker.io" hosts: - host: "https://MIRROR"`, `- host: "https://registry-1.docker.io"`,
+			"--containerd-config-from-file", "Artifact Registry remote repository", "Then test it",
+		}, files},
+		"Spegel on GKE":      {on(gke, "", withSpegel(allFail(hubLimit, webImage))), []string{"Spegel does not support GKE", "registryHosts:"}, files},
+		"Windows on GKE":     {on(info{KubeletVersion: gke.KubeletVersion, OperatingSystem: "windows"}, "", limited), []string{"In the image references"}, append(nothing, "registryHosts")},
+		"AKS":                {on(info{}, aks, limited), []string{"helm install spegel", "already have the containerd settings", "hosts.toml with a DaemonSet", "ACR artifact cache"}, nodeChanges},
+		"Spegel on AKS":      {on(info{}, aks, withSpegel(allFail(hubLimit, webImage))), []string{"Check that Spegel is Ready"}, nodeChanges},
+		"Windows on AKS":     {on(info{OperatingSystem: "windows"}, aks, limited), []string{noSpegel("Windows")}, nothing},
+		"the kubelet of AKS": {on(info{}, aks, ownLimit), []string{"Not offered: raise the kubelets'"}, []string{"restart their kubelets"}},
+		"Auto Mode":          {on(info{OSImage: "Bottlerocket (EKS Auto, Standard) 2026.10.9"}, "", limited), []string{noSpegel("EKS Auto Mode"), "ECR pull-through"}, append(nothing, "user data")},
+		"Fargate":            {on(info{}, "eks.amazonaws.com/compute-type=fargate", limited), []string{noSpegel("Fargate"), "ECR pull-through"}, nothing},
+		"DigitalOcean":       {on(info{}, "doks.digitalocean.com/node-pool=a", limited), []string{noSpegel("DigitalOcean"), "In the image references"}, nothing},
+		"Windows":            {on(info{OperatingSystem: "windows"}, "", limited), []string{noSpegel("Windows")}, nothing},
+		"Bottlerocket":       {on(bottlerocket, "", limited), []string{"no Spegel settings for Bottlerocket", `[[settings.container-registry.mirrors]] registry = "docker.io"`}, files},
 		"Talos": {on(talos, "", limited), []string{
 			"--set spegel.containerdRegistryConfigPath=/etc/cri/conf.d/hosts", "enforce=privileged", "20-customization.part", "machine: registries: mirrors: docker.io: endpoints:",
 		}, []string{"/etc/containerd"}},

@@ -28,6 +28,7 @@ const (
 	AutoMode     Platform = "EKS Auto Mode"
 	Fargate      Platform = "Fargate"
 	GKE          Platform = "GKE"
+	AKS          Platform = "AKS"
 	DigitalOcean Platform = "DigitalOcean"
 	Virtual      Platform = "virtual"
 	Windows      Platform = "Windows"
@@ -46,12 +47,14 @@ func PlatformOf(n *corev1.Node) Platform {
 		return Fargate
 	case n.Labels["type"] == "virtual-kubelet":
 		return Virtual
+	case info.OperatingSystem == "windows": // the settings of GKE and AKS are for Linux
+		return Windows
+	case has("kubernetes.azure.com/cluster") || has("kubernetes.azure.com/agentpool"):
+		return AKS
 	case strings.Contains(info.KubeletVersion, "-gke.") || has("cloud.google.com/gke-nodepool"):
 		return GKE
 	case has("doks.digitalocean.com/node-pool"):
 		return DigitalOcean
-	case info.OperatingSystem == "windows":
-		return Windows
 	case has("node.openshift.io/os_id") || strings.HasPrefix(info.OSImage, "Red Hat Enterprise Linux CoreOS"):
 		return OpenShift
 	case strings.HasPrefix(info.ContainerRuntimeVersion, "cri-o://"):
@@ -90,7 +93,7 @@ func PlatformsOf(nodes []corev1.Node) []Platform {
 
 // IsManaged reports whether the provider owns the configuration files of the nodes.
 func (p Platform) IsManaged() bool {
-	return p == AutoMode || p == Fargate || p == GKE || p == DigitalOcean || p == Virtual
+	return p == AutoMode || p == Fargate || p == GKE || p == AKS || p == DigitalOcean || p == Virtual
 }
 
 // embedsMirror reports whether the platform comes with its own Spegel.

@@ -48,7 +48,13 @@ func (m Mirror) ConfiguresAny(nodes []corev1.Node) bool {
 }
 
 func (m Mirror) configures(p Platform) bool {
-	return !p.IsManaged() && p != Windows && (p != Docker || m.Registry == core.DockerHub)
+	switch p {
+	case GKE, AKS: // they own the nodes' files, but have a supported way to add a hosts.toml
+		return true
+	case Docker:
+		return m.Registry == core.DockerHub
+	}
+	return !p.IsManaged() && p != Windows
 }
 
 func (m Mirror) settingsOf(p Platform) []string {
@@ -89,6 +95,15 @@ func (m Mirror) cacheSettings(p Platform) []string {
 			m.credentialsWarning(),
 			"[[settings.container-registry.mirrors]]", `registry = "` + m.Registry + `"`, "endpoint = " + endpoints,
 		}
+	case GKE:
+		return m.registryHosts()
+	case AKS:
+		return slices.Concat([]string{
+			"# On AKS nodes, write this to " + certsDir + "/" + m.Registry + "/hosts.toml with a DaemonSet that mounts " + certsDir + " as a hostPath.",
+			"# Direct changes to a node do not last, and AKS does not support them. containerd reads the file without a restart.",
+			"# A new node pulls from the registry until the DaemonSet has run there, so take the DaemonSet's image from another registry.",
+			"# To leave the nodes unchanged, name an ACR artifact cache in the image references instead: " + guide + "#aks",
+		}, m.hostsTables())
 	case OpenShift:
 		return slices.Concat(
 			[]string{"# On OpenShift, apply these objects. The Machine Config Operator then updates the nodes, and may drain them."},
@@ -105,6 +120,21 @@ func (m Mirror) cacheSettings(p Platform) []string {
 	return m.hostsFile(p)
 }
 
+// registryHosts returns GKE's runtime configuration, from which GKE writes a hosts.toml. Source: GKE API v1, ContainerdConfig.
+func (m Mirror) registryHosts() []string {
+	host := func(address string) []string {
+		return []string{`  - host: "https://` + address + `"`, "    capabilities: [HOST_CAPABILITY_PULL, HOST_CAPABILITY_RESOLVE]"}
+	}
+	return slices.Concat([]string{
+		"# On GKE 1.34.1-gke.2980000 or later, add this to the cluster's runtime configuration file, which may have up to 25 registryHosts.",
+		"# Apply the file with gcloud container clusters update CLUSTER --containerd-config-from-file=FILE. GKE then recreates the nodes.",
+		"# On older versions, or to keep the nodes, name an Artifact Registry remote repository in the image references instead:",
+		"# " + guide + "#google-artifact-registry",
+		m.credentialsWarning(),
+		"registryHosts:", `- server: "` + m.Registry + `"`, "  hosts:",
+	}, host(m.Address), host(m.server()))
+}
+
 // renaming returns the way to a cache that needs no change on the nodes.
 func (m Mirror) renaming(p Platform) []string {
 	cache := "a pull-through cache for " + m.Registry + " near the nodes"
@@ -112,9 +142,6 @@ func (m Mirror) renaming(p Platform) []string {
 	switch {
 	case m.Address != placeholder:
 		return []string{"# Pace has no mirror settings for " + string(p) + " nodes. In the image references, replace " + m.Registry + " with " + m.Address + "."}
-	case p == GKE:
-		cache = "an Artifact Registry remote repository for " + m.Registry + " in the cluster's region"
-		section = "#google-artifact-registry"
 	case p == AutoMode || p == Fargate:
 		cache = "an ECR pull-through cache rule for " + m.Registry + " in the cluster's region"
 		section = "#amazon-ecr"
@@ -140,21 +167,28 @@ func (m Mirror) objectName() string {
 	return "mirror-" + strings.NewReplacer(".", "-", ":", "-").Replace(m.Registry)
 }
 
-func (m Mirror) hostsFile(p Platform) []string {
-	server := m.Registry
-	if server == core.DockerHub {
-		server = "registry-1.docker.io" // docker.io serves no images, and containerd falls back to server as it is written
+// server returns the host to which containerd falls back. It uses that name as it is written, and docker.io serves no images.
+func (m Mirror) server() string {
+	if m.Registry == core.DockerHub {
+		return "registry-1.docker.io"
 	}
+	return m.Registry
+}
+
+func (m Mirror) hostsFile(p Platform) []string {
 	where := "# On " + string(p) + " nodes, create " + p.hostsDir() + "/" + m.Registry + "/hosts.toml. containerd's config_path must name " + p.hostsDir() + "."
 	if p == K0s {
 		where += "\n# Set config_path in a file in /etc/k0s/containerd.d, because k0s rewrites containerd's main file."
 	}
+	return append([]string{where, "# If nodes are replaced or added, create the file in their image or startup script."}, m.hostsTables()...)
+}
+
+// hostsTables returns the content of a hosts.toml.
+func (m Mirror) hostsTables() []string {
 	return []string{
-		where,
-		"# If nodes are replaced or added, create the file in their image or startup script.",
 		"# If the file exists, keep its server, mirrors and CAs, and add only the host table, above any other host table.",
 		m.credentialsWarning(),
-		`server = "https://` + server + `"`,
+		`server = "https://` + m.server() + `"`,
 		`[host."https://` + m.Address + `"]`,
 		`  capabilities = ["pull", "resolve"]`,
 	}

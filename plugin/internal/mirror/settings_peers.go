@@ -69,7 +69,7 @@ func (m Mirror) WhyNoRepair(nodes []corev1.Node) string {
 // whyNoSpegel is empty for the platforms on which Pace can set up Spegel's chart.
 func (p Platform) whyNoSpegel() string {
 	switch p {
-	case Containerd, AmazonLinux, Talos, K0s:
+	case Containerd, AKS, AmazonLinux, Talos, K0s:
 		return ""
 	case K3s, RKE2:
 		return "Pace has no settings for Spegel's chart on " + string(p) + ", which has an embedded mirror instead"
@@ -164,6 +164,8 @@ func (p Platform) spegelRuntimeSettings() []string {
 			"machine:", "  files:", "  - path: /etc/cri/conf.d/20-customization.part", "    op: create", "    content: |",
 			"      [" + images + "]", "      " + keepLayers,
 		}
+	case AKS:
+		return []string{"# AKS nodes already have the containerd settings that Spegel needs."}
 	case K0s:
 		return append([]string{"# On k0s nodes, save this as /etc/k0s/containerd.d/spegel.toml, then restart k0s.", "version = 3"}, version3...)
 	case AmazonLinux: // nodeadm writes containerd's file at every boot
