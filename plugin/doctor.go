@@ -136,7 +136,7 @@ func (o *doctorOptions) run(ctx context.Context, c *cluster.Cluster) error {
 		return fmt.Errorf("there is no fix %d; doctor currently suggests %d. Run `%s doctor` to list them", o.fix, len(diagnosis.Fixes), o.s.env.program())
 	case o.fix > 0:
 		return show(o.s, o.out, diagnosis.Fixes[o.fix-1], view.FixPage)
-	case o.replay && slices.ContainsFunc(diagnosis.Findings, func(f view.Finding) bool { return f.Check == doctor.CheckThrottled }):
+	case o.replay && len(diagnosis.Fixes) > 0 && slices.ContainsFunc(diagnosis.Findings, func(f view.Finding) bool { return f.Check == doctor.CheckThrottled }):
 		if err := o.addReplay(ctx, replayCtx, snapshot, scope, &diagnosis); err != nil {
 			return err
 		}
@@ -280,6 +280,7 @@ func (s *session) snapshot(ctx context.Context, c *cluster.Cluster, target clust
 	r.Deployments = readPart[appsv1.Deployment](ctx, r, doctor.Deployments, &appsv1.DeploymentList{}, 0)
 	r.ReplicaSets = readPart[metav1.PartialObjectMetadata](ctx, r, doctor.ReplicaSets, cluster.Metadata(appsv1.SchemeGroupVersion, "ReplicaSetList"), 0)
 	r.readWorkloads(ctx, target)
+	r.readServices(ctx)
 	// Only names of pull secrets are read, never their content.
 	for _, kind := range []corev1.SecretType{corev1.SecretTypeDockerConfigJson, corev1.SecretTypeDockercfg} {
 		for _, s := range readPart[metav1.PartialObjectMetadata](ctx, r, doctor.Secrets, cluster.Metadata(corev1.SchemeGroupVersion, "SecretList"), 0, client.MatchingFields{"type": string(kind)}) {

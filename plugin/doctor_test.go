@@ -234,3 +234,22 @@ func TestDoctorAcceptsAllNamespaces(t *testing.T) {
 	h.expect(h.run("doctor", "--all-namespaces", "node/node-1", "--replay=false"), ExitHold, "RATE LIMITED")
 	h.expect(h.run("doctor", "-A", "deploy/api"), ExitUsage, "use -n instead")
 }
+
+func TestDoctorFindsTheRegistryBehindANodePort(t *testing.T) {
+	t.Parallel()
+	p := heldPod("registry-0", "registry")
+	p.Labels["app"] = "registry"
+	p.Spec.NodeName, p.Spec.SchedulingGates, p.Spec.Containers[0].Image = "node-0", nil, "127.0.0.1:30500/registry:3"
+	p.Status = corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{
+		Name:  p.Spec.Containers[0].Name,
+		State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "dial tcp 127.0.0.1:30500: connect: connection refused"}},
+	}}}
+	service := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: "registry"},
+		Spec:       corev1.ServiceSpec{Selector: map[string]string{"app": "registry"}, Ports: []corev1.ServicePort{{Port: 5000, NodePort: 30500}}},
+	}
+	h := newHarness(t, noCRDs(), p, service)
+	h.expect(h.run("doctor", "-o", "json"), ExitHold, "waits for its own image")
+	h = newHarness(t, refusing("ServiceList"), p, service)
+	h.expect(h.run("doctor"), ExitHold, "FAIL  mirror", "not read     services")
+}

@@ -78,11 +78,20 @@ func takeATenth(othersPerHour float64, a v1alpha1.AccountStatus) bool {
 	return a.Limit > 0 && othersPerHour*a.Window.Hours() >= float64(a.Limit)/10
 }
 
+// inThePast rewords what package feedback says about a rate limit.
+var inThePast = strings.NewReplacer(" is throttling ", " throttled ", " is ", " was ", " returns ", " returned ", " limits ", " limited ")
+
 // describeThrottling completes a finding about a registry that refuses pulls: whose account is used up, and by what.
 func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failure) {
 	f.Severity, f.Limiter, f.Text = fail, strings.ToLower(string(s.kind)), s.host+strings.TrimPrefix(s.cause, "the registry")
 	if failures[0].ofSandbox() {
 		f.Text = s.subject + ": " + s.cause
+	}
+	if !f.Now {
+		f.Text = inThePast.Replace(f.Text)
+	}
+	if s.provider != "" { // the user has no account there
+		return
 	}
 	accounts, unpaced := e.accountsOf(s.host, failures)
 	source := Pods

@@ -33,7 +33,7 @@ func isStatic(p *corev1.Pod) bool {
 // failsAsAnonymous reports whether credentials would help a pod that has none.
 func (e *exam) failsAsAnonymous(f failure) bool {
 	switch {
-	case len(f.secrets()) > 0 || f.Mirrored || ownIdentity.MatchString(f.host) || meteredAs.MatchString(f.message):
+	case len(f.secrets()) > 0 || f.Mirrored || ownIdentity.MatchString(f.host) || meteredAs.MatchString(f.message) || e.leftToProvider(f) != "":
 		return false
 	case f.Class != feedback.Throttled:
 		return f.ongoing && f.denied() && slices.Contains([]feedback.Part{feedback.AtLogin, feedback.Unclear}, e.faultOf(f).Part)

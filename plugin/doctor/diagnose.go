@@ -147,6 +147,12 @@ func (e *exam) evidence() []view.Evidence {
 	if len(e.Workloads) > 0 || !e.wasRead(Workloads) {
 		add(Workloads, len(e.Workloads))
 	}
+	if !e.wasRead(Services) {
+		add(Services, 0)
+	}
+	if !e.wasRead(Ingresses) {
+		add(Ingresses, 0)
+	}
 	if e.HoldsNodes() {
 		add(DaemonSets, len(e.DaemonSets))
 		add(NodePools, len(e.NodePools))

@@ -63,6 +63,8 @@ type exam struct {
 	helped            func(host string) []failure
 	onePublisherFails func(host string) bool
 	servedLocally     func(host string) bool
+	deniedNodes       func() sets.Set[deniedNode]
+	serversOf         func(address string) servers
 	symptoms          func() []symptomGroup
 	timedPulls        func() []timedPull
 	downloads         func() [][]timedPull
@@ -92,6 +94,8 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	e.onePublisherFails = remembering(e.deniesOnePublisher)
 	e.servedLocally = remembering(e.hasServedLocally)
 	e.unreadyAgents = sync.OnceValue(e.indexUnreadyAgents)
+	e.deniedNodes = sync.OnceValue(e.findDeniedNodes)
+	e.serversOf = remembering(e.findServers)
 	e.symptoms = sync.OnceValue(e.groupBySymptom)
 	e.timedPulls = sync.OnceValue(e.readTimedPulls)
 	e.downloads = sync.OnceValue(func() [][]timedPull { return comparableDownloads(e.timedPulls()) })

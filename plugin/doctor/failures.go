@@ -41,6 +41,8 @@ type failure struct {
 	from, to time.Time   // when the failure was first and last seen; zero if no event tells
 	reason   string      // of the waiting container, or of the Event
 	ongoing  bool        // a container still waits for this pull
+	healed   bool        // the pod has got the image since
+	tries    int         // how many attempts failed, as far as Events tell
 }
 
 // secrets returns the pull secrets that the pod names, or none if it is gone.
@@ -115,19 +117,20 @@ func (e *exam) stillTries(p *corev1.Pod, failed time.Time) bool {
 // markSuspects marks refusals and missing images of registries that throttled shortly before. Some registries hide a
 // throttle behind such answers.
 func (e *exam) markSuspects() {
-	seenAt := func(f failure) time.Time {
-		if f.ongoing {
-			return e.Now
-		}
-		return f.to
-	}
 	slices.SortFunc(e.allFailures, func(a, b failure) int {
-		return cmp.Or(seenAt(a).Compare(seenAt(b)), oneIf(b.Class == feedback.Throttled)-oneIf(a.Class == feedback.Throttled))
+		return cmp.Or(e.lastSeen(a).Compare(e.lastSeen(b)), oneIf(b.Class == feedback.Throttled)-oneIf(a.Class == feedback.Throttled))
 	})
 	var recent feedback.Recent
 	for i, f := range e.allFailures {
-		e.allFailures[i].Failure = recent.See(seenAt(f), f.host, f.Failure)
+		e.allFailures[i].Failure = recent.See(e.lastSeen(f), f.host, f.Failure)
 	}
+}
+
+func (e *exam) lastSeen(f failure) time.Time {
+	if f.ongoing {
+		return e.Now
+	}
+	return f.to
 }
 
 func (e *exam) failureInScope(f failure) bool {
@@ -155,24 +158,33 @@ func (e *exam) failuresFromEvents() map[pullKey]failure {
 			Failure:        feedback.Classify("", ev.Message, name.Host),
 			affectedPod:    affectedPod{pod.Namespace, pod.Name, ev.Source.Host, owners.of(pod.Namespace, pod.Name)},
 			kubeletMessage: kubeletMessage{ev.Message, Events}, named: pods[podKey{pod.Namespace, pod.Name}], image: name.Image, host: name.Host,
-			reason: ev.Reason,
+			reason: ev.Reason, tries: timesSeen(ev),
 		}
 		f.from, f.to = kube.EventTimes(ev)
 		if p := f.named; p != nil && p.UID == pod.UID { // else the pod is gone, or another has its name
 			f.owner, f.node = e.workloadOf(p), cmp.Or(p.Spec.NodeName, f.node)
 			f.ongoing = e.stillTries(p, f.to)
+			f.healed = !f.ongoing && slices.Contains(e.imagesServed(p), f.image)
 		}
 		key := pullKey{pod.UID, name.Image}
 		if earlier, ok := latest[key]; ok {
-			from := quota.Earlier(earlier.from, f.from)
+			from, tries := quota.Earlier(earlier.from, f.from), earlier.tries+f.tries
 			if f.to.Before(earlier.to) || f.to.Equal(earlier.to) && earlier.Class != feedback.Unknown {
 				f = earlier
 			}
-			f.from = from
+			f.from, f.tries = from, tries
 		}
 		latest[key] = f
 	}
 	return latest
+}
+
+// timesSeen returns how many occurrences an Event stands for.
+func timesSeen(ev *corev1.Event) int {
+	if ev.Series != nil {
+		return int(max(ev.Series.Count, 1))
+	}
+	return int(max(ev.Count, 1))
 }
 
 // OwnLimits returns up to two nodes whose kubelets refuse pulls because of their own limit. Their configuration says
@@ -207,33 +219,6 @@ func Verdicts(s *Snapshot) []Verdict {
 	return out
 }
 
-// findPulls collects what failed and what succeeded, so that each failure can be judged by what happens beside it.
-func (e *exam) findPulls() {
-	for _, f := range e.allFailures {
-		if !f.neverPulls() {
-			e.beside.Failed(e.failingSince(f), f.attempt())
-		}
-	}
-	cached := e.podsWithoutPull()
-	firstSeen := map[core.Image]time.Time{}
-	for i := range e.Pods {
-		for _, image := range e.imagesServed(&e.Pods[i]) {
-			firstSeen[image] = quota.Earlier(firstSeen[image], e.Pods[i].CreationTimestamp.Time)
-			e.runningPods[image] = append(e.runningPods[image], &e.Pods[i])
-		}
-	}
-	for i := range e.Pods {
-		p, began := &e.Pods[i], e.Pods[i].CreationTimestamp.Time
-		if cached.Has(podKey{p.Namespace, p.Name}) || e.Now.Sub(began) >= time.Hour { // events of older pods are gone
-			continue
-		}
-		for _, image := range e.imagesServed(p) {
-			served := feedback.Attempt{Pod: core.PodID(p.Namespace + "/" + p.Name), Image: image, Workload: e.workloadOf(p).String(), Node: core.NodeID(p.Spec.NodeName), Login: kube.LoginOf(p)}
-			e.beside.Succeeded(began, served, !firstSeen[image].Before(began))
-		}
-	}
-}
-
 // failingSince returns when a pull first failed, as far as known.
 func (e *exam) failingSince(f failure) time.Time {
 	if f.from.IsZero() && f.named != nil {
@@ -247,7 +232,9 @@ func (f failure) attempt() feedback.Attempt {
 	if f.named != nil {
 		login = kube.LoginOf(f.named)
 	}
-	return feedback.Attempt{Pod: core.PodID(f.namespace + "/" + f.pod), Image: f.image, Workload: f.owner.String(), Node: core.NodeID(f.node), Login: login, Failure: f.Failure}
+	attempt := f.affectedPod.attempt(f.image, login)
+	attempt.Failure = f.Failure
+	return attempt
 }
 
 // evidenceOf returns all that is known of a failure.

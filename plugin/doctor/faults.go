@@ -65,6 +65,7 @@ func (e *exam) faultOf(f failure) feedback.Fault {
 	fault := e.evidenceOf(f).Judge()
 	missing := f.Class == feedback.NotFound
 	unexplained := fault.Part == feedback.AtRegistry || fault.Part == feedback.Unclear
+	stopped := e.stoppedRegistryOf(f)
 	switch {
 	case f.neverPulls():
 		fault.Part = feedback.AtNode
@@ -78,6 +79,10 @@ func (e *exam) faultOf(f failure) feedback.Fault {
 		fault.Remedy = "pull secrets do not apply to this image, so " + restoreSandbox
 	case f.ofSandbox():
 		fault.Remedy += ". Until then, " + restoreSandbox
+	case stopped.name != "":
+		fault = stopped.explain(fault)
+	case e.isDeniedByNode(f):
+		fault = judgeDeniedNode(f, fault)
 	case f.askedLocalProxy():
 		fault = e.judgeLocalProxy(f, fault)
 	case unexplained && f.denied() && isOfficial(f.image) && len(f.secrets()) == 0 && !f.LoginRefused:

@@ -117,7 +117,7 @@ func (e remedies) addMirrorRepairs(list *fixList) {
 func (e remedies) addRegistryFixes(list *fixList) {
 	for _, f := range e.findings {
 		cacheHelps := f.Check == CheckThrottled && f.Limiter != "foreign" || e.slowSources.Has(f.Registry)
-		if !cacheHelps || !safeHost.MatchString(f.Registry) {
+		if !cacheHelps || isProviders(f) || endpointOf(f.Registry).isLocal() || !safeHost.MatchString(f.Registry) {
 			continue
 		}
 		if !slices.ContainsFunc(e.mirrors.bypassed, func(b bypass) bool { return b.Registry == f.Registry }) {

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -16,7 +17,7 @@ func (e remedies) addKubeletFixes(list *fixList) {
 		list.add(kind, "", title, change...)
 		list.lack(kind, title, whyNot)
 	}
-	if e.found(CheckKubeletQPS) {
+	if slices.ContainsFunc(e.findings, func(f view.Finding) bool { return f.Check == CheckKubeletQPS && !isProviders(f) }) {
 		add(KubeletQPS, "raise the kubelets' own pull rate limit", []string{"registryPullQPS: 50", "registryBurst: 100"}, []string{"registry-qps = 50", "registry-burst = 100"})
 	}
 	if e.found(CheckSlowQueue) {

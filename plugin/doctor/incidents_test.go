@@ -118,11 +118,12 @@ func TestRunsOfOneDefinitionAreOneWorkload(t *testing.T) {
 	}
 	one := []string{"4 nodes, 1 workload)"}
 	checkIncidents(t, map[string]incident{
-		"a CronJob":           {jobs(29541000), append(one, "shop/cronjob/report"), nil},
-		"Jobs named by dates": {jobs(20260301), []string{"4 workloads)"}, nil},
-		"a scale set":         {runsOf("EphemeralRunner", "actions.github.com/scale-set-name"), one, nil},
-		"a Tekton task":       {runsOf("TaskRun", "tekton.dev/task"), one, nil},
-		"an unknown operator": {throttled(func(i int, p *corev1.Pod) { owned(p, "Build", fmt.Sprint("app-x2lq", 4+i)) }), one, nil},
+		"a CronJob":                   {jobs(29541000), append(one, "shop/cronjob/report"), nil},
+		"Jobs named by dates":         {jobs(20260301), []string{"4 workloads)"}, nil},
+		"a scale set":                 {runsOf("EphemeralRunner", "actions.github.com/scale-set-name"), one, nil},
+		"a Tekton task":               {runsOf("TaskRun", "tekton.dev/task"), one, nil},
+		"a random part in the middle": {throttled(func(i int, p *corev1.Pod) { owned(p, "Build", fmt.Sprint("app-x2lq", 4+i, "-step")) }), one, nil},
+		"an unknown operator":         {throttled(func(i int, p *corev1.Pod) { owned(p, "Build", fmt.Sprint("app-x2lq", 4+i)) }), one, nil},
 	})
 }
 

@@ -3,6 +3,8 @@ package doctor
 import (
 	"cmp"
 	"regexp"
+	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -23,16 +25,49 @@ var (
 // stemOf returns what the name of a pod shares with those of its siblings: "api-7d9f8c6b5-" of "api-7d9f8c6b5-x2lqp".
 func stemOf(name string) string { return madeUpName.ReplaceAllString(name, "$1") }
 
+var (
+	// runID matches a part of a name that differs in each run: what the API server generates, a commit or UUID, or a timestamp.
+	runID = regexp.MustCompile(`^(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9a-f]{7,}|\d{6,})$`)
+	// shortenedName matches a name that Tekton has cut, and completed with an MD5 hash.
+	shortenedName = regexp.MustCompile(`^(.+)[0-9a-f]{32}-pod`)
+	// consonantWords look like what the API server generates.
+	consonantWords = []string{"https", "smtps", "pgsql", "mssql", "html5", "xhtml", "nfsv4"}
+)
+
+// runPrefix returns what a name shares with those of other runs: "build-" of "build-x2lqp-test-pod". It returns "" if no part of the
+// name looks generated.
+func runPrefix(name string) string {
+	if m := gitLabPod.FindStringSubmatch(name); m != nil {
+		return m[1]
+	}
+	parts := strings.Split(name, "-")
+	for i := 1; i < len(parts); i++ {
+		if runID.MatchString(parts[i]) && !slices.Contains(consonantWords, parts[i]) || i == len(parts)-1 && isRandomEnd(parts[i]) {
+			return strings.Join(parts[:i], "-") + "-"
+		}
+	}
+	if m := shortenedName.FindStringSubmatch(name); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+// isRandomEnd recognizes most of the eight random letters and digits that Airflow appends. In a word, digits come last: python39.
+func isRandomEnd(part string) bool {
+	return len(part) == 8 && strings.ContainsAny(strings.TrimRight(part, "0123456789"), "0123456789")
+}
+
 // ownerIndex finds the workload of a pod that only an Event names. An Event has no owner reference.
 type ownerIndex struct {
 	byStem  map[podKey]kube.Owner // by the stem of the names of their pods
+	byRun   map[podKey]kube.Owner // by the prefix of the names of their runs; empty if several workloads share it
 	rollout map[podKey]bool       // the names of Argo Rollouts, whose pods are named like those of Deployments
 	parent  func(job kube.Owner) kube.Owner
 }
 
 // knownOwners indexes the workloads that ReplicaSets and remaining pods belong to.
 func (e *exam) knownOwners() ownerIndex {
-	index := ownerIndex{byStem: map[podKey]kube.Owner{}, rollout: map[podKey]bool{}, parent: e.parentOfJob}
+	index := ownerIndex{byStem: map[podKey]kube.Owner{}, byRun: map[podKey]kube.Owner{}, rollout: map[podKey]bool{}, parent: e.parentOfJob}
 	for i := range e.ReplicaSets {
 		rs := &e.ReplicaSets[i]
 		ref := cmp.Or(metav1.GetControllerOf(rs), &metav1.OwnerReference{Kind: "ReplicaSet", Name: rs.Name})
@@ -40,8 +75,13 @@ func (e *exam) knownOwners() ownerIndex {
 		index.add(stem[:min(len(stem), 58)], kube.Owner{Kind: ref.Kind, Namespace: rs.Namespace, Name: ref.Name})
 	}
 	for i := range e.Pods {
-		if p := &e.Pods[i]; metav1.GetControllerOf(p) != nil || generatedName.MatchString(p.Name) {
-			index.add(stemOf(p.Name), e.workloadOf(p))
+		p := &e.Pods[i]
+		owner := e.workloadOf(p)
+		if metav1.GetControllerOfNoCopy(p) != nil || generatedName.MatchString(p.Name) {
+			index.add(stemOf(p.Name), owner)
+		}
+		if kind := kube.KindOf(owner.Kind); !kind.Serves && !kind.Replaces && !slices.Contains([]string{"DaemonSet", "Job", "Node"}, owner.Kind) {
+			index.addRun(runPrefix(p.Name), owner)
 		}
 	}
 	return index
@@ -54,23 +94,34 @@ func (x ownerIndex) add(stem string, owner kube.Owner) {
 	}
 }
 
+func (x ownerIndex) addRun(prefix string, owner kube.Owner) {
+	key := podKey{owner.Namespace, prefix}
+	if known, seen := x.byRun[key]; seen && known != owner {
+		owner = kube.Owner{}
+	}
+	x.byRun[key] = owner
+}
+
 // of returns the workload of a pod. If its ReplicaSet and its siblings are gone too, the pod's name has to tell.
 func (x ownerIndex) of(namespace, pod string) kube.Owner {
 	stem := stemOf(pod)
 	if owner, known := x.byStem[podKey{namespace, stem}]; known {
 		return owner
 	}
-	if stem == pod {
-		return kube.Owner{Kind: "Pod", Namespace: namespace, Name: pod}
-	}
-	if m := revisionPod.FindStringSubmatch(pod); m != nil {
+	if m := revisionPod.FindStringSubmatch(pod); m != nil && stem != pod {
 		if x.rollout[podKey{namespace, m[1]}] {
 			return kube.Owner{Kind: "Rollout", Namespace: namespace, Name: m[1]}
 		}
 		return kube.Owner{Kind: "Deployment", Namespace: namespace, Name: m[1]}
 	}
-	if m := scheduledPod.FindStringSubmatch(pod); m != nil {
+	if m := scheduledPod.FindStringSubmatch(pod); m != nil && stem != pod {
 		return x.parent(kube.Owner{Kind: "Job", Namespace: namespace, Name: m[1]})
 	}
-	return kube.Owner{Kind: "Pod", Namespace: namespace, Name: stem + "*"} // a DaemonSet, a StatefulSet or a Job
+	if prefix := runPrefix(pod); prefix != "" {
+		return cmp.Or(x.byRun[podKey{namespace, prefix}], kube.Owner{Kind: "Pod", Namespace: namespace, Name: prefix + "*"})
+	}
+	if stem == pod {
+		return kube.Owner{Kind: "Pod", Namespace: namespace, Name: pod}
+	}
+	return kube.Owner{Kind: "Pod", Namespace: namespace, Name: stem + "*"} // a StatefulSet, or a name that was cut
 }

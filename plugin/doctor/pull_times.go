@@ -32,6 +32,7 @@ const (
 // timedPull is a successful or a running pull, as its kubelet reported it.
 type timedPull struct {
 	affectedPod
+	named        *corev1.Pod // nil if the pod is gone
 	image        core.Image
 	host         string
 	began, ended time.Time // without the time in the queue
@@ -106,7 +107,7 @@ func (e *exam) timedPullOf(ev *corev1.Event, named *corev1.Pod, owners ownerInde
 		queued: report.Queued, bytes: report.Bytes, mayBeWarm: true,
 	}
 	if named != nil && named.UID == about.UID {
-		p.affectedPod = e.affected(named)
+		p.affectedPod, p.named = e.affected(named), named
 		p.mayBeWarm = !slices.ContainsFunc(e.pullsOf(named), func(pull kube.Pull) bool { return pull.Image == p.image && !pull.Always })
 	}
 	p.onNewNode = e.wasNew(p.node, p.began)

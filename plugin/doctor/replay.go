@@ -41,7 +41,7 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 	e := newExam(s, scope)
 	r := view.DiagnosisReplay{Seed: replaySeed, Assumed: []string{}}
 	i := slices.IndexFunc(d.Findings, func(f view.Finding) bool {
-		return f.Check == CheckThrottled && (f.Limiter == "pull" || f.Limiter == "unsaid")
+		return f.Check == CheckThrottled && !isProviders(f) && (f.Limiter == "pull" || f.Limiter == "unsaid")
 	})
 	if i < 0 {
 		r.Not = "none of the 429 responses came from a limit on the number of pulls"

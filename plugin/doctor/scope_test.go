@@ -127,6 +127,16 @@ func TestDeletedPodsCountWithTheirWorkload(t *testing.T) {
 		"of a Deployment that is gone":    {[]string{"api-79f69654f-x2lqp", "api-79f69654f-24567", "api-5d8b7c9f64-b7kkz"}, []string{"shop/api"}},
 		"of a ReplicaSet that is gone":    {[]string{"web-79f69654f-x2lqp", "web-one-x2lqp"}, []string{"shop/web"}},
 		"of a CronJob's Job that is gone": {[]string{"backup-29541000-x2lqp", "backup-29541000-b7kkz"}, []string{"shop/cronjob/backup"}},
+		"of a task with a pod":            {[]string{"test-b7kkz-pod", "test-24567-pod-retry1"}, []string{"shop/task/test"}},
+		"of two tasks that are gone":      {[]string{"lint-x2lqp-pod", "lint-b7kkz-pod", "scan-x2lqp-pod"}, []string{"shop/pod/lint-*", "shop/pod/scan-*"}},
+		"of the steps of a pipeline":      {[]string{"ci-run-x2lqp-build-pod", "ci-run-b7kkz-push-pod", "ci-run-b7kkz-push-1234567890"}, []string{"shop/pod/ci-run-*"}},
+		"named after commits":             {[]string{"ci-3f2a9c1-build", "ci-77aa0b4-build"}, []string{"shop/pod/ci-*"}},
+		"of a scale set":                  {[]string{"arc-x2lqp-runner-b7kkz", "arc-x2lqp-runner-24567-workflow"}, []string{"shop/pod/arc-*"}},
+		"of a GitLab runner":              {[]string{"runner-ab-project-1-concurrent-0-uiaeouia", "runner-ab-project-2-concurrent-1-aeouiaeo"}, []string{"shop/pod/runner-ab-*"}},
+		"of Airflow":                      {[]string{"etl-load-a1uo9xke", "etl-load-7iemwq0z"}, []string{"shop/pod/etl-load-*"}},
+		"that Tekton has shortened":       {[]string{"nightly" + strings.Repeat("0a", 16) + "-pod", "nightly" + strings.Repeat("1b", 16) + "-pod"}, []string{"shop/pod/nightly*"}},
+		"with words that look random":     {[]string{"app-pgsql-client", "app-mssql-client", "app-python39"}, []string{"shop/pod/app-mssql-client", "shop/pod/app-pgsql-client", "shop/pod/app-python39"}},
+		"that begin like a StatefulSet":   {[]string{"db-x2lqp-backup"}, []string{"shop/pod/db-*"}},
 		"made by hand":                    {[]string{"web-debug", "web-shell"}, []string{"shop/pod/web-debug", "shop/pod/web-shell"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -136,6 +146,8 @@ func TestDeletedPodsCountWithTheirWorkload(t *testing.T) {
 			b.set("shop", long, "old", time.Hour)
 			db := b.runs("shop", "data", "docker.io/acme/db:1", "node-1")
 			db.Name, db.OwnerReferences[0].Kind, db.OwnerReferences[0].Name = "db-0", "StatefulSet", "db"
+			task := owned(b.runs("shop", "run", "docker.io/acme/test:1", "node-1"), "TaskRun", "test-x2lqp")
+			task.Name, task.Labels["tekton.dev/task"] = "test-x2lqp-pod", "test"
 			for _, pod := range tc.deleted {
 				b.event("Pod", "shop", pod, "Failed", `Failed to pull image "docker.io/acme/web:2.0": `+hubLimit, 10*time.Minute)
 			}

@@ -5,6 +5,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -35,6 +36,8 @@ const (
 	Namespaces      Part = "namespaces"
 	Autoscalers     Part = "autoscalers"
 	Workloads       Part = "workloads"
+	Services        Part = "services"
+	Ingresses       Part = "ingresses"
 	SpegelMetrics   Part = "metrics of Spegel"
 )
 
@@ -59,6 +62,8 @@ type Snapshot struct {
 	NodePools       []cluster.KarpenterPool
 	Kubelets        map[string]capture.Kubelet // configurations of some kubelets, by node
 	Workloads       []Workload                 // only of the kinds that a fix may change
+	Services        []corev1.Service           // only read if a pull fails
+	Ingresses       []networkingv1.Ingress     // the same
 	SpegelMetrics   map[string]string          // in Prometheus' text format, by node
 	Namespaces      []corev1.Namespace         // only those that opted in, and only read if Pace is installed
 	Additions       kube.Additions             `json:"-"` // what autoscalers add; only read if Pace is installed

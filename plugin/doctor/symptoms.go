@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -17,12 +16,13 @@ import (
 
 // symptom groups failures: those with the same symptom make one finding.
 type symptom struct {
-	class   feedback.Class
-	host    string
-	kind    feedback.Kind
-	part    feedback.Part
-	cause   string
-	subject string
+	class    feedback.Class
+	host     string
+	kind     feedback.Kind
+	part     feedback.Part
+	cause    string
+	subject  string
+	provider string // who manages the workloads, if the user can do nothing
 }
 
 // symptomGroup has the failures of one finding.
@@ -36,7 +36,7 @@ func (e *exam) groupBySymptom() []symptomGroup {
 	bySymptom := map[symptom][]failure{}
 	for _, f := range e.failures {
 		fault := e.faultOf(f)
-		s := symptom{class: f.Class, host: f.host, kind: f.Kind, part: fault.Part, cause: fault.Cause, subject: f.subject()}
+		s := symptom{class: f.Class, host: f.host, kind: f.Kind, part: fault.Part, cause: fault.Cause, subject: f.subject(), provider: e.leftToProvider(f)}
 		bySymptom[s] = append(bySymptom[s], f)
 	}
 	var groups []symptomGroup
@@ -45,7 +45,7 @@ func (e *exam) groupBySymptom() []symptomGroup {
 	}
 	slices.SortFunc(groups, func(a, b symptomGroup) int {
 		return cmp.Or(cmp.Compare(len(b.failures), len(a.failures)), cmp.Compare(a.host, b.host), cmp.Compare(a.kind, b.kind),
-			cmp.Compare(a.cause, b.cause), cmp.Compare(a.subject, b.subject), cmp.Compare(a.class, b.class))
+			cmp.Compare(a.cause, b.cause), cmp.Compare(a.subject, b.subject), cmp.Compare(a.class, b.class), cmp.Compare(a.provider, b.provider))
 	})
 	return groups
 }
@@ -114,29 +114,6 @@ func (e checks) nodesThatPulled(host string, failures []failure) sets.Set[string
 	return fine.Difference(nodesOf(failures))
 }
 
-// podsWithoutPull returns the pods whose nodes had an image already.
-func (e *exam) podsWithoutPull() sets.Set[podKey] {
-	pods := sets.New[podKey]()
-	for i := range e.Events {
-		if ev := &e.Events[i]; ev.Reason == "Pulled" && strings.Contains(ev.Message, "already present on machine") {
-			pods.Insert(podKey{ev.InvolvedObject.Namespace, ev.InvolvedObject.Name})
-		}
-	}
-	return pods
-}
-
-// imagesServed returns the images that containers of the pod got, and that a node may pull.
-func (e *exam) imagesServed(p *corev1.Pod) (images []core.Image) {
-	statuses := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
-	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
-		served := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.ImageID != "" })
-		if image := e.imageOf(c.Image).Image; served && image != "" && c.ImagePullPolicy != corev1.PullNever {
-			images = view.AppendNew(images, image)
-		}
-	}
-	return images
-}
-
 // describe makes the finding for all failures with a symptom.
 func (e checks) describe(s symptom, failures []failure) view.Finding {
 	evidence := e.evidenceOf(failures[0])
@@ -181,9 +158,24 @@ func (e checks) describe(s symptom, failures []failure) view.Finding {
 	}
 	e.adviseOnLastCopies(&f, failures)
 	if nodes := nodesOf(failures); len(nodes) > 0 && (s.part == feedback.AtNode || failures[0].ofSandbox()) {
-		f.Facts = append(f.Facts, optionalFact("where", "on "+firstThree(sets.List(nodes)), Pods)...)
+		f.Facts = append(f.Facts, optionalFact("where", "on "+view.Few(sets.List(nodes), 10), Pods)...)
+	}
+	f.Facts = append(f.Facts, optionalFact("outcome", outcomeOf(failures), Events)...)
+	if s.provider != "" {
+		describeAsProviders(&f, s.provider)
 	}
 	return f
+}
+
+// outcomeOf says how some failures ended. It is empty unless all of their pods have the image now.
+func outcomeOf(failures []failure) string {
+	switch {
+	case slices.ContainsFunc(failures, func(f failure) bool { return !f.healed }):
+		return ""
+	case slices.ContainsFunc(failures, func(f failure) bool { return f.tries > 1 }):
+		return "later retries succeeded"
+	}
+	return "one retry ended it, so it matters only if it happens again"
 }
 
 // kubeletLimits returns the limit in the configuration of a failing node's kubelet. It is empty if none was read.

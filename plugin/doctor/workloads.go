@@ -70,12 +70,8 @@ func (e *exam) workloadOf(p *corev1.Pod) kube.Owner {
 			return kube.Owner{Kind: d.kind, Namespace: p.Namespace, Name: name}
 		}
 	}
-	switch {
-	case owner.Kind == "Job":
-	case gitLabPod.MatchString(owner.Name):
-		owner.Name = gitLabPod.FindStringSubmatch(owner.Name)[1] + "*"
-	default:
-		owner.Name = generatedName.ReplaceAllString(owner.Name, "$1*")
+	if prefix := runPrefix(owner.Name); prefix != "" && owner.Kind != "Job" && owner.Kind != "Node" {
+		owner.Name = prefix + "*"
 	}
 	return owner
 }
