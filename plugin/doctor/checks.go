@@ -122,11 +122,12 @@ var allChecks = []check{
 		fix:        "Shrink the image, [pre-pull](../prepull.md) it or put it into the disk image of new nodes, add a cache near the nodes, or use faster disks.",
 	},
 	{
-		name:  CheckSlowQueue,
-		run:   checks.checkQueues,
-		reads: []Part{Events, Pulled},
-		finds: "Pulls waited in the kubelet's queue for at least 30 s, and longer than the pull took.",
-		fix:   "Set `serializeImagePulls: false` and `maxParallelImagePulls`.",
+		name:       CheckSlowQueue,
+		run:        checks.checkQueues,
+		reads:      []Part{Events, Pulled, Pulling},
+		cannotTell: (*exam).whyNoRunningPulls,
+		finds:      "Pulls waited in the kubelet's queue for at least 30 s, and longer than the pull took. Or they probably wait now, because a long pull has not finished and no later pull on its node has ended.",
+		fix:        "Restart the container runtime to end a pull that hangs. Set `serializeImagePulls: false` and `maxParallelImagePulls`.",
 	},
 	{
 		name:  CheckAlways,

@@ -50,6 +50,7 @@ type exam struct {
 
 	outrun      []lag                 // slow pulls whose registry served another node quickly meanwhile
 	explained   sets.Set[imageOnNode] // slow pulls that already have a finding
+	slowPaths   sets.Set[imageOnNode] // pulls that lag behind other nodes, on a node that pulls quickly from other registries
 	slowSources sets.Set[string]      // registries whose slow pulls a mirror may shorten
 
 	blockedByAlways sets.Set[kube.Owner] // workloads that only their pull policy keeps from starting
@@ -67,6 +68,8 @@ type exam struct {
 	serversOf         func(address string) servers
 	symptoms          func() []symptomGroup
 	timedPulls        func() []timedPull
+	runningPulls      func() []timedPull
+	quickDownloads    func() map[string][]timedPull
 	downloads         func() [][]timedPull
 	unreadyAgents     func() map[string][]*corev1.Pod
 	listings          func() map[core.Image][]listing
@@ -98,8 +101,11 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	e.serversOf = remembering(e.findServers)
 	e.symptoms = sync.OnceValue(e.groupBySymptom)
 	e.timedPulls = sync.OnceValue(e.readTimedPulls)
+	e.runningPulls = sync.OnceValue(func() []timedPull { return e.markQueued(e.findRunningPulls()) })
+	e.quickDownloads = sync.OnceValue(e.indexQuickDownloads)
 	e.downloads = sync.OnceValue(func() [][]timedPull { return comparableDownloads(e.timedPulls()) })
 	e.explained = sets.New[imageOnNode]()
+	e.slowPaths = sets.New[imageOnNode]()
 	e.slowSources = sets.New[string]()
 	e.listings = sync.OnceValue(e.indexListings)
 	e.deployments = sync.OnceValue(e.indexDeployments)

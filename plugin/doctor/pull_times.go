@@ -40,10 +40,11 @@ type timedPull struct {
 	bytes        int64
 	inScope      bool
 	onNewNode    bool
-	running      bool    // the pull has not ended, so ended is now, and its time includes that in the queue
-	mayBeWarm    bool    // the pod is gone or has imagePullPolicy Always, so its node may have had the image
-	overlap      float64 // how many nodes pulled from the registry during this pull on average, its own included
-	parallel     float64 // how many images its node pulled during this pull on average, its own included
+	running      bool       // the pull has not ended, so ended is now, and its time includes that in the queue
+	behind       *timedPull // for a running pull, the one that it probably waits for in the kubelet's queue; else nil
+	mayBeWarm    bool       // the pod is gone or has imagePullPolicy Always, so its node may have had the image
+	overlap      float64    // how many nodes pulled from the registry during this pull on average, its own included
+	parallel     float64    // how many images its node pulled during this pull on average, its own included
 }
 
 func (p timedPull) took() time.Duration { return p.ended.Sub(p.began) }
@@ -77,9 +78,7 @@ func (e *exam) readTimedPulls() []timedPull {
 			pulls = append(pulls, p)
 		}
 	}
-	slices.SortFunc(pulls, func(a, b timedPull) int {
-		return cmp.Or(a.began.Compare(b.began), cmp.Compare(a.node, b.node), cmp.Compare(a.image, b.image), cmp.Compare(a.pod, b.pod))
-	})
+	slices.SortFunc(pulls, compareStarts)
 	ofRegistry := loadsBy(pulls, func(p timedPull) string { return p.host }, nodeOfPull)
 	ofNode := loadsBy(pulls, nodeOfPull, func(p timedPull) string { return string(p.image) })
 	for i, p := range pulls {
@@ -89,6 +88,10 @@ func (e *exam) readTimedPulls() []timedPull {
 		}
 	}
 	return pulls
+}
+
+func compareStarts(a, b timedPull) int {
+	return cmp.Or(a.began.Compare(b.began), cmp.Compare(a.node, b.node), cmp.Compare(a.image, b.image), cmp.Compare(a.pod, b.pod))
 }
 
 // timedPullOf reads one Event. named is the pod that now has the name in the Event, or nil.

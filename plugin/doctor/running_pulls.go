@@ -13,25 +13,31 @@ import (
 	"github.com/pullpace/pace/pacer/kube/pulled"
 )
 
-// runningPulls returns the pulls in scope that began and have neither ended nor failed. ended are the successful pulls.
-func (e *exam) runningPulls(ended []timedPull) []timedPull {
-	if !e.wasRead(Pulled) || e.Cut[Pulled] != "" { // the end of a pull may be among the Events that were not read
+// findRunningPulls returns the pulls that began and have neither ended nor failed, the oldest first. It includes those of other pods
+// on the nodes in scope, because a pull may wait behind them.
+func (e *exam) findRunningPulls() []timedPull {
+	if !e.wasRead(Pulled) || e.Cut[Pulled] != "" || len(e.pullingPods) == 0 { // the end of a pull may be among the Events that were not read
 		return nil
 	}
 	pods := map[types.UID]*corev1.Pod{}
 	for _, p := range e.pullingPods {
 		pods[p.UID] = p
 	}
+	for i := range e.Pods {
+		if p := &e.Pods[i]; e.nodeInScope(p.Spec.NodeName) && !e.podInScope(p) && !finished(p) && !kube.Started(p) {
+			pods[p.UID] = p
+		}
+	}
 	// A pull that failed has its own finding, and its time is mostly back-off.
 	over := sets.New[pullKey]()
-	for _, f := range e.failures {
+	for _, f := range e.allFailures {
 		if f.named != nil {
 			over.Insert(pullKey{f.named.UID, f.image})
 		}
 	}
 	sizes := e.listedSizes()
 	arrived := sets.New[imageOnNode]()
-	for _, p := range ended {
+	for _, p := range e.timedPulls() {
 		sizes[p.image] = cmp.Or(p.bytes, sizes[p.image])
 		arrived.Insert(p.imageOnNode())
 	}
@@ -44,7 +50,7 @@ func (e *exam) runningPulls(ended []timedPull) []timedPull {
 			continue
 		}
 		name := e.imageOf(ref)
-		p := timedPull{affectedPod: e.affected(pod), image: name.Image, host: name.Host, bytes: sizes[name.Image], ended: e.Now, inScope: true, running: true}
+		p := timedPull{affectedPod: e.affected(pod), named: pod, image: name.Image, host: name.Host, bytes: sizes[name.Image], ended: e.Now, inScope: e.podInScope(pod), running: true}
 		p.began, _ = kube.EventTimes(ev)
 		p.onNewNode = e.wasNew(p.node, p.began)
 		needed := slices.ContainsFunc(e.pullsOf(pod), func(pull kube.Pull) bool { return pull.Image == p.image })
@@ -53,6 +59,7 @@ func (e *exam) runningPulls(ended []timedPull) []timedPull {
 			running = append(running, p)
 		}
 	}
+	slices.SortFunc(running, compareStarts)
 	return running
 }
 
@@ -67,9 +74,6 @@ func (e *exam) whyNoRunningPulls() string {
 // listedSizes returns the sizes of the images that nodes list, in bytes.
 func (e *exam) listedSizes() map[core.Image]int64 {
 	sizes := map[core.Image]int64{}
-	if len(e.pullingPods) == 0 {
-		return sizes
-	}
 	for image, listings := range e.listings() {
 		sizes[image] = listings[0].bytes
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/plugin/view"
@@ -32,52 +31,6 @@ const (
 	// poorRate is in bytes per second. Missing layers do not explain a pull that is slower, even for the whole image.
 	poorRate = 3e6
 )
-
-// checkQueues reports pulls that spent most of their time waiting for other images on their node.
-func (e checks) checkQueues() {
-	pulls := e.timedPulls()
-	sameImage := loadsBy(pulls, timedPull.imageOnNode, nodeOfPull)
-	stuck := view.Where(pullsInScope(pulls), func(p timedPull) bool {
-		// Pods that wait for the pull of their own image would start no sooner with parallel pulls.
-		own := sameImage[p.imageOnNode()].between(p.began.Add(-p.queued), p.began)
-		return p.queued.Seconds()-own >= max(slowFrom, p.took()).Seconds()
-	})
-	if len(stuck) == 0 {
-		return
-	}
-	worst := slices.MaxFunc(stuck, func(a, b timedPull) int { return cmp.Compare(a.queued, b.queued) })
-	typical := median(stuck, func(p timedPull) time.Duration { return p.queued })
-	f := view.Finding{
-		Text: fmt.Sprintf("%s waited in the kubelet's queue behind other images", view.Noun(len(stuck), "pull")),
-		Facts: []view.Fact{
-			pullFact("where", "on %s", firstThree(nodesOfPulls(stuck))),
-			pullFact("median", "%s in the queue, for a pull that then took %s", rounded(typical), rounded(median(stuck, timedPull.took))),
-			pullFact("longest wait", "%s on %s", rounded(worst.queued), worst.node),
-		},
-		Fix: "let kubelets pull in parallel by setting serializeImagePulls to false and raising maxParallelImagePulls",
-	}
-	ahead := view.Where(pulls, func(p timedPull) bool {
-		return p.node == worst.node && p.image != worst.image && p.began.Before(worst.began) && p.ended.After(worst.began.Add(-worst.queued))
-	})
-	if len(ahead) > 0 {
-		longest := slices.MaxFunc(ahead, func(a, b timedPull) int { return cmp.Compare(a.took(), b.took()) })
-		f.Facts = append(f.Facts, pullFact("behind", "%s, which took %s", imageAndSize(longest), rounded(longest.took())))
-	}
-	if k := e.Kubelets[worst.node]; !ptr.Deref(k.SerializeImagePulls, true) && k.MaxParallelImagePulls != nil {
-		f.Fix = fmt.Sprintf("raise the kubelet's maxParallelImagePulls, which is %d on that node", *k.MaxParallelImagePulls)
-		e.parallelPulls = int(*k.MaxParallelImagePulls)
-	}
-	e.addSlow(f, stuck)
-}
-
-// parallelPullSettings returns the kubelet configuration that shortens queues.
-func (e remedies) parallelPullSettings() []string {
-	return []string{
-		"# Parallel pulls put more load on the registry and on the node's disk.",
-		"serializeImagePulls: false",
-		fmt.Sprint("maxParallelImagePulls: ", max(5, 2*e.parallelPulls)),
-	}
-}
 
 // addSlow adds a warning about some slow pulls.
 func (e checks) addSlow(f view.Finding, pulls []timedPull) {

@@ -90,6 +90,37 @@ func lagsOfCrowdedNodes(groups [][]timedPull) []lag {
 	return lags
 }
 
+const (
+	// sameCondition is how long before and after a pull its node's disk and link are taken to be as fast as during it. A kubelet that
+	// pulls one image at a time cannot show that any closer.
+	sameCondition = 10 * time.Minute
+	// tellingSize is in bytes. A smaller image says little about a disk or a link.
+	tellingSize = 50e6
+)
+
+// indexQuickDownloads returns, by node, the downloads that its disk and link did not hold up.
+func (e *exam) indexQuickDownloads() map[string][]timedPull {
+	byNode := map[string][]timedPull{}
+	for _, p := range slices.Concat(e.downloads()...) {
+		if p.bytes >= tellingSize && p.rate() >= slowFactor*poorRate {
+			byNode[p.node] = append(byNode[p.node], p)
+		}
+	}
+	return byNode
+}
+
+// quickBeside returns a download from another registry that clears the node of a slow pull, or nil. Example: a node takes 10 minutes
+// for 600 MB from one registry, and meanwhile 8 s for 500 MB from another.
+func (e *exam) quickBeside(slow timedPull) *timedPull {
+	for _, p := range e.quickDownloads()[slow.node] {
+		near := p.ended.After(slow.began.Add(-sameCondition)) && p.began.Before(slow.ended.Add(sameCondition))
+		if near && p.host != slow.host && p.rate() >= slowFactor*slow.rate() {
+			return &p
+		}
+	}
+	return nil
+}
+
 // checkSlowNodes reports the nodes that are slow by themselves.
 func (e checks) checkSlowNodes() {
 	groups := e.downloads()
@@ -100,6 +131,8 @@ func (e checks) checkSlowNodes() {
 		case !l.inScope || seen.Has(l.imageOnNode()):
 		case l.crowded():
 			crowded = append(crowded, l)
+		case e.quickBeside(l.timedPull) != nil:
+			e.slowPaths.Insert(l.imageOnNode())
 		default:
 			others = append(others, l)
 		}

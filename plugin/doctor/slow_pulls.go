@@ -42,20 +42,24 @@ func filledCache(p timedPull, sameImage []timedPull) bool {
 
 // checkLongPulls reports, for each registry, the long pulls whose cause no comparison has found.
 func (e checks) checkLongPulls() {
-	pulls := e.timedPulls()
 	downloads := groupsByImage(e.downloads())
-	long := view.Where(pullsInScope(slices.Concat(pulls, e.runningPulls(pulls))), func(p timedPull) bool {
+	long := view.Where(pullsInScope(slices.Concat(e.timedPulls(), e.runningPulls())), func(p timedPull) bool {
 		awaited := !strings.HasPrefix(p.pod, prePullPrefix)
-		return p.isLong() && awaited && !e.explained.Has(p.imageOnNode()) && !filledCache(p, downloads[p.image])
+		slow := p.isLong() || e.slowPaths.Has(p.imageOnNode()) && p.took() >= slowFrom
+		return slow && p.behind == nil && awaited && !e.explained.Has(p.imageOnNode()) && !filledCache(p, downloads[p.image])
 	})
 	for _, ofRegistry := range groupPulls(long, func(p timedPull) string { return p.host }) {
 		worst := longestOf(ofRegistry)
 		ofImage := view.Where(ofRegistry, func(p timedPull) bool { return p.image == worst.image })
 		faster := view.Where(downloads[worst.image], func(p timedPull) bool { return slowFactor*p.took() <= worst.took() })
-		cause := causeOfLongPulls(ofImage, faster)
+		cause := e.causeOfLongPulls(ofImage, faster)
 		f := view.Finding{Registry: worst.host, Text: describeLongPulls(ofImage), Fix: cause.fix}
 		f.Facts = append(longPullFacts(ofRegistry, faster), pullFact("likely cause", "%s", cause.text))
-		if cause.ofSource {
+		switch {
+		case !cause.ofSource:
+		case endpointOf(worst.host).isLocal(): // no cache can be nearer
+			f.Fix = "check the registry or proxy that serves " + worst.host + " on " + worst.node + ", and what it fetches images from"
+		default:
 			e.slowSources.Insert(worst.host)
 		}
 		e.addSlow(f, ofRegistry)
@@ -117,12 +121,16 @@ type longCause struct {
 }
 
 // causeOfLongPulls judges the long pulls of one image. faster are the pulls of that image that took far less time.
-func causeOfLongPulls(pulls, faster []timedPull) longCause {
+func (e *exam) causeOfLongPulls(pulls, faster []timedPull) longCause {
 	worst := longestOf(pulls)
 	nodes := sets.New(nodesOfPulls(pulls)...)
 	ahead := "pre-pull it with `kubectl pace prepull`"
 	if onNewNodesOnly(pulls) { // a pre-pull on a new node begins no sooner than the pod's own pull
 		ahead = "put it into the nodes' disk image"
+	}
+	var quick *timedPull
+	for _, p := range pulls {
+		quick = cmp.Or(quick, e.quickBeside(p))
 	}
 	switch {
 	case !worst.running && worst.rate() >= fairRate:
@@ -131,6 +139,12 @@ func causeOfLongPulls(pulls, faster []timedPull) longCause {
 		return longCause{
 			text: fmt.Sprintf("%d pulls at once shared the node's disk and link", parallelOf(worst)),
 			fix:  "use faster disks, shrink the image, or " + ahead,
+		}
+	case quick != nil:
+		return longCause{
+			text:     fmt.Sprintf("the registry %s or the path to it, because %s pulled %s from another registry in %s", worst.host, quick.node, imageAndSize(*quick), rounded(quick.took())),
+			fix:      "check the status and the bandwidth limits of " + worst.host + ", and any proxy, firewall or private endpoint on the way there. Or add a cache near the nodes",
+			ofSource: true,
 		}
 	case nodes.Len() >= manyNodes:
 		return longCause{

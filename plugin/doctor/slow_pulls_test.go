@@ -7,6 +7,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/plugin/capture"
 )
 
 const renderImage = "harbor.corp/shop/render:2.0"
@@ -35,9 +37,127 @@ func pulledGigabytes(size int, took float64) func(builder) {
 
 // stillPulls adds a pod whose kubelet began a pull some time ago.
 func (b builder) stillPulls(node string, since time.Duration) *corev1.Pod {
-	p := b.pod("shop", "render", "two", renderImage, node, since)
-	b.event("Pod", "shop", p.Name, "Pulling", fmt.Sprintf("Pulling image %q", renderImage), since)
+	return b.stillPullsImage("render", renderImage, node, since)
+}
+
+func (b builder) stillPullsImage(app, image, node string, since time.Duration) *corev1.Pod {
+	p := b.pod("shop", app, "two", image, node, since)
+	b.event("Pod", "shop", p.Name, "Pulling", fmt.Sprintf("Pulling image %q", image), since)
 	return p
+}
+
+// pulledElsewhere is [builder.pulled] for an image of another registry.
+func (b builder) pulledElsewhere(node int, began, took float64) *corev1.Event {
+	event := b.pulled("tool", node, began, took, 0)
+	event.Message = strings.Replace(event.Message, "harbor.corp", "ghcr.io", 1)
+	b.Pods[len(b.Pods)-1].Spec.Containers[0].Image = "ghcr.io/shop/tool:2.0"
+	return event
+}
+
+// hangs lets the oldest pull of node-1 run for 12 minutes, and two pulls from Docker Hub for less.
+func hangs(image string, then ...func(builder)) func(builder) {
+	return func(b builder) {
+		b.stillPullsImage("first", image, "node-1", 12*time.Minute)
+		b.stillPullsImage("proxy", "nginx:1.27", "node-1", 10*time.Minute)
+		b.stillPullsImage("cache", "redis:7", "node-1", 8*time.Minute)
+		for _, change := range then {
+			change(b)
+		}
+	}
+}
+
+func TestPullsBehindOneThatHangsAreNotSlowThemselves(t *testing.T) {
+	t.Parallel()
+	const ofHub = "in front of docker.io"
+	blocked := func(plant func(builder), want ...string) incident {
+		want = append(want, "probably waiting in the kubelet's queue", "No later pull on node-1 has ended")
+		return incident{plant: plant, want: want, never: []string{ofHub, "in front of localhost", "slow-pull pulling docker.io"}}
+	}
+	parallel := func(plant func(builder)) incident {
+		return incident{plant: plant, want: []string{"slow-pull pulling docker.io", ofHub}, never: []string{"probably waiting"}}
+	}
+	atOnce := func(node string, n int32) func(builder) {
+		return func(b builder) {
+			b.Kubelets[node] = capture.Kubelet{SerializeImagePulls: new(false), MaxParallelImagePulls: &n}
+		}
+	}
+	checkIncidents(t, map[string]incident{
+		"a local registry":       blocked(hangs("localhost:8000/shop/api:4"), "2 pulls are", "serves localhost:8000 on node-1", "serializeImagePulls: false"),
+		"a remote registry":      blocked(hangs(renderImage), "in front of harbor.corp"),
+		"an earlier pull ended":  blocked(hangs(renderImage, func(b builder) { b.pulled("api", 1, 170, 60, 0) })),
+		"another node is served": blocked(hangs(renderImage, func(b builder) { b.pulled("api", 2, 600, 10, 0) })),
+		"two pulls at once": blocked(hangs(renderImage, atOnce("node-1", 2), func(b builder) {
+			b.stillPullsImage("second", "harbor.corp/shop/model:1", "node-1", 11*time.Minute)
+		}), "2 pulls are", "which is 2 on that node"),
+		"all began at once": {plant: func(b builder) {
+			b.stillPullsImage("a", "ghcr.io/shop/a:1", "node-1", 12*time.Minute)
+			b.stillPullsImage("b", "quay.io/shop/b:1", "node-1", 12*time.Minute)
+		}, want: []string{"1 pull is probably waiting", "another of them may be the first"}},
+
+		"a later pull ended":      parallel(hangs(renderImage, func(b builder) { b.pulled("api", 1, 600, 10, 0) })),
+		"a later pull failed":     parallel(hangs(renderImage, func(b builder) { b.failsFrom("api", 1, 600, unauthorized) })),
+		"a parallel kubelet":      parallel(hangs(renderImage, atOnce("node-1", 5))),
+		"a pool of parallel ones": parallel(hangs(renderImage, atOnce("node-2", 5))),
+		"replicas of one image": {plant: func(b builder) {
+			b.stillPulls("node-1", 12*time.Minute)
+			b.stillPulls("node-1", 10*time.Minute)
+		}, want: []string{"2 pods"}, never: []string{"probably waiting"}},
+		"a queue that has just formed": {plant: func(b builder) {
+			b.stillPulls("node-1", 2*time.Minute)
+			b.stillPullsImage("proxy", "nginx:1.27", "node-1", time.Minute)
+		}, want: []string{"HEALTHY"}},
+		"a local registry that throttles": {plant: allFail("429 Too Many Requests", "127.0.0.1:5000/shop/api:4"), never: []string{"in front of"}},
+	})
+}
+
+func TestAPullWaitsBehindOneOutsideTheScope(t *testing.T) {
+	t.Parallel()
+	b := healthy()
+	hangs(renderImage)(b)
+	pod := b.Pods[len(b.Pods)-1].Name
+	d := Diagnose(b.Snapshot, Scope{Name: "pod/" + pod, Namespace: "shop", Pod: pod})
+	if slowChecks(d) != CheckSlowQueue || !strings.Contains(fmt.Sprint(d.Findings), renderImage) {
+		t.Errorf("findings %+v, want only a queue behind %s", d.Findings, renderImage)
+	}
+}
+
+func TestAQuickPullFromAnotherRegistryClearsTheNode(t *testing.T) {
+	t.Parallel()
+	const path = "the registry harbor.corp or the path to it"
+	crawls := func(then func(builder)) func(builder) {
+		return func(b builder) {
+			b.pulled("render", 2, 0, 40, 0)
+			b.stillPulls("node-1", 10*time.Minute)
+			then(b)
+		}
+	}
+	ofRegistry := func(plant func(builder)) incident {
+		return incident{plant: plant, want: []string{path, "ghcr.io/shop/tool:2.0 (400 MB)", "in front of harbor.corp"}, never: []string{"disk", "cordon"}}
+	}
+	ofNode := func(plant func(builder)) incident {
+		return incident{plant: plant, want: []string{"disk"}, never: []string{path}}
+	}
+	checkIncidents(t, map[string]incident{
+		"meanwhile":   ofRegistry(crawls(func(b builder) { b.pulledElsewhere(1, 600, 8) })),
+		"just before": ofRegistry(crawls(func(b builder) { b.pulledElsewhere(1, 200, 8) })),
+		"pulls that have ended": ofRegistry(func(b builder) {
+			oneSlowNode(b)
+			b.pulledElsewhere(3, 150, 8)
+		}),
+		"many nodes": ofRegistry(func(b builder) {
+			b.burst("render", 0, 400)
+			b.pulledElsewhere(12, 450, 8)
+		}),
+
+		"on another node":    ofNode(crawls(func(b builder) { b.pulledElsewhere(3, 600, 8) })),
+		"long before":        ofNode(crawls(func(b builder) { b.pulledElsewhere(1, -1800, 8) })),
+		"slowly too":         ofNode(crawls(func(b builder) { b.pulledElsewhere(1, 600, 110) })),
+		"it had most layers": ofNode(crawls(func(b builder) { b.pulledElsewhere(1, 600, 1) })),
+		"a tiny image": ofNode(crawls(func(b builder) {
+			event := b.pulledElsewhere(1, 600, 0.2)
+			event.Message = strings.Replace(event.Message, "400000000", "4000000", 1)
+		})),
+	})
 }
 
 func TestLongPullsNeedNoComparison(t *testing.T) {
