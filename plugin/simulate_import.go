@@ -92,6 +92,13 @@ const simulateWithin = 4 * time.Second
 // simulateUpgrade simulates that nodes are replaced, without Pace and with it. It returns nil if no limit is known.
 // The caller bounds ctx by simulateWithin.
 func (s *session) simulateUpgrade(ctx context.Context, read capture.Cluster, replaced func(*corev1.Node) bool, count int) *view.Upgrade {
+	timedOut := "the simulator needs longer than " + simulateWithin.String() + "; use `" + s.env.program() + " simulate import` to run it separately"
+	if ctx.Err() != nil { // reading a large cluster took all the time, and the scenario would take more
+		if len(read.Budgets) == 0 {
+			return nil
+		}
+		return &view.Upgrade{Nodes: count, Not: timedOut}
+	}
 	upgrade, err := capture.Upgrade(read, replaced, count)
 	if err != nil {
 		return &view.Upgrade{Not: err.Error()}
@@ -103,7 +110,7 @@ func (s *session) simulateUpgrade(ctx context.Context, read capture.Cluster, rep
 	r, err := simulate.Run(ctx, upgrade, simulate.Options{Version: s.env.Version, Now: s.env.Now})
 	switch {
 	case ctx.Err() != nil:
-		out.Not = "the simulator needs longer than " + simulateWithin.String() + "; use `" + s.env.program() + " simulate import` to run it separately"
+		out.Not = timedOut
 	case err != nil:
 		out.Not = err.Error()
 	default:

@@ -208,3 +208,16 @@ func TestAFailureThatIsOverAsksForNoMoreThanItNeeds(t *testing.T) {
 		},
 	})
 }
+
+func TestOwnLimitsNamesTheKubeletsThatRefuse(t *testing.T) {
+	t.Parallel()
+	b := healthy()
+	b.waits("shop", "web", newImage, "node-1", hubLimit)
+	if got := OwnLimits(b.Snapshot); len(got) > 0 {
+		t.Errorf("nodes %v, want none", got)
+	}
+	b.waits("shop", "web", newImage, "node-2", kubeletLimit)
+	if got := OwnLimits(b.Snapshot); !slices.Equal(got, []string{"node-2"}) {
+		t.Errorf("nodes %v, want node-2", got)
+	}
+}

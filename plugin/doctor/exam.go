@@ -59,6 +59,9 @@ type exam struct {
 
 	// These remember their answers: a cluster has thousands of pods with the same images.
 	pullsOf           func(*corev1.Pod) []kube.Pull
+	podsByName        func() map[podKey]*corev1.Pod
+	owners            func() ownerIndex
+	podsWithoutPull   func() sets.Set[podKey]
 	imageOf           func(ref string) kube.Pull // empty if the reference is not valid
 	holders           func(core.Image) sets.Set[string]
 	helped            func(host string) []failure
@@ -87,7 +90,10 @@ type remedies struct{ *exam }
 
 func newExam(s *Snapshot, scope Scope) *exam {
 	e := &exam{Snapshot: s, scope: scope, nodes: map[string]*corev1.Node{}, scopeNodes: sets.New(scope.Node), runningPods: map[core.Image][]*corev1.Pod{}, held: map[string]int{}, heldForImage: sets.New[kube.Owner]()}
-	e.pullsOf = remembering(func(p *corev1.Pod) []kube.Pull { return kube.Pulls(&p.Spec) })
+	e.pullsOf = remembering(pullsByImages())
+	e.podsByName = sync.OnceValue(e.indexPods)
+	e.owners = sync.OnceValue(e.knownOwners)
+	e.podsWithoutPull = sync.OnceValue(e.findPodsWithoutPull)
 	e.imageOf = remembering(func(ref string) kube.Pull {
 		image, host, _ := kube.NormalImage(ref)
 		return kube.Pull{Image: image, Host: host}
@@ -148,6 +154,29 @@ func remembering[K comparable, V any](read func(K) V) func(K) V {
 		}
 		return value
 	}
+}
+
+// pullsByImages returns [kube.Pulls] for a pod, which parses the references only once for all pods that have the same.
+func pullsByImages() func(*corev1.Pod) []kube.Pull {
+	known := map[string][]kube.Pull{}
+	return func(p *corev1.Pod) []kube.Pull {
+		key := ""
+		for _, c := range kube.ImageUsers(&p.Spec) {
+			key += c.Image + "\n" + string(c.ImagePullPolicy) + "\n"
+		}
+		if _, parsed := known[key]; !parsed {
+			known[key] = kube.Pulls(&p.Spec)
+		}
+		return known[key]
+	}
+}
+
+func (e *exam) indexPods() map[podKey]*corev1.Pod {
+	pods := make(map[podKey]*corev1.Pod, len(e.Pods))
+	for i := range e.Pods {
+		pods[podKey{e.Pods[i].Namespace, e.Pods[i].Name}] = &e.Pods[i]
+	}
+	return pods
 }
 
 // nodesInScope returns the names of the nodes in scope that match, sorted.

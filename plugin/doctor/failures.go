@@ -142,11 +142,9 @@ func (e *exam) failureInScope(f failure) bool {
 
 // failuresFromEvents returns the newest failure of each pull that events know. The pull may have succeeded since.
 func (e *exam) failuresFromEvents() map[pullKey]failure {
-	pods := map[podKey]*corev1.Pod{}
-	for i := range e.Pods {
-		pods[podKey{e.Pods[i].Namespace, e.Pods[i].Name}] = &e.Pods[i]
-	}
-	latest, owners := map[pullKey]failure{}, e.knownOwners()
+	type answer struct{ message, host string }
+	classify := remembering(func(a answer) feedback.Failure { return feedback.Classify("", a.message, a.host) })
+	latest := map[pullKey]failure{}
 	for i := range e.Events {
 		ev := &e.Events[i]
 		image, failed := failedImage(ev)
@@ -155,16 +153,18 @@ func (e *exam) failuresFromEvents() map[pullKey]failure {
 		}
 		name, pod := e.imageOf(image), ev.InvolvedObject
 		f := failure{
-			Failure:        feedback.Classify("", ev.Message, name.Host),
-			affectedPod:    affectedPod{pod.Namespace, pod.Name, ev.Source.Host, owners.of(pod.Namespace, pod.Name)},
-			kubeletMessage: kubeletMessage{ev.Message, Events}, named: pods[podKey{pod.Namespace, pod.Name}], image: name.Image, host: name.Host,
+			Failure:        classify(answer{message: ev.Message, host: name.Host}),
+			affectedPod:    affectedPod{namespace: pod.Namespace, pod: pod.Name, node: ev.Source.Host},
+			kubeletMessage: kubeletMessage{ev.Message, Events}, named: e.podsByName()[podKey{pod.Namespace, pod.Name}], image: name.Image, host: name.Host,
 			reason: ev.Reason, tries: timesSeen(ev),
 		}
 		f.from, f.to = kube.EventTimes(ev)
-		if p := f.named; p != nil && p.UID == pod.UID { // else the pod is gone, or another has its name
+		if p := f.named; p != nil && p.UID == pod.UID {
 			f.owner, f.node = e.workloadOf(p), cmp.Or(p.Spec.NodeName, f.node)
 			f.ongoing = e.stillTries(p, f.to)
 			f.healed = !f.ongoing && slices.Contains(e.imagesServed(p), f.image)
+		} else { // the pod is gone, or another has its name
+			f.owner = e.owners().of(pod.Namespace, pod.Name)
 		}
 		key := pullKey{pod.UID, name.Image}
 		if earlier, ok := latest[key]; ok {
@@ -190,6 +190,9 @@ func timesSeen(ev *corev1.Event) int {
 // OwnLimits returns up to two nodes whose kubelets refuse pulls because of their own limit. Their configuration says
 // which limit that is.
 func OwnLimits(s *Snapshot) []string {
+	if !s.mentions("QPS") { // an exam of 30,000 pods is not worth it
+		return nil
+	}
 	var nodes []string
 	for _, f := range newExam(s, Scope{}).failures {
 		if f.Class == feedback.KubeletQPS && f.node != "" {
@@ -197,6 +200,19 @@ func OwnLimits(s *Snapshot) []string {
 		}
 	}
 	return nodes[:min(len(nodes), 2)]
+}
+
+// mentions reports whether an Event or a waiting container has a word in its message.
+func (s *Snapshot) mentions(word string) bool {
+	says := func(c corev1.ContainerStatus) bool {
+		return c.State.Waiting != nil && strings.Contains(c.State.Waiting.Message, word)
+	}
+	for i := range s.Pods {
+		if status := &s.Pods[i].Status; slices.ContainsFunc(status.InitContainerStatuses, says) || slices.ContainsFunc(status.ContainerStatuses, says) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.Events, func(ev corev1.Event) bool { return strings.Contains(ev.Message, word) })
 }
 
 // Verdict is who is at fault for an image that pods of a namespace cannot pull.

@@ -112,12 +112,15 @@ func (e checks) checkMovedTags() {
 	type tagged struct{ image, platform string }
 	digests, owners := map[tagged]string{}, map[string][]kube.Owner{}
 	images, all := sets.New[string](), sets.New[kube.Owner]()
-	for _, p := range e.activePods {
-		platform := ""
-		if n := e.nodes[p.Spec.NodeName]; n != nil {
-			kind, _ := parseRuntime(n.Status.NodeInfo.ContainerRuntimeVersion)
-			platform = n.Status.NodeInfo.Architecture + " " + kind
+	platformOf := remembering(func(n *corev1.Node) string {
+		if n == nil {
+			return ""
 		}
+		kind, _ := parseRuntime(n.Status.NodeInfo.ContainerRuntimeVersion)
+		return n.Status.NodeInfo.Architecture + " " + kind
+	})
+	for _, p := range e.activePods {
+		platform := platformOf(e.nodes[p.Spec.NodeName])
 		for _, s := range p.Status.ContainerStatuses {
 			i := slices.IndexFunc(p.Spec.Containers, func(c corev1.Container) bool { return c.Name == s.Name })
 			_, digest, ok := strings.Cut(s.ImageID, "@")

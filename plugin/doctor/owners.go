@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/pacer/kube"
 )
@@ -74,8 +75,13 @@ func (e *exam) knownOwners() ownerIndex {
 		stem := rs.Name + "-"
 		index.add(stem[:min(len(stem), 58)], kube.Owner{Kind: ref.Kind, Namespace: rs.Namespace, Name: ref.Name})
 	}
+	seen := sets.New[podKey]() // pods with the same generateName have the same stem
 	for i := range e.Pods {
 		p := &e.Pods[i]
+		if p.GenerateName != "" && seen.Has(podKey{p.Namespace, p.GenerateName}) {
+			continue
+		}
+		seen.Insert(podKey{p.Namespace, p.GenerateName})
 		owner := e.workloadOf(p)
 		if metav1.GetControllerOfNoCopy(p) != nil || generatedName.MatchString(p.Name) {
 			index.add(stemOf(p.Name), owner)

@@ -66,15 +66,9 @@ func (p timedPull) downloaded() bool {
 // readTimedPulls returns the recent pulls of the whole cluster in the order in which they began. Pulls outside the scope
 // are needed for comparison.
 func (e *exam) readTimedPulls() []timedPull {
-	pods := map[podKey]*corev1.Pod{}
-	for i := range e.Pods {
-		pods[podKey{e.Pods[i].Namespace, e.Pods[i].Name}] = &e.Pods[i]
-	}
-	owners := e.knownOwners()
 	var pulls []timedPull
 	for i := range e.Events {
-		about := e.Events[i].InvolvedObject
-		if p, ok := e.timedPullOf(&e.Events[i], pods[podKey{about.Namespace, about.Name}], owners); ok {
+		if p, ok := e.timedPullOf(&e.Events[i]); ok {
 			pulls = append(pulls, p)
 		}
 	}
@@ -94,8 +88,8 @@ func compareStarts(a, b timedPull) int {
 	return cmp.Or(a.began.Compare(b.began), cmp.Compare(a.node, b.node), cmp.Compare(a.image, b.image), cmp.Compare(a.pod, b.pod))
 }
 
-// timedPullOf reads one Event. named is the pod that now has the name in the Event, or nil.
-func (e *exam) timedPullOf(ev *corev1.Event, named *corev1.Pod, owners ownerIndex) (timedPull, bool) {
+// timedPullOf reads one Event.
+func (e *exam) timedPullOf(ev *corev1.Event) (timedPull, bool) {
 	report, ok := pulled.Read(ev)
 	about := ev.InvolvedObject
 	_, ended := kube.EventTimes(ev)
@@ -103,18 +97,20 @@ func (e *exam) timedPullOf(ev *corev1.Event, named *corev1.Pod, owners ownerInde
 		return timedPull{}, false
 	}
 	name := e.imageOf(report.Image)
-	owner := owners.of(about.Namespace, about.Name)
+	named := e.podsByName()[podKey{about.Namespace, about.Name}]
 	p := timedPull{
-		affectedPod: affectedPod{about.Namespace, about.Name, cmp.Or(ev.Source.Host, ev.ReportingInstance), owner},
+		affectedPod: affectedPod{namespace: about.Namespace, pod: about.Name, node: cmp.Or(ev.Source.Host, ev.ReportingInstance)},
 		image:       name.Image, host: name.Host, began: ended.Add(-report.Took), ended: ended,
 		queued: report.Queued, bytes: report.Bytes, mayBeWarm: true,
 	}
 	if named != nil && named.UID == about.UID {
 		p.affectedPod, p.named = e.affected(named), named
 		p.mayBeWarm = !slices.ContainsFunc(e.pullsOf(named), func(pull kube.Pull) bool { return pull.Image == p.image && !pull.Always })
+	} else {
+		p.owner = e.owners().of(about.Namespace, about.Name)
 	}
 	p.onNewNode = e.wasNew(p.node, p.began)
-	p.inScope = e.failureInScope(failure{affectedPod: p.affectedPod, named: named}) || owner == e.scope.Owner
+	p.inScope = e.failureInScope(failure{affectedPod: p.affectedPod, named: named}) || p.owner == e.scope.Owner
 	return p, p.image != "" && safe(p.node) && len(p.node) <= validation.DNS1123SubdomainMaxLength
 }
 

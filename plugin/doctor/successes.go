@@ -23,13 +23,23 @@ type nodeAtRegistry struct{ node, host string }
 
 // findPulls collects what failed and what succeeded meanwhile, so that each failure can be judged by what happens beside it.
 func (e *exam) findPulls() {
+	failures := view.Where(e.allFailures, func(f failure) bool { return !f.neverPulls() })
 	failedUntil := map[string]time.Time{} // by registry. A later success shows that it has recovered, and nothing about nodes
-	for _, f := range e.allFailures {
-		if !f.neverPulls() {
+	for _, f := range failures {
+		failedUntil[f.host] = quota.Later(failedUntil[f.host], e.lastSeen(f))
+	}
+	// Successes come first, because each would otherwise be compared with every failing image.
+	e.addStartedPods(failedUntil)
+	e.addOverlappingPulls(failedUntil)
+	for _, f := range failures {
+		if !f.healed {
 			e.beside.Failed(e.failingSince(f), f.attempt())
-			failedUntil[f.host] = quota.Later(failedUntil[f.host], e.lastSeen(f))
 		}
 	}
+}
+
+// addStartedPods notes which pods got each image. It counts their pulls by when the pods were created.
+func (e *exam) addStartedPods(failedUntil map[string]time.Time) {
 	firstSeen := map[core.Image]time.Time{}
 	for i := range e.Pods {
 		for _, image := range e.imagesServed(&e.Pods[i]) {
@@ -52,12 +62,14 @@ func (e *exam) findPulls() {
 			}
 		}
 	}
-	e.addOverlappingPulls(failedUntil)
 }
 
 // addOverlappingPulls counts the pulls that Events report by when they ended. Example: eight nodes begin at 10:00:00, three are
 // denied at 10:00:02, and five have the image at 10:00:15. The five began before the first failure, and still clear the image.
 func (e *exam) addOverlappingPulls(failedUntil map[string]time.Time) {
+	if len(failedUntil) == 0 {
+		return
+	}
 	failingNodes := sets.New[nodeAtRegistry]()
 	failedPods := sets.New[podKey]()
 	revocable := sets.New[core.Image]()
@@ -95,8 +107,8 @@ func (p affectedPod) attempt(image core.Image, login string) feedback.Attempt {
 	return feedback.Attempt{Pod: core.PodID(p.namespace + "/" + p.pod), Image: image, Workload: p.owner.String(), Node: core.NodeID(p.node), Login: login}
 }
 
-// podsWithoutPull returns the pods whose nodes had an image already.
-func (e *exam) podsWithoutPull() sets.Set[podKey] {
+// findPodsWithoutPull returns the pods whose nodes had an image already.
+func (e *exam) findPodsWithoutPull() sets.Set[podKey] {
 	pods := sets.New[podKey]()
 	for i := range e.Events {
 		if ev := &e.Events[i]; ev.Reason == "Pulled" && strings.Contains(ev.Message, "already present on machine") {
@@ -108,12 +120,16 @@ func (e *exam) podsWithoutPull() sets.Set[podKey] {
 
 // imagesServed returns the images that containers of the pod got, and that a node may pull.
 func (e *exam) imagesServed(p *corev1.Pod) (images []core.Image) {
-	statuses := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
-	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
-		served := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.ImageID != "" })
-		if image := e.imageOf(c.Image).Image; served && image != "" && c.ImagePullPolicy != corev1.PullNever {
-			images = view.AppendNew(images, image)
+	add := func(containers []corev1.Container, statuses []corev1.ContainerStatus) {
+		for i := range containers {
+			c := &containers[i]
+			served := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.ImageID != "" })
+			if image := e.imageOf(c.Image).Image; served && image != "" && c.ImagePullPolicy != corev1.PullNever {
+				images = view.AppendNew(images, image)
+			}
 		}
 	}
+	add(p.Spec.InitContainers, p.Status.InitContainerStatuses)
+	add(p.Spec.Containers, p.Status.ContainerStatuses)
 	return images
 }
