@@ -295,7 +295,7 @@ func TestWithoutAPrePullHoldsRestOnTheQuota(t *testing.T) {
 	}
 }
 
-// CRI-O charges each replacement again. Another node has pulled the new image, and each pull takes a quarter of the quota.
+// CRI-O charges each replacement again. Another node has pulled the new image, and the three old pods have used 3 of 10 pulls.
 func TestOnCRIOADeletionPassesOnItsQuotaUnlessItsImageIsInDoubt(t *testing.T) {
 	t.Parallel()
 	for risk, want := range map[pullfirst.Risk]v1alpha1.DeletionState{pullfirst.QuotaShort: released, pullfirst.ImageMissing: pulling} {
@@ -304,7 +304,7 @@ func TestOnCRIOADeletionPassesOnItsQuotaUnlessItsImageIsInDoubt(t *testing.T) {
 		container.ImagePullPolicy = corev1.PullAlways
 		other := readyNode("d")
 		other.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/" + container.Image}}}
-		b := pullFirstBench(t, 4, nil, agent, other)
+		b := pullFirstBench(t, 10, nil, agent, other)
 		var pods []*corev1.Pod
 		for i, name := range []string{"a", "b", "c"} {
 			node := readyNode(name)
