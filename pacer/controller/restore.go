@@ -51,8 +51,16 @@ type restorer struct {
 	resting map[types.UID]*appsv1.Deployment
 	// spared says of a workload that all its remaining pods could start together with the last one that did.
 	spared map[kube.Owner]bool
+	// began has the time at which each rollout that reuses a ReplicaSet was first seen with no pod held.
+	began map[reuse]time.Time
 	// leadsSince is the time of the first turn.
 	leadsSince time.Time
+}
+
+// reuse identifies a rollout to a ReplicaSet that an earlier one made.
+type reuse struct {
+	deployment types.UID
+	revision   int
 }
 
 func newRestorer(c client.Client, events recorder.EventRecorder, price priceFunc, suspensions *suspensions) *restorer {
@@ -77,6 +85,7 @@ func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Trac
 		}
 	}
 	deployments := r.altered(tracker, d)
+	r.dateReuses(now, deployments)
 	resting := make([]bool, len(deployments))
 	for i, altered := range deployments {
 		resting[i] = r.rests(altered)
@@ -164,6 +173,20 @@ func (r *restorer) altered(tracker *kube.Tracker, d engine.Decision) []kube.Alte
 	}
 	r.spared = spared
 	return deployments
+}
+
+// dateReuses notes when the rollouts began that reuse a ReplicaSet. By the age of that ReplicaSet, a second attempt would seem
+// to stand still before its first pod is seen, and would get its maxUnavailable back.
+func (r *restorer) dateReuses(now time.Time, deployments []kube.Altered) {
+	began := map[reuse]time.Time{}
+	for i := range deployments {
+		if altered := &deployments[i]; altered.Reused > 0 {
+			rollout := reuse{deployment: altered.Deployment.UID, revision: altered.Reused}
+			altered.Began = cmp.Or(r.began[rollout], now)
+			began[rollout] = altered.Began
+		}
+	}
+	r.began = began
 }
 
 // rests reports whether a Deployment has not changed since it needed no write.

@@ -22,6 +22,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/intake"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -61,6 +62,27 @@ func TestARolloutThatLacksOnlyRoomGetsItsMaxUnavailableBack(t *testing.T) {
 		saved, isHeld := gate.SavedOf(web)
 		if !isHeld || saved.Strategy() == lacksOnlyRoom || *web.Spec.ProgressDeadlineSeconds != gate.Lifted {
 			t.Errorf("lacks only room: %t. The Deployment has %s, and must keep the deadline of a hold", lacksOnlyRoom, shop.Fields(web))
+		}
+	}
+}
+
+// The ReplicaSet of a second attempt is old, and wants pods that the controller has yet to see.
+func TestASecondAttemptKeepsItsOldPodsUntilItStandsStill(t *testing.T) {
+	t.Parallel()
+	held := shop.HeldDeployment(func(d *appsv1.Deployment) {
+		d.Annotations["deployment.kubernetes.io/revision"] = "4"
+		d.Status.ObservedGeneration = 1
+	})
+	b := makeBench(t, interceptor.Funcs{}, shop.Budget(1), shop.Policy(), shop.Namespace(nil), held, shop.ReplicaSet("v1", 4, shop.Returned, shop.Serving))
+	for _, step := range []struct {
+		after time.Duration
+		want  string
+	}{{0, shop.Imposed}, {intake.RolloutQuietTime - time.Second, shop.Imposed}, {time.Second, shop.Untouched}} {
+		if err := b.take(step.after); err != nil {
+			t.Fatal(err)
+		}
+		if got := shop.Fields(shop.Web(t, b.client)); got != step.want {
+			t.Errorf("%s later: got %s, want %s", step.after, got, step.want)
 		}
 	}
 }

@@ -23,8 +23,9 @@ type Workload[T any] struct {
 type Revision[T any] struct {
 	Template T
 	// Number is higher than those of all revisions that were current before. A revision that becomes current again
-	// gets a new number, and has Returned.
+	// gets a new number, and has Returned. First is the lowest number that it has had.
 	Number   int
+	First    int
 	Returned bool
 	Created  time.Time
 	// Wanted is how many pods of it there should be, Live how many there are. Served is the most that served at once
@@ -43,21 +44,48 @@ func (w *Workload[T]) IsSteady(wanted, available int) bool {
 	return w.Settled && wanted >= 2 && available >= wanted
 }
 
-// GoesBack reports whether pods of a revision belong to a rollback, until that is complete. The revision is current
-// and was so before, or an earlier one was created after it. Only going back to an old template leads to that.
+// GoesBack reports whether pods of a revision belong to a rollback, until that is complete. A rollback returns to what ran before.
+//
+// Kubernetes does not record whether the pods of a ReplicaSet ever ran, but the order of the revisions tells, even after a restart.
+// Say that v1 runs, v2 times out, and Helm returns to v1: that is a rollback. The next attempt reuses the ReplicaSet of v2, but it
+// leaves the older v1, so it is a rollout. So is a return from v3 to v2 while v1 has pods, because v2 never replaced them.
 func (w *Workload[T]) GoesBack(r *Revision[T]) bool {
-	back := false
+	left := w.previous(r)
+	if left == nil || left.Number >= r.Number || !r.predates(left) {
+		return false
+	}
+	underWay := !w.Settled
 	for _, other := range w.Revisions {
-		if other == r {
+		if other == r || other.Wanted == 0 {
 			continue
 		}
-		if other.Number >= r.Number {
+		if !r.predates(other) {
 			return false
 		}
-		older, underWay := r.Returned || other.Created.After(r.Created), other.Wanted > 0 || !w.Settled
-		back = back || older && underWay
+		underWay = true
 	}
-	return back
+	return underWay
+}
+
+// KeepsOldPods reports whether a rollout to a revision must keep its old pods while the new ones may wait. A rollback need not, as
+// its pods go to nodes that have their images. imagesGone reports whether no node does: then it waits like any other rollout.
+func (w *Workload[T]) KeepsOldPods(r *Revision[T], imagesGone func() bool) bool {
+	return !w.GoesBack(r) || imagesGone()
+}
+
+// previous returns the revision other than r that was current last, or nil.
+func (w *Workload[T]) previous(r *Revision[T]) (last *Revision[T]) {
+	for _, other := range w.Revisions {
+		if other != r && (last == nil || other.Number > last.Number) {
+			last = other
+		}
+	}
+	return last
+}
+
+// predates reports whether the current revision existed before another. Times of creation are whole seconds, so numbers count too.
+func (r *Revision[T]) predates(other *Revision[T]) bool {
+	return r.Created.Before(other.Created) || r.Returned && r.First <= other.First
 }
 
 // Ahead returns what is still to come after the pods of a revision in a lane: how many more pods, and the revision
@@ -70,12 +98,7 @@ func (w *Workload[T]) Ahead(r *Revision[T], lane engine.Lane) (more int, back *R
 	if lane != engine.LaneNormal || w.Settled {
 		return more, nil
 	}
-	for _, other := range w.Revisions {
-		if other != r && (back == nil || other.Number > back.Number) {
-			back = other
-		}
-	}
-	return more, back
+	return more, w.previous(r)
 }
 
 // Brings returns how far a pod is that only brings images to its node, such as those of a new node's DaemonSets. It

@@ -2,7 +2,6 @@ package kube
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -27,6 +26,8 @@ type Case struct {
 	Job        *batchv1.Job
 	// Unguarded says that its Deployment may delete old pods before this one is ready, and that
 	// nothing keeps them while this one is held.
+	//
+	// Deprecated: admission no longer sets it, because the pods of a rollback need the gate to be placed.
 	Unguarded bool
 	// Gated is how many pods of the namespace are held already.
 	Gated int
@@ -277,35 +278,6 @@ func holdable(j *batchv1.Job) bool {
 	ref := metav1.GetControllerOf(j)
 	ownController := j.Spec.ManagedBy == nil || *j.Spec.ManagedBy == jobController
 	return ownController && (ref == nil || ref.Kind == cronJobKind)
-}
-
-// Unguarded reports whether a rollout to the newest ReplicaSet deletes old pods before new ones are
-// ready, and Pace did not prevent it. That happens if the limit was far when the rollout began, if
-// the webhook was away, or if the rollout goes back. In doubt it is false: the Deployment may be
-// older than the write that made the ReplicaSet.
-func Unguarded(d *appsv1.Deployment, newest string, sets []appsv1.ReplicaSet) bool {
-	if !DeletesFirst(d) || isAltered(d) {
-		return false
-	}
-	known, oldPods := false, false
-	for i := range sets {
-		rs := &sets[i]
-		switch owner := metav1.GetControllerOf(rs); {
-		case owner == nil || owner.UID != d.UID:
-		case rs.Name == newest:
-			known = SameTemplate(d, &rs.Spec.Template)
-		case ptr.Deref(rs.Spec.Replicas, 1) > 0:
-			oldPods = true
-		}
-	}
-	return known && oldPods
-}
-
-// Returned reports whether a ReplicaSet was the newest before: its Deployment went back to it. Source:
-// SetNewReplicaSetAnnotations in pkg/controller/deployment/util of Kubernetes 1.37.
-func Returned(name string, sets []appsv1.ReplicaSet) bool {
-	i := slices.IndexFunc(sets, func(rs appsv1.ReplicaSet) bool { return rs.Name == name })
-	return i >= 0 && sets[i].Annotations[historyAnnotation] != ""
 }
 
 // quoteHash stands for the hash of a revision that does not exist yet.

@@ -45,6 +45,9 @@ type Altered struct {
 	// Began is when the ReplicaSet of its newest template was made. Its first pods come a moment
 	// later, and may be held.
 	Began time.Time
+	// Reused is the new revision number of that ReplicaSet if an earlier rollout made it, and otherwise 0. No object then records
+	// when this rollout began.
+	Reused int
 }
 
 // Owner returns the Deployment as the workload of its pods.

@@ -326,6 +326,19 @@ func (f *Fleet) Lacking(nodes []string, spec *corev1.PodSpec) []Pull {
 	})
 }
 
+// ImagesGone reports whether each node that such pods may use is known to lack one of their images.
+func (f *Fleet) ImagesGone(spec *corev1.PodSpec) bool {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	images := Pulls(spec)
+	for n := range f.eachFitting(spec) {
+		if n.truncated || !slices.ContainsFunc(images, func(p Pull) bool { return !n.has(p.Image) }) {
+			return false
+		}
+	}
+	return true
+}
+
 // maxSearched is how many nodes a new pod is compared with. More would delay its admission by
 // milliseconds, and images are hardly ever on that many.
 const maxSearched = 1000

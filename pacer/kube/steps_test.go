@@ -280,6 +280,21 @@ func TestAStepThatGoesBackIsARollback(t *testing.T) {
 	}
 }
 
+func TestAStepThatIsTriedAgainIsNoRollback(t *testing.T) {
+	t.Parallel()
+	tr := makeTracker(t)
+	stable, again := rolloutSet("v1", 3, -time.Hour), rolloutSet("v2", 4, 0)
+	stable.Annotations[rolloutHistory] = "1"
+	again.Annotations[rolloutHistory] = "2"
+	tr.ReplicaSet(stable)
+	tr.ReplicaSet(again)
+	tr.Rollout(start, makeRollout(t, 0, ""))
+	_, events := tr.AskStep(start, stepOf("0"), start, nil)
+	if groups := groupsOf(events); len(groups) != 1 || groups[0].Lane != engine.LaneNormal {
+		t.Errorf("groups %+v, want one in the normal lane", groups)
+	}
+}
+
 // TestAnOrderIsNoRollback: controllers of Deployments and Rollouts write the current revision into
 // its own history whenever an annotation changes. So an order on a workload must not look like a
 // rollback.

@@ -24,8 +24,8 @@ import (
 // current, and rolloutRevision those of a Rollout. A rollback gives the old one a new, higher number.
 const revisionAnnotation, rolloutRevision = "deployment.kubernetes.io/revision", "rollout.argoproj.io/revision"
 
-// historyAnnotation lists the numbers that a ReplicaSet had, such as "2,5". Only a rollback puts an
-// earlier number there.
+// historyAnnotation lists the numbers that a ReplicaSet had, such as "2,5". Only a return to its
+// template puts an earlier number there.
 const historyAnnotation, rolloutHistory = revisionAnnotation + "-history", rolloutRevision + "-history"
 
 // Revision returns the number of a revision. Zero: it has none yet.
@@ -35,17 +35,18 @@ func Revision(o metav1.Object) int {
 	return n
 }
 
-// wasEarlier reports whether a history has a number below the current one. Controllers also write
-// the current number there when they copy another annotation.
+// firstRevision returns the lowest number that a ReplicaSet has had. Controllers also write the
+// current number into the history when they copy another annotation.
 //
 // Revision 5, history "2,5": it was revision 2 before. Revision 5, history "5": it is new.
-func wasEarlier(revision int, history string) bool {
-	for text := range strings.SplitSeq(history, ",") {
-		if n, err := strconv.Atoi(text); err == nil && n < revision {
-			return true
+func firstRevision(rs *appsv1.ReplicaSet) int {
+	first := Revision(rs)
+	for text := range strings.SplitSeq(cmp.Or(rs.Annotations[historyAnnotation], rs.Annotations[rolloutHistory]), ",") {
+		if n, err := strconv.Atoi(text); err == nil {
+			first = min(first, n)
 		}
 	}
-	return false
+	return first
 }
 
 // isSettled reports whether the last rollout of a Deployment is complete.

@@ -73,6 +73,9 @@ func (t *Tracker) Unheld(a Altered) Altered {
 	if r := w.newest(); r != nil {
 		a.Seen = true
 		a.Began = r.Created
+		if r.Returned {
+			a.Reused = r.Number
+		}
 		a.Coming = r.Live < w.Replicas
 		a.NoRoom = a.NoRoom || r.Live < r.Wanted
 	}

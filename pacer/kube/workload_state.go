@@ -101,7 +101,8 @@ func (r *replicaSet) observe(rs *appsv1.ReplicaSet) {
 	r.Number = Revision(rs)
 	r.Created = rs.CreationTimestamp.Time
 	r.Template = &rs.Spec.Template
-	r.Returned = wasEarlier(r.Number, cmp.Or(rs.Annotations[historyAnnotation], rs.Annotations[rolloutHistory]))
+	r.First = firstRevision(rs)
+	r.Returned = r.First < r.Number
 	r.Wanted = int(ptr.Deref(rs.Spec.Replicas, 1))
 	r.Served = min(max(r.Served, int(rs.Status.ReadyReplicas)), r.Wanted)
 	r.reportedPods = int(rs.Status.Replicas)

@@ -34,6 +34,10 @@ func TestLanes(t *testing.T) {
 		"scaled up long after going back": {sets: []*appsv1.ReplicaSet{makeSet("v1", 3, 2, 0, 0), makeSet("v2", 2, 0, 0, time.Hour)},
 			complete: true, pods: []*corev1.Pod{makePod("v1", 1)}},
 		"forward again after going back": {sets: []*appsv1.ReplicaSet{makeSet("v1", 3, 2, 2, 0), makeSet("v2", 4, 1, 0, time.Hour)}, pods: []*corev1.Pod{makePod("v2", 1)}},
+		"tried again after going back": {sets: []*appsv1.ReplicaSet{returned(makeSet("v1", 3, 2, 2, 0)), wasRevision("2", makeSet("v2", 4, 1, 0, time.Hour))},
+			pods: []*corev1.Pod{makePod("v2", 1)}},
+		"tried again, all made in the same second": {sets: []*appsv1.ReplicaSet{wasRevision("1,3", makeSet("v1", 5, 2, 2, 0)), wasRevision("2,4", makeSet("v2", 6, 1, 0, 0))},
+			pods: []*corev1.Pod{makePod("v2", 1)}},
 		// Shadow holds no pod, so the ReplicaSet may report a pod before we see it.
 		"first rollout, in Shadow, served before it was seen": {sets: []*appsv1.ReplicaSet{having(2, makeSet("v1", 1, 2, 2, 0))}, shadow: true, pods: []*corev1.Pod{makePod("v1", 1, running("n1"), passed)}},
 		"first rollout, in Shadow, another served before":     {sets: []*appsv1.ReplicaSet{having(2, makeSet("v1", 1, 2, 1, 0))}, shadow: true, pods: []*corev1.Pod{makePod("v1", 1, passed)}},
@@ -88,8 +92,10 @@ func TestRollbackIsFoundWhateverIsSeenFirst(t *testing.T) {
 }
 
 // returned returns a ReplicaSet that was revision 1 before, as its controller writes it.
-func returned(rs *appsv1.ReplicaSet) *appsv1.ReplicaSet {
-	rs.Annotations[historyAnnotation] = "1"
+func returned(rs *appsv1.ReplicaSet) *appsv1.ReplicaSet { return wasRevision("1", rs) }
+
+func wasRevision(history string, rs *appsv1.ReplicaSet) *appsv1.ReplicaSet {
+	rs.Annotations[historyAnnotation] = history
 	return rs
 }
 

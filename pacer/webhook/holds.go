@@ -208,13 +208,6 @@ func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namesp
 		// A Job makes its pods at once, often before the cache has the Job.
 		c.Job = find[batchv1.Job](ctx, w, client.ObjectKey{Namespace: pod.Namespace, Name: ref.Name}, ref.UID)
 	}
-	if d := c.Deployment; d != nil && kube.DeletesFirst(d) {
-		// A rollback waits for nothing, so nothing keeps the old pods.
-		var sets appsv1.ReplicaSetList
-		if tryList(ctx, w.Client, &sets, client.InNamespace(d.Namespace), client.UnsafeDisableDeepCopy) {
-			c.Unguarded = kube.Unguarded(d, metav1.GetControllerOf(pod).Name, sets.Items) && kube.Returned(metav1.GetControllerOf(pod).Name, sets.Items)
-		}
-	}
 	return c
 }
 

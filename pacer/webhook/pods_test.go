@@ -167,7 +167,6 @@ func TestAdmissionLetsThroughWhatIsNotHeld(t *testing.T) {
 		"recreated, too young for the cache":              {objects: []client.Object{shop.Namespace(nil), bare}, young: []client.Object{recreate}, raw: sent(nil), rules: true},
 		"recreated, as its ReplicaSet too young":          {objects: []client.Object{shop.Namespace(nil)}, young: []client.Object{recreate}, raw: sent(nil), rules: true},
 		"recreated, the cache knows another of that name": {objects: []client.Object{shop.Namespace(nil), bare, before}, young: []client.Object{recreate}, raw: sent(nil), rules: true},
-		"rolled back, with no old pods kept":              {objects: []client.Object{shop.Namespace(nil), shop.Deployment(), shop.ReplicaSet("v1", 3, shop.Returned), shop.ReplicaSet("v0", 2, shop.Serving)}, raw: sent(nil), rules: true},
 		"not a pod":                                       {objects: []client.Object{shop.Namespace(nil)}, raw: []byte(`{"spec":{"containers":"junk"}}`), rules: true, junk: true},
 		"not even JSON":                                   {objects: []client.Object{shop.Namespace(nil)}, raw: []byte(`{`), rules: true, junk: true},
 		"image of no budget": {objects: []client.Object{shop.Namespace(nil)}, rules: true, raw: sent(func(p map[string]any) {

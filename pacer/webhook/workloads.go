@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -61,7 +60,7 @@ func (w *Webhook) guard(ctx context.Context, old, next *appsv1.Deployment) (warn
 		if verdict.Reason == core.Recreate && !w.pullsFirst(ctx, next) {
 			warnings = append(warnings, fmt.Sprintf("pace: deploy/%s has strategy Recreate, which deletes all pods first. Pace therefore never holds the new pods, and the registry may throttle their pulls.", next.Name))
 		}
-		if verdict.Hold && w.Beating() && !w.goesBack(ctx, next) {
+		if verdict.Hold && w.Beating() && w.keepsOldPods(ctx, next, verdict) {
 			impose, strategy, deadline = true, true, nil
 			if verdict.Pause && old != nil && !next.Spec.Paused {
 				strategy, pausedUntil = false, cmp.Or(pausedUntil, w.Clock.Now().Add(verdict.MaxHold))
@@ -105,15 +104,14 @@ func pauseEnd(old, next *appsv1.Deployment) time.Time {
 	return gate.HoldUntil(old)
 }
 
-// goesBack reports whether a Deployment had this template before. A rollback does not wait.
-func (w *Webhook) goesBack(ctx context.Context, d *appsv1.Deployment) bool {
+// keepsOldPods reports whether the rollout to a new template must keep its old pods. A rollback is never paused, even if its images
+// are gone: it would lose its place at the head of the queue.
+func (w *Webhook) keepsOldPods(ctx context.Context, d *appsv1.Deployment, verdict kube.Verdict) bool {
 	var sets appsv1.ReplicaSetList
 	if d.UID == "" || !tryList(ctx, w.Client, &sets, client.InNamespace(d.Namespace), client.UnsafeDisableDeepCopy) {
-		return false
+		return true
 	}
-	return slices.ContainsFunc(sets.Items, func(rs appsv1.ReplicaSet) bool {
-		return metav1.IsControlledBy(&rs, d) && kube.SameTemplate(d, &rs.Spec.Template)
-	})
+	return kube.KeepsOldPods(d, sets.Items, func() bool { return !verdict.Pause && w.fleet.ImagesGone(&d.Spec.Template.Spec) })
 }
 
 // job keeps the time that Pace added to the deadline of a Job when somebody else writes the Job. It does not hold a

@@ -148,6 +148,11 @@ func (w *parts) Ready(id WorkloadID, revision int32) int {
 	return int(w.workloads[id].sets[revision].ready.count)
 }
 
+// Live returns how many pods of a workload's revision exist and are not being deleted.
+func (w *parts) Live(id WorkloadID, revision int32) int {
+	return int(w.workloads[id].sets[revision].total())
+}
+
 // Workload returns the state of a workload.
 func (w *parts) Workload(id WorkloadID) Workload {
 	l := w.workloads[id]

@@ -123,7 +123,7 @@ func (c *controller) Gate(id model.PodID) bool {
 			c.admission.siblings.SeeMark(g.owner(), mark, c.now())
 			c.pods.states[id].moved = true
 		}
-		if !w.Settled {
+		if !w.Settled && g.lane == engine.LaneNormal {
 			c.workloads.keepOldPods(w)
 		}
 	}

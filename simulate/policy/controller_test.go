@@ -215,6 +215,29 @@ func TestWhatPodsAreFor(t *testing.T) {
 	}
 }
 
+// The quota covers some pods of the first attempt, and none of the second.
+func TestAReleaseThatIsTriedAgainIsPaced(t *testing.T) {
+	t.Parallel()
+	for name, faults := range map[string]string{"one controller": "", "a restart between the attempts": "  faults: [{at: 12m, for: 20s, controllerRestart: {}}]\n"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			lines := `  nodePools: [{name: general, nodes: 200, podsPerNode: 1}]
+  workloads: [{name: web, image: v1, replicas: 150}]
+  timeline: [{at: 1m, setImage: {workload: web, image: v2}}, {at: 6m, rollback: {workload: web}}, {at: 15m, setImage: {workload: web, image: v2}}]
+`
+			out, heard, _ := listen(t, cluster(t, "", lines+faults))
+			if out.Throttled != 0 || out.Unfinished != 0 {
+				t.Errorf("%d answers of 429 and %d pods not ready, want none", out.Throttled, out.Unfinished)
+			}
+			for _, r := range heard.releases {
+				if strings.Contains(string(r.Group), "/web/1R") {
+					t.Fatalf("pods of %s were released, but v2 is neither a rollback nor a repair", r.Group)
+				}
+			}
+		})
+	}
+}
+
 // TestClassesGoInTheirOrder: serving goes before batch, even if both came at once. With a reserve of 5 %, batch leaves
 // 15 of 100 units unused.
 func TestClassesGoInTheirOrder(t *testing.T) {

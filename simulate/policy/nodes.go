@@ -142,6 +142,17 @@ func (n *nodes) in(p *pool) []core.NodeID {
 	return out
 }
 
+// imagesGone reports whether each node of a pool lacks one of some images.
+func (n *nodes) imagesGone(p *pool, images []model.ImageID) bool {
+	for id := range model.NodeID(n.world.Nodes()) {
+		lacks := func(image model.ImageID) bool { return !n.world.Holds(id, image) }
+		if node := n.world.Node(id); !node.Gone && slices.Contains(p.members, node.Pool) && !slices.ContainsFunc(images, lacks) {
+			return false
+		}
+	}
+	return true
+}
+
 // meet names the nodes that are new.
 func (n *nodes) meet() {
 	for len(n.names) < n.world.Nodes() {

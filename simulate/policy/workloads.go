@@ -49,7 +49,7 @@ type workload struct {
 
 func (w *workload) revision(number int32) *intake.Revision[int32] {
 	for len(w.Revisions) <= int(number) {
-		w.Revisions = append(w.Revisions, &intake.Revision[int32]{Template: int32(len(w.Revisions))})
+		w.Revisions = append(w.Revisions, &intake.Revision[int32]{Template: int32(len(w.Revisions)), First: len(w.Revisions) + 1})
 	}
 	return w.Revisions[number]
 }
@@ -119,26 +119,44 @@ func (l *workloads) meetAgain() {
 	}
 }
 
-// observe takes in the state of a workload. A revision that becomes current gets the highest number.
+// observe takes in the state of a workload.
 func (l *workloads) observe(w *workload) {
 	state := l.world.Workload(w.id)
 	r := w.revision(state.Revision)
-	if r.Number == 0 || !w.Current(r) {
-		r.Returned = r.Number > 0
-		for _, other := range w.Revisions {
-			r.Number = max(r.Number, other.Number+1)
+	for _, other := range w.Revisions {
+		other.Live = l.world.Live(w.id, other.Template)
+		other.Wanted = other.Live
+		if other == r {
+			other.Wanted = state.Replicas
 		}
-		w.prepared = !w.surgeOnly || r.Returned // a rollback waits for nothing
-		if w.surgeOnly && (r.Returned || l.admission.fits(w, r.Template)) {
-			l.restore(w)
-		} else {
-			l.keepOldPods(w)
-		}
+		other.Served = min(other.Served, other.Wanted)
 	}
-	r.Live, r.Served, w.Settled = state.Current, min(r.Served, state.Replicas), !state.Rolling
+	if r.Number == 0 || !w.Current(r) {
+		l.beginRollout(w, r)
+	}
+	w.Settled = !state.Rolling
 	// The steps of a Rollout tell how many pods are to come, and the controller does not watch StatefulSets.
 	if w.spec.Kind != scenario.Rollout && w.spec.Kind != scenario.StatefulSet {
 		w.Replicas = state.Replicas
+	}
+}
+
+// beginRollout gives the highest number to a revision that becomes current, and does what admission does with the new template.
+func (l *workloads) beginRollout(w *workload, r *intake.Revision[int32]) {
+	r.Returned = r.Number > 0
+	for _, other := range w.Revisions {
+		r.Number = max(r.Number, other.Number+1)
+	}
+	w.Settled = false
+	w.prepared = !w.surgeOnly
+	if !w.surgeOnly {
+		return
+	}
+	imagesGone := func() bool { return l.nodes.imagesGone(w.pool, l.world.Images(w.id, r.Template)) }
+	if w.KeepsOldPods(r, imagesGone) && !l.admission.fits(w, r.Template) {
+		l.keepOldPods(w)
+	} else {
+		l.restore(w)
 	}
 }
 

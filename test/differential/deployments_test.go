@@ -1,6 +1,8 @@
 package differential
 
 import (
+	"cmp"
+
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
@@ -54,7 +56,7 @@ func (d *deployment) beginRollout(w *model.World, revision int32) {
 	}
 	d.last++
 	state := d.sets[revision].state
-	state.earlier = state.number
+	state.earlier = cmp.Or(state.earlier, state.number)
 	state.number = d.last
 	d.sets[revision].update(state)
 }

@@ -233,8 +233,8 @@ func differencesOutOfSight() []difference {
 			"The controller has a bound and a deadline for each turn.",
 	}, {
 		name: "admission",
-		reason: "The webhook does not gate a pod whose images are on every node, or the pods of a rollback that deletes old pods first. " +
-			"The simulator gates them for one turn. The test checks only that the policy lets the webhook gate what the simulator gates.",
+		reason: "The webhook does not gate a pod whose images are on every node. The simulator gates it for one turn. " +
+			"The test checks only that the policy lets the webhook gate what the simulator gates.",
 	}, {
 		name: "looks for rebalancing",
 		reason: "The controller looks at how workloads are spread every minute. The simulator leaves out the looks that can find nothing, " +

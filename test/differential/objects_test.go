@@ -164,7 +164,7 @@ func bound(p scenario.Portion) *intstr.IntOrString {
 type replicaSetState struct {
 	created time.Duration
 	number  int // its revision annotation
-	earlier int // the number that it had before a rollback; 0: none
+	earlier int // its first number, if it has another now; 0: none
 	wanted  int
 	live    int
 	ready   int

@@ -99,7 +99,11 @@ func (g *generator) addWorkload(name string) {
 	default:
 		g.timeline = append(g.timeline, g.at(second, "setImage: {workload: %s}", name))
 		if g.oneIn(4) {
-			g.timeline = append(g.timeline, g.at(second+g.between(5, 200), "rollback: {workload: %s}", name))
+			back := second + g.between(5, 200)
+			g.timeline = append(g.timeline, g.at(back, "rollback: {workload: %s}", name))
+			if back%2 == 0 { // the rollback of a rollback tries the release again
+				g.timeline = append(g.timeline, g.at(back+120, "rollback: {workload: %s}", name))
+			}
 		}
 	}
 	g.workloads = append(g.workloads, fields)

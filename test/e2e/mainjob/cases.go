@@ -76,6 +76,7 @@ func (b *builder) cases() []suite.Case {
 		ordinary.FreeSlots(b.lab),
 		pullfirst.MissingTag(b.lab),
 		b.newCase("mid-hold", used, midHold),
+		b.newCase("tried-again", stage.Options{Limit: stage.Nodes, Window: anHour}, triedAgain),
 		b.newCase("told-once", stage.Options{Window: 3 * time.Minute}, toldOnce),
 		b.newCase("first-in-line", stage.Options{Window: 2 * time.Minute}, firstInLine),
 		b.newCase("heads-cost", headsCharged, headsCost),
