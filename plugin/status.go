@@ -329,6 +329,11 @@ func addPolicy(model *view.Status, p *v1alpha1.PacePolicy) {
 	if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionUnpaced); c != nil {
 		model.Unpaced = c.Message
 	}
+	if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionUnknownRegistry); c != nil {
+		if problem := (view.Condition{Type: c.Type, Reason: c.Reason, Message: c.Message}); !slices.Contains(model.Problems, problem) { // each policy has it
+			model.Problems = append(model.Problems, problem)
+		}
+	}
 	if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionNodesHeld); c != nil && c.Reason == string(core.TaintUnknown) {
 		model.Problems = append(model.Problems, view.Condition{Type: c.Type, Reason: c.Reason, Message: c.Message})
 	}

@@ -3,6 +3,7 @@ package plugin
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -67,4 +69,18 @@ func TestStatusPromisesNoDeadlineWhileTheControllerIsDown(t *testing.T) {
 	h := newHarness(t, interceptor.Funcs{}, heartbeat(now.Add(-time.Hour)), growingBudget(1))
 	h.expect(h.run("status"), ExitOK, "The controller is down")
 	h.expectNone("NodesComing")
+}
+
+func TestStatusSaysHowToDeclareARegistryWhosePodsPassedUnpaced(t *testing.T) {
+	t.Parallel()
+	command := kube.PaceIt("hub.corp")
+	policy := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}
+	policy.Status.Conditions = []metav1.Condition{{
+		Type: v1alpha1.ConditionUnknownRegistry, Status: "True", Reason: "NoBudget", Message: "8 pods passed unpaced. Run: " + command,
+	}}
+	h := newHarness(t, interceptor.Funcs{}, append(pacedCluster(budget(5)), policy)...)
+	h.run("status")
+	if out := h.out.String(); !strings.Contains(out, "8 pods passed unpaced.") || !strings.Contains(out, command+"\n") {
+		t.Errorf("want the problem, and the command on one line:\n%s", out)
+	}
 }

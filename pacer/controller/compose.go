@@ -52,10 +52,11 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	removal := &removal{client: c, events: events, namespace: o.Namespace}
 	images := readings.NewImages(clients.Open, c, clock.Now)
 	admit := webhook.New(webhook.Options{Client: c, Live: live, Cache: mgr.GetCache(), Scheme: mgr.GetScheme(), Clock: clock, Namespace: o.Namespace,
-		Beating:   func() bool { return !removal.underWay(ctx) && watchdog.turnsComplete() },
-		Beat:      watchdog.heartbeat.Renewed,
-		Refusals:  watchdog.heartbeat.Refusals,
-		Manifests: images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
+		Beating:     func() bool { return !removal.underWay(ctx) && watchdog.turnsComplete() },
+		Beat:        watchdog.heartbeat.Renewed,
+		Refusals:    watchdog.heartbeat.Refusals,
+		MayDiscover: func(ctx context.Context) (bool, error) { return mayDiscover(ctx, c) },
+		Manifests:   images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
 		Writer: c, Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
 	puller := prepull.New(prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price})

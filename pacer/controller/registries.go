@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
@@ -33,22 +35,39 @@ type registries struct {
 	// logins returns the names of the Secrets with a login for a registry.
 	logins      func(ctx context.Context, host string) ([]string, error)
 	lookAgainAt time.Time
+	retryAt     time.Time // when the API server may be asked again after a failure
+	// created has the PullBudgets of the current search. The watch shows them only later.
+	created []change
 }
 
-func (r *registries) find(ctx context.Context, now time.Time, o *objects) {
-	if now.Before(r.lookAgainAt) {
-		return
+// mayDiscover reports whether the API server lets Pace create PullBudgets.
+func mayDiscover(ctx context.Context, c client.Writer) (bool, error) {
+	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
+		ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: "create", Group: v1alpha1.Group, Resource: "pullbudgets"}}}
+	if err := c.Create(ctx, review); err != nil {
+		return false, fmt.Errorf("asking whether PullBudgets may be created: %w", err)
+	}
+	return review.Status.Allowed, nil
+}
+
+// find searches for registries if that is due, and returns what new PullBudgets mean for the engine. It is due at once if admission
+// has gated a pod for a PullBudget that it expects: the next decision would release that pod as one that nothing paces.
+func (r *registries) find(ctx context.Context, now time.Time, o *objects) []engine.Event {
+	if now.Before(r.retryAt) || now.Before(r.lookAgainAt) && !o.tracker.HoldsWithoutBudget(core.DockerHub) {
+		return nil
 	}
 	r.lookAgainAt = now.Add(registriesEvery)
+	r.created = nil
 	budgets := values(o.budgets)
 	if err := errors.Join(r.expire(ctx, now, budgets, o.tracker), r.update(ctx, budgets, o.tracker.Registries())); err != nil {
-		r.lookAgainAt = now.Add(registriesRefused)
+		r.retryAt = now.Add(registriesRefused)
 		if apierrors.IsForbidden(err) { // the installation has turned discovery off
 			log.FromContext(ctx).V(1).Info("no permission to create PullBudgets", "cause", err.Error())
 		} else {
 			log.FromContext(ctx).Error(err, "registries not found")
 		}
 	}
+	return o.observe(now, r.created)
 }
 
 func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, uses map[string]*kube.RegistryUse) error {
@@ -88,6 +107,7 @@ func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, 
 		switch {
 		case err == nil:
 			log.FromContext(ctx).Info("registry found", "registry", p.Budget.Spec.Registry, "budget", p.Budget.Name)
+			r.created = append(r.created, change{object: &p.Budget})
 		case apierrors.IsAlreadyExists(err): // made a moment ago, and not in the cache yet
 		case apierrors.IsInvalid(err): // one tenant's registry must not keep the others from being found
 			log.FromContext(ctx).V(1).Info("PullBudget not accepted", "registry", p.Budget.Spec.Registry, "cause", err.Error())

@@ -222,7 +222,6 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	t.deletions.settle(ctx, now, held)
 	t.disruption.settle(ctx, now, t.objects, d, t.engines.acting.Price)
 	t.obstacles.update(ctx, now, t.engines.acting.Engine, t.concentration.crowded)
-	t.registries.find(ctx, now, t.objects)
 	if err := errors.Join(acted.err, t.report(ctx, now, d)); err != nil {
 		t.metrics.TurnErrors.Inc()
 		return now.Add(time.Second), err
@@ -266,6 +265,8 @@ func (t *Turn) observe(ctx context.Context, now time.Time) {
 	t.steps.observe(now, changes)
 	t.recordOrders(now)
 	t.suspensions.expire(ctx, now)
+	// A new PullBudget moves pods to new groups, whose capacity only Advance tells.
+	t.engines.observe(now, t.registries.find(ctx, now, t.objects)...)
 	t.rights.check(ctx, now)
 	t.engines.observe(now, slices.Concat(tracker.NodesHoldable(now, t.rights.holdNodes), tracker.AutoscalerStatus(now, t.autoscaler.status()),
 		t.evictor.takeFailures(), t.changedAbilities(), tracker.Advance(now))...)

@@ -128,6 +128,16 @@ func Propose(uses map[string]*RegistryUse, known Known) (proposals []Proposal, n
 	return proposals, notes
 }
 
+// Expected returns the PullBudgets that the controller creates before it releases the first pod that needs them. That is only the
+// one for Docker Hub: other public registries report no quota, so a first pod would wait for nothing.
+func Expected(budgets []v1alpha1.PullBudget) (expected []v1alpha1.PullBudget) {
+	proposals, _ := Propose(map[string]*RegistryUse{core.DockerHub: {}}, Known{Budgets: budgets})
+	for _, p := range proposals {
+		expected = append(expected, p.Budget)
+	}
+	return expected
+}
+
 // credentialsSpec returns a PullBudget for a pull secret in some namespaces. Secrets of the same name in other namespaces
 // may belong to other tenants.
 func credentialsSpec(host, secret string, namespaces []string) v1alpha1.PullBudgetSpec {

@@ -21,7 +21,7 @@ func from(image string) func(*corev1.Pod) {
 	return func(p *corev1.Pod) { p.Spec.Containers[0].Image = image }
 }
 
-// Whoever may make pods may name any address in them. Only a registry that answered a node is found.
+// Whoever may make pods may name any address in them. Only a public registry is found before it has answered a node.
 func TestRegistriesAreFoundOnceTheyAnsweredANode(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -35,6 +35,11 @@ func TestRegistriesAreFoundOnceTheyAnsweredANode(t *testing.T) {
 		"it was deleted first":    {makePod("v1", 1, bound("n1"), from("10.0.0.1:8080/web:1"), ended("ContainerStatusUnknown")), nil},
 		"it pulls":                {makePod("v1", 1, bound("n1"), from("hub.corp/web:1")), nil},
 		"it waits":                {makePod("v1", 1, from("hub.corp/web:1")), nil},
+		"Docker Hub, and no node": {makePod("v1", 1, from("nginx")), []string{"docker.io"}},
+		"another public one":      {makePod("v1", 1, from("ghcr.io/acme/web:1")), []string{"ghcr.io"}},
+		"a public one's port":     {makePod("v1", 1, from("ghcr.io:8080/acme/web:1")), nil},
+		"a public one's name":     {makePod("v1", 1, from("ghcr.io.hub.corp/acme/web:1")), nil},
+		"a customer's name":       {makePod("v1", 1, from("acme.azurecr.io/web:1")), nil},
 		"of Pace itself": {makePod("v1", 1, running("n1"), from("hub.corp/pacer:1"), func(p *corev1.Pod) {
 			p.Namespace = v1alpha1.Namespace
 		}), nil},
@@ -48,6 +53,16 @@ func TestRegistriesAreFoundOnceTheyAnsweredANode(t *testing.T) {
 		if got := tr.Registries(); len(got) > 0 {
 			t.Errorf("%s: %v are found though no namespace is opted in", name, got)
 		}
+	}
+}
+
+func TestAPublicRegistryIsNotFoundOnTheWordOfAPodThatIsNotPaced(t *testing.T) {
+	t.Parallel()
+	tr := makeTracker(t)
+	tr.Namespace(makeNamespace("other", func(n *corev1.Namespace) { n.Labels = nil }))
+	tr.Pod(start, makePod("v1", 1, from("ghcr.io/acme/web:1"), func(p *corev1.Pod) { p.Namespace = "other" }))
+	if got := tr.Registries(); len(got) > 0 {
+		t.Errorf("%v are found", got)
 	}
 }
 

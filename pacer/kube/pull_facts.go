@@ -8,8 +8,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 )
 
 // BudgetsOf returns the names of the PullBudgets that pace such pods, sorted.
@@ -100,10 +102,49 @@ func (t *Tracker) Unpaced() map[string]int {
 	return refused
 }
 
-// Registries returns what pods pull from the registries that answered a node: a pull succeeded
-// there, or was throttled. Whoever may make pods may name any address, and Pace must not
-// ask there. It leaves out Pace's own pods, which never wait, and returns nothing until a namespace
-// is opted in.
+// UnknownRegistries counts the pods that ask for nodes without a gate, by each of their registries that has no PullBudget. Enforce
+// mode would have guarded their scale-up otherwise.
+func (t *Tracker) UnknownRegistries() map[string]int {
+	pods := map[string]int{}
+	for id := range t.pods.askForNodes {
+		g := t.groups.byID[t.pods.byID[id].group]
+		if g.announced.Mode != engine.Enforce || !g.announced.Owner.Gated || g.announced.Owner.System || g.held[id] != nil {
+			continue
+		}
+		for host := range t.hostsWithoutBudget(g) {
+			pods[host]++
+		}
+	}
+	return pods
+}
+
+// HoldsWithoutBudget reports whether a gated pod has an image from a registry that has no PullBudget.
+func (t *Tracker) HoldsWithoutBudget(host string) bool {
+	if t.policies.rules.hasBudgetFor(host) {
+		return false
+	}
+	for _, g := range t.groups.byID {
+		if len(g.held) > 0 && t.hostsWithoutBudget(g).Has(host) {
+			return true
+		}
+	}
+	return false
+}
+
+func (t *Tracker) hostsWithoutBudget(g *trackedGroup) sets.Set[string] {
+	hosts := sets.New[string]()
+	for _, use := range g.announced.Images {
+		if len(use.Accounts) == 0 && !t.policies.rules.hasBudgetFor(use.Image.Host()) {
+			hosts.Insert(use.Image.Host())
+		}
+	}
+	return hosts
+}
+
+// Registries returns what pods pull from the registries that Pace may contact: public ones that a
+// paced pod names, and those that answered a node with an image or a 429. Whoever may make pods may
+// name any other address, and Pace must not ask there. It leaves out Pace's own pods, which never
+// wait, and returns nothing until a namespace is opted in.
 func (t *Tracker) Registries() map[string]*RegistryUse {
 	uses := map[string]*RegistryUse{}
 	if !slices.ContainsFunc(slices.Collect(maps.Values(t.pods.namespaces)), func(ns *trackedNamespace) bool { return ns.paced }) {
@@ -114,12 +155,20 @@ func (t *Tracker) Registries() map[string]*RegistryUse {
 			continue
 		}
 		for _, use := range g.announced.Images {
-			if p := t.answered(g, use.Image); p != nil {
+			if p := t.vouches(g, use.Image); p != nil {
 				keep(uses, use.Image.Host(), RegistryUse{}).AddIn(p.object().Namespace, len(g.pods), p.object().Spec.ImagePullSecrets)
 			}
 		}
 	}
 	return uses
+}
+
+// vouches returns a pod of the group that shows that Pace may contact the registry of an image, or nil.
+func (t *Tracker) vouches(g *trackedGroup, image core.Image) *trackedPod {
+	if mode := g.announced.Mode; (mode == engine.Enforce || mode == engine.Shadow) && registries.Public(image.Host()) {
+		return g.anyPod()
+	}
+	return t.answered(g, image)
 }
 
 // answered returns a pod of the group to which a registry answered when it pulled the image, or nil.

@@ -189,6 +189,11 @@ func (r *Rules) budgetsFor(host string, spec *corev1.PodSpec, namespaceLabels ma
 	return budgets
 }
 
+// hasBudgetFor reports whether any budget is for a registry, whichever pods it selects.
+func (r *Rules) hasBudgetFor(host string) bool {
+	return slices.ContainsFunc(r.budgets, func(b *budget) bool { return slices.Contains(b.hosts, host) })
+}
+
 // covers reports whether a pull from the host may draw on the budget, as far as the pod tells. The
 // node decides the rest.
 func (b *budget) covers(host string, spec *corev1.PodSpec, namespaceLabels map[string]string) bool {

@@ -208,7 +208,7 @@ func TestOnlyWhatANodeReportsDiscoversARegistry(t *testing.T) {
 		"by a short name":         {[]func(*corev1.Pod){from("nginx"), reports("nginx:latest", "docker-pullable://nginx"+digest)}, []string{"docker.io"}},
 		"under another name":      {[]func(*corev1.Pod){from("copy.corp/web:1"), before}, []string{"copy.corp"}},
 		"a changed image":         {[]func(*corev1.Pod){from("10.0.0.1:8080/web:1"), before}, nil},
-		"changed from a digest":   {[]func(*corev1.Pod){from("nginx"), reports("sha256:01", "hub.corp/web"+digest)}, nil},
+		"changed from a digest":   {[]func(*corev1.Pod){from("other.corp/web:1"), reports("sha256:01", "hub.corp/web"+digest)}, nil},
 		"changed, and it failed":  {[]func(*corev1.Pod){from("10.0.0.1:8080/web:1"), waiting("ErrImagePull", "connect: connection refused"), before}, nil},
 		"a volume nobody mounts":  {[]func(*corev1.Pod){from("hub.corp/web:1"), before, withImageVolume("10.0.0.1:8080/data:1")}, []string{"hub.corp"}},
 		"a volume that is pulled": {[]func(*corev1.Pod){from("hub.corp/web:1"), before, withImageVolume("copy.corp/web:1")}, []string{"copy.corp", "hub.corp"}},

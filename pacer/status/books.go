@@ -222,6 +222,7 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 	}
 	b.policiesAt = now
 	held, slipped, older, unpaced := t.Tracker.HeldByPolicy(), t.Tracker.Slipped(), t.Tracker.Overlapped(), t.Tracker.Unpaced()
+	unknown := t.Tracker.UnknownRegistries()
 	for _, name := range slices.Sorted(maps.Keys(t.Policies)) {
 		policy := t.Policies[name]
 		next := policy.DeepCopy()
@@ -245,6 +246,7 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 		setIf(older[name] != "", newCondition("Overlapped", "True", "OlderRules",
 			fmt.Sprintf("PacePolicy %q is older and takes precedence for pods that both select; narrow one of the selectors", older[name])))
 		setIf(len(unpaced) > 0, unpacedCondition(unpaced, t.Budgets))
+		setIf(len(unknown) > 0, unknownRegistryCondition(unknown))
 		b.prover.fill(policy.Generation, s)
 		if equality.Semantic.DeepEqual(policy.Status, next.Status) {
 			continue

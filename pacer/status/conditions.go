@@ -45,10 +45,23 @@ func slippedCondition(s v1alpha1.PacePolicyStatus) metav1.Condition {
 
 // unpacedCondition names the registry that refuses most pods of those that nothing paces.
 func unpacedCondition(refused map[string]int, budgets map[string]*v1alpha1.PullBudget) metav1.Condition {
-	hosts := append(slices.Sorted(maps.Keys(refused)), "") // there may be none
-	worst := slices.MaxFunc(hosts, func(a, b string) int { return cmp.Compare(refused[a], refused[b]) })
+	worst := withMostPods(refused)
 	return newCondition(v1alpha1.ConditionUnpaced, "True", core.NoBudget,
 		fmt.Sprintf("%s is throttling the pulls of %s, and no PullBudget covers them. %s", worst, wording.Plural(refused[worst], "pod"), unpacedAdvice(worst, budgets)))
+}
+
+// unknownRegistryCondition names the registry without a PullBudget that has the most pods which wait for a node.
+func unknownRegistryCondition(pods map[string]int) metav1.Condition {
+	host := withMostPods(pods)
+	return newCondition(v1alpha1.ConditionUnknownRegistry, "True", core.NoBudget,
+		fmt.Sprintf("%s without a node passed unpaced, because %s has no PullBudget. Pace contacts a private registry only after a node has pulled from it. "+
+			"If you trust this registry, declare it. Run: %s", wording.Plural(pods[host], "pod"), host, kube.PaceIt(host)))
+}
+
+// withMostPods returns the registry that has the most pods, or nothing if there is none.
+func withMostPods(pods map[string]int) string {
+	hosts := append(slices.Sorted(maps.Keys(pods)), "")
+	return slices.MaxFunc(hosts, func(a, b string) int { return cmp.Compare(pods[a], pods[b]) })
 }
 
 func nodesCondition(policy string, t *Turn) metav1.Condition {

@@ -171,7 +171,7 @@ func (w *Webhook) judge(ctx context.Context, pod *corev1.Pod, ns *corev1.Namespa
 	case ns == nil:
 		return kube.Verdict{Reason: core.NotOptedIn}
 	}
-	c, rules := w.caseOf(ctx, pod, ns), w.rules.Load()
+	c, rules := w.caseOf(ctx, pod, ns), w.rulesForPods()
 	if verdict, gated := w.judgeReplacement(ctx, rules, c); gated {
 		return verdict
 	}

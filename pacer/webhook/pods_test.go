@@ -3,6 +3,7 @@ package webhook
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"testing"
 	"time"
 
@@ -256,6 +257,40 @@ func TestADryRunOfOurNamespaceProvesTheGate(t *testing.T) {
 			}
 			if got := gate.Gated(&pod); got != tc.gated || pod.Annotations[v1alpha1.AnnotationProof] != tc.answer {
 				t.Errorf("gated %v, answer %q; want %v, %q", got, pod.Annotations[v1alpha1.AnnotationProof], tc.gated, tc.answer)
+			}
+		})
+	}
+}
+
+func TestTheFirstPodFromDockerHubGetsTheGateBeforeThereIsAPullBudget(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		image, secret string
+		discoveryOff  bool
+		want          bool
+	}{
+		"Docker Hub":                   {image: "acme/web:1", want: true},
+		"discovery is off":             {image: "acme/web:1", discoveryOff: true},
+		"with a pull secret":           {image: "acme/web:1", secret: "hub"},
+		"a registry without a quota":   {image: "ghcr.io/acme/web:1"},
+		"a registry that is not known": {image: "hub.corp/web:1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := makeWebhook(t, shop.Namespace(nil), shop.Policy())
+			a.MayDiscover = func(context.Context) (bool, error) { return !tc.discoveryOff, nil }
+			if err := errors.Join(a.readDiscovery(t.Context()), a.ReadRules(t.Context())); err != nil {
+				t.Fatal(err)
+			}
+			raw := sent(func(p map[string]any) {
+				spec := p["spec"].(map[string]any)
+				spec["containers"] = []any{map[string]any{"name": "a", "image": tc.image}}
+				if tc.secret != "" {
+					spec["imagePullSecrets"] = []any{map[string]any{"name": tc.secret}}
+				}
+			})
+			if _, gated := admitted(t, a, raw, false)["spec"].(map[string]any)["schedulingGates"]; gated != tc.want {
+				t.Errorf("gated: %t, want %t", gated, tc.want)
 			}
 		})
 	}

@@ -33,12 +33,13 @@ func (w *Webhook) Start(ctx context.Context) error {
 	defer stop()
 	w.seen.Store(toolscache.WaitForCacheSync(ctx.Done(), seen))
 	return kube.Repeat(ctx, 30*time.Second, "rules or what autoscalers add not read", func(ctx context.Context) error {
+		errDiscovery := w.readDiscovery(ctx)
 		errRules := w.ReadRules(ctx) // without any PullBudget or PacePolicy no change would have it read them
 		adds, err := kube.ReadAdditions(ctx, w.Live)
 		if err == nil {
 			w.adds.Store(&adds)
 		}
-		return errors.Join(errRules, err)
+		return errors.Join(errDiscovery, errRules, err)
 	})
 }
 
@@ -87,8 +88,34 @@ func (w *Webhook) ReadRules(ctx context.Context) error {
 	if err != nil {
 		log.FromContext(ctx).Info("some rules cannot be used", "cause", err.Error())
 	}
+	var expecting *kube.Rules
+	if expected := kube.Expected(budgets.Items); len(expected) > 0 {
+		expecting, _ = kube.NewRules(append(budgets.Items, expected...), policies.Items) // the same errors as above
+	}
+	w.expecting.Store(expecting)
 	w.rules.Store(rules)
 	return nil
+}
+
+// readDiscovery asks whether the controller may create PullBudgets. A question that fails leaves the last answer.
+func (w *Webhook) readDiscovery(ctx context.Context) error {
+	if w.MayDiscover == nil {
+		return nil
+	}
+	may, err := w.MayDiscover(ctx)
+	if err == nil {
+		w.discovers.Store(may)
+	}
+	return err
+}
+
+// rulesForPods returns the rules that will apply when the controller sees a new pod. So the very first pods from Docker Hub get the
+// gate, and ask for no node that could not pull.
+func (w *Webhook) rulesForPods() *kube.Rules {
+	if expecting := w.expecting.Load(); expecting != nil && w.discovers.Load() {
+		return expecting
+	}
+	return w.rules.Load()
 }
 
 // heldCount knows the held pods of each namespace. The webhook needs their number for each new pod, and listing them

@@ -56,6 +56,8 @@ type Options struct {
 	Manifests func(context.Context, kube.Budgeted) int
 	// Exempt reports whether an image that Manifests has looked at is exempt from the rate limit. It may be nil.
 	Exempt func(kube.Budgeted) bool
+	// MayDiscover reports whether the controller may create PullBudgets. If it is nil, it may not.
+	MayDiscover func(context.Context) (bool, error)
 	// Admitted is called for each new pod.
 	Admitted func(kube.Verdict)
 
@@ -84,6 +86,10 @@ type Webhook struct {
 	prices   chan struct{}                  // has one element for each price that is being computed
 
 	suspensions *suspensions
+
+	// expecting are the rules with the PullBudgets of [kube.Expected]. Nil: none is expected.
+	expecting atomic.Pointer[kube.Rules]
+	discovers atomic.Bool // the last answer of MayDiscover
 
 	risks          recent[pullfirst.Risk] // of the rollouts of Deployments, whose pods are all kept or all deleted
 	admittedImages recent[[]v1alpha1.AdmittedImage]

@@ -105,11 +105,21 @@ func shownOf[T any](p *page, all []T, limit int, noun string) []T {
 	return firstOf(all, limit)
 }
 
+// unknownRegistryCondition is the type of the condition whose message ends with the command that declares a registry.
+const unknownRegistryCondition = "UnknownRegistry"
+
 func (p *page) problems(s Status, limit statusLimits) {
 	// The scale-ups say the same as their condition.
 	problems := Where(s.Problems, func(c Condition) bool { return c.Type != scaleUpCondition || len(s.ScaleUps) == 0 })
 	for _, c := range shownOf(p, AppendNew(nil, problems...), limit.problems, "problem") {
-		p.field("problem", "%s: %s", painted{c.Reason, warn}, wording.Cut(c.Message, limit.text))
+		text, command := c.Message, ""
+		if c.Type == unknownRegistryCondition { // a command that is cut or wrapped cannot be pasted
+			text, command, _ = strings.Cut(text, " Run: ")
+		}
+		p.field("problem", "%s: %s", painted{c.Reason, warn}, wording.Cut(text, limit.text))
+		if command != "" {
+			p.commandField("  declare", "%s", command)
+		}
 	}
 	for _, text := range shownOf(p, s.Unknown, limit.problems, "unreadable part") {
 		p.field("unknown", "%s", painted{wording.Cut(text, limit.text), warn})

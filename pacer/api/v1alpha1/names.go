@@ -104,6 +104,8 @@ const (
 	ConditionNoneSlipped = "NoneSlipped"
 	// ConditionUnpaced of a PacePolicy says that a registry refuses pulls and that no PullBudget paces it.
 	ConditionUnpaced = "Unpaced"
+	// ConditionUnknownRegistry of a PacePolicy says that pods ask for nodes unpaced, because their registry has no PullBudget.
+	ConditionUnknownRegistry = "UnknownRegistry"
 	// ConditionPullSecretsPaced of the PullBudget that Pace made for Docker Hub is false if pods pull from there with
 	// pull secrets that no PullBudget covers.
 	ConditionPullSecretsPaced = "PullSecretsPaced"

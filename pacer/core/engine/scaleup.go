@@ -134,6 +134,7 @@ func (t *turn) askForNodes() {
 			case !t.mayAskForNodes(c):
 			case c.awaitsNodes():
 				t.requestNodes(c, &bill)
+			case t.awaitsFirstProbe(c):
 			case t.unbound.pending.placesTaken(g, taking, nil) > g.Room.Pods:
 				t.release(c, min(t.mayGo(c), c.wave.pulls), core.Budget)
 			}
@@ -146,6 +147,13 @@ func (t *turn) askForNodes() {
 	for _, id := range slices.Sorted(maps.Keys(t.growing)) {
 		t.advanceScaleUp(id, passed[id])
 	}
+}
+
+// awaitsFirstProbe reports whether the pods of a candidate could be guarded, but no probe has told yet whether they need it. That is
+// how a cluster begins that has never pulled from their registry.
+func (t *turn) awaitsFirstProbe(c *candidate) bool {
+	unread := func(a *accountState) bool { return a.ledger.Grade(t.now) == quota.GradeNone && !a.ledger.Shares() }
+	return slices.ContainsFunc(c.accounts, unread) && t.cluster.whyUnguarded(c.group) == ""
 }
 
 // markedFirst sorts the candidates whose nodes were requested before the others. A newcomer that took over their quota would ask for

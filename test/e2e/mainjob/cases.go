@@ -144,6 +144,7 @@ func (b *builder) cases() []suite.Case {
 		withPatience(alone(b.newCase("chart-over-plugin", stage.Options{NoBudget: true}, chartOverPlugin)), 8*time.Minute),
 		withPatience(alone(b.newCase("charted", used, charted)), 6*time.Minute),
 		withPatience(alone(b.newCase("incident", anIncident, incident)), 8*time.Minute),
+		withPatience(alone(b.newCase("first-pod", stage.Options{NoBudget: true}, firstPod)), 8*time.Minute),
 		withPatience(alone(b.newCase("incident-with-helm", anIncident, incidentWithHelm)), 8*time.Minute),
 		withPatience(alone(b.newCase("from-3a1f254", anIncident, upgradedFrom("3a1f254"))), 15*time.Minute), // these build another version
 		withPatience(alone(b.newCase("from-7be8266b", anIncident, upgradedFrom("7be8266b"))), 15*time.Minute),
