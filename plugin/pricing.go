@@ -300,9 +300,20 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 		}
 		add("progressDeadlineSeconds", limit.String(), breaks, why)
 	}
-	if m := cluster.ManagedBy(d); m.Tool == "Flux" {
-		add("Flux health check", "spec.timeout", "unknown", m.Object+" waits this long if it has health checks")
-	} else {
+	if canary, found := cluster.CanaryOf(ctx, c, d); found {
+		breaks, why := breaksAfter(canary.Deadline), "Canary "+canary.Name+" has its own deadline, which Pace does not extend"
+		if breaks != "no" {
+			why += ". Flagger then rolls back. Raise spec.progressDeadlineSeconds in the Canary"
+		}
+		add("Flagger deadline", canary.Deadline.String(), breaks, why)
+	}
+	manager := cluster.ManagedBy(d)
+	switch release, isRelease := cluster.HelmReleaseOf(ctx, c, manager); {
+	case isRelease:
+		cost.Breaks = append(cost.Breaks, helmReleaseClock(manager, release, breaksAfter(release.Timeout), cost.Finish.To.Sub(s.env.Now())))
+	case manager.Tool == "Flux":
+		add("Flux health check", "spec.timeout", "unknown", manager.Object+" waits this long if it has health checks")
+	default:
 		add("Argo CD health", "none", "no", "it stays Progressing until the pods are ready")
 	}
 	policies, _ := cluster.Policies(ctx, c) // without policies no node is held
@@ -312,6 +323,27 @@ func (s *session) addClocks(ctx context.Context, c client.Reader, cost *view.Cos
 			add("autoscaler patience", doctor.AutoscalerPatience.String(), breaks, "this is how long cluster-autoscaler waits for a new node, and policy "+p.Name+" holds nodes for up to "+longest.String())
 		}
 	}
+}
+
+// helmReleaseClock describes the timeout of a Flux HelmRelease, which applies even without health checks. wait is how long the last
+// pod may wait.
+func helmReleaseClock(manager cluster.Manager, release cluster.HelmRelease, breaks string, wait time.Duration) view.Clock {
+	clock := view.Clock{Name: "Flux HelmRelease", Limit: release.Timeout.String(), Breaks: breaks, Why: manager.Object + " waits this long for an upgrade"}
+	switch {
+	case release.DisableWait:
+		return view.Clock{Name: clock.Name, Limit: "none", Breaks: "no", Why: manager.Object + " does not wait for pods"}
+	case release.Assumed:
+		clock.Breaks = "unknown"
+		clock.Why = manager.Object + " could not be read, so this is the default"
+	}
+	if breaks == "no" {
+		return clock
+	}
+	clock.Why += ". Set " + release.TimeoutField + " to " + kube.HelmTimeout(wait)
+	if !release.Retries {
+		clock.Why += ". After a timeout, the release stays failed or is rolled back, unless spec.upgrade.strategy.name is RetryOnFailure"
+	}
+	return clock
 }
 
 // addQuotas adds what the rollout needs of each ResourceQuota while its new pods wait. A pod counts from its creation
