@@ -125,14 +125,12 @@ func (p *pod) isPastInit(w *parts) bool {
 	return false
 }
 
-// works reports whether the first container after the init containers has started, or the kubelet waits for an init container
-// to end.
+// works reports whether the status shows that the first container after the init containers has started, or that an init container
+// runs for whose end the kubelet waits.
 func (p *pod) works(w *parts) bool {
-	if p.phase != PodBinding {
-		return true
-	}
 	containers, states := p.containers(w), p.states(w)
-	if step := int(p.step); step < len(containers) && containers[step].init && states[step].started {
+	initializing := p.phase == PodBinding || p.phase == PodDeleted
+	if step := int(p.step); initializing && step < len(containers) && containers[step].init && states[step].shownAsStarted() {
 		return true
 	}
 	return states[slices.IndexFunc(containers, func(c container) bool { return !c.init })].shownAsStarted()

@@ -186,7 +186,7 @@ type Pod struct {
 	Phase   PodPhase
 	// Pulled counts the containers that its status shows as started. See World.Started.
 	Pulled int
-	// Working means that its main container has started, or that an init container runs that is no sidecar.
+	// Working means that its status shows that its main container has started, or that an init container runs that is no sidecar.
 	Working bool
 	// PastInit means that a container has started that is no init container.
 	PastInit bool

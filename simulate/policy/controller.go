@@ -126,6 +126,12 @@ func (c *controller) Gate(id model.PodID) bool {
 		if !w.Settled && g.lane == engine.LaneNormal {
 			c.workloads.keepOldPods(w)
 		}
+		if g.lane == engine.LaneRepair {
+			c.pods.newRepairs = append(c.pods.newRepairs, id)
+		}
+	}
+	if !c.pods.states[id].held {
+		c.pods.leaveLane(id)
 	}
 	c.pods.markChanged(id)
 	return c.pods.states[id].held

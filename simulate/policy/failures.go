@@ -3,6 +3,8 @@ package policy
 import (
 	"maps"
 	"slices"
+	"sort"
+	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
@@ -21,6 +23,14 @@ type failures struct {
 	shown map[model.PodID][]engine.PullFailed
 	// queued is the memory for the failures in pullNews. A day may have millions, so each turn reuses it.
 	queued []engine.PullFailed
+	// backOffs are the times at which the statuses of retrying pods will show a back-off, in order.
+	backOffs []backOff
+}
+
+// backOff is the change of a pod's status from ErrImagePull to ImagePullBackOff.
+type backOff struct {
+	pod model.PodID
+	due time.Duration
 }
 
 // failedAttempt is what the status of a pod shows of a pull. The zero value is none.
@@ -56,11 +66,16 @@ func (r *failures) failed(e model.Event) {
 	r.signal()
 	if e.Pod != model.None {
 		f.Pod = r.pods.name(e.Pod)
-		if last := &r.pods.states[e.Pod].lastFailure; *last != attemptOf(e) { // most retries change no status
+		state := &r.pods.states[e.Pod]
+		repeats := state.lastFailure == attemptOf(e)
+		if !repeats { // most retries show the same failure
 			r.show(e.Pod, append(r.withoutImage(e.Pod, e.Image), f))
-			*last = attemptOf(e)
+			state.lastFailure = attemptOf(e)
 		}
-		r.queue(f)
+		if !repeats || !state.retrying { // otherwise the status stays as it is, and no watch tells of the attempt
+			r.queue(f)
+		}
+		r.retryUntil(e.Pod, e.BackOffAt)
 		return
 	}
 	if r.pullsFirst(e) {
@@ -78,6 +93,42 @@ func (r *failures) failed(e model.Event) {
 	if f.Pod == "" {
 		r.queue(f) // it still counts for its account
 	}
+}
+
+// retryUntil notes that the status of a pod shows a failed pull, and when it will show the back-off.
+func (r *failures) retryUntil(id model.PodID, due time.Duration) {
+	r.pods.states[id].retrying = true
+	r.pods.states[id].backOffAt = due
+	r.pods.markChanged(id)
+	i := sort.Search(len(r.backOffs), func(i int) bool { return r.backOffs[i].due > due })
+	r.backOffs = slices.Insert(r.backOffs, i, backOff{pod: id, due: due})
+}
+
+// catchUp brings what a turn is about to tell to the statuses as they are now. It ends the retries whose back-off shows, and drops the
+// failures of pods that are gone or have their image.
+func (r *failures) catchUp() {
+	for ; len(r.backOffs) > 0 && r.backOffs[0].due <= r.world.Now(); r.backOffs = r.backOffs[1:] {
+		next := r.backOffs[0]
+		if state := &r.pods.states[next.pod]; state.retrying && state.backOffAt == next.due {
+			state.retrying = false
+			r.pods.changed = append(r.pods.changed, next.pod)
+		}
+	}
+	r.pullNews = slices.DeleteFunc(r.pullNews, func(e engine.Event) bool {
+		if e.Failed == nil {
+			return false
+		}
+		id := model.PodID(numberIn(string(e.Failed.Pod), podPrefix))
+		return id != model.None && !slices.ContainsFunc(r.shown[id], func(f engine.PullFailed) bool { return f.Image == e.Failed.Image })
+	})
+}
+
+// nextBackOff returns when the next status changes to a back-off, or never.
+func (r *failures) nextBackOff() time.Duration {
+	if len(r.backOffs) == 0 {
+		return never
+	}
+	return r.backOffs[0].due
 }
 
 // queue has the next turn tell of a failure.
@@ -106,6 +157,7 @@ func (r *failures) show(id model.PodID, failures []engine.PullFailed) {
 	}
 	if len(failures) == 0 {
 		delete(r.shown, id)
+		r.pods.states[id].retrying = false
 	} else {
 		r.shown[id] = failures
 	}
@@ -115,12 +167,16 @@ func (r *failures) show(id model.PodID, failures []engine.PullFailed) {
 func (r *failures) meetAgain() {
 	earlier := r.shown
 	r.shown = map[model.PodID][]engine.PullFailed{}
+	r.backOffs = slices.DeleteFunc(r.backOffs, func(b backOff) bool { return isGone(r.world.Pod(b.pod)) })
 	for _, id := range slices.Sorted(maps.Keys(earlier)) {
-		if r.world.Pod(id).Phase != model.PodBinding {
+		if isGone(r.world.Pod(id)) {
 			continue
 		}
-		r.show(id, earlier[id])
-		for _, f := range earlier[id] {
+		r.show(id, slices.DeleteFunc(earlier[id], func(f engine.PullFailed) bool {
+			_, started := r.world.Started(id, model.ImageID(slices.Index(r.registries.images, f.Image)))
+			return started
+		}))
+		for _, f := range r.shown[id] {
 			f.At = r.now()
 			r.pullNews = append(r.pullNews, engine.Event{Failed: &f})
 		}

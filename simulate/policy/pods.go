@@ -20,6 +20,8 @@ type pods struct {
 	names     []string   // of namesInBlock pods each, made when first used
 	states    []podState // by pod
 	changed   []model.PodID
+	// newRepairs are the pods of Deployments that were gated as repairs since the last turn.
+	newRepairs []model.PodID
 	// stepReleasedAt returns when the step of a Rollout was released that pays for a pod. Zero: none does.
 	stepReleasedAt func(model.PodID) time.Time
 	successors     map[model.PodID]successor
@@ -41,11 +43,15 @@ type podState struct {
 	placed   bool // we chose its node
 	moved    bool // it replaces a pod that moved away from others, or is to move itself
 
+	retrying bool // its status shows a failed pull, and no back-off yet
+
 	lastFailure failedAttempt
+	backOffAt   time.Duration // when retrying ends
 }
 
 func (p *pods) reset() {
 	room := p.world.PodCapacity()
+	p.newRepairs = nil
 	p.states, p.changed = make([]podState, 0, room), make([]model.PodID, 0, room)
 }
 
@@ -86,7 +92,7 @@ func (p *pods) meet(id model.PodID) *workload {
 	case !isNew || !p.enforce:
 	case replacesKept:
 		lane = engine.LaneRepair
-	case w.spec.Kind == scenario.CronJob: // each of its Jobs is new, and repairs nothing
+	case w.spec.IsBatch(): // the controller knows repairs only of ReplicaSets
 	case w.spec.Kind == scenario.StatefulSet:
 		lane = engine.LaneRepair // its pods never wait
 	case w.spec.Kind != scenario.Rollout:
@@ -114,9 +120,46 @@ func (p *pods) meetAgain(marks []podState) {
 		}
 		if p.world.Pod(id).Phase == model.PodGated {
 			p.hold(id)
+		} else {
+			p.leaveLane(id)
 		}
 		p.changed = append(p.changed, id)
 	}
+}
+
+// leaveLane moves a pod that the engine has not heard of to the normal lane. The controller gives another lane only to pods that it
+// finds gated. The groups of a Rollout follow its steps instead.
+func (p *pods) leaveLane(id model.PodID) {
+	g, state := p.group(id), &p.states[id]
+	if g.lane == engine.LaneNormal || g.workload.spec.Kind == scenario.Rollout {
+		return
+	}
+	held := state.held
+	if held {
+		p.unhold(id)
+		g.line = slices.DeleteFunc(g.line, func(other model.PodID) bool { return other == id })
+	}
+	g.pods--
+	p.workloads.forgetEmpty(g)
+	state.group = int32(p.workloads.group(g.workload, g.revision, engine.LaneNormal))
+	p.group(id).pods++
+	if held {
+		p.hold(id)
+		slices.Sort(p.group(id).line)
+	}
+}
+
+// checkRepairs does what the controller does when it first sees a pod, a moment after admission: if the ReplicaSet has more pods by
+// then than ever served, the pod is no repair.
+func (p *pods) checkRepairs() {
+	for _, id := range p.newRepairs {
+		g := p.group(id)
+		p.workloads.observe(g.workload)
+		if p.states[id].held && g.workload.lane(g.workload.revision(g.revision)) == engine.LaneNormal {
+			p.leaveLane(id)
+		}
+	}
+	p.newRepairs = p.newRepairs[:0]
 }
 
 // markChanged has the next turn tell of a pod.
@@ -184,7 +227,7 @@ func (p *pods) observe(e model.Event) {
 		g := p.group(e.Pod)
 		r := g.workload.revision(g.revision)
 		r.Served = max(r.Served, p.world.Ready(g.workload.id, g.revision))
-		if !g.announced.Owner.Settled && p.workloads.isSteady(g) {
+		if !g.workload.Settled && p.workloads.isComplete(g.workload) || !g.announced.Owner.Settled && p.workloads.isSteady(g) {
 			p.workloads.changed = append(p.workloads.changed, g.workload.id)
 		}
 		return
@@ -207,6 +250,7 @@ func (p *pods) observe(e model.Event) {
 
 // tellChanged tells of the pods that changed since the last turn, and of their groups first.
 func (p *pods) tellChanged() {
+	p.checkRepairs()
 	slices.Sort(p.changed)
 	p.changed = slices.Compact(p.changed)
 	for _, id := range p.changed {
@@ -252,6 +296,7 @@ func (p *pods) tellState(id model.PodID) {
 		}
 	default:
 		out.Phase, out.Started = p.progress(id, g)
+		out.Retrying = state.retrying && out.Phase == engine.PodBound
 	}
 	p.tellPod(&out)
 }

@@ -61,6 +61,7 @@ func (a *actor) PrePull(copies engine.Copies) { a.controller.prePull(copies) }
 func (c *controller) tellChanges() {
 	c.prePulls.start()
 	c.deletions.advance()
+	c.failures.catchUp()
 	c.tellPullEnds()
 	c.tellAll(&c.nodeNews)
 	c.nodes.tellReports()
@@ -177,7 +178,7 @@ func (c *controller) finish(d engine.Decision, released bool) {
 	if due := d.NextTurn(clock(now), released, probing); !due.IsZero() {
 		next = min(next, sinceStart(due))
 	}
-	next = min(next, c.rebalancer.nextLook(), c.nodes.pollAt)
+	next = min(next, c.rebalancer.nextLook(), c.nodes.pollAt, c.failures.nextBackOff())
 	if c.admission.holdsPods() || len(c.errands.byNode) > 0 {
 		next = min(next, now+engine.TurnIdle)
 	}

@@ -134,11 +134,18 @@ func (l *workloads) observe(w *workload) {
 	if r.Number == 0 || !w.Current(r) {
 		l.beginRollout(w, r)
 	}
-	w.Settled = !state.Rolling
+	// A complete rollout of a Deployment stays so when it is scaled, or loses a pod.
+	w.Settled = w.Settled && w.spec.Kind == scenario.Deployment || l.isComplete(w)
 	// The steps of a Rollout tell how many pods are to come, and the controller does not watch StatefulSets.
 	if w.spec.Kind != scenario.Rollout && w.spec.Kind != scenario.StatefulSet {
 		w.Replicas = state.Replicas
 	}
+}
+
+// isComplete reports whether no pod of an earlier revision is left. A Deployment also waits until its new pods are Ready.
+func (l *workloads) isComplete(w *workload) bool {
+	state := l.world.Workload(w.id)
+	return !state.Rolling && (w.spec.Kind != scenario.Deployment || l.world.Ready(w.id, state.Revision) >= state.Replicas)
 }
 
 // beginRollout gives the highest number to a revision that becomes current, and does what admission does with the new template.

@@ -5,10 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/simulate/model"
-	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // difference is a way in which the simulator is known to differ from the controller in a cluster.
@@ -109,61 +108,21 @@ func differencesInEvents() []difference {
 		fields: []string{"PullFailed.Failure.Host", "PullFailed.Failure.ServerError"},
 		when:   func(m mismatch, _ *cluster) bool { return m.simulated == "" || m.simulated == false },
 	}, {
-		name: "unseen failure",
-		reason: "The simulator reports every failed attempt. The tracker misses one if the container starts or the pod is deleted before " +
-			"the next turn, or if it has seen no back-off since an attempt with the same message.",
-		fields: []string{"PullFailed"},
-		when: func(m mismatch, c *cluster) bool {
-			name, image, _ := strings.Cut(m.subject, " ")
-			p := c.podNamed(name)
-			return m.simulated == true && (p == nil || p.repeatsFailure || p.hasStarted(image+imageTag))
-		},
-		changesDecisions: true,
-	}, {
-		name: "failure before a new leader",
-		reason: "A new simulated leader hears of no failure of a pod that has its images by now. The tracker reads the failure from " +
-			"a status that is out of date.",
-		fields: []string{"PullFailed"},
-		when: func(m mismatch, c *cluster) bool {
-			name, _, _ := strings.Cut(m.subject, " ")
-			return m.tracked == true && c.world.Pod(c.podNamed(name).id).Phase > model.PodBinding
-		},
-		rare: true,
-	}, {
-		name: "lane of a pod without a gate",
-		reason: "The simulator gives each new pod a lane in Enforce mode. The tracker does so for gated pods, and for those that Shadow " +
-			"mode would hold. No such pod waits.",
-		fields:           []string{"Pod.Group"},
-		when:             func(m mismatch, c *cluster) bool { return inOtherLane(m) && !c.podNamed(m.subject).wasGated },
-		changesDecisions: true,
-	}, {
-		name: "repair during a rollout",
-		reason: "The simulator finds the lane of a pod when the pod is created. The tracker finds it a turn later, when the ReplicaSet may " +
-			"have more pods, and in doubt the pod is no repair.",
+		name:   "lane in Shadow mode",
+		reason: "The tracker gives a lane to the pods that Shadow mode would hold, for its report. The simulator makes no such report, and no pod waits.",
 		fields: []string{"Pod.Group"},
 		when: func(m mismatch, c *cluster) bool {
-			return inOtherLane(m) && isRepair(m.simulated) && c.podNamed(m.subject).duringRollout
+			lane, sameRevision := strings.CutPrefix(string(m.tracked.(core.GroupID)), string(m.simulated.(core.GroupID)))
+			inOtherLane := sameRevision && (engine.Lane(lane) == engine.LaneRepair || engine.Lane(lane) == engine.LaneRollback)
+			return inOtherLane && c.world.Spec().Policies[0].Pace.Policy.Mode == v1alpha1.Shadow
 		},
 		changesDecisions: true,
-		rare:             true,
 	}}
 }
 
 // mistakesOfTheSimulator are differences that simulate/policy could avoid.
 func mistakesOfTheSimulator() []difference {
 	return []difference{{
-		name:             "retrying pod",
-		reason:           "The simulator evicts a throttled pod to retry while its status says ErrImagePull. The controller waits for the back-off.",
-		fields:           []string{"Pod.Retrying"},
-		when:             func(m mismatch, _ *cluster) bool { return m.simulated == false },
-		changesDecisions: true,
-	}, {
-		name:             "start before its status",
-		reason:           "The simulator knows that a container has started before the pod's status shows it.",
-		fields:           []string{"Pod.Ran", "Pod.Protected"},
-		when:             func(m mismatch, c *cluster) bool { return m.simulated == true && c.hasStartedUnseen(m.subject) },
-		changesDecisions: true,
-	}, {
 		name:   "end of an init container",
 		reason: "Where it ignores the kubelet's Events, the simulator learns that an init container has ended only when the next pull ends or fails.",
 		fields: []string{"Pod.Ran", "Pod.Protected"},
@@ -172,26 +131,10 @@ func mistakesOfTheSimulator() []difference {
 			return m.simulated == true && p.reached > 0 && !slices.ContainsFunc(p.containers, func(c containerState) bool { return c.failure != "" })
 		},
 	}, {
-		name:   "repair of a Job",
-		reason: "The simulator never holds a Job's pod that replaces a lost one. The tracker knows repairs only of ReplicaSets.",
-		fields: []string{"Pod.Group"},
-		when: func(m mismatch, _ *cluster) bool {
-			return inOtherLane(m) && isRepair(m.simulated) && isOfJob(string(m.simulated.(core.GroupID)))
-		},
-		changesDecisions: true,
-	}, {
 		name:   "settled Job",
 		reason: "The simulator calls a Job settled when its pods are ready. No pod of a Job is evicted either way.",
 		fields: []string{"Group.Owner.Settled"},
 		when:   func(m mismatch, _ *cluster) bool { return isOfJob(m.subject) },
-	}, {
-		name:   "end of a rollout",
-		reason: "A simulated rollout ends when the last old pod is deleted. A real one ends when all new pods are ready, and reserves for a rollback until then.",
-		fields: []string{"Group.Back"},
-		when: func(m mismatch, c *cluster) bool {
-			return len(m.simulated.([]engine.ImageUse)) == 0 && !c.workloadOf(m.subject).Rolling
-		},
-		changesDecisions: true,
 	}, {
 		name:   "order of holds",
 		reason: "The simulator repeats its last decision, although the groups that wait have changed places. None of them is released either way.",
@@ -223,7 +166,7 @@ func differencesOutOfSight() []difference {
 	}, {
 		name: "PullBudgets",
 		reason: "Each simulated registry has a PullBudget and 20 minutes of probe results when a run begins. The controller creates one " +
-			"after the registry has answered a node.",
+			"for a private registry only after that has answered a node.",
 	}, {
 		name:   "nodes",
 		reason: "Simulated nodes list all their images, and have room for a number of pods. Real ones list 50 images, and run out of CPU and memory.",
@@ -257,31 +200,11 @@ func differencesOutOfSight() []difference {
 	}}
 }
 
-// inOtherLane reports whether two groups differ in their lane alone.
-func inOtherLane(m mismatch) bool {
-	withoutLane := func(group any) string {
-		name := strings.TrimSuffix(string(group.(core.GroupID)), string(engine.LaneRepair))
-		return strings.TrimSuffix(name, string(engine.LaneRollback))
-	}
-	return withoutLane(m.simulated) == withoutLane(m.tracked)
-}
-
-func isRepair(group any) bool {
-	return strings.HasSuffix(string(group.(core.GroupID)), string(engine.LaneRepair))
-}
-
 func isOfJob(group string) bool { return strings.HasPrefix(group, "Job/") }
 
 func (c *cluster) podNamed(name string) *pod {
 	id, _ := podNumber(core.PodID(name))
 	return c.pods[id]
-}
-
-// hasStartedUnseen reports whether a container of a pod has started, and its status does not show that yet.
-func (c *cluster) hasStartedUnseen(name string) bool {
-	p := c.podNamed(name)
-	simulated := c.world.Pod(p.id)
-	return (simulated.Pulled > 0 && !p.hasRun()) || (simulated.Working && !p.works())
 }
 
 // hasPodWithoutNode reports whether the tracker has a pod without a node in a group.
@@ -292,10 +215,4 @@ func (c *cluster) hasPodWithoutNode(group string) bool {
 		}
 	}
 	return false
-}
-
-// workloadOf returns the workload of a group.
-func (c *cluster) workloadOf(group string) model.Workload {
-	i := slices.IndexFunc(c.world.Spec().Workloads, func(w scenario.Workload) bool { return strings.Contains(group, "/"+w.Name+"/") })
-	return c.world.Workload(model.WorkloadID(i))
 }

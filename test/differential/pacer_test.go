@@ -84,10 +84,6 @@ func (p *watchedPacer) Gate(id model.PodID) bool {
 	now := clock(p.cluster.world.Now())
 	hopeless := slices.ContainsFunc(p.decision.Accounts, func(a engine.View) bool { return !a.Flow.Hopeless.IsZero() })
 	verdict := p.rules.Judge(p.cluster.admissionCase(pod, hopeless))
-	pod.wasGated = held
-	if d := p.cluster.deployments[p.cluster.world.Pod(id).Workload]; d != nil {
-		pod.duringRollout = !d.state.complete
-	}
 	switch {
 	case held:
 		p.laws.checkWrite("gates " + podName(id))

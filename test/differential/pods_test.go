@@ -25,11 +25,7 @@ type pod struct {
 	release       *gate.Letting // booked, and not written yet
 	changed       bool          // since the watch last showed it
 
-	// These tell which of the accepted differences can apply.
-	wasGated       bool
-	duringRollout  bool            // of its Deployment, when it was created
-	repeatsFailure bool            // no watch has shown a back-off between its last two failures
-	pullEnded      map[string]bool // by image: the kubelet's last Event is Pulled
+	pullEnded map[string]bool // by image: the kubelet's last Event is Pulled
 }
 
 // containerState is what the status of a pod shows of a container.
@@ -74,10 +70,6 @@ func (p *pod) reach(image model.ImageID) {
 // fail shows a failed pull in the status.
 func (p *pod) fail(image string, e model.Event) {
 	container := &p.containers[slices.Index(p.images, e.Image)]
-	if !p.changed {
-		p.repeatsFailure = false
-	}
-	p.repeatsFailure = p.repeatsFailure || (container.failure != "" && !container.inBackOff)
 	*container = containerState{failure: pullError(image, e), backOffAt: e.BackOffAt}
 	p.changed = true
 }
@@ -152,12 +144,6 @@ func (p *pod) works() bool {
 		}
 	}
 	return p.containers[len(inits)].started
-}
-
-// hasStarted reports whether the status shows that the container with an image has started.
-func (p *pod) hasStarted(image string) bool {
-	all := slices.Concat(p.object.Spec.InitContainers, p.object.Spec.Containers)
-	return p.containers[slices.IndexFunc(all, func(c corev1.Container) bool { return c.Image == image })].started
 }
 
 func (s containerState) status(c corev1.Container) corev1.ContainerStatus {
