@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -26,22 +27,21 @@ func (r *Rules) RollsBack(d Deletion) bool {
 	if mark, marked := gate.DeletionOf(d.Pod); !marked || mark.Revision == Digest(template) {
 		return false
 	}
-	switch w := d.Workload.(type) {
-	case *appsv1.Deployment:
-		return slices.ContainsFunc(d.Sets, func(set appsv1.ReplicaSet) bool {
-			return metav1.IsControlledBy(d.Pod, &set) && SameTemplate(w, &set.Spec.Template) && wantsAll(w, int(set.Status.Replicas))
-		})
-	case *appsv1.StatefulSet:
-		return isUnobserved(w) && updatesOrdinal(w, d.Pod)
+	var own setRevision
+	if i := slices.IndexFunc(d.Sets, func(set appsv1.ReplicaSet) bool { return metav1.IsControlledBy(d.Pod, &set) }); i >= 0 {
+		own = setRevision{Template: &d.Sets[i].Spec.Template, Live: int(d.Sets[i].Status.Replicas)}
 	}
-	return isUnobserved(d.Workload)
+	return mayWantBack(d.Workload, d.Pod, own)
 }
 
-// isUnobserved reports whether the controller of a StatefulSet or DaemonSet has yet to act on its latest spec.
-func isUnobserved(workload client.Object) bool {
+// mayWantBack reports whether a workload may want a pod again that its controller is about to delete. own is the pod's ReplicaSet, if
+// it has one and that is known.
+func mayWantBack(workload client.Object, pod *corev1.Pod, own setRevision) bool {
 	switch w := workload.(type) {
+	case *appsv1.Deployment:
+		return own.Template != nil && SameTemplate(w, own.Template) && wantsAll(w, own.Live)
 	case *appsv1.StatefulSet:
-		return w.Status.ObservedGeneration < w.Generation
+		return w.Status.ObservedGeneration < w.Generation && updatesOrdinal(w, pod)
 	case *appsv1.DaemonSet:
 		return w.Status.ObservedGeneration < w.Generation
 	}

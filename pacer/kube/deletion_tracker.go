@@ -106,10 +106,15 @@ func (t *deletionTracker) awaitsRollback(now time.Time, w *trackedWorkload, roll
 	if !p.kept || rollout.revision == "" || p.mark.Revision == rollout.revision || !now.Before(until) {
 		return false
 	}
-	waits := isUnobserved(w.object())
-	if set := t.workloads.sets[replicaSetOf(p.ref.Unpack())]; w.deployment != nil && set != nil && set.Template != nil {
-		waits = (set.Live > set.Wanted || set.unobserved) && SameTemplate(w.deployment, set.Template) && wantsAll(w.deployment, set.Live)
+	pod := p.ref.Unpack()
+	var own setRevision
+	if set := t.workloads.sets[replicaSetOf(pod)]; set != nil {
+		if set.Live <= set.Wanted && !set.unobserved {
+			return false // its ReplicaSet deletes no pod any more
+		}
+		own = set.setRevision
 	}
+	waits := mayWantBack(w.object(), pod, own)
 	if waits {
 		out.RecheckAt = quota.Earlier(out.RecheckAt, until)
 	}
