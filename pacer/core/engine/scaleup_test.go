@@ -373,3 +373,22 @@ func TestOnlyManyReplacementsTurnTheGuardOff(t *testing.T) {
 		}
 	}
 }
+
+// Node n0 has two places and the image of web. If the single pod took one, web would pull on the next node too.
+func TestTheLastPlacesGoToReplacementsWhoseImagesAreThere(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 1, 2, 0)
+	m.observe(Event{Node: &Node{ID: "n0", Zone: "a", Images: []core.Image{"web"}}})
+	m.spare("n0", 2)
+	m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1"}, Growth: &Growth{Announced: true}}})
+	for name, pods := range map[string]int{"single": 1, "web": 2} {
+		m.groupAs(Group{
+			ID: core.GroupID(name), Workload: name, Class: core.ClassRollout, Lane: LaneRepair,
+			Room: &Room{Pods: 2, Nodes: 1, PerNode: 10}, Follow: &Follow{MinNodes: 3, Nominate: true},
+		}, pods)
+	}
+	m.probe()
+	if pods, _ := sentTo(m.decide(), "web"); pods["n0"] != 2 {
+		t.Errorf("the pods of web go to %v, want both to n0", pods)
+	}
+}
