@@ -210,7 +210,7 @@ type Placement struct {
 	// SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
 	// lost, its pods then fit on nodes that already have their images. Pace creates PrePull resources
 	// for the spare copies. These pre-pulls use only spare quota (at most a tenth of the rate limit,
-	// and none that a rollout of all workloads would need), and stop when disks are full.
+	// and only if half of it would outlast a rollout of all workloads), and stop when disks are full.
 	SpareCopies bool `json:"spareCopies,omitempty"`
 	// Rebalance spreads out workloads that Pace concentrated on a few nodes to save pulls. When there
 	// is spare quota, Pace pre-pulls their images onto more nodes and then evicts their pods one at a

@@ -149,8 +149,8 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 	return copies
 }
 
-// pulls returns how often one of so many parts of a limit pays a cost. Spare copies are only a precaution, so they also leave enough
-// for a rollout of everything. Otherwise pods might wait for hours for the units that the copies took.
+// pulls returns how often one of so many parts of a limit pays a cost. Spare copies are only a precaution, so half of the limit
+// must outlast them and a rollout of everything. Otherwise pods might wait for hours for the units that the copies took.
 //
 // Example: 56 of 100 are left, and a pull costs 2. A half pays for 3 pulls, a tenth for none.
 func (s spareUnits) pulls(cost Cost, parts core.Units) int {
@@ -163,7 +163,7 @@ func (s spareUnits) pulls(cost Cost, parts core.Units) int {
 	}
 	kept := a.limit - a.limit/parts
 	if parts == partsForSpare {
-		kept = max(kept, a.rollout)
+		kept = max(kept, a.limit/2+a.rollout)
 	}
 	return int((a.free - kept) / cost.Units)
 }

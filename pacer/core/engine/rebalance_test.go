@@ -415,9 +415,9 @@ func TestSpareCopiesNeedCapacityForHalfAsManyPodsAgain(t *testing.T) {
 }
 
 // A rollout of everything costs a pull for web, and one for each node of agent. All 100 pulls are left, and a copy costs one.
-func TestSpareCopiesLeaveEnoughForARolloutOfEverything(t *testing.T) {
+func TestSpareCopiesLeaveHalfOfTheLimitAfterARolloutOfEverything(t *testing.T) {
 	t.Parallel()
-	for agents, want := range map[int]int{98: 1, 99: 0} {
+	for agents, want := range map[int]int{48: 1, 49: 0} {
 		m := followed(100, 100, agents, 30)
 		m.observe(Event{Node: &Node{ID: "n0", Zone: "a", Images: []core.Image{"web"}}})
 		m.follower("web", Follow{MinNodes: 3, Spare: true}, 0)
