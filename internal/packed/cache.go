@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -58,6 +59,9 @@ func (c unpackingCache) List(ctx context.Context, list client.ObjectList, option
 	pods, err := c.selectPods(ctx, wanted)
 	if err != nil {
 		return err
+	}
+	if slices.Contains(options, client.ListOption(SkipReplicas{})) {
+		pods = withoutReplicas(pods)
 	}
 	into.Items = nil
 	for _, option := range options {
@@ -136,3 +140,26 @@ type visitor func(*corev1.Pod)
 
 // ApplyToList implements client.ListOption.
 func (visitor) ApplyToList(*client.ListOptions) {}
+
+// SkipReplicas is an option that lets the cache of [NewCache] leave out a pod if it lists another one with the same namespace, phase and
+// spec, apart from the node and the affinity. Unpacking 50,000 pods makes 70 MB of garbage. Other readers ignore it.
+type SkipReplicas struct{}
+
+// ApplyToList implements client.ListOption.
+func (SkipReplicas) ApplyToList(*client.ListOptions) {}
+
+// withoutReplicas goes by the memory that pods share, so it may keep several that are equal.
+func withoutReplicas(pods []*Pod) []*Pod {
+	type likeness struct {
+		namespace string
+		phase     corev1.PodPhase
+		spec      *corev1.PodSpec
+	}
+	seen := map[likeness]bool{}
+	return slices.DeleteFunc(pods, func(p *Pod) bool {
+		key := likeness{namespace: p.Namespace, phase: p.status.Phase, spec: p.spec}
+		isReplica := seen[key]
+		seen[key] = true
+		return isReplica
+	})
+}

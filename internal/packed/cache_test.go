@@ -95,6 +95,34 @@ func TestListAndEachSelectTheSamePods(t *testing.T) {
 	}
 }
 
+func TestSkipReplicasKeepsOnePodOfEachKind(t *testing.T) {
+	t.Parallel()
+	c := cacheOfThree(t, true)
+	store, err := c.pods(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var packer Packer
+	var objects []any
+	for _, pod := range []*corev1.Pod{
+		replica(1), replica(2), replica(3),
+		replica(4, func(p *corev1.Pod) { p.Namespace = "other" }),
+		replica(5, func(p *corev1.Pod) { p.Status.Phase = corev1.PodFailed }),
+		replica(6, func(p *corev1.Pod) { p.Spec.Containers[0].Image = "changed" }),
+	} {
+		objects = append(objects, packer.Pack(pod))
+	}
+	var names []string
+	visit := func(pod *corev1.Pod) { names = append(names, pod.Name) }
+	if err := errors.Join(store.Replace(objects, ""), Each(t.Context(), c, visit, SkipReplicas{})); err != nil {
+		t.Fatal(err)
+	}
+	slices.Sort(names)
+	if len(names) != 4 || !slices.Equal(names[1:], []string{"web-4", "web-5", "web-6"}) {
+		t.Errorf("visited %v, want one of the first three pods, and the three that differ", names)
+	}
+}
+
 // A wrong answer would be worse: that no pods exist, or that all match.
 func TestWhatTheCacheCannotAnswerIsAnError(t *testing.T) {
 	t.Parallel()

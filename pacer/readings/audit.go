@@ -121,7 +121,7 @@ func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map
 		for _, image := range rules.Auditable(&p.Spec, labels[p.Namespace]) {
 			running[image] = true
 		}
-	})
+	}, packed.SkipReplicas{})
 	if err != nil {
 		return nil, fmt.Errorf("listing what runs: %w", err)
 	}
