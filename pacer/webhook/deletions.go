@@ -136,7 +136,7 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 	empty := func() client.Object { return kube.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object) }
 	cached := empty()
 	// Most deletions are those of rolling updates and scale-downs, and cost no request.
-	if tryGet(ctx, w.Client, key, cached) && owner.Kind == "Deployment" {
+	if tryGet(ctx, w.Client, key, cached, client.UnsafeDisableDeepCopy) && owner.Kind == "Deployment" {
 		if _, mode := rules.PullFirst(cached, d.Namespace); mode == "" {
 			return d
 		}

@@ -100,13 +100,12 @@ func earlierAnswerOf(pod *corev1.Pod, now time.Time) earlierAnswer {
 	return notPaced
 }
 
-// bare returns a pod without what admission never changes. That is most of it, and comparing it would take longer than
-// all the rest.
+// bare returns the parts of a pod that admission may change. Comparing the others would take longer than all the rest.
 func bare(pod *corev1.Pod) *corev1.Pod {
-	out := *pod
-	out.ManagedFields = nil
-	out.Spec.InitContainers, out.Spec.Containers, out.Spec.Volumes = nil, nil, nil
-	return &out
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations},
+		Spec:       corev1.PodSpec{SchedulingGates: pod.Spec.SchedulingGates, Affinity: pod.Spec.Affinity},
+	}
 }
 
 // explain writes on a held pod why it waits. It is an annotation, as `kubectl describe` does not show the message of
@@ -233,6 +232,7 @@ func (w *Webhook) deploymentOf(ctx context.Context, pod *corev1.Pod) *appsv1.Dep
 		return nil
 	}
 	var set appsv1.ReplicaSet
-	tryGet(ctx, w.Client, client.ObjectKey{Namespace: pod.Namespace, Name: metav1.GetControllerOf(pod).Name}, &set) // without it any UID matches
+	key := client.ObjectKey{Namespace: pod.Namespace, Name: metav1.GetControllerOf(pod).Name}
+	tryGet(ctx, w.Client, key, &set, client.UnsafeDisableDeepCopy) // without it any UID matches
 	return find[appsv1.Deployment](ctx, w, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, ownerUID(&set))
 }

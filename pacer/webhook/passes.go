@@ -111,7 +111,7 @@ func (p *passes) allows(pods int, needs []intake.Need[string]) bool {
 }
 
 func ownerUID(o metav1.Object) types.UID {
-	return ptr.Deref(metav1.GetControllerOf(o), metav1.OwnerReference{}).UID
+	return ptr.Deref(metav1.GetControllerOfNoCopy(o), metav1.OwnerReference{}).UID
 }
 
 func add(counts map[types.UID]int, owner types.UID, change int) {

@@ -171,13 +171,13 @@ func read[T any, P object[T]](ctx context.Context, w *Webhook, req admission.Req
 }
 
 // find returns the object with this name and UID, or nil. An empty UID matches any. It asks the API server if the
-// cache does not have the object yet.
+// cache does not have the object yet. The object may share memory with the cache, so nobody may change it.
 func find[T any, P object[T]](ctx context.Context, w *Webhook, key client.ObjectKey, uid types.UID) *T {
 	ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
 	defer cancel()
 	for _, reader := range []client.Reader{w.Client, w.Live} {
 		o := P(new(T))
-		if reader == nil || !tryGet(ctx, reader, key, o) {
+		if reader == nil || !tryGet(ctx, reader, key, o, client.UnsafeDisableDeepCopy) {
 			continue
 		}
 		if uid == "" || o.GetUID() == uid {
@@ -212,8 +212,8 @@ func patched(ctx context.Context, reason core.Reason, before, after client.Objec
 }
 
 // tryGet reads an object that admission can do without, and reports whether that succeeded. It logs every error except NotFound.
-func tryGet(ctx context.Context, reader client.Reader, key client.ObjectKey, object client.Object) bool {
-	err := reader.Get(ctx, key, object)
+func tryGet(ctx context.Context, reader client.Reader, key client.ObjectKey, object client.Object, options ...client.GetOption) bool {
+	err := reader.Get(ctx, key, object, options...)
 	if client.IgnoreNotFound(err) != nil {
 		log.FromContext(ctx).Error(err, "object not read, admission continues without it", "type", fmt.Sprintf("%T", object), "object", key.String())
 	}

@@ -57,7 +57,7 @@ func Quote(now time.Time, q Question) Answer {
 		e.AddConstraint(c)
 	}
 	e.Restore(now.Add(-time.Minute), q.State) // the readings must be newer
-	events := slices.Clone(q.World.Events)
+	var events []Event
 	for i := range q.Readings {
 		events = append(events, Event{Reading: &q.Readings[i]})
 	}
@@ -73,6 +73,7 @@ func Quote(now time.Time, q Question) Answer {
 		}
 		events = append(events, Event{Pod: &p})
 	}
+	e.takeIn(now, q.World.Events)
 	e.takeIn(now, events)
 	if q.Pods == 0 {
 		return Answer{}
