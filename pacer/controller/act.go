@@ -189,7 +189,7 @@ func (r *releaser) cancel(starts []*start, err error) {
 // the next turn decides on the rest again.
 func (r *releaser) release(ctx context.Context, starts []*start) int {
 	began := r.clock.Now()
-	deadline := began.Add(engine.WritesWithin)
+	deadline := began.Add(r.writes.Within())
 	workqueue.ParallelizeUntil(ctx, patchesInFlight, len(starts), func(i int) {
 		if s := starts[i]; !r.clock.Now().After(deadline) {
 			s.tried, s.err = true, r.write(ctx, s)

@@ -332,8 +332,8 @@ func (b *bench) heldConditions() map[string]corev1.PodCondition {
 	return said
 }
 
-// The API server takes 10 s for each release. A turn begins no more after the first ones, and in the end all pods
-// start.
+// The API server takes 10 s for each release. A turn begins no more after the first ones, the next turn follows at once, and in the
+// end all pods start.
 func TestWhatATurnDoesNotWriteIsForTheNext(t *testing.T) {
 	t.Parallel()
 	var clk *clocktesting.FakeClock
@@ -357,6 +357,9 @@ func TestWhatATurnDoesNotWriteIsForTheNext(t *testing.T) {
 		now := len(b.held(all...))
 		if went := held - now; went < 1 || went > patchesInFlight {
 			t.Fatalf("%d of %d pods went in a turn, want 1 to %d", went, held, patchesInFlight)
+		}
+		if b.turn.behind != (now > 0) {
+			t.Fatalf("with %d pods left that may start, the next turn starts at once: %t", now, b.turn.behind)
 		}
 		held = now
 	}

@@ -45,6 +45,8 @@ type Turn struct {
 	engines *engines
 	// debounce is how long the last decision wants changes to be collected.
 	debounce time.Duration
+	// behind says that the last turn released pods, and left others that may start.
+	behind bool
 
 	// These observe.
 	cache      cache.Cache
@@ -141,8 +143,11 @@ func (t *Turn) Start(ctx context.Context) error {
 }
 
 // wait returns when the next turn is due, or shortly after something changed: more changes often follow
-// within a moment. It returns false if ctx ended.
+// within a moment. It does not wait while releases are left. It returns false if ctx ended.
 func (t *Turn) wait(ctx context.Context, next time.Time) bool {
+	if t.behind {
+		return ctx.Err() == nil
+	}
 	due, cancel := context.WithTimeout(ctx, min(next.Sub(t.clock.Now()), engine.TurnIdle))
 	defer cancel()
 	select {
@@ -195,6 +200,7 @@ func (t *Turn) begin(ctx context.Context) error {
 // take takes one turn and returns when the next one is due.
 func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	began := t.clock.Now()
+	defer func() { t.releaser.writes.TurnTook(t.clock.Since(began)) }()
 	now := began
 	t.observe(ctx, now)
 	held, events := t.objects.tracker.Deletions(now)
@@ -214,6 +220,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 		now = t.clock.Now()
 		d = t.engines.acting.Ask(now)
 	}
+	t.behind = released > 0 && len(d.Releases) > 0
 	t.concentration.update(d.Spread, t.engines.acting.Engine)
 	acted.startEvictions(d)
 	d = t.engines.decideShadow(now, d, t.objects.policies)

@@ -58,8 +58,8 @@ type Verdict struct {
 // Passes reports whether the pod starts without a gate, as it would have been released at once.
 func (v Verdict) Passes() bool { return v.Reason == core.Budget || v.Reason == core.Warm }
 
-// leadWithin is how long a pod that does not wait has our gate at most. A turn takes less than a
-// second.
+// leadWithin is how long a pod that does not wait has our gate at most. A turn takes a few
+// seconds at most.
 const leadWithin = 15 * time.Second
 
 // Judge decides whether a pod is held at admission. In doubt it is not.

@@ -47,13 +47,36 @@ const (
 	MostWrites    = 400
 	initialWrites = 100
 	minWrites     = 16
-	// WritesWithin is how long the writes of a turn may take. If they take longer, the next turn writes less. With
-	// all its other work a turn then stays below a second.
+	// WritesWithin is how long the writes of a turn may take, unless its other work is slow; see [Writes.Within]. If they take
+	// longer, the next turn writes less.
 	WritesWithin = 500 * time.Millisecond
+	// longestWrites keeps a turn well below TurnIdle.
+	longestWrites = 2 * time.Second
+	// writesPerOtherWork is how many times as long as the other work of a turn its writes may take.
+	writesPerOtherWork = 16
 )
 
 // Writes bounds what one turn writes. The zero value starts with 100, as long as nothing is known of the API server.
-type Writes struct{ Most int }
+type Writes struct {
+	Most int
+
+	wrote     time.Duration // in this turn
+	otherWork time.Duration // in the last one
+}
+
+// Within returns how long the writes of this turn may take. Each turn also decides and writes the books, and releases nothing meanwhile.
+//
+// Example: that takes 20 ms in a small cluster, and the writes get 0.5 s. If it takes 100 ms, 0.5 s would lose a sixth of the time, so
+// they get 1.6 s.
+func (w *Writes) Within() time.Duration {
+	return min(max(WritesWithin, writesPerOtherWork*w.otherWork), longestWrites)
+}
+
+// TurnTook notes how long a whole turn took, with its writes.
+func (w *Writes) TurnTook(d time.Duration) {
+	w.otherWork = d - w.wrote
+	w.wrote = 0
+}
 
 // Bound returns how many of n writes the turn may do.
 func (w *Writes) Bound(n int) int {
@@ -66,11 +89,12 @@ func (w *Writes) Bound(n int) int {
 // Example: 100 writes took 1 s, and 0.5 s are allowed: the next turn writes 50. Only when 50 take less than 0.25 s, the
 // bound doubles.
 func (w *Writes) Took(n int, d time.Duration) {
-	switch {
-	case d > WritesWithin:
-		inTime := time.Duration(n) * WritesWithin / d
+	w.wrote = d
+	switch within := w.Within(); {
+	case d > within:
+		inTime := time.Duration(n) * within / d
 		w.Most = max(minWrites, min(w.Most, int(inTime)))
-	case n >= w.Bound(n+1) && d <= WritesWithin/2:
+	case n >= w.Bound(n+1) && d <= within/2:
 		w.Most = min(MostWrites, 2*w.Most)
 	}
 }

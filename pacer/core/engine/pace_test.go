@@ -26,6 +26,26 @@ func TestATurnWritesLessOfASlowServer(t *testing.T) {
 	}
 }
 
+func TestWritesGetMoreTimeIfTheRestOfATurnIsSlow(t *testing.T) {
+	t.Parallel()
+	const wrote = 400 * time.Millisecond
+	for otherWork, want := range map[time.Duration]time.Duration{
+		20 * time.Millisecond:  WritesWithin,
+		100 * time.Millisecond: 1600 * time.Millisecond,
+		time.Minute:            longestWrites,
+	} {
+		var w Writes
+		w.Took(initialWrites, wrote)
+		w.TurnTook(wrote + otherWork)
+		if got := w.Within(); got != want {
+			t.Errorf("after %v of other work, writes may take %v, want %v", otherWork, got, want)
+		}
+		if w.Took(initialWrites, want); w.Most != initialWrites {
+			t.Errorf("after %v of other work, writes that were in time changed the bound to %d", otherWork, w.Most)
+		}
+	}
+}
+
 func TestTurnsAreRarerWhileManyGroupsWait(t *testing.T) {
 	t.Parallel()
 	for groups, want := range map[int]time.Duration{0: 50 * time.Millisecond, 200: 50 * time.Millisecond, 1000: 250 * time.Millisecond, 100_000: 500 * time.Millisecond} {
