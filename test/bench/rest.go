@@ -8,9 +8,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/pullpace/pace/test/bench/measure"
+	"github.com/pullpace/pace/test/e2e/stage"
 )
 
 // atRest measures while nothing happens.
@@ -19,10 +19,8 @@ func (b *bench) atRest(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(b.rest):
+	if err := stage.Pass(ctx, b.rest); err != nil {
+		return err
 	}
 	after, err := measure.Look(ctx, b.paced.Lab)
 	if err != nil {
@@ -47,8 +45,6 @@ func (b *bench) printWave(name string, before, after measure.Cost) {
 		requests += sent
 		methods += fmt.Sprintf(" %s=%.2f", strings.ToLower(method), sent/float64(pods))
 	}
-	fmt.Printf("wave image=%s pods=%d cpu_ms_per_pod=%.1f memory_mib=%.0f api_requests_per_pod=%.2f webhook_p50_ms<=%.0f webhook_p99_ms<=%.0f answer_p50_ms<=%.0f answer_p99_ms<=%.0f%s\n", name, pods,
-		1000*(after.CPU-before.CPU)/float64(pods), after.Memory/(1<<20), requests/float64(pods),
-		1000*after.Webhook.Quantile(before.Webhook, 0.5), 1000*after.Webhook.Quantile(before.Webhook, 0.99),
-		1000*after.Answer.Quantile(before.Answer, 0.5), 1000*after.Answer.Quantile(before.Answer, 0.99), methods)
+	fmt.Printf("wave image=%s pods=%d cpu_ms_per_pod=%.1f memory_mib=%.0f api_requests_per_pod=%.2f%s\n", name, pods,
+		1000*(after.CPU-before.CPU)/float64(pods), after.Memory/(1<<20), requests/float64(pods), methods)
 }

@@ -29,7 +29,7 @@ func (c *Cluster) startControlPlane(ctx context.Context) error {
 	}
 	etcd := []string{
 		"etcd", "--data-dir=" + c.path("etcd"), "--log-level=warn",
-		"--listen-client-urls=http://127.0.0.1:2379", "--advertise-client-urls=http://127.0.0.1:2379",
+		"--listen-client-urls=http://127.0.0.1:2379,unix://" + c.path(etcdSocket), "--advertise-client-urls=http://127.0.0.1:2379",
 		"--listen-peer-urls=http://127.0.0.1:2380",
 		// No data must survive a crash of the machine.
 		"--unsafe-no-fsync",

@@ -17,10 +17,23 @@ type Earlier struct {
 	Version, Image, Plugin string
 	// Chart is the folder of its Helm chart.
 	Chart string
+
+	source release.Tree
 }
 
 // Earlier builds Pace from a commit in the history of the repository. Stop deletes the result.
-func (g *Ground) Earlier(ctx context.Context, commit string) (e Earlier, err error) {
+func (g *Ground) Earlier(ctx context.Context, commit string) (Earlier, error) {
+	e, err := g.EarlierController(ctx, commit)
+	if err != nil {
+		return e, err
+	}
+	e.Plugin = filepath.Join(filepath.Dir(e.source.Root), "kubectl-pace")
+	plugin, err := e.source.Build(ctx, "cmd/kubectl-pace", machine(), release.Stamp{Version: e.Version})
+	return e, errors.Join(err, os.WriteFile(e.Plugin, plugin, 0o755))
+}
+
+// EarlierController is Earlier without the plugin.
+func (g *Ground) EarlierController(ctx context.Context, commit string) (e Earlier, err error) {
 	dir, err := os.MkdirTemp("", "pace-earlier-")
 	if err != nil {
 		return e, fmt.Errorf("making a folder for commit %s: %w", commit, err)
@@ -30,12 +43,9 @@ func (g *Ground) Earlier(ctx context.Context, commit string) (e Earlier, err err
 	if err != nil {
 		return e, err
 	}
-	e = Earlier{Version: "v0.0.0-" + commit, Plugin: filepath.Join(dir, "kubectl-pace"), Chart: filepath.Join(source.Root, "manifests")}
-	if e.Image, err = g.publish(ctx, source, e.Version); err != nil {
-		return e, err
-	}
-	plugin, err := source.Build(ctx, "cmd/kubectl-pace", machine(), release.Stamp{Version: e.Version})
-	return e, errors.Join(err, os.WriteFile(e.Plugin, plugin, 0o755))
+	e = Earlier{Version: "v0.0.0-" + commit, Chart: filepath.Join(source.Root, "manifests"), source: source}
+	e.Image, err = g.publish(ctx, source, e.Version)
+	return e, err
 }
 
 // SourceAt unpacks a commit from the history of the repository below dir.

@@ -36,13 +36,25 @@ func (g *Ground) FavourOverControlPlane(ctx context.Context, namespace, name str
 	return g.favour(ctx, namespace, name, true)
 }
 
+// callerNice is the highest priority.
+const callerNice = -20
+
+// FavourSelf gives this process, and those that it starts from now on, processor time before others. Use it in a program that
+// needs little of it, and times others. A kernel with autogroups favours it only within its session; see sched(7).
+func FavourSelf() error {
+	if err := favourThreads(os.Getpid(), callerNice); err != nil {
+		return fmt.Errorf("favouring this process: %w", err)
+	}
+	return nil
+}
+
 func (g *Ground) favour(ctx context.Context, namespace, name string, allNodes bool) error {
 	pids, err := g.podProcesses(ctx, namespace, name)
 	if err != nil {
 		return fmt.Errorf("favouring pod %s/%s: %w", namespace, name, err)
 	}
 	for _, pid := range pids {
-		if err := errors.Join(favourThreads(pid), favourGroups(pid, allNodes)); err != nil {
+		if err := errors.Join(favourThreads(pid, favouredNice), favourGroups(pid, allNodes)); err != nil {
 			return fmt.Errorf("favouring process %d of pod %s/%s: %w", pid, namespace, name, err)
 		}
 	}
@@ -50,7 +62,7 @@ func (g *Ground) favour(ctx context.Context, namespace, name string, allNodes bo
 }
 
 // favourThreads sets the nice value of every thread. New threads inherit it.
-func favourThreads(pid int) error {
+func favourThreads(pid, nice int) error {
 	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
 	if err != nil {
 		return err
@@ -60,7 +72,7 @@ func favourThreads(pid int) error {
 		if err != nil {
 			return err
 		}
-		if err := unix.Setpriority(unix.PRIO_PROCESS, id, favouredNice); err != nil && !errors.Is(err, unix.ESRCH) {
+		if err := unix.Setpriority(unix.PRIO_PROCESS, id, nice); err != nil && !errors.Is(err, unix.ESRCH) {
 			return err
 		}
 	}

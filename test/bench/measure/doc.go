@@ -1,3 +1,3 @@
-// Package measure reads what Pace costs a cluster, from its processes and from the metrics
-// of its replicas and of the API server. It judges nothing.
+// Package measure reads what Pace costs a cluster, from its processes, from the metrics of its replicas, and by calling its webhooks.
+// The benchmarks set the bounds.
 package measure

@@ -58,13 +58,13 @@ func answers(ctx context.Context, s settings) (err error) {
 			slices.SortFunc(runs, func(a, b ground.Result) int { return cmp.Compare(a.Took, b.Took) })
 			out := runs[1]
 			fmt.Printf("answer user=%s command=%q code=%d seconds=%.1f\n", user, line, out.Code, out.Took.Seconds())
-			b.atMost(line+" as "+user, out.Took.Seconds(), maxAnswer)
+			b.AtMost(line+" as "+user, out.Took.Seconds(), maxAnswer)
 			if out.Code == 1 && (user != viewer || !strings.Contains(out.Stderr, "cannot list nodes")) {
 				err = errors.Join(err, errors.New(out.String()))
 			}
 		}
 	}
-	return errors.Join(err, b.bounds.err())
+	return errors.Join(err, b.Err())
 }
 
 // viewer may view all namespaces and nothing else.

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 
@@ -22,7 +23,7 @@ import (
 )
 
 // parallelRequests is how many requests run at the same time while a cluster is filled.
-const parallelRequests = 32
+const parallelRequests = 8
 
 // crowd is the namespace of the running pods.
 const crowd = "crowd"
@@ -46,18 +47,12 @@ func (b *bench) populate(ctx context.Context, lab *ground.Ground) (err error) {
 	if _, err := b.fast.CoreV1().ServiceAccounts(crowd).Create(ctx, account, metav1.CreateOptions{}); err != nil {
 		return fmt.Errorf("making a service account: %w", err)
 	}
-	if err := forEach(ctx, b.nodes, b.addNode); err != nil {
+	if err := b.addNodes(ctx, lab.Cluster); err != nil {
 		return fmt.Errorf("making nodes: %w", err)
 	}
-	owners := make([]*appsv1.ReplicaSet, (b.pods+b.each-1)/b.each)
-	if err := forEach(ctx, len(owners), func(ctx context.Context, i int) (err error) {
-		owners[i], err = b.fast.AppsV1().ReplicaSets(crowd).Create(ctx, b.owner(i, min(b.each, b.pods-i*b.each)), metav1.CreateOptions{})
-		return err
-	}); err != nil {
+	err = forEach(ctx, (b.pods+b.each-1)/b.each, func(ctx context.Context, i int) error { return b.addCrowd(ctx, lab.Cluster, i) })
+	if err != nil {
 		return fmt.Errorf("making workloads: %w", err)
-	}
-	if err := forEach(ctx, b.pods, func(ctx context.Context, i int) error { return b.pod(ctx, owners[i/b.each], i) }); err != nil {
-		return fmt.Errorf("making pods: %w", err)
 	}
 	fmt.Printf("populated nodes=%d pods=%d seconds=%.0f\n", b.nodes, b.pods, time.Since(began).Seconds())
 	return nil
@@ -98,18 +93,68 @@ func forEach(ctx context.Context, n int, do func(ctx context.Context, i int) err
 	return group.Wait()
 }
 
-// addNode creates a node and removes the taint that admission adds. The controller that removes it
-// is stopped, and would change a node twenty times a second.
-func (b *bench) addNode(ctx context.Context, i int) error {
-	nodes := b.fast.CoreV1().Nodes()
-	made, err := nodes.Create(ctx, b.node(i), metav1.CreateOptions{})
+// addNodes creates the first node through the API server, and stores copies of it.
+func (b *bench) addNodes(ctx context.Context, c *cluster.Cluster) error {
+	first, err := b.fast.CoreV1().Nodes().Create(ctx, b.node(0), metav1.CreateOptions{})
 	if err != nil {
 		return err
 	}
-	made.Spec.Taints = b.node(i).Spec.Taints
-	_, err = nodes.Update(ctx, made, metav1.UpdateOptions{})
-	return err
+	// Admission has added a taint, and the controller that removes it is stopped.
+	first.Spec.Taints = b.node(0).Spec.Taints
+	if first, err = b.fast.CoreV1().Nodes().Update(ctx, first, metav1.UpdateOptions{}); err != nil {
+		return err
+	}
+	var copies []*corev1.Node
+	for i := 1; i < b.nodes; i++ {
+		own, n := b.node(i), first.DeepCopy()
+		rename(&n.ObjectMeta, own.Name)
+		n.Labels = own.Labels
+		n.Status.NodeInfo = own.Status.NodeInfo
+		copies = append(copies, n)
+	}
+	return c.StoreNodes(ctx, copies)
 }
+
+// addCrowd creates a ReplicaSet and its pods. Those that follow its first running pod are stored as copies of that one.
+func (b *bench) addCrowd(ctx context.Context, c *cluster.Cluster, workload int) error {
+	first, end := workload*b.each, min((workload+1)*b.each, b.pods)
+	owner, err := b.fast.AppsV1().ReplicaSets(crowd).Create(ctx, b.owner(workload, end-first), metav1.CreateOptions{})
+	if err != nil {
+		return err
+	}
+	var running *corev1.Pod
+	var copies []*corev1.Pod
+	for i := first; i < end; i++ {
+		if running != nil && !b.isRefused(i) {
+			p := running.DeepCopy()
+			rename(&p.ObjectMeta, b.podName(i))
+			p.Spec.NodeName = nodeName(i % b.nodes)
+			p.Status.ContainerStatuses[0].ContainerID = "containerd://" + p.Name
+			copies = append(copies, p)
+			continue
+		}
+		made, err := b.pod(ctx, owner, i)
+		if err != nil {
+			return err
+		}
+		if !b.isRefused(i) {
+			running = made
+		}
+	}
+	return c.StorePods(ctx, copies)
+}
+
+// rename makes a copy an object of its own.
+func rename(meta *metav1.ObjectMeta, name string) {
+	meta.Name = name
+	meta.UID = uuid.NewUUID()
+	meta.ResourceVersion = ""
+}
+
+func nodeName(i int) string { return fmt.Sprintf("node-%05d", i) }
+
+// isRefused reports whether the pull of a pod is throttled.
+func (b *bench) isRefused(i int) bool { return b.answers && i%refusedEvery == 0 }
 
 const registry = "crowd.test"
 
@@ -128,7 +173,7 @@ const imagesOfNode = 30
 
 // node returns a node that is Ready and has the images of its pods.
 func (b *bench) node(i int) *corev1.Node {
-	name := fmt.Sprintf("node-%05d", i)
+	name := nodeName(i)
 	room := corev1.ResourceList{
 		corev1.ResourceCPU: resource.MustParse("16"), corev1.ResourceMemory: resource.MustParse("64Gi"), corev1.ResourcePods: resource.MustParse("110"),
 	}
@@ -183,7 +228,7 @@ func spec(image string) corev1.PodSpec {
 }
 
 // pod creates a running pod.
-func (b *bench) pod(ctx context.Context, owner *appsv1.ReplicaSet, i int) error {
+func (b *bench) pod(ctx context.Context, owner *appsv1.ReplicaSet, i int) (*corev1.Pod, error) {
 	p := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: crowd, Name: b.podName(i), Labels: owner.Spec.Template.Labels,
@@ -191,10 +236,10 @@ func (b *bench) pod(ctx context.Context, owner *appsv1.ReplicaSet, i int) error 
 		},
 		Spec: owner.Spec.Template.Spec,
 	}
-	p.Spec.NodeName = fmt.Sprintf("node-%05d", i%b.nodes)
+	p.Spec.NodeName = nodeName(i % b.nodes)
 	made, err := b.fast.CoreV1().Pods(crowd).Create(ctx, p, metav1.CreateOptions{})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	now := metav1.Now()
 	made.Status.Phase, made.Status.StartTime = corev1.PodRunning, &now
@@ -205,13 +250,12 @@ func (b *bench) pod(ctx context.Context, owner *appsv1.ReplicaSet, i int) error 
 		Name: "app", Image: p.Spec.Containers[0].Image, ImageID: p.Spec.Containers[0].Image, Ready: true, Started: new(true),
 		ContainerID: "containerd://" + made.Name, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: now}},
 	}}
-	if b.answers && i%refusedEvery == 0 {
+	if b.isRefused(i) {
 		made.Status = corev1.PodStatus{Phase: corev1.PodPending, StartTime: &now, Conditions: made.Status.Conditions[:2], ContainerStatuses: []corev1.ContainerStatus{{
 			Name: "app", Image: p.Spec.Containers[0].Image, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{
 				Reason: "ImagePullBackOff", Message: refusal(p.Spec.Containers[0].Image),
 			}},
 		}}}
 	}
-	_, err = b.fast.CoreV1().Pods(crowd).UpdateStatus(ctx, made, metav1.UpdateOptions{})
-	return err
+	return b.fast.CoreV1().Pods(crowd).UpdateStatus(ctx, made, metav1.UpdateOptions{})
 }

@@ -6,110 +6,153 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+	authenticationv1 "k8s.io/api/authentication/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/test/bench/measure"
-	"github.com/pullpace/pace/test/ground"
+	"github.com/pullpace/pace/pacer/core"
 )
 
-// holdAndRelease makes pods of many workloads wait for a paused account, and then resumes it.
-func (b *bench) holdAndRelease(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, 20*time.Minute)
-	defer cancel()
-	patch := fmt.Sprintf(`{"spec":{"maxGatedPerNamespace":%d}}`, 2*b.held)
-	if out := b.Kubectl(ctx, "patch", "pacepolicy", "default", "--type=merge", "-p", patch); out.Code != 0 {
-		return fmt.Errorf("changing the policy: %s", out)
-	}
-	if out := b.Kubectl(ctx, "pace", "pause", "budget/"+b.Name, "--reason", "until all are held"); out.Code != 0 {
-		return fmt.Errorf("pausing: %s", out)
-	}
-	pods, err := watch(ctx, b.fast, b.Name)
-	if err != nil {
-		return err
-	}
-	workloads, err := b.hold(ctx, pods)
-	if err != nil {
-		return err
-	}
-	if err := b.release(ctx, pods); err != nil {
-		return err
-	}
-	return b.events(ctx, workloads)
+const (
+	// batchesOfAll is how many batches the held pods make. A batch of 333 pods takes Pace several turns, so the pauses between them count.
+	batchesOfAll = 15
+	// bareInFlight is how many patches a bare client sends at the same time. Pace sends as many.
+	bareInFlight = 8
+	// pausedWithin is how long no pod must be released for a pause to count as in effect. It is far longer than the gap between two turns.
+	pausedWithin = 2 * time.Second
+)
+
+// releaser is one of those whose releases are compared.
+type releaser struct {
+	name string
+	// release releases at least n pods. When it returns, it releases no more.
+	release func(ctx context.Context, n int) error
+	pods    int
+	took    time.Duration
 }
 
-// hold creates Deployments as fast as their pods appear, until all pods wait. It returns how many
-// Deployments there are.
-func (b *bench) hold(ctx context.Context, pods *podCounts) (workloads int, err error) {
-	workloads = (b.held + b.each - 1) / b.each
-	for i := range workloads {
-		if err := b.Push(ctx, b.Image(fmt.Sprint("app-", i))); err != nil {
-			return 0, err
-		}
-	}
-	before, err := measure.Look(ctx, b.Lab)
-	if err != nil {
-		return 0, err
-	}
-	wanted := 0
-	for i := range workloads {
-		name, size := fmt.Sprint("app-", i), min(b.each, b.held-i*b.each)
-		d := ground.Deployment(b.Name, name, b.Image(name), int32(size))
-		d.Spec.Template.Spec = spec(b.Image(name))
-		if err := b.Create(ctx, d); err != nil {
-			return 0, err
-		}
-		wanted += size
-		// The next Deployment is created while the last few pods of this one appear.
-		if err := pods.await(ctx, "pods to be held", func(held, _ int) bool { return held >= wanted-size/10 }); err != nil {
-			return 0, err
-		}
-	}
-	if err := pods.await(ctx, "all pods to be held", func(held, _ int) bool { return held == b.held }); err != nil {
-		return 0, err
-	}
-	holding, err := measure.Look(ctx, b.Lab)
-	if err != nil {
-		return 0, err
-	}
-	b.show("holding", before, holding)
-	return workloads, nil
-}
+func (r *releaser) perSecond() float64 { return float64(r.pods) / r.took.Seconds() }
 
-// release releases all pods. The scheduler is stopped meanwhile, since binding and running pods
-// needs far more CPU than releasing them.
+// release lets Pace and two bare clients release the held pods, in turns. One has the controller's ServiceAccount. The other is an
+// administrator, whose patches the policy pacer-updates does not validate. The scheduler is stopped meanwhile, since binding and running
+// pods needs far more CPU than releasing them.
 func (b *bench) release(ctx context.Context, pods *podCounts) (err error) {
 	thaw, err := b.Cluster.FreezeScheduler(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, thaw()) }()
-	before, err := measure.Look(ctx, b.Lab)
+	asPace, err := b.controllersClient(ctx)
 	if err != nil {
 		return err
 	}
-	if out := b.Kubectl(ctx, "pace", "resume", "budget/"+b.Name, "--reason", "all are held"); out.Code != 0 {
-		return fmt.Errorf("resuming: %s", out)
-	}
-	if err := pods.await(ctx, "all pods to be let go", func(_, went int) bool { return went == b.held }); err != nil {
+	pace := &releaser{name: "pace", release: func(ctx context.Context, n int) error { return b.resumeFor(ctx, pods, n) }}
+	bare := &releaser{name: "bare", release: func(ctx context.Context, n int) error { return b.ungate(ctx, asPace, pods.someHeld(n)) }}
+	admin := &releaser{name: "bare_admin", release: func(ctx context.Context, n int) error { return b.ungate(ctx, b.fast, pods.someHeld(n)) }}
+	if err := b.phase(ctx, "releasing", func() error { return b.releaseInTurns(ctx, pods, admin, pace, bare) }); err != nil {
 		return err
 	}
-	after, err := measure.Look(ctx, b.Lab)
-	if err != nil {
-		return err
+	for _, r := range []*releaser{pace, bare, admin} {
+		fmt.Printf("released by=%s pods=%d seconds=%.1f per_second=%.0f\n", r.name, r.pods, r.took.Seconds(), r.perSecond())
 	}
-	b.show("letting_go", before, after)
-	took := pods.releaseTime()
-	b.releaseRate = float64(b.held) / took.Seconds()
-	fmt.Printf("released pods=%d seconds=%.1f per_second=%.0f\n", b.held, took.Seconds(), b.releaseRate)
-	b.atLeast("releases_per_second", b.releaseRate, minReleases)
+	ratio := pace.perSecond() / bare.perSecond()
+	fmt.Printf("compared releases ratio_to_bare=%.2f ratio_to_bare_admin=%.2f\n", ratio, pace.perSecond()/admin.perSecond())
+	b.AtLeast("releases a second / those of the bare client", ratio, minOfBare)
 	return nil
 }
 
+// releaseInTurns runs rounds of one batch for each releaser, for as long as enough pods are held. Every round reverses the order. A batch
+// is timed from its first release to its last, as the watch shows them.
+func (b *bench) releaseInTurns(ctx context.Context, pods *podCounts, releasers ...*releaser) error {
+	batch := max(2, b.held/batchesOfAll)
+	for {
+		for _, r := range releasers {
+			held, first := pods.counts()
+			if held < batch {
+				return nil
+			}
+			if err := r.release(ctx, batch); err != nil {
+				return err
+			}
+			if err := pods.await(ctx, "a batch to be released", func(_, went int) bool { return went >= first+batch }); err != nil {
+				return err
+			}
+			took := pods.between(first, first+batch-1)
+			fmt.Printf("batch by=%s per_second=%.0f\n", r.name, float64(batch-1)/took.Seconds())
+			r.pods += batch - 1
+			r.took += took
+		}
+		slices.Reverse(releasers)
+	}
+}
+
+// resumeFor ends the pause of the PullBudget until Pace has released n pods. All held pods may start meanwhile.
+func (b *bench) resumeFor(ctx context.Context, pods *podCounts, n int) error {
+	_, before := pods.counts()
+	if err := b.setPause(ctx, nil); err != nil {
+		return err
+	}
+	if err := pods.await(ctx, "Pace to release pods", func(_, went int) bool { return went >= before+n }); err != nil {
+		return err
+	}
+	if err := b.setPause(ctx, new(v1alpha1.Order{Reason: "others release pods", At: time.Now()}.String())); err != nil {
+		return err
+	}
+	return pods.awaitQuiet(ctx, pausedWithin)
+}
+
+// setPause writes the order to pause the PullBudget, or removes it. The plugin would take seconds for that, and compete for the CPU.
+func (b *bench) setPause(ctx context.Context, order *string) error {
+	patch := fmt.Sprintf(`{"metadata":{"annotations":{%q:%s}}}`, v1alpha1.AnnotationPaused, v1alpha1.Mark(order))
+	if err := b.Client.Patch(ctx, b.Budget(), client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
+		return fmt.Errorf("pausing or resuming: %w", err)
+	}
+	return nil
+}
+
+// ungate writes on pods what a release writes. It decides nothing, and books nothing.
+func (b *bench) ungate(ctx context.Context, c kubernetes.Interface, names []string) error {
+	mark := v1alpha1.ReleaseMark{Time: time.Now().UTC(), Reason: string(core.Budget)}
+	patch := fmt.Sprintf(`{"metadata":{"labels":{%q:null},"annotations":{%q:null,%q:%s}},"spec":{"schedulingGates":null}}`,
+		v1alpha1.LabelHeld, v1alpha1.AnnotationHoldReason, v1alpha1.AnnotationRelease, v1alpha1.Mark(mark.String()))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(bareInFlight)
+	for _, name := range names {
+		group.Go(func() error {
+			_, err := c.CoreV1().Pods(b.Name).Patch(ctx, name, types.MergePatchType, []byte(patch), metav1.PatchOptions{FieldManager: v1alpha1.FieldManager})
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return fmt.Errorf("removing gates: %w", err)
+	}
+	return nil
+}
+
+// controllersClient returns a client with the controller's ServiceAccount, and without a rate limit.
+func (b *bench) controllersClient(ctx context.Context) (kubernetes.Interface, error) {
+	token, err := b.fast.CoreV1().ServiceAccounts(v1alpha1.Namespace).CreateToken(ctx, "pacer", &authenticationv1.TokenRequest{}, metav1.CreateOptions{})
+	if err != nil {
+		return nil, fmt.Errorf("requesting a token of the controller: %w", err)
+	}
+	config := rest.AnonymousClientConfig(b.Cluster.RESTConfig())
+	config.BearerToken = token.Status.Token
+	config.QPS = -1
+	config.ContentType = runtime.ContentTypeProtobuf
+	return kubernetes.NewForConfig(config)
+}
+
 // events prints how many Events Pace has written for pods and for other objects.
-func (b *bench) events(ctx context.Context, workloads int) error {
+func (b *bench) events(ctx context.Context) error {
 	all, err := b.fast.EventsV1().Events(b.Name).List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return fmt.Errorf("listing Events: %w", err)
@@ -124,7 +167,7 @@ func (b *bench) events(ctx context.Context, workloads int) error {
 			others++
 		}
 	}
-	fmt.Printf("events workloads=%d of_pods=%d of_workloads=%d\n", workloads, pods, others)
-	b.atMost("events_of_pods", float64(pods), 0)
+	fmt.Printf("events workloads=%d of_pods=%d of_workloads=%d\n", b.workloads(), pods, others)
+	b.AtMost("events_of_pods", float64(pods), 0)
 	return nil
 }

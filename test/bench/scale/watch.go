@@ -5,12 +5,13 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
@@ -23,13 +24,13 @@ import (
 // would distort the measurement.
 type podCounts struct {
 	mu         sync.Mutex
-	held       map[types.UID]bool
-	releasedAt map[types.UID]time.Time
+	held       map[string]bool // by name
+	releasedAt []time.Time     // in order
 }
 
 // watch starts to count the pods of a namespace, until ctx ends.
 func watch(ctx context.Context, client kubernetes.Interface, namespace string) (*podCounts, error) {
-	t := &podCounts{held: map[types.UID]bool{}, releasedAt: map[types.UID]time.Time{}}
+	t := &podCounts{held: map[string]bool{}}
 	factory := informers.NewSharedInformerFactoryWithOptions(client, 0, informers.WithNamespace(namespace), informers.WithTransform(trim))
 	_, err := factory.Core().V1().Pods().Informer().AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: t.record, UpdateFunc: func(_, o any) { t.record(o) }})
 	if err != nil {
@@ -47,7 +48,7 @@ func trim(o any) (any, error) {
 		return o, nil
 	}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, UID: p.UID, ResourceVersion: p.ResourceVersion, Annotations: p.Annotations},
+		ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, UID: p.UID, ResourceVersion: p.ResourceVersion},
 		Spec:       corev1.PodSpec{SchedulingGates: p.Spec.SchedulingGates},
 	}, nil
 }
@@ -60,12 +61,12 @@ func (t *podCounts) record(o any) {
 	now := time.Now()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.held[p.UID] = gate.Gated(p); t.held[p.UID] {
-		return
-	}
-	delete(t.held, p.UID)
-	if t.releasedAt[p.UID].IsZero() && stage.Released(p) {
-		t.releasedAt[p.UID] = now
+	switch {
+	case gate.Gated(p):
+		t.held[p.Name] = true
+	case t.held[p.Name]:
+		delete(t.held, p.Name)
+		t.releasedAt = append(t.releasedAt, now)
 	}
 }
 
@@ -76,20 +77,30 @@ func (t *podCounts) counts() (held, went int) {
 	return len(t.held), len(t.releasedAt)
 }
 
-// releaseTime returns the time between the first and the last release.
-func (t *podCounts) releaseTime() time.Duration {
+// someHeld returns the names of n held pods, or of all if there are fewer.
+func (t *podCounts) someHeld(n int) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var first, last time.Time
-	for _, releasedAt := range t.releasedAt {
-		if first.IsZero() || releasedAt.Before(first) {
-			first = releasedAt
-		}
-		if releasedAt.After(last) {
-			last = releasedAt
-		}
-	}
-	return last.Sub(first)
+	names := slices.Collect(maps.Keys(t.held))
+	return names[:min(n, len(names))]
+}
+
+// between returns the time between two releases, which are counted from 0.
+func (t *podCounts) between(first, last int) time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.releasedAt[last].Sub(t.releasedAt[first])
+}
+
+// awaitQuiet waits until no pod was released for a while.
+func (t *podCounts) awaitQuiet(ctx context.Context, quiet time.Duration) error {
+	last := -1
+	return stage.PollEvery(ctx, quiet, "releases to stop", func(context.Context) (bool, string, error) {
+		_, went := t.counts()
+		stopped := went == last
+		last = went
+		return stopped, fmt.Sprint(went, " released"), nil
+	})
 }
 
 // await waits until reached accepts the counts.
