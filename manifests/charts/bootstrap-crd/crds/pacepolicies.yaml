@@ -347,7 +347,7 @@ spec:
                       SpareCopies pre-pulls the images of each workload onto additional nodes. If any one node is
                       lost, its pods then fit on nodes that already have their images. Pace creates PrePull resources
                       for the spare copies. These pre-pulls use only spare quota (at most a tenth of the rate limit,
-                      and none that a rollout of all workloads would need), and stop when disks are full.
+                      and only if half of it would outlast a rollout of all workloads), and stop when disks are full.
                     type: boolean
                 type: object
               podSelector:
