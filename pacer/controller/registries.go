@@ -36,7 +36,7 @@ type registries struct {
 	logins      func(ctx context.Context, host string) ([]string, error)
 	lookAgainAt time.Time
 	retryAt     time.Time // when the API server may be asked again after a failure
-	// created has the PullBudgets of the current search. The watch shows them only later.
+	// created has the PullBudgets for Docker Hub that the current search has made. Gated pods need them before the watch shows them.
 	created []change
 }
 
@@ -107,7 +107,9 @@ func (r *registries) update(ctx context.Context, budgets []v1alpha1.PullBudget, 
 		switch {
 		case err == nil:
 			log.FromContext(ctx).Info("registry found", "registry", p.Budget.Spec.Registry, "budget", p.Budget.Name)
-			r.created = append(r.created, change{object: &p.Budget})
+			if p.Budget.Spec.Registry == core.DockerHub {
+				r.created = append(r.created, change{object: &p.Budget})
+			}
 		case apierrors.IsAlreadyExists(err): // made a moment ago, and not in the cache yet
 		case apierrors.IsInvalid(err): // one tenant's registry must not keep the others from being found
 			log.FromContext(ctx).V(1).Info("PullBudget not accepted", "registry", p.Budget.Spec.Registry, "cause", err.Error())
