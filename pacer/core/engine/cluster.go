@@ -487,11 +487,13 @@ func (c *cluster) uses(g *group) []use {
 
 func (c *cluster) resolveUses(images []ImageUse) []use {
 	out := make([]use, len(images))
+	names := make([]core.Image, len(images))
 	for i := range images {
 		used := &images[i]
+		names[i] = used.Image
 		u := use{
 			image:     used.Image,
-			alone:     []core.Image{used.Image},
+			upTo:      slices.Clip(names[:i+1]),
 			manifests: c.images.manifests(used.Image),
 			always:    used.Always,
 			paced:     len(used.Accounts) > 0,

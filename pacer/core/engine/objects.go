@@ -183,7 +183,7 @@ type podCounts struct {
 // than all the rest.
 type use struct {
 	image     core.Image
-	alone     []core.Image    // a list of that image, which pods share
+	upTo      []core.Image    // the group's images up to that one, as a list that pods share
 	manifests int             // how many a cold pull requests
 	always    bool            // every start asks the registry
 	paced     bool            // it names accounts, known or not

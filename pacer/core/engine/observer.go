@@ -270,8 +270,8 @@ func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
 	if slices.Contains(p.notedStarts, u.image) {
 		return
 	}
-	if p.notedStarts == nil {
-		p.notedStarts = u.alone // most pods have one image
+	if slices.Equal(p.notedStarts, u.upTo[:len(u.upTo)-1]) {
+		p.notedStarts = u.upTo // most containers start in their order
 	} else {
 		p.notedStarts = append(p.notedStarts, u.image)
 	}
