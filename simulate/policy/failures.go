@@ -1,9 +1,9 @@
 package policy
 
 import (
+	"cmp"
 	"maps"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -100,7 +100,7 @@ func (r *failures) retryUntil(id model.PodID, due time.Duration) {
 	r.pods.states[id].retrying = true
 	r.pods.states[id].backOffAt = due
 	r.pods.markChanged(id)
-	i := sort.Search(len(r.backOffs), func(i int) bool { return r.backOffs[i].due > due })
+	i, _ := slices.BinarySearchFunc(r.backOffs, due+1, func(b backOff, after time.Duration) int { return cmp.Compare(b.due, after) })
 	r.backOffs = slices.Insert(r.backOffs, i, backOff{pod: id, due: due})
 }
 
