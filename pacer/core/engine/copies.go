@@ -102,6 +102,7 @@ func spareUnitsOf(s *snapshot) spareUnits {
 	return spare
 }
 
+// priceRollout sets [spareAccount.rollout] for each account.
 func (s spareUnits) priceRollout(snap *snapshot) {
 	cluster := snap.cluster
 	for _, g := range cluster.sortedGroups() {
@@ -150,7 +151,7 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 }
 
 // pulls returns how often one of so many parts of a limit pays a cost. Spare copies are only a precaution, so half of the limit
-// must outlast them and a rollout of everything. Otherwise pods might wait for hours for the units that the copies took.
+// must remain after them and a rollout of all workloads. Otherwise pods might wait for hours for the units that the copies took.
 //
 // Example: 56 of 100 are left, and a pull costs 2. A half pays for 3 pulls, a tenth for none.
 func (s spareUnits) pulls(cost Cost, parts core.Units) int {
