@@ -94,11 +94,16 @@ func onNodes(d *appsv1.Deployment, names ...string) {
 	}}
 }
 
-// keepOff starts a pod whose anti-affinity keeps the app off a node. Nothing in the app's own spec shows that.
+// keepOff starts a pod whose anti-affinity keeps the app off a node. The rule is about racks, because Pace would see one about nodes or
+// zones, and then restart nothing.
 func keepOff(ctx context.Context, s *stage.Stage, node string) error {
+	const rack = "test.pullpace.dev/rack"
+	if err := s.Kubectl(ctx, "label", "node", node, rack+"=1").Tells(0); err != nil {
+		return err
+	}
 	d := ground.Deployment(s.Name, "neighbour", stage.Unmetered, 1)
 	onNodes(d, node)
-	term := corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}}
+	term := corev1.PodAffinityTerm{TopologyKey: rack, LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}}
 	d.Spec.Template.Spec.Affinity.PodAntiAffinity = &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{term}}
 	if err := s.Create(ctx, d); err != nil {
 		return err
