@@ -15,6 +15,9 @@ const Image = "ghcr.io/pullpace/pacer"
 // NodeWaves is the file in Files with the permission to hold new nodes. It is not part of the base.
 const NodeWaves = "rbac/nodes.yaml"
 
+// DisruptionFile is the file in Files with the role Disruption.
+const DisruptionFile = "rbac/disruption.yaml"
+
 // Disruption is the name of the role and its binding that let the controller limit Karpenter's disruptions without holding nodes.
 // They are not part of the base.
 const Disruption = "pacer-disruption"

@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/manifests"
@@ -49,6 +50,7 @@ type installOptions struct {
 	timeout        time.Duration
 	budgets        string                       // --budgets: write, print or none
 	nodeWavesGiven bool                         // --node-waves is on the command line, as true or false
+	pauseGiven     bool                         // the same for --pause-disruption
 	budgetsGiven   bool                         // --budgets is on the command line
 	evictionsGiven bool                         // --without-evictions is on the command line, as true or false
 	prePullsGiven  bool                         // the same for --without-prepulls
@@ -102,6 +104,7 @@ func newInstall(s *cli.Session) *cobra.Command {
 	flags.StringVar(&o.caBundleFile, "ca-bundle", "", "file with a CA bundle for registries, in PEM format")
 	flags.StringVar(&o.override.Trace, "trace", "", "how much memory the controller may use to record its events and decisions, such as 64Mi; simulate record --decisions fetches this trace; off by default")
 	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to keep new nodes tainted until there is quota for their pulls, and turn that on in a new PacePolicy; this applies to all nodes, whichever namespaces are opted in")
+	flags.BoolVar(&o.override.PauseDisruption, "pause-disruption", false, "permit the controller to limit how many nodes Karpenter replaces at once, and turn that on in a new PacePolicy; this holds no node")
 	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces pods whose pulls are throttled nor restarts pods to spread them over more nodes")
 	flags.BoolVar(&o.override.WithoutPrePulls, "without-prepulls", false, "omit the permission to create and delete pods, so that Pace pre-pulls no images")
 	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, in which Pace only reports and no pod waits (the default for a new installation)")
@@ -115,12 +118,13 @@ func newInstall(s *cli.Session) *cobra.Command {
 
 func (o *installOptions) complete(cmd *cobra.Command, _ []string) (err error) {
 	o.nodeWavesGiven, o.budgetsGiven = cmd.Flags().Changed("node-waves"), cmd.Flags().Changed("budgets")
+	o.pauseGiven = cmd.Flags().Changed("pause-disruption")
 	o.evictionsGiven = cmd.Flags().Changed("without-evictions")
 	o.prePullsGiven = cmd.Flags().Changed("without-prepulls")
 	if err := cli.OneOf("--budgets", o.budgets, "write", "print", "none"); err != nil {
 		return err
 	}
-	o.policySpec = newPolicy(o.mode(), o.override.NodeWaves)
+	o.policySpec = newPolicy(o.mode(), o.override)
 	if o.shadow && o.enforce {
 		return cli.Usagef("--shadow and --enforce cannot be combined")
 	}
@@ -151,10 +155,14 @@ func (o *installOptions) mode() v1alpha1.Mode {
 }
 
 // newPolicy returns the default policy of a new installation. The chart and the kustomize components have the same.
-func newPolicy(mode v1alpha1.Mode, holdNodes bool) v1alpha1.PacePolicySpec {
+func newPolicy(mode v1alpha1.Mode, permitted setup.Override) v1alpha1.PacePolicySpec {
 	spec := v1alpha1.PacePolicySpec{Mode: mode, Placement: v1alpha1.InstalledPlacement(), PullFirst: v1alpha1.InstalledPullFirst()}
-	if holdNodes {
+	if permitted.NodeWaves {
 		spec.Nodes = v1alpha1.InstalledNodes()
+	}
+	if permitted.PauseDisruption {
+		spec.Nodes = cmp.Or(spec.Nodes, &v1alpha1.Nodes{})
+		spec.Nodes.PauseDisruption = true
 	}
 	return spec
 }
@@ -166,7 +174,7 @@ func WriteManifests(w io.Writer, version, digest string) error {
 	if err != nil {
 		return err
 	}
-	return setup.Print(w, append(objects, defaultPolicyObject(newPolicy(v1alpha1.Shadow, false))))
+	return setup.Print(w, append(objects, defaultPolicyObject(newPolicy(v1alpha1.Shadow, setup.Override{}))))
 }
 
 func defaultPolicyObject(spec v1alpha1.PacePolicySpec) *unstructured.Unstructured {
@@ -193,9 +201,15 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 		o.policySpec = v1alpha1.PacePolicySpec{Mode: o.mode(), Nodes: existing.Spec.Nodes, Placement: existing.Spec.Placement, PullFirst: existing.Spec.PullFirst}
 		o.existingMode = cmp.Or(existing.Spec.Mode, v1alpha1.Enforce)
 	}
-	holds := o.policySpec.Nodes != nil && o.policySpec.Nodes.Hold
-	if !o.nodeWavesGiven { // keep the role if it is there; uninstall took it, and left the policy that needs it
-		o.override.NodeWaves = holds && !installed || c.Client.Get(ctx, client.ObjectKey{Name: installation.NodeWavesRole}, &rbacv1.ClusterRole{}) == nil
+	keepsRole := func(name string, needed bool) bool { // uninstall takes a role, and leaves the policy that needs it
+		return needed && !installed || c.Client.Get(ctx, client.ObjectKey{Name: name}, &rbacv1.ClusterRole{}) == nil
+	}
+	nodes := ptr.Deref(o.policySpec.Nodes, v1alpha1.Nodes{})
+	if !o.nodeWavesGiven {
+		o.override.NodeWaves = keepsRole(installation.NodeWavesRole, nodes.Hold)
+	}
+	if !o.pauseGiven {
+		o.override.PauseDisruption = keepsRole(manifests.Disruption, nodes.PauseDisruption && !o.override.NodeWaves)
 	}
 	o.objects, err = setup.Render(installation.ManifestSource(), o.override)
 	return err
@@ -211,6 +225,14 @@ func (o *installOptions) nodeHoldNotes() []string {
 		return []string{"Pace may hold nodes, but the existing PacePolicy does not set nodes.hold: true. Node holds " + reach}
 	}
 	return nil
+}
+
+// disruptionNotes says that --pause-disruption has not turned the setting on.
+func (o *installOptions) disruptionNotes() []string {
+	if !o.pauseGiven || !o.override.PauseDisruption || o.policySpec.Nodes != nil && o.policySpec.Nodes.PauseDisruption {
+		return nil
+	}
+	return []string{"Pace may limit how many nodes Karpenter replaces at once, but the existing PacePolicy does not set nodes.pauseDisruption: true"}
 }
 
 // pullFirstNotes tells the owner of a policy from before PullFirst that the setting exists.
@@ -254,7 +276,7 @@ func (o *installOptions) preview(ctx context.Context) error {
 		objects = append(objects, defaultPolicyObject(o.policySpec))
 	}
 	model.FindsNone = o.override.WithoutRegistries
-	model.Notes = slices.Concat(model.Notes, o.nodeHoldNotes(), o.pullFirstNotes())
+	model.Notes = slices.Concat(model.Notes, o.nodeHoldNotes(), o.disruptionNotes(), o.pullFirstNotes())
 	model.Objects = view.Each(objects, func(obj *unstructured.Unstructured) view.Applied { return setup.Applied(obj, "would apply") })
 	return cli.Show(o.s, o.out, model, view.InstallPage)
 }
@@ -298,7 +320,7 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 		return err
 	}
 	model.Namespaces, model.FindsNone = len(namespaces), o.override.WithoutRegistries
-	model.Notes = slices.Concat(model.Notes, o.nodeHoldNotes(), o.pullFirstNotes())
+	model.Notes = slices.Concat(model.Notes, o.nodeHoldNotes(), o.disruptionNotes(), o.pullFirstNotes())
 	return cli.Show(o.s, o.out, model, view.InstallPage)
 }
 

@@ -81,6 +81,7 @@ func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ 
 		manifests.Registries: o.override.WithoutRegistries,
 		manifests.Evictions:  o.override.WithoutEvictions,
 		manifests.PrePulls:   o.override.WithoutPrePulls,
+		manifests.Disruption: o.pauseGiven && !o.override.PauseDisruption,
 
 		manifests.Replacements: o.override.WithoutEvictions || o.override.WithoutPrePulls,
 	}
@@ -111,6 +112,7 @@ func (o *installOptions) explainRBAC() error {
 	}
 	omittedBy := map[string]string{
 		installation.NodeWavesRole: "--node-waves=false",
+		manifests.Disruption:       "--pause-disruption=false",
 		manifests.Registries:       "--budgets=none",
 		manifests.Evictions:        "--without-evictions",
 		manifests.PrePulls:         "--without-prepulls",

@@ -21,12 +21,13 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/plugin/internal/installation"
+	"github.com/pullpace/pace/plugin/setup"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/test/shop"
 )
 
 func policyIn(name string, mode v1alpha1.Mode, edit ...func(*v1alpha1.PacePolicy)) *v1alpha1.PacePolicy {
-	p := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: newPolicy(mode, false)}
+	p := &v1alpha1.PacePolicy{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: newPolicy(mode, setup.Override{})}
 	for _, e := range edit {
 		e(p)
 	}

@@ -66,6 +66,7 @@ func choices(bundle string) map[string]choice {
 		"ca-bundle":         {[]string{"--ca-bundle=" + bundle}, []string{"egress.authorities=" + authority}, nil},
 		"trace":             {[]string{"--trace=64Mi"}, []string{"trace=64Mi"}, nil},
 		"node-waves":        {[]string{"--node-waves", "--enforce"}, []string{"nodeWaves=true", "policy.mode=Enforce"}, []string{"enforce", "node-waves"}},
+		"pause-disruption":  {[]string{"--pause-disruption"}, []string{"pauseDisruption=true"}, nil},
 		"without-evictions": {[]string{"--without-evictions"}, []string{"evictions=false"}, []string{"shadow", "without-evictions"}},
 		"without-prepulls":  {[]string{"--without-prepulls"}, []string{"prePulls=false"}, []string{"shadow", "without-prepulls"}},
 		"budgets":           {[]string{"--budgets=none"}, []string{"registries=false"}, []string{"shadow", "without-registries"}},

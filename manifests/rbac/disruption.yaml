@@ -1,7 +1,5 @@
-# What spec.nodes.pauseDisruption of a policy takes besides, without the right to hold nodes that
-# `kubectl pace install --node-waves` adds to it: kubectl apply -f this file.
-# Take the field out of the policy before the role is deleted, or the budget that was
-# added stays on the NodePools.
+# The permission for spec.nodes.pauseDisruption of a PacePolicy. `kubectl pace install` grants it only with --pause-disruption.
+# Remove the field from the policy before you delete the role, or Pace's disruption budget stays on the NodePools.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

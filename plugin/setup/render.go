@@ -62,6 +62,7 @@ type Override struct {
 	Egress            Egress // how the controller's probes leave the cluster
 	Trace             string // size of the trace that the controller keeps, as 64Mi; empty: none
 	NodeWaves         bool   // adds the right to hold new nodes
+	PauseDisruption   bool   // adds the right to limit Karpenter's disruptions
 	WithoutEvictions  bool   // leaves out the right to evict pods
 	WithoutRegistries bool   // leaves out the right to make PullBudgets
 	WithoutPrePulls   bool   // leaves out the right to create pre-pull pods
@@ -109,6 +110,9 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 	image, imageErr := o.image(src.Image, base.Images[0].NewTag)
 	if o.NodeWaves { // else the controller may not write to nodes
 		base.Resources = append(base.Resources, src.NodeWaves)
+	}
+	if o.PauseDisruption {
+		base.Resources = append(base.Resources, manifests.DisruptionFile)
 	}
 	objects, err := src.read(base.Resources)
 	if err := cmp.Or(imageErr, err); err != nil {

@@ -91,7 +91,7 @@ func NodeCostPage(w io.Writer, c NodeCost, st Style) error {
 		p.nextCommand("%s", st.command("install", "--shadow", "--dry-run"))
 	case c.Verdict == "hold" && c.unboundedKarpenter():
 		p.nextCommand("%s", `kubectl patch pacepolicy default --type merge -p '{"spec":{"nodes":{"pauseDisruption":true}}}'`)
-		p.field("", "If Helm or GitOps manages the PacePolicy, set nodes.pauseDisruption there instead.")
+		p.field("", "The setting needs the permission that `%s` grants. If Helm or GitOps manages the PacePolicy, set nodes.pauseDisruption there instead.", st.command("install", "--pause-disruption"))
 	case c.Verdict == "hold" && c.Now != nil && *c.Now > 0:
 		p.nextCommand("%s", st.quotedCommand("check scaleup %s --nodes %d", c.NodePool, *c.Now)+st.samePool())
 	default:

@@ -274,7 +274,7 @@ type Nodes struct {
 	MaxHold *metav1.Duration `json:"maxHold,omitempty"`
 	// PauseDisruption limits Karpenter to replacing as many nodes at a time as the registries' quotas
 	// cover. To do so, Pace adds a temporary disruption budget to NodePools. PauseDisruption requires
-	// the permissions that `kubectl pace install --node-waves` grants.
+	// the permission that `kubectl pace install --pause-disruption` grants.
 	PauseDisruption bool `json:"pauseDisruption,omitempty"`
 }
 

@@ -240,7 +240,7 @@ spec:
                     description: |-
                       PauseDisruption limits Karpenter to replacing as many nodes at a time as the registries' quotas
                       cover. To do so, Pace adds a temporary disruption budget to NodePools. PauseDisruption requires
-                      the permissions that `kubectl pace install --node-waves` grants.
+                      the permission that `kubectl pace install --pause-disruption` grants.
                     type: boolean
                   size:
                     description: |-
