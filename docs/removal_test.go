@@ -15,7 +15,7 @@ func TestThePageOfRemovalKnowsEveryMark(t *testing.T) {
 	for _, mark := range []string{
 		v1alpha1.LabelHeld, v1alpha1.AnnotationSeen, v1alpha1.AnnotationHoldUntil, v1alpha1.AnnotationRelease, v1alpha1.AnnotationSaved,
 		v1alpha1.AnnotationQuote, v1alpha1.AnnotationWave, v1alpha1.AnnotationPaused, v1alpha1.AnnotationOverride,
-		v1alpha1.AnnotationHoldReason, v1alpha1.AnnotationUpgrade, v1alpha1.AnnotationCordoned,
+		v1alpha1.AnnotationHoldReason, v1alpha1.AnnotationUpgrade, v1alpha1.AnnotationCordoned, v1alpha1.AnnotationPrepare,
 	} {
 		if !strings.Contains(page, `"`+mark+`":null`) {
 			t.Errorf("%s stays", mark)

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 )
@@ -27,6 +28,21 @@ func TestAFailingEvictionHasADeadlineAndNoRollback(t *testing.T) {
 	for _, command := range []string{"status", "explain sts/db"} {
 		h.expect(h.run(strings.Fields(command)...), ExitOK, "drain of old-1", "node-1 cannot pull", "15:10")
 		h.lacks("no deadline", "rollout undo", "stay only")
+	}
+}
+
+func TestAPullThatDrainWaitsForEndsInNoEviction(t *testing.T) {
+	t.Parallel()
+	pod := keptDatabase(v1alpha1.DeletionFailing)
+	mark, _ := gate.DeletionOf(pod)
+	mark.Revision = v1alpha1.DrainRevision
+	mark.Risk = string(pullfirst.Requested)
+	pod.Spec.NodeName = "old-1"
+	pod.Annotations[v1alpha1.AnnotationDeletion] = mark.String()
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(database(), pod, failingPuller())...)
+	for _, command := range []string{"status", "explain sts/db"} {
+		h.expect(h.run(strings.Fields(command)...), ExitOK, "drain of old-1", "node-1 cannot pull", "evicts nothing from that node")
+		h.lacks("hold expires", "uncordon")
 	}
 }
 

@@ -175,7 +175,7 @@ func (u *poolUpgrade) stillDraining() map[string]bool {
 // read reads the cluster, and marks nodes of the pool that have no mark yet.
 func (u *poolUpgrade) read(ctx context.Context) (upgrade.Cluster, error) {
 	c := u.cluster.Client
-	now := upgrade.Cluster{Now: u.s.Env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has}
+	now := upgrade.Cluster{Now: u.s.Env.Now(), Draining: u.stillDraining(), Pool: u.pool.Has, AskController: true}
 	var noNodes, noPods, noBudgets, noPrePulls error
 	now.Nodes, noNodes = cluster.List[corev1.Node](ctx, c, "nodes", &corev1.NodeList{}, nil)
 	now.Pods, noPods = cluster.List[corev1.Pod](ctx, c, "pods", &corev1.PodList{}, nil)
@@ -254,6 +254,11 @@ func (u *poolUpgrade) carryOut(ctx context.Context, step *upgrade.Step) error {
 	for _, p := range step.Bring {
 		if err := u.cluster.Client.Create(ctx, p, client.FieldOwner(cluster.FieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
 			return fmt.Errorf("creating a PrePull for a new node: %w", err)
+		}
+	}
+	if step.Request {
+		if err := u.change(ctx, step.Node, func(n *corev1.Node) { gate.RequestPreparation(n, u.s.Env.Now()) }); err != nil {
+			return err
 		}
 	}
 	if step.Drain {

@@ -64,6 +64,8 @@ type world struct {
 
 func newWorld(t *testing.T, objects ...client.Object) *world {
 	w := &world{harness: newHarness(t, listing(), pacedCluster(append(objects, nodesBudget(5))...)...)}
+	began := time.Now()
+	w.env.Now = func() time.Time { return now.Add(time.Since(began)) }
 	connect := w.env.Connect
 	w.env.Connect = func(flags *genericclioptions.ConfigFlags, o cluster.Options) (*cluster.Cluster, error) {
 		c, err := connect(flags, o)

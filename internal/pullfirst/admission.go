@@ -24,6 +24,8 @@ const (
 	// Only evictions have these.
 	NodeFails Risk = "NodeFails"
 	NodeWaits Risk = "NodeWaits"
+	// Requested says that whoever drains the node has asked for the pulls, and evicts only after them.
+	Requested Risk = "Requested"
 )
 
 // Deletion is what is known when a workload's controller deletes a Ready pod to replace it, and pullFirst is on for that workload.

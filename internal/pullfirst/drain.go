@@ -13,6 +13,10 @@ import (
 // is pending, so waiting would keep that node from coming.
 const NoCapacity core.Reason = "NoCapacity"
 
+// RequestLasts is how long the request to prepare the pods of a node counts, since whoever made it may have given up. The longest
+// window of a known registry's quota is a day.
+const RequestLasts = 24 * time.Hour
+
 // Eviction is what is known when a Ready pod is evicted from a node that is being drained, and pullFirst.drains is on.
 type Eviction struct {
 	// Targets is how many nodes could take the replacement, and Lacks says that one of them lacks an image.
@@ -84,7 +88,7 @@ type Move struct {
 // Example: a service has one pod on each of the nodes a and b, and the quota is spent. The pod of a waits for a pull on a third
 // node. On b it could start now, but the drain of b would then take both pods at once.
 func (m Move) Choose(targets []Target) int {
-	savesPulls := m.Risk != Always && !m.Spreads
+	savesPulls := m.Risk != Always && m.Risk != Requested && !m.Spreads
 	gathers := func(t Target) bool { return m.Siblings > 0 && t.Siblings >= m.Siblings }
 	best := -1
 	for i, t := range targets {

@@ -96,9 +96,10 @@ func (h Hold) endByPull(now time.Time) (reason core.Reason, recheckAt time.Time)
 	return "", time.Time{}
 }
 
-// doubtsImage reports whether quota alone may not be enough for the replacement to pull.
+// doubtsImage reports whether quota alone may not be enough for the replacement to pull. No probe precedes a requested pull, so its
+// image may be gone.
 func (h Hold) doubtsImage() bool {
-	return h.Pull == Failing || h.Pull != Done && (h.Risk == ImageMissing || h.Risk == RegistryFails || h.Risk == NodeFails)
+	return h.Pull == Failing || h.Pull != Done && slices.Contains([]Risk{ImageMissing, RegistryFails, NodeFails, Requested}, h.Risk)
 }
 
 func endsAt(now, deadline time.Time, reason core.Reason) (core.Reason, time.Time) {

@@ -119,8 +119,13 @@ func causeOf(f kube.PullFailure) string {
 func (d *deletions) warnOfFailure(ctx context.Context, f kube.FailingReplacement) {
 	if workload, _ := status.Find(ctx, d.announcer.client, d.announcer.tracker, f.Owner); workload != nil {
 		name := kube.KindOf(f.Owner.Kind).Short + "/" + f.Owner.Name
-		note := wording.FailingReplacement(name, f.Owner.Namespace, string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
-		if f.Drained != "" {
+		var note string
+		switch {
+		case f.Drained == "":
+			note = wording.FailingReplacement(name, f.Owner.Namespace, string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
+		case f.Requested:
+			note = wording.FailingRequest(string(f.Drained), string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
+		default:
 			note = wording.FailingDrain(string(f.Drained), string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
 		}
 		d.announcer.events.Eventf(workload, nil, corev1.EventTypeWarning, reasonReplacementFailing, "Hold", "%s", note)

@@ -187,3 +187,50 @@ func TestExpediteEndsTheHoldOfAnEviction(t *testing.T) {
 	})
 	b.wantReleased("after the order", pod, "Override")
 }
+
+// requestBench is a drainBench with the default policy. `kubectl pace drain` has asked for the pods of node a.
+func requestBench(t *testing.T, objects ...client.Object) *bench {
+	t.Helper()
+	drained := readyNode("a")
+	gate.Cordon(drained)
+	gate.RequestPreparation(drained, shop.Start)
+	return benchWithPullers(t, nil, append(objects, shop.Namespace(nil), shop.Policy(), hourlyBudget(10), drained, readyNode("b"), readyNode("c"))...)
+}
+
+func TestARequestOnANodePreparesItsPodsWithoutTheSetting(t *testing.T) {
+	t.Parallel()
+	db := shop.StatefulSet()
+	db.Annotations = map[string]string{v1alpha1.AnnotationPullFirst: "Never"}
+	pods := []*corev1.Pod{shop.OutdatedPod(shop.ReplicaSet("v1", 1), 0, "a"), shop.OutdatedPod(db, 0, "a"), shop.OutdatedPod(shop.DaemonSet(), 0, "a")}
+	b := requestBench(t, db, pods[0], pods[1], pods[2])
+	b.takeTurns(6)
+	b.wantStates("after the request", pods, pulling, "", "")
+	b.wantPullers("after the request", "b")
+	b.kubelet("b", "")
+	b.mustTake(2 * time.Hour) // a Job on the node may take that long
+	b.takeTurns(3)
+	b.wantReleased("long after the pull", pods[0], "Warm")
+	rewrite(b, readyNode("a"), gate.KeepNode)
+	b.wantStates("after the drain was cancelled", pods, "", "", "")
+}
+
+func TestARequestOutlastsMaxDrainHoldAndEndsAfterADay(t *testing.T) {
+	t.Parallel()
+	db := shop.StatefulSet()
+	pods := []*corev1.Pod{shop.OutdatedPod(db, 0, "a")}
+	b := requestBench(t, db, pods[0])
+	b.takeTurns(6)
+	b.kubelet("b", "failed to resolve image: docker.io/acme/web:v1: not found")
+	if said := b.newEventsAbout(reasonReplacementFailing); len(said) != 1 || !strings.Contains(said[0], "does not drain node a, because node b cannot pull") {
+		t.Errorf("Events: %q", said)
+	}
+	b.mustTake(pullfirst.RequestLasts - time.Hour)
+	b.takeTurns(3)
+	if mark, _ := gate.DeletionOf(b.current(pods[0])); mark.State != failing || mark.Failure.Class != "NotFound" {
+		t.Fatalf("after 23 hours the mark is %v, want it to say that the image is not found", mark)
+	}
+	b.mustTake(time.Hour)
+	b.takeTurns(3)
+	b.wantStates("after a day", pods, "")
+	b.wantPullers("after a day")
+}

@@ -66,11 +66,25 @@ func Cordon(n *corev1.Node) {
 	}
 }
 
-// KeepNode undoes MarkUpgrade and Cordon.
+// RequestPreparation asks the controller to pre-pull for the replacements of the pods on a cordoned node.
+func RequestPreparation(n *corev1.Node, now time.Time) {
+	n.Annotations = put(n.Annotations, v1alpha1.AnnotationPrepare, stamp(now))
+}
+
+// PreparationRequestedAt returns the time of that request. Zero: there is none, or the node is not cordoned.
+func PreparationRequestedAt(n *corev1.Node) time.Time {
+	if !n.Spec.Unschedulable {
+		return time.Time{}
+	}
+	return timeMark(n, v1alpha1.AnnotationPrepare)
+}
+
+// KeepNode undoes MarkUpgrade, Cordon and RequestPreparation.
 func KeepNode(n *corev1.Node) {
 	uncordon(n)
 	delete(n.Annotations, v1alpha1.AnnotationUpgrade)
 	delete(n.Annotations, v1alpha1.AnnotationCordoned)
+	delete(n.Annotations, v1alpha1.AnnotationPrepare)
 }
 
 // uncordon opens a node again that Cordon closed. It returns false if there was nothing to do.

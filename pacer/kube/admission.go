@@ -160,7 +160,7 @@ func (r *Rules) JudgeReplacement(c Case) (v Verdict, gated bool) {
 // JudgeMoved decides about a new pod that may replace one whose eviction was held. It gets the gate even if quota is plentiful, to be
 // sent to the node that has its images. It returns false if that does not apply to the pod.
 func (r *Rules) JudgeMoved(c Case) (v Verdict, gated bool) {
-	if _, holds := r.DrainTermsOf(c.Pod, c.Namespace, nil); !holds || c.Pod.Spec.NodeName != "" {
+	if r.policyForMove(c.Pod, c.Namespace, nil) == nil || c.Pod.Spec.NodeName != "" {
 		return Verdict{}, false
 	}
 	if v = r.Judge(c); v.Hold || v.Lead { // it may as well belong to a scale-up, which waits as usual

@@ -93,6 +93,10 @@ type heldDeletion struct {
 	heldAgain bool // the mark still says Released
 }
 
+func (d *heldDeletion) failing(owner Owner) FailingReplacement {
+	return FailingReplacement{Owner: owner, Node: d.node, Failure: d.failure, Drained: d.drained, Requested: d.hold.Risk == pullfirst.Requested}
+}
+
 // preparedNode has pulled for the replacement of a pod.
 type preparedNode struct {
 	node        core.NodeID
@@ -210,4 +214,6 @@ type FailingReplacement struct {
 	Failure PullFailure
 	// Drained is the node whose drain waits for the pull. Empty: a rollout waits.
 	Drained core.NodeID
+	// Requested says that the drain waits of its own accord, and so has no deadline.
+	Requested bool
 }

@@ -226,6 +226,7 @@ func (t *deletionTracker) mark(now time.Time, key heldKey, rollout *heldRollout,
 		}
 		next := MarkChange{Mark: p.mark, Failure: failure}
 		next.Mark.Node = string(d.node)
+		next.Mark.Failure = v1alpha1.FailedPull{}
 		switch {
 		case d.ended != "":
 			next.Mark.State = v1alpha1.DeletionReleased
@@ -233,7 +234,10 @@ func (t *deletionTracker) mark(now time.Time, key heldKey, rollout *heldRollout,
 			next.Mark.WokenAt = now.UTC()
 		case d.hold.Pull == pullfirst.Failing:
 			next.Mark.State = v1alpha1.DeletionFailing
-			next.Failure = FailingReplacement{Owner: key.Owner, Node: d.node, Failure: d.failure, Drained: d.drained}
+			next.Failure = d.failing(key.Owner)
+			if key.drain {
+				next.Mark.Failure = v1alpha1.FailedPull{Image: string(d.failure.Image), Class: string(d.failure.Class)}
+			}
 		case fails && !key.drain && (key.Kind == deploymentKind || d.hold.Pull == pullfirst.Queued && !now.Before(d.hold.Until)):
 			next.Mark.State = v1alpha1.DeletionFailing // it waits for the node that fails, and so has no deadline either
 		case d.hold.Pull == pullfirst.Queued:
@@ -247,7 +251,7 @@ func (t *deletionTracker) mark(now time.Time, key heldKey, rollout *heldRollout,
 		outdated := next.Mark.State != p.mark.State
 		if key.drain && d.ended == "" {
 			next.Until = d.hold.Until
-			outdated = outdated || next.Mark.Node != p.mark.Node || !next.Until.Truncate(time.Second).Equal(p.until)
+			outdated = outdated || next.Mark.Node != p.mark.Node || next.Mark.Failure != p.mark.Failure || !next.Until.Truncate(time.Second).Equal(p.until)
 		}
 		if outdated {
 			next.Pod = p.ref.Unpack()
@@ -266,8 +270,7 @@ func firstFailure(key heldKey, rollout *heldRollout) (FailingReplacement, bool) 
 	if first == "" {
 		return FailingReplacement{}, false
 	}
-	d := rollout.deletions[first]
-	return FailingReplacement{Owner: key.Owner, Node: d.node, Failure: d.failure, Drained: d.drained}, true
+	return rollout.deletions[first].failing(key.Owner), true
 }
 
 // forgetDeleted drops the deletions whose pods have been deleted, or have lost their mark.

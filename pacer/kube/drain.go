@@ -31,8 +31,7 @@ func hasTaint(n *corev1.Node, keys ...string) bool {
 
 // DrainMayWait reports whether a node is being drained, and would keep its pods running during a hold.
 func DrainMayWait(n *corev1.Node) bool {
-	own, _ := v1alpha1.ParsePullFirst(n.Annotations[v1alpha1.AnnotationPullFirst])
-	return Draining(n) && !notReady(n) && !reclaimed(n) && own != v1alpha1.PullFirstNever
+	return Draining(n) && !notReady(n) && !reclaimed(n) && !neverPullsFirst(n.Annotations)
 }
 
 // DrainTerms is what a policy says about the eviction of a pod.
@@ -51,15 +50,32 @@ func (r *Rules) HoldsDrains() bool {
 
 // DrainTermsOf returns the terms for the eviction of a pod, or false if it is never held. annotations are those of its workload.
 func (r *Rules) DrainTermsOf(pod *corev1.Pod, namespace *corev1.Namespace, annotations map[string]string) (DrainTerms, bool) {
-	if namespace == nil || namespace.DeletionTimestamp != nil || !optedIn(namespace) || switchedOff(namespace) {
-		return DrainTerms{}, false
-	}
-	policy := policyFor(r.policies, namespace.Labels, pod.Labels)
-	if policy == nil || policy.spec.Mode != v1alpha1.Enforce || !isReplacedElsewhere(pod) || neverHeld(pod) || declaresGang(annotations) {
+	policy := r.policyForMove(pod, namespace, annotations)
+	if policy == nil {
 		return DrainTerms{}, false
 	}
 	when, maxHold := policy.spec.DrainsFor(annotations)
 	return DrainTerms{When: when, MaxHold: maxHold}, when != v1alpha1.PullFirstNever
+}
+
+// policyForMove returns the policy of a pod, or nil if Pace may not prepare a node for its replacement.
+func (r *Rules) policyForMove(pod *corev1.Pod, namespace *corev1.Namespace, annotations map[string]string) *policy {
+	if namespace == nil || namespace.DeletionTimestamp != nil || !optedIn(namespace) || switchedOff(namespace) {
+		return nil
+	}
+	if !isReplacedElsewhere(pod) || neverHeld(pod) || declaresGang(annotations) || neverPullsFirst(annotations) {
+		return nil
+	}
+	policy := policyFor(r.policies, namespace.Labels, pod.Labels)
+	if policy == nil || policy.spec.Mode != v1alpha1.Enforce {
+		return nil
+	}
+	return policy
+}
+
+func neverPullsFirst(annotations map[string]string) bool {
+	own, _ := v1alpha1.ParsePullFirst(annotations[v1alpha1.AnnotationPullFirst])
+	return own == v1alpha1.PullFirstNever
 }
 
 // isReplacedElsewhere reports whether the owner of a pod answers its eviction with a like pod on another node.

@@ -12,10 +12,11 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// drainTracker follows each eviction that the webhook has held. It tells whether the hold still applies and which node pulls, and
-// leaves the rest to the deletionTracker.
+// drainTracker follows each eviction that the webhook has held, or that whoever drains a node has announced with a request. It tells
+// whether the hold still applies and which node pulls, and leaves the rest to the deletionTracker.
 type drainTracker struct {
 	nodes           *nodeState
 	pods            *podState
@@ -53,13 +54,18 @@ func (t *drainTracker) advance(now time.Time, out *Deletions) {
 		t.deletionTracker.endHolds(now, key, rollout, held, out)
 		for _, id := range held {
 			if d := rollout.deletions[id]; d.ended == "" {
-				risks[d.drained] = cmp.Or(risks[d.drained], d.hold.Risk)
+				risks[d.drained] = cmp.Or(risks[d.drained], d.hold.Risk.ForOthers())
 			}
 		}
 		t.deletionTracker.mark(now, key, rollout, out)
 		t.deletionTracker.forgetDeleted(now, marked, rollout, out)
 		if len(marked)+len(rollout.deletions)+len(rollout.prepared) == 0 {
 			delete(t.deletions.rollouts, key)
+		}
+	}
+	for node, until := range t.nodes.requests {
+		if now.Before(until) {
+			risks[node] = pullfirst.Requested
 		}
 	}
 	maps.DeleteFunc(t.waiting, func(node core.NodeID, _ *waitingNode) bool {
@@ -71,17 +77,36 @@ func (t *drainTracker) advance(now time.Time, out *Deletions) {
 	}
 }
 
+// moveTerms is what the policy and the node say about the move of a pod.
+type moveTerms struct {
+	policy DrainTerms
+	// requestedUntil is when the request on the node ends. Zero: there is none.
+	requestedUntil time.Time
+}
+
+// until returns the deadline of a hold that began at some time.
+func (m moveTerms) until(since time.Time) time.Time {
+	return quota.Later(since.Add(m.policy.MaxHold), m.requestedUntil)
+}
+
 // termsOf returns the terms for the eviction of a pod, or false if it is not held, for example because the drain was given up.
-func (t *drainTracker) termsOf(p *trackedPod) (DrainTerms, bool) {
+func (t *drainTracker) termsOf(now time.Time, p *trackedPod) (terms moveTerms, holds bool) {
 	node := t.nodes.byID[p.announced.Node]
 	if node == nil || !DrainMayWait(node.object) {
-		return DrainTerms{}, false
+		return terms, false
 	}
 	var annotations map[string]string
 	if workload := t.workloads.knownWorkload(p.owner()).object(); workload != nil {
 		annotations = workload.GetAnnotations()
 	}
-	return t.policies.rules.DrainTermsOf(p.object(), t.pods.namespace(p.owner().Namespace).object, annotations)
+	pod := p.object()
+	namespace := t.pods.namespace(pod.Namespace).object
+	terms.policy, holds = t.policies.rules.DrainTermsOf(pod, namespace, annotations)
+	if until := t.nodes.requests[p.announced.Node]; now.Before(until) {
+		terms.requestedUntil = until
+		holds = t.policies.rules.policyForMove(pod, namespace, annotations) != nil
+	}
+	return terms, holds
 }
 
 // follow takes the eviction of a marked pod one step further, and reports whether it is still held.
@@ -91,9 +116,9 @@ func (t *drainTracker) follow(now time.Time, key heldKey, id core.PodID, p *mark
 	if p.terminating || kept == nil {
 		return false
 	}
-	terms, holds := t.termsOf(kept)
+	terms, holds := t.termsOf(now, kept)
 	released := p.mark.State == v1alpha1.DeletionReleased
-	lapsed := released && !p.mark.WokenAt.IsZero() && now.Sub(p.mark.WokenAt) >= releasedFor
+	lapsed := released && terms.requestedUntil.IsZero() && !p.mark.WokenAt.IsZero() && now.Sub(p.mark.WokenAt) >= releasedFor
 	if !holds || lapsed || !released && !p.kept {
 		out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
 		t.deletionTracker.forget(rollout, id)
@@ -101,7 +126,7 @@ func (t *drainTracker) follow(now time.Time, key heldKey, id core.PodID, p *mark
 	}
 	d := t.evictionOf(rollout, kept, p)
 	// A person may change the limit during the hold. A stand-in has the old deadline then.
-	if update(&d.hold.Until, p.mark.Since.Add(terms.MaxHold)) && d.hold.Pull == pullfirst.Queued {
+	if update(&d.hold.Until, terms.until(p.mark.Since)) && d.hold.Pull == pullfirst.Queued {
 		t.pullers.drop(d)
 	}
 	endedForGood := !slices.Contains([]core.Reason{"", core.Warm, core.Budget, pullfirst.NoCapacity}, d.ended)
@@ -159,11 +184,11 @@ func (t *drainTracker) retarget(rollout *heldRollout, m move, before *heldDeleti
 	return d
 }
 
-// markOthers marks the other pods of a node whose drain waits, before anybody asks for their eviction.
+// markOthers marks the pods of a node whose drain waits, before anybody asks for their eviction.
 func (t *drainTracker) markOthers(now time.Time, node core.NodeID, risk pullfirst.Risk, out *Deletions) {
 	n := t.waiting[node]
 	if n == nil {
-		n = &waitingNode{since: now.UTC().Truncate(time.Second), risk: risk.ForOthers()}
+		n = &waitingNode{since: now.UTC().Truncate(time.Second), risk: risk}
 		for id, p := range t.pods.byID {
 			if p.announced.Node == node && p.announced.Phase == engine.PodPulled {
 				n.unmarked = append(n.unmarked, id)
@@ -177,12 +202,12 @@ func (t *drainTracker) markOthers(now time.Time, node core.NodeID, risk pullfirs
 		if _, marked := t.deletions.keyOf[id]; marked || p == nil || p.announced.Terminating {
 			return true
 		}
-		terms, holds := t.termsOf(p)
-		if !holds || n.risk == pullfirst.Always && terms.When != v1alpha1.PullFirstAlways {
+		terms, holds := t.termsOf(now, p)
+		if !holds || n.risk == pullfirst.Always && terms.policy.When != v1alpha1.PullFirstAlways {
 			return true
 		}
 		mark := v1alpha1.DeletionMark{Revision: v1alpha1.DrainRevision, Since: n.since, State: v1alpha1.DeletionQueued, Risk: string(n.risk)}
-		out.Marks = append(out.Marks, MarkChange{Pod: p.object(), Mark: mark, Until: n.since.Add(terms.MaxHold)})
+		out.Marks = append(out.Marks, MarkChange{Pod: p.object(), Mark: mark, Until: terms.until(n.since)})
 		return false
 	})
 }

@@ -17,6 +17,7 @@ type nodeState struct {
 	byID       map[core.NodeID]*trackedNode
 	untold     map[core.NodeID]bool         // nodes whose status does not say yet that they were released
 	starting   map[core.NodeID]bool         // nodes that still have a startup taint that Karpenter declares
+	requests   map[core.NodeID]time.Time    // nodes whose pods somebody wants prepared for a drain, and when that ends
 	daemonSets map[string]*appsv1.DaemonSet // by namespace/name
 	// imageSizes has the size in bytes of the images that nodes list, or listed a while ago.
 	imageSizes map[core.Image]int64

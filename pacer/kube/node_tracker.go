@@ -12,9 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/pullpace/pace/internal/packed"
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
 )
 
 // nodeTracker stores each change of a node, a DaemonSet, a NodePool or a NodeClaim, and passes it to the parts that
@@ -58,6 +60,8 @@ func (t *nodeTracker) updateNode(now time.Time, n *corev1.Node) {
 	}
 	t.announceNode(known, next)
 	note(t.nodes.untold, id, true, !hasCondition(n, v1alpha1.ConditionPullBudgetGranted))
+	requestedAt := gate.PreparationRequestedAt(n)
+	note(t.nodes.requests, id, requestedAt.Add(pullfirst.RequestLasts), !requestedAt.IsZero() && DrainMayWait(n))
 	if moved {
 		t.pools.refitPools(id, known.settled)
 	}
@@ -127,6 +131,7 @@ func (t *nodeTracker) removeNode(name string) {
 	delete(t.nodes.byID, id)
 	delete(t.nodes.starting, id)
 	delete(t.nodes.untold, id)
+	delete(t.nodes.requests, id)
 	t.nodes.imageCaps.NodeGone(name)
 	t.capacity.invalidateGroups()
 	t.accounts.invalidate()

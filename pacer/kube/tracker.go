@@ -62,6 +62,7 @@ func NewTracker() *Tracker {
 		byID:       map[core.NodeID]*trackedNode{},
 		untold:     map[core.NodeID]bool{},
 		starting:   map[core.NodeID]bool{},
+		requests:   map[core.NodeID]time.Time{},
 		daemonSets: map[string]*appsv1.DaemonSet{},
 		imageSizes: map[core.Image]int64{},
 	}

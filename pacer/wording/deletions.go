@@ -27,6 +27,8 @@ func risk(name string) string {
 		return "a node that could take its replacement fails to pull from the same registry"
 	case pullfirst.NodeWaits:
 		return "its node is being drained, and other pods there are waiting for their images"
+	case pullfirst.Requested:
+		return "kubectl pace drain waits for its images before it drains the node"
 	}
 	return "other pods of this rollout are waiting for the same images"
 }
@@ -84,6 +86,11 @@ func DeniedEviction(node, why string, failing bool, until time.Time) string {
 func FailingDrain(drained, node, image, cause string) string {
 	return Event(fmt.Sprintf("The drain of node %s waits, because %s The pods are evicted anyway when pullFirst.maxDrainHold ends. %s",
 		drained, cannotPull(node, image, cause), drainAdvice(drained)))
+}
+
+// FailingRequest is that note if the drain has asked for the pull itself.
+func FailingRequest(drained, node, image, cause string) string {
+	return Event(fmt.Sprintf("kubectl pace drain does not drain node %s, because %s It continues when the pull succeeds.", drained, cannotPull(node, image, cause)))
 }
 
 func drainAdvice(node string) string {

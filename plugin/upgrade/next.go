@@ -19,7 +19,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
@@ -41,6 +40,9 @@ type Cluster struct {
 	Affordable func() (nodes int, wait string)
 	// Autoscaler says that somebody adds nodes for pods that find no room.
 	Autoscaler bool
+	// AskController says that the caller carries out [Step.Request]. PrePulls are then only for the pods that the controller does not
+	// prepare.
+	AskController bool
 }
 
 // Step is what to do about one old node.
@@ -49,6 +51,8 @@ type Step struct {
 	Node *corev1.Node
 	// Cordon says that it takes no new pods from now on, and Drain to drain it.
 	Cordon, Drain bool
+	// Request says to ask the controller to prepare the node's pods, as it does for a held eviction.
+	Request bool
 	// Bring are PrePulls to create, and Drop those that nobody needs any more.
 	Bring, Drop []*v1alpha1.PrePull
 }
@@ -112,32 +116,18 @@ func (r *round) goOn(step *Step) {
 	case r.draining[step.Name]:
 		step.State, step.Why = view.NodeDraining, r.blockedBy(pods)
 		r.placer.placeAll(pods, targets(prePulls))
-	case len(prePulls) == 0:
+	case len(prePulls) == 0 && gate.PreparationRequestedAt(step.Node).IsZero():
 	case !r.placer.hostnames.HasAll(targets(prePulls)...) || slices.ContainsFunc(prePulls, isStranded): // choose another new node
 		step.Drop = prePulls
 	default:
-		r.placer.placeAll(pods, targets(prePulls))
-		r.awaitImages(prePulls, step)
-	}
-}
-
-// awaitImages drains a node once the images of its pods are on new nodes. If a registry does not have one of them any
-// more, the pod would not start there, so the node stays.
-func (r *round) awaitImages(prePulls []*v1alpha1.PrePull, step *Step) {
-	for _, prePull := range prePulls {
-		for _, f := range prePull.Status.Failures {
-			if (feedback.Failure{Class: feedback.Class(f.Class)}).OfWorkload() {
-				step.State, step.Why = view.NodeWaiting, fmt.Sprintf("its pods would not start elsewhere: %s cannot be pulled (%s). Push the image, or stop the workload that uses it", f.Image, f.Class)
-				return
-			}
+		missing, homeless := r.placer.placeAll(pods, targets(prePulls))
+		if homeless != nil && len(prePulls) == 0 {
+			return // the room is gone, so it begins again
+		}
+		if !r.awaitsController(step) && !r.awaitsPrePulls(step, prePulls, missing) {
+			r.drain(step)
 		}
 	}
-	if slices.ContainsFunc(prePulls, func(p *v1alpha1.PrePull) bool { return p.Status.FinishedAt == nil }) {
-		r.bringing = true
-		step.State, step.Why = view.NodeBringing, imagesFirst
-		return
-	}
-	r.drain(step)
 }
 
 // drain drains a node, unless a service would lose pods of two nodes at a time and has no budget for that. Pods that run
@@ -184,7 +174,10 @@ func (r *round) begin(step *Step) {
 	case homeless == nil:
 		r.started++
 		step.State, step.Why = view.NodeBringing, imagesFirst
-		step.Bring = prePullsOf(step.Node, missing)
+		step.Request = r.AskController
+		if !step.Request {
+			step.Bring = prePullsOf(step.Node, missing)
+		}
 	case r.Autoscaler && r.started == 0 && len(r.moving[""]) == 0: // it adds a node once pods wait for one
 		r.full = true
 		r.drain(step)
@@ -193,8 +186,6 @@ func (r *round) begin(step *Step) {
 		step.Why = fmt.Sprintf("no new node has capacity for pod %s/%s", homeless.Namespace, homeless.Name)
 	}
 }
-
-const imagesFirst = "its images are being pre-pulled onto a new node"
 
 // budgetOf returns the PodDisruptionBudget that covers a pod, or nil.
 func (c *Cluster) budgetOf(pod *corev1.Pod) *policyv1.PodDisruptionBudget {

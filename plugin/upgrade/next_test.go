@@ -184,6 +184,9 @@ func describe(step Step) string {
 	if len(step.Drop) > 0 {
 		text += ", drop"
 	}
+	if step.Request {
+		text += ", request"
+	}
 	if step.Drain {
 		text += ", drain"
 	}

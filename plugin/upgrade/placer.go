@@ -63,14 +63,18 @@ func (r *placer) placeAll(pods []*corev1.Pod, preferred []string) (missing []lac
 	return missing, nil
 }
 
-// place finds a place for a pod, and takes its room there. It prefers some hostnames, then the zone of the pod's node,
-// where its volumes are, then the pool, then the emptiest node. moved is the pod at its new place.
+// place finds a place for a pod, and takes its room there. It prefers the node that the controller chose, then some hostnames, then
+// the zone of the pod's node, where its volumes are, then the pool, then the emptiest node. moved is the pod at its new place.
 func (r *placer) place(pod *corev1.Pod, preferred []string) (best *kube.Place, moved *corev1.Pod) {
 	moved = pod.DeepCopy()
 	moved.UID += "-moved"
 	moved.Spec = *kube.MovedSpec(moved)
+	mark, marked := drainMark(pod)
 	rank := func(p kube.Place) int {
 		points := 0
+		if marked && p.Node == mark.Node {
+			points += 8
+		}
 		if slices.Contains(preferred, p.Hostname) {
 			points += 4
 		}

@@ -26,6 +26,8 @@ type HeldDeletion struct {
 	Node string `json:"node,omitempty"`
 	// Drained is the node from which Pod is being evicted; empty if a rollout deletes it.
 	Drained string `json:"drained,omitempty"`
+	// Requested says that `drain` waits for the pull, even after Until.
+	Requested bool `json:"requested,omitempty"`
 	// Reason says what a queued pull waits for, if that is known.
 	Reason   string       `json:"reason,omitempty"`
 	Message  string       `json:"message,omitempty"`
@@ -77,6 +79,9 @@ func (d HeldDeletion) waitsFor(textLimit int) string {
 
 // end says until when the deletions are held.
 func (d HeldDeletion) end(st Style) string {
+	if d.Requested {
+		return "`" + st.command("drain") + "` evicts nothing from that node until the pull succeeds."
+	}
 	if d.State == deletionFailing && d.Drained != "" {
 		return "Stop the drain or correct the pull before " + st.clock(d.Until) + ", when the hold expires."
 	}
@@ -105,7 +110,7 @@ func (p *page) deletionDetails(d HeldDeletion) {
 	if d.Failure != nil {
 		p.optional("  kubelet", endOf(d.Failure.Words))
 	}
-	if d.State == deletionFailing && d.Drained != "" {
+	if d.State == deletionFailing && d.Drained != "" && !d.Requested {
 		p.field("  stop", "Cancel the drain or the upgrade, and then run:")
 		p.commandField("", "%s", shell.Command("kubectl uncordon %s", d.Drained))
 	}

@@ -100,10 +100,11 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 
 // deadline says when a hold expires, and whether it does so without the controller.
 func (p *page) deadline(e Explanation) {
-	if d := e.HeldDeletion; d != nil && d.State == deletionFailing && d.Drained == "" {
+	requested := e.HeldDeletion != nil && e.HeldDeletion.Requested
+	if d := e.HeldDeletion; requested || d != nil && d.State == deletionFailing && d.Drained == "" {
 		p.field("deadline", "%s", d.end(p.style))
 	}
-	if e.Answer != "Held" || e.Until.IsZero() {
+	if requested || e.Answer != "Held" || e.Until.IsZero() {
 		return
 	}
 	text := "At the latest, Pace ends this hold at " + when(!e.waitsForPulls(), "the first quota refill after ") + p.style.clock(e.Until) + "."

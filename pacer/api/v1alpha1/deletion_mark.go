@@ -39,10 +39,20 @@ type DeletionMark struct {
 	Images []AdmittedImage `json:"images,omitempty"`
 	// Node pulls for the replacement. It is empty until the controller has chosen one.
 	Node string `json:"node,omitempty"`
+	// Failure is the pull that fails there. Only the mark of an eviction has it.
+	Failure FailedPull `json:"failure,omitzero"`
 	// Reason says why the deletion was released.
 	Reason string `json:"reason,omitempty"`
 	// WokenAt is when the controller last changed the mark so that the pod's owner tries the deletion again.
 	WokenAt time.Time `json:"wokenAt,omitzero"`
+}
+
+// FailedPull is an image that a node cannot pull, with the class of the failure.
+//
+// +kubebuilder:object:generate=false
+type FailedPull struct {
+	Image string `json:"image"`
+	Class string `json:"class"`
 }
 
 // DrainRevision is the revision in the mark of a pod whose eviction is held. Its replacement is like the pod itself.

@@ -80,6 +80,9 @@ const (
 	// time, in RFC 3339. AnnotationCordoned is on nodes that it has closed for new pods.
 	AnnotationUpgrade  = "pullpace.dev/upgrade"
 	AnnotationCordoned = "pullpace.dev/cordoned"
+	// AnnotationPrepare is on a cordoned node, and asks the controller to pre-pull for the replacements of its pods. It has the time of
+	// the request, in RFC 3339. `kubectl pace drain` writes it.
+	AnnotationPrepare = "pullpace.dev/prepare"
 	// AnnotationMoving is on a pod that Pace evicts because its workload stands on few nodes, and on the pod that replaces
 	// it. It has the time of that, in RFC 3339.
 	AnnotationMoving = "pullpace.dev/moving"

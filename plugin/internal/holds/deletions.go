@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -93,6 +94,7 @@ func (r Reasons) deletionOf(pods []*corev1.Pod, failures map[types.UID]kube.Pull
 	mark, _ := gate.DeletionOf(first)
 	if mark.Drains() {
 		d.Drained = first.Spec.NodeName
+		d.Requested = mark.Risk == string(pullfirst.Requested)
 	}
 	switch {
 	case state == v1alpha1.DeletionQueued:

@@ -25,6 +25,7 @@ func Plan(lab *stage.Lab) stage.Plan {
 		DeletedImage(lab),
 		alone(newCase(lab, "drain-broken-nodes", alwaysHoldingDrains(), stopAtFirstNode(breakNewNodes))),
 		alone(newCase(lab, "drain-reclaimed", HoldingDrains(smallQuota(time.Hour)), drainReclaimed)),
+		alone(newCase(lab, "pace-drain", ampleQuota(), paceDrain)),
 		alone(newCase(lab, "mode-shadow", smallQuota(time.Hour), leaveEnforce)),
 		alone(newCase(lab, "leader-lost", smallQuota(shortWindow), loseLeader)),
 		alone(newCase(lab, "controller-lost", smallQuota(time.Hour), loseController)),
