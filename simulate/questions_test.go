@@ -108,6 +108,31 @@ func TestKarpenterReplacesNodesAsTheLimitAllows(t *testing.T) {
 	t.Error("without Karpenter nothing says that the field does nothing")
 }
 
+const daemonsOnARate = `
+apiVersion: pullpace.dev/v1alpha1
+kind: Scenario
+metadata: {name: daemons-on-a-rate}
+spec:
+  registries: [{name: ecr, host: public.ecr.aws, limiters: [{type: RollingLog, limit: 1, window: 1s, headers: false}]}]
+  nodePools: [{name: nodes, nodes: 40}]
+  workloads: [{name: agent, kind: DaemonSet, image: "public.ecr.aws/acme/agent:1"}]
+  timeline: [{at: 0s, addNodes: {pool: nodes, count: 400}}]
+  policies: [{name: none, unpaced: {}}, {name: pace, pace: {}}]
+`
+
+// The pods of a DaemonSet get no gate, so only the pace of their evictions keeps their successors within the registry's rate.
+func TestRetriedDaemonsAreThrottledNoMoreThanLeftAlone(t *testing.T) {
+	t.Parallel()
+	r := run(t, decoded(t, daemonsOnARate), simulate.Options{})
+	alone, pace := r.Policies[0], r.Policies[1]
+	if pace.Evictions == 0 || pace.ThrottledAttempts > alone.ThrottledAttempts {
+		t.Errorf("%d pulls are throttled after %d evictions, and %d left alone", pace.ThrottledAttempts, pace.Evictions, alone.ThrottledAttempts)
+	}
+	if *pace.MakespanSeconds > *alone.MakespanSeconds {
+		t.Errorf("the last pod is ready after %s, and after %s left alone", report.Span(pace.MakespanSeconds), report.Span(alone.MakespanSeconds))
+	}
+}
+
 const imagesOnly = `
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario

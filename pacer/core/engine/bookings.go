@@ -78,7 +78,8 @@ func (b *bookings) bookEviction(now time.Time, e Eviction) {
 		b.cluster.evictions.SetRebalancing(r.workload, b.cluster.rebalancingOf(r).Begin(p.id, e.Node, spreadOf(r)))
 	}
 	if e.Reason == EvictToRetryPull && len(p.failures) > 0 {
-		b.retries.note(now, evictions.Pull{Node: p.node.Name(), Image: p.lastFailure().image}, b.lastDecision.Accounts)
+		last := p.lastFailure()
+		b.retries.note(now, evictions.Pull{Node: p.node.Name(), Image: last.image}, last.account, b.lastDecision.Accounts)
 	}
 }
 

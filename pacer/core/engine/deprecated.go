@@ -121,8 +121,8 @@ func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core
 		pods = append(pods, evictions.ThrottledPod{ID: p.Pod, Pull: evictions.Pull{Node: p.Node, Image: p.Image}, Account: p.Account, FailedAt: p.At})
 	}
 	var out []Refused
-	for _, p := range r.retries.pulls.Choose(d.At, r.retries.freeUnits(d.Accounts), pods, price) {
-		r.retries.note(d.At, p.Pull, d.Accounts)
+	for _, p := range r.retries.pulls.Choose(d.At, r.retries.freeUnits(d.At, d.Accounts), pods, price) {
+		r.retries.note(d.At, p.Pull, p.Account, d.Accounts)
 		out = append(out, offered[p.ID])
 	}
 	return out

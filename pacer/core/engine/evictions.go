@@ -217,7 +217,7 @@ func (x evictionPlanner) retryPulls() {
 	if t.decision.FailingPods == 0 {
 		return
 	}
-	free := x.retries.freeUnits(t.decision.Accounts)
+	free := x.retries.freeUnits(t.now, t.decision.Accounts)
 	if len(free) == 0 {
 		return
 	}
