@@ -158,7 +158,7 @@ func (o *planOptions) simulate(ctx context.Context, source *importer.Source, sc 
 	if result.TooLargeForTrials && len(result.Remedies) == 0 {
 		result = simulation.WithLeftOut(result, report.Assumption{
 			Code:    "RemediesNotSimulated",
-			Message: "Remedies other than Pace are not simulated, because the event is very large.",
+			Message: "Remedies such as a mirror or credentials are not simulated, because the event is very large.",
 			Action:  "Write the scenario with --save, and run `simulate --find-limit`.",
 		})
 	}
