@@ -98,3 +98,4 @@ site: ## the documentation as web pages, into dist/site
 generate: ## CRDs, deep copies and reference pages
 	$(GO) generate ./...
 	$(GO) test ./release -run '^TestSubchartsAreUpToDate$$' -update
+	$(GO) test ./docs/reference ./plugin/reference -update
