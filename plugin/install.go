@@ -227,12 +227,20 @@ func (o *installOptions) nodeHoldNotes() []string {
 	return nil
 }
 
-// disruptionNotes says that --pause-disruption has not turned the setting on.
+
+func (o *installOptions) policyPausesDisruption() bool {
+	return o.policySpec.Nodes != nil && o.policySpec.Nodes.PauseDisruption
+}
+
+// disruptionNotes says that --pause-disruption disagrees with the existing policy, which is kept.
 func (o *installOptions) disruptionNotes() []string {
-	if !o.pauseGiven || !o.override.PauseDisruption || o.policySpec.Nodes != nil && o.policySpec.Nodes.PauseDisruption {
+	switch {
+	case !o.pauseGiven || o.override.PauseDisruption == o.policyPausesDisruption():
 		return nil
+	case o.override.PauseDisruption:
+		return []string{"Pace may limit how many nodes Karpenter replaces at once, but the existing PacePolicy does not set nodes.pauseDisruption: true"}
 	}
-	return []string{"Pace may limit how many nodes Karpenter replaces at once, but the existing PacePolicy does not set nodes.pauseDisruption: true"}
+	return []string{"Pace keeps its permission for NodePools, because it could not remove its disruption budgets without it. Set nodes.pauseDisruption to false in the PacePolicy, and run the command again"}
 }
 
 // pullFirstNotes tells the owner of a policy from before PullFirst that the setting exists.

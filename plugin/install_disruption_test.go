@@ -29,9 +29,9 @@ func TestPauseDisruptionHoldsNoNode(t *testing.T) {
 			t.Errorf("after %s, want the role %s, and not %s", flag, manifests.Disruption, installation.NodeWavesRole)
 		}
 	}
-	h.expect(h.run("install", "--pause-disruption=false"), ExitOK, "Installed.")
-	if h.hasRole(manifests.Disruption) {
-		t.Error("--pause-disruption=false left the role")
+	h.expect(h.run("install", "--pause-disruption=false"), ExitOK, "Set nodes.pauseDisruption to false")
+	if !h.hasRole(manifests.Disruption) {
+		t.Error("the role was revoked while NodePools may have Pace's disruption budget")
 	}
 }
 
@@ -41,5 +41,9 @@ func TestPauseDisruptionSaysThatItKeepsAnExistingPolicy(t *testing.T) {
 	h.expect(h.run("install", "--pause-disruption"), ExitOK, "does not set nodes.pauseDisruption: true")
 	if !h.hasRole(manifests.Disruption) {
 		t.Error("the role was not granted")
+	}
+	h.expect(h.run("install", "--pause-disruption=false"), ExitOK, "Installed.")
+	if h.hasRole(manifests.Disruption) {
+		t.Error("--pause-disruption=false left a role that the policy does not need")
 	}
 }

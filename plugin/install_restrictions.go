@@ -81,7 +81,7 @@ func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ 
 		manifests.Registries: o.override.WithoutRegistries,
 		manifests.Evictions:  o.override.WithoutEvictions,
 		manifests.PrePulls:   o.override.WithoutPrePulls,
-		manifests.Disruption: o.pauseGiven && !o.override.PauseDisruption,
+		manifests.Disruption: o.pauseGiven && !o.override.PauseDisruption && !o.policyPausesDisruption(),
 
 		manifests.Replacements: o.override.WithoutEvictions || o.override.WithoutPrePulls,
 	}
