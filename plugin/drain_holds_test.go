@@ -41,7 +41,7 @@ func TestAPullThatDrainWaitsForEndsInNoEviction(t *testing.T) {
 	pod.Annotations[v1alpha1.AnnotationDeletion] = mark.String()
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(database(), pod, failingPuller())...)
 	for _, command := range []string{"status", "explain sts/db"} {
-		h.expect(h.run(strings.Fields(command)...), ExitOK, "drain of old-1", "node-1 cannot pull", "evicts nothing from that node")
+		h.expect(h.run(strings.Fields(command)...), ExitOK, "node-1 cannot pull", "evicts nothing from old-1")
 		h.lacks("hold expires", "uncordon")
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -82,6 +83,7 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 				case <-time.After(d):
 				}
 				w.bringImages()
+				w.renewHeartbeat()
 				if w.onTick != nil {
 					w.onTick(w.ticks)
 				}
@@ -95,6 +97,16 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 		return ticks, func() { close(done) }
 	}
 	return w
+}
+
+func (w *world) renewHeartbeat() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	lease := read(w.harness, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: v1alpha1.Heartbeat}})
+	lease.Spec.RenewTime = new(metav1.NewMicroTime(w.env.Now()))
+	if err := w.client.Update(context.Background(), lease); err != nil {
+		w.t.Error(err)
+	}
 }
 
 // bringImages counts a tick, and finishes all PrePulls, as the controller does once the limit allows it.

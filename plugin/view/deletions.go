@@ -80,7 +80,7 @@ func (d HeldDeletion) waitsFor(textLimit int) string {
 // end says until when the deletions are held.
 func (d HeldDeletion) end(st Style) string {
 	if d.Requested {
-		return "`" + st.command("drain") + "` evicts nothing from that node until the pull succeeds."
+		return "`" + st.command("drain") + "` evicts nothing from " + d.Drained + " until the pull succeeds."
 	}
 	if d.State == deletionFailing && d.Drained != "" {
 		return "Stop the drain or correct the pull before " + st.clock(d.Until) + ", when the hold expires."

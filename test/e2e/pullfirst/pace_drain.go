@@ -40,7 +40,7 @@ func paceDrain(ctx context.Context, s *stage.Stage, report *suite.Report) (err e
 	stopped := s.Kubectl(ctx, append(command, "--timeout=30s")...)
 	status := s.Kubectl(ctx, "pace", "status")
 	fmt.Printf("%s\n\n%s\n\n", stopped, status)
-	err = errors.Join(stopped.Tells(4, "cannot be pulled (NotFound)"), status.Tells(0, "evicts nothing from that node"), r.checkUndisturbed(single))
+	err = errors.Join(stopped.Tells(4, "cannot be pulled (NotFound)"), status.Tells(0, "evicts nothing from"), r.checkUndisturbed(single))
 	pushAgain()
 	if err != nil {
 		return err
