@@ -44,7 +44,7 @@ type pool struct {
 // deployOnOldNodes runs the ordinary services on each stage, and records their pods from then on.
 func deployOnOldNodes(ctx context.Context, stages ...*stage.Stage) (p pool, releases []*release, err error) {
 	p.lab = stages[0].Lab
-	for i, node := range p.lab.Cluster.Nodes() {
+	for i, node := range p.lab.Cluster.Nodes()[:stage.Nodes] { // any others are of earlier cases, and gone
 		if i < stage.Nodes/2 {
 			p.old = append(p.old, node.Name())
 		} else {
