@@ -227,7 +227,6 @@ func (o *installOptions) nodeHoldNotes() []string {
 	return nil
 }
 
-
 func (o *installOptions) policyPausesDisruption() bool {
 	return o.policySpec.Nodes != nil && o.policySpec.Nodes.PauseDisruption
 }
