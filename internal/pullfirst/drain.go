@@ -13,8 +13,8 @@ import (
 // is pending, so waiting would keep that node from coming.
 const NoCapacity core.Reason = "NoCapacity"
 
-// RequestLasts is how long the request to prepare the pods of a node counts, since whoever made it may have given up. The longest
-// window of a known registry's quota is a day.
+// RequestLasts is how long the request to prepare the pods of a node counts, since whoever made it may have given up. It is the
+// default --timeout of `kubectl pace drain`.
 const RequestLasts = 24 * time.Hour
 
 // Eviction is what is known when a Ready pod is evicted from a node that is being drained, and pullFirst.drains is on.

@@ -214,6 +214,6 @@ type FailingReplacement struct {
 	Failure PullFailure
 	// Drained is the node whose drain waits for the pull. Empty: a rollout waits.
 	Drained core.NodeID
-	// Requested says that the drain waits of its own accord, and so has no deadline.
+	// Requested says that the drain waits of its own accord, and evicts nothing when the hold expires.
 	Requested bool
 }

@@ -102,7 +102,8 @@ type round struct {
 	started        int
 }
 
-// goOn decides about a node that is empty or drained already, or whose images are on their way.
+// goOn decides about a node that is empty or drained already, or whose images are on their way. It leaves the state of any other node
+// empty, for [round.begin].
 func (r *round) goOn(step *Step) {
 	pods, prePulls := r.moving[step.Name], PrePullsFor(step.Node, r.PrePulls)
 	switch {
