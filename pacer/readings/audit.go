@@ -20,6 +20,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/registry"
 )
@@ -41,6 +42,8 @@ type Audit struct {
 	report func(budget string, lost int)
 	pace   *rate.Limiter
 	known  map[kube.Budgeted]*finding
+	// retryAt has the PullBudgets whose registries have throttled the audit, and when it may ask them again.
+	retryAt map[string]time.Time
 }
 
 // finding is what a registry said about an image.
@@ -61,7 +64,10 @@ func (f *finding) due() time.Time {
 
 // NewAudit returns an audit that has asked for nothing yet.
 func NewAudit(c client.Client, open Open, now func() time.Time, report func(budget string, lost int)) *Audit {
-	return &Audit{client: c, open: open, now: now, report: report, pace: rate.NewLimiter(auditRate, auditRate), known: map[kube.Budgeted]*finding{}}
+	return &Audit{
+		client: c, open: open, now: now, report: report, pace: rate.NewLimiter(auditRate, auditRate),
+		known: map[kube.Budgeted]*finding{}, retryAt: map[string]time.Time{},
+	}
 }
 
 // Start asks until ctx ends.
@@ -86,6 +92,7 @@ func (a *Audit) look(ctx context.Context) error {
 		schema1, schema1Next = schema1 && now, schema1Next && next
 	}
 	maps.DeleteFunc(a.known, func(image kube.Budgeted, _ *finding) bool { return !slices.Contains(running[image.Budget], image) })
+	maps.DeleteFunc(a.retryAt, func(_ string, at time.Time) bool { return !a.now().Before(at) })
 	deadline := a.now().Add(auditLook) // the status must not wait until all are asked for
 	for i := range budgets.Items {
 		b := &budgets.Items[i]
@@ -137,7 +144,7 @@ func (a *Audit) running(ctx context.Context, budgets []v1alpha1.PullBudget) (map
 // ask asks for an image if it is due. If nobody can tell, what was known stays.
 func (a *Audit) ask(ctx context.Context, image kube.Budgeted, b *v1alpha1.PullBudget) {
 	f, now := cmp.Or(a.known[image], &finding{}), a.now()
-	if now.Before(f.due()) || a.pace.Wait(ctx) != nil {
+	if now.Before(f.due()) || now.Before(a.retryAt[b.Name]) || a.pace.Wait(ctx) != nil {
 		return
 	}
 	a.known[image] = f
@@ -149,6 +156,10 @@ func (a *Audit) ask(ctx context.Context, image kube.Budgeted, b *v1alpha1.PullBu
 		return
 	}
 	_, _, err = asker.Shape(ctx, string(image.Image))
+	if throttled, ok := errors.AsType[*registry.ThrottledError](err); ok {
+		// Further requests would take from a limit that pulls need, and leave each image unchecked for an hour.
+		a.retryAt[b.Name] = a.now().Add(min(max(throttled.RetryAfter, auditLook), quota.MaxRetryAfter))
+	}
 	lost := feedback.Class("")
 	switch {
 	case err == nil:

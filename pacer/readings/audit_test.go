@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -13,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/registry"
 	"github.com/pullpace/pace/test/shop"
 )
@@ -137,5 +139,39 @@ func TestAnImageIsUnsureOnlyUntilTheRegistryAnswers(t *testing.T) {
 		}
 		clear(from.lost)
 		now = now.Add(lostEvery)
+	}
+}
+
+// The first of two images on Docker Hub is throttled. The second must wait, and another registry must not.
+func TestTheAuditLeavesARegistryAloneAfterA429(t *testing.T) {
+	t.Parallel()
+	const first, second, elsewhere = "docker.io/acme/a:1", "docker.io/acme/b:1", "quay.io/acme/c:1"
+	for retryAfter, wait := range map[time.Duration]time.Duration{0: auditLook, 5 * time.Minute: 5 * time.Minute, 48 * time.Hour: quota.MaxRetryAfter} {
+		synctest.Test(t, func(t *testing.T) {
+			hub := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "hub"}, Spec: v1alpha1.PullBudgetSpec{Registry: "docker.io"}}
+			quay := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "quay"}, Spec: v1alpha1.PullBudgetSpec{Registry: "quay.io"}}
+			pod := shop.Pod(1, func(p *corev1.Pod) {
+				p.Spec.Containers = []corev1.Container{{Name: "a", Image: first}, {Name: "b", Image: second}, {Name: "c", Image: elsewhere}}
+				p.Spec.ImagePullSecrets = nil
+				p.Status.Phase = corev1.PodRunning
+			})
+			c := shop.Cluster(hub, quay, shop.Namespace(nil), pod).WithStatusSubresource(hub).Build()
+			from := shelf{asked: map[string]int{}, lost: map[string]error{first: &registry.ThrottledError{RetryAfter: retryAfter}}}
+			var passed time.Duration
+			now := func() time.Time { return shop.Start.Add(passed) }
+			a := NewAudit(c, func(context.Context, *v1alpha1.PullBudget) (Asker, error) { return from, nil }, now, func(string, int) {})
+			want := map[string]int{first: 1, elsewhere: 1}
+			for _, passed = range []time.Duration{0, wait - time.Second, wait} {
+				if passed == wait {
+					want[second] = 1
+				}
+				if err := a.look(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				if diff := cmp.Diff(want, from.asked); diff != "" {
+					t.Errorf("requests %s after a Retry-After of %s (-want +got):\n%s", passed, retryAfter, diff)
+				}
+			}
+		})
 	}
 }

@@ -1,6 +1,7 @@
 package registry_test
 
 import (
+	"errors"
 	"net/http"
 	"testing"
 	"time"
@@ -57,5 +58,17 @@ func TestErrorsAndUnreadableHeadersShowNoExemption(t *testing.T) {
 		if got.NoLimit != tc.want {
 			t.Errorf("%s: NoLimit is %t, want %t", name, got.NoLimit, tc.want)
 		}
+	}
+}
+
+func TestAThrottledLookupSaysWhenToRetry(t *testing.T) {
+	t.Parallel()
+	n := wire(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "25")
+		w.WriteHeader(http.StatusTooManyRequests)
+	})
+	_, err := n.client(t, registry.Config{Host: "registry.test"}).Inspect(t.Context(), "team/app:1")
+	if got, ok := errors.AsType[*registry.ThrottledError](err); !ok || got.RetryAfter != 25*time.Second {
+		t.Errorf("the error is %v (%+v), want one to retry after 25 s", err, got)
 	}
 }

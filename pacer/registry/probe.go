@@ -66,6 +66,14 @@ var (
 	ErrOldImage = errors.New("the image uses manifest schema 1")
 )
 
+// ThrottledError says that the registry answered a question about an image with status 429.
+type ThrottledError struct {
+	// RetryAfter is how long the registry asks to be left alone, or 0 if it does not say.
+	RetryAfter time.Duration
+}
+
+func (*ThrottledError) Error() string { return "the registry answered with status 429" }
+
 // Shape asks what an image is made of. It returns 2 manifests for an index, because a node also fetches the manifest
 // of its platform, and otherwise 1. digest is that of ref, or "" if the registry does not say. If the registry has no
 // such image, the error is ErrNoImage.
@@ -100,6 +108,8 @@ func (c *Client) Inspect(ctx context.Context, ref string) (Image, error) {
 		err = fmt.Errorf("%w (status 403): check that the account has pull permission", ErrDenied)
 	case a.status == http.StatusForbidden:
 		err = fmt.Errorf("%w (status 403)", ErrHidden)
+	case a.status == http.StatusTooManyRequests:
+		err = &ThrottledError{RetryAfter: quota.ParseHeader(joined(a.header), c.now()).RetryAfter}
 	case a.status != http.StatusOK:
 		err = fmt.Errorf("the registry answered with status %d", a.status)
 	default:
