@@ -56,14 +56,15 @@ const Oldest = "PACE_CLUSTER_OLDEST"
 
 // Components returns the folder with every program of a cluster. It builds what is missing.
 func (b *Builder) Components(ctx context.Context) (string, error) {
-	given := os.Getenv(Programs)
+	set, fromConda := components(), CondaKubernetes
 	if os.Getenv(Oldest) == "1" {
-		return b.folder(ctx, oldest(), given)
+		set, fromConda = oldest(), CondaOldestKubernetes
 	}
+	given := os.Getenv(Programs)
 	if os.Getenv(Conda) == "1" && given == "" {
-		return b.preferConda(ctx, components())
+		return b.preferConda(ctx, set, fromConda)
 	}
-	return b.folder(ctx, components(), given)
+	return b.folder(ctx, set, given)
 }
 
 // Helm returns the folder with the helm that goes with the cluster.
@@ -199,7 +200,8 @@ func (b *Builder) build(ctx context.Context, module string, set []component, dir
 	}
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = module
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
+	// By default, the compiler spends much of its time collecting garbage. The user's own GOGC comes later, and so wins.
+	cmd.Env = slices.Concat([]string{"GOGC=400"}, os.Environ(), []string{"CGO_ENABLED=0", "GOWORK=off"})
 	said := &progress{set: set, dir: temporary}
 	cmd.Stdout, cmd.Stderr = said, said
 	built := b.reportProgress(said.line)

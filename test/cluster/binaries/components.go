@@ -104,14 +104,22 @@ func flags(module string) []string {
 	case "prometheus":
 		// Service discovery makes up nearly all of the program, and promtool does not need it.
 		return []string{linker, "-tags=remove_all_sd"}
-	case "helm":
+	case "helm", "kwok", "karpenter":
 		return append(fastFlags(), linker)
 	case "cluster":
 		return append(fastFlags(), linker+versionFlags(KubernetesVersion))
 	case "oldest":
-		return append(fastFlags(), linker+versionFlags(OldestKubernetes))
+		return append(unsharedFlags(), linker+versionFlags(OldestKubernetes))
+	case "argo", "spegel":
+		return append(unsharedFlags(), linker)
 	}
 	return []string{linker}
+}
+
+// unsharedFlags is fastFlags for a module that pins another version of Kubernetes, and so shares little but the standard
+// library with the main module. For each package, the last flag that matches applies.
+func unsharedFlags() []string {
+	return []string{"-gcflags=all=-l -dwarf=false", "-gcflags=std="}
 }
 
 // versionFlags makes the programs of Kubernetes report their version. A node would report

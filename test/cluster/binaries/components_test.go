@@ -57,14 +57,21 @@ func TestMissingNamesWhatIsNotBuilt(t *testing.T) {
 // Shared packages are compiled once only if both modules use the same version.
 func TestTheMainModuleAndTheClusterShareTheirVersions(t *testing.T) {
 	t.Parallel()
+	for _, module := range []string{"cluster", "karpenter", "kwok"} {
+		checkSharedVersions(t, module)
+	}
+}
+
+func checkSharedVersions(t *testing.T, module string) {
+	t.Helper()
 	content, err := os.ReadFile("../../../go.mod")
 	if err != nil {
 		t.Fatal(err)
 	}
 	// If a module appears twice, the last line counts: replacements come after requirements.
-	line := regexp.MustCompile(`(?m)^(?:require )?\t?(?:\S+ => )?(\S+) (v\S+)`)
+	line := regexp.MustCompile(`(?m)^(?:require |replace )?\t?(?:\S+ => )?(\S+) (v\S+)`)
 	versions := map[string]string{}
-	for _, found := range line.FindAllStringSubmatch(readModule(t, "cluster"), -1) {
+	for _, found := range line.FindAllStringSubmatch(readModule(t, module), -1) {
 		versions[found[1]] = found[2]
 	}
 	shared := 0
@@ -76,10 +83,10 @@ func TestTheMainModuleAndTheClusterShareTheirVersions(t *testing.T) {
 		}
 		shared++
 		if theirs != found[2] {
-			t.Errorf("%s is %s in the main module and %s in that of the cluster: let modules/cluster/go.mod replace it", found[1], found[2], theirs)
+			t.Errorf("%s is %s in the main module and %s in modules/%s/go.mod: replace it there", found[1], found[2], theirs, module)
 		}
 	}
 	if shared < 50 {
-		t.Errorf("the two modules share %d others: are their files read right?", shared)
+		t.Errorf("the main module and %s share %d others: are their files read right?", module, shared)
 	}
 }

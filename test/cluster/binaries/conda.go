@@ -16,12 +16,14 @@ import (
 )
 
 // Conda is an environment variable. If it is 1 and the cluster's programs are not built yet,
-// micromamba downloads those that conda-forge has. Their Kubernetes is not the newest, so only the
-// demo sets it.
+// micromamba downloads those that conda-forge has. Their Kubernetes is not the newest.
 const Conda = "PACE_CLUSTER_CONDA"
 
-// CondaKubernetes is the version of Kubernetes in condaPackages.
-const CondaKubernetes = "v1.34.3"
+// These are the versions of Kubernetes that conda-forge has in place of KubernetesVersion and OldestKubernetes.
+const (
+	CondaKubernetes       = "v1.34.3"
+	CondaOldestKubernetes = "v1.32.3"
+)
 
 // condaPackage is one file of conda-forge, and the programs that a cluster takes from it.
 type condaPackage struct {
@@ -32,21 +34,34 @@ type condaPackage struct {
 // condaPackages returns the packages for a platform such as linux/amd64, or nil if none are pinned.
 // conda-forge has no containerd. Its etcd 3.4.16 is too old for the API server's watch cache, which
 // needs the progress notifications of 3.4.31.
-func condaPackages(platform string) []condaPackage {
+func condaPackages(platform, kubernetes string) []condaPackage {
 	if platform != "linux/amd64" {
 		return nil
 	}
+	digests := map[string]struct{ server, node, client string }{
+		CondaKubernetes: {
+			server: "631a0431adb3dde7c9599b4dc0f8b8b2c53d2c7bb3b1dc558f66adef0024c907",
+			node:   "d1f62e267993e810823d9feecd9937b0295115d285a703e345630a9df4131c16",
+			client: "1d64241b9bc5bd6513094543b98e19ce80918b9df392cee6e001aebaafadcc8e",
+		},
+		CondaOldestKubernetes: {
+			server: "2eef4c59ad4505b7b42c3e5aff72bb62fffa1d1c58f8ed8c90a339ff5f58cf6d",
+			node:   "063ee1d817ee574d52bc037651c96b7dcb7c832fc228fb705bc52a88fec86786",
+			client: "387729132844fb0c71fce73adeb1502a05d52b1ec94299d3794b7d842e96cc0c",
+		},
+	}[kubernetes]
+	build := map[string]string{CondaKubernetes: "1.34.3-h6950dcc_0", CondaOldestKubernetes: "1.32.3-h6d84b8b_0"}[kubernetes]
 	return []condaPackage{{
-		file:     "kubernetes-server-1.34.3-h6950dcc_0.conda",
-		sha256:   "631a0431adb3dde7c9599b4dc0f8b8b2c53d2c7bb3b1dc558f66adef0024c907",
+		file:     "kubernetes-server-" + build + ".conda",
+		sha256:   digests.server,
 		programs: []string{"bin/kube-apiserver", "bin/kube-controller-manager", "bin/kube-scheduler"},
 	}, {
-		file:     "kubernetes-node-1.34.3-h6950dcc_0.conda",
-		sha256:   "d1f62e267993e810823d9feecd9937b0295115d285a703e345630a9df4131c16",
+		file:     "kubernetes-node-" + build + ".conda",
+		sha256:   digests.node,
 		programs: []string{"bin/kubelet"},
 	}, {
-		file:     "kubernetes-client-1.34.3-h6950dcc_0.conda",
-		sha256:   "1d64241b9bc5bd6513094543b98e19ce80918b9df392cee6e001aebaafadcc8e",
+		file:     "kubernetes-client-" + build + ".conda",
+		sha256:   digests.client,
 		programs: []string{"bin/kubectl"},
 	}, {
 		file:     "cni-plugins-1.3.0-ha8f183a_0.conda",
@@ -72,7 +87,7 @@ type condaError struct{ error }
 
 // preferConda returns a folder with the programs of set. It takes what it can from conda-forge,
 // unless all programs are built already.
-func (b *Builder) preferConda(ctx context.Context, set []component) (string, error) {
+func (b *Builder) preferConda(ctx context.Context, set []component, kubernetes string) (string, error) {
 	built, err := b.path(ctx, set, "")
 	if err != nil {
 		return "", err
@@ -80,10 +95,10 @@ func (b *Builder) preferConda(ctx context.Context, set []component) (string, err
 	if missing(set, built) == nil {
 		return built, nil
 	}
-	packages := condaPackages(runtime.GOOS + "/" + runtime.GOARCH)
+	packages := condaPackages(runtime.GOOS+"/"+runtime.GOARCH, kubernetes)
 	digest := sha256.Sum256(fmt.Append(nil, packages))
 	mixed := fmt.Sprintf("%s-conda-%x", built, digest[:4])
-	err = b.fill(ctx, set, mixed, func() error { return b.download(ctx, packages, mixed) })
+	err = b.fill(ctx, set, mixed, func() error { return b.download(ctx, kubernetes, packages, mixed) })
 	if reason := (condaError{}); errors.As(err, &reason) && ctx.Err() == nil {
 		fmt.Fprintf(b.log, "building Kubernetes from source, because conda-forge cannot be used: %v\n", reason)
 		return b.folder(ctx, set, "")
@@ -92,7 +107,7 @@ func (b *Builder) preferConda(ctx context.Context, set []component) (string, err
 }
 
 // download puts the programs of the packages into dir, unless an interrupted run has done so.
-func (b *Builder) download(ctx context.Context, packages []condaPackage, dir string) error {
+func (b *Builder) download(ctx context.Context, kubernetes string, packages []condaPackage, dir string) error {
 	if len(packages) == 0 {
 		return condaError{fmt.Errorf("no packages are pinned for %s", runtime.GOARCH)}
 	}
@@ -126,7 +141,7 @@ func (b *Builder) download(ctx context.Context, packages []condaPackage, dir str
 			return fmt.Errorf("keeping %s: %w", set[i].name, err)
 		}
 	}
-	fmt.Fprintf(b.log, "using Kubernetes %s and the CNI plugins from conda-forge\n", CondaKubernetes)
+	fmt.Fprintf(b.log, "using Kubernetes %s and the CNI plugins from conda-forge\n", kubernetes)
 	return nil
 }
 
@@ -147,7 +162,7 @@ func (b *Builder) install(ctx context.Context, packages []condaPackage, work str
 	cmd := exec.CommandContext(ctx, micromamba, "create", "--yes", "--root-prefix", filepath.Join(work, "root"), "--prefix", environment, "--file", list)
 	cmd.Env = append(os.Environ(), "CONDA_PKGS_DIRS="+filepath.Join(work, "packages"))
 	downloaded := b.reportProgress(func(since time.Duration) string {
-		return fmt.Sprintf("downloading Kubernetes %s from conda-forge after %s", CondaKubernetes, since.Round(time.Second))
+		return fmt.Sprintf("downloading Kubernetes from conda-forge after %s", since.Round(time.Second))
 	})
 	out, err := cmd.CombinedOutput()
 	downloaded()

@@ -23,7 +23,7 @@ done`
 // fakeMicromamba installs programs that exit with the given code.
 func fakeMicromamba(code string) string {
 	script := `while [ "$1" != --prefix ]; do shift; done; /bin/mkdir -p "$2/bin" "$2/lib/cni"; cd "$2"` + "\n"
-	for _, p := range condaPackages("linux/amd64") {
+	for _, p := range condaPackages("linux/amd64", CondaKubernetes) {
 		for _, program := range p.programs {
 			script += `printf '#!/bin/sh\nexit ` + code + `' > ` + program + "; /bin/chmod +x " + program + "\n"
 		}
@@ -34,7 +34,7 @@ func fakeMicromamba(code string) string {
 // fakeMachine returns a builder with an empty cache, and a PATH of only these shell scripts and fakeGo.
 func fakeMachine(t *testing.T, micromamba string) (*Builder, *bytes.Buffer) {
 	t.Helper()
-	if condaPackages(runtime.GOOS+"/"+runtime.GOARCH) == nil {
+	if condaPackages(runtime.GOOS+"/"+runtime.GOARCH, CondaKubernetes) == nil {
 		t.Skip("no packages are pinned for this platform")
 	}
 	bin := t.TempDir()
@@ -112,9 +112,14 @@ func TestCondaForgeHasASupportedKubernetes(t *testing.T) {
 	if minor(CondaKubernetes) < minor(OldestKubernetes) || minor(CondaKubernetes) > minor(KubernetesVersion) {
 		t.Errorf("%s is not between %s and %s", CondaKubernetes, OldestKubernetes, KubernetesVersion)
 	}
-	for _, p := range condaPackages("linux/amd64") {
-		if strings.HasPrefix(p.file, "kubernetes-") && !strings.Contains(p.file, "-"+CondaKubernetes[1:]+"-") {
-			t.Errorf("%s is not of Kubernetes %s", p.file, CondaKubernetes)
+	if minor(CondaOldestKubernetes) != minor(OldestKubernetes) {
+		t.Errorf("%s cannot stand in for %s", CondaOldestKubernetes, OldestKubernetes)
+	}
+	for _, version := range []string{CondaKubernetes, CondaOldestKubernetes} {
+		for _, p := range condaPackages("linux/amd64", version) {
+			if strings.HasPrefix(p.file, "kubernetes-") && !strings.Contains(p.file, "-"+version[1:]+"-") {
+				t.Errorf("%s is not of Kubernetes %s", p.file, version)
+			}
 		}
 	}
 }

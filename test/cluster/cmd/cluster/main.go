@@ -71,7 +71,7 @@ func build(ctx context.Context, args []string) error {
 	}
 	sets := []func(context.Context) (string, error){builder.Components}
 	if *all {
-		sets = append(sets, builder.Helm, builder.Autoscaler, builder.Argo)
+		sets = append(sets, builder.Helm, builder.Autoscaler, builder.Argo, builder.Spegel)
 	}
 	for _, set := range sets {
 		dir, err := set(ctx)
