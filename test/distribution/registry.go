@@ -17,7 +17,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"text/template"
 	"time"
 
@@ -197,15 +196,10 @@ func (r *Registry) launch(ctx context.Context, network, address, program string,
 	cmd.Env = append([]string{}, r.env...) // Distribution reads settings from its environment
 	cmd.Stdout = log
 	cmd.Stderr = log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := cmd.Start(); err != nil {
+	ended, err := startBound(cmd)
+	if err != nil {
 		return err
 	}
-	ended := make(chan error, 1)
-	go func() {
-		ended <- cmd.Wait()
-		close(ended)
-	}()
 	r.cleanups = append(r.cleanups, func() error {
 		err := cmd.Process.Kill()
 		<-ended
