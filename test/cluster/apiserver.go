@@ -3,11 +3,16 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/pullpace/pace/test/cluster/binaries"
 )
 
 // startAPIServer starts the API server and waits until it is ready.
@@ -17,6 +22,10 @@ func (c *Cluster) startAPIServer(ctx context.Context) error {
 		return err
 	}
 	admission, err := c.admissionArgs()
+	if err != nil {
+		return err
+	}
+	features, err := c.featureArgs(ctx)
 	if err != nil {
 		return err
 	}
@@ -37,7 +46,7 @@ func (c *Cluster) startAPIServer(ctx context.Context) error {
 		"--requestheader-client-ca-file=" + c.path("pki", "ca.crt"), "--requestheader-allowed-names=admin",
 		"--requestheader-username-headers=X-Remote-User", "--requestheader-group-headers=X-Remote-Group",
 		"--proxy-client-cert-file=" + c.path("pki", "admin.crt"), "--proxy-client-key-file=" + c.path("pki", "admin.key"),
-	}, slices.Concat(audited, admission, c.options.APIServerArgs)...)
+	}, slices.Concat(audited, admission, features, c.options.APIServerArgs)...)
 	p, err := c.launch(ctx, c.world.Cell, "kube-apiserver", args, nil)
 	if err != nil {
 		return err
@@ -51,6 +60,18 @@ func (c *Cluster) startAPIServer(ctx context.Context) error {
 		_, err := c.client.Discovery().RESTClient().Get().AbsPath("/readyz").DoRaw(ctx)
 		return err
 	})
+}
+
+// featureArgs turns MutatingAdmissionPolicy on in conda-forge's Kubernetes, where it is in beta. It is on by default since 1.36.
+func (c *site) featureArgs(ctx context.Context) ([]string, error) {
+	version, err := exec.CommandContext(ctx, filepath.Join(c.built, "kube-apiserver"), "--version").Output()
+	if err != nil {
+		return nil, fmt.Errorf("asking the API server for its version: %w", err)
+	}
+	if !bytes.Contains(version, []byte(binaries.CondaKubernetes)) {
+		return nil, nil
+	}
+	return []string{"--feature-gates=MutatingAdmissionPolicy=true", "--runtime-config=admissionregistration.k8s.io/v1beta1=true"}, nil
 }
 
 // RestartAPIServer kills the API server, starts it again and waits until it is ready.

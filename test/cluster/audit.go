@@ -3,13 +3,16 @@
 package cluster
 
 import (
-	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
+	"slices"
+	"sync"
 )
 
 // AuditEntry is a write that the API server has logged.
@@ -44,26 +47,34 @@ func (c *site) Audit() ([]AuditEntry, error) {
 		return nil, fmt.Errorf("reading the audit log: %w", err)
 	}
 	defer file.Close()
-	return readAudit(file)
+	return c.audit.readOn(file)
 }
 
-// readAudit reads one entry from each line. The last line may be incomplete, since the server still
-// writes.
-func readAudit(r io.Reader) ([]AuditEntry, error) {
-	var entries []AuditEntry
-	lines := bufio.NewReader(r)
-	for {
-		line, err := lines.ReadBytes('\n')
-		if errors.Is(err, io.EOF) {
-			return entries, nil
-		}
-		if err != nil {
-			return nil, fmt.Errorf("reading the audit log: %w", err)
+// auditLog keeps the entries that were read so far, because tests poll a log of many megabytes.
+type auditLog struct {
+	mu      sync.Mutex
+	offset  int64
+	entries []AuditEntry
+}
+
+// readOn reads the lines that were completed since the last call, and returns all entries.
+func (l *auditLog) readOn(file io.ReaderAt) ([]AuditEntry, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	text, err := io.ReadAll(io.NewSectionReader(file, l.offset, math.MaxInt64))
+	if err != nil {
+		return nil, fmt.Errorf("reading the audit log: %w", err)
+	}
+	for line := range bytes.Lines(text) {
+		if !bytes.HasSuffix(line, []byte("\n")) {
+			break // the server is still writing it
 		}
 		var e AuditEntry
 		if err := json.Unmarshal(line, &e); err != nil {
 			return nil, fmt.Errorf("reading the audit log: %w", err)
 		}
-		entries = append(entries, e)
+		l.entries = append(l.entries, e)
+		l.offset += int64(len(line))
 	}
+	return slices.Clone(l.entries), nil
 }

@@ -53,6 +53,7 @@ type site struct {
 	dns     *nameServer
 	ca      *authority
 	options Options
+	audit   auditLog
 
 	mu       sync.Mutex // also guards the nodes and processes of the cluster
 	egress   map[string]netip.Addr
@@ -85,7 +86,7 @@ func Prepare(ctx context.Context, config Config) (*Cluster, error) {
 		log: config.Log, logs: config.LogsDir, slot: place, plan: plan{slot: place.Index},
 		built: built, builder: builder, egress: map[string]netip.Addr{},
 	}}
-	if err := c.prepare(ctx); err != nil {
+	if err := c.prepare(ctx, config.Helpers); err != nil {
 		return nil, errors.Join(c.fail(err), c.Stop())
 	}
 	return c, nil
@@ -103,7 +104,7 @@ func Start(ctx context.Context, config Config, options Options) (*Cluster, error
 	return c, nil
 }
 
-func (c *Cluster) prepare(ctx context.Context) (err error) {
+func (c *Cluster) prepare(ctx context.Context, helpers string) (err error) {
 	c.bin = c.path("bin")
 	for _, dir := range []string{c.path("pki"), c.bin} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -119,7 +120,7 @@ func (c *Cluster) prepare(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("making the folder of logs: %w", err)
 	}
-	if err := c.builder.Program(ctx, "test/cluster/cmd/cell", c.path("cell")); err != nil {
+	if err := c.addHelpers(ctx, helpers); err != nil {
 		return err
 	}
 	if c.janitor, err = startJanitor(c.path("cell"), c.slot.Index, filepath.Join(c.logs, "janitor.log")); err != nil {

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -75,22 +74,4 @@ func (c *Cluster) StartClusterAutoscalerIn(ctx context.Context, path, namespace 
 		program, "--cloud-provider=clusterapi", "--kubeconfig=" + c.kubeconfig, "--leader-elect=false",
 		"--address=127.0.0.1:18085", "--v=2", "--namespace=" + namespace,
 	}))
-}
-
-// StopClusterAutoscaler kills cluster-autoscaler and deletes its status, so that nothing shows that it ran.
-func (c *Cluster) StopClusterAutoscaler(ctx context.Context) error {
-	if err := c.stopOther(ctx, clusterAutoscaler); err != nil {
-		return err
-	}
-	statuses, err := c.client.CoreV1().ConfigMaps(metav1.NamespaceAll).List(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + ClusterAutoscalerStatus})
-	if err != nil {
-		return fmt.Errorf("finding the status of cluster-autoscaler: %w", err)
-	}
-	for _, status := range statuses.Items {
-		err := c.client.CoreV1().ConfigMaps(status.Namespace).Delete(ctx, status.Name, metav1.DeleteOptions{})
-		if err != nil && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("deleting the status of cluster-autoscaler: %w", err)
-		}
-	}
-	return nil
 }

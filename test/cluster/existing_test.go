@@ -29,7 +29,7 @@ current-context: c
 	_, addNode := c.AddNode(t.Context(), cluster.NodeOptions{})
 	_, egress := c.EgressAddress(t.Context(), "nat")
 	_, certificate := c.ServerCertificate("hub.test")
-	_, images := c.Images(t.Context())
+	_, images := c.Images()
 	for name, err := range map[string]error{
 		"Start": c.Start(t.Context(), cluster.Options{}), "AddNode": addNode, "EgressAddress": egress,
 		"ServerCertificate": certificate, "Images": images, "SetHost": c.SetHost("hub.test", netip.Addr{}),

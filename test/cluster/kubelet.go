@@ -46,6 +46,8 @@ func (n *Node) kubeletConfig() (map[string]any, error) {
 			"memory.available": "50Mi", "nodefs.available": "200Mi", "imagefs.available": "200Mi", "nodefs.inodesFree": "1%",
 		},
 		"nodeStatusUpdateFrequency": "4s",
+		// This is the default, unless the line above is set. A change is still reported at once.
+		"nodeStatusReportFrequency": "5m",
 		"registerWithTaints":        taints,
 	}
 	maps.Copy(config, n.options.Kubelet)

@@ -180,6 +180,9 @@ func (n *Node) startCell(ctx context.Context) error {
 		{Source: n.path("lib"), Target: "/var/lib"},
 		{Source: n.path("log"), Target: "/var/log"},
 	}
+	if c.options.Frugal {
+		mounts = append(mounts, cell.Mount{Type: "tmpfs", Target: "/var/lib/containerd"})
+	}
 	for file, target := range n.fileMounts() {
 		mounts = append(mounts, cell.Mount{Source: n.path(file), Target: target})
 	}
@@ -235,7 +238,7 @@ func (n *Node) writeDisk() error {
 	for name, value := range kernelSettings() {
 		files[filepath.Base(name)] = value + "\n"
 	}
-	for _, dir := range []string{"lib", "log", "net.d", "registries"} {
+	for _, dir := range []string{"lib/containerd", "log", "net.d", "registries"} {
 		if err := os.MkdirAll(n.path(dir), 0o755); err != nil {
 			return fmt.Errorf("making the disk of %s: %w", n.options.Name, err)
 		}

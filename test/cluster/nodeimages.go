@@ -5,6 +5,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -39,16 +40,32 @@ func (n *Node) EvictImages(ctx context.Context) error {
 			kept[digest] = true
 		}
 	}
-	remove := []string{"images", "remove", "--sync"}
+	maps.DeleteFunc(rows, func(_, digest string) bool { return kept[digest] })
+	return n.removeImages(ctx, rows)
+}
+
+// EvictImagesOf removes the images that came from some registry hosts.
+func (n *Node) EvictImagesOf(ctx context.Context, hosts ...string) error {
+	rows, err := n.images(ctx)
+	if err != nil {
+		return err
+	}
+	// An image is also listed under its ID, which names no host.
+	evicted := map[string]bool{}
 	for name, digest := range rows {
-		if !kept[digest] {
-			remove = append(remove, name)
+		if host, _, _ := strings.Cut(name, "/"); slices.Contains(hosts, host) {
+			evicted[digest] = true
 		}
 	}
-	if len(remove) == 3 {
+	maps.DeleteFunc(rows, func(_, digest string) bool { return !evicted[digest] })
+	return n.removeImages(ctx, rows)
+}
+
+func (n *Node) removeImages(ctx context.Context, rows map[string]string) error {
+	if len(rows) == 0 {
 		return nil
 	}
-	_, err = n.ctr(ctx, remove...)
+	_, err := n.ctr(ctx, slices.AppendSeq([]string{"images", "remove", "--sync"}, maps.Keys(rows))...)
 	return err
 }
 

@@ -14,6 +14,8 @@ type Config struct {
 	// LogsDir receives the logs of all processes and is never removed. If it is empty, a temporary
 	// folder is used, which Stop removes unless something failed.
 	LogsDir string
+	// Helpers is a folder that BuildHelpers has filled. If it is empty, the cluster builds its own.
+	Helpers string
 	// Log receives progress for people. It may be nil.
 	Log io.Writer
 }
@@ -33,6 +35,9 @@ type Options struct {
 	Peers bool
 	// Images are on every node from the start, by their full reference. EvictImages keeps them.
 	Images map[string]v1.Image
+	// Frugal makes the programs of Kubernetes use less processor time and more memory than by default, for a machine that runs
+	// several clusters. Pods are admitted, scheduled and pulled as usual. Nodes keep their images in memory, so a reboot loses them.
+	Frugal bool
 	// Further arguments of the control plane.
 	APIServerArgs, ControllerManagerArgs, SchedulerArgs []string
 }

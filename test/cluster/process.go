@@ -29,6 +29,10 @@ type process struct {
 // launch starts a program in a cell. Its output goes to a log with that name.
 func (c *site) launch(ctx context.Context, host *cell.Cell, name string, args, env []string) (*process, error) {
 	p := &process{name: name, log: filepath.Join(c.logs, name+".log"), cell: host, done: make(chan struct{})}
+	if c.options.Frugal {
+		env = append(frugalEnvironment(), env...)
+		args = append(args, c.frugalArgs(args[0])...)
+	}
 	pid, err := host.Start(ctx, cell.Process{Args: args, Env: append(c.environment(), env...), Log: p.log})
 	if err != nil {
 		return nil, fmt.Errorf("starting %s: %w", name, err)

@@ -4,17 +4,15 @@ package cluster
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"maps"
 	"net"
 	"net/http"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
-
-	"crypto/tls"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"golang.org/x/sync/errgroup"
@@ -41,7 +39,12 @@ func (c *Cluster) Start(ctx context.Context, options Options) error {
 }
 
 func (c *Cluster) start(ctx context.Context) error {
-	if err := c.writeShared(ctx); err != nil {
+	if c.options.Frugal {
+		if err := relaxTimers(c.world.PID()); err != nil {
+			c.logf("timers keep their precision, which costs processor time: %v", err)
+		}
+	}
+	if err := c.writeShared(); err != nil {
 		return err
 	}
 	if err := c.mountSpegel(ctx); err != nil {
@@ -89,12 +92,12 @@ func (c *Cluster) join(ctx context.Context, nodes []*Node) error {
 }
 
 // writeShared writes what all nodes read: trusted certificates, and an archive of the initial images.
-func (c *Cluster) writeShared(ctx context.Context) error {
+func (c *Cluster) writeShared() error {
 	bundle := append(slices.Clone(c.ca.pem), c.options.RegistryCA...)
 	if err := os.WriteFile(c.path("trusted.crt"), bundle, 0o644); err != nil {
 		return fmt.Errorf("writing trusted certificates: %w", err)
 	}
-	return c.writeArchive(ctx)
+	return c.writeArchive()
 }
 
 // registries returns how nodes reach each registry.
@@ -111,8 +114,8 @@ func (c *Cluster) registries() map[string]Registry {
 	return all
 }
 
-func (c *Cluster) writeArchive(ctx context.Context) error {
-	maker, err := c.Images(ctx)
+func (c *Cluster) writeArchive() error {
+	maker, err := c.Images()
 	if err != nil {
 		return err
 	}
@@ -134,25 +137,15 @@ func (c *Cluster) writeArchive(ctx context.Context) error {
 }
 
 // Images returns a maker of images that run the workload program.
-func (c *Cluster) Images(ctx context.Context) (*images.Maker, error) {
-	program, err := c.Build(ctx, "test/cluster/images/workload")
+func (c *Cluster) Images() (*images.Maker, error) {
+	if err := c.checkControl(); err != nil {
+		return nil, err
+	}
+	program, err := os.ReadFile(c.path("workload"))
 	if err != nil {
 		return nil, err
 	}
 	return images.New("workload", program)
-}
-
-// Build builds a program of this repository, by the folder of its main package, and returns it. It
-// is linked statically.
-func (c *Cluster) Build(ctx context.Context, pkg string) ([]byte, error) {
-	if err := c.checkControl(); err != nil {
-		return nil, err
-	}
-	file := c.path(filepath.Base(pkg))
-	if err := c.builder.Program(ctx, pkg, file); err != nil {
-		return nil, err
-	}
-	return os.ReadFile(file)
 }
 
 // HostAddress returns the address on which a service of this process must listen for nodes and

@@ -52,7 +52,7 @@ func startWalk(t *testing.T) *walk {
 		}
 	})
 	w.serveRegistry(t)
-	maker, err := c.Images(t.Context())
+	maker, err := c.Images()
 	noError(t, err)
 	held, err := maker.Image(images.Spec{Name: "held"})
 	noError(t, err)
@@ -117,7 +117,7 @@ func (w *walk) sources(repository string) []netip.Addr {
 // push creates an image with that name and pushes it.
 func (w *walk) push(t *testing.T, name string) string {
 	t.Helper()
-	maker, err := w.cluster.Images(t.Context())
+	maker, err := w.cluster.Images()
 	noError(t, err)
 	img, err := maker.Image(images.Spec{Name: name, Layers: []images.Layer{{Name: name, Size: 1 << 20}}})
 	noError(t, err)

@@ -106,7 +106,7 @@ func (g *Ground) Command(ctx context.Context, args ...string) *exec.Cmd {
 
 func (g *Ground) command(ctx context.Context, program string, args []string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, filepath.Join(g.bin, program), args...)
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+g.Cluster.Kubeconfig(), "PATH="+g.bin+":"+os.Getenv("PATH"))
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+g.Cluster.Kubeconfig(), "PATH="+g.bin+":"+os.Getenv("PATH"), g.cacheVariable())
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGINT) }
 	cmd.WaitDelay = 5 * time.Second
 	return cmd
@@ -114,3 +114,6 @@ func (g *Ground) command(ctx context.Context, program string, args []string) *ex
 
 // Bin returns the folder of kubectl and kubectl-pace.
 func (g *Ground) Bin() string { return g.bin }
+
+// cacheVariable gives kubectl a discovery cache for this cluster. It caches by address, which an earlier cluster with other kinds had too.
+func (g *Ground) cacheVariable() string { return "KUBECACHEDIR=" + filepath.Join(g.bin, "cache") }

@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 
 	"github.com/pullpace/pace/release"
+	"github.com/pullpace/pace/test/cluster/binaries"
 )
 
 // Earlier is Pace at an earlier commit.
@@ -17,35 +21,48 @@ type Earlier struct {
 	Version, Image, Plugin string
 	// Chart is the folder of its Helm chart.
 	Chart string
-
-	source release.Tree
 }
 
-// Earlier builds Pace from a commit in the history of the repository. Stop deletes the result.
+// Earlier stores the image of an earlier commit in the registry.
 func (g *Ground) Earlier(ctx context.Context, commit string) (Earlier, error) {
-	e, err := g.EarlierController(ctx, commit)
+	dir, err := BuildEarlier(ctx, g.log, commit)
 	if err != nil {
-		return e, err
+		return Earlier{}, err
 	}
-	e.Plugin = filepath.Join(filepath.Dir(e.source.Root), "kubectl-pace")
-	plugin, err := e.source.Build(ctx, "cmd/kubectl-pace", machine(), release.Stamp{Version: e.Version})
-	return e, errors.Join(err, os.WriteFile(e.Plugin, plugin, 0o755))
+	e := Earlier{Version: versionOf(commit), Plugin: filepath.Join(dir, pluginFile), Chart: filepath.Join(dir, chartFolder)}
+	e.Image, err = g.publishStored(ctx, dir, e.Version)
+	return e, err
 }
 
-// EarlierController is Earlier without the plugin.
-func (g *Ground) EarlierController(ctx context.Context, commit string) (e Earlier, err error) {
-	dir, err := os.MkdirTemp("", "pace-earlier-")
+const chartFolder = "manifests"
+
+func versionOf(commit string) string { return "v0.0.0-" + commit }
+
+// BuildEarlier returns the folder with the plugin, the image and the chart of a commit. They are built once, and then kept in the
+// user's cache folder.
+func BuildEarlier(ctx context.Context, log io.Writer, commit string) (string, error) {
+	// The name may be one that moves, such as HEAD.
+	hash, err := exec.CommandContext(ctx, "git", "rev-parse", "--verify", commit+"^{commit}").Output()
 	if err != nil {
-		return e, fmt.Errorf("making a folder for commit %s: %w", commit, err)
+		return "", fmt.Errorf("finding commit %s in the history, which a shallow clone lacks: %w", commit, err)
 	}
-	g.cleanups = append(g.cleanups, func() error { return os.RemoveAll(dir) })
-	source, err := SourceAt(ctx, commit, dir)
-	if err != nil {
-		return e, err
-	}
-	e = Earlier{Version: "v0.0.0-" + commit, Chart: filepath.Join(source.Root, "manifests"), source: source}
-	e.Image, err = g.publish(ctx, source, e.Version)
-	return e, err
+	name := fmt.Sprintf("pace-%s-%.12s-%s", url.PathEscape(commit), hash, runtime.GOARCH)
+	return binaries.Cached(ctx, name, func(work, dir string) error {
+		fmt.Fprintf(log, "building Pace at commit %s\n", commit)
+		source, err := SourceAt(ctx, commit, work)
+		if err != nil {
+			return err
+		}
+		plugin, err := source.Build(ctx, "cmd/"+pluginFile, machine(), release.Stamp{Version: versionOf(commit)})
+		if err != nil {
+			return err
+		}
+		return errors.Join(
+			os.WriteFile(filepath.Join(dir, pluginFile), plugin, 0o755),
+			storeImage(ctx, source, versionOf(commit), dir),
+			os.Rename(filepath.Join(source.Root, chartFolder), filepath.Join(dir, chartFolder)),
+		)
+	})
 }
 
 // SourceAt unpacks a commit from the history of the repository below dir.
@@ -70,7 +87,7 @@ func SourceAt(ctx context.Context, commit, dir string) (release.Tree, error) {
 func (e Earlier) Install(ctx context.Context, g *Ground, flags ...string) error {
 	args := append([]string{"install", "--image", e.Image, "--budgets", "none"}, flags...)
 	cmd := exec.CommandContext(ctx, e.Plugin, args...)
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+g.Cluster.Kubeconfig())
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+g.Cluster.Kubeconfig(), g.cacheVariable())
 	if out := run(cmd, args, nil); out.Code != 0 {
 		return fmt.Errorf("installing %s: %s", e.Version, out)
 	}

@@ -11,12 +11,10 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"runtime"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"github.com/pullpace/pace/release"
 	"github.com/pullpace/pace/test/cluster"
 	"github.com/pullpace/pace/test/cluster/binaries"
 	"github.com/pullpace/pace/test/cluster/images"
@@ -39,6 +37,10 @@ type Options struct {
 	Peers bool
 	// ControllerManagerArgs and SchedulerArgs are added to the arguments of these programs.
 	ControllerManagerArgs, SchedulerArgs []string
+	// Prebuilt is a folder that Prebuild has filled. Empty: the ground builds Pace itself.
+	Prebuilt string
+	// Frugal is that of [cluster.Options].
+	Frugal bool
 	// LogsDir gets the logs of all processes. Empty: they are kept only after a failure.
 	LogsDir string
 	// Log gets messages about progress. nil: nobody does.
@@ -55,6 +57,7 @@ type Ground struct {
 	bin string
 	// image is that of Pace. Empty: it is not published yet.
 	image      string
+	prebuilt   string
 	log        io.Writer
 	neighbours []*Ground
 	cleanups   []func() error
@@ -65,7 +68,7 @@ func Start(ctx context.Context, o Options) (*Ground, error) {
 	if o.Log == nil {
 		o.Log = io.Discard
 	}
-	g := &Ground{log: o.Log}
+	g := &Ground{log: o.Log, prebuilt: o.Prebuilt}
 	if err := g.start(ctx, o); err != nil {
 		return nil, errors.Join(err, g.Stop())
 	}
@@ -76,7 +79,7 @@ func (g *Ground) start(ctx context.Context, o Options) (err error) {
 	if g.Registry, err = registry.New(registry.Options{DefaultHost: Infra, Clock: o.Clock}); err != nil {
 		return fmt.Errorf("making the registry: %w", err)
 	}
-	if g.Cluster, err = cluster.Prepare(ctx, cluster.Config{LogsDir: o.LogsDir, Log: o.Log}); err != nil {
+	if g.Cluster, err = cluster.Prepare(ctx, cluster.Config{LogsDir: o.LogsDir, Log: o.Log, Helpers: o.Prebuilt}); err != nil {
 		return err
 	}
 	if err := g.serve(); err != nil {
@@ -87,12 +90,12 @@ func (g *Ground) start(ctx context.Context, o Options) (err error) {
 	}
 	err = g.Cluster.Start(ctx, cluster.Options{
 		Nodes: o.Nodes, Registries: o.Registries, Peers: o.Peers, RegistryCA: g.Registry.CA().PEM(),
-		ControllerManagerArgs: o.ControllerManagerArgs, SchedulerArgs: o.SchedulerArgs,
+		ControllerManagerArgs: o.ControllerManagerArgs, SchedulerArgs: o.SchedulerArgs, Frugal: o.Frugal,
 	})
 	if err != nil {
 		return err
 	}
-	if g.Maker, err = g.Cluster.Images(ctx); err != nil {
+	if g.Maker, err = g.Cluster.Images(); err != nil {
 		return err
 	}
 	return g.addPrograms(ctx, o.Helm)
@@ -136,7 +139,13 @@ func (g *Ground) addPrograms(ctx context.Context, helm bool) error {
 			return fmt.Errorf("linking helm: %w", err)
 		}
 	}
-	return builder.Program(ctx, "cmd/kubectl-pace", filepath.Join(g.bin, "kubectl-pace"))
+	if g.prebuilt == "" {
+		return builder.Program(ctx, "cmd/"+pluginFile, filepath.Join(g.bin, pluginFile))
+	}
+	if g.image, err = g.publishStored(ctx, g.prebuilt, currentVersion); err != nil {
+		return err
+	}
+	return os.Symlink(filepath.Join(g.prebuilt, pluginFile), filepath.Join(g.bin, pluginFile))
 }
 
 // Stop ends and deletes everything. It may be called more than once.
@@ -172,40 +181,7 @@ func (g *Ground) Push(ctx context.Context, ref string, platforms ...string) erro
 	return images.Push(ctx, ref, image, g.Registry.PushTransport())
 }
 
-// Product is the repository with the image of Pace.
-const Product = Infra + "/pullpace/pacer"
-
-// Publish builds the image of Pace as a release does, but only for this machine, and stores it in the registry. It
-// returns the reference by digest.
-func (g *Ground) Publish(ctx context.Context, version string) (string, error) {
-	tree, err := release.Find(ctx)
-	if err != nil {
-		return "", err
-	}
-	return g.publish(ctx, tree, version)
-}
-
-func (g *Ground) publish(ctx context.Context, tree release.Tree, version string) (string, error) {
-	commit := release.Commit{Version: version, At: time.Unix(0, 0)}
-	tree.KeepPaths = true
-	image, err := tree.Image(ctx, commit, machine())
-	if err != nil {
-		return "", err
-	}
-	if err := images.Push(ctx, Product+":"+version, image, g.Registry.PushTransport()); err != nil {
-		return "", err
-	}
-	digest, err := image.Digest()
-	if err != nil {
-		return "", fmt.Errorf("making the product's image: %w", err)
-	}
-	return Product + "@" + digest.String(), nil
-}
-
-// machine returns the platform of this machine.
-func machine() release.Platform { return release.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH} }
-
-// Image returns the image of the controller, once Install has published it.
+// Image returns the image of the controller, if it is prebuilt or Install has published it.
 func (g *Ground) Image() string { return g.image }
 
 // installWithin is enough for a cluster of thousands of nodes on a busy machine.
@@ -214,7 +190,7 @@ const installWithin = 5 * time.Minute
 // Install installs Pace as a user would. The first call also builds and publishes its image.
 func (g *Ground) Install(ctx context.Context, flags ...string) (err error) {
 	if g.image == "" {
-		if g.image, err = g.Publish(ctx, "dev"); err != nil {
+		if g.image, err = g.Publish(ctx, currentVersion); err != nil {
 			return err
 		}
 	}

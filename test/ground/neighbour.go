@@ -12,7 +12,7 @@ import (
 // Neighbour starts another cluster, without Pace, whose nodes pull from the same registry. They find only the host
 // Infra. Call Reach on the neighbour for others. Stop of this ground ends it too.
 func (g *Ground) Neighbour(ctx context.Context, o Options) (*Ground, error) {
-	n := &Ground{Registry: g.Registry, Maker: g.Maker, bin: g.bin, image: g.image, log: g.log}
+	n := &Ground{Registry: g.Registry, Maker: g.Maker, bin: g.bin, image: g.image, prebuilt: g.prebuilt, log: g.log}
 	if err := n.startBeside(ctx, o); err != nil {
 		return nil, errors.Join(err, n.Stop())
 	}
@@ -34,7 +34,7 @@ func (g *Ground) Audit() ([]cluster.AuditEntry, error) {
 }
 
 func (g *Ground) startBeside(ctx context.Context, o Options) (err error) {
-	if g.Cluster, err = cluster.Prepare(ctx, cluster.Config{LogsDir: o.LogsDir, Log: g.log}); err != nil {
+	if g.Cluster, err = cluster.Prepare(ctx, cluster.Config{LogsDir: o.LogsDir, Log: g.log, Helpers: g.prebuilt}); err != nil {
 		return err
 	}
 	if err := g.serve(); err != nil {
@@ -43,5 +43,5 @@ func (g *Ground) startBeside(ctx context.Context, o Options) (err error) {
 	if err := g.Reach(Infra); err != nil {
 		return err
 	}
-	return g.Cluster.Start(ctx, cluster.Options{Nodes: o.Nodes, RegistryCA: g.Registry.CA().PEM()})
+	return g.Cluster.Start(ctx, cluster.Options{Nodes: o.Nodes, Frugal: o.Frugal, RegistryCA: g.Registry.CA().PEM()})
 }

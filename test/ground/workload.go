@@ -95,7 +95,23 @@ func (g *Ground) AwaitRollout(ctx context.Context, namespace, name string) error
 			return false, nil // the API server may be restarting
 		}
 		last = d.Status
-		return rolledOut(d), nil
+		if rolledOut(d) {
+			return true, nil
+		}
+		changes, err := client.Watch(ctx, metav1.SingleObject(d.ObjectMeta))
+		if err != nil {
+			return false, nil
+		}
+		defer changes.Stop()
+		for change := range changes.ResultChan() {
+			if d, ok := change.Object.(*appsv1.Deployment); ok {
+				last = d.Status
+				if rolledOut(d) {
+					return true, nil
+				}
+			}
+		}
+		return false, nil
 	})
 	if err != nil {
 		return fmt.Errorf("waiting for deployment %s/%s: %w (updated %d, ready %d of %d)",

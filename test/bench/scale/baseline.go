@@ -34,7 +34,7 @@ const baselinePod = "pacer-baseline"
 
 // startBaseline starts baselinePod and waits for its first turn. Its writes are made dry runs until ctx ends.
 func (b *bench) startBaseline(ctx context.Context) error {
-	earlier, err := b.EarlierController(ctx, b.baseline)
+	earlier, err := b.Earlier(ctx, b.baseline)
 	if err != nil {
 		return err
 	}

@@ -77,7 +77,7 @@ func canaryWaits(ctx context.Context, a argoStage, r *suite.Report) error {
 	if n := unpacedAct.Throttled(time.Time{}); n == 0 {
 		err = errors.Join(err, errors.New("without gates no pull was refused: nothing is proved"))
 	}
-	return errors.Join(err, unpacedStage.Clear(ctx))
+	return err
 }
 
 // rollsByPlugin lets the plugin start the next revision and follow it to its end.

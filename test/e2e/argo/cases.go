@@ -4,6 +4,7 @@ package argo
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/test/e2e/stage"
@@ -14,32 +15,37 @@ import (
 // wait for five minutes after a failed pull.
 const patience = 10 * time.Minute
 
-// Plan returns the suite for a lab with Argo's controller. The longest cases come first.
-func Plan(lab *stage.Lab) stage.Plan {
-	proxy := &gateProxy{lab: lab, cut: map[string]int{}}
-	newCase := func(name string, o stage.Options, play func(context.Context, argoStage, *suite.Report) error) suite.Case {
-		c := stage.Case(name, o, func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-			return play(ctx, argoStage{s, proxy}, r)
-		}, func(context.Context) (*stage.Lab, error) { return lab, nil })
-		c.Patience = patience
-		return c
-	}
-	bypasses := newCase("bypasses", stage.Options{}, bypassGates)
-	restarted := newCase("restarted", stage.Options{}, controllerRestarted)
-	bypasses.Alone, restarted.Alone = true, true // bypasses are counted for all cases together, and every case needs the controller
-	return stage.Plan{Ready: proxy.start, Cases: []suite.Case{
-		newCase("gate-down-75s", stage.Options{}, gateDown),
-		newCase("throttled-mid-canary", stage.Options{Breaker: hastyBreaker()}, throttledMidCanary),
-		newCase("canary", stage.Options{Window: canaryWindow}, canaryWaits),
-		newCase("commands", stage.Options{Window: longWindow}, commands),
-		newCase("routed", stage.Options{}, routed),
-		newCase("blue-green", stage.Options{}, blueGreen),
-		newCase("bad-image", stage.Options{}, mistyped().abortedByAnalysis),
-		newCase("bad-image-by-policy", stage.Options{Policy: aborting()}, mistyped().abortedByPolicy),
-		newCase("other-platform", stage.Options{}, otherPlatform().abortedByAnalysis),
-		newCase("other-platform-by-policy", stage.Options{Policy: aborting()}, otherPlatform().abortedByPolicy),
-		newCase("neighbour", stage.Options{}, neighbour),
-		bypasses,
-		restarted, // its counters start from zero
-	}}
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	shared, bypassed, restarted := newGateProxy(), newGateProxy(), newGateProxy()
+	return slices.Concat(
+		shared.setup().Shared("steps",
+			shared.newCase("gate-down-75s", stage.Options{}, gateDown),
+			shared.newCase("throttled-mid-canary", stage.Options{Breaker: hastyBreaker()}, throttledMidCanary),
+			shared.newCase("canary", stage.Options{Window: canaryWindow}, canaryWaits),
+			shared.newCase("commands", stage.Options{Window: longWindow}, commands),
+			shared.newCase("routed", stage.Options{}, routed),
+			shared.newCase("blue-green", stage.Options{}, blueGreen),
+			shared.newCase("bad-image", stage.Options{}, mistyped().abortedByAnalysis),
+			shared.newCase("bad-image-by-policy", stage.Options{Policy: aborting()}, mistyped().abortedByPolicy),
+			shared.newCase("other-platform", stage.Options{}, otherPlatform().abortedByAnalysis),
+			shared.newCase("other-platform-by-policy", stage.Options{Policy: aborting()}, otherPlatform().abortedByPolicy).Nightly(),
+			shared.newCase("neighbour", stage.Options{}, neighbour),
+		),
+		bypassed.setup().Alone("bypasses are counted for the whole cluster",
+			bypassed.newCase("bypasses", stage.Options{}, bypassGates).Nightly(),
+		),
+		restarted.setup().Alone("it stops the controller",
+			restarted.newCase("restarted", stage.Options{}, controllerRestarted).Nightly(),
+		),
+	)
+}
+
+// setup describes the one cluster that the proxy serves.
+func (f *gateProxy) setup() stage.Setup { return stage.Setup{Argo: true, Prepare: f.start} }
+
+func (f *gateProxy) newCase(name string, o stage.Options, play func(context.Context, argoStage, *suite.Report) error) stage.Case {
+	return stage.NewCase(name, o, func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+		return play(ctx, argoStage{s, f}, r)
+	}).Within(patience)
 }

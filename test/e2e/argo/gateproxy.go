@@ -54,6 +54,8 @@ type gateProxy struct {
 	cut map[string]int
 }
 
+func newGateProxy() *gateProxy { return &gateProxy{cut: map[string]int{}} }
+
 // cutOff leaves all questions of a namespace unanswered until reconnect.
 func (f *gateProxy) cutOff(namespace string) {
 	f.mu.Lock()
@@ -92,17 +94,16 @@ func (f *gateProxy) leavesUnanswered(question []byte) bool {
 	return down
 }
 
-// start starts Argo and creates the templates.
-func (f *gateProxy) start(ctx context.Context) error {
+// start serves until ctx ends, and creates the templates.
+func (f *gateProxy) start(ctx context.Context, lab *stage.Lab) error {
+	f.lab = lab
 	listener, err := net.Listen("tcp", net.JoinHostPort(f.lab.Cluster.HostAddress().String(), "0"))
 	if err != nil {
 		return fmt.Errorf("listening for the gate: %w", err)
 	}
 	f.url = "http://" + listener.Addr().String()
-	go func() { _ = http.Serve(listener, f) }() // the listener closes when the process ends
-	if err := f.lab.Cluster.StartArgo(ctx); err != nil {
-		return err
-	}
+	go func() { _ = http.Serve(listener, f) }() // it ends with the listener
+	context.AfterFunc(ctx, func() { _ = listener.Close() })
 	for _, name := range []string{"pull-budget.yaml", "pull-health.yaml", "rbac.yaml"} {
 		text, err := readShipped(ctx, name)
 		if err != nil {

@@ -77,7 +77,6 @@ func neighbour(ctx context.Context, a argoStage, _ *suite.Report) error {
 	if err := a.Namespace(ctx, other, true); err != nil {
 		return err
 	}
-	defer func() { _ = a.Kubectl(context.WithoutCancel(ctx), "delete", "namespace", other, "--wait=false") }()
 	// Each image may be priced at two until Pace has looked at it.
 	if err := stage.Poll(ctx, "its own question to be answered: wait for 3 units", func(ctx context.Context) (bool, string, error) {
 		own, err := a.ask(ctx, theirs)

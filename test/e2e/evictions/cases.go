@@ -3,11 +3,9 @@
 package evictions
 
 import (
-	"context"
 	"time"
 
 	"github.com/pullpace/pace/test/e2e/stage"
-	"github.com/pullpace/pace/test/e2e/suite"
 )
 
 const (
@@ -18,18 +16,17 @@ const (
 	window = 4 * time.Minute
 )
 
-// Plan returns the suite. Its cases mostly wait, so they run side by side, and the others see the changes of leader too.
-func Plan(lab *stage.Lab) stage.Plan {
-	newCase := func(name string, play stage.Play) suite.Case {
-		c := stage.Case(name, stage.Options{Limit: limit, Window: window}, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
-		c.Patience = 15 * time.Minute // five times minReadySeconds, and a look between each two
-		return c
+// Plans returns the suite. One case changes the leader, and the others are meant to see that too.
+func Plans() []stage.Plan {
+	newCase := func(name string, play stage.Play) stage.Case {
+		// The longest takes five times minReadySeconds, and a look between each two.
+		return stage.NewCase(name, stage.Options{Limit: limit, Window: window}, play).Within(15 * time.Minute)
 	}
-	return stage.Plan{Machines: nodes, Cases: []suite.Case{
+	return stage.Setup{Machines: nodes}.Shared("restarts",
 		newCase("min-ready", rebalanceSlowStarters),
 		newCase("blocked-rebalancing", rebalanceAgainstTheScheduler),
 		newCase("ordered-members", startOrderedMembers),
-	}}
+	)
 }
 
 // exhaustQuota has somebody else use what is left.

@@ -37,12 +37,11 @@ type recovery struct {
 
 // startOrderedMembers throttles the second member of an OrderedReady StatefulSet, while the first is unready for lack of it. If
 // the second were evicted, it would never be created again.
-func startOrderedMembers(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
+func startOrderedMembers(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	control, err := s.New(ctx, s.Name+"-alone", stage.Options{Limit: limit, Window: window, NotPaced: true, NoBudget: true})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, control.Clear(ctx)) }()
 	var paced, alone recovery
 	group, groupCtx := errgroup.WithContext(ctx)
 	for side, result := range map[*stage.Stage]*recovery{s: &paced, control: &alone} {

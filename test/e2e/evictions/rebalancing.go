@@ -98,7 +98,7 @@ func onNodes(d *appsv1.Deployment, names ...string) {
 // zones, and then restart nothing.
 func keepOff(ctx context.Context, s *stage.Stage, node string) error {
 	const rack = "test.pullpace.dev/rack"
-	if err := s.Kubectl(ctx, "label", "node", node, rack+"=1").Tells(0); err != nil {
+	if err := s.LabelNodes(ctx, rack, "1", node); err != nil {
 		return err
 	}
 	d := ground.Deployment(s.Name, "neighbour", stage.Unmetered, 1)

@@ -19,18 +19,6 @@ import (
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// answerCases returns the cases about how far a pull got and who answered.
-func answerCases(b builder) []suite.Case {
-	load := b.newCase("not-loaded", stage.Options{}, notLoaded)
-	load.Alone = true // the plugin gives kubelets 10 s, which the pods of other cases can use up
-	return []suite.Case{
-		b.newCase("speaks-http", stage.Options{}, explains(speakHTTP, feedback.PlainHTTP, "serves HTTP")),
-		b.newCase("not-an-image", stage.Options{}, explains(pushArtifact, feedback.NotAnImage, "cannot unpack")),
-		b.newCase(stage.MirrorLost, stage.Options{}, mirrorLost),
-		load,
-	}
-}
-
 // explains lets a pod meet a fault. Pace must say what it is, and must hold no release for it but that of the image at
 // fault.
 func explains(plant func(context.Context, *stage.Stage) (string, func(), error), class feedback.Class, words ...string) play {
@@ -52,7 +40,7 @@ func explains(plant func(context.Context, *stage.Stage) (string, func(), error),
 			return err
 		}
 		err = s.Says(ctx, 0, append(words, string(class)), "pace", "explain", "deploy/app", "-n", s.Name)
-		return errors.Join(err, checkClass(s, class), checkNeverHeldFor(s.witness, []string{"app"}, core.BreakerOpen), s.Clear(ctx))
+		return errors.Join(err, checkClass(s, class), checkNeverHeldFor(s.witness, []string{"app"}, core.BreakerOpen))
 	}
 }
 
@@ -104,5 +92,5 @@ func mirrorLost(ctx context.Context, s *scene, _ *suite.Report) error {
 	}
 	return errors.Join(s.Create(ctx, d), fail(failing), s.Kubectl(ctx, "scale", "deploy/app", "--replicas", fmt.Sprint(failing+1), "-n", s.Name).Tells(0), fail(failing+1),
 		s.Says(ctx, 0, []string{"name of the mirror", "pauses nothing", string(feedback.DNS)}, "pace", "explain", "deploy/app", "-n", s.Name),
-		checkClass(s, feedback.DNS), checkNeverHeldFor(s.witness, []string{"app"}, core.BreakerOpen), s.Clear(ctx))
+		checkClass(s, feedback.DNS), checkNeverHeldFor(s.witness, []string{"app"}, core.BreakerOpen))
 }

@@ -49,7 +49,7 @@ func backOffEnds(ctx context.Context, s *scene, r *suite.Report) error {
 	if renewed == 0 || after >= unpacedRun.after {
 		err = fmt.Errorf("%d pods were replaced, and the last ran %s after units were back; left alone %s after", renewed, after, unpacedRun.after)
 	}
-	return errors.Join(err, alone.Clear(ctx))
+	return err
 }
 
 // runAgents runs a pod on each node while the account is empty. It returns how long after the

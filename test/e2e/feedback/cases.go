@@ -5,16 +5,16 @@ package feedback
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
-
-type builder struct{ lab *stage.Lab }
 
 // scene is a stage with a record of what happened to its pods.
 type scene struct {
@@ -25,60 +25,64 @@ type scene struct {
 type play func(ctx context.Context, s *scene, r *suite.Report) error
 
 // newCase returns a case with its own stage. It always saves what kubelets said about failed pulls.
-func (b builder) newCase(name string, o stage.Options, p play) suite.Case {
-	c := stage.Case(name, o, func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+func newCase(name string, o stage.Options, p play) stage.Case {
+	return stage.NewCase(name, o, func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		w, err := s.Witness(ctx)
 		if err != nil {
 			return err
 		}
 		err = p(ctx, &scene{s, w}, r)
 		return errors.Join(err, recordFailures(context.WithoutCancel(ctx), s, w))
-	}, func(context.Context) (*stage.Lab, error) { return b.lab, nil })
-	c.Patience = patience
-	return c
+	}).Within(patience)
 }
 
 // patience is the time limit of a case. An outage takes a minute or two, the kubelets' back-off up
 // to five, and a busy machine needs more.
 const patience = 10 * time.Minute
 
-// Cases returns the cases. The longest come first.
-func Cases(lab *stage.Lab) []suite.Case {
-	b := builder{lab}
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	var usual stage.Setup
+	return slices.Concat(
+		[]stage.Plan{{Name: "failures", Cases: sharedCases(), Last: []stage.Case{stage.ReplayCase("decided-again")}}},
+		usual.Alone("doctor looks at the whole cluster",
+			newCase("doctor", stage.Options{NoBudget: true, NotPaced: true}, doctorFindsFaults).Nightly(),
+		),
+		usual.Alone("it fills the disk of a node",
+			newCase("disk-full", stage.Options{Limit: 100, Window: time.Hour}, diskFull).ThenReplayed().Nightly(),
+		),
+		usual.Alone("it lets Pace discover the registries of all namespaces",
+			newCase("two-tenants", twoTenantsOptions(), twoTenants).ThenReplayed().Nightly(),
+		),
+		usual.Alone("the plugin gives kubelets only 10 s",
+			newCase("not-loaded", stage.Options{}, notLoaded).Nightly(),
+		),
+	)
+}
+
+func sharedCases() []stage.Case {
 	hasty := stage.Options{Breaker: hastyBreaker()}
 	login := stage.Options{Login: true, Strict: true, Breaker: hastyBreaker()}
 	revoked := login
 	revoked.PullSecrets = []string{spareSecretName}
-	full := b.newCase("disk-full", stage.Options{Limit: 100, Window: time.Hour}, diskFull)
-	full.Alone = true // pods of other cases would fail on that node too
-	tenants := b.newCase("two-tenants", twoTenantsOptions(), twoTenants)
-	tenants.Alone = true // it lets the controller discover the registries of all namespaces
-	return append([]suite.Case{
-		b.newCase("throttle-mid-rollout", stage.Options{}, throttledMidRollout),
-		b.newCase("registry-down-40s", hasty, registryDown),
-		b.newCase("denies-for-ever", stage.Options{Breaker: hastyBreaker(), Policy: boundedHolds()}, deniesForEver),
-		b.newCase("back-off-ends", stage.Options{Window: emptyAccount}, backOffEnds),
-		b.newCase("revoked-secret", revoked, revokedSecret),
-		b.newCase("token-throttled", login, tokenThrottled),
-		b.newCase("head-only-429", hasty, headsThrottled),
-		b.newCase("bad-tag", stage.Options{}, badTag),
-		b.newCase("cache-full", hasty, cacheFull),
-		b.newCase("cache-throttled", hasty, cacheThrottled),
-		b.newCase("dns-one-node", stage.Options{}, dnsOfOneNode),
-		b.newCase("resume-override", stage.Options{}, resumeOverride),
-		b.newCase("recreated", stage.Options{}, backOffRecreated),
-		full,
-		tenants,
-		{Name: "decided-again", Alone: true, Run: b.checkReplay},
-	}, append(answerCases(b), doctorCases(b)...)...)
-}
-
-// checkReplay lets another process repeat the controller's decisions in all cases before, with its
-// pauses and tries.
-func (b builder) checkReplay(ctx context.Context, r *suite.Report) error {
-	replay, err := b.lab.Replayed(ctx)
-	r.Note("decisions", replay.Decisions)
-	return err
+	return []stage.Case{
+		newCase("throttle-mid-rollout", stage.Options{}, throttledMidRollout).Nightly(),
+		newCase("registry-down-40s", hasty, registryDown).Nightly(),
+		newCase("denies-for-ever", stage.Options{Breaker: hastyBreaker(), Policy: boundedHolds()}, deniesForEver),
+		newCase("back-off-ends", stage.Options{Window: emptyAccount}, backOffEnds),
+		newCase("revoked-secret", revoked, revokedSecret).Nightly(),
+		newCase("token-throttled", login, tokenThrottled).Nightly(),
+		newCase("head-only-429", hasty, headsThrottled),
+		newCase("bad-tag", stage.Options{}, badTag),
+		newCase("cache-full", hasty, cacheFull).Nightly(),
+		newCase("cache-throttled", hasty, cacheThrottled),
+		newCase("dns-one-node", stage.Options{}, dnsOfOneNode),
+		newCase("resume-override", stage.Options{}, resumeOverride),
+		newCase("recreated", stage.Options{}, backOffRecreated).Nightly(),
+		newCase("speaks-http", stage.Options{}, explains(speakHTTP, feedback.PlainHTTP, "serves HTTP")),
+		newCase("not-an-image", stage.Options{}, explains(pushArtifact, feedback.NotAnImage, "cannot unpack")),
+		newCase(stage.MirrorLost, stage.Options{}, mirrorLost),
+	}
 }
 
 // hastyBreaker tries again sooner than the default, to keep cases short if the registry does not

@@ -18,14 +18,6 @@ import (
 	"github.com/pullpace/pace/test/registry"
 )
 
-// doctorCases returns the case about doctor. It comes first because doctor looks at the whole
-// cluster and would also find what other cases leave.
-func doctorCases(b builder) []suite.Case {
-	c := b.newCase("doctor", stage.Options{NoBudget: true, NotPaced: true}, doctorFindsFaults)
-	c.First = true
-	return []suite.Case{c}
-}
-
 // plantedFault is a fault that now exists on its stage.
 type plantedFault struct {
 	fault
@@ -68,15 +60,7 @@ func doctorFindsFaults(ctx context.Context, s *scene, r *suite.Report) error {
 	if err == nil {
 		err = checkEachAlone(ctx, s, list)
 	}
-	err = errors.Join(err, checkNobodyElseAsked(s, list, began))
-	if err != nil {
-		return err
-	}
-	// Otherwise their pods would be retried for the rest of the suite.
-	for _, p := range list {
-		err = errors.Join(err, p.Clear(ctx))
-	}
-	return err
+	return errors.Join(err, checkNobodyElseAsked(s, list, began))
 }
 
 // plantAll causes every fault and starts pods on every node that meet it. end undoes all.

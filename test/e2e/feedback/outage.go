@@ -75,7 +75,7 @@ func registryDown(ctx context.Context, s *scene, r *suite.Report) error {
 		return err
 	}
 	_, _, err = awaitBreaker(ctx, s, breakerOK)
-	return errors.Join(err, checkClass(s, feedback.Reset, feedback.Timeout), other.Clear(ctx))
+	return errors.Join(err, checkClass(s, feedback.Reset, feedback.Timeout))
 }
 
 // minPulls is how many pods of an account must have pulled or failed before Pace judges by the

@@ -35,16 +35,14 @@ func twoTenantsOptions() stage.Options {
 // twoTenants has two namespaces pull from one registry, whose anonymous PullBudget covers both. The quiet tenant rolls out
 // once alone, and once beside a noisy one. That one has the role edit, is throttled on its own credentials, writes an Event
 // that claims a 429, and changes the images of running pods.
-func twoTenants(ctx context.Context, s *scene, r *suite.Report) (err error) {
+func twoTenants(ctx context.Context, s *scene, r *suite.Report) error {
 	quiet, err := addQuietTenant(ctx, s)
 	if err != nil {
 		return err
 	}
-	stopDiscovery, err := startDiscovery(ctx, s)
-	if err != nil {
+	if err := startDiscovery(ctx, s); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, stopDiscovery(), quiet.Clear(ctx)) }()
 	alone, err := timeRollout(ctx, quiet, "alone")
 	if err != nil {
 		return err
@@ -82,9 +80,8 @@ func addQuietTenant(ctx context.Context, s *scene) (*scene, error) {
 	return &scene{quiet, witness}, err
 }
 
-// startDiscovery lets the controller discover registries, which the suite's installation does not. stop ends that, and
-// deletes what was discovered.
-func startDiscovery(ctx context.Context, s *scene) (stop func() error, err error) {
+// startDiscovery lets the controller discover registries, which the suite's installation does not.
+func startDiscovery(ctx context.Context, s *scene) error {
 	name := metav1.ObjectMeta{Name: manifests.Registries}
 	role := &rbacv1.ClusterRole{
 		ObjectMeta: name,
@@ -95,12 +92,7 @@ func startDiscovery(ctx context.Context, s *scene) (stop func() error, err error
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role.Name},
 		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: v1alpha1.Namespace, Name: "pacer"}},
 	}
-	stop = func() error {
-		ctx := context.WithoutCancel(ctx)
-		discovered := client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedByPace}
-		return errors.Join(s.Client.Delete(ctx, binding), s.Client.Delete(ctx, role), s.Client.DeleteAllOf(ctx, &v1alpha1.PullBudget{}, discovered))
-	}
-	return stop, errors.Join(s.Client.Create(ctx, role), s.Client.Create(ctx, binding))
+	return errors.Join(s.Client.Create(ctx, role), s.Client.Create(ctx, binding))
 }
 
 // timeRollout rolls out a new image to every node, and returns how long that took.

@@ -65,7 +65,7 @@ func throttledMidRollout(ctx context.Context, s *scene, r *suite.Report) error {
 	if control < unpacedFactor*paced {
 		err = errors.Join(err, fmt.Errorf("unpaced the nodes met %d answers of 429, want %d times the %d of the paced run at least", control, unpacedFactor, paced))
 	}
-	return errors.Join(err, st.checkResumed(ctx, r), alone.Clear(ctx))
+	return errors.Join(err, st.checkResumed(ctx, r))
 }
 
 // tokenThrottled makes the token service refuse logins for a while, so no pull reaches the

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -33,21 +34,24 @@ const noLimit = 1 << 20
 // then waits 10 s and 20 s, and up to 5 s more each time.
 const patience = 100 * time.Second
 
-// Cases returns the cases. They run one after the other, since pods of another case would slow down
-// those that are timed.
-func Cases(lab *stage.Lab) []suite.Case {
-	r := &runner{lab: lab}
-	return []suite.Case{
-		r.judgedCase("unpaced", stage.Options{NotPaced: true, NoBudget: true, Limit: limit}, "none"),
-		r.judgedCase("paced", stage.Options{Limit: limit}, "pace"),
-		r.replacedCase("replaced"),
-		r.evictionsCase("evictions"),
-		r.importedCase("imported"),
-		r.narrowLinkCase("narrow-link"),
-	}
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	var usual stage.Setup
+	return slices.Concat(
+		stage.Setup{Measures: true}.Exclusive("timed", "it compares times with those of a calibrated simulation",
+			judgedCase("unpaced", stage.Options{NotPaced: true, NoBudget: true, Limit: limit}, "none"),
+			judgedCase("paced", stage.Options{Limit: limit}, "pace"),
+			stage.Case{Name: "replaced", Run: compareReplacement},
+		),
+		usual.Alone("it narrows the link of all nodes",
+			stage.Case{Name: "narrow-link", Run: compareNarrowLink},
+		),
+		usual.Alone("its simulation has no other pods",
+			stage.NewCase("evictions", stage.Options{Limit: evictionLimit, Window: evictionWindow}, compareEvictions),
+			stage.Case{Name: "imported", Run: simulateImported},
+		),
+	)
 }
-
-type runner struct{ lab *stage.Lab }
 
 // errTimes marks wrong times. All counts were right then.
 var errTimes = errors.New("not as long as predicted")
@@ -55,37 +59,37 @@ var errTimes = errors.New("not as long as predicted")
 // judgedCase compares a scale-up with its simulation under a policy. It measures the machine before
 // and after the scale-up, because other work may slow it down meanwhile, and a prediction holds
 // only for the machine that was measured.
-func (g *runner) judgedCase(name string, o stage.Options, policy string) suite.Case {
+func judgedCase(name string, o stage.Options, policy string) stage.Case {
 	free := o
 	free.Limit = noLimit
-	return suite.Case{
-		Name: name, Alone: true, Patience: 5 * time.Minute,
-		Run: func(ctx context.Context, r *suite.Report) error {
-			before, err := g.measureMachine(ctx, r.Called+"-before", free, policy)
+	return stage.Case{
+		Name: name,
+		Run: func(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+			before, err := measureMachine(ctx, lab, lab.Case+"-before", free, policy)
 			if err != nil {
 				return err
 			}
-			s, err := g.lab.New(ctx, r.Called, o)
+			s, err := lab.New(ctx, lab.Case, o)
 			if err != nil {
 				return err
 			}
 			run, err := scaleUp(ctx, s)
 			if err != nil {
-				return err // the stage stays for inspection
+				return err
 			}
-			after, err := g.measureMachine(ctx, r.Called+"-after", free, policy)
+			after, err := measureMachine(ctx, lab, lab.Case+"-after", free, policy)
 			if err != nil {
 				return err
 			}
 			run.Begin.Policy, run.Registry = policy, registryCounts(s)
 			return judgeRun(ctx, r, s, run, growth(), before, after)
 		},
-		Inspect: func(ctx context.Context, called string, _ error) string { return g.lab.Evidence(ctx, called) },
 	}
 }
 
 // judgeRun compares a run with its simulation. The machine was measured before the run and after it.
 func judgeRun(ctx context.Context, r *suite.Report, s *stage.Stage, run trace.Run, p play, before, after *machine) error {
+	s.Cleanup(s.ClearAway) // nodes that still remove pods would slow down what is timed next
 	r.Note("before", before)
 	r.Note("after", after)
 	r.Note("429", s.Throttled(time.Time{}))
@@ -95,12 +99,12 @@ func judgeRun(ctx context.Context, r *suite.Report, s *stage.Stage, run trace.Ru
 		return err
 	}
 	fmt.Print(table)
-	return errors.Join(judge(prediction, before.checkSame(after)), s.ClearAway(ctx))
+	return judge(prediction, before.checkSame(after))
 }
 
 // measureMachine measures pods on a stage whose registry refuses nothing.
-func (g *runner) measureMachine(ctx context.Context, name string, o stage.Options, policy string) (*machine, error) {
-	s, err := g.lab.New(ctx, name, o)
+func measureMachine(ctx context.Context, lab *stage.Lab, name string, o stage.Options, policy string) (*machine, error) {
+	s, err := lab.New(ctx, name, o)
 	if err != nil {
 		return nil, err
 	}

@@ -57,16 +57,8 @@ type spread struct {
 
 func (s spread) String() string { return fmt.Sprintf("evictions:%d,nodes:%d", s.evictions, s.nodes) }
 
-// evictionsCase compares the evictions and the nodes of pods that have an init container, a sidecar and a PodDisruptionBudget.
-func (g *runner) evictionsCase(name string) suite.Case {
-	lab := func(context.Context) (*stage.Lab, error) { return g.lab, nil }
-	c := stage.Case(name, stage.Options{Limit: evictionLimit, Window: evictionWindow}, compareEvictions, lab)
-	c.Alone = true
-	c.Patience = 4 * time.Minute
-	return c
-}
-
-// compareEvictions fails unless each workload fares as in one of the simulated runs.
+// compareEvictions compares the evictions and the nodes of pods that have an init container, a sidecar and a PodDisruptionBudget.
+// It fails unless each workload fares as in one of the simulated runs.
 func compareEvictions(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	predicted, err := simulateEvictions()
 	if err != nil {

@@ -10,7 +10,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -22,41 +21,35 @@ import (
 // That is one and a half times the limit.
 const addedNodes = stage.Limit * 3 / 2
 
-// importedCase lets the plugin write the cluster as a scenario. It checks the scenario, adds a
+// simulateImported lets the plugin write the cluster as a scenario. It checks the scenario, adds a
 // scale-up and runs it. Then it does the same with all names hashed.
-func (g *runner) importedCase(name string) suite.Case {
-	return suite.Case{
-		Name: name, Alone: true, Patience: 3 * time.Minute,
-		Run: func(ctx context.Context, r *suite.Report) error {
-			s, err := g.lab.New(ctx, r.Called, stage.Options{})
-			if err != nil {
-				return err
-			}
-			if err := s.Deploy(ctx, "bakery", stage.Nodes); err != nil {
-				return err
-			}
-			if err := s.Await(ctx, "bakery"); err != nil {
-				return err
-			}
-			plain, err := importCluster(ctx, s)
-			if err != nil {
-				return err
-			}
-			if err := checkImported(s, plain); err != nil {
-				return err
-			}
-			if err := checkSimulates(ctx, s, plain, s.Name+"/bakery"); err != nil {
-				return err
-			}
-			hidden, err := importCluster(ctx, s, "--anonymize")
-			if err != nil {
-				return err
-			}
-			r.Note("bytes", len(plain))
-			return errors.Join(checkNamesHidden(hidden, s.Name, s.Host.Name(), "node-1", "bakery"), checkSimulates(ctx, s, hidden, ""), s.Clear(ctx))
-		},
-		Inspect: func(ctx context.Context, called string, _ error) string { return g.lab.Evidence(ctx, called) },
+func simulateImported(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	s, err := lab.New(ctx, lab.Case, stage.Options{})
+	if err != nil {
+		return err
 	}
+	if err := s.Deploy(ctx, "bakery", stage.Nodes); err != nil {
+		return err
+	}
+	if err := s.Await(ctx, "bakery"); err != nil {
+		return err
+	}
+	plain, err := importCluster(ctx, s)
+	if err != nil {
+		return err
+	}
+	if err := checkImported(s, plain); err != nil {
+		return err
+	}
+	if err := checkSimulates(ctx, s, plain, s.Name+"/bakery"); err != nil {
+		return err
+	}
+	hidden, err := importCluster(ctx, s, "--anonymize")
+	if err != nil {
+		return err
+	}
+	r.Note("bytes", len(plain))
+	return errors.Join(checkNamesHidden(hidden, s.Name, s.Host.Name(), "node-1", "bakery"), checkSimulates(ctx, s, hidden, ""))
 }
 
 // importCluster returns the cluster as the plugin writes it.

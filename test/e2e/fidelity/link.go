@@ -26,30 +26,25 @@ const (
 	layerMegabytes = 8
 )
 
-// narrowLinkCase compares a scale-up from Distribution behind a narrow link with its simulation. The simulation is told only
+// compareNarrowLink compares a scale-up from Distribution behind a narrow link with its simulation. The simulation is told only
 // the bandwidth, the size of the layers and that kubelets pull in parallel.
-func (g *runner) narrowLinkCase(name string) suite.Case {
-	return suite.Case{
-		Name: name, Alone: true, Patience: 5 * time.Minute,
-		Run: func(ctx context.Context, r *suite.Report) error {
-			s := &stage.Stage{Lab: g.lab, Name: r.Called, Options: stage.Options{NoBudget: true, NotPaced: true}}
-			actual, err := pullThroughNarrowLink(ctx, s)
-			if err != nil {
-				return err
-			}
-			predicted, err := simulateNarrowLink(ctx, s)
-			if err != nil {
-				return err
-			}
-			r.Note("real", fmt.Sprintf("%.1fs", actual))
-			r.Note("simulated", fmt.Sprintf("%.1fs", predicted))
-			// The same tolerance as for the 95th percentile of the other cases.
-			if math.Abs(predicted-actual) > actual/4 {
-				return fmt.Errorf("%w: the last pod was ready after %.1f s, and the simulation says %.1f s", errTimes, actual, predicted)
-			}
-			return s.ClearAway(ctx)
-		},
+func compareNarrowLink(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	s := &stage.Stage{Lab: lab, Name: lab.Case, Options: stage.Options{NoBudget: true, NotPaced: true}}
+	actual, err := pullThroughNarrowLink(ctx, s)
+	if err != nil {
+		return err
 	}
+	predicted, err := simulateNarrowLink(ctx, s)
+	if err != nil {
+		return err
+	}
+	r.Note("real", fmt.Sprintf("%.1fs", actual))
+	r.Note("simulated", fmt.Sprintf("%.1fs", predicted))
+	// The same tolerance as for the 95th percentile of the other cases.
+	if math.Abs(predicted-actual) > actual/4 {
+		return fmt.Errorf("%w: the last pod was ready after %.1f s, and the simulation says %.1f s", errTimes, actual, predicted)
+	}
+	return nil
 }
 
 // pullThroughNarrowLink starts a pod of each app on each node, and returns the seconds until all are ready.

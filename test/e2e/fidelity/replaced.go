@@ -38,39 +38,33 @@ func replacement() play {
 	}
 }
 
-// replacedCase compares nodes that are replaced without Pace with their simulation.
-func (g *runner) replacedCase(name string) suite.Case {
+// compareReplacement compares nodes that are replaced without Pace with their simulation.
+func compareReplacement(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
 	free := stage.Options{NotPaced: true, NoBudget: true, Limit: noLimit}
-	return suite.Case{
-		Name: name, Alone: true, Patience: 5 * time.Minute,
-		Run: func(ctx context.Context, r *suite.Report) error {
-			before, err := g.measureReplacement(ctx, r.Called+"-before", free)
-			if err != nil {
-				return err
-			}
-			s, err := g.lab.New(ctx, r.Called, free)
-			if err != nil {
-				return err
-			}
-			run, err := replaceNodes(ctx, s, replaceLimit)
-			if err != nil {
-				return err // the stage stays for inspection
-			}
-			after, err := g.measureReplacement(ctx, r.Called+"-after", free)
-			if err != nil {
-				return err
-			}
-			run.Begin.Policy = "none"
-			s.Options.Limit = replaceLimit
-			return judgeRun(ctx, r, s, run, replacement(), before, after)
-		},
-		Inspect: func(ctx context.Context, called string, _ error) string { return g.lab.Evidence(ctx, called) },
+	before, err := measureReplacement(ctx, lab, lab.Case+"-before", free)
+	if err != nil {
+		return err
 	}
+	s, err := lab.New(ctx, lab.Case, free)
+	if err != nil {
+		return err
+	}
+	run, err := replaceNodes(ctx, s, replaceLimit)
+	if err != nil {
+		return err
+	}
+	after, err := measureReplacement(ctx, lab, lab.Case+"-after", free)
+	if err != nil {
+		return err
+	}
+	run.Begin.Policy = "none"
+	s.Options.Limit = replaceLimit
+	return judgeRun(ctx, r, s, run, replacement(), before, after)
 }
 
 // measureReplacement measures the same on a stage whose registry refuses nothing.
-func (g *runner) measureReplacement(ctx context.Context, name string, free stage.Options) (*machine, error) {
-	s, err := g.lab.New(ctx, name, free)
+func measureReplacement(ctx context.Context, lab *stage.Lab, name string, free stage.Options) (*machine, error) {
+	s, err := lab.New(ctx, name, free)
 	if err != nil {
 		return nil, err
 	}

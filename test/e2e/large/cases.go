@@ -28,32 +28,29 @@ const (
 // kind is a kind of workload, with the fields of its spec that make it create all pods at once.
 type kind struct{ apiVersion, name, spec, restartPolicy string }
 
-// Plan returns the suite.
-func Plan(lab *stage.Lab) stage.Plan {
-	newCase := func(name string, left int64, play stage.Play) suite.Case {
-		c := stage.Case(name, stage.Options{Limit: limit, Taken: limit - left, Window: time.Hour}, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
-		c.Alone = true
-		return c
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	newCase := func(name string, left int64, play stage.Play) stage.Case {
+		return stage.NewCase(name, stage.Options{Limit: limit, Taken: limit - left, Window: time.Hour}, play)
 	}
 	replicas := fmt.Sprintf("replicas: %d, selector: {matchLabels: {app: %s}}", pods, app)
 	deployment := kind{"apps/v1", "Deployment", replicas, "Always"}
 	job := kind{"batch/v1", "Job", fmt.Sprintf("parallelism: %d", pods), "Never"}
 	statefulSet := kind{"apps/v1", "StatefulSet", replicas + ", podManagementPolicy: Parallel", "Always"}
 	rollout := kind{"argoproj.io/v1alpha1", "Rollout", replicas + ", strategy: {canary: {}}", "Always"}
-	return stage.Plan{
+	setup := stage.Setup{
 		Machines:              2,
 		ControllerManagerArgs: []string{"--node-monitor-grace-period=2h"}, // no kubelet reports for the nodes
-		Ready: func(ctx context.Context) error {
-			return errors.Join(addNodes(ctx, lab), lab.Cluster.StartArgo(ctx))
-		},
-		Cases: []suite.Case{
-			newCase("first-pulls", 3, deployment.pullsOnThreeNodes),
-			newCase("deployment", 0, deployment.goesTo(17, 400, 803)),
-			newCase("job", 0, job.goesTo(105, 520, 910)),
-			newCase("statefulset", 0, statefulSet.goesTo(230, 640, 999)),
-			newCase("rollout", 0, rollout.goesTo(58, 360, 733)),
-		},
+		Argo:                  true,
+		Prepare:               addNodes,
 	}
+	return setup.Exclusive("thousand-nodes", "scheduling on 1,000 nodes takes the whole machine",
+		newCase("first-pulls", 3, deployment.pullsOnThreeNodes),
+		newCase("deployment", 0, deployment.goesTo(17, 400, 803)),
+		newCase("job", 0, job.goesTo(105, 520, 910)),
+		newCase("statefulset", 0, statefulSet.goesTo(230, 640, 999)),
+		newCase("rollout", 0, rollout.goesTo(58, 360, 733)),
+	)
 }
 
 // goesTo returns a case in which three nodes have the image, and no pull is left. The second of them is unneeded, and the

@@ -5,6 +5,7 @@ package lost
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -17,24 +18,28 @@ import (
 
 const nodes = 6
 
-// Plan returns the suite. Each case removes a node or needs all of them, so they run one after the other.
-func Plan(lab *stage.Lab) stage.Plan {
-	newCase := func(name string, window time.Duration, play stage.Play) suite.Case {
-		c := stage.Case(name, stage.Options{Limit: 10, Window: window}, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
-		c.Alone = true
-		return c
-	}
-	// The drains must end over 30 s before the quota returns, because Pace does not pack pods to avoid a shorter wait. The window also
-	// outlasts the 2 minutes for which rebalancing pauses if a drain undoes a move.
-	inTurn := newCase("drained-in-turn", 3*time.Minute, drainInTurn)
-	inTurn.Patience = 8 * time.Minute // a window and the moves, after a release and six drains
-	protected := stage.Case("protected", stage.Options{Limit: 100, Window: protectedWindow}, protectedStay, func(context.Context) (*stage.Lab, error) { return lab, nil })
-	protected.Alone = true
-	protected.Patience = 8 * time.Minute // a sixth of a window, then a minute until the next look, and 15 s for each move
-	return stage.Plan{Machines: nodes, Cases: []suite.Case{
-		newCase("drained", 3*time.Minute, drainDeployment), newCase("drained-unaware", 3*time.Minute, drainUnaware),
-		newCase("drained-set", time.Hour, drainStatefulSet), inTurn, protected, repeatedLoss(lab), newCase("killed", 3*time.Minute, killNode),
-	}}
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	quota := func(window time.Duration) stage.Options { return stage.Options{Limit: 10, Window: window} }
+	setup := stage.Setup{Machines: nodes}
+	return slices.Concat(
+		setup.Alone("it takes nodes away, also those of the controller",
+			stage.NewCase("drained", quota(3*time.Minute), drainDeployment),
+			stage.NewCase("drained-unaware", quota(3*time.Minute), drainUnaware),
+			stage.NewCase("drained-set", quota(time.Hour), drainStatefulSet),
+			stage.NewCase("killed", quota(3*time.Minute), killNode),
+			// The drains must end over 30 s before the quota returns, because Pace does not pack pods to avoid a shorter wait. The window
+			// also outlasts the 2 minutes for which rebalancing pauses if a drain undoes a move.
+			stage.NewCase("drained-in-turn", quota(3*time.Minute), drainInTurn).Within(8*time.Minute),
+		),
+		setup.Exclusive("two-nodes", "each of its losses must be over in 15 s, with a new leader and two starts of each pod",
+			stage.Case{Name: "two-nodes", Run: loseRepeatedly, Patience: losses * time.Minute},
+		),
+		setup.Alone("it reads the status of the whole cluster",
+			// It takes a sixth of a window, then a minute until the next look, and 15 s for each move.
+			stage.NewCase("protected", stage.Options{Limit: 100, Window: protectedWindow}, protectedStay).Within(8*time.Minute),
+		),
+	)
 }
 
 // drainInTurn drains and uncordons each node, as for a kernel update, right after a release took the last pulls.
@@ -125,7 +130,7 @@ func drainStatefulSet(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 }
 
 // killNode turns off the node with most pods of a Deployment.
-func killNode(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
+func killNode(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	d, err := deployment(ctx, s)
 	if err != nil {
 		return err
@@ -144,7 +149,6 @@ func killNode(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) 
 	if err := node.Kill(ctx); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, node.Start(context.WithoutCancel(ctx))) }()
 	_, err = s.AwaitPods(ctx, app, "Kubernetes to replace a pod of "+w.fullestNode, func(pods []corev1.Pod) bool {
 		return stage.Count(pods, func(p *corev1.Pod) bool { return p.CreationTimestamp.After(off) }) > 0
 	})

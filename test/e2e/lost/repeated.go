@@ -36,42 +36,32 @@ func kindOfLoss(i int) lossKind {
 	return lossKind{replica: []string{"leader", "standby", "none"}[i%3], headersLie: i%2 == 1}
 }
 
-// repeatedLoss returns the case that drains one of the two nodes of a service again and again. Each loss has a registry host
+// loseRepeatedly drains one of the two nodes of a service again and again. Each loss has a registry host
 // of its own, so that nothing that Pace has learned helps it.
-func repeatedLoss(lab *stage.Lab) suite.Case {
-	var current string
-	return suite.Case{
-		Name: "two-nodes", Alone: true, Patience: losses * time.Minute,
-		Run: func(ctx context.Context, r *suite.Report) error {
-			var times []time.Duration
-			var refused []int
-			defer func() {
-				r.Note("passed", fmt.Sprintf("%d/%d", len(times), losses))
-				r.Note("back_after", times)
-				r.Note("429", refused)
-			}()
-			for i := range losses {
-				current = fmt.Sprintf("%s-loss-%d", r.Called, i+1)
-				s, err := lab.New(ctx, current, stage.Options{Limit: 12, Window: 90 * time.Second})
-				if err != nil {
-					return err
-				}
-				took, err := loseOneOfTwo(ctx, s, kindOfLoss(i))
-				if err != nil {
-					return fmt.Errorf("loss %d, %+v: %w", i+1, kindOfLoss(i), err)
-				}
-				times = append(times, took.Round(time.Second/10))
-				refused = append(refused, s.Throttled(time.Time{}))
-				if err := s.Clear(ctx); err != nil {
-					return err
-				}
-			}
-			return nil
-		},
-		Inspect: func(ctx context.Context, _ string, _ error) string {
-			return lab.Evidence(ctx, current) + lab.Recorded(ctx, current)
-		},
+func loseRepeatedly(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	var times []time.Duration
+	var refused []int
+	defer func() {
+		r.Note("passed", fmt.Sprintf("%d/%d", len(times), losses))
+		r.Note("back_after", times)
+		r.Note("429", refused)
+	}()
+	for i := range losses {
+		s, err := lab.New(ctx, fmt.Sprintf("%s-loss-%d", lab.Case, i+1), stage.Options{Limit: 12, Window: 90 * time.Second})
+		if err != nil {
+			return err
+		}
+		took, err := loseOneOfTwo(ctx, s, kindOfLoss(i))
+		if err != nil {
+			return fmt.Errorf("loss %d, %+v: %w", i+1, kindOfLoss(i), err)
+		}
+		times = append(times, took.Round(time.Second/10))
+		refused = append(refused, s.Throttled(time.Time{}))
+		if err := s.Clear(ctx); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
 // loseOneOfTwo runs a service on two nodes and drains one of them while no pull is served. It returns how long it took until

@@ -9,155 +9,206 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/test/e2e/ordinary"
-	"github.com/pullpace/pace/test/e2e/pullfirst"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// builder makes the cases.
-type builder struct {
-	lab *stage.Lab
-	// other is the second cluster, once it is up. Only the cases of its lane use it, one after the
-	// other.
-	other *stage.Lab
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	return slices.Concat(sharedPlans(), disturbingPlans(), installationPlans(), upgradePlans())
 }
 
-// newCase returns a case that has its own stage.
-func (b *builder) newCase(name string, o stage.Options, p stage.Play) suite.Case {
-	return stage.Case(name, o, p, func(context.Context) (*stage.Lab, error) { return b.lab, nil })
-}
+// spent is a stage whose quota somebody else has used up for longer than any case.
+func spent() stage.Options { return stage.Options{Window: anHour, Taken: stage.Limit} }
 
-// secondLane is the lane of the cases that use the second cluster.
-const secondLane = "second"
+func usualCluster() stage.Setup { return stage.Setup{Helm: true} }
 
-// secondClusterCase returns a case with a stage on the second cluster. It may disturb that cluster.
-func (b *builder) secondClusterCase(name string, o stage.Options, p stage.Play) suite.Case {
-	c := stage.Case(name, o, p, b.secondCluster)
-	c.Lane, c.Apart = secondLane, true
-	return c
-}
+// withNodeRole is for the cases in which Pace may write to nodes.
+func withNodeRole() stage.Setup { return stage.Setup{Helm: true, Installed: grantNodeRole} }
 
-// secondCluster returns the second cluster, with Pace. The first call starts it.
-func (b *builder) secondCluster(ctx context.Context) (lab *stage.Lab, err error) {
-	if b.other == nil {
-		b.other, err = b.lab.Second(ctx)
+func sharedPlans() []stage.Plan {
+	return []stage.Plan{
+		{Name: "commands", Setup: withNodeRole(), Cases: commandCases(), Last: []stage.Case{stage.ReplayCase("commands-decided-again")}},
+		{Name: "queue", Setup: stage.Setup{Machines: 2, FakeWorkers: true, Helm: true}, Cases: queueCases(), Last: []stage.Case{stage.ReplayCase("queue-decided-again")}},
+		{Name: "rollouts", Setup: usualCluster(), Cases: rolloutCases(), Last: []stage.Case{stage.ReplayCase("decided-again")}},
 	}
-	return b.other, err
 }
 
-// alone marks a case that disturbs the whole cluster.
-func alone(c suite.Case) suite.Case {
-	c.Alone = true
-	return c
-}
-
-// withPatience gives a case its own time limit.
-func withPatience(c suite.Case, limit time.Duration) suite.Case {
-	c.Patience = limit
-	return c
-}
-
-func (b *builder) cases() []suite.Case {
-	used := stage.Options{Window: anHour, Taken: stage.Limit}
-	// Cases that ask for a price come first: a node lists at most 50 images, so after a dozen cases
-	// prices are only ranges. Then come the longest cases.
-	return []suite.Case{
-		b.newCase("cost", stage.Options{Limit: pulls}, cost),
-		b.newCase("images-ahead", stage.Options{Limit: stage.Nodes, Window: anHour}, imagesAhead),
-		b.newCase("prepull-admission", stage.Options{Window: anHour}, prePullAdmission),
-		b.newCase("daemons-ahead", stage.Options{Limit: stage.Nodes, Window: anHour}, daemonsAhead),
-		withPatience(b.newCase("full-disk", stage.Options{Window: anHour}, fullDisk), 14*time.Minute), // a kubelet cleans up every 5 minutes, and spares what it has not seen before
-		b.newCase("new-nodes", stage.Options{Limit: 3 * stage.Nodes, Window: anHour}, newNodes),
-		b.newCase("tenants", used, tenants),
-		b.newCase("waits-for-pulls", smallLimit, waitsForPulls),
-		withPatience(b.twoClusters("two-clusters"), 5*time.Minute), // it starts a cluster
-		ordinary.HealthyRegistry(b.lab),
-		ordinary.FreeSlots(b.lab),
-		pullfirst.MissingTag(b.lab),
-		pullfirst.DeletedImage(b.lab),
-		b.newCase("mid-hold", used, midHold),
-		b.newCase("tried-again", stage.Options{Limit: stage.Nodes, Window: anHour}, triedAgain),
-		b.newCase("told-once", stage.Options{Window: 3 * time.Minute}, toldOnce),
-		b.newCase("first-in-line", stage.Options{Window: 2 * time.Minute}, firstInLine),
-		b.newCase("heads-cost", headsCharged, headsCost),
-		b.newCase("downgraded", stage.Options{Login: true, NoBudget: true}, downgraded),
-		withPatience(b.newCase("bare-pod", stage.Options{}, barePod), v1alpha1.DefaultMaxHoldCI+3*time.Minute),
-		b.newCase("paused-first", pausing, pausedFirst),
-		b.newCase("jobs", stage.Options{NotPaced: true}, jobs),
-		b.newCase("limit-cut", stage.Options{}, limitCut),
-		b.newCase("foreign-burst", stage.Options{}, foreignBurst),
-		b.newCase("foreign-steady", stage.Options{}, foreignSteady),
-		b.newCase("paced", stage.Options{}, paced),
-		b.newCase("tree", wavesOfOne(), treeOfARollout),
-		b.newCase("rollback-first", stage.Options{Limit: 2 * stage.Limit, Window: anHour}, rollbackFirst),
-		b.newCase("fair-share", stage.Options{Limit: stage.Nodes, Window: 2 * stage.Window, Taken: stage.Nodes}, fairShare),
-		b.newCase("scaled-mid-hold", stage.Options{}, scaledMidHold),
-		b.newCase("deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(30, 0)),
-		b.newCase("force-deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(0, deletedPods)),
-		b.newCase(stage.Mutated+"releases", pausing, mutatedReleases),
-		b.newCase("foreign-gate", stage.Options{}, foreignGate),
-		b.newCase("follow-the-image", followingStage, followTheImage),
-		withPatience(b.newCase("burst", stage.Options{Limit: 100, Window: anHour}, burst), 8*time.Minute),
-		b.newCase("warm-goes", stage.Options{Limit: stage.Nodes, Window: anHour}, warmPodsStart),
-		b.newCase("shadow", withoutRefill(v1alpha1.Shadow), shadowed),
-		b.newCase(stage.Mirrored, stage.Options{Window: anHour}, mirror),
-		b.newCase(stage.MirroredDeclared, stage.Options{Fixed: true, Limit: 1, Window: anHour}, mirrorDeclared),
-		b.newCase("never-gated", used, neverGated),
-		b.newCase("bad-input", used, badInput),
-		b.newCase("missing-image", stage.Options{}, missingImage),
-		withPatience(b.newCase("lost-image", stage.Options{NoBudget: true}, lostImage), 4*time.Minute),
-		b.newCase("bad-objects", stage.Options{NoBudget: true}, badObjects),
-		b.newCase("no-permission", stage.Options{NoBudget: true}, noPermission),
-		b.newCase("own-steps", stage.Options{Limit: 6 * stage.Nodes, Window: anHour}, ownSteps),
-		b.newCase("proven", stage.Options{}, proven),
-		b.newCase("rights", stage.Options{NoBudget: true}, rights),
-		b.newCase("threat-model", stage.Options{}, threatModel),
-		b.newCase("left-alone", stage.Options{NotPaced: true, NoBudget: true}, leftAlone),
-		b.secondClusterCase("turns-wedged", used, turnsWedged),
-		withPatience(b.secondClusterCase("controller-gone", used, controllerGone), freeWithin+2*time.Minute),
-		// This comes first among the cases that run alone, so its trace covers all cases before.
-		alone(suite.Case{Name: "decided-again", Run: func(ctx context.Context, r *suite.Report) error { return checkReplay(ctx, b.lab, r) }}),
-		alone(b.newCase("egress-groups", stage.Options{Window: anHour, NoBudget: true}, egressGroups)),
-		alone(b.newCase("egress-per-node", stage.Options{Window: anHour, NoBudget: true}, egressPerNode)),
-		withPatience(alone(b.newCase("one-screen", crowdStage, oneScreen)), 12*time.Minute),
-		alone(b.newCase("headers-vanish", stage.Options{}, headersVanish)),
-		alone(b.newCase("controller-killed", stage.Options{}, controllerKilled)),
-		alone(b.newCase("api-server-restarted", stage.Options{}, apiServerRestarted)),
-		withPatience(alone(b.newCase("bounds-passed", emptyAtFirst, boundsPassed)), 5*time.Minute),
-		alone(b.newCase("release-denied", used, releaseDenied)),
-		withPatience(alone(b.newCase(stage.Mutated+"controller-gone", heldForAMinute, refusedWithoutController)), 8*time.Minute),
-		alone(b.newCase("page-of-removal", used, removedByHand)),
-		alone(b.newCase("upgraded-mid-hold", stage.Options{}, upgraded)),
-		withPatience(alone(b.newCase("back-and-forth", used, backAndForthTo(firstVersion))), 15*time.Minute), // it builds another version
-		withPatience(alone(b.newCase("stored-format", used, backAndForthTo(storedFormatVersion))), 15*time.Minute),
-		alone(b.newCase("webhook-unreachable", stage.Options{}, webhookUnreachable)),
-		alone(b.newCase("certificate-expired", stage.Options{}, certificateExpired)),
-		alone(b.newCase("removed", used, removed)),
-		withPatience(alone(b.newCase("from-a-clone", stage.Options{NotPaced: true, NoBudget: true}, fromAClone)), 15*time.Minute), // it builds the programs
-		withPatience(alone(b.newCase("from-go-install", stage.Options{NotPaced: true, NoBudget: true}, fromGoInstall)), 15*time.Minute),
-		withPatience(alone(b.newCase("from-a-release", stage.Options{NotPaced: true, NoBudget: true}, fromARelease)), 15*time.Minute),
-		withPatience(alone(b.newCase("mode-in-git", stage.Options{NoBudget: true}, modeInGit)), 6*time.Minute),
-		withPatience(alone(b.newCase("restricted", used, restricted)), 8*time.Minute),
-		withPatience(alone(b.newCase("chart-values", used, chartValues)), 8*time.Minute),
-		withPatience(alone(b.newCase("chart-names", stage.Options{NoBudget: true}, chartNames)), 8*time.Minute),
-		withPatience(alone(b.newCase("chart-upgrades", stage.Options{NoBudget: true}, chartUpgrades)), 8*time.Minute),
-		withPatience(alone(b.newCase("chart-over-plugin", stage.Options{NoBudget: true}, chartOverPlugin)), 8*time.Minute),
-		withPatience(alone(b.newCase("charted", used, charted)), 6*time.Minute),
-		withPatience(alone(b.newCase("incident", anIncident, incident)), 8*time.Minute),
-		withPatience(alone(b.newCase("first-pod", stage.Options{NoBudget: true}, firstPod)), 8*time.Minute),
-		withPatience(alone(b.newCase("incident-with-helm", anIncident, incidentWithHelm)), 8*time.Minute),
-		withPatience(alone(b.newCase("from-3a1f254", anIncident, upgradedFrom("3a1f254"))), 15*time.Minute), // these build another version
-		withPatience(alone(b.newCase("from-7be8266b", anIncident, upgradedFrom("7be8266b"))), 15*time.Minute),
-		withPatience(alone(b.newCase("from-0996a1be", used, upgradedByPlugin(lastHookVersion))), 15*time.Minute),
-		withPatience(alone(b.newCase("from-0996a1be-with-helm", used, upgradedByHelm)), 15*time.Minute),
-		withPatience(alone(b.newCase("from-715aefe1", used, upgradedByPlugin("715aefe1"))), 15*time.Minute),
-		withPatience(alone(b.newCase("from-715aefe1-with-helm", used, upgradedWithItsPolicy("715aefe1"))), 15*time.Minute),
-		withPatience(alone(b.newCase("from-"+stage.LastHoldingVersion, stage.Options{NoBudget: true}, keepsNodeHolds)), 15*time.Minute),
-		withPatience(alone(b.newCase("tutorial", stage.Options{Unlimited: true, NoBudget: true}, followTutorial)), 10*time.Minute),
-		alone(b.newCase("saved-in-a-hold", used, savedManifests)),
-		alone(b.newCase("uninstall", stage.Options{}, uninstall)),
+// commandCases have few images each. Some ask for a price, which is only a range if a node has more than the 50 images that it lists.
+func commandCases() []stage.Case {
+	return []stage.Case{
+		stage.NewCase("cost", stage.Options{Limit: pulls}, cost),
+		stage.NewCase("images-ahead", stage.Options{Limit: stage.Nodes, Window: anHour}, imagesAhead),
+		stage.NewCase("prepull-admission", stage.Options{Window: anHour}, prePullAdmission),
+		stage.NewCase("daemons-ahead", stage.Options{Limit: stage.Nodes, Window: anHour}, daemonsAhead),
+		stage.NewCase("new-nodes", stage.Options{Limit: 3 * stage.Nodes, Window: anHour}, newNodes),
+		stage.NewCase("tenants", spent(), tenants),
+		stage.NewCase("waits-for-pulls", smallLimit, waitsForPulls),
+		stage.NewCase("heads-cost", headsCharged, headsCost),
+		stage.NewCase("downgraded", stage.Options{Login: true, NoBudget: true}, downgraded),
+		stage.NewCase("tree", wavesOfOne(), treeOfARollout),
+		stage.NewCase("bad-input", spent(), badInput),
+		stage.NewCase("missing-image", stage.Options{}, missingImage),
+		stage.NewCase("lost-image", stage.Options{NoBudget: true}, lostImage).Within(4 * time.Minute),
+		stage.NewCase("bad-objects", stage.Options{NoBudget: true}, badObjects),
+		stage.NewCase("no-permission", stage.Options{NoBudget: true}, noPermission),
+		stage.NewCase("proven", stage.Options{}, proven),
+		stage.NewCase("rights", stage.Options{NoBudget: true}, rights),
+		stage.NewCase("threat-model", stage.Options{}, threatModel),
 	}
+}
+
+// queueCases are about what the controller decides and writes, so they need no kubelet.
+func queueCases() []stage.Case {
+	return []stage.Case{
+		stage.NewCase("mid-hold", spent(), midHold),
+		stage.NewCase("tried-again", stage.Options{Limit: stage.Nodes, Window: anHour}, triedAgain),
+		stage.NewCase("paused-first", pausing, pausedFirst),
+		stage.NewCase("scaled-mid-hold", stage.Options{}, scaledMidHold),
+		stage.NewCase("own-steps", stage.Options{Limit: 6 * stage.Nodes, Window: anHour}, ownSteps),
+		stage.NewCase("bare-pod", stage.Options{}, barePod).Within(v1alpha1.DefaultMaxHoldCI + 3*time.Minute),
+		stage.NewCase("foreign-gate", stage.Options{}, foreignGate),
+		stage.NewCase("foreign-steady", stage.Options{}, foreignSteady),
+		stage.NewCase("rollback-first", stage.Options{Limit: 2 * stage.Limit, Window: anHour}, rollbackFirst),
+		stage.NewCase("fair-share", stage.Options{Limit: stage.Nodes, Window: 2 * stage.Window, Taken: stage.Nodes}, fairShare),
+		stage.NewCase("first-in-line", stage.Options{Window: 2 * time.Minute}, firstInLine),
+		stage.NewCase("told-once", stage.Options{Window: 3 * time.Minute}, toldOnce),
+		stage.NewCase("follow-the-image", followingStage, followTheImage),
+	}
+}
+
+func rolloutCases() []stage.Case {
+	return []stage.Case{
+		stage.NewCase("paced", stage.Options{}, paced),
+		stage.NewCase("left-alone", stage.Options{NotPaced: true, NoBudget: true}, leftAlone),
+		stage.NewCase("jobs", stage.Options{NotPaced: true}, jobs),
+		stage.NewCase("limit-cut", stage.Options{}, limitCut).Nightly(),
+		stage.NewCase("foreign-burst", stage.Options{}, foreignBurst),
+		stage.NewCase("deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(30, 0)),
+		stage.NewCase("force-deleted-mid-pull", stage.Options{Window: time.Minute}, deletedMidPull(0, deletedPods)).Nightly(),
+		stage.NewCase(stage.Mutated+"releases", pausing, mutatedReleases),
+		stage.NewCase("warm-goes", stage.Options{Limit: stage.Nodes, Window: anHour}, warmPodsStart),
+		stage.NewCase(stage.Mirrored, stage.Options{Window: anHour}, mirror),
+		stage.NewCase(stage.MirroredDeclared, stage.Options{Fixed: true, Limit: 1, Window: anHour}, mirrorDeclared),
+		stage.NewCase("shadow", withoutRefill(v1alpha1.Shadow), shadowed).Nightly(),
+		stage.NewCase("never-gated", spent(), neverGated),
+	}
+}
+
+func disturbingPlans() []stage.Plan {
+	usual := usualCluster()
+	small := stage.Setup{Machines: 2}
+	return slices.Concat(
+		usual.Alone("it stops the controller",
+			stage.NewCase("controller-killed", stage.Options{}, controllerKilled),
+		),
+		small.Alone("it stops the controller",
+			stage.NewCase("controller-gone", spent(), controllerGone).Within(freeWithin+2*time.Minute),
+			stage.NewCase("turns-wedged", spent(), turnsWedged).Nightly(),
+			stage.NewCase(stage.Mutated+"controller-gone", heldForAMinute, refusedWithoutController).Within(8*time.Minute).Nightly(),
+		),
+		usual.Alone("it stops the API server",
+			stage.NewCase("api-server-restarted", stage.Options{}, apiServerRestarted),
+		),
+		small.Alone("it breaks the webhook",
+			stage.NewCase("webhook-unreachable", stage.Options{}, webhookUnreachable).Nightly(),
+			stage.NewCase("certificate-expired", stage.Options{}, certificateExpired).Nightly(),
+		),
+		small.Alone("it reads the status of the whole cluster",
+			stage.NewCase("release-denied", spent(), releaseDenied),
+		),
+		usual.Alone("it changes the default policy, and releases all pods",
+			stage.NewCase("bounds-passed", emptyAtFirst, boundsPassed).Nightly(),
+		),
+		usual.Alone("it changes the egress IPs of nodes",
+			stage.NewCase("egress-groups", stage.Options{Window: anHour, NoBudget: true}, egressGroups).Nightly(),
+			stage.NewCase("egress-per-node", stage.Options{Window: anHour, NoBudget: true}, egressPerNode).Nightly(),
+		),
+		usual.Alone("it times the controller",
+			stage.NewCase("headers-vanish", stage.Options{}, headersVanish).Nightly(),
+		),
+		stage.Setup{Machines: 1}.Alone("its node would count in the spread constraints of other cases",
+			// A kubelet cleans up every 5 minutes, and spares what it has not seen before.
+			stage.NewCase("full-disk", stage.Options{Window: anHour}, fullDisk).Within(14*time.Minute).Nightly(),
+		),
+		usual.Alone("it starts a second cluster",
+			stage.NewCase("two-clusters", sharedAccount, twoClusters).ThenReplayed().Nightly(),
+		),
+		usual.Exclusive("burst", "its 200 pods take the whole machine",
+			stage.NewCase("burst", stage.Options{Limit: 100, Window: anHour}, burst).ThenReplayed().Within(8*time.Minute).Nightly(),
+		),
+		usual.Exclusive("one-screen", "its 1,000 pods take the whole machine",
+			stage.NewCase("one-screen", crowdStage, oneScreen).Within(12*time.Minute).Nightly(),
+		),
+	)
+}
+
+// emptyCluster has never seen Pace.
+func emptyCluster(machines int) stage.Setup {
+	return stage.Setup{Machines: machines, Helm: true, WithoutPace: true}
+}
+
+// spentWithoutBudget is spent on such a cluster, where the case creates the PullBudget.
+func spentWithoutBudget() stage.Options {
+	o := spent()
+	o.NoBudget = true
+	return o
+}
+
+func installationPlans() []stage.Plan {
+	const (
+		installs = 8 * time.Minute
+		builds   = 15 * time.Minute
+	)
+	noBudget := stage.Options{NoBudget: true}
+	notOptedIn := stage.Options{NotPaced: true, NoBudget: true}
+	return slices.Concat(
+		withNodeRole().Alone("it removes Pace",
+			stage.NewCase("uninstall", stage.Options{}, uninstall),
+		),
+		stage.Setup{Machines: 2, Installed: grantNodeRole}.Alone("it removes Pace",
+			stage.NewCase("page-of-removal", spent(), removedByHand).Nightly(),
+			stage.NewCase("removed", spent(), removed).Nightly(),
+			stage.NewCase("saved-in-a-hold", spent(), savedManifests).Nightly(),
+		),
+		emptyCluster(stage.Nodes).Alone("it installs Pace",
+			stage.NewCase("from-a-clone", notOptedIn, fromAClone).Within(builds).Nightly(),
+			stage.NewCase("from-go-install", notOptedIn, fromGoInstall).Within(builds).Nightly(),
+			stage.NewCase("from-a-release", notOptedIn, fromARelease).Within(builds).Nightly(),
+			stage.NewCase("chart-values", spentWithoutBudget(), chartValues).Within(installs).Nightly(),
+			stage.NewCase("incident", anIncident, incident).Within(installs).Nightly(),
+			stage.NewCase("incident-with-helm", anIncident, incidentWithHelm).Within(installs).Nightly(),
+			stage.NewCase("first-pod", noBudget, firstPod).Within(installs).Nightly(),
+			stage.NewCase("tutorial", stage.Options{Unlimited: true, NoBudget: true}, followTutorial).Within(10*time.Minute).Nightly(),
+		),
+		emptyCluster(1).Alone("it installs Pace",
+			stage.NewCase("charted", spentWithoutBudget(), charted).Within(installs).Nightly(),
+			stage.NewCase("mode-in-git", noBudget, modeInGit).Within(installs).Nightly(),
+			stage.NewCase("restricted", spentWithoutBudget(), restricted).Within(installs).Nightly(),
+			stage.NewCase("chart-names", noBudget, chartNames).Within(installs).Nightly(),
+			stage.NewCase("chart-upgrades", noBudget, chartUpgrades).Within(installs).Nightly(),
+			stage.NewCase("chart-over-plugin", noBudget, chartOverPlugin).Within(installs).Nightly(),
+		),
+	)
+}
+
+func upgradePlans() []stage.Plan {
+	const oldest, newest = stage.OldestCommit, stage.NewestCommit
+	return slices.Concat(
+		usualCluster().Alone("it upgrades Pace",
+			stage.NewCase("upgraded-mid-hold", stage.Options{}, upgraded).Nightly(),
+			stage.UpgradeCase("back-and-forth", oldest, spent(), backAndForth).Nightly(),
+		),
+		emptyCluster(stage.Nodes).Alone("it upgrades Pace",
+			stage.UpgradeCase("from-"+oldest+"-with-budgets", oldest, anIncident, upgradedWithBudgets).Nightly(),
+		),
+		emptyCluster(2).Alone("it upgrades Pace",
+			stage.UpgradeCase("from-"+oldest, oldest, spentWithoutBudget(), upgradedByPlugin).Nightly(),
+			stage.UpgradeCase("from-"+oldest+"-with-helm", oldest, spentWithoutBudget(), upgradedByHelm).Nightly(),
+			stage.UpgradeCase("from-"+newest+"-with-helm", newest, spentWithoutBudget(), upgradedWithItsPolicy).Nightly(),
+			stage.UpgradeCase("from-"+newest+"-with-node-holds", newest, stage.Options{NoBudget: true}, keepsNodeHolds).Nightly(),
+		),
+	)
 }
 
 // leftAlone is the control. Without Pace the same rollout is refused, so the other cases prove
@@ -175,46 +226,6 @@ func leftAlone(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	return nil
 }
 
-// checkReplay lets another process repeat the controller's decisions.
-func checkReplay(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
-	replay, err := lab.Replayed(ctx)
-	r.Note("decisions", replay.Decisions)
-	r.Note("calls", replay.Calls)
-	return err
-}
-
 // pulls is how many pulls a whole rollout needs: 6 Deployments on 4 nodes. With 8 pulls in any 10 s
 // the last comes at least (24/8-1)*10 s = 20 s after the first.
 const pulls = 24
-
-// Plan returns the whole suite.
-func Plan(lab *stage.Lab) stage.Plan {
-	return stage.Plan{Cases: (&builder{lab: lab}).cases(), Helm: true, Installed: grantNodeRole(lab)}
-}
-
-// promised names the cases that no change may break. A rollout is paced. When quota is short, pods go where
-// their image is. People can work as usual while pods wait. A killed controller forgets nothing.
-// Without the controller nothing waits for ever, nor if a policy rejects releases. Uninstalling leaves nothing behind.
-// The API server refuses what the threat model says it does. Pods that wait for a volume or an init container cost
-// nobody anything. A mistyped tag stops no running pod.
-func promised() []string {
-	return []string{
-		"paced", "follow-the-image", "healthy-registry", "free-slots", "missing-tag", "mid-hold", "threat-model", "controller-killed",
-		"api-server-restarted", "controller-gone", "release-denied", "drain-deleted-image", "uninstall",
-	}
-}
-
-// Promises returns only those cases, all on one cluster.
-func Promises(lab *stage.Lab) stage.Plan {
-	plan := stage.Plan{Helm: true, Installed: grantNodeRole(lab)}
-	for _, c := range (&builder{lab: lab, other: lab}).cases() {
-		if !slices.Contains(promised(), c.Name) {
-			continue
-		}
-		if c.Apart { // there is no second cluster
-			c.Lane, c.Apart, c.Alone = "", false, true
-		}
-		plan.Cases = append(plan.Cases, c)
-	}
-	return plan
-}

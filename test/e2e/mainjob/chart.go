@@ -21,11 +21,7 @@ import (
 
 // charted installs, upgrades and uninstalls Pace with Helm while pods wait. Then the plugin
 // installs it again.
-func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
-	defer func() { err = errors.Join(err, s.Install(ctx, stage.Enforcing()...)) }()
-	if err := s.RemoveWithCRDs(ctx); err != nil {
-		return err
-	}
+func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	chart, err := writeChart()
 	defer os.RemoveAll(chart)
 	if err != nil {
@@ -83,7 +79,7 @@ func charted(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 	if _, err := s.AwaitPods(ctx, "", "no pod to be held", func(pods []corev1.Pod) bool { return stage.Count(pods, stage.Held) == 0 }); err != nil {
 		return fmt.Errorf("%w after %s", err, out)
 	}
-	return nil
+	return s.Install(ctx, stage.Enforcing()...)
 }
 
 // writeChart writes the chart into a new folder, which the caller removes.

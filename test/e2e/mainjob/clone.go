@@ -59,7 +59,13 @@ func fromARelease(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		}
 		_, digest, _ := strings.Cut(image, "@")
 		here := release.Platform{OS: runtime.GOOS, Arch: runtime.GOARCH}
-		archive, err := release.Tree{Root: clone, KeepPaths: true}.Plugin(ctx, here, release.Stamp{Version: nextVersion, Digest: digest}, time.Unix(0, 0))
+		// In the working tree, all packages are compiled already.
+		tree, err := release.Find(ctx)
+		if err != nil {
+			return "", err
+		}
+		tree.KeepPaths = true
+		archive, err := tree.Plugin(ctx, here, release.Stamp{Version: nextVersion, Digest: digest}, time.Unix(0, 0))
 		bin, file := filepath.Join(clone, "bin"), filepath.Join(clone, "plugin.tar.gz")
 		if err := errors.Join(err, os.WriteFile(file, archive, 0o600), os.Mkdir(bin, 0o755)); err != nil {
 			return "", err
@@ -96,9 +102,6 @@ func followReadme(ctx context.Context, s *stage.Stage, r *suite.Report, getPlugi
 	commands, err := firstCommands(filepath.Join(clone, "README.md"))
 	if err != nil {
 		return err
-	}
-	if out := s.Kubectl(ctx, "pace", "uninstall"); out.Code != 0 {
-		return errors.New(out.String())
 	}
 	d, err := s.Deployment(ctx, "api", stage.Nodes)
 	if err != nil {
@@ -144,8 +147,7 @@ func followReadme(ctx context.Context, s *stage.Stage, r *suite.Report, getPlugi
 	if paced := stage.Count(pods, stage.Released); paced != stage.Nodes {
 		return fmt.Errorf("%d pods started by a release of Pace, want all %d", paced, stage.Nodes)
 	}
-	// The other cases go on with the image that they had.
-	return errors.Join(s.Kubectl(ctx, "delete", "pullbudgets", "--all").Tells(0), s.Install(ctx, "--enforce"))
+	return nil
 }
 
 // firstCommands returns the commands of the README that lead to a first paced rollout.

@@ -41,8 +41,6 @@ func (r *rollouts) deployUnmetered(ctx context.Context, app string) error {
 		return err
 	}
 	d.Spec.Template.Spec.Containers[0].Image = stage.Unmetered
-	// The tainted node of another case would count as empty, and allow one pod on each other node.
-	d.Spec.Template.Spec.TopologySpreadConstraints[0].NodeTaintsPolicy = new(corev1.NodeInclusionPolicyHonor)
 	d.Spec.Strategy.RollingUpdate = &appsv1.RollingUpdateDeployment{MaxUnavailable: new(intstr.FromString("25%")), MaxSurge: new(intstr.FromString("25%"))}
 	if strings.HasPrefix(app, "late") || app == "broken" {
 		d.Spec.ProgressDeadlineSeconds = new(int32(lateDeadline / time.Second))

@@ -26,8 +26,8 @@ const egressLabel = "example.com/egress"
 // egressGroups puts half of the nodes behind another address. A registry that counts by address
 // then has two accounts. The far one is used up, so only the pods there wait. Pace must read each
 // account from its own nodes.
-func egressGroups(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
-	nodes := s.Cluster.Nodes()[:stage.Nodes] // others came for a case, and went
+func egressGroups(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
+	nodes := s.Cluster.Nodes()
 	addresses := map[string]string{"near": s.Address}
 	for i, node := range nodes {
 		group := "near"
@@ -36,16 +36,10 @@ func egressGroups(ctx context.Context, s *stage.Stage, _ *suite.Report) (err err
 			if err := node.SetEgressGroup(ctx, "far"); err != nil {
 				return err
 			}
-			defer func() { err = errors.Join(err, node.SetEgressGroup(context.WithoutCancel(ctx), "")) }()
 		}
 		if out := s.Kubectl(ctx, "label", "node", node.Name(), egressLabel+"="+group); out.Code != 0 {
 			return fmt.Errorf("labelling a node: %s", out)
 		}
-		defer func() {
-			if out := s.Kubectl(context.WithoutCancel(ctx), "label", "node", node.Name(), egressLabel+"-"); out.Code != 0 {
-				err = errors.Join(err, fmt.Errorf("taking the label off a node: %s", out))
-			}
-		}()
 	}
 	far, err := s.Cluster.EgressAddress(ctx, "far")
 	if err != nil {
@@ -54,19 +48,15 @@ func egressGroups(ctx context.Context, s *stage.Stage, _ *suite.Report) (err err
 	addresses["far"] = far.String()
 	s.Host.Spend(registry.Anonymous(addresses["far"]), stage.Limit)
 	for group := range addresses {
-		remove, err := egressBudget(ctx, s, group)
-		if err != nil {
+		if err := egressBudget(ctx, s, group); err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, remove()) }()
 	}
 	for group, address := range addresses {
 		if err := readFrom(ctx, s, group, address); err != nil {
 			return err
 		}
 	}
-	// Pods end before their PullBudget. Without it they would start, and be refused for an hour.
-	defer func() { err = errors.Join(err, endPods(context.WithoutCancel(ctx), s)) }()
 	for group := range addresses {
 		d, err := s.Deployment(ctx, group, 2)
 		if err != nil {
@@ -92,11 +82,10 @@ func egressGroups(ctx context.Context, s *stage.Stage, _ *suite.Report) (err err
 // only the pod on that node waits.
 func egressPerNode(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
 	addresses := map[string]string{}
-	for _, node := range s.Cluster.Nodes()[:stage.Nodes] {
+	for _, node := range s.Cluster.Nodes() {
 		if err := node.SetEgressGroup(ctx, node.Name()); err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, node.SetEgressGroup(context.WithoutCancel(ctx), "")) }()
 		address, err := s.Cluster.EgressAddress(ctx, node.Name())
 		if err != nil {
 			return err
@@ -110,11 +99,6 @@ func egressPerNode(ctx context.Context, s *stage.Stage, _ *suite.Report) (err er
 	if err := s.Client.Create(ctx, budget); err != nil {
 		return fmt.Errorf("creating PullBudget %q: %w", budget.Name, err)
 	}
-	defer func() {
-		err = errors.Join(err, client.IgnoreNotFound(s.Client.Delete(context.WithoutCancel(ctx), budget)))
-	}()
-	// Pods end before their PullBudget. Without it they would start, and be refused for an hour.
-	defer func() { err = errors.Join(err, endPods(context.WithoutCancel(ctx), s)) }()
 	if err := readPerNode(ctx, s, addresses); err != nil {
 		return err
 	}
@@ -164,28 +148,17 @@ func readPerNode(ctx context.Context, s *stage.Stage, addresses map[string]strin
 	})
 }
 
-// endPods deletes the Deployments of the stage and waits until their pods are gone.
-func endPods(ctx context.Context, s *stage.Stage) error {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	if out := s.Kubectl(ctx, "delete", "deployments", "--all", "-n", s.Name); out.Code != 0 {
-		return fmt.Errorf("ending pods: %s", out)
-	}
-	_, err := s.AwaitPods(ctx, "", "the end of all pods", func(pods []corev1.Pod) bool { return len(pods) == 0 })
-	return err
-}
-
 // egressBudget creates the PullBudget of a group of nodes.
-func egressBudget(ctx context.Context, s *stage.Stage, group string) (remove func() error, err error) {
+func egressBudget(ctx context.Context, s *stage.Stage, group string) error {
 	budget := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: s.Name + "-" + group}, Spec: v1alpha1.PullBudgetSpec{
 		Registry: s.Host.Name(),
 		Probe:    &v1alpha1.Probe{Repository: "probe:1", CABundle: string(s.Registry.CA().PEM())},
 		Egress:   &v1alpha1.Egress{NodeSelector: &metav1.LabelSelector{MatchLabels: map[string]string{egressLabel: group}}},
 	}}
 	if err := s.Client.Create(ctx, budget); err != nil {
-		return nil, fmt.Errorf("creating PullBudget %q: %w", budget.Name, err)
+		return fmt.Errorf("creating PullBudget %q: %w", budget.Name, err)
 	}
-	return func() error { return client.IgnoreNotFound(s.Client.Delete(context.WithoutCancel(ctx), budget)) }, nil
+	return nil
 }
 
 // readFrom waits until a group's account has a reading that came from the group's address.

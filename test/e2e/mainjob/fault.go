@@ -82,11 +82,15 @@ const requestsPerPull = 5
 // checkOnlyPullsUnderWayFail runs a rollout with a fault that Pace cannot foresee. It returns an
 // error if the registry refuses more than the pulls that were under way.
 func checkOnlyPullsUnderWayFail(ctx context.Context, s *stage.Stage, r *suite.Report, awaitMoment func(context.Context, *stage.Stage) error, fault func() error) error {
+	w, err := s.Witness(ctx)
+	if err != nil {
+		return err
+	}
 	faultAt, err := rollOutWithFault(ctx, s, awaitMoment, fault)
 	if err != nil {
 		return err
 	}
-	releases, err := s.Releases(ctx, "")
+	releases, err := w.Releases() // Pace may have replaced the pods that were throttled
 	if err != nil {
 		return err
 	}

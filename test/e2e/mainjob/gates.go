@@ -32,7 +32,7 @@ func neverGated(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error
 	if err := labelNamespace(ctx, s, metav1.NamespaceSystem, "enabled"); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, labelNamespace(ctx, s, metav1.NamespaceSystem, "")) }()
+	s.Cleanup(func(ctx context.Context) error { return labelNamespace(ctx, s, metav1.NamespaceSystem, "") })
 	if err := s.Client.Create(ctx, ground.SystemPriority(s.Name)); err != nil {
 		return err
 	}
@@ -61,8 +61,6 @@ func neverGated(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error
 		if err := s.Create(ctx, d); err != nil {
 			return err
 		}
-		// Their pulls are refused for an hour. That must not disturb other cases.
-		defer func() { err = errors.Join(err, client.IgnoreNotFound(s.Client.Delete(ctx, d))) }()
 	}
 	remove, err := addStaticPod(s)
 	if err != nil {
@@ -127,6 +125,7 @@ func checkNotHeld(ctx context.Context, s *stage.Stage, app string) error {
 	var list corev1.PodList
 	err := stage.Poll(ctx, "a pod of "+app, func(ctx context.Context) (bool, string, error) {
 		err := s.Client.List(ctx, &list, client.MatchingLabels{"app": app})
+		list.Items = slices.DeleteFunc(list.Items, func(p corev1.Pod) bool { return p.Namespace != s.Name && p.Namespace != metav1.NamespaceSystem })
 		return len(list.Items) > 0, "none", err
 	})
 	if err != nil {

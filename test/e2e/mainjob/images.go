@@ -62,7 +62,6 @@ func lostImage(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if err := s.Client.Create(ctx, budget); err != nil {
 		return err
 	}
-	defer func() { _ = s.Client.Delete(context.WithoutCancel(ctx), budget) }()
 	before := s.Registry.Log().Charged(s.Own())
 	if err := s.Says(ctx, 3, []string{"1 image can no longer be pulled", s.Image("lost"), "does not have that image", "1 node"}, "pace", "audit", "-n", s.Name); err != nil {
 		return err

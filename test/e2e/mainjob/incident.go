@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -18,6 +16,7 @@ import (
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/ground"
 	"github.com/pullpace/pace/test/registry"
 	"github.com/pullpace/pace/test/registry/dialect"
 	"github.com/pullpace/pace/test/registry/limit"
@@ -41,17 +40,11 @@ type newcomer struct {
 }
 
 // asNewcomer lets a newcomer play on a cluster without Pace. Then it removes Pace, and fails if more is left than the
-// CRDs, the policy and the PullBudgets that kept names.
-func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(n newcomer) error, kept ...string) (err error) {
+// CRDs and the policy.
+func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(n newcomer) error) error {
 	n := newcomer{s, r, filepath.Join(s.Cluster.LogsDir(), s.Name+".pem")}
 	if err := os.WriteFile(n.authority, s.Registry.CA().PEM(), 0o600); err != nil {
 		return fmt.Errorf("writing the registry's authority: %w", err)
-	}
-	defer func() { // the next case finds no PullBudget of this one, whatever failed
-		err = errors.Join(err, s.Kubectl(ctx, "delete", "pullbudgets", "--all").Tells(0), s.Install(ctx, stage.Enforcing()...))
-	}()
-	if err := s.RemoveWithCRDs(ctx); err != nil {
-		return err
 	}
 	if err := play(n); err != nil {
 		return fmt.Errorf("%w\n%s\n%s", err, s.Kubectl(ctx, "pace", "status", "-n", s.Name), s.Kubectl(ctx, "pace", "budget"))
@@ -62,12 +55,10 @@ func asNewcomer(ctx context.Context, s *stage.Stage, r *suite.Report, play func(
 			return err
 		}
 	}
-	soon, cancel := context.WithTimeout(ctx, 2*time.Minute) // the patience of a case is for its builds
+	soon, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	return s.NothingLeft(soon, func(f stage.Finding) bool {
-		// An earlier version also writes PullBudgets for the pods that a failed case left.
-		ofAnotherCase := len(kept) > 0 && !strings.HasPrefix(f.Name, s.Name)
-		return stage.KeptCRDs(f) && (f.Kind != "PullBudget" || slices.Contains(kept, f.Name) || ofAnotherCase)
+		return stage.KeptCRDs(f) && f.Kind != "PullBudget"
 	})
 }
 
@@ -117,39 +108,33 @@ func incidentWithHelm(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 	})
 }
 
-// upgradedFrom upgrades from a version that found no registries by itself, while pods wait for the PullBudget that its
+// upgradedWithBudgets upgrades while pods wait for the PullBudget that the earlier
 // install wrote. They must go on waiting, and start without a refusal. A registry that comes later must be found.
-func upgradedFrom(commit string) stage.Play {
-	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-		earlier, err := s.Earlier(ctx, commit)
-		if err != nil {
+func upgradedWithBudgets(ctx context.Context, s *stage.Stage, earlier ground.Earlier, r *suite.Report) error {
+	return asNewcomer(ctx, s, r, func(n newcomer) error {
+		if err := errors.Join(s.Deploy(ctx, "runs", 1), s.Await(ctx, "runs")); err != nil {
 			return err
 		}
-		return asNewcomer(ctx, s, r, func(n newcomer) error {
-			if err := errors.Join(s.Deploy(ctx, "runs", 1), s.Await(ctx, "runs")); err != nil {
-				return err
-			}
-			s.Host.Spend(s.Identity(), s.Options.Limit-1)
-			if err := earlier.Install(ctx, s.Ground, "--enforce", "--budgets", "write", "--ca-bundle", n.authority); err != nil {
-				return err
-			}
-			if err := s.Says(ctx, 0, []string{"OK"}, "get", "pullbudget", s.Host.Name(), "-o", "jsonpath={.status.accounts[0].grade}"); err != nil {
-				return err
-			}
-			if err := errors.Join(s.Deploy(ctx, "waits", stage.Nodes), awaitHeld(ctx, s, "waits", stage.Nodes)); err != nil {
-				return err
-			}
-			if err := errors.Join(n.install(ctx, nil, "wrote 0 PullBudgets"), s.AwaitVersion(ctx, "dev"), n.useLaterRegistry(ctx)); err != nil {
-				return err
-			}
-			pods, err := s.Pods(ctx, "waits")
-			if held := stage.Count(pods, stage.Held); err != nil || held != stage.Nodes {
-				return errors.Join(err, fmt.Errorf("%d of %d pods still wait after the upgrade", held, stage.Nodes))
-			}
-			s.Host.SetLimit(0, 10*stage.Limit)
-			return errors.Join(s.Await(ctx, "waits"), s.CheckNoneRefused())
-		}, s.Host.Name()) // nothing tells that PullBudget from one that people wrote
-	}
+		s.Host.Spend(s.Identity(), s.Options.Limit-1)
+		if err := earlier.Install(ctx, s.Ground, "--enforce", "--budgets", "write", "--ca-bundle", n.authority); err != nil {
+			return err
+		}
+		if err := s.Says(ctx, 0, []string{"OK"}, "get", "pullbudget", s.Host.Name(), "-o", "jsonpath={.status.accounts[0].grade}"); err != nil {
+			return err
+		}
+		if err := errors.Join(s.Deploy(ctx, "waits", stage.Nodes), awaitHeld(ctx, s, "waits", stage.Nodes)); err != nil {
+			return err
+		}
+		if err := errors.Join(n.install(ctx, nil, "wrote 0 PullBudgets"), s.AwaitVersion(ctx, "dev"), n.useLaterRegistry(ctx)); err != nil {
+			return err
+		}
+		pods, err := s.Pods(ctx, "waits")
+		if held := stage.Count(pods, stage.Held); err != nil || held != stage.Nodes {
+			return errors.Join(err, fmt.Errorf("%d of %d pods still wait after the upgrade", held, stage.Nodes))
+		}
+		s.Host.SetLimit(0, 10*stage.Limit)
+		return errors.Join(s.Await(ctx, "waits"), s.CheckNoneRefused())
+	})
 }
 
 // endIncident has half of all pods refused, and then installs Pace. All pods must start in time.

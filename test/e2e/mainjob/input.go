@@ -60,9 +60,6 @@ func badInput(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		}
 		wrong = errors.Join(wrong, checkRefused(ctx, s, namespace, m))
 	}
-	if out := s.Kubectl(ctx, "delete", "namespace", other, "--wait=false"); out.Code != 0 {
-		return fmt.Errorf("clearing the stage: %s", out)
-	}
 	return wrong
 }
 

@@ -10,21 +10,18 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/ground"
 )
 
 // keepsNodeHolds upgrades installations that hold nodes, one of the plugin and one of Helm, and changes their mode.
-func keepsNodeHolds(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	earlier, err := s.Earlier(ctx, stage.LastHoldingVersion)
-	if err != nil {
-		return err
-	}
+func keepsNodeHolds(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
 	mode := func(code int, says string, args ...string) error {
 		return s.Says(ctx, code, []string{says}, append([]string{"pace", "mode"}, args...)...)
 	}
-	return withoutPace(ctx, s, func(chart string) error {
+	return thenUninstall(ctx, s, func(chart string) error {
 		upgrade := func(flags ...string) error { return helmRelease(ctx, s, chart, s.Ground.Image(), flags...).Tells(0) }
 		return holdsNodesAfterEach(ctx, s,
-			func() error { return earlier.Install(ctx, s.Ground, "--enforce") },
+			func() error { return earlier.Install(ctx, s.Ground, "--enforce", "--node-waves") },
 			func() error { return errors.Join(s.Install(ctx), s.AwaitVersion(ctx, "dev")) },
 			func() error { return errors.Join(mode(0, "Shadow mode", "shadow"), mode(0, "any new node", "enforce")) },
 			func() error { return errors.Join(mode(0, "Off mode", "off"), s.Install(ctx, "--enforce")) },

@@ -210,9 +210,6 @@ func fairShare(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	if err != nil {
 		return err
 	}
-	if out := s.Kubectl(ctx, "delete", "namespace", second, "--wait=false"); out.Code != 0 {
-		return fmt.Errorf("clearing the stage: %s", out)
-	}
 	return errors.Join(checkFairShare(releases, "one", "two"), s.CheckNoneRefused(), s.CheckCharged(2*stage.Nodes))
 }
 

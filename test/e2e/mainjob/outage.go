@@ -66,7 +66,7 @@ func controllerKilled(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 		err = fmt.Errorf("the controller was started again %d times, want 2 at least: nothing was killed", restarts)
 	}
 	return errors.Join(err, s.CheckNoneRefused(), s.CheckCharged(pulls), declared.CheckNoneRefused(), declared.CheckCharged(pulls),
-		s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer"), declared.Clear(ctx))
+		s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer"))
 }
 
 // controllerNames returns the names of the controller's pods.

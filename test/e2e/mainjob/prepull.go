@@ -109,15 +109,9 @@ func fullDisk(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) 
 	machine.Name, machine.Labels = name, map[string]string{stage.PoolTaint: s.Name}
 	machine.Taints = []string{stage.PoolTaint + "=" + s.Name + ":NoSchedule"}
 	maps.Copy(machine.Kubelet, map[string]any{"imageGCHighThresholdPercent": 1, "imageGCLowThresholdPercent": 0, "imageMinimumGCAge": "1s"})
-	if _, err := s.Cluster.AddNode(ctx, machine); err != nil {
+	if err := s.AddNode(ctx, machine); err != nil {
 		return err
 	}
-	// A node that stays behind counts as an empty domain in the spread constraints of other cases, which then cannot finish.
-	defer func() {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
-		defer cancel()
-		err = errors.Join(err, s.Cluster.Node(name).Kill(ctx), s.Kubectl(ctx, "delete", "node", name).Tells(0))
-	}()
 	began := time.Now()
 	run := func(app string) error {
 		d := deploymentOf(s.Name, app, s.Image(app))

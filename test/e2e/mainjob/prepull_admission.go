@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -36,17 +35,18 @@ func prePullAdmission(ctx context.Context, s *stage.Stage, _ *suite.Report) erro
 		return err
 	}
 	// Kuma adds its sidecar to each pod of a namespace that lacks this label.
-	return withInjector(ctx, s, "kuma", "object.metadata.?labels[?'kuma.io/sidecar-injection'].orValue('') != 'disabled'", func() error {
-		known := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "known", Annotations: keepPods()}}
-		known.Spec.Images = []v1alpha1.PrePullImage{{Image: s.Image("known")}}
-		if err := s.Client.Create(ctx, known); err != nil {
-			return fmt.Errorf("creating a PrePull: %w", err)
-		}
-		if err := s.Kubectl(ctx, "wait", "--for=condition=Ready", "prepull/known", "-n", s.Name, "--timeout=1m").Tells(0); err != nil {
-			return err
-		}
-		return checkSmallestPods(ctx, s)
-	})
+	if err := addInjector(ctx, s, "kuma", "object.metadata.?labels[?'kuma.io/sidecar-injection'].orValue('') != 'disabled'"); err != nil {
+		return err
+	}
+	known := &v1alpha1.PrePull{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "known", Annotations: keepPods()}}
+	known.Spec.Images = []v1alpha1.PrePullImage{{Image: s.Image("known")}}
+	if err := s.Client.Create(ctx, known); err != nil {
+		return fmt.Errorf("creating a PrePull: %w", err)
+	}
+	if err := s.Kubectl(ctx, "wait", "--for=condition=Ready", "prepull/known", "-n", s.Name, "--timeout=1m").Tells(0); err != nil {
+		return err
+	}
+	return checkSmallestPods(ctx, s)
 }
 
 // checkSmallestPods returns an error unless each node has a pre-pull pod with a user and the minimums of the LimitRange.
@@ -70,39 +70,38 @@ func checkSmallestPods(ctx context.Context, s *stage.Stage) error {
 	return nil
 }
 
-// withInjector calls run while the API server adds an init container to the new pods of the namespace that meet a condition.
-func withInjector(ctx context.Context, s *stage.Stage, name, condition string, run func() error) (err error) {
-	named := metav1.ObjectMeta{Name: s.Name + "-" + name}
-	policy := &admissionv1.MutatingAdmissionPolicy{ObjectMeta: named, Spec: admissionv1.MutatingAdmissionPolicySpec{
-		MatchConstraints: &admissionv1.MatchResources{
-			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: s.Name}},
-			ResourceRules: []admissionv1.NamedRuleWithOperations{{RuleWithOperations: admissionv1.RuleWithOperations{
-				Operations: []admissionv1.OperationType{admissionv1.Create},
-				Rule:       admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
-			}}},
-		},
-		MatchConditions:    []admissionv1.MatchCondition{{Name: "injected", Expression: condition}},
-		ReinvocationPolicy: admissionv1.NeverReinvocationPolicy,
-		Mutations: []admissionv1.Mutation{{PatchType: admissionv1.PatchTypeApplyConfiguration, ApplyConfiguration: &admissionv1.ApplyConfiguration{
-			Expression: fmt.Sprintf("Object{spec: Object.spec{initContainers: [Object.spec.initContainers{name: %q, image: %q}]}}", name, stage.Unmetered),
-		}}},
-	}}
-	binding := &admissionv1.MutatingAdmissionPolicyBinding{ObjectMeta: named, Spec: admissionv1.MutatingAdmissionPolicyBindingSpec{PolicyName: named.Name}}
-	defer func() {
-		ctx := context.WithoutCancel(ctx)
-		err = errors.Join(err, s.Client.Delete(ctx, binding), s.Client.Delete(ctx, policy))
-	}()
-	if err := errors.Join(s.Client.Create(ctx, policy), s.Client.Create(ctx, binding)); err != nil {
-		return fmt.Errorf("creating an injector: %w", err)
+const injector = `apiVersion: %[1]s
+kind: MutatingAdmissionPolicy
+metadata: {name: %[2]s-%[3]s}
+spec:
+  matchConstraints:
+    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[2]s}}
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
+  matchConditions: [{name: injected, expression: %[4]q}]
+  reinvocationPolicy: Never
+  mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: %[5]q}}]
+---
+apiVersion: %[1]s
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: %[2]s-%[3]s}
+spec: {policyName: %[2]s-%[3]s}
+`
+
+// addInjector returns when the API server adds an init container to the new pods of the namespace that meet a condition.
+func addInjector(ctx context.Context, s *stage.Stage, name, condition string) error {
+	apiVersion, err := s.PolicyAPIVersion("MutatingAdmissionPolicy")
+	if err != nil {
+		return err
 	}
-	err = stage.Poll(ctx, "the injector to take effect", func(ctx context.Context) (bool, string, error) {
+	mutation := fmt.Sprintf("Object{spec: Object.spec{initContainers: [Object.spec.initContainers{name: %q, image: %q}]}}", name, stage.Unmetered)
+	if err := s.Apply(ctx, fmt.Sprintf(injector, apiVersion, s.Name, name, condition, mutation)); err != nil {
+		return err
+	}
+	return stage.Poll(ctx, "the injector to take effect", func(ctx context.Context) (bool, string, error) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: s.Name, Name: "sample"}}
 		pod.Spec.Containers = []corev1.Container{{Name: "app", Image: stage.Unmetered}}
 		err := s.Client.Create(ctx, pod, client.DryRunAll)
 		return len(pod.Spec.InitContainers) == 1 && pod.Spec.InitContainers[0].Name == name, fmt.Sprint(len(pod.Spec.InitContainers), " init containers"), err
 	})
-	if err != nil {
-		return err
-	}
-	return run()
 }

@@ -102,14 +102,13 @@ func asksAgain(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 // while pulls with the right password count for the account. Pace knows nothing about that account
 // then, so no pod may wait for it.
 func downgraded(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	if err := s.PullSecret(ctx, v1alpha1.Namespace, s.Name, s.Host.Name(), s.Name, "a wrong password"); err != nil {
+	if err := s.GiveCredentials(ctx, "a wrong password"); err != nil {
 		return err
 	}
 	budget := s.Budget()
 	if err := s.Client.Create(ctx, budget); err != nil {
 		return fmt.Errorf("creating PullBudget %q: %w", s.Name, err)
 	}
-	defer func() { _ = s.Client.Delete(context.WithoutCancel(ctx), budget) }()
 	if err := s.AwaitAccount(ctx, "a reading of somebody else", func(a v1alpha1.AccountStatus) bool {
 		seenAsAnonymous := a.Grade == "Mismatch" && a.Doubt == "Source" && a.Source == s.Address
 		return seenAsAnonymous && a.Unlimited

@@ -13,7 +13,9 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -96,8 +98,8 @@ func ofApp(app string) string { return "matchLabels: {app: " + app + "}" }
 
 // mutatedReleases binds mutating policies during a hold. The controller must release every pod and resume the paused
 // rollout as if they were not there, so that nothing is replaced and no image changes.
-func mutatedReleases(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
-	defer func() { err = errors.Join(err, s.Unbind(ctx)) }()
+func mutatedReleases(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	s.Cleanup(func(ctx context.Context) error { return removeFinalizers(ctx, s) })
 	if err := holdPausedRollout(ctx, s, "paused"); err != nil {
 		return err
 	}
@@ -111,7 +113,7 @@ func mutatedReleases(ctx context.Context, s *stage.Stage, r *suite.Report) (err 
 		}
 	}
 	const addsVariable = `[JSONPatch{op: 'add', path: '/spec/template/spec/containers/0/env', value: [{'name': 'AUDITED'}]}]`
-	err = errors.Join(holdBarePodAndJob(ctx, s),
+	err := errors.Join(holdBarePodAndJob(ctx, s),
 		s.Bind(ctx, stage.Neighbour{Name: "once", Resource: "pods", Selector: ofApp("once"), Mutation: stage.RewritesImage}, "pod/bare"),
 		s.Bind(ctx, stage.Neighbour{Name: "paused", Group: "apps", Resource: "deployments", Mutation: addsVariable}, "deploy/paused"))
 	if err != nil {
@@ -134,6 +136,23 @@ func mutatedReleases(ctx context.Context, s *stage.Stage, r *suite.Report) (err 
 	return err
 }
 
+// removeFinalizers lets the stage's pods be deleted. The policy that adds a finalizer still acts for a moment after its removal.
+func removeFinalizers(ctx context.Context, s *stage.Stage) error {
+	if err := s.Unbind(ctx); err != nil {
+		return err
+	}
+	none := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))
+	return stage.Poll(ctx, "the finalizers to be gone", func(ctx context.Context) (bool, string, error) {
+		pods, err := s.Pods(ctx, "finalized")
+		left := 0
+		for _, pod := range pods {
+			err = errors.Join(err, s.Client.Patch(ctx, &pod, none))
+			left += len(pod.Finalizers)
+		}
+		return left == 0, fmt.Sprintf("%d are left", left), err
+	})
+}
+
 // holdPausedRollout rolls out a Deployment that deletes old pods first, which the stage's policy pauses.
 func holdPausedRollout(ctx context.Context, s *stage.Stage, app string) error {
 	d, err := s.Deployment(ctx, app, 2)
@@ -150,9 +169,8 @@ func holdPausedRollout(ctx context.Context, s *stage.Stage, app string) error {
 
 // releaseDenied binds a policy during a hold that denies every update of a pod by Pace. The failsafe must replace the
 // pods that have an owner. For the bare pod, `status` must print a command that works.
-func releaseDenied(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
-	defer func() { err = errors.Join(err, s.Unbind(ctx)) }()
-	_, err = holdOrdinary(ctx, s, "web")
+func releaseDenied(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	_, err := holdOrdinary(ctx, s, "web")
 	if err := errors.Join(err, holdBarePodAndJob(ctx, s), s.Bind(ctx, stage.Neighbour{Name: "all", Resource: "pods"}, "pod/bare")); err != nil {
 		return err
 	}
@@ -191,7 +209,6 @@ var heldForAMinute = stage.Options{Window: anHour, Taken: stage.Limit,
 // refusedWithoutController binds two mutating policies and a validating one during a hold, and scales the controller to
 // 0. The failsafe's releases are all rejected, so it must replace the pods.
 func refusedWithoutController(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
-	defer func() { err = errors.Join(err, s.Unbind(ctx)) }()
 	var holdEnds time.Time
 	for app, mutation := range map[string]string{"finalized": stage.AddsFinalizer, "rewritten": stage.RewritesImage, "denied": ""} {
 		pod, err := holdOrdinary(ctx, s, app)

@@ -36,7 +36,7 @@ func (u helmUser) uninstall(ctx context.Context) error {
 
 // chartNames installs releases that are not pace in pullpace-system, with no flag for ownership.
 func chartNames(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	return withoutPace(ctx, s, func(chart string) error {
+	return thenUninstall(ctx, s, func(chart string) error {
 		// Helm creates the namespace of the release too, and that must not cost Pace's namespace its labels.
 		beside := helmUser{stage: s, chart: chart, name: "pacing", namespace: v1alpha1.Namespace}
 		if err := installAndUpgrade(ctx, beside, "policy.mode"); err != nil {
@@ -97,7 +97,7 @@ func upgradePolicyCRD(ctx context.Context, u helmUser) error {
 
 // chartUpgrades checks the values whose meaning depends on what the cluster has.
 func chartUpgrades(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	return withoutPace(ctx, s, func(chart string) error {
+	return thenUninstall(ctx, s, func(chart string) error {
 		u := helmUser{stage: s, chart: chart, name: "pace", namespace: v1alpha1.Namespace}
 		if err := u.deploy(ctx, "--set", "registries=false").Tells(0, "without a PacePolicy"); err != nil {
 			return err
@@ -143,7 +143,7 @@ func checkFindsRegistries(ctx context.Context, s *stage.Stage, want bool) error 
 // chartOverPlugin runs `helm install` where the CRDs exist. Helm 4 applies the CRD of the subchart before it checks
 // anything, so PacePolicy must still have its schema after each installation that fails.
 func chartOverPlugin(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	return withoutPace(ctx, s, func(chart string) error {
+	return thenUninstall(ctx, s, func(chart string) error {
 		if err := s.Install(ctx, "--wait=false"); err != nil {
 			return err
 		}

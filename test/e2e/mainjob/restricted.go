@@ -16,7 +16,7 @@ import (
 // restricted takes away all that docs/threat-model.md and docs/tenants.md offer, and then changes the mode with the plugin.
 // The restrictions must last, and the controller must still hold pods.
 func restricted(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	return withoutPace(ctx, s, func(string) error {
+	return thenUninstall(ctx, s, func(string) error {
 		const (
 			args = `[{"op":"add","path":"/spec/template/spec/containers/0/args/-","value":"--metrics-secure"},
 				{"op":"add","path":"/spec/template/spec/containers/0/args/-","value":"--authorize-budgets"}]`

@@ -100,11 +100,10 @@ func rights(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if err != nil {
 		return fmt.Errorf("making a client: %w", err)
 	}
-	people, clear, err := bindPeople(ctx, s)
+	people, err := bindPeople(ctx, s)
 	if err != nil {
 		return err
 	}
-	defer clear()
 	var wrong error
 	asked := 0
 	for _, row := range matrix(s.Name, people) {
@@ -128,7 +127,7 @@ func rights(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 }
 
 // bindPeople creates one person for each role for people, with that role in the stage's namespace.
-func bindPeople(ctx context.Context, s *stage.Stage) (people map[string]subject, clear func(), err error) {
+func bindPeople(ctx context.Context, s *stage.Stage) (people map[string]subject, err error) {
 	people = map[string]subject{}
 	for _, role := range []string{"pace-view", "pace-edit", "pace-admin", "admin"} {
 		who := person(s.Name + "-" + role)
@@ -139,7 +138,7 @@ func bindPeople(ctx context.Context, s *stage.Stage) (people map[string]subject,
 			Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: who.user}},
 		}
 		if err := s.Client.Create(ctx, binding); err != nil {
-			return nil, nil, fmt.Errorf("giving %s a role: %w", who.user, err)
+			return nil, fmt.Errorf("giving %s a role: %w", who.user, err)
 		}
 	}
 	all := &rbacv1.ClusterRoleBinding{
@@ -149,9 +148,9 @@ func bindPeople(ctx context.Context, s *stage.Stage) (people map[string]subject,
 	}
 	people["platform"] = person(s.Name + "-platform")
 	if err := s.Client.Create(ctx, all); err != nil {
-		return nil, nil, fmt.Errorf("giving the platform's people a role: %w", err)
+		return nil, fmt.Errorf("giving the platform's people a role: %w", err)
 	}
-	return people, func() { _ = s.Client.Delete(context.WithoutCancel(ctx), all) }, nil
+	return people, nil
 }
 
 // row lists what an account may do, or may not.

@@ -21,19 +21,17 @@ import (
 	"github.com/pullpace/pace/test/ground"
 )
 
-// withoutPace runs a case on a cluster that has never seen Pace, with today's chart in a folder. Afterwards the plugin
-// removes what the case installed, and installs Pace for the next case.
-func withoutPace(ctx context.Context, s *stage.Stage, play func(chart string) error) (err error) {
+// thenUninstall plays with today's chart in a folder. Afterwards, the plugin must be able to remove whatever was installed.
+func thenUninstall(ctx context.Context, s *stage.Stage, play func(chart string) error) error {
 	chart, err := writeChart()
 	defer os.RemoveAll(chart)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.RemoveWithCRDs(ctx), s.Install(ctx, stage.Enforcing()...)) }()
-	if err := s.RemoveWithCRDs(ctx); err != nil {
+	if err := play(chart); err != nil {
 		return err
 	}
-	return play(chart)
+	return s.RemoveWithCRDs(ctx)
 }
 
 // helmRelease installs or upgrades the release, as docs/install.md does.
@@ -48,7 +46,7 @@ func checkMode(ctx context.Context, s *stage.Stage, want v1alpha1.Mode) error {
 
 // modeInGit applies the output of `helm template`, as Argo CD does. The mode must follow the value, even after an edit by hand.
 func modeInGit(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	return withoutPace(ctx, s, func(chart string) error {
+	return thenUninstall(ctx, s, func(chart string) error {
 		file := filepath.Join(s.Cluster.LogsDir(), s.Name+".yaml")
 		sync := func(mode v1alpha1.Mode) error {
 			out := s.Helm(ctx, "template", "pace", chart, "--kube-version", "1.37", "--set", "image="+s.Ground.Image(), "--set", "policy.mode="+string(mode))
@@ -77,7 +75,7 @@ func awaitGateActive(ctx context.Context, s *stage.Stage) error {
 // chartValues installs with a policy, and then changes the mode and moves the webhook to another port in the network of
 // the nodes. Pods must still be held. A rollback must restore the mode.
 func chartValues(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	return withoutPace(ctx, s, func(chart string) error {
+	return thenUninstall(ctx, s, func(chart string) error {
 		if err := helmRelease(ctx, s, chart, s.Ground.Image(), "--set", "policy.mode=Shadow").Tells(0, "in Shadow mode"); err != nil {
 			return err
 		}
@@ -135,33 +133,21 @@ func holdAService(ctx context.Context, s *stage.Stage) error {
 	return awaitHeld(ctx, s, "waits", stage.Nodes)
 }
 
-// lastHookVersion is the last version whose chart created the policy with a hook, so that no release owns it.
-const lastHookVersion = "0996a1be"
-
 // upgradedByPlugin installs a commit with its own plugin, and runs the plugin of today without a mode.
-func upgradedByPlugin(commit string) stage.Play {
-	return func(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-		earlier, err := s.Earlier(ctx, commit)
-		if err != nil {
+func upgradedByPlugin(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
+	return thenUninstall(ctx, s, func(string) error {
+		if err := earlier.Install(ctx, s.Ground); err != nil {
 			return err
 		}
-		return withoutPace(ctx, s, func(string) error {
-			if err := earlier.Install(ctx, s.Ground); err != nil {
-				return err
-			}
-			return upgradeLosesNothing(ctx, s, func() error { return s.Install(ctx) })
-		})
-	}
+		return upgradeLosesNothing(ctx, s, func() error { return s.Install(ctx) })
+	})
 }
 
 // upgradedByHelm upgrades with the values of the installation, whose mode is out of date. Then the release adopts the
-// policy as docs/upgrade-pace.md says, and changes its mode.
-func upgradedByHelm(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-	earlier, err := s.Earlier(ctx, lastHookVersion)
-	if err != nil {
-		return err
-	}
-	return withoutPace(ctx, s, func(chart string) error {
+// policy as docs/upgrade-pace.md says, and changes its mode. The earlier chart must be one that creates the policy with a
+// hook, so that no release owns it.
+func upgradedByHelm(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
+	return thenUninstall(ctx, s, func(chart string) error {
 		if err := helmRelease(ctx, s, earlier.Chart, earlier.Image, "--set", "mode=Shadow").Tells(0); err != nil {
 			return err
 		}
@@ -184,25 +170,19 @@ func upgradedByHelm(ctx context.Context, s *stage.Stage, _ *suite.Report) error 
 
 // upgradedWithItsPolicy upgrades a release that owns its policy: first with the values that Helm has stored, and then
 // with the defaults of today's chart.
-func upgradedWithItsPolicy(commit string) stage.Play {
-	return func(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
-		earlier, err := s.Earlier(ctx, commit)
-		if err != nil {
+func upgradedWithItsPolicy(ctx context.Context, s *stage.Stage, earlier ground.Earlier, _ *suite.Report) error {
+	return thenUninstall(ctx, s, func(chart string) error {
+		const values = "policy.mode=Enforce,policy.placement.rebalance=false"
+		if err := helmRelease(ctx, s, earlier.Chart, earlier.Image, "--set", values).Tells(0); err != nil {
 			return err
 		}
-		return withoutPace(ctx, s, func(chart string) error {
-			const values = "policy.mode=Enforce,policy.placement.rebalance=false"
-			if err := helmRelease(ctx, s, earlier.Chart, earlier.Image, "--set", values).Tells(0); err != nil {
-				return err
-			}
-			upgrade := func(flags ...string) error {
-				return errors.Join(helmRelease(ctx, s, chart, s.Ground.Image(), flags...).Tells(0), checkFindsRegistries(ctx, s, true))
-			}
-			return upgradeLosesNothing(ctx, s,
-				func() error { return upgrade("--reuse-values") },
-				func() error { return upgrade("--set", values) })
-		})
-	}
+		upgrade := func(flags ...string) error {
+			return errors.Join(helmRelease(ctx, s, chart, s.Ground.Image(), flags...).Tells(0), checkFindsRegistries(ctx, s, true))
+		}
+		return upgradeLosesNothing(ctx, s,
+			func() error { return upgrade("--reuse-values") },
+			func() error { return upgrade("--set", values) })
+	})
 }
 
 // upgradeLosesNothing edits the policy by hand, has pods wait, and runs the steps of an upgrade. After each step the

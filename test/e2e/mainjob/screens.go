@@ -77,16 +77,7 @@ func oneScreen(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if took > reasonWithin {
 		return fmt.Errorf("every pod had its Reason %s after the last was created, want %s at most", took, reasonWithin)
 	}
-	if err := checkScreen(s, page.Stdout, s.Kubectl(ctx, "pace", "status", "-o", "wide").Stdout); err != nil {
-		return err
-	}
-	for _, space := range spaces {
-		err = errors.Join(err, space.Clear(ctx))
-	}
-	for _, space := range spaces {
-		err = errors.Join(err, space.ClearAway(ctx))
-	}
-	return err
+	return checkScreen(s, page.Stdout, s.Kubectl(ctx, "pace", "status", "-o", "wide").Stdout)
 }
 
 // createCrowd creates the workloads, and returns their namespaces.

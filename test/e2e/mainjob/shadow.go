@@ -71,7 +71,7 @@ func shadowed(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if _, err := enforced.AwaitCharged(ctx, chargedPerStage); err != nil {
 		return err
 	}
-	return errors.Join(enforced.CheckNoneRefused(), enforced.CheckCharged(chargedPerStage), checkNeverHeld(ctx, s), enforced.Clear(ctx))
+	return errors.Join(enforced.CheckNoneRefused(), enforced.CheckCharged(chargedPerStage), checkNeverHeld(ctx, s))
 }
 
 // chargedPerStage is what the registry charges on each stage: the warm-up and a wave.

@@ -12,10 +12,8 @@ import (
 
 // grantNodeRole gives the controller the optional role for nodes, and leaves node holds off. Without the role, RBAC would
 // refuse the threat model's attempts on nodes before the admission policy sees them.
-func grantNodeRole(lab *stage.Lab) func(context.Context) error {
-	return func(ctx context.Context) error {
-		return lab.Install(ctx, append(stage.Enforcing(), "--node-waves")...) // it keeps the existing policy's setting
-	}
+func grantNodeRole(ctx context.Context, lab *stage.Lab) error {
+	return lab.Install(ctx, append(stage.Enforcing(), "--node-waves")...) // it keeps the existing policy's setting
 }
 
 // threatModel tries everything that the threat model says an account cannot do.

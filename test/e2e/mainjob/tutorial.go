@@ -42,7 +42,7 @@ func tutorialSteps(page string) (steps []tutorialStep) {
 
 // followTutorial runs the commands of the tutorial as written, on a cluster without Pace. Like a reader, it sets only the
 // page's two variables.
-func followTutorial(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
+func followTutorial(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	tree, err := release.Find(ctx)
 	if err != nil {
 		return err
@@ -68,10 +68,6 @@ func followTutorial(ctx context.Context, s *stage.Stage, _ *suite.Report) (err e
 	env := append(s.Command(ctx).Env, "PACE_REPOSITORY="+ground.Infra, "REGISTRY="+s.Host.Name(),
 		"HTTPS_PROXY="+proxy, "NO_PROXY="+apiServer(s), "SSL_CERT_FILE="+authority)
 
-	defer func() { err = errors.Join(err, s.Install(context.WithoutCancel(ctx), stage.Enforcing()...)) }()
-	if err := s.Kubectl(ctx, "pace", "uninstall", "--crds").Tells(0); err != nil {
-		return err
-	}
 	checks := tutorial{own: &stage.Stage{Lab: s.Lab, Name: "pace-tutorial", Host: s.Host}, neighbour: s, authority: authority}.checks()
 	for _, step := range tutorialSteps(string(page)) {
 		bash := exec.CommandContext(ctx, "bash", "-euc", step.script)

@@ -27,25 +27,21 @@ var sharedAccount = stage.Options{
 // twoClusters rolls out in two clusters at once. Their controllers know nothing of each other and
 // share one account. Together they need one and a half times the limit, so both would be refused if
 // each used all that it reads.
-func (b *builder) twoClusters(name string) suite.Case {
-	c := b.newCase(name, sharedAccount, func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-		began := time.Now()
-		other, err := b.secondCluster(ctx)
-		if err != nil {
-			return err
-		}
-		r.Note("second_up_s", int(time.Since(began).Seconds()))
-		twin, err := s.Beside(ctx, other)
-		if err != nil {
-			return err
-		}
-		if err := rollOutInBoth(ctx, s, twin, r); err != nil {
-			return fmt.Errorf("%w\nthe second cluster:\n%s", err, other.Evidence(context.WithoutCancel(ctx), s.Name))
-		}
-		return twin.Clear(ctx)
-	})
-	c.Lane = secondLane
-	return c
+func twoClusters(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	began := time.Now()
+	other, err := s.Second(ctx)
+	if err != nil {
+		return err
+	}
+	r.Note("second_up_s", int(time.Since(began).Seconds()))
+	twin, err := s.Beside(ctx, other)
+	if err != nil {
+		return err
+	}
+	if err := rollOutInBoth(ctx, s, twin, r); err != nil {
+		return fmt.Errorf("%w\nthe second cluster:\n%s", err, other.Evidence(context.WithoutCancel(ctx), s.Name))
+	}
+	return nil
 }
 
 // rollOutInBoth rolls out one half on each of two stages that share an account.

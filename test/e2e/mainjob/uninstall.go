@@ -19,7 +19,7 @@ import (
 )
 
 // uninstall removes Pace while pods wait and a workload is paused. It searches every object of the
-// cluster for what is left, and then uses a command that needs Pace. It must be the last case.
+// cluster for what is left, and then uses a command that needs Pace.
 func uninstall(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if err := s.Create(ctx, ground.Deployment(s.Name, "app", stage.Unmetered, 1)); err != nil {
 		return err
@@ -76,7 +76,6 @@ func uninstall(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if out.Code != 0 {
 		return errors.Join(err, fmt.Errorf("uninstalling with CRDs: %s", out))
 	}
-	s.Options.NoBudget = true // it was deleted with its CRD
 	return errors.Join(err, s.NothingLeft(ctx, func(stage.Finding) bool { return false }))
 }
 

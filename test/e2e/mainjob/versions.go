@@ -16,6 +16,7 @@ import (
 
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/ground"
 )
 
 const nextVersion = "v0.0.0-next"
@@ -55,26 +56,9 @@ func upgraded(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(pulls))
 }
 
-// firstVersion is the commit of the first version that people may run. Every later version must
-// understand its marks on objects, and the reverse.
-const firstVersion = "644fd24"
-
-// storedFormatVersion is the last commit whose stored objects must open whole.
-const storedFormatVersion = "4e9af97f"
-
-func backAndForthTo(commit string) stage.Play {
-	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-		return backAndForth(ctx, s, r, commit)
-	}
-}
-
 // backAndForth installs an earlier version and then today's again while pods wait. No pod may start
 // before there are pulls, whichever version held it. Afterwards all must start.
-func backAndForth(ctx context.Context, s *stage.Stage, r *suite.Report, commit string) error {
-	earlier, err := s.Earlier(ctx, commit)
-	if err != nil {
-		return err
-	}
+func backAndForth(ctx context.Context, s *stage.Stage, earlier ground.Earlier, r *suite.Report) error {
 	v := &versions{rollouts: &rollouts{Stage: s, before: map[string]appsv1.DeploymentSpec{}}, held: map[types.UID]bool{}}
 	batches := []string{"today", "earlier"}
 	for _, batch := range batches {

@@ -49,10 +49,7 @@ func allNew(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	group, booting := errgroup.WithContext(ctx)
 	for i, machine := range stage.Machines(machines) {
 		machine.Name, machine.Taints = fmt.Sprintf("%s-%d", s.Name, i+1), []string{v1alpha1.Taint + ":NoSchedule"}
-		group.Go(func() error {
-			_, err := s.Cluster.AddNode(booting, machine)
-			return err
-		})
+		group.Go(func() error { return s.AddNode(booting, machine) })
 	}
 	if err := group.Wait(); err != nil {
 		return err

@@ -64,7 +64,7 @@ func whileDown(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		return err
 	}
 	r.Note("freed_after", time.Since(began).Round(time.Second))
-	return f.finish(ctx, s.CheckNoneRefused())
+	return s.CheckNoneRefused()
 }
 
 // leftHeld stops the controller while nodes are held, and adds a node that has the taint from the
@@ -85,11 +85,8 @@ func leftHeld(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	r.Note("freed_after", time.Since(began).Round(time.Second))
 	err = errors.Join(err, f.awaitJoined(ctx, tainted))
 	r.Note("all_after", time.Since(began).Round(time.Second))
-	return f.finish(ctx, err, back(), s.Resume(ctx), s.CheckNoneRefused(), s.CheckCharged(5))
+	return errors.Join(err, back(), s.Resume(ctx), s.CheckNoneRefused(), s.CheckCharged(5))
 }
-
-// backWithin is how long replicas may take to start. It only stops a case that hangs.
-const backWithin = 5 * time.Minute
 
 // removeController stops the controller and waits until it is gone. back starts it again.
 func removeController(ctx context.Context, s *stage.Stage) (back func() error, err error) {
@@ -104,9 +101,6 @@ func removeController(ctx context.Context, s *stage.Stage) (back func() error, e
 	}
 	err = s.ControllerGone(ctx)
 	return func() error {
-		// This must work even if the time of the case is up: others need the controller.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), backWithin)
-		defer cancel()
 		return errors.Join(scale(ctx, "2"), s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer"))
 	}, err
 }

@@ -31,37 +31,28 @@ type growingPool struct {
 
 // autoscalerLater starts a cluster-autoscaler that does not know the taint, while a node is held and pods wait for nodes. The
 // control is the same pool on a registry without a PullBudget, whose nodes Pace never holds.
-func (b *builder) autoscalerLater(program string) stage.Play {
-	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-		if err := installWithNodeWaves(ctx, s); err != nil {
-			return err
-		}
-		control, err := (&scene{Stage: s}).unpaced(ctx)
-		if err != nil {
-			return err
-		}
-		paced := newGrowingPool(&scene{Stage: s})
-		alone := newGrowingPool(control)
-		if err := s.Cluster.AddMachineKinds(ctx); err != nil {
-			return err
-		}
-		clouds, running := errgroup.WithContext(ctx)
-		running, stopClouds := context.WithCancel(running)
-		defer stopClouds()
-		for _, pool := range []*growingPool{paced, alone} {
-			if err := pool.create(ctx); err != nil {
-				return err
-			}
-			clouds.Go(func() error { return pool.group.run(running) })
-		}
-		err = growBesideNewAutoscaler(running, program, paced, alone)
-		stopClouds()
-		err = errors.Join(err, clouds.Wait(), comparePools(ctx, paced, alone, r))
-		if err := errors.Join(err, evenAfterTimeout(ctx, b.lab.Cluster.StopClusterAutoscaler)); err != nil {
-			return err
-		}
-		return errors.Join(paced.group.fleet.clear(ctx), alone.group.fleet.clear(ctx), control.Clear(ctx))
+func autoscalerLater(ctx context.Context, s *stage.Stage, r *suite.Report) error {
+	control, err := (&scene{Stage: s}).unpaced(ctx)
+	if err != nil {
+		return err
 	}
+	paced := newGrowingPool(&scene{Stage: s})
+	alone := newGrowingPool(control)
+	if err := s.Cluster.AddMachineKinds(ctx); err != nil {
+		return err
+	}
+	clouds, running := errgroup.WithContext(ctx)
+	running, stopClouds := context.WithCancel(running)
+	defer stopClouds()
+	for _, pool := range []*growingPool{paced, alone} {
+		if err := pool.create(ctx); err != nil {
+			return err
+		}
+		clouds.Go(func() error { return pool.group.run(running) })
+	}
+	err = growBesideNewAutoscaler(running, paced, alone)
+	stopClouds()
+	return errors.Join(err, clouds.Wait(), comparePools(ctx, paced, alone, r))
 }
 
 func newGrowingPool(s *scene) *growingPool {
@@ -86,11 +77,11 @@ func (p *growingPool) addDemand(ctx context.Context) error {
 	return errors.Join(f.awaitJoined(ctx, f.warm), f.addNodes(ctx, f.namesOf("new", 1), 0), p.Create(ctx, d))
 }
 
-func growBesideNewAutoscaler(ctx context.Context, program string, paced, alone *growingPool) error {
+func growBesideNewAutoscaler(ctx context.Context, paced, alone *growingPool) error {
 	if err := errors.Join(alone.addDemand(ctx), paced.addDemand(ctx), paced.group.fleet.awaitHeld(ctx, 1)); err != nil {
 		return err
 	}
-	if err := paced.Cluster.StartClusterAutoscaler(ctx, program); err != nil {
+	if err := paced.Cluster.StartClusterAutoscaler(ctx, clusterAutoscaler()); err != nil {
 		return err
 	}
 	const pods = firstPoolNodes + 1 + addedPoolNodes

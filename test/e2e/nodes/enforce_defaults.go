@@ -38,7 +38,7 @@ func defaultsStayInside(ctx context.Context, s *stage.Stage, r *suite.Report) er
 	}
 	writes, err := checkWritesStayInside(s)
 	r.Note("writes_inside", writes)
-	return f.finish(ctx, err, checkEventsStayInside(ctx, s), other.Clear(ctx))
+	return errors.Join(err, checkEventsStayInside(ctx, s))
 }
 
 // startTrouble returns when pulls fail for the pods of a rollout, for those of a missing image, and on new nodes.

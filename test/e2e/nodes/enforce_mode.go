@@ -36,9 +36,6 @@ func controllerRuns(context.Context, *stage.Stage) (back func() error, err error
 // ended at the moment when the command returns.
 func leftMidHold(mode string, disturb func(context.Context, *stage.Stage) (back func() error, err error), says ...string) stage.Play {
 	return func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-		if err := installWithNodeWaves(ctx, s); err != nil {
-			return err
-		}
 		f, err := newFleet(ctx, s, stage.Limit)
 		if err != nil {
 			return err
@@ -59,8 +56,7 @@ func leftMidHold(mode string, disturb func(context.Context, *stage.Stage) (back 
 			return err
 		}
 		// A controller that has just started has not finished a scheduling cycle yet.
-		err = s.Says(ctx, 0, []string{s.Name, "any new node of the cluster", "is now in Enforce mode"}, "pace", "mode", "enforce")
-		return f.finish(ctx, err)
+		return s.Says(ctx, 0, []string{s.Name, "any new node of the cluster", "is now in Enforce mode"}, "pace", "mode", "enforce")
 	}
 }
 

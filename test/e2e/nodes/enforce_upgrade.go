@@ -17,19 +17,14 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/ground"
 	"github.com/pullpace/pace/test/registry"
 )
 
-// earlierInstallation is a version of Pace, with the flags that make it hold nodes.
-type earlierInstallation struct {
-	version string
-	flags   []string
-}
-
 // upgradedMidHold upgrades the installation while pods and nodes wait. They wait for a declared limit, so only Pace's own record
 // tells that the quota is spent. A second registry has a measured limit.
-func (e earlierInstallation) upgradedMidHold(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-	if err := e.install(ctx, s); err != nil {
+func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier, r *suite.Report) error {
+	if err := installEarlier(ctx, s, earlier); err != nil {
 		return err
 	}
 	silent, learned, err := learnLimit(ctx, s)
@@ -54,7 +49,7 @@ func (e earlierInstallation) upgradedMidHold(ctx context.Context, s *stage.Stage
 		return err
 	}
 
-	upgrade := s.Kubectl(ctx, append([]string{"pace", "install", "--image", s.Ground.Image()}, e.flags...)...)
+	upgrade := s.Kubectl(ctx, "pace", "install", "--image", s.Ground.Image(), "--node-waves")
 	r.Note("install", upgrade.Took.Round(time.Second))
 	if err := upgrade.Tells(0, "Enforce", "node holds are on, and apply to all nodes"); err != nil {
 		return err
@@ -80,22 +75,12 @@ func (e earlierInstallation) upgradedMidHold(ctx context.Context, s *stage.Stage
 	if err := errors.Join(f.CheckCharged(stage.Limit), checkStillLearned(ctx, silent, learned)); err != nil {
 		return err
 	}
-	if err := releaseAll(ctx, f, nodes, spent); err != nil {
-		return err
-	}
-	return errors.Join(f.clear(ctx), f.Clear(ctx), silent.Clear(ctx))
+	return releaseAll(ctx, f, nodes, spent)
 }
 
-// install replaces Pace with a new installation of that version.
-func (e earlierInstallation) install(ctx context.Context, s *stage.Stage) error {
-	earlier, err := s.Earlier(ctx, e.version)
-	if err != nil {
-		return err
-	}
-	if err := s.RemoveWithCRDs(ctx); err != nil {
-		return err
-	}
-	if err := earlier.Install(ctx, s.Ground, append([]string{"--enforce"}, e.flags...)...); err != nil {
+// installEarlier installs a version with node holds.
+func installEarlier(ctx context.Context, s *stage.Stage, earlier ground.Earlier) error {
+	if err := earlier.Install(ctx, s.Ground, "--enforce", "--node-waves"); err != nil {
 		return err
 	}
 	s.FavourControllers(ctx)

@@ -11,11 +11,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/test/cluster"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
 
@@ -65,19 +63,9 @@ const (
 
 // newNode returns a node as it registers.
 func (f *fleet) newNode(name string) *corev1.Node {
-	room := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("4"), corev1.ResourceMemory: resource.MustParse("16Gi"), corev1.ResourcePods: resource.MustParse("110")}
-	n := &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
-			cluster.LabelUnrun: cluster.LabelUnrunValue, corev1.LabelHostname: name, labelGroup: f.Name,
-			corev1.LabelOSStable: "linux", corev1.LabelArchStable: "amd64",
-		}, Annotations: map[string]string{cluster.AnnotationReadyAfter: f.startsIn.String()}},
-		Spec:   corev1.NodeSpec{Taints: []corev1.Taint{{Key: stage.PoolTaint, Value: f.Name, Effect: corev1.TaintEffectNoSchedule}}},
-		Status: corev1.NodeStatus{Capacity: room, Allocatable: room},
-	}
-	n.Status.NodeInfo.BootID = name + "-1"
-	// Kubelets set this condition too. Without it Kubernetes would remove the taint of a node that
-	// is not ready at once.
-	n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionFalse, Reason: "KubeletNotReady", LastHeartbeatTime: metav1.Now(), LastTransitionTime: metav1.Now()}}
+	n := stage.FakeNode(name, f.startsIn)
+	n.Labels[labelGroup] = f.Name
+	n.Spec.Taints = []corev1.Taint{{Key: stage.PoolTaint, Value: f.Name, Effect: corev1.TaintEffectNoSchedule}}
 	if slices.Contains(f.warm, name) {
 		n.Status.Phase, n.Status.Images = corev1.NodeRunning, []corev1.ContainerImage{{Names: []string{f.Image(stage.Agent)}, SizeBytes: 1 << 20}}
 		n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastHeartbeatTime: metav1.Now(), LastTransitionTime: metav1.Now()}}
@@ -131,19 +119,4 @@ func (f *fleet) awaitHeld(ctx context.Context, want int) error {
 		names := f.record.names(f.record.held)
 		return len(names) >= want, fmt.Sprintf("%d are: %v", len(names), names), nil
 	})
-}
-
-// finish removes the nodes of the fleet. If there was an error it leaves them for inspection.
-func (f *fleet) finish(ctx context.Context, found ...error) error {
-	if err := errors.Join(found...); err != nil {
-		return err
-	}
-	return f.clear(ctx)
-}
-
-func (f *fleet) clear(ctx context.Context) error {
-	if out := f.Kubectl(ctx, "delete", "nodes", "-l", labelGroup+"="+f.Name, "--wait=false"); out.Code != 0 {
-		return errors.New(out.String())
-	}
-	return nil
 }

@@ -6,65 +6,36 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/pullpace/pace/test/cluster"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// guardCase returns a case that runs the same scale-up in two pools at once, with Pace and without. It runs alone, because it
-// turns node holds off, and because Pace takes a cluster-autoscaler to serve every pool.
-func (b *builder) guardCase(name string, c guardCluster) suite.Case {
-	program := os.Getenv(cluster.ClusterAutoscalerVariable)
-	play := func(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
-		defer func() { err = errors.Join(err, evenAfterTimeout(ctx, b.holdNodes)) }()
+// guardCase returns a case that runs the same scale-up in two pools at once, with Pace and without.
+func guardCase(name string, c guardCluster) stage.Case {
+	play := func(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		if err := stopHoldingNodes(ctx, s); err != nil {
 			return err
 		}
 		if c.autoscalerNamespace != "" {
-			if err := s.AddAutoscalerPod(ctx, c.autoscalerNamespace); err != nil {
-				return err
-			}
-			defer func() {
-				remove := func(ctx context.Context) error { return s.RemoveAutoscalerPod(ctx, c.autoscalerNamespace) }
-				err = errors.Join(err, evenAfterTimeout(ctx, remove))
-			}()
-			if err := s.LetAutoscalerUpdateNodes(ctx, c.autoscalerNamespace); err != nil {
+			if err := errors.Join(s.AddAutoscalerPod(ctx, c.autoscalerNamespace), s.LetAutoscalerUpdateNodes(ctx, c.autoscalerNamespace)); err != nil {
 				return err
 			}
 		}
 		if c.usesClusterAutoscaler {
-			if err := s.Cluster.StartClusterAutoscalerIn(ctx, program, c.statusNamespace()); err != nil {
+			if err := s.Cluster.StartClusterAutoscalerIn(ctx, clusterAutoscaler(), c.statusNamespace()); err != nil {
 				return err
 			}
-			defer func() { err = errors.Join(err, evenAfterTimeout(ctx, b.stopClusterAutoscaler)) }()
 		}
 		return compareScaleUps(ctx, &scene{Stage: s}, c, r)
 	}
-	out := aloneCase(withMorePatience(b.fleetCase(name, stage.Options{Limit: c.limit, Window: guardWindow}, play)))
-	if c.usesClusterAutoscaler && program == "" {
-		out.Lacks = "the path of cluster-autoscaler in " + cluster.ClusterAutoscalerVariable
+	guarded := stage.NewCase(name, stage.Options{Limit: c.limit, Window: guardWindow}, play).Within(severalWindows).Nightly()
+	if c.usesClusterAutoscaler {
+		return needsClusterAutoscaler(guarded)
 	}
-	return out
-}
-
-// stopClusterAutoscaler returns when Pace knows that it is gone.
-func (b *builder) stopClusterAutoscaler(ctx context.Context) error {
-	if err := b.lab.Cluster.StopClusterAutoscaler(ctx); err != nil {
-		return err
-	}
-	return stage.Pass(ctx, paceReadsStatusWithin)
-}
-
-// evenAfterTimeout restores something that later cases rely on.
-func evenAfterTimeout(ctx context.Context, restore func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
-	defer cancel()
-	return restore(ctx)
+	return guarded
 }
 
 func stopHoldingNodes(ctx context.Context, s *stage.Stage) error {
@@ -87,11 +58,7 @@ func compareScaleUps(ctx context.Context, s *scene, c guardCluster, r *suite.Rep
 	err = errors.Join(paced.simulate(ctx), alone.simulate(ctx))
 	r.Note("paced", paced.outcome)
 	r.Note("alone", alone.outcome)
-	// The throttled pods of the control would keep the cluster busy, so it goes even after a failure.
-	if err := errors.Join(err, paced.statusErr, checkGain(paced.outcome, alone.outcome), control.Clear(ctx), alone.removePool(ctx)); err != nil {
-		return err
-	}
-	return paced.removePool(ctx)
+	return errors.Join(err, paced.statusErr, checkGain(paced.outcome, alone.outcome))
 }
 
 // runTogether starts the scale-ups at the same time, and measures them at the same time, because throttled pods collect 429s for

@@ -63,13 +63,6 @@ func (r *guardRun) addPool(ctx context.Context) error {
 	return r.addNodePool(ctx)
 }
 
-func (r *guardRun) removePool(ctx context.Context) error {
-	if r.group != nil {
-		return r.group.fleet.clear(ctx)
-	}
-	return r.clear(ctx, nil)
-}
-
 // startServices returns when the first pods run.
 func (r *guardRun) startServices(ctx context.Context) error {
 	if r.group != nil {

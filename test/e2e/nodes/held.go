@@ -61,7 +61,7 @@ func joinInWaves(ctx context.Context, s *stage.Stage, r *suite.Report, meanwhile
 	if robbed := f.record.names(f.record.lostTaint); len(robbed) > 0 {
 		wrong = errors.Join(wrong, fmt.Errorf("taints of others went from %v", robbed))
 	}
-	return f.finish(ctx, wrong, s.CheckNoneRefused(), s.CheckCharged(pulls))
+	return errors.Join(wrong, s.CheckNoneRefused(), s.CheckCharged(pulls))
 }
 
 // nodesUnheld is the control. Without a PullBudget nodes are not held, and their pulls are refused.
@@ -81,7 +81,7 @@ func nodesUnheld(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	if wore := f.record.names(f.record.tainted); len(wore) > 0 {
 		return fmt.Errorf("%v were held for a registry without a PullBudget", wore)
 	}
-	return f.clear(ctx)
+	return nil
 }
 
 // heldFleet returns a fleet with a paused account and n new nodes that are held. The pool has
@@ -128,7 +128,7 @@ func editedTaint(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		}
 		return !nodeHeld(&n) && slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == other }), fmt.Sprint(n.Spec.Taints), nil
 	})
-	return f.finish(ctx, err, f.awaitJoined(ctx, names[2:]), s.CheckNoneRefused())
+	return errors.Join(err, f.awaitJoined(ctx, names[2:]), s.CheckNoneRefused())
 }
 
 // rebooted reboots a known node. Pace must not treat it as new.
@@ -173,7 +173,7 @@ func rebooted(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	if wore := f.record.names(f.record.tainted); len(wore) != 1 || wore[0] != fresh[0] {
 		err = fmt.Errorf("%v were held, want %v: a node that boots again is not new", wore, fresh)
 	}
-	return f.finish(ctx, err, s.Resume(ctx), f.awaitJoined(ctx, fresh), s.CheckNoneRefused())
+	return errors.Join(err, s.Resume(ctx), f.awaitJoined(ctx, fresh), s.CheckNoneRefused())
 }
 
 // allLetGo frees all held nodes by one command.
@@ -185,7 +185,7 @@ func allLetGo(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	if out := s.Kubectl(ctx, "pace", "release", "--all", "--now", "--reason", "we cannot wait"); out.Code != 0 {
 		return fmt.Errorf("letting all go: %s", out)
 	}
-	return f.finish(ctx, f.awaitJoined(ctx, f.namesOf("new", 3)))
+	return f.awaitJoined(ctx, f.namesOf("new", 3))
 }
 
 // manyNodes registers 500 nodes within a minute, slowly enough for the limit. All must join and
@@ -207,7 +207,7 @@ func manyNodes(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	}
 	r.Note("joined", time.Since(began).Round(time.Second))
 	r.Note("held", len(f.record.names(f.record.tainted)))
-	return f.finish(ctx, s.CheckNoneRefused(), s.CheckCharged(manyNodesCount))
+	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(manyNodesCount))
 }
 
 // manyNodesCount is how many nodes register within a minute.

@@ -15,7 +15,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
-	"github.com/pullpace/pace/test/cluster"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
@@ -38,10 +37,7 @@ func kubeletsJoin(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		machine.Name = names[i]
 		machine.Labels = map[string]string{labelGroup: s.Name}
 		machine.Taints = []string{stage.PoolTaint + "=" + s.Name + ":NoSchedule", v1alpha1.Taint + ":NoSchedule"}
-		group.Go(func() error {
-			_, err := s.Cluster.AddNode(booting, machine)
-			return err
-		})
+		group.Go(func() error { return s.AddNode(booting, machine) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
@@ -53,10 +49,7 @@ func kubeletsJoin(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if wore := f.record.names(f.record.tainted); len(wore) != kubeletNodes {
 		return fmt.Errorf("%v registered with the taint, want all %d", wore, kubeletNodes)
 	}
-	if err := errors.Join(s.CheckNoneRefused(), s.CheckCharged(kubeletNodes)); err != nil {
-		return err
-	}
-	return f.finish(ctx, powerOff(ctx, s.Cluster, names))
+	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(kubeletNodes))
 }
 
 // kubeletHeld adds a node with a real kubelet but without the taint, while nothing is left. Pace
@@ -71,7 +64,7 @@ func kubeletHeld(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	machine := stage.Machines(1)[0]
 	machine.Name, machine.Labels, machine.Taints = name[0], map[string]string{labelGroup: s.Name}, []string{stage.PoolTaint + "=" + s.Name + ":NoSchedule"}
 	machine.Network = func(ctx context.Context) error { return f.awaitHeld(ctx, 1) }
-	if _, err := s.Cluster.AddNode(ctx, machine); err != nil {
+	if err := s.AddNode(ctx, machine); err != nil {
 		return err
 	}
 	var n corev1.Node
@@ -88,19 +81,5 @@ func kubeletHeld(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		return err
 	}
 	r.Note("let_go_after", time.Since(began).Round(time.Second))
-	return f.finish(ctx, s.CheckNoneRefused(), s.CheckCharged(1), powerOff(ctx, s.Cluster, name))
-}
-
-// powerOff kills the nodes.
-func powerOff(ctx context.Context, c *cluster.Cluster, names []string) error {
-	for _, name := range names {
-		n := c.Node(name)
-		if n == nil {
-			return fmt.Errorf("there is no node %q", name)
-		}
-		if err := n.Kill(ctx); err != nil {
-			return err
-		}
-	}
-	return nil
+	return errors.Join(s.CheckNoneRefused(), s.CheckCharged(1))
 }

@@ -25,8 +25,7 @@ func (f *fleet) bind(ctx context.Context, mutation string) error {
 }
 
 // labelledOnUpdate binds a policy that gives a node a new label on every update. Held nodes must join within a minute.
-func labelledOnUpdate(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
-	defer func() { err = errors.Join(err, s.Unbind(ctx)) }()
+func labelledOnUpdate(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	f, err := heldFleet(ctx, s, 3)
 	if err != nil {
 		return err
@@ -39,13 +38,12 @@ func labelledOnUpdate(ctx context.Context, s *stage.Stage, r *suite.Report) (err
 	defer cancel()
 	err = f.awaitJoined(within, f.namesOf("new", 3))
 	r.Note("joined_after", time.Since(began).Round(time.Second))
-	return f.finish(ctx, err, s.CheckNoneRefused())
+	return errors.Join(err, s.CheckNoneRefused())
 }
 
 // taintDenied binds a policy that denies every update of a node by Pace. `status` must print a command that frees the
 // held node, and no further node may be held, even once the policy would allow the taint.
-func taintDenied(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
-	defer func() { err = errors.Join(err, s.Unbind(ctx)) }()
+func taintDenied(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 	f, err := heldFleet(ctx, s, 1)
 	if err != nil {
 		return err
@@ -69,7 +67,7 @@ func taintDenied(ctx context.Context, s *stage.Stage, _ *suite.Report) (err erro
 	if err := errors.Join(s.Unbind(ctx), s.Pause(ctx), f.addNodes(ctx, later, 0), f.awaitJoined(ctx, later)); err != nil {
 		return err
 	}
-	return f.finish(ctx, f.awaitCondition(ctx, later[0], "suspended node holds"))
+	return f.awaitCondition(ctx, later[0], "suspended node holds")
 }
 
 // awaitCondition waits until a condition of a node has these words.

@@ -65,17 +65,6 @@ spec:
 `, s.Name, stage.PoolTaint, startup, instanceType, strings.Join(poolZones(), ", ")))
 }
 
-// clear deletes the NodePool and its nodes. After a failure it leaves them for inspection.
-func (s *scene) clear(ctx context.Context, failed error) error {
-	if failed != nil {
-		return nil
-	}
-	if out := s.Kubectl(ctx, "delete", "nodepool", s.Name, "--wait=false"); out.Code != 0 {
-		return fmt.Errorf("removing a NodePool: %s", out)
-	}
-	return nil
-}
-
 // CPU requests: a node of the pool has room for one or three. Karpenter reserves a tenth of one of
 // the 4 CPUs.
 const (

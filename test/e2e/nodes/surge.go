@@ -145,15 +145,15 @@ func (s *scene) unpaced(ctx context.Context) (*scene, error) {
 }
 
 // surgeAlone repeats a surge without Pace, in a pool of its own.
-func (s *scene) surgeAlone(ctx context.Context, services int) (control *scene, o surgeOutcome, err error) {
-	if control, err = s.unpaced(ctx); err != nil {
-		return nil, o, err
+func (s *scene) surgeAlone(ctx context.Context, services int) (surgeOutcome, error) {
+	control, err := s.unpaced(ctx)
+	if err != nil {
+		return surgeOutcome{}, err
 	}
 	if err := control.addPool(ctx, nil); err != nil {
-		return nil, o, err
+		return surgeOutcome{}, err
 	}
-	o, err = control.surge(ctx, services)
-	return control, o, err
+	return control.surge(ctx, services)
 }
 
 // surged grows 20 services on a short quota, with Pace and without. The simulator must foresee the pulls without Pace within a third.
@@ -164,7 +164,7 @@ func surged(ctx context.Context, s *scene, r *suite.Report) error {
 	if err != nil {
 		return err
 	}
-	control, alone, err := s.surgeAlone(ctx, services)
+	alone, err := s.surgeAlone(ctx, services)
 	r.Note("alone", alone)
 	simulated, simulationErr := simulatedPulls(ctx, services)
 	r.Note("simulated_pulls", simulated)
@@ -176,7 +176,7 @@ func surged(ctx context.Context, s *scene, r *suite.Report) error {
 	case !isWithinAThird(simulated, alone.pulls):
 		return fmt.Errorf("the simulator has %d pulls without Pace, want %d within a third", simulated, alone.pulls)
 	}
-	return errors.Join(control.Clear(ctx), control.clear(ctx, nil))
+	return nil
 }
 
 func simulatedPulls(ctx context.Context, services int) (int, error) {
@@ -237,7 +237,7 @@ func surgeIgnored(ctx context.Context, s *scene, r *suite.Report) error {
 	if err != nil {
 		return err
 	}
-	control, alone, err := s.surgeAlone(ctx, fewServices)
+	alone, err := s.surgeAlone(ctx, fewServices)
 	r.Note("alone", alone)
 	// Pace waits once for an answer to its marks, and once for an answer to the released pods.
 	allowed := alone.meanWait + 2*claimWithin + slowestBoot - fastestBoot
@@ -249,7 +249,7 @@ func surgeIgnored(ctx context.Context, s *scene, r *suite.Report) error {
 	case paced.throttled > 0 || paced.meanWait > allowed:
 		return fmt.Errorf("with Pace %s and without %s, want no 429 and a wait of at most %s", paced, alone, allowed)
 	}
-	return errors.Join(control.Clear(ctx), control.clear(ctx, nil))
+	return nil
 }
 
 // awaitState waits until kubectl pace status shows the pool in a state. It gives up after the time in which a node boots, because

@@ -32,10 +32,7 @@ func surgedOnKubelets(ctx context.Context, s *scene, r *suite.Report) error {
 		machine.Name = names[i]
 		machine.Labels = map[string]string{labelGroup: s.Name}
 		machine.Taints = []string{stage.PoolTaint + "=" + s.Name + ":NoSchedule", booting}
-		group.Go(func() error {
-			_, err := s.Cluster.AddNode(starting, machine)
-			return err
-		})
+		group.Go(func() error { return s.AddNode(starting, machine) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
@@ -61,10 +58,7 @@ func surgedOnKubelets(ctx context.Context, s *scene, r *suite.Report) error {
 	if err == nil && (paced.throttled > 0 || alone.throttled == 0 || paced.pulls >= alone.pulls) {
 		err = fmt.Errorf("with Pace %s and without %s, want fewer pulls, and 429s only without", paced, alone)
 	}
-	if err != nil {
-		return err
-	}
-	return f.finish(ctx, control.Clear(ctx), powerOff(ctx, s.Cluster, names))
+	return err
 }
 
 // surgeOnto runs the services on the nodes that are like one node.

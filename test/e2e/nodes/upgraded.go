@@ -66,7 +66,7 @@ func upgraded(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		wrong = errors.Join(wrong, fmt.Errorf("%d pods run on new nodes, and %d were ready at the worst moment; want %d and %d", moved, least, upgradedNodes, upgradedNodes-mayMiss))
 	}
 	// The pods pulled once on the old nodes.
-	return f.finish(ctx, wrong, s.CheckNoneRefused(), s.CheckCharged(upgradedNodes+upgradedNodes*eachNode))
+	return errors.Join(wrong, s.CheckNoneRefused(), s.CheckCharged(upgradedNodes+upgradedNodes*eachNode))
 }
 
 // serve runs a pod on each node of the fleet, and returns when all are ready.

@@ -3,51 +3,44 @@
 package ordinary
 
 import (
-	"context"
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/test/e2e/stage"
-	"github.com/pullpace/pace/test/e2e/suite"
 )
 
 // nodes is enough for Pace to suspect a registry, which takes pulls on six nodes at once.
 const nodes = 8
 
-// Plan returns the suite. The cases that measure a time or restart the controller run alone.
-func Plan(lab *stage.Lab) stage.Plan {
-	return stage.Plan{Machines: nodes, Cases: []suite.Case{
-		HealthyRegistry(lab),
-		FreeSlots(lab),
-		newCase(lab, "tasks", onePullLeft(), startTasks),
-		newCase(lab, "tasks-on-a-full-node", onePullLeft(), startTasksBesideAFullNode),
-		newCase(lab, "tasks-with-ample-quota", stage.Options{Limit: 10_000, Window: time.Hour}, startTasksWithAmpleQuota),
-		newCase(lab, "devices", onePullLeft(), startWithDevices),
-		newCase(lab, "volumes", onePullLeft(), startWithVolumes),
-		newCase(lab, "anti-affinity", stage.Options{Limit: 2, Window: time.Hour}, restartBesideOldPods),
-		alone(newCase(lab, "outage", stage.Options{Unlimited: true}, scaleUpInOutage)),
-		alone(newCase(lab, "small-services", smallQuota(), rollOutSmallServices)),
-		alone(newCase(lab, "autoscaler-namespace", stage.Options{Unlimited: true}, findAutoscaler)),
-		alone(newCase(lab, "without-events", stage.Options{Unlimited: true}, withoutEvents)),
-	}}
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	setup := stage.Setup{Machines: nodes}
+	unlimited := stage.Options{Unlimited: true}
+	return slices.Concat(
+		setup.Shared("pods",
+			newCase("healthy-registry", unlimited, waitWithoutPulling),
+			newCase("free-slots", fewSlots(), releaseBesideWaitingPods),
+			newCase("tasks", onePullLeft(), startTasks),
+			newCase("tasks-on-a-full-node", onePullLeft(), startTasksBesideAFullNode),
+			newCase("tasks-with-ample-quota", stage.Options{Limit: 10_000, Window: time.Hour}, startTasksWithAmpleQuota),
+			newCase("devices", onePullLeft(), startWithDevices),
+			newCase("volumes", onePullLeft(), startWithVolumes),
+			newCase("anti-affinity", stage.Options{Limit: 2, Window: time.Hour}, restartBesideOldPods),
+		),
+		setup.InTurn("timed", "other pods would change where the scheduler puts its own",
+			newCase("outage", unlimited, scaleUpInOutage).Nightly(),
+			newCase("small-services", smallQuota(), rollOutSmallServices).Nightly(),
+		),
+		setup.Alone("it changes the controller's permissions",
+			newCase("without-events", unlimited, withoutEvents).Nightly(),
+		),
+		stage.Setup{Machines: 1}.Alone("Pace takes a cluster-autoscaler to serve all nodes",
+			newCase("autoscaler-namespace", unlimited, findAutoscaler).Nightly(),
+		),
+	)
 }
 
-// HealthyRegistry returns the case in which pods wait for minutes, but not for their registry.
-func HealthyRegistry(lab *stage.Lab) suite.Case {
-	return newCase(lab, "healthy-registry", stage.Options{Unlimited: true}, waitWithoutPulling)
-}
-
-// FreeSlots returns the case in which such pods must not use up limit.maxInFlight.
-func FreeSlots(lab *stage.Lab) suite.Case {
-	return newCase(lab, "free-slots", fewSlots(), releaseBesideWaitingPods)
-}
-
-func newCase(lab *stage.Lab, name string, o stage.Options, play stage.Play) suite.Case {
-	c := stage.Case(name, o, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
-	c.Patience = 7 * time.Minute // a kubelet that just misses a ConfigMap or the quota tries again after up to 160 s
-	return c
-}
-
-func alone(c suite.Case) suite.Case {
-	c.Alone = true
-	return c
+func newCase(name string, o stage.Options, play stage.Play) stage.Case {
+	// A kubelet that just misses a ConfigMap or the quota tries again after up to 160 s.
+	return stage.NewCase(name, o, play).Within(7 * time.Minute)
 }

@@ -4,7 +4,6 @@ package ordinary
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,11 +26,9 @@ func withoutEvents(ctx context.Context, s *stage.Stage, r *suite.Report) (err er
 	if err := s.Client.Get(ctx, client.ObjectKey{Name: controller}, &role); err != nil {
 		return fmt.Errorf("reading the controller's ClusterRole: %w", err)
 	}
-	installed := slices.Clone(role.Rules)
 	readsEvents := func(rule rbacv1.PolicyRule) bool {
 		return slices.Contains(rule.Resources, "events") && slices.Contains(rule.Verbs, "watch")
 	}
-	defer func() { err = errors.Join(err, restartWithRules(ctx, s, &role, installed)) }()
 	if err := restartWithRules(ctx, s, &role, slices.DeleteFunc(role.Rules, readsEvents)); err != nil {
 		return err
 	}
@@ -49,7 +46,7 @@ func withoutEvents(ctx context.Context, s *stage.Stage, r *suite.Report) (err er
 	var both errgroup.Group
 	both.Go(func() error { return waitWithoutPulling(ctx, s, r) })
 	both.Go(func() error { return releaseBesideWaitingPods(ctx, limited, r) })
-	return errors.Join(both.Wait(), limited.Clear(ctx))
+	return both.Wait()
 }
 
 // restartWithRules changes the controller's permissions. It needs a restart, because the API server authorizes a watch only

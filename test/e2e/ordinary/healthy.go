@@ -31,7 +31,7 @@ const (
 
 // waitWithoutPulling lets two pods on each node wait for two minutes, one for a ConfigMap and one for its init container. Pace
 // must not evict them or blame the registry, and must not touch the services that another namespace releases afterwards.
-func waitWithoutPulling(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
+func waitWithoutPulling(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	other, err := s.OtherNamespace(ctx, "other", true)
 	if err != nil {
 		return err
@@ -40,7 +40,6 @@ func waitWithoutPulling(ctx context.Context, s *stage.Stage, r *suite.Report) (e
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, other.Clear(ctx), unpaced.Clear(ctx)) }()
 	witness, err := s.Witness(ctx)
 	if err != nil {
 		return err

@@ -30,13 +30,12 @@ func scaledApps() map[string]trait {
 }
 
 // scaleUpInOutage scales two services while their registry answers 503. Only two nodes have the image of each.
-func scaleUpInOutage(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
+func scaleUpInOutage(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	// With its own registry, the failures of the control tell Pace nothing.
 	control, err := s.New(ctx, s.Name+"-alone", stage.Options{Unlimited: true, NotPaced: true, NoBudget: true})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, control.Clear(ctx)) }()
 	apps := slices.Sorted(maps.Keys(scaledApps()))
 	for _, side := range []*stage.Stage{control, s} {
 		for app, helper := range scaledApps() {

@@ -4,7 +4,6 @@ package ordinary
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -22,12 +21,11 @@ func fewSlots() stage.Options { return stage.Options{Unlimited: true, MaxInFligh
 
 // releaseBesideWaitingPods fills all slots with pods that never begin their pull, once for each cause. Another namespace then
 // releases a service, which must be complete while those pods still wait.
-func releaseBesideWaitingPods(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
+func releaseBesideWaitingPods(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	other, err := s.OtherNamespace(ctx, "other", true)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, other.Clear(ctx)) }()
 	for app, cause := range waitingApps(time.Hour) {
 		// Each needs its own pull, wherever it runs.
 		for _, name := range serviceNames(app, slots) {

@@ -25,7 +25,7 @@ func smallQuota() stage.Options { return stage.Options{Limit: 12, Window: 90 * t
 
 // rollOutSmallServices rolls out services with an emptyDir. Pace never evicts such pods, so it could not undo concentrating
 // them, and a wait of 90 s is not worth that. The same rollout runs without Pace at the same time, on its own registry.
-func rollOutSmallServices(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
+func rollOutSmallServices(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	unpaced := smallQuota()
 	unpaced.NotPaced = true
 	unpaced.NoBudget = true
@@ -33,7 +33,6 @@ func rollOutSmallServices(ctx context.Context, s *stage.Stage, r *suite.Report) 
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, control.Clear(ctx)) }()
 	apps := serviceNames("app", smallServices)
 	for _, side := range []*stage.Stage{control, s} {
 		for _, app := range apps {

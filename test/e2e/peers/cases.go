@@ -5,6 +5,7 @@ package peers
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -19,39 +20,38 @@ const nodes = 8
 // have no DaemonSet of Spegel.
 const labelEmbedded = "p2p.k3s.cattle.io/enabled"
 
-// Plan returns the suite for a lab whose nodes serve each other.
-func Plan(lab *stage.Lab) stage.Plan {
-	newCase := func(name string, o stage.Options, play stage.Play) suite.Case {
+// Plans returns the suite, on clusters whose nodes serve each other.
+func Plans() []stage.Plan {
+	newCase := func(name string, o stage.Options, play stage.Play) stage.Case {
 		o.Peers = v1alpha1.PeersAlways // Pace assumes that an embedded mirror serves only Docker Hub
-		c := stage.Case(name, o, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
-		// Beside other cases nodes answer each other too late, and one case stops what serves them.
-		c.Alone, c.Patience = true, 10*time.Minute
-		return c
+		return stage.NewCase(name, o, play).Within(10 * time.Minute)
 	}
 	unpaced := stage.Options{Limit: 1000, NotPaced: true, NoBudget: true}
 	hubLike := stage.Options{Limit: 100, Window: 6 * time.Hour, Counts: registry.CountsPull}
-	return stage.Plan{
-		Peers: true, Flags: []string{"--node-waves"}, Machines: nodes,
-		Ready: func(ctx context.Context) error {
-			if out := lab.Kubectl(ctx, "label", "nodes", "--all", labelEmbedded+"=true"); out.Code != 0 {
-				return fmt.Errorf("labelling nodes: %s", out)
-			}
-			return nil
-		},
-		Cases: []suite.Case{
-			newCase("seeded", stage.Options{Limit: 1000, NotPaced: true, NoBudget: true}, seeded),
-			newCase("one-pull", stage.Options{Limit: 12, Window: 10 * time.Minute}, onePull),
-			newCase("peers-lost", stage.Options{Limit: lostPulls - 2, Window: 75 * time.Second}, peersLost),
-			newCase("spegel-checked", hubLike, spegelChecked),
-			newCase("spegel-observed", unpaced, spegelObserved),
+	setup := stage.Setup{Peers: true, Flags: []string{"--node-waves"}, Machines: nodes, Prepare: labelAsEmbedded}
+	return slices.Concat(
+		setup.Shared("fixes",
 			newCase("cache-checked", hubLike, cacheChecked),
 			newCase("check-interrupted", unpaced, checkInterrupted),
 			newCase("fix-credentials", unpaced, fixByCredentials),
 			newCase("fix-pinning", unpaced, fixByPinning),
 			newCase("fix-mirror", stage.Options{Limit: 1, Taken: 1, Window: time.Hour, NotPaced: true, NoBudget: true}, fixByMirror),
+		),
+		setup.InTurn("spegel", "busy nodes answer each other too late",
+			newCase("seeded", unpaced, seeded),
+			newCase("one-pull", stage.Options{Limit: 12, Window: 10 * time.Minute}, onePull),
+			newCase("spegel-checked", hubLike, spegelChecked),
+			newCase("spegel-observed", unpaced, spegelObserved),
+		),
+		setup.Alone("it changes which nodes serve each other",
+			newCase("peers-lost", stage.Options{Limit: lostPulls - 2, Window: 75 * time.Second}, peersLost),
 			newCase("nodes-join", stage.Options{Limit: 2 * agents, Window: 10 * time.Minute}, nodesJoin),
-		},
-	}
+		),
+	)
+}
+
+func labelAsEmbedded(ctx context.Context, lab *stage.Lab) error {
+	return lab.Kubectl(ctx, "label", "nodes", "--all", labelEmbedded+"=true").Tells(0)
 }
 
 // mayMiss returns how many pulls may go to the registry although another node has the image. Spegel

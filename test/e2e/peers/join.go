@@ -43,10 +43,7 @@ func nodesJoin(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	group, booting := errgroup.WithContext(ctx)
 	for i, machine := range stage.Machines(joiningNodes) {
 		machine.Name, machine.Labels = nameOf(s, i), map[string]string{labelPool: s.Name, labelEmbedded: "true"}
-		group.Go(func() error {
-			_, err := s.Cluster.AddNode(booting, machine)
-			return err
-		})
+		group.Go(func() error { return s.AddNode(booting, machine) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
@@ -55,7 +52,7 @@ func nodesJoin(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		return err
 	}
 	r.Note("joined", time.Since(began).Round(time.Second))
-	return errors.Join(checkCharged(s, agents, 1+joiningNodes), checkNoneRefused(s), removeNodes(ctx, s))
+	return errors.Join(checkCharged(s, agents, 1+joiningNodes), checkNoneRefused(s))
 }
 
 // runAgents creates the DaemonSets for the nodes of the pool.
@@ -89,20 +86,6 @@ func awaitAgents(ctx context.Context, s *stage.Stage, nodes int) error {
 		}
 		return ready == agents*nodes, fmt.Sprintf("%d of %d are ready", ready, agents*nodes), nil
 	})
-}
-
-// removeNodes kills and deletes the new nodes.
-func removeNodes(ctx context.Context, s *stage.Stage) error {
-	for i := range joiningNodes {
-		name := nameOf(s, i)
-		if err := s.Cluster.Node(name).Kill(ctx); err != nil {
-			return err
-		}
-		if err := s.Kubectl(ctx, "delete", "node", name).Tells(0); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func nameOf(s *stage.Stage, i int) string { return fmt.Sprintf("%s-%d", s.Name, i+1) }

@@ -172,7 +172,7 @@ func cacheChecked(ctx context.Context, s *stage.Stage, _ *suite.Report) (err err
 	err = errors.Join(
 		setHostsFiles(s, fmt.Sprintf("[host.%q]\n", "https://"+cache.Host())),
 		misconfigure(s),
-		s.Kubectl(ctx, "label", "node", "node-1", "node-2", wrongNode, label+"=cached", "--overwrite").Tells(0),
+		s.LabelNodes(ctx, label, "cached", "node-1", "node-2", wrongNode),
 		s.Kubectl(ctx, "patch", "pullbudget", s.Name, "--type=merge", "-p", fmt.Sprintf(`{"spec":{"peers":"Never","mirrors":[%q]}}`, cache.Host())).Tells(0),
 	)
 	if err != nil {

@@ -3,40 +3,70 @@
 package pullfirst
 
 import (
-	"context"
+	"net/http"
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/test/e2e/stage"
-	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/registry"
 )
 
-// Plan returns the suite. The cases that compare times run first, and those that change the installation run last.
-func Plan(lab *stage.Lab) stage.Plan {
-	var compare comparison
-	return stage.Plan{Helm: true, Cases: []suite.Case{
-		first(newCase(lab, "no-trouble", ampleQuota(), compare.withoutTrouble)),
-		first(newCase(lab, "quota-spent", smallQuota(troubleLasts), compare.with((*release).spendQuota))),
-		first(newCase(lab, "registry-down", ampleQuota(), compare.with(registryDown))),
-		MissingTag(lab),
-		newCase(lab, "overrides", smallQuota(time.Hour), overrideHolds),
-		newCase(lab, "always", alwaysPullFirst(), pullFirstAlways),
-		newCase(lab, "private-images", privateRegistry(), pullPrivateImages),
-		alone(newCase(lab, "drain-all", HoldingDrains(smallQuota(troubleLasts)), drainAll)),
-		DeletedImage(lab),
-		alone(newCase(lab, "drain-broken-nodes", alwaysHoldingDrains(), stopAtFirstNode(breakNewNodes))),
-		alone(newCase(lab, "drain-reclaimed", HoldingDrains(smallQuota(time.Hour)), drainReclaimed)),
-		alone(newCase(lab, "pace-drain", ampleQuota(), paceDrain)),
-		alone(newCase(lab, "mode-shadow", smallQuota(time.Hour), leaveEnforce)),
-		alone(newCase(lab, "leader-lost", smallQuota(shortWindow), loseLeader)),
-		alone(newCase(lab, "controller-lost", smallQuota(time.Hour), loseController)),
-		alone(newCase(lab, "without-prepulls", smallQuota(shortWindow), holdWithoutPrePulls)),
-		alone(newCase(lab, "uninstall", smallQuota(time.Hour), uninstall)),
-	}}
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	setup := stage.Setup{Helm: true}
+	return slices.Concat(
+		setup.Shared("releases", releases()...),
+		setup.Exclusive("downtimes", "it compares downtimes that it measures one after the other",
+			newCase("quota-spent", smallQuota(troubleLasts), compareWith((*release).spendQuota)).Nightly(),
+			newCase("registry-down", ampleQuota(), compareWith(registryDown)).Nightly(),
+		),
+		setup.Alone("it drains nodes",
+			newCase("drain-deleted-image", HoldingDrains(ampleQuota()), stopAtFirstNode(deleteImages)),
+			newCase("pace-drain", ampleQuota(), paceDrain),
+			newCase("drain-all", HoldingDrains(smallQuota(troubleLasts)), drainAll).Nightly(),
+			newCase("drain-broken-nodes", alwaysHoldingDrains(), stopAtFirstNode(breakNewNodes)).Nightly(),
+			newCase("drain-reclaimed", HoldingDrains(smallQuota(time.Hour)), drainReclaimed).Nightly(),
+		),
+		setup.Alone("it stops the controller",
+			releaseCase("leader-lost", smallQuota(shortWindow), startHeld, killLeader, endsWithQuota, controllerRecovers).Nightly(),
+			releaseCase("controller-lost", smallQuota(time.Hour), startHeld, loseController).Nightly(),
+		),
+		setup.Alone("it changes the installation",
+			releaseCase("mode-shadow", smallQuota(time.Hour), startHeld, leaveEnforce).Nightly(),
+			releaseCase("without-prepulls", smallQuota(shortWindow), forbidPrePulls, startHeld, endsWithQuota, keptWithoutPrePulls).Nightly(),
+			releaseCase("uninstall", smallQuota(time.Hour), startHeld, uninstall).Nightly(),
+		),
+	)
 }
 
-// MissingTag returns the case in which Helm upgrades to a tag that does not exist, and rolls back. It needs Helm.
-func MissingTag(lab *stage.Lab) suite.Case {
-	return newCase(lab, "missing-tag", ampleQuota(), rollBackMissingTag)
+// releases are the cases that touch nothing but their own namespace and registry. Their steps are in steps.go.
+func releases() []stage.Case {
+	return []stage.Case{
+		releaseCase("no-trouble", ampleQuota(),
+			start(allServices()...), upgradeAndWait, wasLeftAlone),
+		releaseCase("always", alwaysPullFirst(),
+			start(queue(), ledger(), worker()), upgradeAndWait, ends, pulledOnce, pulledBeforeDeletions),
+		releaseCase("private-images", privateRegistry(),
+			hideImagesFromPace, start(queue(), ledger()), upgradeAndWait, ends, pulledOnce, paceWasMisled),
+		releaseCase("missing-tag", ampleQuota(),
+			start(allServices()...), upgradeTo(missingTag), staysUp, explainsFailure(db(), missingTag), rollBack, noticedNothing),
+		releaseCase("tag-corrected", ampleQuota(),
+			start(queue()), upgradeTo(missingTag), staysUp, upgradeTo(newTag), ends),
+		releaseCase("restricted-namespace", ampleQuota(),
+			start(queue()), labelNamespace("pod-security.kubernetes.io/enforce=restricted"), upgradeTo(missingTag), staysUp),
+		releaseCase("registry-503", ampleQuota(),
+			start(queue()), breakRegistry(http.StatusServiceUnavailable), upgradeTo(newTag), staysUp, rollBack, noticedNothing),
+		releaseCase("manifest-denied", alwaysPullFirst(),
+			start(queue()), breakRegistry(http.StatusForbidden, registry.ManifestGET), upgradeTo(newTag), staysUp),
+		releaseCase("pushed-late", ampleQuota(),
+			start(queue()), upgradeTo(missingTag), staysUp, push(missingTag), ends),
+		releaseCase("other-platform", alwaysPullFirst(),
+			start(queue()), push(newTag, "linux/s390x"), upgradeTo(newTag), staysUp, rollBack, noticedNothing),
+		releaseCase("blobs-denied", alwaysPullFirst(),
+			start(queue()), breakRegistry(http.StatusForbidden, registry.Blob), upgradeTo(newTag), staysUp, repairRegistry, ends),
+		releaseCase("overrides", smallQuota(time.Hour),
+			start(db(), worker(), ledger(), queue(), agent()), holdForQuota, overrideHolds),
+	}
 }
 
 // shortWindow leaves a case enough time to reach a hold and to act on it before the quota returns.
@@ -47,18 +77,6 @@ func ampleQuota() stage.Options { return stage.Options{Limit: 10_000, Window: ti
 // smallQuota covers the 11 pods of all services within one window.
 func smallQuota(window time.Duration) stage.Options { return stage.Options{Limit: 20, Window: window} }
 
-func newCase(lab *stage.Lab, name string, o stage.Options, play stage.Play) suite.Case {
-	c := stage.Case(name, o, play, func(context.Context) (*stage.Lab, error) { return lab, nil })
-	c.Patience = freeWithin + 2*time.Minute // the longest case waits for the failsafe
-	return c
-}
-
-func first(c suite.Case) suite.Case {
-	c.First = true
-	return c
-}
-
-func alone(c suite.Case) suite.Case {
-	c.Alone = true
-	return c
+func newCase(name string, o stage.Options, play stage.Play) stage.Case {
+	return stage.NewCase(name, o, play).Within(freeWithin + 2*time.Minute) // the longest case waits for the failsafe
 }

@@ -44,7 +44,7 @@ type pool struct {
 // deployOnOldNodes runs the ordinary services on each stage, and records their pods from then on.
 func deployOnOldNodes(ctx context.Context, stages ...*stage.Stage) (p pool, releases []*release, err error) {
 	p.lab = stages[0].Lab
-	for i, node := range p.lab.Cluster.Nodes()[:stage.Nodes] { // any others are of earlier cases, and gone
+	for i, node := range p.lab.Cluster.Nodes() {
 		if i < stage.Nodes/2 {
 			p.old = append(p.old, node.Name())
 		} else {
@@ -88,9 +88,9 @@ func (p pool) drain(ctx context.Context, node string, flags ...string) ground.Re
 	return p.lab.Kubectl(ctx, append([]string{"drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--force"}, flags...)...)
 }
 
-// reopen uncordons all nodes for the next case.
+// reopen uncordons all nodes, which gives the drain up.
 func (p pool) reopen(ctx context.Context) error {
-	return p.kubectl(context.WithoutCancel(ctx), "uncordon", append(p.old, p.new...))
+	return p.kubectl(ctx, "uncordon", append(p.old, p.new...))
 }
 
 // denialsIn counts the evictions in a namespace that Pace denied, by the output of kubectl drain.
@@ -105,7 +105,7 @@ func denialsIn(namespace, output string) (n int) {
 
 // drainAll drains each old node, with Pace's own pods too. The same services run three times: with a spent quota, with an ample one,
 // and with a spent one under the default policy.
-func drainAll(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
+func drainAll(ctx context.Context, s *stage.Stage, report *suite.Report) error {
 	ample, err := s.New(ctx, s.Name+"-ample", HoldingDrains(ampleQuota()))
 	if err != nil {
 		return err
@@ -115,7 +115,6 @@ func drainAll(ctx context.Context, s *stage.Stage, report *suite.Report) (err er
 		return err
 	}
 	p, releases, err := deployOnOldNodes(ctx, s, ample, defaults)
-	defer func() { err = errors.Join(err, p.reopen(ctx)) }()
 	if err != nil {
 		return err
 	}
@@ -148,7 +147,7 @@ func drainAll(ctx context.Context, s *stage.Stage, report *suite.Report) (err er
 	if denialsIn(s.Name, output) == 0 || denialsIn(ample.Name, output)+denialsIn(defaults.Name, output) > 0 {
 		err = errors.Join(err, fmt.Errorf("want denials in namespace %s and in no other:\n%s", s.Name, output))
 	}
-	return errors.Join(err, held.awaitClean(ctx), ample.ClearAway(ctx), defaults.ClearAway(ctx), s.ClearAway(ctx))
+	return errors.Join(err, held.awaitClean(ctx))
 }
 
 // An obstacle keeps the replacements of a release from pulling on the new nodes. It returns the class of their failure.
@@ -170,14 +169,13 @@ func breakNewNodes(r *release, p pool) string {
 	return "DNS"
 }
 
-// ownPods keeps a drain from evicting the pods of Pace and of other cases.
+// ownPods keeps a drain from evicting the pods of Pace.
 const ownPods = "--pod-selector=app in (single,pair)"
 
 // stopAtFirstNode drains while the replacements cannot pull. The pods must keep running until the drain is given up.
 func stopAtFirstNode(block obstacle) stage.Play {
-	return func(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
+	return func(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 		p, releases, err := deployOnOldNodes(ctx, s)
-		defer func() { err = errors.Join(err, p.reopen(ctx)) }()
 		if err != nil {
 			return err
 		}
@@ -197,15 +195,14 @@ func stopAtFirstNode(block obstacle) stage.Play {
 		status, statusErr := r.awaitWords(ctx, []string{"kept", "drain of " + first, class}, "pace", "status")
 		fmt.Printf("%s\n\n%s\n\n", again, status)
 		err = errors.Join(again.Tells(1, "cannot pull", "kubectl annotate node "+first), statusErr, p.reopen(ctx))
-		return errors.Join(err, r.awaitClean(ctx), r.checkUndisturbed(r.services...), s.ClearAway(ctx))
+		return errors.Join(err, r.awaitClean(ctx), r.checkUndisturbed(r.services...))
 	}
 }
 
 // drainReclaimed drains with a spent quota. A dry run changes nothing, a real one is held, and the hold ends when the machine is
 // reclaimed.
-func drainReclaimed(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
+func drainReclaimed(ctx context.Context, s *stage.Stage, report *suite.Report) error {
 	p, releases, err := deployOnOldNodes(ctx, s)
-	defer func() { err = errors.Join(err, p.reopen(ctx)) }()
 	if err != nil {
 		return err
 	}
@@ -231,12 +228,7 @@ func drainReclaimed(ctx context.Context, s *stage.Stage, report *suite.Report) (
 	if denialsIn(s.Name, drained.Stderr) > 0 {
 		err = errors.Join(err, fmt.Errorf("an eviction from a reclaimed node was denied: %s", drained))
 	}
-	return errors.Join(err, drained.Tells(0), p.kubectl(ctx, "taint", []string{"node", first}, interruption+"-"), s.ClearAway(ctx))
-}
-
-// DeletedImage returns the case in which a node is drained while the images of its pods are gone from their registry.
-func DeletedImage(lab *stage.Lab) suite.Case {
-	return alone(newCase(lab, "drain-deleted-image", HoldingDrains(ampleQuota()), stopAtFirstNode(deleteImages)))
+	return errors.Join(err, drained.Tells(0))
 }
 
 // alwaysHoldingDrains is for nodes that cannot pull. Nothing shows that before one of them has tried.

@@ -65,7 +65,7 @@ const failuresToLongestBackOff = 19
 
 // holdForQuota upgrades the release while the quota is spent. It returns when a deletion of every service is held, and their
 // controllers back off as they would after a hold of hours. So the rollouts go on only if something wakes the controllers.
-func (r *release) holdForQuota(ctx context.Context) error {
+func holdForQuota(ctx context.Context, r *release) error {
 	r.spendQuota()
 	if err := r.upgrade(ctx, newTag); err != nil {
 		return err

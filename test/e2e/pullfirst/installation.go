@@ -16,65 +16,49 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
-	"github.com/pullpace/pace/test/e2e/suite"
 )
 
 // startHeld installs a service for each controller, and returns when their rollouts are held for quota.
-func startHeld(ctx context.Context, s *stage.Stage) (*release, error) {
-	r, err := install(ctx, s, oneOfEachController()...)
-	if err != nil {
-		return nil, err
-	}
-	return r, r.holdForQuota(ctx)
+func startHeld(ctx context.Context, r *release) error {
+	return r.take(ctx, start(oneOfEachController()...), holdForQuota)
 }
 
 // leaveEnforce switches to Shadow mode during a hold. Pace then only reports what it would hold.
-func leaveEnforce(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
-	r, err := startHeld(ctx, s)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		err = errors.Join(err, s.Says(ctx, 0, []string{"Enforce mode"}, "pace", "mode", "enforce", "--policy", "default"))
-	}()
+func leaveEnforce(ctx context.Context, r *release) error {
 	began := time.Now()
-	said := s.Kubectl(ctx, "pace", "mode", "shadow")
+	said := r.Kubectl(ctx, "pace", "mode", "shadow")
 	fmt.Printf("%s\n\n", said)
 	if err := errors.Join(said.Tells(0), r.awaitDeletions(ctx, time.Now().Add(promptly), r.services...)); err != nil {
 		return err
 	}
-	report.Note("went_on_after", seconds(time.Since(began)))
-	said, err = r.awaitWords(ctx, []string{"would have kept"}, eventsOf(queue(), "WouldHoldDeletion")...)
+	r.report.Note("went_on_after", seconds(time.Since(began)))
+	said, err := r.awaitWords(ctx, []string{"would have kept"}, eventsOf(queue(), "WouldHoldDeletion")...)
 	fmt.Printf("%s\n\n", said)
-	return errors.Join(err, r.awaitClean(ctx))
+	return errors.Join(err, r.awaitClean(ctx), r.Says(ctx, 0, []string{"Enforce mode"}, "pace", "mode", "enforce", "--policy", "default"))
 }
 
-// loseLeader kills the leader during a hold. The next one must end the hold when the quota returns.
-func loseLeader(ctx context.Context, s *stage.Stage, report *suite.Report) error {
-	r, err := startHeld(ctx, s)
-	if err != nil {
-		return err
-	}
+func killLeader(ctx context.Context, r *release) error {
 	var lease coordinationv1.Lease
-	if err := s.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: "pullpace-leader"}, &lease); err != nil {
+	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: "pullpace-leader"}, &lease); err != nil {
 		return fmt.Errorf("asking for the leader: %w", err)
 	}
 	leader, _, _ := strings.Cut(*lease.Spec.HolderIdentity, "_")
-	if err := s.KillPod(ctx, v1alpha1.Namespace, leader); err != nil {
-		return err
-	}
-	return errors.Join(r.finishWithQuota(ctx, report), s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer"))
+	return r.KillPod(ctx, v1alpha1.Namespace, leader)
 }
 
-// finishWithQuota waits for the end of rollouts that were held for quota. They must go on within doneMargin after it returns.
-func (r *release) finishWithQuota(ctx context.Context, report *suite.Report) error {
+func controllerRecovers(ctx context.Context, r *release) error {
+	return r.AwaitRollout(ctx, v1alpha1.Namespace, "pacer")
+}
+
+// endsWithQuota waits for the end of rollouts that were held for quota. They must go on within doneMargin after it returns.
+func endsWithQuota(ctx context.Context, r *release) error {
 	all, err := r.awaitDone(ctx)
 	if err != nil {
 		return err
 	}
 	for _, s := range r.services {
-		report.Note(s.name+"_went_on_after", seconds(all[s].firstDeletion))
-		report.Note(s.name+"_down", seconds(all[s].down))
+		r.report.Note(s.name+"_went_on_after", seconds(all[s].firstDeletion))
+		r.report.Note(s.name+"_down", seconds(all[s].down))
 		if late := all[s].firstDeletion - r.Options.Window; late > doneMargin {
 			err = errors.Join(err, fmt.Errorf("%s went on %s after the quota returned, want at most %s", s, seconds(late), doneMargin))
 		}
@@ -88,54 +72,34 @@ const freeWithin = 5*time.Minute + promptly
 
 // loseController removes the controller during a hold. The webhook then denies nothing, but only the failsafe wakes the
 // workloads' controllers.
-func loseController(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
-	r, err := startHeld(ctx, s)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, scaleController(ctx, s, 2)) }()
-	if err := errors.Join(scaleController(ctx, s, 0), s.ControllerGone(ctx)); err != nil {
+func loseController(ctx context.Context, r *release) error {
+	if err := errors.Join(r.Kubectl(ctx, "scale", "deploy/pacer", "-n", v1alpha1.Namespace, "--replicas=0").Tells(0), r.ControllerGone(ctx)); err != nil {
 		return err
 	}
 	gone := time.Now()
 	if err := r.awaitDeletions(ctx, gone.Add(freeWithin), r.services...); err != nil {
 		return err
 	}
-	report.Note("went_on_after", seconds(time.Since(gone)))
+	r.report.Note("went_on_after", seconds(time.Since(gone)))
 	within, cancel := context.WithDeadline(ctx, gone.Add(freeWithin))
 	defer cancel()
-	_, err = s.AwaitPods(within, "", "no pod to be kept", func(pods []corev1.Pod) bool { return stage.Count(pods, gate.Kept) == 0 })
-	report.Note("free_after", seconds(time.Since(gone)))
+	_, err := r.AwaitPods(within, "", "no pod to be kept", func(pods []corev1.Pod) bool { return stage.Count(pods, gate.Kept) == 0 })
+	r.report.Note("free_after", seconds(time.Since(gone)))
 	return err
 }
 
-func scaleController(ctx context.Context, s *stage.Stage, replicas int) error {
-	if err := s.Kubectl(ctx, "scale", "deploy/pacer", "-n", v1alpha1.Namespace, fmt.Sprint("--replicas=", replicas)).Tells(0); err != nil {
-		return err
-	}
-	return s.AwaitRollout(ctx, v1alpha1.Namespace, "pacer")
+// forbidPrePulls takes away the permission to create pods.
+func forbidPrePulls(ctx context.Context, r *release) error {
+	return r.Install(ctx, append(stage.Enforcing(), "--without-prepulls")...)
 }
 
-// holdWithoutPrePulls takes away the permission to create pods. The old pods must still run until the quota returns.
-func holdWithoutPrePulls(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
-	defer func() {
-		err = errors.Join(err, s.Install(ctx, append(stage.Enforcing(), "--without-prepulls=false")...))
-	}()
-	if err := s.Install(ctx, append(stage.Enforcing(), "--without-prepulls")...); err != nil {
-		return err
-	}
-	r, err := startHeld(ctx, s)
-	if err != nil {
-		return err
-	}
-	if err := r.finishWithQuota(ctx, report); err != nil {
-		return err
-	}
+// keptWithoutPrePulls checks that the old pods ran until the quota returned, although nothing pulled for them.
+func keptWithoutPrePulls(_ context.Context, r *release) error {
 	h, err := r.recorder.history()
 	if n := h.prePulls(); n > 0 {
 		err = errors.Join(err, fmt.Errorf("%d pre-pull pods were created, so the case proves nothing", n))
 	}
-	return errors.Join(err, s.CheckNoneRefused(), r.checkKeptUntilQuota())
+	return errors.Join(err, r.CheckNoneRefused(), r.checkKeptUntilQuota())
 }
 
 // checkKeptUntilQuota returns an error if a service lost a pod while the quota was spent.
@@ -150,19 +114,15 @@ func (r *release) checkKeptUntilQuota() error {
 }
 
 // uninstall removes Pace during a hold. Nothing denies a deletion without the webhook, so the rollouts go on at once, as the command's
-// help says. It must be the last case.
-func uninstall(ctx context.Context, s *stage.Stage, report *suite.Report) error {
-	r, err := startHeld(ctx, s)
-	if err != nil {
-		return err
-	}
+// help says.
+func uninstall(ctx context.Context, r *release) error {
 	began := time.Now()
-	if err := s.Kubectl(ctx, "pace", "uninstall").Tells(0, "held deletions released"); err != nil {
+	if err := r.Kubectl(ctx, "pace", "uninstall").Tells(0, "held deletions released"); err != nil {
 		return err
 	}
 	if err := r.awaitDeletions(ctx, time.Now().Add(promptly), r.services...); err != nil {
 		return err
 	}
-	report.Note("went_on_after", seconds(time.Since(began)))
-	return s.NothingLeft(ctx, stage.KeptCRDs)
+	r.report.Note("went_on_after", seconds(time.Since(began)))
+	return r.NothingLeft(ctx, stage.KeptCRDs)
 }

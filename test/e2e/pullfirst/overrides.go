@@ -9,22 +9,13 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/test/e2e/stage"
-	"github.com/pullpace/pace/test/e2e/suite"
 )
 
 // promptly is ample for one scheduling cycle and a controller's next attempt, and far below a back-off of 1,000 s.
 const promptly = 15 * time.Second
 
 // overrideHolds ends the hold of each service in another way. Each way must leave the remaining services alone.
-func overrideHolds(ctx context.Context, s *stage.Stage, report *suite.Report) error {
-	r, err := install(ctx, s, db(), worker(), ledger(), queue(), agent())
-	if err != nil {
-		return err
-	}
-	if err := r.holdForQuota(ctx); err != nil {
-		return err
-	}
+func overrideHolds(ctx context.Context, r *release) error {
 	wordsErr := r.showWords(ctx, queue())
 	commands := map[service][]string{
 		db():     {"scale", db().String(), "--replicas=2"},
@@ -38,11 +29,11 @@ func overrideHolds(ctx context.Context, s *stage.Stage, report *suite.Report) er
 			return errors.Join(wordsErr, err)
 		}
 		began := time.Now()
-		said := s.Kubectl(ctx, append(commands[service], "-n", s.Name)...)
+		said := r.Kubectl(ctx, append(commands[service], "-n", r.Name)...)
 		if err := errors.Join(said.Tells(0), r.awaitDeletions(ctx, time.Now().Add(promptly), service)); err != nil {
 			return errors.Join(wordsErr, fmt.Errorf("%w\nafter %s", err, said))
 		}
-		report.Note(commands[service][0]+"_"+service.name, seconds(time.Since(began)))
+		r.report.Note(commands[service][0]+"_"+service.name, seconds(time.Since(began)))
 	}
 	return wordsErr
 }

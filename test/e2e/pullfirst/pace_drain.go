@@ -14,10 +14,9 @@ import (
 
 // paceDrain replaces the old nodes with `kubectl pace drain` under the default policy. While an image is gone, its pod must stay. Once
 // it is back, each replacement must start on the node that pulled for it.
-func paceDrain(ctx context.Context, s *stage.Stage, report *suite.Report) (err error) {
+func paceDrain(ctx context.Context, s *stage.Stage, report *suite.Report) error {
 	const label = "test.pullpace.dev/pool"
 	p, releases, err := deployOnOldNodes(ctx, s)
-	defer func() { err = errors.Join(err, p.reopen(ctx)) }()
 	if err != nil {
 		return err
 	}
@@ -28,10 +27,6 @@ func paceDrain(ctx context.Context, s *stage.Stage, report *suite.Report) (err e
 		return err
 	}
 	command := []string{"pace", "drain", "nodepool/old", "--pool-label", label, "--delete-emptydir-data", "--force"}
-	defer func() {
-		ctx := context.WithoutCancel(ctx)
-		err = errors.Join(err, s.Kubectl(ctx, append(command, "--cancel")...).Tells(0), p.kubectl(ctx, "label", oldNodes, label+"-"))
-	}()
 	charged := s.Charges(single.name)
 
 	gone := registry.Refusing(registry.NotFoundDenial())
@@ -61,5 +56,5 @@ func paceDrain(ctx context.Context, s *stage.Stage, report *suite.Report) (err e
 	if pulls := s.Charges(single.name) - charged; pulls != 1 {
 		err = fmt.Errorf("the pod of %s took %d pulls to move, want only its pre-pull", single, pulls)
 	}
-	return errors.Join(err, r.awaitClean(ctx), s.ClearAway(ctx))
+	return errors.Join(err, r.awaitClean(ctx), s.Kubectl(ctx, append(command, "--cancel")...).Tells(0))
 }

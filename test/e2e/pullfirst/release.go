@@ -13,7 +13,11 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/pullpace/pace/test/e2e/stage"
+	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
 )
 
@@ -33,8 +37,9 @@ const (
 type release struct {
 	*stage.Stage
 	services []service
-	// registry has the new images, and pullSecret logs in to it.
-	registry, pullSecret string
+	// pullSecret logs in to the stage's registry, which has the new images.
+	pullSecret string
+	report     *suite.Report
 
 	recorder *recorder
 	// began is when the upgrade began.
@@ -43,7 +48,7 @@ type release struct {
 
 // install installs the chart with those services, and records its pods until ctx ends.
 func install(ctx context.Context, s *stage.Stage, services ...service) (*release, error) {
-	r := &release{Stage: s, services: services, registry: s.Host.Name()}
+	r := &release{Stage: s, services: services}
 	return r, r.install(ctx)
 }
 
@@ -51,10 +56,8 @@ func (r *release) install(ctx context.Context) (err error) {
 	if err := r.Push(ctx, oldImage); err != nil {
 		return err
 	}
-	for _, s := range r.services {
-		if err := r.Push(ctx, r.registry+"/"+s.name+":"+newTag); err != nil {
-			return err
-		}
+	if err := errors.Join(push(newTag)(ctx, r), r.adoptVolumes()); err != nil {
+		return err
 	}
 	if err := r.helm(ctx, "install", "--wait"); err != nil {
 		return err
@@ -66,6 +69,14 @@ func (r *release) install(ctx context.Context) (err error) {
 		}
 	}
 	r.recorder, err = record(ctx, r.Stage)
+	return err
+}
+
+// adoptVolumes has the chart's PersistentVolumes removed with the case, because they are in no namespace.
+func (r *release) adoptVolumes() (err error) {
+	for _, n := range r.Cluster.Nodes() {
+		err = errors.Join(err, r.Adopt(&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: r.Name + "-" + n.Name()}}))
+	}
 	return err
 }
 
@@ -98,7 +109,7 @@ func (r *release) values() string {
 		nodes = append(nodes, n.Name())
 	}
 	return fmt.Sprintf("services={%s},nodes={%s},image=%s,sidecar=%s,registry=%s,pullSecret=%s",
-		strings.Join(names, ","), strings.Join(nodes, ","), oldImage, stage.Unmetered, r.registry, r.pullSecret)
+		strings.Join(names, ","), strings.Join(nodes, ","), oldImage, stage.Unmetered, r.Host.Name(), r.pullSecret)
 }
 
 // spendQuota uses up the quota, as another cluster behind the same egress IP would. It returns after the stage's window.

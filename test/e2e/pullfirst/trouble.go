@@ -35,24 +35,10 @@ func registryDown(r *release) {
 	time.AfterFunc(troubleLasts, r.Host.Inject(registry.Failing(http.StatusServiceUnavailable)))
 }
 
-// comparison has the cases that compare times. They run one after the other.
-type comparison struct {
-	// calm is the rollout without trouble, once it was measured.
-	calm outcomes
-}
-
-// withoutTrouble upgrades with an ample quota. Pace must not be there.
-func (c *comparison) withoutTrouble(ctx context.Context, s *stage.Stage, report *suite.Report) error {
-	r, err := install(ctx, s, allServices()...)
-	if err != nil {
-		return err
-	}
-	if c.calm, err = r.rollOut(ctx); err != nil {
-		return err
-	}
+// wasLeftAlone returns an error if Pace had any part in the rollout.
+func wasLeftAlone(_ context.Context, r *release) error {
 	counts, err := r.deletions()
 	for _, service := range r.services {
-		report.Note(service.name+"_down", seconds(c.calm[service].down))
 		if count := counts[service]; count.denied > 0 || count.asked < service.pods {
 			err = errors.Join(err, fmt.Errorf("%s: %d of %d deletions were denied, want 0 of at least %d", service, count.denied, count.asked, service.pods))
 		}
@@ -61,7 +47,7 @@ func (c *comparison) withoutTrouble(ctx context.Context, s *stage.Stage, report 
 	if h.touched() {
 		err = errors.Join(err, fmt.Errorf("pods were held or marked, and %d pre-pull pods were created", h.prePulls()))
 	}
-	return errors.Join(err, watchErr, s.ClearAway(ctx))
+	return errors.Join(err, watchErr)
 }
 
 // rollOut upgrades the release and waits for the end, as a pipeline does.
@@ -72,10 +58,11 @@ func (r *release) rollOut(ctx context.Context) (outcomes, error) {
 	return r.awaitDone(ctx)
 }
 
-// with upgrades two releases at the same time, each with its own registry in the same trouble. Only one namespace is opted in.
-func (c *comparison) with(begin trouble) stage.Play {
+// compareWith upgrades two releases at the same time, each with its own registry in the same trouble. Only one namespace is opted in.
+func compareWith(begin trouble) stage.Play {
 	return func(ctx context.Context, s *stage.Stage, report *suite.Report) error {
-		if err := c.ensureCalm(ctx, s); err != nil {
+		calm, err := measureCalm(ctx, s)
+		if err != nil {
 			return err
 		}
 		options := s.Options
@@ -85,6 +72,9 @@ func (c *comparison) with(begin trouble) stage.Play {
 		if err != nil {
 			return err
 		}
+		// Nodes that still remove pods would slow down the next case.
+		s.Cleanup(s.ClearAway)
+		s.Cleanup(control.ClearAway)
 		paced, err := install(ctx, s, allServices()...)
 		if err != nil {
 			return err
@@ -93,7 +83,7 @@ func (c *comparison) with(begin trouble) stage.Play {
 		if err != nil {
 			return err
 		}
-		result := compared{calm: c.calm}
+		result := compared{calm: calm}
 		var group errgroup.Group
 		for r, measured := range map[*release]*outcomes{paced: &result.paced, alone: &result.alone} {
 			group.Go(func() (err error) {
@@ -107,33 +97,25 @@ func (c *comparison) with(begin trouble) stage.Play {
 		}
 		fmt.Print(result.table(s.Name))
 		report.Note("429_without_pace", control.Throttled(time.Time{}))
-		if err := errors.Join(result.check(), paced.checkNoExtraPull(), paced.awaitClean(ctx), control.ClearAway(ctx)); err != nil {
-			return err
-		}
-		return s.ClearAway(ctx) // the next case measures times too
+		return errors.Join(result.check(), pulledOnce(ctx, paced), paced.awaitClean(ctx))
 	}
 }
 
-// ensureCalm measures the rollout without trouble if its own case was not selected.
-func (c *comparison) ensureCalm(ctx context.Context, s *stage.Stage) error {
-	if c.calm != nil {
-		return nil
-	}
+// measureCalm measures the rollout without trouble.
+func measureCalm(ctx context.Context, s *stage.Stage) (outcomes, error) {
 	calm, err := s.New(ctx, s.Name+"-calm", ampleQuota())
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return c.withoutTrouble(ctx, calm, new(suite.Report))
-}
-
-// checkNoExtraPull returns an error if a service was charged for more pulls than it has pods.
-func (r *release) checkNoExtraPull() (err error) {
-	for _, s := range r.services {
-		if pulls := r.Charges(s.name); pulls > int64(s.pods) {
-			err = errors.Join(err, fmt.Errorf("%s was charged for %d pulls, want at most %d", s, pulls, s.pods))
-		}
+	r, err := install(ctx, calm, allServices()...)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	all, err := r.rollOut(ctx)
+	if err := errors.Join(err, wasLeftAlone(ctx, r)); err != nil {
+		return nil, err
+	}
+	return all, calm.ClearAway(ctx)
 }
 
 // compared is the same rollout without trouble, in trouble without Pace, and in trouble with Pace.

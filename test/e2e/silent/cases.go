@@ -6,8 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/pullpace/pace/test/distribution"
@@ -25,31 +23,15 @@ const (
 	scaledWithin = 45 * time.Second
 )
 
-// Plan returns the suite. Its cases measure times, so they run one after the other.
-func Plan(lab *stage.Lab) stage.Plan {
-	newCase := func(name string, run func(context.Context, *stage.Lab, *suite.Report) error) suite.Case {
-		return suite.Case{Name: name, Alone: true, Patience: 12 * time.Minute, Run: func(ctx context.Context, r *suite.Report) error {
-			return run(ctx, lab, r)
-		}}
-	}
-	// --budgets=write is the default of the plugin, which other suites turn off. Ready fills in the path of the CA
-	// bundle, because the lab does not exist yet.
-	flags := []string{"--budgets", "write", "--ca-bundle", ""}
-	return stage.Plan{
-		Machines: nodes,
-		Flags:    flags,
-		Ready: func(context.Context) error {
-			bundle := filepath.Join(lab.Cluster.LogsDir(), "registry-ca.pem")
-			flags[len(flags)-1] = bundle
-			return os.WriteFile(bundle, lab.Registry.CA().PEM(), 0o600)
-		},
-		Cases: []suite.Case{
-			newCase("throttled", throttled),
-			newCase("outage", outage),
-			newCase("narrow-link", narrowLink),
-			newCase("own-registry", ownRegistry(flags)),
-		},
-	}
+// Plans returns the suite.
+func Plans() []stage.Plan {
+	const patience = 12 * time.Minute
+	return stage.Setup{Machines: nodes, DiscoversRegistries: true}.Alone("it compares the times of releases on all nodes",
+		stage.Case{Name: "throttled", Run: throttled, Patience: patience},
+		stage.Case{Name: "outage", Run: outage, Patience: patience},
+		stage.Case{Name: "narrow-link", Run: narrowLink, Patience: patience},
+		stage.Case{Name: "own-registry", Run: ownRegistry, Patience: patience},
+	)
 }
 
 // throttled releases new images of all services under a rate limit.

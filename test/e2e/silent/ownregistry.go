@@ -17,29 +17,28 @@ import (
 )
 
 // ownRegistry is the case throttled, with Pace installed from the registry that throttles. The installation must then be
-// repeatable, and warn of the shared quota. flags are those of the suite's installation.
-func ownRegistry(flags []string) func(context.Context, *stage.Lab, *suite.Report) error {
-	return func(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
-		return compareThrottled(ctx, lab, r, func(s *scene, releases func() error) (err error) {
-			image, err := s.pushPace(ctx)
-			if err != nil {
-				return err
-			}
-			flags := slices.Concat(stage.Enforcing(), flags)
-			// The registry ends with the scene, so Pace returns to the image of the lab.
-			defer func() { err = errors.Join(err, lab.Install(ctx, flags...)) }()
-			install := slices.Concat([]string{"pace", "install", "--image", image}, flags)
-			if err := s.Kubectl(ctx, install...).Tells(0, "Installed."); err != nil {
-				return err
-			}
-			if err := s.awaitOnlyImage(ctx, image); err != nil {
-				return err
-			}
-			measured := releases()
-			repeated := s.Kubectl(ctx, install...).Tells(0, "Installed.", "own image shares the quota of PullBudget")
-			return errors.Join(measured, repeated)
-		})
+// repeatable, and warn of the shared quota.
+func ownRegistry(ctx context.Context, lab *stage.Lab, r *suite.Report) error {
+	flags, err := lab.DiscoveryFlags()
+	if err != nil {
+		return err
 	}
+	return compareThrottled(ctx, lab, r, func(s *scene, releases func() error) error {
+		image, err := s.pushPace(ctx)
+		if err != nil {
+			return err
+		}
+		install := slices.Concat([]string{"pace", "install", "--image", image}, stage.Enforcing(), flags)
+		if err := s.Kubectl(ctx, install...).Tells(0, "Installed."); err != nil {
+			return err
+		}
+		if err := s.awaitOnlyImage(ctx, image); err != nil {
+			return err
+		}
+		measured := releases()
+		repeated := s.Kubectl(ctx, install...).Tells(0, "Installed.", "own image shares the quota of PullBudget")
+		return errors.Join(measured, repeated)
+	})
 }
 
 // pushPace stores the controller's image in the scene's registry, and returns its reference.

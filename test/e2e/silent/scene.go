@@ -38,13 +38,13 @@ type scene struct {
 
 // withoutPace plays in a namespace that is not opted in.
 func withoutPace(ctx context.Context, lab *stage.Lab, r *suite.Report, play func(*scene) error) error {
-	s := &scene{report: r, Stage: &stage.Stage{Lab: lab, Name: r.Called + "-alone", Options: stage.Options{NoBudget: true, NotPaced: true}}}
+	s := &scene{report: r, Stage: &stage.Stage{Lab: lab, Name: lab.Case + "-alone", Options: stage.Options{NoBudget: true, NotPaced: true}}}
 	return s.run(ctx, play)
 }
 
 // withPace plays in a namespace that is opted in.
 func withPace(ctx context.Context, lab *stage.Lab, r *suite.Report, play func(*scene) error) error {
-	s := &scene{report: r, Stage: &stage.Stage{Lab: lab, Name: r.Called + "-paced", Options: stage.Options{NoBudget: true}}}
+	s := &scene{report: r, Stage: &stage.Stage{Lab: lab, Name: lab.Case + "-paced", Options: stage.Options{NoBudget: true}}}
 	return s.run(ctx, play)
 }
 

@@ -5,7 +5,13 @@ package stage
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/test/registry"
 )
@@ -34,3 +40,33 @@ func (l *Lab) Evidence(ctx context.Context, name string) string {
 	}
 	return out.String()
 }
+
+// KeepEvidence saves the controller's decisions, the nodes, and the case's namespaces and registry requests beside the logs. It returns
+// the evidence of the first namespace that still exists, and where the rest is.
+func (l *Lab) KeepEvidence(ctx context.Context) string {
+	trace := l.Recorded(ctx, l.Case)
+	nodes := fmt.Sprintln(l.Kubectl(ctx, "get", "nodes", "-o", nodeColumns))
+	if l.FakeKubelets != nil {
+		nodes += fmt.Sprintln(l.Kubectl(ctx, "get", "nodeclaims", "-o", "wide"))
+	}
+	var parts []string
+	for _, name := range l.owned.namespaces {
+		var namespace corev1.Namespace
+		if l.Client.Get(ctx, client.ObjectKey{Name: name}, &namespace) == nil && namespace.DeletionTimestamp == nil {
+			parts = append(parts, l.Evidence(ctx, name))
+		}
+	}
+	var requests strings.Builder
+	for _, e := range l.Registry.Log().Entries(registry.Filter{Where: func(e registry.Entry) bool { return slices.Contains(l.owned.hosts, e.Host) }}) {
+		fmt.Fprintln(&requests, e)
+	}
+	parts = append(parts, nodes, requests.String())
+	file := filepath.Join(l.Cluster.LogsDir(), l.Case+"-evidence.txt")
+	if err := os.WriteFile(file, []byte(strings.Join(parts, "\n")), 0o644); err != nil {
+		return fmt.Sprintf("%s%ssaving the evidence: %v", parts[0], trace, err)
+	}
+	return parts[0] + trace + "all evidence: " + file
+}
+
+// nodeColumns shows why a node is held or not.
+const nodeColumns = `custom-columns=NAME:.metadata.name,MADE:.metadata.creationTimestamp,TAINTS:.spec.taints[*].key,REASON:.metadata.annotations.pullpace\.dev/hold-reason,RELEASE:.metadata.annotations.pullpace\.dev/release,GRANTED:.status.conditions[?(@.type=="pullpace.dev/PullBudgetGranted")].reason`

@@ -17,6 +17,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/cluster"
 	"github.com/pullpace/pace/test/ground"
+	"github.com/pullpace/pace/test/puller"
 )
 
 // Nodes is the number of nodes. All leave the network by one address. So a Deployment with a pod on
@@ -36,15 +37,21 @@ const Runtime = "containerd"
 // Unmetered is an image from a registry without a limit.
 const Unmetered = ground.Infra + "/pace/idle:1"
 
-// Lab is the cluster and registry that all cases share.
+// Lab is a cluster with its registry.
 type Lab struct {
 	*ground.Ground
 	// Client has all rights, also on Pace's objects.
-	Client client.Client
+	Client client.WithWatch
 	// Address is the address that registries see for every node.
 	Address string
+	// FakeKubelets starts the pods of fake nodes. It is nil if the cluster can have none.
+	FakeKubelets *puller.Agent
+	// Case is the name of the case that the lab is for.
+	Case string
 
-	favours bool // FavourControllers was called
+	// machines are the nodes with which the cluster started.
+	machines []*cluster.Node
+	owned    *owned
 }
 
 // Open starts a lab without Pace. It has Nodes nodes unless the options say otherwise.
@@ -84,7 +91,7 @@ func Machines(n int) (all []cluster.NodeOptions) {
 // Second starts another cluster with Pace. Its nodes pull from the same registry. It stops with the
 // lab.
 func (l *Lab) Second(ctx context.Context) (*Lab, error) {
-	g, err := l.Neighbour(ctx, ground.Options{Nodes: Machines(SecondNodes), LogsDir: filepath.Join(l.Cluster.LogsDir(), "second")})
+	g, err := l.Neighbour(ctx, ground.Options{Nodes: Machines(SecondNodes), Frugal: true, LogsDir: filepath.Join(l.Cluster.LogsDir(), "second")})
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +108,7 @@ func (l *Lab) Second(ctx context.Context) (*Lab, error) {
 
 // On returns a lab on a ground that is already up.
 func On(ctx context.Context, g *ground.Ground) (*Lab, error) {
-	l := &Lab{Ground: g}
+	l := &Lab{Ground: g, machines: g.Cluster.Nodes(), owned: new(owned)}
 	return l, l.connect(ctx)
 }
 
@@ -118,7 +125,7 @@ func (l *Lab) connect(ctx context.Context) error {
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		return fmt.Errorf("making a client: %w", err)
 	}
-	if l.Client, err = client.New(l.Cluster.RESTConfig(), client.Options{Scheme: scheme}); err != nil {
+	if l.Client, err = client.NewWithWatch(l.Cluster.RESTConfig(), client.Options{Scheme: scheme}); err != nil {
 		return fmt.Errorf("making a client: %w", err)
 	}
 	return l.Push(ctx, Unmetered)
@@ -129,9 +136,6 @@ func (l *Lab) connect(ctx context.Context) error {
 // the webhook does not answer in time. If the machine cannot do it, the cases run all
 // the same.
 func (l *Lab) FavourControllers(ctx context.Context) {
-	if !l.favours { // only the first call, before any case runs, may write
-		l.favours = true
-	}
 	if err := l.favourControllers(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "e2e: the controller shares its time with all others:", err)
 	}

@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"strings"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 )
 
@@ -35,7 +38,7 @@ const (
 )
 
 const neighbourPolicy = `
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: %[9]s
 kind: %[1]sAdmissionPolicy
 metadata: {name: %[2]s}
 spec:
@@ -47,7 +50,7 @@ spec:
     - {apiGroups: [%[5]q], apiVersions: [v1], operations: [UPDATE], resources: [%[6]s]}
   %[7]s
 ---
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: %[9]s
 kind: %[1]sAdmissionPolicyBinding
 metadata: {name: %[2]s}
 spec: {policyName: %[2]s%[8]s}
@@ -63,9 +66,13 @@ func (s *Stage) Bind(ctx context.Context, n Neighbour, object string) error {
 		rule = fmt.Sprintf("reinvocationPolicy: IfNeeded\n  mutations: [{patchType: JSONPatch, jsonPatch: {expression: %q}}]", n.Mutation)
 		actions = ""
 	}
+	apiVersion, err := s.PolicyAPIVersion(kind + "AdmissionPolicy")
+	if err != nil {
+		return err
+	}
 	name := s.Name + "-" + n.Name
 	s.neighbourObjects = append(s.neighbourObjects, kind+"AdmissionPolicyBinding/"+name, kind+"AdmissionPolicy/"+name)
-	if err := s.Apply(ctx, fmt.Sprintf(neighbourPolicy, kind, name, s.Name, n.Selector, n.Group, n.Resource, rule, actions)); err != nil {
+	if err := s.Apply(ctx, fmt.Sprintf(neighbourPolicy, kind, name, s.Name, n.Selector, n.Group, n.Resource, rule, actions, apiVersion)); err != nil {
 		return err
 	}
 	return Poll(ctx, "the policy "+n.Name+" to be in force", func(ctx context.Context) (bool, string, error) {
@@ -84,5 +91,14 @@ func (s *Stage) Unbind(ctx context.Context) error {
 	}
 	args := append([]string{"delete"}, s.neighbourObjects...)
 	s.neighbourObjects = nil
-	return s.Kubectl(context.WithoutCancel(ctx), args...).Tells(0)
+	return s.Kubectl(ctx, args...).Tells(0)
+}
+
+// PolicyAPIVersion returns the apiVersion in which the cluster serves a kind of admission policy.
+func (l *Lab) PolicyAPIVersion(kind string) (string, error) {
+	mapping, err := l.Client.RESTMapper().RESTMapping(schema.GroupKind{Group: admissionv1.GroupName, Kind: kind})
+	if err != nil {
+		return "", fmt.Errorf("looking for the kind %s: %w", kind, err)
+	}
+	return mapping.GroupVersionKind.GroupVersion().String(), nil
 }

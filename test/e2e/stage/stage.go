@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -89,8 +90,7 @@ func (l *Lab) New(ctx context.Context, name string, o Options) (*Stage, error) {
 	return s, s.addObjects(ctx)
 }
 
-// OtherNamespace creates a namespace whose pods pull from the stage's registry host, under the stage's PullBudget. The
-// caller must clear it.
+// OtherNamespace creates a namespace whose pods pull from the stage's registry host, under the stage's PullBudget.
 func (s *Stage) OtherNamespace(ctx context.Context, suffix string, paced bool) (*Stage, error) {
 	other := &Stage{Lab: s.Lab, Name: s.Name + "-" + suffix, Host: s.Host, Options: Options{NoBudget: true, NotPaced: !paced}}
 	return other, other.addObjects(ctx)
@@ -172,7 +172,7 @@ const Password = "correct horse"
 // addBudget creates the PullBudget and waits for its first reading.
 func (s *Stage) addBudget(ctx context.Context) error {
 	if s.Options.Login {
-		if err := s.PullSecret(ctx, v1alpha1.Namespace, s.Name, s.Host.Name(), s.Name, Password); err != nil {
+		if err := s.GiveCredentials(ctx, Password); err != nil {
 			return err
 		}
 	}
@@ -185,6 +185,14 @@ func (s *Stage) addBudget(ctx context.Context) error {
 		}
 		return a.Grade == "OK" && a.Limit == s.Options.Limit
 	})
+}
+
+// GiveCredentials stores the Secret with which Pace logs in as the stage's user.
+func (s *Stage) GiveCredentials(ctx context.Context, password string) error {
+	if err := s.PullSecret(ctx, v1alpha1.Namespace, s.Name, s.Host.Name(), s.Name, password); err != nil {
+		return err
+	}
+	return s.Adopt(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Namespace, Name: s.Name}})
 }
 
 // Budget returns the PullBudget of the stage, without creating it.
@@ -231,7 +239,7 @@ func (s *Stage) Mirror() string {
 	return ""
 }
 
-// Clear deletes the stage's objects. It does not wait until they are gone.
+// Clear deletes the stage's objects before its case ends. It does not wait until they are gone.
 func (s *Stage) Clear(ctx context.Context) error {
 	if out := s.Kubectl(ctx, "delete", "namespace", s.Name, "--wait=false", "--ignore-not-found"); out.Code != 0 {
 		return fmt.Errorf("clearing the stage: %s", out)

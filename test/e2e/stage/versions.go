@@ -4,15 +4,37 @@ package stage
 
 import (
 	"context"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/test/e2e/suite"
+	"github.com/pullpace/pace/test/ground"
 )
 
-// LastHoldingVersion is the last version whose plugin turned node holds on by default.
-const LastHoldingVersion = "b3f96ffe"
+// Upgrades on a cluster start from the oldest and the newest commit whose interfaces Pace keeps. test/earlier/stored covers those between.
+const (
+	OldestCommit = "0996a1be"
+	NewestCommit = "387acc70"
+)
+
+// An Upgrade is what a case does with an earlier version of Pace.
+type Upgrade func(ctx context.Context, s *Stage, earlier ground.Earlier, r *suite.Report) error
+
+// UpgradeCase is NewCase for a case that installs an earlier commit.
+func UpgradeCase(name, commit string, o Options, upgrade Upgrade) Case {
+	c := NewCase(name, o, func(ctx context.Context, s *Stage, r *suite.Report) error {
+		earlier, err := s.Earlier(ctx, commit)
+		if err != nil {
+			return err
+		}
+		return upgrade(ctx, s, earlier, r)
+	})
+	c.Commit = commit
+	return c.Within(10 * time.Minute)
+}
 
 // AwaitVersion waits until a controller of that version has completed the last turn.
 func (l *Lab) AwaitVersion(ctx context.Context, version string) error {

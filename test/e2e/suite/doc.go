@@ -1,5 +1,5 @@
-// Package suite runs the cases of an end-to-end suite: side by side where it can, and one at a time
-// where a case disturbs all others. It prints one line for each case.
+// Package suite runs end-to-end cases side by side, in a seeded random order, as many at once as the machine has time for. It
+// prints one line for each case.
 //
 // It knows nothing of clusters, registries or Pace.
 package suite

@@ -10,9 +10,6 @@ import (
 
 // A Report collects the figures of a case. It is safe for concurrent use. The zero value is empty.
 type Report struct {
-	// Called is the name of the case, by which it names its objects.
-	Called string
-
 	mu    sync.Mutex
 	notes []string
 }
@@ -39,6 +36,7 @@ type Result struct {
 	NotRun  bool // see [Case.Lacks]
 	Took    time.Duration
 	Notes   string
+	Alone   string // see [Group.Alone]
 	// Evidence helps to understand a failure.
 	Evidence string
 }
@@ -54,7 +52,7 @@ func (r Result) String() string {
 	case r.Err != nil:
 		verdict = "FAILED"
 	}
-	line := strings.TrimRight(fmt.Sprintf("%-8s %-28s %6.1fs  %s", verdict, r.Case, r.Took.Seconds(), r.Notes), " ")
+	line := strings.TrimRight(fmt.Sprintf("%-8s %-36s %6.1fs  %s", verdict, r.Case, r.Took.Seconds(), r.Notes), " ")
 	if r.Err == nil {
 		return line
 	}
@@ -74,10 +72,12 @@ type Summary struct {
 	Passed, Failed, Skipped int
 	NotRun                  int
 	Took                    time.Duration
+	Results                 []Result
 	failed                  []string
 }
 
 func (s *Summary) add(r Result) {
+	s.Results = append(s.Results, r)
 	switch {
 	case r.Skipped:
 		s.Skipped++
@@ -91,14 +91,27 @@ func (s *Summary) add(r Result) {
 	}
 }
 
-// Add adds the results of another suite.
-func (s *Summary) Add(other Summary) {
-	s.Passed += other.Passed
-	s.Failed += other.Failed
-	s.Skipped += other.Skipped
-	s.NotRun += other.NotRun
-	s.Took += other.Took
-	s.failed = append(s.failed, other.failed...)
+// Part returns the summary of the cases whose names begin with the name of a suite and a slash. Its time is the sum of theirs.
+func (s Summary) Part(suite string) Summary {
+	part := Summary{Suite: suite}
+	for _, r := range s.Results {
+		if strings.HasPrefix(r.Case, suite+"/") {
+			part.add(r)
+			part.Took += r.Took
+		}
+	}
+	return part
+}
+
+// Timings returns those of the cases that passed. A case that failed has often just waited for its time limit.
+func (s Summary) Timings() Timings {
+	timings := Timings{}
+	for _, r := range s.Results {
+		if r.Err == nil && !r.Skipped && !r.NotRun {
+			timings[r.Case] = Timing{Took: r.Took, Alone: r.Alone}
+		}
+	}
+	return timings
 }
 
 // String returns the last line of a run.

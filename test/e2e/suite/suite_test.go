@@ -3,8 +3,7 @@ package suite
 import (
 	"context"
 	"errors"
-	"regexp"
-	"slices"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -13,6 +12,33 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 )
+
+func group(cases ...Case) Group {
+	return Group{
+		Name: "cluster", Cases: cases,
+		Open:  func(context.Context) error { return nil },
+		Close: func(context.Context, bool) error { return nil },
+	}
+}
+
+// starts records after how many seconds of the fake clock each case began.
+type starts struct {
+	began time.Time
+	mu    sync.Mutex
+	after map[string]int
+}
+
+func newStarts() *starts { return &starts{began: time.Now(), after: map[string]int{}} }
+
+func (s *starts) takes(name string, seconds int) Case {
+	return Case{Name: name, Run: func(context.Context, *Report) error {
+		s.mu.Lock()
+		s.after[name] = int(time.Since(s.began).Seconds())
+		s.mu.Unlock()
+		time.Sleep(time.Duration(seconds) * time.Second)
+		return nil
+	}}
+}
 
 func TestRunCountsWhatBecameOfCases(t *testing.T) {
 	t.Parallel()
@@ -35,7 +61,7 @@ func TestRunCountsWhatBecameOfCases(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				s := Run(t.Context(), Options{Name: "s", Patience: time.Minute}, tc.cases)
+				s := Run(t.Context(), Options{Name: "s", Patience: time.Minute}, []Group{group(tc.cases...)})
 				if diff := cmp.Diff(tc.want, s.String()); diff != "" {
 					t.Errorf("summary (-want +got):\n%s", diff)
 				}
@@ -51,81 +77,69 @@ func TestRunCountsWhatBecameOfCases(t *testing.T) {
 	}
 }
 
-func TestFirstAndAloneCasesRunBeforeAndAfterAllOthers(t *testing.T) {
+// Two groups may be open, and the first takes two cases at a time. The third opens when the second closes after 4 s, and the exclusive one when the first
+// does after 11 s.
+func TestCasesRunSideBySideUnlessTheyHaveAReason(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var mu sync.Mutex
-		var began []string
-		make := func(c Case, took time.Duration) Case {
-			c.Run = func(context.Context, *Report) error {
-				mu.Lock()
-				began = append(began, c.Name)
-				mu.Unlock()
-				time.Sleep(took)
-				return nil
-			}
-			return c
-		}
-		s := Run(t.Context(), Options{Parallel: 2, Patience: time.Hour}, []Case{
-			make(Case{Name: "kill", Alone: true}, time.Second), make(Case{Name: "long"}, 10*time.Second),
-			make(Case{Name: "uninstall", Alone: true}, time.Second), make(Case{Name: "short"}, time.Second),
-			make(Case{Name: "last"}, time.Second), make(Case{Name: "unused", First: true}, time.Second),
-		})
-		// "unused" takes 1 s. Then two run side by side for 10 s, and two one after the other for 2
-		// s.
-		if want := 13 * time.Second; s.Took != want {
-			t.Errorf("took %s, want %s", s.Took, want)
-		}
-		if diff := cmp.Diff([]string{"unused", "last", "kill", "uninstall"}, slices.Concat(began[:1], began[3:])); diff != "" {
-			t.Errorf("order (-want +got):\n%s", diff)
+		s := newStarts()
+		exclusive := group(s.takes("timed", 1))
+		exclusive.Exclusive = true
+		shared := group(s.takes("long", 10), s.takes("short", 1), s.takes("next", 1))
+		shared.Parallel = 2
+		shared.Last = []Case{s.takes("replay", 1)}
+		inTurn := group(s.takes("kill", 2), s.takes("drain", 2))
+		inTurn.Alone = "it stops the controller"
+		Run(t.Context(), Options{Groups: 2, Parallel: 10, Patience: time.Hour}, []Group{exclusive, shared, inTurn, group(s.takes("third", 1))})
+		want := map[string]int{"long": 0, "short": 0, "next": 1, "replay": 10, "kill": 0, "drain": 2, "third": 4, "timed": 11}
+		if diff := cmp.Diff(want, s.after); diff != "" {
+			t.Errorf("began (-want +got):\n%s", diff)
 		}
 	})
 }
 
-// There is one slot. The case "both" takes it for 2 s. Then "short" runs, and "kill" after it,
-// although the apart cases of the lane still run for 30 s and 1 s. The suite waits for all.
-func TestLanesRunBesideAllOthers(t *testing.T) {
+// The machine is busy for 30 s, and each look takes 1 s.
+func TestABusyMachineRunsFewCasesAndOpensGroupsLast(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		began := time.Now()
-		var mu sync.Mutex
-		beganAfter := map[string]time.Duration{}
-		make := func(c Case, took time.Duration) Case {
-			c.Run = func(context.Context, *Report) error {
-				mu.Lock()
-				beganAfter[c.Name] = time.Since(began)
-				mu.Unlock()
-				time.Sleep(took)
-				return nil
-			}
-			return c
+		s := newStarts()
+		busy := func(context.Context) bool {
+			time.Sleep(time.Second)
+			return time.Since(s.began) < 30*time.Second
 		}
-		s := Run(t.Context(), Options{Parallel: 1, Patience: time.Hour}, []Case{
-			make(Case{Name: "both", Lane: "second"}, 2*time.Second),
-			make(Case{Name: "gone", Lane: "second", Apart: true}, 30*time.Second),
-			make(Case{Name: "gone again", Lane: "second", Apart: true}, time.Second),
-			make(Case{Name: "short"}, time.Second), make(Case{Name: "kill", Alone: true}, time.Second),
-		})
-		want := map[string]time.Duration{"both": 0, "short": 2 * time.Second, "gone": 2 * time.Second, "kill": 3 * time.Second, "gone again": 32 * time.Second}
-		if diff := cmp.Diff(want, beganAfter); diff != "" {
-			t.Errorf("began (-want +got):\n%s", diff)
+		var cases []Case
+		for i := range 6 {
+			cases = append(cases, s.takes(fmt.Sprint(i+1), 100))
 		}
-		if want := 33 * time.Second; s.Took != want || s.Passed != 5 {
-			t.Errorf("took %s with %d passed, want %s with 5", s.Took, s.Passed, want)
+		Run(t.Context(), Options{Groups: 2, Parallel: 10, Patience: time.Hour, Busy: busy}, []Group{group(cases...), group(s.takes("other", 1))})
+		if s.after["4"] >= 30 || s.after["5"] != 30 || s.after["other"] <= s.after["6"] {
+			t.Errorf("began after %v s; want four cases while the machine is busy, the fifth after 30 s, and the other group last", s.after)
 		}
 	})
+}
+
+func TestAFixtureThatFailsFailsTheRunAndNoOtherGroup(t *testing.T) {
+	t.Parallel()
+	pass := Case{Name: "pass", Run: func(context.Context, *Report) error { return nil }}
+	broken, leaky := group(pass), group(pass)
+	broken.Open = func(context.Context) error { return errors.New("no node is Ready") }
+	leaky.Close = func(context.Context, bool) error { return errors.New("a policy is left") }
+	s := Run(t.Context(), Options{Patience: time.Minute}, []Group{broken, leaky, group(pass)})
+	if diff := cmp.Diff([]int{2, 2, 1}, []int{s.Passed, s.Failed, s.Skipped}); diff != "" {
+		t.Errorf("passed, failed, skipped (-want +got):\n%s", diff)
+	}
 }
 
 func TestACaseEndsAtItsTimeLimit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var got Result
-		Run(t.Context(), Options{Patience: time.Minute, Finished: func(r Result) { got = r }}, []Case{{
+		Run(t.Context(), Options{Patience: time.Minute, Finished: func(r Result) { got = r }}, []Group{group(Case{
 			Name:    "slow",
 			Run:     func(ctx context.Context, _ *Report) error { <-ctx.Done(); return errors.New("waiting for pods") },
-			Inspect: func(ctx context.Context, called string, err error) string { return "held: 3 pods" },
-		}})
-		want := "FAILED   slow                           60.0s\n" +
+			Inspect: func(context.Context) string { return "held: 3 pods" },
+		})})
+		want := "FAILED   slow                                   60.0s\n" +
 			"" +
 			"    waiting for pods (the case took longer than 1m0s)\n    held: 3 pods"
 		if diff := cmp.Diff(want, got.String()); diff != "" {
@@ -134,28 +148,64 @@ func TestACaseEndsAtItsTimeLimit(t *testing.T) {
 	})
 }
 
-func TestACaseThatFailsIsInspectedAndNotRetried(t *testing.T) {
+func TestACaseRunsOnceAndIsClearedAfterItsEvidence(t *testing.T) {
 	t.Parallel()
-	runs := 0
-	shaky := Case{
-		Name:    "shaky",
-		Run:     func(context.Context, *Report) error { runs++; return nil },
-		Inspect: func(_ context.Context, called string, _ error) string { return "events of " + called },
-	}
-	var printed string
-	s := Run(t.Context(), Options{Patience: time.Minute, Finished: func(r Result) { printed += r.String() }}, Failing([]Case{shaky}, "shaky"))
-	if runs != 1 || s.Err() == nil || !strings.Contains(printed, "it was made to fail\n    events of shaky") {
-		t.Errorf("%d runs ended with %v, and printed:\n%s", runs, s.Err(), printed)
+	for name, tc := range map[string]struct {
+		run      func(context.Context) error
+		clearErr error
+		want     string
+	}{
+		"passes":            {run: func(context.Context) error { return nil }, want: "run clear close"},
+		"fails":             {run: func(context.Context) error { return errors.New("429") }, want: "run inspect clear keep-logs close"},
+		"panics":            {run: func(context.Context) error { panic("no pod") }, want: "run inspect clear keep-logs close"},
+		"times out":         {run: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }, want: "run inspect clear keep-logs close"},
+		"cannot be cleared": {run: func(context.Context) error { return nil }, clearErr: errors.New("stuck"), want: "run clear keep-logs close"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var calls []string
+			called := func(ctx context.Context, what string) {
+				if ctx.Err() == nil {
+					calls = append(calls, what)
+				}
+			}
+			g := group(Case{
+				Run: func(ctx context.Context, _ *Report) error {
+					called(ctx, "run")
+					return tc.run(ctx)
+				},
+				Inspect: func(ctx context.Context) string {
+					called(ctx, "inspect")
+					return ""
+				},
+				Clear: func(ctx context.Context) error {
+					called(ctx, "clear")
+					return tc.clearErr
+				},
+			})
+			g.Close = func(ctx context.Context, anyFailed bool) error {
+				if anyFailed {
+					called(ctx, "keep-logs")
+				}
+				called(ctx, "close")
+				return nil
+			}
+			Run(t.Context(), Options{Patience: time.Minute}, []Group{g})
+			if got := strings.Join(calls, " "); got != tc.want {
+				t.Errorf("a case that %s: %s, want %s", name, got, tc.want)
+			}
+		})
 	}
 }
 
 func TestAnInterruptSkipsWhatHasNotBegun(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
-	s := Run(ctx, Options{Patience: time.Minute}, []Case{
-		{Name: "first", Run: func(context.Context, *Report) error { cancel(); return nil }},
-		{Name: "second", Run: func(context.Context, *Report) error { return nil }},
-		{Name: "third", Alone: true, Run: func(context.Context, *Report) error { return nil }},
+	s := Run(ctx, Options{Patience: time.Minute}, []Group{
+		group(
+			Case{Name: "first", Run: func(context.Context, *Report) error { cancel(); return nil }},
+			Case{Name: "second", Run: func(context.Context, *Report) error { return nil }},
+		),
+		group(Case{Name: "third", Run: func(context.Context, *Report) error { return nil }}),
 	})
 	if diff := cmp.Diff([]int{1, 0, 2}, []int{s.Passed, s.Failed, s.Skipped}); diff != "" {
 		t.Errorf("passed, failed, skipped (-want +got):\n%s", diff)
@@ -165,7 +215,7 @@ func TestAnInterruptSkipsWhatHasNotBegun(t *testing.T) {
 	}
 }
 
-func TestNotesAndSelection(t *testing.T) {
+func TestNotesEndTheLine(t *testing.T) {
 	t.Parallel()
 	var r Report
 	r.Note("pulls", 24)
@@ -173,9 +223,5 @@ func TestNotesAndSelection(t *testing.T) {
 	line := Result{Case: "rollout", Took: 21300 * time.Millisecond, Notes: r.String()}.String()
 	if !strings.HasSuffix(line, "21.3s  pulls=24 429=0") || !strings.HasPrefix(line, "ok ") {
 		t.Errorf("line %q", line)
-	}
-	got := Select([]Case{{Name: "rollback"}, {Name: "uninstall"}, {Name: "rollout"}}, regexp.MustCompile("^roll"))
-	if len(got) != 2 || got[0].Name != "rollback" || got[1].Name != "rollout" {
-		t.Errorf("selected %v", got)
 	}
 }

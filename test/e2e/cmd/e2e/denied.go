@@ -4,35 +4,30 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/pullpace/pace/test/cluster"
 	"github.com/pullpace/pace/test/e2e/stage"
-	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/e2e/threats"
 )
 
-// nothingDenied ends every suite. It fails if one of Pace's admission policies denied a write of Pace itself. Pace works
-// around many refusals, so no other case may have noticed.
-func nothingDenied(lab *stage.Lab) suite.Case {
-	return suite.Case{Name: "nothing-denied", Run: func(_ context.Context, r *suite.Report) error {
-		entries, err := lab.Audit()
-		if err != nil {
-			return err
-		}
-		writes, denied := writesOfPace(entries)
-		r.Note("writes", writes)
-		switch {
-		case writes == 0:
-			return fmt.Errorf("none of %d entries of the audit log is a write of Pace", len(entries))
-		case len(denied) > 0:
-			return fmt.Errorf("the admission policies denied these writes of Pace:\n%s", strings.Join(denied, "\n"))
-		}
-		return nil
-	}}
+// checkNothingDenied returns an error if one of Pace's admission policies denied a write of Pace itself. Pace works around many
+// refusals, so no case may have noticed.
+func checkNothingDenied(lab *stage.Lab, setup stage.Setup) error {
+	entries, err := lab.Audit()
+	if err != nil {
+		return err
+	}
+	writes, denied := writesOfPace(entries)
+	switch {
+	case writes == 0 && !setup.WithoutPace: // a case on the chart may end before the controller has started
+		return fmt.Errorf("none of %d entries of the audit log is a write of Pace", len(entries))
+	case len(denied) > 0:
+		return fmt.Errorf("the admission policies denied these writes of Pace:\n%s", strings.Join(denied, "\n"))
+	}
+	return nil
 }
 
 // writesOfPace counts the writes of Pace's service accounts, and describes those that its policies denied. If a case

@@ -1,13 +1,10 @@
 //go:build linux
 
-// Command e2e runs an end-to-end suite on a real cluster and a throttled registry. Pace is installed
-// there as a user would install it.
+// Command e2e runs end-to-end cases on real clusters with a throttled registry. Pace is installed there as a user would install it.
 //
-//	go run ./test/e2e/cmd/e2e -suite main [-run REGEXP] [-v]
+//	go run ./test/e2e/cmd/e2e -suite main [-run REGEXP] [-seed N] [-v]
 //
-// With PACE_CLUSTER_OLDEST=1 the cluster runs the oldest Kubernetes that Pace is tested on.
-//
-// It prints a line for each case and ends with
+// It prints a line for each case, then the slowest cases and a table of the suites, and ends with
 //
 //	e2e suite=.. passed=.. failed=.. skipped=.. seconds=..
 //
@@ -16,11 +13,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
-	"maps"
+	"math/rand/v2"
 	"os"
 	"os/signal"
 	"regexp"
@@ -34,19 +32,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/test/cluster/binaries"
-	"github.com/pullpace/pace/test/e2e/argo"
-	"github.com/pullpace/pace/test/e2e/evictions"
-	"github.com/pullpace/pace/test/e2e/feedback"
-	"github.com/pullpace/pace/test/e2e/fidelity"
-	"github.com/pullpace/pace/test/e2e/large"
-	"github.com/pullpace/pace/test/e2e/lost"
-	"github.com/pullpace/pace/test/e2e/mainjob"
-	"github.com/pullpace/pace/test/e2e/nodes"
-	"github.com/pullpace/pace/test/e2e/ordinary"
-	"github.com/pullpace/pace/test/e2e/peers"
-	"github.com/pullpace/pace/test/e2e/pullfirst"
-	"github.com/pullpace/pace/test/e2e/silent"
-	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
 )
@@ -55,11 +40,15 @@ import (
 type settings struct {
 	suite    string
 	cases    *regexp.Regexp
+	seed     uint64
+	clusters int
 	parallel int
 	patience time.Duration
 	logs     string
 	verbose  bool
 	list     bool
+	build    bool
+	record   bool
 	// failCase is made to fail.
 	failCase string
 }
@@ -81,183 +70,101 @@ func main() {
 	}
 }
 
-// suites returns the suites by name.
-func suites() map[string]func(*stage.Lab) stage.Plan {
-	return map[string]func(*stage.Lab) stage.Plan{
-		"promises": mainjob.Promises, "main": mainjob.Plan, "feedback": stage.Plain(feedback.Cases), "nodes": nodes.Plan, "argo": argo.Plan,
-		"peers": peers.Plan, "lost": lost.Plan, "large": large.Plan, "silent": silent.Plan, "ordinary": ordinary.Plan,
-		"evictions": evictions.Plan, "enforce": nodes.EnforcePlan, "pull-first": pullfirst.Plan,
-		"fidelity": func(lab *stage.Lab) stage.Plan { return stage.Plan{Cases: fidelity.Cases(lab), Measures: true} },
-	}
-}
-
-// allSuites is the name for all suites, one after the other.
-const allSuites = "all"
-
-// suitesOfAll returns their names. The promises are left out: the main suite has them too.
-func suitesOfAll() []string {
-	return []string{"main", "feedback", "nodes", "enforce", "lost", "large", "silent", "ordinary", "evictions", "pull-first", "argo", "peers", "fidelity"}
-}
-
-// sideBySide is how many cases run at once. With a fourth the API server, kubelets and controller
-// get so slow on two cores that the other cases wait for them.
-const sideBySide = 3
-
 func parse(args []string) (settings, error) {
 	s := settings{}
 	flags := flag.NewFlagSet("e2e", flag.ContinueOnError)
-	flags.StringVar(&s.suite, "suite", "main", "suite to run, or all")
-	names := flags.String("run", "", "run only the cases whose name matches this regular expression")
-	flags.IntVar(&s.parallel, "parallel", sideBySide, "cases side by side")
-	flags.DurationVar(&s.patience, "patience", 5*time.Minute, "time limit of one case")
-	flags.StringVar(&s.logs, "logs", "", "folder that keeps the logs of all processes")
-	flags.BoolVar(&s.verbose, "v", false, "show what the cluster and the installation say")
+	flags.StringVar(&s.suite, "suite", "main", "one of "+strings.Join(suiteNames(), ", "))
+	names := flags.String("run", "", "run only the cases whose name, with or without its suite, matches this regular expression")
+	flags.Uint64Var(&s.seed, "seed", 0, "seed of the order of cases; 0 draws a new one")
+	flags.IntVar(&s.clusters, "clusters", clustersThatFit(), "most clusters at once")
+	flags.IntVar(&s.parallel, "parallel", 10, "most cases side by side on one cluster")
+	flags.DurationVar(&s.patience, "patience", 5*time.Minute, "time limit of a case that has none of its own")
+	flags.StringVar(&s.logs, "logs", "", "folder that keeps the logs of all clusters; by default, only those of failures are kept")
+	flags.BoolVar(&s.verbose, "v", false, "show what the clusters and the installations say")
 	flags.BoolVar(&s.list, "list", false, "list the cases and stop")
+	flags.BoolVar(&s.build, "build", false, "build the programs that the cases need into the cache folder, and stop")
+	flags.BoolVar(&s.record, "record", false, "write how long the cases took to "+timingsFile)
 	flags.StringVar(&s.failCase, "fail", "", "have this case fail, to see what the suite makes of it")
 	flags.Int("times", 1, "deprecated: a case runs only once")
 	if err := flags.Parse(args); err != nil {
 		return s, err
 	}
-	if known := suites(); s.suite != allSuites && known[s.suite] == nil {
-		return s, fmt.Errorf("there is no suite %q: want all or one of %s", s.suite, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
+	if !slices.Contains(suiteNames(), s.suite) {
+		return s, fmt.Errorf("there is no suite %q: want one of %s", s.suite, strings.Join(suiteNames(), ", "))
 	}
+	s.seed = cmp.Or(s.seed, 1+rand.Uint64N(1_000_000))
 	var err error
 	s.cases, err = regexp.Compile(*names)
 	return s, err
 }
 
 func run(ctx context.Context, s settings) error {
-	names := []string{s.suite}
-	if s.suite == allSuites {
-		names = suitesOfAll()
+	plans := selectPlans(s.suite, s.cases)
+	if len(plans) == 0 {
+		return fmt.Errorf("no case matches %q", s.cases)
 	}
-	total := suite.Summary{Suite: s.suite}
-	var failed error
-	for _, name := range names {
-		summary, err := runSuite(ctx, s, name)
-		if err != nil {
-			failed = errors.Join(failed, fmt.Errorf("suite %s: %w", name, err))
-		}
-		total.Add(summary)
-	}
-	if s.suite == allSuites && !s.list {
-		fmt.Println(total)
-	}
-	return failed
-}
-
-// runSuite runs a suite on its own cluster.
-func runSuite(ctx context.Context, s settings, name string) (summary suite.Summary, err error) {
-	// The lab is filled in only if there are cases to run.
-	lab := new(stage.Lab)
-	plan := suites()[name](lab)
-	cases := suite.Select(plan.Cases, s.cases)
 	if s.list {
-		for _, c := range cases {
-			fmt.Println(c.Name)
-		}
-		return summary, nil
+		fmt.Println(strings.Join(caseNames(plans), "\n"))
+		return nil
 	}
-	if len(cases) == 0 && s.suite == allSuites {
-		return summary, nil
+	if err := buildPrograms(ctx, plans); err != nil || s.build {
+		return err
 	}
-	if len(cases) == 0 {
-		return summary, fmt.Errorf("no case matches %q", s.cases)
-	}
-	if err := buildPrograms(ctx, name); err != nil {
-		return summary, err
-	}
-	began := time.Now()
-	if err := startLab(ctx, s, plan, lab); err != nil {
-		return summary, err
-	}
-	defer func() { err = errors.Join(err, lab.Stop()) }()
-	kubernetes, err := lab.Cluster.Client().Discovery().ServerVersion()
+	summary, err := runPlans(ctx, s, plans)
 	if err != nil {
-		return summary, fmt.Errorf("asking the cluster for its version: %w", err)
+		return err
 	}
-	fmt.Printf("Kubernetes %s up after %.0f s; %d cases, %d side by side\n", kubernetes, time.Since(began).Seconds(), len(cases), s.parallel)
-	options := suite.Options{
-		Name: name, Parallel: s.parallel, Patience: s.patience,
-		Finished: func(r suite.Result) { fmt.Println(r) },
+	printSummary(os.Stdout, summary)
+	if s.record {
+		err = recordTimings(ctx, summary.Timings())
 	}
-	summary = suite.Run(ctx, options, suite.Failing(cases, s.failCase))
-	summary.Add(suite.Run(ctx, options, []suite.Case{nothingDenied(lab)}))
-	summary.Took = time.Since(began)
-	err = summary.Err()
-	if err != nil && ctx.Err() == nil {
-		lab.Cluster.KeepLogs()
-		fmt.Printf("logs are kept in %s\n", lab.Cluster.LogsDir())
-	}
-	fmt.Println(summary)
-	return summary, err
+	return errors.Join(err, summary.Err())
 }
 
-// buildPrograms builds the programs that a suite needs and shows progress.
-func buildPrograms(ctx context.Context, name string) error {
+// buildPrograms fills the cache folder before any case runs, because a compiler would take the machine from them.
+func buildPrograms(ctx context.Context, plans []plan) error {
 	builder, err := binaries.New(ctx, os.Stderr)
 	if err != nil {
 		return err
 	}
-	sets := []func(context.Context) (string, error){builder.Components}
-	switch name {
-	case "main", "promises", "pull-first":
-		sets = append(sets, builder.Helm)
-	case "nodes", "enforce":
-		sets = append(sets, builder.Autoscaler)
-	case "argo", "large":
-		sets = append(sets, builder.Argo)
-	case "peers":
-		sets = append(sets, builder.Spegel)
-	}
-	for _, set := range sets {
-		if _, err := set(ctx); err != nil {
+	for _, p := range plans {
+		if err := p.cluster.Setup.Build(ctx, builder); err != nil {
 			return err
+		}
+		for _, c := range p.cluster.Cases {
+			if c.Commit == "" {
+				continue
+			}
+			if _, err := ground.BuildEarlier(ctx, os.Stderr, c.Commit); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// startLab starts cluster and registry, fills in the lab, and installs Pace.
-func startLab(ctx context.Context, s settings, plan stage.Plan, lab *stage.Lab) error {
-	options := ground.Options{Helm: plan.Helm, Peers: plan.Peers, ControllerManagerArgs: plan.ControllerManagerArgs, LogsDir: s.logs}
-	if s.verbose {
-		options.Log = os.Stderr
-	}
-	if plan.Machines > 0 {
-		options.Nodes = stage.Machines(plan.Machines)
-	}
-	opened, err := stage.Open(ctx, options)
+func runPlans(ctx context.Context, s settings, plans []plan) (suite.Summary, error) {
+	timings, err := readTimings(ctx)
 	if err != nil {
-		return err
+		return suite.Summary{}, err
 	}
-	*lab = *opened
-	if plan.Ready != nil {
-		err = plan.Ready(ctx)
-	}
-	if err == nil {
-		err = install(ctx, plan, lab)
-	}
+	prebuilt, err := os.MkdirTemp("", "pace-built-")
 	if err != nil {
-		return errors.Join(err, lab.Stop())
+		return suite.Summary{}, fmt.Errorf("making a folder for programs: %w", err)
 	}
-	return nil
-}
-
-// install installs Pace as the cases expect it.
-func install(ctx context.Context, plan stage.Plan, lab *stage.Lab) error {
-	if err := lab.Install(ctx, append(stage.Enforcing(), plan.Flags...)...); ctx.Err() != nil {
-		return context.Cause(ctx)
-	} else if err != nil {
-		lab.Cluster.KeepLogs()
-		evidence := lab.Kubectl(ctx, "describe", "pods", "-n", "pullpace-system")
-		return fmt.Errorf("%w\n%s\nlogs are kept in %s", err, evidence, lab.Cluster.LogsDir())
+	defer os.RemoveAll(prebuilt)
+	if err := ground.Prebuild(ctx, os.Stderr, prebuilt); err != nil {
+		return suite.Summary{}, err
 	}
-	if !plan.Measures {
-		lab.FavourControllers(ctx)
+	var groups []suite.Group
+	for _, p := range plans {
+		f := &fixture{plan: p, settings: s, prebuilt: prebuilt}
+		groups = append(groups, f.group())
 	}
-	if plan.Installed != nil {
-		return plan.Installed(ctx)
+	options := suite.Options{
+		Name: s.suite, Groups: s.clusters, Parallel: s.parallel, Patience: s.patience, Busy: new(loadMeter).isBusy,
+		Finished: func(r suite.Result) { fmt.Println(r) },
 	}
-	return nil
+	fmt.Printf("%d cases on %d clusters, at most %d clusters at once; -seed %d repeats their order\n", len(caseNames(plans)), len(plans), s.clusters, s.seed)
+	return suite.Run(ctx, options, suite.Shuffle(groups, s.seed, timings, options)), nil
 }

@@ -1,0 +1,98 @@
+//go:build linux
+
+package main
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/pullpace/pace/test/e2e/stage"
+)
+
+func selected(selection, names string) []string {
+	return caseNames(selectPlans(selection, regexp.MustCompile(names)))
+}
+
+func TestMakeTestCoversEveryUseOfPace(t *testing.T) {
+	t.Parallel()
+	cases := selected(promises, "")
+	for use, names := range map[string][]string{
+		"paced rollouts":            {"main/paced", "main/follow-the-image", "main/mid-hold", "ordinary/healthy-registry", "ordinary/free-slots"},
+		"failing pulls":             {"feedback/bad-tag", "feedback/denies-for-ever"},
+		"pull first":                {"pull-first/missing-tag", "pull-first/overrides"},
+		"drains":                    {"pull-first/drain-deleted-image", "pull-first/pace-drain"},
+		"the Argo Rollouts step":    {"argo/canary"},
+		"a scale-up with Karpenter": {"nodes/scale-up"},
+		"an upgrade":                {"enforce/from-" + stage.NewestCommit + "-mid-hold"},
+		"removal":                   {"main/uninstall"},
+		"failing open":              {"main/controller-killed", "main/api-server-restarted", "main/controller-gone", "main/release-denied"},
+		"the threat model":          {"main/threat-model"},
+	} {
+		for _, name := range names {
+			if !slices.Contains(cases, name) {
+				t.Errorf("make test lacks %s, which covers %s", name, use)
+			}
+		}
+	}
+}
+
+// A name is that of a namespace, a folder of logs and a row of timings.
+func TestCasesAndClustersHaveTheirOwnNames(t *testing.T) {
+	t.Parallel()
+	names := selected(allSuites, "")
+	for _, p := range selectPlans(allSuites, regexp.MustCompile("")) {
+		names = append(names, (&fixture{plan: p}).name())
+	}
+	seen := map[string]bool{}
+	for _, name := range names {
+		if seen[name] {
+			t.Errorf("%s is used twice", name)
+		}
+		seen[name] = true
+	}
+}
+
+func TestCasesAreSelectedWithOrWithoutTheirSuite(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ suite, names, want string }{
+		{suite: allSuites, names: "^uninstall$", want: "main/uninstall pull-first/uninstall"},
+		{suite: allSuites, names: "^pull-first/uninstall$", want: "pull-first/uninstall"},
+		{suite: promises, names: "^uninstall$", want: "main/uninstall"},
+		{suite: "fidelity", names: "^paced$", want: "fidelity/paced"},
+		{suite: allSuites, names: "^record-stored/"},
+	} {
+		if got := strings.Join(selected(tc.suite, tc.names), " "); got != tc.want {
+			t.Errorf("-suite %s -run %s selects %q, want %q", tc.suite, tc.names, got, tc.want)
+		}
+	}
+}
+
+// Of 4 s on two processors, 1 s is used, 2 s go to a program with a low priority, and 1 s is idle.
+func TestProgramsWithALowPriorityLeaveTheMachineFree(t *testing.T) {
+	t.Parallel()
+	before := procfs.CPUStat{User: 100, Idle: 10}
+	after := procfs.CPUStat{User: 100.5, System: 0.5, Nice: 2, Idle: 11}
+	if got := usedShare(before, after); got != 0.25 {
+		t.Errorf("the used share is %v, want 0.25", got)
+	}
+}
+
+// Four looks of 1 s find the machine fully used, and the next ones half. The average of four falls by an eighth with each.
+func TestAShortLullLeavesTheMachineBusy(t *testing.T) {
+	t.Parallel()
+	var meter loadMeter
+	var before procfs.CPUStat
+	var got []float64
+	for _, used := range []float64{1, 1, 1, 1, 0.5, 0.5, 1} {
+		after := procfs.CPUStat{User: before.User + used, Idle: before.Idle + 1 - used}
+		got = append(got, meter.add(before, after))
+		before = after
+	}
+	if want := []float64{1, 1, 1, 1, 0.875, 0.75, 1}; !slices.Equal(got, want) {
+		t.Errorf("the loads are %v, want %v", got, want)
+	}
+}
