@@ -3,6 +3,9 @@ package v1alpha1_test
 import (
 	"fmt"
 	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -96,6 +99,34 @@ func (c compiled) check(t *testing.T, manifest string) field.ErrorList {
 	}
 	errs, _ = c.rules.Validate(t.Context(), nil, c.structural, obj, nil, celconfig.RuntimeCELCostBudget)
 	return errs
+}
+
+func TestWhatEarlierCommitsStoredIsAccepted(t *testing.T) {
+	t.Parallel()
+	kinds := compile(t)
+	files, err := filepath.Glob("../../../test/earlier/stored/testdata/*.yaml")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("the recordings are %v: %v", files, err)
+	}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for kind, crd := range kinds {
+			documents := slices.DeleteFunc(strings.Split(string(text), "\n---\n"), func(document string) bool {
+				return !strings.Contains(document, "\nkind: "+kind+"\n")
+			})
+			if len(documents) == 0 {
+				t.Errorf("%s has no %s", file, kind)
+			}
+			for _, document := range documents {
+				if errs := crd.check(t, document); len(errs) > 0 {
+					t.Errorf("a %s of %s: %v", kind, file, errs)
+				}
+			}
+		}
+	}
 }
 
 func TestSamplesAreAccepted(t *testing.T) {
