@@ -9,7 +9,9 @@ export CGO_ENABLED := 0
 export RAPID_SEED ?= 1
 # A first run is mostly compiling, and the compiler spends much of it collecting garbage.
 # Benchmarks and the programs of the test cluster keep Go's default.
-check demo-simulated: export GOGC ?= 400
+check lint race demo-simulated: export GOGC ?= 400
+# Where micromamba is installed, these take an older Kubernetes from conda-forge to start sooner. Other targets build the newest.
+test demo: export PACE_CLUSTER_CONDA ?= 1
 
 .PHONY: help
 help: ## list the targets
@@ -31,6 +33,13 @@ dist: ## all that is published, into dist/: image, plugin, manifests, chart, wha
 check: ## the quick tests of every package; LONG=1 adds the long campaigns
 	$(GO) test -vet=off -timeout 30m $(if $(LONG),,-short) ./...
 
+# The packages that start goroutines, or that guard their data against those of others.
+CONCURRENT = $(addprefix ./,$(sort $(dir $(shell git grep -lE '^\s*go [a-z]|\.Go\W|"sync(/atomic)?"' -- '*.go' ':!*_test.go'))))
+
+.PHONY: race
+race: ## the quick tests of the packages with goroutines, with the race detector; needs a C compiler
+	CGO_ENABLED=1 $(GO) test -race -vet=off -timeout 60m -short $(CONCURRENT)
+
 .PHONY: lint
 lint: ## gofmt, vet and staticcheck
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'not gofmted:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
@@ -38,26 +47,31 @@ lint: ## gofmt, vet and staticcheck
 	$(GO) tool staticcheck ./...
 
 .PHONY: test
-test: lint ## lint, all unit tests, a real browser, and on a real cluster what no change may break; what cannot run fails
+test: lint ## lint, all unit tests, a real browser, and every use of Pace on real clusters; SEED=2 is another order of those cases
 	$(MAKE) check LONG=1
 	cd test/upstream && $(GO) test ./... # what Pace believes of other software
 	CI=true $(GO) test -count=1 -timeout 10m ./test/browser/...
-	$(MAKE) e2e SUITE=promises
+	$(MAKE) e2e SUITE=promises SEED=$(or $(SEED),1)
 
-# The demo takes an older Kubernetes from conda-forge to start sooner. Tests run on the newest by default.
 .PHONY: demo
 demo: ## what Pace gains: simulated at once, then on a real local cluster
-	PACE_CLUSTER_CONDA=$${PACE_CLUSTER_CONDA:-1} $(GO) run ./test/demo
+	$(GO) run ./test/demo
 
 .PHONY: demo-simulated
 demo-simulated: ## what Pace gains, simulated: no cluster, no root
 	$(GO) run ./test/demo -simulated
 
 .PHONY: e2e
-e2e: ## all suites on the real cluster, or one: make e2e SUITE=main
-	$(if $(filter all,$(SUITE)),CI=true PACE_CLUSTER=1 $(GO) test -count=1 -timeout 25m ./test/cluster/...)
-	$(GO) run ./test/e2e/cmd/e2e -suite $(SUITE)
-	$(if $(filter all,$(SUITE)),$(MAKE) oldest)
+e2e: ## all suites on real clusters, or one: make e2e SUITE=main; SEED repeats an order
+	$(MAKE) --keep-going suites $(if $(filter all,$(SUITE)),cluster oldest)
+
+.PHONY: suites
+suites:
+	$(GO) run ./test/e2e/cmd/e2e -suite $(SUITE) $(if $(SEED),-seed $(SEED)) $(E2E_FLAGS)
+
+.PHONY: cluster
+cluster: ## the tests of the test cluster itself
+	CI=true PACE_CLUSTER=1 $(GO) test -count=1 -timeout 25m ./test/cluster/...
 
 .PHONY: oldest
 oldest: ## the main job on the oldest Kubernetes that Pace is tested on, with Helm 3

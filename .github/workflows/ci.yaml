@@ -12,7 +12,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    # The first run builds Kubernetes, containerd and etcd from source.
+    # Without its cache, a run builds Kubernetes, containerd and etcd from source.
     timeout-minutes: 120
     steps:
     - uses: actions/checkout@v5
@@ -20,13 +20,17 @@ jobs:
         # Upgrade tests build earlier commits.
         fetch-depth: 0
         persist-credentials: false
-    - uses: actions/setup-go@v6
+    - uses: ./.github/actions/prepare
       with:
-        go-version: stable
-        # The tests run as root, whose caches this action does not save.
-        cache: false
+        suite: promises
     - name: Test
-      # The test cluster needs root, and git trusts only a checkout that its user owns.
-      run: |
-        sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
-        sudo env "PATH=$PATH" CI=true .ci/run
+      run: sudo -H env "PATH=$PATH" CI=true .ci/run
+    - name: Collect the logs of failed cases
+      if: failure()
+      run: sudo find /tmp -maxdepth 1 -name 'pace-*logs-*' -exec tar -czf logs.tar.gz {} +
+    - if: failure()
+      uses: actions/upload-artifact@v4
+      with:
+        name: logs
+        path: logs.tar.gz
+        if-no-files-found: ignore
