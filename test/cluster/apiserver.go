@@ -25,10 +25,7 @@ func (c *Cluster) startAPIServer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	features, err := c.featureArgs(ctx)
-	if err != nil {
-		return err
-	}
+	features := c.featureArgs()
 	args := append([]string{
 		"kube-apiserver", "--etcd-servers=http://127.0.0.1:2379",
 		"--bind-address=0.0.0.0", "--secure-port=443", "--advertise-address=" + c.plan.bridge().String(),
@@ -62,16 +59,21 @@ func (c *Cluster) startAPIServer(ctx context.Context) error {
 	})
 }
 
-// featureArgs turns MutatingAdmissionPolicy on in conda-forge's Kubernetes, where it is in beta. It is on by default since 1.36.
-func (c *site) featureArgs(ctx context.Context) ([]string, error) {
-	version, err := exec.CommandContext(ctx, filepath.Join(c.built, "kube-apiserver"), "--version").Output()
+// isCondaKubernetes reports whether the programs in a folder have the version of conda-forge.
+func isCondaKubernetes(ctx context.Context, built string) (bool, error) {
+	version, err := exec.CommandContext(ctx, filepath.Join(built, "kube-apiserver"), "--version").Output()
 	if err != nil {
-		return nil, fmt.Errorf("asking the API server for its version: %w", err)
+		return false, fmt.Errorf("asking the API server for its version: %w", err)
 	}
-	if !bytes.Contains(version, []byte(binaries.CondaKubernetes)) {
-		return nil, nil
+	return bytes.Contains(version, []byte(binaries.CondaKubernetes)), nil
+}
+
+// featureArgs turns MutatingAdmissionPolicy on in conda-forge's Kubernetes, where it is in beta. It is on by default since 1.36.
+func (c *site) featureArgs() []string {
+	if !c.isCondaKubernetes {
+		return nil
 	}
-	return []string{"--feature-gates=MutatingAdmissionPolicy=true", "--runtime-config=admissionregistration.k8s.io/v1beta1=true"}, nil
+	return []string{"--feature-gates=MutatingAdmissionPolicy=true", "--runtime-config=admissionregistration.k8s.io/v1beta1=true"}
 }
 
 // RestartAPIServer kills the API server, starts it again and waits until it is ready.

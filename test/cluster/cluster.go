@@ -55,6 +55,8 @@ type site struct {
 	options Options
 	audit   auditLog
 
+	isCondaKubernetes bool
+
 	mu       sync.Mutex // also guards the nodes and processes of the cluster
 	egress   map[string]netip.Addr
 	keepLogs bool
@@ -78,13 +80,17 @@ func Prepare(ctx context.Context, config Config) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	isConda, err := isCondaKubernetes(ctx, built)
+	if err != nil {
+		return nil, err
+	}
 	place, err := slot.Claim()
 	if err != nil {
 		return nil, err
 	}
 	c := &Cluster{site: site{
 		log: config.Log, logs: config.LogsDir, slot: place, plan: plan{slot: place.Index},
-		built: built, builder: builder, egress: map[string]netip.Addr{},
+		built: built, isCondaKubernetes: isConda, builder: builder, egress: map[string]netip.Addr{},
 	}}
 	if err := c.prepare(ctx, config.Helpers); err != nil {
 		return nil, errors.Join(c.fail(err), c.Stop())

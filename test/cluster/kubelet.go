@@ -50,6 +50,10 @@ func (n *Node) kubeletConfig() (map[string]any, error) {
 		"nodeStatusReportFrequency": "5m",
 		"registerWithTaints":        taints,
 	}
+	// This kubelet may take a pod that was deleted without a grace period for one to resize. Without cgroupsPerQOS, it then panics.
+	if n.cluster.isCondaKubernetes {
+		config["featureGates"] = map[string]bool{"InPlacePodVerticalScaling": false}
+	}
 	maps.Copy(config, n.options.Kubelet)
 	return config, nil
 }

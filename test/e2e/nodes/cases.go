@@ -78,7 +78,7 @@ func withKarpenter() stage.Setup {
 func Plans() []stage.Plan {
 	setup := withKarpenter()
 	return slices.Concat(
-		// If Karpenter registers some 60 nodes at once, it falls seconds behind and may order too many, which several cases count.
+		// Several cases count NodeClaims. With some 60 nodes registering at once, Karpenter was seen to order too many.
 		[]stage.Plan{{Name: "pools", Setup: setup, Cases: sharedCases(), Parallel: 3}},
 		setup.Alone("it changes the default policy",
 			poolCase("replaced", stage.Options{Limit: replacing * eachNode, Window: time.Minute}, replaced).Nightly(),
@@ -86,6 +86,9 @@ func Plans() []stage.Plan {
 		setup.Alone("other pods would change Karpenter's batches",
 			poolCase("surge", stage.Options{Limit: 100, Window: 4 * time.Minute}, surged).Within(severalWindows).Nightly(),
 			poolCase("surge-kubelets", stage.Options{Limit: 8, Window: 2 * time.Minute}, surgedOnKubelets).Nightly(),
+		),
+		setup.Alone("a NodeClaim of any pool gives Karpenter more time to answer",
+			poolCase("surge-ignored", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeIgnored).Nightly(),
 		),
 		setup.Alone("it turns node holds off, and needs the autoscaler to itself",
 			guardCase("guard-placeholder", withPlaceholder()),
@@ -130,7 +133,6 @@ func sharedCases() []stage.Case {
 		poolCase("removable", stage.Options{Limit: sharedNodes, Window: 10 * time.Minute}, removable).Nightly(),
 		poolCase("outgrown", stage.Options{Limit: sharedNodes, Window: 10 * time.Minute}, outgrown).Nightly(),
 		poolCase("surge-ample", stage.Options{Limit: 10_000, Window: time.Hour}, surgedWithAmpleQuota),
-		poolCase("surge-ignored", stage.Options{Limit: 30, Window: 10 * time.Minute}, surgeIgnored).Nightly(),
 		poolCase("surge-tree", stage.Options{Limit: 30, Window: 10 * time.Minute}, treeOfASurge).Nightly(),
 		newCase("upgraded", stage.Options{Limit: 100, Window: 30 * time.Second}, upgraded),
 		newCase("node-waves", stage.Options{}, nodeWaves),
