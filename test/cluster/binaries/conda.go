@@ -38,30 +38,31 @@ func condaPackages(platform, kubernetes string) []condaPackage {
 	if platform != "linux/amd64" {
 		return nil
 	}
-	digests := map[string]struct{ server, node, client string }{
+	pinned := map[string]struct{ build, server, node, client string }{
 		CondaKubernetes: {
+			build:  "1.34.3-h6950dcc_0",
 			server: "631a0431adb3dde7c9599b4dc0f8b8b2c53d2c7bb3b1dc558f66adef0024c907",
 			node:   "d1f62e267993e810823d9feecd9937b0295115d285a703e345630a9df4131c16",
 			client: "1d64241b9bc5bd6513094543b98e19ce80918b9df392cee6e001aebaafadcc8e",
 		},
 		CondaOldestKubernetes: {
+			build:  "1.32.3-h6d84b8b_0",
 			server: "2eef4c59ad4505b7b42c3e5aff72bb62fffa1d1c58f8ed8c90a339ff5f58cf6d",
 			node:   "063ee1d817ee574d52bc037651c96b7dcb7c832fc228fb705bc52a88fec86786",
 			client: "387729132844fb0c71fce73adeb1502a05d52b1ec94299d3794b7d842e96cc0c",
 		},
 	}[kubernetes]
-	build := map[string]string{CondaKubernetes: "1.34.3-h6950dcc_0", CondaOldestKubernetes: "1.32.3-h6d84b8b_0"}[kubernetes]
 	return []condaPackage{{
-		file:     "kubernetes-server-" + build + ".conda",
-		sha256:   digests.server,
+		file:     "kubernetes-server-" + pinned.build + ".conda",
+		sha256:   pinned.server,
 		programs: []string{"bin/kube-apiserver", "bin/kube-controller-manager", "bin/kube-scheduler"},
 	}, {
-		file:     "kubernetes-node-" + build + ".conda",
-		sha256:   digests.node,
+		file:     "kubernetes-node-" + pinned.build + ".conda",
+		sha256:   pinned.node,
 		programs: []string{"bin/kubelet"},
 	}, {
-		file:     "kubernetes-client-" + build + ".conda",
-		sha256:   digests.client,
+		file:     "kubernetes-client-" + pinned.build + ".conda",
+		sha256:   pinned.client,
 		programs: []string{"bin/kubectl"},
 	}, {
 		file:     "cni-plugins-1.3.0-ha8f183a_0.conda",

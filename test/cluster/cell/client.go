@@ -85,7 +85,7 @@ func (r *Root) Stop() error {
 
 // Dial connects to a cell that may still be starting.
 func Dial(ctx context.Context, socket string) (*Cell, error) {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, time.Minute) // beside other clusters, a start may take over 10 s
 	defer cancel()
 	for {
 		client, err := rpc.Dial("unix", socket)

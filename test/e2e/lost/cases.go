@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/registry"
@@ -116,6 +117,8 @@ func drainStatefulSet(ctx context.Context, s *stage.Stage, r *suite.Report) erro
 	if err != nil {
 		return err
 	}
+	// Otherwise, the old pods would keep running on their nodes until the quota returns, and nothing would be packed.
+	d.Annotations = map[string]string{v1alpha1.AnnotationPullFirst: string(v1alpha1.PullFirstNever)}
 	w, err := releaseLastPulls(ctx, s, r, &appsv1.StatefulSet{ObjectMeta: d.ObjectMeta, Spec: appsv1.StatefulSetSpec{
 		Replicas: d.Spec.Replicas, Selector: d.Spec.Selector, Template: d.Spec.Template,
 	}}, 2)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pullpace/pace/test/distribution"
@@ -26,11 +27,15 @@ const (
 // Plans returns the suite.
 func Plans() []stage.Plan {
 	const patience = 12 * time.Minute
-	return stage.Setup{Machines: nodes, DiscoversRegistries: true}.Alone("it compares the times of releases on all nodes",
-		stage.Case{Name: "throttled", Run: throttled, Patience: patience},
-		stage.Case{Name: "outage", Run: outage, Patience: patience},
-		stage.Case{Name: "narrow-link", Run: narrowLink, Patience: patience},
-		stage.Case{Name: "own-registry", Run: ownRegistry, Patience: patience},
+	const countsThrottling = "it counts 429s, which depend on how evenly the nodes send their requests"
+	setup := stage.Setup{Machines: nodes, DiscoversRegistries: true}
+	return slices.Concat(
+		setup.Exclusive("throttled", countsThrottling, stage.Case{Name: "throttled", Run: throttled, Patience: patience}),
+		setup.Exclusive("own-registry", countsThrottling, stage.Case{Name: "own-registry", Run: ownRegistry, Patience: patience}),
+		setup.Alone("it compares the times of releases on all nodes",
+			stage.Case{Name: "outage", Run: outage, Patience: patience},
+			stage.Case{Name: "narrow-link", Run: narrowLink, Patience: patience},
+		),
 	)
 }
 
