@@ -82,6 +82,7 @@ bench: ## benchmarks of the decision code and the simulator, then what Pace cost
 	$(GO) test -run '^$$' -bench . -benchmem ./pacer/... ./simulate/...
 	$(GO) run ./test/bench/simulator
 	$(GO) run ./test/bench
+	$(GO) run ./test/bench/rollouts
 	$(GO) run ./test/bench/scale
 	$(GO) run ./test/bench/scale -answers -nodes 1000 -pods 30000 -each 30 -share 3
 
@@ -96,7 +97,7 @@ corpus: ## days of plain workloads, ordinary workloads, scale-ups, outages and m
 	$(GO) run ./test/corpus -surges $(or $(DAYS),1-60)
 	for shape in zones database zero slow placeholder; do $(GO) run ./test/corpus -surges $(or $(DAYS),1-60) -shape $$shape; done
 	$(GO) run ./test/corpus -outages $(or $(DAYS),1-100)
-	$(GO) run ./test/corpus -outages $(or $(DAYS),1-100) -policy 'pullFirst: {rollouts: Always}'
+	$(GO) run ./test/corpus -outages $(or $(DAYS),1-100) -policy 'pullFirst: {rollouts: WhenAtRisk}'
 	$(GO) run ./test/corpus -outages $(or $(DAYS),1-60) -drains -policy 'pullFirst: {drains: Always, maxDrainHold: 24h}'
 	$(GO) run ./test/corpus -mixed $(or $(DAYS),1-600)
 

@@ -65,6 +65,8 @@ spec: {restartPolicy: Never, automountServiceAccountToken: false, securityContex
 	variants["a program of the image"] = variant{"mountPath: /pullpace.dev", "mountPath: /elsewhere", false}
 	variants["a script of a ConfigMap"] = variant{"volumes: [", "volumes: [{name: script, configMap: {name: script}}, ", false}
 	variants["a script of a mark"] = variant{"metadata.name", `"metadata.annotations['a']"`, false}
+	variants["a probe of the pod itself"] = variant{"imagePullPolicy:", "readinessProbe: {tcpSocket: {port: 1}}, imagePullPolicy:", true}
+	variants["a probe of another host"] = variant{"imagePullPolicy:", "readinessProbe: {tcpSocket: {host: example.com, port: 1}}, imagePullPolicy:", false}
 	variants["no gate"] = variant{"pullpace.dev/budget", "example.com/other", false}
 	variants["a critical priority"] = variant{"restartPolicy:", "priorityClassName: system-node-critical, restartPolicy:", false}
 	variants["in Pace's namespace"] = variant{"namespace: shop", "namespace: pullpace-system", true}

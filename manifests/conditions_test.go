@@ -103,6 +103,7 @@ func TestMatchConditions(t *testing.T) {
 		"the retried release of a pod":            {"releases", retry, `{}`, heldPod, true},
 		"the retried release of a tainted node":   {"releases", retry, `{}`, `{metadata: {}, spec: {taints: [{key: pullpace.dev/held}]}}`, true},
 		"the retried write of what is not held":   {"releases", retry, `{}`, `{metadata: {}, spec: {}}`, false},
+		"the retried first mark of a kept pod":    {"releases", retry, `{metadata: {annotations: {pullpace.dev/deletion: x}}}`, `{metadata: {}, spec: {}}`, true},
 		"the first attempt of a release":          {"releases", write(controllerUser, "pullpace"), `{}`, heldPod, false},
 		"another user names the retry manager":    {"releases", write(otherUser, refusal.RetryManager), `{}`, heldPod, false},
 		"a write without options":                 {"releases", update, `{}`, heldPod, false},

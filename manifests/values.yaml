@@ -10,7 +10,7 @@ policy:
     rebalance: true
   pullFirst:
     # When Pace keeps the old pod of a StatefulSet, a DaemonSet or a Recreate Deployment until the new images are pulled:
-    # Never, WhenAtRisk or Always. If it is empty, a new PacePolicy has WhenAtRisk, and an existing one keeps its setting.
+    # Never, WhenAtRisk or Always. If it is empty, a new PacePolicy has Always, and an existing one keeps its setting.
     # With Argo CD, an empty value means Never, because the chart cannot see whether the policy is new.
     rollouts: ""
     # When Pace holds the evictions of a drain until another node has the images: Never, WhenAtRisk or Always.

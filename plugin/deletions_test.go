@@ -333,7 +333,7 @@ func TestRolloutLeavesThePrePullToPaceIfThatPullsFirst(t *testing.T) {
 		return c.Create(ctx, obj, opts...)
 	}})
 	h.expect(h.run("rollout", "sts/db", "--image", "db=docker.io/acme/db:typo"), ExitError, "nothing was changed", "--allow-missing")
-	h.expect(h.run("rollout", "sts/db", "--image", "db=docker.io/acme/db:3"), ExitOK, "pull_first=WhenAtRisk", "state=done")
+	h.expect(h.run("rollout", "sts/db", "--image", "db=docker.io/acme/db:3"), ExitOK, "pull_first=Always", "state=done")
 	got := read(h, database()).Spec.Template.Spec
 	if got.Containers[0].Image != "docker.io/acme/db:3" || len(got.Volumes) > 0 {
 		t.Errorf("the template is %+v", got)
@@ -359,5 +359,5 @@ func TestDoctorNamesUnprotectedWorkloads(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{}, pacedCluster(database())...)
 	h.expect(h.run("doctor", "--context", "prod"), ExitOK, "shop/statefulset/db",
-		`kubectl patch --context=prod pacepolicy default --type merge -p '{"spec":{"pullFirst":{"rollouts":"WhenAtRisk"}}}'`)
+		`kubectl patch --context=prod pacepolicy default --type merge -p '{"spec":{"pullFirst":{"rollouts":"Always"}}}'`)
 }

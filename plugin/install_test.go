@@ -203,9 +203,9 @@ func TestOnlyANewPolicyBeginsToPullFirst(t *testing.T) {
 		there []client.Object
 		want  v1alpha1.PullFirstWhen
 	}{
-		"new":               {nil, v1alpha1.PullFirstWhenAtRisk},
+		"new":               {nil, v1alpha1.PullFirstAlways},
 		"without the field": {existing(nil), v1alpha1.PullFirstNever},
-		"with Always":       {existing(&v1alpha1.PullFirst{Rollouts: v1alpha1.PullFirstAlways}), v1alpha1.PullFirstAlways},
+		"with WhenAtRisk":   {existing(&v1alpha1.PullFirst{Rollouts: v1alpha1.PullFirstWhenAtRisk}), v1alpha1.PullFirstWhenAtRisk},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -50,7 +50,7 @@ func TestPlanSaysWhichServicesGoDown(t *testing.T) {
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: wiki}, spec: {replicas: 2, strategy: {type: Recreate}, template: {spec: {containers: [{name: c, image: "ghcr.io/acme/wiki:1"}]}}}}`}
 	h := repositoryHarness(t, files)
 	h.expect(h.run(strings.Fields("plan "+flags)...), ExitHold)
-	for _, text := range []string{"Without Pace, db and wiki are down for about 1 hour", "With Pace, each service is down for at most", "do first Use Pace with `pullFirst.rollouts: WhenAtRisk`", "REMEDY DOWNTIME"} {
+	for _, text := range []string{"Without Pace, db and wiki are down for about 1 hour", "With Pace, each service is down for at most", "do first Use Pace with `pullFirst.rollouts: Always`", "REMEDY DOWNTIME"} {
 		if !strings.Contains(said(h), text) {
 			t.Errorf("want %q in\n%s", text, &h.out)
 		}
@@ -61,6 +61,16 @@ func TestPlanSaysWhichServicesGoDown(t *testing.T) {
 	}
 	if len(plan.Downtime) != 2 || !isCured(plan.Downtime[0]) || !isCured(plan.Downtime[1]) {
 		t.Errorf("want an hour without Pace and the 5 s of a start with it, got %+v", plan.Downtime)
+	}
+}
+
+func TestPlanProtectsTheOnlyPodOfADeploymentThatSurges(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{"gateway.yaml": `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gateway}, spec: {replicas: 1,
+  strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 1}}, template: {spec: {containers: [{name: c, image: "registry.example.com/gateway:1"}]}}}}`}
+	plan, _ := planned(t, repositoryHarness(t, files), "-f gateway.yaml --nodes 4 --roll-out --outage registry.example.com")
+	if d := plan.Downtime; len(d) != 1 || d[0].WithoutPace < 3600 || d[0].WithPace == nil || *d[0].WithPace >= 10 {
+		t.Errorf("want an hour without Pace and the 5 s of a start with it, got %+v", d)
 	}
 }
 

@@ -57,8 +57,8 @@ func clusterWith(t *testing.T, spec string) string {
 func TestChartTurnsPullFirstOnOnlyInANewPolicy(t *testing.T) {
 	t.Parallel()
 	const (
-		earlier = `{"mode": "Enforce"}`
-		always  = `{"mode": "Enforce", "pullFirst": {"rollouts": "Always"}}`
+		earlier    = `{"mode": "Enforce"}`
+		whenAtRisk = `{"mode": "Enforce", "pullFirst": {"rollouts": "WhenAtRisk"}}`
 		// Argo CD passes each kind of the destination cluster like this (APIResourcesToStrings in its util/argo).
 		argoCD = "--api-versions apps/v1 --api-versions apps/v1/Deployment"
 	)
@@ -69,14 +69,14 @@ func TestChartTurnsPullFirstOnOnlyInANewPolicy(t *testing.T) {
 		flags     string
 		want      v1alpha1.PullFirstWhen // empty: the policy has no such field
 	}{
-		"a new installation":                    {true, "", "", v1alpha1.PullFirstWhenAtRisk},
-		"an upgrade that adds the policy":       {true, "", "--is-upgrade", v1alpha1.PullFirstWhenAtRisk},
+		"a new installation":                    {true, "", "", v1alpha1.PullFirstAlways},
+		"an upgrade that adds the policy":       {true, "", "--is-upgrade", v1alpha1.PullFirstAlways},
 		"an upgrade of an earlier release":      {true, earlier, "--is-upgrade", ""},
 		"the same with --reuse-values":          {true, earlier, "--is-upgrade --set policy.pullFirst=null", ""},
 		"an installation over a kept policy":    {true, earlier, "", ""},
-		"an upgrade of a policy with the field": {true, always, "--is-upgrade", v1alpha1.PullFirstAlways},
-		"an upgrade with the value":             {true, always, "--is-upgrade --set policy.pullFirst.rollouts=Never", v1alpha1.PullFirstNever},
-		"helm template":                         {false, "", "", v1alpha1.PullFirstWhenAtRisk},
+		"an upgrade of a policy with the field": {true, whenAtRisk, "--is-upgrade", v1alpha1.PullFirstWhenAtRisk},
+		"an upgrade with the value":             {true, whenAtRisk, "--is-upgrade --set policy.pullFirst.rollouts=Never", v1alpha1.PullFirstNever},
+		"helm template":                         {false, "", "", v1alpha1.PullFirstAlways},
 		"helm template of an upgrade":           {false, "", "--is-upgrade", ""},
 		"Argo CD":                               {false, "", argoCD, ""},
 		"Argo CD with the value":                {false, "", argoCD + " --set policy.pullFirst.rollouts=WhenAtRisk", v1alpha1.PullFirstWhenAtRisk},

@@ -37,7 +37,7 @@ func downtimeOf(spec *scenario.Spec, policy scenario.Policy, run report.Policy) 
 			DaemonSet:    w.Kind == scenario.DaemonSet,
 			Pods:         figures.LowestReadyOf,
 			MissingPods:  figures.LowestReadyOf - figures.LowestReadyPods,
-			DeletesFirst: rollouts[w.Name] > 0 && deletesFirst(w),
+			DeletesFirst: rollouts[w.Name] > 0 && w.DeletesFirst(w.Replicas),
 			System:       isSystem(w),
 			OwnPullFirst: string(w.PullFirst),
 		}
@@ -143,12 +143,6 @@ func rolloutsOf(spec *scenario.Spec) map[string]int64 {
 		}
 	}
 	return count
-}
-
-// deletesFirst reports whether a workload's rollout deletes a pod before it starts the replacement.
-func deletesFirst(w *scenario.Workload) bool {
-	rolls := w.Kind == scenario.Deployment || w.Kind == scenario.DaemonSet
-	return w.Kind == scenario.StatefulSet || rolls && w.Strategy.MaxSurge.Number == 0
 }
 
 // replacesNodesOf reports whether the timeline replaces nodes on which a workload may run.

@@ -54,7 +54,7 @@ func pullFirst(when string) scenario.Edit {
 // 8 minutes, and each of the 4 batches unpacks for 20 s and starts for 5 s.
 func TestAHerdOfDaemonSetPodsIsToldToUseSmallerBatches(t *testing.T) {
 	t.Parallel()
-	r := downtimeCase(t, "daemonset-herd")
+	r := downtimeCase(t, "daemonset-herd", pullFirst("WhenAtRisk"))
 	wantMatches(t, firstLines(r), `ithout Pace, the DaemonSet warmer lacks up to 30 of 30 pods \(15 pod-hours in total\)`)
 	wantInAnswer(t, r, "set `maxUnavailable: 8` for warmer", "the last pod is ready after 9 minutes 40 seconds instead of 30 minutes 25 seconds")
 	wantInAnswer(t, r, "set `waves.size: 8` in the PacePolicy. Then the DaemonSet warmer lacks pods only while they restart")
@@ -167,7 +167,7 @@ const largeImage = `registries: [{name: own, host: registry.example.com}], nodeP
 
 func TestALargeDownloadIsToldToAlwaysPullFirst(t *testing.T) {
 	t.Parallel()
-	r := withRemedies(t, withSpec(t, largeImage+"workloads: [{name: db, kind: StatefulSet, replicas: 1}]"))
+	r := withRemedies(t, withSpec(t, largeImage+"workloads: [{name: db, kind: StatefulSet, replicas: 1}], policies: "+pullFirst("WhenAtRisk").Value))
 	wantMatches(t, firstLines(r), `^With or without Pace, db is down for \d minutes?`)
 	wantMatches(t, r.Plan().DoFirst, "^Let Pace pull first: set `pullFirst.rollouts: Always` in the PacePolicy. Then db is down for \\d seconds")
 	choices := r.Choices()
@@ -193,5 +193,12 @@ func TestPaceComesFirstIfOnlyItKeepsAServiceUp(t *testing.T) {
 	t.Parallel()
 	r := withRemedies(t, withSpec(t, registryIsDown+"nodePools: [{name: p, nodes: 3}], workloads: [{name: app, replicas: 2, strategy: {type: Recreate}}]"))
 	wantMatches(t, firstLines(r), `Without Pace, app is down for 1 hour.* With Pace, app is down for \d seconds`)
-	wantInAnswer(t, r, "Do first: use Pace with `pullFirst.rollouts: WhenAtRisk`")
+	wantInAnswer(t, r, "Do first: use Pace with `pullFirst.rollouts: Always`")
+}
+
+// The registry of one image is down until minute 60, and the restart is at minute 5. With its images on the node, a pod starts in 5 s.
+func TestARestartGoesToTheNodeThatHasItsImages(t *testing.T) {
+	t.Parallel()
+	r := downtimeCase(t, "restart-lands-on-cold-node")
+	wantMatches(t, firstLines(r), `Without Pace, cache is down for 5\d minutes`, `With Pace, cache is down for \d seconds`)
 }

@@ -144,6 +144,10 @@ func faultName(f scenario.Fault) string {
 		return "registry slowdown"
 	case f.Outage != nil:
 		return "registry outage"
+	case f.ImageFailure != nil && f.ImageFailure.Mode == scenario.ImageMissing:
+		return "missing image"
+	case f.ImageFailure != nil:
+		return "denial of pulls"
 	case f.MirrorLoss != nil:
 		return "mirror outage"
 	case f.NATCollapse != nil:

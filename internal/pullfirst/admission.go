@@ -1,6 +1,7 @@
 package pullfirst
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -21,6 +22,8 @@ const (
 	Waves         Risk = "Waves"
 	OthersHeld    Risk = "OthersHeld"
 	Always        Risk = "Always"
+	// OtherNodesLack holds a deletion only until the replacement is sure to go to a node that has its images.
+	OtherNodesLack Risk = "OtherNodesLack"
 	// Only evictions have these.
 	NodeFails Risk = "NodeFails"
 	NodeWaits Risk = "NodeWaits"
@@ -31,8 +34,10 @@ const (
 // Deletion is what is known when a workload's controller deletes a Ready pod to replace it, and pullFirst is on for that workload.
 type Deletion struct {
 	// Lacks says that the pod's node lacks an image of the replacement. Asks says that the replacement asks the registry even for
-	// an image that the node has, because of imagePullPolicy Always.
+	// an image that the node has, for example because of imagePullPolicy Always.
 	Lacks, Asks bool
+	// OthersLack says that the scheduler could choose another node for the replacement, which lacks an image.
+	OthersLack bool
 	// Always says that the setting is Always, and not WhenAtRisk.
 	Always bool
 	// Paused says that a person paused the workload, and Waves that its policy limits how many nodes pull at once.
@@ -47,13 +52,19 @@ type Deletion struct {
 
 // Judge returns why the deletion is held, or nothing.
 func (d Deletion) Judge() Risk {
+	var elsewhere Risk
+	if d.OthersLack {
+		elsewhere = OtherNodesLack
+	}
 	switch {
 	case !d.Lacks && !d.Asks:
-		return ""
+		return elsewhere
 	case d.OthersHeld:
 		return OthersHeld
+	case !d.Lacks && d.Always:
+		return Always
 	case !d.Lacks:
-		return d.Probe()
+		return cmp.Or(d.Probe(), elsewhere)
 	case d.Paused:
 		return Paused
 	case d.Waves:

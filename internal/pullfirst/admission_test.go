@@ -27,7 +27,9 @@ func TestWhichDeletionsAreHeld(t *testing.T) {
 		"the policy has waves":               {deletion: Deletion{Lacks: true, Waves: true}, want: Waves},
 		"the setting is Always":              {deletion: Deletion{Lacks: true, Always: true}, want: Always},
 		"another deletion is held":           {deletion: Deletion{Lacks: true, OthersHeld: true}, want: OthersHeld},
-		"only a HEAD, which needs no quota":  {deletion: Deletion{Asks: true, Always: true, Waves: true}, short: true},
+		"only a HEAD, which needs no quota":  {deletion: Deletion{Asks: true, Waves: true}, short: true},
+		"only a HEAD, with Always":           {deletion: Deletion{Asks: true, Always: true}, want: Always},
+		"only its own node has the images":   {deletion: Deletion{OthersLack: true}, want: OtherNodesLack},
 		"only a HEAD, which gets no answer":  {deletion: Deletion{Asks: true}, answer: RegistryFails, want: RegistryFails},
 		"only a HEAD, while another is held": {deletion: Deletion{Asks: true, OthersHeld: true}, want: OthersHeld},
 	} {

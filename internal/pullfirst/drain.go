@@ -1,7 +1,6 @@
 package pullfirst
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
@@ -9,7 +8,7 @@ import (
 
 // A held eviction is a held deletion whose replacement goes to another node, and whose deadline always applies.
 
-// NoCapacity ends the hold of an eviction because no node could take the replacement. An autoscaler adds a node only for a pod that
+// NoCapacity ends a hold because no node could take the replacement. An autoscaler adds a node only for a pod that
 // is pending, so waiting would keep that node from coming.
 const NoCapacity core.Reason = "NoCapacity"
 
@@ -40,7 +39,7 @@ func (e Eviction) Judge() Risk {
 		return NodeFails
 	}
 	risk := Deletion{Lacks: e.Lacks, Asks: e.Asks, Probe: e.Probe, Covered: e.Covered}.Judge()
-	if risk == "" && e.Always && e.Lacks {
+	if risk == "" && e.Always && (e.Lacks || e.Asks) {
 		return Always
 	}
 	return risk
@@ -53,71 +52,4 @@ func (r Risk) ForOthers() Risk {
 		return Always
 	}
 	return NodeWaits
-}
-
-// Target is a node that could take the replacement of an evicted pod.
-type Target struct {
-	// Has says that it has the images, or pulls them for another pod of the workload.
-	Has bool
-	// Siblings counts the workload's other pods that run there, or will.
-	Siblings int
-	// Newer says that it [Succeeds] the drained node.
-	Newer bool
-	// Room is how many such pods it takes.
-	Room int
-}
-
-// Succeeds reports whether a node is of a later generation than the drained one, by when each was created. An upgrade drains the
-// nodes of the same generation next, so a pod that went there would pull twice.
-func Succeeds(created, drainedCreated time.Time) bool {
-	return created.Sub(drainedCreated) > time.Minute
-}
-
-// Move is the choice of a node for the replacement of an evicted pod.
-type Move struct {
-	Risk Risk
-	// Siblings counts the workload's other pods, wherever they are.
-	Siblings int
-	// Spreads says that the scheduler enforces an even spread of the pods over nodes.
-	Spreads bool
-}
-
-// Choose returns the index of the best target, or -1 if there is none. While pulls are at risk, a node that has the images comes
-// first, unless it would then run the whole workload. Otherwise the pods are spread as the scheduler would spread them.
-//
-// Example: a service has one pod on each of the nodes a and b, and the quota is spent. The pod of a waits for a pull on a third
-// node. On b it could start now, but the drain of b would then take both pods at once.
-func (m Move) Choose(targets []Target) int {
-	savesPulls := m.Risk != Always && m.Risk != Requested && !m.Spreads
-	gathers := func(t Target) bool { return m.Siblings > 0 && t.Siblings >= m.Siblings }
-	best := -1
-	for i, t := range targets {
-		if best < 0 {
-			best = i
-			continue
-		}
-		b := targets[best]
-		order := cmp.Or(
-			trueFirst(!gathers(t), !gathers(b)),
-			trueFirst(savesPulls && t.Has, savesPulls && b.Has),
-			cmp.Compare(t.Siblings, b.Siblings),
-			trueFirst(t.Has, b.Has),
-			trueFirst(t.Newer, b.Newer),
-			cmp.Compare(b.Room, t.Room),
-		)
-		if order < 0 {
-			best = i
-		}
-	}
-	return best
-}
-
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
 }

@@ -35,14 +35,15 @@ func TestWhichEvictionsNeedAPreparedNode(t *testing.T) {
 
 func TestTheHoldOfAnEvictionEndsAtItsDeadlineWhateverThePullDoes(t *testing.T) {
 	t.Parallel()
-	until := time.Unix(600, 0)
-	for _, pull := range []Pull{Queued, Starting, Running, Throttled, Failing} {
-		h := Hold{Pull: pull, Until: until, ReleasedAt: until.Add(-time.Minute), Drain: true}
-		if reason, recheckAt := h.End(until.Add(-time.Second)); reason != "" || !recheckAt.Equal(until) {
-			t.Errorf("pull %d, a second before: %q, next look at %v", pull, reason, recheckAt)
+	until := began.Add(time.Hour)
+	for _, pull := range []PrePull{Unresolved, InQueue, Created, Running, RateLimited, Failed} {
+		h := held(pull, 59*time.Minute)
+		h.Terms.Drain = true
+		if reasons, recheckAt := ends(Rollout{Holds: []Hold{h}}, until.Add(-time.Second)); reasons[0] != "" || !recheckAt.Equal(until) {
+			t.Errorf("pull %d, a second before: %q, next look at %v", pull, reasons, recheckAt)
 		}
-		if reason, _ := h.End(until); reason != core.HoldExpired {
-			t.Errorf("pull %d, at the deadline: %q", pull, reason)
+		if reasons, _ := ends(Rollout{Holds: []Hold{h}}, until); reasons[0] != core.HoldExpired {
+			t.Errorf("pull %d, at the deadline: %q", pull, reasons)
 		}
 	}
 }
@@ -60,6 +61,9 @@ func TestTheNodeOfAReplacement(t *testing.T) {
 		"but not by gathering the workload":     {Move{Risk: QuotaShort, Siblings: 1}, []Target{sibling, cold}, 1},
 		"nor against a spread constraint":       {Move{Risk: QuotaShort, Siblings: 2, Spreads: true}, []Target{sibling, cold}, 1},
 		"with nothing short, the pods spread":   {Move{Risk: Always, Siblings: 2}, []Target{sibling, cold}, 1},
+		"a rollout stays on its node":           {Move{Risk: Always, Siblings: 1}, []Target{cold, {Own: true, Siblings: 1, Room: 1}}, 1},
+		"unless it asks for another spread":     {Move{Risk: Always, Siblings: 1, Relocates: true}, []Target{{Own: true, Siblings: 1, Room: 1}, cold}, 1},
+		"or prefers other nodes":                {Move{Risk: Always, Relocates: true}, []Target{{Own: true, Room: 9}, {Preference: 1, Room: 1}}, 1},
 		"a spare copy is used":                  {Move{Risk: Always}, []Target{{Newer: true, Room: 9}, {Has: true, Room: 1}}, 1},
 		"a new node before one that goes next":  {Move{Risk: QuotaShort}, []Target{{Room: 9}, {Newer: true, Room: 1}}, 1},
 		"the emptiest of nodes that are alike":  {Move{Risk: QuotaShort}, []Target{{Room: 1}, cold, cold}, 1},

@@ -1,12 +1,10 @@
 package pullfirst
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
-	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 const (
@@ -19,130 +17,150 @@ const (
 	// ReplacedWithin is how long the unit of a pull that was not made in advance stays reserved after the old pod is gone. The
 	// replacement has its own reservation by then.
 	ReplacedWithin = 10 * time.Second
+	// ProbeEvery is how often the registry is asked while [Hold.WantsProbe], and how long a hold waits for the first answer.
+	ProbeEvery = 10 * time.Second
 )
 
-// Pull is how far the pull for a held deletion is.
-type Pull int
+// State is where a hold is in its lifecycle. Only [Rollout.Next] changes it.
+type State string
 
 const (
-	// Queued says that the engine has not released the pull.
-	Queued Pull = iota
-	// Starting says that the pre-pull pod exists, and its kubelet has not begun to pull.
-	Starting
-	// Running says that the node pulls.
-	Running
-	// Throttled says that the node's last attempt met a rate limit.
-	Throttled
-	// Failing says that the node's last attempt failed for another reason.
-	Failing
-	// Done says that the node has the images.
-	Done
-	// Skipped says that the engine has released the pull, and that Pace does not pre-pull: it lacks the permission, the namespace
-	// rejects the pod, the node is full, or the replacement would pay again. The replacement pulls for itself, with the quota that is
-	// reserved for it.
-	Skipped
+	// Resolving waits for the API server to say what the replacement is, for at most TriesWithin.
+	Resolving State = "Resolving"
+	// Queued waits for the engine, which releases the pre-pull at the deadline at the latest.
+	Queued State = "Queued"
+	// Starting waits for the kubelet to begin the pull, for at most TriesWithin.
+	Starting State = "Starting"
+	// Pulling waits for the download until the deadline, and for at least TriesWithin.
+	Pulling State = "Pulling"
+	// Throttled waits for the kubelet's next attempt after a rate limit, until the deadline.
+	Throttled State = "Throttled"
+	// Failing waits for the next attempt after any other failure. It has no deadline, because an outage a day later helps nobody.
+	Failing State = "Failing"
+	// Retrying asks the caller for a new pre-pull pod, which has no back-off.
+	Retrying State = "Retrying"
+	// Unproven has no pre-pull. It waits only while something speaks against the images, and until the deadline.
+	Unproven State = "Unproven"
+	// Pulled waits for the holds that end together with it.
+	Pulled State = "Pulled"
+	// Released lets the deletion pass.
+	Released State = "Released"
 )
 
-// After returns the state of a pull if one more of its images has failed. It is Running until then.
-func (p Pull) After(failure feedback.Class) Pull {
-	if p != Failing && (failure == feedback.Throttled || failure == feedback.KubeletQPS) {
-		return Throttled
+// PrePull is what the caller sees of the pre-pull for a hold. It reports only a faithful one: a pod that, after admission, has the
+// images, pull policies and credentials of the replacement.
+type PrePull int
+
+const (
+	// Unresolved says that the replacement is not known yet.
+	Unresolved PrePull = iota
+	// InQueue says that the engine has not released the pre-pull.
+	InQueue
+	// Created says that the pre-pull pod exists, and its kubelet has not begun to pull.
+	Created
+	// Running says that the node pulls.
+	Running
+	// RateLimited says that the node's last attempt met a rate limit.
+	RateLimited
+	// Failed says that the node's last attempt failed for another reason.
+	Failed
+	// Succeeded says that the node has the images.
+	Succeeded
+	// Skipped says that the engine has released the pre-pull, and that there is no pod for it: Pace lacks the permission, the
+	// namespace or the node rejects the pod, or the replacement would pay again. The quota stays reserved for the replacement.
+	Skipped
+	// NoNode says that no node could run the replacement.
+	NoNode
+)
+
+// After returns what is seen of a pre-pull if one more of its images has failed. It is Running until then.
+func (p PrePull) After(failure feedback.Class) PrePull {
+	if p != Failed && (failure == feedback.Throttled || failure == feedback.KubeletQPS) {
+		return RateLimited
 	}
-	return Failing
+	return Failed
 }
 
-// Hold is a held deletion.
-type Hold struct {
-	Pull Pull
+// Facts is what the caller has observed for a hold.
+type Facts struct {
+	PrePull PrePull
+	// Probe is what the registries have just answered for the images, if Probed is set.
+	Probe  Risk
+	Probed bool
+	// EndedAs is set if somebody else has ended the hold: a person, the failsafe or an earlier leader.
+	EndedAs core.Reason
+}
+
+// Terms is what admission decided about a hold.
+type Terms struct {
 	Risk Risk
 	// Since is when the hold began, and Until is when maxHold ends.
 	Since, Until time.Time
-	// ReleasedAt is when the engine released the pull.
-	ReleasedAt time.Time
-	// Drain says that it is an eviction. It passes at Until whatever the pull does, because whoever runs the nodes set that limit.
+	// Drain says that it is an eviction. It passes at Until in every state, because whoever runs the nodes set that limit.
 	Drain bool
 }
 
-// End returns why the hold ends now. If it goes on, recheckAt is when it may end without an event, or zero.
-func (h Hold) End(now time.Time) (reason core.Reason, recheckAt time.Time) {
-	reason, recheckAt = h.endByPull(now)
-	switch {
-	case reason != "" || !h.Drain:
-		return reason, recheckAt
-	case now.Before(h.Until):
-		return "", quota.Earlier(recheckAt, h.Until)
-	}
-	return core.HoldExpired, time.Time{}
+// Hold is a held deletion or eviction. The caller keeps Terms and Facts current, and [Rollout.Next] derives the rest.
+type Hold struct {
+	Terms Terms
+	Facts Facts
+
+	state  State
+	reason core.Reason
+	// seen is Facts.PrePull as of the last transition, and seenAt is when that changed.
+	seen   PrePull
+	seenAt time.Time
+	// hasFailed outlasts the pre-pull pod that failed. Only a successful pull clears it.
+	hasFailed bool
+	// blocked says that a pre-pull of the rollout fails, which suspends the deadline.
+	blocked bool
+	// doubt is what the last conclusive probe had against the images.
+	doubt Risk
+	// unprovenAt is since when there is no pre-pull. Zero: there is one, or may be soon.
+	unprovenAt time.Time
 }
 
-func (h Hold) endByPull(now time.Time) (reason core.Reason, recheckAt time.Time) {
-	switch h.Pull {
-	case Done:
-		return core.Warm, time.Time{}
-	case Skipped:
-		if h.ReleasedAt.Before(h.Until) {
-			return core.Budget, time.Time{}
-		}
-		return core.HoldExpired, time.Time{}
-	case Starting: // the pod may wait for what the old one holds, such as the node's last IP address
-		return endsAt(now, h.ReleasedAt.Add(TriesWithin), core.Budget)
-	case Running:
-		return endsAt(now, quota.Later(h.Until, h.ReleasedAt.Add(TriesWithin)), core.HoldExpired)
-	case Throttled:
-		return endsAt(now, h.Until, core.HoldExpired)
+// Begin returns a new hold.
+func Begin(terms Terms) Hold {
+	h := Hold{Terms: terms, state: Resolving}
+	if terms.Risk == ImageMissing || terms.Risk == RegistryFails {
+		h.doubt = terms.Risk
 	}
-	// The engine releases a queued pull at the deadline, unless another node of the rollout is failing. A failing pull has no
-	// deadline, because an outage a day later helps nobody.
-	return "", time.Time{}
+	return h
 }
 
-// doubtsImage reports whether quota alone may not be enough for the replacement to pull. No probe precedes a requested pull, so its
-// image may be gone.
-func (h Hold) doubtsImage() bool {
-	return h.Pull == Failing || h.Pull != Done && slices.Contains([]Risk{ImageMissing, RegistryFails, NodeFails, Requested}, h.Risk)
+// ResumeBlocked returns a hold that an earlier leader kept without a deadline. hasFailed says that its own pre-pull was the cause.
+func ResumeBlocked(terms Terms, hasFailed bool) Hold {
+	h := Begin(terms)
+	h.blocked = true
+	h.hasFailed = hasFailed
+	return h
 }
 
-func endsAt(now, deadline time.Time, reason core.Reason) (core.Reason, time.Time) {
-	if now.Before(deadline) {
-		return "", deadline
-	}
-	return reason, time.Time{}
-}
+// State returns the state after the last transition.
+func (h Hold) State() State { return h.state }
 
-// Rollout is the held deletions of one workload.
-type Rollout struct {
-	Holds []Hold
-	// Together says that they end all at once, as those of a Deployment do: it starts no new pod while an old one is kept.
-	Together bool
-	// Unasked is how many more deletions its controller is about to ask for.
-	Unasked int
-}
+// Reason returns why the hold was released, or nothing.
+func (h Hold) Reason() core.Reason { return h.reason }
 
-// NeedsProof reports whether only a node's own pull can show that a replacement gets its images.
-func (r Rollout) NeedsProof() bool { return slices.ContainsFunc(r.Holds, Hold.doubtsImage) }
+// HasFailed reports whether its node has failed to pull, and has not succeeded since.
+func (h Hold) HasFailed() bool { return h.hasFailed }
 
-// Ends returns for each hold why it ends now, or nothing. recheckAt is when the answer may change without an event, or zero.
-func (r Rollout) Ends(now time.Time) (reasons []core.Reason, recheckAt time.Time) {
-	reasons = make([]core.Reason, len(r.Holds))
-	allEnd := true
-	var newest time.Time
-	needsProof := r.NeedsProof()
-	for i, h := range r.Holds {
-		if needsProof && h.Pull == Starting {
-			h.Pull = Running // a slow node must not lose its pod for an image that is not there
-		}
-		var due time.Time
-		reasons[i], due = h.End(now)
-		recheckAt = quota.Earlier(recheckAt, due)
-		allEnd = allEnd && reasons[i] != ""
-		newest = quota.Later(newest, h.Since)
-	}
-	if askedBy := newest.Add(AskedWithin); r.Together && r.Unasked > 0 && now.Before(askedBy) {
-		allEnd = false
-		recheckAt = quota.Earlier(recheckAt, askedBy)
-	}
-	if r.Together && !allEnd {
-		clear(reasons)
-	}
-	return reasons, recheckAt
-}
+// Blocked reports whether it has no deadline, because its own pre-pull or another of its rollout fails.
+func (h Hold) Blocked() bool { return h.blocked }
+
+// Doubted reports whether it has no pre-pull, and is kept because of a probe.
+func (h Hold) Doubted() bool { return h.state == Unproven && h.doubt != "" }
+
+// WantsProbe reports whether the registry's answer could change the state.
+func (h Hold) WantsProbe() bool { return h.state == Failing || h.state == Unproven }
+
+// Reserves reports whether it was released with a unit of quota, with which the replacement pulls for itself.
+func (h Hold) Reserves() bool { return h.state == Released && h.Facts.PrePull == Skipped }
+
+// PreparedNode reports whether it was released with the images or the quota for its node, so that the replacement should go there.
+func (h Hold) PreparedNode() bool { return h.reason == core.Warm || h.reason == core.Budget }
+
+// Overdue reports whether a hold with this deadline should have been released some time ago. It then ends without the controller,
+// which may be unable to change the pod.
+func Overdue(now, until time.Time) bool { return now.Sub(until) > TriesWithin+time.Minute }

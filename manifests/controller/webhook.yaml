@@ -73,10 +73,10 @@ webhooks:
       request.userInfo.?username.orValue('') in ['system:kube-controller-manager',
       'system:serviceaccount:kube-system:statefulset-controller', 'system:serviceaccount:kube-system:daemon-set-controller',
       'system:serviceaccount:kube-system:replicaset-controller']
-  - name: ready
+  - name: ready-or-kept
     expression: >-
-      !has(oldObject.metadata.deletionTimestamp) &&
-      oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
+      !has(oldObject.metadata.deletionTimestamp) && (oldObject.metadata.?annotations[?'pullpace.dev/deletion'].hasValue() ||
+      oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True'))
   - name: not-system-critical
     expression: "!oldObject.spec.?priorityClassName.orValue('').startsWith('system-')"
 # Keeps the time that holds added to the deadline of a Job when somebody writes the deadline
@@ -248,7 +248,7 @@ webhooks:
   - name: our-own
     expression: "request.name == 'pullpace-system'"
 # Reverts what other admission controllers change in a release, because the policy pacer-updates would reject their
-# changes as Pace's own. It receives only the controller's second attempt to release a held object.
+# changes as Pace's own. It receives only the controller's second attempt to release a held object or mark a kept pod.
 - name: releases.pullpace.dev
   admissionReviewVersions: [v1]
   clientConfig:
@@ -274,7 +274,8 @@ webhooks:
   - name: was-held
     expression: >-
       oldObject.metadata.?labels[?'pullpace.dev/held'].hasValue() || oldObject.metadata.?annotations[?'pullpace.dev/saved'].hasValue() ||
-      oldObject.spec.?taints.orValue([]).exists(t, t.key == 'pullpace.dev/held')
+      oldObject.spec.?taints.orValue([]).exists(t, t.key == 'pullpace.dev/held') ||
+      [oldObject, object].exists(o, o.?metadata.?annotations[?'pullpace.dev/deletion'].hasValue())
 # Denies the eviction of a Ready pod from a node that is being drained, until another node has its
 # images. It denies nothing unless a PacePolicy sets pullFirst.drains.
 # Add webhooks at the end: users of Flux name each caBundle by its position.

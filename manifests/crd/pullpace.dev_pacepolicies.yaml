@@ -419,12 +419,12 @@ spec:
                   rollouts:
                     description: |-
                       Rollouts applies to rollouts that delete a pod before they start its replacement: those of
-                      StatefulSets, of DaemonSets, and of Deployments with strategy Recreate or maxSurge 0. With
-                      WhenAtRisk, Pace holds the deletion if the quota is short, the registry fails or the image is
-                      missing, and pre-pulls meanwhile. With Always, Pace also does so when nothing is short, which
-                      takes the download out of the downtime. Defaults to Never. `kubectl pace install` and the Helm
-                      chart create their policy with WhenAtRisk. The annotation pullpace.dev/pull-first on a workload
-                      overrides this field.
+                      StatefulSets, of DaemonSets, and of Deployments with strategy Recreate, with maxSurge 0, or whose
+                      maxUnavailable lets all pods go. With Always, Pace holds the deletion until the replacement's
+                      node has pulled the images. With WhenAtRisk, Pace pre-pulls only if the quota is short, or if a
+                      probe shows that the registry fails or the image is missing. Defaults to Never. `kubectl pace
+                      install` and the Helm chart create their policy with Always. The annotation
+                      pullpace.dev/pull-first on a workload overrides this field.
                     enum:
                     - Never
                     - WhenAtRisk

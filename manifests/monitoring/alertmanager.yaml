@@ -28,3 +28,11 @@ inhibit_rules:
 - source_matchers: ['alertname="PaceHolding"', 'kind="Job"']
   target_matchers: ['alertname=~"KubeJobNotCompleted|KubeJobCompletion"']
   equal: [cluster, namespace, job_name]
+# The very StatefulSet or DaemonSet, while Pace keeps its old pods. If its new images cannot
+# be pulled, PaceReplacementFailing fires instead.
+- source_matchers: ['alertname="PaceHolding"', 'kind="StatefulSet"']
+  target_matchers: ['alertname="KubeStatefulSetUpdateNotRolledOut"']
+  equal: [cluster, namespace, statefulset]
+- source_matchers: ['alertname="PaceHolding"', 'kind="DaemonSet"']
+  target_matchers: ['alertname="KubeDaemonSetRolloutStuck"']
+  equal: [cluster, namespace, daemonset]

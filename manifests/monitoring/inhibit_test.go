@@ -55,6 +55,8 @@ func TestHoldsInhibitWhatTheyCause(t *testing.T) {
 	firing := []map[string]string{
 		{"alertname": "PaceHolding", "namespace": "shop", "kind": "Deployment", "workload": "web", "deployment": "web", "cluster": "prod"},
 		{"alertname": "PaceHolding", "namespace": "ci", "kind": "Job", "workload": "build", "job_name": "build", "cluster": "prod"},
+		{"alertname": "PaceHolding", "namespace": "shop", "kind": "StatefulSet", "workload": "db", "statefulset": "db", "cluster": "prod"},
+		{"alertname": "PaceHolding", "namespace": "shop", "kind": "DaemonSet", "workload": "agent", "daemonset": "agent", "cluster": "prod"},
 		{"alertname": "PaceHoldingPod", "namespace": "shop", "pod": "web-1", "cluster": "prod"},
 	}
 	cases := map[string]struct {
@@ -68,6 +70,9 @@ func TestHoldsInhibitWhatTheyCause(t *testing.T) {
 		"another Deployment":          {map[string]string{"alertname": "KubeDeploymentReplicasMismatch", "namespace": "shop", "deployment": "api"}, false},
 		"its name elsewhere":          {map[string]string{"alertname": "KubeDeploymentReplicasMismatch", "namespace": "ci", "deployment": "web"}, false},
 		"in another cluster":          {map[string]string{"alertname": "KubeDeploymentReplicasMismatch", "namespace": "shop", "deployment": "web", "cluster": "test"}, false},
+		"the StatefulSet":             {map[string]string{"alertname": "KubeStatefulSetUpdateNotRolledOut", "namespace": "shop", "statefulset": "db"}, true},
+		"the DaemonSet":               {map[string]string{"alertname": "KubeDaemonSetRolloutStuck", "namespace": "shop", "daemonset": "agent"}, true},
+		"another DaemonSet":           {map[string]string{"alertname": "KubeDaemonSetRolloutStuck", "namespace": "shop", "daemonset": "logs"}, false},
 		"the Job":                     {map[string]string{"alertname": "KubeJobNotCompleted", "namespace": "ci", "job_name": "build"}, true},
 		"another Job":                 {map[string]string{"alertname": "KubeJobNotCompleted", "namespace": "ci", "job_name": "deploy"}, false},
 		"a Job that failed":           {map[string]string{"alertname": "KubeJobFailed", "namespace": "ci", "job_name": "build"}, false},

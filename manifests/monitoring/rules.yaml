@@ -178,8 +178,9 @@ spec:
       annotations:
         summary: 'The rollout of {{ $labels.namespace }}/{{ $labels.workload }} is stopped, because its new pods cannot pull.'
         description: >-
-          Pace keeps the old pods of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload }} running, because a
-          node fails to pull the new images. This hold has no deadline. Correct the image, or roll back.
+          Pace keeps the old pods of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload }} running, because the
+          new images cannot be pulled. An old pod that is evicted or deleted meanwhile does not come back. Correct the
+          image, or roll back.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceReplacementFailing.md
     # The hold ends after 10 minutes by default, so this alert does not wait long.
     - alert: PaceDrainFailing
@@ -212,12 +213,16 @@ spec:
         max by (namespace, kind, workload) (pullpace_workload_held_pods) > 0
         and on (namespace, kind, workload)
         min by (namespace, kind, workload) (pullpace_workload_hold_expiry_timestamp_seconds) > time()
+        or
+        max by (namespace, kind, workload) (pullpace_workload_rollout_held) > 0
       labels:
         severity: 'none'
+        daemonset: '{{ if eq $labels.kind "DaemonSet" }}{{ $labels.workload }}{{ end }}'
+        statefulset: '{{ if eq $labels.kind "StatefulSet" }}{{ $labels.workload }}{{ end }}'
         deployment: '{{ if eq $labels.kind "Deployment" }}{{ $labels.workload }}{{ end }}'
         job_name: '{{ if eq $labels.kind "Job" }}{{ $labels.workload }}{{ end }}'
       annotations:
-        summary: 'Pace holds {{ $value }} pods of {{ $labels.namespace }}/{{ $labels.workload }}.'
+        summary: 'Pace holds pods of {{ $labels.namespace }}/{{ $labels.workload }}.'
         description: >-
           Do not route this alert to people. While no hold of {{ $labels.kind }}
           {{ $labels.namespace }}/{{ $labels.workload }} has expired, it inhibits the alerts that the holds cause for
@@ -244,7 +249,7 @@ spec:
           min by (namespace, kind, workload) (pullpace_workload_hold_expiry_timestamp_seconds) > time()
         )
         or
-        max by (namespace, pod) (kube_pod_owner{owner_kind="PrePull"}) == 1
+        max by (namespace, pod) (kube_pod_owner{owner_kind="PrePull"} or kube_pod_owner{owner_kind="Pod", pod=~"pre-pull-.+"}) == 1
       labels:
         severity: 'none'
       annotations:

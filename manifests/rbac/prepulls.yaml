@@ -1,6 +1,6 @@
 # The permissions for pre-pulling. RBAC cannot limit which pods an account creates, so a policy does, and it is applied
 # before the role. Without this file, PrePulls make no progress and report that in their status, and a
-# held deletion passes as soon as there is quota for the replacement.
+# held deletion rests on the quota and on probes of the registry.
 #
 # The controller creates and deletes only pre-pull pods: those of PrePulls, which wait at Pace's scheduling gate, and
 # those that pull for the replacement of a running pod, which have waited before they are created. They run nothing,
@@ -24,7 +24,7 @@ spec:
   # Every minute the controller tests its webhook with the dry run of a pod.
   - name: not-the-proof
     expression: "request.namespace != 'pullpace-system' || request.operation != 'CREATE' || !request.?dryRun.orValue(false)"
-  # The dry run of a replacement shows which sidecars it will get. It stores nothing.
+  # The dry run of a replacement shows what it will pull, and where it can run. It stores nothing.
   - name: not-a-replacement
     expression: >-
       request.operation != 'CREATE' || !request.?dryRun.orValue(false) || object.metadata.?generateName.orValue('') != 'pace-dry-run-'
@@ -37,6 +37,19 @@ spec:
       variables.pod.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'Pod' && o.apiVersion == 'v1' && o.?controller.orValue(false)) &&
       variables.pod.spec.containers.all(c, c.?command.orValue([]) == ['/pullpace.dev/not-run'])
   validations:
+  # If a ResourceQuota rejects that dry run, the controller repeats it under this name, and reads the admitted pod from the denial.
+  # The API server reports the first failed validation, so this one stays first.
+  - expression: "variables.pod.metadata.?generateName.orValue('') != 'pace-dry-run-echo-'"
+    message: "The admitted pod is too large to describe."
+    messageExpression: >-
+      (['pace-admitted', 'account,' + string(variables.pod.spec.?serviceAccountName.orValue(''))] +
+      variables.pod.spec.?initContainers.orValue([]).map(c, 'init,%s,%s,%s'.format([c.name, c.imagePullPolicy, c.image])) +
+      variables.pod.spec.containers.map(c, 'container,%s,%s,%s'.format([c.name, c.imagePullPolicy, c.image])) +
+      variables.pod.spec.?volumes.orValue([]).map(v, has(v.image), 'volume,%s,%s,%s'.format([v.name, v.image.pullPolicy, v.image.reference])) +
+      variables.pod.spec.?imagePullSecrets.orValue([]).map(s, 'secret,%s'.format([s.?name.orValue('')])) +
+      variables.pod.spec.?nodeSelector.orValue({}).map(k, 'selector,%s,%s'.format([k, variables.pod.spec.nodeSelector[k]])) +
+      variables.pod.spec.?tolerations.orValue([]).map(t,
+      'toleration,%s,%s,%s,%s'.format([t.?key.orValue(''), t.?operator.orValue(''), t.?value.orValue(''), t.?effect.orValue('')]))).join('|')
   - expression: >-
       variables.pullsFirst ||
       variables.pod.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'PrePull' && o.apiVersion.startsWith('pullpace.dev/') && o.?controller.orValue(false))
@@ -61,7 +74,8 @@ spec:
       v.?projected.sources.orValue([]).exists(s, true) && v.projected.sources.all(s,
       s.?serviceAccountToken.audience.orValue('').matches('^(sts[.]|pods[.]eks[.]amazonaws[.]com$|api://AzureADTokenExchange)')))
     message: "Pace may make pods that run nothing only."
-  # The lists include fields that admission plugins and common webhooks fill in.
+  # The lists include fields that admission plugins and common webhooks fill in. Some policies demand probes, which may
+  # only connect to the pod itself.
   - expression: >-
       request.operation == 'DELETE' ||
       variables.pod.spec.all(k, k == 'nodeName' && variables.pullsFirst || k in ['activeDeadlineSeconds', 'affinity', 'automountServiceAccountToken', 'containers',
@@ -74,7 +88,8 @@ spec:
       variables.pod.spec.?securityContext.?runAsNonRoot.orValue(false) &&
       variables.pod.spec.containers.all(c,
       c.all(k, k in ['command', 'env', 'envFrom', 'image', 'imagePullPolicy', 'name', 'resizePolicy', 'resources',
-      'securityContext', 'terminationMessagePath', 'terminationMessagePolicy', 'volumeMounts']) &&
+      'securityContext', 'terminationMessagePath', 'terminationMessagePolicy', 'volumeMounts'] ||
+      k in ['livenessProbe', 'readinessProbe'] && has(c[k].tcpSocket) && !has(c[k].tcpSocket.host)) &&
       c.?env.orValue([]).all(e, e.?valueFrom.orValue({}).all(k, k in ['configMapKeyRef', 'fieldRef', 'resourceFieldRef'])) &&
       c.?envFrom.orValue([]).all(e, e.all(k, k in ['configMapRef', 'prefix'])) &&
       !c.?securityContext.?allowPrivilegeEscalation.orValue(true) && c.securityContext.?runAsNonRoot.orValue(true) &&
@@ -114,6 +129,13 @@ rules:
 # How many pods a namespace may still have: a release is to find room beside these.
 - apiGroups: [""]
   resources: [resourcequotas]
+  verbs: [list]
+# Which labels a pre-pull pod must not have, if a policy demands those of its workload.
+- apiGroups: [""]
+  resources: [services]
+  verbs: [list]
+- apiGroups: [policy]
+  resources: [poddisruptionbudgets]
   verbs: [list]
 # What the next pods of a StatefulSet pull.
 - apiGroups: [apps]

@@ -4,7 +4,7 @@ kind: PacePolicy
 metadata: {name: default}
 spec:
   mode: Enforce
-  pullFirst: {rollouts: WhenAtRisk}
+  pullFirst: {rollouts: Always}
   classes:
   - {priorityClass: serving, class: serving}
   - {priorityClass: batch, class: batch}

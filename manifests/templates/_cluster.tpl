@@ -49,7 +49,7 @@ an existing one may have been switched by hand. A new installation also takes ba
 {{- end }}
 
 {{- /*
-pullFirst.rollouts of the release's PacePolicy, or nothing. Without the value, a new policy has WhenAtRisk, and an existing
+pullFirst.rollouts of the release's PacePolicy, or nothing. Without the value, a new policy has Always, and an existing
 one keeps what it has. Argo CD renders every sync as a new installation and cannot look at the cluster, so there only the
 value counts. Unlike a plain `helm template`, it passes the kinds that the cluster serves.
 */ -}}
@@ -64,7 +64,7 @@ value counts. Unlike a plain `helm template`, it passes the kinds that the clust
 {{- else if $existing }}
 {{- dig "spec" "pullFirst" "rollouts" "" $existing }}
 {{- else if or (lookup "v1" "Namespace" "" "kube-system") (and .Release.IsInstall (not (.Capabilities.APIVersions.Has "apps/v1/Deployment"))) }}
-{{- "WhenAtRisk" }}
+{{- "Always" }}
 {{- end }}
 {{- end }}
 

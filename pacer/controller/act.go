@@ -75,6 +75,8 @@ type start struct {
 	letting gate.Letting
 	// together counts the pods of its group that start for the same reason, in this turn or the next ones.
 	together int
+	// preview is the replacement that the stand-in of a held deletion pulls for.
+	preview kube.Preview
 	// created is the pre-pull pod that was made for the stand-in of a held deletion. nil: none can be made.
 	created *corev1.Pod
 	// testsQuota says that it is released only to find out whether an account that is reported as empty has quota.
@@ -104,6 +106,7 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 			chosen[id] = true
 		}
 		s.letting.Mark = releaseMark(d, s.release, sharing)
+		s.preview = tracker.PreviewFor(id)
 		s.testsQuota = testsQuota(d, s.release)
 		s.reservesOnly = s.release.ReservesOnly && !tracker.NeedsProof(id)
 		starts = append(starts, &s)

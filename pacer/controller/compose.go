@@ -26,6 +26,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/failsafe"
 	"github.com/pullpace/pace/pacer/heartbeat"
+	"github.com/pullpace/pace/pacer/internal/dryrun"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/prepull"
@@ -174,6 +175,10 @@ func newTurn(c turnConfig) *Turn {
 		cache:   c.cache, feed: feed, objects: objects, rights: rights,
 		autoscaler: &autoscalerWatch{live: c.live, reviews: c.client, clock: c.clock, wake: feed.wake, ranBefore: c.autoscaler},
 		prober:     readings.NewProber(c.registries, c.metrics.Probed, c.clock.Now, feed.wake), hinter: newHinter(c.live, feed.wake),
+		inspector: &inspector{
+			preview: dryrun.Previewer{Client: c.client, Live: c.live}.Preview, probe: readings.NewFreshProbes(c.registries, c.client, c.clock.Now).Check,
+			wake: feed.wake, underWay: kube.Index[string, inspection, bool]{},
+		},
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
 			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions},
 		nodes: nodes, restorer: restorer, suspensions: suspensions,

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,6 +22,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/internal/dryrun"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
@@ -121,6 +121,8 @@ func (d *deletions) warnOfFailure(ctx context.Context, f kube.FailingReplacement
 		name := kube.KindOf(f.Owner.Kind).Short + "/" + f.Owner.Name
 		var note string
 		switch {
+		case f.Drained == "" && !f.Until.IsZero():
+			note = wording.UnprovenReplacement(name, f.Owner.Namespace, imageOf(f.Failure), causeOf(f.Failure), f.Until)
 		case f.Drained == "":
 			note = wording.FailingReplacement(name, f.Owner.Namespace, string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
 		case f.Requested:
@@ -145,23 +147,31 @@ func testsQuota(d engine.Decision, release engine.Release) bool {
 	})
 }
 
-// pullFirst creates the pod that a released stand-in stood for. If that is not permitted or not wanted, the release still counts: the
-// deletion then passes, and the replacement has the quota.
+// pullFirst creates the pod that a released stand-in stood for. If that is not possible or not wanted, the release still counts, and
+// the replacement has the quota.
 func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod) error {
 	if !r.rights.deletePods || s.reservesOnly {
 		return nil
 	}
-	created, err := pullpod.CreateUrgent(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), kube.PrePullPod(standIn, s.letting.Mark))
-	switch {
-	case err == nil:
-		s.created = created
-	case !refusal.Is(err) || apierrors.IsAlreadyExists(err):
-		return fmt.Errorf("creating a pre-pull pod: %w", err)
-	case !s.testsQuota:
+	obstacle := s.preview.NoPrePull
+	if obstacle == "" {
+		pod := s.preview.Form.Apply(kube.PrePullPod(standIn, s.letting.Mark))
+		created, err := pullpod.CreateUrgent(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), pod)
+		switch {
+		case refusal.Is(err):
+			obstacle = "the pre-pull pod was rejected: " + err.Error()
+		case err != nil:
+			return fmt.Errorf("creating a pre-pull pod: %w", err)
+		case !kube.PullsAlike(&created.Spec, &standIn.Spec):
+			obstacle = dryrun.Unfaithful // no hold waits for the pod, so it is deleted
+		default:
+			s.created = created
+		}
+	}
+	if obstacle != "" && !s.testsQuota {
 		owner := standIn.OwnerReferences[0]
 		kept := &corev1.ObjectReference{APIVersion: owner.APIVersion, Kind: owner.Kind, Namespace: standIn.Namespace, Name: owner.Name, UID: owner.UID}
-		r.announcer.events.Eventf(kept, nil, corev1.EventTypeWarning, reasonNotPrePulled, "PrePull", "%s",
-			wording.Event("The deletion passes without a pre-pull, because the pre-pull pod was rejected: "+err.Error()))
+		r.announcer.events.Eventf(kept, nil, corev1.EventTypeWarning, reasonNotPrePulled, "PrePull", "%s", wording.NotPrePulled(obstacle))
 	}
 	return nil
 }

@@ -221,6 +221,9 @@ func TestADaemonSetIsPulledAsTheQuotaAllowsAndListedUnderItsName(t *testing.T) {
 	b.takeTurns(4)
 	b.wantPullers("with two pulls", "a", "b")
 	b.wantStates("with two pulls", pods, pulling, pulling, queued)
+	if shop.Scrape(b.metrics)["pullpace_workload_rollout_held{kind=DaemonSet,namespace=shop,workload=agent}"] != 1 {
+		t.Error("the metric that inhibits KubeDaemonSetRolloutStuck is not set")
+	}
 	if holds := b.storedHolds(); holds == nil || holds.Entries[0].Pods != 1 || holds.Entries[0].Workloads[0] != "DaemonSet/shop/agent" {
 		t.Errorf("holds in the PullBudget: %+v", holds)
 	}
@@ -534,5 +537,6 @@ func TestAPrePullPodThatNeverBeginsToPullDoesNotStopTheRollout(t *testing.T) {
 	b := pullFirstBench(t, 10, nil, db, pods[0])
 	b.takeTurns(3)
 	b.mustTake(2 * time.Minute)
+	b.takeTurns(1) // for the answer of a probe
 	b.wantStates("without a sign of the kubelet", pods, released)
 }

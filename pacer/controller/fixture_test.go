@@ -184,6 +184,7 @@ func (b *bench) takeIn(ctx context.Context, d time.Duration) error {
 	_, err := b.turn.take(ctx)
 	b.turn.prober.Wait()
 	b.turn.hinter.running.Wait()
+	b.turn.inspector.running.Wait()
 	b.turn.evictor.running.Wait()
 	b.see()
 	return err

@@ -56,6 +56,7 @@ type Turn struct {
 	objects    *objects
 	prober     *readings.Prober
 	hinter     *hinter
+	inspector  *inspector
 	rights     *rights
 	autoscaler *autoscalerWatch
 	mayGate    func() bool       // reports whether new pods get the gate; nil: they do
@@ -128,6 +129,7 @@ func (t *Turn) Start(ctx context.Context) error {
 	defer t.autoscaler.running.Wait()
 	defer t.prober.Wait()
 	defer t.hinter.running.Wait()
+	defer t.inspector.running.Wait()
 	defer t.evictor.running.Wait()
 	for {
 		next, err := t.take(ctx)
@@ -203,7 +205,9 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	defer func() { t.releaser.writes.TurnTook(t.clock.Since(began)) }()
 	now := began
 	t.observe(ctx, now)
+	t.inspector.tell(ctx, now, t.objects.tracker)
 	held, events := t.objects.tracker.Deletions(now)
+	t.inspector.ask(ctx, held, t.rights.deletePods)
 	t.engines.observe(now, events...)
 	// Until the registry has answered, the price of a new image is a guess. The writes below may take seconds.
 	t.prober.LookAt(ctx, t.objects.tracker.NewImages(), t.objects.budgetOf)

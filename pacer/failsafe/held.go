@@ -99,7 +99,7 @@ func holdEnd(o client.Object) time.Time {
 
 func isExpired(o client.Object, now time.Time) bool {
 	if pod, isPod := o.(*corev1.Pod); isPod {
-		if mark, _ := gate.DeletionOf(pod); mark.State == v1alpha1.DeletionFailing && !mark.Drains() {
+		if mark, _ := gate.DeletionOf(pod); !mark.Expires() {
 			return false // it has no deadline, and goes only if the controller is gone
 		}
 	}

@@ -2,13 +2,12 @@ package kube
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -17,24 +16,52 @@ import (
 	"github.com/pullpace/pace/pacer/gate"
 )
 
-// DeletesBeforeCreating reports whether the rollouts of a workload delete each pod before they start its replacement.
+// DeletesBeforeCreating reports whether the rollouts of a workload delete each pod before its replacement runs.
 func DeletesBeforeCreating(workload client.Object) bool {
 	switch w := workload.(type) {
 	case *appsv1.StatefulSet:
 		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType
 	case *appsv1.DaemonSet:
 		rolling := w.Spec.UpdateStrategy.RollingUpdate
-		surges := rolling != nil && rolling.MaxSurge != nil && !gate.IsZero(rolling.MaxSurge)
-		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && !surges
+		hasSurge := rolling != nil && rolling.MaxSurge != nil && !gate.IsZero(rolling.MaxSurge)
+		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && !hasSurge
 	case *appsv1.Deployment:
-		rolling := w.Spec.Strategy.RollingUpdate
-		return recreates(w) || rolling != nil && gate.IsZero(rolling.MaxSurge)
+		return !surges(w) || losesAllPods(w)
 	}
 	return false
 }
 
 func recreates(d *appsv1.Deployment) bool {
 	return d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType
+}
+
+// surges reports whether a Deployment may have more pods than replicas.
+func surges(d *appsv1.Deployment) bool {
+	rolling := d.Spec.Strategy.RollingUpdate
+	return !recreates(d) && (rolling == nil || !gate.IsZero(rolling.MaxSurge))
+}
+
+// losesAllPods reports whether the maxUnavailable of a Deployment lets all its pods go at once, as 1 does for one replica.
+func losesAllPods(d *appsv1.Deployment) bool {
+	if !DeletesFirst(d) {
+		return false
+	}
+	replicas := int(ptr.Deref(d.Spec.Replicas, 1))
+	unavailable, _ := intstr.GetScaledValueFromIntOrPercent(d.Spec.Strategy.RollingUpdate.MaxUnavailable, replicas, false) // 0 with an error
+	return replicas > 0 && unavailable >= replicas
+}
+
+// selectorOf returns the selector of a workload, or nil.
+func selectorOf(workload client.Object) *metav1.LabelSelector {
+	switch w := workload.(type) {
+	case *appsv1.StatefulSet:
+		return w.Spec.Selector
+	case *appsv1.DaemonSet:
+		return w.Spec.Selector
+	case *appsv1.Deployment:
+		return w.Spec.Selector
+	}
+	return nil
 }
 
 // PullFirst returns the setting for the rollouts of a workload, and the mode of its policy. The mode is empty and the setting is
@@ -59,7 +86,7 @@ func (r *Rules) pullFirstPolicy(workload client.Object, namespace *corev1.Namesp
 	if policy == nil || policy.spec.Mode == v1alpha1.Off || neverHeld(pod) || declaresGang(workload.GetAnnotations()) {
 		return nil
 	}
-	if d, isDeployment := workload.(*appsv1.Deployment); isDeployment && policy.refuses(d) == "" {
+	if d, isDeployment := workload.(*appsv1.Deployment); isDeployment && !surges(d) && policy.refuses(d) == "" {
 		return nil // deleteFirst: Pause keeps its old pods
 	}
 	return policy
@@ -120,12 +147,23 @@ func ByOwnController(user string, pod *corev1.Pod) bool {
 	return known && (user == controllerManager || user == "system:serviceaccount:kube-system:"+account)
 }
 
-// Serves reports whether a pod is Ready, and nobody has begun to remove it. It needs the whole status, which caches do not keep.
+// Serves reports whether a pod is Ready or was so when its hold began, and nobody has begun to remove it. It needs the whole status,
+// which caches do not keep.
 func Serves(pod *corev1.Pod) bool {
 	isTrue := func(kind corev1.PodConditionType) bool {
 		return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind && c.Status == corev1.ConditionTrue })
 	}
-	return pod.DeletionTimestamp == nil && !Finished(pod) && isTrue(corev1.PodReady) && !isTrue(corev1.DisruptionTarget)
+	return pod.DeletionTimestamp == nil && !Finished(pod) && (isTrue(corev1.PodReady) || gate.Kept(pod)) && !isTrue(corev1.DisruptionTarget)
+}
+
+// UnreadySince returns since when a pod is not Ready, or zero.
+func UnreadySince(pod *corev1.Pod) time.Time {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue {
+			return c.LastTransitionTime.Time
+		}
+	}
+	return time.Time{}
 }
 
 // ReplacementOf returns the pod that follows a deleted one. It returns false for all deletions that are never held: only the
@@ -168,7 +206,7 @@ func (r *Rules) NextPod(workload client.Object, namespace *corev1.Namespace, sib
 	next := Replacement{
 		Owner:    Owner{Kind: KindName(workload), Namespace: namespace.Name, Name: workload.GetName()},
 		Revision: Digest(template),
-		Spec:     nextSpec(workload, sibling),
+		Spec:     guessSpec(&template.Spec, sibling),
 		Together: 1,
 		When:     policy.spec.PullFirstFor(workload.GetAnnotations()),
 		Mode:     policy.spec.Mode,
@@ -179,40 +217,10 @@ func (r *Rules) NextPod(workload client.Object, namespace *corev1.Namespace, sib
 	return next, next.When != v1alpha1.PullFirstNever
 }
 
-// nextSpec returns the template of a workload with what its controller and admission will add. It shares memory with the template.
-func nextSpec(workload client.Object, sibling *corev1.Pod) *corev1.PodSpec {
-	template, _ := TemplateOf(workload)
-	spec := template.Spec
-	spec.ServiceAccountName = ServiceAccountOf(&spec)
-	if secrets := ServiceAccountSecrets(&spec, sibling); len(secrets) > 0 {
-		spec.ImagePullSecrets = secrets
-	}
-	// These are the tolerations for conditions of nodes. A DaemonSet's pods also get the one for cordoned nodes.
-	spec.Tolerations = slices.Clone(spec.Tolerations)
-	for _, t := range sibling.Spec.Tolerations {
-		if strings.HasPrefix(t.Key, "node.kubernetes.io/") {
-			spec.Tolerations = append(spec.Tolerations, t)
-		}
-	}
-	return &spec
-}
-
 func fitsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
 	c, target := podConstraints(spec)
 	named := []string{"", node.Name}
 	return slices.Contains(named, spec.NodeName) && slices.Contains(named, string(target)) && c.fits(node)
-}
-
-// templateGenerationLabel is on the pods of a DaemonSet. Source: IsPodUpdated in pkg/controller/daemon/util of Kubernetes 1.37.
-const templateGenerationLabel = "pod-template-generation"
-
-// updatesOrdinal reports whether a StatefulSet replaces a pod that it deletes. It deletes a Ready pod either for that, or because the
-// ordinal is no longer wanted. The revisions in its status do not tell, since it writes them after the deletion.
-func updatesOrdinal(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod.Name, s.Name+"-"))
-	first := int(ptr.Deref(s.Spec.Ordinals, appsv1.StatefulSetOrdinals{}).Start)
-	isCurrent := s.Status.ObservedGeneration >= s.Generation && pod.Labels[appsv1.StatefulSetRevisionLabel] == s.Status.UpdateRevision
-	return err == nil && !isCurrent && ordinal >= first && ordinal < first+int(ptr.Deref(s.Spec.Replicas, 1))
 }
 
 // replacedAtOnce returns how many pods a Deployment deletes together with this one, to replace them. It is 0 if the pod is deleted
@@ -235,7 +243,7 @@ func replacedAtOnce(d *appsv1.Deployment, pod *corev1.Pod, sets []appsv1.Replica
 		}
 	}
 	// A rolling update of 5 replicas that still has 7 Ready pods is being scaled down. Recreate deletes all pods in any case.
-	if wanted == 0 || d.Spec.Paused || !recreates(d) && serving > wanted {
+	if wanted == 0 || !recreates(d) && serving > wanted {
 		return 0
 	}
 	return surplus

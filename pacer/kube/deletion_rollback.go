@@ -17,6 +17,7 @@ import (
 //
 //   - A StatefulSet or DaemonSet retries a denied deletion, and may do so before its cache has the rollback.
 //   - A Deployment has scaled its old ReplicaSet down, and scales it up again only when the new one is scaled down.
+//   - A Recreate Deployment that is paused scales its old ReplicaSet up again, whose controller may still be retrying.
 
 // RollsBack reports whether the deletion of a kept pod may be left over from a rollout that was rolled back.
 func (r *Rules) RollsBack(d Deletion) bool {
@@ -24,12 +25,17 @@ func (r *Rules) RollsBack(d Deletion) bool {
 		return false
 	}
 	template, _ := TemplateOf(d.Workload)
-	if mark, marked := gate.DeletionOf(d.Pod); !marked || mark.Drains() || mark.Revision == Digest(template) {
+	mark, marked := gate.DeletionOf(d.Pod)
+	if !marked || mark.Drains() {
 		return false
 	}
 	var own setRevision
 	if i := slices.IndexFunc(d.Sets, func(set appsv1.ReplicaSet) bool { return metav1.IsControlledBy(d.Pod, &set) }); i >= 0 {
-		own = setRevision{Template: &d.Sets[i].Spec.Template, Live: int(d.Sets[i].Status.Replicas)}
+		set := &d.Sets[i]
+		own = setRevision{Template: &set.Spec.Template, Live: int(set.Status.Replicas), Wanted: int(ptr.Deref(set.Spec.Replicas, 1))}
+	}
+	if mark.Revision == Digest(template) {
+		return own.Wanted > 0 && own.Live <= own.Wanted
 	}
 	return mayWantBack(d.Workload, d.Pod, own)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 )
 
@@ -18,9 +19,9 @@ type deletionState struct {
 	// marked are the pods with a deletion mark, by their workload.
 	marked Index[heldKey, core.PodID, *markedPod]
 	keyOf  map[core.PodID]heldKey // of the marked pods
-	// pullers are the pods that pull first, by the kept pod that owns them. Those that have finished are among them.
-	pullers Index[core.PodID, core.PodID, packed.Ref]
-	keptFor map[core.PodID]core.PodID // of the pullers
+	// prePullPods are the pods that pull first, by the kept pod that owns them. Those that have finished are among them.
+	prePullPods Index[core.PodID, core.PodID, packed.Ref]
+	keptFor     map[core.PodID]core.PodID // of the pre-pull pods
 	// gated are the pods that have our gate and may be replacements.
 	gated      Index[Owner, core.PodID, bool]
 	gatedOwner map[core.PodID]Owner
@@ -72,29 +73,71 @@ type heldRollout struct {
 	prepared []*preparedNode
 	// overridden says that a person wants the rest of the rollout now.
 	overridden bool
+	proven     bool      // a node has had the images for one of its holds
 	wokenAt    time.Time // when a released pod of a DaemonSet was last touched
 	activeAt   time.Time // when it last had a marked pod
 }
 
-// heldDeletion is the hold of one pod's deletion.
+// heldDeletion is the hold of one pod's deletion or eviction.
 type heldDeletion struct {
 	hold pullfirst.Hold
-	node core.NodeID
-	// puller is the stand-in, and after its release the real pod. Empty: there is none.
-	puller core.PodID
-	// failure is the pull that fails, if hold.Pull is Failing.
+	// replacement is what the API server and the registries say of the pod that follows. nil: not asked yet.
+	replacement *trackedReplacement
+	// pulls is the [pullIdentity] for which the node was chosen and the pre-pull was queued.
+	pulls  string
+	target target
+
+	// prePullPod is the stand-in, and after its release the real pod. Empty: there is none.
+	prePullPod core.PodID
+	attempts   int // how many stand-ins there were
+	// failure is the last pull that failed, or that a probe expects to.
 	failure PullFailure
-	ended   core.Reason // empty: the deletion is still held
-	goneAt  time.Time   // when the pod was first missed
+
+	wasListed bool      // since the release, the node has listed the images
+	goneAt    time.Time // when the pod was first missed
 
 	// Only an eviction has these.
 	drained   core.NodeID
-	requests  engine.Spare
 	heldAgain bool // the mark still says Released
 }
 
+// target is the node that pulls for a replacement.
+type target struct {
+	node core.NodeID // empty: there is none
+	// requests is what the replacement needs there, beyond what the kept pod frees.
+	requests engine.Spare
+	// onlyProves says that the replacement cannot go there. The pull still shows whether the images and the credentials are sound.
+	onlyProves bool
+}
+
+// newHeldDeletion takes over what the webhook or an earlier leader has stored on a pod.
+func newHeldDeletion(p *markedPod) *heldDeletion {
+	terms := pullfirst.Terms{Risk: pullfirst.KnownRisk(p.mark.Risk), Since: p.mark.Since, Until: p.until, Drain: p.mark.Drains()}
+	d := &heldDeletion{hold: pullfirst.Begin(terms), target: target{node: core.NodeID(p.mark.Node)}}
+	if !p.mark.Expires() {
+		d.hold = pullfirst.ResumeBlocked(terms, p.mark.Failure.Class != "")
+		d.failure.Image, d.failure.Host, _ = NormalImage(p.mark.Failure.Image)
+		d.failure.Class = feedback.Class(p.mark.Failure.Class)
+	}
+	return d
+}
+
+func (d *heldDeletion) isHeld() bool { return d.hold.State() != pullfirst.Released }
+
+// fails reports whether the pod is kept because its own replacement could not pull.
+func (d *heldDeletion) fails() bool {
+	return d.isHeld() && (d.hold.HasFailed() || d.hold.Doubted() && d.failure.Class != "")
+}
+
 func (d *heldDeletion) failing(owner Owner) FailingReplacement {
-	return FailingReplacement{Owner: owner, Node: d.node, Failure: d.failure, Drained: d.drained, Requested: d.hold.Risk == pullfirst.Requested}
+	f := FailingReplacement{Owner: owner, Failure: d.failure, Drained: d.drained, Requested: d.hold.Terms.Risk == pullfirst.Requested}
+	if d.hold.HasFailed() {
+		f.Node = d.target.node
+	}
+	if !d.hold.Blocked() {
+		f.Until = d.hold.Terms.Until
+	}
+	return f
 }
 
 // preparedNode has pulled for the replacement of a pod.
@@ -109,13 +152,13 @@ type preparedNode struct {
 
 func newDeletionState() *deletionState {
 	return &deletionState{
-		marked:     Index[heldKey, core.PodID, *markedPod]{},
-		keyOf:      map[core.PodID]heldKey{},
-		pullers:    Index[core.PodID, core.PodID, packed.Ref]{},
-		keptFor:    map[core.PodID]core.PodID{},
-		gated:      Index[Owner, core.PodID, bool]{},
-		gatedOwner: map[core.PodID]Owner{},
-		rollouts:   map[heldKey]*heldRollout{},
+		marked:      Index[heldKey, core.PodID, *markedPod]{},
+		keyOf:       map[core.PodID]heldKey{},
+		prePullPods: Index[core.PodID, core.PodID, packed.Ref]{},
+		keptFor:     map[core.PodID]core.PodID{},
+		gated:       Index[Owner, core.PodID, bool]{},
+		gatedOwner:  map[core.PodID]Owner{},
+		rollouts:    map[heldKey]*heldRollout{},
 	}
 }
 
@@ -126,7 +169,7 @@ func (s *deletionState) seePod(ref packed.Ref) {
 	switch p := ref.Unpack(); {
 	case PullsFirst(p):
 		s.keptFor[id] = keptPodOf(p)
-		s.pullers.Note(keptPodOf(p), id, ref, true)
+		s.prePullPods.Note(keptPodOf(p), id, ref, true)
 	case p.Annotations[v1alpha1.AnnotationDeletion] != "":
 		marked := markedPodOf(ref, p)
 		s.keyOf[id] = heldKey{Owner: OwnerOf(p), drain: marked.mark.Drains()}
@@ -158,7 +201,7 @@ func (s *deletionState) forgetPod(id core.PodID) {
 		delete(s.keyOf, id)
 	}
 	if kept, known := s.keptFor[id]; known {
-		s.pullers.Note(kept, id, nil, false)
+		s.prePullPods.Note(kept, id, nil, false)
 		delete(s.keptFor, id)
 	}
 	if owner, known := s.gatedOwner[id]; known {
@@ -168,18 +211,18 @@ func (s *deletionState) forgetPod(id core.PodID) {
 }
 
 // deletionOf returns the held deletion that a pod pulls for, or nil.
-func (s *deletionState) deletionOf(puller *trackedPod) *heldDeletion {
-	if puller == nil || puller.pullsFor == nil {
+func (s *deletionState) deletionOf(prePullPod *trackedPod) *heldDeletion {
+	if prePullPod == nil || prePullPod.pullsFor == nil {
 		return nil
 	}
-	if rollout := s.rollouts[keyOfPuller(puller)]; rollout != nil {
-		return rollout.deletions[puller.pullsFor.id]
+	if rollout := s.rollouts[keyOfPrePull(prePullPod)]; rollout != nil {
+		return rollout.deletions[prePullPod.pullsFor.id]
 	}
 	return nil
 }
 
-func keyOfPuller(puller *trackedPod) heldKey {
-	return heldKey{Owner: puller.owner(), drain: revisionOf(puller.object()) == v1alpha1.DrainRevision}
+func keyOfPrePull(prePullPod *trackedPod) heldKey {
+	return heldKey{Owner: prePullPod.owner(), drain: revisionOf(prePullPod.object()) == v1alpha1.DrainRevision}
 }
 
 // Deletions is what the controller must do about held deletions, and what it reports of them.
@@ -188,10 +231,15 @@ type Deletions struct {
 	Marks []MarkChange
 	// Spent are pre-pull pods that are not needed any more.
 	Spent []*corev1.Pod
+	// Previews and Probes are the questions for the API server and the registries. They are repeated until they are answered.
+	Previews []PreviewRequest
+	Probes   []ProbeRequest
 	// Failing has one failure for each rollout that waits for a node which cannot pull, sorted by workload, and then the same for drains.
 	Failing []FailingReplacement
 	// Held counts the deletions that stay held.
 	Held map[v1alpha1.DeletionState]int
+	// Rollouts has the workloads with held deletions, sorted.
+	Rollouts []Owner
 	// RecheckAt is when something is due without an event. Zero: nothing is.
 	RecheckAt time.Time
 }
@@ -203,15 +251,18 @@ type MarkChange struct {
 	Mark v1alpha1.DeletionMark
 	// Failure is the pull that keeps the deletion held, if the state is Failing.
 	Failure FailingReplacement
-	// Until is the deadline of a held eviction. Zero: the pod keeps the one that it has.
+	// Until is the deadline of the hold. Zero: the pod keeps the one that it has.
 	Until time.Time
 }
 
 // FailingReplacement is an image of a replacement that a node cannot pull.
 type FailingReplacement struct {
-	Owner   Owner
+	Owner Owner
+	// Node has tried the pull. Empty: only a probe shows the failure.
 	Node    core.NodeID
 	Failure PullFailure
+	// Until is when the hold expires. Zero: it does not.
+	Until time.Time
 	// Drained is the node whose drain waits for the pull. Empty: a rollout waits.
 	Drained core.NodeID
 	// Requested says that the drain waits of its own accord, and evicts nothing when the hold expires.

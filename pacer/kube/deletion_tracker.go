@@ -1,13 +1,11 @@
 package kube
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -15,13 +13,17 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// deletionTracker follows each deletion that the webhook has held, from the mark on its pod to its release.
+// deletionTracker tells for each deletion that the webhook has held whether its rollout still wants it, and what replaces the pod.
+// It leaves the rest to the holdTracker.
 type deletionTracker struct {
 	pods      *podState
 	workloads *workloadState
 	policies  *policyState
 	deletions *deletionState
-	pullers   *pullerTracker
+	prePulls  *prePullTracker
+	previews  *previewTracker
+	targets   *targetTracker
+	holds     *holdTracker
 }
 
 const (
@@ -40,7 +42,7 @@ func (t *deletionTracker) advance(now time.Time, out *Deletions) {
 		revision := t.heldRevision(key.Owner)
 		if revision != rollout.revision {
 			for _, d := range inOrder(rollout.deletions) {
-				t.pullers.drop(d)
+				t.prePulls.drop(d)
 			}
 			*rollout = heldRollout{revision: revision, revisedAt: now, deletions: map[core.PodID]*heldDeletion{}}
 		}
@@ -54,7 +56,7 @@ func (t *deletionTracker) advance(now time.Time, out *Deletions) {
 // heldRevision returns the revision for which deletions of a workload may be held, or nothing.
 func (t *deletionTracker) heldRevision(owner Owner) string {
 	w := t.workloads.knownWorkload(owner)
-	object := w.object()
+	object := w.rolledOut()
 	if object == nil || object.GetDeletionTimestamp() != nil || !t.policies.rules.pullsFirst(object, t.pods.namespace(owner.Namespace).object) {
 		return ""
 	}
@@ -77,23 +79,51 @@ func (t *deletionTracker) advanceRollout(now time.Time, key heldKey, rollout *he
 		rollout.activeAt = now
 		switch {
 		case p.terminating, t.awaitsRollback(now, w, rollout, p, out):
-		case !t.stillApplies(now, w, rollout, p):
+		case !t.stillApplies(now, w, rollout, p), t.hasLostImages(rollout.deletions[id]):
 			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
-			t.forget(rollout, id)
-		case p.mark.State == v1alpha1.DeletionReleased:
-			t.adoptReleased(rollout, id, p)
-		default:
-			if d := t.hold(now, w, rollout, id, p); d != nil && d.ended == "" {
-				held = append(held, id)
-			}
+			t.holds.forget(rollout, id)
+		case t.follow(now, key, id, out):
+			held = append(held, id)
 		}
 	}
-	t.endHolds(now, key, rollout, held, out)
-	t.mark(now, key, rollout, out)
-	t.forgetDeleted(now, marked, rollout, out)
+	t.holds.advance(now, key, held, out)
+	if len(held) > 0 {
+		out.Rollouts = append(out.Rollouts, key.Owner)
+	}
 	if set, isDaemonSet := w.object().(*appsv1.DaemonSet); isDaemonSet {
 		wakeDaemonSet(now, set, rollout, marked, out)
 	}
+}
+
+// follow updates the facts of a marked pod, and reports whether its deletion is still held.
+func (t *deletionTracker) follow(now time.Time, key heldKey, id core.PodID, out *Deletions) bool {
+	kept := t.pods.byID[id]
+	if kept == nil {
+		return false
+	}
+	w := t.workloads.knownWorkload(key.Owner)
+	rollout := t.deletions.rollouts[key]
+	d := t.holds.holdOf(key, id)
+	rollout.overridden = rollout.overridden || ordersNow(w.override, d.hold.Terms.Since)
+	if d.isHeld() && d.hold.Facts.EndedAs == "" {
+		request := func() PreviewRequest {
+			return PreviewRequest{Kept: kept.object(), Written: DryRunPod(w.rolledOut(), kept.object()), Selector: selectorOf(w.object())}
+		}
+		d.replacement = t.previews.replacementOf(now, ReplacementKey{Owner: key.Owner, Revision: rollout.revision}, request, out)
+		t.holds.prepare(now, key, d, kept)
+	}
+	return d.isHeld()
+}
+
+// hasLostImages reports whether the node of a released deletion no longer lists the images. On a full disk, a kubelet removes unused
+// images first, and a slow DaemonSet may reach the node long after its pre-pull.
+func (t *deletionTracker) hasLostImages(d *heldDeletion) bool {
+	if d == nil || d.hold.Reason() != core.Warm || d.replacement == nil {
+		return false
+	}
+	listed := t.targets.lists(d.target.node, d.replacement.images)
+	d.wasListed = d.wasListed || listed
+	return d.wasListed && !listed
 }
 
 // awaitsRollback reports whether a pod stays kept after a rollback, because its controller may still want to delete it. Removing the
@@ -123,185 +153,20 @@ func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollou
 	if rollout.revision == "" || p.mark.Revision != rollout.revision {
 		return false
 	}
+	// A change of the mark wakes the pod's controller, so that must have seen the higher partition or the scale-down.
+	if s, isSet := w.set.(*appsv1.StatefulSet); isSet && s.Status.ObservedGeneration >= s.Generation && !inUpdatedRange(s, p.ref.Unpack()) {
+		return false
+	}
 	if p.mark.State == v1alpha1.DeletionReleased {
 		return now.Sub(p.mark.WokenAt) < releasedFor
 	}
 	if w.deployment != nil {
 		set := t.workloads.sets[replicaSetOf(p.ref.Unpack())]
-		if set == nil || set.Live <= set.Wanted { // it wants the pod again
+		if set == nil || set.Live <= set.Wanted && !set.unobserved { // it wants the pod again
 			return false
 		}
 	}
 	return p.kept && !p.until.IsZero()
-}
-
-// hold returns the deletion of a kept pod, with the state of its pull. It is nil until the pod and its node are known.
-func (t *deletionTracker) hold(now time.Time, w *trackedWorkload, rollout *heldRollout, id core.PodID, p *markedPod) *heldDeletion {
-	kept := t.pods.byID[id]
-	d := rollout.deletions[id]
-	if d != nil && !d.hold.Since.Equal(p.mark.Since) { // the mark was removed, and the webhook has made a new one
-		t.forget(rollout, id)
-		d = nil
-	}
-	if kept == nil {
-		return nil
-	}
-	if d == nil {
-		d = &heldDeletion{hold: pullfirst.Hold{Risk: pullfirst.Risk(p.mark.Risk), Since: p.mark.Since, Until: p.until}}
-		rollout.deletions[id] = d
-	}
-	rollout.overridden = rollout.overridden || ordersNow(w.override, p.mark.Since)
-	if d.ended == "" {
-		t.pullers.follow(now, rollout, d, kept, p.mark, func() (*corev1.PodSpec, core.NodeID) {
-			spec := nextSpec(w.object(), kept.object())
-			return spec, t.pullers.chooseNode(spec, kept, rollout)
-		})
-	}
-	return d
-}
-
-// ordersNow reports whether an order releases at once what was held at some time.
-func ordersNow(text string, since time.Time) bool {
-	if text == "" {
-		return false
-	}
-	order, err := v1alpha1.ParseOrder(text)
-	return err == nil && order.Now && !order.At.Before(since.Truncate(time.Second))
-}
-
-// adoptReleased takes in a deletion that an earlier leader released.
-func (t *deletionTracker) adoptReleased(rollout *heldRollout, id core.PodID, p *markedPod) {
-	if rollout.deletions[id] == nil {
-		d := &heldDeletion{hold: pullfirst.Hold{Since: p.mark.Since}, node: core.NodeID(p.mark.Node)}
-		rollout.deletions[id] = d
-		t.end(rollout, id, p, cmp.Or(core.Reason(p.mark.Reason), core.Budget))
-	}
-}
-
-// endHolds ends the holds that are over.
-func (t *deletionTracker) endHolds(now time.Time, key heldKey, rollout *heldRollout, held []core.PodID, out *Deletions) {
-	marked := t.deletions.marked[key]
-	w := t.workloads.knownWorkload(key.Owner)
-	rule := pullfirst.Rollout{Together: key.Kind == deploymentKind && !key.drain}
-	for _, id := range held {
-		rule.Holds = append(rule.Holds, rollout.deletions[id].hold)
-	}
-	if rule.Together {
-		rule.Unasked = w.surplusPods() - countFunc(marked, func(p *markedPod) bool { return !p.terminating })
-	}
-	reasons, recheckAt := rule.Ends(now)
-	out.RecheckAt = quota.Earlier(out.RecheckAt, recheckAt)
-	for i, id := range held {
-		p := marked[id]
-		switch {
-		case rollout.overridden || ordersNow(p.override, p.mark.Since) || ordersNow(w.override, p.mark.Since):
-			t.end(rollout, id, p, core.Override)
-		case reasons[i] != "":
-			t.end(rollout, id, p, reasons[i])
-		}
-	}
-}
-
-func (t *deletionTracker) end(rollout *heldRollout, id core.PodID, p *markedPod, reason core.Reason) {
-	d := rollout.deletions[id]
-	d.ended = reason
-	if d.hold.Pull != pullfirst.Skipped { // its stand-in keeps the unit for the replacement
-		t.pullers.drop(d)
-	}
-	if pod := p.ref.Unpack(); d.node != "" && OwnerOf(pod).Kind != daemonKind && (reason == core.Warm || reason == core.Budget) {
-		rollout.prepared = append(rollout.prepared, &preparedNode{node: d.node, predecessor: id, name: pod.Name, revision: revisionOf(pod), requests: d.requests})
-	}
-}
-
-// mark lists the pods whose marks are out of date.
-func (t *deletionTracker) mark(now time.Time, key heldKey, rollout *heldRollout, out *Deletions) {
-	failure, fails := firstFailure(key, rollout)
-	if fails {
-		out.Failing = append(out.Failing, failure)
-	}
-	for id, d := range inOrder(rollout.deletions) {
-		p := t.deletions.marked[key][id]
-		if p == nil || p.terminating {
-			continue
-		}
-		next := MarkChange{Mark: p.mark, Failure: failure}
-		next.Mark.Node = string(d.node)
-		next.Mark.Failure = v1alpha1.FailedPull{}
-		switch {
-		case d.ended != "":
-			next.Mark.State = v1alpha1.DeletionReleased
-			next.Mark.Reason = string(d.ended)
-			next.Mark.WokenAt = now.UTC()
-		case d.hold.Pull == pullfirst.Failing:
-			next.Mark.State = v1alpha1.DeletionFailing
-			next.Failure = d.failing(key.Owner)
-			if key.drain {
-				next.Mark.Failure = v1alpha1.FailedPull{Image: string(d.failure.Image), Class: string(d.failure.Class)}
-			}
-		case fails && !key.drain && (key.Kind == deploymentKind || d.hold.Pull == pullfirst.Queued && !now.Before(d.hold.Until)):
-			next.Mark.State = v1alpha1.DeletionFailing // it waits for the node that fails, and so has no deadline either
-		case d.hold.Pull == pullfirst.Queued:
-			next.Mark.State = v1alpha1.DeletionQueued
-		default:
-			next.Mark.State = v1alpha1.DeletionPulling
-		}
-		if d.ended == "" {
-			out.Held[next.Mark.State]++
-		}
-		outdated := next.Mark.State != p.mark.State
-		if key.drain && d.ended == "" {
-			next.Until = d.hold.Until
-			outdated = outdated || next.Mark.Node != p.mark.Node || next.Mark.Failure != p.mark.Failure || !next.Until.Truncate(time.Second).Equal(p.until)
-		}
-		if outdated {
-			next.Pod = p.ref.Unpack()
-			out.Marks = append(out.Marks, next)
-		}
-	}
-}
-
-func firstFailure(key heldKey, rollout *heldRollout) (FailingReplacement, bool) {
-	var first core.PodID
-	for id, d := range rollout.deletions {
-		if d.ended == "" && d.hold.Pull == pullfirst.Failing && (first == "" || id < first) {
-			first = id
-		}
-	}
-	if first == "" {
-		return FailingReplacement{}, false
-	}
-	return rollout.deletions[first].failing(key.Owner), true
-}
-
-// forgetDeleted drops the deletions whose pods have been deleted, or have lost their mark.
-func (t *deletionTracker) forgetDeleted(now time.Time, marked map[core.PodID]*markedPod, rollout *heldRollout, out *Deletions) {
-	for id, d := range inOrder(rollout.deletions) {
-		p := marked[id]
-		switch {
-		case p != nil && !p.terminating:
-		case d.ended == "" || d.hold.Pull != pullfirst.Skipped:
-			t.pullers.drop(d)
-			if p == nil || d.ended == "" {
-				delete(rollout.deletions, id)
-			}
-		case p != nil: // the unit stays reserved while the pod exits
-		case !d.goneAt.IsZero() && now.Sub(d.goneAt) >= pullfirst.ReplacedWithin:
-			t.pullers.drop(d)
-			delete(rollout.deletions, id)
-		default:
-			d.goneAt = cmp.Or(d.goneAt, now)
-			out.RecheckAt = quota.Earlier(out.RecheckAt, d.goneAt.Add(pullfirst.ReplacedWithin))
-		}
-	}
-}
-
-// forget drops a deletion whose pod stays, together with the node that was prepared for its replacement.
-func (t *deletionTracker) forget(rollout *heldRollout, id core.PodID) {
-	if d := rollout.deletions[id]; d != nil {
-		t.pullers.drop(d)
-		delete(rollout.deletions, id)
-	}
-	rollout.prepared = slices.DeleteFunc(rollout.prepared, func(n *preparedNode) bool { return n.predecessor == id })
 }
 
 // wakeDaemonSet touches a released pod while the DaemonSet may delete another one.
@@ -325,14 +190,4 @@ func wakeDaemonSet(now time.Time, set *appsv1.DaemonSet, rollout *heldRollout, m
 		out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack(), Mark: next})
 		return
 	}
-}
-
-func countFunc[K comparable, V any](values map[K]V, counts func(V) bool) int {
-	n := 0
-	for _, value := range values {
-		if counts(value) {
-			n++
-		}
-	}
-	return n
 }

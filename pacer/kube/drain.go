@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
@@ -80,6 +82,13 @@ func neverPullsFirst(annotations map[string]string) bool {
 
 // isReplacedElsewhere reports whether the owner of a pod answers its eviction with a like pod on another node.
 func isReplacedElsewhere(p *corev1.Pod) bool { return isMadeAgain(p) && Moves(p) }
+
+// ReturnsUpdated reports whether a workload replaces an evicted pod with one of a newer template. A StatefulSet does, even with
+// updateStrategy OnDelete.
+func ReturnsUpdated(workload client.Object, p *corev1.Pod) bool {
+	s, isSet := workload.(*appsv1.StatefulSet)
+	return isSet && inUpdatedRange(s, p) && revisionOf(p) != s.Status.UpdateRevision
+}
 
 // MovedSpec returns the spec of the pod that replaces an evicted one. It shares memory with the pod.
 func MovedSpec(p *corev1.Pod) *corev1.PodSpec {

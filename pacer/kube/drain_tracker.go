@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -16,16 +16,17 @@ import (
 )
 
 // drainTracker follows each eviction that the webhook has held, or that whoever drains a node has announced with a request. It tells
-// whether the hold still applies and which node pulls, and leaves the rest to the deletionTracker.
+// whether the hold still applies and what replaces the pod, and leaves the rest to the holdTracker.
 type drainTracker struct {
-	nodes           *nodeState
-	pods            *podState
-	workloads       *workloadState
-	policies        *policyState
-	deletions       *deletionState
-	targets         *targetTracker
-	pullers         *pullerTracker
-	deletionTracker *deletionTracker
+	nodes     *nodeState
+	pods      *podState
+	workloads *workloadState
+	policies  *policyState
+	deletions *deletionState
+	targets   *targetTracker
+	prePulls  *prePullTracker
+	previews  *previewTracker
+	holds     *holdTracker
 
 	waiting map[core.NodeID]*waitingNode
 }
@@ -51,14 +52,12 @@ func (t *drainTracker) advance(now time.Time, out *Deletions) {
 				held = append(held, id)
 			}
 		}
-		t.deletionTracker.endHolds(now, key, rollout, held, out)
+		t.holds.advance(now, key, held, out)
 		for _, id := range held {
-			if d := rollout.deletions[id]; d.ended == "" {
-				risks[d.drained] = cmp.Or(risks[d.drained], d.hold.Risk.ForOthers())
+			if d := rollout.deletions[id]; d.isHeld() {
+				risks[d.drained] = cmp.Or(risks[d.drained], d.hold.Terms.Risk.ForOthers())
 			}
 		}
-		t.deletionTracker.mark(now, key, rollout, out)
-		t.deletionTracker.forgetDeleted(now, marked, rollout, out)
 		if len(marked)+len(rollout.deletions)+len(rollout.prepared) == 0 {
 			delete(t.deletions.rollouts, key)
 		}
@@ -121,67 +120,53 @@ func (t *drainTracker) follow(now time.Time, key heldKey, id core.PodID, p *mark
 	lapsed := released && terms.requestedUntil.IsZero() && !p.mark.WokenAt.IsZero() && now.Sub(p.mark.WokenAt) >= releasedFor
 	if !holds || lapsed || !released && !p.kept {
 		out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
-		t.deletionTracker.forget(rollout, id)
+		t.holds.forget(rollout, id)
 		return false
 	}
-	d := t.evictionOf(rollout, kept, p)
+	d := t.holds.holdOf(key, id)
+	d.drained = kept.announced.Node
+	d.target.requests = cmp.Or(d.target.requests, kept.requests)
 	// A person may change the limit during the hold. A stand-in has the old deadline then.
-	if update(&d.hold.Until, terms.until(p.mark.Since)) && d.hold.Pull == pullfirst.Queued {
-		t.pullers.drop(d)
+	if update(&d.hold.Terms.Until, terms.until(p.mark.Since)) && d.hold.State() == pullfirst.Queued {
+		t.prePulls.reset(d)
 	}
-	endedForGood := !slices.Contains([]core.Reason{"", core.Warm, core.Budget, pullfirst.NoCapacity}, d.ended)
-	if endedForGood || !now.Before(d.hold.Until) {
-		return d.ended == ""
+	reason := cmp.Or(d.hold.Reason(), d.hold.Facts.EndedAs)
+	endedForGood := !slices.Contains([]core.Reason{"", core.Warm, core.Budget, pullfirst.NoCapacity}, reason)
+	if endedForGood || !now.Before(d.hold.Terms.Until) {
+		return d.isHeld()
 	}
-	m := t.targets.moveOf(kept)
-	if !t.targets.stillTakes(m, d) {
-		d = t.retarget(rollout, m, d, p)
+	d.replacement = t.replacementOf(now, kept, out)
+	// A PodDisruptionBudget may delay a released eviction until its node is drained too, or until a node is added.
+	if !d.isHeld() && d.replacement.resolved && t.targets.targetFor(kept, d).node != d.target.node {
+		t.holds.forget(rollout, id)
+		d = &heldDeletion{hold: pullfirst.Begin(d.hold.Terms), replacement: d.replacement, attempts: d.attempts, drained: d.drained, heldAgain: released}
+		rollout.deletions[id] = d
 	}
-	if d.ended != "" {
-		return false
+	if d.isHeld() && d.hold.Facts.EndedAs == "" {
+		t.holds.prepare(now, key, d, kept)
 	}
-	if t.targets.has(m, d.node) && !slices.ContainsFunc(m.pulls, func(p Pull) bool { return p.Always }) {
-		d.hold.Pull = pullfirst.Done
-	}
-	t.pullers.follow(now, rollout, d, kept, p.mark, func() (*corev1.PodSpec, core.NodeID) { return m.spec, d.node })
-	return true
+	return d.isHeld()
 }
 
-// evictionOf returns the hold of a marked pod. It takes over what an earlier leader chose, and what a person or that leader released.
-func (t *drainTracker) evictionOf(rollout *heldRollout, kept *trackedPod, p *markedPod) *heldDeletion {
-	d := rollout.deletions[kept.id]
-	if d == nil || !d.hold.Since.Equal(p.mark.Since) {
-		t.deletionTracker.forget(rollout, kept.id)
-		d = &heldDeletion{
-			hold: pullfirst.Hold{Risk: pullfirst.KnownRisk(p.mark.Risk), Since: p.mark.Since, Drain: true},
-			node: core.NodeID(p.mark.Node), drained: kept.announced.Node, requests: kept.requests,
+// replacementOf returns what follows an evicted pod. A ReplicaSet keeps its template, but a StatefulSet may have a newer one.
+func (t *drainTracker) replacementOf(now time.Time, kept *trackedPod, out *Deletions) *trackedReplacement {
+	pod := kept.object()
+	workload := t.workloads.knownWorkload(kept.owner()).object()
+	key := ReplacementKey{Owner: kept.owner(), Revision: v1alpha1.DrainRevision + "/" + revisionOf(pod)}
+	s, isSet := workload.(*appsv1.StatefulSet)
+	usesSetTemplate := isSet && inUpdatedRange(s, pod)
+	if usesSetTemplate {
+		key.Revision += "/" + s.Status.UpdateRevision
+	}
+	return t.previews.replacementOf(now, key, func() PreviewRequest {
+		request := PreviewRequest{Kept: pod, SameTemplate: !ReturnsUpdated(workload, pod), Selector: selectorOf(workload)}
+		if usesSetTemplate {
+			request.Written = DryRunPod(s, pod)
+		} else if set := t.workloads.sets[kept.set()]; set != nil && set.Template != nil {
+			request.Written = podFromTemplate(set.Template, pod)
 		}
-		rollout.deletions[kept.id] = d
-	}
-	if p.mark.State != v1alpha1.DeletionReleased {
-		d.heldAgain = false
-	} else if d.ended == "" && !d.heldAgain {
-		t.deletionTracker.end(rollout, kept.id, p, cmp.Or(core.Reason(p.mark.Reason), core.Budget))
-	}
-	return d
-}
-
-// retarget chooses a node for a replacement that has none, or has lost it. An eviction that was released is held again: a
-// PodDisruptionBudget may have delayed it until its node was drained too, or until a node was added.
-func (t *drainTracker) retarget(rollout *heldRollout, m move, before *heldDeletion, p *markedPod) *heldDeletion {
-	node := t.targets.choose(m, before.hold.Risk)
-	if node == "" && before.ended == pullfirst.NoCapacity {
-		return before
-	}
-	t.deletionTracker.forget(rollout, m.pod.id)
-	d := &heldDeletion{hold: before.hold, node: node, drained: before.drained, requests: before.requests}
-	d.hold.Pull = pullfirst.Queued
-	d.heldAgain = p.mark.State == v1alpha1.DeletionReleased
-	rollout.deletions[m.pod.id] = d
-	if node == "" {
-		t.deletionTracker.end(rollout, m.pod.id, p, pullfirst.NoCapacity)
-	}
-	return d
+		return request
+	}, out)
 }
 
 // markOthers marks the pods of a node whose drain waits, before anybody asks for their eviction.

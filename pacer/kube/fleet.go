@@ -326,6 +326,19 @@ func (f *Fleet) Lacking(nodes []string, spec *corev1.PodSpec) []Pull {
 	})
 }
 
+// SomeNodeLacks reports whether such pods may use a node that is not known to have all their images.
+func (f *Fleet) SomeNodeLacks(spec *corev1.PodSpec) bool {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	images := Pulls(spec)
+	for n := range f.eachFitting(spec) {
+		if slices.ContainsFunc(images, func(p Pull) bool { return !n.has(p.Image) }) {
+			return true
+		}
+	}
+	return false
+}
+
 // ImagesGone reports whether each node that such pods may use is known to lack one of their images.
 func (f *Fleet) ImagesGone(spec *corev1.PodSpec) bool {
 	f.mu.RLock()

@@ -73,3 +73,13 @@ func Digest(v any) string {
 	sum := sha256.Sum256([]byte(v1alpha1.Mark(v)))
 	return hex.EncodeToString(sum[:8])
 }
+
+func countFunc[K comparable, V any](values map[K]V, counts func(V) bool) int {
+	n := 0
+	for _, value := range values {
+		if counts(value) {
+			n++
+		}
+	}
+	return n
+}

@@ -88,10 +88,10 @@ func (t *podTracker) updatePod(now time.Time, ref packed.Ref, step *rollouts.Ste
 }
 
 // notePullsFor counts a pod that pulls first to the workload of the kept pod, so that it obeys the orders for that workload.
-func (t *podTracker) notePullsFor(puller, kept *trackedPod) {
+func (t *podTracker) notePullsFor(prePullPod, kept *trackedPod) {
 	if kept != nil && !OnlyPulls(kept.object()) {
-		puller.pullsFor = kept
-		puller.owners = unique.Make(podOwners{workload: kept.owner()})
+		prePullPod.pullsFor = kept
+		prePullPod.owners = unique.Make(podOwners{workload: kept.owner()})
 	}
 }
 

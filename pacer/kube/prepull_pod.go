@@ -2,6 +2,7 @@ package kube
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -26,7 +27,7 @@ const standInUID = "stand-in"
 func IsStandIn(p *corev1.Pod) bool { return p.UID == standInUID }
 
 // pullStandIn returns the stand-in that pulls the images of a replacement to a node.
-func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionMark, until time.Time) *corev1.Pod {
+func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionMark, until time.Time, attempt int) *corev1.Pod {
 	var images []string
 	always := map[string]bool{}
 	for _, c := range ImageUsers(next) {
@@ -42,10 +43,7 @@ func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionM
 		}
 	}
 	pod.Namespace = kept.Namespace
-	identity := []string{string(kept.UID), mark.Revision}
-	if mark.Drains() { // another node may take over while the pod of the first still exists
-		identity = append(identity, mark.Node)
-	}
+	identity := []string{string(kept.UID), mark.Revision, mark.Node, strconv.Itoa(attempt)} // the pod of the last attempt may still exist
 	pod.Name = "pre-pull-" + strings.TrimRight(kept.Name[:min(len(kept.Name), 36)], "-.") + "-" + Digest(identity)
 	pod.UID = standInUID
 	pod.CreationTimestamp = metav1.NewTime(mark.Since)
@@ -72,7 +70,14 @@ func PrePullPod(standIn *corev1.Pod, mark v1alpha1.ReleaseMark) *corev1.Pod {
 }
 
 // keptPodOf returns the pod for whose replacement a pod pulls first.
-func keptPodOf(puller *corev1.Pod) core.PodID {
-	owner := metav1.GetControllerOfNoCopy(puller)
-	return PodID(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: puller.Namespace, Name: owner.Name, UID: owner.UID}})
+func keptPodOf(prePullPod *corev1.Pod) core.PodID {
+	owner := metav1.GetControllerOfNoCopy(prePullPod)
+	return PodID(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: prePullPod.Namespace, Name: owner.Name, UID: owner.UID}})
+}
+
+// runsPrePulls reports whether a node can run a pre-pull pod at all. Windows needs fields that the pod does not have, and a
+// serverless node shares no images between pods.
+func runsPrePulls(n *corev1.Node) bool {
+	serverless := n.Labels["eks.amazonaws.com/compute-type"] == "fargate" || n.Labels["type"] == "virtual-kubelet"
+	return !serverless && n.Labels[corev1.LabelOSStable] != string(corev1.Windows)
 }

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,11 +12,10 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/gate"
 )
 
-// pullerTracker gives each held deletion its stand-in, and follows the pre-pull pod that takes the stand-in's place.
-type pullerTracker struct {
+// prePullTracker gives each held deletion its stand-in, and follows the pre-pull pod that takes the stand-in's place.
+type prePullTracker struct {
 	events     *eventQueue
 	nodes      *nodeState
 	pods       *podState
@@ -24,66 +24,104 @@ type pullerTracker struct {
 	podTracker *podTracker
 }
 
-// follow updates how far the pull for a held deletion is. It queues the pull if nothing stands for it, and asks next for the
-// replacement and its node.
-func (t *pullerTracker) follow(now time.Time, rollout *heldRollout, d *heldDeletion, kept *trackedPod, mark v1alpha1.DeletionMark, next func() (*corev1.PodSpec, core.NodeID)) {
-	if d.hold.Pull == pullfirst.Done || d.hold.Pull == pullfirst.Skipped {
+// queue gives a hold a new stand-in.
+func (t *prePullTracker) queue(now time.Time, d *heldDeletion, kept *trackedPod, mark v1alpha1.DeletionMark) {
+	t.drop(d)
+	d.attempts++
+	mark.Node = string(d.target.node)
+	standIn := pullStandIn(kept.object(), &d.replacement.preview.Pod.Spec, mark, d.hold.Terms.Until, d.attempts)
+	d.prePullPod = PodID(standIn)
+	d.hold.Facts.PrePull = pullfirst.InQueue
+	t.podTracker.updatePod(now, packed.Whole(standIn), nil)
+}
+
+// retry replaces the pod of a hold whose pull has failed. The new one does not wait in the queue, and neither would the kubelet's own
+// next attempt.
+func (t *prePullTracker) retry(now time.Time, d *heldDeletion, kept *trackedPod, mark v1alpha1.DeletionMark) {
+	t.queue(now, d, kept, mark)
+	t.events.emit(engine.Event{Override: &engine.Override{Pod: d.prePullPod, Now: true}})
+}
+
+// follow updates what is seen of the pre-pull for a hold. If its pod was lost, that is Unresolved again.
+func (t *prePullTracker) follow(rollout *heldRollout, d *heldDeletion, kept *trackedPod) {
+	if slices.Contains([]pullfirst.PrePull{pullfirst.Succeeded, pullfirst.Skipped, pullfirst.NoNode}, d.hold.Facts.PrePull) {
 		return
 	}
-	for id, ref := range inOrder(t.deletions.pullers[kept.id]) {
+	isLost := t.pods.byID[d.prePullPod] == nil
+	for id, ref := range inOrder(t.deletions.prePullPods[kept.id]) {
 		pod := ref.Unpack()
-		givenUp := d.hold.Drain && core.NodeID(pod.Spec.NodeName) != d.node
-		if revisionOf(pod) == rollout.revision && !givenUp && (pod.DeletionTimestamp == nil || Started(pod)) {
+		if pod.DeletionTimestamp != nil && !Started(pod) {
+			isLost = isLost || id == d.prePullPod
+			continue
+		}
+		if id != d.prePullPod && revisionOf(pod) == rollout.revision && t.hasMissed(d, pod) {
 			t.adopt(d, id, pod)
+		}
+		if id == d.prePullPod {
 			t.observe(d, pod)
 			return
 		}
 	}
-	if t.pods.byID[d.puller] != nil {
-		return
+	if isLost {
+		t.reset(d)
 	}
-	// If somebody deleted the pre-pull pod, the pull is queued again.
-	spec, node := next()
-	d.node = node
-	d.hold.Pull = pullfirst.Queued
-	mark.Node = string(d.node)
-	standIn := pullStandIn(kept.object(), WithImages(spec, mark.Images), mark, d.hold.Until)
-	d.puller = PodID(standIn)
-	t.podTracker.updatePod(now, packed.Whole(standIn), nil)
 }
 
-// adopt takes in a pre-pull pod that this process did not see itself create, as after a change of leader.
-func (t *pullerTracker) adopt(d *heldDeletion, id core.PodID, pod *corev1.Pod) {
-	if d.puller == id {
-		return
-	}
+// hasMissed reports whether a pod was created for a hold without this process learning of it: by an earlier leader, or by a request
+// whose answer was lost.
+func (t *prePullTracker) hasMissed(d *heldDeletion, pod *corev1.Pod) bool {
+	standIn := t.pods.byID[d.prePullPod]
+	return d.attempts == 0 || standIn != nil && IsStandIn(standIn.object()) && standIn.object().Name == pod.Name
+}
+
+func (t *prePullTracker) adopt(d *heldDeletion, id core.PodID, pod *corev1.Pod) {
 	t.drop(d)
-	d.puller = id
-	d.node = core.NodeID(pod.Spec.NodeName)
-	d.hold.ReleasedAt = gate.ReleasedAt(pod)
-	d.hold.Pull = pullfirst.Running // the Event that would tell has gone by
+	d.attempts++
+	d.prePullPod = id
+	d.pulls = pullIdentity(&pod.Spec)
+	d.target.node = core.NodeID(cmp.Or(pod.Spec.NodeName, TargetOf(pod)))
+	d.hold.Facts.PrePull = pullfirst.Running // the Event that would tell has gone by
+}
+
+// reset gives up the pre-pull for a hold, so that another can be queued.
+func (t *prePullTracker) reset(d *heldDeletion) {
+	t.drop(d)
+	d.hold.Facts.PrePull = pullfirst.Unresolved
+}
+
+// previewFor implements [Tracker.PreviewFor].
+func (t *prePullTracker) previewFor(standIn core.PodID) Preview {
+	d := t.deletions.deletionOf(t.pods.byID[standIn])
+	if d == nil || d.replacement == nil {
+		return Preview{}
+	}
+	preview := d.replacement.preview
+	if n := t.nodes.byID[d.target.node]; n != nil && !runsPrePulls(n.object) {
+		preview.NoPrePull = "node " + n.object.Name + " cannot run a pre-pull pod"
+	}
+	return preview
 }
 
 // observe takes in the state of a pre-pull pod.
-func (t *pullerTracker) observe(d *heldDeletion, pod *corev1.Pod) {
+func (t *prePullTracker) observe(d *heldDeletion, pod *corev1.Pod) {
 	switch {
 	case Started(pod):
-		d.hold.Pull = pullfirst.Done
+		d.hold.Facts.PrePull = pullfirst.Succeeded
 		return
 	case Finished(pod): // its kubelet rejected it, for example because the node has all the pods that it takes
-		d.hold.Pull = pullfirst.Skipped
+		d.hold.Facts.PrePull = pullfirst.Skipped
 		return
 	}
-	tracked := t.pods.byID[d.puller]
+	tracked := t.pods.byID[d.prePullPod]
 	if tracked == nil {
 		return
 	}
-	if d.hold.Pull != pullfirst.Starting || len(tracked.announced.Started) > 0 {
-		d.hold.Pull = pullfirst.Running
+	if d.hold.Facts.PrePull != pullfirst.Created || len(tracked.announced.Started) > 0 {
+		d.hold.Facts.PrePull = pullfirst.Running
 	}
 	for _, f := range inOrder(t.failures.failuresIn(tracked)) {
-		d.hold.Pull = d.hold.Pull.After(f.Class)
-		if d.hold.Pull == pullfirst.Failing {
+		d.hold.Facts.PrePull = d.hold.Facts.PrePull.After(f.Class)
+		if d.hold.Facts.PrePull == pullfirst.Failed {
 			d.failure = f.PullFailure
 			return
 		}
@@ -91,81 +129,43 @@ func (t *pullerTracker) observe(d *heldDeletion, pod *corev1.Pod) {
 }
 
 // notePulling takes in a kubelet's Event about a pull.
-func (t *pullerTracker) notePulling(id core.PodID) {
-	if d := t.deletions.deletionOf(t.pods.byID[id]); d != nil && d.hold.Pull == pullfirst.Starting {
-		d.hold.Pull = pullfirst.Running
+func (t *prePullTracker) notePulling(id core.PodID) {
+	if d := t.deletions.deletionOf(t.pods.byID[id]); d != nil && d.hold.Facts.PrePull == pullfirst.Created {
+		d.hold.Facts.PrePull = pullfirst.Running
 	}
-}
-
-// chooseNode returns where the replacement of a pod will run. That is the pod's own node if it can be, because the volumes, the
-// affinities and the spread of the workload then stay as they are.
-func (t *pullerTracker) chooseNode(spec *corev1.PodSpec, kept *trackedPod, rollout *heldRollout) core.NodeID {
-	own := core.NodeID(kept.object().Spec.NodeName)
-	size := podTakes(&corev1.Pod{Spec: *spec}).Size
-	ownNode := t.nodes.byID[own]
-	if ownNode == nil || kept.owner().Kind == daemonKind {
-		return own
-	}
-	if fitsNode(spec, ownNode.object) && ownNode.spare.Plus(kept.requests, 1).Takes(size) > 0 {
-		return own
-	}
-	chosen := map[core.NodeID]int{}
-	for _, other := range rollout.deletions {
-		chosen[other.node]++
-	}
-	var ids []core.NodeID
-	var nodes []engine.PrePullNode
-	for id, n := range inOrder(t.nodes.byID) {
-		room := n.spare.Takes(size) - chosen[id]
-		leavesZone := n.announced.Zone != ownNode.announced.Zone && slices.ContainsFunc(kept.object().Spec.Volumes, limitsNodes)
-		if room <= 0 || leavesZone || !fitsNode(spec, n.object) {
-			continue
-		}
-		lacks := slices.ContainsFunc(Pulls(spec), func(p Pull) bool { return !slices.Contains(n.announced.Images, p.Image) })
-		if chosen[id] > 0 { // the replacements spread over the nodes, as the scheduler would have them
-			room = 0
-		}
-		ids = append(ids, id)
-		nodes = append(nodes, engine.PrePullNode{Zone: n.announced.Zone, Has: !lacks && chosen[id] == 0, Room: room})
-	}
-	if len(nodes) == 0 {
-		return own
-	}
-	return ids[engine.ChoosePrePullNodes(nodes, 1)[0]]
 }
 
 // created implements [Tracker.PullsFirstAs]. The engine knows a pod by its UID, so the booking moves to a stand-in that has the UID
 // of the real pod, until the cache shows that. The pod also takes over as the trial of a circuit breaker.
-func (t *pullerTracker) created(now time.Time, standIn core.PodID, pod *corev1.Pod) {
+func (t *prePullTracker) created(now time.Time, standIn core.PodID, pod *corev1.Pod) {
 	before := t.pods.byID[standIn]
 	d := t.deletions.deletionOf(before)
 	if d == nil {
 		return
 	}
-	d.hold.ReleasedAt = now
 	if pod == nil {
-		d.hold.Pull = pullfirst.Skipped
+		d.hold.Facts.PrePull = pullfirst.Skipped
 		return
 	}
 	next := before.object().DeepCopy()
 	next.UID = pod.UID
 	t.podTracker.updatePod(now, packed.Whole(next), nil)
 	t.drop(d)
-	d.puller = PodID(next)
-	d.hold.Pull = pullfirst.Starting
-	t.pods.byID[d.puller].releasing = true
-	t.events.emit(engine.Event{Released: &engine.Booking{Pod: d.puller, Served: &engine.Served{}}})
+	d.prePullPod = PodID(next)
+	d.hold.Facts.PrePull = pullfirst.Created
+	t.pods.byID[d.prePullPod].releasing = true
+	t.events.emit(engine.Event{Released: &engine.Booking{Pod: d.prePullPod, Served: &engine.Served{}}})
 }
 
 // needsProof implements [Tracker.NeedsProof].
-func (t *pullerTracker) needsProof(standIn core.PodID) bool {
+func (t *prePullTracker) needsProof(standIn core.PodID) bool {
 	p := t.pods.byID[standIn]
 	if t.deletions.deletionOf(p) == nil {
 		return false
 	}
 	var rule pullfirst.Rollout
-	for _, d := range t.deletions.rollouts[keyOfPuller(p)].deletions {
-		if d.ended == "" {
+	for _, d := range t.deletions.rollouts[keyOfPrePull(p)].deletions {
+		if d.isHeld() {
 			rule.Holds = append(rule.Holds, d.hold)
 		}
 	}
@@ -173,31 +173,31 @@ func (t *pullerTracker) needsProof(standIn core.PodID) bool {
 }
 
 // withdraw implements [Tracker.QueuePullAgain].
-func (t *pullerTracker) withdraw(standIn core.PodID) {
+func (t *prePullTracker) withdraw(standIn core.PodID) {
 	if d := t.deletions.deletionOf(t.pods.byID[standIn]); d != nil {
 		t.drop(d)
 	}
 }
 
 // drop ends the pull for a deletion. A real pod stays known until it is deleted; see spent.
-func (t *pullerTracker) drop(d *heldDeletion) {
-	if p := t.pods.byID[d.puller]; p != nil && IsStandIn(p.object()) {
-		t.events.emit(engine.Event{Withdrawn: d.puller}) // it has sent no request, so its unit is free again
-		t.podTracker.removePod(d.puller)
+func (t *prePullTracker) drop(d *heldDeletion) {
+	if p := t.pods.byID[d.prePullPod]; p != nil && IsStandIn(p.object()) {
+		t.events.emit(engine.Event{Withdrawn: d.prePullPod}) // it has sent no request, so its unit is free again
+		t.podTracker.removePod(d.prePullPod)
 	}
-	d.puller = ""
+	d.prePullPod = ""
 }
 
 // spent returns the pre-pull pods that have their images, or for which no deletion waits.
-func (t *pullerTracker) spent() []*corev1.Pod {
+func (t *prePullTracker) spent() []*corev1.Pod {
 	var out []*corev1.Pod
-	for kept, pullers := range inOrder(t.deletions.pullers) {
+	for kept, prePulls := range inOrder(t.deletions.prePullPods) {
 		var d *heldDeletion
 		if rollout := t.deletions.rollouts[t.deletions.keyOf[kept]]; rollout != nil {
 			d = rollout.deletions[kept]
 		}
-		for id, ref := range inOrder(pullers) {
-			needed := d != nil && d.puller == id && d.hold.Pull != pullfirst.Done && d.hold.Pull != pullfirst.Skipped
+		for id, ref := range inOrder(prePulls) {
+			needed := d != nil && d.prePullPod == id && d.hold.Facts.PrePull != pullfirst.Succeeded && d.hold.Facts.PrePull != pullfirst.Skipped
 			if pod := ref.Unpack(); !needed && pod.DeletionTimestamp == nil {
 				out = append(out, pod)
 			}

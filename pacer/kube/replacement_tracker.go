@@ -30,8 +30,7 @@ const movedWithin = time.Minute
 func (t *replacementTracker) advance(now time.Time, out *Deletions) {
 	for key, rollout := range t.deletions.rollouts {
 		for _, n := range rollout.prepared {
-			// A ReplicaSet replaces an evicted pod while that still exits.
-			if p := t.deletions.marked[key][n.predecessor]; p == nil || key.drain && key.Kind != statefulKind && p.terminating {
+			if p := t.deletions.marked[key][n.predecessor]; p == nil || p.terminating && t.overlaps(key) {
 				n.freeSince = cmp.Or(n.freeSince, now)
 			}
 		}
@@ -55,6 +54,12 @@ func (t *replacementTracker) advance(now time.Time, out *Deletions) {
 	for _, owner := range owners {
 		t.place(now, owner, out)
 	}
+}
+
+// overlaps reports whether a replacement may start while its predecessor still exits.
+func (t *replacementTracker) overlaps(key heldKey) bool {
+	d := t.workloads.knownWorkload(key.Owner).deployment
+	return key.drain && key.Kind != statefulKind || d != nil && surges(d)
 }
 
 // place gives the oldest gated pods of a workload their nodes. The newest wait, one for each old pod that is still to go.
@@ -102,8 +107,11 @@ func (t *replacementTracker) predecessors(owner Owner) (kept, unasked int) {
 	marked := t.deletions.marked[heldKey{Owner: owner}]
 	live := countFunc(marked, func(p *markedPod) bool { return !p.terminating })
 	surplus := w.surplusPods()
-	// An old pod counts until it has exited, because it may block its node by a host port, a volume or its anti-affinity.
-	return min(live, surplus) + len(marked) - live, max(surplus-live, 0)
+	kept = min(live, surplus)
+	if !surges(w.deployment) { // a pod that exits may still block its node by a host port, a volume or its anti-affinity
+		kept += len(marked) - live
+	}
+	return kept, max(surplus-live, 0)
 }
 
 // takeNode returns the node that was prepared for a pod, or nothing.
@@ -113,8 +121,10 @@ func (t *replacementTracker) takeNode(key heldKey, p *trackedPod) core.NodeID {
 		return ""
 	}
 	i := slices.IndexFunc(rollout.prepared, func(n *preparedNode) bool {
-		otherImages := key.drain && n.revision != revisionOf(p.object())
-		return !n.freeSince.IsZero() && !otherImages && (key.Kind != statefulKind || n.name == p.object().Name)
+		if key.Kind == statefulKind {
+			return !n.freeSince.IsZero() && n.name == p.object().Name
+		}
+		return !n.freeSince.IsZero() && (!key.drain || n.revision == revisionOf(p.object()))
 	})
 	if i < 0 {
 		return ""

@@ -106,6 +106,19 @@ func separatedPodsOf(p *corev1.Pod) *separatedPods {
 	return out
 }
 
+// rulesAgainst returns the rules by which these pods share no node or zone with others. namespaceLabels are those of the others.
+func (s *separatedPods) rulesAgainst(others *separatedPods, namespaceLabels map[string]string) (rules []engine.Separation) {
+	for _, rule := range s.rules {
+		selects := func(selector *podSelector) bool {
+			return selector.name == rule.Pods && selector.selects(others, namespaceLabels)
+		}
+		if rule.MaxSkew == 0 && (slices.Contains(others.ports, rule.Pods) || slices.ContainsFunc(s.selectors, selects)) {
+			rules = append(rules, rule)
+		}
+	}
+	return rules
+}
+
 // addHostPort excludes the pods with the same port. A port on one address counts as that port too, so it excludes and is
 // excluded by the port on all addresses, but not by that on another.
 func (s *separatedPods) addHostPort(port corev1.ContainerPort) {

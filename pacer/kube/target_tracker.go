@@ -3,102 +3,96 @@ package kube
 import (
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 )
 
-// targetTracker finds the nodes that could take the replacement of an evicted pod. [pullfirst.Move] chooses among them.
+// targetTracker finds the nodes that could take the replacement of a deleted or evicted pod. [pullfirst.Move] chooses among them.
 type targetTracker struct {
 	nodes     *nodeState
+	pods      *podState
 	groups    *groupState
 	deletions *deletionState
 	capacity  *capacityTracker
 }
 
-// move is the eviction of a pod, with what its replacement needs of a node.
-type move struct {
-	pod   *trackedPod
-	spec  *corev1.PodSpec
-	from  *trackedNode
-	fits  func(*corev1.Node) bool
-	pulls []Pull
-	zoned bool
-	// running has the nodes on which a like pod has its images.
-	running map[core.NodeID]bool
-}
-
-func (t *targetTracker) moveOf(p *trackedPod) move {
-	spec := MovedSpec(p.object())
-	c, only := podConstraints(spec)
-	matches := c.matcher()
-	fits := func(n *corev1.Node) bool { return (only == "" || string(only) == n.Name) && matches(n) }
-	m := move{pod: p, spec: spec, from: t.nodes.byID[p.announced.Node], fits: fits, pulls: Pulls(spec), zoned: StaysInZone(p.object())}
-	m.running = map[core.NodeID]bool{}
-	for _, other := range t.groups.byID[p.group].pods {
-		if other.announced.Phase == engine.PodPulled {
-			m.running[other.announced.Node] = true
-		}
+// targetFor returns the node for the replacement of a pod. That is the one which its hold has, for as long as it has room.
+func (t *targetTracker) targetFor(kept *trackedPod, d *heldDeletion) target {
+	own := kept.announced.Node
+	if kept.owner().Kind == daemonKind || t.nodes.byID[own] == nil {
+		return target{node: own}
 	}
-	return m
+	m := newMove(kept, t.nodes.byID[own], d.replacement.preview.Pod)
+	// The pre-pull pod may have the last place on the node, and leaves before the replacement comes.
+	freed := engine.Spare{Pods: -len(t.deletions.prePullPods[kept.id])}
+	node := d.target.node
+	if d.target.onlyProves || t.roomOn(m, node, freed) <= 0 {
+		node = t.choose(m, d)
+	}
+	// An autoscaler adds a node only when the old pod is gone, and that will be like the old one if the selectors match it.
+	if node == "" && !d.hold.Terms.Drain && m.selectsOwnNode() && (d.target.onlyProves || !workloadImagesOf(kept, t.nodes, t.groups).hasAll(own, m.pulls)) {
+		return target{node: own, onlyProves: true}
+	}
+	return target{node: node, requests: m.requestsOn(node)}
 }
 
 // roomOn returns how many such pods a node takes if some of its capacity is promised to others.
 func (t *targetTracker) roomOn(m move, id core.NodeID, promised engine.Spare) int {
 	n := t.nodes.byID[id]
-	if n == nil || !n.isOpen() || Draining(n.object) || !m.fits(n.object) || m.zoned && n.announced.Zone != m.from.announced.Zone {
+	if n == nil || !n.isOpen() || Draining(n.object) || !m.fits(n) {
 		return 0
 	}
-	return t.capacity.spareOn(id).Plus(promised, -1).Takes(m.pod.requests.Size)
-}
-
-// stillTakes reports whether the node that was chosen for a replacement still has room for it. The pod that pulls there may have the
-// last place, and leaves before the replacement comes.
-func (t *targetTracker) stillTakes(m move, d *heldDeletion) bool {
-	var freed engine.Spare
-	if len(t.deletions.pullers[m.pod.id]) > 0 {
-		freed.Pods = -1
+	spare := t.capacity.spareOn(id).Plus(promised, -1)
+	if n == m.from {
+		spare = spare.Plus(m.kept.requests, 1)
 	}
-	return t.roomOn(m, d.node, freed) > 0
-}
-
-// has reports whether a node has all images of a replacement. A node lists an image only some seconds after its pull, and only its
-// largest ones, so a like pod that runs there counts too.
-func (t *targetTracker) has(m move, id core.NodeID) bool {
-	return m.running[id] || !slices.ContainsFunc(m.pulls, func(p Pull) bool { return !slices.Contains(t.nodes.byID[id].announced.Images, p.Image) })
+	return spare.Takes(m.requests.Size)
 }
 
 // choose returns the node for a replacement, or nothing if none has room.
-func (t *targetTracker) choose(m move, risk pullfirst.Risk) core.NodeID {
-	promised, planned := t.promises(m.pod)
-	siblings, total := t.siblings(m.pod, planned)
-	barred, spreads := t.barredNodes(m.pod, siblings)
+func (t *targetTracker) choose(m move, d *heldDeletion) core.NodeID {
+	promised, planned := t.promises(m.kept)
+	siblings, total := t.siblings(m.kept, planned)
+	separated := separatedPodsOf(m.next)
+	isExcluded := t.exclusions(m.kept, separated, planned)
+	images := workloadImagesOf(m.kept, t.nodes, t.groups)
 	pulling := map[core.NodeID]bool{}
 	for predecessor, node := range planned {
-		pulling[node] = pulling[node] || t.groups.byID[m.pod.group].pods[predecessor] != nil
+		pulling[node] = pulling[node] || t.groups.byID[m.kept.group].pods[predecessor] != nil
+	}
+	describe := func(id core.NodeID, n *trackedNode) (described pullfirst.Target, takes bool) {
+		room := t.roomOn(m, id, promised[id])
+		if room <= 0 || isExcluded(n) {
+			return described, false
+		}
+		described = pullfirst.Target{
+			Own: n == m.from, Has: pulling[id] || images.hasAll(id, m.pulls), Preference: m.preferenceFor(n.object), Siblings: siblings[id],
+			Newer: pullfirst.Succeeds(n.object.CreationTimestamp.Time, m.from.object.CreationTimestamp.Time), Room: room,
+		}
+		return described, described.Own || described.Has || !isBarred(n.object, t.capacity.spareOn(id))
+	}
+	spreads := slices.ContainsFunc(separated.rules, func(rule engine.Separation) bool { return !rule.Zones && rule.MaxSkew > 0 })
+	rule := pullfirst.Move{Risk: d.hold.Terms.Risk, Siblings: total, Spreads: spreads, Relocates: m.relocates()}
+	switch own, takes := describe(m.kept.announced.Node, m.from); {
+	case takes && rule.Stays(own):
+		return m.kept.announced.Node
+	case !takes && slices.Contains(d.replacement.searchedInVain, m.from.announced.Zone):
+		return ""
 	}
 	var ids []core.NodeID
 	var targets []pullfirst.Target
 	for id, n := range inOrder(t.nodes.byID) {
-		room := t.roomOn(m, id, promised[id])
-		if room <= 0 || barred[id] {
-			continue
+		if described, takes := describe(id, n); takes {
+			ids = append(ids, id)
+			targets = append(targets, described)
 		}
-		has := pulling[id] || t.has(m, id)
-		if !has && isBarred(n.object, t.capacity.spareOn(id)) {
-			continue
-		}
-		newer := pullfirst.Succeeds(n.object.CreationTimestamp.Time, m.from.object.CreationTimestamp.Time)
-		ids = append(ids, id)
-		targets = append(targets, pullfirst.Target{Has: has, Siblings: siblings[id], Newer: newer, Room: room})
 	}
-	best := pullfirst.Move{Risk: risk, Siblings: total, Spreads: spreads}.Choose(targets)
-	if best < 0 {
-		return ""
+	if best := rule.Choose(targets); best >= 0 {
+		return ids[best]
 	}
-	return ids[best]
+	d.replacement.searchedInVain = append(d.replacement.searchedInVain, m.from.announced.Zone)
+	return ""
 }
 
 // promises returns the capacity that other replacements will take, and the nodes of those in the workload of a pod, by predecessor.
@@ -106,14 +100,14 @@ func (t *targetTracker) promises(p *trackedPod) (promised map[core.NodeID]engine
 	promised = map[core.NodeID]engine.Spare{}
 	planned = map[core.PodID]core.NodeID{}
 	for key, rollout := range t.deletions.rollouts {
-		if !key.drain {
+		if key.Kind == daemonKind {
 			continue
 		}
 		add := func(predecessor core.PodID, node core.NodeID, requests engine.Spare) {
 			if predecessor == p.id || node == "" {
 				return
 			}
-			if len(t.deletions.pullers[predecessor]) > 0 {
+			if len(t.deletions.prePullPods[predecessor]) > 0 {
 				requests.Pods = 0 // the pod that pulls has that place already
 			}
 			promised[node] = promised[node].Plus(requests, 1)
@@ -122,8 +116,8 @@ func (t *targetTracker) promises(p *trackedPod) (promised map[core.NodeID]engine
 			}
 		}
 		for id, d := range rollout.deletions {
-			if d.ended == "" {
-				add(id, d.node, d.requests)
+			if d.isHeld() && !d.target.onlyProves {
+				add(id, d.target.node, d.target.requests)
 			}
 		}
 		for _, n := range rollout.prepared {
@@ -151,27 +145,51 @@ func (t *targetTracker) siblings(p *trackedPod, planned map[core.PodID]core.Node
 	return byNode, total
 }
 
-// barredNodes returns the nodes that anti-affinity or a host port closes to a pod. spreads says that it has a hard spread constraint
-// over nodes.
-func (t *targetTracker) barredNodes(p *trackedPod, siblings map[core.NodeID]int) (barred map[core.NodeID]bool, spreads bool) {
-	own := t.groups.byID[p.group]
-	excludes := func(g, other *trackedGroup) bool {
-		return slices.ContainsFunc(g.announced.Separations, func(rule engine.Separation) bool {
-			return !rule.Zones && rule.MaxSkew == 0 && slices.Contains(other.announced.CountedAs, rule.Pods)
-		})
+// exclusions returns a test for the nodes that anti-affinity or a host port closes to the replacement of a pod.
+func (t *targetTracker) exclusions(kept *trackedPod, next *separatedPods, planned map[core.PodID]core.NodeID) func(*trackedNode) bool {
+	nodes := map[*trackedNode]bool{}
+	zones := map[string]bool{}
+	exclude := func(id core.NodeID, wholeZone bool) {
+		if n := t.nodes.byID[id]; n != nil {
+			nodes[n] = true
+			zones[n.announced.Zone] = zones[n.announced.Zone] || wholeZone && n.announced.Zone != ""
+		}
 	}
-	barred = map[core.NodeID]bool{}
+	namespaceLabels := func(p *separatedPods) map[string]string { return t.pods.namespace(p.namespace).labels }
 	for _, g := range t.groups.byID {
-		if excludes(own, g) || excludes(g, own) {
-			for _, other := range g.pods {
-				barred[other.expectedNode()] = true
+		if g.separated == nil {
+			continue
+		}
+		for _, rule := range slices.Concat(next.rulesAgainst(g.separated, namespaceLabels(g.separated)), g.separated.rulesAgainst(next, namespaceLabels(next))) {
+			for id, other := range g.pods {
+				if _, leaves := planned[id]; !leaves && id != kept.id {
+					exclude(other.expectedNode(), rule.Zones)
+				}
 			}
 		}
 	}
-	if excludes(own, own) {
-		for node := range siblings {
-			barred[node] = true
+	for _, rule := range next.rulesAgainst(next, namespaceLabels(next)) {
+		for _, node := range planned {
+			exclude(node, rule.Zones)
 		}
 	}
-	return barred, slices.ContainsFunc(own.announced.Separations, func(rule engine.Separation) bool { return !rule.Zones && rule.MaxSkew > 0 })
+	return func(n *trackedNode) bool { return nodes[n] || zones[n.announced.Zone] }
+}
+
+// lists reports whether the status of a node has all of some images.
+func (t *targetTracker) lists(id core.NodeID, pulls []Pull) bool {
+	return workloadImages{nodes: t.nodes}.hasAll(id, pulls)
+}
+
+// isWarm reports whether a replacement would start on its node without asking a registry.
+func (t *targetTracker) isWarm(kept *trackedPod, d *heldDeletion) bool {
+	n := t.nodes.byID[d.target.node]
+	spec := &d.replacement.preview.Pod.Spec
+	return n != nil && len(t.requested(kept, d)) == 0 && InvalidImage(spec) == "" && !AsksRegistry(spec, kept.object(), n.object)
+}
+
+// requested returns the images that the node of a replacement would request. Without a node, these are all.
+func (t *targetTracker) requested(kept *trackedPod, d *heldDeletion) []Pull {
+	images := workloadImagesOf(kept, t.nodes, t.groups)
+	return slices.DeleteFunc(Pulls(&d.replacement.preview.Pod.Spec), func(p Pull) bool { return !p.Always && images.has(d.target.node, p.Image) })
 }

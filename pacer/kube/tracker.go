@@ -46,7 +46,8 @@ type Tracker struct {
 	podTracker      *podTracker
 	nodeTracker     *nodeTracker
 	stepTracker     *stepTracker
-	pullers         *pullerTracker
+	prePulls        *prePullTracker
+	previews        *previewTracker
 	deletionTracker *deletionTracker
 	drains          *drainTracker
 	replacements    *replacementTracker
@@ -159,15 +160,20 @@ func NewTracker() *Tracker {
 		runs:         map[[2]string]bool{},
 		unsure:       map[rollouts.Step]rollouts.Run{},
 	}
-	t.pullers = &pullerTracker{
+	t.prePulls = &prePullTracker{
 		events: t.events, nodes: t.nodes, pods: t.pods, deletions: t.deletions,
 		failures: t.failures, podTracker: t.podTracker,
 	}
-	t.deletionTracker = &deletionTracker{pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions, pullers: t.pullers}
+	t.previews = &previewTracker{pods: t.pods, policies: t.policies, byKey: map[ReplacementKey]*trackedReplacement{}}
+	targets := &targetTracker{nodes: t.nodes, pods: t.pods, groups: t.groups, deletions: t.deletions, capacity: t.capacity}
+	holds := &holdTracker{pods: t.pods, workloads: t.workloads, deletions: t.deletions, previews: t.previews, targets: targets, prePulls: t.prePulls}
+	t.deletionTracker = &deletionTracker{
+		pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
+		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds,
+	}
 	t.drains = &drainTracker{
 		nodes: t.nodes, pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
-		pullers: t.pullers, deletionTracker: t.deletionTracker,
-		targets: &targetTracker{nodes: t.nodes, groups: t.groups, deletions: t.deletions, capacity: t.capacity},
+		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds,
 		waiting: map[core.NodeID]*waitingNode{},
 	}
 	t.replacements = &replacementTracker{pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions, groupTracker: t.groupTracker}

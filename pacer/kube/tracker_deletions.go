@@ -17,26 +17,40 @@ func (t *Tracker) Deletions(now time.Time) (Deletions, []engine.Event) {
 	out := Deletions{Held: map[v1alpha1.DeletionState]int{}}
 	t.deletionTracker.advance(now, &out)
 	t.drains.advance(now, &out)
-	out.Spent = t.pullers.spent()
+	t.previews.forgetUnwanted()
+	out.Spent = t.prePulls.spent()
 	t.replacements.advance(now, &out)
 	return out, t.events.take()
 }
 
+// Previewed takes in the answer to a [PreviewRequest]. It is zero if the API server gave none.
+func (t *Tracker) Previewed(now time.Time, key ReplacementKey, preview Preview) {
+	t.previews.previewed(now, key, preview)
+}
+
+// Probed takes in the answer to a [ProbeRequest].
+func (t *Tracker) Probed(now time.Time, key ReplacementKey, result ProbeResult) {
+	t.previews.probed(now, key, result)
+}
+
+// PreviewFor returns the replacement that a stand-in pulls for. It is zero for other pods.
+func (t *Tracker) PreviewFor(standIn core.PodID) Preview { return t.prePulls.previewFor(standIn) }
+
 // PullsFirstAs takes in the pod that was created for a stand-in which the engine has released. It is nil if none can be created. The
-// deletion then passes on the quota alone.
+// deletion then rests on the quota and on probes.
 func (t *Tracker) PullsFirstAs(now time.Time, standIn core.PodID, pod *corev1.Pod) []engine.Event {
-	t.pullers.created(now, standIn, pod)
+	t.prePulls.created(now, standIn, pod)
 	return t.events.take()
 }
 
 // QueuePullAgain takes back the release of a stand-in. Its deletion stays held, and gets another stand-in.
 func (t *Tracker) QueuePullAgain(standIn core.PodID) []engine.Event {
-	t.pullers.withdraw(standIn)
+	t.prePulls.withdraw(standIn)
 	return t.events.take()
 }
 
 // NeedsProof reports whether the deletion of a stand-in must not pass on its quota alone, because its rollout's images are in doubt.
-func (t *Tracker) NeedsProof(standIn core.PodID) bool { return t.pullers.needsProof(standIn) }
+func (t *Tracker) NeedsProof(standIn core.PodID) bool { return t.prePulls.needsProof(standIn) }
 
 // StatefulSet takes in a StatefulSet.
 func (t *Tracker) StatefulSet(s *appsv1.StatefulSet) []engine.Event {

@@ -167,3 +167,6 @@ func (d DueJob) Settle(next *batchv1.Job, now time.Time) {
 		delete(next.Annotations, v1alpha1.AnnotationSaved)
 	}
 }
+
+// templateGenerationLabel is on the pods of a DaemonSet. Source: IsPodUpdated in pkg/controller/daemon/util of Kubernetes 1.37.
+const templateGenerationLabel = "pod-template-generation"

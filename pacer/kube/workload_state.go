@@ -60,16 +60,6 @@ func (w *trackedWorkload) object() client.Object {
 	return w.set
 }
 
-// surplusPods counts the pods that the ReplicaSets of earlier templates have and no longer want.
-func (w *trackedWorkload) surplusPods() (pods int) {
-	for _, r := range w.Revisions {
-		if r.Live > r.Wanted && w.deployment != nil && r.Template != nil && !SameTemplate(w.deployment, r.Template) {
-			pods += r.Live - r.Wanted
-		}
-	}
-	return pods
-}
-
 // judged is the last answer of mayHold, and what it was for.
 type judged struct {
 	deployment *appsv1.Deployment

@@ -41,6 +41,7 @@ type board struct {
 	workloadsAtRisk            series
 	heldPods                   series
 	heldDeletions              series
+	workloadRolloutHeld        series
 	workloadReplacementFailing series
 	drainReplacementFailing    series
 	unpacedPods                series
@@ -96,7 +97,8 @@ func newBoard() *board {
 	b.workloadHeldPods = b.gauge("workload_held_pods", "Pods of a workload that are held now. Workloads beyond the first 200 are summed up as (other).", "namespace", "kind", "workload", "class")
 	b.workloadHoldExpiryTime = b.gauge("workload_hold_expiry_timestamp_seconds", "When the first hold of the workload's pods expires.", "namespace", "kind", "workload", "class")
 	b.heldDeletions = b.gauge("deletions_held", "Running pods that are kept until their replacement can pull, by state: Queued, Pulling or Failing.", "state")
-	b.workloadReplacementFailing = b.gauge("workload_replacement_failing", "1 for a workload whose old pods are kept without a deadline, because a node cannot pull the new images. At most 200 workloads are listed.", "namespace", "kind", "workload")
+	b.workloadRolloutHeld = b.gauge("workload_rollout_held", "1 for a workload whose old pods are kept until their replacements can pull. At most 200 workloads are listed.", "namespace", "kind", "workload")
+	b.workloadReplacementFailing = b.gauge("workload_replacement_failing", "1 for a workload whose old pods are kept, because the new images cannot be pulled. At most 200 workloads are listed.", "namespace", "kind", "workload")
 	b.drainReplacementFailing = b.gauge("drain_replacement_failing", "1 for a workload whose eviction from a drained node is held, because another node cannot pull its images. At most 200 workloads are listed.", "node", "namespace", "kind", "workload")
 	b.shadowPods = b.counter("shadow_pods_total", "Pods that would have been held.", "policy")
 	b.shadowRollouts = b.counter("shadow_rollouts_total", "Revisions of workloads with pods that would have been held.", "policy")

@@ -113,6 +113,9 @@ func (b *board) deletions(next *snapshot, held kube.Deletions) {
 	for _, state := range []v1alpha1.DeletionState{v1alpha1.DeletionQueued, v1alpha1.DeletionPulling, v1alpha1.DeletionFailing} {
 		next.add(b.heldDeletions, float64(held.Held[state]), string(state))
 	}
+	for _, owner := range held.Rollouts[:min(len(held.Rollouts), maxNamed)] {
+		next.add(b.workloadRolloutHeld, 1, owner.Namespace, owner.Kind, owner.Name)
+	}
 	for _, f := range held.Failing[:min(len(held.Failing), maxNamed)] {
 		if f.Drained != "" {
 			next.add(b.drainReplacementFailing, 1, string(f.Drained), f.Owner.Namespace, f.Owner.Kind, f.Owner.Name)

@@ -2,6 +2,7 @@ package readings
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -55,6 +56,27 @@ func (f *FreshProbes) Risk(ctx context.Context, image kube.Budgeted, download bo
 		return ""
 	}
 	return probe.answer().Risk(download)
+}
+
+// Check returns the first image of a replacement that its registry does not serve. It waits if too many probes were sent, because
+// an empty result may end a hold.
+func (f *FreshProbes) Check(ctx context.Context, request kube.ProbeRequest) (result kube.ProbeResult, err error) {
+	for _, probed := range request.Images {
+		if err := f.pace.Wait(ctx); err != nil {
+			return result, fmt.Errorf("waiting to probe %s: %w", probed.Image.Image, err)
+		}
+		risk := f.ask(ctx, probed.Image).Risk(false)
+		running := probed.Image
+		running.Image = probed.Running
+		switch {
+		case risk == pullfirst.ImageMissing && running.Image != "" && f.ask(ctx, running).Missing: // the repository is hidden
+		case risk == pullfirst.QuotaShort:
+			result.Risk = risk
+		case risk != "":
+			return kube.ProbeResult{Image: probed.Image.Image, Risk: risk}, ctx.Err()
+		}
+	}
+	return result, ctx.Err()
 }
 
 // probeOf returns the recent probe of an image, or begins one. It returns nil if too many were sent.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/test/shop"
@@ -79,5 +80,17 @@ func TestTheDeletionsOfOneMomentShareAProbe(t *testing.T) {
 	now = now.Add(pullfirst.AnswerValidFor)
 	if risk := probes.Risk(t.Context(), image, true); risk != pullfirst.RegistryFails || registry.probes != 2 {
 		t.Errorf("risk %q after %d probes, want RegistryFails after 2", risk, registry.probes)
+	}
+}
+
+func TestARepositoryThatHidesItsRunningImageShowsNothingMissing(t *testing.T) {
+	t.Parallel()
+	probes := freshProbesOf(&oneAnswer{answer: quota.Observation{Status: 404}}, v1alpha1.AccountStatus{}, new(shop.Start))
+	next := kube.Budgeted{Image: "docker.io/acme/web:v2", Budget: "hub"}
+	for running, want := range map[core.Image]pullfirst.Risk{"": pullfirst.ImageMissing, "docker.io/acme/web:v1": ""} {
+		got, err := probes.Check(t.Context(), kube.ProbeRequest{Images: []kube.ProbedImage{{Image: next, Running: running}}})
+		if err != nil || got.Risk != want {
+			t.Errorf("beside the running image %q: risk %q, want %q; error %v", running, got.Risk, want, err)
+		}
 	}
 }

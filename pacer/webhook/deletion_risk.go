@@ -16,25 +16,38 @@ import (
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/intake"
+	"github.com/pullpace/pace/pacer/internal/dryrun"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
-// imagesAfterAdmission returns the images of a replacement if other webhooks change them. It returns nil if they do not, or if the dry
-// run fails, as it does without the permission to pre-pull. The template's images count then.
-func (w *Webhook) imagesAfterAdmission(ctx context.Context, d kube.Deletion, next kube.Replacement) []v1alpha1.AdmittedImage {
-	if !kube.ChangedByAdmission(&d.Pod.Spec, next.Spec) {
-		return nil
-	}
-	return w.admittedImages.get(w.Clock.Now(), rolloutOf(next), func() []v1alpha1.AdmittedImage {
+// admitted returns the replacement of a pod after admission. It returns nil if the dry run fails, as it does without the permission to
+// pre-pull.
+func (w *Webhook) admitted(ctx context.Context, workload client.Object, pod *corev1.Pod) *corev1.PodSpec {
+	template, _ := kube.TemplateOf(workload)
+	key := rollout{owner: kube.OwnerOf(pod), revision: kube.Digest(template)}
+	return w.admittedSpecs.get(w.Clock.Now(), key, func() *corev1.PodSpec {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		pod := kube.DryRunPod(d.Workload, d.Pod)
-		if err := w.Writer.Create(ctx, pod, client.DryRunAll); err != nil {
-			log.FromContext(ctx).V(1).Info("dry run of a replacement failed", "workload", next.Owner.String(), "cause", err.Error())
+		admitted, err := dryrun.Admit(ctx, w.Writer, kube.DryRunPod(workload, pod))
+		if err != nil {
+			log.FromContext(ctx).V(1).Info("dry run of a replacement failed", "workload", key.owner.String(), "cause", err.Error())
 			return nil
 		}
-		return kube.AdmittedImages(&pod.Spec, next.Spec)
+		return &admitted.Spec
 	})
+}
+
+// riskOfDeletion returns why a deletion is held, or nothing.
+func (w *Webhook) riskOfDeletion(ctx context.Context, rules *kube.Rules, d kube.Deletion, next kube.Replacement) pullfirst.Risk {
+	always := next.When == v1alpha1.PullFirstAlways
+	lacking := w.lacking(ctx, d, next)
+	if always && len(lacking) > 0 { // it is held anyway, and the controller has more time for the dry run
+		return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, lacking, false)
+	}
+	admitted := w.admitted(ctx, d.Workload, d.Pod)
+	next.Spec = cmp.Or(admitted, next.Spec)
+	asks := always && admitted == nil || kube.AsksRegistry(next.Spec, d.Pod, d.Node)
+	return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, w.lacking(ctx, d, next), asks)
 }
 
 // lacking returns the images that must be downloaded for a replacement. For pods that are deleted together, it is those that any of
@@ -57,15 +70,14 @@ func (w *Webhook) lacking(ctx context.Context, d kube.Deletion, next kube.Replac
 	return w.fleet.Lacking(nodes, next.Spec)
 }
 
-// riskOf returns why the deletion for a replacement is held, or nothing. sibling is a pod of the workload.
-func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Namespace, sibling *corev1.Pod, next kube.Replacement, lacking []kube.Pull) pullfirst.Risk {
-	invalid := slices.ContainsFunc(kube.ImageUsers(next.Spec), func(c corev1.Container) bool {
-		_, _, valid := kube.NormalImage(c.Image)
-		return !valid
-	})
+// riskOf returns why the deletion for a replacement is held, or nothing. sibling is a pod of the workload, and asks says that the
+// replacement may ask the registry whatever its pull policy is.
+func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Namespace, sibling *corev1.Pod, next kube.Replacement, lacking []kube.Pull, asks bool) pullfirst.Risk {
+	invalid := kube.InvalidImage(next.Spec) != ""
 	facts := pullfirst.Deletion{
 		Lacks:      invalid || len(lacking) > 0,
-		Asks:       slices.ContainsFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool { return p.Always }),
+		OthersLack: len(lacking) == 0 && next.Owner.Kind != "DaemonSet" && w.fleet.SomeNodeLacks(next.Spec),
+		Asks:       asks || slices.ContainsFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool { return p.Always }),
 		Always:     next.When == v1alpha1.PullFirstAlways,
 		Paused:     next.Paused,
 		Waves:      next.Waves,

@@ -25,8 +25,11 @@ import (
 // reasonWouldHold is the reason of the Event about a deletion that Enforce mode would have held.
 const reasonWouldHold = "WouldHoldDeletion"
 
-// overdueAfter is how long after its deadline a hold ends without the controller, which may be unable to change the pod.
-const overdueAfter = pullfirst.TriesWithin + time.Minute
+// unreadyFor is how long a kept pod may be not Ready. After that, its replacement is a repair, and waits only if it cannot pull.
+const unreadyFor = 2 * time.Minute
+
+// workloadWithin is how long the API server gets to return a workload. A cache that lacks the new template lets the deletion pass.
+const workloadWithin = 3 * time.Second
 
 // neededWithin limits the requests without which a deletion cannot be held. Giving up sooner than the API server, which waits 5 s for
 // the webhook, would only delete the pod sooner.
@@ -74,10 +77,12 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 // answerMarked answers by the mark of a pod. It returns false if the pod has none that applies.
 func (w *Webhook) answerMarked(pod *corev1.Pod, next kube.Replacement) (admission.Response, bool) {
 	mark, marked := gate.DeletionOf(pod)
-	overdue := mark.State != v1alpha1.DeletionFailing && w.Clock.Since(gate.HoldUntil(pod)) > overdueAfter
+	overdue := mark.Expires() && pullfirst.Overdue(w.Clock.Now(), gate.HoldUntil(pod))
+	unreadySince := kube.UnreadySince(pod)
+	needsRepair := !unreadySince.IsZero() && w.Clock.Since(unreadySince) > unreadyFor && mark.State != v1alpha1.DeletionFailing
 	switch {
 	case !marked || mark.Revision != next.Revision || next.Mode != v1alpha1.Enforce:
-	case mark.State == v1alpha1.DeletionReleased, gate.Kept(pod) && overdue:
+	case mark.State == v1alpha1.DeletionReleased, gate.Kept(pod) && (overdue || needsRepair):
 		return admission.Allowed(""), true
 	case gate.Kept(pod):
 		return w.deny(pod, next, mark), true
@@ -98,19 +103,22 @@ func (w *Webhook) currentPod(ctx context.Context, named *corev1.Pod) *corev1.Pod
 
 // judgeDeletion decides about a deletion that is not held yet.
 func (w *Webhook) judgeDeletion(ctx context.Context, rules *kube.Rules, d kube.Deletion, next kube.Replacement) admission.Response {
-	images := w.imagesAfterAdmission(ctx, d, next)
-	next.Spec = kube.WithImages(next.Spec, images)
-	risk := w.riskOf(ctx, rules, d.Namespace, d.Pod, next, w.lacking(ctx, d, next))
+	// Shadow mode reports the releases that are at risk, and not the seconds that every sound one would wait.
+	observes := next.Mode != v1alpha1.Enforce
+	if observes {
+		next.When = v1alpha1.PullFirstWhenAtRisk
+	}
+	risk := w.riskOfDeletion(ctx, rules, d, next)
 	switch {
-	case risk == "":
+	case risk == "", observes && risk == pullfirst.OtherNodesLack:
 		return admission.Allowed("")
-	case next.Mode != v1alpha1.Enforce:
+	case observes:
 		w.DeletionJudged(next.Mode, string(risk))
 		w.Events.Eventf(d.Workload, nil, corev1.EventTypeWarning, reasonWouldHold, "Delete", "%s", wording.WouldHoldDeletion(string(risk)))
 		return admission.Allowed("")
 	}
 	now := w.Clock.Now().UTC().Truncate(time.Second)
-	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now, State: v1alpha1.DeletionQueued, Risk: string(risk), Images: images}
+	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now, State: v1alpha1.DeletionQueued, Risk: string(risk)}
 	if err := w.keep(ctx, d.Pod, mark, now.Add(next.MaxHold)); err != nil {
 		log.FromContext(ctx).Error(err, "pod not marked, deletion admitted", "pod", client.ObjectKeyFromObject(d.Pod).String())
 		return admission.Allowed("")
@@ -130,14 +138,22 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 	if !slices.Contains([]string{"StatefulSet", "DaemonSet", "Deployment"}, owner.Kind) {
 		return d
 	}
-	live, cancel := context.WithTimeout(ctx, time.Second)
+	live, cancel := context.WithTimeout(ctx, workloadWithin)
 	defer cancel()
 	key := client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}
 	empty := func() client.Object { return kube.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object) }
 	cached := empty()
 	// Most deletions are those of rolling updates and scale-downs, and cost no request.
-	if tryGet(ctx, w.Client, key, cached, client.UnsafeDisableDeepCopy) && owner.Kind == "Deployment" {
+	wasHeld := gate.Kept(pod) || w.rollouts.heldLately(w.Clock.Now(), owner)
+	if tryGet(ctx, w.Client, key, cached, client.UnsafeDisableDeepCopy) && owner.Kind == "Deployment" && !wasHeld {
 		if _, mode := rules.PullFirst(cached, d.Namespace); mode == "" {
+			return d
+		}
+	}
+	// A DaemonSet asks again and again for its kept pods. If the cache is behind, the controller soon removes the mark and so wakes it.
+	if set, isDaemonSet := cached.(*appsv1.DaemonSet); isDaemonSet && gate.Kept(pod) {
+		if mark, _ := gate.DeletionOf(pod); mark.Revision == kube.Digest(&set.Spec.Template) {
+			d.Workload = cached
 			return d
 		}
 	}
@@ -151,12 +167,13 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 	d.Workload = current
 	if deployment, isDeployment := current.(*appsv1.Deployment); isDeployment && deployment.Spec.Selector != nil {
 		var sets appsv1.ReplicaSetList
-		if when, _ := rules.PullFirst(current, d.Namespace); when != v1alpha1.PullFirstNever {
+		if when, _ := rules.PullFirst(current, d.Namespace); when != v1alpha1.PullFirstNever || wasHeld {
 			if !tryList(live, reader, &sets, client.InNamespace(owner.Namespace), client.MatchingLabels(deployment.Spec.Selector.MatchLabels)) {
 				tryList(ctx, w.Client, &sets, client.InNamespace(owner.Namespace))
 			}
 		}
 		d.Sets = sets.Items
+		d.Workload = kube.AsRolledOut(deployment, d.Sets)
 	}
 	return d
 }
@@ -176,7 +193,7 @@ func (w *Webhook) keep(ctx context.Context, pod *corev1.Pod, mark v1alpha1.Delet
 func (w *Webhook) deny(pod *corev1.Pod, next kube.Replacement, mark v1alpha1.DeletionMark) admission.Response {
 	w.DeletionJudged(next.Mode, string(pullfirst.KnownRisk(mark.Risk)))
 	until := gate.HoldUntil(pod)
-	if mark.State == v1alpha1.DeletionFailing {
+	if !mark.Expires() {
 		until = time.Time{}
 	}
 	_, why, _ := strings.Cut(pod.Annotations[v1alpha1.AnnotationHoldReason], ": ")

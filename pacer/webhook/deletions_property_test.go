@@ -119,7 +119,7 @@ func reasonsToPass(t *rapid.T) map[string]func(*deletionCase) {
 			c.workload.SetAnnotations(map[string]string{v1alpha1.AnnotationPullFirst: "Never", appsv1.DeprecatedTemplateGeneration: "2"})
 		},
 		"Pace's controller is down": func(c *deletionCase) { c.controllerDown = true },
-		"the node has the image of a rollback": func(c *deletionCase) {
+		"every node has the image of a rollback": func(c *deletionCase) {
 			c.template().Spec.Containers[0].Image = "acme/web:v0"
 			c.node.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/acme/web:v0"}}}
 		},
@@ -190,7 +190,7 @@ func checkDeletion(t *testing.T, r *rapid.T, first string, names []string) {
 	for _, name := range reasons {
 		reasonsToPass(r)[name](c)
 	}
-	if rapid.Bool().Draw(r, "the deletion was held before") && first != "the node has the image of a rollback" {
+	if rapid.Bool().Draw(r, "the deletion was held before") && first != "every node has the image of a rollback" && first != "the pod is not Ready" {
 		mark := v1alpha1.DeletionMark{Revision: kube.Digest(c.template()), Since: shop.Start, State: v1alpha1.DeletionFailing}
 		gate.Keep(c.pod, mark, shop.Start, "")
 	}
@@ -203,7 +203,7 @@ func checkDeletion(t *testing.T, r *rapid.T, first string, names []string) {
 	}
 	d := makeDeletingIn(t, interceptor.Funcs{}, objects...)
 	d.webhook.rule(t, shop.Budget(100), c.policy)
-	d.webhook.fleet.Node(c.node)
+	d.webhook.fleet = kube.FleetOf([]corev1.Node{*c.node}, nil)
 	d.webhook.Beating = func() bool { return !c.controllerDown }
 	d.registry = rapid.SampledFrom([]pullfirst.Risk{"", pullfirst.ImageMissing, pullfirst.RegistryFails}).Draw(r, "registry")
 	before := d.stored(c.pod)

@@ -295,6 +295,7 @@ func TestOnlyAPullAtRiskHoldsADeletion(t *testing.T) {
 				d.webhook.rule(t, shop.Budget(100), c.policy)
 			}
 			if c.cached {
+				d.webhook.fleet = kube.NewFleet()
 				d.hasImage("a", "docker.io/acme/web:v2")
 			}
 			if got := d.riskFor(statefulSetController, pod); got != c.want {
@@ -415,6 +416,20 @@ func TestAMadeUpRequestMarksNoPod(t *testing.T) {
 	}
 }
 
+func TestShadowModeReportsNoSoundRelease(t *testing.T) {
+	t.Parallel()
+	db := shop.StatefulSet()
+	pod := shop.OutdatedPod(db, 2, "a")
+	d := makeDeleting(t, interceptor.Funcs{}, db, pod)
+	policy := shop.PullFirstPolicy(v1alpha1.PullFirstAlways)
+	policy.Spec.Mode = v1alpha1.Shadow
+	d.webhook.rule(t, shop.Budget(100), policy)
+	d.offer(free(100))
+	if !d.ask(statefulSetController, pod).Allowed || len(d.events.Events) > 0 {
+		t.Error("the deletion was denied or reported")
+	}
+}
+
 func TestShadowModeOnlyReportsADeletion(t *testing.T) {
 	t.Parallel()
 	db := shop.StatefulSet()
@@ -456,10 +471,74 @@ func TestASidecarThatAdmissionAddsIsPulledFirst(t *testing.T) {
 	withProxy("mesh/proxy:1")(pod)
 	d := makeDeleting(t, injecting(withProxy("mesh/proxy:2")), db, pod)
 	d.hasImage("a", "docker.io/acme/web:v2")
-	d.ask(statefulSetController, pod)
-	mark, _ := gate.DeletionOf(d.stored(pod))
-	if diff := cmp.Diff([]v1alpha1.AdmittedImage{{Image: "acme/web:v2"}, {Image: "mesh/proxy:2"}}, mark.Images); diff != "" {
-		t.Errorf("images of the held deletion:\n%s", diff)
+	if got := d.riskFor(statefulSetController, pod); got != pullfirst.QuotaShort {
+		t.Errorf("risk %q, want QuotaShort for the sidecar", got)
+	}
+}
+
+func TestARestartIsHeldUnlessItsReplacementNeedsNoRegistry(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		admit     func(*corev1.Pod)
+		otherNode bool
+		want      pullfirst.Risk
+	}{
+		"every node has the image": {admit: func(*corev1.Pod) {}},
+		"another node lacks it":    {admit: func(*corev1.Pod) {}, otherNode: true, want: pullfirst.OtherNodesLack},
+		"AlwaysPullImages":         {admit: func(p *corev1.Pod) { p.Spec.Containers[0].ImagePullPolicy = corev1.PullAlways }, want: pullfirst.Always},
+		"a new pull secret":        {admit: func(p *corev1.Pod) { p.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "new"}} }, want: pullfirst.Always},
+	} {
+		db := shop.StatefulSet()
+		pod := shop.OutdatedPod(db, 2, "a")
+		db.Spec.Template.Spec.Containers[0].Image = pod.Spec.Containers[0].Image
+		d := makeDeleting(t, injecting(tc.admit), db, pod)
+		d.webhook.rule(t, shop.Budget(100), shop.PullFirstPolicy(v1alpha1.PullFirstAlways))
+		node := shop.Node("a")
+		node.Status.NodeInfo.KubeletVersion = "v1.35.0"
+		d.webhook.fleet = kube.FleetOf([]corev1.Node{*node}, []corev1.Pod{*pod})
+		if tc.otherNode {
+			d.webhook.fleet.Node(shop.Node("b"))
+		}
+		if got := d.riskFor(statefulSetController, pod); got != tc.want {
+			t.Errorf("%s: risk %q, want %q", name, got, tc.want)
+		}
+	}
+}
+
+func TestAKeptPodOutlastsAMomentWithoutReadiness(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		state   v1alpha1.DeletionState
+		unready time.Duration
+		allowed bool
+	}{
+		{state: v1alpha1.DeletionQueued, unready: unreadyFor},
+		{state: v1alpha1.DeletionQueued, unready: unreadyFor + time.Second, allowed: true},
+		{state: v1alpha1.DeletionFailing, unready: time.Hour},
+	} {
+		web, old := shop.Replacing(shop.Recreate)
+		pod := shop.OutdatedPod(old, 0, "a")
+		gate.Keep(pod, v1alpha1.DeletionMark{Revision: kube.Digest(web.Spec.Template), Since: shop.Start, State: tc.state}, shop.Start.Add(time.Hour), "")
+		pod.Status.Conditions[0].Status = corev1.ConditionFalse
+		pod.Status.Conditions[0].LastTransitionTime = metav1.NewTime(shop.Start.Add(-tc.unready))
+		if got := makeDeleting(t, interceptor.Funcs{}, web, old, pod).ask(replicaSetController, pod).Allowed; got != tc.allowed {
+			t.Errorf("%+v: allowed %t", tc, got)
+		}
+	}
+}
+
+func TestARollingDeploymentIsHeldIfAllItsPodsMayGo(t *testing.T) {
+	t.Parallel()
+	for unavailable, held := range map[string]bool{"1": false, "99%": false, "2": true, "100%": true} {
+		for _, paused := range []bool{false, true} {
+			web, old := shop.Replacing(shop.Surge(1))
+			web.Spec.Strategy.RollingUpdate.MaxUnavailable = new(intstr.Parse(unavailable))
+			web.Spec.Paused = paused
+			pod := shop.OutdatedPod(old, 0, "a")
+			if allowed := makeDeleting(t, interceptor.Funcs{}, web, old, pod).ask(replicaSetController, pod).Allowed; allowed == held {
+				t.Errorf("2 replicas, maxUnavailable %s, paused %t: allowed %t", unavailable, paused, allowed)
+			}
+		}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,6 +33,7 @@ type evicted struct {
 	pod       *corev1.Pod
 	namespace *corev1.Namespace
 	node      *corev1.Node
+	workload  client.Object
 	terms     kube.DrainTerms
 }
 
@@ -53,7 +55,8 @@ func (w *Webhook) eviction(ctx context.Context, req admission.Request) admission
 		since = mark.Since
 	}
 	until := since.Add(e.terms.MaxHold)
-	if !now.Before(until) || mark.State == v1alpha1.DeletionReleased {
+	// The release of a rollout does not count, because its images may be on the node that is drained.
+	if !now.Before(until) || mark.Drains() && mark.State == v1alpha1.DeletionReleased {
 		return admission.Allowed("")
 	}
 	warm := false
@@ -100,8 +103,9 @@ func (w *Webhook) evictedBy(ctx context.Context, rules *kube.Rules, req admissio
 	if !tryGet(ctx, live, client.ObjectKey{Namespace: req.Namespace, Name: req.Name}, e.pod) || !kube.Serves(e.pod) {
 		return e, false
 	}
+	e.workload = w.workloadOf(ctx, e.pod)
 	var holds bool
-	if e.terms, holds = rules.DrainTermsOf(e.pod, e.namespace, w.workloadAnnotations(ctx, e.pod)); !holds {
+	if e.terms, holds = rules.DrainTermsOf(e.pod, e.namespace, e.workload.GetAnnotations()); !holds {
 		return e, false
 	}
 	// kubectl evicts a few milliseconds after it has cordoned the node, before our cache has that.
@@ -114,18 +118,19 @@ func (w *Webhook) evictedBy(ctx context.Context, rules *kube.Rules, req admissio
 	return e, kube.DrainMayWait(e.node) && !w.mayBeInterrupted(ctx, e.node)
 }
 
-func (w *Webhook) workloadAnnotations(ctx context.Context, pod *corev1.Pod) map[string]string {
+// workloadOf returns the Deployment or StatefulSet of a pod. It is empty if there is none.
+func (w *Webhook) workloadOf(ctx context.Context, pod *corev1.Pod) client.Object {
 	owner := kube.OwnerOf(pod)
 	if owner.Kind != "Deployment" && owner.Kind != "StatefulSet" {
-		return nil
+		return &metav1.PartialObjectMetadata{}
 	}
 	workload := kube.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object)
 	tryGet(ctx, w.Client, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, workload, client.UnsafeDisableDeepCopy)
-	return workload.GetAnnotations()
+	return workload
 }
 
 // mayBeInterrupted reports whether Karpenter deletes a spot node without having chosen to. The node looks the same in an
-// interruption as in a drift, but its NodeClaim has the condition DisruptionReason only if Karpenter chose it.
+// interruption as in a drift, but its NodeClaim has the condition DisruptionReason only if Karpenter chose it, or has expired.
 func (w *Webhook) mayBeInterrupted(ctx context.Context, node *corev1.Node) bool {
 	if node.DeletionTimestamp == nil || node.Labels["karpenter.sh/capacity-type"] != "spot" {
 		return false
@@ -137,6 +142,10 @@ func (w *Webhook) mayBeInterrupted(ctx context.Context, node *corev1.Node) bool 
 			tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Name: owner.Name}, &claim)
 		}
 	}
+	expireAfter, _, _ := unstructured.NestedString(claim.Object, "spec", "expireAfter")
+	if lifetime, err := time.ParseDuration(expireAfter); err == nil && node.DeletionTimestamp.Sub(claim.GetCreationTimestamp().Time) >= lifetime {
+		return false
+	}
 	conditions, _, _ := unstructured.NestedSlice(claim.Object, "status", "conditions")
 	return !slices.ContainsFunc(conditions, func(c any) bool {
 		condition, _ := c.(map[string]any)
@@ -147,6 +156,9 @@ func (w *Webhook) mayBeInterrupted(ctx context.Context, node *corev1.Node) bool 
 // riskOfEviction returns why the replacement of a pod needs a node that has its images, or nothing. warm says that one has them.
 func (w *Webhook) riskOfEviction(ctx context.Context, rules *kube.Rules, e evicted) (risk pullfirst.Risk, warm bool) {
 	spec := kube.MovedSpec(e.pod)
+	if kube.ReturnsUpdated(e.workload, e.pod) {
+		spec = cmp.Or(w.admitted(ctx, e.workload, e.pod), &kube.DryRunPod(e.workload, e.pod).Spec)
+	}
 	pulls := kube.Pulls(spec)
 	zoned := kube.StaysInZone(e.pod)
 	facts := pullfirst.Eviction{

@@ -9,11 +9,13 @@ import (
 	"time"
 
 	admissionv1 "k8s.io/api/admission/v1"
+	appsv1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -223,5 +225,40 @@ func TestTheReplacementOfAHeldEvictionIsGatedAlthoughQuotaIsAmple(t *testing.T) 
 	d.clock.SetTime(shop.Start.Add(replacedWithin))
 	if gated() {
 		t.Error("a later pod still counts as a replacement")
+	}
+}
+
+func TestEvictionsThatAreHeldAllTheSame(t *testing.T) {
+	t.Parallel()
+	expired := &unstructured.Unstructured{}
+	expired.SetGroupVersionKind(kube.NodeClaimKind())
+	expired.SetName("claim")
+	expired.SetCreationTimestamp(metav1.NewTime(shop.Start.Add(-720 * time.Hour)))
+	if err := unstructured.SetNestedField(expired.Object, "720h", "spec", "expireAfter"); err != nil {
+		t.Fatal(err)
+	}
+	for name, change := range map[string]func(*drainScene){
+		"a rollout has released the pod": func(s *drainScene) {
+			gate.LetDelete(s.pod, v1alpha1.DeletionMark{Revision: "next", Since: shop.Start, Node: "a"})
+		},
+		"only the old image of a StatefulSet is on all nodes": func(s *drainScene) {
+			db := shop.StatefulSet()
+			db.Spec.UpdateStrategy.Type = appsv1.OnDeleteStatefulSetStrategyType
+			db.Status.UpdateRevision = "v2"
+			s.workload = db
+			s.pod = shop.OutdatedPod(db, 0, "a")
+			s.new.Status.Images = []corev1.ContainerImage{{Names: []string{"acme/web:v1"}}}
+		},
+		"a spot node has expired": func(s *drainScene) {
+			s.drained.Labels["karpenter.sh/capacity-type"] = "spot"
+			s.drained.OwnerReferences = []metav1.OwnerReference{{Kind: expired.GetKind(), Name: expired.GetName()}}
+			terminate(s.drained)
+		},
+	} {
+		s := newDrainScene()
+		change(s)
+		if s.evict(s.start(t, expired.DeepCopy()), s.pod).Allowed {
+			t.Errorf("%s: the eviction passes", name)
+		}
 	}
 }

@@ -27,7 +27,8 @@ import (
 // the API server asks again, and the pod is judged by its final images.
 func (w *Webhook) pod(ctx context.Context, req admission.Request) admission.Response {
 	_, pod := read[corev1.Pod](ctx, w, req)
-	if pod == nil {
+	// Pace's dry run of a replacement must not count as a pod, and a pre-pull pod has waited before it is created.
+	if pod == nil || w.own(req) && (strings.HasPrefix(pod.GenerateName, kube.DryRunName) || kube.PullsFirst(pod)) {
 		return admission.Allowed("")
 	}
 	before, dryRun := bare(pod).DeepCopy(), req.DryRun != nil && *req.DryRun

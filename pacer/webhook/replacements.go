@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
@@ -28,7 +29,7 @@ func (w *Webhook) judgeReplacement(ctx context.Context, rules *kube.Rules, c kub
 	return kube.Verdict{}, false
 }
 
-// willHoldPredecessor reports whether a pod of a rolling update without surge would start beside an old pod that is kept. Its
+// willHoldPredecessor reports whether a pod of a rolling update that deletes first would start beside an old pod that is kept. Its
 // Deployment asks for the deletion and for the new pod at the same time, so the old one may not be marked yet.
 func (w *Webhook) willHoldPredecessor(ctx context.Context, rules *kube.Rules, c kube.Case) bool {
 	d := c.Deployment
@@ -49,7 +50,7 @@ func (w *Webhook) willHoldPredecessor(ctx context.Context, rules *kube.Rules, c 
 		lacking := slices.DeleteFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool {
 			return slices.ContainsFunc(running, func(other kube.Pull) bool { return other.Image == p.Image })
 		})
-		return w.riskOf(ctx, rules, c.Namespace, c.Pod, next, lacking) != ""
+		return next.When == v1alpha1.PullFirstAlways || w.riskOf(ctx, rules, c.Namespace, c.Pod, next, lacking, false) != ""
 	}
 	return false
 }

@@ -59,7 +59,8 @@ func (w *Webhook) revert(ctx context.Context, req admission.Request) admission.R
 	reverted := mutated.DeepCopy()
 	reverted.SetFinalizers(old.GetFinalizers())
 	reverted.SetOwnerReferences(old.GetOwnerReferences())
-	if req.Kind.Kind == "Node" { // the policy accepts foreign labels and annotations on other kinds
+	marksPod := old.GetAnnotations()[v1alpha1.AnnotationDeletion] != "" || mutated.GetAnnotations()[v1alpha1.AnnotationDeletion] != ""
+	if req.Kind.Kind == "Node" || marksPod { // the policy accepts foreign labels and annotations in other writes
 		reverted.SetLabels(withOwnKeys(old.GetLabels(), mutated.GetLabels()))
 		reverted.SetAnnotations(withOwnKeys(old.GetAnnotations(), mutated.GetAnnotations()))
 	}

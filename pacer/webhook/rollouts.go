@@ -27,7 +27,7 @@ type heldRollouts struct {
 	marked   kube.Index[kube.Owner, types.UID, bool]
 	kept     kube.Index[rollout, types.UID, bool]
 	rollouts map[types.UID]rollout    // of the marked pods
-	goneAt   map[kube.Owner]time.Time // when a marked pod was last deleted
+	goneAt   map[kube.Owner]time.Time // when a marked pod was last deleted, or lost its mark
 	quota    pullfirst.Quota[string, rollout]
 }
 
@@ -59,19 +59,26 @@ func (h *heldRollouts) seePod(now time.Time, pod *corev1.Pod, gone bool) {
 		h.marked.Note(before.owner, pod.UID, true, false)
 		h.kept.Note(before, pod.UID, true, false)
 		delete(h.rollouts, pod.UID)
+		if !marked {
+			h.noteGone(now, before.owner)
+		}
 	}
 	if !marked || mark.Drains() {
 		return
 	}
 	next := rollout{owner: kube.OwnerOf(pod), revision: mark.Revision}
 	if gone {
-		maps.DeleteFunc(h.goneAt, func(_ kube.Owner, at time.Time) bool { return now.Sub(at) >= replacedWithin })
-		h.goneAt[next.owner] = now
+		h.noteGone(now, next.owner)
 		return
 	}
 	h.rollouts[pod.UID] = next
 	h.marked.Note(next.owner, pod.UID, true, true)
 	h.kept.Note(next, pod.UID, true, gate.Kept(pod))
+}
+
+func (h *heldRollouts) noteGone(now time.Time, owner kube.Owner) {
+	maps.DeleteFunc(h.goneAt, func(_ kube.Owner, at time.Time) bool { return now.Sub(at) >= replacedWithin })
+	h.goneAt[owner] = now
 }
 
 // seeBudget takes in a PullBudget. Any of its accounts may pay for a pull, so the one with the least to spare counts. One without

@@ -92,8 +92,8 @@ type Webhook struct {
 	expecting atomic.Pointer[kube.Rules]
 	discovers atomic.Bool // the last answer of MayDiscover
 
-	risks          recent[pullfirst.Risk] // of the rollouts of Deployments, whose pods are all kept or all deleted
-	admittedImages recent[[]v1alpha1.AdmittedImage]
+	risks         recent[pullfirst.Risk] // of the rollouts of Deployments, whose pods are all kept or all deleted
+	admittedSpecs recent[*corev1.PodSpec]
 }
 
 // New returns a webhook that knows no objects yet; see [Webhook.Start].

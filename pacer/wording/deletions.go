@@ -23,6 +23,8 @@ func risk(name string) string {
 		return "the PacePolicy limits how many nodes pull at once"
 	case pullfirst.Always:
 		return "pullFirst is set to Always"
+	case pullfirst.OtherNodesLack:
+		return "its replacement must go to a node that has the images"
 	case pullfirst.NodeFails:
 		return "a node that could take its replacement fails to pull from the same registry"
 	case pullfirst.NodeWaits:
@@ -53,7 +55,22 @@ func FailingReplacement(workload, namespace, node, image, cause string) string {
 	return Event("The old pods keep running, because " + cannotPull(node, image, cause) + " " + untilItPulls + " " + overrideAdvice(workload, namespace))
 }
 
+// UnprovenReplacement is that note if no node could try the pull.
+func UnprovenReplacement(workload, namespace, image, cause string, until time.Time) string {
+	return Event(fmt.Sprintf("The old pods keep running, because %s The rollout continues when the registry serves the image, or at %s. %s",
+		cannotPull("", image, cause), until.UTC().Format(time.RFC3339), overrideAdvice(workload, namespace)))
+}
+
+// NotPrePulled is the note of the Event on a kept pod for which no node can try the pull.
+func NotPrePulled(obstacle string) string {
+	return Event("Pace checks only the quota and the registry for this pod's replacement, and does not pre-pull, because " + obstacle)
+}
+
+// cannotPull takes an empty node if only a probe has failed.
 func cannotPull(node, image, cause string) string {
+	if node == "" {
+		return fmt.Sprintf("a probe for %s fails: %s.", Cut(image, 200), Cut(cause, 200))
+	}
 	return fmt.Sprintf("node %s cannot pull %s: %s.", node, Cut(image, 200), Cut(cause, 200))
 }
 
@@ -64,7 +81,7 @@ const untilItPulls = "The rollout continues when the pull succeeds, and ends if 
 func DeniedDeletion(workload, namespace, why string, until time.Time) string {
 	end := untilItPulls
 	if !until.IsZero() {
-		end = fmt.Sprintf("The rollout continues when they are pulled, or at %s unless the pull fails.", until.UTC().Format(time.RFC3339))
+		end = fmt.Sprintf("The rollout continues when the new images can be pulled, or at %s unless a pre-pull fails.", until.UTC().Format(time.RFC3339))
 	}
 	return fmt.Sprintf("%s %s %s", Cut(why, 500), end, overrideAdvice(workload, namespace))
 }

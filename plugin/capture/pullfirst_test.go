@@ -29,7 +29,7 @@ func TestAStatefulSetThatRecreatesItsPodsIsNamed(t *testing.T) {
 	}
 }
 
-// A scenario's policy without the field has WhenAtRisk, and a cluster's has Never.
+// A scenario's policy without the field has Always, and a cluster's has Never.
 func TestAnImportedPolicyKeepsItsPullFirst(t *testing.T) {
 	t.Parallel()
 	for spec, want := range map[string]v1alpha1.PullFirstWhen{

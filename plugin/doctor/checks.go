@@ -44,7 +44,7 @@ var allChecks = []check{
 	{
 		name:  CheckReplacement,
 		run:   checks.checkFailingReplacements,
-		finds: "Pace keeps old pods running with no deadline, because a node cannot pull their replacement's image. This is a `FAIL`.",
+		finds: "Pace keeps old pods running, because a node cannot pull their replacement's image. This is a `FAIL`.",
 		fix:   "Correct the image or its pull secret, or roll back.",
 	},
 	{

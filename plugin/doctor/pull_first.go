@@ -38,14 +38,18 @@ func (e *exam) keptFor(p *corev1.Pod) *corev1.Pod {
 	return e.kept[metav1.GetControllerOf(p).UID]
 }
 
-// checkFailingReplacements finds old pods that Pace keeps without a deadline, because a node fails to pull for their replacement.
+// checkFailingReplacements finds old pods that Pace keeps, because their replacements could not pull.
 func (e checks) checkFailingReplacements() {
 	f := view.Finding{Severity: fail, To: e.Now}
 	var kept []affectedPod
+	until := "until maxHold ends"
 	for _, p := range e.activePods {
 		if mark, _ := gate.DeletionOf(p); gate.Kept(p) && mark.State == v1alpha1.DeletionFailing && !mark.Drains() {
 			kept = append(kept, e.affected(p))
 			f.From = quota.Earlier(f.From, mark.Since)
+			if !mark.Expires() {
+				until = "with no deadline"
+			}
 		}
 	}
 	if len(kept) == 0 {
@@ -53,7 +57,7 @@ func (e checks) checkFailingReplacements() {
 	}
 	countReach(&f, kept)
 	owner := kept[0].owner
-	f.Text = fmt.Sprintf("Pace keeps %s of %s running with no deadline, because a node cannot pull the new images", view.Noun(f.Pods, "old pod"), firstThree(f.Objects))
+	f.Text = fmt.Sprintf("Pace keeps %s of %s running %s, because a node cannot pull the new images", view.Noun(f.Pods, "old pod"), firstThree(f.Objects), until)
 	f.Fix = "correct the image or its pull secret, or roll back. To see the error and how to override the hold, run `" +
 		shell.Command("kubectl pace explain %s -n %s", cluster.Target{Kind: cluster.Kind(owner.Kind), Name: owner.Name}, owner.Namespace) + "`"
 	e.addWarning(f)
@@ -105,7 +109,7 @@ func (e checks) checkPullFirstAnnotations() {
 	}
 }
 
-// unprotected returns for each policy that does not pull first the workloads in scope that the setting would protect.
+// unprotected returns for each policy that does not always pull first the workloads in scope that the setting would protect.
 func (e *exam) unprotected() []view.UnprotectedWorkloads {
 	namespaces := map[string]*corev1.Namespace{}
 	for i := range e.Namespaces {
@@ -116,7 +120,7 @@ func (e *exam) unprotected() []view.UnprotectedWorkloads {
 		rules, _ := kube.NewRules(nil, policies) // the controller leaves out invalid ones too
 		owners := sets.New[kube.Owner]()
 		for _, w := range workloads {
-			if when, _ := rules.PullFirst(w, namespaces[w.GetNamespace()]); when != v1alpha1.PullFirstNever {
+			if when, _ := rules.PullFirst(w, namespaces[w.GetNamespace()]); when == v1alpha1.PullFirstAlways {
 				owners.Insert(ownerFor(w))
 			}
 		}
@@ -134,10 +138,11 @@ func (e *exam) unprotected() []view.UnprotectedWorkloads {
 		all = append(all, view.UnprotectedWorkloads{
 			Policy:    p.Name,
 			Mode:      string(cmp.Or(p.Spec.Mode, v1alpha1.Enforce)),
+			Rollouts:  string(p.Spec.PullFirstFor(nil)),
 			Workloads: len(names),
 			Objects:   names,
 			ManagedBy: cluster.ManagedBy(&p).Tool,
-			Command:   shell.Command(`kubectl patch pacepolicy %s --type merge -p '{"spec":{"pullFirst":{"rollouts":"WhenAtRisk"}}}'`, p.Name),
+			Command:   shell.Command(`kubectl patch pacepolicy %s --type merge -p '{"spec":{"pullFirst":{"rollouts":"Always"}}}'`, p.Name),
 		})
 	}
 	return all

@@ -60,7 +60,7 @@ func TestWorkloadsThatPullFirstWouldProtect(t *testing.T) {
 	}{
 		"no such field": {v1alpha1.PacePolicySpec{}, all},
 		"Never":         {v1alpha1.PacePolicySpec{Mode: v1alpha1.Shadow, PullFirst: &v1alpha1.PullFirst{Rollouts: v1alpha1.PullFirstNever}}, all},
-		"WhenAtRisk":    {v1alpha1.PacePolicySpec{PullFirst: v1alpha1.InstalledPullFirst()}, nil},
+		"WhenAtRisk":    {v1alpha1.PacePolicySpec{PullFirst: &v1alpha1.PullFirst{Rollouts: v1alpha1.PullFirstWhenAtRisk}}, all},
 		"Always":        {v1alpha1.PacePolicySpec{PullFirst: &v1alpha1.PullFirst{Rollouts: v1alpha1.PullFirstAlways}}, nil},
 		"Off mode":      {v1alpha1.PacePolicySpec{Mode: v1alpha1.Off}, nil},
 	} {

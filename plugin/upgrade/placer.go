@@ -1,13 +1,13 @@
 package upgrade
 
 import (
-	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
@@ -90,7 +90,8 @@ func (r *placer) place(pod *corev1.Pod, preferred []string) (best *kube.Place, m
 	if len(places) == 0 {
 		return nil, nil
 	}
-	first := slices.MinFunc(places, func(a, b kube.Place) int { return cmp.Or(cmp.Compare(rank(b), rank(a)), cmp.Compare(b.Takes, a.Takes)) })
+	targets := view.Each(places, func(p kube.Place) pullfirst.Target { return pullfirst.Target{Preference: rank(p), Room: p.Takes} })
+	first := places[pullfirst.Move{Risk: pullfirst.Requested}.Choose(targets)]
 	moved.Spec.NodeName = first.Node
 	r.fleet.Pod(moved)
 	return &first, moved

@@ -85,8 +85,12 @@ func (d HeldDeletion) end(st Style) string {
 	if d.State == deletionFailing && d.Drained != "" {
 		return "Stop the drain or correct the pull before " + st.clock(d.Until) + ", when the hold expires."
 	}
+	const notBack = " If an old pod is evicted or deleted meanwhile, it does not come back."
+	if d.State == deletionFailing && !d.Until.IsZero() {
+		return "Pace cannot pre-pull here, so this hold expires at " + st.clock(d.Until) + "." + notBack
+	}
 	if d.State == deletionFailing {
-		return "This hold has no deadline. It ends when the pull succeeds, or when you roll back."
+		return "This hold has no deadline. It ends when the pull succeeds, or when you roll back." + notBack
 	}
 	pull := "The " + when(d.Queued > 1, "last ") + "pull is expected to start " + st.expected(d.Expected) + "."
 	return joined(" ", when(!d.Expected.IsZero(), pull), when(d.Until.After(st.Now), "The hold expires at "+st.clock(d.Until)+"."))
@@ -194,8 +198,12 @@ func (d *HeldDeletion) same(next *HeldDeletion) bool {
 func (p *page) unprotectedEntries(all []UnprotectedWorkloads) {
 	const listed = 8
 	for _, u := range all {
-		p.entry(painted{text: "next"}, "rollout", fmt.Sprintf("%s %s down in a rollout whose pull fails or waits, because the old pod is deleted first. With pullFirst.rollouts: WhenAtRisk in PacePolicy %s, Pace would keep the old pod running%s.",
-			Noun(u.Workloads, "workload"), ByCount(u.Workloads, "goes", "go"), u.Policy, when(u.Mode != "Enforce", " in Enforce mode")))
+		rollout := "whose pull fails or waits, because the old pod is deleted first"
+		if u.Rollouts == "WhenAtRisk" {
+			rollout = "with a wrong tag in a private repository, an expired pull secret or a missing platform, because WhenAtRisk cannot detect these"
+		}
+		p.entry(painted{text: "next"}, "rollout", fmt.Sprintf("%s %s down in a rollout %s. With pullFirst.rollouts: Always in PacePolicy %s, Pace would keep the old pod running%s.",
+			Noun(u.Workloads, "workload"), ByCount(u.Workloads, "goes", "go"), rollout, u.Policy, when(u.Mode != "Enforce", " in Enforce mode")))
 		if p.style.Wide {
 			for _, name := range u.Objects {
 				p.entry(painted{}, "unprotected", name)

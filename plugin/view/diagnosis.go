@@ -53,14 +53,14 @@ type Diagnosis struct {
 	// Guard lists the workloads that Pace would not guard in a scale-up. It is advice, and changes neither the verdict nor
 	// the exit code. It is absent if all workloads would be guarded, or if there is no sign of an autoscaler.
 	Guard *ScaleUpGuard `json:"guard,omitempty"`
-	// Unprotected lists, for each PacePolicy that does not pull first, the workloads that the setting would protect. It is
+	// Unprotected lists, for each PacePolicy that does not always pull first, the workloads that the setting would protect. It is
 	// advice, and changes neither the verdict nor the exit code.
 	Unprotected []UnprotectedWorkloads `json:"unprotected,omitempty"`
 }
 
 // UnprotectedWorkloads are the workloads of one PacePolicy whose rollouts delete a pod even if its replacement cannot pull.
 type UnprotectedWorkloads struct {
-	// Policy is the name of the PacePolicy, whose pullFirst.rollouts is Never or not set.
+	// Policy is the name of the PacePolicy, whose pullFirst.rollouts is not Always.
 	Policy string `json:"policy"`
 	// Mode is the mode of the policy. Pace holds deletions only in Enforce mode.
 	Mode string `json:"mode"`
@@ -68,7 +68,9 @@ type UnprotectedWorkloads struct {
 	Workloads int `json:"workloads"`
 	// Objects names all of the workloads.
 	Objects []string `json:"objects"`
-	// Command sets pullFirst.rollouts of the policy to WhenAtRisk.
+	// Rollouts is the policy's pullFirst.rollouts: Never or WhenAtRisk.
+	Rollouts string `json:"rollouts,omitempty"`
+	// Command sets pullFirst.rollouts of the policy to Always.
 	Command string `json:"command"`
 	// ManagedBy is Helm, Argo CD or Flux if that tool manages the policy, and may undo the command.
 	ManagedBy string `json:"managedBy,omitempty"`

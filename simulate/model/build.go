@@ -13,7 +13,8 @@ type image struct {
 	id        ImageID
 	registry  *registry
 	manifests int32
-	exempt    bool // the limiters of its registry do not count it
+	exempt    bool    // the limiters of its registry do not count it
+	refusal   verdict // what its registry answers during an imageFailure, and otherwise accepted
 	layers    []*layer
 	number    int32        // its first bit in a cache
 	alone     [1]container // of a pod that runs only this image

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/simulate/kernel"
-	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // A controller that deletes a Ready pod before it starts the replacement may be denied that deletion. The pod is then kept: it runs
@@ -37,15 +36,8 @@ type keptPods struct {
 	deniedSince kernel.Time
 }
 
-// deletesFirst reports whether a rollout deletes each pod before it starts the replacement.
 func (l *workload) deletesFirst() bool {
-	switch l.spec.Kind {
-	case scenario.StatefulSet:
-		return true
-	case scenario.Deployment, scenario.DaemonSet:
-		return l.spec.Strategy.MaxSurge.Number == 0 && !l.surgeOnly
-	}
-	return false
+	return l.spec.DeletesFirst(int(l.replicas)) && (!l.surgeOnly || l.stateful != nil)
 }
 
 // keeps asks the pacer about the deletion of Ready pods, and marks them if it is denied.
@@ -210,6 +202,25 @@ func (w *World) PullFirstOn(id PodID, node NodeID) time.Duration {
 		mark.puller = addPod(w, pod{created: w.now, wanted: noWait, set: None, ordinal: next.id, flags: flags})
 		w.pullsFor[mark.puller] = id
 		mark.puller.startOn(w, n)
+	})
+}
+
+// DeletePrePull deletes the pod that pulls for the replacement of a kept pod, so that another can try without its back-off.
+func (w *World) DeletePrePull(id PodID) {
+	w.writeFor(id, func(mark *keptPod) {
+		if mark.puller != None {
+			mark.puller.deletePod(w)
+			mark.puller = None
+		}
+	})
+}
+
+// SomeNodeLacks reports whether a workload may use a node that lacks an image of its current revision.
+func (w *World) SomeNodeLacks(id WorkloadID) bool {
+	l := w.workloads[id]
+	return slices.ContainsFunc(w.nodes, func(n *node) bool {
+		lacks := func(c container) bool { return !w.Holds(n.id, c.image.id) }
+		return !n.gone && !n.cordoned && l.allows(n.pool) && slices.ContainsFunc(l.current.containers, lacks)
 	})
 }
 

@@ -116,6 +116,10 @@ const (
 	TimedOut
 	// WasReset: the registry closed the connection.
 	WasReset
+	// NotFound: the registry does not have the image.
+	NotFound
+	// Denied: the registry rejected the credentials.
+	Denied
 )
 
 // Event is something that has just happened.

@@ -292,6 +292,10 @@ func (w *World) sendHead(r *registry, im *image, address AddressID, times *kerne
 		p.Status = 200
 	case v == throttled:
 		p.Status = 429
+	case v == answered404:
+		p.Status = 404
+	case v == answered403:
+		p.Status = 403
 	case v != unavailable:
 		p.Status = v.serverError()
 		wait = v.takes(wait)

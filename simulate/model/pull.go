@@ -108,7 +108,7 @@ func (id PodID) pull(w *World, n *node) {
 // firstRequest sets a pull to its first request to the mirror or registry.
 func (p *pull) firstRequest() {
 	p.sends, p.stage = 0, stageResolve
-	if p.mirror == nil && p.image.registry.mayRefuseHead() {
+	if p.mirror == nil && (p.image.registry.mayRefuseHead() || p.image.refusal != accepted) {
 		p.stage = stageHead
 	}
 }
@@ -215,7 +215,7 @@ func (p *pull) mayRetry() bool { return p.verdict == throttled && p.sends < p.no
 // failWith notes why a pull fails.
 func (p *pull) failWith(w *World, v verdict) {
 	p.failed = p.image.registry.failureCause(v)
-	if v > unavailable {
+	if v >= answered500 {
 		w.out.FailedAttempts++
 	}
 }

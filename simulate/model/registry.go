@@ -25,6 +25,8 @@ const (
 	throttled           // answered 429
 	unavailable         // an outage, or a mirror that cannot serve: answered 5xx, or not at all
 
+	answered404
+	answered403
 	// The rest come from the status of a limiter, or from random failures.
 	answered500
 	answered502
@@ -164,6 +166,9 @@ func (r *registry) ask(w *World, asker imageOnNode, address AddressID, kind requ
 
 // askFor is ask for a request about an image. The limiters do not see those about an exempt image. A probe has no node.
 func (r *registry) askFor(w *World, asker imageOnNode, address AddressID, kind request, cluster *ClusterOutcome) verdict {
+	if im := asker.image; im != nil && im.refusal != accepted && (r.outage == "" || r.outage == scenario.OutageSlow) {
+		return failRequest(w, address, im.refusal)
+	}
 	if im := asker.image; im == nil || !im.exempt {
 		return r.ask(w, asker, address, kind, cluster)
 	}
@@ -200,6 +205,10 @@ func (r *registry) failureCause(v verdict) Cause {
 	switch {
 	case v == throttled:
 		return Throttled
+	case v == answered404:
+		return NotFound
+	case v == answered403:
+		return Denied
 	case v == unanswered:
 		return TimedOut
 	case v == connectionReset:

@@ -112,6 +112,12 @@ func (w *World) applyFault(f *scenario.Fault, begins bool) {
 		} else if r.outage = f.Outage.Mode; r.outage == scenario.OutageSlow {
 			r.slow = max(f.Outage.Factor, 1)
 		}
+	case f.ImageFailure != nil:
+		im := w.names.image[f.ImageFailure.Image]
+		im.refusal = accepted
+		if begins {
+			im.refusal = map[scenario.ImageFailureMode]verdict{scenario.ImageMissing: answered404, scenario.PullDenied: answered403}[f.ImageFailure.Mode]
+		}
 	case f.MirrorLoss != nil:
 		w.names.mirror[f.MirrorLoss.Mirror].lost = begins
 	case f.NATCollapse != nil:

@@ -90,9 +90,10 @@ func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controlle
 	c.prePulls = &prePulls{feed: f, nodes: c.nodes, errands: c.errands, workloads: c.workloads}
 	c.steps = &steps{feed: f, workloads: c.workloads, pods: c.pods, admission: c.admission}
 	c.pods.stepReleasedAt = c.steps.releasedAt
-	c.deletions = &deletions{feed: f, registries: c.registries, nodes: c.nodes, workloads: c.workloads, pods: c.pods, byPod: map[model.PodID]*heldDeletion{}}
+	probes := &imageProbes{feed: f, registries: c.registries, answers: map[model.ImageID]model.Reading{}}
+	c.deletions = &deletions{feed: f, probes: probes, registries: c.registries, nodes: c.nodes, workloads: c.workloads, pods: c.pods, byPod: map[model.PodID]*heldDeletion{}}
 	c.deletionAdmission = &deletionAdmission{feed: f, registries: c.registries, deletions: c.deletions,
-		answers: map[model.ImageID]model.Reading{}, failing: map[replicaSet]map[model.PodID]bool{}}
+		probes: probes, failing: map[replicaSet]map[model.PodID]bool{}}
 	c.drains = &drains{feed: f, workloads: c.workloads, deletions: c.deletions, admission: c.deletionAdmission, since: map[model.NodeID]time.Time{}}
 	c.failures = &failures{feed: f, registries: c.registries, pods: c.pods, errands: c.errands, admission: c.admission, deletions: c.deletions}
 	c.rebalancer = &rebalancer{feed: f, asked: map[engine.Copies]time.Duration{}}

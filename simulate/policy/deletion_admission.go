@@ -1,13 +1,11 @@
 package policy
 
 import (
-	"slices"
-
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // deletionAdmission is the webhook for deletions: it collects what [pullfirst.Deletion] judges by.
@@ -15,9 +13,9 @@ type deletionAdmission struct {
 	*feed
 	registries *registries
 	deletions  *deletions
+	probes     *imageProbes
 
-	quota   pullfirst.Quota[*account, replicaSet]
-	answers map[model.ImageID]model.Reading // the last for each image
+	quota pullfirst.Quota[*account, replicaSet]
 	// failing has the new pods whose status has shown a failed pull, for each rollout that has deleted a pod.
 	failing map[replicaSet]map[model.PodID]bool
 }
@@ -41,61 +39,20 @@ func (a *deletionAdmission) judge(w *workload, pods []model.PodID) pullfirst.Ris
 	for _, id := range pods {
 		nodes = append(nodes, a.world.Pod(id).Node)
 	}
-	lacking, asked := a.imagesFor(next, nodes)
+	lacking, asked := a.probes.imagesFor(next, nodes)
 	group := engine.Group{Namespace: w.spec.Namespace}
 	a.policy.ApplyTo(&group, v1alpha1.UnplaceablePods)
 	rollout := a.deletions.rolloutOf(w)
 	return pullfirst.Deletion{
 		Lacks:      len(lacking) > 0,
 		Asks:       len(asked) > len(lacking),
+		OthersLack: len(lacking) == 0 && w.spec.Kind != scenario.DaemonSet && a.world.SomeNodeLacks(w.id),
 		Always:     when == v1alpha1.PullFirstAlways,
 		Waves:      engine.NeedsGate(&group),
 		OthersHeld: a.hasFailingPod(next) || (rollout != nil && rollout.held > 0),
-		Probe:      func() pullfirst.Risk { return a.probe(asked, lacking) },
+		Probe:      func() pullfirst.Risk { return a.probes.probe(asked, lacking) },
 		Covered:    func() bool { return a.quota.Covers(a.now(), next, len(pods), a.registries.needsOf(lacking)) },
 	}.Judge()
-}
-
-// imagesFor returns the images of a revision that one of some nodes lacks, and those for which one of them would ask the registry.
-func (a *deletionAdmission) imagesFor(next replicaSet, nodes []model.NodeID) (lacking, asked []model.ImageID) {
-	for _, image := range a.world.Images(next.workload, next.revision) {
-		lacks := slices.ContainsFunc(nodes, func(node model.NodeID) bool { return !a.world.Holds(node, image) })
-		if lacks {
-			lacking = append(lacking, image)
-		}
-		if lacks || a.world.AlwaysPulls(next.workload, next.revision, image) {
-			asked = append(asked, image)
-		}
-	}
-	return lacking, asked
-}
-
-// probe returns the first risk that the registries' answers show for some images. A registry that charges for a HEAD is not asked.
-func (a *deletionAdmission) probe(images, lacking []model.ImageID) pullfirst.Risk {
-	for _, image := range images {
-		payers := a.registries.payers[image]
-		if slices.ContainsFunc(payers, func(payer *account) bool { return payer.headsCharged }) {
-			continue
-		}
-		answer, known := a.answers[image]
-		if !known || a.world.Now()-answer.SentAt >= pullfirst.AnswerValidFor {
-			answer = a.world.Head(a.index, image, payers[0].addresses[0])
-			a.answers[image] = answer
-		}
-		if risk := answerOf(answer).Risk(slices.Contains(lacking, image)); risk != "" {
-			return risk
-		}
-	}
-	return ""
-}
-
-func answerOf(head model.Reading) pullfirst.Answer {
-	return pullfirst.Answer{
-		Fails:     head.At-head.SentAt > pullfirst.AnswerWithin || head.Status == 0 || head.Status >= 500,
-		Throttled: head.Status == 429,
-		Remaining: core.Units(head.Remaining),
-		Counted:   head.Known && !head.Exempt,
-	}
 }
 
 // hasFailingPod reports whether a new pod of a rollout fails to pull. Failures are collected from the first call on.

@@ -10,7 +10,6 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
-	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -23,6 +22,7 @@ type deletions struct {
 	nodes      *nodes
 	workloads  *workloads
 	pods       *pods
+	probes     *imageProbes
 
 	rollouts []*heldRollout // sorted by workload
 	drains   []*heldRollout // the held evictions of each revision, the oldest first
@@ -45,31 +45,28 @@ type heldRollout struct {
 	active    []*heldDeletion // those whose pull the engine has released; it may have some that have ended since
 	changed   []*heldDeletion // those among them whose pull has changed since the last turn
 	recheckAt time.Time
+	proven    bool      // a node has had the images for one of its holds
+	probeAt   time.Time // when the registries are asked next. Zero: no hold wants a probe
 
 	replacements
 }
 
 // heldDeletion is the hold of one pod's deletion.
 type heldDeletion struct {
-	pullfirst.Hold
+	hold    pullfirst.Hold
 	rollout *heldRollout
 	pod     model.PodID
 	node    model.NodeID
-	ended   core.Reason // empty: it is still held
-	dropped bool        // its pod has lost the mark
-	goneAt  time.Time   // when its pod exited
+	dropped bool      // its pod has lost the mark
+	goneAt  time.Time // when its pod exited
 
-	standIn  core.PodID // empty: the engine knows none
-	failures []engine.PullFailed
+	releasedAt time.Time  // when the engine released its pre-pull
+	retries    bool       // its next stand-in does not wait
+	standIn    core.PodID // empty: the engine knows none
+	failures   []engine.PullFailed
 }
 
-func (h *heldDeletion) isOver() bool { return h.ended != "" || h.dropped }
-
-// hasNode reports whether its node is prepared for the replacement.
-func (h *heldDeletion) hasNode() bool { return h.ended == core.Warm || h.ended == core.Budget }
-
-// reserves reports whether its stand-in keeps the unit for a replacement that pulls for itself.
-func (h *heldDeletion) reserves() bool { return h.ended != "" && h.Pull == pullfirst.Skipped }
+func (h *heldDeletion) isOver() bool { return h.hold.Reason() != "" || h.dropped }
 
 func (r *heldRollout) endsTogether() bool {
 	return r.workload.spec.Kind == scenario.Deployment && !r.drain
@@ -142,27 +139,45 @@ func (d *deletions) hold(w *workload, pods []model.PodID, risk pullfirst.Risk) {
 	}
 	now := d.now()
 	for _, id := range pods {
-		h := &heldDeletion{Hold: pullfirst.Hold{Risk: risk, Since: now, Until: now.Add(d.policy.HoldFor(w.class))}, rollout: r, pod: id, node: d.world.Pod(id).Node}
 		d.forgetEviction(id)
-		d.add(h)
-		d.queue(h)
+		node := d.choose(r, id, risk)
+		if node == model.None { // the pull there still shows whether the images are sound
+			node = d.world.Pod(id).Node
+		}
+		terms := pullfirst.Terms{Risk: risk, Since: now, Until: now.Add(d.policy.HoldFor(w.class))}
+		d.add(&heldDeletion{hold: pullfirst.Begin(terms), rollout: r, pod: id, node: node})
 	}
 	d.signal()
 }
 
+// add begins a hold, and queues its pre-pull unless its node needs none.
 func (d *deletions) add(h *heldDeletion) {
+	r := h.rollout
 	d.byPod[h.pod] = h
-	h.rollout.held++
-	h.rollout.predecessors++
+	r.held++
+	r.predecessors++
+	if len(d.requested(h)) > 0 {
+		d.queue(h)
+		return
+	}
+	h.hold.Facts.PrePull = pullfirst.Succeeded
+	r.active = append(r.active, h)
+	r.changed = append(r.changed, h)
+}
+
+// requested returns the images that the node of a replacement would request.
+func (d *deletions) requested(h *heldDeletion) []model.ImageID {
+	_, asked := d.probes.imagesFor(replicaSet{h.rollout.workload.id, h.rollout.revision}, []model.NodeID{h.node})
+	return asked
 }
 
 // forgetEviction drops the hold of a pod's eviction, if it has one, because the pod gets another mark.
 func (d *deletions) forgetEviction(id model.PodID) {
 	h := d.byPod[id]
-	if h == nil || !h.Drain {
+	if h == nil || !h.hold.Terms.Drain {
 		return
 	}
-	if h.ended == "" && !h.dropped {
+	if h.hold.Reason() == "" && !h.dropped {
 		h.rollout.held--
 	}
 	h.dropped = true
@@ -177,18 +192,19 @@ func (d *deletions) unkept(id model.PodID) {
 	if h == nil || h.dropped {
 		return
 	}
-	if h.ended == "" {
+	if h.hold.Reason() == "" {
 		h.rollout.held--
 		h.rollout.recheckAt = d.now() // the others may have waited for it
 	}
 	h.dropped = true
-	if !h.reserves() {
+	if !h.hold.Reserves() {
 		d.dropStandIn(h)
 	}
-	if h.Drain && h.hasNode() { // the replacement does not wait until the pod has exited
+	if h.hold.Terms.Drain && h.hold.PreparedNode() { // the replacement does not wait until the pod has exited
 		h.rollout.prepared = append(h.rollout.prepared, h.node)
 	}
-	if h.rollout.workload.spec.Kind == scenario.DaemonSet { // nothing tells when its pod has exited, and nothing waits for that
+	surges := h.rollout.waitsForOldPods() && h.rollout.workload.spec.Strategy.MaxSurge.Number > 0
+	if h.rollout.workload.spec.Kind == scenario.DaemonSet || surges { // nothing waits until its pod has exited
 		d.exited(id)
 	}
 	d.signal()
@@ -203,10 +219,10 @@ func (d *deletions) exited(id model.PodID) {
 	delete(d.byPod, id)
 	r := h.rollout
 	r.predecessors--
-	if !h.Drain && h.hasNode() && r.workload.spec.Kind != scenario.DaemonSet {
+	if !h.hold.Terms.Drain && h.hold.PreparedNode() && r.workload.spec.Kind != scenario.DaemonSet {
 		r.prepared = append(r.prepared, h.node)
 	}
-	if h.reserves() {
+	if h.hold.Reserves() {
 		h.goneAt = d.now()
 		d.reserving = append(d.reserving, h)
 	}
@@ -225,7 +241,7 @@ func (d *deletions) advance() {
 		d.dropStandIn(d.reserving[0])
 	}
 	for _, r := range d.all() {
-		d.endHolds(r)
+		d.advanceHolds(r)
 		d.queueStandIns(r)
 		d.placeReplacements(r)
 	}
@@ -234,45 +250,6 @@ func (d *deletions) advance() {
 
 func (r *heldRollout) isIdle() bool {
 	return r.predecessors+r.standIns+len(r.prepared)+len(r.unplaced) == 0
-}
-
-// endHolds looks only at the pulls that have changed, unless a deadline has come. A DaemonSet may have thousands under way.
-func (d *deletions) endHolds(r *heldRollout) {
-	now := d.now()
-	due := !r.recheckAt.IsZero() && !now.Before(r.recheckAt)
-	if len(r.changed) == 0 && !due {
-		return
-	}
-	holds := r.changed
-	r.changed = nil
-	if due || r.endsTogether() {
-		r.active = slices.DeleteFunc(r.active, (*heldDeletion).isOver)
-		r.recheckAt = time.Time{}
-		holds = r.active
-	}
-	rule := pullfirst.Rollout{Together: r.endsTogether()}
-	for _, h := range holds {
-		rule.Holds = append(rule.Holds, h.Hold)
-	}
-	if rule.Together && len(holds) < r.held {
-		rule.Holds = append(rule.Holds, pullfirst.Hold{Pull: pullfirst.Queued}) // one stands for all that are queued
-	}
-	reasons, recheckAt := rule.Ends(now)
-	r.recheckAt = quota.Earlier(r.recheckAt, recheckAt)
-	for i, h := range holds {
-		if reasons[i] != "" && !h.isOver() {
-			d.end(h, reasons[i])
-			d.writtenAt = max(d.writtenAt, d.world.LetDelete(h.pod))
-		}
-	}
-}
-
-func (d *deletions) end(h *heldDeletion, reason core.Reason) {
-	h.ended = reason
-	h.rollout.held--
-	if !h.reserves() {
-		d.dropStandIn(h)
-	}
 }
 
 // nextTurn returns when a turn is due for held deletions.
@@ -299,8 +276,9 @@ func (d *deletions) meetAgain() {
 		switch marked, released := d.world.Kept(id); {
 		case !marked:
 			d.unkept(id)
-		case released && h.ended == "":
-			d.end(h, core.FailOpen)
+		case released && h.hold.Reason() == "":
+			h.hold.Facts.EndedAs = core.FailOpen
+			d.transition(h.rollout, []*heldDeletion{h})
 		}
 		if isGone(d.world.Pod(id)) {
 			d.exited(id)

@@ -31,6 +31,8 @@ const (
 	registryIsMute = "{at: 9m59s, for: 50m1s, outage: {registry: hub, mode: Timeout}}"
 )
 
+const whenAtRisk = "pullFirst: {rollouts: WhenAtRisk}"
+
 // kindsThatDeleteFirst has each way to delete first, with how many pods it replaces.
 func kindsThatDeleteFirst() map[string]int {
 	return map[string]int{
@@ -131,10 +133,19 @@ func TestAFailingRegistryGetsNoMoreAttemptsThanWithoutPace(t *testing.T) {
 	}
 }
 
-func TestWithoutTroubleNothingIsHeld(t *testing.T) {
+// Near a rate limit, Pace lowers its maxUnavailable instead. A pod starts in 5 s.
+func TestADeploymentThatSurgesKeepsItsOnlyPodThroughAnOutage(t *testing.T) {
+	t.Parallel()
+	u := upgrade{workload: "replicas: 1, strategy: {maxSurge: 1, maxUnavailable: 1}", faults: registryIsDown, policy: "placement: {spareCopies: false}"}
+	if out, seen := u.play(t); seen.kept != 1 || out.Pulls != 1 || out.Workloads[0].DownSeconds > 6 {
+		t.Errorf("%d pods are kept, with %d pulls and %v s of downtime; want 1, 1 and the time of a start", seen.kept, out.Pulls, out.Workloads[0].DownSeconds)
+	}
+}
+
+func TestWithoutTroubleWhenAtRiskHoldsNothing(t *testing.T) {
 	t.Parallel()
 	for workload := range kindsThatDeleteFirst() {
-		u := upgrade{workload: workload}
+		u := upgrade{workload: workload, policy: whenAtRisk}
 		out, seen := u.play(t)
 		alone := play(t, u.decode(t), "unpaced")
 		if got, want := out.Workloads[0].MissingPodSeconds, alone.Workloads[0].MissingPodSeconds; seen.kept > 0 || got != want {
@@ -150,11 +161,12 @@ func TestWhatDecidesWhetherADeletionIsHeld(t *testing.T) {
 		upgrade
 		kept int
 	}{
-		"the default":                 {upgrade{workload: db, faults: quotaIsSpent}, 1},
+		"the default":                 {upgrade{workload: db}, 1},
+		"WhenAtRisk":                  {upgrade{workload: db, faults: quotaIsSpent, policy: whenAtRisk}, 1},
 		"Never":                       {upgrade{workload: db, faults: quotaIsSpent, policy: "pullFirst: {rollouts: Never}"}, 0},
 		"Shadow mode":                 {upgrade{workload: db, faults: quotaIsSpent, policy: "mode: Shadow"}, 0},
 		"Always":                      {upgrade{workload: db, policy: "pullFirst: {rollouts: Always}"}, 1},
-		"waves":                       {upgrade{workload: db, policy: "waves: {size: 1}"}, 1},
+		"waves":                       {upgrade{workload: db, policy: whenAtRisk + ", waves: {size: 1}"}, 1},
 		"the workload says Never":     {upgrade{workload: db + ", pullFirst: Never", faults: quotaIsSpent}, 0},
 		"the workload says Always":    {upgrade{workload: db + ", pullFirst: Always", policy: "pullFirst: {rollouts: Never}"}, 1},
 		"kube-system":                 {upgrade{workload: db + ", namespace: kube-system", faults: quotaIsSpent}, 0},
@@ -162,7 +174,7 @@ func TestWhatDecidesWhetherADeletionIsHeld(t *testing.T) {
 		"a Deployment that surges":    {upgrade{workload: "replicas: 4", faults: quotaIsSpent}, 0},
 		"a DaemonSet that surges":     {upgrade{workload: "kind: DaemonSet, strategy: {maxSurge: 1}", faults: quotaIsSpent}, 0},
 		"a pod that is not Ready":     {upgrade{workload: "replicas: 1, strategy: {type: Recreate}, cold: true", faults: "{at: 0s, for: 1h, quota: {registry: hub, limit: 0}}"}, 0},
-		"a rollback to what is there": {upgrade{workload: "kind: DaemonSet", faults: `{at: 15m, for: 1h, outage: {registry: hub, mode: "503"}}`, timeline: "{at: 20m, rollback: {workload: app}}"}, 0},
+		"a rollback to what is there": {upgrade{workload: "kind: DaemonSet", policy: whenAtRisk, faults: `{at: 15m, for: 1h, outage: {registry: hub, mode: "503"}}`, timeline: "{at: 20m, rollback: {workload: app}}"}, 0},
 	} {
 		if _, seen := tc.play(t); seen.kept != tc.kept {
 			t.Errorf("%s: %d pods are kept, want %d", name, seen.kept, tc.kept)

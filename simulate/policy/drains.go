@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pullpace/pace/internal/pullfirst"
@@ -10,7 +9,7 @@ import (
 	"github.com/pullpace/pace/simulate/model"
 )
 
-// drains is the webhook for evictions, and chooses the node of each replacement. From then on, deletions follows the hold.
+// drains is the webhook for evictions. From the denial on, deletions follows the hold.
 //
 // A simulated drain asks for all pods of its node at once, so none has to be marked in advance.
 type drains struct {
@@ -34,15 +33,15 @@ func (d *drains) keeps(id model.PodID) bool {
 	if !began {
 		since = d.now()
 	}
-	hold := pullfirst.Hold{Since: since, Until: since.Add(maxHold), Drain: true}
-	if !d.now().Before(hold.Until) {
+	terms := pullfirst.Terms{Since: since, Until: since.Add(maxHold), Drain: true}
+	if !d.now().Before(terms.Until) {
 		return false
 	}
 	if h := d.deletions.byPod[id]; h != nil && !h.dropped {
-		if h.Drain && d.hasLostNode(h) && !d.hold(w, id, hold, h.Risk) {
+		if h.hold.Terms.Drain && d.hasLostNode(h) && !d.hold(w, id, terms, h.hold.Terms.Risk) {
 			return false
 		}
-	} else if risk := d.judge(w, id, when); risk == "" || !d.hold(w, id, hold, risk) {
+	} else if risk := d.judge(w, id, when); risk == "" || !d.hold(w, id, terms, risk) {
 		return false
 	}
 	d.since[pod.Node] = since
@@ -52,7 +51,7 @@ func (d *drains) keeps(id model.PodID) bool {
 
 func (d *drains) hasLostNode(h *heldDeletion) bool {
 	node := d.world.Node(h.node)
-	return node.Room == 0 && h.ended != core.HoldExpired // a node that is drained or gone has none either
+	return node.Room == 0 && h.hold.Reason() != core.HoldExpired // a node that is drained or gone has none either
 }
 
 // judge returns why the replacement of a pod needs a node that has its images, or nothing.
@@ -63,13 +62,13 @@ func (d *drains) judge(w *workload, id model.PodID, when v1alpha1.PullFirstWhen)
 		nodes = append(nodes, t.Node)
 	}
 	next := replicaSet{w.id, d.world.Pod(id).Revision}
-	lacking, asked := d.admission.imagesFor(next, nodes)
+	lacking, asked := d.admission.probes.imagesFor(next, nodes)
 	return pullfirst.Eviction{
 		Targets: len(targets),
 		Lacks:   len(lacking) > 0,
 		Asks:    len(asked) > len(lacking),
 		Always:  when == v1alpha1.PullFirstAlways,
-		Probe:   func() pullfirst.Risk { return d.admission.probe(asked, lacking) },
+		Probe:   func() pullfirst.Risk { return d.admission.probes.probe(asked, lacking) },
 		Covered: func() bool {
 			return d.admission.quota.Covers(d.now(), next, 1, d.admission.registries.needsOf(lacking))
 		},
@@ -77,84 +76,17 @@ func (d *drains) judge(w *workload, id model.PodID, when v1alpha1.PullFirstWhen)
 }
 
 // hold chooses the node for the replacement of a pod, and begins the hold or begins it anew. It returns false if no node has room.
-func (d *drains) hold(w *workload, id model.PodID, hold pullfirst.Hold, risk pullfirst.Risk) bool {
-	hold.Risk = risk
+func (d *drains) hold(w *workload, id model.PodID, terms pullfirst.Terms, risk pullfirst.Risk) bool {
+	terms.Risk = risk
 	d.deletions.forgetEviction(id)
 	r := d.deletions.drainOf(w, d.world.Pod(id).Revision)
-	node := d.choose(r, id, risk)
+	node := d.deletions.choose(r, id, risk)
 	if node == model.None {
 		d.world.LetDelete(id)
 		return false
 	}
 	d.world.KeepEvicted(id)
-	h := &heldDeletion{Hold: hold, rollout: r, pod: id, node: node}
-	d.deletions.add(h)
-	if lacking, asked := d.admission.imagesFor(replicaSet{w.id, r.revision}, []model.NodeID{node}); len(lacking)+len(asked) == 0 {
-		h.Pull = pullfirst.Done
-		r.active = append(r.active, h)
-		r.changed = append(r.changed, h)
-	} else {
-		d.deletions.queue(h)
-	}
+	d.deletions.add(&heldDeletion{hold: pullfirst.Begin(terms), rollout: r, pod: id, node: node})
 	d.signal()
 	return true
-}
-
-// choose returns the node for the replacement of a pod, or None.
-func (d *drains) choose(r *heldRollout, id model.PodID, risk pullfirst.Risk) model.NodeID {
-	promised, planned := d.promises(r)
-	all, rules := d.world.Targets(id)
-	drained := d.world.Node(d.world.Pod(id).Node)
-	var nodes []model.NodeID
-	var targets []pullfirst.Target
-	for _, t := range all {
-		node := d.world.Node(t.Node)
-		if node.Room <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 {
-			continue
-		}
-		lacks := slices.ContainsFunc(r.images, func(image model.ImageID) bool { return !d.world.Holds(t.Node, image) })
-		nodes = append(nodes, t.Node)
-		targets = append(targets, pullfirst.Target{
-			Has:      !lacks || planned[t.Node] > 0,
-			Siblings: t.Siblings + planned[t.Node],
-			Newer:    pullfirst.Succeeds(createdAt(node), createdAt(drained)),
-			Room:     node.Room - promised[t.Node],
-		})
-	}
-	move := pullfirst.Move{Risk: risk, Siblings: d.world.Workload(r.workload.id).Replicas - 1, Spreads: rules.EvenlySpread}
-	if best := move.Choose(targets); best >= 0 {
-		return nodes[best]
-	}
-	return model.None
-}
-
-// createdAt returns when a node was created. Those from before the start are old.
-func createdAt(n model.Node) time.Time {
-	if n.Joined < 0 {
-		return time.Time{}
-	}
-	return clock(n.Joined)
-}
-
-// promises counts the replacements that each node is to take: of all workloads, and of one.
-func (d *drains) promises(own *heldRollout) (all, ofOwn map[model.NodeID]int) {
-	all = map[model.NodeID]int{}
-	ofOwn = map[model.NodeID]int{}
-	count := func(r *heldRollout, node model.NodeID) {
-		all[node]++
-		if r.workload == own.workload {
-			ofOwn[node]++
-		}
-	}
-	for _, h := range d.deletions.byPod {
-		if h.Drain && !h.dropped {
-			count(h.rollout, h.node)
-		}
-	}
-	for _, r := range d.deletions.drains {
-		for _, node := range r.prepared {
-			count(r, node)
-		}
-	}
-	return all, ofOwn
 }

@@ -49,7 +49,7 @@ func attemptOf(e model.Event) failedAttempt {
 // failure on the way.
 var classes = [...]feedback.Class{
 	model.Throttled: feedback.Throttled, model.QPSExceeded: feedback.KubeletQPS, model.TimedOut: feedback.Timeout,
-	model.WasReset: feedback.Reset, model.Unavailable: feedback.Reset,
+	model.WasReset: feedback.Reset, model.Unavailable: feedback.Reset, model.NotFound: feedback.NotFound, model.Denied: feedback.Auth,
 }
 
 // failed takes in a pull that failed.

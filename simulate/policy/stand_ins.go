@@ -34,6 +34,7 @@ func (d *deletions) lineOf(h *heldDeletion) *standInLine {
 }
 
 func (d *deletions) queue(h *heldDeletion) {
+	h.hold.Facts.PrePull = pullfirst.InQueue
 	line := d.lineOf(h)
 	line.waiting = append(line.waiting, h)
 }
@@ -59,6 +60,9 @@ func (d *deletions) addStandIn(h *heldDeletion) {
 	r.standIns++
 	h.standIn = core.PodID(standInPrefix + strconv.Itoa(int(h.pod)))
 	d.tellStandIn(h)
+	if h.retries {
+		d.nodeNews = append(d.nodeNews, engine.Event{Override: &engine.Override{Pod: h.standIn, Now: true}})
+	}
 }
 
 func (d *deletions) tellGroup(r *heldRollout) {
@@ -70,15 +74,15 @@ func (d *deletions) tellGroup(r *heldRollout) {
 // tellStandIn tells how far the pull for a deletion is, as the status of the pre-pull pod shows it.
 func (d *deletions) tellStandIn(h *heldDeletion) {
 	r := h.rollout
-	pod := engine.Pod{ID: h.standIn, Group: r.group.ID, Created: h.Since, Node: d.nodes.names[h.node], Phase: engine.PodGated, HoldUntil: h.Until}
-	if h.Pull != pullfirst.Queued {
-		pod.Phase, pod.HoldUntil, pod.ReleasedAt = engine.PodBound, time.Time{}, h.ReleasedAt
+	pod := engine.Pod{ID: h.standIn, Group: r.group.ID, Created: h.hold.Terms.Since, Node: d.nodes.names[h.node], Phase: engine.PodGated, HoldUntil: h.hold.Terms.Until}
+	if h.hold.Facts.PrePull != pullfirst.InQueue {
+		pod.Phase, pod.HoldUntil, pod.ReleasedAt = engine.PodBound, time.Time{}, h.releasedAt
 		pod = intake.Brings(pod, r.group.Images, func(image core.Image) bool { return d.hasPulled(h, image) })
 		r.changed = append(r.changed, h)
 	}
 	d.nodeNews = append(d.nodeNews, engine.Event{Pod: &pod})
 	if pod.Phase == engine.PodPulled {
-		h.Pull = pullfirst.Done
+		h.hold.Facts.PrePull = pullfirst.Succeeded
 		d.dropStandIn(h)
 	}
 }
@@ -95,12 +99,12 @@ func (d *deletions) dropStandIn(h *heldDeletion) {
 	if h.standIn == "" {
 		return
 	}
-	if h.Pull == pullfirst.Skipped { // it has sent no request, so its unit is free again
+	if h.hold.Facts.PrePull == pullfirst.Skipped { // it has sent no request, so its unit is free again
 		d.nodeNews = append(d.nodeNews, engine.Event{Withdrawn: h.standIn})
 	}
 	d.nodeNews = append(d.nodeNews, engine.Event{PodGone: h.standIn})
 	h.standIn = ""
-	if h.Pull == pullfirst.Queued {
+	if h.hold.Facts.PrePull == pullfirst.InQueue {
 		d.lineOf(h).gated--
 	}
 	r := h.rollout
@@ -119,10 +123,13 @@ func (d *deletions) ofStandIn(name core.PodID) *heldDeletion {
 func (d *deletions) release(h *heldDeletion, r engine.Release, decision string) time.Duration {
 	d.tell(engine.Event{Released: new(r.Booking(h.standIn, decision))})
 	d.lineOf(h).gated--
-	h.Pull, h.ReleasedAt = pullfirst.Running, d.now()
-	h.rollout.active = append(h.rollout.active, h)
+	h.hold.Facts.PrePull = pullfirst.Running
+	h.releasedAt = d.now()
+	if !h.retries {
+		h.rollout.active = append(h.rollout.active, h)
+	}
 	if r.ReservesOnly && !h.rollout.needsProof() {
-		h.Pull = pullfirst.Skipped
+		h.hold.Facts.PrePull = pullfirst.Skipped
 		h.rollout.changed = append(h.rollout.changed, h)
 		h.rollout.recheckAt = d.now()
 		return d.world.Now()
@@ -136,7 +143,7 @@ func (r *heldRollout) needsProof() bool {
 	var rule pullfirst.Rollout
 	for _, h := range r.active {
 		if !h.isOver() {
-			rule.Holds = append(rule.Holds, h.Hold)
+			rule.Holds = append(rule.Holds, h.hold)
 		}
 	}
 	return rule.NeedsProof()
@@ -145,7 +152,7 @@ func (r *heldRollout) needsProof() bool {
 // pulling returns the deletion that waits for a pre-pull pod, or nil if none does any more.
 func (d *deletions) pulling(puller model.PodID) *heldDeletion {
 	kept := d.world.PullsFor(puller)
-	if h := d.byPod[kept]; h != nil && h.standIn != "" && d.world.Puller(kept) == puller {
+	if h := d.byPod[kept]; h != nil && h.standIn != "" && h.hold.Facts.PrePull != pullfirst.InQueue && d.world.Puller(kept) == puller {
 		return h
 	}
 	return nil
@@ -157,12 +164,12 @@ func (d *deletions) showFailure(h *heldDeletion, image model.ImageID, failure *e
 	if failure != nil {
 		h.failures = append(h.failures, *failure)
 	}
-	before := h.Pull
-	h.Pull = pullfirst.Running
+	before := h.hold.Facts.PrePull
+	h.hold.Facts.PrePull = pullfirst.Running
 	for _, f := range h.failures {
-		h.Pull = h.Pull.After(f.Class)
+		h.hold.Facts.PrePull = h.hold.Facts.PrePull.After(f.Class)
 	}
-	if h.Pull != before {
+	if h.hold.Facts.PrePull != before {
 		h.rollout.changed = append(h.rollout.changed, h)
 	}
 }
@@ -183,7 +190,7 @@ func (d *deletions) tellAgain() {
 	}
 	for _, id := range slices.Sorted(maps.Keys(d.byPod)) {
 		h := d.byPod[id]
-		if h.standIn == "" || h.Pull == pullfirst.Skipped { // no pod shows that reservation
+		if h.standIn == "" || h.hold.Facts.PrePull == pullfirst.Skipped { // no pod shows that reservation
 			continue
 		}
 		h.failures = slices.DeleteFunc(h.failures, func(f engine.PullFailed) bool { return d.hasPulled(h, f.Image) })

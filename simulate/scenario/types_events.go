@@ -110,6 +110,8 @@ type Fault struct {
 	Quota *QuotaFault `json:"quota,omitempty"`
 	// Outage makes a registry fail or respond slowly.
 	Outage *Outage `json:"outage,omitempty"`
+	// ImageFailure makes every pull of one image fail, although its registry is up.
+	ImageFailure *ImageFailure `json:"imageFailure,omitempty"`
 	// MirrorLoss takes a mirror down, so that nodes pull directly from the registry.
 	MirrorLoss *MirrorLoss `json:"mirrorLoss,omitempty"`
 	// NATCollapse reroutes the nodes of one or more egress groups through another egress group.
@@ -152,6 +154,24 @@ type Outage struct {
 	// Factor is how many times longer every response and download takes in Slow mode.
 	Factor float64 `json:"factor,omitempty" want:"1..1000000" for:"Slow"`
 }
+
+// ImageFailure is an image that its registry does not serve to nodes. Nodes and mirrors keep their copies.
+type ImageFailure struct {
+	// Image is the name of the image.
+	Image string `json:"image" of:"images"`
+	// Mode is how pulls fail: Missing (404, as for a wrong tag in a public repository) or Denied (403, as for an expired pull
+	// secret). Pace's probes can detect a missing image, but not a denied pull.
+	Mode ImageFailureMode `json:"mode" want:"Missing, Denied"`
+}
+
+// ImageFailureMode is how the pulls of an image fail.
+type ImageFailureMode string
+
+// The modes of an [ImageFailure].
+const (
+	ImageMissing ImageFailureMode = "Missing"
+	PullDenied   ImageFailureMode = "Denied"
+)
 
 type MirrorLoss struct {
 	// Mirror is the name of the mirror.

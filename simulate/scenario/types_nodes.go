@@ -359,3 +359,16 @@ type CanaryScale struct {
 // TrafficRouting means that a router splits the traffic of a Rollout. Canary pods are added on top of the old pods,
 // which are removed 30 s after the last step.
 type TrafficRouting struct{}
+
+// DeletesFirst reports whether a rollout of that many replicas deletes each pod before its replacement runs.
+func (w *Workload) DeletesFirst(replicas int) bool {
+	switch w.Kind {
+	case StatefulSet:
+		return true
+	case DaemonSet:
+		return w.Strategy.MaxSurge.Number == 0
+	case Deployment:
+		return w.Strategy.MaxSurge.Number == 0 || replicas > 0 && w.Strategy.MaxUnavailable.Of(replicas) >= replicas
+	}
+	return false
+}

@@ -26,6 +26,9 @@ const (
 	registryDown hardship = "down"  // for 45 minutes, from a minute before the first hour
 	largeImages  hardship = "large" // 1 to 4 GB on links of 500 Mbit/s
 	noHardship   hardship = "calm"
+	// These two are played on the calm days. They last for 30 minutes from each release.
+	missingImages hardship = "missing"
+	deniedPulls   hardship = "denied"
 )
 
 // outageWorkload is a workload of such a day.
@@ -127,7 +130,14 @@ func (d outageDay) scenario(policy string) string {
 		workloads = append(workloads, fmt.Sprintf("{name: %s, namespace: t%d, %s}", w.name, i%4, w.fields))
 	}
 	for _, w := range slices.SortedStableFunc(slices.Values(d.workloads), func(a, b outageWorkload) int { return cmp.Compare(a.changesAt, b.changesAt) }) {
-		if w.changesAt > 0 {
+		switch mode := map[hardship]string{missingImages: "Missing", deniedPulls: "Denied"}[d.hardship]; {
+		case w.changesAt == 0:
+		case mode != "":
+			next := w.name + "-next"
+			images = append(images, fmt.Sprintf("{name: %[1]s, layers: [{digest: %[1]s, size: %[2]dMB}]}", next, w.megabytes))
+			timeline = append(timeline, fmt.Sprintf("{at: %ds, setImage: {workload: %s, image: %s}}", w.changesAt, w.name, next))
+			d.faults += fmt.Sprintf("{at: 0s, for: %ds, imageFailure: {image: %s, mode: %s}}, ", w.changesAt+1800, next, mode)
+		default:
 			timeline = append(timeline, fmt.Sprintf("{at: %ds, setImage: {workload: %s}}", w.changesAt, w.name))
 		}
 	}
@@ -159,10 +169,23 @@ spec:
 
 func (s settings) outageDay(ctx context.Context, seed int) (outageResult, error) {
 	d := newOutageDay(seed, s.drains)
-	text := d.scenario(s.policy)
-	if err := s.keepScenario(seed, text); err != nil {
+	if err := s.keepScenario(seed, d.scenario(s.policy)); err != nil {
 		return outageResult{}, err
 	}
+	return d.play(ctx, s.policy)
+}
+
+// brokenReleases returns a function that plays a calm day with releases whose images cannot be pulled at first.
+func (s settings) brokenReleases(h hardship) func(context.Context, int) (outageResult, error) {
+	return func(ctx context.Context, seed int) (outageResult, error) {
+		d := newOutageDay(seed, false)
+		d.hardship = h
+		return d.play(ctx, s.policy)
+	}
+}
+
+func (d outageDay) play(ctx context.Context, policy string) (outageResult, error) {
+	text := d.scenario(policy)
 	day, harms, err := findHarms(func(draw int) (outageResult, error) { return d.compare(ctx, text, draw) })
 	day.harms = harms
 	return day, err
@@ -174,6 +197,7 @@ func (d outageDay) compare(ctx context.Context, text string, draw int) (outageRe
 		return outageResult{}, err
 	}
 	policy := spec.Spec.Policies[1].Pace.Policy
+	policy.PullFirst = cmp.Or(policy.PullFirst, v1alpha1.InstalledPullFirst())
 	when := policy.PullFirstFor(nil)
 	if d.drains {
 		when, _ = policy.DrainsFor(nil)
@@ -186,6 +210,12 @@ func (d outageDay) compare(ctx context.Context, text string, draw int) (outageRe
 
 func (s settings) runOutages(ctx context.Context, seeds []int) error {
 	days, failed := simulateAll(ctx, seeds, s.verbose, s.outageDay)
+	calm := slices.DeleteFunc(slices.Clone(seeds), func(seed int) bool { return s.drains || newOutageDay(seed, false).hardship != noHardship })
+	for _, h := range []hardship{missingImages, deniedPulls} {
+		moreDays, moreFailed := simulateAll(ctx, calm, s.verbose, s.brokenReleases(h))
+		days = append(days, moreDays...)
+		failed += moreFailed
+	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}

@@ -78,13 +78,13 @@ func (r outageResult) shownHarms() []harm {
 }
 
 func (r outageResult) String() string {
-	return fmt.Sprintf("%4d  %-5s  %8.0f s -> %6.0f s   %8.0f s -> %6.0f s   %8d -> %d", r.seed, r.hardship,
+	return fmt.Sprintf("%4d  %-7s  %8.0f s -> %6.0f s   %8.0f s -> %6.0f s   %8d -> %d", r.seed, r.hardship,
 		r.alone.down, r.paced.down, r.alone.done, r.paced.done, r.alone.refused, r.paced.refused)
 }
 
 // outageTable lists the days with the most downtime with Pace.
 func outageTable(days []outageResult, rows uint) string {
-	out := "seed  day        down: alone -> paced    done: alone -> paced   429s alone -> paced\n"
+	out := "seed  day          down: alone -> paced    done: alone -> paced   429s alone -> paced\n"
 	days = slices.SortedStableFunc(slices.Values(days), func(a, b outageResult) int { return cmp.Compare(b.paced.down, a.paced.down) })
 	for _, day := range days[:min(rows, uint(len(days)))] {
 		out += day.String() + "\n"
@@ -102,7 +102,7 @@ type outageSum struct {
 }
 
 func sumOutages(days []outageResult) (sums []outageSum) {
-	for _, h := range []hardship{shortQuota, registryDown, largeImages, noHardship} {
+	for _, h := range []hardship{shortQuota, registryDown, missingImages, deniedPulls, largeImages, noHardship} {
 		sum := outageSum{hardship: h}
 		for _, day := range days {
 			if day.hardship == h {
@@ -135,7 +135,7 @@ func share(paced, alone float64) float64 {
 }
 
 func (s outageSum) String() string {
-	return fmt.Sprintf("outages %-5s days=%d down=%.3f missing=%.3f done=%.2f refused=%.2f later=%d outages_alone=%d outages=%d", s.hardship, s.days,
+	return fmt.Sprintf("outages %-7s days=%d down=%.3f missing=%.3f done=%.2f refused=%.2f later=%d outages_alone=%d outages=%d", s.hardship, s.days,
 		share(s.paced.down, s.alone.down), share(s.paced.missing, s.alone.missing), share(s.paced.done, s.alone.done),
 		share(float64(s.paced.refused), float64(s.alone.refused)), len(s.later), s.alone.outages, s.paced.outages)
 }
@@ -154,7 +154,7 @@ func (s outageSum) brokenPromises() (broken []string) {
 	case s.hardship == shortQuota:
 		check("the downtime", s.paced.down, s.alone.down, maxQuotaDown)
 		check("what DaemonSets lack", s.paced.missing, s.alone.missing, maxQuotaMissing)
-	case s.hardship == registryDown:
+	case s.hardship == registryDown, s.hardship == missingImages, s.hardship == deniedPulls && s.always:
 		check("the downtime", s.paced.down, s.alone.down, maxOutageDown)
 		check("what DaemonSets lack", s.paced.missing, s.alone.missing, maxOutageMissing)
 	case s.hardship == largeImages && s.always:

@@ -34,11 +34,7 @@ func TestABrokenPromiseOfOutagesIsSaid(t *testing.T) {
 func TestServicesStayUpOnTheFirstDaysOfOutages(t *testing.T) {
 	t.Parallel()
 	for seed := 1; seed <= 4; seed++ {
-		s := settings{}
-		if newOutageDay(seed, false).hardship == largeImages {
-			s.policy = "pullFirst: {rollouts: Always}"
-		}
-		day, err := s.outageDay(t.Context(), seed)
+		day, err := settings{}.outageDay(t.Context(), seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,6 +43,30 @@ func TestServicesStayUpOnTheFirstDaysOfOutages(t *testing.T) {
 		}
 		for _, broken := range sumOutages(slices.Repeat([]outageResult{day}, minOutageDays))[0].brokenPromises() {
 			t.Errorf("%s: %s", day, broken)
+		}
+	}
+}
+
+// Day 4 is calm. A probe has no credentials, so only the node's own pull shows a denial.
+func TestServicesStayUpThroughBrokenReleases(t *testing.T) {
+	t.Parallel()
+	const whenAtRisk = "pullFirst: {rollouts: WhenAtRisk}"
+	for _, tc := range []struct {
+		hardship hardship
+		policy   string
+		staysUp  bool
+	}{
+		{hardship: missingImages, staysUp: true},
+		{hardship: deniedPulls, staysUp: true},
+		{hardship: missingImages, policy: whenAtRisk, staysUp: true},
+		{hardship: deniedPulls, policy: whenAtRisk},
+	} {
+		day, err := settings{policy: tc.policy}.brokenReleases(tc.hardship)(t.Context(), 4)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if day.alone.outages == 0 || (day.paced.outages == 0) != tc.staysUp || len(day.harms) > 0 {
+			t.Errorf("%+v: %d outages without Pace and %d with it: %s", tc, day.alone.outages, day.paced.outages, day)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/simulate/model"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -30,8 +31,8 @@ func allWorlds() (all []generated) {
 	return all
 }
 
-// run simulates a scenario beside a cluster. distort may be nil.
-func run(t *testing.T, yaml string, distort func(*engine.Event)) *findings {
+// prepare returns the simulator's controller for a scenario, and the same rules for a tracker.
+func prepare(t *testing.T, yaml string) (model.Pacer, *scenario.Spec, *kube.Rules) {
 	t.Helper()
 	s, err := scenario.Decode([]byte(yaml))
 	if err != nil {
@@ -45,8 +46,15 @@ func run(t *testing.T, yaml string, distort func(*engine.Event)) *findings {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return pacer, &s.Spec, rules
+}
+
+// run simulates a scenario beside a cluster. distort may be nil.
+func run(t *testing.T, yaml string, distort func(*engine.Event)) *findings {
+	t.Helper()
+	pacer, spec, rules := prepare(t, yaml)
 	watched := &watchedPacer{controller: pacer.(simulatedController), rules: rules, findings: newFindings(acceptedDifferences()), distort: distort}
-	outcome := model.Run(&s.Spec, 0, watched)
+	outcome := model.Run(spec, 0, watched)
 	watched.laws.checkOutcome(outcome)
 	return watched.findings
 }

@@ -205,6 +205,13 @@ func podObject(w *model.World, id model.PodID) *corev1.Pod {
 		out.OwnerReferences = controlledBy("Job", workload.Name)
 		return out
 	}
+	if workload.Kind == scenario.StatefulSet {
+		out.Name = fmt.Sprint(workload.Name, "-", id)
+		out.OwnerReferences = controlledBy("StatefulSet", workload.Name)
+		out.OwnerReferences[0].APIVersion = appsv1.SchemeGroupVersion.String()
+		out.Labels[appsv1.StatefulSetRevisionLabel] = templateHash(pod.Revision)
+		return out
+	}
 	out.OwnerReferences = controlledBy("ReplicaSet", replicaSetName(workload, pod.Revision))
 	out.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = templateHash(pod.Revision)
 	return out

@@ -176,6 +176,10 @@ func pullError(image string, e model.Event) string {
 		return failed + "unexpected status from GET request to " + url + ": 429 Too Many Requests\ntoomanyrequests: You have reached your pull rate limit"
 	case model.Unavailable:
 		return failed + "unexpected status from GET request to " + url + ": 503 Service Unavailable"
+	case model.NotFound:
+		return failed + "failed to resolve image: " + image + ": not found"
+	case model.Denied:
+		return failed + "unexpected status from HEAD request to " + url + ": 403 Forbidden"
 	case model.TimedOut:
 		return failed + fmt.Sprintf("failed to do request: Get %q: dial tcp 192.0.2.1:443: i/o timeout", url)
 	case model.WasReset:

@@ -5,4 +5,4 @@ metadata:
 spec:
   mode: Shadow
   placement: {spareCopies: true, rebalance: true}
-  pullFirst: {rollouts: WhenAtRisk}
+  pullFirst: {rollouts: Always}

@@ -19,7 +19,7 @@ spec:
         policy:
           mode: Shadow
           # With Argo CD, the chart cannot see whether the policy is new, so it sets this only on request.
-          pullFirst: {rollouts: WhenAtRisk}
+          pullFirst: {rollouts: Always}
         # Argo CD renders every sync as a new installation, so state whether Pace may create PullBudgets.
         registries: true
         # Set this to true if Argo Rollouts is installed.

@@ -213,6 +213,18 @@ stories:
         {namespace: shop, kind: Pod, workload: debug}]
       PaceHoldingPod: [{namespace: shop, pod: web-1}, {namespace: ci, pod: build-1}, {namespace: shop, pod: debug}, {namespace: calm, pod: pre-pull-1}]
     40m: {}
+- name: a held rollout inhibits the alerts about itself and its pre-pull pod
+  interval: 1m
+  only: [PaceHolding, PaceHoldingPod]
+  series:
+  - {series: 'pullpace_workload_rollout_held{namespace="shop",kind="StatefulSet",workload="db",pod="pacer-1"}', values: '1x20 stale _x20'}
+  - {series: 'kube_pod_owner{namespace="shop",pod="pre-pull-db-0-1",owner_kind="Pod",owner_is_controller="true"}', values: '1x20 stale _x20'}
+  - {series: 'kube_pod_owner{namespace="shop",pod="executor-1",owner_kind="Pod",owner_is_controller="true"}', values: '1x40'}
+  at:
+    19m:
+      PaceHolding: [{namespace: shop, kind: StatefulSet, workload: db, statefulset: db}]
+      PaceHoldingPod: [{namespace: shop, pod: pre-pull-db-0-1}]
+    30m: {}
 - name: nobody calls the webhook
   interval: 1m
   only: [PaceGateInactive]

@@ -25,7 +25,7 @@ func Defaults() []Default {
 		{"maxHold", "24h (class ci: 2m)"},
 		{"maxGatedPerNamespace", "10000"},
 		{"deleteFirst", "SurgeOnly (or Pause, Never)"},
-		{"pullFirst", "rollouts WhenAtRisk if created by install or in a scenario; Never if written by hand (or Always); drains Never, maxDrainHold 10m"},
+		{"pullFirst", "rollouts Always if created by install or in a scenario; Never if written by hand (or WhenAtRisk); drains Never, maxDrainHold 10m"},
 		{"placement", "follow Auto (pods share nodes that have their image if that saves a wait; or Never), minNodes 3"},
 		{"waves", "by Node, size 0 (the quota decides), canary 0"},
 		{"nodes", "hold false, size 0, maxHold 10m"},

@@ -16,7 +16,7 @@ const (
 	// DeletionPulling says that a node pulls the replacement's images, or has them and waits for the nodes of other pods.
 	DeletionPulling DeletionState = "Pulling"
 	// DeletionFailing says that a node fails to pull an image of the replacement, and not because of a rate limit. The hold has no
-	// deadline meanwhile, unless it is that of a drain.
+	// deadline meanwhile, unless [DeletionMark.Expires].
 	DeletionFailing DeletionState = "Failing"
 	// DeletionReleased says that the deletion passes.
 	DeletionReleased DeletionState = "Released"
@@ -35,13 +35,13 @@ type DeletionMark struct {
 	State DeletionState `json:"state"`
 	// Risk says why the webhook held the deletion, such as QuotaShort.
 	Risk string `json:"risk,omitempty"`
-	// Images are those of the replacement, if admission webhooks make them differ from its template's.
+	// Images are in the marks of earlier versions. The controller asks the API server for the images instead.
 	Images []AdmittedImage `json:"images,omitempty"`
 	// Node pulls for the replacement. It is empty until the controller has chosen one.
 	Node string `json:"node,omitempty"`
-	// Failure is the pull that fails there. Only the mark of an eviction has it.
+	// Failure is the pull that fails there.
 	Failure FailedPull `json:"failure,omitzero"`
-	// Reason says why the deletion was released.
+	// Reason says why the deletion was released. In the state Failing, it is NotPrePulled or empty.
 	Reason string `json:"reason,omitempty"`
 	// WokenAt is when the controller last changed the mark so that the pod's owner tries the deletion again.
 	WokenAt time.Time `json:"wokenAt,omitzero"`
@@ -55,11 +55,19 @@ type FailedPull struct {
 	Class string `json:"class"`
 }
 
-// DrainRevision is the revision in the mark of a pod whose eviction is held. Its replacement is like the pod itself.
+// DrainRevision is the revision in the mark of a pod whose eviction is held.
 const DrainRevision = "drain"
 
 // Drains reports whether the mark is that of a held eviction.
 func (m DeletionMark) Drains() bool { return m.Revision == DrainRevision }
+
+// NotPrePulled is the Reason of a failing hold that has no pre-pull pod, and rests on a probe or on an earlier failure.
+const NotPrePulled = "NotPrePulled"
+
+// Expires reports whether the deadline of the hold applies. Only the failing pre-pull of a rollout suspends it.
+func (m DeletionMark) Expires() bool {
+	return m.State != DeletionFailing || m.Drains() || m.Reason == NotPrePulled
+}
 
 // AdmittedImage is an image of a pod after admission.
 //

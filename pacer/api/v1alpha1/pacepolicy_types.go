@@ -71,19 +71,19 @@ const (
 	PullFirstNever PullFirstWhen = "Never"
 	// PullFirstWhenAtRisk holds a deletion if the replacement's pull is expected to fail or to wait.
 	PullFirstWhenAtRisk PullFirstWhen = "WhenAtRisk"
-	// PullFirstAlways holds a deletion whenever the replacement would have to download an image.
+	// PullFirstAlways holds a deletion whenever the replacement would ask a registry.
 	PullFirstAlways PullFirstWhen = "Always"
 )
 
 // PullFirst configures when a running pod is kept until the images of its replacement are pulled.
 type PullFirst struct {
 	// Rollouts applies to rollouts that delete a pod before they start its replacement: those of
-	// StatefulSets, of DaemonSets, and of Deployments with strategy Recreate or maxSurge 0. With
-	// WhenAtRisk, Pace holds the deletion if the quota is short, the registry fails or the image is
-	// missing, and pre-pulls meanwhile. With Always, Pace also does so when nothing is short, which
-	// takes the download out of the downtime. Defaults to Never. `kubectl pace install` and the Helm
-	// chart create their policy with WhenAtRisk. The annotation pullpace.dev/pull-first on a workload
-	// overrides this field.
+	// StatefulSets, of DaemonSets, and of Deployments with strategy Recreate, with maxSurge 0, or whose
+	// maxUnavailable lets all pods go. With Always, Pace holds the deletion until the replacement's
+	// node has pulled the images. With WhenAtRisk, Pace pre-pulls only if the quota is short, or if a
+	// probe shows that the registry fails or the image is missing. Defaults to Never. `kubectl pace
+	// install` and the Helm chart create their policy with Always. The annotation
+	// pullpace.dev/pull-first on a workload overrides this field.
 	Rollouts PullFirstWhen `json:"rollouts,omitempty"`
 	// Drains applies to evictions from a node that is being drained, for example by kubectl drain,
 	// Karpenter or a managed upgrade. With WhenAtRisk, Pace denies the eviction of a Ready pod if the

@@ -156,7 +156,7 @@ func InstalledNodes() *Nodes { return &Nodes{Hold: true} }
 func InstalledPlacement() *Placement { return &Placement{SpareCopies: true, Rebalance: true} }
 
 // InstalledPullFirst returns the setting of a new installation. In a policy without this field, no deletion is held.
-func InstalledPullFirst() *PullFirst { return &PullFirst{Rollouts: PullFirstWhenAtRisk} }
+func InstalledPullFirst() *PullFirst { return &PullFirst{Rollouts: PullFirstAlways} }
 
 // PullFirstFor returns the setting for the rollouts of a workload with these annotations. The annotation's case does not matter,
 // and a value that is no setting is ignored.

@@ -100,7 +100,7 @@ func (r Reasons) deletionOf(pods []*corev1.Pod, failures map[types.UID]kube.Pull
 	case state == v1alpha1.DeletionQueued:
 		hold.Pods = d.Queued
 		hold = r.WithFigures(r.update(hold, &first.Spec))
-	case state == v1alpha1.DeletionFailing && !mark.Drains():
+	case !mark.Expires():
 		d.Until = time.Time{}
 	}
 	d.Namespace, d.Workload = hold.Namespace, hold.Workload

@@ -92,6 +92,7 @@ spec:
   faults:
   - {at: 1m, for: 5m, quota: {registry: my-hub, limiter: 0, limit: 10}}
   - {at: 1m, outage: {registry: my-hub, mode: Slow, factor: 10}}
+  - {at: 1m, for: 1m, imageFailure: {image: my-image, mode: Denied}}
   - {at: 1m, mirrorLoss: {mirror: my-cache}}
   - {at: 1m, natCollapse: {from: [my-other-nat], to: my-nat}}
   - {at: 1m, cachePurge: {pool: my-pool, fraction: 0.5}}

@@ -34,9 +34,8 @@ func (r *release) checkNoRestarts(ctx context.Context) error {
 	return err
 }
 
-func alwaysPullFirst() stage.Options {
-	o := ampleQuota()
-	o.Policy = &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, PullFirst: &v1alpha1.PullFirst{Rollouts: v1alpha1.PullFirstAlways}}
+func whenAtRisk(o stage.Options) stage.Options {
+	o.Policy = &v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, PullFirst: &v1alpha1.PullFirst{Rollouts: v1alpha1.PullFirstWhenAtRisk}}
 	return o
 }
 

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -31,6 +32,8 @@ const (
 	// The stage's registry has newTag for every service, and missingTag for none.
 	newTag     = "2"
 	missingTag = "mistyped"
+	// oldTag is for cases whose old pods pull from the stage's registry too.
+	oldTag = "1"
 )
 
 // A release is the chart, installed on a stage.
@@ -39,7 +42,9 @@ type release struct {
 	services []service
 	// pullSecret logs in to the stage's registry, which has the new images.
 	pullSecret string
-	report     *suite.Report
+	// flags are added to every Helm command from now on.
+	flags  []string
+	report *suite.Report
 
 	recorder *recorder
 	// began is when the upgrade began.
@@ -52,17 +57,25 @@ func install(ctx context.Context, s *stage.Stage, services ...service) (*release
 	return r, r.install(ctx)
 }
 
-func (r *release) install(ctx context.Context) (err error) {
+func (r *release) install(ctx context.Context) error {
+	if err := r.create(ctx); err != nil {
+		return err
+	}
+	return recordOnceReady(ctx, r)
+}
+
+// create installs the chart, and does not wait.
+func (r *release) create(ctx context.Context) error {
 	if err := r.Push(ctx, oldImage); err != nil {
 		return err
 	}
 	if err := errors.Join(push(newTag)(ctx, r), r.adoptVolumes()); err != nil {
 		return err
 	}
-	if err := r.helm(ctx, "install", "--wait"); err != nil {
-		return err
-	}
-	// Helm 3 does not wait for all pods of a rolling update.
+	return r.helm(ctx, "install")
+}
+
+func recordOnceReady(ctx context.Context, r *release) (err error) {
 	for _, s := range r.services {
 		if err := r.Kubectl(ctx, "rollout", "status", s.String(), "-n", r.Name).Tells(0); err != nil {
 			return err
@@ -80,10 +93,10 @@ func (r *release) adoptVolumes() (err error) {
 	return err
 }
 
-// upgrade changes the image of every service.
+// upgrade replaces the pods of every service, even if the tag is the same.
 func (r *release) upgrade(ctx context.Context, tag string, flags ...string) error {
 	r.began = time.Now()
-	return r.helm(ctx, "upgrade", append(flags, "--set-string", "tag="+tag)...)
+	return r.helm(ctx, "upgrade", append(flags, "--set-string", "tag="+tag+",restart="+strconv.FormatInt(r.began.UnixNano(), 10))...)
 }
 
 // helm installs or upgrades the release.
@@ -97,7 +110,7 @@ func (r *release) helm(ctx context.Context, verb string, flags ...string) error 
 		return fmt.Errorf("writing the chart: %w", err)
 	}
 	args := []string{verb, releaseName, filepath.Join(dir, "chart"), "--namespace", r.Name, "--set", r.values()}
-	return r.Helm(ctx, slices.Concat(args, flags)...).Tells(0)
+	return r.Helm(ctx, slices.Concat(args, r.flags, flags)...).Tells(0)
 }
 
 func (r *release) values() string {

@@ -32,6 +32,15 @@ func ledger() service { return service{name: "ledger", kind: "deploy", pods: 2} 
 // worker is a Deployment with maxSurge 0.
 func worker() service { return service{name: "worker", kind: "deploy", pods: 1} }
 
+// gateway is a Deployment of one replica with maxSurge 1 and maxUnavailable 1.
+func gateway() service { return service{name: "gateway", kind: "deploy", pods: 1} }
+
+// shipper is a DaemonSet on one node.
+func shipper() service { return service{name: "shipper", kind: "ds", pods: 1} }
+
+// eachKind returns the smallest service for each strategy that deletes first.
+func eachKind() []service { return []service{shipper(), queue(), ledger(), worker(), gateway()} }
+
 func allServices() []service { return []service{agent(), db(), queue(), ledger(), worker()} }
 
 // oneOfEachController returns a service for each of the three controllers that delete pods.

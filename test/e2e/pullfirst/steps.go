@@ -6,7 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/registry"
@@ -37,6 +43,47 @@ func start(services ...service) step {
 	return func(ctx context.Context, r *release) error {
 		r.services = services
 		return r.install(ctx)
+	}
+}
+
+// startAtOldTag is start with images from the stage's registry.
+func startAtOldTag(services ...service) step {
+	return func(ctx context.Context, r *release) error {
+		r.services = services
+		return r.take(ctx, push(oldTag), set("tag="+oldTag), start(services...))
+	}
+}
+
+// set gives the chart a value from the next installation or upgrade on. REGISTRY stands for the stage's.
+func set(value string) step {
+	return func(_ context.Context, r *release) error {
+		r.flags = append(r.flags, "--set", r.expand(value))
+		return nil
+	}
+}
+
+func (r *release) expand(text string) string {
+	return strings.ReplaceAll(text, "REGISTRY", r.Host.Name())
+}
+
+// kubectl runs a command in the stage's namespace.
+func kubectl(args ...string) step {
+	return func(ctx context.Context, r *release) error {
+		all := []string{"-n", r.Name}
+		for _, arg := range args {
+			all = append(all, r.expand(arg))
+		}
+		return r.Kubectl(ctx, all...).Tells(0)
+	}
+}
+
+// pushImages stores images in the stage's registry.
+func pushImages(names ...string) step {
+	return func(ctx context.Context, r *release) (err error) {
+		for _, name := range names {
+			err = errors.Join(err, r.Push(ctx, r.Host.Name()+"/"+name))
+		}
+		return err
 	}
 }
 
@@ -93,6 +140,48 @@ func repairRegistry(_ context.Context, r *release) error {
 func staysUp(ctx context.Context, r *release) error {
 	_, err := r.awaitPodOfEach(ctx, "a replacement of each service to fail to pull", replacementFails)
 	return err
+}
+
+// staysUpFor is staysUp for the failure of a certain image.
+func staysUpFor(partOfImage string) step {
+	return func(ctx context.Context, r *release) error {
+		_, err := r.awaitPodOfEach(ctx, "each service to fail to pull "+partOfImage, func(p *corev1.Pod) bool {
+			mark, _ := gate.DeletionOf(p)
+			return replacementFails(p) && strings.Contains(mark.Failure.Image, partOfImage)
+		})
+		return err
+	}
+}
+
+// isDeniedAgain has each controller ask once more for the deletion of its kept pod.
+func isDeniedAgain(ctx context.Context, r *release) error {
+	kept, err := r.awaitPodOfEach(ctx, "a pod of each service to be kept", gate.Kept)
+	if err != nil {
+		return err
+	}
+	return r.provokeDenials(ctx, kept, int(time.Now().UnixNano()))
+}
+
+// within fails a step that takes longer.
+func within(limit time.Duration, do step) step {
+	return func(ctx context.Context, r *release) error {
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		return do(ctx, r)
+	}
+}
+
+// endsSoon is ends before any deadline of a hold could have helped.
+func endsSoon(ctx context.Context, r *release) error {
+	return within(pullfirst.TriesWithin, ends)(ctx, r)
+}
+
+// says waits for an Event in the stage's namespace.
+func says(reason string, words ...string) step {
+	return func(ctx context.Context, r *release) error {
+		_, err := r.awaitWords(ctx, words, "get", "events", "--field-selector=reason="+reason)
+		return err
+	}
 }
 
 // explainsFailure checks that Events and commands say that a service is held, and that an Event names the cause.

@@ -103,7 +103,7 @@ func compareWith(begin trouble) stage.Play {
 
 // measureCalm measures the rollout without trouble.
 func measureCalm(ctx context.Context, s *stage.Stage) (outcomes, error) {
-	calm, err := s.New(ctx, s.Name+"-calm", ampleQuota())
+	calm, err := s.New(ctx, s.Name+"-calm", whenAtRisk(ampleQuota()))
 	if err != nil {
 		return nil, err
 	}

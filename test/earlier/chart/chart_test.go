@@ -88,10 +88,10 @@ type effect struct {
 }
 
 // excused reports whether today's chart may differ from that of a commit in a fact, because the recorded commits
-// disagree about it and only one can be followed.
+// disagree about it and only one can be followed. No input sets pullFirst, whose default in a new installation is now Always.
 func excused(commit, input, fact string) bool {
 	if !strings.Contains(input, "--is-upgrade") {
-		return false
+		return strings.HasSuffix(fact, `.spec.pullFirst.rollouts="WhenAtRisk"`)
 	}
 	switch commit {
 	case "0996a1be": // an upgrade leaves the namespace alone, and Helm keeps it
@@ -103,11 +103,18 @@ func excused(commit, input, fact string) bool {
 	return false
 }
 
-// isSharedWithFailsafe reports whether a fact is the one permission that was added since: the failsafe's, to delete a gated
+// isSharedWithFailsafe reports whether a fact is a permission that was added since: the failsafe's, to delete a gated
 // pod whose release is rejected. Only values that already let the controller evict and delete pods may grant it.
 func isSharedWithFailsafe(fact string, now sets.Set[string]) bool {
 	return fact == permissionFact+"ServiceAccount/pacer-failsafe may delete pods" &&
 		now.HasAll(permissionFact+"ServiceAccount/pacer may delete pods", permissionFact+"ServiceAccount/pacer may create pods/eviction")
+}
+
+// readsSelectors reports whether a fact is one of the permissions with which pre-pull pods avoid selectors. Only values that already let
+// the controller create pods may grant them.
+func readsSelectors(fact string, now sets.Set[string]) bool {
+	const may = permissionFact + "ServiceAccount/pacer may "
+	return (fact == may+"list services" || fact == may+"list poddisruptionbudgets.policy") && now.Has(may+"create pods")
 }
 
 func TestEarlierValuesGiveWhatTheyGave(t *testing.T) {
@@ -141,7 +148,7 @@ func TestEarlierValuesGiveWhatTheyGave(t *testing.T) {
 				}
 				recorded = true
 				for _, d := range differences(earlier.Defaults, effect, now, unconditional) {
-					if !excused(commit, input, d.fact) && !isSharedWithFailsafe(d.fact, now) {
+					if !excused(commit, input, d.fact) && !isSharedWithFailsafe(d.fact, now) && !readsSelectors(d.fact, now) {
 						t.Errorf("compared with %s, this %s: %s", commit, d.how, d.fact)
 					}
 				}

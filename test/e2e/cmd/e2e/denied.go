@@ -39,7 +39,8 @@ func writesOfPace(entries []cluster.AuditEntry) (writes int, denied []string) {
 		}
 		writes++
 		isMutated := strings.HasPrefix(cmp.Or(e.Object.Namespace, e.Object.Name), stage.Mutated)
-		if threats.DeniedByPace(e.Response.Message) && !isMutated {
+		isEcho := strings.Contains(e.Response.Message, "pace-admitted|") // this denial is the answer that Pace asked for
+		if threats.DeniedByPace(e.Response.Message) && !isMutated && !isEcho {
 			denied = append(denied, fmt.Sprintf("%s: %s in %q: %s", e.User.Username, e.Verb, e.Object.Namespace, e.Response.Message))
 		}
 	}

@@ -1,4 +1,4 @@
-# The workloads to install: agent, db, queue, ledger, worker.
+# The workloads to install: agent, shipper, db, queue, ledger, worker, gateway.
 services: []
 # The image of every workload, unless tag is set. Then each has its own: REGISTRY/NAME:TAG.
 image: ""
@@ -8,3 +8,8 @@ sidecar: ""
 pullSecret: ""
 # The nodes with the volumes of db, one for each of its pods.
 nodes: []
+# Further fields of every pod and of every container.
+pod: {}
+container: {}
+# Another value replaces the pods, and changes nothing else.
+restart: ""

@@ -6,19 +6,31 @@ selector:
   matchLabels: {app: {{ $name }}}
 template:
   metadata:
-    labels: {app: {{ $name }}}
+    labels: {app: {{ $name }}, team: shop, tier: backend}
+    annotations: {pace.test/restart: {{ quote $values.restart }}}
   spec:
+    {{- with $values.pod }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     {{- with $values.pullSecret }}
     imagePullSecrets: [{name: {{ . }}}]
     {{- end }}
     initContainers:
-    - {name: sidecar, image: {{ quote $values.sidecar }}, restartPolicy: Always}
+    - name: sidecar
+      image: {{ quote $values.sidecar }}
+      restartPolicy: Always
+      {{- with $values.container }}
+      {{- toYaml . | nindent 6 }}
+      {{- end }}
     containers:
     - name: app
       {{- if $values.tag }}
       image: {{ $values.registry }}/{{ $name }}:{{ $values.tag }}
       {{- else }}
       image: {{ $values.image }}
+      {{- end }}
+      {{- with $values.container }}
+      {{- toYaml . | nindent 6 }}
       {{- end }}
       volumeMounts:
       - {name: scratch, mountPath: /scratch}

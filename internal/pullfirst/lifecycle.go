@@ -1,0 +1,186 @@
+package pullfirst
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// Rollout is the holds of one workload that are not released.
+type Rollout struct {
+	Holds []Hold
+	// Together says that they end all at once, as those of a Deployment do: it starts no new pod while an old one is kept.
+	Together bool
+	// Unasked is how many more deletions its controller is about to ask for.
+	Unasked int
+	// Proven says that a node has pulled the images for an earlier hold.
+	Proven bool
+}
+
+// Next is the transition function of holds. It returns each hold in its next state. recheckAt is when a state may change without
+// new facts, or zero.
+func (r Rollout) Next(now time.Time) (holds []Hold, recheckAt time.Time) {
+	holds = make([]Hold, len(r.Holds))
+	shown := evidence{proven: r.Proven}
+	for i, h := range r.Holds {
+		holds[i] = h.observe(now)
+		shown.add(holds[i])
+	}
+	recheck := func(at time.Time) {
+		if at.After(now) {
+			recheckAt = quota.Earlier(recheckAt, at)
+		}
+	}
+	allEnd := true
+	var newest time.Time
+	for i := range holds {
+		h := holds[i].withDeadline(now, shown)
+		holds[i] = h
+		allEnd = allEnd && h.reasonToEnd(now, shown) != ""
+		newest = quota.Later(newest, h.Terms.Since)
+	}
+	if askedBy := newest.Add(AskedWithin); r.Together && r.Unasked > 0 && now.Before(askedBy) {
+		allEnd = false
+		recheck(askedBy)
+	}
+	for i, h := range holds {
+		if reason := h.reasonToEnd(now, shown); reason != "" && (!r.Together || allEnd || h.Facts.EndedAs != "") {
+			holds[i].state = Released
+			holds[i].reason = reason
+			continue
+		}
+		recheck(h.expiresAt())
+		recheck(h.timeoutAt())
+	}
+	return holds, recheckAt
+}
+
+// NeedsProof reports whether only a node's own pull can show that a replacement gets its images. No probe precedes a requested
+// pull, so its image may be gone.
+func (r Rollout) NeedsProof() bool {
+	return slices.ContainsFunc(r.Holds, func(h Hold) bool {
+		return h.state != Pulled && (h.hasFailed || h.doubt != "" || h.Terms.Risk == NodeFails || h.Terms.Risk == Requested)
+	})
+}
+
+// evidence is what the pre-pulls of a rollout show about its images.
+type evidence struct{ proven, failing, underWay bool }
+
+func (e *evidence) add(h Hold) {
+	e.proven = e.proven || h.state == Pulled
+	e.failing = e.failing || h.hasFailed && h.unprovenAt.IsZero()
+	e.underWay = e.underWay || h.state == Starting || h.state == Pulling
+}
+
+// observe returns the hold in the state that its own facts lead to.
+func (h Hold) observe(now time.Time) Hold {
+	if h.Facts.PrePull != h.seen || h.seenAt.IsZero() || h.state == Retrying {
+		h.seen = h.Facts.PrePull
+		h.seenAt = now
+	}
+	recovered := false
+	if h.Facts.Probed && h.Facts.Probe != QuotaShort { // a 429 says nothing about the image
+		recovered = h.doubt != "" && h.Facts.Probe == ""
+		h.doubt = h.Facts.Probe
+	}
+	h.hasFailed = h.seen == Failed || h.hasFailed && h.seen != Succeeded
+	h.state = h.stateAfter(now.Sub(h.seenAt), recovered)
+
+	// After a failure, attempts to create another pod must not postpone the deadline. Only one that pulls suspends it again.
+	nodeTries := slices.Contains([]PrePull{Running, RateLimited, Failed}, h.seen)
+	if h.state == Unproven {
+		h.unprovenAt = quota.Earlier(h.unprovenAt, now)
+	} else if nodeTries || !h.hasFailed {
+		h.unprovenAt = time.Time{}
+	}
+	return h
+}
+
+// stateAfter returns the state of a hold whose pre-pull has not changed for some time. recovered says that the registry has just
+// begun to serve the images.
+func (h Hold) stateAfter(unchanged time.Duration, recovered bool) State {
+	switch {
+	case h.seen == Unresolved && unchanged < TriesWithin:
+		return Resolving
+	case h.seen == InQueue:
+		return Queued
+	case h.seen == Created && unchanged < TriesWithin: // it may wait for what the old pod has, such as the node's last IP address
+		return Starting
+	case h.seen == Running:
+		return Pulling
+	case h.seen == RateLimited:
+		return Throttled
+	case h.seen == Failed && recovered:
+		return Retrying
+	case h.seen == Failed:
+		return Failing
+	case h.seen == Succeeded:
+		return Pulled
+	case h.seen == Skipped && h.hasFailed && unchanged >= ProbeEvery: // a ResourceQuota may still have counted the last pod
+		return Retrying
+	}
+	return Unproven
+}
+
+// withDeadline suspends the deadline while a pre-pull of the rollout fails. Afterwards, the hold has time for another attempt.
+//
+// Example: maxHold ended at 10:00, and the missing image is pushed at 15:00. A DaemonSet's other nodes then pull before their pods go.
+func (h Hold) withDeadline(now time.Time, shown evidence) Hold {
+	if h.blocked && !shown.failing && !h.Terms.Drain {
+		h.Terms.Until = quota.Later(h.Terms.Until, now.Add(TriesWithin))
+	}
+	h.blocked = shown.failing && !h.Terms.Drain
+	return h
+}
+
+// reasonToEnd returns why the hold could end now if it were alone, or nothing.
+func (h Hold) reasonToEnd(now time.Time, shown evidence) core.Reason {
+	expiresAt := h.expiresAt()
+	switch {
+	case h.Facts.EndedAs != "":
+		return h.Facts.EndedAs
+	case h.state == Pulled:
+		return core.Warm
+	case !expiresAt.IsZero() && !now.Before(expiresAt):
+		return core.HoldExpired
+	case h.seen == NoNode && (h.Terms.Drain || !h.mayFail(now, shown)):
+		return NoCapacity
+	case h.state == Unproven && !h.mayFail(now, shown):
+		return core.Budget
+	}
+	return ""
+}
+
+// mayFail reports whether something speaks against the images of an unproven hold, or may do so in a moment.
+func (h Hold) mayFail(now time.Time, shown evidence) bool {
+	awaitsProbe := !h.Facts.Probed && now.Before(h.timeoutAt())
+	awaitsOtherNode := shown.underWay && !shown.proven
+	nodeIsSuspect := h.Terms.Risk == NodeFails && h.seen == Created
+	return h.hasFailed || shown.failing || h.doubt != "" || nodeIsSuspect || awaitsProbe || awaitsOtherNode
+}
+
+// expiresAt returns when the hold expires in its state. It is zero if the hold is blocked, or must reach another state first.
+func (h Hold) expiresAt() time.Time {
+	switch {
+	case h.blocked:
+		return time.Time{}
+	case h.Terms.Drain, h.state == Throttled, !h.unprovenAt.IsZero():
+		return h.Terms.Until
+	case h.state == Pulling:
+		return quota.Later(h.Terms.Until, h.seenAt.Add(TriesWithin))
+	}
+	return time.Time{}
+}
+
+// timeoutAt returns when the hold stops waiting for its next fact, or zero.
+func (h Hold) timeoutAt() time.Time {
+	switch h.state {
+	case Resolving, Starting:
+		return h.seenAt.Add(TriesWithin)
+	case Unproven:
+		return quota.Later(h.seenAt, h.unprovenAt).Add(ProbeEvery)
+	}
+	return time.Time{}
+}

@@ -1,0 +1,87 @@
+package pullfirst
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Target is a node that could take the replacement of a pod, by the rules that the scheduler enforces.
+type Target struct {
+	// Own says that the old pod runs there.
+	Own bool
+	// Preference is how much the replacement prefers it, for example by node affinity.
+	Preference int
+	// Has says that it has the images, or pulls them for another pod of the workload.
+	Has bool
+	// Siblings counts the workload's other pods that run there, or will.
+	Siblings int
+	// Newer says that it [Succeeds] the drained node.
+	Newer bool
+	// Room is how many such pods it takes.
+	Room int
+}
+
+// Succeeds reports whether a node is of a later generation than the drained one, by when each was created. An upgrade drains the
+// nodes of the same generation next, so a pod that went there would pull twice.
+func Succeeds(created, drainedCreated time.Time) bool {
+	return created.Sub(drainedCreated) > time.Minute
+}
+
+// Move is the choice of a node for the replacement of a deleted or evicted pod.
+type Move struct {
+	Risk Risk
+	// Siblings counts the workload's other pods, wherever they are.
+	Siblings int
+	// Spreads says that the scheduler enforces an even spread of the pods over nodes.
+	Spreads bool
+	// Relocates says that the release changes where the pods prefer to run.
+	Relocates bool
+}
+
+// Stays reports whether a target is chosen whatever the others are, so that a caller need not list those. On the old pod's node,
+// the volumes and the spread of the workload stay as they are.
+func (m Move) Stays(t Target) bool { return t.Own && !m.Relocates }
+
+// Choose returns the index of the best target, or -1 if there is none. If the pod moves while pulls are at risk, a node that has the
+// images comes first, unless it would then run the whole workload. Otherwise the pods are spread as the scheduler would spread them.
+//
+// Example: a service has one pod on each of the nodes a and b, and the quota is spent. The pod of a waits for a pull on a third
+// node. On b it could start now, but the drain of b would then take both pods at once.
+func (m Move) Choose(targets []Target) int {
+	savesPulls := !slices.Contains([]Risk{Always, Requested, OtherNodesLack}, m.Risk) && !m.Spreads
+	gathers := func(t Target) bool { return m.Siblings > 0 && t.Siblings >= m.Siblings }
+	best := -1
+	for i, t := range targets {
+		if best < 0 {
+			best = i
+			continue
+		}
+		b := targets[best]
+		order := cmp.Or(
+			trueFirst(m.Stays(t), m.Stays(b)),
+			trueFirst(!gathers(t), !gathers(b)),
+			trueFirst(savesPulls && t.Has, savesPulls && b.Has),
+			cmp.Compare(b.Preference, t.Preference),
+			cmp.Compare(t.Siblings, b.Siblings),
+			trueFirst(t.Has, b.Has),
+			trueFirst(t.Own, b.Own),
+			trueFirst(t.Newer, b.Newer),
+			cmp.Compare(b.Room, t.Room),
+		)
+		if order < 0 {
+			best = i
+		}
+	}
+	return best
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}

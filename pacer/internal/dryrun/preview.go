@@ -1,0 +1,104 @@
+package dryrun
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/internal/pullpod"
+	"github.com/pullpace/pace/pacer/kube"
+)
+
+// Unfaithful says why a pre-pull pod that was admitted proves nothing.
+const Unfaithful = "admission gives the pre-pull pod other images, pull policies or pull secrets than the replacement"
+
+// Previewer answers the requests of the tracker. It is safe for concurrent use.
+type Previewer struct {
+	Client client.Client
+	// Live reads Services and PodDisruptionBudgets, which are in no cache.
+	Live client.Reader
+}
+
+// Preview returns an error only if asking again may help.
+func (p Previewer) Preview(ctx context.Context, request kube.PreviewRequest) (kube.Preview, error) {
+	preview := request.Guess()
+	if request.Written != nil {
+		pod, err := Admit(ctx, p.Client, request.Written)
+		switch {
+		case err == nil:
+			preview = kube.Preview{Pod: pod}
+		case !isRejection(err):
+			return kube.Preview{}, fmt.Errorf("creating a replacement as a dry run: %w", err)
+		case preview.Guessed:
+			preview.NoPrePull = "the dry run of the replacement was rejected: " + err.Error()
+			return preview, nil
+		}
+	}
+	if err := p.findForm(ctx, request, &preview); err != nil && !isRejection(err) {
+		return kube.Preview{}, fmt.Errorf("creating a pre-pull pod as a dry run: %w", err)
+	}
+	return preview, nil
+}
+
+// findForm gives a preview the plainest form in which its pre-pull pod is admitted and faithful.
+func (p Previewer) findForm(ctx context.Context, request kube.PreviewRequest, preview *kube.Preview) (err error) {
+	pod := request.PrePullPod(&preview.Pod.Spec)
+	if len(pod.Spec.Containers) == 0 {
+		return nil
+	}
+	for form := range p.forms(ctx, request) {
+		preview.Form = form
+		err = p.try(ctx, pod, request.Written, preview)
+		switch {
+		case preview.Verified:
+			preview.NoPrePull = ""
+			return nil
+		case err == nil:
+			preview.NoPrePull = Unfaithful
+		case !isRejection(err), strings.Contains(err.Error(), "exceeded quota"): // quotas come last, so all policies have passed
+			return err
+		}
+	}
+	return err
+}
+
+// try creates a pre-pull pod in the form of a preview as a dry run. If admission rewrites its images, it tries other spellings.
+func (p Previewer) try(ctx context.Context, pod, written *corev1.Pod, preview *kube.Preview) error {
+	admit := func() (*corev1.Pod, error) {
+		admitted, err := pullpod.CreateUrgent(ctx, client.NewDryRunClient(p.Client), preview.Form.Apply(pod))
+		preview.Verified = err == nil && kube.PullsAlike(&admitted.Spec, &preview.Pod.Spec)
+		return admitted, err
+	}
+	admitted, err := admit()
+	if err != nil || preview.Verified {
+		return err
+	}
+	guessed := spellingsBeforeRewrite(pod, admitted)
+	for _, images := range []map[string]string{guessed, withTemplateSpellings(guessed, written, preview.Pod)} {
+		if len(images) > 0 && !preview.Verified {
+			preview.Form.Images = images
+			_, err = admit()
+		}
+	}
+	return err
+}
+
+// forms yields the forms to try. Most namespaces accept the first, so nothing is read for that.
+func (p Previewer) forms(ctx context.Context, request kube.PreviewRequest) iter.Seq[pullpod.Form] {
+	return func(yield func(pullpod.Form) bool) {
+		if !yield(pullpod.Form{}) {
+			return
+		}
+		for _, podLabels := range p.safeLabels(ctx, request) {
+			for _, scheduled := range []bool{false, true} {
+				if !yield(pullpod.Form{Conforms: true, Labels: podLabels, Scheduled: scheduled}) {
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,84 @@
+package kube
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
+)
+
+// listMarks lists the pods of a workload whose marks are out of date, and its failure if it has one.
+func listMarks(now time.Time, key heldKey, rollout *heldRollout, marked map[core.PodID]*markedPod, out *Deletions) {
+	failure, fails := firstFailure(key, rollout)
+	if fails {
+		out.Failing = append(out.Failing, failure)
+	}
+	for id, d := range inOrder(rollout.deletions) {
+		p := marked[id]
+		if p == nil || p.terminating {
+			continue
+		}
+		next := MarkChange{Mark: nextMark(now, key, d, p.mark), Failure: failure, Until: d.hold.Terms.Until}
+		if d.fails() {
+			next.Failure = d.failing(key.Owner)
+		}
+		if d.isHeld() {
+			out.Held[next.Mark.State]++
+		}
+		if next.differsFrom(p) {
+			next.Pod = p.ref.Unpack()
+			out.Marks = append(out.Marks, next)
+		}
+	}
+}
+
+// nextMark returns the stored form of a hold. It has fewer states, because each change is a write and wakes the pod's controller.
+func nextMark(now time.Time, key heldKey, d *heldDeletion, mark v1alpha1.DeletionMark) v1alpha1.DeletionMark {
+	mark.Node = string(d.target.node)
+	mark.Failure = v1alpha1.FailedPull{}
+	mark.Reason = ""
+	switch h := d.hold; {
+	case !d.isHeld():
+		mark.State = v1alpha1.DeletionReleased
+		mark.Reason = string(h.Reason())
+		mark.WokenAt = now.UTC()
+	case d.fails():
+		mark.State = v1alpha1.DeletionFailing
+		mark.Failure = v1alpha1.FailedPull{Image: string(d.failure.Image), Class: string(d.failure.Class)}
+		if !h.Blocked() && !key.drain {
+			mark.Reason = v1alpha1.NotPrePulled
+		}
+	case h.Blocked() && (key.Kind == deploymentKind || !now.Before(h.Terms.Until)):
+		mark.State = v1alpha1.DeletionFailing // it waits for the node that fails, and so has no deadline either
+	case slices.Contains([]pullfirst.State{pullfirst.Resolving, pullfirst.Queued, pullfirst.Unproven}, h.State()):
+		mark.State = v1alpha1.DeletionQueued
+	default:
+		mark.State = v1alpha1.DeletionPulling
+	}
+	return mark
+}
+
+// differsFrom reports whether the change is worth a write.
+func (c MarkChange) differsFrom(p *markedPod) bool {
+	if c.Mark.State != p.mark.State || c.Mark.State == v1alpha1.DeletionReleased {
+		return c.Mark.State != p.mark.State
+	}
+	showsNode := c.Mark.Drains() || c.Mark.State != v1alpha1.DeletionQueued
+	return showsNode && c.Mark.Node != p.mark.Node || c.Mark.Failure != p.mark.Failure || c.Mark.Reason != p.mark.Reason ||
+		!c.Until.Truncate(time.Second).Equal(p.until)
+}
+
+func firstFailure(key heldKey, rollout *heldRollout) (FailingReplacement, bool) {
+	var first core.PodID
+	for id, d := range rollout.deletions {
+		if d.fails() && (first == "" || id < first) {
+			first = id
+		}
+	}
+	if first == "" {
+		return FailingReplacement{}, false
+	}
+	return rollout.deletions[first].failing(key.Owner), true
+}

@@ -1,0 +1,95 @@
+package kube
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	resourcehelper "k8s.io/component-helpers/resource"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+	"k8s.io/utils/ptr"
+
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
+	"github.com/pullpace/pace/pacer/gate"
+)
+
+// move is the replacement of a pod, with what it needs of a node.
+type move struct {
+	kept     *trackedPod
+	from     *trackedNode
+	next     *corev1.Pod
+	pulls    []Pull
+	requests engine.Spare
+	// fits applies the scheduler's rules that do not depend on other pods.
+	fits func(*trackedNode) bool
+}
+
+func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod) move {
+	c, only := podConstraints(&next.Spec)
+	only = cmp.Or(core.NodeID(next.Spec.NodeName), only)
+	matches := c.matcher()
+	zoned := StaysInZone(kept.object())
+	resources := resourcehelper.PodRequests(next, resourcehelper.PodResourcesOptions{})
+	fits := func(n *trackedNode) bool {
+		if only != "" && string(only) != n.object.Name || zoned && n.announced.Zone != from.announced.Zone {
+			return false
+		}
+		return matches(n.object) && hasDevices(n.object, resources)
+	}
+	return move{kept: kept, from: from, next: next, pulls: Pulls(&next.Spec), requests: podTakes(next), fits: fits}
+}
+
+// hasDevices reports whether a node has the extended resources among some requests. Pace does not count how many are in use.
+func hasDevices(n *corev1.Node, requests corev1.ResourceList) bool {
+	for name, amount := range requests {
+		if strings.Contains(string(name), "/") && amount.Cmp(n.Status.Allocatable[name]) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// requestsOn returns how much more of a node is taken after the move.
+func (m move) requestsOn(node core.NodeID) engine.Spare {
+	if node == m.kept.announced.Node {
+		return m.requests.Plus(m.kept.requests, -1)
+	}
+	return m.requests
+}
+
+// selectsOwnNode reports whether the selectors of the replacement match the kept pod's node, whatever its taints and its capacity.
+func (m move) selectsOwnNode() bool {
+	matches, err := nodeaffinity.GetRequiredNodeAffinity(m.next).Match(m.from.object)
+	return err == nil && matches
+}
+
+// relocates reports whether the replacement has other wishes for its place. A pod with a volume claim may be tied to its node.
+func (m move) relocates() bool {
+	kept := m.kept.object()
+	same := equality.Semantic.DeepEqual(withNodeAffinity(gate.Affinity(kept)), withNodeAffinity(m.next.Spec.Affinity)) &&
+		equality.Semantic.DeepEqual(kept.Spec.TopologySpreadConstraints, m.next.Spec.TopologySpreadConstraints)
+	return !same && !slices.ContainsFunc(kept.Spec.Volumes, limitsNodes)
+}
+
+// withNodeAffinity makes an absent affinity equal to an empty one. After Pace has placed a pod, it cannot tell which that had.
+func withNodeAffinity(written *corev1.Affinity) corev1.Affinity {
+	affinity := ptr.Deref(written, corev1.Affinity{})
+	affinity.NodeAffinity = cmp.Or(affinity.NodeAffinity, &corev1.NodeAffinity{})
+	return affinity
+}
+
+// preferenceFor returns the weight of the replacement's preferred node affinity for a node.
+func (m move) preferenceFor(n *corev1.Node) int {
+	affinity := m.next.Spec.Affinity
+	if affinity == nil || affinity.NodeAffinity == nil {
+		return 0
+	}
+	terms, err := nodeaffinity.NewPreferredSchedulingTerms(affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution)
+	if err != nil {
+		return 0
+	}
+	return int(terms.Score(n))
+}

@@ -1,0 +1,32 @@
+package kube
+
+import (
+	"strconv"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+)
+
+// indexIn returns the ordinal of a pod, counted from the first of its StatefulSet. It returns false if that wants no such pod.
+func indexIn(s *appsv1.StatefulSet, pod *corev1.Pod) (index int, isWanted bool) {
+	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod.Name, s.Name+"-"))
+	index = ordinal - int(ptr.Deref(s.Spec.Ordinals, appsv1.StatefulSetOrdinals{}).Start)
+	return index, err == nil && index >= 0 && index < int(ptr.Deref(s.Spec.Replicas, 1))
+}
+
+// inUpdatedRange reports whether a StatefulSet would create a pod from its newest template. Below the partition, it does not.
+func inUpdatedRange(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
+	index, isWanted := indexIn(s, pod)
+	rolling := ptr.Deref(s.Spec.UpdateStrategy.RollingUpdate, appsv1.RollingUpdateStatefulSetStrategy{})
+	return isWanted && index >= int(ptr.Deref(rolling.Partition, 0))
+}
+
+// updatesOrdinal reports whether a StatefulSet replaces a pod that it deletes. It deletes a Ready pod either for that, or because the
+// ordinal is no longer wanted. The revisions in its status do not tell, since it writes them after the deletion.
+func updatesOrdinal(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
+	_, isWanted := indexIn(s, pod)
+	isCurrent := s.Status.ObservedGeneration >= s.Generation && pod.Labels[appsv1.StatefulSetRevisionLabel] == s.Status.UpdateRevision
+	return isWanted && !isCurrent
+}

@@ -1,0 +1,83 @@
+package policy
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/quota"
+)
+
+// advanceHolds takes the holds of a rollout to their next states. While all goes well, it looks only at the pulls that have changed,
+// because a DaemonSet may have thousands under way.
+func (d *deletions) advanceHolds(r *heldRollout) {
+	now := d.now()
+	due := !r.recheckAt.IsZero() && !now.Before(r.recheckAt)
+	if len(r.changed) == 0 && !due {
+		return
+	}
+	holds := r.changed
+	r.changed = nil
+	if due || r.endsTogether() || !r.probeAt.IsZero() {
+		r.active = slices.DeleteFunc(r.active, (*heldDeletion).isOver)
+		r.recheckAt = time.Time{}
+		holds = r.active
+	} else {
+		holds = slices.DeleteFunc(holds, (*heldDeletion).isOver)
+	}
+	probes := !r.probeAt.IsZero() && !now.Before(r.probeAt)
+	for _, h := range holds {
+		if probes && h.hold.WantsProbe() {
+			h.hold.Facts.Probe = d.probes.probe(d.requested(h), nil)
+			h.hold.Facts.Probed = true
+		}
+	}
+	for _, h := range d.transition(r, holds) {
+		d.writtenAt = max(d.writtenAt, d.world.LetDelete(h.pod))
+	}
+	switch {
+	case !slices.ContainsFunc(holds, func(h *heldDeletion) bool { return h.hold.WantsProbe() }):
+		r.probeAt = time.Time{}
+	case probes:
+		r.probeAt = now.Add(pullfirst.ProbeEvery)
+	case r.probeAt.IsZero():
+		r.probeAt = now
+	}
+	r.recheckAt = quota.Earlier(r.recheckAt, r.probeAt)
+}
+
+// transition applies [pullfirst.Rollout.Next] to some holds, and returns those that it has released.
+func (d *deletions) transition(r *heldRollout, holds []*heldDeletion) (released []*heldDeletion) {
+	rule := pullfirst.Rollout{Together: r.endsTogether(), Proven: r.proven}
+	for _, h := range holds {
+		rule.Holds = append(rule.Holds, h.hold)
+	}
+	if rule.Together && len(holds) < r.held { // one stands for all that are queued
+		rule.Holds = append(rule.Holds, pullfirst.Hold{Facts: pullfirst.Facts{PrePull: pullfirst.InQueue}})
+	}
+	next, recheckAt := rule.Next(d.now())
+	r.recheckAt = quota.Earlier(r.recheckAt, recheckAt)
+	for i, h := range holds {
+		if h.isOver() { // it was listed twice
+			continue
+		}
+		h.hold = next[i]
+		switch h.hold.State() {
+		case pullfirst.Released:
+			released = append(released, h)
+			r.held--
+			r.proven = r.proven || h.hold.Reason() == core.Warm
+			if !h.hold.Reserves() {
+				d.dropStandIn(h)
+			}
+		case pullfirst.Retrying:
+			d.dropStandIn(h)
+			d.world.DeletePrePull(h.pod)
+			h.failures = nil
+			h.retries = true
+			d.queue(h)
+		}
+	}
+	return released
+}

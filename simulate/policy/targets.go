@@ -1,0 +1,74 @@
+package policy
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// choose returns the node for the replacement of a pod, or None.
+func (d *deletions) choose(r *heldRollout, id model.PodID, risk pullfirst.Risk) model.NodeID {
+	move := pullfirst.Move{Risk: risk, Siblings: d.world.Workload(r.workload.id).Replicas - 1}
+	own := d.world.Pod(id).Node
+	if r.workload.spec.Kind == scenario.DaemonSet || !r.drain && !d.world.Node(own).Cordoned && move.Stays(pullfirst.Target{Own: true}) {
+		return own
+	}
+	promised, planned := d.promises(r)
+	all, rules := d.world.Targets(id)
+	drained := d.world.Node(d.world.Pod(id).Node)
+	var nodes []model.NodeID
+	var targets []pullfirst.Target
+	for _, t := range all {
+		node := d.world.Node(t.Node)
+		if node.Room <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 {
+			continue
+		}
+		lacks := slices.ContainsFunc(r.images, func(image model.ImageID) bool { return !d.world.Holds(t.Node, image) })
+		nodes = append(nodes, t.Node)
+		targets = append(targets, pullfirst.Target{
+			Has:      !lacks || planned[t.Node] > 0,
+			Siblings: t.Siblings + planned[t.Node],
+			Newer:    pullfirst.Succeeds(createdAt(node), createdAt(drained)),
+			Room:     node.Room - promised[t.Node],
+		})
+	}
+	move.Spreads = rules.EvenlySpread
+	if best := move.Choose(targets); best >= 0 {
+		return nodes[best]
+	}
+	return model.None
+}
+
+// createdAt returns when a node was created. Those from before the start are old.
+func createdAt(n model.Node) time.Time {
+	if n.Joined < 0 {
+		return time.Time{}
+	}
+	return clock(n.Joined)
+}
+
+// promises counts the replacements that each node is to take: of all workloads, and of one.
+func (d *deletions) promises(own *heldRollout) (all, ofOwn map[model.NodeID]int) {
+	all = map[model.NodeID]int{}
+	ofOwn = map[model.NodeID]int{}
+	count := func(r *heldRollout, node model.NodeID) {
+		all[node]++
+		if r.workload == own.workload {
+			ofOwn[node]++
+		}
+	}
+	for _, h := range d.byPod {
+		if !h.dropped && h.node != model.None && h.node != d.world.Pod(h.pod).Node {
+			count(h.rollout, h.node)
+		}
+	}
+	for _, r := range d.drains {
+		for _, node := range r.prepared {
+			count(r, node)
+		}
+	}
+	return all, ofOwn
+}
