@@ -29,6 +29,7 @@ type Calls struct {
 	url     string
 	client  *http.Client
 	request Request
+	bare    func(context.Context) error // is called instead of a webhook, unless it is nil
 	failed  int
 	failure error // the last one
 }
@@ -57,6 +58,11 @@ func Instant(ctx context.Context, request Request) *Calls {
 	context.AfterFunc(ctx, server.Close)
 	request.InPatch = ""
 	return newCalls("instant", server.URL, server.Client().Transport.(*http.Transport).TLSClientConfig, request)
+}
+
+// Bare returns calls that only make the API requests which a webhook needs.
+func Bare(name string, requests func(context.Context) error) *Calls {
+	return &Calls{Name: name, bare: requests}
 }
 
 // callsPerSecond is how often each webhook is called.
@@ -109,6 +115,11 @@ func failures(webhooks []*Calls) (err error) {
 
 // call returns the time from sending the request to the end of the answer.
 func (c *Calls) call(ctx context.Context) (time.Duration, error) {
+	if c.bare != nil {
+		began := time.Now()
+		err := c.bare(ctx)
+		return time.Since(began), err
+	}
 	kind := metav1.TypeMeta{APIVersion: admissionv1.SchemeGroupVersion.String(), Kind: "AdmissionReview"}
 	body, err := json.Marshal(admissionv1.AdmissionReview{TypeMeta: kind, Request: c.request.Review})
 	if err != nil {

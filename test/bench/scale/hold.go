@@ -139,7 +139,7 @@ func (b *bench) compareCreations(ctx context.Context, pods *podCounts, sibling *
 const statefulSetController = "system:serviceaccount:kube-system:statefulset-controller"
 
 // compareDeletions calls the webhook for deletions while all pods are held. The webhook answers for a Deployment that surges from its
-// cache. It reads a StatefulSet from the API server, whose time is not Pace's and has no bound.
+// cache. It reads a StatefulSet from the API server, so that answer is compared with a client that does only this.
 func (b *bench) compareDeletions(ctx context.Context, sibling *corev1.Pod) error {
 	labels := map[string]string{"app": "stateful"}
 	set := &appsv1.StatefulSet{
@@ -161,7 +161,17 @@ func (b *bench) compareDeletions(ctx context.Context, sibling *corev1.Pod) error
 	if err := errors.Join(errCached, errLive); err != nil {
 		return err
 	}
-	return b.compareWebhooks(ctx, "deleting", func() error { return stage.Pass(ctx, 2*b.rest) }, sibling, cached, live)
+	bare := measure.Bare("bare_client", func(ctx context.Context) error {
+		_, err := b.fast.AppsV1().StatefulSets(b.Name).Get(ctx, set.Name, metav1.GetOptions{})
+		return err
+	})
+	if err := b.compareWebhooks(ctx, "deleting", func() error { return stage.Pass(ctx, 2*b.rest) }, sibling, cached, live, bare); err != nil {
+		return err
+	}
+	ratio := live.Times.Ratio(bare.Times, 99)
+	fmt.Printf("compared webhook=%s with=%s p50_ratio=%.2f p99_ratio=%.2f\n", live.Name, bare.Name, live.Times.Ratio(bare.Times, 50), ratio)
+	b.AtMost("p99 of the webhook for "+live.Name+" / that of a bare client", ratio, maxOfRequests)
+	return nil
 }
 
 // compareWebhooks interleaves calls of the leader with calls that create a sibling, of the baseline and of a webhook that answers at
