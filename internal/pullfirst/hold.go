@@ -100,7 +100,8 @@ type Terms struct {
 	Drain bool
 }
 
-// Hold is a held deletion or eviction. The caller keeps Terms and Facts current, and [Rollout.Next] derives the rest.
+// Hold is a held deletion or eviction. The caller keeps Terms and Facts current, and [Rollout.Next] derives the rest. That
+// also postpones Terms.Until if it has passed while the hold was blocked.
 type Hold struct {
 	Terms Terms
 	Facts Facts

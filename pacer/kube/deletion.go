@@ -167,7 +167,7 @@ func UnreadySince(pod *corev1.Pod) time.Time {
 }
 
 // ReplacementOf returns the pod that follows a deleted one. It returns false for all deletions that are never held: only the
-// workload's own controller is held, when it deletes a Ready pod in a rollout, and pullFirst is on for the workload.
+// workload's own controller is held, when it deletes a Ready or kept pod in a rollout, and pullFirst is on for the workload.
 func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
 	if d.Workload == nil || d.Workload.GetDeletionTimestamp() != nil || d.Node == nil || d.Namespace == nil || d.Namespace.DeletionTimestamp != nil {
 		return Replacement{}, false

@@ -96,7 +96,7 @@ func (t *replacementTracker) place(now time.Time, owner Owner, out *Deletions) {
 	}
 }
 
-// predecessors counts the old pods that new ones must wait for. A rolling update without surge creates a pod as soon as it has asked
+// predecessors counts the old pods that new ones must wait for. A rolling update that deletes first creates a pod as soon as it has asked
 // for the deletion of another, so while that one is kept, the new one would be an extra pod. unasked counts the deletions that the
 // webhook may still hold.
 func (t *replacementTracker) predecessors(owner Owner) (kept, unasked int) {

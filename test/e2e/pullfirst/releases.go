@@ -101,7 +101,7 @@ func soundReleases() []stage.Case {
 	}
 }
 
-// releasesUnderAdmission are broken first, and sound afterwards.
+// releasesUnderAdmission meet an injector, a rewriter, a policy or a full quota.
 func releasesUnderAdmission() []stage.Case {
 	return []stage.Case{
 		releaseCase("restricted-namespace", ampleQuota(),
