@@ -34,12 +34,16 @@ type Calls struct {
 	failure error // the last one
 }
 
-// Request is an admission request that a webhook allows.
+// Request is an admission request, with the answer that it must get.
 type Request struct {
 	Path   string
 	Review *admissionv1.AdmissionRequest
 	// InPatch is text that the patch of the answer must contain. A webhook that fails open is fast, and must not pass for that.
 	InPatch string
+	// Denied says that the webhook must deny it.
+	Denied bool
+	// Next returns the review for each call in place of Review, unless it is nil. It must be safe for concurrent use.
+	Next func() *admissionv1.AdmissionRequest
 }
 
 // callWithin is the longest timeout that a webhook may have.
@@ -71,9 +75,14 @@ const callsPerSecond = 25
 // Interleave calls the webhooks in turns and in random order while during runs, so that all meet the same load on the machine. A call
 // does not wait for the one before it: a pause of 200 ms then shows in five samples, as it would for five new pods.
 func Interleave(ctx context.Context, during func() error, webhooks ...*Calls) error {
+	return InterleaveAt(ctx, callsPerSecond, during, webhooks...)
+}
+
+// InterleaveAt is [Interleave] with another number of calls per second.
+func InterleaveAt(ctx context.Context, perSecond int, during func() error, webhooks ...*Calls) error {
 	done := make(chan error, 1)
 	go func() { done <- during() }()
-	ticker := time.NewTicker(time.Second / time.Duration(callsPerSecond*len(webhooks)))
+	ticker := time.NewTicker(time.Second / time.Duration(perSecond*len(webhooks)))
 	defer ticker.Stop()
 	var calling sync.WaitGroup
 	var mu sync.Mutex
@@ -121,7 +130,11 @@ func (c *Calls) call(ctx context.Context) (time.Duration, error) {
 		return time.Since(began), err
 	}
 	kind := metav1.TypeMeta{APIVersion: admissionv1.SchemeGroupVersion.String(), Kind: "AdmissionReview"}
-	body, err := json.Marshal(admissionv1.AdmissionReview{TypeMeta: kind, Request: c.request.Review})
+	review := c.request.Review
+	if c.request.Next != nil {
+		review = c.request.Next()
+	}
+	body, err := json.Marshal(admissionv1.AdmissionReview{TypeMeta: kind, Request: review})
 	if err != nil {
 		return 0, err
 	}
@@ -149,8 +162,8 @@ func (r Request) check(answer []byte) error {
 	if err := json.Unmarshal(answer, &review); err != nil {
 		return fmt.Errorf("reading the answer %q: %w", answer, err)
 	}
-	if review.Response == nil || !review.Response.Allowed {
-		return fmt.Errorf("the request was not allowed: %s", answer)
+	if review.Response == nil || review.Response.Allowed == r.Denied {
+		return fmt.Errorf("the answer is not allowed=%t: %s", !r.Denied, answer)
 	}
 	if !bytes.Contains(review.Response.Patch, []byte(r.InPatch)) {
 		return fmt.Errorf("the patch lacks %q: %s", r.InPatch, review.Response.Patch)

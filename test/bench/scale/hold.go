@@ -8,13 +8,11 @@ import (
 	"fmt"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/bench/measure"
-	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/ground"
 )
 
@@ -133,45 +131,6 @@ func (b *bench) compareCreations(ctx context.Context, pods *podCounts, sibling *
 		return pods.await(ctx, "all pods to be held", func(held, _ int) bool { return held == b.held })
 	}
 	return b.compareWebhooks(ctx, "holding", create, sibling, creations)
-}
-
-// statefulSetController is the user that deletes the pods of StatefulSets.
-const statefulSetController = "system:serviceaccount:kube-system:statefulset-controller"
-
-// compareDeletions calls the webhook for deletions while all pods are held. The webhook answers for a Deployment that surges from its
-// cache. It reads a StatefulSet from the API server, so that answer is compared with a client that does only this.
-func (b *bench) compareDeletions(ctx context.Context, sibling *corev1.Pod) error {
-	labels := map[string]string{"app": "stateful"}
-	set := &appsv1.StatefulSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: b.Name, Name: "stateful"},
-		Spec: appsv1.StatefulSetSpec{Replicas: new(int32(0)), Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: corev1.PodTemplateSpec{
-			ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec(b.Image(workloadName(0))),
-		}},
-	}
-	if err := b.Client.Create(ctx, set); err != nil {
-		return fmt.Errorf("creating a StatefulSet: %w", err)
-	}
-	member := sibling.DeepCopy()
-	member.Name = set.Name + "-0"
-	member.Labels = labels
-	member.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
-	node := nodeName(0)
-	cached, errCached := measure.Webhook(ctx, b.Lab, "deletions", b.leader, measure.Deletion(measure.ReplicaSetController, sibling, node))
-	live, errLive := measure.Webhook(ctx, b.Lab, "stateful_deletions", b.leader, measure.Deletion(statefulSetController, member, node))
-	if err := errors.Join(errCached, errLive); err != nil {
-		return err
-	}
-	bare := measure.Bare("bare_client", func(ctx context.Context) error {
-		_, err := b.fast.AppsV1().StatefulSets(b.Name).Get(ctx, set.Name, metav1.GetOptions{})
-		return err
-	})
-	if err := b.compareWebhooks(ctx, "deleting", func() error { return stage.Pass(ctx, 2*b.rest) }, sibling, cached, live, bare); err != nil {
-		return err
-	}
-	ratio := live.Times.Ratio(bare.Times, 99)
-	fmt.Printf("compared webhook=%s with=%s p50_ratio=%.2f p99_ratio=%.2f\n", live.Name, bare.Name, live.Times.Ratio(bare.Times, 50), ratio)
-	b.AtMost("p99 of the webhook for "+live.Name+" / that of a bare client", ratio, maxOfRequests)
-	return nil
 }
 
 // compareWebhooks interleaves calls of the leader with calls that create a sibling, of the baseline and of a webhook that answers at

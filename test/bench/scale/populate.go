@@ -241,21 +241,26 @@ func (b *bench) pod(ctx context.Context, owner *appsv1.ReplicaSet, i int) (*core
 	if err != nil {
 		return nil, err
 	}
-	now := metav1.Now()
-	made.Status.Phase, made.Status.StartTime = corev1.PodRunning, &now
-	for _, kind := range []corev1.PodConditionType{corev1.PodScheduled, corev1.PodInitialized, corev1.ContainersReady, corev1.PodReady} {
-		made.Status.Conditions = append(made.Status.Conditions, corev1.PodCondition{Type: kind, Status: corev1.ConditionTrue, LastTransitionTime: now})
-	}
-	made.Status.ContainerStatuses = []corev1.ContainerStatus{{
-		Name: "app", Image: p.Spec.Containers[0].Image, ImageID: p.Spec.Containers[0].Image, Ready: true, Started: new(true),
-		ContainerID: "containerd://" + made.Name, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: now}},
-	}}
+	setRunning(made)
 	if b.isRefused(i) {
-		made.Status = corev1.PodStatus{Phase: corev1.PodPending, StartTime: &now, Conditions: made.Status.Conditions[:2], ContainerStatuses: []corev1.ContainerStatus{{
+		made.Status = corev1.PodStatus{Phase: corev1.PodPending, StartTime: made.Status.StartTime, Conditions: made.Status.Conditions[:2], ContainerStatuses: []corev1.ContainerStatus{{
 			Name: "app", Image: p.Spec.Containers[0].Image, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{
 				Reason: "ImagePullBackOff", Message: refusal(p.Spec.Containers[0].Image),
 			}},
 		}}}
 	}
 	return b.fast.CoreV1().Pods(crowd).UpdateStatus(ctx, made, metav1.UpdateOptions{})
+}
+
+// setRunning gives a pod the status that its kubelet would report once it is Ready.
+func setRunning(p *corev1.Pod) {
+	now := metav1.Now()
+	p.Status.Phase, p.Status.StartTime = corev1.PodRunning, &now
+	for _, kind := range []corev1.PodConditionType{corev1.PodScheduled, corev1.PodInitialized, corev1.ContainersReady, corev1.PodReady} {
+		p.Status.Conditions = append(p.Status.Conditions, corev1.PodCondition{Type: kind, Status: corev1.ConditionTrue, LastTransitionTime: now})
+	}
+	p.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name: "app", Image: p.Spec.Containers[0].Image, ImageID: p.Spec.Containers[0].Image, Ready: true, Started: new(true),
+		ContainerID: "containerd://" + p.Name, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: now}},
+	}}
 }
