@@ -32,7 +32,7 @@ func (quotaConstraint) Allow(r Request) Verdict {
 	class := t.unitClass(c)
 	for _, cost := range c.costOf(r.pods) {
 		a := t.snapshot.named(cost.Account)
-		if c.group.PullsFirst && t.waitsForProbe(c, a) { // the webhook may have held the deletion because its own probe found no quota
+		if c.group.PullsFirst && t.prePullWaitsForProbe(c, a) {
 			return Verdict{Reason: core.WaitingForReading, Account: cost.Account}
 		}
 		switch why, ok := t.payFrom(c, a, class, cost.Units); {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/plan"
 )
 
 // Some workloads delete a pod before they create its replacement. While such a deletion is held, a pod of a pinned group stands
@@ -58,4 +59,15 @@ func (t *turn) releasePrepared(c *candidate) {
 // that fails would get the attempts of 100 nodes where the rollout alone makes those of one.
 func (g *group) prePullPods() int {
 	return len(g.bound.matching(func(p *pod) bool { return p.phase == PodBound && p.nodeExists() }))
+}
+
+// prePullWaitsForProbe reports whether the pull for a held deletion waits for a probe. The webhook may have held the deletion because
+// its own probe found no quota. Far from the limit, only a probe that is due already is worth the wait: another follows 5 s after each
+// pull, and would delay every pod of a StatefulSet.
+func (t *turn) prePullWaitsForProbe(c *candidate, a *accountState) bool {
+	isFar := a.usable && plan.Headroom(t.snapshot.free(a, core.ClassNodeCritical), a.ledger.Limit()) > 0
+	if isFar && a.ledger.NextProbe(true, probeJitter).After(t.now) {
+		return false
+	}
+	return t.waitsForProbe(c, a)
 }

@@ -305,3 +305,24 @@ func TestAReplacementStaysGatedWhileItsPredecessorRuns(t *testing.T) {
 		t.Errorf("released %+v, want the pod on n1", d.Releases)
 	}
 }
+
+// The pull for the first pod has ended, and the probe that covers it is due in a second.
+func TestTheNextPodWaitsForAProbeOnlyNearTheLimit(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		machine *machine
+		want    core.Reason
+	}{
+		"far":  {followed(100, 100, 3, 9), ""},
+		"near": {followed(100, 5, 3, 9), core.WaitingForReading},
+	} {
+		m := tc.machine
+		m.holdDeletions(Group{ID: "first", Class: core.ClassRollout}, 1)
+		m.endPulls(m.pullFirst())
+		m.now = m.now.Add(4 * time.Second)
+		m.holdDeletions(Group{ID: "second", Class: core.ClassRollout}, 1)
+		if got := reasonOfHold(m.decide(), "second"); got != tc.want {
+			t.Errorf("%s: the pull is held as %q, want %q", name, got, tc.want)
+		}
+	}
+}

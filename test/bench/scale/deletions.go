@@ -112,7 +112,7 @@ func (b *bench) boundByBare(webhook, bare *measure.Calls) {
 	b.AtMost("p99 of the webhook for "+webhook.Name+" / that of a bare client", ratio, maxOfRequests)
 }
 
-// addStatefulSet creates a StatefulSet whose image no node has. Its controller waits for the first pod, which stays gated, and
+// addStatefulSet creates a StatefulSet whose image no node has. Its controller waits for the first pod, which no kubelet starts, and
 // leaves the others alone. Because of the partition, Pace removes each mark again, so no hold is left for the later measurements.
 func (b *bench) addStatefulSet(ctx context.Context, name string, replicas int32) (*appsv1.StatefulSet, error) {
 	labels := map[string]string{"app": name}
@@ -124,7 +124,6 @@ func (b *bench) addStatefulSet(ctx context.Context, name string, replicas int32)
 			Template:       corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec(b.Image(name))},
 		},
 	}
-	set.Spec.Template.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/never"}}
 	if err := b.Client.Create(ctx, set); err != nil {
 		return nil, fmt.Errorf("creating a StatefulSet: %w", err)
 	}
