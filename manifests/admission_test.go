@@ -46,7 +46,8 @@ type policy struct {
 }
 
 // policies compiles all ValidatingAdmissionPolicies with the CEL libraries of the oldest Kubernetes.
-func policies(t *testing.T) []policy {
+// The variables named in turnedOn are true.
+func policies(t *testing.T, turnedOn ...string) []policy {
 	t.Helper()
 	var compiled []policy
 	for _, p := range decode[admissionv1.ValidatingAdmissionPolicy](t, "ValidatingAdmissionPolicy") {
@@ -56,6 +57,9 @@ func policies(t *testing.T) []policy {
 		}
 		var options plugincel.OptionalVariableDeclarations
 		for _, v := range p.Spec.Variables {
+			if slices.Contains(turnedOn, v.Name) {
+				v.Expression = "true"
+			}
 			compiler.CompileAndStoreVariable(&validating.Variable{Name: v.Name, Expression: v.Expression}, options, environment.NewExpressions)
 		}
 		var conditions, validations []plugincel.ExpressionAccessor

@@ -75,8 +75,8 @@ func TestBaseHoldsWhatIsExpected(t *testing.T) {
 	}
 	slices.Sort(got)
 	want := []string{
-		"ClusterRole/pace-admin", "ClusterRole/pace-edit", "ClusterRole/pace-metrics", "ClusterRole/pace-view", "ClusterRole/pacer", "ClusterRole/pacer-evictions", "ClusterRole/pacer-failsafe", "ClusterRole/pacer-prepulls", "ClusterRole/pacer-registries", "ClusterRole/pacer-replacements", "ClusterRole/pacer-rollouts",
-		"ClusterRoleBinding/pace-view", "ClusterRoleBinding/pacer", "ClusterRoleBinding/pacer-evictions", "ClusterRoleBinding/pacer-failsafe", "ClusterRoleBinding/pacer-prepulls", "ClusterRoleBinding/pacer-registries", "ClusterRoleBinding/pacer-replacements", "ClusterRoleBinding/pacer-rollouts",
+		"ClusterRole/pace-admin", "ClusterRole/pace-edit", "ClusterRole/pace-metrics", "ClusterRole/pace-view", "ClusterRole/pacer", "ClusterRole/pacer-evictions", "ClusterRole/pacer-failsafe", "ClusterRole/pacer-prepulls", "ClusterRole/pacer-registries", "ClusterRole/pacer-replacements", "ClusterRole/pacer-rollouts", "ClusterRole/pacer-selectors",
+		"ClusterRoleBinding/pace-view", "ClusterRoleBinding/pacer", "ClusterRoleBinding/pacer-evictions", "ClusterRoleBinding/pacer-failsafe", "ClusterRoleBinding/pacer-prepulls", "ClusterRoleBinding/pacer-registries", "ClusterRoleBinding/pacer-replacements", "ClusterRoleBinding/pacer-rollouts", "ClusterRoleBinding/pacer-selectors",
 		"CustomResourceDefinition/pacepolicies.pullpace.dev", "CustomResourceDefinition/prepulls.pullpace.dev", "CustomResourceDefinition/pullbudgets.pullpace.dev",
 		"MutatingWebhookConfiguration/pacer", "Namespace/pullpace-system",
 		"ValidatingAdmissionPolicy/pacer-creates", "ValidatingAdmissionPolicy/pacer-own-namespace", "ValidatingAdmissionPolicy/pacer-prepulls", "ValidatingAdmissionPolicy/pacer-replacements", "ValidatingAdmissionPolicy/pacer-updates",

@@ -1,6 +1,7 @@
 package manifests_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/cel-go/cel"
@@ -62,10 +63,16 @@ func TestMatchConditions(t *testing.T) {
 	}
 	retry := write(controllerUser, refusal.RetryManager)
 	const heldPod = `{metadata: {labels: {pullpace.dev/held: "true"}}, spec: {}}`
-	deletes := func(user string) string { return `{operation: DELETE, userInfo: {username: "` + user + `"}}` }
+	deletes := func(user string) string {
+		return `{operation: DELETE, namespace: shop, userInfo: {username: "` + user + `"}}`
+	}
 	byController := deletes("system:serviceaccount:kube-system:statefulset-controller")
 	const ready = `status: {conditions: [{type: Ready, status: "True"}]}`
 	const readyPod = `{metadata: {}, spec: {}, ` + ready + `}`
+	podOf := func(kind, priority string) string {
+		return `{metadata: {ownerReferences: [{kind: ` + kind + `}]}, spec: {priorityClassName: ` + priority + `}, ` + ready + `}`
+	}
+	inKubeSystem := strings.Replace(byController, "shop", "kube-system", 1)
 	tests := map[string]struct {
 		hook                 string
 		request, object, old string
@@ -89,6 +96,11 @@ func TestMatchConditions(t *testing.T) {
 		"a controller deletes a pending pod":      {"deletions", byController, `null`, `{metadata: {}, spec: {}, status: {}}`, false},
 		"a controller deletes a pod again":        {"deletions", byController, `null`, `{metadata: {deletionTimestamp: x}, spec: {}, ` + ready + `}`, false},
 		"a controller deletes a system pod":       {"deletions", byController, `null`, `{metadata: {}, spec: {priorityClassName: system-node-critical}, ` + ready + `}`, false},
+		"the pod of a system DaemonSet":           {"deletions", inKubeSystem, `null`, podOf("DaemonSet", "system-node-critical"), true},
+		"another pod in kube-system":              {"deletions", inKubeSystem, `null`, podOf("StatefulSet", "low"), false},
+		"an operator deletes a StatefulSet's pod": {"deletions", deletes(otherUser), `null`, podOf("StatefulSet", "low"), true},
+		"a person deletes that pod":               {"deletions", deletes("admin"), `null`, podOf("StatefulSet", "low"), false},
+		"its namespace is deleted":                {"deletions", deletes("system:serviceaccount:kube-system:namespace-controller"), `null`, podOf("StatefulSet", "low"), false},
 		"our namespace is deleted":                {"removal", `{operation: DELETE, name: pullpace-system}`, `null`, `{metadata: {}}`, true},
 		"another namespace is deleted":            {"removal", `{operation: DELETE, name: shop}`, `null`, `{metadata: {}}`, false},
 		"a Job, its deadline written again":       {"jobs", update, `{metadata: {}, spec: {activeDeadlineSeconds: 60}}`, `{metadata: {annotations: {pullpace.dev/saved: x}}, spec: {activeDeadlineSeconds: 90}}`, true},

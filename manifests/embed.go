@@ -22,6 +22,9 @@ const DisruptionFile = "rbac/disruption.yaml"
 // They are not part of the base.
 const Disruption = "pacer-disruption"
 
+// KubeSystemFile is the kustomize component in Files whose JSON patches let DaemonSets in kube-system pull first.
+const KubeSystemFile = "components/pull-first-kube-system/kustomization.yaml"
+
 // Evictions is the name of the role and its binding that let the controller evict pods.
 const Evictions = "pacer-evictions"
 
@@ -30,6 +33,10 @@ const Registries = "pacer-registries"
 
 // PrePulls is the name of the role, its binding and the policy that let the controller bring images ahead.
 const PrePulls = "pacer-prepulls"
+
+// Selectors is the name of the role and its binding that let the controller list Services and PodDisruptionBudgets. They are left
+// out whenever PrePulls is.
+const Selectors = "pacer-selectors"
 
 // Replacements is the name of the role, its binding and the policy that let the failsafe delete a held pod whose release
 // is rejected. The role is left out whenever Evictions or PrePulls is.
@@ -43,7 +50,7 @@ const Updates = "pacer-updates"
 
 //go:embed kustomization.yaml crd admission rbac controller failsafe samples Chart.yaml values.yaml values.schema.json templates
 //go:embed templates/*.tpl charts monitoring/podmonitors.yaml monitoring/rules.yaml monitoring/dashboard.json
-//go:embed integrations/argo-rollouts/*.yaml
+//go:embed integrations/argo-rollouts/*.yaml components/pull-first-kube-system
 var files embed.FS
 
 // Files returns the base, the samples, and the files of the Helm chart.

@@ -17,6 +17,7 @@ resources:
 - rbac/registries.yaml
 - rbac/replacements.yaml
 - rbac/rollouts.yaml
+- rbac/selectors.yaml
 - rbac/users.yaml
 - controller/deployment.yaml
 - controller/service.yaml

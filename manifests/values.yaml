@@ -17,6 +17,10 @@ policy:
     # drains: Never
     # The longest time that Pace delays the drain of one node.
     # maxDrainHold: 10m
+    # Turn off everything else: no new pod waits for quota, no workload is edited, and nothing is packed or rebalanced.
+    # only: false
+    # The operators whose rollouts of OnDelete StatefulSets are held.
+    # operators: {serviceAccounts: [{namespace: mimir, name: rollout-operator}]}
 
 # Deprecated: use policy.mode. If the cluster has no PacePolicy "default", Helm creates it in this mode.
 mode: ""
@@ -43,6 +47,9 @@ evictions: true
 # The permission to create and delete pods that pre-pull images. With both evictions and prePulls, the failsafe may
 # also delete a gated pod whose release is rejected.
 prePulls: true
+# The permission to list Services and PodDisruptionBudgets, so that a pre-pull pod can have the labels that an admission policy
+# demands. With null, a new installation has it, and an upgrade leaves it as it is. With Argo CD, null means false.
+selectors: null
 # The permission to create a PullBudget for each registry that pods pull from. With null, a new installation has
 # it, and an upgrade leaves it as it is. Argo CD renders every sync as a new installation.
 registries: null
@@ -53,6 +60,9 @@ nodeWaves: false
 # The permission to add a disruption budget to Karpenter's NodePools, without node holds. It also sets nodes.pauseDisruption
 # in the policy. Set policy.nodes.pauseDisruption to false before you turn this off, so that Pace removes its budgets.
 pauseDisruption: false
+# The permission to pull first for DaemonSets in kube-system. The namespace must also be opted in, and each DaemonSet needs the
+# annotation pullpace.dev/pull-first=Always. Pace does nothing else there.
+pullFirstKubeSystem: false
 # The ClusterAnalysisTemplates with which Argo Rollouts asks Pace, and the permission to update the status of Rollouts.
 # They need the CRDs of Argo Rollouts 1.8 or later.
 argoRollouts: false

@@ -361,3 +361,13 @@ func TestDoctorNamesUnprotectedWorkloads(t *testing.T) {
 	h.expect(h.run("doctor", "--context", "prod"), ExitOK, "shop/statefulset/db",
 		`kubectl patch --context=prod pacepolicy default --type merge -p '{"spec":{"pullFirst":{"rollouts":"Always"}}}'`)
 }
+
+func TestAHoldThatAwaitsASiblingSaysSo(t *testing.T) {
+	t.Parallel()
+	pod := runningPod("db-0", "StatefulSet", "db")
+	mark := v1alpha1.DeletionMark{Revision: "new", Since: now, State: v1alpha1.DeletionPulling, Reason: v1alpha1.AwaitsSibling, Node: "node-1"}
+	gate.Keep(pod, mark, now.Add(time.Hour), wording.AwaitsSibling)
+	h := newHarness(t, interceptor.Funcs{}, pacedCluster(database(), pod)...)
+	h.expect(h.run("explain", "sts/db", "-n", "shop"), ExitOK, "another workload of the same owner restarts first")
+	h.lacks("is pulling")
+}

@@ -48,12 +48,13 @@ type installOptions struct {
 	explain        bool
 	wait           bool
 	timeout        time.Duration
-	budgets        string                       // --budgets: write, print or none
-	nodeWavesGiven bool                         // --node-waves is on the command line, as true or false
-	pauseGiven     bool                         // the same for --pause-disruption
-	budgetsGiven   bool                         // --budgets is on the command line
-	evictionsGiven bool                         // --without-evictions is on the command line, as true or false
-	prePullsGiven  bool                         // the same for --without-prepulls
+	budgets        string // --budgets: write, print or none
+	nodeWavesGiven bool   // --node-waves is on the command line, as true or false
+	pauseGiven     bool   // the same for --pause-disruption
+	budgetsGiven   bool   // --budgets is on the command line
+	evictionsGiven bool   // --without-evictions is on the command line, as true or false
+	prePullsGiven  bool   // the same for --without-prepulls
+	pullFirst      pullFirstFlags
 	imageKept      bool                         // the controller's image is the installed one
 	quotaWarning   string                       // says which PullBudget covers the controller's image; empty: none does
 	objects        []*unstructured.Unstructured // all to apply but the default policy
@@ -107,6 +108,9 @@ func newInstall(s *cli.Session) *cobra.Command {
 	flags.BoolVar(&o.override.PauseDisruption, "pause-disruption", false, "permit the controller to limit how many nodes Karpenter replaces at once, and turn that on in a new PacePolicy; this holds no node")
 	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces pods whose pulls are throttled nor restarts pods to spread them over more nodes")
 	flags.BoolVar(&o.override.WithoutPrePulls, "without-prepulls", false, "omit the permission to create and delete pods, so that Pace pre-pulls no images")
+	flags.BoolVar(&o.override.WithoutSelectors, "without-selectors", false, "omit the permission to list Services and PodDisruptionBudgets, so that pre-pull pods get none of the labels that an admission policy may demand")
+	flags.BoolVar(&o.pullFirst.only, "pull-first-only", false, "only keep old pods until their replacements can pull, so that no new pod waits for quota, no workload is edited, and nothing is packed or rebalanced; this also changes an existing default PacePolicy")
+	flags.BoolVar(&o.override.KubeSystem, "pull-first-kube-system", false, "permit pulling first for DaemonSets in kube-system that have the annotation pullpace.dev/pull-first=Always, once that namespace is opted in")
 	flags.BoolVar(&o.shadow, "shadow", false, "put the default PacePolicy in Shadow mode, in which Pace only reports and no pod waits (the default for a new installation)")
 	flags.BoolVar(&o.enforce, "enforce", false, "put the default PacePolicy in Enforce mode, in which pods wait for quota")
 	flags.BoolVar(&o.explain, "explain-rbac", false, "list every permission that Pace needs, and exit")
@@ -125,6 +129,9 @@ func (o *installOptions) complete(cmd *cobra.Command, _ []string) (err error) {
 		return err
 	}
 	o.policySpec = newPolicy(o.mode(), o.override)
+	if err := o.completePullFirst(cmd); err != nil {
+		return err
+	}
 	if o.shadow && o.enforce {
 		return cli.Usagef("--shadow and --enforce cannot be combined")
 	}
@@ -199,7 +206,11 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 	}
 	if !fresh {
 		o.policySpec = v1alpha1.PacePolicySpec{Mode: o.mode(), Nodes: existing.Spec.Nodes, Placement: existing.Spec.Placement, PullFirst: existing.Spec.PullFirst}
+		o.pullFirst.applyTo(&o.policySpec)
 		o.existingMode = cmp.Or(existing.Spec.Mode, v1alpha1.Enforce)
+	}
+	if !o.pullFirst.kubeSystemGiven {
+		o.override.KubeSystem = cluster.PermitsKubeSystem(&controller)
 	}
 	keepsRole := func(name string, needed bool) bool { // uninstall takes a role, and leaves the policy that needs it
 		return needed && !installed || c.Client.Get(ctx, client.ObjectKey{Name: name}, &rbacv1.ClusterRole{}) == nil
@@ -219,7 +230,7 @@ func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, m
 func (o *installOptions) nodeHoldNotes() []string {
 	const reach = "apply to all nodes, whichever namespaces are opted in"
 	switch {
-	case o.policySpec.Nodes != nil && o.policySpec.Nodes.Hold:
+	case o.policySpec.InEffect().Nodes.Hold:
 		return []string{"node holds are on, and " + reach + ". In Enforce mode, Pace's taint on a new node can delay any pod"}
 	case o.nodeWavesGiven && o.override.NodeWaves:
 		return []string{"Pace may hold nodes, but the existing PacePolicy does not set nodes.hold: true. Node holds " + reach}
@@ -240,14 +251,6 @@ func (o *installOptions) disruptionNotes() []string {
 		return []string{"Pace may limit how many nodes Karpenter replaces at once, but the existing PacePolicy does not set nodes.pauseDisruption: true"}
 	}
 	return []string{"Pace keeps its permission for NodePools, because it could not remove its disruption budgets without it. Set nodes.pauseDisruption to false in the PacePolicy, and run the command again"}
-}
-
-// pullFirstNotes tells the owner of a policy from before PullFirst that the setting exists.
-func (o *installOptions) pullFirstNotes() []string {
-	if o.policySpec.PullFirst != nil {
-		return nil
-	}
-	return []string{fmt.Sprintf("the existing PacePolicy does not set pullFirst, so a rollout that deletes its old pods first does that even if the new ones cannot pull. `%s doctor` lists the workloads that the setting would protect", o.s.Program())}
 }
 
 func (o *installOptions) model(server string) view.Install {
@@ -306,7 +309,7 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 			return err
 		}
 	}
-	steps := []func(context.Context, *cluster.Cluster, *view.Install) error{o.awaitRemoval, o.revokeRoles, o.apply, o.applyPolicy, o.proposeBudgets}
+	steps := []func(context.Context, *cluster.Cluster, *view.Install) error{o.awaitRemoval, o.revokeRoles, o.apply, o.applyPolicy, o.patchPullFirstOnly, o.proposeBudgets}
 	if o.wait && !o.dry.On() {
 		steps = append(steps, o.awaitReady, o.proveGate)
 	}

@@ -33,7 +33,7 @@ func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluste
 		o.override.AuthorizeBudgets = o.override.AuthorizeBudgets || hasFlag(container.Args, setup.ArgAuthorizeBudgets)
 	}
 
-	// The oldest versions lack the bindings below. Every version with this admission policy has all of them.
+	// The oldest versions lack the bindings below. Every version with this admission policy has all but that for selectors.
 	recent, err := installation.ReadIfPresent(ctx, c.Client, "", manifests.PrePulls, &admissionv1.ValidatingAdmissionPolicy{})
 	if err != nil || !recent {
 		return err
@@ -47,6 +47,7 @@ func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluste
 	}{
 		{manifests.Evictions, "--without-evictions", "evict pods", o.evictionsGiven, &o.override.WithoutEvictions},
 		{manifests.PrePulls, "--without-prepulls", "create pre-pull pods", o.prePullsGiven, &o.override.WithoutPrePulls},
+		{manifests.Selectors, "--without-selectors", "list Services and PodDisruptionBudgets, which it needs if an admission policy demands labels on pre-pull pods", o.pullFirst.selectorsGiven, &o.override.WithoutSelectors},
 	} {
 		bound, err := installation.ReadIfPresent(ctx, c.Client, "", role.name, &rbacv1.ClusterRoleBinding{})
 		if err != nil {
@@ -81,6 +82,7 @@ func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ 
 		manifests.Registries: o.override.WithoutRegistries,
 		manifests.Evictions:  o.override.WithoutEvictions,
 		manifests.PrePulls:   o.override.WithoutPrePulls,
+		manifests.Selectors:  o.override.WithoutSelectors || o.override.WithoutPrePulls,
 		manifests.Disruption: o.pauseGiven && !o.override.PauseDisruption && !o.policyPausesDisruption(),
 
 		manifests.Replacements: o.override.WithoutEvictions || o.override.WithoutPrePulls,
@@ -116,6 +118,7 @@ func (o *installOptions) explainRBAC() error {
 		manifests.Registries:       "--budgets=none",
 		manifests.Evictions:        "--without-evictions",
 		manifests.PrePulls:         "--without-prepulls",
+		manifests.Selectors:        "--without-selectors",
 
 		manifests.Replacements: "--without-evictions",
 	}

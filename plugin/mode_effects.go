@@ -25,9 +25,9 @@ func (o *modeOptions) planEffects(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	permitted := cluster.InstallationOf(ctx, o.c.Client)
 	for i, p := range o.selected() {
-		spec := p.Spec.DeepCopy()
-		spec.Default()
+		spec := p.Spec.InEffect()
 		effects := &view.Effects{
 			Registries:       registries,
 			SelectsPods:      spec.PodSelector != nil && spec.PodSelector.Size() > 0,
@@ -45,6 +45,11 @@ func (o *modeOptions) planEffects(ctx context.Context) error {
 			PullFirst:        string(spec.PullFirstFor(nil)),
 			DrainHoldSeconds: drainHoldSeconds(spec.PullFirst),
 			PullsFirst:       granted[manifests.PrePulls],
+			OnlyPullsFirst:   spec.OnlyPullsFirst(),
+			KubeSystem:       permitted.KubeSystem,
+		}
+		for _, account := range spec.OperatorAccounts() {
+			effects.Operators = append(effects.Operators, account.Namespace+"/"+account.Name)
 		}
 		if effects.HoldsNodes {
 			effects.NodeHoldSeconds = int64(spec.Nodes.MaxHold.Seconds())

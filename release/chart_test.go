@@ -63,13 +63,16 @@ func choices(bundle string) map[string]choice {
 		"https-proxy":    {[]string{"--https-proxy=http://proxy.example:3128"}, []string{"egress.httpsProxy=http://proxy.example:3128"}, nil},
 		"no-proxy": {[]string{"--https-proxy=http://proxy.example:3128", "--no-proxy=.a.example"},
 			[]string{"egress.httpsProxy=http://proxy.example:3128", "egress.noProxy=.a.example"}, nil},
-		"ca-bundle":         {[]string{"--ca-bundle=" + bundle}, []string{"egress.authorities=" + authority}, nil},
-		"trace":             {[]string{"--trace=64Mi"}, []string{"trace=64Mi"}, nil},
-		"node-waves":        {[]string{"--node-waves", "--enforce"}, []string{"nodeWaves=true", "policy.mode=Enforce"}, []string{"enforce", "node-waves"}},
-		"pause-disruption":  {[]string{"--pause-disruption"}, []string{"pauseDisruption=true"}, nil},
-		"without-evictions": {[]string{"--without-evictions"}, []string{"evictions=false"}, []string{"shadow", "without-evictions"}},
-		"without-prepulls":  {[]string{"--without-prepulls"}, []string{"prePulls=false"}, []string{"shadow", "without-prepulls"}},
-		"budgets":           {[]string{"--budgets=none"}, []string{"registries=false"}, []string{"shadow", "without-registries"}},
+		"ca-bundle":              {[]string{"--ca-bundle=" + bundle}, []string{"egress.authorities=" + authority}, nil},
+		"trace":                  {[]string{"--trace=64Mi"}, []string{"trace=64Mi"}, nil},
+		"node-waves":             {[]string{"--node-waves", "--enforce"}, []string{"nodeWaves=true", "policy.mode=Enforce"}, []string{"enforce", "node-waves"}},
+		"pause-disruption":       {[]string{"--pause-disruption"}, []string{"pauseDisruption=true"}, nil},
+		"without-evictions":      {[]string{"--without-evictions"}, []string{"evictions=false"}, []string{"shadow", "without-evictions"}},
+		"without-prepulls":       {[]string{"--without-prepulls"}, []string{"prePulls=false"}, []string{"shadow", "without-prepulls"}},
+		"without-selectors":      {[]string{"--without-selectors"}, []string{"selectors=false"}, []string{"shadow", "without-selectors"}},
+		"pull-first-only":        {[]string{"--pull-first-only"}, []string{"policy.pullFirst.only=true"}, []string{"shadow", "pull-first-only"}},
+		"pull-first-kube-system": {[]string{"--pull-first-kube-system"}, []string{"pullFirstKubeSystem=true"}, []string{"shadow", "pull-first-kube-system"}},
+		"budgets":                {[]string{"--budgets=none"}, []string{"registries=false"}, []string{"shadow", "without-registries"}},
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
 )
@@ -22,10 +23,12 @@ const (
 	// longestOwnRestart is the most that is allowed for a service's own exit and start. A service that is down for minutes is
 	// named, whatever the cause.
 	longestOwnRestart = time.Minute
+	// briefShortage is how long a service that stays up may lack one pod, beyond its restarts.
+	briefShortage = 5 * time.Minute
 )
 
 // downtimeOf returns what the services and DaemonSets of a run lose.
-func downtimeOf(spec *scenario.Spec, policy scenario.Policy, run report.Policy) (d report.Downtime) {
+func downtimeOf(spec *scenario.Spec, played scenario.Policy, run report.Policy) (d report.Downtime) {
 	rollouts := rolloutsOf(spec)
 	for i, figures := range run.Workloads {
 		w := &spec.Workloads[i]
@@ -49,10 +52,17 @@ func downtimeOf(spec *scenario.Spec, policy scenario.Policy, run report.Policy) 
 			lost.Usual = usualDowntime(w, lost.Pods, rollouts[w.Name], figures.Restarts)
 			lost.Drained = figures.Restarts > figures.Evictions && replacesNodesOf(spec, w)
 		}
+		if !lost.DaemonSet && lost.DeletesFirst && lost.Pods > 1 {
+			lost.PodSeconds = figures.MissingPodSeconds
+			lost.UsualPodSeconds = usualMissing(w, lost.Pods*rollouts[w.Name]+figures.Restarts, false) + briefShortage.Seconds()
+		}
+		if played.Pace != nil && w.DeletesFirst(w.Replicas) {
+			lost.Protection = report.Protection(policy.Gap(played.Pace, w).Describe(w.Name))
+		}
 		d.Workloads = append(d.Workloads, lost)
 	}
-	if policy.Pace != nil {
-		d.PullFirst = string(pullFirstOf(policy.Pace))
+	if played.Pace != nil {
+		d.PullFirst = string(pullFirstOf(played.Pace))
 	}
 	return d
 }

@@ -179,8 +179,8 @@ func TestALargeDownloadIsToldToAlwaysPullFirst(t *testing.T) {
 func TestASettingThatDoesNotApplyIsNotAdvised(t *testing.T) {
 	t.Parallel()
 	for field, want := range map[string]string{
-		"namespace: kube-system": "Pace never pulls first for system workloads (db).",
-		"pullFirst: Never":       "The policy is overridden by `pullFirst: Never` of db.",
+		"namespace: kube-system": "db is not protected, because only DaemonSets can pull first in kube-system",
+		"pullFirst: Never":       "db is not protected, because the annotation `pullpace.dev/pull-first` is Never.",
 	} {
 		r := withRemedies(t, withSpec(t, largeImage+"workloads: [{name: db, kind: StatefulSet, replicas: 1, "+field+"}]"))
 		wantInAnswer(t, r, want)
@@ -201,4 +201,12 @@ func TestARestartGoesToTheNodeThatHasItsImages(t *testing.T) {
 	t.Parallel()
 	r := downtimeCase(t, "restart-lands-on-cold-node")
 	wantMatches(t, firstLines(r), `Without Pace, cache is down for 5\d minutes`, `With Pace, cache is down for \d seconds`)
+}
+
+func TestAnAnnotatedSystemDaemonSetPullsFirst(t *testing.T) {
+	t.Parallel()
+	for field, want := range map[string]string{"": "must opt in", "pullFirst: Always": "only while they restart"} {
+		r := withRemedies(t, withSpec(t, registryIsDown+"nodePools: [{name: p, nodes: 3}], workloads: [{name: app, kind: DaemonSet, namespace: kube-system, "+field+"}]"))
+		wantMatches(t, wholeAnswer(r), want)
+	}
 }

@@ -14,6 +14,9 @@ const (
 	// TriesWithin is how long a node gets to show whether it can pull, even if the deadline of the hold has passed. A registry that
 	// does not answer fails a pull after about 90 s.
 	TriesWithin = 2 * time.Minute
+	// agentStartsWithin takes the place of TriesWithin until a node begins to pull for a network agent. With a probe before and
+	// after it, the deletion passes within TriesWithin.
+	agentStartsWithin = TriesWithin - 3*ProbeEvery
 	// ReplacedWithin is how long the unit of a pull that was not made in advance stays reserved after the old pod is gone. The
 	// replacement has its own reservation by then.
 	ReplacedWithin = 10 * time.Second
@@ -37,12 +40,14 @@ const (
 	Throttled State = "Throttled"
 	// Failing waits for the next attempt after any other failure. It has no deadline, because an outage a day later helps nobody.
 	Failing State = "Failing"
-	// Retrying asks the caller for a new pre-pull pod, which has no back-off.
+	// Retrying asks the caller for a new pre-pull pod, which has no back-off and does not wait in the queue.
 	Retrying State = "Retrying"
 	// Unproven has no pre-pull. It waits only while something speaks against the images, and until the deadline.
 	Unproven State = "Unproven"
 	// Pulled waits for the holds that end together with it.
 	Pulled State = "Pulled"
+	// AwaitsSibling could end, and waits for a [Sibling] to restart, for at most RestartsWithin each.
+	AwaitsSibling State = "AwaitsSibling"
 	// Released lets the deletion pass.
 	Released State = "Released"
 )
@@ -98,7 +103,12 @@ type Terms struct {
 	Since, Until time.Time
 	// Drain says that it is an eviction. It passes at Until in every state, because whoever runs the nodes set that limit.
 	Drain bool
+	// NetworkAgent says that the rollout may be the repair of the pod network, which pre-pull pods and Pace's own probes need.
+	NetworkAgent bool
 }
+
+// NotStarted ends the hold of a network agent, because a pre-pull pod of its rollout could not start.
+const NotStarted core.Reason = "PrePullNotStarted"
 
 // Hold is a held deletion or eviction. The caller keeps Terms and Facts current, and [Rollout.Next] derives the rest. That
 // also postpones Terms.Until if it has passed while the hold was blocked.
@@ -151,10 +161,15 @@ func (h Hold) HasFailed() bool { return h.hasFailed }
 func (h Hold) Blocked() bool { return h.blocked }
 
 // Doubted reports whether it has no pre-pull, and is kept because of a probe.
-func (h Hold) Doubted() bool { return h.state == Unproven && h.doubt != "" }
+func (h Hold) Doubted() bool { return h.state == Unproven && h.doubt != "" && !h.mayBeCutOff() }
+
+// mayBeCutOff reports whether the last probe may have failed because of the network that the rollout repairs.
+func (h Hold) mayBeCutOff() bool { return h.Terms.NetworkAgent && h.doubt == RegistryFails }
 
 // WantsProbe reports whether the registry's answer could change the state.
-func (h Hold) WantsProbe() bool { return h.state == Failing || h.state == Unproven }
+func (h Hold) WantsProbe() bool {
+	return h.state == Failing || h.state == Unproven || h.state == Queued && h.Terms.NetworkAgent
+}
 
 // Reserves reports whether it was released with a unit of quota, with which the replacement pulls for itself.
 func (h Hold) Reserves() bool { return h.state == Released && h.Facts.PrePull == Skipped }

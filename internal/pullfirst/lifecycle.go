@@ -17,16 +17,25 @@ type Rollout struct {
 	Unasked int
 	// Proven says that a node has pulled the images for an earlier hold.
 	Proven bool
+	// Stalled says that an earlier hold has ended as [NotStarted].
+	Stalled bool
+	// Late says that one of its holds was late; see [Hold.IsLate].
+	Late     bool
+	Siblings []Sibling
 }
 
 // Next is the transition function of holds. It returns each hold in its next state. recheckAt is when a state may change without
 // new facts, or zero.
 func (r Rollout) Next(now time.Time) (holds []Hold, recheckAt time.Time) {
 	holds = make([]Hold, len(r.Holds))
-	shown := evidence{proven: r.Proven}
+	shown := evidence{proven: r.Proven, stalled: r.Stalled}
 	for i, h := range r.Holds {
 		holds[i] = h.observe(now)
-		shown.add(holds[i])
+		shown.add(now, holds[i])
+	}
+	// The queue may stand still because Pace cannot reach the registry. One node then shows whether pods start at all.
+	if i := slices.IndexFunc(holds, Hold.isStuckInQueue); i >= 0 && !shown.tried {
+		holds[i].state = Retrying
 	}
 	recheck := func(at time.Time) {
 		if at.After(now) {
@@ -46,13 +55,19 @@ func (r Rollout) Next(now time.Time) (holds []Hold, recheckAt time.Time) {
 		recheck(askedBy)
 	}
 	for i, h := range holds {
-		if reason := h.reasonToEnd(now, shown); reason != "" && (!r.Together || allEnd || h.Facts.EndedAs != "") {
+		reason := h.reasonToEnd(now, shown)
+		switch turnAt := r.turnAt(h); {
+		case reason == "", r.Together && !allEnd && h.Facts.EndedAs == "":
+			recheck(h.expiresAt())
+			recheck(h.timeoutAt())
+		case now.Before(turnAt):
+			holds[i].state = AwaitsSibling
+			holds[i].Terms.Until = quota.Later(h.Terms.Until, turnAt)
+			recheck(turnAt)
+		default:
 			holds[i].state = Released
 			holds[i].reason = reason
-			continue
 		}
-		recheck(h.expiresAt())
-		recheck(h.timeoutAt())
 	}
 	return holds, recheckAt
 }
@@ -61,17 +76,40 @@ func (r Rollout) Next(now time.Time) (holds []Hold, recheckAt time.Time) {
 // pull, so its image may be gone.
 func (r Rollout) NeedsProof() bool {
 	return slices.ContainsFunc(r.Holds, func(h Hold) bool {
-		return h.state != Pulled && (h.hasFailed || h.doubt != "" || h.Terms.Risk == NodeFails || h.Terms.Risk == Requested)
+		return h.seen != Succeeded && (h.hasFailed || h.doubt != "" || h.Terms.Risk == NodeFails || h.Terms.Risk == Requested)
 	})
 }
 
 // evidence is what the pre-pulls of a rollout show about its images.
-type evidence struct{ proven, failing, underWay bool }
+type evidence struct {
+	proven, failing, underWay bool
+	// tried says that some hold has a pre-pull pod that is not done.
+	tried bool
+	// stalled says that a pre-pull pod of a network agent could not start, although no probe misses the images.
+	stalled bool
+}
 
-func (e *evidence) add(h Hold) {
+func (e *evidence) add(now time.Time, h Hold) {
 	e.proven = e.proven || h.state == Pulled
 	e.failing = e.failing || h.hasFailed && h.unprovenAt.IsZero()
 	e.underWay = e.underWay || h.state == Starting || h.state == Pulling
+	e.tried = e.tried || slices.Contains([]PrePull{Created, Running, RateLimited, Failed}, h.seen)
+	didNotStart := h.state == Unproven && (h.seen == Created || h.seen == Unresolved)
+	e.stalled = e.stalled || h.Terms.NetworkAgent && didNotStart && !h.Doubted() && !h.awaitsProbe(now)
+}
+
+func (h Hold) isStuckInQueue() bool {
+	return h.state == Queued && h.mayBeCutOff() && h.Terms.Risk != Paused
+}
+
+func (h Hold) awaitsProbe(now time.Time) bool { return !h.Facts.Probed && now.Before(h.timeoutAt()) }
+
+// startsWithin returns how long the hold waits for its dry run, and for the kubelet to begin the pull.
+func (h Hold) startsWithin() time.Duration {
+	if h.Terms.NetworkAgent {
+		return agentStartsWithin
+	}
+	return TriesWithin
 }
 
 // observe returns the hold in the state that its own facts lead to.
@@ -102,11 +140,11 @@ func (h Hold) observe(now time.Time) Hold {
 // begun to serve the images.
 func (h Hold) stateAfter(unchanged time.Duration, recovered bool) State {
 	switch {
-	case h.seen == Unresolved && unchanged < TriesWithin:
+	case h.seen == Unresolved && unchanged < h.startsWithin():
 		return Resolving
 	case h.seen == InQueue:
 		return Queued
-	case h.seen == Created && unchanged < TriesWithin: // it may wait for what the old pod has, such as the node's last IP address
+	case h.seen == Created && unchanged < h.startsWithin(): // it may wait for what the old pod has, such as the node's last IP address
 		return Starting
 	case h.seen == Running:
 		return Pulling
@@ -145,6 +183,8 @@ func (h Hold) reasonToEnd(now time.Time, shown evidence) core.Reason {
 		return core.Warm
 	case !expiresAt.IsZero() && !now.Before(expiresAt):
 		return core.HoldExpired
+	case shown.stalled && !shown.failing && h.state != Pulling && h.state != Throttled && h.Terms.Risk != Paused:
+		return NotStarted
 	case h.seen == NoNode && (h.Terms.Drain || !h.mayFail(now, shown)):
 		return NoCapacity
 	case h.state == Unproven && !h.mayFail(now, shown):
@@ -155,10 +195,9 @@ func (h Hold) reasonToEnd(now time.Time, shown evidence) core.Reason {
 
 // mayFail reports whether something speaks against the images of an unproven hold, or may do so in a moment.
 func (h Hold) mayFail(now time.Time, shown evidence) bool {
-	awaitsProbe := !h.Facts.Probed && now.Before(h.timeoutAt())
 	awaitsOtherNode := shown.underWay && !shown.proven
 	nodeIsSuspect := h.Terms.Risk == NodeFails && h.seen == Created
-	return h.hasFailed || shown.failing || h.doubt != "" || nodeIsSuspect || awaitsProbe || awaitsOtherNode
+	return h.hasFailed || shown.failing || h.Doubted() || nodeIsSuspect || h.awaitsProbe(now) || awaitsOtherNode
 }
 
 // expiresAt returns when the hold expires in its state. It is zero if the hold is blocked, or must reach another state first.
@@ -178,7 +217,7 @@ func (h Hold) expiresAt() time.Time {
 func (h Hold) timeoutAt() time.Time {
 	switch h.state {
 	case Resolving, Starting:
-		return h.seenAt.Add(TriesWithin)
+		return h.seenAt.Add(h.startsWithin())
 	case Unproven:
 		return quota.Later(h.seenAt, h.unprovenAt).Add(ProbeEvery)
 	}

@@ -24,9 +24,10 @@ const maxHold = time.Hour
 
 func drawHistory(t *rapid.T) *history {
 	h := &history{t: t, now: began, rollout: Rollout{Together: rapid.Bool().Draw(t, "together"), Unasked: rapid.IntRange(0, 1).Draw(t, "unasked")}}
+	isAgent := !h.rollout.Together && rapid.Bool().Draw(t, "network agent")
 	for range rapid.IntRange(1, 4).Draw(t, "pods") {
 		risk := rapid.SampledFrom([]Risk{Always, ImageMissing, RegistryFails, QuotaShort}).Draw(t, "risk")
-		h.rollout.Holds = append(h.rollout.Holds, Begin(Terms{Risk: risk, Since: began, Until: began.Add(maxHold)}))
+		h.rollout.Holds = append(h.rollout.Holds, Begin(Terms{Risk: risk, Since: began, Until: began.Add(maxHold), NetworkAgent: isAgent}))
 		h.failing = append(h.failing, false)
 	}
 	return h

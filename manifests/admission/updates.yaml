@@ -28,6 +28,8 @@ spec:
       !(request.?namespace.orValue('') == 'pullpace-system' && request.resource.resource == 'deployments' &&
       request.name.startsWith('pacer-probe-') && request.userInfo.?username.orValue('').endsWith(':pacer'))
   variables:
+  # --pull-first-kube-system sets this to true. It stays the first variable, where patches find it.
+  - {name: kubeSystem, expression: "false"}
   # dyn() keeps the API server from checking each expression against every kind.
   - {name: old, expression: "dyn(oldObject)"}
   - {name: new, expression: "dyn(object)"}
@@ -39,6 +41,12 @@ spec:
       variables.byController && (request.?namespace.orValue('') == '' ||
       !(request.namespace in ['kube-system', 'pullpace-system']) &&
       namespaceObject.metadata.?labels[?'pullpace.dev/pace'].orValue('') == 'enabled')
+  # In kube-system, it may only mark the pods of DaemonSets.
+  - name: mayKeep
+    expression: >-
+      variables.kubeSystem && variables.byController && variables.kind == 'Pod' && request.namespace == 'kube-system' &&
+      namespaceObject.metadata.?labels[?'pullpace.dev/pace'].orValue('') == 'enabled' &&
+      variables.old.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')
   - {name: oldSpec, expression: "variables.old.?spec.orValue({})"}
   - {name: newSpec, expression: "variables.new.?spec.orValue({})"}
   - {name: oldStatus, expression: "variables.old.?status.orValue({})"}
@@ -119,7 +127,9 @@ spec:
     expression: >-
       variables.mayHold || variables.skipsKeys ||
       (variables.labels.filter(k, k in variables.newLabels) + variables.annotations.filter(k, k in variables.newAnnotations)).all(k,
-      !k.startsWith('pullpace.dev/') || variables.held && (k == 'pullpace.dev/release' ||
+      !k.startsWith('pullpace.dev/') ||
+      variables.mayKeep && k in ['pullpace.dev/held', 'pullpace.dev/deletion', 'pullpace.dev/hold-until', 'pullpace.dev/hold-reason'] ||
+      variables.held && (k == 'pullpace.dev/release' ||
       variables.byController && k in ['pullpace.dev/held', 'pullpace.dev/saved', 'pullpace.dev/wave']))
 
   # The API server itself lets the affinity of a gated pod change only within the nodes that it allowed before, and

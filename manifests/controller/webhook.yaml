@@ -44,7 +44,7 @@ webhooks:
     expression: "!has(object.spec.priorityClassName) || !object.spec.priorityClassName.startsWith('system-')"
   - name: not-of-kueue
     expression: "!has(object.metadata.labels) || !object.metadata.labels.exists(label, label.startsWith('kueue.x-k8s.io/'))"
-# Denies one thing: a workload's own controller deletes a Ready pod, and its replacement could not
+# Denies one thing: a workload's own controller or operator deletes a Ready pod, and its replacement could not
 # pull. It only validates. It is in this configuration so that whatever removes or disables the
 # other webhooks also ends these holds.
 - name: deletions.pullpace.dev
@@ -68,17 +68,24 @@ webhooks:
     matchExpressions:
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, pullpace-system]}
   matchConditions:
+  # Any ServiceAccount may be the operator of a StatefulSet. Only the PacePolicy tells.
   - name: by-a-workload-controller
     expression: >-
       request.userInfo.?username.orValue('') in ['system:kube-controller-manager',
       'system:serviceaccount:kube-system:statefulset-controller', 'system:serviceaccount:kube-system:daemon-set-controller',
-      'system:serviceaccount:kube-system:replicaset-controller']
+      'system:serviceaccount:kube-system:replicaset-controller'] ||
+      request.userInfo.?username.orValue('').startsWith('system:serviceaccount:') &&
+      !request.userInfo.username.matches(':kube-system:((generic|pod)-garbage-collector|(namespace|node)-controller)$') &&
+      oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'StatefulSet')
   - name: ready-or-kept
     expression: >-
       !has(oldObject.metadata.deletionTimestamp) && (oldObject.metadata.?annotations[?'pullpace.dev/deletion'].hasValue() ||
       oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True'))
+  # A system DaemonSet opts in with an annotation, which its pods do not have.
   - name: not-system-critical
-    expression: "!oldObject.spec.?priorityClassName.orValue('').startsWith('system-')"
+    expression: >-
+      request.namespace != 'kube-system' && !oldObject.spec.?priorityClassName.orValue('').startsWith('system-') ||
+      oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')
 # Keeps the time that holds added to the deadline of a Job when somebody writes the deadline
 # again, as tools do that compare the cluster with Git. A Job that is created from a manifest
 # which was saved after such a hold gets its own deadline back.

@@ -29,6 +29,8 @@ spec:
     expression: >-
       request.operation != 'CREATE' || !request.?dryRun.orValue(false) || object.metadata.?generateName.orValue('') != 'pace-dry-run-'
   variables:
+  # --pull-first-kube-system sets this to true. It stays the first variable, where patches find it.
+  - {name: kubeSystem, expression: "false"}
   - name: pod
     expression: "request.operation == 'DELETE' ? dyn(oldObject) : dyn(object)"
   - name: pullsFirst
@@ -55,7 +57,8 @@ spec:
       variables.pod.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'PrePull' && o.apiVersion.startsWith('pullpace.dev/') && o.?controller.orValue(false))
     message: "Pace may make and delete pods of PrePulls only, and pods that pull for a replacement."
   - expression: >-
-      request.operation == 'DELETE' || !variables.pullsFirst || !(request.namespace in ['kube-system', 'pullpace-system']) &&
+      request.operation == 'DELETE' || !variables.pullsFirst ||
+      request.namespace != 'pullpace-system' && (request.namespace != 'kube-system' || variables.kubeSystem) &&
       namespaceObject.metadata.?labels[?'pullpace.dev/pace'].orValue('') == 'enabled'
     message: "Pace may pull for a replacement only in a namespace that is opted in."
   - expression: >-
@@ -129,13 +132,6 @@ rules:
 # How many pods a namespace may still have: a release is to find room beside these.
 - apiGroups: [""]
   resources: [resourcequotas]
-  verbs: [list]
-# Which labels a pre-pull pod must not have, if a policy demands those of its workload.
-- apiGroups: [""]
-  resources: [services]
-  verbs: [list]
-- apiGroups: [policy]
-  resources: [poddisruptionbudgets]
   verbs: [list]
 # What the next pods of a StatefulSet pull.
 - apiGroups: [apps]

@@ -24,6 +24,16 @@ does not grant it.
 {{- end }}
 {{- end }}
 
+{{- /* The same for the permission to list Services and PodDisruptionBudgets. With Argo CD, only the value counts; see pace.pullFirst. */ -}}
+{{- define "pace.readsSelectors" }}
+{{- $byArgo := and (.Capabilities.APIVersions.Has "apps/v1/Deployment") (not (lookup "v1" "Namespace" "" "kube-system")) }}
+{{- if kindIs "bool" .Values.selectors }}
+{{- ternary "true" "" .Values.selectors }}
+{{- else if or (and .Release.IsInstall (not $byArgo)) (lookup "rbac.authorization.k8s.io/v1" "ClusterRoleBinding" "" "pacer-selectors") }}
+{{- "true" }}
+{{- end }}
+{{- end }}
+
 {{- /* "true" if Helm talks to a cluster that does not know the kind PacePolicy yet, as with --skip-crds. */ -}}
 {{- define "pace.lacksPolicyKind" }}
 {{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "pacepolicies.pullpace.dev" }}

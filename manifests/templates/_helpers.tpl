@@ -127,3 +127,21 @@ it. Without a delete policy, Helm would delete an existing object first.
 {{- $_ := set .object.spec "strategy" (dict "type" "RollingUpdate" "rollingUpdate" (dict "maxSurge" 0 "maxUnavailable" 1)) }}
 {{- end }}
 {{- end }}
+
+{{- /* Changes an object as the component pull-first-kube-system does. */ -}}
+{{- define "pace.permitKubeSystem" }}
+{{- range .webhooks }}
+{{- if eq .name "deletions.pullpace.dev" }}
+{{- $_ := set (first .namespaceSelector.matchExpressions) "values" (list "pullpace-system") }}
+{{- end }}
+{{- end }}
+{{- range dig "spec" "variables" list . }}
+{{- if eq .name "kubeSystem" }}
+{{- $_ := set . "expression" "true" }}
+{{- end }}
+{{- end }}
+{{- if and (eq .kind "Deployment") (eq .metadata.name "pacer") }}
+{{- $container := first .spec.template.spec.containers }}
+{{- $_ := set $container "args" (append $container.args "--pull-first-kube-system") }}
+{{- end }}
+{{- end }}

@@ -19,6 +19,9 @@
 {{- if not (include "pace.findsRegistries" .) }}
 {{- $omitted = append $omitted "pacer-registries" }}
 {{- end }}
+{{- if or (eq (toString $values.prePulls) "false") (not (include "pace.readsSelectors" .)) }}
+{{- $omitted = append $omitted "pacer-selectors" }}
+{{- end }}
 {{- if not $values.crds.install }}
 {{- $omitted = append $omitted "CustomResourceDefinition" }}
 {{- end }}
@@ -57,6 +60,9 @@ namespace only if it must change a label. Helm does not delete it in either case
 {{- end }}
 {{- if eq $object.kind "Deployment" }}
 {{- include "pace.changeDeployment" (dict "root" $ "object" $object) }}
+{{- end }}
+{{- if $values.pullFirstKubeSystem }}
+{{- include "pace.permitKubeSystem" $object }}
 {{- end }}
 {{- $handover := "" }}
 {{- if or (eq $object.kind "Namespace") (eq $object.metadata.name "pacepolicies.pullpace.dev") }}

@@ -58,7 +58,8 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 		Refusals:    watchdog.heartbeat.Refusals,
 		MayDiscover: func(ctx context.Context) (bool, error) { return mayDiscover(ctx, c) },
 		Manifests:   images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
-		Writer: c, Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
+		PullFirstKubeSystem: o.PullFirstKubeSystem,
+		Writer:              c, Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
 	puller := prepull.New(prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price})
 	prover := status.NewProver(c, live, o.Namespace, o.Identity, o.WebhookConfig, metrics, clock)
@@ -157,6 +158,7 @@ type turnConfig struct {
 // newTurn returns a turn with all its parts. It knows nothing until it starts.
 func newTurn(c turnConfig) *Turn {
 	feed, objects := newFeed(), newObjects()
+	objects.installation.KubeSystem = c.PullFirstKubeSystem
 	tracker := objects.tracker
 	engines := &engines{acting: c.engine, tracker: tracker}
 	writer, writes := &writer{client: c.client, live: c.live}, &engine.Writes{}

@@ -99,7 +99,11 @@ func (d *deletions) writeMark(ctx context.Context, change kube.MarkChange) error
 		case v1alpha1.DeletionQueued:
 			gate.Keep(pod, mark, until, wording.QueuedDeletion(mark.Risk))
 		case v1alpha1.DeletionPulling:
-			gate.Keep(pod, mark, until, wording.PullingDeletion(mark.Node))
+			why := wording.PullingDeletion(mark.Node)
+			if mark.Reason == v1alpha1.AwaitsSibling {
+				why = wording.AwaitsSibling
+			}
+			gate.Keep(pod, mark, until, why)
 		case v1alpha1.DeletionFailing:
 			f := change.Failure
 			gate.Keep(pod, mark, until, wording.FailingDeletion(string(f.Node), imageOf(f.Failure), causeOf(f.Failure)))

@@ -38,6 +38,9 @@ func evictionNote(e engine.Eviction) string {
 	case engine.EvictToRetryPull:
 		return "Pace evicts this pod, because the registry has quota again and the kubelet's back-off would last up to 5 more minutes. " +
 			"Its replacement pulls now."
+	case engine.EvictSuperseded:
+		return "Pace evicts this pod, because it cannot pull the image of a revision that its StatefulSet has left. " +
+			"Its replacement has the current template."
 	case engine.EvictToRebalance:
 		return fmt.Sprintf("Pace restarts this pod to rebalance its workload, which was concentrated on few nodes to save pulls. "+
 			"A new pod starts on %s, which has the image. To turn this off, set placement.rebalance: false in the PacePolicy.", e.Node)

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/packed"
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -25,7 +26,8 @@ type objects struct {
 	policies  map[string]*v1alpha1.PacePolicy
 	nodePools map[string]*unstructured.Unstructured // Karpenter's
 	// rules are made of budgets and policies.
-	rules *kube.Rules
+	rules        *kube.Rules
+	installation pullfirst.Installation
 }
 
 func newObjects() *objects {
@@ -46,6 +48,7 @@ func (o *objects) observe(now time.Time, changes []change) (events []engine.Even
 			return
 		}
 		o.rules, _ = kube.NewRules(values(o.budgets), values(o.policies)) // their status tells what is invalid
+		o.rules = o.rules.Installed(o.installation)
 		events, rulesChanged = append(events, o.tracker.Rules(o.rules)...), false
 	}
 	for _, c := range changes {

@@ -151,6 +151,8 @@ type Options struct {
 	MetricsSecure bool
 	// AuthorizeBudgets serves /v1/budgets only to users who may list PullBudgets, and not to all users of the cluster.
 	AuthorizeBudgets bool
+	// PullFirstKubeSystem lets annotated DaemonSets in kube-system pull first. The webhook and the admission policies must permit it too.
+	PullFirstKubeSystem bool
 	// GateAddress is where steps of Argo Rollouts ask without TLS; ":8083", "0" is off.
 	GateAddress string
 	// ProbeProxy and ProbeNoProxy are as HTTPS_PROXY and NO_PROXY, for probes alone.

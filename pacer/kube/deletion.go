@@ -7,7 +7,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -15,41 +14,6 @@ import (
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 )
-
-// DeletesBeforeCreating reports whether the rollouts of a workload delete each pod before its replacement runs.
-func DeletesBeforeCreating(workload client.Object) bool {
-	switch w := workload.(type) {
-	case *appsv1.StatefulSet:
-		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType
-	case *appsv1.DaemonSet:
-		rolling := w.Spec.UpdateStrategy.RollingUpdate
-		hasSurge := rolling != nil && rolling.MaxSurge != nil && !gate.IsZero(rolling.MaxSurge)
-		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && !hasSurge
-	case *appsv1.Deployment:
-		return !surges(w) || losesAllPods(w)
-	}
-	return false
-}
-
-func recreates(d *appsv1.Deployment) bool {
-	return d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType
-}
-
-// surges reports whether a Deployment may have more pods than replicas.
-func surges(d *appsv1.Deployment) bool {
-	rolling := d.Spec.Strategy.RollingUpdate
-	return !recreates(d) && (rolling == nil || !gate.IsZero(rolling.MaxSurge))
-}
-
-// losesAllPods reports whether the maxUnavailable of a Deployment lets all its pods go at once, as 1 does for one replica.
-func losesAllPods(d *appsv1.Deployment) bool {
-	if !DeletesFirst(d) {
-		return false
-	}
-	replicas := int(ptr.Deref(d.Spec.Replicas, 1))
-	unavailable, _ := intstr.GetScaledValueFromIntOrPercent(d.Spec.Strategy.RollingUpdate.MaxUnavailable, replicas, false) // 0 with an error
-	return replicas > 0 && unavailable >= replicas
-}
 
 // selectorOf returns the selector of a workload, or nil.
 func selectorOf(workload client.Object) *metav1.LabelSelector {
@@ -62,40 +26,6 @@ func selectorOf(workload client.Object) *metav1.LabelSelector {
 		return w.Spec.Selector
 	}
 	return nil
-}
-
-// PullFirst returns the setting for the rollouts of a workload, and the mode of its policy. The mode is empty and the setting is
-// Never if Pace leaves the workload alone.
-func (r *Rules) PullFirst(workload client.Object, namespace *corev1.Namespace) (v1alpha1.PullFirstWhen, v1alpha1.Mode) {
-	policy := r.pullFirstPolicy(workload, namespace)
-	if policy == nil {
-		return v1alpha1.PullFirstNever, ""
-	}
-	return policy.spec.PullFirstFor(workload.GetAnnotations()), policy.spec.Mode
-}
-
-// pullFirstPolicy returns the policy that decides whether deletions of a workload are held, or nil if none can be.
-func (r *Rules) pullFirstPolicy(workload client.Object, namespace *corev1.Namespace) *policy {
-	if !DeletesBeforeCreating(workload) || namespace == nil || !optedIn(namespace) || switchedOff(namespace) {
-		return nil
-	}
-	template, _ := TemplateOf(workload)
-	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
-	pod.Namespace = namespace.Name
-	policy := policyFor(r.policies, namespace.Labels, pod.Labels)
-	if policy == nil || policy.spec.Mode == v1alpha1.Off || neverHeld(pod) || declaresGang(workload.GetAnnotations()) {
-		return nil
-	}
-	if d, isDeployment := workload.(*appsv1.Deployment); isDeployment && !surges(d) && policy.refuses(d) == "" {
-		return nil // deleteFirst: Pause keeps its old pods
-	}
-	return policy
-}
-
-// pullsFirst reports whether deletions of a workload are held if that is needed.
-func (r *Rules) pullsFirst(workload client.Object, namespace *corev1.Namespace) bool {
-	when, mode := r.PullFirst(workload, namespace)
-	return when != v1alpha1.PullFirstNever && mode == v1alpha1.Enforce
 }
 
 // Deletion is a request to delete a pod, with what is known around it.
@@ -147,6 +77,15 @@ func ByOwnController(user string, pod *corev1.Pod) bool {
 	return known && (user == controllerManager || user == "system:serviceaccount:kube-system:"+account)
 }
 
+// isPartOfRollout reports whether a deletion comes from the user that rolls out the workload.
+func (r *Rules) isPartOfRollout(d Deletion) bool {
+	if !UpdatesOnDelete(d.Workload) {
+		return ByOwnController(d.User, d.Pod)
+	}
+	policy := r.pullFirstPolicy(d.Workload, d.Namespace)
+	return policy != nil && policy.namesOperator(d.User) && UnreadySince(d.Pod).IsZero() // operators also delete pods to repair them
+}
+
 // Serves reports whether a pod is Ready or was so when its hold began, and nobody has begun to remove it. It needs the whole status,
 // which caches do not keep.
 func Serves(pod *corev1.Pod) bool {
@@ -167,12 +106,12 @@ func UnreadySince(pod *corev1.Pod) time.Time {
 }
 
 // ReplacementOf returns the pod that follows a deleted one. It returns false for all deletions that are never held: only the
-// workload's own controller is held, when it deletes a Ready or kept pod in a rollout, and pullFirst is on for the workload.
+// workload's own controller or operator is held, when it deletes a Ready or kept pod in a rollout, and pullFirst is on for the workload.
 func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
 	if d.Workload == nil || d.Workload.GetDeletionTimestamp() != nil || d.Node == nil || d.Namespace == nil || d.Namespace.DeletionTimestamp != nil {
 		return Replacement{}, false
 	}
-	if !ByOwnController(d.User, d.Pod) || !Serves(d.Pod) || neverHeld(d.Pod) {
+	if !r.isPartOfRollout(d) || !Serves(d.Pod) || !mayBeKept(d.Pod, d.Workload) {
 		return Replacement{}, false
 	}
 	next, on := r.NextPod(d.Workload, d.Namespace, d.Pod)

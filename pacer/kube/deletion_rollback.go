@@ -26,7 +26,7 @@ func (r *Rules) RollsBack(d Deletion) bool {
 	}
 	template, _ := TemplateOf(d.Workload)
 	mark, marked := gate.DeletionOf(d.Pod)
-	if !marked || mark.Drains() {
+	if !marked || mark.Drains() || !r.isPartOfRollout(d) {
 		return false
 	}
 	var own setRevision

@@ -74,6 +74,9 @@ type heldRollout struct {
 	// overridden says that a person wants the rest of the rollout now.
 	overridden bool
 	proven     bool      // a node has had the images for one of its holds
+	stalled    bool      // a hold has ended because a pre-pull pod could not start
+	late       bool      // a hold was late, so its owner may have gone on to other workloads
+	releasedAt time.Time // when a hold last ended
 	wokenAt    time.Time // when a released pod of a DaemonSet was last touched
 	activeAt   time.Time // when it last had a marked pod
 }
@@ -113,6 +116,7 @@ type target struct {
 // newHeldDeletion takes over what the webhook or an earlier leader has stored on a pod.
 func newHeldDeletion(p *markedPod) *heldDeletion {
 	terms := pullfirst.Terms{Risk: pullfirst.KnownRisk(p.mark.Risk), Since: p.mark.Since, Until: p.until, Drain: p.mark.Drains()}
+	terms.NetworkAgent = isNetworkAgent(p.ref.Unpack())
 	d := &heldDeletion{hold: pullfirst.Begin(terms), target: target{node: core.NodeID(p.mark.Node)}}
 	if !p.mark.Expires() {
 		d.hold = pullfirst.ResumeBlocked(terms, p.mark.Failure.Class != "")

@@ -154,7 +154,7 @@ func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollou
 		return false
 	}
 	// A change of the mark wakes the pod's controller, so that must have seen the higher partition or the scale-down.
-	if s, isSet := w.set.(*appsv1.StatefulSet); isSet && s.Status.ObservedGeneration >= s.Generation && !inUpdatedRange(s, p.ref.Unpack()) {
+	if s, isSet := w.set.(*appsv1.StatefulSet); isSet && s.Status.ObservedGeneration >= s.Generation && !ReturnsUpdated(s, p.ref.Unpack()) {
 		return false
 	}
 	if p.mark.State == v1alpha1.DeletionReleased {

@@ -50,6 +50,7 @@ func (t *groupTracker) updateNamespace(n *corev1.Namespace) {
 		}
 		for _, g := range inOrder(t.groups.byNamespace[n.Name]) {
 			t.recount(g)
+			t.updateGroup(g)
 		}
 	}
 }
@@ -65,6 +66,9 @@ func (t *groupTracker) translateAll() {
 	t.accounts.noteTranslated()
 	for _, p := range inOrder(t.pods.byID) {
 		t.translate(p)
+	}
+	for _, g := range inOrder(t.groups.byID) {
+		t.updateGroup(g)
 	}
 }
 
@@ -111,6 +115,9 @@ func (t *groupTracker) groupOf(p *trackedPod, spec *corev1.PodSpec) (g, identity
 		g.PullsFirst = true
 		g.Size = engine.Size{}
 		g.Priority = 0
+		if keepsClusterAlive(p.subject()) {
+			g.Class = core.ClassNodeCritical
+		}
 	}
 	if policy != nil {
 		policy.spec.ApplyTo(&g, groupKindOf(p, ns))
@@ -271,9 +278,13 @@ func (t *groupTracker) holdEnd(p *trackedPod) time.Time {
 // updateGroups announces the groups of a workload that changed.
 func (t *groupTracker) updateGroups(owner Owner) {
 	for _, g := range inOrder(t.groups.byOwner[owner]) {
-		if next := t.currentGroup(g); update(&g.announced, next) {
-			t.events.emit(engine.Event{Group: &next})
-		}
+		t.updateGroup(g)
+	}
+}
+
+func (t *groupTracker) updateGroup(g *trackedGroup) {
+	if next := t.currentGroup(g); update(&g.announced, next) {
+		t.events.emit(engine.Event{Group: &next})
 	}
 }
 
@@ -287,9 +298,13 @@ func (t *groupTracker) currentGroup(g *trackedGroup) engine.Group {
 	next.Resumed = w.resumedAt
 	next.Owner.Gated = t.isGated(g, w)
 	next.Owner.Settled = false
+	next.Owner.Superseded = false
 	next.Owner.NeverPack = w.neverPack || ForbidsPacking(g.anyPod().object().Annotations)
 	if set, isDaemonSet := w.object().(*appsv1.DaemonSet); isDaemonSet && next.PullsFirst {
 		next.AtOnce = daemonsAtOnce(set)
+	}
+	if set, isStatefulSet := w.object().(*appsv1.StatefulSet); isStatefulSet && !next.PullsFirst {
+		next.Owner.Superseded = HasLeftRevision(set, g.anyPod().object()) && t.policies.rules.pullsFirst(set, t.pods.namespace(set.Namespace).object)
 	}
 	if r := t.workloads.sets[g.set]; r != nil {
 		next.Owner.Settled = w.IsSteady(r.Wanted, min(r.availablePods, r.Live)) // the status may still count an evicted pod

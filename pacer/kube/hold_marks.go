@@ -44,6 +44,9 @@ func nextMark(now time.Time, key heldKey, d *heldDeletion, mark v1alpha1.Deletio
 		mark.State = v1alpha1.DeletionReleased
 		mark.Reason = string(h.Reason())
 		mark.WokenAt = now.UTC()
+	case h.State() == pullfirst.AwaitsSibling:
+		mark.State = v1alpha1.DeletionPulling
+		mark.Reason = v1alpha1.AwaitsSibling
 	case d.fails():
 		mark.State = v1alpha1.DeletionFailing
 		mark.Failure = v1alpha1.FailedPull{Image: string(d.failure.Image), Class: string(d.failure.Class)}

@@ -20,6 +20,7 @@ type holdTracker struct {
 	previews  *previewTracker
 	targets   *targetTracker
 	prePulls  *prePullTracker
+	siblings  *siblingTracker
 }
 
 // holdOf returns the hold of a marked pod, and notes if somebody else has ended it.
@@ -73,13 +74,18 @@ func (t *holdTracker) prepare(now time.Time, key heldKey, d *heldDeletion, kept 
 func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, out *Deletions) {
 	rollout := t.deletions.rollouts[key]
 	marked := t.deletions.marked[key]
-	rule := pullfirst.Rollout{Together: key.Kind == deploymentKind && !key.drain, Proven: rollout.proven}
+	rule := pullfirst.Rollout{Together: key.Kind == deploymentKind && !key.drain, Proven: rollout.proven, Stalled: rollout.stalled}
 	for _, id := range held {
 		d := rollout.deletions[id]
 		if d.replacement != nil {
 			d.replacement.tellProbe(now, d)
 		}
 		rule.Holds = append(rule.Holds, d.hold)
+		rollout.late = rollout.late || d.hold.IsLate(now)
+	}
+	if len(held) > 0 && !key.drain {
+		rule.Late = rollout.late
+		rule.Siblings = t.siblings.restarting(key.Owner, rule.Holds[0].Terms.Since)
 	}
 	if rule.Together {
 		rule.Unasked = t.workloads.knownWorkload(key.Owner).surplusPods() - countFunc(marked, func(p *markedPod) bool { return !p.terminating })
@@ -91,7 +97,7 @@ func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, out
 		d.hold = holds[i]
 		switch kept := t.pods.byID[id]; {
 		case !d.isHeld():
-			t.noteRelease(rollout, d, kept)
+			t.noteRelease(now, rollout, d, kept)
 		case d.hold.State() == pullfirst.Retrying:
 			t.prePulls.retry(now, d, kept, marked[id].mark)
 		case d.hold.WantsProbe() && (d.replacement.resolved || d.hold.State() == pullfirst.Unproven):
@@ -102,7 +108,9 @@ func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, out
 	t.forgetDeleted(now, marked, rollout, out)
 }
 
-func (t *holdTracker) noteRelease(rollout *heldRollout, d *heldDeletion, kept *trackedPod) {
+func (t *holdTracker) noteRelease(now time.Time, rollout *heldRollout, d *heldDeletion, kept *trackedPod) {
+	rollout.releasedAt = now
+	rollout.stalled = rollout.stalled || d.hold.Reason() == pullfirst.NotStarted
 	rollout.proven = rollout.proven || d.hold.Reason() == core.Warm
 	if !d.hold.Reserves() {
 		t.prePulls.drop(d)

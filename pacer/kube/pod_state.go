@@ -162,3 +162,16 @@ func (s *podState) gatedIn(namespace string) int { return len(s.namespace(namesp
 func (s *podState) keepNamespace(name string) *trackedNamespace {
 	return keep(s.namespaces, name, trackedNamespace{pods: map[core.PodID]*trackedPod{}, gated: map[core.PodID]bool{}})
 }
+
+// runningPods returns the pods of a workload that have their images, and are not being deleted.
+func (s *groupState) runningPods(owner Owner) map[core.PodID]*trackedPod {
+	running := map[core.PodID]*trackedPod{}
+	for _, g := range s.byOwner[owner] {
+		for id, p := range g.pods {
+			if p.pullsFor == nil && p.announced.Phase == engine.PodPulled && !p.announced.Terminating {
+				running[id] = p
+			}
+		}
+	}
+	return running
+}

@@ -56,6 +56,10 @@ func (t *prePullTracker) follow(rollout *heldRollout, d *heldDeletion, kept *tra
 		}
 		if id != d.prePullPod && revisionOf(pod) == rollout.revision && t.hasMissed(d, pod) {
 			t.adopt(d, id, pod)
+			if d.hold.Terms.NetworkAgent && !Started(pod) && len(Failing(pod)) == 0 {
+				t.reset(d) // only the Event for a new pod tells a slow download from a pod that cannot start
+				return
+			}
 		}
 		if id == d.prePullPod {
 			t.observe(d, pod)

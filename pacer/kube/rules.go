@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
@@ -25,6 +26,8 @@ type Rules struct {
 	budgets  []*budget
 	policies []*policy
 	invalid  []*InvalidError
+
+	installation pullfirst.Installation
 }
 
 // Invalid returns why PullBudgets and PacePolicies are left out.
@@ -106,8 +109,7 @@ func newPolicy(p *v1alpha1.PacePolicy) (*policy, error) {
 	if err := p.Spec.Validate().ToAggregate(); err != nil {
 		return nil, err
 	}
-	out := &policy{name: p.Name, created: p.CreationTimestamp.Time, spec: *p.Spec.DeepCopy()}
-	out.spec.Default()
+	out := &policy{name: p.Name, created: p.CreationTimestamp.Time, spec: *p.Spec.InEffect()}
 	var err error
 	if out.namespaces, err = selector(p.Spec.NamespaceSelector); err != nil {
 		return nil, err

@@ -30,3 +30,16 @@ func updatesOrdinal(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
 	isCurrent := s.Status.ObservedGeneration >= s.Generation && pod.Labels[appsv1.StatefulSetRevisionLabel] == s.Status.UpdateRevision
 	return isWanted && !isCurrent
 }
+
+// HasLeftRevision reports whether a rolling StatefulSet would create no pod of this one's revision any more. Below a partition, it
+// still uses the revision from before the rollout.
+func HasLeftRevision(s *appsv1.StatefulSet, pod *corev1.Pod) bool {
+	revision := pod.Labels[appsv1.StatefulSetRevisionLabel]
+	if UpdatesOnDelete(s) || s.Status.ObservedGeneration < s.Generation || s.Status.UpdateRevision == "" || revision == "" {
+		return false
+	}
+	// So it does for the lower ordinals if the strategy has no rollingUpdate (newVersionedStatefulSetPod of Kubernetes).
+	rolling := s.Spec.UpdateStrategy.RollingUpdate
+	usesCurrent := rolling == nil || ptr.Deref(rolling.Partition, 0) > 0
+	return revision != s.Status.UpdateRevision && (revision != s.Status.CurrentRevision || !usesCurrent)
+}

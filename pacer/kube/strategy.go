@@ -2,6 +2,9 @@ package kube
 
 import (
 	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -10,8 +13,12 @@ import (
 
 // refuses returns why pods of a Deployment are not held because of how it replaces them, or
 // nothing. Pace keeps the old pods while new ones wait, which takes an extra pod. A Deployment that
-// never makes an extra pod may not tolerate one.
+// never makes an extra pod may not tolerate one. A policy that only pulls first holds the new pods
+// of no workload.
 func (p *policy) refuses(d *appsv1.Deployment) core.Reason {
+	if p.spec.OnlyPullsFirst() {
+		return core.Excluded
+	}
 	if d == nil {
 		return ""
 	}
@@ -24,4 +31,50 @@ func (p *policy) refuses(d *appsv1.Deployment) core.Reason {
 		return core.Excluded
 	}
 	return ""
+}
+
+// DeletesBeforeCreating reports whether the rollouts of a workload delete each pod before its replacement runs.
+func DeletesBeforeCreating(workload client.Object) bool {
+	switch w := workload.(type) {
+	case *appsv1.StatefulSet:
+		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType
+	case *appsv1.DaemonSet:
+		rolling := w.Spec.UpdateStrategy.RollingUpdate
+		hasSurge := rolling != nil && rolling.MaxSurge != nil && !gate.IsZero(rolling.MaxSurge)
+		return w.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && !hasSurge
+	case *appsv1.Deployment:
+		return !surges(w) || losesAllPods(w)
+	}
+	return false
+}
+
+func recreates(d *appsv1.Deployment) bool {
+	return d.Spec.Strategy.Type == appsv1.RecreateDeploymentStrategyType
+}
+
+// surges reports whether a Deployment may have more pods than replicas.
+func surges(d *appsv1.Deployment) bool {
+	rolling := d.Spec.Strategy.RollingUpdate
+	return !recreates(d) && (rolling == nil || !gate.IsZero(rolling.MaxSurge))
+}
+
+// losesAllPods reports whether the maxUnavailable of a Deployment lets all its pods go at once, as 1 does for one replica.
+func losesAllPods(d *appsv1.Deployment) bool {
+	if !DeletesFirst(d) {
+		return false
+	}
+	replicas := int(ptr.Deref(d.Spec.Replicas, 1))
+	unavailable, _ := intstr.GetScaledValueFromIntOrPercent(d.Spec.Strategy.RollingUpdate.MaxUnavailable, replicas, false) // 0 with an error
+	return replicas > 0 && unavailable >= replicas
+}
+
+// UpdatesOnDelete reports whether a person or an operator deletes the pods of a workload to update them.
+func UpdatesOnDelete(workload client.Object) bool {
+	switch w := workload.(type) {
+	case *appsv1.StatefulSet:
+		return w.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType
+	case *appsv1.DaemonSet:
+		return w.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
+	}
+	return false
 }

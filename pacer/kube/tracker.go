@@ -50,6 +50,8 @@ type Tracker struct {
 	previews        *previewTracker
 	deletionTracker *deletionTracker
 	drains          *drainTracker
+	siblings        *siblingTracker
+	onDelete        *onDeleteTracker
 	replacements    *replacementTracker
 
 	earlier earlierEvictions
@@ -166,7 +168,12 @@ func NewTracker() *Tracker {
 	}
 	t.previews = &previewTracker{pods: t.pods, policies: t.policies, byKey: map[ReplacementKey]*trackedReplacement{}}
 	targets := &targetTracker{nodes: t.nodes, pods: t.pods, groups: t.groups, deletions: t.deletions, capacity: t.capacity}
-	holds := &holdTracker{pods: t.pods, workloads: t.workloads, deletions: t.deletions, previews: t.previews, targets: targets, prePulls: t.prePulls}
+	t.siblings = &siblingTracker{groups: t.groups, workloads: t.workloads, deletions: t.deletions}
+	t.onDelete = &onDeleteTracker{pods: t.pods, groups: t.groups, policies: t.policies, deletions: t.deletions, sets: map[Owner]*onDeleteSet{}}
+	holds := &holdTracker{
+		pods: t.pods, workloads: t.workloads, deletions: t.deletions,
+		previews: t.previews, targets: targets, prePulls: t.prePulls, siblings: t.siblings,
+	}
 	t.deletionTracker = &deletionTracker{
 		pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
 		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds,

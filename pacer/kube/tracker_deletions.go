@@ -15,7 +15,9 @@ import (
 // reconcile, before the engine decides.
 func (t *Tracker) Deletions(now time.Time) (Deletions, []engine.Event) {
 	out := Deletions{Held: map[v1alpha1.DeletionState]int{}}
+	t.siblings.beginReconcile(now)
 	t.deletionTracker.advance(now, &out)
+	t.onDelete.advance(now, &out)
 	t.drains.advance(now, &out)
 	t.previews.forgetUnwanted()
 	out.Spent = t.prePulls.spent()
@@ -56,12 +58,16 @@ func (t *Tracker) NeedsProof(standIn core.PodID) bool { return t.prePulls.needsP
 func (t *Tracker) StatefulSet(s *appsv1.StatefulSet) []engine.Event {
 	owner := Owner{Kind: statefulKind, Namespace: s.Namespace, Name: s.Name}
 	t.workloads.keepWorkload(owner).set = s
+	t.onDelete.see(owner, s)
 	t.groupTracker.takeOrders(owner, s)
 	return t.events.take()
 }
 
 // StatefulSetGone takes in the end of a StatefulSet.
 func (t *Tracker) StatefulSetGone(namespace, name string) []engine.Event {
-	delete(t.workloads.byOwner, Owner{Kind: statefulKind, Namespace: namespace, Name: name})
-	return nil
+	owner := Owner{Kind: statefulKind, Namespace: namespace, Name: name}
+	delete(t.workloads.byOwner, owner)
+	t.onDelete.see(owner, nil)
+	t.groupTracker.updateGroups(owner)
+	return t.events.take()
 }

@@ -44,11 +44,23 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 		return admission.Allowed("")
 	}
 	dryRun := req.DryRun != nil && *req.DryRun
-	if dryRun || !kube.ByOwnController(req.UserInfo.Username, &pod) || !kube.Serves(&pod) || !w.mayHoldDeletions(pod.Namespace) {
+	switch user := req.UserInfo.Username; {
+	case dryRun, !w.mayHoldDeletions(pod.Namespace):
+	case kube.ByOwnController(user, &pod):
+		return w.holdDeletion(ctx, user, &pod)
+	case w.rules.Load().NamesOperator(user):
+		return w.holdForOperator(ctx, req.UserInfo, &pod)
+	}
+	return admission.Allowed("")
+}
+
+// holdDeletion answers a user that may be rolling out the pod's workload.
+func (w *Webhook) holdDeletion(ctx context.Context, user string, pod *corev1.Pod) admission.Response {
+	if !kube.Serves(pod) {
 		return admission.Allowed("")
 	}
 	rules := w.rules.Load()
-	d := w.deletionOf(ctx, rules, req.UserInfo.Username, &pod)
+	d := w.deletionOf(ctx, rules, user, pod)
 	if rules.RollsBack(d) {
 		return denied(wording.RolledBackDeletion)
 	}
@@ -56,11 +68,11 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 	if !replaces {
 		return admission.Allowed("")
 	}
-	if response, decided := w.answerMarked(&pod, next); decided {
+	if response, decided := w.answerMarked(pod, next); decided {
 		return response
 	}
 	// What follows writes. Anybody who reaches this port can make up a request, so the pod must really be such a pod.
-	d.Pod = w.currentPod(ctx, &pod)
+	d.Pod = w.currentPod(ctx, pod)
 	if d.Pod == nil {
 		return admission.Allowed("")
 	}

@@ -37,11 +37,22 @@ type evicted struct {
 	terms     kube.DrainTerms
 }
 
-// eviction denies the eviction of a running pod until another node has its images. It marks the pod as [Webhook.deletion] does.
-// Nothing here depends on the eviction taking place, because a PodDisruptionBudget may still refuse it.
+// eviction holds the evictions of rollouts and of drains. Nothing here depends on the eviction taking place, because a
+// PodDisruptionBudget may still refuse it.
 func (w *Webhook) eviction(ctx context.Context, req admission.Request) admission.Response {
+	if !w.mayHoldDeletions(req.Namespace) || w.own(req) || byTerminationHandler(req) || isDryRun(req) {
+		return admission.Allowed("")
+	}
+	if response := w.evictionByOperator(ctx, req); !response.Allowed {
+		return response
+	}
+	return w.evictionInDrain(ctx, req)
+}
+
+// evictionInDrain denies the eviction of a running pod until another node has its images. It marks the pod as [Webhook.deletion] does.
+func (w *Webhook) evictionInDrain(ctx context.Context, req admission.Request) admission.Response {
 	rules := w.rules.Load()
-	if !w.mayHoldDeletions(req.Namespace) || !rules.HoldsDrains() || w.own(req) || byTerminationHandler(req) || isDryRun(req) {
+	if !rules.HoldsDrains() {
 		return admission.Allowed("")
 	}
 	e, mayHold := w.evictedBy(ctx, rules, req)

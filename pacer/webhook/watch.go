@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/pullpace/pace/internal/packed"
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube"
@@ -97,7 +98,7 @@ func (w *Webhook) ReadRules(ctx context.Context) error {
 		expecting, _ = kube.NewRules(append(budgets.Items, expected...), policies.Items) // the same errors as above
 	}
 	w.expecting.Store(expecting)
-	w.rules.Store(rules)
+	w.rules.Store(rules.Installed(pullfirst.Installation{KubeSystem: w.PullFirstKubeSystem}))
 	return nil
 }
 

@@ -64,6 +64,8 @@ type Options struct {
 	// Writer marks the pods whose deletion is held. If it is nil, no deletion is held, and the fields below are not used.
 	Writer client.Writer
 	Events recorder.EventRecorder
+	// PullFirstKubeSystem lets annotated DaemonSets in kube-system pull first.
+	PullFirstKubeSystem bool
 	// Probe returns what the registry of an image answers now, if that puts a pull at risk. download is false if the node has the image.
 	Probe func(ctx context.Context, image kube.Budgeted, download bool) pullfirst.Risk
 	// DeletionJudged is called for each deletion that is denied, or that Enforce mode would deny.

@@ -45,6 +45,9 @@ func PullingDeletion(node string) string {
 	return fmt.Sprintf("Pulling: This pod keeps running until the images of its replacement are on node %s.", node)
 }
 
+// AwaitsSibling is the hold reason of a pod whose workload waits for its turn.
+const AwaitsSibling = "Pulling: This pod keeps running, because another workload of the same owner restarts first."
+
 // FailingDeletion is the hold reason of a pod whose replacement cannot pull.
 func FailingDeletion(node, image, cause string) string {
 	return "Failing: This pod keeps running, because " + cannotPull(node, image, cause)

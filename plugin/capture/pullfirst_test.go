@@ -60,7 +60,8 @@ func TestAWorkloadKeepsItsOwnPullFirst(t *testing.T) {
 		"lower case":           {manifests: annotated("DaemonSet", "never", ""), want: "Never"},
 		"no setting":           {manifests: annotated("StatefulSet", "sometimes", "")},
 		"new pods start first": {manifests: annotated("Deployment", "Always", "")},
-		"system-critical":      {manifests: annotated("DaemonSet", "Always", "priorityClassName: system-node-critical,"), want: "Never", named: true},
+		"system-critical":      {manifests: app("DaemonSet", "db", "", "priorityClassName: system-node-critical,"), want: "Never", named: true},
+		"that, annotated":      {manifests: annotated("DaemonSet", "Always", "priorityClassName: system-node-critical,"), want: "Always"},
 		"OnDelete":             {manifests: app("StatefulSet", "db", "updateStrategy: {type: OnDelete},", ""), want: "Never", named: true},
 		"another kind":         {manifests: app("ReplicaSet", "db", "", ""), want: "Never", named: true},
 	} {

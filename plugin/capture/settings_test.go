@@ -70,7 +70,7 @@ func changes() []change {
 		{"maxUnavailable", "strategy", "Deployment", inSpec, "strategy: {rollingUpdate: {maxUnavailable: 3}}"},
 		{"maxSurge", "strategy", "DaemonSet", inSpec, "updateStrategy: {rollingUpdate: {maxSurge: 3}}"},
 		{"maxUnavailable", "strategy", "DaemonSet StatefulSet", inSpec, "updateStrategy: {rollingUpdate: {maxUnavailable: 3}}"},
-		{"update strategy", "strategy", "DaemonSet StatefulSet", inSpec, "updateStrategy: {type: OnDelete}"},
+		{"update strategy", "strategy pullFirstReason", "DaemonSet StatefulSet", inSpec, "updateStrategy: {type: OnDelete}"},
 		{"update strategy", "strategy", "StatefulSet", inSpec, "updateStrategy: {rollingUpdate: {partition: 1}}"},
 		{"maxSurge", "strategy", "Rollout", inSpec, "strategy: {canary: {maxSurge: 3}}"},
 		{"blue-green", "strategy", "Rollout", inSpec, "strategy: {blueGreen: {activeService: web}}"},

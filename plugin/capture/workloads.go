@@ -157,11 +157,12 @@ func (s *capture) draftWorkloads() (workloads []draft.Workload) {
 func (s *capture) draftWorkload(w *workload) (d draft.Workload, leftOut []string) {
 	spec := &w.sample.Spec
 	d = draft.Workload{
-		Source:    w.owner.Kind + " " + w.owner.Namespace + "/" + w.owner.Name,
-		Name:      w.name,
-		Namespace: s.names.called("namespace", w.owner.Namespace),
-		NeverPack: s.forbidsPacking(w),
-		PullFirst: s.pullFirstOf(w),
+		Source:          w.owner.Kind + " " + w.owner.Namespace + "/" + w.owner.Name,
+		Name:            w.name,
+		Namespace:       s.names.called("namespace", w.owner.Namespace),
+		NeverPack:       s.forbidsPacking(w),
+		PullFirst:       s.pullFirstOf(w),
+		PullFirstReason: scenario.PullFirstReason(s.exclusionOf(w)),
 	}
 	switch w.kind() {
 	case deploymentKind:

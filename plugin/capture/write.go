@@ -108,6 +108,7 @@ func (s *capture) policy(original v1alpha1.PacePolicySpec) v1alpha1.PacePolicySp
 	spec.Placement = cmp.Or(spec.Placement, &v1alpha1.Placement{})
 	spec.PullFirst = cmp.Or(spec.PullFirst, &v1alpha1.PullFirst{})
 	spec.PullFirst.Rollouts = spec.PullFirstFor(nil)
+	spec.PullFirst.Operators = nil // the workloads of a scenario have none
 	for i := range spec.Weights {
 		spec.Weights[i].Namespace = s.names.called("namespace", spec.Weights[i].Namespace)
 	}

@@ -44,7 +44,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 	d.Verdict, d.Summary = e.verdict()
 	d.Fixes, d.Unavailable = remedies{e}.fixes()
 	d.Guard = e.scaleUpGuard()
-	d.Unprotected = e.unprotected()
+	d.PullFirst, d.Unprotected = e.protection()
 	return d
 }
 

@@ -220,18 +220,24 @@ type Verdict struct {
 	Namespace, Image string
 	feedback.Evidence
 	feedback.Fault
+	// Pod is set if the verdict is true of that pod alone.
+	Pod string
 }
 
-// Verdicts judges the pulls that fail now. It needs the pods and events of a snapshot.
+// Verdicts judges the pulls that fail now. It needs the pods and events of a snapshot. Verdicts on single pods come last.
 func Verdicts(s *Snapshot) []Verdict {
 	var out []Verdict
 	e := newExam(s, Scope{})
 	for _, f := range e.failures {
 		if f.ongoing {
-			evidence := e.evidenceOf(f)
-			out = append(out, Verdict{f.namespace, string(f.image), evidence, e.faultOf(f)})
+			v := Verdict{Namespace: f.namespace, Image: string(f.image), Evidence: e.evidenceOf(f), Fault: e.faultOf(f)}
+			if e.isSuperseded(f) {
+				v.Pod = f.pod
+			}
+			out = append(out, v)
 		}
 	}
+	slices.SortStableFunc(out, func(a, b Verdict) int { return cmp.Compare(a.Pod, b.Pod) })
 	return out
 }
 

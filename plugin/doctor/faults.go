@@ -67,6 +67,8 @@ func (e *exam) faultOf(f failure) feedback.Fault {
 	unexplained := fault.Part == feedback.AtRegistry || fault.Part == feedback.Unclear
 	stopped := e.stoppedRegistryOf(f)
 	switch {
+	case f.Class != feedback.Throttled && e.isSuperseded(f):
+		fault = judgeSuperseded(f, fault)
 	case f.neverPulls():
 		fault.Part = feedback.AtNode
 		fault.Cause = "the image is not on the node, and imagePullPolicy is Never"

@@ -1,14 +1,11 @@
 package doctor
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/shell"
@@ -107,43 +104,4 @@ func (e checks) checkPullFirstAnnotations() {
 		f.Text = fmt.Sprintf("Pace ignores the annotation %s of %s, so the setting of the PacePolicy applies", key, view.Noun(f.Workloads, "workload"))
 		e.addWarning(f)
 	}
-}
-
-// unprotected returns for each policy that does not always pull first the workloads in scope that the setting would protect.
-func (e *exam) unprotected() []view.UnprotectedWorkloads {
-	namespaces := map[string]*corev1.Namespace{}
-	for i := range e.Namespaces {
-		namespaces[e.Namespaces[i].Name] = &e.Namespaces[i]
-	}
-	workloads := view.Where(e.rolledOut(), kube.DeletesBeforeCreating)
-	protectedWith := func(policies []v1alpha1.PacePolicy) sets.Set[kube.Owner] {
-		rules, _ := kube.NewRules(nil, policies) // the controller leaves out invalid ones too
-		owners := sets.New[kube.Owner]()
-		for _, w := range workloads {
-			if when, _ := rules.PullFirst(w, namespaces[w.GetNamespace()]); when == v1alpha1.PullFirstAlways {
-				owners.Insert(ownerFor(w))
-			}
-		}
-		return owners
-	}
-	protected := protectedWith(e.Policies)
-	var all []view.UnprotectedWorkloads
-	for i, p := range e.Policies {
-		changed := slices.Clone(e.Policies)
-		changed[i].Spec.PullFirst = v1alpha1.InstalledPullFirst()
-		names := workloadNames(protectedWith(changed).Difference(protected))
-		if len(names) == 0 {
-			continue
-		}
-		all = append(all, view.UnprotectedWorkloads{
-			Policy:    p.Name,
-			Mode:      string(cmp.Or(p.Spec.Mode, v1alpha1.Enforce)),
-			Rollouts:  string(p.Spec.PullFirstFor(nil)),
-			Workloads: len(names),
-			Objects:   names,
-			ManagedBy: cluster.ManagedBy(&p).Tool,
-			Command:   shell.Command(`kubectl patch pacepolicy %s --type merge -p '{"spec":{"pullFirst":{"rollouts":"Always"}}}'`, p.Name),
-		})
-	}
-	return all
 }

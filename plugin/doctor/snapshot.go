@@ -8,6 +8,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/capture"
@@ -58,7 +59,7 @@ type Snapshot struct {
 	Policies        []v1alpha1.PacePolicy
 	Controller      view.Controller
 	DaemonSets      []appsv1.DaemonSet   // only read if there is a policy
-	StatefulSets    []appsv1.StatefulSet // the same
+	StatefulSets    []appsv1.StatefulSet // the same, or if one of their pods fails to pull
 	NodePools       []cluster.KarpenterPool
 	Kubelets        map[string]capture.Kubelet // configurations of some kubelets, by node
 	Workloads       []Workload                 // only of the kinds that a fix may change
@@ -66,6 +67,8 @@ type Snapshot struct {
 	Ingresses       []networkingv1.Ingress     // the same
 	SpegelMetrics   map[string]string          // in Prometheus' text format, by node
 	Namespaces      []corev1.Namespace         // only those that opted in, and only read if Pace is installed
+	SwitchedOff     []corev1.Namespace         // those that opted in, and have the annotation that turns Pace off
+	Installation    pullfirst.Installation     // only read if there is a policy
 	Additions       kube.Additions             `json:"-"` // what autoscalers add; only read if Pace is installed
 
 	Unread map[Part]string // why a part could not be read

@@ -63,9 +63,11 @@ type Override struct {
 	Trace             string // size of the trace that the controller keeps, as 64Mi; empty: none
 	NodeWaves         bool   // adds the right to hold new nodes
 	PauseDisruption   bool   // adds the right to limit Karpenter's disruptions
+	KubeSystem        bool   // permits pulling first for DaemonSets in kube-system
 	WithoutEvictions  bool   // leaves out the right to evict pods
 	WithoutRegistries bool   // leaves out the right to make PullBudgets
 	WithoutPrePulls   bool   // leaves out the right to create pre-pull pods
+	WithoutSelectors  bool   // leaves out the permission to list Services and PodDisruptionBudgets
 	KeepViewers       bool   // leaves out the binding for viewers, so that the one in the cluster stays as it is
 	SecureMetrics     bool   // adds ArgSecureMetrics
 	AuthorizeBudgets  bool   // adds ArgAuthorizeBudgets
@@ -86,6 +88,8 @@ func (o Override) omits(src Source, obj *unstructured.Unstructured) bool {
 		return o.WithoutRegistries
 	case src.PrePulls: // the admission policy of that name stays
 		return o.WithoutPrePulls && obj.GroupVersionKind().Group == rbacv1.GroupName
+	case manifests.Selectors:
+		return o.WithoutSelectors || o.WithoutPrePulls
 	case manifests.Replacements:
 		return (o.WithoutEvictions || o.WithoutPrePulls) && obj.GroupVersionKind().Group == rbacv1.GroupName
 	case src.Viewers:
@@ -141,7 +145,10 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 			}
 		}
 	}
-	return objects, nil
+	if o.KubeSystem {
+		err = src.applyComponent(manifests.KubeSystemFile, objects)
+	}
+	return objects, err
 }
 
 func (s Source) read(files []string) (objects []*unstructured.Unstructured, err error) {

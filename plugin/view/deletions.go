@@ -3,11 +3,13 @@ package view
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/simulate/report"
 )
 
 // HeldDeletion describes the old pods of a workload that Pace keeps running until their replacements can pull.
@@ -61,6 +63,9 @@ func keeping(pods int) string {
 	return "keeping " + Noun(pods, "old pod") + " running until " + ByCount(pods, "its replacement", "their replacements") + " can pull"
 }
 
+// awaitsSibling is the Reason of a deletion that only waits for another workload of its owner.
+const awaitsSibling = "AwaitsSibling"
+
 // waitsFor says what the deletions wait for.
 func (d HeldDeletion) waitsFor(textLimit int) string {
 	message := wording.Cut(wording.WithoutDemand(d.Message), textLimit)
@@ -69,6 +74,8 @@ func (d HeldDeletion) waitsFor(textLimit int) string {
 		return fmt.Sprintf("%s cannot pull %s (%s)", cmp.Or(d.Node, "a node"), cmp.Or(d.Failure.Image, "the new image"), d.Failure.Class)
 	case d.State == deletionFailing:
 		return cmp.Or(message, "a node cannot pull the new images")
+	case d.Reason == awaitsSibling:
+		return message
 	case d.State == deletionPulling:
 		nodes := cmp.Or(when(d.Pods == 1, d.Node), Noun(d.Pods, "node"))
 		return nodes + ByCount(d.Pods, " is", " are") + " pulling the new images" + when(d.Failure != nil, ", and the last attempt failed")
@@ -194,25 +201,24 @@ func (d *HeldDeletion) same(next *HeldDeletion) bool {
 	return d.State == next.State && d.Reason == next.Reason && d.Pods == next.Pods && (d.Failure == nil) == (next.Failure == nil)
 }
 
-// unprotectedEntries adds to a diagnosis the workloads that pullFirst would protect.
-func (p *page) unprotectedEntries(all []UnprotectedWorkloads) {
-	const listed = 8
-	for _, u := range all {
-		rollout := "whose pull fails or waits, because the old pod is deleted first"
-		if u.Rollouts == "WhenAtRisk" {
-			rollout = "with a wrong tag in a private repository, an expired pull secret or a missing platform, because WhenAtRisk cannot detect these"
+// protectionEntries adds to a diagnosis which workloads Pace pulls first for, and why not for the others.
+func (p *page) protectionEntries(d Diagnosis) {
+	listed := 4
+	if p.style.Wide {
+		listed = math.MaxInt
+	}
+	for _, group := range report.GroupProtections(d.PullFirst) {
+		label := painted{text: "next"}
+		if group.First.Protected {
+			label = painted{"ok", good}
+		} else if group.First.Remedy == "" {
+			label.text = "note"
 		}
-		p.entry(painted{text: "next"}, "rollout", fmt.Sprintf("%s %s down in a rollout %s. With pullFirst.rollouts: Always in PacePolicy %s, Pace would keep the old pod running%s.",
-			Noun(u.Workloads, "workload"), ByCount(u.Workloads, "goes", "go"), rollout, u.Policy, when(u.Mode != "Enforce", " in Enforce mode")))
-		if p.style.Wide {
-			for _, name := range u.Objects {
-				p.entry(painted{}, "unprotected", name)
-			}
-		} else {
-			p.entry(painted{}, "unprotected", Few(u.Objects, listed)+when(len(u.Objects) > listed, " (-o wide lists all)"))
-		}
+		p.entry(label, "pull first", group.Sentences(listed))
+	}
+	for _, u := range d.Unprotected {
 		if u.ManagedBy != "" {
-			p.entry(painted{}, "note", u.ManagedBy+" manages the policy, so set the field there. In Pace's chart, the value is policy.pullFirst.rollouts.")
+			p.entry(painted{}, "note", u.ManagedBy+" manages PacePolicy "+u.Policy+", so set the field there. In Pace's chart, the value is policy.pullFirst.rollouts.")
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/wording"
+	"github.com/pullpace/pace/simulate/report"
 )
 
 // Diagnosis reports the image pull problems that were found, the evidence for them, and suggested fixes.
@@ -56,6 +57,9 @@ type Diagnosis struct {
 	// Unprotected lists, for each PacePolicy that does not always pull first, the workloads that the setting would protect. It is
 	// advice, and changes neither the verdict nor the exit code.
 	Unprotected []UnprotectedWorkloads `json:"unprotected,omitempty"`
+	// PullFirst says for each workload that deletes first whether Pace protects it. It is advice too, and is absent without a
+	// PacePolicy.
+	PullFirst []report.Protection `json:"pullFirst,omitempty"`
 }
 
 // UnprotectedWorkloads are the workloads of one PacePolicy whose rollouts delete a pod even if its replacement cannot pull.
@@ -374,7 +378,7 @@ func (p *page) observations(d Diagnosis) {
 		p.entry(painted{text: "next"}, "node upgrade", d.Upgrade.String()+". `"+p.style.command("plan", "--replace-nodes")+"` lists the assumptions and the remedies")
 	}
 	p.guardEntries(d.Guard)
-	p.unprotectedEntries(d.Unprotected)
+	p.protectionEntries(d)
 	if len(d.Clear) > 0 {
 		names := cmp.Or(when(p.style.Wide, strings.Join(d.Clear, ", ")), "found no problem; -o wide lists them")
 		p.entry(painted{"ok", good}, Noun(len(d.Clear), "check"), names)

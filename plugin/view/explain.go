@@ -9,6 +9,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/simulate/report"
 )
 
 // Explanation is the answer of `explain`: why something waits, started or does not wait.
@@ -39,6 +40,8 @@ type Explanation struct {
 
 	// HeldDeletion is set if Pace keeps the pod, or old pods of the workload, running. The fields above then describe that hold.
 	HeldDeletion *HeldDeletion `json:"heldDeletion,omitempty"`
+	// PullFirst says whether Pace protects the workload, if its rollouts delete first.
+	PullFirst *report.Protection `json:"pullFirst,omitempty"`
 }
 
 // FailingPull is a pull that fails in one or more pods.
@@ -76,6 +79,9 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 		p.optional("details", when(!e.Steps.Held() && !e.Steps.Frozen(), e.Message))
 	}
 	p.optional("placement", e.Placement)
+	if e.PullFirst != nil && e.HeldDeletion == nil {
+		p.field("pull first", "%s", report.ProtectionGroup{First: *e.PullFirst, Workloads: []string{e.PullFirst.Workload}}.Sentences(1))
+	}
 	p.steps(e.Steps)
 	for _, g := range e.Groups {
 		known := !g.Expected.IsZero() || g.Reason == string(core.RegistryBusy)
@@ -110,6 +116,8 @@ func (p *page) deadline(e Explanation) {
 	text := "At the latest, Pace ends this hold at " + when(!e.waitsForPulls(), "the first quota refill after ") + p.style.clock(e.Until) + "."
 	if d := e.HeldDeletion; d != nil && d.Drained != "" {
 		text = "The hold expires at " + p.style.clock(e.Until) + ". The drain of " + d.Drained + " then evicts the pods, even if their replacements cannot pull."
+	} else if d != nil && d.Reason == awaitsSibling {
+		text = "Pace waits for at most 10 minutes for each such workload."
 	} else if d != nil {
 		text = "The hold expires at " + p.style.clock(e.Until) + ". The node then tries the pull, and the old pods stay only if it fails for a reason other than a rate limit."
 	}

@@ -21,7 +21,10 @@ type Effects struct {
 	PullFirst        string   `json:"pullFirst,omitempty"`  // the setting for rollouts that delete first: Never, WhenAtRisk or Always
 	PullsFirst       bool     `json:"pullsFirst,omitempty"` // Pace may pre-pull for a held deletion
 	// DrainHoldSeconds is how long Pace may hold the drain of a node; absent if it holds none.
-	DrainHoldSeconds int64 `json:"drainHoldSeconds,omitempty"`
+	DrainHoldSeconds int64    `json:"drainHoldSeconds,omitempty"`
+	OnlyPullsFirst   bool     `json:"onlyPullsFirst,omitempty"` // no new pod waits for quota, and no workload is edited
+	KubeSystem       bool     `json:"kubeSystem,omitempty"`     // annotated DaemonSets in kube-system may pull first
+	Operators        []string `json:"operators,omitempty"`      // the ServiceAccounts whose deletions may be held, as namespace/name
 }
 
 // namespacesListed keeps the line below the length at which a page cuts a text.
@@ -48,6 +51,13 @@ func (p *page) effects(r PolicyMode) {
 		p.field("namespaces", "%s%s%s", r.namespaces(namespacesListed), when(len(r.Namespaces) > namespacesListed, " (-o json lists all)"),
 			when(e.SelectsPods, "; only the pods that its podSelector matches"))
 	}
+	if e.OnlyPullsFirst {
+		p.holdsOfDeletions(e)
+		p.field("pods", "the replacement of a kept pod is gated until that pod may go, and is sent to the node that pulled")
+		p.optional("evictions", when(e.Evicts, "a StatefulSet's pod is replaced if it cannot pull, and the StatefulSet has left its revision"))
+		p.field("pre-pulls", "%s", e.prePulls())
+		return
+	}
 	p.field("registries", "%s", cmp.Or(Few(e.Registries, namespacesListed), "none has a PullBudget yet"))
 	p.field("pods", "while pulls are short, new pods wait for up to %s%s", seconds(e.MaxHoldSeconds), when(e.Steers, ", or are packed onto nodes that have their image"))
 	p.optional("deployments", map[string]string{
@@ -55,8 +65,7 @@ func (p *page) effects(r PolicyMode) {
 		"Pause":     "a rollout is paused until there is quota for its first pods, and progressDeadlineSeconds is overridden",
 		"Never":     "those that delete old pods first are left alone; in others, progressDeadlineSeconds is overridden while new pods wait",
 	}[e.DeleteFirst])
-	p.optional("deletions", e.deletions(), warn)
-	p.optional("drains", when(e.DrainHoldSeconds > 0, "evictions from a drained node may be denied for up to "+seconds(e.DrainHoldSeconds)+", until other nodes have the pods' images"), warn)
+	p.holdsOfDeletions(e)
 	p.field("jobs", "activeDeadlineSeconds grows by the time that their pods wait")
 	p.optional("rollouts", when(e.AbortsRollouts, "an Argo Rollout is aborted if its image cannot be pulled"), warn)
 	switch {
@@ -67,12 +76,23 @@ func (p *page) effects(r PolicyMode) {
 	default:
 		p.field("evictions", "none, because Pace lacks the permission")
 	}
-	forDeletions := e.PullsFirst && (e.PullFirst != "Never" || e.DrainHoldSeconds > 0)
-	purposes := Enumerate(Where([]string{when(e.SpareCopies, "as spare copies"), when(e.RebalanceCopies, "before rebalancing"), when(forDeletions, "for held deletions")},
-		func(purpose string) bool { return purpose != "" }), "and")
-	p.field("pre-pulls", "%s", cmp.Or(when(purposes != "", "short-lived pods in these namespaces pull images onto more nodes, "+purposes), "none"))
+	p.field("pre-pulls", "%s", e.prePulls())
 	p.optional("scale-ups", when(e.RequestsNodes, "waiting pods that fit on no node are marked Unschedulable, so that the autoscaler adds nodes"))
 	p.optional("nodes", when(e.HoldsNodes, "any new node of the cluster may be tainted for up to "+seconds(e.NodeHoldSeconds)+", which delays the pods of all namespaces"), warn)
 	p.optional("nodes", when(e.PausesDisruption, "any Karpenter NodePool may get a disruption budget that slows the replacement of its nodes"), warn)
 	p.optional("nodes", when(!e.HoldsNodes && !e.PausesDisruption, "none is changed"))
+}
+
+func (p *page) holdsOfDeletions(e *Effects) {
+	p.optional("deletions", e.deletions(), warn)
+	p.optional("operators", when(len(e.Operators) > 0, "the same applies if these ServiceAccounts delete or evict an outdated pod of an OnDelete StatefulSet: "+Few(e.Operators, namespacesListed)), warn)
+	p.optional("kube-system", when(e.KubeSystem, "if it is opted in, the same applies to its DaemonSets with the annotation pullpace.dev/pull-first=Always"), warn)
+	p.optional("drains", when(e.DrainHoldSeconds > 0, "evictions from a drained node may be denied for up to "+seconds(e.DrainHoldSeconds)+", until other nodes have the pods' images"), warn)
+}
+
+func (e *Effects) prePulls() string {
+	forDeletions := e.PullsFirst && (e.PullFirst != "Never" || e.DrainHoldSeconds > 0)
+	purposes := Enumerate(Where([]string{when(e.SpareCopies, "as spare copies"), when(e.RebalanceCopies, "before rebalancing"), when(forDeletions, "for held deletions")},
+		func(purpose string) bool { return purpose != "" }), "and")
+	return cmp.Or(when(purposes != "", "short-lived pods in these namespaces pull images onto more nodes, "+purposes), "none")
 }

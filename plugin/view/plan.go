@@ -76,6 +76,9 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	if st.Wide {
 		p.blank()
 		p.unabridgedField("remedies", strings.Join(report.Glossary(plan.Result.Choices()), " "))
+		for _, group := range report.GroupProtections(plan.PullFirst) {
+			p.unabridgedField("pull first", "With Pace, "+group.Sentences(math.MaxInt))
+		}
 	}
 	p.blank()
 	shown, rest := plan.Result.Guesses(p.roomForGuesses(plan))

@@ -54,20 +54,13 @@ type decider interface {
 
 // newController reads the policy and the budgets. It refuses selectors: pods and namespaces of a scenario have no labels.
 func newController(spec *scenario.Spec, p *scenario.Pace, index int) (*controller, error) {
-	policy := *p.Policy.DeepCopy()
+	policy := *inEffect(p)
 	if policy.NamespaceSelector != nil || policy.PodSelector != nil {
 		return nil, fmt.Errorf("reading the policy: scenarios have no labels, so selectors are not supported")
 	}
 	if policy.DeleteFirst == v1alpha1.PauseRollout {
 		return nil, fmt.Errorf("reading the policy: deleteFirst %s is not simulated", v1alpha1.PauseRollout)
 	}
-	if policy.Placement == nil {
-		policy.Placement = v1alpha1.InstalledPlacement()
-	}
-	if policy.PullFirst == nil {
-		policy.PullFirst = v1alpha1.InstalledPullFirst()
-	}
-	policy.Default()
 	f := &feed{spec: spec, index: index, policy: policy, enforce: policy.Mode == v1alpha1.Enforce, debounce: engine.TurnDebounce}
 	if len(spec.Clusters) > 0 {
 		f.cluster = spec.Clusters[index]

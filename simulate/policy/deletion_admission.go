@@ -20,17 +20,9 @@ type deletionAdmission struct {
 	failing map[replicaSet]map[model.PodID]bool
 }
 
-// setting returns when the deletions of a workload are held.
-func (a *deletionAdmission) setting(w *workload) v1alpha1.PullFirstWhen {
-	if !a.enforce || ownerOf(w.spec).System {
-		return v1alpha1.PullFirstNever
-	}
-	return a.policy.PullFirstFor(map[string]string{v1alpha1.AnnotationPullFirst: string(w.spec.PullFirst)})
-}
-
 // judge returns why the deletion of pods is denied, which their workload replaces together. Empty: it passes.
 func (a *deletionAdmission) judge(w *workload, pods []model.PodID) pullfirst.Risk {
-	when := a.setting(w)
+	when := a.pullFirstOf(w.spec)
 	if when == v1alpha1.PullFirstNever {
 		return ""
 	}

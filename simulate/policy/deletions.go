@@ -117,6 +117,9 @@ func (d *deletions) newRollout(w *workload, revision int32, prefix string) *held
 		ID: core.GroupID(w.name + "/" + name), Namespace: w.spec.Namespace, Workload: w.name, Revision: name, Class: w.class,
 		Pinned: true, PullsFirst: true, Pool: w.pool.id,
 	}
+	if ownerOf(w.spec).System {
+		r.group.Class = core.ClassNodeCritical
+	}
 	d.policy.ApplyTo(&r.group, v1alpha1.UnplaceablePods)
 	return r
 }

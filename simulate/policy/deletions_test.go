@@ -378,3 +378,27 @@ spec:
 `, pick("limit", "4", "12"), pick("head", "Allow", "Deny"), strings.Join(workloads, ", "), strings.Join(timeline, ", "), strings.Join(faults, ", "),
 		pick("maxHold", "24h", "3m"), pick("when", "WhenAtRisk", "Always"), pick("waves", "0", "1"))
 }
+
+func TestWithPullFirstAloneOnlyDeletionsWait(t *testing.T) {
+	t.Parallel()
+	u := upgrade{workload: "replicas: 8", faults: quotaIsSpent, policy: "pullFirst: {only: true}"}
+	out, _ := u.play(t)
+	alone := play(t, u.decode(t), "unpaced")
+	if got, want := out.Workloads[0], alone.Workloads[0]; out.ThrottledAttempts != alone.ThrottledAttempts || out.Pulls != alone.Pulls || *got.ReadySeconds != *want.ReadySeconds {
+		t.Errorf("a rolling Deployment has %d throttled attempts and %+v, and without Pace %d and %+v", out.ThrottledAttempts, got, alone.ThrottledAttempts, want)
+	}
+	u.workload = "kind: StatefulSet, replicas: 1"
+	if out, _ = u.play(t); out.Workloads[0].DownSeconds > 6 {
+		t.Errorf("a StatefulSet is down for %v s, want the 5 s of a start", out.Workloads[0].DownSeconds)
+	}
+}
+
+// The hold expires at 12m, so the new pod is throttled until 1h. The rollback is at 20m, and needs no pull.
+func TestARollbackHealsAStatefulSet(t *testing.T) {
+	t.Parallel()
+	u := upgrade{workload: "kind: StatefulSet, replicas: 1", faults: quotaIsSpent, policy: "maxHold: 2m", timeline: "{at: 20m, rollback: {workload: app}}"}
+	out, _ := u.play(t)
+	if app := out.Workloads[0]; app.Evictions != 1 || app.DownSeconds > 8*60+10 {
+		t.Errorf("%d evictions and %v s of downtime, want 1 and 8 minutes", app.Evictions, app.DownSeconds)
+	}
+}

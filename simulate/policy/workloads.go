@@ -92,7 +92,7 @@ func (l *workloads) meet() {
 			continue
 		}
 		w := &workload{id: model.WorkloadID(i), spec: spec, name: fmt.Sprintf("%s/%s/%s", spec.Kind, spec.Namespace, spec.Name),
-			class: l.policy.ClassOf(""), pool: l.nodes.poolOf(spec)}
+			class: l.policy.ClassOf(""), pool: l.nodes.poolOf(spec), neverHeld: l.policy.OnlyPullsFirst()}
 		if spec.Class != "" {
 			w.class = spec.Class.Core()
 		}
@@ -319,6 +319,7 @@ func (l *workloads) tellGroup(g *group) {
 	more, earlier := w.Ahead(w.revision(g.revision), g.lane)
 	next.More, next.Back, next.Room = more, nil, w.pool.room
 	next.Owner.Settled = l.isSteady(g)
+	next.Owner.Superseded = next.Owner.Ordered && g.revision != l.world.Workload(w.id).Revision && l.pullFirstOf(w.spec) != v1alpha1.PullFirstNever
 	if earlier != nil {
 		next.Back = intake.Back(next.Images, l.uses(w, earlier.Template))
 	}

@@ -34,8 +34,8 @@ func (r Result) downtime() (sentences []string) {
 
 // hasSimilarDowntime reports whether the same workloads have a long downtime in two runs, and for about as long.
 func hasSimilarDowntime(a, b Policy) bool {
-	return slices.EqualFunc(a.downtimes().long(), b.downtimes().long(), func(x, y WorkloadDowntime) bool {
-		return x.Workload == y.Workload && areSimilar(x.Seconds, y.Seconds)
+	return slices.EqualFunc(a.downtimesLike(a), b.downtimesLike(b), func(x, y WorkloadDowntime) bool {
+		return x.Workload == y.Workload && x.Partial == y.Partial && areSimilar(x.Seconds, y.Seconds)
 	})
 }
 
@@ -51,8 +51,12 @@ func (p Policy) downtimeBeside(other Policy) string {
 	if services := all.services(); len(services) > 0 {
 		clauses = append(clauses, p.servicesDown(services, other))
 	}
+	// Beside other workloads, the ordinary restarts of a service that stays up are not worth a clause.
+	if partial := all.partialServices(); len(partial.long()) > 0 || len(partial) > 0 && len(partial) == len(all) {
+		clauses = append(clauses, lackPods("service", partial))
+	}
 	if daemonSets := all.daemonSets(); len(daemonSets) > 0 {
-		clauses = append(clauses, daemonSetsLack(daemonSets))
+		clauses = append(clauses, lackPods("DaemonSet", daemonSets))
 	}
 	return strings.Join(clauses, ", and ")
 }
@@ -91,14 +95,14 @@ func (p Policy) servicesDown(services downtimes, other Policy) string {
 	return only + enumerate(each)
 }
 
-// daemonSetsLack says how many pods some DaemonSets lack, and for how long in total.
-func daemonSetsLack(all downtimes) string {
-	subject := "the DaemonSets " + enumerate(all.names()) + " lack"
+// lackPods says how many pods some workloads of a kind lack, and for how long in total.
+func lackPods(kind string, all downtimes) string {
+	subject := "the " + kind + "s " + enumerate(all.names()) + " lack"
 	switch {
 	case len(all) == 1:
-		subject = "the DaemonSet " + all[0].Workload + " lacks"
+		subject = "the " + kind + " " + all[0].Workload + " lacks"
 	case len(all) > maxNamed:
-		subject = countOf(int64(len(all)), "DaemonSet") + " (" + few(all.names(), maxNamed) + ") lack"
+		subject = countOf(int64(len(all)), kind) + " (" + few(all.names(), maxNamed) + ") lack"
 	}
 	var missing, pods int64
 	for _, d := range all {
@@ -135,7 +139,7 @@ func enumerate(words []string) string {
 }
 
 // downtimeFigure sums up a run's downtime, for a comparison with the other runs of the result: the longest of any service, or
-// else the pod-time of the DaemonSets. It is empty if the first lines of the answer name no downtime.
+// else the pod-time that workloads lack. It is empty if the first lines of the answer name no downtime.
 func (r Result) downtimeFigure(p Policy) string {
 	named := r.Baseline().downtimesLike(r.Baseline(), r.Main())
 	all := p.downtimesLike(p, r.Baseline(), r.Main())
@@ -145,5 +149,5 @@ func (r Result) downtimeFigure(p Policy) string {
 	case len(named.services()) > 0:
 		return Span(new(all.services().longest()))
 	}
-	return podTime(all.daemonSets().total())
+	return podTime(all.podSeconds())
 }

@@ -15,9 +15,12 @@ type Plan struct {
 	Summary string `json:"summary"`
 	// Verdict says whether the pulls hold without Pace, and with what margin.
 	Verdict *Verdict `json:"verdict"`
-	// Downtime lists the services that go down, and the DaemonSets that lack pods, for longer than a restart usually takes. It does
+	// Downtime lists the services that go down, and the workloads that lack pods, for longer than a restart usually takes. It does
 	// not change the verdict or the exit code.
 	Downtime []PlannedDowntime `json:"downtime"`
+	// PullFirst says for each workload that deletes first whether the run with Pace protects it. That run takes every namespace as
+	// opted in, and the policy as enforced.
+	PullFirst []Protection `json:"pullFirst,omitempty"`
 	// DoFirst is the first step in sentences, or is absent if nothing needs to be done.
 	DoFirst string `json:"doFirst,omitempty"`
 	// DoFirstCommand is a shell command that carries out the first step, if there is one.
@@ -90,6 +93,7 @@ func (r Result) Plan() Plan {
 		Summary:         strings.TrimSpace(headline + " " + detail),
 		Verdict:         r.Verdict,
 		Downtime:        r.plannedDowntime(),
+		PullFirst:       r.Main().downtimes().protections(),
 		DoFirst:         r.doFirst(),
 		AgainstDowntime: a.AgainstDowntime,
 		Missing:         r.Missing(),

@@ -101,20 +101,14 @@ func (r Result) DrainRemedy() string {
 		" of downtime in total. Replacing the nodes takes " + price + "."
 }
 
-// beyondThePolicy names the workloads that are down in a rollout with Pace, and that no setting of the PacePolicy can help.
+// beyondThePolicy names the workloads that are down in a rollout with Pace, and that no value of pullFirst.rollouts can help.
 func (r Result) beyondThePolicy() (sentences []string) {
 	if !r.Main().Paced {
 		return nil
 	}
-	down := downtimes(r.Main().Downtime.InRollouts())
-	if system := down.where(func(d WorkloadDowntime) bool { return d.System }); len(system) > 0 {
-		sentences = append(sentences, "Pace never pulls first for system workloads ("+few(system.names(), maxNamed)+").")
-	}
-	for _, setting := range []string{"Never", "WhenAtRisk"} {
-		if own := down.where(func(d WorkloadDowntime) bool { return !d.System && d.OwnPullFirst == setting }); len(own) > 0 {
-			sentences = append(sentences, "The policy is overridden by `pullFirst: "+setting+"` of "+few(own.names(), maxNamed)+
-				". In a cluster, the annotation `pullpace.dev/pull-first` does that.")
-		}
+	down := downtimes(r.Main().Downtime.InRollouts()).where(func(d WorkloadDowntime) bool { return !d.FollowsPolicy() && !d.Protection.Protected })
+	for _, group := range GroupProtections(down.protections()) {
+		sentences = append(sentences, group.Sentences(maxNamed))
 	}
 	return sentences
 }

@@ -255,6 +255,9 @@ type Workload struct {
 	// PullFirst gives the workload the annotation pullpace.dev/pull-first, which overrides the policy's pullFirst.rollouts. It is
 	// Never, WhenAtRisk or Always.
 	PullFirst PullFirstWhen `json:"pullFirst,omitempty" want:"Never, WhenAtRisk, Always" for:"Deployment, DaemonSet, StatefulSet"`
+	// PullFirstReason says why pullFirst is Never, if no annotation is the cause. `plan` and `simulate import` set it, and only the
+	// wording of the answer depends on it. [Held deletions](deletions.md#who-is-protected) explains the values.
+	PullFirstReason PullFirstReason `json:"pullFirstReason,omitempty" want:"OtherKind, Exempt, SystemWorkload, OnDeleteDaemonSet, OnDelete, SystemDaemonSet, KubeSystem" for:"Deployment, DaemonSet, StatefulSet"`
 	// Steps lists the canary steps of an Argo Rollout.
 	Steps []Step `json:"steps,omitempty" want:"0..100" for:"Rollout"`
 	// TrafficRouting simulates an Argo Rollout with a traffic router. Canary pods are added on top of the old pods, which
@@ -295,6 +298,9 @@ func (w *Workload) IsBatch() bool { return w.Kind == Job || w.Kind == CronJob }
 
 // PullFirstWhen is a value of a PacePolicy's pullFirst.rollouts.
 type PullFirstWhen string
+
+// PullFirstReason says why Pace cannot pull first for a workload.
+type PullFirstReason string
 
 // StrategyType is the kind of a rollout.
 type StrategyType string

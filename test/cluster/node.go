@@ -267,6 +267,19 @@ func (n *Node) SetHostsFile(host, content string) error {
 // podNetworkFile tells the runtime that pods have a network.
 const podNetworkFile = "net.d/pods.conflist"
 
+// BreakPodNetwork makes the CNI plugin fail for new pods, as a bad release of it does. The node stays Ready, and running pods keep their
+// network.
+func (n *Node) BreakPodNetwork() error {
+	network, err := networkFile(n.pods)
+	if err == nil { // the kernel creates no interface with that MTU
+		err = os.WriteFile(n.path(podNetworkFile), []byte(strings.Replace(network, `"ipMasq"`, `"mtu":1,"ipMasq"`, 1)), 0o644)
+	}
+	if err != nil {
+		return fmt.Errorf("breaking the network of %s: %w", n.options.Name, err)
+	}
+	return nil
+}
+
 // bringNetwork sets up the pods' network, if that comes later than the kubelet.
 func (n *Node) bringNetwork(ctx context.Context) error {
 	if n.options.Network == nil {

@@ -85,3 +85,21 @@ func DrainPolicy(when v1alpha1.PullFirstWhen) *v1alpha1.PacePolicy {
 	policy.Spec.PullFirst = &v1alpha1.PullFirst{Drains: when}
 	return policy
 }
+
+// Operator is the user that [OperatorPolicy] names.
+const Operator = "system:serviceaccount:shop:operator"
+
+// OperatorPolicy returns a policy that always pulls first, also for Operator.
+func OperatorPolicy() *v1alpha1.PacePolicy {
+	p := PullFirstPolicy(v1alpha1.PullFirstAlways)
+	p.Spec.PullFirst.Operators = &v1alpha1.Operators{ServiceAccounts: []v1alpha1.ServiceAccountReference{{Namespace: "shop", Name: "operator"}}}
+	return p
+}
+
+// OnDeleteSet is [StatefulSet] with the strategy OnDelete. Its status has the new revision.
+func OnDeleteSet() *appsv1.StatefulSet {
+	s := StatefulSet()
+	s.Spec.UpdateStrategy.Type = appsv1.OnDeleteStatefulSetStrategyType
+	s.Status = appsv1.StatefulSetStatus{ObservedGeneration: 2, Replicas: 3, CurrentRevision: "v1", UpdateRevision: "v2"}
+	return s
+}

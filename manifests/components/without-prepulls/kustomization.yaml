@@ -14,3 +14,9 @@ patches:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole
     metadata: {name: pacer-replacements}
+- target: {group: rbac.authorization.k8s.io, name: pacer-selectors}
+  patch: |
+    $patch: delete
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRole
+    metadata: {name: pacer-selectors}

@@ -75,7 +75,7 @@ func (s *PacePolicySpec) Default() {
 	setDefault(&s.DefaultClass, "rollout")
 	setDefaultPointer(&s.MaxGatedPerNamespace, DefaultMaxGatedPerNamespace)
 	setDefaultPointer(&s.PullFirst, PullFirst{})
-	setDefault(&s.PullFirst.Rollouts, PullFirstNever)
+	setDefault(&s.PullFirst.Rollouts, s.PullFirstFor(nil))
 	setDefault(&s.PullFirst.Drains, PullFirstNever)
 	setDefaultPointer(&s.PullFirst.MaxDrainHold, metav1.Duration{Duration: DefaultDrainHold})
 	setDefaultPointer(&s.Placement, Placement{})

@@ -41,7 +41,8 @@ type DeletionMark struct {
 	Node string `json:"node,omitempty"`
 	// Failure is the pull that fails there.
 	Failure FailedPull `json:"failure,omitzero"`
-	// Reason says why the deletion was released. In the state Failing, it is NotPrePulled or empty.
+	// Reason says why the deletion was released. In the state Failing, it is NotPrePulled or empty. In the state Pulling, it
+	// is AwaitsSibling or empty.
 	Reason string `json:"reason,omitempty"`
 	// WokenAt is when the controller last changed the mark so that the pod's owner tries the deletion again.
 	WokenAt time.Time `json:"wokenAt,omitzero"`
@@ -63,6 +64,9 @@ func (m DeletionMark) Drains() bool { return m.Revision == DrainRevision }
 
 // NotPrePulled is the Reason of a failing hold that has no pre-pull pod, and rests on a probe or on an earlier failure.
 const NotPrePulled = "NotPrePulled"
+
+// AwaitsSibling is the Reason of a hold that only waits for another workload of the same owner to restart.
+const AwaitsSibling = "AwaitsSibling"
 
 // Expires reports whether the deadline of the hold applies. Only the failing pre-pull of a rollout suspends it.
 func (m DeletionMark) Expires() bool {

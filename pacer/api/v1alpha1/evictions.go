@@ -13,9 +13,11 @@ const (
 	EvictedToRetryPull EvictionReason = "EvictedToRetryPull"
 	// EvictedUnschedulable says that an earlier version of Pace restricted the pod to nodes that have no capacity.
 	EvictedUnschedulable EvictionReason = "EvictedUnschedulable"
+	// EvictedSuperseded says that the pod could not pull the image of a revision that its StatefulSet has left.
+	EvictedSuperseded EvictionReason = "EvictedSuperseded"
 )
 
 // EvictionReasons returns all reasons for which Pace evicts pods.
 func EvictionReasons() []EvictionReason {
-	return []EvictionReason{EvictedToRebalance, EvictedToCachedImage, EvictedToRetryPull, EvictedUnschedulable}
+	return []EvictionReason{EvictedToRebalance, EvictedToCachedImage, EvictedToRetryPull, EvictedUnschedulable, EvictedSuperseded}
 }

@@ -24,7 +24,7 @@ const (
 // to be added to this method. The class is the exception, because it depends on the pod: see [PacePolicySpec.ClassOf].
 // g.Follow is a new value that the caller may restrict to what the pods allow.
 func (s *PacePolicySpec) ApplyTo(g *engine.Group, kind GroupKind) {
-	spec := s.withDefaults()
+	spec := s.InEffect()
 	g.PauseOn = spec.pauseThreshold()
 	g.Follow = nil
 	if kind == NewNodes {
@@ -33,6 +33,7 @@ func (s *PacePolicySpec) ApplyTo(g *engine.Group, kind GroupKind) {
 		return
 	}
 	g.Mode = spec.engineMode()
+	g.Unpaced = spec.OnlyPullsFirst()
 	g.Waves = spec.podWaves()
 	g.Weight = spec.WeightOf(g.Namespace)
 	if kind == PlaceablePods {

@@ -33,6 +33,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 		kinds  []v1alpha1.GroupKind
 	}{
 		"Mode":                  {func(s *spec) { s.Mode = v1alpha1.Shadow }, pods},
+		"PullFirst.Only":        {func(s *spec) { s.PullFirst.Only = true }, pods},
 		"Placement.Follow":      {func(s *spec) { s.Placement.Follow = v1alpha1.FollowNever }, placeable},
 		"Placement.MinNodes":    {func(s *spec) { s.Placement.MinNodes = new(int32(7)) }, placeable},
 		"Placement.NewNodes":    {func(s *spec) { s.Placement.NewNodes = v1alpha1.FollowNever }, placeable},
@@ -50,7 +51,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 	}
 	notOfGroups := []string{
 		"NamespaceSelector", "PodSelector", "MaxHold", "MaxGatedPerNamespace", "DeleteFirst", "PullFirst.Rollouts", // admission reads these
-		"PullFirst.Drains", "PullFirst.MaxDrainHold",
+		"PullFirst.Drains", "PullFirst.MaxDrainHold", "PullFirst.Operators.ServiceAccounts",
 		"Placement.EvictWithEmptyDir", // its effect depends on the pod
 		"DefaultClass", "Classes",     // the class depends on the pod
 		"Nodes.Hold", "Nodes.AutoscalerKnowsTaint", "Nodes.MaxHold", "Nodes.PauseDisruption", "Rollouts.AbortBadImage", // the controller acts on these

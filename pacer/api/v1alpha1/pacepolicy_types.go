@@ -99,6 +99,36 @@ type PullFirst struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10s') && duration(self) <= duration('168h')",message="pullFirst.maxDrainHold must be between 10s and 168h"
 	MaxDrainHold *metav1.Duration `json:"maxDrainHold,omitempty"`
+
+	// Only turns off everything but pulling first. No new pod or node waits for quota, no workload is
+	// edited, and nothing is packed or rebalanced. The fields deleteFirst, placement, nodes and
+	// rollouts of the policy are then ignored, and pullFirst.rollouts defaults to Always.
+	Only bool `json:"only,omitempty"`
+
+	// Operators extends pullFirst.rollouts to StatefulSets with updateStrategy OnDelete.
+	Operators *Operators `json:"operators,omitempty"`
+}
+
+// Operators names the programs that roll out StatefulSets with updateStrategy OnDelete.
+type Operators struct {
+	// ServiceAccounts are those of the operators. Pace holds their deletion or eviction of a Ready pod
+	// that has an outdated revision. Name only operators that retry, and that leave the pod in service
+	// until it is deleted.
+	// +kubebuilder:validation:MaxItems=256
+	// +listType=atomic
+	ServiceAccounts []ServiceAccountReference `json:"serviceAccounts,omitempty"`
+}
+
+// ServiceAccountReference names a ServiceAccount.
+type ServiceAccountReference struct {
+	// Namespace is the namespace of the ServiceAccount.
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	Namespace string `json:"namespace"`
+	// Name is the name of the ServiceAccount.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
+	Name string `json:"name"`
 }
 
 // Follow turns image-aware placement on or off.

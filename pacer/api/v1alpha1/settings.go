@@ -104,16 +104,22 @@ func (s *PullBudgetSpec) BreakerSettings() feedback.Settings {
 	}
 }
 
-// withDefaults returns a copy of the spec that has the defaults for all fields that are not set.
-func (s *PacePolicySpec) withDefaults() *PacePolicySpec {
+// InEffect returns a copy of the spec that has its defaults, and lacks what pullFirst.only turns off.
+func (s *PacePolicySpec) InEffect() *PacePolicySpec {
 	spec := s.DeepCopy()
+	if spec.OnlyPullsFirst() {
+		spec.DeleteFirst = NeverHold
+		spec.Placement = &Placement{Follow: FollowNever, NewNodes: FollowNever}
+		spec.Nodes = nil
+		spec.Rollouts = nil
+	}
 	spec.Default()
 	return spec
 }
 
 // EnginePauseOn returns when failing pulls pause a revision. A failure rate of 0 % means any failure in a sample.
 func (s *PacePolicySpec) EnginePauseOn() feedback.Threshold {
-	return s.withDefaults().pauseThreshold()
+	return s.InEffect().pauseThreshold()
 }
 
 // EvictsWithEmptyDir reports whether an emptyDir volume does not protect a pod from eviction.
@@ -123,28 +129,28 @@ func (s *PacePolicySpec) EvictsWithEmptyDir() bool {
 
 // EngineFollow returns how pods go to nodes that have their image. Nil: the scheduler alone chooses.
 func (s *PacePolicySpec) EngineFollow() *engine.Follow {
-	return s.withDefaults().follow()
+	return s.InEffect().follow()
 }
 
 // EngineWaves returns how many nodes pull at once for a workload.
 func (s *PacePolicySpec) EngineWaves() engine.Waves {
-	return s.withDefaults().podWaves()
+	return s.InEffect().podWaves()
 }
 
 // EngineNodeWaves returns how many new nodes pull at once. The canary for pods counts for nodes too.
 func (s *PacePolicySpec) EngineNodeWaves() engine.Waves {
-	return s.withDefaults().nodeWaves()
+	return s.InEffect().nodeWaves()
 }
 
 // HoldsNodes reports whether new nodes wait, and for how long at most.
 func (s *PacePolicySpec) HoldsNodes() (maxHold time.Duration, holds bool) {
-	spec := s.withDefaults()
+	spec := s.InEffect()
 	return spec.Nodes.MaxHold.Duration, spec.Mode == Enforce && spec.Nodes.Hold
 }
 
 // PausesDisruption reports whether Karpenter may replace only as many nodes as the limits pay for.
 func (s *PacePolicySpec) PausesDisruption() bool {
-	return s.Mode == Enforce && s.Nodes != nil && s.Nodes.PauseDisruption
+	return s.Mode == Enforce && s.Nodes != nil && s.Nodes.PauseDisruption && !s.OnlyPullsFirst()
 }
 
 // InstalledNodes returns the setting of a new installation with --node-waves: new nodes wait until the limit allows what
@@ -164,7 +170,21 @@ func (s *PacePolicySpec) PullFirstFor(annotations map[string]string) PullFirstWh
 	if when, valid := ParsePullFirst(annotations[AnnotationPullFirst]); valid {
 		return when
 	}
+	if s.OnlyPullsFirst() {
+		return cmp.Or(s.PullFirst.Rollouts, PullFirstAlways)
+	}
 	return cmp.Or(ptr.Deref(s.PullFirst, PullFirst{}).Rollouts, PullFirstNever)
+}
+
+// OnlyPullsFirst reports whether everything but pulling first is turned off.
+func (s *PacePolicySpec) OnlyPullsFirst() bool { return s.PullFirst != nil && s.PullFirst.Only }
+
+// OperatorAccounts returns the ServiceAccounts whose rollouts of OnDelete StatefulSets are held.
+func (s *PacePolicySpec) OperatorAccounts() []ServiceAccountReference {
+	if s.PullFirst == nil || s.PullFirst.Operators == nil {
+		return nil
+	}
+	return s.PullFirst.Operators.ServiceAccounts
 }
 
 // DrainsFor returns the setting for the evictions of a workload with these annotations, and how long the drain of a node may be held.

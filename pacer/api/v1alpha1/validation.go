@@ -204,7 +204,8 @@ func isPositiveUpTo(q *resource.Quantity, limit int64) bool {
 // Validate returns all errors of the spec. The spec may come from a file and not from an API server. Fields that are
 // not set are no errors.
 func (s *PacePolicySpec) Validate() field.ErrorList {
-	s = s.withDefaults()
+	s = s.DeepCopy()
+	s.Default()
 	spec := checkSpec()
 	spec.field("namespaceSelector").selector(s.NamespaceSelector)
 	spec.field("podSelector").selector(s.PodSelector)
@@ -213,6 +214,11 @@ func (s *PacePolicySpec) Validate() field.ErrorList {
 	oneOf(spec.field("pullFirst").field("rollouts"), s.PullFirst.Rollouts, PullFirstNever, PullFirstWhenAtRisk, PullFirstAlways)
 	oneOf(spec.field("pullFirst").field("drains"), s.PullFirst.Drains, PullFirstNever, PullFirstWhenAtRisk, PullFirstAlways)
 	spec.field("pullFirst").field("maxDrainHold").between(s.PullFirst.MaxDrainHold, 10*time.Second, 7*24*time.Hour)
+	for i, account := range s.OperatorAccounts() {
+		c := spec.field("pullFirst").field("operators").field("serviceAccounts").index(i)
+		c.field("namespace").want(len(validation.IsDNS1123Label(account.Namespace)) == 0, account.Namespace, "must be the name of a namespace")
+		c.field("name").want(len(validation.IsDNS1123Subdomain(account.Name)) == 0, account.Name, "must be the name of a ServiceAccount")
+	}
 	spec.field("maxHold").between(s.MaxHold, 10*time.Second, 7*24*time.Hour)
 	spec.field("maxGatedPerNamespace").atLeastOne(*s.MaxGatedPerNamespace)
 	oneOf(spec.field("placement").field("follow"), s.Placement.Follow, FollowAuto, FollowNever)

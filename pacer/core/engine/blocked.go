@@ -27,7 +27,7 @@ func blockedEvictions(s *snapshot, rules evictionRules) (blocked []BlockedEvicti
 	for _, p := range slices.SortedFunc(maps.Keys(reasons), olderFirst) {
 		g := p.group.Get()
 		obstacle, until := rules.obstacleTo(reasons[p], p, nil)
-		if obstacle.needsNoReport() || g.Mode != Enforce || g.Pinned {
+		if obstacle.needsNoReport() || g.Mode != Enforce || g.Unpaced || g.Pinned {
 			continue
 		}
 		if _, known := byWorkload[g.Workload]; !known {

@@ -66,6 +66,8 @@ const (
 	EvictToRetryPull EvictionReason = "EvictedToRetryPull"
 	// EvictToRebalance restarts a running pod, because Pace concentrated its workload on few nodes.
 	EvictToRebalance EvictionReason = "EvictedToRebalance"
+	// EvictSuperseded replaces a pod that fails to pull for a revision which its owner has left.
+	EvictSuperseded EvictionReason = "EvictedSuperseded"
 )
 
 // Eviction is one pod to evict.
@@ -298,6 +300,9 @@ type Owner struct {
 	Ordered bool `json:"ordered,omitempty"`
 	// NeverPack says that its owner would rather wait than have Pace put two of its pods on one node.
 	NeverPack bool `json:"neverPack,omitempty"`
+	// Superseded says that it has left the group's revision, but replaces no pod of it that is not Ready. It is set only where Pace
+	// pulls first.
+	Superseded bool `json:"superseded,omitempty"`
 }
 
 // Group is what pods alike share. Pods that we never held belong to groups too: their pulls count.
@@ -347,6 +352,8 @@ type Group struct {
 	Resumed time.Time `json:"resumed,omitzero"`
 	Mode    Mode      `json:"mode,omitempty"`
 	Owner   Owner     `json:"owner,omitzero"`
+	// Unpaced says that its policy only pulls first.
+	Unpaced bool `json:"unpaced,omitempty"`
 }
 
 // PodPhase is how far a pod has come with its pulls.

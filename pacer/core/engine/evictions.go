@@ -55,15 +55,17 @@ func (x evictionPlanner) replaceWaiting() {
 	}
 	x.turn.rules.moves.reserve(&x.turn.snapshot, x.turn.rescued)
 	x.freeRestricted()
+	x.replaceSuperseded()
 	x.moveToCachedImages()
 	x.retryPulls()
 }
 
-// replaceWaitingAgain is replaceWaiting while the last decision stands. Only retries depend on each probe result,
-// and on when attempts failed.
+// replaceWaitingAgain is replaceWaiting while the last decision stands. Only these evictions depend on each probe result,
+// or on each failed attempt.
 func (x evictionPlanner) replaceWaitingAgain() {
 	if x.turn.rules.abilities.Evict {
 		x.turn.rules.moves.reserve(&x.turn.snapshot, nil)
+		x.replaceSuperseded()
 		x.retryPulls()
 	}
 }
@@ -82,9 +84,25 @@ func (x evictionPlanner) freeRestricted() {
 			}
 		}
 	}
-	slices.SortFunc(stuck, olderFirst)
-	for _, p := range stuck[:min(len(stuck), maxEvictions)] {
-		x.evict(Eviction{Pod: p.id, Reason: EvictUnschedulable})
+	x.evictOldest(stuck, EvictUnschedulable)
+}
+
+// replaceSuperseded evicts pods that fail to pull for a revision which nobody wants any more. A StatefulSet waits for such a pod to
+// become Ready, even after a rollback (kubernetes/kubernetes#67250).
+func (x evictionPlanner) replaceSuperseded() {
+	var stuck []*pod
+	for _, g := range x.turn.cluster.sortedGroups() {
+		if g.Owner.Superseded && g.failing > 0 {
+			stuck = append(stuck, g.bound.matching(func(p *pod) bool { return len(p.failures) > 0 && x.obstacleTo(EvictSuperseded, p) == "" })...)
+		}
+	}
+	x.evictOldest(stuck, EvictSuperseded)
+}
+
+func (x evictionPlanner) evictOldest(pods []*pod, reason EvictionReason) {
+	slices.SortFunc(pods, olderFirst)
+	for _, p := range pods[:min(len(pods), maxEvictions)] {
+		x.evict(Eviction{Pod: p.id, Reason: reason})
 	}
 }
 

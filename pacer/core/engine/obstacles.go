@@ -21,7 +21,7 @@ const (
 	ObstacleProtected Obstacle = "Protected"
 	// ObstacleSystemPod means that the cluster depends on the pod, or that another controller decides when it starts.
 	ObstacleSystemPod Obstacle = "SystemPod"
-	// ObstacleNotEnforced means that no policy in Enforce mode applies to the pod.
+	// ObstacleNotEnforced means that no policy in Enforce mode applies to the pod, or that its policy only pulls first.
 	ObstacleNotEnforced Obstacle = "NotEnforced"
 	// ObstacleHasRun means that the pod's main container has run, or that an init container is at work.
 	// Only rebalancing restarts such a pod.
@@ -73,15 +73,15 @@ func (g *Group) ObstacleTo(reason EvictionReason, p *Pod) Obstacle {
 		return "" // Pace itself restricted the pod, so Pace undoes that in any mode
 	case g.Owner.System:
 		return ObstacleSystemPod
-	case g.Mode != Enforce:
+	case g.Mode != Enforce, g.Unpaced && reason != EvictSuperseded:
 		return ObstacleNotEnforced
-	case g.Owner.Ordered:
+	case g.Owner.Ordered && reason != EvictSuperseded:
 		return ObstacleStatefulSet
 	case reason == EvictToRebalance && !g.Owner.Settled:
 		return ObstacleUnsettled
 	case reason != EvictToRebalance && p.Ran:
 		return ObstacleHasRun
-	case reason == EvictToRetryPull:
+	case reason == EvictToRetryPull, reason == EvictSuperseded:
 		return "" // the successor pulls on any node
 	case !g.Owner.Gated:
 		return ObstacleNoGate

@@ -151,6 +151,7 @@ type Workload struct {
 	PodDisruptionBudget       DisruptionBudget             `draft:"podDisruptionBudget,omitzero"`
 	Strategy                  Strategy                     `draft:"strategy,omitzero"`
 	PullFirst                 v1alpha1.PullFirstWhen       `draft:"pullFirst,omitzero"`
+	PullFirstReason           scenario.PullFirstReason     `draft:"pullFirstReason,omitzero"`
 	NodePools                 []string                     `draft:"nodePools,omitzero"`
 	TopologySpreadConstraints []SpreadConstraint           `draft:"topologySpreadConstraints,omitzero"`
 	PodAntiAffinity           []AntiAffinityTerm           `draft:"podAntiAffinity,omitzero"`

@@ -32,6 +32,7 @@ import (
 	"github.com/pullpace/pace/plugin/internal/overview"
 	"github.com/pullpace/pace/plugin/internal/workloads"
 	"github.com/pullpace/pace/plugin/view"
+	"github.com/pullpace/pace/simulate/report"
 )
 
 // What Explanation.Answer says.
@@ -50,6 +51,8 @@ type Explainer struct {
 	target  cluster.Target
 	// reasons is empty for a user who may not read PullBudgets.
 	reasons holds.Reasons
+	// failingPods are the names of the object's own pods that fail to pull.
+	failingPods []string
 }
 
 // Target reads an object and explains it from the object itself and its pods.
@@ -68,7 +71,7 @@ func (e *Explainer) AddDetails(ctx context.Context, obj client.Object) {
 	for _, part := range []struct {
 		name string
 		read func(context.Context, client.Object) error
-	}{{"policies", e.addShadowHold}, {"accounts", e.addAccounts}, {"held pods", e.addClues}, {"failsafe", e.addFailsafe}, {"events", e.addHistory}, {"related pulls", e.judgeFailing}} {
+	}{{"policies", e.addShadowHold}, {"pull first", e.addProtection}, {"accounts", e.addAccounts}, {"held pods", e.addClues}, {"failsafe", e.addFailsafe}, {"events", e.addHistory}, {"related pulls", e.judgeFailing}} {
 		if err := part.read(ctx, obj); err != nil {
 			e.Unknown = append(e.Unknown, fmt.Sprintf("%s: %v", part.name, e.s.ExplainError(err)))
 		}
@@ -244,6 +247,15 @@ func placementText(pods []corev1.Pod) string {
 	return fmt.Sprintf("%d of %d pods joined nodes that have the image. Nodes in use: %d.", joined, placed, len(nodes))
 }
 
+// addProtection says of a workload that deletes first whether Pace keeps its old pods.
+func (e *Explainer) addProtection(ctx context.Context, obj client.Object) error {
+	facts, err := cluster.CoverageOf(ctx, e.c, obj)
+	if facts != nil {
+		e.PullFirst = new(report.Protection(facts.Describe(e.Object)))
+	}
+	return err
+}
+
 // addFailsafe tells of a held object whether the failsafe works, which frees it if the controller fails.
 func (e *Explainer) addFailsafe(ctx context.Context, _ client.Object) error {
 	if e.Answer != AnswerHeld {
@@ -322,6 +334,7 @@ func (e *Explainer) addHistory(ctx context.Context, obj client.Object) error {
 func (e *Explainer) addFailing(pods []corev1.Pod) {
 	for i := range pods {
 		for _, f := range kube.Failing(&pods[i]) {
+			e.failingPods = append(e.failingPods, pods[i].Name)
 			next := holds.FailingPull(f)
 			if n := slices.IndexFunc(e.Failing, func(f view.FailingPull) bool { return f.Image == next.Image && f.Class == next.Class }); n >= 0 {
 				e.Failing[n].Pods++
@@ -343,6 +356,9 @@ func (e *Explainer) judgeFailing(ctx context.Context, _ client.Object) error {
 	r := inventory.NewReader(e.s, e.objects)
 	r.ReadPulls(ctx, e.Namespace)
 	for _, v := range doctor.Verdicts(r.Snapshot) {
+		if v.Pod != "" && !slices.Contains(e.failingPods, v.Pod) {
+			continue
+		}
 		for i, known := range e.Failing {
 			if v.Namespace == e.Namespace && v.Image == known.Image && string(v.Class) == known.Class {
 				e.Failing[i] = holds.Judged(known, v.Evidence, v.Fault)

@@ -100,6 +100,8 @@ func (r Reasons) deletionOf(pods []*corev1.Pod, failures map[types.UID]kube.Pull
 	case state == v1alpha1.DeletionQueued:
 		hold.Pods = d.Queued
 		hold = r.WithFigures(r.update(hold, &first.Spec))
+	case mark.Reason == v1alpha1.AwaitsSibling:
+		hold.Reason = mark.Reason
 	case !mark.Expires():
 		d.Until = time.Time{}
 	}

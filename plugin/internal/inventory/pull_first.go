@@ -2,11 +2,14 @@ package inventory
 
 import (
 	"context"
+	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/view"
@@ -20,19 +23,39 @@ func (r *Reader) readPullFirst(ctx context.Context) {
 	}
 	r.DaemonSets = Part(ctx, r, doctor.DaemonSets, &r.objects.DaemonSets)
 	r.StatefulSets = Part(ctx, r, doctor.StatefulSets, &r.objects.StatefulSets)
-	var err error
-	r.Namespaces, err = ListOptedIn(ctx, r.c)
+	r.Installation = cluster.InstallationOf(ctx, r.c)
+	namespaces, err := listLabelled(ctx, r.c)
 	r.NoteUnread(doctor.Namespaces, err)
 	var own corev1.Namespace
 	if err != nil && r.Only != "" && r.c.Get(ctx, client.ObjectKey{Name: r.Only}, &own) == nil {
-		r.Namespaces = []corev1.Namespace{own}
+		namespaces = []corev1.Namespace{own}
+	}
+	r.SwitchedOff = view.Where(namespaces, isSwitchedOff)
+	r.Namespaces = slices.DeleteFunc(namespaces, isSwitchedOff)
+}
+
+// readFailingSets reads the StatefulSets if one of their pods fails to pull, because it may have a revision that they have left.
+func (r *Reader) readFailingSets(ctx context.Context) {
+	for i := range r.Pods {
+		if p := &r.Pods[i]; p.Labels[appsv1.StatefulSetRevisionLabel] != "" && len(kube.Failing(p)) > 0 && kube.OwnerOf(p).Kind == "StatefulSet" {
+			r.StatefulSets = Part(ctx, r, doctor.StatefulSets, &r.objects.StatefulSets)
+			return
+		}
 	}
 }
 
 func ListOptedIn(ctx context.Context, c client.Reader) ([]corev1.Namespace, error) {
-	return cluster.List(ctx, c, "namespaces", &corev1.NamespaceList{}, func(ns *corev1.Namespace) bool {
-		return ns.Annotations[v1alpha1.LabelPace] != v1alpha1.AnnotationPaceOff
-	}, client.MatchingLabels{v1alpha1.LabelPace: v1alpha1.LabelPaceEnabled})
+	namespaces, err := listLabelled(ctx, c)
+	return slices.DeleteFunc(namespaces, isSwitchedOff), err
+}
+
+func listLabelled(ctx context.Context, c client.Reader) ([]corev1.Namespace, error) {
+	all := func(*corev1.Namespace) bool { return true }
+	return cluster.List(ctx, c, "namespaces", &corev1.NamespaceList{}, all, client.MatchingLabels{v1alpha1.LabelPace: v1alpha1.LabelPaceEnabled})
+}
+
+func isSwitchedOff(ns corev1.Namespace) bool {
+	return ns.Annotations[v1alpha1.AnnotationPace] == v1alpha1.AnnotationPaceOff
 }
 
 func OptedInNamespaces(ctx context.Context, c client.Reader) ([]string, error) {

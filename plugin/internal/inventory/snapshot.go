@@ -49,6 +49,7 @@ func (r *Reader) ReadPulls(ctx context.Context, namespace string) {
 		r.Cut[doctor.Pods] = "only namespace " + namespace + ", because you lack permission to list pods in other namespaces"
 		r.Pods = Part(ctx, r, doctor.Pods, &r.objects.Pods)
 	}
+	r.readFailingSets(ctx)
 	r.Events = listPart[corev1.Event](ctx, r, doctor.Events, &corev1.EventList{}, maxEvents, client.MatchingFields{"type": corev1.EventTypeWarning})
 	if r.Unread[doctor.Events] == "" {
 		r.Events = append(r.Events, listPart[corev1.Event](ctx, r, doctor.Pulled, &corev1.EventList{}, maxEvents, client.MatchingFields{"reason": "Pulled"})...)

@@ -7,13 +7,11 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
-	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/progress"
 )
@@ -126,18 +124,9 @@ func IsRecreate(obj client.Object) bool {
 
 // PullFirstOf returns when Pace holds the deletions of a workload. It is empty if Pace holds none, or if the user may not see that.
 func PullFirstOf(ctx context.Context, c client.Reader, workload client.Object) v1alpha1.PullFirstWhen {
-	if workload == nil || !kube.DeletesBeforeCreating(workload) {
+	w, _ := cluster.CoverageOf(ctx, c, workload) // nil with an error
+	if w == nil || w.When() == v1alpha1.PullFirstNever || w.Policy.Mode != v1alpha1.Enforce {
 		return ""
 	}
-	var namespace corev1.Namespace
-	policies, err := cluster.Policies(ctx, c)
-	if err != nil || c.Get(ctx, client.ObjectKey{Name: workload.GetNamespace()}, &namespace) != nil {
-		return ""
-	}
-	rules, _ := kube.NewRules(nil, policies) // the controller leaves invalid policies out too
-	when, mode := rules.PullFirst(workload, &namespace)
-	if when == v1alpha1.PullFirstNever || mode != v1alpha1.Enforce {
-		return ""
-	}
-	return when
+	return w.When()
 }

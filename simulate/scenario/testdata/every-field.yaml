@@ -79,7 +79,7 @@ spec:
     podAntiAffinity: [{topologyKey: kubernetes.io/hostname, preferred: true}]
   - {name: web, count: 2, cluster: my-cluster, image: my-image, imagePullPolicy: Always, podDisruptionBudget: {maxUnavailable: 1}}
   - {name: batch, cluster: my-cluster, images: [my-image]}
-  - {name: db, cluster: my-cluster, kind: StatefulSet, image: my-image, podManagementPolicy: Parallel, pullFirst: Always}
+  - {name: db, cluster: my-cluster, kind: StatefulSet, image: my-image, podManagementPolicy: Parallel, pullFirst: Never, pullFirstReason: OnDelete}
   - {name: report, cluster: my-cluster, kind: CronJob, image: my-image, schedule: "0 * * * *", concurrencyPolicy: Forbid, runs: {constant: 5s}}
   timeline:
   - {at: 1m, scale: {workload: my-api, replicas: 6}}

@@ -15,6 +15,12 @@ func Plans() []stage.Plan {
 	return slices.Concat(
 		setup.Shared("releases", slices.Concat(failingPulls(), disturbedHolds())...),
 		setup.Shared("sound", slices.Concat(soundReleases(), releasesUnderAdmission())...),
+		setup.Shared("operated", operatedReleases()...),
+		setup.Alone("it changes the installation and kube-system", systemReleases()...),
+		stage.Setup{Helm: true, WithoutPace: true}.Alone("it installs an earlier version",
+			stage.UpgradeCase("upgraded-mid-hold", stage.NewestCommit, stage.Options{NoBudget: true}, upgradedMidHold),
+		),
+		setup.Alone("it adds CRDs", realOperatorCase()),
 		setup.Alone("a kubelet pulls one image at a time",
 			releaseCase("slow-download", ampleQuota(),
 				start(queue()), slowDownRegistry, upgradeTo(newTag), ends, ranDuringDownload, pulledBeforeDeletions),
@@ -36,7 +42,7 @@ func Plans() []stage.Plan {
 		),
 		setup.Alone("it changes the installation",
 			releaseCase("mode-shadow", smallQuota(time.Hour), startHeld, leaveEnforce).Nightly(),
-			releaseCase("without-prepulls", smallQuota(shortWindow), forbidPrePulls, startHeld, endsWithQuota, keptWithoutPrePulls).Nightly(),
+			releaseCase("without-prepulls", smallQuota(shortWindow), installWith("--without-prepulls"), startHeld, endsWithQuota, keptWithoutPrePulls).Nightly(),
 			releaseCase("uninstall", smallQuota(time.Hour), startHeld, uninstall).Nightly(),
 		),
 	)

@@ -131,3 +131,13 @@ func selectByRuntimeClass(ctx context.Context, r *release) error {
 func losesOldPods(ctx context.Context, r *release) error {
 	return r.awaitDeletions(ctx, time.Now().Add(time.Minute), r.services...)
 }
+
+// awaitFailingPod waits until a pod has failed to pull.
+func awaitFailingPod(name string) step {
+	return func(ctx context.Context, r *release) error {
+		_, err := r.AwaitPods(ctx, "", name+" to fail to pull", func(pods []corev1.Pod) bool {
+			return slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.Name == name && len(kube.Failing(&p)) > 0 })
+		})
+		return err
+	}
+}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
@@ -111,4 +112,18 @@ func (r *release) awaitClean(ctx context.Context) error {
 	defer cancel()
 	_, err := r.AwaitPods(ctx, "", "all marks and pre-pull pods to be gone", func(pods []corev1.Pod) bool { return stage.Count(pods, touched) == 0 })
 	return err
+}
+
+// wroteNothingTo returns an error if the audit log has a write of Pace to an object of the namespace whose name begins so.
+func wroteNothingTo(prefix string) step {
+	return func(_ context.Context, r *release) error {
+		entries, err := r.Audit()
+		for _, e := range entries {
+			byPace := strings.HasPrefix(e.User.Username, "system:serviceaccount:"+v1alpha1.Namespace+":")
+			if byPace && e.Object.Namespace == r.Name && strings.HasPrefix(e.Object.Name, prefix) {
+				err = errors.Join(err, fmt.Errorf("the audit log has %s %s %s by Pace", e.Verb, e.Object.Resource, e.Object.Name))
+			}
+		}
+		return err
+	}
 }

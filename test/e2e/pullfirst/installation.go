@@ -88,11 +88,6 @@ func loseController(ctx context.Context, r *release) error {
 	return err
 }
 
-// forbidPrePulls takes away the permission to create pods.
-func forbidPrePulls(ctx context.Context, r *release) error {
-	return r.Install(ctx, append(stage.Enforcing(), "--without-prepulls")...)
-}
-
 // keptWithoutPrePulls checks that the old pods ran until the quota returned, although nothing pulled for them.
 func keptWithoutPrePulls(_ context.Context, r *release) error {
 	h, err := r.recorder.history()

@@ -42,6 +42,8 @@ type release struct {
 	services []service
 	// pullSecret logs in to the stage's registry, which has the new images.
 	pullSecret string
+	// operatorConfig is the kubeconfig of the operator, if the case has one.
+	operatorConfig string
 	// flags are added to every Helm command from now on.
 	flags  []string
 	report *suite.Report
@@ -77,7 +79,11 @@ func (r *release) create(ctx context.Context) error {
 
 func recordOnceReady(ctx context.Context, r *release) (err error) {
 	for _, s := range r.services {
-		if err := r.Kubectl(ctx, "rollout", "status", s.String(), "-n", r.Name).Tells(0); err != nil {
+		wait := kubectl("rollout", "status", s.String())
+		if r.operatorConfig != "" { // that command refuses OnDelete
+			wait = kubectl("wait", s.String(), "--timeout=-1s", fmt.Sprint("--for=jsonpath={.status.readyReplicas}=", s.pods))
+		}
+		if err := wait(ctx, r); err != nil {
 			return err
 		}
 	}

@@ -3,6 +3,7 @@
 package pullfirst
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -219,3 +220,29 @@ func pulledOnce(_ context.Context, r *release) (err error) {
 	}
 	return err
 }
+
+// prints waits until a command in the stage's namespace prints some words.
+func prints(words string, args ...string) step {
+	return func(ctx context.Context, r *release) error {
+		said, err := r.awaitWords(ctx, []string{words}, args...)
+		fmt.Printf("%s\n\n", said)
+		return err
+	}
+}
+
+// installWith installs Pace again, with further flags.
+func installWith(flags ...string) step {
+	return func(ctx context.Context, r *release) error {
+		return r.Install(ctx, append(stage.Enforcing(), flags...)...)
+	}
+}
+
+// setImage upgrades one service without Helm.
+func setImage(s service, tag string) step {
+	return func(ctx context.Context, r *release) error {
+		r.began = cmp.Or(r.began, time.Now())
+		return kubectl("set", "image", s.String(), "app=REGISTRY/"+s.name+":"+tag)(ctx, r)
+	}
+}
+
+func isClean(ctx context.Context, r *release) error { return r.awaitClean(ctx) }

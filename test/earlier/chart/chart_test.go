@@ -110,11 +110,12 @@ func isSharedWithFailsafe(fact string, now sets.Set[string]) bool {
 		now.HasAll(permissionFact+"ServiceAccount/pacer may delete pods", permissionFact+"ServiceAccount/pacer may create pods/eviction")
 }
 
-// readsSelectors reports whether a fact is one of the permissions with which pre-pull pods avoid selectors. Only values that already let
-// the controller create pods may grant them.
-func readsSelectors(fact string, now sets.Set[string]) bool {
+// readsSelectors reports whether a fact is one of the permissions with which pre-pull pods avoid selectors. Only a new installation
+// that may create pods gets them.
+func readsSelectors(input, fact string, now sets.Set[string]) bool {
 	const may = permissionFact + "ServiceAccount/pacer may "
-	return (fact == may+"list services" || fact == may+"list poddisruptionbudgets.policy") && now.Has(may+"create pods")
+	return (fact == may+"list services" || fact == may+"list poddisruptionbudgets.policy") && now.Has(may+"create pods") &&
+		!strings.Contains(input, "--is-upgrade")
 }
 
 func TestEarlierValuesGiveWhatTheyGave(t *testing.T) {
@@ -148,7 +149,7 @@ func TestEarlierValuesGiveWhatTheyGave(t *testing.T) {
 				}
 				recorded = true
 				for _, d := range differences(earlier.Defaults, effect, now, unconditional) {
-					if !excused(commit, input, d.fact) && !isSharedWithFailsafe(d.fact, now) && !readsSelectors(d.fact, now) {
+					if !excused(commit, input, d.fact) && !isSharedWithFailsafe(d.fact, now) && !readsSelectors(input, d.fact, now) {
 						t.Errorf("compared with %s, this %s: %s", commit, d.how, d.fact)
 					}
 				}

@@ -425,6 +425,42 @@ spec:
                     - message: pullFirst.maxDrainHold must be between 10s and 168h
                       rule: duration(self) >= duration('10s') && duration(self) <=
                         duration('168h')
+                  only:
+                    description: |-
+                      Only turns off everything but pulling first. No new pod or node waits for quota, no workload is
+                      edited, and nothing is packed or rebalanced. The fields deleteFirst, placement, nodes and
+                      rollouts of the policy are then ignored, and pullFirst.rollouts defaults to Always.
+                    type: boolean
+                  operators:
+                    description: Operators extends pullFirst.rollouts to StatefulSets
+                      with updateStrategy OnDelete.
+                    properties:
+                      serviceAccounts:
+                        description: |-
+                          ServiceAccounts are those of the operators. Pace holds their deletion or eviction of a Ready pod
+                          that has an outdated revision. Name only operators that retry, and that leave the pod in service
+                          until it is deleted.
+                        items:
+                          description: ServiceAccountReference names a ServiceAccount.
+                          properties:
+                            name:
+                              description: Name is the name of the ServiceAccount.
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              type: string
+                            namespace:
+                              description: Namespace is the namespace of the ServiceAccount.
+                              maxLength: 63
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                          required:
+                          - name
+                          - namespace
+                          type: object
+                        maxItems: 256
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   rollouts:
                     description: |-
                       Rollouts applies to rollouts that delete a pod before they start its replacement: those of

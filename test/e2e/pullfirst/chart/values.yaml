@@ -13,3 +13,5 @@ pod: {}
 container: {}
 # Another value replaces the pods, and changes nothing else.
 restart: ""
+# An operator replaces the pods of db.
+onDelete: false

@@ -6,7 +6,7 @@ selector:
   matchLabels: {app: {{ $name }}}
 template:
   metadata:
-    labels: {app: {{ $name }}, team: shop, tier: backend}
+    labels: {app: {{ $name }}, name: {{ $name }}, team: shop, tier: backend}
     annotations: {pace.test/restart: {{ quote $values.restart }}}
   spec:
     {{- with $values.pod }}

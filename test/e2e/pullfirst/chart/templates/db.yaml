@@ -4,6 +4,9 @@ kind: StatefulSet
 metadata: {name: db}
 spec:
   replicas: {{ len .Values.nodes }}
+  {{- if .Values.onDelete }}
+  updateStrategy: {type: OnDelete}
+  {{- end }}
   {{- include "pods" (list "db" .Values) | nindent 2 }}
   volumeClaimTemplates:
   - metadata: {name: data}

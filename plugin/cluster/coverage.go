@@ -1,0 +1,53 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/internal/pullfirst"
+	"github.com/pullpace/pace/manifests"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube"
+)
+
+// PermitsKubeSystem reports whether the controller's Deployment is that of an installation with --pull-first-kube-system.
+func PermitsKubeSystem(controller *appsv1.Deployment) bool {
+	return slices.ContainsFunc(controller.Spec.Template.Spec.Containers, func(c corev1.Container) bool {
+		return slices.Contains(c.Args, "--pull-first-kube-system")
+	})
+}
+
+// InstallationOf reads what the installation permits for pulling first. What the user may not read counts as the default.
+func InstallationOf(ctx context.Context, c client.Reader) pullfirst.Installation {
+	var controller appsv1.Deployment
+	if c.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: ControllerName}, &controller) != nil {
+		return pullfirst.Installation{}
+	}
+	err := c.Get(ctx, client.ObjectKey{Name: manifests.PrePulls}, &rbacv1.ClusterRoleBinding{})
+	return pullfirst.Installation{KubeSystem: PermitsKubeSystem(&controller), WithoutPrePulls: apierrors.IsNotFound(err)}
+}
+
+// CoverageOf reads what decides whether Pace pulls first for a workload. It returns nil if no rollout of the workload deletes first.
+func CoverageOf(ctx context.Context, c client.Reader, workload client.Object) (*pullfirst.Workload, error) {
+	if !kube.DeletesBeforeCreating(workload) && !kube.UpdatesOnDelete(workload) {
+		return nil, nil
+	}
+	policies, err := Policies(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	var namespace corev1.Namespace
+	if err := c.Get(ctx, client.ObjectKey{Name: workload.GetNamespace()}, &namespace); err != nil {
+		return nil, fmt.Errorf("reading namespace %s: %w", workload.GetNamespace(), err)
+	}
+	rules, _ := kube.NewRules(nil, policies) // the controller leaves invalid policies out too
+	w, _ := rules.Installed(InstallationOf(ctx, c)).Coverage(workload, &namespace)
+	return &w, nil
+}
