@@ -26,6 +26,9 @@ const statefulSetController = "system:serviceaccount:kube-system:statefulset-con
 // heldPerSecond is how often a deletion is held. Each call writes, and needs a pod that is not marked yet.
 const heldPerSecond = 5
 
+// updatedSet is the StatefulSet whose deletions are denied.
+const updatedSet = "updated"
+
 // compareDeletions calls the webhook for deletions while all pods are held.
 func (b *bench) compareDeletions(ctx context.Context, sibling *corev1.Pod) error {
 	bare, err := b.controllersClient(ctx) // so the same admission policies apply
@@ -63,7 +66,7 @@ func (b *bench) comparePassing(ctx context.Context, api kubernetes.Interface, si
 func (b *bench) compareHeld(ctx context.Context, api kubernetes.Interface) error {
 	duration := 2 * b.rest
 	members := make([]*corev1.Pod, int(duration.Seconds())*heldPerSecond)
-	set, err := b.addStatefulSet(ctx, "updated", int32(len(members)+1))
+	set, err := b.addStatefulSet(ctx, updatedSet, int32(len(members)+1))
 	if err != nil {
 		return err
 	}
