@@ -10,12 +10,15 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/cluster"
 	"github.com/pullpace/pace/plugin/doctor"
 	"github.com/pullpace/pace/plugin/internal/cli"
+	"github.com/pullpace/pace/plugin/internal/holds"
 	"github.com/pullpace/pace/plugin/internal/inventory"
+	"github.com/pullpace/pace/plugin/internal/overview"
 	"github.com/pullpace/pace/plugin/internal/pricing"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate"
@@ -117,6 +120,13 @@ func (o *doctorOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	snapshot, err := inventory.Snapshot(ctx, o.s, objects, o.target.Kind)
 	if err != nil {
 		return err
+	}
+	snapshot.Down, err = overview.FindDown(ctx, cluster.DownSearch{
+		Client: c.Client, Namespace: cmp.Or(scope.Namespace, snapshot.Only), Now: snapshot.Now,
+		Pods: &snapshot.Pods, HoldOf: holds.NewReasons(snapshot.Budgets).OfPod,
+	})
+	if err != nil && !apierrors.IsForbidden(err) { // the diagnosis names what the user may not read
+		o.s.Notef("warning: cannot tell which services are down: %v", o.s.ExplainError(err))
 	}
 	diagnosis := doctor.Diagnose(snapshot, scope)
 	if !o.out.ForPeople() { // pages get the flags when they are printed

@@ -67,6 +67,10 @@ func TestStatusOpensWithServicesThatAreDown(t *testing.T) {
 				if name != "after a rollback" {
 					h.lacks("kubectl delete")
 				}
+				h.run("doctor", "--replay=false")
+				if opens := strings.HasPrefix(h.out.String(), "1 service is down"); opens != (tc.want != "") {
+					t.Errorf("doctor opens with an outage: %t:\n%s", opens, h.out.String())
+				}
 			}
 		})
 	}

@@ -44,7 +44,7 @@ func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionM
 	}
 	pod.Namespace = kept.Namespace
 	identity := []string{string(kept.UID), mark.Revision, mark.Node, strconv.Itoa(attempt)} // the pod of the last attempt may still exist
-	pod.Name = "pre-pull-" + strings.TrimRight(kept.Name[:min(len(kept.Name), 36)], "-.") + "-" + Digest(identity)
+	pod.Name = prePullPrefix + strings.TrimRight(kept.Name[:min(len(kept.Name), 36)], "-.") + "-" + Digest(identity)
 	pod.UID = standInUID
 	pod.CreationTimestamp = metav1.NewTime(mark.Since)
 	pod.Labels[v1alpha1.LabelPullsFirst] = "true"
@@ -80,4 +80,16 @@ func keptPodOf(prePullPod *corev1.Pod) core.PodID {
 func runsPrePulls(n *corev1.Node) bool {
 	serverless := n.Labels["eks.amazonaws.com/compute-type"] == "fargate" || n.Labels["type"] == "virtual-kubelet"
 	return !serverless && n.Labels[corev1.LabelOSStable] != string(corev1.Windows)
+}
+
+const prePullPrefix = "pre-pull-"
+
+// KeptPodName returns the name of the pod for whose replacement a pod of some name pulls, or its beginning if that is long. Any
+// other name stays as it is.
+func KeptPodName(name string) string {
+	rest, has := strings.CutPrefix(name, prePullPrefix)
+	if end := len(rest) - len("-"+Digest(nil)); has && end > 0 && rest[end] == '-' {
+		return rest[:end]
+	}
+	return name
 }

@@ -43,6 +43,8 @@ type DownSearch struct {
 	// Namespace is where to look; "" is all.
 	Namespace string
 	Now       time.Time
+	// Pods are all pods, if the caller has listed them already.
+	Pods *[]corev1.Pod
 	// HoldOf returns the hold of a gated pod.
 	HoldOf func(*corev1.Pod) Hold
 	// Blocked are the workloads that wait for a registry that is down. They include Running pods whose restart needs a pull.
@@ -89,13 +91,13 @@ func isService(kind Kind) bool {
 // waitingPods returns the pods of services that may wait for a pull.
 func (s DownSearch) waitingPods(ctx context.Context) (map[workloadKey][]*corev1.Pod, error) {
 	waiting := map[workloadKey][]*corev1.Pod{}
-	err := Each(ctx, s.Client, &corev1.PodList{}, func(pod *corev1.Pod) {
+	err := s.eachPending(ctx, func(pod *corev1.Pod) {
 		owner := kube.OwnerOf(pod)
 		if isService(Kind(owner.Kind)) && pod.DeletionTimestamp == nil && (gate.Gated(pod) || kube.PullFails(pod) || s.startsSlowly(pod)) {
 			key := workloadKey{pod.Namespace, Target{Kind(owner.Kind), owner.Name}}
 			waiting[key] = append(waiting[key], pod)
 		}
-	}, client.InNamespace(s.Namespace), client.MatchingFields{"status.phase": string(corev1.PodPending)})
+	})
 	if err != nil {
 		return nil, fmt.Errorf("listing pods: %w", err)
 	}
@@ -106,6 +108,18 @@ func (s DownSearch) waitingPods(ctx context.Context) (map[workloadKey][]*corev1.
 		}
 	}
 	return waiting, nil
+}
+
+func (s DownSearch) eachPending(ctx context.Context, visit func(*corev1.Pod)) error {
+	if s.Pods == nil {
+		return Each(ctx, s.Client, &corev1.PodList{}, visit, client.InNamespace(s.Namespace), client.MatchingFields{"status.phase": string(corev1.PodPending)})
+	}
+	for i := range *s.Pods {
+		if pod := &(*s.Pods)[i]; pod.Status.Phase == corev1.PodPending && cmp.Or(s.Namespace, pod.Namespace) == pod.Namespace {
+			visit(pod)
+		}
+	}
+	return nil
 }
 
 // startsSlowly reports whether a pod has a node, and should have started by now. Only Events tell whether it waits for a pull.

@@ -76,10 +76,9 @@ const soonAfter = 10 * time.Minute
 
 // causes says why pods pull. The ages of their nodes and ReplicaSets tell it.
 func (e *exam) causes(pods []*corev1.Pod) []view.Cause {
-	setCreated, revisions := map[podKey]time.Time{}, map[podKey]int{}
+	setCreated, revisions := e.setsCreated(), map[podKey]int{}
 	for i := range e.ReplicaSets {
 		rs := &e.ReplicaSets[i]
-		setCreated[podKey{rs.Namespace, rs.Name}] = rs.CreationTimestamp.Time
 		if ref := metav1.GetControllerOf(rs); ref != nil {
 			revisions[podKey{rs.Namespace, ref.Name}]++
 		}

@@ -39,6 +39,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 		d.Verdict, d.Summary = Unknown, "pods could not be read, so no diagnosis is possible: "+s.Unread[Pods]
 		return d
 	}
+	d.Down = e.down()
 	d.Clear, d.Unknown = e.runChecks()
 	d.Findings = append(d.Findings, e.findings...)
 	d.Verdict, d.Summary = e.verdict()

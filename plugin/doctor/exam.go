@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -68,6 +69,10 @@ type exam struct {
 	onePublisherFails func(host string) bool
 	servedLocally     func(host string) bool
 	deniedNodes       func() sets.Set[deniedNode]
+	revisions         func() revisionIndex
+	setsCreated       func() map[podKey]time.Time
+	onlyReleasesFail  func(host string) bool
+	down              func() []view.Down
 	serversOf         func(address string) servers
 	symptoms          func() []symptomGroup
 	timedPulls        func() []timedPull
@@ -98,6 +103,10 @@ func newExam(s *Snapshot, scope Scope) *exam {
 		image, host, _ := kube.NormalImage(ref)
 		return kube.Pull{Image: image, Host: host}
 	})
+	e.revisions = sync.OnceValue(remedies{e}.indexRevisions)
+	e.setsCreated = sync.OnceValue(e.indexSetsCreated)
+	e.onlyReleasesFail = remembering(e.lacksOnlyNewReleases)
+	e.down = sync.OnceValue(e.downInScope)
 	e.holders = remembering(e.nodesWith)
 	e.helped = remembering(e.helpedByPace)
 	e.onePublisherFails = remembering(e.deniesOnePublisher)

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/kube"
@@ -93,6 +94,10 @@ func (e *exam) faultOf(f failure) feedback.Fault {
 			fault.Cause = "the image is public, so the registry, or a cache in front of it, is the likely cause"
 			fault.Remedy = "check the status page of " + f.host + ", and the nodes' mirrors"
 		}
+	case unexplained && missing && f.ongoing && e.othersFail(f) && e.onlyReleasesFail(f.host):
+		fault.Part = feedback.AtImage
+		fault.Cause = "the images are new in a rollout and no node has them, so the references may be wrong or unpublished"
+		fault.Remedy = "check one with `" + shell.Command("docker manifest inspect %s", f.image) + "`. Then correct or push the images, or roll back"
 	case unexplained && missing && e.othersFail(f) && registries.WellKnown(f.host):
 		fault.Part = feedback.Unclear
 		fault.Cause = "the images may have been deleted or moved, or a mirror cannot fetch them"

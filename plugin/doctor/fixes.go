@@ -174,10 +174,10 @@ func commandsFor[T any](objects []T, commands func(T) (name string, change []str
 	return out
 }
 
-// undoCommands roll Deployments back whose new image does not exist or is for another platform.
+// undoCommands roll Deployments back whose new image does not exist or is for another platform, or leaves them without a Ready pod.
 func (e remedies) undoCommands() []string {
 	out := sets.New[string]()
-	revisions := e.indexRevisions()
+	revisions := e.revisions()
 	for _, f := range e.failures {
 		wrongImage := f.ongoing && slices.Contains([]feedback.Class{feedback.NotFound, feedback.WrongPlatform}, f.Class) && e.faultOf(f).Part == feedback.AtImage
 		if kept := e.keptFor(f.named); wrongImage && kept != nil && safe(f.owner.Namespace, f.owner.Name) {
@@ -185,7 +185,7 @@ func (e remedies) undoCommands() []string {
 			out.Insert(cluster.RollbackTo(kept, int64(running)))
 			continue
 		}
-		if !wrongImage || f.owner.Kind != "Deployment" || !safe(f.owner.Namespace, f.owner.Name) {
+		if !wrongImage && !e.stopsAService(f) || f.owner.Kind != "Deployment" || !safe(f.owner.Namespace, f.owner.Name) {
 			continue
 		}
 		command := shell.Command("kubectl rollout undo deployment/%s -n %s", f.owner.Name, f.owner.Namespace)

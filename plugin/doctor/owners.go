@@ -110,6 +110,7 @@ func (x ownerIndex) addRun(prefix string, owner kube.Owner) {
 
 // of returns the workload of a pod. If its ReplicaSet and its siblings are gone too, the pod's name has to tell.
 func (x ownerIndex) of(namespace, pod string) kube.Owner {
+	pod = kube.KeptPodName(pod)
 	stem := stemOf(pod)
 	if owner, known := x.byStem[podKey{namespace, stem}]; known {
 		return owner

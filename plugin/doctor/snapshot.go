@@ -44,6 +44,8 @@ const (
 
 // Snapshot is what was read from a cluster at one moment. The diagnosis does not change it.
 type Snapshot struct {
+	// Down has the services that are down because of a pull.
+	Down             []view.Down
 	Now              time.Time // when it was read
 	Context, Version string    // the reader's name for the cluster, and its version of Kubernetes; both may be empty
 

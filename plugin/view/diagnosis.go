@@ -19,6 +19,8 @@ type Diagnosis struct {
 	Verdict string `json:"verdict"`
 	// Summary explains the verdict briefly.
 	Summary string `json:"summary"`
+	// Down lists the services that have no Ready pod because of a pull, as `status` does.
+	Down []Down `json:"down,omitempty"`
 	// Scope is what was examined: "cluster", or an object such as deploy/billing.
 	Scope string `json:"scope"`
 	// Namespace is the namespace of the examined object.
@@ -328,6 +330,15 @@ func DiagnosisPage(w io.Writer, d Diagnosis, st Style) error {
 		"Warnings":        {"WARNINGS", warn},
 		"Healthy":         {"HEALTHY", good},
 	}[d.Verdict], painted{"UNKNOWN", warn})
+	if len(d.Down) > 0 {
+		const mostDown = 5
+		limits := statusLimits{down: mostDown} // the findings have the kubelets' messages
+		if st.Wide {
+			limits.down = len(d.Down)
+		}
+		p.down(d.Down, limits)
+		p.blank()
+	}
 	p.line("%s  %s", verdict, painted{d.Summary, bold})
 	p.blank()
 	for _, f := range d.Findings {

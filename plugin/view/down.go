@@ -9,19 +9,28 @@ import (
 
 // Down is a service that is down because of a pull: it has no ready pod, or it is a DaemonSet and some nodes have none.
 type Down struct {
+	// Namespace is the namespace of the workload.
 	Namespace string `json:"namespace"`
-	Workload  string `json:"workload"`
-	Nodes     int    `json:"nodes,omitempty"` // of a DaemonSet: how many nodes wait for the pull
-	Cause     string `json:"cause"`           // one of the constants below
-	// Reason is the failure class if a pull fails, and the Reason of the hold if the pods are held. Message is from the kubelet
-	// or from Pace.
-	Reason   string    `json:"reason,omitempty"`
-	Message  string    `json:"message,omitempty"`
-	Image    string    `json:"image,omitempty"`
-	Registry string    `json:"registry,omitempty"`
-	Since    time.Time `json:"since,omitzero"`    // when the oldest waiting pod was created
-	Expected Window    `json:"expected,omitzero"` // when the last held pod starts
-	Command  string    `json:"command,omitempty"` // replaces a pod that its StatefulSet does not replace
+	// Workload is its kind and name, such as deploy/api.
+	Workload string `json:"workload"`
+	// Nodes is the number of nodes on which a DaemonSet waits for the pull.
+	Nodes int `json:"nodes,omitempty"`
+	// Cause is Failing if a pull fails, Held if Pace holds the pods, or Pulling if a pull is in progress.
+	Cause string `json:"cause"`
+	// Reason is the failure class if a pull fails, and the Reason of the hold if the pods are held.
+	Reason string `json:"reason,omitempty"`
+	// Message is from the kubelet or from Pace.
+	Message string `json:"message,omitempty"`
+	// Image is the image that the pods wait for.
+	Image string `json:"image,omitempty"`
+	// Registry is the host of that image's registry.
+	Registry string `json:"registry,omitempty"`
+	// Since is when the oldest waiting pod was created.
+	Since time.Time `json:"since,omitzero"`
+	// Expected is when the last held pod starts.
+	Expected Window `json:"expected,omitzero"`
+	// Command replaces a pod that its StatefulSet does not replace.
+	Command string `json:"command,omitempty"`
 }
 
 // The causes of [Down].

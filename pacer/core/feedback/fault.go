@@ -180,8 +180,8 @@ var verdicts = []verdict{
 	{misnamed, NoRegistry | OthersFail, OthersServed, Fault{Unclear, pauseNothing, "either the names of these images lack their registry, or Docker Hub is currently denying all pulls", tellLogin}},
 	{misnamed, exists, ImageServed, Fault{Unclear, pauseNothing, "the image exists, but the registry currently denies access to it", tellLogin}},
 	// Without an answer, a firewall in front of some nodes looks the same as overload.
-	{[]Class{Timeout, Reset}, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes can pull this image, so either {who} is overloaded or some nodes cannot reach it", "if pulls fail only under load, " + fewerPulls + ". Otherwise compare the nodes that fail with the others: `kubectl pace doctor`. The image is fine"}},
-	{nil, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes can pull this image", "compare the nodes that fail with the others: `kubectl pace doctor`. The image is fine"}},
+	{[]Class{Timeout, Reset}, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes can pull this image, so either {who} is overloaded or some nodes cannot reach it", "if pulls fail only under load, " + fewerPulls + ". Otherwise compare the nodes that fail with the others: their DNS, proxy and firewall. The image is fine"}},
+	{nil, ImageServed, 0, Fault{AtNode, pauseNothing, "other nodes can pull this image", "compare the nodes that fail with the others: their registry mirrors, credentials, proxy and DNS. Try `crictl pull` on one of them. The image is fine"}},
 	{misnamed, TwoRegistries, 0, Fault{AtImage, pauseRevision, "the image's name has two registries, so it can never be pulled", ""}},
 	{misnamed, NoRegistry, 0, Fault{AtImage, pauseRevision, "the image's name has no registry, so nodes either reject it or try Docker Hub, which does not have it", ""}},
 	{[]Class{Localhost}, mirrored, 0, Fault{AtNode, pauseNode, "the node's local mirror failed. K3s, RKE2 and Spegel run such a mirror on each node", "check the mirror on {node}, and its connection to {host}. The image is fine"}},

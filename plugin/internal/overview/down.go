@@ -20,13 +20,18 @@ import (
 // status from a person in an incident.
 const searchWithin = 5 * time.Second
 
-// addDown adds the services that are down because of a pull. own is the namespace of a user who may not see all.
-func addDown(ctx context.Context, s *cli.Session, c client.Reader, own string, reasons holds.Reasons, model *view.Status) {
+// FindDown runs a search for the services that are down, for a limited time.
+func FindDown(ctx context.Context, search cluster.DownSearch) ([]view.Down, error) {
 	ctx, cancel := context.WithTimeout(ctx, searchWithin)
 	defer cancel()
+	return search.Find(ctx)
+}
+
+// addDown adds the services that are down because of a pull. own is the namespace of a user who may not see all.
+func addDown(ctx context.Context, s *cli.Session, c client.Reader, own string, reasons holds.Reasons, model *view.Status) {
 	var err error
 	model.Down, err = allOrOwn(own, func(ctx context.Context, c client.Reader, namespace string) ([]view.Down, error) {
-		return cluster.DownSearch{Client: c, Namespace: namespace, Now: s.Env.Now(), HoldOf: reasons.OfPod, Blocked: model.Blocked}.Find(ctx)
+		return FindDown(ctx, cluster.DownSearch{Client: c, Namespace: namespace, Now: s.Env.Now(), HoldOf: reasons.OfPod, Blocked: model.Blocked})
 	})(ctx, c)
 	if err != nil && !(apierrors.IsForbidden(err) && isHidden(model, "held pods")) {
 		model.Unknown = append(model.Unknown, fmt.Sprintf("stopped services: %v", s.ExplainError(err)))
