@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"slices"
 
@@ -107,7 +108,7 @@ func (o *planOptions) run(ctx context.Context) error {
 		return err
 	}
 	if source.Mistakes != nil {
-		return o.WithWayOut(source.Mistakes)
+		return errors.Join(source.Mistakes, errors.New("to go on without an object or a file, name it with --accept"))
 	}
 	drafted, err := source.Draft(o.Plan)
 	if err != nil {
@@ -161,6 +162,9 @@ func (o *planOptions) simulate(ctx context.Context, source *importer.Source, sc 
 			Message: "Remedies such as a mirror or credentials are not simulated, because the event is very large.",
 			Action:  "Write the scenario with --save, and run `simulate --find-limit`.",
 		})
+	}
+	if result.Verdict.Result == report.Hold && result.HasAccepted() { // what was left out may run on each node
+		return result, nil
 	}
 	progress.SearchesMargin(result)
 	verdict := *result.Verdict // the progress lines still read the original

@@ -60,7 +60,7 @@ func TestLocalChartsAreRenderedWithTheirValues(t *testing.T) {
 			"---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: v}, data: {values.yaml: '{replicas: 6, image: ghcr.io/acme/web:1}'}}"), 6, ""},
 		"with an encrypted Secret": {plus(sized, "release.yaml", fluxRelease(inGit+", valuesFrom: [{kind: Secret, name: v}]")+
 			"---\n{apiVersion: v1, kind: Secret, metadata: {name: v}, stringData: {values.yaml: 'ENC[AES256_GCM,data:a]'}, sops: {}}"), 3, "UnknownValues"},
-		"with a post-renderer": {plus(sized, "release.yaml", fluxRelease(inGit+", postRenderers: [{kustomize: {}}]")), 3, "UnknownValues"},
+		"with a post-renderer": {plus(sized, "release.yaml", fluxRelease(inGit+", postRenderers: [{exec: {}}]")), 3, "UnknownValues"},
 		"of Argo CD":           {plus(web, "web/values-dev.yaml", "replicas: 9", "app.yaml", argoApp("web", ownSource("web", "helm: {parameters: [{name: replicas, value: '7'}]}"))), 7, ""},
 		"with two sources": {plus(sized, "app.yaml", argoApp("web", "sources: [{repoURL: 'https://git.test/acme/shop', ref: own}, "+
 			"{repoURL: 'https://git.test/acme/shop', path: web, helm: {valueFiles: [$own/sizes/three.yaml]}}]")), 3, ""},

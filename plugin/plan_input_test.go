@@ -163,12 +163,7 @@ func TestInputsThatOnceHeldWrongly(t *testing.T) {
 				want.pulls = got.Verdict.Pulls
 			}
 			got.expect(t, want.code, want.pulls, want.codes)
-			if got.AcceptCommand == "" {
-				return
-			}
-			if accepted := p.ask(got.AcceptCommand); accepted.code != plugin.ExitOK || !strings.Contains(accepted.Summary, "that you accepted") {
-				t.Errorf("%s exits with code %d: %s", got.AcceptCommand, accepted.code, accepted.Summary)
-			}
+			p.runPrinted(got)
 		})
 	}
 }
@@ -209,11 +204,11 @@ func TestAPrintedCommandKeepsAllInputAndFlags(t *testing.T) {
 	})
 	p.env.In = strings.NewReader(daemonSetOf("piped", "ghcr.io/acme/piped:1"))
 	got := p.ask("-f DIR/logs.yaml -f DIR/other -f - -k DIR/k --nodes 4 --grow-to 9 --login --accept Gateway")
-	commands := []string{got.AcceptCommand, got.DoFirstCommand}
+	commands := []string{got.DoFirstCommand}
 	for _, e := range got.Input.NotCounted {
 		commands = append(commands, e.Command)
 	}
-	if len(commands) != 2+4 {
+	if len(commands) != 1+4 {
 		t.Errorf("want the four objects in other, got %+v", got.Input.NotCounted)
 	}
 	for _, command := range commands {
@@ -248,7 +243,7 @@ func TestAnyOmissionCanBeAccepted(t *testing.T) {
 		containers: [{name: main, image: "ghcr.io/acme/db:1"}]}}}}`
 	p = plannerOf(t, map[string]string{"web.yaml": injected, "db.yaml": onePerZone})
 	first := p.ask(flags)
-	if got := p.ask(first.AcceptCommand); first.codes() != "InjectedContainers UnschedulablePods" || got.code != plugin.ExitOK || !strings.Contains(got.Summary, "InjectedContainers") {
+	if got := p.ask(p.ask(flags + "--accept InjectedContainers").AcceptCommand); first.AcceptCommand != "" || first.codes() != "InjectedContainers UnschedulablePods" || got.code != plugin.ExitOK || !strings.Contains(got.Summary, "InjectedContainers") {
 		t.Errorf("%q are not counted, and %s exits with code %d: %s", first.codes(), first.AcceptCommand, got.code, got.Summary)
 	}
 }
@@ -257,9 +252,8 @@ func TestAMistakeHasAWayOut(t *testing.T) {
 	t.Parallel()
 	slip := strings.Replace(appOf("api", 4), "replicas", "replica", 1)
 	p := plannerOf(t, map[string]string{"web.yaml": appOf("web", 4), "api.yaml": slip})
-	p.expect(p.run("plan", "-o", "json", "-f", p.dir, "--nodes", "4"), plugin.ExitError, "spec.replica")
-	_, command, _ := strings.Cut(strings.TrimSpace(p.err.String()), "without these, run: ")
-	p.ask(command).expect(t, plugin.ExitOK, 4, "")
+	p.expect(p.run("plan", "-o", "json", "-f", p.dir, "--nodes", "4"), plugin.ExitError, "spec.replica", "name it with --accept")
+	p.ask("-f DIR --nodes 4 --accept Deployment/api").expect(t, plugin.ExitOK, 4, "")
 	// A file that the user has not named may be anything.
 	plannerOf(t, map[string]string{"web.yaml": appOf("web", 4), "a/api.yaml": slip}).ask("-f DIR --nodes 4").expect(t, plugin.ExitUnknown, 4, "InvalidManifests")
 }

@@ -89,6 +89,7 @@ func (j *job) play(reached func(string, time.Duration)) {
 		j.figures.Series = series(j.spec, out)
 		j.figures.Action = j.variant.Action
 		j.figures.Assumes = j.variant.Assumes
+		j.figures.LiftsLimit = j.variant.LiftsLimit
 		j.figures.Sources = sourcesOf(j.spec, out)
 		j.figures.NewNodes = out.NewNodes
 		j.figures.Steps = stepsOf(j.spec, out)

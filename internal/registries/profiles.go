@@ -12,6 +12,8 @@ const (
 	// HubWindow is the window that Docker Hub's headers report, and HubDocumentedWindow the one in its documentation.
 	HubWindow           = time.Hour
 	HubDocumentedWindow = 6 * time.Hour
+	// HubHeadersRead is the month in which its headers were last seen to report HubWindow.
+	HubHeadersRead = "2026-11"
 )
 
 // ACRDomains is a regular expression for the domains of Azure Container Registry: those of the public cloud, China,
@@ -41,7 +43,7 @@ var profiles = []Profile{{
 		{Title: "docker.redpanda.com", URL: "https://github.com/redpanda-data/documentation/issues/1905", Date: "2023-08"},
 	},
 	Manual: Manual{
-		Limits: "The window is that of its headers (2026-11); its documentation says six hours. An IPv6 /64 counts as one IP, and each " +
+		Limits: "The window is that of its headers (" + HubHeadersRead + "); its documentation says six hours. An IPv6 /64 counts as one IP, and each " +
 			"platform as one pull. Paid plans have no limit.",
 		Throttling: "Headers, except for [exempt images](accounting.md#exempt-images); 429 `pull rate limit`",
 		Settings:   "[Credentials](../credentials.md#tell-pace), if pods have them",

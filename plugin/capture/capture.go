@@ -51,6 +51,7 @@ type Cluster struct {
 type capture struct {
 	Cluster
 	names             Names
+	secretHosts       map[kube.Owner][]string // the registries of the pull secrets in manifests
 	rules             *kube.Rules
 	pools             []*pool // pools of the nodes that ordinary pods may use
 	nodes             map[string]*pool

@@ -84,6 +84,10 @@ func (s *capture) surround(with manifest.Surroundings, namespace string) {
 	for i, a := range with.ServiceAccounts {
 		s.objects[kube.Owner{Kind: serviceAccountKind, Namespace: cmp.Or(a.Namespace, namespace), Name: a.Name}] = &with.ServiceAccounts[i]
 	}
+	s.secretHosts = map[kube.Owner][]string{}
+	for _, secret := range with.PullSecrets {
+		s.secretHosts[kube.Owner{Namespace: cmp.Or(secret.Namespace, namespace), Name: secret.Name}] = secret.Hosts
+	}
 	var invalid []string
 	isValid := func(subject string, errs field.ErrorList) bool {
 		if len(errs) > 0 {

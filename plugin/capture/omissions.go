@@ -62,7 +62,7 @@ func omissionWordings() []omissionWording {
 	}, {
 		cause: manifest.Unread, noun: "path",
 		message: "The pods in %s are not counted, because they are templates, links or directories that were not read.",
-		action:  "Add the rendered output of a template, or the target of a link, with another -f. `simulate import` needs -R for subdirectories.",
+		action:  "Add the rendered output of a template, or the target of a link, with another -f. Check out submodules. `simulate import` needs -R for subdirectories.",
 	}, {
 		cause: manifest.UnknownPods, noun: "place",
 		message: "Some pods are not counted, because the manifests leave their images or their number open in %s.",
@@ -107,6 +107,10 @@ func remarkWordings() []omissionWording {
 		cause: manifest.DefaultValues, noun: "chart",
 		message: "Default values are used for %s.",
 		action:  "Give your own with --values.",
+	}, {
+		cause: manifest.AbsentValues, noun: "optional source",
+		message: "The cluster is assumed not to have %s of values or variables that the files lack.",
+		action:  "Add those that exist with another -f.",
 	}, {
 		cause: manifest.AssumedCheckout, noun: "source",
 		message: "The files that were read are assumed to be those of %s in Git.",

@@ -121,7 +121,7 @@ func (s *capture) draftRegistries() (all []draft.Registry) {
 	for _, text := range slices.Sorted(maps.Keys(published)) {
 		s.assumeOf("registry host", scenario.Assumption{
 			Code: "PublishedRateLimit", Weight: scenario.Assumed, Objects: published[text],
-			Message: "The published rate limit of " + text + " is assumed for %s.",
+			Message: "The " + text + " is assumed for %s.",
 			Action:  "If yours differs, declare it in a PullBudget. docs/reference/registries.md says when it does.",
 		})
 	}
@@ -148,10 +148,13 @@ func (s *capture) draftRegistries() (all []draft.Registry) {
 // describe returns a published limit with its source. In an anonymous scenario, the source would name the registry.
 func (s *capture) describe(limit registries.Limit, of registries.Profile) string {
 	if s.names.hidden() {
-		return limit.String()
+		return "rate limit of " + limit.String()
 	}
 	source := of.Sources[0]
-	return fmt.Sprintf("%s (%s, %s)", limit, source.URL, source.Date)
+	if of.Host == core.DockerHub {
+		return fmt.Sprintf("rate limit of %s (from its headers, %s; %s says 6 hours, %s)", limit, registries.HubHeadersRead, source.URL, source.Date)
+	}
+	return fmt.Sprintf("published rate limit of %s (%s, %s)", limit, source.URL, source.Date)
 }
 
 // assumeOfHub records which account of Docker Hub the pods are assumed to use, and which images it may not count.
@@ -191,23 +194,36 @@ func (s *capture) assumeOfHub(host string, limit rateLimit) {
 	})
 }
 
-// hasPullSecret reports whether the pods of a workload have a pull secret, of their own or from their ServiceAccount.
-func (s *capture) hasPullSecret(w *workload) bool {
+// pullSecretsOf returns the pull secrets of a workload's pods: their own, or else those of their ServiceAccount.
+func (s *capture) pullSecretsOf(w *workload) []corev1.LocalObjectReference {
 	spec := &w.sample.Spec
 	name := cmp.Or(spec.ServiceAccountName, spec.DeprecatedServiceAccount, "default")
 	account := objectOf[corev1.ServiceAccount](s, kube.Owner{Kind: serviceAccountKind, Namespace: w.owner.Namespace, Name: name})
-	return len(spec.ImagePullSecrets) > 0 || account != nil && len(account.ImagePullSecrets) > 0
+	if len(spec.ImagePullSecrets) == 0 && account != nil {
+		return account.ImagePullSecrets
+	}
+	return spec.ImagePullSecrets
 }
 
-// pullSecretsAreFor reports whether every pod that pulls from a host has credentials for it. Secrets are never read,
-// so that is only certain of a pod that pulls from no other registry.
+func (s *capture) hasPullSecret(w *workload) bool { return len(s.pullSecretsOf(w)) > 0 }
+
+// mayLogIn reports whether a workload has a pull secret, apart from those that the manifests show to be for other hosts.
+func (s *capture) mayLogIn(w *workload, host string) bool {
+	return slices.ContainsFunc(s.pullSecretsOf(w), func(ref corev1.LocalObjectReference) bool {
+		hosts, known := s.secretHosts[kube.Owner{Namespace: w.owner.Namespace, Name: ref.Name}]
+		return !known || slices.Contains(hosts, host)
+	})
+}
+
+// pullSecretsAreFor reports whether every pod that pulls from a host has credentials for it. The Secrets of a cluster are never
+// read, so that is only likely of a pod that pulls from no other registry.
 func (s *capture) pullSecretsAreFor(host string) bool {
 	fromHost := func(p kube.Pull) bool { return p.Host == host }
 	some := false
 	for _, w := range s.workloads {
 		switch hostPulls := len(view.Where(w.pulls, fromHost)); {
 		case hostPulls == 0:
-		case hostPulls < len(w.pulls) || !s.hasPullSecret(w):
+		case hostPulls < len(w.pulls) || !s.mayLogIn(w, host):
 			return false
 		default:
 			some = true

@@ -96,3 +96,8 @@ func (r Result) Guesses(count int) (first, rest []Assumption) {
 }
 
 func (r Result) isIncomplete() bool { return len(r.Missing()) > 0 }
+
+// MayLackPulls reports whether anything is not counted but pods that fit on no node, which pull nothing.
+func (r Result) MayLackPulls() bool {
+	return slices.ContainsFunc(r.Missing(), func(a Assumption) bool { return a.Code != "UnschedulablePods" })
+}

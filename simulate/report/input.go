@@ -77,6 +77,11 @@ func WithAccepted(all []Assumption) []Assumption {
 	return append(missing, rest...)
 }
 
+// HasAccepted reports whether the user has accepted that something is not counted.
+func (r Result) HasAccepted() bool {
+	return slices.ContainsFunc(r.Assumptions, func(a Assumption) bool { return a.Code == AcceptedOmissions || a.Code == AcceptedAssumptions })
+}
+
 // narrowed adds to a verdict in words what the user has chosen and accepted, because it is about the rest only.
 func (r Result) narrowed(headline string, sentences []string) (string, []string) {
 	const room = 200

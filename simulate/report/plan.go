@@ -27,8 +27,8 @@ type Plan struct {
 	DoFirstCommand string `json:"doFirstCommand,omitempty"`
 	// Alternatives lists what the input can deploy, if the verdict needs a choice among them.
 	Alternatives []Alternative `json:"alternatives,omitempty"`
-	// AcceptCommand is a shell command that gives a verdict without all that is not counted. It is absent unless the verdict is
-	// CannotTell, and something is counted. If there are alternatives, it is absent until --choose names one.
+	// AcceptCommand is a shell command that gives a verdict without the pods that fit on no node. It is absent unless only these
+	// are not counted, because any other omission may hide pulls.
 	AcceptCommand string `json:"acceptCommand,omitempty"`
 	// AgainstDowntime lists further steps that shorten the downtime, in sentences. It is absent if there are none.
 	AgainstDowntime []string `json:"againstDowntime,omitempty"`

@@ -60,6 +60,10 @@ func (r Result) bestOf(runs []Policy) (Policy, bool) {
 	if len(runs) == 0 {
 		return Policy{}, false
 	}
+	// Twice the quota may do for the counted pulls, and not for the rest.
+	if r.MayLackPulls() && base.Troubled() && slices.ContainsFunc(runs, func(p Policy) bool { return p.LiftsLimit }) {
+		runs = slices.DeleteFunc(runs, func(p Policy) bool { return !p.LiftsLimit })
+	}
 	fastest := slices.MinFunc(runs, r.bySpeed)
 	return runs[slices.IndexFunc(runs, func(p Policy) bool { return !r.isWorthIt(fastest, p) })], true
 }
@@ -107,6 +111,12 @@ func (r Result) bestRemedy() string {
 	gain := r.compare(best, r.Baseline()).time(byLongestWait)
 	if !r.isWorthIt(best, r.Baseline()) {
 		gain = refusals(best, r.Baseline()) + ", and " + gain
+	}
+	if r.MayLackPulls() {
+		gain += ", for the counted part"
+	}
+	if d, found := r.reversal(best); found && best.Holds() {
+		gain += ". But if " + d.Condition + ", that is not enough"
 	}
 	return action + ". Then " + gain + "." + r.paceOnTop(best)
 }
@@ -198,6 +208,16 @@ type Doubt struct {
 	// Condition is that other value, as a clause that can follow "if".
 	Condition          string
 	Assumed, Otherwise Policy
+}
+
+// reversal returns the doubt that decides whether a registry throttles a run, if there is one.
+func (r Result) reversal(run Policy) (Doubt, bool) {
+	for _, d := range r.Doubts {
+		if d.Assumed.Name == run.Name && d.Assumed.Troubled() != d.Otherwise.Troubled() && d.Assumed.Holds() != d.Otherwise.Holds() {
+			return d, true
+		}
+	}
+	return Doubt{}, false
 }
 
 // uncertainty names the doubts that change the longest wait at least twofold, or decide whether pods start at all.

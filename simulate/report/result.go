@@ -76,6 +76,8 @@ type Policy struct {
 	Action string `json:"-"`
 	// Assumes says what the simulation of that remedy takes for granted.
 	Assumes string `json:"-"`
+	// LiftsLimit says that the remedy ends the throttling, however many nodes pull.
+	LiftsLimit bool `json:"-"`
 	// Unschedulable means that some pods never got a node, and that no other pod was still waiting at the end.
 	Unschedulable bool `json:"-"`
 	// Started has the times of only those pods that became Ready. It is nil if all did.

@@ -41,6 +41,12 @@ func (r Result) verdictInWords() (headline string, sentences []string) {
 			sentences = append(sentences, "This verdict is about the cluster without Pace, which pre-pulls nothing.")
 		}
 	}
+	switch d, found := r.reversal(r.Baseline()); {
+	case found && v.Result != DoNotHold && !d.Otherwise.Holds():
+		sentences = slices.Insert(sentences, 0, "They do not hold if "+d.Condition+".")
+	case found && v.Result == DoNotHold && d.Otherwise.Holds() && !r.isIncomplete():
+		sentences = slices.Insert(sentences, 0, "They hold if "+d.Condition+".")
+	}
 	return headline, nonEmpty(sentences...)
 }
 

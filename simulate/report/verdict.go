@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -12,7 +13,7 @@ type Verdict struct {
 	Result Finding `json:"result"`
 	// Margin says how far the event is from a rate limit.
 	Margin Margin `json:"margin"`
-	// Quotas lists the rate limits that the event uses, the tightest first.
+	// Quotas lists the rate limits that the event uses, first the one that causes the longest wait, or else the tightest.
 	Quotas []Quota `json:"quotas"`
 	// Outages lists the registries that are down while pods need them.
 	Outages []string `json:"outages,omitempty"`
@@ -38,7 +39,7 @@ func (v *Verdict) QuotaShare() float64 {
 	if len(v.Quotas) == 0 {
 		return 0
 	}
-	return v.Quotas[0].share()
+	return slices.MaxFunc(v.Quotas, func(a, b Quota) int { return cmp.Compare(a.share(), b.share()) }).share()
 }
 
 // Load says how near the pulls are to not holding, which is at 1. It is the share of the tightest quota, or that of the 10
@@ -65,7 +66,7 @@ type Margin struct {
 	// rate limit, or the result is CannotTell.
 	Pulls *int64 `json:"pulls"`
 	// Nodes is the size of the cluster up to which the counted pulls hold. Only `plan` searches for it. It is absent if they
-	// hold at no size, or the result is CannotTell.
+	// hold at no size, if the result is CannotTell, or if they hold only without what --accept names.
 	Nodes int `json:"nodes,omitempty"`
 	// Flag is the flag of `plan` that was varied to find that size: --grow-to, or --nodes for manifests without a scale-up.
 	Flag string `json:"flag,omitempty"`
@@ -105,6 +106,10 @@ func (q Quota) share() float64 { return float64(q.Needed) / float64(q.Allowed) }
 
 func (q Quota) isExceeded() bool { return q.Needed > q.Allowed }
 
+// delay returns about how many seconds the last pull waits for a quota. 160 pulls wait an hour for 100 an hour, whereas 4 pulls
+// wait 3 seconds for 1 a second.
+func (q Quota) delay() float64 { return max(math.Ceil(q.share())-1, 0) * max(q.WindowSeconds, 1) }
+
 // isTight reports whether less than a tenth of a quota remains.
 func (q Quota) isTight() bool { return 10*q.Needed > 9*q.Allowed }
 
@@ -142,7 +147,9 @@ func (r Result) Judge(run Policy, quotas []Quota, outages []string) *Verdict {
 		LongestWaitSeconds: run.PodReadySeconds.Max,
 		Run:                run,
 	}
-	slices.SortStableFunc(v.Quotas, func(a, b Quota) int { return cmp.Compare(b.share(), a.share()) })
+	slices.SortStableFunc(v.Quotas, func(a, b Quota) int {
+		return cmp.Or(cmp.Compare(b.delay(), a.delay()), cmp.Compare(b.share(), a.share()))
+	})
 	switch {
 	case !run.Holds(): // what is not counted can only add pulls
 		v.Result = DoNotHold

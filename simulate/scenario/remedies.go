@@ -26,6 +26,7 @@ type remedy struct {
 	word, name, action string
 	assumes            string
 	needsHub           bool
+	liftsLimit         bool
 	// apply changes a shallow copy of a spec, and replaces the lists that it edits. It returns false if the scenario has
 	// that remedy already, or nothing for it to act on.
 	apply func(*Spec) bool
@@ -47,24 +48,27 @@ func remedies() []remedy {
 		needsHub: true,
 		apply:    (*Spec).logIn,
 	}, {
-		word:    "mirror",
-		name:    "a mirror",
-		action:  "set up a pull-through cache, and fill it with the running images (docs/mirrors.md#fill-the-cache)",
-		assumes: "unlimited bandwidth and a warm cache",
-		apply:   (*Spec).addCache,
+		word:       "mirror",
+		name:       "a mirror",
+		action:     "set up a pull-through cache, and fill it with the running images (docs/mirrors.md#fill-the-cache)",
+		assumes:    "unlimited bandwidth and a warm cache",
+		apply:      (*Spec).addCache,
+		liftsLimit: true,
 	}, {
-		word:    "peers",
-		name:    "peers",
-		action:  "let nodes serve images to each other, for example with Spegel",
-		assumes: "unlimited bandwidth and a startup taint",
-		apply:   (*Spec).addPeers,
+		word:       "peers",
+		name:       "peers",
+		action:     "let nodes serve images to each other, for example with Spegel",
+		assumes:    "unlimited bandwidth and a startup taint",
+		apply:      (*Spec).addPeers,
+		liftsLimit: true,
 	}, {
-		word:     "paid",
-		name:     "a paid login",
-		action:   "pull with a paid Docker Hub plan, which has no rate limit",
-		assumes:  "no abuse rate limit",
-		needsHub: true,
-		apply:    (*Spec).pay,
+		word:       "paid",
+		name:       "a paid login",
+		action:     "pull with a paid Docker Hub plan, which has no rate limit",
+		assumes:    "no abuse rate limit",
+		needsHub:   true,
+		apply:      (*Spec).pay,
+		liftsLimit: true,
 	}, {
 		word:    "baked",
 		name:    "baked images",
@@ -77,7 +81,7 @@ func remedies() []remedy {
 func (r remedy) option(s Spec) (o Option, isNew bool) {
 	s.Options = nil
 	isNew = r.apply(&s)
-	return Option{Name: r.name, Action: r.action, Assumes: r.assumes, Spec: s}, isNew
+	return Option{Name: r.name, Action: r.action, Assumes: r.assumes, LiftsLimit: r.liftsLimit, Spec: s}, isNew
 }
 
 // Remedies returns the standard remedies that apply to the scenario and are not among its options, the least work first.

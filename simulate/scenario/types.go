@@ -93,6 +93,8 @@ type Option struct {
 	Action string `json:"-"`
 	// Assumes says in a few words what the simulation of a standard remedy takes for granted. It is empty for other options.
 	Assumes string `json:"-"`
+	// LiftsLimit says that the remedy ends the throttling, however many nodes pull.
+	LiftsLimit bool `json:"-"`
 }
 
 // Variants are the file as it stands, without a name, and its options.

@@ -1,10 +1,11 @@
 package importer
 
 import (
-	"errors"
 	"regexp"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/draft"
@@ -15,9 +16,8 @@ import (
 	"github.com/pullpace/pace/simulate/scenario"
 )
 
-// mostNamed is how many omissions of one cause a printed command accepts by their names. A name is better than a code, because a
-// pipeline with that command then still notices what is added later.
-const mostNamed = 12
+// manyOmissions is more than anybody adds to the input one by one.
+const manyOmissions = 12
 
 // assumptionCode matches a value of --accept that may be the code of an assumption.
 var assumptionCode = regexp.MustCompile(`^[A-Z][A-Za-z]+$`)
@@ -59,63 +59,50 @@ func (o *Importer) Answer(result report.Result) report.Plan {
 	if o.Manifests.Given() {
 		plan.Input = inputOf(o.files.Account, further)
 	}
-	examples := acceptFlags(o.files.Omissions, func(cause manifest.Cause) bool { return cause == manifest.Example })
 	plan.Alternatives = view.Each(o.Manifests.repository.alternatives, func(a repository.Alternative) report.Alternative {
 		command := o.Manifests.repeat()
 		for _, name := range a.Choose {
 			command += shell.Command(" --choose %s", name)
 		}
-		return report.Alternative{Name: strings.Join(a.Choose, ", "), Command: command + examples}
+		return report.Alternative{Name: strings.Join(a.Choose, ", "), Command: command}
 	})
-	hasWorkloads := !o.Manifests.Given() || slices.ContainsFunc(o.files.Workloads, func(w manifest.Workload) bool {
-		return len(manifest.ContainerImages(w.Deployment.Spec.Template.Spec)) > 0
-	})
-	// A repository may offer one application as overlays and as a chart. Whoever has chosen an overlay may want none of the rest.
-	mustChoose := len(plan.Alternatives) > 0 && len(o.Manifests.repository.choose) == 0
-	if result.Verdict != nil && result.Verdict.Result == report.CannotTell && hasWorkloads && !mustChoose {
-		plan.AcceptCommand = o.Manifests.repeat() + acceptFlags(o.files.Omissions, func(manifest.Cause) bool { return true })
-		for _, a := range further {
-			plan.AcceptCommand += shell.Command(" --accept %s", a.Code)
-		}
+	if result.Verdict == nil || result.Verdict.Result != report.CannotTell {
+		return plan
+	}
+	switch {
+	case !result.MayLackPulls(): // any other omission may hide a DaemonSet, so only the user can name it
+		plan.AcceptCommand = o.Manifests.repeat() + " --accept " + result.Missing()[0].Code
+	case needsTheCluster(o.files.Omissions):
+		plan.DoFirst = "Much is not counted, so ask the live cluster: run `plan` without -f, -k and --nodes."
+		plan.DoFirstCommand = ""
 	}
 	return plan
 }
 
-// WithWayOut adds to the mistakes in manifests how to go on without the objects that have them.
-func (o *Importer) WithWayOut(mistakes error) error {
-	flags := acceptFlags(o.files.Omissions, func(cause manifest.Cause) bool { return cause == manifest.Rejected })
-	return errors.Join(mistakes, errors.New("to go on without these, run: "+o.Manifests.repeat()+flags))
-}
-
-// acceptFlags returns the flags that accept the open omissions of some causes.
-func acceptFlags(omissions []manifest.Omission, matches func(manifest.Cause) bool) (flags string) {
-	var causes []manifest.Cause
-	handles := map[manifest.Cause][]string{}
+// needsTheCluster reports whether much is missing, and no flag adds it.
+func needsTheCluster(omissions []manifest.Omission) bool {
+	open := sets.New[string]()
 	for _, m := range omissions {
-		if !m.Accepted && matches(m.Cause) && len(handles[m.Cause]) <= mostNamed {
-			causes = view.AppendNew(causes, m.Cause)
-			handles[m.Cause] = view.AppendNew(handles[m.Cause], m.Handle)
+		switch {
+		case m.Accepted, m.Cause == manifest.Example:
+		case m.Cause == manifest.Alternative, m.Cause == manifest.Remote:
+			return false
+		default:
+			open.Insert(m.Handle)
 		}
 	}
-	var names []string
-	for _, cause := range causes {
-		if len(handles[cause]) > mostNamed {
-			handles[cause] = []string{string(cause)}
-		}
-		for _, name := range handles[cause] {
-			names = view.AppendNew(names, name)
-		}
-	}
-	for _, name := range names {
-		flags += shell.Command(" --accept %s", name)
-	}
-	return flags
+	return len(open) > manyOmissions
 }
 
 func inputOf(account []manifest.Entry, further []report.Assumption) *report.Input {
 	in := &report.Input{Counted: []report.InputEntry{}, NoPull: []report.InputEntry{}, NotCounted: []report.InputEntry{}}
 	lists := map[manifest.List]*[]report.InputEntry{manifest.Counted: &in.Counted, manifest.NoPull: &in.NoPull, manifest.NotCounted: &in.NotCounted}
+	listed := sets.New[manifest.Entry]()
 	for _, e := range account {
+		if e.List == manifest.NotCounted && listed.Has(e) { // such as a base that several overlays lack
+			continue
+		}
+		listed.Insert(e)
 		*lists[e.List] = append(*lists[e.List], report.InputEntry{
 			Source: e.Source, Line: e.Line, Name: e.Name, Namespace: e.Namespace,
 			Reason: e.Reason, Code: string(e.Cause), Accepted: e.Accepted, Command: e.Command,

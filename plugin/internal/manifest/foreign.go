@@ -39,7 +39,11 @@ func (r *Reader) asForeign(o *object, n *yaml.Node, u *unstructured.Unstructured
 	case u.GetKind() == scenario.Kind && (group == v1alpha1.Group || group == ""):
 		return &foreign{source: o, what: "is a Scenario for the simulator, not a workload", command: r.reading(o.at.Name, r.options.Program+" simulate")}
 	case u.GetKind() == "" && textIn(u.Object, "manifest") != "" && u.Object["info"] != nil:
-		return &foreign{source: o, what: "is the record of a Helm release, not a manifest", command: Piped("helm template CHART", r.instead(o)), describesPods: true}
+		record := &foreign{source: o, what: "is the record of a Helm release, not a manifest", describesPods: true}
+		if !r.options.Partial { // the commands of a plan run as they are printed
+			record.command = Piped("helm template CHART", r.instead(o))
+		}
+		return record
 	}
 	// The images and counts in these files are those of machines and builds.
 	switch {

@@ -20,7 +20,7 @@ var (
 		APIService ClusterRole ClusterRoleBinding ConfigMap CSIDriver CustomResourceDefinition Endpoints EndpointSlice Event
 		FlowSchema Ingress IngressClass Lease Namespace NetworkPolicy PersistentVolume PodSecurityPolicy PriorityLevelConfiguration
 		Role RoleBinding Secret Service StorageClass ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding
-		ValidatingWebhookConfiguration`)
+		ValidatingWebhookConfiguration VolumeAttributesClass`)
 	// inertGroups are API groups in which no kind starts a pod.
 	inertGroups = strings.Fields(`
 		apiextensions.k8s.io apiregistration.k8s.io autoscaling.k8s.io snapshot.storage.k8s.io
@@ -47,13 +47,29 @@ var (
 		EC2NodeClass.karpenter.k8s.aws NodePool.karpenter.sh`)
 )
 
+func isInert(u *unstructured.Unstructured) bool {
+	kind, group := u.GetKind(), u.GroupVersionKind().Group
+	isBuiltIn := !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
+	return isBuiltIn && slices.Contains(inertKinds, kind) || slices.Contains(inertGroups, group) || slices.Contains(inertResources, kind+"."+group)
+}
+
+// describesAllPods reports whether the controller of a kind is known to start only the pods that its objects describe. Other
+// operators may add an agent on each node, for a field as short as "fluentbit: {}".
+func describesAllPods(group, kind string) bool {
+	known := strings.Fields(`
+		actions.github.com actions.summerwind.dev agones.dev apps.openshift.io batch.volcano.sh flink.apache.org jobset.x-k8s.io keda.sh
+		kubeflow.org trainer.kubeflow.org leaderworkerset.x-k8s.io postgresql.cnpg.io ray.io serving.knative.dev sparkoperator.k8s.io tekton.dev
+		CloneSet.apps.kruise.io DaemonSet.apps.kruise.io StatefulSet.apps.kruise.io RabbitmqCluster.rabbitmq.com
+		Alertmanager.monitoring.coreos.com Prometheus.monitoring.coreos.com ThanosRuler.monitoring.coreos.com`)
+	return !strings.Contains(group, ".") || group == "argoproj.io" && kind != "ArgoCD" || slices.Contains(known, group) || slices.Contains(known, kind+"."+group)
+}
+
 // dismissIfHarmless looks at an object in which no pods were found. n is its node.
 func (r *Reader) dismissIfHarmless(o *object, n *yaml.Node, u *unstructured.Unstructured) {
 	switch kind := u.GetKind(); {
 	case kind == "":
 		r.dismissIfNoObject(o, n, u.Object)
-	case slices.Contains(inertKinds, kind) && (!strings.Contains(o.group, ".") || strings.HasSuffix(o.group, ".k8s.io")),
-		slices.Contains(inertGroups, o.group), slices.Contains(inertResources, kind+"."+o.group):
+	case isInert(u):
 		o.at.entry.dismiss("starts no pods")
 	case strings.HasSuffix(o.group, "kyverno.io") && !hasKey(n, changesPods):
 		o.at.entry.dismiss("only checks objects")

@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"bytes"
 	"fmt"
 
 	"github.com/pullpace/pace/internal/input"
@@ -53,4 +54,32 @@ func countMappings(value any) (count int) {
 		}
 	}
 	return count
+}
+
+// Volume adds up texts without parsing them, so that too much input is refused at once.
+type Volume struct {
+	size       input.Size
+	documents  int
+	separators int
+}
+
+// Add counts the text of a file. It returns an error if all texts together exceed a limit.
+func (v *Volume) Add(file string, text []byte) error {
+	v.size += input.Size(len(text))
+	for line := range bytes.Lines(text) {
+		if isMarker(line) {
+			v.documents++
+		}
+	}
+	separators, _ := input.CountSeparators(text, maxSeparators-v.separators)
+	v.separators += separators
+	switch {
+	case v.size > MaxSize:
+		return fmt.Errorf("%s: the input exceeds the limit of %s of manifests", file, MaxSize)
+	case v.documents > maxObjects:
+		return fmt.Errorf("%s: the input %w", file, exceeds(maxObjects, "documents"))
+	case v.separators > maxSeparators:
+		return fmt.Errorf("%s: the input %w", file, exceeds(maxSeparators, "keys and list items"))
+	}
+	return nil
 }

@@ -71,6 +71,7 @@ func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured)
 	if at.Namespace != "" && u.GetNamespace() == "" && u.GetKind() != "" {
 		u.SetNamespace(at.Namespace)
 	}
+	at.Metadata.addTo(u)
 	o := &object{at: at, line: n.Line, key: OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName()}, group: u.GroupVersionKind().Group}
 	o.subject = strings.TrimSpace(u.GetKind() + " " + cmp.Or(u.GetName(), u.GetGenerateName()))
 	if o.subject == "" {
@@ -92,9 +93,14 @@ func (r *Reader) addObject(at place, n *yaml.Node, u *unstructured.Unstructured)
 		r.foreign = append(r.foreign, *f)
 		return
 	}
-	r.rendered[RenderedFrom(u)] = true
+	if !r.options.Partial || !at.Found { // within a repository, labels get copied
+		r.rendered[RenderedFrom(u)] = true
+	}
 	switch u.GetKind() {
 	case "Secret": // nothing of it may be printed
+		if r.options.Scenario {
+			r.surroundings.addSecret(u)
+		}
 		o.skipped = true
 		at.entry.dismiss("starts no pods")
 		r.keep(o, 0)

@@ -74,6 +74,8 @@ const (
 	Chosen Cause = "ChosenAlternatives"
 	// AssumedCheckout is a repository that is taken to be the directory that was read.
 	AssumedCheckout Cause = "SameRepository"
+	// AbsentValues is an optional ConfigMap or Secret of which the files know nothing.
+	AbsentValues Cause = "AbsentValues"
 	// DefaultValues is a chart that was rendered without any values of the user.
 	DefaultValues Cause = "DefaultValues"
 )

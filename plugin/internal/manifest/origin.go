@@ -1,7 +1,11 @@
 package manifest
 
 import (
+	"slices"
+	"strings"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/pullpace/pace/internal/input"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -19,10 +23,27 @@ type Origin struct {
 	Rendered bool
 	// Namespace is that of the objects which name none, or is empty.
 	Namespace string
+	// Metadata is added to each object.
+	Metadata Metadata
 	// Scope tells apart namesakes without a namespace, which are installed separately.
 	Scope string
 	// Outcomes says what became of the objects that deploy other manifests. The Reader handles those that it lacks.
 	Outcomes map[ID]*Outcome
+}
+
+// Metadata is what a tool adds to the objects that it deploys.
+type Metadata struct {
+	Labels      map[string]string `json:"labels"`
+	Annotations map[string]string `json:"annotations"`
+}
+
+func (m Metadata) addTo(u *unstructured.Unstructured) {
+	if len(m.Labels) > 0 {
+		u.SetLabels(labels.Merge(u.GetLabels(), m.Labels))
+	}
+	if len(m.Annotations) > 0 {
+		u.SetAnnotations(labels.Merge(u.GetAnnotations(), m.Annotations))
+	}
 }
 
 // ID identifies an object within a text, as it is written there.
@@ -73,4 +94,22 @@ func Images(u *unstructured.Unstructured) (images []string, hasPods bool) {
 		images = append(images, ContainerImages(w.Deployment.Spec.Template.Spec)...)
 	}
 	return images, len(workloads) > 0 || err != nil
+}
+
+// ShapeOf returns a text that differs between objects which need different numbers of pulls. It is empty for an object that neither
+// has pods nor scales any.
+func ShapeOf(u *unstructured.Unstructured) string {
+	images, hasPods := Images(u)
+	if !hasPods && !isAutoscaler(u) {
+		return ""
+	}
+	parts := []string{u.GetKind()}
+	for _, image := range images {
+		parts = append(parts, repositoryOf(image))
+	}
+	for _, field := range []string{"replicas", "instances", "parallelism", "minReplicas", "maxReplicas", "minReplicaCount", "maxReplicaCount"} {
+		parts = append(parts, field+"="+textAt(u, "spec", field))
+	}
+	slices.Sort(parts) // a sidecar may be an init container
+	return strings.Join(parts, " ")
 }

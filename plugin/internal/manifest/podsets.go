@@ -216,7 +216,7 @@ func (s *podSets) workloads(u *unstructured.Unstructured, found []podSet, owned 
 		return nil, exceeds(maxContainers, "containers in one object")
 	}
 	templated := slices.ContainsFunc(found, podSet.isTemplated)
-	onlyTemplates := notPods.MatchString(u.GroupVersionKind().GroupKind().String()) || kube.KindOf(u.GetKind()).Short != ""
+	onlyTemplates := isInert(u) || notPods.MatchString(u.GroupVersionKind().GroupKind().String()) || kube.KindOf(u.GetKind()).Short != ""
 	found = slices.DeleteFunc(found, func(p podSet) bool { return !p.templated && (onlyTemplates || templated && !p.counted) })
 	subject, self := u.GetKind()+" "+name, OwnerKey{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: name}
 	countedBy := s.countedBy(subject)

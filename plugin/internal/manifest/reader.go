@@ -5,7 +5,6 @@
 package manifest
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -75,11 +74,9 @@ type Reader struct {
 	moreErrors int   // beyond maxErrors
 	refusal    error // set once a limit of all files together is exceeded
 
-	size       input.Size
-	documents  int
-	separators int
-	items      int
-	kept       int
+	volume Volume
+	items  int
+	kept   int
 }
 
 // NewReader returns a Reader without objects.
@@ -134,24 +131,7 @@ func (r *Reader) Add(name string, text []byte) { r.AddFrom(Origin{Name: name}, t
 
 // AddFrom is Add for a text of any origin.
 func (r *Reader) AddFrom(from Origin, text []byte) {
-	name := from.Name
-	r.size += input.Size(len(text))
-	if r.size > MaxSize {
-		r.refuse(name, fmt.Errorf("exceeds the limit of %s of manifests", MaxSize))
-	}
-	for line := range bytes.Lines(text) {
-		if isMarker(line) {
-			r.documents++
-		}
-	}
-	if r.documents > maxObjects {
-		r.refuse(name, exceeds(maxObjects, "documents"))
-	}
-	separators, _ := input.CountSeparators(text, maxSeparators-r.separators)
-	r.separators += separators
-	if r.separators > maxSeparators {
-		r.refuse(name, exceeds(maxSeparators, "keys and list items"))
-	}
+	r.refusal = cmp.Or(r.refusal, r.volume.Add(from.Name, text))
 	r.unparsed = append(r.unparsed, file{from: &from, text: text})
 }
 
@@ -288,20 +268,31 @@ func (r *Reader) refuse(file string, err error) {
 	}
 }
 
-// remedy returns the command that fills in the placeholders of a text. It is empty if the text has none.
+// remedy says how to fill in the placeholders of a text. It is empty if the text has none.
 func (r *Reader) remedy(file, text string) string {
-	pipe := " | " + r.options.Command + " -f -"
+	problem, render := "it is a template", ""
 	switch {
 	case strings.Contains(text, "${{"): // of OpenShift
-		return ": it is a template. Run: " + r.reading(file, "oc process --local -f") + pipe
+		render = r.reading(file, "oc process --local -f")
+	case strings.Contains(text, "{{") && r.options.Partial: // the command renders the charts that it finds
+		return ": it is a template. Name its rendered output instead, or the directory of its chart"
 	case strings.Contains(text, "{{"):
-		return ": it is a template. Run: helm template " + chartOf(file) + pipe
+		render = "helm template " + chartOf(file)
 	case strings.Contains(text, "${") && r.isPiped(file):
-		return ": it has variables. Run: " + r.pipeFrom(file) + "envsubst" + pipe
+		problem, render = "it has variables", r.pipeFrom(file)+"envsubst"
 	case strings.Contains(text, "${"):
-		return ": it has variables. Run: " + shell.Command("envsubst < %s", file) + pipe
+		problem, render = "it has variables", shell.Command("envsubst < %s", file)
+	default:
+		return ""
 	}
-	return ""
+	others := slices.DeleteFunc(slices.Clone(r.options.Sources), func(s Source) bool { return s.Path == file })
+	if r.options.Partial && len(others) == len(r.options.Sources) { // no command replaces one file of a directory
+		return ": " + problem + ". Fill in the values first"
+	}
+	if !r.options.Partial {
+		others = nil
+	}
+	return ": " + problem + ". Run: " + Piped(render, r.options.Command+sourceFlags(others))
 }
 
 // pastingMistake recognizes what web pages and editors leave in a line. It is empty for any other mistake.

@@ -87,6 +87,9 @@ func (r *Reader) countWorkloads(o *object) {
 	} else if slices.ContainsFunc(o.workloads, Workload.isOpen) {
 		const why = "does not say how many pods it has"
 		r.omit(o.at.entry, Omission{Cause: UnknownPods, Subject: o.subject + ": " + why, Reason: why}, "")
+	} else if r.options.Scenario && !describesAllPods(o.group, o.key.Kind) {
+		const why = "has an operator that may start further pods"
+		r.omit(o.at.entry, Omission{Cause: UnknownPods, Subject: o.subject + ": " + why, Reason: why}, "")
 	}
 }
 

@@ -15,6 +15,7 @@ type Surroundings struct {
 	DisruptionBudgets []policyv1.PodDisruptionBudget
 	Namespaces        []corev1.Namespace
 	ServiceAccounts   []corev1.ServiceAccount
+	PullSecrets       []PullSecret
 	Claims            []corev1.PersistentVolumeClaim
 	Budgets           []v1alpha1.PullBudget
 	Policies          []v1alpha1.PacePolicy

@@ -37,8 +37,9 @@ func isInEnvironment(path string, s *source) bool {
 	return environmentIn(inside) != "" || slices.ContainsFunc(folders, environmentsFolder.MatchString)
 }
 
-// inOtherEnvironments reports whether two paths part at the names of two environments.
-func inOtherEnvironments(a, b string) bool {
+// inOtherEnvironments reports whether two paths part at the names of two environments. Names such as dev-portal and qa-bot differ in
+// more than that, and count only if their contents are related.
+func inOtherEnvironments(a, b string, related bool) bool {
 	as, bs := strings.Split(a, string(filepath.Separator)), strings.Split(b, string(filepath.Separator))
 	for i := range min(len(as), len(bs)) {
 		if as[i] == bs[i] {
@@ -48,7 +49,8 @@ func inOtherEnvironments(a, b string) bool {
 			return true
 		}
 		first := environmentIn(as[i])
-		return first != "" && first != cmp.Or(environmentIn(bs[i]), first)
+		alike := environmentWord.ReplaceAllString(as[i], "") == environmentWord.ReplaceAllString(bs[i], "")
+		return (alike || related) && first != "" && first != cmp.Or(environmentIn(bs[i]), first)
 	}
 	return false
 }
@@ -63,14 +65,39 @@ func (x *root) excludes(y *root) bool {
 	switch {
 	case x.form == chartForm && y.form == chartForm && x.files[0] == y.files[0]:
 		return true
-	case 2*a.sharedWorkloads(b) > max(len(a.workloads), len(b.workloads)):
+	case a.workloads.areMostly(b.workloads), 2*programs > max(len(a.programs), len(b.programs)) && a.deployers.areMostly(b.deployers):
 		return true
 	case x.form == kustomizationForm && y.form == kustomizationForm && 2*programs > min(len(a.programs), len(b.programs)) && shared(a.files, b.files) > 0:
 		return true // overlays of one base
 	case x.form != y.form && programs > 1 && 2*programs > max(len(a.programs), len(b.programs)):
 		return true // one application, packaged in two ways
 	}
-	return a.inEnvironment && b.inEnvironment && inOtherEnvironments(x.path, y.path)
+	return a.inEnvironment && b.inEnvironment && inOtherEnvironments(x.path, y.path, programs > 0 || a.deploys && b.deploys && shared(a.files, b.files) > 0)
+}
+
+// rivalIndex has roots by what any alternative has in common with them, so that thousands need not be compared with each other.
+type rivalIndex map[string][]*root
+
+func (x *root) traits() []string {
+	traits := slices.AppendSeq([]string{x.files[0]}, maps.Keys(x.contents.programs))
+	for w := range x.contents.workloads {
+		traits = append(traits, w.kind+"/"+w.name)
+	}
+	if x.contents.inEnvironment {
+		traits = append(traits, "an environment")
+	}
+	return traits
+}
+
+// add puts a root among those that are compared within a scope.
+func (index rivalIndex) add(scope string, x *root) {
+	for _, trait := range x.traits() {
+		index[scope+"\n"+trait] = append(index[scope+"\n"+trait], x)
+	}
+}
+
+func (index rivalIndex) hasRival(scope string, x *root) bool {
+	return slices.ContainsFunc(x.traits(), func(trait string) bool { return slices.ContainsFunc(index[scope+"\n"+trait], x.excludes) })
 }
 
 // choice is what becomes of the roots, and of the clusters that they deploy to.
@@ -119,10 +146,16 @@ func (r *repository) choose(roots []*root) *choice {
 			open = append(open, x)
 		}
 	}
-	rivals := slices.DeleteFunc(slices.Clone(open), func(x *root) bool { return chosen[x] != "" || !x.contents.matters })
+	open = c.passOverUnreached(r, open, chosen)
+	rivals := rivalIndex{}
+	for _, x := range open {
+		if chosen[x] == "" && x.contents.matters {
+			rivals.add("", x)
+		}
+	}
 	var contested []*root
 	for _, x := range open {
-		if chosen[x] == "" && x.contents.matters && slices.ContainsFunc(rivals, x.excludes) {
+		if chosen[x] == "" && x.contents.matters && rivals.hasRival("", x) {
 			contested = append(contested, x)
 			c.passed = append(c.passed, passedRoot{root: x, outcome: notCounted(manifest.Alternative, "is one of several alternatives, and none is chosen")})
 		} else {
@@ -152,7 +185,7 @@ func (r *repository) renderedIn(x *root, roots []*root) *root {
 		if y.form != plainForm || y.source == x.source {
 			continue
 		}
-		hasAll := len(x.contents.workloads) > 0 && x.contents.sharedWorkloads(y.contents) == len(x.contents.workloads)
+		hasAll := len(x.contents.workloads) > 0 && x.contents.workloads.sharedWith(y.contents.workloads) == len(x.contents.workloads)
 		if hasAll || y.isBuilt && y.source.dir == x.path || x.form == chartForm && r.hasMarksOf(x, y, roots) {
 			return y
 		}

@@ -55,7 +55,7 @@ type generation struct {
 
 func (g *rendering) followApplicationSet(d *deployer) manifest.Outcome {
 	var spec applicationSet
-	if err := decodeSpec(d.object, &spec); err != nil {
+	if err := applySpec(d, d.object, &spec); err != nil {
 		return *invalid(err)
 	}
 	run := &generation{rendering: g, at: d.at, templating: templating{isGo: spec.GoTemplate}}
@@ -85,13 +85,14 @@ func (g *rendering) hasApplicationsOf(d *deployer, spec applicationSet) bool {
 	}
 	pattern, err := regexp.Compile("^" + strings.Join(literals, ".+") + "$")
 	isTelling := err == nil && strings.Trim(strings.Join(literals, ""), `-\.`) != ""
-	return slices.ContainsFunc(g.given, func(u *object) bool {
+	return slices.ContainsFunc(g.given, func(app given) bool {
+		u := app.object
 		for _, owner := range u.GetOwnerReferences() {
 			if owner.Kind == "ApplicationSet" {
 				return owner.Name == d.GetName()
 			}
 		}
-		return is(u, argoGroup, "Application") && isTelling && pattern.MatchString(u.GetName())
+		return app.flag != d.at.source.flag && is(u, argoGroup, "Application") && isTelling && pattern.MatchString(u.GetName())
 	})
 }
 
@@ -124,7 +125,11 @@ func (run *generation) applications(spec applicationSet) (text []byte, err error
 func (run *generation) generate(entry map[string]json.RawMessage) (all []parameters, err error) {
 	kinds := slices.Sorted(maps.Keys(entry))
 	var spec generator
-	if len(kinds) != 1 || json.Unmarshal(entry[kinds[0]], &spec) != nil || len(spec.Template.Spec)+len(spec.Selector)+len(spec.ElementsYAML) > 0 {
+	var unknown []string
+	if len(kinds) == 1 {
+		unknown, err = decodeSettings(generatorKind, entry[kinds[0]], &spec)
+	}
+	if len(kinds) != 1 || err != nil || len(unknown)+len(spec.Template.Spec)+len(spec.Selector)+len(spec.ElementsYAML) > 0 {
 		return nil, fmt.Errorf("its generator %s has settings that Pace does not evaluate", strings.Join(kinds, " and "))
 	}
 	switch kinds[0] {
@@ -215,7 +220,7 @@ func (run *generation) fromGit(spec generator) (all []parameters, err error) {
 
 // walk visits what is below a directory, without hidden directories and links.
 func (r *repository) walk(top, dir string, visit func(inside, path string, isDir bool)) {
-	entries, _ := r.ReadDir(dir)
+	entries, _ := r.list(dir)
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
 		inside, _ := filepath.Rel(top, path)

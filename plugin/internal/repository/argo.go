@@ -6,12 +6,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-
-	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/manifest"
@@ -29,7 +27,9 @@ const (
 // application has the fields of an Application's spec that decide what it deploys.
 type application struct {
 	Destination struct {
-		Server, Name, Namespace string
+		Server    string `json:"server"`
+		Name      string `json:"name"`
+		Namespace string `json:"namespace"`
 	} `json:"destination"`
 	Source         *argoSource  `json:"source"`
 	Sources        []argoSource `json:"sources"`
@@ -67,33 +67,29 @@ type argoHelm struct {
 	IgnoreMissingValueFiles bool           `json:"ignoreMissingValueFiles"`
 	Values                  string         `json:"values"`
 	ValuesObject            map[string]any `json:"valuesObject"`
+	Namespace               string         `json:"namespace"`
+	KubeVersion             string         `json:"kubeVersion"`
+	APIVersions             []string       `json:"apiVersions"`
 	Parameters              []struct {
-		Name, Value string
-		ForceString bool
+		Name        string `json:"name"`
+		Value       string `json:"value"`
+		ForceString bool   `json:"forceString"`
 	} `json:"parameters"`
-}
-
-type argoKustomize struct {
-	NamePrefix string        `json:"namePrefix"`
-	NameSuffix string        `json:"nameSuffix"`
-	Namespace  string        `json:"namespace"`
-	Images     []string      `json:"images"`
-	Patches    []types.Patch `json:"patches"`
-	Components []string      `json:"components"`
-	Replicas   []struct {
-		Name  string
-		Count any // a number, or its text
-	} `json:"replicas"`
+	FileParameters []struct {
+		Name string `json:"name"`
+		Path string `json:"path"`
+	} `json:"fileParameters"`
 }
 
 type argoDirectory struct {
-	Recurse          bool `json:"recurse"`
-	Include, Exclude string
+	Recurse bool   `json:"recurse"`
+	Include string `json:"include"`
+	Exclude string `json:"exclude"`
 }
 
 func (g *rendering) followApplication(ctx context.Context, d *deployer) *manifest.Outcome {
 	var spec application
-	if err := decodeSpec(d.object, &spec); err != nil {
+	if err := applySpec(d, d.object, &spec); err != nil {
 		return invalid(err)
 	}
 	switch cluster := cmp.Or(spec.Destination.Name, withoutUser(spec.Destination.Server)); strings.TrimSuffix(strings.TrimSuffix(cluster, "/"), ":443") {
@@ -137,16 +133,25 @@ func (g *rendering) addSource(ctx context.Context, d *deployer, app application,
 		if dir, at.source, failure = g.locate(at, s.at(s.Path)); failure != nil {
 			return failure
 		}
+		at.folder = dir
+		g.folders = append(g.folders, dir)
+		for _, name := range []string{".argocd-source.yaml", ".argocd-source-" + d.GetName() + ".yaml"} {
+			if g.has(dir, name) {
+				d.unapplied = append(d.unapplied, "the overrides in "+name)
+				g.use(at, filepath.Join(dir, name))
+			}
+		}
 	}
+	asksForHelm := !reflect.ValueOf(s.Helm).IsZero()
 	switch {
 	case s.Plugin != nil:
 		g.useAll(at, dir)
 		return new(notCounted(manifest.Unrendered, "uses a plugin of Argo CD, which Pace does not run"))
-	case isRemoteChart || g.has(dir, chartFile) && g.kustomizationIn(dir) == "":
+	case isRemoteChart || g.has(dir, chartFile) && (asksForHelm || g.kustomizationIn(dir) == ""):
 		rel, failure := g.argoRelease(d, at, app, s, dir)
 		return cmp.Or(g.addProduct(at, g.template(ctx, at, rel), origin, ""), failure)
-	case g.kustomizationIn(dir) != "":
-		return g.addProduct(at, g.build(ctx, at, dir, s.Kustomize.overlay(dir)), origin, "")
+	case g.kustomizationIn(dir) != "" && s.Directory == argoDirectory{}:
+		return g.addProduct(at, g.buildAsArgo(ctx, at, dir, s.Kustomize), origin, "")
 	case !g.isDir(dir):
 		return new(notCounted(manifest.Unrendered, "names "+s.Path+", which is not a directory"))
 	}
@@ -169,7 +174,8 @@ func (g *rendering) useAll(at site, dir string) {
 
 // argoRelease returns the release of a source. dir is empty for a remote chart. The outcome tells of values that it lacks.
 func (g *rendering) argoRelease(d *deployer, at site, app application, s argoSource, dir string) (rel release, failure *manifest.Outcome) {
-	rel = release{name: cmp.Or(s.Helm.ReleaseName, d.GetName()), namespace: app.Destination.Namespace, dir: dir}
+	rel = release{name: cmp.Or(s.Helm.ReleaseName, d.GetName()), namespace: cmp.Or(s.Helm.Namespace, app.Destination.Namespace), dir: dir}
+	rel.cluster = capabilities{version: s.Helm.KubeVersion, apis: s.Helm.APIVersions}
 	if dir == "" {
 		rel.chart = remoteChart{repository: s.RepoURL, name: s.Chart, version: s.at("").revision}
 		if !strings.Contains(s.RepoURL, "://") {
@@ -184,7 +190,7 @@ func (g *rendering) argoRelease(d *deployer, at site, app application, s argoSou
 		switch i := slices.IndexFunc(app.Sources, func(other argoSource) bool { return "$"+other.Ref == ref }); {
 		case i >= 0:
 			path, in, missing := g.locate(d.at, app.Sources[i].at(inside))
-			if missing != nil && !(isOptional && missing.Command == "" && g.isOwnURL(d.at, app.Sources[i].RepoURL)) {
+			if missing != nil && !(isOptional && g.isKnownToLack(d.at, app.Sources[i].RepoURL, inside)) {
 				failure = missing
 			}
 			if missing != nil {
@@ -215,53 +221,35 @@ func (g *rendering) argoRelease(d *deployer, at site, app application, s argoSou
 		}
 		rel.set = append(rel.set, setArgument(flag, p.Name, p.Value))
 	}
+	for _, p := range s.Helm.FileParameters {
+		path := filepath.Join(dir, p.Path)
+		text, err := g.readIn(at.source, path)
+		if dir == "" || err != nil || standsIn(text) != "" {
+			d.unapplied = append(d.unapplied, "the value in "+withoutUser(p.Path)+", which cannot be read")
+			continue
+		}
+		g.use(at, path)
+		rel.set = append(rel.set, "--set-literal="+p.Name+"="+string(text))
+	}
 	return rel, failure
 }
 
-// isOwnURL reports whether a repository is known or was taken to be on this machine.
-func (g *rendering) isOwnURL(at site, url string) bool {
-	name := repositoryName(url)
-	return g.checkouts[normalURL(url)] != nil || slices.Contains(at.source.remotes, name) || g.assumed[cmp.Or(at.source.top, at.source.dir)] == name
+// isKnownToLack reports whether a repository is on this machine, and does not have a path.
+func (g *rendering) isKnownToLack(at site, url, inside string) bool {
+	url = normalURL(url)
+	isHere := g.checkouts[url] != nil || slices.Contains(at.source.remotes, url) || g.assumed[cmp.Or(at.source.top, at.source.dir)] == url
+	return isHere && g.topWith(cmp.Or(g.checkouts[url], at.source), inside) == ""
 }
-
-// overlay returns the changes that an Application makes to a kustomization, or nil if there are none.
-func (k argoKustomize) overlay(dir string) *types.Kustomization {
-	if k.NamePrefix+k.NameSuffix+k.Namespace == "" && len(k.Images)+len(k.Patches)+len(k.Components)+len(k.Replicas) == 0 {
-		return nil
-	}
-	overlay := overlayOf(dir, dir)
-	overlay.NamePrefix = k.NamePrefix
-	overlay.NameSuffix = k.NameSuffix
-	overlay.Namespace = k.Namespace
-	overlay.Patches = k.Patches
-	for _, component := range k.Components {
-		overlay.Components = append(overlay.Components, overlayOf(dir, filepath.Join(dir, component)).Resources...)
-	}
-	for _, r := range k.Replicas {
-		count, _ := strconv.ParseInt(fmt.Sprint(r.Count), 10, 64)
-		overlay.Replicas = append(overlay.Replicas, types.Replica{Name: r.Name, Count: count})
-	}
-	for _, image := range k.Images {
-		parts := imageOverride.FindStringSubmatch(image)
-		if parts != nil {
-			overlay.Images = append(overlay.Images, types.Image{Name: cmp.Or(parts[1], parts[2]), NewName: parts[2], NewTag: parts[3], Digest: parts[4]})
-		}
-	}
-	return overlay
-}
-
-// imageOverride matches [OLD=]NAME[:TAG][@DIGEST].
-var imageOverride = regexp.MustCompile(`^(?:([^=]+)=)?([^@]+?)(?::([^:/@]+))?(?:@(.+))?$`)
 
 // addDirectory adds the plain manifests of a source.
 func (g *rendering) addDirectory(at site, top, dir string, options argoDirectory, namespace string) (failure *manifest.Outcome) {
-	entries, _ := g.ReadDir(dir)
+	entries, _ := g.list(dir)
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
 		inside, _ := filepath.Rel(top, path)
 		inside = filepath.ToSlash(inside)
 		switch {
-		case e.IsDir() && options.Recurse && !toolFolder.MatchString(e.Name()):
+		case e.IsDir() && options.Recurse && !untrackedFolder.MatchString(e.Name()):
 			failure = cmp.Or(g.addDirectory(at, top, path, options, namespace), failure)
 		case e.IsDir(), options.Include != "" && !matchesGlob(options.Include, inside), options.Exclude != "" && matchesGlob(options.Exclude, inside):
 		case filepath.Ext(path) == ".jsonnet":

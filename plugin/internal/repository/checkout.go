@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
@@ -23,16 +22,22 @@ type gitPath struct {
 // urlPrefix matches the scheme and the user of a URL. The user may be a token, and is never printed.
 var urlPrefix = regexp.MustCompile(`^([a-z+]+://)?([^/]*@)?`)
 
+// transport matches the parts that only one of a repository's addresses has: a port, and those of Azure DevOps and Bitbucket.
+var transport = regexp.MustCompile(`(:\d+(/scm)?|:v3|/_git|/scm)/`)
+
 // normalURL returns the same text for the SSH and the HTTPS address of a repository.
 func normalURL(url string) string {
-	url = strings.Replace(urlPrefix.ReplaceAllString(strings.ToLower(url), ""), ":", "/", 1)
+	url = urlPrefix.ReplaceAllString(strings.ToLower(url), "")
+	url = strings.Replace(transport.ReplaceAllString(url, "/"), ":", "/", 1)
 	return strings.TrimSuffix(strings.TrimSuffix(url, "/"), ".git")
 }
 
-func withoutUser(url string) string { return urlPrefix.ReplaceAllString(url, "$1") }
+func withoutUser(url string) string {
+	return urlPrefix.ReplaceAllString(manifest.WithoutCredentials(url), "$1")
+}
 
-// repositoryName returns the last part of a URL, which a fork or a mirror has too.
-func repositoryName(url string) string { return path.Base(normalURL(url)) }
+// withoutHost returns the owner and the name in a normal URL, which a mirror or an alias for SSH has too.
+func withoutHost(url string) string { return url[strings.Index(url, "/")+1:] }
 
 // locate returns the directory or file on this machine that a deployer names, and the source with its repository.
 func (g *rendering) locate(at site, p gitPath) (found string, in *source, failure *manifest.Outcome) {
@@ -51,7 +56,7 @@ func (g *rendering) locate(at site, p gitPath) (found string, in *source, failur
 	}
 	if top == "" {
 		cause := manifest.OtherRepository
-		if isCheckout || p.isOwn || slices.Contains(in.remotes, repositoryName(p.url)) {
+		if isCheckout || p.isOwn || slices.Contains(in.remotes, normalURL(p.url)) {
 			cause = manifest.Unrendered
 		}
 		return "", nil, new(notCounted(cause, "deploys "+where+", which is not in the input"))
@@ -61,11 +66,7 @@ func (g *rendering) locate(at site, p gitPath) (found string, in *source, failur
 		return "", nil, new(notCounted(manifest.Unrendered, "names the path "+p.path+", which is a link that leaves its repository"))
 	}
 	if !isCheckout && !g.isThisRepository(at, p, top, found) {
-		failure = new(notCounted(manifest.OtherRepository, "deploys "+where+", which may be another repository or branch"))
-		if p.url != "" && found != top {
-			failure.Command = g.reader.Repeat() + shell.Command(" --checkout %s=%s", withoutUser(p.url), g.show(top))
-		}
-		return "", nil, failure
+		return "", nil, new(notCounted(manifest.OtherRepository, "deploys "+where+", which may be another repository or branch"))
 	}
 	if in.top != top {
 		located := *in
@@ -81,7 +82,7 @@ func (g *rendering) topWith(s *source, inside string) string {
 		return cmp.Or(s.top, s.dir)
 	}
 	for _, top := range g.possibleTops(s) {
-		if path := filepath.Join(top, inside); g.has(filepath.Dir(path), filepath.Base(path)) {
+		if path := filepath.Join(top, inside); g.exists(path) {
 			return top
 		}
 	}
@@ -113,23 +114,28 @@ func (g *rendering) possibleTops(s *source) (tops []string) {
 
 // isThisRepository decides whether a path that exists here is the one that a deployer means. It records a guess.
 func (g *rendering) isThisRepository(at site, p gitPath, top, found string) bool {
-	s, name := at.source, repositoryName(p.url)
+	s, url := at.source, normalURL(p.url)
 	onBranch := slices.Contains([]string{"", "HEAD", "main", "master", s.branch}, p.revision)
-	isKnown := slices.Contains(s.remotes, name)
-	isLikely := isKnown || len(s.remotes) == 0 && strings.Contains(strings.ToLower(filepath.Base(top)), name)
+	isKnown := slices.Contains(s.remotes, url)
+	isMirror := slices.ContainsFunc(s.remotes, func(remote string) bool { return withoutHost(remote) == withoutHost(url) })
+	isLikely := isMirror || len(s.remotes) == 0 && strings.Contains(strings.ToLower(filepath.Base(top)), path.Base(url))
+	takenFor := cmp.Or(g.assumed[top], url)
 	switch {
 	case p.isOwn || isKnown && onBranch:
+		g.assumed[top] = cmp.Or(url, takenFor)
 		return true
 	case found == top && !(isLikely && onBranch): // every repository has that path
 		return false
+	case !isKnown && takenFor != url && path.Base(takenFor) == path.Base(url): // such as acme/deploy and platform/deploy
+		return false
 	case isLikely:
-	case p.url != "" && (len(s.remotes) > 0 || cmp.Or(g.assumed[top], name) != name):
+	case p.url != "" && (len(s.remotes) > 0 || takenFor != url):
 		return false
 	case within(at.file, found): // a directory with the deployer itself is no sign that its URL is right
 		return false
 	}
 	if p.url != "" {
-		g.assumed[top] = name
+		g.assumed[top] = url
 	}
 	subject := strings.TrimSuffix(cmp.Or(withoutUser(p.url), "the source of "+at.name)+"@"+p.revision, "@")
 	g.remarks = append(g.remarks, manifest.Omission{Cause: manifest.AssumedCheckout, Subject: subject})

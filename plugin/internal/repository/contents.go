@@ -3,6 +3,7 @@ package repository
 import (
 	"cmp"
 	"context"
+	"maps"
 	"path"
 	"strings"
 
@@ -14,10 +15,12 @@ import (
 // contents is what a root deploys, as far as that tells it from other roots.
 type contents struct {
 	files     map[string]bool
-	workloads map[workload]string // their namespaces
-	programs  map[string]bool     // the images without registry and tag, and the objects that deploy others, in its own output
-	deploys   bool                // it has objects of Flux or Argo CD
-	matters   bool                // it has pods, or something that is not counted
+	workloads workloads
+	deployers workloads       // those in its own output
+	domain    map[string]bool // see domainOf
+	programs  map[string]bool // the images without registry and tag, and the objects that deploy others, in its own output
+	deploys   bool            // it has objects of Flux or Argo CD
+	matters   bool            // it has pods, or something that is not counted
 	// inEnvironment says that its path may name an environment.
 	inEnvironment bool
 }
@@ -25,8 +28,11 @@ type contents struct {
 // workload is an object with pods, or one that deploys others. Environments often differ in the registry and the tag of an image.
 type workload struct{ kind, name, program string }
 
+// workloads has the namespace of each workload.
+type workloads map[workload]string
+
 func newContents() contents {
-	return contents{files: map[string]bool{}, workloads: map[workload]string{}, programs: map[string]bool{}}
+	return contents{files: map[string]bool{}, workloads: workloads{}, deployers: workloads{}, domain: map[string]bool{}, programs: map[string]bool{}}
 }
 
 // survey renders one root alone.
@@ -41,8 +47,22 @@ func (r *repository) survey(ctx context.Context, x *root) contents {
 		}
 	}
 	c.matters = len(c.workloads)+len(g.gaps) > 0
+	c.domain = g.domainOf(x)
+	if r.targetOf(x.path) != "" { // a link neither includes its target, nor is an alternative to it
+		c = contents{files: map[string]bool{x.path: true}, matters: c.matters}
+	}
 	c.inEnvironment = isInEnvironment(x.path, x.source)
 	return c
+}
+
+func (c *contents) join(other contents) {
+	c.matters = c.matters || other.matters
+	c.deploys = c.deploys || other.deploys
+	maps.Copy(c.files, other.files)
+	maps.Copy(c.workloads, other.workloads)
+	maps.Copy(c.deployers, other.deployers)
+	maps.Copy(c.domain, other.domain)
+	maps.Copy(c.programs, other.programs)
 }
 
 func (c *contents) add(u *unstructured.Unstructured, in *output) {
@@ -62,6 +82,9 @@ func (c *contents) add(u *unstructured.Unstructured, in *output) {
 		}
 	}
 	c.workloads[w] = cmp.Or(u.GetNamespace(), in.origin.Namespace)
+	if isDeployer(u) && in.at.depth == 0 {
+		c.deployers[w] = c.workloads[w]
+	}
 	for _, program := range programs {
 		if in.at.depth == 0 {
 			c.programs[program] = true
@@ -69,14 +92,18 @@ func (c *contents) add(u *unstructured.Unstructured, in *output) {
 	}
 }
 
-// sharedWorkloads counts the workloads that would replace each other in one cluster.
-func (c contents) sharedWorkloads(other contents) (count int) {
-	for w, namespace := range c.workloads {
-		if theirs, has := other.workloads[w]; has && (namespace == theirs || namespace == "" || theirs == "") {
+// sharedWith counts the workloads that would replace each other in one cluster.
+func (ws workloads) sharedWith(other workloads) (count int) {
+	for w, namespace := range ws {
+		if theirs, has := other[w]; has && (namespace == theirs || namespace == "" || theirs == "") {
 			count++
 		}
 	}
 	return count
+}
+
+func (ws workloads) areMostly(other workloads) bool {
+	return 2*ws.sharedWith(other) > max(len(ws), len(other))
 }
 
 func shared(a, b map[string]bool) (count int) {

@@ -84,7 +84,7 @@ func (c *chartCopy) dependency(ctx context.Context, from, to string, d dependenc
 	inner, _ := values[cmp.Or(d.Alias, d.Name)].(map[string]any)
 	folder := filepath.Join(to, "charts")
 	packed := regexp.MustCompile(`^` + regexp.QuoteMeta(d.Name) + `(-v?\d.*)?\.tgz$`)
-	entries, _ := c.ReadDir(folder)
+	entries, _ := c.list(folder)
 	for _, e := range entries {
 		if sub := filepath.Join(folder, e.Name()); e.IsDir() && c.chartName(sub) == d.Name {
 			if original := filepath.Join(from, "charts", e.Name()); c.isDir(original) { // it may have dependencies of its own
@@ -152,7 +152,7 @@ func (c *chartCopy) folder(from, to string, depth int) error {
 	if !c.mayRead(c.source, from) {
 		return fmt.Errorf("%s is outside of the repository", c.show(from))
 	}
-	entries, err := c.ReadDir(from)
+	entries, err := c.list(from)
 	if err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func (c *chartCopy) folder(from, to string, depth int) error {
 			path = c.real(path)
 		}
 		switch {
-		case toolFolder.MatchString(e.Name()), !e.IsDir() && !isLink && !e.Type().IsRegular():
+		case untrackedFolder.MatchString(e.Name()), toolFolder.MatchString(e.Name()), !e.IsDir() && !isLink && !e.Type().IsRegular():
 		case isLink && within(from, path):
 			err = fmt.Errorf("the links in %s form a ring", c.show(from))
 		case e.IsDir() || isLink && c.isDir(path):

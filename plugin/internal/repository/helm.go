@@ -14,9 +14,6 @@ import (
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
-// kubeVersion is what charts are told about the cluster. Some builds of Helm would claim 1.20, which many charts refuse.
-const kubeVersion = "1.37.0"
-
 // chartTests matches the directories in which a chart has the values and the objects for its own tests.
 var chartTests = regexp.MustCompile(`^(ci|tests?)$`)
 
@@ -26,7 +23,10 @@ type release struct {
 	dir             string      // of a chart on this machine
 	chart           remoteChart // without dir
 	layers          []layer
-	set             []string // arguments of Helm, such as --set=a=b
+	set             []string     // arguments of Helm, such as --set=a=b
+	cluster         capabilities // as far as the deployer states them
+	skipHooks       bool
+	withTests       bool
 }
 
 // remoteChart is a chart in a Helm repository or an OCI registry.
@@ -70,7 +70,7 @@ func (r *repository) chartName(dir string) string {
 
 // template renders a release.
 func (g *rendering) template(ctx context.Context, at site, rel release) *product {
-	key := fmt.Sprint("helm ", rel.name, " ", rel.namespace, " ", rel.dir, " ", rel.chart, rel.chart.version, rel.set)
+	key := fmt.Sprint("helm ", rel.name, " ", rel.namespace, " ", rel.dir, " ", rel.chart, rel.chart.version, rel.set, rel.cluster, rel.skipHooks, rel.withTests)
 	for _, l := range rel.layers {
 		values, _ := json.Marshal(l.values) // cannot fail: it was JSON
 		key += fmt.Sprint("\n", l.path, l.inChart, string(values))
@@ -112,18 +112,37 @@ func (g *rendering) runHelm(ctx context.Context, at site, rel release, made *pro
 			return failed(err)
 		}
 	}
-	// A schema may refer to others by their URLs, which Helm would download.
-	args := []string{"template", "--skip-tests", "--skip-schema-validation", "--kube-version=" + kubeVersion, "--namespace=" + cmp.Or(rel.namespace, "default"), "--values=-"}
 	stdin, _ := json.Marshal(merged(nil, values)) // cannot fail: it was JSON
-	text, err := g.helm(ctx, stdin, slices.Concat(args, rel.set, []string{"--", rel.name, dir})...)
+	text, doubt, err := g.forAnyCluster(dir, stdin, rel.cluster, func(c capabilities) ([]byte, error) {
+		return g.helm(ctx, stdin, rel.arguments(dir, c)...)
+	})
 	if i := slices.IndexFunc(made.gaps, func(missing gap) bool { return missing.outcome.Cause == manifest.Remote }); err != nil && i >= 0 {
 		return &made.gaps[i].outcome // its templates may use those of the missing dependency
 	}
 	if err != nil {
 		return failed(errors.New(strings.ReplaceAll(err.Error(), dir, rel.name)))
 	}
+	if name := unknownValueOf(rel, values); name != "" {
+		doubt = "has the value " + name + ", which is encrypted or a variable that the files do not set"
+	}
+	if doubt != "" {
+		made.gaps = append(made.gaps, gap{name: "Chart/" + g.chartName(dir), outcome: notCounted(manifest.UnknownValues, doubt)})
+	}
 	made.text = text
 	return nil
+}
+
+// arguments returns those with which Helm renders a release from a directory, with the values on standard input.
+func (rel release) arguments(dir string, c capabilities) []string {
+	// A schema may refer to others by their URLs, which Helm would download.
+	args := []string{
+		"template", "--skip-schema-validation", "--values=-", "--namespace=" + cmp.Or(rel.namespace, "default"), "--kube-version=" + c.version,
+		fmt.Sprint("--skip-tests=", !rel.withTests), fmt.Sprint("--no-hooks=", rel.skipHooks),
+	}
+	for _, api := range c.apis {
+		args = append(args, "--api-versions="+api)
+	}
+	return slices.Concat(args, rel.set, []string{"--", rel.name, dir})
 }
 
 // partsOfChart returns the entries of a chart's directory that Helm renders.
@@ -176,7 +195,7 @@ func (r *repository) download(ctx context.Context, c remoteChart) (string, error
 	if _, err := r.helm(ctx, nil, append(args, "--", name)...); err != nil {
 		return "", errors.New(strings.ReplaceAll(err.Error(), c.repository, withoutUser(c.repository)))
 	}
-	entries, _ := r.ReadDir(folder)
+	entries, _ := r.list(folder)
 	for _, e := range entries {
 		if dir := filepath.Join(folder, e.Name()); r.has(dir, chartFile) {
 			return dir, nil

@@ -14,13 +14,23 @@ type helmRelease struct {
 	Chart struct {
 		Spec fluxChart `json:"spec"`
 	} `json:"chart"`
-	ChartRef        *reference      `json:"chartRef"`
-	KubeConfig      kubeConfig      `json:"kubeConfig"`
-	ReleaseName     string          `json:"releaseName"`
-	TargetNamespace string          `json:"targetNamespace"`
-	Values          map[string]any  `json:"values"`
-	ValuesFrom      []dataReference `json:"valuesFrom"`
-	PostRenderers   []any           `json:"postRenderers"`
+	ChartRef        *reference        `json:"chartRef"`
+	KubeConfig      kubeConfig        `json:"kubeConfig"`
+	ReleaseName     string            `json:"releaseName"`
+	TargetNamespace string            `json:"targetNamespace"`
+	Values          map[string]any    `json:"values"`
+	ValuesFrom      []dataReference   `json:"valuesFrom"`
+	PostRenderers   []postRenderer    `json:"postRenderers"`
+	CommonMetadata  manifest.Metadata `json:"commonMetadata"`
+	Install         helmAction        `json:"install"`
+	Upgrade         helmAction        `json:"upgrade"`
+	Test            struct {
+		Enable bool `json:"enable"`
+	} `json:"test"`
+}
+
+type helmAction struct {
+	DisableHooks bool `json:"disableHooks"`
 }
 
 // fluxChart is the spec of a HelmChart.
@@ -45,7 +55,7 @@ func releaseNamed(d *deployer) *object {
 
 func (g *rendering) followHelmRelease(ctx context.Context, d *deployer) *manifest.Outcome {
 	var spec helmRelease
-	if err := decodeSpec(d.object, &spec); err != nil {
+	if err := applySpec(d, d.object, &spec); err != nil {
 		return invalid(err)
 	}
 	d.at.cluster = cmp.Or(spec.KubeConfig.SecretRef.Name, spec.KubeConfig.ConfigMapRef.Name, d.at.cluster)
@@ -54,22 +64,19 @@ func (g *rendering) followHelmRelease(ctx context.Context, d *deployer) *manifes
 	if failure := g.findChart(d, spec, &rel); failure != nil {
 		return failure
 	}
-	unknown := g.addValuesFrom(d, spec, &rel)
+	g.addValuesFrom(d, spec, &rel)
 	rel.layers = append(rel.layers, layer{values: spec.Values})
-	origin := manifest.Origin{Found: true, Namespace: rel.namespace, Scope: d.at.name}
-	if failure := g.addProduct(d.at, g.template(ctx, d.at, rel), origin, ""); failure != nil {
-		return failure
+	rel.skipHooks = spec.Install.DisableHooks && spec.Upgrade.DisableHooks
+	rel.withTests = spec.Test.Enable
+	made := *g.template(ctx, d.at, rel)
+	for _, p := range spec.PostRenderers {
+		if text, err := g.postRender(made.text, p); err == nil {
+			made.text = text
+		} else {
+			d.unapplied = append(d.unapplied, "a post-renderer that fails: "+brief(err))
+		}
 	}
-	if name := openVariable(spec.Values, ""); name != "" {
-		unknown = "has a variable in the value " + name + ", which the files do not set"
-	}
-	if len(spec.PostRenderers) > 0 {
-		unknown = "has post-renderers, which Pace does not run"
-	}
-	if unknown != "" {
-		return new(notCounted(manifest.UnknownValues, unknown))
-	}
-	return nil
+	return g.addProduct(d.at, &made, manifest.Origin{Found: true, Namespace: rel.namespace, Scope: d.at.name, Metadata: spec.CommonMetadata}, "")
 }
 
 // maxReleaseName is the longest name that Helm accepts.
@@ -81,24 +88,23 @@ func (g *rendering) findChart(d *deployer, spec helmRelease, rel *release) *mani
 	if spec.ChartRef != nil {
 		chart = fluxChart{SourceRef: *spec.ChartRef}
 		if u := g.find(d, *spec.ChartRef); u != nil && u.GetKind() == "HelmChart" {
-			_ = decodeSpec(u, &chart) // what it lacks stays unknown
+			_ = applySpec(d, u, &chart) // it records a mistake
 			chart.SourceRef.Namespace = spec.ChartRef.Namespace
 		}
 	}
 	if kind := chart.SourceRef.Kind; kind == "GitRepository" || kind == "Bucket" || kind == "ExternalArtifact" {
-		dir, in, failure := g.locateInSource(d, chart.SourceRef, chart.Chart)
+		dir, _, failure := g.locateInSource(d, chart.SourceRef, chart.Chart)
 		if failure != nil {
 			return failure
 		}
-		d.at.source = in
 		rel.dir = dir
 		for _, name := range chart.ValuesFiles {
-			rel.layers = append(rel.layers, layer{path: filepath.Join(in.top, name), optional: chart.IgnoreMissingValuesFiles})
+			rel.layers = append(rel.layers, layer{path: filepath.Join(d.at.source.top, name), optional: chart.IgnoreMissingValuesFiles})
 		}
 		return nil
 	}
 	var from fluxSource
-	if u := g.find(d, chart.SourceRef); u == nil || decodeSpec(u, &from) != nil {
+	if u := g.find(d, chart.SourceRef); u == nil || applySpec(d, u, &from) != nil {
 		return new(notCounted(manifest.UnrenderedChart, "takes its chart from "+cmp.Or(strings.TrimSpace(chart.SourceRef.String()), "a source")+", which is not in the files"))
 	}
 	rel.chart = remoteChart{repository: from.URL, name: chart.Chart, version: cmp.Or(chart.Version, from.Ref.Semver, from.Ref.Tag), plainHTTP: from.Insecure}
@@ -111,8 +117,8 @@ func (g *rendering) findChart(d *deployer, spec helmRelease, rel *release) *mani
 	return nil
 }
 
-// addValuesFrom adds the values in ConfigMaps and Secrets to a release. It says which are unknown, or returns "".
-func (g *rendering) addValuesFrom(d *deployer, spec helmRelease, rel *release) (unknown string) {
+// addValuesFrom adds the values in ConfigMaps and Secrets to a release.
+func (g *rendering) addValuesFrom(d *deployer, spec helmRelease, rel *release) {
 	for _, from := range spec.ValuesFrom {
 		ref := reference{Kind: from.Kind, Name: from.Name}
 		u := g.find(d, ref)
@@ -122,25 +128,21 @@ func (g *rendering) addValuesFrom(d *deployer, spec helmRelease, rel *release) (
 		switch {
 		case from.TargetPath != "" && known:
 			rel.set = append(rel.set, setArgument("--set", from.TargetPath, text))
-		case from.TargetPath != "" && !decidesPulls.MatchString(from.TargetPath[strings.LastIndex(from.TargetPath, ".")+1:]):
+		case from.TargetPath != "" && !mayChangePods(lastName(from.TargetPath)):
 			rel.set = append(rel.set, setArgument("--set-string", from.TargetPath, "unknown")) // such as a password, which a chart may require
 		case known && err == nil:
 			rel.layers = append(rel.layers, layer{values: values})
 			g.valuesOf[u] = d.at.name
-			if name := openVariable(values, ""); name != "" {
-				unknown = "has a variable in the value " + name + ", which the files do not set"
-			}
-		case u != nil || !from.Optional:
-			unknown = "takes values from " + ref.String() + ", which is missing or encrypted"
+		case u != nil || !g.isAbsent(from):
+			d.unapplied = append(d.unapplied, "the values in "+ref.String()+", which is missing or encrypted")
 		}
 	}
-	return unknown
 }
 
 // setArgument returns an argument of Helm that sets one value.
 func setArgument(flag, path, value string) string {
-	if !strings.HasPrefix(value, "{") { // a list
-		value = strings.ReplaceAll(value, ",", `\,`)
+	if isList := strings.HasPrefix(value, "{") && strings.HasSuffix(value, "}"); !isList {
+		value = strings.NewReplacer(`\,`, `\,`, ",", `\,`).Replace(value) // a comma may be escaped already
 	}
 	return flag + "=" + path + "=" + value
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
 // objectIndex finds the objects that deployers refer to.
@@ -39,6 +41,37 @@ func (x objectIndex) addIn(u *object, namespace string) {
 		key.Name = ""
 	}
 	x[key] = append(x[key], indexed{object: u, namespace: cmp.Or(u.GetNamespace(), namespace)})
+	if group := u.GroupVersionKind().Group; strings.Contains(group, ".") && !strings.HasSuffix(group, ".fluxcd.io") && u.GetKind() != "CustomResourceDefinition" {
+		x.addNames(u, "", u.Object)
+	}
+}
+
+// addNames adds a custom resource under each name that it has in any field, without a kind. Its operator may create such an object.
+func (x objectIndex) addNames(u *object, field string, value any) {
+	switch v := value.(type) {
+	case string:
+		if field == "name" || strings.HasSuffix(field, "Name") {
+			x[reference{Name: v}] = []indexed{{object: u}}
+		}
+	case []any:
+		for _, item := range v {
+			x.addNames(u, field, item)
+		}
+	case map[string]any:
+		for name, inner := range v {
+			x.addNames(u, name, inner)
+		}
+	}
+}
+
+// isAbsent reports whether an object that the files lack can be taken not to exist, and records that guess.
+func (g *rendering) isAbsent(from dataReference) bool {
+	ref, mention := reference{Kind: from.Kind, Name: from.Name}, reference{Name: from.Name}
+	if !from.Optional || len(g.written[ref])+len(g.written[mention])+len(g.deployed[mention]) > 0 {
+		return false
+	}
+	g.remarks = append(g.remarks, manifest.Omission{Cause: manifest.AbsentValues, Subject: ref.String()})
+	return true
 }
 
 // matches returns the objects that a reference may mean. An object without a namespace may end up in any.
@@ -72,15 +105,15 @@ func dataIn(u *object) (data map[string]string, known bool) {
 	for _, field := range []string{"data", "stringData"} {
 		entries, _, _ := unstructured.NestedStringMap(u.Object, field)
 		for key, value := range entries {
-			if strings.HasPrefix(value, "ENC[") {
-				return nil, false
-			}
 			if u.GetKind() == "Secret" && field == "data" {
 				decoded, err := base64.StdEncoding.DecodeString(strings.ReplaceAll(value, "\n", ""))
 				if err != nil {
 					return nil, false
 				}
 				value = string(decoded)
+			}
+			if strings.Contains(value, encryptedMark) || ciphertext.MatchString(value) {
+				return nil, false
 			}
 			data[key] = value
 		}

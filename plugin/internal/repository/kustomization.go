@@ -32,6 +32,7 @@ func (g *rendering) confine(ctx context.Context, at site, files *buildFiles, k *
 	k.FixKustomization()
 	k.MetaData = cmp.Or(k.MetaData, &types.ObjectMeta{Name: "confined"}) // kustomize rejects one that has become empty
 	modernize(k, files, dir)
+	g.supplySecrets(k, files, dir)
 	for _, list := range []*[]string{&k.Resources, &k.Components} {
 		*list = slices.DeleteFunc(*list, func(entry string) bool {
 			if g.fetch || !remotePath.MatchString(entry) {
@@ -65,6 +66,18 @@ func (g *rendering) confine(ctx context.Context, at site, files *buildFiles, k *
 		return errors.New("it needs a download")
 	}
 	return nil
+}
+
+// supplySecrets makes up the missing files of Secrets, which do not belong in Git. They look encrypted, so that values and variables
+// from such a Secret are unknown.
+func (g *rendering) supplySecrets(k *types.Kustomization, files *buildFiles, dir string) {
+	for _, secret := range k.SecretGenerator {
+		for _, entry := range slices.Concat(secret.FileSources, secret.EnvSources) {
+			if path := filepath.Join(dir, entry[strings.Index(entry, "=")+1:]); !g.exists(path) {
+				files.virtual[path] = fmt.Appendf(nil, "missing%d=%s]", len(files.virtual), encryptedMark)
+			}
+		}
+	}
 }
 
 // builtInConfigs returns the objects that an entry of generators or transformers stands for, and whether all are built into
@@ -125,12 +138,14 @@ func (g *rendering) inflate(ctx context.Context, at site, files *buildFiles, k *
 	home := filepath.Join(dir, cmp.Or(cmp.Or(k.HelmGlobals, &types.HelmGlobals{}).ChartHome, types.HelmDefaultHome))
 	for i, c := range k.HelmCharts {
 		rel := release{name: cmp.Or(c.ReleaseName, c.Name), namespace: cmp.Or(c.Namespace, k.Namespace), chart: remoteChart{repository: c.Repo, name: c.Name, version: c.Version}}
+		rel.cluster = capabilities{version: c.KubeVersion, apis: c.ApiVersions}
+		rel.skipHooks = c.SkipHooks
 		for _, local := range []string{filepath.Join(home, c.Name), filepath.Join(home, c.Name+"-"+c.Version, c.Name)} {
 			if g.has(local, chartFile) {
 				rel.dir = g.real(local)
 			}
 		}
-		if c.ValuesFile != "" {
+		if c.ValuesFile != "" && (c.ValuesMerge != "replace" || len(c.ValuesInline) == 0) {
 			rel.layers = append(rel.layers, valuesAt(dir, c.ValuesFile))
 		}
 		if c.ValuesMerge == "merge" { // the file wins

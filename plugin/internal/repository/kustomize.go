@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -15,48 +16,59 @@ import (
 	"github.com/pullpace/pace/plugin/internal/manifest"
 )
 
-// build builds the kustomization in a directory. With an overlay, it builds that instead, as if it were in a directory beside
-// the other. That is how Flux and Argo CD change what they deploy.
-func (g *rendering) build(ctx context.Context, at site, dir string, overlay *types.Kustomization) *product {
-	text, _ := yaml.Marshal(overlay) // cannot fail: it has only data
-	return g.cached("kustomize "+dir+"\n"+string(text), func() *product {
+// build builds the kustomization in a directory. Flux and Argo CD write their settings into that file, and edited is the result,
+// or nil. If the directory has no kustomization, edited is built as if it were in generatedFolder.
+func (g *rendering) build(ctx context.Context, at site, dir string, edited []byte) *product {
+	return g.cached("kustomize "+dir+"\n"+string(edited), func() *product {
 		if g.Disk == nil {
 			return &product{failure: new(notCounted(manifest.Unrendered, "cannot be built here"))}
 		}
 		files := &buildFiles{FileSystem: g.Disk, virtual: map[string][]byte{}, made: &product{}}
 		files.load = func(path string) ([]byte, error) { return g.loadForBuild(ctx, at, files, path) }
-		start := dir
-		if overlay != nil {
-			start = overlayFolder(dir)
-			files.virtual[filepath.Join(start, "kustomization.yaml")] = text
+		made, own := files.made, g.kustomizationIn(dir)
+		start := cmp.Or(own, filepath.Join(generatedFolder(dir), "kustomization.yaml"))
+		if edited != nil {
+			files.virtual[start] = edited
+			made.used = append(made.used, start)
 		}
-		made := files.made
 		var err error
-		if made.text, err = runKustomize(files, start); err == nil {
+		if made.text, err = runKustomize(files, filepath.Dir(start)); err == nil {
 			return made
 		}
-		own := g.kustomizationIn(dir)
-		made.used = append(made.used, g.partsOf(own, map[string]bool{})...) // they are no roots, although the build did not get to them
-		made.failure = new(notCounted(manifest.Unrendered, "cannot be built: "+brief(err)))
+		failed := g.unbuilt(dir, err)
+		failed.used = append(failed.used, made.used...)
 		if i := slices.IndexFunc(made.gaps, func(missing gap) bool { return missing.outcome.Command != "" }); i >= 0 {
-			made.failure = &made.gaps[i].outcome // a patch of what is missing has no target
+			failed.failure = &made.gaps[i].outcome // a patch of what is missing has no target
 		}
-		made.gaps = nil
-		return made
+		return failed
 	})
 }
 
-// overlayFolder returns the directory of a generated overlay. It exists only for kustomize.
-func overlayFolder(dir string) string { return dir + ".overlay" }
+// generatedFolder returns where the kustomization is for a directory that has none. It exists only for kustomize.
+func generatedFolder(dir string) string { return dir + ".generated" }
 
-// overlayOf returns a kustomization that includes files and directories, for the overlay of a directory.
-func overlayOf(dir string, resources ...string) *types.Kustomization {
-	k := &types.Kustomization{}
-	for _, path := range resources {
-		inside, _ := filepath.Rel(overlayFolder(dir), path) // both are absolute
-		k.Resources = append(k.Resources, inside)
+// relativeTo returns absolute paths as the kustomization in a directory names them.
+func relativeTo(dir string, paths []string) (entries []string) {
+	for _, path := range paths {
+		inside, _ := filepath.Rel(dir, path) // both are absolute
+		entries = append(entries, inside)
 	}
-	return k
+	return entries
+}
+
+// componentsIn returns the paths of the components that a deployer adds to a directory.
+func (r *repository) componentsIn(dir string, components []string, ignoreMissing bool) (paths []string) {
+	for _, component := range components {
+		if path := filepath.Join(dir, component); !ignoreMissing || r.exists(path) || remotePath.MatchString(component) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// unbuilt returns the product of a directory whose kustomization cannot be built. Its parts are no roots all the same.
+func (r *repository) unbuilt(dir string, err error) *product {
+	return &product{used: r.partsOf(r.kustomizationIn(dir), map[string]bool{}), failure: new(notCounted(manifest.Unrendered, "cannot be built: "+brief(err)))}
 }
 
 func runKustomize(files filesys.FileSystem, dir string) (text []byte, err error) {
@@ -74,15 +86,11 @@ func runKustomize(files filesys.FileSystem, dir string) (text []byte, err error)
 func (g *rendering) loadForBuild(ctx context.Context, at site, files *buildFiles, path string) ([]byte, error) {
 	text, isVirtual := files.virtual[path]
 	if !isVirtual {
-		real := g.real(path)
-		if !g.mayRead(at.source, real) {
-			return nil, fmt.Errorf("%s is outside of the repository", g.show(path))
-		}
 		var err error
-		if text, err = g.read(real); err != nil {
+		if text, err = g.readIn(at.source, path); err != nil {
 			return nil, err
 		}
-		files.made.used = append(files.made.used, real, path)
+		files.made.used = append(files.made.used, g.real(path), path)
 	}
 	var k types.Kustomization
 	if !manifest.IsKustomization(filepath.Base(path)) || k.Unmarshal(text) != nil { // kustomize decodes it in the same way

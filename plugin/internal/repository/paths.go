@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pullpace/pace/plugin/internal/manifest"
+	"sigs.k8s.io/kustomize/api/konfig"
 )
 
 // Paths in this package are absolute and have no links, so that each file has one. Only show returns others.
@@ -17,12 +17,13 @@ import (
 // source is a file or a directory that the user has named.
 type source struct {
 	name   string // as it was typed
+	flag   string // the value of -f or -k, which may be a pattern
 	folder string // the same, or the directory of a file
 	dir    string // the path of folder
 	file   string // the path under which its text is kept, or "" for a directory that is scanned
 
 	top     string   // the top directory of its repository, or "" if that is not known
-	remotes []string // the names of the repositories that Git knows it by
+	remotes []string // the addresses that Git knows it by
 	branch  string   // that is checked out, or ""
 }
 
@@ -34,7 +35,7 @@ var (
 )
 
 func (r *repository) newSource(name, folder string) *source {
-	s := &source{name: name, folder: folder, dir: r.real(folder)}
+	s := &source{name: name, flag: name, folder: folder, dir: r.real(folder)}
 	for _, dir := range ancestors(s.dir) {
 		if !r.has(dir, ".git") {
 			continue
@@ -51,7 +52,7 @@ func (r *repository) newSource(name, folder string) *source {
 		config, _ := r.read(filepath.Join(shared, "config"))
 		for _, url := range remoteURL.FindAllSubmatch(config, -1) {
 			if bytes.Contains(url[1], []byte(":")) { // a clone of a local directory does not tell its name
-				s.remotes = append(s.remotes, repositoryName(string(url[1])))
+				s.remotes = append(s.remotes, normalURL(string(url[1])))
 			}
 		}
 		head, _ := r.read(filepath.Join(git, "HEAD"))
@@ -105,21 +106,40 @@ func (r *repository) show(path string) string {
 }
 
 func (r *repository) isDir(path string) bool {
-	_, err := r.ReadDir(path)
+	_, err := r.list(path)
 	return err == nil
+}
+
+// listing is the content of a directory.
+type listing struct {
+	entries []fs.DirEntry // sorted by name
+	err     error
+}
+
+// list reads a directory. Only the temporary ones change, so the others are read once.
+func (r *repository) list(dir string) ([]fs.DirEntry, error) {
+	l, known := r.listings[dir]
+	if !known || r.scratch != "" && strings.HasPrefix(dir, r.scratch) {
+		l.entries, l.err = r.ReadDir(dir)
+		slices.SortFunc(l.entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
+		r.listings[dir] = l
+	}
+	return l.entries, l.err
 }
 
 // has reports whether a directory has an entry.
 func (r *repository) has(dir, name string) bool {
-	entries, _ := r.ReadDir(dir)
-	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == name })
+	entries, _ := r.list(dir)
+	_, found := slices.BinarySearchFunc(entries, name, func(e fs.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
+	return found
 }
+
+func (r *repository) exists(path string) bool { return r.has(filepath.Dir(path), filepath.Base(path)) }
 
 // kustomizationIn returns the file of a directory's kustomization, or "". A Kustomization of Flux may have such a name too.
 func (r *repository) kustomizationIn(dir string) string {
-	entries, _ := r.ReadDir(dir)
-	for _, e := range entries {
-		if path := filepath.Join(dir, e.Name()); !e.IsDir() && manifest.IsKustomization(e.Name()) && !slices.ContainsFunc(r.documents(path), isFluxKustomization) {
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
+		if path := filepath.Join(dir, name); r.has(dir, name) && !r.isDir(path) && !slices.ContainsFunc(r.documents(path), isFluxKustomization) {
 			return path
 		}
 	}

@@ -3,7 +3,6 @@ package repository
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -35,12 +34,21 @@ type rendering struct {
 	redeployed map[string]bool   // the files that a deployer includes
 
 	deployed  objectIndex
-	given     []*object // the objects that may have been rendered from a deployer
-	marks     map[manifest.Release]bool
+	given     []given
+	marks     map[manifest.Release][]string // the flags whose objects have the mark
 	deployers []*deployer
-	pending   []*deployer
-	valuesOf  map[*object]string   // the ConfigMaps that only give their values to a HelmRelease, with its name
-	seen      map[string]*deployer // by identity and spec
+	agenda    agenda
+	links     []link
+	folders   []string                    // that deployers deploy
+	volumes   map[string]*manifest.Volume // of the products, by cluster
+	valuesOf  map[*object]string          // the ConfigMaps that only give their values to a HelmRelease, with its name
+	seen      map[string]*deployer        // by identity and spec
+}
+
+// given is an object that the user may have rendered from a deployer under another flag.
+type given struct {
+	object *object
+	flag   string
 }
 
 // site is where something is rendered.
@@ -48,6 +56,7 @@ type site struct {
 	name    string // of the root or the deployer
 	source  *source
 	file    string // the file that has the deployer, or ""
+	folder  string // that the deployer deploys, or ""
 	cluster string // empty: any cluster that is asked about
 	depth   int    // of deployers
 }
@@ -84,6 +93,8 @@ type deployer struct {
 	at        site   // of what it deploys
 	cluster   string
 	outcome   *manifest.Outcome
+	followed  bool
+	unapplied []string // its settings that may change pods, and that the rendering lacks
 }
 
 func isDeployer(u *object) bool {
@@ -98,21 +109,17 @@ func is(u *object, group, kind string) bool {
 func (r *repository) render(ctx context.Context, roots []*root, fetch bool) *rendering {
 	g := &rendering{
 		repository: r, fetch: fetch, used: map[string]string{}, redeployed: map[string]bool{}, deployed: objectIndex{},
-		marks: map[manifest.Release]bool{}, seen: map[string]*deployer{}, valuesOf: map[*object]string{},
+		marks: map[manifest.Release][]string{}, seen: map[string]*deployer{}, valuesOf: map[*object]string{},
+		volumes: map[string]*manifest.Volume{}, agenda: agenda{waiting: map[reference][]*deployer{}},
 	}
 	for _, x := range roots {
 		g.renderRoot(ctx, x)
 	}
-	for len(g.pending) > 0 && ctx.Err() == nil {
-		// Values and variables may come from what another deployer deploys.
-		next := slices.IndexFunc(g.pending, g.hasItsInputs)
-		if next < 0 {
-			next = max(slices.IndexFunc(g.pending, func(d *deployer) bool { return isFluxKustomization(d.object) }), 0)
-		}
-		d := g.pending[next]
-		g.pending = slices.Delete(g.pending, next, next+1)
-		*d.outcome = g.follow(ctx, d)
+	g.followAll(ctx)
+	for _, l := range g.links {
+		g.renderTarget(ctx, l.at, l.target)
 	}
+	g.followAll(ctx)
 	for _, out := range g.outputs {
 		for _, u := range out.objects {
 			if name := g.valuesOf[u]; name != "" { // its images are those of the rendered chart
@@ -131,12 +138,16 @@ func (g *rendering) renderRoot(ctx context.Context, x *root) {
 		out := x.asWritten()
 		out.at = at
 		out.objects = g.documents(x.files[0])
-		g.addGiven(out.objects)
+		g.addGiven(x.source, out.objects)
 		g.add(out)
 		return
 	case x.form == plainForm:
 		for _, path := range x.files {
-			g.addGiven(slices.DeleteFunc(slices.Clone(g.documents(path)), func(u *object) bool { return !startsPods(u) }))
+			if target := g.targetOf(path); target != "" {
+				g.links = append(g.links, link{at: at, target: target})
+				continue
+			}
+			g.addGiven(x.source, slices.DeleteFunc(slices.Clone(g.documents(path)), func(u *object) bool { return !startsPods(u) }))
 			g.addFile(at, path, "")
 		}
 		return
@@ -157,12 +168,13 @@ func (g *rendering) renderRoot(ctx context.Context, x *root) {
 }
 
 // addGiven notes the objects that the user may have rendered from a deployer.
-func (g *rendering) addGiven(objects []*object) {
-	g.given = append(g.given, objects...)
+func (g *rendering) addGiven(s *source, objects []*object) {
 	for _, u := range objects {
-		g.marks[manifest.RenderedFrom(u)] = true
+		g.given = append(g.given, given{object: u, flag: s.flag})
+		if mark := manifest.RenderedFrom(u); mark != (manifest.Release{}) {
+			g.marks[mark] = append(g.marks[mark], s.flag)
+		}
 	}
-	delete(g.marks, manifest.Release{})
 }
 
 // use records the files that went into an output.
@@ -177,8 +189,12 @@ func (g *rendering) use(at site, paths ...string) {
 func (g *rendering) addFile(at site, path, namespace string) {
 	g.use(at, path)
 	text, err := g.read(path)
+	unread := standsIn(text)
 	if err != nil {
-		g.gaps = append(g.gaps, gap{source: g.show(path), outcome: notCounted(manifest.Unread, "cannot be read: "+err.Error()), cluster: at.cluster})
+		unread = "cannot be read: " + err.Error()
+	}
+	if unread != "" {
+		g.gaps = append(g.gaps, gap{source: g.show(path), outcome: notCounted(manifest.Unread, unread), cluster: at.cluster})
 		return
 	}
 	f := cmp.Or(g.scanned[path], &file{})
@@ -202,6 +218,10 @@ func (g *rendering) addProduct(at site, made *product, origin manifest.Origin, f
 	if made.failure != nil {
 		return made.failure
 	}
+	g.volumes[at.cluster] = cmp.Or(g.volumes[at.cluster], &manifest.Volume{})
+	if g.refusal = cmp.Or(g.refusal, g.volumes[at.cluster].Add(at.name, made.text)); g.refusal != nil {
+		return nil
+	}
 	origin.Name = at.name
 	origin.Lenient = true
 	origin.Rendered = true
@@ -218,6 +238,7 @@ func (g *rendering) add(out *output) {
 	out.origin.Outcomes = map[manifest.ID]*manifest.Outcome{}
 	for _, u := range out.objects {
 		g.deployed.addIn(u, out.origin.Namespace)
+		g.agenda.provide(u)
 		id := manifest.IDOf(u)
 		switch {
 		case is(u, fluxSourceGroup, "HelmChart"):
@@ -235,8 +256,7 @@ func (g *rendering) add(out *output) {
 // queue returns the outcome that a deployer will have. One that deploys itself is followed once.
 func (g *rendering) queue(u *object, in *output) *manifest.Outcome {
 	d := &deployer{object: u, namespace: cmp.Or(u.GetNamespace(), in.origin.Namespace), at: in.at, outcome: &manifest.Outcome{}}
-	spec, _ := json.Marshal(u.Object["spec"]) // cannot fail: it was JSON
-	key := fmt.Sprint(u.GetKind(), "/", u.GetName(), " ", string(spec))
+	key := fmt.Sprint(u.GetKind(), "/", u.GetName(), " ", string(specOf(u)))
 	if !strings.HasPrefix(u.GetAPIVersion(), argoGroup) { // Flux looks for the source in the object's namespace
 		key += d.namespace + " " + in.at.cluster
 	}
@@ -246,15 +266,18 @@ func (g *rendering) queue(u *object, in *output) *manifest.Outcome {
 	g.seen[key] = d
 	d.at.name = u.GetKind() + "/" + u.GetName()
 	d.at.file = in.file
+	d.at.folder = ""
 	d.at.depth++
 	g.deployers = append(g.deployers, d)
-	g.pending = append(g.pending, d)
+	g.agenda.ready = append(g.agenda.ready, d)
 	return d.outcome
 }
 
 // follow renders what a deployer deploys.
 func (g *rendering) follow(ctx context.Context, d *deployer) manifest.Outcome {
-	if release := manifest.ReleaseOf(releaseNamed(d)); g.marks[release] {
+	// Labels get copied, so those under the same flag prove nothing.
+	isOtherFlag := func(flag string) bool { return flag != d.at.source.flag }
+	if release := manifest.ReleaseOf(releaseNamed(d)); slices.ContainsFunc(g.marks[release], isOtherFlag) {
 		delete(g.marks, release) // a namesake is still to be rendered
 		return noPull(manifest.AlreadyRendered)
 	}
@@ -326,12 +349,6 @@ func (g *rendering) cached(key string, create func() *product) *product {
 	return made
 }
 
-// decodeSpec fills a struct from the spec of an object.
-func decodeSpec(u *object, into any) error {
-	text, _ := json.Marshal(u.Object["spec"]) // cannot fail: it was JSON
-	return json.Unmarshal(text, into)
-}
-
 // invalid is the outcome of an object whose spec cannot be decoded.
 func invalid(err error) *manifest.Outcome {
 	return new(notCounted(manifest.Rejected, "is not valid: "+err.Error()))
@@ -340,7 +357,7 @@ func invalid(err error) *manifest.Outcome {
 // brief returns the end of a tool's error on one line. Tools name the cause last.
 func brief(err error) string {
 	const most = 300
-	text := strings.Join(strings.Fields(err.Error()), " ")
+	text := strings.Join(strings.Fields(manifest.WithoutCredentials(err.Error())), " ")
 	if len(text) > most {
 		text = "..." + strings.ToValidUTF8(text[len(text)-most:], "")
 	}

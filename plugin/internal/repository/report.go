@@ -35,6 +35,9 @@ func (r *repository) report(g *rendering, c *choice) {
 			r.reader.Enter(gap.source, gap.name, gap.outcome)
 		}
 	}
+	for _, path := range g.absentSubmodules() {
+		r.reader.Enter(r.show(path), "", notCounted(manifest.Unread, "is a submodule that is not checked out"))
+	}
 	for _, remark := range g.remarks {
 		r.reader.Remark(remark.Cause, remark.Subject)
 	}
@@ -103,7 +106,8 @@ func (r *repository) outcomeOf(f *file, g *rendering, c *choice) (name string, o
 
 // mayHavePods reports whether a file is anything but valid objects that Kubernetes itself knows to have no pods.
 func (r *repository) mayHavePods(path string) bool {
-	documents := r.documents(path)
+	text, _ := r.ReadText(path, manifest.MaxSize) // it is not kept, so that examples do not count against the limits
+	documents := manifest.Documents(text)
 	return len(documents) == 0 || slices.ContainsFunc(documents, func(u *object) bool {
 		return startsPods(u) || !slices.Contains([]string{"v1", "rbac.authorization.k8s.io/v1", "networking.k8s.io/v1"}, u.GetAPIVersion())
 	})

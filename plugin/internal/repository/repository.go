@@ -2,11 +2,12 @@
 // kustomizations, has Helm render charts, and follows the objects of Flux and Argo CD. Each file that it passes over gets an entry
 // in the Reader's account.
 //
-// It runs no plugin, post-renderer or script of a repository, writes to no repository, and uses the network only with
+// It runs no plugin or script of a repository, writes to no repository, and uses the network only with
 // Options.Fetch. It counts no pods.
 package repository
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
@@ -69,11 +70,15 @@ type repository struct {
 	checkouts map[string]*source // by the normal form of their URLs
 	files     []*file            // of the directories among the sources
 	scanned   map[string]*file   // the same by path, with their directories and the named files
-	assumed   map[string]string  // by top directory, the name of the repository that it was first taken for
+	assumed   map[string]string  // by top directory, the address of the repository that it is taken for
 	texts     map[string][]byte
 	parsed    map[string][]*unstructured.Unstructured // by text
 	written   objectIndex                             // the objects in all files, whether they are deployed or not
 	values    map[string]any                          // of Options.Values
+	listings  map[string]listing
+	ignored   map[string]bool // the files that a source of Flux leaves out
+	volume    manifest.Volume // of texts
+	refusal   error           // set once a limit is exceeded
 
 	products map[string]*product
 	pulled   map[remoteChart]pulledChart
@@ -85,7 +90,7 @@ type repository struct {
 func Read(ctx context.Context, reader *manifest.Reader, options Options) ([]Alternative, error) {
 	r := &repository{
 		Options: options, reader: reader, checkouts: map[string]*source{}, scanned: map[string]*file{}, assumed: map[string]string{},
-		texts:  map[string][]byte{},
+		texts: map[string][]byte{}, listings: map[string]listing{}, ignored: map[string]bool{},
 		parsed: map[string][]*unstructured.Unstructured{}, written: objectIndex{}, products: map[string]*product{}, pulled: map[remoteChart]pulledChart{},
 	}
 	defer r.removeScratch()
@@ -100,13 +105,16 @@ func Read(ctx context.Context, reader *manifest.Reader, options Options) ([]Alte
 		return nil, nil
 	}
 	roots = r.findRoots(ctx, roots)
+	if r.refusal != nil {
+		return nil, r.refusal
+	}
 	if len(r.Values) > 0 && !slices.ContainsFunc(roots, func(x *root) bool { return x.form == chartForm }) {
 		return nil, UsageError("--values is for a chart that nothing else deploys, and the input has none")
 	}
 	choice := r.choose(roots)
 	all := r.render(ctx, choice.selected, r.Fetch)
 	choice.chooseCluster(r, all)
-	if err := ctx.Err(); err != nil {
+	if err := cmp.Or(ctx.Err(), r.refusal); err != nil {
 		return nil, err
 	}
 	if unknown := slices.IndexFunc(r.Choose, func(name string) bool { return !choice.known[name] }); unknown >= 0 {
@@ -142,14 +150,37 @@ func (r *repository) readOptions() error {
 
 // read returns the text of a file.
 func (r *repository) read(path string) ([]byte, error) {
+	if r.refusal != nil {
+		return nil, r.refusal
+	}
 	if text, known := r.texts[path]; known {
 		return text, nil
 	}
 	text, err := r.ReadText(path, manifest.MaxSize)
-	if err == nil {
+	if err != nil {
+		return nil, err
+	}
+	r.keep(path, text)
+	return r.texts[path], r.refusal
+}
+
+// keep stores the text of a file, unless all texts together exceed a limit.
+func (r *repository) keep(path string, text []byte) {
+	if _, known := r.texts[path]; known || r.refusal != nil {
+		return
+	}
+	if r.refusal = r.volume.Add(r.show(path), text); r.refusal == nil {
 		r.texts[path] = text
 	}
-	return text, err
+}
+
+// readIn is read for a file that something in a repository refers to.
+func (r *repository) readIn(s *source, path string) ([]byte, error) {
+	real := r.real(path)
+	if !r.mayRead(s, real) {
+		return nil, fmt.Errorf("%s is outside of the repository", r.show(path))
+	}
+	return r.read(real)
 }
 
 // documents returns the documents of a file. It has none if it cannot be read.

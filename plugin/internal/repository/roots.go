@@ -3,7 +3,6 @@ package repository
 import (
 	"cmp"
 	"context"
-	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -54,7 +53,9 @@ func (r *repository) namedRoots() (roots []*root) {
 	for _, pattern := range r.Paths {
 		for _, name := range r.reader.Expand(pattern) {
 			if name != "-" && r.isDir(name) {
-				r.sources = append(r.sources, r.newSource(name, name))
+				s := r.newSource(name, name)
+				s.flag = pattern
+				r.sources = append(r.sources, s)
 				continue
 			}
 			folder := filepath.Dir(name)
@@ -63,6 +64,7 @@ func (r *repository) namedRoots() (roots []*root) {
 			}
 			s := new(*folders[folder])
 			s.name = name
+			s.flag = pattern
 			s.file = filepath.Join(s.dir, filepath.Base(name))
 			x := &root{path: s.file, source: s, named: true}
 			if named[x.path] {
@@ -75,7 +77,7 @@ func (r *repository) namedRoots() (roots []*root) {
 				continue
 			}
 			r.sources = append(r.sources, s)
-			r.texts[x.path] = text
+			r.keep(x.path, text)
 			x.text = text
 			x.files = []string{x.path}
 			roots = append(roots, cmp.Or(r.rootOf(x.path, s), x))
@@ -85,7 +87,7 @@ func (r *repository) namedRoots() (roots []*root) {
 		s := r.newSource(b.Folder, b.Folder)
 		s.file = filepath.Join(s.dir, "(built)")
 		r.sources = append(r.sources, s)
-		r.texts[s.file] = b.Text
+		r.keep(s.file, b.Text)
 		roots = append(roots, &root{path: s.file, source: s, files: []string{s.file}, named: true, isBuilt: true, text: b.Text})
 	}
 	return roots
@@ -106,23 +108,25 @@ func (r *repository) rootOf(path string, s *source) *root {
 func (r *repository) findRoots(ctx context.Context, named []*root) []*root {
 	for _, x := range named {
 		r.scanned[x.files[0]] = &file{path: x.files[0], source: x.source}
-		r.written.add(r.documents(x.files[0]))
 	}
 	for _, s := range r.sources {
 		if s.isScanned() {
 			r.scan(s, s.dir, surroundings{})
 		}
 	}
+	for _, x := range named {
+		r.written.add(r.documents(x.files[0]))
+	}
 	r.findValues()
 	roots := r.uncovered(ctx, slices.Concat(named, r.candidates()))
 	roots = r.withVariants(ctx, roots)
-	roots = slices.DeleteFunc(roots, func(x *root) bool { return r.passOverValues(x) || r.passOverStray(x) })
+	roots = slices.DeleteFunc(roots, func(x *root) bool { return r.passOverValues(x) || r.passOverIgnored(x) || r.passOverStray(x) })
 	// As with kubectl, the last definition of a workload counts.
 	position := map[*source]int{}
 	for i, s := range r.sources {
 		position[s] = i
 	}
-	return slices.SortedStableFunc(slices.Values(grouped(roots)), func(a, b *root) int { return position[a.source] - position[b.source] })
+	return slices.SortedStableFunc(slices.Values(r.grouped(roots)), func(a, b *root) int { return position[a.source] - position[b.source] })
 }
 
 // candidates returns a root for each file in the directories that could be one.
@@ -137,6 +141,14 @@ func (r *repository) candidates() (all []*root) {
 		isChosen := slices.ContainsFunc(r.Choose, func(name string) bool { return within(f.path, r.real(name)) && within(r.real(name), f.around.example) })
 		if f.around.example != "" && (isChosen || !hasWorkloads[f.source]) { // a repository of examples has nothing else to ask about
 			f.around.example = ""
+			if f.readable {
+				_, _ = r.read(f.path) // the limits apply before any of them is parsed
+			}
+		}
+	}
+	for _, f := range r.files {
+		if f.target != "" {
+			all = append(all, &root{path: f.path, source: f.source, files: []string{f.path}})
 		}
 		if !f.readable || f.around.example != "" {
 			continue
@@ -158,7 +170,9 @@ func (r *repository) candidates() (all []*root) {
 			all = append(all, &root{path: f.path, source: f.source, files: []string{f.path}})
 		}
 	}
-	return slices.DeleteFunc(all, func(x *root) bool { return x.form == plainForm && !r.scanned[x.path].readable })
+	return slices.DeleteFunc(all, func(x *root) bool {
+		return x.form == plainForm && !r.scanned[x.path].readable && r.targetOf(x.path) == ""
+	})
 }
 
 func (f *file) passOver(outcome manifest.Outcome) {
@@ -206,7 +220,7 @@ func (r *repository) uncovered(ctx context.Context, candidates []*root) (roots [
 	})
 	includedBy := map[string]*root{}
 	for _, x := range byRank {
-		if includedBy[x.files[0]] != nil || ctx.Err() != nil {
+		if includedBy[x.files[0]] != nil || ctx.Err() != nil || r.refusal != nil {
 			continue
 		}
 		x.contents = r.survey(ctx, x)
@@ -240,17 +254,17 @@ func (r *repository) passOverStray(x *root) bool {
 }
 
 // grouped joins the plain files of each directory, except those that are alternatives to each other.
-func grouped(roots []*root) (all []*root) {
-	byDir := map[string][]*root{}
+func (r *repository) grouped(roots []*root) (all []*root) {
+	byDir := rivalIndex{}
 	for _, x := range roots {
 		if x.form == plainForm && !x.named && x.contents.matters {
-			byDir[filepath.Dir(x.path)] = append(byDir[filepath.Dir(x.path)], x)
+			byDir.add(filepath.Dir(x.path), x)
 		}
 	}
 	groups := map[string]*root{}
 	for _, x := range roots {
 		dir := filepath.Dir(x.path)
-		if x.form != plainForm || x.named || slices.ContainsFunc(byDir[dir], x.excludes) {
+		if x.form != plainForm || x.named || r.isDir(x.path) || byDir.hasRival(dir, x) {
 			all = append(all, x)
 			continue
 		}
@@ -261,11 +275,7 @@ func grouped(roots []*root) (all []*root) {
 		}
 		g := groups[dir]
 		g.files = append(g.files, x.path)
-		g.contents.matters = g.contents.matters || x.contents.matters
-		g.contents.deploys = g.contents.deploys || x.contents.deploys
-		maps.Copy(g.contents.files, x.contents.files)
-		maps.Copy(g.contents.workloads, x.contents.workloads)
-		maps.Copy(g.contents.programs, x.contents.programs)
+		g.contents.join(x.contents)
 	}
 	return all
 }

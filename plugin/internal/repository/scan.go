@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"bytes"
 	"io/fs"
 	"path/filepath"
 	"regexp"
@@ -20,6 +21,7 @@ type file struct {
 	// readable says that it may have manifests as it is. Otherwise, outcome applies unless something deploys it.
 	readable bool
 	outcome  manifest.Outcome
+	target   string // of a link to another part of the input
 	isYAML   bool
 	isValues bool // it seems to have values for a chart
 }
@@ -29,17 +31,22 @@ type surroundings struct {
 	example       string // the outermost directory that is named as those of examples and tests are
 	chart         string // the nearest directory with a chart
 	kustomization string // or with a kustomization
+	ofTool        bool   // one of them configures a CI system or an editor
 }
 
 var (
-	// toolFolder matches the directories of tools that deploy nothing from them.
-	toolFolder = regexp.MustCompile(`^(\.(git|hg|svn|github|gitlab|gitea|forgejo|circleci|buildkite|woodpecker|devcontainer|idea|vscode|terraform|venv)|node_modules|cue\.mod)$`)
+	// untrackedFolder matches the directories that tools keep beside the files of a repository.
+	untrackedFolder = regexp.MustCompile(`^(\.(git|hg|svn|terraform|venv)|node_modules|cue\.mod)$`)
+	// toolFolder matches the directories of CI systems and editors. A pipeline may keep manifests there.
+	toolFolder = regexp.MustCompile(`^\.(github|gitlab|gitea|forgejo|circleci|buildkite|woodpecker|devcontainer|idea|vscode)$`)
 	// exampleFolder matches the directories that seldom have what a repository deploys.
 	exampleFolder = regexp.MustCompile(`(?i)^(\..+|_?(examples?|samples?|tests?|testdata|testing|fixtures?|e2e|hack|docs?|ci|contrib|vendor|third_party|archived?))$`)
 	// otherText matches the names of further files that may have manifests, and describesObjects the text of those that do.
 	otherText        = regexp.MustCompile(`(?i)^[^.]+$|\.(txt|tpl|tmpl|gotmpl|template|j2|jinja2?|erb|in|envsubst|tf|k|nix|ytt|star)$`)
 	describesObjects = regexp.MustCompile(`(?m)^\s*(containers:|kind: *(Deployment|DaemonSet|StatefulSet|HelmRelease|Application))|^resource "(helm_release|kubectl_manifest|kubernetes_(manifest|deployment|daemon|stateful|job|cron_job|pod))`)
-	packedChart      = regexp.MustCompile(`-v?\d+\.\d+.*\.tgz$`)
+	// topVersion matches the apiVersion of an object, but not that of one which a script has inline.
+	topVersion  = regexp.MustCompile(`(?m)^\{?apiVersion:|"apiVersion":`)
+	packedChart = regexp.MustCompile(`-v?\d+\.\d+.*\.tgz$`)
 )
 
 func noPull(reason string) manifest.Outcome {
@@ -52,7 +59,7 @@ func notCounted(cause manifest.Cause, reason string) manifest.Outcome {
 
 // scan lists the files in and below a directory.
 func (r *repository) scan(s *source, dir string, around surroundings) {
-	entries, err := r.ReadDir(dir)
+	entries, err := r.list(dir)
 	if err != nil {
 		r.files = append(r.files, &file{path: dir, source: s, around: around, outcome: notCounted(manifest.Unread, "cannot be read: "+err.Error())})
 		return
@@ -64,7 +71,7 @@ func (r *repository) scan(s *source, dir string, around surroundings) {
 	}
 	for _, e := range entries {
 		f := &file{path: filepath.Join(dir, e.Name()), source: s, around: around}
-		if r.scanned[f.path] == nil {
+		if r.scanned[f.path] == nil && r.refusal == nil {
 			r.scanned[f.path] = f
 			r.scanEntry(f, e.Type())
 		}
@@ -74,12 +81,16 @@ func (r *repository) scan(s *source, dir string, around surroundings) {
 func (r *repository) scanEntry(f *file, mode fs.FileMode) {
 	name, dir := filepath.Base(f.path), filepath.Dir(f.path)
 	switch {
-	case toolFolder.MatchString(name):
+	case untrackedFolder.MatchString(name):
 		f.outcome = noPull("belongs to another tool")
 	case dir == f.around.chart && slices.Contains([]string{"templates", "charts", "crds"}, name):
 		f.outcome = noPull("belongs to a chart that is not deployed")
 	case mode&fs.ModeSymlink != 0:
 		r.scanLink(f)
+	case mode.IsDir() && toolFolder.MatchString(name):
+		f.around.ofTool = true
+		r.scan(f.source, f.path, f.around)
+		return
 	case mode.IsDir():
 		// Among environments, "test" is one of them.
 		if f.around.example == "" && exampleFolder.MatchString(name) && !environmentsFolder.MatchString(filepath.Base(dir)) && filepath.Base(dir) != "overlays" {
@@ -100,10 +111,16 @@ func (r *repository) scanLink(f *file) {
 	target, name := r.real(f.path), filepath.Base(f.path)
 	isDir := r.isDir(f.path)
 	switch {
+	case !isDir && target == f.path && filepath.Ext(name) == "":
+		f.outcome = notCounted(manifest.Unread, "is a link to something that is missing")
 	case !isDir && !manifest.IsManifest(name) && !manifest.IsTemplate(name):
 		f.outcome = noPull("is not a manifest")
 	case target != f.path && (r.scanned[target] != nil || within(target, f.source.dir)) && (isDir || manifest.IsManifest(target)):
 		f.outcome = noPull("is a link to " + r.show(target) + ", which has its own entries")
+		// A kustomization or a chart says itself which links it includes.
+		if f.around == (surroundings{}) && !within(f.path, target) {
+			f.target = target
+		}
 	case !isDir && (filepath.Dir(f.path) == f.source.dir || target != f.path && r.mayRead(f.source, target)):
 		r.classify(f)
 	case isDir && target != f.path && f.source.top != "" && within(target, f.source.top) && !within(f.path, target):
@@ -120,18 +137,22 @@ func (r *repository) classify(f *file) {
 	name := filepath.Base(f.path)
 	switch {
 	case manifest.IsManifest(name):
-		text, err := r.read(f.path)
+		text, err := r.ReadText(f.path, manifest.MaxSize)
 		reason := ""
-		if err == nil && name != chartFile && !manifest.IsKustomization(name) {
+		switch {
+		case err != nil, name == chartFile, manifest.IsKustomization(name), standsIn(text) != "":
+		case f.around.ofTool && !isManifestText(text):
+			reason = "belongs to another tool"
+		default:
 			reason = manifest.Unrelated(f.path, text)
 		}
-		if reason != "" {
-			delete(r.texts, f.path)
+		if err == nil && reason == "" && f.around.example == "" {
+			r.keep(f.path, text)
 		}
-		f.isYAML = filepath.Ext(name) != ".json"
+		f.isYAML = filepath.Ext(name) != ".json" && (!f.around.ofTool || f.around.chart != "")
 		f.readable = reason == ""
 		f.outcome = noPull(reason)
-	case manifest.IsTemplate(name):
+	case manifest.IsTemplate(name) && (!f.around.ofTool || r.describesObjects(f.path)):
 		f.outcome = notCounted(manifest.Unread, "may be a template, which Pace does not render")
 	case packedChart.MatchString(name):
 		f.outcome = notCounted(manifest.Unread, "may be a packed chart")
@@ -146,4 +167,8 @@ func (r *repository) describesObjects(path string) bool {
 	const mostBytes = 1 << 20 // larger files without a telling name are programs and data
 	text, err := r.ReadText(path, mostBytes)
 	return err == nil && !strings.HasSuffix(path, "Makefile") && describesObjects.Match(text)
+}
+
+func isManifestText(text []byte) bool {
+	return topVersion.Match(text) && bytes.Contains(text, []byte("metadata"))
 }

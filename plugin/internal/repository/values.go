@@ -1,9 +1,12 @@
 package repository
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -86,7 +89,7 @@ func (g *rendering) mergeLayers(at site, rel release, dir string, made *product)
 		if l.in != nil {
 			in = l.in
 		}
-		if l.optional && !g.has(filepath.Dir(path), filepath.Base(path)) {
+		if l.optional && !g.exists(path) {
 			continue
 		}
 		more, err := g.valuesIn(in, path)
@@ -108,8 +111,60 @@ func (g *rendering) valuesIn(s *source, path string) (map[string]any, error) {
 		return nil, errors.New("it cannot be read")
 	}
 	values, err := parseValues(text)
-	if values["sops"] != nil {
+	if values["sops"] != nil || ciphertext.Match(text) {
 		return nil, errors.New("it is encrypted")
 	}
 	return values, err
 }
+
+// encryptedMark begins a value that SOPS has encrypted.
+const encryptedMark = "ENC["
+
+var (
+	// decidesPulls matches the names of a chart's values that are likely to change its pods or their images.
+	decidesPulls = regexp.MustCompile(`(?i)replica|count|enabled?$|image|repository|registry|^(kind|type|mode|instances)$`)
+	// onlyConfigures matches the names of credentials, addresses, annotations, arguments and environment variables.
+	onlyConfigures = regexp.MustCompile(`(?i:pass|secret|token|key|cert|user|mail|host|domain|ur[il]|addr|cidr|endpoint|timezone|datasource|args|command|(id|ips?|name|server|value)$)|[./]|^[A-Z\d_]+$`)
+	// standIn matches what another tool replaces: a value of SOPS, a variable, or a reference of argocd-vault-plugin or vals.
+	standIn = regexp.MustCompile(`^(ENC\[.*\]|\$\{[A-Za-z_]\w*\}|\$ARGOCD_ENV_\w+|<path:.*>|ref\+\w+://.*)$`)
+)
+
+func mayChangePods(name string) bool {
+	return decidesPulls.MatchString(name) || !onlyConfigures.MatchString(name)
+}
+
+// unknownValue returns the name of a value that may change pods and is only a stand-in, or "". A chart would take the text for 0,
+// or for true.
+func unknownValue(value any, name string) string {
+	switch v := value.(type) {
+	case string:
+		if standIn.MatchString(v) && mayChangePods(name) || strings.Contains(v, "${") && decidesPulls.MatchString(name) {
+			return name
+		}
+	case []any:
+		for _, item := range v {
+			if found := unknownValue(item, name); found != "" {
+				return found
+			}
+		}
+	case map[string]any:
+		for _, field := range slices.Sorted(maps.Keys(v)) {
+			if found := unknownValue(v[field], field); found != "" {
+				return found
+			}
+		}
+	}
+	return ""
+}
+
+// unknownValueOf is unknownValue for all that a release sets.
+func unknownValueOf(rel release, values map[string]any) string {
+	name := unknownValue(values, "")
+	for _, argument := range rel.set {
+		parts := strings.SplitN(argument, "=", 3) // the flag, the path and the value
+		name = cmp.Or(name, unknownValue(parts[2], lastName(parts[1])))
+	}
+	return name
+}
+
+func lastName(path string) string { return path[strings.LastIndex(path, ".")+1:] }

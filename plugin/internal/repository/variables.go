@@ -2,11 +2,11 @@ package repository
 
 import (
 	"bytes"
-	"cmp"
 	"maps"
 	"regexp"
-	"slices"
 	"strings"
+
+	"github.com/fluxcd/pkg/envsubst"
 )
 
 // postBuild has the variables of a Kustomization of Flux.
@@ -36,21 +36,20 @@ func (g *rendering) variablesOf(d *deployer, p postBuild) variables {
 	for _, from := range p.SubstituteFrom {
 		u := g.find(d, reference{Kind: from.Kind, Name: from.Name})
 		data, known := dataIn(u)
-		v.incomplete = v.incomplete || !known && (u != nil || !from.Optional)
+		v.incomplete = v.incomplete || !known && (u != nil || !g.isAbsent(from))
+		if u != nil { // even if its values are encrypted, they replace the earlier ones
+			maps.DeleteFunc(v.values, func(name, _ string) bool {
+				return valueAt(u.Object, "data."+name) != nil || valueAt(u.Object, "stringData."+name) != nil
+			})
+		}
 		maps.Copy(v.values, data)
 	}
 	maps.Copy(v.values, p.Substitute)
 	return v
 }
 
-var (
-	// variable matches ${NAME}, ${NAME:=default} and ${NAME:-default}, and the same with a second dollar sign that escapes them.
-	variable = regexp.MustCompile(`\$?\$\{(\w+)(?::?[=-]([^{}]*))?\}`)
-	// optsOut matches the label or annotation of an object in which nothing is substituted.
-	optsOut = regexp.MustCompile(`kustomize\.toolkit\.fluxcd\.io/substitute: "?disabled`)
-	// decidesPulls matches the names of a chart's values that are likely to change its pods or their images.
-	decidesPulls = regexp.MustCompile(`(?i)replica|count|enabled?$|image|repository|registry|^(kind|type|mode|instances)$`)
-)
+// optsOut matches the label or annotation of an object in which nothing is substituted.
+var optsOut = regexp.MustCompile(`kustomize\.toolkit\.fluxcd\.io/substitute: "?disabled`)
 
 // substitute fills in the variables in the output of kustomize. An unknown variable stays, so that an image or a number with it is
 // reported.
@@ -58,45 +57,29 @@ func (v variables) substitute(text []byte) []byte {
 	separator := []byte("\n---\n")
 	documents := bytes.Split(text, separator)
 	for i, document := range documents {
-		if !optsOut.Match(document) {
-			documents[i] = variable.ReplaceAllFunc(document, v.valueOf)
+		if bytes.Contains(document, []byte("${")) && !optsOut.Match(document) {
+			documents[i] = []byte(v.fill(string(document)))
 		}
 	}
 	return bytes.Join(documents, separator)
 }
 
-func (v variables) valueOf(written []byte) []byte {
-	if written[1] == '$' {
-		return written[1:]
-	}
-	parts := variable.FindSubmatch(written)
-	value, isSet := v.values[string(parts[1])]
-	if !isSet && (v.incomplete || parts[2] == nil) {
-		return written
-	}
-	return []byte(cmp.Or(strings.ReplaceAll(value, "\n", ""), string(parts[2])))
-}
-
-// openVariable returns the name of a value that decides about pulls and still has a variable, or "". A chart would take the text
-// for 0, or for true.
-func openVariable(value any, name string) string {
-	switch v := value.(type) {
-	case string:
-		if decidesPulls.MatchString(name) && strings.Contains(v, "${") {
-			return name
+// fill returns a document as it is if Flux would fail on it.
+func (v variables) fill(document string) (filled string) {
+	defer func() { // some substrings make the library panic
+		if recover() != nil {
+			filled = document
 		}
-	case []any:
-		for _, item := range v {
-			if found := openVariable(item, name); found != "" {
-				return found
-			}
+	}()
+	filled, err := envsubst.Eval(document, func(name string) (string, bool) {
+		value, isSet := v.values[name]
+		if written := "${" + name + "}"; !isSet && (v.incomplete || strings.Contains(document, written)) {
+			return written, true
 		}
-	case map[string]any:
-		for _, field := range slices.Sorted(maps.Keys(v)) {
-			if found := openVariable(v[field], field); found != "" {
-				return found
-			}
-		}
+		return strings.ReplaceAll(value, "\n", ""), isSet
+	})
+	if err != nil {
+		return document
 	}
-	return ""
+	return filled
 }

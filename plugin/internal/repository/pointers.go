@@ -1,0 +1,102 @@
+package repository
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pullpace/pace/plugin/internal/manifest"
+)
+
+// This file is about content that a repository only points to.
+
+var (
+	submodulePath = regexp.MustCompile(`(?m)^\s*path\s*=\s*"?([^"\r\n]*[^"\s])`)
+	// linkAsText matches what Git checks out for a link on a system without links.
+	linkAsText = regexp.MustCompile(`^[\w./-]+\.(ya?ml|json)\s*$`)
+	ciphertext = regexp.MustCompile(`^(\x00GITCRYPT|\$ANSIBLE_VAULT|age-encryption\.org/|-----BEGIN (AGE|PGP) |\{?\s*"?data"?: "?ENC\[)`)
+)
+
+// standsIn says why a file does not have its content, or returns "".
+func standsIn(text []byte) string {
+	switch {
+	case bytes.HasPrefix(text, []byte("version https://git-lfs.")):
+		return "is a pointer of Git LFS, whose content is not checked out"
+	case linkAsText.Match(text):
+		return "is a link that was checked out as text"
+	case ciphertext.Match(text):
+		return "is encrypted"
+	}
+	return ""
+}
+
+// absentSubmodules returns the submodules that are not checked out, in the directories that are read or deployed.
+func (g *rendering) absentSubmodules() (paths []string) {
+	read := sets.New(g.folders...)
+	for _, s := range g.sources {
+		if s.isScanned() {
+			read.Insert(s.dir)
+		}
+	}
+	tops := sets.New[string]()
+	for dir := range read {
+		tops.Insert(ancestors(dir)...)
+	}
+	for _, f := range g.files {
+		tops.Insert(filepath.Dir(f.path))
+	}
+	for _, top := range sets.List(tops) {
+		if !g.has(top, ".gitmodules") {
+			continue
+		}
+		text, _ := g.read(filepath.Join(top, ".gitmodules"))
+		for _, match := range submodulePath.FindAllSubmatch(text, -1) {
+			path := filepath.Join(top, string(match[1]))
+			if entries, _ := g.list(path); len(entries) == 0 && read.HasAny(ancestors(path)...) {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths
+}
+
+// link is a link to another part of the input. It counts where it stands, unless its target is rendered anyway. Production may
+// link to a DaemonSet of staging, for example.
+type link struct {
+	at     site
+	target string
+}
+
+// renderTarget renders a file or a directory, as far as nothing else has.
+func (g *rendering) renderTarget(ctx context.Context, at site, path string) {
+	definition := g.kustomizationIn(path)
+	if g.has(path, chartFile) {
+		definition = filepath.Join(path, chartFile)
+	}
+	switch entries, err := g.list(path); {
+	case g.used[cmp.Or(definition, path)] != "":
+	case definition != "":
+		g.renderRoot(ctx, g.rootOf(definition, at.source))
+	case err == nil:
+		for _, e := range entries {
+			if e.Type().IsRegular() || e.IsDir() && !exampleFolder.MatchString(e.Name()) && !untrackedFolder.MatchString(e.Name()) {
+				g.renderTarget(ctx, at, filepath.Join(path, e.Name()))
+			}
+		}
+	case manifest.IsManifest(path) && slices.ContainsFunc(g.documents(path), isObject):
+		g.addFile(at, path, "")
+	}
+}
+
+// targetOf returns what a link of the input points to, or "" for any other path.
+func (r *repository) targetOf(path string) string {
+	if f := r.scanned[path]; f != nil {
+		return f.target
+	}
+	return ""
+}
