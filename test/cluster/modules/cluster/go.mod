@@ -344,3 +344,5 @@ replace (
 	google.golang.org/grpc => google.golang.org/grpc v1.82.1
 	google.golang.org/protobuf => google.golang.org/protobuf v1.36.12-0.20260120151049-f2248ac996af
 )
+
+replace github.com/go-errors/errors => github.com/go-errors/errors v1.5.1

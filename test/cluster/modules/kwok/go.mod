@@ -123,4 +123,4 @@ require (
 )
 
 // The version of the main module, so that shared packages are compiled once.
-replace github.com/go-errors/errors => github.com/go-errors/errors v1.4.2
+replace github.com/go-errors/errors => github.com/go-errors/errors v1.5.1
