@@ -109,11 +109,23 @@ func (c *plane) crowdOut(w *World, l *workload, id PodID) {
 	id.tell(w, Event{Kind: PodUnschedulable})
 }
 
-// mixedWorkloads is how many workloads take turns in the scheduler's queue. The ReplicaSet controller creates the pods of that many
-// at once (--concurrent-replicaset-syncs), and pods that wait for a node keep that order.
+// concurrentSyncs is for how many workloads the ReplicaSet controller creates pods at once (--concurrent-replicaset-syncs).
+const concurrentSyncs = 5
+
+// overlappingSyncs returns how many workloads had their pods created in turns with this pod's. Pods that wait for a node keep that
+// order. Workloads are scaled one request after the other, so a sync that creates n pods overlaps with fewer than n others.
 //
-// Example: 20 services grow by 30 pods, and a new node takes 15. It gets 3 pods each of 5 services, and so pulls 5 images.
-const mixedWorkloads = 5
+// Example: a new node takes 15 pods. If 20 services grow by 30 pods, it gets 3 pods each of 5 services. If they grow by 2 pods, the
+// pairs stay close together, and it gets those of about 9 services.
+func (id PodID) overlappingSyncs(w *World) int {
+	pods := 1
+	for _, step := range [...]PodID{-1, 1} {
+		for other := id + step; pods < concurrentSyncs && other >= 0 && int(other) < len(w.pods) && w.pods[other].set == w.pods[id].set; other += step {
+			pods++
+		}
+	}
+	return pods
+}
 
 // pick returns the next pod to bind and its queue. Of the same priority, new pods come first, then those without room if there
 // is room again. The queue is nil if there is no such pod.
@@ -135,7 +147,7 @@ func (c *plane) pick(w *World) (id PodID, queue *[]PodID) {
 // nextCrowdedOut returns the workload whose turn it is among those that wait and may find room, or nil.
 func (c *plane) nextCrowdedOut(w *World) *workload {
 	still := c.crowdedOut[:0]
-	oldest := make([]*workload, 0, mixedWorkloads+1)
+	oldest := make([]*workload, 0, concurrentSyncs+1)
 	for _, l := range c.crowdedOut {
 		for len(l.waiting) > 0 && w.pods[l.waiting[0]].phase != PodPending {
 			l.waiting = l.waiting[1:]
@@ -151,12 +163,13 @@ func (c *plane) nextCrowdedOut(w *World) *workload {
 			oldest = oldest[:0]
 		}
 		i, _ := slices.BinarySearchFunc(oldest, l, func(a, b *workload) int { return int(a.waiting[0] - b.waiting[0]) })
-		oldest = slices.Insert(oldest, i, l)[:min(len(oldest)+1, mixedWorkloads)]
+		oldest = slices.Insert(oldest, i, l)[:min(len(oldest)+1, concurrentSyncs)]
 	}
 	c.crowdedOut, c.roomGained = still, len(oldest) > 0
 	if !c.roomGained {
 		return nil
 	}
+	oldest = oldest[:min(len(oldest), oldest[0].waiting[0].overlappingSyncs(w))]
 	return slices.MinFunc(oldest, func(a, b *workload) int { return cmp.Compare(a.lastTurn, b.lastTurn) })
 }
 
