@@ -4,8 +4,9 @@ policy:
   # If it is empty, the chart has no PacePolicy, and Pace does nothing until you create one.
   mode: ""
   placement:
-    # Pre-pull the images of each workload onto spare nodes.
-    spareCopies: true
+    # Pre-pull the images of each workload onto spare nodes. If unset, a new PacePolicy has it off, and an existing one
+    # keeps its setting. With Argo CD, unset means true, because the chart cannot see whether the policy is new.
+    # spareCopies: false
     # Restart pods to spread a workload again after Pace has concentrated it on few nodes.
     rebalance: true
   pullFirst:

@@ -189,7 +189,7 @@ func defaultPolicyObject(spec v1alpha1.PacePolicySpec) *unstructured.Unstructure
 	return setup.Object("PacePolicy", "", installation.DefaultPolicyName, fields)
 }
 
-// decideExtras decides whether Pace holds new nodes, makes spare copies of images and pulls first. A new installation does the
+// decideExtras decides whether Pace holds new nodes, may pre-pull and pulls first. A new installation does the
 // last two, and an existing one stays as it is, unless the user says otherwise. Pace finds registries unless the user says no,
 // now or at an earlier install.
 func (o *installOptions) decideExtras(ctx context.Context, c *cluster.Cluster, model *view.Install) error {

@@ -48,7 +48,7 @@ func withValues(t *testing.T, values string) map[string]any {
 
 func TestChartPassesThePolicyOn(t *testing.T) {
 	t.Parallel()
-	all := withValues(t, `{nodeWaves: true, policy: {mode: Enforce, placement: {rebalance: false}, nodes: {size: 3}}}`)
+	all := withValues(t, `{nodeWaves: true, policy: {mode: Enforce, placement: {spareCopies: true, rebalance: false}, nodes: {size: 3}}}`)
 	want := v1alpha1.PacePolicySpec{Mode: v1alpha1.Enforce, Placement: &v1alpha1.Placement{SpareCopies: true}, Nodes: &v1alpha1.Nodes{Hold: true, Size: 3},
 		PullFirst: v1alpha1.InstalledPullFirst()}
 	if diff := cmp.Diff(want, decoded[v1alpha1.PacePolicy](t, all, "PacePolicy default").Spec); diff != "" {

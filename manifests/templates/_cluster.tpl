@@ -47,10 +47,7 @@ an existing one may have been switched by hand. A new installation also takes ba
 {{- define "pace.mode" }}
 {{- $mode := dig "policy" "mode" "" .Values.AsMap }}
 {{- if and (not $mode) .Values.mode }}
-{{- $existing := dict }}
-{{- if lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "pacepolicies.pullpace.dev" }}
-{{- $existing = lookup "pullpace.dev/v1alpha1" "PacePolicy" "" "default" }}
-{{- end }}
+{{- $existing := include "pace.existingPolicy" . | fromJson }}
 {{- if or (not $existing) (and .Release.IsInstall (eq (include "pace.owner" $existing) (include "pace.release" .))) }}
 {{- $mode = .Values.mode }}
 {{- end }}
@@ -65,17 +62,36 @@ value counts. Unlike a plain `helm template`, it passes the kinds that the clust
 */ -}}
 {{- define "pace.pullFirst" }}
 {{- $value := ((.Values.policy | default dict).pullFirst | default dict).rollouts }}
-{{- $existing := dict }}
-{{- if lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "pacepolicies.pullpace.dev" }}
-{{- $existing = lookup "pullpace.dev/v1alpha1" "PacePolicy" "" "default" }}
-{{- end }}
+{{- $existing := include "pace.existingPolicy" . | fromJson }}
 {{- if $value }}
 {{- $value }}
 {{- else if $existing }}
 {{- dig "spec" "pullFirst" "rollouts" "" $existing }}
-{{- else if or (lookup "v1" "Namespace" "" "kube-system") (and .Release.IsInstall (not (.Capabilities.APIVersions.Has "apps/v1/Deployment"))) }}
+{{- else if include "pace.missingMeansNew" . }}
 {{- "Always" }}
 {{- end }}
+{{- end }}
+
+{{- /* Whether placement.spareCopies is on without a value. An upgrade must not turn it off. */ -}}
+{{- define "pace.keepsSpareCopies" }}
+{{- $existing := include "pace.existingPolicy" . | fromJson }}
+{{- if $existing }}
+{{- if dig "spec" "placement" "spareCopies" false $existing }}true{{ end }}
+{{- else if not (include "pace.missingMeansNew" .) }}true{{ end }}
+{{- end }}
+
+{{- /* The PacePolicy "default" as JSON. It is empty if there is none, or if the chart cannot look at the cluster. */ -}}
+{{- define "pace.existingPolicy" }}
+{{- $existing := dict }}
+{{- if lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "pacepolicies.pullpace.dev" }}
+{{- $existing = lookup "pullpace.dev/v1alpha1" "PacePolicy" "" "default" }}
+{{- end }}
+{{- toJson $existing }}
+{{- end }}
+
+{{- /* Whether an object that lookup does not find is really new; see pace.pullFirst. */ -}}
+{{- define "pace.missingMeansNew" }}
+{{- if or (lookup "v1" "Namespace" "" "kube-system") (and .Release.IsInstall (not (.Capabilities.APIVersions.Has "apps/v1/Deployment"))) }}true{{ end }}
 {{- end }}
 
 {{- /*

@@ -10,7 +10,10 @@
 {{- $_ := set $spec "pullFirst" . }}
 {{- end }}
 {{- /* `helm upgrade --reuse-values` does not have the defaults of values.yaml. */}}
-{{- $defaults := dict "placement" (dict "spareCopies" true "rebalance" true) }}
+{{- $defaults := dict "placement" (dict "rebalance" true) }}
+{{- if include "pace.keepsSpareCopies" $ }}
+{{- $_ := set $defaults.placement "spareCopies" true }}
+{{- end }}
 {{- if $.Values.nodeWaves }}
 {{- $_ := set $defaults "nodes" (dict "hold" true) }}
 {{- end }}

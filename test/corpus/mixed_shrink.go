@@ -152,7 +152,7 @@ func shrinkHarmful(ctx context.Context, harmful mixedResult, policy string) (sma
 func (f feature) edits(policy string) (edits []scenario.Edit) {
 	const path = "policies[pace].pace.policy."
 	if !strings.Contains(policy, "placement:") { // a policy that names one field of placement loses the defaults of the others
-		edits = append(edits, scenario.Edit{Path: path + "placement", Value: "{spareCopies: true, rebalance: true}"})
+		edits = append(edits, scenario.Edit{Path: path + "placement", Value: "{rebalance: true}"})
 	}
 	return append(edits, scenario.Edit{Path: path + f.field, Value: f.off})
 }

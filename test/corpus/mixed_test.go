@@ -134,8 +134,9 @@ func TestADayShrinksToWhatItsHarmNeeds(t *testing.T) {
 
 func TestEachFeatureIsTurnedOffAlone(t *testing.T) {
 	t.Parallel()
+	const allOn = "placement: {spareCopies: true, rebalance: true}"
 	for _, f := range features() {
-		s, err := scenario.With([]byte(newMixedDay(3).scenario(100, "")), f.edits("")...)
+		s, err := scenario.With([]byte(newMixedDay(3).scenario(100, allOn)), f.edits(allOn)...)
 		if err != nil {
 			t.Fatalf("%s: %v", f.name, err)
 		}

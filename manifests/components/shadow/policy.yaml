@@ -4,5 +4,5 @@ metadata:
   name: default
 spec:
   mode: Shadow
-  placement: {spareCopies: true, rebalance: true}
+  placement: {rebalance: true}
   pullFirst: {rollouts: Always}

@@ -37,7 +37,7 @@ func TestEveryPolicyFieldReachesItsGroups(t *testing.T) {
 		"Placement.Follow":      {func(s *spec) { s.Placement.Follow = v1alpha1.FollowNever }, placeable},
 		"Placement.MinNodes":    {func(s *spec) { s.Placement.MinNodes = new(int32(7)) }, placeable},
 		"Placement.NewNodes":    {func(s *spec) { s.Placement.NewNodes = v1alpha1.FollowNever }, placeable},
-		"Placement.SpareCopies": {func(s *spec) { s.Placement.SpareCopies = false }, placeable},
+		"Placement.SpareCopies": {func(s *spec) { s.Placement.SpareCopies = true }, placeable},
 		"Placement.Rebalance":   {func(s *spec) { s.Placement.Rebalance = false }, placeable},
 		"Waves.By":              {func(s *spec) { s.Waves.By = "Zone" }, pods},
 		"Waves.Size":            {func(s *spec) { s.Waves.Size = 7 }, pods},

@@ -157,9 +157,8 @@ func (s *PacePolicySpec) PausesDisruption() bool {
 // their DaemonSets pull. In a policy without this field they do not wait.
 func InstalledNodes() *Nodes { return &Nodes{Hold: true} }
 
-// InstalledPlacement returns the setting of a new installation: Pace brings images to spare nodes, and spreads workloads
-// again.
-func InstalledPlacement() *Placement { return &Placement{SpareCopies: true, Rebalance: true} }
+// InstalledPlacement returns the setting of a new installation: Pace spreads workloads again after it has packed them.
+func InstalledPlacement() *Placement { return &Placement{Rebalance: true} }
 
 // InstalledPullFirst returns the setting of a new installation. In a policy without this field, no deletion is held.
 func InstalledPullFirst() *PullFirst { return &PullFirst{Rollouts: PullFirstAlways} }

@@ -88,10 +88,11 @@ type effect struct {
 }
 
 // excused reports whether today's chart may differ from that of a commit in a fact, because the recorded commits
-// disagree about it and only one can be followed. No input sets pullFirst, whose default in a new installation is now Always.
+// disagree about it and only one can be followed. No input sets pullFirst or spareCopies, which have other defaults in a new
+// installation.
 func excused(commit, input, fact string) bool {
 	if !strings.Contains(input, "--is-upgrade") {
-		return strings.HasSuffix(fact, `.spec.pullFirst.rollouts="WhenAtRisk"`)
+		return strings.HasSuffix(fact, `.spec.pullFirst.rollouts="WhenAtRisk"`) || strings.HasSuffix(fact, `.spec.placement.spareCopies="true"`)
 	}
 	switch commit {
 	case "0996a1be": // an upgrade leaves the namespace alone, and Helm keeps it
