@@ -120,12 +120,12 @@ spec:
   policies: [{name: none, unpaced: {}}, {name: pace, pace: {}}]
 `
 
-// The pods of a DaemonSet get no gate, so only the pace of their evictions keeps their successors within the registry's rate.
-func TestRetriedDaemonsAreThrottledNoMoreThanLeftAlone(t *testing.T) {
+// The pods of a DaemonSet get no gate, so nothing would keep their successors within the registry's rate.
+func TestDaemonsOnAnUnstatedRateAreThrottledNoMoreThanLeftAlone(t *testing.T) {
 	t.Parallel()
 	r := run(t, decoded(t, daemonsOnARate), simulate.Options{})
 	alone, pace := r.Policies[0], r.Policies[1]
-	if pace.Evictions == 0 || pace.ThrottledAttempts > alone.ThrottledAttempts {
+	if alone.ThrottledAttempts == 0 || pace.Evictions > 0 || pace.ThrottledAttempts > alone.ThrottledAttempts {
 		t.Errorf("%d pulls are throttled after %d evictions, and %d left alone", pace.ThrottledAttempts, pace.Evictions, alone.ThrottledAttempts)
 	}
 	if *pace.MakespanSeconds > *alone.MakespanSeconds {

@@ -73,6 +73,24 @@ func TestNewNodesPullAboutAsManyImagesAsWithTheRealScheduler(t *testing.T) {
 	}
 }
 
+// The cluster of the case guard-slow-nodes needed 96 pulls. Mixing five services on each node, as in large steps, gives 131.
+func TestSmallStepsKeepThePodsOfAServiceTogether(t *testing.T) {
+	t.Parallel()
+	text := `
+  registries: [{name: own, host: registry.example}]
+  nodePools:
+  - {name: general, nodes: 3, podsPerNode: 15, daemonSets: [agent], autoscaler: {type: ClusterAutoscaler, max: 100, boot: {uniform: {min: 205s, max: 225s}}}}
+  workloads: [{name: web, count: 16, replicas: 2}]
+  timeline:`
+	for step := range 5 {
+		text += fmt.Sprintf("\n  - {at: %ds, scale: {workload: web, replicas: %d}}", 15*step, 4+2*step)
+	}
+	const measured = 96
+	if pulls := model.Run(&decode(t, text).Spec, 0, nil).Pulls; 5*max(pulls-measured, measured-pulls) > measured {
+		t.Errorf("%d pulls, want %d within a fifth", pulls, measured)
+	}
+}
+
 func waitOfAll(o *model.Outcome) (sum time.Duration) {
 	for _, wait := range o.ReadyAfter {
 		sum += wait

@@ -183,7 +183,7 @@ const (
 	maxHitThrottled    = 0.2
 	maxHitPacked       = 0.1  // of the services
 	maxCalmPacked      = 0.01 // of the services
-	maxCalmRestartsPer = 2    // for each calm day
+	maxCalmRestartsPer = 1    // for each calm day
 )
 
 // ordinarySummary has the figures for all ordinary days.

@@ -125,3 +125,15 @@ func TestNodeHoldsDelayNoScaleUpBehindAMirror(t *testing.T) {
 		t.Errorf("%v: %s, want a mirror and no ratio above %v", err, day, maxSurgeRatio)
 	}
 }
+
+// On this day, a scale-up meets a limit on concurrent pulls, which delays pods by seconds.
+func TestABusyRegistryCausesHardlyAnyRestart(t *testing.T) {
+	t.Parallel()
+	day, err := settings{}.ordinaryDay(t.Context(), 692)
+	if err != nil || day.hit || day.throttledAlone == 0 {
+		t.Fatalf("want a calm day with throttled pulls: %s (%v)", day, err)
+	}
+	if day.price.restarts > maxCalmRestartsPer {
+		t.Errorf("%d restarts, want at most %d", day.price.restarts, maxCalmRestartsPer)
+	}
+}

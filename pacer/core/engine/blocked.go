@@ -48,7 +48,7 @@ func usefulEvictions(s *snapshot) map[*pod]EvictionReason {
 			continue
 		}
 		for _, p := range g.bound.matching((*pod).onlyThrottled) {
-			if a := s.named(p.lastFailure().account); a != nil && !isBusy(a.account) && !a.ledger.Exhausted(s.now) {
+			if a := s.named(p.lastFailure().account); a != nil && !isBusy(a.account) && !a.ledger.Exhausted(s.now) && retryIsPaced(s, p) {
 				reasons[p] = EvictToRetryPull
 			}
 		}

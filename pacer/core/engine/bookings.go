@@ -79,7 +79,7 @@ func (b *bookings) bookEviction(now time.Time, e Eviction) {
 	}
 	if e.Reason == EvictToRetryPull && len(p.failures) > 0 {
 		last := p.lastFailure()
-		b.retries.note(now, evictions.Pull{Node: p.node.Name(), Image: last.image}, last.account, b.lastDecision.Accounts)
+		b.retries.note(now, evictions.Pull{Node: p.node.Name(), Image: last.image}, b.lastDecision.Accounts)
 	}
 }
 

@@ -19,11 +19,16 @@ const CopiesLast = 24 * time.Hour
 // units come back sooner, a sixth of the window is enough.
 const QuietFor = 10 * time.Minute
 
-// Copies take at most one of so many parts of a limit. The rest stays for releases: one that needs the whole limit
-// would else wait a window for the last unit.
+// copyPurpose decides how much of a quota copies may take; see [spareAccount.kept].
+type copyPurpose int
+
 const (
-	partsForSpare   core.Units = 10
-	partsForCrowded core.Units = 2
+	// forMinNodes spreads a packed workload that runs on fewer nodes than its policy asks for.
+	forMinNodes copyPurpose = iota
+	// forSoundSpread spreads any other packed workload.
+	forSoundSpread
+	// forNodeLoss is only a precaution.
+	forNodeLoss
 )
 
 // leastToSpare is how much an account must be able to give away at least, or it gives nothing: a release that lacks one of
@@ -35,7 +40,7 @@ type wish struct {
 	copies      Copies // on how many nodes they are
 	least, more int    // on how many more they are of use, and wanted
 	costs       []Cost // for each node
-	parts       core.Units
+	purpose     copyPurpose
 	waiting     int // how many pods would wait without them if a node were lost
 }
 
@@ -57,7 +62,15 @@ func (d *distribution) wishForSpare() wish {
 		return wish{}
 	}
 	costs, nodes := d.elsewhere(have, lost, waiting)
-	return wish{copies: d.copiesOn(have), least: nodes, more: nodes, costs: costs, parts: partsForSpare, waiting: waiting}
+	return wish{copies: d.copiesOn(have), least: nodes, more: nodes, costs: costs, purpose: forNodeLoss, waiting: waiting}
+}
+
+// purposeOfCopies returns why a packed workload needs its images on more nodes.
+func (d *distribution) purposeOfCopies() copyPurpose {
+	if len(d.used) < d.group.Follow.MinNodes {
+		return forMinNodes
+	}
+	return forSoundSpread
 }
 
 func (d *distribution) copiesOn(nodes bitset.Set) Copies {
@@ -111,7 +124,7 @@ func (s spareUnits) priceRollout(snap *snapshot) {
 		}
 		for _, u := range cluster.uses(g) {
 			for _, a := range u.accounts {
-				if spare := s[a.ID]; spare != nil && spare.rollout < spare.free { // a higher sum changes nothing
+				if spare := s[a.ID]; spare != nil && spare.rollout < spare.limit { // a higher sum changes nothing
 					nodes := g.occupiedNodes().Count(cluster.nodes.behind(a.Egress))
 					spare.rollout += core.Units(nodes) * snap.prices.leastPrice(u.image, a)
 				}
@@ -121,9 +134,9 @@ func (s spareUnits) priceRollout(snap *snapshot) {
 }
 
 // hasAny reports whether some account has a unit for a copy. In a shortage, it saves a look at the prices of each workload.
-func (s spareUnits) hasAny(parts core.Units) bool {
+func (s spareUnits) hasAny(purpose copyPurpose) bool {
 	for id := range s {
-		if s.pulls(Cost{id, 1}, parts) > 0 {
+		if s.pulls(Cost{id, 1}, purpose) > 0 {
 			return true
 		}
 	}
@@ -131,11 +144,11 @@ func (s spareUnits) hasAny(parts core.Units) bool {
 }
 
 // mayPay reports whether an account of a group has the units for a copy, or charges none. It saves the search for a node.
-func (s spareUnits) mayPay(snap *snapshot, g *group, parts core.Units) bool {
+func (s spareUnits) mayPay(snap *snapshot, g *group, purpose copyPurpose) bool {
 	return slices.ContainsFunc(snap.cluster.uses(g), func(u use) bool {
 		return slices.ContainsFunc(u.accounts, func(a *account) bool {
 			price := snap.prices.price(u.image, a)
-			return s.pulls(Cost{a.ID, max(price, 1)}, parts) > 0 || (price == 0 && parts == partsForCrowded)
+			return s.pulls(Cost{a.ID, max(price, 1)}, purpose) > 0 || (price == 0 && purpose != forNodeLoss)
 		})
 	})
 }
@@ -146,7 +159,7 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 	for _, w := range wishes {
 		nodes := w.more
 		for _, cost := range w.costs {
-			nodes = min(nodes, s.pulls(cost, w.parts))
+			nodes = min(nodes, s.pulls(cost, w.purpose))
 		}
 		if nodes < max(w.least, 1) || slices.ContainsFunc(copies, func(c Copies) bool { return c.Workload == w.copies.Workload }) {
 			continue
@@ -160,21 +173,35 @@ func (s spareUnits) grant(wishes []wish) (copies []Copies) {
 	return copies
 }
 
-// pulls returns how often one of so many parts of a limit pays a cost. Spare copies are only a precaution, so half of the limit
-// must remain after them and a rollout of all workloads. Otherwise pods might wait for hours for the units that the copies took.
-//
-// Example: 56 of 100 are left, and a pull costs 2. A half pays for 3 pulls, a tenth for none.
-func (s spareUnits) pulls(cost Cost, parts core.Units) int {
+// pulls returns how often an account can spare a cost.
+func (s spareUnits) pulls(cost Cost, purpose copyPurpose) int {
 	a := s[cost.Account]
-	if a != nil && a.limit == 0 && parts == partsForCrowded {
-		return int(a.free / cost.Units)
-	}
-	if a == nil || a.limit/parts < leastToSpare {
+	if a == nil {
 		return 0
 	}
-	kept := a.limit - a.limit/parts
-	if parts == partsForSpare {
-		kept = max(kept, a.limit/2+a.rollout)
+	if a.limit == 0 && purpose != forNodeLoss {
+		return int(a.free / cost.Units)
+	}
+	kept := a.kept(purpose)
+	if a.limit-min(kept, a.allButATenth()) < leastToSpare {
+		return 0
 	}
 	return int((a.free - kept) / cost.Units)
 }
+
+// kept returns how many units copies must leave for the next event, whose pods would otherwise wait for a whole window. A sound spread
+// always gets a tenth of the limit, or a large cluster would never reach it.
+//
+// Example: the limit is 100, and a rollout of all workloads costs 70. The three purposes may take 50, 30 and nothing.
+func (a *spareAccount) kept(purpose copyPurpose) core.Units {
+	half := a.limit - a.limit/2
+	switch purpose {
+	case forMinNodes:
+		return half
+	case forSoundSpread:
+		return max(half, min(a.rollout, a.allButATenth()))
+	}
+	return max(a.allButATenth(), a.limit/2+a.rollout)
+}
+
+func (a *spareAccount) allButATenth() core.Units { return a.limit - a.limit/10 }

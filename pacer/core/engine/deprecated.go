@@ -122,7 +122,7 @@ func (r *Renewals) Choose(d Decision, refused iter.Seq[Refused], price func(core
 	}
 	var out []Refused
 	for _, p := range r.retries.pulls.Choose(d.At, r.retries.freeUnits(d.At, d.Accounts), pods, price) {
-		r.retries.note(d.At, p.Pull, p.Account, d.Accounts)
+		r.retries.note(d.At, p.Pull, d.Accounts)
 		out = append(out, offered[p.ID])
 	}
 	return out

@@ -181,7 +181,9 @@ func planRescues(t *turn, stuck []waitingPod) (rescues []Eviction) {
 			}
 			price := max(packing.Price(to.Pods+1), placement.PriceOfSoundSpread)
 			if gain <= price && price != placement.NeverWorthIt {
-				t.wakeAt(waiting.pod.boundSince().Add(price + time.Second).Time())
+				if due := waiting.pod.boundSince().Add(price + time.Second).Time(); due.After(t.now) { // a discounted wait outlasts it
+					t.wakeAt(due)
+				}
 				t.expireAt(t.now) // each failed attempt changes the gain
 			}
 			return gain > price
@@ -248,7 +250,7 @@ func (x evictionPlanner) retryPulls() {
 			if !p.onlyThrottled() {
 				continue
 			}
-			if last := p.lastFailure(); free[last.account] > 0 && x.obstacleTo(EvictToRetryPull, p) == "" {
+			if last := p.lastFailure(); free[last.account] > 0 && retryIsPaced(&t.snapshot, p) && x.obstacleTo(EvictToRetryPull, p) == "" {
 				throttled = append(throttled, evictions.ThrottledPod{
 					ID:       p.id,
 					Pull:     evictions.Pull{Node: p.node.Name(), Image: last.image},
@@ -268,6 +270,15 @@ func (x evictionPlanner) retryPulls() {
 	for _, p := range x.retries.pulls.Choose(t.now, free, throttled, price) {
 		x.evict(Eviction{Pod: p.ID, Reason: EvictToRetryPull})
 	}
+}
+
+// retryIsPaced reports whether a quota or a gate keeps the successor of a throttled pod from the next 429. Otherwise the kubelet's
+// back-off is the only brake, and an eviction would reset it.
+//
+// Example: a registry serves one pull a second, and does not say so. Of 100 DaemonSet pods that are replaced, 99 are throttled again.
+func retryIsPaced(s *snapshot, p *pod) bool {
+	a := s.named(p.lastFailure().account)
+	return p.group.Get().Owner.Gated || (a != nil && !a.unlimited)
 }
 
 // onlyThrottled reports whether the kubelet backs off from a pod because of 429s alone.

@@ -33,8 +33,8 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 		// A replacement does not wait at its gate. It would be throttled, and then be evicted; see gainOfRescue.
 		wait = max(wait, a.supply.WaitAfter429(t.now))
 	}
-	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) {
-		return wait
+	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) || c.repairsPayEach() {
+		return a.discounted(wait)
 	}
 	if c.awaitsNodes() { // the steps of a scale-up add up while its nodes boot, so that series needs no forecast
 		return max(wait, a.supply.Forecast(asked.Units, false))
@@ -44,12 +44,27 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 	return max(wait, a.supply.Forecast(asked.Units-a.onNewNodes, inSeries))
 }
 
+// discounted returns what an expected wait counts for. On a registry that is only busy, the first minutes are a guess that seldom comes
+// true, so they justify no packing that a restart has to undo.
+func (a *accountState) discounted(wait time.Duration) time.Duration {
+	if wait <= supply.LongestForecast && a.supply.IsOnlyBusy() {
+		return min(wait, placement.PriceOfMissingPod)
+	}
+	return wait
+}
+
 // seldomCharged reports whether an account is not charged for every pull of a candidate's images, as
 // behind a mirror, declared or not. Its reservations then say more than is spent.
 func (t *turn) seldomCharged(c *candidate, a *account) bool {
 	return a.Settings.Mirrored || !slices.ContainsFunc(c.charges, func(charge charge) bool {
 		return charge.account == a && t.snapshot.prices.meanPrice(charge.ask.Image, a) >= 1
 	})
+}
+
+// repairsPayEach reports whether replacements are charged one by one on a node that still pulls, as on CRI-O. They cannot wait for the
+// first pull to end, so gathering them on a new node saves nothing for later.
+func (c *candidate) repairsPayEach() bool {
+	return c.group.Lane == LaneRepair && slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.ask.EachPod })
 }
 
 // repairsBlindly reports whether repairs have to start on a probe result that may be out of date. Whoever has used the quota so far
@@ -152,6 +167,7 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 		if f != nil && f.throttled {
 			wait = max(wait, a.supply.WaitAfter429(f.failedAt.Time()))
 		}
+		wait = a.discounted(wait)
 	}
 	return wait
 }

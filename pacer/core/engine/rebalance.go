@@ -68,13 +68,13 @@ func (r *rebalancer) run(listAll bool) (copies []Copies, crowded []Crowded) {
 	d := newDistribution(s)
 	r.distribution = d
 	spare := spareUnitsOf(s)
-	maySpare := spare.hasAny(partsForSpare)
+	maySpare := spare.hasAny(forNodeLoss)
 	unsettled := false
 	for g := range s.cluster.reschedulingGroups() {
 		if g.Follow == nil {
 			continue
 		}
-		if maySpare && g.Follow.Spare && !pulledLately(s, g) && spare.mayPay(s, g, partsForSpare) {
+		if maySpare && g.Follow.Spare && !pulledLately(s, g) && spare.mayPay(s, g, forNodeLoss) {
 			d.count(g)
 			r.wishes = append(r.wishes, d.wishForSpare())
 		}
@@ -83,7 +83,7 @@ func (r *rebalancer) run(listAll bool) (copies []Copies, crowded []Crowded) {
 			continue
 		}
 		d.count(g)
-		mayCopy := mayAct && d.fullest > 1 && spare.mayPay(s, g, partsForCrowded)
+		mayCopy := mayAct && d.fullest > 1 && spare.mayPay(s, g, d.purposeOfCopies())
 		if d.fullest <= 1 || (!listAll && unsettled && !mayCopy && !d.hasEmptierCopy()) {
 			continue
 		}
@@ -159,7 +159,7 @@ func (r *rebalancer) unpack(mayMove, mayCopy bool) (Crowded, bool) {
 			}
 		}
 		costs := addCosts(nil, r.snapshot.prices.newPulls(g, x.node(cold)))
-		r.wishes = append(r.wishes, wish{copies: d.copiesOn(d.nodesWithImages(true)), least: 1, more: more, costs: costs, parts: partsForCrowded})
+		r.wishes = append(r.wishes, wish{copies: d.copiesOn(d.nodesWithImages(true)), least: 1, more: more, costs: costs, purpose: d.purposeOfCopies()})
 	}
 	return c, true
 }

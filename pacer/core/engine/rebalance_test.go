@@ -451,3 +451,23 @@ func TestSpareCopiesWaitAfterAStart(t *testing.T) {
 		t.Errorf("copies after two minutes: %+v, want the image on two nodes", copies)
 	}
 }
+
+func TestCopiesLeaveTheQuotaOfTheNextRollout(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		limit, rollout                  core.Units
+		minNodes, soundSpread, nodeLoss int
+	}{
+		{limit: 100, rollout: 20, minNodes: 50, soundSpread: 50, nodeLoss: 10},
+		{limit: 100, rollout: 70, minNodes: 50, soundSpread: 30},
+		{limit: 100, rollout: 400, minNodes: 50, soundSpread: 10},
+		{limit: 10, rollout: 8, minNodes: 5}, // the other two pulls are too few to spare
+	} {
+		spare := spareUnits{hub: {free: tc.limit, limit: tc.limit, rollout: tc.rollout}}
+		for purpose, want := range map[copyPurpose]int{forMinNodes: tc.minNodes, forSoundSpread: tc.soundSpread, forNodeLoss: tc.nodeLoss} {
+			if got := max(0, spare.pulls(Cost{Account: hub, Units: 1}, purpose)); got != want {
+				t.Errorf("limit %d, rollout %d: purpose %d gets %d pulls, want %d", tc.limit, tc.rollout, purpose, got, want)
+			}
+		}
+	}
+}

@@ -13,7 +13,6 @@ import (
 type retries struct {
 	pulls         evictions.Retries
 	spentReadings map[core.AccountID]time.Time // when each probe was sent whose result was used already
-	trials        map[core.AccountID]evictions.Trials
 }
 
 // freeUnits returns the free units of accounts with a new probe result, less what held pods may take of them now. Held
@@ -27,10 +26,7 @@ func (r *retries) freeUnits(now time.Time, accounts []View) map[core.AccountID]c
 			taken = min(a.Demand, a.Available[core.ClassRollout])
 		}
 		switch {
-		case a.Breaker.State == feedback.Paused, a.Paused:
-		case a.isMeasured():
-			units = core.Units(r.trials[a.Account].Allowed(now, *a.Learned, a.InFlight, a.Breaker.State))
-		case a.Breaker.State != feedback.OK:
+		case a.Breaker.State != feedback.OK, a.Paused:
 		case a.Unlimited:
 			units = math.MaxInt64
 		case a.SentAt.IsZero(): // the limit is declared
@@ -45,21 +41,12 @@ func (r *retries) freeUnits(now time.Time, accounts []View) map[core.AccountID]c
 	return free
 }
 
-// isMeasured reports whether only a measured limit tells how many pulls the registry serves.
-func (v *View) isMeasured() bool { return v.Unlimited && v.Learned != nil && v.Learned.InFlight > 0 }
-
 // note takes in that a pod is replaced for a pull. That uses up the probe results of the accounts.
-func (r *retries) note(now time.Time, pull evictions.Pull, account core.AccountID, accounts []View) {
+func (r *retries) note(now time.Time, pull evictions.Pull, accounts []View) {
 	r.spentReadings = make(map[core.AccountID]time.Time, len(accounts))
-	trials := map[core.AccountID]evictions.Trials{} // built anew, so that accounts which are gone leave nothing
 	for i := range accounts {
 		a := &accounts[i]
 		r.spentReadings[a.Account] = a.SentAt
-		trials[a.Account] = r.trials[a.Account]
-		if a.Account == account {
-			trials[account] = trials[account].After(now, a.Breaker.State)
-		}
 	}
-	r.trials = trials
 	r.pulls.Note(now, pull)
 }
