@@ -6,7 +6,9 @@
 //	go run ./test/corpus -surges 1-60 [-shape NAME] [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -mixed 1-600 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -outages 1-100 [-drains] [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
+//	go run ./test/corpus -nodes 1-30 [-keep DIR]
 //	go run ./test/corpus -odd 1-900 [-worst 10] [-keep DIR] [-v]
+//	go run ./test/corpus -figures
 //
 // It prints the days with the worst ratio, and key=value figures for all. The ratio is how long the last pod took until
 // it was ready, with Pace divided by without: 0.5 means twice as fast. If a promise is broken, it says which, and the
@@ -28,9 +30,13 @@
 // With -outages, DaemonSets, StatefulSets and Recreate Deployments get new images while the quota is short, the registry is down, the
 // images are large, or nothing is wrong. These days measure how long running services are missing, and not how long new pods wait.
 //
+// With -nodes, many nodes join or are replaced, and their DaemonSets cause most pulls.
+//
 // With -odd the days are unusual: slow starts, hourly Jobs, DaemonSets that are replaced, nodes that come and go,
 // faults, others who use up the whole limit. It lists the days on which pods are ready later than without Pace, by the
 // last pod and by the mean of all.
+//
+// With -figures it measures the simulated tables of README.md and docs/benchmarks.md, and writes them into these pages.
 package main
 
 import (
@@ -64,6 +70,7 @@ type settings struct {
 	mixedDays    string
 	outageDays   string
 	oddDays      string
+	nodeDays     string
 	worst        uint
 	budget       string
 	policy       string
@@ -71,6 +78,7 @@ type settings struct {
 	keep         string
 	mirror       bool
 	verbose      bool
+	figures      bool
 }
 
 func main() {
@@ -84,6 +92,7 @@ func main() {
 	flag.StringVar(&s.mixedDays, "mixed", "", "search mixed days for harm instead, by their `seeds`, as 1-600")
 	flag.StringVar(&s.outageDays, "outages", "", "take rollouts that delete pods first instead, by their `seeds`, as 1-100")
 	flag.StringVar(&s.oddDays, "odd", "", "take unusual days instead, by their `seeds`, as 1-900")
+	flag.StringVar(&s.nodeDays, "nodes", "", "take days of new nodes with DaemonSets instead, by their `seeds`, as 1-30")
 	flag.UintVar(&s.worst, "worst", 10, "how many of the worst days to print")
 	flag.StringVar(&s.budget, "budget", "", "`fields` of the paced side's PullBudget, as 'reserve: {percent: 10}'")
 	flag.BoolVar(&s.drains, "drains", false, "with -outages, replace all nodes instead of changing images")
@@ -92,6 +101,7 @@ func main() {
 	flag.StringVar(&s.keep, "keep", "", "`folder` that keeps the days, as scenarios for kubectl pace simulate")
 	flag.BoolVar(&s.mirror, "mirror", false, "with -ordinary or -surges, try a pull-through cache with the running images in place of Pace")
 	flag.BoolVar(&s.verbose, "v", false, "print each day when it is done, and how long it took")
+	flag.BoolVar(&s.figures, "figures", false, "measure the tables of the manual instead, and write them into its pages")
 	flag.Parse()
 	if err := run(ctx, s); err != nil {
 		fmt.Fprintln(os.Stderr, "corpus:", err)
@@ -128,6 +138,9 @@ func parseSeeds(text string) ([]int, error) {
 
 // checkFlags refuses a flag that the chosen kind of day would ignore.
 func (s settings) checkFlags() error {
+	if s.figures && s != (settings{figures: true, days: s.days, worst: s.worst}) {
+		return errors.New("-figures takes no other flag")
+	}
 	if s.policy != "" && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays == "" {
 		return errors.New("-policy needs -ordinary, -surges, -mixed or -outages")
 	}
@@ -137,7 +150,7 @@ func (s settings) checkFlags() error {
 	if s.mirror && (s.policy != "" || s.ordinaryDays+s.surgeDays == "") {
 		return errors.New("-mirror needs -ordinary or -surges, and takes no -policy")
 	}
-	if (s.budget != "" || s.peers != "") && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays+s.oddDays != "" {
+	if (s.budget != "" || s.peers != "") && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays+s.oddDays+s.nodeDays != "" {
 		return errors.New("-budget and -peers apply only to -days")
 	}
 	return nil
@@ -147,7 +160,10 @@ func run(ctx context.Context, s settings) error {
 	if err := s.checkFlags(); err != nil {
 		return err
 	}
-	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.mixedDays, s.outageDays, s.oddDays, s.days))
+	if s.figures {
+		return writeFigures(ctx, "README.md", "docs/benchmarks.md")
+	}
+	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.mixedDays, s.outageDays, s.nodeDays, s.oddDays, s.days))
 	if err != nil {
 		return fmt.Errorf("reading which days: %w", err)
 	}
@@ -167,6 +183,9 @@ func run(ctx context.Context, s settings) error {
 	}
 	if s.outageDays != "" {
 		return s.runOutages(ctx, seeds)
+	}
+	if s.nodeDays != "" {
+		return s.runNodes(ctx, seeds)
 	}
 	days, failed := s.compare(ctx, seeds)
 	if ctx.Err() != nil {
@@ -257,6 +276,19 @@ func simulateAll[Day fmt.Stringer](ctx context.Context, seeds []int, verbose boo
 		}
 	}
 	return days, failed
+}
+
+// simulateEach is simulateAll for callers that need every day.
+func simulateEach[Day fmt.Stringer](ctx context.Context, seeds []int, simulateDay func(context.Context, int) (Day, error)) ([]Day, error) {
+	days, failed := simulateAll(ctx, seeds, false, simulateDay)
+	return days, errorIfIncomplete(ctx, failed)
+}
+
+func errorIfIncomplete(ctx context.Context, failed int) error {
+	if ctx.Err() == nil && failed > 0 {
+		return fmt.Errorf("%d days could not be simulated", failed)
+	}
+	return context.Cause(ctx)
 }
 
 // keepScenario writes the scenario of a day to a file if -keep is set.

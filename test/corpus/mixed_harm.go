@@ -26,6 +26,8 @@ type outcome struct {
 	longestWait float64
 	throttled   int64 // the kubelets' attempts, each of which gets several 429s
 	evictions   int64
+	pulls       int64
+	restarts    int64
 }
 
 func outcomeOf(p report.Policy) outcome {
@@ -43,6 +45,8 @@ func outcomeOf(p report.Policy) outcome {
 		longestWait: wait(p.PodReadySeconds.Max),
 		throttled:   p.ThrottledAttempts,
 		evictions:   p.Evictions,
+		pulls:       p.Pulls,
+		restarts:    p.Restarts,
 	}
 }
 

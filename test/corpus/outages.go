@@ -208,14 +208,20 @@ func (d outageDay) compare(ctx context.Context, text string, draw int) (outageRe
 	}, nil
 }
 
-func (s settings) runOutages(ctx context.Context, seeds []int) error {
-	days, failed := simulateAll(ctx, seeds, s.verbose, s.outageDay)
+// playOutages simulates days, and the calm ones again with broken releases.
+func (s settings) playOutages(ctx context.Context, seeds []int) (days []outageResult, failed int) {
+	days, failed = simulateAll(ctx, seeds, s.verbose, s.outageDay)
 	calm := slices.DeleteFunc(slices.Clone(seeds), func(seed int) bool { return s.drains || newOutageDay(seed, false).hardship != noHardship })
 	for _, h := range []hardship{missingImages, deniedPulls} {
 		moreDays, moreFailed := simulateAll(ctx, calm, s.verbose, s.brokenReleases(h))
 		days = append(days, moreDays...)
 		failed += moreFailed
 	}
+	return days, failed
+}
+
+func (s settings) runOutages(ctx context.Context, seeds []int) error {
+	days, failed := s.playOutages(ctx, seeds)
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}

@@ -1,0 +1,179 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// writeFigures measures the tables of the manual, and writes them into its pages. docs/benchmarks.md names the same seeds.
+func writeFigures(ctx context.Context, pages ...string) error {
+	f := figures{}
+	for _, measure := range []func(context.Context) error{f.addOrdinary, f.addSurges, f.addOutages, f.addSettings, f.addMixed} {
+		if err := measure(ctx); err != nil {
+			return err
+		}
+	}
+	var errs []error
+	for _, page := range pages {
+		errs = append(errs, f.writeInto(page))
+	}
+	return errors.Join(errs...)
+}
+
+func seedRange(first, last int) (seeds []int) {
+	for seed := first; seed <= last; seed++ {
+		seeds = append(seeds, seed)
+	}
+	return seeds
+}
+
+func only[Day any](days []Day, keeps func(Day) bool) []Day {
+	return slices.DeleteFunc(slices.Clone(days), func(day Day) bool { return !keeps(day) })
+}
+
+// remedies is the same days with Pace, and with a mirror in its place.
+type remedies struct {
+	paced    []ordinaryResult
+	mirrored []ordinaryResult
+}
+
+func (s settings) playRemedies(ctx context.Context, seeds []int, play func(settings, context.Context, int) (ordinaryResult, error)) (r remedies, err error) {
+	playDay := func(ctx context.Context, seed int) (ordinaryResult, error) { return play(s, ctx, seed) }
+	if r.paced, err = simulateEach(ctx, seeds, playDay); err != nil {
+		return r, err
+	}
+	s.mirror = true
+	r.mirrored, err = simulateEach(ctx, seeds, playDay)
+	return r, err
+}
+
+func (r remedies) row(label string, counts func(ordinaryResult) bool) []string {
+	paced := totalsOf(only(r.paced, counts))
+	mirrored := totalsOf(only(r.mirrored, counts))
+	return []string{label, countCell(paced.days), ratioCell(mirrored.mean), ratioCell(paced.mean),
+		countCell(paced.price.services), countCell(paced.price.packed), countCell(paced.price.restarts)}
+}
+
+func delayedBy(t trouble) func(ordinaryResult) bool {
+	return func(day ordinaryResult) bool { return day.hit && day.trouble == t }
+}
+
+func (f figures) addOrdinary(ctx context.Context) error {
+	days, err := settings{}.playRemedies(ctx, seedRange(601, 792), settings.ordinaryDay)
+	if err != nil {
+		return err
+	}
+	isDelayed := func(day ordinaryResult) bool { return day.hit }
+	isCalm := func(day ordinaryResult) bool { return !day.hit }
+	f.addRow("ordinary", days.row("has a quota, like Docker Hub", delayedBy(quotaTrouble))...)
+	f.addRow("ordinary", days.row("limits pulls per minute", delayedBy(minuteTrouble))...)
+	f.addRow("ordinary", days.row("limits concurrent pulls", delayedBy(crowdTrouble))...)
+	f.addRow("ordinary", days.row("is down for 45 minutes", delayedBy(downTrouble))...)
+	f.addRow("ordinary", days.row("has little bandwidth", delayedBy(narrowTrouble))...)
+	f.addRow("ordinary", days.row("**all of these**", isDelayed)...)
+	f.addRow("ordinary", days.row("**days without such a delay**", isCalm)...)
+
+	f.addRow("headline", days.row("any registry trouble delays pods", isDelayed)...)
+	f.addRow("headline", days.row("that trouble is a quota like Docker Hub's", delayedBy(quotaTrouble))...)
+	f.addRow("headline", days.row("the registry delays pods little or not at all", isCalm)...)
+
+	all := totalsOf(days.paced)
+	f.addRow("ordinary-totals", ratioCell(all.throttled), ratioCell(summarizeOrdinary(days.paced, 0).worst), countCell(all.price.outages), countCell(all.price.saved))
+	return nil
+}
+
+func (f figures) addSurges(ctx context.Context) error {
+	seeds := seedRange(121, 180)
+	days, err := settings{}.playRemedies(ctx, seeds, settings.surgeDay)
+	if err != nil {
+		return err
+	}
+	onAQuota := only(seeds, func(seed int) bool { return surgeTrouble(seed) == quotaTrouble })
+	inZones, err := settings{shape: string(strictZones)}.playRemedies(ctx, onAQuota, settings.surgeDay)
+	if err != nil {
+		return err
+	}
+	f.addRow("surges", days.row("has a quota, like Docker Hub", delayedBy(quotaTrouble))...)
+	f.addRow("surges", inZones.row("the same, with `DoNotSchedule` over three zones", delayedBy(quotaTrouble))...)
+	f.addRow("surges", days.row("limits pulls per minute", delayedBy(minuteTrouble))...)
+	f.addRow("surges", days.row("has a quota that covers the scale-up", delayedBy(ampleQuota))...)
+	f.addRow("surges", days.row("is behind a mirror already", delayedBy(mirroredQuota))...)
+	f.addRow("headline", days.row("an autoscaler multiplies the nodes on such a quota", delayedBy(quotaTrouble))...)
+	return nil
+}
+
+func (f figures) addOutages(ctx context.Context) error {
+	labels := map[hardship]string{
+		shortQuota:    "a quota of 0.3 to 0.9 times their pulls",
+		registryDown:  "a registry that is down for 45 minutes",
+		missingImages: "images that are missing for 30 minutes",
+		deniedPulls:   "pulls that are denied for 30 minutes",
+		largeImages:   "images of 1 to 4 GB",
+		noHardship:    "no trouble",
+	}
+	addTable := func(table string, s settings, seeds []int) error {
+		days, failed := s.playOutages(ctx, seeds)
+		for _, sum := range sumOutages(days) {
+			f.addRow(table, labels[sum.hardship], countCell(sum.days), ratioCell(share(sum.paced.down, sum.alone.down)),
+				ratioCell(share(sum.paced.done, sum.alone.done)), countCell(sum.alone.outages), countCell(sum.paced.outages))
+		}
+		return errorIfIncomplete(ctx, failed)
+	}
+	return errors.Join(
+		addTable("outages", settings{}, seedRange(301, 400)),
+		addTable("drains", settings{drains: true, policy: "pullFirst: {drains: Always, maxDrainHold: 24h}"}, seedRange(1, 60)),
+	)
+}
+
+func (f figures) addSettings(ctx context.Context) error {
+	for _, variant := range []struct{ label, placement string }{
+		{label: "the defaults", placement: "rebalance: true"},
+		{label: "`spareCopies: true`", placement: "rebalance: true, spareCopies: true"},
+		{label: "`rebalance: false`", placement: "rebalance: false"},
+		{label: "`newNodes: Never`", placement: "rebalance: true, newNodes: Never"},
+		{label: "`follow: Never`", placement: "rebalance: true, follow: Never"},
+	} {
+		days, err := simulateEach(ctx, seedRange(1, 300), settings{policy: "placement: {" + variant.placement + "}"}.mixedDay)
+		if err != nil {
+			return err
+		}
+		f.addRow("settings", mixedRow(variant.label, only(days, func(day mixedResult) bool { return !day.skipped }))...)
+	}
+	return nil
+}
+
+func (f figures) addMixed(ctx context.Context) error {
+	days, err := simulateEach(ctx, seedRange(20001, 21300), settings{}.mixedDay)
+	if err != nil {
+		return err
+	}
+	for _, s := range supplies {
+		f.addRow("mixed", mixedRow(fmt.Sprintf("%g to %g", s.from, s.to), only(days, func(day mixedResult) bool { return day.supply == s }))...)
+	}
+	for _, day := range only(days, func(day mixedResult) bool { return len(day.harms) > 0 }) {
+		fmt.Println("harmful:", day)
+	}
+	return nil
+}
+
+func mixedRow(label string, days []mixedResult) []string {
+	sums := func(figure func(outcome) int64) (paced, alone float64) {
+		for _, day := range days {
+			paced += float64(figure(day.paced))
+			alone += float64(figure(day.alone))
+		}
+		return paced, alone
+	}
+	restartsPaced, restartsAlone := sums(func(o outcome) int64 { return o.restarts })
+	return []string{
+		label,
+		countCell(len(days)),
+		ratioCell(geometric(days, mixedResult.meanRatio)),
+		ratioCell(share(sums(func(o outcome) int64 { return o.pulls }))),
+		ratioCell(share(sums(func(o outcome) int64 { return o.throttled }))),
+		countCell(int(restartsPaced - restartsAlone)),
+		countCell(len(seedsWith(days, laterHarm, refusedHarm, meddlingHarm))),
+	}
+}
