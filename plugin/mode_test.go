@@ -127,6 +127,7 @@ func TestModeRejectsWhatItCannotDo(t *testing.T) {
 
 func TestModeEnforceListsWhatChangesInThisCluster(t *testing.T) {
 	t.Parallel()
+	makesCopies := func(p *v1alpha1.PacePolicy) { p.Spec.Placement.SpareCopies = true }
 	holdsNodes := func(p *v1alpha1.PacePolicy) { p.Spec.Nodes = v1alpha1.InstalledNodes() }
 	for name, tc := range map[string]struct {
 		objects []client.Object
@@ -134,7 +135,11 @@ func TestModeEnforceListsWhatChangesInThisCluster(t *testing.T) {
 	}{
 		"the defaults": {
 			objects: []client.Object{policyIn("default", v1alpha1.Shadow), bound(manifests.Evictions), bound(manifests.PrePulls), budget(5)},
-			says:    []string{"namespaces   shop\n", "docker.io", "up to 1d", "running pods are restarted", "as spare copies", "nodes        none is changed"},
+			says:    []string{"namespaces   shop\n", "docker.io", "up to 1d", "running pods are restarted", "more nodes, before rebalancing", "nodes        none is changed"},
+		},
+		"with spare copies": {
+			objects: []client.Object{policyIn("default", v1alpha1.Shadow, makesCopies), bound(manifests.PrePulls)},
+			says:    []string{"as spare copies"},
 		},
 		"without permissions": {
 			objects: []client.Object{policyIn("default", v1alpha1.Shadow, holdsNodes)},

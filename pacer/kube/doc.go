@@ -11,7 +11,7 @@
 // whether they would wait. The controller answers dry runs with it, and the plugin uses it if no
 // controller answers.
 //
-// The files use each other without cycles: docs/architecture.md has the layers. The package talks
+// The files use each other without cycles: docs/contributing/architecture.md has the layers. The package talks
 // to no API server, apart from [ReadAdditions], [ReadAutoscalerStatus] and [Watch], and never
 // decides when a pod is released.
 package kube

@@ -126,14 +126,17 @@ func TestNodeHoldsDelayNoScaleUpBehindAMirror(t *testing.T) {
 	}
 }
 
-// On this day, a scale-up meets a limit on concurrent pulls, which delays pods by seconds.
-func TestABusyRegistryCausesHardlyAnyRestart(t *testing.T) {
+// On these days, a limit on concurrent pulls delays pods by seconds. If Pace packs for that, it restarts 48 pods after the rescues of
+// day 692, and 21 after the preferences of day 9148.
+func TestABusyRegistryCausesFewRestarts(t *testing.T) {
 	t.Parallel()
-	day, err := settings{}.ordinaryDay(t.Context(), 692)
-	if err != nil || day.hit || day.throttledAlone == 0 {
-		t.Fatalf("want a calm day with throttled pulls: %s (%v)", day, err)
-	}
-	if day.price.restarts > maxCalmRestartsPer {
-		t.Errorf("%d restarts, want at most %d", day.price.restarts, maxCalmRestartsPer)
+	for seed, ifPacked := range map[int]int64{692: 48, 9148: 21} {
+		day, err := settings{}.ordinaryDay(t.Context(), seed)
+		if err != nil || day.hit || day.throttledAlone == 0 {
+			t.Fatalf("want a calm day with throttled pulls: %s (%v)", day, err)
+		}
+		if day.price.restarts > ifPacked/2 {
+			t.Errorf("day %d has %d restarts, want at most half of %d", seed, day.price.restarts, ifPacked)
+		}
 	}
 }

@@ -85,6 +85,8 @@ type spareAccount struct {
 	limit core.Units // 0: the registry reports none
 	// rollout is what new images for all running pods would cost, on as many nodes as now.
 	rollout core.Units
+	// refillsSoon says that what copies take is back within [QuietFor].
+	refillsSoon bool
 }
 
 // copiesWithoutLimit is how many units one look spends on a registry that reports no limit. Workloads are concentrated there
@@ -104,9 +106,14 @@ func spareUnitsOf(s *snapshot) spareUnits {
 			}
 			continue
 		}
-		quiet := s.now.Sub(a.ledger.GrantedAt()) >= min(QuietFor, cmp.Or(a.ledger.Window()/6, QuietFor))
+		window := a.ledger.Window()
+		quiet := s.now.Sub(a.ledger.GrantedAt()) >= min(QuietFor, cmp.Or(window/6, QuietFor))
 		if quiet && a.ledger.Usable(s.now) {
-			spare[a.ID] = &spareAccount{free: a.ledger.AvailableAfterWait(s.now, core.ClassCI), limit: a.ledger.Limit()}
+			spare[a.ID] = &spareAccount{
+				free:        a.ledger.AvailableAfterWait(s.now, core.ClassCI),
+				limit:       a.ledger.Limit(),
+				refillsSoon: window > 0 && window <= QuietFor,
+			}
 		}
 	}
 	if len(spare) > 0 {
@@ -195,13 +202,13 @@ func (s spareUnits) pulls(cost Cost, purpose copyPurpose) int {
 // Example: the limit is 100, and a rollout of all workloads costs 70. The three purposes may take 50, 30 and nothing.
 func (a *spareAccount) kept(purpose copyPurpose) core.Units {
 	half := a.limit - a.limit/2
-	switch purpose {
-	case forMinNodes:
+	switch {
+	case purpose == forNodeLoss:
+		return max(a.allButATenth(), a.limit/2+a.rollout)
+	case purpose == forMinNodes, a.refillsSoon:
 		return half
-	case forSoundSpread:
-		return max(half, min(a.rollout, a.allButATenth()))
 	}
-	return max(a.allButATenth(), a.limit/2+a.rollout)
+	return max(half, min(a.rollout, a.allButATenth()))
 }
 
 func (a *spareAccount) allButATenth() core.Units { return a.limit - a.limit/10 }

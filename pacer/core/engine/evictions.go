@@ -181,7 +181,7 @@ func planRescues(t *turn, stuck []waitingPod) (rescues []Eviction) {
 			}
 			price := max(packing.Price(to.Pods+1), placement.PriceOfSoundSpread)
 			if gain <= price && price != placement.NeverWorthIt {
-				if due := waiting.pod.boundSince().Add(price + time.Second).Time(); due.After(t.now) { // a discounted wait outlasts it
+				if due := waiting.pod.boundSince().Add(price + time.Second).Time(); due.After(t.now) { // on a busy registry, pods wait beyond it
 					t.wakeAt(due)
 				}
 				t.expireAt(t.now) // each failed attempt changes the gain

@@ -34,7 +34,7 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 		wait = max(wait, a.supply.WaitAfter429(t.now))
 	}
 	if a.supply.State != supply.Limited || wait >= supply.LongestForecast || t.seldomCharged(c, a.account) || c.repairsPayEach() {
-		return a.discounted(wait)
+		return wait
 	}
 	if c.awaitsNodes() { // the steps of a scale-up add up while its nodes boot, so that series needs no forecast
 		return max(wait, a.supply.Forecast(asked.Units, false))
@@ -42,15 +42,6 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 	// Pods without room are priced as if each got a node to itself, which is many times what they will cost.
 	inSeries := t.snapshot.continuesSeries(a, c.group.revision) || t.repairsBlindly(c, a)
 	return max(wait, a.supply.Forecast(asked.Units-a.onNewNodes, inSeries))
-}
-
-// discounted returns what an expected wait counts for. On a registry that is only busy, the first minutes are a guess that seldom comes
-// true, so they justify no packing that a restart has to undo.
-func (a *accountState) discounted(wait time.Duration) time.Duration {
-	if wait <= supply.LongestForecast && a.supply.IsOnlyBusy() {
-		return min(wait, placement.PriceOfMissingPod)
-	}
-	return wait
 }
 
 // seldomCharged reports whether an account is not charged for every pull of a candidate's images, as
@@ -167,7 +158,10 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 		if f != nil && f.throttled {
 			wait = max(wait, a.supply.WaitAfter429(f.failedAt.Time()))
 		}
-		wait = a.discounted(wait)
+		if wait <= supply.LongestForecast && a.supply.IsOnlyBusy() {
+			// The first minutes are a guess that seldom comes true there, so they justify no packing that a restart has to undo.
+			wait = min(wait, placement.PriceOfMissingPod)
+		}
 	}
 	return wait
 }

@@ -267,7 +267,9 @@ func (p *placer) preferWarm() {
 				r.Nodes = []core.NodeID{r.Node}
 			case r.Node != "":
 				r.Nodes = c.targets.preferredNodes()
-			case c.gainIfSpread > 0:
+			case c.gainIfSpread > 0 && (c.group.Whole || !p.turn.cluster.canPlace(c.group)):
+				// Other pods get such nodes from a plan, or not at all. Releases in quick succession may prefer the same node, and
+				// would be packed without paying the price.
 				if warm := p.unusedWarmNodes(c.group); len(warm) >= r.Count {
 					r.Nodes = warm
 				}
@@ -276,7 +278,7 @@ func (p *placer) preferWarm() {
 	}
 }
 
-// unusedWarmNodes lists nodes that have all images of a group and no pod of it. They save units without concentrating it.
+// unusedWarmNodes lists nodes that have all images of a group and no pod of it.
 func (p *placer) unusedWarmNodes(g *group) []core.NodeID {
 	var out []core.NodeID
 	s := &p.turn.snapshot
