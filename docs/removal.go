@@ -1,17 +1,10 @@
-// Package docs embeds the page that people need if Pace itself no longer works. The plugin prints it.
+// Package docs embeds the script that people need if Pace itself no longer works. The plugin prints it.
 package docs
 
-import (
-	_ "embed"
-	"strings"
-)
+import _ "embed"
 
-//go:embed removal.md
+//go:embed removal.sh
 var removal string
 
-// Removal returns the commands of docs/removal.md: bash with nothing but kubectl.
-func Removal() string {
-	_, text, _ := strings.Cut(removal, "```bash\n")
-	text, _, _ = strings.Cut(text, "```")
-	return text
-}
+// Removal returns the script of docs/removal.md: bash with nothing but kubectl.
+func Removal() string { return removal }

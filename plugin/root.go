@@ -71,7 +71,7 @@ func rootCommand(s *cli.Session) *cobra.Command {
 			"# Find out whether the pulls hold if 40 nodes grow to 200; this needs no cluster",
 			"plan -f manifests/ --nodes 40 --grow-to 200",
 			"# Install Pace in Shadow mode, in which it holds no pods",
-			"install",
+			"install --push registry.example.com/pace",
 			"# Show which pods are held, and why",
 			"status",
 		),

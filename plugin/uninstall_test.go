@@ -102,19 +102,19 @@ func TestUninstallTakesWhatWasAdded(t *testing.T) {
 }
 
 // --print prints the page of the docs, and asks no cluster.
-func TestUninstallPrintsThePageOfTheDocs(t *testing.T) {
+func TestUninstallPrintsTheScriptOfTheDocs(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, interceptor.Funcs{})
 	h.env.Connect = func(*genericclioptions.ConfigFlags, cluster.Options) (*cluster.Cluster, error) {
 		return nil, errText("no cluster")
 	}
 	h.expect(h.run("uninstall", "--print"), ExitOK)
-	page, err := os.ReadFile("../docs/removal.md")
+	script, err := os.ReadFile("../docs/removal.sh")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := h.out.String(); len(text) == 0 || !strings.Contains(string(page), "```bash\n"+text+"```\n") {
-		t.Errorf("docs/removal.md does not have what is printed:\n%s", text)
+	if text := h.out.String(); len(text) == 0 || text != string(script) {
+		t.Errorf("docs/removal.sh does not have what is printed:\n%s", text)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/pullpace/pace/simulate/model"
 )
 
-// This file adds a kind of limit as docs/architecture.md describes it, and changes nothing else.
+// This file adds a kind of limit as docs/contributing/architecture.md describes it, and changes nothing else.
 
 // atMost allows that many pulls in flight on each account.
 type atMost int

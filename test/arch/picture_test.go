@@ -13,9 +13,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var update = flag.Bool("update", false, "draw the picture in docs/architecture.md anew")
+var update = flag.Bool("update", false, "draw the picture in docs/contributing/architecture.md anew")
 
-const architecturePage = "../../docs/architecture.md"
+const architecturePage = "../../docs/contributing/architecture.md"
 
 // boxName returns the box of a package in the picture. Empty: it has none.
 func boxName(folder string) string {
@@ -68,7 +68,7 @@ func picture(packages []goPackage) string {
 	return b.String()
 }
 
-// The last picture in docs/architecture.md is drawn from the code.
+// The last picture in docs/contributing/architecture.md is drawn from the code.
 func TestThePictureShowsTheImports(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile(architecturePage)

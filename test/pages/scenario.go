@@ -40,8 +40,8 @@ To learn how to write a scenario, see [the guide](../simulate.md).
 - ` + "`policies[].pace.policy`" + ` is the spec of a PacePolicy, and ` + "`policies[].pace.budgets`" + ` maps registry names to PullBudget specs. These specs
   are validated [as in a cluster](api.md), except that a PullBudget's ` + "`registry`" + ` is optional.
 - As in a new installation, Pace taints new nodes only if a policy sets ` + "`nodes: {hold: true}`" + `.
-- If a policy omits ` + "`placement`" + `, Pace pre-pulls each workload's images onto spare nodes, as in a new installation. To turn
-  these pre-pulls off, set ` + "`placement: {}`" + `.
+- If a policy omits ` + "`placement`" + `, Pace rebalances and makes no spare copies, as in a new installation. To turn rebalancing off,
+  set ` + "`placement: {}`" + `.
 
 ## metadata
 
