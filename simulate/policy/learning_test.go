@@ -201,3 +201,21 @@ func TestAKnownRateIsNotLearnedAgainFromEach429(t *testing.T) {
 
 // requestsOfAThrottledPull is how often containerd asks before it gives up.
 const requestsOfAThrottledPull = 5
+
+// Two pulls are served seconds before the outage. They must not make the registry look merely busy. The bound is that of the
+// case silent/outage on a real cluster.
+func TestPodsAreRescuedFromAnOutageRightAfterAServedPull(t *testing.T) {
+	t.Parallel()
+	s := decode(t, `
+  horizon: 1h
+  registries: [{name: reg, host: registry.example}]
+  nodePools: [{name: general, nodes: 8}]
+  workloads: [{name: web, replicas: 0}]
+  timeline: [{at: 590s, scale: {workload: web, replicas: 2}}, {at: 600s, scale: {workload: web, replicas: 8}}]
+  faults: [{at: 599s, for: 30m, outage: {registry: reg, mode: '503'}}]
+  policies: [{name: pace, pace: {}}]
+`)
+	if paced, _, _ := listen(t, &s.Spec); took(paced) > 45*time.Second {
+		t.Errorf("the scale-up takes %v, want at most 45s", took(paced))
+	}
+}

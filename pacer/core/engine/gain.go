@@ -158,8 +158,9 @@ func (t *turn) gainOfRescue(waiting waitingPod) time.Duration {
 		if f != nil && f.throttled {
 			wait = max(wait, a.supply.WaitAfter429(f.failedAt.Time()))
 		}
-		if wait <= supply.LongestForecast && a.supply.IsOnlyBusy() {
-			// The first minutes are a guess that seldom comes true there, so they justify no packing that a restart has to undo.
+		if f != nil && wait <= supply.LongestForecast && a.supply.IsOnlyBusy() {
+			// The first minutes are a guess that seldom comes true there, so they justify no packing that a restart has to undo. A
+			// stalled pull differs: its wait is measured, and no further attempt ends it.
 			wait = min(wait, placement.PriceOfMissingPod)
 		}
 	}

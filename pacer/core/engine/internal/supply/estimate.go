@@ -153,12 +153,12 @@ func (e *Estimate) WaitAfter429(at time.Time) time.Duration {
 	return shortestUnknownWait
 }
 
-// IsOnlyBusy reports whether a registry that states no quota still serves some pulls. Its failures then come from a burst or by chance,
-// and the kubelet's next few attempts usually outlast them.
+// IsOnlyBusy reports whether a registry that states no quota is up, and still serves some pulls. Its failures then come from a
+// burst or by chance, and the kubelet's next few attempts usually outlast them.
 func (e *Estimate) IsOnlyBusy() bool {
 	ev := &e.evidence
 	servedLately := ev.Now.Sub(ev.History.servedAt) <= time.Minute
-	return !e.hasQuota && (servedLately || (ev.PullingNodes > 0 && e.State != Down))
+	return !e.hasQuota && e.State != Down && (servedLately || ev.PullingNodes > 0)
 }
 
 // unitsLeft returns what remains of the quota. While a probe is due, the last result tells.
