@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 )
 
 // writeFigures measures the tables of the manual, and writes them into its pages. docs/benchmarks.md names the same seeds.
@@ -22,17 +21,6 @@ func writeFigures(ctx context.Context, pages ...string) error {
 	return errors.Join(errs...)
 }
 
-func seedRange(first, last int) (seeds []int) {
-	for seed := first; seed <= last; seed++ {
-		seeds = append(seeds, seed)
-	}
-	return seeds
-}
-
-func only[Day any](days []Day, keeps func(Day) bool) []Day {
-	return slices.DeleteFunc(slices.Clone(days), func(day Day) bool { return !keeps(day) })
-}
-
 // remedies is the same days with Pace, and with a mirror in its place.
 type remedies struct {
 	paced    []ordinaryResult
@@ -40,12 +28,15 @@ type remedies struct {
 }
 
 func (s settings) playRemedies(ctx context.Context, seeds []int, play func(settings, context.Context, int) (ordinaryResult, error)) (r remedies, err error) {
-	playDay := func(ctx context.Context, seed int) (ordinaryResult, error) { return play(s, ctx, seed) }
-	if r.paced, err = simulateEach(ctx, seeds, playDay); err != nil {
+	playAll := func(with settings) ([]ordinaryResult, error) {
+		return simulateEach(ctx, seeds, func(ctx context.Context, seed int) (ordinaryResult, error) { return play(with, ctx, seed) })
+	}
+	if r.paced, err = playAll(s); err != nil {
 		return r, err
 	}
-	s.mirror = true
-	r.mirrored, err = simulateEach(ctx, seeds, playDay)
+	withMirror := s
+	withMirror.mirror = true
+	r.mirrored, err = playAll(withMirror)
 	return r, err
 }
 

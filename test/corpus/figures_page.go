@@ -7,8 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"golang.org/x/text/language"
-	"golang.org/x/text/message"
+	"github.com/pullpace/pace/simulate/report"
 )
 
 // figures has the rows of the manual's tables, by the name of each table.
@@ -53,5 +52,5 @@ func ratioCell(ratio float64) string {
 }
 
 func countCell[Count int | int64](n Count) string {
-	return message.NewPrinter(language.English).Sprint(int64(n))
+	return report.Grouped(int64(n))
 }

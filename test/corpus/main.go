@@ -129,11 +129,20 @@ func parseSeeds(text string) ([]int, error) {
 		if to < from {
 			return nil, fmt.Errorf("%s ends before it begins", part)
 		}
-		for seed := from; seed <= to; seed++ {
-			seeds = append(seeds, int(seed))
-		}
+		seeds = append(seeds, seedRange(int(from), int(to))...)
 	}
 	return seeds, nil
+}
+
+func seedRange(first, last int) (seeds []int) {
+	for seed := first; seed <= last; seed++ {
+		seeds = append(seeds, seed)
+	}
+	return seeds
+}
+
+func only[Day any](days []Day, keeps func(Day) bool) []Day {
+	return slices.DeleteFunc(slices.Clone(days), func(day Day) bool { return !keeps(day) })
 }
 
 // checkFlags refuses a flag that the chosen kind of day would ignore.

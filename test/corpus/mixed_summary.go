@@ -34,8 +34,8 @@ func (s settings) mixedDay(ctx context.Context, seed int) (mixedResult, error) {
 
 // reportMixed prints the harmful days and the figures, and returns an error if a promise is broken.
 func (s settings) reportMixed(ctx context.Context, days []mixedResult, failed int, out io.Writer) error {
-	played := slices.DeleteFunc(slices.Clone(days), func(day mixedResult) bool { return day.skipped })
-	harmful := slices.DeleteFunc(slices.Clone(played), func(day mixedResult) bool { return len(day.harms) == 0 })
+	played := only(days, func(day mixedResult) bool { return !day.skipped })
+	harmful := only(played, func(day mixedResult) bool { return len(day.harms) > 0 })
 	slices.SortStableFunc(harmful, func(a, b mixedResult) int { return cmp.Compare(b.worst(), a.worst()) })
 	if len(harmful) > 0 && s.worst > 0 {
 		if err := s.reportHarmful(ctx, harmful[:min(s.worst, uint(len(harmful)))], out); err != nil {
@@ -43,7 +43,7 @@ func (s settings) reportMixed(ctx context.Context, days []mixedResult, failed in
 		}
 	}
 	for _, supply := range supplies {
-		if own := slices.DeleteFunc(slices.Clone(played), func(day mixedResult) bool { return day.supply != supply }); len(own) > 0 {
+		if own := only(played, func(day mixedResult) bool { return day.supply == supply }); len(own) > 0 {
 			fmt.Fprintln(out, supply.name, mixedFigures(own))
 		}
 	}
