@@ -219,3 +219,21 @@ func TestPodsAreRescuedFromAnOutageRightAfterAServedPull(t *testing.T) {
 		t.Errorf("the scale-up takes %v, want at most 45s", took(paced))
 	}
 }
+
+// Ten pulls of 200 MB share 100 Mbit/s, so they all take 160 s. That they still progress must not make the registry look merely
+// busy. The stall shows after a minute, and the pods then start on the two nodes that have the image, in less than half of that time.
+func TestPodsAreRescuedFromPullsThatStallForUnderThreeMinutes(t *testing.T) {
+	t.Parallel()
+	s := decode(t, `
+  horizon: 1h
+  registries: [{name: reg, host: registry.example, bandwidth: 100Mbps}]
+  nodePools: [{name: general, nodes: 12}]
+  images: [{name: web, registry: reg, layers: [{digest: app, size: 200MB}]}]
+  workloads: [{name: web, image: web, replicas: 2}]
+  timeline: [{at: 10m, scale: {workload: web, replicas: 12}}]
+  policies: [{name: pace, pace: {}}]
+`)
+	if paced, _, _ := listen(t, &s.Spec); took(paced) > 80*time.Second {
+		t.Errorf("the scale-up takes %v, want at most 1m20s", took(paced))
+	}
+}
