@@ -57,7 +57,11 @@ func TestAHealthyRegistryCostsNothing(t *testing.T) {
 // Five pods that never get a sandbox have taken all slots. Those of another namespace start once the slots have expired.
 func TestPodsThatDoNotPullGiveUpTheirSlots(t *testing.T) {
 	t.Parallel()
-	s := decode(t, `
+	for name, faults := range map[string]string{
+		"one leader":         "",
+		"a change of leader": "{at: 30s, for: 2s, controllerRestart: {}}",
+	} {
+		s := decode(t, `
   horizon: 1h
   registries: [{name: reg, host: registry.example}]
   nodePools: [{name: storage, nodes: 5, runtime: {sandbox: {constant: 24h}}}, {name: general, nodes: 5}]
@@ -65,9 +69,14 @@ func TestPodsThatDoNotPullGiveUpTheirSlots(t *testing.T) {
   - {name: db, namespace: data, replicas: 5, cold: true, nodePools: [storage]}
   - {name: web, namespace: shop, replicas: 0, cold: true, nodePools: [general]}
   timeline: [{at: 1m, scale: {workload: web, replicas: 5}}]
+  faults: [`+faults+`]
   policies: [{name: none, unpaced: {}}, {name: pace, pace: {budgets: {reg: {limit: {maxInFlight: 5}}}}}]`)
-	alone, paced := bothOf(t, &s.Spec)
-	if with, without := paced.Workloads[1].ReadySeconds, alone.Workloads[1].ReadySeconds; with == nil || *with > *without+1 {
-		t.Errorf("web is ready at second %v with Pace, and at %.0f without", with, *without)
+		alone, paced := bothOf(t, &s.Spec)
+		with, without := paced.Workloads[1].ReadySeconds, alone.Workloads[1].ReadySeconds
+		if with == nil {
+			t.Errorf("%s: web is never ready with Pace", name)
+		} else if *with > *without+1 {
+			t.Errorf("%s: web is ready at second %.0f with Pace, and at %.0f without", name, *with, *without)
+		}
 	}
 }

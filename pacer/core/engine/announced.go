@@ -26,7 +26,8 @@ const expectedFor = 20 * time.Second
 // delayedFor is how long a pull is still expected to begin. A pod that has waited longer is stuck, or waits for its siblings.
 const delayedFor = 5 * time.Minute
 
-// inheritedFor is how long after its binding a pod counts as pulling for a new leader, which has not seen the earlier Events.
+// inheritedFor is how long after its binding a pod may still be pulling, for a new leader that has not seen the earlier Events.
+// The pod may as well be stuck, so its pull counts as delayed, and no other namespace waits for it.
 const inheritedFor = 15 * time.Minute
 
 // announce notes that the kubelet has queued a pull. a is nil if no account pays for it: it takes the node's time all the same.
@@ -148,14 +149,16 @@ func (p *pull) takesSlot(now stamp.Time, longest time.Duration) bool {
 			return true
 		}
 	}
-	inherited := p.inherited && p.key.account.MaxInFlight > 0 && !p.pods[0].ran && now < p.pods[0].boundSince().Add(inheritedFor)
-	return (inherited || now.Sub(p.expectedAt) < expectedFor) && !p.isInBackOff()
+	return now.Sub(p.expectedAt) < expectedFor && !p.isInBackOff()
 }
 
-// isDelayed reports whether a pull has lost its slot before it began, and may begin at any moment.
+// isDelayed reports whether a pull has lost its slot without being announced, and may begin at any moment or run unseen.
 func (p *pull) isDelayed(now stamp.Time) bool {
 	if p.over || p.failedOnce || p.key.node.Coming {
 		return false
+	}
+	if p.inherited && !p.pods[0].ran && now.Sub(p.pods[0].boundSince()) < inheritedFor {
+		return !p.takesSlot(now, inheritedFor)
 	}
 	return now.Sub(p.expectedAt) < delayedFor && !p.takesSlot(now, delayedFor)
 }
