@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/pullfirst"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
@@ -34,7 +35,9 @@ func drifted(ctx context.Context, s *scene, r *suite.Report) error {
 	if err != nil {
 		return err
 	}
-	s.Host.Spend(s.Identity(), s.Options.Limit)
+	if err := s.spendQuotaInHalves(ctx); err != nil {
+		return err
+	}
 	spent, err := drift("spent")
 	if err != nil {
 		return err
@@ -46,6 +49,19 @@ func drifted(ctx context.Context, s *scene, r *suite.Report) error {
 		}
 	}
 	return errors.Join(err, s.CheckNoneRefused())
+}
+
+// spendQuotaInHalves lets a probe see the first half go. If more than half went at once, Pace would doubt the registry's headers,
+// and test them with a pull that is throttled.
+func (s *scene) spendQuotaInHalves(ctx context.Context) error {
+	half := s.Options.Limit / 2
+	s.Host.Spend(s.Identity(), half)
+	isHalfSpent := func(a v1alpha1.AccountStatus) bool { return a.Remaining <= half }
+	if err := s.AwaitAccount(ctx, "a probe to show that half of the quota is spent", isHalfSpent); err != nil {
+		return err
+	}
+	s.Host.Spend(s.Identity(), half)
+	return nil
 }
 
 // driftTo changes the node template, and waits until no node of the earlier one is left.
