@@ -72,7 +72,7 @@ const lostPulls = 2 * nodes
 // peersLost stops nodes from serving each other while the first of them pull. Pace still releases
 // the others, and the registry refuses two of them. All must run in the end, and the next rollout
 // must be paced as if nodes had never served each other.
-func peersLost(ctx context.Context, s *stage.Stage, r *suite.Report) (err error) {
+func peersLost(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	delayImages(s, lostPulls/nodes, 5*time.Second)
 	w, err := s.Witness(ctx)
 	if err != nil {
@@ -85,11 +85,10 @@ func peersLost(ctx context.Context, s *stage.Stage, r *suite.Report) (err error)
 	if _, err := s.AwaitCharged(ctx, len(names)); err != nil {
 		return err
 	}
-	restorePeers, err := s.Cluster.KillPeers(ctx)
-	if err != nil {
+	// The cluster ends with this case, so the peers need no restart.
+	if _, err := s.Cluster.KillPeers(ctx); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, restorePeers()) }()
 	if err := s.Await(ctx, names...); err != nil {
 		return err
 	}
