@@ -52,10 +52,11 @@ func processorTimes() (procfs.CPUStat, error) {
 	return stat.CPUTotal, err
 }
 
-// usedShare counts the time of programs with a low priority as free, because they give way.
+// usedShare counts the time of programs with a low priority as used. Linux lets them give way only within their own cgroup or
+// autogroup, so a compiler in another terminal takes its full share.
 func usedShare(before, after procfs.CPUStat) float64 {
-	used := func(s procfs.CPUStat) float64 { return s.User + s.System + s.IRQ + s.SoftIRQ }
-	all := func(s procfs.CPUStat) float64 { return used(s) + s.Idle + s.Iowait + s.Nice }
+	used := func(s procfs.CPUStat) float64 { return s.User + s.Nice + s.System + s.IRQ + s.SoftIRQ }
+	all := func(s procfs.CPUStat) float64 { return used(s) + s.Idle + s.Iowait }
 	return (used(after) - used(before)) / (all(after) - all(before))
 }
 

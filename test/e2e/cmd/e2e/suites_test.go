@@ -71,13 +71,13 @@ func TestCasesAreSelectedWithOrWithoutTheirSuite(t *testing.T) {
 	}
 }
 
-// Of 4 s on two processors, 1 s is used, 2 s go to a program with a low priority, and 1 s is idle.
-func TestProgramsWithALowPriorityLeaveTheMachineFree(t *testing.T) {
+// Of 4 s on two processors, 1 s goes to ordinary programs, 2 s to a program with a low priority, and 1 s is idle.
+func TestProgramsWithALowPriorityMakeTheMachineBusy(t *testing.T) {
 	t.Parallel()
 	before := procfs.CPUStat{User: 100, Idle: 10}
 	after := procfs.CPUStat{User: 100.5, System: 0.5, Nice: 2, Idle: 11}
-	if got := usedShare(before, after); got != 0.25 {
-		t.Errorf("the used share is %v, want 0.25", got)
+	if got := usedShare(before, after); got != 0.75 {
+		t.Errorf("the used share is %v, want 0.75", got)
 	}
 }
 
