@@ -221,7 +221,7 @@ func TestPodsAreRescuedFromAnOutageRightAfterAServedPull(t *testing.T) {
 }
 
 // Ten pulls of 200 MB share 100 Mbit/s, so they all take 160 s. That they still progress must not make the registry look merely
-// busy. The stall shows after a minute, and the pods then start on the two nodes that have the image, in less than half of that time.
+// busy. The stall shows after a minute, and the pods then start on the two nodes that have the image, within half of the 160 s.
 func TestPodsAreRescuedFromPullsThatStallForUnderThreeMinutes(t *testing.T) {
 	t.Parallel()
 	s := decode(t, `

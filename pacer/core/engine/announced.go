@@ -14,7 +14,7 @@ import (
 // Only the kubelet's Events do. For each pod and image, a pull is therefore in one of these states:
 //
 //	expected   the node lacks the image. The quota is reserved, and the pull takes a slot for expectedFor
-//	delayed    the pod waits for something else. Until delayedFor, only its own namespace leaves a slot for the pull
+//	delayed    no announcement was seen. Until delayedFor or inheritedFor, only the pod's own namespace leaves it a slot
 //	queued     the kubelet has announced the pull, and an earlier one on that node has not ended
 //	running    the pull is the first on its node. Only such a pull can show that a registry is slow
 //	over       the kubelet has reported its end, or a container has started from the image
