@@ -50,9 +50,13 @@ func (n *Node) kubeletConfig() (map[string]any, error) {
 		"nodeStatusReportFrequency": "5m",
 		"registerWithTaints":        taints,
 	}
-	// This kubelet may take a pod that was deleted without a grace period for one to resize. Without cgroupsPerQOS, it then panics.
 	if n.cluster.isCondaKubernetes {
-		config["featureGates"] = map[string]bool{"InPlacePodVerticalScaling": false}
+		config["featureGates"] = map[string]bool{
+			// This kubelet may take a pod that was deleted without a grace period for one to resize. Without cgroupsPerQOS, it then panics.
+			"InPlacePodVerticalScaling": false,
+			// On by default since 1.35. Without it, the kubelet rejects a configuration that sets crashLoopBackOff.
+			"KubeletCrashLoopBackOffMax": true,
+		}
 	}
 	maps.Copy(config, n.options.Kubelet)
 	return config, nil
