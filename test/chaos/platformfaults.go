@@ -10,9 +10,7 @@ import (
 	"strings"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -28,7 +26,7 @@ const (
 func killFaults() []fault {
 	return []fault{
 		{kind: "kill", name: "leader", weight: 4, inject: func(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
-			leader, err := r.leader(ctx)
+			leader, err := r.lab.Leader(ctx)
 			if err != nil {
 				return "", err
 			}
@@ -152,23 +150,4 @@ func (r *round) podsOf(ctx context.Context, name string) ([]corev1.Pod, error) {
 		return nil, fmt.Errorf("listing pods of %s: %w", name, err)
 	}
 	return list.Items, nil
-}
-
-// leader returns the pod that leads.
-func (r *round) leader(ctx context.Context) (string, error) {
-	lease, err := r.lab.Cluster.Client().CoordinationV1().Leases(v1alpha1.Namespace).Get(ctx, "pullpace-leader", metav1.GetOptions{})
-	if err != nil {
-		return "", fmt.Errorf("asking who leads: %w", err)
-	}
-	return holder(lease)
-}
-
-// holder returns the leader's pod. The identity in the Lease is its name, an underscore and a
-// random word.
-func holder(lease *coordinationv1.Lease) (string, error) {
-	if lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity == "" {
-		return "", errors.New("nobody leads")
-	}
-	name, _, _ := strings.Cut(*lease.Spec.HolderIdentity, "_")
-	return name, nil
 }

@@ -6,36 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
-
-	coordinationv1 "k8s.io/api/coordination/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
-
-// killLeader kills the replica that leads.
-func killLeader(ctx context.Context, s *stage.Stage) error {
-	var leases coordinationv1.LeaseList
-	if err := s.Client.List(ctx, &leases, client.InNamespace(v1alpha1.Namespace)); err != nil {
-		return fmt.Errorf("looking for the leader: %w", err)
-	}
-	pods, err := s.Controllers(ctx)
-	if err != nil {
-		return err
-	}
-	for _, l := range leases.Items {
-		for _, p := range pods {
-			if h := l.Spec.HolderIdentity; h != nil && strings.HasPrefix(*h, p.Name) {
-				return s.KillPod(ctx, p.Namespace, p.Name)
-			}
-		}
-	}
-	return errors.New("no replica leads")
-}
 
 // whileDown stops the controller while nodes are held, adds more nodes, and starts it again. All
 // held nodes must join when there are pulls, and no mark may stay.

@@ -27,7 +27,7 @@ func nodeWaves(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 
 // failedOver is the same, but the leader is killed after the first pulls.
 func failedOver(ctx context.Context, s *stage.Stage, r *suite.Report) error {
-	return joinInWaves(ctx, s, r, killLeader)
+	return joinInWaves(ctx, s, r, func(ctx context.Context, s *stage.Stage) error { return s.KillLeader(ctx) })
 }
 
 func joinInWaves(ctx context.Context, s *stage.Stage, r *suite.Report, meanwhile func(context.Context, *stage.Stage) error) error {

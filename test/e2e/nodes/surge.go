@@ -275,7 +275,7 @@ func surgeFailedOver(ctx context.Context, s *scene, r *suite.Report) error {
 	if status := s.Kubectl(ctx, "pace", "status").String(); !strings.Contains(status, string(core.WaitingForNode)) {
 		return fmt.Errorf("status does not say that pods wait for a node: %s", status)
 	}
-	if err := killLeader(ctx, s.Stage); err != nil {
+	if err := s.KillLeader(ctx); err != nil {
 		return err
 	}
 	o, err := s.finishSurge(ctx, fewPods)

@@ -52,7 +52,7 @@ func nodesJoin(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 		return err
 	}
 	r.Note("joined", time.Since(began).Round(time.Second))
-	return errors.Join(checkCharged(s, agents, 1+joiningNodes), checkNoneRefused(s))
+	return errors.Join(checkCharged(s, agents, 1+joiningNodes), s.CheckNoneRefused())
 }
 
 // runAgents creates the DaemonSets for the nodes of the pool.

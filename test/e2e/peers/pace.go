@@ -55,14 +55,7 @@ func onePull(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	if allNodes > firstNode*3/2 {
 		err = fmt.Errorf("all nodes had their images after %s, want one and a half times the %s of one pull at most", allNodes, firstNode)
 	}
-	return errors.Join(err, checkCharged(s, newImages, nodes), checkNoneRefused(s))
-}
-
-func checkNoneRefused(s *stage.Stage) error {
-	if n := s.Throttled(time.Time{}); n != 0 {
-		return fmt.Errorf("%d requests were refused, want none", n)
-	}
-	return nil
+	return errors.Join(err, checkCharged(s, newImages, nodes), s.CheckNoneRefused())
 }
 
 // lostPulls is what two images need on every node. The registry allows two less in a window. The

@@ -6,12 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
@@ -38,12 +35,7 @@ func leaveEnforce(ctx context.Context, r *release) error {
 }
 
 func killLeader(ctx context.Context, r *release) error {
-	var lease coordinationv1.Lease
-	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: "pullpace-leader"}, &lease); err != nil {
-		return fmt.Errorf("asking for the leader: %w", err)
-	}
-	leader, _, _ := strings.Cut(*lease.Spec.HolderIdentity, "_")
-	return r.KillPod(ctx, v1alpha1.Namespace, leader)
+	return r.KillLeader(ctx)
 }
 
 func controllerRecovers(ctx context.Context, r *release) error {
