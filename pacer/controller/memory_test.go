@@ -2,7 +2,6 @@ package controller
 
 import (
 	"context"
-	"crypto/tls"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -18,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
-	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/webhook"
@@ -79,10 +77,8 @@ func lead(t testing.TB, cluster largeCluster) (used memoryUse) {
 	defer server.Close()
 	o := Options{MetricsAddress: "0", HealthAddress: fmt.Sprint("127.0.0.1:", freePort(t)), GateAddress: "0", Registerer: prometheus.NewRegistry()}.withDefaults()
 	certificate := webhook.NewCertificate(o.Namespace, o.WebhookService, o.WebhookConfig, nil)
-	options := managerOptions(o, scheme, certificate)
+	options := managerOptions(o, scheme, newWebhookServer("127.0.0.1", freePort(t), certificate))
 	options.Logger = logr.Discard()
-	options.WebhookServer = ctrlwebhook.NewServer(ctrlwebhook.Options{
-		Host: "127.0.0.1", Port: freePort(t), TLSOpts: []func(*tls.Config){func(c *tls.Config) { c.GetCertificate = certificate.Get }}})
 	mgr, err := manager.New(&rest.Config{Host: server.URL, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: "application/json"}}, options)
 	if err != nil {
 		t.Fatal(err)

@@ -3,7 +3,6 @@ package controller
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -25,7 +24,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
-	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/pullpace/pace/internal/packed"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -56,14 +54,15 @@ func Run(ctx context.Context, config *rest.Config, o Options) error {
 	config.UserAgent = "pacer/" + o.Version
 	BypassProxy(config)
 	certificate := webhook.NewCertificate(o.Namespace, o.WebhookService, o.WebhookConfig, o.WebhookHosts)
-	mgr, err := manager.New(config, managerOptions(o, scheme, certificate))
+	server := newWebhookServer("", o.WebhookPort, certificate)
+	mgr, err := manager.New(config, managerOptions(o, scheme, server))
 	if err != nil {
 		return fmt.Errorf("connecting to the cluster: %w", err)
 	}
 	if err := compose(ctx, mgr, o, certificate); err != nil {
 		return err
 	}
-	if err := mgr.Start(ctx); err != nil && !errors.Is(err, context.Canceled) {
+	if err := mgr.Start(server.drainAfter(ctx)); err != nil && !errors.Is(err, context.Canceled) {
 		return fmt.Errorf("running the controller: %w", err)
 	}
 	return nil
@@ -77,7 +76,7 @@ func BypassProxy(config *rest.Config) {
 	}
 }
 
-func managerOptions(o Options, scheme *runtime.Scheme, certificate *webhook.Certificate) manager.Options {
+func managerOptions(o Options, scheme *runtime.Scheme, server *webhookServer) manager.Options {
 	ownNamespace := map[string]cache.Config{o.Namespace: {}}
 	trimmer := kube.NewTrimmer()
 	return manager.Options{
@@ -101,11 +100,8 @@ func managerOptions(o Options, scheme *runtime.Scheme, certificate *webhook.Cert
 		LeaderElectionReleaseOnCancel: true,
 		Metrics:                       metricsOptions(o, scheme),
 		HealthProbeBindAddress:        o.HealthAddress,
-		GracefulShutdownTimeout:       new(8 * time.Second), // less than what the preStop hook leaves of the grace period
-		WebhookServer: ctrlwebhook.NewServer(ctrlwebhook.Options{
-			Port:    o.WebhookPort,
-			TLSOpts: []func(*tls.Config){func(c *tls.Config) { c.GetCertificate = certificate.Get; c.MinVersion = tls.VersionTLS12 }},
-		}),
+		GracefulShutdownTimeout:       new(8 * time.Second), // less than what the preStop hook and draining leave of the grace period
+		WebhookServer:                 server,
 	}
 }
 

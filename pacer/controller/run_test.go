@@ -23,7 +23,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
-	ctrlwebhook "sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
@@ -172,8 +171,7 @@ func TestTheControllerStartsAnswersAndEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	certificate := webhook.NewCertificate(o.Namespace, o.WebhookService, o.WebhookConfig, nil)
-	options := managerOptions(o, scheme, certificate)
-	options.WebhookServer = ctrlwebhook.NewServer(ctrlwebhook.Options{Host: "127.0.0.1", Port: port, TLSOpts: []func(*tls.Config){func(c *tls.Config) { c.GetCertificate = certificate.Get }}})
+	options := managerOptions(o, scheme, newWebhookServer("127.0.0.1", port, certificate))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	mgr, err := manager.New(&rest.Config{Host: server.URL, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: "application/json"}}, options)
