@@ -82,6 +82,8 @@ func (r *round) setUp(ctx context.Context) error {
 	if err := r.watch.start(ctx, r.lab.Cluster.Client()); err != nil {
 		return err
 	}
+	starting, cancel := context.WithTimeout(ctx, calmDown)
+	defer cancel()
 	for i := range accounts {
 		s, err := r.lab.New(ctx, fmt.Sprintf("r%d-%c", r.number, 'a'+i), stage.Options{Limit: limit})
 		if err != nil {
@@ -93,7 +95,7 @@ func (r *round) setUp(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := errors.Join(s.Create(ctx, singleWorkload(s)), s.Await(ctx, single)); err != nil {
+		if err := errors.Join(s.Create(ctx, singleWorkload(s)), s.Await(starting, single)); err != nil {
 			return err
 		}
 		for _, a := range apps() {
@@ -105,7 +107,7 @@ func (r *round) setUp(ctx context.Context) error {
 	}
 	for _, s := range r.stages {
 		for _, a := range apps() {
-			if err := s.Await(ctx, a.name); err != nil {
+			if err := s.Await(starting, a.name); err != nil {
 				return err
 			}
 		}
