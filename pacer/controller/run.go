@@ -42,7 +42,8 @@ func Scheme() (*runtime.Scheme, error) {
 	return scheme, nil
 }
 
-// Run runs the controller until ctx ends. After an error a new process may do better.
+// Run runs the controller until ctx ends, then drains its webhook connections and shuts down. After an error a new
+// process may do better.
 func Run(ctx context.Context, config *rest.Config, o Options) error {
 	o = o.withDefaults()
 	scheme, err := Scheme()

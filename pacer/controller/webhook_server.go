@@ -23,7 +23,7 @@ const (
 	webhookIdleTimeout = 2 * time.Minute
 	// webhookDrainTime is how long a terminating replica asks its callers to reconnect before it shuts down.
 	webhookDrainTime = time.Second
-	// webhookShutdownTimeout lets the calls in flight finish. The API server waits no longer for a deletion's review.
+	// webhookShutdownTimeout lets the calls in flight finish. It equals timeoutSeconds of the deletion webhook.
 	webhookShutdownTimeout = 5 * time.Second
 )
 

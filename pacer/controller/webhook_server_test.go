@@ -77,7 +77,7 @@ func TestWebhookConnectionsStayOpenWhileTheAPIServerMayUseThem(t *testing.T) {
 				for range earlierCalls {
 					callWebhook(t, conn)
 				}
-				time.Sleep(lastCall)
+				time.Sleep(lastCall) // advances the fake clock
 				if callWebhook(t, conn) {
 					t.Error("the response closes the connection")
 				}
