@@ -206,12 +206,22 @@ spec:
                 properties:
                   burst:
                     description: |-
-                      Burst is the size of the token bucket that limit.rate refills: the most pulls that the registry
-                      allows at once.
+                      Burst is the size of the token bucket that limit.rate refills: the most pulls or requests that
+                      the registry allows at once.
                     format: int64
                     maximum: 1000000000
                     minimum: 1
                     type: integer
+                  counts:
+                    description: |-
+                      Counts is the unit of pulls, rate and burst: Pulls or Requests. Defaults to Pulls, with which an
+                      image pull counts once, regardless of how many manifests it requests. With Requests, Pace counts
+                      the HTTP requests of each pull, and those of each start with imagePullPolicy Always, even on a
+                      node that has the image.
+                    enum:
+                    - Pulls
+                    - Requests
+                    type: string
                   learn:
                     description: |-
                       Learn lets Pace infer a rate limit from successful and failed pulls, if the registry reports no
@@ -227,18 +237,16 @@ spec:
                     minimum: 1
                     type: integer
                   pulls:
-                    description: |-
-                      Pulls is the number of pulls that the registry allows in any window. An image pull counts once,
-                      regardless of how many manifests it requests.
+                    description: Pulls is the number of pulls, or of requests, that
+                      the registry allows in any window.
                     format: int64
                     maximum: 1000000000
                     minimum: 1
                     type: integer
                   rate:
                     description: |-
-                      Rate is the rate at which the registry allows pulls, such as "7/s", "600/m" or "100/6h". A plain
-                      number means pulls per second. An image pull counts once, regardless of how many manifests it
-                      requests.
+                      Rate is the rate at which the registry allows pulls or requests, such as "7/s", "600/m" or
+                      "100/6h". A plain number is a rate per second.
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: limit.rate must be above zero, such as 7/s, 600/m or
@@ -266,6 +274,9 @@ spec:
                       rule: duration(self) > duration('0s')
                 type: object
                 x-kubernetes-validations:
+                - message: 'limit.counts is only for limit.source Fixed: Pace finds
+                    out what an observed limit counts'
+                  rule: (has(self.source) && self.source == 'Fixed') || !has(self.counts)
                 - message: limit.source Fixed needs either pulls and window, or rate
                     and burst
                   rule: '!has(self.source) || self.source != ''Fixed'' || (has(self.pulls)

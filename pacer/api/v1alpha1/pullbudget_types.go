@@ -196,8 +196,21 @@ const (
 	Fixed    LimitSource = "Fixed"
 )
 
+// LimitUnit is what a declared rate limit counts.
+//
+// +kubebuilder:validation:Enum=Pulls;Requests
+type LimitUnit string
+
+const (
+	// CountsPulls is a limit on the images that nodes download.
+	CountsPulls LimitUnit = "Pulls"
+	// CountsRequests is a limit on HTTP requests, including HEAD requests.
+	CountsRequests LimitUnit = "Requests"
+)
+
 // Limit declares the limit of a registry that does not report one.
 //
+// +kubebuilder:validation:XValidation:rule="(has(self.source) && self.source == 'Fixed') || !has(self.counts)",message="limit.counts is only for limit.source Fixed: Pace finds out what an observed limit counts"
 // +kubebuilder:validation:XValidation:rule="!has(self.source) || self.source != 'Fixed' || (has(self.pulls) && has(self.window) && !has(self.rate) && !has(self.burst)) || (has(self.rate) && has(self.burst) && !has(self.pulls) && !has(self.window))",message="limit.source Fixed needs either pulls and window, or rate and burst"
 // +kubebuilder:validation:XValidation:rule="(has(self.source) && self.source == 'Fixed') || !(has(self.pulls) || has(self.window) || has(self.rate) || has(self.burst))",message="pulls, window, rate and burst are only for limit.source Fixed: an observed limit is read from the registry"
 type Limit struct {
@@ -205,8 +218,12 @@ type Limit struct {
 	// declared here.
 	// +kubebuilder:default=Observed
 	Source LimitSource `json:"source,omitempty"`
-	// Pulls is the number of pulls that the registry allows in any window. An image pull counts once,
-	// regardless of how many manifests it requests.
+	// Counts is the unit of pulls, rate and burst: Pulls or Requests. Defaults to Pulls, with which an
+	// image pull counts once, regardless of how many manifests it requests. With Requests, Pace counts
+	// the HTTP requests of each pull, and those of each start with imagePullPolicy Always, even on a
+	// node that has the image.
+	Counts LimitUnit `json:"counts,omitempty"`
+	// Pulls is the number of pulls, or of requests, that the registry allows in any window.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000000
 	Pulls int64 `json:"pulls,omitempty"`
@@ -215,15 +232,14 @@ type Limit struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s')",message="limit.window must be a duration above zero, such as 6h"
 	Window *metav1.Duration `json:"window,omitempty"`
-	// Rate is the rate at which the registry allows pulls, such as "7/s", "600/m" or "100/6h". A plain
-	// number means pulls per second. An image pull counts once, regardless of how many manifests it
-	// requests.
+	// Rate is the rate at which the registry allows pulls or requests, such as "7/s", "600/m" or
+	// "100/6h". A plain number is a rate per second.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:XValidation:rule="string(self).matches('(?i)^(0*[1-9][0-9]*([.][0-9]+)?|0?[.]0*[1-9][0-9]*) ?/ ?([1-9][0-9]{0,5})?(s|m|h|d|sec|min|hour|day)$') || isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))",message="limit.rate must be above zero, such as 7/s, 600/m or 100/6h; 7 alone means 7/s"
 	Rate *resource.Quantity `json:"rate,omitempty"`
-	// Burst is the size of the token bucket that limit.rate refills: the most pulls that the registry
-	// allows at once.
+	// Burst is the size of the token bucket that limit.rate refills: the most pulls or requests that
+	// the registry allows at once.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000000
 	Burst int64 `json:"burst,omitempty"`

@@ -55,6 +55,7 @@ func (l *Limit) fixed() *quota.Fixed {
 		return nil
 	}
 	f := &quota.Fixed{Pulls: core.Units(l.Pulls), Burst: core.Units(l.Burst), Window: ptr.Deref(l.Window, metav1.Duration{}).Duration}
+	f.Requests = l.Counts == CountsRequests
 	if l.Rate != nil {
 		f.Rate = l.Rate.AsApproximateFloat64()
 	}

@@ -84,6 +84,8 @@ func (s *PullBudgetSpec) validateIdentity(spec check) {
 
 func (l Limit) validate(c check) {
 	oneOf(c.field("source"), l.Source, Observed, Fixed)
+	oneOf(c.field("counts"), l.Counts, CountsPulls, CountsRequests)
+	c.forbid(l.Source != Fixed && l.Counts != "", "counts is only for source Fixed: Pace finds out what an observed limit counts")
 	c.field("window").positive(l.Window)
 	c.field("rate").want(l.Rate == nil || isPositiveUpTo(l.Rate, maxUnits), l.Rate.String(), "must be above 0 and at most 1000000000")
 	c.field("pulls").want(l.Pulls >= 0 && l.Pulls <= maxUnits, l.Pulls, "must be from 1 to 1000000000") // 0 means not set

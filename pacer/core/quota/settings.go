@@ -32,12 +32,14 @@ type Settings struct {
 }
 
 // Fixed is a declared limit: Pulls per Window, or Rate per second up to Burst. It counts pulls, however many
-// manifests each asks for.
+// manifests each asks for, unless Requests is set.
 type Fixed struct {
 	Pulls  core.Units    `json:"pulls,omitempty"`
 	Window time.Duration `json:"window,omitempty"`
 	Rate   float64       `json:"rate,omitempty"`
 	Burst  core.Units    `json:"burst,omitempty"`
+	// Requests says that a unit is an HTTP request.
+	Requests bool `json:"requests,omitempty"`
 }
 
 func (s Settings) hasRate() bool { return s.Fixed != nil && s.Fixed.Rate > 0 }
