@@ -313,7 +313,11 @@ func (r *registries) fullReading(a *account, sentAt time.Duration) model.Reading
 	for _, l := range r.spec.Registries[a.registry].Limiters {
 		config := l.Config()
 		if limit, window, ok := config.Says(); ok && config.Headers {
-			return model.Reading{Address: a.nextAddress(), SentAt: sentAt, Status: 200, Known: true, Limit: limit, Remaining: limit, Window: window}
+			remaining := limit
+			if l.Counts == scenario.CountRequest { // the probe itself counts
+				remaining = max(0, limit-1)
+			}
+			return model.Reading{Address: a.nextAddress(), SentAt: sentAt, Status: 200, Known: true, Limit: limit, Remaining: remaining, Window: window}
 		}
 	}
 	return model.Reading{SentAt: sentAt, Status: 200}

@@ -105,12 +105,15 @@ func (c *candidate) costOf(n int) []Cost {
 	c.costs = c.costs[:0]
 	if c.hasNextNodes() {
 		c.costs = addCosts(c.costs, c.nextPulls)
-		return c.costs
 	}
 	for i := range c.charges {
-		ask := &c.charges[i].ask
-		if units := ask.More(c.podsAnywhere(), n); units > 0 {
-			c.costs = addCost(c.costs, Cost{ask.Account, units})
+		charge := &c.charges[i]
+		units := core.Units(c.startsOf(charge, n)) * charge.start.price
+		if !c.hasNextNodes() {
+			units += charge.ask.More(c.podsAnywhere(), n)
+		}
+		if units > 0 {
+			c.costs = addCost(c.costs, Cost{charge.ask.Account, units})
 		}
 	}
 	return c.costs
@@ -118,6 +121,11 @@ func (c *candidate) costOf(n int) []Cost {
 
 // need returns what that many more pods may cost for one image.
 func (c *candidate) need(charge *charge, pods int) core.Units {
+	return c.needForPulls(charge, pods) + core.Units(c.plannedStarts(charge, pods))*charge.start.price
+}
+
+// needForPulls is the part of need that is not for starts.
+func (c *candidate) needForPulls(charge *charge, pods int) core.Units {
 	if c.targets != nil && !c.noTargets {
 		if !charge.ask.Pulls() {
 			return 0
@@ -140,9 +148,9 @@ func (c *candidate) grows() bool {
 	return slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.ask.Grows })
 }
 
-// costsNothing reports whether n more pods need no pull, or none that an account charges.
+// costsNothing reports whether n more pods need no pull and no start, or none that counts against a limit.
 func (c *candidate) costsNothing(n int) bool {
-	return len(c.seedImages) == 0 && !c.hasFreePull() && len(c.costOf(n)) == 0
+	return len(c.seedImages) == 0 && !c.hasFreePull() && len(c.costOf(n)) == 0 && !c.hasStarts(n)
 }
 
 // freeReason is the Reason for pods that cost nothing.

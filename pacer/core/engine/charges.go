@@ -20,6 +20,7 @@ func (p prices) appendCharges(out []charge, g *group, pending *pendingPods) []ch
 	pods := len(g.held.pods) + len(g.unbound.pods) + g.podsToCome()
 	if !g.Pinned {
 		out = p.appendImageCharges(out, p.cluster.uses(g), p.cluster.poolNodes(g.Pool), pods)
+		p.addStarts(out, g)
 		return p.appendGrowth(out, g, pending)
 	}
 	var nodes bitset.Set
@@ -51,7 +52,7 @@ func (p prices) appendImageCharges(out []charge, uses []use, nodes bitset.Set, p
 				ask.EachPod = true
 				ask.Cold = max(cold, 1) // also if all those nodes are pulling already
 			}
-			out = append(out, charge{ask, a})
+			out = append(out, charge{ask: ask, account: a})
 			if len(u.accounts) > 1 {
 				earlier.AddAll(charged)
 			}
@@ -94,7 +95,7 @@ func (p prices) bundleCharges(growth *Growth) (charges []charge) {
 		for _, id := range u.Accounts {
 			if a := p.cluster.accounts[id]; a != nil {
 				ask := plan.Ask{Account: id, Image: u.Image, Price: p.price(u.Image, a), Grows: slices.Contains(charged, id)}
-				charges = append(charges, charge{ask, a})
+				charges = append(charges, charge{ask: ask, account: a})
 			}
 		}
 	}

@@ -76,7 +76,7 @@ func (quotaConstraint) Headroom(u Usage) core.Units {
 	case a.unlimited:
 		return free
 	case a.usable:
-		return max(0, plan.Headroom(free, a.ledger.Limit()))
+		return a.ledger.AsPullUnits(max(0, plan.Headroom(free, a.ledger.Limit())))
 	}
 	return 0
 }

@@ -21,10 +21,14 @@ func defaultConstraints() constraints {
 		peersConstraint{},
 		// A slot for a pull is free again within seconds, so a group that lacks one must not block an account either.
 		inFlightConstraint{},
+		startRateConstraint{},
 		// The quota comes last, because a group that it holds blocks the account for those behind it.
 		quotaConstraint{},
 	}
 }
+
+// startConstraints returns those that apply to a pod whose node needs no pull, if its start counts against a limit.
+func startConstraints() constraints { return constraints{startRateConstraint{}, quotaConstraint{}} }
 
 // NeedsGate reports whether admission must gate all pods of a group, however much [View.Headroom] their accounts have.
 func NeedsGate(g *Group) bool { return defaultConstraints().gates(g) }

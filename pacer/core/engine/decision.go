@@ -167,6 +167,8 @@ type View struct {
 	Breaker feedback.View `json:"breaker"`
 	// Learned is what was measured of a registry that states no rate limit; nil: nothing, it keeps up.
 	Learned *feedback.LearnedLimit `json:"learned,omitempty"`
+	// StartRate is the measured limit on starts with imagePullPolicy Always; nil: there is none.
+	StartRate *feedback.StartRate `json:"startRate,omitempty"`
 	// InFlight is how many pulls run or are about to begin. It is in no trace.
 	InFlight int `json:"-"`
 }

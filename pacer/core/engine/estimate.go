@@ -18,6 +18,7 @@ type estimate struct {
 type accountEstimate struct {
 	units      unboundUnits
 	pulls      int        // how many pulls these pods may begin
+	starts     int        // how many starts they may cause to which a measured rate applies
 	onNewNodes core.Units // how many of the units are for pods that find no room
 	fromPeers  int        // how many of the released ones will get an image from other nodes
 }
@@ -51,7 +52,25 @@ func (e *estimate) update(c *cluster, now time.Time) {
 			sum.units.ungated += max(0, ask.UpTo(anywhere+ungatedPods)-released)
 			sum.onNewNodes += ask.OnNewNodes(anywhere + ungatedPods)
 			sum.pulls += inbound + charge.pullsFor(0, anywhere+ungatedPods)
+			if charge.start.counts() {
+				sum.addStarts(charge, max(0, g.inboundPods()-inbound), anywhere, ungatedPods)
+			}
 		}
+	}
+}
+
+// addStarts adds the starts of pods that are on their way to a node and begin no pull there, of released pods that may land anywhere, and
+// of pods that were never held.
+func (e *accountEstimate) addStarts(c *charge, placed, anywhere, ungatedPods int) {
+	released := c.startsFor(0, anywhere)
+	if c.start.use.always {
+		released += placed
+	}
+	ungated := c.startsFor(anywhere, ungatedPods)
+	e.units.released += core.Units(released) * c.start.price
+	e.units.ungated += core.Units(ungated) * c.start.price
+	if c.start.measured {
+		e.starts += released + ungated
 	}
 }
 

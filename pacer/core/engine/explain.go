@@ -61,6 +61,7 @@ func (x explainer) tellAccounts() {
 			Learned:  a.learned,
 			Headroom: x.constraints.headroom(Usage{t, a}),
 		}
+		view.StartRate = a.account.measuredStartRate(t.now)
 		view.Forecast = a.forecast
 		view.InFlight = t.snapshot.pullsInFlight(a)
 		if a.stalled {
@@ -76,7 +77,7 @@ func (x explainer) tellAccounts() {
 		}
 		next := a.ledger.NotBefore()
 		// A probe tells nothing of a measured limit, and such a limit may count it.
-		measured := a.learned != nil && a.supply.State != supply.Down
+		measured := (a.learned != nil || view.StartRate != nil) && a.supply.State != supply.Down
 		if probeAt := probeTime(a, waiting && !measured); !probeAt.IsZero() {
 			t.decision.Probes = append(t.decision.Probes, Probe{Account: a.account.ID, At: probeAt, Twice: a.ledger.WantsPair()})
 			if waiting {
@@ -160,6 +161,9 @@ func (x explainer) paysForRest(c *candidate) bool {
 	if reason, _ := t.stoppedBy(c); reason != "" {
 		return false
 	}
+	if slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.start.measured }) {
+		return false
+	}
 	if len(c.seedImages) > 0 || c.wave.places-c.granted < c.group.More {
 		return false
 	}
@@ -197,7 +201,7 @@ func (x explainer) canSpare(a *accountState, class core.Class, units core.Units)
 		return false
 	}
 	missing := a.keptForRest + units - x.turn.snapshot.free(a, class)
-	return missing <= 0 || (a.account.Settings.Fixed != nil && x.turn.snapshot.comeWithin(a, missing, placement.PriceOfMissingPod))
+	return missing <= 0 || (a.ledger.IsFixed() && x.turn.snapshot.comeWithin(a, missing, placement.PriceOfMissingPod))
 }
 
 // tellHolds explains what is still held, in the order of release.

@@ -30,6 +30,9 @@ func (t *pullTracker) observeFailed(now time.Time, f PullFailed) (changed bool) 
 	if a != nil && f.throttlesAccount() {
 		t.noteThrottled(now, a, p, &f)
 	}
+	if f.Class != feedback.KubeletQPS {
+		p.endStart(now, f.Image, quota.Failed)
+	}
 	t.breakers.blame(now, a, p, f, changed)
 	return changed
 }
@@ -123,7 +126,7 @@ func (t *pullTracker) noteFirstFailure(now time.Time, running *pull, p *pod, f *
 	}
 	a.learnFromFailure(now, running, p, first, attempt)
 	// A declared limit counts the attempt like a pull. If it were free, each 429 would release the next pod at once.
-	if f.throttlesOtherAccount() && a.Settings.Fixed != nil {
+	if f.throttlesOtherAccount() && a.ledger.IsFixed() {
 		t.chargeAttempt(now, running)
 	}
 }
@@ -145,6 +148,7 @@ func (t *pullTracker) noteThrottled(now time.Time, a *account, p *pod, f *PullFa
 	}
 	if t.sentOnlyHead(p, f.Image) {
 		a.ledger.HeadThrottled()
+		a.learnFromThrottledStart(p, f)
 	}
 	a.ledger.Throttled(f.At, f.RetryAfter)
 }

@@ -45,6 +45,8 @@ type account struct {
 
 	history supply.History
 	learner learner.Learner // measures the limit, if the registry states none
+	// startRate measures the limit on starts, if the ledger does not charge them.
+	startRate learner.StartRate
 
 	breaker     feedback.Breaker // pauses the account while its pulls fail
 	trial       trial            // the pod that the breaker tries
@@ -212,10 +214,11 @@ type pod struct {
 	created   stamp.Time
 	holdUntil stamp.Time // when its hold ends; once it is released: when that was
 
-	notedStarts  []core.Image // those of started that startUnseen has looked at
-	pulls        []*pull      // the pulls that it waits for
-	promisedNode *node        // the node that keeps a place for it
-	prepared     *node        // the node that has pulled first for it
+	notedStarts  []core.Image    // those of started that startUnseen has looked at
+	pulls        []*pull         // the pulls that it waits for
+	starts       []reservedStart // the requests that it will send beside them
+	promisedNode *node           // the node that keeps a place for it
+	prepared     *node           // the node that has pulled first for it
 
 	failingRevision    *revision  // the revision that counts it as failing
 	evictedAt          stamp.Time // when its eviction was last requested; 0: never
@@ -302,6 +305,21 @@ type pullKey struct {
 type charge struct {
 	ask     plan.Ask
 	account *account
+	start   startCharge
+}
+
+// startCharge is what a pod costs that asks the registry for an image and downloads nothing. The zero value is nothing; see starts.go.
+type startCharge struct {
+	use      *use
+	price    core.Units
+	measured bool // a measured rate applies
+}
+
+// reservedStart is a start that a bound pod is about to send.
+type reservedStart struct {
+	image   core.Image
+	account *account
+	claimID string
 }
 
 // imageAccount is an image on the account that pays for it.

@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
 	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // observer takes in the events about accounts, nodes, groups and pods. Each of them may begin or end pulls.
@@ -37,6 +39,9 @@ func (o *observer) observeAccount(now time.Time, a Account) {
 	if limit, _ := known.learner.Limit(now); a.Resumed.After(known.Resumed) && a.Resumed.After(limit.Since) {
 		known.learner.Forget() // not for an older order, which a new leader sees again
 		known.history = supply.History{}
+	}
+	if rate, _ := known.startRate.Limit(now); a.Resumed.After(known.Resumed) && a.Resumed.After(rate.Last) {
+		known.startRate = learner.StartRate{}
 	}
 	if known.Generation != 0 && known.Generation != a.Generation && a.Settings.Fixed == nil {
 		known.ledger.Anew()
@@ -246,8 +251,10 @@ func (o *observer) trackPulls(now time.Time, g *group, p *pod) {
 			o.cluster.nodes.believe(now, n, u.image)
 		case needsPull(p, key, u):
 			o.pulls.join(now, key, p)
+			o.pulls.expectStart(now, key, u, p)
 		default:
 			n.explained(u.image) // it was there before the pod
+			o.pulls.expectStart(now, key, u, p)
 		}
 	}
 }
@@ -275,6 +282,7 @@ func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
 	} else {
 		p.notedStarts = append(p.notedStarts, u.image)
 	}
+	reserved := p.endStart(now, u.image, quota.Pulled)
 	if o.cluster.replacing || key.account == nil {
 		return
 	}
@@ -283,7 +291,13 @@ func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
 	}
 	if !u.presentOn(key.node) || key.node.unexplainedSince(u.image, p.boundSince()) {
 		o.pulls.join(now, key, p)
-	} else if u.always {
+		return
+	}
+	if !u.always {
+		return
+	}
+	key.account.learnFromStart(now, p.group.Get(), reserved)
+	if !reserved {
 		o.pulls.bookAskedAgain(now, key, p.group.Get(), 1)
 	}
 }

@@ -202,7 +202,7 @@ func (p *placer) exceedShare(c *candidate, filter placement.Filter) bool {
 	return p.releaseTo(c, next)
 }
 
-// releaseTo releases one pod to a node where it causes no pull. It returns false if there is no such node.
+// releaseTo releases one pod to a node where it causes no pull. It returns false if there is no such node, or the pod has to wait.
 func (p *placer) releaseTo(c *candidate, to *placement.Node) bool {
 	if to == nil || !p.mayGuess(c) {
 		return false
@@ -217,8 +217,12 @@ func (p *placer) releaseTo(c *candidate, to *placement.Node) bool {
 	}
 	c.next = to
 	c.nextPulls = nil
+	defer func() { c.next = nil }()
+	if c.group.Lane == LaneNormal && c.hasStarts(1) {
+		_, released := startConstraints().release(p.turn, c, 1)
+		return released
+	}
 	p.turn.release(c, 1, c.freeReason())
-	c.next = nil
 	return true
 }
 

@@ -160,7 +160,10 @@ func addCosts(costs []Cost, pulls []Pull) []Cost {
 
 // joinCosts reports whether a pod of the group is charged on a node although another one pulls its images there.
 func (p prices) joinCosts(g *group, n *node) bool {
-	return n.AlwaysCosts && len(addCosts(nil, p.newPulls(g, n))) > 0
+	if !n.AlwaysCosts {
+		return p.joiningIsStart(g, n)
+	}
+	return len(addCosts(nil, p.newPulls(g, n))) > 0
 }
 
 // payers yields the matching accounts that a pull for a pod of the group may be charged to: a node that may take the

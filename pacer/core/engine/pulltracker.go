@@ -86,8 +86,11 @@ func (t *pullTracker) book(now time.Time, running *pull, succeeded bool) {
 		claim.Host = image.Host()
 		claim.Shared = running.fromPeer && a.ledger.Shares()
 		claim.Units = a.ledger.PerPull(claim.Host, claim.Manifests)
-		if claim.Shared {
+		switch {
+		case claim.Shared:
 			claim.Units = a.ledger.PerSharedPull(claim.Host, claim.Manifests)
+		case running.wasPresent && a.ledger.CountsRequests(): // no blob is requested
+			claim.Units = a.ledger.PerStart()
 		}
 		if len(running.pods) > 0 && running.pods[0].group.Get() != nil {
 			claim.By = running.pods[0].group.Get().Workload
@@ -188,7 +191,7 @@ func (t *pullTracker) end(now time.Time, running *pull, outcome quota.Outcome) {
 	running.unlink()
 }
 
-// leave takes a pod from its pulls. A pull without pods ends with the outcome that end returns.
+// leave takes a pod from its pulls and starts. A pull without pods ends with the outcome that end returns.
 func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome) {
 	for _, running := range slices.Clone(p.pulls) {
 		running.pods = slices.DeleteFunc(running.pods, func(q *pod) bool { return q == p })
@@ -198,6 +201,9 @@ func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome
 		}
 	}
 	p.pulls = nil
+	for len(p.starts) > 0 {
+		p.endStart(now, p.starts[0].image, quota.Gone)
+	}
 }
 
 // bookUnseen keeps the units of a pod that is gone before it was seen on a node. Of changes that come together, informers show only
@@ -214,7 +220,7 @@ func (t *pullTracker) bookUnseen(now time.Time, p *pod) {
 		nodes.Add(n.index)
 	}
 	for _, charge := range t.cluster.pricesAt(now).appendImageCharges(nil, t.cluster.uses(g), nodes, 1) {
-		if a := charge.account; charge.ask.Cold > 0 && a.Settings.Fixed == nil && a.ledger.Limit() > 0 {
+		if a := charge.account; charge.ask.Cold > 0 && !a.ledger.IsFixed() && a.ledger.Limit() > 0 {
 			id := "gone/" + string(p.id) + "/" + string(charge.ask.Image)
 			a.ledger.Set(now, id, quota.Claim{Units: charge.ask.Price, Ungated: !p.wasReleased()})
 			a.ledger.Close(now, id, quota.Gone)
@@ -304,16 +310,16 @@ func (t *pullTracker) observeAgain(now time.Time, again AskedAgain) {
 }
 
 // bookAskedAgain books what a request costs for an image that is there: all manifests if the runtime asks with GET,
-// and one unit if the registry charges for HEAD.
+// and otherwise a start.
 func (t *pullTracker) bookAskedAgain(now time.Time, key pullKey, g *group, times int) {
 	ledger := key.account.ledger
 	claim := quota.Claim{Ungated: true, By: g.Workload, Again: true}
 	switch {
 	case t.cluster.images.isExempt(key.image, key.account):
-	case key.node.AlwaysCosts:
+	case key.node.AlwaysCosts && !ledger.CountsRequests():
 		claim.Units = t.cluster.pricesAt(now).fullPrice(key.image, key.account)
-	case ledger.HeadsCharged():
-		claim.Units = 1
+	default:
+		claim.Units = t.cluster.pricesAt(now).startPrice(key.image, key.account)
 	}
 	claim.Units *= core.Units(times)
 	if claim.Units > 0 {

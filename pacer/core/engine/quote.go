@@ -155,7 +155,7 @@ func (a *Answer) addRest(t *turn, c *candidate, pods int) {
 		p := a.pulling(charge.ask.Image, charge.ask.Account)
 		charge.ask.Price = 1 // this counts pulls, not units
 		p.Alone = int(charge.ask.UpTo(pods))
-		rest := int(c.need(&charge, c.stillHeld))
+		rest := int(c.needForPulls(&charge, c.stillHeld))
 		p.Most += int(charge.ask.UpTo(a.Now-c.placed)) + rest
 		if follows {
 			p.Least += rest

@@ -87,6 +87,7 @@ type accountState struct {
 	used          core.Units    // what the turn gave away
 	scattered     core.Units    // what of that is for pods that preempt on any node, which no plan foresaw
 	pullsToStart  int           // the pulls that pods without a node may begin, released ones included
+	startsToCome  int           // the same for the starts to which a measured rate applies
 	pullsRunning  int           // see pullsInFlight; -1: not counted yet
 	delayed       *delayedPulls // see delayedPullsOf; nil: not counted yet
 	keptForRest   core.Units    // what Release.Rest has promised to pods that are still to come
@@ -190,6 +191,7 @@ func (s *snapshot) takeAccount(a *account, unbound accountEstimate) {
 		trialServedAt: s.cluster.trialServedAt(a),
 		allowances:    state.allowances[:0],
 		pullsToStart:  unbound.pulls,
+		startsToCome:  unbound.starts,
 		pullsRunning:  -1,
 		onNewNodes:    unbound.onNewNodes,
 	}

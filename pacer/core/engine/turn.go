@@ -89,7 +89,7 @@ func (t *turn) addCandidate(g *group) *candidate {
 	}
 	for i := range c.charges {
 		a := t.snapshot.of(c.charges[i].account)
-		if c.charges[i].ask.Pulls() && !slices.Contains(c.accounts, a) {
+		if (c.charges[i].ask.Pulls() || c.charges[i].start.counts()) && !slices.Contains(c.accounts, a) {
 			c.accounts = append(c.accounts, a)
 		}
 	}
@@ -230,6 +230,11 @@ func (t *turn) release(c *candidate, n int, reason core.Reason) {
 		r.Cost = addCost(r.Cost, cost)
 	}
 	t.eachPullOf(c, n, func(a *accountState, pulls int) { a.pullsToStart += pulls })
+	for i := range c.charges {
+		if charge := &c.charges[i]; charge.start.measured {
+			t.snapshot.of(charge.account).startsToCome += c.startsOf(charge, n)
+		}
+	}
 	r.Count += n
 	if named := min(n, len(c.firstInLine)); named > 0 {
 		if !c.group.Pinned {

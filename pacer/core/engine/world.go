@@ -39,6 +39,8 @@ type AccountState struct {
 	Unlisted []Pulled `json:"unlisted,omitempty"`
 	// Learned is what was measured of a registry that states no rate limit; nil: nothing.
 	Learned *feedback.LearnedLimit `json:"learned,omitempty"`
+	// StartRate is the measured limit on starts with imagePullPolicy Always; nil: there is none.
+	StartRate *feedback.StartRate `json:"startRate,omitempty"`
 }
 
 // unlisted returns the last pulls of an account that their nodes cannot be expected to list by now, and do not.
@@ -105,11 +107,12 @@ func (e *Engine) Export() State {
 	for _, a := range e.cluster.accountList {
 		ledger := a.ledgerWith(unbound.accounts[a.index].units)
 		s.Accounts = append(s.Accounts, AccountState{
-			Account:  a.ID,
-			State:    ledger.Export(e.now),
-			Breaker:  a.breaker.Export(),
-			Unlisted: e.unlisted(a),
-			Learned:  a.learnedLimit(e.now),
+			Account:   a.ID,
+			State:     ledger.Export(e.now),
+			Breaker:   a.breaker.Export(),
+			Unlisted:  e.unlisted(a),
+			Learned:   a.learnedLimit(e.now),
+			StartRate: a.measuredStartRate(e.now),
 		})
 	}
 	for _, r := range e.breakers.openRevisions {
@@ -131,6 +134,9 @@ func (e *Engine) Restore(now time.Time, s State) {
 		known.lastPulled = slices.Clone(a.Unlisted)
 		if a.Learned != nil {
 			known.learner.Restore(now, *a.Learned)
+		}
+		if a.StartRate != nil {
+			known.startRate.Restore(now, *a.StartRate)
 		}
 		if a.Breaker != nil {
 			known.breaker.Restore(now, *a.Breaker)
@@ -176,6 +182,7 @@ func (e *Engine) Fork(now time.Time, w World) *Engine {
 			history:      a.history,
 			trial:        a.trial,
 			learner:      a.learner.Clone(),
+			startRate:    a.startRate.Clone(),
 			lastDrip:     a.lastDrip,
 			nextDrip:     a.nextDrip,
 			excused:      maps.Clone(a.excused),

@@ -40,3 +40,17 @@ type LearnedLimit struct {
 	// BytesPerSecond is what all nodes together got from a slow registry, at most.
 	BytesPerSecond int64 `json:"bytesPerSecond,omitempty"`
 }
+
+// StartRate is what Pace has measured of a registry that throttles starts with imagePullPolicy Always, even on nodes that have the image.
+type StartRate struct {
+	// PerMinute is how many such starts Pace allows, after a Burst at once.
+	PerMinute int `json:"perMinute"`
+	Burst     int `json:"burst"`
+	// OnlyFor is a namespace if only starts with its pull secrets were throttled.
+	OnlyFor string `json:"onlyFor,omitempty"`
+	// Last is when a start was last throttled.
+	Last time.Time `json:"last"`
+}
+
+// AppliesTo reports whether the rate applies to pods with the pull secrets of a namespace, or to pods without any ("").
+func (r StartRate) AppliesTo(namespace string) bool { return r.OnlyFor == "" || r.OnlyFor == namespace }

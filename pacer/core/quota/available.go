@@ -56,13 +56,13 @@ func (l *Ledger) freeByLastProbe(now time.Time, class core.Class, d Demand) core
 func (l *Ledger) free(now time.Time, reserve core.Units) core.Units {
 	open := l.claims.sums.open
 	var free core.Units
-	switch f := l.settings.Fixed; {
+	switch f := l.fixed; {
 	case !l.hasValidResult(now) && !l.limitUnreadable(now):
 		return -reserve
 	case f != nil && f.Rate > 0:
 		free = core.Units(math.Floor(l.refilled(now).level)) - (open - l.claims.sums.spentAtStart) - l.settings.Guard
 	case f != nil:
-		free = f.Pulls - l.spentWithin(now) - open - l.settings.Guard
+		free = f.Pulls - l.spentWithin(now) - (open - l.claims.sums.spentAtStart) - l.settings.Guard
 	case l.limitUnreadable(now):
 		free = l.Limit() - l.spentWithin(now) - open - l.settings.Guard
 		if l.probes.last != nil && now.Sub(l.probes.last.SentAt) < l.Window() {

@@ -24,6 +24,7 @@ type Claim struct {
 	Shared    bool   // another node, or a mirror, had the image when the pull began, and serves it
 	By        string // the workload that pulls, for people; empty if several workloads share the pull
 	Again     bool   // the node has the image and asks the registry all the same
+	Start     bool   // the claim is for the requests of one start that downloads nothing; see [Ledger.PerStart]
 }
 
 // Outcome says how a claim ended.

@@ -20,7 +20,7 @@ type HeadOutlook struct {
 // HeadThrottled notes that the HEAD of a kubelet was answered with 429. It is the only evidence for a declared limit,
 // which is not probed.
 func (l *Ledger) HeadThrottled() {
-	if l.settings.Fixed != nil {
+	if l.fixed != nil {
 		l.probes.headWhenEmpty = HeadDenied
 	}
 }
@@ -30,10 +30,12 @@ func (l *Ledger) HeadThrottled() {
 func (l *Ledger) HeadOutlook(now time.Time) HeadOutlook {
 	outlook := HeadOutlook{NeedsQuota: true, Proven: l.probes.headWhenEmpty == HeadDenied}
 	switch {
-	case l.settings.Fixed != nil && outlook.Proven:
+	case l.CountsRequests(): // each HEAD has units of its own
+		return HeadOutlook{}
+	case l.fixed != nil && outlook.Proven:
 		outlook.Soon = l.free(now, 0)
 		outlook.Finally = outlook.Soon
-	case l.settings.Fixed != nil, l.Unlimited(now), l.limitUnreadable(now), l.resultExpired(now):
+	case l.fixed != nil, l.Unlimited(now), l.limitUnreadable(now), l.resultExpired(now):
 		return HeadOutlook{}
 	case l.probes.probeThrottled: // whatever the reason, nothing remains for a HEAD
 	case l.probes.last == nil, l.probes.headWhenEmpty == HeadAllowed:

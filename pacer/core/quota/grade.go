@@ -18,7 +18,7 @@ const (
 // Grade returns how far the last probe result can be trusted now.
 func (l *Ledger) Grade(now time.Time) Grade {
 	switch {
-	case l.settings.Fixed != nil:
+	case l.fixed != nil:
 		return GradeOK
 	case l.identity.mismatch != DoubtNone:
 		return GradeMismatch
@@ -90,7 +90,7 @@ func (l *Ledger) Usable(now time.Time) bool { return l.hasValidResult(now) && !l
 
 // hasValidResult reports whether there is a probe result that nothing has invalidated, or none is needed.
 func (l *Ledger) hasValidResult(now time.Time) bool {
-	if l.settings.Fixed != nil {
+	if l.fixed != nil {
 		return !l.Refused(now)
 	}
 	return l.probes.usable && l.probes.last != nil
@@ -98,13 +98,13 @@ func (l *Ledger) hasValidResult(now time.Time) bool {
 
 // hasTrustedResult reports whether the limit is probed, and the last result is usable and has the grade OK.
 func (l *Ledger) hasTrustedResult(now time.Time) bool {
-	return l.settings.Fixed == nil && l.probes.usable && l.Grade(now) == GradeOK
+	return l.fixed == nil && l.probes.usable && l.Grade(now) == GradeOK
 }
 
 // resultExpired reports whether the last probe result is older than its window. Every unit that it counted has been
 // returned since, and may have been used again. The result may still be shown, but no pulls are granted on it.
 func (l *Ledger) resultExpired(now time.Time) bool {
-	return l.settings.Fixed == nil && l.probes.last != nil && TooOld(now, l.probes.last.SentAt, l.Window())
+	return l.fixed == nil && l.probes.last != nil && TooOld(now, l.probes.last.SentAt, l.Window())
 }
 
 // TooOld reports whether a probe result says nothing about the remaining quota any more, because it is older than its
@@ -123,7 +123,7 @@ func (l *Ledger) TooOld(now time.Time) bool { return l.resultExpired(now) && !l.
 
 // Refused reports whether nothing may be granted because of a 429.
 func (l *Ledger) Refused(now time.Time) bool {
-	if l.settings.Fixed != nil {
+	if l.fixed != nil {
 		return !l.probes.throttledAt.IsZero() && now.Before(l.probes.notBefore)
 	}
 	return l.probes.throttledAt.After(l.LastSent())
@@ -132,7 +132,7 @@ func (l *Ledger) Refused(now time.Time) bool {
 // Exhausted reports whether the registry's last word was that no quota remains. Reservations do not count.
 func (l *Ledger) Exhausted(now time.Time) bool {
 	last := l.probes.last
-	return l.settings.Fixed == nil && last != nil && last.Header.HasRemaining && last.Header.Remaining <= 0 && !l.resultExpired(now)
+	return l.fixed == nil && last != nil && last.Header.HasRemaining && last.Header.Remaining <= 0 && !l.resultExpired(now)
 }
 
 // Distrust invalidates the results of all probes sent before now plus the lag. After a start, pulls may be in flight

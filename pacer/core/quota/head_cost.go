@@ -33,6 +33,8 @@ const (
 	maxChance = 1e-5
 	minPairs  = 3  // a test needs at least this many pairs
 	maxPairs  = 12 // after this many pairs a test is given up
+	// minIdleProbes is how many probes in a row must find an idle account not quite full; see [Ledger.testIdle].
+	minIdleProbes = 3
 	// refillsBeforeRetry is how many units must be returned before an empty account is asked again.
 	refillsBeforeRetry = 3
 	// retestHeads is when HEADs that cost something are tried again, as registries change.
@@ -51,6 +53,9 @@ type headCost struct {
 	gap       time.Duration
 	gapFall   core.Units
 	throttled bool // the last HEAD was the second of a pair, and was throttled
+	// neverFull is how many probes in a row found the idle account not quite full. provedFree says that a pair did not fall.
+	neverFull  int
+	provedFree bool
 	// testedAt is when the last test ended, unless it found that HEADs are charged; then chargedSince is set.
 	testedAt     time.Time
 	chargedSince time.Time

@@ -38,6 +38,7 @@ func (l *Ledger) Read(now time.Time, obs Observation) {
 	case !throttled:
 		l.readWithoutLimit(obs)
 	}
+	l.chooseFixed()
 }
 
 // isInconclusive reports whether a probe says nothing about the account, because it got no answer, the server failed,
@@ -82,6 +83,7 @@ func (l *Ledger) readLimit(obs Observation) {
 		obs.Header.Source = cmp.Or(obs.Header.Source, last.Header.Source)
 	}
 	obs.Header.Remaining = l.identity.sources.lowest(obs)
+	l.testIdle(obs)
 	l.explainFall(obs)
 	l.checkIdentity(obs)
 	l.countOthers(obs)

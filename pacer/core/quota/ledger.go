@@ -17,6 +17,9 @@ type Ledger struct {
 	settings    Settings
 	credentials bool // probes are sent with credentials
 
+	// fixed is the limit against which the ledger counts by itself; nil: it goes by probe results. See chooseFixed.
+	fixed *Fixed
+
 	// What the registry reports.
 	probes   probeResults
 	heads    headCost
@@ -44,6 +47,7 @@ func New(now time.Time, s Settings, credentials bool) *Ledger {
 	return &Ledger{
 		settings:    s,
 		credentials: credentials,
+		fixed:       s.Fixed,
 		probes:      probeResults{since: now, notBefore: now},
 		claims:      newClaimSet(),
 		log:         newSpendLog(),
@@ -56,11 +60,12 @@ func New(now time.Time, s Settings, credentials bool) *Ledger {
 func (l *Ledger) Configure(s Settings, credentials bool) {
 	l.settings = s
 	l.credentials = credentials
+	l.chooseFixed()
 }
 
 // Limit returns the account's limit, zero when unknown.
 func (l *Ledger) Limit() core.Units {
-	if f := l.settings.Fixed; f != nil {
+	if f := l.fixed; f != nil {
 		return max(f.Pulls, f.Burst)
 	}
 	if l.probes.last != nil {
@@ -71,7 +76,7 @@ func (l *Ledger) Limit() core.Units {
 
 // Window returns the account's window, zero when unknown. With a declared rate it is the time that fills the burst.
 func (l *Ledger) Window() time.Duration {
-	if f := l.settings.Fixed; f != nil {
+	if f := l.fixed; f != nil {
 		if f.Rate > 0 {
 			return time.Duration(float64(f.Burst) / f.Rate * float64(time.Second))
 		}

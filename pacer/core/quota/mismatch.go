@@ -63,7 +63,7 @@ func (l *Ledger) newlyCovered(obs Observation) core.Units {
 // doubt returns why the probe results may not be about our pulls. Besides a mismatch there is one more sign: pulls with
 // credentials cost nothing, and no mirror was declared that would explain it.
 func (l *Ledger) doubt() Doubt {
-	explained := !l.credentials || l.settings.Mirrored || l.settings.Fixed != nil
+	explained := !l.credentials || l.settings.Mirrored || l.fixed != nil
 	if l.identity.mismatch != DoubtNone || explained {
 		return l.identity.mismatch
 	}

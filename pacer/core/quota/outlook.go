@@ -43,7 +43,7 @@ func (l *Ledger) Outlook(now time.Time) Outlook {
 		return Outlook{}
 	}
 	o := Outlook{TooOld: l.TooOld(now), now: now, limit: l.Limit(), window: l.Window(), refill: l.Refill()}
-	if f := l.settings.Fixed; f != nil && f.Rate > 0 {
+	if f := l.fixed; f != nil && f.Rate > 0 {
 		o.isBucket = true
 		o.nextToken = l.NextUnit(now)
 		return o

@@ -9,8 +9,8 @@ import (
 )
 
 // PerPull returns the most that one cold pull is charged. Until probe results show the price, that is one unit for each
-// manifest, and one more if the registry charges for HEADs, because runtimes begin with one. A declared limit counts
-// pulls, because that is all that an operator can know about a registry that reports no limit.
+// manifest, and one more if the registry charges for HEADs, because runtimes begin with one. A [Fixed] limit counts
+// pulls, or all requests.
 func (l *Ledger) PerPull(host string, manifests int) core.Units {
 	return l.priceOf(pullKind{host: host, manifests: manifests})
 }
@@ -37,7 +37,7 @@ func (l *Ledger) Shares() bool { return l.settings.Peers || l.settings.Mirrored 
 
 // neverProbedAgain reports whether no probe result will tell what pulls are charged: the limit is declared, or probing
 // has stopped because HEADs are charged.
-func (l *Ledger) neverProbedAgain() bool { return l.settings.Fixed != nil || l.HeadsCharged() }
+func (l *Ledger) neverProbedAgain() bool { return l.fixed != nil || l.HeadsCharged() }
 
 func (l *Ledger) priceOf(kind pullKind) core.Units {
 	known, seen := l.prices[kind]
@@ -47,7 +47,9 @@ func (l *Ledger) priceOf(kind pullKind) core.Units {
 		return 0
 	case kind.shared:
 		return l.PerPull(kind.host, kind.manifests)
-	case l.settings.Fixed != nil:
+	case l.CountsRequests() && manifests > 0:
+		return requestsOfPull(kind.manifests)
+	case l.fixed != nil:
 		return min(manifests, 1)
 	case known.trusted:
 		return min(known.proved.highest, manifests)
@@ -70,7 +72,7 @@ func (l *Ledger) HasFreePulls() bool {
 // Sure reports whether a pull is charged exactly PerPull, and not perhaps less.
 func (l *Ledger) Sure(host string, manifests int) bool {
 	known := l.prices[pullKind{host: host, manifests: manifests}]
-	return l.settings.Fixed != nil || manifests <= 1 || known.trusted
+	return l.fixed != nil || manifests <= 1 || known.trusted
 }
 
 // Sharing returns how many pulls are in flight that other nodes should serve, and whether probe results have proven

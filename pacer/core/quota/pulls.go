@@ -24,7 +24,7 @@ const fixedPause = 30 * time.Second
 // for a while, and the token bucket of a declared rate is emptied. Pulls that were assumed to be free cost their full
 // price again, because a working mirror sends no 429.
 func (l *Ledger) Throttled(throttledAt time.Time, retryAfter time.Duration) {
-	if f := l.settings.Fixed; f != nil {
+	if f := l.fixed; f != nil {
 		retryAfter = max(retryAfter, min(fixedPause, l.Window()))
 		if f.Rate > 0 {
 			l.tokens = tokenBucket{min(0, l.refilled(throttledAt).level), throttledAt}

@@ -33,11 +33,11 @@ func (l *Ledger) Set(now time.Time, id string, c Claim) {
 	})
 }
 
-// spendAtStart spends the units of a pull when it begins, if a rate is declared. The registry charges the pull then
+// spendAtStart spends the units of a pull when it begins, under a rate or a brief window. The registry charges the pull then
 // and refills from then on, however long the image takes. If it were spent at the end, a pull of a minute would block
 // its unit for a minute.
 func (l *Ledger) spendAtStart(now time.Time, c *claim) {
-	if !l.settings.hasRate() || c.Manifests == 0 {
+	if !l.spendsAtStart() || (c.Manifests == 0 && !c.Start) {
 		return
 	}
 	if more := c.Units - c.spentAtStart; more > 0 {
@@ -73,7 +73,7 @@ func (l *Ledger) end(now time.Time, id string, outcome Outcome) {
 		c.outcome = outcome
 	})
 	l.spendOn(now, c, c.Units-c.spentAtStart)
-	if l.settings.Fixed != nil {
+	if l.fixed != nil {
 		l.claims.drop(c) // it is in our log, and no probe result will ever cover it
 	}
 }

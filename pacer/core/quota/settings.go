@@ -42,8 +42,6 @@ type Fixed struct {
 	Requests bool `json:"requests,omitempty"`
 }
 
-func (s Settings) hasRate() bool { return s.Fixed != nil && s.Fixed.Rate > 0 }
-
 // Reserve returns what a class leaves of a limit, apart from what it leaves for rollbacks.
 func (s Settings) Reserve(class core.Class, limit core.Units) core.Units {
 	if !leavesReserve(class) {

@@ -13,7 +13,7 @@ func (l *Ledger) fractional() bool { return l.settings.Fraction > 0 && l.setting
 // countedHere reports whether the ledger counts the pulls itself instead of probing. Our fraction is then a fraction of
 // the limit, because the remaining quota is not known.
 func (l *Ledger) countedHere(now time.Time) bool {
-	return l.settings.Fixed != nil || l.limitUnreadable(now)
+	return l.fixed != nil || l.limitUnreadable(now)
 }
 
 // share returns the part of the remaining units that this cluster may take at a probe result. What the other clusters
@@ -35,7 +35,7 @@ func (l *Ledger) Most(class core.Class, d Demand) core.Units {
 }
 
 func (l *Ledger) ceiling(reserve core.Units) core.Units {
-	if l.settings.Fixed != nil {
+	if l.fixed != nil {
 		return l.perWindow(true) - reserve
 	}
 	return min(l.share(l.Limit()-reserve), l.perWindow(false)-reserve)

@@ -12,7 +12,7 @@ func (l *Ledger) spend(now time.Time, workload string, units core.Units) {
 	if units <= 0 {
 		return
 	}
-	if l.settings.hasRate() {
+	if l.hasRate() {
 		l.tokens = l.refilled(now)
 		l.tokens.level -= float64(units)
 	}
@@ -22,12 +22,12 @@ func (l *Ledger) spend(now time.Time, workload string, units core.Units) {
 // refund returns units that were spent when a pull began and were not charged. That happens only with a declared
 // rate.
 func (l *Ledger) refund(now time.Time, workload string, units core.Units) {
-	if units <= 0 || !l.settings.hasRate() {
+	if units <= 0 || !l.hasRate() {
 		return
 	}
 	l.log.takeBack(workload, units)
 	l.tokens = l.refilled(now)
-	l.tokens.level = min(float64(l.settings.Fixed.Burst), l.tokens.level+float64(units))
+	l.tokens.level = min(float64(l.fixed.Burst), l.tokens.level+float64(units))
 }
 
 // spentWithin returns what our log holds for the window that ends now.
@@ -38,7 +38,7 @@ func (l *Ledger) spentWithin(now time.Time) core.Units {
 // refilled returns the token bucket as it is now. The bucket starts full, less what is known to be spent, so that the
 // first pulls need not wait for it to fill.
 func (l *Ledger) refilled(now time.Time) tokenBucket {
-	f := l.settings.Fixed
+	f := l.fixed
 	b := l.tokens
 	if b.filledAt.IsZero() {
 		b = tokenBucket{float64(f.Burst - l.spentWithin(l.probes.since)), l.probes.since}
@@ -52,9 +52,9 @@ func (l *Ledger) refilled(now time.Time) tokenBucket {
 // NextUnit returns when the next unit is returned, if the ledger counts the pulls itself. It is zero if no unit is
 // missing, or if the limit is probed.
 func (l *Ledger) NextUnit(now time.Time) time.Time {
-	f := l.settings.Fixed
+	f := l.fixed
 	switch {
-	case l.settings.hasRate():
+	case l.hasRate():
 		level := l.refilled(now).level
 		missing := 1 - (level - math.Floor(level))
 		return now.Add(time.Duration(math.Ceil(missing / f.Rate * float64(time.Second))))

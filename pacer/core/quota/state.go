@@ -58,6 +58,8 @@ func (l *Ledger) Export(now time.Time) State {
 // forged or come from a clock that ran ahead, so no time in it counts as later than now.
 func (l *Ledger) Restore(now time.Time, s State) {
 	l.restoreProbeResult(now, s)
+	l.heads = headCost{chargedSince: NoLaterThan(s.HeadsCharged, now)}
+	l.chooseFixed()
 	l.restoreSpending(now, s)
 	l.restored = max(s.Open, 0)
 	for _, c := range s.Charges {
@@ -66,7 +68,6 @@ func (l *Ledger) Restore(now time.Time, s State) {
 	l.flow = flow{hopelessSince: NoLaterThan(s.Hopeless, now)}
 	l.restoreOthers(now, s)
 	l.restoreDay(now, s.Day)
-	l.heads = headCost{chargedSince: NoLaterThan(s.HeadsCharged, now)}
 	l.probes.headWhenEmpty = s.HeadWhenEmpty
 	l.Distrust(now)
 }

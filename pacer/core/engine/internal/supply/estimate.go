@@ -240,5 +240,6 @@ func (e *Estimate) Forecast(units core.Units, inSeries bool) time.Duration {
 	case pastHalf:
 		wait = forecastPastHalf
 	}
-	return min(e.evidence.Ledger.Window()/10, wait)
+	window := e.evidence.Ledger.Window()
+	return min(max(window/10, min(window/3, forecastPastHalf)), wait)
 }
