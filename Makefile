@@ -91,7 +91,7 @@ chaos: ## a randomised fault campaign on the real cluster; SEED repeats one
 	$(GO) run ./test/chaos $(if $(SEED),-seed $(SEED))
 
 .PHONY: corpus
-corpus: ## days of plain workloads, ordinary workloads, scale-ups, outages, new nodes and mixed days, simulated with and without Pace; DAYS=401-600 takes others
+corpus: ## days of plain workloads, ordinary workloads, scale-ups, outages, short limits, new nodes and mixed days, simulated with and without Pace; DAYS=401-600 takes others
 	$(GO) run ./test/corpus -days $(or $(DAYS),1-100)
 	$(GO) run ./test/corpus -ordinary $(or $(DAYS),1-192)
 	$(GO) run ./test/corpus -surges $(or $(DAYS),1-60)
@@ -99,6 +99,7 @@ corpus: ## days of plain workloads, ordinary workloads, scale-ups, outages, new 
 	$(GO) run ./test/corpus -outages $(or $(DAYS),1-100)
 	$(GO) run ./test/corpus -outages $(or $(DAYS),1-100) -policy 'pullFirst: {rollouts: WhenAtRisk}'
 	$(GO) run ./test/corpus -outages $(or $(DAYS),1-60) -drains -policy 'pullFirst: {drains: Always, maxDrainHold: 24h}'
+	$(GO) run ./test/corpus -short-limits $(or $(DAYS),1-200)
 	$(GO) run ./test/corpus -nodes $(or $(DAYS),1-30)
 	$(GO) run ./test/corpus -mixed $(or $(DAYS),1-600)
 

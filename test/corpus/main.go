@@ -6,6 +6,7 @@
 //	go run ./test/corpus -surges 1-60 [-shape NAME] [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -mixed 1-600 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -outages 1-100 [-drains] [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
+//	go run ./test/corpus -short-limits 1-200 [-worst 10] [-policy FIELDS] [-keep DIR] [-v]
 //	go run ./test/corpus -nodes 1-30 [-keep DIR]
 //	go run ./test/corpus -odd 1-900 [-worst 10] [-keep DIR] [-v]
 //	go run ./test/corpus -figures
@@ -29,6 +30,10 @@
 //
 // With -outages, DaemonSets, StatefulSets and Recreate Deployments get new images while the quota is short, the registry is down, the
 // images are large, or nothing is wrong. These days measure how long running services are missing, and not how long new pods wait.
+//
+// With -short-limits, rollouts and Jobs begin up to 60 s apart, and the registry limits pulls or requests in a window of 1 s to 5
+// minutes. Each day is shown beside its floor, the time that the limit needs for the fewest possible pulls. Pace is tuned on days 1
+// to 400.
 //
 // With -nodes, many nodes join or are replaced, and their DaemonSets cause most pulls.
 //
@@ -69,6 +74,7 @@ type settings struct {
 	shape        string
 	mixedDays    string
 	outageDays   string
+	shortDays    string
 	oddDays      string
 	nodeDays     string
 	worst        uint
@@ -91,12 +97,13 @@ func main() {
 	flag.StringVar(&s.shape, "shape", "", "with -surges, the `name` of one more fact about the cluster: "+shapesInUsage)
 	flag.StringVar(&s.mixedDays, "mixed", "", "search mixed days for harm instead, by their `seeds`, as 1-600")
 	flag.StringVar(&s.outageDays, "outages", "", "take rollouts that delete pods first instead, by their `seeds`, as 1-100")
+	flag.StringVar(&s.shortDays, "short-limits", "", "take days with limits per second or minute instead, by their `seeds`, as 1-200")
 	flag.StringVar(&s.oddDays, "odd", "", "take unusual days instead, by their `seeds`, as 1-900")
 	flag.StringVar(&s.nodeDays, "nodes", "", "take days of new nodes with DaemonSets instead, by their `seeds`, as 1-30")
 	flag.UintVar(&s.worst, "worst", 10, "how many of the worst days to print")
 	flag.StringVar(&s.budget, "budget", "", "`fields` of the paced side's PullBudget, as 'reserve: {percent: 10}'")
 	flag.BoolVar(&s.drains, "drains", false, "with -outages, replace all nodes instead of changing images")
-	flag.StringVar(&s.policy, "policy", "", "with -ordinary, -surges, -mixed or -outages, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
+	flag.StringVar(&s.policy, "policy", "", "with -ordinary, -surges, -mixed, -outages or -short-limits, `fields` of the PacePolicy, as 'placement: {follow: Never}'")
 	flag.StringVar(&s.peers, "peers", "", "have nodes serve each other on a `side`: paced, or both")
 	flag.StringVar(&s.keep, "keep", "", "`folder` that keeps the days, as scenarios for kubectl pace simulate")
 	flag.BoolVar(&s.mirror, "mirror", false, "with -ordinary or -surges, try a pull-through cache with the running images in place of Pace")
@@ -150,8 +157,8 @@ func (s settings) checkFlags() error {
 	if s.figures && s != (settings{figures: true, days: s.days, worst: s.worst}) {
 		return errors.New("-figures takes no other flag")
 	}
-	if s.policy != "" && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays == "" {
-		return errors.New("-policy needs -ordinary, -surges, -mixed or -outages")
+	if s.policy != "" && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays+s.shortDays == "" {
+		return errors.New("-policy needs -ordinary, -surges, -mixed, -outages or -short-limits")
 	}
 	if s.shape != "" && (s.surgeDays == "" || !shape(s.shape).isKnown()) {
 		return errors.New("-shape needs -surges, and is " + shapesInUsage)
@@ -159,7 +166,7 @@ func (s settings) checkFlags() error {
 	if s.mirror && (s.policy != "" || s.ordinaryDays+s.surgeDays == "") {
 		return errors.New("-mirror needs -ordinary or -surges, and takes no -policy")
 	}
-	if (s.budget != "" || s.peers != "") && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays+s.oddDays+s.nodeDays != "" {
+	if (s.budget != "" || s.peers != "") && s.ordinaryDays+s.surgeDays+s.mixedDays+s.outageDays+s.shortDays+s.oddDays+s.nodeDays != "" {
 		return errors.New("-budget and -peers apply only to -days")
 	}
 	return nil
@@ -172,7 +179,7 @@ func run(ctx context.Context, s settings) error {
 	if s.figures {
 		return writeFigures(ctx, "README.md", "docs/benchmarks.md")
 	}
-	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.mixedDays, s.outageDays, s.nodeDays, s.oddDays, s.days))
+	seeds, err := parseSeeds(cmp.Or(s.ordinaryDays, s.surgeDays, s.mixedDays, s.outageDays, s.shortDays, s.nodeDays, s.oddDays, s.days))
 	if err != nil {
 		return fmt.Errorf("reading which days: %w", err)
 	}
@@ -192,6 +199,9 @@ func run(ctx context.Context, s settings) error {
 	}
 	if s.outageDays != "" {
 		return s.runOutages(ctx, seeds)
+	}
+	if s.shortDays != "" {
+		return s.runShortLimits(ctx, seeds)
 	}
 	if s.nodeDays != "" {
 		return s.runNodes(ctx, seeds)

@@ -64,12 +64,15 @@ type mixedResult struct {
 	harms []harm
 }
 
-func (r mixedResult) shownHarms() []harm {
+func (r mixedResult) shownHarms() []harm { return harmsOf(r.alone, r.paced, r.supply == ampleSupply) }
+
+// harmsOf compares a run with Pace to one without. ample says that the quota is several times the demand.
+func harmsOf(alone, paced outcome, ample bool) []harm {
 	isLater := func(alone, paced float64) bool { return paced > harmfulRatio*alone+forgivenWait }
 	return slices.Concat(
-		harmIf(isLater(r.alone.meanWait, r.paced.meanWait) || isLater(r.alone.longestWait, r.paced.longestWait), laterHarm),
-		harmIf(float64(r.paced.throttled) > harmfulRatio*float64(r.alone.throttled)+forgivenThrottled, refusedHarm),
-		harmIf(r.supply == ampleSupply && r.alone.throttled == 0 && r.paced.evictions > 0, meddlingHarm),
+		harmIf(isLater(alone.meanWait, paced.meanWait) || isLater(alone.longestWait, paced.longestWait), laterHarm),
+		harmIf(float64(paced.throttled) > harmfulRatio*float64(alone.throttled)+forgivenThrottled, refusedHarm),
+		harmIf(ample && alone.throttled == 0 && paced.evictions > 0, meddlingHarm),
 	)
 }
 

@@ -97,7 +97,7 @@ func brokenMixedPromises(days []mixedResult, failed int) []string {
 	if seeds := seedsWith(days, meddlingHarm); len(seeds) > 0 {
 		broken = append(broken, fmt.Sprintf("pods are evicted although the quota is ample, on days %v", seeds))
 	}
-	allowed := (len(days) + daysPerHarm - 1) / daysPerHarm
+	allowed := divideUp(len(days), daysPerHarm)
 	if seeds := seedsWith(days, laterHarm, refusedHarm); len(seeds) > allowed {
 		broken = append(broken, fmt.Sprintf("pods wait longer or more pulls are throttled than without Pace on days %v, want at most %d of %d days", seeds, allowed, len(days)))
 	}

@@ -60,19 +60,21 @@ func (r nodesResult) String() string {
 		r.alone.meanWait, r.paced.meanWait, r.alone.longestWait, r.paced.longestWait, r.alone.throttled, r.paced.throttled, r.endPaced-r.endAlone, r.harms)
 }
 
+// endOf returns the second in which the last pod is ready, or the horizon if a pod never is.
+func endOf(p report.Policy) float64 { return *cmp.Or(p.MakespanSeconds, new(float64(ordinaryHorizon))) }
+
 func (s settings) nodesDay(ctx context.Context, seed int) (nodesResult, error) {
 	text := nodesScenario(seed)
 	if err := s.keepScenario(seed, text); err != nil {
 		return nodesResult{}, err
 	}
-	end := func(p report.Policy) float64 { return *cmp.Or(p.MakespanSeconds, new(float64(ordinaryHorizon))) }
 	day, harms, err := findHarms(func(draw int) (nodesResult, error) {
 		_, result, err := simulated(ctx, text, draw)
 		if err != nil {
 			return nodesResult{}, err
 		}
 		alone, paced := result.Policies[0], result.Policies[1]
-		return nodesResult{seed: seed, alone: outcomeOf(alone), paced: outcomeOf(paced), endAlone: end(alone), endPaced: end(paced)}, nil
+		return nodesResult{seed: seed, alone: outcomeOf(alone), paced: outcomeOf(paced), endAlone: endOf(alone), endPaced: endOf(paced)}, nil
 	})
 	day.harms = harms
 	return day, err

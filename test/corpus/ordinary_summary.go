@@ -82,25 +82,13 @@ func compareOrdinary(ctx context.Context, d *ordinaryDay, draw int) (ordinaryRes
 	if err != nil {
 		return ordinaryResult{}, err
 	}
-	wait := func(seconds *float64) float64 {
-		if seconds == nil {
-			return ordinaryHorizon + forgivenSeconds
-		}
-		return *seconds + forgivenSeconds
-	}
 	alone := troubled.Policies[0]
 	paced := troubled.Policies[1]
-	r := ordinaryResult{
-		seed:           d.seed,
-		story:          fmt.Sprintf("%-9s %-7s %-7s", d.template, d.trouble, d.occasion),
-		trouble:        d.trouble,
-		hit:            wait(alone.PodReadySeconds.Mean) > 1.5*wait(untroubled.Policies[0].PodReadySeconds.Mean),
-		mean:           wait(paced.PodReadySeconds.Mean) / wait(alone.PodReadySeconds.Mean),
-		last:           wait(paced.PodReadySeconds.Max) / wait(alone.PodReadySeconds.Max),
-		throttledAlone: alone.Throttled,
-		throttledPaced: paced.Throttled,
-		bound:          maxOrdinaryRatio,
-	}
+	r := compareWaits(alone, paced, untroubled.Policies[0])
+	r.seed = d.seed
+	r.story = fmt.Sprintf("%-9s %-7s %-7s", d.template, d.trouble, d.occasion)
+	r.trouble = d.trouble
+	r.bound = maxOrdinaryRatio
 	for i, w := range alone.Workloads {
 		var service int
 		if _, err := fmt.Sscanf(w.Name, "s%d", &service); err == nil && d.replicas[service] > 1 {
@@ -108,6 +96,23 @@ func compareOrdinary(ctx context.Context, d *ordinaryDay, draw int) (ordinaryRes
 		}
 	}
 	return r, nil
+}
+
+// compareWaits returns a result with only the waits and the 429s. untroubled is the run without Pace and without the trouble.
+func compareWaits(alone, paced, untroubled report.Policy) ordinaryResult {
+	wait := func(seconds *float64) float64 {
+		if seconds == nil {
+			return ordinaryHorizon + forgivenSeconds
+		}
+		return *seconds + forgivenSeconds
+	}
+	return ordinaryResult{
+		hit:            wait(alone.PodReadySeconds.Mean) > 1.5*wait(untroubled.PodReadySeconds.Mean),
+		mean:           wait(paced.PodReadySeconds.Mean) / wait(alone.PodReadySeconds.Mean),
+		last:           wait(paced.PodReadySeconds.Max) / wait(alone.PodReadySeconds.Max),
+		throttledAlone: alone.Throttled,
+		throttledPaced: paced.Throttled,
+	}
 }
 
 func (r ordinaryResult) worst() float64 { return max(r.mean, r.last) }
