@@ -154,7 +154,8 @@ func (d *shortLimitDay) drawReleases(r *random) {
 			next.startupSeconds = 0 // the pods of a Job have no readiness probe
 		}
 		if next.ownNodes {
-			next.pods = min(next.pods, d.nodes)
+			// Simulated Jobs never complete, so a Job that needs every node would wait for ever if others have filled one.
+			next.pods = min(next.pods, d.nodes/2)
 		}
 		d.releases = append(d.releases, next)
 		pods += next.pods
