@@ -122,8 +122,13 @@ func (t *turn) leastFree(c *candidate, a *accountState, units core.Units) core.U
 	var least core.Units
 	observed := true
 	for i := range c.charges {
-		switch ask := &c.charges[i].ask; {
-		case c.charges[i].account != a.account || !ask.Pulls():
+		charge := &c.charges[i]
+		if charge.account != a.account {
+			continue
+		}
+		least += core.Units(c.startsOf(charge, 1)) * charge.start.price
+		switch ask := &charge.ask; {
+		case !ask.Pulls():
 		case t.snapshot.prices.isSure(ask.Image, a.account):
 			least += ask.Price
 		default:
