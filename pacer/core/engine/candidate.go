@@ -144,6 +144,11 @@ func (c *candidate) needForPulls(charge *charge, pods int) core.Units {
 // podsWanted returns how many pods are held or still to be created.
 func (c *candidate) podsWanted() int { return c.stillHeld + c.group.podsToCome() }
 
+// pullsFrom reports whether a pod may cause a pull that an account pays for.
+func (c *candidate) pullsFrom(a *account) bool {
+	return slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.account == a && charge.ask.Pulls() })
+}
+
 func (c *candidate) grows() bool {
 	return slices.ContainsFunc(c.charges, func(charge charge) bool { return charge.ask.Grows })
 }

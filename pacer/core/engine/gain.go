@@ -15,7 +15,9 @@ import (
 // gain returns the wait that packing saves a candidate, with the present demand on its accounts.
 func (t *turn) gain(c *candidate) (wait time.Duration) {
 	for _, a := range c.accounts {
-		wait = max(wait, t.gainOn(a, c))
+		if c.pullsFrom(a.account) {
+			wait = max(wait, t.gainOn(a, c))
+		}
 	}
 	return wait
 }
@@ -29,6 +31,9 @@ func (t *turn) gainOn(a *accountState, c *candidate) time.Duration {
 		asked.Units++ // see keepsLastUnit
 	}
 	wait := a.waitOf(c.group, asked)
+	if a.ofStarts > 0 { // these cost the same on any node
+		wait -= a.waitOf(c.group, supply.Demand{Units: a.ofStarts})
+	}
 	if c.group.Lane == LaneRepair && a.supply.LacksNow(asked.Units) {
 		// A replacement does not wait at its gate. It would be throttled, and then be evicted; see gainOfRescue.
 		wait = max(wait, a.supply.WaitAfter429(t.now))

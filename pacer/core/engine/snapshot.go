@@ -76,7 +76,8 @@ type accountState struct {
 	// A turn finds these before it releases anything.
 	demand      quota.Demand
 	ofPods      supply.Demand // the part of it that is not for pre-pulls, which pods need not wait for
-	onNewNodes  core.Units    // what of that and of the reservations is for nodes that do not exist yet, and so is an upper bound
+	ofStarts    core.Units    // the part of ofPods that is for starts with imagePullPolicy Always
+	onNewNodes  core.Units    // what of the demand and of the reservations is for nodes that do not exist yet, and so is an upper bound
 	awaited     bool          // something waits for it
 	short       bool          // it will not soon have the units for all that is held
 	guessed     bool          // the demand includes pulls whose price is a guess

@@ -170,6 +170,9 @@ func (t *turn) addDemand(c *candidate, times core.Units) {
 		if !c.group.prePulls() {
 			a.ofPods.Units += units
 			a.ofPods.Pulls += int(units / max(charge.ask.Price, 1))
+			if charge.start.counts() && charge.start.use.always {
+				a.ofStarts += times * core.Units(c.podsWanted()) * charge.start.price
+			}
 		}
 		switch before := c.podsAnywhere(); {
 		case c.awaitsNodes():

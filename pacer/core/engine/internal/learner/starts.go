@@ -19,9 +19,11 @@ const (
 	fastGrowth    = 0.03
 	carefulGrowth = 0.005
 	// backOffShare is what remains of a rate that was too high.
-	backOffShare = 0.7
-	// leastFirstRate is the lowest rate to begin with, in starts a second.
-	leastFirstRate = 1.0
+	backOffShare = 0.8
+	// measuredOver is the span in which served starts are counted. It is the first back-off of a kubelet.
+	measuredOver = 10 * time.Second
+	// leastRate is the fewest starts a second that show a rate.
+	leastRate = 0.5
 	// burstSpan is for how long the rate adds up at least, so that no start is lost between two decisions.
 	burstSpan = 2 * time.Second
 )
@@ -42,8 +44,8 @@ type StartRate struct {
 	last      time.Time      // when one was last throttled
 	loweredAt time.Time
 
-	served     []time.Time // when starts were served within the last minute, the oldest first
-	bestMinute int         // the most that were served within a minute of a 429
+	served  []time.Time // when starts were served within the last minute, the oldest first
+	unpaced float64     // the best rate that pods got without pacing
 }
 
 // ThrottledStart is a start that the registry answered with 429.
@@ -58,7 +60,7 @@ type ThrottledStart struct {
 // Limit returns what is learned, and false if that is nothing or too old. A registry that served hardly any starts has shown no rate:
 // its quota may be exhausted, or it may throttle everybody for a while.
 func (s *StartRate) Limit(now time.Time) (feedback.StartRate, bool) {
-	if s.bestMinute < fewestForRate || !s.hasEvidence(now) {
+	if s.unpaced < leastRate || !s.hasEvidence(now) || now.Sub(s.since) < measuredOver {
 		return feedback.StartRate{}, false
 	}
 	return feedback.StartRate{PerMinute: int(math.Ceil(s.perSecond * 60)), Burst: s.burst, OnlyFor: s.onlyFor, Last: s.last}, true
@@ -77,19 +79,19 @@ func (s *StartRate) Throttled(start ThrottledStart) {
 		if first.Node == start.Node || now.Sub(first.FailedAt) >= evidenceWithin {
 			return
 		}
-		*s = StartRate{perSecond: leastFirstRate, onlyFor: first.Tenant, since: now, served: s.served}
+		*s = StartRate{onlyFor: first.Tenant, since: now, served: s.served}
 	}
 	if start.Tenant != s.onlyFor {
 		s.onlyFor = ""
 	}
 	s.last = quota.Later(s.last, now)
 	s.refill(now)
-	s.tokens = min(s.tokens, 0)
-	s.reviewServed(now)
 	if start.Paced && start.ReleasedAt.After(s.loweredAt) {
 		s.loweredAt = now
-		s.perSecond = max(backOffShare*s.perSecond, backOffShare*float64(s.bestMinute)/60)
+		s.tokens = min(s.tokens, 0)
+		s.perSecond = backOffShare * max(s.perSecond, s.unpaced)
 	}
+	s.reviewServed(now)
 }
 
 // Served takes in a start that the registry has answered. awaited says that pods wait for the account.
@@ -112,20 +114,16 @@ func (s *StartRate) Served(now time.Time, tenant string, awaited bool) {
 	}
 }
 
-// reviewServed learns from the starts that were served while others were throttled. Until a rate was too high, it is at least that of
-// the best minute, which pods got without any pacing.
+// reviewServed learns from the starts that were served while others were throttled, and none was too fast for the measured rate yet.
 func (s *StartRate) reviewServed(now time.Time) {
-	if now.Sub(s.last) > time.Minute {
+	if now.Sub(s.last) > measuredOver || !s.loweredAt.IsZero() {
 		return
 	}
-	served := len(within(s.served, now, time.Minute))
-	s.bestMinute = max(s.bestMinute, served)
 	if now.Sub(s.since) <= startsSeenWithin {
-		s.burst = max(s.burst, served)
+		s.burst = max(s.burst, len(within(s.served, now, time.Minute)))
 	}
-	if s.loweredAt.IsZero() {
-		s.perSecond = max(s.perSecond, float64(s.bestMinute)/60)
-	}
+	s.unpaced = max(s.unpaced, float64(len(within(s.served, now, measuredOver)))/measuredOver.Seconds())
+	s.perSecond = max(s.perSecond, s.unpaced)
 }
 
 // Take counts a start that is about to be sent, whether the rate allowed it or not.
@@ -168,12 +166,12 @@ func (s *StartRate) Clone() StartRate {
 func (s *StartRate) Restore(now time.Time, rate feedback.StartRate) {
 	last := quota.NoLaterThan(rate.Last, now)
 	*s = StartRate{
-		perSecond:  float64(max(rate.PerMinute, fewestForRate)) / 60,
-		burst:      max(rate.Burst, 0),
-		onlyFor:    rate.OnlyFor,
-		filledAt:   last,
-		since:      last,
-		last:       last,
-		bestMinute: fewestForRate,
+		perSecond: max(float64(rate.PerMinute)/60, leastRate),
+		burst:     max(rate.Burst, 0),
+		onlyFor:   rate.OnlyFor,
+		filledAt:  last,
+		since:     last,
+		last:      last,
+		unpaced:   leastRate,
 	}
 }
