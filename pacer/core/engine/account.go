@@ -49,6 +49,18 @@ func (a *account) hearHead(answer quota.Observation) {
 	}
 }
 
+// hearStart tells the circuit breaker that the registry has served a start which counts against its limit. If all nodes have their
+// images, no pull would show that the throttling is over.
+func (a *account) hearStart(now, boundAt time.Time) {
+	if a.breaker.Closed() || a.breaker.Cause.Class != feedback.Throttled || !a.breaker.Before(boundAt) {
+		return
+	}
+	a.breaker.Succeed(now)
+	if a.breaker.Closed() {
+		a.trial = trial{}
+	}
+}
+
 // unproven reports whether an account is not paused, and too few of its pulls succeeded lately to show that it works.
 func (a *account) unproven(now time.Time) bool {
 	return a.breaker.Closed() && !a.failureRate.Works(now, a.threshold())

@@ -297,7 +297,9 @@ func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
 		return
 	}
 	key.account.learnFromStart(now, p.group.Get(), reserved)
-	if !reserved {
+	if reserved {
+		key.account.hearStart(now, p.boundSince().Time())
+	} else {
 		o.pulls.bookAskedAgain(now, key, p.group.Get(), 1)
 	}
 }

@@ -13,17 +13,21 @@ import (
 const (
 	// startsSeenWithin is how long after its request the status of a pod shows a start. A 429 may be seen before the starts that the
 	// registry served first.
-	startsSeenWithin = 5 * time.Second
+	startsSeenWithin = 2 * time.Second
 	// fastGrowth is how much each served start raises the rate while pods wait. The rate so grows by that share each second.
 	// carefulGrowth applies for carefulFor after the rate was too high.
 	fastGrowth    = 0.03
 	carefulGrowth = 0.005
 	// backOffShare is what remains of a rate that was too high.
 	backOffShare = 0.8
+	// leastShare bounds how far the rate falls below what pods got without pacing, because other clients may cause the 429s.
+	leastShare = 0.6
 	// measuredOver is the span in which served starts are counted. It is the first back-off of a kubelet.
 	measuredOver = 10 * time.Second
 	// leastRate is the fewest starts a second that show a rate.
 	leastRate = 0.5
+	// trialEvery is the time between two starts while all are throttled.
+	trialEvery = 5 * time.Second
 	// burstSpan is for how long the rate adds up at least, so that no start is lost between two decisions.
 	burstSpan = 2 * time.Second
 )
@@ -38,6 +42,7 @@ type StartRate struct {
 
 	tokens   float64
 	filledAt time.Time
+	takenAt  time.Time
 
 	suspect   ThrottledStart // the last one, while nothing is learned
 	since     time.Time      // when starts were first throttled on two nodes; zero: never
@@ -86,10 +91,10 @@ func (s *StartRate) Throttled(start ThrottledStart) {
 	}
 	s.last = quota.Later(s.last, now)
 	s.refill(now)
-	if start.Paced && start.ReleasedAt.After(s.loweredAt) {
+	if start.Paced && start.ReleasedAt.After(s.loweredAt) && !s.throttlesAll() {
 		s.loweredAt = now
 		s.tokens = min(s.tokens, 0)
-		s.perSecond = backOffShare * max(s.perSecond, s.unpaced)
+		s.perSecond = max(backOffShare*s.perSecond, leastShare*s.unpaced)
 	}
 	s.reviewServed(now)
 }
@@ -129,6 +134,7 @@ func (s *StartRate) reviewServed(now time.Time) {
 // Take counts a start that is about to be sent, whether the rate allowed it or not.
 func (s *StartRate) Take(now time.Time) {
 	s.refill(now)
+	s.takenAt = now
 	// Pods that were never held do not put the others into a long debt: the registry throttles them, and does not count that.
 	s.tokens = max(s.tokens-1, -s.perSecond*burstSpan.Seconds())
 }
@@ -138,11 +144,20 @@ func (s *StartRate) Free(now time.Time) int { return int(s.level(now)) }
 
 // Due returns when that many starts may be sent, if none is taken until then.
 func (s *StartRate) Due(now time.Time, starts int) time.Time {
+	if s.throttlesAll() {
+		return quota.Later(now, s.takenAt.Add(trialEvery)).Add(time.Duration(starts-1) * trialEvery)
+	}
 	missing := float64(starts) - s.level(now)
 	if missing <= 0 {
 		return now
 	}
 	return now.Add(time.Duration(math.Ceil(missing / s.perSecond * float64(time.Second))))
+}
+
+// throttlesAll reports whether the registry has served no start for a while, and still throttles them, as at the end of a window.
+// Single starts then try whether the next window has begun.
+func (s *StartRate) throttlesAll() bool {
+	return len(s.served) > 0 && s.last.Sub(s.served[len(s.served)-1]) > startsSeenWithin
 }
 
 func (s *StartRate) level(now time.Time) float64 {
