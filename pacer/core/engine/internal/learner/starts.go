@@ -20,8 +20,6 @@ const (
 	carefulGrowth = 0.005
 	// backOffShare is what remains of a rate that was too high.
 	backOffShare = 0.8
-	// leastShare bounds how far the rate falls below what pods got without pacing, because other clients may cause the 429s.
-	leastShare = 0.6
 	// measuredOver is the span in which served starts are counted. It is the first back-off of a kubelet.
 	measuredOver = 10 * time.Second
 	// leastRate is the fewest starts a second that show a rate.
@@ -91,10 +89,13 @@ func (s *StartRate) Throttled(start ThrottledStart) {
 	}
 	s.last = quota.Later(s.last, now)
 	s.refill(now)
-	if start.Paced && start.ReleasedAt.After(s.loweredAt) && !s.throttlesAll() {
+	switch {
+	case s.throttlesAll(): // no rate would help, and throttled pods will take the first part of the next window
+		s.tokens = min(s.tokens, 0)
+	case start.Paced && start.ReleasedAt.After(s.loweredAt):
 		s.loweredAt = now
 		s.tokens = min(s.tokens, 0)
-		s.perSecond = max(backOffShare*s.perSecond, leastShare*s.unpaced)
+		s.perSecond = max(backOffShare*s.perSecond, leastRate)
 	}
 	s.reviewServed(now)
 }
