@@ -55,6 +55,7 @@ func layers() []layer {
 		{"release", []string{"plugin", "manifests"}, "a release is built from the sources, with the manifests that the plugin installs"},
 		{"cmd", []string{"plugin", "pacer/program"}, "commands only put packages together"},
 		{"internal/pullfirst", []string{"pacer/core", "pacer/api", "pacer/intake"}, "the controller and the simulator both use it, so it depends on neither"},
+		{"internal/declare", []string{"pacer/core", "pacer/api"}, "the simulator and the plugin both use it, so it depends on neither"},
 		{"internal", nil, "every program may use these packages, so they depend on none"},
 		{"manifests", nil, "embedded files"},
 		{"docs/reference", []string{"test/pages"}, "the pages that test/pages writes from the code"},

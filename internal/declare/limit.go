@@ -1,0 +1,114 @@
+// Package declare turns a rate limit that a registry does not report into the PullBudget that declares it. `plan`, `simulate`
+// and `doctor` simulate that PullBudget and print it, so the one that people apply is the one that was simulated.
+//
+// The controller declares nothing, because a wrong guess makes pods wait needlessly.
+package declare
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/feedback"
+)
+
+// Limit is a rate limit of Count units per Window.
+type Limit struct {
+	Count  int64
+	Unit   registries.Unit
+	Window time.Duration
+	// Burst is the size of a token bucket that refills at this rate. It is 0 if a whole window's quota may be used at once.
+	Burst int64
+}
+
+// Published returns a vendor's limit. It returns false if there is no number, or if Pace reads the limit from headers.
+func Published(l registries.Limit) (Limit, bool) {
+	return Limit{Count: l.Count, Unit: l.Unit, Window: l.Window}, l.Count > 0 && !l.Reported
+}
+
+// Measured returns the rate of the best minute of a registry that throttled pulls. It returns false for nil, for other kinds of
+// strain, and for a limit on one namespace's credentials.
+func Measured(l *v1alpha1.LearnedLimit) (Limit, bool) {
+	if l == nil || feedback.Strain(l.Strain) != feedback.StrainThrottled || l.OnlyFor != "" || l.ServedPerMinute <= 0 {
+		return Limit{}, false
+	}
+	limit := Limit{Count: int64(l.ServedPerMinute), Unit: registries.Pulls, Window: time.Minute}
+	if l.Interval != nil {
+		// Even single pulls were throttled, so the window may be a second: 120 pulls a minute are then safe only 2 at a time.
+		limit.Burst = max(limit.Count/60, 1)
+	}
+	return limit, true
+}
+
+// unitsPerPull returns how much of a limit one pull uses at most.
+func unitsPerPull(unit registries.Unit) int64 {
+	switch unit {
+	case registries.Manifests:
+		return 2 // the index, and the manifest of the platform
+	case registries.Requests:
+		return 10
+	}
+	return 1
+}
+
+// inPulls returns the limit in the unit of a PullBudget. 5 requests a second become 5 pulls in 10 seconds, one at a time.
+func (l Limit) inPulls() Limit {
+	perPull := unitsPerPull(l.Unit)
+	if l.Burst == 0 && l.Count >= perPull {
+		return Limit{Count: l.Count / perPull, Unit: registries.Pulls, Window: l.Window}
+	}
+	return Limit{Count: l.Count, Unit: registries.Pulls, Window: l.Window * time.Duration(perPull), Burst: max(l.Burst/perPull, 1)}
+}
+
+// fields returns the limit as the fields of spec.limit.
+func (l Limit) fields() (v1alpha1.Limit, error) {
+	if l.Burst == 0 {
+		return v1alpha1.Limit{Source: v1alpha1.Fixed, Pulls: l.Count, Window: &metav1.Duration{Duration: l.Window}}, nil
+	}
+	rate, err := v1alpha1.ParseRate(l.rate())
+	return v1alpha1.Limit{Source: v1alpha1.Fixed, Rate: &rate, Burst: l.Burst}, err
+}
+
+// rate returns the limit as people write limit.rate, such as "7/s" or "100/6h".
+func (l Limit) rate() string {
+	if l.Window%time.Second != 0 {
+		return strconv.FormatFloat(float64(l.Count)/l.Window.Seconds(), 'f', -1, 64) + "/s"
+	}
+	period := short(l.Window)
+	if len(period) == len("1s") {
+		period = strings.TrimPrefix(period, "1")
+	}
+	return fmt.Sprintf("%d/%s", l.Count, period)
+}
+
+// short returns a duration in one unit, such as "1m" or "90s".
+func short(d time.Duration) string {
+	switch {
+	case d%time.Hour == 0:
+		return fmt.Sprintf("%dh", d/time.Hour)
+	case d%time.Minute == 0:
+		return fmt.Sprintf("%dm", d/time.Minute)
+	case d%time.Second == 0:
+		return fmt.Sprintf("%ds", d/time.Second)
+	}
+	return d.String()
+}
+
+// Caution returns sentences about the harm of declaring a wrong limit. If the registry has two rates, they say who gets which.
+func Caution(host string) string {
+	const harm = "A limit that is too low makes pods wait longer than without Pace."
+	p := registries.Of(host)
+	if !p.MoreWithLogin() {
+		return "Check the number first. " + harm
+	}
+	higher := "with credentials"
+	if p.OwnCloud != "" {
+		higher += " or from nodes in " + strings.ToUpper(p.OwnCloud)
+	}
+	return fmt.Sprintf("First check which rate applies: %s allows %s, and %s %s. %s", p.Name, p.Limit, p.LoginLimit, higher, harm)
+}
