@@ -37,6 +37,10 @@ type Profile struct {
 	NoLogins bool
 	// NodeIdentity is set if kubelets get credentials from their cloud. It says what to check if that fails.
 	NodeIdentity string
+	// Token is set if the registry's usual credentials expire too soon for a pull secret that nothing renews.
+	Token Token
+	// UpstreamLogin says how a cache in this registry gets credentials for its upstream.
+	UpstreamLogin string
 
 	// Limit is the published rate limit of a client that has made no arrangements, or zero if there is no reliable number.
 	Limit Limit
@@ -46,11 +50,25 @@ type Profile struct {
 	OwnCloud string
 	// LowLimit says that a cluster can reach the rate limit, although the vendor gives no number.
 	LowLimit bool
+	// FreeHEAD says that the quota does not count the HEAD request with which containerd checks an image that it has.
+	FreeHEAD bool
 	// Sources are where the limits and hosts were read. The first is the source of Limit and LoginLimit.
 	Sources []Source
 
 	// Manual has the rest of the registry's entry in docs/reference/registries.md.
 	Manual Manual
+}
+
+// Token describes short-lived credentials.
+type Token struct {
+	// Command prints a token.
+	Command string
+	// Lifetime is how long a token is valid. It is a whole number of hours.
+	Lifetime time.Duration
+	// Lasting names the credentials that a pull secret can hold instead. It is empty if the registry has none.
+	Lasting string
+	// Provider is the kubelet's credential provider that renews the token, with what it needs.
+	Provider string
 }
 
 // Limit is a published rate limit.
@@ -163,6 +181,9 @@ func (p Profile) TakesPullSecrets() bool { return !p.NoLogins && p.NodeIdentity 
 
 // MoreWithLogin reports whether the registry is known to allow more pulls with credentials.
 func (p Profile) MoreWithLogin() bool { return p.LoginLimit.Count > 0 }
+
+// HasSilentLimit reports whether the registry has a published limit that the controller cannot read from its responses.
+func (p Profile) HasSilentLimit() bool { return p.Limit.Count > 0 && !p.Limit.Reported }
 
 // String returns a limit in words, such as "100 pulls per hour per egress IP".
 func (l Limit) String() string {

@@ -3,6 +3,7 @@ package registries_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pullpace/pace/internal/registries"
 )
@@ -62,6 +63,9 @@ func TestProfilesAreComplete(t *testing.T) {
 			if l != (registries.Limit{}) && (l.Count <= 0 || l.Unit == "" || l.Window <= 0 || l.Per == "" || len(p.Sources) == 0) {
 				t.Errorf("%s: the limit %#v lacks a field or a source", p.Name, l)
 			}
+		}
+		if token := p.Token; token != (registries.Token{}) && (token.Command == "" || token.Provider == "" || token.Lifetime <= 0 || token.Lifetime%time.Hour != 0) {
+			t.Errorf("%s: the token %#v lacks a field, or its lifetime is not in whole hours", p.Name, token)
 		}
 		if (p.Pattern != nil) != (len(p.Manual.Hosts) > 0) {
 			t.Errorf("%s: a pattern and the hosts that the manual shows for it belong together", p.Name)

@@ -36,6 +36,19 @@ image layers.
 		hosts := append([]string{p.Host}, p.Manual.Hosts...)
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", p.Name, codeList(hosts), codeList(p.Aliases), loginOf(p), codeList(p.Manual.LayerHosts))
 	}
+	b.WriteString(`
+## Tokens that expire
+
+A pull secret with one of these tokens [needs renewal](../credentials.md#tokens-that-expire).
+
+| registry | token | valid for | the kubelet's credential provider | lasting credentials |
+| --- | --- | --- | --- | --- |
+`)
+	for _, p := range registries.All() {
+		if t := p.Token; t.Lifetime > 0 {
+			fmt.Fprintf(&b, "| %s | `%s` | %.0f h | %s | %s |\n", p.Name, t.Command, t.Lifetime.Hours(), t.Provider, cmp.Or(t.Lasting, "none"))
+		}
+	}
 	return b.String()
 }
 
