@@ -215,10 +215,20 @@ var verdicts = []verdict{
 	{[]Class{Unknown}, NodeServed | NewServed | Settled, OneNode | OthersFail | Runs | Cached, Fault{AtImage, pauseRevision, "this image fails on several nodes, while other new images can be pulled", "read the kubelet's error message, then rebuild and push the image"}},
 }
 
+// KindAt returns the limit that a registry is known to mean by the words of a failure. "Rate exceeded" reads like a limit on
+// requests, but ECR Public says it of a limit on pulls.
+func (f Failure) KindAt(host string) Kind {
+	profile := registries.Of(host)
+	if f.Kind == KindRequest && profile.HasSilentLimit() && profile.Limit.Unit == registries.Pulls {
+		return KindPull
+	}
+	return f.Kind
+}
+
 // Judge says who is at fault.
 func (e Evidence) Judge() Fault {
 	f, info := e.verdict(), e.Class.info()
-	if limit, known := limits[e.Kind]; known {
+	if limit, known := limits[e.KindAt(e.Host)]; known {
 		info.Text, info.Remedy = "the registry is throttling pulls: "+limit[0], limit[1]
 	}
 	if e.Kind == KindUnsaid && registries.Of(e.Host).MoreWithLogin() {
