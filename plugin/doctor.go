@@ -77,7 +77,7 @@ func newDoctor(s *cli.Session) *cobra.Command {
 	o.out.AddFlag(cmd, "table")
 	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "check all namespaces, which is the default without an argument")
 	cmd.Flags().IntVar(&o.fix, "fix", 0, "print the commands for fix `N` without applying them; requires --dry-run")
-	cmd.Flags().StringVar(&o.limit, "limit", "", "rate limit to simulate, such as 100/1h; defaults to the limit that Pace read from the registry")
+	cmd.Flags().StringVar(&o.limit, "limit", "", "rate limit to simulate and to declare, such as 100/1h; defaults to the declared, probed, measured or published limit")
 	cmd.Flags().BoolVar(&o.replay, "replay", true, "simulate the effect of each fix")
 	return cmd
 }
@@ -128,7 +128,7 @@ func (o *doctorOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if err != nil && !apierrors.IsForbidden(err) { // the diagnosis names what the user may not read
 		o.s.Notef("warning: cannot tell which services are down: %v", o.s.ExplainError(err))
 	}
-	diagnosis := doctor.Diagnose(snapshot, scope)
+	diagnosis := doctor.DiagnoseWithLimit(snapshot, scope, o.statedLimit)
 	if !o.out.ForPeople() { // pages get the flags when they are printed
 		for i, fix := range diagnosis.Fixes {
 			diagnosis.Fixes[i].Change = o.s.InSameCluster(fix.Change)
@@ -205,7 +205,8 @@ func (o *doctorOptions) addReplay(ctx, replayCtx context.Context, snapshot *doct
 		case run.Fix > 0:
 			diagnosis.Fixes[run.Fix-1].Replay = figures
 		case figures.Throttled == 0:
-			replay.Not = fmt.Sprintf("a rate limit of %d per %s would not have throttled these %d pods, so the real limit is lower or other clients used the quota; specify the real limit with --limit", replay.Limit, time.Duration(replay.WindowSeconds*float64(time.Second)), replay.Pods)
+			replay.Not = fmt.Sprintf("a rate limit of %d per %s would not have throttled %s, so the real limit is lower or other clients used the quota; specify the real limit with --limit", replay.Limit, time.Duration(replay.WindowSeconds*float64(time.Second)),
+				view.ByCount(replay.Pods, "this pod", fmt.Sprintf("these %d pods", replay.Pods)))
 			return nil
 		default:
 			replay.AsItIs = figures

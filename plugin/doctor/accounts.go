@@ -90,6 +90,9 @@ func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failur
 	if !f.Now {
 		f.Text = inThePast.Replace(f.Text)
 	}
+	if s.kind == feedback.KindToken {
+		f.Fix = e.kubeletAdvice(sets.List(nodesOf(failures)), f.Fix, "start fewer pods at once, and correct any invalid credentials. The throttling then ends by itself")
+	}
 	if s.provider != "" { // the user has no account there
 		return
 	}
@@ -108,6 +111,12 @@ func (e checks) describeThrottling(f *view.Finding, s symptom, failures []failur
 			}
 		}
 		f.Facts = append(f.Facts, optionalFact("what drew on it", text, Pods)...)
+	}
+	if e.throttledAlone(s.host) {
+		f.Facts = append(f.Facts, optionalFact("likely cause", "only one pod pulls from this registry and no pull succeeded, so other clients probably use up the rate limit", Events)...)
+	}
+	if s.kind != feedback.KindBytes && !e.relays(s.host) {
+		f.Facts = append(f.Facts, optionalFact("published limit", publishedLimits(s.host), documentation)...)
 	}
 	for _, a := range accounts {
 		f.Facts = append(f.Facts, accountFacts(a, e.Now)...)

@@ -34,6 +34,8 @@ func (e *exam) failsAsAnonymous(f failure) bool {
 		return false
 	case f.Class != feedback.Throttled:
 		return f.ongoing && f.denied() && slices.Contains([]feedback.Part{feedback.AtLogin, feedback.Unclear}, e.faultOf(f).Part)
+	case e.isRelayed(f) || e.inOwnCloud(f.host):
+		return false
 	case kube.RefusedAsAnonymous(f.message):
 		return registries.QuotaHost(f.host) == dockerHub // else a cache relays the answer that it got
 	}
@@ -71,7 +73,7 @@ func (e *exam) needCredentials() []failure {
 	spare := sets.New(view.Each(unused, func(s Secret) string { return s.Namespace })...)
 	failing := view.Where(e.failures, func(f failure) bool {
 		rejected := f.denied() && f.ongoing && len(f.secrets()) > 0 && e.faultOf(f).Part == feedback.AtLogin
-		return f.takesPullSecrets() && (rejected || f.lostItsLogin() || e.failsAsAnonymous(f))
+		return f.takesPullSecrets() && (rejected || e.lostItsLogin(f) || e.failsAsAnonymous(f))
 	})
 	// Trying the unused Secret is cheaper. If it is for another registry, the next diagnosis offers a new one.
 	return slices.DeleteFunc(append(failing, e.heldAsAnonymous()...), func(f failure) bool { return len(f.secrets()) == 0 && spare.Has(f.namespace) })

@@ -28,8 +28,12 @@ const (
 )
 
 // Diagnose runs all checks on a snapshot and returns the findings, the worst first, with fixes.
-func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
+func Diagnose(s *Snapshot, scope Scope) view.Diagnosis { return DiagnoseWithLimit(s, scope, nil) }
+
+// DiagnoseWithLimit is [Diagnose] for a reader who knows the rate limit of the throttling registry. limit may be nil.
+func DiagnoseWithLimit(s *Snapshot, scope Scope, limit *Limit) view.Diagnosis {
 	e := newExam(s, scope)
+	e.statedLimit = limit
 	d := view.Diagnosis{
 		Scope: cmp.Or(scope.Name, "cluster"), Namespace: scope.Namespace, At: s.Now,
 		Cluster: e.cluster(), Evidence: e.evidence(), Pulling: e.pulling(), Waiting: e.waiting(), Held: byFrequency(e.held),
@@ -43,6 +47,7 @@ func Diagnose(s *Snapshot, scope Scope) view.Diagnosis {
 	d.Clear, d.Unknown = e.runChecks()
 	d.Findings = append(d.Findings, e.findings...)
 	d.Verdict, d.Summary = e.verdict()
+	e.replayed = e.registryToReplay(e.findings)
 	d.Fixes, d.Unavailable = remedies{e}.fixes()
 	d.Guard = e.scaleUpGuard()
 	d.PullFirst, d.Unprotected = e.protection()

@@ -45,6 +45,9 @@ type exam struct {
 	heldForImage sets.Set[kube.Owner]         // workloads that Pace holds because of their image
 	findings     []view.Finding
 
+	replayed    string // the registry whose throttling is simulated
+	statedLimit *Limit // its rate limit according to the reader; may be nil
+
 	uncompared    string // why slow pulls could not be blamed on their source, nor the source be cleared
 	parallelPulls int    // maxParallelImagePulls of the node with the longest queue; 0 if it is serial or unknown
 	tooManyPulls  int    // how many images the slow nodes pulled at once; 0 if that is not why they were slow
@@ -67,6 +70,10 @@ type exam struct {
 	holders           func(core.Image) sets.Set[string]
 	helped            func(host string) []failure
 	onePublisherFails func(host string) bool
+	throttledAlone    func(host string) bool
+	relays            func(host string) bool
+	throttledBy       func(host string) []failure
+	inOwnCloud        func(host string) bool
 	servedLocally     func(host string) bool
 	deniedNodes       func() sets.Set[deniedNode]
 	revisions         func() revisionIndex
@@ -109,6 +116,10 @@ func newExam(s *Snapshot, scope Scope) *exam {
 	e.down = sync.OnceValue(e.downInScope)
 	e.holders = remembering(e.nodesWith)
 	e.helped = remembering(e.helpedByPace)
+	e.throttledAlone = remembering(e.isOnlyPullThrottled)
+	e.throttledBy = remembering(e.findThrottledBy)
+	e.inOwnCloud = remembering(e.runsInCloudOf)
+	e.relays = remembering(e.relaysThrottling)
 	e.onePublisherFails = remembering(e.deniesOnePublisher)
 	e.servedLocally = remembering(e.hasServedLocally)
 	e.unreadyAgents = sync.OnceValue(e.indexUnreadyAgents)
@@ -217,11 +228,17 @@ func (e *exam) accounts(host string) []v1alpha1.AccountStatus {
 	return out
 }
 
+// findThrottledBy returns the pulls of the whole cluster that a registry throttled.
+func (e *exam) findThrottledBy(host string) []failure {
+	return view.Where(e.allFailures, func(f failure) bool { return f.host == host && f.Class == feedback.Throttled })
+}
+
 // hasQuota reports whether a registry is known to limit pulls. Docker Hub does, unless the controller has read otherwise.
 func (e *exam) hasQuota(host string) bool {
 	accounts := e.accounts(host)
-	return slices.ContainsFunc(accounts, func(a v1alpha1.AccountStatus) bool { return a.Limit > 0 }) ||
-		slices.ContainsFunc(e.allFailures, func(f failure) bool { return f.host == host && f.Class == feedback.Throttled }) ||
+	return e.declarationInPlace(host) != nil ||
+		slices.ContainsFunc(accounts, func(a v1alpha1.AccountStatus) bool { return a.Limit > 0 }) ||
+		len(e.throttledBy(host)) > 0 ||
 		host == core.DockerHub && !slices.ContainsFunc(accounts, func(a v1alpha1.AccountStatus) bool { return a.Unlimited })
 }
 

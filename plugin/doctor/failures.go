@@ -54,8 +54,8 @@ func (f failure) secrets() []Secret {
 }
 
 // lostItsLogin reports whether a registry refuses a pull as anonymous although the pod names a pull secret.
-func (f failure) lostItsLogin() bool {
-	throttled := f.ongoing && f.Class == feedback.Throttled && !f.ofSandbox()
+func (e *exam) lostItsLogin(f failure) bool {
+	throttled := f.ongoing && f.Class == feedback.Throttled && !f.ofSandbox() && !e.isRelayed(f)
 	return throttled && len(f.secrets()) > 0 && kube.RefusedAsAnonymous(f.message)
 }
 

@@ -109,9 +109,26 @@ func (e *exam) faultOf(f failure) feedback.Fault {
 		fault.Part = feedback.Unclear
 		fault.Cause = "all belong to one publisher, so the images may have been deleted or made private, or the registry is failing"
 		fault.Remedy = replaceDeleted + ". Private images need a pull secret"
-	case strings.Contains(fault.Remedy, "kubectl pace budget") && len(e.accounts(f.host)) == 0: // that command would show nothing
+	case f.Class == feedback.Throttled:
+		fault = e.judgeThrottling(f, fault)
+	}
+	return fault
+}
+
+// judgeThrottling leaves out the remedies for a rate limit that cannot help this cluster.
+func (e *exam) judgeThrottling(f failure, fault feedback.Fault) feedback.Fault {
+	if e.isRelayed(f) {
+		evidence := e.evidenceOf(f)
+		evidence.Kind = feedback.KindUpstream
+		return evidence.Judge()
+	}
+	if strings.Contains(fault.Remedy, "kubectl pace budget") && len(e.accounts(f.host)) == 0 { // that command would show nothing
 		fault.Remedy = "use a mirror, or ask the owner of " + f.host + " for its rate limit and whether credentials raise it"
-	case f.Class == feedback.Throttled && !e.paceHelps(f.host):
+	}
+	if e.inOwnCloud(f.host) {
+		fault.Remedy = strings.Replace(fault.Remedy, "registry credentials or ", "", 1)
+	}
+	if !e.paceHelps(f.host) {
 		fault.Remedy = strings.TrimSuffix(fault.Remedy, ", or let Pace pace the pulls")
 	}
 	return fault

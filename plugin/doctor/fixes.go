@@ -23,18 +23,22 @@ import (
 
 // The kinds of a fix, the cheapest first.
 const (
-	UseSecret  = "UseSecret"
-	Undo       = "Undo"
-	MakeSecret = "MakeSecret"
-	Pin        = "Pin"
-	KubeletQPS = "KubeletQPS"
-	Parallel   = "ParallelPulls"
-	FreeNodes  = "FreeNodes"
-	Declare    = "DeclareTaint"
-	Resume     = "ResumeDisruption"
-	Peers      = "Peers"
-	Mirror     = "Mirror"
-	Pace       = "Pace"
+	UseSecret    = "UseSecret"
+	Undo         = "Undo"
+	MakeSecret   = "MakeSecret"
+	Pin          = "Pin"
+	KubeletQPS   = "KubeletQPS"
+	Parallel     = "ParallelPulls"
+	MaxPods      = "MaxPods"
+	PrePull      = "PrePull"
+	FreeNodes    = "FreeNodes"
+	Declare      = "DeclareTaint"
+	Resume       = "ResumeDisruption"
+	CacheLogin   = "CacheCredentials"
+	Peers        = "Peers"
+	Mirror       = "Mirror"
+	Pace         = "Pace"
+	DeclareLimit = "DeclareLimit"
 )
 
 // fixList collects fixes in the order of their numbers.
@@ -73,7 +77,7 @@ func (e remedies) fixes() ([]view.Fix, []view.UnavailableFix) {
 	list.add(UseSecret, "", fmt.Sprintf("use the existing pull secret (%s)", view.Noun(len(patches), "patch")), e.thenRecreateBarePods(patches)...)
 	list.add(Undo, "", "roll back to the previous revision", e.undoCommands()...)
 	registry, commands := e.makeSecretCommands()
-	list.add(MakeSecret, registry, "create a pull secret with valid credentials", commands...)
+	list.add(MakeSecret, registry, makeSecretTitle(registry), commands...)
 	if !e.found(CheckAlwaysBlocks) {
 		list.add(Pin, "", pinTitle, e.pins.commands()...)
 	}
@@ -92,6 +96,7 @@ func (e remedies) fixes() ([]view.Fix, []view.UnavailableFix) {
 	}
 	e.addMirrorRepairs(list)
 	e.addRegistryFixes(list)
+	e.addDeclarations(list) // last, so that --limit changes the number of no other fix
 	return list.offered, list.unavailable
 }
 
@@ -106,7 +111,9 @@ func (e remedies) addMirrorRepairs(list *fixList) {
 		title, change := b.repair(nodes)
 		if why := b.WhyNoRepair(nodes); why != "" {
 			list.lack(kind, title, why)
-			list.addCache(b.Registry, nodes)
+			if !e.relays(b.Registry) {
+				list.addCache(b.Registry, nodes)
+			}
 		} else {
 			list.add(kind, b.Registry, title, change...)
 		}
@@ -120,14 +127,16 @@ func (e remedies) addRegistryFixes(list *fixList) {
 		if !cacheHelps || isProviders(f) || endpointOf(f.Registry).isLocal() || !safeHost.MatchString(f.Registry) {
 			continue
 		}
-		if !slices.ContainsFunc(e.mirrors.bypassed, func(b bypass) bool { return b.Registry == f.Registry }) {
+		if f.Check == CheckThrottled && e.relays(f.Registry) { // a second cache would get the same 429s from the first
+			e.addCacheCredentials(list, f.Registry)
+		} else if !slices.ContainsFunc(e.mirrors.bypassed, func(b bypass) bool { return b.Registry == f.Registry }) {
 			const share = "share images between nodes"
 			peers := e.peerSetup(f.Registry)
 			list.add(Peers, f.Registry, share+" with "+peers.Name, peers.Steps...)
 			list.lack(Peers, share, peers.WhyNot)
 			list.addCache(f.Registry, e.Nodes)
 		}
-		if (f.Limiter == "pull" || f.Limiter == "unsaid") && e.paceHelps(f.Registry) {
+		if e.limitsPulls(f) && e.paceHelps(f.Registry) {
 			list.add(Pace, f.Registry, e.paceTitle(f.Registry), e.paceManifests(f.Registry)...)
 		}
 	}
@@ -241,10 +250,7 @@ var notInComment = regexp.MustCompile(`[^\w .,:/@()*-]`)
 
 // paceManifests returns a PullBudget for the registry, and the commands that make Pace use it.
 func (e remedies) paceManifests(host string) []string {
-	var out []string
-	if !e.Controller.Installed {
-		out = append(out, "# First: kubectl pace install --shadow --dry-run=client")
-	}
+	out := e.installHint()
 	if !slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return kube.Host(b.Spec.Registry) == host }) {
 		name := freeName(budgetName.ReplaceAllString(host, "-"), func(name string) bool {
 			return slices.ContainsFunc(e.Budgets, func(b v1alpha1.PullBudget) bool { return b.Name == name })
@@ -252,6 +258,19 @@ func (e remedies) paceManifests(host string) []string {
 		out = append(out, "apiVersion: "+v1alpha1.GroupVersion().String(), "kind: PullBudget",
 			"metadata: {name: "+name+"}", "spec: {registry: "+fmt.Sprintf("%q", host)+"}")
 	}
+	return append(out, e.optInHints(host)...)
+}
+
+func (e remedies) installHint() []string {
+	if e.Controller.Installed {
+		return nil
+	}
+	return []string{"# First: kubectl pace install --shadow --dry-run=client"}
+}
+
+// optInHints returns comments with the commands that let Pace pace the throttled pods.
+func (e remedies) optInHints(host string) []string {
+	var out []string
 	for _, f := range e.helped(host) {
 		if safe(f.namespace) {
 			out = view.AppendNew(out, shell.Command("# kubectl label namespace %s %s=%s", f.namespace, v1alpha1.LabelPace, v1alpha1.LabelPaceEnabled))

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
@@ -45,15 +46,18 @@ func (e remedies) thenRecreateBarePods(patches []string) []string {
 	unused, _ := e.unusedSecrets()
 	patched := sets.New(view.Each(unused, func(s Secret) string { return s.Namespace })...)
 	recreations := sets.New[string]()
+	hosts := sets.New[string]()
 	for _, f := range append(view.Where(e.failures, e.failsAsAnonymous), e.heldAsAnonymous()...) {
 		if f.ongoing && f.takesPullSecrets() && patched.Has(f.namespace) && len(recreations) < maxPatches {
 			recreations.Insert(recreateCommand(f.named))
+			hosts.Insert(f.host)
 		}
 	}
 	if len(patches) == 0 || len(recreations) == 0 {
 		return patches
 	}
-	return []string{recreateNote, strings.Join(slices.Concat(patches, sets.List(recreations.Delete(""))), " &&\n")}
+	commands := strings.Join(slices.Concat(patches, sets.List(recreations.Delete(""))), " &&\n")
+	return append(expiryWarnings(sets.List(hosts)), recreateNote, commands)
 }
 
 // serviceAccountOf assumes the default for a pod that is gone.
@@ -90,6 +94,7 @@ func joinEach(format string, names []string) string {
 // newSecret is a pull secret to create.
 type newSecret struct {
 	host        string    // empty if its pods pull from several registries
+	candidates  []string  // the registries that it may be for
 	pulls       []failure // those that need it
 	recreations []string  // the commands that replace pods which have not started
 	patches     []string  // the commands that make pods use it
@@ -110,7 +115,7 @@ func (e remedies) makeSecretCommands() (registry string, out []string) {
 			s := Secret{f.namespace, name}
 			return existing.Has(s) || slices.Contains(f.secrets(), s) || planned[s] != nil && planned[s].host != f.host
 		})
-		secret := cmp.Or(planned[Secret{f.namespace, name}], &newSecret{host: f.host})
+		secret := cmp.Or(planned[Secret{f.namespace, name}], &newSecret{host: f.host, candidates: []string{f.host}})
 		planned[Secret{f.namespace, name}] = secret
 		secret.pulls = append(secret.pulls, f)
 	}
@@ -155,7 +160,7 @@ func (e remedies) planMissingSecrets() map[Secret]*newSecret {
 	}
 	planned := map[Secret]*newSecret{}
 	for s, used := range hosts {
-		planned[s] = &newSecret{}
+		planned[s] = &newSecret{candidates: used}
 		if len(used) == 1 && safeHost.MatchString(used[0]) {
 			planned[s].host = used[0]
 		}
@@ -202,11 +207,44 @@ func (e remedies) inheritsSecrets(f failure) bool {
 	return read && slices.Equal(f.named.Spec.ImagePullSecrets, e.secretsOfAccount(f.namespace, serviceAccountOf(f.named)))
 }
 
+// makeSecretTitle names the fix, and says so if no pull secret for the registry lasts.
+func makeSecretTitle(host string) string {
+	if token := registries.Of(host).Token; token.Lifetime > 0 && token.Lasting == "" {
+		return "create a pull secret, and renew it before its token expires after " + lifetimeOf(token)
+	}
+	return "create a pull secret with valid credentials"
+}
+
+func lifetimeOf(t registries.Token) string { return view.Noun(int(t.Lifetime.Hours()), "hour") }
+
+// expiryWarnings returns comments about the registries whose tokens expire. A kubelet does not fall back to anonymous pulls, so an
+// expired token also breaks the pulls of public images.
+func expiryWarnings(hosts []string) []string {
+	var warnings []string
+	for _, host := range hosts {
+		profile := registries.Of(host)
+		token := profile.Token
+		if token.Lifetime == 0 {
+			continue
+		}
+		lines := []string{
+			fmt.Sprintf("# Warning: a token for %s expires after %s, and pulls that use it then fail.", profile.Name, lifetimeOf(token)),
+			"# Renew the Secret before then, for example from a CronJob. This prints a token: " + token.Command,
+		}
+		if token.Lasting != "" {
+			lines = append(lines, "# For a Secret that lasts, use "+token.Lasting+" instead of that token.")
+		}
+		lines = append(lines, "# The kubelet's credential provider needs no Secret and renews the token itself: "+token.Provider+".")
+		warnings = view.AppendNew(warnings, strings.Join(lines, "\n"))
+	}
+	return warnings
+}
+
 // commands returns the lines that create the Secret and then use it. The credentials come from variables, so that they stay out
 // of the shell's history and nothing runs without them. Each registry has its own variables, so that none gets another's token.
 func (n *newSecret) commands(s Secret) []string {
 	suffix := strings.ToUpper(budgetName.ReplaceAllString(cmp.Or(n.host, s.Namespace+"-"+s.Name), "_"))
-	out := []string{fmt.Sprintf("# First set USER_%s, and enter the token with: read -rs TOKEN_%[1]s", suffix)}
+	out := append(expiryWarnings(n.candidates), fmt.Sprintf("# First set USER_%s, and enter the token with: read -rs TOKEN_%[1]s", suffix))
 	server := n.host
 	if server == "" {
 		server = fmt.Sprintf(`"${REGISTRY_%s:?}"`, suffix)

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/view"
 )
@@ -42,16 +44,43 @@ func (e checks) checkAlwaysAsking() {
 	countReach(&f, asking)
 	e.pins = e.planPins()
 	f.Facts = append(f.Facts, optionalFact("cannot be pinned", firstThree(e.pins.refusals), Pods)...)
-	cost := "containerd sends a HEAD request"
-	if slices.ContainsFunc(hosts.UnsortedList(), e.hasQuota) {
-		cost += ", which uses no quota"
-	}
+	cost := "containerd sends a HEAD request" + e.costOfHEAD(hosts)
 	if len(crio) > 0 {
 		cost += fmt.Sprintf(". On %s, CRI-O requests 1 - 2 manifests even if the image is present", view.Noun(len(crio), "node"))
 	}
 	f.Text = fmt.Sprintf("the kubelet contacts the registry whenever it starts a container of %s (%s with imagePullPolicy Always, which is the default for the tag latest). For each start, %s",
 		view.Noun(f.Workloads, "workload"), view.Noun(f.Pods, "pod"), cost)
 	e.addWarning(f)
+}
+
+// costOfHEAD says what a HEAD request costs at some registries, as far as that is known.
+func (e *exam) costOfHEAD(hosts sets.Set[string]) string {
+	limited := view.Where(sets.List(hosts), e.hasQuota)
+	counting := view.Where(limited, e.countsHEAD)
+	free := view.Where(limited, func(host string) bool { return registries.Of(host).FreeHEAD })
+	switch {
+	case len(counting) > 0:
+		return ", which counts against the rate limit of " + firstThree(counting)
+	case len(free) == 0:
+		return ""
+	case len(free) < len(hosts):
+		return ", which uses no quota at " + firstThree(free)
+	}
+	return ", which uses no quota"
+}
+
+// countsHEAD reports whether a registry is known to have a rate limit that counts HEAD requests.
+func (e *exam) countsHEAD(host string) bool {
+	profile := registries.Of(host)
+	if e.relays(host) {
+		return false
+	}
+	declaration, _ := e.declaredLimit(host)
+	return profile.Limit.Unit == registries.Requests || declaration.Unit == registries.Requests || slices.ContainsFunc(e.throttledBy(host), func(f failure) bool {
+		// An exhausted quota of pulls rejects HEAD requests too, without counting them.
+		rejectsHEAD := strings.Contains(f.message, "HEAD request") && !profile.FreeHEAD
+		return rejectsHEAD || profile.LowLimit || slices.Contains([]feedback.Kind{feedback.KindRequest, feedback.KindAbuse, feedback.KindForeign}, f.KindAt(host))
+	})
 }
 
 // neverCreated are the reasons of containers that could not even be created. Kubelets do not back off from these, only
@@ -101,7 +130,11 @@ func (e checks) checkStuckPods() {
 	countReach(&f, stuck)
 	f.Text = fmt.Sprintf("%s cannot start: %s. Until that is fixed, each pod requests its image from %s every 10 to 15 seconds. That adds up to %d - %d requests per hour",
 		firstThree(f.Objects), f.Facts[0].Text, firstThree(sets.List(hosts)), 240*len(stuck), 360*len(stuck))
-	if slices.ContainsFunc(hosts.UnsortedList(), e.hasQuota) {
+	limited := view.Where(sets.List(hosts), e.hasQuota)
+	switch {
+	case slices.ContainsFunc(limited, e.countsHEAD):
+		f.Text += ", which all count against the rate limit"
+	case len(limited) > 0:
 		f.Text += fmt.Sprintf(", which count as %s pulls against the rate limit", units)
 	}
 	e.addWarning(f)

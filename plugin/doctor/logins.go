@@ -16,7 +16,7 @@ import (
 func (e checks) checkLogins() {
 	e.checkUnusedSecrets()
 	e.checkMissingSecrets()
-	if list := view.Where(e.failures, failure.lostItsLogin); len(list) > 0 {
+	if list := view.Where(e.failures, e.lostItsLogin); len(list) > 0 {
 		f := view.Finding{Severity: fail, Registry: list[0].host, Facts: secretFacts(list),
 			// The login is not just wrong: then the registry would answer 401. The kubelet sent none, which it does only if
 			// no secret is for the registry. Source: kubelet 1.37, PullImage in pkg/kubelet/kuberuntime.

@@ -2,13 +2,16 @@ package doctor
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/kube"
@@ -84,7 +87,43 @@ func mayBeHeld(owner kube.Owner) bool {
 	return owner.Namespace != metav1.NamespaceSystem && (owner.Kind == "CronJob" || kube.KindOf(owner.Kind).Hold == kube.HeldSingly)
 }
 
-func (e *exam) paceHelps(host string) bool { return len(e.helped(host)) > 0 }
+// paceHelps reports whether Pace could have prevented a throttled pull. For a single pod, it can only choose a node that has the image.
+func (e *exam) paceHelps(host string) bool {
+	helped := e.helped(host)
+	if !e.throttledAlone(host) {
+		return len(helped) > 0
+	}
+	return slices.ContainsFunc(helped, func(f failure) bool {
+		return len(e.holders(f.image)) > 0 && f.named != nil && !e.alwaysAsks(f.named)
+	})
+}
+
+// isOnlyPullThrottled reports whether one pod is all that this cluster has recently asked of a rate limit. Only complete Events show that.
+func (e *exam) isOnlyPullThrottled(host string) bool {
+	throttled := e.throttledBy(host)
+	incomplete := func(p Part) bool { return !e.wasRead(p) || e.Cut[p] != "" }
+	if len(throttled) == 0 || throttled[0].from.IsZero() || e.Only != "" || slices.ContainsFunc([]Part{Pods, Events, Pulled}, incomplete) {
+		return false
+	}
+	sharesQuota := remembering(func(other string) bool { return registries.QuotaHost(other) == registries.QuotaHost(host) })
+	askers := sets.New[podKey]()
+	for _, f := range e.allFailures {
+		if sharesQuota(f.host) {
+			askers.Insert(podKey{f.namespace, f.pod})
+		}
+	}
+	for _, p := range e.waveOf(host, throttled).pods {
+		askers.Insert(podKey{p.Namespace, p.Name})
+	}
+	for i := range e.Pods {
+		p := &e.Pods[i]
+		if !kube.Started(p) && !finished(p) && slices.ContainsFunc(e.pullsOf(p), func(pull kube.Pull) bool { return sharesQuota(pull.Host) }) {
+			askers.Insert(podKey{p.Namespace, p.Name})
+		}
+	}
+	succeeded := throttled[0].healed || e.countPulled(sharesQuota) > 0
+	return len(askers) == 1 && !succeeded
+}
 
 // paceTitle names the fix, and says if it leaves some throttled pods as they are.
 func (e *exam) paceTitle(host string) string {

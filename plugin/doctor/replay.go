@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/internal/declare"
+	"github.com/pullpace/pace/internal/registries"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
-	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/internal/draft"
 	"github.com/pullpace/pace/plugin/view"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -34,32 +36,33 @@ type Run struct {
 const replaySeed = 42
 
 // Replay makes scenarios from the pods that were refused, and from those that pulled beside them: all start at once on
-// the nodes of this cluster, without a fix and with each. declared is the limit that the reader gave, or nil. The caller
+// the nodes of this cluster, without a fix and with each. given is the limit that the reader gave, or nil. The caller
 // runs the scenarios and fills in the figures.
-func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.DiagnosisReplay, []Run) {
+func Replay(s *Snapshot, scope Scope, d view.Diagnosis, given *Limit) (view.DiagnosisReplay, []Run) {
 	e := newExam(s, scope)
-	r := view.DiagnosisReplay{Seed: replaySeed, Assumed: []string{}}
-	i := slices.IndexFunc(d.Findings, func(f view.Finding) bool {
-		return f.Check == CheckThrottled && !isProviders(f) && (f.Limiter == "pull" || f.Limiter == "unsaid")
-	})
-	if i < 0 {
-		r.Not = "none of the 429 responses came from a limit on the number of pulls"
+	e.statedLimit = given
+	e.replayed = e.registryToReplay(d.Findings)
+	r := view.DiagnosisReplay{Registry: e.replayed, Seed: replaySeed, Assumed: []string{}}
+	if r.Registry == "" {
+		r.Not = "none of the 429 responses came from the registry's own limit on pulls or requests"
 		return r, nil
 	}
-	r.Registry = d.Findings[i].Registry
-	w := e.waveOf(r.Registry, view.Where(e.allFailures, func(f failure) bool { return f.Class == feedback.Throttled && f.host == r.Registry }))
+	w := e.waveOf(r.Registry, e.throttledBy(r.Registry))
 	if len(w.pods) == 0 {
 		r.Not = "the throttled pods no longer exist"
 		return r, nil
 	}
 	r.Pods, r.Nodes = len(w.pods), len(nodesUnder(w.pods))
-	limit, assumed := e.limitOf(r.Registry, w, declared)
-	if limit.Pulls <= 0 {
+	limit, known := e.knownLimit(r.Registry)
+	if !known && !e.countsHEAD(r.Registry) { // limits on requests have short windows, so an hour's pulls say nothing about them
+		limit = e.guessLimit(r.Registry, w)
+	}
+	if limit.Count <= 0 {
 		r.Not = "the rate limit is unknown; specify it with --limit, such as --limit 100/1h"
 		return r, nil
 	}
-	r.Limit, r.WindowSeconds = limit.Pulls, limit.Window.Seconds()
-	r.Assumed = append(r.Assumed, assumed, "all pods are created at once, each image is 100 MiB, the quota starts full, and no other client uses it")
+	r.Limit, r.Unit, r.WindowSeconds = limit.Count, string(limit.Unit), limit.Window.Seconds()
+	r.Assumed = append(r.Assumed, limit.assumption(), "all pods are created at once, each image is 100 MiB, the quota starts full, and no other client uses it")
 	world := e.newWorld(r.Registry, w, limit)
 	var runs []Run
 	add := func(fix int, d *draft.Scenario) {
@@ -78,14 +81,27 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 		switch f.Kind {
 		case UseSecret:
 			secrets, _ := e.unusedSecrets()
-			add(f.Number, world.draft(remedy{loggedIn: secrets}))
-			r.Assumed = append(r.Assumed, "the pull secret belongs to a separate account with the same rate limit")
+			add(f.Number, world.draft(remedy{loggedIn: sets.New(view.Each(secrets, func(s Secret) string { return s.Namespace })...)}))
+			r.Assumed = view.AppendNew(r.Assumed, world.loginAssumption())
+		case MakeSecret:
+			if world.loginLimit != world.limit {
+				add(f.Number, world.draft(remedy{loggedIn: sets.New(view.Each(e.needCredentials(), func(f failure) string { return f.namespace })...)}))
+				r.Assumed = view.AppendNew(r.Assumed, world.loginAssumption())
+			}
+		case Pin:
+			if limit.Unit == registries.Requests {
+				add(f.Number, world.draft(remedy{pinned: true}))
+			}
+		case DeclareLimit:
+			if budget, _, ok := e.declaration(r.Registry); ok {
+				add(f.Number, world.draft(remedy{pace: true, declared: budget.Spec.Limit}))
+			}
 		case Mirror:
 			add(f.Number, world.draft(remedy{cache: true}))
 		case Peers:
 			add(f.Number, world.draft(remedy{peers: true}))
 		case Pace:
-			add(f.Number, world.draft(remedy{pace: true}))
+			add(f.Number, world.draft(remedy{pace: true, declared: e.declarationInPlace(r.Registry)}))
 			if world.unplaced {
 				r.Assumed = append(r.Assumed, "pods of CI systems and operators keep their nodes, although Pace may place them on nodes that have their images")
 			}
@@ -94,38 +110,37 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, declared *Limit) (view.D
 	return r, runs
 }
 
-// limitOf returns the limit that the reader declared, or that the controller read. Else it takes the number of pulls
-// that succeeded. It also says what it assumed.
-func (e *exam) limitOf(host string, w wave, declared *Limit) (Limit, string) {
-	if declared != nil {
-		return *declared, "the rate limit is the one given with --limit"
+// assumption says where the simulated limit comes from.
+func (l rateLimit) assumption() string {
+	switch l.basis {
+	case stated:
+		return "the rate limit is the one given with --limit"
+	case probed:
+		return "the rate limit uses a rolling window"
+	case guessed:
+		return fmt.Sprintf("the rate limit is %d per hour, which is how many pulls succeeded; use --limit to correct it", l.Count)
 	}
-	for _, a := range e.accounts(host) {
-		if a.Limit > 0 && a.Window.Duration > 0 {
-			return Limit{a.Limit, a.Window.Duration}, "the rate limit uses a rolling window"
-		}
-	}
-	granted := int64(0)
-	for i := range e.Events {
-		ev := &e.Events[i]
-		if report, ok := pulled.Read(ev); ok && e.imageOf(report.Image).Host == host {
-			granted += int64(max(ev.Count, 1))
-		}
-	}
-	granted = max(granted, int64(w.withImage))
-	return Limit{granted, time.Hour}, fmt.Sprintf("the rate limit is %d per hour, which is how many pulls succeeded; use --limit to correct it", granted)
+	return fmt.Sprintf("the %s rate limit of %s applies; use --limit to correct it", l.basis, l)
+}
+
+// guessLimit takes the number of pulls that succeeded for the limit of an hour.
+func (e *exam) guessLimit(host string, w wave) rateLimit {
+	granted := e.countPulled(func(other string) bool { return other == host })
+	return rateLimit{pullsPer(max(granted, int64(w.withImage)), time.Hour), guessed}
 }
 
 // world is what the scenarios of a replay have in common.
 type world struct {
-	host      string
-	limit     Limit
-	nodes     int                           // how many nodes the wave reached
-	room      int                           // how many pods fit on a node
-	addresses int                           // how many addresses the registry sees
-	groups    map[podGroup]int              // how many pods each group has
-	bound     map[podGroup]sets.Set[string] // the nodes of the groups that Pace leaves alone
-	unplaced  bool                          // some bound pods are of a kind that Pace would place
+	host       string
+	limit      rateLimit
+	loginLimit rateLimit                     // the limit of pods that get a pull secret
+	silent     bool                          // the registry does not report its quota
+	nodes      int                           // how many nodes the wave reached
+	room       int                           // how many pods fit on a node
+	addresses  int                           // how many addresses the registry sees
+	groups     map[podGroup]int              // how many pods each group has
+	bound      map[podGroup]sets.Set[string] // the nodes of the groups that Pace leaves alone
+	unplaced   bool                          // some bound pods are of a kind that Pace would place
 }
 
 // podGroup is what a group of similar pods has in common.
@@ -134,11 +149,17 @@ type podGroup struct {
 	images    string // separated by spaces
 	bare      bool   // the pods name no pull secret
 	treatment treatment
+	always    bool // each start asks the registry
 	apart     bool // no two of the pods can share a node
 }
 
-func (e *exam) newWorld(host string, w wave, limit Limit) *world {
+func (e *exam) newWorld(host string, w wave, limit rateLimit) *world {
 	out := &world{host: host, limit: limit, nodes: len(nodesUnder(w.pods)), room: len(w.pods), groups: map[podGroup]int{}, bound: map[podGroup]sets.Set[string]{}}
+	out.silent = limit.basis != guessed && !e.reportsLimit(host)
+	out.loginLimit = limit
+	if higher, ok := declare.Published(registries.Of(host).LoginLimit); ok && higher.Unit == limit.Unit && perSecond(higher) > perSecond(limit.Limit) {
+		out.loginLimit = rateLimit{higher, published}
+	}
 	for name := range nodesUnder(w.pods) {
 		if n := e.nodes[name]; n != nil && !n.Status.Allocatable.Pods().IsZero() {
 			out.room = min(out.room, int(n.Status.Allocatable.Pods().Value()))
@@ -151,12 +172,14 @@ func (e *exam) newWorld(host string, w wave, limit Limit) *world {
 	rules := enforcingRules(host)
 	for _, p := range w.pods {
 		var images []string
+		always := false
 		for _, pull := range e.pullsOf(p) {
 			if pull.Host == host {
 				images = append(images, string(pull.Image))
+				always = always || pull.Always
 			}
 		}
-		g := podGroup{kube.OwnerOf(p), strings.Join(images, " "), len(p.Spec.ImagePullSecrets) == 0, e.treatmentOf(p, rules), needsOwnNode(p)}
+		g := podGroup{kube.OwnerOf(p), strings.Join(images, " "), len(p.Spec.ImagePullSecrets) == 0, e.treatmentOf(p, rules), always, needsOwnNode(p)}
 		// The simulator would rescue a throttled pod by evicting it, which Pace does only for the pods of services.
 		if g.treatment == placedOnly && !kube.KindOf(g.owner.Kind).Serves {
 			g.treatment = leftAlone
@@ -187,7 +210,7 @@ func needsOwnNode(p *corev1.Pod) bool {
 func (w *world) sortedGroups() []podGroup {
 	return slices.SortedFunc(maps.Keys(w.groups), func(a, b podGroup) int {
 		return cmp.Or(cmp.Compare(a.owner.String(), b.owner.String()), cmp.Compare(a.images, b.images), cmp.Compare(oneIf(a.bare), oneIf(b.bare)),
-			cmp.Compare(a.treatment, b.treatment), cmp.Compare(oneIf(a.apart), oneIf(b.apart)))
+			cmp.Compare(a.treatment, b.treatment), cmp.Compare(oneIf(a.always), oneIf(b.always)), cmp.Compare(oneIf(a.apart), oneIf(b.apart)))
 	})
 }
 
@@ -234,45 +257,77 @@ func (w *world) workload(g podGroup, pools []string) draft.Workload {
 
 // remedy is what a run of the replay changes.
 type remedy struct {
-	// loggedIn has pull secrets. The pods beside one use it, so they pull on an account of their own.
-	loggedIn           []Secret
+	// loggedIn has the namespaces whose pods get a pull secret, so that they pull on an account of their own.
+	loggedIn           sets.Set[string]
 	cache, peers, pace bool
+	pinned             bool            // no pod has imagePullPolicy Always
+	declared           *v1alpha1.Limit // the limit in Pace's PullBudget; may be nil
+}
+
+func (w *world) loginAssumption() string {
+	if w.loginLimit == w.limit {
+		return "the pull secret belongs to a separate account with the same rate limit"
+	}
+	return "the pull secret gets the published rate limit of " + w.loginLimit.String()
+}
+
+// limiters returns a rate limit as the simulator's.
+func (w *world) limiters(l rateLimit, per scenario.Scope) []draft.Limiter {
+	limiter := draft.Limiter{Type: scenario.RollingLog, Counts: scenario.CountPull, Limit: &l.Count, Window: l.Window}
+	if l.Burst > 0 {
+		limiter = draft.Limiter{Type: scenario.TokenBucket, Counts: scenario.CountPull, Rate: strconv.FormatFloat(perSecond(l.Limit), 'f', 6, 64) + "/s", Burst: &l.Burst}
+	}
+	limiter.Per = per
+	switch l.Unit {
+	case registries.Manifests:
+		limiter.Counts = scenario.CountManifestGET
+	case registries.Requests:
+		limiter.Counts = scenario.CountRequest
+	}
+	if w.silent {
+		limiter.Headers = new(false)
+	}
+	return []draft.Limiter{limiter}
 }
 
 // draft returns the scenario of the wave with a remedy.
 func (w *world) draft(with remedy) *draft.Scenario {
-	limiters := func(per scenario.Scope) []draft.Limiter {
-		return []draft.Limiter{{Type: scenario.RollingLog, Per: per, Counts: scenario.CountPull, Limit: &w.limit.Pulls, Window: w.limit.Window}}
-	}
 	groups := w.sortedGroups()
 	pools, poolsOf := w.pools(groups)
 	spec := draft.Spec{
 		Seed:       replaySeed,
 		Horizon:    24 * time.Hour,
-		Registries: []draft.Registry{{Name: w.host, Host: w.host, Limiters: limiters(scenario.PerEgressIP)}},
+		Registries: []draft.Registry{{Name: w.host, Host: w.host, Limiters: w.limiters(w.limit, scenario.PerEgressIP)}},
 		Egress:     []draft.Egress{{Name: "nat", IPs: max(w.addresses, 1)}},
 		NodePools:  pools,
 		Policies:   []draft.Policy{{Name: "unpaced", Unpaced: &draft.Empty{}}},
 	}
 	if len(with.loggedIn) > 0 {
-		spec.Registries = append(spec.Registries, draft.Registry{Name: "login", Host: "login.invalid", Limiters: limiters(scenario.PerAccount)})
+		spec.Registries = append(spec.Registries, draft.Registry{Name: "login", Host: "login.invalid", Limiters: w.limiters(w.loginLimit, scenario.PerAccount)})
 	}
 	if with.cache || with.peers {
 		spec.Mirrors = []draft.Mirror{{Name: "mirror", For: []string{w.host}, SingleFlight: with.cache, Peers: with.peers}}
 	}
 	if with.pace {
-		spec.Policies = []draft.Policy{{Name: "pace", Pace: &draft.Pace{}}}
+		pace := &draft.Pace{}
+		if with.declared != nil {
+			pace.Budgets = map[string]v1alpha1.PullBudgetSpec{w.host: {Limit: with.declared}}
+		}
+		spec.Policies = []draft.Policy{{Name: "pace", Pace: pace}}
 	}
 	imageNames := map[string]string{}
 	for i, g := range groups {
 		registry := w.host
-		if g.bare && slices.ContainsFunc(with.loggedIn, func(s Secret) bool { return s.Namespace == g.owner.Namespace }) {
+		if g.bare && with.loggedIn.Has(g.owner.Namespace) {
 			registry = "login"
 		}
 		workload := w.workload(g, poolsOf[g])
 		workload.Name = fmt.Sprintf("wave-%d", i+1)
 		workload.Namespace = g.owner.Namespace
 		workload.Cold = true
+		if g.always && !with.pinned {
+			workload.ImagePullPolicy = scenario.PullPolicy(corev1.PullAlways)
+		}
 		for _, image := range strings.Fields(g.images) {
 			key := registry + " " + image
 			if imageNames[key] == "" {

@@ -147,7 +147,8 @@ func (e checks) checkSlowNodes() {
 		f, pulls := slowNodeFinding(crowded, groups)
 		e.tooManyPulls = median(pulls, parallelOf)
 		f.Text += fmt.Sprintf(", because %d pulls at once share a node's disk and link", e.tooManyPulls)
-		f.Fix = "lower the kubelet's maxParallelImagePulls so that the first pods start sooner, or use faster disks"
+		f.Fix = e.kubeletAdvice(nodesOfPulls(pulls), "lower the kubelet's maxParallelImagePulls so that the first pods start sooner, or use faster disks",
+			"start fewer pods on one node at once, or use faster disks")
 		e.addSlow(f, pulls)
 	}
 }

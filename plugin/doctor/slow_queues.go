@@ -128,11 +128,12 @@ func (e checks) checkPastQueues() {
 
 // shortenQueue returns the fix for the queue of a node, and notes the setting that the fix must exceed.
 func (e checks) shortenQueue(node string) string {
+	advice := "let kubelets pull in parallel by setting serializeImagePulls to false and raising maxParallelImagePulls"
 	if atOnce := e.pullsAtOnce(node); atOnce > 1 && atOnce < math.MaxInt32 {
 		e.parallelPulls = max(e.parallelPulls, atOnce)
-		return fmt.Sprintf("raise the kubelet's maxParallelImagePulls, which is %d on that node", atOnce)
+		advice = fmt.Sprintf("raise the kubelet's maxParallelImagePulls, which is %d on that node", atOnce)
 	}
-	return "let kubelets pull in parallel by setting serializeImagePulls to false and raising maxParallelImagePulls"
+	return e.kubeletAdvice([]string{node}, advice, "pre-pull or shrink the largest images, or ask the provider whether the node pool can pull more images in parallel")
 }
 
 // parallelPullSettings returns the kubelet configuration that shortens queues.

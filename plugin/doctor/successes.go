@@ -12,6 +12,7 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/kube/pulled"
 	"github.com/pullpace/pace/plugin/view"
 )
 
@@ -105,6 +106,18 @@ func (e *exam) addOverlappingPulls(failedUntil map[string]time.Time) {
 
 func (p affectedPod) attempt(image core.Image, login string) feedback.Attempt {
 	return feedback.Attempt{Pod: core.PodID(p.namespace + "/" + p.pod), Image: image, Workload: p.owner.String(), Node: core.NodeID(p.node), Login: login}
+}
+
+// countPulled returns how many successful pulls the Events report from the hosts that match.
+func (e *exam) countPulled(matches func(host string) bool) int64 {
+	var count int64
+	for i := range e.Events {
+		ev := &e.Events[i]
+		if report, ok := pulled.Read(ev); ok && matches(e.imageOf(report.Image).Host) {
+			count += int64(max(ev.Count, 1))
+		}
+	}
+	return count
 }
 
 // findPodsWithoutPull returns the pods whose nodes had an image already.

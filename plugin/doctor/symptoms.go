@@ -36,7 +36,7 @@ func (e *exam) groupBySymptom() []symptomGroup {
 	bySymptom := map[symptom][]failure{}
 	for _, f := range e.failures {
 		fault := e.faultOf(f)
-		s := symptom{class: f.Class, host: f.host, kind: f.Kind, part: fault.Part, cause: fault.Cause, subject: f.subject(), provider: e.leftToProvider(f)}
+		s := symptom{class: f.Class, host: f.host, kind: f.KindAt(f.host), part: fault.Part, cause: fault.Cause, subject: f.subject(), provider: e.leftToProvider(f)}
 		bySymptom[s] = append(bySymptom[s], f)
 	}
 	var groups []symptomGroup
@@ -146,6 +146,7 @@ func (e checks) describe(s symptom, failures []failure) view.Finding {
 	case feedback.KubeletQPS:
 		f.Limiter = "kubelet"
 		f.Facts = append(f.Facts, optionalFact("limit", e.kubeletLimits(failures), Kubelets)...)
+		f.Fix = e.kubeletAdvice(sets.List(nodesOf(failures)), f.Fix, avoidKubeletLimit(failures))
 	case feedback.Localhost:
 		f.Facts = append(f.Facts, e.unreadyAgentFacts(failures)...)
 	case feedback.WrongPlatform:

@@ -245,7 +245,7 @@ type Fact struct {
 	Name string `json:"name"`
 	// Text is the observation in human-readable form.
 	Text string `json:"text"`
-	// Source is the kind of cluster data that the observation comes from.
+	// Source is the kind of cluster data that the observation comes from, or "the registry's documentation".
 	Source string `json:"source"`
 }
 
@@ -261,8 +261,8 @@ type UnknownCheck struct {
 type Fix struct {
 	// Number identifies the fix. Pass this number to --fix to print the fix's commands.
 	Number int `json:"number"`
-	// Kind is UseSecret, Undo, MakeSecret, Pin, KubeletQPS, ParallelPulls, FreeNodes, DeclareTaint, ResumeDisruption,
-	// Peers, Mirror or Pace.
+	// Kind is UseSecret, Undo, MakeSecret, Pin, KubeletQPS, ParallelPulls, MaxPods, PrePull, FreeNodes, DeclareTaint,
+	// ResumeDisruption, CacheCredentials, Peers, Mirror, Pace or DeclareLimit.
 	Kind string `json:"kind"`
 	// Registry is the registry's host, if the fix applies to one registry.
 	Registry string `json:"registry,omitempty"`
@@ -288,8 +288,10 @@ type UnavailableFix struct {
 type DiagnosisReplay struct {
 	// Registry is the host of the registry whose rate limit was simulated.
 	Registry string `json:"registry"`
-	// Limit is the number of pulls per window that the simulated registry allows.
+	// Limit is the number of units per window that the simulated registry allows.
 	Limit int64 `json:"limit"`
+	// Unit is what the limit counts: pull, manifest request or request.
+	Unit string `json:"unit,omitempty"`
 	// WindowSeconds is the length of the simulated rate limit's time window, in seconds.
 	WindowSeconds float64 `json:"windowSeconds"`
 	// Pods is the number of simulated pods, which all need the registry's images at the same time.
@@ -308,7 +310,7 @@ type DiagnosisReplay struct {
 
 // Replayed contains the figures of one simulation run.
 type Replayed struct {
-	// Pulls counts the pulls that used quota.
+	// Pulls counts the pulls that used quota, or the requests if the rate limit counts requests.
 	Pulls int64 `json:"pulls"`
 	// Throttled counts the 429 responses.
 	Throttled int64 `json:"throttled"`
@@ -520,8 +522,11 @@ func (p *page) fixes(d Diagnosis) {
 // replay compares the simulated outcome of each fix with doing nothing.
 func (p *page) replay(r DiagnosisReplay, fixes []Fix) {
 	p.line("%s", painted{fmt.Sprintf("Simulated with %s on %s, and %s per %s from %s (seed %d):",
-		Noun(r.Pods, "pod"), Noun(r.Nodes, "node"), Noun(r.Limit, "pull"), seconds(r.WindowSeconds), r.Registry, r.Seed), bold})
+		Noun(r.Pods, "pod"), Noun(r.Nodes, "node"), Noun(r.Limit, cmp.Or(r.Unit, "pull")), seconds(r.WindowSeconds), r.Registry, r.Seed), bold})
 	t := table{heads: []string{"FIX", ">PULLS", ">429s", ">HALF READY", ">ALL READY"}}
+	if cmp.Or(r.Unit, "pull") != "pull" {
+		t.heads[1] = ">REQUESTS"
+	}
 	add := func(fix any, run *Replayed) {
 		t.row(fix, run.Pulls, run.Throttled, run.readyAfter(run.HalfReadySeconds), run.readyAfter(run.AllReadySeconds))
 	}
@@ -535,6 +540,9 @@ func (p *page) replay(r DiagnosisReplay, fixes []Fix) {
 		if f.Kind == "Peers" && f.Replay.Throttled == 0 {
 			p.line("Fix %d alone is enough: no pull is throttled when nodes share their images.", f.Number)
 		}
+		if f.Kind == "DeclareLimit" {
+			p.line("%s", declarationVerdict(f, *r.AsItIs, simulated))
+		}
 	}
 	if slices.ContainsFunc(simulated, func(f Fix) bool {
 		return f.Kind == "Pace" && f.Replay.Throttled == 0 && !f.Replay.fasterThan(*r.AsItIs)
@@ -542,6 +550,20 @@ func (p *page) replay(r DiagnosisReplay, fixes []Fix) {
 		p.line("With Pace alone, the last pod is not ready any sooner, but the 429s stop and urgent pods start first.")
 	}
 	p.repeated("assumed", r.Assumed, faint)
+}
+
+// declarationVerdict says whether declaring the limit is worth the risk of a wrong number.
+func declarationVerdict(declared Fix, asItIs Replayed, simulated []Fix) string {
+	const risk = "A limit that is too low makes pods wait longer than without Pace."
+	if !declared.Replay.fasterThan(asItIs) {
+		return fmt.Sprintf("With fix %d, the last pod is not ready any sooner. %s", declared.Number, risk)
+	}
+	for _, f := range simulated {
+		if f.Kind == "Pace" && !declared.Replay.fasterThan(*f.Replay) {
+			return fmt.Sprintf("With fix %d, the last pod is not ready any sooner than with fix %d, which needs no number. %s", declared.Number, f.Number, risk)
+		}
+	}
+	return fmt.Sprintf("Fix %d helps only if this limit is right. %s", declared.Number, risk)
 }
 
 // fasterThan reports whether the last pod was ready sooner than in another run.

@@ -123,10 +123,13 @@ func fixByPinning(ctx context.Context, s *stage.Stage, _ *suite.Report) error {
 
 // fixByMirror leaves the cache a quota of one pull, at its own address, for three nodes.
 func fixByMirror(ctx context.Context, s *stage.Stage, _ *suite.Report) (err error) {
+	// From another host, the text of Docker Hub would mean that this registry is a cache already.
+	lift := s.Host.Inject(registry.Refusing(registry.Denial{Status: 429}, registry.ManifestGET))
 	if err := errors.Join(setHostsFiles(s, ""), s.Deploy(ctx, "app", incidentPods)); err != nil {
 		return err
 	}
 	fix, err := printedFix(ctx, s, "deploy/app", doctor.Mirror, incidentPods)
+	lift()
 	if err != nil {
 		return err
 	}
