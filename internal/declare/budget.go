@@ -32,7 +32,7 @@ func For(host string, limit Limit, existing []v1alpha1.PullBudget) (Budget, bool
 		return Budget{}, false
 	}
 	b := budgetOf(core.RegistryHost(host), existing)
-	b.limit = limit.inPulls()
+	b.limit = limit.declarable()
 	fields, err := b.limit.fields()
 	if before := b.Spec.Limit; before != nil {
 		if before.Source == v1alpha1.Fixed {
@@ -115,6 +115,9 @@ func (b Budget) limitAs(format, separator string) string {
 	var fields []string
 	add := func(key string, value any) { fields = append(fields, fmt.Sprintf(format, key, value)) }
 	add("source", string(v1alpha1.Fixed))
+	if counts := b.Spec.Limit.Counts; counts != "" {
+		add("counts", string(counts))
+	}
 	if l.Burst == 0 {
 		add("pulls", l.Count)
 		add("window", short(l.Window))

@@ -15,6 +15,7 @@ import (
 	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core/feedback"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // Limit is a rate limit of Count units per Window.
@@ -31,10 +32,13 @@ func Published(l registries.Limit) (Limit, bool) {
 	return Limit{Count: l.Count, Unit: l.Unit, Window: l.Window}, l.Count > 0 && !l.Reported
 }
 
+// fewestServed is how many pulls the best minute must have served to show a rate. With fewer, other clients may have used the rest.
+const fewestServed = 10
+
 // Measured returns the rate of the best minute of a registry that throttled pulls. It returns false for nil, for other kinds of
 // strain, and for a limit on one namespace's credentials.
 func Measured(l *v1alpha1.LearnedLimit) (Limit, bool) {
-	if l == nil || feedback.Strain(l.Strain) != feedback.StrainThrottled || l.OnlyFor != "" || l.ServedPerMinute <= 0 {
+	if l == nil || feedback.Strain(l.Strain) != feedback.StrainThrottled || l.OnlyFor != "" || l.ServedPerMinute < fewestServed {
 		return Limit{}, false
 	}
 	limit := Limit{Count: int64(l.ServedPerMinute), Unit: registries.Pulls, Window: time.Minute}
@@ -45,33 +49,42 @@ func Measured(l *v1alpha1.LearnedLimit) (Limit, bool) {
 	return limit, true
 }
 
-// unitsPerPull returns how much of a limit one pull uses at most.
-func unitsPerPull(unit registries.Unit) int64 {
-	switch unit {
-	case registries.Manifests:
-		return 2 // the index, and the manifest of the platform
-	case registries.Requests:
-		return 10
+// declarable returns the limit as a PullBudget should have it, in pulls or in requests.
+func (l Limit) declarable() Limit {
+	if l.Unit == registries.Manifests {
+		l = l.inPulls()
 	}
-	return 1
+	if l.Count == 1 {
+		// One in any window is the same limit as a bucket of one, and Pace reuses the quota of a bucket sooner.
+		l.Burst = max(l.Burst, 1)
+	}
+	return l
 }
 
-// inPulls returns the limit in the unit of a PullBudget. 5 requests a second become 5 pulls in 10 seconds, one at a time.
+// inPulls converts a limit on manifest requests, of which a pull sends two: for the index, and for its platform.
 func (l Limit) inPulls() Limit {
-	perPull := unitsPerPull(l.Unit)
+	const perPull = int64(quota.MaxPerPull)
 	if l.Burst == 0 && l.Count >= perPull {
 		return Limit{Count: l.Count / perPull, Unit: registries.Pulls, Window: l.Window}
 	}
 	return Limit{Count: l.Count, Unit: registries.Pulls, Window: l.Window * time.Duration(perPull), Burst: max(l.Burst/perPull, 1)}
 }
 
-// fields returns the limit as the fields of spec.limit.
+// fields returns a declarable limit as the fields of spec.limit.
 func (l Limit) fields() (v1alpha1.Limit, error) {
+	fields := v1alpha1.Limit{Source: v1alpha1.Fixed}
+	if l.Unit == registries.Requests {
+		fields.Counts = v1alpha1.CountsRequests
+	}
 	if l.Burst == 0 {
-		return v1alpha1.Limit{Source: v1alpha1.Fixed, Pulls: l.Count, Window: &metav1.Duration{Duration: l.Window}}, nil
+		fields.Pulls = l.Count
+		fields.Window = &metav1.Duration{Duration: l.Window}
+		return fields, nil
 	}
 	rate, err := v1alpha1.ParseRate(l.rate())
-	return v1alpha1.Limit{Source: v1alpha1.Fixed, Rate: &rate, Burst: l.Burst}, err
+	fields.Rate = &rate
+	fields.Burst = l.Burst
+	return fields, err
 }
 
 // rate returns the limit as people write limit.rate, such as "7/s" or "100/6h".
@@ -101,7 +114,7 @@ func short(d time.Duration) string {
 
 // Caution returns sentences about the harm of declaring a wrong limit. If the registry has two rates, they say who gets which.
 func Caution(host string) string {
-	const harm = "A limit that is too low makes pods wait longer than without Pace."
+	const harm = "A limit that is too low can make pods wait longer than without Pace."
 	p := registries.Of(host)
 	if !p.MoreWithLogin() {
 		return "Check the number first. " + harm
