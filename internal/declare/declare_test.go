@@ -26,7 +26,7 @@ func named(name string, spec v1alpha1.PullBudgetSpec) v1alpha1.PullBudget {
 func TestThePrintedPullBudgetIsTheSimulatedOne(t *testing.T) {
 	t.Parallel()
 	for want, limit := range map[string]declare.Limit{
-		"pulls: 10, window: 1s":                    tenASecond(),
+		"rate: 10/s, burst: 5":                     tenASecond(),
 		"rate: 1/s, burst: 1":                      {Count: 1, Unit: registries.Pulls, Window: time.Second},
 		"counts: Requests, pulls: 500, window: 1m": {Count: 500, Unit: registries.Requests, Window: time.Minute},
 		"counts: Requests, rate: 7/90s, burst: 20": {Count: 7, Unit: registries.Requests, Window: 90 * time.Second, Burst: 20},
@@ -72,8 +72,8 @@ func TestAnExistingPullBudgetIsPatched(t *testing.T) {
 		named("ghcr", v1alpha1.PullBudgetSpec{Registry: "example.com"}),
 	}
 	b, ok := declare.For("quay.io", tenASecond(), existing)
-	const want = `kubectl patch pullbudget 'all; rm x' --type merge -p '{"spec":{"limit":{"source":"Fixed","pulls":10,"window":"1s"}}}'`
-	if !ok || b.Command() != want || b.Spec.Limit.MaxInFlight != 8 || existing[1].Spec.Limit.Pulls != 0 {
+	const want = `kubectl patch pullbudget 'all; rm x' --type merge -p '{"spec":{"limit":{"source":"Fixed","rate":"10/s","burst":5}}}'`
+	if !ok || b.Command() != want || b.Spec.Limit.MaxInFlight != 8 || existing[1].Spec.Limit.Burst != 0 {
 		t.Errorf("got %s with %+v, want %s", b.Command(), b.Spec.Limit, want)
 	}
 	if b, _ := declare.For("ghcr.io", tenASecond(), existing); b.Exists || b.Name != "ghcr-2" {

@@ -54,9 +54,10 @@ func (l Limit) declarable() Limit {
 	if l.Unit == registries.Manifests {
 		l = l.inPulls()
 	}
-	if l.Count == 1 {
-		// One in any window is the same limit as a bucket of one, and Pace reuses the quota of a bucket sooner.
-		l.Burst = max(l.Burst, 1)
+	if l.Unit == registries.Pulls && l.Burst == 0 && l.Window <= time.Second {
+		// Pace cannot tell when a pull asks the registry, so it counts the pull for longer than a window. With a window of a
+		// second, that wastes half the quota. A rate wastes none, but a full burst on top of the refill would be throttled.
+		l.Burst = max(l.Count/2, 1)
 	}
 	return l
 }
