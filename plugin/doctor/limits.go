@@ -62,7 +62,7 @@ func (e *exam) knownLimit(host string) (rateLimit, bool) {
 	vendors, isPublished := declare.Published(e.publishedLimit(host))
 	for _, a := range e.accounts(host) {
 		limit, ok := declare.Measured(a.Learned)
-		// A small burst measures too little: 4 pulls in the best minute do not contradict a published 1 per second.
+		// A small burst measures too little: 12 pulls in the best minute do not contradict a published 1 per second.
 		if ok && (!isPublished || vendors.Unit != registries.Pulls || perSecond(limit) > perSecond(vendors)) {
 			return rateLimit{limit, measured}, true
 		}

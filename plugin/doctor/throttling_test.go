@@ -210,7 +210,7 @@ func TestAKnownLimitIsOfferedForDeclaration(t *testing.T) {
 		"GitLab":       {burst(60, "registry.gitlab.com", bareGET), []string{"(500 requests per 1m)"}, nil},
 		"a measured limit": {together(burst(4, "hub.corp", bareGET), measuredAt("hub.corp", 30)),
 			[]string{"declare the measured rate limit of hub.corp (30 pulls per 1m)", "kubectl patch pullbudget found"}, nil},
-		"a small burst measured too little": {together(burst(4, ecrPublic, rateExceeded), measuredAt(ecrPublic, 4)), []string{"(1 pull per 1s)"}, nil},
+		"a small burst measured too little": {together(burst(4, ecrPublic, rateExceeded), measuredAt(ecrPublic, 12)), []string{"(1 pull per 1s)"}, nil},
 		"more was measured than published":  {together(burst(4, ecrPublic, rateExceeded), measuredAt(ecrPublic, 500)), []string{"(500 pulls per 1m)"}, nil},
 		"already declared":                  {together(burst(4, ecrPublic, rateExceeded), declaredAt(ecrPublic, "")), nil, none},
 		"a reported limit":                  {burst(4, "docker.io", hubLimit), nil, none},
@@ -258,7 +258,7 @@ func TestFixesAreSimulatedWithTheKnownLimit(t *testing.T) {
 	}{
 		"published": {burst(20, ecrPublic, rateExceeded), nil, "1 pull 1", []string{MakeSecret, Mirror, DeclareLimit}},
 		"requests":  {burst(150, "registry.gitlab.com", bareGET), nil, "500 request 60", []string{MakeSecret, Mirror, DeclareLimit}},
-		"measured":  {together(burst(20, "hub.corp", bareGET), measuredAt("hub.corp", 5)), nil, "5 pull 60", []string{Mirror, DeclareLimit}},
+		"measured":  {together(burst(40, "hub.corp", bareGET), measuredAt("hub.corp", 10)), nil, "10 pull 60", []string{Mirror, DeclareLimit}},
 		"stated":    {burst(20, "ghcr.io", ghcrLimit), &Limit{Pulls: 2, Window: time.Second}, "2 pull 1", []string{Mirror, DeclareLimit}},
 	} {
 		t.Run(name, func(t *testing.T) {
