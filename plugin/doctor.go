@@ -77,7 +77,7 @@ func newDoctor(s *cli.Session) *cobra.Command {
 	o.out.AddFlag(cmd, "table")
 	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "check all namespaces, which is the default without an argument")
 	cmd.Flags().IntVar(&o.fix, "fix", 0, "print the commands for fix `N` without applying them; requires --dry-run")
-	cmd.Flags().StringVar(&o.limit, "limit", "", "rate limit to simulate and to declare, such as 100/1h; defaults to the declared, probed, measured or published limit")
+	cmd.Flags().StringVar(&o.limit, "limit", "", "rate limit to simulate and to declare, such as 100/1h or 20requests/1s; defaults to the declared, probed, measured or published limit")
 	cmd.Flags().BoolVar(&o.replay, "replay", true, "simulate the effect of each fix")
 	return cmd
 }
@@ -93,12 +93,17 @@ func (o *doctorOptions) complete(cmd *cobra.Command, args []string) (err error) 
 	}
 	if o.limit != "" {
 		pulls, window, _ := strings.Cut(o.limit, "/")
+		pulls, countsRequests := strings.CutSuffix(pulls, "requests")
 		n, pullsErr := strconv.ParseInt(pulls, 10, 64)
 		d, windowErr := time.ParseDuration(window)
 		if cmp.Or(pullsErr, windowErr) != nil || n < 1 || d < time.Second {
-			return cli.Usagef("--limit %q is not a number of pulls per window, such as 100/1h", o.limit)
+			return cli.Usagef("--limit %q is not a number of pulls per window, such as 100/1h, or of requests, such as 20requests/1s", o.limit)
 		}
-		o.statedLimit = &doctor.Limit{Pulls: n, Window: d}
+		if countsRequests && n < doctor.RequestsPerPull {
+			return cli.Usagef("--limit %q leaves no room for one pull, which sends about %d requests; give the rate over a longer window, such as %drequests/%s",
+				o.limit, doctor.RequestsPerPull, n*doctor.RequestsPerPull, d*doctor.RequestsPerPull)
+		}
+		o.statedLimit = &doctor.Limit{Pulls: n, Window: d, CountsRequests: countsRequests}
 	}
 	for _, arg := range args {
 		o.target, err = cli.ParseTarget(arg, "doctor", cluster.Deployment, cluster.StatefulSet, cluster.DaemonSet, cluster.ReplicaSet, cluster.Job, cluster.CronJob, cluster.Pod, cluster.Node)

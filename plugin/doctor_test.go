@@ -90,6 +90,8 @@ func TestDoctorTellsWhoRefusesAndWhatHelps(t *testing.T) {
 		}
 	}
 	h.expect(h.run("doctor", "--limit", "100/1h"), ExitHold, "not simulated: a rate limit of 100 per 1h0m0s would not have throttled these 3 pods")
+	h.expect(h.run("doctor", "--limit", "10requests/1m"), ExitHold, "10 requests per 1m from docker.io", "REQUESTS")
+	h.expect(h.run("doctor", "--limit", "5requests/1s"), ExitUsage, "such as 50requests/10s")
 	h.expect(h.run("doctor", "--limit", "many"), ExitUsage, "is not a number of pulls per window")
 }
 

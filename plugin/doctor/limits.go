@@ -19,6 +19,9 @@ import (
 // documentation is the source of facts that come from a registry's profile, and not from the cluster.
 const documentation Part = "the registry's documentation"
 
+// RequestsPerPull is about how many HTTP requests a pull sends.
+const RequestsPerPull = 10
+
 // basis says where the number of a rate limit comes from.
 type basis string
 
@@ -51,7 +54,11 @@ func perSecond(l declare.Limit) float64 { return float64(l.Count) / l.Window.Sec
 // knownLimit returns the best number for a registry's rate limit, or false if there is none.
 func (e *exam) knownLimit(host string) (rateLimit, bool) {
 	if e.statedLimit != nil && host == e.replayed {
-		return rateLimit{pullsPer(e.statedLimit.Pulls, e.statedLimit.Window), stated}, true
+		limit := pullsPer(e.statedLimit.Pulls, e.statedLimit.Window)
+		if e.statedLimit.CountsRequests {
+			limit.Unit = registries.Requests
+		}
+		return rateLimit{limit, stated}, true
 	}
 	if limit, ok := e.declaredLimit(host); ok {
 		return rateLimit{limit, declared}, true
@@ -180,20 +187,28 @@ func (e *exam) declaration(host string) (declare.Budget, rateLimit, bool) {
 	if limit.basis == published && !e.mayExceed(host, limit) {
 		return declare.Budget{}, limit, false
 	}
+	downloads := slices.ContainsFunc(e.helped(host), func(f failure) bool { return !e.onlyChecksImage(f) })
+	if limit.Unit != registries.Requests && !downloads { // Pace counts a check only against a limit on requests
+		return declare.Budget{}, limit, false
+	}
 	budget, ok := declare.For(host, limit.Limit, e.Budgets)
 	return budget, limit, ok
+}
+
+// onlyChecksImage reports whether a pull is a start with imagePullPolicy Always on a node that has the image.
+func (e *exam) onlyChecksImage(f failure) bool {
+	return !f.healed && !f.needsNoPullIfPresent() && e.holders(f.image).Has(f.node)
 }
 
 // mayExceed reports whether the pods around the throttled ones can reach a limit by themselves. 6 pods cannot reach 5,000 requests
 // per minute, so the real limit is then lower, or other clients use it.
 func (e *exam) mayExceed(host string, limit rateLimit) bool {
-	const requestsPerPull = 10
 	var units int64
 	for _, p := range e.waveOf(host, e.throttledBy(host)).pods {
 		units += int64(len(view.Where(e.pullsOf(p), func(pull kube.Pull) bool { return pull.Host == host })))
 	}
 	if limit.Unit != registries.Pulls {
-		units *= requestsPerPull
+		units *= RequestsPerPull
 	}
 	return units > limit.Count
 }

@@ -25,6 +25,8 @@ import (
 type Limit struct {
 	Pulls  int64
 	Window time.Duration
+	// CountsRequests says that Pulls is a number of HTTP requests.
+	CountsRequests bool
 }
 
 // Run is a scenario to simulate, with one policy.
@@ -59,11 +61,18 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, given *Limit) (view.Diag
 	}
 	if limit.Count <= 0 {
 		r.Not = "the rate limit is unknown; specify it with --limit, such as --limit 100/1h"
+		if e.countsHEAD(r.Registry) {
+			r.Not = "the rate limit is unknown; specify it with --limit, such as --limit 20requests/1s"
+		}
 		return r, nil
 	}
 	r.Limit, r.Unit, r.WindowSeconds = limit.Count, string(limit.Unit), limit.Window.Seconds()
 	r.Assumed = append(r.Assumed, limit.assumption(), "all pods are created at once, each image is 100 MiB, the quota starts full, and no other client uses it")
 	world := e.newWorld(r.Registry, w, limit)
+	warm := slices.ContainsFunc(e.throttledBy(r.Registry), e.onlyChecksImage)
+	if warm {
+		r.Assumed = append(r.Assumed, "no node has the images yet, although some throttled pods only checked an image that their node has")
+	}
 	var runs []Run
 	add := func(fix int, d *draft.Scenario) {
 		sc, err := d.Decode()
@@ -89,7 +98,7 @@ func Replay(s *Snapshot, scope Scope, d view.Diagnosis, given *Limit) (view.Diag
 				r.Assumed = view.AppendNew(r.Assumed, world.loginAssumption())
 			}
 		case Pin:
-			if limit.Unit == registries.Requests {
+			if limit.Unit == registries.Requests && !warm { // on empty nodes, the fix would look useless
 				add(f.Number, world.draft(remedy{pinned: true}))
 			}
 		case DeclareLimit:

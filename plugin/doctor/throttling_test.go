@@ -214,9 +214,14 @@ func TestAKnownLimitIsOfferedForDeclaration(t *testing.T) {
 		"more was measured than published":  {together(burst(4, ecrPublic, rateExceeded), measuredAt(ecrPublic, 500)), []string{"(500 pulls per 1m)"}, nil},
 		"already declared":                  {together(burst(4, ecrPublic, rateExceeded), declaredAt(ecrPublic, "")), nil, none},
 		"a reported limit":                  {burst(4, "docker.io", hubLimit), nil, none},
-		"no number":                         {burst(4, "quay.io", bareGET), nil, none},
-		"too few pods to reach it":          {burst(4, ecrPrivate, rateExceeded), nil, none},
-		"a DaemonSet":                       {burst(4, ecrPublic, rateExceeded, func(p *corev1.Pod) { owned(p, "DaemonSet", "agent") }), nil, none},
+		"only checks of present images": {together(burst(4, ecrPublic, rateExceeded, pullsAlways), func(b builder) {
+			for _, n := range b.Nodes {
+				b.runs("shop", "old", ecrPublic+"/acme/a:1", n.Name)
+			}
+		}), nil, none},
+		"no number":                {burst(4, "quay.io", bareGET), nil, none},
+		"too few pods to reach it": {burst(4, ecrPrivate, rateExceeded), nil, none},
+		"a DaemonSet":              {burst(4, ecrPublic, rateExceeded, func(p *corev1.Pod) { owned(p, "DaemonSet", "agent") }), nil, none},
 	})
 }
 
@@ -256,10 +261,11 @@ func TestFixesAreSimulatedWithTheKnownLimit(t *testing.T) {
 		limit  string
 		faster []string
 	}{
-		"published": {burst(20, ecrPublic, rateExceeded), nil, "1 pull 1", []string{MakeSecret, Mirror, DeclareLimit}},
-		"requests":  {burst(150, "registry.gitlab.com", bareGET), nil, "500 request 60", []string{MakeSecret, Mirror, DeclareLimit}},
-		"measured":  {together(burst(40, "hub.corp", bareGET), measuredAt("hub.corp", 10)), nil, "10 pull 60", []string{Mirror, DeclareLimit}},
-		"stated":    {burst(20, "ghcr.io", ghcrLimit), &Limit{Pulls: 2, Window: time.Second}, "2 pull 1", []string{Mirror, DeclareLimit}},
+		"published":          {burst(20, ecrPublic, rateExceeded), nil, "1 pull 1", []string{MakeSecret, Mirror, DeclareLimit}},
+		"requests":           {burst(150, "registry.gitlab.com", bareGET), nil, "500 request 60", []string{MakeSecret, Mirror, DeclareLimit}},
+		"measured":           {together(burst(40, "hub.corp", bareGET), measuredAt("hub.corp", 10)), nil, "10 pull 60", []string{Mirror, DeclareLimit}},
+		"stated in requests": {burst(40, "quay.io", bareHEAD, pullsAlways), &Limit{Pulls: 20, Window: time.Second, CountsRequests: true}, "20 request 1", []string{Mirror, DeclareLimit}},
+		"stated":             {burst(20, "ghcr.io", ghcrLimit), &Limit{Pulls: 2, Window: time.Second}, "2 pull 1", []string{Mirror, DeclareLimit}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -554,7 +554,7 @@ func (p *page) replay(r DiagnosisReplay, fixes []Fix) {
 
 // declarationVerdict says whether declaring the limit is worth the risk of a wrong number.
 func declarationVerdict(declared Fix, asItIs Replayed, simulated []Fix) string {
-	const risk = "A limit that is too low makes pods wait longer than without Pace."
+	const risk = "A limit that is too low can make pods wait longer than without Pace."
 	if !declared.Replay.fasterThan(asItIs) {
 		return fmt.Sprintf("With fix %d, the last pod is not ready any sooner. %s", declared.Number, risk)
 	}
