@@ -735,6 +735,14 @@ spec:
                         - samples
                         type: object
                       type: array
+                    counts:
+                      description: |-
+                        Counts is Requests if the limit and all amounts of quota in this status are HTTP requests. The
+                        field is absent if they are pulls.
+                      enum:
+                      - Pulls
+                      - Requests
+                      type: string
                     day:
                       description: Day breaks down the quota usage of the last 24
                         hours.
@@ -1040,6 +1048,37 @@ spec:
                         type: object
                       maxItems: 64
                       type: array
+                    startRate:
+                      description: |-
+                        StartRate is the limit that Pace has measured for pods with imagePullPolicy Always on nodes that
+                        have their image. The field is absent unless the registry has throttled such pods.
+                      properties:
+                        burst:
+                          description: Burst is the number of such starts that Pace
+                            allows at once.
+                          format: int32
+                          type: integer
+                        last:
+                          description: Last is when the registry last throttled such
+                            a start. The rate expires seven days later.
+                          format: date-time
+                          type: string
+                        onlyFor:
+                          description: |-
+                            OnlyFor names a namespace if the registry throttled only starts that used this namespace's pull
+                            secrets. The rate then applies only to such pods.
+                          maxLength: 63
+                          type: string
+                        perMinute:
+                          description: PerMinute is the number of such starts that
+                            Pace allows in a minute.
+                          format: int32
+                          type: integer
+                      required:
+                      - burst
+                      - last
+                      - perMinute
+                      type: object
                     ungatedDemand:
                       description: |-
                         UngatedDemand is the quota set aside for pods that were never held, and whose pulls the

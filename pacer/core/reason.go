@@ -83,7 +83,7 @@ var reasons = []ReasonInfo{
 	{Canary, Held, "the first nodes are still pulling this revision", "wait for the first pods, or check why they are not ready"},
 	{WaveFull, Held, "as many nodes are pulling as the policy allows at once", "wait for those pulls to finish, or raise waves.size in the PacePolicy"},
 	{Seeding, Held, "other pods are pulling the image first", "wait, because the remaining pods start as soon as the first pods have pulled the image"},
-	{RegistryBusy, Held, "as many pulls are in flight as the registry can serve", "wait, because the next pod starts when a pull ends. `kubectl pace budget` shows how many pulls may run at once, as measured by Pace or set in limit.maxInFlight"},
+	{RegistryBusy, Held, "as many pulls are in flight as the registry can serve", "wait, because the next pod starts when a pull ends. `kubectl pace budget` shows how many pulls may run at once, as measured by Pace or set in limit.maxInFlight, and how fast pods with imagePullPolicy Always may start"},
 	{Reserve, Held, "the remaining quota is reserved for more urgent work", "wait for more quota, or lower reserve.percent"},
 	{NodeHeld, Held, "a new node needs the next available quota for its DaemonSets", "wait until the new node has pulled its images"},
 	{WaitingForNode, Held, "no node has capacity, so Pace has asked the autoscaler for nodes and will choose which images each one pulls", "wait for the new nodes. `kubectl pace status` shows whether they are coming, and when Pace releases the pods if none comes"},

@@ -195,7 +195,12 @@ func (q *quoting) rows(counts []census, answer engine.Answer) (rows []PriceRow) 
 		// The engine holds no pod for a pull secret that may be checked. 3 such nodes, 2 pods, no other pull: 0 to 2.
 		pulls.Max = max(pulls.Max, min(pulls.Max+core.Units(c.rechecking), c.pulls.Max))
 		c.exempt = a.Exempt
-		rows = append(rows, c.row(pulls, q.perPull(a)))
+		row := c.row(pulls, q.perPull(a))
+		if a.ForStarts > 0 {
+			row.Units = plan.Span{Min: row.Units.Min + a.ForStarts, Max: row.Units.Max + a.ForStarts}
+			row.Why = whyEachStart
+		}
+		rows = append(rows, row)
 	}
 	return rows
 }
@@ -476,6 +481,11 @@ func (q *quoting) addAccount(b *budget, group, host string) {
 		left := core.Units(0)
 		if i := slices.IndexFunc(status.Available, func(units v1alpha1.ClassUnits) bool { return units.Class == in.Class.String() }); i >= 0 {
 			left = core.Units(status.Available[i].Units)
+		}
+		if status.Counts == v1alpha1.CountsRequests { // no probe result tells such a limit
+			a.Settings.Fixed = &quota.Fixed{Pulls: core.Units(status.Limit), Window: status.Window.Duration, Requests: true}
+			state.Spent = []quota.Spent{{End: in.Now, Units: core.Units(status.Limit) - left}}
+			break
 		}
 		answer := 200
 		if quota.HeadWhenEmpty(status.HeadWhenEmpty) == quota.HeadDenied && left <= 0 && status.Remaining <= 0 {

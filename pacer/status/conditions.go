@@ -173,6 +173,9 @@ func pacedWithoutQuota(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) st
 	if a.Learned != nil {
 		return explainLearned(a.Learned)
 	}
+	if a.StartRate != nil {
+		return "the registry " + wording.SpacesStarts
+	}
 	return ""
 }
 
@@ -185,6 +188,8 @@ func meanwhile(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 	switch {
 	case a.Unlimited:
 		return cmp.Or(pacedWithoutQuota(a, budget), "nothing is held for it")
+	case a.Counts == v1alpha1.CountsRequests:
+		return "Pace counts this cluster's requests against the last reported limit"
 	case a.Opened:
 		return "pods start one by one, at the rate of the last known limit"
 	}
@@ -206,7 +211,12 @@ func explainLost(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
 const probesCharged = "ProbesCharged"
 
 func explainCharged(a v1alpha1.AccountStatus, budget *v1alpha1.PullBudget) string {
-	return "this registry counts HEAD requests against the quota, so Pace stopped probing it. Declare its rate limit in spec.limit, with source Fixed. Until then " + meanwhile(a, budget)
+	counts := ""
+	if a.Counts == v1alpha1.CountsRequests {
+		counts = " and counts Requests"
+	}
+	return "this registry counts HEAD requests against the quota, so Pace stopped probing it. Declare its rate limit in spec.limit, with source Fixed" +
+		counts + ". Until then " + meanwhile(a, budget)
 }
 
 // flowingCondition says whether pulls go on, or else why not, and when Pace tries again.
@@ -232,6 +242,9 @@ func flowingCondition(accounts []v1alpha1.AccountStatus) metav1.Condition {
 		if a.Learned != nil {
 			return newCondition("Flowing", "True", core.RegistryBusy, a.Account+": "+explainLearned(a.Learned))
 		}
+		if a.StartRate != nil {
+			return newCondition("Flowing", "True", core.RegistryBusy, a.Account+": the registry "+wording.SpacesStarts)
+		}
 	}
 	return newCondition("Flowing", "True", "OK", "pods start as the quota allows")
 }
@@ -241,7 +254,8 @@ func sufficientCondition(accounts []v1alpha1.AccountStatus) metav1.Condition {
 		if f := a.Flow; f != nil && f.HopelessSince != nil {
 			asked := "demand exceeded the rate limit before this controller started"
 			if f.Over.Duration > 0 {
-				asked = fmt.Sprintf("workloads need %s pulls per hour, and the rate limit allows %s (over the last %s)", f.AskedPerHour, f.GivenPerHour, f.Over.Duration)
+				asked = fmt.Sprintf("workloads need %s %ss per hour, and the rate limit allows %s (over the last %s)",
+					f.AskedPerHour, wording.Unit(a.Counts == v1alpha1.CountsRequests), f.GivenPerHour, f.Over.Duration)
 			}
 			return newCondition("Sufficient", "False", core.Hopeless, a.Account+": "+asked+". Waiting cannot help, so nothing is held until demand falls")
 		}

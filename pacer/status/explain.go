@@ -442,7 +442,7 @@ func strainCause(d engine.Decision, h engine.Hold) string {
 
 // strainOf returns the strain from which Pace learned the limit that causes a hold. It is empty for all other holds.
 func strainOf(d engine.Decision, h engine.Hold) feedback.Strain {
-	if h.Reason != core.RegistryBusy {
+	if h.Reason != core.RegistryBusy || h.StartRate {
 		return ""
 	}
 	for i := range d.Accounts {

@@ -118,6 +118,8 @@ func Registry(account string) string {
 func Hold(thing string, h engine.Hold, cause string) string {
 	text := Reason(h.Reason)
 	switch {
+	case h.StartRate:
+		text = Registry(string(h.Account)) + " " + SpacesStarts + "; waiting: " + Plural(h.Count, thing) + showsTheLimit
 	case h.Reason == core.RegistryBusy && h.Account != "":
 		text = busy(thing, h, cause)
 	case h.Reason == core.WaitingForNode:
@@ -141,6 +143,8 @@ func Cause(h engine.Hold, cause string) string {
 	name := Registry(string(h.Account))
 	text := Reason(h.Reason)
 	switch {
+	case h.StartRate:
+		text = name + " " + SpacesStarts + showsTheLimit
 	case h.Reason == core.RegistryBusy && h.Account != "":
 		text = cmp.Or(cause, name+atItsLimit) + "; pods start as other pulls finish" + showsTheLimit
 	case h.Reason == core.WaitingForNode:
@@ -173,13 +177,24 @@ const (
 	showsTheLimit = "; `kubectl pace budget` shows the limit"
 )
 
+// SpacesStarts says why a measured rate of starts applies. It follows the name of the registry.
+const SpacesStarts = "throttled pods with imagePullPolicy Always (429), so Pace spaces out their starts"
+
+// Unit returns what a rate limit counts, in the singular.
+func Unit(requests bool) string {
+	if requests {
+		return "request"
+	}
+	return "pull"
+}
+
 // needed says what the things of a hold may cost. The engine prices pulls on the nodes that it knows, so pods that need a new node
 // may wait for quota and have no price yet.
 func needed(thing string, h engine.Hold) string {
 	if h.Need == 0 {
 		return "waiting: " + Plural(h.Count, thing)
 	}
-	return fmt.Sprintf("needed: up to %s for %s", Plural(h.Need, "pull"), Plural(h.Count, thing))
+	return fmt.Sprintf("needed: up to %s for %s", Plural(h.Need, Unit(h.Requests)), Plural(h.Count, thing))
 }
 
 // awaitsNodes says for how many pods of a hold Pace has asked for nodes, and what limits them.
@@ -237,7 +252,7 @@ func remaining(h engine.Hold) string {
 	name := Registry(string(h.Account))
 	left := fmt.Sprintf("%s's rate limit is exhausted", name)
 	if h.Free > 0 {
-		left = fmt.Sprintf("%s has %s left", name, Plural(h.Free, "pull"))
+		left = fmt.Sprintf("%s has %s left", name, Plural(h.Free, Unit(h.Requests)))
 	}
 	switch h.Reason {
 	case core.WaitingForReading:

@@ -96,6 +96,10 @@ func BudgetRows(b *v1alpha1.PullBudget) []view.Budget {
 		row.InFlight = a.InFlight
 		row.MaxInFlight = ptr.Deref(b.Spec.Limit, v1alpha1.Limit{}).MaxInFlight
 		row.Learned = learned(a.Learned)
+		row.CountsRequests = a.Counts == v1alpha1.CountsRequests
+		if r := a.StartRate; r != nil {
+			row.StartRate = &view.StartRate{PerMinute: r.PerMinute, Burst: r.Burst, Last: r.Last.Time}
+		}
 		for _, c := range a.ChargePerPull {
 			row.PerPull = append(row.PerPull, view.Charge{
 				Host: c.Host, Manifests: c.Manifests, Mean: c.Mean, Samples: c.Samples, Most: c.Most, Certain: quota.Certain(int(c.Batches), int(c.Samples)), Shared: c.Shared,

@@ -30,6 +30,7 @@ type Budget struct {
 	SeenAs             string           `json:"seenAs,omitempty"`  // the login or address that the registry counts for
 	Limit              *int64           `json:"limit,omitempty"`
 	WindowSeconds      int64            `json:"windowSeconds,omitempty"`
+	CountsRequests     bool             `json:"countsRequests,omitempty"` // the limit and all amounts of quota are HTTP requests, and not pulls
 	Remaining          *int64           `json:"remaining,omitempty"`
 	Available          map[string]int64 `json:"available,omitempty"` // what each class may use now, by the name of the class
 	Reserved           int64            `json:"reserved"`
@@ -220,6 +221,8 @@ func (b Budget) limit() string {
 		return "none"
 	case b.Limit == nil || b.WindowSeconds == 0:
 		return number(b.Limit)
+	case b.CountsRequests:
+		return fmt.Sprintf("%d requests/%s", *b.Limit, seconds(b.WindowSeconds))
 	}
 	return fmt.Sprintf("%d/%s", *b.Limit, seconds(b.WindowSeconds))
 }
@@ -316,7 +319,7 @@ func (b Budget) state(c Controller, st Style) accountState {
 		return state("ok", good, "")
 	case grade == quota.GradeNever && b.MaxInFlight > 0:
 		return state("fixed limit", good, "")
-	case b.Learned != nil && b.MaxInFlight == 0 && b.bound() > 0:
+	case b.Learned != nil && b.MaxInFlight == 0 && b.bound() > 0, grade == quota.GradeNever && b.StartRate != nil:
 		return state("learned limit", warn, "")
 	case b.Learned != nil && b.bound() == 0:
 		return state("slow", warn, "The registry is slow under load.")
@@ -371,17 +374,17 @@ func (p *page) spent(b Budget, c Controller) {
 	if b.Day != nil {
 		p.field("", "%d in the last 24h: %s", b.Day.Used, b.Day.byNamespace())
 	}
-	p.field("demand", "%s", b.Flow.summary())
+	p.field("demand", "%s", b.Flow.summary(b.unit()))
 	if t := b.workloadTable(); len(t.rows) > 0 {
 		p.section(t)
 		p.blank()
 	}
 	for _, s := range b.WouldSave {
-		p.field("would save", "%s%s in %s: %s", when(s.By == SavedByMirror, "up to "), Noun(s.Units, "pull"), cmp.Or(when(b.Day != nil, "24h"), "this window"), s.advice())
+		p.field("would save", "%s%s in %s: %s", when(s.By == SavedByMirror, "up to "), Noun(s.Units, b.unit()), cmp.Or(when(b.Day != nil, "24h"), "this window"), s.advice())
 	}
 	p.counted(b)
 	p.field("reserved", "%d for released pods and %d for pods that were never held, until the registry has counted their pulls", b.Reserved, b.UngatedDemand)
-	p.optional("others", when(b.OthersPerHour != "", "clients outside this cluster use about "+b.OthersPerHour+" pulls per hour"))
+	p.optional("others", when(b.OthersPerHour != "", "clients outside this cluster use about "+b.OthersPerHour+" "+b.unit()+"s per hour"))
 	p.field("available", "%s", b.byClass())
 	p.optional("peers", when(b.Peers, "nodes share images peer-to-peer, so each image is pulled only once"+b.servedByPeers()))
 	for _, c := range b.PerPull {
@@ -406,11 +409,13 @@ func (p *page) counted(b Budget) {
 	}
 }
 
-func (f Flow) summary() string {
+func (b Budget) unit() string { return wording.Unit(b.CountsRequests) }
+
+func (f Flow) summary(unit string) string {
 	if f.OverSeconds == 0 {
 		return "not measured for a whole rate limit window yet"
 	}
-	return fmt.Sprintf("pods needed %s pulls/h and the rate limit allowed %s/h over the last %s, so pacing %s help", strings.TrimSuffix(f.AskedPerHour, ".00"),
+	return fmt.Sprintf("pods needed %s %ss/h and the rate limit allowed %s/h over the last %s, so pacing %s help", strings.TrimSuffix(f.AskedPerHour, ".00"), unit,
 		strings.TrimSuffix(f.GivenPerHour, ".00"), seconds(f.OverSeconds), cmp.Or(when(f.HopelessSince.IsZero(), "can"), "cannot"))
 }
 

@@ -67,7 +67,7 @@ func (p *page) situation(s statusContent, limit statusLimits) {
 	p.causes(s.causes, limit)
 	p.shadowDeletions(s.WouldHoldDeletions, limit)
 	p.cannotStart(s.Blocked, limit.blocked)
-	bounded := Where(s.Accounts, func(b Budget) bool { return b.Learned != nil || b.MaxInFlight > 0 })
+	bounded := Where(s.Accounts, func(b Budget) bool { return b.Learned != nil || b.StartRate != nil || b.MaxInFlight > 0 })
 	p.concurrencies(firstOf(bounded, limit.learned)) // the table of accounts has the limits too
 	if s.onlyShadows() && slices.ContainsFunc(s.Accounts, func(b Budget) bool { return b.Learned != nil }) {
 		p.field("shadow", "%s", painted{"Shadow mode holds no pods. To see what Pace would have held, run `" + p.style.command("status", "--shadow") + "`.", warn})

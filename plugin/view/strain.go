@@ -25,9 +25,17 @@ type Learned struct {
 
 // Concurrency is the number of pulls that run at once on an account, and what bounds it.
 type Concurrency struct {
-	InFlight    int32    `json:"inFlight,omitempty"`
-	MaxInFlight int32    `json:"maxInFlight,omitempty"` // as declared; it takes the place of the learned bound
-	Learned     *Learned `json:"learned,omitempty"`
+	InFlight    int32      `json:"inFlight,omitempty"`
+	MaxInFlight int32      `json:"maxInFlight,omitempty"` // as declared; it takes the place of the learned bound
+	Learned     *Learned   `json:"learned,omitempty"`
+	StartRate   *StartRate `json:"startRate,omitempty"`
+}
+
+// StartRate is what Pace has measured of a registry that throttles pods with imagePullPolicy Always on nodes that have their image.
+type StartRate struct {
+	PerMinute int32     `json:"perMinute"`
+	Burst     int32     `json:"burst"`
+	Last      time.Time `json:"last"` // when such a pod was last throttled
 }
 
 // Blocked is a workload whose pods cannot start while a registry is down.
@@ -99,6 +107,10 @@ func (p *page) concurrency(name string, c Concurrency) {
 	inFlight := fmt.Sprintf("%d in flight", c.InFlight)
 	if c.MaxInFlight > 0 {
 		p.sentence("declared", fmt.Sprintf("%s: %s at once (limit.maxInFlight); %s", name, Noun(c.MaxInFlight, "pull"), inFlight), "")
+	}
+	if r := c.StartRate; r != nil {
+		p.sentence("learned", fmt.Sprintf("%s: %s with imagePullPolicy Always per minute, and %d at once. The registry last throttled one %s ago. "+
+			"To avoid these 429s, declare its rate limit in spec.limit, with counts Requests.", name, Noun(r.PerMinute, "start"), r.Burst, p.style.age(r.Last)), "")
 	}
 	l := c.Learned
 	if l == nil {

@@ -45,13 +45,13 @@ type account struct {
 	engine.Account
 	registry model.RegistryID
 	// addresses are the public ones that nodes pull from. Each probe leaves from the next one. Where the registry
-	// counts by address, the reading names it.
-	addresses []model.AddressID
-	byAddress bool
-	next      int // number of the next probe
-	probing   bool
-	pair      bool           // a second probe follows the first at once
-	answers   []engine.Event // to the probes under way
+	// counts pulls by address, the reading names it, as Docker Hub's does.
+	addresses    []model.AddressID
+	namesAddress bool
+	next         int // number of the next probe
+	probing      bool
+	pair         bool           // a second probe follows the first at once
+	answers      []engine.Event // to the probes under way
 
 	// These are as of the last turn.
 	hopeless     bool // demand exceeds supply
@@ -81,12 +81,13 @@ func (r *registries) readBudgets(budgets map[string]v1alpha1.PullBudgetSpec) err
 		}
 		spec.Registry = cmp.Or(spec.Registry, registry.Host)
 		peers := r.readMirrors(registry.Name, spec)
-		template := account{registry: model.RegistryID(i), byAddress: len(registry.Limiters) > 0 && registry.Limiters[0].Per == scenario.PerEgressIP}
+		byAddress := len(registry.Limiters) > 0 && registry.Limiters[0].Per == scenario.PerEgressIP
+		template := account{registry: model.RegistryID(i), namesAddress: byAddress && registry.Limiters[0].Counts != scenario.CountRequest}
 		template.Account = spec.EngineAccount()
 		template.Host = spec.Registry
 		template.Settings.Peers = spec.ServesPeers(peers)
 		exitsPerAccount := max(1, len(r.exits))
-		if template.byAddress {
+		if byAddress {
 			exitsPerAccount = 1
 		}
 		var accounts []*account
@@ -342,7 +343,7 @@ func (a *account) event(r model.Reading) engine.Event {
 	o := quota.Observation{SentAt: clock(r.SentAt), Status: r.Status}
 	if r.Known {
 		o.Header = quota.Header{Limit: core.Units(r.Limit), HasLimit: true, Remaining: core.Units(r.Remaining), HasRemaining: true, Window: r.Window}
-		if a.byAddress {
+		if a.namesAddress {
 			o.Header.Source = fmt.Sprintf("192.0.2.%d", r.Address)
 		}
 	}

@@ -204,6 +204,9 @@ type AccountStatus struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="window must be a duration"
 	Window metav1.Duration `json:"window,omitempty"`
+	// Counts is Requests if the limit and all amounts of quota in this status are HTTP requests. The
+	// field is absent if they are pulls.
+	Counts LimitUnit `json:"counts,omitempty"`
 	// Remaining is the remaining quota that the last probe reported.
 	Remaining int64 `json:"remaining"`
 	// Source is the egress IP or user that the registry saw in the last probe.
@@ -238,6 +241,9 @@ type AccountStatus struct {
 	// Learned is the limit that Pace has measured for a registry that reports no rate limit. The field
 	// is absent while the registry keeps up with demand.
 	Learned *LearnedLimit `json:"learned,omitempty"`
+	// StartRate is the limit that Pace has measured for pods with imagePullPolicy Always on nodes that
+	// have their image. The field is absent unless the registry has throttled such pods.
+	StartRate *StartRate `json:"startRate,omitempty"`
 	// InFlight is the number of pulls that are running or about to start.
 	InFlight int32 `json:"inFlight,omitempty"`
 	// Headroom is the quota that new pods can use without being gated, while the account is far from
@@ -503,4 +509,19 @@ type LearnedLimit struct {
 	CalmPullDuration *metav1.Duration `json:"calmPullDuration,omitempty"`
 	// BytesPerSecond is the highest rate at which a slow registry served all nodes together.
 	BytesPerSecond int64 `json:"bytesPerSecond,omitempty"`
+}
+
+// StartRate is the measured rate at which a registry serves container starts with imagePullPolicy
+// Always. Each of them sends a HEAD request, even on a node that has the image.
+type StartRate struct {
+	// PerMinute is the number of such starts that Pace allows in a minute.
+	PerMinute int32 `json:"perMinute"`
+	// Burst is the number of such starts that Pace allows at once.
+	Burst int32 `json:"burst"`
+	// OnlyFor names a namespace if the registry throttled only starts that used this namespace's pull
+	// secrets. The rate then applies only to such pods.
+	// +kubebuilder:validation:MaxLength=63
+	OnlyFor string `json:"onlyFor,omitempty"`
+	// Last is when the registry last throttled such a start. The rate expires seven days later.
+	Last metav1.Time `json:"last"`
 }

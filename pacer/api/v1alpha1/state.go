@@ -29,7 +29,11 @@ func AccountStatusOf(v engine.View, state engine.AccountState) AccountStatus {
 		Forecast: ForecastOf(v.Forecast), Peers: v.Peers, Headroom: int64(min(v.Headroom, maxUnits)),
 		HeadWhenEmpty: string(state.HeadWhenEmpty),
 		Learned:       learnedOf(v.Learned),
+		StartRate:     startRateOf(v.StartRate),
 		InFlight:      count32(v.InFlight),
+	}
+	if v.Requests {
+		s.Counts = CountsRequests
 	}
 	for i, units := range v.Available {
 		s.Available = append(s.Available, ClassUnits{Class: core.Class(i).String(), Units: int64(units)})
@@ -109,6 +113,22 @@ func (l *LearnedLimit) restore() *feedback.LearnedLimit {
 		Calm:            durationOf(l.CalmPullDuration),
 		BytesPerSecond:  max(l.BytesPerSecond, 0),
 	}
+}
+
+// startRateOf returns nil if nothing was measured.
+func startRateOf(r *feedback.StartRate) *StartRate {
+	if r == nil {
+		return nil
+	}
+	return &StartRate{PerMinute: count32(r.PerMinute), Burst: count32(r.Burst), OnlyFor: r.OnlyFor, Last: metav1.NewTime(r.Last.Truncate(time.Second))}
+}
+
+// restore returns what the engine needs to go on after a restart. The engine itself bounds the numbers.
+func (r *StartRate) restore() *feedback.StartRate {
+	if r == nil {
+		return nil
+	}
+	return &feedback.StartRate{PerMinute: int(r.PerMinute), Burst: int(r.Burst), OnlyFor: r.OnlyFor, Last: r.Last.Time}
 }
 
 // OpenFor returns the class of the failures that opened the circuit breaker. It is empty if the breaker is closed.
@@ -211,6 +231,7 @@ func (a AccountStatus) State() engine.AccountState {
 		}}
 	}
 	out.Learned = a.Learned.restore()
+	out.StartRate = a.StartRate.restore()
 	out.Changed = ptr.Deref(a.RemainingSince, metav1.MicroTime{}).Time
 	if a.Breaker != nil {
 		out.Breaker = a.Breaker.Kept.restore()

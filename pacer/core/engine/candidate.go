@@ -37,24 +37,25 @@ type candidate struct {
 	heldNodes *heldNodes // set if the group is pinned
 
 	// targets are the nodes for pods that follow their image; nil: the scheduler chooses.
-	targets       *targets
-	packing       placement.Packing // set with targets
-	targetMemory  *targets
-	scaleUp       *growingPool    // set if its pods stay gated until new nodes are there; see findGrowth
-	lacksRoom     bool            // the open nodes do not take its pods and those that compete with them
-	nodesFor      int             // see Hold.NodesFor
-	needsOnlyRoom bool            // see Hold.Rest
-	unpacked      bool            // see Release.Unpacked
-	early         bool            // see Release.Early
-	noColdNode    bool            // no node that would have to pull has capacity
-	noTargets     bool            // no node at all has: the scheduler may find one
-	placesKept    int             // how many pods have a place, and follow once their siblings are bound; see keepPlace
-	toPreempt     int             // how many pods need no new node, because they preempt once they have quota
-	pullsKept     int             // how many of those places are on nodes that have yet to pull
-	placed        int             // how many pods got a node
-	next          *placement.Node // the node of the next pod
-	releaseTo     map[int]int     // by node index, the Release that goes there
-	awaitsReading bool            // a new probe result is to tell where these repairs go
+	targets         *targets
+	packing         placement.Packing // set with targets
+	targetMemory    *targets
+	scaleUp         *growingPool    // set if its pods stay gated until new nodes are there; see findGrowth
+	lacksRoom       bool            // the open nodes do not take its pods and those that compete with them
+	nodesFor        int             // see Hold.NodesFor
+	needsOnlyRoom   bool            // see Hold.Rest
+	unpacked        bool            // see Release.Unpacked
+	early           bool            // see Release.Early
+	noColdNode      bool            // no node that would have to pull has capacity
+	noTargets       bool            // no node at all has: the scheduler may find one
+	placesKept      int             // how many pods have a place, and follow once their siblings are bound; see keepPlace
+	toPreempt       int             // how many pods need no new node, because they preempt once they have quota
+	pullsKept       int             // how many of those places are on nodes that have yet to pull
+	placed          int             // how many pods got a node
+	next            *placement.Node // the node of the next pod
+	releaseTo       map[int]int     // by node index, the Release that goes there
+	awaitsStartRate bool            // a measured rate of starts has held a pod
+	awaitsReading   bool            // a new probe result is to tell where these repairs go
 
 	seedImages []core.Image // the images that one node pulls first, for the others
 	peerImages []core.Image // the images that other nodes serve, to some nodes at a time
@@ -139,6 +140,42 @@ func (c *candidate) needForPulls(charge *charge, pods int) core.Units {
 		ask.EachPod = false
 	}
 	return ask.More(c.podsAnywhere(), pods)
+}
+
+// startsOf returns how many starts n more pods of a candidate may cause for one image.
+func (c *candidate) startsOf(charge *charge, n int) int {
+	if !charge.start.counts() || c.next == nil {
+		return charge.startsFor(c.podsAnywhere(), n)
+	}
+	u := charge.start.use
+	node := c.targets.node(c.next)
+	pulls := slices.ContainsFunc(c.nextPulls, func(pull Pull) bool { return pull.Image == u.image })
+	if pulls || u.accountOn(node) != charge.account || (!u.always && u.presentOn(node)) {
+		return 0
+	}
+	return n
+}
+
+// hasStarts reports whether n more pods of a candidate may cause a start that counts against a limit.
+func (c *candidate) hasStarts(n int) bool {
+	for i := range c.charges {
+		if c.startsOf(&c.charges[i], n) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// plannedStarts returns how many starts that many more pods of a candidate will cause for one image. Pods that follow their image
+// wait for the end of a pull rather than join it.
+func (c *candidate) plannedStarts(charge *charge, pods int) int {
+	switch {
+	case c.targets == nil || c.noTargets:
+		return charge.startsFor(c.podsAnywhere(), pods)
+	case charge.start.counts() && charge.start.use.always:
+		return max(0, pods-c.targets.plan.Pulls)
+	}
+	return 0
 }
 
 // podsWanted returns how many pods are held or still to be created.

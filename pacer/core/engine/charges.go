@@ -15,6 +15,14 @@ func (c *charge) pullsFor(earlier, pods int) int {
 	return int(ask.More(earlier, pods))
 }
 
+// startsFor returns how many of that many pods may ask the registry without a pull of their own, after some earlier pods.
+func (c *charge) startsFor(earlier, pods int) int {
+	if !c.start.counts() {
+		return 0
+	}
+	return pods - c.pullsFor(earlier, pods)
+}
+
 // appendCharges appends to an empty list what the pods of a group without a node may cost, wherever they land.
 func (p prices) appendCharges(out []charge, g *group, pending *pendingPods) []charge {
 	pods := len(g.held.pods) + len(g.unbound.pods) + g.podsToCome()

@@ -156,7 +156,7 @@ func (t *turn) whyShort(c *candidate, a *accountState, units core.Units) core.Re
 	switch {
 	case a.account.Paused:
 		return core.Paused
-	case grade == quota.GradeLost || grade == quota.GradeStale:
+	case !a.ledger.IsFixed() && (grade == quota.GradeLost || grade == quota.GradeStale):
 		return core.ReadingLost
 	case !a.usable && a.ledger.Refused(t.now):
 		return core.BreakerOpen

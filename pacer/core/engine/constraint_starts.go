@@ -25,6 +25,7 @@ func (startRateConstraint) Allow(r Request) Verdict {
 		a := t.snapshot.of(charge.account)
 		a.awaited = true
 		if due := a.account.startRate.Due(t.now, a.startsToCome+1); due.After(t.now) {
+			c.awaitsStartRate = true
 			return Verdict{Reason: core.RegistryBusy, Account: a.account.ID, RetryAt: due}
 		}
 	}

@@ -106,10 +106,14 @@ type Hold struct {
 	// Account is what the group waits for; empty: not for an account.
 	Account core.AccountID `json:"account,omitempty"`
 	// Need is what all Count pods may cost on Account, Free what their class may spend there now.
-	Need  core.Units `json:"need"`
-	Free  core.Units `json:"free"`
-	Ahead int        `json:"ahead"`           // how many held pods go before this group on Account
-	First bool       `json:"first,omitempty"` // a person put it first in line
+	Need core.Units `json:"need"`
+	Free core.Units `json:"free"`
+	// Requests says that Need and Free are HTTP requests, and not pulls. It is in no trace.
+	Requests bool `json:"-"`
+	// StartRate says that the pods wait for the measured rate of starts; see [View.StartRate]. It is in no trace.
+	StartRate bool `json:"-"`
+	Ahead     int  `json:"ahead"`           // how many held pods go before this group on Account
+	First     bool `json:"first,omitempty"` // a person put it first in line
 	// Expected is when the last of them may go, with those that are still to be created. Zero: not known.
 	Expected quota.Range `json:"expected,omitzero"`
 	// NodesFor is how many of the pods are to be marked as unschedulable, so that an autoscaler adds nodes for them. The quota

@@ -294,6 +294,7 @@ func (x explainer) holdOf(c *candidate) Hold {
 		First:     g.goFirst > 0,
 		NotPlaced: !g.Pinned && !t.cluster.canPlace(g),
 		Rest:      c.needsOnlyRoom,
+		StartRate: c.reason == core.RegistryBusy && c.awaitsStartRate,
 	}
 	for i := range c.charges {
 		charge := &c.charges[i]
@@ -316,6 +317,7 @@ func (x explainer) holdOf(c *candidate) Hold {
 // placeInLine fills in what is free for a hold on an account, how many pods are ahead of it, and when it is expected to end.
 func (x explainer) placeInLine(h *Hold, a *accountState, class core.Class) {
 	h.Free = max(0, x.turn.snapshot.free(a, class))
+	h.Requests = a.ledger.CountsRequests()
 	h.Ahead = a.podsAhead
 	h.Expected = expectedStart(x.turn.now, &a.outlook, &a.breaker, h.Reason, a.unitsAhead-h.Free)
 	if h.Expected.To.After(a.forecast.To) {

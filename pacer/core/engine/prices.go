@@ -66,6 +66,15 @@ func (p prices) leastPrice(image core.Image, a *account) core.Units {
 	return min(p.price(image, a), 1)
 }
 
+// startPrice returns what a start from an image costs an account. Behind a mirror, nobody knows whether it reaches the registry.
+func (p prices) startPrice(image core.Image, a *account) core.Units {
+	units := a.ledger.PerStart()
+	if units == 0 || a.ledger.Shares() || p.cluster.images.isExempt(image, a) {
+		return 0
+	}
+	return units
+}
+
 // othersServe reports whether other nodes or a mirror serve an image.
 func (p prices) othersServe(image core.Image, a *account) bool {
 	return p.othersServeFrom(image, a) <= p.now
@@ -164,6 +173,14 @@ func (p prices) joinCosts(g *group, n *node) bool {
 		return p.joiningIsStart(g, n)
 	}
 	return len(addCosts(nil, p.newPulls(g, n))) > 0
+}
+
+// joiningIsStart reports whether a pod of the group would be charged for a start on a node only because it pulls its images.
+func (p prices) joiningIsStart(g *group, n *node) bool {
+	return slices.ContainsFunc(p.cluster.uses(g), func(u use) bool {
+		a := u.accountOn(n)
+		return a != nil && !u.always && !u.presentOn(n) && p.startPrice(u.image, a) > 0
+	})
 }
 
 // payers yields the matching accounts that a pull for a pod of the group may be charged to: a node that may take the

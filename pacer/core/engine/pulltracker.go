@@ -100,6 +100,30 @@ func (t *pullTracker) book(now time.Time, running *pull, succeeded bool) {
 	t.bookJoiners(now, running, claim)
 }
 
+// expectStart reserves the start of a bound pod from an image that its node has, or pulls for another pod. On CRI-O each such
+// request is a pull, and is booked as one.
+func (t *pullTracker) expectStart(now time.Time, key pullKey, u *use, p *pod) {
+	a := key.account
+	if a == nil || key.node.AlwaysCosts || p.startFrom(u.image) >= 0 || p.failureOf(u.image) != nil {
+		return
+	}
+	running := key.find()
+	if (running == nil && !u.always) || (running != nil && running.pods[0] == p) {
+		return
+	}
+	g := p.group.Get()
+	charge := t.cluster.pricesAt(now).startChargeOf(g, u, a)
+	if !charge.counts() {
+		return
+	}
+	start := reservedStart{image: u.image, account: a, claimID: t.newClaimID(key)}
+	p.starts = append(p.starts, start)
+	a.ledger.Set(now, start.claimID, quota.Claim{Units: charge.price, Ungated: !p.wasReleased(), By: g.Workload, Again: u.always, Start: true})
+	if charge.measured && !t.cluster.replacing {
+		a.startRate.Take(now)
+	}
+}
+
 // bookJoiners reserves the units of the pods that joined a pull on CRI-O. The kubelet calls the runtime for each pod, and
 // CRI-O requests the manifests each time. A pod in back-off does not count: it finds the image at its next attempt.
 func (t *pullTracker) bookJoiners(now time.Time, running *pull, first quota.Claim) {

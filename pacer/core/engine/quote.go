@@ -46,6 +46,7 @@ type Pulling struct {
 	Alone       int        // how many there might be if the scheduler alone chose the nodes
 	Price       core.Units // the most that one of them costs
 	Sure        bool       // it costs no less
+	ForStarts   core.Units // what pods with imagePullPolicy Always cost beside these pulls, under a limit on requests
 	Exempt      bool       // the rate limit does not apply to the image
 }
 
@@ -159,6 +160,9 @@ func (a *Answer) addRest(t *turn, c *candidate, pods int) {
 		p.Most += int(charge.ask.UpTo(a.Now-c.placed)) + rest
 		if follows {
 			p.Least += rest
+		}
+		if charge.start.counts() && charge.start.use.always {
+			p.ForStarts = core.Units(max(0, pods-p.Most)) * charge.start.price
 		}
 	}
 }

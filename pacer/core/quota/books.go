@@ -38,7 +38,9 @@ type Books struct {
 	// HeadsCharged is since when we know that the registry charges for a HEAD and stopped probing. Zero: it does not
 	// charge.
 	HeadsCharged time.Time `json:"headsCharged,omitzero"`
-	Flow         Flow      `json:"flow,omitzero"`
+	// Requests says that the units are HTTP requests, and not pulls.
+	Requests bool `json:"requests,omitempty"`
+	Flow     Flow `json:"flow,omitzero"`
 	// Peers: nodes serve each other images, so one pull of each image is enough.
 	Peers bool `json:"peers,omitempty"`
 }
@@ -57,6 +59,7 @@ func (l *Ledger) Books(now time.Time, d Demand) Books {
 		Opened:         l.Opened(now),
 		Doubt:          l.doubt(),
 		HeadsCharged:   l.heads.chargedSince,
+		Requests:       l.CountsRequests(),
 		Flow:           l.Flow(),
 		Peers:          l.settings.Peers,
 	}

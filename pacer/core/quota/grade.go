@@ -18,7 +18,7 @@ const (
 // Grade returns how far the last probe result can be trusted now.
 func (l *Ledger) Grade(now time.Time) Grade {
 	switch {
-	case l.fixed != nil:
+	case l.settings.Fixed != nil:
 		return GradeOK
 	case l.identity.mismatch != DoubtNone:
 		return GradeMismatch
@@ -63,7 +63,9 @@ func (l *Ledger) Unlimited(now time.Time) bool {
 
 // Opened reports whether a known limit has been missing for a whole window. Pods then start without a probe result, one
 // at each Refill of the limit that was known.
-func (l *Ledger) Opened(now time.Time) bool { return l.Limit() > 0 && l.lostForAWindow(now) }
+func (l *Ledger) Opened(now time.Time) bool {
+	return l.fixed == nil && l.Limit() > 0 && l.lostForAWindow(now)
+}
 
 // lostForAWindow reports whether the limit has been missing for its whole window. If none was ever known, there is no
 // window to wait for.
@@ -81,7 +83,7 @@ func (l *Ledger) lostForAWindow(now time.Time) bool {
 // limitUnreadable reports whether probes no longer report the limit, so that the ledger counts the pulls itself.
 func (l *Ledger) limitUnreadable(now time.Time) bool {
 	g := l.Grade(now)
-	return g == GradeLost || g == GradeStale
+	return l.fixed == nil && (g == GradeLost || g == GradeStale)
 }
 
 // Usable reports whether pulls may be granted on the last probe result now. A declared limit needs no probe, and pauses

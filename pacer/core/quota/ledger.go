@@ -63,6 +63,33 @@ func (l *Ledger) Configure(s Settings, credentials bool) {
 	l.chooseFixed()
 }
 
+// chooseFixed decides whether the ledger counts by itself. It does so for a declared limit, and for a short limit on requests that the
+// registry reports: with 100 requests a minute, a probe each second would leave 40 to the pods.
+//
+// A registry that names the source of a request speaks Docker Hub's dialect, which counts only requests for manifests.
+func (l *Ledger) chooseFixed() {
+	l.fixed = l.settings.Fixed
+	if l.fixed != nil || l.heads.chargedSince.IsZero() || l.probes.last == nil || !l.probes.lostAt.IsZero() {
+		return
+	}
+	if reported := l.probes.last.Header; reported.Limit > 0 && isShort(reported.Window) && reported.Source == "" {
+		l.fixed = &Fixed{Pulls: reported.Limit, Window: reported.Window, Requests: true}
+	}
+}
+
+// IsFixed reports whether the ledger counts against a limit by itself, and needs no probe result to grant units.
+func (l *Ledger) IsFixed() bool { return l.fixed != nil }
+
+// CountsRequests reports whether a unit is an HTTP request.
+func (l *Ledger) CountsRequests() bool { return l.fixed != nil && l.fixed.Requests }
+
+func (l *Ledger) hasRate() bool { return l.fixed != nil && l.fixed.Rate > 0 }
+
+// spendsAtStart reports whether a pull is spent when it begins, and not when it ends.
+func (l *Ledger) spendsAtStart() bool {
+	return l.hasRate() || (l.fixed != nil && l.fixed.Window <= briefWindow)
+}
+
 // Limit returns the account's limit, zero when unknown.
 func (l *Ledger) Limit() core.Units {
 	if f := l.fixed; f != nil {

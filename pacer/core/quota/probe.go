@@ -14,8 +14,6 @@ func (l *Ledger) NextProbe(waiting bool, jitter float64) time.Time {
 		return l.probes.notBefore
 	case l.heads.neverFull > 0 && !waiting:
 		return Later(l.probes.lastAttempt.Add(l.Window()+probeFloor), l.probes.retryAt)
-	case l.fixed != nil: // a probe only shows whether the limit has changed
-		return Later(l.regularProbe(false, jitter), l.probes.retryAt)
 	}
 	// A probe result is the first to show that free pulls cost something again.
 	waiting = waiting || l.claims.sums.freePulls > 0 || l.probes.firstAnswerMissing()

@@ -11,9 +11,6 @@ const (
 	requestsForBlobs = 3
 )
 
-// CountsRequests reports whether a unit is an HTTP request.
-func (l *Ledger) CountsRequests() bool { return l.fixed != nil && l.fixed.Requests }
-
 // PerStart returns what it costs to ask the registry about an image that the node has or is pulling already.
 func (l *Ledger) PerStart() core.Units {
 	switch {

@@ -42,6 +42,16 @@ type Fixed struct {
 	Requests bool `json:"requests,omitempty"`
 }
 
+const (
+	// ShortWindow is the longest window of a limit that protects a registry from load. A longer one rations its use.
+	ShortWindow = 5 * time.Minute
+	// briefWindow is the longest window that may pass between the release of a pod and the end of its pull. Units that were kept
+	// for all that time would be missing for several windows.
+	briefWindow = 15 * time.Second
+)
+
+func isShort(window time.Duration) bool { return window > 0 && window <= ShortWindow }
+
 // Reserve returns what a class leaves of a limit, apart from what it leaves for rollbacks.
 func (s Settings) Reserve(class core.Class, limit core.Units) core.Units {
 	if !leavesReserve(class) {

@@ -1,54 +1,12 @@
 package engine
 
 import (
-	"slices"
 	"time"
 
-	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/learner"
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/core/quota"
 )
-
-// expectStart reserves the start of a bound pod from an image that its node has, or pulls for another pod. On CRI-O each such
-// request is a pull, and is booked as one.
-func (t *pullTracker) expectStart(now time.Time, key pullKey, u *use, p *pod) {
-	a := key.account
-	if a == nil || key.node.AlwaysCosts || p.startFrom(u.image) >= 0 || p.failureOf(u.image) != nil {
-		return
-	}
-	running := key.find()
-	if (running == nil && !u.always) || (running != nil && running.pods[0] == p) {
-		return
-	}
-	g := p.group.Get()
-	charge := t.cluster.pricesAt(now).startChargeOf(g, u, a)
-	if !charge.counts() {
-		return
-	}
-	start := reservedStart{image: u.image, account: a, claimID: t.newClaimID(key)}
-	p.starts = append(p.starts, start)
-	a.ledger.Set(now, start.claimID, quota.Claim{Units: charge.price, Ungated: !p.wasReleased(), By: g.Workload, Again: u.always, Start: true})
-	if charge.measured && !t.cluster.replacing {
-		a.startRate.Take(now)
-	}
-}
-
-// startFrom returns the index of the start that is reserved for an image of a pod, or -1.
-func (p *pod) startFrom(image core.Image) int {
-	return slices.IndexFunc(p.starts, func(s reservedStart) bool { return s.image == image })
-}
-
-// endStart closes the start of a pod from an image. It returns false if none was reserved.
-func (p *pod) endStart(now time.Time, image core.Image, outcome quota.Outcome) bool {
-	i := p.startFrom(image)
-	if i < 0 {
-		return false
-	}
-	p.starts[i].account.ledger.Close(now, p.starts[i].claimID, outcome)
-	p.starts = slices.Delete(p.starts, i, i+1)
-	return true
-}
 
 // measuresStarts reports whether the rate of starts is measured. It is not if the ledger charges them. On a long quota it is not
 // either: a throttled start shows there that the quota is exhausted; see heads.go.
