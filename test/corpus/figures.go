@@ -9,7 +9,7 @@ import (
 // writeFigures measures the tables of the manual, and writes them into its pages. docs/benchmarks.md names the same seeds.
 func writeFigures(ctx context.Context, pages ...string) error {
 	f := figures{}
-	for _, measure := range []func(context.Context) error{f.addOrdinary, f.addSurges, f.addOutages, f.addSettings, f.addMixed} {
+	for _, measure := range []func(context.Context) error{f.addOrdinary, f.addSurges, f.addShortLimits, f.addOutages, f.addSettings, f.addMixed} {
 		if err := measure(ctx); err != nil {
 			return err
 		}
@@ -92,6 +92,27 @@ func (f figures) addSurges(ctx context.Context) error {
 	f.addRow("surges", days.row("has a quota that covers the scale-up", delayedBy(ampleQuota))...)
 	f.addRow("surges", days.row("is behind a mirror already", delayedBy(mirroredQuota))...)
 	f.addRow("headline", days.row("an autoscaler multiplies the nodes on such a quota", delayedBy(quotaTrouble))...)
+	return nil
+}
+
+func (f figures) addShortLimits(ctx context.Context) error {
+	days, err := simulateEach(ctx, seedRange(1, 400), settings{}.shortLimitDay)
+	if err != nil {
+		return err
+	}
+	addRow := func(limit, counted string, days []shortLimitResult) {
+		t := shortLimitTotalsOf(days)
+		f.addRow("short-limits", limit, counted, countCell(t.days), ratioCell(t.mean), ratioCell(t.throttled),
+			secondsCell(t.endAlone), secondsCell(t.endPaced), secondsCell(t.floor), ratioCell(t.spread), countCell(t.price.restarts), countCell(t.harmful))
+	}
+	labels := map[traffic]string{pullTraffic: "pulls", requestTraffic: "requests", alwaysTraffic: "requests of `Always`"}
+	for _, d := range disclosures() {
+		for _, t := range traffics() {
+			addRow(string(d), labels[t], delayedByLimit(days, d, t))
+		}
+	}
+	addRow("**reported or declared**", "any", only(days, shortLimitResult.isDelayedByKnownLimit))
+	addRow("**days without a delay**", "any", only(days, shortLimitResult.isCalm))
 	return nil
 }
 

@@ -51,6 +51,8 @@ func ratioCell(ratio float64) string {
 	return fmt.Sprintf("%.2f", ratio)
 }
 
+func secondsCell(seconds float64) string { return fmt.Sprintf("%.0f s", seconds) }
+
 func countCell[Count int | int64](n Count) string {
 	return report.Grouped(int64(n))
 }

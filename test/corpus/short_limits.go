@@ -167,7 +167,8 @@ func (d *shortLimitDay) drawReleases(r *random) {
 
 func divideUp(a, b int) int { return (a + b - 1) / b }
 
-// fewestUnits returns how much of the limit a release uses, if its pods run on as few nodes as they fit on.
+// fewestUnits returns how much of the limit a release uses, if its pods run on as few nodes as they fit on, and those have
+// the base layer.
 func (d shortLimitDay) fewestUnits(r release) int64 {
 	pulls := divideUp(r.pods, d.podsPerNode)
 	if r.ownNodes {
