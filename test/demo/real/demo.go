@@ -9,7 +9,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -222,17 +221,21 @@ func ready(pods []corev1.Pod, image string) int {
 	return n
 }
 
-// leftAlone rolls out without Pace: all Deployments change at once, and the kubelets pull as usual.
+// leftAlone rolls out without Pace: the Deployments change, and the kubelets pull as usual.
 func (d *demo) leftAlone(ctx context.Context) (scene.Outcome, error) {
-	d.out.Say("\n1. Left alone: %d workloads change their image at once.", len(d.Workloads))
+	d.out.Say("\n1. Left alone: %d workloads change their image within %s.", len(d.Workloads), d.ReleasedWithin())
 	begin := time.Now()
-	for _, w := range d.Workloads {
+	err := d.Release(ctx, func(w scene.Workload) error {
 		patch := fmt.Sprintf(`{"spec":{"template":{"spec":{"containers":[{"name":"app","image":%q}]}}}}`, image(accountAlone, w.Name))
 		_, err := d.ground.Cluster.Client().AppsV1().Deployments(accountAlone).
 			Patch(ctx, w.Name, types.StrategicMergePatchType, []byte(patch), metav1.PatchOptions{})
 		if err != nil {
-			return scene.Outcome{}, fmt.Errorf("changing the image of %q: %w", w.Name, err)
+			return fmt.Errorf("changing the image of %q: %w", w.Name, err)
 		}
+		return nil
+	})
+	if err != nil {
+		return scene.Outcome{}, err
 	}
 	if err := d.await(ctx, accountAlone, hub); err != nil {
 		return scene.Outcome{}, err
@@ -290,31 +293,24 @@ spec:
 `, hub, secretName(accountPaced), secretName(accountPaced), accountPaced, d.Workloads[0].Name, ca)
 }
 
-// rolloutAll runs the plugin for all workloads at the same time, as pipelines would. It shows the
-// output of the first.
+// rolloutAll runs the plugin for each workload. It shows the output of the first.
 func (d *demo) rolloutAll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	results := make([]ground.Result, len(d.Workloads))
-	var wg sync.WaitGroup
-	for i, w := range d.Workloads {
+	return d.Release(ctx, func(w scene.Workload) error {
 		args := []string{"pace", "rollout", "deploy/" + w.Name, "-n", accountPaced, "--image", "app=" + image(accountPaced, w.Name)}
-		wg.Go(func() {
-			if i > 0 {
-				results[i] = d.ground.Kubectl(ctx, args...)
-				return
-			}
+		var result ground.Result
+		if w == d.Workloads[0] {
 			d.out.Say("$ kubectl %s", strings.Join(args, " "))
-			results[i] = d.ground.Stream(ctx, d.out, args...)
-		})
-	}
-	wg.Wait()
-	for _, r := range results {
-		if r.Code != 0 {
-			return fmt.Errorf("a rollout failed:\n%s", r)
+			result = d.ground.Stream(ctx, d.out, args...)
+		} else {
+			result = d.ground.Kubectl(ctx, args...)
 		}
-	}
-	return nil
+		if result.Code != 0 {
+			return fmt.Errorf("a rollout failed:\n%s", result)
+		}
+		return nil
+	})
 }
 
 // requestsOf selects the requests of an account.

@@ -1,11 +1,11 @@
 # What the demo plays, simulated and then on a real cluster: three services of eight pods
-# get a new image at once, and the registry allows 12 pulls in 90 seconds. With every pod
+# get a new image, 3 s apart, and the registry allows 12 pulls in 90 seconds. With every pod
 # on a node of its own that is 24 pulls; in pairs it is 12.
 # Each pod also has a sidecar, whose image does not change and comes from another registry.
 # The demo then plays on: builds use up the limit, and the oldest node is lost.
 apiVersion: pullpace.dev/v1alpha1
 kind: Scenario
-metadata: {name: demo, story: three services of eight pods get a new image at once}
+metadata: {name: demo, story: three services of eight pods get a new image within seconds}
 spec:
   horizon: 1h
   registries:
@@ -38,8 +38,8 @@ spec:
   - {name: search, image: old, replicas: 8, nodePools: [general], strategy: *surge, initContainers: *sidecar}
   timeline:
   - {at: 0s, setImage: {workload: api, image: api}}
-  - {at: 0s, setImage: {workload: web, image: web}}
-  - {at: 0s, setImage: {workload: search, image: search}}
+  - {at: 3s, setImage: {workload: web, image: web}}
+  - {at: 6s, setImage: {workload: search, image: search}}
   policies:
   - {name: none, unpaced: {}}
   - {name: pace, pace: {}}

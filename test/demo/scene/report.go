@@ -16,7 +16,7 @@ import (
 
 // Outcome is the result of one rollout of all workloads.
 type Outcome struct {
-	// Took is the time from the change of the images until all pods were Ready.
+	// Took is the time from the first change of an image until all pods were Ready.
 	Took time.Duration
 	// Pulls is what the registry charged. Refused counts its 429s.
 	Pulls   int64

@@ -7,10 +7,12 @@ package scene
 import (
 	"context"
 	_ "embed" // for the scenario
+	"errors"
 	"flag"
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/pullpace/pace/simulate"
@@ -27,7 +29,7 @@ const File = "test/demo/scene/demo.yaml"
 // Scene is the case as the real cluster plays it.
 type Scene struct {
 	Nodes int
-	// All workloads get a new image at once. Each has its own.
+	// Each workload gets a new image of its own.
 	Workloads []Workload
 	// Limit is how many pulls the registry allows an account in any Window.
 	Limit  int64
@@ -40,6 +42,8 @@ type Scene struct {
 type Workload struct {
 	Name     string
 	Replicas int
+	// ReleasedAfter is the time from the first release to that of this workload.
+	ReleasedAfter time.Duration
 }
 
 // Parse returns the case. It adds flags for its size to set and applies them.
@@ -76,8 +80,14 @@ func read(edits ...scenario.Edit) (*Scene, error) {
 	}
 	limiter := sc.Spec.Registries[0].Limiters[0]
 	s := &Scene{Nodes: sc.Spec.NodePools[0].Nodes, Limit: limiter.Limit, Window: limiter.Window, scenario: sc}
+	releasedAfter := map[string]time.Duration{}
+	for _, e := range sc.Spec.Timeline {
+		if e.SetImage != nil {
+			releasedAfter[e.SetImage.Workload] = e.At
+		}
+	}
 	for _, w := range sc.Spec.Workloads {
-		s.Workloads = append(s.Workloads, Workload{w.Name, w.Replicas})
+		s.Workloads = append(s.Workloads, Workload{Name: w.Name, Replicas: w.Replicas, ReleasedAfter: releasedAfter[w.Name]})
 	}
 	return s, nil
 }
@@ -89,6 +99,33 @@ func (s *Scene) Pods() int {
 		pods += w.Replicas
 	}
 	return pods
+}
+
+// ReleasedWithin returns the time from the first release to the last.
+func (s *Scene) ReleasedWithin() time.Duration {
+	var last time.Duration
+	for _, w := range s.Workloads {
+		last = max(last, w.ReleasedAfter)
+	}
+	return last
+}
+
+// Release calls release for each workload at its time, side by side as pipelines would, and waits until all calls have returned.
+func (s *Scene) Release(ctx context.Context, release func(Workload) error) error {
+	errs := make([]error, len(s.Workloads))
+	var releases sync.WaitGroup
+	for i, w := range s.Workloads {
+		releases.Go(func() {
+			select {
+			case <-ctx.Done():
+				errs[i] = context.Cause(ctx)
+			case <-time.After(w.ReleasedAfter):
+				errs[i] = release(w)
+			}
+		})
+	}
+	releases.Wait()
+	return errors.Join(errs...)
 }
 
 // Simulate plays the case without a cluster, as `kubectl pace simulate` does, and then loses a

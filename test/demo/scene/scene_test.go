@@ -4,7 +4,9 @@ import (
 	"flag"
 	"io"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -43,17 +45,19 @@ func TestOneCase(t *testing.T) {
 		if diff := cmp.Diff(want, spec.Registries[0].Limiters[0].Config()); diff != "" {
 			t.Errorf("%s: limit (-real +simulated):\n%s", name, diff)
 		}
-		var simulated []Workload
 		changed := map[string]string{}
-		for _, w := range spec.Workloads {
-			simulated = append(simulated, Workload{w.Name, w.Replicas})
-		}
+		changedAt := map[string]time.Duration{}
 		for _, e := range spec.Timeline {
-			if e.At != 0 || e.SetImage == nil {
+			if e.SetImage == nil {
 				t.Errorf("%s: the real cluster does not play %+v", name, e)
 				continue
 			}
 			changed[e.SetImage.Workload] = e.SetImage.Image
+			changedAt[e.SetImage.Workload] = e.At
+		}
+		var simulated []Workload
+		for _, w := range spec.Workloads {
+			simulated = append(simulated, Workload{Name: w.Name, Replicas: w.Replicas, ReleasedAfter: changedAt[w.Name]})
 		}
 		if diff := cmp.Diff(s.Workloads, simulated); diff != "" {
 			t.Errorf("%s: workloads (-real +simulated):\n%s", name, diff)
@@ -64,6 +68,29 @@ func TestOneCase(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The times are those of demo.yaml. A release that takes long does not delay the next.
+func TestReleasesBeginAtTheirTimes(t *testing.T) {
+	t.Parallel()
+	s := parse(t)
+	synctest.Test(t, func(t *testing.T) {
+		first := time.Now()
+		var began sync.Map
+		err := s.Release(t.Context(), func(w Workload) error {
+			began.Store(w.Name, time.Since(first))
+			time.Sleep(time.Minute)
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, want := range map[string]time.Duration{"api": 0, "web": 3 * time.Second, "search": 6 * time.Second} {
+			if got, _ := began.Load(name); got != want {
+				t.Errorf("the release of %s began after %v, want %s", name, got, want)
+			}
+		}
+	})
 }
 
 func TestOneNodeCannotBeLost(t *testing.T) {

@@ -30,9 +30,9 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%d services of %d pods each get a new image at once. The registry allows %d pulls in %s.\n"+
+	fmt.Printf("%d services of %d pods each get a new image within %s. The registry allows %d pulls in %s.\n"+
 		"Later, when no pull is left, a node is lost.\n\n",
-		len(s.Workloads), s.Workloads[0].Replicas, s.Limit, s.Window)
+		len(s.Workloads), s.Workloads[0].Replicas, s.ReleasedWithin(), s.Limit, s.Window)
 	played, err := s.Simulate(ctx)
 	if err != nil {
 		return err
