@@ -83,6 +83,7 @@ bench: ## benchmarks of the decision code and the simulator, then what Pace cost
 	$(GO) run ./test/bench/simulator
 	$(GO) run ./test/bench
 	$(GO) run ./test/bench/rollouts
+	$(GO) run ./test/bench/requests
 	$(GO) run ./test/bench/scale
 	$(GO) run ./test/bench/scale -answers -nodes 1000 -pods 30000 -each 30 -share 3
 

@@ -11,11 +11,17 @@ const (
 	Burst     = 6
 	// Refill is how long an exhausted rate limit needs without pulls until it allows a whole burst again.
 	Refill = (Burst + 1) * time.Minute / PerMinute
+
+	// RequestsPerMinute and RequestBurst are the arguments of limit_req while the registry throttles all requests.
+	RequestsPerMinute = 30
+	RequestBurst      = 8
 )
 
 // nginx looks for these files at each request, so a switch takes effect at once and no connection is closed.
 const (
 	throttledFile = "throttled"
+	requestsFile  = "requests"
+	tokensFile    = "tokens"
 	downFile      = "down"
 )
 
@@ -59,7 +65,13 @@ http {
     "~^yes GET /v2/.+/manifests/" $binary_remote_addr;
   }
   limit_req_zone $client zone=manifests:1m rate={{.PerMinute}}r/m;
+  limit_req_zone $requester zone=requests:1m rate={{.RequestsPerMinute}}r/m;
   limit_req_status 429;
+
+  map $status $challenge {
+    default "";
+    401 'Bearer realm="https://$http_host/token",service="registry"';
+  }
 
   server {
     listen {{.Address}} ssl;
@@ -67,13 +79,29 @@ http {
     ssl_certificate_key {{.Dir}}/tls.pem;
     set $throttled no;
     if (-f {{.Dir}}/` + throttledFile + `) { set $throttled yes; }
+    set $requester "";
+    if (-f {{.Dir}}/` + requestsFile + `) { set $requester $binary_remote_addr; }
     if (-f {{.Dir}}/` + downFile + `) { return 503; }
     location /v2/ {
       limit_req zone=manifests burst={{.Burst}} nodelay;
+      limit_req zone=requests burst={{.RequestBurst}} nodelay;
+      # A "return 401" here would come before limit_req, which would then not count the request.
+      auth_request /challenge;
+      add_header WWW-Authenticate $challenge always;
       proxy_pass http://unix:{{.Dir}}/distribution.sock;
       proxy_set_header Host $http_host;
       proxy_set_header X-Forwarded-Proto https;
       proxy_max_temp_file_size 0;
+    }
+    location = /challenge {
+      internal;
+      if (!-f {{.Dir}}/` + tokensFile + `) { return 204; }
+      if ($http_authorization) { return 204; }
+      return 401;
+    }
+    location = /token {
+      default_type application/json;
+      return 200 '{"token": "anonymous"}';
     }
   }
 }

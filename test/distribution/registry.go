@@ -108,6 +108,12 @@ func (r *Registry) Push(ctx context.Context, ref string, image remote.Taggable) 
 // Throttle turns the rate limit on. Pulls beyond it get a 429 without Retry-After or rate limit headers.
 func (r *Registry) Throttle() error { return os.WriteFile(r.path(throttledFile), nil, 0o600) }
 
+// ThrottleRequests turns on a rate limit that counts every request to the registry's API, including HEADs and those without a token.
+func (r *Registry) ThrottleRequests() error { return os.WriteFile(r.path(requestsFile), nil, 0o600) }
+
+// RequireTokens makes the registry answer 401 until a client has fetched an anonymous token, as most public registries do.
+func (r *Registry) RequireTokens() error { return os.WriteFile(r.path(tokensFile), nil, 0o600) }
+
 // Fail makes the registry answer every request with 503.
 func (r *Registry) Fail() error { return os.WriteFile(r.path(downFile), nil, 0o600) }
 
@@ -177,7 +183,10 @@ func (r *Registry) writeConfig(name, text string) error {
 		return err
 	}
 	var content strings.Builder
-	values := map[string]any{"Dir": r.dir, "Address": r.address, "AccessLog": accessLog, "PerMinute": PerMinute, "Burst": Burst, "Upstream": r.options.Upstream}
+	values := map[string]any{
+		"Dir": r.dir, "Address": r.address, "AccessLog": accessLog, "Upstream": r.options.Upstream,
+		"PerMinute": PerMinute, "Burst": Burst, "RequestsPerMinute": RequestsPerMinute, "RequestBurst": RequestBurst,
+	}
 	if err := template.Must(template.New(name).Parse(text)).Execute(&content, values); err != nil {
 		return err
 	}

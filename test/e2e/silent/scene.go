@@ -14,6 +14,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,6 +33,8 @@ type scene struct {
 	registry *distribution.Registry
 	report   *suite.Report
 	apps     []string
+	// pullPolicy is that of all apps. Empty is the default.
+	pullPolicy corev1.PullPolicy
 	// version is the tag of the newest images.
 	version int
 }
@@ -98,6 +101,7 @@ func (s *scene) deploy(ctx context.Context, deployments int, pods int32) error {
 		d := ground.Deployment(s.Name, app, s.image(app), pods)
 		d.Spec.Strategy = appsv1.DeploymentStrategy{}
 		d.Spec.Template.Spec.TopologySpreadConstraints = nil
+		d.Spec.Template.Spec.Containers[0].ImagePullPolicy = s.pullPolicy
 		if err := s.Create(ctx, d); err != nil {
 			return err
 		}
@@ -106,13 +110,23 @@ func (s *scene) deploy(ctx context.Context, deployments int, pods int32) error {
 		return err
 	}
 	return stage.Poll(ctx, "Pace to find the registry", func(ctx context.Context) (bool, string, error) {
-		var budgets v1alpha1.PullBudgetList
-		err := s.Client.List(ctx, &budgets)
-		found := slices.ContainsFunc(budgets.Items, func(b v1alpha1.PullBudget) bool {
-			return b.Spec.Registry == s.registry.Host() && len(b.Status.Accounts) > 0
-		})
-		return found, "no PullBudget has an account for it", err
+		budget, err := s.budget(ctx)
+		return len(budget.Status.Accounts) > 0, "its PullBudget has no account", err
 	})
+}
+
+// budget returns the PullBudget that Pace has written for the scene's registry.
+func (s *scene) budget(ctx context.Context) (v1alpha1.PullBudget, error) {
+	var budgets v1alpha1.PullBudgetList
+	if err := s.Client.List(ctx, &budgets); err != nil {
+		return v1alpha1.PullBudget{}, err
+	}
+	for _, budget := range budgets.Items {
+		if budget.Spec.Registry == s.registry.Host() {
+			return budget, nil
+		}
+	}
+	return v1alpha1.PullBudget{}, fmt.Errorf("there is no PullBudget for %s", s.registry.Host())
 }
 
 func (s *scene) image(app string) string {

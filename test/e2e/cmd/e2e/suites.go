@@ -45,6 +45,7 @@ func suites() []namedSuite {
 		{name: "argo", plans: argo.Plans},
 		{name: "nodes", plans: nodes.Plans},
 		{name: "enforce", plans: nodes.EnforcePlans},
+		{name: "requests", plans: silent.RequestPlans},
 		{name: "evictions", plans: evictions.Plans, isNightly: true},
 		{name: "lost", plans: lost.Plans, isNightly: true},
 		{name: "large", plans: large.Plans, isNightly: true},

@@ -22,6 +22,7 @@ func TestMakeTestCoversEveryUseOfPace(t *testing.T) {
 	cases := selected(promises, "")
 	for use, names := range map[string][]string{
 		"paced rollouts":            {"main/paced", "main/follow-the-image", "main/mid-hold", "ordinary/healthy-registry", "ordinary/free-slots"},
+		"a limit on requests":       {"requests/always"},
 		"failing pulls":             {"feedback/bad-tag", "feedback/denies-for-ever"},
 		"pull first":                {"pull-first/missing-tag", "pull-first/overrides"},
 		"drains":                    {"pull-first/drain-deleted-image", "pull-first/pace-drain"},
