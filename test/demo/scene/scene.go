@@ -150,7 +150,6 @@ func (s *Scene) Simulate(ctx context.Context) (played Played, err error) {
 // loseNode repeats the release under one policy and goes on: builds use up the limit, and then a
 // node is lost. A timeline can only remove the oldest node, whatever runs there.
 func (s *Scene) loseNode(ctx context.Context, policy scenario.Policy, release report.Policy) (Loss, error) {
-	limit := release.Series[slices.IndexFunc(release.Series, func(c report.Series) bool { return c.Kind == report.Remaining })].Points
 	built := seconds(*release.MakespanSeconds) + time.Second
 	lost := built + time.Second
 	longer := *s.scenario
@@ -159,7 +158,7 @@ func (s *Scene) loseNode(ctx context.Context, policy scenario.Policy, release re
 		longer.Spec.Horizon = lost + s.Window/2
 	}
 	longer.Spec.Timeline = slices.Concat(longer.Spec.Timeline, []scenario.Entry{
-		{At: built, AddNodes: &scenario.AddNodes{Pool: "builds", Count: int(limit[len(limit)-1].Value)}},
+		{At: built, AddNodes: &scenario.AddNodes{Pool: "builds", Count: remainingAt(release, built)}},
 		{At: lost, RemoveNodes: &scenario.RemoveNodes{Pool: "general", Count: 1}},
 	})
 	result, err := simulate.Run(ctx, &longer, simulate.Options{})
@@ -168,6 +167,18 @@ func (s *Scene) loseNode(ctx context.Context, policy scenario.Policy, release re
 	}
 	after, err := outcomeOf(result.Policies[0])
 	return Loss{Took: max(after.Took-lost, 0), Refused: after.Refused - int(release.Throttled)}, err
+}
+
+// remainingAt returns the quota that is left at a time. A run goes on after its release while Pace rebalances, so its last value may differ.
+func remainingAt(p report.Policy, at time.Duration) int {
+	quota := p.Series[slices.IndexFunc(p.Series, func(c report.Series) bool { return c.Kind == report.Remaining })]
+	remaining := 0
+	for _, point := range quota.Points {
+		if seconds(point.Seconds) <= at {
+			remaining = int(point.Value)
+		}
+	}
+	return remaining
 }
 
 func outcomeOf(p report.Policy) (Outcome, error) {
