@@ -13,7 +13,7 @@ const (
 	Refill = (Burst + 1) * time.Minute / PerMinute
 
 	// RequestsPerMinute and RequestBurst are the arguments of limit_req while the registry throttles all requests.
-	RequestsPerMinute = 30
+	RequestsPerMinute = 12
 	RequestBurst      = 8
 )
 

@@ -23,6 +23,7 @@ import (
 
 	"github.com/pullpace/pace/test/bench/measure"
 	"github.com/pullpace/pace/test/e2e/silent"
+	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 	"github.com/pullpace/pace/test/ground"
 )
@@ -42,7 +43,7 @@ func main() {
 }
 
 func run(ctx context.Context, logs string) (err error) {
-	lab, err := silent.RequestSetup().Open(ctx, ground.Options{LogsDir: logs})
+	lab, err := stage.Setup{}.Open(ctx, ground.Options{LogsDir: logs})
 	if err != nil {
 		return err
 	}

@@ -10,25 +10,24 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/test/distribution"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/e2e/suite"
 )
 
-// restartedPods send 24 requests, and nginx allows 9 at once and then one in 2 s. So the limit needs 30 s, which is longer than
-// even a busy machine needs to start these pods.
-const restartedPods = 12
+// restartedPods send 20 requests, and nginx allows 9 at once and then one in 5 s, so the limit needs 55 s. With a higher rate, a busy
+// machine would pace the pods by itself: on 2 overloaded cores, 12 pods took 22 s to send their requests.
+const restartedPods = 10
 
 // RestartsPatience is the time limit of CompareRestarts. A kubelet that just misses the quota tries again after up to 160 s.
 const RestartsPatience = 10 * time.Minute
 
-// RequestSetup returns the cluster for CompareRestarts.
-func RequestSetup() stage.Setup { return stage.Setup{DiscoversRegistries: true} }
-
 // RequestPlans returns the suite on a declared limit on requests.
 func RequestPlans() []stage.Plan {
-	return RequestSetup().Alone("Pace writes a PullBudget for every registry",
+	return stage.Setup{}.Alone("other pods would change where the scheduler puts its own",
 		stage.Case{Name: "always", Run: restartAlways, Patience: RestartsPatience},
 	)
 }
@@ -50,10 +49,13 @@ type Restart struct {
 
 // CompareRestarts restarts a Deployment with imagePullPolicy Always on nodes that have its image, while nginx limits all requests.
 // It does so without Pace, and with Pace and the limit declared. Each has its own registry, and both run at the same time, so that
-// they meet the same load on the machine.
+// they meet the same load on the machine. Pace must not discover registries, or its probes would use the quota of the run without it.
 func CompareRestarts(ctx context.Context, lab *stage.Lab, r *suite.Report) (alone, paced Restart, err error) {
 	err = withoutPace(ctx, lab, r, func(aloneScene *scene) error {
 		return withPace(ctx, lab, r, func(pacedScene *scene) error {
+			if err := pacedScene.createBudget(ctx); err != nil {
+				return err
+			}
 			if err := errors.Join(aloneScene.warmUp(ctx), pacedScene.warmUp(ctx)); err != nil {
 				return err
 			}
@@ -74,6 +76,17 @@ func CompareRestarts(ctx context.Context, lab *stage.Lab, r *suite.Report) (alon
 	return alone, paced, err
 }
 
+// createBudget tells Pace of the registry, and of no limit yet.
+func (s *scene) createBudget(ctx context.Context) error {
+	return s.Client.Create(ctx, &v1alpha1.PullBudget{
+		ObjectMeta: metav1.ObjectMeta{Name: s.Name},
+		Spec: v1alpha1.PullBudgetSpec{
+			Registry: s.registry.Host(),
+			Probe:    &v1alpha1.Probe{CABundle: string(s.Registry.CA().PEM())},
+		},
+	})
+}
+
 // warmUp starts the Deployment while there is no limit. The scheduler spreads its pods over all nodes.
 func (s *scene) warmUp(ctx context.Context) error {
 	s.pullPolicy = corev1.PullAlways
@@ -85,13 +98,9 @@ func (s *scene) warmUp(ctx context.Context) error {
 
 // declareRequestLimit copies nginx's numbers into the PullBudget, as an operator would.
 func (s *scene) declareRequestLimit(ctx context.Context) error {
-	budget, err := s.budget(ctx)
-	if err != nil {
-		return err
-	}
 	patch := fmt.Sprintf(`{"spec":{"limit":{"source":"Fixed","counts":"Requests","rate":"%d/m","burst":%d}}}`,
 		distribution.RequestsPerMinute, distribution.RequestBurst)
-	if err := s.Kubectl(ctx, "patch", "pullbudget", budget.Name, "--type", "merge", "-p", patch).Tells(0); err != nil {
+	if err := s.Kubectl(ctx, "patch", "pullbudget", s.Name, "--type", "merge", "-p", patch).Tells(0); err != nil {
 		return err
 	}
 	return stage.Poll(ctx, "Pace to know the declared limit", func(ctx context.Context) (bool, string, error) {

@@ -115,7 +115,7 @@ func (s *scene) deploy(ctx context.Context, deployments int, pods int32) error {
 	})
 }
 
-// budget returns the PullBudget that Pace has written for the scene's registry.
+// budget returns the PullBudget of the scene's registry.
 func (s *scene) budget(ctx context.Context) (v1alpha1.PullBudget, error) {
 	var budgets v1alpha1.PullBudgetList
 	if err := s.Client.List(ctx, &budgets); err != nil {
