@@ -97,7 +97,7 @@ func (a *Audit) look(ctx context.Context) error {
 	for i := range budgets.Items {
 		b := &budgets.Items[i]
 		for _, image := range running[b.Name] {
-			if ctx.Err() == nil && !b.ProbesCharged() && a.now().Before(deadline) {
+			if ctx.Err() == nil && !b.ProbesCharged() && !podsNeedRequests(b) && a.now().Before(deadline) {
 				a.ask(ctx, image, b)
 			}
 		}
@@ -106,6 +106,13 @@ func (a *Audit) look(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// podsNeedRequests reports whether pods wait for a limit on requests, or are using it. Each question would get one of them throttled.
+func podsNeedRequests(b *v1alpha1.PullBudget) bool {
+	return slices.ContainsFunc(b.Status.Accounts, func(a v1alpha1.AccountStatus) bool {
+		return a.Counts == v1alpha1.CountsRequests && (a.Held > 0 || a.Open > 0)
+	})
 }
 
 // running returns the images of running pods, by the PullBudget that paces them. An image has a login if all pods

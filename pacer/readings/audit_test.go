@@ -59,6 +59,37 @@ func TestAnOldImageIsLostOnlyToNodesThatCannotReadIt(t *testing.T) {
 	}
 }
 
+func TestTheAuditLeavesALimitOnRequestsToPods(t *testing.T) {
+	t.Parallel()
+	tests := map[string]struct {
+		account   v1alpha1.AccountStatus
+		wantAsked int
+	}{
+		"pods wait for requests": {v1alpha1.AccountStatus{Counts: v1alpha1.CountsRequests, Held: 3}, 0},
+		"pods send requests":     {v1alpha1.AccountStatus{Counts: v1alpha1.CountsRequests, Open: 2}, 0},
+		"no pod needs requests":  {v1alpha1.AccountStatus{Counts: v1alpha1.CountsRequests}, 1},
+		"pods wait for pulls":    {v1alpha1.AccountStatus{Held: 3}, 1},
+	}
+	for name, tc := range tests {
+		budget := &v1alpha1.PullBudget{ObjectMeta: metav1.ObjectMeta{Name: "hub"}, Spec: v1alpha1.PullBudgetSpec{Registry: "docker.io"}}
+		budget.Status.Accounts = []v1alpha1.AccountStatus{tc.account}
+		running := shop.Pod(1, func(p *corev1.Pod) {
+			p.Spec.Containers = []corev1.Container{{Name: "app", Image: "acme/app:1"}}
+			p.Spec.ImagePullSecrets = nil
+			p.Status.Phase = corev1.PodRunning
+		})
+		c := shop.Cluster(budget, shop.Namespace(nil), running).WithStatusSubresource(budget).Build()
+		from := shelf{asked: map[string]int{}}
+		open := func(context.Context, *v1alpha1.PullBudget) (Asker, error) { return from, nil }
+		if err := NewAudit(c, open, func() time.Time { return shop.Start }, func(string, int) {}).look(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if got := from.asked["docker.io/acme/app:1"]; got != tc.wantAsked {
+			t.Errorf("%s: asked %d times, want %d", name, got, tc.wantAsked)
+		}
+	}
+}
+
 // One image was deleted, one has schema 1, one is there, the fifth is hidden, and for the fourth the registry does not
 // answer.
 func TestImagesThatRunAreAskedFor(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/placement"
 	"github.com/pullpace/pace/pacer/core/engine/internal/supply"
+	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // planPlacement finds out which pods follow their image, and on how many nodes each of these workloads is to run. Then we know
@@ -46,6 +47,9 @@ func (t *turn) planPlacement() {
 	}
 	t.narrow(following)
 	t.widen(slices.Clone(following))
+	for _, c := range following {
+		t.trim(c)
+	}
 	for _, c := range following {
 		c.unpacked = t.plansNoPacking(c)
 	}
@@ -209,4 +213,22 @@ func (t *turn) widenOne(c *candidate) bool {
 	*plan = before
 	t.addDemand(c, 1)
 	return false
+}
+
+// trim leaves to later releases the pulls that would make a sound spread wider, and relieve no node. It does so only on a short window,
+// in which a release that begins seconds later would wait for most of it. Zones that must stay even may need those nodes.
+//
+// Example: 8 pods would take 8 of 12 pulls, and the forecast stops them at 6. The fullest node has 2 pods on 4 nodes too. The
+// other 8 pulls then give two more such rollouts a sound spread.
+func (t *turn) trim(c *candidate) {
+	plan := &c.targets.plan
+	if !plan.CanWiden() || c.packing.Concentrates(plan.Share) || len(plan.EvenZones) > 0 || c.awaitsNodes() {
+		return
+	}
+	hasShortWindow := func(a *accountState) bool { return c.pullsFrom(a.account) && quota.IsShort(a.ledger.Window()) }
+	if slices.ContainsFunc(c.accounts, hasShortWindow) {
+		t.addDemand(c, -1)
+		plan.Trim(max(c.packing.MinNodes, placement.FewestNodes))
+		t.addDemand(c, 1)
+	}
 }

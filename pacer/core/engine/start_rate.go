@@ -11,7 +11,8 @@ import (
 // measuresStarts reports whether the rate of starts is measured. It is not if the ledger charges them. On a long quota it is not
 // either: a throttled start shows there that the quota is exhausted; see heads.go.
 func (a *account) measuresStarts() bool {
-	return a.Learn && !a.ledger.Shares() && a.ledger.PerStart() == 0 && a.ledger.Window() <= quota.ShortWindow
+	window := a.ledger.Window()
+	return a.Learn && !a.ledger.Shares() && a.ledger.PerStart() == 0 && (window == 0 || quota.IsShort(window))
 }
 
 // measuredStartRate returns what is measured of the starts of an account, or nil.

@@ -18,7 +18,8 @@
 //
 // The package does not model the registry's rate limiter. The free quota is the last probe result less everything that
 // the result may not show yet, and a refill counts only once a probe has shown it. That is safe with any limiter that
-// reports `remaining` correctly, as long as Pace probes often enough.
+// reports `remaining` correctly, as long as Pace probes often enough. Only a [Fixed] limit is counted here, as a
+// rolling window or a token bucket.
 //
 // What it does not do: it knows no pods, nodes or images, it sends no probes, and it does not choose who spends.
 package quota

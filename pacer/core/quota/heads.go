@@ -54,7 +54,7 @@ func (l *Ledger) testIdle(obs Observation) {
 	missing := obs.Header.Limit - obs.Header.Remaining
 	_, open := l.Spent()
 	switch {
-	case !isShort(window):
+	case !IsShort(window):
 	case missing == 0:
 		h.chargedSince = time.Time{}
 		h.neverFull = 0

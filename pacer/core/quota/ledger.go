@@ -72,7 +72,7 @@ func (l *Ledger) chooseFixed() {
 	if l.fixed != nil || l.heads.chargedSince.IsZero() || l.probes.last == nil || !l.probes.lostAt.IsZero() {
 		return
 	}
-	if reported := l.probes.last.Header; reported.Limit > 0 && isShort(reported.Window) && reported.Source == "" {
+	if reported := l.probes.last.Header; reported.Limit > 0 && IsShort(reported.Window) && reported.Source == "" {
 		l.fixed = &Fixed{Pulls: reported.Limit, Window: reported.Window, Requests: true}
 	}
 }

@@ -43,14 +43,15 @@ type Fixed struct {
 }
 
 const (
-	// ShortWindow is the longest window of a limit that protects a registry from load. A longer one rations its use.
-	ShortWindow = 5 * time.Minute
+	// shortWindow is the longest window of a limit that protects a registry from load. A longer one rations its use.
+	shortWindow = 5 * time.Minute
 	// briefWindow is the longest window that may pass between the release of a pod and the end of its pull. Units that were kept
 	// for all that time would be missing for several windows.
 	briefWindow = 15 * time.Second
 )
 
-func isShort(window time.Duration) bool { return window > 0 && window <= ShortWindow }
+// IsShort reports whether a window is known, and lasts a few minutes at most.
+func IsShort(window time.Duration) bool { return window > 0 && window <= shortWindow }
 
 // Reserve returns what a class leaves of a limit, apart from what it leaves for rollbacks.
 func (s Settings) Reserve(class core.Class, limit core.Units) core.Units {

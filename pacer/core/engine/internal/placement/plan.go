@@ -117,6 +117,16 @@ func (p *Plan) Widen() {
 	}
 }
 
+// Trim drops the pulls that do not lower the share, and keeps at least that many nodes.
+func (p *Plan) Trim(minNodes int) {
+	places := p.placesAt(p.Share)
+	for p.Pulls > 0 && p.Nodes() > minNodes && places-min(p.ColdRoom[p.Pulls-1], p.Share) >= p.ToPlace {
+		p.Pulls--
+		places -= min(p.ColdRoom[p.Pulls], p.Share)
+	}
+	p.lowerShare()
+}
+
 // lowerShare finds the lowest share at which as many pods have a place as now.
 func (p *Plan) lowerShare() {
 	pods := max(1, min(p.ToPlace, p.placesAt(p.Share)))

@@ -224,7 +224,7 @@ const seriesAsksAgain = 2
 //
 // Example: the limit is 100 pulls in 6 hours, and a pipeline deploys 40 services in 10 minutes. If the first 15 took all the
 // quota, the others would wait for hours. So that wait counts for 90 s once a third is gone, and for 3 minutes once half is
-// gone. With a window of one minute it counts for 6 s.
+// gone.
 func (e *Estimate) Forecast(units core.Units, inSeries bool) time.Duration {
 	if !e.hasQuota {
 		return 0
@@ -240,6 +240,13 @@ func (e *Estimate) Forecast(units core.Units, inSeries bool) time.Duration {
 	case pastHalf:
 		wait = forecastPastHalf
 	}
-	window := e.evidence.Ledger.Window()
-	return min(max(window/10, min(window/3, forecastPastHalf)), wait)
+	return min(wait, longestForecastIn(e.evidence.Ledger.Window()))
+}
+
+// longestForecastIn bounds a forecast by the window of the limit. A tenth of a short window would never outweigh even a sound spread,
+// although a release that comes a second too late waits for all of it.
+//
+// Example: a forecast counts for up to 20 s in a window of a minute, 30 s in one of 5 minutes, and 90 s in one of 15 minutes.
+func longestForecastIn(window time.Duration) time.Duration {
+	return max(window/10, min(window/3, forecastPastHalf))
 }
