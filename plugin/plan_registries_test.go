@@ -197,6 +197,7 @@ func TestEveryFieldOfAPullBudgetAppliesOrIsNamed(t *testing.T) {
 		{spec: "limit: {source: Fixed, pulls: 70, window: 6h}, " + login, flags: "--login=paid", quotas: "70"},
 		{spec: fixed, flags: "--login=paid", named: "limit"},
 		{fields: "limit.rate limit.burst", spec: `limit: {source: Fixed, rate: "2", burst: 7}`, quotas: "7"},
+		{fields: "limit.counts", spec: "limit: {source: Fixed, counts: Requests, pulls: 900, window: 1m}", quotas: "900", paced: `"counts":"Requests"`},
 		{fields: "identity credentials.secretName", spec: login, quotas: "200", paced: `"secretName":"hub"`},
 		{fields: "share.maxPerWindow", spec: fixed + "share: {maxPerWindow: 50}", quotas: "200 50"},
 		{spec: "share: {maxPerWindow: 50}", flags: "--login", quotas: "200 50"},

@@ -2,10 +2,13 @@ package capture
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"k8s.io/utils/ptr"
 
+	"github.com/pullpace/pace/internal/declare"
+	"github.com/pullpace/pace/internal/registries"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/plugin/internal/draft"
@@ -45,14 +48,18 @@ func declaredLimiters(budgets []v1alpha1.PullBudget) []draft.Limiter {
 	if len(budgets) == 0 {
 		return nil
 	}
-	switch l := budgets[0].Spec.Limit; {
-	case l == nil || l.Source != v1alpha1.Fixed:
+	l := budgets[0].Spec.Limit
+	if l == nil || l.Source != v1alpha1.Fixed {
 		return nil
-	case l.Rate != nil:
-		return []draft.Limiter{{Type: scenario.TokenBucket, Per: scopeOf(budgets), Counts: scenario.CountPull, Rate: l.Rate.AsDec().String() + "/s", Burst: &l.Burst, Headers: new(false)}}
-	default:
-		return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: scenario.CountPull, Limit: &l.Pulls, Window: l.Window.Duration, Headers: new(false)}}
 	}
+	counts := scenario.CountPull
+	if l.Counts == v1alpha1.CountsRequests {
+		counts = scenario.CountRequest
+	}
+	if l.Rate != nil {
+		return []draft.Limiter{{Type: scenario.TokenBucket, Per: scopeOf(budgets), Counts: counts, Rate: l.Rate.AsDec().String() + "/s", Burst: &l.Burst, Headers: new(false)}}
+	}
+	return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: counts, Limit: &l.Pulls, Window: l.Window.Duration, Headers: new(false)}}
 }
 
 // probedLimiters returns the limit that the controller read for the first budget, if any.
@@ -64,6 +71,26 @@ func probedLimiters(budgets []v1alpha1.PullBudget) []draft.Limiter {
 		if a.Limit > 0 && a.Window.Duration > 0 {
 			return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: scenario.CountPull, Limit: &a.Limit, Window: a.Window.Duration}}
 		}
+	}
+	return nil
+}
+
+// measuredLimiters returns the limit that the controller measured for the first budget, if any. The best minute shows only that
+// a registry allows at least so much, so it corrects a published limit only upwards: 400 pulls show that 1 a second is wrong.
+func measuredLimiters(budgets []v1alpha1.PullBudget, published registries.Limit) []draft.Limiter {
+	if len(budgets) == 0 || published.Reported {
+		return nil
+	}
+	for _, a := range budgets[0].Status.Accounts {
+		l, found := declare.Measured(a.Learned)
+		if !found || published.Count > 0 && l.Count*int64(published.Window) <= published.Count*int64(l.Window) {
+			continue
+		}
+		if l.Burst > 0 {
+			rate := fmt.Sprintf("%d/m", l.Count)
+			return []draft.Limiter{{Type: scenario.TokenBucket, Per: scopeOf(budgets), Counts: scenario.CountPull, Rate: rate, Burst: &l.Burst, Headers: new(false)}}
+		}
+		return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: scenario.CountPull, Limit: &l.Count, Window: l.Window, Headers: new(false)}}
 	}
 	return nil
 }

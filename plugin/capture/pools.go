@@ -104,11 +104,13 @@ func (s *capture) draftPools() (pools []draft.NodePool) {
 		// DaemonSets take some of the pods that the kubelet allows. The rest is never less than what runs now.
 		drafted.PodsPerNode = cmp.Or(pool.tightRoom, max(int(pool.room)-len(pool.daemons), pool.fullestNode, 1))
 		drafted.PodsPerNodeComment = fmt.Sprintf("The fullest node runs %d.", pool.fullestNode)
+		provider := providerOf(pool.nodes[0])
 		if k, known := s.Kubelets[pool.nodes[0].Name]; known {
 			drafted.Kubelet = k.draft()
+			drafted.Kubelet.Provider = provider // advice depends on which settings the provider offers
 		} else {
 			guessed = append(guessed, pool.name)
-			if provider := providerOf(pool.nodes[0]); provider != "" {
+			if provider != "" {
 				drafted.Kubelet = &draft.Kubelet{Provider: provider}
 			}
 		}

@@ -25,6 +25,7 @@ const (
 	declaredLimit               // a PullBudget declares it
 	probedLimit                 // the controller read it, or read that there is none
 	publishedLimit              // it is in the registry's profile
+	measuredLimit               // the controller measured it from throttled pulls
 	paidLogin                   // the plan says that there is none
 )
 
@@ -41,6 +42,11 @@ func (s *capture) rateLimitOf(host string) rateLimit {
 	budgets, profile := s.budgetsOf(host), registries.Of(host)
 	login := s.loginAt(host)
 	declared, probed := declaredLimiters(budgets), probedLimiters(budgets)
+	published := profile.Limit
+	if profile.MoreWithLogin() && (s.logsIn(host) || s.runsIn(profile.OwnCloud)) {
+		published = profile.LoginLimit
+	}
+	measured := measuredLimiters(budgets, published)
 	switch {
 	case len(declared) > 0 && (login == "" || hasCredentials(budgets)): // a limit for anonymous pulls says nothing of a login
 		return rateLimit{basis: declaredLimit, limiters: declared}
@@ -48,12 +54,10 @@ func (s *capture) rateLimitOf(host string) rateLimit {
 		return rateLimit{basis: paidLogin}
 	case login == "" && (len(probed) > 0 || profile.Limit.Reported && wasProbed(budgets)):
 		return rateLimit{basis: probedLimit, limiters: probed}
+	case len(measured) > 0:
+		return rateLimit{basis: measuredLimit, limiters: measured}
 	case profile.Limit.Count == 0, login == "" && !s.plan.HasEvent():
 		return rateLimit{basis: unknownLimit}
-	}
-	published := profile.Limit
-	if profile.MoreWithLogin() && (s.logsIn(host) || s.runsIn(profile.OwnCloud)) {
-		published = profile.LoginLimit
 	}
 	return rateLimit{basis: publishedLimit, limiters: []draft.Limiter{limiterOf(published)}, published: published}
 }
@@ -93,7 +97,7 @@ const declareLimit = "Declare the limit in a PullBudget or in the scenario's `li
 
 // draftRegistries returns the registries with their rate limits, and records what it assumes of these.
 func (s *capture) draftRegistries() (all []draft.Registry) {
-	var unlimited, known, probed, leftOut []string
+	var unlimited, known, probed, measured, leftOut []string
 	published := map[string][]string{} // the registries, by what is said of their limit
 	for _, host := range s.hosts() {
 		name, profile := s.names.registry(host), registries.Of(host)
@@ -104,6 +108,8 @@ func (s *capture) draftRegistries() (all []draft.Registry) {
 			published[text] = append(published[text], name)
 		case limit.basis == probedLimit && len(limit.limiters) > 0:
 			probed = append(probed, name)
+		case limit.basis == measuredLimit:
+			measured = append(measured, name)
 		case limit.basis == unknownLimit && (profile.LowLimit || profile.MoreWithLogin()):
 			known = append(known, name)
 		case limit.basis == unknownLimit || limit.basis == probedLimit:
@@ -136,6 +142,10 @@ func (s *capture) draftRegistries() (all []draft.Registry) {
 	s.assumeOf("registry host", scenario.Assumption{
 		Code: "ProbedRateLimits", Weight: scenario.Assumed, Objects: probed,
 		Message: "The probed rate limit of %s is assumed to be a rolling window, with a full quota at the start.",
+	})
+	s.assumeOf("registry host", scenario.Assumption{
+		Code: "MeasuredRateLimits", Weight: scenario.Assumed, Objects: measured, Action: declareLimit,
+		Message: "The most pulls that Pace measured in a minute are assumed to be the rate limit of %s. The run with Pace has to measure it anew.",
 	})
 	s.assumeOf("setting", scenario.Assumption{
 		Code: "PullBudgetSettings", Weight: scenario.LeftOut, Objects: leftOut,
@@ -246,7 +256,10 @@ func (s *capture) assumePullSecrets() {
 		Message: "The pull secrets (imagePullSecrets) of %s do not change a rate limit here, because their registries and accounts are not known.",
 		Action:  "If they hold credentials for the rate-limited registry, use --login or --login=paid.",
 	}
-	if s.assumes("Login") || s.assumes("PaidLogin") {
+	raisesLimit := func(host string) bool {
+		return registries.Of(host).MoreWithLogin() && s.rateLimitOf(host).basis == publishedLimit && s.pullSecretsAreFor(host)
+	}
+	if s.assumes("Login") || s.assumes("PaidLogin") || slices.ContainsFunc(s.hosts(), raisesLimit) {
 		a.Weight = scenario.Assumed
 		a.Message = "The pull secrets (imagePullSecrets) of %s are assumed to be valid."
 		a.Action = ""
