@@ -152,7 +152,7 @@ func (o *planOptions) simulate(ctx context.Context, source *importer.Source, sc 
 		trials = simulate.CheapTrials // the report always says what limits the result
 	}
 	progress.OnVerdict(o.showVerdict)
-	result, err := progress.Run(ctx, simulate.Options{Trials: trials, Seeds: simulate.PlanSeeds})
+	result, err := progress.Run(ctx, simulate.Options{Trials: trials, Seeds: simulate.PlanSeeds, Budgets: source.Budgets})
 	if err != nil {
 		return result, err
 	}

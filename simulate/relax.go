@@ -173,25 +173,12 @@ func ofMirrors(base report.Policy) []relaxation {
 
 func ofNodes() []relaxation {
 	return []relaxation{{
-		limit:  "the kubelets' own pull rate limit (registryPullQPS)",
-		change: "without it",
-		advice: "raise `registryPullQPS` and `registryBurst` in the kubelet configuration",
-		apply:  eachPool(func(p *scenario.NodePool) { p.Kubelet.RegistryPullQPS = 0 }),
-	}, {
 		limit:  "how fast the nodes' disks unpack images",
 		change: "with disks ten times as fast",
 		advice: "faster disks or smaller images (`nodePools[].runtime.unpack`, `images[].layers`)",
 		apply: eachPool(func(p *scenario.NodePool) {
 			p.Runtime.Unpack *= tenfold
 			p.Runtime.Disk *= tenfold
-		}),
-	}, {
-		limit:  "the number of images that a kubelet pulls at a time",
-		change: "with all pulls in parallel",
-		advice: "`serializeImagePulls: false` and a higher `maxParallelImagePulls` for the kubelets",
-		apply: eachPool(func(p *scenario.NodePool) {
-			p.Kubelet.SerializeImagePulls = false
-			p.Kubelet.MaxParallelImagePulls = 0
 		}),
 	}, {
 		limit:  "how long new nodes take to boot",

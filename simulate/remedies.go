@@ -27,7 +27,8 @@ func withUnpacedRemedies(ctx context.Context, r report.Result, spec *scenario.Sp
 	return r, nil
 }
 
-// withRemedies adds the standard remedies. Each runs without pacing, which is quick, and only the best also runs with Pace.
+// withRemedies adds the standard remedies. Each runs without pacing, which is quick, and only the best also runs with Pace. It also
+// tries parallel pulls and declared limits where they apply.
 func withRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o Options) (report.Result, error) {
 	baseline := r.Baseline()
 	if !baseline.Alone {
@@ -35,6 +36,9 @@ func withRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o O
 	}
 	r, err := withUnpacedRemedies(ctx, r, spec, o)
 	if err != nil {
+		return r, err
+	}
+	if r, err = withParallelPulls(ctx, r, spec, o); err != nil {
 		return r, err
 	}
 	remedies := spec.Remedies()
@@ -45,7 +49,11 @@ func withRemedies(ctx context.Context, r report.Result, spec *scenario.Spec, o O
 		if err != nil {
 			return r, err
 		}
-		r.Remedies = slices.Insert(slices.Clip(r.Remedies), i+1, outcome)
+		unpaced := slices.IndexFunc(r.Remedies, func(p report.Policy) bool { return p.Name == best.Name })
+		r.Remedies = slices.Insert(slices.Clip(r.Remedies), unpaced+1, outcome)
+	}
+	if r, err = withDeclaredLimits(ctx, r, spec, o); err != nil {
+		return r, err
 	}
 	variants := append(spec.Variants(), remedies...)
 	r, err = withOtherWindow(ctx, r, variants[0], baseline, o)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pullpace/pace/internal/effort"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/simulate/policy"
 	"github.com/pullpace/pace/simulate/report"
 	"github.com/pullpace/pace/simulate/scenario"
@@ -35,6 +36,8 @@ type Options struct {
 	// Seeds is the number of seeds with which the pulls have to hold; 0: only that of the scenario. All runs of the result have the
 	// seed with the worst verdict.
 	Seeds int
+	// Budgets are the PullBudgets that exist already. Advice to declare a limit changes one of these, if it is for that registry.
+	Budgets []v1alpha1.PullBudget
 	// Partial is called with the result so far whenever a group of runs has ended: first with the verdict, before any run with
 	// Pace starts. A caller can show the last one if the context ends.
 	Partial func(report.Result)
@@ -111,6 +114,8 @@ func newSimulation(s *scenario.Scenario, o Options) *simulation {
 			Setting:        setting(&s.Spec),
 			Assumptions:    assumptionsOf(s),
 			NoJobs:         !slices.ContainsFunc(s.Spec.Workloads, isJob),
+
+			KubeletQPSAdvice: kubeletQPSAdvice(&s.Spec),
 		},
 	}
 }

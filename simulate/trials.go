@@ -123,7 +123,17 @@ func (s *trialSearch) run(ctx context.Context, base report.Policy) error {
 		return err
 	}
 	// Other changes may get around a rate limit too: with larger nodes, Pace needs fewer pulls. They would hide the cause.
-	if best, found := s.result.Bottleneck(); found && removesMostOfTheWait(best.Outcome, base) {
+	if best, found := s.result.Bottleneck(); found && waitsAtMost(best.Outcome, base, 0.25) {
+		return nil
+	}
+	// Disks ten times as fast shorten a kubelet's queue too, and usually by more. But a setting costs nothing.
+	kubelets := applicable(&s.spec, ofKubelets(&s.spec))
+	if err := s.tryEach(ctx, kubelets); err != nil {
+		return err
+	}
+	best, found := s.result.Bottleneck()
+	isBest := func(x relaxation) bool { return x.limit == best.Limit }
+	if found && slices.ContainsFunc(kubelets, isBest) && waitsAtMost(best.Outcome, base, 0.5) {
 		return nil
 	}
 	for _, group := range [][]relaxation{ofMirrors(base), ofNodes(), ofNetwork(), ofPods(&s.spec), ofScheduling(base), last} {
@@ -134,10 +144,11 @@ func (s *trialSearch) run(ctx context.Context, base report.Policy) error {
 	return nil
 }
 
-func removesMostOfTheWait(p, base report.Policy) bool {
+// waitsAtMost reports whether the longest wait of a run is at most a share of that of another.
+func waitsAtMost(p, base report.Policy, share float64) bool {
 	now := p.PodReadySeconds.Max
 	before := base.PodReadySeconds.Max
-	return now != nil && (before == nil || *now <= *before/4)
+	return now != nil && (before == nil || *now <= *before*share)
 }
 
 // tryGroup first tries a group as a whole. If that does no better than the best trial so far, no member does.

@@ -44,7 +44,7 @@ func TestTrialsFindWhatLimits(t *testing.T) {
 		"a shared link":     {free + large + "egress: [{name: default, bandwidth: 1Gbps}], " + nodes + "workloads: [{name: llm, replicas: 5, cold: true}]", "the egress bandwidth"},
 		"a slow registry":   {"registries: [{name: r, host: registry.example.com, bandwidth: 50Mbps}], " + nodes + cold, "the registry's bandwidth"},
 		"serial pulls": {"registries: [{name: r, host: registry.example.com, rtt: {constant: 2s}}], nodePools: [{name: p, nodes: 1, kubelet: {registryPullQPS: 0}}], " +
-			"images: [{name: app, count: 40, layers: [{digest: app, size: 1MB}]}], workloads: [{name: app, count: 40, replicas: 1, cold: true}]", "the number of images that a kubelet pulls at a time"},
+			"images: [{name: app, count: 40, layers: [{digest: app, size: 1MB}]}], workloads: [{name: app, count: 40, replicas: 1, cold: true}]", "the kubelet's queue"},
 		"the kubelet":          {free + "nodePools: [{name: p, nodes: 1}], workloads: [{name: job, kind: Job, replicas: 50, imagePullPolicy: Always, cold: true}]", "the kubelets' own pull rate limit"},
 		"full nodes":           {"nodePools: [{name: p, nodes: 1, podsPerNode: 4, warm: [app]}], workloads: [{name: app, replicas: 9, cold: true}]", "the nodes' capacity"},
 		"anti-affinity":        {nodes + "workloads: [{name: app, replicas: 9, cold: true, podAntiAffinity: [{topologyKey: kubernetes.io/hostname}]}]", "the rules that keep pods apart"},

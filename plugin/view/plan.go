@@ -67,12 +67,14 @@ func PlanPage(w io.Writer, plan Plan, st Style) error {
 	} else if plan.Verdict != nil && plan.Verdict.Result == report.CannotTell && len(plan.Alternatives) == 0 {
 		p.field("or accept", "If you know that something starts no pods, name it with --accept.")
 	}
+	p.declaration(plan.Declaration)
+	p.unabridgedField("kubelets", strings.Join(plan.Kubelets, " "))
 	p.unabridgedField("downtime", strings.Join(plan.AgainstDowntime, " "))
 	p.unabridgedField("event", plan.Event+".")
 	p.unabridgedField("causes", strings.TrimPrefix(plan.Origins, "Causes of "))
 	p.unabridgedField("waits", plan.Limit)
 	p.unabridgedField("uncertain", strings.TrimPrefix(plan.Uncertainty, "Uncertain: "))
-	if choices := plan.Result.Choices(); st.Wide || hasRecommendation(choices) {
+	if choices := plan.Result.Choices(); st.Wide || hasRecommendation(choices) || plan.Declaration != nil {
 		p.section(remedyTable(Where(choices, func(c report.Choice) bool { return st.Wide || !c.Minor })))
 	}
 	if st.Wide {
@@ -153,6 +155,25 @@ func (p *page) assumption(a report.Assumption, withAction bool) {
 	p.unabridgedField(a.Weight.Label(), strings.TrimSpace(a.Sentence(room)+when(withAction, " "+a.Action)))
 	if withAction && a.Command != "" {
 		p.commandField("", "%s", a.Command)
+	}
+}
+
+// declaration adds the advice to declare rate limits, if there is any, with the PullBudgets to apply.
+func (p *page) declaration(d *report.Declaration) {
+	if d == nil {
+		return
+	}
+	p.unabridgedField("declare", d.Summary)
+	for _, b := range d.PullBudgets {
+		if b.Manifest == "" {
+			p.unabridgedField("", b.Caution+" To declare it, run:")
+			p.commandField("", "%s", b.Command)
+			continue
+		}
+		p.unabridgedField("", b.Caution+" To declare it, apply:")
+		for line := range strings.Lines(b.Manifest) {
+			p.commandField("", "%s", strings.TrimSuffix(line, "\n"))
+		}
 	}
 }
 

@@ -60,6 +60,10 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 	for _, text := range s.Answer() {
 		p.unabridged(text)
 	}
+	if d := s.Declaration(); d != nil {
+		p.blank()
+		p.declaration(d)
+	}
 	compared := s.remedies(p)
 	p.blank()
 	s.policies(p)
@@ -92,7 +96,7 @@ func SimulationPage(w io.Writer, s Simulation, st Style) error {
 // remedies compares all runs, if there are more than the table of policies has. If none helps, only `-o wide` shows them.
 func (s Simulation) remedies(p *page) (shown bool) {
 	choices := s.Choices()
-	if len(s.Remedies)+len(s.Safeguards) == 0 || !p.style.Wide && !hasRecommendation(choices) {
+	if len(s.Remedies)+len(s.Safeguards) == 0 || !p.style.Wide && !hasRecommendation(choices) && s.Declaration() == nil {
 		return false
 	}
 	p.section(remedyTable(choices))

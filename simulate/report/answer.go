@@ -46,7 +46,7 @@ func (r Result) answer() (a answer) {
 	if r.Verdict == nil { // otherwise the summary has these sentences
 		a.Effect = append(r.downtime(), a.Effect...)
 	}
-	others := []string{leftOut, r.caveat(main), r.kubeletRefusals(main, alone), r.urgent(main, alone)}
+	others := []string{leftOut, r.caveat(main), r.kubeletRefusals(main, alone), r.queueing(), r.urgent(main, alone)}
 	for i, p := range r.Policies {
 		if p.Option == "" && i != index && !p.Alone {
 			others = append(others, "With "+r.displayName(p)+": "+r.briefly(p)+".")
@@ -117,27 +117,6 @@ func (r Result) caveat(p Policy) string {
 		return capitalized(r.displayName(p)) + " holds no pods, because " + p.Idle + "."
 	case p.Capped != "" && p.Throttled > 0:
 		return p.Capped + "."
-	}
-	return ""
-}
-
-// kubeletRefusals counts the pods that a CI system would report as failed, although they start in the end.
-func (r Result) kubeletRefusals(p Policy, alone *Policy) string {
-	effect := ". Many CI systems fail the task of such a pod."
-	if r.NoJobs {
-		effect = "."
-	}
-	refused := func(p Policy) string {
-		return "reject a pull for " + countOf(p.KubeletRefusedPods, "pod") + " (registryPullQPS)"
-	}
-	differs := alone != nil && alone.KubeletRefusedPods != p.KubeletRefusedPods
-	switch {
-	case differs && p.KubeletRefusedPods == 0:
-		return "Without " + r.displayName(p) + ", kubelets " + refused(*alone) + effect
-	case differs:
-		return "Kubelets " + refused(p) + ", and for " + Grouped(alone.KubeletRefusedPods) + " without " + r.displayName(p) + effect
-	case p.KubeletRefusedPods > 0:
-		return "Kubelets " + refused(p) + effect
 	}
 	return ""
 }

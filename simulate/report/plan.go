@@ -25,6 +25,10 @@ type Plan struct {
 	DoFirst string `json:"doFirst,omitempty"`
 	// DoFirstCommand is a shell command that carries out the first step, if there is one.
 	DoFirstCommand string `json:"doFirstCommand,omitempty"`
+	// Declaration is the advice to declare rate limits that registries do not report. It is absent unless that helps.
+	Declaration *Declaration `json:"declaration,omitempty"`
+	// Kubelets says in sentences where the kubelets' own limits reject or queue pulls, and what to do. It is absent if they do not.
+	Kubelets []string `json:"kubelets,omitempty"`
 	// Alternatives lists what the input can deploy, if the verdict needs a choice among them.
 	Alternatives []Alternative `json:"alternatives,omitempty"`
 	// AcceptCommand is a shell command that gives a verdict without the pods that fit on no node. It is absent unless only these
@@ -95,6 +99,8 @@ func (r Result) Plan() Plan {
 		Downtime:        r.plannedDowntime(),
 		PullFirst:       r.Main().downtimes().protections(),
 		DoFirst:         r.doFirst(),
+		Declaration:     r.Declaration(),
+		Kubelets:        r.schedulable().kubelets(),
 		AgainstDowntime: a.AgainstDowntime,
 		Missing:         r.Missing(),
 		Event:           r.Setting,

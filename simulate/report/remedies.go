@@ -172,10 +172,12 @@ func (r Result) Choices() (all []Choice) {
 	best, found := r.firstChoice()
 	found = found && !r.finds(CannotTell) // completing the scenario comes first
 	cure, _ := r.cure()
+	_, declarationHelps := r.helpfulDeclaration()
 	for _, p := range slices.Concat(r.runs(), r.Safeguards, r.DrainSettings) {
 		p.Spread = nil // remedies run once, so the first runs are compared
 		c := Choice{Name: r.runName(p), Run: p, Downtime: r.downtimeFigure(p), Recommended: found && p.Name == best.Name}
 		helps := p.Name == cure.Name || p.Alone && (r.isWorthIt(p, base) || byDowntime(p, base) < 0)
+		helps = helps || len(p.Declares) > 0 && declarationHelps || p.ParallelSetting != ""
 		c.Minor = p.Option != "" && !c.Recommended && !helps
 		all = append(all, c)
 	}
@@ -185,7 +187,7 @@ func (r Result) Choices() (all []Choice) {
 // Glossary returns a sentence for each standard remedy among the choices, which says what its name stands for.
 func Glossary(choices []Choice) (sentences []string) {
 	for _, c := range choices {
-		if c.Run.Alone && c.Run.Option != "" && c.Run.Action != "" {
+		if (c.Run.Alone || len(c.Run.Declares) > 0) && c.Run.Option != "" && c.Run.Action != "" {
 			sentences = append(sentences, capitalized(c.Name)+": "+c.Run.Action+".")
 		}
 	}

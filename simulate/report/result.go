@@ -62,6 +62,8 @@ type Result struct {
 	Doubts []Doubt `json:"-"`
 	// NoJobs means that no workload is a Job or a CI task.
 	NoJobs bool `json:"-"`
+	// KubeletQPSAdvice says what the scenario's nodes allow against pulls that kubelets reject.
+	KubeletQPSAdvice string `json:"-"`
 	// Date is when the result was computed. The page shows it, unless it is zero.
 	Date time.Time `json:"-"`
 }
@@ -78,6 +80,10 @@ type Policy struct {
 	Assumes string `json:"-"`
 	// LiftsLimit says that the remedy ends the throttling, however many nodes pull.
 	LiftsLimit bool `json:"-"`
+	// Declares has the PullBudgets that the run adds to the scenario, if it is the remedy with declared limits.
+	Declares []PullBudget `json:"-"`
+	// ParallelSetting is the kubelet configuration of the run, if it is the remedy with parallel pulls.
+	ParallelSetting string `json:"-"`
 	// Unschedulable means that some pods never got a node, and that no other pod was still waiting at the end.
 	Unschedulable bool `json:"-"`
 	// Started has the times of only those pods that became Ready. It is nil if all did.

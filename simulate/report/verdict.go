@@ -23,6 +23,9 @@ type Verdict struct {
 	Pulls int64 `json:"pulls"`
 	// ThrottledPulls counts the kubelets' pull attempts that failed with a 429.
 	ThrottledPulls int64 `json:"throttledPulls"`
+	// KubeletRefusedPods counts the pods for which the kubelet's own rate limit (`registryPullQPS`) rejected at least one pull.
+	// That does not change the result, because the kubelet retries.
+	KubeletRefusedPods int64 `json:"kubeletRefusedPods"`
 	// LongestWaitSeconds is the longest time that a pod took to become Ready. Pods that fit on no node are left out. It is
 	// null if another pod was still waiting at the end of the simulation.
 	LongestWaitSeconds *float64 `json:"longestWaitSeconds"`
@@ -144,6 +147,7 @@ func (r Result) Judge(run Policy, quotas []Quota, outages []string) *Verdict {
 		Outages:            outages,
 		Pulls:              run.Pulls,
 		ThrottledPulls:     run.ThrottledAttempts,
+		KubeletRefusedPods: run.KubeletRefusedPods,
 		LongestWaitSeconds: run.PodReadySeconds.Max,
 		Run:                run,
 	}

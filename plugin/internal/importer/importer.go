@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/plugin/capture"
 	"github.com/pullpace/pace/plugin/internal/cli"
 	"github.com/pullpace/pace/plugin/internal/draft"
@@ -95,7 +96,9 @@ type Source struct {
 	Nodes int
 	// Mistakes has the errors in the manifests. The scenario lacks the objects that have one.
 	Mistakes error
-	draft    func(capture.Plan) (*draft.Scenario, error)
+	// Budgets are the PullBudgets of the cluster or the manifests. There are none with --anonymize, because they have names.
+	Budgets []v1alpha1.PullBudget
+	draft   func(capture.Plan) (*draft.Scenario, error)
 	// Resized returns the same manifests on another number of nodes. It is nil for a cluster.
 	Resized func(nodes int) *Source
 }
@@ -124,7 +127,7 @@ func (o *Importer) Read(ctx context.Context) (*Source, error) {
 	ofPlan := func(plan capture.Plan) (*draft.Scenario, error) {
 		return o.accepting(capture.Draft(live, o.name, names, plan))
 	}
-	return &Source{Nodes: capture.UsableNodes(live), draft: ofPlan}, nil
+	return &Source{Nodes: capture.UsableNodes(live), Budgets: o.unlessAnonymous(live.Budgets), draft: ofPlan}, nil
 }
 
 func (o *Importer) onNodes(files capture.Manifests, names capture.Names, nodes int) *Source {
@@ -132,11 +135,19 @@ func (o *Importer) onNodes(files capture.Manifests, names capture.Names, nodes i
 	return &Source{
 		Nodes:    nodes,
 		Mistakes: o.Manifests.Err(),
+		Budgets:  o.unlessAnonymous(files.Files.Surroundings.Budgets),
 		draft: func(plan capture.Plan) (*draft.Scenario, error) {
 			return o.accepting(capture.DraftManifests(files, o.name, names, plan))
 		},
 		Resized: func(nodes int) *Source { return o.onNodes(files, names, nodes) },
 	}
+}
+
+func (o *Importer) unlessAnonymous(budgets []v1alpha1.PullBudget) []v1alpha1.PullBudget {
+	if o.anonymize {
+		return nil
+	}
+	return budgets
 }
 
 // Draft returns the draft of a plan.
