@@ -33,7 +33,7 @@ func (r Result) Declaration() *Declaration {
 	}
 	name := r.displayName(r.Main())
 	clause, _ := r.timing(r.Main(), byLongestWait)
-	otherwise := "Without the declaration, " + name + " learns of a limit only from throttled pulls, and " + clause + "."
+	otherwise := "Without the declaration, " + name + " learns of a limit only from 429s: " + clause + ", and " + refusals(r.Main(), r.Main()) + "."
 	if first, _ := r.firstChoice(); first.Name == run.Name { // the first step has the action and the gain
 		return &Declaration{Summary: otherwise, PullBudgets: run.Declares}
 	}

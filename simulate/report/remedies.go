@@ -172,13 +172,12 @@ func (r Result) Choices() (all []Choice) {
 	best, found := r.firstChoice()
 	found = found && !r.finds(CannotTell) // completing the scenario comes first
 	cure, _ := r.cure()
-	_, declarationHelps := r.helpfulDeclaration()
 	for _, p := range slices.Concat(r.runs(), r.Safeguards, r.DrainSettings) {
 		p.Spread = nil // remedies run once, so the first runs are compared
 		c := Choice{Name: r.runName(p), Run: p, Downtime: r.downtimeFigure(p), Recommended: found && p.Name == best.Name}
 		helps := p.Name == cure.Name || p.Alone && (r.isWorthIt(p, base) || byDowntime(p, base) < 0)
-		helps = helps || len(p.Declares) > 0 && declarationHelps || p.ParallelSetting != ""
-		c.Minor = p.Option != "" && !c.Recommended && !helps
+		// A declared limit is shown even if it does not help, because people would otherwise try it.
+		c.Minor = p.Option != "" && !c.Recommended && !helps && p.ParallelSetting == "" && len(p.Declares) == 0
 		all = append(all, c)
 	}
 	return all
