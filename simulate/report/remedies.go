@@ -176,7 +176,8 @@ func (r Result) Choices() (all []Choice) {
 		p.Spread = nil // remedies run once, so the first runs are compared
 		c := Choice{Name: r.runName(p), Run: p, Downtime: r.downtimeFigure(p), Recommended: found && p.Name == best.Name}
 		helps := p.Name == cure.Name || p.Alone && (r.isWorthIt(p, base) || byDowntime(p, base) < 0)
-		c.Minor = p.Option != "" && !c.Recommended && !helps
+		// A declared limit is shown even if it does not help, because people would otherwise try it.
+		c.Minor = p.Option != "" && !c.Recommended && !helps && p.ParallelSetting == "" && len(p.Declares) == 0
 		all = append(all, c)
 	}
 	return all
@@ -185,7 +186,7 @@ func (r Result) Choices() (all []Choice) {
 // Glossary returns a sentence for each standard remedy among the choices, which says what its name stands for.
 func Glossary(choices []Choice) (sentences []string) {
 	for _, c := range choices {
-		if c.Run.Alone && c.Run.Option != "" && c.Run.Action != "" {
+		if (c.Run.Alone || len(c.Run.Declares) > 0) && c.Run.Option != "" && c.Run.Action != "" {
 			sentences = append(sentences, capitalized(c.Name)+": "+c.Run.Action+".")
 		}
 	}
