@@ -145,6 +145,29 @@ func TestQuoteKnowsWhatPullsCost(t *testing.T) {
 	}
 }
 
+// Ten pods with imagePullPolicy Always send two requests each. On the one cold node, the pull has four more.
+func TestQuoteCountsStartsAgainstALimitOnRequests(t *testing.T) {
+	t.Parallel()
+	for free, wantVerdict := range map[int64]string{24: "allow", 23: "hold"} {
+		budgets := []v1alpha1.PullBudget{readBudget(free, func(a *v1alpha1.AccountStatus) {
+			a.Counts = v1alpha1.CountsRequests
+			a.Window.Duration = time.Minute
+		})}
+		template := makeTemplate()
+		template.Spec.Containers[0].ImagePullPolicy = corev1.PullAlways
+		quote := Quote(ToQuote{
+			ToPrice: ToPrice{
+				Namespace: makeNamespace("shop"), Template: template, Replicas: 10, Rules: mustRules(t, budgets),
+				Fleet: FleetOf([]corev1.Node{*makeNode("a")}, nil),
+			},
+			Budgets: budgets, Manifests: func(core.Image) int { return 1 }, Class: core.ClassRollout, Now: start, Turning: true,
+		})
+		if needs := quote.Accounts[0].Needs; quote.Verdict != wantVerdict || needs.Max != 24 {
+			t.Errorf("%d requests are free: verdict %s and needs %+v, want %s and 24", free, quote.Verdict, needs, wantVerdict)
+		}
+	}
+}
+
 // TestQuoteIsShort: if each node has an account, the quote lists few of them, but its sum has all.
 func TestQuoteIsShort(t *testing.T) {
 	t.Parallel()

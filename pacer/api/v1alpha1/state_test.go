@@ -37,7 +37,9 @@ func busy() (engine.View, engine.AccountState) {
 	}}
 	kept := &feedback.Kept{State: feedback.Paused, Cause: feedback.Cause{Class: feedback.Throttled, Kind: feedback.KindPull, Failed: 3, Pods: 9, Head: true},
 		Since: now, Until: now.Add(30*time.Second + time.Microsecond), Opened: 4, Failed: 2, Passed: 1}
-	return view, engine.AccountState{Account: view.Account, State: state, Breaker: kept, Unlisted: []engine.Pulled{{Node: "n1", Image: "docker.io/library/nginx:1", Time: since}}}
+	view.StartRate = &feedback.StartRate{PerMinute: 150, Burst: 12, OnlyFor: "shop", Last: since}
+	return view, engine.AccountState{Account: view.Account, State: state, Breaker: kept, StartRate: view.StartRate,
+		Unlisted: []engine.Pulled{{Node: "n1", Image: "docker.io/library/nginx:1", Time: since}}}
 }
 
 func TestBooksSurviveTheStatus(t *testing.T) {

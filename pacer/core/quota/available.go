@@ -54,7 +54,7 @@ func (l *Ledger) freeByLastProbe(now time.Time, class core.Class, d Demand) core
 
 // free returns what may be spent now if a reserve is kept.
 func (l *Ledger) free(now time.Time, reserve core.Units) core.Units {
-	open := l.claims.sums.open
+	open := l.claims.sums.open - l.overdueStarts(now)
 	var free core.Units
 	switch f := l.fixed; {
 	case !l.hasValidResult(now) && !l.limitUnreadable(now):
@@ -72,6 +72,21 @@ func (l *Ledger) free(now time.Time, reserve core.Units) core.Units {
 		free = l.freeFromProbe(now, reserve)
 	}
 	return l.capped(now, free, open) - reserve
+}
+
+// overdueStarts returns the units of starts that were reserved more than a window ago. Their pods wait for something else, such as a
+// volume, and must cost other pods no more than if they had started at once. Each counts again when it is sent.
+func (l *Ledger) overdueStarts(now time.Time) (units core.Units) {
+	if l.PerStart() == 0 {
+		return 0
+	}
+	edge := now.Add(-l.logWindow())
+	for _, c := range l.claims.byID {
+		if c.Start && c.closed.IsZero() && c.opened.Before(edge) {
+			units += c.Units - c.spentAtStart
+		}
+	}
+	return units
 }
 
 // freeFromProbe returns what the last probe result leaves to this cluster, before the reserve is subtracted. Example:

@@ -60,17 +60,24 @@ type ThrottledStart struct {
 	Paced      bool // it was the first attempt of a pod that the rate had allowed
 }
 
-// Limit returns what is learned, and false if that is nothing or too old. A registry that served hardly any starts has shown no rate:
-// its quota may be exhausted, or it may throttle everybody for a while.
+// Limit returns what is learned, and false if that is nothing or too old.
 func (s *StartRate) Limit(now time.Time) (feedback.StartRate, bool) {
-	if s.unpaced < leastRate || !s.hasEvidence(now) || now.Sub(s.since) < measuredOver {
+	if !s.showsRate() || !s.hasEvidence(now) || now.Sub(s.since) < measuredOver {
 		return feedback.StartRate{}, false
 	}
-	return feedback.StartRate{PerMinute: int(math.Ceil(s.perSecond * 60)), Burst: s.burst, OnlyFor: s.onlyFor, Last: s.last}, true
+	return feedback.StartRate{PerMinute: int(math.Round(s.perSecond * 60)), Burst: s.burst, OnlyFor: s.onlyFor, Last: s.last}, true
 }
 
+// showsRate reports whether the registry served some starts, and throttled the rest. Otherwise its quota may be exhausted, or it may
+// throttle everybody for a while.
+func (s *StartRate) showsRate() bool { return s.burst > 0 && s.unpaced >= leastRate }
+
 func (s *StartRate) hasEvidence(now time.Time) bool {
-	return !s.since.IsZero() && now.Sub(s.last) < KeptFor && s.perSecond <= forgetAbove
+	keptFor := evidenceWithin
+	if s.showsRate() {
+		keptFor = KeptFor
+	}
+	return !s.since.IsZero() && now.Sub(s.last) < keptFor && s.perSecond <= forgetAbove
 }
 
 // Throttled takes in a 429. Those of one node teach nothing, because the node may be at fault.
@@ -183,7 +190,7 @@ func (s *StartRate) Restore(now time.Time, rate feedback.StartRate) {
 	last := quota.NoLaterThan(rate.Last, now)
 	*s = StartRate{
 		perSecond: max(float64(rate.PerMinute)/60, leastRate),
-		burst:     max(rate.Burst, 0),
+		burst:     max(rate.Burst, 1),
 		onlyFor:   rate.OnlyFor,
 		filledAt:  last,
 		since:     last,

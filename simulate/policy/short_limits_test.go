@@ -1,0 +1,170 @@
+package policy
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
+)
+
+// edited reads a scenario of testdata. edits are pairs of a text that it must contain, and its replacement.
+func edited(t *testing.T, name string, edits ...string) *scenario.Spec {
+	t.Helper()
+	file, err := os.ReadFile("testdata/" + name + ".yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(file)
+	for edit := range slices.Chunk(edits, 2) {
+		if !strings.Contains(text, edit[0]) {
+			t.Fatalf("%s does not contain %q", name, edit[0])
+		}
+		text = strings.Replace(text, edit[0], edit[1], 1)
+	}
+	return scenarioOf(t, text)
+}
+
+// Each rollout has a sound spread on 4 nodes, so the 12 pulls cover all three. Sandboxes and starts take 20 s, and the gate up to a second.
+func TestEarlyReleasesLeaveALateOneItsPulls(t *testing.T) {
+	t.Parallel()
+	tests := map[string]struct {
+		edits []string
+		last  time.Duration // when the last release begins
+	}{
+		"half a second late":   {last: 500 * time.Millisecond},
+		"three seconds apart":  {[]string{"at: 500ms", "at: 3s", "0s, setImage: {workload: search", "6s, setImage: {workload: search"}, 6 * time.Second},
+		"thirty seconds apart": {[]string{"at: 500ms", "at: 30s", "0s, setImage: {workload: search", "60s, setImage: {workload: search"}, time.Minute},
+		"a window of a minute": {[]string{"window: 90s", "window: 1m"}, 500 * time.Millisecond},
+		"a fixed window":       {[]string{"RollingLog", "FixedWindow", "window: 90s", "window: 5m"}, 500 * time.Millisecond},
+	}
+	for name, tc := range tests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			out := play(t, edited(t, "late-release", tc.edits...), "pace")
+			if end, want := slices.Max(out.ReadyAt), tc.last+22*time.Second; end > want || out.Throttled > 0 || out.Unfinished > 0 {
+				t.Errorf("ends at %v with %d answers of 429 and %d unfinished pods, want at most %v and none", end, out.Throttled, out.Unfinished, want)
+			}
+			for workload, nodes := range out.Nodes {
+				if nodes < 4 {
+					t.Errorf("%s runs on %d nodes, want at least 4", workload, nodes)
+				}
+			}
+		})
+	}
+}
+
+// These are parts of testdata/always-on-a-request-limit.yaml, in which two bursts of 200 pods are an hour apart.
+const (
+	alwaysCase    = "always-on-a-request-limit"
+	requestBucket = "type: TokenBucket, rate: 5/s, burst: 25, counts: Request, headers: false"
+	endOfCase     = "  horizon: 2h\n"
+)
+
+// withLimit returns the end of that scenario with a PullBudget that has these fields in its limit.
+func withLimit(fields string) string {
+	return endOfCase + "  policies: [{name: none, unpaced: {}}, {name: pace, pace: {budgets: {r: {limit: {" + fields + "}}}}}]\n"
+}
+
+// bursts returns how long the two bursts took.
+func bursts(t *testing.T, out *model.Outcome) (first, second time.Duration) {
+	t.Helper()
+	if out.Unfinished > 0 {
+		t.Fatalf("%d pods did not start", out.Unfinished)
+	}
+	for _, at := range out.ReadyAt {
+		if at < time.Hour {
+			first = max(first, at)
+		} else {
+			second = max(second, at-time.Hour)
+		}
+	}
+	return first, second
+}
+
+// A burst sends 400 requests. The bucket needs (400 - 25) / 5 = 75 s for them, and a window of 100 a minute needs 180 s. Pace adds a
+// few seconds to each window, in which it does not know yet that the requests were sent.
+func TestStartsCountAgainstAKnownLimitOnRequests(t *testing.T) {
+	t.Parallel()
+	const window = "type: RollingLog, limit: 101, window: 1m, counts: Request" // one request is for Pace's lookup of the image
+	tests := map[string]struct {
+		limiter, end string
+		latest       time.Duration
+	}{
+		"a declared rate":   {requestBucket, withLimit("source: Fixed, counts: Requests, rate: 5, burst: 25"), 89 * time.Second},
+		"a declared window": {window + ", headers: false", withLimit("source: Fixed, counts: Requests, pulls: 100, window: 1m"), 205 * time.Second},
+		"a reported window": {window + ", headers: true", endOfCase, 205 * time.Second},
+	}
+	for name, tc := range tests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			out := play(t, edited(t, alwaysCase, requestBucket, tc.limiter, endOfCase, tc.end), "pace")
+			if first, second := bursts(t, out); max(first, second) > tc.latest || out.Throttled > 0 {
+				t.Errorf("the bursts take %v and %v with %d answers of 429, want at most %v and none", first, second, out.Throttled, tc.latest)
+			}
+		})
+	}
+}
+
+// Pace measures the limit in the first burst. Pods that are spaced by hand, at 2.4 a second, take 89 s. A start that finds the limit is
+// throttled, and may wait for two back-offs, which are 30 s.
+func TestStartsAreSpacedByAMeasuredRate(t *testing.T) {
+	t.Parallel()
+	const restart = "  faults: [{at: 30m, for: 10s, controllerRestart: {}}]\n"
+	for name, end := range map[string]string{
+		"nothing is declared":       endOfCase,
+		"pulls are declared":        withLimit("source: Fixed, rate: 0.5, burst: 3"),
+		"the controller has failed": restart + endOfCase,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			spec := edited(t, alwaysCase, endOfCase, end)
+			alone, paced := play(t, spec, "none"), play(t, spec, "pace")
+			if _, second := bursts(t, paced); second > 119*time.Second {
+				t.Errorf("the second burst takes %v, want at most 1m59s", second)
+			}
+			// The first burst has half of the throttled attempts without Pace. The second may have a fifth of its half.
+			if most := alone.ThrottledAttempts * 6 / 10; paced.ThrottledAttempts > most {
+				t.Errorf("%d attempts are throttled, want at most %d", paced.ThrottledAttempts, most)
+			}
+		})
+	}
+}
+
+func TestStartsAreFreeUnlessRequestsAreLimited(t *testing.T) {
+	t.Parallel()
+	tests := map[string]struct{ limiter, end string }{
+		"Docker Hub's quota":         {"type: RollingLog, limit: 100, window: 6h, counts: Pull", endOfCase},
+		"a reported short window":    {"type: RollingLog, limit: 10, window: 1m, counts: Pull", endOfCase},
+		"a declared rate of pulls":   {"type: TokenBucket, rate: 1/s, burst: 1, counts: Pull, headers: false", withLimit("source: Fixed, rate: 1, burst: 1")},
+		"an ample limit on requests": {"type: RollingLog, limit: 60000, window: 1m, counts: Request", endOfCase},
+		"a limit that is never met":  {"type: TokenBucket, rate: 500/s, burst: 500, counts: Request, headers: false", endOfCase},
+	}
+	for name, tc := range tests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			spec := edited(t, alwaysCase, requestBucket, tc.limiter, endOfCase, tc.end)
+			alone, _ := bursts(t, play(t, spec, "none"))
+			// A gate is removed in the next scheduling cycle, which is at most a second away.
+			if first, second := bursts(t, play(t, spec, "pace")); max(first, second) > alone+2*time.Second {
+				t.Errorf("the bursts take %v and %v, and %v without Pace", first, second, alone)
+			}
+		})
+	}
+}
+
+// A pull of 60 MB takes a minute. If it kept its unit for that long, 300 pulls would take half an hour in place of 29 s. The release of
+// a pod and the next scheduling cycle add up to a second to each window.
+func TestABriefWindowDoesNotWaitForTheEndOfPulls(t *testing.T) {
+	t.Parallel()
+	spec := world{
+		pods:    300,
+		limiter: "{type: RollingLog, limit: 10, window: 1s, headers: false}",
+		pace:    ", budgets: {hub: {limit: {source: Fixed, pulls: 10, window: 1s}}}",
+		size:    "60MB",
+	}.decode(t)
+	within(t, play(t, spec, "pace"), 300, 2*bound(spec, 300, 0))
+}
