@@ -114,8 +114,22 @@ func TestMeasuredNeedsThrottledPullsOfTheWholeAccount(t *testing.T) {
 		"too few pulls": {learned: &v1alpha1.LearnedLimit{Strain: "Throttled", ServedPerMinute: 9}},
 		"one namespace": {learned: &v1alpha1.LearnedLimit{Strain: "Throttled", ServedPerMinute: 120, OnlyFor: "ci"}},
 	} {
-		if got, ok := declare.Measured(tc.learned); got != tc.want || ok != (tc.want.Count > 0) {
+		if got, ok := declare.Measured(v1alpha1.AccountStatus{Learned: tc.learned}); got != tc.want || ok != (tc.want.Count > 0) {
 			t.Errorf("%s: got %+v, %t, want %+v", name, got, ok, tc.want)
 		}
+	}
+}
+
+// A start sends two requests.
+func TestAMeasuredRateOfStartsIsALimitOnRequests(t *testing.T) {
+	t.Parallel()
+	account := v1alpha1.AccountStatus{StartRate: &v1alpha1.StartRate{PerMinute: 150, Burst: 12}}
+	want := declare.Limit{Count: 300, Unit: registries.Requests, Window: time.Minute, Burst: 24}
+	if got, ok := declare.Measured(account); got != want || !ok {
+		t.Errorf("got %+v, %t; want %+v", got, ok, want)
+	}
+	account.StartRate.OnlyFor = "shop"
+	if got, ok := declare.Measured(account); ok {
+		t.Errorf("got %+v for all pods from the pull secrets of one namespace", got)
 	}
 }

@@ -35,9 +35,15 @@ func Published(l registries.Limit) (Limit, bool) {
 // fewestServed is how many pulls the best minute must have served to show a rate. With fewer, other clients may have used the rest.
 const fewestServed = 10
 
-// Measured returns the rate of the best minute of a registry that throttled pulls. It returns false for nil, for other kinds of
+// Measured returns the limit that the controller has measured for an account. That is a limit on requests if the registry throttled
+// starts that download nothing, and otherwise the best minute of a registry that throttled pulls. It returns false for other kinds of
 // strain, and for a limit on one namespace's credentials.
-func Measured(l *v1alpha1.LearnedLimit) (Limit, bool) {
+func Measured(a v1alpha1.AccountStatus) (Limit, bool) {
+	if r := a.StartRate; r != nil && r.OnlyFor == "" && r.PerMinute > 0 && r.Burst > 0 {
+		const perStart = int64(quota.RequestsPerStart)
+		return Limit{Count: int64(r.PerMinute) * perStart, Unit: registries.Requests, Window: time.Minute, Burst: int64(r.Burst) * perStart}, true
+	}
+	l := a.Learned
 	if l == nil || feedback.Strain(l.Strain) != feedback.StrainThrottled || l.OnlyFor != "" || l.ServedPerMinute < fewestServed {
 		return Limit{}, false
 	}
@@ -55,8 +61,8 @@ func (l Limit) declarable() Limit {
 		l = l.inPulls()
 	}
 	if l.Unit == registries.Pulls && l.Burst == 0 && l.Window <= time.Second {
-		// Pace cannot tell when a pull asks the registry, so it counts the pull for longer than a window. With a window of a
-		// second, that wastes half the quota. A rate wastes none, but a full burst on top of the refill would be throttled.
+		// Each window also loses the time until the next scheduling cycle, which is much of a second. A rate loses none, but a full
+		// burst on top of the refill would be throttled.
 		l.Burst = max(l.Count/2, 1)
 	}
 	return l

@@ -52,14 +52,18 @@ func declaredLimiters(budgets []v1alpha1.PullBudget) []draft.Limiter {
 	if l == nil || l.Source != v1alpha1.Fixed {
 		return nil
 	}
-	counts := scenario.CountPull
-	if l.Counts == v1alpha1.CountsRequests {
-		counts = scenario.CountRequest
-	}
+	counts := counting(l.Counts == v1alpha1.CountsRequests)
 	if l.Rate != nil {
 		return []draft.Limiter{{Type: scenario.TokenBucket, Per: scopeOf(budgets), Counts: counts, Rate: l.Rate.AsDec().String() + "/s", Burst: &l.Burst, Headers: new(false)}}
 	}
 	return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: counts, Limit: &l.Pulls, Window: l.Window.Duration, Headers: new(false)}}
+}
+
+func counting(requests bool) scenario.Counting {
+	if requests {
+		return scenario.CountRequest
+	}
+	return scenario.CountPull
 }
 
 // probedLimiters returns the limit that the controller read for the first budget, if any.
@@ -69,7 +73,8 @@ func probedLimiters(budgets []v1alpha1.PullBudget) []draft.Limiter {
 	}
 	for _, a := range budgets[0].Status.Accounts {
 		if a.Limit > 0 && a.Window.Duration > 0 {
-			return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: scenario.CountPull, Limit: &a.Limit, Window: a.Window.Duration}}
+			counts := counting(a.Counts == v1alpha1.CountsRequests)
+			return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: counts, Limit: &a.Limit, Window: a.Window.Duration}}
 		}
 	}
 	return nil
@@ -82,15 +87,16 @@ func measuredLimiters(budgets []v1alpha1.PullBudget, published registries.Limit)
 		return nil
 	}
 	for _, a := range budgets[0].Status.Accounts {
-		l, found := declare.Measured(a.Learned)
+		l, found := declare.Measured(a)
 		if !found || published.Count > 0 && l.Count*int64(published.Window) <= published.Count*int64(l.Window) {
 			continue
 		}
+		counts := counting(l.Unit == registries.Requests)
 		if l.Burst > 0 {
 			rate := fmt.Sprintf("%d/m", l.Count)
-			return []draft.Limiter{{Type: scenario.TokenBucket, Per: scopeOf(budgets), Counts: scenario.CountPull, Rate: rate, Burst: &l.Burst, Headers: new(false)}}
+			return []draft.Limiter{{Type: scenario.TokenBucket, Per: scopeOf(budgets), Counts: counts, Rate: rate, Burst: &l.Burst, Headers: new(false)}}
 		}
-		return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: scenario.CountPull, Limit: &l.Count, Window: l.Window, Headers: new(false)}}
+		return []draft.Limiter{{Type: scenario.RollingLog, Per: scopeOf(budgets), Counts: counts, Limit: &l.Count, Window: l.Window, Headers: new(false)}}
 	}
 	return nil
 }

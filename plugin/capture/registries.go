@@ -145,7 +145,7 @@ func (s *capture) draftRegistries() (all []draft.Registry) {
 	})
 	s.assumeOf("registry host", scenario.Assumption{
 		Code: "MeasuredRateLimits", Weight: scenario.Assumed, Objects: measured, Action: declareLimit,
-		Message: "The most pulls that Pace measured in a minute are assumed to be the rate limit of %s. The run with Pace has to measure it anew.",
+		Message: "The rate that Pace measured from throttled pulls is assumed to be the rate limit of %s. The run with Pace has to measure it anew.",
 	})
 	s.assumeOf("setting", scenario.Assumption{
 		Code: "PullBudgetSettings", Weight: scenario.LeftOut, Objects: leftOut,

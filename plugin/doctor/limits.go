@@ -68,9 +68,9 @@ func (e *exam) knownLimit(host string) (rateLimit, bool) {
 	}
 	vendors, isPublished := declare.Published(e.publishedLimit(host))
 	for _, a := range e.accounts(host) {
-		limit, ok := declare.Measured(a.Learned)
+		limit, ok := declare.Measured(a)
 		// A small burst measures too little: 12 pulls in the best minute do not contradict a published 1 per second.
-		if ok && (!isPublished || vendors.Unit != registries.Pulls || perSecond(limit) > perSecond(vendors)) {
+		if ok && (!isPublished || vendors.Unit != limit.Unit || perSecond(limit) > perSecond(vendors)) {
 			return rateLimit{limit, measured}, true
 		}
 	}
@@ -109,7 +109,11 @@ func (e *exam) declaredLimit(host string) (declare.Limit, bool) {
 func (e *exam) probedLimit(host string) (declare.Limit, bool) {
 	for _, a := range e.accounts(host) {
 		if a.Limit > 0 && a.Window.Duration > 0 {
-			return pullsPer(a.Limit, a.Window.Duration), true
+			limit := pullsPer(a.Limit, a.Window.Duration)
+			if a.Counts == v1alpha1.CountsRequests {
+				limit.Unit = registries.Requests
+			}
+			return limit, true
 		}
 	}
 	return declare.Limit{}, false
@@ -226,7 +230,7 @@ func (e remedies) addDeclarations(list *fixList) {
 		}
 		change := view.Each(strings.SplitAfter(declare.Caution(f.Registry), ". "), func(sentence string) string { return "# " + strings.TrimSpace(sentence) })
 		if limit.basis == measured {
-			change = append(change, "# Pace measured this rate in the registry's best minute, so the real limit may be higher.")
+			change = append(change, "# Pace measured this rate from throttled pulls, so the real limit may differ.")
 		}
 		change = slices.Concat(change, e.installHint(), []string{budget.Command()}, e.optInHints(f.Registry))
 		list.add(DeclareLimit, f.Registry, title, change...)

@@ -60,7 +60,7 @@ func (l *Ledger) testIdle(obs Observation) {
 		h.neverFull = 0
 	case l.HeadsCharged(), h.provedFree, open, l.spentWithin(obs.SentAt) > 0:
 	case l.probes.last != nil && obs.SentAt.Sub(l.LastSent()) < window: // it may still count the last probe
-	case missing > requestsToResolve:
+	case missing > RequestsPerStart:
 		h.neverFull = 0
 	default:
 		h.neverFull++

@@ -4,8 +4,8 @@ import "github.com/pullpace/pace/pacer/core"
 
 // What a runtime sends to a registry, without the request for a token.
 const (
-	// requestsToResolve are a request that is answered with 401, and the same request with a token.
-	requestsToResolve = 2
+	// RequestsPerStart are a request that is answered with 401, and the same request with a token.
+	RequestsPerStart = 2
 	// requestsForBlobs are for the config and the layers that a node lacks. Pace does not know their number, and assumes few: too low
 	// a guess causes some of the 429s that pods would get anyway, and too high a guess makes them wait for nothing.
 	requestsForBlobs = 3
@@ -15,7 +15,7 @@ const (
 func (l *Ledger) PerStart() core.Units {
 	switch {
 	case l.CountsRequests():
-		return requestsToResolve
+		return RequestsPerStart
 	case l.fixed == nil && l.HeadsCharged():
 		return 1
 	}
@@ -24,7 +24,7 @@ func (l *Ledger) PerStart() core.Units {
 
 // requestsOfPull returns how many requests a pull sends that asks for this many manifests.
 func requestsOfPull(manifests int) core.Units {
-	return requestsToResolve + core.Units(manifests) + requestsForBlobs
+	return RequestsPerStart + core.Units(manifests) + requestsForBlobs
 }
 
 // AsPullUnits converts units into those of admission, which takes each pull for [MaxPerPull] units.
