@@ -168,3 +168,26 @@ func TestABriefWindowDoesNotWaitForTheEndOfPulls(t *testing.T) {
 	}.decode(t)
 	within(t, play(t, spec, "pace"), 300, 2*bound(spec, 300, 0))
 }
+
+// Pods wait for their node's pull rather than send requests of their own, but the first pod there may take minutes to get that far. All
+// 40 pods can be ready 5 minutes after they start, and the limit needs 12 s for their requests at most.
+func TestPodsDoNotWaitForAnotherPodsInitContainer(t *testing.T) {
+	t.Parallel()
+	spec := scenarioOf(t, `apiVersion: pullpace.dev/v1alpha1
+kind: Scenario
+metadata: {name: long-init}
+spec:
+  registries: [{name: r, host: r.example, limiters: [{type: TokenBucket, rate: 20/s, burst: 20, counts: Request, headers: false}]}, {name: free, host: free.example}]
+  images: [{name: app, registry: r, layers: [{digest: app, size: 1MB}]}, {name: migrate, registry: free, layers: [{digest: migrate, size: 1MB}]}]
+  nodePools: [{name: general, nodes: 40}]
+  workloads: [{name: job, kind: Job, replicas: 0, image: app, initContainers: [{image: migrate, runs: {constant: 5m}}]}]
+  timeline: [{at: 1m, scale: {workload: job, replicas: 40}}]
+  policies: [{name: pace, pace: {budgets: {r: {limit: {source: Fixed, counts: Requests, rate: 20, burst: 20}}}}}]
+`)
+	out := play(t, spec, "pace")
+	// The wait for the first pod's pull is 30 s at most. Pace cannot space requests that follow an init container, so the kubelets' first
+	// two back-offs may come on top.
+	if longest := slices.Max(out.ReadyAfter); longest > 7*time.Minute || out.Unfinished > 0 {
+		t.Errorf("the last pod is ready after %v and %d are not, want at most 7m", longest, out.Unfinished)
+	}
+}

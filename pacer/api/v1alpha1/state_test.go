@@ -76,6 +76,7 @@ func TestBooksOfTheFirstVersionAreRead(t *testing.T) {
 	_, want := busy()
 	want.Unlisted = nil        // that version did not write them
 	want.Changed = time.Time{} // the first version did not write it
+	want.StartRate = nil
 	if diff := cmp.Diff(want, stored.State()); diff != "" {
 		t.Errorf("state after an upgrade (-want +got):\n%s", diff)
 	}

@@ -36,7 +36,7 @@ func (a *account) toleratesErrors() bool {
 
 // headTells reports whether a HEAD request can tell how the account is.
 func (a *account) headTells(now time.Time) bool {
-	return !a.ledger.IsFixed() && !a.ledger.HeadsCharged() && a.ledger.Grade(now) != quota.GradeStale
+	return a.Settings.Fixed == nil && !a.ledger.HeadsCharged() && a.ledger.Grade(now) != quota.GradeStale
 }
 
 // hearHead tells the history and the circuit breaker the answer to a HEAD request.

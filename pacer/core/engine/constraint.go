@@ -11,7 +11,7 @@ import (
 // it. Turns, quotes and admission ask the same list, in a cluster and in the simulator.
 //
 // Constraints do not apply to pods that never wait: repairs, rollbacks, pods that a person released, pods whose hold has
-// expired, and pods that need no pull.
+// expired, and pods that need no pull, unless their start counts against a limit on requests.
 //
 // A constraint keeps no state of its own. What a turn has released so far is in the Request.
 type Constraint interface {

@@ -30,7 +30,7 @@ func (t *pullTracker) observeFailed(now time.Time, f PullFailed) (changed bool) 
 	if a != nil && f.throttlesAccount() {
 		t.noteThrottled(now, a, p, &f)
 	}
-	if f.Class != feedback.KubeletQPS { // the kubelet has sent nothing then
+	if f.Class != feedback.KubeletQPS { // the kubelet's own limit only postpones the start
 		p.endStart(now, f.Image, quota.Failed)
 	}
 	t.breakers.blame(now, a, p, f, changed)

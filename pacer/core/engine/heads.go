@@ -6,9 +6,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/quota"
 )
 
-// A pod with imagePullPolicy Always sends a HEAD request even on a node that has its image. That costs nothing, but some
-// registries throttle it while the account is empty. Such a pod waits while its HEAD would be throttled, or goes to a node
-// whose account has quota left. See also lastunit.go.
+// A pod with imagePullPolicy Always sends a HEAD request even on a node that has its image. On a quota of pulls that costs
+// nothing, but some registries throttle it while the account is empty. Such a pod waits while its HEAD would be throttled, or goes to
+// a node whose account has quota left. See also lastunit.go, and starts.go for limits on requests.
 
 // headOutlook looks at every claim, so it is computed only on demand.
 func (s *snapshot) headOutlook(a *accountState) quota.HeadOutlook {

@@ -156,7 +156,7 @@ func (p *placer) fillShares(c *candidate, filter placement.Filter) (placed bool)
 func (p *placer) claimShares(c *candidate, isOpen placement.Filter) {
 	p.fillShares(c, isOpen)
 	plan := &c.targets.plan
-	joinsLater := func(n *placement.Node) bool { return n.JoinCosts && !p.turn.takesPodNow(n) }
+	joinsLater := func(n *placement.Node) bool { return (n.JoinCosts || n.JoinAsks) && !p.turn.takesPodNow(n) }
 	for p.turn.mayGo(c) > 0 && plan.ToPlace > plan.Pulls {
 		n := c.targets.chooseWarm(plan.BelowShare, plan.KeepsZonesEven, joinsLater)
 		if n == nil {

@@ -169,14 +169,11 @@ func addCosts(costs []Cost, pulls []Pull) []Cost {
 
 // joinCosts reports whether a pod of the group is charged on a node although another one pulls its images there.
 func (p prices) joinCosts(g *group, n *node) bool {
-	if !n.AlwaysCosts {
-		return p.joiningIsStart(g, n)
-	}
-	return len(addCosts(nil, p.newPulls(g, n))) > 0
+	return n.AlwaysCosts && len(addCosts(nil, p.newPulls(g, n))) > 0
 }
 
-// joiningIsStart reports whether a pod of the group would be charged for a start on a node only because it pulls its images.
-func (p prices) joiningIsStart(g *group, n *node) bool {
+// joinAsks reports whether a pod of the group would be charged for a start on a node only because it pulls its images.
+func (p prices) joinAsks(g *group, n *node) bool {
 	return slices.ContainsFunc(p.cluster.uses(g), func(u use) bool {
 		a := u.accountOn(n)
 		return a != nil && !u.always && !u.presentOn(n) && p.startPrice(u.image, a) > 0

@@ -188,6 +188,7 @@ func (x *targets) addWarm(n *node, lastResort bool) {
 	if !target.HasImages() {
 		target.PullingSince = min(n.pullingSince(x.group), s.prices.now)
 		target.JoinCosts = s.prices.joinCosts(x.group, n)
+		target.JoinAsks = s.prices.joinAsks(x.group, n)
 		target.Throttled = s.pullsWithoutQuota(x.group, n)
 	}
 	// A repair cannot wait, and had better share a throttled pull than begin another.

@@ -292,6 +292,7 @@ func (t *turn) aimAt(c *candidate, to *placement.Node) {
 	c.next = to
 	c.nextPulls = t.snapshot.prices.newPulls(c.group, c.targets.node(to))
 	to.JoinCosts = t.snapshot.prices.joinCosts(c.group, c.targets.node(to))
+	to.JoinAsks = t.snapshot.prices.joinAsks(c.group, c.targets.node(to))
 }
 
 // releaseIndex returns the index of the Release that the next pods of a candidate belong to, and adds one if needed.

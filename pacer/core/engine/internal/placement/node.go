@@ -20,6 +20,7 @@ type Node struct {
 	Tiebreak   uint64
 	Throttled  bool // its pull began without quota
 	JoinCosts  bool // a pod that joins its pull is charged too
+	JoinAsks   bool // such a pod sends only a few requests, which count against a limit
 	Leaving    bool // it will probably be replaced soon
 	LastResort bool // pods go there only if they would wait otherwise
 }
@@ -38,6 +39,9 @@ const (
 // stuck, for example in an init container that waits for the others.
 const JoinAfter = 10 * time.Minute
 
+// askAfter is how long they wait at most if joining the pull costs only a few requests.
+const askAfter = 30 * time.Second
+
 // OpensAt returns when the node takes one more pod; [stamp.None]: at any time.
 //
 // CRI-O requests the manifests for every pod that comes during a pull. 12 pods on 3 nodes cost 12 pulls if they go at
@@ -48,6 +52,8 @@ func (n *Node) OpensAt(now stamp.Time) stamp.Time {
 		return stamp.None
 	case n.JoinCosts:
 		return min(n.PullingSince, now).Add(JoinAfter)
+	case n.JoinAsks && now < min(n.PullingSince, now).Add(askAfter):
+		return min(n.PullingSince, now).Add(askAfter)
 	case n.Pods < pullsAtOnce:
 		return stamp.None
 	}
