@@ -74,7 +74,7 @@ type lastTurn struct {
 func New(cfg Config) *Engine {
 	e := &Engine{cluster: newCluster(cfg.withDefaults()), constraints: defaultConstraints()}
 	e.breakers = newBreakers(e.cluster)
-	e.pulls = &pullTracker{cluster: e.cluster, breakers: e.breakers}
+	e.pulls = &pullTracker{cluster: e.cluster, breakers: e.breakers, starts: map[*pod][]reservedStart{}}
 	e.observer = &observer{cluster: e.cluster, breakers: e.breakers, pulls: e.pulls, moves: &moves{}}
 	e.observer.reset()
 	e.bookings = &bookings{cluster: e.cluster, observer: e.observer, fair: plan.Fair{}}

@@ -31,7 +31,7 @@ func (t *pullTracker) observeFailed(now time.Time, f PullFailed) (changed bool) 
 		t.noteThrottled(now, a, p, &f)
 	}
 	if f.Class != feedback.KubeletQPS { // the kubelet's own limit only postpones the start
-		p.endStart(now, f.Image, quota.Failed)
+		t.endStart(now, p, f.Image, quota.Failed)
 	}
 	t.breakers.blame(now, a, p, f, changed)
 	return changed
@@ -148,7 +148,7 @@ func (t *pullTracker) noteThrottled(now time.Time, a *account, p *pod, f *PullFa
 	}
 	if t.sentOnlyHead(p, f.Image) {
 		a.ledger.HeadThrottled()
-		a.learnFromThrottledStart(p, f)
+		a.learnFromThrottledStart(p, f, p.waitedForQuota() && t.startOf(p, f.Image) >= 0)
 	}
 	a.ledger.Throttled(f.At, f.RetryAfter)
 }

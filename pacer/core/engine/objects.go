@@ -214,11 +214,10 @@ type pod struct {
 	created   stamp.Time
 	holdUntil stamp.Time // when its hold ends; once it is released: when that was
 
-	notedStarts  []core.Image    // those of started that startUnseen has looked at
-	pulls        []*pull         // the pulls that it waits for
-	starts       []reservedStart // the requests that it will send beside them
-	promisedNode *node           // the node that keeps a place for it
-	prepared     *node           // the node that has pulled first for it
+	notedStarts  []core.Image // those of started that startUnseen has looked at
+	pulls        []*pull      // the pulls that it waits for
+	promisedNode *node        // the node that keeps a place for it
+	prepared     *node        // the node that has pulled first for it
 
 	failingRevision    *revision  // the revision that counts it as failing
 	evictedAt          stamp.Time // when its eviction was last requested; 0: never

@@ -282,7 +282,7 @@ func (o *observer) startUnseen(now time.Time, key pullKey, u *use, p *pod) {
 	} else {
 		p.notedStarts = append(p.notedStarts, u.image)
 	}
-	reserved := p.endStart(now, u.image, quota.Pulled)
+	reserved := o.pulls.endStart(now, p, u.image, quota.Pulled)
 	if o.cluster.replacing || key.account == nil {
 		return
 	}

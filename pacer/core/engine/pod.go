@@ -7,7 +7,6 @@ import (
 
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine/internal/stamp"
-	"github.com/pullpace/pace/pacer/core/quota"
 )
 
 // observe takes in what is seen of a pod. A release mark stays, once seen.
@@ -76,22 +75,6 @@ func (p *pod) waitedForQuota() bool {
 func (p *pod) nodeExists() bool {
 	n := p.node.Get()
 	return n != nil && !n.Coming
-}
-
-// startFrom returns the index of the start that is reserved for an image of a pod, or -1.
-func (p *pod) startFrom(image core.Image) int {
-	return slices.IndexFunc(p.starts, func(s reservedStart) bool { return s.image == image })
-}
-
-// endStart closes the start of a pod from an image. It returns false if none was reserved.
-func (p *pod) endStart(now time.Time, image core.Image, outcome quota.Outcome) bool {
-	i := p.startFrom(image)
-	if i < 0 {
-		return false
-	}
-	p.starts[i].account.ledger.Close(now, p.starts[i].claimID, outcome)
-	p.starts = slices.Delete(p.starts, i, i+1)
-	return true
 }
 
 // failureOf returns the last failed attempt at an image, or nil.

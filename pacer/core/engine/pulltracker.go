@@ -18,6 +18,8 @@ type pullTracker struct {
 	cluster  *cluster
 	breakers *breakers
 	lastID   uint64
+	// starts are those that bound pods are about to send. Few pods have any, so they are no field of a pod.
+	starts map[*pod][]reservedStart
 	// keptImages is of how many images an answer was kept when the unused ones were last forgotten.
 	keptImages int
 }
@@ -104,7 +106,7 @@ func (t *pullTracker) book(now time.Time, running *pull, succeeded bool) {
 // request is a pull, and is booked as one.
 func (t *pullTracker) expectStart(now time.Time, key pullKey, u *use, p *pod) {
 	a := key.account
-	if a == nil || key.node.AlwaysCosts || p.startFrom(u.image) >= 0 || p.failureOf(u.image) != nil {
+	if a == nil || key.node.AlwaysCosts || t.startOf(p, u.image) >= 0 || p.failureOf(u.image) != nil {
 		return
 	}
 	running := key.find()
@@ -117,11 +119,31 @@ func (t *pullTracker) expectStart(now time.Time, key pullKey, u *use, p *pod) {
 		return
 	}
 	start := reservedStart{image: u.image, account: a, claimID: t.newClaimID(key)}
-	p.starts = append(p.starts, start)
+	t.starts[p] = append(t.starts[p], start)
 	a.ledger.Set(now, start.claimID, quota.Claim{Units: charge.price, Ungated: !p.wasReleased(), By: g.Workload, Again: u.always, Start: true})
 	if charge.measured && !t.cluster.replacing {
 		a.startRate.Take(now)
 	}
+}
+
+// startOf returns the index of the start that is reserved for an image of a pod, or -1.
+func (t *pullTracker) startOf(p *pod, image core.Image) int {
+	return slices.IndexFunc(t.starts[p], func(s reservedStart) bool { return s.image == image })
+}
+
+// endStart closes the start of a pod from an image. It returns false if none was reserved.
+func (t *pullTracker) endStart(now time.Time, p *pod, image core.Image, outcome quota.Outcome) bool {
+	i := t.startOf(p, image)
+	if i < 0 {
+		return false
+	}
+	start := t.starts[p][i]
+	start.account.ledger.Close(now, start.claimID, outcome)
+	t.starts[p] = slices.Delete(t.starts[p], i, i+1)
+	if len(t.starts[p]) == 0 {
+		delete(t.starts, p)
+	}
+	return true
 }
 
 // bookJoiners reserves the units of the pods that joined a pull on CRI-O. The kubelet calls the runtime for each pod, and
@@ -225,9 +247,10 @@ func (t *pullTracker) leave(now time.Time, p *pod, end func(*node) quota.Outcome
 		}
 	}
 	p.pulls = nil
-	for len(p.starts) > 0 {
-		p.endStart(now, p.starts[0].image, quota.Gone)
+	for _, start := range t.starts[p] {
+		start.account.ledger.Close(now, start.claimID, quota.Gone)
 	}
+	delete(t.starts, p)
 }
 
 // bookUnseen keeps the units of a pod that is gone before it was seen on a node. Of changes that come together, informers show only

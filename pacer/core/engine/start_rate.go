@@ -48,10 +48,9 @@ func (a *account) learnFromStart(now time.Time, g *group, reserved bool) {
 	a.startRate.Served(now, g.tenant(), a.awaited)
 }
 
-// learnFromThrottledStart takes in that the registry has answered a start with 429.
-func (a *account) learnFromThrottledStart(p *pod, f *PullFailed) {
+// learnFromThrottledStart takes in that the registry has answered a start with 429. paced says that the measured rate had allowed it.
+func (a *account) learnFromThrottledStart(p *pod, f *PullFailed, paced bool) {
 	if a.measuresStarts() {
-		paced := p.waitedForQuota() && p.startFrom(f.Image) >= 0
 		a.startRate.Throttled(learner.ThrottledStart{
 			Node: p.node.Name(), Tenant: p.group.Get().tenant(), ReleasedAt: p.boundSince().Time(), FailedAt: f.At, Paced: paced,
 		})

@@ -69,6 +69,7 @@ func (e *Engine) Replace(now time.Time, w World) {
 	c.reset()
 	e.breakers.reset()
 	e.observer.reset()
+	clear(e.pulls.starts)
 	for _, a := range c.accountList {
 		a.ledger.Reset()
 	}
