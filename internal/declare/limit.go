@@ -61,8 +61,8 @@ func (l Limit) declarable() Limit {
 		l = l.inPulls()
 	}
 	if l.Unit == registries.Pulls && l.Burst == 0 && l.Window <= time.Second {
-		// Each window also loses the time until the next scheduling cycle, which is much of a second. A rate loses none, but a full
-		// burst on top of the refill would be throttled.
+		// Pace cannot tell when a pull asks the registry, so it counts the pull for longer than a window. With a window of a
+		// second, that wastes half the quota. A rate wastes none, but a full burst on top of the refill would be throttled.
 		l.Burst = max(l.Count/2, 1)
 	}
 	return l

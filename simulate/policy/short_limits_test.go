@@ -156,17 +156,17 @@ func TestStartsAreFreeUnlessRequestsAreLimited(t *testing.T) {
 	}
 }
 
-// A pull of 60 MB takes a minute. If it kept its unit for that long, 300 pulls would take half an hour in place of 29 s. The release of
+// A pull of 60 MB takes a minute. If it kept its requests for that long, 300 pulls would take half an hour in place of 29 s. The release of
 // a pod and the next scheduling cycle add up to a second to each window.
-func TestABriefWindowDoesNotWaitForTheEndOfPulls(t *testing.T) {
+func TestABriefWindowOfRequestsDoesNotWaitForTheEndOfPulls(t *testing.T) {
 	t.Parallel()
 	spec := world{
 		pods:    300,
-		limiter: "{type: RollingLog, limit: 10, window: 1s, headers: false}",
-		pace:    ", budgets: {hub: {limit: {source: Fixed, pulls: 10, window: 1s}}}",
+		limiter: "{type: RollingLog, limit: 60, window: 1s, counts: Request, headers: false}",
+		pace:    ", budgets: {hub: {limit: {source: Fixed, counts: Requests, pulls: 60, window: 1s}}}",
 		size:    "60MB",
 	}.decode(t)
-	within(t, play(t, spec, "pace"), 300, 2*bound(spec, 300, 0))
+	within(t, play(t, spec, "pace"), 300, 2*bound(spec, 300*6, 0)) // Pace takes a pull for 6 requests
 }
 
 // Pods wait for their node's pull rather than send requests of their own, but the first pod there may take minutes to get that far. All

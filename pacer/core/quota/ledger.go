@@ -85,9 +85,10 @@ func (l *Ledger) CountsRequests() bool { return l.fixed != nil && l.fixed.Reques
 
 func (l *Ledger) hasRate() bool { return l.fixed != nil && l.fixed.Rate > 0 }
 
-// spendsAtStart reports whether a pull is spent when it begins, and not when it ends.
+// spendsAtStart reports whether a pull is spent when it begins, and not when it ends. In a window, that risks a 429 if a kubelet is
+// late. A window of pulls promises that none is throttled, so a brief one is better declared as a rate.
 func (l *Ledger) spendsAtStart() bool {
-	return l.hasRate() || (l.fixed != nil && l.fixed.Window <= briefWindow)
+	return l.hasRate() || (l.CountsRequests() && l.fixed.Window <= briefWindow)
 }
 
 // Limit returns the account's limit, zero when unknown.

@@ -82,3 +82,13 @@ func TestAStuckPodKeepsItsRequestsForOneWindow(t *testing.T) {
 	l.Close(clock(600), "start", Pulled)
 	check(601, 98)
 }
+
+// On a busy node, a pull may ask the registry many seconds after its pod was bound.
+func TestABriefWindowOfPullsWaitsForTheirEnd(t *testing.T) {
+	t.Parallel()
+	l := New(epoch, Settings{Fixed: &Fixed{Pulls: 8, Window: 10 * time.Second}}, false)
+	l.Set(clock(0), "pull", Claim{Units: 1, Manifests: 1})
+	if got := l.Available(clock(12), core.ClassRollout, endless); got != 7 {
+		t.Errorf("%d are available while a pull may still begin, want 7", got)
+	}
+}

@@ -33,7 +33,7 @@ func (l *Ledger) Set(now time.Time, id string, c Claim) {
 	})
 }
 
-// spendAtStart spends the units of a pull when it begins, under a rate or a brief window. The registry charges the pull then
+// spendAtStart spends the units of a pull when it begins, under a rate or a brief window of requests. The registry charges the pull then
 // and refills from then on, however long the image takes. If it were spent at the end, a pull of a minute would block
 // its unit for a minute.
 func (l *Ledger) spendAtStart(now time.Time, c *claim) {
