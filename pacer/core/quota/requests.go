@@ -16,7 +16,7 @@ func (l *Ledger) PerStart() core.Units {
 	switch {
 	case l.CountsRequests():
 		return RequestsPerStart
-	case l.fixed == nil && l.HeadsCharged():
+	case l.HeadsCharged():
 		return 1
 	}
 	return 0

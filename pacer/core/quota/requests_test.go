@@ -92,3 +92,13 @@ func TestABriefWindowOfPullsWaitsForTheirEnd(t *testing.T) {
 		t.Errorf("%d are available while a pull may still begin, want 7", got)
 	}
 }
+
+func TestChargedHeadsStillCountOnceTheLimitIsDeclared(t *testing.T) {
+	t.Parallel()
+	l := New(epoch, Settings{}, false)
+	l.Restore(epoch, State{HeadsCharged: epoch})
+	l.Configure(Settings{Fixed: &Fixed{Pulls: 24, Window: 2 * time.Minute}}, false)
+	if got := l.PerStart(); got != 1 {
+		t.Errorf("a start costs %d, want 1", got)
+	}
+}
