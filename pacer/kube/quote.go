@@ -456,7 +456,7 @@ func (q *quoting) addAccount(b *budget, group, host string) {
 	books, settings := quota.New(in.Now, quota.Settings{}, false), a.Settings
 	ask.Books[a.ID] = books
 	state := engine.AccountState{Account: a.ID}
-	if a.Settings.Fixed != nil { // a declared limit counts pulls, however many manifests they ask for
+	if a.Settings.Fixed != nil { // a declared limit on pulls counts each once, however many manifests it asks for
 		for manifests := 1; manifests <= 2; manifests++ {
 			state.Charges = append(state.Charges, quota.Charge{Host: host, Manifests: manifests, Mean: 1, Samples: 100, Batches: 100, Most: 1})
 		}

@@ -85,8 +85,8 @@ func (l *Ledger) CountsRequests() bool { return l.fixed != nil && l.fixed.Reques
 
 func (l *Ledger) hasRate() bool { return l.fixed != nil && l.fixed.Rate > 0 }
 
-// spendsAtStart reports whether a pull is spent when it begins, and not when it ends. In a window, that risks a 429 if a kubelet is
-// late. A window of pulls promises that none is throttled, so a brief one is better declared as a rate.
+// spendsAtStart reports whether a pull is spent when it begins, and not when it ends. A window of pulls never does that, because a
+// kubelet that asks late would be throttled. A brief window of requests accepts that risk, or most of its limit would stay unused.
 func (l *Ledger) spendsAtStart() bool {
 	return l.hasRate() || (l.CountsRequests() && l.fixed.Window <= briefWindow)
 }

@@ -4,7 +4,7 @@ import "github.com/pullpace/pace/pacer/core"
 
 // What a runtime sends to a registry, without the request for a token.
 const (
-	// RequestsPerStart are a request that is answered with 401, and the same request with a token.
+	// RequestsPerStart counts a request that is answered with 401, and the same request with a token.
 	RequestsPerStart = 2
 	// requestsForBlobs are for the config and the layers that a node lacks. Pace does not know their number, and assumes few: too low
 	// a guess causes some of the 429s that pods would get anyway, and too high a guess makes them wait for nothing.
