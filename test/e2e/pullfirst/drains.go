@@ -211,7 +211,7 @@ func drainReclaimed(ctx context.Context, s *stage.Stage, report *suite.Report) e
 	if err := errors.Join(p.kubectl(ctx, "cordon", p.old), p.drain(ctx, first, ownPods, "--dry-run=server").Tells(0)); err != nil {
 		return err
 	}
-	if pods, err := s.Pods(ctx, ""); err != nil || stage.Count(pods, touched) > 0 {
+	if pods, err := s.Pods(ctx, ""); err != nil || stage.Count(pods, stage.Touched) > 0 {
 		return errors.Join(err, errors.New("a dry run has marked pods"))
 	}
 	if err := p.drain(ctx, first, ownPods, "--timeout=1s").Tells(1, evictionDenied, "quota"); err != nil {

@@ -110,7 +110,7 @@ const cleanedWithin = 30 * time.Second
 func (r *release) awaitClean(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, cleanedWithin)
 	defer cancel()
-	_, err := r.AwaitPods(ctx, "", "all marks and pre-pull pods to be gone", func(pods []corev1.Pod) bool { return stage.Count(pods, touched) == 0 })
+	_, err := r.AwaitPods(ctx, "", "all marks and pre-pull pods to be gone", func(pods []corev1.Pod) bool { return stage.Count(pods, stage.Touched) == 0 })
 	return err
 }
 

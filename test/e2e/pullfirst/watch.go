@@ -62,7 +62,7 @@ func (r *recorder) see(change watch.Event) {
 		return
 	}
 	deleted := change.Type == watch.Deleted || p.DeletionTimestamp != nil
-	seen := sighting{at: time.Now(), uid: p.UID, old: r.old[p.UID], ready: stage.Ready(p) && !deleted, deleted: deleted, touched: touched(p)}
+	seen := sighting{at: time.Now(), uid: p.UID, old: r.old[p.UID], ready: stage.Ready(p) && !deleted, deleted: deleted, touched: stage.Touched(p)}
 	if !isPrePull(p) {
 		seen.service = p.Labels["app"]
 	}
@@ -77,10 +77,3 @@ func (r *recorder) history() (history, error) {
 }
 
 func isPrePull(p *corev1.Pod) bool { return p.Labels[v1alpha1.LabelPullsFirst] != "" }
-
-// touched reports whether a pod has anything that must go when a hold ends.
-func touched(p *corev1.Pod) bool {
-	hasDeadline := p.Annotations[v1alpha1.AnnotationHoldUntil] != "" && !stage.Released(p) // a pod that was gated keeps it as a record
-	return isPrePull(p) || stage.Held(p) || p.Labels[v1alpha1.LabelHeld] != "" ||
-		p.Annotations[v1alpha1.AnnotationDeletion] != "" || hasDeadline
-}

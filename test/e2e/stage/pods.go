@@ -152,6 +152,13 @@ func HeldFor(reason core.Reason) func(*corev1.Pod) bool {
 // Released reports whether Pace let the pod start.
 func Released(p *corev1.Pod) bool { return p.Annotations[v1alpha1.AnnotationRelease] != "" }
 
+// Touched reports whether a pod has anything that must go when a hold ends, or pulls for a held deletion.
+func Touched(p *corev1.Pod) bool {
+	hasDeadline := p.Annotations[v1alpha1.AnnotationHoldUntil] != "" && !Released(p) // a pod that was gated keeps it as a record
+	return p.Labels[v1alpha1.LabelPullsFirst] != "" || Held(p) || p.Labels[v1alpha1.LabelHeld] != "" ||
+		p.Annotations[v1alpha1.AnnotationDeletion] != "" || hasDeadline
+}
+
 // A Release says when and why Pace let a pod start.
 type Release struct {
 	App, Pod string
