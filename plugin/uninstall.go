@@ -299,11 +299,11 @@ func (o *uninstallOptions) leaveToController(ctx context.Context, deadline time.
 }
 
 // countHeld counts the pods and Jobs that the controller will release. It leaves out pods that somebody else holds too,
-// that cannot be pulled, and that only bring images to nodes.
+// that cannot be pulled, that wait for a kept pod, and that only bring images to nodes.
 func (o *uninstallOptions) countHeld(ctx context.Context) (int, error) {
 	pods, err := cluster.HeldPods(ctx, o.c, "")
 	jobs, noJobs := cluster.HeldJobs(ctx, o.c, "")
-	stuck := []string{string(core.ForeignGate), string(core.ReleaseRefused), string(core.ImageFailing)}
+	stuck := []string{string(core.ForeignGate), string(core.ReleaseRefused), string(core.ImageFailing), string(core.WaitingForOldPod)}
 	pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool {
 		return gate.ForeignGate(&p) || kube.OnlyPulls(&p) || slices.Contains(stuck, cluster.HoldOf(&p).Reason)
 	})

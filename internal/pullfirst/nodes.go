@@ -10,6 +10,8 @@ import (
 type Target struct {
 	// Own says that the old pod runs there.
 	Own bool
+	// Blocked says that the replacement could start there only after the old pod has exited, although it is created before.
+	Blocked bool
 	// Preference is how much the replacement prefers it, for example by node affinity.
 	Preference int
 	// Has says that it has the images, or pulls them for another pod of the workload.
@@ -41,7 +43,7 @@ type Move struct {
 
 // Stays reports whether a target is chosen whatever the others are, so that a caller need not list those. On the old pod's node,
 // the volumes and the spread of the workload stay as they are.
-func (m Move) Stays(t Target) bool { return t.Own && !m.Relocates }
+func (m Move) Stays(t Target) bool { return t.Own && !t.Blocked && !m.Relocates }
 
 // Choose returns the index of the best target, or -1 if there is none. If the pod moves while pulls are at risk, a node that has the
 // images comes first, unless it would then run the whole workload. Otherwise the pods are spread as the scheduler would spread them.
@@ -60,6 +62,7 @@ func (m Move) Choose(targets []Target) int {
 		b := targets[best]
 		order := cmp.Or(
 			trueFirst(m.Stays(t), m.Stays(b)),
+			trueFirst(!t.Blocked, !b.Blocked),
 			trueFirst(!gathers(t), !gathers(b)),
 			trueFirst(savesPulls && t.Has, savesPulls && b.Has),
 			cmp.Compare(b.Preference, t.Preference),

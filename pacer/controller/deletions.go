@@ -9,7 +9,9 @@ import (
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -37,7 +39,7 @@ const (
 // writeAgainAfter is how long a pod rests after a write, unless the cache shows a change sooner.
 const writeAgainAfter = 10 * time.Second
 
-// deletions writes the marks of held deletions, and removes the pods that have pulled for them. Only the turn uses it.
+// deletions writes the marks of held deletions, removes the pods that have pulled for them, and wakes ReplicaSets. Only the turn uses it.
 type deletions struct {
 	writer      *writer
 	announcer   *announcer
@@ -83,6 +85,26 @@ func (d *deletions) settle(ctx context.Context, now time.Time, held kube.Deletio
 			d.suspensions.refused(ctx, now, w.object, w.err) // the webhook then lets deletions pass there
 		}
 	}
+	workqueue.ParallelizeUntil(ctx, patchesInFlight, min(len(held.BackingOff), engine.MostWrites), func(i int) {
+		if err := d.wake(ctx, now, held.BackingOff[i]); client.IgnoreNotFound(err) != nil {
+			log.FromContext(ctx).Error(err, "ReplicaSet not woken", "replicaSet", client.ObjectKeyFromObject(held.BackingOff[i]).String())
+		}
+	})
+}
+
+// wake changes a ReplicaSet, so that its controller tries again at once. The annotation is removed right away, because a rollback
+// would copy it to the Deployment.
+func (d *deletions) wake(ctx context.Context, now time.Time, set *appsv1.ReplicaSet) error {
+	marked := set.DeepCopy()
+	mark := v1alpha1.ReleaseMark{Time: now.UTC(), Reason: string(core.Repair)}
+	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, v1alpha1.AnnotationRelease, mark.String())
+	owner := client.FieldOwner(v1alpha1.FieldManager)
+	if err := d.writer.client.Patch(ctx, marked, client.MergeFrom(set), owner); err != nil {
+		return err
+	}
+	plain := marked.DeepCopy()
+	delete(plain.Annotations, v1alpha1.AnnotationRelease)
+	return d.writer.client.Patch(ctx, plain, client.MergeFrom(marked), owner)
 }
 
 // writeMark changes the mark of a pod, unless somebody else has changed it meanwhile.

@@ -422,7 +422,7 @@ func TestAfterARollbackAPodIsKeptUntilItsReplicaSetWantsIt(t *testing.T) {
 	}
 }
 
-func TestWithoutSurgeANewPodStartsOnlyAfterTheOldOneHasGone(t *testing.T) {
+func TestWithoutSurgeANewPodStartsOnlyAfterTheOldOneIsDeleted(t *testing.T) {
 	t.Parallel()
 	web, old := shop.Replacing(shop.Surge(0))
 	old.Spec.Replicas = new(int32(1))

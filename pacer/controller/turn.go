@@ -330,6 +330,7 @@ func (t *Turn) recordOrders(now time.Time) {
 func (t *Turn) report(ctx context.Context, now time.Time, d engine.Decision) error {
 	tracker := t.objects.tracker
 	t.explainer.Explain(ctx, tracker, d)
+	t.explainer.ExplainReplacements(t.deletions.last.Waiting)
 	t.explainer.GrantNodes(tracker)
 	t.risks.update(now, t.objects, t.engines.acting.Engine)
 	summary := t.summary(d)

@@ -59,6 +59,9 @@ func asRolledOut(d *appsv1.Deployment, revisions []*setRevision) *appsv1.Deploym
 	return &out
 }
 
+// overlapsPods reports whether the workload creates a replacement while the old pod still exits.
+func (w *trackedWorkload) overlapsPods() bool { return w.deployment != nil && !recreates(w.deployment) }
+
 // surplusPods counts the pods that the ReplicaSets of earlier templates have and no longer want.
 func (w *trackedWorkload) surplusPods() (pods int) {
 	if w.deployment == nil {

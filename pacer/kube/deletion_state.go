@@ -3,6 +3,7 @@ package kube
 import (
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/pullpace/pace/internal/packed"
@@ -59,9 +60,13 @@ type markedPod struct {
 	mark        v1alpha1.DeletionMark // zero: it is junk
 	until       time.Time
 	kept        bool // it has the label, without which a hold cannot be found and ended by others
-	terminating bool
+	terminating bool // it is deleted or has finished
+	finished    bool
 	override    string // a person's order to release it, as written
 }
+
+// lingers reports whether the pod has finished without being deleted, and so would keep its marks.
+func (p *markedPod) lingers() bool { return p.finished && p.ref.Unpack().DeletionTimestamp == nil }
 
 // heldRollout is the rollout to one revision, since its first deletion was held. The held evictions of a workload are
 // one too, with the revision [v1alpha1.DrainRevision].
@@ -149,7 +154,7 @@ type preparedNode struct {
 	node        core.NodeID
 	predecessor core.PodID
 	name        string    // of the predecessor, and in a StatefulSet of the replacement too
-	freeSince   time.Time // when the predecessor was first missed
+	freeSince   time.Time // since when the predecessor is out of the way
 	revision    string    // of the predecessor
 	requests    engine.Spare
 }
@@ -194,6 +199,7 @@ func markedPodOf(ref packed.Ref, p *corev1.Pod) *markedPod {
 		until:       gate.HoldUntil(p),
 		kept:        gate.Kept(p),
 		terminating: p.DeletionTimestamp != nil || Finished(p),
+		finished:    Finished(p),
 		override:    p.Annotations[v1alpha1.AnnotationOverride],
 	}
 }
@@ -235,6 +241,10 @@ type Deletions struct {
 	Marks []MarkChange
 	// Spent are pre-pull pods that are not needed any more.
 	Spent []*corev1.Pod
+	// Waiting are the gated pods that wait for the pods which they replace.
+	Waiting []WaitingReplacement
+	// BackingOff are the ReplicaSets that must try again now to create their pods.
+	BackingOff []*appsv1.ReplicaSet
 	// Previews and Probes are the questions for the API server and the registries. They are repeated until they are answered.
 	Previews []PreviewRequest
 	Probes   []ProbeRequest
@@ -246,6 +256,12 @@ type Deletions struct {
 	Rollouts []Owner
 	// RecheckAt is when something is due without an event. Zero: nothing is.
 	RecheckAt time.Time
+}
+
+// WaitingReplacement is a gated pod that waits for an old one.
+type WaitingReplacement struct {
+	Pod  *corev1.Pod
+	Wait pullfirst.Wait
 }
 
 // MarkChange is the next mark of a pod.

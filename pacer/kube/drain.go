@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
 )
 
@@ -101,11 +102,11 @@ func MovedSpec(p *corev1.Pod) *corev1.PodSpec {
 
 // StaysInZone reports whether the replacement of a pod may be unable to run in another zone, or would change the spread over zones.
 func StaysInZone(p *corev1.Pod) bool {
+	return isTiedToZone(p) || slices.ContainsFunc(separatedPodsOf(p).rules, func(rule engine.Separation) bool { return rule.Zones })
+}
+
+// isTiedToZone reports whether a volume claim or pod affinity may keep a pod from other zones.
+func isTiedToZone(p *corev1.Pod) bool {
 	followsPods := p.Spec.Affinity != nil && p.Spec.Affinity.PodAffinity != nil && len(p.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0
-	for _, rule := range separatedPodsOf(p).rules {
-		if rule.Zones {
-			return true
-		}
-	}
 	return followsPods || slices.ContainsFunc(p.Spec.Volumes, limitsNodes)
 }

@@ -212,12 +212,16 @@ func (f *Fleet) fittingNodes(spec *corev1.PodSpec) []*fleetNode {
 
 // eachFitting iterates over the nodes that such pods may use, in any order.
 func (f *Fleet) eachFitting(spec *corev1.PodSpec) iter.Seq[*fleetNode] {
+	return f.eachWith(spec, engine.NodeOpen)
+}
+
+func (f *Fleet) eachWith(spec *corev1.PodSpec, access engine.NodeAccess) iter.Seq[*fleetNode] {
 	c, target := podConstraints(spec)
-	fits := c.matcher()
+	accessTo := c.access()
 	return func(yield func(*fleetNode) bool) {
 		for name, n := range f.nodes {
 			isTarget := target == "" || string(target) == name
-			if n.object != nil && isTarget && fits(n.object) && !yield(n) {
+			if n.object != nil && isTarget && accessTo(n.object) == access && !yield(n) {
 				return
 			}
 		}
@@ -371,8 +375,18 @@ func (f *Fleet) WarmRoom(p *corev1.Pod) (pods int) {
 	if slices.ContainsFunc(images, func(image Pull) bool { return image.Always }) {
 		return 0
 	}
+	mayPull := func(n *fleetNode) bool {
+		return slices.ContainsFunc(images, func(image Pull) bool { return n.pullOf(image, secret) != pullNever })
+	}
+	if len(p.Spec.TopologySpreadConstraints) > 0 && slices.ContainsFunc(separatedPodsOf(p).rules, engine.Separation.SpreadsOverClosedNodes) {
+		for n := range f.eachWith(&p.Spec, engine.NodeClosed) {
+			if mayPull(n) {
+				return 0 // only the engine can tell whether the pod must wait for this node
+			}
+		}
+	}
 	for n := range f.eachFitting(&p.Spec) {
-		if slices.ContainsFunc(images, func(image Pull) bool { return n.pullOf(image, secret) != pullNever }) {
+		if mayPull(n) {
 			return 0
 		}
 		pods += spareOf(n.object, capacity(n.object.Status.Allocatable).Plus(n.podsTake, -1)).Takes(size)

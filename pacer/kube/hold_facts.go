@@ -250,7 +250,13 @@ func (t *Tracker) Choose(r engine.Release) []*corev1.Pod {
 
 // waitsForOthers reports whether a held pod could not start if we released it, or must not.
 func (t *Tracker) waitsForOthers(p *corev1.Pod) bool {
-	return gate.ForeignGate(p) || t.pods.byID[PodID(p)].awaitsPredecessor
+	return gate.ForeignGate(p) || t.AwaitsPredecessor(p)
+}
+
+// AwaitsPredecessor reports whether a held pod waits for the pod that it replaces. The engine's holds do not include such a pod.
+func (t *Tracker) AwaitsPredecessor(p *corev1.Pod) bool {
+	known := t.pods.byID[PodID(p)]
+	return known != nil && known.awaitsPredecessor
 }
 
 // Choosing returns a function that chooses the pods of each release of a decision, like Choose. It

@@ -15,6 +15,11 @@ func listMarks(now time.Time, key heldKey, rollout *heldRollout, marked map[core
 	if fails {
 		out.Failing = append(out.Failing, failure)
 	}
+	for _, p := range inOrder(marked) {
+		if p.lingers() {
+			out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack()})
+		}
+	}
 	for id, d := range inOrder(rollout.deletions) {
 		p := marked[id]
 		if p == nil || p.terminating {

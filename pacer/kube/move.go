@@ -2,9 +2,11 @@ package kube
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	resourcehelper "k8s.io/component-helpers/resource"
@@ -23,23 +25,55 @@ type move struct {
 	next     *corev1.Pod
 	pulls    []Pull
 	requests engine.Spare
+	// rollsOut says that the replacement has a new revision, and overlaps that it is created while the old pod still exits.
+	rollsOut, overlaps bool
+
+	accessTo func(*corev1.Node) engine.NodeAccess
 	// fits applies the scheduler's rules that do not depend on other pods.
 	fits func(*trackedNode) bool
 }
 
-func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod) move {
+func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod, rollsOut bool) move {
 	c, only := podConstraints(&next.Spec)
 	only = cmp.Or(core.NodeID(next.Spec.NodeName), only)
-	matches := c.matcher()
-	zoned := StaysInZone(kept.object())
+	accessTo := c.access()
+	zoned := isTiedToZone(kept.object()) || !rollsOut && StaysInZone(kept.object())
 	resources := resourcehelper.PodRequests(next, resourcehelper.PodResourcesOptions{})
 	fits := func(n *trackedNode) bool {
 		if only != "" && string(only) != n.object.Name || zoned && n.announced.Zone != from.announced.Zone {
 			return false
 		}
-		return matches(n.object) && hasDevices(n.object, resources)
+		return accessTo(n.object) == engine.NodeOpen && hasDevices(n.object, resources)
 	}
-	return move{kept: kept, from: from, next: next, pulls: Pulls(&next.Spec), requests: podTakes(next), fits: fits}
+	return move{kept: kept, from: from, next: next, pulls: Pulls(&next.Spec), requests: podTakes(next), rollsOut: rollsOut, accessTo: accessTo, fits: fits}
+}
+
+// relabelled returns the pods of a group as the selectors of the replacement see them. Its dry run has the revision label of the kept
+// pod, so with matchLabelKeys it would count the old revision instead of the new one.
+func (m move) relabelled(g *trackedGroup) *separatedPods {
+	if !m.rollsOut || g.owner != m.kept.owner() {
+		return g.separated
+	}
+	pods := *g.separated
+	pods.labels = maps.Clone(pods.labels)
+	for _, key := range []string{appsv1.DefaultDeploymentUniqueLabelKey, appsv1.ControllerRevisionHashLabelKey} {
+		if revision, has := pods.labels[key]; has && revision != m.next.Labels[key] {
+			pods.labels[key] = m.next.Labels[key]
+		} else {
+			delete(pods.labels, key)
+		}
+	}
+	return &pods
+}
+
+// mayNeedOwnNode reports whether Pace cannot tell if any other node takes the replacement.
+func (m move) mayNeedOwnNode() bool {
+	for name := range resourcehelper.PodRequests(m.next, resourcehelper.PodResourcesOptions{}) {
+		if isDevice(name) {
+			return true
+		}
+	}
+	return isTiedToZone(m.next) || len(m.next.Spec.ResourceClaims) > 0
 }
 
 // hasDevices reports whether a node has the extended resources among some requests. Pace does not count how many are in use.

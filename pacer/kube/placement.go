@@ -75,18 +75,26 @@ func (c constraints) fits(n *corev1.Node) bool { return c.matcher()(n) }
 
 // matcher returns fits as a function, for many nodes in a row.
 func (c constraints) matcher() func(*corev1.Node) bool {
+	accessTo := c.access()
+	return func(n *corev1.Node) bool { return accessTo(n) == engine.NodeOpen }
+}
+
+// access returns a function that applies the scheduler's filters NodeAffinity, NodeUnschedulable and TaintToleration.
+func (c constraints) access() func(*corev1.Node) engine.NodeAccess {
 	affinity := &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: c.Required}}
 	required := nodeaffinity.NewRequiredNodeAffinity(c.NodeSelector, affinity)
-	return func(n *corev1.Node) bool {
+	return func(n *corev1.Node) engine.NodeAccess {
 		if ok, err := required.Match(n); err != nil || !ok {
-			return false
+			return engine.NodeNotSelected
 		}
 		taints := n.Spec.Taints
 		if n.Spec.Unschedulable {
 			taints = append(slices.Clone(taints), corev1.Taint{Key: corev1.TaintNodeUnschedulable, Effect: corev1.TaintEffectNoSchedule})
 		}
-		_, refused := schedcorev1.FindMatchingUntoleratedTaint(logr.Discard(), taints, c.Tolerations, repels, true)
-		return !refused
+		if _, refused := schedcorev1.FindMatchingUntoleratedTaint(logr.Discard(), taints, c.Tolerations, repels, true); refused {
+			return engine.NodeClosed
+		}
+		return engine.NodeOpen
 	}
 }
 

@@ -36,6 +36,7 @@ type trackedPool struct {
 	groups      int    // how many groups use it
 	nodes       map[core.NodeID]bool
 	discouraged map[core.NodeID]bool // those of nodes with a PreferNoSchedule taint that the pods do not tolerate
+	closed      map[core.NodeID]bool // see [engine.Pool.Closed]
 	growth      *engine.Growth       // what an autoscaler would add; nil: nothing
 	// nodePools and nodeGroups would add it. They are the names of NodePools, and the IDs of node groups.
 	nodePools, nodeGroups []string
@@ -45,14 +46,20 @@ type trackedPool struct {
 // refitPools checks for every pool whether it has the node. nil: the node is gone.
 func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
 	for _, p := range inOrder(t.byID) {
-		fits := n != nil && p.constraints.fits(n)
+		access := engine.NodeNotSelected
+		if n != nil {
+			access = p.constraints.access()(n)
+		}
+		fits := access == engine.NodeOpen
+		closed := access == engine.NodeClosed
 		discouraged := fits && p.constraints.discourages(n)
 		// A node outside the pool can show that its node group does not serve the pool.
 		p.stale = p.stale || fits || p.nodes[id] || t.nodeGroups.status.parsed != nil
-		if fits == p.nodes[id] && discouraged == p.discouraged[id] {
+		if fits == p.nodes[id] && discouraged == p.discouraged[id] && closed == p.closed[id] {
 			continue
 		}
 		note(p.discouraged, id, true, discouraged)
+		note(p.closed, id, true, closed)
 		empty := len(p.nodes) == 0
 		note(p.nodes, id, true, fits)
 		if empty != (len(p.nodes) == 0) {
@@ -64,7 +71,8 @@ func (t *poolTracker) refitPools(id core.NodeID, n *corev1.Node) {
 
 func (t *poolTracker) announcePool(p *trackedPool) {
 	t.events.emit(engine.Event{Pool: &engine.Pool{
-		ID: p.id, Name: p.name, Nodes: slices.Sorted(maps.Keys(p.nodes)), Discouraged: slices.Sorted(maps.Keys(p.discouraged)), Growth: p.growth,
+		ID: p.id, Name: p.name, Nodes: slices.Sorted(maps.Keys(p.nodes)), Discouraged: slices.Sorted(maps.Keys(p.discouraged)),
+		Closed: slices.Sorted(maps.Keys(p.closed)), Growth: p.growth,
 	}})
 }
 
@@ -73,9 +81,12 @@ func (t *poolTracker) usePool(c constraints) core.PoolID {
 	id := core.PoolID(Digest(c))
 	p := t.byID[id]
 	if p == nil {
-		p = &trackedPool{id: id, constraints: c, nodes: map[core.NodeID]bool{}, discouraged: map[core.NodeID]bool{}}
+		p = &trackedPool{id: id, constraints: c, nodes: map[core.NodeID]bool{}, discouraged: map[core.NodeID]bool{}, closed: map[core.NodeID]bool{}}
+		accessTo := c.access()
 		for nodeID, n := range t.nodes.byID {
-			fits := c.fits(n.settled)
+			access := accessTo(n.settled)
+			fits := access == engine.NodeOpen
+			note(p.closed, nodeID, true, access == engine.NodeClosed)
 			note(p.nodes, nodeID, true, fits)
 			note(p.discouraged, nodeID, true, fits && c.discourages(n.settled))
 		}

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -63,5 +64,23 @@ func TestAlwaysDoesNotPassAsWarm(t *testing.T) {
 	}
 	if got := fleet.WarmRoom(&corev1.Pod{Spec: makeTemplate(pullsAlways).Spec}); got != 0 {
 		t.Errorf("Always: %d pods pass, want 0", got)
+	}
+}
+
+func TestAPodThatMayNeedACordonedNodeDoesNotPassAsWarm(t *testing.T) {
+	t.Parallel()
+	warm, cordoned := makeNode("a", lists("docker.io/acme/web:1")), makeNode("b")
+	warm.Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse("10")}
+	warm.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
+	cordoned.Spec.Unschedulable = true
+	fleet := FleetOf([]corev1.Node{*warm, *cordoned}, nil)
+	for action, want := range map[corev1.UnsatisfiableConstraintAction]int{corev1.DoNotSchedule: 0, corev1.ScheduleAnyway: 10} {
+		pod := &corev1.Pod{Spec: makeTemplate().Spec}
+		pod.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{
+			{MaxSkew: 1, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: action, LabelSelector: &metav1.LabelSelector{}},
+		}
+		if got := fleet.WarmRoom(pod); got != want {
+			t.Errorf("%s: %d pods pass, want %d", action, got, want)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/selection"
+	"k8s.io/utils/ptr"
 
 	"github.com/pullpace/pace/pacer/core/engine"
 )
@@ -76,24 +77,26 @@ type separatedPods struct {
 // separatedPodsOf reads the rules that the scheduler enforces over nodes and zones.
 func separatedPodsOf(p *corev1.Pod) *separatedPods {
 	out := &separatedPods{namespace: p.Namespace, labels: p.Labels}
-	add := func(term corev1.PodAffinityTerm, maxSkew int) {
-		zones := term.TopologyKey == corev1.LabelTopologyZone
-		if !zones && term.TopologyKey != corev1.LabelHostname {
+	add := func(term corev1.PodAffinityTerm, rule engine.Separation) {
+		rule.Zones = term.TopologyKey == corev1.LabelTopologyZone
+		if !rule.Zones && term.TopologyKey != corev1.LabelHostname {
 			return
 		}
-		if s := newPodSelector(p, term); s != nil && (maxSkew == 0 || s.selects(out, nil)) {
-			out.rules = append(out.rules, engine.Separation{Pods: s.name, Zones: zones, MaxSkew: maxSkew})
+		if s := newPodSelector(p, term); s != nil && (rule.MaxSkew == 0 || s.selects(out, nil)) {
+			rule.Pods = s.name
+			out.rules = append(out.rules, rule)
 			out.selectors = append(out.selectors, s)
 		}
 	}
 	for _, c := range p.Spec.TopologySpreadConstraints {
 		if c.WhenUnsatisfiable == corev1.DoNotSchedule {
-			add(corev1.PodAffinityTerm{TopologyKey: c.TopologyKey, LabelSelector: c.LabelSelector, MatchLabelKeys: c.MatchLabelKeys}, max(int(c.MaxSkew), 1))
+			rule := engine.Separation{MaxSkew: max(int(c.MaxSkew), 1), HonorsTaints: ptr.Deref(c.NodeTaintsPolicy, "") == corev1.NodeInclusionPolicyHonor}
+			add(corev1.PodAffinityTerm{TopologyKey: c.TopologyKey, LabelSelector: c.LabelSelector, MatchLabelKeys: c.MatchLabelKeys}, rule)
 		}
 	}
 	if a := p.Spec.Affinity; a != nil && a.PodAntiAffinity != nil {
 		for _, term := range a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
-			add(term, 0)
+			add(term, engine.Separation{})
 		}
 	}
 	eachContainer(p, func(c *corev1.Container, _ *corev1.ContainerStatus) {
@@ -109,14 +112,27 @@ func separatedPodsOf(p *corev1.Pod) *separatedPods {
 // rulesAgainst returns the rules by which these pods share no node or zone with others. namespaceLabels are those of the others.
 func (s *separatedPods) rulesAgainst(others *separatedPods, namespaceLabels map[string]string) (rules []engine.Separation) {
 	for _, rule := range s.rules {
-		selects := func(selector *podSelector) bool {
-			return selector.name == rule.Pods && selector.selects(others, namespaceLabels)
-		}
-		if rule.MaxSkew == 0 && (slices.Contains(others.ports, rule.Pods) || slices.ContainsFunc(s.selectors, selects)) {
+		if rule.MaxSkew == 0 && s.counts(rule, others, namespaceLabels) {
 			rules = append(rules, rule)
 		}
 	}
 	return rules
+}
+
+// spreadsOver returns the topology spread constraints of these pods that count others.
+func (s *separatedPods) spreadsOver(others *separatedPods) (rules []engine.Separation) {
+	for _, rule := range s.rules {
+		if rule.MaxSkew > 0 && s.counts(rule, others, nil) {
+			rules = append(rules, rule)
+		}
+	}
+	return rules
+}
+
+func (s *separatedPods) counts(rule engine.Separation, others *separatedPods, namespaceLabels map[string]string) bool {
+	return slices.Contains(others.ports, rule.Pods) || slices.ContainsFunc(s.selectors, func(selector *podSelector) bool {
+		return selector.name == rule.Pods && selector.selects(others, namespaceLabels)
+	})
 }
 
 // addHostPort excludes the pods with the same port. A port on one address counts as that port too, so it excludes and is

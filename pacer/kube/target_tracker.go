@@ -11,10 +11,11 @@ import (
 // targetTracker finds the nodes that could take the replacement of a deleted or evicted pod. [pullfirst.Move] chooses among them.
 type targetTracker struct {
 	nodes     *nodeState
-	pods      *podState
 	groups    *groupState
+	workloads *workloadState
 	deletions *deletionState
 	capacity  *capacityTracker
+	fit       *fitTracker
 }
 
 // targetFor returns the node for the replacement of a pod. That is the one which its hold has, for as long as it has room.
@@ -23,11 +24,12 @@ func (t *targetTracker) targetFor(kept *trackedPod, d *heldDeletion) target {
 	if kept.owner().Kind == daemonKind || t.nodes.byID[own] == nil {
 		return target{node: own}
 	}
-	m := newMove(kept, t.nodes.byID[own], d.replacement.preview.Pod)
+	m := newMove(kept, t.nodes.byID[own], d.replacement.preview.Pod, !d.hold.Terms.Drain)
+	m.overlaps = m.rollsOut && t.workloads.knownWorkload(kept.owner()).overlapsPods()
 	// The pre-pull pod may have the last place on the node, and leaves before the replacement comes.
 	freed := engine.Spare{Pods: -len(t.deletions.prePullPods[kept.id])}
 	node := d.target.node
-	if d.target.onlyProves || t.roomOn(m, node, freed) <= 0 {
+	if d.target.onlyProves || t.roomOn(m, node, freed) <= 0 || t.wasExcludedMeanwhile(m, d) {
 		node = t.choose(m, d)
 	}
 	// An autoscaler adds a node only when the old pod is gone, and that will be like the old one if the selectors match it.
@@ -35,6 +37,16 @@ func (t *targetTracker) targetFor(kept *trackedPod, d *heldDeletion) target {
 		return target{node: own, onlyProves: true}
 	}
 	return target{node: node, requests: m.requestsOn(node)}
+}
+
+// wasExcludedMeanwhile reports whether other pods keep the replacement from the node that has just pulled for it. That looks at all
+// groups, so it is asked only once, before the deletion passes.
+func (t *targetTracker) wasExcludedMeanwhile(m move, d *heldDeletion) bool {
+	if d.hold.Facts.PrePull != pullfirst.Succeeded || slices.Contains([]pullfirst.State{pullfirst.Pulled, pullfirst.AwaitsSibling, pullfirst.Released}, d.hold.State()) {
+		return false
+	}
+	_, planned := t.promises(m.kept)
+	return !t.fit.filterFor(m, planned)(d.target.node)
 }
 
 // roomOn returns how many such pods a node takes if some of its capacity is promised to others.
@@ -55,7 +67,9 @@ func (t *targetTracker) choose(m move, d *heldDeletion) core.NodeID {
 	promised, planned := t.promises(m.kept)
 	siblings, total := t.siblings(m.kept, planned)
 	separated := separatedPodsOf(m.next)
-	isExcluded := t.exclusions(m.kept, separated, planned)
+	isAllowed := t.fit.filterFor(m, planned)
+	isBlocked := t.fit.blockedBy(m.kept, m.next)
+	avoidsOldPod := m.overlaps && !m.mayNeedOwnNode()
 	images := workloadImagesOf(m.kept, t.nodes, t.groups)
 	pulling := map[core.NodeID]bool{}
 	for predecessor, node := range planned {
@@ -63,12 +77,13 @@ func (t *targetTracker) choose(m move, d *heldDeletion) core.NodeID {
 	}
 	describe := func(id core.NodeID, n *trackedNode) (described pullfirst.Target, takes bool) {
 		room := t.roomOn(m, id, promised[id])
-		if room <= 0 || isExcluded(n) {
+		if room <= 0 || !isAllowed(id) {
 			return described, false
 		}
 		described = pullfirst.Target{
 			Own: n == m.from, Has: pulling[id] || images.hasAll(id, m.pulls), Preference: m.preferenceFor(n.object), Siblings: siblings[id],
 			Newer: pullfirst.Succeeds(n.object.CreationTimestamp.Time, m.from.object.CreationTimestamp.Time), Room: room,
+			Blocked: avoidsOldPod && isBlocked(id, promised[id]),
 		}
 		return described, described.Own || described.Has || !isBarred(n.object, t.capacity.spareOn(id))
 	}
@@ -143,37 +158,6 @@ func (t *targetTracker) siblings(p *trackedPod, planned map[core.PodID]core.Node
 		}
 	}
 	return byNode, total
-}
-
-// exclusions returns a test for the nodes that anti-affinity or a host port closes to the replacement of a pod.
-func (t *targetTracker) exclusions(kept *trackedPod, next *separatedPods, planned map[core.PodID]core.NodeID) func(*trackedNode) bool {
-	nodes := map[*trackedNode]bool{}
-	zones := map[string]bool{}
-	exclude := func(id core.NodeID, wholeZone bool) {
-		if n := t.nodes.byID[id]; n != nil {
-			nodes[n] = true
-			zones[n.announced.Zone] = zones[n.announced.Zone] || wholeZone && n.announced.Zone != ""
-		}
-	}
-	namespaceLabels := func(p *separatedPods) map[string]string { return t.pods.namespace(p.namespace).labels }
-	for _, g := range t.groups.byID {
-		if g.separated == nil {
-			continue
-		}
-		for _, rule := range slices.Concat(next.rulesAgainst(g.separated, namespaceLabels(g.separated)), g.separated.rulesAgainst(next, namespaceLabels(next))) {
-			for id, other := range g.pods {
-				if _, leaves := planned[id]; !leaves && id != kept.id {
-					exclude(other.expectedNode(), rule.Zones)
-				}
-			}
-		}
-	}
-	for _, rule := range next.rulesAgainst(next, namespaceLabels(next)) {
-		for _, node := range planned {
-			exclude(node, rule.Zones)
-		}
-	}
-	return func(n *trackedNode) bool { return nodes[n] || zones[n.announced.Zone] }
 }
 
 // lists reports whether the status of a node has all of some images.

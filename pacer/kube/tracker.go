@@ -53,6 +53,7 @@ type Tracker struct {
 	siblings        *siblingTracker
 	onDelete        *onDeleteTracker
 	replacements    *replacementTracker
+	wakes           *wakeTracker
 
 	earlier earlierEvictions
 }
@@ -93,6 +94,8 @@ func NewTracker() *Tracker {
 		altered:   map[Owner]bool{},
 		copies:    map[Owner]*appsv1.ReplicaSet{},
 		timedJobs: map[Owner]bool{},
+
+		failingSets: map[Owner]*appsv1.ReplicaSet{},
 	}
 	t.steps = &stepState{byRollout: map[Owner]*intake.Steps[rollouts.Step]{}}
 	t.deletions = newDeletionState()
@@ -167,7 +170,8 @@ func NewTracker() *Tracker {
 		failures: t.failures, podTracker: t.podTracker,
 	}
 	t.previews = &previewTracker{pods: t.pods, policies: t.policies, byKey: map[ReplacementKey]*trackedReplacement{}}
-	targets := &targetTracker{nodes: t.nodes, pods: t.pods, groups: t.groups, deletions: t.deletions, capacity: t.capacity}
+	fit := &fitTracker{nodes: t.nodes, pods: t.pods, groups: t.groups, capacity: t.capacity}
+	targets := &targetTracker{nodes: t.nodes, groups: t.groups, workloads: t.workloads, deletions: t.deletions, capacity: t.capacity, fit: fit}
 	t.siblings = &siblingTracker{groups: t.groups, workloads: t.workloads, deletions: t.deletions}
 	t.onDelete = &onDeleteTracker{pods: t.pods, groups: t.groups, policies: t.policies, deletions: t.deletions, sets: map[Owner]*onDeleteSet{}}
 	holds := &holdTracker{
@@ -183,7 +187,11 @@ func NewTracker() *Tracker {
 		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds,
 		waiting: map[core.NodeID]*waitingNode{},
 	}
-	t.replacements = &replacementTracker{pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions, groupTracker: t.groupTracker}
+	t.replacements = &replacementTracker{
+		pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
+		fit: fit, groupTracker: t.groupTracker,
+	}
+	t.wakes = &wakeTracker{pods: t.pods, workloads: t.workloads, deletions: t.deletions, byOwner: map[Owner]*wakeSchedule{}}
 	t.steps.progress = t.workloads.stepProgress
 	// This is the only call from a part to one that is built after it: a step adds and removes its stand-in pods.
 	t.steps.stand = t.podTracker.updateStandIn

@@ -22,6 +22,7 @@ func (t *Tracker) Deletions(now time.Time) (Deletions, []engine.Event) {
 	t.previews.forgetUnwanted()
 	out.Spent = t.prePulls.spent()
 	t.replacements.advance(now, &out)
+	t.wakes.advance(now, &out)
 	return out, t.events.take()
 }
 

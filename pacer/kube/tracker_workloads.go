@@ -27,6 +27,7 @@ func (t *Tracker) ReplicaSet(rs *appsv1.ReplicaSet) []engine.Event {
 	r.observe(rs)
 	_, copied := rs.Annotations[v1alpha1.AnnotationSaved]
 	note(t.workloads.copies, id, rs, copied)
+	note(t.workloads.failingSets, id, rs, failsToCreate(rs))
 	if w := t.workloads.keepWorkload(r.owner); !slices.Contains(w.Revisions, &r.setRevision) {
 		w.Revisions = append(w.Revisions, &r.setRevision)
 	}
@@ -39,6 +40,7 @@ func (t *Tracker) ReplicaSet(rs *appsv1.ReplicaSet) []engine.Event {
 func (t *Tracker) ReplicaSetGone(namespace, name string) []engine.Event {
 	id := Owner{Kind: replicaSetKind, Namespace: namespace, Name: name}
 	delete(t.workloads.copies, id)
+	delete(t.workloads.failingSets, id)
 	r := t.workloads.sets[id]
 	if r == nil {
 		return nil

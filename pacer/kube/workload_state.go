@@ -3,6 +3,7 @@ package kube
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -30,6 +31,8 @@ type workloadState struct {
 	altered   map[Owner]bool               // Deployments with fields that Pace changed
 	copies    map[Owner]*appsv1.ReplicaSet // ReplicaSets with a copy of the annotation that remembers these fields
 	timedJobs map[Owner]bool               // Jobs whose deadline runs, or that Pace changed
+
+	failingSets map[Owner]*appsv1.ReplicaSet // ReplicaSets that fail to create a pod
 }
 
 // trackedWorkload is what is known of a workload.
@@ -101,6 +104,15 @@ func (r *replicaSet) observe(rs *appsv1.ReplicaSet) {
 	if rs.Spec.MinReadySeconds > 0 {
 		r.availablePods = int(rs.Status.AvailableReplicas)
 	}
+}
+
+// failsToCreate reports whether a ReplicaSet lacks pods and reports a failure. The reason of that condition does not count, because it
+// stays FailedDelete if that came first.
+func failsToCreate(rs *appsv1.ReplicaSet) bool {
+	fails := slices.ContainsFunc(rs.Status.Conditions, func(c appsv1.ReplicaSetCondition) bool {
+		return c.Type == appsv1.ReplicaSetReplicaFailure && c.Status == corev1.ConditionTrue
+	})
+	return fails && rs.Status.Replicas < ptr.Deref(rs.Spec.Replicas, 1)
 }
 
 // laneOf returns what a pod of the ReplicaSet is for. live counts the pods that we saw, including

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
@@ -71,6 +72,7 @@ type essence struct {
 	first    bool
 	from, to int64  // the expected start, in whole minutes as Unix time
 	failures string // the kinds of failing pulls
+	oldPod   pullfirst.OldPod
 }
 
 func essenceOf(h engine.Hold, failures string) essence {
@@ -190,7 +192,7 @@ func (e *Explainer) explainGroup(t *kube.Tracker, holds []engine.Hold, causes []
 			explain(kube.NodePodID(n), n, 0, false)
 		}
 	}
-	pods := t.HeldPods(id)
+	pods := slices.DeleteFunc(t.HeldPods(id), t.AwaitsPredecessor)
 	if len(pods) == 0 || kube.IsStandIn(pods[0]) { // a held deletion is explained on the pod that is kept
 		return
 	}

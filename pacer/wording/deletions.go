@@ -53,6 +53,20 @@ func FailingDeletion(node, image, cause string) string {
 	return "Failing: This pod keeps running, because " + cannotPull(node, image, cause)
 }
 
+// WaitingReplacement is the message in the condition of a gated pod that waits for an old one.
+func WaitingReplacement(wait pullfirst.Wait) string {
+	until := wait.Until.UTC().Format(time.RFC3339)
+	switch {
+	case wait.For == pullfirst.OldPodExits:
+		return "the pod that it replaces is shutting down, and blocks the node that has its images; it waits until " + until + " at the latest"
+	case wait.For == pullfirst.OldPodRuns:
+		return "the pod that it replaces is about to be deleted; it waits for that until " + until + " at the latest"
+	case wait.Until.IsZero():
+		return "its images cannot be pulled, so the pod that it replaces keeps running until the pull succeeds or you roll back"
+	}
+	return "the pod that it replaces keeps running until the new images can be pulled, or until " + until + " unless a pre-pull fails"
+}
+
 // FailingReplacement is the note of the Event on a workload whose new pods cannot pull.
 func FailingReplacement(workload, namespace, node, image, cause string) string {
 	return Event("The old pods keep running, because " + cannotPull(node, image, cause) + " " + untilItPulls + " " + overrideAdvice(workload, namespace))

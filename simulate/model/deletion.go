@@ -224,6 +224,16 @@ func (w *World) SomeNodeLacks(id WorkloadID) bool {
 	})
 }
 
+// Blocks reports whether a pod must exit before its replacement fits on a node that will get some other pods first.
+func (w *World) Blocks(id PodID, on NodeID, promised int) bool {
+	own, n := w.nodes[w.pods[id].node], w.nodes[on]
+	rules := w.sets[w.pods[id].set].workload.rules
+	if rules != nil && (rules.oncePerNode && n == own || rules.oncePerZone && n.group.zone == own.group.zone) {
+		return true
+	}
+	return n == own && int(n.room) <= promised
+}
+
 // writeFor queues a write that applies only if a pod still has the mark that it has now.
 func (w *World) writeFor(id PodID, do func(*keptPod)) time.Duration {
 	mark := w.kept[id]

@@ -206,14 +206,24 @@ func (d *deletions) unkept(id model.PodID) {
 	if h.hold.Terms.Drain && h.hold.PreparedNode() { // the replacement does not wait until the pod has exited
 		h.rollout.prepared = append(h.rollout.prepared, h.node)
 	}
-	surges := h.rollout.waitsForOldPods() && h.rollout.workload.spec.Strategy.MaxSurge.Number > 0
-	if h.rollout.workload.spec.Kind == scenario.DaemonSet || surges { // nothing waits until its pod has exited
+	if h.rollout.workload.spec.Kind == scenario.DaemonSet || h.rollout.waitsForOldPods() && !d.blocksReplacement(h) {
 		d.exited(id)
 	}
 	d.signal()
 }
 
-// exited takes in that a pod has left its node.
+// blocksReplacement reports whether the node that was prepared for a replacement takes it only after the old pod has exited.
+func (d *deletions) blocksReplacement(h *heldDeletion) bool {
+	promised := 0
+	for _, node := range h.rollout.prepared {
+		if node == h.node {
+			promised++
+		}
+	}
+	return h.hold.PreparedNode() && d.world.Blocks(h.pod, h.node, promised)
+}
+
+// exited takes in that a pod has left its node, or that nothing waits for that.
 func (d *deletions) exited(id model.PodID) {
 	h := d.byPod[id]
 	if h == nil {

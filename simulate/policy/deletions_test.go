@@ -142,6 +142,18 @@ func TestADeploymentThatSurgesKeepsItsOnlyPodThroughAnOutage(t *testing.T) {
 	}
 }
 
+// A pod starts in 5 s, and the old one takes 40 s to exit.
+func TestARollingUpdateOverlapsShutdownAndStart(t *testing.T) {
+	t.Parallel()
+	const workload = "replicas: 1, terminationGracePeriod: 40s, strategy: {maxSurge: 0, maxUnavailable: 1}"
+	for _, rules := range []string{"", ", podAntiAffinity: [{topologyKey: kubernetes.io/hostname}]"} {
+		u := upgrade{workload: workload + rules, policy: "placement: {spareCopies: false}"}
+		if out, seen := u.play(t); seen.kept != 1 || out.Pulls != 1 || out.Workloads[0].DownSeconds > 6 {
+			t.Errorf("%s: %d pods are kept, with %d pulls and %v s of downtime; want 1, 1 and the time of a start", u.workload, seen.kept, out.Pulls, out.Workloads[0].DownSeconds)
+		}
+	}
+}
+
 func TestWithoutTroubleWhenAtRiskHoldsNothing(t *testing.T) {
 	t.Parallel()
 	for workload := range kindsThatDeleteFirst() {

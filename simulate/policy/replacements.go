@@ -10,8 +10,8 @@ import (
 // replacements is the new pods of a StatefulSet or Deployment whose deletions were held. They get the gate, so that the engine can
 // send them to the nodes that have pulled first.
 type replacements struct {
-	predecessors int            // pods that were kept, and have not exited
-	prepared     []model.NodeID // nodes that have pulled for a pod that has exited, the oldest first
+	predecessors int            // pods that are kept, or that block their replacements while they exit
+	prepared     []model.NodeID // nodes that have pulled for a pod that is out of the way, the oldest first
 	unplaced     []model.PodID  // gated pods that have no such node yet, the oldest first
 }
 

@@ -13,7 +13,9 @@ import (
 func (d *deletions) choose(r *heldRollout, id model.PodID, risk pullfirst.Risk) model.NodeID {
 	move := pullfirst.Move{Risk: risk, Siblings: d.world.Workload(r.workload.id).Replicas - 1}
 	own := d.world.Pod(id).Node
-	if r.workload.spec.Kind == scenario.DaemonSet || !r.drain && !d.world.Node(own).Cordoned && move.Stays(pullfirst.Target{Own: true}) {
+	isBlocked := func(node model.NodeID) bool { return r.waitsForOldPods() && d.world.Blocks(id, node, 0) }
+	mayStay := !r.drain && !d.world.Node(own).Cordoned
+	if r.workload.spec.Kind == scenario.DaemonSet || mayStay && move.Stays(pullfirst.Target{Own: true, Blocked: isBlocked(own)}) {
 		return own
 	}
 	promised, planned := d.promises(r)
@@ -23,7 +25,7 @@ func (d *deletions) choose(r *heldRollout, id model.PodID, risk pullfirst.Risk) 
 	var targets []pullfirst.Target
 	for _, t := range all {
 		node := d.world.Node(t.Node)
-		if node.Room <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 {
+		if node.Room <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 || mayStay && isBlocked(t.Node) {
 			continue
 		}
 		lacks := slices.ContainsFunc(r.images, func(image model.ImageID) bool { return !d.world.Holds(t.Node, image) })

@@ -195,7 +195,7 @@ func fillCaches(c *cluster) {
 		c.resolveUses(g.Back)
 		c.nodesWithRoom(g.Pool, g.Size)
 		g.occupiedNodes()
-		c.findNeighbours(g)
+		c.topologyOf(g).neighboursOf(g)
 	}
 }
 

@@ -29,6 +29,7 @@ func (p prices) appendCharges(out []charge, g *group, pending *pendingPods) []ch
 	if !g.Pinned {
 		out = p.appendImageCharges(out, p.cluster.uses(g), p.cluster.poolNodes(g.Pool), pods)
 		p.addStarts(out, g)
+		p.addClosedNodes(out, g, pods)
 		return p.appendGrowth(out, g, pending)
 	}
 	var nodes bitset.Set
@@ -67,6 +68,23 @@ func (p prices) appendImageCharges(out []charge, uses []use, nodes bitset.Set, p
 		}
 	}
 	return out
+}
+
+// addClosedNodes charges a pull for each of that many pods that can start only when a closed node opens, if such a node lacks the
+// image. To those pods, it is like a node that an autoscaler adds.
+func (p prices) addClosedNodes(charges []charge, g *group, pods int) {
+	if len(g.Separations) == 0 || p.cluster.addsNodes(g) {
+		return
+	}
+	topology := p.cluster.topologyOf(g)
+	room := topology.roomUntilNodesOpen(g)
+	if pods <= room {
+		return
+	}
+	for i, onClosed := range p.appendImageCharges(nil, p.cluster.uses(g), topology.closed, pods) {
+		charges[i].ask.Grows = onClosed.ask.Pulls()
+		charges[i].ask.Room = room
+	}
 }
 
 // appendGrowth adds what the new nodes pull that an autoscaler may add for pods of a group: the group's images, and those of

@@ -140,12 +140,16 @@ func (c *cluster) noteSeparations(before, after *Group) {
 	}
 }
 
-// findNeighbours returns what other pods leave to those of a group.
-func (c *cluster) findNeighbours(g *group) *neighbours {
+// topologyOf returns the nodes and the pods to which the rules of a group apply.
+func (c *cluster) topologyOf(g *group) topology {
 	if c.separations == nil {
 		c.separations = newSeparationIndex(c.sortedGroups())
 	}
-	return c.separations.neighboursOf(g, &c.nodes, c.poolNodes(g.Pool))
+	t := topology{index: c.separations, nodes: &c.nodes, open: c.poolNodes(g.Pool)}
+	if p := c.pools[g.Pool]; p != nil {
+		t.closed = p.closedSet
+	}
+	return t
 }
 
 func byGroupID(a, b *group) int { return cmp.Compare(a.ID, b.ID) }
@@ -275,6 +279,10 @@ func (c *cluster) poolNodes(id core.PoolID) bitset.Set {
 		p.discouragedSet = nil
 		if len(p.Discouraged) > 0 {
 			p.discouragedSet = c.nodes.setOf(p.Discouraged)
+		}
+		p.closedSet = nil
+		if len(p.Closed) > 0 {
+			p.closedSet = c.nodes.setOf(p.Closed)
 		}
 		p.zones = nil
 		p.lastJoined = time.Time{}

@@ -150,6 +150,8 @@ type Pool struct {
 	// Discouraged are those of Nodes with a PreferNoSchedule taint that the pods do not tolerate. cluster-autoscaler puts
 	// such a taint on the nodes that it is about to remove.
 	Discouraged []core.NodeID `json:"discouraged,omitempty"`
+	// Closed are the other nodes that the pods select. They are cordoned or tainted, but count for topology spread.
+	Closed []core.NodeID `json:"closed,omitempty"`
 	// Growth describes the nodes that an autoscaler adds when pods find no room; nil: it adds none.
 	Growth *Growth `json:"growth,omitempty"`
 }
@@ -275,6 +277,8 @@ type Separation struct {
 	Zones bool `json:"zones,omitempty"`
 	// MaxSkew is that of a topology spread constraint; 0: one such pod excludes the node or zone.
 	MaxSkew int `json:"maxSkew,omitempty"`
+	// HonorsTaints says that the constraint has nodeTaintsPolicy Honor.
+	HonorsTaints bool `json:"honorsTaints,omitempty"`
 }
 
 // Mode is that of the policy that applies to a group. It is empty if there is none, or if the policy is off.

@@ -102,6 +102,7 @@ type pool struct {
 	Pool
 	nodeSet        bitset.Set // cache
 	discouragedSet bitset.Set // cache, filled with nodeSet
+	closedSet      bitset.Set // cache, filled with nodeSet
 	zones          []int      // cache, filled with nodeSet; see zonesOf
 	lastJoined     time.Time  // cache, filled with nodeSet: when its newest node registered
 }

@@ -31,7 +31,7 @@ func (c *cluster) notePulledFirst(now time.Time, g *group, p *pod) {
 }
 
 // releasePrepared releases replacements to the nodes that have pulled first for them. No constraint applies: their pulls have
-// waited already, and their predecessors are gone.
+// waited already, and their predecessors are deleted.
 func (t *turn) releasePrepared(c *candidate) {
 	g := c.group
 	if g.prepared == 0 {
@@ -42,9 +42,13 @@ func (t *turn) releasePrepared(c *candidate) {
 		if n == nil || t.releasable(c) <= 0 {
 			continue
 		}
+		reason := core.Warm
+		if missingOn(n, t.cluster.uses(g)) { // there was no pre-pull, and its quota is reserved instead
+			reason = core.Budget
+		}
 		t.snapshot.send(g, n)
 		t.addRelease(c, Release{
-			Group: g.ID, Count: 1, Reason: core.Warm, Pods: []core.PodID{p.id},
+			Group: g.ID, Count: 1, Reason: reason, Pods: []core.PodID{p.id},
 			Node: n.ID, Nodes: []core.NodeID{n.ID}, Only: true, Unpacked: true,
 		})
 		c.granted++

@@ -278,6 +278,19 @@ func TestAReplacementGoesToItsPreparedNodeWhateverHoldsOthers(t *testing.T) {
 	}
 }
 
+func TestAReplacementIsWarmOnlyIfItsNodeHasTheImages(t *testing.T) {
+	t.Parallel()
+	for node, want := range map[core.NodeID]core.Reason{"n1": core.Warm, "n2": core.Budget} {
+		m := followed(10, 0, 3, 9)
+		m.observe(Event{Node: &Node{ID: "n1", Images: []core.Image{"db"}}})
+		m.groupAs(Group{ID: "db", Workload: "db", Class: core.ClassRollout}, 0)
+		m.replacement(func(p *Pod) { p.Prepared = node })
+		if d := m.decide(); len(d.Releases) != 1 || d.Releases[0].Reason != want {
+			t.Errorf("released %+v, want the pod on %s as %s", d.Releases, node, want)
+		}
+	}
+}
+
 func TestAReplacementWhosePreparedNodeIsGoneStartsElsewhere(t *testing.T) {
 	t.Parallel()
 	m := followed(10, 0, 3, 9)

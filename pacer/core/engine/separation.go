@@ -49,41 +49,112 @@ type neighbours struct {
 
 // neighbourCount counts the pods that one rule is about.
 type neighbourCount struct {
-	zones   bool
-	maxSkew int
-	groups  []*group
-	pods    map[int]int // by node index or zone number
-	fewest  int         // for a skew over nodes: the pods on the emptiest node, with the group's own
+	rule     Separation
+	topology topology
+	groups   []*group
+	pods     map[int]int // by node index or zone number
+	fewest   int         // for a skew: the pods on the emptiest node, with the group's own
+	// closedZone says that fewest is that of a zone without an open node, and that pods includes the group's own. The plan keeps the
+	// other zones even.
+	closedZone bool
+}
+
+// topology is the nodes that the pods of a group select, and the pods that their rules count.
+type topology struct {
+	index        *separationIndex
+	nodes        *nodeTable
+	open, closed bitset.Set
+}
+
+func (t topology) accessTo(n *node) NodeAccess {
+	switch {
+	case t.open.Has(n.index):
+		return NodeOpen
+	case t.closed.Has(n.index):
+		return NodeClosed
+	}
+	return NodeNotSelected
+}
+
+// count counts the pods of some groups, without those of one revision.
+func (t topology) count(rule Separation, groups []*group, except *revision) neighbourCount {
+	count := neighbourCount{rule: rule, topology: t}
+	for _, g := range groups {
+		if g.revision != except {
+			count.addGroup(g)
+		}
+	}
+	return count
 }
 
 // neighboursOf applies the rules of a group, and those of other groups about it.
-func (x *separationIndex) neighboursOf(g *group, nodes *nodeTable, pool bitset.Set) *neighbours {
+func (t topology) neighboursOf(g *group) *neighbours {
 	found := &neighbours{}
 	add := func(rule Separation, groups []*group) {
-		count := neighbourCount{zones: rule.Zones, maxSkew: rule.MaxSkew}
-		excludesZone := rule.Zones && rule.MaxSkew == 0 // no plan counts the pods of the revision for that
-		for _, other := range groups {
-			if other.revision != g.revision || excludesZone {
-				count.addGroup(other, nodes, pool)
-			}
+		planned := g.revision
+		if rule.Zones && rule.MaxSkew == 0 {
+			planned = nil // no plan counts the pods of the revision for that
 		}
+		closed, isLimited := t.countBesideClosed(rule)
+		if isLimited && rule.Zones {
+			closed.closedZone = true
+			found.counts = append(found.counts, closed)
+		}
+		count := t.count(rule, groups, planned)
 		if len(count.groups) == 0 {
 			return
 		}
 		if rule.MaxSkew > 0 && !rule.Zones {
-			count.fewest = fewestOnANode(groups, nodes, pool)
+			count.fewest = min(fewestOnANode(groups, t.nodes, t.open), closed.fewest)
 		}
 		found.counts = append(found.counts, count)
 	}
 	for _, rule := range g.Separations {
-		add(rule, x.counted[rule.Pods])
+		add(rule, t.index.counted[rule.Pods])
 	}
 	for _, name := range g.CountedAs {
 		for _, rule := range []Separation{{Pods: name}, {Pods: name, Zones: true}} {
-			add(rule, x.excluding[rule])
+			add(rule, t.index.excluding[rule])
 		}
 	}
 	return found
+}
+
+// countBesideClosed counts all pods of a spread constraint. Its fewest is that of the nodes or zones that are closed, and so cannot
+// catch up. It returns false if there are none.
+func (t topology) countBesideClosed(rule Separation) (count neighbourCount, isLimited bool) {
+	if !rule.SpreadsOverClosedNodes() || t.closed.IsEmpty() {
+		return neighbourCount{fewest: math.MaxInt}, false
+	}
+	count = t.count(rule, t.index.counted[rule.Pods], nil)
+	count.fewest = math.MaxInt
+	closed := count.domainsOf(t.closed)
+	for domain := range closed.Each(closed, count.domainsOf(t.open)) {
+		count.fewest = min(count.fewest, count.pods[domain])
+	}
+	return count, count.fewest < math.MaxInt
+}
+
+// roomUntilNodesOpen returns how many more pods of a group its spread constraints allow while some nodes are closed. The pods of other
+// revisions take no room, because they may leave.
+//
+// Example: maxSkew is 1, and one of four nodes is cordoned and empty. Three pods fit, and the fourth stays Pending until it is uncordoned.
+func (t topology) roomUntilNodesOpen(g *group) int {
+	least := math.MaxInt
+	for _, rule := range g.Separations {
+		all, isLimited := t.countBesideClosed(rule)
+		if !isLimited {
+			continue
+		}
+		own := t.count(rule, g.revision.groups, nil)
+		open := own.domainsOf(t.open)
+		room := 0
+		for domain := range open.Each(open, nil) {
+			room += rule.Room(own.pods[domain], all.fewest)
+		}
+		least = min(least, room)
+	}
+	return least
 }
 
 // fewestOnANode returns how many pods of some groups the emptiest node of a pool has.
@@ -121,24 +192,24 @@ func (g *group) stayingOn(n *node) int {
 	return pods
 }
 
-// addGroup counts the pods of a group. A skew ignores terminating pods and nodes outside the pool, and anti-affinity does not.
-func (c *neighbourCount) addGroup(g *group, nodes *nodeTable, pool bitset.Set) {
+// addGroup counts the pods of a group.
+func (c *neighbourCount) addGroup(g *group) {
 	c.groups = append(c.groups, g)
-	for n := range nodes.each(g.occupiedNodes()) {
-		c.add(n, int(g.podCounts.perNode[n.index]), pool)
+	for n := range c.topology.nodes.each(g.occupiedNodes()) {
+		c.add(n, int(g.podCounts.perNode[n.index]))
 	}
 	for n, pods := range g.inbound {
-		c.add(n, pods, pool)
+		c.add(n, pods)
 	}
 	for _, p := range g.terminating {
-		if n := p.node.Get(); n != nil && c.maxSkew > 0 {
-			c.add(n, -1, pool)
+		if n := p.node.Get(); n != nil && !c.rule.CountsTerminating() {
+			c.add(n, -1)
 		}
 	}
 }
 
-func (c *neighbourCount) add(n *node, pods int, pool bitset.Set) {
-	if (c.zones && n.Zone == "") || (c.maxSkew > 0 && !pool.Has(n.index)) {
+func (c *neighbourCount) add(n *node, pods int) {
+	if !c.hasDomain(n) || !c.rule.CountsOn(c.topology.accessTo(n)) {
 		return
 	}
 	if c.pods == nil {
@@ -147,19 +218,30 @@ func (c *neighbourCount) add(n *node, pods int, pool bitset.Set) {
 	c.pods[c.domainOf(n)] += pods
 }
 
+func (c *neighbourCount) hasDomain(n *node) bool { return !c.rule.Zones || n.Zone != "" }
+
+func (c *neighbourCount) domainsOf(nodes bitset.Set) (domains bitset.Set) {
+	for n := range c.topology.nodes.each(nodes) {
+		if c.hasDomain(n) {
+			domains.Add(c.domainOf(n))
+		}
+	}
+	return domains
+}
+
 func (c *neighbourCount) domainOf(n *node) int {
-	if c.zones {
+	if c.rule.Zones {
 		return n.zoneNumber
 	}
 	return n.index
 }
 
 // catchUp counts the pods that the turn has sent to nodes since the last call.
-func (b *neighbours) catchUp(sent []sentPod, pool bitset.Set) {
+func (b *neighbours) catchUp(sent []sentPod) {
 	for _, p := range sent[b.sent:] {
 		for i := range b.counts {
 			if c := &b.counts[i]; slices.Contains(c.groups, p.group) {
-				c.add(p.node, 1, pool)
+				c.add(p.node, 1)
 			}
 		}
 	}
@@ -167,17 +249,15 @@ func (b *neighbours) catchUp(sent []sentPod, pool bitset.Set) {
 }
 
 // roomOn returns how many more pods the neighbours leave room for, on a node that has that many of the revision.
-//
-// Example: maxSkew is 2, the emptiest node has 1 pod, and this one has 2 old pods. It takes 1 new pod.
 func (b *neighbours) roomOn(n *node, own int) int {
 	room := math.MaxInt
 	for i := range b.counts {
 		c := &b.counts[i]
-		switch others := c.pods[c.domainOf(n)]; {
-		case c.maxSkew == 0 && others > 0:
-			return 0
-		case c.maxSkew > 0 && !c.zones:
-			room = min(room, max(0, c.fewest+c.maxSkew-others-own))
+		switch pods := c.pods[c.domainOf(n)]; {
+		case c.rule.MaxSkew == 0, c.closedZone:
+			room = min(room, c.rule.Room(pods, c.fewest))
+		case !c.rule.Zones:
+			room = min(room, c.rule.Room(pods+own, c.fewest))
 		}
 	}
 	return room
@@ -186,7 +266,7 @@ func (b *neighbours) roomOn(n *node, own int) int {
 // inZones returns, by zone number, the pods of other revisions that count for a skew over zones. It is nil if there are none.
 func (b *neighbours) inZones() map[int]int {
 	for i := range b.counts {
-		if c := &b.counts[i]; c.zones && c.maxSkew > 0 {
+		if c := &b.counts[i]; c.rule.Zones && c.rule.MaxSkew > 0 && !c.closedZone {
 			return c.pods
 		}
 	}

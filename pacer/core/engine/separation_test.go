@@ -95,3 +95,31 @@ func TestPodsThatExcludeEachOtherGetDifferentNodesInOneDecision(t *testing.T) {
 		t.Errorf("the pods go to %v, want %v", got, want)
 	}
 }
+
+// The only cold node is cordoned, and alone in its zone. With a skew of 1, the fourth pod can start only there.
+func TestAPodThatNeedsACordonedNodeIsNotReleasedAsWarm(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		rule   Separation
+		follow *Follow
+		want   int
+	}{
+		"over nodes":        {rule: Separation{Pods: "x", MaxSkew: 1}, follow: &Follow{MinNodes: 1, Nominate: true, PerNode: 1}, want: 3},
+		"over zones":        {rule: Separation{Pods: "x", MaxSkew: 1, Zones: true}, follow: &Follow{MinNodes: 1, Nominate: true, EachZone: true}, want: 3},
+		"without placement": {rule: Separation{Pods: "x", MaxSkew: 1}, want: 3},
+		"a skew of 2":       {rule: Separation{Pods: "x", MaxSkew: 2}, want: 4},
+		"it honors taints":  {rule: Separation{Pods: "x", MaxSkew: 1, HonorsTaints: true}, want: 4},
+	} {
+		m := warmOn()
+		m.observe(Event{Node: &Node{ID: "n3", Zone: "d"}})
+		m.observe(Event{Pool: &Pool{ID: "all", Nodes: []core.NodeID{"n0", "n1", "n2"}, Closed: []core.NodeID{"n3"}}})
+		m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout, Follow: tc.follow, Separations: []Separation{tc.rule}, CountedAs: []string{"x"}}, 4)
+		released := 0
+		for _, r := range m.decide().Releases {
+			released += r.Count
+		}
+		if released != tc.want {
+			t.Errorf("%s: %d pods are released without quota, want %d", name, released, tc.want)
+		}
+	}
+}

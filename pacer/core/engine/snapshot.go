@@ -381,11 +381,11 @@ func (s *snapshot) neighboursOf(g *group) *neighbours {
 		if s.neighbours == nil {
 			s.neighbours = map[*group]*neighbours{}
 		}
-		found = s.cluster.findNeighbours(g)
+		found = s.cluster.topologyOf(g).neighboursOf(g)
 		s.neighbours[g] = found
 	}
 	if found.sent < len(s.sent) {
-		found.catchUp(s.sent, s.cluster.poolNodes(g.Pool))
+		found.catchUp(s.sent)
 	}
 	return found
 }

@@ -338,10 +338,15 @@ func (t *turn) addRelease(c *candidate, r Release) int {
 
 // updateRoom takes the pods that this turn released off the capacity that is left for a candidate.
 func (t *turn) updateRoom(c *candidate) {
-	if !t.unbound.pending.growing || !c.grows() {
+	if !c.grows() {
 		return
 	}
-	room := t.unbound.pending.roomFor(c.group)
+	var room int
+	if t.cluster.addsNodes(c.group) {
+		room = t.unbound.pending.roomFor(c.group)
+	} else {
+		room = max(0, t.cluster.topologyOf(c.group).roomUntilNodesOpen(c.group)-c.placed)
+	}
 	for i := range c.charges {
 		c.charges[i].ask.Room = room
 	}

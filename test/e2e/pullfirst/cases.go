@@ -14,7 +14,7 @@ func Plans() []stage.Plan {
 	setup := stage.Setup{Helm: true}
 	return slices.Concat(
 		setup.Shared("releases", slices.Concat(failingPulls(), disturbedHolds())...),
-		setup.Shared("sound", slices.Concat(soundReleases(), releasesUnderAdmission())...),
+		setup.Shared("sound", slices.Concat(soundReleases(), overlappingPods(), releasesUnderAdmission())...),
 		setup.Shared("operated", operatedReleases()...),
 		setup.Alone("it changes the installation and kube-system", systemReleases()...),
 		stage.Setup{Helm: true, WithoutPace: true}.Alone("it installs an earlier version",
