@@ -41,12 +41,19 @@ func (r *round) excuse(account, why string) (end func()) {
 // excuseOf returns why the nodes may have been refused at that time, or nothing if Pace is to
 // blame.
 func (r *round) excuseOf(s *stage.Stage, refusedAt time.Time) string {
+	return excuseAt(refusedAt, append(r.excusedPeriods(s.Name), r.watch.unplannedStarts(s.Name, s.Host.Name())...))
+}
+
+func (r *round) excusedPeriods(account string) []bypassPeriod {
 	r.mu.Lock()
-	all := slices.Collect(maps.Values(r.excused[s.Name]))
-	r.mu.Unlock()
-	for _, e := range append(all, r.watch.unplannedStarts(s.Name, s.Host.Name())...) {
+	defer r.mu.Unlock()
+	return slices.Collect(maps.Values(r.excused[account]))
+}
+
+func excuseAt(at time.Time, periods []bypassPeriod) string {
+	for _, e := range periods {
 		// Objects have times in whole seconds.
-		if !refusedAt.Before(e.from.Add(-time.Second)) && !refusedAt.After(e.to.Add(excusedAfter)) {
+		if !at.Before(e.from.Add(-time.Second)) && !at.After(e.to.Add(excusedAfter)) {
 			return e.why
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -27,6 +28,7 @@ type round struct {
 	*campaign
 	number int
 	stages []*stage.Stage
+	broken []*stage.Stage // those with broken releases
 	watch  *watcher
 
 	mu sync.Mutex
@@ -55,13 +57,19 @@ func (c *campaign) round(whole context.Context, number int) error {
 	// In every second round Pace is uninstalled while faults still have their effect.
 	if number%2 == 1 {
 		r.awaitCalm(ctx, "with Pace")
+		if err := r.breakReleases(ctx, "broken-late"); err != nil {
+			return fmt.Errorf("after the faults: %w", err)
+		}
+	}
+	for _, s := range r.broken {
+		r.checkStayedUp(s)
 	}
 	r.uninstall(ctx)
 	r.awaitCalm(ctx, "without Pace")
 	r.judge(ctx)
 	// Pods that end from here on are only cleared away.
 	cancel()
-	for _, s := range r.stages {
+	for _, s := range slices.Concat(r.stages, r.broken) {
 		if err := s.Clear(whole); err != nil {
 			return err
 		}
@@ -112,7 +120,7 @@ func (r *round) setUp(ctx context.Context) error {
 			}
 		}
 	}
-	return nil
+	return r.breakReleases(ctx, "broken")
 }
 
 // workload returns the Deployment of an app as it is at the start.
@@ -143,6 +151,9 @@ func (r *round) injectFaults(ctx context.Context) {
 			if f.lane != "" {
 				lanes[f.lane].Lock()
 				defer lanes[f.lane].Unlock()
+			}
+			if f.mayFailWebhookCalls() {
+				defer r.excuse(webhookCalls, f.name)()
 			}
 			did, err := f.inject(ctx, r, r.randomFor(r.number, i+1))
 			r.count(f, err)

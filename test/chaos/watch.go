@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
 )
@@ -50,11 +51,12 @@ type podHistory struct {
 	startedAt time.Time
 	// triedAt is when its first pull was seen to be over, or the pod to be gone. On a busy machine that can be 35 s after
 	// startedAt, because a kubelet pulls one image after the other.
-	triedAt  time.Time
-	until    time.Time
-	held     bool
-	gone     bool
-	reported bool
+	triedAt   time.Time
+	deletedAt time.Time
+	until     time.Time
+	held      bool
+	gone      bool
+	reported  bool
 }
 
 // bypass returns the time in which a pod may have pulled without Pace.
@@ -156,11 +158,17 @@ func (w *watcher) pod(o any, gone bool, now time.Time) {
 	if l.triedAt.IsZero() && (gone || hasTried(p)) {
 		l.triedAt = now
 	}
+	if l.deletedAt.IsZero() && (gone || p.DeletionTimestamp != nil) {
+		l.deletedAt = now
+	}
 	l.gated = l.gated || l.held || stage.Released(p)
 	if mark, _ := gate.DeletionOf(p); gate.Kept(p) && mark.Drains() { // a held deletion may lack a deadline
 		l.held = true
 	}
 	l.until, _ = time.Parse(time.RFC3339, p.Annotations[v1alpha1.AnnotationHoldUntil])
+	if stage.HeldReason(p) == core.WaitingForOldPod { // its deadline is that of a held deletion
+		l.until = time.Time{}
+	}
 	if mark, err := v1alpha1.ParseReleaseMark(p.Annotations[v1alpha1.AnnotationRelease]); err == nil && stage.Released(p) {
 		l.reason, l.startedAt = mark.Reason, mark.Time
 	}
@@ -257,4 +265,17 @@ func (w *watcher) hasHeldPods(namespace string) bool {
 		}
 	}
 	return false
+}
+
+// takenDown returns when pods of a namespace were deleted that had the first image of their workload, by name.
+func (w *watcher) takenDown(namespace string) map[string]time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	deleted := map[string]time.Time{}
+	for _, l := range w.pods {
+		if l.namespace == namespace && l.image == stage.Unmetered && !l.deletedAt.IsZero() {
+			deleted[l.name] = l.deletedAt
+		}
+	}
+	return deleted
 }
