@@ -83,6 +83,7 @@ bench: ## benchmarks of the decision code and the simulator, then what Pace cost
 	$(GO) run ./test/bench/simulator
 	$(GO) run ./test/bench
 	$(GO) run ./test/bench/rollouts
+	$(GO) run ./test/twins -benchmark -shrink=false -parallel 1 'no-surge stop=40s: release' 'no-surge: break 15s fail 10s revert' 'no-surge pod-quota: break 170s push'
 	$(GO) run ./test/bench/requests
 	$(GO) run ./test/bench/scale
 	$(GO) run ./test/bench/scale -answers -nodes 1000 -pods 30000 -each 30 -share 3
@@ -90,6 +91,10 @@ bench: ## benchmarks of the decision code and the simulator, then what Pace cost
 .PHONY: chaos
 chaos: ## a randomised fault campaign on the real cluster; SEED repeats one
 	$(GO) run ./test/chaos $(if $(SEED),-seed $(SEED))
+
+.PHONY: twins
+twins: ## random histories on the real cluster, each with and without Pace; SEED repeats a run, HISTORIES=20 shortens it
+	$(GO) run ./test/twins $(if $(SEED),-seed $(SEED)) $(if $(HISTORIES),-histories $(HISTORIES))
 
 .PHONY: corpus
 corpus: ## days of plain workloads, ordinary workloads, scale-ups, outages, short limits, new nodes and mixed days, simulated with and without Pace; DAYS=401-600 takes others

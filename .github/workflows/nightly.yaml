@@ -36,6 +36,7 @@ jobs:
         include:
         - {target: e2e, programs: all}
         - {target: chaos, programs: promises}
+        - {target: twins, programs: promises}
     steps:
     - uses: actions/checkout@v5
       with:

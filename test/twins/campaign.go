@@ -124,8 +124,8 @@ func (c *campaign) play(ctx context.Context, lab *stage.Lab, h history.History, 
 	p := pair{
 		paced:    &side{stage: paced, history: h, cache: c.pods.Pods(paced.Name), hostPort: hostPort},
 		twin:     &side{stage: twin, history: h, cache: c.pods.Pods(twin.Name), hostPort: hostPort + 1},
-		margins:  c.settings.margins(h),
-		toTheEnd: c.settings.noise || c.settings.benchmark,
+		history:  h,
+		settings: c.settings,
 	}
-	return p.play(ctx, h.Steps)
+	return p.play(ctx)
 }

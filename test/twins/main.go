@@ -38,10 +38,10 @@ func main() {
 	s := settings{}
 	flag.Uint64Var(&s.seed, "seed", uint64(time.Now().Unix()), "seed of the first history; the others have the following seeds")
 	flag.IntVar(&s.histories, "histories", 150, "how many histories to draw, unless the arguments name some")
-	flag.IntVar(&s.parallel, "parallel", 6, "how many histories to play at once")
+	flag.IntVar(&s.parallel, "parallel", 10, "how many histories to play at once")
 	flag.BoolVar(&s.shrink, "shrink", true, "shrink the histories that fail")
 	flag.BoolVar(&s.noise, "noise", false, "opt in neither namespace, to measure how much twins differ by chance")
-	flag.BoolVar(&s.benchmark, "benchmark", false, "wait for both sides, and fail if Pace is more than 5 s worse")
+	flag.BoolVar(&s.benchmark, "benchmark", false, "count the missed pod-seconds from the last step on, and allow Pace only 5 more")
 	flag.StringVar(&s.commit, "commit", "", "install this commit of Pace instead of the working tree")
 	flag.StringVar(&s.logs, "logs", "", "folder that keeps the logs of all processes")
 	flag.Parse()
@@ -107,13 +107,6 @@ func (s settings) install(ctx context.Context, lab *stage.Lab) error {
 		return err
 	}
 	return earlier.Install(ctx, lab.Ground, stage.Enforcing()...)
-}
-
-func (s settings) margins(h history.History) margins {
-	if s.benchmark {
-		return margins{factor: 1, missed: 5 * time.Second, took: 5 * time.Second}
-	}
-	return searchMargins(h)
 }
 
 func (s settings) replayCommand(h history.History) string {

@@ -25,18 +25,21 @@ const (
 // A pair plays one history on both sides at once.
 type pair struct {
 	paced, twin *side
-	margins     margins
-	// toTheEnd waits for both sides, even if the verdict is clear.
-	toTheEnd bool
+	history     history.History
+	settings    settings
 
 	began, measuredAt time.Time
 }
 
-func (p *pair) play(ctx context.Context, steps []history.Step) (result, error) {
+func (p *pair) play(ctx context.Context) (result, error) {
 	if err := p.start(ctx); err != nil {
 		return result{}, err
 	}
-	for _, step := range steps {
+	for _, step := range p.history.Steps {
+		if p.settings.benchmark { // what Pace has saved before must not make up for a slow recovery
+			p.paced.outcome.missed = 0
+			p.twin.outcome.missed = 0
+		}
 		if err := errors.Join(p.paced.take(ctx, step), p.twin.take(ctx, step), p.measureFor(ctx, step.Wait)); err != nil {
 			return result{}, fmt.Errorf("step %s: %w", step.Verb, err)
 		}
@@ -87,11 +90,11 @@ func (p *pair) measureFor(ctx context.Context, d time.Duration) error {
 }
 
 func (p *pair) result() result {
-	return result{paced: p.paced.outcome, twin: p.twin.outcome, margins: p.margins}
+	return result{history: p.history, benchmark: p.settings.benchmark, paced: p.paced.outcome, twin: p.twin.outcome}
 }
 
 func (p *pair) isOver() bool {
-	if p.toTheEnd {
+	if p.settings.noise || p.settings.benchmark { // lower bounds would not do
 		return p.paced.outcome.ended && p.twin.outcome.ended
 	}
 	return p.result().isDecided()

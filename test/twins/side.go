@@ -100,6 +100,9 @@ func (s *side) isRolledOut() bool {
 // measure takes the present state for that of the last interval, which ends at some time after the first step.
 func (s *side) measure(elapsed, interval time.Duration) {
 	s.outcome.missed += interval * time.Duration(max(0, s.wanted.replicas-len(s.pods(serves))))
+	failing := len(s.pods(func(p *corev1.Pod) bool { return isLive(p) && len(kube.Failing(p)) > 0 }))
+	s.outcome.backOff += interval * time.Duration(min(failing, 1))
+	s.outcome.backOffOfAll += interval * time.Duration(failing)
 	s.outcome.ended = s.isRolledOut()
 	if !s.outcome.ended {
 		s.outcome.took = elapsed

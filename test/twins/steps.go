@@ -108,7 +108,9 @@ func (s *side) removePod(ctx context.Context, how history.Verb) error {
 	if len(pods) == 0 {
 		return nil
 	}
-	slices.SortFunc(pods, func(a, b *corev1.Pod) int { return cmp.Or(s.progressOf(a)-s.progressOf(b), cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(pods, func(a, b *corev1.Pod) int {
+		return cmp.Or(s.progressOf(a)-s.progressOf(b), cmp.Compare(a.Name, b.Name))
+	})
 	pod := pods[len(pods)-1].DeepCopy()
 	switch how {
 	case history.DeleteOther:

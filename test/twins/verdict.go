@@ -16,7 +16,9 @@ type outcome struct {
 	missed time.Duration
 	// took is the time from the first step until the workload was rolled out for good.
 	took time.Duration
-	// ended says that it is rolled out. Otherwise both figures are lower bounds.
+	// backOff is the time in which some pod of the workload failed to pull. backOffOfAll sums that up over the pods.
+	backOff, backOffOfAll time.Duration
+	// ended says that it is rolled out. Otherwise all figures are lower bounds.
 	ended bool
 }
 
@@ -25,40 +27,45 @@ func (o outcome) String() string {
 	if !o.ended {
 		sign = ">"
 	}
-	return fmt.Sprintf("missed%s%.0f took%s%.0f", sign, o.missed.Seconds(), sign, o.took.Seconds())
+	return fmt.Sprintf("missed%s%.0f took%s%.0f back-off=%.0f", sign, o.missed.Seconds(), sign, o.took.Seconds(), o.backOff.Seconds())
 }
 
-// margins say how much worse than its twin the side with Pace may be.
-type margins struct {
-	factor       float64
-	missed, took time.Duration
-}
-
-// searchMargins returns the margins for a drawn history. README.md derives them.
-func searchMargins(h history.History) margins {
-	const noise = 15 * time.Second
-	const prePull = 3 * time.Second
-	m := margins{factor: 1.25, missed: noise, took: noise + time.Duration(h.MostReplicas())*prePull}
-	if h.Does(history.Break, history.Outage, history.SpendQuota) {
-		m.took += h.Stop // the twin's old pod has shut down while Pace kept its own
-	}
-	return m
-}
+// These say how much worse than its twin the side with Pace may be. README.md derives them.
+const (
+	noiseFactor  = 1.25
+	noise        = 15 * time.Second
+	prePullTakes = 3 * time.Second
+	// benchmarkMargin applies to the downtime after the last step, in a history that is played alone.
+	benchmarkMargin = 5 * time.Second
+)
 
 // A result compares both sides of a history.
 type result struct {
+	history     history.History
+	benchmark   bool
 	paced, twin outcome
-	margins     margins
 	leftovers   []string
 }
 
-func (r result) exceeds(paced, twin, margin time.Duration) bool {
-	return paced > time.Duration(r.margins.factor*float64(twin))+margin
+func withNoise(d time.Duration) time.Duration { return time.Duration(noiseFactor*float64(d)) + noise }
+
+// A kubelet doubles its back-off, so an attempt that just misses a repair is followed by a wait as long as all before. If pods fail to
+// pull on both sides, the shorter back-off is therefore noise too.
+
+func (r result) missesMore() bool {
+	if r.benchmark {
+		return r.paced.missed > r.twin.missed+benchmarkMargin
+	}
+	return r.paced.missed > withNoise(r.twin.missed)+min(r.paced.backOffOfAll, r.twin.backOffOfAll)
 }
 
-func (r result) missesMore() bool { return r.exceeds(r.paced.missed, r.twin.missed, r.margins.missed) }
-
-func (r result) endsLater() bool { return r.exceeds(r.paced.took, r.twin.took, r.margins.took) }
+func (r result) endsLater() bool {
+	latest := withNoise(r.twin.took) + min(r.paced.backOff, r.twin.backOff) + time.Duration(r.history.MostReplicas())*prePullTakes
+	if r.history.Does(history.Break, history.Outage, history.SpendQuota) {
+		latest += r.history.Stop // the twin's old pod has shut down while Pace kept its own
+	}
+	return r.paced.took > latest
+}
 
 // isDecided reports whether waiting could no longer turn a pass into a failure, or the reverse.
 func (r result) isDecided() bool {

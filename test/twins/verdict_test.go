@@ -17,6 +17,12 @@ func TestTheVerdict(t *testing.T) {
 	running := func(missed, took time.Duration) outcome {
 		return outcome{missed: missed * time.Second, took: took * time.Second}
 	}
+	inBackOff := func(seconds time.Duration) outcome {
+		o := ended(seconds, seconds)
+		o.backOff = o.took
+		o.backOffOfAll = o.took
+		return o
+	}
 	for name, tc := range map[string]struct {
 		result         result
 		decided, fails bool
@@ -28,11 +34,15 @@ func TestTheVerdict(t *testing.T) {
 		"it may still end in time":          {result{paced: running(5, 32), twin: ended(30, 30)}, false, true},
 		"the twin is worse already":         {result{paced: ended(0, 20), twin: running(25, 25)}, true, false},
 		"the twin may still become as bad":  {result{paced: ended(90, 20), twin: running(25, 25)}, false, true},
+		"its kubelet just misses a push":    {result{paced: inBackOff(90), twin: inBackOff(43)}, true, false},
+		"only its own pod fails to pull":    {result{paced: inBackOff(90), twin: ended(43, 43)}, true, true},
+		"it is gated beyond a back-off":     {result{paced: ended(90, 90), twin: inBackOff(43)}, true, true},
+		"a benchmark allows no noise":       {result{paced: ended(13, 13), twin: ended(7, 7), benchmark: true}, true, true},
 		"both stall":                        {result{paced: running(300, 300), twin: running(300, 300)}, false, false},
 		"it ends in time, but leaves marks": {result{paced: ended(7, 7), twin: ended(7, 7), leftovers: []string{"Pod/a"}}, true, true},
 	} {
 		r := tc.result
-		r.margins = searchMargins(history.History{Replicas: 1})
+		r.history = history.History{Replicas: 1}
 		if r.isDecided() != tc.decided || (r.failure() != "") != tc.fails {
 			t.Errorf("%s: decided %t with the failure %q, want decided %t and fails %t", name, r.isDecided(), r.failure(), tc.decided, tc.fails)
 		}
