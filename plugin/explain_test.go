@@ -150,6 +150,19 @@ func TestExplainFailingPulls(t *testing.T) {
 	}
 }
 
+func TestExplainPromisesAReplacementNoDeadlineOfItsOwn(t *testing.T) {
+	t.Parallel()
+	for reason, hasDeadline := range map[string]bool{"WaitingForBudget": true, "WaitingForOldPod": false} {
+		pod := heldPod("worker-1", "worker")
+		pod.Status.Conditions[0].Reason = reason
+		h := newHarness(t, interceptor.Funcs{}, pacedCluster(pod)...)
+		h.expect(h.run("explain", "pod/worker-1"), ExitOK, reason)
+		if strings.Contains(h.out.String(), "At the latest") != hasDeadline {
+			t.Errorf("%s: want a deadline: %t, got:\n%s", reason, hasDeadline, h.out.String())
+		}
+	}
+}
+
 func TestExplainPodInShadow(t *testing.T) {
 	t.Parallel()
 	pod := heldPod("api-1", "api")

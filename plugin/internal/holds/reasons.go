@@ -73,7 +73,11 @@ func NewReasons(budgets []v1alpha1.PullBudget) Reasons {
 
 // OfPod returns the hold of one gated pod.
 func (r Reasons) OfPod(pod *corev1.Pod) view.HeldGroup {
-	return r.update(cluster.HoldOf(pod), &pod.Spec)
+	hold := r.update(cluster.HoldOf(pod), &pod.Spec)
+	if hold.Reason == string(core.WaitingForOldPod) {
+		hold.Until = time.Time{} // its deadline depends on the old pod, and is in the message
+	}
+	return hold
 }
 
 // OfJob returns the hold of a suspended Job.
@@ -101,7 +105,8 @@ func (r Reasons) update(hold view.HeldGroup, spec *corev1.PodSpec) view.HeldGrou
 	}
 	// Two revisions of a workload may wait for different reasons.
 	entry := listed[max(slices.IndexFunc(listed, func(h listedHold) bool { return h.Reason == hold.Reason }), 0)]
-	isNewer := hold.Reason == "" || entry.changedAt().After(hold.Said)
+	// For a replacement, the entry says why its old pod is kept, and for how long.
+	isNewer := hold.Reason == "" || hold.Reason == string(core.WaitingForOldPod) || entry.changedAt().After(hold.Said)
 	switch {
 	case entry.Reason == hold.Reason:
 	case isNewer:

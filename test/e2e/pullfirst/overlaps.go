@@ -62,7 +62,7 @@ func replacementSaysWhyItWaits(ctx context.Context, r *release) error {
 	if err != nil {
 		return err
 	}
-	return prints("roll back", "pace", "explain", "pod/"+gated[r.services[0]].Name)(ctx, r)
+	return prints("its images cannot be pulled", "pace", "explain", "pod/"+gated[r.services[0]].Name)(ctx, r)
 }
 
 // failKeptPod has the kubelet fail the pod, which then remains as an object.
