@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -102,17 +103,23 @@ func avoidsSiblings(spec *corev1.PodSpec) {
 	spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: terms}}
 }
 
+func avoidsItsRevision(spec *corev1.PodSpec) {
+	avoidsSiblings(spec)
+	spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0].MatchLabelKeys = []string{appsv1.DefaultDeploymentUniqueLabelKey}
+}
+
 func TestANewPodStartsWhileTheOldOneExits(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		trait func(*corev1.PodSpec)
 		node  string
 	}{
-		"a plain pod":   {func(*corev1.PodSpec) {}, "b"},
-		"a volume":      {hasClaim, "b"},
-		"a host port":   {hasHostPort, "a"},
-		"anti-affinity": {avoidsSiblings, "a"},
-		"a full node":   {fillsNode, "a"},
+		"a plain pod":    {func(*corev1.PodSpec) {}, "b"},
+		"a volume":       {hasClaim, "b"},
+		"a host port":    {hasHostPort, "a"},
+		"anti-affinity":  {avoidsSiblings, "a"},
+		"a full node":    {fillsNode, "a"},
+		"matchLabelKeys": {avoidsItsRevision, "b"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -219,6 +226,9 @@ func TestAReplicaSetThatBacksOffIsWokenOnceTheKeptPodHasGone(t *testing.T) {
 // Both pods run on node b, because a and c have joined later.
 func TestARolloutPreparesOnlyANodeThatTheSkewAllows(t *testing.T) {
 	t.Parallel()
+	ofRevision := &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+		{Key: appsv1.StatefulSetRevisionLabel, Operator: metav1.LabelSelectorOpIn, Values: []string{"v1"}},
+	}}
 	honor := corev1.NodeInclusionPolicyHonor
 	for name, tc := range map[string]struct {
 		spread   corev1.TopologySpreadConstraint
@@ -227,17 +237,18 @@ func TestARolloutPreparesOnlyANodeThatTheSkewAllows(t *testing.T) {
 		want     string
 		prepared bool
 	}{
-		"a skew of 1":         {spread: corev1.TopologySpreadConstraint{MaxSkew: 1}, want: "a", prepared: true},
-		"a skew of 2":         {spread: corev1.TopologySpreadConstraint{MaxSkew: 2}, want: "b", prepared: true},
-		"within a revision":   {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, MatchLabelKeys: []string{appsv1.StatefulSetRevisionLabel}}, want: "b", prepared: true},
-		"cordoned nodes":      {spread: corev1.TopologySpreadConstraint{MaxSkew: 1}, cordoned: []string{"a", "c"}, want: "b"},
-		"taints that it sees": {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, NodeTaintsPolicy: &honor}, cordoned: []string{"a", "c"}, want: "b", prepared: true},
+		"a skew of 1":          {spread: corev1.TopologySpreadConstraint{MaxSkew: 1}, want: "a", prepared: true},
+		"a skew of 2":          {spread: corev1.TopologySpreadConstraint{MaxSkew: 2}, want: "b", prepared: true},
+		"within a revision":    {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, MatchLabelKeys: []string{appsv1.StatefulSetRevisionLabel}}, want: "b", prepared: true},
+		"as the API stores it": {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, LabelSelector: ofRevision}, want: "b", prepared: true},
+		"cordoned nodes":       {spread: corev1.TopologySpreadConstraint{MaxSkew: 1}, cordoned: []string{"a", "c"}, want: "b"},
+		"taints that it sees":  {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, NodeTaintsPolicy: &honor}, cordoned: []string{"a", "c"}, want: "b", prepared: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tc.spread.TopologyKey = corev1.LabelHostname
 			tc.spread.WhenUnsatisfiable = corev1.DoNotSchedule
-			tc.spread.LabelSelector = &metav1.LabelSelector{}
+			tc.spread.LabelSelector = cmp.Or(tc.spread.LabelSelector, &metav1.LabelSelector{})
 			db := shop.StatefulSet()
 			db.Spec.Template.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{tc.spread}
 			kept, next := keptPod(db, db, 1, "b"), gatedReplacement(db, 1)

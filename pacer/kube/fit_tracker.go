@@ -96,15 +96,15 @@ func (t *fitTracker) countPods(m move, planned map[core.PodID]core.NodeID) map[e
 			keep(counts, rule, ruleCount{pods: map[string]int{}}).pods[domain]++
 		}
 	}
-	next := separatedPodsOf(m.next)
+	next := separatedPodsOf(m.asCreated())
 	for _, g := range t.groups.byID {
 		if g.separated == nil {
 			continue
 		}
-		for _, rule := range slices.Concat(t.rulesBetween(next, g.separated), next.spreadsOver(m.relabelled(g))) {
+		for _, rule := range slices.Concat(t.rulesBetween(next, g.separated), next.spreadsOver(g.separated)) {
 			for id, other := range g.pods {
 				_, leaves := planned[id]
-				isGone := id == m.kept.id || leaves && !m.overlaps
+				isGone := id == m.kept.id || leaves && !m.overlaps()
 				isTerminating := leaves || other.announced.Terminating
 				if !isGone && (!isTerminating || rule.CountsTerminating()) {
 					add(rule, other.expectedNode())

@@ -2,11 +2,9 @@ package kube
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	resourcehelper "k8s.io/component-helpers/resource"
@@ -25,19 +23,19 @@ type move struct {
 	next     *corev1.Pod
 	pulls    []Pull
 	requests engine.Spare
-	// rollsOut says that the replacement has a new revision, and overlaps that it is created while the old pod still exits.
-	rollsOut, overlaps bool
+	// rollingOut is the workload whose rollout replaces the pod. nil: the pod is evicted.
+	rollingOut *trackedWorkload
 
 	accessTo func(*corev1.Node) engine.NodeAccess
 	// fits applies the scheduler's rules that do not depend on other pods.
 	fits func(*trackedNode) bool
 }
 
-func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod, rollsOut bool) move {
+func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod) move {
 	c, only := podConstraints(&next.Spec)
 	only = cmp.Or(core.NodeID(next.Spec.NodeName), only)
 	accessTo := c.access()
-	zoned := isTiedToZone(kept.object()) || !rollsOut && StaysInZone(kept.object())
+	zoned := isTiedToZone(kept.object())
 	resources := resourcehelper.PodRequests(next, resourcehelper.PodResourcesOptions{})
 	fits := func(n *trackedNode) bool {
 		if only != "" && string(only) != n.object.Name || zoned && n.announced.Zone != from.announced.Zone {
@@ -45,26 +43,19 @@ func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod, rollsOut boo
 		}
 		return accessTo(n.object) == engine.NodeOpen && hasDevices(n.object, resources)
 	}
-	return move{kept: kept, from: from, next: next, pulls: Pulls(&next.Spec), requests: podTakes(next), rollsOut: rollsOut, accessTo: accessTo, fits: fits}
+	return move{kept: kept, from: from, next: next, pulls: Pulls(&next.Spec), requests: podTakes(next), accessTo: accessTo, fits: fits}
 }
 
-// relabelled returns the pods of a group as the selectors of the replacement see them. Its dry run has the revision label of the kept
-// pod, so with matchLabelKeys it would count the old revision instead of the new one.
-func (m move) relabelled(g *trackedGroup) *separatedPods {
-	if !m.rollsOut || g.owner != m.kept.owner() {
-		return g.separated
+// asCreated returns the replacement with the labels by which the scheduler will relate it to other pods.
+func (m move) asCreated() *corev1.Pod {
+	if m.rollingOut == nil {
+		return m.next
 	}
-	pods := *g.separated
-	pods.labels = maps.Clone(pods.labels)
-	for _, key := range []string{appsv1.DefaultDeploymentUniqueLabelKey, appsv1.ControllerRevisionHashLabelKey} {
-		if revision, has := pods.labels[key]; has && revision != m.next.Labels[key] {
-			pods.labels[key] = m.next.Labels[key]
-		} else {
-			delete(pods.labels, key)
-		}
-	}
-	return &pods
+	return withRevision(m.next, m.rollingOut.nextRevision())
 }
+
+// overlaps reports whether a rollout creates the replacement while the old pod still exits.
+func (m move) overlaps() bool { return m.rollingOut != nil && m.rollingOut.overlapsPods() }
 
 // mayNeedOwnNode reports whether Pace cannot tell if any other node takes the replacement.
 func (m move) mayNeedOwnNode() bool {

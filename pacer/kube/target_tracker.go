@@ -24,8 +24,10 @@ func (t *targetTracker) targetFor(kept *trackedPod, d *heldDeletion) target {
 	if kept.owner().Kind == daemonKind || t.nodes.byID[own] == nil {
 		return target{node: own}
 	}
-	m := newMove(kept, t.nodes.byID[own], d.replacement.preview.Pod, !d.hold.Terms.Drain)
-	m.overlaps = m.rollsOut && t.workloads.knownWorkload(kept.owner()).overlapsPods()
+	m := newMove(kept, t.nodes.byID[own], d.replacement.preview.Pod)
+	if !d.hold.Terms.Drain {
+		m.rollingOut = t.workloads.knownWorkload(kept.owner())
+	}
 	// The pre-pull pod may have the last place on the node, and leaves before the replacement comes.
 	freed := engine.Spare{Pods: -len(t.deletions.prePullPods[kept.id])}
 	node := d.target.node
@@ -68,8 +70,8 @@ func (t *targetTracker) choose(m move, d *heldDeletion) core.NodeID {
 	siblings, total := t.siblings(m.kept, planned)
 	separated := separatedPodsOf(m.next)
 	isAllowed := t.fit.filterFor(m, planned)
-	isBlocked := t.fit.blockedBy(m.kept, m.next)
-	avoidsOldPod := m.overlaps && !m.mayNeedOwnNode()
+	isBlocked := t.fit.blockedBy(m.kept, m.asCreated())
+	avoidsOldPod := m.overlaps() && !m.mayNeedOwnNode()
 	images := workloadImagesOf(m.kept, t.nodes, t.groups)
 	pulling := map[core.NodeID]bool{}
 	for predecessor, node := range planned {

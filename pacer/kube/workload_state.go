@@ -137,6 +137,20 @@ func (w *trackedWorkload) newest() *setRevision {
 	return nil
 }
 
+// nextRevision returns the revision label of the workload's next pods, or a value that no pod has if that is not known yet.
+func (w *trackedWorkload) nextRevision() string {
+	var revision string
+	if set, isStatefulSet := w.set.(*appsv1.StatefulSet); isStatefulSet && set.Status.ObservedGeneration >= set.Generation {
+		revision = set.Status.UpdateRevision
+	}
+	for _, r := range w.Revisions {
+		if w.deployment != nil && r.Template != nil && SameTemplate(w.deployment, r.Template) {
+			revision = r.Template.Labels[appsv1.DefaultDeploymentUniqueLabelKey]
+		}
+	}
+	return cmp.Or(revision, "next")
+}
+
 // knownWorkload returns what is known of a workload, to read it only. It is never nil.
 func (s *workloadState) knownWorkload(owner Owner) *trackedWorkload {
 	if w := s.byOwner[owner]; w != nil {
