@@ -65,7 +65,7 @@ func differencesInEvents() []difference {
 		},
 	}, {
 		name:   "Events under a stated limit",
-		reason: "The simulator saves the Events about pulls if the registry states its rate limit, because they decide nothing then.",
+		reason: "The simulator saves the Events about pulls if the registry states its rate limit, because they then decide nothing beyond the moment until a status shows a start.",
 		fields: []string{"PullSeen"},
 		when:   func(m mismatch, c *cluster) bool { return m.tracked == true && statesLimit(c.world.Spec()) },
 	}, {

@@ -241,3 +241,22 @@ func TestTheNextRestartWaitsUntilTheLastPodHasLeft(t *testing.T) {
 		t.Errorf("evictions %+v after a restart that helped, want the next", d.Evictions)
 	}
 }
+
+// A kubelet can report the back-off in the very moment of its next attempt, and the container's start only a second later.
+func TestAPodStaysOnceItsKubeletHasPulled(t *testing.T) {
+	t.Parallel()
+	m := followed(100, 0, 3, 9)
+	m.groupAs(Group{ID: "web", Workload: "web", Class: core.ClassRollout}, 0)
+	pod := m.refusedOn("n0", "web", 1)[0].Pod
+	m.evictable(nil)
+	m.advance(2 * time.Hour)
+	m.probe()
+	if d := m.decide(); len(d.Evictions) != 1 || d.Evictions[0].Reason != EvictToRetryPull {
+		t.Fatalf("evictions %+v in back-off with quota, want one", d.Evictions)
+	}
+	m.observe(Event{Pull: &PullSeen{Pod: pod, Image: "web"}})
+	m.observe(Event{Pull: &PullSeen{Pod: pod, Image: "web", Ended: true}})
+	if d := m.engine.Ask(m.now); len(d.Evictions) > 0 {
+		t.Errorf("evictions %+v after the pull has succeeded", d.Evictions)
+	}
+}

@@ -255,6 +255,7 @@ type failure struct {
 	outage    bool // the registry did not answer, or answered with an error
 	postponed bool // the kubelet's own rate limit refused it, so the next attempt follows within seconds
 	movable   bool // the registry throttled it or was down, so that the pod would start on a node that has the image
+	outdated  bool // an Event says that a later attempt has succeeded, which the status does not show yet
 	// price and sharedPrice are what such a pull cost then. The pull is booked anew if the next attempt finds others.
 	price, sharedPrice int16
 }

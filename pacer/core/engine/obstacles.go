@@ -188,6 +188,9 @@ func (x evictionRules) packingOf(g *group) placement.Packing {
 // one container after the other, and writes the status only after the last. Source: SyncPod in pkg/kubelet/kubelet.go of
 // Kubernetes 1.37.
 func (p *pod) mayRunUnreported() bool {
+	if slices.ContainsFunc(p.failures, func(f failure) bool { return f.outdated }) {
+		return true
+	}
 	if p.announced == 0 {
 		return false
 	}

@@ -299,6 +299,9 @@ func (t *pullTracker) observeSeen(now time.Time, seen PullSeen) {
 		}
 		return
 	}
+	if last := p.failureOf(seen.Image); last != nil {
+		last.outdated = true
+	}
 	if running != nil && !running.over {
 		running.over = true
 		payer.endedPulls++
