@@ -229,10 +229,15 @@ func TestARolloutPreparesOnlyANodeThatTheSkewAllows(t *testing.T) {
 	ofRevision := &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
 		{Key: appsv1.StatefulSetRevisionLabel, Operator: metav1.LabelSelectorOpIn, Values: []string{"v1"}},
 	}}
-	honor := corev1.NodeInclusionPolicyHonor
+	honor, ignore := corev1.NodeInclusionPolicyHonor, corev1.NodeInclusionPolicyIgnore
+	const rack = "example.com/rack"
+	overRacks := corev1.TopologySpreadConstraint{MaxSkew: 1, TopologyKey: rack}
+	onlyB := map[string]string{"b": "1"}
 	for name, tc := range map[string]struct {
 		spread   corev1.TopologySpreadConstraint
 		cordoned []string
+		racks    map[string]string // by node
+		selector map[string]string
 		// want is the node that pulls, and prepared says that the replacement is sent there.
 		want     string
 		prepared bool
@@ -243,20 +248,32 @@ func TestARolloutPreparesOnlyANodeThatTheSkewAllows(t *testing.T) {
 		"as the API stores it": {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, LabelSelector: ofRevision}, want: "b", prepared: true},
 		"cordoned nodes":       {spread: corev1.TopologySpreadConstraint{MaxSkew: 1}, cordoned: []string{"a", "c"}, want: "b"},
 		"taints that it sees":  {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, NodeTaintsPolicy: &honor}, cordoned: []string{"a", "c"}, want: "b", prepared: true},
+		"over racks":           {spread: overRacks, racks: map[string]string{"a": "1", "b": "1", "c": "2"}, want: "c", prepared: true},
+		"a node in no rack":    {spread: overRacks, racks: map[string]string{"b": "1", "c": "2"}, want: "c", prepared: true},
+		"a single rack":        {spread: overRacks, racks: onlyB, want: "b", prepared: true},
+		"too few racks":        {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, TopologyKey: rack, MinDomains: new(int32(2))}, racks: onlyB, want: "b"},
+		"a node selector":      {spread: corev1.TopologySpreadConstraint{MaxSkew: 1}, racks: onlyB, selector: map[string]string{rack: "1"}, want: "b", prepared: true},
+		"an ignored selector":  {spread: corev1.TopologySpreadConstraint{MaxSkew: 1, NodeAffinityPolicy: &ignore}, racks: onlyB, selector: map[string]string{rack: "1"}, want: "b"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tc.spread.TopologyKey = corev1.LabelHostname
+			tc.spread.TopologyKey = cmp.Or(tc.spread.TopologyKey, corev1.LabelHostname)
 			tc.spread.WhenUnsatisfiable = corev1.DoNotSchedule
 			tc.spread.LabelSelector = cmp.Or(tc.spread.LabelSelector, &metav1.LabelSelector{})
 			db := shop.StatefulSet()
 			db.Spec.Template.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{tc.spread}
+			db.Spec.Template.Spec.NodeSelector = tc.selector
 			kept, next := keptPod(db, db, 1, "b"), gatedReplacement(db, 1)
-			kept.Spec.TopologySpreadConstraints = db.Spec.Template.Spec.TopologySpreadConstraints
-			next.Spec.TopologySpreadConstraints = db.Spec.Template.Spec.TopologySpreadConstraints
+			for _, pod := range []*corev1.Pod{kept, next} {
+				pod.Spec.TopologySpreadConstraints = db.Spec.Template.Spec.TopologySpreadConstraints
+				pod.Spec.NodeSelector = tc.selector
+			}
 			b := pullFirstBench(t, 10, nil, db, shop.OutdatedPod(db, 0, "b"))
 			for _, node := range tc.cordoned {
 				b.cordon(node, true)
+			}
+			for node, value := range tc.racks {
+				rewrite(b, readyNode(node), func(n *corev1.Node) { metav1.SetMetaDataLabel(&n.ObjectMeta, rack, value) })
 			}
 			b.createPods(kept)
 			b.takeTurns(4)

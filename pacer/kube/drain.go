@@ -102,7 +102,7 @@ func MovedSpec(p *corev1.Pod) *corev1.PodSpec {
 
 // StaysInZone reports whether the replacement of a pod may be unable to run in another zone, or would change the spread over zones.
 func StaysInZone(p *corev1.Pod) bool {
-	return isTiedToZone(p) || slices.ContainsFunc(separatedPodsOf(p).rules, func(rule engine.Separation) bool { return rule.Zones })
+	return isTiedToZone(p) || slices.ContainsFunc(separatedPodsOf(p).separations(), func(rule engine.Separation) bool { return rule.Zones })
 }
 
 // isTiedToZone reports whether a volume claim or pod affinity may keep a pod from other zones.

@@ -20,19 +20,22 @@ type fitTracker struct {
 	capacity *capacityTracker
 }
 
-// domainOf returns the node or the zone in which a rule counts the pods of a node. It is empty if there is none.
-func (t *fitTracker) domainOf(rule engine.Separation, id core.NodeID) string {
+// domainOf returns the node, zone or other topology domain in which a rule counts the pods of a node. It is empty if there is none.
+func (t *fitTracker) domainOf(rule podRule, id core.NodeID) string {
 	switch n := t.nodes.byID[id]; {
 	case n == nil:
 		return ""
-	case rule.Zones:
+	case rule.topologyKey == corev1.LabelHostname:
+		return string(id)
+	case rule.separation.Zones:
 		return n.announced.Zone
+	default:
+		return n.object.Labels[rule.topologyKey]
 	}
-	return string(id)
 }
 
-// rulesBetween returns the rules by which two pods share no node or zone.
-func (t *fitTracker) rulesBetween(a, b *separatedPods) []engine.Separation {
+// rulesBetween returns the rules by which two pods share no domain.
+func (t *fitTracker) rulesBetween(a, b *separatedPods) []podRule {
 	return slices.Concat(a.rulesAgainst(b, t.pods.namespace(b.namespace).labels), b.rulesAgainst(a, t.pods.namespace(a.namespace).labels))
 }
 
@@ -73,15 +76,22 @@ type ruleCount struct {
 // filterFor returns a test for the nodes that anti-affinity, host ports and spread constraints leave to a replacement once its own
 // predecessor has gone. planned has the nodes of the workload's other replacements, by predecessor.
 func (t *fitTracker) filterFor(m move, planned map[core.PodID]core.NodeID) func(core.NodeID) bool {
-	counts := t.countPods(m, planned)
+	next := separatedPodsOf(m.asCreated())
+	spreads := next.spreadsOver(next)
+	counts := t.countPods(m, next, planned)
 	for rule, count := range counts {
-		if rule.MaxSkew > 0 {
+		if rule.isSpread() {
 			count.fewest = t.fewest(m, rule, count.pods)
 		}
 	}
 	return func(id core.NodeID) bool {
+		for _, rule := range spreads {
+			if t.domainOf(rule, id) == "" { // the scheduler rejects a node without the topology key
+				return false
+			}
+		}
 		for rule, count := range counts {
-			if rule.Room(count.pods[t.domainOf(rule, id)], count.fewest) <= 0 {
+			if rule.separation.Room(count.pods[t.domainOf(rule, id)], count.fewest) <= 0 {
 				return false
 			}
 		}
@@ -89,14 +99,13 @@ func (t *fitTracker) filterFor(m move, planned map[core.PodID]core.NodeID) func(
 	}
 }
 
-func (t *fitTracker) countPods(m move, planned map[core.PodID]core.NodeID) map[engine.Separation]*ruleCount {
-	counts := map[engine.Separation]*ruleCount{}
-	add := func(rule engine.Separation, node core.NodeID) {
-		if domain := t.domainOf(rule, node); domain != "" && rule.CountsOn(m.accessTo(t.nodes.byID[node].object)) {
+func (t *fitTracker) countPods(m move, next *separatedPods, planned map[core.PodID]core.NodeID) map[podRule]*ruleCount {
+	counts := map[podRule]*ruleCount{}
+	add := func(rule podRule, node core.NodeID) {
+		if domain := t.domainOf(rule, node); domain != "" && m.countsOn(rule, t.nodes.byID[node].object) {
 			keep(counts, rule, ruleCount{pods: map[string]int{}}).pods[domain]++
 		}
 	}
-	next := separatedPodsOf(m.asCreated())
 	for _, g := range t.groups.byID {
 		if g.separated == nil {
 			continue
@@ -106,7 +115,7 @@ func (t *fitTracker) countPods(m move, planned map[core.PodID]core.NodeID) map[e
 				_, leaves := planned[id]
 				isGone := id == m.kept.id || leaves && !m.overlaps()
 				isTerminating := leaves || other.announced.Terminating
-				if !isGone && (!isTerminating || rule.CountsTerminating()) {
+				if !isGone && (!isTerminating || rule.separation.CountsTerminating()) {
 					add(rule, other.expectedNode())
 				}
 			}
@@ -120,12 +129,16 @@ func (t *fitTracker) countPods(m move, planned map[core.PodID]core.NodeID) map[e
 	return counts
 }
 
-// fewest returns how many pods the emptiest domain has. pods has only the domains with at least one.
-func (t *fitTracker) fewest(m move, rule engine.Separation, pods map[string]int) int {
+// fewest returns how many pods the emptiest domain has. pods has only the domains with at least one. Domains that are missing for
+// minDomains count as empty.
+func (t *fitTracker) fewest(m move, rule podRule, pods map[string]int) int {
 	for id, n := range t.nodes.byID {
-		if domain := t.domainOf(rule, id); domain != "" && pods[domain] == 0 && rule.CountsOn(m.accessTo(n.object)) {
+		if domain := t.domainOf(rule, id); domain != "" && pods[domain] == 0 && m.countsOn(rule, n.object) {
 			return 0
 		}
+	}
+	if len(pods) < rule.minDomains {
+		return 0
 	}
 	return slices.Min(slices.Collect(maps.Values(pods)))
 }

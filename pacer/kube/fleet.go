@@ -378,7 +378,7 @@ func (f *Fleet) WarmRoom(p *corev1.Pod) (pods int) {
 	mayPull := func(n *fleetNode) bool {
 		return slices.ContainsFunc(images, func(image Pull) bool { return n.pullOf(image, secret) != pullNever })
 	}
-	if len(p.Spec.TopologySpreadConstraints) > 0 && slices.ContainsFunc(separatedPodsOf(p).rules, engine.Separation.SpreadsOverClosedNodes) {
+	if len(p.Spec.TopologySpreadConstraints) > 0 && slices.ContainsFunc(separatedPodsOf(p).separations(), engine.Separation.SpreadsOverClosedNodes) {
 		for n := range f.eachWith(&p.Spec, engine.NodeClosed) {
 			if mayPull(n) {
 				return 0 // only the engine can tell whether the pod must wait for this node

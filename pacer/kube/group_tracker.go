@@ -194,7 +194,7 @@ func (t *groupTracker) separate(g *trackedGroup, first *trackedPod) {
 	}
 	g.separated = separatedPodsOf(first.object())
 	t.useSelectors(g, 1)
-	g.announced.Separations = g.separated.rules
+	g.announced.Separations = g.separated.separations()
 	g.announced.CountedAs = t.separations.countedAs(g.separated, t.pods.namespace(g.announced.Namespace).labels)
 }
 

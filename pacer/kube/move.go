@@ -54,6 +54,14 @@ func (m move) asCreated() *corev1.Pod {
 	return withRevision(m.next, m.rollingOut.nextRevision())
 }
 
+// countsOn reports whether a rule of the replacement counts a node and its pods.
+func (m move) countsOn(rule podRule, n *corev1.Node) bool {
+	if rule.ignoresSelectors {
+		return rule.separation.CountsOn(constraints{Tolerations: m.next.Spec.Tolerations}.access()(n))
+	}
+	return rule.separation.CountsOn(m.accessTo(n))
+}
+
 // overlaps reports whether a rollout creates the replacement while the old pod still exits.
 func (m move) overlaps() bool { return m.rollingOut != nil && m.rollingOut.overlapsPods() }
 

@@ -65,38 +65,61 @@ func (s *podSelector) selects(p *separatedPods, namespaceLabels map[string]strin
 	return covers && s.pods.Matches(p.labels)
 }
 
+// podRule is a rule that the scheduler enforces between pods, with the parts of it that the engine does not know.
+type podRule struct {
+	separation  engine.Separation
+	topologyKey string
+	minDomains  int
+	// ignoresSelectors says that the constraint has nodeAffinityPolicy Ignore.
+	ignoresSelectors bool
+}
+
+func (r podRule) isSpread() bool { return r.separation.MaxSkew > 0 }
+
+func (r podRule) spreadsOverNodes() bool {
+	return r.isSpread() && r.topologyKey == corev1.LabelHostname
+}
+
+func spreadRuleOf(c corev1.TopologySpreadConstraint) podRule {
+	return podRule{
+		separation: engine.Separation{
+			MaxSkew:      max(int(c.MaxSkew), 1),
+			HonorsTaints: ptr.Deref(c.NodeTaintsPolicy, "") == corev1.NodeInclusionPolicyHonor,
+		},
+		minDomains:       int(ptr.Deref(c.MinDomains, 1)),
+		ignoresSelectors: ptr.Deref(c.NodeAffinityPolicy, "") == corev1.NodeInclusionPolicyIgnore,
+	}
+}
+
 // separatedPods is what keeps the pods of a group apart from other pods. The first pod of the group stands for all.
 type separatedPods struct {
 	namespace string
 	labels    labels.Set
-	rules     []engine.Separation
+	rules     []podRule
 	selectors []*podSelector // those that the rules name
 	ports     []string       // the names under which rules about host ports count these pods
 }
 
-// separatedPodsOf reads the rules that the scheduler enforces over nodes and zones.
+// separatedPodsOf reads the rules that the scheduler enforces between pods.
 func separatedPodsOf(p *corev1.Pod) *separatedPods {
 	out := &separatedPods{namespace: p.Namespace, labels: p.Labels}
-	add := func(term corev1.PodAffinityTerm, rule engine.Separation) {
-		rule.Zones = term.TopologyKey == corev1.LabelTopologyZone
-		if !rule.Zones && term.TopologyKey != corev1.LabelHostname {
-			return
-		}
-		if s := newPodSelector(p, term); s != nil && (rule.MaxSkew == 0 || s.selects(out, nil)) {
-			rule.Pods = s.name
+	add := func(term corev1.PodAffinityTerm, rule podRule) {
+		if s := newPodSelector(p, term); s != nil && (!rule.isSpread() || s.selects(out, nil)) {
+			rule.topologyKey = term.TopologyKey
+			rule.separation.Zones = term.TopologyKey == corev1.LabelTopologyZone
+			rule.separation.Pods = s.name
 			out.rules = append(out.rules, rule)
 			out.selectors = append(out.selectors, s)
 		}
 	}
 	for _, c := range p.Spec.TopologySpreadConstraints {
 		if c.WhenUnsatisfiable == corev1.DoNotSchedule {
-			rule := engine.Separation{MaxSkew: max(int(c.MaxSkew), 1), HonorsTaints: ptr.Deref(c.NodeTaintsPolicy, "") == corev1.NodeInclusionPolicyHonor}
-			add(corev1.PodAffinityTerm{TopologyKey: c.TopologyKey, LabelSelector: c.LabelSelector, MatchLabelKeys: c.MatchLabelKeys}, rule)
+			add(corev1.PodAffinityTerm{TopologyKey: c.TopologyKey, LabelSelector: c.LabelSelector, MatchLabelKeys: c.MatchLabelKeys}, spreadRuleOf(c))
 		}
 	}
 	if a := p.Spec.Affinity; a != nil && a.PodAntiAffinity != nil {
 		for _, term := range a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
-			add(term, engine.Separation{})
+			add(term, podRule{})
 		}
 	}
 	eachContainer(p, func(c *corev1.Container, _ *corev1.ContainerStatus) {
@@ -109,10 +132,20 @@ func separatedPodsOf(p *corev1.Pod) *separatedPods {
 	return out
 }
 
-// rulesAgainst returns the rules by which these pods share no node or zone with others. namespaceLabels are those of the others.
-func (s *separatedPods) rulesAgainst(others *separatedPods, namespaceLabels map[string]string) (rules []engine.Separation) {
+// separations returns the rules over nodes and zones. The engine knows no other domains, and is [engine.Follow.Unsure] about those.
+func (s *separatedPods) separations() (rules []engine.Separation) {
 	for _, rule := range s.rules {
-		if rule.MaxSkew == 0 && s.counts(rule, others, namespaceLabels) {
+		if rule.separation.Zones || rule.topologyKey == corev1.LabelHostname {
+			rules = append(rules, rule.separation)
+		}
+	}
+	return rules
+}
+
+// rulesAgainst returns the rules by which these pods share no domain with others. namespaceLabels are those of the others.
+func (s *separatedPods) rulesAgainst(others *separatedPods, namespaceLabels map[string]string) (rules []podRule) {
+	for _, rule := range s.rules {
+		if !rule.isSpread() && s.counts(rule.separation, others, namespaceLabels) {
 			rules = append(rules, rule)
 		}
 	}
@@ -120,9 +153,9 @@ func (s *separatedPods) rulesAgainst(others *separatedPods, namespaceLabels map[
 }
 
 // spreadsOver returns the topology spread constraints of these pods that count others.
-func (s *separatedPods) spreadsOver(others *separatedPods) (rules []engine.Separation) {
+func (s *separatedPods) spreadsOver(others *separatedPods) (rules []podRule) {
 	for _, rule := range s.rules {
-		if rule.MaxSkew > 0 && s.counts(rule, others, nil) {
+		if rule.isSpread() && s.counts(rule.separation, others, nil) {
 			rules = append(rules, rule)
 		}
 	}
@@ -144,7 +177,7 @@ func (s *separatedPods) addHostPort(port corev1.ContainerPort) {
 		name += " of " + port.HostIP
 		s.ports = append(s.ports, name)
 	}
-	s.rules = append(s.rules, engine.Separation{Pods: name})
+	s.rules = append(s.rules, podRule{separation: engine.Separation{Pods: name}, topologyKey: corev1.LabelHostname})
 }
 
 // maxWideSelectors is how many selectors of one namespace count pods in others. Each is compared with every group of the

@@ -89,7 +89,7 @@ func (t *targetTracker) choose(m move, d *heldDeletion) core.NodeID {
 		}
 		return described, described.Own || described.Has || !isBarred(n.object, t.capacity.spareOn(id))
 	}
-	spreads := slices.ContainsFunc(separated.rules, func(rule engine.Separation) bool { return !rule.Zones && rule.MaxSkew > 0 })
+	spreads := slices.ContainsFunc(separated.rules, podRule.spreadsOverNodes)
 	rule := pullfirst.Move{Risk: d.hold.Terms.Risk, Siblings: total, Spreads: spreads, Relocates: m.relocates()}
 	switch own, takes := describe(m.kept.announced.Node, m.from); {
 	case takes && rule.Stays(own):
