@@ -38,7 +38,7 @@ func main() {
 	s := settings{}
 	flag.Uint64Var(&s.seed, "seed", uint64(time.Now().Unix()), "seed of the first history; the others have the following seeds")
 	flag.IntVar(&s.histories, "histories", 150, "how many histories to draw, unless the arguments name some")
-	flag.IntVar(&s.parallel, "parallel", 10, "how many histories to play at once")
+	flag.IntVar(&s.parallel, "parallel", 8, "how many histories to play at once")
 	flag.BoolVar(&s.shrink, "shrink", true, "shrink the histories that fail")
 	flag.BoolVar(&s.noise, "noise", false, "opt in neither namespace, to measure how much twins differ by chance")
 	flag.BoolVar(&s.benchmark, "benchmark", false, "count the missed pod-seconds from the last step on, and allow Pace only 5 more")

@@ -82,6 +82,7 @@ func (p *pair) measureFor(ctx context.Context, d time.Duration) error {
 		}
 		now := time.Now()
 		for _, s := range []*side{p.paced, p.twin} {
+			s.keepQuotaSpent()
 			s.measure(now.Sub(p.began), now.Sub(p.measuredAt))
 		}
 		p.measuredAt = now

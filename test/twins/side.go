@@ -32,6 +32,8 @@ type side struct {
 	previous version // what a revert returns to
 	versions int
 	unpushed []string
+	// spentUntil is when a spent quota returns.
+	spentUntil time.Time
 
 	outcome outcome
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -49,8 +50,17 @@ func (s *side) take(ctx context.Context, step history.Step) error {
 		s.stage.Host.ClearFaults()
 	case history.SpendQuota:
 		s.stage.Host.Spend(s.stage.Identity(), s.stage.Options.Limit)
+		s.spentUntil = time.Now().Add(s.stage.Options.Window)
 	}
 	return nil
+}
+
+// keepQuotaSpent takes the units that return from earlier pulls. Those were made at different times on the two sides, so one side
+// would be able to pull before the other.
+func (s *side) keepQuotaSpent() {
+	if time.Now().Before(s.spentUntil) {
+		s.stage.Host.Spend(s.stage.Identity(), 1)
+	}
 }
 
 // endTrouble removes whatever would keep the workload from being rolled out. It changes no template, because that would hide a stall.
