@@ -91,10 +91,14 @@ func (c constraints) access() func(*corev1.Node) engine.NodeAccess {
 		if n.Spec.Unschedulable {
 			taints = append(slices.Clone(taints), corev1.Taint{Key: corev1.TaintNodeUnschedulable, Effect: corev1.TaintEffectNoSchedule})
 		}
-		if _, refused := schedcorev1.FindMatchingUntoleratedTaint(logr.Discard(), taints, c.Tolerations, repels, true); refused {
-			return engine.NodeClosed
+		_, refused := schedcorev1.FindMatchingUntoleratedTaint(logr.Discard(), taints, c.Tolerations, repels, true)
+		switch {
+		case !refused:
+			return engine.NodeOpen
+		case n.Labels[corev1.LabelHostname] == "": // the scheduler counts no node without the topology key for a skew
+			return engine.NodeNotSelected
 		}
-		return engine.NodeOpen
+		return engine.NodeClosed
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/core/engine"
 )
 
 func pullsAlways(t *corev1.PodTemplateSpec) { t.Spec.Containers[0].ImagePullPolicy = corev1.PullAlways }
@@ -81,6 +82,19 @@ func TestAPodThatMayNeedACordonedNodeDoesNotPassAsWarm(t *testing.T) {
 		}
 		if got := fleet.WarmRoom(pod); got != want {
 			t.Errorf("%s: %d pods pass, want %d", action, got, want)
+		}
+	}
+}
+
+func TestATaintedNodeWithoutAHostnameIsNoDomainOfASpreadConstraint(t *testing.T) {
+	t.Parallel()
+	for hostname, want := range map[string]engine.NodeAccess{"a": engine.NodeClosed, "": engine.NodeNotSelected} {
+		n := &corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: "dedicated", Effect: corev1.TaintEffectNoSchedule}}}}
+		if hostname != "" {
+			n.Labels = map[string]string{corev1.LabelHostname: hostname}
+		}
+		if got := (constraints{}).access()(n); got != want {
+			t.Errorf("with the hostname %q, its access is %d, want %d", hostname, got, want)
 		}
 	}
 }
