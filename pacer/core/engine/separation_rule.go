@@ -9,7 +9,8 @@ import "math"
 type NodeAccess int
 
 const (
-	// NodeNotSelected does not match the pod's node selector or required node affinity.
+	// NodeNotSelected does not match the pod's node selector or required node affinity. A cordoned or tainted node without a hostname
+	// label is treated alike, because it is no domain of a spread over nodes.
 	NodeNotSelected NodeAccess = iota
 	// NodeClosed is selected, but is cordoned or has a taint that the pod does not tolerate.
 	NodeClosed
