@@ -1,5 +1,6 @@
 # 1. Nothing new is held.
 kubectl delete mutatingwebhookconfiguration pacer --ignore-not-found </dev/null
+kubectl delete validatingadmissionpolicybinding pacer-failing-holds --ignore-not-found </dev/null
 kubectl delete clusterrolebinding pacer-prepulls --ignore-not-found </dev/null
 kubectl get pods -A -l pullpace.dev/pre-pull -o go-template='{{range .items}}{{$m := .metadata}}{{range $m.ownerReferences}}{{if or (eq .kind "PrePull") (index $m.labels "pullpace.dev/pulls-first")}}{{$m.namespace}} {{$m.name}}{{"\n"}}{{end}}{{end}}{{end}}' |
 while read -r namespace name; do
@@ -9,7 +10,7 @@ done
 # 2. What is held goes: the gate of pods, the taint of nodes, the suspension of Jobs, and the notes on them.
 # Removing the notes from a running pod also wakes the controller that wants to delete it.
 notes='"pullpace.dev/seen":null,"pullpace.dev/hold-until":null,"pullpace.dev/release":null,"pullpace.dev/saved":null,"pullpace.dev/quote":null,"pullpace.dev/wave":null,"pullpace.dev/paused":null,"pullpace.dev/override":null,"pullpace.dev/hold-reason":null,"pullpace.dev/deletion":null,"pullpace.dev/upgrade":null,"pullpace.dev/cordoned":null,"pullpace.dev/prepare":null'
-clean='"metadata":{"labels":{"pullpace.dev/held":null},"annotations":{'$notes'}}'
+clean='"metadata":{"labels":{"pullpace.dev/held":null,"pullpace.dev/failing":null},"annotations":{'$notes'}}'
 held() { # namespaces and names of what carries the label
   kubectl get "$1" -A -l pullpace.dev/held -o go-template='{{range .items}}{{.metadata.namespace}} {{.metadata.name}}{{"\n"}}{{end}}'
 }

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
@@ -16,6 +17,8 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/predicates/rules"
 	apiservercel "k8s.io/apiserver/pkg/apis/cel"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	"k8s.io/apiserver/pkg/cel/environment"
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -37,6 +40,8 @@ type request struct {
 	optedIn     bool // the namespace of the object
 	subresource string
 	old, next   client.Object
+	deletes     bool // it deletes next
+	removed     bool // Pace's namespace is gone, and with it the permissions there
 }
 
 // policy is a ValidatingAdmissionPolicy that the API server's own code has compiled.
@@ -55,7 +60,7 @@ func policies(t *testing.T, turnedOn ...string) []policy {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var options plugincel.OptionalVariableDeclarations
+		options := plugincel.OptionalVariableDeclarations{HasAuthorizer: true}
 		for _, v := range p.Spec.Variables {
 			if slices.Contains(turnedOn, v.Name) {
 				v.Expression = "true"
@@ -95,15 +100,23 @@ func denials(t *testing.T, all []policy, r request) (messages []string) {
 			namespace.Labels = map[string]string{v1alpha1.LabelPace: label}
 		}
 	}
+	var permissions authorizer.Authorizer = authorizerfactory.NewAlwaysAllowAuthorizer()
+	if r.removed {
+		permissions = authorizerfactory.NewAlwaysDenyAuthorizer()
+	}
 	matches := func(rule admissionv1.NamedRuleWithOperations) bool {
 		return (&rules.Matcher{Rule: rule.RuleWithOperations, Attr: attributes}).Matches()
 	}
 	for _, p := range all {
 		selected := p.match.NamespaceSelector == nil || asked(t, p.match.NamespaceSelector, r.next.GetNamespace(), label)
+		if p.match.ObjectSelector != nil {
+			selector, err := metav1.LabelSelectorAsSelector(p.match.ObjectSelector)
+			selected = selected && err == nil && selector.Matches(labels.Set(r.next.GetLabels()))
+		}
 		if !selected || !slices.ContainsFunc(p.match.ResourceRules, matches) {
 			continue
 		}
-		result := p.validator.Validate(t.Context(), attributes.GetResource(), attributes, nil, namespace, apiservercel.RuntimeCELCostBudget, nil)
+		result := p.validator.Validate(t.Context(), attributes.GetResource(), attributes, nil, namespace, apiservercel.RuntimeCELCostBudget, permissions)
 		for _, decision := range result.Decisions {
 			if decision.Evaluation == validating.EvalError {
 				t.Fatal(decision.Message)
@@ -132,6 +145,9 @@ func (r request) attributes(t *testing.T) *admission.VersionedAttributes {
 	}
 	next := r.next.DeepCopyObject()
 	next.GetObjectKind().SetGroupVersionKind(kind)
+	if r.deletes {
+		old, next, operation = next, nil, admission.Delete
+	}
 	record := admission.NewAttributesRecord(next, old, kind, r.next.GetNamespace(), r.next.GetName(), resource, r.subresource,
 		operation, nil, false, &user.DefaultInfo{Name: r.user})
 	attributes, err := admission.NewVersionedAttributes(record, kind, admission.NewObjectInterfacesFromScheme(scheme.Scheme))

@@ -45,6 +45,9 @@ const Replacements = "pacer-replacements"
 // Viewers is the name of the role and its binding that let users read PullBudgets.
 const Viewers = "pace-view"
 
+// FailingHolds is the name of the admission policy and its binding that keep a pod whose replacement is known to fail.
+const FailingHolds = "pacer-failing-holds"
+
 // Updates is the name of the admission policy and its binding that limit which fields the controller and the failsafe change.
 const Updates = "pacer-updates"
 

@@ -10,6 +10,7 @@ resources:
 - admission/updates.yaml
 - admission/creates.yaml
 - admission/own-namespace.yaml
+- admission/failing-holds.yaml
 - rbac/controller.yaml
 - rbac/evictions.yaml
 - rbac/prepulls.yaml

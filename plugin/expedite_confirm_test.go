@@ -104,5 +104,5 @@ func TestStatusGivesOneCommandForEachStuckWorkload(t *testing.T) {
 	h.report(v1alpha1.FailsafeHeartbeat, refusal.Report{Stuck: []types.UID{"1", "2", "worker", "gone"}})
 	h.expect(h.run("status"), ExitOK, "2 holds cannot end without you",
 		"kubectl pace expedite deploy/api -n shop --now --reason stuck", "kubectl pace expedite node/worker --now --reason stuck",
-		"Pace holds nothing in namespace shop, because the API server rejected a release 8s ago", "Pace holds no further node")
+		"Pace holds no new pod in namespace shop, because the API server rejected a release 8s ago", "Pace holds no further node")
 }

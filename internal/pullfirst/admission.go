@@ -22,6 +22,10 @@ const (
 	Waves         Risk = "Waves"
 	OthersHeld    Risk = "OthersHeld"
 	Always        Risk = "Always"
+	// ReplacementRejected says that admission rejects what the release has changed in the pod.
+	ReplacementRejected Risk = "ReplacementRejected"
+	// NeverPulled says that the replacement has imagePullPolicy Never for an image that its node is not known to have.
+	NeverPulled Risk = "NeverPulled"
 	// OtherNodesLack holds a deletion only until the replacement is sure to go to a node that has its images.
 	OtherNodesLack Risk = "OtherNodesLack"
 	// Only evictions have these.
@@ -36,6 +40,8 @@ type Deletion struct {
 	// Lacks says that the pod's node lacks an image of the replacement. Asks says that the replacement asks the registry even for
 	// an image that the node has, for example because of imagePullPolicy Always.
 	Lacks, Asks bool
+	// Rejected and NeverPulled say that the risk of that name applies.
+	Rejected, NeverPulled bool
 	// OthersLack says that the scheduler could choose another node for the replacement, which lacks an image.
 	OthersLack bool
 	// Always says that the setting is Always, and not WhenAtRisk.
@@ -57,6 +63,10 @@ func (d Deletion) Judge() Risk {
 		elsewhere = OtherNodesLack
 	}
 	switch {
+	case d.Rejected:
+		return ReplacementRejected
+	case d.NeverPulled:
+		return NeverPulled
 	case !d.Lacks && !d.Asks:
 		return elsewhere
 	case d.OthersHeld:

@@ -35,6 +35,9 @@ const (
 	NoPrePulls      Gap = "NoPrePulls"
 )
 
+// MarkRejected is a gap that only a rollout shows.
+const MarkRejected Gap = "MarkRejected"
+
 // Workload is what decides whether Pace pulls first for a workload whose rollouts delete first. The webhook, the controller, the
 // simulator and all commands judge by it.
 type Workload struct {

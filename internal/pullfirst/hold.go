@@ -44,6 +44,8 @@ const (
 	Retrying State = "Retrying"
 	// Unproven has no pre-pull. It waits only while something speaks against the images, and until the deadline.
 	Unproven State = "Unproven"
+	// Rejected could end, and waits until the API server accepts the replacement, or until the deadline.
+	Rejected State = "Rejected"
 	// Pulled waits for the holds that end together with it.
 	Pulled State = "Pulled"
 	// AwaitsSibling could end, and waits for a [Sibling] to restart, for at most RestartsWithin each.
@@ -92,6 +94,9 @@ type Facts struct {
 	// Probe is what the registries have just answered for the images, if Probed is set.
 	Probe  Risk
 	Probed bool
+	// Rejected says that the replacement could not be created now: admission rejects what the release has changed, or a webhook that
+	// every new pod must pass is down.
+	Rejected bool
 	// EndedAs is set if somebody else has ended the hold: a person, the failsafe or an earlier leader.
 	EndedAs core.Reason
 }
@@ -107,8 +112,12 @@ type Terms struct {
 	NetworkAgent bool
 }
 
-// NotStarted ends the hold of a network agent, because a pre-pull pod of its rollout could not start.
-const NotStarted core.Reason = "PrePullNotStarted"
+const (
+	// NotStarted ends the hold of a network agent, because a pre-pull pod of its rollout could not start.
+	NotStarted core.Reason = "PrePullNotStarted"
+	// ScaledDown ends a hold because the workload has enough pods without this one, which therefore gets no replacement.
+	ScaledDown core.Reason = "ScaledDown"
+)
 
 // Hold is a held deletion or eviction. The caller keeps Terms and Facts current, and [Rollout.Next] derives the rest. That
 // also postpones Terms.Until if it has passed while the hold was blocked.
@@ -127,7 +136,7 @@ type Hold struct {
 	blocked bool
 	// doubt is what the last conclusive probe had against the images.
 	doubt Risk
-	// unprovenAt is since when there is no pre-pull. Zero: there is one, or may be soon.
+	// unprovenAt is since when no pre-pull can end the hold. Zero: there is one, or may be soon.
 	unprovenAt time.Time
 }
 

@@ -4,7 +4,10 @@ import "slices"
 
 // KnownRisk returns the risk of a name that the owner of a pod may have written. Any other name counts as OthersHeld.
 func KnownRisk(name string) Risk {
-	if slices.Contains([]Risk{ImageMissing, RegistryFails, QuotaShort, Paused, Waves, Always, OtherNodesLack, NodeFails, NodeWaits, Requested}, Risk(name)) {
+	known := []Risk{
+		ImageMissing, RegistryFails, QuotaShort, Paused, Waves, Always, ReplacementRejected, NeverPulled, OtherNodesLack, NodeFails, NodeWaits, Requested,
+	}
+	if slices.Contains(known, Risk(name)) {
 		return Risk(name)
 	}
 	return OthersHeld

@@ -22,6 +22,10 @@ type Rollout struct {
 	// Late says that one of its holds was late; see [Hold.IsLate].
 	Late     bool
 	Siblings []Sibling
+	// Surplus is how many more pods serve than the workload wants, including the kept ones.
+	Surplus int
+	// AwaitedSince is since when [Daemons.MayAwaitOldPods] is true. Zero: it is not.
+	AwaitedSince time.Time
 }
 
 // Next is the transition function of holds. It returns each hold in its next state. recheckAt is when a state may change without
@@ -33,6 +37,7 @@ func (r Rollout) Next(now time.Time) (holds []Hold, recheckAt time.Time) {
 		holds[i] = h.observe(now)
 		shown.add(now, holds[i])
 	}
+	endSurplus(holds, r.Surplus)
 	// The queue may stand still because Pace cannot reach the registry. One node then shows whether pods start at all.
 	if i := slices.IndexFunc(holds, Hold.isStuckInQueue); i >= 0 && !shown.tried {
 		holds[i].state = Retrying
@@ -41,6 +46,10 @@ func (r Rollout) Next(now time.Time) (holds []Hold, recheckAt time.Time) {
 		if at.After(now) {
 			recheckAt = quota.Earlier(recheckAt, at)
 		}
+	}
+	if !r.AwaitedSince.IsZero() {
+		shown.awaited = !now.Before(r.AwaitedSince.Add(awaitedFor))
+		recheck(r.AwaitedSince.Add(awaitedFor))
 	}
 	allEnd := true
 	var newest time.Time
@@ -72,6 +81,26 @@ func (r Rollout) Next(now time.Time) (holds []Hold, recheckAt time.Time) {
 	return holds, recheckAt
 }
 
+// endSurplus ends the holds of the pods that a scale-down removes. A ReplicaSet asks for these deletions together with those of the
+// rollout, and nothing in a request tells them apart. Holds that have failed stay if they can, because they show that the rollout fails.
+//
+// Example: a Deployment is scaled from 3 to 1 while its rollout fails. Its old ReplicaSet wants no pod, and 2 of the 3 holds end.
+func endSurplus(holds []Hold, surplus int) {
+	for _, h := range holds {
+		if h.Facts.EndedAs != "" {
+			surplus--
+		}
+	}
+	for _, failed := range []bool{false, true} {
+		for i, h := range holds {
+			if surplus > 0 && h.Facts.EndedAs == "" && h.hasFailed == failed {
+				holds[i].Facts.EndedAs = ScaledDown
+				surplus--
+			}
+		}
+	}
+}
+
 // NeedsProof reports whether only a node's own pull can show that a replacement gets its images. No probe precedes a requested
 // pull, so its image may be gone.
 func (r Rollout) NeedsProof() bool {
@@ -87,6 +116,8 @@ type evidence struct {
 	tried bool
 	// stalled says that a pre-pull pod of a network agent could not start, although no probe misses the images.
 	stalled bool
+	// awaited says that the new pods seem to wait until the kept ones have gone.
+	awaited bool
 }
 
 func (e *evidence) add(now time.Time, h Hold) {
@@ -124,11 +155,18 @@ func (h Hold) observe(now time.Time) Hold {
 		h.doubt = h.Facts.Probe
 	}
 	h.hasFailed = h.seen == Failed || h.hasFailed && h.seen != Succeeded
-	h.state = h.stateAfter(now.Sub(h.seenAt), recovered)
+	switch next := h.stateAfter(now.Sub(h.seenAt), recovered); {
+	case h.Facts.Rejected && (next == Unproven || next == Pulled):
+		h.state = Rejected
+	case h.state == Rejected && h.seen == Skipped: // its pre-pull pod may have been rejected for the same cause
+		h.state = Retrying
+	default:
+		h.state = next
+	}
 
 	// After a failure, attempts to create another pod must not postpone the deadline. Only one that pulls suspends it again.
 	nodeTries := slices.Contains([]PrePull{Running, RateLimited, Failed}, h.seen)
-	if h.state == Unproven {
+	if h.state == Unproven || h.state == Rejected {
 		h.unprovenAt = quota.Earlier(h.unprovenAt, now)
 	} else if nodeTries || !h.hasFailed {
 		h.unprovenAt = time.Time{}
@@ -183,6 +221,10 @@ func (h Hold) reasonToEnd(now time.Time, shown evidence) core.Reason {
 		return core.Warm
 	case !expiresAt.IsZero() && !now.Before(expiresAt):
 		return core.HoldExpired
+	case shown.awaited && h.Terms.Risk != Paused:
+		return BlocksNewPods
+	case h.state == Rejected:
+		return ""
 	case shown.stalled && !shown.failing && h.state != Pulling && h.state != Throttled && h.Terms.Risk != Paused:
 		return NotStarted
 	case h.seen == NoNode && (h.Terms.Drain || !h.mayFail(now, shown)):

@@ -7,10 +7,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/pullpace/pace/internal/refusal"
 )
 
 // ownPolicy is how the API server names the admission policy of manifests/rbac/prepulls.yaml in a denial.
@@ -20,14 +21,14 @@ const ownPolicy = "ValidatingAdmissionPolicy 'pacer-prepulls'"
 // its user, as OpenShift does. The user is given up last: only a cluster that refuses a user fills in another, and without one the
 // kubelet creates no container from an image that runs as root.
 func Create(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
-	created, refusal := createWithAnyResources(ctx, c, pod)
-	if !mayAdapt(refusal) {
-		return created, refusal
+	created, rejection := createWithAnyResources(ctx, c, pod)
+	if !mayAdapt(rejection) {
+		return created, rejection
 	}
 	if created, err := createWithAnyResources(ctx, c, withoutUser(pod)); !mayAdapt(err) {
 		return created, err
 	}
-	return nil, refusal
+	return nil, rejection
 }
 
 // urgentCPU is a limit under which a container starts at full speed. The limit also applies to the runtime's own setup of the
@@ -35,8 +36,17 @@ func Create(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod,
 const urgentCPU = "500m"
 
 // CreateUrgent is [Create] for a pod that a rollout waits for. It asks for a higher CPU limit first, which a ResourceQuota or a
-// LimitRange may refuse.
-func CreateUrgent(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
+// LimitRange may refuse. If Pace's own policy denies what an injector has added, it tries again in a way that has Pace's webhook
+// [Strip] that.
+func CreateUrgent(ctx context.Context, c client.Client, pod *corev1.Pod) (*corev1.Pod, error) {
+	created, err := createUrgent(ctx, c, pod)
+	if err != nil && strings.Contains(err.Error(), ownPolicy) {
+		return createUrgent(ctx, client.WithFieldOwner(c, refusal.RetryManager), pod)
+	}
+	return created, err
+}
+
+func createUrgent(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
 	urgent := pod.DeepCopy()
 	for i := range urgent.Spec.Containers {
 		urgent.Spec.Containers[i].Resources.Limits[corev1.ResourceCPU] = resource.MustParse(urgentCPU)
@@ -50,13 +60,13 @@ func CreateUrgent(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev
 // createWithAnyResources creates a pod with the smallest requests that its namespace allows, so that it fits on nodes that are
 // nearly full. The defaults of the namespace come last, because they are sized for containers that run.
 func createWithAnyResources(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.Pod, error) {
-	created, refusal := tryCreate(ctx, c, pod)
-	if !mayAdapt(refusal) {
-		return created, refusal
+	created, rejection := tryCreate(ctx, c, pod)
+	if !mayAdapt(rejection) {
+		return created, rejection
 	}
 	// A refusal names the rules of one LimitRange, and a namespace may have several.
 	raised := pod.DeepCopy()
-	for err := refusal; raiseToMinimum(raised, err); {
+	for err := rejection; raiseToMinimum(raised, err); {
 		if created, err = tryCreate(ctx, c, raised); !mayAdapt(err) {
 			return created, err
 		}
@@ -64,7 +74,7 @@ func createWithAnyResources(ctx context.Context, c client.Writer, pod *corev1.Po
 	if created, err := tryCreate(ctx, c, withoutResources(pod)); !mayAdapt(err) {
 		return created, err
 	}
-	return nil, refusal
+	return nil, rejection
 }
 
 // tryCreate sends a copy of a pod to the API server.
@@ -80,7 +90,7 @@ func tryCreate(ctx context.Context, c client.Writer, pod *corev1.Pod) (*corev1.P
 // mayAdapt reports whether a pod with other resources or another user may succeed after an error. Our own policy looks at
 // neither: it denies what a webhook has added.
 func mayAdapt(err error) bool {
-	return (apierrors.IsForbidden(err) || apierrors.IsInvalid(err)) && !strings.Contains(err.Error(), ownPolicy)
+	return refusal.IsFinal(err) && !strings.Contains(err.Error(), ownPolicy)
 }
 
 // limitRangeRule finds in a refusal each minimum or ratio of a LimitRange that a pod breaks. The controller may not read
@@ -89,8 +99,8 @@ var limitRangeRule = regexp.MustCompile(`minimum (\S+) usage per (Container|Pod)
 
 // raiseToMinimum gives a pod the minimums that a refusal names, and reports whether that changed the pod. Its requests then
 // equal its limits, which meets any ratio.
-func raiseToMinimum(pod *corev1.Pod, refusal error) (changed bool) {
-	rules := limitRangeRule.FindAllStringSubmatch(refusal.Error(), -1)
+func raiseToMinimum(pod *corev1.Pod, rejection error) (changed bool) {
+	rules := limitRangeRule.FindAllStringSubmatch(rejection.Error(), -1)
 	if len(rules) == 0 {
 		return false
 	}

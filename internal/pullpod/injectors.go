@@ -2,6 +2,7 @@ package pullpod
 
 import (
 	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -26,5 +27,20 @@ func declineInjection(pod *corev1.Pod) {
 	// The OpenTelemetry Operator has one annotation for each kind of instrumentation, and none for all.
 	for _, kind := range []string{"apache-httpd", "dotnet", "go", "java", "nginx", "nodejs", "python", "sdk"} {
 		pod.Annotations["instrumentation.opentelemetry.io/inject-"+kind] = "false"
+	}
+}
+
+// Strip removes from a pre-pull pod what injectors add although they were declined: containers, volumes, mounts, variables and hooks.
+// None of it is of use to a pod that runs nothing. The replacement's own dry run shows which images they add to that.
+func Strip(spec *corev1.PodSpec) {
+	spec.InitContainers = nil
+	spec.Containers = slices.DeleteFunc(spec.Containers, func(c corev1.Container) bool { return !slices.Equal(c.Command, []string{Command}) })
+	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Name != notRunVolume })
+	for i := range spec.Containers {
+		c := &spec.Containers[i]
+		c.VolumeMounts = slices.DeleteFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name != notRunVolume })
+		c.Env = nil
+		c.EnvFrom = nil
+		c.Lifecycle = nil
 	}
 }

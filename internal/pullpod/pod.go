@@ -14,6 +14,9 @@ import (
 // notRun is where a container that only brings its image has a file with the pod's name.
 const notRun = "/pullpace.dev"
 
+// notRunVolume has that file.
+const notRunVolume = "not-run"
+
 // Command is that of every such container. That file is no program, so the container ends right after the pull,
 // and nothing of the image runs. It must exist: where a program is missing, CRI-O makes no container at all (cri-o:
 // server/container_create.go, 2026-08), and then no kubelet counts the image as used.
@@ -31,13 +34,13 @@ func New(images ...string) *corev1.Pod {
 		SecurityContext: &corev1.PodSecurityContext{
 			RunAsNonRoot: new(true), RunAsUser: new(int64(Nobody)), SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 		},
-		Volumes: []corev1.Volume{{Name: "not-run", VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{
+		Volumes: []corev1.Volume{{Name: notRunVolume, VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{
 			{Path: "not-run", FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.name"}, Mode: new(int32(0o555))}}}}}},
 	}
 	for i, image := range images {
 		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{
 			Name: fmt.Sprintf("image-%d", i), Image: image, ImagePullPolicy: corev1.PullIfNotPresent, Command: []string{Command},
-			VolumeMounts: []corev1.VolumeMount{{Name: "not-run", MountPath: notRun, ReadOnly: true}},
+			VolumeMounts: []corev1.VolumeMount{{Name: notRunVolume, MountPath: notRun, ReadOnly: true}},
 			// A ResourceQuota may demand requests and limits. Nothing runs, so any limit is enough.
 			Resources: corev1.ResourceRequirements{
 				Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("0"), corev1.ResourceMemory: resource.MustParse("0")},

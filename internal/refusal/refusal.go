@@ -30,7 +30,10 @@ func Is(err error) bool {
 		apierrors.IsMethodNotSupported(err) || apierrors.IsRequestEntityTooLargeError(err)
 }
 
-// RetryManager is the field manager with which the controller repeats a rejected release. Only such writes reach the
+// IsFinal reports whether a request was rejected for what it is. That is not so if a webhook has failed or has not answered.
+func IsFinal(err error) bool { return Is(err) && !apierrors.IsInternalError(err) }
+
+// RetryManager is the field manager with which the controller repeats a rejected write. Only such writes reach the
 // webhook that reverts what other admission controllers changed.
 const RetryManager = "pullpace-retry"
 
@@ -44,11 +47,13 @@ const Nodes = ""
 type Report struct {
 	// Suspended is written by the controller. Its keys are namespaces, or Nodes.
 	Suspended map[string]Suspension `json:"suspended,omitempty"`
+	// Released is written by the controller. It lists the kept pods whose deletion passes, although their marks could not be changed.
+	Released []types.UID `json:"released,omitempty"`
 	// Stuck is written by the failsafe. It lists the objects whose hold only a person can end.
 	Stuck []types.UID `json:"stuck,omitempty"`
 }
 
-// Suspension says that Pace starts no holds in a namespace, or on nodes, because it could not end one there.
+// Suspension says that Pace gates no pods in a namespace, or holds no nodes, because it could not release one there.
 type Suspension struct {
 	Since       time.Time `json:"since"`
 	LastRefusal time.Time `json:"lastRefusal"`
@@ -67,7 +72,7 @@ func Parse(text string) Report {
 
 // String returns the value of Annotation, which is empty if there is nothing to report.
 func (r Report) String() string {
-	if len(r.Suspended)+len(r.Stuck) == 0 {
+	if len(r.Suspended)+len(r.Released)+len(r.Stuck) == 0 {
 		return ""
 	}
 	text, _ := json.Marshal(r) // these types cannot fail

@@ -111,7 +111,8 @@ spec:
   - message: "Pace may change only its own labels and annotations."
     expression: >-
       variables.skipsKeys ||
-      variables.labels.all(k, k == 'pullpace.dev/held' || variables.mayBeStamped && !k.startsWith('pullpace.dev/')) &&
+      variables.labels.all(k, k == 'pullpace.dev/held' || k == 'pullpace.dev/failing' && variables.kind == 'Pod' ||
+      variables.mayBeStamped && !k.startsWith('pullpace.dev/')) &&
       variables.annotations.all(k, k in variables.ownAnnotations || variables.mayBeStamped && !k.startsWith('pullpace.dev/'))
   - message: "Pace may not change owners, finalizers or other metadata."
     expression: >-

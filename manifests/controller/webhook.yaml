@@ -255,7 +255,8 @@ webhooks:
   - name: our-own
     expression: "request.name == 'pullpace-system'"
 # Reverts what other admission controllers change in a release, because the policy pacer-updates would reject their
-# changes as Pace's own. It receives only the controller's second attempt to release a held object or mark a kept pod.
+# changes as Pace's own. It receives only the controller's second attempt to release a held object, to mark a kept pod,
+# or to create the pre-pull pod for its replacement.
 - name: releases.pullpace.dev
   admissionReviewVersions: [v1]
   clientConfig:
@@ -267,6 +268,7 @@ webhooks:
   reinvocationPolicy: IfNeeded
   rules:
   - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods, nodes], scope: "*"}
+  - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods], scope: Namespaced}
   - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments], scope: Namespaced}
   - {apiGroups: [batch], apiVersions: [v1], operations: [UPDATE], resources: [jobs], scope: Namespaced}
   # Holds must end even after a namespace has opted out.
@@ -280,11 +282,13 @@ webhooks:
       request.?options.?fieldManager.orValue('') == 'pullpace-retry'
   - name: was-held
     expression: >-
+      request.operation == 'CREATE' ? object.metadata.?labels[?'pullpace.dev/pulls-first'].hasValue() :
       oldObject.metadata.?labels[?'pullpace.dev/held'].hasValue() || oldObject.metadata.?annotations[?'pullpace.dev/saved'].hasValue() ||
       oldObject.spec.?taints.orValue([]).exists(t, t.key == 'pullpace.dev/held') ||
       [oldObject, object].exists(o, o.?metadata.?annotations[?'pullpace.dev/deletion'].hasValue())
 # Denies the eviction of a Ready pod from a node that is being drained, until another node has its
-# images. It denies nothing unless a PacePolicy sets pullFirst.drains.
+# images, if a PacePolicy sets pullFirst.drains. It also denies that of a pod which would return
+# with the template of a failing rollout.
 # Add webhooks at the end: users of Flux name each caBundle by its position.
 - name: evictions.pullpace.dev
   admissionReviewVersions: [v1]

@@ -179,22 +179,22 @@ spec:
         summary: 'The rollout of {{ $labels.namespace }}/{{ $labels.workload }} is stopped, because its new pods cannot pull.'
         description: >-
           Pace keeps the old pods of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload }} running, because the
-          new images cannot be pulled. An old pod that is evicted or deleted meanwhile does not come back. Correct the
-          image, or roll back.
+          new images cannot be pulled. An old pod that a person deletes, or that loses its node, does not come back.
+          Correct the image, or roll back.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceReplacementFailing.md
     # The hold ends after 10 minutes by default, so this alert does not wait long.
     - alert: PaceDrainFailing
       expr: |
-        max by (node, namespace, kind, workload) (pullpace_drain_replacement_failing) > 0
+        min by (node, namespace, kind, workload) (pullpace_drain_hold_expiry_timestamp_seconds)
       for: 1m
       labels:
         severity: warning
       annotations:
-        summary: 'The drain of {{ $labels.node }} waits, because {{ $labels.namespace }}/{{ $labels.workload }} cannot pull on another node.'
+        summary: 'The drain of {{ $labels.node }} waits, because {{ $labels.namespace }}/{{ $labels.workload }} would not come back.'
         description: >-
-          Pace holds the eviction of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload }}, because the node for
-          its replacement fails to pull. The pod is evicted anyway when pullFirst.maxDrainHold ends. Stop the drain, or
-          correct the pull.
+          Pace holds the eviction of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.workload }}, because its
+          replacement cannot start. The pod is evicted anyway at {{ $value | humanizeTimestamp }}, and then goes down. Stop
+          the drain, correct the pull, or roll back a failing release.
         runbook_url: https://github.com/pullpace/pace/blob/main/docs/alerts/PaceDrainFailing.md
     - alert: PacePodsSlippedBy
       expr: |

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -58,6 +57,7 @@ type releaser struct {
 	metrics   *metrics.Metrics
 	wake      func() // asks for another turn soon
 
+	writing     *releaseWrites
 	rights      *rights
 	suspensions *suspensions
 	// unseenMarks has the pods that were just marked or unmarked, with the outdated version that the cache still has.
@@ -83,7 +83,6 @@ type start struct {
 	testsQuota bool
 	// reservesOnly says that a stand-in gets no pre-pull pod; see [engine.Release.ReservesOnly].
 	reservesOnly bool
-	tried        bool
 	err          error
 }
 
@@ -94,7 +93,7 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 	var starts []*start
 	chosen := map[core.PodID]bool{}
 	add := func(id core.PodID, s start) {
-		if chosen[id] || len(starts) >= limit || r.suspensions.backsOff(d.At, s.object) {
+		if chosen[id] || len(starts) >= limit || r.suspensions.backsOff(d.At, s.object) || r.writing.isSlow(s.object) {
 			return
 		}
 		sharing := s.release.Count
@@ -108,7 +107,7 @@ func (r *releaser) choose(d engine.Decision, excess []kube.NodeRelease) []*start
 		s.letting.Mark = releaseMark(d, s.release, sharing)
 		s.preview = tracker.PreviewFor(id)
 		s.testsQuota = testsQuota(d, s.release)
-		s.reservesOnly = s.release.ReservesOnly && !tracker.NeedsProof(id)
+		s.reservesOnly = !r.rights.deletePods || s.release.ReservesOnly && !tracker.NeedsProof(id)
 		starts = append(starts, &s)
 	}
 	for _, freed := range append(tracker.FreedNodes(), excess...) {
@@ -193,19 +192,13 @@ func (r *releaser) cancel(starts []*start, err error) {
 func (r *releaser) release(ctx context.Context, starts []*start) int {
 	began := r.clock.Now()
 	deadline := began.Add(r.writes.Within())
-	workqueue.ParallelizeUntil(ctx, patchesInFlight, len(starts), func(i int) {
-		if s := starts[i]; !r.clock.Now().After(deadline) {
-			s.tried, s.err = true, r.write(ctx, s)
-		}
-	})
-	starts = slices.DeleteFunc(starts, func(s *start) bool {
-		if !s.tried {
-			r.takeBack(s, false)
-		}
-		return !s.tried
-	})
-	r.writes.Took(len(starts), r.clock.Since(began))
-	return r.finish(ctx, starts)
+	isInTime := func() bool { return !r.clock.Now().After(deadline) }
+	written, untried := r.writing.run(ctx, starts, r.write, isInTime)
+	for _, s := range untried {
+		r.takeBack(s, false)
+	}
+	r.writes.Took(len(starts)-len(untried), r.clock.Since(began))
+	return r.finish(ctx, written)
 }
 
 // write takes one hold off. A step needs no write: it gets the answer when it asks next.
@@ -292,7 +285,7 @@ func (r *releaser) noteRefused(ctx context.Context, s *start, refusedInGroup int
 	if refusedInGroup == 1 {
 		r.explainer.Refused(s.release.Group, refusedText(s.err))
 	}
-	if !isRefusal(s.err) {
+	if !isRefusal(s.err) || s.pullsFirst() { // the creation of a pre-pull pod is repeated, and its old pod runs meanwhile
 		return
 	}
 	r.metrics.ReleaseRefused.Inc()

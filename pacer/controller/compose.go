@@ -59,7 +59,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 		MayDiscover: func(ctx context.Context) (bool, error) { return mayDiscover(ctx, c) },
 		Manifests:   images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
 		PullFirstKubeSystem: o.PullFirstKubeSystem,
-		Writer:              c, Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
+		Writer:              c, StatusWriter: c.Status(), Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
 	puller := prepull.New(prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price})
 	prover := status.NewProver(c, live, o.Namespace, o.Identity, o.WebhookConfig, metrics, clock)
@@ -182,10 +182,14 @@ func newTurn(c turnConfig) *Turn {
 			wake: feed.wake, underWay: kube.Index[string, inspection, bool]{},
 		},
 		releaser: &releaser{clock: c.clock, writer: writer, writes: writes, engines: engines, restorer: restorer,
-			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions},
+			explainer: explainer, announcer: announcer, metrics: c.metrics, wake: feed.wake, rights: rights, suspensions: suspensions,
+			writing: &releaseWrites{wake: feed.wake, giveUp: func() <-chan time.Time { return time.After(awaitReleasesFor) }, lateIn: map[string]int{}}},
 		nodes: nodes, restorer: restorer, suspensions: suspensions,
-		deletions: &deletions{writer: writer, announcer: announcer, suspensions: suspensions, written: map[types.UID]lastWrite{}},
-		evictor:   evictor, disruption: newDisruption(c.client, c.events),
+		deletions: &deletions{
+			writer: writer, announcer: announcer, metrics: c.metrics, written: map[types.UID]lastWrite{}, unwritten: map[types.UID]bool{},
+			background: &backgroundWrites{wake: feed.wake, underWay: kube.Index[string, types.UID, bool]{}},
+		},
+		evictor: evictor, disruption: newDisruption(c.client, c.events),
 		registries: &registries{client: c.client, logins: c.logins},
 		steps: &rolloutSteps{client: c.client, events: c.events, questions: argo.NewQuestions(c.clock, feed.wake), objects: objects,
 			engines: engines, explainer: explainer, patchedAt: map[rolloutPatch]time.Time{}},

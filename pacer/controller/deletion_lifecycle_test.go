@@ -30,9 +30,12 @@ func (b *bench) probesFind(risk pullfirst.Risk) {
 }
 
 // failingBench has a StatefulSet whose node c cannot find the new image.
-func failingBench(t *testing.T) (*bench, *appsv1.StatefulSet, []*corev1.Pod) {
+func failingBench(t *testing.T, traits ...func(*corev1.PodSpec)) (*bench, *appsv1.StatefulSet, []*corev1.Pod) {
 	t.Helper()
 	db := shop.StatefulSet()
+	for _, trait := range traits {
+		trait(&db.Spec.Template.Spec)
+	}
 	pods := []*corev1.Pod{keptPod(db, db, 2, "c")}
 	b := pullFirstBench(t, 10, nil, db, pods[0])
 	b.probesFind(pullfirst.ImageMissing)
@@ -64,7 +67,7 @@ func TestAFailingHoldOutlastsItsPrePullPodAndItsLeader(t *testing.T) {
 
 func TestARecoveredRegistryIsTriedWithoutTheBackOff(t *testing.T) {
 	t.Parallel()
-	b, _, pods := failingBench(t)
+	b, _, pods := failingBench(t, hasClaim) // so no other node tries
 	first := b.pullers()[0].UID
 	if b.probesFind(pullfirst.ImageMissing); b.pullers()[0].UID != first {
 		t.Fatal("the pre-pull pod was replaced while the image is missing")

@@ -13,7 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/util/workqueue"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -25,7 +25,9 @@ import (
 	"github.com/pullpace/pace/pacer/core/feedback"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/internal/dryrun"
+	"github.com/pullpace/pace/pacer/internal/marks"
 	"github.com/pullpace/pace/pacer/kube"
+	"github.com/pullpace/pace/pacer/metrics"
 	"github.com/pullpace/pace/pacer/status"
 	"github.com/pullpace/pace/pacer/wording"
 )
@@ -36,16 +38,25 @@ const (
 	reasonNotPrePulled       = "NotPrePulled"
 )
 
-// writeAgainAfter is how long a pod rests after a write, unless the cache shows a change sooner.
-const writeAgainAfter = 10 * time.Second
+const (
+	// writeAgainAfter is how long a pod rests after a write, unless the cache shows a change sooner.
+	writeAgainAfter = 3 * time.Second
+	// markUpdateWithin is [marks.Writer.UpdateWithin]. It is ample for an API server that is only busy.
+	markUpdateWithin = 5 * time.Second
+	// maxUnwritten keeps the report on the heartbeat small: a UID takes 39 bytes.
+	maxUnwritten = 400
+)
 
 // deletions writes the marks of held deletions, removes the pods that have pulled for them, and wakes ReplicaSets. Only the turn uses it.
 type deletions struct {
-	writer      *writer
-	announcer   *announcer
-	suspensions *suspensions
-	written     map[types.UID]lastWrite
-	last        kube.Deletions // as of the last turn
+	writer     *writer
+	announcer  *announcer
+	metrics    *metrics.Metrics
+	background *backgroundWrites
+	written    map[types.UID]lastWrite
+	// unwritten has the pods whose hold has ended, and whose marks could not be changed. The value says that the deletion is released.
+	unwritten map[types.UID]bool
+	last      kube.Deletions // as of the last turn
 }
 
 // lastWrite is the version of a pod for which something was written.
@@ -54,42 +65,78 @@ type lastWrite struct {
 	at      time.Time
 }
 
-// settle carries out what the tracker found. What fails or finds no time is found again in a later turn.
+// settle begins to carry out what the tracker found. What fails or finds no room is found again in a later turn.
 func (d *deletions) settle(ctx context.Context, now time.Time, held kube.Deletions) {
 	for _, failing := range held.Failing {
-		if !slices.ContainsFunc(d.last.Failing, func(f kube.FailingReplacement) bool { return f.Owner == failing.Owner && f.Drained == failing.Drained }) {
+		if !slices.ContainsFunc(d.last.Failing, failing.IsAbout) {
 			d.warnOfFailure(ctx, failing)
 		}
 	}
 	d.last = held
+	d.background.finish()
+	ending := sets.New[types.UID]()
 	maps.DeleteFunc(d.written, func(_ types.UID, last lastWrite) bool { return now.Sub(last.at) >= writeAgainAfter })
-	var writes []*fieldWrite
-	add := func(pod *corev1.Pod, write func() error) {
-		if last, known := d.written[pod.UID]; (!known || last.version != pod.ResourceVersion) && len(writes) < engine.MostWrites {
-			d.written[pod.UID] = lastWrite{version: pod.ResourceVersion, at: now}
-			writes = append(writes, &fieldWrite{object: pod, write: write})
-		}
-	}
 	for _, change := range held.Marks {
-		add(change.Pod, func() error { return d.writeMark(ctx, change) })
+		if endsHold(change) {
+			ending.Insert(change.Pod.UID)
+		}
+		write := func(ctx context.Context) error { return d.writeMark(ctx, change) }
+		d.writePod(ctx, now, change.Pod, write, func(err error) { d.noteUnwritten(change, err) })
 	}
+	maps.DeleteFunc(d.unwritten, func(pod types.UID, _ bool) bool { return !ending.Has(pod) })
 	for _, pod := range held.Spent {
-		add(pod, func() error {
+		remove := func(ctx context.Context) error {
 			return client.IgnoreNotFound(d.writer.client.Delete(ctx, pod.DeepCopy(), client.Preconditions{UID: &pod.UID}))
+		}
+		d.writePod(ctx, now, pod, remove, func(error) {})
+	}
+	for _, set := range held.BackingOff {
+		d.background.begin(ctx, set, func(ctx context.Context) error { return d.wake(ctx, now, set) }, func(err error) {
+			if client.IgnoreNotFound(err) != nil {
+				log.FromContext(ctx).Error(err, "ReplicaSet not woken", "replicaSet", client.ObjectKeyFromObject(set).String())
+			}
 		})
 	}
-	workqueue.ParallelizeUntil(ctx, patchesInFlight, len(writes), func(i int) { writes[i].err = writes[i].write() })
-	for _, w := range writes {
-		if w.err != nil && !errors.Is(w.err, errGone) {
-			log.FromContext(ctx).Error(w.err, "held deletion not updated", "pod", client.ObjectKeyFromObject(w.object).String())
-			d.suspensions.refused(ctx, now, w.object, w.err) // the webhook then lets deletions pass there
+}
+
+// writePod begins a write, unless the pod rests.
+func (d *deletions) writePod(ctx context.Context, now time.Time, pod *corev1.Pod, write func(context.Context) error, failed func(error)) {
+	if last, known := d.written[pod.UID]; known && last.version == pod.ResourceVersion {
+		return
+	}
+	done := func(err error) {
+		if err != nil && !errors.Is(err, errGone) {
+			log.FromContext(ctx).Error(err, "held deletion not updated", "pod", client.ObjectKeyFromObject(pod).String())
+			failed(err)
 		}
 	}
-	workqueue.ParallelizeUntil(ctx, patchesInFlight, min(len(held.BackingOff), engine.MostWrites), func(i int) {
-		if err := d.wake(ctx, now, held.BackingOff[i]); client.IgnoreNotFound(err) != nil {
-			log.FromContext(ctx).Error(err, "ReplicaSet not woken", "replicaSet", client.ObjectKeyFromObject(held.BackingOff[i]).String())
-		}
-	})
+	if d.background.begin(ctx, pod, write, done) {
+		d.written[pod.UID] = lastWrite{version: pod.ResourceVersion, at: now}
+	}
+}
+
+func endsHold(change kube.MarkChange) bool {
+	return gate.Kept(change.Pod) && (change.Mark.State == "" || change.Mark.State == v1alpha1.DeletionReleased)
+}
+
+// noteUnwritten takes in that a mark could not be written. If that would have ended a hold, the webhook learns of the release from the
+// heartbeat. The API server's own policy reads only the pod, so a person may have to help.
+func (d *deletions) noteUnwritten(change kube.MarkChange, err error) {
+	pod := change.Pod
+	awaitsWebhook := change.HasGatedReplacement && !refusal.IsFinal(err)
+	if _, known := d.unwritten[pod.UID]; known || awaitsWebhook || !endsHold(change) || len(d.unwritten) >= maxUnwritten {
+		return
+	}
+	d.unwritten[pod.UID] = change.Mark.State == v1alpha1.DeletionReleased
+	if refusal.Is(err) {
+		d.metrics.ReleaseRefused.Inc()
+		d.announcer.say(pod, corev1.EventTypeWarning, core.ReleaseRefused, wording.UnreleasedDeletion(pod.Name, pod.Namespace, err.Error()))
+	}
+}
+
+// releasedUnwritten returns [refusal.Report.Released].
+func (d *deletions) releasedUnwritten() []types.UID {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.unwritten)), func(pod types.UID) bool { return !d.unwritten[pod] })
 }
 
 // wake changes a ReplicaSet, so that its controller tries again at once. The annotation is removed right away, because a rollback
@@ -110,30 +157,49 @@ func (d *deletions) wake(ctx context.Context, now time.Time, set *appsv1.Replica
 // writeMark changes the mark of a pod, unless somebody else has changed it meanwhile.
 func (d *deletions) writeMark(ctx context.Context, change kube.MarkChange) error {
 	doing := "marking pod " + client.ObjectKeyFromObject(change.Pod).String()
-	return edit(ctx, d.writer, doing, change.Pod, func(pod *corev1.Pod, _ bool) error {
+	writer := marks.Writer{Pods: d.writer.client, Status: d.writer.client.Status(), UpdateWithin: markUpdateWithin}
+	if change.HasGatedReplacement { // while updates get no answer, the old pod would go and the new one could not start
+		writer.UpdateWithin = writeWithin
+		writer.AwaitsWebhooks = true
+	}
+	return retryOnConflict(ctx, d.writer.live, doing, change.Pod, func(pod *corev1.Pod, _ bool) error {
 		if pod.Annotations[v1alpha1.AnnotationDeletion] != change.Pod.Annotations[v1alpha1.AnnotationDeletion] {
 			return errGone
 		}
-		until := cmp.Or(change.Until, gate.HoldUntil(pod))
-		switch mark := change.Mark; mark.State {
-		case v1alpha1.DeletionReleased:
-			gate.LetDelete(pod, mark)
-		case v1alpha1.DeletionQueued:
-			gate.Keep(pod, mark, until, wording.QueuedDeletion(mark.Risk))
-		case v1alpha1.DeletionPulling:
-			why := wording.PullingDeletion(mark.Node)
-			if mark.Reason == v1alpha1.AwaitsSibling {
-				why = wording.AwaitsSibling
-			}
-			gate.Keep(pod, mark, until, why)
-		case v1alpha1.DeletionFailing:
-			f := change.Failure
-			gate.Keep(pod, mark, until, wording.FailingDeletion(string(f.Node), imageOf(f.Failure), causeOf(f.Failure)))
-		default:
-			gate.Unkeep(pod)
-		}
-		return nil
+		return writer.Write(ctx, pod, withMark(pod, change), client.MergeFromWithOptimisticLock{})
 	})
+}
+
+// withMark returns a copy of a pod with its next mark.
+func withMark(pod *corev1.Pod, change kube.MarkChange) *corev1.Pod {
+	pod = pod.DeepCopy()
+	switch change.Mark.State {
+	case "":
+		gate.Unkeep(pod)
+	case v1alpha1.DeletionReleased:
+		gate.LetDelete(pod, change.Mark)
+	default:
+		gate.Keep(pod, change.Mark, cmp.Or(change.Until, gate.HoldUntil(pod)), holdReason(change))
+		if change.ByPolicy {
+			gate.KeepByPolicy(pod)
+		}
+	}
+	return pod
+}
+
+func holdReason(change kube.MarkChange) string {
+	switch mark, f := change.Mark, change.Failure; {
+	case mark.State == v1alpha1.DeletionQueued:
+		return wording.QueuedDeletion(mark.Risk)
+	case mark.Reason == v1alpha1.AwaitsSibling:
+		return wording.AwaitsSibling
+	case mark.State == v1alpha1.DeletionPulling:
+		return wording.PullingDeletion(mark.Node)
+	case f.Rejection != "":
+		return wording.RejectedDeletion(f.Rejection)
+	default:
+		return wording.FailingDeletion(string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
+	}
 }
 
 func imageOf(f kube.PullFailure) string { return cmp.Or(string(f.Image), "an image") }
@@ -146,7 +212,13 @@ func (d *deletions) warnOfFailure(ctx context.Context, f kube.FailingReplacement
 	if workload, _ := status.Find(ctx, d.announcer.client, d.announcer.tracker, f.Owner); workload != nil {
 		name := kube.KindOf(f.Owner.Kind).Short + "/" + f.Owner.Name
 		var note string
+		action := "Hold"
 		switch {
+		case f.OfRollout:
+			action = "HoldEviction" // the recorder folds Events with the same reason and action into one
+			note = wording.DrainOfFailingRollout(string(f.Drained), f.Until)
+		case f.Rejection != "":
+			note = wording.RejectedReplacement(name, f.Owner.Namespace, f.Rejection, f.Until)
 		case f.Drained == "" && !f.Until.IsZero():
 			note = wording.UnprovenReplacement(name, f.Owner.Namespace, imageOf(f.Failure), causeOf(f.Failure), f.Until)
 		case f.Drained == "":
@@ -156,7 +228,7 @@ func (d *deletions) warnOfFailure(ctx context.Context, f kube.FailingReplacement
 		default:
 			note = wording.FailingDrain(string(f.Drained), string(f.Node), imageOf(f.Failure), causeOf(f.Failure))
 		}
-		d.announcer.events.Eventf(workload, nil, corev1.EventTypeWarning, reasonReplacementFailing, "Hold", "%s", note)
+		d.announcer.events.Eventf(workload, nil, corev1.EventTypeWarning, reasonReplacementFailing, action, "%s", note)
 	}
 }
 
@@ -176,7 +248,7 @@ func testsQuota(d engine.Decision, release engine.Release) bool {
 // pullFirst creates the pod that a released stand-in stood for. If that is not possible or not wanted, the release still counts, and
 // the replacement has the quota.
 func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod) error {
-	if !r.rights.deletePods || s.reservesOnly {
+	if s.reservesOnly {
 		return nil
 	}
 	obstacle := s.preview.NoPrePull
@@ -184,7 +256,7 @@ func (r *releaser) pullFirst(ctx context.Context, s *start, standIn *corev1.Pod)
 		pod := s.preview.Form.Apply(kube.PrePullPod(standIn, s.letting.Mark))
 		created, err := pullpod.CreateUrgent(ctx, client.WithFieldOwner(r.writer.client, v1alpha1.FieldManager), pod)
 		switch {
-		case refusal.Is(err):
+		case refusal.IsFinal(err):
 			obstacle = "the pre-pull pod was rejected: " + err.Error()
 		case err != nil:
 			return fmt.Errorf("creating a pre-pull pod: %w", err)

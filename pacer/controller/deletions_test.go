@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,15 +54,14 @@ func pullFirstBench(t *testing.T, pulls int64, reject error, objects ...client.O
 func benchWithPullers(t *testing.T, reject error, objects ...client.Object) *bench {
 	t.Helper()
 	var b *bench
-	created := 0
+	var created atomic.Int32
 	funcs := interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
 			if pod, isPod := o.(*corev1.Pod); isPod && kube.PullsFirst(pod) {
 				if reject != nil {
 					return reject
 				}
-				created++
-				pod.UID = types.UID(fmt.Sprint("created-", created))
+				pod.UID = types.UID(fmt.Sprint("created-", created.Add(1)))
 				pod.CreationTimestamp = metav1.NewTime(b.clock.Now())
 			}
 			return c.Create(ctx, o, options...)

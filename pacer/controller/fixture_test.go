@@ -113,6 +113,7 @@ func startBench(t *testing.T, c client.WithWatch, clk *clocktesting.FakeClock) *
 		logins:     func(context.Context, string) ([]string, error) { return nil, nil },
 		autoscaler: func() bool { return false },
 	})
+	turn.releaser.writing.giveUp = func() <-chan time.Time { return nil } // real time does not count
 	turn.rights.client, turn.budgets.Client = allowing{c}, allowing{c}
 	rollouts := argo.NewWatch(turn.steps.questions.Allowed, m.Bypassed)
 	b := &bench{t: t, turn: turn, client: c, clock: clk, events: recorder, registry: registry, trace: trace, metrics: metricsRegistry, trimmer: kube.NewTrimmer(),
@@ -186,6 +187,7 @@ func (b *bench) takeIn(ctx context.Context, d time.Duration) error {
 	b.turn.hinter.running.Wait()
 	b.turn.inspector.running.Wait()
 	b.turn.evictor.running.Wait()
+	b.turn.deletions.background.running.Wait()
 	b.see()
 	return err
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/engine"
 	"github.com/pullpace/pace/pacer/gate"
+	"github.com/pullpace/pace/pacer/heartbeat"
 	"github.com/pullpace/pace/pacer/kube"
 	"github.com/pullpace/pace/pacer/webhook"
 	"github.com/pullpace/pace/pacer/wording"
@@ -77,6 +78,9 @@ type fieldWrite struct {
 // settle brings the fields of all Deployments and Jobs to what they should be now. It returns what follows from
 // refusals. Other writes that fail are tried again in a later turn.
 func (r *restorer) settle(ctx context.Context, now time.Time, tracker *kube.Tracker, d engine.Decision) (events []engine.Event) {
+	// A slow webhook must not make the heartbeat stale. This is more than the 10 s that a webhook gets by default.
+	ctx, cancel := context.WithTimeout(ctx, heartbeat.Fresh/2)
+	defer cancel()
 	maps.DeleteFunc(r.retryAt, func(_ types.UID, retryAt time.Time) bool { return !now.Before(retryAt) })
 	var writes []*fieldWrite
 	add := func(object client.Object, write func() error) {

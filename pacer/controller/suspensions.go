@@ -40,8 +40,8 @@ const (
 	maxSuspensions = 1400
 )
 
-// suspensions tracks where the API server rejects releases: in which namespaces, and whether on nodes. Pace starts no
-// hold there, because it might not be able to end it. Only the turn uses this type.
+// suspensions tracks where the API server rejects releases: in which namespaces, and whether on nodes. Pace gates no
+// pod there, because it might not be able to release it. Deletions are still held. Only the turn uses this type.
 type suspensions struct {
 	client  client.Reader
 	events  recorder.EventRecorder
@@ -95,7 +95,7 @@ func (s *suspensions) refused(ctx context.Context, now time.Time, object client.
 }
 
 func suspendedText(namespace string, err error) string {
-	stopped := "nothing in namespace " + namespace
+	stopped := "no new pod in namespace " + namespace
 	if namespace == refusal.Nodes {
 		stopped = "no further node"
 	}

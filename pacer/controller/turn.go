@@ -131,6 +131,8 @@ func (t *Turn) Start(ctx context.Context) error {
 	defer t.hinter.running.Wait()
 	defer t.inspector.running.Wait()
 	defer t.evictor.running.Wait()
+	defer t.releaser.writing.running.Wait()
+	defer t.deletions.background.running.Wait()
 	for {
 		next, err := t.take(ctx)
 		if err != nil {
@@ -204,6 +206,7 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 	began := t.clock.Now()
 	defer func() { t.releaser.writes.TurnTook(t.clock.Since(began)) }()
 	now := began
+	t.releaser.finish(ctx, t.releaser.writing.takeLate())
 	t.observe(ctx, now)
 	t.inspector.tell(ctx, now, t.objects.tracker)
 	held, events := t.objects.tracker.Deletions(now)
@@ -237,7 +240,9 @@ func (t *Turn) take(ctx context.Context) (time.Time, error) {
 		t.metrics.TurnErrors.Inc()
 		return now.Add(time.Second), err
 	}
-	t.heart.Refusals = t.suspensions.report(t.rights.failsafeReplacesPods()).String()
+	refusals := t.suspensions.report(t.rights.failsafeReplacesPods())
+	refusals.Released = t.deletions.releasedUnwritten()
+	t.heart.Refusals = refusals.String()
 	t.metrics.TurnDone(t.clock.Now(), t.clock.Since(began))
 	if err := t.heart.Beat(ctx, t.clock.Now()); err != nil {
 		return now.Add(time.Second), err

@@ -57,3 +57,32 @@ func TestARunningPodIsNeverReplacedIfItsMarkCannotBeRemoved(t *testing.T) {
 		t.Error("its hold is not reported as stuck")
 	}
 }
+
+func keptByPolicy(p *corev1.Pod) {
+	kept(v1alpha1.DeletionQueued)(p)
+	gate.KeepByPolicy(p)
+}
+
+func TestAPodThatTheAPIServerKeepsIsFreedLastButInTimeForACorrectedRelease(t *testing.T) {
+	t.Parallel()
+	b := makeBench(t, pod(0, time.Second, keptByPolicy))
+	b.pass(time.Minute, true)
+	b.pass(v1alpha1.FailsafeAfter+failingGrace-10*time.Second, false)
+	if !gate.KeptByPolicy(b.onlyPod()) {
+		t.Fatal("the pod is freed while the controller may come back")
+	}
+	b.pass(20*time.Second, false)
+	if after := b.onlyPod(); after.Labels[v1alpha1.LabelFailing]+after.Labels[v1alpha1.LabelHeld] != "" {
+		t.Errorf("the pod still has the labels %v", after.Labels)
+	}
+}
+
+func TestASuspensionEndsNoHeldDeletion(t *testing.T) {
+	t.Parallel()
+	running := pod(0, aDay, kept(v1alpha1.DeletionQueued))
+	b := makeBench(t, running)
+	b.suspend(running.Namespace)
+	if b.pass(10*time.Minute, true); !gate.Kept(b.onlyPod()) {
+		t.Error("the pod is no longer kept")
+	}
+}

@@ -45,6 +45,11 @@ const lookEvery = time.Second
 // leastSpread is the least time in which everything goes. The failsafe may notice late that the controller is gone.
 const leastSpread = 30 * time.Second
 
+// failingGrace is how much longer the pods of failing rollouts are kept once the controller counts as gone. They go down when they are
+// freed, and a controller may still be in its back-off after a long outage of the API server. A corrected release continues after
+// 4 minutes, and so has time to end within [v1alpha1.FailsafeWithin].
+const failingGrace = 2 * time.Minute
+
 // An object rests after it was freed, until the cache shows that. It rests longer if it could not be freed, except
 // after the first rejection: the second one lets the failsafe replace a pod.
 const (
@@ -124,6 +129,12 @@ func (f *Failsafe) freeAll(ctx context.Context, now, lastTurn time.Time, held []
 	if earliest := f.goneSince.Add(leastSpread); end.Before(earliest) {
 		end = earliest
 	}
+	for _, o := range held {
+		if isKeptByPolicy(o) && now.Sub(f.goneSince) >= failingGrace {
+			f.free(ctx, now, o, reasonFailsafe)
+		}
+	}
+	held = slices.DeleteFunc(held, isKeptByPolicy)
 	pulling := slices.DeleteFunc(slices.Clone(held), func(o client.Object) bool { return rank(o) == rankFields })
 	if len(pulling) == 0 || !now.Before(end) {
 		for _, o := range held[len(pulling):] {

@@ -99,12 +99,17 @@ func holdEnd(o client.Object) time.Time {
 
 func isExpired(o client.Object, now time.Time) bool {
 	if pod, isPod := o.(*corev1.Pod); isPod {
-		if mark, _ := gate.DeletionOf(pod); !mark.Expires() {
+		if mark, _ := gate.DeletionOf(pod); !mark.Expires() || gate.KeptByPolicy(pod) {
 			return false // it has no deadline, and goes only if the controller is gone
 		}
 	}
 	until := holdEnd(o)
 	return !until.IsZero() && !now.Before(until)
+}
+
+func isKeptByPolicy(o client.Object) bool {
+	pod, isPod := o.(*corev1.Pod)
+	return isPod && gate.KeptByPolicy(pod)
 }
 
 // nodeGrace is how much longer than its hold the controller may keep a node. Autoscalers give up on a node that has

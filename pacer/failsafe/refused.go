@@ -73,12 +73,13 @@ func (f *Failsafe) isSuspended(o client.Object) bool {
 }
 
 // endsWithSuspension reports whether a hold ends early where holds are suspended: it keeps something from starting, and
-// no person asked for that. A Deployment that is not paused rolls out with Pace's values too. A pause counts only until
-// the hold expires, because the policy may also keep the controller from updating the pod's condition.
+// no person asked for that. A kept pod stays, because its deletion cannot be undone. A Deployment that is not paused rolls out
+// with Pace's values too. A pause counts only until the hold expires, because the policy may also keep the controller from updating the
+// pod's condition.
 func endsWithSuspension(o client.Object, now time.Time) bool {
 	pod, isPod := o.(*corev1.Pod)
 	isPaused := isHeldFor(o, reasonPaused) && !isExpired(o, now)
-	if isPaused || isPod && gate.ForeignGate(pod) {
+	if isPaused || isPod && (gate.ForeignGate(pod) || gate.Kept(pod)) {
 		return false
 	}
 	return blocksStart(o)

@@ -29,9 +29,16 @@ func DeletionOf(p *corev1.Pod) (v1alpha1.DeletionMark, bool) {
 // Keep marks a running pod whose deletion is held until a time. why is for people, as "Reason: words".
 func Keep(p *corev1.Pod, mark v1alpha1.DeletionMark, until time.Time, why string) {
 	MarkHeld(p, until)
+	delete(p.Labels, v1alpha1.LabelFailing)
 	p.Annotations[v1alpha1.AnnotationDeletion] = mark.String()
 	p.Annotations[v1alpha1.AnnotationHoldReason] = why
 }
+
+// KeepByPolicy has the API server itself deny the deletion of a kept pod, so that the hold outlasts a failed call of the webhook.
+func KeepByPolicy(p *corev1.Pod) { p.Labels = put(p.Labels, v1alpha1.LabelFailing, "true") }
+
+// KeptByPolicy reports whether the API server does so.
+func KeptByPolicy(p *corev1.Pod) bool { return Kept(p) && p.Labels[v1alpha1.LabelFailing] != "" }
 
 // LetDelete marks a pod whose deletion passes from now on.
 func LetDelete(p *corev1.Pod, mark v1alpha1.DeletionMark) {

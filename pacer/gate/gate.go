@@ -38,6 +38,7 @@ func timeMark(o metav1.Object, key string) time.Time {
 // unmark takes off all marks of a hold: how it is found, why it is there, and what it changed.
 func unmark(o metav1.Object) {
 	delete(o.GetLabels(), v1alpha1.LabelHeld)
+	delete(o.GetLabels(), v1alpha1.LabelFailing)
 	for _, key := range []string{v1alpha1.AnnotationSaved, v1alpha1.AnnotationHoldUntil, v1alpha1.AnnotationHoldReason} {
 		delete(o.GetAnnotations(), key)
 	}

@@ -7,6 +7,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -124,7 +125,7 @@ func (r *Rules) ReplacementOf(d Deletion) (Replacement, bool) {
 		return next, metav1.IsControlledBy(d.Pod, w) && updatesOrdinal(w, d.Pod)
 	case *appsv1.DaemonSet:
 		isCurrent := d.Pod.Labels[templateGenerationLabel] == w.Annotations[appsv1.DeprecatedTemplateGeneration]
-		return next, metav1.IsControlledBy(d.Pod, w) && !isCurrent && next.FitsNode
+		return next, metav1.IsControlledBy(d.Pod, w) && !isCurrent && (next.FitsNode || gate.Kept(d.Pod) && selectsNode(next.Spec, d.Node))
 	case *appsv1.Deployment:
 		next.Together = replacedAtOnce(w, d.Pod, d.Sets)
 		return next, next.Together > 0
@@ -162,17 +163,24 @@ func fitsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
 	return slices.Contains(named, spec.NodeName) && slices.Contains(named, string(target)) && c.fits(node)
 }
 
-// replacedAtOnce returns how many pods a Deployment deletes together with this one, to replace them. It is 0 if the pod is deleted
-// for another reason, such as a scale-down.
+// selectsNode reports whether the selectors of a pod match a node, whatever its taints and its capacity. A DaemonSet leaves its pod on
+// such a node, and replaces it once a taint such as that of a reboot has gone.
+func selectsNode(spec *corev1.PodSpec, node *corev1.Node) bool {
+	matches, err := nodeaffinity.NewRequiredNodeAffinity(spec.NodeSelector, spec.Affinity).Match(node)
+	return err == nil && matches
+}
+
+// replacedAtOnce returns how many pods a Deployment deletes together with this one. It is 0 if none of them is replaced, as in a
+// scale-down. If only some are, all are held, and the controller releases the surplus.
 func replacedAtOnce(d *appsv1.Deployment, pod *corev1.Pod, sets []appsv1.ReplicaSet) int {
 	wanted := int(ptr.Deref(d.Spec.Replicas, 1))
-	surplus, serving := 0, 0
+	surplus, staying := 0, 0
 	for i := range sets {
 		set := &sets[i]
 		if !metav1.IsControlledBy(set, d) {
 			continue
 		}
-		serving += int(set.Status.ReadyReplicas)
+		staying += int(min(set.Status.ReadyReplicas, ptr.Deref(set.Spec.Replicas, 1)))
 		if metav1.IsControlledBy(pod, set) && set.DeletionTimestamp == nil && !SameTemplate(d, &set.Spec.Template) {
 			// Its status may still count a pod that is gone, or lack one that is there.
 			surplus = max(int(set.Status.Replicas-ptr.Deref(set.Spec.Replicas, 1)), 1)
@@ -181,8 +189,8 @@ func replacedAtOnce(d *appsv1.Deployment, pod *corev1.Pod, sets []appsv1.Replica
 			}
 		}
 	}
-	// A rolling update of 5 replicas that still has 7 Ready pods is being scaled down. Recreate deletes all pods in any case.
-	if wanted == 0 || !recreates(d) && serving > wanted {
+	// A rolling update of 5 replicas whose ReplicaSets go from 7 Ready pods to 5 is being scaled down. Recreate deletes all pods in any case.
+	if wanted == 0 || !recreates(d) && staying >= wanted {
 		return 0
 	}
 	return surplus

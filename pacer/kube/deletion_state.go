@@ -60,6 +60,7 @@ type markedPod struct {
 	mark        v1alpha1.DeletionMark // zero: it is junk
 	until       time.Time
 	kept        bool // it has the label, without which a hold cannot be found and ended by others
+	byPolicy    bool // see [gate.KeptByPolicy]
 	terminating bool // it is deleted or has finished
 	finished    bool
 	override    string // a person's order to release it, as written
@@ -84,6 +85,8 @@ type heldRollout struct {
 	releasedAt time.Time // when a hold last ended
 	wokenAt    time.Time // when a released pod of a DaemonSet was last touched
 	activeAt   time.Time // when it last had a marked pod
+	// awaitedSince is [pullfirst.Rollout.AwaitedSince].
+	awaitedSince time.Time
 }
 
 // heldDeletion is the hold of one pod's deletion or eviction.
@@ -94,12 +97,17 @@ type heldDeletion struct {
 	// pulls is the [pullIdentity] for which the node was chosen and the pre-pull was queued.
 	pulls  string
 	target target
+	search pullfirst.Search[core.NodeID]
 
 	// prePullPod is the stand-in, and after its release the real pod. Empty: there is none.
 	prePullPod core.PodID
-	attempts   int // how many stand-ins there were
+	attempts   int  // how many stand-ins there were
+	hadPod     bool // one of them has become a real pod
 	// failure is the last pull that failed, or that a probe expects to.
 	failure PullFailure
+
+	// waitingDrain is what its mark is to say of a drain that waits for the failing rollout.
+	waitingDrain v1alpha1.WaitingDrain
 
 	wasListed bool      // since the release, the node has listed the images
 	goneAt    time.Time // when the pod was first missed
@@ -133,15 +141,26 @@ func newHeldDeletion(p *markedPod) *heldDeletion {
 
 func (d *heldDeletion) isHeld() bool { return d.hold.State() != pullfirst.Released }
 
-// fails reports whether the pod is kept because its own replacement could not pull.
+// fails reports whether the pod is kept because its own replacement could not be created or could not pull.
 func (d *heldDeletion) fails() bool {
-	return d.isHeld() && (d.hold.HasFailed() || d.hold.Doubted() && d.failure.Class != "")
+	return d.isHeld() && (d.isRejected() || d.hold.HasFailed() || d.hold.Doubted() && d.failure.Class != "")
+}
+
+func (d *heldDeletion) isRejected() bool { return d.hold.State() == pullfirst.Rejected }
+
+// needsPolicy reports whether the API server itself is to keep the pod. It never keeps a network agent, because the rollout may be the
+// repair without which Pace cannot run.
+func (d *heldDeletion) needsPolicy() bool {
+	return d.isHeld() && d.hold.Blocked() && !d.hold.Terms.NetworkAgent
 }
 
 func (d *heldDeletion) failing(owner Owner) FailingReplacement {
 	f := FailingReplacement{Owner: owner, Failure: d.failure, Drained: d.drained, Requested: d.hold.Terms.Risk == pullfirst.Requested}
 	if d.hold.HasFailed() {
 		f.Node = d.target.node
+	}
+	if d.isRejected() {
+		f.Rejection = d.replacement.rejection
 	}
 	if !d.hold.Blocked() {
 		f.Until = d.hold.Terms.Until
@@ -198,6 +217,7 @@ func markedPodOf(ref packed.Ref, p *corev1.Pod) *markedPod {
 		mark:        mark,
 		until:       gate.HoldUntil(p),
 		kept:        gate.Kept(p),
+		byPolicy:    gate.KeptByPolicy(p),
 		terminating: p.DeletionTimestamp != nil || Finished(p),
 		finished:    Finished(p),
 		override:    p.Annotations[v1alpha1.AnnotationOverride],
@@ -248,7 +268,7 @@ type Deletions struct {
 	// Previews and Probes are the questions for the API server and the registries. They are repeated until they are answered.
 	Previews []PreviewRequest
 	Probes   []ProbeRequest
-	// Failing has one failure for each rollout that waits for a node which cannot pull, sorted by workload, and then the same for drains.
+	// Failing has one failure for each rollout that waits for a node which cannot pull, sorted by workload, and one for each drain that waits.
 	Failing []FailingReplacement
 	// Held counts the deletions that stay held.
 	Held map[v1alpha1.DeletionState]int
@@ -273,18 +293,26 @@ type MarkChange struct {
 	Failure FailingReplacement
 	// Until is the deadline of the hold. Zero: the pod keeps the one that it has.
 	Until time.Time
+	// ByPolicy says that the API server itself is to deny the deletion; see [gate.KeepByPolicy].
+	ByPolicy bool
+	// HasGatedReplacement says that the mark releases a pod whose replacement exists, and starts only once an update has removed its gate.
+	HasGatedReplacement bool
 }
 
-// FailingReplacement is an image of a replacement that a node cannot pull.
+// FailingReplacement is a replacement that cannot start. Mostly, a node cannot pull one of its images.
 type FailingReplacement struct {
 	Owner Owner
 	// Node has tried the pull. Empty: only a probe shows the failure.
 	Node    core.NodeID
 	Failure PullFailure
+	// Rejection is set instead of these two if the API server would not create the replacement.
+	Rejection string
 	// Until is when the hold expires. Zero: it does not.
 	Until time.Time
 	// Drained is the node whose drain waits for the pull. Empty: a rollout waits.
 	Drained core.NodeID
 	// Requested says that the drain waits of its own accord, and evicts nothing when the hold expires.
 	Requested bool
+	// OfRollout says that the drain waits because the workload's rollout fails.
+	OfRollout bool
 }

@@ -1,8 +1,6 @@
 package kube
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -16,6 +14,8 @@ import (
 // deletionTracker tells for each deletion that the webhook has held whether its rollout still wants it, and what replaces the pod.
 // It leaves the rest to the holdTracker.
 type deletionTracker struct {
+	nodes     *nodeState
+	groups    *groupState
 	pods      *podState
 	workloads *workloadState
 	policies  *policyState
@@ -24,15 +24,16 @@ type deletionTracker struct {
 	previews  *previewTracker
 	targets   *targetTracker
 	holds     *holdTracker
+	daemons   *daemonTracker
 }
 
 const (
 	// releasedFor is how long a release counts for a pod that is not deleted, because its rollout stands still. The webhook then
 	// judges the deletion anew, since the node may have lost the images.
 	releasedFor = time.Hour
-	// wakeEvery is how often a DaemonSet's controller is woken while it could delete a released pod. It picks its pods at random, and
-	// backs off when it picks one that is held.
-	wakeEvery = 2 * time.Second
+	// surplusGoesWithin is the same for the surplus of a scale-down. A ReplicaSet may have turned to another pod since it asked for
+	// this one, and that is then released instead.
+	surplusGoesWithin = 10 * time.Second
 )
 
 // advance implements [Tracker.Deletions].
@@ -86,13 +87,43 @@ func (t *deletionTracker) advanceRollout(now time.Time, key heldKey, rollout *he
 			held = append(held, id)
 		}
 	}
-	t.holds.advance(now, key, held, out)
+	surplus := 0
 	if len(held) > 0 {
+		surplus = t.surplus(key)
 		out.Rollouts = append(out.Rollouts, key.Owner)
 	}
-	if set, isDaemonSet := w.object().(*appsv1.DaemonSet); isDaemonSet {
-		wakeDaemonSet(now, set, rollout, marked, out)
+	t.daemons.noteAwaited(now, key)
+	t.holds.advance(now, key, held, surplus, out)
+	t.daemons.advance(now, key, out)
+}
+
+// surplus returns how many more pods of a Deployment serve than it wants, without those that are released already. The cache does not
+// know which pods are Ready, and a ReplicaSet's status lags behind deletions, so the lower of both counts applies.
+func (t *deletionTracker) surplus(key heldKey) int {
+	w := t.workloads.knownWorkload(key.Owner)
+	if w.deployment == nil {
+		return 0
 	}
+	running := map[*replicaSet]int{}
+	leaving := 0
+	for id, p := range t.groups.runningPods(key.Owner) {
+		running[t.workloads.sets[p.set()]]++
+		if d := t.deletions.rollouts[key].deletions[id]; d != nil && !d.isHeld() {
+			leaving++
+		}
+	}
+	serving := 0
+	for set, pods := range running {
+		if set == nil || set.Template == nil {
+			continue
+		}
+		if SameTemplate(w.deployment, set.Template) { // nothing keeps the pods that it does not want
+			pods = min(pods, set.Wanted)
+		}
+		serving += min(pods, set.availablePods)
+	}
+	_, wanted := TemplateOf(w.deployment)
+	return max(0, serving-leaving-wanted)
 }
 
 // follow updates the facts of a marked pod, and reports whether its deletion is still held.
@@ -104,6 +135,7 @@ func (t *deletionTracker) follow(now time.Time, key heldKey, id core.PodID, out 
 	w := t.workloads.knownWorkload(key.Owner)
 	rollout := t.deletions.rollouts[key]
 	d := t.holds.holdOf(key, id)
+	d.waitingDrain = t.waitingDrain(w, t.deletions.marked[key][id])
 	rollout.overridden = rollout.overridden || ordersNow(w.override, d.hold.Terms.Since)
 	if d.isHeld() && d.hold.Facts.EndedAs == "" {
 		request := func() PreviewRequest {
@@ -157,8 +189,16 @@ func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollou
 	if s, isSet := w.set.(*appsv1.StatefulSet); isSet && s.Status.ObservedGeneration >= s.Generation && !ReturnsUpdated(s, p.ref.Unpack()) {
 		return false
 	}
+	if p.mark.State == v1alpha1.DeletionReleased && p.mark.Reason == string(pullfirst.ScaledDown) {
+		return now.Sub(p.mark.WokenAt) < surplusGoesWithin
+	}
 	if p.mark.State == v1alpha1.DeletionReleased {
 		return now.Sub(p.mark.WokenAt) < releasedFor
+	}
+	if set, isSet := w.set.(*appsv1.DaemonSet); isSet {
+		if node := t.nodes.byID[core.NodeID(p.ref.Unpack().Spec.NodeName)]; node != nil && !selectsNode(&set.Spec.Template.Spec, node.object) {
+			return false // the pod is not replaced
+		}
 	}
 	if w.deployment != nil {
 		set := t.workloads.sets[replicaSetOf(p.ref.Unpack())]
@@ -169,25 +209,17 @@ func (t *deletionTracker) stillApplies(now time.Time, w *trackedWorkload, rollou
 	return p.kept && !p.until.IsZero()
 }
 
-// wakeDaemonSet touches a released pod while the DaemonSet may delete another one.
-func wakeDaemonSet(now time.Time, set *appsv1.DaemonSet, rollout *heldRollout, marked map[core.PodID]*markedPod, out *Deletions) {
-	if int(set.Status.NumberUnavailable) >= daemonsAtOnce(set) {
-		return // its next pod that becomes Ready wakes it
+// waitingDrain returns the drain that the webhook has noted in a mark, with the deadline that applies now. It is zero once that drain is over.
+func (t *deletionTracker) waitingDrain(w *trackedWorkload, p *markedPod) v1alpha1.WaitingDrain {
+	drain := p.mark.Drain
+	node := t.nodes.byID[core.NodeID(drain.Node)]
+	if node == nil || !DrainMayWait(node.object) {
+		return v1alpha1.WaitingDrain{}
 	}
-	for _, id := range slices.Sorted(maps.Keys(rollout.deletions)) {
-		p := marked[id]
-		if p == nil || p.terminating || p.mark.State != v1alpha1.DeletionReleased {
-			continue
-		}
-		due := quota.Later(rollout.wokenAt, p.mark.WokenAt).Add(wakeEvery)
-		if now.Before(due) {
-			out.RecheckAt = quota.Earlier(out.RecheckAt, due)
-			return
-		}
-		rollout.wokenAt = now
-		next := p.mark
-		next.WokenAt = now.UTC()
-		out.Marks = append(out.Marks, MarkChange{Pod: p.ref.Unpack(), Mark: next})
-		return
+	pod := p.ref.Unpack()
+	if policy := t.policies.rules.policyForEviction(pod, t.pods.namespace(pod.Namespace).object, w.object().GetAnnotations()); policy != nil {
+		_, maxHold := policy.spec.DrainsFor(nil)
+		drain.Until = drain.Since.Add(maxHold)
 	}
+	return drain
 }

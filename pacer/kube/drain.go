@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
@@ -33,8 +34,11 @@ func hasTaint(n *corev1.Node, keys ...string) bool {
 }
 
 // DrainMayWait reports whether a node is being drained, and would keep its pods running during a hold.
-func DrainMayWait(n *corev1.Node) bool {
-	return Draining(n) && !notReady(n) && !reclaimed(n) && !neverPullsFirst(n.Annotations)
+func DrainMayWait(n *corev1.Node) bool { return Draining(n) && EvictionMayWait(n) }
+
+// EvictionMayWait reports whether a node would keep its pods running during a hold, and nobody has exempted it.
+func EvictionMayWait(n *corev1.Node) bool {
+	return !notReady(n) && !reclaimed(n) && !neverPullsFirst(n.Annotations)
 }
 
 // DrainTerms is what a policy says about the eviction of a pod.
@@ -61,12 +65,30 @@ func (r *Rules) DrainTermsOf(pod *corev1.Pod, namespace *corev1.Namespace, annot
 	return DrainTerms{When: when, MaxHold: maxHold}, when != v1alpha1.PullFirstNever
 }
 
+// FailingTermsOf returns for how long a drain waits if it evicts a pod of a failing rollout. It returns false if no eviction of the pod is held.
+func (r *Rules) FailingTermsOf(pod *corev1.Pod, namespace *corev1.Namespace, annotations map[string]string) (maxHold time.Duration, holds bool) {
+	policy := r.policyForEviction(pod, namespace, annotations)
+	if policy == nil || isNetworkAgent(pod) {
+		return 0, false
+	}
+	_, maxHold = policy.spec.DrainsFor(annotations)
+	return maxHold, true
+}
+
 // policyForMove returns the policy of a pod, or nil if Pace may not prepare a node for its replacement.
 func (r *Rules) policyForMove(pod *corev1.Pod, namespace *corev1.Namespace, annotations map[string]string) *policy {
+	if !isReplacedElsewhere(pod) {
+		return nil
+	}
+	return r.policyForEviction(pod, namespace, annotations)
+}
+
+// policyForEviction returns the policy of a pod, or nil if its evictions are exempt.
+func (r *Rules) policyForEviction(pod *corev1.Pod, namespace *corev1.Namespace, annotations map[string]string) *policy {
 	if namespace == nil || namespace.DeletionTimestamp != nil || !optedIn(namespace) || switchedOff(namespace) {
 		return nil
 	}
-	if !isReplacedElsewhere(pod) || neverHeld(pod) || declaresGang(annotations) || neverPullsFirst(annotations) {
+	if neverHeld(pod) || declaresGang(annotations) || neverPullsFirst(annotations) {
 		return nil
 	}
 	policy := policyFor(r.policies, namespace.Labels, pod.Labels)
@@ -89,6 +111,20 @@ func isReplacedElsewhere(p *corev1.Pod) bool { return isMadeAgain(p) && Moves(p)
 func ReturnsUpdated(workload client.Object, p *corev1.Pod) bool {
 	s, isSet := workload.(*appsv1.StatefulSet)
 	return isSet && inUpdatedRange(s, p) && revisionOf(p) != s.Status.UpdateRevision
+}
+
+// ReturnsFromNewestTemplate reports whether a workload in a rollout answers the loss of a pod with one of its newest template. set is
+// the pod's ReplicaSet, if it has one. An old ReplicaSet replaces the pod itself, unless it has more than it wants.
+func ReturnsFromNewestTemplate(workload client.Object, set *appsv1.ReplicaSet, p *corev1.Pod) bool {
+	switch w := workload.(type) {
+	case *appsv1.StatefulSet:
+		return inUpdatedRange(w, p)
+	case *appsv1.DaemonSet:
+		return true
+	case *appsv1.Deployment:
+		return set != nil && (SameTemplate(w, &set.Spec.Template) || set.Status.Replicas > ptr.Deref(set.Spec.Replicas, 1))
+	}
+	return false
 }
 
 // MovedSpec returns the spec of the pod that replaces an evicted one. It shares memory with the pod.

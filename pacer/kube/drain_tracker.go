@@ -52,7 +52,7 @@ func (t *drainTracker) advance(now time.Time, out *Deletions) {
 				held = append(held, id)
 			}
 		}
-		t.holds.advance(now, key, held, out)
+		t.holds.advance(now, key, held, 0, out)
 		for _, id := range held {
 			if d := rollout.deletions[id]; d.isHeld() {
 				risks[d.drained] = cmp.Or(risks[d.drained], d.hold.Terms.Risk.ForOthers())

@@ -323,9 +323,20 @@ func (f *Fleet) NodeNamed(name string) *corev1.Node {
 
 // Lacking returns the images of such pods that are not known to be on all of some nodes.
 func (f *Fleet) Lacking(nodes []string, spec *corev1.PodSpec) []Pull {
+	return f.lacking(nodes, Pulls(spec))
+}
+
+// LacksPreloaded reports whether the replacement of a pod never pulls an image that the pod's node is not known to have.
+func (f *Fleet) LacksPreloaded(pod *corev1.Pod, next *corev1.PodSpec) bool {
+	running := Preloaded(&pod.Spec)
+	images := slices.DeleteFunc(Preloaded(next), func(p Pull) bool { return slices.Contains(running, p) })
+	return len(f.lacking([]string{pod.Spec.NodeName}, images)) > 0
+}
+
+func (f *Fleet) lacking(nodes []string, images []Pull) []Pull {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	return slices.DeleteFunc(Pulls(spec), func(p Pull) bool {
+	return slices.DeleteFunc(images, func(p Pull) bool {
 		return !slices.ContainsFunc(nodes, func(name string) bool { return f.nodes[name] == nil || !f.nodes[name].has(p.Image) })
 	})
 }

@@ -47,10 +47,14 @@ func (t *holdTracker) holdOf(key heldKey, id core.PodID) *heldDeletion {
 // prepare sees to it that a node which can take the replacement has its images, or pulls them.
 func (t *holdTracker) prepare(now time.Time, key heldKey, d *heldDeletion, kept *trackedPod) {
 	t.prePulls.follow(t.deletions.rollouts[key], d, kept)
+	d.hold.Facts.Rejected = d.replacement.rejection != "" && !key.drain
 	if !d.replacement.resolved {
 		return
 	}
-	next := t.targets.targetFor(kept, d)
+	next, movesOn := t.targets.alternativeFor(now, kept, d)
+	if !movesOn {
+		next = t.targets.targetFor(kept, d)
+	}
 	// A guess does not overrule the pre-pull pod of an earlier leader.
 	isOutdated := d.pulls != d.replacement.pulls && !d.replacement.preview.Guessed
 	if next.node != d.target.node || isOutdated {
@@ -65,16 +69,21 @@ func (t *holdTracker) prepare(now time.Time, key heldKey, d *heldDeletion, kept 
 	case (facts.PrePull == pullfirst.Unresolved || key.drain) && t.targets.isWarm(kept, d):
 		t.prePulls.drop(d)
 		facts.PrePull = pullfirst.Succeeded
+	case movesOn:
+		t.prePulls.retry(now, d, kept, t.deletions.marked[key][kept.id].mark)
 	case facts.PrePull == pullfirst.Unresolved:
 		t.prePulls.queue(now, d, kept, t.deletions.marked[key][kept.id].mark)
 	}
 }
 
-// advance takes the holds of a workload to their next states.
-func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, out *Deletions) {
+// advance takes the holds of a workload to their next states. surplus is [pullfirst.Rollout.Surplus].
+func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, surplus int, out *Deletions) {
 	rollout := t.deletions.rollouts[key]
 	marked := t.deletions.marked[key]
-	rule := pullfirst.Rollout{Together: key.Kind == deploymentKind && !key.drain, Proven: rollout.proven, Stalled: rollout.stalled}
+	rule := pullfirst.Rollout{
+		Together: key.Kind == deploymentKind && !key.drain, Proven: rollout.proven, Stalled: rollout.stalled,
+		Surplus: surplus, AwaitedSince: rollout.awaitedSince,
+	}
 	for _, id := range held {
 		d := rollout.deletions[id]
 		if d.replacement != nil {
@@ -99,12 +108,13 @@ func (t *holdTracker) advance(now time.Time, key heldKey, held []core.PodID, out
 		case !d.isHeld():
 			t.noteRelease(now, rollout, d, kept)
 		case d.hold.State() == pullfirst.Retrying:
+			d.search = pullfirst.Search[core.NodeID]{} // the nodes that have failed may succeed now
 			t.prePulls.retry(now, d, kept, marked[id].mark)
 		case d.hold.WantsProbe() && (d.replacement.resolved || d.hold.State() == pullfirst.Unproven):
 			t.previews.askRegistry(now, d.replacement, kept, func() []Pull { return t.targets.requested(kept, d) }, out)
 		}
 	}
-	listMarks(now, key, rollout, marked, out)
+	t.deletions.listMarks(now, key, out)
 	t.forgetDeleted(now, marked, rollout, out)
 }
 

@@ -70,6 +70,20 @@ func Pulls(spec *corev1.PodSpec) []Pull {
 	return images
 }
 
+// Preloaded returns the images that a pod needs and never pulls.
+func Preloaded(spec *corev1.PodSpec) []Pull {
+	pulled := Pulls(spec)
+	var images []Pull
+	for _, c := range ImageUsers(spec) {
+		image, host, ok := NormalImage(c.Image)
+		isSame := func(p Pull) bool { return p.Image == image }
+		if ok && !slices.ContainsFunc(pulled, isSame) && !slices.ContainsFunc(images, isSame) {
+			images = append(images, Pull{Image: image, Host: host})
+		}
+	}
+	return images
+}
+
 func nodeImages(n *corev1.Node) []core.Image {
 	var images []core.Image
 	for _, listed := range n.Status.Images {

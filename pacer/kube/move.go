@@ -25,6 +25,9 @@ type move struct {
 	requests engine.Spare
 	// rollingOut is the workload whose rollout replaces the pod. nil: the pod is evicted.
 	rollingOut *trackedWorkload
+	// failedOn has the nodes that could not pull for it. needsWarm says that no node could, so it must go where its images are.
+	failedOn  []core.NodeID
+	needsWarm bool
 
 	accessTo func(*corev1.Node) engine.NodeAccess
 	// fits applies the scheduler's rules that do not depend on other pods.
@@ -43,7 +46,8 @@ func newMove(kept *trackedPod, from *trackedNode, next *corev1.Pod) move {
 		}
 		return accessTo(n.object) == engine.NodeOpen && hasDevices(n.object, resources)
 	}
-	return move{kept: kept, from: from, next: next, pulls: Pulls(&next.Spec), requests: podTakes(next), accessTo: accessTo, fits: fits}
+	images := slices.Concat(Pulls(&next.Spec), Preloaded(&next.Spec))
+	return move{kept: kept, from: from, next: next, pulls: images, requests: podTakes(next), accessTo: accessTo, fits: fits}
 }
 
 // asCreated returns the replacement with the labels by which the scheduler will relate it to other pods.
@@ -91,12 +95,6 @@ func (m move) requestsOn(node core.NodeID) engine.Spare {
 		return m.requests.Plus(m.kept.requests, -1)
 	}
 	return m.requests
-}
-
-// selectsOwnNode reports whether the selectors of the replacement match the kept pod's node, whatever its taints and its capacity.
-func (m move) selectsOwnNode() bool {
-	matches, err := nodeaffinity.GetRequiredNodeAffinity(m.next).Match(m.from.object)
-	return err == nil && matches
 }
 
 // relocates reports whether the replacement has other wishes for its place. A pod with a volume claim may be tied to its node.

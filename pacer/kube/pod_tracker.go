@@ -161,6 +161,12 @@ func (t *podTracker) decideLane(p *trackedPod) {
 		p.lane = engine.LaneRepair // such pods never wait, whatever they are for
 		p.laneKnown = true
 	}
+	if p.pullsFor != nil && !p.laneKnown {
+		p.laneKnown = true
+		if t.workloads.knownWorkload(p.owner()).rollsBack() {
+			p.lane = engine.LaneRollback
+		}
+	}
 	if p.laneKnown || p.set() == (Owner{}) {
 		return
 	}

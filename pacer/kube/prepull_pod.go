@@ -30,16 +30,21 @@ func IsStandIn(p *corev1.Pod) bool { return p.UID == standInUID }
 func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionMark, until time.Time, attempt int) *corev1.Pod {
 	var images []string
 	always := map[string]bool{}
+	pulled := map[string]bool{}
 	for _, c := range ImageUsers(next) {
-		if c.Image != "" && c.ImagePullPolicy != corev1.PullNever && !slices.Contains(images, c.Image) {
+		if c.Image != "" && !slices.Contains(images, c.Image) {
 			images = append(images, c.Image)
 		}
 		always[c.Image] = always[c.Image] || c.ImagePullPolicy == corev1.PullAlways
+		pulled[c.Image] = pulled[c.Image] || c.ImagePullPolicy != corev1.PullNever
 	}
 	pod := pullpod.For(next, mark.Node, images)
 	for i := range pod.Spec.Containers {
-		if c := &pod.Spec.Containers[i]; always[c.Image] { // the replacement will ask the registry, so it must answer
+		switch c := &pod.Spec.Containers[i]; {
+		case always[c.Image]: // the replacement will ask the registry, so it must answer
 			c.ImagePullPolicy = corev1.PullAlways
+		case !pulled[c.Image]: // only the kubelet knows all images of its node
+			c.ImagePullPolicy = corev1.PullNever
 		}
 	}
 	pod.Namespace = kept.Namespace
@@ -50,6 +55,9 @@ func pullStandIn(kept *corev1.Pod, next *corev1.PodSpec, mark v1alpha1.DeletionM
 	pod.Labels[v1alpha1.LabelPullsFirst] = "true"
 	pod.Labels[v1alpha1.LabelPrePull] = "" // people exempt pre-pull pods from their webhooks by this label
 	pod.Labels[appsv1.ControllerRevisionHashLabelKey] = mark.Revision
+	pod.Labels["velero.io/exclude-from-backup"] = "true" // a restore would drop its owner, and nobody would delete it
+	// cluster-autoscaler would look for another node for it, find none, and never remove this one.
+	pod.Annotations["cluster-autoscaler.kubernetes.io/daemonset-pod"] = "true"
 	// The garbage collector removes it with the kept pod, even if Pace is gone by then.
 	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: podKind, Name: kept.Name, UID: kept.UID, Controller: new(true)}}
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: v1alpha1.Gate}}

@@ -81,6 +81,7 @@ func (t *prePullTracker) hasMissed(d *heldDeletion, pod *corev1.Pod) bool {
 func (t *prePullTracker) adopt(d *heldDeletion, id core.PodID, pod *corev1.Pod) {
 	t.drop(d)
 	d.attempts++
+	d.hadPod = true
 	d.prePullPod = id
 	d.pulls = pullIdentity(&pod.Spec)
 	d.target.node = core.NodeID(cmp.Or(pod.Spec.NodeName, TargetOf(pod)))
@@ -100,8 +101,12 @@ func (t *prePullTracker) previewFor(standIn core.PodID) Preview {
 		return Preview{}
 	}
 	preview := d.replacement.preview
-	if n := t.nodes.byID[d.target.node]; n != nil && !runsPrePulls(n.object) {
+	switch n := t.nodes.byID[d.target.node]; {
+	case n == nil:
+	case !runsPrePulls(n.object):
 		preview.NoPrePull = "node " + n.object.Name + " cannot run a pre-pull pod"
+	case Draining(n.object) && d.hadPod: // a drainer may evict until the node is empty, so a pod that returned would block it
+		preview.NoPrePull = "node " + n.object.Name + " is being drained"
 	}
 	return preview
 }
@@ -155,6 +160,7 @@ func (t *prePullTracker) created(now time.Time, standIn core.PodID, pod *corev1.
 	next.UID = pod.UID
 	t.podTracker.updatePod(now, packed.Whole(next), nil)
 	t.drop(d)
+	d.hadPod = true
 	d.prePullPod = PodID(next)
 	d.hold.Facts.PrePull = pullfirst.Created
 	t.pods.byID[d.prePullPod].releasing = true

@@ -15,6 +15,7 @@ import (
 	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
+	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/pacer/kube/internal/rollouts"
 )
 
@@ -52,6 +53,8 @@ type Preview struct {
 	Verified bool
 	// NoPrePull says why no pre-pull pod would be faithful, or is empty.
 	NoPrePull string
+	// Rejection is the error with which the API server would refuse the replacement now, or empty. It may be set without Pod.
+	Rejection string
 }
 
 // Guess returns the replacement without a dry run.
@@ -106,6 +109,35 @@ func DryRunPod(workload client.Object, running *corev1.Pod) *corev1.Pod {
 	return pod
 }
 
+// DryRunOfRunning returns a pod like a running one, to be tried in place of its template. StatefulSets and DaemonSets have that only
+// in a ControllerRevision, which Pace may not read. Containers and volumes that the replacement lacks are left out, because admission
+// may have added them and would do so again.
+func DryRunOfRunning(running, replacement *corev1.Pod) *corev1.Pod {
+	pod := podFromTemplate(&corev1.PodTemplateSpec{ObjectMeta: running.ObjectMeta, Spec: *MovedSpec(running)}, running)
+	gate.Clean(pod)
+	written := sets.New[string]()
+	for _, c := range slices.Concat(replacement.Spec.InitContainers, replacement.Spec.Containers) {
+		written.Insert(c.Name)
+	}
+	isAdded := func(c corev1.Container) bool { return !written.Has(c.Name) }
+	spec := &pod.Spec
+	spec.InitContainers = slices.DeleteFunc(spec.InitContainers, isAdded)
+	if rest := slices.DeleteFunc(slices.Clone(spec.Containers), isAdded); len(rest) > 0 {
+		spec.Containers = rest
+	}
+	isAddedVolume := func(name string) bool {
+		return !slices.ContainsFunc(replacement.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == name })
+	}
+	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return isAddedVolume(v.Name) })
+	for _, containers := range [][]corev1.Container{spec.InitContainers, spec.Containers} {
+		for i := range containers {
+			c := &containers[i]
+			c.VolumeMounts = slices.DeleteFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return isAddedVolume(m.Name) })
+		}
+	}
+	return pod
+}
+
 // ControllerLabels returns the keys of the labels that controllers add to those of a template.
 func ControllerLabels() []string {
 	return []string{
@@ -140,7 +172,7 @@ func pullIdentity(spec *corev1.PodSpec) string {
 	for _, pull := range Pulls(spec) {
 		always[pull.Image] = pull.Always
 	}
-	return fmt.Sprint(always, InvalidImage(spec), credentialsOf(spec))
+	return fmt.Sprint(always, Preloaded(spec), InvalidImage(spec), credentialsOf(spec))
 }
 
 // credentialsOf includes the ServiceAccount, because a kubelet's credential provider may use its token.
@@ -163,14 +195,14 @@ func InvalidImage(spec *corev1.PodSpec) string {
 }
 
 // AsksRegistry reports whether the replacement of a pod may ask the registry on a node that has its images. Newer kubelets do so for
-// credentials that they have not seen with an image (KEP-2535).
+// credentials that they have not seen with an image (KEP-2535). Pace cannot read pull secrets, so any of them may be new.
 func AsksRegistry(next *corev1.PodSpec, kept *corev1.Pod, node *corev1.Node) bool {
 	pulls := Pulls(next)
 	if slices.ContainsFunc(pulls, func(p Pull) bool { return p.Always }) {
 		return true
 	}
 	usesSecrets := hasPullSecrets(next) || hasPullSecrets(&kept.Spec)
-	return len(pulls) > 0 && usesSecrets && checksSecrets.MatchString(node.Status.NodeInfo.KubeletVersion) && !PullsAlike(next, &kept.Spec)
+	return len(pulls) > 0 && usesSecrets && checksSecrets.MatchString(node.Status.NodeInfo.KubeletVersion)
 }
 
 // withoutVersion returns the repository of an image, followed by "@" if it has a digest.

@@ -20,6 +20,7 @@ type trackedReplacement struct {
 	pulls      string // its pullIdentity
 	images     []Pull
 	previewDue time.Time
+	rejection  string // of the last dry run that got an answer; see [Preview.Rejection]
 
 	probe    ProbeResult
 	probedAt time.Time

@@ -50,11 +50,18 @@ func (t *previewTracker) previewed(now time.Time, key ReplacementKey, preview Pr
 	if r == nil {
 		return
 	}
-	if preview.Pod == nil {
+	if preview.Pod != nil || preview.Rejection != "" {
+		r.rejection = preview.Rejection
+	}
+	switch {
+	case preview.Pod == nil:
 		r.previewDue = now.Add(previewAgainAfter)
 		return
+	case preview.Rejection != "": // the rollout waits for nothing else
+		r.previewDue = now.Add(pullfirst.ProbeEvery)
+	default:
+		r.previewDue = now.Add(previewEvery)
 	}
-	r.previewDue = now.Add(previewEvery)
 	pulls := pullIdentity(&preview.Pod.Spec)
 	// A later rejection takes back nothing that is known. The pre-pull pod itself may have filled the ResourceQuota.
 	if r.resolved && preview.Guessed || r.preview.Verified && !preview.Verified && pulls == r.pulls {

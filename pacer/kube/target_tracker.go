@@ -2,6 +2,7 @@ package kube
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core"
@@ -24,10 +25,7 @@ func (t *targetTracker) targetFor(kept *trackedPod, d *heldDeletion) target {
 	if kept.owner().Kind == daemonKind || t.nodes.byID[own] == nil {
 		return target{node: own}
 	}
-	m := newMove(kept, t.nodes.byID[own], d.replacement.preview.Pod)
-	if !d.hold.Terms.Drain {
-		m.rollingOut = t.workloads.knownWorkload(kept.owner())
-	}
+	m := t.moveOf(kept, d)
 	// The pre-pull pod may have the last place on the node, and leaves before the replacement comes.
 	freed := engine.Spare{Pods: -len(t.deletions.prePullPods[kept.id])}
 	node := d.target.node
@@ -35,10 +33,39 @@ func (t *targetTracker) targetFor(kept *trackedPod, d *heldDeletion) target {
 		node = t.choose(m, d)
 	}
 	// An autoscaler adds a node only when the old pod is gone, and that will be like the old one if the selectors match it.
-	if node == "" && !d.hold.Terms.Drain && m.selectsOwnNode() && (d.target.onlyProves || !workloadImagesOf(kept, t.nodes, t.groups).hasAll(own, m.pulls)) {
+	if node == "" && !d.hold.Terms.Drain && selectsNode(&m.next.Spec, m.from.object) && (d.target.onlyProves || !workloadImagesOf(kept, t.nodes, t.groups).hasAll(own, m.pulls)) {
 		return target{node: own, onlyProves: true}
 	}
 	return target{node: node, requests: m.requestsOn(node)}
+}
+
+func (t *targetTracker) moveOf(kept *trackedPod, d *heldDeletion) move {
+	m := newMove(kept, t.nodes.byID[kept.announced.Node], d.replacement.preview.Pod)
+	if !d.hold.Terms.Drain {
+		m.rollingOut = t.workloads.knownWorkload(kept.owner())
+	}
+	return m
+}
+
+// alternativeFor returns another node for a hold whose node fails to pull, if [pullfirst.Search] wants one now.
+func (t *targetTracker) alternativeFor(now time.Time, kept *trackedPod, d *heldDeletion) (next target, found bool) {
+	if kept.owner().Kind == daemonKind || t.nodes.byID[kept.announced.Node] == nil || d.target.onlyProves {
+		return next, false
+	}
+	node := d.search.Next(now, d.hold, d.target.node, func(except []core.NodeID, onlyWarm bool) core.NodeID {
+		m := t.moveOf(kept, d)
+		m.failedOn = except
+		m.needsWarm = onlyWarm
+		alwaysAsks := slices.ContainsFunc(m.pulls, func(p Pull) bool { return p.Always })
+		if onlyWarm && alwaysAsks || !d.hold.Terms.Drain && m.mayNeedOwnNode() {
+			return ""
+		}
+		return t.choose(m, d)
+	})
+	if node == d.target.node {
+		return next, false
+	}
+	return target{node: node, requests: t.moveOf(kept, d).requestsOn(node)}, true
 }
 
 // wasExcludedMeanwhile reports whether other pods keep the replacement from the node that has just pulled for it. That looks at all
@@ -79,7 +106,7 @@ func (t *targetTracker) choose(m move, d *heldDeletion) core.NodeID {
 	}
 	describe := func(id core.NodeID, n *trackedNode) (described pullfirst.Target, takes bool) {
 		room := t.roomOn(m, id, promised[id])
-		if room <= 0 || !isAllowed(id) {
+		if room <= 0 || !isAllowed(id) || slices.Contains(m.failedOn, id) || m.needsWarm && !images.hasAll(id, m.pulls) {
 			return described, false
 		}
 		described = pullfirst.Target{
@@ -91,6 +118,9 @@ func (t *targetTracker) choose(m move, d *heldDeletion) core.NodeID {
 	}
 	spreads := slices.ContainsFunc(separated.rules, podRule.spreadsOverNodes)
 	rule := pullfirst.Move{Risk: d.hold.Terms.Risk, Siblings: total, Spreads: spreads, Relocates: m.relocates()}
+	if len(m.failedOn) > 0 {
+		rule.Risk = pullfirst.NodeFails
+	}
 	switch own, takes := describe(m.kept.announced.Node, m.from); {
 	case takes && rule.Stays(own):
 		return m.kept.announced.Node
@@ -108,7 +138,9 @@ func (t *targetTracker) choose(m move, d *heldDeletion) core.NodeID {
 	if best := rule.Choose(targets); best >= 0 {
 		return ids[best]
 	}
-	d.replacement.searchedInVain = append(d.replacement.searchedInVain, m.from.announced.Zone)
+	if len(m.failedOn) == 0 {
+		d.replacement.searchedInVain = append(d.replacement.searchedInVain, m.from.announced.Zone)
+	}
 	return ""
 }
 
@@ -171,7 +203,10 @@ func (t *targetTracker) lists(id core.NodeID, pulls []Pull) bool {
 func (t *targetTracker) isWarm(kept *trackedPod, d *heldDeletion) bool {
 	n := t.nodes.byID[d.target.node]
 	spec := &d.replacement.preview.Pod.Spec
-	return n != nil && len(t.requested(kept, d)) == 0 && InvalidImage(spec) == "" && !AsksRegistry(spec, kept.object(), n.object)
+	if n == nil || InvalidImage(spec) != "" || AsksRegistry(spec, kept.object(), n.object) {
+		return false
+	}
+	return len(t.requested(kept, d)) == 0 && t.lists(d.target.node, Preloaded(spec))
 }
 
 // requested returns the images that the node of a replacement would request. Without a node, these are all.

@@ -178,9 +178,10 @@ func NewTracker() *Tracker {
 		pods: t.pods, workloads: t.workloads, deletions: t.deletions,
 		previews: t.previews, targets: targets, prePulls: t.prePulls, siblings: t.siblings,
 	}
+	daemons := &daemonTracker{nodes: t.nodes, pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions}
 	t.deletionTracker = &deletionTracker{
-		pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
-		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds,
+		nodes: t.nodes, pods: t.pods, groups: t.groups, workloads: t.workloads, policies: t.policies, deletions: t.deletions,
+		prePulls: t.prePulls, previews: t.previews, targets: targets, holds: holds, daemons: daemons,
 	}
 	t.drains = &drainTracker{
 		nodes: t.nodes, pods: t.pods, workloads: t.workloads, policies: t.policies, deletions: t.deletions,

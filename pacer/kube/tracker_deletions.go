@@ -58,7 +58,7 @@ func (t *Tracker) NeedsProof(standIn core.PodID) bool { return t.prePulls.needsP
 // StatefulSet takes in a StatefulSet.
 func (t *Tracker) StatefulSet(s *appsv1.StatefulSet) []engine.Event {
 	owner := Owner{Kind: statefulKind, Namespace: s.Namespace, Name: s.Name}
-	t.workloads.keepWorkload(owner).set = s
+	t.workloads.keepWorkload(owner).observeSet(s)
 	t.onDelete.see(owner, s)
 	t.groupTracker.takeOrders(owner, s)
 	return t.events.take()

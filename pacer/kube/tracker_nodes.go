@@ -44,7 +44,7 @@ func (t *Tracker) NodeGone(name string) []engine.Event {
 func (t *Tracker) DaemonSet(now time.Time, d *appsv1.DaemonSet) []engine.Event {
 	t.nodeTracker.updateDaemonSet(now, d)
 	owner := Owner{Kind: daemonKind, Namespace: d.Namespace, Name: d.Name}
-	t.workloads.keepWorkload(owner).set = d
+	t.workloads.keepWorkload(owner).observeSet(d)
 	t.groupTracker.takeOrders(owner, d)
 	return t.events.take()
 }

@@ -51,6 +51,8 @@ type trackedWorkload struct {
 	// digest identifies the pod template of digested, which is the object as it was when that was last needed.
 	digest   string
 	digested client.Object
+	// templates are those of its StatefulSet or DaemonSet.
+	templates templateHistory
 	// mayAwait says that some of its gated pods have waited for their predecessors.
 	mayAwait bool
 }
@@ -61,6 +63,15 @@ func (w *trackedWorkload) object() client.Object {
 		return w.deployment
 	}
 	return w.set
+}
+
+// observeSet takes in its StatefulSet or DaemonSet.
+func (w *trackedWorkload) observeSet(set client.Object) {
+	if w.set == nil || w.set.GetGeneration() != set.GetGeneration() {
+		template, _ := TemplateOf(set)
+		w.templates.add(Digest(template))
+	}
+	w.set = set
 }
 
 // judged is the last answer of mayHold, and what it was for.

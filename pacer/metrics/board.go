@@ -44,6 +44,7 @@ type board struct {
 	workloadRolloutHeld        series
 	workloadReplacementFailing series
 	drainReplacementFailing    series
+	drainHoldExpiryTime        series
 	unpacedPods                series
 	slippedPods                series
 	scaleUpState               series
@@ -99,7 +100,8 @@ func newBoard() *board {
 	b.heldDeletions = b.gauge("deletions_held", "Running pods that are kept until their replacement can pull, by state: Queued, Pulling or Failing.", "state")
 	b.workloadRolloutHeld = b.gauge("workload_rollout_held", "1 for a workload whose old pods are kept until their replacements can pull. At most 200 workloads are listed.", "namespace", "kind", "workload")
 	b.workloadReplacementFailing = b.gauge("workload_replacement_failing", "1 for a workload whose old pods are kept, because the new images cannot be pulled. At most 200 workloads are listed.", "namespace", "kind", "workload")
-	b.drainReplacementFailing = b.gauge("drain_replacement_failing", "1 for a workload whose eviction from a drained node is held, because another node cannot pull its images. At most 200 workloads are listed.", "node", "namespace", "kind", "workload")
+	b.drainReplacementFailing = b.gauge("drain_replacement_failing", "1 for a workload whose eviction from a drained node is held, because another node cannot pull its images or its rollout is failing. At most 200 workloads are listed.", "node", "namespace", "kind", "workload")
+	b.drainHoldExpiryTime = b.gauge("drain_hold_expiry_timestamp_seconds", "When the pods of such a workload are evicted anyway.", "node", "namespace", "kind", "workload")
 	b.shadowPods = b.counter("shadow_pods_total", "Pods that would have been held.", "policy")
 	b.shadowRollouts = b.counter("shadow_rollouts_total", "Revisions of workloads with pods that would have been held.", "policy")
 	b.shadowHeldForNothing = b.counter("shadow_held_for_nothing_total", "Pods that would have been held although their pulls used no quota.", "policy")

@@ -119,6 +119,7 @@ func (b *board) deletions(next *snapshot, held kube.Deletions) {
 	for _, f := range held.Failing[:min(len(held.Failing), maxNamed)] {
 		if f.Drained != "" {
 			next.add(b.drainReplacementFailing, 1, string(f.Drained), f.Owner.Namespace, f.Owner.Kind, f.Owner.Name)
+			next.add(b.drainHoldExpiryTime, float64(f.Until.Unix()), string(f.Drained), f.Owner.Namespace, f.Owner.Kind, f.Owner.Name)
 		} else {
 			next.add(b.workloadReplacementFailing, 1, f.Owner.Namespace, f.Owner.Kind, f.Owner.Name)
 		}

@@ -20,20 +20,32 @@ import (
 	"github.com/pullpace/pace/pacer/kube"
 )
 
-// admitted returns the replacement of a pod after admission. It returns nil if the dry run fails, as it does without the permission to
-// pre-pull.
-func (w *Webhook) admitted(ctx context.Context, workload client.Object, pod *corev1.Pod) *corev1.PodSpec {
+// admittedSpec is what a dry run shows of a replacement.
+type admittedSpec struct {
+	// spec is as admission leaves it. It is nil if the dry run fails, as it does without the permission to pre-pull.
+	spec *corev1.PodSpec
+	// rejected says that admission rejects what the release has changed.
+	rejected bool
+}
+
+// admitted creates the replacement of a pod as a dry run. The pod must not come from a cache.
+func (w *Webhook) admitted(ctx context.Context, workload client.Object, pod *corev1.Pod) admittedSpec {
 	template, _ := kube.TemplateOf(workload)
 	key := rollout{owner: kube.OwnerOf(pod), revision: kube.Digest(template)}
-	return w.admittedSpecs.get(w.Clock.Now(), key, func() *corev1.PodSpec {
+	return w.admittedSpecs.get(w.Clock.Now(), key, func() (result admittedSpec) {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		admitted, err := dryrun.Admit(ctx, w.Writer, kube.DryRunPod(workload, pod))
+		written := kube.DryRunPod(workload, pod)
+		admission, err := dryrun.Admit(ctx, w.Writer, written)
+		if err == nil {
+			result.rejected, err = admission.IsCausedByRelease(ctx, w.Writer, written, func() (*corev1.Pod, error) { return pod, nil })
+		}
 		if err != nil {
 			log.FromContext(ctx).V(1).Info("dry run of a replacement failed", "workload", key.owner.String(), "cause", err.Error())
-			return nil
+		} else if admission.Pod != nil {
+			result.spec = &admission.Pod.Spec
 		}
-		return &admitted.Spec
+		return result
 	})
 }
 
@@ -42,12 +54,15 @@ func (w *Webhook) riskOfDeletion(ctx context.Context, rules *kube.Rules, d kube.
 	always := next.When == v1alpha1.PullFirstAlways
 	lacking := w.lacking(ctx, d, next)
 	if always && len(lacking) > 0 { // it is held anyway, and the controller has more time for the dry run
-		return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, lacking, false)
+		return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, lacking, pullfirst.Deletion{})
 	}
 	admitted := w.admitted(ctx, d.Workload, d.Pod)
-	next.Spec = cmp.Or(admitted, next.Spec)
-	asks := always && admitted == nil || kube.AsksRegistry(next.Spec, d.Pod, d.Node)
-	return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, w.lacking(ctx, d, next), asks)
+	next.Spec = cmp.Or(admitted.spec, next.Spec)
+	return w.riskOf(ctx, rules, d.Namespace, d.Pod, next, w.lacking(ctx, d, next), pullfirst.Deletion{
+		Asks:        always && admitted.spec == nil || kube.AsksRegistry(next.Spec, d.Pod, d.Node),
+		Rejected:    admitted.rejected,
+		NeverPulled: w.fleet.LacksPreloaded(d.Pod, next.Spec),
+	})
 }
 
 // lacking returns the images that must be downloaded for a replacement. For pods that are deleted together, it is those that any of
@@ -70,18 +85,20 @@ func (w *Webhook) lacking(ctx context.Context, d kube.Deletion, next kube.Replac
 	return w.fleet.Lacking(nodes, next.Spec)
 }
 
-// riskOf returns why the deletion for a replacement is held, or nothing. sibling is a pod of the workload, and asks says that the
-// replacement may ask the registry whatever its pull policy is.
-func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Namespace, sibling *corev1.Pod, next kube.Replacement, lacking []kube.Pull, asks bool) pullfirst.Risk {
+// riskOf returns why the deletion for a replacement is held, or nothing. sibling is a pod of the workload, and known has the facts
+// that only the old pod and a dry run can tell.
+func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Namespace, sibling *corev1.Pod, next kube.Replacement, lacking []kube.Pull, known pullfirst.Deletion) pullfirst.Risk {
 	invalid := kube.InvalidImage(next.Spec) != ""
 	facts := pullfirst.Deletion{
-		Lacks:      invalid || len(lacking) > 0,
-		OthersLack: len(lacking) == 0 && next.Owner.Kind != "DaemonSet" && w.fleet.SomeNodeLacks(next.Spec),
-		Asks:       asks || slices.ContainsFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool { return p.Always }),
-		Always:     next.When == v1alpha1.PullFirstAlways,
-		Paused:     next.Paused,
-		Waves:      next.Waves,
-		OthersHeld: w.rollouts.holds(next) || len(lacking) > 0 && w.passes.siblingFails(sibling),
+		Lacks:       invalid || len(lacking) > 0,
+		OthersLack:  len(lacking) == 0 && next.Owner.Kind != "DaemonSet" && w.fleet.SomeNodeLacks(next.Spec),
+		Rejected:    known.Rejected,
+		NeverPulled: known.NeverPulled,
+		Asks:        known.Asks || slices.ContainsFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool { return p.Always }),
+		Always:      next.When == v1alpha1.PullFirstAlways,
+		Paused:      next.Paused,
+		Waves:       next.Waves,
+		OthersHeld:  w.rollouts.holds(next) || len(lacking) > 0 && w.passes.siblingFails(sibling),
 		Probe: func() pullfirst.Risk {
 			if invalid {
 				return pullfirst.ImageMissing

@@ -45,7 +45,7 @@ func (w *Webhook) deletion(ctx context.Context, req admission.Request) admission
 	}
 	dryRun := req.DryRun != nil && *req.DryRun
 	switch user := req.UserInfo.Username; {
-	case dryRun, !w.mayHoldDeletions(pod.Namespace):
+	case dryRun, !w.mayHoldDeletions():
 	case kube.ByOwnController(user, &pod):
 		return w.holdDeletion(ctx, user, &pod)
 	case w.rules.Load().NamesOperator(user):
@@ -59,6 +59,8 @@ func (w *Webhook) holdDeletion(ctx context.Context, user string, pod *corev1.Pod
 	if !kube.Serves(pod) {
 		return admission.Allowed("")
 	}
+	marking, cancel := context.WithTimeout(ctx, markedWithin)
+	defer cancel()
 	rules := w.rules.Load()
 	d := w.deletionOf(ctx, rules, user, pod)
 	if rules.RollsBack(d) {
@@ -83,7 +85,10 @@ func (w *Webhook) holdDeletion(ctx context.Context, user string, pod *corev1.Pod
 	if response, decided := w.answerMarked(d.Pod, next); decided {
 		return response
 	}
-	return w.judgeDeletion(ctx, rules, d, next)
+	if risk := w.judgeDeletion(ctx, rules, d, next); risk != "" {
+		return w.beginHold(marking, d, next, risk)
+	}
+	return admission.Allowed("")
 }
 
 // answerMarked answers by the mark of a pod. It returns false if the pod has none that applies.
@@ -94,7 +99,7 @@ func (w *Webhook) answerMarked(pod *corev1.Pod, next kube.Replacement) (admissio
 	needsRepair := !unreadySince.IsZero() && w.Clock.Since(unreadySince) > unreadyFor && mark.State != v1alpha1.DeletionFailing
 	switch {
 	case !marked || mark.Revision != next.Revision || next.Mode != v1alpha1.Enforce:
-	case mark.State == v1alpha1.DeletionReleased, gate.Kept(pod) && (overdue || needsRepair):
+	case mark.State == v1alpha1.DeletionReleased, gate.Kept(pod) && (overdue || needsRepair || w.suspensions.releases(pod)):
 		return admission.Allowed(""), true
 	case gate.Kept(pod):
 		return w.deny(pod, next, mark), true
@@ -113,34 +118,27 @@ func (w *Webhook) currentPod(ctx context.Context, named *corev1.Pod) *corev1.Pod
 	return &pod
 }
 
-// judgeDeletion decides about a deletion that is not held yet.
-func (w *Webhook) judgeDeletion(ctx context.Context, rules *kube.Rules, d kube.Deletion, next kube.Replacement) admission.Response {
+// judgeDeletion returns why a deletion that is not held yet must be, or nothing.
+func (w *Webhook) judgeDeletion(ctx context.Context, rules *kube.Rules, d kube.Deletion, next kube.Replacement) pullfirst.Risk {
 	// Shadow mode reports the releases that are at risk, and not the seconds that every sound one would wait.
 	observes := next.Mode != v1alpha1.Enforce
 	if observes {
 		next.When = v1alpha1.PullFirstWhenAtRisk
 	}
 	risk := w.riskOfDeletion(ctx, rules, d, next)
-	switch {
-	case risk == "", observes && risk == pullfirst.OtherNodesLack:
-		return admission.Allowed("")
-	case observes:
+	if !observes {
+		return risk
+	}
+	if risk != "" && risk != pullfirst.OtherNodesLack {
 		w.DeletionJudged(next.Mode, string(risk))
 		w.Events.Eventf(d.Workload, nil, corev1.EventTypeWarning, reasonWouldHold, "Delete", "%s", wording.WouldHoldDeletion(string(risk)))
-		return admission.Allowed("")
 	}
-	now := w.Clock.Now().UTC().Truncate(time.Second)
-	mark := v1alpha1.DeletionMark{Revision: next.Revision, Since: now, State: v1alpha1.DeletionQueued, Risk: string(risk)}
-	if err := w.keep(ctx, d.Pod, mark, now.Add(next.MaxHold)); err != nil {
-		log.FromContext(ctx).Error(err, "pod not marked, deletion admitted", "pod", client.ObjectKeyFromObject(d.Pod).String())
-		return admission.Allowed("")
-	}
-	return w.deny(d.Pod, next, mark)
+	return ""
 }
 
-// mayHoldDeletions reports whether somebody would end a hold in a namespace.
-func (w *Webhook) mayHoldDeletions(namespace string) bool {
-	return w.Writer != nil && w.Ready(nil) == nil && w.Beating() && !w.suspensions.has(namespace)
+// mayHoldDeletions reports whether somebody would end a new hold soon.
+func (w *Webhook) mayHoldDeletions() bool {
+	return w.Writer != nil && w.Ready(nil) == nil && w.Beating()
 }
 
 // deletionOf returns what is known around a deletion. Its workload is nil if that cannot be read, or is of no concern.
@@ -188,17 +186,6 @@ func (w *Webhook) deletionOf(ctx context.Context, rules *kube.Rules, user string
 		d.Workload = kube.AsRolledOut(deployment, d.Sets)
 	}
 	return d
-}
-
-// keep marks a pod whose deletion is about to be denied.
-func (w *Webhook) keep(ctx context.Context, pod *corev1.Pod, mark v1alpha1.DeletionMark, until time.Time) error {
-	before := pod.DeepCopy()
-	before.UID = "" // the patch then names the UID, and fails on a newer pod of the same name
-	gate.Keep(pod, mark, until, wording.QueuedDeletion(mark.Risk))
-	ctx, cancel := context.WithTimeout(ctx, neededWithin)
-	defer cancel()
-	// The patch has only our keys, so it needs no lock. With one, a kubelet's write of the status would let the deletion pass.
-	return w.Writer.Patch(ctx, pod.DeepCopy(), client.MergeFrom(before), client.FieldOwner(v1alpha1.FieldManager))
 }
 
 // deny answers with 429, as a PodDisruptionBudget does. The pod's owner shows the message in an Event, and tries again.

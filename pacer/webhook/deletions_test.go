@@ -59,6 +59,7 @@ func makeDeletingIn(t testing.TB, funcs interceptor.Funcs, objects ...client.Obj
 	w := d.webhook
 	w.Client = c
 	w.Writer = c
+	w.StatusWriter = c.Status()
 	w.Clock = d.clock
 	w.Events = d.events
 	w.Probe = func(context.Context, kube.Budgeted, bool) pullfirst.Risk { return d.registry }
@@ -390,19 +391,6 @@ func TestAMarkDecidesOnlyForItsRevisionAndUntilItsDeadline(t *testing.T) {
 	}
 }
 
-// Nobody could find such a hold, and so nobody would wake the StatefulSet.
-func TestADeletionPassesIfItsPodCannotBeMarked(t *testing.T) {
-	t.Parallel()
-	db := shop.StatefulSet()
-	pod := shop.OutdatedPod(db, 2, "a")
-	refuse := interceptor.Funcs{Patch: func(context.Context, client.WithWatch, client.Object, client.Patch, ...client.PatchOption) error {
-		return errors.New("denied by a policy")
-	}}
-	if answer := makeDeleting(t, refuse, db, pod).ask(statefulSetController, pod); !answer.Allowed {
-		t.Errorf("denied: %v", answer.Result)
-	}
-}
-
 func TestAMadeUpRequestMarksNoPod(t *testing.T) {
 	t.Parallel()
 	db := shop.StatefulSet()
@@ -481,16 +469,24 @@ func TestARestartIsHeldUnlessItsReplacementNeedsNoRegistry(t *testing.T) {
 	for name, tc := range map[string]struct {
 		admit     func(*corev1.Pod)
 		otherNode bool
+		secrets   []corev1.LocalObjectReference // of the running pod and its template
 		want      pullfirst.Risk
 	}{
-		"every node has the image": {admit: func(*corev1.Pod) {}},
-		"another node lacks it":    {admit: func(*corev1.Pod) {}, otherNode: true, want: pullfirst.OtherNodesLack},
-		"AlwaysPullImages":         {admit: func(p *corev1.Pod) { p.Spec.Containers[0].ImagePullPolicy = corev1.PullAlways }, want: pullfirst.Always},
-		"a new pull secret":        {admit: func(p *corev1.Pod) { p.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "new"}} }, want: pullfirst.Always},
+		"every node has the image":              {admit: func(*corev1.Pod) {}},
+		"another node lacks it":                 {admit: func(*corev1.Pod) {}, otherNode: true, want: pullfirst.OtherNodesLack},
+		"AlwaysPullImages":                      {admit: func(p *corev1.Pod) { p.Spec.Containers[0].ImagePullPolicy = corev1.PullAlways }, want: pullfirst.Always},
+		"a secret that may have been recreated": {admit: func(*corev1.Pod) {}, secrets: []corev1.LocalObjectReference{{Name: "hub"}}, want: pullfirst.Always},
+		"an image that is never pulled": {admit: func(p *corev1.Pod) {
+			p.Spec.Containers[0].Image = "acme/local:2"
+			p.Spec.Containers[0].ImagePullPolicy = corev1.PullNever
+		}, want: pullfirst.NeverPulled},
+		"a new pull secret": {admit: func(p *corev1.Pod) { p.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "new"}} }, want: pullfirst.Always},
 	} {
 		db := shop.StatefulSet()
 		pod := shop.OutdatedPod(db, 2, "a")
 		db.Spec.Template.Spec.Containers[0].Image = pod.Spec.Containers[0].Image
+		db.Spec.Template.Spec.ImagePullSecrets = tc.secrets
+		pod.Spec.ImagePullSecrets = tc.secrets
 		d := makeDeleting(t, injecting(tc.admit), db, pod)
 		d.webhook.rule(t, shop.Budget(100), shop.PullFirstPolicy(v1alpha1.PullFirstAlways))
 		node := shop.Node("a")

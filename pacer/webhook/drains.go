@@ -81,8 +81,8 @@ func (h *heldDrains) seePod(now time.Time, pod *corev1.Pod, gone bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.failing.Note(pod.Spec.NodeName, pod.UID, hosts, !gone && len(hosts) > 0)
-	h.marked.Note(ownerUID(pod), pod.UID, true, !gone && mark.Drains())
-	if mark.Drains() {
+	h.marked.Note(ownerUID(pod), pod.UID, true, !gone && mark.Drains() && !mark.ViaStatus)
+	if mark.Drains() && !mark.ViaStatus {
 		maps.DeleteFunc(h.markedAt, func(_ types.UID, at time.Time) bool { return now.Sub(at) >= replacedWithin })
 		h.markedAt[ownerUID(pod)] = now
 	}

@@ -28,7 +28,7 @@ import (
 // Together with a probe, that stays below the 5 s that the API server waits.
 const chosenWithin = 1500 * time.Millisecond
 
-// evicted is a Ready pod that is evicted from a node whose drain may wait.
+// evicted is a Ready or kept pod that somebody evicts.
 type evicted struct {
 	pod       *corev1.Pod
 	namespace *corev1.Namespace
@@ -37,26 +37,45 @@ type evicted struct {
 	terms     kube.DrainTerms
 }
 
-// eviction holds the evictions of rollouts and of drains. Nothing here depends on the eviction taking place, because a
+// eviction holds the evictions of operators, of failing rollouts and of drains. Nothing here depends on the eviction taking place, because a
 // PodDisruptionBudget may still refuse it.
 func (w *Webhook) eviction(ctx context.Context, req admission.Request) admission.Response {
-	if !w.mayHoldDeletions(req.Namespace) || w.own(req) || byTerminationHandler(req) || isDryRun(req) {
+	if w.Writer == nil || w.Ready(nil) != nil || w.own(req) || byTerminationHandler(req) || isDryRun(req) {
 		return admission.Allowed("")
 	}
-	if response := w.evictionByOperator(ctx, req); !response.Allowed {
+	mayHold := w.mayHoldDeletions()
+	if mayHold {
+		if response := w.evictionByOperator(ctx, req); !response.Allowed {
+			return response
+		}
+	}
+	rules := w.rules.Load()
+	holdsDrains := mayHold && rules.HoldsDrains()
+	if !holdsDrains && !w.failing.isIn(req.Namespace) {
+		return admission.Allowed("")
+	}
+	ctx, cancel := context.WithTimeout(ctx, neededWithin)
+	defer cancel()
+	e, serves := w.evictedBy(ctx, req)
+	if !serves {
+		return admission.Allowed("")
+	}
+	if response, decided := w.evictionInFailingRollout(ctx, rules, e); decided {
 		return response
 	}
-	return w.evictionInDrain(ctx, req)
+	if holdsDrains {
+		return w.evictionInDrain(ctx, rules, e)
+	}
+	return admission.Allowed("")
 }
 
 // evictionInDrain denies the eviction of a running pod until another node has its images. It marks the pod as [Webhook.deletion] does.
-func (w *Webhook) evictionInDrain(ctx context.Context, req admission.Request) admission.Response {
-	rules := w.rules.Load()
-	if !rules.HoldsDrains() {
+func (w *Webhook) evictionInDrain(ctx context.Context, rules *kube.Rules, e evicted) admission.Response {
+	var holds bool
+	if e.terms, holds = rules.DrainTermsOf(e.pod, e.namespace, e.workload.GetAnnotations()); !holds {
 		return admission.Allowed("")
 	}
-	e, mayHold := w.evictedBy(ctx, rules, req)
-	if !mayHold {
+	if e.node = w.nodeThatMayWait(ctx, e.pod); e.node == nil || !kube.Draining(e.node) {
 		return admission.Allowed("")
 	}
 	now := w.Clock.Now().UTC().Truncate(time.Second)
@@ -105,34 +124,36 @@ func byTerminationHandler(req admission.Request) bool {
 	return strings.HasSuffix(req.UserInfo.Username, "termination-handler")
 }
 
-// evictedBy returns the pod of an eviction, or false if that is never held.
-func (w *Webhook) evictedBy(ctx context.Context, rules *kube.Rules, req admission.Request) (evicted, bool) {
-	ctx, cancel := context.WithTimeout(ctx, neededWithin)
-	defer cancel()
-	live := cmp.Or(w.Live, w.Client)
+// evictedBy returns the pod of an eviction, without its node and its terms. It returns false if the pod does not serve.
+func (w *Webhook) evictedBy(ctx context.Context, req admission.Request) (evicted, bool) {
 	e := evicted{pod: &corev1.Pod{}, namespace: w.namespace(ctx, req.Namespace)}
-	if !tryGet(ctx, live, client.ObjectKey{Namespace: req.Namespace, Name: req.Name}, e.pod) || !kube.Serves(e.pod) {
+	if !tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Namespace: req.Namespace, Name: req.Name}, e.pod) || !kube.Serves(e.pod) {
 		return e, false
 	}
 	e.workload = w.workloadOf(ctx, e.pod)
-	var holds bool
-	if e.terms, holds = rules.DrainTermsOf(e.pod, e.namespace, e.workload.GetAnnotations()); !holds {
-		return e, false
-	}
-	// kubectl evicts a few milliseconds after it has cordoned the node, before our cache has that.
-	if e.node = w.fleet.NodeNamed(e.pod.Spec.NodeName); e.node == nil || !kube.Draining(e.node) {
-		e.node = &corev1.Node{}
-		if !tryGet(ctx, live, client.ObjectKey{Name: e.pod.Spec.NodeName}, e.node) {
-			return e, false
-		}
-	}
-	return e, kube.DrainMayWait(e.node) && !w.mayBeInterrupted(ctx, e.node)
+	return e, true
 }
 
-// workloadOf returns the Deployment or StatefulSet of a pod. It is empty if there is none.
+// nodeThatMayWait returns the node of a pod, or nil if no eviction from it is held.
+func (w *Webhook) nodeThatMayWait(ctx context.Context, pod *corev1.Pod) *corev1.Node {
+	node := w.fleet.NodeNamed(pod.Spec.NodeName)
+	// kubectl evicts a few milliseconds after it has cordoned the node, before our cache has that.
+	if node == nil || !kube.Draining(node) {
+		node = &corev1.Node{}
+		if !tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Name: pod.Spec.NodeName}, node) {
+			return nil
+		}
+	}
+	if !kube.EvictionMayWait(node) || w.mayBeInterrupted(ctx, node) {
+		return nil
+	}
+	return node
+}
+
+// workloadOf returns the Deployment, StatefulSet or DaemonSet of a pod. It is empty if there is none.
 func (w *Webhook) workloadOf(ctx context.Context, pod *corev1.Pod) client.Object {
 	owner := kube.OwnerOf(pod)
-	if owner.Kind != "Deployment" && owner.Kind != "StatefulSet" {
+	if !slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, owner.Kind) {
 		return &metav1.PartialObjectMetadata{}
 	}
 	workload := kube.KindOf(owner.Kind).Object.DeepCopyObject().(client.Object)
@@ -168,7 +189,7 @@ func (w *Webhook) mayBeInterrupted(ctx context.Context, node *corev1.Node) bool 
 func (w *Webhook) riskOfEviction(ctx context.Context, rules *kube.Rules, e evicted) (risk pullfirst.Risk, warm bool) {
 	spec := kube.MovedSpec(e.pod)
 	if kube.ReturnsUpdated(e.workload, e.pod) {
-		spec = cmp.Or(w.admitted(ctx, e.workload, e.pod), &kube.DryRunPod(e.workload, e.pod).Spec)
+		spec = cmp.Or(w.admitted(ctx, e.workload, e.pod).spec, &kube.DryRunPod(e.workload, e.pod).Spec)
 	}
 	pulls := kube.Pulls(spec)
 	zoned := kube.StaysInZone(e.pod)

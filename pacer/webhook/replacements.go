@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
 )
@@ -50,7 +51,7 @@ func (w *Webhook) willHoldPredecessor(ctx context.Context, rules *kube.Rules, c 
 		lacking := slices.DeleteFunc(kube.Pulls(next.Spec), func(p kube.Pull) bool {
 			return slices.ContainsFunc(running, func(other kube.Pull) bool { return other.Image == p.Image })
 		})
-		return next.When == v1alpha1.PullFirstAlways || w.riskOf(ctx, rules, c.Namespace, c.Pod, next, lacking, false) != ""
+		return next.When == v1alpha1.PullFirstAlways || w.riskOf(ctx, rules, c.Namespace, c.Pod, next, lacking, pullfirst.Deletion{}) != ""
 	}
 	return false
 }

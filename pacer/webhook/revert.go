@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	admissionv1 "k8s.io/api/admission/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,7 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/pullpace/pace/internal/pullpod"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/kube"
 )
 
 // Reverts reports whether the webhook reverts foreign mutations in the retried release of such an object.
@@ -51,6 +54,9 @@ func (w *Webhook) revert(ctx context.Context, req admission.Request) admission.R
 	if !w.own(req) {
 		return admission.Allowed("")
 	}
+	if req.Operation == admissionv1.Create {
+		return w.stripPrePull(ctx, req)
+	}
 	var old, mutated unstructured.Unstructured
 	if err := errors.Join(old.UnmarshalJSON(req.OldObject.Raw), mutated.UnmarshalJSON(req.Object.Raw)); err != nil {
 		log.FromContext(ctx).Error(err, "object not decoded, admitted unchanged", "kind", req.Kind.Kind)
@@ -68,6 +74,17 @@ func (w *Webhook) revert(ctx context.Context, req admission.Request) admission.R
 	mutatedSpec, _ := mutated.Object["spec"].(map[string]any)
 	reverted.Object["spec"] = merge(oldSpec, mutatedSpec, func(field string) bool { return slices.Contains(holdFields(req.Kind.Kind), field) })
 	return patched(ctx, "", &mutated, reverted)
+}
+
+// stripPrePull undoes what injectors have added to a pre-pull pod, which the policy pacer-prepulls would deny.
+func (w *Webhook) stripPrePull(ctx context.Context, req admission.Request) admission.Response {
+	_, pod := read[corev1.Pod](ctx, w, req)
+	if pod == nil || !kube.PullsFirst(pod) {
+		return admission.Allowed("")
+	}
+	stripped := pod.DeepCopy()
+	pullpod.Strip(&stripped.Spec)
+	return patched(ctx, "", pod, stripped)
 }
 
 func withOwnKeys(old, next map[string]string) map[string]string {

@@ -69,11 +69,14 @@ func (h *heldRollouts) seePod(now time.Time, pod *corev1.Pod, gone bool) {
 	next := rollout{owner: kube.OwnerOf(pod), revision: mark.Revision}
 	if gone {
 		h.noteGone(now, next.owner)
-		return
+	} else {
+		h.rollouts[pod.UID] = next
+		h.marked.Note(next.owner, pod.UID, true, !mark.ViaStatus)
+		h.kept.Note(next, pod.UID, true, gate.Kept(pod))
 	}
-	h.rollouts[pod.UID] = next
-	h.marked.Note(next.owner, pod.UID, true, true)
-	h.kept.Note(next, pod.UID, true, gate.Kept(pod))
+	if mark.ViaStatus { // its replacement gets no gate
+		delete(h.goneAt, next.owner)
+	}
 }
 
 func (h *heldRollouts) noteGone(now time.Time, owner kube.Owner) {

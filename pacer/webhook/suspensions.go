@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -26,16 +27,28 @@ type suspensions struct {
 	triedAt map[string]time.Time // when this replica last gated a trial pod in a namespace
 }
 
-// lookUp must be called with mu held.
-func (s *suspensions) lookUp(namespace string) (refusal.Suspension, bool) {
+// current must be called with mu held.
+func (s *suspensions) current() refusal.Report {
 	if s.read != nil {
 		if text := s.read(); text != s.text {
 			s.text = text
 			s.report = refusal.Parse(text)
 		}
 	}
-	suspension, found := s.report.Suspended[namespace]
+	return s.report
+}
+
+// lookUp must be called with mu held.
+func (s *suspensions) lookUp(namespace string) (refusal.Suspension, bool) {
+	suspension, found := s.current().Suspended[namespace]
 	return suspension, found
+}
+
+// releases reports whether the controller has released the deletion of a pod, and could not write that into its mark.
+func (s *suspensions) releases(pod *corev1.Pod) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Contains(s.current().Released, pod.UID)
 }
 
 func (s *suspensions) has(namespace string) bool {

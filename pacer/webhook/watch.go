@@ -66,6 +66,7 @@ func (w *Webhook) see(ctx context.Context, before, after client.Object) {
 		w.held.count(o, gone)
 		w.rollouts.seePod(w.Clock.Now(), o, gone)
 		w.drains.seePod(w.Clock.Now(), o, gone)
+		w.failing.seePod(o, gone)
 		w.passes.seePod(packed.Unpacked(before), packed.Unpacked(after))
 	default: // a PullBudget or a PacePolicy; most changes are of the status, and change no rule
 		if budget, ok := o.(*v1alpha1.PullBudget); ok {

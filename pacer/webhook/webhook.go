@@ -63,7 +63,9 @@ type Options struct {
 
 	// Writer marks the pods whose deletion is held. If it is nil, no deletion is held, and the fields below are not used.
 	Writer client.Writer
-	Events recorder.EventRecorder
+	// StatusWriter marks a pod whose update has failed. It may be nil.
+	StatusWriter client.SubResourceWriter
+	Events       recorder.EventRecorder
 	// PullFirstKubeSystem lets annotated DaemonSets in kube-system pull first.
 	PullFirstKubeSystem bool
 	// Probe returns what the registry of an image answers now, if that puts a pull at risk. download is false if the node has the image.
@@ -83,6 +85,8 @@ type Webhook struct {
 	passes   *passes
 	rollouts *heldRollouts
 	drains   *heldDrains
+	failing  *failingRollouts
+	unmarked *unmarkedPods
 	fleet    *kube.Fleet
 	adds     atomic.Pointer[kube.Additions] // the nodes that autoscalers may add; nil: not known
 	seen     atomic.Bool                    // held and fleet have all pods and nodes
@@ -95,7 +99,7 @@ type Webhook struct {
 	discovers atomic.Bool // the last answer of MayDiscover
 
 	risks         recent[pullfirst.Risk] // of the rollouts of Deployments, whose pods are all kept or all deleted
-	admittedSpecs recent[*corev1.PodSpec]
+	admittedSpecs recent[admittedSpec]
 }
 
 // New returns a webhook that knows no objects yet; see [Webhook.Start].
@@ -107,6 +111,8 @@ func New(o Options) *Webhook {
 		passes:      newPasses(),
 		rollouts:    newHeldRollouts(),
 		drains:      newHeldDrains(),
+		failing:     &failingRollouts{pods: kube.Index[string, types.UID, failingPod]{}},
+		unmarked:    &unmarkedPods{since: map[types.UID]time.Time{}},
 		fleet:       kube.NewFleet(),
 		prices:      make(chan struct{}, 2),
 		suspensions: &suspensions{read: o.Refusals, triedAt: map[string]time.Time{}},

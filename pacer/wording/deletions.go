@@ -23,6 +23,10 @@ func risk(name string) string {
 		return "the PacePolicy limits how many nodes pull at once"
 	case pullfirst.Always:
 		return "pullFirst is set to Always"
+	case pullfirst.ReplacementRejected:
+		return "the API server rejects its replacement"
+	case pullfirst.NeverPulled:
+		return "its replacement has imagePullPolicy Never, and its node may lack the image"
 	case pullfirst.OtherNodesLack:
 		return "its replacement must go to a node that has the images"
 	case pullfirst.NodeFails:
@@ -53,6 +57,11 @@ func FailingDeletion(node, image, cause string) string {
 	return "Failing: This pod keeps running, because " + cannotPull(node, image, cause)
 }
 
+// RejectedDeletion is the hold reason of a pod whose replacement cannot be created.
+func RejectedDeletion(rejection string) string {
+	return "Failing: This pod keeps running, because the API server rejects its replacement: " + Cut(rejection, 400) + "."
+}
+
 // WaitingReplacement is the message in the condition of a gated pod that waits for an old one.
 func WaitingReplacement(wait pullfirst.Wait) string {
 	until := wait.Until.UTC().Format(time.RFC3339)
@@ -76,6 +85,29 @@ func FailingReplacement(workload, namespace, node, image, cause string) string {
 func UnprovenReplacement(workload, namespace, image, cause string, until time.Time) string {
 	return Event(fmt.Sprintf("The old pods keep running, because %s The rollout continues when the registry serves the image, or at %s. %s",
 		cannotPull("", image, cause), until.UTC().Format(time.RFC3339), overrideAdvice(workload, namespace)))
+}
+
+// RejectedReplacement is that note if the new pods cannot be created.
+func RejectedReplacement(workload, namespace, rejection string, until time.Time) string {
+	return Event(fmt.Sprintf("The old pods keep running, because the API server rejects the new ones: %s. The rollout continues when it accepts them, or at %s. %s",
+		Cut(rejection, 400), until.UTC().Format(time.RFC3339), overrideAdvice(workload, namespace)))
+}
+
+// Unprotected is the note of the Event on a workload whose pod was deleted, because it could not be marked.
+func Unprotected(pod, rejection string) string {
+	return Event(fmt.Sprintf("Pace could not keep pod %s until its replacement can pull, because the pod accepts no mark. "+
+		"Exempt Pace's service account from the policy or webhook that caused this error: %s", pod, rejection))
+}
+
+// UnmarkedDeletion answers a controller while the mark of its pod cannot be written.
+func UnmarkedDeletion(until time.Time) string {
+	return fmt.Sprintf("This pod keeps running until its replacement can pull. Pace could not mark it yet, and tries again until %s.", until.UTC().Format(time.RFC3339))
+}
+
+// UnreleasedDeletion is the note of the Event on a pod that the API server keeps although its hold has ended.
+func UnreleasedDeletion(pod, namespace, rejection string) string {
+	return Event(fmt.Sprintf("The hold of this pod has ended, but Pace cannot remove its marks, and keeps trying. To continue the rollout now, run `%s`. The error: %s",
+		shell.Command("kubectl delete pod %s -n %s", pod, namespace), rejection))
 }
 
 // NotPrePulled is the note of the Event on a kept pod for which no node can try the pull.
@@ -114,6 +146,25 @@ func DeniedEviction(node, why string, failing bool, until time.Time) string {
 		end = fmt.Sprintf("Stop the drain or correct the pull before %s, when the eviction passes anyway.", until.UTC().Format(time.RFC3339))
 	}
 	return fmt.Sprintf("%s %s %s", Cut(why, 500), end, drainAdvice(node))
+}
+
+// DeniedFailingEviction answers the eviction of a pod that would return with a failing template. until is zero unless its node is drained.
+func DeniedFailingEviction(workload, namespace, node string, until time.Time) string {
+	why := fmt.Sprintf("This pod keeps running, because the rollout of %s is failing, and the pod would not come back.", workload)
+	if until.IsZero() {
+		return why + " The eviction passes when you correct the release or roll it back. " + overrideAdvice(workload, namespace)
+	}
+	return why + " " + goesDown(node, until)
+}
+
+// DrainOfFailingRollout is the note of the Event on that workload.
+func DrainOfFailingRollout(node string, until time.Time) string {
+	return Event(fmt.Sprintf("The drain of node %s waits, because this rollout is failing, and evicted pods would not come back. %s", node, goesDown(node, until)))
+}
+
+func goesDown(node string, until time.Time) string {
+	return fmt.Sprintf("At %s, its pods on node %s are evicted anyway and go down. To prevent that, correct the release, roll it back, or stop the drain. %s",
+		until.UTC().Format(time.RFC3339), node, drainAdvice(node))
 }
 
 // FailingDrain is the note of the Event on a workload whose pods are being evicted, and cannot pull elsewhere.

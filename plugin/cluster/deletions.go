@@ -99,7 +99,17 @@ const wouldHoldDeletion = "WouldHoldDeletion"
 // ShadowDeletions reads which deletions Pace would have held since a time, by workload, the newest first. namespaces has those to
 // look in, or is empty for all.
 func ShadowDeletions(ctx context.Context, c client.Reader, namespaces []string, since time.Time) ([]view.ShadowDeletion, error) {
-	events, err := eventsWithReason(ctx, c, namespaces, wouldHoldDeletion)
+	return newestByWorkload(ctx, c, namespaces, wouldHoldDeletion, since)
+}
+
+// UnprotectedRollouts is [ShadowDeletions] for the deletions that passed, because their pods accepted no mark.
+func UnprotectedRollouts(ctx context.Context, c client.Reader, namespaces []string, since time.Time) ([]view.UnprotectedRollout, error) {
+	found, err := newestByWorkload(ctx, c, namespaces, v1alpha1.EventUnprotected, since)
+	return view.Each(found, func(d view.ShadowDeletion) view.UnprotectedRollout { return view.UnprotectedRollout(d) }), err
+}
+
+func newestByWorkload(ctx context.Context, c client.Reader, namespaces []string, reason string, since time.Time) ([]view.ShadowDeletion, error) {
+	events, err := eventsWithReason(ctx, c, namespaces, reason)
 	newest := map[workloadKey]view.ShadowDeletion{}
 	for i := range events {
 		event := &events[i]

@@ -44,8 +44,15 @@ var allChecks = []check{
 	{
 		name:  CheckReplacement,
 		run:   checks.checkFailingReplacements,
-		finds: "Pace keeps old pods running, because a node cannot pull their replacement's image. This is a `FAIL`.",
+		finds: "Pace keeps old pods running, because a node cannot pull their replacement's image or the API server rejects it. This is a `FAIL`.",
 		fix:   "Correct the image or its pull secret, or roll back.",
+	},
+	{
+		name:  CheckUnprotected,
+		run:   checks.checkUnprotectedRollouts,
+		reads: []Part{Events},
+		finds: "A rollout deleted a pod that Pace should have kept, because the pod accepted no mark.",
+		fix:   "Exempt Pace's service account from the admission policy or webhook that the Event `Unprotected` names.",
 	},
 	{
 		name:  CheckNodesDiffer,
@@ -331,6 +338,7 @@ const (
 	CheckDisruption    = "disruption-left"
 	CheckHoldLeft      = "hold-left"
 	CheckReplacement   = "replacement-failing"
+	CheckUnprotected   = "unprotected"
 	CheckPullFirst     = "pull-first-ignored"
 	CheckMirrorInUse   = "mirror-in-use"
 	CheckWindow        = "limit"

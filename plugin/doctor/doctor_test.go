@@ -165,6 +165,13 @@ var planted = map[string]struct {
 		gate.Hold(b.pod("shop", "bare", "one", "docker.io/acme/bare:1", "", 5*time.Minute), now, time.Hour)
 	}, CheckHoldLeft, "", "", 0},
 	"replacement failing": {func(b builder) { b.keeps("web", "docker.io/acme/web:typo", noTag) }, CheckReplacement, "", "", 2},
+	"unprotected": {func(b builder) {
+		db := corev1.ObjectReference{Kind: "StatefulSet", Namespace: "shop", Name: "db"}
+		b.Events = append(b.Events, corev1.Event{
+			InvolvedObject: db, Type: corev1.EventTypeWarning, Reason: v1alpha1.EventUnprotected, LastTimestamp: metav1.NewTime(now.Add(-time.Minute)),
+			Message: "Pace could not keep pod db-0",
+		})
+	}, CheckUnprotected, "", "", 0},
 	"pull first ignored": {func(b builder) {
 		wrong, misplaced, right := statefulSet("db"), statefulSet("queue"), statefulSet("cache")
 		wrong.Annotations = map[string]string{v1alpha1.AnnotationPullFirst: "true"}

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/internal/shell"
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/kube"
@@ -26,6 +27,7 @@ func (e *exam) protection() (all []report.Protection, byPolicy []view.Unprotecte
 	for _, ns := range slices.Concat(e.Namespaces, e.SwitchedOff) {
 		namespaces[ns.Name] = &ns
 	}
+	unmarked := e.unmarkedWorkloads()
 	leftOut := map[string][]string{}
 	for _, w := range e.rolledOut() {
 		namespace := namespaces[w.GetNamespace()]
@@ -37,7 +39,11 @@ func (e *exam) protection() (all []report.Protection, byPolicy []view.Unprotecte
 			continue
 		}
 		name := workloadName(ownerFor(w))
-		all = append(all, report.Protection(facts.Describe(name)))
+		answer := facts.Describe(name)
+		if answer.Protected && unmarked[ownerFor(w)] != "" {
+			answer = pullfirst.MarkRejected.Describe(name)
+		}
+		all = append(all, report.Protection(answer))
 		if facts.Exclusion() == "" && facts.Annotation == "" && facts.When() != v1alpha1.PullFirstAlways {
 			leftOut[facts.PolicyName] = append(leftOut[facts.PolicyName], name)
 		}

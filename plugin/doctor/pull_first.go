@@ -2,6 +2,8 @@ package doctor
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,12 +42,18 @@ func (e checks) checkFailingReplacements() {
 	f := view.Finding{Severity: fail, To: e.Now}
 	var kept []affectedPod
 	until := "until maxHold ends"
+	cause := "the API server rejects the new pods"
+	fix := "correct the release, or roll back"
 	for _, p := range e.activePods {
 		if mark, _ := gate.DeletionOf(p); gate.Kept(p) && mark.State == v1alpha1.DeletionFailing && !mark.Drains() {
 			kept = append(kept, e.affected(p))
 			f.From = quota.Earlier(f.From, mark.Since)
 			if !mark.Expires() {
 				until = "with no deadline"
+			}
+			if mark.Reason != v1alpha1.ReplacementRejected {
+				cause = "a node cannot pull the new images"
+				fix = "correct the image or its pull secret, or roll back"
 			}
 		}
 	}
@@ -54,10 +62,42 @@ func (e checks) checkFailingReplacements() {
 	}
 	countReach(&f, kept)
 	owner := kept[0].owner
-	f.Text = fmt.Sprintf("Pace keeps %s of %s running %s, because a node cannot pull the new images", view.Noun(f.Pods, "old pod"), firstThree(f.Objects), until)
-	f.Fix = "correct the image or its pull secret, or roll back. To see the error and how to override the hold, run `" +
+	f.Text = fmt.Sprintf("Pace keeps %s of %s running %s, because %s", view.Noun(f.Pods, "old pod"), firstThree(f.Objects), until, cause)
+	f.Fix = fix + ". To see the error and how to override the hold, run `" +
 		shell.Command("kubectl pace explain %s -n %s", cluster.Target{Kind: cluster.Kind(owner.Kind), Name: owner.Name}, owner.Namespace) + "`"
 	e.addWarning(f)
+}
+
+// unmarkedWorkloads returns the workloads in scope that have lost a pod without a hold, each with the message of an Event that says so.
+func (e *exam) unmarkedWorkloads() map[kube.Owner]string {
+	found := map[kube.Owner]string{}
+	for i := range e.Events {
+		event := &e.Events[i]
+		owner := kube.Owner{Kind: event.InvolvedObject.Kind, Namespace: event.InvolvedObject.Namespace, Name: event.InvolvedObject.Name}
+		if event.Reason == v1alpha1.EventUnprotected && (e.scope.wholeCluster() || e.scope.Owner == owner) {
+			found[owner] = event.Message
+		}
+	}
+	return found
+}
+
+// checkUnprotectedRollouts finds the workloads whose pods accept no mark.
+func (e checks) checkUnprotectedRollouts() {
+	messages := map[string]string{}
+	for owner, message := range e.unmarkedWorkloads() {
+		messages[workloadName(owner)] = message
+	}
+	if len(messages) == 0 {
+		return
+	}
+	names := slices.Sorted(maps.Keys(messages))
+	e.addWarning(view.Finding{
+		Text:      fmt.Sprintf("Pace could not keep the old pods of %s, because they accept no mark, so a broken release would take them down", firstThree(names)),
+		Objects:   names,
+		Workloads: len(names),
+		Facts:     optionalFact("event", messages[names[0]], Events),
+		Fix:       "exempt Pace's service account from the admission policy or webhook that rejects its updates of pods",
+	})
 }
 
 // rolledOut returns the Deployments, StatefulSets and DaemonSets in scope.

@@ -44,7 +44,8 @@ const (
 func StageOf(obj *unstructured.Unstructured) Stage {
 	switch kind := obj.GetKind(); {
 	case obj.GetName() == manifests.PrePulls, // without this right the controller creates no more pods
-		strings.Contains(kind, "Webhook"): // the other admission policies stay for as long as the roles that they limit
+		obj.GetName() == manifests.FailingHolds, // it holds deletions, as the webhook does
+		strings.Contains(kind, "Webhook"):       // the other admission policies stay for as long as the roles that they limit
 		return StageWebhook
 	case kind == "CustomResourceDefinition":
 		return StageCRD

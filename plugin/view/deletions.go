@@ -28,6 +28,9 @@ type HeldDeletion struct {
 	Node string `json:"node,omitempty"`
 	// Drained is the node from which Pod is being evicted; empty if a rollout deletes it.
 	Drained string `json:"drained,omitempty"`
+	// WaitingNode is a node whose drain waits for this failing rollout, and EvictedAt is when its pods are evicted anyway.
+	WaitingNode string    `json:"waitingNode,omitempty"`
+	EvictedAt   time.Time `json:"evictedAt,omitzero"`
 	// Requested says that `drain` waits for the pull, even after Until.
 	Requested bool `json:"requested,omitempty"`
 	// Reason says what a queued pull waits for, if that is known.
@@ -56,6 +59,14 @@ type ShadowDeletion struct {
 	Message   string    `json:"message"`
 }
 
+// UnprotectedRollout is a rollout whose deletions passed without a hold, because its pods accepted no mark.
+type UnprotectedRollout struct {
+	Namespace string    `json:"namespace"`
+	Workload  string    `json:"workload"`
+	At        time.Time `json:"at"` // of the last such deletion
+	Message   string    `json:"message"`
+}
+
 func keptPods(all []HeldDeletion) int { return Sum(all, func(d HeldDeletion) int { return d.Pods }) }
 
 // keeping returns "keeping 2 old pods running until their replacements can pull".
@@ -66,11 +77,14 @@ func keeping(pods int) string {
 // awaitsSibling is the Reason of a deletion that only waits for another workload of its owner.
 const awaitsSibling = "AwaitsSibling"
 
+// replacementRejected is the Reason of a deletion whose replacement the API server would not create.
+const replacementRejected = "ReplacementRejected"
+
 // waitsFor says what the deletions wait for.
 func (d HeldDeletion) waitsFor(textLimit int) string {
 	message := wording.Cut(wording.WithoutDemand(d.Message), textLimit)
 	switch {
-	case d.State == deletionFailing && d.Failure != nil:
+	case d.State == deletionFailing && d.Failure != nil && d.Reason != replacementRejected:
 		return fmt.Sprintf("%s cannot pull %s (%s)", cmp.Or(d.Node, "a node"), cmp.Or(d.Failure.Image, "the new image"), d.Failure.Class)
 	case d.State == deletionFailing:
 		return cmp.Or(message, "a node cannot pull the new images")
@@ -92,7 +106,13 @@ func (d HeldDeletion) end(st Style) string {
 	if d.State == deletionFailing && d.Drained != "" {
 		return "Stop the drain or correct the pull before " + st.clock(d.Until) + ", when the hold expires."
 	}
-	const notBack = " If an old pod is evicted or deleted meanwhile, it does not come back."
+	notBack := " If a person deletes an old pod meanwhile, or its node is lost, it does not come back."
+	if d.EvictedAt.After(st.Now) {
+		notBack = " At " + st.clock(d.EvictedAt) + ", the drain of " + d.WaitingNode + " takes its pods down. To prevent that, roll back or stop the drain."
+	}
+	if d.Reason == replacementRejected {
+		return "The rollout continues when the API server accepts the new pod, or at " + st.clock(d.Until) + "." + notBack
+	}
 	if d.State == deletionFailing && !d.Until.IsZero() {
 		return "Pace cannot pre-pull here, so this hold expires at " + st.clock(d.Until) + "." + notBack
 	}
@@ -175,6 +195,13 @@ func (p *page) waysToEnd(d HeldDeletion) {
 func (p *page) shadowDeletions(all []ShadowDeletion, limit statusLimits) {
 	for _, d := range shownOf(p, all, limit.deletions, "rollout") {
 		p.field("would keep", "%s", painted{d.sentence(p.style, limit.text), warn})
+	}
+}
+
+// unprotectedRollouts adds the rollouts whose pods Pace could not keep.
+func (p *page) unprotectedRollouts(all []UnprotectedRollout, limit statusLimits) {
+	for _, r := range shownOf(p, all, limit.deletions, "rollout") {
+		p.field("unprotected", "%s", painted{ShadowDeletion(r).sentence(p.style, limit.text), bad})
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"github.com/pullpace/pace/internal/shell"
 )
 
-// Suspension says that Pace holds nothing in a namespace, because the API server rejected a release there.
+// Suspension says that Pace holds no new pod in a namespace, because the API server rejected a release there.
 type Suspension struct {
 	Namespace   string    `json:"namespace,omitempty"` // empty: node holds are suspended
 	Since       time.Time `json:"since"`
@@ -33,7 +33,7 @@ func (p *page) refusals(s Status, limit int) {
 }
 
 func (s Suspension) sentence(st Style) string {
-	stopped := "nothing in namespace " + s.Namespace
+	stopped := "no new pod in namespace " + s.Namespace
 	events := shell.Command("kubectl get events -n %s --field-selector reason=ReleaseRefused", s.Namespace)
 	if s.Namespace == "" {
 		stopped = "no further node"

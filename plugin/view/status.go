@@ -51,9 +51,10 @@ type Status struct {
 	Problems   []Condition  `json:"problems,omitempty"`
 	Unknown    []string     `json:"unknown,omitempty"` // parts that could not be read, each with the reason
 
-	Down               []Down           `json:"down,omitempty"`               // services that are down because of a pull
-	HeldDeletions      []HeldDeletion   `json:"heldDeletions,omitempty"`      // rollouts whose old pods Pace keeps running
-	WouldHoldDeletions []ShadowDeletion `json:"wouldHoldDeletions,omitempty"` // in Shadow mode: those of the last hour for which it would have
+	Down               []Down               `json:"down,omitempty"`               // services that are down because of a pull
+	HeldDeletions      []HeldDeletion       `json:"heldDeletions,omitempty"`      // rollouts whose old pods Pace keeps running
+	WouldHoldDeletions []ShadowDeletion     `json:"wouldHoldDeletions,omitempty"` // in Shadow mode: those of the last hour for which it would have
+	Unprotected        []UnprotectedRollout `json:"unprotected,omitempty"`        // the rollouts of the last hour whose pods Pace could not keep
 }
 
 // Gate is the result of the last dry-run pod: the controller sends one every minute to see whether pods get a gate.
@@ -321,6 +322,7 @@ func (s Status) verdict(st Style) painted {
 		{!s.Controller.Alive(st.Now), "The controller is down" + unpaced + when(holds > 0, " "+stillHeld+" "+rescue), bad},
 		{s.Gate.State == GateBroken, "The admission webhook is not gating pods" + unpaced + when(holds > 0, " "+stillHeld), bad},
 		{len(s.Suspended) > 0, "The API server rejects Pace's releases, so some pods or nodes start without being paced.", bad},
+		{len(s.Unprotected) > 0, "Pace could not protect " + Noun(len(s.Unprotected), "rollout") + ", because the API server rejects its marks.", bad},
 		{s.Unpaced != "", s.Unpaced, bad},
 		{noneWaits && kept > 0, "Pace is " + keeping(kept) + ".", warn},
 		{noneWaits, "Nothing is held.", goodIf(len(s.Down) == 0, "")},

@@ -92,6 +92,18 @@ func (d *deletions) rolloutOf(w *workload) *heldRollout {
 	return nil
 }
 
+// wouldNotReturn reports whether a pod would be replaced from the template of a failing rollout.
+func (d *deletions) wouldNotReturn(w *workload, id model.PodID) bool {
+	r := d.rolloutOf(w)
+	if r == nil || !slices.ContainsFunc(r.active, func(h *heldDeletion) bool { return !h.isOver() && (h.hold.HasFailed() || h.hold.Doubted()) }) {
+		return false
+	}
+	if h := d.byPod[id]; h != nil && h.rollout == r {
+		return !h.isOver()
+	}
+	return true
+}
+
 // drainOf returns the held evictions of a revision.
 func (d *deletions) drainOf(w *workload, revision int32) *heldRollout {
 	r := d.findDrain(w, revision)
@@ -126,6 +138,9 @@ func (d *deletions) newRollout(w *workload, revision int32, prefix string) *held
 
 func (d *deletions) beginRollout(w *workload) *heldRollout {
 	r := d.newRollout(w, d.world.Workload(w.id).Revision, "first-")
+	if w.GoesBack(w.revision(r.revision)) {
+		r.group.Lane = engine.LaneRollback
+	}
 	if i, found := d.find(w); found {
 		d.rollouts[i] = r
 	} else {

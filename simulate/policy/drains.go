@@ -26,7 +26,8 @@ func (d *drains) keeps(id model.PodID) bool {
 	pod := d.world.Pod(id)
 	w := d.workloads.all[pod.Workload]
 	when, maxHold := d.policy.DrainsFor(map[string]string{v1alpha1.AnnotationPullFirst: string(w.spec.PullFirst)})
-	if when == v1alpha1.PullFirstNever || !d.enforce || ownerOf(w.spec).System || w.spec.IsBatch() {
+	fails := d.deletions.wouldNotReturn(w, id)
+	if when == v1alpha1.PullFirstNever && !fails || !d.enforce || ownerOf(w.spec).System || w.spec.IsBatch() {
 		return false
 	}
 	since, began := d.since[pod.Node]
@@ -36,6 +37,10 @@ func (d *drains) keeps(id model.PodID) bool {
 	terms := pullfirst.Terms{Since: since, Until: since.Add(maxHold), Drain: true}
 	if !d.now().Before(terms.Until) {
 		return false
+	}
+	if fails {
+		d.since[pod.Node] = since
+		return true
 	}
 	if h := d.deletions.byPod[id]; h != nil && !h.dropped {
 		if h.hold.Terms.Drain && d.hasLostNode(h) && !d.hold(w, id, terms, h.hold.Terms.Risk) {

@@ -13,23 +13,20 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/gate"
 	"github.com/pullpace/pace/test/e2e/stage"
 	"github.com/pullpace/pace/test/ground"
 )
 
-// webhookCalls is excused like an account while a fault may fail a call of the webhook, which lets a deletion pass.
-const webhookCalls = "webhook calls"
-
-// mayFailWebhookCalls reports whether a fault hits Pace, a node or the API server.
-func (f fault) mayFailWebhookCalls() bool { return f.kind != "user" && f.kind != "registry" }
+// labelBroken is on the pods of broken releases, because kubectl drain selects pods only by their labels.
+const labelBroken = "pace.test/broken"
 
 // deletingFirst returns a workload of one pod for each strategy that deletes first.
 func deletingFirst(s *stage.Stage) []client.Object {
 	deployment := func(name string, maxSurge int) *appsv1.Deployment {
 		d := ground.Deployment(s.Name, name, stage.Unmetered, 1)
 		d.Spec.Template.Spec.TopologySpreadConstraints = nil
+		d.Spec.Template.Labels[labelBroken] = "true"
 		d.Spec.Strategy.RollingUpdate = &appsv1.RollingUpdateDeployment{MaxSurge: new(intstr.FromInt(maxSurge)), MaxUnavailable: new(intstr.FromInt(1))}
 		return d
 	}
@@ -43,7 +40,7 @@ func deletingFirst(s *stage.Stage) []client.Object {
 	}
 }
 
-// breakReleases starts such workloads in a new namespace, and gives them a missing tag. No fault is under way, so all must stay up.
+// breakReleases starts such workloads in a new namespace, and gives them a missing tag. It returns when all their holds fail.
 func (r *round) breakReleases(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, calmDown)
 	defer cancel()
@@ -63,26 +60,16 @@ func (r *round) breakReleases(ctx context.Context, name string) error {
 		return err
 	}
 	_, err = s.AwaitPods(ctx, "", "all pre-pulls to fail", func(pods []corev1.Pod) bool {
-		return stage.Count(pods, replacementFails)+len(r.watch.takenDown(s.Name)) >= len(workloads)
+		return stage.Count(pods, gate.KeptByPolicy)+len(r.watch.takenDown(s.Name)) >= len(workloads)
 	})
-	for pod := range r.watch.takenDown(s.Name) {
-		r.violate(r.number, "a broken release took pod %s/%s down", s.Name, pod)
-	}
 	return err
 }
 
-func replacementFails(p *corev1.Pod) bool {
-	mark, _ := gate.DeletionOf(p)
-	return gate.Kept(p) && mark.State == v1alpha1.DeletionFailing
-}
-
-// checkStayedUp reports the pods that broken releases have taken down while the webhook could answer.
+// checkStayedUp reports the pods that broken releases have taken down.
 func (r *round) checkStayedUp(s *stage.Stage) {
 	lost := r.watch.takenDown(s.Name)
 	r.logf("round %d  %s has lost %d of %d pods", r.number, s.Name, len(lost), len(deletingFirst(s)))
 	for pod, at := range lost {
-		if excuseAt(at, r.excusedPeriods(webhookCalls)) == "" {
-			r.violate(r.number, "a broken release took pod %s/%s down, although no fault hit the webhook", s.Name, pod)
-		}
+		r.violate(r.number, "a broken release took pod %s/%s down at %s", s.Name, pod, at.Format(time.TimeOnly))
 	}
 }

@@ -58,6 +58,10 @@ func drainSingle(ctx context.Context, r *round, dice *rand.Rand) (string, error)
 	node, timeout := pods[0].Spec.NodeName, randomElement(dice, []string{"2s", "25s"})
 	out := r.lab.Kubectl(ctx, "drain", node, "--pod-selector="+labelSingleOf+"="+s.Name, "--timeout="+timeout)
 	did := fmt.Sprintf("%s %s within %s: exit %d, %d denials", s.Name, node, timeout, out.Code, strings.Count(out.Stderr, "evictions.pullpace.dev"))
-	// kubectl uncordon exits with 0 even if its patch fails, as it does while the API server restarts.
-	return did, r.kubectlUntilDone(ctx, "patch", "node", node, "--type=merge", "-p", `{"spec":{"unschedulable":null}}`)
+	return did, r.uncordon(ctx, node)
+}
+
+// uncordon avoids kubectl uncordon, which exits with 0 even if its patch fails, as it does while the API server restarts.
+func (r *round) uncordon(ctx context.Context, node string) error {
+	return r.kubectlUntilDone(ctx, "patch", "node", node, "--type=merge", "-p", `{"spec":{"unschedulable":null}}`)
 }

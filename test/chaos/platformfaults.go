@@ -59,12 +59,7 @@ func restartFaults() []fault {
 			return "", r.kubectl(ctx, "rollout", "restart", "deploy/"+controller, "-n", v1alpha1.Namespace)
 		}},
 		{kind: "restart", name: "controller scaled to 0", weight: 1, lane: "scale", inject: func(ctx context.Context, r *round, dice *rand.Rand) (string, error) {
-			d := randomDuration(dice, time.Second, 8*time.Second)
-			if err := r.kubectl(ctx, "scale", "deploy/"+controller, "-n", v1alpha1.Namespace, "--replicas=0"); err != nil {
-				return "", err
-			}
-			wait(ctx, d)
-			return d.String(), r.kubectlUntilDone(ctx, "scale", "deploy/"+controller, "-n", v1alpha1.Namespace, "--replicas=2")
+			return r.stopController(ctx, randomDuration(dice, time.Second, 8*time.Second))
 		}},
 		{kind: "restart", name: "node without power", weight: 1, lane: "node", inject: func(ctx context.Context, r *round, dice *rand.Rand) (string, error) {
 			node := randomElement(dice, r.lab.Cluster.Nodes())
@@ -87,6 +82,9 @@ func restartFaults() []fault {
 		}},
 		{kind: "restart", name: "API server", weight: 1, lane: "api", inject: func(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
 			return "", r.lab.Cluster.RestartAPIServer(context.WithoutCancel(ctx))
+		}},
+		{kind: "restart", name: "controller manager", weight: 1, lane: "api", inject: func(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
+			return "", errors.Join(r.lab.Cluster.StopControllers(ctx), r.lab.Cluster.StartControllers(context.WithoutCancel(ctx)))
 		}},
 	}
 }
@@ -115,6 +113,15 @@ func clockFaults() []fault {
 				"-p", `{"spec":{"renewTime":"`+renewTime+`"}}`)
 		}},
 	}
+}
+
+// stopController scales the controller to 0 for some time.
+func (r *round) stopController(ctx context.Context, d time.Duration) (string, error) {
+	if err := r.kubectl(ctx, "scale", "deploy/"+controller, "-n", v1alpha1.Namespace, "--replicas=0"); err != nil {
+		return "", err
+	}
+	wait(ctx, d)
+	return d.String(), r.kubectlUntilDone(ctx, "scale", "deploy/"+controller, "-n", v1alpha1.Namespace, "--replicas=2")
 }
 
 // killPods kills n pods of a Deployment of Pace.

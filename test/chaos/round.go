@@ -60,6 +60,8 @@ func (c *campaign) round(whole context.Context, number int) error {
 		if err := r.breakReleases(ctx, "broken-late"); err != nil {
 			return fmt.Errorf("after the faults: %w", err)
 		}
+		r.injectOutage(ctx)
+		r.awaitCalm(ctx, "after the outage")
 	}
 	for _, s := range r.broken {
 		r.checkStayedUp(s)
@@ -152,21 +154,24 @@ func (r *round) injectFaults(ctx context.Context) {
 				lanes[f.lane].Lock()
 				defer lanes[f.lane].Unlock()
 			}
-			if f.mayFailWebhookCalls() {
-				defer r.excuse(webhookCalls, f.name)()
-			}
-			did, err := f.inject(ctx, r, r.randomFor(r.number, i+1))
-			r.count(f, err)
-			if err != nil {
-				did += " (" + strings.Join(strings.Fields(err.Error()), " ") + ")"
-			}
-			r.logf("  %-9s %-26s %.200s", f.kind, f.name, did)
+			_ = r.inject(ctx, f, i+1) // another fault may be in its way
 		})
 	}
 	running.Wait()
 	for _, s := range r.stages {
 		s.Host.ClearFaults()
 	}
+}
+
+// inject causes one fault, and counts and logs it. stream selects its random numbers.
+func (r *round) inject(ctx context.Context, f fault, stream int) error {
+	did, err := f.inject(ctx, r, r.randomFor(r.number, stream))
+	r.count(f, err)
+	if err != nil {
+		did += " (" + strings.Join(strings.Fields(err.Error()), " ") + ")"
+	}
+	r.logf("  %-9s %-26s %.200s", f.kind, f.name, did)
+	return err
 }
 
 // awaitCalm waits until every workload is rolled out.

@@ -1,6 +1,7 @@
 package shop
 
 import (
+	"context"
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -102,4 +103,9 @@ func OnDeleteSet() *appsv1.StatefulSet {
 	s.Spec.UpdateStrategy.Type = appsv1.OnDeleteStatefulSetStrategyType
 	s.Status = appsv1.StatefulSetStatus{ObservedGeneration: 2, Replicas: 3, CurrentRevision: "v1", UpdateRevision: "v2"}
 	return s
+}
+
+// StatusTakesMetadata intercepts the patch of a pod's status. Unlike the API server, the fake client would ignore labels and annotations.
+func StatusTakesMetadata(ctx context.Context, c client.Client, _ string, o client.Object, patch client.Patch, _ ...client.SubResourcePatchOption) error {
+	return c.Patch(ctx, o, patch)
 }

@@ -27,6 +27,7 @@ type settings struct {
 	seed                     uint64
 	histories, parallel      int
 	shrink, noise, benchmark bool
+	webhooks                 bool
 	commit, logs             string
 }
 
@@ -42,6 +43,7 @@ func main() {
 	flag.BoolVar(&s.shrink, "shrink", true, "shrink the histories that fail")
 	flag.BoolVar(&s.noise, "noise", false, "opt in neither namespace, to measure how much twins differ by chance")
 	flag.BoolVar(&s.benchmark, "benchmark", false, "count the missed pod-seconds from the last step on, and allow Pace only 5 more")
+	flag.BoolVar(&s.webhooks, "webhooks", false, "skip the seeds whose history has no webhook of another team")
 	flag.StringVar(&s.commit, "commit", "", "install this commit of Pace instead of the working tree")
 	flag.StringVar(&s.logs, "logs", "", "folder that keeps the logs of all processes")
 	flag.Parse()
@@ -92,8 +94,10 @@ func (s settings) trials(texts []string) (trials []*trial, err error) {
 	if len(trials) > 0 {
 		return trials, nil
 	}
-	for i := range uint64(s.histories) {
-		trials = append(trials, &trial{name: fmt.Sprint("seed-", s.seed+i), history: history.Draw(s.seed + i)})
+	for seed := s.seed; len(trials) < s.histories; seed++ {
+		if h := history.Draw(seed); h.HasWebhook() || !s.webhooks {
+			trials = append(trials, &trial{name: fmt.Sprint("seed-", seed), history: h})
+		}
 	}
 	return trials, nil
 }

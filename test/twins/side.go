@@ -27,6 +27,8 @@ type side struct {
 	history  history.History
 	cache    corelisters.PodNamespaceLister
 	hostPort int32
+	// webhook is another team's. nil: the history has none.
+	webhook *stage.Webhook
 
 	wanted   wanted
 	previous version // what a revert returns to
@@ -62,6 +64,12 @@ func (s *side) create(ctx context.Context) error {
 	s.previous = s.wanted.version
 	if err := s.stage.Push(ctx, s.wanted.version.image); err != nil {
 		return err
+	}
+	if s.history.HasWebhook() {
+		var err error
+		if s.webhook, err = s.stage.StartWebhook(ctx, stage.WebhookOptions{}); err != nil {
+			return err
+		}
 	}
 	for _, object := range s.objects() {
 		if err := s.stage.Client.Create(ctx, object); err != nil {

@@ -51,9 +51,24 @@ func (s *side) take(ctx context.Context, step history.Step) error {
 	case history.SpendQuota:
 		s.stage.Host.Spend(s.stage.Identity(), s.stage.Options.Limit)
 		s.spentUntil = time.Now().Add(s.stage.Options.Window)
+	case history.WebhookFails:
+		s.webhook.Follow(func(context.Context, stage.Write) (stage.Ruling, error) { return stage.Ruling{}, stage.ErrDown })
+	case history.WebhookSlow:
+		s.webhook.Follow(func(ctx context.Context, _ stage.Write) (stage.Ruling, error) {
+			return stage.Ruling{}, stage.Pass(ctx, slowWebhook)
+		})
+	case history.WebhookRejects:
+		s.webhook.Follow(func(_ context.Context, w stage.Write) (stage.Ruling, error) {
+			return stage.Ruling{Denies: !w.Creates && w.Pod.Spec.NodeName != ""}, nil
+		})
+	case history.WebhookRecovers:
+		s.webhook.Follow(nil)
 	}
 	return nil
 }
+
+// slowWebhook is longer than Pace's own webhook waits for a dry run or for the update of a pod.
+const slowWebhook = 3 * time.Second
 
 // keepQuotaSpent takes the units that return from earlier pulls. Those were made at different times on the two sides, so one side
 // would be able to pull before the other.
@@ -66,6 +81,9 @@ func (s *side) keepQuotaSpent() {
 // endTrouble removes whatever would keep the workload from being rolled out. It changes no template, because that would hide a stall.
 func (s *side) endTrouble(ctx context.Context) error {
 	s.stage.Host.ClearFaults()
+	if s.webhook != nil {
+		s.webhook.Follow(nil)
+	}
 	return errors.Join(s.pushMissing(ctx), s.take(ctx, history.Step{Verb: history.Resume}))
 }
 

@@ -61,7 +61,7 @@ func (r result) missesMore() bool {
 
 func (r result) endsLater() bool {
 	latest := withNoise(r.twin.took) + min(r.paced.backOff, r.twin.backOff) + time.Duration(r.history.MostReplicas())*prePullTakes
-	if r.history.Does(history.Break, history.Outage, history.SpendQuota) {
+	if r.history.Does(history.Break, history.Outage, history.SpendQuota, history.WebhookFails) {
 		latest += r.history.Stop // the twin's old pod has shut down while Pace kept its own
 	}
 	return r.paced.took > latest

@@ -153,7 +153,7 @@ stories:
   interval: 1m
   only: [PaceDrainFailing]
   series:
-  - {series: 'pullpace_drain_replacement_failing{node="old-1",namespace="shop",kind="Deployment",workload="web",pod="pacer-1"}', values: '_x5 1x9 stale'}
+  - {series: 'pullpace_drain_hold_expiry_timestamp_seconds{node="old-1",namespace="shop",kind="Deployment",workload="web",pod="pacer-1"}', values: '_x5 900x9 stale'}
   at:
     4m: {}
     7m: {PaceDrainFailing: [{node: old-1, namespace: shop, kind: Deployment, workload: web}]}

@@ -41,11 +41,26 @@ type DeletionMark struct {
 	Node string `json:"node,omitempty"`
 	// Failure is the pull that fails there.
 	Failure FailedPull `json:"failure,omitzero"`
-	// Reason says why the deletion was released. In the state Failing, it is NotPrePulled or empty. In the state Pulling, it
-	// is AwaitsSibling or empty.
+	// Reason says why the deletion was released. In the state Failing, it is NotPrePulled, ReplacementRejected or empty. In the
+	// state Pulling, it is AwaitsSibling or empty.
 	Reason string `json:"reason,omitempty"`
 	// WokenAt is when the controller last changed the mark so that the pod's owner tries the deletion again.
 	WokenAt time.Time `json:"wokenAt,omitzero"`
+	// Drain is a drain that waits for this failing rollout. It may evict another pod of the workload than the marked one.
+	Drain WaitingDrain `json:"drain,omitzero"`
+	// ViaStatus says that the mark was written through the status subresource, because an update of the pod failed. The replacement then
+	// gets no scheduling gate, since only such an update could remove it.
+	ViaStatus bool `json:"viaStatus,omitempty"`
+}
+
+// WaitingDrain is the drain of a node from which an eviction was denied.
+//
+// +kubebuilder:object:generate=false
+type WaitingDrain struct {
+	Node string `json:"node"`
+	// Since is when the first eviction was denied, and Until is when maxDrainHold ends.
+	Since time.Time `json:"since"`
+	Until time.Time `json:"until"`
 }
 
 // FailedPull is an image that a node cannot pull, with the class of the failure.
@@ -65,12 +80,18 @@ func (m DeletionMark) Drains() bool { return m.Revision == DrainRevision }
 // NotPrePulled is the Reason of a failing hold that has no pre-pull pod, and rests on a probe or on an earlier failure.
 const NotPrePulled = "NotPrePulled"
 
+// ReplacementRejected is the Reason of a failing hold whose replacement the API server would not create.
+const ReplacementRejected = "ReplacementRejected"
+
 // AwaitsSibling is the Reason of a hold that only waits for another workload of the same owner to restart.
 const AwaitsSibling = "AwaitsSibling"
 
+// EventUnprotected is the reason of the Event on a workload whose pod was deleted without a hold, because it accepted no mark.
+const EventUnprotected = "Unprotected"
+
 // Expires reports whether the deadline of the hold applies. Only the failing pre-pull of a rollout suspends it.
 func (m DeletionMark) Expires() bool {
-	return m.State != DeletionFailing || m.Drains() || m.Reason == NotPrePulled
+	return m.State != DeletionFailing || m.Drains() || m.Reason == NotPrePulled || m.Reason == ReplacementRejected
 }
 
 // AdmittedImage is an image of a pod after admission.

@@ -36,6 +36,9 @@ const (
 	AnnotationPaceOff = "off"
 	// LabelHeld with the value "true" is on every held object, so that people can find and free them without Pace.
 	LabelHeld = "pullpace.dev/held"
+	// LabelFailing with the value "true" is on a kept pod whose hold has no deadline, because its replacement fails to pull. The
+	// admission policy pacer-failing-holds denies the workload's controller the deletion of such a pod.
+	LabelFailing = "pullpace.dev/failing"
 	// LabelManagedBy with the value ManagedByPace is on the PullBudgets and PrePulls that Pace made unasked.
 	LabelManagedBy = "app.kubernetes.io/managed-by"
 	ManagedByPace  = "pace"

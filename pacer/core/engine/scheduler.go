@@ -138,6 +138,7 @@ func (s *scheduler) releaseUnheld(c *candidate) {
 	switch {
 	case g.Lane == LaneRepair:
 		s.placer.repair(c)
+	case g.PullsFirst: // even for a rollback it waits for units, because the old pod runs meanwhile
 	case g.Lane == LaneRollback && !s.placer.rollbackFollows(c):
 		t.release(c, t.releasable(c), core.Rollback)
 	}

@@ -1,13 +1,12 @@
 package dryrun
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/refusal"
@@ -21,33 +20,62 @@ const (
 	echoStart = "pace-admitted|"
 )
 
-// Admit returns a pod as admission would leave it.
+// Admission is the result of a dry run.
+type Admission struct {
+	// Pod is as admission would leave it. nil: that is not known.
+	Pod *corev1.Pod
+	// Rejection is why the API server would not create the pod now, or nil.
+	Rejection error
+}
+
+// Admit creates a pod as a dry run. It returns an error only if asking again may help.
 //
-// A ResourceQuota rejects the dry run if the replacement fits only when the old pod is gone. Admission policies run after all
-// mutations and before quotas, so Pace's own can still tell the result.
-func Admit(ctx context.Context, c client.Writer, written *corev1.Pod) (*corev1.Pod, error) {
+// Admission policies run after all mutations, and before validating webhooks and quotas. So Pace's own can often describe a pod that is rejected.
+func Admit(ctx context.Context, c client.Writer, written *corev1.Pod) (Admission, error) {
 	pod := written.DeepCopy()
 	rejection := c.Create(ctx, pod, client.DryRunAll)
 	if rejection == nil {
-		return pod, nil
+		return Admission{Pod: pod}, nil
 	}
-	if !isRejection(rejection) {
-		return nil, rejection
+	if !refusal.IsFinal(rejection) {
+		return Admission{}, rejection
 	}
 	pod = written.DeepCopy()
 	pod.GenerateName = echoName
 	err := c.Create(ctx, pod, client.DryRunAll)
-	if !isRejection(err) {
-		return nil, cmp.Or(err, rejection)
+	if err != nil && !refusal.IsFinal(err) {
+		return Admission{}, err
 	}
-	if _, echo, found := strings.Cut(err.Error(), echoStart); found {
-		return fromEcho(written, echo), nil
+	result := Admission{Rejection: rejection}
+	if _, echo, found := strings.Cut(fmt.Sprint(err), echoStart); found {
+		result.Pod = fromEcho(written, echo)
 	}
-	return nil, rejection
+	return result, nil
 }
 
-// isRejection is false if a webhook did not answer. The replacement could not be created now either, so it is worth asking again.
-func isRejection(err error) bool { return refusal.Is(err) && !apierrors.IsInternalError(err) }
+// IsCausedByRelease reports whether the replacement of a running pod is rejected for what its template has changed. Pace's dry run has
+// another user than the real request, so a rejection counts only if the running pod passes the same dry run. A full ResourceQuota
+// never counts, because the replacement may fit when the old pod is gone.
+func (a Admission) IsCausedByRelease(ctx context.Context, c client.Writer, written *corev1.Pod, running func() (*corev1.Pod, error)) (bool, error) {
+	if a.Rejection == nil || exceedsQuota(a.Rejection) {
+		return false, nil
+	}
+	pod, err := running()
+	if err != nil {
+		return false, err
+	}
+	switch err := c.Create(ctx, kube.DryRunOfRunning(pod, written), client.DryRunAll); {
+	case err == nil, exceedsQuota(err):
+		return true, nil
+	case refusal.IsFinal(err):
+		return false, nil
+	default:
+		return false, err
+	}
+}
+
+// exceedsQuota also means that all other checks have passed, because quotas come last.
+func exceedsQuota(err error) bool { return strings.Contains(err.Error(), "exceeded quota") }
 
 // fromEcho returns a pod with the fields that manifests/rbac/prepulls.yaml describes, as in
 // "container,app,Always,acme/app:2|secret,hub". Its other fields are as written.

@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/pullpace/pace/internal/pullpod"
+	"github.com/pullpace/pace/internal/refusal"
 	"github.com/pullpace/pace/pacer/kube"
 )
 
@@ -19,29 +19,52 @@ const Unfaithful = "admission gives the pre-pull pod other images, pull policies
 // Previewer answers the requests of the tracker. It is safe for concurrent use.
 type Previewer struct {
 	Client client.Client
-	// Live reads Services and PodDisruptionBudgets, which are in no cache.
+	// Live reads Services, PodDisruptionBudgets and whole pods, which are in no cache.
 	Live client.Reader
 }
 
-// Preview returns an error only if asking again may help.
+// Preview returns an error only if asking again may help. The preview then has at most a rejection.
 func (p Previewer) Preview(ctx context.Context, request kube.PreviewRequest) (kube.Preview, error) {
-	preview := request.Guess()
-	if request.Written != nil {
-		pod, err := Admit(ctx, p.Client, request.Written)
-		switch {
-		case err == nil:
-			preview = kube.Preview{Pod: pod}
-		case !isRejection(err):
-			return kube.Preview{}, fmt.Errorf("creating a replacement as a dry run: %w", err)
-		case preview.Guessed:
-			preview.NoPrePull = "the dry run of the replacement was rejected: " + err.Error()
-			return preview, nil
-		}
+	preview, err := p.previewReplacement(ctx, request)
+	switch {
+	case refusal.Is(err): // a webhook is down, and would fail the real request too
+		return kube.Preview{Rejection: err.Error()}, fmt.Errorf("creating a replacement as a dry run: %w", err)
+	case err != nil:
+		return kube.Preview{}, fmt.Errorf("creating a replacement as a dry run: %w", err)
+	case preview.Guessed:
+		return preview, nil
 	}
-	if err := p.findForm(ctx, request, &preview); err != nil && !isRejection(err) {
-		return kube.Preview{}, fmt.Errorf("creating a pre-pull pod as a dry run: %w", err)
+	if err := p.findForm(ctx, request, &preview); err != nil && !refusal.IsFinal(err) {
+		return kube.Preview{Rejection: preview.Rejection}, fmt.Errorf("creating a pre-pull pod as a dry run: %w", err)
 	}
 	return preview, nil
+}
+
+func (p Previewer) previewReplacement(ctx context.Context, request kube.PreviewRequest) (kube.Preview, error) {
+	preview := request.Guess()
+	if request.Written == nil {
+		return preview, nil
+	}
+	admission, err := Admit(ctx, p.Client, request.Written)
+	switch {
+	case err != nil:
+		return preview, err
+	case admission.Pod != nil:
+		preview = kube.Preview{Pod: admission.Pod}
+	case preview.Guessed:
+		preview.NoPrePull = "the dry run of the replacement was rejected: " + admission.Rejection.Error()
+	}
+	if request.SameTemplate {
+		return preview, nil
+	}
+	isCaused, err := admission.IsCausedByRelease(ctx, p.Client, request.Written, func() (*corev1.Pod, error) {
+		var whole corev1.Pod // the cache has only a part of it
+		return &whole, p.Live.Get(ctx, client.ObjectKeyFromObject(request.Kept), &whole)
+	})
+	if isCaused {
+		preview.Rejection = admission.Rejection.Error()
+	}
+	return preview, err
 }
 
 // findForm gives a preview the plainest form in which its pre-pull pod is admitted and faithful.
@@ -59,7 +82,7 @@ func (p Previewer) findForm(ctx context.Context, request kube.PreviewRequest, pr
 			return nil
 		case err == nil:
 			preview.NoPrePull = Unfaithful
-		case !isRejection(err), strings.Contains(err.Error(), "exceeded quota"): // quotas come last, so all policies have passed
+		case !refusal.IsFinal(err), exceedsQuota(err):
 			return err
 		}
 	}

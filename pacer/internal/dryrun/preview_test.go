@@ -27,10 +27,10 @@ func previewUnder(t *testing.T, admit func(*corev1.Pod) error, objects ...client
 		}
 		return admit(o.(*corev1.Pod))
 	}
-	c := shop.Cluster(objects...).WithInterceptorFuncs(interceptor.Funcs{Create: create}).Build()
 	db := shop.StatefulSet()
 	db.Spec.Template.Labels = map[string]string{"app": "db", "team": "shop", "role": "store"}
 	kept := shop.OutdatedPod(db, 0, "a")
+	c := shop.Cluster(append(objects, kept)...).WithInterceptorFuncs(interceptor.Funcs{Create: create}).Build()
 	selector := &metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}}
 	return Previewer{Client: c, Live: c}.Preview(t.Context(), kube.PreviewRequest{Kept: kept, Written: kube.DryRunPod(db, kept), Selector: selector})
 }
@@ -129,5 +129,41 @@ func TestOnlyARejectionMakesTheReplacementAGuess(t *testing.T) {
 	}
 	if _, err := previewUnder(t, func(*corev1.Pod) error { return apierrors.NewInternalError(errors.New("failed calling webhook")) }); err == nil {
 		t.Error("a webhook that did not answer is not asked again")
+	}
+}
+
+func TestARejectionCountsOnlyIfTheRunningPodPassesOrAWebhookIsDown(t *testing.T) {
+	t.Parallel()
+	isNew := func(p *corev1.Pod) bool { return p.Spec.Containers[0].Image == "acme/web:v2" }
+	// The policy pacer-prepulls answers before validating webhooks and quotas do.
+	after := func(admit func(*corev1.Pod) error) func(*corev1.Pod) error {
+		return func(p *corev1.Pod) error {
+			if p.GenerateName == echoName {
+				return forbidden(echoStart + "container,app,IfNotPresent,acme/web:v2")
+			}
+			return admit(p)
+		}
+	}
+	rejecting := func(newPod, oldPod error) func(*corev1.Pod) error {
+		return func(p *corev1.Pod) error { return map[bool]error{true: newPod, false: oldPod}[isNew(p)] }
+	}
+	unsigned, full := forbidden("unsigned"), forbidden("exceeded quota")
+	down := apierrors.NewInternalError(errors.New("failed calling webhook"))
+	for name, tc := range map[string]struct {
+		admit func(*corev1.Pod) error
+		want  error
+	}{
+		"a mutating plugin rejects the release":    {rejecting(unsigned, nil), unsigned},
+		"a validating webhook rejects the release": {after(rejecting(unsigned, nil)), unsigned},
+		"the old pod only exceeds the quota":       {after(rejecting(unsigned, full)), unsigned},
+		"a webhook is down":                        {rejecting(down, down), down},
+		"every pod of Pace is rejected":            {admit: after(rejecting(unsigned, unsigned))},
+		"only the new pod exceeds the quota":       {admit: after(rejecting(full, nil))},
+		"the API server does not answer":           {admit: rejecting(context.DeadlineExceeded, nil)},
+	} {
+		preview, _ := previewUnder(t, tc.admit)
+		if tc.want == nil && preview.Rejection != "" || tc.want != nil && preview.Rejection != tc.want.Error() {
+			t.Errorf("%s: the rejection is %q, want %v", name, preview.Rejection, tc.want)
+		}
 	}
 }

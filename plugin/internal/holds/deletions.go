@@ -83,6 +83,10 @@ func (r Reasons) deletionOf(pods []*corev1.Pod, failures map[types.UID]kube.Pull
 	for _, pod := range pods {
 		hold, state := cluster.DeletionHold(pod)
 		counts[state]++
+		if mark, _ := gate.DeletionOf(pod); mark.Drain.Until.After(d.EvictedAt) {
+			d.WaitingNode = mark.Drain.Node
+			d.EvictedAt = mark.Drain.Until
+		}
 		d.Since = quota.Earlier(d.Since, hold.Since)
 		d.Until = quota.Later(d.Until, hold.Until)
 		if rank := slices.Index(order, state); rank > worst {
@@ -100,7 +104,7 @@ func (r Reasons) deletionOf(pods []*corev1.Pod, failures map[types.UID]kube.Pull
 	case state == v1alpha1.DeletionQueued:
 		hold.Pods = d.Queued
 		hold = r.WithFigures(r.update(hold, &first.Spec))
-	case mark.Reason == v1alpha1.AwaitsSibling:
+	case mark.Reason == v1alpha1.AwaitsSibling, mark.Reason == v1alpha1.ReplacementRejected:
 		hold.Reason = mark.Reason
 	case !mark.Expires():
 		d.Until = time.Time{}

@@ -99,11 +99,18 @@ func ShadowHolds(p v1alpha1.PacePolicy) (out []view.ShadowHold) {
 // readShadowDeletions returns the deletions that Pace would have held since a time. optedIn has the namespaces that are known to
 // be opted in, and own is that of a user who may not see all.
 func readShadowDeletions(ctx context.Context, c client.Reader, optedIn []string, own string, since time.Time) ([]view.ShadowDeletion, error) {
+	return searchEvents(ctx, optedIn, own, func(ctx context.Context, namespaces []string) ([]view.ShadowDeletion, error) {
+		return cluster.ShadowDeletions(ctx, c, namespaces, since)
+	})
+}
+
+// searchEvents reads from the namespaces that are opted in, or else from the user's own.
+func searchEvents[T any](ctx context.Context, optedIn []string, own string, read func(context.Context, []string) ([]T, error)) ([]T, error) {
 	ctx, cancel := context.WithTimeout(ctx, searchWithin)
 	defer cancel()
-	found, err := cluster.ShadowDeletions(ctx, c, optedIn, since)
+	found, err := read(ctx, optedIn)
 	if apierrors.IsForbidden(err) {
-		return cluster.ShadowDeletions(ctx, c, []string{own}, since)
+		return read(ctx, []string{own})
 	}
 	return found, err
 }

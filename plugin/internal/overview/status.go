@@ -116,6 +116,7 @@ func ReadStatus(ctx context.Context, s *cli.Session, c client.Reader, own string
 	model.Problems = append(model.Problems, fullNamespaces(model)...)
 	addDown(ctx, s, c, own, reasons, &model)
 	addShadowDeletions(ctx, s, c, own, &model)
+	addUnprotected(ctx, s, c, own, &model)
 	return model, nil
 }
 

@@ -31,6 +31,8 @@ func AddKept(b *view.Branches, pods []corev1.Pod) {
 		mark, _ := gate.DeletionOf(pod)
 		reason := "pre-pull queued"
 		switch puller := cmp.Or(mark.Node, pod.Spec.NodeName); {
+		case mark.Reason == v1alpha1.ReplacementRejected:
+			reason = "replacement rejected"
 		case mark.State == v1alpha1.DeletionFailing:
 			reason = "pre-pull failing"
 			node(puller).State = view.TreeFailing

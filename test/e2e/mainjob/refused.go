@@ -185,7 +185,7 @@ func releaseDenied(ctx context.Context, s *stage.Stage, r *suite.Report) error {
 	err = stage.Poll(ctx, "status and Events to give the command and the cause", func(ctx context.Context) (bool, string, error) {
 		status := s.Kubectl(ctx, "pace", "status").Stdout
 		events := s.Kubectl(ctx, "get", "events", "-n", s.Name, "--field-selector", "type=Warning").Stdout
-		inStatus := strings.Contains(status, command) && strings.Contains(status, "Pace holds nothing in namespace "+s.Name)
+		inStatus := strings.Contains(status, command) && strings.Contains(status, "Pace holds no new pod in namespace "+s.Name)
 		inEvents := strings.Contains(events, command) && strings.Contains(events, "HoldsSuspended") && strings.Contains(events, stage.Denial)
 		return inStatus && inEvents, status + events, nil
 	})

@@ -14,6 +14,7 @@ func Plans() []stage.Plan {
 	setup := stage.Setup{Helm: true}
 	return slices.Concat(
 		setup.Shared("releases", slices.Concat(failingPulls(), disturbedHolds())...),
+		setup.Shared("lasting", slices.Concat(lastingHolds(), rejectedReplacements(), troubledNeighbours())...),
 		setup.Shared("sound", slices.Concat(soundReleases(), overlappingPods(), releasesUnderAdmission())...),
 		setup.Shared("operated", operatedReleases()...),
 		setup.Alone("it changes the installation and kube-system", systemReleases()...),
@@ -32,11 +33,19 @@ func Plans() []stage.Plan {
 		setup.Alone("it drains nodes",
 			newCase("drain-deleted-image", HoldingDrains(ampleQuota()), stopAtFirstNode(deleteImages)),
 			newCase("pace-drain", ampleQuota(), paceDrain),
+			releaseCase("drain-failing", shortDrainHold(ampleQuota()),
+				start(shipper(), queue(), ledger(), worker()), upgradeTo(missingTag), staysUp, keptByPolicy, drainLeavesNoPrePull, drainWaitsForItsDeadline),
 			newCase("drain-all", HoldingDrains(smallQuota(troubleLasts)), drainAll).Nightly(),
 			newCase("drain-broken-nodes", alwaysHoldingDrains(), stopAtFirstNode(breakNewNodes)).Nightly(),
 			newCase("drain-reclaimed", HoldingDrains(smallQuota(time.Hour)), drainReclaimed).Nightly(),
 		),
 		setup.Alone("it stops the controller",
+			releaseCase("controller-away", ampleQuota(),
+				start(append(eachKind(), agent())...), upgradeTo(missingTag), staysUp, keptByPolicy, scaleController(0), isDeniedAgain,
+				says("FailedDelete", policy, "expedite sts/queue", "expedite ds/agent", "expedite deploy/ledger -n"),
+				scaleController(2), staysUp, isDeniedAgain, push(missingTag), ends),
+			releaseCase("corrected-without-controller", ampleQuota(),
+				start(eachKind()...), upgradeTo(missingTag), staysUp, keptByPolicy, endsWithoutController).Nightly(),
 			releaseCase("leader-lost", smallQuota(shortWindow), startHeld, killLeader, endsWithQuota, controllerRecovers).Nightly(),
 			releaseCase("controller-lost", smallQuota(time.Hour), startHeld, loseController).Nightly(),
 		),
@@ -44,6 +53,7 @@ func Plans() []stage.Plan {
 			releaseCase("mode-shadow", smallQuota(time.Hour), startHeld, leaveEnforce).Nightly(),
 			releaseCase("without-prepulls", smallQuota(shortWindow), installWith("--without-prepulls"), startHeld, endsWithQuota, keptWithoutPrePulls).Nightly(),
 			releaseCase("uninstall", smallQuota(time.Hour), startHeld, uninstall).Nightly(),
+			newCase("removed-while-failing", ampleQuota(), removedWhileFailing).Within(15*time.Minute).Nightly(),
 		),
 	)
 }

@@ -22,6 +22,9 @@ import (
 // webhook is named in the message of every deletion that Pace denies.
 const webhook = "deletions.pullpace.dev"
 
+// policy is named in the message of every deletion that the API server denies by itself.
+const policy = "pacer-failing-holds"
+
 // deletions counts the attempts of a service's controller to delete its pods.
 type deletions struct{ asked, denied int }
 
@@ -37,7 +40,7 @@ func (r *release) deletions() (map[service]deletions, error) {
 		}
 		count := all[r.services[i]]
 		count.asked++
-		if strings.Contains(e.Response.Message, webhook) {
+		if strings.Contains(e.Response.Message, webhook) || strings.Contains(e.Response.Message, policy) {
 			count.denied++
 		}
 		all[r.services[i]] = count

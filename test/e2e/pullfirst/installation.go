@@ -65,7 +65,7 @@ const freeWithin = 5*time.Minute + promptly
 // loseController removes the controller during a hold. The webhook then denies nothing, but only the failsafe wakes the
 // workloads' controllers.
 func loseController(ctx context.Context, r *release) error {
-	if err := errors.Join(r.Kubectl(ctx, "scale", "deploy/pacer", "-n", v1alpha1.Namespace, "--replicas=0").Tells(0), r.ControllerGone(ctx)); err != nil {
+	if err := scaleController(0)(ctx, r); err != nil {
 		return err
 	}
 	gone := time.Now()
@@ -78,6 +78,31 @@ func loseController(ctx context.Context, r *release) error {
 	_, err := r.AwaitPods(within, "", "no pod to be kept", func(pods []corev1.Pod) bool { return stage.Count(pods, gate.Kept) == 0 })
 	r.report.Note("free_after", seconds(time.Since(gone)))
 	return err
+}
+
+// scaleController waits until the controller has that many replicas.
+func scaleController(replicas int) step {
+	return func(ctx context.Context, r *release) error {
+		if err := r.Kubectl(ctx, "scale", "deploy/pacer", "-n", v1alpha1.Namespace, fmt.Sprint("--replicas=", replicas)).Tells(0); err != nil {
+			return err
+		}
+		if replicas == 0 {
+			return r.ControllerGone(ctx)
+		}
+		return controllerRecovers(ctx, r)
+	}
+}
+
+// endsWithoutController corrects a failing release after the controller has gone for good.
+func endsWithoutController(ctx context.Context, r *release) error {
+	return within(v1alpha1.FailsafeWithin, func(ctx context.Context, r *release) error {
+		if err := r.take(ctx, scaleController(0), upgradeTo(newTag)); err != nil {
+			return err
+		}
+		_, err := r.awaitDone(ctx)
+		r.report.Note("done_after", seconds(time.Since(r.began)))
+		return err
+	})(ctx, r)
 }
 
 // keptWithoutPrePulls checks that the old pods ran until the quota returned, although nothing pulled for them.

@@ -47,6 +47,8 @@ type release struct {
 	// flags are added to every Helm command from now on.
 	flags  []string
 	report *suite.Report
+	// neighbour is another team's webhook, if the case has one.
+	neighbour *stage.Webhook
 
 	recorder *recorder
 	// began is when the upgrade began.

@@ -44,7 +44,7 @@ func upgradedMidHold(ctx context.Context, s *stage.Stage, earlier ground.Earlier
 	if !after.Equal(before) {
 		return fmt.Errorf("the upgrade added %q, and removed %q", sets.List(after.Difference(before)), sets.List(before.Difference(after)))
 	}
-	return r.take(ctx, push(missingTag), ends)
+	return r.take(ctx, keptByPolicy, push(missingTag), ends)
 }
 
 // permissionsAndHolds returns a line for each permission of Pace, for the namespaces of each webhook, and for each kept pod.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -14,9 +15,22 @@ func Draw(seed uint64) History {
 		h := drawWorkload(dice, kind)
 		h.Steps = drawSteps(dice, h.Replicas)
 		if h.Validate() == nil {
+			if dice.IntN(3) == 0 {
+				h.Steps = withWebhook(dice, h.Steps)
+			}
 			return h
 		}
 	}
+}
+
+// withWebhook has another team's webhook get into trouble before some step. It recovers after a later one, or when the history ends.
+func withWebhook(dice *rand.Rand, steps []Step) []Step {
+	steps[len(steps)-1].Wait = oneOf[time.Duration](dice, 4, 12, 20) * time.Second
+	begin := dice.IntN(len(steps))
+	if end := begin + 1 + dice.IntN(len(steps)-begin); end < len(steps) {
+		steps = slices.Insert(steps, end, Step{Verb: WebhookRecovers})
+	}
+	return slices.Insert(steps, begin, Step{Verb: oneOf(dice, WebhookFails, WebhookSlow, WebhookRejects)})
 }
 
 func drawWorkload(dice *rand.Rand, kind Kind) History {

@@ -106,8 +106,24 @@ const (
 	SpendQuota  Verb = "spend-quota"
 )
 
+// These change how another team's webhook answers the writes of pods.
+const (
+	WebhookFails    Verb = "webhook-fails"
+	WebhookSlow     Verb = "webhook-slow"
+	WebhookRejects  Verb = "webhook-rejects" // the updates of running pods, as a policy does that is newer than they are
+	WebhookRecovers Verb = "webhook-recovers"
+)
+
 func verbs() []Verb {
-	return []Verb{Release, Break, Push, Revert, Restart, Pause, Resume, Scale, Delete, DeleteOther, Evict, Fail, Outage, Recover, SpendQuota}
+	return []Verb{
+		Release, Break, Push, Revert, Restart, Pause, Resume, Scale, Delete, DeleteOther, Evict, Fail, Outage, Recover, SpendQuota,
+		WebhookFails, WebhookSlow, WebhookRejects, WebhookRecovers,
+	}
+}
+
+// HasWebhook reports whether the history needs another team's webhook.
+func (h History) HasWebhook() bool {
+	return h.Does(WebhookFails, WebhookSlow, WebhookRejects, WebhookRecovers)
 }
 
 const (

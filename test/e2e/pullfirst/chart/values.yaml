@@ -13,5 +13,8 @@ pod: {}
 container: {}
 # Another value replaces the pods, and changes nothing else.
 restart: ""
+# The maxUnavailable of agent, and the replicas of worker.
+agentsAtOnce: 2
+workers: 1
 # An operator replaces the pods of db.
 onDelete: false

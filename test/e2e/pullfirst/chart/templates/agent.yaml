@@ -4,6 +4,6 @@ kind: DaemonSet
 metadata: {name: agent}
 spec:
   updateStrategy:
-    rollingUpdate: {maxUnavailable: 2}
+    rollingUpdate: {maxUnavailable: {{ .Values.agentsAtOnce }}}
   {{- include "pods" (list "agent" .Values) | nindent 2 }}
 {{- end }}

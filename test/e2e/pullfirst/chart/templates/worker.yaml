@@ -3,7 +3,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: worker}
 spec:
-  replicas: 1
+  replicas: {{ .Values.workers }}
   strategy:
     rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
   {{- include "pods" (list "worker" .Values) | nindent 2 }}

@@ -1,0 +1,67 @@
+// Package marks stores the marks of held deletions on running pods, for the webhook and the controller. It decides no hold.
+package marks
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/pullpace/pace/internal/refusal"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/pacer/gate"
+)
+
+// Writer writes marks. It is safe for concurrent use.
+type Writer struct {
+	Pods client.Writer
+	// Status writes the status subresource. It may be nil.
+	Status client.SubResourceWriter
+	// UpdateWithin is how long an update of the pod may take before the status subresource is tried.
+	UpdateWithin time.Duration
+	// AwaitsWebhooks says that it is tried only after a rejection, and not while a webhook is down.
+	AwaitsWebhooks bool
+}
+
+// Write stores the difference between two states of a pod, which must be in Pace's labels and annotations.
+//
+// Policy engines judge every update of a pod as if it were new. They may be down or slow, or reject a pod that is older than their
+// rules. So a failed update is repeated through the status subresource, which takes metadata too but cannot change the spec.
+func (w Writer) Write(ctx context.Context, before, next *corev1.Pod, options ...client.MergeFromOption) error {
+	patch := client.MergeFromWithOptions(before, options...)
+	owner := client.FieldOwner(v1alpha1.FieldManager)
+	updating, cancel := context.WithTimeout(ctx, w.UpdateWithin)
+	defer cancel()
+	failure := w.Pods.Patch(updating, withPath(next, false), patch, owner)
+	if failure == nil || IsOutdated(failure) || w.Status == nil || w.AwaitsWebhooks && !refusal.IsFinal(failure) {
+		return failure
+	}
+	log.FromContext(ctx).Info("pod not updated, marking it through its status", "pod", client.ObjectKeyFromObject(next).String(), "cause", failure.Error())
+	stored := withPath(next, true)
+	wanted := stored.Annotations[v1alpha1.AnnotationDeletion]
+	if err := w.Status.Patch(ctx, stored, patch, owner); err != nil {
+		return err
+	}
+	if stored.Annotations[v1alpha1.AnnotationDeletion] != wanted { // the API server has ignored the metadata
+		return failure
+	}
+	return nil
+}
+
+// withPath returns a copy of a pod whose mark, if it has one, says how it is written.
+func withPath(pod *corev1.Pod, viaStatus bool) *corev1.Pod {
+	pod = pod.DeepCopy()
+	if mark, marked := gate.DeletionOf(pod); marked {
+		mark.ViaStatus = viaStatus
+		pod.Annotations[v1alpha1.AnnotationDeletion] = mark.String()
+	}
+	return pod
+}
+
+// IsOutdated reports whether a write failed because the pod has changed or gone.
+func IsOutdated(err error) bool {
+	return !refusal.Is(err) && (apierrors.IsConflict(err) || apierrors.IsNotFound(err))
+}

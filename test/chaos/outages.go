@@ -1,0 +1,92 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+)
+
+// outageLasts exceeds the leader's lease of 15 s, the 30 s after which the webhook denies nothing, and the 50 s after which a node is not Ready.
+const outageLasts = 70 * time.Second
+
+// outages are the long faults. Each runs alone, so that it lasts as long as it says and no other fault fails a drain's webhook calls.
+func outages() []fault {
+	return []fault{
+		{kind: "outage", name: "the leader's node", inject: cutPowerOfLeader},
+		{kind: "outage", name: "control plane", inject: stopControlPlane},
+		{kind: "outage", name: "all replicas", inject: func(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
+			return r.stopController(ctx, outageLasts)
+		}},
+		{kind: "outage", name: "drain of kept pods", inject: drainBroken},
+	}
+}
+
+// injectOutage injects the next of the outages while broken releases are young, and their controllers still retry often.
+func (r *round) injectOutage(ctx context.Context) {
+	all := outages()
+	f := all[(r.seed+uint64(r.number/2))%uint64(len(all))]
+	err := r.inject(ctx, f, 0)
+	recovering, cancel := context.WithTimeout(ctx, calmDown)
+	defer cancel()
+	if err := errors.Join(err, r.lab.AwaitRollout(recovering, v1alpha1.Namespace, controller)); err != nil {
+		r.violate(r.number, "outage of %s: %v", f.name, err)
+	}
+}
+
+func cutPowerOfLeader(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
+	leader, err := r.lab.Leader(ctx)
+	var pod corev1.Pod
+	if err := errors.Join(err, r.lab.Client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.Namespace, Name: leader}, &pod)); err != nil {
+		return "", err
+	}
+	node := r.lab.Cluster.Node(pod.Spec.NodeName)
+	if err := node.Kill(ctx); err != nil {
+		return "", err
+	}
+	for until := time.Now().Add(outageLasts); time.Now().Before(until) && ctx.Err() == nil; wait(ctx, time.Second) {
+		r.watch.hurtAll() // its pods end, and Pace is not to blame
+	}
+	defer r.watch.hurtAll()
+	return node.Name(), node.Start(context.WithoutCancel(ctx))
+}
+
+func stopControlPlane(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
+	c := r.lab.Cluster
+	if err := errors.Join(c.StopControllers(ctx), c.StopAPIServer(ctx)); err != nil {
+		return "", err
+	}
+	wait(ctx, outageLasts)
+	ctx = context.WithoutCancel(ctx)
+	return outageLasts.String(), errors.Join(c.StartAPIServer(ctx), c.StartControllers(ctx))
+}
+
+// drainBroken drains the pods of broken releases from all nodes, and gives up before maxDrainHold ends.
+func drainBroken(ctx context.Context, r *round, _ *rand.Rand) (string, error) {
+	nodes := r.lab.Cluster.Nodes()
+	said := make([]string, len(nodes))
+	errs := make([]error, len(nodes))
+	var draining sync.WaitGroup
+	for i, node := range nodes {
+		draining.Go(func() {
+			said[i] = r.lab.Kubectl(ctx, "drain", node.Name(), "--ignore-daemonsets", "--pod-selector="+labelBroken, "--timeout=12s").Stderr
+			errs[i] = r.uncordon(ctx, node.Name())
+		})
+	}
+	draining.Wait()
+	denials := strings.Count(strings.Join(said, ""), "evictions.pullpace.dev")
+	if denials == 0 {
+		errs = append(errs, errors.New("no eviction was denied"))
+	}
+	return fmt.Sprintf("%d denials", denials), errors.Join(errs...)
+}
