@@ -25,6 +25,7 @@ func TestMakeTestCoversEveryUseOfPace(t *testing.T) {
 		"a limit on requests":       {"requests/always"},
 		"failing pulls":             {"feedback/bad-tag", "feedback/denies-for-ever"},
 		"pull first":                {"pull-first/missing-tag", "pull-first/overrides"},
+		"failing holds":             {"pull-first/controller-away", "pull-first/drain-failing", "pull-first/updates-fail"},
 		"drains":                    {"pull-first/drain-deleted-image", "pull-first/pace-drain"},
 		"the Argo Rollouts step":    {"argo/canary"},
 		"a scale-up with Karpenter": {"nodes/scale-up"},
