@@ -62,9 +62,23 @@ func (s *side) take(ctx context.Context, step history.Step) error {
 			return stage.Ruling{Denies: !w.Creates && w.Pod.Spec.NodeName != ""}, nil
 		})
 	case history.WebhookRecovers:
-		s.webhook.Follow(nil)
+		return s.recoverWebhook(ctx)
 	}
 	return nil
+}
+
+// recoverWebhook also has the controllers retry that could not create a pod. Their back-off doubles with each attempt, and chance
+// decides how many they made: in one history where Pace held nothing, one side waited for 10 s and the other for more than 45 s.
+func (s *side) recoverWebhook(ctx context.Context) error {
+	if s.webhook == nil {
+		return nil
+	}
+	s.webhook.Follow(nil)
+	if !s.history.Does(history.WebhookFails) {
+		return nil
+	}
+	recovered := fmt.Sprint("pace.test/recovered=", time.Now().UnixNano())
+	return s.stage.Kubectl(ctx, "annotate", "sts,ds,rs", "--all", "--overwrite", "-n", s.stage.Name, recovered).Tells(0)
 }
 
 // slowWebhook is longer than Pace's own webhook waits for a dry run or for the update of a pod.
@@ -81,10 +95,7 @@ func (s *side) keepQuotaSpent() {
 // endTrouble removes whatever would keep the workload from being rolled out. It changes no template, because that would hide a stall.
 func (s *side) endTrouble(ctx context.Context) error {
 	s.stage.Host.ClearFaults()
-	if s.webhook != nil {
-		s.webhook.Follow(nil)
-	}
-	return errors.Join(s.pushMissing(ctx), s.take(ctx, history.Step{Verb: history.Resume}))
+	return errors.Join(s.recoverWebhook(ctx), s.pushMissing(ctx), s.take(ctx, history.Step{Verb: history.Resume}))
 }
 
 func (s *side) nextImage() string {
