@@ -75,8 +75,10 @@ func TestOnlyTheReleaseOfItsOwnPodOnTheHeartbeatEndsAHold(t *testing.T) {
 	d := makeDeleting(t, interceptor.Funcs{}, db, pod)
 	report := refusal.Report{Suspended: map[string]refusal.Suspension{"shop": {Since: shop.Start}}, Released: []types.UID{"other"}}
 	d.webhook.suspensions.read = func() string { return report.String() }
-	if d.ask(statefulSetController, pod).Allowed || d.ask(statefulSetController, pod).Allowed {
-		t.Error("a deletion passes because gates are suspended")
+	for _, request := range []string{"first", "second"} {
+		if d.ask(statefulSetController, pod).Allowed {
+			t.Errorf("the %s request passes because gates are suspended", request)
+		}
 	}
 	report.Released = append(report.Released, pod.UID)
 	if !d.ask(statefulSetController, pod).Allowed {

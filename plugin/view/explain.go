@@ -106,11 +106,11 @@ func ExplanationPage(w io.Writer, e Explanation, st Style) error {
 
 // deadline says when a hold expires, and whether it does so without the controller.
 func (p *page) deadline(e Explanation) {
-	requested := e.HeldDeletion != nil && e.HeldDeletion.Requested
-	if d := e.HeldDeletion; requested || d != nil && d.State == deletionFailing && d.Drained == "" {
+	if d := e.HeldDeletion; d != nil && (d.Requested || d.State == deletionFailing && d.Drained == "") {
 		p.field("deadline", "%s", d.end(p.style))
+		return
 	}
-	if requested || e.Answer != "Held" || e.Until.IsZero() {
+	if e.Answer != "Held" || e.Until.IsZero() {
 		return
 	}
 	text := "At the latest, Pace ends this hold at " + when(!e.waitsForPulls(), "the first quota refill after ") + p.style.clock(e.Until) + "."
