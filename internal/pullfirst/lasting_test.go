@@ -77,13 +77,13 @@ func TestAKeptDaemonGoesOnlyIfMoreNewPodsSeemToWaitForIt(t *testing.T) {
 func TestASearchTriesAFewNodesAndThenReturnsToTheFirst(t *testing.T) {
 	t.Parallel()
 	for probe, want := range map[Risk]string{"": "abca", RegistryFails: "abca", ImageMissing: "ada"} {
-		best := func(except []string, onlyWarm bool) string {
+		best := func(except []string, onlyWarm bool) (string, bool) {
 			for _, node := range []string{"a", "b", "c", "d"} {
 				if !slices.Contains(except, node) && (!onlyWarm || node == "d") {
-					return node
+					return node, true
 				}
 			}
-			return ""
+			return "", false
 		}
 		var search Search[string]
 		node, tried, since := "a", "a", time.Duration(0)

@@ -15,20 +15,19 @@ type Search[N comparable] struct {
 	dueAt  time.Time
 }
 
-// Next returns the node that pulls from now on. best returns the best node except some, or the zero value. If onlyWarm is set, that
+// Next returns the node that pulls from now on. best returns the best node except some, if there is one. If onlyWarm is set, that
 // node must need no registry.
 //
 // Each node keeps the pull for ProbeEvery, so that a probe can show whether the image is missing. A probe without an answer proves
 // nothing, because Pace may run on the node that fails. If all nodes fail, the first gets the pull back: it was the best choice, and the
 // cause may be an outage, or a missing tag in a repository that probes cannot see.
-func (s *Search[N]) Next(now time.Time, h Hold, current N, best func(except []N, onlyWarm bool) N) N {
+func (s *Search[N]) Next(now time.Time, h Hold, current N, best func(except []N, onlyWarm bool) (node N, found bool)) N {
 	if h.state != Failing || !h.Facts.Probed || now.Sub(h.seenAt) < ProbeEvery || now.Before(s.dueAt) {
 		return current
 	}
 	s.failed = append(s.failed, current)
-	var none N
 	if len(s.failed) < nodesTried {
-		if next := best(s.failed, h.doubt == ImageMissing); next != none {
+		if next, found := best(s.failed, h.doubt == ImageMissing); found {
 			return next
 		}
 	}

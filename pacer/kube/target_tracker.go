@@ -52,15 +52,16 @@ func (t *targetTracker) alternativeFor(now time.Time, kept *trackedPod, d *heldD
 	if kept.owner().Kind == daemonKind || t.nodes.byID[kept.announced.Node] == nil || d.target.onlyProves {
 		return next, false
 	}
-	node := d.search.Next(now, d.hold, d.target.node, func(except []core.NodeID, onlyWarm bool) core.NodeID {
+	node := d.search.Next(now, d.hold, d.target.node, func(except []core.NodeID, onlyWarm bool) (core.NodeID, bool) {
 		m := t.moveOf(kept, d)
 		m.failedOn = except
 		m.needsWarm = onlyWarm
 		alwaysAsks := slices.ContainsFunc(m.pulls, func(p Pull) bool { return p.Always })
 		if onlyWarm && alwaysAsks || !d.hold.Terms.Drain && m.mayNeedOwnNode() {
-			return ""
+			return "", false
 		}
-		return t.choose(m, d)
+		best := t.choose(m, d)
+		return best, best != ""
 	})
 	if node == d.target.node {
 		return next, false

@@ -1,10 +1,6 @@
 package kube
 
-import (
-	"slices"
-
-	appsv1 "k8s.io/api/apps/v1"
-)
+import "slices"
 
 // templateHistory is the pod templates that this process has seen of a StatefulSet or DaemonSet. Kubernetes has them only in
 // ControllerRevisions, which Pace may not read.
@@ -29,17 +25,4 @@ func (h *templateHistory) add(digest string) {
 	if known < 0 {
 		h.digests = append(h.digests[max(0, len(h.digests)+1-templatesKept):], digest)
 	}
-}
-
-// rollsBack reports whether the rollout that is under way returns to a template that ran before.
-func (w *trackedWorkload) rollsBack() bool {
-	if w.deployment != nil {
-		return slices.ContainsFunc(w.Revisions, func(r *setRevision) bool {
-			return r.Template != nil && SameTemplate(w.deployment, r.Template) && w.GoesBack(r)
-		})
-	}
-	// Even a new leader sees the rollback of a rollout that was not complete.
-	s, isSet := w.set.(*appsv1.StatefulSet)
-	undoesRollout := isSet && s.Status.ObservedGeneration >= s.Generation && s.Status.UpdateRevision != "" && s.Status.UpdateRevision == s.Status.CurrentRevision
-	return undoesRollout || w.templates.wentBack
 }

@@ -227,3 +227,16 @@ func standInPod(s rollouts.Step, i int) *corev1.Pod {
 func (s *workloadState) keepWorkload(owner Owner) *trackedWorkload {
 	return keep(s.byOwner, owner, trackedWorkload{Workload: intake.Workload[*corev1.PodTemplateSpec]{Settled: true}})
 }
+
+// rollsBack reports whether the rollout that is under way returns to a template that ran before.
+func (w *trackedWorkload) rollsBack() bool {
+	if w.deployment != nil {
+		return slices.ContainsFunc(w.Revisions, func(r *setRevision) bool {
+			return r.Template != nil && SameTemplate(w.deployment, r.Template) && w.GoesBack(r)
+		})
+	}
+	// Even a new leader sees the rollback of a rollout that was not complete.
+	s, isSet := w.set.(*appsv1.StatefulSet)
+	undoesRollout := isSet && s.Status.ObservedGeneration >= s.Generation && s.Status.UpdateRevision != "" && s.Status.UpdateRevision == s.Status.CurrentRevision
+	return undoesRollout || w.templates.wentBack
+}

@@ -143,6 +143,7 @@ func (c *deletionCase) scaleDown(t *rapid.T) {
 		w.Spec.Replicas = new(int32(0))
 		if w.Spec.Strategy.RollingUpdate != nil && rapid.Bool().Draw(t, "one of two pods stays") {
 			w.Spec.Replicas = new(int32(1))
+			c.set.Spec.Replicas = new(int32(1))
 		}
 	}
 }

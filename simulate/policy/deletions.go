@@ -57,6 +57,7 @@ type heldDeletion struct {
 	rollout *heldRollout
 	pod     model.PodID
 	node    model.NodeID
+	search  pullfirst.Search[model.NodeID]
 	dropped bool      // its pod has lost the mark
 	goneAt  time.Time // when its pod exited
 

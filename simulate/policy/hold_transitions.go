@@ -7,11 +7,16 @@ import (
 	"github.com/pullpace/pace/internal/pullfirst"
 	"github.com/pullpace/pace/pacer/core"
 	"github.com/pullpace/pace/pacer/core/quota"
+	"github.com/pullpace/pace/simulate/model"
+	"github.com/pullpace/pace/simulate/scenario"
 )
 
 // advanceHolds takes the holds of a rollout to their next states. While all goes well, it looks only at the pulls that have changed,
 // because a DaemonSet may have thousands under way.
 func (d *deletions) advanceHolds(r *heldRollout) {
+	if !r.probeAt.IsZero() && r.workload.spec.Kind != scenario.DaemonSet {
+		d.moveFailingPulls(r)
+	}
 	now := d.now()
 	due := !r.recheckAt.IsZero() && !now.Before(r.recheckAt)
 	if len(r.changed) == 0 && !due {
@@ -72,12 +77,37 @@ func (d *deletions) transition(r *heldRollout, holds []*heldDeletion) (released 
 				d.dropStandIn(h)
 			}
 		case pullfirst.Retrying:
-			d.dropStandIn(h)
-			d.world.DeletePrePull(h.pod)
-			h.failures = nil
-			h.retries = true
-			d.queue(h)
+			h.search = pullfirst.Search[model.NodeID]{} // the nodes that have failed may succeed now
+			d.retryOn(h, h.node)
 		}
 	}
 	return released
+}
+
+// moveFailingPulls lets other nodes try the pulls that fail.
+func (d *deletions) moveFailingPulls(r *heldRollout) {
+	for _, h := range r.active {
+		if h.isOver() {
+			continue
+		}
+		if node := d.alternativeFor(h); node != h.node {
+			d.retryOn(h, node)
+			r.changed = append(r.changed, h)
+		}
+	}
+}
+
+// retryOn replaces a pre-pull pod that has failed. The new one does not wait in the queue.
+func (d *deletions) retryOn(h *heldDeletion, node model.NodeID) {
+	d.dropStandIn(h)
+	d.world.DeletePrePull(h.pod)
+	isOther := node != h.node
+	h.node = node
+	h.failures = nil
+	h.retries = true
+	if isOther && len(d.requested(h)) == 0 {
+		h.hold.Facts.PrePull = pullfirst.Succeeded
+		return
+	}
+	d.queue(h)
 }

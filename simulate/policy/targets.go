@@ -11,11 +11,27 @@ import (
 
 // choose returns the node for the replacement of a pod, or None.
 func (d *deletions) choose(r *heldRollout, id model.PodID, risk pullfirst.Risk) model.NodeID {
+	return d.chooseAmong(r, id, risk, func(model.NodeID) bool { return true })
+}
+
+// alternativeFor returns the node that pulls for a hold from now on. That is another if [pullfirst.Search] wants one now.
+func (d *deletions) alternativeFor(h *heldDeletion) model.NodeID {
+	next := replicaSet{h.rollout.workload.id, h.rollout.revision}
+	return h.search.Next(d.now(), h.hold, h.node, func(except []model.NodeID, onlyWarm bool) (model.NodeID, bool) {
+		node := d.chooseAmong(h.rollout, h.pod, pullfirst.NodeFails, func(node model.NodeID) bool {
+			_, asked := d.probes.imagesFor(next, []model.NodeID{node})
+			return !slices.Contains(except, node) && (!onlyWarm || len(asked) == 0)
+		})
+		return node, node != model.None
+	})
+}
+
+func (d *deletions) chooseAmong(r *heldRollout, id model.PodID, risk pullfirst.Risk, qualifies func(model.NodeID) bool) model.NodeID {
 	move := pullfirst.Move{Risk: risk, Siblings: d.world.Workload(r.workload.id).Replicas - 1}
 	own := d.world.Pod(id).Node
 	isBlocked := func(node model.NodeID) bool { return r.waitsForOldPods() && d.world.Blocks(id, node, 0) }
 	mayStay := !r.drain && !d.world.Node(own).Cordoned
-	if r.workload.spec.Kind == scenario.DaemonSet || mayStay && move.Stays(pullfirst.Target{Own: true, Blocked: isBlocked(own)}) {
+	if r.workload.spec.Kind == scenario.DaemonSet || mayStay && qualifies(own) && move.Stays(pullfirst.Target{Own: true, Blocked: isBlocked(own)}) {
 		return own
 	}
 	promised, planned := d.promises(r)
@@ -25,7 +41,7 @@ func (d *deletions) choose(r *heldRollout, id model.PodID, risk pullfirst.Risk) 
 	var targets []pullfirst.Target
 	for _, t := range all {
 		node := d.world.Node(t.Node)
-		if node.Room <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 || mayStay && isBlocked(t.Node) {
+		if node.Room <= promised[t.Node] || rules.OncePerNode && planned[t.Node] > 0 || mayStay && isBlocked(t.Node) || !qualifies(t.Node) {
 			continue
 		}
 		lacks := slices.ContainsFunc(r.images, func(image model.ImageID) bool { return !d.world.Holds(t.Node, image) })

@@ -239,11 +239,11 @@ spec:
   registries: [{name: hub, host: reg.test, limiters: [{type: RollingLog, limit: %d, window: 15m}]}]
   nodePools: [{name: main, nodes: 4, podsPerNode: 10}]
   images: [{name: old}, {name: next}]
-  workloads: [{name: db, kind: StatefulSet, replicas: 3, containers: [{image: old}]}]
+  workloads: [{name: db, kind: StatefulSet, replicas: %d, containers: [{image: old}]}]
   timeline: [{at: 1m, %s}]
   faults: [%s]
   policies:
-  - {name: pace, pace: {policy: {mode: Enforce, maxHold: %[4]s, pullFirst: {rollouts: Always, drains: Always, maxDrainHold: %[4]s}}}}
+  - {name: pace, pace: {policy: {mode: Enforce, maxHold: %[5]s, pullFirst: {rollouts: Always, drains: Always, maxDrainHold: %[5]s}}}}
 `
 
 func TestTheSimulatorHoldsDeletionsAsTheControllerDoes(t *testing.T) {
@@ -251,21 +251,23 @@ func TestTheSimulatorHoldsDeletionsAsTheControllerDoes(t *testing.T) {
 	const (
 		release = "setImage: {workload: db, image: next}"
 		drain   = "replaceNodes: {pool: main, step: 1, every: 30m}"
+		denied  = "{at: 0s, for: 25m, imageFailure: {image: old, mode: Denied}}"
 	)
 	met := map[string]int{}
 	for name, w := range map[string]struct {
-		limit        int
-		event, fault string
+		limit, replicas int
+		event, fault    string
 	}{
-		"a sound release":                  {limit: 100, event: release},
-		"a short quota":                    {limit: 1, event: release},
-		"an image is missing past maxHold": {100, release, "{at: 0s, for: 47m, imageFailure: {image: next, mode: Missing}}"},
-		"a pull is denied":                 {100, release, "{at: 0s, for: 47m, imageFailure: {image: next, mode: Denied}}"},
-		"the registry is down":             {100, release, `{at: 59s, for: 7m, outage: {registry: hub, mode: "503"}}`},
-		"a drain":                          {limit: 100, event: drain},
-		"a drain meets its deadline":       {100, drain, "{at: 0s, for: 25m, imageFailure: {image: old, mode: Denied}}"},
+		"a sound release":                        {limit: 100, replicas: 3, event: release},
+		"a short quota":                          {limit: 1, replicas: 3, event: release},
+		"an image is missing past maxHold":       {100, 3, release, "{at: 0s, for: 47m, imageFailure: {image: next, mode: Missing}}"},
+		"a pull is denied":                       {100, 3, release, "{at: 0s, for: 47m, imageFailure: {image: next, mode: Denied}}"},
+		"the registry is down":                   {100, 3, release, `{at: 59s, for: 7m, outage: {registry: hub, mode: "503"}}`},
+		"a drain":                                {limit: 100, replicas: 3, event: drain},
+		"a drain meets its deadline":             {100, 1, drain, denied},
+		"a drain moves to the node of a sibling": {100, 3, "replaceNodes: {pool: main, step: 1, every: 3h}", denied},
 	} {
-		controller, spec, rules := prepare(t, fmt.Sprintf(worldWithHolds, w.limit, w.event, w.fault, holdLimit))
+		controller, spec, rules := prepare(t, fmt.Sprintf(worldWithHolds, w.limit, w.replicas, w.event, w.fault, holdLimit))
 		watched := &watchedHolds{controller: controller.(holdingController), rules: rules, findings: newFindings(nil), holds: map[model.PodID]*watchedHold{}}
 		model.Run(spec, 0, watched)
 		if faults := watched.findings.faults; len(faults) > 0 {
