@@ -233,7 +233,7 @@ webhooks:
     matchLabels: {pullpace.dev/pace: enabled}
     matchExpressions:
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, pullpace-system]}
-# Lets everything go before our namespace is deleted: nobody is left after that who could.
+# When Pace's namespace is terminating, keeps the controller until it has released everything: nobody is left after that who could.
 - name: removal.pullpace.dev
   admissionReviewVersions: [v1]
   clientConfig:
@@ -247,13 +247,16 @@ webhooks:
   - apiGroups: [""]
     apiVersions: [v1]
     operations: [DELETE]
-    resources: [namespaces]
-    scope: Cluster
+    resources: [pods, serviceaccounts]
+    scope: Namespaced
   namespaceSelector:
     matchLabels: {kubernetes.io/metadata.name: pullpace-system}
   matchConditions:
-  - name: our-own
-    expression: "request.name == 'pullpace-system'"
+  - name: with-the-namespace
+    expression: >-
+      request.userInfo.?username.orValue('') in ['system:kube-controller-manager', 'system:serviceaccount:kube-system:namespace-controller']
+  - name: of-the-controller
+    expression: "oldObject.?spec.?serviceAccountName.orValue(oldObject.metadata.name) == 'pacer'"
 # Reverts what other admission controllers change in a release, because the policy pacer-updates would reject their
 # changes as Pace's own. It receives only the controller's second attempt to release a held object, to mark a kept pod,
 # or to create the pre-pull pod for its replacement.

@@ -19,7 +19,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
-	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/pullpace/pace/pacer/argo"
 	"github.com/pullpace/pace/pacer/core"
@@ -52,7 +51,8 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	watchdog := &watchdog{client: c, clock: clock, namespace: o.Namespace, failsafe: failsafe.Beside(c, events, clock), metrics: metrics}
 	removal := &removal{client: c, events: events, namespace: o.Namespace}
 	images := readings.NewImages(clients.Open, c, clock.Now)
-	admit := webhook.New(webhook.Options{Client: c, Live: live, Cache: mgr.GetCache(), Scheme: mgr.GetScheme(), Clock: clock, Namespace: o.Namespace,
+	admissionReads := limitReads(live, admissionReadsPerSecond, admissionReadsAtOnce)
+	admit := webhook.New(webhook.Options{Client: c, Live: admissionReads, Cache: mgr.GetCache(), Scheme: mgr.GetScheme(), Clock: clock, Namespace: o.Namespace,
 		Beating:     func() bool { return !removal.underWay(ctx) && watchdog.turnsComplete() },
 		Beat:        watchdog.heartbeat.Renewed,
 		Refusals:    watchdog.heartbeat.Refusals,
@@ -60,8 +60,11 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 		Manifests:   images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
 		PullFirstKubeSystem: o.PullFirstKubeSystem,
 		Writer:              c, StatusWriter: c.Status(), Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
-	puller := prepull.New(prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
-		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price})
+	prePulls := prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
+		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price}
+	puller := prepull.New(prePulls)
+	prePulls.Live = limitReads(live, priceReadsPerSecond, priceReadsAtOnce)
+	pricer := prepull.New(prePulls)
 	prover := status.NewProver(c, live, o.Namespace, o.Identity, o.WebhookConfig, metrics, clock)
 
 	trace := tape.New(o.Trace, clock.Sets)
@@ -82,7 +85,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	parts := []manager.Runnable{
 		pullTimes,
 		&readings.EgressProbes{Client: c, Live: live, Namespace: o.Namespace, Identity: o.Identity},
-		certificate, watchdog, turn, turn.standby, turn.explainer, prover, admit, puller, readings.NewAudit(c, clients.Open, clock.Now, metrics.Lost),
+		certificate, watchdog, removal, turn, turn.standby, turn.explainer, prover, admit, puller, readings.NewAudit(c, clients.Open, clock.Now, metrics.Lost),
 	}
 	if o.GateAddress != "0" {
 		parts = append(parts, stepGate.Server(o.GateAddress))
@@ -100,13 +103,10 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	}
 
 	server := mgr.GetWebhookServer()
-	for path, handler := range admit.Handlers() {
-		server.Register(path, &admission.Webhook{Handler: handler})
+	served := routes{admission: admit, prePulls: pricer, removal: removal, budgets: turn.budgets, steps: stepGate}
+	for path, handler := range served.byPath() {
+		server.Register(path, handler)
 	}
-	server.Register(prepull.Path, &admission.Webhook{Handler: puller})
-	server.Register(removalPath, &admission.Webhook{Handler: removal})
-	server.Register(status.BudgetsPath, turn.budgets)
-	server.Register(kube.GatePath, stepGate)
 	// A replica is ready when it can answer admission, whether it leads or not: its caches are filled, its server
 	// listens, and the API server trusts its certificate.
 	return errors.Join(mgr.AddHealthzCheck("ping", healthz.Ping), mgr.AddReadyzCheck("caches", failsafe.Synced(mgr.GetCache())),

@@ -3,16 +3,11 @@ package controller
 import (
 	"context"
 	"errors"
-	"fmt"
-	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
-	"sigs.k8s.io/controller-runtime/pkg/recorder"
-	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/pullpace/pace/pacer/api/v1alpha1"
 	"github.com/pullpace/pace/pacer/core"
@@ -63,44 +58,4 @@ func (w *watchdog) turnsComplete() bool { return w.heartbeat.Fresh(w.clock.Now()
 
 func heartbeatKey(namespace string) client.ObjectKey {
 	return client.ObjectKey{Namespace: namespace, Name: v1alpha1.Heartbeat}
-}
-
-// removalPath is where the API server asks before it deletes our namespace.
-const removalPath = "/remove-namespace"
-
-// removal releases everything before our namespace is deleted: afterwards nobody is left who could.
-type removal struct {
-	client    client.Client
-	events    recorder.EventRecorder
-	namespace string
-	began     atomic.Bool
-}
-
-// Handle allows every deletion. It implements admission.Handler.
-func (r *removal) Handle(ctx context.Context, req admission.Request) admission.Response {
-	dryRun := req.DryRun != nil && *req.DryRun
-	if req.Name != r.namespace || dryRun {
-		return admission.Allowed("")
-	}
-	r.began.Store(true)
-	ctx, cancel := context.WithTimeout(ctx, 25*time.Second) // the API server waits longer
-	defer cancel()
-	freed, err := failsafe.FreeAll(ctx, r.client, r.events)
-	if err != nil {
-		log.FromContext(ctx).Error(err, "not all holds were released before the namespace is deleted")
-	}
-	return admission.Allowed("").WithWarnings(fmt.Sprintf("pace: %d held objects were released, because Pace is being removed", freed))
-}
-
-// underWay reports whether Pace is being removed. Nothing new may be held then.
-func (r *removal) underWay(ctx context.Context) bool {
-	if r.began.Load() {
-		return true
-	}
-	var namespace corev1.Namespace
-	err := r.client.Get(ctx, client.ObjectKey{Name: r.namespace}, &namespace)
-	if client.IgnoreNotFound(err) != nil {
-		log.FromContext(ctx).Error(err, "namespace not read, assuming that Pace is not being removed", "namespace", r.namespace)
-	}
-	return err == nil && namespace.DeletionTimestamp != nil
 }

@@ -121,7 +121,7 @@ func metricsOptions(o Options, scheme *runtime.Scheme) metricsserver.Options {
 		}
 		needed := access.Permission{URL: &authorizationv1.NonResourceAttributes{Verb: "get", Path: "/metrics"}}
 		return func(_ logr.Logger, metrics http.Handler) (http.Handler, error) {
-			return access.Require(c, needed, metrics), nil
+			return new(access.Reviewer).Require(c, needed, metrics), nil
 		}, nil
 	}
 	return options

@@ -43,6 +43,7 @@ type Budgets struct {
 	// Authorize restricts the answer to callers who may list PullBudgets.
 	Authorize bool
 	last      atomic.Pointer[Answer]
+	reviewer  access.Reviewer
 }
 
 // Set replaces the decision that is served.
@@ -64,7 +65,7 @@ func (b *Budgets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if b.Authorize {
 		needed.Resource = &authorizationv1.ResourceAttributes{Verb: "list", Group: v1alpha1.Group, Resource: "pullbudgets"}
 	}
-	access.Require(b.Client, needed, http.HandlerFunc(b.answer)).ServeHTTP(w, r)
+	b.reviewer.Require(b.Client, needed, http.HandlerFunc(b.answer)).ServeHTTP(w, r)
 }
 
 func (b *Budgets) answer(w http.ResponseWriter, r *http.Request) {

@@ -108,7 +108,10 @@ func (w *Webhook) riskOf(ctx context.Context, rules *kube.Rules, ns *corev1.Name
 		Covered: func() bool { return w.covers(next, rules.NeedsOf(lacking, next.Spec, ns.Labels)) },
 	}
 	if next.Owner.Kind == "Deployment" && facts.Lacks && !facts.OthersHeld {
-		return w.risks.get(w.Clock.Now(), rolloutOf(next), facts.Judge)
+		// The pull secrets may be those of a new pod, which anybody can make up. Its answer must not become that of the real pods.
+		key := rolloutOf(next)
+		key.revision += kube.Digest(next.Spec.ImagePullSecrets)
+		return w.risks.get(w.Clock.Now(), key, facts.Judge)
 	}
 	return facts.Judge()
 }

@@ -10,6 +10,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -85,6 +86,12 @@ func (w *Webhook) holdDeletion(ctx context.Context, user string, pod *corev1.Pod
 	if response, decided := w.answerMarked(d.Pod, next); decided {
 		return response
 	}
+	if w.isPremature(ctx, d) {
+		if next.Mode != v1alpha1.Enforce {
+			return admission.Allowed("")
+		}
+		return denied(wording.PrematureDeletion)
+	}
 	if risk := w.judgeDeletion(ctx, rules, d, next); risk != "" {
 		return w.beginHold(marking, d, next, risk)
 	}
@@ -109,13 +116,44 @@ func (w *Webhook) answerMarked(pod *corev1.Pod, next kube.Replacement) (admissio
 
 // currentPod returns a pod as the API server has it, or nil.
 func (w *Webhook) currentPod(ctx context.Context, named *corev1.Pod) *corev1.Pod {
-	ctx, cancel := context.WithTimeout(ctx, neededWithin)
-	defer cancel()
-	var pod corev1.Pod
-	if !tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKeyFromObject(named), &pod) || pod.UID != named.UID {
+	pod, isCached := w.readPod(ctx, client.ObjectKeyFromObject(named))
+	if pod == nil || pod.UID != named.UID {
 		return nil
 	}
-	return &pod
+	if isCached { // the cache does not keep whether a pod is Ready
+		pod.Status.Conditions = named.Status.Conditions
+	}
+	return pod
+}
+
+// readPod returns a pod, or nil. If the API server cannot be asked, the cache must do, or a flood of requests would let deletions pass.
+func (w *Webhook) readPod(ctx context.Context, key client.ObjectKey) (pod *corev1.Pod, isCached bool) {
+	live, cancel := context.WithTimeout(ctx, neededWithin)
+	defer cancel()
+	pod = &corev1.Pod{}
+	err := cmp.Or(w.Live, w.Client).Get(live, key, pod)
+	switch {
+	case err == nil:
+		return pod, false
+	case apierrors.IsNotFound(err):
+		return nil, false
+	}
+	log.FromContext(ctx).Error(err, "pod not read, admission continues with the cache", "pod", key.String())
+	if !tryGet(ctx, w.Client, key, pod) {
+		return nil, false
+	}
+	return pod, true
+}
+
+// isPremature reports whether the API server shows that a pod's controller does not want this deletion yet. Such a request is made up,
+// or its controller has an outdated cache and will look again. So it is denied without a mark, and begins no hold.
+func (w *Webhook) isPremature(ctx context.Context, d kube.Deletion) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	return d.IsPremature(func(name string) (*corev1.Pod, error) {
+		var sibling corev1.Pod
+		return &sibling, cmp.Or(w.Live, w.Client).Get(ctx, client.ObjectKey{Namespace: d.Pod.Namespace, Name: name}, &sibling)
+	})
 }
 
 // judgeDeletion returns why a deletion that is not held yet must be, or nothing.

@@ -126,8 +126,9 @@ func byTerminationHandler(req admission.Request) bool {
 
 // evictedBy returns the pod of an eviction, without its node and its terms. It returns false if the pod does not serve.
 func (w *Webhook) evictedBy(ctx context.Context, req admission.Request) (evicted, bool) {
-	e := evicted{pod: &corev1.Pod{}, namespace: w.namespace(ctx, req.Namespace)}
-	if !tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Namespace: req.Namespace, Name: req.Name}, e.pod) || !kube.Serves(e.pod) {
+	pod, _ := w.readPod(ctx, client.ObjectKey{Namespace: req.Namespace, Name: req.Name})
+	e := evicted{pod: pod, namespace: w.namespace(ctx, req.Namespace)}
+	if pod == nil || !kube.Serves(pod) {
 		return e, false
 	}
 	e.workload = w.workloadOf(ctx, e.pod)
@@ -139,12 +140,12 @@ func (w *Webhook) nodeThatMayWait(ctx context.Context, pod *corev1.Pod) *corev1.
 	node := w.fleet.NodeNamed(pod.Spec.NodeName)
 	// kubectl evicts a few milliseconds after it has cordoned the node, before our cache has that.
 	if node == nil || !kube.Draining(node) {
-		node = &corev1.Node{}
-		if !tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Name: pod.Spec.NodeName}, node) {
-			return nil
+		var current corev1.Node
+		if tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Name: pod.Spec.NodeName}, &current) {
+			node = &current
 		}
 	}
-	if !kube.EvictionMayWait(node) || w.mayBeInterrupted(ctx, node) {
+	if node == nil || !kube.EvictionMayWait(node) || w.mayBeInterrupted(ctx, node) {
 		return nil
 	}
 	return node

@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"cmp"
 	"context"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -32,9 +31,12 @@ func (w *Webhook) holdForOperator(ctx context.Context, user authenticationv1.Use
 
 // evictionByOperator is holdForOperator for a request that does not carry the pod.
 func (w *Webhook) evictionByOperator(ctx context.Context, req admission.Request) admission.Response {
-	var pod corev1.Pod
-	if !w.rules.Load().NamesOperator(req.UserInfo.Username) || !tryGet(ctx, cmp.Or(w.Live, w.Client), client.ObjectKey{Namespace: req.Namespace, Name: req.Name}, &pod) {
+	if !w.rules.Load().NamesOperator(req.UserInfo.Username) {
 		return admission.Allowed("")
 	}
-	return w.holdForOperator(ctx, req.UserInfo, &pod)
+	pod, _ := w.readPod(ctx, client.ObjectKey{Namespace: req.Namespace, Name: req.Name})
+	if pod == nil {
+		return admission.Allowed("")
+	}
+	return w.holdForOperator(ctx, req.UserInfo, pod)
 }

@@ -185,6 +185,9 @@ func drainAdvice(node string) string {
 // RolledBackDeletion answers a controller that may not know of a rollback yet.
 const RolledBackDeletion = "This pod keeps running for a moment, because its rollout was just rolled back or changed. No action is needed."
 
+// PrematureDeletion is the answer to a deletion that the state of the pod's workload does not call for.
+const PrematureDeletion = "This pod keeps running for a moment, because its rollout has not reached it yet. No action is needed."
+
 // WouldHoldDeletion is the note of the Event about a deletion that passed in Shadow mode.
 func WouldHoldDeletion(riskName string) string {
 	return fmt.Sprintf("In Enforce mode, Pace would have kept a running pod until its replacement could pull, because %s.", risk(riskName))

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 
+	"golang.org/x/time/rate"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -20,10 +22,28 @@ type Permission struct {
 	URL      *authorizationv1.NonResourceAttributes
 }
 
+const (
+	reviewsPerSecond = 20
+	reviewsAtOnce    = 100
+)
+
+// Reviewer has the API server review the callers of one endpoint. It limits how often, because anybody can send a token. Its zero
+// value is ready, and it is safe for concurrent use.
+type Reviewer struct {
+	once    sync.Once
+	limiter *rate.Limiter
+}
+
 // Require returns a handler that passes a request to next only if its bearer token has the permission. If the API server
 // cannot tell, the request is refused.
-func Require(c client.Writer, p Permission, next http.Handler) http.Handler {
+func (v *Reviewer) Require(c client.Writer, p Permission, next http.Handler) http.Handler {
+	v.once.Do(func() { v.limiter = rate.NewLimiter(reviewsPerSecond, reviewsAtOnce) })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Authorization") != "" && !v.limiter.Allow() {
+			w.Header().Set("Retry-After", "1")
+			http.Error(w, "too many requests", http.StatusTooManyRequests)
+			return
+		}
 		user, err := authenticate(r, c)
 		allowed := false
 		if user != nil {
