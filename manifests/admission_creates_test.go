@@ -27,18 +27,27 @@ func (v variant) of(t *testing.T, manifest string) string {
 func unprivileged() map[string]variant {
 	const pod, container = "restartPolicy:", "imagePullPolicy:"
 	return map[string]variant{
-		"as Pace creates it":     {may: true},
-		"a proxy of a webhook":   {container, `env: [{name: HTTPS_PROXY, value: proxy}], ` + container, true},
-		"a Secret in a variable": {container, `env: [{name: A, valueFrom: {secretKeyRef: {name: a, key: a}}}], ` + container, false},
-		"a Secret as variables":  {container, `envFrom: [{secretRef: {name: a}}], ` + container, false},
-		"a hook":                 {container, `lifecycle: {postStart: {exec: {command: [sh]}}}, ` + container, false},
-		"a liveness probe":       {container, `livenessProbe: {exec: {command: [sh]}}, ` + container, false},
-		"a port of the node":     {container, `ports: [{containerPort: 80, hostPort: 80}], ` + container, false},
-		"an init container":      {pod, `initContainers: [{name: first, image: a}], ` + pod, false},
-		"the node's network":     {pod, `hostNetwork: true, ` + pod, false},
-		"root":                   {"runAsNonRoot: true", "runAsNonRoot: false", false},
-		"privileges":             {"allowPrivilegeEscalation: false", "privileged: true", false},
-		"a capability":           {"drop: [ALL]", "add: [SYS_ADMIN]", false},
+		"as Pace creates it":        {may: true},
+		"a proxy of a webhook":      {container, `env: [{name: HTTPS_PROXY, value: proxy}], ` + container, true},
+		"a Secret in a variable":    {container, `env: [{name: A, valueFrom: {secretKeyRef: {name: a, key: a}}}], ` + container, false},
+		"a Secret as variables":     {container, `envFrom: [{secretRef: {name: a}}], ` + container, false},
+		"a hook":                    {container, `lifecycle: {postStart: {exec: {command: [sh]}}}, ` + container, false},
+		"a liveness probe":          {container, `livenessProbe: {exec: {command: [sh]}}, ` + container, false},
+		"a port of the node":        {container, `ports: [{containerPort: 80, hostPort: 80}], ` + container, false},
+		"an init container":         {pod, `initContainers: [{name: first, image: a}], ` + pod, false},
+		"the node's network":        {pod, `hostNetwork: true, ` + pod, false},
+		"root":                      {"runAsNonRoot: true", "runAsNonRoot: false", false},
+		"privileges":                {"allowPrivilegeEscalation: false", "privileged: true", false},
+		"no seccomp profile":        {", seccompProfile: {type: RuntimeDefault}", "", false},
+		"an unconfined pod":         {"RuntimeDefault", "Unconfined", false},
+		"an unconfined container":   {"capabilities:", "seccompProfile: {type: Unconfined}, capabilities:", false},
+		"no AppArmor":               {"capabilities:", "appArmorProfile: {type: Unconfined}, capabilities:", false},
+		"an unmasked /proc":         {"capabilities:", "procMount: Unmasked, capabilities:", false},
+		"an SELinux level":          {"runAsNonRoot:", `seLinuxOptions: {level: "s0:c1,c2"}, runAsNonRoot:`, true},
+		"a privileged SELinux type": {"runAsNonRoot:", "seLinuxOptions: {type: spc_t}, runAsNonRoot:", false},
+		"a safe sysctl":             {"runAsNonRoot:", `sysctls: [{name: net.ipv4.ip_unprivileged_port_start, value: "0"}], runAsNonRoot:`, true},
+		"an unsafe sysctl":          {"runAsNonRoot:", `sysctls: [{name: kernel.msgmax, value: "1"}], runAsNonRoot:`, false},
+		"a capability":              {"drop: [ALL]", "add: [SYS_ADMIN]", false},
 	}
 }
 
@@ -47,7 +56,7 @@ func TestPodsThatBringImagesRunNothing(t *testing.T) {
 	t.Parallel()
 	const manifest = `{
 metadata: {namespace: shop, name: pre-pull, ownerReferences: [{kind: PrePull, apiVersion: pullpace.dev/v1alpha1, controller: true}]},
-spec: {restartPolicy: Never, automountServiceAccountToken: false, securityContext: {runAsNonRoot: true},
+spec: {restartPolicy: Never, automountServiceAccountToken: false, securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}},
   schedulingGates: [{name: pullpace.dev/budget}],
   containers: [{name: a, image: a, imagePullPolicy: IfNotPresent, command: [/pullpace.dev/not-run],
     volumeMounts: [{name: not-run, mountPath: /pullpace.dev}],
@@ -84,7 +93,7 @@ func TestProbesHaveNoPrivileges(t *testing.T) {
 	t.Parallel()
 	const manifest = `{metadata: {namespace: pullpace-system, name: pacer-probe-1}, spec: {replicas: 1, template: {
 metadata: {labels: {app.kubernetes.io/name: pacer-probe}},
-spec: {restartPolicy: Always, serviceAccountName: pacer-probe, securityContext: {runAsNonRoot: true},
+spec: {restartPolicy: Always, serviceAccountName: pacer-probe, securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}},
   containers: [{name: a, image: a, imagePullPolicy: IfNotPresent, args: [probe],
     securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]}}}}`
 	variants := unprivileged()

@@ -57,6 +57,7 @@ func conditions(t *testing.T) map[string][]cel.Program {
 // the webhooks fail open, a broken one would silently let every pod pass. The test evaluates them as the API server does.
 func TestMatchConditions(t *testing.T) {
 	t.Parallel()
+	const namespaceController = "system:serviceaccount:kube-system:namespace-controller"
 	const create, update = `{operation: CREATE, namespace: shop}`, `{operation: UPDATE, namespace: shop}`
 	write := func(user, manager string) string {
 		return `{operation: UPDATE, userInfo: {username: "` + user + `"}, options: {fieldManager: ` + manager + `}}`
@@ -100,9 +101,11 @@ func TestMatchConditions(t *testing.T) {
 		"another pod in kube-system":              {"deletions", inKubeSystem, `null`, podOf("StatefulSet", "low"), false},
 		"an operator deletes a StatefulSet's pod": {"deletions", deletes(otherUser), `null`, podOf("StatefulSet", "low"), true},
 		"a person deletes that pod":               {"deletions", deletes("admin"), `null`, podOf("StatefulSet", "low"), false},
-		"its namespace is deleted":                {"deletions", deletes("system:serviceaccount:kube-system:namespace-controller"), `null`, podOf("StatefulSet", "low"), false},
-		"our namespace is deleted":                {"removal", `{operation: DELETE, name: pullpace-system}`, `null`, `{metadata: {}}`, true},
-		"another namespace is deleted":            {"removal", `{operation: DELETE, name: shop}`, `null`, `{metadata: {}}`, false},
+		"its namespace is deleted":                {"deletions", deletes(namespaceController), `null`, podOf("StatefulSet", "low"), false},
+		"the controller goes with its namespace":  {"removal", deletes(namespaceController), `null`, `{metadata: {name: pacer-a}, spec: {serviceAccountName: pacer}}`, true},
+		"so does its ServiceAccount":              {"removal", deletes(namespaceController), `null`, `{metadata: {name: pacer}}`, true},
+		"so does a probe":                         {"removal", deletes(namespaceController), `null`, `{metadata: {name: pacer-probe-a}, spec: {serviceAccountName: pacer-probe}}`, false},
+		"a person restarts the controller":        {"removal", deletes("admin"), `null`, `{metadata: {name: pacer-a}, spec: {serviceAccountName: pacer}}`, false},
 		"a Job, its deadline written again":       {"jobs", update, `{metadata: {}, spec: {activeDeadlineSeconds: 60}}`, `{metadata: {annotations: {pullpace.dev/saved: x}}, spec: {activeDeadlineSeconds: 90}}`, true},
 		"a Job with the same deadline":            {"jobs", update, `{metadata: {}, spec: {activeDeadlineSeconds: 60}}`, `{metadata: {annotations: {pullpace.dev/saved: x}}, spec: {activeDeadlineSeconds: 60}}`, false},
 		"a Job without one":                       {"jobs", update, `{metadata: {}, spec: {}}`, `{metadata: {annotations: {pullpace.dev/saved: x}}, spec: {}}`, false},

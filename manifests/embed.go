@@ -25,6 +25,15 @@ const Disruption = "pacer-disruption"
 // KubeSystemFile is the kustomize component in Files whose JSON patches let DaemonSets in kube-system pull first.
 const KubeSystemFile = "components/pull-first-kube-system/kustomization.yaml"
 
+// WithoutPacingFile is the kustomize component in Files whose JSON patches remove what pulling first does not use.
+const WithoutPacingFile = "components/without-pacing/kustomization.yaml"
+
+// Rollouts is the name of the role and its binding that let the controller read Argo Rollouts.
+const Rollouts = "pacer-rollouts"
+
+// PrePullCRD is the name of the CustomResourceDefinition of PrePulls.
+const PrePullCRD = "prepulls.pullpace.dev"
+
 // Evictions is the name of the role and its binding that let the controller evict pods.
 const Evictions = "pacer-evictions"
 
@@ -53,7 +62,7 @@ const Updates = "pacer-updates"
 
 //go:embed kustomization.yaml crd admission rbac controller failsafe samples Chart.yaml values.yaml values.schema.json templates
 //go:embed templates/*.tpl charts monitoring/podmonitors.yaml monitoring/rules.yaml monitoring/dashboard.json
-//go:embed integrations/argo-rollouts/*.yaml components/pull-first-kube-system
+//go:embed integrations/argo-rollouts/*.yaml components/pull-first-kube-system components/without-pacing
 var files embed.FS
 
 // Files returns the base, the samples, and the files of the Helm chart.

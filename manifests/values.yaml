@@ -43,6 +43,9 @@ egress:
   # A CA bundle for registries, in PEM format.
   authorities: ""
 
+# With false, Pace only pulls first, and lacks the webhooks and permissions that this does not use. In an existing installation,
+# first set policy.pullFirst.only, and wait until no Deployment, Job or node is held.
+pacing: true
 # The permission to evict pods. Pace replaces pods whose pull was throttled, and restarts running pods to rebalance.
 evictions: true
 # The permission to create and delete pods that pre-pull images. With both evictions and prePulls, the failsafe may

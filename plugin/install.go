@@ -71,7 +71,8 @@ func newInstall(s *cli.Session) *cobra.Command {
 			"The command does not opt in any namespace, so no pod waits yet. A new PacePolicy\n" +
 			"starts in Shadow mode, in which Pace only reports, unless you pass --enforce.\n" +
 			"To change the mode later, use the command `mode`. Pace acts only in opted-in namespaces,\n" +
-			"unless you pass --node-waves, which applies to all nodes.\n\n" +
+			"unless you pass --node-waves or --pause-disruption, which apply to all nodes.\n\n" +
+			"If you only want old pods kept until their replacements can pull, pass --without-pacing.\n\n" +
 			"An existing PacePolicy is kept, and a permission that you have withheld is not granted\n" +
 			"again. Repeat the flags for the proxy, the CA bundle and the trace on each run.\n" +
 			"--dry-run=client -o yaml prints the manifests, and -o wide lists what was applied.\n\n" +
@@ -80,7 +81,7 @@ func newInstall(s *cli.Session) *cobra.Command {
 			"Pace creates a PullBudget for each registry that pods pull from, unless you have\n" +
 			"written one. --budgets=print shows these PullBudgets without creating them, and\n" +
 			"--budgets=none neither shows nor creates them.",
-		Example: s.Examples("install --push registry.corp.example/pace", "install --explain-rbac", "install --shadow --dry-run=client -o yaml > pace.yaml", "install --image-registry registry.corp.example/pace",
+		Example: s.Examples("install --push registry.corp.example/pace", "install --without-pacing --explain-rbac", "install --image registry.corp.example/pace/pacer:v0.3.0 --dry-run=client -o yaml > pace.yaml", "install --image-registry registry.corp.example/pace",
 			"install --https-proxy http://proxy.corp.example:3128 --no-proxy .corp.example --ca-bundle corp.pem"),
 		Args:    cli.ArgCount(0, 0),
 		PreRunE: o.complete,
@@ -106,6 +107,7 @@ func newInstall(s *cli.Session) *cobra.Command {
 	flags.StringVar(&o.override.Trace, "trace", "", "how much memory the controller may use to record its events and decisions, such as 64Mi; simulate record --decisions fetches this trace; off by default")
 	flags.BoolVar(&o.override.NodeWaves, "node-waves", false, "permit the controller to keep new nodes tainted until there is quota for their pulls, and turn that on in a new PacePolicy; this applies to all nodes, whichever namespaces are opted in")
 	flags.BoolVar(&o.override.PauseDisruption, "pause-disruption", false, "permit the controller to limit how many nodes Karpenter replaces at once, and turn that on in a new PacePolicy; this holds no node")
+	flags.BoolVar(&o.override.WithoutPacing, "without-pacing", false, "omit the webhooks and permissions that pulling first does not use; this implies --pull-first-only")
 	flags.BoolVar(&o.override.WithoutEvictions, "without-evictions", false, "omit the permission to evict pods, so that Pace neither replaces pods whose pulls are throttled nor restarts pods to spread them over more nodes")
 	flags.BoolVar(&o.override.WithoutPrePulls, "without-prepulls", false, "omit the permission to create and delete pods, so that Pace pre-pulls no images")
 	flags.BoolVar(&o.override.WithoutSelectors, "without-selectors", false, "omit the permission to list Services and PodDisruptionBudgets, so that pre-pull pods get none of the labels that an admission policy may demand")
@@ -262,6 +264,9 @@ func (o *installOptions) model(server string) view.Install {
 func (o *installOptions) preview(ctx context.Context) error {
 	model := o.model("not asked")
 	if o.out == "yaml" {
+		if model.Image == manifests.Image+":dev" {
+			o.s.Notef("no registry has the image %s; build and push the image, and pass it with --image", model.Image)
+		}
 		return setup.Print(o.s.Env.Out, append(o.objects, defaultPolicyObject(o.policySpec)))
 	}
 	if slices.Contains(o.s.Env.Args, "--dry-run") {
@@ -304,7 +309,7 @@ func (o *installOptions) run(ctx context.Context, c *cluster.Cluster) error {
 	if note := installation.SupportNote(info.GitVersion); note != "" {
 		model.Notes = append(model.Notes, fmt.Sprintf("cluster %s %s: Pace supports %s - %s", info.GitVersion, note, installation.OldestTestedCluster, installation.NewestTestedCluster))
 	}
-	for _, check := range []func(context.Context, *cluster.Cluster, *view.Install) error{o.keepImage, o.bringImage, o.findImage, o.checkImage, o.keepRestrictions, o.decideExtras} {
+	for _, check := range []func(context.Context, *cluster.Cluster, *view.Install) error{o.keepImage, o.bringImage, o.findImage, o.checkImage, o.keepRestrictions, o.decideExtras, o.checkNothingNeedsPacing} {
 		if err := check(ctx, c, &model); err != nil {
 			return err
 		}

@@ -22,6 +22,7 @@ type pullFirstFlags struct {
 	only, onlyGiven bool
 	kubeSystemGiven bool
 	selectorsGiven  bool
+	pacingGiven     bool
 }
 
 func (f pullFirstFlags) applyTo(spec *v1alpha1.PacePolicySpec) {
@@ -35,8 +36,18 @@ func (o *installOptions) completePullFirst(cmd *cobra.Command) error {
 	o.pullFirst.onlyGiven = cmd.Flags().Changed("pull-first-only")
 	o.pullFirst.kubeSystemGiven = cmd.Flags().Changed("pull-first-kube-system")
 	o.pullFirst.selectorsGiven = cmd.Flags().Changed("without-selectors")
+	o.pullFirst.pacingGiven = cmd.Flags().Changed("without-pacing")
+	flag := "--pull-first-only"
+	if o.override.WithoutPacing {
+		if o.pullFirst.onlyGiven && !o.pullFirst.only {
+			return cli.Usagef("--without-pacing cannot be combined with --pull-first-only=false")
+		}
+		flag = "--without-pacing"
+		o.pullFirst.only = true
+		o.pullFirst.onlyGiven = true
+	}
 	if o.pullFirst.only && (o.override.NodeWaves || o.override.PauseDisruption) {
-		return cli.Usagef("--pull-first-only cannot be combined with --node-waves or --pause-disruption, because it turns both off")
+		return cli.Usagef("%s cannot be combined with --node-waves or --pause-disruption, because it turns both off", flag)
 	}
 	o.pullFirst.applyTo(&o.policySpec)
 	return nil

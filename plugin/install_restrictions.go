@@ -32,6 +32,10 @@ func (o *installOptions) keepRestrictions(ctx context.Context, c *cluster.Cluste
 		o.override.SecureMetrics = o.override.SecureMetrics || hasFlag(container.Args, setup.ArgSecureMetrics)
 		o.override.AuthorizeBudgets = o.override.AuthorizeBudgets || hasFlag(container.Args, setup.ArgAuthorizeBudgets)
 	}
+	if !o.pullFirst.pacingGiven && cluster.WithholdsPacing(&controller) {
+		o.override.WithoutPacing = true
+		model.Notes = append(model.Notes, "Pace still may only pull first. To permit pacing, pass --without-pacing=false --pull-first-only=false")
+	}
 
 	// The oldest versions lack the bindings below. Every version with this admission policy has all but that for selectors.
 	recent, err := installation.ReadIfPresent(ctx, c.Client, "", manifests.PrePulls, &admissionv1.ValidatingAdmissionPolicy{})
@@ -80,6 +84,7 @@ func hasFlag(args []string, flag string) bool {
 func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ *view.Install) error {
 	omitted := map[string]bool{
 		manifests.Registries: o.override.WithoutRegistries,
+		manifests.Rollouts:   o.override.WithoutPacing,
 		manifests.Evictions:  o.override.WithoutEvictions,
 		manifests.PrePulls:   o.override.WithoutPrePulls,
 		manifests.Selectors:  o.override.WithoutSelectors || o.override.WithoutPrePulls,
@@ -103,7 +108,7 @@ func (o *installOptions) revokeRoles(ctx context.Context, c *cluster.Cluster, _ 
 
 // explainRBAC lists the permissions that a new installation gets with the given flags, and those that --node-waves would add.
 func (o *installOptions) explainRBAC() error {
-	o.override.NodeWaves = o.override.NodeWaves || !o.nodeWavesGiven
+	o.override.NodeWaves = o.override.NodeWaves || !o.nodeWavesGiven && !o.override.WithoutPacing
 	objects, err := setup.Render(installation.ManifestSource(), o.override)
 	if err != nil {
 		return err
@@ -116,6 +121,7 @@ func (o *installOptions) explainRBAC() error {
 		installation.NodeWavesRole: "--node-waves=false",
 		manifests.Disruption:       "--pause-disruption=false",
 		manifests.Registries:       "--budgets=none",
+		manifests.Rollouts:         "--without-pacing",
 		manifests.Evictions:        "--without-evictions",
 		manifests.PrePulls:         "--without-prepulls",
 		manifests.Selectors:        "--without-selectors",

@@ -27,7 +27,7 @@ func (o *modeOptions) planEffects(ctx context.Context) error {
 	}
 	permitted := cluster.InstallationOf(ctx, o.c.Client)
 	for i, p := range o.selected() {
-		spec := p.Spec.InEffect()
+		spec := permitted.Limit(&p.Spec)
 		effects := &view.Effects{
 			Registries:       registries,
 			SelectsPods:      spec.PodSelector != nil && spec.PodSelector.Size() > 0,

@@ -302,7 +302,7 @@ func (o *prePullOptions) price(ctx context.Context, c client.Client, p *v1alpha1
 	})
 	switch {
 	case meta.IsNoMatchError(refused):
-		return m, fmt.Errorf("%w: the installed version of Pace does not support pre-pulls; run `%s install` to upgrade it", refused, o.s.Program())
+		return m, fmt.Errorf("%w: this installation of Pace does not support pre-pulls; run `%s install --without-pacing=false`", refused, o.s.Program())
 	case noAnswer != nil:
 		m.Unknown = []string{"the cost, because the controller does not answer dry runs in this namespace"}
 	}

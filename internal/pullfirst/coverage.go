@@ -65,6 +65,18 @@ type Workload struct {
 type Installation struct {
 	KubeSystem      bool
 	WithoutPrePulls bool
+	WithoutPacing   bool
+}
+
+// Limit returns what is in effect of a policy in this installation. Without pacing, it only pulls first, and only where it asks for that.
+func (i Installation) Limit(policy *v1alpha1.PacePolicySpec) *v1alpha1.PacePolicySpec {
+	spec := policy.DeepCopy()
+	if i.WithoutPacing {
+		spec.PullFirst = cmp.Or(spec.PullFirst, &v1alpha1.PullFirst{})
+		spec.PullFirst.Rollouts = policy.PullFirstFor(nil)
+		spec.PullFirst.Only = true
+	}
+	return spec.InEffect()
 }
 
 // Exclusion returns why no setting applies to the workload, or nothing. What nobody can change comes first.

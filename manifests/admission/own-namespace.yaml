@@ -51,6 +51,16 @@ spec:
       c.?env.orValue([]).all(e, e.?valueFrom.orValue({}).all(k, k in ['configMapKeyRef', 'fieldRef', 'resourceFieldRef'])) &&
       !c.?securityContext.?allowPrivilegeEscalation.orValue(true) && c.securityContext.?runAsNonRoot.orValue(true) &&
       size(c.securityContext.?capabilities.?add.orValue([])) == 0)
+  # With webhook.hostNetwork, the namespace does not enforce the restricted Pod Security Standard.
+  - message: "A probe may not loosen seccomp, AppArmor or SELinux, or set an unsafe sysctl."
+    expression: >-
+      !variables.runsPods ||
+      variables.pod.?securityContext.?seccompProfile.hasValue() &&
+      variables.pod.securityContext.?sysctls.orValue([]).all(s, s.name.matches('^net[.]ipv4[.](ip_local_|ip_unprivileged_port_start|ping_group_range|tcp_)')) &&
+      ([variables.pod.securityContext] + variables.pod.containers.map(c, c.?securityContext.orValue({}))).all(s,
+      s.?seccompProfile.?type.orValue('') != 'Unconfined' && s.?appArmorProfile.?type.orValue('') != 'Unconfined' &&
+      s.?procMount.orValue('Default') == 'Default' && s.?seLinuxOptions.orValue({}).all(k, k == 'level' ||
+      k == 'type' && s.seLinuxOptions.type in ['container_t', 'container_init_t', 'container_kvm_t', 'container_engine_t']))
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -270,8 +270,9 @@ webhooks:
   matchPolicy: Equivalent
   reinvocationPolicy: IfNeeded
   rules:
-  - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods, nodes], scope: "*"}
+  - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods], scope: Namespaced}
   - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods], scope: Namespaced}
+  - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes], scope: Cluster}
   - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments], scope: Namespaced}
   - {apiGroups: [batch], apiVersions: [v1], operations: [UPDATE], resources: [jobs], scope: Namespaced}
   # Holds must end even after a namespace has opted out.

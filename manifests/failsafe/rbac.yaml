@@ -12,7 +12,10 @@ rules:
 # Take off our gate and our taint, resume what we suspended, put back the fields that
 # we remembered. The admission policy pacer-updates denies other changes.
 - apiGroups: [""]
-  resources: [pods, nodes]
+  resources: [pods]
+  verbs: [get, list, watch, patch]
+- apiGroups: [""]
+  resources: [nodes]
   verbs: [get, list, watch, patch]
 - apiGroups: [apps]
   resources: [deployments]

@@ -22,12 +22,18 @@ rules:
 - apiGroups: [""]
   resources: [nodes, namespaces]
   verbs: [get, list, watch]
-# What a pod belongs to. Put maxUnavailable, maxSurge and progressDeadlineSeconds of a
-# Deployment back to what our annotation on it remembers, and take the copies of that
-# annotation off its ReplicaSets.
+# What a pod belongs to.
 - apiGroups: [apps]
   resources: [deployments, replicasets]
-  verbs: [get, list, watch, patch]
+  verbs: [get, list, watch]
+# Put maxUnavailable, maxSurge and progressDeadlineSeconds of a Deployment back to what our annotation on it remembers.
+- apiGroups: [apps]
+  resources: [deployments]
+  verbs: [patch]
+# Take the copies of that annotation off its ReplicaSets, and wake a ReplicaSet whose deletions were held.
+- apiGroups: [apps]
+  resources: [replicasets]
+  verbs: [patch]
 # What a new node pulls for itself, and what the replacement of a running pod will pull.
 - apiGroups: [apps]
   resources: [daemonsets]
@@ -47,6 +53,10 @@ rules:
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [cluster-autoscaler-status]
+  verbs: [get]
+# Whether Karpenter deletes a spot node by choice. Otherwise its drain must not wait.
+- apiGroups: [karpenter.sh]
+  resources: [nodeclaims]
   verbs: [get]
 - apiGroups: [pullpace.dev]
   resources: [pullbudgets, pacepolicies]

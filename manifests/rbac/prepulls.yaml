@@ -98,6 +98,16 @@ spec:
       !c.?securityContext.?allowPrivilegeEscalation.orValue(true) && c.securityContext.?runAsNonRoot.orValue(true) &&
       size(c.securityContext.?capabilities.?add.orValue([])) == 0)
     message: "A pre-pull pod has no privileges, no token for the API server, no Secrets and no access to its node."
+  # The limits are about those of the restricted Pod Security Standard, which the pod's namespace need not enforce.
+  - expression: >-
+      request.operation == 'DELETE' ||
+      variables.pod.spec.?securityContext.?seccompProfile.hasValue() &&
+      variables.pod.spec.securityContext.?sysctls.orValue([]).all(s, s.name.matches('^net[.]ipv4[.](ip_local_|ip_unprivileged_port_start|ping_group_range|tcp_)')) &&
+      ([variables.pod.spec.securityContext] + variables.pod.spec.containers.map(c, c.?securityContext.orValue({}))).all(s,
+      s.?seccompProfile.?type.orValue('') != 'Unconfined' && s.?appArmorProfile.?type.orValue('') != 'Unconfined' &&
+      s.?procMount.orValue('Default') == 'Default' && s.?seLinuxOptions.orValue({}).all(k, k == 'level' ||
+      k == 'type' && s.seLinuxOptions.type in ['container_t', 'container_init_t', 'container_kvm_t', 'container_engine_t']))
+    message: "A pre-pull pod may not loosen seccomp, AppArmor or SELinux, or set an unsafe sysctl."
   - expression: "request.namespace != 'pullpace-system' || variables.pod.metadata.?labels[?'app.kubernetes.io/name'].orValue('') != 'pacer'"
     message: "A pre-pull pod may not have the label by which the Service selects the controller."
   - expression: "request.operation == 'DELETE' || variables.pullsFirst || variables.pod.spec.?schedulingGates.orValue([]).exists(g, g.name == 'pullpace.dev/budget')"

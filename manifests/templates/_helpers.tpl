@@ -145,3 +145,32 @@ it. Without a delete policy, Helm would delete an existing object first.
 {{- $_ := set $container "args" (append $container.args "--pull-first-kube-system") }}
 {{- end }}
 {{- end }}
+
+{{- /* `helm upgrade --reuse-values` may lack the value. */ -}}
+{{- define "pace.withoutPacing" }}
+{{- if eq (toString .Values.pacing) "false" }}true{{ end }}
+{{- end }}
+
+{{- /* Applies the JSON patches of the component without-pacing to .object. They remove entries from lists, and add one argument. */ -}}
+{{- define "pace.withholdPacing" }}
+{{- $object := .object }}
+{{- range (.root.Files.Get "components/without-pacing/kustomization.yaml" | fromYaml).patches }}
+{{- if and (eq (toString .target.kind) $object.kind) (eq .target.name $object.metadata.name) }}
+{{- range fromYamlArray .patch }}
+{{- if eq .op "add" }}
+{{- $container := first $object.spec.template.spec.containers }}
+{{- $_ := set $container "args" (concat (list (first $container.args) .value) (rest $container.args)) }}
+{{- else if eq .op "remove" }}
+{{- $path := rest (splitList "/" .path) }}
+{{- $parent := $object }}
+{{- if eq (len $path) 4 }}
+{{- $parent = index $object (first $path) (atoi (index $path 1)) }}
+{{- $path = slice $path 2 }}
+{{- end }}
+{{- $entries := get $parent (first $path) }}
+{{- $_ := set $parent (first $path) (without $entries (index $entries (atoi (last $path)))) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

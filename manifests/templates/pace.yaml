@@ -13,6 +13,12 @@
 
 {{- /* The kinds and names to leave out. */}}
 {{- $omitted := list }}
+{{- if include "pace.withoutPacing" . }}
+{{- if or $values.nodeWaves $values.pauseDisruption $values.argoRollouts }}
+{{- fail "pacing=false cannot be combined with nodeWaves, pauseDisruption or argoRollouts" }}
+{{- end }}
+{{- $omitted = concat $omitted (list "pacer-rollouts" "prepulls.pullpace.dev") }}
+{{- end }}
 {{- if not $values.evictions }}
 {{- $omitted = append $omitted "pacer-evictions" }}
 {{- end }}
@@ -60,6 +66,9 @@ namespace only if it must change a label. Helm does not delete it in either case
 {{- end }}
 {{- if eq $object.kind "Deployment" }}
 {{- include "pace.changeDeployment" (dict "root" $ "object" $object) }}
+{{- end }}
+{{- if include "pace.withoutPacing" $ }}
+{{- include "pace.withholdPacing" (dict "root" $ "object" $object) }}
 {{- end }}
 {{- if $values.pullFirstKubeSystem }}
 {{- include "pace.permitKubeSystem" $object }}

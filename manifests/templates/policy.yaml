@@ -5,6 +5,9 @@
 {{- with include "pace.pullFirst" $ }}
 {{- $_ := set $pullFirst "rollouts" . }}
 {{- end }}
+{{- if include "pace.withoutPacing" $ }}
+{{- $_ := set $pullFirst "only" true }}
+{{- end }}
 {{- $_ := unset $spec "pullFirst" }}
 {{- with $pullFirst }}
 {{- $_ := set $spec "pullFirst" . }}

@@ -48,8 +48,9 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	if err != nil {
 		return err
 	}
-	watchdog := &watchdog{client: c, clock: clock, namespace: o.Namespace, failsafe: failsafe.Beside(c, events, clock), metrics: metrics}
-	removal := &removal{client: c, events: events, namespace: o.Namespace}
+	newFailsafe := func() *failsafe.Failsafe { return failsafe.Beside(c, events, clock).OnlyPods(o.WithoutPacing) }
+	watchdog := &watchdog{client: c, clock: clock, namespace: o.Namespace, failsafe: newFailsafe(), metrics: metrics}
+	removal := &removal{client: c, namespace: o.Namespace, newFailsafe: newFailsafe}
 	images := readings.NewImages(clients.Open, c, clock.Now)
 	admissionReads := limitReads(live, admissionReadsPerSecond, admissionReadsAtOnce)
 	admit := webhook.New(webhook.Options{Client: c, Live: admissionReads, Cache: mgr.GetCache(), Scheme: mgr.GetScheme(), Clock: clock, Namespace: o.Namespace,
@@ -58,8 +59,8 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 		Refusals:    watchdog.heartbeat.Refusals,
 		MayDiscover: func(ctx context.Context) (bool, error) { return mayDiscover(ctx, c) },
 		Manifests:   images.Manifests, Exempt: images.Exempt, Admitted: metrics.Admitted,
-		PullFirstKubeSystem: o.PullFirstKubeSystem,
-		Writer:              c, StatusWriter: c.Status(), Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
+		PullFirstKubeSystem: o.PullFirstKubeSystem, WithoutPacing: o.WithoutPacing,
+		Writer: c, StatusWriter: c.Status(), Events: events, Probe: readings.NewFreshProbes(clients.Open, c, clock.Now).Risk, DeletionJudged: metrics.DeletionJudged})
 	prePulls := prepull.Options{Client: c, Live: live, Events: events, Clock: clock, Fleet: admit.Fleet(),
 		Ready: func() error { return admit.Ready(nil) }, Price: admit.Price}
 	puller := prepull.New(prePulls)
@@ -75,7 +76,6 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	turn.prober.AskFrom(c, o.Namespace, turn.objects.tracker.EgressOf)
 	questions := turn.steps.questions
 	rollouts := argo.NewWatch(questions.Allowed, metrics.Bypassed)
-	turn.optional = findOptionalKinds(mgr, turn.feed, rollouts)
 	stepGate := argo.NewGate(questions, rollouts, live, metrics.GateAnswered)
 	pullTimes, err := newPullTimes(mgr, metrics, turn.feed.seePull)
 	if err != nil {
@@ -85,7 +85,11 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 	parts := []manager.Runnable{
 		pullTimes,
 		&readings.EgressProbes{Client: c, Live: live, Namespace: o.Namespace, Identity: o.Identity},
-		certificate, watchdog, removal, turn, turn.standby, turn.explainer, prover, admit, puller, readings.NewAudit(c, clients.Open, clock.Now, metrics.Lost),
+		certificate, watchdog, removal, turn, turn.standby, turn.explainer, prover, admit, readings.NewAudit(c, clients.Open, clock.Now, metrics.Lost),
+	}
+	if !o.WithoutPacing {
+		turn.optional = findOptionalKinds(mgr, turn.feed, rollouts)
+		parts = append(parts, puller)
 	}
 	if o.GateAddress != "0" {
 		parts = append(parts, stepGate.Server(o.GateAddress))
@@ -98,7 +102,7 @@ func compose(ctx context.Context, mgr manager.Manager, o Options, certificate *w
 			return fmt.Errorf("composing the controller: %w", err)
 		}
 	}
-	if err := fillCache(ctx, mgr.GetCache()); err != nil {
+	if err := fillCache(ctx, mgr.GetCache(), permittedKinds(o.WithoutPacing)); err != nil {
 		return err
 	}
 
@@ -129,8 +133,8 @@ func traceServer(ctx context.Context, trace *tape.Tape, address string) manager.
 }
 
 // fillCache starts to fill the cache with all that admission reads. The replica is ready only when that is done.
-func fillCache(ctx context.Context, informers cache.Cache) error {
-	for _, object := range append(watchedKinds(), &corev1.Secret{}, &corev1.ConfigMap{}, &coordinationv1.Lease{}) {
+func fillCache(ctx context.Context, informers cache.Cache, kinds []client.Object) error {
+	for _, object := range append(kinds, &corev1.Secret{}, &corev1.ConfigMap{}, &coordinationv1.Lease{}) {
 		if _, err := informers.GetInformer(ctx, object, cache.BlockUntilSynced(false)); err != nil {
 			return fmt.Errorf("watching %T: %w", object, err)
 		}
@@ -159,6 +163,7 @@ type turnConfig struct {
 func newTurn(c turnConfig) *Turn {
 	feed, objects := newFeed(), newObjects()
 	objects.installation.KubeSystem = c.PullFirstKubeSystem
+	objects.installation.WithoutPacing = c.WithoutPacing
 	tracker := objects.tracker
 	engines := &engines{acting: c.engine, tracker: tracker}
 	writer, writes := &writer{client: c.client, live: c.live}, &engine.Writes{}

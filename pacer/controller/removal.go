@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
-	"sigs.k8s.io/controller-runtime/pkg/recorder"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/pullpace/pace/pacer/failsafe"
@@ -23,9 +22,10 @@ const removalWithin = 25 * time.Second
 // removal releases everything once Pace's namespace is terminating, because afterwards nobody is left who could. It goes by the
 // namespace alone: a request to delete it may be made up, or be denied by a later admission controller.
 type removal struct {
-	client    client.Client
-	events    recorder.EventRecorder
+	client    client.Reader
 	namespace string
+	// newFailsafe returns one for each attempt, because a failsafe is not safe for concurrent use.
+	newFailsafe func() *failsafe.Failsafe
 }
 
 // NeedLeaderElection returns false, because the leader may be the first to go.
@@ -50,7 +50,7 @@ func (r *removal) release(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, removalWithin)
 	defer cancel()
-	_, err := failsafe.FreeAll(ctx, r.client, r.events)
+	_, err := r.newFailsafe().FreeAll(ctx)
 	return err
 }
 

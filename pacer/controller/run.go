@@ -150,6 +150,8 @@ type Options struct {
 	AuthorizeBudgets bool
 	// PullFirstKubeSystem lets annotated DaemonSets in kube-system pull first. The webhook and the admission policies must permit it too.
 	PullFirstKubeSystem bool
+	// WithoutPacing limits every policy to pulling first, for an installation that lacks the other webhooks and permissions.
+	WithoutPacing bool
 	// GateAddress is where steps of Argo Rollouts ask without TLS; ":8083", "0" is off.
 	GateAddress string
 	// ProbeProxy and ProbeNoProxy are as HTTPS_PROXY and NO_PROXY, for probes alone.

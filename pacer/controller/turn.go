@@ -110,7 +110,7 @@ func (t *Turn) NeedLeaderElection() bool { return true }
 
 // Start takes turns until ctx ends. It implements manager.Runnable.
 func (t *Turn) Start(ctx context.Context) error {
-	synced, stop, err := watchKinds(ctx, t.cache, t.feed.see, watchedKinds()...)
+	synced, stop, err := watchKinds(ctx, t.cache, t.feed.see, permittedKinds(t.objects.installation.WithoutPacing)...)
 	if err != nil {
 		return err
 	}

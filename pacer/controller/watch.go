@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -27,6 +28,14 @@ import (
 // through its pods.
 func changeOrder() []client.Object {
 	return slices.Concat(karpenterKinds(), watchedKinds(), argoKinds())
+}
+
+// permittedKinds returns the [watchedKinds] that the installation may read.
+func permittedKinds(withoutPacing bool) []client.Object {
+	return slices.DeleteFunc(watchedKinds(), func(kind client.Object) bool {
+		_, isJob := kind.(*batchv1.Job)
+		return isJob && withoutPacing
+	})
 }
 
 // watchedKinds returns an empty object of each kind that every cluster has and that the turn watches.

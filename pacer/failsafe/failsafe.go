@@ -65,6 +65,8 @@ type Failsafe struct {
 	events  recorder.EventRecorder
 	clock   clock.PassiveClock
 	metrics *Metrics
+	// onlyPods says that it may not read the other kinds that Pace can hold.
+	onlyPods bool
 
 	lease client.ObjectKey  // the Lease that the controller renews after each turn
 	watch heartbeat.Watch   // tells the age of that Lease
@@ -281,10 +283,20 @@ func Beside(c client.Client, events recorder.EventRecorder, clk clock.PassiveClo
 	return &Failsafe{client: c, live: c, events: events, clock: clk, metrics: NewMetrics(prometheus.NewRegistry()), beside: true}
 }
 
+// OnlyPods says whether pods are all that Pace holds in this installation. It returns f.
+func (f *Failsafe) OnlyPods(only bool) *Failsafe {
+	f.onlyPods = only
+	return f
+}
+
+// FreeAll is [Failsafe.FreeAll] for a new failsafe.
+func FreeAll(ctx context.Context, c client.Client, events recorder.EventRecorder) (int, error) {
+	return Beside(c, events, clock.RealClock{}).FreeAll(ctx)
+}
+
 // FreeAll frees everything that Pace holds, at once. It is for the removal of Pace. It returns how many objects that
 // were, when nothing is held any more or ctx ends.
-func FreeAll(ctx context.Context, c client.Client, events recorder.EventRecorder) (int, error) {
-	f := Beside(c, events, clock.RealClock{})
+func (f *Failsafe) FreeAll(ctx context.Context) (int, error) {
 	for total := 0; ; {
 		n, err := f.freeNow(ctx)
 		if total += n; n == 0 || err != nil || ctx.Err() != nil {

@@ -39,7 +39,11 @@ func (f *Failsafe) withoutResting(now time.Time, objects []client.Object) []clie
 // listHeld returns the objects that Pace holds, in the order in which they go: by rank, then by the end of their hold.
 func (f *Failsafe) listHeld(ctx context.Context, options ...client.ListOption) ([]client.Object, error) {
 	var all []client.Object
-	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.NodeList{}, &appsv1.DeploymentList{}, &batchv1.JobList{}} {
+	lists := []client.ObjectList{&corev1.PodList{}}
+	if !f.onlyPods {
+		lists = append(lists, &corev1.NodeList{}, &appsv1.DeploymentList{}, &batchv1.JobList{})
+	}
+	for _, list := range lists {
 		// Copying thousands of nodes would be a waste, as few are held. free copies what it changes.
 		if err := f.client.List(ctx, list, append(options, client.UnsafeDisableDeepCopy)...); err != nil {
 			return nil, fmt.Errorf("listing what is held: %w", err)

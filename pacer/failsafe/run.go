@@ -34,6 +34,8 @@ type Options struct {
 	Identity string
 	// The program listens on HealthAddress and MetricsAddress. "0": it does not.
 	HealthAddress, MetricsAddress string
+	// OnlyPods is for an installation that holds nothing else.
+	OnlyPods bool
 	// Version is part of the user agent that the API server sees.
 	Version string
 }
@@ -49,7 +51,7 @@ func Run(ctx context.Context, config *rest.Config, o Options) error {
 	config.UserAgent = "pacer-failsafe/" + o.Version
 	// In a large cluster thousands of objects must go within minutes.
 	config.QPS, config.Burst = 100, 200
-	f := &Failsafe{clock: clock.RealClock{}, lease: client.ObjectKey{Namespace: o.Namespace, Name: v1alpha1.Heartbeat}, metrics: NewMetrics(metrics.Registry)}
+	f := &Failsafe{onlyPods: o.OnlyPods, clock: clock.RealClock{}, lease: client.ObjectKey{Namespace: o.Namespace, Name: v1alpha1.Heartbeat}, metrics: NewMetrics(metrics.Registry)}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := f.run(ctx, config, o); ctx.Err() == nil {
 			log.FromContext(ctx).Error(err, "connecting again")
@@ -70,10 +72,12 @@ func slim(object any) (any, error) {
 func (f *Failsafe) run(ctx context.Context, config *rest.Config, o Options) error {
 	held, _ := labels.Parse(v1alpha1.LabelHeld) // cannot fail: the key is a constant
 	onlyHeld := cache.ByObject{Label: held}
-	watched := map[client.Object]cache.ByObject{
-		&corev1.Pod{}: onlyHeld, &appsv1.Deployment{}: onlyHeld, &batchv1.Job{}: onlyHeld,
+	watched := map[client.Object]cache.ByObject{&corev1.Pod{}: onlyHeld}
+	if !f.onlyPods {
+		watched[&appsv1.Deployment{}] = onlyHeld
+		watched[&batchv1.Job{}] = onlyHeld
 		// All nodes, as one that registers with our taint has no label yet.
-		&corev1.Node{}: {Transform: slim},
+		watched[&corev1.Node{}] = cache.ByObject{Transform: slim}
 	}
 	mgr, err := manager.New(config, manager.Options{
 		HealthProbeBindAddress: o.HealthAddress, Metrics: metricsserver.Options{BindAddress: o.MetricsAddress},

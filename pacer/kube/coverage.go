@@ -14,8 +14,17 @@ import (
 func (r *Rules) Installed(installation pullfirst.Installation) *Rules {
 	out := *r
 	out.installation = installation
+	out.policies = nil
+	for _, p := range r.policies {
+		limited := *p
+		limited.spec = *installation.Limit(&p.spec)
+		out.policies = append(out.policies, &limited)
+	}
 	return &out
 }
+
+// WithoutPacing reports whether the installation lacks what pacing needs.
+func (r *Rules) WithoutPacing() bool { return r.installation.WithoutPacing }
 
 // Coverage returns what decides whether Pace pulls first for a workload. It returns false if no rollout of the workload deletes first.
 func (r *Rules) Coverage(workload client.Object, namespace *corev1.Namespace) (pullfirst.Workload, bool) {

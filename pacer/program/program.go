@@ -112,6 +112,7 @@ func newFailsafe(env environment) *cobra.Command {
 	})
 	flags := cmd.Flags()
 	flags.StringVar(&o.Identity, "identity", env.identity, "name of this process in its heartbeat")
+	flags.BoolVar(&o.OnlyPods, "without-pacing", false, "watch only pods, for an installation that only pulls first")
 	flags.StringVar(&o.HealthAddress, "health-address", o.HealthAddress, "address of /healthz and /readyz; 0: none")
 	flags.StringVar(&o.MetricsAddress, "metrics-address", o.MetricsAddress, "address of /metrics; 0: none")
 	return cmd
@@ -140,6 +141,7 @@ func newController(env environment) *cobra.Command {
 	flags.StringVar(&o.HealthAddress, "health-address", o.HealthAddress, "address of /healthz and /readyz; 0: none")
 	flags.BoolVar(&o.MetricsSecure, "metrics-secure", false, "serve /metrics over HTTPS, and only to users who may get that URL (ClusterRole pace-metrics)")
 	flags.BoolVar(&o.PullFirstKubeSystem, "pull-first-kube-system", false, "pull first for annotated DaemonSets in kube-system; the webhook and the admission policies must permit it too")
+	flags.BoolVar(&o.WithoutPacing, "without-pacing", false, "only pull first, whatever a PacePolicy says, and use no permission that only pacing needs")
 	flags.BoolVar(&o.AuthorizeBudgets, "authorize-budgets", false, "serve /v1/budgets only to users who may list PullBudgets (ClusterRole pace-view)")
 	flags.StringVar(&o.GateAddress, "gate-address", o.GateAddress, "address of /v1/gate, which the analysis steps of Argo Rollouts call; 0: none")
 	flags.StringVar(&o.ProbeProxy, "probe-proxy", os.Getenv("HTTPS_PROXY"), "proxy for requests to registries; it is never used for the API server")

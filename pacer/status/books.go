@@ -242,7 +242,10 @@ func (b *Books) writePolicies(ctx context.Context, now time.Time, t *Turn) error
 			}
 		}
 		_, holds := policy.Spec.HoldsNodes()
-		setIf(holds, nodesCondition(name, t))
+		withheld := t.Rules != nil && t.Rules.WithoutPacing() && !policy.Spec.OnlyPullsFirst()
+		setIf(holds && !withheld, nodesCondition(name, t))
+		setIf(withheld, newCondition(v1alpha1.ConditionPacingWithheld, "True", "InstalledWithoutPacing",
+			"Pace only pulls first, because it was installed with --without-pacing (chart value pacing=false, component without-pacing); set pullFirst.only, or install it with --without-pacing=false"))
 		setIf(older[name] != "", newCondition("Overlapped", "True", "OlderRules",
 			fmt.Sprintf("PacePolicy %q is older and takes precedence for pods that both select; narrow one of the selectors", older[name])))
 		setIf(len(unpaced) > 0, unpacedCondition(unpaced, t.Budgets))

@@ -204,7 +204,7 @@ func (w *Webhook) caseOf(ctx context.Context, pod *corev1.Pod, ns *corev1.Namesp
 			c.Hopeless[budgets.Items[i].Name] = budgets.Items[i].Hopeless()
 		}
 	}
-	if ref := metav1.GetControllerOf(pod); ref != nil && ref.Kind == "Job" {
+	if ref := metav1.GetControllerOf(pod); ref != nil && ref.Kind == "Job" && !w.WithoutPacing {
 		// A Job makes its pods at once, often before the cache has the Job.
 		c.Job = find[batchv1.Job](ctx, w, client.ObjectKey{Namespace: pod.Namespace, Name: ref.Name}, ref.UID)
 	}

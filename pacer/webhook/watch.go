@@ -94,12 +94,14 @@ func (w *Webhook) ReadRules(ctx context.Context) error {
 	if err != nil {
 		log.FromContext(ctx).Info("some rules cannot be used", "cause", err.Error())
 	}
+	installation := pullfirst.Installation{KubeSystem: w.PullFirstKubeSystem, WithoutPacing: w.WithoutPacing}
 	var expecting *kube.Rules
 	if expected := kube.Expected(budgets.Items); len(expected) > 0 {
 		expecting, _ = kube.NewRules(append(budgets.Items, expected...), policies.Items) // the same errors as above
+		expecting = expecting.Installed(installation)
 	}
 	w.expecting.Store(expecting)
-	w.rules.Store(rules.Installed(pullfirst.Installation{KubeSystem: w.PullFirstKubeSystem}))
+	w.rules.Store(rules.Installed(installation))
 	return nil
 }
 

@@ -68,6 +68,8 @@ type Options struct {
 	Events       recorder.EventRecorder
 	// PullFirstKubeSystem lets annotated DaemonSets in kube-system pull first.
 	PullFirstKubeSystem bool
+	// WithoutPacing limits every policy to pulling first. Jobs cannot be read then.
+	WithoutPacing bool
 	// Probe returns what the registry of an image answers now, if that puts a pull at risk. download is false if the node has the image.
 	Probe func(ctx context.Context, image kube.Budgeted, download bool) pullfirst.Risk
 	// DeletionJudged is called for each deletion that is denied, or that Enforce mode would deny.

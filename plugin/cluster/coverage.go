@@ -19,9 +19,16 @@ import (
 
 // PermitsKubeSystem reports whether the controller's Deployment is that of an installation with --pull-first-kube-system.
 func PermitsKubeSystem(controller *appsv1.Deployment) bool {
-	return slices.ContainsFunc(controller.Spec.Template.Spec.Containers, func(c corev1.Container) bool {
-		return slices.Contains(c.Args, "--pull-first-kube-system")
-	})
+	return hasArgument(controller, "--pull-first-kube-system")
+}
+
+// WithholdsPacing reports whether the controller's Deployment is that of an installation with --without-pacing.
+func WithholdsPacing(controller *appsv1.Deployment) bool {
+	return hasArgument(controller, "--without-pacing")
+}
+
+func hasArgument(d *appsv1.Deployment, argument string) bool {
+	return slices.ContainsFunc(d.Spec.Template.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(c.Args, argument) })
 }
 
 // InstallationOf reads what the installation permits for pulling first. What the user may not read counts as the default.
@@ -31,7 +38,7 @@ func InstallationOf(ctx context.Context, c client.Reader) pullfirst.Installation
 		return pullfirst.Installation{}
 	}
 	err := c.Get(ctx, client.ObjectKey{Name: manifests.PrePulls}, &rbacv1.ClusterRoleBinding{})
-	return pullfirst.Installation{KubeSystem: PermitsKubeSystem(&controller), WithoutPrePulls: apierrors.IsNotFound(err)}
+	return pullfirst.Installation{KubeSystem: PermitsKubeSystem(&controller), WithoutPrePulls: apierrors.IsNotFound(err), WithoutPacing: WithholdsPacing(&controller)}
 }
 
 // CoverageOf reads what decides whether Pace pulls first for a workload. It returns nil if no rollout of the workload deletes first.

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// applyComponent changes objects as a kustomize component does that has only JSON patches.
+// applyComponent changes objects as the JSON patches of a kustomize component do. The targets of its other patches must not be among them.
 func (s Source) applyComponent(file string, objects []*unstructured.Unstructured) error {
 	var component struct {
 		Patches []struct {

@@ -64,6 +64,7 @@ type Override struct {
 	NodeWaves         bool   // adds the right to hold new nodes
 	PauseDisruption   bool   // adds the right to limit Karpenter's disruptions
 	KubeSystem        bool   // permits pulling first for DaemonSets in kube-system
+	WithoutPacing     bool   // leaves out the webhooks and permissions that pulling first does not use
 	WithoutEvictions  bool   // leaves out the right to evict pods
 	WithoutRegistries bool   // leaves out the right to make PullBudgets
 	WithoutPrePulls   bool   // leaves out the right to create pre-pull pods
@@ -92,6 +93,8 @@ func (o Override) omits(src Source, obj *unstructured.Unstructured) bool {
 		return o.WithoutSelectors || o.WithoutPrePulls
 	case manifests.Replacements:
 		return (o.WithoutEvictions || o.WithoutPrePulls) && obj.GroupVersionKind().Group == rbacv1.GroupName
+	case manifests.Rollouts, manifests.PrePullCRD:
+		return o.WithoutPacing
 	case src.Viewers:
 		return o.KeepViewers && obj.GetKind() == "ClusterRoleBinding"
 	}
@@ -147,6 +150,9 @@ func Render(src Source, o Override) ([]*unstructured.Unstructured, error) {
 	}
 	if o.KubeSystem {
 		err = src.applyComponent(manifests.KubeSystemFile, objects)
+	}
+	if o.WithoutPacing && err == nil {
+		err = src.applyComponent(manifests.WithoutPacingFile, objects)
 	}
 	return objects, err
 }

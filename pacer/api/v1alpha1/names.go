@@ -109,6 +109,8 @@ const (
 	// webhook saw every pod that the policy covers.
 	ConditionGateActive  = "GateActive"
 	ConditionNoneSlipped = "NoneSlipped"
+	// ConditionPacingWithheld of a PacePolicy says that it asks for more than pulling first, which is all that the installation permits.
+	ConditionPacingWithheld = "PacingWithheld"
 	// ConditionUnpaced of a PacePolicy says that a registry refuses pulls and that no PullBudget paces it.
 	ConditionUnpaced = "Unpaced"
 	// ConditionUnknownRegistry of a PacePolicy says that pods ask for nodes unpaced, because their registry has no PullBudget.

@@ -357,7 +357,7 @@ type PacePolicyStatus struct {
 	AutoscalerNamespace string `json:"autoscalerNamespace,omitempty"`
 	// Conditions are Ready, GateActive and NoneSlipped. The NodesHeld condition is added if the policy
 	// taints new nodes. The Overlapped condition is added if an older policy applies to some of this
-	// policy's pods.
+	// policy's pods. The PacingWithheld condition is added if the policy asks for pacing in an installation without it.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`

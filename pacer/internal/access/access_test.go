@@ -51,7 +51,7 @@ func TestOnlyCallersWithThePermissionPass(t *testing.T) {
 		r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 		r.Header.Set("Authorization", tc.header)
 		w := httptest.NewRecorder()
-		Require(reviewer{}, tc.needed, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) })).ServeHTTP(w, r)
+		new(Reviewer).Require(reviewer{}, tc.needed, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) })).ServeHTTP(w, r)
 		if w.Code != tc.want {
 			t.Errorf("%s: status %d (%s), want %d", name, w.Code, w.Body, tc.want)
 		}

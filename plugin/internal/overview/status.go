@@ -234,7 +234,9 @@ func AddPolicy(model *view.Status, p *v1alpha1.PacePolicy) {
 	if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionNodesHeld); c != nil && c.Reason == string(core.TaintUnknown) {
 		model.Problems = append(model.Problems, view.Condition{Type: c.Type, Reason: c.Reason, Message: c.Message})
 	}
-	if c := meta.FindStatusCondition(p.Status.Conditions, "Overlapped"); c != nil && c.Status == metav1.ConditionTrue {
-		model.Problems = append(model.Problems, view.Condition{Type: c.Type, Reason: c.Reason, Message: p.Name + ": " + c.Message})
+	for _, kind := range []string{"Overlapped", v1alpha1.ConditionPacingWithheld} {
+		if c := meta.FindStatusCondition(p.Status.Conditions, kind); c != nil && c.Status == metav1.ConditionTrue {
+			model.Problems = append(model.Problems, view.Condition{Type: c.Type, Reason: c.Reason, Message: p.Name + ": " + c.Message})
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -137,4 +138,28 @@ func uninstall(ctx context.Context, r *release) error {
 	}
 	r.report.Note("went_on_after", seconds(time.Since(began)))
 	return r.NothingLeft(ctx, stage.KeptCRDs)
+}
+
+// askForPacing has the default policy ask for more than the installation permits.
+func askForPacing(ctx context.Context, r *release) error {
+	if err := r.Kubectl(ctx, "patch", "pacepolicy", "default", "--type=merge", "-p", `{"spec":{"pullFirst":{"only":false}}}`).Tells(0); err != nil {
+		return err
+	}
+	return prints("--without-pacing", "pace", "status")(ctx, r)
+}
+
+// lackedNoPermission fails if the API server has refused a request of the controller or the failsafe.
+func lackedNoPermission(ctx context.Context, r *release) error {
+	for _, program := range []string{"pacer", "pacer-failsafe"} {
+		logs := r.Kubectl(ctx, "logs", "-n", v1alpha1.Namespace, "-l", "app.kubernetes.io/name="+program, "--tail=-1")
+		if err := logs.Tells(0); err != nil {
+			return err
+		}
+		for line := range strings.Lines(logs.Stdout) {
+			if strings.Contains(line, " cannot ") && strings.Contains(line, "is forbidden: User") {
+				return fmt.Errorf("%s lacks a permission: %s", program, line)
+			}
+		}
+	}
+	return nil
 }

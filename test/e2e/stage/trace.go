@@ -17,8 +17,10 @@ import (
 )
 
 // Enforcing returns the install flags that make Pace hold pods and keep a trace of its decisions.
-// The trace has room for a whole suite.
-func Enforcing() []string { return []string{"--enforce", "--trace", "128Mi"} }
+// The trace has room for a whole suite. PACE_INSTALL_FLAGS adds flags, to run a suite on another installation.
+func Enforcing() []string {
+	return append([]string{"--enforce", "--trace", "128Mi"}, strings.Fields(os.Getenv("PACE_INSTALL_FLAGS"))...)
+}
 
 // Replayed lets the plugin repeat all decisions that the controller has taken since it became
 // leader. It returns an error unless they are the same, byte for byte.

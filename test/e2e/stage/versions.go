@@ -17,7 +17,7 @@ import (
 // Upgrades on a cluster start from the oldest and the newest commit whose interfaces Pace keeps. test/earlier/stored covers those between.
 const (
 	OldestCommit = "0996a1be"
-	NewestCommit = "387acc70"
+	NewestCommit = "89eb67c1"
 )
 
 // An Upgrade is what a case does with an earlier version of Pace.

@@ -8,10 +8,12 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -23,8 +25,20 @@ func main() {
 	status := flag.Int("status", 0, "exit status when it ends by itself")
 	ask := flag.Bool("ask-api", false, "ask the API server for its version, as in-cluster clients do, and end")
 	url := flag.String("ask", "", "URL to get, and end")
+	var bodies []string
+	flag.Func("post", "JSON to post to each URL in the arguments, and end; may be repeated", func(body string) error {
+		bodies = append(bodies, body)
+		return nil
+	})
 	flag.Parse()
 
+	if len(bodies) > 0 {
+		if err := postAll(flag.Args(), bodies); err != nil {
+			fmt.Println(err)
+			os.Exit(1)
+		}
+		return
+	}
 	if *ask || *url != "" {
 		if err := askOnce(*url); err != nil {
 			fmt.Println(err)
@@ -75,6 +89,24 @@ func askOnce(url string) error {
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s answered %s", url, response.Status)
+	}
+	return nil
+}
+
+// postAll accepts any answer, and any certificate: a pod does not know the CA of another's webhook.
+func postAll(urls, bodies []string) error {
+	client := http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+	for _, url := range urls {
+		for _, body := range bodies {
+			response, err := client.Post(url, "application/json", strings.NewReader(body))
+			if err != nil {
+				return err
+			}
+			_, err = io.Copy(io.Discard, response.Body)
+			if err := errors.Join(err, response.Body.Close()); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }

@@ -1,0 +1,77 @@
+package plugin
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/pullpace/pace/manifests"
+	"github.com/pullpace/pace/pacer/api/v1alpha1"
+	"github.com/pullpace/pace/plugin/cluster"
+	"github.com/pullpace/pace/plugin/internal/installation"
+	"github.com/pullpace/pace/test/shop"
+)
+
+// installedWebhooks returns each webhook with the resources that it receives.
+func installedWebhooks(t *testing.T, c client.Reader) (hooks []string) {
+	t.Helper()
+	var config admissionv1.MutatingWebhookConfiguration
+	if err := c.Get(t.Context(), client.ObjectKey{Name: cluster.WebhookName}, &config); err != nil {
+		t.Fatal(err)
+	}
+	for _, hook := range config.Webhooks {
+		var resources []string
+		for _, rule := range hook.Rules {
+			resources = append(resources, rule.Resources...)
+		}
+		hooks = append(hooks, strings.TrimSuffix(hook.Name, ".pullpace.dev")+": "+strings.Join(slices.Compact(resources), " "))
+	}
+	return hooks
+}
+
+func TestWithoutPacingStaysUntilItIsTakenBack(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, readyDeployments())
+	small := []string{"pods: pods", "deletions: pods", "orders: pullbudgets deployments statefulsets daemonsets pods", "releases: pods", "evictions: pods/eviction"}
+	wantSmall := func(after string, want bool) {
+		t.Helper()
+		if got := installedWebhooks(t, h.client); slices.Equal(got, small) != want {
+			t.Errorf("after %s, the webhooks are %q", after, got)
+		}
+		if bound, err := installation.ReadIfPresent(t.Context(), h.client, "", manifests.Rollouts, &rbacv1.ClusterRoleBinding{}); err != nil || bound == want {
+			t.Errorf("after %s, %s is bound: %t, %v", after, manifests.Rollouts, bound, err)
+		}
+	}
+	h.expect(h.run("install"), ExitOK)
+	h.expect(h.run("install", "--without-pacing"), ExitOK, "only pulls first")
+	wantSmall("asking for it", true)
+	var policy v1alpha1.PacePolicy
+	if err := h.client.Get(t.Context(), client.ObjectKey{Name: installation.DefaultPolicyName}, &policy); err != nil || !policy.Spec.OnlyPullsFirst() {
+		t.Errorf("the policy is %+v, %v; want pullFirst.only", policy.Spec, err)
+	}
+	h.expect(h.run("install", "--enforce"), ExitOK, "--without-pacing=false")
+	wantSmall("a change of mode", true)
+	h.expect(h.run("install", "--without-pacing=false"), ExitOK)
+	wantSmall("taking it back", false)
+}
+
+func TestWithoutPacingIsRefusedWhileSomethingNeedsPacing(t *testing.T) {
+	t.Parallel()
+	node := shop.Node("new")
+	node.Spec.Taints = []corev1.Taint{{Key: v1alpha1.Taint, Effect: corev1.TaintEffectNoSchedule}}
+	for want, object := range map[string]client.Object{
+		"Deployment shop/web is held": shop.HeldDeployment(),
+		"node new is held":            node,
+		"Argo Rollouts":               &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: argoRole}},
+		"node holds":                  &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: installation.NodeWavesRole}},
+	} {
+		h := newHarness(t, readyDeployments(), object)
+		h.expect(h.run("install", "--without-pacing"), ExitError, want, "nothing was changed")
+	}
+}
