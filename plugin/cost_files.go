@@ -68,12 +68,15 @@ func (all filesRegistries) of(host string) *view.FilesRegistry {
 	host = registries.QuotaHost(host)
 	if all[host] == nil {
 		all[host] = &view.FilesRegistry{Registry: host, Images: []string{}}
-		switch limit := registries.Of(host).Limit; {
+		profile := registries.Of(host)
+		switch limit := profile.Limit; {
 		case limit.Unit == registries.Pulls:
 			all[host].Limit = limit.Count
 			all[host].WindowSeconds = limit.Window.Seconds()
 		case limit.Count > 0:
 			all[host].RequestLimit = limit.String()
+		case profile.LowLimit: // the vendor gives words, but no number
+			all[host].RequestLimit = profile.Manual.Limits
 		}
 	}
 	return all[host]

@@ -81,13 +81,38 @@ func TestPlanKnowsTheLimitsOfRegistries(t *testing.T) {
 	}
 }
 
+// hostOfProfile returns a host that belongs to a known registry.
+func hostOfProfile(p registries.Profile) string {
+	if p.Host != "" {
+		return p.Host
+	}
+	return strings.ReplaceAll(p.Manual.Hosts[0], "*", "acme")
+}
+
+func TestCostAndPlanAgreeOnWhichRegistriesPublishALimit(t *testing.T) {
+	t.Parallel()
+	for _, p := range registries.All() {
+		t.Run(p.Name, func(t *testing.T) {
+			t.Parallel()
+			manifests := daemonSetOf("logs", hostOfProfile(p)+"/acme/logs:1")
+			spec := scenarioOfManifests(t, manifests, "--grow-to 8")
+			planSays := assumedUnder(spec, "PublishedRateLimit") + assumedUnder(spec, "KnownRateLimits")
+
+			h := repositoryHarness(t, map[string]string{"all.yaml": manifests})
+			h.env.Connect = withoutKubeconfig
+			h.expect(h.run("cost", "-f", "all.yaml"), ExitOK)
+			costKnows := !strings.Contains(h.out.String(), "none known")
+			if planKnows := planSays != ""; costKnows != planKnows {
+				t.Errorf("plan says %q, but cost -f says\n%s", planSays, &h.out)
+			}
+		})
+	}
+}
+
 func TestEveryPublishedLimitIsAssumedWithItsSource(t *testing.T) {
 	t.Parallel()
 	for _, p := range registries.All() {
-		host := p.Host
-		if host == "" {
-			host = strings.ReplaceAll(p.Manual.Hosts[0], "*", "acme")
-		}
+		host := hostOfProfile(p)
 		manifests := daemonSetOf("logs", host+"/acme/logs:1")
 		spec := scenarioOfManifests(t, manifests, "--grow-to 8")
 		limiters, assumed := spec.Registries[0].Limiters, assumedUnder(spec, "PublishedRateLimit")

@@ -48,7 +48,8 @@ type Profile struct {
 	LoginLimit Limit
 	// OwnCloud is the scheme in the provider ID of nodes that get LoginLimit without credentials.
 	OwnCloud string
-	// LowLimit says that a cluster can reach the rate limit, although the vendor gives no number.
+	// LowLimit says that a cluster can reach the rate limit, although the vendor gives no number. Manual.Limits then
+	// describes it in plain text, which `cost` prints.
 	LowLimit bool
 	// FreeHEAD says that the quota does not count the HEAD request with which containerd checks an image that it has.
 	FreeHEAD bool
