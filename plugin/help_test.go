@@ -20,6 +20,12 @@ func withSubcommands(cmd *cobra.Command) []*cobra.Command {
 	return all
 }
 
+func TestHelpNamesBothUses(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, interceptor.Funcs{})
+	h.expect(h.run("--help"), ExitOK, "Pacing prevents", "Pull first keeps the old pod")
+}
+
 func TestHelpIsGrouped(t *testing.T) {
 	t.Parallel()
 	for _, cmd := range newRoot().Commands() {

@@ -60,16 +60,21 @@ func rootCommand(s *cli.Session) *cobra.Command {
 	name := s.Program()
 	root := &cobra.Command{
 		Use:   strings.ReplaceAll(name, " ", "-"),
-		Short: "Keep image pulls within the rate limits of registries",
-		Long: "Pace keeps image pulls within the rate limits of container registries, so that pods start\n" +
-			"instead of failing with ImagePullBackOff and 429 Too Many Requests. It schedules pods onto\n" +
-			"nodes that already have their image, or holds the pods with a scheduling gate until the\n" +
-			"registry has enough quota.",
+		Short: "Keep failing image pulls from stalling rollouts and taking services down",
+		Long: "Pace keeps failing image pulls from stalling rollouts and taking services down.\n\n" +
+			"Pacing prevents ImagePullBackOff caused by registry rate limits (429 Too Many Requests). Pace\n" +
+			"schedules pods onto nodes that already have their image, or holds the pods with a scheduling\n" +
+			"gate until the registry has enough quota.\n\n" +
+			"Pull first keeps the old pod of a StatefulSet, a DaemonSet or a Recreate Deployment until its\n" +
+			"node has pulled the new images. A wrong tag or an expired pull secret then stops the rollout,\n" +
+			"and not the service.",
 		Example: s.Examples(
 			"# Find out why image pulls fail or are slow; this works without installing anything",
 			"doctor",
-			"# Find out whether the pulls hold if 40 nodes grow to 200; this needs no cluster",
+			"# Find out whether growing from 40 to 200 nodes runs into a rate limit; this needs no cluster",
 			"plan -f manifests/ --nodes 40 --grow-to 200",
+			"# See how pull first keeps services up during a broken release; this needs no cluster",
+			"simulate broken-release",
 			"# Install Pace in Shadow mode, in which it holds no pods",
 			"install --push registry.example.com/pace",
 			"# Show which pods are held, and why",
