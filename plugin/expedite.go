@@ -51,7 +51,7 @@ func newExpedite(s *cli.Session) *cobra.Command {
 			"not end them, the command does, with your permissions, or exits with code 1.\n\n" +
 			"--now also ends the held deletions of a StatefulSet, DaemonSet or Deployment. Its rollout then\n" +
 			"deletes the old pods, and the workload may be down until the new pods have pulled.\n\n" +
-			"`release` is the deprecated former name of this command.",
+			"`release` is a deprecated alias of this command.",
 		Example: s.Examples(
 			"# Move a Deployment, or one pod, to the front of the queue",
 			`expedite deploy/api -n shop --reason "customers are waiting"`,
