@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// writeFigures measures the tables of the manual, and writes them into its pages. docs/benchmarks.md names the same seeds.
+// writeFigures measures the tables of the manual, and writes them into its pages. README.md here names the same seeds.
 func writeFigures(ctx context.Context, pages ...string) error {
 	f := figures{}
 	for _, measure := range []func(context.Context) error{f.addOrdinary, f.addSurges, f.addShortLimits, f.addOutages, f.addSettings, f.addMixed} {
